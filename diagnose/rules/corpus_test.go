@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -22,13 +21,13 @@ func TestWhatWasSeenIsNotHeldOut(t *testing.T) {
 		if c.Set != "held-out" {
 			continue
 		}
-		if _, err := os.Stat(filepath.Join(c.Dir, "diagnosis.golden.json")); c.Primary != "" || err == nil {
+		if c.Primary != "" || hasFullGolden(c) {
 			t.Errorf("%s is held out and says what must come out, or has a golden", c.Name)
 		}
 	}
 }
 
-// TestCorpus judges every case: the truth, the near misses, and the golden.
+// TestCorpus judges every case: the truth and the near misses.
 func TestCorpus(t *testing.T) {
 	for _, c := range evidencetest.Corpus(t) {
 		if c.Primary == "" {
@@ -48,7 +47,6 @@ func TestCorpus(t *testing.T) {
 					t.Errorf("%s must not be found: %s", f.Class, f.Summary)
 				}
 			}
-			evidencetest.Golden(t, filepath.Join(c.Dir, "diagnosis.golden.json"), evidencetest.EncodeDiagnosis(t, d))
 		})
 	}
 }

@@ -1,0 +1,96 @@
+package rules
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidencetest"
+)
+
+var diagnosesDir = flag.String("diagnoses", "", "write each case's whole diagnosis into this folder, to see what is behind a changed digest")
+
+const fullGolden = "diagnosis.golden.json"
+
+// TestCorpusVerdicts keeps one line a case. Its digest covers the whole diagnosis, so
+// a changed word fails too.
+func TestCorpusVerdicts(t *testing.T) {
+	var lines bytes.Buffer
+	for _, c := range evidencetest.Corpus(t) {
+		if c.Primary == "" {
+			continue // only scored
+		}
+		d := Classify(c.Ev, diagnose.DefaultLimits())
+		whole := evidencetest.EncodeDiagnosis(t, d)
+		fmt.Fprintf(&lines, "%s\t%s\t%.6x\n", c.Name, formatVerdicts(d), sha256.Sum256(whole))
+		if *diagnosesDir != "" {
+			writeDiagnosis(t, filepath.Join(*diagnosesDir, c.Name+".json"), whole)
+		}
+	}
+	evidencetest.Golden(t, evidencetest.Path("verdicts.golden.tsv"), lines.Bytes())
+}
+
+func formatVerdicts(d diagnose.Diagnosis) string {
+	var out []string
+	for _, f := range d.Findings {
+		out = append(out, fmt.Sprintf("%s of %s (%s, %s)", f.Class, f.Subject, f.Confidence, f.Urgency))
+	}
+	return strings.Join(out, "; ")
+}
+
+func writeDiagnosis(t *testing.T, path string, whole []byte) {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, whole, 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestCorpusExamples keeps two whole diagnoses a class for a reviewer to read: a case
+// that holds and a near miss.
+func TestCorpusExamples(t *testing.T) {
+	type kind struct {
+		class diagnose.Class
+		near  bool
+	}
+	candidates := map[kind][]evidencetest.CorpusCase{}
+	for _, c := range evidencetest.Corpus(t) {
+		if k := (kind{c.Class, c.Near}); c.Primary != "" {
+			candidates[k] = append(candidates[k], c)
+		}
+	}
+	for _, cases := range candidates {
+		example := chooseExample(cases)
+		d := Classify(example.Ev, diagnose.DefaultLimits())
+		evidencetest.Golden(t, filepath.Join(example.Dir, fullGolden), evidencetest.EncodeDiagnosis(t, d))
+		for _, c := range cases {
+			if c.Name != example.Name && hasFullGolden(c) {
+				t.Errorf("%s and %s both have a %s: delete one", example.Name, c.Name, fullGolden)
+			}
+		}
+	}
+}
+
+// chooseExample stays with the case that has the golden, so that a new case moves no
+// file. Otherwise it prefers a recording.
+func chooseExample(cases []evidencetest.CorpusCase) evidencetest.CorpusCase {
+	i := slices.IndexFunc(cases, hasFullGolden)
+	if i < 0 {
+		i = slices.IndexFunc(cases, func(c evidencetest.CorpusCase) bool { return c.Provenance == "recorded" })
+	}
+	return cases[max(i, 0)]
+}
+
+func hasFullGolden(c evidencetest.CorpusCase) bool {
+	_, err := os.Stat(filepath.Join(c.Dir, fullGolden))
+	return err == nil
+}
