@@ -1,0 +1,122 @@
+package diagnose
+
+import (
+	"slices"
+	"time"
+)
+
+// HealthState says how a group, a broker or the cluster is doing, whatever the cause.
+type HealthState string
+
+// The states of health.
+const (
+	// Well: it was measured, and does what it usually does.
+	Well HealthState = "well"
+	// Recovering: it is behind, and catches up by itself.
+	Recovering HealthState = "recovering"
+	// Unwell: at least one sign needs a person.
+	Unwell HealthState = "unwell"
+	// HealthUnknown: it could not be measured, or it is too early to tell.
+	HealthUnknown HealthState = "unknown"
+)
+
+// SignKind is one way of not being well, or one harmless reason for lag.
+type SignKind string
+
+// The signs of a group.
+const (
+	// SignStalled: partitions have an owner and lag, and their offsets don't move.
+	SignStalled SignKind = "stalled"
+	// SignUnread: partitions have lag and no owner.
+	SignUnread SignKind = "unread"
+	// SignBehind: offsets move, minutes behind the end.
+	SignBehind SignKind = "behind"
+	// SignRewound and SignSkipped: a commit jumped back, or over unread records.
+	SignRewound SignKind = "rewound"
+	SignSkipped SignKind = "skipped"
+	// SignDeleted: the log starts after the committed offset.
+	SignDeleted SignKind = "deleted"
+	// SignExpiring: retention is about to delete unread records.
+	SignExpiring SignKind = "expiring"
+	// SignChurn: members keep joining and leaving within seconds.
+	SignChurn SignKind = "churn"
+	// SignMembersLost: members stopped committing and then dropped out of the group.
+	SignMembersLost SignKind = "members-lost"
+	// SignBetweenRuns and SignAbandoned are lag that nobody is expected to read now.
+	SignBetweenRuns SignKind = "between-runs"
+	SignAbandoned   SignKind = "abandoned"
+)
+
+// The signs of a broker and of the cluster.
+const (
+	// SignUnreachable: it is offline, or doesn't answer at its advertised address.
+	SignUnreachable SignKind = "unreachable"
+	// SignLeaderless and SignUnderReplicated are about partitions.
+	SignLeaderless      SignKind = "leaderless"
+	SignUnderReplicated SignKind = "under-replicated"
+	// SignNoCoordinator: groups have no coordinator that answers.
+	SignNoCoordinator SignKind = "no-coordinator"
+	// SignNoController: no controller leads.
+	SignNoController SignKind = "no-controller"
+	// SignDisk: a log directory has failed or is nearly full.
+	SignDisk SignKind = "disk"
+	// SignRequestErrors: requests fail with an error code that is not routine.
+	SignRequestErrors SignKind = "request-errors"
+)
+
+// Health is what was measured of one subject before any cause was considered.
+type Health struct {
+	// Subject is "group orders", "broker 3" or "cluster prod".
+	Subject string `json:"subject"`
+	// State and Urgency are those of the worst sign. A cause may raise the urgency.
+	State   HealthState `json:"state"`
+	Urgency Urgency     `json:"urgency"`
+	// Signs has the worst first. It is empty where nothing stands out or nothing was read.
+	Signs []Sign `json:"signs,omitempty"`
+}
+
+// Sign returns the worst sign of a kind.
+func (h Health) Sign(kind SignKind) (Sign, bool) {
+	i := slices.IndexFunc(h.Signs, func(s Sign) bool { return s.Kind == kind })
+	if i < 0 {
+		return Sign{}, false
+	}
+	return h.Signs[i], true
+}
+
+// Healthy says that the subject was measured and needs nobody.
+func (h Health) Healthy() bool { return h.State == Well || h.State == Recovering }
+
+// Sign is one measurement that stands out. Numbers that don't apply to its kind are zero.
+type Sign struct {
+	Kind    SignKind    `json:"kind"`
+	State   HealthState `json:"state"`
+	Urgency Urgency     `json:"urgency"`
+	// Since is when it began, at the latest.
+	Since time.Time `json:"since,omitzero"`
+	// Due is when the group will have caught up, when retention deletes its first unread
+	// record, or when it is no longer too early to tell.
+	Due time.Time `json:"due,omitzero"`
+	// Count is the number of partitions, members or requests concerned.
+	Count int `json:"count,omitempty"`
+	// Partition is the worst of the partitions.
+	Partition TopicPartition `json:"partition,omitzero"`
+	// Records is their lag, or how many records were rewound, skipped or deleted.
+	Records int64 `json:"records,omitempty"`
+	// BehindSeconds is the lag as time.
+	BehindSeconds int `json:"behind_seconds,omitempty"`
+	// PerMinute is the growth of the lag, negative while it shrinks, or the rate of errors.
+	PerMinute float64 `json:"per_minute,omitempty"`
+	// HabitSeconds is the group's usual pause between commits, or between runs.
+	HabitSeconds int `json:"habit_seconds,omitempty"`
+	// Request and Error name failing requests: Fetch, TOPIC_AUTHORIZATION_FAILED.
+	Request string `json:"request,omitempty"`
+	Error   string `json:"error,omitempty"`
+}
+
+// Exceeds says that u asks more of a person than other. Not knowing asks more than
+// nothing, and less than any known harm.
+func (u Urgency) Exceeds(other Urgency) bool {
+	rising := []Urgency{NothingToDo, UrgencyUnknown, CanWait, Today, ActNow}
+	return slices.Index(rising, u) > slices.Index(rising, other)
+}

@@ -1,0 +1,33 @@
+// Package health measures how groups, brokers and the cluster are doing. It is pure and
+// knows no cause: rules explain its signs, and can't make them go away.
+package health
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// FromSigns sums up a subject's signs. Without any it is well only if it was read whole.
+func FromSigns(subject string, signs []diagnose.Sign, readWhole bool) diagnose.Health {
+	slices.SortStableFunc(signs, func(a, b diagnose.Sign) int { return CompareUrgency(a.Urgency, b.Urgency) })
+	h := diagnose.Health{Subject: subject, State: diagnose.Well, Urgency: diagnose.NothingToDo, Signs: signs}
+	if len(signs) > 0 {
+		h.State, h.Urgency = signs[0].State, signs[0].Urgency
+	}
+	if h.Healthy() && !readWhole {
+		h.State, h.Urgency = diagnose.HealthUnknown, diagnose.UrgencyUnknown
+	}
+	return h
+}
+
+// CompareUrgency sorts the most urgent first.
+func CompareUrgency(a, b diagnose.Urgency) int {
+	switch {
+	case a.Exceeds(b):
+		return -1
+	case b.Exceeds(a):
+		return 1
+	}
+	return 0
+}
