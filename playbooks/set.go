@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
+	"slices"
 	"sort"
 	"strings"
+	"sync"
 
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/vm"
@@ -43,6 +46,19 @@ func (p Problems) Error() string {
 
 // Default returns the playbooks that are built in.
 func Default() (*Set, error) {
+	s, err := builtIn()
+	if err != nil {
+		return nil, err
+	}
+	own := *s
+	own.books = maps.Clone(s.books) // Load writes an overlay into it
+	return &own, nil
+}
+
+// builtIn is compiled once a process. All sets share its playbooks, which are read-only.
+var builtIn = sync.OnceValues(compileBuiltIn)
+
+func compileBuiltIn() (*Set, error) {
 	sub, err := fs.Sub(embedded, "data")
 	if err != nil {
 		return nil, fmt.Errorf("open the built-in playbooks: %w", err)
@@ -145,7 +161,8 @@ func readBook(fsys fs.FS, name string) (*book, Problems) {
 	return b, problems
 }
 
-// Show returns the playbook of a class as its file says it.
+// Show returns the playbook of a class as its file says it. Its steps and conditions
+// belong to the set: copy them to change them.
 func (s *Set) Show(c diagnose.Class) (Playbook, bool) {
 	b, ok := s.books[c]
 	if !ok {
@@ -157,7 +174,7 @@ func (s *Set) Show(c diagnose.Class) (Playbook, bool) {
 // Source returns the file of a class's playbook, for somebody who wants to change it.
 func (s *Set) Source(c diagnose.Class) []byte {
 	if b, ok := s.books[c]; ok {
-		return b.source
+		return slices.Clone(b.source)
 	}
 	return nil
 }
