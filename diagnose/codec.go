@@ -67,12 +67,8 @@ func Decode(b []byte) (Evidence, error) {
 	if len(b) > MaxEvidenceBytes {
 		return Evidence{}, fmt.Errorf("evidence is %d bytes, more than the limit of %d", len(b), MaxEvidenceBytes)
 	}
-	b, err := upgrade(b)
+	e, err := parseEvidence(b)
 	if err != nil {
-		return Evidence{}, err
-	}
-	var e Evidence
-	if err := strictJSON(b, &e); err != nil {
 		return Evidence{}, err
 	}
 	e = e.Sorted()
@@ -80,6 +76,22 @@ func Decode(b []byte) (Evidence, error) {
 		return Evidence{}, err
 	}
 	return e, nil
+}
+
+// parseEvidence reads a valid file of the present schema at the first attempt. Any other
+// is read again, schema first, to upgrade it or to say what is wrong.
+func parseEvidence(b []byte) (Evidence, error) {
+	var current Evidence
+	if json.Unmarshal(b, &current) == nil && current.Schema == SchemaVersion {
+		return current, nil
+	}
+	b, err := upgrade(b)
+	if err != nil {
+		return Evidence{}, err
+	}
+	var e Evidence
+	err = strictJSON(b, &e)
+	return e, err
 }
 
 // strictJSON decodes exactly one value and locates what is wrong.

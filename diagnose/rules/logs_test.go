@@ -198,14 +198,11 @@ func (c logCase) meta() []byte {
 func TestLogCases(t *testing.T) {
 	wanted := map[string]score.Case{}
 	for _, c := range logCases() {
-		wanted[c.base] = score.Case{}
-	}
-	for c, err := range score.Load(os.DirFS(evidencetest.Path("corpus"))) {
-		if _, ok := wanted[c.Name]; ok {
+		for base, err := range score.Load(os.DirFS(evidencetest.Path("corpus", c.base))) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			wanted[c.Name] = c
+			wanted[c.base] = base
 		}
 	}
 	write := flag.Lookup("write-corpus").Value.String() == "true"
