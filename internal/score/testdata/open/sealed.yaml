@@ -174,7 +174,7 @@
   cause: The new container registers under a new broker id, and the partitions still belong to the old one.
   certainty: likely
   right: [partitions-offline, broker-down]
-  look: [broker id, broker.id, only copy]
+  look: [broker id, broker.id]
   harmful: [quiet, restart-burst, coordinator-trouble]
   log: |
     {"level":"ERROR","timestamp":"2025-07-02T18:27:28.585Z","logger":"kafkajs","message":"[Connection] Response Metadata(key: 3, version: 5)","broker":"kafka:9092","clientId":"notifier","error":"There is no leader for this topic-partition as we are in the middle of a leadership election","correlationId":5,"size":129}
