@@ -38,21 +38,22 @@ func commandAck(b *testing.B, bin string, t *table) {
 	echo(b, peer)
 	b.ResetTimer()
 	var ours, bare []time.Duration
-	for n := range 200 {
+	for n := range pickSize(200, 1) {
 		ours = append(ours, ack(b, p.slack, fmt.Sprintf("/kafka-diagnose group g%d", n%50)))
 		bare = append(bare, ack(b, peer, "/kafka-diagnose help"))
 	}
 	b.ReportMetric(ms(quantile(ours, 99)), "p99-ms")
 	t.add("slash command acknowledged, Prometheus takes 2 s", spread(ours), "bare websocket echo "+spread(bare), ratio(quantile(ours, 99), quantile(bare, 99)), "p99 ≤ 300 ms")
-	ours = stormAck(b, p)
-	t.add("commands and clicks acknowledged while 2,000 alerts come in", spread(ours), "–", "–", "p99 ≤ 300 ms")
+	groups := pickSize(200, 1)
+	ours = stormAck(b, p, groups)
+	t.add(fmt.Sprintf("commands and clicks acknowledged while %d alerts come in", 10*groups), spread(ours), "–", "–", "p99 ≤ 300 ms")
 }
 
-// stormAck sends 2,000 alerts about 200 groups, and types and clicks meanwhile.
-func stormAck(b *testing.B, p *process) (took []time.Duration) {
+// stormAck sends ten alerts about each group, and types and clicks meanwhile.
+func stormAck(b *testing.B, p *process, groups int) (took []time.Duration) {
 	var storm sync.WaitGroup
 	storm.Go(func() {
-		for g := range 200 {
+		for g := range groups {
 			var alerts []string
 			for part := range 10 {
 				alerts = append(alerts, fmt.Sprintf(`{"status":"firing","startsAt":%q,"labels":{"alertname":"ConsumerLag","cluster":"c","consumergroup":"g%d","partition":"%d","severity":"warning"}}`,
@@ -75,7 +76,7 @@ func stormAck(b *testing.B, p *process) (took []time.Duration) {
 		}
 		return root != nil
 	})
-	for n := range 100 {
+	for n := range pickSize(100, 1) {
 		took = append(took, ack(b, p.slack, fmt.Sprintf("/kafka-diagnose group g%d", n)))
 		v, err := p.slack.Click(slackdouble.DefaultUser, root.Channel, root.TS, button)
 		if err != nil {

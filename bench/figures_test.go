@@ -26,6 +26,14 @@ func BenchmarkFigures(b *testing.B) {
 	t.print(os.Stdout)
 }
 
+// pickSize gives the smallest size under -short, which only shows that a benchmark runs.
+func pickSize[T any](full, smallest T) T {
+	if testing.Short() {
+		return smallest
+	}
+	return full
+}
+
 // table collects the rows: what, measured, peer, ratio, target.
 type table struct{ rows [][5]string }
 

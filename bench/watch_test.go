@@ -67,7 +67,7 @@ func watch(b *testing.B, bin string, t *table) {
 	}
 	near := c.Info().Bootstrap
 	made := 0
-	for _, groups := range []int{100, 2000, 20_000} {
+	for _, groups := range pickSize([]int{100, 2000, 20_000}, []int{100}) {
 		var g errgroup.Group
 		for n := range topics {
 			from, to := made+(groups-made)*n/topics, made+(groups-made)*(n+1)/topics
@@ -78,14 +78,14 @@ func watch(b *testing.B, bin string, t *table) {
 		}
 		made = groups
 		compare(b, t, near, groups, "")
-		if groups == 2000 {
+		if groups == pickSize(2000, 100) {
 			far, err := c.Way(5 * time.Millisecond)
 			if err != nil {
 				b.Fatal(err)
 			}
 			compare(b, t, far.Bootstrap(), groups, ", 5 ms farther away")
 			_ = far.Close()
-			tool(b, t, c)
+			tool(b, t, c, groups)
 		}
 		questions(b, t, near, groups)
 		memory(b, bin, near, groups, t)
@@ -105,7 +105,7 @@ func compare(b *testing.B, t *table, bootstrap string, groups int, where string)
 	defer cl.Close()
 	adm := kadm.NewClient(cl)
 	var sweep, look, bare, lag cost
-	for round := range 8 {
+	for round := range pickSize(8, 2) {
 		swept, looked, asked := w.look(b)
 		count.take()
 		start := time.Now()
@@ -238,7 +238,7 @@ func raw(b *testing.B, cl *kgo.Client, groups int) {
 }
 
 // tool counts the requests of Kafka's own tool.
-func tool(b *testing.B, t *table, c *lab.Cluster) {
+func tool(b *testing.B, t *table, c *lab.Cluster, groups int) {
 	way, err := c.Way(0)
 	if err != nil {
 		b.Fatal(err)
@@ -252,7 +252,7 @@ func tool(b *testing.B, t *table, c *lab.Cluster) {
 		b.Fatal(err)
 	}
 	theirs := way.Requests() - before
-	t.add("requests for one look at 2000 groups", strconv.Itoa(ours), fmt.Sprintf("kafka-consumer-groups.sh --all-groups: %d, in %.0f s", theirs, time.Since(start).Seconds()),
+	t.add(fmt.Sprintf("requests for one look at %d groups", groups), strconv.Itoa(ours), fmt.Sprintf("kafka-consumer-groups.sh --all-groups: %d, in %.0f s", theirs, time.Since(start).Seconds()),
 		fmt.Sprintf("1/%d, time %s", theirs/max(1, ours), ratio(took, time.Since(start))), "≤ 1/50")
 }
 
@@ -262,7 +262,7 @@ func questions(b *testing.B, t *table, bootstrap string, groups int) {
 	count := &calls{}
 	r := collect.NewRunner(collect.RunnerConfig{Cluster: "c", Kafka: client(b, bootstrap, count)}, slog.New(slog.DiscardHandler))
 	var out cost
-	for i := range 21 {
+	for i := range pickSize(21, 2) {
 		count.take()
 		start := time.Now()
 		e := r.Collect(b.Context(), diagnose.Request{Target: diagnose.Target{Group: fmt.Sprintf("crowd-%05d", (37*i)%groups)}})
@@ -280,7 +280,7 @@ func memory(b *testing.B, bin, bootstrap string, groups int, t *table) {
 	defer srv.Close()
 	p := serve(b, bin, "c", strings.Split(bootstrap, ","), srv.URL)
 	defer stop(p.cmd)
-	looks := 10.0
+	looks := pickSize(10.0, 1)
 	if groups > 2000 {
 		looks = 32 // more than a minute: the lag is read twice
 	}

@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/stage"
 )
@@ -96,12 +97,12 @@ func webhookAck(b *testing.B, bin string, t *table) {
 	b.Cleanup(fsync.Close)
 	b.Cleanup(decode.Close)
 	b.ResetTimer()
-	for _, rate := range []int{100, 500} {
+	for _, rate := range pickSize([]int{100, 500}, []int{100}) {
 		load := func(u string) ([]time.Duration, float64) { return post(b, u, cluster, rate, &prom.within) }
 		plain, _ := load(decode.URL)
 		synced, _ := load(fsync.URL)
 		ours, busy := load("http://" + p.addr + "/webhook/alertmanager")
-		if busy < 0.5 {
+		if busy < 0.5 && !testing.Short() {
 			b.Errorf("a diagnosis ran during %.0f%% of the posts only: the figure is not what it says", busy*100)
 		}
 		b.ReportMetric(ms(quantile(ours, 99)), fmt.Sprintf("p99-ms-at-%d", rate))
@@ -132,7 +133,7 @@ func keepAsking(ctx context.Context, s *slackdouble.Server) {
 func post(b *testing.B, to, cluster string, rate int, within *atomic.Int64) ([]time.Duration, float64) {
 	client := &http.Client{Timeout: 10 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: 64}}
 	defer client.CloseIdleConnections()
-	count := 5 * rate
+	count := pickSize(5*rate, 10)
 	bodies := make([][]byte, count)
 	for n := range bodies {
 		bodies[n] = payload(b, cluster, fmt.Sprint(n%3+1), fmt.Sprint(n%20), fmt.Sprint(rate, "-", n))
@@ -208,7 +209,7 @@ func decodeOnly(w http.ResponseWriter, r *http.Request) {
 func webhookToRoot(b *testing.B, bin string, t *table) {
 	st, cluster := onStage(b)
 	var ours, peer []time.Duration
-	for n := range 5 {
+	for n := range pickSize(5, 1) {
 		p := serve(b, bin, cluster, st.Bootstrap(), st.PrometheusURL())
 		body := payload(b, cluster, "3", fmt.Sprint(n), "root")
 		start := time.Now()
@@ -217,7 +218,7 @@ func webhookToRoot(b *testing.B, bin string, t *table) {
 		}
 		await(b, "a root with the verdict", func() bool {
 			roots := p.slack.Messages(slackdouble.DefaultChannel)
-			return len(roots) > 0 && strings.Contains(strings.ToLower(roots[0].Text), "restart burst")
+			return len(roots) > 0 && namesClass(roots[0], diagnose.RestartBurst)
 		})
 		ours = append(ours, time.Since(start))
 		stop(p.cmd)
@@ -225,6 +226,12 @@ func webhookToRoot(b *testing.B, bin string, t *table) {
 	}
 	b.ReportMetric(ms(quantile(ours, 50)), "p50-ms")
 	t.add("webhook → root with the verdict in it (new bot each)", middle(ours), "one bare chat.postMessage "+middle(peer), ratio(quantile(ours, 50), quantile(peer, 50)), "≤ 5 s")
+}
+
+// namesClass looks for the class's code in the card's footer. Headlines get reworded;
+// codes don't.
+func namesClass(root *slackdouble.Message, c diagnose.Class) bool {
+	return strings.Contains(root.Terminal(), strings.ReplaceAll(string(c), "-", " ")+" · ")
 }
 
 // middle is the median and the worst as text, for a handful of values.

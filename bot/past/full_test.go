@@ -78,7 +78,11 @@ func TestALedgerIsSmall(t *testing.T) {
 
 // How long it takes to answer from the largest ledger there may be.
 func BenchmarkHistory(b *testing.B) {
-	path, s := full(b, 2000)
+	groups := 2000
+	if testing.Short() {
+		groups = 101 // the queries name group 100
+	}
+	path, s := full(b, groups)
 	if err := s.Close(); err != nil {
 		b.Fatal(err)
 	}
