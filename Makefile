@@ -4,11 +4,16 @@ BIN     ?= bin/kafka-oncall
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 LDFLAGS  = -s -w -X main.version=$(VERSION)
 LINT     = $(GO) tool -modfile=tools/golangci-lint/go.mod golangci-lint
+# Our build tags are read from the source, so that a new one is checked too. UNTAGGED are
+# the packages with files that a tag switches off.
+TAGS     = $(shell grep -rh --include='*.go' '^//go:build' . | cut -d' ' -f2- | grep -oE '[a-z0-9_.]+' | grep -vxE 'linux|darwin|windows|unix|cgo|race|ignore' | sort -u | paste -sd, -)
+UNTAGGED = $(sort $(dir $(shell grep -rlE --include='*.go' '^//go:build.*!' .)))
+BENCHED  = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func Benchmark' .)))
 
-.PHONY: help build test lint fmt update demo e2e soak bench release image manifests rules fuzz clean
+.PHONY: help build test vet lint fmt update demo e2e soak bench bench-smoke release image manifests rules fuzz clean
 
 help: ## list the verbs
-	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "%-9s %s\n",$$1,$$2}' $(MAKEFILE_LIST)
+	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "%-12s %s\n",$$1,$$2}' $(MAKEFILE_LIST)
 
 build: ## static binary in bin/
 	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN) ./cmd/kafka-oncall
@@ -16,8 +21,13 @@ build: ## static binary in bin/
 test: ## all tests that need only Go
 	$(GO) test -race -shuffle=on ./...
 
-lint: ## linters, formatting, playbooks
-	$(LINT) run ./...
+vet: ## go vet, with all build tags
+	$(GO) vet -tags $(TAGS) ./...
+	$(GO) vet $(UNTAGGED)
+
+lint: ## linters with all build tags, formatting, playbooks
+	$(LINT) run --build-tags $(TAGS) ./...
+	$(LINT) run $(UNTAGGED)
 	$(LINT) fmt --diff ./...
 	$(GO) run ./cmd/kafka-oncall playbooks lint
 
@@ -46,6 +56,9 @@ soak: ## every scenario on 4.4.0 and 3.9.2, three times each, 200 kills, 120 fai
 bench: ## figures as ratios against a peer in the same run (needs what e2e needs)
 	$(GO) test -run '^$$' -bench . -benchmem ./diagnose/rules
 	$(GO) test -run '^$$' -bench . -benchtime 1x -timeout 20m ./bench
+
+bench-smoke: ## each benchmark once at its smallest size, to show that it runs
+	$(GO) test -short -vet=off -run '^$$' -bench . -benchtime 1x $(BENCHED)
 
 fuzz: ## ten seconds of each fuzz target
 	@for p in $$($(GO) list ./...); do for f in $$($(GO) test -list '^Fuzz' $$p 2>/dev/null | grep '^Fuzz'); do $(GO) test -run '^$$' -fuzz "^$$f$$" -fuzztime 10s $$p || exit 1; done; done

@@ -1,0 +1,21 @@
+# shellcheck shell=bash
+# Sourced by the scripts here, from the repository's root, with a scratch folder in $out.
+
+# run_tests NAME go-test-arguments…: runs, prints failures, counts, and fails on
+# a failed or skipped test. go vet has a stage of its own, with all its analyzers.
+run_tests() {
+  local name=$1 rc=0; shift
+  go test -json -vet=off "$@" >"$out/$name.json" 2>"$out/$name.err" || rc=$?
+  local passed failed skipped
+  passed=$(grep '"Action":"pass"' "$out/$name.json" | grep -c '"Test":' || true)
+  failed=$(grep '"Action":"fail"' "$out/$name.json" | grep -c '"Test":' || true)
+  skipped=$(grep '"Action":"skip"' "$out/$name.json" | grep -c '"Test":' || true)
+  if ((rc != 0 || skipped != 0)); then
+    cat "$out/$name.err"
+    # The output of what failed or was skipped, readable.
+    python3 .ci/failures.py "$out/$name.json" || true
+  fi
+  printf '%s passed, %s failed, %s skipped\n' "$passed" "$failed" "$skipped"
+  if ((skipped != 0)); then echo "a skipped test is a failure here"; exit 1; fi
+  if ((rc != 0)); then exit "$rc"; fi
+}
