@@ -16,6 +16,10 @@ type Basics struct {
 	// Absent are brokers that the cluster does not list although it knows them:
 	// partitions are assigned to them, or the controllers remember them.
 	Absent []AbsentBroker `json:"absent,omitempty"`
+	// Silent are brokers that the cluster lists and that don't answer at their advertised address.
+	Silent []SilentBroker `json:"silent,omitempty"`
+	// NoCoordinator is set where the group asked about, or every group, has no coordinator.
+	NoCoordinator *MissingCoordinator `json:"no_coordinator,omitempty"`
 	// Partitions sums up all partitions of the cluster.
 	Partitions Partitions `json:"partitions,omitzero"`
 	// Disks are the brokers' log directories.
@@ -55,6 +59,37 @@ type AbsentBroker struct {
 	// Disks are its log directories as the watcher last saw them.
 	Disks []Disk `json:"disks,omitempty"`
 }
+
+// SilentBroker is a listed broker that doesn't answer.
+type SilentBroker struct {
+	// Reading is unreachable where no connection came about, else a timeout.
+	Reading
+	ID int32 `json:"id"`
+	// Host and Port are what it advertises.
+	Host string `json:"host"`
+	Port int32  `json:"port"`
+}
+
+// MissingCoordinator says why no broker coordinates a group.
+type MissingCoordinator struct {
+	Reason CoordinatorReason `json:"reason"`
+	// Partition is the group's partition of __consumer_offsets, where that topic exists.
+	Partition int32 `json:"partition"`
+	// Replicas is offsets.topic.replication.factor, where it exceeds the number of Brokers.
+	Replicas int `json:"replicas,omitempty"`
+	Brokers  int `json:"brokers,omitempty"`
+}
+
+// CoordinatorReason is one way of having no coordinator.
+type CoordinatorReason string
+
+// The group's partition of __consumer_offsets has no leader, its leader doesn't serve it
+// yet, or the topic can't be created.
+const (
+	CoordinatorLeaderless CoordinatorReason = "leaderless"
+	CoordinatorLoading    CoordinatorReason = "loading"
+	CoordinatorUncreated  CoordinatorReason = "uncreated"
+)
 
 // Partitions sums up the partitions of a cluster.
 type Partitions struct {
@@ -167,6 +202,7 @@ type UnreadGroup struct {
 
 func sortedBasics(b Basics) Basics {
 	b.Absent = Ordered(b.Absent, func(x, y AbsentBroker) int { return cmp.Compare(x.ID, y.ID) })
+	b.Silent = Ordered(b.Silent, func(x, y SilentBroker) int { return cmp.Compare(x.ID, y.ID) })
 	b.Disks = Ordered(b.Disks, compareDisks)
 	b.Controllers.Voters = Ordered(b.Controllers.Voters, func(x, y Voter) int { return cmp.Compare(x.ID, y.ID) })
 	b.Partitions.Faulty = Ordered(b.Partitions.Faulty, func(x, y FaultyPartition) int {

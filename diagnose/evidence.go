@@ -759,6 +759,12 @@ const (
 	// error: too large, not authorised, against a policy. After an election producers ask
 	// the new leader, so that is none of them.
 	SignalWritesRefused Signal = "errors.produce_refused"
+	// SignalRequestErrors counts every error, one series for each pair of the labels
+	// request and error [ErrorsPerSec].
+	SignalRequestErrors Signal = "errors.by_request"
+	// SignalFailedLogins counts failed SASL logins and TLS handshakes [socket-server-metrics
+	// failed-authentication-total], one series a listener and network thread.
+	SignalFailedLogins Signal = "failed_logins"
 	// Group errors with code 25 (UNKNOWN_MEMBER_ID), by request. OffsetCommit
 	// counts one per partition.
 	SignalHeartbeat25    Signal = "errors.heartbeat_unknown_member"
@@ -809,7 +815,7 @@ func BrokerSignals() []Signal {
 		SignalErrors70, SignalErrors71, SignalErrors106, SignalNotLeaderFetch, SignalNotLeaderList,
 		SignalRebootstrap, SignalHeartbeat25, SignalOffsetCommit25, SignalGroupBeat25, SignalSyncGroup25,
 		SignalJoinGroup25, SignalHeartbeat27, SignalBeatFenced, SignalCommitFenced, SignalUnreleased, SignalCommit22, SignalCommit69, SignalGroupBeat69,
-		SignalWritesRefused,
+		SignalWritesRefused, SignalRequestErrors, SignalFailedLogins,
 	})
 }
 

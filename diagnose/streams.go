@@ -2,8 +2,8 @@ package diagnose
 
 import "cmp"
 
-// StreamsTopic is a topic without which a Kafka Streams application does not start, where
-// its group is of the streams protocol (KIP-1071).
+// StreamsTopic is a topic without which a Kafka Streams application does not start. Brokers
+// know them under the streams protocol (KIP-1071); for a classic group they are inferred.
 type StreamsTopic struct {
 	Topic string `json:"topic"`
 	// Role is one of the constants below.

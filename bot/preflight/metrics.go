@@ -81,6 +81,9 @@ func (f *findings) signals(site Site, e diagnose.Evidence) {
 	lost := map[string][]diagnose.Signal{}
 	for _, b := range e.Brokers {
 		for _, s := range diagnose.BrokerSignals() {
+			if s == diagnose.SignalFailedLogins {
+				continue // many clusters have no logins, and a client's log tells the same
+			}
 			m := b.Signals[s]
 			if b.Identity.Usable() && m.Status == diagnose.StatusNotExported && !slices.Contains(lost[m.Hint], s) && !replaced(b, s) {
 				lost[m.Hint] = append(lost[m.Hint], s)

@@ -88,7 +88,7 @@ func (c *collection) basicsSection() diagnose.Basics {
 		UnreadReading: c.unread.reading, Unread: c.unread.groups, UnreadMore: c.unread.more,
 	}
 	out.Partitions.Faulty = worstFirst(out.Partitions.Faulty, c.isAsked())
-	out.Absent = c.absent()
+	out.Absent, out.Silent, out.NoCoordinator = c.absent(), c.listSilentBrokers(), c.findMissingCoordinator()
 	if w := c.r.cfg.Watcher; w != nil {
 		w.remind(&out, c.q.At)
 	}

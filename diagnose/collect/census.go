@@ -51,7 +51,7 @@ type connected struct {
 // MSK (REPLICATION, REPLICATION_SECURE) give them.
 var internalListener = regexp.MustCompile(`(?i)^(controller|control_?plane|replication|inter_?broker)([-_:0-9].*)?$`)
 
-var fusedListener = regexp.MustCompile(`^kafka_server_socket_server_metrics_listener_(.+)_networkprocessor_([0-9]+)_connection_creation_total$`)
+var fusedListener = regexp.MustCompile(`^kafka_server_socket_server_metrics_listener_(.+)_networkprocessor_([0-9]+)_(?:connection_creation|failed_authentication)_total$`)
 
 // clientListener says whether a series is of a listener that clients use, by
 // its label or by the name in which jmx_exporter's kraft example fuses it.

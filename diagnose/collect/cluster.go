@@ -36,6 +36,7 @@ var brokerConfigs = []string{
 	"group.consumer.max.session.timeout.ms",
 	"group.consumer.heartbeat.interval.ms",
 	"offsets.topic.num.partitions",
+	offsetsReplicasConfig,
 	"replica.selector.class",
 }
 
@@ -50,6 +51,8 @@ type clusterFacts struct {
 type brokerSettings struct {
 	slots  diagnose.Setting
 	others map[string]diagnose.Setting
+	// reach says whether the broker answered at its advertised address.
+	reach diagnose.Reading
 }
 
 // readFacts asks every broker for its API versions and settings, and the
@@ -61,7 +64,8 @@ func (k *Kafka) readFacts(ctx context.Context, topo *topology, now func() time.T
 	}
 	var mu sync.Mutex
 	var wg together
-	for _, id := range topo.ids() {
+	for _, b := range topo.brokers {
+		id := b.ID
 		wg.Go(func() {
 			v, err := k.c.MaxVersions(ctx, id, now())
 			mu.Lock()
@@ -74,6 +78,7 @@ func (k *Kafka) readFacts(ctx context.Context, topo *topology, now func() time.T
 		})
 		wg.Go(func() {
 			s := k.readSettings(ctx, id, now)
+			s.reach = k.explainTimeout(ctx, b, s.slots.Reading)
 			mu.Lock()
 			defer mu.Unlock()
 			f.settings[id] = s

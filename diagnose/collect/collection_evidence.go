@@ -51,7 +51,8 @@ func (c *collection) clusterSection() diagnose.Cluster {
 }
 
 // brokers joins metadata, settings, metrics and demand. A question about a
-// group gets its coordinator only, any other all brokers: peers matter.
+// group gets its coordinator and the brokers that denied a client, any other all
+// brokers: peers matter.
 func (c *collection) brokers() []diagnose.Broker {
 	by := map[int32]*diagnose.Broker{}
 	for i := range c.prom.Brokers {
@@ -76,7 +77,7 @@ func (c *collection) brokers() []diagnose.Broker {
 	only := c.coordinatorOnly()
 	out := make([]diagnose.Broker, 0, len(by))
 	for id, b := range by {
-		if only != nil && id != *only {
+		if only != nil && id != *only && !hasDeniedClients(b) {
 			continue
 		}
 		b.Slots, b.Settings = c.settings(id)

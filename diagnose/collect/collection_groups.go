@@ -2,6 +2,7 @@ package collect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -157,6 +158,9 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 // for.
 func (c *collection) addLook(g *diagnose.Group, look *groupLook) {
 	g.Reading, g.LagReading, g.Streams = look.reading, look.lagReading, look.streams
+	if look.protocol == "classic" && !c.q.past {
+		g.Streams = c.findOutgrownTopics(look)
+	}
 	g.Coordinator = look.coordinator
 	if look.protocol != "" {
 		g.Protocol = look.protocol
@@ -231,7 +235,11 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 			return r
 		}
 	}
-	_, broker, ok := offsetsPartition(c.topo, id)
+	partition, broker, ok := offsetsPartition(c.topo, id)
+	if c.topo.topics[offsetsTopic] != nil && broker < 0 {
+		return diagnose.Reading{Status: diagnose.StatusUnreachable, AsOf: c.topo.at, Source: srcMetadata,
+			Error: fmt.Sprintf("it has no coordinator: %s-%d has no leader", offsetsTopic, partition)}
+	}
 	if !ok && len(c.topo.brokers) > 0 {
 		broker = c.topo.brokers[0].ID
 	}
@@ -239,8 +247,12 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 	if err == nil && len(resp.Groups) > 0 {
 		err = kerr.ErrorForCode(resp.Groups[0].ErrorCode)
 	}
-	if err != nil {
-		if f := kafkaFailure(err, needGroup(id)); f.status == diagnose.StatusForbidden {
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		c.sweep.coordinatorLoading.Store(errors.Is(err, kerr.CoordinatorLoadInProgress) || errors.Is(err, kerr.CoordinatorNotAvailable))
+		// Only the coordinator can say that there is no such group. Where an ACL hides which
+		// broker that is, it may be one that is offline.
+		askedCoordinator := ok && !errors.Is(err, kerr.NotCoordinator)
+		if f := kafkaFailure(err, needGroup(id)); askedCoordinator || len(c.topo.absent) > 0 || f.status == diagnose.StatusForbidden {
 			return f.reading(srcDescribe, c.now())
 		}
 	}

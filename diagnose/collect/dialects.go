@@ -37,8 +37,7 @@ type dialect struct {
 	witness string
 	// scale converts a series to the signal's unit, by metric name.
 	scale map[string]float64
-	// beanLabels are label names besides the usual ones that come from the beans,
-	// not from the scrape.
+	// beanLabels are what an unknown exporter calls the labels request and error, in that order.
 	beanLabels []string
 	// census selects the connections by client library, "" = not exported.
 	census string
@@ -65,8 +64,19 @@ const (
 
 // dialects is the table, most specific first.
 func dialects() []dialect {
-	return []dialect{
+	all := []dialect{
 		strimzi(), jmxExamples(), jmxNone(), confluent(), grafana(), bitnami(), metricsReporter(),
+	}
+	for _, d := range all {
+		d.addFailedLogins()
+	}
+	return all
+}
+
+// addFailedLogins derives the signal from another attribute of the same bean.
+func (d dialect) addFailedLogins() {
+	for _, s := range d.signals[diagnose.SignalConnectionsMade] {
+		d.signals[diagnose.SignalFailedLogins] = append(d.signals[diagnose.SignalFailedLogins], strings.Replace(s, "connection_creation", "failed_authentication", 1))
 	}
 }
 
@@ -104,6 +114,8 @@ func errorSignals() []errorSignal {
 		{diagnose.SignalBeatFenced, "Heartbeat", "FENCED_INSTANCE_ID"},
 		{diagnose.SignalCommitFenced, "OffsetCommit", "FENCED_INSTANCE_ID"},
 		{diagnose.SignalUnreleased, "ConsumerGroupHeartbeat", "UNRELEASED_INSTANCE_ID"},
+		// Every name but NONE, which is the shortest: selectors with != can't be merged.
+		{diagnose.SignalRequestErrors, "(.+)", "(.{5,})"},
 		{diagnose.SignalWritesRefused, "Produce", "(" + strings.Join([]string{
 			"MESSAGE_TOO_LARGE", "RECORD_LIST_TOO_LARGE", "INVALID_RECORD", "CORRUPT_MESSAGE", "INVALID_TIMESTAMP", "POLICY_VIOLATION",
 			"TOPIC_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED", "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
@@ -112,9 +124,9 @@ func errorSignals() []errorSignal {
 	}
 }
 
-// is matches a label with a name, or with one of several.
+// is matches a label with a name, or with a pattern in brackets.
 func is(label, names string) string {
-	if strings.Contains(names, "|") {
+	if strings.Contains(names, "(") {
 		return fmt.Sprintf("%s=~%q", label, names)
 	}
 	return fmt.Sprintf("%s=%q", label, names)
@@ -176,7 +188,7 @@ func jmxNone() dialect {
 		},
 	}
 	for _, e := range errorSignals() {
-		d.signals[e.signal] = []string{fmt.Sprintf(requests+`Count{name="ErrorsPerSec",request=%q,%s}`, e.request, is("error", e.error))}
+		d.signals[e.signal] = []string{fmt.Sprintf(requests+`Count{name="ErrorsPerSec",%s,%s}`, is("request", e.request), is("error", e.error))}
 	}
 	for s, r := range requestSignals() {
 		d.signals[s] = []string{fmt.Sprintf(requests+`Count{name="RequestsPerSec",request=%q}`, r)}
@@ -207,7 +219,7 @@ func ruled() dialect {
 		auxController:                   {"kafka_controller_kafkacontroller_activecontrollercount"},
 	}
 	for _, e := range errorSignals() {
-		d.signals[e.signal] = []string{fmt.Sprintf(requests+`errors_total{request=%q,%s}`, e.request, is("error", e.error))}
+		d.signals[e.signal] = []string{fmt.Sprintf(requests+`errors_total{%s,%s}`, is("request", e.request), is("error", e.error))}
 	}
 	for s, r := range requestSignals() {
 		d.signals[s] = []string{fmt.Sprintf(requests+`requests_total{request=%q}`, r)}

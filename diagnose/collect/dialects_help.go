@@ -264,6 +264,8 @@ func (h helpIndex) dialect(l labelled) dialect {
 	h.requests(&d, l, put)
 	sockets := mbean{"kafka.server", "null", "socket-server-metrics", "connection-creation-total"}
 	put(diagnose.SignalConnectionsMade, sockets, each(h.of(sockets), `listener=~".+"`))
+	sockets.attribute = "failed-authentication-total"
+	put(diagnose.SignalFailedLogins, sockets, each(h.of(sockets), `listener=~".+"`))
 	sockets.attribute = "connections"
 	if names := h.of(sockets); len(names) > 0 {
 		d.census = with(names[0], `listener=~".+"`)

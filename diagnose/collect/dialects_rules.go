@@ -22,7 +22,7 @@ func perSec() dialect {
 		"kafka_server_socketservermetrics_connection_creation", "kafka_server_socketservermetrics_connection_creation_total",
 	}
 	for _, e := range errorSignals() {
-		d.signals[e.signal] = []string{fmt.Sprintf(requests+`errorspersec{request=%q,%s}`, e.request, is("error", e.error))}
+		d.signals[e.signal] = []string{fmt.Sprintf(requests+`errorspersec{%s,%s}`, is("request", e.request), is("error", e.error))}
 	}
 	for s, r := range requestSignals() {
 		d.signals[s] = []string{fmt.Sprintf(requests+`requestspersec{request=%q}`, r)}
@@ -127,7 +127,7 @@ func metricsReporter() dialect {
 	d.signals[diagnose.SignalConnectionsMade] = []string{"kafka_server_socket_server_metrics_connection_creation"}
 	d.signals[auxAppInfo] = []string{"kafka_server_app_info_start_time_ms"}
 	for _, e := range errorSignals() {
-		d.signals[e.signal] = []string{fmt.Sprintf(requests+`errorspersec_total{request=%q,%s}`, e.request, is("error", e.error))}
+		d.signals[e.signal] = []string{fmt.Sprintf(requests+`errorspersec_total{%s,%s}`, is("request", e.request), is("error", e.error))}
 	}
 	for s, r := range requestSignals() {
 		d.signals[s] = []string{fmt.Sprintf(requests+`requestspersec_total{request=%q}`, r)}

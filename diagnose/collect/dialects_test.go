@@ -440,7 +440,7 @@ func TestTableIsComplete(t *testing.T) {
 	mean := []diagnose.Signal{diagnose.SignalFetchBytesMean}
 	missing := map[string][]diagnose.Signal{
 		"jmx-none": nil, "jmx-examples": mean, "strimzi": mean, "confluent": mean, "grafana": mean, "strimzi-metrics-reporter": mean,
-		"bitnami": {diagnose.SignalConnectionsMade, diagnose.SignalFetchBytesMean, diagnose.SignalFetchBytesP50, diagnose.SignalFetchBytesP99, diagnose.SignalHeartbeatP99},
+		"bitnami": {diagnose.SignalConnectionsMade, diagnose.SignalFailedLogins, diagnose.SignalFetchBytesMean, diagnose.SignalFetchBytesP50, diagnose.SignalFetchBytesP99, diagnose.SignalHeartbeatP99},
 	}
 	for _, d := range dialects() {
 		var lacks []diagnose.Signal

@@ -65,7 +65,7 @@ func (c *collection) noGroup(id string) diagnose.Reading {
 		return skipped("the group was not read")
 	}
 	g := c.groups[i]
-	if g.Status != diagnose.StatusEmpty {
+	if g.Status != diagnose.StatusEmpty || c.findMissingCoordinator() != nil {
 		return ok(srcMetadata, c.topo.at)
 	}
 	r := g.Reading

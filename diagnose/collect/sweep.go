@@ -6,6 +6,7 @@ import (
 	"sort"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -57,10 +58,12 @@ type listedGroup struct {
 // sweep is the result: what was listed, what was described, and how each
 // broker answered.
 type sweep struct {
-	at      time.Time
-	topo    *topology
-	brokers []brokerSweep // by id
-	groups  map[string]*groupLook
+	// coordinatorLoading says that an unlisted group was asked for, and its coordinator was not ready.
+	coordinatorLoading atomic.Bool
+	at                 time.Time
+	topo               *topology
+	brokers            []brokerSweep // by id
+	groups             map[string]*groupLook
 	// requests is the number of requests that it took, retries left out.
 	requests int
 }

@@ -138,6 +138,12 @@ func telling(m model.Metric, l lookup) map[string]string {
 		delete(out, model.MetricNameLabel)
 		out["listener"], out["networkProcessor"] = f[1], f[2]
 	}
+	for i, name := range l.beanLabels {
+		if v, ok := out[name]; ok {
+			delete(out, name)
+			out[[]string{"request", "error"}[i]] = v
+		}
+	}
 	unfuse(out)
 	for _, n := range []string{"instance", "pod"} {
 		if v := m[model.LabelName(n)]; v != "" {

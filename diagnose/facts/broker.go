@@ -198,7 +198,7 @@ func (b *Broker) Cite(s diagnose.Signal, value string) diagnose.Citation {
 // a sibling means zero.
 func lazy(s diagnose.Signal) bool {
 	switch s {
-	case diagnose.SignalEvictions, diagnose.SignalConnectionsMade, diagnose.SignalFetchBytesMean, diagnose.SignalFetchBytesP50, diagnose.SignalFetchBytesP99, diagnose.SignalErrorsAny:
+	case diagnose.SignalEvictions, diagnose.SignalConnectionsMade, diagnose.SignalFailedLogins, diagnose.SignalFetchBytesMean, diagnose.SignalFetchBytesP50, diagnose.SignalFetchBytesP99, diagnose.SignalErrorsAny:
 		return false
 	default:
 		return true
@@ -214,6 +214,13 @@ func (b *Broker) Counter(s diagnose.Signal) Counter {
 	c := newCounter(m, b.Scrapes, asked && lazy(s) && b.errorsVisible())
 	b.counters[s] = c
 	return c
+}
+
+// CounterWhere follows some of the series of a counter signal.
+func (b *Broker) CounterWhere(s diagnose.Signal, keep func(diagnose.Series) bool) Counter {
+	m := b.Signals[s]
+	m.Series = slices.DeleteFunc(slices.Clone(m.Series), func(x diagnose.Series) bool { return !keep(x) })
+	return newCounter(m, b.Scrapes, false)
 }
 
 // errorsVisible says that error counting is visible: some error counter of the

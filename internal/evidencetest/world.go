@@ -206,7 +206,7 @@ func (s synth) broker(spec BrokerSpec) diagnose.Broker {
 	}
 	for _, sig := range diagnose.BrokerSignals() {
 		// The cases are older than these signals; those about them say so.
-		if (sig == diagnose.SignalWritesRefused || slices.Contains(diagnose.LostStateSignals[:], sig)) && spec.Events[sig] == nil {
+		if (sig == diagnose.SignalWritesRefused || sig == diagnose.SignalRequestErrors || sig == diagnose.SignalFailedLogins || slices.Contains(diagnose.LostStateSignals[:], sig)) && spec.Events[sig] == nil {
 			continue
 		}
 		b.Signals[sig] = diagnose.Metric{Reading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: T0, Source: "prometheus: " + string(sig)}}

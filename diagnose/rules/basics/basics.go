@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -35,7 +36,7 @@ func touches(f *facts.Facts, parts []diagnose.FaultyPartition) bool {
 	}
 	topics := askedTopics(f)
 	return slices.ContainsFunc(parts, func(p diagnose.FaultyPartition) bool {
-		return topics[p.Topic] && (t.Group == "" || leaderless(p)) || t.Broker != nil && slices.Contains(p.Replicas, *t.Broker)
+		return topics[p.Topic] && (t.Group == "" || health.IsLeaderless(p)) || t.Broker != nil && slices.Contains(p.Replicas, *t.Broker)
 	})
 }
 
@@ -71,51 +72,6 @@ func askedTopics(f *facts.Facts) map[string]bool {
 		}
 	}
 	return out
-}
-
-// absent says whether a broker is missing from the cluster.
-func absent(f *facts.Facts, id int32) bool {
-	return slices.ContainsFunc(f.Evidence.Basics.Absent, func(a diagnose.AbsentBroker) bool { return a.ID == id })
-}
-
-// faulty picks the partitions that stand out and fit.
-func faulty(f *facts.Facts, fits func(p diagnose.FaultyPartition) bool) []diagnose.FaultyPartition {
-	var out []diagnose.FaultyPartition
-	for _, p := range f.Evidence.Basics.Partitions.Faulty {
-		if fits(p) {
-			out = append(out, p)
-		}
-	}
-	return out
-}
-
-func leaderless(p diagnose.FaultyPartition) bool { return p.Leader < 0 }
-
-// refuses says that writes with acks=all are refused. A topic with fewer copies than
-// min.insync.replicas needs only those that it has (measured on 3.9.2 and 4.4.0).
-func refuses(p diagnose.FaultyPartition) bool {
-	return !leaderless(p) && len(p.InSync) < min(p.MinInSync, len(p.Replicas))
-}
-
-// lacking are the brokers whose copy is not in sync.
-func lacking(p diagnose.FaultyPartition) []int32 {
-	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return slices.Contains(p.InSync, id) })
-}
-
-// lacksAbsent says that a copy is missing because its broker is away. Without a leader
-// the last copy in sync may be the one that is away (seen on 3.9.2).
-func lacksAbsent(f *facts.Facts, p diagnose.FaultyPartition) bool {
-	if leaderless(p) {
-		return slices.ContainsFunc(p.Replicas, func(a0 int32) bool { return absent(f, a0) })
-	}
-	return slices.ContainsFunc(lacking(p), func(a0 int32) bool { return absent(f, a0) })
-}
-
-// dueToAbsent counts what is due to brokers that are away: all of a kind, less those
-// that are known to have another reason.
-func dueToAbsent(f *facts.Facts, all int, kind func(diagnose.FaultyPartition) bool) int {
-	own := faulty(f, func(p diagnose.FaultyPartition) bool { return kind(p) && !lacksAbsent(f, p) })
-	return max(0, all-len(own))
 }
 
 // faultyNames writes "payments-2, payments-5 and 2 more". all counts those that

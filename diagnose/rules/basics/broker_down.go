@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -28,38 +29,25 @@ func brokerDownRule() facts.Rule {
 			{Name: "restarting", Unit: diagnose.UnitText, Meaning: "yes when it may just be restarting, else no"},
 			{Name: "back_by", Unit: diagnose.UnitTime, Meaning: "when a restart should be over", Optional: true},
 		},
-	}, Judge: judgeBrokerDown}
+	}, Judge: judgeBrokerDown, Signs: []diagnose.SignKind{diagnose.SignUnreachable, diagnose.SignLeaderless, diagnose.SignUnderReplicated, diagnose.SignNoCoordinator}}
 }
 
-// restartTime is how long a broker may be away before it counts as down. A clean
-// restart takes 10 to 60 s; a long log recovery is worth a look.
-const restartTime = 2 * time.Minute
-
 func judgeBrokerDown(f *facts.Facts) []diagnose.Outcome {
-	// Evidence from before the basics knows it only of the broker that was asked for.
-	if id := f.Evidence.Target.Broker; id != nil && f.Evidence.TargetReading.Status == diagnose.StatusUnreachable && !absent(f, *id) {
-		return []diagnose.Outcome{brokersDown(f, []diagnose.AbsentBroker{{ID: *id}})}
+	if offline := health.OfflineBrokers(f); len(offline) > 0 && !Unreachable(f.Evidence) {
+		return []diagnose.Outcome{brokersDown(f, offline)}
 	}
-	return oneBasic(f, f.Evidence.Basics.Partitions.Reading, func() diagnose.Outcome {
-		if len(f.Evidence.Basics.Absent) == 0 {
-			return diagnose.Excluded("every broker is there")
-		}
-		return brokersDown(f, f.Evidence.Basics.Absent)
-	})
+	return oneBasic(f, f.Evidence.Basics.Partitions.Reading, func() diagnose.Outcome { return diagnose.Excluded("every broker is there") })
 }
 
 func brokersDown(f *facts.Facts, away []diagnose.AbsentBroker) diagnose.Outcome {
-	parts := f.Evidence.Basics.Partitions
-	parts.Leaderless = dueToAbsent(f, parts.Leaderless, leaderless)
-	parts.BelowMin = dueToAbsent(f, parts.BelowMin, refuses)
-	parts.UnderReplicated = dueToAbsent(f, parts.UnderReplicated, func(p diagnose.FaultyPartition) bool { return !leaderless(p) && len(lacking(p)) > 0 })
-	hurt := faulty(f, func(a0 diagnose.FaultyPartition) bool { return lacksAbsent(f, a0) })
-	since := slices.MinFunc(away, func(x, y diagnose.AbsentBroker) int { return x.LastSeen.Compare(y.LastSeen) }).LastSeen
+	parts := health.CountOfflineCost(f)
+	hurt := health.FaultyPartitions(f, func(a0 diagnose.FaultyPartition) bool { return health.HasOfflineReplica(f, a0) })
+	since := health.OfflineSince(away)
 	known, gone := !since.IsZero(), f.At().Sub(since)
-	young := known && gone < restartTime
+	young := health.MayBeRestarting(f, away)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: SubjectCluster(f), Provisional: young, NextLookSeconds: diagnose.DefaultNextLook,
-		Aside: !touches(f, hurt) && !slices.ContainsFunc(away, func(a diagnose.AbsentBroker) bool { return asksForBroker(f, a.ID) }), Urgency: diagnose.Today,
+		Aside: !touches(f, hurt) && !slices.ContainsFunc(away, func(a diagnose.AbsentBroker) bool { return asksForBroker(f, a.ID) }), Urgency: health.OfflineUrgency(f, away),
 		Facts: []diagnose.Fact{
 			diagnose.FactText("brokers", brokerIDs(away)), diagnose.FactText("broker", fmt.Sprint(away[0].ID)),
 			diagnose.FactYes("restarting", young),
@@ -74,9 +62,6 @@ func brokersDown(f *facts.Facts, away []diagnose.AbsentBroker) diagnose.Outcome 
 	if !known {
 		o.Missing = append(o.Missing, "since when it is away")
 	}
-	if parts.Leaderless+parts.BelowMin > 0 || heldBack(f) || leaderlessControllers(f) {
-		o.Urgency = diagnose.ActNow
-	}
 	who, is := "Broker "+brokerIDs(away), "is"
 	o.Past = who + " was down"
 	if len(away) > 1 {
@@ -84,24 +69,15 @@ func brokersDown(f *facts.Facts, away []diagnose.AbsentBroker) diagnose.Outcome 
 		o.Past = who + " were down"
 	}
 	o.Headline = who + " " + is + " down" + costWords(parts)
-	if o.Urgency == diagnose.Today && (young || !holdsPartitions(away)) {
-		o.Urgency = diagnose.CanWait
-	}
 	if young {
-		o.Facts = append(o.Facts, diagnose.FactTime("back_by", since.Add(restartTime)))
+		o.Facts = append(o.Facts, diagnose.FactTime("back_by", since.Add(health.RestartTime)))
 		o.Headline = who + " " + is + " away and may be restarting"
-		o.Decides = "whether it is back by " + say.Clock(since.Add(restartTime))
-		o.NextLookSeconds = max(15, int((restartTime-gone)/time.Second)+1)
+		o.Decides = "whether it is back by " + say.Clock(since.Add(health.RestartTime))
+		o.NextLookSeconds = max(15, int((health.RestartTime-gone)/time.Second)+1)
 	}
 	o.Summary = downMeans(f, parts)
 	o.Citations = downCitations(f, away, hurt)
 	return o
-}
-
-// holdsPartitions says that one of them has copies. One without may have been taken out
-// on purpose.
-func holdsPartitions(away []diagnose.AbsentBroker) bool {
-	return slices.ContainsFunc(away, func(a diagnose.AbsentBroker) bool { return a.Partitions > 0 })
 }
 
 func brokerIDs(away []diagnose.AbsentBroker) string {
@@ -130,11 +106,13 @@ func costWords(p diagnose.Partitions) string {
 func downMeans(f *facts.Facts, p diagnose.Partitions) string {
 	var out []string
 	if p.Leaderless > 0 {
-		due := faulty(f, func(p diagnose.FaultyPartition) bool { return leaderless(p) && lacksAbsent(f, p) })
+		due := health.FaultyPartitions(f, func(p diagnose.FaultyPartition) bool { return health.IsLeaderless(p) && health.HasOfflineReplica(f, p) })
 		out = append(out, "Nobody can read or write "+faultyNames(due, p.Leaderless)+".")
 	}
 	if p.BelowMin > 0 {
-		due := faulty(f, func(p diagnose.FaultyPartition) bool { return refuses(p) && lacksAbsent(f, p) })
+		due := health.FaultyPartitions(f, func(p diagnose.FaultyPartition) bool {
+			return health.IsUnderMinISR(p) && health.HasOfflineReplica(f, p)
+		})
 		why := ""
 		if len(due) > 0 && !slices.ContainsFunc(due, func(p diagnose.FaultyPartition) bool { return p.MinInSync < len(p.Replicas) }) {
 			why = ": min.insync.replicas wants all" // so each restart stops them
@@ -149,9 +127,9 @@ func downMeans(f *facts.Facts, p diagnose.Partitions) string {
 		out = append(out, fmt.Sprintf(words, say.Plural(p.UnderReplicated, "partition is", "partitions are")))
 	}
 	switch {
-	case len(out) == 0 && heldBack(f):
+	case len(out) == 0 && health.QuorumSilent(f):
 		return "Nobody says who leads the controllers. Without one, nobody takes its partitions over."
-	case len(out) == 0 && leaderlessControllers(f):
+	case len(out) == 0 && health.QuorumLeaderless(f):
 		return "Nobody can take its partitions over until a controller leads."
 	case len(out) == 0:
 		return "No partition is hurt. If nobody took it out, start it."

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -22,32 +23,20 @@ func controllerTroubleRule() facts.Rule {
 			{Name: "missing", Unit: diagnose.UnitText, Meaning: "what has to elect a controller and hasn't: quorum (KRaft) or ZooKeeper", Optional: true},
 			{Name: "behind", Unit: diagnose.UnitText, Meaning: "ids of those that lag", Optional: true},
 		},
-	}, Judge: judgeControllerTrouble}
-}
-
-// heldBack says that brokers answer, but not who leads the controllers.
-func heldBack(f *facts.Facts) bool {
-	c := f.Evidence.Basics.Controllers
-	return c.Quorum && c.Status == diagnose.StatusTimeout && f.Evidence.Cluster.Usable()
-}
-
-// leaderlessControllers says that Kafka names nobody who leads the controllers.
-func leaderlessControllers(f *facts.Facts) bool {
-	c := f.Evidence.Basics.Controllers
-	return c.OK() && c.Leader < 0
+	}, Judge: judgeControllerTrouble, Signs: []diagnose.SignKind{diagnose.SignNoController}}
 }
 
 func judgeControllerTrouble(f *facts.Facts) []diagnose.Outcome {
 	c := f.Evidence.Basics.Controllers
 	// A broker that is away can swallow the question as well: then nobody knows.
-	if heldBack(f) && len(f.Evidence.Basics.Absent) == 0 {
+	if health.QuorumSilent(f) && len(f.Evidence.Basics.Absent) == 0 {
 		return []diagnose.Outcome{missingController(f, "all brokers answer, but hold back the question who leads the controllers")}
 	}
 	return oneBasic(f, c.Reading, func() diagnose.Outcome {
 		if c.Leader < 0 {
 			return missingController(f, "no controller is named as the leader")
 		}
-		late := slices.DeleteFunc(slices.Clone(c.Voters), func(v diagnose.Voter) bool { return !v.Late(f.At()) || absent(f, v.ID) })
+		late := slices.DeleteFunc(slices.Clone(c.Voters), func(v diagnose.Voter) bool { return !v.Late(f.At()) || health.IsOffline(f, v.ID) })
 		if len(late) == 0 {
 			return diagnose.Excluded("controller %d leads", c.Leader)
 		}

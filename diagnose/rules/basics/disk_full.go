@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -27,59 +28,7 @@ func diskFullRule() facts.Rule {
 			{Name: "dir", Unit: diagnose.UnitText, Meaning: "the log directory"},
 			{Name: "state", Unit: diagnose.UnitText, Meaning: "given up (the directory, by its broker), stopped its broker, or filling"},
 		},
-	}, Judge: judgeDiskFull, Covers: diskCovers}
-}
-
-const (
-	// diskTight is the share of a disk under which it counts as full: a broker
-	// needs room for its next segments, and stops at the first write that fails.
-	diskTight = 0.02
-	// diskScarce is the share under which somebody should look in any case (the alert
-	// KafkaDiskFull has the same), diskLow where the pace is not known.
-	diskScarce = 0.05
-	diskLow    = 0.10
-	// diskPace is the shortest watch whose pace is believed, diskAhead how far ahead
-	// anybody needs to care.
-	diskPace  = 10 * time.Minute
-	diskAhead = 24 * time.Hour
-)
-
-// tight says that a disk is full, or so nearly that the next segment may not fit.
-func tight(d diagnose.Disk) bool {
-	return d.Failed || d.Total > 0 && d.Usable >= 0 && float64(d.Usable) < diskTight*float64(d.Total)
-}
-
-// low says that little is free, or less than usual and it may be gone within a day.
-func low(d diagnose.Disk) bool {
-	if d.Total <= 0 || d.Usable < 0 {
-		return false
-	}
-	free := float64(d.Usable) / float64(d.Total)
-	_, filling := fullIn(d)
-	return free < diskScarce || free < diskLow && (filling || !paced(d))
-}
-
-// paced says that the disk was watched for long enough to know its pace.
-func paced(d diagnose.Disk) bool { return d.Before != nil && d.AsOf.Sub(d.Before.At) >= diskPace }
-
-// fullIn is the time until a disk is full at the pace since the earlier look.
-func fullIn(d diagnose.Disk) (time.Duration, bool) {
-	if d.Before == nil || d.Usable < 0 || d.Before.Usable <= d.Usable || !d.AsOf.After(d.Before.At) {
-		return 0, false
-	}
-	perSecond := float64(d.Before.Usable-d.Usable) / d.AsOf.Sub(d.Before.At).Seconds()
-	left := float64(d.Usable) / perSecond
-	if left > diskAhead.Seconds() {
-		return 0, false
-	}
-	return time.Duration(left * float64(time.Second)), true
-}
-
-// stopped says that a broker that went away had no room left. Disks are looked at once a
-// minute or less, so the last look may be from shortly before.
-func stopped(a diagnose.AbsentBroker, d diagnose.Disk) bool {
-	left, filling := fullIn(d)
-	return tight(d) || filling && !a.LastSeen.IsZero() && d.AsOf.Add(left).Before(a.LastSeen.Add(restartTime))
+	}, Judge: judgeDiskFull, Covers: diskCovers, Signs: []diagnose.SignKind{diagnose.SignDisk, diagnose.SignUnreachable, diagnose.SignLeaderless, diagnose.SignUnderReplicated, diagnose.SignNoCoordinator}}
 }
 
 func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
@@ -88,17 +37,14 @@ func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
 	}
 	var out []diagnose.Outcome
 	for i, d := range f.Evidence.Basics.Disks {
-		left, filling := fullIn(d)
-		soon := filling && paced(d) && d.Before.Foretells(d)
-		if !soon {
-			left = 0
-		}
-		if tight(d) || low(d) || soon {
-			out = append(out, diskOutcome(f, d, left, false, fmt.Sprintf("basics.disks[%d]", i)))
+		if s, ok := health.MeasureDisk(d); ok {
+			o := diskOutcome(f, d, max(0, s.Due.Sub(d.AsOf)), false, fmt.Sprintf("basics.disks[%d]", i))
+			o.Urgency = s.Urgency
+			out = append(out, o)
 		}
 	}
 	for i, a := range f.Evidence.Basics.Absent {
-		if j := slices.IndexFunc(a.Disks, func(a0 diagnose.Disk) bool { return stopped(a, a0) }); j >= 0 {
+		if j := slices.IndexFunc(a.Disks, func(a0 diagnose.Disk) bool { return health.RanOutOfDisk(a, a0) }); j >= 0 {
 			out = append(out, diskOutcome(f, a.Disks[j], 0, true, fmt.Sprintf("basics.absent[%d].disks[%d]", i, j)))
 		}
 	}
@@ -134,18 +80,17 @@ func diskOutcome(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool,
 	case d.Failed:
 		o.Headline = who + " has lost a log directory"
 		o.Summary = "It gave " + d.Dir + " up after a disk error. The partitions there are one copy short, or have no leader."
-	case tight(d):
+	case health.IsDiskFull(d):
 		o.Headline = who + "'s disk is full"
 		o.Summary = "Only " + free + ". At the first write that fails, the broker stops."
 	case left > 0:
 		o.Headline = fmt.Sprintf("%s's disk will be full in %s", who, say.Ago(left))
 		o.Summary = "It has " + free + ", and it keeps filling. A full disk stops the broker."
 	default:
-		o.Urgency = diagnose.Today
 		o.Headline = who + "'s disk is nearly full"
 		o.Summary = "Only " + free + ". At the first write that fails, the broker stops."
 	}
-	if !down && !tight(d) && f.Evidence.Target.Group != "" {
+	if !down && !health.IsDiskFull(d) && f.Evidence.Target.Group != "" {
 		o.Aside = true // no group notices yet
 	}
 	words := d.Dir
@@ -178,7 +123,7 @@ func diskCovers(f *facts.Facts, cause, symptom diagnose.Finding) bool {
 	b := f.Evidence.Basics
 	failed := slices.ContainsFunc(b.Disks, func(d diagnose.Disk) bool { return d.Failed && facts.OfBroker(d.Broker) == cause.Subject })
 	return failed && symptom.Class != diagnose.BrokerDown && !slices.ContainsFunc(b.Partitions.Faulty, func(p diagnose.FaultyPartition) bool {
-		return !slices.ContainsFunc(lacking(p), func(id int32) bool { return facts.OfBroker(id) == cause.Subject })
+		return !slices.ContainsFunc(health.OutOfSync(p), func(id int32) bool { return facts.OfBroker(id) == cause.Subject })
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -17,14 +18,14 @@ func partitionsOfflineRule() facts.Rule {
 		Provides: []diagnose.FactSpec{
 			{Name: "broker", Unit: diagnose.UnitText, Meaning: "a broker that has the last copy in sync", Optional: true},
 		},
-	}, Judge: judgePartitionsOffline}
+	}, Judge: judgePartitionsOffline, Signs: []diagnose.SignKind{diagnose.SignLeaderless, diagnose.SignNoCoordinator}}
 }
 
 func judgePartitionsOffline(f *facts.Facts) []diagnose.Outcome {
 	p := f.Evidence.Basics.Partitions
 	return oneBasic(f, p.Reading, func() diagnose.Outcome {
-		all := faulty(f, leaderless)
-		own := slices.DeleteFunc(slices.Clone(all), func(a0 diagnose.FaultyPartition) bool { return lacksAbsent(f, a0) })
+		all := health.FaultyPartitions(f, health.IsLeaderless)
+		own := slices.DeleteFunc(slices.Clone(all), func(a0 diagnose.FaultyPartition) bool { return health.HasOfflineReplica(f, a0) })
 		switch {
 		case p.Leaderless == 0:
 			return diagnose.Excluded("every partition has a leader")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -25,22 +26,20 @@ func underReplicatedRule() facts.Rule {
 			{Name: "broker", Unit: diagnose.UnitText, Meaning: "the broker whose copies lag most often", Optional: true},
 			{Name: "moving", Unit: diagnose.UnitText, Meaning: "yes when a reassignment copies them, else no"},
 		},
-	}, Judge: judgeUnderReplicated}
+	}, Judge: judgeUnderReplicated, Signs: []diagnose.SignKind{diagnose.SignUnderReplicated}}
 }
 
 func judgeUnderReplicated(f *facts.Facts) []diagnose.Outcome {
 	p := f.Evidence.Basics.Partitions
 	return oneBasic(f, p.Reading, func() diagnose.Outcome {
-		own := faulty(f, func(p diagnose.FaultyPartition) bool {
-			return !leaderless(p) && !lacksAbsent(f, p) && (len(lacking(p)) > 0 || refuses(p))
-		})
+		own := health.LaggingPartitions(f)
 		if len(own) == 0 {
 			if p.UnderReplicated > 0 {
 				return diagnose.Excluded("the copies that are not in sync are on a broker that is down")
 			}
 			return diagnose.Excluded("every copy is in sync")
 		}
-		refusing := slices.DeleteFunc(slices.Clone(own), func(p diagnose.FaultyPartition) bool { return !refuses(p) })
+		refusing := slices.DeleteFunc(slices.Clone(own), func(p diagnose.FaultyPartition) bool { return !health.IsUnderMinISR(p) })
 		if len(refusing) > 0 {
 			return writesRefused(f, own, refusing)
 		}
@@ -54,7 +53,6 @@ func judgeUnderReplicated(f *facts.Facts) []diagnose.Outcome {
 
 func writesRefused(f *facts.Facts, own, refusing []diagnose.FaultyPartition) diagnose.Outcome {
 	o := copiesOutcome(f, own, refusing)
-	o.Urgency = diagnose.ActNow
 	o.Headline = "Producers can't write to " + faultyNames(refusing, 0)
 	o.Past = "Producers couldn't write to " + faultyNames(refusing, 0)
 	p := refusing[0]
@@ -69,7 +67,6 @@ const lagTime = 2 * time.Minute
 
 func copiesLag(f *facts.Facts, own []diagnose.FaultyPartition) diagnose.Outcome {
 	o := copiesOutcome(f, own, own)
-	o.Urgency = diagnose.Today
 	since := f.Evidence.Basics.Partitions.Since
 	o.Provisional = since.IsZero() || f.At().Sub(since) < lagTime
 	if o.Provisional {
@@ -82,13 +79,11 @@ func copiesLag(f *facts.Facts, own []diagnose.FaultyPartition) diagnose.Outcome 
 		o.Headline = fmt.Sprintf("Broker %d falls behind on %s", id, say.Plural(len(own), "partition", "partitions"))
 		o.Summary = "Everything still works, but " + say.Plural(len(own), "partition is", "partitions are") + " one copy short."
 	}
-	if one := slices.DeleteFunc(slices.Clone(own), func(p diagnose.FaultyPartition) bool { return len(p.InSync) > 1 || len(p.Replicas) < 3 }); len(one) > 0 {
-		o.Urgency = diagnose.ActNow
+	if one := slices.DeleteFunc(slices.Clone(own), func(p diagnose.FaultyPartition) bool { return !health.HasOneReplicaLeft(p) }); len(one) > 0 {
 		o.Headline = say.Plural(len(one), "partition has", "partitions have") + " one good copy left"
 		o.Summary = "Reading and writing go on. If the broker with that copy stops, they stop too."
 	}
 	if own[0].Moving {
-		o.Urgency = diagnose.CanWait
 		o.Headline = say.Plural(len(own), "partition is", "partitions are") + " being moved"
 		o.Summary = "Somebody is moving copies to other brokers. Reading and writing go on."
 	}
@@ -99,7 +94,7 @@ func copiesLag(f *facts.Facts, own []diagnose.FaultyPartition) diagnose.Outcome 
 func copiesOutcome(f *facts.Facts, own, named []diagnose.FaultyPartition) diagnose.Outcome {
 	p := named[0]
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: SubjectCluster(f), Aside: !touches(f, own), NextLookSeconds: diagnose.DefaultNextLook,
+		Answer: diagnose.Yes, Subject: SubjectCluster(f), Urgency: health.LaggingUrgency(own), Aside: !touches(f, own), NextLookSeconds: diagnose.DefaultNextLook,
 		Citations: []diagnose.Citation{citeFaulty(f, named, fmt.Sprintf("%s-%d: %d of %d copies in sync, at least %d needed", p.Topic, p.Partition, len(p.InSync), len(p.Replicas), max(1, p.MinInSync)))},
 		Facts:     []diagnose.Fact{diagnose.FactYes("moving", p.Moving)},
 	}
@@ -114,7 +109,7 @@ func copiesOutcome(f *facts.Facts, own, named []diagnose.FaultyPartition) diagno
 func laggard(parts []diagnose.FaultyPartition) (int32, bool) {
 	n := map[int32]int{}
 	for _, p := range parts {
-		for _, id := range lacking(p) {
+		for _, id := range health.OutOfSync(p) {
 			n[id]++
 		}
 	}

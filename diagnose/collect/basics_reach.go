@@ -1,0 +1,86 @@
+package collect
+
+import (
+	"context"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+const offsetsReplicasConfig = "offsets.topic.replication.factor"
+
+// explainTimeout tells an address that takes no connection from a broker that takes one
+// and doesn't answer: a request times out on both.
+func (k *Kafka) explainTimeout(ctx context.Context, b BrokerInfo, r diagnose.Reading) diagnose.Reading {
+	if r.Status == diagnose.StatusTimeout && k.c.Dial(ctx, net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))) != nil && ctx.Err() == nil {
+		r.Status, r.Error = diagnose.StatusUnreachable, "the connection times out"
+	}
+	return r
+}
+
+// listSilentBrokers returns the listed brokers that answered neither ListGroups nor
+// DescribeConfigs. One slow request is not enough.
+func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
+	if c.kafkaDown() || c.q.past {
+		return nil
+	}
+	var out []diagnose.SilentBroker
+	deaf := c.deaf()
+	for _, b := range c.topo.brokers {
+		r := c.facts.settings[b.ID].reach
+		if _, failed := deaf[b.ID]; failed && (r.Status == diagnose.StatusTimeout || r.Status == diagnose.StatusUnreachable) {
+			out = append(out, diagnose.SilentBroker{Reading: r, ID: b.ID, Host: b.Host, Port: b.Port})
+		}
+	}
+	return out
+}
+
+// findMissingCoordinator says why the group asked about, or any group, has no coordinator.
+func (c *collection) findMissingCoordinator() *diagnose.MissingCoordinator {
+	if c.kafkaDown() || c.q.past || c.sweep.sweep == nil {
+		return nil
+	}
+	if c.topo.topics[offsetsTopic] == nil {
+		return c.checkOffsetsReplicas()
+	}
+	id := c.q.Target.Group
+	if id == "" || c.sweep.groups[id] != nil {
+		return nil
+	}
+	partition, leader, _ := offsetsPartition(c.topo, id)
+	switch {
+	case leader < 0:
+		return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorLeaderless, Partition: partition}
+	case c.sweep.coordinatorLoading.Load():
+		return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorLoading, Partition: partition}
+	}
+	return nil
+}
+
+// checkOffsetsReplicas finds a cluster too small to create __consumer_offsets. Where a group
+// is listed or a broker is offline, an ACL may merely hide the topic.
+func (c *collection) checkOffsetsReplicas() *diagnose.MissingCoordinator {
+	if len(c.sweep.groups) > 0 || len(c.topo.absent) > 0 || len(c.topo.brokers) == 0 || !c.listsReading().OK() {
+		return nil
+	}
+	replicas, err := strconv.Atoi(c.facts.settings[c.topo.brokers[0].ID].others[offsetsReplicasConfig].Value)
+	if err != nil || replicas <= len(c.topo.brokers) {
+		return nil
+	}
+	return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorUncreated, Replicas: replicas, Brokers: len(c.topo.brokers)}
+}
+
+// hasDeniedClients says that a broker has counted a failed authorization or login. A group's
+// fetches are denied by its partitions' leaders, not by its coordinator.
+func hasDeniedClients(b *diagnose.Broker) bool {
+	rose := func(s diagnose.Series) bool {
+		return len(s.Samples) > 0 && s.Samples[len(s.Samples)-1].V != s.Samples[0].V
+	}
+	return slices.ContainsFunc(b.Signals[diagnose.SignalFailedLogins].Series, rose) ||
+		slices.ContainsFunc(b.Signals[diagnose.SignalRequestErrors].Series, func(s diagnose.Series) bool {
+			return strings.HasSuffix(s.Labels["error"], "_AUTHORIZATION_FAILED")
+		})
+}

@@ -1,0 +1,52 @@
+package collect
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// findOutgrownTopics returns the internal topics of a stopped Kafka Streams application
+// that are smaller than its input has become. Under the classic protocol brokers don't know
+// the topology, so names and committed offsets have to tell.
+func (c *collection) findOutgrownTopics(g *groupLook) []diagnose.StreamsTopic {
+	if len(g.snapshot.Members) > 0 {
+		return nil
+	}
+	read := map[string]int{} // how many partitions a topic had while the group read it
+	for _, commit := range g.commits {
+		read[commit.Topic] = max(read[commit.Topic], int(commit.Partition)+1)
+	}
+	for _, source := range slices.Sorted(maps.Keys(read)) {
+		now := c.topo.count(source)
+		if now <= read[source] || c.isInternalTopic(g.id, source) {
+			continue
+		}
+		out := []diagnose.StreamsTopic{{Topic: source, Role: diagnose.StreamsSource, Partitions: now}}
+		for name, t := range c.topo.topics {
+			if len(t.parts) == read[source] && c.isInternalTopic(g.id, name) {
+				out = append(out, diagnose.StreamsTopic{Topic: name, Role: name[strings.LastIndex(name, "-")+1:], Partitions: len(t.parts), Needs: now})
+			}
+		}
+		if len(out) > 1 {
+			return out
+		}
+	}
+	return nil
+}
+
+// isInternalTopic knows a Streams application's topics by their names. Those of the
+// application orders-eu begin like those of orders.
+func (c *collection) isInternalTopic(group, topic string) bool {
+	if !strings.HasPrefix(topic, group+"-") || !strings.HasSuffix(topic, "-"+diagnose.StreamsChangelog) && !strings.HasSuffix(topic, "-"+diagnose.StreamsRepartition) {
+		return false
+	}
+	for i := len(group) + 1; i < len(topic); i++ {
+		if topic[i] == '-' && c.sweep.groups[topic[:i]] != nil {
+			return false
+		}
+	}
+	return true
+}
