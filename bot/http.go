@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -65,35 +66,37 @@ func (s *Server) healthy(w http.ResponseWriter, _ *http.Request) {
 // readiness is the last answer. It costs a write to the disk and anybody may ask,
 // so it holds for a second.
 type readiness struct {
-	mu  sync.Mutex
-	at  time.Time
-	bad []string
+	mu sync.Mutex
+	at time.Time
+	// bad makes the server unready; warnings don't.
+	bad, warnings []string
 }
 
 // ready: alerts can be stored and messages can go out.
 func (s *Server) ready(w http.ResponseWriter, r *http.Request) {
-	if bad := s.unready(r.Context()); len(bad) > 0 {
-		http.Error(w, strings.Join(bad, "\n"), http.StatusServiceUnavailable)
+	bad, warnings := s.unready(r.Context())
+	switch {
+	case len(bad) > 0:
+		http.Error(w, strings.Join(slices.Concat(bad, warnings), "\n"), http.StatusServiceUnavailable)
 		return
-	}
-	if !s.store.Leads() {
+	case !s.store.Leads():
 		_, _ = fmt.Fprintln(w, "ready, standing by: another replica works")
-		return
+	default:
+		_, _ = fmt.Fprintln(w, "ready")
 	}
-	_, _ = fmt.Fprintln(w, "ready")
 	// A wrong channel is no reason to keep alerts out: they are stored, and posted elsewhere
 	// or later.
-	for _, what := range s.closedChannels() {
+	for _, what := range warnings {
 		_, _ = fmt.Fprintln(w, "but: "+what)
 	}
 }
 
 // unready says what is wrong.
-func (s *Server) unready(ctx context.Context) []string {
+func (s *Server) unready(ctx context.Context) (bad, warnings []string) {
 	s.readiness.mu.Lock()
 	defer s.readiness.mu.Unlock()
 	if time.Since(s.readiness.at) < time.Second {
-		return s.readiness.bad
+		return s.readiness.bad, s.readiness.warnings
 	}
 	// Others read the answer too: it must not end with whoever asked first.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
@@ -104,8 +107,9 @@ func (s *Server) unready(ctx context.Context) []string {
 			s.readiness.bad = append(s.readiness.bad, c.Name+": "+err.Error())
 		}
 	}
+	s.readiness.warnings = slices.Concat(s.closedChannels(), s.describeUndelivered(ctx))
 	s.readiness.at = time.Now()
-	return s.readiness.bad
+	return s.readiness.bad, s.readiness.warnings
 }
 
 func (s *Server) ownChecks() []Check {

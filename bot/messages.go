@@ -71,7 +71,7 @@ func (b *batch) messages(ctx context.Context, tx *store.Tx, t *touched) error {
 // root shows the state in the root; waiting is true when the root was not
 // attempted yet.
 func (b *batch) root(ctx context.Context, tx *store.Tx, t *touched, th store.Thread) (waiting bool, err error) {
-	fresh := t.open || t.repost
+	fresh := t.open || t.repost && th.RootTS == "" // a repost may be asked for twice
 	if !fresh && !t.edit && th.RootTS != "" {
 		return false, nil // it is posted, and nothing in it has changed
 	}
@@ -79,31 +79,39 @@ func (b *batch) root(ctx context.Context, tx *store.Tx, t *touched, th store.Thr
 	if err != nil {
 		return false, err
 	}
-	if fresh {
-		if there, err := tx.Merge(ctx, t.st.ID, store.KindRoot, body, rank(t.st)); err != nil || there {
-			return true, err
-		}
-		if under, err := tx.Has(ctx, t.st.ID, store.KindRoot); err != nil || under {
-			return false, err
-		}
-		_, err := tx.Enqueue(ctx, store.Out{
-			Lane: postLane(th.Lane), Thread: t.st.ID, Kind: store.KindRoot, Body: body, Rank: rank(t.st), Created: b.now, Due: b.rootDue(t),
-		})
-		return true, err
-	}
 	if th.RootTS == "" {
 		there, err := tx.Merge(ctx, t.st.ID, store.KindRoot, body, rank(t.st))
 		if err != nil {
 			return false, err
 		}
 		if there {
-			return true, tx.Hasten(ctx, t.st.ID, b.rootDue(t))
+			return true, tx.Hasten(ctx, t.st.ID, b.rootDue(t, th))
+		}
+	}
+	if fresh {
+		under, err := tx.Has(ctx, t.st.ID, store.KindRoot)
+		if err != nil {
+			return false, err
+		}
+		if !under {
+			return true, b.enqueueRoot(ctx, tx, t, th, body)
 		}
 	}
 	if !t.edit {
 		return false, nil
 	}
 	return false, b.merge(ctx, tx, th, store.KindEdit, body, rank(t.st))
+}
+
+func (b *batch) enqueueRoot(ctx context.Context, tx *store.Tx, t *touched, th store.Thread, body []byte) error {
+	// An edit that has waited for a root would put an older state over this one.
+	if err := tx.DropKind(ctx, th.ID, store.KindEdit); err != nil {
+		return err
+	}
+	_, err := tx.Enqueue(ctx, store.Out{
+		Lane: postLane(th.Lane), Thread: th.ID, Kind: store.KindRoot, Body: body, Rank: rank(t.st), Created: b.now, Due: b.rootDue(t, th),
+	})
+	return err
 }
 
 // rankLast is for what can wait until nothing else does.
@@ -125,7 +133,10 @@ func rank(st incident.State) int {
 }
 
 // rootDue: a root waits for the first verdict, but not for long.
-func (b *batch) rootDue(t *touched) time.Time {
+func (b *batch) rootDue(t *touched, th store.Thread) time.Time {
+	if t.repost && th.Roots == 0 {
+		return t.st.Opened // nobody has seen it yet, so it is late by all that time
+	}
 	if t.repost || t.st.Diagnosis != nil || t.st.Trouble != "" || t.st.Phase != incident.Firing || t.st.Kind == incident.KindTest {
 		return b.now
 	}

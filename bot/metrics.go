@@ -104,6 +104,7 @@ func (s *Server) gauges() []prometheus.Collector {
 	}
 	return []prometheus.Collector{
 		gauge("channels_closed", "Configured Slack channels that can't be posted to; /-/ready names them.", func() float64 { return float64(len(s.closedChannels())) }),
+		gauge("threads_undelivered", "Incidents with a message that Slack has not taken for 15 s or more; /-/ready says where and why.", s.countUndelivered),
 		gauge("leads", "1 while this replica works, 0 while it stands by for another.", func() float64 {
 			if s.store.Leads() {
 				return 1

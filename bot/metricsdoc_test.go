@@ -17,8 +17,8 @@ The first part is written by a test from the registered metrics
 (` + "`go test ./bot -run MetricsPage -update`" + `), so it cannot fall behind. Every label in
 it has a closed set of values; nothing from outside is a label there.
 
-Worth an alert: ` + "`kafka_oncall_outbox_oldest_seconds`" + ` above 60, ` + "`kafka_oncall_channels_closed`" + `
-above 0, ` + "`max(kafka_oncall_leads)`" + ` below 1 (nobody works), any increase of
+The shipped rules alert on ` + "`kafka_oncall_threads_undelivered` and `kafka_oncall_channels_closed`" + `.
+Also worth an alert: ` + "`kafka_oncall_outbox_oldest_seconds`" + ` above 60, ` + "`max(kafka_oncall_leads)`" + ` below 1 (nobody works), any increase of
 ` + "`kafka_oncall_store_errors_total`" + ` or ` + "`kafka_oncall_fallback_total`" + `, and any ` + "`kafka_oncall_posts_total{result=\"dropped\"}`" + `.
 
 | metric | type | labels | meaning |

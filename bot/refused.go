@@ -1,14 +1,15 @@
 package bot
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 const (
@@ -37,7 +38,7 @@ func (s *Server) refused(ctx context.Context, o store.Out, th store.Thread, err 
 		return s.gone(ctx, o, th)
 	case errors.Is(err, slack.ErrChannel):
 		s.count(o, "channel")
-		return s.fallback(ctx, o, th, err)
+		return s.reroute(ctx, o, th, err)
 	case errors.Is(err, slack.ErrAuth):
 		s.count(o, "auth")
 		s.authBad.Store(true)
@@ -93,25 +94,52 @@ func (s *Server) lookForLost(ctx context.Context, o store.Out) (done bool, err e
 }
 
 // unspeakable: Slack refuses the payload. The text alone goes out once; after
-// that the row is dropped, loudly.
-func (s *Server) unspeakable(ctx context.Context, o store.Out, err error) error {
+// that the row is dropped, loudly. An open incident's root comes back by watchRoots.
+func (s *Server) unspeakable(ctx context.Context, o store.Out, cause error) error {
 	var body outgoing
-	if o.Attempt > 1 || json.Unmarshal(o.Body, &body) != nil {
-		return s.drop(ctx, o, "refused", err)
+	if json.Unmarshal(o.Body, &body) != nil {
+		return s.drop(ctx, o, "refused", cause)
 	}
-	s.deps.Log.Error("slack refuses a message, its text alone is sent", "incident_id", o.Thread, "seq", o.Seq, "kind", o.Kind, "error", err)
-	body.Message.Title, body.Message.Subject, body.Message.Summary, body.Message.Also = nil, nil, nil, nil
-	body.Message.Next, body.Message.Command, body.Message.Avoid, body.Message.Own, body.Message.Details = nil, "", nil, nil, nil
+	body.Message = shortenMessage(body.Message)
 	plain, err := encode(body)
 	if err != nil {
 		return err
 	}
+	if bytes.Equal(plain, o.Body) {
+		return s.drop(ctx, o, "refused", cause)
+	}
+	s.deps.Log.Error("slack refuses a message, its text alone is sent", "incident_id", o.Thread, "seq", o.Seq, "kind", o.Kind, "error", cause)
 	return s.store.Update(ctx, "shortening a message", func(tx *store.Tx) error {
 		if err := tx.Rewrite(ctx, o.Seq, plain); err != nil {
 			return err
 		}
 		return tx.Later(ctx, o.Seq, s.deps.Now(), false)
 	})
+}
+
+// shortenMessage leaves a message's one line of text, its small print and its buttons.
+func shortenMessage(m playbooks.Message) playbooks.Message {
+	m.Title, m.Subject, m.Summary, m.Also = nil, nil, playbooks.Parted(m.Text), nil
+	m.Next, m.Command, m.Avoid, m.Own, m.Details = nil, "", nil, nil, nil
+	return m
+}
+
+// sendShortened gets a message past a proxy that stops it for its content. It returns the
+// post as Slack shows it.
+func (s *Server) sendShortened(ctx context.Context, whole slack.Post) (slack.Post, slack.Posted, error) {
+	short := whole
+	short.Message = shortenMessage(whole.Message)
+	posted, err := s.deps.Poster.Send(ctx, short)
+	if err != nil {
+		return short, posted, err
+	}
+	// The proxy may just as well have stopped everything, until this moment.
+	whole.Channel, whole.UpdateTS = posted.Channel, posted.TS
+	if _, err := s.deps.Poster.Send(ctx, whole); err == nil {
+		return whole, posted, nil
+	}
+	s.deps.Log.Warn("a proxy stops a message for its content or size, its text alone was sent", "incident_id", whole.IncidentID, "seq", whole.Seq)
+	return short, posted, nil
 }
 
 // gone: the message to edit, or the root to reply to, was deleted.
@@ -223,47 +251,4 @@ func (b *batch) repost(r repostEvent) {
 	}
 	t := b.touch(st)
 	t.repost, t.edit, t.details = true, true, st.Diagnosis != nil
-}
-
-// fallback moves a thread to the fallback channel, with the reason. Without
-// one, or when that refuses too, messages wait.
-func (s *Server) fallback(ctx context.Context, o store.Out, th store.Thread, cause error) error {
-	s.deps.Log.Error("a channel does not take messages", "incident_id", o.Thread, "channel", th.Lane, "error", cause)
-	if s.cfg.Fallback == "" || th.Lane == s.cfg.Fallback {
-		return s.later(ctx, o, max(time.Minute, pause(o.Attempt)), false)
-	}
-	return s.store.Update(ctx, "moving to the fallback channel", func(tx *store.Tx) error {
-		now, ok, err := tx.Thread(ctx, th.ID)
-		if err != nil || !ok {
-			return err
-		}
-		// Posts and edits of one thread may find out at the same time.
-		if now.Lane == th.Lane {
-			s.metrics.fallbacks.Inc()
-			if err := s.move(ctx, tx, now); err != nil {
-				return err
-			}
-		}
-		if o.Kind == store.KindEdit || o.Kind == store.KindEditDetails || o.Kind == store.KindDetails {
-			return tx.Drop(ctx, o.Seq)
-		}
-		return tx.Later(ctx, o.Seq, s.deps.Now(), false)
-	})
-}
-
-func (s *Server) move(ctx context.Context, tx *store.Tx, th store.Thread) error {
-	from := th.Lane
-	th.Reason = fmt.Sprintf("This belongs into %s, which does not take messages (unknown, archived, or the bot is not in it).", from)
-	th.Lane = s.cfg.Fallback
-	rooted := th.RootTS != ""
-	th.Channel = ""
-	for _, lane := range []func(string) string{postLane, editLane} {
-		if err := tx.MoveLane(ctx, th.ID, lane(from), lane(th.Lane)); err != nil {
-			return err
-		}
-	}
-	if rooted {
-		return s.anew(ctx, tx, th, "")
-	}
-	return tx.SaveThread(ctx, th)
 }

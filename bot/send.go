@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -19,6 +20,9 @@ const (
 	minPause    = time.Second
 	// maxPause is short, since messages are wanted as soon as Slack is back.
 	maxPause = 15 * time.Second
+	// shortenFrom is the attempt from which a message that a proxy stops is also tried as
+	// one line: the proxy may object to its size, or to a shell command in it.
+	shortenFrom = 4
 )
 
 // outgoing is the body of an outbox row.
@@ -185,10 +189,14 @@ func (s *Server) sendMessage(ctx context.Context, o store.Out) error {
 	call, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	posted, err := s.deps.Poster.Send(call, p)
+	if errors.Is(err, slack.ErrIntercepted) && o.Attempt >= shortenFrom {
+		p, posted, err = s.sendShortened(call, p)
+	}
 	if !s.store.Leads() || ctx.Err() != nil && err != nil {
 		s.tellOvertaken(o, th, err)
 		return nil // the intent stands, the next one searches
 	}
+	s.noteAttempt(th.Lane, err)
 	if err == nil {
 		s.authBad.Store(false)
 		s.count(o, "ok")
@@ -258,6 +266,9 @@ func (s *Server) sent(ctx context.Context, o store.Out, th store.Thread, posted 
 				now.RootTS, now.Channel, now.Roots = posted.TS, posted.Channel, now.Roots+1
 				if late := s.late(o); late >= s.cfg.LateAfter {
 					now.Late = late
+				}
+				if now.Reason != "" && now.Previous == "" {
+					s.metrics.fallbacks.Inc()
 				}
 			case store.KindDetails:
 				now.DetailsTS = posted.TS

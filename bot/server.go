@@ -47,6 +47,7 @@ type Server struct {
 	authBad   atomic.Bool
 	workspace atomic.Pointer[string]   // its URL, as Slack says it
 	closed    atomic.Pointer[[]string] // what is wrong with channels
+	failures  sendFailures
 	readiness readiness
 	alive     atomic.Int64
 	heard     atomic.Pointer[time.Time] // when Slack last answered
@@ -75,7 +76,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	s := &Server{
 		cfg: cfg, deps: deps, quit: make(chan struct{}), started: deps.Now(),
 		wakeSend: make(chan struct{}, 1), wakeLook: make(chan struct{}, 1),
-		cleanups: &cleanups{log: deps.Log}, shown: newShown(),
+		cleanups: &cleanups{log: deps.Log}, shown: newShown(), failures: sendFailures{why: map[string]string{}},
 	}
 	var err error
 	if s.mapping, err = cfg.Labels.Compile(deps.BrokerOf); err != nil {

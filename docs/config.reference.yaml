@@ -78,8 +78,8 @@ slack:
   signing_secret_file: ""
   # The same as channel above; that one wins.
   default_channel: ""
-  # Workspaces whose people may ask and press buttons too, by id. Channels may be
-  # shared with other companies; only people of the bot's own workspace are heard.
+  # Workspaces (T…) or Enterprise Grid organisations (E…) whose people may ask and press
+  # buttons too. Without them, only people of the bot's own workspace or organisation may.
   allow_teams: []
   # Only for tests: another address than https://slack.com/api/.
   api_url: ""

@@ -1,6 +1,7 @@
 package slack
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,7 +46,7 @@ type Config struct {
 	SigningSecretFile string `yaml:"signing_secret_file"`
 	// DefaultChannel is the id of the channel for alerts that no route names.
 	DefaultChannel string `yaml:"default_channel"`
-	// AllowTeams are other workspaces, by their ids, whose people may ask and
+	// AllowTeams are other workspaces or organisations, by their ids, whose people may ask and
 	// press buttons too. Channels may be shared with other companies.
 	AllowTeams []string `yaml:"allow_teams"`
 	// APIURL replaces https://slack.com/api/ in tests and in the demo.
@@ -183,12 +184,10 @@ func (c Config) httpClient() *http.Client {
 func noRedirect(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
 func (c Config) client() *slackapi.Client {
-	opts := []slackapi.Option{
-		slackapi.OptionHTTPClient(c.httpClient()),
+	base := strings.TrimSuffix(cmp.Or(c.APIURL, slackapi.APIURL), "/") + "/"
+	return slackapi.New(c.BotToken.Reveal(),
+		slackapi.OptionHTTPClient(apiClient{client: c.httpClient(), base: base}),
 		slackapi.OptionAppLevelToken(c.AppToken.Reveal()),
-	}
-	if c.APIURL != "" {
-		opts = append(opts, slackapi.OptionAPIURL(strings.TrimSuffix(c.APIURL, "/")+"/"))
-	}
-	return slackapi.New(c.BotToken.Reveal(), opts...)
+		slackapi.OptionAPIURL(base),
+	)
 }

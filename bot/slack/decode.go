@@ -3,8 +3,6 @@ package slack
 import (
 	"context"
 	"encoding/json"
-	"regexp"
-	"slices"
 	"strings"
 
 	slackapi "github.com/slack-go/slack"
@@ -19,14 +17,14 @@ import (
 func (s *intake) decode(e envelope) (job func(context.Context), id string) {
 	switch e.Type {
 	case typeCommand:
-		if c, from, ok := decodeCommand(e); ok && s.ours(from) {
-			return func(ctx context.Context) { s.handler.OnCommand(ctx, c) }, c.ID
+		if c, from, ok := decodeCommand(e); ok {
+			return s.guardJob(from, func(ctx context.Context) { s.handler.OnCommand(ctx, c) }), c.ID
 		}
 	case typeInteractive:
 		return s.interactive(e)
 	case typeEvent:
-		if c, from, ok := decodeMention(e); ok && s.ours(from...) {
-			return func(ctx context.Context) { s.handler.OnCommand(ctx, c) }, c.ID
+		if c, from, ok := decodeMention(e, s.home().UserID); ok {
+			return s.guardJob(from, func(ctx context.Context) { s.handler.OnCommand(ctx, c) }), c.ID
 		}
 	}
 	return nil, ""
@@ -35,44 +33,32 @@ func (s *intake) decode(e envelope) (job func(context.Context), id string) {
 // interactive reads what people do with buttons and forms.
 func (s *intake) interactive(e envelope) (job func(context.Context), id string) {
 	var p slackapi.InteractionCallback
-	if json.Unmarshal(e.Payload, &p) != nil || !s.ours(p.User.TeamID) {
+	if json.Unmarshal(e.Payload, &p) != nil {
 		return nil, ""
 	}
+	from := actor{user: p.User.ID, teams: []string{p.User.TeamID}, responseURL: p.ResponseURL}
 	switch p.Type { //nolint:exhaustive // the app has no others
 	case slackapi.InteractionTypeBlockActions:
 		if c, ok := decodeClick(p); ok {
-			return func(ctx context.Context) { s.handler.OnClick(ctx, c) }, c.ID
+			return s.guardJob(from, func(ctx context.Context) { s.handler.OnClick(ctx, c) }), c.ID
 		}
 	case slackapi.InteractionTypeViewSubmission:
 		if f, ok := decodeSubmission(p); ok {
-			return func(ctx context.Context) { s.handler.OnSubmit(ctx, f) }, f.ID
+			return s.guardJob(from, func(ctx context.Context) { s.handler.OnSubmit(ctx, f) }), f.ID
 		}
 	case slackapi.InteractionTypeMessageAction:
 		if c, ok := decodeShortcut(p); ok {
-			return func(ctx context.Context) { s.handler.OnShortcut(ctx, c) }, c.ID
+			return s.guardJob(from, func(ctx context.Context) { s.handler.OnShortcut(ctx, c) }), c.ID
 		}
 	}
 	return nil, ""
 }
 
-// ours reports whether a person belongs to the bot's own workspace, or to one that
-// the configuration allows. Teams are what the delivery says of the person.
-func (s *intake) ours(teams ...string) bool {
-	allowed := append(s.home(), s.cfg.AllowTeams...)
-	for _, t := range teams {
-		if t != "" && !slices.Contains(allowed, t) {
-			s.log.Warn("somebody of another workspace was refused; slack.allow_teams can allow it", "team", clip(sanitize(t), 40))
-			return false
-		}
-	}
-	return true
-}
-
-// decodeCommand also returns the person's workspace, like its neighbours.
-func decodeCommand(e envelope) (Command, string, bool) {
+// decodeCommand reads a slash command.
+func decodeCommand(e envelope) (Command, actor, bool) {
 	var p slackapi.SlashCommand
 	if json.Unmarshal(e.Payload, &p) != nil || p.Command == "" || p.UserID == "" {
-		return Command{}, "", false
+		return Command{}, actor{}, false
 	}
 	id := p.TriggerID
 	if id == "" {
@@ -81,7 +67,7 @@ func decodeCommand(e envelope) (Command, string, bool) {
 	return Command{
 		ID: "command:" + id, ChannelID: p.ChannelID, UserID: p.UserID, UserName: clip(sanitize(p.UserName), 80),
 		Text: p.Text, ResponseURL: p.ResponseURL,
-	}, p.TeamID, true
+	}, actor{user: p.UserID, teams: []string{p.TeamID}, responseURL: p.ResponseURL}, true
 }
 
 // decodeClick reads a pressed button. A click that Slack's client sends twice
@@ -106,12 +92,9 @@ func decodeClick(p slackapi.InteractionCallback) (Click, bool) {
 	return c, a.ActionID != "" && c.UserID != ""
 }
 
-// mentioned is the bot's name at the start of a mention.
-var mentioned = regexp.MustCompile(`^\s*<@[A-Z0-9]+(\|[^>]*)?>\s*`)
-
 // decodeMention reads an app_mention. Its thread is the one it was written in,
 // or the one that an answer to it would open.
-func decodeMention(e envelope) (Command, []string, bool) {
+func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 	var outer struct {
 		EventID string          `json:"event_id"`
 		Event   json.RawMessage `json:"event"`
@@ -121,17 +104,18 @@ func decodeMention(e envelope) (Command, []string, bool) {
 		Team string `json:"team"`
 	}
 	if json.Unmarshal(e.Payload, &outer) != nil || json.Unmarshal(outer.Event, &m) != nil {
-		return Command{}, nil, false
+		return Command{}, actor{}, false
 	}
 	if m.Type != string(slackevents.AppMention) || m.BotID != "" || m.User == "" {
-		return Command{}, nil, false
+		return Command{}, actor{}, false
 	}
+	from := actor{user: m.User, teams: []string{m.Team, m.UserTeam, m.SourceTeam}, channel: m.Channel, threadTS: m.ThreadTimeStamp}
 	thread := m.ThreadTimeStamp
 	if thread == "" {
 		thread = m.TimeStamp
 	}
 	return Command{
 		ID: "mention:" + outer.EventID, ChannelID: m.Channel, ThreadTS: thread, UserID: m.User,
-		Text: mentioned.ReplaceAllString(m.Text, ""),
-	}, []string{m.Team, m.UserTeam, m.SourceTeam}, outer.EventID != ""
+		Text: extractCommand(m.Text, botUser),
+	}, from, outer.EventID != ""
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"strings"
 	"syscall"
 	"time"
@@ -85,6 +86,9 @@ func classify(doing string, err error) error {
 	if err == nil || errors.Is(err, ErrLate) {
 		return err
 	}
+	if errors.Is(err, ErrIntercepted) {
+		return newInterceptedError(doing, http.StatusOK)
+	}
 	var limited *slackapi.RateLimitedError
 	if errors.As(err, &limited) {
 		return &RetryError{After: clamp(limited.RetryAfter), Err: fmt.Errorf("%s: %w", doing, errLimited)}
@@ -113,7 +117,8 @@ func classifyStatus(doing string, code int) error {
 	case code >= 500 || code == 408:
 		return &RetryError{After: passingRetryAfter, Ambiguous: true, Err: fmt.Errorf("%s: Slack answered with status %d", doing, code)}
 	}
-	return fmt.Errorf("%s: status %d: %w", doing, code, ErrRefused)
+	// The Web API refuses a message with status 200 and an error word.
+	return newInterceptedError(doing, code)
 }
 
 func classifyWord(doing string, a slackapi.SlackErrorResponse) error {

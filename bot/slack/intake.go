@@ -3,7 +3,6 @@ package slack
 import (
 	"context"
 	"log/slog"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -25,14 +24,16 @@ const stopGrace = 5 * time.Second
 // intake takes what Slack delivers, whichever way it comes: everything is acknowledged
 // first and then handed to the handler, once.
 type intake struct {
-	cfg     Config
-	api     *slackapi.Client
-	handler Handler
-	log     *slog.Logger
-	metrics *Metrics
+	cfg       Config
+	api       *slackapi.Client
+	people    *People
+	responder *Responder
+	handler   Handler
+	log       *slog.Logger
+	metrics   *Metrics
 
-	// own are the ids of the bot's workspace and organisation, once known.
-	own     atomic.Pointer[[]string]
+	// own has the ids of the bot, its workspace and its organisation, once known.
+	own     atomic.Pointer[slackapi.AuthTestResponse]
 	seen    *seen
 	slots   chan struct{}
 	waiting atomic.Int64
@@ -45,6 +46,7 @@ func newIntake(cfg Config, handler Handler, log *slog.Logger, metrics *Metrics) 
 	}
 	return &intake{
 		cfg: cfg, api: cfg.client(), handler: handler, log: log, metrics: metrics,
+		people: NewPeople(cfg, metrics), responder: NewResponder(cfg, log, metrics),
 		seen: newSeen(maxSeen), slots: make(chan struct{}, maxHandlers),
 	}
 }
@@ -73,15 +75,15 @@ func (s *intake) learnHome(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.own.Store(&[]string{a.TeamID, a.EnterpriseID})
+	s.own.Store(a)
 	return nil
 }
 
-func (s *intake) home() []string {
+func (s *intake) home() slackapi.AuthTestResponse {
 	if own := s.own.Load(); own != nil {
-		return slices.Clone(*own)
+		return *own
 	}
-	return nil
+	return slackapi.AuthTestResponse{}
 }
 
 // take acknowledges a delivery and hands it on. It reports whether it did.

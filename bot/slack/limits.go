@@ -43,7 +43,7 @@ const (
 	maxCommand    = 800
 	maxAdvice     = 400
 	maxFooter     = 250
-	maxFooters    = 4
+	maxFooters    = 5 // a root's two lines, and three remarks on its delivery
 	maxButtons    = 22
 	maxButtonText = 2400
 	maxDetail     = 120

@@ -20,6 +20,7 @@ type People struct {
 	mu      sync.Mutex
 	members map[string]known[[]string]
 	handles known[map[string]string]
+	orgs    map[string]known[string]
 }
 
 // known is an answer and when it came.
@@ -47,7 +48,7 @@ func NewPeople(cfg Config, metrics *Metrics) *People {
 	if metrics == nil {
 		metrics = NewMetrics(nil)
 	}
-	return &People{api: cfg.client(), metrics: metrics, members: map[string]known[[]string]{}}
+	return &People{api: cfg.client(), metrics: metrics, members: map[string]known[[]string]{}, orgs: map[string]known[string]{}}
 }
 
 // InGroup says whether somebody is in a user group.
@@ -100,6 +101,32 @@ func (p *People) GroupName(ctx context.Context, group string) string {
 		return "@" + name
 	}
 	return "the user group " + group
+}
+
+// findOrganisation returns the id of somebody's Enterprise Grid organisation, "" if they
+// have none.
+func (p *People) findOrganisation(ctx context.Context, user string) (string, error) {
+	p.mu.Lock()
+	old := p.orgs[user]
+	p.mu.Unlock()
+	if time.Since(old.at) < peopleFresh {
+		return old.value, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*peopleWait) // nothing is done without this answer
+	defer cancel()
+	u, err := p.api.GetUserInfoContext(ctx, user)
+	err = classify("asking Slack for somebody's organisation", err)
+	p.metrics.call(methodUser, err)
+	switch {
+	case err == nil:
+		p.mu.Lock()
+		p.orgs[user] = known[string]{u.Enterprise.EnterpriseID, time.Now()}
+		p.mu.Unlock()
+		return u.Enterprise.EnterpriseID, nil
+	case time.Since(old.at) < peopleStale:
+		return old.value, nil
+	}
+	return "", err
 }
 
 // Zone is where somebody lives, as far as clocks go.

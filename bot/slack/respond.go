@@ -2,6 +2,7 @@ package slack
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"log/slog"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -92,7 +94,9 @@ func (r *Responder) Respond(ctx context.Context, to string, m playbooks.Message,
 		err = &RetryError{After: responseEvery, Err: err} // then in text
 	}
 	state.free = time.Now().Add(responseEvery)
-	state.uses++
+	if !errors.Is(err, ErrIntercepted) { // if it did count, Slack will say used_url
+		state.uses++
+	}
 	r.metrics.call(methodRespond, err)
 	return err
 }
@@ -170,25 +174,22 @@ func (r *Responder) send(ctx context.Context, to string, m rendered, o ResponseO
 // status.
 func (r *Responder) answer(resp *http.Response, text string) error {
 	const doing = "answering through the response URL"
-	word := text
-	var parsed struct {
-		OK    bool   `json:"ok"`
-		Error string `json:"error"`
-	}
-	if json.Unmarshal([]byte(text), &parsed) == nil {
-		word = parsed.Error
-	}
+	word := cmp.Or(parseResult([]byte(text)), plainResult.FindString(strings.TrimSpace(text)))
 	switch {
-	case resp.StatusCode == http.StatusOK && (parsed.OK || word == "ok" || word == ""):
+	case resp.StatusCode == http.StatusOK && (word == "ok" || text == ""):
 		return nil
 	case resp.StatusCode == http.StatusTooManyRequests:
 		seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After"))
 		r.metrics.rateLimited.WithLabelValues(methodRespond).Inc()
 		return classify(doing, &slackapi.RateLimitedError{RetryAfter: time.Duration(seconds) * time.Second})
+	case word == "":
+		return classifyStatus(doing, resp.StatusCode)
 	case word == "used_url" || word == "expired_url" || resp.StatusCode == http.StatusNotFound:
 		return fmt.Errorf("%s: %s: %w", doing, clip(sanitize(word), 60), ErrGone)
 	case resp.StatusCode == http.StatusOK:
 		return classifyWord(doing, slackapi.SlackErrorResponse{Err: word})
+	case resp.StatusCode < http.StatusInternalServerError && resp.StatusCode != http.StatusRequestTimeout:
+		return fmt.Errorf("%s: %s: %w", doing, clip(sanitize(word), 60), ErrRefused)
 	}
 	return classifyStatus(doing, resp.StatusCode)
 }

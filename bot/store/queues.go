@@ -353,11 +353,11 @@ type OutboxState struct {
 	Oldest time.Time
 }
 
-// Outbox counts what waits and is due.
+// Outbox counts what should have been sent by now, also while it waits for another attempt.
 func (s *Store) Outbox(ctx context.Context, now time.Time) (OutboxState, error) {
 	var st OutboxState
 	var oldest *int64
-	err := s.row(ctx, "SELECT count(*), min(due) FROM outbox WHERE due <= ?", now.UnixMilli()).Scan(&st.Rows, &oldest)
+	err := s.row(ctx, "SELECT count(*), min(wanted) FROM outbox WHERE wanted <= ?", now.UnixMilli()).Scan(&st.Rows, &oldest)
 	if oldest != nil {
 		st.Oldest = fromMilli(*oldest)
 	}

@@ -121,3 +121,29 @@ tests:
             exp_annotations:
               summary: "kafka-oncall cannot be scraped"
               description: "Alerts are not diagnosed. Alertmanager keeps retrying while it answers 5xx."
+  - name: a short outage of Slack is quiet, a lasting one fires once for two replicas
+    interval: 1m
+    input_series:
+      - series: 'kafka_oncall_threads_undelivered{job="kafka-oncall",instance="a:8080"}'
+        values: '1x3 0x3 2x15'
+      - series: 'kafka_oncall_threads_undelivered{job="kafka-oncall",instance="b:8080"}'
+        values: '1x3 0x3 2x15'
+      - series: 'kafka_oncall_channels_closed{job="kafka-oncall",instance="a:8080"}'
+        values: '1x20'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: KafkaOncallThreadsUndelivered
+      - eval_time: 14m
+        alertname: KafkaOncallThreadsUndelivered
+        exp_alerts:
+          - exp_labels: {job: kafka-oncall, severity: critical}
+            exp_annotations:
+              summary: "Incidents are not reaching Slack (2 waiting)"
+              description: "kafka-oncall keeps their messages and retries. Its /-/ready names the channel and the reason."
+      - eval_time: 16m
+        alertname: KafkaOncallChannelClosed
+        exp_alerts:
+          - exp_labels: {job: kafka-oncall, severity: warning}
+            exp_annotations:
+              summary: "kafka-oncall cannot post to a configured Slack channel"
+              description: "Its /-/ready names the channel and the fix."

@@ -125,3 +125,18 @@ groups:
         annotations:
           summary: "kafka-oncall cannot be scraped"
           description: "Alerts are not diagnosed. Alertmanager keeps retrying while it answers 5xx."
+      # The bot can't post these about itself: route KafkaOncall.* to your pager as well.
+      - alert: KafkaOncallThreadsUndelivered
+        expr: max by (job, namespace) (kafka_oncall_threads_undelivered) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Incidents are not reaching Slack ({{ $value }} waiting)"
+          description: "kafka-oncall keeps their messages and retries. Its /-/ready names the channel and the reason."
+      - alert: KafkaOncallChannelClosed
+        expr: max by (job, namespace) (kafka_oncall_channels_closed) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "kafka-oncall cannot post to a configured Slack channel"
+          description: "Its /-/ready names the channel and the fix."

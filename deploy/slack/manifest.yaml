@@ -36,7 +36,7 @@ oauth_config:
       - groups:history # like channels:history, in private channels it was invited to
       - groups:read # the same for private channels
       - usergroups:read # who may press a button, where the configuration says so
-      - users:read # somebody's time zone, for "until 9:00"
+      - users:read # somebody's time zone, for "until 9:00"; on Enterprise Grid, their organisation
 settings:
   event_subscriptions:
     bot_events:

@@ -11,8 +11,12 @@ import (
 )
 
 func (d *Double) authTest(*call) object {
-	return object{"ok": true, "url": "https://double.slack.com/", "team": "Double", "user": botName,
+	answer := object{"ok": true, "url": "https://double.slack.com/", "team": "Double", "user": botName,
 		"team_id": teamID, "user_id": botUser, "bot_id": botID, "is_enterprise_install": false}
+	if d.opts.Enterprise != "" {
+		answer["enterprise_id"] = d.opts.Enterprise
+	}
+	return answer
 }
 
 // conversation finds a channel by id or, as chat.postMessage allows, by name.

@@ -32,8 +32,12 @@ func (d *Double) userInfo(c *call) object {
 	}
 	at := d.opts.Stamp().In(zone)
 	short, offset := at.Zone()
-	return object{"ok": true, "user": object{
+	user := object{
 		"id": u.ID, "team_id": u.team(), "name": u.Name, "real_name": u.Name, "tz": zone.String(), "tz_label": short, "tz_offset": offset,
 		"profile": object{"display_name": u.Name, "real_name": u.Name},
-	}}
+	}
+	if u.Enterprise != "" {
+		user["enterprise_user"] = object{"id": u.ID, "enterprise_id": u.Enterprise, "teams": []string{u.team()}}
+	}
+	return object{"ok": true, "user": user}
 }

@@ -28,6 +28,8 @@ type Options struct {
 	Channels           []Channel
 	Users              []User
 	Groups             []Group
+	// Enterprise is the id of the workspace's Enterprise Grid organisation, if it has one.
+	Enterprise string
 	// Limits are Slack's if nil.
 	Limits *Limits
 	// SmallHistory is how Slack treats distributed, unlisted apps: 15 objects a
@@ -52,7 +54,8 @@ type Channel struct {
 
 // User is a person who sees the channels. Team is set for people of another
 // workspace, with whom channels are shared. Zone is a time zone's name, UTC if empty.
-type User struct{ ID, Name, Team, Zone string }
+// Enterprise is their Enterprise Grid organisation, if they have one.
+type User struct{ ID, Name, Team, Zone, Enterprise string }
 
 // Group is a user group: @handle.
 type Group struct {

@@ -1,0 +1,43 @@
+package slack
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	userMention = regexp.MustCompile(`<@([A-Z0-9]+)(?:\|[^>]*)?>`)
+	// opening and closing are what people put around a command when they write a sentence.
+	opening = regexp.MustCompile(`(?i)^[\s,:;.!?–—-]*((hey|hi|hello|please|pls|(can|could|would) you|check|((have|take) a )?look at)([\s,:.!?]+|$))*`)
+	closing = regexp.MustCompile(`(?i)([\s,?!]+(please|pls|thanks|thank you)\.?)*[\s,?!]*$`)
+)
+
+// extractCommand returns what a message says to the bot, wherever in it the bot is
+// mentioned: the whole message if that is a command, else what follows the mention, else
+// what stands before it.
+func extractCommand(text, botUser string) string {
+	before, after := splitAtMention(text, botUser)
+	// The last is for a group that is called "thanks".
+	for _, candidate := range []string{trimCourtesy(before + " " + after), trimCourtesy(after), after} {
+		if _, err := ParseCommand(candidate); err == nil && candidate != "" {
+			return candidate
+		}
+	}
+	return cmp.Or(trimCourtesy(after), trimCourtesy(before))
+}
+
+// splitAtMention cuts at the mention of a user, or at the first one if none has that id.
+func splitAtMention(text, user string) (before, after string) {
+	mentions := userMention.FindAllStringSubmatchIndex(text, -1)
+	if len(mentions) == 0 {
+		return "", text
+	}
+	at := mentions[max(0, slices.IndexFunc(mentions, func(at []int) bool { return text[at[2]:at[3]] == user }))]
+	return strings.TrimSpace(text[:at[0]]), strings.TrimSpace(text[at[1]:])
+}
+
+func trimCourtesy(text string) string {
+	return closing.ReplaceAllString(opening.ReplaceAllString(text, ""), "")
+}

@@ -1,0 +1,26 @@
+package slack
+
+import "testing"
+
+func TestMentionAnywhereInASentence(t *testing.T) {
+	for text, want := range map[string]string{
+		"<@UBOT> broker 0":                            "broker 0",
+		"hey <@UBOT> broker 0":                        "broker 0",
+		"Hi <@UBOT|kafka-oncall>, broker 0 please!":   "broker 0",
+		"broker 0 <@UBOT>":                            "broker 0",
+		"<@UANNA> it's slow.\n<@UBOT>: group orders":  "group orders",
+		"hey <@UBOT> could you look at group orders?": "group orders",
+		"group orders <@UBOT> since 30m":              "group orders since 30m",
+		"what changed, <@UBOT>?":                      "what changed",
+		"morning <@UBOT> brokr 0":                     "brokr 0",
+		"<@UBOT> history group checkout":              "history group checkout",
+		"<@UBOT> group thanks":                        "group thanks",
+		`so <@UBOT> group "really?"`:                  `group "really?"`,
+		"hey <@UBOT>":                                 "",
+		"<@UBOT>":                                     "",
+	} {
+		if got := extractCommand(text, "UBOT"); got != want {
+			t.Errorf("%q gives %q, want %q", text, got, want)
+		}
+	}
+}
