@@ -91,10 +91,10 @@ spec:
           ports:
             - {name: http, containerPort: 8080}
           livenessProbe:
-            httpGet: {path: /-/healthy, port: http}
+            httpGet: {path: /-/healthy, port: http, scheme: HTTP}
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /-/ready, port: http}
+            httpGet: {path: /-/ready, port: http, scheme: HTTP}
           resources:
             limits:
               memory: 512Mi

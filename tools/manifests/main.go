@@ -27,6 +27,7 @@ var empty = map[string]func() any{
 	"v1/ConfigMap":                            func() any { return new(core.ConfigMap) },
 	"v1/PersistentVolumeClaim":                func() any { return new(core.PersistentVolumeClaim) },
 	"v1/Service":                              func() any { return new(core.Service) },
+	"v1/ServiceAccount":                       func() any { return new(core.ServiceAccount) },
 	"apps/v1/Deployment":                      func() any { return new(apps.Deployment) },
 	"networking.k8s.io/v1/NetworkPolicy":      func() any { return new(networking.NetworkPolicy) },
 	"monitoring.coreos.com/v1/PrometheusRule": func() any { return new(monitoring.PrometheusRule) },

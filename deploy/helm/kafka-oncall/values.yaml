@@ -5,13 +5,30 @@ config: ""
 # A Secret with the files bot-token, app-token and webhook-token, and what else the
 # configuration names, such as a password for Kafka.
 secret: kafka-oncall
+# More Secrets whose keys become files in the same folder, such as a TLS certificate.
+extraSecrets: []
+
+# As in a container's spec: HTTPS_PROXY, or the variable that password_env names.
+env: []
+envFrom: []
+
+# With annotations the chart creates the account; a name alone uses an existing one.
+serviceAccount:
+  name: ""
+  annotations: {}
+
+probes:
+  # HTTP, HTTPS or TCP. Empty = HTTP, or TCP if config has a web_config_file.
+  scheme: ""
 
 # Your own playbooks: names and texts. --set-file playbooks.slow-batch=playbooks/slow-batch.yaml
 playbooks: {}
 
+# No image is published yet: build your own (docs/kubernetes.md).
 image:
   repository: ghcr.io/kafka-oncall/kafka-oncall
   tag: "" # empty = the chart's appVersion
+imagePullSecrets: []
 
 # 2 = another one takes over when a host is lost. They want PostgreSQL as store in the
 # configuration, and get no volume.
@@ -35,4 +52,8 @@ from:
 # Prometheus selects them by.
 prometheusOperator:
   enabled: false
-  labels: {}
+  labels:
+    release: kube-prometheus-stack # the name that you installed that chart under
+  # Merged into the ServiceMonitor's endpoint: tlsConfig, basicAuth, interval. Its scheme
+  # is https if config has a web_config_file.
+  endpoint: {}

@@ -3,6 +3,11 @@
     {{- fail "two replicas want PostgreSQL: set store in the configuration to postgres://…, or replicas to 1" }}
   {{- end }}
 {{- end }}
+{{- range .Values.env }}
+  {{- if eq .name "KAFKA_ONCALL_LISTEN" }}
+    {{- fail "KAFKA_ONCALL_LISTEN is set by the chart, for its Service and probes: take it out of env" }}
+  {{- end }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -25,6 +30,12 @@ spec:
       {{- end }}
     spec:
       automountServiceAccountToken: false
+      {{- if or (.Values.serviceAccount).name (.Values.serviceAccount).annotations }}
+      serviceAccountName: {{ .Values.serviceAccount.name | default .Release.Name }}
+      {{- end }}
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{- toYaml . | nindent 8 }}
+      {{- end }}
       {{- if gt (int .Values.replicas) 1 }}
       topologySpreadConstraints:
         - maxSkew: 1
@@ -47,13 +58,19 @@ spec:
             {{- if .Values.playbooks }}
             - {name: KAFKA_ONCALL_PLAYBOOKS_DIR, value: playbooks}
             {{- end }}
+            {{- with .Values.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          {{- with .Values.envFrom }}
+          envFrom: {{- toYaml . | nindent 12 }}
+          {{- end }}
           ports:
             - {name: http, containerPort: 8080}
           livenessProbe:
-            httpGet: {path: /-/healthy, port: http}
+            {{ include "kafka-oncall.probe" (dict "root" . "path" "/-/healthy") }}
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /-/ready, port: http}
+            {{ include "kafka-oncall.probe" (dict "root" . "path" "/-/ready") }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
@@ -76,6 +93,9 @@ spec:
             sources:
               - configMap: {name: {{ .Release.Name }}}
               - secret: {name: {{ .Values.secret }}}
+              {{- range .Values.extraSecrets }}
+              - secret: {name: {{ . }}}
+              {{- end }}
               {{- if .Values.playbooks }}
               - configMap:
                   name: {{ .Release.Name }}-playbooks

@@ -10,7 +10,11 @@ spec:
     matchLabels: {{- include "selector" . | nindent 6 }}
   endpoints:
     # The series say which Kafka cluster they are about.
-    - {port: http, honorLabels: true}
+    {{- $endpoint := dict "port" "http" "honorLabels" true }}
+    {{- if or (include "kafka-oncall.webConfigFile" .) (eq ((.Values.probes).scheme | default "") "HTTPS") }}
+    {{- $_ := set $endpoint "scheme" "https" }}
+    {{- end }}
+    {{- mergeOverwrite $endpoint (.Values.prometheusOperator.endpoint | default dict) | list | toYaml | nindent 4 }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
