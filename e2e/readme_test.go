@@ -21,16 +21,13 @@ import (
 )
 
 // TestReadme follows the README's "Set it up" as it stands, up to the first verdict in a
-// thread. The machine has the release's archive and busybox, and nothing else.
+// thread. The program is built in this clone; the rest is typed where there is only
+// busybox and the system's libraries.
 func TestReadme(t *testing.T) {
-	archives, err := filepath.Glob("../dist/*_linux_amd64.tar.gz")
-	if err != nil || len(archives) != 1 {
-		t.Skip("there is no release in dist/: make release")
-	}
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
-	root := cleanRoot(t, archives[0])
+	root := cleanRoot(t)
 	c := up(ctx, t, lab.Options{
 		Version: "4.4.0", Name: "readme", Dir: t.TempDir(), ScrapeInterval: time.Second, HeapMB: 300,
 		RulesFile: "../deploy/prometheus/rules-bot.yaml",
@@ -45,18 +42,21 @@ func TestReadme(t *testing.T) {
 	typed, later := commands(t, map[string]string{
 		"xoxb-…": slackdouble.DefaultBotToken, "xapp-…": slackdouble.DefaultAppToken, "C0123ABCD": slackdouble.DefaultChannel,
 		`":8080"`: b.addr, "localhost:9092": c.Info().Bootstrap, "http://localhost:9090": c.Info().Prometheus, "http://localhost:9093": c.Info().Alertmanager, "kafka-prod": c.Info().Name,
+		"-o bin/":  "-o " + root + "/root/bin/",
 		"slack: {": "slack: {api_url: " + slack.URL + "/api/, ",
 	})
 	begun := time.Now()
+	first, typed, _ := strings.Cut(typed, "\n")
+	build := exec.CommandContext(ctx, "sh", "-c", first)
+	build.Dir = ".."
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", first, err, out)
+	}
 	screen, _ := typeIn(t, root, typed)
 	if err := b.waitReady(ctx); err != nil {
 		t.Fatalf("the bot did not become ready: %v\n%s", err, screen)
 	}
-	token, err := filepath.Glob(filepath.Join(root, "root/kafka-oncall_*/webhook-token"))
-	if err != nil || len(token) != 1 {
-		t.Fatalf("there is no webhook token: %v", err)
-	}
-	secret, err := os.ReadFile(token[0])
+	secret, err := os.ReadFile(filepath.Join(root, "root/kafka-oncall-config/webhook-token"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,7 +66,7 @@ func TestReadme(t *testing.T) {
 	if err := c.SetWebhook(ctx, "http://"+b.addr+"/webhook/alertmanager", strings.TrimSpace(string(secret))); err != nil {
 		t.Fatal(err)
 	}
-	if out, shell := typeIn(t, root, "cd kafka-oncall_*/\nexport PATH=\"$PWD:$PATH\"\n"+later); shell.Wait() != nil {
+	if out, shell := typeIn(t, root, "export PATH=\"$PWD/bin:$PATH\"\ncd ~/kafka-oncall-config\n"+later); shell.Wait() != nil {
 		t.Errorf("what is typed beside the running bot failed:\n%s", out)
 	}
 
@@ -93,14 +93,14 @@ func TestReadme(t *testing.T) {
 	}
 }
 
-// cleanRoot is a root file system with busybox, a home with the archive, and the names that
+// cleanRoot is a root file system with busybox, a home, and the names that
 // every machine knows.
-func cleanRoot(t *testing.T, archive string) string {
+func cleanRoot(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()
-	script := `mkdir -p "$1/bin" "$1/etc" "$1/root" && cp "$(command -v busybox)" "$1/bin" && cp /etc/hosts "$1/etc" && cp "$2" "$1/root" &&
+	script := `mkdir -p "$1/bin" "$1/etc" "$1/root" && cp "$(command -v busybox)" "$1/bin" && cp /etc/hosts "$1/etc" &&
 		for tool in $(busybox --list); do [ "$tool" = busybox ] || ln -s busybox "$1/bin/$tool"; done`
-	if out, err := exec.Command("sh", "-c", script, "sh", root, archive).CombinedOutput(); err != nil {
+	if out, err := exec.Command("sh", "-c", script, "sh", root).CombinedOutput(); err != nil {
 		t.Fatalf("making a clean root: %v\n%s", err, out)
 	}
 	return root
@@ -143,6 +143,7 @@ func typeIn(t *testing.T, root, typed string) (*screen, *exec.Cmd) {
 	t.Helper()
 	s := &screen{}
 	cmd := exec.Command("bwrap", "--bind", root, "/", "--dev", "/dev", "--proc", "/proc", "--unshare-pid", "--die-with-parent",
+		"--ro-bind-try", "/lib", "/lib", "--ro-bind-try", "/lib64", "/lib64",
 		"--clearenv", "--setenv", "PATH", "/bin", "--setenv", "HOME", "/root", "--chdir", "/root", "sh", "-ex")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(typed), s, s
 	if err := cmd.Start(); err != nil {

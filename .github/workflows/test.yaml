@@ -1,0 +1,40 @@
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  unit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+        with: {persist-credentials: false}
+      - uses: actions/setup-go@v6
+        with: {go-version-file: go.mod}
+      - run: go test ./...
+
+  full:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    # .ci/run installs Debian's packages as root, and bubblewrap needs namespaces.
+    container:
+      image: golang:1.26-bookworm
+      options: --init --privileged --shm-size 1g
+    steps:
+      - uses: actions/checkout@v6
+        with: {fetch-depth: 0, persist-credentials: false}
+      - uses: actions/setup-node@v6
+        with: {node-version: 22}
+      - uses: mamba-org/setup-micromamba@v2
+        with: {init-shell: none}
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # The lab compiles its Java clients.
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless
+      - run: .ci/run
