@@ -20,6 +20,7 @@ jobs:
           go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
       - uses: mamba-org/setup-micromamba@v2
-        with: {environment-name: tools, create-args: actionlint shellcheck, init-shell: none}
-      - run: micromamba run -n tools actionlint
-      - run: make lint
+        with: {environment-name: tools, create-args: actionlint shellcheck}
+      - run: actionlint
+        shell: bash -el {0}
+      - run: make vet lint
