@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +10,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -17,13 +17,15 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
+
+const anyPort = "127.0.0.1:0"
 
 type demoFlags struct {
 	scenario string
 	once     bool
+	listen   string
 	page     string
 	verbose  bool
 }
@@ -43,24 +45,28 @@ type /kafka-diagnose. Nothing leaves this machine.
 
 With --once it plays one incident in the terminal, from the alert to its end, and
 exits 0 only if the right cause was named.`,
-		Example: "  kafka-oncall demo\n  kafka-oncall demo --scenario slow-batch --once",
+		Example: "  kafka-oncall demo\n  kafka-oncall demo --scenario poll-interval --once",
 		Args:    noArgs("scenario"),
 		RunE: func(c *cobra.Command, _ []string) error {
 			if !onlyHere(f.page) {
 				return usage("the demo is for this machine only: give --page an address such as 127.0.0.1:8080")
 			}
-			i := slices.Index(names, f.scenario)
-			if i < 0 {
-				return usage("there is no scenario %q%s; there are: %s", f.scenario, nearest.DidYouMean(f.scenario, names), strings.Join(names, ", "))
+			if !onlyHere(f.listen) {
+				return usage("the demo is for this machine only: give --listen an address such as 127.0.0.1:8081")
+			}
+			p, err := findPlay(f.scenario)
+			if err != nil {
+				return err
 			}
 			ctx, stop := stoppable(c.Context())
 			defer stop()
-			return a.demo(ctx, plays()[i], f)
+			return a.demo(ctx, p, f)
 		},
 	}
 	c.Flags().StringVar(&f.scenario, "scenario", names[0], "incident to begin with: "+strings.Join(names, ", "))
 	c.Flags().BoolVar(&f.once, "once", false, "play it once in the terminal, and end")
-	c.Flags().StringVar(&f.page, "page", "127.0.0.1:0", "address of the page")
+	c.Flags().StringVar(&f.listen, "listen", anyPort, "address of the webhook, metrics and health pages of the bot that plays --scenario")
+	c.Flags().StringVar(&f.page, "page", anyPort, "address of the page")
 	c.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print the bot's log")
 	return c
 }
@@ -78,7 +84,7 @@ func (a *app) demo(ctx context.Context, p play, f demoFlags) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	g, ctx := errgroup.WithContext(ctx)
-	h := &house{dir: dir, log: log, out: a.stdout, ctx: ctx, group: g, open: map[string]*theatre{}}
+	h := &house{dir: dir, log: log, out: a.stdout, ctx: ctx, group: g, listen: map[string]string{p.name: f.listen}, open: map[string]*theatre{}}
 	if f.once {
 		g.Go(func() error {
 			defer stop()
@@ -100,6 +106,8 @@ type house struct {
 	out   io.Writer
 	ctx   context.Context //nolint:containedctx // theatres outlive the request that opens them
 	group *errgroup.Group
+	// listen has the bots' addresses by scenario; the others take any port.
+	listen map[string]string
 
 	mu   sync.Mutex
 	open map[string]*theatre
@@ -115,7 +123,7 @@ func (h *house) theatre(p play) (*theatre, error) {
 		return t, nil
 	}
 	h.say("Playing: %s.\n", p.title)
-	t, err := openTheatre(p, h.dir, h.log)
+	t, err := openTheatre(p, cmp.Or(h.listen[p.name], anyPort), h.dir, h.log)
 	if err != nil {
 		return nil, failed("play %s: %w", p.name, err)
 	}
@@ -144,7 +152,10 @@ func (h *house) showPage(ctx context.Context, addr string, first play) error {
 		}
 		return nil
 	})
-	_, err = h.theatre(first) // before anybody asks, so that the verdict is there
+	t, err := h.theatre(first)                  // before anybody asks, so that the verdict is there
+	if err == nil && t.awaitReady(ctx) == nil { // the theatre reports its own failure
+		h.say("Its bot takes Alertmanager's webhooks at %s\n", t.webhookURL())
+	}
 	return err
 }
 

@@ -7,14 +7,19 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
 )
 
 // play is one incident of the demo.
 type play struct {
 	name string
+	// aliases are what other releases called it.
+	aliases []string
 	// title is in the page's menu, intro above its messages.
 	title, intro string
 	// expect is the class that has to be named.
@@ -28,22 +33,39 @@ type play struct {
 func plays() []play {
 	return []play{
 		{
-			name: "broker-down", title: "A broker is down", intro: "One of three brokers was killed. Press Done as if you had started it again.",
-			expect: diagnose.BrokerDown, alert: "KafkaUnderReplicatedPartitions",
+			name: "restart-burst", title: "Restart burst", intro: "A broker was restarted while 20 consumers read from it. This one is over by itself, within seconds.",
+			expect: diagnose.RestartBurst, alert: "KafkaFetchSessionErrors", passes: true,
 		},
 		{
-			name: "stuck-partition", title: "A group stands still", intro: "A consumer is alive, and one of its partitions doesn't move. Press Done as if you had mended it.",
-			expect: diagnose.StuckPartition, alert: "KafkaConsumerGroupLagGrowing",
+			name: "cache-thrash", title: "Sustained thrashing", intro: "The same errors as in a restart burst, but they keep coming: clients evict each other from the fetch session cache.",
+			expect: diagnose.CacheThrash, alert: "KafkaFetchSessionLiveEvictions",
 		},
 		{
-			name: "slow-batch", title: "A batch takes too long", intro: "A consumer took longer than max.poll.interval.ms over one batch, so Kafka gave its partitions to others.",
+			name: "poll-interval", aliases: []string{"slow-batch"}, title: "Eviction trigger",
+			intro:  "A consumer took longer than max.poll.interval.ms over one batch, so Kafka gave its partitions to others.",
 			expect: diagnose.PollInterval, alert: "KafkaGroupMemberLost",
 		},
 		{
-			name: "restart-burst", title: "A broker restarts", intro: "A broker was restarted while 20 consumers read from it. This one is over by itself, within seconds.",
-			expect: diagnose.RestartBurst, alert: "KafkaFetchSessionErrors", passes: true,
+			name: "broker-down", title: "Broker down", intro: "One of three brokers was killed. Press Done as if you had started it again.",
+			expect: diagnose.BrokerDown, alert: "KafkaUnderReplicatedPartitions",
+		},
+		{
+			name: "stuck-partition", title: "Stuck partition", intro: "A consumer is alive, and one of its partitions doesn't move. Press Done as if you had fixed it.",
+			expect: diagnose.StuckPartition, alert: "KafkaConsumerGroupLagGrowing",
 		},
 	}
+}
+
+// findPlay returns the one that --scenario names.
+func findPlay(name string) (play, error) {
+	var known []string
+	for _, p := range plays() {
+		if p.name == name || slices.Contains(p.aliases, name) {
+			return p, nil
+		}
+		known = append(append(known, p.name), p.aliases...)
+	}
+	return play{}, usage("there is no scenario %q%s; there are: %s", name, nearest.DidYouMean(name, known), strings.Join(known, ", "))
 }
 
 // demoCluster is the cluster's name in the recordings.
@@ -78,13 +100,17 @@ func (p play) webhook(about diagnose.Target, started, ended time.Time) map[strin
 	}
 }
 
+func (t *theatre) webhookURL() string {
+	return "http://" + t.server.server.Addr().String() + "/webhook/alertmanager"
+}
+
 // alert posts the alert to the bot as Alertmanager does; ended is zero while it fires.
 func (t *theatre) alert(ctx context.Context, started, ended time.Time) error {
 	body, err := json.Marshal(t.play.webhook(t.about, started, ended))
 	if err != nil {
 		return err
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+t.server.server.Addr().String()+"/webhook/alertmanager", bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, t.webhookURL(), bytes.NewReader(body))
 	if err != nil {
 		return err
 	}

@@ -42,7 +42,7 @@ func (p play) past(r playback.Recording) (ago, took time.Duration) {
 	return 30 * time.Second, 2 * time.Second
 }
 
-func openTheatre(p play, dir string, log *slog.Logger) (*theatre, error) {
+func openTheatre(p play, listen, dir string, log *slog.Logger) (*theatre, error) {
 	rec, err := playback.Load(p.name)
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ func openTheatre(p play, dir string, log *slog.Logger) (*theatre, error) {
 		return nil, err
 	}
 	tokens.APIURL, tokens.Connections = t.slack.APIURL(), 1
-	if err := t.hire(tokens, filepath.Join(dir, p.name+".db"), log); err != nil {
+	if err := t.hire(tokens, listen, filepath.Join(dir, p.name+".db"), log); err != nil {
 		t.slack.Close()
 		return nil, err
 	}
@@ -66,9 +66,9 @@ func openTheatre(p play, dir string, log *slog.Logger) (*theatre, error) {
 }
 
 // hire builds the server.
-func (t *theatre) hire(tokens slack.Config, store string, log *slog.Logger) error {
+func (t *theatre) hire(tokens slack.Config, listen, store string, log *slog.Logger) error {
 	cfg := defaultConfig()
-	cfg.Server.Listen, cfg.Server.Store, cfg.Server.Channel = "127.0.0.1:0", store, slackdouble.DefaultChannel
+	cfg.Server.Listen, cfg.Server.Store, cfg.Server.Channel = listen, store, slackdouble.DefaultChannel
 	cfg.Server.Clusters = []bot.Cluster{{Name: demoCluster}}
 	cfg.Server.FirstVerdict = time.Minute // no card before the verdict, which comes at once
 	words, err := playbooks.Default()

@@ -35,14 +35,19 @@ after(async () => {
 
 const card = () => page.locator("#messages .message").first();
 const button = (name) => page.getByRole("button", { name, exact: true }).first();
+const open = (scenario) => page.goto(`${at}${scenario}/`, { waitUntil: "domcontentloaded" });
 const focused = () => page.evaluate(() => document.activeElement.textContent || document.activeElement.ariaLabel);
 
 test("the verdict is there at once", async () => {
   await card().locator("h3").waitFor({ timeout: 5000 });
-  assert.match(await card().locator("h3").textContent(), /Broker 3 is down/);
+  assert.match(await card().locator("h3").textContent(), /Broker 3/);
+  assert.equal(page.url(), at + "restart-burst/");
+  const menu = await page.getByRole("navigation").getByRole("link").allTextContents();
+  assert.deepEqual(menu.slice(0, 3), ["Restart burst", "Sustained thrashing", "Eviction trigger"]);
 });
 
 test("a thread is folded, and opens beside the channel", async () => {
+  await open("cache-thrash"); // a restart burst doesn't hold still for the picture
   assert.equal(await page.locator("#thread").isVisible(), false);
   await page.getByRole("button", { name: /^1 reply/ }).click();
   await page.locator("#replies").getByText("Why I think so").waitFor();
@@ -129,6 +134,8 @@ test("a phone shows it without sideways scrolling", async () => {
 });
 
 test("Done is taken up, the keyboard stays there, and the incident ends", async () => {
+  await open("broker-down");
+  await page.getByRole("button", { name: /^1 reply/ }).waitFor();
   await button("Done → next").press("Enter");
   await card().getByText("anna did: Start Kafka on 10.20.0.11").waitFor();
   assert.equal(await card().evaluate((e) => e.contains(document.activeElement)), true);
@@ -143,7 +150,7 @@ test("the menu leads to the other incidents", async () => {
     await page.waitForURL(await menu.nth(i).evaluate((a) => a.href), { waitUntil: "domcontentloaded" });
     headlines.add(await card().locator("h3").textContent());
   }
-  assert.equal(headlines.size, 4);
+  assert.equal(headlines.size, 5);
 });
 
 test("nothing went wrong, and nobody else was asked", () => assert.deepEqual(wrong, []));
