@@ -88,6 +88,14 @@ type Deps struct {
 	// Real returns how long d on the clock of Now really takes; nil = as long. The
 	// demo plays faster than the clock on the wall.
 	Real func(d time.Duration) time.Duration
+	// Diagnoser, if set, does the work of Collector and Classify.
+	//
+	// Deprecated: use Collector.
+	Diagnoser Diagnoser
+	// After calls f once d has passed on the clock of Now.
+	//
+	// Deprecated: use Real.
+	After func(d time.Duration, f func())
 }
 
 func (d Deps) withDefaults() Deps {

@@ -199,9 +199,12 @@ func (s *Server) safely(ctx context.Context, j lookJob) (e diagnose.Evidence, d 
 			err = errors.New("the diagnosis broke")
 		}
 	}()
-	if j.Logs != nil {
+	switch {
+	case j.Logs != nil:
 		e, err = s.readLogs(ctx, *j.Logs)
-	} else {
+	case s.deps.Diagnoser != nil:
+		return s.askDiagnoser(ctx, j.Request)
+	default:
 		e, err = s.deps.Collector.Collect(ctx, j.Request)
 	}
 	if err != nil {

@@ -70,7 +70,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if deps.Asker != nil {
 		cfg.Incident.Ask = askEvery
 	}
-	if deps.Collector == nil || deps.Poster == nil || deps.Responder == nil || deps.Playbooks == nil {
+	if deps.Collector == nil && deps.Diagnoser == nil || deps.Poster == nil || deps.Responder == nil || deps.Playbooks == nil {
 		return nil, errors.New("a collector, a poster, a responder and playbooks are needed")
 	}
 	s := &Server{

@@ -76,7 +76,7 @@ func (s *Server) work(ctx context.Context) {
 			s.deps.Log.Error("a batch was not kept, trying again", "reason", storeReason(err), "error", err)
 			s.sleep(ctx, time.Second, nil)
 		case n == 0:
-			s.sleep(ctx, s.untilTimer(ctx), s.store.Arrived())
+			s.awaitWork(ctx)
 		case n < batchRows:
 			s.sleep(ctx, batchPace-time.Since(start), nil)
 		}

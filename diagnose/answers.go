@@ -101,6 +101,10 @@ type Finding struct {
 	Aside bool `json:"-"`
 	// At is when it happened, at the latest.
 	At time.Time `json:"-"`
+	// Advice, if set, replaces the steps of the playbook.
+	//
+	// Deprecated: no rule sets it; use playbooks.Set.Next.
+	Advice *Advice `json:"advice,omitempty"`
 }
 
 // Fact looks a fact up by name.

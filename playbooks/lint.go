@@ -32,7 +32,15 @@ var stepID = regexp.MustCompile(`^[a-z][a-z0-9-]{1,39}$`)
 // without verify, numbers without arithmetic, and texts that are too long. An
 // empty answer means that every step can be shown for every finding.
 func Lint(s *Set, rules []diagnose.Rule) []Problem {
-	var ps []Problem
+	ps, warnings := Review(s, rules)
+	ps = append(ps, warnings...)
+	strictyaml.Sort(ps)
+	return ps
+}
+
+// Review divides what [Lint] reports into problems that keep a playbook from working,
+// and warnings about the style and the retired facts of an overlay's files.
+func Review(s *Set, rules []diagnose.Rule) (ps, warnings []Problem) {
 	provided := map[diagnose.Class][]diagnose.FactSpec{}
 	for _, r := range rules {
 		provided[r.Class] = r.Provides
@@ -46,10 +54,11 @@ func Lint(s *Set, rules []diagnose.Rule) []Problem {
 			l.facts[f.Name] = f
 		}
 		l.lintBook()
-		ps = append(ps, l.problems...)
+		ps, warnings = append(ps, l.problems...), append(warnings, l.warnings...)
 	}
 	strictyaml.Sort(ps)
-	return ps
+	strictyaml.Sort(warnings)
+	return ps, slices.Compact(warnings)
 }
 
 // linter looks at one playbook.
@@ -57,10 +66,23 @@ type linter struct {
 	book     *book
 	facts    map[string]diagnose.FactSpec
 	problems []Problem
+	warnings []Problem
+	// step is the one being looked at.
+	step step
 }
 
 func (l *linter) add(field, format string, args ...any) {
 	l.problems = append(l.problems, l.book.doc.At("$"+field, fmt.Sprintf(format, args...)))
+}
+
+// warn reports what works all the same. Built-in playbooks are held to it; users' files
+// are not, or each new rule would stop somebody's bot at an upgrade.
+func (l *linter) warn(field, format string, args ...any) {
+	if !l.book.overlay {
+		l.add(field, format, args...)
+		return
+	}
+	l.warnings = append(l.warnings, l.book.doc.At("$"+field, fmt.Sprintf(format, args...)))
 }
 
 func (l *linter) lintBook() {
@@ -80,6 +102,7 @@ func (l *linter) lintBook() {
 			l.add(at+".id", "the id %q stands here twice", st.def.ID)
 		}
 		seen[st.def.ID] = true
+		l.step = st
 		l.lintStep(at, st)
 	}
 }
@@ -90,7 +113,7 @@ func (l *linter) lintStep(at string, st step) {
 	l.length(at+".title", d.Title, maxTitle)
 	l.length(at+".text", d.Words(), maxText)
 	if len(strings.Fields(d.Tells)) > maxTells {
-		l.add(at+".tells", "has more than %d words; the rest of the card needs the room", maxTells)
+		l.warn(at+".tells", "has more than %d words; the rest of the card needs the room", maxTells)
 	}
 	if len(d.Command) > maxCommand {
 		l.add(at+".command", "is longer than %d characters", maxCommand)
@@ -120,11 +143,14 @@ func (l *linter) safety(at string, s Safety) {
 }
 
 func (l *linter) lintVariant(at string, v Variant) {
-	if len([]rune(v.Title)) > maxTitle || len([]rune(v.Text)) > maxText || len(v.Command) > maxCommand {
-		l.add(at, "its title, text or command is longer than the %d, %d or %d characters that fit the card", maxTitle, maxText, maxCommand)
+	if len([]rune(v.Title)) > maxTitle || len([]rune(v.Text)) > maxText {
+		l.warn(at, "its title or text is longer than the %d or %d characters that fit the card", maxTitle, maxText)
+	}
+	if len(v.Command) > maxCommand {
+		l.add(at+".command", "is longer than %d characters", maxCommand)
 	}
 	if v.Title+v.Text == "" && v.Avoid == nil {
-		l.add(at, "says nothing of its own")
+		l.warn(at, "says nothing of its own")
 	}
 	if v.Avoid != nil {
 		l.length(at+".avoid", v.Avoid.Text+v.Avoid.Why, maxAvoid)
@@ -154,7 +180,7 @@ func (l *linter) length(field, s string, most int) {
 	case strings.TrimSpace(s) == "":
 		l.add(field, "is missing")
 	case n > most:
-		l.add(field, "has %d characters; at most %d fit the card", n, most)
+		l.warn(field, "has %d characters; at most %d fit the card", n, most)
 	}
 }
 
@@ -173,11 +199,11 @@ func (l *linter) lintAdvice(at string, t adviceTexts) {
 				l.add(at+x.field, "%s does not exist: it is a constant of 120 s inside the broker. It may only be named under avoid", name)
 			case name == inventedSetting || knownSetting(name):
 			default:
-				l.add(at+x.field, "%s is not a Kafka setting that is known here", name)
+				l.warn(at+x.field, "%s is not a Kafka setting that is known here", name)
 			}
 		}
 		if m := settingNumber.FindStringSubmatch(stripPlaceholders(x.text)); m != nil && !x.warns {
-			l.add(at+x.field, "a number for %s must be computed (compute, with show) or come from a fact", m[1])
+			l.warn(at+x.field, "a number for %s must be computed (compute, with show) or come from a fact", m[1])
 		}
 	}
 }

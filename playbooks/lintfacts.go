@@ -24,11 +24,14 @@ func (l *linter) lintConditions() {
 	}
 	for _, name := range slices.Sorted(maps.Keys(l.book.Conditions)) {
 		at := ".conditions." + name
-		if _, taken := l.facts[name]; taken || !isName(name) {
-			l.add(at, "needs a name of small letters, digits and _ that no fact has")
+		if !isName(name) {
+			l.add(at, "needs a name of small letters, digits and _")
+		}
+		if _, taken := l.facts[name]; taken {
+			l.warn(at, "needs a name that no fact has: it hides the fact")
 		}
 		if !slices.Contains(used, name) {
-			l.add(at, "no step asks for it")
+			l.warn(at, "no step asks for it")
 		}
 		l.expression(at, l.book.Conditions[name], questions(l.factTypes()), expr.AsBool())
 	}
@@ -56,14 +59,12 @@ func (l *linter) lintFacts(at string, st step) {
 		if !isName(c.def.Name) {
 			l.add(field+".name", "a name is small letters, digits and _")
 		}
-		if _, taken := env[c.def.Name]; taken {
-			l.add(field+".name", "the name %s is taken by a fact or an earlier value", c.def.Name)
-		}
+		l.lintValueName(field+".name", c.def.Name, st.compute[:i])
 		l.question(field+".when", c.def.When, env)
 		l.expression(field+".expr", c.def.Expr, env, expr.AsFloat64())
 		l.unit(field, c.def)
 		if c.def.When == "" && c.def.Otherwise != "" {
-			l.add(field+".otherwise", "is never shown: say in when what it depends on")
+			l.warn(field+".otherwise", "is never shown: say in when what it depends on")
 		}
 		l.names(field+".otherwise", c.otherwise, env)
 		env[c.def.Name] = float64(0)
@@ -86,8 +87,29 @@ func (l *linter) lintFacts(at string, st step) {
 	}
 }
 
+// lintValueName checks that the name of a computed value is free. A fact of that name may be
+// younger than a user's file.
+func (l *linter) lintValueName(at, name string, earlier []computed) {
+	_, isCondition := l.book.Conditions[name]
+	if isCondition || functions[name] || slices.ContainsFunc(earlier, func(c computed) bool { return c.def.Name == name }) {
+		l.add(at, "the name %s is taken by a condition, a function or an earlier value", name)
+	} else if _, isFact := l.facts[name]; isFact {
+		l.warn(at, "the name %s is taken by a fact, which it hides", name)
+	}
+}
+
+// warnOfLost reports the retired facts among names that have no value any more.
+func (l *linter) warnOfLost(at string, names []string) {
+	for _, name := range names {
+		if l.book.isLost(l.step, name) {
+			l.warn(at, "the fact %s is no longer collected: texts say (unknown), and a step that needs its value is left out", name)
+		}
+	}
+}
+
 // names checks the facts that a text names.
 func (l *linter) names(at string, t template, env map[string]any) {
+	l.warnOfLost(at, t.names())
 	for _, name := range t.names() {
 		switch env[name].(type) {
 		case nil:
@@ -127,6 +149,7 @@ func (v variant) texts() []field {
 func (l *linter) factTypes() map[string]any {
 	env := sizing.Functions()
 	env["has"] = func(string) bool { return true }
+	maps.Copy(env, l.book.retiredTypes())
 	for name, f := range l.facts {
 		if unit(f.Unit).isText() {
 			env[name] = ""
@@ -154,7 +177,7 @@ func (l *linter) question(field, src string, env map[string]any) {
 	}
 	var j joins
 	if ast.Walk(&tree.Node, &j); j {
-		l.add(field, "joins several questions: name what they mean together under conditions")
+		l.warn(field, "joins several questions: name what they mean together under conditions")
 	}
 }
 
@@ -184,6 +207,7 @@ func (l *linter) expression(field, src string, env map[string]any, result expr.O
 	if err != nil {
 		return // reported by Compile
 	}
+	l.warnOfLost(field, identifiers(src))
 	var a arguments
 	ast.Walk(&tree.Node, &a)
 	for _, name := range a.facts {
@@ -228,16 +252,16 @@ func (l *linter) arithmetic(at string, st step) {
 			if slices.Contains(askedFor, c.def.Name) {
 				continue
 			}
-			l.add(fmt.Sprintf("%s.compute[%d].name", at, i), "the value %s is not used", c.def.Name)
+			l.warn(fmt.Sprintf("%s.compute[%d].name", at, i), "the value %s is not used", c.def.Name)
 			continue
 		}
 		if !slices.Contains(shown, c.def.Name) {
-			l.add(fmt.Sprintf("%s.compute[%d].name", at, i), "the value %s is advised without its arithmetic: add show", c.def.Name)
+			l.warn(fmt.Sprintf("%s.compute[%d].name", at, i), "the value %s is advised without its arithmetic: add show", c.def.Name)
 		}
 		for _, name := range identifiers(c.def.Expr) {
 			// A value with a fallback shows as the value that was made from it.
 			if _, named := l.book.Conditions[name]; !named && !l.facts[name].Optional && !conditional[name] && !slices.Contains(shown, name) {
-				l.add(fmt.Sprintf("%s.compute[%d].show", at, i), "the arithmetic does not show %s", name)
+				l.warn(fmt.Sprintf("%s.compute[%d].show", at, i), "the arithmetic does not show %s", name)
 			}
 		}
 	}

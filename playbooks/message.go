@@ -262,4 +262,16 @@ type View struct {
 	// AnswerID is the value of the buttons of a private answer; without it they are
 	// left out.
 	AnswerID string
+	// Was is the verdict before this one.
+	//
+	// Deprecated: use [ChangeReply].
+	Was *Previous
+	// NextLook is when it is diagnosed again.
+	//
+	// Deprecated: use Watched; a time on the card costs an edit a minute.
+	NextLook time.Time
+	// Took is the time from the webhook to the verdict.
+	//
+	// Deprecated: see the metric kafka_oncall_verdict_seconds.
+	Took time.Duration
 }

@@ -394,6 +394,7 @@ func footer(v View, f diagnose.Finding) []Rich {
 	if v.AckedBy != "" && v.Phase != PhaseResolved {
 		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is on it"}})
 	}
+	d.addDeprecated(v, f)
 	if len(d.r) == 0 {
 		return nil
 	}

@@ -27,6 +27,9 @@ func (s *Set) Next(d diagnose.Diagnosis, done []string) (*Step, bool) {
 // their values filled in. A log alone holds few values: where that leaves no step, the
 // next one is what would decide.
 func (s *Set) Steps(d diagnose.Diagnosis) []Step {
+	if st, ok := adviceStep(d.Primary()); ok {
+		return []Step{st}
+	}
 	b, ok := s.books[d.Primary().Class]
 	if !ok {
 		return nil
@@ -48,7 +51,7 @@ func (b *book) filled(d diagnose.Diagnosis) []Step {
 	lib := libraryOf(v)
 	var out []Step
 	for _, st := range b.steps {
-		if x, ok := st.in(lib, v.kip848()).fill(v); ok {
+		if x, ok := b.markLost(st.in(lib, v.kip848())).fill(v); ok {
 			x.Playbook = b.Class
 			out = append(out, x)
 		}
@@ -59,8 +62,11 @@ func (b *book) filled(d diagnose.Diagnosis) []Step {
 // judged adds the conditions of the book to the facts. One that needs a missing fact is
 // missing as well: neither it nor its opposite holds.
 func (b *book) judged(facts values) values {
-	env, v := facts.env(), maps.Clone(facts)
+	v := maps.Clone(facts)
+	b.deriveRetired(v)
+	env := v.env()
 	for name, c := range b.conditions {
+		delete(v, name) // it hides a fact of its name
 		if out, err := expr.Run(c, env); err == nil {
 			v[name] = truth(out == true)
 		}
@@ -113,6 +119,7 @@ func (st step) fill(facts values) (x Step, ok bool) {
 func (c computed) work(v values) (Rich, error) {
 	env := v.env()
 	if !holds(c.when, env) {
+		delete(v, c.def.Name) // it hides a fact of its name
 		return c.otherwise.fill(v)
 	}
 	n, err := numeric(c.program, env)

@@ -148,6 +148,7 @@ type book struct {
 	Playbook
 	doc        *strictyaml.Document
 	source     []byte
+	overlay    bool // a user's file
 	conditions map[string]*vm.Program
 	steps      []step
 }

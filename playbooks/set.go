@@ -64,7 +64,7 @@ func compileBuiltIn() (*Set, error) {
 		return nil, fmt.Errorf("open the built-in playbooks: %w", err)
 	}
 	s := &Set{books: map[diagnose.Class]*book{}}
-	if ps := s.add(sub); len(ps) > 0 {
+	if ps := s.add(sub, false); len(ps) > 0 {
 		return nil, ps
 	}
 	return s, nil
@@ -78,7 +78,7 @@ func Load(overlay fs.FS) (*Set, error) {
 	if err != nil || overlay == nil {
 		return s, err
 	}
-	if ps := s.add(overlay); len(ps) > 0 {
+	if ps := s.add(overlay, true); len(ps) > 0 {
 		return nil, ps
 	}
 	return s, nil
@@ -86,7 +86,7 @@ func Load(overlay fs.FS) (*Set, error) {
 
 // add reads every .yaml and .yml file at the top of fsys. Two files for one
 // class are a mistake.
-func (s *Set) add(fsys fs.FS) Problems {
+func (s *Set) add(fsys fs.FS, overlay bool) Problems {
 	entries, err := fs.ReadDir(fsys, ".")
 	if err != nil {
 		return Problems{{Message: "the folder of playbooks cannot be read: " + reason(err)}}
@@ -107,6 +107,7 @@ func (s *Set) add(fsys fs.FS) Problems {
 			continue
 		}
 		from[b.Class] = e.Name()
+		b.overlay = overlay
 		s.books[b.Class] = b
 	}
 	return ps

@@ -33,6 +33,10 @@ type Active struct {
 	// SilencedBy are the ids of silences. Inhibited says that another alert keeps it quiet.
 	SilencedBy []string
 	Inhibited  bool
+	// Silenced says that SilencedBy is not empty.
+	//
+	// Deprecated: use SilencedBy.
+	Silenced bool
 }
 
 // alertsBytes bounds the answer: 20,000 alerts of about 800 bytes.
@@ -53,7 +57,7 @@ func (c *Client) Alerts(ctx context.Context) ([]Active, error) {
 	}
 	out := make([]Active, 0, len(wire))
 	for _, w := range wire {
-		out = append(out, Active{Fingerprint: w.Fingerprint, SilencedBy: w.Status.SilencedBy, Inhibited: len(w.Status.InhibitedBy) > 0})
+		out = append(out, Active{Fingerprint: w.Fingerprint, SilencedBy: w.Status.SilencedBy, Inhibited: len(w.Status.InhibitedBy) > 0, Silenced: len(w.Status.SilencedBy) > 0})
 	}
 	return out, nil
 }

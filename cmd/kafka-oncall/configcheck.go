@@ -166,7 +166,8 @@ func (k *configCheck) playbooks(dir string) {
 		k.add("playbooks_dir", "is not a folder that can be read")
 		return
 	}
-	k.problems = append(k.problems, lintPlaybooks(dir)...)
+	problems, _ := lintPlaybooks(dir)
+	k.problems = append(k.problems, problems...)
 }
 
 // checkServe reports what only the server needs: Slack, the webhook, the store.

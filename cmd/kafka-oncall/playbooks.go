@@ -43,7 +43,8 @@ in a folder (--dir) replace the built-in ones or add to them.`,
 			Long: `Check the built-in playbooks, with those of --dir put over them, against the
 rules: every judged class has a playbook, every step a verify, every number its
 arithmetic, every fact and setting exists, and every text fits a card. Problems
-are printed with file:line:column; exit code 2 when there are any.`,
+are printed with file:line:column; exit code 2 when there are any. In your own
+files, matters of style are warnings: the exit code stays 0, and the bot starts.`,
 			Args: noArgs("dir"),
 			RunE: func(*cobra.Command, []string) error { return a.lintPlaybooks(dir) },
 		},
@@ -87,29 +88,37 @@ func loadPlaybooks(dir string) (*playbooks.Set, error) {
 	return playbooks.Load(os.DirFS(dir))
 }
 
-// lintPlaybooks lists everything wrong with an overlay.
-func lintPlaybooks(dir string) []playbooks.Problem {
+// lintPlaybooks lists what keeps an overlay from working, and what only deserves a look.
+func lintPlaybooks(dir string) (problems, warnings []playbooks.Problem) {
 	set, err := loadPlaybooks(dir)
 	var ps playbooks.Problems
 	switch {
 	case errors.As(err, &ps):
-		return ps
+		return ps, nil
 	case err != nil:
-		return []playbooks.Problem{{Message: err.Error()}}
+		return []playbooks.Problem{{Message: err.Error()}}, nil
 	}
-	return playbooks.Lint(set, rules.Rules())
+	return playbooks.Review(set, rules.Rules())
 }
 
 func (a *app) lintPlaybooks(dir string) error {
 	if _, err := loadPlaybooks(dir); err != nil && !isProblems(err) {
 		return asUsage(err)
 	}
-	ps := lintPlaybooks(dir)
+	ps, warnings := lintPlaybooks(dir)
+	for i := range warnings {
+		warnings[i].Message = "warning: " + warnings[i].Message
+	}
+	printProblems(a.stdout, warnings)
 	if len(ps) > 0 {
 		printProblems(a.stdout, ps)
 		return &exitError{code: exitUsage, err: fmt.Errorf("%s in the playbooks", playbooks.Count(len(ps), "problem"))}
 	}
-	_, err := fmt.Fprintln(a.stdout, "playbooks: fine")
+	verdict := "playbooks: fine"
+	if len(warnings) > 0 {
+		verdict += ", " + playbooks.Count(len(warnings), "warning")
+	}
+	_, err := fmt.Fprintln(a.stdout, verdict)
 	return err
 }
 

@@ -22,6 +22,11 @@ func (c config) warnings() []playbooks.Problem {
 	if _, err := playbooks.ParseLayout(c.Server.Card); err != nil {
 		k.add("card", "%v; until then cards have the usual layout", err)
 	}
+	if c.PlaybooksDir != "" {
+		if _, ws := lintPlaybooks(c.PlaybooksDir); len(ws) > 0 {
+			k.add("playbooks_dir", "the playbooks load with %s: see kafka-oncall playbooks lint --dir %s", playbooks.Count(len(ws), "warning"), playbooks.ShellQuote(c.PlaybooksDir))
+		}
+	}
 	http("alertmanager", c.Alertmanager.HTTP)
 	for i, cl := range c.Clusters {
 		field := fmt.Sprintf("clusters[%d]", i)

@@ -37,6 +37,10 @@ type WatcherConfig struct {
 	Registerer prometheus.Registerer
 	// Now is the clock; default time.Now.
 	Now func() time.Time
+	// Tick is the real time of an interval where Now runs fast; default Interval.
+	//
+	// Deprecated: use Interval, and testing/synctest for a fast clock.
+	Tick time.Duration
 }
 
 func (c WatcherConfig) withDefaults() WatcherConfig {
@@ -46,6 +50,7 @@ func (c WatcherConfig) withDefaults() WatcherConfig {
 		}
 	}
 	set(&c.Interval, 10*time.Second)
+	set(&c.Tick, c.Interval)
 	set(&c.FullInterval, time.Minute)
 	set(&c.LagInterval, time.Minute)
 	set(&c.Keep, time.Hour)
@@ -142,7 +147,7 @@ func NewWatcher(cfg WatcherConfig, k *Kafka, log *slog.Logger) (*Watcher, error)
 
 // Run watches until the context ends. It returns nil then; nothing else ends it.
 func (w *Watcher) Run(ctx context.Context) error {
-	tick := time.NewTicker(w.cfg.Interval)
+	tick := time.NewTicker(w.cfg.Tick)
 	defer tick.Stop()
 	for {
 		w.Look(ctx)

@@ -1,0 +1,91 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+)
+
+// OnTimer is called when a timer is due, and again after an error.
+//
+// Deprecated: read [Store.Timers] and call [Tx.DropTimer].
+type OnTimer func(ctx context.Context, t Timer) error
+
+// timerLoop is what StartTimers has started.
+type timerLoop struct {
+	cancel context.CancelFunc
+	done   chan struct{}
+}
+
+// StartTimers calls on for each timer that is due, and clean every hour, until
+// [Store.StopTimers] or [Store.Close].
+//
+// Deprecated: read [Store.Timers] and call [Tx.DropTimer], in the transaction that acts on the timer.
+func (s *Store) StartTimers(ctx context.Context, on OnTimer, clean func(ctx context.Context) error) error {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	loop := &timerLoop{cancel: cancel, done: make(chan struct{})}
+	if !s.timerLoop.CompareAndSwap(nil, loop) {
+		cancel()
+		return errors.New("starting timers: they run already")
+	}
+	go func() {
+		defer close(loop.done)
+		poll, hourly := time.Tick(time.Second), time.Tick(time.Hour)
+		for {
+			var err error
+			select {
+			case <-ctx.Done():
+				return
+			case <-s.stop:
+				return
+			case <-poll:
+				if on != nil {
+					err = s.fireTimers(ctx, on)
+				}
+			case <-hourly:
+				if clean != nil {
+					err = clean(ctx)
+				}
+			}
+			if err != nil && ctx.Err() == nil {
+				s.log.Warn("a timer failed and will be tried again", "error", err)
+			}
+		}
+	}()
+	return nil
+}
+
+func (s *Store) fireTimers(ctx context.Context, on OnTimer) error {
+	timers, failures := s.Timers(ctx, 1000)
+	for _, t := range timers {
+		if t.Due.After(time.Now()) {
+			break
+		}
+		err := on(ctx, t)
+		if err == nil {
+			// Also during a stop: it must not fire twice.
+			ctx := context.WithoutCancel(ctx)
+			err = s.Update(ctx, "dropping a timer", func(tx *Tx) error { return tx.DropTimer(ctx, t) })
+		}
+		failures = errors.Join(failures, err)
+	}
+	return failures
+}
+
+// StopTimers waits for running calls until the context ends.
+//
+// Deprecated: see [Store.StartTimers].
+func (s *Store) StopTimers(ctx context.Context) error {
+	loop := s.timerLoop.Swap(nil)
+	if loop == nil {
+		return nil
+	}
+	loop.cancel()
+	select {
+	case <-loop.done:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("stopping timers: %w", ctx.Err())
+	}
+}
