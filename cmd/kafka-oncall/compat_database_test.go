@@ -1,0 +1,70 @@
+package main
+
+import (
+	"encoding/json"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+)
+
+// recordedThread is what Slack held when a release's database was copied.
+type recordedThread struct {
+	Began    time.Time
+	Messages []*slackdouble.Message
+}
+
+func TestCompatSQLite(t *testing.T) {
+	t.Parallel()
+	forEachFixture(t, "sqlite.db.gz", func(t *testing.T, file string) {
+		site := restoreThread(t, filepath.Join(filepath.Dir(file), "sqlite.thread.json"))
+		site.configure(site.write("bot.db", string(readFixture(t, file))), "", socketEnv)
+		site.continueIncident()
+	})
+}
+
+func restoreThread(t *testing.T, file string) *compatSite {
+	var thread recordedThread
+	noError(t, json.Unmarshal(readFixture(t, file), &thread))
+	site := newCompatSite(t, thread.Began)
+	for _, m := range thread.Messages {
+		body, err := json.Marshal(map[string]any{"channel": m.Channel, "thread_ts": m.ThreadTS, "text": m.Text, "blocks": m.Blocks, "metadata": m.Metadata})
+		noError(t, err)
+		if _, answer := site.call(http.MethodPost, site.double.APIURL()+"chat.postMessage", slackdouble.DefaultBotToken, string(body)); !strings.Contains(answer, m.TS) {
+			t.Fatalf("restore message %s: %s", m.TS, answer)
+		}
+	}
+	return site
+}
+
+// continueIncident upgrades two minutes into the incident. The old timer fires, the card's
+// buttons work, the alert is recognised, and its end is told in the old thread.
+func (s *compatSite) continueIncident() {
+	behind := time.Since(s.began.Add(2 * time.Minute))
+	now := func() time.Time { return time.Now().Add(-behind) }
+	root := s.thread()[0]
+	s.serveToday(now)
+	s.awaitMetric("kafka_oncall_verdicts_total{")
+
+	_, err := s.double.Click(slackdouble.DefaultUser, root.Channel, root.TS, "acknowledge")
+	noError(s.t, err)
+	s.await("the old root to name who acknowledged", func() bool {
+		blocks, err := json.Marshal(s.thread()[0].Blocks)
+		return err == nil && strings.Contains(string(blocks), slackdouble.DefaultUser)
+	})
+
+	s.sendAlert(time.Time{})
+	before := len(s.thread())
+	s.sendAlert(now())
+	s.awaitMetric(`kafka_oncall_incidents{phase="resolved"} 1`)
+	s.await("a reply in the old thread", func() bool { return len(s.thread()) > before })
+	s.awaitMetric("kafka_oncall_outbox_rows 0")
+	for _, m := range s.double.Messages(root.Channel) {
+		if m.TS != root.TS && m.ThreadTS != root.TS {
+			s.t.Errorf("a second thread: %s", m.Text)
+		}
+	}
+}
