@@ -105,6 +105,12 @@ type Chain []diagnose.Sample
 // scrape target. Where two overlap (the same broker scraped by two jobs), the
 // later one takes over after the earlier one's last sample.
 func Chains(m diagnose.Metric) []Chain {
+	if len(m.Series) == 1 { // the usual case, and rules ask often
+		if c := Finite(m.Series[0].Samples); len(c) > 0 {
+			return []Chain{c}
+		}
+		return nil
+	}
 	bySelf := map[string][]diagnose.Series{}
 	var keys []string
 	for _, s := range m.Series {

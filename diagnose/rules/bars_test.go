@@ -85,11 +85,11 @@ func largestCases(t *testing.T) []evidencetest.CorpusCase {
 	return out
 }
 
-// allocated is what a call takes from the heap, in bytes: the least of three, for
+// allocated is what a call takes from the heap, in bytes: the least of up to three, for
 // the first fills what is kept between calls.
 func allocated(call func()) uint64 {
 	var least uint64
-	for i := range 3 {
+	for i := 0; i == 0 || i < 3 && least > maxAllocBytes; i++ {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		call()

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -95,6 +96,9 @@ var fields = map[string]treatment{
 var keptLabels = []string{"alertname", "severity", "error", "version", "request", "reason", "gc", "listener", "quantile", "le"}
 
 func (n *Names) walk(v reflect.Value, of treatment) {
+	if t := v.Type(); t == reflect.TypeFor[[]diagnose.Sample]() || t == reflect.TypeFor[time.Time]() {
+		return // most of the evidence, and no name in it
+	}
 	switch v.Kind() {
 	case reflect.Pointer:
 		if !v.IsNil() {
@@ -113,10 +117,9 @@ func (n *Names) walk(v reflect.Value, of treatment) {
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if !v.Type().Field(i).IsExported() {
-				continue // of a time
+			if f := v.Type().Field(i); f.IsExported() {
+				n.field(v.Field(i), v.Type().Name()+"."+f.Name, of)
 			}
-			n.field(v.Field(i), v.Type().Name()+"."+v.Type().Field(i).Name, of)
 		}
 	default:
 	}

@@ -27,9 +27,9 @@ func shift(v reflect.Value, by time.Duration) {
 			shift(v.Elem(), by)
 		}
 	case reflect.Struct:
-		if at, ok := v.Interface().(time.Time); ok {
+		if at, ok := reflect.TypeAssert[*time.Time](v.Addr()); ok {
 			if !at.IsZero() {
-				v.Set(reflect.ValueOf(at.Add(by)))
+				*at = at.Add(by)
 			}
 			return
 		}

@@ -18,6 +18,9 @@ func Clone(e diagnose.Evidence) diagnose.Evidence {
 }
 
 func deepCopy(v reflect.Value) reflect.Value {
+	if samples, ok := reflect.TypeAssert[[]diagnose.Sample](v); ok {
+		return reflect.ValueOf(slices.Clone(samples))
+	}
 	out := reflect.New(v.Type()).Elem()
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -27,7 +30,7 @@ func deepCopy(v reflect.Value) reflect.Value {
 		}
 	case reflect.Struct:
 		out.Set(v)
-		if v.Type() == reflect.TypeFor[time.Time]() || v.Type() == reflect.TypeFor[diagnose.Sample]() {
+		if v.Type() == reflect.TypeFor[time.Time]() {
 			return out
 		}
 		for i := range v.NumField() {
