@@ -33,6 +33,7 @@ func (s *Store) openFile(ctx context.Context, o Options) error {
 		return typed("opening the database for reading", err)
 	}
 	s.read.SetMaxOpenConns(2)
+	s.prepared = &statementCache{byText: map[string]*sql.Stmt{}}
 	return nil
 }
 

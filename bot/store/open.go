@@ -39,6 +39,8 @@ type Options struct {
 type Store struct {
 	write *sql.DB
 	read  *sql.DB
+	// prepared is nil for one-off readers, and for PostgreSQL, whose driver sees to it.
+	prepared *statementCache
 	// lock keeps other processes from a file, and holds the lease of PostgreSQL.
 	lock *sql.DB
 	log  *slog.Logger

@@ -130,7 +130,7 @@ const inboxBytes = 16 << 20
 // Inbox returns the oldest rows: n at most, and at least one however large it is.
 func (s *Store) Inbox(ctx context.Context, n int) ([]Item, error) {
 	return all(ctx, s, "reading the inbox", scanItem, `SELECT id, kind, body, received FROM
-(SELECT *, sum(length(body)) OVER (ORDER BY id) - length(body) AS before FROM (SELECT * FROM inbox ORDER BY id LIMIT ?) AS oldest) AS summed
+(SELECT *, sum(length(body)) OVER (ORDER BY id) - length(body) AS before FROM (SELECT * FROM inbox ORDER BY id LIMIT CAST(? AS bigint)) AS oldest) AS summed
 WHERE before < ? ORDER BY id`, n, inboxBytes)
 }
 
@@ -173,7 +173,7 @@ func (t *Tx) AddLook(ctx context.Context, l Look) error {
 // Looks returns the first n diagnoses to make, most urgent first.
 func (s *Store) Looks(ctx context.Context, n int) ([]Look, error) {
 	return all(ctx, s, "reading diagnoses to make", scanLook,
-		"SELECT id, priority, due, body FROM look ORDER BY priority, due, id LIMIT ?", n)
+		"SELECT id, priority, due, body FROM look ORDER BY priority, due, id LIMIT CAST(? AS bigint)", n)
 }
 
 func scanLook(scan func(...any) error) (Look, error) {
@@ -208,7 +208,7 @@ ON CONFLICT (incident, kind) DO UPDATE SET seq = excluded.seq, due = excluded.du
 
 // Timers returns the first n timers, the next one first.
 func (s *Store) Timers(ctx context.Context, n int) ([]Timer, error) {
-	return all(ctx, s, "reading timers", scanTimer, "SELECT incident, kind, seq, due FROM timer ORDER BY due, incident, kind LIMIT ?", n)
+	return all(ctx, s, "reading timers", scanTimer, "SELECT incident, kind, seq, due FROM timer ORDER BY due, incident, kind LIMIT CAST(? AS bigint)", n)
 }
 
 func scanTimer(scan func(...any) error) (Timer, error) {

@@ -79,7 +79,7 @@ func (t *Tx) row(ctx context.Context, query string, args ...any) *sql.Row {
 
 func (s *Store) row(ctx context.Context, query string, args ...any) *sql.Row {
 	query, args = s.bind(query, args...)
-	return s.read.QueryRowContext(ctx, query, args...)
+	return s.queryRow(ctx, query, args...)
 }
 
 // scanner makes a value of one row's columns.
@@ -88,7 +88,7 @@ type scanner[T any] func(scan func(...any) error) (T, error)
 // all reads every row that a query finds. doing words the error.
 func all[T any](ctx context.Context, s *Store, doing string, one scanner[T], query string, args ...any) ([]T, error) {
 	query, args = s.bind(query, args...)
-	rows, err := s.read.QueryContext(ctx, query, args...)
+	rows, err := s.queryRows(ctx, query, args...)
 	if err != nil {
 		return nil, typed(doing, err)
 	}
