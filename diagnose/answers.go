@@ -435,7 +435,7 @@ func NewFinding(c Class, o Outcome, explains []Class) Finding {
 		Past: o.Past, Urgency: cmp.Or(o.Urgency, entry.Urgency), Aside: o.Aside, At: o.At, Subject: o.Subject, Summary: o.Summary + beside(c, o), Decides: o.Decides,
 		Citations:    append([]Citation{}, o.Citations...),
 		Alternatives: append([]Alternative{}, o.Alternatives...),
-		Missing:      o.Missing, Explains: explains, Touched: o.Touched, Facts: o.Facts,
+		Missing:      o.Missing, Explains: slices.Clone(explains), Touched: o.Touched, Facts: o.Facts,
 		Members: listed(o.Members),
 	}
 }

@@ -34,18 +34,18 @@ func Encode(e Evidence) ([]byte, error) {
 // be three times as long and harder to read.
 func compactPairs(in []byte) []byte {
 	lines := bytes.Split(in, []byte("\n"))
-	out := make([][]byte, 0, len(lines))
+	out := make([]byte, 0, len(in)+1)
 	for i := 0; i < len(lines); i++ {
+		out = append(out, lines[i]...)
 		if i+3 < len(lines) && isOpen(lines[i]) && isScalar(lines[i+1]) && isScalar(lines[i+2]) && isClose(lines[i+3]) {
-			out = append(out, bytes.Join([][]byte{
-				lines[i], bytes.TrimSpace(lines[i+1]), bytes.TrimSpace(lines[i+2]), bytes.TrimSpace(lines[i+3]),
-			}, nil))
-			i += 3
-			continue
+			for range 3 {
+				i++
+				out = append(out, bytes.TrimSpace(lines[i])...)
+			}
 		}
-		out = append(out, lines[i])
+		out = append(out, '\n')
 	}
-	return bytes.Join(out, []byte("\n"))
+	return out[:len(out)-1]
 }
 
 func isOpen(b []byte) bool { return string(bytes.TrimSpace(b)) == "[" }

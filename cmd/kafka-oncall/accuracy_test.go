@@ -33,7 +33,9 @@ var scored = sync.OnceValues(func() (score.Report, error) {
 		return score.Report{}, err
 	}
 	s := score.NewScorer(diagnose.DefaultLimits())
+	degraded := map[string]diagnose.Diagnosis{} // of the case that is being scored
 	s.Less = func(row string, c score.Case, d diagnose.Diagnosis, j score.Judgement) {
+		degraded[row] = d
 		if why := wrongWay(set, d, j); why != "" && !(j.Recorded && j.HeldOut) {
 			misled = append(misled, fmt.Sprintf("%s of %s: %s (%s) for %s, %s", row, c.Name, j.Found, j.Confidence, j.Truth, why))
 		}
@@ -45,7 +47,10 @@ var scored = sync.OnceValues(func() (score.Report, error) {
 		if err != nil {
 			return score.Report{}, fmt.Errorf("%s: %w", c.Name, err)
 		}
-		s.Add(c)
+		clear(degraded)
+		if s.Add(c).Right {
+			falselyQuiet = append(falselyQuiet, findQuietGaps(c, degraded)...)
+		}
 		if err := told.check(c.Evidence); err != nil { // it may change the evidence
 			unlike = append(unlike, fmt.Sprintf("%s: %v", c.Name, err))
 		}

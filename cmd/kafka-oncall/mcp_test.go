@@ -19,6 +19,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/openapitest"
+	"github.com/kafka-oncall/kafka-oncall/internal/testgc"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -270,6 +271,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv("AS_PROGRAM") != "" {
 		main()
 	}
+	testgc.Relax()
 	os.Exit(m.Run())
 }
 

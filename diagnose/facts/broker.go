@@ -58,8 +58,8 @@ func brokerScrapes(f *Facts, b *diagnose.Broker) scrapes {
 		sc.Every = MedianGap(sc.Times)
 	}
 	for _, ch := range Chains(b.Signals[diagnose.SignalProcessStart]) {
-		for _, s := range ch {
-			if s.V > 0 && s.V < diagnose.MaxUnixMilli/1000 {
+		for i, s := range ch {
+			if repeated := i > 0 && s.V == ch[i-1].V; !repeated && s.V > 0 && s.V < diagnose.MaxUnixMilli/1000 {
 				sc.Starts = append(sc.Starts, time.UnixMilli(int64(s.V*1000)).UTC())
 			}
 		}

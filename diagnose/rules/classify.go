@@ -66,7 +66,7 @@ type verdict struct {
 type tally []verdict
 
 func judgeAll(f *groups.Membership, rules []facts.Rule) tally {
-	var t tally
+	t := make(tally, 0, len(rules))
 	for _, r := range rules {
 		if r.Judge == nil {
 			continue
@@ -342,13 +342,13 @@ func (t tally) excluded(c diagnose.Class) (string, bool) {
 // Rules returns every rule in the order of the catalogue.
 func Rules() []diagnose.Rule {
 	var out []diagnose.Rule
-	for _, r := range allRules(nil) {
+	for _, r := range declareRules(nil) {
 		out = append(out, r.Rule)
 	}
 	return out
 }
 
-func allRules(m *groups.Membership) []facts.Rule {
+func declareRules(m *groups.Membership) []facts.Rule {
 	rules := slices.Concat(basics.Rules(), sessions.Rules(), progress.Rules(), groups.Rules(m), []facts.Rule{{Rule: quietRule()}, {Rule: unexplainedAlertRule()}, {Rule: undecidedRule()}})
 	slices.SortStableFunc(rules, func(a, b facts.Rule) int { return diagnose.ByCatalogue(a.Class, b.Class) })
 	return rules

@@ -14,45 +14,47 @@ import (
 
 // Clone copies evidence through and through.
 func Clone(e diagnose.Evidence) diagnose.Evidence {
-	return deepCopy(reflect.ValueOf(e)).Interface().(diagnose.Evidence)
+	unshare(reflect.ValueOf(&e).Elem())
+	return e
 }
 
-func deepCopy(v reflect.Value) reflect.Value {
-	if samples, ok := reflect.TypeAssert[[]diagnose.Sample](v); ok {
-		return reflect.ValueOf(slices.Clone(samples))
-	}
-	out := reflect.New(v.Type()).Elem()
+// unshare replaces every pointer, map and slice below v by a copy.
+func unshare(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer:
 		if !v.IsNil() {
-			out.Set(reflect.New(v.Type().Elem()))
-			out.Elem().Set(deepCopy(v.Elem()))
+			v.Set(deepCopy(v.Elem()).Addr())
 		}
 	case reflect.Struct:
-		out.Set(v)
-		if v.Type() == reflect.TypeFor[time.Time]() {
-			return out
+		if v.Type() == reflect.TypeFor[time.Time]() || v.Type() == reflect.TypeFor[diagnose.Sample]() {
+			return
 		}
 		for i := range v.NumField() {
-			out.Field(i).Set(deepCopy(v.Field(i)))
+			unshare(v.Field(i))
 		}
 	case reflect.Map:
 		if !v.IsNil() {
-			out.Set(reflect.MakeMapWithSize(v.Type(), v.Len()))
-			for _, k := range v.MapKeys() {
-				out.SetMapIndex(k, deepCopy(v.MapIndex(k)))
+			out := reflect.MakeMapWithSize(v.Type(), v.Len())
+			for k, item := range v.Seq2() {
+				out.SetMapIndex(k, deepCopy(item))
 			}
+			v.Set(out)
 		}
 	case reflect.Slice:
 		if !v.IsNil() {
-			out.Set(reflect.MakeSlice(v.Type(), v.Len(), v.Len()))
+			v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
 			for i := range v.Len() {
-				out.Index(i).Set(deepCopy(v.Index(i)))
+				unshare(v.Index(i))
 			}
 		}
 	default:
-		out.Set(v)
 	}
+}
+
+func deepCopy(v reflect.Value) reflect.Value {
+	out := reflect.New(v.Type()).Elem()
+	out.Set(v)
+	unshare(out)
 	return out
 }
 

@@ -279,11 +279,15 @@ func labRuns(all []Judgement) map[diagnose.Class]map[string]int {
 
 func perClass(all []Judgement) map[diagnose.Class]ClassFigures {
 	judged := rules.JudgedClasses()
+	byTruth, byFound := map[diagnose.Class][]Judgement{}, map[diagnose.Class][]Judgement{}
+	for _, j := range all {
+		byTruth[j.Truth] = append(byTruth[j.Truth], j)
+		byFound[j.Counted()] = append(byFound[j.Counted()], j)
+	}
 	out := map[diagnose.Class]ClassFigures{}
 	for _, e := range diagnose.Catalogue() {
 		c := e.Class
-		isTrue, _ := split(all, func(j Judgement) bool { return j.Truth == c })
-		isFound, _ := split(all, func(j Judgement) bool { return j.Counted() == c })
+		isTrue, isFound := byTruth[c], byFound[c]
 		if len(isTrue)+len(isFound) == 0 {
 			continue
 		}

@@ -124,8 +124,10 @@ func everyClueCounts(t *testing.T, all []*loss) {
 		t.Fatal(err)
 	}
 	for _, p := range dirs { // those that the score alone judges
-		if len(idle) > 0 {
-			count(lossesOf(evidencetest.WithEvidence(t, evidencetest.LoadMeta(t, filepath.Dir(p))).Ev))
+		// The others are counted above, and the cache model plays no groups.
+		c := evidencetest.LoadMeta(t, filepath.Dir(p))
+		if len(idle) > 0 && c.Primary == "" && !strings.HasPrefix(filepath.Base(c.Dir), evidencetest.ModelPrefix) {
+			count(lossesOf(evidencetest.WithEvidence(t, c).Ev))
 		}
 	}
 	for i := range idle {

@@ -53,7 +53,7 @@ func newStory(f *Membership, g *diagnose.Group) *groupStory {
 	for i, id := range s.owners {
 		s.owned[id] = append(s.owned[id], i)
 		at := g.History.Commits[i].At
-		if n := len(s.commitTimes); n == 0 || at.Sub(s.commitTimes[n-1]) > sameRequest {
+		if n := len(s.commitTimes); n == 0 || !inOneRequest(s.commitTimes[n-1], at) {
 			s.commitTimes = append(s.commitTimes, at)
 		}
 	}

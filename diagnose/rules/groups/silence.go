@@ -45,16 +45,22 @@ func settledAt(h diagnose.GroupHistory, i int) time.Time {
 	return r.StateAt
 }
 
+// inOneRequest says whether two commits were sent together. Most have the same timestamp,
+// which is cheaper to see than a difference.
+func inOneRequest(earlier, later time.Time) bool {
+	return later.Equal(earlier) || later.Sub(earlier) <= sameRequest
+}
+
 // requests are the distinct commit requests of a member in (from, to], by the
 // index of one commit each.
 func (s *groupStory) requests(id string, from, to time.Time) []int {
 	var out []int
 	for _, i := range s.owned[id] {
-		c := s.g.History.Commits[i]
+		c := &s.g.History.Commits[i]
 		if !c.At.After(from) || c.At.After(to) {
 			continue
 		}
-		if n := len(out); n > 0 && c.At.Sub(s.g.History.Commits[out[n-1]].At) <= sameRequest {
+		if n := len(out); n > 0 && inOneRequest(s.g.History.Commits[out[n-1]].At, c.At) {
 			out[n-1] = i
 			continue
 		}

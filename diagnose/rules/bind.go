@@ -1,0 +1,26 @@
+package rules
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+)
+
+// declared is built once: declaring and sorting the rules costs a fifth of a diagnosis.
+var declared = sync.OnceValue(func() []facts.Rule { return declareRules(nil) })
+
+// allRules returns every rule in the catalogue's order, with the group rules bound to m.
+func allRules(m *groups.Membership) []facts.Rule {
+	rules := slices.Clone(declared())
+	for _, bound := range groups.Rules(m) {
+		for i := range rules {
+			if rules[i].Class == bound.Class {
+				rules[i] = bound
+				break
+			}
+		}
+	}
+	return rules
+}
