@@ -3,7 +3,6 @@ package store
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"log/slog"
 	"time"
@@ -46,15 +45,12 @@ func (s *Store) checkVersion(ctx context.Context, oldest int) error {
 	if err != nil {
 		return err
 	}
-	var has int
-	if err := s.read.QueryRowContext(ctx, "SELECT max(version) FROM schema_version").Scan(&has); err != nil {
-		return typed("reading the schema version", err)
+	has, err := s.readSchemaVersion(ctx)
+	if err != nil {
+		return err
 	}
-	switch {
-	case has < oldest:
-		return fmt.Errorf("the database has schema %d and this program knows %d: start the bot once with this version, which brings it up to date", has, len(names))
-	case has > len(names):
-		return fmt.Errorf("the database has schema %d and this program knows %d: use the version that the bot has", has, len(names))
+	if has < oldest || has > len(names) {
+		return &SchemaError{Has: has, Knows: len(names)}
 	}
 	return nil
 }
