@@ -12,8 +12,12 @@ type Access struct {
 	// Brokers are the addresses that the cluster names for its brokers. Clients must
 	// reach all of them, whatever they began with.
 	Brokers []BrokerAddress
-	// Rights are all that the bot makes use of.
+	// Rights are all that the bot makes use of. Where * is allowed, the names and prefixes
+	// that aren't follow it.
 	Rights []Right
+	// ACLs are those on the cluster, groups and topics. ACLReading is empty without an authorizer.
+	ACLs       []ACL
+	ACLReading Reading
 	// Ahead is how far a broker's clock was seen to be ahead at least, 0 if it was not.
 	Ahead time.Duration
 }
@@ -29,6 +33,8 @@ type Right struct {
 	// Operation and Resource are Kafka's words: Describe, topic. Name is the resource's
 	// name, * = all of them; a cluster has none.
 	Operation, Resource, Name string
+	// Prefixed makes Name stand for every name that starts with it.
+	Prefixed bool
 	// Reading is forbidden where the right is missing.
 	Reading
 }

@@ -239,6 +239,8 @@ type Software struct {
 // at a restart.
 type Metric struct {
 	Reading
+	// Stale says that the samples end early: the broker is no longer scraped.
+	Stale bool `json:"stale,omitempty"`
 	Series []Series `json:"series,omitempty"`
 }
 

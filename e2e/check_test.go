@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"os/exec"
-	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -42,21 +42,21 @@ func TestCheck(t *testing.T) {
 	config := configFile(b.addr, slack.URL, dir, []site{{c, time.Minute}})
 	write(t, b.config, strings.Replace(config, "clusters:", "alertmanager: {url: \""+c.Info().Alertmanager+"\"}\nclusters:", 1))
 	restrict(ctx, t, c.Info().Bootstrap)
+	tools, err := lab.InstallTools(ctx, lab.Options{Version: c.Info().Version, Dir: dir, Cache: labCache()})
+	if err != nil {
+		t.Fatal(err)
+	}
 
-	faults := settled(ctx, t, b, 3)
-	if len(faults) != 3 {
-		t.Errorf("want 3 missing rights: %+v", faults)
+	faults := settled(ctx, t, b, 4)
+	if len(faults) != 4 {
+		t.Errorf("want 4 missing rights: %+v", faults)
 	}
 	for _, f := range faults {
 		if len(f.Run) != 1 || !strings.HasPrefix(f.Run[0], "kafka-acls.sh ") {
 			t.Fatalf("no command grants it: %+v", f)
 		}
-		// What kafka-acls.sh starts; the shell takes the quotes off.
-		grant := strings.Replace(f.Run[0], "kafka-acls.sh", `java -XX:TieredStopAtLevel=1 -cp "$JARS" org.apache.kafka.tools.AclCommand`, 1)
-		cmd := exec.CommandContext(ctx, "sh", "-c", grant)
-		cmd.Env = append(cmd.Environ(), "JARS="+filepath.Join(labCache(), "k"+c.Info().Version, "lib", "*"))
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v\n%s", grant, err, out)
+		if out, err := tools.Command(ctx, f.Run[0]).CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v\n%s", f.Run[0], err, out)
 		}
 	}
 	b.start(ctx)
@@ -68,7 +68,7 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// restrict leaves everybody, the bot included, without three rights: others have them, or
+// restrict leaves everybody, the bot included, without four rights: others have them, or
 // they have others.
 func restrict(ctx context.Context, t *testing.T, bootstrap string) {
 	t.Helper()
@@ -97,24 +97,19 @@ func restrict(ctx context.Context, t *testing.T, bootstrap string) {
 func settled(ctx context.Context, t *testing.T, b *bot, want int) []preflight.Result {
 	t.Helper()
 	for end := time.Now().Add(75 * time.Second); ; time.Sleep(3 * time.Second) {
-		if faults := check(ctx, t, b); len(faults) == want || time.Now().After(end) {
+		faults := slices.DeleteFunc(runCheck(ctx, t, b), func(r preflight.Result) bool { return r.State != preflight.Fault })
+		if len(faults) == want || time.Now().After(end) {
 			return faults
 		}
 	}
 }
 
-func check(ctx context.Context, t *testing.T, b *bot) []preflight.Result {
+func runCheck(ctx context.Context, t *testing.T, b *bot) []preflight.Result {
 	t.Helper()
 	out, err := exec.CommandContext(ctx, b.binary, "check", "--config", b.config, "-o", "json").Output()
 	var report struct{ Results []preflight.Result }
 	if json.Unmarshal(out, &report) != nil {
 		t.Fatalf("check: %v\n%s", err, out)
 	}
-	var faults []preflight.Result
-	for _, r := range report.Results {
-		if r.State == preflight.Fault {
-			faults = append(faults, r)
-		}
-	}
-	return faults
+	return report.Results
 }

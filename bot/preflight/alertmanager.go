@@ -2,8 +2,6 @@ package preflight
 
 import (
 	"context"
-	"fmt"
-	"net/url"
 	"os"
 	"regexp"
 	"slices"
@@ -131,18 +129,54 @@ func (s Setup) checkAlertmanager(ctx context.Context, alerts []map[string]string
 		f.add(Fault, t.what, t.fix)
 		return f.all
 	}
-	name, hook := s.receiver(to, f)
-	if hook == nil {
+	hooks := to.findBotWebhooks(f)
+	if len(hooks) == 0 {
 		return f.all
 	}
-	s.webhook(name, *hook, f)
+	var names, unseen []string
+	for _, hook := range hooks {
+		if !to.Route.containsRoute(func(r *route) bool { return r.Receiver == hook.receiver }) {
+			continue
+		}
+		names = append(names, hook.receiver)
+		if hook.hidden {
+			unseen = append(unseen, "URL")
+		}
+		if !s.checkWebhook(hook, f) {
+			unseen = append(unseen, "token")
+		}
+	}
+	const test = "Send a test: kafka-oncall test-alert"
+	switch {
+	case len(names) == 0:
+		f.add(Fault, "No route leads to receiver "+hooks[0].receiver, routeFix, to.routeLines(hooks[0].receiver)...)
+	case len(alerts) == 0:
+		f.add(Warning, "I know no alert's labels, so I can't tell whether any takes the route to "+names[0], test)
+	case to.Route.containsRoute((*route).hasUnreadableMatcher):
+		f.add(Warning, "I can't read a matcher of the routes, so I can't tell where alerts go", test)
+	default:
+		f.followRoutes(to, hooks, alerts)
+	}
+	if len(f.all) == 0 {
+		what := "it routes alerts to receiver " + say.List(unique(names))
+		if len(unseen) > 0 {
+			what += ", whose " + say.List(unique(unseen)) + " only test-alert can check"
+		}
+		f.fine(what)
+	}
+	return f.all
+}
+
+// followRoutes reports alerts that miss the bot, or reach nobody else.
+func (f *findings) followRoutes(to routing, hooks []botWebhook, alerts []map[string]string) {
+	name := hooks[0].receiver
 	var lost, alone []string
 	for _, labels := range alerts {
 		told, alert := to.Route.receivers(labels, ""), labels["alertname"]
-		switch {
-		case !slices.Contains(told, name):
+		switch len(dropBot(told, hooks)) {
+		case len(told):
 			lost = append(lost, alert)
-		case !slices.ContainsFunc(told, func(r string) bool { return r != name }):
+		case 0:
 			alone = append(alone, alert)
 		}
 	}
@@ -153,10 +187,6 @@ func (s Setup) checkAlertmanager(ctx context.Context, alerts []map[string]string
 	if len(alone) > 0 {
 		f.alone(alone, name, to.Route.Receiver)
 	}
-	if len(f.all) == 0 {
-		f.fine("it sends alerts to me (receiver " + name + ")")
-	}
-	return f.all
 }
 
 // alone warns of alerts that nobody else hears of: the bot calls nobody.
@@ -192,51 +222,28 @@ func (s Setup) routing(ctx context.Context, f *findings) (routing, *trouble) {
 	return to, nil
 }
 
-// receiver finds the bot among the receivers. Newer Alertmanagers hide the URLs, so that
-// the name has to tell.
-func (s Setup) receiver(to routing, f *findings) (string, *webhook) {
-	var hidden []string
-	for _, r := range to.Receivers {
-		for i, w := range r.Webhooks {
-			u, err := url.Parse(w.URL)
-			switch secret := err != nil || u.Host == ""; {
-			case strings.Contains(strings.ReplaceAll(strings.ToLower(r.Name), "-", ""), "oncall") && (secret || len(to.Receivers) == 1), !secret && u.Path == webhookPath:
-				return r.Name, &r.Webhooks[i]
-			case secret:
-				hidden = append(hidden, r.Name)
-			case strings.Contains(u.Host+r.Name, "oncall"):
-				to := *u
-				to.Path = webhookPath
-				f.add(Fault, fmt.Sprintf("Alertmanager's receiver %s posts to %s, where I take no alerts", r.Name, u.Path), "Set its url in alertmanager.yml:", "url: "+to.String())
-				return "", nil
-			}
-		}
+// checkWebhook looks at how alerts are sent. It returns false if the token couldn't be compared.
+func (s Setup) checkWebhook(w botWebhook, f *findings) bool {
+	caution := ""
+	if w.hidden {
+		caution = "I know this receiver only by its name: if it pages somebody, leave it and add one for me. "
 	}
-	if len(hidden) > 0 {
-		f.add(Warning, "I can't tell whether one of Alertmanager's receivers is me: "+say.List(hidden), "It hides their URLs. Name mine kafka-oncall, or send a test: kafka-oncall test-alert")
-		return "", nil
-	}
-	f.add(Fault, "Alertmanager has no receiver that leads to me", "Merge deploy/alertmanager/receiver.yaml into alertmanager.yml and reload it.")
-	return "", nil
-}
-
-// webhook looks at how alerts are sent.
-func (s Setup) webhook(name string, w webhook, f *findings) {
 	if w.Resolved != nil && !*w.Resolved {
-		f.add(Fault, "Alertmanager doesn't tell me when an alert ends", "Correct receiver "+name+" in alertmanager.yml:", "send_resolved: true")
+		f.add(Fault, "Alertmanager doesn't tell me when an alert ends", caution+"Correct receiver "+w.receiver+" in alertmanager.yml:", "send_resolved: true")
 	}
 	if len(s.Bot.WebhookTokens) == 0 {
-		return
+		return true
 	}
 	auth := w.HTTP.Authorization
 	if auth == nil {
-		f.add(Fault, "Alertmanager sends no token, so I refuse its alerts", "Add this to receiver "+name+" in alertmanager.yml, with the same token as in webhook.bearer_token_files:",
+		f.add(Fault, "Alertmanager sends no token, so I refuse its alerts", caution+"Add this to receiver "+w.receiver+" in alertmanager.yml, with the same token as in webhook.bearer_token_files:",
 			"http_config:", "  authorization:", "    credentials_file: /etc/alertmanager/kafka-oncall.token")
-		return
+		return true
 	}
 	// On the same machine the two files can be compared.
 	token, err := os.ReadFile(auth.File)
 	if err == nil && !slices.Contains(s.Bot.WebhookTokens, slack.Secret(strings.TrimSpace(string(token)))) {
-		f.add(Fault, "Alertmanager sends another token than I want, so I refuse its alerts", "Copy the file of webhook.bearer_token_files to "+auth.File+".")
+		f.add(Fault, "Alertmanager sends another token than I want, so I refuse its alerts", caution+"Copy the file of webhook.bearer_token_files to "+auth.File+".")
 	}
+	return err == nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -17,7 +16,7 @@ func (s Setup) checkKafka(ctx context.Context, site Site) []Result {
 	if !f.bootstrap(site, a.Bootstrap) || !f.brokers(a.Brokers) {
 		return f.all
 	}
-	f.rights(site, a)
+	f.reportPermissions(site, a)
 	f.clock("the brokers", a.Ahead)
 	return f.all
 }
@@ -44,6 +43,9 @@ func (f *findings) bootstrap(site Site, all []diagnose.Address) bool {
 
 // brokers reports the addresses that brokers advertise, and whether any can be reached.
 func (f *findings) brokers(all []diagnose.BrokerAddress) bool {
+	if len(all) == 0 {
+		f.add(Fault, "Kafka answers, but I got no list of its brokers", "Check that the brokers have joined the cluster, and run this again.")
+	}
 	answer := 0
 	for _, b := range all {
 		if b.Said == "" {
@@ -57,70 +59,4 @@ func (f *findings) brokers(all []diagnose.BrokerAddress) bool {
 		f.fine(say.Plural(answer, "broker answers", "brokers answer"))
 	}
 	return answer > 0
-}
-
-// costs says what is not seen without a right.
-func costs(r diagnose.Right) string {
-	switch {
-	case r.Operation == "Read":
-		return "who left a group, and when"
-	case r.Resource == "group" && r.Operation == "Describe":
-		return "consumer groups"
-	case r.Resource == "group":
-		return "groups' own timeouts"
-	case r.Resource == "topic" && r.Operation == "Describe":
-		return "topics and lag"
-	case r.Resource == "topic":
-		return "which partitions refuse writes"
-	case r.Operation == "Describe":
-		return "disks, controllers and moving partitions"
-	}
-	return "the brokers' settings"
-}
-
-// rights names each missing right with the command that grants it.
-func (f *findings) rights(site Site, a diagnose.Access) {
-	missing, untried := 0, ""
-	for _, r := range a.Rights {
-		switch {
-		case r.Status == diagnose.StatusForbidden:
-			missing++
-			f.add(Fault, fmt.Sprintf("I can't see %s: %s has no right to %s %s", costs(r), a.Principal, r.Operation, resource(r)),
-				"Grant it:", grant(site, a.Principal, r))
-		case !r.Usable() && r.Status != diagnose.StatusUnsupported:
-			untried = r.Error
-		}
-	}
-	switch {
-	case untried != "":
-		f.add(Warning, "I couldn't try all rights: "+untried, "Run this again.")
-	case missing == 0:
-		f.fine("all rights are there")
-	}
-}
-
-func resource(r diagnose.Right) string {
-	switch {
-	case r.Resource == "cluster":
-		return "the cluster"
-	case r.Name == "*":
-		return "all " + r.Resource + "s"
-	}
-	return r.Resource + " " + r.Name
-}
-
-// grant is the command for one right, with names quoted for the shell.
-func grant(site Site, principal string, r diagnose.Right) string {
-	c := "kafka-acls.sh " + site.Admin + " --add --allow-principal " + quoted(principal) + " --operation " + r.Operation + " --" + r.Resource
-	if r.Name != "" {
-		c += " " + quoted(r.Name)
-	}
-	return c
-}
-
-func quoted(s string) string {
-	if strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.:@/") == "" {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }

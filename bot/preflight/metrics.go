@@ -1,6 +1,7 @@
 package preflight
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -48,16 +49,21 @@ func (f *findings) metrics(ctx context.Context, site Site, e diagnose.Evidence) 
 		f.add(Fault, what, m.Hint+" ("+site.Key+".prometheus)")
 		return
 	}
+	if len(e.Brokers) == 0 {
+		f.add(Warning, "I know no broker, so I couldn't check whose metrics are there", "Run this again when Kafka answers.")
+	}
 	whole := 0
 	for _, b := range e.Brokers {
-		last := b.Signals[diagnose.SignalProcessStart].Reading
+		stale, failure := inspectSignals(b)
 		switch {
 		case b.Identity.Status == diagnose.StatusNotExported:
 			f.add(Fault, fmt.Sprintf("Prometheus has no metrics of broker %d", b.ID), "Add its exporter to the scrape job, or mend it."+site.Prometheus.down(ctx, b.Host))
 		case !b.Identity.Usable():
 			f.add(Fault, fmt.Sprintf("I can't tell which metrics are broker %d's: %s", b.ID, say.Lower(b.Identity.Error)), b.Identity.Hint)
-		case last.Status == diagnose.StatusPartial && strings.Contains(last.Error, "metrics end"):
+		case stale:
 			f.add(Fault, fmt.Sprintf("Prometheus gets no metrics of broker %d any more", b.ID), "Mend its exporter."+site.Prometheus.down(ctx, b.Host))
+		case failure != "":
+			f.add(Warning, fmt.Sprintf("I couldn't check all metrics of broker %d: %s", b.ID, failure), "Run this again. If it stays so, look at Prometheus' log and its query limits.")
 		default:
 			whole++
 		}
@@ -65,6 +71,19 @@ func (f *findings) metrics(ctx context.Context, site Site, e diagnose.Evidence) 
 	if f.signals(site, e); whole > 0 {
 		f.fine(fmt.Sprintf("%s (%s)", say.Plural(whole, "broker", "brokers"), e.Metrics.Dialect))
 	}
+}
+
+// inspectSignals says whether a broker's metrics have ended, and why a query for one failed.
+func inspectSignals(b diagnose.Broker) (stale bool, failure string) {
+	failed := []diagnose.Status{diagnose.StatusFailed, diagnose.StatusTimeout, diagnose.StatusUnreachable, diagnose.StatusForbidden}
+	for _, s := range diagnose.BrokerSignals() {
+		m := b.Signals[s]
+		stale = stale || m.Stale
+		if slices.Contains(failed, m.Status) {
+			failure = cmp.Or(failure, m.Error, m.Status.Words())
+		}
+	}
+	return stale, failure
 }
 
 // needed are the signals that whole classes stand on, with what is not seen without them.

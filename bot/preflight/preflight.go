@@ -1,7 +1,7 @@
 // Package preflight proves before an incident that the bot will see, be told and be heard.
 //
-// It writes nothing but a message in Slack that it deletes again. One file a system: kafka.go,
-// metrics.go and rules.go (Prometheus), alertmanager.go, slack.go, store.go, server.go.
+// It writes nothing but a message in Slack that it deletes again. One file a system: kafka.go and acls.go,
+// metrics.go and rules.go (Prometheus), alertmanager.go and receivers.go, slack.go, store.go, server.go.
 // testalert.go sends an alert the whole way.
 package preflight
 
@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"unicode"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
@@ -32,6 +33,8 @@ type Site struct {
 	Key string
 	Cluster
 	Prometheus API
+	// Loki has no URL where none is configured.
+	Loki API
 	// Admin is what kafka-acls.sh needs to reach the cluster.
 	Admin string
 }
@@ -52,7 +55,8 @@ type Setup struct {
 // State is how something stands.
 type State string
 
-// The states. A warning is about something that works without it.
+// The states. Fine is only what was seen. A warning is about something that the bot works
+// without, or that couldn't be checked.
 const (
 	Fine    State = "ok"
 	Warning State = "warning"
@@ -81,11 +85,17 @@ func (f *findings) fine(what string) { f.add(Fine, what, "") }
 // add takes texts from outside, too: names, labels, what servers say.
 func (f *findings) add(s State, what, fix string, run ...string) {
 	r := Result{About: f.about, State: s, What: playbooks.Clean(what, longest), Fix: playbooks.Clean(fix, longest)}
-	for _, line := range run {
-		text := strings.TrimLeft(line, " ")
-		r.Run = append(r.Run, line[:len(line)-len(text)]+playbooks.Clean(text, longest))
+	// A line that was tidied or cut would name something else.
+	if isPrintable(strings.Join(run, "")) {
+		r.Run = run
+	} else {
+		r.Fix += " (not shown: a name in it has unprintable characters)"
 	}
 	f.all = append(f.all, r)
+}
+
+func isPrintable(s string) bool {
+	return !strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsPrint(r) || r == unicode.ReplacementChar })
 }
 
 // longest bounds a text, in characters.
@@ -95,7 +105,7 @@ const longest = 600
 func (s Setup) Run(ctx context.Context) []Result {
 	checks := []func(context.Context) []Result{s.checkStore, s.checkServer}
 	for _, site := range s.Sites {
-		checks = append(checks, func(ctx context.Context) []Result { return s.checkKafka(ctx, site) })
+		checks = append(checks, func(ctx context.Context) []Result { return s.checkKafka(ctx, site) }, site.checkLogs)
 	}
 	checks = append(checks, func(ctx context.Context) []Result {
 		metrics, seen := s.checkMetrics(ctx)
@@ -113,4 +123,12 @@ func (s Setup) Run(ctx context.Context) []Result {
 		out = append(out, f...)
 	}
 	return out
+}
+
+// quoted makes one shell word. It keeps unprintable characters, so that add withholds the line.
+func quoted(s string) string {
+	if !isPrintable(s) {
+		return s
+	}
+	return playbooks.ShellQuote(s)
 }

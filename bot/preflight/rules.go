@@ -20,26 +20,21 @@ func (s Setup) checkRules(ctx context.Context, seen []diagnose.Evidence) (out []
 	if err != nil {
 		return nil, nil // the configuration's own check says so
 	}
-	asked := map[string]bool{}
+	listed := map[string]bool{} // by URL: whether that server has rules
+	var untried []string
 	told := map[string]bool{}
 	f := &findings{about: "Alert rules"}
 	strange := map[string]string{}
 	for _, site := range s.Sites {
-		if asked[site.Prometheus.URL] {
+		if _, asked := listed[site.Prometheus.URL]; asked {
 			continue
 		}
-		asked[site.Prometheus.URL] = true
-		rules, r := site.AlertRules(ctx)
-		switch {
-		case !r.Usable():
-			continue // the metrics say why
-		case len(rules) == 0:
-			f.add(Fault, "Prometheus has no alert rules about Kafka", "Add the files of deploy/prometheus/ to rule_files in prometheus.yml, and reload it:",
-				"rule_files: [rules-brokers.yaml, rules-groups.yaml, rules-bot.yaml]")
-			continue
-		}
-		f.sends(ctx, site.Prometheus)
+		rules := f.readRules(ctx, site)
+		listed[site.Prometheus.URL] = len(rules) > 0
 		for _, rule := range rules {
+			if len(rule.Labels) == 0 {
+				untried = append(untried, rule.Name)
+			}
 			if rule.Trouble != "" {
 				f.add(Fault, fmt.Sprintf("Prometheus can't evaluate %s: %s", rule.Name, rule.Trouble), "Correct the rule, and reload Prometheus.")
 			}
@@ -58,18 +53,26 @@ func (s Setup) checkRules(ctx context.Context, seen []diagnose.Evidence) (out []
 			}
 		}
 	}
-	s.untold(f, told, strange)
+	s.untold(f, told, listed, strange)
 	if len(f.all) == 0 && len(alerts) > 0 {
-		f.fine(fmt.Sprintf("%s, and I know what they are about", say.Plural(len(alerts), "alert", "alerts")))
+		what := say.Plural(len(alerts), "alert", "alerts") + ", and I know what they are about"
+		if untried = unique(untried); len(untried) > 0 {
+			what += "; not checked, as I found no series: " + say.Some(untried, len(untried))
+		}
+		f.fine(what)
 	}
 	return f.all, alerts
 }
 
 // untold reports clusters that no alert would be about. strange are names that alerts have,
 // each with a rule.
-func (s Setup) untold(f *findings, told map[string]bool, strange map[string]string) {
+func (s Setup) untold(f *findings, told, listed map[string]bool, strange map[string]string) {
 	for _, site := range s.Sites {
-		if told[site.Name] || len(strange) == 0 {
+		if told[site.Name] || !listed[site.Prometheus.URL] {
+			continue
+		}
+		if len(strange) == 0 {
+			f.add(Warning, "I found no alert rule that has series of "+site.Name, "Check that the rules' metric names and selectors fit this cluster.")
 			continue
 		}
 		names := slices.Sorted(maps.Keys(strange))
@@ -98,17 +101,38 @@ func (f *findings) subject(rule string, m alertmanager.Mapped, labels map[string
 		"Name the right label in the configuration, under labels."+strings.TrimPrefix(what, "which ")+".")
 }
 
-// sends reports a Prometheus that tells nobody.
-func (f *findings) sends(ctx context.Context, p API) {
+// readRules returns a server's alert rules about Kafka, and reports what keeps them from
+// Alertmanager. The server that answers queries need not be the one that evaluates rules.
+func (f *findings) readRules(ctx context.Context, site Site) []diagnose.AlertRule {
+	const elsewhere = "If vmalert, a ruler or Grafana evaluates them, check there that it has rules like those of deploy/prometheus/ and sends to Alertmanager."
+	rules, r := site.AlertRules(ctx)
+	if !r.Usable() {
+		f.add(Warning, "I couldn't read the alert rules of "+site.Name+": "+r.Error, elsewhere)
+		return nil
+	}
+	if r.Status == diagnose.StatusPartial {
+		f.add(Warning, "I didn't check all alert rules of "+site.Name+": "+r.Error, "Check where the others go with amtool config routes test.")
+	}
 	var answer struct {
 		Data struct {
 			Active []struct{} `json:"activeAlertmanagers"`
 		} `json:"data"`
 	}
-	if _, t := p.get(ctx, "/api/v1/alertmanagers", &answer); t == nil && len(answer.Data.Active) == 0 {
+	// Only a server that sends alerts itself has this list.
+	_, t := site.Prometheus.get(ctx, "/api/v1/alertmanagers", &answer)
+	switch sends := t == nil && answer.Data.Active != nil; {
+	case !sends && len(rules) == 0:
+		f.add(Warning, "The metrics server of "+site.Name+" lists no alert rules about Kafka, and may not be the one that has them", elsewhere)
+	case !sends:
+		f.add(Warning, "I can't see whether the alerts of "+site.Name+" are sent to an Alertmanager", elsewhere)
+	case len(rules) == 0:
+		f.add(Fault, "Prometheus has no alert rules about Kafka", "Unless another server evaluates them, add the files of deploy/prometheus/ to rule_files in prometheus.yml, and reload it:",
+			"rule_files: [rules-brokers.yaml, rules-groups.yaml, rules-bot.yaml]")
+	case len(answer.Data.Active) == 0:
 		f.add(Fault, "Prometheus sends its alerts to no Alertmanager", "Name yours in prometheus.yml, and reload it:",
 			"alerting:", "  alertmanagers:", `    - static_configs: [{targets: ["alertmanager:9093"]}]`)
 	}
+	return rules
 }
 
 func brokerAt(seen []diagnose.Evidence, instance string) (int32, bool) {

@@ -22,13 +22,15 @@ import (
 type running struct {
 	ready   string
 	metrics string
+	// locked says that it wants a password, and tells no more.
+	locked bool
 }
 
 // running asks the bot on this machine, nil if there is none.
 func (s Setup) running(ctx context.Context) *running {
 	page, code := s.ask(ctx, "/-/healthy")
 	if code == http.StatusUnauthorized && s.Bot.WebConfigFile != "" {
-		return &running{ready: "ready"} // it wants a password, and says no more
+		return &running{locked: true}
 	}
 	if code != http.StatusOK || strings.TrimSpace(page) != "healthy" {
 		return nil
@@ -70,6 +72,10 @@ func (s Setup) checkServer(ctx context.Context) []Result {
 	r := s.running(ctx)
 	if r == nil {
 		s.free(ctx, f)
+		return f.all
+	}
+	if r.locked {
+		f.add(Warning, "A server at "+s.Bot.Listen+" wants a password, so I can't see whether the bot is ready", "Open /-/ready there with the password, or send a test: kafka-oncall test-alert")
 		return f.all
 	}
 	more := ""

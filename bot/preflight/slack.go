@@ -83,6 +83,7 @@ func (f *findings) scopes(has []string) {
 		} `yaml:"oauth_config"`
 	}
 	if err := yaml.Unmarshal(deploy.SlackManifest, &manifest); err != nil || len(has) == 0 {
+		f.add(Warning, "I couldn't check the app's scopes: Slack's answer lists none", "Compare OAuth & Permissions in "+settings+" with deploy/slack/manifest.yaml.")
 		return
 	}
 	missing := slices.DeleteFunc(manifest.OAuth.Scopes.Bot, func(s string) bool { return slices.Contains(has, s) })

@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"syscall"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
@@ -69,6 +68,7 @@ func (f *findings) folder(dir string) {
 // database opens one that is there for reading.
 func (f *findings) database(ctx context.Context, o store.Options, name string) {
 	db, err := store.OpenToRead(ctx, o)
+	var schema *store.SchemaError
 	switch {
 	case err == nil:
 		_ = db.Close()
@@ -76,7 +76,9 @@ func (f *findings) database(ctx context.Context, o store.Options, name string) {
 		f.add(Fault, name+" can't be reached", "Check its address in store, and that it runs.")
 	case errors.Is(err, store.ErrCorrupt):
 		f.add(Fault, name+" is damaged, or no database of the bot", "Set store to another file, or put a copy back.")
-	case strings.Contains(err.Error(), "use the version that the bot has"):
+	case !errors.As(err, &schema):
+		f.add(Fault, name+" can't be opened: "+err.Error(), "Check store; for PostgreSQL also the user, its password and its privileges.")
+	case schema.Has > schema.Knows: // the bot upgrades an older one when it starts
 		f.add(Fault, "A newer version has written "+name, "Run that version, or put back the copy made before the upgrade.")
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -66,16 +65,17 @@ func (t *trial) leadsHere(ctx context.Context, tell func(Result)) bool {
 	}
 	told := to.Route.receivers(t.labels, "")
 	unsure := &findings{about: t.about}
-	mine, hook := t.receiver(to, unsure)
+	hooks := to.findBotWebhooks(unsure)
+	others := dropBot(told, hooks)
 	switch {
-	case hook == nil && unsure.all[0].State == Fault:
+	case len(hooks) == 0 && unsure.all[0].State == Fault:
 		t.all = append(t.all, unsure.all...)
 		return false
-	case hook != nil && !slices.Contains(told, mine):
-		t.add(Fault, "It would send the test to "+say.List(told)+", not to me. I have sent none", routeFix, to.routeLines(mine)...)
+	case len(hooks) > 0 && len(others) == len(told):
+		t.add(Fault, "It would send the test to "+say.List(told)+", not to me. I have sent none", routeFix, to.routeLines(hooks[0].receiver)...)
 		return false
 	}
-	if others := slices.DeleteFunc(told, func(r string) bool { return r == mine }); len(others) > 0 {
+	if len(others) > 0 {
 		tell(Result{
 			About: t.about, State: Warning, What: "It sends the test to " + say.List(others) + ", too, if that lasts longer than group_wait (30 s unless you set it)",
 			Fix: "Ctrl-C ends the test.",
@@ -212,7 +212,7 @@ func (t *trial) stuck(ctx context.Context, arrived bool, unread error) {
 	case arrived:
 		t.about = "Slack"
 		fix := "Run kafka-oncall check: it tries each channel."
-		if r := t.running(ctx); r != nil && strings.TrimSpace(r.ready) != "ready" {
+		if r := t.running(ctx); r != nil && !r.locked && strings.TrimSpace(r.ready) != "ready" {
 			fix = "The bot says: " + strings.TrimSpace(r.ready)
 		}
 		t.add(Fault, "The bot has the alert, and Slack doesn't show it after "+t.took(), fix)

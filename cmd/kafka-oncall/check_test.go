@@ -42,6 +42,8 @@ type world struct {
 	metadata func(*kmsg.MetadataResponse)
 	// drop takes series away from Prometheus; rules are its alert rules.
 	drop, rules string
+	// silent is how long ago the last sample was scraped.
+	silent time.Duration
 	// pages replace answers of Prometheus and Alertmanager, by their paths.
 	prometheus, alertmanager http.Handler
 	pages                    map[string]string
@@ -154,7 +156,7 @@ func (w *world) monitoring() http.Handler {
 		if w.drop != "" && regexp.MustCompile(w.drop).MatchString(series) {
 			continue
 		}
-		for at := now.Add(-20 * time.Minute); at.Before(now); at = at.Add(15 * time.Second) {
+		for at := now.Add(-20 * time.Minute); at.Before(now.Add(-w.silent)); at = at.Add(15 * time.Second) {
 			fmt.Fprintf(&text, "%s{cluster=\"prod\",instance=\"b0:7071\",broker_id=\"0\"%s} %s %d\n", name, rest, value, at.UnixMilli())
 		}
 	}
@@ -169,14 +171,19 @@ func (w *world) monitoring() http.Handler {
 	})
 }
 
+const noSuchPage = "404"
+
 // paged answers pages that stand written, and leaves others to next.
 func (w *world) paged(next http.Handler, pages map[string]string) http.Handler {
 	return http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
-		if page := cmp.Or(w.pages[r.URL.Path], pages[r.URL.Path]); page != "" {
+		switch page := cmp.Or(w.pages[r.URL.Path], pages[r.URL.Path]); page {
+		case "":
+			next.ServeHTTP(rw, r)
+		case noSuchPage:
+			http.NotFound(rw, r)
+		default:
 			_, _ = rw.Write([]byte(page))
-			return
 		}
-		next.ServeHTTP(rw, r)
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/preflight"
@@ -49,6 +50,7 @@ func (a *app) checkAll(ctx context.Context, file, output string) error {
 	setup, done := a.setup(cfg)
 	defer done()
 	r.Results = append(r.Results, setup.Run(ctx)...)
+	r.Results = append(r.Results, listUnchecked(cfg, setup)...)
 	for _, x := range r.Results {
 		switch x.State {
 		case preflight.Fault:
@@ -72,6 +74,23 @@ func (a *app) checkAll(ctx context.Context, file, output string) error {
 	return err
 }
 
+// listUnchecked names what is configured and was left out.
+func listUnchecked(cfg config, s preflight.Setup) []preflight.Result {
+	var out []preflight.Result
+	warn := func(about string) {
+		out = append(out, preflight.Result{About: about, State: preflight.Warning, What: "Not checked: its configuration can't be used", Fix: "Correct it, and run this again."})
+	}
+	for _, c := range cfg.Clusters {
+		if !slices.ContainsFunc(s.Sites, func(site preflight.Site) bool { return site.Name == c.Name }) {
+			warn("Kafka " + c.Name)
+		}
+	}
+	if s.Slack.BotToken == "" {
+		warn("Slack")
+	}
+	return out
+}
+
 // setup builds the clients of what is configured. What is configured wrongly is left out:
 // the configuration's own check has named it.
 func (a *app) setup(cfg config) (preflight.Setup, func()) {
@@ -93,13 +112,14 @@ func (a *app) setup(cfg config) (preflight.Setup, func()) {
 		}
 		kafkas = append(kafkas, r.Kafka)
 		key := fmt.Sprintf("clusters[%d]", i)
-		admin := "--bootstrap-server " + strings.Join(c.Kafka.BootstrapServers, ",")
+		admin := "--bootstrap-server " + playbooks.ShellQuote(strings.Join(c.Kafka.BootstrapServers, ","))
 		if c.Kafka.TLS.Enabled || c.Kafka.SASL.Mechanism != "" {
 			admin += " --command-config admin.properties"
 		}
 		s.Sites = append(s.Sites, preflight.Site{
 			Name: c.Name, Key: key, Admin: admin, Cluster: collect.NewRunner(r, log),
 			Prometheus: api("Prometheus", key+".prometheus", c.Prometheus.URL, c.Prometheus.HTTP),
+			Loki:       api("Loki", key+".loki", c.Loki.URL, c.Loki.HTTP),
 		})
 	}
 	return s, func() {

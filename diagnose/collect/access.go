@@ -8,7 +8,6 @@ import (
 	"encoding/asn1"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -19,16 +18,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 )
-
-// nobody is the name of a group and a topic that do not exist. Kafka looks at the rights
-// first, so that a right to all of them shows.
-const nobody = "kafka-oncall-check"
 
 // Access tries once what the bot does with Kafka all the time.
 func (r *Runner) Access(ctx context.Context) diagnose.Access {
@@ -51,7 +44,8 @@ func (r *Runner) Access(ctx context.Context) diagnose.Access {
 	if i < 0 {
 		return out
 	}
-	out.Rights = k.rights(ctx, topo, out.Brokers[i].ID, r.cfg.Now)
+	out.ACLs, out.ACLReading = k.readACLs(ctx, out.Brokers[i].ID, r.cfg.Now())
+	out.Rights = prober{k, out.Brokers[i].ID, r.cfg.Now()}.probeAll(ctx, topo, out.ACLs)
 	out.Ahead = k.ahead(ctx, topo, r.cfg.Now)
 	return out
 }
@@ -127,96 +121,6 @@ func (k *Kafka) brokerAddresses(ctx context.Context, topo *topology, now func() 
 	}
 	wg.Wait()
 	return out
-}
-
-// rights sends for each right one request that wants it.
-func (k *Kafka) rights(ctx context.Context, topo *topology, broker int32, now func() time.Time) []diagnose.Right {
-	tries := []struct {
-		operation, resource, name string
-		try                       func() error
-	}{
-		{"Describe", "cluster", "", func() error { return k.tryCluster(ctx) }},
-		{"DescribeConfigs", "cluster", "", func() error {
-			resp, err := k.c.BrokerConfigs(ctx, broker, []string{slotsConfig})
-			return configsErr(resp, err, kmsg.ConfigResourceTypeBroker)
-		}},
-		{"Describe", "group", "*", func() error {
-			resp, err := k.c.DescribeGroups(ctx, broker, []string{nobody})
-			if err != nil || len(resp.Groups) == 0 {
-				return err
-			}
-			return kerr.ErrorForCode(resp.Groups[0].ErrorCode)
-		}},
-		{"DescribeConfigs", "group", "*", func() error {
-			resp, err := k.c.GroupConfigs(ctx, broker, nobody, groupConfigs(""))
-			return configsErr(resp, err, kmsg.ConfigResourceTypeGroupConfig)
-		}},
-		{"Describe", "topic", "*", func() error { return k.topicVisible(ctx, nobody) }},
-		{"DescribeConfigs", "topic", "*", func() error {
-			resp, err := k.c.TopicConfigs(ctx, broker, []string{nobody}, minInSyncConfig)
-			return configsErr(resp, err, kmsg.ConfigResourceTypeTopic)
-		}},
-		{"Read", "topic", offsetsTopic, func() error { return k.tryOffsets(ctx, topo) }},
-	}
-	out := make([]diagnose.Right, len(tries))
-	var wg together
-	for i, t := range tries {
-		wg.Go(func() {
-			err := t.try()
-			r := ok("kafka", now())
-			if err != nil {
-				r = kafkaFailure(err, "").reading("kafka", now())
-			}
-			if said := (*kerr.Error)(nil); errors.As(err, &said) && r.Status == diagnose.StatusFailed {
-				r.Status, r.Error = diagnose.StatusOK, "" // "no such group", "not its coordinator": it looked
-			}
-			out[i] = diagnose.Right{Operation: t.operation, Resource: t.resource, Name: t.name, Reading: r}
-		})
-	}
-	wg.Wait()
-	return out
-}
-
-func configsErr(resp *kmsg.DescribeConfigsResponse, err error, kind kmsg.ConfigResourceType) error {
-	if err != nil {
-		return err
-	}
-	for _, r := range resp.Resources {
-		if r.ResourceType == kind {
-			return kerr.ErrorForCode(r.ErrorCode)
-		}
-	}
-	return nil
-}
-
-func (k *Kafka) tryCluster(ctx context.Context) error {
-	resp, err := k.c.Reassignments(ctx, time.Second)
-	if err != nil {
-		return err
-	}
-	return kerr.ErrorForCode(resp.ErrorCode)
-}
-
-// tryOffsets reads a byte of a partition that has a leader. Before the first consumer
-// there is no such topic, and nothing to read.
-func (k *Kafka) tryOffsets(ctx context.Context, topo *topology) error {
-	topic := topo.topics[offsetsTopic]
-	if topic == nil {
-		return k.topicVisible(ctx, offsetsTopic)
-	}
-	for i, p := range topic.parts {
-		if p.leader < 0 {
-			continue
-		}
-		got, err := k.c.Fetch(ctx, readkafka.FetchSpec{
-			Broker: p.leader, Topic: offsetsTopic, TopicID: topic.id, Offsets: map[int32]int64{int32(i): 0}, MaxBytes: 1,
-		})
-		if err != nil || len(got) == 0 {
-			return err
-		}
-		return got[0].Err
-	}
-	return nil
 }
 
 // newest asks ListOffsets for the record with the highest timestamp (KIP-734).

@@ -2,6 +2,7 @@ package collect
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -35,10 +36,14 @@ func (r *Runner) AlertRules(ctx context.Context) ([]diagnose.AlertRule, diagnose
 	var found []v1.AlertingRule
 	for _, g := range rules.Groups {
 		for _, x := range g.Rules {
-			if a, alerting := x.(v1.AlertingRule); alerting && strings.Contains(strings.ToLower(a.Name+a.Query), "kafka") && len(found) < maxRules {
+			if a, alerting := x.(v1.AlertingRule); alerting && strings.Contains(strings.ToLower(a.Name+a.Query), "kafka") {
 				found = append(found, a)
 			}
 		}
+	}
+	if len(found) > maxRules {
+		reading.Status, reading.Error = diagnose.StatusPartial, fmt.Sprintf("only the first %d of %d were tried", maxRules, len(found))
+		found = found[:maxRules]
 	}
 	out := make([]diagnose.AlertRule, len(found))
 	outside := p.externalLabels(ctx)

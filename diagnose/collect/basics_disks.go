@@ -53,7 +53,7 @@ func (k *Kafka) readDisks(ctx context.Context, brokers []int32, now func() time.
 		out.reading.Status, out.reading.Error = diagnose.StatusPartial, describeFailures(failed)
 	case len(out.list) == 0:
 		out.reading.Status, out.reading.Error = diagnose.StatusEmpty, "the brokers name no log directory"
-		out.reading.Hint = "needs Describe on the Cluster" // brokers before 3.2 refuse with an empty answer
+		out.reading.Hint = adviseACL("Describe on the Cluster") // brokers before 3.2 refuse with an empty answer
 	}
 	return out
 }

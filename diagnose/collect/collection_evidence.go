@@ -199,7 +199,7 @@ func (c *collection) groupsReading() diagnose.Reading {
 	}
 	if len(c.sweep.groups) == 0 && r.OK() {
 		r.Status, r.Error = diagnose.StatusEmpty, "the brokers list no group"
-		r.Hint = "if there should be some: the bot needs Describe on the groups"
+		r.Hint = "if there should be some: the bot " + adviseACL("Describe on the groups")
 	}
 	if c.q.past && r.Usable() {
 		r.Status, r.Error = diagnose.StatusPartial, presentOnly

@@ -171,7 +171,7 @@ func (c *collection) addLook(g *diagnose.Group, look *groupLook) {
 	if len(look.hidden) > 0 && g.Reading.OK() {
 		g.Reading.Status = diagnose.StatusPartial
 		g.Reading.Error = "assigned topics are not visible: " + nameList(look.hidden)
-		g.Reading.Hint = "needs Describe on Topic " + nameList(look.hidden)
+		g.Reading.Hint = adviseACL("Describe on Topic " + nameList(look.hidden))
 	}
 	if c.q.past {
 		c.onlyPast(g, look)

@@ -243,7 +243,7 @@ func groupsReading(groups map[string]*groupLook) diagnose.Reading {
 	}
 	if hidden > 0 {
 		why = append(why, say.Plural(hidden, "group", "groups")+" with topics that are not visible")
-		r.Hint = "needs Describe on all topics"
+		r.Hint = adviseACL("Describe on all topics")
 	}
 	if len(why) > 0 {
 		r.Status, r.Error = diagnose.StatusPartial, strings.Join(why, "; ")

@@ -128,7 +128,7 @@ func (g *groupLook) explainLag(failed map[int32]failure) {
 		g.lagReading.Error += "; " + describeFailures(failed)
 	}
 	if len(g.hidden) > 0 {
-		g.lagReading.Hint = "needs Describe on Topic " + nameList(g.hidden)
+		g.lagReading.Hint = adviseACL("Describe on Topic " + nameList(g.hidden))
 	}
 }
 

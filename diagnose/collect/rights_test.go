@@ -82,10 +82,10 @@ func TestRights(t *testing.T) {
 		hint string
 	}{
 		{"all", readerRights, "ok", "ok", "ok", "ok", ""},
-		{"no Read on the offsets topic", without(readerRights[2]), "ok", "forbidden", "ok", "ok", "needs Describe and Read on Topic __consumer_offsets"},
-		{"no Describe on topics", without(readerRights[1]), "partial", "ok", "ok", "ok", "needs Describe on Topic t"},
-		{"no DescribeConfigs", without(readerRights[4]), "ok", "ok", "forbidden", "ok", "needs DescribeConfigs on the Cluster"},
-		{"no Describe on groups", without(readerRights[0]), "forbidden", "ok", "ok", "ok", "needs Describe on Group orders"},
+		{"no Read on the offsets topic", without(readerRights[2]), "ok", "forbidden", "ok", "ok", "needs Describe and Read on Topic __consumer_offsets" + aclCaution},
+		{"no Describe on topics", without(readerRights[1]), "partial", "ok", "ok", "ok", "needs Describe on Topic t" + aclCaution},
+		{"no DescribeConfigs", without(readerRights[4]), "ok", "ok", "forbidden", "ok", "needs DescribeConfigs on the Cluster" + aclCaution},
+		{"no Describe on groups", without(readerRights[0]), "forbidden", "ok", "ok", "ok", "needs Describe on Group orders" + aclCaution},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			inFakeTime(t, func(t *testing.T) {

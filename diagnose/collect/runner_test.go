@@ -406,7 +406,7 @@ func TestCollectForAGroupThatIsNotThere(t *testing.T) {
 		}
 		f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeGroups}, Group: "secret", Err: kerr.GroupAuthorizationFailed, Count: -1})
 		e = f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "secret"}})
-		if g := e.Groups[0]; g.Status != diagnose.StatusForbidden || g.Hint != "needs Describe on Group secret" {
+		if g := e.Groups[0]; g.Status != diagnose.StatusForbidden || g.Hint != "needs Describe on Group secret"+aclCaution {
 			t.Errorf("%+v", g.Reading)
 		}
 	})

@@ -41,7 +41,7 @@ func codeFailure(ke *kerr.Error, need string) failure {
 	case kerr.TopicAuthorizationFailed.Code, kerr.GroupAuthorizationFailed.Code, kerr.ClusterAuthorizationFailed.Code:
 		f := failure{status: diagnose.StatusForbidden, text: "the broker refused: not authorized"}
 		if need != "" {
-			f.hint = "needs " + need
+			f.hint = adviseACL(need)
 		}
 		return f
 	case kerr.IllegalSaslState.Code:

@@ -29,9 +29,9 @@ func TestKafkaFailure(t *testing.T) {
 		text   string
 		hint   string
 	}{
-		{"group refused", kerr.GroupAuthorizationFailed, diagnose.StatusForbidden, "not authorized", "needs Describe on Group g"},
-		{"topic refused", kerr.TopicAuthorizationFailed, diagnose.StatusForbidden, "not authorized", "needs Describe on Group g"},
-		{"cluster refused", kerr.ClusterAuthorizationFailed, diagnose.StatusForbidden, "not authorized", "needs Describe on Group g"},
+		{"group refused", kerr.GroupAuthorizationFailed, diagnose.StatusForbidden, "not authorized", "needs Describe on Group g" + aclCaution},
+		{"topic refused", kerr.TopicAuthorizationFailed, diagnose.StatusForbidden, "not authorized", "needs Describe on Group g" + aclCaution},
+		{"cluster refused", kerr.ClusterAuthorizationFailed, diagnose.StatusForbidden, "not authorized", "needs Describe on Group g" + aclCaution},
 		{"wrong password", kerr.SaslAuthenticationFailed, diagnose.StatusForbidden, "credentials", "sasl"},
 		{"old broker", kerr.UnsupportedVersion, diagnose.StatusUnsupported, "version", ""},
 		{"broker timed out", kerr.RequestTimedOut, diagnose.StatusTimeout, "time", ""},

@@ -103,7 +103,7 @@ func (c *collection) noTopic(ctx context.Context, topic string) diagnose.Reading
 	r := diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.topo.at, Source: srcMetadata,
 		Error: "there is no topic " + clip(topic) + didYouMean(c.near)}
 	if err := c.r.cfg.Kafka.topicVisible(ctx, topic); errors.Is(err, kerr.TopicAuthorizationFailed) {
-		r.Status, r.Error, r.Hint = diagnose.StatusForbidden, "topic "+clip(topic)+" is hidden from the bot, or there is none", "needs Describe on Topic "+clip(topic)
+		r.Status, r.Error, r.Hint = diagnose.StatusForbidden, "topic "+clip(topic)+" is hidden from the bot, or there is none", adviseACL("Describe on Topic "+clip(topic))
 	}
 	return r
 }

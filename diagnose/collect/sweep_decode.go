@@ -194,7 +194,7 @@ func (g *groupLook) describedConsumer(in *kmsg.ConsumerGroupDescribeResponseGrou
 		g.reading = g.goneOr(err, at)
 		switch in.ErrorCode {
 		case kerr.TopicAuthorizationFailed.Code:
-			g.reading.Hint = "needs Describe on every topic that the group subscribes to"
+			g.reading.Hint = adviseACL("Describe on every topic that the group subscribes to")
 		case kerr.UnsupportedVersion.Code:
 			// Measured on 3.9.2, where the new protocol is a preview.
 			g.reading.Error = "this broker lists groups of the new protocol (KIP-848) and cannot describe them"

@@ -155,7 +155,7 @@ func (g *groupLook) describedStreams(in *kmsg.StreamsGroupDescribeResponseGroup,
 	if err := kerr.ErrorForCode(in.ErrorCode); err != nil {
 		g.reading = g.goneOr(err, at)
 		if in.ErrorCode == kerr.TopicAuthorizationFailed.Code {
-			g.reading.Hint = "needs Describe on every topic of the application"
+			g.reading.Hint = adviseACL("Describe on every topic of the application")
 		}
 		return
 	}

@@ -112,7 +112,7 @@ func TestSweepKeepsFailuresApart(t *testing.T) {
 		status diagnose.Status
 		hint   string
 	}{
-		{"refused", kerr.GroupAuthorizationFailed, diagnose.StatusForbidden, "needs Describe on Group bad"},
+		{"refused", kerr.GroupAuthorizationFailed, diagnose.StatusForbidden, "needs Describe on Group bad" + aclCaution},
 		{"moving", kerr.NotCoordinator, diagnose.StatusFailed, ""},
 		{"loading", kerr.CoordinatorLoadInProgress, diagnose.StatusFailed, ""},
 		{"gone", kerr.GroupIDNotFound, diagnose.StatusEmpty, ""},
@@ -160,7 +160,7 @@ func TestSweepNamesTopicsItMayNotSee(t *testing.T) {
 		if !slices.Equal(mixed.hidden, []string{"secret"}) || mixed.lag.Hidden == 0 {
 			t.Errorf("hidden %v, %+v; want the topic named", mixed.hidden, mixed.lag)
 		}
-		if mixed.lagReading.Status != diagnose.StatusPartial || mixed.lagReading.Hint != "needs Describe on Topic secret" {
+		if mixed.lagReading.Status != diagnose.StatusPartial || mixed.lagReading.Hint != "needs Describe on Topic secret"+aclCaution {
 			t.Errorf("lag reading %+v", mixed.lagReading)
 		}
 		if !plain.lagReading.OK() || plain.lag.EndTotal != 10 {

@@ -204,7 +204,7 @@ func (k *Kafka) offsetsHidden(ctx context.Context, now func() time.Time) diagnos
 	case err == nil:
 		return diagnose.Reading{Status: diagnose.StatusFailed, AsOf: now(), Source: srcOffsets, Error: "the topic has no leader for this partition"}
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
-		return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now(), Source: srcOffsets, Error: "the topic does not exist here, or is hidden by the service", Hint: "needs " + needOffsets}
+		return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now(), Source: srcOffsets, Error: "the topic does not exist here, or is hidden by the service", Hint: adviseACL(needOffsets)}
 	}
 	return kafkaFailure(err, needOffsets).reading(srcOffsets, now())
 }

@@ -67,6 +67,7 @@ var readOnly = map[int16]bool{
 	kmsg.ListGroups.Int16():                 true,
 	kmsg.ApiVersions.Int16():                true,
 	kmsg.DescribeConfigs.Int16():            true,
+	kmsg.DescribeACLs.Int16():               true,
 	kmsg.DescribeLogDirs.Int16():            true,
 	kmsg.ListPartitionReassignments.Int16(): true,
 	kmsg.DescribeQuorum.Int16():             true,

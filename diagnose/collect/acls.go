@@ -1,0 +1,96 @@
+package collect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// aclCaution ends every hint at a missing ACL. With allow.everyone.if.no.acl.found=true the
+// first ACL on a resource closes it, and only check looks at which resources are open.
+const aclCaution = "; run kafka-oncall check first, as a new ACL can lock other clients out"
+
+// adviseACL words the hint for a missing permission, such as "Describe on Group orders".
+func adviseACL(need string) string { return "needs " + need + aclCaution }
+
+// readACLs lists the ACLs on the cluster, groups and topics, sorted by name.
+func (k *Kafka) readACLs(ctx context.Context, broker int32, now time.Time) ([]diagnose.ACL, diagnose.Reading) {
+	const source = "kafka: DescribeAcls"
+	resources, err := k.c.ACLs(ctx, broker)
+	switch {
+	case errors.Is(err, kerr.SecurityDisabled):
+		return nil, diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now, Source: source, Error: "the broker has no authorizer"}
+	case err != nil:
+		return nil, kafkaFailure(err, "").reading(source, now)
+	}
+	var acls []diagnose.ACL
+	for _, r := range resources {
+		p := diagnose.ResourcePattern{
+			Resource: strings.ToLower(r.ResourceType.String()), Name: r.ResourceName, Prefixed: r.ResourcePatternType == kmsg.ACLResourcePatternTypePrefixed,
+		}
+		if p.Covers(diagnose.ResourcePattern{Resource: "cluster", Name: "kafka-cluster"}) {
+			p = diagnose.ResourcePattern{Resource: "cluster"}
+		} else if p.Resource != "group" && p.Resource != "topic" {
+			continue
+		}
+		for _, a := range r.ACLs {
+			acls = append(acls, diagnose.ACL{
+				ResourcePattern: p, Principal: a.Principal, Host: a.Host, Operation: spellOperation(a.Operation), Deny: a.PermissionType == kmsg.ACLPermissionTypeDeny,
+			})
+		}
+	}
+	slices.SortStableFunc(acls, func(a, b diagnose.ACL) int { return cmp.Compare(a.Name, b.Name) })
+	return acls, ok(source, now)
+}
+
+// spellOperation turns DESCRIBE_CONFIGS into DescribeConfigs.
+func spellOperation(op kmsg.ACLOperation) string {
+	words := strings.Split(strings.ToLower(op.String()), "_")
+	for i, w := range words {
+		words[i] = say.Upper(w)
+	}
+	return strings.Join(words, "")
+}
+
+// listPatterns returns the wildcard of a resource type, then each other pattern that has an
+// ACL. Every resource is authorized like one of them.
+func listPatterns(acls []diagnose.ACL, resource string) []diagnose.ResourcePattern {
+	patterns := []diagnose.ResourcePattern{{Resource: resource, Name: "*"}}
+	seen := map[diagnose.ResourcePattern]bool{patterns[0]: true}
+	for _, a := range acls {
+		if a.Resource == resource && !seen[a.ResourcePattern] {
+			seen[a.ResourcePattern] = true
+			patterns = append(patterns, a.ResourcePattern)
+		}
+	}
+	return patterns
+}
+
+// pickProbeName returns a name that p matches and no narrower pattern does, so that the broker's
+// answer for it is the answer for p. Kafka authorizes before it looks whether a name exists
+// or is valid.
+func pickProbeName(p diagnose.ResourcePattern, all []diagnose.ResourcePattern) string {
+	prefix := ""
+	if p.Prefixed {
+		prefix = p.Name
+	} else if !p.IsWildcard() {
+		return p.Name
+	}
+	const probe = "kafka-oncall-check"
+	try := diagnose.ResourcePattern{Resource: p.Resource, Name: prefix + probe}
+	isNarrower := func(o diagnose.ResourcePattern) bool { return o.Covers(try) && !o.Covers(p) }
+	// A narrower pattern rules out one first character, so this ends.
+	for first := 'a'; slices.ContainsFunc(all, isNarrower); first++ {
+		try.Name = prefix + string(first) + "-" + probe
+	}
+	return try.Name
+}

@@ -1,0 +1,207 @@
+package collect
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+)
+
+// prober asks one broker what the bot may do. The broker decides, not a copy of its rules:
+// super users, mapped principals and allow.everyone.if.no.acl.found can't be read.
+type prober struct {
+	k      *Kafka
+	broker int32
+	now    time.Time
+}
+
+// errorCodes are a broker's answers by resource name.
+type errorCodes map[string]int16
+
+// probeFunc sends one request about many names.
+type probeFunc func(ctx context.Context, names []string) (errorCodes, error)
+
+// probeBatch bounds the names in one request.
+const probeBatch = 500
+
+var errUnanswered = errors.New("the answer lacks the resource")
+
+// probeAll tries every permission that the bot uses.
+func (p prober) probeAll(ctx context.Context, topo *topology, acls []diagnose.ACL) []diagnose.Right {
+	groups, topics := listPatterns(acls, "group"), listPatterns(acls, "topic")
+	one := func(operation, resource, name string, err error) []diagnose.Right {
+		return []diagnose.Right{{Operation: operation, Resource: resource, Name: name, Reading: p.judgeAnswer(err)}}
+	}
+	probes := []func() []diagnose.Right{
+		func() []diagnose.Right { return one("Describe", "cluster", "", p.describeCluster(ctx)) },
+		func() []diagnose.Right { return one("DescribeConfigs", "cluster", "", p.describeBroker(ctx)) },
+		func() []diagnose.Right { return p.probePatterns(ctx, "Describe", groups, p.describeGroups) },
+		func() []diagnose.Right {
+			return p.probePatterns(ctx, "DescribeConfigs", groups, p.describeGroupConfigs)
+		},
+		func() []diagnose.Right { return p.probePatterns(ctx, "Describe", topics, p.describeTopics) },
+		func() []diagnose.Right {
+			return p.probePatterns(ctx, "DescribeConfigs", topics, p.describeTopicConfigs)
+		},
+		func() []diagnose.Right { return one("Read", "topic", offsetsTopic, p.readOffsets(ctx, topo)) },
+	}
+	found := make([][]diagnose.Right, len(probes))
+	var wg together
+	for i, probe := range probes {
+		wg.Go(func() { found[i] = probe() })
+	}
+	wg.Wait()
+	return slices.Concat(found...)
+}
+
+// probePatterns returns the answer for the wildcard, and for each other pattern that isn't allowed.
+func (p prober) probePatterns(ctx context.Context, operation string, patterns []diagnose.ResourcePattern, probe probeFunc) []diagnose.Right {
+	var rights []diagnose.Right
+	for batch := range slices.Chunk(patterns, probeBatch) {
+		names := make([]string, len(batch))
+		for i, pattern := range batch {
+			names[i] = pickProbeName(pattern, patterns)
+		}
+		codes, err := probe(ctx, names)
+		for i, pattern := range batch {
+			r := p.judgeAnswer(codes.findError(names[i], err))
+			if pattern.IsWildcard() || !r.OK() {
+				rights = append(rights, diagnose.Right{Operation: operation, Resource: pattern.Resource, Name: pattern.Name, Prefixed: pattern.Prefixed, Reading: r})
+			}
+			if pattern.IsWildcard() && !r.OK() {
+				return rights // the narrower patterns add nothing
+			}
+		}
+	}
+	return rights
+}
+
+// findError returns the error of the whole request, or else that of one name.
+func (c errorCodes) findError(name string, whole error) error {
+	if whole != nil {
+		return whole
+	}
+	if code, answered := c[name]; answered {
+		return kerr.ErrorForCode(code)
+	}
+	return errUnanswered
+}
+
+// judgeAnswer is forbidden only if the authorizer refused, and ok only if the request got past it.
+func (p prober) judgeAnswer(err error) diagnose.Reading {
+	is := func(kinds ...error) bool {
+		return slices.ContainsFunc(kinds, func(kind error) bool { return errors.Is(err, kind) })
+	}
+	if err == nil || is(kerr.UnknownTopicOrPartition, kerr.InvalidTopicException, kerr.OffsetOutOfRange, kerr.NotLeaderForPartition, kerr.LeaderNotAvailable,
+		kerr.GroupIDNotFound, kerr.InvalidGroupID, kerr.NotCoordinator, kerr.CoordinatorNotAvailable, kerr.CoordinatorLoadInProgress) {
+		return ok("kafka", p.now)
+	}
+	r := kafkaFailure(err, "").reading("kafka", p.now)
+	if r.Status == diagnose.StatusForbidden && !is(kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed) {
+		r.Status = diagnose.StatusFailed // a failed login doesn't show that the resource is closed
+	}
+	return r
+}
+
+func (p prober) describeCluster(ctx context.Context) error {
+	resp, err := p.k.c.Reassignments(ctx, 3*time.Second)
+	if err != nil {
+		return err
+	}
+	return kerr.ErrorForCode(resp.ErrorCode)
+}
+
+func (p prober) describeBroker(ctx context.Context) error {
+	id := strconv.Itoa(int(p.broker))
+	codes, err := p.describeConfigs(ctx, kmsg.ConfigResourceTypeBroker, []string{id}, slotsConfig)
+	return codes.findError(id, err)
+}
+
+func (p prober) describeGroups(ctx context.Context, names []string) (errorCodes, error) {
+	resp, err := p.k.c.DescribeGroups(ctx, p.broker, names)
+	if err != nil {
+		return nil, err
+	}
+	codes := errorCodes{}
+	for _, g := range resp.Groups {
+		codes[g.Group] = g.ErrorCode
+	}
+	return codes, nil
+}
+
+func (p prober) describeTopics(ctx context.Context, names []string) (errorCodes, error) {
+	resp, err := p.k.c.Metadata(ctx, names)
+	if err != nil {
+		return nil, err
+	}
+	codes := errorCodes{}
+	for _, t := range resp.Topics {
+		if t.Topic != nil {
+			codes[*t.Topic] = t.ErrorCode
+		}
+	}
+	return codes, nil
+}
+
+func (p prober) describeTopicConfigs(ctx context.Context, names []string) (errorCodes, error) {
+	return p.describeConfigs(ctx, kmsg.ConfigResourceTypeTopic, names, minInSyncConfig)
+}
+
+func (p prober) describeGroupConfigs(ctx context.Context, names []string) (errorCodes, error) {
+	codes, err := p.describeConfigs(ctx, kmsg.ConfigResourceTypeGroupConfig, names, groupConfigs("")[0])
+	if codes[names[0]] == kerr.InvalidRequest.Code {
+		return nil, kerr.UnsupportedVersion // groups have settings from Kafka 4.0 on
+	}
+	return codes, err
+}
+
+func (p prober) describeConfigs(ctx context.Context, kind kmsg.ConfigResourceType, names []string, setting string) (errorCodes, error) {
+	resp, err := p.k.c.Configs(ctx, p.broker, kind, names, setting)
+	if err != nil {
+		return nil, err
+	}
+	codes := errorCodes{}
+	for _, r := range resp.Resources {
+		codes[r.ResourceName] = r.ErrorCode
+	}
+	return codes, nil
+}
+
+// readOffsets reads a byte of a partition that has a leader.
+func (p prober) readOffsets(ctx context.Context, topo *topology) error {
+	if topic := topo.topics[offsetsTopic]; topic != nil {
+		for i, part := range topic.parts {
+			if part.leader < 0 {
+				continue
+			}
+			got, err := p.k.c.Fetch(ctx, readkafka.FetchSpec{
+				Broker: part.leader, Topic: offsetsTopic, TopicID: topic.id, Offsets: map[int32]int64{int32(i): 0}, MaxBytes: 1,
+			})
+			if err != nil {
+				return err
+			}
+			if len(got) > 0 {
+				return got[0].Err
+			}
+			break
+		}
+	} else if err := p.k.topicVisible(ctx, offsetsTopic); errors.Is(err, kerr.TopicAuthorizationFailed) {
+		return err
+	}
+	// Before the first consumer there is no such topic. DescribeProducers needs Read all the same.
+	resp, err := p.k.c.Producers(ctx, p.broker, map[string][]int32{offsetsTopic: {0}})
+	if err != nil {
+		return err
+	}
+	if len(resp.Topics) == 0 || len(resp.Topics[0].Partitions) == 0 {
+		return errUnanswered
+	}
+	return kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
+}
