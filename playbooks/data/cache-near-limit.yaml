@@ -16,12 +16,12 @@ conditions:
 steps:
   - id: count-who-fetches
     title: Let me see all groups and topics, so that I can find the cause
-    tells: My Kafka user needs `Describe` on them.
+    tells: Add only the ACLs that `kafka-oncall check` prints.
     safety: look
     when: overflow_visible == "no"
     text: >-
       {sessions} of {slots} slots are taken, which proves nothing: sessions of clients long gone stay until somebody
-      needs the slot. Give the bot Describe on all groups and topics, and it counts who needs one. Without that, the
+      needs the slot. An ACL on `*` can lock other clients out. Until I can count who needs a slot, the
       number of sessions 10 min after the next restart is the best measure.
     avoid:
       text: Don't raise the slots just because all are taken.

@@ -83,12 +83,12 @@ steps:
       wait: 15m
   - id: count-who-fetches
     title: Let me see all groups and topics, so that I can find the cause
-    tells: My Kafka user needs `Describe` on them.
+    tells: Add only the ACLs that `kafka-oncall check` prints.
     safety: look
     when: demand_unknown
     text: >-
-      The full cache by itself proves nothing: dead sessions keep their slots until somebody needs them. Give the bot
-      Describe on all groups and topics, and it counts who needs a session here.
+      The full cache by itself proves nothing: dead sessions keep their slots until somebody needs them. With `Describe` on
+      the hidden groups and topics I count who needs a session here. An ACL on `*` can lock other clients out.
     verify:
       read: Demand for sessions on this broker.
       shows: A number of consumers and followers.

@@ -35,7 +35,7 @@ var troubles = []trouble{
 		diagnose.LogNotLoggedIn, "The login failed: a wrong password, an expired token, or a wrong security.protocol.",
 		"whether the same credentials work with kafka-topics on that host", nil,
 	},
-	{diagnose.LogNotAllowed, "The client has no right to do that: an ACL is missing, or it logs in as another user than you think.", "the ACLs of its user for this group and topic", nil},
+	{diagnose.LogNotAllowed, "The client lacks an ACL, or logs in as another user. Grant only the refused name: a wildcard ACL can lock others out.", "the ACLs of its user for this group and topic", nil},
 	{
 		diagnose.LogOldProtocol, "The new group protocol isn't switched on in this cluster. With group.protocol=classic the consumer works as before.",
 		"whether kafka-features describe shows group.version=1", nil,
