@@ -123,7 +123,7 @@ func newState(o Options, dir string, ports []int) (*State, error) {
 	s := &State{
 		Info: Info{
 			Name: o.Name, Version: o.Version, Dir: dir, Slots: orInt(o.Slots, 1000), Capacity: capacity(o.Version, o.Slots),
-			SmallDisk: o.SmallDisk, ScrapeInterval: o.ScrapeInterval, NoRequestMetrics: o.NoRequestMetrics, OwnScrapes: o.ScrapeInterval > time.Second || o.NoRequestMetrics,
+			SmallDisk: o.SmallDisk, ScrapeInterval: o.ScrapeInterval, NoRequestMetrics: o.NoRequestMetrics, OwnScrapes: !o.NoOwnScrapes && (o.ScrapeInterval > time.Second || o.NoRequestMetrics),
 			Prometheus: "http://" + loopback(ports[0]), Alertmanager: "http://" + loopback(ports[1]),
 		},
 		Controller: loopback(ports[2]), Cache: o.Cache, ClusterID: "a2Fma2Etb25jYWxsLWxhYg", HeapMB: o.HeapMB, Others: map[string]Proc{},

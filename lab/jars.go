@@ -74,9 +74,7 @@ func (j jars) download(ctx context.Context, version string) error {
 	if err := os.WriteFile(filepath.Join(j.dir, "pom.xml"), pom, 0o644); err != nil {
 		return fmt.Errorf("writing the pom: %w", err)
 	}
-	err = tool(ctx, j.dir, "mvn", "-q", "-B",
-		"org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies", "-DoutputDirectory=lib", "-DincludeScope=runtime")
-	if err != nil {
+	if err := copyDependencies(ctx, j.dir); err != nil {
 		return fmt.Errorf("fetching the jars of Kafka %s with Maven: %w", version, err)
 	}
 	from := filepath.Join(j.dir, "lib", "jmx_prometheus_javaagent-"+agentVersion+".jar")
@@ -84,6 +82,12 @@ func (j jars) download(ctx context.Context, version string) error {
 		return fmt.Errorf("taking the JMX agent out of lib: %w", err)
 	}
 	return nil
+}
+
+// copyDependencies fills dir/lib with the jars that dir/pom.xml names.
+func copyDependencies(ctx context.Context, dir string) error {
+	return tool(ctx, dir, "mvn", "-q", "-B",
+		"org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies", "-DoutputDirectory=lib", "-DincludeScope=runtime")
 }
 
 // compile builds Client.java once per version and source; `java Client.java`

@@ -175,7 +175,7 @@ type oncall struct {
 func (oncall) Close() error { return nil }
 
 func (b oncall) Look(ctx context.Context, t Target, evidence string) ([]Finding, error) {
-	cmd := exec.CommandContext(ctx, b.path, diagnoseArgs(b.info, t, evidence)...)
+	cmd := exec.CommandContext(ctx, b.path, DiagnoseArgs(b.info, t, evidence)...)
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	err := cmd.Run()
@@ -187,7 +187,9 @@ func (b oncall) Look(ctx context.Context, t Target, evidence string) ([]Finding,
 	return found, unread
 }
 
-func diagnoseArgs(i Info, t Target, path string) []string {
+// DiagnoseArgs are the arguments with which kafka-oncall diagnoses t, prints JSON and
+// records its evidence in path.
+func DiagnoseArgs(i Info, t Target, path string) []string {
 	args := []string{"diagnose", "--cluster", i.Name, "--bootstrap", i.Bootstrap, "--prometheus", i.Prometheus,
 		"--selector", fmt.Sprintf("{cluster=%q}", i.Name), "-o", "json", "--record", path, "--budget", "20s"}
 	switch {

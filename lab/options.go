@@ -74,6 +74,8 @@ type Options struct {
 	// metrics every three seconds whatever these say.
 	ScrapeInterval   time.Duration
 	NoRequestMetrics bool
+	// NoOwnScrapes saves the brokers the lab's own scrapes, which only Run needs.
+	NoOwnScrapes bool
 	// HeapMB is each broker's heap.
 	HeapMB int
 	// Replace ends a lab of the same name that still runs, as a test does

@@ -159,7 +159,7 @@ func TestItemBringsTheLabItNeeds(t *testing.T) {
 func TestDiagnoseAsksAboutWhomTheFaultHit(t *testing.T) {
 	i := Info{Name: "lab", Bootstrap: "b:1", Prometheus: "http://p"}
 	for want, s := range map[string]Subject{"--group payments": {Group: "payments", Broker: 1}, "--broker 3": {Broker: 3}, "--budget 20s": {}} {
-		if got := strings.Join(diagnoseArgs(i, Truth{Subject: s}.target(), "/r/e.json"), " "); !strings.HasSuffix(got, want) {
+		if got := strings.Join(DiagnoseArgs(i, Truth{Subject: s}.target(), "/r/e.json"), " "); !strings.HasSuffix(got, want) {
 			t.Errorf("%+v: %s", s, got)
 		}
 	}

@@ -1,0 +1,109 @@
+package mixed
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/lab"
+)
+
+// question is about a group, or without one about the cluster.
+type question struct {
+	group string
+	due   Seconds
+	// early questions only measure the time to detection, and give way when the lab is late.
+	early bool
+}
+
+const (
+	// The API answers two questions at once.
+	serveAtOnce, diagnoseAtOnce         = 2, 6
+	earlyPatience               Seconds = 10
+)
+
+func (p Plan) questions() []question {
+	var all []question
+	for at := p.Length; at >= p.WarmUp; at -= askEvery {
+		all = append(all, question{due: at})
+	}
+	for _, g := range p.Groups {
+		for _, at := range g.AskAt {
+			all = append(all, question{g.Name, at, at < g.ScoredFrom})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b question) int { return cmp.Compare(a.due, b.due) })
+	return all
+}
+
+// askAll puts every question both ways, each way at its own pace.
+func (s *stage) askAll(ctx context.Context, o Options, srv *server) (looks []Look) {
+	var wg sync.WaitGroup
+	var mu sync.Mutex
+	questions := s.plan.questions()
+	for via, workers := range map[Via]int{ViaDiagnose: diagnoseAtOnce, ViaServe: serveAtOnce} {
+		queue := make(chan question, len(questions))
+		for _, q := range questions {
+			queue <- q
+		}
+		close(queue)
+		for range workers {
+			wg.Go(func() {
+				for q := range queue {
+					if !s.waitUntil(ctx, q.due) || q.early && s.now() > q.due+earlyPatience {
+						continue
+					}
+					l := Look{Group: q.group, Via: via, Due: q.due, At: s.now()}
+					l.setAnswer(s.ask(ctx, o, srv, l))
+					mu.Lock()
+					looks = append(looks, l)
+					if q.group == "" && via == ViaServe {
+						s.progress(fmt.Sprintf("%s: %d answers", l.At.duration(), len(looks)))
+					}
+					mu.Unlock()
+				}
+			})
+		}
+	}
+	wg.Wait()
+	slices.SortStableFunc(looks, func(a, b Look) int { return cmp.Compare(a.At, b.At) })
+	return looks
+}
+
+// ask returns the diagnosis as JSON, and keeps it.
+func (s *stage) ask(ctx context.Context, o Options, srv *server, l Look) (answer []byte, err error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	file := filepath.Join(o.Record, l.answerFile())
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return nil, err
+	}
+	if l.Via == ViaServe {
+		answer, err = srv.diagnose(ctx, l.Group)
+	} else {
+		answer, err = runOncall(ctx, o.Oncall, lab.DiagnoseArgs(s.cluster.Info(), lab.Target{Group: l.Group}, filepath.Join(o.Record, l.evidenceFile())))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return answer, os.WriteFile(file, answer, 0o644)
+}
+
+// runOncall fails only without output, since the exit code is part of a verdict.
+func runOncall(ctx context.Context, binary string, args []string) ([]byte, error) {
+	cmd := exec.CommandContext(ctx, binary, args...)
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil && len(out) == 0 {
+		return nil, fmt.Errorf("kafka-oncall %s: %w: %.300s", args[0], err, bytes.TrimSpace(stderr.Bytes()))
+	}
+	return out, nil
+}

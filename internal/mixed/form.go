@@ -1,0 +1,67 @@
+package mixed
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// form is one way for a group to behave, with the answers that are right for it.
+type form struct {
+	name      string
+	libraries []Library
+	// members and rate are drawn where they are zero.
+	members int
+	rate    float64
+	// period is the longest that is drawn. commits is the library's own interval, if it is long.
+	period, commits Seconds
+	timestamps      Timestamps
+	needsTimestamps bool // the fault can't be played with odd timestamps
+	otherTopic      bool
+	topicConfig     map[string]*string
+	settings        settings
+
+	// prepare runs before the draw's clock and the server start; nil starts the members.
+	prepare func(*app)
+	// play runs from the start of the draw, or from the moment of the fault.
+	play func(*app)
+
+	// deadline is the time from the fault to the first answer that counts; 0 is a healthy form.
+	deadline Seconds
+	outage   bool
+	// accepted are the right causes. Of a healthy group they are true, and no reason for an alarm.
+	accepted []diagnose.Class
+	// proofs must hold. Trouble in the logs beyond logged and tolerated casts doubt on the group.
+	proofs            []proof
+	logged, tolerated []event
+}
+
+// settings are the departures from a library's defaults that make a form.
+type settings struct {
+	ownProcess  bool   // for the first member and its successors, which crash or get signals
+	offsetReset string // librdkafka only
+	rareCommits bool   // franz-go only: once a period
+	clientID    bool   // franz-go only: the group's name, for a quota
+}
+
+// warmUp is long enough for a habit to have shown twice.
+func (f form) warmUp(least, period Seconds) Seconds { return max(least, 2*max(period, f.commits)+30) }
+
+func allForms() []form { return slices.Concat(healthyForms(), faults()) }
+
+// FormNames lists the healthy forms, then the faults.
+func FormNames() []string {
+	var names []string
+	for _, f := range allForms() {
+		names = append(names, f.name)
+	}
+	return names
+}
+
+func findForm(name string) form { return allForms()[slices.Index(FormNames(), name)] }
+
+// anyConsumer draws franz-go most often, since it needs the least CPU.
+var anyConsumer = []Library{franz, franz, franz, spring, librdkafka, kafkajs}
+
+// Default commit intervals: commit.interval.ms and offset.flush.interval.ms.
+const streamsCommits, connectCommits Seconds = 30, 60

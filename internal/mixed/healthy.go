@@ -1,0 +1,104 @@
+package mixed
+
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// healthyForms should wake nobody.
+func healthyForms() []form {
+	level := []proof{keepsUp}
+	empty := []diagnose.Class{diagnose.GroupWithoutMembers}
+	deployed := []diagnose.Class{diagnose.RollingDeploy}
+	return []form{
+		{name: "franz-go", libraries: []Library{franz}, proofs: level},
+		{name: "spring", libraries: []Library{spring}, proofs: level},
+		{name: "librdkafka", libraries: []Library{librdkafka}, proofs: level},
+		{name: "kafkajs", libraries: []Library{kafkajs}, proofs: level},
+		{name: "streams", libraries: []Library{streams}, members: 1, commits: streamsCommits, proofs: level},
+		{name: "connect", libraries: []Library{connect}, members: 1, commits: connectCommits, proofs: level},
+		{name: "old-timestamps", libraries: anyConsumer, timestamps: oldTimestamps, proofs: level},
+		{name: "absent-timestamps", libraries: anyConsumer, timestamps: absentTimestamps, proofs: level},
+		{name: "future-timestamps", libraries: anyConsumer, timestamps: futureTimestamps, proofs: level},
+		{name: "trickle", libraries: []Library{franz, spring}, rate: 1.0 / 200, proofs: level},
+		{name: "rare-commits", libraries: []Library{franz}, members: 1, period: 180, settings: settings{rareCommits: true}, proofs: level},
+		{name: "bursts", libraries: anyConsumer, members: 1, period: 180, play: writeBursts, proofs: level},
+		{name: "old-topic", libraries: anyConsumer, otherTopic: true, prepare: leaveOldOffsets, proofs: level},
+		{name: "idle-transactional", libraries: []Library{spring}, play: endWithMarkers, proofs: []proof{keepsUp, lagsByMarkers}},
+		{name: "backlog", libraries: []Library{franz, franz, librdkafka}, members: 1, rate: 1, settings: settings{offsetReset: "earliest"}, prepare: startBehind, proofs: []proof{catchesUp}},
+		{name: "deploys", libraries: anyConsumer, members: 2, period: 210, play: deployForever, accepted: deployed, logged: []event{memberLeft}, proofs: level},
+		{name: "scaled-out", libraries: anyConsumer, play: scaleOut, accepted: deployed, proofs: level},
+		{name: "job", libraries: []Library{franz, franz, librdkafka}, members: 1, period: 240, prepare: func(*app) {}, play: runJob, accepted: empty, logged: []event{memberLeft}, proofs: level},
+		{name: "abandoned", libraries: []Library{franz}, members: 1, prepare: readOnce, accepted: empty, logged: []event{memberLeft}, proofs: []proof{allStall}},
+		{name: "retired", libraries: []Library{franz}, members: 1, prepare: retire, accepted: empty, logged: []event{memberLeft}, proofs: []proof{allStall}},
+	}
+}
+
+// writeBursts gives the consumer 40 s of work at once, every period.
+func writeBursts(a *app) {
+	a.tellAll(work, 20*time.Millisecond)
+	for at := Seconds(10); a.waitUntil(at); at += a.Period {
+		a.writeToEach(2000 / a.Partitions)
+	}
+}
+
+func leaveOldOffsets(a *app) {
+	a.commitOffsets(a.otherTopic(), 0)
+	a.startMembers()
+}
+
+func endWithMarkers(a *app) {
+	a.setRate(0, a.allPartitions()...)
+	for range 3 {
+		a.sleep(8)
+		a.writeTransaction(true, a.allPartitions()...)
+	}
+}
+
+// startBehind leaves so much to read that the draw ends first.
+func startBehind(a *app) {
+	const perSecond = 20
+	a.writeToEach(perSecond * int(a.stage.plan.Length+120) / a.Partitions)
+	a.work = time.Second / perSecond
+	a.startMembers()
+}
+
+func deployForever(a *app) {
+	for at := a.Period / 2; a.waitUntil(at); at += a.Period {
+		for i, old := range a.members {
+			a.tell(old, closeConsumer, 0)
+			a.sleep(8)
+			a.members[i] = a.startConsumer(a.topic())
+			a.sleep(15)
+		}
+	}
+}
+
+func scaleOut(a *app) {
+	a.waitUntil(a.stage.plan.Length / 2)
+	a.startConsumer(a.topic())
+}
+
+func runJob(a *app) {
+	for at := Seconds(0); a.waitUntil(at); at += a.Period {
+		c := a.startConsumer(a.topic())
+		a.sleep(25)
+		a.tell(c, closeConsumer, 0)
+	}
+}
+
+// readOnce is somebody who looked into a topic and never came back.
+func readOnce(a *app) {
+	a.writeToEach(100)
+	a.startMembers()
+	a.sleep(8)
+	a.closeMembers()
+}
+
+// retire ends the producer, too, a few records after the consumer.
+func retire(a *app) {
+	readOnce(a)
+	a.setRate(0, a.allPartitions()...)
+	a.writeToEach(40)
+}

@@ -1,0 +1,82 @@
+package mixed
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+// event is something that a broker or a client logs about a group.
+type event string
+
+const (
+	rebalanced    event = "a rebalance"
+	memberLeft    event = "a LeaveGroup"
+	memberExpired event = "an evicted member"
+	pollLimit     event = "an exceeded max.poll.interval.ms"
+	crashed       event = "a crash"
+)
+
+// troubles are the events that a group must not have unless its form says so.
+var troubles = []event{memberLeft, memberExpired, pollLimit, crashed}
+
+var phrases = map[string]event{
+	"Stabilized group":                           rebalanced,
+	"has left group":                             memberLeft,
+	"has failed, removing it from the group":     memberExpired,
+	"removed dynamic members who haven't joined": memberExpired,
+	"consumer poll timeout has expired":          pollLimit, // Java
+	"Application maximum poll interval":          pollLimit, // librdkafka
+	" crashed: ":                                 crashed,   // the lab's applications
+	"Task threw an uncaught and unrecoverable":   crashed,   // Connect
+}
+
+var namePattern = regexp.MustCompile(`(?:` + strings.Join(services, "|") + `)-\d{3}`)
+
+// logName finds the group in a line. It leaves connectPrefix out, as Connect's own lines do.
+func logName(line string) string { return namePattern.FindString(line) }
+
+// eventCounts is keyed by logName.
+type eventCounts map[string]map[event]int
+
+func (c eventCounts) addLog(text string) {
+	for line := range strings.Lines(text) {
+		for phrase, e := range phrases {
+			if !strings.Contains(line, phrase) {
+				continue
+			}
+			name := logName(line)
+			if c[name] == nil {
+				c[name] = map[event]int{}
+			}
+			c[name][e]++
+		}
+	}
+}
+
+// keepLogs copies the logs of a lab, and counts the events in those of brokers and clients.
+func keepLogs(from, to string) (eventCounts, error) {
+	if err := os.MkdirAll(to, 0o755); err != nil {
+		return nil, fmt.Errorf("keeping the logs: %w", err)
+	}
+	counts := eventCounts{}
+	for pattern, isWitness := range map[string]bool{"broker-*/*.log": true, "client-*.log": true, "serve.log": false} {
+		names, _ := fs.Glob(os.DirFS(from), pattern) // fails for a bad pattern only
+		for _, name := range names {
+			text, err := os.ReadFile(filepath.Join(from, name))
+			if err == nil {
+				err = os.WriteFile(filepath.Join(to, strings.ReplaceAll(name, "/", "-")), text, 0o644)
+			}
+			if err != nil {
+				return nil, fmt.Errorf("keeping the logs: %w", err)
+			}
+			if isWitness {
+				counts.addLog(string(text))
+			}
+		}
+	}
+	return counts, nil
+}

@@ -1,0 +1,188 @@
+// Package mixed measures kafka-oncall on a cluster that looks like production: many groups
+// with default client settings, most of them healthy and odd, some with a fault.
+//
+// NewPlan draws the groups and fixes what is right for each, Play runs them and asks a
+// kafka-oncall binary, Replay asks another binary about the recordings, and Score judges
+// the answers. The product is known only by its command line, API and JSON.
+package mixed
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Seconds is a span, or a moment counted from the start of the draw.
+type Seconds int
+
+func (s Seconds) duration() time.Duration { return time.Duration(s) * time.Second }
+
+func toSeconds(d time.Duration) Seconds { return Seconds(d / time.Second) }
+
+// Library is what a group's consumers are written with.
+type Library string
+
+const (
+	franz      Library = "franz-go"
+	spring     Library = "spring"
+	streams    Library = "streams"
+	connect    Library = "connect"
+	librdkafka Library = "librdkafka"
+	kafkajs    Library = "kafkajs"
+)
+
+// Timestamps says how the records of a topic are dated; empty is the time of writing.
+type Timestamps string
+
+const (
+	oldTimestamps    Timestamps = "old"
+	absentTimestamps Timestamps = "absent"
+	futureTimestamps Timestamps = "future"
+)
+
+// Group is one consumer group and the truth about it. Its name doesn't give its form away.
+type Group struct {
+	Name       string     `json:"name"`
+	Form       string     `json:"form"`
+	Library    Library    `json:"library"`
+	Members    int        `json:"members"`
+	Partitions int        `json:"partitions"`
+	Rate       float64    `json:"rate"` // records a second and partition
+	Timestamps Timestamps `json:"timestamps,omitempty"`
+	Period     Seconds    `json:"period,omitempty"` // between runs, commits, bursts or deploys
+
+	Sick     bool             `json:"sick"`
+	Outage   bool             `json:"outage,omitempty"` // the harm goes on, so Act now is right
+	Accepted []diagnose.Class `json:"accepted,omitempty"`
+	FaultAt  Seconds          `json:"fault_at,omitempty"`
+	// ScoredFrom ends the warm-up of a healthy group, and is the deadline of a fault.
+	ScoredFrom Seconds   `json:"scored_from"`
+	AskAt      []Seconds `json:"ask_at"`
+	// Doubt says how logs or offsets contradict the plan. Such a group is not scored.
+	Doubt string `json:"doubt,omitempty"`
+}
+
+func (g Group) topic() string      { return g.Name + ".in" }
+func (g Group) otherTopic() string { return g.Name + ".other" }
+
+// Plan is everything that the seed decides.
+type Plan struct {
+	Seed   uint64  `json:"seed"`
+	WarmUp Seconds `json:"warm_up"`
+	Length Seconds `json:"length"`
+	Groups []Group `json:"groups"`
+}
+
+// Spec says what to draw.
+type Spec struct {
+	Seed           uint64
+	Groups, Sick   int
+	WarmUp, Length time.Duration
+	// Forms limits the draw to these; empty is every form that fits into Length.
+	Forms []string
+}
+
+const (
+	// A fault is asked about at its deadline, and again between minTail and maxTail later.
+	minTail, maxTail Seconds = 30, 90
+	// askEvery paces the questions before a deadline, and those about the cluster.
+	askEvery     Seconds = 60
+	healthyLooks         = 3
+)
+
+var services = []string{"orders", "billing", "mail", "stock", "audit", "search", "fraud", "shipping"}
+
+// NewPlan draws the groups. No form comes twice before each of its kind has come once.
+func NewPlan(s Spec) (Plan, error) {
+	p := Plan{Seed: s.Seed, WarmUp: toSeconds(s.WarmUp), Length: toSeconds(s.Length)}
+	if err := s.check(); err != nil {
+		return p, err
+	}
+	r := rand.New(rand.NewPCG(s.Seed, 0))
+	numbers := r.Perm(s.Groups)
+	for _, kind := range []struct {
+		name  string
+		forms []form
+		count int
+	}{{"sick", faults(), s.Sick}, {"healthy", healthyForms(), s.Groups - s.Sick}} {
+		forms := slices.DeleteFunc(kind.forms, func(f form) bool {
+			return f.warmUp(p.WarmUp, f.period)+f.deadline+minTail > p.Length || len(s.Forms) > 0 && !slices.Contains(s.Forms, f.name)
+		})
+		if len(forms) == 0 && kind.count > 0 {
+			return p, fmt.Errorf("no form for %d %s groups fits into %s after a warm-up of %s: allow more time or other forms", kind.count, kind.name, s.Length, s.WarmUp)
+		}
+		r.Shuffle(len(forms), func(i, j int) { forms[i], forms[j] = forms[j], forms[i] })
+		for i := range kind.count {
+			f := forms[i%len(forms)]
+			g := drawGroup(r, f, numbers[len(p.Groups)]+1)
+			p.drawMoments(r, f, &g)
+			p.Groups = append(p.Groups, g)
+		}
+	}
+	return p, nil
+}
+
+func (s Spec) check() error {
+	switch {
+	case s.Groups < 1 || s.Groups > 999:
+		return fmt.Errorf("groups %d: want 1 to 999", s.Groups)
+	case s.Sick < 0 || s.Sick > s.Groups:
+		return fmt.Errorf("sick %d: want 0 to %d, the number of groups", s.Sick, s.Groups)
+	case s.WarmUp < time.Minute:
+		return fmt.Errorf("warm-up %s: want 1m or more, which is two scrapes", s.WarmUp)
+	}
+	for _, name := range s.Forms {
+		if !slices.Contains(FormNames(), name) {
+			return fmt.Errorf("form %q: the lab knows %s", name, strings.Join(FormNames(), ", "))
+		}
+	}
+	return nil
+}
+
+func drawGroup(r *rand.Rand, f form, number int) Group {
+	g := Group{
+		Name: fmt.Sprintf("%s-%03d", pick(r, services...), number), Form: f.name, Library: pick(r, f.libraries...),
+		Members: f.members, Rate: f.rate, Timestamps: f.timestamps, Sick: f.deadline > 0, Outage: f.outage, Accepted: f.accepted,
+	}
+	if g.Library == connect {
+		g.Name = connectPrefix + g.Name
+	}
+	if g.Members == 0 {
+		g.Members = pick(r, 1, 1, 2)
+	}
+	g.Partitions = g.Members + 2
+	if g.Rate == 0 {
+		g.Rate = pick(r, 0.2, 0.5, 2, 5)
+	}
+	if g.Sick && !f.needsTimestamps && r.IntN(4) == 0 {
+		g.Timestamps = pick(r, oldTimestamps, absentTimestamps, futureTimestamps)
+	}
+	return g
+}
+
+func (p Plan) drawMoments(r *rand.Rand, f form, g *Group) {
+	g.Period = between(r, f.period*2/3, f.period)
+	warm := f.warmUp(p.WarmUp, g.Period)
+	if !g.Sick {
+		g.ScoredFrom = warm
+		share := (p.Length - warm) / healthyLooks
+		for i := range Seconds(healthyLooks) {
+			g.AskAt = append(g.AskAt, between(r, warm+i*share, warm+(i+1)*share-1))
+		}
+		return
+	}
+	g.FaultAt = between(r, warm, p.Length-f.deadline-minTail)
+	g.ScoredFrom = g.FaultAt + f.deadline
+	for at := g.FaultAt + between(r, askEvery/3, askEvery); at < g.ScoredFrom-askEvery/3; at += askEvery {
+		g.AskAt = append(g.AskAt, at)
+	}
+	g.AskAt = append(g.AskAt, g.ScoredFrom, between(r, g.ScoredFrom+minTail, min(g.ScoredFrom+maxTail, p.Length)))
+}
+
+func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
+
+func between(r *rand.Rand, low, high Seconds) Seconds { return low + Seconds(r.IntN(int(high-low)+1)) }
