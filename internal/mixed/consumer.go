@@ -19,7 +19,7 @@ const (
 	work          verb = "work"   // take this long for each record
 	stall         verb = "stall"  // don't poll for this long, once; not kafkajs
 	pause         verb = "pause"  // stop reading partition 0; not Streams
-	rewind        verb = "rewind" // seek to the start; franz-go and librdkafka
+	rewind        verb = "rewind" // seek to the start; franz-go only
 	closeConsumer verb = "close"
 )
 

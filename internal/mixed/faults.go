@@ -76,7 +76,8 @@ func lesserFaults() []form {
 		name: "quota", libraries: []Library{franz}, members: 1, rate: 10, settings: settings{clientID: true}, play: throttle,
 		deadline: 360, accepted: []diagnose.Class{diagnose.ThrottledClient}, proofs: behind,
 	}, {
-		name: "rewind", libraries: []Library{franz, librdkafka}, members: 1, prepare: readHistory, play: seekToStart,
+		// Not librdkafka: after a seek back its auto-commit leaves the higher offset in place.
+		name: "rewind", libraries: []Library{franz}, members: 1, prepare: readHistory, play: seekToStart,
 		deadline: 120, accepted: rewound, proofs: []proof{rewinds},
 	}, {
 		name: "reset", libraries: []Library{franz, spring, librdkafka}, members: 1, prepare: readHistory, play: resetOffsets,

@@ -7,7 +7,7 @@ import sys
 import threading
 import time
 
-from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Message, TopicPartition
+from confluent_kafka import Consumer, KafkaError, Message
 
 
 class App(threading.Thread):
@@ -41,9 +41,6 @@ class App(threading.Thread):
             time.sleep(seconds)
         elif verb == "pause":
             self.consumer.pause([p for p in self.consumer.assignment() if p.partition == 0])
-        elif verb == "rewind":
-            for p in self.consumer.assignment():
-                self.consumer.seek(TopicPartition(p.topic, p.partition, OFFSET_BEGINNING))
         else:
             raise ValueError(f"unknown command: {verb}")
 
