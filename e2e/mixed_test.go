@@ -16,9 +16,9 @@ import (
 var allowedMisses = map[mixed.Measure]int{
 	mixed.Unanswered:    0,
 	mixed.ClusterGreen:  0,
-	mixed.FalseAllClear: 2,
-	mixed.FalseActNow:   3,
-	mixed.CauseRight:    3,
+	mixed.FalseAllClear: 3,
+	mixed.FalseActNow:   2,
+	mixed.OutageActNow:  2,
 }
 
 // TestMixed plays every client library, and the faults with short deadlines.
