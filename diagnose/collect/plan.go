@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"sync"
 
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/labels"
@@ -33,6 +34,17 @@ type batch struct {
 	sel     selector
 	lookups []lookup
 }
+
+// checkDialects plans the built-in table once a process. Overrides are parsed already
+// and cannot make a plan fail.
+var checkDialects = sync.OnceValue(func() error {
+	for _, d := range dialects() {
+		if _, err := plan(d, nil); err != nil {
+			return err
+		}
+	}
+	return nil
+})
 
 // plan turns a dialect and the overrides into batches, always in the same
 // order: lookups that match the same label names share a query, so that a

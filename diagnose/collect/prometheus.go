@@ -61,13 +61,10 @@ func NewPrometheus(cfg PrometheusConfig, log *slog.Logger) (*Prometheus, error) 
 	if err != nil {
 		return nil, fmt.Errorf("prometheus configuration: url: %w", err)
 	}
-	p := &Prometheus{set: set, api: v1.NewAPI(client), transport: t, log: log, dialects: dialects()}
-	for _, d := range p.dialects {
-		if _, err := plan(d, set.overrides); err != nil {
-			return nil, fmt.Errorf("prometheus dialects: %w", err)
-		}
+	if err := checkDialects(); err != nil {
+		return nil, fmt.Errorf("prometheus dialects: %w", err)
 	}
-	return p, nil
+	return &Prometheus{set: set, api: v1.NewAPI(client), transport: t, log: log, dialects: dialects()}, nil
 }
 
 // Stats returns the counters since the start.

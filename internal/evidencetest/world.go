@@ -41,13 +41,11 @@ func Connected(sw ...diagnose.Software) func(b *diagnose.Broker) {
 
 func CaseNamed(t *testing.T, name string) diagnose.Evidence {
 	t.Helper()
-	for _, c := range Corpus(t) {
-		if c.Name == name {
-			return Clone(c.Ev)
-		}
+	c := LoadMeta(t, Path("corpus", filepath.FromSlash(name)))
+	if c.Set == "held-out" {
+		t.Fatalf("%s is held out", name)
 	}
-	t.Fatalf("no case %s", name)
-	return diagnose.Evidence{}
+	return WithEvidence(t, c).Ev
 }
 
 // LargeGroup is a rolling restart of a thousand members, fifty a record.

@@ -1,0 +1,12 @@
+package collect
+
+import (
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/testgc"
+)
+
+func TestMain(m *testing.M) {
+	testgc.Relax()
+	m.Run()
+}
