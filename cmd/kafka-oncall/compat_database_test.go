@@ -55,6 +55,10 @@ func (s *compatSite) continueIncident() {
 		blocks, err := json.Marshal(s.thread()[0].Blocks)
 		return err == nil && strings.Contains(string(blocks), slackdouble.DefaultUser)
 	})
+	// Before it is sent again, only the database knows the alert.
+	if card := s.thread()[0].Terminal(); !strings.Contains(card, siteAlert) {
+		s.t.Errorf("the card has lost its alert:\n%s", card)
+	}
 
 	s.sendAlert(time.Time{})
 	before := len(s.thread())

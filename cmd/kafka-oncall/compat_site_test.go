@@ -30,6 +30,7 @@ type compatSite struct {
 }
 
 const (
+	siteAlert  = "KafkaFetchSessionErrors"
 	siteSecret = "0123456789abcdef0123456789abcdef"
 	apiSection = "api: {bearer_token_files: [token]}"
 	socketEnv  = "SLACK_APP_TOKEN=" + slackdouble.DefaultAppToken
@@ -124,7 +125,7 @@ func (s *compatSite) call(method, url, token, body string) (code int, answer str
 
 // webhook is the alert that every recorded database holds; ended is zero while it fires.
 func (s *compatSite) webhook(ended time.Time) string {
-	body, err := json.Marshal(play{alert: "KafkaFetchSessionErrors"}.webhook(diagnose.Target{Broker: new(int32)}, s.began, ended))
+	body, err := json.Marshal(play{alert: siteAlert}.webhook(diagnose.Target{Broker: new(int32)}, s.began, ended))
 	noError(s.t, err)
 	return strings.ReplaceAll(string(body), demoCluster, "prod")
 }
