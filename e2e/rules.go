@@ -33,10 +33,11 @@ func shortRules(dir string, basics bool) (string, error) {
 		if !ok {
 			return "", fmt.Errorf("reading the shipped rules: %s has no groups", name)
 		}
-		before, rest, _ := strings.Cut(groups, "  - name: kafka-oncall-basics\n")
-		_, after, found := strings.Cut(rest, "  - name: kafka-oncall-self\n")
-		if found && !basics {
-			groups = before + "  - name: kafka-oncall-self\n" + after
+		// Alerts about the bot itself, the last group, are left out: shortened, they would
+		// open threads of their own wherever a test kills the bot or delays Slack.
+		groups, _, _ = strings.Cut(groups, "  - name: kafka-oncall-self\n")
+		if !basics {
+			groups, _, _ = strings.Cut(groups, "  - name: kafka-oncall-basics\n")
 		}
 		out.WriteString(short.Replace(groups))
 	}
