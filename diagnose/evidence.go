@@ -123,6 +123,8 @@ type Cluster struct {
 	// Flavour is "apache" or the name of a Kafka-like system to which the
 	// fetch-session classes do not apply.
 	Flavour string `json:"flavour,omitempty"`
+	// Secured says that it was read with TLS or SASL.
+	Secured bool `json:"secured,omitempty"`
 }
 
 // MetricsSource is the Prometheus side as a whole.

@@ -82,6 +82,14 @@ func (p PartitionProgress) Waiting() int64 {
 	}
 }
 
+// OffsetDeleted reports whether the committed offset is below the log start offset.
+func (p PartitionProgress) OffsetDeleted() bool { return p.Committed >= 0 && p.Committed < p.Start }
+
+// OffsetInLog reports whether the committed offset is known to point at something in the log.
+func (p PartitionProgress) OffsetInLog() bool {
+	return p.Start >= 0 && p.Start <= p.Committed && p.Committed < p.End
+}
+
 // TopicProgress is what holds for all partitions of a topic.
 type TopicProgress struct {
 	Topic string `json:"topic"`

@@ -27,6 +27,8 @@ func (c *collection) evidence() diagnose.Evidence {
 		Logs:           c.logs.reading,
 		LogText:        c.logs.text,
 	}
+	kafka := c.r.cfg.Kafka.cfg
+	e.Cluster.Secured = kafka.TLS.Enabled || kafka.SASL.Mechanism != ""
 	if !c.q.past {
 		// Nothing in the evidence is younger than its clock.
 		e.At = c.ended

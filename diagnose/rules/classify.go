@@ -35,6 +35,7 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 		return diagnose.Diagnosis{
 			Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: besideNoSubject(f, diagnose.NewFinding(diagnose.Undecided, o, nil)),
 			RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{}, NextLookSeconds: diagnose.DefaultNextLook,
+			Connection: e.Cluster.Connection(),
 		}
 	}
 	rules := allRules(f)
@@ -52,7 +53,7 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target,
 		Findings: findings, RuledOut: t.ruledOut(findings), BlindSpots: t.blindSpots(f, findings),
 		NotJudged: []diagnose.Class{}, Blast: blast(f, findings[0]), Partitions: progress.Lines(f.Facts, findings[0]),
-		NextLookSeconds: cmp.Or(wait, nextLook(findings, t)),
+		NextLookSeconds: cmp.Or(wait, nextLook(findings, t)), Connection: e.Cluster.Connection(),
 	}
 }
 

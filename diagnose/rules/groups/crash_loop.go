@@ -39,6 +39,8 @@ func crashLoopRule() diagnose.Rule {
 			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of the last of them"},
 			{Name: "host", Unit: diagnose.UnitText, Meaning: "where that ran", Optional: true},
 			{Name: "last", Unit: diagnose.UnitTime, Meaning: "when that was lost"},
+			{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the processes died, other partitions moved on, and no offset of the group is out of range"},
+			{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
 		},
 	}
 }
@@ -147,6 +149,14 @@ func (s *groupStory) foundCrashLoop(worst int, lost []*loss) diagnose.Outcome {
 		if s.current() == 0 {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.GroupWithoutMembers, Because: "somebody may have stopped them"}}
 		}
+	}
+	// With auto.offset.reset=none, one offset out of range ends a consumer of many partitions.
+	outOfRange := slices.ContainsFunc(s.g.Progress.Partitions, func(x diagnose.PartitionProgress) bool {
+		return x.OffsetDeleted() || x.Committed > x.End
+	})
+	o.Facts = append(o.Facts, diagnose.FactYes("skippable", p.OffsetInLog() && !outOfRange && moved && dead >= crashes))
+	if p.OffsetDeleted() {
+		o.Facts = append(o.Facts, diagnose.FactCount("log_start", float64(p.Start)))
 	}
 	if h := hostOf(last.m); h != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("host", h))

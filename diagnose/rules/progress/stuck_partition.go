@@ -32,6 +32,8 @@ func stuckPartitionRule() facts.Rule {
 			{Name: "host", Unit: diagnose.UnitText, Meaning: "where that runs", Optional: true},
 			{Name: "started", Unit: diagnose.UnitTime, Meaning: "when its consumers started, if they have committed nothing since", Optional: true},
 			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "how many stand still"},
+			{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the offset is in the log and the consumer gets other records from the same leader, which excludes a wait for fetch.min.bytes"},
+			{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
 		},
 	}}
 }
@@ -78,6 +80,10 @@ func judgeStuck(t *table) diagnose.Outcome {
 		o.Decides = "whether this version commits: enable.auto.commit, or a call to commit"
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
+	o.Facts = append(o.Facts, diagnose.FactYes("skippable", r.OffsetInLog() && c.fetchesBeside(r)))
+	if r.OffsetDeleted() {
+		o.Facts = append(o.Facts, diagnose.FactCount("log_start", float64(r.Start)))
+	}
 	if h := host(c.Member); h != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("host", h))
 	}
@@ -87,4 +93,13 @@ func judgeStuck(t *table) diagnose.Outcome {
 		o.Missing = append(o.Missing, "another partition of the same consumer that moves")
 	}
 	return o
+}
+
+// fetchesBeside reports whether the leader of a stuck partition still answers this consumer.
+// fetch.min.bytes holds back a broker's whole response, never one partition of it. A commit
+// soon after the stop may be for records that were fetched before.
+func (c reader) fetchesBeside(stuck row) bool {
+	return slices.ContainsFunc(c.moves, func(r row) bool {
+		return r.Leader == stuck.Leader && r.Still.Sub(stuck.stands) > standsAfter/2
+	})
 }
