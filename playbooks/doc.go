@@ -28,7 +28,7 @@
 //     round: up 8                # up, down or nearest, and a multiple
 //     show: "{demand_consumers} × 1.25 × 1.25 = {slots_new.exact} → {slots_new}"
 //     text: …                        # `code`, **bold**, {fact}; nothing else is markup
-//     command: …                     # text facts in it are quoted for the shell
+//     command: …                     # text facts in it are quoted, see [QuoteArgument]
 //     avoid: {text: …, why: …}       # the popular wrong fix; happened: true where the
 //     # reason tells what happened
 //     verify: {read: …, shows: …, wait: 6m}

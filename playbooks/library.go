@@ -213,7 +213,7 @@ var rebalanceSettings = map[diagnose.Library]string{
 // addLibrary puts in the facts that follow from the library.
 func (v values) addLibrary() {
 	lib := libraryOf(v)
-	v["rebalance_setting"] = value{unit: unit(diagnose.UnitText), text: rebalanceSettings[lib]}
+	v["rebalance_setting"] = value{unit: unit(diagnose.UnitText), text: rebalanceSettings[lib], original: rebalanceSettings[lib]}
 	if batchOf500[lib] {
 		v["batch_default"] = number(diagnose.UnitCount, 500)
 	}

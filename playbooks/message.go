@@ -99,6 +99,8 @@ type StepView struct {
 	Arithmetic Rich `json:"arithmetic,omitempty"`
 	// Command is something to copy, empty if none.
 	Command string `json:"command,omitempty"`
+	// Note is the end of Text that the card needs: how to undo the command, or why it is withheld.
+	Note Rich `json:"note,omitempty"`
 	// Avoid says what not to do, Why the reason.
 	Avoid Rich `json:"avoid,omitempty"`
 	Why   Rich `json:"why,omitempty"`

@@ -306,9 +306,10 @@ func next(s StepView) (Rich, string) {
 	case command == "":
 	case len(command) > maxCopied:
 		line, command = append(line, Span{Text: " More has the command."}), ""
+	case strings.ContainsAny(command, "'\n"): // a sentence is wrapped and cut, which would change what is quoted
 	case strings.Contains(said, command):
 		line, command = withCode(line, command), ""
-	case len(command) <= maxInline && !strings.Contains(command, "\n"):
+	case len(command) <= maxInline:
 		line[len(line)-1].Text = strings.TrimSuffix(line[len(line)-1].Text, ".") + ": "
 		line, command = append(line, Span{Text: command, Style: Code}, Span{Text: "."}), ""
 	}
@@ -316,9 +317,9 @@ func next(s StepView) (Rich, string) {
 	case len(s.Tells) > 0:
 		line = append(append(line, Span{Text: " "}), s.Tells...)
 	case brief(s.Text):
-		line = append(append(line, Span{Text: " "}), s.Text...)
+		return joinSentences(line, s.Text), command
 	}
-	return line, command
+	return joinSentences(line, s.Note), command
 }
 
 // do is the title with its code and times marked, to be changed freely.

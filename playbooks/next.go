@@ -51,8 +51,7 @@ func (b *book) filled(d diagnose.Diagnosis) []Step {
 	lib := libraryOf(v)
 	var out []Step
 	for _, st := range b.steps {
-		if x, ok := b.markLost(st.in(lib, v.kip848())).fill(v); ok {
-			x.Playbook = b.Class
+		if x, ok := b.markLost(st.in(lib, v.kip848())).fill(v, b.Class, d.Connection); ok {
 			out = append(out, x)
 		}
 	}
@@ -92,7 +91,7 @@ func (s *Set) Fill(v View, done []string) View {
 
 // fill works the computed values out and puts all values in. ok is false where the step
 // doesn't apply.
-func (st step) fill(facts values) (x Step, ok bool) {
+func (st step) fill(facts values, class diagnose.Class, conn diagnose.Connection) (x Step, ok bool) {
 	v := maps.Clone(facts)
 	var arithmetic Rich
 	for _, c := range st.compute {
@@ -103,15 +102,37 @@ func (st step) fill(facts values) (x Step, ok bool) {
 		arithmetic = append(arithmetic, between(arithmetic, show)...)
 		arithmetic = append(arithmetic, show...)
 	}
-	if !holds(st.when, v.env()) {
+	h := findHazard(class, st.command.skeleton())
+	if !holds(st.when, v.env()) || h.justified != nil && !h.justified(v) {
 		return Step{}, false
 	}
-	x = Step{ID: st.def.ID, Safety: st.safety}
+	x = Step{Playbook: class, ID: st.def.ID, Safety: st.safety}
 	if st.def.Verify != nil {
 		x.Wait = st.def.Verify.Wait
 	}
 	x.View.Safety, x.View.Arithmetic = st.safety, arithmetic
-	return x, st.fillTexts(&x, v) == nil
+	return x, st.fillCommand(&x.View, v, conn, h) == nil && st.fillTexts(&x, v) == nil
+}
+
+// fillCommand sets the command and the note that goes with it.
+func (st step) fillCommand(view *StepView, v values, conn diagnose.Connection, h hazard) error {
+	command, withheld, err := st.command.fillCommand(v, conn)
+	if err != nil {
+		return err
+	}
+	view.Command = command
+	view.Note, err = h.fillUndo(v)
+	if withheld != "" {
+		view.Note = joinSentences(T(withheld), view.Note)
+	}
+	return err
+}
+
+func joinSentences(first, second Rich) Rich {
+	if len(first) == 0 || len(second) == 0 {
+		return slices.Concat(first, second)
+	}
+	return slices.Concat(first, T(" "), second)
 }
 
 // work puts the value into v and words its arithmetic; without its condition
@@ -155,13 +176,8 @@ func (st step) fillTexts(x *Step, v values) error {
 	if x.View.Text, err = st.text.fill(v); err != nil {
 		return err
 	}
-	if len(x.View.Tells) > 0 {
-		x.View.Text = append(append(slices.Clone(x.View.Tells), Span{Text: " "}), x.View.Text...)
-	}
+	x.View.Text = joinSentences(joinSentences(x.View.Tells, x.View.Text), x.View.Note)
 	x.Text = x.View.Text.String()
-	if x.View.Command, err = st.command.fillCommand(v); err != nil {
-		return err
-	}
 	if x.View.Avoid, x.View.Why, err = st.fillAvoid(v); err != nil {
 		return err
 	}

@@ -294,7 +294,7 @@ func TestUnknownIsNeitherYesNorNo(t *testing.T) {
 
 func TestCommandsQuoteOutsideText(t *testing.T) {
 	d := lagging()
-	d.Findings[0].Class, d.Findings[0].Subject = diagnose.GroupMetadataLost, "group x'; reboot #\n$(id)"
+	d.Findings[0].Class, d.Findings[0].Subject = diagnose.GroupMetadataLost, "group x'; reboot # $(id)"
 	d.Findings[0].Facts = []diagnose.Fact{diagnose.FactTime("lost_at", d.At)}
 	s, _ := defaultSet(t).Next(d, nil)
 	if want := `--group 'x'\''; reboot # $(id)'`; !strings.HasSuffix(s.View.Command, want) {

@@ -24,7 +24,7 @@ func settings() []string {
 		"auto.leader.rebalance.enable", "leader.imbalance.check.interval.seconds", "controlled.shutdown.enable",
 		"max.incremental.fetch.session.cache.slots", "num.replica.fetchers", "num.network.threads", "num.io.threads",
 		"offsets.topic.num.partitions", "offsets.retention.minutes", "advertised.listeners",
-		"min.insync.replicas", "controller.quorum.bootstrap.servers", "controller.quorum.voters",
+		"allow.everyone.if.no.acl.found", "min.insync.replicas", "controller.quorum.bootstrap.servers", "controller.quorum.voters",
 		"group.initial.rebalance.delay.ms", "group.min.session.timeout.ms", "group.max.session.timeout.ms", "group.max.size",
 		"group.consumer.session.timeout.ms", "group.consumer.heartbeat.interval.ms", "group.consumer.max.session.timeout.ms",
 		// Topics.

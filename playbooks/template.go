@@ -113,7 +113,7 @@ func (t template) names() []string {
 func (t template) fill(v values) (Rich, error) {
 	var r Rich
 	one := false
-	for _, s := range t {
+	for i, s := range t {
 		if s.name == "" {
 			r = r.with(Span{Text: afterCount(s.text, one), Style: s.style})
 			one = false
@@ -124,6 +124,9 @@ func (t template) fill(v values) (Rich, error) {
 			return nil, fmt.Errorf("the fact %s is missing", s.name)
 		}
 		span := x.span(s.style, s.exact)
+		if x.unit == unit(diagnose.UnitText) && t.inCommand(i) && !survivesProse(x.original) {
+			span.Text = strings.ToUpper(s.name)
+		}
 		one = x.unit == unit(diagnose.UnitCount) && span.Text == "1"
 		r = r.with(span)
 	}
@@ -149,47 +152,4 @@ func (r Rich) with(s Span) Rich {
 		return r
 	}
 	return append(r, s)
-}
-
-// fillCommand puts values into a command to be pasted into a shell: numbers
-// plain, texts quoted.
-func (t template) fillCommand(v values) (string, error) {
-	var b strings.Builder
-	for _, s := range t {
-		if s.name == "" {
-			b.WriteString(s.text)
-			continue
-		}
-		x, ok := v[s.name]
-		if !ok {
-			return "", fmt.Errorf("the fact %s is missing", s.name)
-		}
-		if x.unit.isText() {
-			b.WriteString(ShellQuote(x.text))
-		} else {
-			b.WriteString(x.raw())
-		}
-	}
-	return b.String(), nil
-}
-
-// ShellQuote makes a text from outside one inert word of a POSIX shell. Control
-// characters are dropped: a pasted line break would run what stands before it.
-func ShellQuote(s string) string {
-	s = strings.Map(func(r rune) rune {
-		if r < ' ' || r == 0x7f || r == '\u2028' || r == '\u2029' {
-			return -1
-		}
-		return r
-	}, s)
-	plain := s != ""
-	for _, r := range s {
-		if !strings.ContainsRune("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-:/@", r) {
-			plain = false
-		}
-	}
-	if plain && s[0] != '-' {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }

@@ -27,7 +27,8 @@ type value struct {
 	number float64
 	// exact is the number before rounding; equal to number for facts.
 	exact float64
-	text  string
+	// text is cleaned for display; commands need the original.
+	text, original string
 }
 
 // values are the facts of one finding by name.
@@ -57,7 +58,7 @@ func factsOf(d diagnose.Diagnosis) values {
 	v := values{}
 	text := func(name, s string) {
 		if s != "" {
-			v[name] = value{unit: unit(diagnose.UnitText), text: Clean(s, maxLine)}
+			v[name] = value{unit: unit(diagnose.UnitText), text: Clean(s, maxLine), original: s}
 		}
 	}
 	text("cluster", d.Target.Cluster)
@@ -81,7 +82,7 @@ func factsOf(d diagnose.Diagnosis) values {
 		if x.Unit == diagnose.UnitLink {
 			most = maxLink // a shortened address leads nowhere
 		}
-		v[x.Name] = value{unit: unit(x.Unit), number: x.Number, exact: x.Number, text: Clean(x.Text, most)}
+		v[x.Name] = value{unit: unit(x.Unit), number: x.Number, exact: x.Number, text: Clean(x.Text, most), original: x.Text}
 	}
 	v.addLibrary()
 	return v

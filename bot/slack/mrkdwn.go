@@ -188,38 +188,32 @@ func avoid(r playbooks.Rich) string {
 	return "Do not do this: " + text
 }
 
-// command sets something to copy. A cut command would be a wrong command, so
-// one that is too long is named and not shown; so is one with backticks, which
-// would end the block.
+// command sets something to copy. A command that was cut or cleaned after quoting is
+// another command, so it is shown as it is or not at all.
 func command(c string) string {
-	lines := strings.Split(strings.ReplaceAll(c, "\r\n", "\n"), "\n")
-	for i, line := range lines {
-		lines[i] = sanitizeCode(line)
-	}
-	clean := strings.Trim(strings.Join(lines, "\n"), "\n")
-	if strings.TrimSpace(clean) == "" {
+	c = strings.Trim(strings.ReplaceAll(c, "\r\n", "\n"), "\n")
+	switch {
+	case strings.TrimSpace(c) == "":
 		return ""
+	case size(escape(c)) > maxCommand:
+		return "_The command is too long to show here; `kafka-oncall diagnose -v` shows it whole._"
+	case strings.Contains(c, "```") || strings.ContainsFunc(c, unprintable):
+		return "_The command has characters that Slack would change; `kafka-oncall diagnose -v` shows it._"
 	}
-	if escaped := escape(clean); size(escaped) <= maxCommand && !strings.Contains(clean, "```") {
-		return "```\n" + escaped + "\n```"
-	}
-	return "_The command is too long to show here; `/kafka-diagnose playbook` and the command line show it whole._"
+	return "```\n" + escape(c) + "\n```"
 }
 
-// sanitizeCode is sanitize without folding blanks.
-func sanitizeCode(s string) string {
-	var b strings.Builder
-	for _, r := range strings.ToValidUTF8(s, "\uFFFD") {
-		switch {
-		case r == '\t':
-			b.WriteString("  ")
-		case r < ' ' || r == 0x7f || (r >= 0x80 && r < 0xa0) || r == '\u2028' || r == '\u2029':
-			b.WriteByte(' ')
-		case !invisible(r):
-			b.WriteRune(r)
-		}
+func unprintable(r rune) bool {
+	return r != '\n' && (!unicode.IsPrint(r) || invisible(r) || r == unicode.ReplacementChar)
+}
+
+// listItem sets one line of a list. A command that a code span would change gets a block.
+func listItem(line playbooks.Rich, limit int) string {
+	item := rich(line, limit)
+	if c, ok := line.Command(); ok && item != "`"+escape(c)+"`" {
+		return command(c)
 	}
-	return strings.TrimRight(b.String(), " ")
+	return item
 }
 
 // lookalikes replace marks that Slack would take for formatting; it knows no way

@@ -154,7 +154,7 @@ func bullets(lines []playbooks.Rich, perLine, limit int) (text string, left int)
 	var b strings.Builder
 	used := 0
 	for i, line := range lines {
-		item := rich(line, perLine)
+		item := listItem(line, perLine)
 		if item == "" {
 			continue
 		}

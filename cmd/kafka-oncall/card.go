@@ -58,7 +58,7 @@ func (a *app) writeCard(d diagnose.Diagnosis, m playbooks.Message, verbose bool)
 		}
 		p.line("%s", strong(x.Title))
 		for _, l := range x.Lines {
-			if command, ok := commandOf(l); ok { // in one piece, to be copied
+			if command, ok := l.Command(); ok { // in one piece, to be copied
 				p.line("    $ %s", command)
 				continue
 			}
@@ -159,12 +159,4 @@ func hyperlinks(env []string) bool {
 		}
 	}
 	return false
-}
-
-// commandOf is the command that a line consists of.
-func commandOf(l playbooks.Rich) (string, bool) {
-	if len(l) != 1 || l[0].Style != playbooks.Code || !strings.Contains(l[0].Text, " ") {
-		return "", false
-	}
-	return l[0].Text, true
 }

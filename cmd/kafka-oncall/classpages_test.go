@@ -129,6 +129,7 @@ func classPage(t *testing.T, r diagnose.Rule, set *playbooks.Set) string {
 	}
 	writeList(&b, "What they ask by name:", conditions)
 	for i, s := range book.Steps {
+		s.Text += " " + book.Undo(s)
 		writePageStep(&b, i+1, s)
 	}
 	return b.String()

@@ -172,8 +172,13 @@ func (a *app) printHistory(h history) error {
 	i := slices.IndexFunc(h.Unsettled, func(x ledger.Spell) bool { return x.Losses > 0 && x.Class == "" })
 	if single && i >= 0 {
 		x := h.Unsettled[i]
-		p.line("\nNo cause is known for %s. To look for it:", x.From.In(zone).Format("Mon _2 Jan 15:04"))
-		p.line("  kafka-oncall diagnose --group %s --at %s", playbooks.ShellQuote(x.Group), x.To.Add(time.Second).UTC().Format(time.RFC3339)) // the loss itself is in it
+		from := x.From.In(zone).Format("Mon _2 Jan 15:04")
+		at := x.To.Add(time.Second).UTC().Format(time.RFC3339) // the loss itself is in it
+		if group, ok := playbooks.QuoteArgument(x.Group); ok {
+			p.line("\nNo cause is known for %s. To look for it:\n  kafka-oncall diagnose --group %s --at %s", from, group, at)
+		} else {
+			p.line("\nNo cause is known for %s. To look for it, diagnose the group with --at %s", from, at)
+		}
 	}
 	return p.err
 }

@@ -19,11 +19,7 @@ func writeMarkdown(w io.Writer, m playbooks.Message) error {
 		p.line("\n**Next:** %s", markdown(m.Next))
 	}
 	if m.Command != "" {
-		fence := "```"
-		for strings.Contains(m.Command, fence) {
-			fence += "`"
-		}
-		p.line("\n%s\n%s\n%s", fence, m.Command, fence)
+		p.line("\n%s", codeBlock(m.Command))
 	}
 	if len(m.Avoid) > 0 {
 		p.line("\n%s", markdown(m.Avoid))
@@ -35,6 +31,10 @@ func writeMarkdown(w io.Writer, m playbooks.Message) error {
 		}
 		p.line("\n### %s\n", d.Title)
 		for _, l := range d.Lines {
+			if c, ok := l.Command(); ok && strings.Contains(c, "\n") { // a code span would join its lines
+				p.line("\n%s\n", codeBlock(c))
+				continue
+			}
 			p.line("- %s", markdown(l))
 		}
 	}
@@ -71,6 +71,14 @@ var markdownEscapes = strings.NewReplacer(
 )
 
 func escapeMarkdown(s string) string { return markdownEscapes.Replace(s) }
+
+func codeBlock(s string) string {
+	fence := "```"
+	for strings.Contains(s, fence) {
+		fence += "`"
+	}
+	return fence + "\n" + s + "\n" + fence
+}
 
 // codeSpan fences a text with more backticks than it has in a row.
 func codeSpan(s string) string {

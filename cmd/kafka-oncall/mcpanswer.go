@@ -20,6 +20,9 @@ import (
 // mostSaid bounds an answer as it goes over the wire, in bytes.
 const mostSaid = 4000
 
+// maxAnswerCommand bounds a command, which is never cut.
+const maxAnswerCommand = 700
+
 // answer is a JSON object whose lists are cut until it fits. Every text from outside
 // stands in a string of it.
 type answer struct{ parts []part }
@@ -128,13 +131,16 @@ func begin(d diagnose.Diagnosis, findings int) *answer {
 func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 	a, f := begin(d, len(d.Findings)), d.Primary()
 	if step, ok := set.Next(d, nil); ok {
+		if len(plainJSON(step.View.Command)) > maxAnswerCommand {
+			step.View.Command, step.Text = "", "The command is too long for this answer. "+step.Text
+		}
 		a.set("next_step", struct {
 			Title   string           `json:"title"`
 			Safety  playbooks.Safety `json:"safety"`
 			Text    string           `json:"text"`
 			Command string           `json:"command,omitempty"`
 			Avoid   string           `json:"avoid,omitempty"`
-		}{playbooks.Clean(step.Title, 200), step.Safety, playbooks.Clean(step.Text, 500), playbooks.Clean(step.View.Command, 500), playbooks.Clean(step.View.Avoid.String(), 300)})
+		}{playbooks.Clean(step.Title, 200), step.Safety, playbooks.Clean(step.Text, 800), step.View.Command, playbooks.Clean(step.View.Avoid.String(), 300)})
 	}
 	a.lines("why", citations(f, 5))
 	for _, x := range f.Alternatives {

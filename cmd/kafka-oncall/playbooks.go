@@ -180,7 +180,7 @@ func writeBook(w io.Writer, b playbooks.Playbook) error {
 		p.line("")
 		p.line("%d. %s [%s]", i+1, s.Title, s.Safety.Words())
 		p.field("only if", s.When)
-		p.wrapped("   ", s.Words())
+		p.wrapped("   ", s.Words()+" "+b.Undo(s))
 		for _, c := range s.Compute {
 			p.field(c.Name+" =", strings.TrimSpace(c.Expr+"   "+only(c.When)+round(c.Round)))
 		}
@@ -226,7 +226,7 @@ func writeBookMarkdown(w io.Writer, b playbooks.Playbook) error {
 		if s.When != "" {
 			p.line("\nOnly if `%s`.", strings.TrimSpace(s.When))
 		}
-		p.line("\n%s", s.Words())
+		p.line("\n%s", strings.TrimSpace(s.Words()+" "+b.Undo(s)))
 		for _, c := range s.Compute {
 			p.line("\n- `%s` = `%s` %s", c.Name, strings.TrimSpace(c.Expr), only(c.When)+round(c.Round))
 		}

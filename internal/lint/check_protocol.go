@@ -116,6 +116,6 @@ func (c *checker) moving(s scope) {
 		c.add(severity, x, note{check: "group-move", message: "a running group can't change to group.protocol=consumer: new instances end with GROUP_ID_NOT_FOUND while an old one is left", fix: policy + "=bidirectional, the default, and a rolling restart; or stop all of a group's consumers before the new ones start", source: "class GroupMetadataManager (measured on 4.4.0)"})
 	}
 	if c.o.Move && len(c.out) == before {
-		c.add(Advice, nil, note{check: "group-move", message: "these brokers let running groups change to group.protocol=consumer, if the cluster's feature group.version is 1. After an upgrade from 3.x it is 0 until somebody raises it", fix: "look at it with kafka-features.sh describe", source: "KIP-848, KIP-1022"})
+		c.add(Advice, nil, note{check: "group-move", message: "these brokers let running groups change to group.protocol=consumer, if the cluster's feature group.version is 1. After an upgrade from 3.x it is 0 until somebody raises it", fix: "look at it with kafka-features.sh --bootstrap-server HOST:PORT describe", source: "KIP-848, KIP-1022"})
 	}
 }

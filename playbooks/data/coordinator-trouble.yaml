@@ -98,7 +98,7 @@ steps:
       safety: change-broker
       text: >-
         These members have a session timeout of {session_timeout_seconds}, a setting of their groups (KIP-848, from Kafka
-        4.0 on), not of the clients, which refuse it: set it for each of {groups}. A short pause or a restart of the
+        4.0 on), not of the clients, which refuse it: set it for each of {groups}, as `$GROUP`. A short pause or a restart of the
         broker then no longer reaches them.
       command: >-
         kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name "$GROUP"

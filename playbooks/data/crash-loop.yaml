@@ -1,7 +1,27 @@
 class: crash-loop
 meaning: A consumer dies, starts again at the same offset, and dies again.
 impact: New records wait until somebody steps in. Each start also makes the rest of the group rebalance.
+conditions:
+  record_exists: offset >= 0 and not has(log_start)
+  cause_unproven: skippable == "no" and not has(log_start)
 steps:
+  - id: resume-at-log-start
+    title: Stop the consumers, and reset {partition} to its log start offset
+    safety: restart
+    when: has(log_start)
+    text: >-
+      The committed offset is out of range: everything below {log_start} has been deleted. With `auto.offset.reset=none`
+      a consumer fails there. The reset skips no record that still exists. Start the consumers again afterwards.
+    command: >-
+      kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
+      --reset-offsets --to-earliest --execute
+    avoid:
+      text: Don't skip a record.
+      why: The committed offset is out of range.
+    verify:
+      read: The group's committed offset in {partition}.
+      shows: It moves again.
+      wait: 5m
   - id: read-its-last-lines
     title: Read what `{client}` logged last, before it crashed
     safety: look
@@ -18,6 +38,7 @@ steps:
   - id: read-the-record
     title: Read the record at offset {offset}, and keep a copy
     safety: look
+    when: record_exists
     text: If the log names another offset or partition, read that one.
     command: >-
       kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --topic {topic} --partition {number} --offset {offset}
@@ -30,9 +51,21 @@ steps:
     text: It may be able to read the record, or to start.
     avoid: *alone
     verify: *moves
+  - id: find-the-record
+    title: Check whether every crash names the same partition and offset
+    safety: look
+    when: cause_unproven
+    text: >-
+      From the brokers I can't tell a bad record here from a program that can't start. If the log names the same record
+      each time, fix the consumer, or follow "Skip a record" in kafka-oncall's page on commands.
+    avoid:
+      text: Don't skip a record that the log doesn't name.
+      why: It may be a good one.
+    verify: *moves
   - id: skip-the-record
-    title: Skip the record if it can't be processed
+    title: Skip the record if the log shows that it fails
     safety: restart
+    when: skippable == "yes"
     compute:
       - name: after
         expr: offset + 1

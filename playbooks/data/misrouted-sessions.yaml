@@ -32,13 +32,13 @@ steps:
     verify: *silent
   - id: one-address-each
     title: Give each broker an address of its own
-    safety: change-broker
+    safety: restart
     when: has(broker)
     text: >-
       Set `advertised.listeners` to a name and port that lead to one broker: a port for each broker on the balancer, a
-      host name for each with SNI, or a load balancer for each. A shared address is fine for bootstrap only. The
-      listener is read at start or through the dynamic broker configuration.
-    command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type brokers --entity-name {broker} --add-config "advertised.listeners=[EXTERNAL://$OWN_NAME:$OWN_PORT]"
+      host name for each with SNI, or a load balancer for each. A shared address is fine for bootstrap only. Change
+      it in each broker's `server.properties`, keep the other listeners in the list, and restart the brokers one at a time.
+      With KRaft it can't be changed at run time.
     avoid:
       text: Don't balance Kafka's connections or requests over several brokers behind one advertised address.
       why: The protocol needs a given broker for each partition; the balancer takes that away.

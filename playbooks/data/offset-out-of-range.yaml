@@ -5,7 +5,9 @@ steps:
   - id: start-at-the-beginning
     title: Stop the consumers, set the group to the start of {topic}, start them again
     safety: restart
-    text: Kafka refuses the command while a consumer is there, so stop all of them first.
+    text: >-
+      Kafka refuses the command while a consumer is there, so stop all of them first. It skips nothing, but rewinds every
+      partition of {topic}. If some still move, name only the others, as in `--topic {topic}:0,2`.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic} --reset-offsets
       --to-earliest --execute

@@ -6,7 +6,7 @@ steps:
     title: See which producer began a transaction at offset {first}
     safety: look
     when: hangs == "unknown"
-    text: "`kafka-transactions.sh list` has the transactional id that belongs to its producer id."
+    text: The tool's subcommand `list` has the transactional id of each producer id.
     command: kafka-transactions.sh --bootstrap-server "$BOOTSTRAP" describe-producers --topic {topic} --partition {number}
     avoid: &same
       text: Don't restart the consumers.
@@ -33,7 +33,9 @@ steps:
     title: See whether Kafka lists the transaction as hanging
     safety: look
     when: hangs != "no"
-    text: A hanging transaction is one that no coordinator will end.
+    text: >-
+      A hanging transaction is one that no coordinator will end. Only if it is listed, follow "Abort a transaction" in
+      kafka-oncall's page on commands.
     command: >-
       kafka-transactions.sh --bootstrap-server "$BOOTSTRAP" find-hanging --topic {topic} --partition {number}
       --max-transaction-timeout 1
@@ -42,7 +44,7 @@ steps:
   - id: abort-it
     title: Abort the transaction if it was listed as hanging
     safety: change-broker
-    when: hangs != "no"
+    when: hangs == "yes"
     text: >-
       Consumers then skip its records in this partition and go on. If it wasn't listed, leave it: its coordinator still
       ends it.

@@ -42,6 +42,6 @@ steps:
       text: Don't do this before the lock is long enough.
       why: Records that were handled, but late, would go there, too.
     verify:
-      read: The settings of the group, with `kafka-configs.sh --describe`.
+      read: The settings of the group, with the same tool's `--describe`.
       shows: They name the topic.
       wait: 1m

@@ -29,7 +29,7 @@ steps:
       put `--execute` in place of `--dry-run`.
     command: >-
       kafka-streams-groups.sh --bootstrap-server "$BOOTSTRAP" --reset-offsets --group {group} --all-input-topics
-      --to-earliest --dry-run
+      --to-earliest --delete-all-internal-topics --dry-run
     avoid:
       text: Don't just add partitions to the internal topics.
       why: Its state would lie in the wrong partitions, and results would be wrong without an error.
@@ -52,15 +52,29 @@ steps:
       text: Don't create the internal topics by hand.
       why: They need settings that the application gives.
     verify: *starts
+  - id: list-the-acls
+    title: List the ACLs that match `{uncreated}`
+    safety: look
+    when: no_right_to_create
+    text: >-
+      If there is none and the brokers have `allow.everyone.if.no.acl.found=true` (Amazon MSK's default), no permission is
+      missing: leave out the next step.
+    command: kafka-acls.sh --bootstrap-server "$BOOTSTRAP" --list --topic {uncreated} --resource-pattern-type match
+    avoid: *by-hand
+    verify: *starts
   - id: right-to-create
-    title: Let `{group}` create its internal topics
+    title: If ACLs deny it, let `{group}` create and use its internal topics
     safety: change-broker
     when: no_right_to_create
-    text: It needs Create on topics whose names begin with `{group}-`. `{uncreated}` is one of them.
+    text: >-
+      Their names begin with `{group}-`. Put the application's user in place of NAME. To go back, run the command with
+      `--remove` in place of `--add`.
     command: >-
-      kafka-acls.sh --bootstrap-server "$BOOTSTRAP" --add --allow-principal User:NAME --operation Create --topic {group}-
+      kafka-acls.sh --bootstrap-server "$BOOTSTRAP" --add --allow-principal User:NAME --operation All --topic {group}-
       --resource-pattern-type prefixed
-    avoid: *by-hand
+    avoid:
+      text: Don't add it if `allow.everyone.if.no.acl.found=true` keeps these topics open.
+      why: Their first ACL locks everybody else out.
     verify: *starts
   - id: look-again
     title: Look at `{group}` again in a minute

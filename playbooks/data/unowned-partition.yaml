@@ -3,6 +3,7 @@ meaning: The group has consumers, but none of them reads this partition.
 impact: Its records wait until a consumer gets it. If that takes longer than the topic keeps them, they are lost.
 conditions:
   somebody_may_subscribe: not has(subscribers) or subscribers > 0
+  abandoned: subscribers == 0 and not has(expected_by)
 steps:
   - id: wait-for-a-consumer
     title: Wait a few minutes for a consumer
@@ -52,7 +53,7 @@ steps:
   - id: delete-its-offsets
     title: If nobody wants {topic} any more, delete the group's offsets there
     safety: change-client
-    when: subscribers == 0
+    when: abandoned
     text: Its records then no longer count as waiting.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic} --delete-offsets
     avoid:

@@ -1,0 +1,83 @@
+package playbooks
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+)
+
+func TestDestructiveStepsNeedEvidence(t *testing.T) {
+	const stuck, crash, open = "stuck-partition/live-poison", "crash-loop/live-one-record", "open-transaction/live-forgotten"
+	const skip = "skip-the-record"
+	type progress = diagnose.Progress
+	asRecorded := func(*progress) {}
+	deleteOffset := func(p *progress) { p.Partitions[0].Start = p.Partitions[0].Committed + 59 }
+	for _, c := range []struct {
+		name, recording string
+		change          func(*progress)
+		step            string
+		// says is a part of the step's text; empty if the step must not be offered.
+		says string
+	}{
+		{"poison record", stuck, asRecorded, skip, "--to-offset 8313"},
+		{"its leader may wait for fetch.min.bytes", stuck, func(p *progress) { p.Partitions[0].Leader = 2 }, skip, ""},
+		{"unknown log start", stuck, func(p *progress) { p.Partitions[0].Start = -1 }, skip, ""},
+		{"stuck out of range", stuck, deleteOffset, skip, ""},
+		{"stuck out of range, the fix", stuck, deleteOffset, "resume-at-log-start", "below 8,372"},
+		{"crashes on one partition", crash, asRecorded, skip, "--to-offset 1203"},
+		{"may not start at all", "crash-loop/live-alone", asRecorded, skip, ""},
+		{"crashes out of range", crash, deleteOffset, skip, ""},
+		{"transaction past its timeout", open, func(p *progress) { p.Transactions[0].Started = p.AsOf.Add(-time.Hour) }, "abort-it", "can't be undone"},
+		{"transaction that may be alive", open, func(p *progress) { p.Transactions = nil }, "abort-it", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			e, err := readEvidence(path.Join(corpusDir, c.recording, "evidence.json.gz"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			c.change(&e.Groups[0].Progress)
+			d := rules.Classify(e, diagnose.DefaultLimits())
+			if got := d.Primary().Class; string(got) != path.Dir(c.recording) {
+				t.Fatalf("the class is %s", got)
+			}
+			expectStep(t, d, c.step, c.says)
+		})
+	}
+}
+
+func TestOffsetsAreKeptForAConsumerThatMayReturn(t *testing.T) {
+	facts := []diagnose.Fact{txt("topic", "t"), txt("partition", "t-0"), diagnose.FactCount("subscribers", 0)}
+	expectStep(t, diag(diagnose.UnownedPartition, diagnose.Likely, "group g", facts...), "delete-its-offsets", "To go back")
+	facts = append(facts, diagnose.FactTime("expected_by", at))
+	expectStep(t, diag(diagnose.UnownedPartition, diagnose.Likely, "group g", facts...), "delete-its-offsets", "")
+}
+
+// expectStep checks the built-in playbook, and an overlay of it that has no conditions.
+func expectStep(t *testing.T, d diagnose.Diagnosis, id, says string) {
+	t.Helper()
+	builtIn := defaultSet(t)
+	unguarded := regexp.MustCompile(`(?m)^ +when: .*\n`).ReplaceAll(builtIn.Source(d.Primary().Class), nil)
+	overlay, err := Load(fstest.MapFS{"own.yaml": {Data: unguarded}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, set := range map[string]*Set{"built-in": builtIn, "overlay": overlay} {
+		steps := set.Steps(d)
+		i := slices.IndexFunc(steps, func(s Step) bool { return s.ID == id })
+		if offered := i >= 0; offered != (says != "") {
+			t.Errorf("%s: %s offered = %t", name, id, offered)
+		} else if offered {
+			card, _ := next(steps[i].View)
+			if !strings.Contains(steps[i].Text, says) || !strings.Contains(card.String(), steps[i].View.Note.String()) {
+				t.Errorf("%s: want %q; the step says %q, the card %q", name, says, steps[i].Text, card)
+			}
+		}
+	}
+}
