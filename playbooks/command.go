@@ -100,11 +100,8 @@ var introduced = []struct {
 	{"--delete-offsets", 2, 4},                    // KIP-496
 }
 
-// retracted are the ends of commands that earlier releases shipped, and that live on in overlays.
-var retracted = map[string]string{
-	`--add-config "advertised.listeners=[EXTERNAL://$OWN_NAME:$OWN_PORT]"`: "Kafka refuses it. Edit server.properties and restart the broker.",
-	"--group " + hole + " --all-input-topics --to-earliest --dry-run":      "without --delete-all-internal-topics it deletes no topic.",
-}
+// retracted is the end of a command that earlier releases shipped, and that lives on in overlays.
+const retracted = `--add-config "advertised.listeners=[EXTERNAL://$OWN_NAME:$OWN_PORT]"`
 
 // explainUnusable says why a command can't work on a cluster, or nothing.
 func explainUnusable(skeleton string, release diagnose.Release) string {
@@ -113,10 +110,8 @@ func explainUnusable(skeleton string, release diagnose.Release) string {
 			return fmt.Sprintf("No command is shown: it needs Kafka %d.%d or newer.", since.major, since.minor)
 		}
 	}
-	for end, reason := range retracted {
-		if strings.HasSuffix(skeleton, end) {
-			return "No command is shown: " + reason
-		}
+	if strings.HasSuffix(skeleton, retracted) {
+		return "No command is shown: Kafka refuses it. Edit server.properties and restart the broker."
 	}
 	return ""
 }

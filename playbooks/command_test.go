@@ -58,13 +58,9 @@ func TestOnlyPlainNamesGoWhereQuotesDoNotProtect(t *testing.T) {
 	}
 }
 
-func TestRetractedCommandsOfOverlaysAreWithheld(t *testing.T) {
-	for _, source := range []string{
-		`kafka-configs.sh --alter --add-config "advertised.listeners=[EXTERNAL://$OWN_NAME:$OWN_PORT]"`,
-		`kafka-streams-groups.sh --reset-offsets --group {group} --all-input-topics --to-earliest --dry-run`,
-	} {
-		if got := fillForGroup(t, source, "g", diagnose.Cluster{}); got != "" {
-			t.Errorf("shown: %s", got)
-		}
+func TestRetractedCommandOfOverlaysIsWithheld(t *testing.T) {
+	source := `kafka-configs.sh --alter --add-config "advertised.listeners=[EXTERNAL://$OWN_NAME:$OWN_PORT]"`
+	if got := fillForGroup(t, source, "g", diagnose.Cluster{}); got != "" {
+		t.Errorf("shown: %s", got)
 	}
 }

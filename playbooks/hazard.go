@@ -45,7 +45,13 @@ var hazards = []hazard{
 		justified: func(v values) bool { return v["hangs"].text == "yes" },
 		undo:      "An abort can't be undone: the producer has to send these records again.",
 	},
-	{command: regexp.MustCompile(`--delete-(all-)?internal-topic`), undo: "With `--execute` it can't be undone."},
+	{command: regexp.MustCompile(`--delete-(all-)?internal-topic`), undo: "That can't be undone."},
+	{
+		// --execute alone deletes no topic, and the tool refuses the other option in a dry run.
+		command: regexp.MustCompile(`(?s)kafka-streams-groups.*--reset-offsets.*--dry-run`),
+		classes: []diagnose.Class{diagnose.StreamsNotReady},
+		undo:    "To delete them for good, replace `--dry-run` with `--execute --delete-all-internal-topics`.",
+	},
 	// These rewind from an offset that doesn't exist: there is nothing to go back to.
 	{command: regexp.MustCompile(`--to-earliest`), classes: []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop, diagnose.OffsetOutOfRange}},
 	{command: regexp.MustCompile(`--reset-offsets|--delete-offsets`), undo: restoreOffsets},

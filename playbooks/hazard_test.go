@@ -34,6 +34,7 @@ func TestDestructiveStepsNeedEvidence(t *testing.T) {
 		{"crashes on one partition", crash, asRecorded, skip, "--to-offset 1203"},
 		{"may not start at all", "crash-loop/live-alone", asRecorded, skip, ""},
 		{"crashes out of range", crash, deleteOffset, skip, ""},
+		{"internal topics", "streams-not-ready/lab-4.4.0-partitions-added", asRecorded, "reset-the-internal-topics", "--execute --delete-all-internal-topics"},
 		{"transaction past its timeout", open, func(p *progress) { p.Transactions[0].Started = p.AsOf.Add(-time.Hour) }, "abort-it", "can't be undone"},
 		{"transaction that may be alive", open, func(p *progress) { p.Transactions = nil }, "abort-it", ""},
 	} {

@@ -96,9 +96,9 @@ func deriveDemand(v values) (value, bool) {
 
 func chooseText(holds bool, yes, no string) value {
 	if holds {
-		return value{unit: unit(diagnose.UnitText), text: yes}
+		return value{unit: unit(diagnose.UnitText), text: yes, original: yes}
 	}
-	return value{unit: unit(diagnose.UnitText), text: no}
+	return value{unit: unit(diagnose.UnitText), text: no, original: no}
 }
 
 // deriveRetired adds the retired facts that follow from v.

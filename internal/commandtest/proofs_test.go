@@ -121,7 +121,7 @@ var proofs = []proof{
 	{name: "throttle", command: configs + "--describe --entity-type brokers --entity-name {broker}", prove: func(f fixture) {
 		_, err := f.admin.AlterBrokerConfigs(f.Context(), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1024")}}, 1)
 		check(f.T, err)
-		f.expectOutput(`follower.replication.throttled.rate=`)
+		f.expectOutput(`follower.replication.throttled.rate=1024`)
 	}},
 	{name: "retention-ms", command: configs + "--alter --entity-type topics --entity-name {topic} --add-config retention.ms={longer}", prove: setsTopicConfig("retention.ms", "1209600000")},
 	{name: "retention-bytes", command: configs + "--alter --entity-type topics --entity-name {topic} --add-config retention.bytes={more}", prove: setsTopicConfig("retention.bytes", "20000000000")},
@@ -184,7 +184,7 @@ var proofs = []proof{
 		f.expectOutput(`streams-state\s.*NotReady`)
 	}},
 	{name: "streams-reset", needs4: true, plainGroup: true, prove: proveStreamsReset, command: streams +
-		"--reset-offsets --group {group} --all-input-topics --to-earliest --delete-all-internal-topics --dry-run"},
+		"--reset-offsets --group {group} --all-input-topics --to-earliest --dry-run"},
 	{name: "list-acls", command: acls + "--list --topic {uncreated} --resource-pattern-type match", prove: func(f fixture) {
 		_, err := f.admin.CreateACLs(f.Context(), kadm.NewACLs().Topics("list-").ResourcePatternType(kadm.ACLPatternPrefixed).Allow("User:other").Operations(kadm.OpAll))
 		check(f.T, err)
@@ -247,7 +247,7 @@ func proveStreamsReset(f fixture) {
 	f.expectOffsets(4, 4)
 	f.expectPartitions(f.changelog(), 1)
 
-	f.run("--dry-run", "--execute")
+	f.run("--dry-run", "--execute --delete-all-internal-topics")
 	f.expectOffsets(0, 0)
 	f.expectPartitions(f.changelog(), 0)
 	f.sendStreamsHeartbeat(join)

@@ -25,11 +25,10 @@ steps:
     text: >-
       `{internal}` needs {partitions} partitions. Kafka creates it anew when the application starts. Its counts and other
       state are built again from the topics that it reads, as far back as those still go. `--to-earliest` makes it read them
-      from their start, so it writes its results a second time. The command only shows what it would do until you
-      put `--execute` in place of `--dry-run`.
+      from their start, so it writes its results a second time.
     command: >-
       kafka-streams-groups.sh --bootstrap-server "$BOOTSTRAP" --reset-offsets --group {group} --all-input-topics
-      --to-earliest --delete-all-internal-topics --dry-run
+      --to-earliest --dry-run
     avoid:
       text: Don't just add partitions to the internal topics.
       why: Its state would lie in the wrong partitions, and results would be wrong without an error.
