@@ -53,6 +53,12 @@ func startCluster(t *testing.T, version string) *cluster {
 		{Key: "transaction.partition.verification.enable", Value: "false"}, // lets a transaction hang
 		{Key: "transaction.state.log.num.partitions", Value: "1"},
 	}}
+	defer func() {
+		if t.Failed() { // the folder is removed with the test
+			log, _ := os.ReadFile(filepath.Join(o.Dir, "run", o.Name, "broker-1", "out.log"))
+			t.Logf("the broker's errors:\n%s", regexp.MustCompile(`.*(ERROR|FATAL|Caused by).*\n.*\n`).FindAll(log, 20))
+		}
+	}()
 	running, err := lab.Up(t.Context(), o)
 	check(t, err)
 	t.Cleanup(func() { check(t, running.Down(context.WithoutCancel(t.Context()))) })
