@@ -90,9 +90,10 @@ const (
 	// A fault is asked about at its deadline, and again between minTail and maxTail later.
 	minTail, maxTail Seconds = 30, 90
 	// askEvery paces the questions before a deadline, and those about the cluster.
-	askEvery     Seconds = 60
-	healthyLooks         = 3
+	askEvery Seconds = 60
 )
+
+const healthyLooks = 3
 
 var services = []string{"orders", "billing", "mail", "stock", "audit", "search", "fraud", "shipping"}
 
