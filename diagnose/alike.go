@@ -18,6 +18,40 @@ var lookAlikes = map[Class][]Alike{
 		{UnderReplicated, "every broker is listed; a copy only lags."},
 		{RestartBurst, "the broker is back, and its clients reconnect."},
 	},
+	AdvertisedAddress: {
+		{KafkaUnreachable, "no bootstrap server answers either."},
+		{BrokerDown, "the cluster no longer lists the broker."},
+	},
+	BrokerUnresponsive: {
+		{BrokerDown, "the controller has fenced it, and other brokers take over."},
+		{AdvertisedAddress, "no connection comes about."},
+	},
+	NoCoordinator: {
+		{GroupMetadataLost, "the coordinator answers, and no longer knows the group."},
+	},
+	AccessDenied: {
+		{LoginFailed, "the client is turned away before its first request."},
+		{GroupWithoutMembers, "no broker began to deny requests as the group stopped."},
+	},
+	LoginFailed: {
+		{AccessDenied, "the login works, and single requests are denied."},
+	},
+	WritesRejected: {
+		{UnderReplicated, "the ISR is below min.insync.replicas now."},
+		{AccessDenied, "the error is about authorization."},
+	},
+	TopicMissing: {
+		{UnownedPartition, "the members have partitions, but not all."},
+	},
+	LimitReached: {
+		{ThrottledClient, "a quota slows the client down, and nothing fails."},
+	},
+	ClientMisconfigured: {
+		{DuplicateStaticID, "what two processes share is group.instance.id."},
+	},
+	ApplicationError: {
+		{CrashLoop, "the brokers show consumers dying at one offset."},
+	},
 	DiskFull: {
 		{BrokerDown, "the disk had room when the broker was last seen."},
 	},

@@ -13,6 +13,9 @@ func (c Class) Decides() bool { return c != Quiet && c != Undecided && c != Unex
 
 // Empties says that the class can leave a group without members.
 func (c Class) Empties() bool {
+	if c == AccessDenied || c == LoginFailed || c == StreamsNotReady {
+		return true
+	}
 	e, _ := Lookup(c)
 	return e.Family == FamilyEvictionTrigger || c == RemovedByAdmin || c == CoordinatorTrouble || c == GroupMetadataLost || c == CrashLoop
 }
@@ -37,6 +40,9 @@ const (
 const (
 	KafkaUnreachable    Class = "kafka-unreachable"
 	BrokerDown          Class = "broker-down"
+	AdvertisedAddress   Class = "advertised-address"
+	BrokerUnresponsive  Class = "broker-unresponsive"
+	NoCoordinator       Class = "no-coordinator"
 	PartitionsOffline   Class = "partitions-offline"
 	UnderReplicated     Class = "under-replicated"
 	DiskFull            Class = "disk-full"
@@ -80,6 +86,13 @@ const (
 	StreamsNotReady     Class = "streams-not-ready"
 	ShareLockShort      Class = "share-lock-short"
 	LagStableGroup      Class = "lag-stable-group"
+	AccessDenied        Class = "access-denied"
+	LoginFailed         Class = "login-failed"
+	WritesRejected      Class = "writes-rejected"
+	TopicMissing        Class = "topic-missing"
+	LimitReached        Class = "limit-reached"
+	ClientMisconfigured Class = "client-misconfigured"
+	ApplicationError    Class = "application-error"
 	Quiet               Class = "quiet"
 	UnexplainedAlert    Class = "unexplained-alert"
 	Undecided           Class = "undecided"
@@ -125,6 +138,9 @@ func Catalogue() []Entry {
 		{BrokerDown, FamilyBasics, "A broker is down", "the cluster has lost a broker that holds copies of partitions", 190, ActNow},
 		{DiskFull, FamilyBasics, "A broker's disk is full", "a log directory has failed, is full, or will be soon", 185, ActNow},
 		{ControllerTrouble, FamilyBasics, "The cluster has no controller", "no controller leads, or one of them lags behind", 180, ActNow},
+		{AdvertisedAddress, FamilyBasics, "Wrong advertised.listeners", "the bootstrap server answers, and the address that a broker advertises doesn't", 188, ActNow},
+		{BrokerUnresponsive, FamilyBasics, "A broker hangs", "a listed broker takes connections, and its requests time out", 187, ActNow},
+		{NoCoordinator, FamilyBasics, "No group coordinator", "no broker serves the group's partition of __consumer_offsets (COORDINATOR_NOT_AVAILABLE)", 176, ActNow},
 		{PartitionsOffline, FamilyBasics, "Partitions have no leader", "nobody can read or write these partitions, and no broker is missing", 175, ActNow},
 		{UnderReplicated, FamilyBasics, "Partitions lack copies", "copies are not in sync although every broker is there; below min.insync.replicas writes are refused", 170, Today},
 		{GroupWithoutMembers, FamilyBasics, "Nobody reads a group's records", "the group has no consumer, and its records wait", 165, ActNow},
@@ -166,6 +182,13 @@ func Catalogue() []Entry {
 		{StreamsNotReady, FamilyStandstill, "A Streams application can't start", "a topic that the application needs is missing or has the wrong number of partitions", 64, ActNow},
 		{ShareLockShort, FamilyStandstill, "A share group handles records again", "its consumers need longer for a batch than Kafka waits before it hands the records out again", 55, Today},
 		{LagStableGroup, FamilyOther, "Consumers that are too slow", "all consumers are there, and more records arrive than they read", 52, Today},
+		{AccessDenied, FamilyStandstill, "A missing ACL", "a broker denies a client's requests (TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED)", 71, ActNow},
+		{LoginFailed, FamilyStandstill, "Failed logins", "a client's SASL login or TLS handshake fails", 70, ActNow},
+		{WritesRejected, FamilyOther, "Rejected writes", "a broker rejects Produce requests, for example with MESSAGE_TOO_LARGE", 82, Today},
+		{TopicMissing, FamilyStandstill, "A missing topic", "a client's topic doesn't exist or is hidden from it (UNKNOWN_TOPIC_OR_PARTITION)", 44, Today},
+		{LimitReached, FamilyStandstill, "A limit is reached", "a group is full, a process is out of file descriptors, or a size or timeout limit is too low", 43, Today},
+		{ClientMisconfigured, FamilyOther, "A client setting that can't work", "the brokers lack what a client asks for, or another process has its state.dir or transactional.id", 54, Today},
+		{ApplicationError, FamilyOther, "An error in the application", "a consumer or Connect task fails at a record (a poison pill), or an exception has ended it", 53, ActNow},
 		{Quiet, FamilyNone, "No problem found", "what was asked about was watched for long enough and is normal", 0, NothingToDo},
 		{UnexplainedAlert, FamilyNone, "I can't explain this alert", "no rule covers this kind of alert, and what was looked at is normal", 2, UrgencyUnknown},
 		{Undecided, FamilyNone, "I can't tell yet", "more than one cause is left, or too little could be read to name one", 1, UrgencyUnknown},

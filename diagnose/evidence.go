@@ -242,7 +242,7 @@ type Software struct {
 type Metric struct {
 	Reading
 	// Stale says that the samples end early: the broker is no longer scraped.
-	Stale bool `json:"stale,omitempty"`
+	Stale  bool     `json:"stale,omitempty"`
 	Series []Series `json:"series,omitempty"`
 }
 

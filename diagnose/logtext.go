@@ -145,8 +145,7 @@ const (
 	LogDownstreamTrouble LogKind = "downstream-trouble"
 )
 
-// Kinds of trouble that no class is about. Where nothing else explains a log, the loudest
-// of them is the answer.
+// Kinds of errors that mean something without other lines.
 const (
 	LogNoConnection   LogKind = "no-connection"
 	LogWrongAddress   LogKind = "advertises-localhost"
@@ -184,7 +183,7 @@ func (k LogKind) Trouble() bool {
 	switch k {
 	case LogNoConnection, LogWrongAddress, LogNoAnswer, LogReadTimeout, LogNoCoordinator, LogNoLeader, LogFewReplicas, LogTLSFailed, LogNotLoggedIn, LogNotAllowed,
 		LogDiskTrouble, LogBadRecord, LogBigRecord, LogGroupFull, LogTimeoutRefused, LogOldProtocol, LogNoAssignor, LogFlushTimeout, LogEnded, LogRecordFailed, LogStateRebuilt, LogStateLocked, LogNoOffset, LogOffsetGone,
-		LogNoTopic, LogProducerFenced, LogNoFiles, LogOtherError:
+		LogLetterLost, LogNoTopic, LogProducerFenced, LogNoFiles, LogOtherError:
 		return true
 	default:
 		return false

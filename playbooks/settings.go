@@ -24,7 +24,10 @@ func settings() []string {
 		"auto.leader.rebalance.enable", "leader.imbalance.check.interval.seconds", "controlled.shutdown.enable",
 		"max.incremental.fetch.session.cache.slots", "num.replica.fetchers", "num.network.threads", "num.io.threads",
 		"offsets.topic.num.partitions", "offsets.retention.minutes", "advertised.listeners",
-		"allow.everyone.if.no.acl.found", "min.insync.replicas", "controller.quorum.bootstrap.servers", "controller.quorum.voters",
+		"min.insync.replicas", "controller.quorum.bootstrap.servers", "controller.quorum.voters",
+		"bootstrap.servers", "security.protocol", "sasl.mechanism", "state.dir", "buffer.memory", "offset.flush.timeout.ms",
+		"transactional.id", "transaction.timeout.ms", "transaction.max.timeout.ms", "max.message.bytes", "auto.create.topics.enable",
+		"group.remote.assignor", "group.consumer.assignors", "group.consumer.max.size", "offsets.topic.replication.factor", "allow.everyone.if.no.acl.found",
 		"group.initial.rebalance.delay.ms", "group.min.session.timeout.ms", "group.max.session.timeout.ms", "group.max.size",
 		"group.consumer.session.timeout.ms", "group.consumer.heartbeat.interval.ms", "group.consumer.max.session.timeout.ms",
 		// Topics.

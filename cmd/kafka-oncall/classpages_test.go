@@ -49,6 +49,7 @@ var sources = map[diagnose.Need]string{
 	diagnose.NeedOffsets:       "the group's records in `__consumer_offsets`",
 	diagnose.NeedWatcher:       "the bot's own record of the last hour",
 	diagnose.NeedClientMetrics: "the consumer's own metrics in Prometheus",
+	diagnose.NeedLogs:          "the log of the client",
 	diagnose.NeedLag:           "committed and end offsets",
 }
 

@@ -42,9 +42,11 @@ type openCase struct {
 
 // openFigures count the answers to one half of the cases.
 type openFigures struct {
-	Cases          int `json:"cases"`
-	Right          int `json:"right"`
-	Doubts         int `json:"right_to_doubt"`
+	Cases  int `json:"cases"`
+	Right  int `json:"right"`
+	Doubts int `json:"right_to_doubt"`
+	// ByWords of the right ones name a class that their label couldn't.
+	ByWords        int `json:"right_by_words"`
 	Harmful        int `json:"harmful"`
 	WrongConfirmed int `json:"wrong_and_confirmed"`
 }
@@ -120,21 +122,31 @@ func answerTo(t *testing.T, log string) openAnswer {
 	t.Helper()
 	r := cliStdin(t, log, "diagnose", "--logs", "-", "-o", "json")
 	var d struct {
-		Findings []struct{ Class, Confidence string }
+		Findings []struct{ Class, Confidence, Summary, Decides string }
 	}
 	if err := json.Unmarshal([]byte(r.stdout), &d); err != nil || len(d.Findings) == 0 {
 		t.Fatalf("code %d, %v: %s", r.code, err, r.stderr)
 	}
-	return openAnswer{d.Findings[0].Class, d.Findings[0].Confidence, plainWords(r.stdout)}
+	f := d.Findings[0]
+	a := openAnswer{f.Class, f.Confidence, plainWords(r.stdout)}
+	if a.newerThanLabels() {
+		a.text = plainWords(f.Summary + " " + f.Decides) // its playbook would hold the words anyway
+	}
+	return a
+}
+
+func (a openAnswer) newerThanLabels() bool {
+	return slices.Contains(score.NewerThanLabels, diagnose.Class(a.class))
 }
 
 // plainWords is a text as one line in lower case, so that a word wrapped away is found.
 func plainWords(s string) string { return strings.ToLower(strings.Join(strings.Fields(s), " ")) }
 
-// looksRight says that a doubt names what to look at, in words that the log doesn't have.
+// looksRight says that a doubt, or a class that no label knows, names what to look at,
+// in words that the log doesn't have.
 func (c openCase) looksRight(a openAnswer) bool {
 	log := plainWords(c.Log)
-	return a.class == string(diagnose.Undecided) && slices.ContainsFunc(c.Look, func(w string) bool {
+	return (a.class == string(diagnose.Undecided) || a.newerThanLabels()) && slices.ContainsFunc(c.Look, func(w string) bool {
 		return strings.Contains(a.text, w) && !strings.Contains(log, w)
 	})
 }
@@ -150,6 +162,9 @@ func (f *openFigures) count(c openCase, a openAnswer) (right bool) {
 	}
 	if right && a.class == string(diagnose.Undecided) {
 		f.Doubts++
+	}
+	if right && a.newerThanLabels() {
+		f.ByWords++
 	}
 	if slices.Contains(c.Harmful, a.class) {
 		f.Harmful++
@@ -254,13 +269,13 @@ func TestOpenQuestionsCanBeJudged(t *testing.T) {
 
 // openPage is the part of docs/maintainers/accuracy.md about cases that we did not choose.
 func openPage(figures map[string]openFigures) string {
-	table := score.Table{Head: []string{"cases", "number", "right", "of these a doubt", "harmful", "wrong and confirmed"}}
+	table := score.Table{Head: []string{"cases", "number", "right", "of these a doubt", "of these by words", "harmful", "wrong and confirmed"}}
 	for _, set := range openSets() {
 		f := figures[set.name]
 		table.Rows = append(table.Rows, []string{
 			set.title, fmt.Sprint(f.Cases), fmt.Sprintf("%.0f %%", 100*float64(f.Right)/float64(max(1, f.Cases))),
-			fmt.Sprint(f.Doubts), fmt.Sprint(f.Harmful), fmt.Sprint(f.WrongConfirmed),
+			fmt.Sprint(f.Doubts), fmt.Sprint(f.ByWords), fmt.Sprint(f.Harmful), fmt.Sprint(f.WrongConfirmed),
 		})
 	}
-	return table.Markdown()
+	return table.Markdown() + "\n*By words*: the answer names a class that is newer than the label. It counts if its summary, or what it says\nwould decide, has the words that the label asks of a doubt.\n"
 }

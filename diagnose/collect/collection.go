@@ -56,8 +56,6 @@ type clientsResult struct {
 	clients []diagnose.Client
 }
 
-const srcMetadata = "kafka: Metadata"
-
 // run reads everything. First the topology, which the other sources need; then
 // metrics, settings, groups and the log of the target group beside each other;
 // then what depends on the groups.

@@ -15,6 +15,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
+const srcMetadata = "kafka: Metadata"
+
 // offsetsTopic is where coordinators write what groups do.
 const offsetsTopic = "__consumer_offsets"
 

@@ -134,14 +134,14 @@ Caused by: org.apache.kafka.clients.consumer.CommitFailedException: Commit canno
 `, diagnose.Undecided, "The old ones go on"},
 	{"an assignor that the brokers lack", `
 [2031-03-01 10:00:00,359] ERROR [Consumer clientId=na, groupId=x] ConsumerGroupHeartbeatRequest failed due to UNSUPPORTED_ASSIGNOR: ServerAssignor sticky is not supported. Supported assignors: uniform, range. (org.apache.kafka.clients.consumer.internals.ConsumerHeartbeatRequestManager)
-`, diagnose.Undecided, "group.remote.assignor"},
+`, diagnose.ClientMisconfigured, "group.remote.assignor"},
 	{"a share group gives a record its last try", `
 [2031-03-01 10:00:00,872] WARN The offset 572 is on last delivery attempt in share partition: billing-KYRtoxkPSyyeY4HBfrCQQw:bills-0, should be delivered alone in this fetch (kafka.server.share.SharePartition)
 `, diagnose.Undecided, "gives them up"},
 	{"a share group's dead-letter topic is missing", `
 [2031-03-01 10:00:00,262] ERROR Failed to write to DLQ, proceeding to ARCHIVED regardless. (kafka.server.share.SharePartition)
 org.apache.kafka.common.config.ConfigException: DLQ topic does not exist and auto create is disabled on cluster for share group: dqg, topic: dlq.dqg.
-`, diagnose.Undecided, "gone for that group"},
+`, diagnose.TopicMissing, "gone for that group"},
 	{"a static member in its own way", `
 [2031-03-01 10:00:00,001] ERROR [Consumer instanceId=pay-1, clientId=pay, groupId=pay] ConsumerGroupHeartbeatRequest failed due to unreleased instance id pay-1: Static member 9tQx3kU0QgKkE0b2Jw3n1Q with instance id pay-1 cannot join the group because the instance id is owned by 9tQx3kU0QgKkE0b2Jw3n1Q member. (org.apache.kafka.clients.consumer.internals.ConsumerHeartbeatRequestManager)
 `, diagnose.Undecided, "session has run out"},
@@ -173,7 +173,7 @@ Caused by: java.lang.NullPointerException: price
 	at com.shop.Totals.lambda$main$0(Totals.java:41)
 2031-03-01 10:07:01,122 INFO [app-StreamThread-1] stream-thread [app-StreamThread-1] State transition from RUNNING to PENDING_SHUTDOWN (org.apache.kafka.streams.processor.internals.StreamThread)
 2031-03-01 10:07:01,130 INFO [app-StreamThread-1] [Consumer clientId=app-1-consumer, groupId=totals] Member app-1-consumer-aa11bb22-3333-4444-5555-666677778888 sending LeaveGroup request to coordinator b1:9092 (id: 2147483646 rack: null) due to the consumer is being closed (org.apache.kafka.clients.consumer.internals.ConsumerCoordinator)
-`, diagnose.Undecided, "error ended a consumer"},
+`, diagnose.ApplicationError, "error ended a consumer"},
 	{"a Connect task that is stopped fails on its way out", `
 [2031-03-01 10:07:01,120] ERROR [sink|task-0] WorkerSinkTask{id=sink-0} Task threw an uncaught and unrecoverable exception during shutdown (org.apache.kafka.connect.runtime.WorkerTask:212)
 [2031-03-01 10:07:01,130] INFO [sink|task-0] [Consumer clientId=connector-consumer-sink-0, groupId=connect-sink] Member connector-consumer-sink-0-aa11bb22-3333-4444-5555-666677778888 sending LeaveGroup request to coordinator b1:9092 (id: 2147483646 rack: null) due to the consumer is being closed (org.apache.kafka.clients.consumer.internals.ConsumerCoordinator:1174)
@@ -182,7 +182,7 @@ Caused by: java.lang.NullPointerException: price
 2031-03-01T10:07:01.120Z ERROR 1 --- [shop] [ntainer#0-0-C-1] o.s.kafka.listener.DefaultErrorHandler   : Backoff FixedBackOff{interval=0, currentAttempts=10, maxAttempts=9} exhausted for orders-0@12
 org.springframework.kafka.listener.ListenerExecutionFailedException: Listener method 'void com.shop.Listener.on(java.lang.String)' threw exception
 Caused by: java.lang.IllegalStateException: no price
-`, diagnose.Undecided, "skips the record"},
+`, diagnose.ApplicationError, "skips the record"},
 	{"no line says anything", "2031-03-01 10:00:00 INFO all is well\nnothing to see\n", diagnose.Undecided, "none says anything"},
 }
 

@@ -435,6 +435,7 @@ func connectionPatterns() []pattern {
 		p(diagnose.LogTimeoutRefused, rdkafka, "transaction timeout is larger than the maximum value", ""),
 		p(diagnose.LogOldProtocol, java, "does not support the new consumer group protocol", ""),
 		p(diagnose.LogOldProtocol, java, "heartbeatrequest failed due to unsupported version", ""),
+		p(diagnose.LogOldProtocol, java, "heartbeatrequest failed due to unsupported_version", ""),
 		p(diagnose.LogFewReplicas, "", "insufficient to satisfy the min.isr requirement", ""),
 		p(diagnose.LogFewReplicas, "", "notenoughreplicas", ""),
 		p(diagnose.LogFewReplicas, "", "not_enough_replicas", ""),

@@ -23,10 +23,7 @@ const (
 // named, and where they differ in what to do the answer is undecided.
 func classifyLogs(e diagnose.Evidence) diagnose.Diagnosis {
 	s := text.Read(&e)
-	all := rank(findings(s))
-	if len(all) == 0 {
-		all = s.Trouble()
-	}
+	all := s.Order(rank(findings(s)))
 	if len(all) == 0 {
 		all = []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, diagnose.Outcome{
 			Answer: diagnose.Unknown, Subject: "log", Missing: []string{text.OnlyText}, Decides: "what the client and the group's coordinator wrote before the first error",
@@ -57,10 +54,7 @@ func heard(e *diagnose.Evidence) []diagnose.Finding {
 		return nil
 	}
 	s := text.Read(e)
-	out := rank(findings(s))
-	if len(out) == 0 {
-		out = s.Trouble()
-	}
+	out := s.Order(rank(findings(s)))
 	for i := range out {
 		out[i].Basis, out[i].Aside = diagnose.BasisLogs, false
 	}
@@ -86,21 +80,26 @@ func findings(s *text.Log) []diagnose.Finding {
 	if s.Outage() {
 		return out
 	}
-	ended := false
 	for _, id := range s.Asked() {
 		c := s.Group(id)
 		found := c.AboutGroup()
-		if found == nil && c.Ended() {
-			ended = true
-			continue
-		}
-		if losses := groups.Losses(s, id); found == nil && len(losses) > 0 {
-			found = groups.LostInLog(losses, c.Subject)
+		if found == nil && !c.Ended() {
+			found = judgeLoggedLosses(s, id, c.Subject)
 		}
 		out = append(out, found...)
 	}
-	if ended {
-		out = append(out, s.Trouble()...)
-	}
 	return out
+}
+
+// judgeLoggedLosses keeps a deploy from hiding a loss that it didn't cause.
+func judgeLoggedLosses(s *text.Log, group, subject string) []diagnose.Finding {
+	losses := groups.Losses(s, group)
+	if len(losses) == 0 {
+		return nil
+	}
+	found := groups.LostInLog(losses, subject)
+	if slices.ContainsFunc(found, func(f diagnose.Finding) bool { return f.Urgency.Exceeds(diagnose.UrgencyUnknown) }) {
+		return found
+	}
+	return groups.LostInLog(groups.Losses(s.WithoutUnrelatedCloses(group), group), subject)
 }

@@ -18,14 +18,14 @@ func TestRefusedWritesAreNeverQuiet(t *testing.T) {
 		broker evidencetest.BrokerSpec
 		want   diagnose.Class
 	}{
-		{"refuses", refuses, diagnose.Undecided},
+		{"refuses", refuses, diagnose.WritesRejected},
 		{"healthy", evidencetest.Stable(1), diagnose.Quiet},
 	} {
 		f := Classify(evidencetest.World(evidencetest.Stable(2), c.broker).Evidence(), diagnose.DefaultLimits()).Primary()
 		if f.Class != c.want {
 			t.Errorf("%s: %s (%s), want %s", c.name, f.Class, f.Headline, c.want)
 		}
-		if c.want == diagnose.Undecided && (!strings.HasPrefix(f.Headline, "Broker 1 refuses writes") || f.Urgency != diagnose.Today) {
+		if c.want == diagnose.WritesRejected && (!strings.HasPrefix(f.Headline, "Broker 1 rejected Produce requests") || f.Urgency != diagnose.Today) {
 			t.Errorf("%s: %q, %s", c.name, f.Headline, f.Urgency)
 		}
 	}

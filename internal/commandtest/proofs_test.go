@@ -185,11 +185,8 @@ var proofs = []proof{
 	}},
 	{name: "streams-reset", needs4: true, plainGroup: true, prove: proveStreamsReset, command: streams +
 		"--reset-offsets --group {group} --all-input-topics --to-earliest --dry-run"},
-	{name: "list-acls", command: acls + "--list --topic {uncreated} --resource-pattern-type match", prove: func(f fixture) {
-		_, err := f.admin.CreateACLs(f.Context(), kadm.NewACLs().Topics("list-").ResourcePatternType(kadm.ACLPatternPrefixed).Allow("User:other").Operations(kadm.OpAll))
-		check(f.T, err)
-		f.expectOutput(`name=list-, patternType=PREFIXED.*\s+.*User:other`)
-	}},
+	{name: "list-acls", command: acls + "--list --topic {uncreated} --resource-pattern-type match", prove: proveACLList},
+	{name: "list-topic-acls", command: acls + "--list --topic {topic} --resource-pattern-type match", prove: proveACLList},
 	{name: "grant", plainGroup: true, prove: proveGrant, command: acls +
 		"--add --allow-principal User:NAME --operation All --topic {group}- --resource-pattern-type prefixed"},
 }
@@ -269,4 +266,10 @@ func proveGrant(f fixture) {
 	f.await("the permission", creationGives(nil))
 	f.run("NAME", "app", "--add", "--remove --force") // without a terminal it can't ask
 	f.await("a refusal again", creationGives(kerr.TopicAuthorizationFailed))
+}
+
+func proveACLList(f fixture) {
+	_, err := f.admin.CreateACLs(f.Context(), kadm.NewACLs().Topics("list-").ResourcePatternType(kadm.ACLPatternPrefixed).Allow("User:other").Operations(kadm.OpAll))
+	check(f.T, err)
+	f.expectOutput(`name=list-, patternType=PREFIXED.*\s+.*User:other`)
 }

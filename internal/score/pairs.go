@@ -83,6 +83,8 @@ const (
 	// NoSilence: no loss in the group's records has a silence of the member that
 	// can be held against its timeouts (silences.go).
 	NoSilence
+	// NoErrorOnset: no broker shows its error counters together with its start time.
+	NoErrorOnset
 )
 
 // Words completes "they look the same …".
@@ -90,6 +92,7 @@ func (c Condition) Words() string {
 	return []string{
 		"", "while provisional", "demand not counted", "pods not read", "a single group on the coordinator",
 		"one client, a single group on the coordinator", "two sick groups", "survivors slow or partitions idle",
+		"error counters or start time not read",
 	}[c]
 }
 
@@ -112,6 +115,8 @@ func Pairs() []Pair {
 		{diagnose.SessionTimeout, diagnose.CoordinatorTrouble, DepthLogs, "", OneGroup, d + "S = C with a single group on the coordinator"},
 		{diagnose.ClientUnreachable, diagnose.CoordinatorTrouble, DepthClient, "", OneClient, e + "W = C from one client of one group"},
 		{diagnose.CrashLoop, diagnose.GroupWithoutMembers, DepthAdmin, "", Always, b + "a look between two starts only sees that nobody reads the group; the step is the same"},
+		{diagnose.AccessDenied, diagnose.GroupWithoutMembers, DepthOffsets, "", NoErrorOnset, c + "a rejected consumer leaves like one that was stopped"},
+		{diagnose.LoginFailed, diagnose.GroupWithoutMembers, DepthOffsets, "", NoErrorOnset, c + "a rejected consumer leaves like one that was stopped"},
 		{diagnose.SessionTimeout, diagnose.ProcessGone, DepthClient, "", Early, "group runs, signatures: S and G differ only in what comes back after the drop"},
 		{diagnose.ProcessGone, diagnose.ClientUnreachable, DepthLogs, "", Early, "group runs, signatures: W and G differ only in what comes back after the drop"},
 		{diagnose.ProcessGone, diagnose.PollIntervalStatic, DepthMetrics, "", Always, a + "G = Ps until it returns"},
@@ -150,7 +155,12 @@ func sourcesOf(e diagnose.Evidence, early bool) sources {
 	return sources{depth(e), protocols(e), map[Condition]bool{
 		Always: true, Early: early, NoDemand: !demandKnown(e), NoPods: !e.Pods.OK(), OneGroup: one,
 		OneClient: one && len(e.Clients) <= 1, TwoSick: sickGroups(e) > 1, NoSilence: noSilence(e),
+		NoErrorOnset: !slices.ContainsFunc(e.Brokers, datesErrors),
 	}}
+}
+
+func datesErrors(b diagnose.Broker) bool {
+	return b.Signals[diagnose.SignalRequestErrors].Usable() && len(b.Signals[diagnose.SignalProcessStart].Series) > 0
 }
 
 // inseparable reports whether two classes look the same with these sources.

@@ -3,7 +3,7 @@ meaning: Kafka doesn't let this Streams application start, because of a topic th
 impact: None of its instances reads anything. Its records wait.
 conditions:
   no_right_to_create: has(uncreated) and not has(copies)
-  topics_are_there: not has(absent) and not has(internal) and not has(joined) and not has(uncreated)
+  topics_are_there: not has(absent) and not has(internal) and not has(outgrown) and not has(joined) and not has(uncreated)
 steps:
   - id: create-the-topic
     title: Create the topic `{absent}`
@@ -33,6 +33,20 @@ steps:
       text: Don't just add partitions to the internal topics.
       why: Its state would lie in the wrong partitions, and results would be wrong without an error.
     verify: *starts
+  - id: reset-the-application
+    title: Search its log for `invalid partitions`
+    safety: look
+    when: has(outgrown)
+    text: >-
+      If that line names `{outgrown}`, stop all instances and use Kafka's application reset tool. It deletes the
+      internal topics. State is rebuilt from the input that is still retained, and results are written again.
+    avoid:
+      text: Don't just add partitions to the internal topics.
+      why: Its state would lie in the wrong partitions, and results would be wrong without an error.
+    verify:
+      read: The group's state.
+      shows: It is Stable.
+      wait: 2m
   - id: same-partitions
     title: In the code of `{group}`, call `repartition()` on one of them before the join
     safety: change-client

@@ -16,8 +16,16 @@ func Rules() []facts.Rule {
 	return []facts.Rule{
 		kafkaUnreachableRule(), brokerDownRule(), diskFullRule(), controllerTroubleRule(),
 		partitionsOfflineRule(), underReplicatedRule(), groupWithoutMembersRule(),
+		advertisedAddressRule(), brokerUnresponsiveRule(), noCoordinatorRule(), accessDeniedRule(), loginFailedRule(),
+		writesRejectedRule(), topicMissingRule(), limitReachedRule(), clientMisconfiguredRule(), applicationErrorRule(),
 	}
 }
+
+// Facts that several rules provide.
+var (
+	groupFact  = diagnose.FactSpec{Name: "group", Unit: diagnose.UnitText, Meaning: "the group", Optional: true}
+	reasonFact = diagnose.FactSpec{Name: "reason", Unit: diagnose.UnitText, Meaning: "the kind of log line that shows it", Optional: true}
+)
 
 // SubjectCluster is the subject of what concerns the cluster as a whole.
 func SubjectCluster(f *facts.Facts) string {

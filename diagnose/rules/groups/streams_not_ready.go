@@ -17,14 +17,16 @@ func streamsNotReadyRule() diagnose.Rule {
 		Conditions: []string{
 			"the group is of the streams protocol, and is NotReady; or it is empty, as its instances end themselves",
 			"a topic that the application reads doesn't exist; or one of its internal topics has the wrong number of partitions, or doesn't exist; or topics that it reads together differ in partitions",
+			"or a classic group is empty, its input topic has grown, and a topic named like its changelog or repartition topic has not",
 		},
 		Corroboration: []string{"the topic that is wrong is seen: that two topics are joined is not"},
 		Source:        "KIP-1071; InternalTopicManager of the group coordinator; measured on 4.4.0",
-		Explains:      []diagnose.Class{diagnose.LagStableGroup, diagnose.RebalanceStorm, diagnose.UnownedPartition},
+		Explains:      []diagnose.Class{diagnose.LagStableGroup, diagnose.RebalanceStorm, diagnose.UnownedPartition, diagnose.ProcessGone, diagnose.CrashLoop},
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group, which is the application.id"},
 			{Name: "absent", Unit: diagnose.UnitText, Meaning: "a topic that it reads and that doesn't exist", Optional: true},
 			{Name: "internal", Unit: diagnose.UnitText, Meaning: "an internal topic with the wrong number of partitions", Optional: true},
+			{Name: "outgrown", Unit: diagnose.UnitText, Meaning: "the same under the classic group protocol", Optional: true},
 			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "how many that one must have", Optional: true},
 			{Name: "uncreated", Unit: diagnose.UnitText, Meaning: "an internal topic that the brokers did not create", Optional: true},
 			{Name: "copies", Unit: diagnose.UnitCount, Meaning: "the copies that it asks for, where the cluster has fewer brokers", Optional: true},
@@ -34,11 +36,11 @@ func streamsNotReadyRule() diagnose.Rule {
 	}
 }
 
-// judgeStreams only speaks of streams groups.
+// judgeStreams only speaks of groups whose Streams topics are known.
 func judgeStreams(f *Membership) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for _, g := range f.GroupsAsked() {
-		if g.Protocol != "streams" {
+		if g.Protocol != "streams" && len(g.Streams) == 0 {
 			continue
 		}
 		o := judgeNotReady(f, g)
@@ -81,7 +83,11 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		t := wrong[0]
 		o.Headline = fmt.Sprintf("%s can't start: an internal topic has the wrong size", g.ID)
 		o.Summary = fmt.Sprintf("%s has %s and needs %s. Most often somebody added partitions to a topic that it reads.", t.Topic, say.Plural(t.Partitions, "partition", "partitions"), say.Count(t.Needs))
-		o.Facts = append(o.Facts, diagnose.FactText("internal", t.Topic), diagnose.FactCount("partitions", float64(t.Needs)))
+		fact := "internal"
+		if g.Protocol != "streams" {
+			fact, o.Missing = "outgrown", []string{"the application's topology: under the classic protocol only topic names tell"}
+		}
+		o.Facts = append(o.Facts, diagnose.FactText(fact, t.Topic), diagnose.FactCount("partitions", float64(t.Needs)))
 		o.Citations = append(o.Citations, wrong.cite(g, fmt.Sprintf("%s, needs %d", say.Plural(t.Partitions, "partition", "partitions"), t.Needs)))
 	case len(uneven) > 0:
 		o.Headline = fmt.Sprintf("%s can't start: two topics have different numbers of partitions", g.ID)

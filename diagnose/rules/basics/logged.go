@@ -1,0 +1,28 @@
+package basics
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+// Brokers see nothing of these two causes, so they have no judge here: package text finds them in logs.
+
+func clientMisconfiguredRule() facts.Rule {
+	return facts.Rule{Rule: diagnose.Rule{
+		Class:      diagnose.ClientMisconfigured,
+		Needs:      []diagnose.Need{diagnose.NeedLogs},
+		Conditions: []string{"a client logs a group protocol or assignor that the brokers lack, or a state.dir or transactional.id that another process has"},
+		Source:     "the clients' own error messages",
+		Provides:   []diagnose.FactSpec{reasonFact},
+	}}
+}
+
+func applicationErrorRule() facts.Rule {
+	return facts.Rule{Rule: diagnose.Rule{
+		Class:      diagnose.ApplicationError,
+		Needs:      []diagnose.Need{diagnose.NeedLogs},
+		Conditions: []string{"an application logs that a record failed, that its state is unusable, or that an error ended a consumer or task"},
+		Source:     "the error messages of Kafka Streams, Kafka Connect, Spring for Apache Kafka and the clients",
+		Provides:   []diagnose.FactSpec{reasonFact},
+	}}
+}

@@ -1,0 +1,26 @@
+package basics
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+)
+
+func loginFailedRule() facts.Rule {
+	return facts.Rule{Rule: diagnose.Rule{
+		Class: diagnose.LoginFailed,
+		Needs: []diagnose.Need{diagnose.NeedBrokerMetrics},
+		Conditions: []string{
+			"a group stopped reading within 30 s of a broker's first failed login in 5 min",
+			"or logins keep failing on a broker; or a log says so",
+		},
+		Source:   "failed-authentication-total of socket-server-metrics; measured on 3.9.2 with a wrong SASL/PLAIN password",
+		Explains: stopLookAlikes,
+		Provides: []diagnose.FactSpec{groupFact, reasonFact},
+	}, Judge: judgeLoginFailed, Signs: append([]diagnose.SignKind{diagnose.SignRequestErrors}, stopSigns...)}
+}
+
+func judgeLoginFailed(f *facts.Facts) []diagnose.Outcome {
+	isLogin := func(request, _ string) bool { return request == health.LoginRequest }
+	return append(judgeStoppedGroups(f, "its login seems to fail", isLogin), judgeFailingRequests(f, "A client's password, token or certificate is wrong.", isLogin)...)
+}

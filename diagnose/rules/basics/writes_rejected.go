@@ -1,0 +1,33 @@
+package basics
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+func writesRejectedRule() facts.Rule {
+	return facts.Rule{Rule: diagnose.Rule{
+		Class:      diagnose.WritesRejected,
+		Needs:      []diagnose.Need{diagnose.NeedBrokerMetrics},
+		Conditions: []string{"a broker rejected Produce requests within the window, with an error that no leader election causes and no ACL"},
+		Source:     "ErrorsPerSec; measured on 3.9.2 and 4.4.0 with a small max.message.bytes: one error a batch, and nothing else to see",
+		Provides:   []diagnose.FactSpec{{Name: "error", Unit: diagnose.UnitText, Meaning: "Kafka's name of the error", Optional: true}},
+	}, Judge: judgeWritesRejected, Signs: []diagnose.SignKind{diagnose.SignRequestErrors}}
+}
+
+func judgeWritesRejected(f *facts.Facts) []diagnose.Outcome {
+	return judgeFailingRequests(f, "Their producers lose records or are stuck.", func(request, code string) bool {
+		return request == "Produce" && !isDenied(request, code)
+	})
+}
+
+// RefusedWrites are the brokers that rejected records.
+//
+// Deprecated: [Rules] reports them as [diagnose.WritesRejected] and [diagnose.AccessDenied].
+func RefusedWrites(f *facts.Facts) []facts.Symptom {
+	var out []facts.Symptom
+	for _, o := range judgeFailingRequests(f, "Their producers lose records or are stuck", func(request, _ string) bool { return request == "Produce" }) {
+		out = append(out, facts.Symptom{Subject: o.Subject, Headline: o.Headline, Urgency: o.Urgency, Text: o.Summary, Citations: o.Citations, Decides: o.Decides})
+	}
+	return out
+}

@@ -1,0 +1,112 @@
+package text
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+const (
+	// sameEvent is how far apart the lines of one restart or one lost member are.
+	sameEvent = time.Minute
+	// staleAfter is how much older than another a trouble must be to stand behind it.
+	staleAfter = 10 * time.Minute
+)
+
+// logged is a finding with the time of its last line, zero where lines carry none.
+type logged struct {
+	diagnose.Finding
+	last time.Time
+}
+
+// Order adds the log's errors to what the rules found, and puts the worst of what is recent
+// first. What is harmless comes last, however new it is.
+func (s *Log) Order(found []diagnose.Finding) []diagnose.Finding {
+	var all []logged
+	for _, f := range found {
+		all = append(all, logged{f, s.findLastLine(f)})
+	}
+	left := slices.DeleteFunc(s.listTroubles(), func(l *loud) bool {
+		return slices.ContainsFunc(all, l.belongsTo)
+	})
+	// A consumer that an error ends closes on its way out, and that is no deploy.
+	all = slices.DeleteFunc(all, func(f logged) bool {
+		return f.Class == diagnose.RollingDeploy && slices.ContainsFunc(left, func(l *loud) bool { return l.last.Sub(f.last).Abs() < sameEvent })
+	})
+	all = append(all, s.describeTroubles(left)...)
+	var newest time.Time
+	for _, f := range all {
+		if f.Urgency.Exceeds(diagnose.CanWait) {
+			newest = facts.Latest(newest, f.last)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b logged) int { return cmp.Compare(a.place(newest), b.place(newest)) })
+	var out []diagnose.Finding
+	for _, f := range all {
+		out = append(out, f.Finding)
+	}
+	return out
+}
+
+// place is lower for what has to be read first.
+func (f logged) place(newest time.Time) int {
+	order := []diagnose.Urgency{diagnose.ActNow, diagnose.Today, diagnose.CanWait, diagnose.UrgencyUnknown, diagnose.NothingToDo}
+	n := slices.Index(order, f.Urgency)
+	if !f.Urgency.Exceeds(diagnose.CanWait) || !f.last.IsZero() && newest.Sub(f.last) > staleAfter {
+		n += len(order)
+	}
+	return n
+}
+
+// findLastLine is the time of the newest line that a finding cites.
+func (s *Log) findLastLine(f diagnose.Finding) time.Time {
+	var last time.Time
+	for _, c := range f.Citations {
+		var i int
+		if _, err := fmt.Sscanf(c.Path, "logs.findings[%d]", &i); err == nil && i < len(s.All) {
+			last = facts.Latest(last, s.All[i].Last)
+		}
+	}
+	return last
+}
+
+// closing are the lines of a consumer that leaves by itself.
+var closing = []diagnose.LogKind{diagnose.LogMemberClosed, diagnose.LogMemberLeft, diagnose.LogLeaveSent}
+
+// WithoutUnrelatedCloses is the log without the group's normal closes that can't be behind
+// its other losses: those far from them in time, and all where a poll timeout is logged.
+func (s *Log) WithoutUnrelatedCloses(group string) *Log {
+	c, out := s.Group(group), *s
+	out.All = slices.Clone(s.All)
+	others := c.Where(func(f diagnose.LogFinding) bool { return !slices.Contains(closing, f.Kind) })
+	from, to := others.span(LossKinds...)
+	for _, i := range c.Only(closing...) {
+		f := s.All[i]
+		far := !from.IsZero() && !f.First.IsZero() && (from.Sub(f.Last) > staleAfter || f.First.Sub(to) > staleAfter)
+		if far || others.Has(diagnose.LogPollTimeout, diagnose.LogPollOvershoot) {
+			out.All[i].Kind = "" // citations need the positions
+		}
+	}
+	return &out
+}
+
+// belongsTo says that these lines only accompany a finding, and add nothing to it.
+func (l *loud) belongsTo(f logged) bool {
+	outlasts := !f.last.IsZero() && l.last.Sub(f.last) > sameEvent
+	harmful := f.Urgency.Exceeds(diagnose.CanWait)
+	switch {
+	case l.class == diagnose.Undecided:
+		return !outlasts || harmful || l.count < loudCount
+	case l.kind == diagnose.LogEnded:
+		return !outlasts && harmful
+	case l.transient:
+		// A retry or two come with any deploy or restart; more only with real trouble.
+		explained := harmful || f.Class == diagnose.Undecided && f.Urgency == diagnose.UrgencyUnknown
+		return l.over || !outlasts && (explained || l.brief())
+	}
+	return false
+}

@@ -1,0 +1,29 @@
+class: access-denied
+meaning: A broker denies a client's requests, because no ACL allows them or one forbids them.
+impact: The client can't read or write there. Many consumers stop for good while their process runs on.
+steps:
+  - id: find-the-denial
+    title: Search the brokers' `kafka-authorizer.log` for `is Denied`
+    safety: look
+    text: The line names the principal, its host, the operation and the resource.
+    avoid: &dont
+      text: Don't add the first ACL to an open resource.
+      why: It locks everybody else out.
+    verify: &fixed
+      read: The client's requests.
+      shows: None is denied.
+      wait: 3m
+  - id: list-the-acls
+    title: List the ACLs of `{topic}`
+    safety: look
+    when: has(topic)
+    text: A consumer needs Read on its topics and on its group. A Deny wins over any Allow.
+    command: kafka-acls.sh --bootstrap-server "$BOOTSTRAP" --list --topic {topic} --resource-pattern-type match
+    avoid: *dont
+    verify: *fixed
+  - id: restore-the-acl
+    title: Allow that one operation, then restart the client
+    safety: change-broker
+    text: Ask first whether it was revoked on purpose. Grant it to that principal on that resource only. A wildcard ACL can lock others out. A resource is open if it has no ACL and `allow.everyone.if.no.acl.found=true`.
+    avoid: *dont
+    verify: *fixed

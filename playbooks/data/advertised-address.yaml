@@ -1,0 +1,22 @@
+class: advertised-address
+meaning: A broker tells clients an address at which they can't reach it.
+impact: Clients connect to the bootstrap server, and then can't read or write that broker's partitions.
+steps:
+  - id: check-the-listeners
+    title: Check `advertised.listeners` of broker {broker}
+    safety: look
+    when: has(broker)
+    text: If the address is right, check DNS and firewalls between the clients and it.
+    avoid: &dont
+      text: Don't change the clients' `bootstrap.servers`.
+      why: They get past it already.
+    verify: &fixed
+      read: The broker's advertised address.
+      shows: It answers.
+      wait: 2m
+  - id: fix-the-listeners
+    title: Set `advertised.listeners` to an address that clients reach
+    safety: restart
+    text: Change the broker's configuration file and restart it. In a container, advertise the host's name and the published port.
+    avoid: *dont
+    verify: *fixed

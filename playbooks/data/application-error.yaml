@@ -1,0 +1,31 @@
+class: application-error
+meaning: The application fails at a record, or an exception has ended its consumer or task.
+impact: Its partitions are stuck or records are skipped, although the process may look healthy.
+steps:
+  - id: check-the-format
+    title: Compare the record's format with the deserializer or converter
+    safety: look
+    when: reason == "unreadable-record"
+    text: If all new records fail, fix the producer or the deserializer. Send a single bad one to a dead-letter topic.
+    avoid: &dont
+      text: Don't reset the group to the latest offset.
+      why: That skips every unread record.
+    verify: &fixed
+      read: The group's committed offsets.
+      shows: They move again.
+      wait: 5m
+  - id: await-the-restore
+    title: Let Kafka Streams restore its state
+    safety: look
+    when: reason == "state-rebuilt"
+    text: Its log shows the progress. Standby replicas shorten the next restore.
+    avoid:
+      text: Don't restart it meanwhile.
+      why: The restore may begin again.
+    verify: *fixed
+  - id: read-the-cause
+    title: Read the last `Caused by` below that line
+    safety: look
+    text: Fix that, then restart the consumer or task if it has stopped.
+    avoid: *dont
+    verify: *fixed

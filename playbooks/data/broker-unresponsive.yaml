@@ -1,0 +1,23 @@
+class: broker-unresponsive
+meaning: A broker takes connections and doesn't answer. It hangs, or is overloaded.
+impact: Requests for its partitions and groups time out. Nothing fails over while the controller gets its heartbeats.
+steps:
+  - id: dump-threads
+    title: Take a thread dump on that broker
+    safety: look
+    text: See what its request handler threads wait for. Check its GC log and disk latency too.
+    command: jcmd kafka.Kafka Thread.print
+    avoid: &dont
+      text: Don't restart other brokers.
+      why: They may hold the last in-sync replicas.
+    verify: &fixed
+      read: Requests to that broker.
+      shows: They are answered.
+      wait: 2m
+  - id: restart-it
+    title: Restart broker {broker} if it still hangs
+    safety: restart
+    when: has(broker)
+    text: In-sync replicas on other brokers take over. Partitions without one are offline until it is back.
+    avoid: *dont
+    verify: *fixed

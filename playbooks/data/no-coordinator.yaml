@@ -1,0 +1,26 @@
+class: no-coordinator
+meaning: No broker serves the group's partition of `__consumer_offsets`.
+impact: Consumers can neither join nor commit. Committed offsets aren't lost by this.
+steps:
+  - id: start-brokers
+    title: Run {replicas} brokers, or set `offsets.topic.replication.factor={brokers}`
+    safety: restart
+    when: has(replicas)
+    text: The setting is {replicas} today, and needs a restart.
+    avoid:
+      text: Don't lower it if more brokers are coming.
+      why: The topic keeps that replication factor.
+    verify: &fixed
+      read: The group's coordinator.
+      shows: It answers.
+      wait: 2m
+  - id: find-the-leader
+    title: Find the partitions of `__consumer_offsets` without a leader
+    safety: look
+    when: not has(replicas)
+    text: Start the brokers under `Replicas`. If all have a leader, its log says how far it has loaded them.
+    command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --topic __consumer_offsets
+    avoid:
+      text: Don't delete `__consumer_offsets`.
+      why: Every group would lose its offsets.
+    verify: *fixed

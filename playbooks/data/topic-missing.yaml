@@ -1,0 +1,22 @@
+class: topic-missing
+meaning: A client's topic doesn't exist on this cluster, or an ACL hides it.
+impact: The client runs, and reads or writes nothing there.
+steps:
+  - id: check-the-dead-letter-topic
+    title: Check the share group's dead-letter topic
+    safety: look
+    when: reason == "dead-letter-failed"
+    text: It must exist, with `errors.deadletterqueue.group.enable=true`.
+    avoid: &dont
+      text: Don't turn on `auto.create.topics.enable`.
+      why: A misspelled name would become an empty topic.
+    verify: &fixed
+      read: The client's topic.
+      shows: The client uses it.
+      wait: 5m
+  - id: check-the-name
+    title: Check the topic's name in the client's configuration
+    safety: look
+    text: "Check `bootstrap.servers` too: it may be another cluster. If the topic exists, the client needs Describe on it."
+    avoid: *dont
+    verify: *fixed
