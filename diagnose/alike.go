@@ -194,8 +194,12 @@ var lookAlikes = map[Class][]Alike{
 		{ProcessGone, "a consumer died once, and its partitions moved on."},
 	},
 	OffsetOutOfRange: {
-		{RecordsExpiring, "the offset lies before the start of the partition, not past its end."},
+		{RecordsExpiring, "the group reads on, or had no consumer since the records were deleted."},
 		{GroupMetadataLost, "the group's offsets are gone, not the topic's records."},
+	},
+	OffsetRewound: {
+		{LagStableGroup, "the lag grew little by little, and no commit went back."},
+		{GroupMetadataLost, "the group began anew, at its first generation."},
 	},
 	StuckPartition: {
 		{CrashLoop, "the consumer is lost each time, and another one takes the partition."},

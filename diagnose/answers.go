@@ -35,6 +35,10 @@ type Diagnosis struct {
 	Schema int       `json:"schema"`
 	At     time.Time `json:"at"`
 	Target Target    `json:"target"`
+	// Health is how the subjects are doing, worst first. Log text alone measures none.
+	Health []Health `json:"health,omitempty"`
+	// Survey counts the groups behind an answer about the whole cluster.
+	Survey Survey `json:"survey,omitzero"`
 	// Findings are the classes that hold, primary cause first. Never empty:
 	// "quiet" and "undecided" are classes.
 	Findings   []Finding   `json:"findings"`

@@ -17,7 +17,7 @@ func (c Class) Empties() bool {
 		return true
 	}
 	e, _ := Lookup(c)
-	return e.Family == FamilyEvictionTrigger || c == RemovedByAdmin || c == CoordinatorTrouble || c == GroupMetadataLost || c == CrashLoop
+	return e.Family == FamilyEvictionTrigger || c == RemovedByAdmin || c == CoordinatorTrouble || c == GroupMetadataLost || c == CrashLoop || c == OffsetOutOfRange
 }
 
 // Family groups classes the way people on call speak of them.
@@ -76,6 +76,7 @@ const (
 	RebalanceStorm      Class = "rebalance-storm"
 	CrashLoop           Class = "crash-loop"
 	OffsetOutOfRange    Class = "offset-out-of-range"
+	OffsetRewound       Class = "offset-rewound"
 	StuckPartition      Class = "stuck-partition"
 	SlowBatch           Class = "slow-batch"
 	UnownedPartition    Class = "unowned-partition"
@@ -171,7 +172,8 @@ func Catalogue() []Entry {
 		{DuplicateStaticID, FamilyEvictionTrigger, "Instance id used twice", "two processes use one group.instance.id and throw each other out", 60, Today},
 		{RebalanceStorm, FamilyOther, "Endless rebalancing", "the group rebalances again and again, although nobody is thrown out", 55, Today},
 		{CrashLoop, FamilyStandstill, "Consumers die at the same place", "each consumer that reads a partition dies at the same offset, and the next one starts there again", 67, ActNow},
-		{OffsetOutOfRange, FamilyStandstill, "Offsets past a topic's end", "the group waits for records that the topic doesn't have, as it was deleted and created again", 66, ActNow},
+		{OffsetOutOfRange, FamilyStandstill, "Offsets out of range", "the group waits at an offset that the topic doesn't have: past its end, or below its start", 66, ActNow},
+		{OffsetRewound, FamilyOther, "Rewound offsets", "the group committed a lower offset than before, and reads records again", 60, Today},
 		{StuckPartition, FamilyStandstill, "A partition stands still", "its consumer is alive, new records wait, and the committed offset doesn't move", 61, ActNow},
 		{SlowBatch, FamilyStandstill, "A consumer hangs in one batch", "every partition of one consumer stands still while its heartbeats go on", 59, Today},
 		{UnownedPartition, FamilyStandstill, "Nobody reads a partition", "the group has consumers, and none of them has this partition", 63, ActNow},

@@ -50,6 +50,9 @@ type Evidence struct {
 	// Groups are the described groups, sorted by id: the target group, or the
 	// groups of a coordinator scan, or those that explain a broker's demand.
 	Groups []Group `json:"groups,omitempty"`
+	// Survey counts all groups, for a question about the whole cluster. Groups then holds
+	// those that stand out.
+	Survey Survey `json:"survey,omitzero"`
 	// Exported is what a group exporter says, beside or instead of the admin API.
 	Exported ExportedGroups `json:"exported_groups,omitzero"`
 	// Watcher is what the background watcher saw in the last hour.
@@ -288,6 +291,8 @@ type Group struct {
 	Streams []StreamsTopic `json:"streams,omitempty"`
 	// Locks are about the records that a share group hands out; only read of the target.
 	Locks *ShareLocks `json:"locks,omitempty"`
+	// MaxLagSeconds is how far behind the configuration lets it be; 0 = its habit decides.
+	MaxLagSeconds int `json:"max_lag_seconds,omitempty"`
 }
 
 // Seen says that the evidence holds a trace of the group: a look, a record, a commit.

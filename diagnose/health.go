@@ -120,3 +120,22 @@ func (u Urgency) Exceeds(other Urgency) bool {
 	rising := []Urgency{NothingToDo, UrgencyUnknown, CanWait, Today, ActNow}
 	return slices.Index(rising, u) > slices.Index(rising, other)
 }
+
+// Survey counts the groups of a cluster whose health was asked for.
+type Survey struct {
+	// Groups is their number, without those that the configuration ignores.
+	Groups int `json:"groups"`
+	// Unjudged of them could not be read, or stand out beyond what one answer holds.
+	Unjudged int `json:"unjudged"`
+}
+
+// ByUrgency sorts the most urgent first.
+func ByUrgency(a, b Urgency) int {
+	switch {
+	case a.Exceeds(b):
+		return -1
+	case b.Exceeds(a):
+		return 1
+	}
+	return 0
+}

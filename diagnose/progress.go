@@ -67,6 +67,31 @@ type PartitionProgress struct {
 	// producer's clock that is wrong makes Ends wrong.
 	Ends    []Sample `json:"ends,omitempty"`
 	Commits []Sample `json:"commits,omitempty"`
+	// EndsObserved says that the watcher read Ends at those moments, so that no timestamp
+	// of a record went into them.
+	EndsObserved bool `json:"ends_observed,omitempty"`
+	// Misdated says that the records' timestamps were seen to be old, absent or in the future.
+	Misdated bool `json:"misdated,omitempty"`
+	// Recheck is a second read of the end, made where the first could not tell the arrival.
+	Recheck Recheck `json:"recheck,omitzero"`
+	// Jump is the largest recent commit that went back, or ahead while the group was empty.
+	Jump OffsetJump `json:"jump,omitzero"`
+}
+
+// Recheck is how many records were written to a partition in a moment after End was read.
+type Recheck struct {
+	AfterMS int64 `json:"after_ms"`
+	Written int64 `json:"written"`
+}
+
+// Span is the time between the two reads, 0 without a second one.
+func (r Recheck) Span() time.Duration { return time.Duration(r.AfterMS) * time.Millisecond }
+
+// OffsetJump is a commit that did not follow from reading.
+type OffsetJump struct {
+	At   time.Time `json:"at"`
+	From int64     `json:"from"`
+	To   int64     `json:"to"`
 }
 
 // Waiting is the number of records that the group has not read: all that are there, for

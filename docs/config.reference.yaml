@@ -103,6 +103,12 @@ clusters:
     budget: 10s
     # Where commands about this cluster are taken; empty = everywhere.
     channels: []
+    # Groups by pattern (* and ?); the first match holds. See docs/health.md.
+    groups:
+      # Left out of answers about the whole cluster, and of the metrics on lag.
+      - {match: "console-consumer-*", ignore: true}
+      # How far behind it may be, in place of its own habit.
+      - {match: "connect-s3-*", max_lag: 2h}
     # Pace of the watcher that remembers the last hour of all groups: the time
     # between two lists, and the longest time until a group is described anew.
     watch:

@@ -165,6 +165,45 @@ components:
             text: {type: string}
         next_look_seconds: {type: integer, minimum: 0, description: "When to look again, 0 = no need."}
         not_judged: {type: array, items: {$ref: "#/components/schemas/Class"}}
+        health:
+          description: How each subject is doing, whatever the cause; worst first. See health.md.
+          type: array
+          items:
+            type: object
+            required: [subject, state, urgency]
+            additionalProperties: false
+            properties:
+              subject: {type: string}
+              state: {enum: [well, recovering, unwell, unknown]}
+              urgency: {enum: [act-now, today, can-wait, nothing-to-do, unknown]}
+              signs:
+                type: array
+                items:
+                  type: object
+                  required: [kind, state, urgency]
+                  additionalProperties: false
+                  properties:
+                    kind: {type: string}
+                    state: {enum: [well, recovering, unwell, unknown]}
+                    urgency: {enum: [act-now, today, can-wait, nothing-to-do, unknown]}
+                    since: {type: string, format: date-time}
+                    due: {type: string, format: date-time, description: "When it has caught up, loses records, or can be judged."}
+                    count: {type: integer, description: "Partitions, members or requests."}
+                    partition: {type: object, properties: {topic: {type: string}, partition: {type: integer}}}
+                    records: {type: integer, description: "Lag, or records rewound, skipped or deleted."}
+                    behind_seconds: {type: integer}
+                    per_minute: {type: number, description: "Growth of the lag, or rate of errors."}
+                    habit_seconds: {type: integer, description: Usual pause between commits or runs.}
+                    request: {type: string}
+                    error: {type: string}
+        survey:
+          description: The groups behind an answer about the whole cluster.
+          type: object
+          required: [groups, unjudged]
+          additionalProperties: false
+          properties:
+            groups: {type: integer}
+            unjudged: {type: integer}
         blast_radius:
           description: What else it touches.
           type: object

@@ -11,7 +11,7 @@ var inGeneral = map[string]string{
 	"partition": "the partition", "dir": "the disk", "suspect": "the client", "client_id": "the client", "brokers": "the number of brokers", "absent": "that is missing",
 	"transaction": "of the transaction", "decides": "what tells the causes apart", "unread": "the missing evidence", "dropped_at": "that time", "gc_seconds": "that time",
 	"stall_seconds": "that time", "since": "then", "back_by": "then", "ends_at": "its end", "next_look_seconds": "a little", "records_new": "a few", "members_new": "more",
-	"replicas": "more", "setting": "the limit",
+	"replicas": "more", "setting": "the limit", "rewound_at": "that time",
 	"partitions": "more", "members": "some", "missing_members": "some", "baseline_members": "the", "uncreated": "its internal topics", "doubled": "twice as much",
 }
 

@@ -24,8 +24,8 @@ func ChangeReply(v View, was, now diagnose.Diagnosis) Message {
 }
 
 func changeWords(was, now diagnose.Finding) string {
-	switch {
-	case now.Class == diagnose.Undecided:
+	switch _, measured := now.Fact("sign"); {
+	case now.Class == diagnose.Undecided && !measured:
 		return "Unclear again"
 	case was.Class == now.Class && !apart(was, now) && was.Confidence != now.Confidence:
 		return upperFirst(sure(now)) + ": " + inSentence(now)

@@ -70,7 +70,8 @@ func answer(v View) Message {
 			{Action: ActionMore, Label: "More", Value: v.AnswerID, Describe: describeMore},
 		}
 	}
-	m.Details = why(v)
+	addSurvey(&m, v)
+	m.Details = append(surveyDetail(*v.Diagnosis, maxListedGroups), why(v)...)
 	m.Footer = asked(*v.Diagnosis, m.Footer)
 	return m
 }
@@ -178,7 +179,7 @@ func everything(v View) []Detail {
 		return nil
 	}
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
-	var out details
+	out := details(surveyDetail(d, len(d.Health)))
 	out.list(titleSteps, stepLines(v))
 	out.list(TitleWhy, sourced(f.Citations))
 	out.list(titleWhyNot, ruledOut(d))

@@ -43,6 +43,7 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		},
 		Findings: []findingJSON{}, RuledOut: r.RuledOut, BlindSpots: []blindJSON{},
 		NextStep: r.NextStep, NextLook: r.NextLookSeconds, NotJudged: r.NotJudged, Blast: r.Blast, Partitions: r.Partitions,
+		Health: r.Health, Survey: r.Survey,
 	}
 	for _, f := range r.Findings {
 		out.Findings = append(out.Findings, finding(f))
@@ -66,6 +67,8 @@ type reportJSON struct {
 	NotJudged  []diagnose.Class         `json:"not_judged"`
 	Blast      diagnose.Blast           `json:"blast_radius"`
 	Partitions []diagnose.PartitionLine `json:"partitions,omitempty"`
+	Health     []diagnose.Health        `json:"health,omitempty"`
+	Survey     diagnose.Survey          `json:"survey,omitzero"`
 }
 
 type targetJSON struct {

@@ -101,6 +101,12 @@ func (m *move) resolve() {
 }
 
 func (m *move) same(d diagnose.Diagnosis, was, now Verdict) {
+	if before := m.s.Diagnosis; becameUrgent(before.Primary(), d.Primary()) && !m.s.over() {
+		m.show(d, now)
+		m.do(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
+		m.do(ShowDetails{})
+		return
+	}
 	if was.Confidence == now.Confidence {
 		m.s.Diagnosis = &d
 		m.do(ShowDetails{})
@@ -148,7 +154,13 @@ func worse(was, now diagnose.Finding) bool {
 	}
 	a, _ := diagnose.Lookup(was.Class)
 	b, _ := diagnose.Lookup(now.Class)
-	return now.Class.Decides() && b.Severity > a.Severity
+	return now.Class.Decides() && b.Severity > a.Severity || becameUrgent(was, now)
+}
+
+// becameUrgent says that harm has begun, with the same cause or with none known. A finding
+// that was stored without an urgency doesn't tell.
+func becameUrgent(was, now diagnose.Finding) bool {
+	return now.Urgency == diagnose.ActNow && was.Urgency != diagnose.ActNow && was.Urgency != ""
 }
 
 func (m *move) movedOut(e MovedOut) {

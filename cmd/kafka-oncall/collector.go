@@ -33,7 +33,7 @@ func runnerConfig(c clusterConfig, log *slog.Logger, now func() time.Time) (coll
 	if err != nil {
 		return collect.RunnerConfig{}, fmt.Errorf("set up Kafka of cluster %s: %w", c.Name, err)
 	}
-	r := collect.RunnerConfig{Cluster: c.Name, Kafka: kafka, Window: c.Window, Budget: c.Budget, Now: now}
+	r := collect.RunnerConfig{Cluster: c.Name, Kafka: kafka, Window: c.Window, Budget: c.Budget, Groups: c.Groups, Now: now}
 	if c.Prometheus.URL != "" {
 		if r.Prometheus, err = collect.NewPrometheus(c.Prometheus, log); err != nil {
 			kafka.Close()

@@ -81,6 +81,8 @@ type clusterConfig struct {
 	// Channels are where commands about this cluster are taken; empty =
 	// everywhere. A command there means this cluster.
 	Channels []string `yaml:"channels"`
+	// Groups say which groups are ignored, and how far behind they may be.
+	Groups collect.GroupPolicies `yaml:"groups"`
 	// Watch sets the pace of the background watcher of groups.
 	Watch watchConfig `yaml:"watch"`
 }

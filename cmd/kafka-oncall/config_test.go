@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -48,7 +49,7 @@ func has(v any, path []string) bool {
 		child, ok := x[path[0]]
 		return ok && has(child, path[1:])
 	case []any:
-		return len(x) > 0 && has(x[0], path)
+		return slices.ContainsFunc(x, func(item any) bool { return has(item, path) })
 	}
 	return false
 }

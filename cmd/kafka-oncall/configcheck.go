@@ -99,6 +99,11 @@ func (k *configCheck) cluster(field string, c clusterConfig) {
 	if c.Budget < time.Second || c.Budget > time.Minute {
 		k.add(field+".budget", "must be 1s to 1m")
 	}
+	for i, p := range c.Groups {
+		if err := p.Validate(); err != nil {
+			k.add(fmt.Sprintf("%s.groups[%d]", field, i), "%v", err)
+		}
+	}
 	before := len(k.problems)
 	if tls := "$." + field + ".kafka.tls"; k.doc.Has(tls) && !k.doc.Has(tls+".enabled") {
 		k.add(field+".kafka.tls", "does not say whether TLS is on: write enabled: true, or leave the block out")

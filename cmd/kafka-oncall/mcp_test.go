@@ -142,11 +142,12 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 	if len(unlike) > 10 {
 		t.Errorf("and %d more", len(unlike)-10)
 	}
-	// What no case has: a log alone, and a group that catches up.
+	// What no case has: a log alone, a survey, and a group that catches up.
 	log := cliStdin(t, "Member c-1 in group orders has failed, removing it from the group\n", "diagnose", "--logs", "-", "-o", "json")
 	var late bytes.Buffer
 	d := rules.Classify(evidence(t, "quiet/broker"), diagnose.DefaultLimits())
 	d.Partitions = []diagnose.PartitionLine{{Partition: "pay-0", LevelAt: now}}
+	d.Survey = diagnose.Survey{Groups: 3}
 	if err := writeJSON(&late, d, told.set); err != nil {
 		t.Fatal(err)
 	}

@@ -130,6 +130,10 @@ func begin(d diagnose.Diagnosis, findings int) *answer {
 
 func verdictAnswer(d diagnose.Diagnosis, set *playbooks.Set) *answer {
 	a, f := begin(d, len(d.Findings)), d.Primary()
+	for _, h := range d.Health {
+		h.Subject, h.Signs = playbooks.Clean(h.Subject, 200), h.Signs[:min(1, len(h.Signs))]
+		a.add("health", h)
+	}
 	if step, ok := set.Next(d, nil); ok {
 		if len(plainJSON(step.View.Command)) > maxAnswerCommand {
 			step.View.Command, step.Text = "", "The command is too long for this answer. "+step.Text

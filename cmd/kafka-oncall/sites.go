@@ -56,7 +56,7 @@ func openSite(c clusterConfig, registry prometheus.Registerer, log *slog.Logger,
 		return nil, err
 	}
 	r.Watcher, err = collect.NewWatcher(collect.WatcherConfig{
-		Cluster: c.Name, Interval: c.Watch.Interval, FullInterval: c.Watch.Full, Registerer: registry, Now: now,
+		Cluster: c.Name, Interval: c.Watch.Interval, FullInterval: c.Watch.Full, Groups: c.Groups, Registerer: registry, Now: now,
 	}, r.Kafka, log)
 	if err != nil {
 		r.Kafka.Close()

@@ -108,6 +108,19 @@ tests:
             exp_annotations:
               summary: "Group orders stands still in a partition"
               description: "Its consumers are alive, records wait, and the offset hasn't moved for 7m 0s."
+  - name: a group that falls behind fires, one with a steady delay does not
+    interval: 1m
+    input_series:
+      - {series: 'kafka_oncall_group_unwell{cluster="c1",group="orders",sign="behind",urgency="today"}', values: '1x15'}
+      - {series: 'kafka_oncall_group_unwell{cluster="c1",group="retry",sign="behind",urgency="can-wait"}', values: '1x15'}
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: KafkaGroupLagGrows
+        exp_alerts:
+          - exp_labels: {cluster: c1, group: orders, severity: warning}
+            exp_annotations:
+              summary: "Group orders falls behind"
+              description: "It is minutes behind and not catching up, or past its max_lag."
   - name: the bot is down
     interval: 1m
     input_series:

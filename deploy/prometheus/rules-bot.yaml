@@ -110,12 +110,19 @@ groups:
           summary: "Nobody reads for group {{ $labels.group }}"
           description: "{{ $value | humanize }} records wait, and the group has had no member for 10 min."
       - alert: KafkaGroupStandsStill
-        # Sinks commit with each file or checkpoint: raise 300 above their interval.
+        # For a sink that commits less often than twice an hour, set its max_lag.
         expr: max by (cluster, group) (kafka_oncall_group_still_seconds) > 300
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} stands still in a partition"
           description: "Its consumers are alive, records wait, and the offset hasn't moved for {{ $value | humanizeDuration }}."
+      - alert: KafkaGroupLagGrows
+        expr: max by (cluster, group) (kafka_oncall_group_unwell{sign="behind", urgency!="can-wait"})
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} falls behind"
+          description: "It is minutes behind and not catching up, or past its max_lag."
   - name: kafka-oncall-self
     rules:
       - alert: KafkaOncallDown

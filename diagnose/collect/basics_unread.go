@@ -15,9 +15,6 @@ const (
 	// maxUnread is the number of groups that are told in detail, besides the one
 	// that was asked about.
 	maxUnread = 5
-	// retiredAfter is the time without a reader after which a group is taken for
-	// retired: it is counted and not told, unless somebody asks about it.
-	retiredAfter = 24 * time.Hour
 	// stayBytes bounds what is read of the offsets topic to find a group's last
 	// member.
 	stayBytes = 4 << 20
@@ -130,17 +127,6 @@ func (u unreadGroup) stopped() time.Time {
 }
 
 func (u unreadGroup) retired(now time.Time) bool { return now.Sub(u.stopped()) >= retiredAfter }
-
-// first sorts what is true before what is not.
-func first(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
-}
 
 func compareUnread(a, b unreadGroup) int {
 	return cmp.Or(first(a.asked, b.asked), first(!a.Assigns, !b.Assigns), b.stopped().Compare(a.stopped()), cmp.Compare(a.Group, b.Group))

@@ -29,6 +29,7 @@ type collection struct {
 	watcher  diagnose.Watcher
 	logs     lokiResult
 	scan     scanResult
+	survey   diagnose.Survey
 	groups   []diagnose.Group
 	ends     *logEnds // nil = the groups' partitions were not read
 	basics   basicsResult
@@ -76,10 +77,19 @@ func (c *collection) run(outer context.Context) {
 
 	c.sweep = groups.wait(outer)
 	unread := c.beginUnread(ctx)
-	c.scan = scan.wait(outer)
-	chosen := c.choose()
+	var chosen choice
+	var ends section[*logEnds]
+	if c.surveys() {
+		all := c.listSurveyed()
+		c.ends = c.beginProgress(ctx, c.withOffsets(slices.Clone(all))).wait(outer)
+		c.scan = scan.wait(outer)
+		chosen, ends = c.chooseSuspects(all), never(c.ends)
+	} else {
+		c.scan = scan.wait(outer)
+		chosen = c.choose()
+		ends = c.beginProgress(ctx, c.withOffsets(append(targetGroup(c.q), chosen.withHistory...)))
+	}
 	more := c.beginHistories(ctx, chosen.withHistory)
-	ends := c.beginProgress(ctx, c.withOffsets(append(targetGroup(c.q), chosen.withHistory...)))
 	histories := target.wait(outer)
 	for id, h := range more.wait(outer) {
 		histories[id] = h
@@ -87,6 +97,7 @@ func (c *collection) run(outer context.Context) {
 	c.ends = ends.wait(outer)
 	noGroups := func(f failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
 	c.groups = begin(c.r, "chosen groups", noGroups, func() []diagnose.Group { return c.buildGroups(ctx, chosen, histories) }).wait(outer)
+	c.keepWorst()
 	clients := c.beginClients(ctx)
 	exported := c.beginExported(ctx)
 	locks := c.beginLocks(ctx)
@@ -224,7 +235,7 @@ func targetGroup(q question) []string {
 	return []string{q.Target.Group}
 }
 
-// beginHistories reads the logs of at most maxScanGroups groups.
+// beginHistories reads the logs of groups.
 func (c *collection) beginHistories(ctx context.Context, ids []string) section[map[string]groupLog] {
 	if len(ids) == 0 || c.kafkaDown() {
 		return never(map[string]groupLog{})
@@ -237,11 +248,7 @@ func (c *collection) beginHistories(ctx context.Context, ids []string) section[m
 		return out
 	}
 	return begin(c.r, "offsets topic", fail, func() map[string]groupLog {
-		out := map[string]groupLog{}
-		for _, id := range ids {
-			out[id] = c.r.cfg.Kafka.readHistory(ctx, c.topo, id, c.q.sp, c.now)
-		}
-		return out
+		return c.r.cfg.Kafka.readHistories(ctx, c.topo, ids, c.q.sp, c.now)
 	})
 }
 
@@ -256,7 +263,7 @@ func (c *collection) beginScan(ctx context.Context) section[scanResult] {
 	if w := c.r.cfg.Watcher; w != nil {
 		seen, covered = w.suspects(c.q.Target.Broker, c.q.sp)
 	}
-	if covered || len(seen) >= maxScanGroups || c.kafkaDown() {
+	if covered || len(seen) >= maxScanGroups && c.q.Trigger != nil || c.kafkaDown() {
 		return never(scanResult{reading: c.watcher.Reading, suspects: seen})
 	}
 	fail := func(f failure) scanResult {

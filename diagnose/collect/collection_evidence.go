@@ -18,6 +18,7 @@ func (c *collection) evidence() diagnose.Evidence {
 		Brokers:        c.brokers(),
 		GroupsReading:  c.groupsReading(),
 		Groups:         c.groups,
+		Survey:         c.survey,
 		Exported:       c.exported,
 		Watcher:        c.watcher,
 		ClientsReading: c.clients.reading,

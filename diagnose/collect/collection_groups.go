@@ -91,6 +91,7 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 	out := make([]diagnose.Group, 0, len(ch.ids))
 	for _, id := range ch.ids {
 		g := c.buildGroup(ctx, id)
+		g.MaxLagSeconds = int(c.r.cfg.Groups.match(id).MaxLag.Seconds())
 		why := skipped("the group's partitions were not asked about")
 		g.Progress = diagnose.Progress{Reading: why, TransactionsReading: why, QuotasReading: why}
 		h, read := histories[id]
@@ -287,5 +288,24 @@ func (c *collection) addProgress(g *diagnose.Group, log groupLog) {
 func (c *collection) withOffsets(ids []string) []string {
 	return slices.DeleteFunc(ids, func(id string) bool {
 		return c.sweep.sweep != nil && c.sweep.groups[id] != nil && c.sweep.groups[id].protocol == protocolShare
+	})
+}
+
+// beginProgress asks the leaders about every partition of the groups.
+func (c *collection) beginProgress(ctx context.Context, ids []string) section[*logEnds] {
+	var looks []*groupLook
+	if c.sweep.sweep != nil && !c.q.past {
+		for _, id := range ids {
+			if g := c.sweep.groups[id]; g != nil && g.lagReading.Usable() {
+				looks = append(looks, g)
+			}
+		}
+	}
+	if len(looks) == 0 {
+		return never[*logEnds](nil)
+	}
+	none := func(failure) *logEnds { return nil }
+	return begin(c.r, "partitions of the groups", none, func() *logEnds {
+		return c.r.cfg.Kafka.readEnds(ctx, c.topo, looks, c.r.cfg.Watcher.endHistory(), c.now())
 	})
 }

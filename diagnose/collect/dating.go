@@ -13,6 +13,10 @@ import (
 // How old the records are that nobody has read yet: the index of the logs tells, and no
 // record is read. Each request asks a leader about all partitions at once.
 
+// retiredAfter is the time without a reader after which a group is counted and not told,
+// unless somebody asks about it or about all groups.
+const retiredAfter = 24 * time.Hour
+
 // ages are the moments at which the logs of groups without members are looked up.
 var ages = []time.Duration{10 * time.Minute, 2 * time.Hour, retiredAfter}
 

@@ -3,6 +3,9 @@ package collect
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -19,44 +22,70 @@ type groupLog struct {
 	// since is the moment from which every commit is in the trail; zero when the topic
 	// was not read.
 	since time.Time
+	// windowFrom is where the judged window begins.
+	windowFrom time.Time
 }
 
-// readHistory reads the log of one group, back to its last membership record
-// before the window; of a KIP-848 group to its last epoch before that, and to
-// the join of those it lost.
-func (k *Kafka) readHistory(ctx context.Context, topo *topology, group string, sp span, now func() time.Time) groupLog {
-	start := now()
-	h := k.history(ctx, topo, group, sp, now)
-	h.Reading = took(h.Reading, start, now())
-	return h
-}
-
-func (k *Kafka) history(ctx context.Context, topo *topology, group string, sp span, now func() time.Time) groupLog {
-	h := groupLog{GroupHistory: diagnose.GroupHistory{OffsetsPartition: -1}}
-	partition, leader, ok := offsetsPartition(topo, group)
-	if !ok {
-		h.Reading = k.offsetsHidden(ctx, now)
-		return h
+// readHistories reads the logs of groups, each partition of the offsets topic once.
+func (k *Kafka) readHistories(ctx context.Context, topo *topology, groups []string, sp span, now func() time.Time) map[string]groupLog {
+	out := map[string]groupLog{}
+	byPartition := map[int32][]string{}
+	hidden := sync.OnceValue(func() diagnose.Reading { return k.offsetsHidden(ctx, now) })
+	for _, id := range groups {
+		if partition, _, ok := offsetsPartition(topo, id); ok {
+			byPartition[partition] = append(byPartition[partition], id)
+		} else {
+			out[id] = groupLog{GroupHistory: diagnose.GroupHistory{Reading: hidden(), OffsetsPartition: -1}}
+		}
 	}
-	d := offsets.NewDecoder(group)
+	var mu sync.Mutex
+	var wg together
+	slots := make(chan struct{}, scanAtOnce)
+	for _, ids := range byPartition {
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			logs := k.readOffsetsPartition(ctx, topo, ids, sp, now)
+			mu.Lock()
+			defer mu.Unlock()
+			maps.Copy(out, logs)
+		})
+	}
+	wg.Wait()
+	return out
+}
+
+// readOffsetsPartition reads the logs of groups that share a partition, back to their last
+// membership record before the window; of a KIP-848 group to its last epoch before that,
+// and to the join of those it lost.
+func (k *Kafka) readOffsetsPartition(ctx context.Context, topo *topology, groups []string, sp span, now func() time.Time) map[string]groupLog {
+	start := now()
+	partition, leader, _ := offsetsPartition(topo, groups[0])
+	d := offsets.NewDecoder(groups...)
 	d.NameTopics(topo.names)
 	d.FollowCommits()
 	t := &tail{
 		k: k, topo: topo, partition: partition, leader: leader, d: d, maxBytes: tailBytes,
 		from: sp.from.Add(-historyMargin), to: sp.to,
-		needMore: func() bool { return !d.Baseline(group, sp.from) || d.UnknownLost(group, sp.from) > 0 },
+		needMore: func() bool {
+			return slices.ContainsFunc(groups, func(id string) bool { return !d.Baseline(id, sp.from) || d.UnknownLost(id, sp.from) > 0 })
+		},
 	}
 	err := t.read(ctx)
-	h.GroupHistory, h.trail = d.History(group, sp.from), d.Trail(group)
-	h.OffsetsPartition = partition
-	h.Reading = t.reading(group, h.GroupHistory, err, now())
-	if h.since = h.From; t.reached {
-		h.since = t.from // there was nothing older to read
+	out := map[string]groupLog{}
+	for _, id := range groups {
+		h := groupLog{GroupHistory: d.History(id, sp.from), trail: d.Trail(id), windowFrom: sp.from}
+		h.OffsetsPartition = partition
+		h.Reading = took(t.reading(id, h.GroupHistory, err, now()), start, now())
+		if h.since = h.From; t.reached {
+			h.since = t.from // there was nothing older to read
+		}
+		if h.Reading.OK() {
+			h.Reading.Status, h.Reading.Error = t.openEnds(id, sp)
+		}
+		out[id] = h
 	}
-	if h.Reading.OK() {
-		h.Reading.Status, h.Reading.Error = t.openEnds(group, sp)
-	}
-	return h
+	return out
 }
 
 // openEnds says what a history that was read whole still lacks: records of

@@ -25,7 +25,7 @@ func (f *fakeKafka) topology() *topology {
 
 func (f *fakeKafka) history(group string, sp span) diagnose.GroupHistory {
 	f.t.Helper()
-	return f.k.readHistory(f.ctx(), f.topology(), group, sp, clock(nil)).GroupHistory
+	return f.k.readHistories(f.ctx(), f.topology(), []string{group}, sp, clock(nil))[group].GroupHistory
 }
 
 func generations(h diagnose.GroupHistory) []int32 {

@@ -43,6 +43,7 @@ func (k *Kafka) readLag(ctx context.Context, s *sweep, now func() time.Time) {
 	}
 	s.requests += len(byLeader)
 	ends := k.endOffsets(ctx, byLeader, failed)
+	s.ends = ends
 	at := now()
 	for _, g := range s.groups {
 		g.countLag(ends, at)

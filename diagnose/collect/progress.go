@@ -31,10 +31,17 @@ var moments = []time.Duration{10 * time.Minute, 2*time.Minute + 10*time.Second}
 // logEnds is what the leaders say about partitions.
 type logEnds struct {
 	// of are the groups whose partitions were asked about.
-	of          map[string]bool
-	end, stable map[diagnose.TopicPartition]int64
-	// first are the first records.
-	first map[diagnose.TopicPartition]mark
+	of map[string]bool
+	// late are those of them that their lag alone doesn't clear.
+	late                map[string]bool
+	starts, end, stable map[diagnose.TopicPartition]int64
+	// watched are earlier ends as the watcher read them, rechecks later ones. readAt is the
+	// machine's time of the first read.
+	watched  endHistory
+	rechecks map[diagnose.TopicPartition]diagnose.Recheck
+	readAt   time.Time
+	// misdated are the topics whose timestamps don't tell when records came.
+	misdated map[string]bool
 	// before are the ends at each of the moments.
 	before []map[diagnose.TopicPartition]mark
 	// oldest dates the first unread records.
@@ -55,25 +62,9 @@ type groupPartition struct {
 	diagnose.TopicPartition
 }
 
-// beginProgress asks the leaders about every partition of the groups.
-func (c *collection) beginProgress(ctx context.Context, ids []string) section[*logEnds] {
-	var looks []*groupLook
-	if c.sweep.sweep != nil && !c.q.past {
-		for _, id := range ids {
-			if g := c.sweep.groups[id]; g != nil && g.lagReading.Usable() {
-				looks = append(looks, g)
-			}
-		}
-	}
-	if len(looks) == 0 {
-		return never[*logEnds](nil)
-	}
-	none := func(failure) *logEnds { return nil }
-	return begin(c.r, "partitions of the groups", none, func() *logEnds { return c.r.cfg.Kafka.readEnds(ctx, c.topo, looks, c.now()) })
-}
-
-func (k *Kafka) readEnds(ctx context.Context, topo *topology, looks []*groupLook, now time.Time) *logEnds {
+func (k *Kafka) readEnds(ctx context.Context, topo *topology, looks []*groupLook, watched endHistory, now time.Time) *logEnds {
 	e := &logEnds{
+		late: map[string]bool{}, watched: watched, rechecks: map[diagnose.TopicPartition]diagnose.Recheck{}, readAt: time.Now().Add(-now.Sub(looks[0].lag.At)),
 		of: map[string]bool{}, failed: map[int32]failure{}, oldest: map[groupPartition]time.Time{}, at: now,
 		end: map[diagnose.TopicPartition]int64{}, before: make([]map[diagnose.TopicPartition]mark, len(moments)),
 		transactionReading: diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now, Source: srcTransactions, Error: "no transaction holds the group back"},
@@ -102,8 +93,8 @@ func (k *Kafka) readEnds(ctx context.Context, topo *topology, looks []*groupLook
 			return k.c.ListOffsets(ctx, b, of, t)
 		}
 	}
-	// The first record since 1970 is the first of the log, and comes with its time.
-	wg.Go(func() { e.first = k.ask(ctx, parts, e.failed, &mu, at(0)) })
+	wg.Go(func() { e.starts = offsetsOnly(k.ask(ctx, parts, e.failed, &mu, at(readkafka.AtStart))) })
+	wg.Go(func() { e.misdated = topicsWithRecord(k.marksAt(ctx, parts, now.Add(clockSlack))) })
 	wg.Go(func() { e.stable = offsetsOnly(k.ask(ctx, parts, e.failed, &mu, k.c.StableEnds)) })
 	for i, age := range moments {
 		wg.Go(func() { e.before[i] = k.marksAt(ctx, parts, now.Add(-age)) })
@@ -112,29 +103,35 @@ func (k *Kafka) readEnds(ctx context.Context, topo *topology, looks []*groupLook
 	wg.Go(func() { ends = offsetsOnly(k.ask(ctx, byLeader(topo, unknown), e.failed, &mu, at(readkafka.AtEnd))) })
 	wg.Wait()
 	maps.Copy(e.end, ends)
-	if e.late(topo, looks) {
-		k.readReasons(ctx, topo, e, looks, parts)
+	looks, all = slices.DeleteFunc(slices.Clone(looks), func(g *groupLook) bool { return !e.isLate(topo, g) }), nil
+	for _, g := range looks {
+		e.late[g.id] = true
+		all = append(all, g.partitions(topo)...)
+	}
+	if len(looks) > 0 {
+		k.readReasons(ctx, topo, e, looks, byLeader(topo, all))
 	}
 	return e
 }
 
-// late says that the group is behind by more than what is written in a minute. Most groups
-// are not: of them no more is asked.
-func (e *logEnds) late(topo *topology, looks []*groupLook) bool {
-	return slices.ContainsFunc(looks, func(g *groupLook) bool {
-		at := g.committedOffsets()
-		return slices.ContainsFunc(g.partitions(topo), func(tp diagnose.TopicPartition) bool {
-			end, before := known(e.end, tp), e.endAt(len(moments)-1, tp)
-			minute := int64(float64(end-before) / moments[len(moments)-1].Minutes())
-			return before >= 0 && end-max(at(tp), e.start(tp)) > minute
-		})
+// isLate says that the group may be behind by more than a transaction's marker and what is
+// written in a minute. Most groups are not: of them no more is asked.
+func (e *logEnds) isLate(topo *topology, g *groupLook) bool {
+	at := g.committedOffsets()
+	return slices.ContainsFunc(g.partitions(topo), func(tp diagnose.TopicPartition) bool {
+		end, minute := known(e.end, tp), int64(0)
+		if before := e.endAt(len(moments)-1, tp); before >= 0 && !e.misdated[tp.Topic] {
+			minute = int64(float64(end-before) / moments[len(moments)-1].Minutes())
+		}
+		return end-max(at(tp), e.start(tp)) > max(1, minute) || at(tp) >= 0 && at(tp) < e.start(tp)
 	})
 }
 
 // readReasons finds out how late a group is, and what may hold it.
 func (k *Kafka) readReasons(ctx context.Context, topo *topology, e *logEnds, looks []*groupLook, parts map[int32]map[string][]int32) {
 	var wg together
-	wg.Go(func() { k.dateUnread(ctx, topo, e, looks) })
+	wg.Go(func() { k.dateUnread(ctx, topo, e, looks, parts) })
+	wg.Go(func() { k.recheckEnds(ctx, topo, e, looks) })
 	wg.Go(func() { k.readTransactions(ctx, topo, e) })
 	wg.Go(func() { e.topics = k.readRetention(ctx, topo, parts) })
 	wg.Go(func() { e.quotas, e.quotaReading = k.readQuotas(ctx, topo, looks, e.at) })
@@ -231,15 +228,7 @@ func offsetsOnly(in map[diagnose.TopicPartition]mark) map[diagnose.TopicPartitio
 
 // start is the first offset of a partition's log, -1 when unknown.
 func (e *logEnds) start(tp diagnose.TopicPartition) int64 {
-	m, read := e.first[tp]
-	switch {
-	case !read:
-		return -1
-	case m.offset < 0:
-		return known(e.end, tp) // nothing is there
-	default:
-		return m.offset
-	}
+	return known(e.starts, tp)
 }
 
 // endAt is the end of a partition's log at one of the moments, -1 when unknown.
@@ -257,18 +246,23 @@ func (e *logEnds) endAt(i int, tp diagnose.TopicPartition) int64 {
 }
 
 // dateUnread dates the oldest unread record of each partition of the groups.
-func (k *Kafka) dateUnread(ctx context.Context, topo *topology, e *logEnds, looks []*groupLook) {
+func (k *Kafka) dateUnread(ctx context.Context, topo *topology, e *logEnds, looks []*groupLook, parts map[int32]map[string][]int32) {
+	// Old records may lie in remote storage, and the answer can do without their age.
+	ctx, cancel := halfOf(ctx)
+	defer cancel()
+	// The first record since 1970 is the first of the log, and comes with its time.
+	first := k.marksAt(ctx, parts, time.UnixMilli(0))
 	var open []*unread
 	for _, g := range looks {
 		at := g.committedOffsets()
 		for _, tp := range g.partitions(topo) {
 			end, known := e.end[tp]
 			offset := max(e.start(tp), at(tp))
-			if !known || end <= offset {
+			if undated := first[tp].offset < 0; !known || end <= offset || undated {
 				continue
 			}
 			u := &unread{groupPartition: groupPartition{g.id, tp}, offset: offset, to: mark{end, e.at}}
-			u.learn(e.first[tp], time.Time{})
+			u.learn(first[tp], time.Time{})
 			for i, age := range moments {
 				u.learn(e.before[i][tp], e.at.Add(-age))
 			}
@@ -301,12 +295,7 @@ func (e *logEnds) progress(topo *topology, g *groupLook, log groupLog) diagnose.
 		Reading: ok(srcProgress, e.at), Since: log.since,
 		TransactionsReading: e.transactionReading, QuotasReading: e.quotaReading, Quotas: e.quotas,
 	}
-	owners := map[diagnose.TopicPartition]string{}
-	for _, m := range g.snapshot.Members {
-		for _, tp := range m.Partitions {
-			owners[tp] = m.ID
-		}
-	}
+	owners := findOwners(g.snapshot)
 	committed := g.committedOffsets()
 	all := g.partitions(topo)
 	unknown := 0
@@ -347,6 +336,16 @@ func (e *logEnds) progress(topo *topology, g *groupLook, log groupLog) diagnose.
 	return p
 }
 
+func findOwners(s diagnose.GroupSnapshot) map[diagnose.TopicPartition]string {
+	owners := map[diagnose.TopicPartition]string{}
+	for _, m := range s.Members {
+		for _, tp := range m.Partitions {
+			owners[tp] = m.ID
+		}
+	}
+	return owners
+}
+
 func known(of map[diagnose.TopicPartition]int64, tp diagnose.TopicPartition) int64 {
 	if o, ok := of[tp]; ok {
 		return o
@@ -357,11 +356,15 @@ func known(of map[diagnose.TopicPartition]int64, tp diagnose.TopicPartition) int
 // walk fills in how a partition and its group moved.
 func (e *logEnds) walk(x *diagnose.PartitionProgress, log groupLog) {
 	steps := log.trail[x.TopicPartition]
+	x.Ends, x.Misdated, x.Recheck = e.watched.samples(x.TopicPartition, e.at), e.misdated[x.Topic], e.rechecks[x.TopicPartition]
+	x.EndsObserved, x.Jump = x.Ends != nil, findJump(steps, log.Records, log.windowFrom)
 	for i, age := range moments {
-		at := e.at.Add(-age)
-		if end := e.endAt(i, x.TopicPartition); end >= 0 {
-			x.Ends = append(x.Ends, diagnose.Sample{T: at, V: float64(end)})
+		if end := e.endAt(i, x.TopicPartition); end >= 0 && !x.EndsObserved {
+			x.Ends = append(x.Ends, diagnose.Sample{T: e.at.Add(-age), V: float64(end)})
 		}
+	}
+	for _, end := range x.Ends {
+		at := end.T
 		if log.since.IsZero() || log.since.After(at) || x.Committed < 0 {
 			continue
 		}
@@ -428,7 +431,7 @@ func lagBefore(p diagnose.Progress) []diagnose.LagPoint {
 			}
 			end, e := valueAt(x.Ends, at)
 			committed, c := valueAt(x.Commits, at)
-			if !e || !c || end < committed {
+			if !e || !c || end < committed || x.Misdated {
 				whole = false
 				break
 			}
@@ -449,4 +452,15 @@ func valueAt(s []diagnose.Sample, at time.Time) (int64, bool) {
 		return 0, false
 	}
 	return int64(s[i].V), true
+}
+
+// first sorts what is true before what is not.
+func first(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
 }

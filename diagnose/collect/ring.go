@@ -22,6 +22,8 @@ type groupRing struct {
 	lagRead diagnose.Reading
 	// rests are the partitions that were behind at the last look, sorted.
 	rests []rest
+	// health is as of the last look at its lag; nil for a group that keeps up.
+	health *diagnose.Health
 	// read is the last sign of a reader: a member, or a commit that moved.
 	read time.Time
 	// missed counts complete lists in a row without the group; missedAt is the

@@ -28,6 +28,8 @@ type RunnerConfig struct {
 	Window time.Duration
 	// Budget is the time for one collection; default 10 s.
 	Budget time.Duration
+	// Groups say which groups are ignored, and how far behind they may be.
+	Groups GroupPolicies
 	// Now is the clock; default time.Now.
 	Now func() time.Time
 }

@@ -273,7 +273,7 @@ func TestCollectScansACoordinator(t *testing.T) {
 		time.Sleep(11 * time.Minute)
 		victim.Close()
 		time.Sleep(2 * time.Minute)
-		e = f.collect(f.runner(nil, w), diagnose.Request{Scan: true})
+		e = f.collect(f.runner(nil, w), diagnose.Request{Scan: true, Trigger: &diagnose.Trigger{AlertName: "KafkaUnknownMember"}})
 		if len(e.Groups) != 1 || e.Groups[0].ID != "orders" || len(e.Watcher.Losses) != 1 || len(e.Groups[0].Snapshots) < 3 {
 			t.Errorf("groups %+v, watcher %+v", e.Groups, e.Watcher)
 		}

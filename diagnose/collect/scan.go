@@ -2,6 +2,8 @@ package collect
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"sort"
 	"sync"
 	"time"
@@ -19,6 +21,8 @@ const (
 	// takes up to three times fetchBytes of memory.
 	scanAtOnce = 3
 )
+
+var errScanCut = fmt.Errorf("the last %d MB of a partition don't cover the window", scanBytes>>20)
 
 // suspect is a group that lost members, or whose membership changed in a way
 // that cannot be told.
@@ -60,7 +64,9 @@ func (k *Kafka) scanOffsets(ctx context.Context, topo *topology, broker *int32, 
 			mu.Lock()
 			defer mu.Unlock()
 			out.suspects = append(out.suspects, found...)
-			if err != nil {
+			if errors.Is(err, errScanCut) {
+				failed[part.leader] = failure{status: diagnose.StatusPartial, text: err.Error()}
+			} else if err != nil {
 				failed[part.leader] = kafkaFailure(err, needOffsets)
 			}
 			looked = looked || read
@@ -103,6 +109,9 @@ func (k *Kafka) scanPartition(ctx context.Context, topo *topology, partition, le
 		needMore: func() bool { return len(changedWithoutBaseline(d, sp)) > 0 },
 	}
 	err := t.read(ctx)
+	if err == nil && !t.reached {
+		err = errScanCut
+	}
 	var out []suspect
 	for _, g := range d.Groups() {
 		h := d.History(g, sp.from)

@@ -64,6 +64,8 @@ type sweep struct {
 	topo               *topology
 	brokers            []brokerSweep // by id
 	groups             map[string]*groupLook
+	// ends are those of the partitions that groups commit to; nil where lag was not read.
+	ends map[diagnose.TopicPartition]int64
 	// requests is the number of requests that it took, retries left out.
 	requests int
 }

@@ -33,6 +33,8 @@ type WatcherConfig struct {
 	Keep time.Duration
 	// MaxGroups bounds the groups that are kept; default 50,000.
 	MaxGroups int
+	// Groups say which groups are ignored, and how far behind they may be.
+	Groups GroupPolicies
 	// Registerer takes the metrics; nil = none are exported.
 	Registerer prometheus.Registerer
 	// Now is the clock; default time.Now.
@@ -117,6 +119,7 @@ type Watcher struct {
 	groups        map[string]*groupRing
 	losses        []diagnose.Loss
 	spells        spells
+	ends          endHistory
 	failed        map[int32]diagnose.Reading // brokers that did not list
 	overflow      int                        // groups beyond MaxGroups
 	shortened     time.Time                  // memory was cut to this moment
@@ -241,6 +244,7 @@ func (w *Watcher) apply(s *sweep) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.lastTopo = s.topo
+	w.ends = w.ends.add(s.ends, now)
 	w.meet(s, now)
 	complete := w.noteBrokers(s, now)
 	ids := make([]string, 0, len(s.groups))
@@ -325,9 +329,11 @@ func (w *Watcher) applyGroup(g *groupLook) bool {
 		w.change(r, g.snapshot)
 	}
 	if g.lagReading.Known() != diagnose.StatusSkipped {
+		before := r.lag.last
 		r.addLag(g.lag, g.lagReading)
 		if g.lagReading.Usable() {
 			r.addRests(g.commits, g.lag.At)
+			r.health = w.measureHealth(r, g, before)
 			tp, span := r.stillest(g.lag.At)
 			w.spells.still(w.spellOf(r), tp, span, g.lag.At)
 		}

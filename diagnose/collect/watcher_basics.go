@@ -259,7 +259,7 @@ func (w *Watcher) dateUnread(ctx context.Context, s *sweep) {
 // group and for readers that never join.
 func (r *groupRing) waiting(now time.Time) int64 {
 	last := r.last()
-	if last == nil || last.State != "Empty" || len(last.Members) > 0 || r.lag.n == 0 || now.Sub(r.read) >= retiredAfter ||
+	if last == nil || last.State != "Empty" || len(last.Members) > 0 || r.lag.n == 0 || r.excused() || now.Sub(r.read) >= retiredAfter ||
 		r.protocol != "consumer" && r.protocolType == "" {
 		return 0
 	}
@@ -271,7 +271,7 @@ type basicsMetrics struct {
 	w *Watcher
 
 	reachable, broker, leaderless, under, belowMin, controller, late *prometheus.Desc
-	total, usable, failed, unread, still                             *prometheus.Desc
+	total, usable, failed, unread, still, unwell                     *prometheus.Desc
 }
 
 func newBasicsMetrics(w *Watcher) *basicsMetrics {
@@ -291,6 +291,7 @@ func newBasicsMetrics(w *Watcher) *basicsMetrics {
 		usable:     desc("disk_usable_bytes", "Free bytes of the file system of a log directory (Kafka 3.3 and later).", "broker", "dir"),
 		failed:     desc("disk_failed", "1 for a log directory that the broker gave up after an I/O error.", "broker", "dir"),
 		unread:     desc("group_unread_records", "Records that wait for a group without members. Only groups that somebody read within a day, the 100 with most.", "group"),
+		unwell:     desc("group_unwell", "1 for a group that is unwell by its lag, with its worst sign. The 100 most urgent.", "group", "sign", "urgency"),
 		still:      desc("group_still_seconds", "For how long the slowest partition of a group with members has not moved while records wait. Only where it is longer than two looks at the lag, the 100 longest.", "group"),
 	}
 }
@@ -298,7 +299,7 @@ func newBasicsMetrics(w *Watcher) *basicsMetrics {
 // Describe implements prometheus.Collector.
 func (m *basicsMetrics) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		m.reachable, m.broker, m.leaderless, m.under, m.belowMin, m.controller, m.late, m.total, m.usable, m.failed, m.unread, m.still,
+		m.reachable, m.broker, m.leaderless, m.under, m.belowMin, m.controller, m.late, m.total, m.usable, m.failed, m.unread, m.still, m.unwell,
 	} {
 		ch <- d
 	}
@@ -349,6 +350,7 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 	}
 	m.collectUnread(gauge)
 	m.collectStill(gauge)
+	m.collectUnwell(gauge)
 }
 
 func (m *basicsMetrics) collectUnread(gauge func(*prometheus.Desc, float64, ...string)) {

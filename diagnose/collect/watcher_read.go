@@ -146,3 +146,12 @@ func (w *Watcher) suspects(broker *int32, sp span) (found []suspect, covered boo
 	rank(found)
 	return found, !w.since.IsZero() && !w.since.After(sp.from) && w.reading(sp.to).OK()
 }
+
+func (w *Watcher) endHistory() endHistory {
+	if w == nil {
+		return nil
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.ends
+}

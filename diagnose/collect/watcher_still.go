@@ -59,7 +59,7 @@ func (r *groupRing) stillFor(now time.Time) time.Duration {
 // stillest is the partition that has stood still longest, and for how long.
 func (r *groupRing) stillest(now time.Time) (tp diagnose.TopicPartition, longest time.Duration) {
 	last := r.last()
-	if last == nil || len(last.Members) == 0 || r.missed > 0 {
+	if last == nil || len(last.Members) == 0 || r.missed > 0 || r.excused() {
 		return tp, 0
 	}
 	for _, x := range r.rests { // sorted, so that the same one is found each time
@@ -78,6 +78,10 @@ func (w *Watcher) stillSince(group string, tp diagnose.TopicPartition, offset in
 	if r == nil {
 		return time.Time{}, false
 	}
+	return r.restsSince(tp, offset)
+}
+
+func (r *groupRing) restsSince(tp diagnose.TopicPartition, offset int64) (time.Time, bool) {
 	i, known := slices.BinarySearchFunc(r.rests, tp, func(x rest, tp diagnose.TopicPartition) int { return comparePartitions(x.TopicPartition, tp) })
 	if !known || r.rests[i].offset != offset {
 		return time.Time{}, false

@@ -18,6 +18,32 @@ type Facts struct {
 	// Past is what the rules about brokers know of the groups' members; whoever works
 	// those out fills it in.
 	Past []GroupPast
+	// Health is what was measured before any rule ran, worst first.
+	Health []diagnose.Health
+}
+
+// HealthOf returns the health of a subject; unknown for one that was not measured.
+func (f *Facts) HealthOf(subject string) diagnose.Health {
+	if i := slices.IndexFunc(f.Health, func(h diagnose.Health) bool { return h.Subject == subject }); i >= 0 {
+		return f.Health[i]
+	}
+	return diagnose.Health{Subject: subject, State: diagnose.HealthUnknown, Urgency: diagnose.UrgencyUnknown}
+}
+
+// MeasuredHealthy says that a group was measured whole, and needs nobody.
+func (f *Facts) MeasuredHealthy(subject string) bool {
+	return f.MeasuredWhole(subject) && f.HealthOf(subject).Healthy()
+}
+
+// MeasuredWhole says that a group's own commits and membership were read for the whole
+// window. What its broker counts beyond them is about somebody else.
+func (f *Facts) MeasuredWhole(subject string) bool {
+	g := f.SubjectGroup(subject)
+	if g == nil || !g.Progress.OK() || !g.History.Usable() || g.Progress.Since.After(f.From()) {
+		return false
+	}
+	// A group that has only just begun to commit has shown no pace yet.
+	return slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return len(p.Commits) > 0 })
 }
 
 // New works the facts out. e must be sorted (see [Evidence.Sorted]).
@@ -192,6 +218,10 @@ type GroupPast struct {
 	Kept, Stormed bool
 	// Last is the member that was lost last, nil when none was.
 	Last *LastMember
+	// Silent counts the members that stopped committing well before they went, the last of
+	// them by SilentAt. A consumer that is closed commits until it leaves.
+	Silent   int
+	SilentAt time.Time
 }
 
 // LastMember is who went last, when at the latest, and how, in words.

@@ -24,7 +24,7 @@ func TestBasicFaultIsNeverQuiet(t *testing.T) {
 			evidencetest.Shift(&e.Basics, e.At)
 			fault.Put(&e.Basics)
 			d := Classify(e, diagnose.DefaultLimits())
-			if p := d.Primary().Class; !p.Decides() {
+			if p := d.Primary().Class; !p.Decides() && !isSign(d.Primary()) {
 				t.Errorf("%s with %s: %s", c.Name, name, p)
 			}
 			if !slices.ContainsFunc(d.Findings, func(f diagnose.Finding) bool { return f.Class == fault.Class }) {

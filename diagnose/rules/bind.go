@@ -6,15 +6,17 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/progress"
 )
 
 // declared is built once: declaring and sorting the rules costs a fifth of a diagnosis.
 var declared = sync.OnceValue(func() []facts.Rule { return declareRules(nil) })
 
 // allRules returns every rule in the catalogue's order, with the group rules bound to m.
+// The progress rules are made anew too: they remember the tables of one diagnosis.
 func allRules(m *groups.Membership) []facts.Rule {
 	rules := slices.Clone(declared())
-	for _, bound := range groups.Rules(m) {
+	for _, bound := range append(groups.Rules(m), progress.Rules()...) {
 		for i := range rules {
 			if rules[i].Class == bound.Class {
 				rules[i] = bound

@@ -18,7 +18,8 @@ import (
 
 // Classify names the causes. Same evidence and limits, same diagnosis.
 //
-// All rules run, since an incident may have two causes. What holds becomes a
+// Health is measured first and sets the least urgency. Then all rules run,
+// since an incident may have two causes. What holds becomes a
 // finding; symptoms that a finding explains are absorbed; the rest is ranked
 // (severity, then independent citations, then code, then subject). What was
 // excluded is listed with the observation, what could not be read with the
@@ -31,6 +32,12 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 		return classifyLogs(e)
 	}
 	f := groups.NewMembership(facts.New(&e, l))
+	return classifyWith(f, allRules(f))
+}
+
+// classifyWith lets the rules explain the health that f has measured.
+func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
+	e := f.Evidence
 	if o, absent := noSubject(f); absent {
 		return diagnose.Diagnosis{
 			Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: besideNoSubject(f, diagnose.NewFinding(diagnose.Undecided, o, nil)),
@@ -38,20 +45,19 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 			Connection: e.Cluster.Connection(),
 		}
 	}
-	rules := allRules(f)
 	t := judgeAll(f, rules)
 	findings := rank(absorb(f, rules, t.findings()))
 	odd := unexplained(symptoms(f), findings)
-	findings = append(findings, undecidedFindings(f, odd, t)...)
+	findings = explainSigns(f.Facts, rules, append(findings, undecidedFindings(f, odd, t)...))
 	wait, said := 0, []diagnose.Finding(nil)
 	if len(findings) == 0 {
 		findings, wait = closing(f, t)
-		said = heard(&e)
+		said = heard(e)
 	}
-	findings = slices.Concat(said, alertFirst(f, t, basicsFirst(f, t, findings)))
+	findings = slices.Concat(said, alertFirst(f, t, leadByHealth(f.Facts, basicsFirst(f, t, findings))))
 	return diagnose.Diagnosis{
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target,
-		Findings: findings, RuledOut: t.ruledOut(findings), BlindSpots: t.blindSpots(f, findings),
+		Health: f.Health, Survey: e.Survey, Findings: findings, RuledOut: t.ruledOut(findings), BlindSpots: t.blindSpots(f, findings),
 		NotJudged: []diagnose.Class{}, Blast: blast(f, findings[0]), Partitions: progress.Lines(f.Facts, findings[0]),
 		NextLookSeconds: cmp.Or(wait, nextLook(findings, t)), Connection: e.Cluster.Connection(),
 	}
@@ -165,6 +171,10 @@ func closing(f *groups.Membership, t tally) ([]diagnose.Finding, int) {
 	if f.Evidence.Trigger.Fires() {
 		return []diagnose.Finding{diagnose.NewFinding(diagnose.UnexplainedAlert, unexplainedAlert(f, t, o), nil)}, 0
 	}
+	if h := f.HealthOf(f.TargetSubject()); len(h.Signs) > 0 && h.Signs[0].State == diagnose.HealthUnknown {
+		o = describeSign(f.Facts, h.Subject, h.Signs[0])
+		return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, o, nil)}, o.NextLookSeconds
+	}
 	if o.Answer == diagnose.Yes {
 		return []diagnose.Finding{diagnose.NewFinding(diagnose.Quiet, o, nil)}, o.NextLookSeconds
 	}
@@ -247,13 +257,6 @@ func basicsFirst(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 			all[i].Aside, all[j].Urgency = true, diagnose.ActNow
 		}
 	}
-	for i := range all {
-		if g := f.SubjectGroup(all[i].Subject); all[i].Class == diagnose.RollingDeploy && g != nil {
-			if st, ok := facts.State(g); ok && len(st.Members) == 0 {
-				all[i].Urgency = diagnose.Today // nobody reads it now, whatever waits
-			}
-		}
-	}
 	all = rank(all)
 	odd := slices.ContainsFunc(all, func(f diagnose.Finding) bool { return !f.Class.Decides() })
 	if all[0].Aside && !odd && quiet(f, t).Answer == diagnose.Yes {
@@ -264,7 +267,7 @@ func basicsFirst(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 
 func fromMetricsAlone(all []diagnose.Finding) []diagnose.Finding {
 	out := slices.DeleteFunc(all, func(f diagnose.Finding) bool {
-		return f.Class != diagnose.KafkaUnreachable && (f.Confidence == diagnose.Provisional || !f.Class.Decides())
+		return f.Class != diagnose.KafkaUnreachable && (f.Confidence == diagnose.Provisional || !f.Class.Decides() && !isSign(f))
 	})
 	for i := range out {
 		if out[i].Class == diagnose.KafkaUnreachable {

@@ -24,7 +24,7 @@ func clientsGone(e diagnose.Evidence, left bool) diagnose.Evidence {
 		b.ConnectionsPeak = max(b.ConnectionsPeak, b.Demand.Connections)
 		b.Demand.Consumers, b.Demand.ByGroup, b.Demand.ByClient, b.Demand.ByHost = 0, nil, nil, nil
 		b.Demand.Connections = min(b.Demand.Connections, b.Demand.Followers+1)
-		b.Software = nil
+		b.Software, b.SoftwareGone = nil, slices.Concat(b.SoftwareGone, b.Software)
 		for sig, m := range b.Signals {
 			m.Series = slices.Clone(m.Series)
 			for k, s := range m.Series {
@@ -87,9 +87,10 @@ func TestVerdictsOutliveTheirClients(t *testing.T) {
 	for _, c := range evidencetest.Corpus(t) {
 		was := Classify(c.Ev, diagnose.DefaultLimits()).Primary()
 		group := strings.HasPrefix(was.Subject, "group ")
+		_, churns := was.Fact("short_lived")
 		seen, _ := was.Fact("errors")
 		waits := was.Confidence == diagnose.Provisional && (group || was.Class != diagnose.RestartBurst || seen.Number == 0)
-		if !was.Class.Decides() || was.Class == diagnose.CacheNearLimit || was.Class == diagnose.LagStableGroup || was.Family == diagnose.FamilyStandstill || waits {
+		if !was.Class.Decides() || was.Class == diagnose.CacheNearLimit || was.Class == diagnose.LagStableGroup || churns || was.Family == diagnose.FamilyStandstill || waits {
 			continue
 		}
 		// Java clients close their sessions; nobody closes those that were left behind.

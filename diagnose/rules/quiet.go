@@ -2,11 +2,13 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/progress"
@@ -68,16 +70,22 @@ func quiet(f *groups.Membership, t tally) diagnose.Outcome {
 		return diagnose.Outcome{Answer: diagnose.Unknown}
 	}
 	for _, b := range born {
-		b.qualify(&o)
 		shortest = min(shortest, f.At().Sub(b.at))
 	}
 	o.Summary = normalWords(looked, facts.Unique(watched), max(time.Minute, shortest.Round(time.Minute)), nobody)
+	if h := f.HealthOf(f.TargetSubject()); h.Healthy() && len(h.Signs) > 0 {
+		w := health.Describe(h.Subject, h.Signs[0], f.At())
+		o.Headline, o.Summary = w.Headline, w.Detail
+	}
+	for _, b := range born {
+		b.qualify(&o, f.MeasuredHealthy(facts.OfGroup(b.group)))
+	}
 	if onlyBrokers(f) {
 		o.Urgency = diagnose.UrgencyUnknown
 		o.Summary += " Ask about a group by name."
 	}
 	o.Summary += halfMoved(f)
-	if name, rests, left := progress.Resting(f.Facts); name != "" {
+	if name, rests, left := progress.Resting(f.Facts); name != "" && len(f.HealthOf(o.Subject).Signs) == 0 {
 		o.Provisional, o.NextLookSeconds = true, max(30, int(left.Seconds())+1)
 		o.Summary += fmt.Sprintf(" %s hasn't moved for %s, though.", name, say.Span(rests))
 		o.Decides = "whether " + name + " moves"
@@ -98,11 +106,14 @@ func quietGaps(f *groups.Membership, t tally) (missing []string, born []unseenSt
 		if v.Answer != diagnose.Unknown {
 			continue
 		}
+		if f.Evidence.Survey.Groups > 0 && f.SubjectGroup(v.Subject) != nil {
+			continue // the list of groups says how it is
+		}
 		if b, ok := newOrLost(f, v); ok {
 			born = append(born, b)
 			continue
 		}
-		if e, _ := diagnose.Lookup(v.rule.Class); e.Family == diagnose.FamilyBasics && v.rule.Class != diagnose.GroupWithoutMembers {
+		if e, _ := diagnose.Lookup(v.rule.Class); e.Family == diagnose.FamilyBasics && v.rule.Class != diagnose.GroupWithoutMembers || f.MeasuredHealthy(v.Subject) {
 			missing = append(missing, v.Because)
 			continue
 		}
@@ -112,7 +123,7 @@ func quietGaps(f *groups.Membership, t tally) (missing []string, born []unseenSt
 		missing = append(missing, v.Subject+" was not looked at")
 	}
 	for _, g := range f.GroupsAsked() {
-		if s := f.Stability(g); g.Protocol != "share" && !s.Known && !s.Changed && !f.SideShow(facts.OfGroup(g.ID)) {
+		if s := f.Stability(g); g.Protocol != "share" && !f.MeasuredHealthy(facts.OfGroup(g.ID)) && !s.Known && !s.Changed && !f.SideShow(facts.OfGroup(g.ID)) {
 			return nil, nil, &diagnose.Outcome{Answer: diagnose.Unknown, Subject: facts.OfGroup(g.ID), Blind: []diagnose.Need{diagnose.NeedWatcher, diagnose.NeedOffsets}, Because: s.How}
 		}
 	}
@@ -120,7 +131,7 @@ func quietGaps(f *groups.Membership, t tally) (missing []string, born []unseenSt
 		missing = append(missing, sessions.QuietMissing(b)...)
 	}
 	for _, g := range f.GroupsAsked() {
-		if b := f.Broker(g.Coordinator); g.Protocol != "share" && !f.SideShow(facts.OfGroup(g.ID)) && !f.Foreign() && !sessions.CallsVisible(b) {
+		if b := f.Broker(g.Coordinator); g.Protocol != "share" && !f.SideShow(facts.OfGroup(g.ID)) && !f.Foreign() && !sessions.CallsVisible(b) && !f.MeasuredHealthy(facts.OfGroup(g.ID)) {
 			o := groups.StrayUnseen("its coordinator")
 			o.Subject = facts.OfGroup(g.ID)
 			return nil, nil, &o
@@ -221,7 +232,7 @@ func inWhat(f *groups.Membership) string {
 // out: then none was looked into, and one that reads nothing can be among them.
 func onlyBrokers(f *groups.Membership) bool {
 	t := f.Evidence.Target
-	return t.Group == "" && t.Topic == "" && t.Broker == nil && len(f.GroupsAsked()) == 0
+	return t.Group == "" && t.Topic == "" && t.Broker == nil && len(f.GroupsAsked()) == 0 && f.Evidence.Survey.Groups == 0
 }
 
 // normalWords says what was looked at, and for how long. The basics are as they are
@@ -279,10 +290,11 @@ func newOrLost(f *groups.Membership, v verdict) (unseenStart, bool) {
 }
 
 // qualify takes the certainty from a quiet answer.
-func (b unseenStart) qualify(o *diagnose.Outcome) {
-	// A group that lost its offsets looks just like a new one, so the card must
-	// not say that nothing is wrong.
-	o.Headline, o.Urgency = b.group+" looks fine, if it is new", diagnose.UrgencyUnknown
+func (b unseenStart) qualify(o *diagnose.Outcome, healthy bool) {
+	// A group that lost its offsets looks just like a new one, so the card says so.
+	if !healthy {
+		o.Headline, o.Urgency = b.group+" looks fine, if it is new", diagnose.UrgencyUnknown
+	}
 	o.Summary += " Kafka knows it since " + say.Clock(b.at) + ". If it is older, it lost its offsets then."
 	o.Missing = append(o.Missing, fmt.Sprintf("what group %s was before %s: the offsets topic holds nothing older", b.group, say.Clock(b.at)))
 	if len(o.Alternatives) > 0 {
@@ -306,20 +318,10 @@ func quietWords(said []string) string {
 
 // groupNormal describes a group that has nothing wrong.
 func groupNormal(f *groups.Membership, g *diagnose.Group) (string, []diagnose.Citation) {
-	st, ok := facts.State(g)
-	if !ok {
-		return "Group " + g.ID + " has no state.", nil
-	}
-	words := fmt.Sprintf("Group %s: %s, %s", g.ID, st.State, say.Plural(len(st.Members), "member", "members"))
-	cites := []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), words, g.Reading)}
-	if s := f.Stability(g); s.Known && !s.Changed {
+	words, cites := citeGroup(g)
+	if s := f.Stability(g); s.Known && !s.Changed && len(cites) > 0 {
 		words += fmt.Sprintf(", nobody came or went in %s", say.Span(f.Window()))
-		cites = append(cites, s.By)
-	}
-	if n := len(g.Lag); n > 0 && g.LagReading.Usable() {
-		lag := "lag " + say.Plural(g.Lag[n-1].Total, "record", "records")
-		words += ", " + lag
-		cites = append(cites, facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), lag, g.LagReading))
+		cites = slices.Insert(cites, 1, s.By)
 	}
 	return words + ".", cites
 }

@@ -25,6 +25,7 @@ func undecidedRule() diagnose.Rule {
 			{Name: "absent", Unit: diagnose.UnitText, Meaning: "yes when what was asked about is not there", Optional: true},
 			{Name: "blind", Unit: diagnose.UnitText, Meaning: "yes when nothing odd was seen and too little could be read, else no"},
 			{Name: "certain", Unit: diagnose.UnitText, Meaning: "yes when the headline is true whatever the cause", Optional: true},
+			{Name: "sign", Unit: diagnose.UnitText, Meaning: "the sign of ill health that no cause explains: stalled, behind, …", Optional: true},
 			{Name: "lacks", Unit: diagnose.UnitText, Meaning: "what would make it certain and was not set up: prometheus, watcher, or time", Optional: true},
 			{Name: "unread", Unit: diagnose.UnitText, Meaning: "what could not be read, in words", Optional: true},
 			{Name: "hint", Unit: diagnose.UnitText, Meaning: "what makes it readable", Optional: true},

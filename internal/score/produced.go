@@ -48,6 +48,7 @@ var groupMarks = map[diagnose.Class][]string{
 	diagnose.LagStableGroup:     {},
 	diagnose.CrashLoop:          {"requests.leave_group"},
 	diagnose.OffsetOutOfRange:   {},
+	diagnose.OffsetRewound:      {},
 	diagnose.StuckPartition:     {},
 	diagnose.SlowBatch:          {},
 	diagnose.UnownedPartition:   {},

@@ -7,6 +7,17 @@ impact: >-
 conditions:
   library_has_static_members: not has(library) or library not in ["kafka-go", "kafkajs"]
 steps:
+  - id: find-short-lived-members
+    title: Find what starts short-lived consumers with the `group.id` {group}
+    safety: look
+    when: has(short_lived)
+    text: >-
+      Usual sources are a health check that subscribes, code that makes a consumer for each request, and a process that
+      crashes at its start. Give probes a `group.id` of their own, or let them use the admin client.
+    verify:
+      read: The group's generation.
+      shows: It stays the same.
+      wait: 10m
   - id: stop-the-scaling
     title: Look at what adds members to {group}
     safety: look

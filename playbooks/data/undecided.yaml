@@ -3,7 +3,7 @@ meaning: >-
   Causes that need different actions are left, or too little could be read to name one.
 impact: What it costs is clear only when the cause is.
 conditions:
-  causes_are_left: not has(absent) and (not has(blind) or blind == "no")
+  causes_are_left: not has(absent) and not has(sign) and (not has(blind) or blind == "no")
   more_could_be_read: not has(absent) and (not has(blind) or blind == "no") and basis != "logs"
   no_hint: has(unread) and not has(hint)
 steps:
@@ -63,6 +63,16 @@ steps:
     text: The evidence says what went wrong. Mend it, then ask again.
     avoid: *notyet
     verify: *readable
+  - id: follow-the-sign
+    title: Check {decides}
+    safety: look
+    when: has(sign)
+    text: Kafka shows the symptom; the cause shows there.
+    verify:
+      read: The same measurement again.
+      shows: It is back to normal, or its cause is named.
+      condition: not holds("undecided")
+      wait: 3m
   - id: get-what-decides
     title: Check {decides}
     safety: look

@@ -6,11 +6,24 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
+
+// Measure measures what was asked about, worst first.
+func Measure(f *facts.Facts) []diagnose.Health {
+	out := Cluster(f)
+	for _, g := range f.GroupsAsked() {
+		if !f.SideShow(facts.OfGroup(g.ID)) {
+			out = append(out, Group(f, g))
+		}
+	}
+	slices.SortStableFunc(out, func(a, b diagnose.Health) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
+	return out
+}
 
 // FromSigns sums up a subject's signs. Without any it is well only if it was read whole.
 func FromSigns(subject string, signs []diagnose.Sign, readWhole bool) diagnose.Health {
-	slices.SortStableFunc(signs, func(a, b diagnose.Sign) int { return CompareUrgency(a.Urgency, b.Urgency) })
+	slices.SortStableFunc(signs, func(a, b diagnose.Sign) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	h := diagnose.Health{Subject: subject, State: diagnose.Well, Urgency: diagnose.NothingToDo, Signs: signs}
 	if len(signs) > 0 {
 		h.State, h.Urgency = signs[0].State, signs[0].Urgency
@@ -19,15 +32,4 @@ func FromSigns(subject string, signs []diagnose.Sign, readWhole bool) diagnose.H
 		h.State, h.Urgency = diagnose.HealthUnknown, diagnose.UrgencyUnknown
 	}
 	return h
-}
-
-// CompareUrgency sorts the most urgent first.
-func CompareUrgency(a, b diagnose.Urgency) int {
-	switch {
-	case a.Exceeds(b):
-		return -1
-	case b.Exceeds(a):
-		return 1
-	}
-	return 0
 }

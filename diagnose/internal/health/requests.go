@@ -97,7 +97,7 @@ func FailingRequests(b *facts.Broker) []RequestFailure {
 		}
 	}
 	slices.SortStableFunc(out, func(x, y RequestFailure) int {
-		return cmp.Or(CompareUrgency(x.Urgency, y.Urgency), cmp.Compare(y.Count, x.Count))
+		return cmp.Or(diagnose.ByUrgency(x.Urgency, y.Urgency), cmp.Compare(y.Count, x.Count))
 	})
 	return out
 }

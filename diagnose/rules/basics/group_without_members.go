@@ -17,7 +17,7 @@ func groupWithoutMembersRule() facts.Rule {
 		Needs: []diagnose.Need{diagnose.NeedAdmin, diagnose.NeedLag},
 		Conditions: []string{
 			"the group has no members, and records wait behind its committed offsets",
-			"somebody asked about it; or its members left within the last day, and it is no job that comes and goes",
+			"it is no job between two runs, and its members left within 5 days; an alert about it or its max_lag ends these excuses",
 			"it had members: readers that assign their partitions themselves only commit",
 			"provisional for 2 min after the last member left: a deploy looks the same",
 		},
@@ -27,7 +27,7 @@ func groupWithoutMembersRule() facts.Rule {
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 		},
-	}, Judge: judgeGroupWithoutMembers}
+	}, Judge: judgeGroupWithoutMembers, Signs: []diagnose.SignKind{diagnose.SignUnread}}
 }
 
 const (
@@ -47,7 +47,7 @@ func judgeGroupWithoutMembers(f *facts.Facts) []diagnose.Outcome {
 		o.Subject = facts.OfGroup(g.ID)
 		out = append(out, o)
 	}
-	if f.Evidence.Target.Group != "" {
+	if f.Evidence.Target.Group != "" || f.Evidence.Survey.Groups > 0 {
 		return out
 	}
 	for i, u := range f.Evidence.Basics.Unread {
@@ -93,13 +93,20 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Excluded("nobody reads it, and no record waits")
 	}
 	u, path, how := unread(f, g, waiting)
+	h := f.HealthOf(facts.OfGroup(g.ID))
+	sign, _ := h.Sign(diagnose.SignUnread)
 	switch {
 	case u.Assigns:
 		return diagnose.Excluded("its readers assign their partitions themselves: they commit and are no members")
-	case f.Evidence.Target.Group == "" && !stoppedService(u, f.At()):
-		return diagnose.Excluded("it is read at times only")
+	case sign.Kind == "" && (h.State != diagnose.HealthUnknown || f.Evidence.Target.Group == "" && !stoppedService(u, f.At())):
+		return diagnose.Excluded("it is read at times only, or has nothing to read")
 	}
-	return unreadOutcome(f, u, how, path, g.Reading)
+	o := unreadOutcome(f, u, how, path, g.Reading)
+	if o.Urgency = sign.Urgency; sign.State == diagnose.HealthUnknown && sign.Due.IsZero() {
+		o.Summary += " It ran only once, for seconds."
+		o.Missing = append(o.Missing, "whether anybody depends on it")
+	}
+	return o
 }
 
 // unread puts together what is known of a group that nobody reads, from the basics
@@ -110,6 +117,11 @@ func unread(f *facts.Facts, g *diagnose.Group, waiting int64) (u diagnose.Unread
 	if i := slices.IndexFunc(f.Evidence.Basics.Unread, func(u diagnose.UnreadGroup) bool { return u.Group == g.ID }); i >= 0 {
 		u = f.Evidence.Basics.Unread[i]
 		u.Waiting = waiting
+	}
+	if u.Oldest.Before(u.LastCommit) && slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
+		return p.Committed >= 0 && p.Waiting() > 1 && (p.Committed < p.Start || p.Oldest.IsZero())
+	}) {
+		u.Oldest = time.Time{} // deleted, or without a timestamp: the search for it ran into the past
 	}
 	if n := len(g.History.Commits); n > 0 && g.History.Commits[n-1].At.After(u.LastCommit) {
 		u.LastCommit = g.History.Commits[n-1].At

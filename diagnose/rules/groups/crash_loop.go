@@ -79,7 +79,7 @@ func (s *groupStory) judgeCrashLoop() diagnose.Outcome {
 // and its first unread record was there: who is done before a deploy ends it, didn't die of
 // one. Whoever closes on an error leaves like one that is stopped, so leaving is no sign of life.
 func (s *groupStory) lostAt(p diagnose.PartitionProgress) []*loss {
-	if p.Waiting() == 0 || p.Committed >= 0 && (p.Still.IsZero() || s.f.At().Sub(p.Still) < standsLong) {
+	if p.Waiting() == 0 || p.Committed >= 0 && (p.Committed < p.Start || p.Still.IsZero() || s.f.At().Sub(p.Still) < standsLong) {
 		return nil
 	}
 	var out []*loss

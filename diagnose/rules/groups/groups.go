@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -25,7 +26,7 @@ func NewMembership(f *facts.Facts) *Membership {
 		}
 	}
 	for _, s := range m.stories {
-		s.Rebirth = s.reborn()
+		s.Rebirth, s.crowded = s.reborn(), s.hasBusyNeighbours()
 		for _, l := range s.losses {
 			l.observe(m)
 		}
@@ -41,6 +42,7 @@ func NewMembership(f *facts.Facts) *Membership {
 		}
 	}
 	f.Past = m.pasts()
+	f.Health = health.Measure(f)
 	return m
 }
 
@@ -82,6 +84,11 @@ func (f *Membership) pasts() []facts.GroupPast {
 				p.Last.How = "was dropped"
 			}
 		}
+		for _, l := range s.losses {
+			if l.fellSilent() {
+				p.Silent, p.SilentAt = p.Silent+1, l.by
+			}
+		}
 		out = append(out, p)
 	}
 	return out
@@ -113,13 +120,23 @@ func Rules(m *Membership) []facts.Rule {
 	by := func(judge func(*Membership) []diagnose.Outcome) func(*facts.Facts) []diagnose.Outcome {
 		return func(*facts.Facts) []diagnose.Outcome { return judge(m) }
 	}
+	lost, lagging := []diagnose.SignKind{diagnose.SignMembersLost, diagnose.SignChurn}, []diagnose.SignKind{diagnose.SignBehind, diagnose.SignStalled}
+	stopped := append([]diagnose.SignKind{diagnose.SignUnread}, lagging...)
 	out := []facts.Rule{
-		{Rule: strayCommitsRule(), Judge: by(judgeStrayCommits)}, {Rule: duplicateStaticIDRule(), Judge: by(judgeDuplicateIDs)},
-		{Rule: crashLoopRule(), Judge: by(judgeCrashLoops)}, {Rule: streamsNotReadyRule(), Judge: by(judgeStreams)}, {Rule: shareLockShortRule(), Judge: by(judgeShareLocks)},
-		{Rule: rebalanceStormRule(), Judge: by(judgeStorms)}, {Rule: lagStableGroupRule(), Judge: by(judgeLagStableGroup)},
+		{Rule: strayCommitsRule(), Judge: by(judgeStrayCommits)},
+		{Rule: duplicateStaticIDRule(), Judge: by(judgeDuplicateIDs), Signs: slices.Concat(lost, lagging)},
+		{Rule: crashLoopRule(), Judge: by(judgeCrashLoops), Signs: slices.Concat(lost, stopped)},
+		{Rule: streamsNotReadyRule(), Judge: by(judgeStreams), Signs: stopped},
+		{Rule: shareLockShortRule(), Judge: by(judgeShareLocks), Signs: lagging},
+		{Rule: rebalanceStormRule(), Judge: by(judgeStorms), Signs: append([]diagnose.SignKind{diagnose.SignChurn}, lagging...)},
+		{Rule: lagStableGroupRule(), Judge: by(judgeLagStableGroup), Signs: lagging},
 	}
 	for i := range ways {
-		out = append(out, facts.Rule{Rule: ways[i].rule(), Judge: by(ways[i].answers), Covers: ways[i].covers})
+		r := facts.Rule{Rule: ways[i].rule(), Judge: by(ways[i].answers), Covers: ways[i].covers}
+		if entry, _ := diagnose.Lookup(r.Class); entry.Urgency != diagnose.NothingToDo {
+			r.Signs = lost
+		}
+		out = append(out, r)
 	}
 	return out
 }
@@ -178,4 +195,11 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 		}, nil))
 	}
 	return out
+}
+
+// fellSilent says that it broke its rhythm for as long as a session takes to run out,
+// and was not seen to close at the end of a long batch.
+func (l *loss) fellSilent() bool {
+	closed := l.heardClosing() || l.left() && !l.silentBeforeLeaving()
+	return !closed && l.brokeRhythm() && l.session() > 0 && l.sil.hi >= l.surelySilent() && l.sil.lo >= l.session()/3
 }

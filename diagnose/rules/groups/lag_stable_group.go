@@ -2,10 +2,12 @@ package groups
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -42,6 +44,9 @@ func lagStableGroupRule() diagnose.Rule {
 const (
 	minLagSpan  = 2 * time.Minute
 	goodLagSpan = 5 * time.Minute
+	// readTime is how long before the end of a collection its lag may have been read, so that
+	// the point from one window before lies just outside the window.
+	readTime = 15 * time.Second
 	// lagFresh is how old the last lag may be.
 	lagFresh = 5 * time.Minute
 	// lagFalling is the share of the peak under which lag counts as falling.
@@ -83,7 +88,7 @@ func (f *Membership) lagTrend(g *diagnose.Group) (lagTrend, bool) {
 	var t lagTrend
 	seen, rising, foot := false, 0, int64(0)
 	for _, p := range g.Lag {
-		if p.At.Before(f.From()) || p.At.After(f.At()) {
+		if p.At.Before(f.From().Add(-readTime)) || p.At.After(f.At()) {
 			continue
 		}
 		if !seen {
@@ -109,11 +114,19 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	t, seen := f.lagTrend(g)
 	st, described := facts.State(g)
 	limit := max(f.Limits.LagGrowthRecords, t.untilCommit(g))
+	h := f.HealthOf(facts.OfGroup(g.ID))
+	behind, _ := h.Sign(diagnose.SignBehind)
 	switch {
 	case !g.Usable() || !described:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedAdmin}, Because: "the group could not be described"}
 	case !g.LagReading.Usable() || !seen:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: "the lag is not known"}
+	case behind.State == diagnose.Unwell && behind.PerMinute > 0 && g.Progress.Usable() && len(st.Members) > 0 && facts.Consuming(st.State) && !f.stableSince(g, f.At().Add(-minLagSpan)).Changed:
+		o, w := lagHolds(f, g, t, f.stableSince(g, f.At().Add(-minLagSpan))), health.Describe(h.Subject, behind, f.At())
+		o.Headline, o.Past, o.Summary, o.Urgency = w.Headline, say.Upper(h.Subject)+" fell behind", "Its consumers are too slow. "+w.Detail, behind.Urgency
+		return o
+	case lagExcused(h, g):
+		return diagnose.Excluded("lag is %s, which the group works off", say.Plural(t.last.Total, "record", "records"))
 	case t.last.Total < limit && t.growth < limit && t.hidden == 0:
 		return diagnose.Excluded("lag is %s", say.Plural(t.last.Total, "record", "records"))
 	case t.span < minLagSpan && t.growth < limit:
@@ -142,6 +155,21 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	return lagHolds(f, g, t, s)
 }
 
+// lagExcused says that the group's commits were measured by partition and show its lag to
+// be no harm, however many records it has.
+func lagExcused(h diagnose.Health, g *diagnose.Group) bool {
+	// The total then holds the lag of a topic that the group no longer reads.
+	inflated := slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner == "" })
+	return h.Healthy() && g.Progress.Usable() && (inflated || len(h.Signs) > 0 || g.MaxLagSeconds > 0 || len(g.Lag) < 3 || !risesSteadily(g.Lag))
+}
+
+// risesSteadily tells a slow consumer from a burst: no one step made most of the growth.
+func risesSteadily(lag []diagnose.LagPoint) bool {
+	last := lag[len(lag)-3:]
+	before, after := last[1].Total-last[0].Total, last[2].Total-last[1].Total
+	return before > 0 && after > 0 && 3*before > after
+}
+
 // untilCommit is how many records come in until the group commits again: sinks commit with
 // each file or checkpoint, and until then their lag only seems to grow.
 func (t lagTrend) untilCommit(g *diagnose.Group) int64 {
@@ -167,7 +195,7 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 	for _, g := range f.GroupsAsked() {
 		t, seen := f.lagTrend(g)
 		falling := float64(t.last.Total) < lagFalling*float64(t.peak)
-		if !seen || !g.LagReading.Usable() || t.growth < max(f.Limits.LagGrowthRecords, t.untilCommit(g)) || falling {
+		if !seen || !g.LagReading.Usable() || t.growth < max(f.Limits.LagGrowthRecords, t.untilCommit(g)) || falling || lagExcused(f.HealthOf(facts.OfGroup(g.ID)), g) {
 			continue
 		}
 		words := fmt.Sprintf("lag grew by %s, to %s, in %s", say.Count(t.growth), say.Plural(t.last.Total, "record", "records"), say.Span(t.span))

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -73,4 +74,15 @@ func (l *loss) concerns(f diagnose.LogFinding) bool {
 	}
 	from := l.after.Add(-l.session() - l.rebalance() - time.Minute)
 	return !f.Last.Before(from) && !f.First.After(l.by.Add(l.rebalance()+time.Minute))
+}
+
+// mayBeLibrdkafka goes by the coordinator's connections where nothing names the library.
+func (l *loss) mayBeLibrdkafka() bool {
+	lib, _ := l.library()
+	if b := l.s.coordinator(); lib == "" {
+		return b == nil || !l.s.f.Evidence.Metrics.Usable() || slices.ContainsFunc(slices.Concat(b.Software, b.SoftwareGone), func(s diagnose.Software) bool {
+			return s.Library() == diagnose.LibraryLibrdkafka
+		})
+	}
+	return lib == diagnose.LibraryLibrdkafka
 }

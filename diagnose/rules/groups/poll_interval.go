@@ -30,6 +30,9 @@ var pollInterval = way{
 		if l.rebalance() == defaultRebalance && l.overslept() != diagnose.Yes {
 			out = append(out, "whether its client has a poll limit at all: 60 s is also the fixed rebalance timeout of franz-go, Sarama and Connect")
 		}
+		if lib, _ := l.library(); lib == "" && l.sil.known && l.sil.hi < l.rebalance()-pollSlack {
+			out = append(out, "its client library: only librdkafka commits after its last poll")
+		}
 		return append(out, returnUnseen(l)...)
 	},
 }
@@ -68,7 +71,17 @@ const pollSlack = 500 * time.Millisecond
 
 // tooSoonForPoll says that it was dropped sooner than its poll limit allows.
 func (l *loss) tooSoonForPoll() bool {
-	return l.sil.known && l.rebalance() > 0 && l.sil.hi < l.rebalance()-pollSlack
+	return l.sil.known && l.rebalance() > 0 && l.sil.hi < l.rebalance()-l.commitAfterPoll()
+}
+
+// commitAfterPoll is how long after its last poll a member may still have committed. Java
+// commits inside poll; librdkafka's timer commits once more, up to an interval later.
+func (l *loss) commitAfterPoll() time.Duration {
+	if !l.mayBeLibrdkafka() {
+		return pollSlack
+	}
+	const autoCommit = 5 * time.Second
+	return pollSlack + min(l.sil.rhythm, autoCommit)
 }
 
 // noPollLimit recognises clients that never leave because of slow processing. The

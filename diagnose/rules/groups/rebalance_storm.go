@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -16,7 +17,7 @@ func rebalanceStormRule() diagnose.Rule {
 		Needs: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher},
 		Conditions: []string{
 			"3 or more rebalances completed in the window: by the group's records (generation, KIP-848 epoch), the watcher's looks at its state, or rebalance-total of its clients",
-			"nobody was evicted and nobody left: every member of the beginning is one at the end",
+			"nobody was evicted and nobody left: every member of the beginning is one at the end; or members keep leaving within 20 s of joining",
 			"the group was not started in the window, or it rebalances on after its members had come, or they still come one by one; and its coordinator did not start right before",
 		},
 		Corroboration: []string{
@@ -33,6 +34,7 @@ func rebalanceStormRule() diagnose.Rule {
 			{Name: "changed", Unit: diagnose.UnitText, Meaning: "scaling, metadata, assignor or unknown: what changed from one to the next"},
 			{Name: "what", Unit: diagnose.UnitText, Meaning: "the same in words"},
 			{Name: "joined_members", Unit: diagnose.UnitCount, Meaning: "members that joined in the window"},
+			{Name: "short_lived", Unit: diagnose.UnitCount, Meaning: "how often members left within seconds of joining", Optional: true},
 			{Name: "members", Unit: diagnose.UnitCount, Meaning: "members now"},
 			{Name: "library", Unit: diagnose.UnitText, Meaning: "the client library of all its members", Optional: true},
 			{Name: "library_by", Unit: diagnose.UnitText, Meaning: "what shows the library, as in: its client id", Optional: true},
@@ -55,6 +57,13 @@ func (s *groupStory) judgeStorm() diagnose.Outcome {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "rebalances of the group are not visible", Blind: blind}
 	}
 	x := s.storm()
+	if churn, ok := s.sign(diagnose.SignChurn); ok && x.n > 0 {
+		w := health.Describe(facts.OfGroup(s.g.ID), churn, s.f.At())
+		o := s.foundStorm(x)
+		o.Headline, o.Summary = w.Headline, w.Detail
+		o.Facts = append(o.Facts, diagnose.FactCount("short_lived", float64(churn.Count)))
+		return o
+	}
 	switch {
 	case !s.hasRecords() && s.joins() >= s.f.Limits.StormRebalances && (x.n < s.f.Limits.StormRebalances || s.started()):
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "members came one after the other, and each of them may have made a rebalance that no look fell into", Blind: []diagnose.Need{diagnose.NeedOffsets}}

@@ -57,6 +57,12 @@ func (l *loss) silentBeforeLeaving() bool {
 // over was restarted, too.
 func judgeDeploys(f *Membership) []diagnose.Outcome {
 	return f.eachGroup(func(s *groupStory) diagnose.Outcome {
+		if _, churns := s.sign(diagnose.SignChurn); churns {
+			return diagnose.Excluded("members leave within seconds of joining, again and again")
+		}
+		if s.restsByHabit() {
+			return diagnose.Excluded("the group runs at times only")
+		}
 		if n := len(s.replaced); n > 0 && !s.lostBy(s.replaced[n-1].by) && len(s.decidedFor(diagnose.RollingDeploy)) == 0 {
 			return s.staticRestart()
 		}

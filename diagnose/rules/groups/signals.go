@@ -49,7 +49,7 @@ func (l *loss) leaves(m *Membership) signalView {
 	case l.by.Sub(l.after) > leaveWithin:
 		v.why = fmt.Sprintf("%s at broker %d between %s and %s, too long a time to say whose", say.Plural(v.n, "LeaveGroup request", "LeaveGroup requests"), b.ID, say.Clock(l.after), at)
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, v.why)
-	case int(v.n) > rivals && !m.watched(from):
+	case int(v.n) > rivals && !m.watched(from), l.s.crowded:
 		v.why = fmt.Sprintf("%s at broker %d around %s, so members of other groups left there as well", say.Plural(v.n, "LeaveGroup request", "LeaveGroup requests"), b.ID, at)
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, v.why)
 	case int(v.n) >= rivals:
@@ -60,6 +60,31 @@ func (l *loss) leaves(m *Membership) signalView {
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, v.why)
 	}
 	return v
+}
+
+// hasBusyNeighbours says that members of other groups keep leaving at the coordinator: in
+// a quarter of the window or more, it counts LeaveGroup requests beyond this group's losses.
+// Its counters can then still say that nothing happened, and not whose a request was.
+func (s *groupStory) hasBusyNeighbours() bool {
+	b := s.coordinator()
+	if b == nil || len(s.losses) == 0 {
+		return false
+	}
+	c := b.Counter(diagnose.SignalLeaveRequests)
+	var busy time.Duration
+	steps := 0
+	for _, step := range c.Within(s.f.From(), s.f.At()) {
+		own := 0
+		for _, l := range s.losses {
+			if step.At.After(l.after.Add(-skew)) && step.From.Before(l.by.Add(skew)) {
+				own++
+			}
+		}
+		if int(step.N) > own {
+			busy, steps = busy+step.At.Sub(step.From), steps+1
+		}
+	}
+	return steps > 2 && 4*busy >= s.f.At().Sub(facts.Latest(s.f.From(), c.Since))
 }
 
 // watched says that the watcher knows whom the other groups have lost since a moment.
@@ -175,6 +200,9 @@ func (l *loss) calls(m *Membership) signalView {
 	if others := m.others(l); others > 0 {
 		v.answer = diagnose.Unknown
 		v.why = fmt.Sprintf("errors 25 at broker %d can come from %s that lost members there", b.ID, say.Plural(others, "other group", "other groups"))
+	} else if l.s.crowded {
+		v.answer = diagnose.Unknown
+		v.why = fmt.Sprintf("errors 25 at broker %d can come from other groups, whose members keep leaving there", b.ID)
 	} else if recurring {
 		v.answer = diagnose.Unknown
 		v.why = fmt.Sprintf("errors 25 at broker %d went on before the first loss already", b.ID)

@@ -43,8 +43,10 @@ func (f *Membership) eachGroup(judge func(s *groupStory) diagnose.Outcome) []dia
 
 // groupStory is one group's membership over time.
 type groupStory struct {
-	f *Membership
-	g *diagnose.Group
+	// crowded says that other groups keep the counters of its coordinator moving.
+	crowded bool
+	f       *Membership
+	g       *diagnose.Group
 	// seen is every sight of the member list, in the order of time.
 	seen []listing
 	// losses are the members dropped in the window, oldest first.
@@ -448,4 +450,16 @@ type memberChange struct {
 	stayed []diagnose.RecordMember
 	// fresh says that it lists one which the record before did not.
 	fresh bool
+}
+
+// sign returns a sign of the group's ill health.
+func (s *groupStory) sign(kind diagnose.SignKind) (diagnose.Sign, bool) {
+	sign, found := s.f.HealthOf(facts.OfGroup(s.g.ID)).Sign(kind)
+	return sign, found && sign.State == diagnose.Unwell
+}
+
+// restsByHabit says that the group is expected to be empty now.
+func (s *groupStory) restsByHabit() bool {
+	h := s.f.HealthOf(facts.OfGroup(s.g.ID))
+	return s.current() == 0 && h.State == diagnose.Well && len(h.Signs) > 0
 }

@@ -250,7 +250,7 @@ func GroupSymptoms(f *Membership) []facts.Symptom {
 	var out []facts.Symptom
 	for _, g := range f.GroupsAsked() {
 		s := f.Story(g)
-		if s == nil {
+		if s == nil || s.restsByHabit() {
 			continue
 		}
 		out = append(out, s.undecidedLosses()...)
@@ -349,7 +349,7 @@ func (f *Membership) callsWithoutLoss() []facts.Symptom {
 	var out []facts.Symptom
 	for _, b := range f.Brokers {
 		subject, ok := f.scopeOf(b)
-		if !ok || f.lossAt(b.ID, f.At()) {
+		if !ok || f.lossAt(b.ID, f.At()) || f.MeasuredWhole(subject) {
 			continue
 		}
 		n, where := calls25(b, f)

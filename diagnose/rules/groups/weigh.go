@@ -15,7 +15,7 @@ var ways = [...]way{
 
 // spoken are the clues that were seen of a loss, as places in the table.
 func (l *loss) spoken() []int {
-	var out []int
+	out := make([]int, 0, 12)
 	for i := range table {
 		if table[i].seen(l) {
 			out = append(out, i)
@@ -31,7 +31,7 @@ func (l *loss) spoken() []int {
 // others are its alternatives; equals of different families stay undecided, since a
 // wrong action would follow from a guess.
 func weigh(spoke []int) decision {
-	d := decision{spoke: spoke}
+	d := decision{spoke: spoke, views: make([]view, 0, len(ways))}
 	var all [len(ways)]said
 	for _, i := range spoke {
 		for k := range ways {

@@ -13,8 +13,8 @@ import (
 // are the reason: hashing some hundred keys evenly keeps partitions within a factor of two.
 const hotter = 3
 
-func hotPartitionRule() facts.Rule {
-	return facts.Rule{Judge: judged(judgeHot), Rule: diagnose.Rule{
+func hotPartitionRule(all *tables) facts.Rule {
+	return facts.Rule{Judge: all.judged(judgeHot), Signs: []diagnose.SignKind{diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.HotPartition,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
@@ -42,7 +42,7 @@ func judgeHot(t *table) diagnose.Outcome {
 	}
 	var hot []row
 	for _, r := range t.rows {
-		if r.Owner == "" || r.out == 0 || !r.late(t.f.Limits.LagGrowthRecords) {
+		if r.Owner == "" || r.out == 0 || !r.late(t.lateFrom()) {
 			continue
 		}
 		peers := t.where(func(x row) bool { return x.Topic == r.Topic && x.Partition != r.Partition && x.rated })
@@ -53,7 +53,7 @@ func judgeHot(t *table) diagnose.Outcome {
 			}
 		}
 		for _, x := range peers {
-			if x.late(t.f.Limits.LagGrowthRecords) {
+			if x.late(t.lateFrom()) {
 				late++
 			}
 		}

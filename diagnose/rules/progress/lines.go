@@ -25,13 +25,13 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 	for _, r := range t.rows {
 		l := diagnose.PartitionLine{
 			Partition: r.name(), Waiting: r.Waiting(), StillSince: r.stands,
-			StandsOut: !r.stands.IsZero() || r.Waiting() > 0 && t.settled && r.Owner == "" || r.late(f.Limits.LagGrowthRecords),
+			StandsOut: !r.stands.IsZero() || r.measured.Lag > 0 && t.settled && r.Owner == "" || r.late(t.lateFrom()),
 		}
 		if r.Owner != "" {
 			l.Consumer = t.member(r.Owner).ClientID
 		}
-		if !r.Oldest.IsZero() && l.Waiting > 0 {
-			l.BehindSeconds = int(f.At().Sub(r.Oldest).Seconds())
+		if at := r.measured.Arrived; !at.IsZero() {
+			l.BehindSeconds = int(f.At().Sub(at).Seconds())
 		}
 		if gains := math.Round(r.in - r.out); r.rated {
 			l.Gains = &gains
@@ -69,9 +69,9 @@ func Resting(f *facts.Facts) (partition string, rests, left time.Duration) {
 		return "", 0, 0
 	}
 	for _, r := range t.rows {
-		span := f.At().Sub(r.rests)
+		span := f.At().Sub(r.measured.Rests)
 		usual := max(30*time.Second, pauses*time.Duration(r.PauseSeconds)*time.Second)
-		if !r.rests.IsZero() && span > usual && span > rests {
+		if !r.measured.Rests.IsZero() && span > usual && span > rests {
 			partition, rests, left = r.name(), span, max(standsAfter-span, 0)
 		}
 	}

@@ -2,6 +2,7 @@ package progress
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -13,25 +14,29 @@ import (
 // that start anew by themselves do so within one pause between commits.
 const resets = time.Minute
 
-func offsetOutOfRangeRule() facts.Rule {
-	return facts.Rule{Judge: judged(judgeOutOfRange), Rule: diagnose.Rule{
+func offsetOutOfRangeRule(all *tables) facts.Rule {
+	return facts.Rule{Judge: all.judged(judgeOutOfRange), Signs: []diagnose.SignKind{diagnose.SignDeleted, diagnose.SignStalled, diagnose.SignUnread, diagnose.SignChurn}, Rule: diagnose.Rule{
 		Class: diagnose.OffsetOutOfRange,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
-			"the committed offset lies past the end of the partition, and hasn't changed for a minute",
-			"the group has consumers",
+			"the committed offset lies past the end of the partition, and hasn't changed for a minute; or it lies below the log's start, and has stalled",
+			"the group has consumers, or has had one since the offset stopped",
 		},
 		Source:   "a topic that is deleted and created again begins at 0, and the group's offsets stay; with auto.offset.reset=none a consumer then stops at OFFSET_OUT_OF_RANGE; recorded on 4.4.0",
-		Explains: []diagnose.Class{diagnose.LagStableGroup, diagnose.StuckPartition, diagnose.SlowBatch},
+		Explains: []diagnose.Class{diagnose.LagStableGroup, diagnose.StuckPartition, diagnose.SlowBatch, diagnose.CrashLoop, diagnose.RebalanceStorm, diagnose.RollingDeploy, diagnose.RecordsExpiring},
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "the topic"},
+			{Name: "gone", Unit: diagnose.UnitCount, Meaning: "unread records that were deleted, where the offset lies below the log's start", Optional: true},
 			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of a consumer that stands there", Optional: true},
 		},
 	}}
 }
 
 func judgeOutOfRange(t *table) diagnose.Outcome {
+	if o, below := judgeBelowStart(t); below {
+		return o
+	}
 	rows := t.where(func(r row) bool {
 		return r.End >= 0 && r.Committed > r.End && !r.Still.IsZero() && t.f.At().Sub(r.Still) >= max(resets, pauses*time.Duration(r.PauseSeconds)*time.Second)
 	})
@@ -51,4 +56,29 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 		o.Facts = append(o.Facts, diagnose.FactText("client", t.member(r.Owner).ClientID))
 	}
 	return o
+}
+
+// judgeBelowStart finds consumers that can't get past deleted records. One that resets its
+// offset by itself moves on within a commit.
+func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
+	deleted, _ := t.health.Sign(diagnose.SignDeleted)
+	rows := t.where(func(r row) bool {
+		tried := len(t.st.Members) > 0 || slices.ContainsFunc(t.g.History.Records, func(x diagnose.GroupRecord) bool {
+			return x.At.Sub(r.Still) > together && len(x.Members) > 0
+		})
+		return r.TopicPartition == deleted.Partition && tried && r.measured.Stalled(t.f.At())
+	})
+	if len(rows) == 0 {
+		return diagnose.Outcome{}, false
+	}
+	r := rows[0]
+	return diagnose.Outcome{
+		Answer:    diagnose.Yes,
+		Headline:  fmt.Sprintf("Group %s is stuck below the log start of %s", t.g.ID, r.name()),
+		Past:      fmt.Sprintf("Group %s was stuck below the log start of %s", t.g.ID, r.name()),
+		Summary:   fmt.Sprintf("%s unread records were deleted. Lag is %s.", say.Count(deleted.Records), say.Count(total(t.rows))),
+		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("committed offset %s, the log starts at %s", say.Count(r.Committed), say.Count(r.Start)))},
+		Missing:   []string{"OFFSET_OUT_OF_RANGE in a consumer's log"},
+		Facts:     []diagnose.Fact{diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactCount("gone", float64(deleted.Records))},
+	}, true
 }

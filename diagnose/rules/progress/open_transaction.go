@@ -14,8 +14,8 @@ import (
 // every 10 s (transaction.abort.timed.out.transaction.cleanup.interval.ms).
 const cleanup = time.Minute
 
-func openTransactionRule() facts.Rule {
-	return facts.Rule{Judge: judged(judgeOpenTransaction), Rule: diagnose.Rule{
+func openTransactionRule(all *tables) facts.Rule {
+	return facts.Rule{Judge: all.judged(judgeOpenTransaction), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.OpenTransaction,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{

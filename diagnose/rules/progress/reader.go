@@ -106,13 +106,6 @@ func (t *table) pollLimit(m diagnose.Member) (time.Duration, diagnose.Library) {
 	return 0, lib
 }
 
-// full says that it has its hands full: all that moves is late, too. Clients work through
-// what they fetched from one partition, up to 1 MB, before they turn to the next, so that
-// the others have to wait for minutes.
-func (c reader) full(now time.Time) bool {
-	return len(c.moves) > 0 && !slices.ContainsFunc(c.moves, func(r row) bool { return r.waiting == 0 || now.Sub(r.Oldest) < time.Minute })
-}
-
 // polls says that it still asks for records: something of it moves, it repeats a commit, or
 // it is still a member long after its limit.
 func (c reader) polls(now time.Time) bool {
@@ -133,7 +126,6 @@ func (c reader) leavesAt() time.Time {
 func (t *table) busy() (busy, stuck []reader) {
 	for _, c := range t.readers() {
 		switch {
-		case c.full(t.f.At()):
 		case c.polls(t.f.At()):
 			stuck = append(stuck, c)
 		default:

@@ -10,11 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// ahead is how long before the first unread record goes it is said.
-const ahead = 24 * time.Hour
-
-func recordsExpiringRule() facts.Rule {
-	return facts.Rule{Judge: judged(judgeExpiring), Rule: diagnose.Rule{
+func recordsExpiringRule(all *tables) facts.Rule {
+	return facts.Rule{Judge: all.judged(judgeExpiring), Signs: []diagnose.SignKind{diagnose.SignDeleted, diagnose.SignExpiring, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.RecordsExpiring,
 		Needs: []diagnose.Need{diagnose.NeedLag},
 		Conditions: []string{
@@ -33,52 +30,18 @@ func recordsExpiringRule() facts.Rule {
 	}}
 }
 
-// keeps is what ends a record's life in a topic.
-type keeps struct{ diagnose.TopicProgress }
-
-// byAge is when a row's oldest unread record is too old, bySize when more than the topic
-// keeps has been written after it. Zero where there is no such limit, or where the group
-// gets nearer to the end.
-func (k keeps) byAge(r row) time.Time {
-	if k.RetentionMS <= 0 || r.Oldest.IsZero() {
-		return time.Time{}
-	}
-	return r.Oldest.Add(time.Duration(k.RetentionMS) * time.Millisecond)
-}
-
-func (k keeps) bySize(r row, now time.Time) time.Time {
-	unread, perMinute := float64(r.Waiting())*k.RecordBytes, (r.in-r.out)*k.RecordBytes
-	if k.RetentionBytes <= 0 || perMinute <= 0 || unread < float64(k.RetentionBytes)/2 {
-		return time.Time{}
-	}
-	minutes := min((float64(k.RetentionBytes)-unread)/perMinute, 2*ahead.Minutes())
-	return now.Add(time.Duration(minutes * float64(time.Minute)))
-}
-
 func judgeExpiring(t *table) diagnose.Outcome {
+	if _, abandoned := t.health.Sign(diagnose.SignAbandoned); abandoned {
+		return diagnose.Excluded("the group is not in use")
+	}
 	now := t.f.At()
-	limits := map[string]keeps{}
+	limits := map[string]diagnose.TopicProgress{}
 	for _, x := range t.g.Progress.Topics {
-		limits[x.Topic] = keeps{x}
+		limits[x.Topic] = x
 	}
-	goes := func(r row) time.Time {
-		old, large := limits[r.Topic].byAge(r), limits[r.Topic].bySize(r, now)
-		if old.IsZero() || !large.IsZero() && large.Before(old) {
-			return large
-		}
-		return old
-	}
-	lost := t.where(func(r row) bool {
-		return limits[r.Topic].RetentionMS != 0 && !limits[r.Topic].Compacted && r.Committed >= 0 && r.Start > r.Committed
-	})
-	soon := t.where(func(r row) bool {
-		l := limits[r.Topic]
-		if l.Compacted || r.Waiting() == 0 || r.rated && r.out > r.in {
-			return false
-		}
-		old := !l.byAge(r).IsZero() && now.Sub(r.Oldest) > time.Duration(l.RetentionMS)*time.Millisecond/2
-		return (old || !l.bySize(r, now).IsZero()) && goes(r).Sub(now) < ahead
-	})
+	goes := func(r row) time.Time { return r.measured.ExpiresAt(limits[r.Topic], now) }
+	lost := t.where(func(r row) bool { return r.measured.Deleted(limits[r.Topic], now) > 0 })
+	soon := t.where(func(r row) bool { return !goes(r).IsZero() })
 	if len(lost)+len(soon) == 0 {
 		return diagnose.Excluded("no unread record is close to the end of its topic's retention")
 	}
@@ -97,7 +60,7 @@ func judgeExpiring(t *table) diagnose.Outcome {
 			when = "any moment now"
 		}
 		kept := "records for " + say.Ago(time.Duration(l.RetentionMS)*time.Millisecond)
-		if from.Equal(l.bySize(r, now)) {
+		if !from.Equal(r.Oldest.Add(time.Duration(l.RetentionMS) * time.Millisecond)) {
 			kept = say.Bytes(float64(l.RetentionBytes)) + " of each partition"
 			o.Facts = append(o.Facts, diagnose.FactCount("more", float64(2*l.RetentionBytes)))
 		} else {

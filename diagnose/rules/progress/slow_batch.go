@@ -8,8 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-func slowBatchRule() facts.Rule {
-	return facts.Rule{Judge: judged(judgeSlowBatch), Rule: diagnose.Rule{
+func slowBatchRule(all *tables) facts.Rule {
+	return facts.Rule{Judge: all.judged(judgeSlowBatch), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.SlowBatch,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{

@@ -9,8 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-func stuckPartitionRule() facts.Rule {
-	return facts.Rule{Judge: judged(judgeStuck), Rule: diagnose.Rule{
+func stuckPartitionRule(all *tables) facts.Rule {
+	return facts.Rule{Judge: all.judged(judgeStuck), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.StuckPartition,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{

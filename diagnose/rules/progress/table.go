@@ -4,18 +4,17 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 const (
-	// standsAfter is how long an offset may rest with records waiting before it is news:
-	// consumers that pause on purpose do so for a minute, and the slowest default commits
-	// every 5 s.
-	standsAfter = 2 * time.Minute
+	standsAfter = health.MinPatience
 	// pauses is how many of its usual pauses a partition may take: sinks commit with each
 	// file or checkpoint.
 	pauses = 3
@@ -28,9 +27,10 @@ const (
 
 // table is a group's partitions with what follows from them.
 type table struct {
-	f  *facts.Facts
-	g  *diagnose.Group
-	st diagnose.GroupSnapshot
+	f      *facts.Facts
+	g      *diagnose.Group
+	st     diagnose.GroupSnapshot
+	health diagnose.Health
 	// rows are in the order of the evidence.
 	rows []row
 	// settled says that the group has consumers and that they read; waits that none does,
@@ -40,12 +40,12 @@ type table struct {
 
 type row struct {
 	diagnose.PartitionProgress
-	index int
+	measured health.Partition
+	index    int
 	// waiting are the records that its consumer may read and has not.
 	waiting int64
-	// rests is since when its offset rests with records waiting, and stands the same once that
-	// is longer than usual; zero when it moves or has nothing to read.
-	rests, stands time.Time
+	// stands is since when it has stalled under its present consumer, else zero.
+	stands time.Time
 	// held says that it stands where an open transaction begins.
 	held bool
 	// in and out are records a minute, written and read; known for rated ones.
@@ -59,23 +59,31 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 	if g.Progress.Known() == diagnose.StatusSkipped {
 		return nil
 	}
-	t := &table{f: f, g: g}
+	t := &table{f: f, g: g, health: f.HealthOf(facts.OfGroup(g.ID))}
+	if f.Health == nil { // these rules may be run by themselves
+		t.health = health.Group(f, g)
+	}
 	st, described := facts.State(g)
 	t.st = st
 	if described && len(st.Members) > 0 {
 		t.settled = facts.Consuming(st.State)
 		t.waits = !t.settled
 	}
-	for i, p := range g.Progress.Partitions {
-		r := row{PartitionProgress: p, index: i, waiting: p.Waiting()}
+	for i, p := range health.Partitions(g, f.At()) {
+		r := row{PartitionProgress: g.Progress.Partitions[i], measured: p, index: i, waiting: p.Lag}
 		if p.Stable >= 0 && p.Stable < p.End {
 			r.waiting = max(0, p.Stable-max(p.Committed, p.Start))
 			r.held = p.Committed >= 0 && r.waiting <= markers
 		}
-		r.rate(f.At())
-		r.rests = r.restsSince(t.assignedAt(r))
-		if !r.rests.IsZero() && f.At().Sub(r.rests) >= max(standsAfter, pauses*time.Duration(r.PauseSeconds)*time.Second) {
-			r.stands = r.rests
+		r.in, r.out, r.rated = p.In.PerMinute, p.Out.PerMinute, p.In.Known() && p.Out.Known()
+		if r.held && p.Rests.IsZero() {
+			p.Rests = p.Arrived // whoever reads committed records has waited since then, seen or not
+		}
+		// A consumer is not to blame for the time before it got the partition.
+		if !p.Rests.IsZero() && !t.health.Healthy() && (!r.held || p.Lag > markers) {
+			if p.Rests = facts.Latest(p.Rests, t.assignedAt(r)); p.Stalled(f.At()) {
+				r.stands = p.Rests
+			}
 		}
 		t.rows = append(t.rows, r)
 	}
@@ -113,49 +121,20 @@ func holder(r diagnose.GroupRecord, p diagnose.TopicPartition) string {
 	return ""
 }
 
-// restsSince finds out since when its offset rests. The clock starts when the oldest unread
-// record came, when the offset changed last, and when its consumer got it.
-func (r row) restsSince(assigned time.Time) time.Time {
-	unread := r.waiting > 0 || r.held && r.Waiting() > markers
-	still := r.Still
-	switch {
-	case r.held && still.IsZero():
-		still = r.Oldest // whoever reads committed records has waited since then, seen or not
-	case r.Committed < 0 && r.Owner != "" && r.grew():
-		still = assigned // it has got records since, and never committed
-	}
-	if !unread || still.IsZero() || r.Oldest.IsZero() {
-		return time.Time{}
-	}
-	return facts.Latest(facts.Latest(still, r.Oldest), assigned)
-}
-
-// grew says that records were written in the last minutes. Who begins at the newest record has
-// nothing to commit before that.
-func (r row) grew() bool {
-	n := len(r.Ends)
-	return n > 0 && float64(r.End) > r.Ends[n-1].V
-}
-
-// rate compares with the earliest moment at which both ends are known. A log that seemed
-// to end before what was read of it has a producer with a wrong clock.
-func (r *row) rate(now time.Time) {
-	for _, c := range r.Commits {
-		i := slices.IndexFunc(r.Ends, func(e diagnose.Sample) bool { return e.T.Equal(c.T) })
-		minutes := now.Sub(c.T).Minutes()
-		if i < 0 || minutes <= 0 || r.Ends[i].V < c.V {
-			continue
-		}
-		r.in, r.out, r.rated = (float64(r.End)-r.Ends[i].V)/minutes, (float64(r.Committed)-c.V)/minutes, true
-		return
-	}
-}
-
 // late says that more comes in than is read, and that more waits than comes in until the
 // next commit: sinks commit with each file or checkpoint.
 func (r row) late(limit int64) bool {
 	untilCommit := int64(r.in * float64(r.PauseSeconds) / 60)
 	return r.rated && r.in > r.out && r.Waiting() >= max(limit, 2*untilCommit)
+}
+
+// lateFrom is the lag from which a partition is late. In a group that is minutes behind, a
+// few records can be that much.
+func (t *table) lateFrom() int64 {
+	if s, _ := t.health.Sign(diagnose.SignBehind); s.State == diagnose.Unwell {
+		return min(t.f.Limits.LagGrowthRecords, s.Records/int64(2*s.Count))
+	}
+	return t.f.Limits.LagGrowthRecords
 }
 
 // where picks rows.
@@ -217,12 +196,31 @@ func (t *table) citeStill(r row) diagnose.Citation {
 	return t.cite(r, words+", "+say.Plural(r.Waiting(), "record waits", "records wait"))
 }
 
+// tables holds each group's table, so that the rules of one diagnosis measure it once.
+type tables struct {
+	mu      sync.Mutex
+	f       *facts.Facts
+	byGroup map[string]*table
+}
+
+func (all *tables) of(f *facts.Facts, g *diagnose.Group) *table {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if all.f != f {
+		all.f, all.byGroup = f, map[string]*table{}
+	}
+	if all.byGroup[g.ID] == nil {
+		all.byGroup[g.ID] = newTable(f, g)
+	}
+	return all.byGroup[g.ID]
+}
+
 // judged runs a rule over the groups that were asked about and whose partitions were read.
-func judged(judge func(t *table) diagnose.Outcome) func(f *facts.Facts) []diagnose.Outcome {
+func (all *tables) judged(judge func(t *table) diagnose.Outcome) func(f *facts.Facts) []diagnose.Outcome {
 	return func(f *facts.Facts) []diagnose.Outcome {
 		var out []diagnose.Outcome
 		for _, g := range f.GroupsAsked() {
-			t := newTable(f, g)
+			t := all.of(f, g)
 			if t == nil {
 				continue
 			}
@@ -247,8 +245,9 @@ func (t *table) unseen() (diagnose.Outcome, bool) {
 
 // Rules are the rules about what stands still.
 func Rules() []facts.Rule {
+	all := &tables{}
 	return []facts.Rule{
-		offsetOutOfRangeRule(), stuckPartitionRule(), slowBatchRule(), unownedPartitionRule(), openTransactionRule(),
-		hotPartitionRule(), throttledClientRule(), recordsExpiringRule(),
+		offsetOutOfRangeRule(all), offsetRewoundRule(all), stuckPartitionRule(all), slowBatchRule(all), unownedPartitionRule(all), openTransactionRule(all),
+		hotPartitionRule(all), throttledClientRule(all), recordsExpiringRule(all),
 	}
 }

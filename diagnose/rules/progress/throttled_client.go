@@ -14,8 +14,8 @@ import (
 // and 5.6 were records that a held-back consumer got on with (measured on 4.4.0).
 const atQuota = 0.5
 
-func throttledClientRule() facts.Rule {
-	return facts.Rule{Judge: judged(judgeThrottled), Rule: diagnose.Rule{
+func throttledClientRule(all *tables) facts.Rule {
+	return facts.Rule{Judge: all.judged(judgeThrottled), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.ThrottledClient,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
@@ -46,7 +46,7 @@ func judgeThrottled(t *table) diagnose.Outcome {
 		bytes[x.Topic] = x.RecordBytes
 	}
 	for _, r := range t.rows {
-		late = late || r.late(t.f.Limits.LagGrowthRecords)
+		late = late || r.late(t.lateFrom())
 		if r.Owner != "" && r.rated {
 			reads[path{r.Leader, t.member(r.Owner).ClientID}] += r.out / 60 * bytes[r.Topic]
 		}

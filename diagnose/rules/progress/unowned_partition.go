@@ -14,8 +14,8 @@ import (
 // is 5 min by default.
 const noticed = 5 * time.Minute
 
-func unownedPartitionRule() facts.Rule {
-	return facts.Rule{Judge: judged(judgeUnowned), Rule: diagnose.Rule{
+func unownedPartitionRule(all *tables) facts.Rule {
+	return facts.Rule{Judge: all.judged(judgeUnowned), Signs: []diagnose.SignKind{diagnose.SignUnread}, Rule: diagnose.Rule{
 		Class: diagnose.UnownedPartition,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedAdmin},
 		Conditions: []string{
@@ -75,13 +75,15 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	}
 	if early {
 		t.mayCome(&o, rows)
+	} else if t.health.State == diagnose.HealthUnknown {
+		o.Urgency = diagnose.UrgencyUnknown
 	}
 	return o
 }
 
 // unowned says that records wait in a partition that the group reads and no consumer has.
 func (t *table) unowned(r row) bool {
-	if r.Owner != "" || r.Leader < 0 || r.Waiting() == 0 || r.Oldest.IsZero() {
+	if r.Owner != "" || r.Leader < 0 || r.measured.Lag == 0 {
 		return false
 	}
 	if r.Committed < 0 {
@@ -89,13 +91,13 @@ func (t *table) unowned(r row) bool {
 	}
 	// Who commits though nobody in the group has the partition is outside of it.
 	outside := !r.StillLonger && t.f.At().Sub(r.Still) < standsAfter && r.Still.After(t.assignedAt(r))
-	return !outside && (t.subscribers(r.Topic) > 0 || t.f.At().Sub(r.Oldest) < 24*time.Hour)
+	return !outside && (t.subscribers(r.Topic) > 0 || !r.measured.Rests.IsZero() || t.f.At().Sub(r.Oldest) < 24*time.Hour)
 }
 
 // expectedBy is until when a consumer may still come by itself: after a deploy, or once it
 // has noticed a new partition.
 func (t *table) expectedBy(r row) time.Time {
-	since := facts.Latest(r.Oldest, t.assignedAt(r))
+	since := facts.Latest(r.measured.Arrived, t.assignedAt(r))
 	if r.Committed < 0 {
 		return since.Add(noticed)
 	}

@@ -1,0 +1,48 @@
+package collect
+
+import (
+	"errors"
+	"path"
+	"strings"
+	"time"
+)
+
+// GroupPolicy is what the operator says about some groups.
+type GroupPolicy struct {
+	// Match is a group id, in which * stands for any text and ? for one character.
+	Match string `yaml:"match"`
+	// Ignore leaves them out of answers about the whole cluster and of the metrics on lag.
+	Ignore bool `yaml:"ignore"`
+	// MaxLag is how far behind they may be. It replaces their habit.
+	MaxLag time.Duration `yaml:"max_lag"`
+}
+
+// Validate says what is wrong with a policy, and what to write instead.
+func (p GroupPolicy) Validate() error {
+	_, err := path.Match(p.Match, "")
+	switch {
+	case p.Match == "":
+		return errors.New(`match is missing: write a group id, or a pattern such as "console-consumer-*"`)
+	case err != nil:
+		return errors.New(`match is no pattern: close the [, or write \[ for a bracket`)
+	case p.Ignore == (p.MaxLag != 0):
+		return errors.New("write either ignore: true or a max_lag such as 30m")
+	case !p.Ignore && p.MaxLag < time.Minute:
+		return errors.New("max_lag is too short: lag is measured by the minute, write 1m or more")
+	}
+	return nil
+}
+
+// GroupPolicies are tried in order; the first that matches a group holds.
+type GroupPolicies []GroupPolicy
+
+func (all GroupPolicies) match(id string) GroupPolicy {
+	// A slash means nothing in a group id, and path.Match would stop at it.
+	flatten := func(s string) string { return strings.ReplaceAll(s, "/", "\x00") }
+	for _, p := range all {
+		if ok, _ := path.Match(flatten(p.Match), flatten(id)); ok {
+			return p
+		}
+	}
+	return GroupPolicy{}
+}

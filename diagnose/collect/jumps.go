@@ -1,0 +1,31 @@
+package collect
+
+import (
+	"sort"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+)
+
+// findJump returns the largest commit that went back, or went ahead while the group was
+// empty. It looks at those since a moment, and at older ones not yet made up for.
+func findJump(steps []offsets.Step, records []diagnose.GroupRecord, since time.Time) diagnose.OffsetJump {
+	whileEmpty := func(i int) bool {
+		n := sort.Search(len(records), func(k int) bool { return records[k].At.After(steps[i].At) })
+		return n > 0 && len(records[n-1].Members) == 0 && steps[i].At.After(records[n-1].At)
+	}
+	var largest diagnose.OffsetJump
+	size := func(j diagnose.OffsetJump) int64 { return max(j.From-j.To, j.To-j.From) }
+	for i := 1; i < len(steps); i++ {
+		j := diagnose.OffsetJump{At: steps[i].At, From: steps[i-1].Offset, To: steps[i].Offset}
+		if size(j) <= size(largest) || j.To < 0 || j.At.Before(since) && steps[len(steps)-1].Offset >= j.From {
+			continue
+		}
+		// Readers that assign their partitions commit to an empty group all the time; a reset does once.
+		if j.To < j.From || whileEmpty(i) && !whileEmpty(i-1) && (i+1 == len(steps) || !whileEmpty(i+1)) {
+			largest = j
+		}
+	}
+	return largest
+}

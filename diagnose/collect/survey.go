@@ -1,0 +1,84 @@
+package collect
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+)
+
+// A question without a subject judges every group. Most are cleared by their lag alone,
+// in a few requests for all. Only those that are late or lost members have their commits read.
+
+const (
+	// maxSurveyed bounds the groups whose commits are read, maxReported those in the evidence.
+	maxSurveyed = 500
+	maxReported = 150
+)
+
+// surveys says that a person asks about the whole cluster as it is now.
+func (c *collection) surveys() bool {
+	return c.q.Scan && c.q.Trigger == nil && c.q.Target.Broker == nil && !c.q.past && c.sweep.sweep != nil
+}
+
+// listSurveyed lists the groups that the configuration doesn't ignore.
+func (c *collection) listSurveyed() []string {
+	var ids []string
+	for id := range c.sweep.groups {
+		if !c.r.cfg.Groups.match(id).Ignore {
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	return ids
+}
+
+func (c *collection) lostMembers(id string) bool {
+	return slices.ContainsFunc(c.scan.suspects, func(s suspect) bool { return s.group == id })
+}
+
+// chooseSuspects picks the groups that their lag doesn't clear, those with members first.
+func (c *collection) chooseSuspects(all []string) choice {
+	c.survey.Groups = len(all)
+	var ids []string
+	for _, id := range all {
+		switch g := c.sweep.groups[id]; {
+		case c.lostMembers(id), c.ends != nil && c.ends.late[id], g.protocol == protocolShare && g.lag.Total > 0, g.lag.CommittedTotal > g.lag.EndTotal,
+			len(g.snapshot.Members) > 0 && !slices.ContainsFunc(g.snapshot.Members, func(m diagnose.Member) bool { return len(m.Partitions) > 0 }) && g.protocolType != "connect":
+			ids = append(ids, id)
+		case c.ends == nil, !g.reading.Usable() && g.reading.Status != diagnose.StatusUnsupported, !g.lagReading.Usable() && g.reading.Usable(), g.lag.Hidden > 0:
+			c.survey.Unjudged++
+		}
+	}
+	slices.SortStableFunc(ids, func(a, b string) int {
+		x, y := c.sweep.groups[a], c.sweep.groups[b]
+		return cmp.Or(first(c.lostMembers(a), c.lostMembers(b)), first(!x.unread(), !y.unread()), cmp.Compare(y.lag.Total, x.lag.Total))
+	})
+	c.survey.Unjudged += max(0, len(ids)-maxSurveyed)
+	ids = ids[:min(len(ids), maxSurveyed)]
+	return choice{ids: ids, withHistory: ids}
+}
+
+// keepWorst bounds the groups in the evidence. Those that go are well, or are counted.
+func (c *collection) keepWorst() {
+	if len(c.groups) <= maxReported {
+		return
+	}
+	f := &facts.Facts{Evidence: &diagnose.Evidence{At: c.now(), WindowSeconds: int(c.q.Window.Seconds())}}
+	urgency := map[string]diagnose.Urgency{}
+	for i, g := range c.groups {
+		if urgency[g.ID] = health.Group(f, &c.groups[i]).Urgency; urgency[g.ID] == diagnose.NothingToDo && c.lostMembers(g.ID) {
+			urgency[g.ID] = diagnose.UrgencyUnknown
+		}
+	}
+	slices.SortStableFunc(c.groups, func(a, b diagnose.Group) int { return diagnose.ByUrgency(urgency[a.ID], urgency[b.ID]) })
+	for _, g := range c.groups[maxReported:] {
+		if urgency[g.ID] != diagnose.NothingToDo {
+			c.survey.Unjudged++
+		}
+	}
+	c.groups = c.groups[:maxReported]
+	slices.SortFunc(c.groups, func(a, b diagnose.Group) int { return cmp.Compare(a.ID, b.ID) })
+}

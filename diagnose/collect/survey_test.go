@@ -1,0 +1,104 @@
+package collect
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+)
+
+func TestSurveyReadsOnlyGroupsThatStandOut(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(2, "t"))
+		f.offsetsLog(4)
+		f.produce("t", 2, 10)
+		for group, at := range map[string]int64{"level": 10, "marker": 9, "late": 2, "tmp/late": 2} {
+			f.commit(group, "t", 2, at)
+		}
+		time.Sleep(5 * time.Minute)
+		r := f.runner(nil, nil)
+		r.cfg.Groups = GroupPolicies{{Match: "tmp*", Ignore: true}, {Match: "*", MaxLag: time.Hour}}
+		e := f.collect(r, diagnose.Request{Scan: true})
+		if e.Survey != (diagnose.Survey{Groups: 3}) || len(e.Groups) != 1 {
+			t.Fatalf("survey %+v with %d groups", e.Survey, len(e.Groups))
+		}
+		if g := e.Groups[0]; g.ID != "late" || g.MaxLagSeconds != 3600 || !g.Progress.OK() {
+			t.Errorf("group %+v", g)
+		}
+	})
+}
+
+func TestArrivalDoesNotRestOnTimestamps(t *testing.T) {
+	for _, shift := range []time.Duration{-time.Hour, -90 * time.Second, 0, time.Hour} {
+		inFakeTime(t, func(t *testing.T) {
+			f := newFake(t, 1, kfake.SeedTopics(1, "t"))
+			f.offsetsLog(1)
+			f.commit("orders", "t", 1, 0)
+			f.member("orders", "t", kgo.DisableAutoCommit())
+			f.waitStable("orders", 1)
+			w, producer, done := f.watch(WatcherConfig{}), f.kgo(), make(chan struct{})
+			go func() {
+				defer close(done)
+				for range 200 {
+					producer.Produce(f.ctx(), &kgo.Record{Topic: "t", Timestamp: time.Now().Add(shift)}, nil)
+					time.Sleep(time.Second)
+				}
+			}()
+			time.Sleep(190*time.Second + 500*time.Millisecond)
+			ask := diagnose.Request{Target: diagnose.Target{Group: "orders"}}
+			if p := f.collect(f.runner(nil, nil), ask).Groups[0].Progress.Partitions[0]; p.Misdated != (shift != 0) || shift != 0 && p.Recheck.Written != 3 {
+				t.Errorf("timestamps shifted by %s: %+v", shift, p)
+			}
+			if p := f.collect(f.runner(nil, w), ask).Groups[0].Progress.Partitions[0]; !p.EndsObserved || p.Recheck.Span() != 0 || p.Ends[2].V-p.Ends[1].V != 60 {
+				t.Errorf("timestamps shifted by %s, watched: %+v", shift, p)
+			}
+			<-done
+			time.Sleep(time.Minute)
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			if h := w.groups["orders"].health; h == nil || h.State != diagnose.Unwell || h.Signs[0].Kind != diagnose.SignStalled {
+				t.Errorf("timestamps shifted by %s: the watcher measures %+v", shift, h)
+			}
+		})
+	}
+}
+
+func TestFindJump(t *testing.T) {
+	at := func(second int) time.Time { return time.Unix(int64(second), 0) }
+	member := []diagnose.RecordMember{{ID: "m"}}
+	for _, c := range []struct {
+		name               string
+		offsets            []int64
+		emptyFrom, emptyTo int
+		from, to           int64
+	}{
+		{"reading", []int64{10, 20, 900, 910}, 98, 99, 0, 0},
+		{"rewound", []int64{900, 910, 5, 4}, 98, 99, 910, 5},
+		{"reset while empty", []int64{10, 20, 900, 910}, 25, 35, 20, 900},
+		{"readers that never join", []int64{10, 20, 900, 1800}, 25, 99, 0, 0},
+	} {
+		var steps []offsets.Step
+		for i, o := range c.offsets {
+			steps = append(steps, offsets.Step{At: at(10 * (i + 1)), Offset: o})
+		}
+		records := []diagnose.GroupRecord{{At: at(0), Members: member}, {At: at(c.emptyFrom)}, {At: at(c.emptyTo), Members: member}}
+		if j := findJump(steps, records, at(0)); j.From != c.from || j.To != c.to {
+			t.Errorf("%s: %+v", c.name, j)
+		}
+	}
+}
+
+func TestGroupPolicySaysWhatIsWrong(t *testing.T) {
+	for want, p := range map[string]GroupPolicy{
+		"match is missing": {Ignore: true}, "no pattern": {Match: "a[", Ignore: true}, "either": {Match: "a"}, "too short": {Match: "a", MaxLag: time.Second},
+	} {
+		if err := p.Validate(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%+v: %v, want %q", p, err, want)
+		}
+	}
+}

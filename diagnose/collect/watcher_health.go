@@ -1,0 +1,66 @@
+package collect
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+)
+
+// measureHealth judges a group from the watcher's samples, as a diagnosis does from its
+// commits. before is the sample of its lag before this one. It returns nil for a group
+// that has read all that was there then, so that most groups cost nothing.
+func (w *Watcher) measureHealth(r *groupRing, look *groupLook, before ringLag) *diagnose.Health {
+	now, policy := look.lag.At, w.cfg.Groups.match(r.id)
+	resting := slices.ContainsFunc(r.rests, func(x rest) bool { return x.since().Before(now) })
+	switch last := r.last(); {
+	case policy.Ignore:
+		return &diagnose.Health{State: diagnose.Well}
+	case last == nil, look.lag.Total == 0, len(last.Members) > 0 && !resting && look.lag.CommittedTotal >= before.end:
+		return nil
+	}
+	g := diagnose.Group{
+		Reading: r.reading, ID: r.id, Protocol: r.protocol, ProtocolType: r.protocolType, MaxLagSeconds: int(policy.MaxLag.Seconds()),
+		Snapshots: r.snapshots(time.Time{}, now), LagReading: r.lagRead, Lag: r.lagPoints(time.Time{}, now),
+		Progress: diagnose.Progress{Reading: r.lagRead},
+	}
+	owners := findOwners(*r.last())
+	for _, c := range look.commits {
+		p := diagnose.PartitionProgress{
+			TopicPartition: c.TopicPartition, Owner: owners[c.TopicPartition], End: c.end, Committed: c.offset,
+			Still: now, Ends: w.ends.samples(c.TopicPartition, now), EndsObserved: true,
+		}
+		if since, rests := r.restsSince(c.TopicPartition, c.offset); rests {
+			p.Still = since
+		}
+		g.Progress.Partitions = append(g.Progress.Partitions, p)
+	}
+	e := diagnose.Evidence{At: now, WindowSeconds: int(defaultWindow.Seconds())}
+	e.Basics.Unread = []diagnose.UnreadGroup{{Group: r.id, LastCommit: r.read}}
+	h := health.Group(&facts.Facts{Evidence: &e}, &g)
+	return &h
+}
+
+// excused says that the group's lag was judged, and is no harm.
+func (r *groupRing) excused() bool { return r.health != nil && r.health.Healthy() }
+
+// collectUnwell serves the worst sign of each unwell group.
+func (m *basicsMetrics) collectUnwell(gauge func(*prometheus.Desc, float64, ...string)) {
+	var all []*groupRing
+	for _, r := range m.w.groups {
+		if r.health != nil && r.health.State == diagnose.Unwell && r.missed == 0 {
+			all = append(all, r)
+		}
+	}
+	slices.SortFunc(all, func(a, b *groupRing) int {
+		return cmp.Or(diagnose.ByUrgency(a.health.Urgency, b.health.Urgency), cmp.Compare(a.id, b.id))
+	})
+	for _, r := range all[:min(maxUnreadSeries, len(all))] {
+		gauge(m.unwell, 1, r.id, string(r.health.Signs[0].Kind), string(r.health.Urgency))
+	}
+}

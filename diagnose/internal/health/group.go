@@ -1,0 +1,266 @@
+package health
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+const (
+	// abandonedAfter outlasts a long weekend, and is less than the 7 days for which Kafka
+	// keeps the offsets of an empty group.
+	abandonedAfter = 5 * 24 * time.Hour
+	// firstCommit is how long a group without a habit may take for a commit: checkpoints
+	// of 10 minutes are common.
+	firstCommit = 12 * time.Minute
+	// newPartition is how long consumers may take to see one (metadata.max.age.ms).
+	newPartition = 5 * time.Minute
+	// trialRun is too short a life to show that anybody depends on a group.
+	trialRun = 30 * time.Second
+	// churnRebalances is how many rebalances short-lived members must cause in the window.
+	churnRebalances = 8
+)
+
+// group is one group while it is measured.
+type group struct {
+	*diagnose.Group
+	timeline
+	f     *facts.Facts
+	now   time.Time
+	parts []Partition
+	// limit is how far behind the configuration lets it be, 0 where it says nothing.
+	limit time.Duration
+}
+
+// Group measures a group from its own commits, end offsets and membership.
+func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
+	if _, described := facts.State(of); !described || !of.Usable() {
+		return FromSigns(facts.OfGroup(of.ID), nil, false)
+	}
+	g := &group{Group: of, timeline: readTimeline(of, f.At()), f: f, now: f.At(), limit: time.Duration(of.MaxLagSeconds) * time.Second}
+	g.parts = measurePartitions(of, g.timeline, g.now)
+	total, summed := sumLag(of, g.now)
+	byOwner := g.parts
+	if of.Progress.Since.IsZero() && summed {
+		byOwner = []Partition{total}
+		for i := range g.parts {
+			g.parts[i].Pause = total.Pause
+		}
+		if len(g.parts) == 0 {
+			g.parts = byOwner
+		}
+	}
+	signs := slices.Concat(g.findDeleted(), g.findStalls(), g.findJumps(), g.findChurn(), g.findLosses())
+	if g.members > 0 || g.assignsItself() {
+		signs = append(signs, g.findBehind(byOwner)...)
+	}
+	if i := slices.IndexFunc(signs, func(s diagnose.Sign) bool { return s.Kind == diagnose.SignAbandoned }); i >= 0 {
+		signs = signs[i : i+1]
+	}
+	// A habit that exists and could not be read just now might excuse any of them.
+	if of.History.Status == diagnose.StatusTimeout {
+		for i := range signs {
+			signs[i] = g.deferSign(signs[i], g.now.Add(time.Minute))
+		}
+	}
+	// Lag that has waited, and of which nothing shows whether it moves, was not measured.
+	undated := slices.ContainsFunc(g.parts, func(p Partition) bool {
+		return p.Lag > 0 && p.Rests.IsZero() && g.now.Sub(p.Arrived) >= MinPatience
+	})
+	whole := summed && of.LagReading.Status != diagnose.StatusPartial && !undated
+	return FromSigns(facts.OfGroup(of.ID), signs, whole)
+}
+
+// assignsItself says that the group's readers commit without joining, as Flink's do.
+func (g *group) assignsItself() bool {
+	return g.members == 0 && (g.unreadEntry().Assigns || g.Protocol != "consumer" && g.ProtocolType == "" && len(g.runs) == 0 && g.Progress.Usable())
+}
+
+func (g *group) unreadEntry() diagnose.UnreadGroup {
+	all := g.f.Evidence.Basics.Unread
+	if i := slices.IndexFunc(all, func(u diagnose.UnreadGroup) bool { return u.Group == g.ID }); i >= 0 {
+		return all[i]
+	}
+	return diagnose.UnreadGroup{}
+}
+
+// alerted says that an alert about this group fires, so that somebody minds its lag. The
+// count of lost members doesn't say that: each run of a job moves it.
+func (g *group) alerted() bool {
+	const memberLost = "kafka_oncall_group_member_lost_total"
+	e := g.f.Evidence
+	return e.Trigger.Fires() && e.Target.Group == g.ID && !strings.Contains(e.Alert.Expression+e.Trigger.Expression, memberLost)
+}
+
+func (g *group) filter(keep func(Partition) bool) []Partition {
+	return slices.DeleteFunc(slices.Clone(g.parts), func(p Partition) bool { return !keep(p) })
+}
+
+// newSign sums up partitions, and names the one that has rested longest.
+func (g *group) newSign(kind diagnose.SignKind, urgency diagnose.Urgency, parts []Partition) diagnose.Sign {
+	worst := slices.MinFunc(parts, func(a, b Partition) int { return a.Rests.Compare(b.Rests) })
+	s := diagnose.Sign{Kind: kind, Count: len(parts), Partition: worst.TopicPartition, Since: worst.Rests, HabitSeconds: int(worst.Pause.Seconds())}
+	for _, p := range parts {
+		s.Records += p.Lag
+		s.PerMinute += float64(int64(p.In.PerMinute))
+	}
+	if !s.Since.IsZero() {
+		s.BehindSeconds = int(g.now.Sub(s.Since).Seconds())
+	}
+	return withUrgency(s, urgency)
+}
+
+func withUrgency(s diagnose.Sign, u diagnose.Urgency) diagnose.Sign {
+	switch s.Urgency = u; u {
+	case diagnose.NothingToDo:
+		s.State = diagnose.Well
+	case diagnose.UrgencyUnknown:
+		s.State = diagnose.HealthUnknown
+	default:
+		s.State = diagnose.Unwell
+	}
+	return s
+}
+
+// deferSign leaves a sign open until a moment that is still to come.
+func (g *group) deferSign(s diagnose.Sign, until time.Time) diagnose.Sign {
+	if !until.After(g.now) {
+		return s
+	}
+	s.Due = until
+	return withUrgency(s, diagnose.UrgencyUnknown)
+}
+
+// findStalls finds lag that nobody works on.
+func (g *group) findStalls() []diagnose.Sign {
+	if g.members == 0 {
+		return g.findUnread()
+	}
+	var out []diagnose.Sign
+	for _, kind := range []diagnose.SignKind{diagnose.SignStalled, diagnose.SignUnread} {
+		parts := g.filter(func(p Partition) bool {
+			unowned := p.Owner == "" && p.Topic != "" && !g.rebalancing
+			// Well before it has stalled, it is no longer known to be well.
+			suspect := !p.Rests.IsZero() && !p.Queued && g.now.Sub(p.Rests) >= max(p.Patience()/2, g.limit) || g.overLimit(p)
+			return suspect && unowned == (kind == diagnose.SignUnread)
+		})
+		if stalled := slices.DeleteFunc(slices.Clone(parts), func(p Partition) bool { return g.stallsAt(p).After(g.now) }); len(stalled) > 0 {
+			parts = stalled
+		}
+		if len(parts) > 0 {
+			first := slices.MinFunc(parts, func(a, b Partition) int { return g.stallsAt(a).Compare(g.stallsAt(b)) })
+			out = append(out, g.deferSign(g.newSign(kind, diagnose.ActNow, parts), g.stallsAt(first)))
+		}
+	}
+	return out
+}
+
+func (g *group) overLimit(p Partition) bool {
+	return g.limit > 0 && !p.Rests.IsZero() && !p.Queued && g.now.Sub(p.Rests) > g.limit
+}
+
+// stallsAt is when a resting partition has used up its patience.
+func (g *group) stallsAt(p Partition) time.Time {
+	restarts := 0
+	for _, r := range g.runs {
+		if r.from.After(p.Rests) {
+			restarts++
+		}
+	}
+	switch {
+	case g.limit > 0:
+		return p.Rests.Add(g.limit)
+	case p.Committed < 0 && p.Owner == "":
+		return p.Rests.Add(newPartition)
+	case restarts == 0 && !slices.ContainsFunc(g.parts, func(x Partition) bool { return x.Committed >= 0 }):
+		return p.Rests.Add(firstCommit)
+	case len(g.runs) > 0 && restarts == 0: // its consumers are back, and get one fresh start
+		return facts.Latest(p.Rests, g.started).Add(p.Patience())
+	}
+	return p.Rests.Add(p.Patience())
+}
+
+// findUnread judges the lag of a group without members.
+func (g *group) findUnread() []diagnose.Sign {
+	parts := g.filter(func(p Partition) bool { return p.Lag > 0 && (!g.assignsItself() || p.Stalled(g.now) || g.overLimit(p)) })
+	if len(parts) == 0 {
+		return nil
+	}
+	s := g.newSign(diagnose.SignUnread, diagnose.ActNow, parts)
+	runs, entry := g.runs, g.unreadEntry()
+	if len(runs) == 0 && !entry.Left.IsZero() {
+		runs = []run{{entry.Joined, entry.Left, time.Duration(entry.EmptyBeforeSeconds) * time.Second}}
+	}
+	var last run
+	if len(runs) > 0 {
+		last = runs[len(runs)-1]
+	}
+	// A run that left a partition where it was has failed, and teaches no habit.
+	failed := !last.from.IsZero() && slices.ContainsFunc(parts, func(p Partition) bool {
+		return !g.Progress.Since.IsZero() && p.Stalled(g.now) && p.Rests.Before(last.from)
+	})
+	active := g.lastActive(last, entry)
+	if !failed && !active.IsZero() {
+		s.Since = active
+	}
+	idle, pause := g.now.Sub(s.Since), jobPause(runs)
+	switch {
+	case g.limit > 0 && (s.Since.IsZero() || idle > g.limit):
+	case g.alerted() && (pause > 0 && !failed || g.assignsItself()):
+		s = withUrgency(s, diagnose.Today)
+	case g.alerted(), s.Since.IsZero():
+	case g.limit > 0, pause > 0 && !failed && idle < pause*3/2+time.Minute:
+		s.Kind, s.HabitSeconds = diagnose.SignBetweenRuns, int(pause.Seconds())
+		s = withUrgency(s, diagnose.NothingToDo)
+	case idle >= abandonedAfter && !failed, g.assignsItself() && s.HabitSeconds == 0:
+		s.Kind = diagnose.SignAbandoned
+		s = withUrgency(s, diagnose.NothingToDo)
+	case g.assignsItself():
+		s = withUrgency(s, diagnose.Today) // without a membership, a finished job looks the same
+	case len(runs) == 1 && g.fromBirth && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
+		s = withUrgency(s, diagnose.UrgencyUnknown) // a console consumer, or a new service that failed
+	case !failed && !slices.ContainsFunc(parts, Partition.mayGrow):
+		s = g.deferSign(withUrgency(s, diagnose.Today), s.Since.Add(MinPatience))
+	default:
+		s = g.deferSign(s, s.Since.Add(MinPatience))
+	}
+	return []diagnose.Sign{s}
+}
+
+// lastActive is the last sign of a reader. The oldest unread record stands in where there
+// is none: it was written while somebody read, or soon after.
+func (g *group) lastActive(last run, entry diagnose.UnreadGroup) time.Time {
+	at := facts.Latest(last.to, entry.LastCommit)
+	if n := len(g.History.Records); n > 0 && g.History.Usable() {
+		at = facts.Latest(at, g.History.Records[n-1].At)
+	}
+	for _, p := range g.parts {
+		at = facts.Latest(at, p.CommitAt)
+	}
+	if at.IsZero() {
+		return entry.Oldest
+	}
+	return at
+}
+
+// findChurn finds members that keep joining and leaving within seconds.
+func (g *group) findChurn() []diagnose.Sign {
+	at := slices.DeleteFunc(slices.Clone(g.shortLived), func(t time.Time) bool { return t.Before(g.f.From()) })
+	if len(at) < churnRebalances || g.now.Sub(at[len(at)-1]) > MinPatience || jobPause(g.runs) > 0 {
+		return nil
+	}
+	return []diagnose.Sign{withUrgency(diagnose.Sign{Kind: diagnose.SignChurn, Since: at[0], Count: len(at)}, diagnose.Today)}
+}
+
+// findLosses finds members that fell silent and then dropped out.
+func (g *group) findLosses() []diagnose.Sign {
+	for _, p := range g.f.Past {
+		if p.Group == g.ID && p.Silent > 0 {
+			return []diagnose.Sign{withUrgency(diagnose.Sign{Kind: diagnose.SignMembersLost, Since: p.SilentAt, Count: p.Silent}, diagnose.Today)}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,133 @@
+package health
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+var askedAt = time.Date(2026, 12, 21, 8, 0, 0, 0, time.UTC)
+
+func ago(seconds int) time.Time { return askedAt.Add(-time.Duration(seconds) * time.Second) }
+
+// flowing is a partition of member m that gets in records a second and commits out.
+func flowing(lag, in, out int64) diagnose.PartitionProgress {
+	const end = 10_000_000
+	p := diagnose.PartitionProgress{Owner: "m", End: end, Committed: end - lag, Still: ago(2), CommitAt: ago(2), PauseSeconds: 5}
+	p.Topic = "t"
+	for _, s := range []int64{600, 130} {
+		p.Ends = append(p.Ends, diagnose.Sample{T: ago(int(s)), V: float64(p.End - in*s)})
+		p.Commits = append(p.Commits, diagnose.Sample{T: ago(int(s)), V: float64(min(p.Committed-out*s, p.End-in*s))})
+	}
+	if in > 0 {
+		p.Oldest = ago(int(lag / in))
+	}
+	return p
+}
+
+// stopped gets a record a second, and kept up until some seconds ago.
+func stopped(seconds int) diagnose.PartitionProgress {
+	p := flowing(int64(seconds), 1, 0)
+	p.Still, p.CommitAt = ago(seconds), ago(seconds)
+	for i := range p.Commits {
+		p.Commits[i].V = min(p.Commits[i].V, p.Ends[i].V)
+	}
+	return p
+}
+
+type partition = diagnose.PartitionProgress
+
+func edited(p partition, edit func(*partition)) partition {
+	edit(&p)
+	return p
+}
+
+// groupOf builds a group whose one member comes and goes at the given ages.
+func groupOf(changes []int, parts ...partition) diagnose.Group {
+	read := diagnose.Reading{Status: diagnose.StatusOK}
+	g := diagnose.Group{Reading: read, ID: "g", ProtocolType: "consumer", LagReading: read, Lag: []diagnose.LagPoint{{At: askedAt}}}
+	g.History, g.Progress = diagnose.GroupHistory{Reading: read, Baseline: true}, diagnose.Progress{Reading: read, Since: ago(960)}
+	held := []diagnose.TopicPartition{{Topic: "t"}}
+	for i, age := range changes {
+		r := diagnose.GroupRecord{At: ago(age), Generation: int32(10 + i)}
+		if i%2 == 0 {
+			r.Members = []diagnose.RecordMember{{ID: "m", Partitions: held}}
+		}
+		g.History.Records = append(g.History.Records, r)
+	}
+	g.Snapshots = []diagnose.GroupSnapshot{{At: askedAt, State: "Stable", Members: []diagnose.Member{{ID: "m", Partitions: held}}}}
+	for i, p := range parts {
+		if p.Partition = int32(i); len(changes)%2 == 0 {
+			p.Owner, g.Snapshots[0] = "", diagnose.GroupSnapshot{At: askedAt, State: "Empty"}
+		}
+		g.Progress.Partitions = append(g.Progress.Partitions, p)
+	}
+	return g
+}
+
+func TestGroup(t *testing.T) {
+	const day = 86400
+	service, job := []int{30 * day}, []int{1420, 1400, 820, 800, 220, 200}
+	limited := func(g diagnose.Group, seconds int) diagnose.Group { g.MaxLagSeconds = seconds; return g }
+	expiring := groupOf(job, stopped(200))
+	expiring.Progress.Topics = []diagnose.TopicProgress{{Topic: "t", RetentionMS: 300_000}}
+	timedOut := groupOf(job, stopped(200))
+	timedOut.History = diagnose.GroupHistory{Reading: diagnose.Reading{Status: diagnose.StatusTimeout}}
+	forbidden := groupOf(service, flowing(5, 1, 1))
+	forbidden.LagReading.Status = diagnose.StatusForbidden
+	for _, c := range []struct {
+		name  string
+		group diagnose.Group
+		alert string
+		want  string
+	}{
+		{"keeps up", groupOf(service, flowing(5000, 1000, 1000)), "", "well nothing-to-do"},
+		{"habit not read in time", timedOut, "", "unknown unknown unread"},
+		{"lag not readable", forbidden, "", "unknown unknown"},
+		{"one partition stuck", groupOf(service, stopped(400), flowing(3, 1, 1)), "", "unwell act-now stalled"},
+		{"stuck for a moment", groupOf(service, stopped(90)), "", "unknown unknown stalled"},
+		{"rare commits", groupOf(service, edited(stopped(400), func(p *partition) { p.PauseSeconds = 600 })), "", "well nothing-to-do"},
+		{"transaction marker", groupOf(service, edited(flowing(1, 0, 0), func(p *partition) { p.Still = ago(900) })), "", "well nothing-to-do"},
+		{"old topic", groupOf(service, flowing(3, 1, 1), edited(stopped(900), func(p *partition) { p.Topic, p.Owner = "old", "" })), "", "well nothing-to-do"},
+		{"too slow", groupOf(service, flowing(1000, 6, 4)), "", "unwell today behind"},
+		{"30 hours behind", groupOf(service, flowing(30*3600*4, 4, 4)), "", "unwell act-now behind"},
+		{"steady delay", groupOf(service, flowing(1200, 4, 4)), "", "unwell can-wait behind"},
+		{"delay within its limit", limited(groupOf(service, flowing(1200, 4, 4)), 600), "", "well nothing-to-do"},
+		{"catching up, a partition at a time", groupOf(service, flowing(9000, 1, 30), stopped(400)), "", "recovering nothing-to-do behind"},
+		{"catching up past its limit", limited(groupOf(service, flowing(9000, 1, 30)), 120), "", "unwell today behind"},
+		{"timestamps show no arrival", groupOf(service, flowing(1000, 0, 4)), "", "unknown unknown behind"},
+		{"a second read shows arrival", groupOf(service, edited(flowing(1000, 0, 4), func(p *partition) {
+			p.Misdated, p.Recheck = true, diagnose.Recheck{AfterMS: 3000, Written: 18}
+		})), "", "unwell today behind"},
+		{"between runs", groupOf(job, stopped(200)), "", "well nothing-to-do between-runs"},
+		{"between runs, and a member left", groupOf(job, stopped(200)), "kafka_oncall_group_member_lost_total > 0", "well nothing-to-do between-runs"},
+		{"between runs, with an alert on lag", groupOf(job, stopped(200)), "kafka_consumergroup_lag > 100", "unwell today unread"},
+		{"between runs, past its limit", limited(groupOf(job, stopped(200)), 60), "", "unwell act-now unread"},
+		{"between runs, and retention is short", expiring, "", "unwell act-now expiring"},
+		{"runs that read nothing", groupOf(job, stopped(900)), "", "unwell act-now unread"},
+		{"missed its run", groupOf([]int{2020, 2000, 1420, 1400}, stopped(1400)), "", "unwell act-now unread"},
+		{"has just left", groupOf([]int{day, 30}, stopped(30)), "", "unknown unknown unread"},
+		{"died on Friday", groupOf([]int{30 * day, 3 * day}, stopped(3*day)), "", "unwell act-now unread"},
+		{"abandoned", groupOf([]int{30 * day, 6 * day}, stopped(6*day)), "", "well nothing-to-do abandoned"},
+		{"skipped", groupOf(service, edited(flowing(3, 1, 1), func(p *partition) { p.Jump = diagnose.OffsetJump{At: ago(60), From: 10, To: 900} })), "", "unwell today skipped"},
+		{"stale commit", groupOf(service, edited(flowing(3, 100, 100), func(p *partition) { p.Jump = diagnose.OffsetJump{At: ago(60), From: 900, To: 400} })), "", "well nothing-to-do"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			e := diagnose.Evidence{At: askedAt, WindowSeconds: 600, Target: diagnose.Target{Group: "g"}}
+			if c.alert != "" {
+				e.Trigger = &diagnose.Trigger{Expression: c.alert}
+			}
+			h := Group(&facts.Facts{Evidence: &e}, &c.group)
+			got := fmt.Sprint(h.State, " ", h.Urgency)
+			if len(h.Signs) > 0 {
+				got += " " + string(h.Signs[0].Kind)
+			}
+			if got != c.want {
+				t.Errorf("%s, want %s: %+v", got, c.want, h.Signs)
+			}
+		})
+	}
+}

@@ -1,0 +1,205 @@
+package health
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+const (
+	// fewRecords is the lag below which rates over two minutes are noise.
+	fewRecords = 20
+	// sameRate is the factor within which reading and writing count as equally fast.
+	sameRate = 1.1
+	// farBehind is the delay from which lag that doesn't shrink is an outage.
+	farBehind = time.Hour
+	// smallestJump leaves out the stale commit of a former owner, and one skipped record.
+	smallestJump = 50
+)
+
+// findBehind judges each consumer by itself, so that one hot partition isn't lost in the
+// sum, and adds up those that do worst.
+func (g *group) findBehind(parts []Partition) []diagnose.Sign {
+	byOwner := map[string][]Partition{}
+	for _, p := range parts {
+		if !p.Dropped && !p.Stalled(g.now) {
+			byOwner[p.Owner] = append(byOwner[p.Owner], p)
+		}
+	}
+	var all []diagnose.Sign
+	for _, owner := range slices.Sorted(maps.Keys(byOwner)) {
+		if s, behind := g.measureBacklog(byOwner[owner]); behind {
+			all = append(all, s)
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(all, func(a, b diagnose.Sign) int {
+		return cmp.Or(diagnose.ByUrgency(a.Urgency, b.Urgency), cmp.Compare(b.BehindSeconds, a.BehindSeconds))
+	})
+	sum := all[0]
+	for _, s := range all[1:] {
+		if s.State == sum.State {
+			sum.Count, sum.Records, sum.PerMinute, sum.Due = sum.Count+s.Count, sum.Records+s.Records, sum.PerMinute+s.PerMinute, facts.Latest(sum.Due, s.Due)
+		}
+	}
+	return []diagnose.Sign{sum}
+}
+
+// measureBacklog judges the partitions of one consumer. Lag as time is how long the
+// consumer needs for it at its present pace, which no record's timestamp can distort.
+func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
+	worst := slices.MaxFunc(parts, func(a, b Partition) int { return cmp.Compare(a.Lag, b.Lag) })
+	s := diagnose.Sign{Kind: diagnose.SignBehind, Partition: worst.TopicPartition, HabitSeconds: int(worst.Pause.Seconds())}
+	var in, out float64
+	rated := true
+	for _, p := range parts {
+		s.Records, in, out = s.Records+p.Lag, in+p.In.PerMinute, out+p.Out.PerMinute
+		if p.Lag > 0 {
+			s.Count++
+			rated = rated && p.In.Known() && (p.Out.Known() || p.Committed < 0)
+		}
+	}
+	patience, age := cmp.Or(g.limit, worst.Patience()), g.now.Sub(worst.Arrived)
+	if s.Records < fewRecords || age < patience/2 {
+		return s, false
+	}
+	if out == 0 { // too young for a pace
+		s.Due = g.now.Add(MinPatience)
+		return withUrgency(s, diagnose.UrgencyUnknown), age >= patience && jobPause(g.runs) == 0
+	}
+	delay := minutes(float64(s.Records) / out)
+	s.BehindSeconds, s.PerMinute = int(delay.Seconds()), math.Round(in-out)
+	before := float64(s.Records) - (in-out)*MinPatience.Minutes()
+	// Timestamps that show no record may just be old.
+	arrivalSeen := in > 0 || worst.EndsObserved || out*worst.Recheck.Span().Minutes() >= 5 || worst.Topic == ""
+	switch shrinks := out > sameRate*in && arrivalSeen; {
+	case delay < patience && (!shrinks || delay < patience/4 || g.limit > 0):
+		return s, false
+	case g.limit > 0, shrinks && g.alerted():
+		s = withUrgency(s, diagnose.Today)
+	case shrinks && worst.In.Known():
+		s.State, s.Urgency = diagnose.Recovering, diagnose.NothingToDo
+	case !rated || !arrivalSeen:
+		s.PerMinute, s.Due = 0, g.now.Add(MinPatience)
+		return withUrgency(s, diagnose.UrgencyUnknown), true
+	case age < patience && before < out/2:
+		return s, false // a burst that has only just come
+	case in < sameRate*out && delay < farBehind:
+		s = withUrgency(s, diagnose.CanWait) // a steady delay, as retry topics have on purpose
+	case delay >= farBehind && age >= farBehind:
+		s = withUrgency(s, diagnose.ActNow)
+	default:
+		s = withUrgency(s, diagnose.Today)
+	}
+	if out > sameRate*in {
+		s.Due = g.now.Add(minutes(float64(s.Records) / (out - in))).Truncate(time.Second)
+	}
+	return s, true
+}
+
+func minutes(n float64) time.Duration {
+	const year = 365 * 24 * 60
+	return time.Duration(min(n, year) * float64(time.Minute))
+}
+
+// findDeleted finds unread records that retention has deleted, or will within a day.
+func (g *group) findDeleted() []diagnose.Sign {
+	var out []diagnose.Sign
+	if gone := g.filter(func(p Partition) bool { return p.Deleted(findTopic(g.Group, p.Topic), g.now) > 0 }); len(gone) > 0 {
+		s := g.newSign(diagnose.SignDeleted, diagnose.ActNow, gone)
+		s.Records = 0
+		for _, p := range gone {
+			s.Records += p.Start - p.Committed
+		}
+		out = append(out, s)
+	}
+	if soon := g.filter(func(p Partition) bool { return !p.ExpiresAt(findTopic(g.Group, p.Topic), g.now).IsZero() }); len(soon) > 0 {
+		s := g.newSign(diagnose.SignExpiring, diagnose.Today, soon)
+		for _, p := range soon {
+			if at := p.ExpiresAt(findTopic(g.Group, p.Topic), g.now); s.Due.IsZero() || at.Before(s.Due) {
+				s.Due, s.Partition = at, p.TopicPartition
+			}
+		}
+		if s.Due.Sub(g.now) <= time.Hour {
+			s = withUrgency(s, diagnose.ActNow)
+		}
+		out = append(out, s)
+	}
+	return out
+}
+
+// Deleted is the number of unread records that the log no longer has. Streams purges what
+// it has committed, so the offset of a group that keeps up may be read just below the start.
+func (p Partition) Deleted(t diagnose.TopicProgress, now time.Time) int64 {
+	if p.Start == p.End && t.RetentionMS == 0 { // how older recordings show a log without timestamps
+		return 0
+	}
+	keepsUp := now.Sub(p.Still) <= max(smoothPause, 2*p.Pause) && !p.hasBacklog(now)
+	if gone := p.Start - p.Committed; gone > markerLag && p.Committed >= 0 && !p.Dropped && !t.Compacted && !keepsUp {
+		return gone
+	}
+	return 0
+}
+
+// ExpiresAt is when retention reaches the oldest unread record. It is zero unless that is
+// within a day, half of the retention is used up, and the group isn't catching up.
+// Retention goes by the records' own timestamps, right or wrong.
+func (p Partition) ExpiresAt(t diagnose.TopicProgress, now time.Time) time.Time {
+	if t.Compacted || p.Lag == 0 || p.In.Known() && p.Out.PerMinute > p.In.PerMinute || p.Out.Known() && !p.hasBacklog(now) {
+		return time.Time{}
+	}
+	horizon := now.Add(24 * time.Hour)
+	at := horizon
+	if kept := time.Duration(t.RetentionMS) * time.Millisecond; kept > 0 && !p.Oldest.IsZero() && now.Sub(p.Oldest) > kept/2 {
+		at = facts.Earliest(at, p.Oldest.Add(kept))
+	}
+	unread, growth := float64(p.Lag)*t.RecordBytes, (p.In.PerMinute-p.Out.PerMinute)*t.RecordBytes
+	if kept := float64(t.RetentionBytes); kept > 0 && growth > 0 && unread >= kept/2 {
+		at = facts.Earliest(at, now.Add(minutes((kept-unread)/growth)))
+	}
+	if at.Equal(horizon) {
+		return time.Time{}
+	}
+	return at
+}
+
+// findJumps finds offsets that were set back or ahead in the window, or whose records are
+// still being read again.
+func (g *group) findJumps() []diagnose.Sign {
+	back, ahead := diagnose.Sign{Kind: diagnose.SignRewound}, diagnose.Sign{Kind: diagnose.SignSkipped}
+	for _, p := range g.parts {
+		j := p.LastJump()
+		s, size := &back, j.From-j.To
+		if size < 0 {
+			s, size = &ahead, -size
+		}
+		// Past the end: the topic was created anew, and nothing is read twice.
+		if p.Topic == "" || float64(size) <= p.In.PerMinute/2 || j.From > p.End || j.At.Before(g.f.From()) && p.Committed >= j.From {
+			continue
+		}
+		if s.Count++; j.At.After(s.Since) {
+			s.Since, s.Partition = j.At, p.TopicPartition
+		}
+		s.Records += size
+	}
+	all := []diagnose.Sign{withUrgency(back, diagnose.Today), withUrgency(ahead, diagnose.Today)}
+	return slices.DeleteFunc(all, func(s diagnose.Sign) bool { return s.Records < smallestJump })
+}
+
+// LastJump is the recorded jump. It falls back on the samples, for evidence that was recorded without jumps.
+func (p Partition) LastJump() diagnose.OffsetJump {
+	all := append(slices.Clip(p.Commits), diagnose.Sample{T: p.CommitAt, V: float64(p.Committed)})
+	for i := 1; i < len(all) && p.Jump.At.IsZero(); i++ {
+		if all[i].V < all[i-1].V {
+			return diagnose.OffsetJump{At: all[i].T, From: int64(all[i-1].V), To: int64(all[i].V)}
+		}
+	}
+	return p.Jump
+}

@@ -1,0 +1,237 @@
+package health
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+const (
+	// MinPatience is how long any group may leave records unread: a deploy, a session
+	// timeout and a pause on purpose are each over within it.
+	MinPatience = 2 * time.Minute
+	// usualPauses is how many of its usual pauses a group may take: sinks commit with each
+	// file or checkpoint.
+	usualPauses = 3
+	// markerLag is the lag that a transaction's marker leaves on an idle partition: most
+	// clients commit the offset after their last record, and the marker follows that.
+	markerLag = 1
+	// shortestRate is the shortest span over which a rate is taken.
+	shortestRate = 100 * time.Second
+	// smoothPause is the longest pause between commits at which that span holds enough
+	// of them for a rate.
+	smoothPause = 20 * time.Second
+)
+
+// Partition is what follows from one partition's offsets. Health and rules read the same.
+type Partition struct {
+	diagnose.PartitionProgress
+	// Lag is what the group is expected to read there.
+	Lag int64
+	// Dropped says that the group has offsets there and no longer reads the topic.
+	Dropped bool
+	// Arrived is when the oldest unread record came, at the latest; zero when unknown.
+	Arrived time.Time
+	// Rests is since when the offset has not moved with lag; zero without lag or when unknown.
+	Rests time.Time
+	// Queued says that it rests because its owner works off a backlog elsewhere.
+	Queued bool
+	// Pause is the usual time between two moves of the offset, 0 when unknown.
+	Pause time.Duration
+	// In and Out are what is written and what is committed.
+	In, Out Rate
+}
+
+// Rate is records a minute, over a span that is 0 when the rate is unknown.
+type Rate struct {
+	PerMinute float64
+	Span      time.Duration
+}
+
+// Known says that the rate was measured.
+func (r Rate) Known() bool { return r.Span > 0 }
+
+// Patience is how long the partition may rest before it has stalled.
+func (p Partition) Patience() time.Duration { return max(MinPatience, usualPauses*p.Pause) }
+
+// Stalled says that the partition has rested for longer than its habit allows.
+func (p Partition) Stalled(now time.Time) bool {
+	return !p.Rests.IsZero() && !p.Queued && now.Sub(p.Rests) >= p.Patience()
+}
+
+// Partitions measures the partitions of a group, in the order of the evidence.
+func Partitions(g *diagnose.Group, now time.Time) []Partition {
+	return measurePartitions(g, readTimeline(g, now), now)
+}
+
+func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition {
+	if !g.Progress.Usable() {
+		return nil
+	}
+	out := make([]Partition, len(g.Progress.Partitions))
+	for i, x := range g.Progress.Partitions {
+		p := Partition{PartitionProgress: x, Pause: time.Duration(x.PauseSeconds) * time.Second}
+		if p.Owner == "" && t.rebalancing { // DescribeGroups shows no assignment meanwhile
+			p.Owner = t.owners[x.TopicPartition]
+		}
+		if p.Pause == 0 && t.born && x.StillLonger && x.Still.After(t.started) {
+			p.Pause = x.Still.Sub(t.started) // its only commit so far
+		}
+		subscribers := findTopic(g, x.Topic).Subscribers
+		p.Dropped = p.Owner == "" && subscribers <= 0 && t.droppedTopic(x.Topic)
+		p.measureRates(now)
+		// Whoever starts at the newest record has nothing to commit until another comes.
+		expected := x.Committed >= 0 || p.Owner != "" && p.In.PerMinute > 0 || p.Owner == "" && subscribers > 0
+		if expected && !p.Dropped && x.Waiting() > markerLag {
+			p.Lag = x.Waiting()
+			p.dateLag(t.started, now)
+		}
+		out[i] = p
+	}
+	markQueued(out, now)
+	return out
+}
+
+func findTopic(g *diagnose.Group, name string) diagnose.TopicProgress {
+	if i := slices.IndexFunc(g.Progress.Topics, func(t diagnose.TopicProgress) bool { return t.Topic == name }); i >= 0 {
+		return g.Progress.Topics[i]
+	}
+	return diagnose.TopicProgress{Subscribers: -1}
+}
+
+// misdated says that the records' timestamps don't tell when they came. Those in the
+// future show as a log that seems to have ended before what had been read of it.
+func (p Partition) misdated() bool {
+	return !p.EndsObserved && (p.Misdated || slices.ContainsFunc(p.Commits, func(c diagnose.Sample) bool {
+		return slices.ContainsFunc(p.Ends, func(e diagnose.Sample) bool { return e.T.Equal(c.T) && e.V < c.V })
+	}))
+}
+
+func (p *Partition) measureRates(now time.Time) {
+	span := shortestRate
+	if pause := max(p.Pause, now.Sub(p.Still)); !p.Still.IsZero() && pause > smoothPause {
+		span = 5 * min(pause, time.Hour)
+	}
+	p.Out = measureRate(p.Commits, p.Committed, now, span)
+	if p.Out.Known() {
+		span = p.Out.Span
+	}
+	switch again := p.Recheck.Span(); {
+	case !p.misdated():
+		p.In = measureRate(p.Ends, p.End, now, span)
+	case again > 0:
+		// One more may have been about to come: so few must not pass for catching up.
+		p.In = Rate{float64(p.Recheck.Written+1) / again.Minutes(), again}
+	}
+}
+
+// measureRate compares an offset with the newest sample that is at least span old, or
+// else with the oldest. An offset that went back has no rate.
+func measureRate(samples []diagnose.Sample, offset int64, now time.Time, span time.Duration) Rate {
+	var r Rate
+	for _, s := range samples {
+		if age := now.Sub(s.T); age >= shortestRate && float64(offset) >= s.V && (age >= span || !r.Known()) {
+			r = Rate{(float64(offset) - s.V) / age.Minutes(), age}
+		}
+	}
+	return r
+}
+
+// dateLag starts the clock at the later of the last move and the oldest unread record.
+func (p *Partition) dateLag(started, now time.Time) {
+	if !p.misdated() && len(p.Ends) > 0 {
+		var absent time.Time // the record was not there yet
+		p.Arrived = now
+		for _, e := range p.Ends {
+			if e.V > float64(max(p.Committed, p.Start)+markerLag) {
+				p.Arrived = e.T
+				break
+			}
+			absent = e.T
+		}
+		if p.Oldest.After(absent) {
+			p.Arrived = facts.Earliest(p.Arrived, p.Oldest)
+		}
+	}
+	still := p.Still
+	if p.Committed < 0 {
+		still = started
+	}
+	if !still.IsZero() {
+		p.Rests = facts.Latest(still, p.Arrived)
+	}
+}
+
+// mayGrow is false only where the ends themselves were seen to stand.
+func (p Partition) mayGrow() bool { return !p.EndsObserved || !p.In.Known() || p.In.PerMinute > 0 }
+
+// hasBacklog says that its consumer gets full fetches from it: more is unread than
+// between two commits, or it is read far faster than it is written.
+func (p Partition) hasBacklog(now time.Time) bool {
+	if !p.Out.Known() {
+		return !p.Arrived.IsZero() && now.Sub(p.Arrived) >= time.Minute
+	}
+	between := max(smoothPause, 2*p.Pause).Minutes()
+	return float64(p.Lag) > p.Out.PerMinute*between || p.In.PerMinute > 0 && p.Out.PerMinute > 5*p.In.PerMinute
+}
+
+// markQueued finds partitions that wait their turn. Clients work through what they fetched
+// from one partition, up to 1 MB, before the next. A consumer that keeps up anywhere
+// fetches from all of its partitions, so it has no such excuse.
+func markQueued(all []Partition, now time.Time) {
+	busy := map[string]bool{}
+	for _, p := range all {
+		if p.Owner != "" && now.Sub(p.Still) < p.Patience()/2 {
+			was, seen := busy[p.Owner]
+			busy[p.Owner] = (was || !seen) && p.hasBacklog(now)
+		}
+	}
+	for i := range all {
+		all[i].Queued = busy[all[i].Owner]
+	}
+}
+
+// sumLag makes one partition of a group's total lag over time. It stands in where commits
+// have no history by partition.
+func sumLag(g *diagnose.Group, now time.Time) (Partition, bool) {
+	const fresh = 5 * time.Minute
+	n := len(g.Lag)
+	if !g.LagReading.Usable() || n == 0 || now.Sub(g.Lag[n-1].At) > fresh {
+		return Partition{}, false
+	}
+	var p Partition
+	if g.Lag[n-1].EndTotal == 0 { // a share group has lag, and no offsets that it comes from
+		return Partition{Lag: g.Lag[n-1].Total, Arrived: now}, true
+	}
+	var pauses []time.Duration
+	for i, x := range g.Lag {
+		if i == 0 || x.CommittedTotal != p.Committed {
+			if i > 0 {
+				pauses = append(pauses, x.At.Sub(p.Still))
+			}
+			p.Still = x.At
+		}
+		p.Committed, p.End, p.Lag = x.CommittedTotal, x.CommittedTotal+x.Total, x.Total
+		p.Ends = append(p.Ends, diagnose.Sample{T: x.At, V: float64(p.End)})
+		p.Commits = append(p.Commits, diagnose.Sample{T: x.At, V: float64(p.Committed)})
+	}
+	if p.Pause = median(pauses); len(pauses) == n-1 {
+		p.Pause = 0 // it moved between any two samples
+	}
+	p.measureRates(g.Lag[n-1].At)
+	if p.Lag > markerLag {
+		p.dateLag(time.Time{}, now)
+	}
+	return p, true
+}
+
+// median takes the shorter of the two in the middle, so that one outage is no habit.
+func median(all []time.Duration) time.Duration {
+	if len(all) == 0 {
+		return 0
+	}
+	slices.Sort(all)
+	return all[(len(all)-1)/2]
+}

@@ -1,0 +1,137 @@
+package health
+
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+const (
+	// shortLife is how long a member lives at most that came for a probe or to crash.
+	// Members that a deploy replaces have lived for longer.
+	shortLife = 20 * time.Second
+	// shortestJobPause tells a schedule from a supervisor that restarts a process.
+	shortestJobPause = 30 * time.Second
+)
+
+// timeline is a group's membership over time, from its records or else from the watcher.
+type timeline struct {
+	members     int
+	rebalancing bool
+	// started is since when it has had members without a gap, born that it had none before.
+	started time.Time
+	born    bool
+	// runs are the times with members that are over, oldest first.
+	runs []run
+	// shortLived are the moments at which members left that had just joined.
+	shortLived []time.Time
+	// owners has the last known owner of each partition. readers has, for each topic, the
+	// size of the group when the topic was last assigned.
+	owners  map[diagnose.TopicPartition]string
+	readers map[string]int
+	// whole says that the membership before the window is known.
+	whole bool
+	// fromBirth says that it is known since the first generation.
+	fromBirth bool
+}
+
+// run is a time with members. from is zero when it began before anything that was read.
+type run struct {
+	from, to    time.Time
+	pauseBefore time.Duration
+}
+
+func listMemberships(g *diagnose.Group) []diagnose.GroupSnapshot {
+	if !g.History.Usable() || len(g.History.Records) == 0 {
+		return g.Snapshots
+	}
+	out := make([]diagnose.GroupSnapshot, len(g.History.Records), len(g.History.Records)+1)
+	for i, r := range g.History.Records {
+		out[i].At, out[i].Members = r.At, make([]diagnose.Member, 0, len(r.Members))
+		for _, m := range r.Members {
+			out[i].Members = append(out[i].Members, diagnose.Member{ID: m.ID, Partitions: m.Partitions})
+		}
+	}
+	if now, ok := facts.State(g); ok && now.At.After(out[len(out)-1].At) {
+		out = append(out, now)
+	}
+	return out
+}
+
+func readTimeline(g *diagnose.Group, now time.Time) timeline {
+	state, _ := facts.State(g)
+	t := timeline{
+		members: len(state.Members), rebalancing: len(state.Members) > 0 && state.State != "Stable",
+		owners: map[diagnose.TopicPartition]string{}, readers: map[string]int{},
+	}
+	all := listMemberships(g)
+	t.whole = g.History.Usable() && g.History.Baseline || len(all) > 0 && now.Sub(all[0].At) >= MinPatience
+	t.fromBirth = g.History.Usable() && len(g.History.Records) > 0 && g.History.Records[0].Generation <= 1
+	var current run
+	var emptySince time.Time
+	joined, spare := map[string]time.Time{}, map[string]time.Time{}
+	for i, s := range all {
+		switch {
+		case len(s.Members) > 0 && len(joined) == 0:
+			t.started, current = s.At, run{}
+			if i > 0 || t.fromBirth {
+				current.from = s.At
+			}
+			if i > 0 {
+				current.pauseBefore = s.At.Sub(emptySince)
+			}
+		case len(s.Members) == 0 && len(joined) > 0:
+			current.to, emptySince = s.At, s.At
+			t.runs = append(t.runs, current)
+		case i == 0:
+			emptySince = s.At
+		}
+		t.addMembers(s, joined, spare)
+		joined, spare = spare, joined
+	}
+	t.born = t.fromBirth && len(t.runs) == 0
+	return t
+}
+
+// addMembers notes who holds what and who left, and fills joined with when each member did.
+func (t *timeline) addMembers(s diagnose.GroupSnapshot, before, joined map[string]time.Time) {
+	clear(joined)
+	for _, m := range s.Members {
+		joined[m.ID] = s.At
+		for _, p := range m.Partitions {
+			t.owners[p], t.readers[p.Topic] = m.ID, len(s.Members)
+		}
+	}
+	brief := false
+	for id, at := range before {
+		if _, stays := joined[id]; stays {
+			joined[id] = at
+		} else if s.At.Sub(at) < shortLife {
+			brief = true
+		}
+	}
+	if brief {
+		t.shortLived = append(t.shortLived, s.At)
+	}
+}
+
+// droppedTopic says that the group went on without a topic and is no smaller for it, as
+// after a new version. Where members went away with the topic, somebody is missing.
+func (t timeline) droppedTopic(topic string) bool {
+	return t.whole && len(t.readers) > 0 && t.readers[topic] <= t.members
+}
+
+// jobPause is the usual pause between a job's runs, 0 for a group that is no job. A job
+// pauses for longer than it runs.
+func jobPause(runs []run) time.Duration {
+	var pauses []time.Duration
+	for _, r := range runs {
+		if r.pauseBefore >= max(shortestJobPause, r.to.Sub(r.from)) {
+			pauses = append(pauses, r.pauseBefore)
+		} else {
+			pauses = nil
+		}
+	}
+	return median(pauses)
+}

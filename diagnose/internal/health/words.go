@@ -1,0 +1,101 @@
+package health
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// Words is a sign as a card tells it. Check is the observation that says most about its cause.
+type Words struct{ Headline, Detail, Check string }
+
+// Describe words a sign.
+func Describe(subject string, s diagnose.Sign, now time.Time) Words {
+	who, span, since := say.Upper(subject), say.Ago(now.Sub(s.Since)), say.Clock(s.Since)
+	lag, records := describeLag(s), say.Plural(s.Records, "record", "records")
+	where := "its partitions"
+	if s.Partition.Topic != "" {
+		where = say.Some([]string{fmt.Sprintf("%s-%d", s.Partition.Topic, s.Partition.Partition)}, s.Count)
+	}
+	habit := func(verb string) string {
+		if s.HabitSeconds == 0 {
+			return ""
+		}
+		return "It usually " + verb + " " + say.Span(time.Duration(s.HabitSeconds)*time.Second) + ". "
+	}
+	const logs = "its consumers' logs"
+	switch s.Kind {
+	case diagnose.SignStalled:
+		return Words{who + " has made no progress on " + where + " for " + span, habit("commits every") + lag, logs + " since " + since}
+	case diagnose.SignUnread:
+		return Words{who + " has no consumer for " + where, lag, "whether its consumers run, and how their logs end"}
+	case diagnose.SignBetweenRuns:
+		return Words{Headline: who + " is between runs", Detail: "Its last run ended at " + since + ". " + habit("pauses for") + "Lag is " + say.Count(s.Records) + "."}
+	case diagnose.SignAbandoned:
+		return Words{Headline: who + " is not in use", Detail: "It has no members, and no offset has moved for " + span + ". " + lag}
+	case diagnose.SignBehind:
+		return describeBehind(who, s)
+	case diagnose.SignRewound:
+		return Words{who + ": offsets were rewound on " + where, "By " + since + " they went back by " + records + ", which are read again.", logs + " around " + since}
+	case diagnose.SignSkipped:
+		return Words{who + ": offsets were moved ahead on " + where, "At " + since + ", while it had no members, " + records + " were skipped unread.", "who reset its offsets"}
+	case diagnose.SignDeleted:
+		return Words{who + " lost unread records on " + where, "The log starts " + records + " after its committed offset.", logs + " for OFFSET_OUT_OF_RANGE"}
+	case diagnose.SignExpiring:
+		return Words{who + " is about to lose unread records on " + where, "Retention reaches them at " + say.Clock(s.Due) + ". " + lag, "the retention of topic " + s.Partition.Topic}
+	case diagnose.SignChurn:
+		return Words{who + " keeps rebalancing: members join and leave within seconds", "That happened " + say.Count(s.Count) + " times in " + span + ".", "what starts these members: a health check, or a crash"}
+	case diagnose.SignMembersLost:
+		return Words{who + " lost " + say.Plural(s.Count, "consumer", "consumers"), "The last one stopped committing and was out of the group by " + since + ".", logs + " before " + since}
+	default:
+		return describeBrokerSign(who, s)
+	}
+}
+
+func describeLag(s diagnose.Sign) string {
+	lag := "Lag is " + say.Count(s.Records)
+	switch {
+	case s.PerMinute >= 1:
+		lag += " and grows by " + say.Count(s.PerMinute) + " a minute"
+	case s.PerMinute <= -1:
+		lag += " and shrinks by " + say.Count(-s.PerMinute) + " a minute"
+	}
+	return lag + "."
+}
+
+func describeBehind(who string, s diagnose.Sign) Words {
+	w := Words{who + " is " + say.Ago(time.Duration(s.BehindSeconds)*time.Second) + " behind", describeLag(s), "its consumers' processing time per record"}
+	switch {
+	case s.State == diagnose.Recovering:
+		w.Headline = who + " is catching up"
+	case s.BehindSeconds == 0:
+		w.Headline = who + " has a backlog"
+	}
+	if s.PerMinute < 0 && !s.Due.IsZero() {
+		w.Detail += " It should be level at about " + say.Clock(s.Due) + "."
+	}
+	return w
+}
+
+func describeBrokerSign(who string, s diagnose.Sign) Words {
+	const log = "the brokers' server.log"
+	partitions := say.Plural(s.Count, "partition", "partitions")
+	switch s.Kind {
+	case diagnose.SignRequestErrors:
+		return Words{fmt.Sprintf("%s rejects %s requests with %s", who, s.Request, s.Error), fmt.Sprintf("%s so far, %.3g a minute.", say.Count(s.Count), s.PerMinute), "which client logs " + s.Error}
+	case diagnose.SignLeaderless:
+		return Words{who + ": no leader for " + partitions, "They can't be read or written.", log}
+	case diagnose.SignUnderReplicated:
+		return Words{who + ": " + partitions + " under-replicated", "Replicas have left the ISR.", log}
+	case diagnose.SignNoCoordinator:
+		return Words{who + ": a group coordinator is unavailable", "Its groups can't commit or rebalance.", log}
+	case diagnose.SignNoController:
+		return Words{who + " has no active controller", "No partition can get a new leader.", "the controllers' logs"}
+	case diagnose.SignDisk:
+		return Words{who + ": a log directory has failed or is filling up", "A broker stops when it can't write.", "the free space in log.dirs"}
+	default:
+		return Words{who + " doesn't answer", "Its clients may not get through either.", log}
+	}
+}

@@ -1,0 +1,73 @@
+package rules
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+// explainSigns gives each sign of ill health to the findings whose cause can produce it,
+// and makes those at least as urgent. A subject's worst sign that is left over becomes a
+// finding of its own.
+func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) []diagnose.Finding {
+	for _, h := range f.Health {
+		carried := diagnose.NothingToDo
+		for _, s := range h.Signs {
+			if s.State != diagnose.Unwell {
+				continue
+			}
+			i := slices.IndexFunc(found, func(c diagnose.Finding) bool { return canProduce(f, rules, c, h.Subject, s.Kind) })
+			switch {
+			case i >= 0 && s.Urgency.Exceeds(found[i].Urgency):
+				found[i].Urgency = s.Urgency
+			case i < 0 && s.Urgency.Exceeds(carried):
+				found = append(found, diagnose.NewFinding(diagnose.Undecided, describeSign(f, h.Subject, s), nil))
+			}
+			carried = h.Urgency
+		}
+	}
+	return found
+}
+
+// canProduce says whether a finding accounts for a sign. One that leaves several causes
+// open does so if any of them would.
+func canProduce(f *facts.Facts, rules []facts.Rule, c diagnose.Finding, subject string, kind diagnose.SignKind) bool {
+	if c.Subject != subject && !c.Reaches(subject) && f.SubjectGroup(subject) != nil {
+		return false
+	}
+	return slices.ContainsFunc(rules, func(r facts.Rule) bool {
+		return (r.Class == c.Class || !c.Class.Decides() && mayBe(c, r.Class)) && slices.Contains(r.Signs, kind)
+	})
+}
+
+// leadByHealth makes sure that the first finding is no calmer than what was measured.
+func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
+	least, target := diagnose.NothingToDo, f.Evidence.Target
+	if f.Evidence.Survey.Unjudged > 0 {
+		least = diagnose.UrgencyUnknown
+	}
+	for _, h := range f.Health {
+		// A question about a broker or a topic includes its groups, not the rest of the cluster.
+		included := target == diagnose.Target{Cluster: target.Cluster} || f.SubjectGroup(h.Subject) != nil
+		asked := h.Subject == f.TargetSubject() || included && h.State == diagnose.Unwell
+		if asked && h.Urgency.Exceeds(least) {
+			least = h.Urgency
+		}
+	}
+	i := slices.IndexFunc(all, func(c diagnose.Finding) bool { return !c.Aside && !least.Exceeds(c.Urgency) })
+	switch {
+	case !least.Exceeds(all[0].Urgency):
+	case i < 0 || least == diagnose.UrgencyUnknown:
+		all[0].Urgency = least
+	default:
+		return slices.Concat(all[i:i+1], all[:i], all[i+1:])
+	}
+	return all
+}
+
+// isSign says that a finding tells a measurement for which no cause is known.
+func isSign(f diagnose.Finding) bool {
+	_, ok := f.Fact("sign")
+	return ok
+}

@@ -1,0 +1,79 @@
+package rules
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidencetest"
+)
+
+func measure(e diagnose.Evidence) (*groups.Membership, diagnose.Health) {
+	f := groups.NewMembership(facts.New(&e, diagnose.DefaultLimits()))
+	return f, f.HealthOf(f.TargetSubject())
+}
+
+// TestHealthProperties holds that health depends on no rule, on no exact moment and on no
+// record's timestamp.
+func TestHealthProperties(t *testing.T) {
+	unwell, dated := 0, 0
+	for _, c := range evidencetest.Corpus(t) {
+		e := c.Ev.Sorted()
+		f, h := measure(e)
+		later := e
+		later.At = e.At.Add(time.Second)
+		if _, then := measure(later); c.Provenance == "recorded" && then.State != h.State {
+			t.Errorf("%s is %s, and %s a second later", c.Name, h.State, then.State)
+		}
+		if h.State != diagnose.Unwell {
+			continue
+		}
+		unwell++
+		// A rule that doesn't hold changes nothing by its absence.
+		for _, found := range judgeAll(f, allRules(f)).findings() {
+			rest := slices.DeleteFunc(allRules(f), func(r facts.Rule) bool { return r.Class == found.Class })
+			if p := classifyWith(f, rest).Primary(); h.Urgency.Exceeds(p.Urgency) && p.Class != diagnose.UnexplainedAlert {
+				t.Errorf("%s without the rule %s: %s is %s, its health %s", c.Name, found.Class, p.Class, p.Urgency, h.Urgency)
+			}
+		}
+		if g := f.Group(e.Target.Group); g == nil || !g.Progress.Usable() {
+			continue
+		}
+		dated++
+		for _, by := range []time.Duration{-time.Hour, -3 * time.Minute, -90 * time.Second, time.Hour} {
+			if _, then := measure(shiftRecordTimestamps(e, by)); then.State == diagnose.Well {
+				t.Errorf("%s is well with timestamps shifted by %s", c.Name, by)
+			}
+		}
+	}
+	if unwell < 50 || dated < 15 {
+		t.Errorf("only %d unwell cases, %d with partitions", unwell, dated)
+	}
+}
+
+// shiftRecordTimestamps gives look-ups by time the answers that they would get from records
+// that arrive steadily with shifted timestamps.
+func shiftRecordTimestamps(e diagnose.Evidence, by time.Duration) diagnose.Evidence {
+	e = evidencetest.Clone(e)
+	for _, g := range e.Groups {
+		for i := range g.Progress.Partitions {
+			p := &g.Progress.Partitions[i]
+			if len(p.Ends) == 0 {
+				continue
+			}
+			if !p.Oldest.IsZero() {
+				p.Oldest = facts.Earliest(p.Oldest.Add(by), e.At)
+			}
+			last := p.Ends[len(p.Ends)-1]
+			perSecond := (float64(p.End) - last.V) / e.At.Sub(last.T).Seconds()
+			for k := 0; k < len(p.Ends) && !p.EndsObserved; k++ {
+				p.Ends[k].V = min(float64(p.End), max(float64(p.Start), p.Ends[k].V-perSecond*by.Seconds()))
+			}
+			p.Misdated = p.Misdated || by > 0 // the collector looks for records from the future
+		}
+	}
+	return e
+}

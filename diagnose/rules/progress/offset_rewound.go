@@ -1,0 +1,55 @@
+package progress
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+func offsetRewoundRule(all *tables) facts.Rule {
+	return facts.Rule{Judge: all.judged(judgeRewound), Signs: []diagnose.SignKind{diagnose.SignRewound, diagnose.SignBehind}, Rule: diagnose.Rule{
+		Class: diagnose.OffsetRewound,
+		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
+		Conditions: []string{
+			"a commit is lower than the one before, by more than is written in 30 s, and by 50 records in all",
+			"that was in the window, or the group has not yet reached its former offset",
+		},
+		Corroboration: []string{"the commit itself was read"},
+		Source:        "the coordinator accepts any offset from a member, and from an admin client while the group is empty",
+		Explains:      []diagnose.Class{diagnose.LagStableGroup, diagnose.HotPartition, diagnose.RollingDeploy},
+		Provides: []diagnose.FactSpec{
+			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
+			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition that was rewound last, as topic-number"},
+			{Name: "rewound_at", Unit: diagnose.UnitTime, Meaning: "when, at the latest"},
+			{Name: "records", Unit: diagnose.UnitCount, Meaning: "how many records are read again"},
+		},
+	}}
+}
+
+func judgeRewound(t *table) diagnose.Outcome {
+	s, rewound := t.health.Sign(diagnose.SignRewound)
+	if !rewound {
+		if o, blind := t.unseen(); blind {
+			return o
+		}
+		return diagnose.Excluded("no committed offset went back")
+	}
+	r := t.rows[slices.IndexFunc(t.rows, func(r row) bool { return r.TopicPartition == s.Partition })]
+	w := health.Describe(t.health.Subject, s, t.f.At())
+	o := diagnose.Outcome{
+		Answer: diagnose.Yes, At: s.Since, Headline: w.Headline, Past: w.Headline, Summary: w.Detail,
+		Facts: []diagnose.Fact{
+			diagnose.FactText("group", t.g.ID), diagnose.FactText("partition", r.name()),
+			diagnose.FactTime("rewound_at", s.Since), diagnose.FactCount("records", float64(s.Records)),
+		},
+	}
+	j := r.measured.LastJump()
+	o.Citations = []diagnose.Citation{t.cite(r, "committed offset "+say.Count(j.To)+" after "+say.Count(j.From))}
+	if r.Jump.At.IsZero() {
+		o.Missing = []string{"the commit that went back: it may have gone further"}
+	}
+	return o
+}

@@ -1,0 +1,62 @@
+package rules
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// describeSign is the answer for a sign that no cause explains: what was measured, how
+// urgent that is, and the observation that tells most.
+func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outcome {
+	w := health.Describe(subject, s, f.At())
+	o := diagnose.Outcome{
+		Answer: diagnose.Unknown, Subject: subject, Urgency: s.Urgency, At: s.Since,
+		Headline: w.Headline, Summary: w.Detail + " I can't see the cause.", Decides: w.Check,
+		Facts: append(undecidedFacts(false), diagnose.FactYes("certain", true), diagnose.FactText("sign", string(s.Kind))),
+	}
+	if g := f.SubjectGroup(subject); g != nil {
+		_, o.Citations = citeGroup(g)
+		if owner, ok := findOwner(g, s.Partition); ok && s.Kind == diagnose.SignStalled {
+			o.Decides = fmt.Sprintf("the log and a thread dump of %s on %s", owner.ClientID, diagnose.MemberAddress(owner.Host))
+		}
+	}
+	if s.State == diagnose.HealthUnknown && !s.Due.IsZero() {
+		o.Summary = w.Detail + " It's too early to tell; I'll know at " + say.Clock(s.Due) + "."
+		o.NextLookSeconds = max(15, int(s.Due.Sub(f.At())/time.Second)+1)
+		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "time"))
+	}
+	return o
+}
+
+func findOwner(g *diagnose.Group, tp diagnose.TopicPartition) (diagnose.Member, bool) {
+	state, _ := facts.State(g)
+	for _, m := range state.Members {
+		for _, p := range m.Partitions {
+			if p == tp {
+				return m, true
+			}
+		}
+	}
+	return diagnose.Member{}, false
+}
+
+// citeGroup describes a group's present state and lag.
+func citeGroup(g *diagnose.Group) (string, []diagnose.Citation) {
+	st, ok := facts.State(g)
+	if !ok {
+		return "Group " + g.ID + " has no state", nil
+	}
+	words := fmt.Sprintf("Group %s: %s, %s", g.ID, st.State, say.Plural(len(st.Members), "member", "members"))
+	cites := []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), words, g.Reading)}
+	if n := len(g.Lag); n > 0 && g.LagReading.Usable() {
+		lag := "lag " + say.Plural(g.Lag[n-1].Total, "record", "records")
+		words += ", " + lag
+		cites = append(cites, facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), lag, g.LagReading))
+	}
+	return words, cites
+}

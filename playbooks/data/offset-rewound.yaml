@@ -1,0 +1,23 @@
+class: offset-rewound
+meaning: The group committed a lower offset than before, so it reads records again.
+impact: Those records are processed twice, and new ones wait behind them.
+steps:
+  - id: find-who-rewound
+    title: Search the consumers' logs for `Resetting offset` or a seek before {rewound_at}
+    safety: look
+    text: >-
+      A reset follows OFFSET_OUT_OF_RANGE with `auto.offset.reset=earliest`. A seek, or a commit of an old offset, comes
+      from the application. With neither, ask who ran `--reset-offsets` on {group}.
+    avoid: &latest
+      text: Don't reset to the latest offset.
+      why: That also skips what was never read.
+    verify: &level
+      read: The group's committed offset in {partition}.
+      shows: It is past its former offset.
+      wait: 10m
+  - id: stop-if-duplicates-hurt
+    title: Stop the consumers if duplicates would do harm
+    safety: restart
+    text: Up to {records} records are processed again. Mails and payments are such cases. Where processing is idempotent, let the group catch up.
+    avoid: *latest
+    verify: *level

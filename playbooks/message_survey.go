@@ -1,0 +1,103 @@
+package playbooks
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// maxListedGroups is what an answer lists before More.
+const maxListedGroups = 10
+
+// survey is the answer about all groups of a cluster.
+type survey struct {
+	// troubled has the worst finding of each group that needs attention, worst first.
+	troubled []diagnose.Finding
+	// recovering and unknown are names of groups.
+	recovering, unknown []string
+}
+
+func newSurvey(d diagnose.Diagnosis) survey {
+	var s survey
+	all := slices.Clone(d.Findings)
+	slices.SortStableFunc(all, func(a, b diagnose.Finding) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
+	listed := map[string]bool{}
+	for _, f := range all {
+		if _, isGroup := groupName(f.Subject); isGroup && !listed[f.Subject] && f.Urgency.Exceeds(diagnose.UrgencyUnknown) {
+			listed[f.Subject], s.troubled = true, append(s.troubled, f)
+		}
+	}
+	for _, h := range d.Health {
+		switch name, isGroup := groupName(h.Subject); {
+		case !isGroup || listed[h.Subject]:
+		case h.State == diagnose.Unwell: // its cause is a broker's
+			s.troubled = append(s.troubled, diagnose.Finding{Urgency: h.Urgency, Headline: say.Upper(h.Subject) + ": " + string(h.Signs[0].Kind)})
+		case h.State == diagnose.Recovering:
+			s.recovering = append(s.recovering, Clean(name, maxName))
+		case h.State == diagnose.HealthUnknown:
+			s.unknown = append(s.unknown, Clean(name, maxName))
+		}
+	}
+	return s
+}
+
+func groupName(subject string) (string, bool) { return strings.CutPrefix(subject, "group ") }
+
+// addSurvey makes an answer about the whole cluster count its groups. Trouble of brokers
+// keeps the headline.
+func addSurvey(m *Message, v View) {
+	d, f := *v.Diagnosis, v.Diagnosis.Primary()
+	if d.Survey.Groups == 0 {
+		return
+	}
+	s, groups := newSurvey(d), say.Plural(d.Survey.Groups, "group", "groups")
+	count := say.Count(d.Survey.Groups-d.Survey.Unjudged-len(s.unknown)) + " of " + groups + " healthy"
+	if n := len(s.troubled); n > 0 {
+		count = say.Count(n) + " of " + groups + say.Fitting(n, " needs", " need") + " attention"
+	}
+	_, aboutGroup := groupName(f.Subject)
+	if !aboutGroup && f.Class != diagnose.Quiet {
+		m.Summary = append(m.Summary, Span{Text: " " + count + "."})
+		return
+	}
+	m.Title, m.Subject = headed(urgencyOf(v, f), Clean("Cluster "+d.Target.Cluster, maxName)+": "+count), nil
+	if aboutGroup {
+		m.Summary = append(T(sentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
+	}
+	d.Findings = append([]diagnose.Finding{f}, slices.DeleteFunc(slices.Clone(d.Findings[1:]), func(x diagnose.Finding) bool {
+		_, isGroup := groupName(x.Subject)
+		return isGroup
+	})...)
+	m.Also = also(d)
+	m.Text = oneLine(v, *m)
+}
+
+// surveyDetail lists the groups that need attention, a line each.
+func surveyDetail(d diagnose.Diagnosis, most int) []Detail {
+	if d.Survey.Groups == 0 {
+		return nil
+	}
+	s := newSurvey(d)
+	var lines []Rich
+	for _, f := range first(most, s.troubled) {
+		m := marks[f.Urgency]
+		lines = append(lines, T(m.symbol+" "+Clean(f.Headline, maxHeadline)+" — "+m.words))
+	}
+	if n := len(s.troubled) - most; n > 0 {
+		lines = append(lines, T("and "+say.Count(n)+" more"))
+	}
+	if n := len(s.recovering); n > 0 {
+		lines = append(lines, T("Catching up: "+say.Some(s.recovering, n)))
+	}
+	if n := len(s.unknown); n > 0 {
+		lines = append(lines, T("Can't tell yet: "+say.Some(s.unknown, n)))
+	}
+	if n := d.Survey.Unjudged; n > 0 {
+		lines = append(lines, T("Not judged: "+say.Plural(n, "group", "groups")+". Ask about one by name."))
+	}
+	var out details
+	out.list("Groups", lines)
+	return out
+}
