@@ -16,9 +16,9 @@ import (
 var allowedMisses = map[mixed.Measure]int{
 	mixed.Unanswered:    0,
 	mixed.ClusterGreen:  0,
-	mixed.FalseAllClear: 3,
-	mixed.FalseActNow:   2,
-	mixed.OutageActNow:  2,
+	mixed.FalseAllClear: 0,
+	mixed.FalseActNow:   0,
+	mixed.OutageActNow:  0,
 }
 
 // TestMixed plays every client library, and the faults with short deadlines.

@@ -45,7 +45,11 @@ func TestDestructiveStepsNeedEvidence(t *testing.T) {
 			}
 			c.change(&e.Groups[0].Progress)
 			d := rules.Classify(e, diagnose.DefaultLimits())
-			if got := d.Primary().Class; string(got) != path.Dir(c.recording) {
+			want := diagnose.Class(path.Dir(c.recording))
+			if strings.Contains(c.name, "out of range") {
+				want = diagnose.OffsetOutOfRange
+			}
+			if got := d.Primary().Class; got != want {
 				t.Fatalf("the class is %s", got)
 			}
 			expectStep(t, d, c.step, c.says)

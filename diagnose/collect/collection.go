@@ -279,14 +279,6 @@ func (c *collection) beginScan(ctx context.Context) section[scanResult] {
 	})
 }
 
-func halfOf(ctx context.Context) (context.Context, context.CancelFunc) {
-	deadline, ok := ctx.Deadline()
-	if !ok {
-		return context.WithCancel(ctx)
-	}
-	return context.WithTimeout(ctx, time.Until(deadline)/2)
-}
-
 // mergeSuspects joins two lists; a group in both keeps the larger count.
 func mergeSuspects(a, b []suspect) []suspect {
 	by := map[string]suspect{}

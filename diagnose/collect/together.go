@@ -1,10 +1,12 @@
 package collect
 
 import (
+	"context"
 	"fmt"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // together runs functions side by side. Wait passes a panic on to its caller,
@@ -31,4 +33,12 @@ func (t *together) Wait() {
 	if s := t.caught.Load(); s != nil {
 		panic(*s)
 	}
+}
+
+func halfOf(ctx context.Context) (context.Context, context.CancelFunc) {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, time.Until(deadline)/2)
 }

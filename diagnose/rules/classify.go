@@ -255,6 +255,8 @@ func basicsFirst(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 		j := slices.IndexFunc(all, func(c diagnose.Finding) bool { return c.Subject == all[i].Subject && c.Class.Empties() })
 		if j >= 0 {
 			all[i].Aside, all[j].Urgency = true, diagnose.ActNow
+		} else if slices.ContainsFunc(all, func(c diagnose.Finding) bool { return c.Class.Empties() && c.Reaches(all[i].Subject) }) {
+			all[i].Urgency = diagnose.ActNow // its coordinator emptied it, so it is no deploy to wait for
 		}
 	}
 	all = rank(all)

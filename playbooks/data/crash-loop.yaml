@@ -2,26 +2,9 @@ class: crash-loop
 meaning: A consumer dies, starts again at the same offset, and dies again.
 impact: New records wait until somebody steps in. Each start also makes the rest of the group rebalance.
 conditions:
-  record_exists: offset >= 0 and not has(log_start)
-  cause_unproven: skippable == "no" and not has(log_start)
+  record_exists: offset >= 0
+  cause_unproven: skippable == "no"
 steps:
-  - id: resume-at-log-start
-    title: Stop the consumers, and reset {partition} to its log start offset
-    safety: restart
-    when: has(log_start)
-    text: >-
-      The committed offset is out of range: everything below {log_start} has been deleted. With `auto.offset.reset=none`
-      a consumer fails there. The reset skips no record that still exists. Start the consumers again afterwards.
-    command: >-
-      kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
-      --reset-offsets --to-earliest --execute
-    avoid:
-      text: Don't skip a record.
-      why: The committed offset is out of range.
-    verify:
-      read: The group's committed offset in {partition}.
-      shows: It moves again.
-      wait: 5m
   - id: read-its-last-lines
     title: Read what `{client}` logged last, before it crashed
     safety: look

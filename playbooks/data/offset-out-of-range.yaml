@@ -1,10 +1,28 @@
 class: offset-out-of-range
-meaning: The group's offsets lie past the end of the topic. That happens when a topic is deleted and created again.
-impact: New records aren't read until the topic has grown past the old offsets, and those before them never.
+meaning: The group's offset lies past the end of a topic that was created again, or below the start of one whose records were deleted.
+impact: With `auto.offset.reset=none` its consumers stop there, and new records aren't read.
 steps:
+  - id: resume-at-log-start
+    title: Stop the consumers, and reset {partition} to its log start offset
+    safety: restart
+    when: has(log_start)
+    text: >-
+      The committed offset is out of range: everything below {log_start} has been deleted. With `auto.offset.reset=none`
+      a consumer fails there. The reset skips no record that still exists. Start the consumers again afterwards.
+    command: >-
+      kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
+      --reset-offsets --to-earliest --execute
+    avoid:
+      text: Don't skip a record.
+      why: The committed offset is out of range.
+    verify:
+      read: The group's committed offset in {partition}.
+      shows: It moves again.
+      wait: 5m
   - id: start-at-the-beginning
     title: Stop the consumers, set the group to the start of {topic}, start them again
     safety: restart
+    when: not has(log_start)
     text: >-
       Kafka refuses the command while a consumer is there, so stop all of them first. It skips nothing, but rewinds every
       partition of {topic}. If some still move, name only the others, as in `--topic {topic}:0,2`.

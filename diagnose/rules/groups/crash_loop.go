@@ -40,7 +40,6 @@ func crashLoopRule() diagnose.Rule {
 			{Name: "host", Unit: diagnose.UnitText, Meaning: "where that ran", Optional: true},
 			{Name: "last", Unit: diagnose.UnitTime, Meaning: "when that was lost"},
 			{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the processes died, other partitions moved on, and no offset of the group is out of range"},
-			{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
 		},
 	}
 }
@@ -155,9 +154,6 @@ func (s *groupStory) foundCrashLoop(worst int, lost []*loss) diagnose.Outcome {
 		return x.OffsetDeleted() || x.Committed > x.End
 	})
 	o.Facts = append(o.Facts, diagnose.FactYes("skippable", p.OffsetInLog() && !outOfRange && moved && dead >= crashes))
-	if p.OffsetDeleted() {
-		o.Facts = append(o.Facts, diagnose.FactCount("log_start", float64(p.Start)))
-	}
 	if h := hostOf(last.m); h != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("host", h))
 	}

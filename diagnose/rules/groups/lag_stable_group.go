@@ -254,6 +254,9 @@ func lagHolds(f *Membership, g *diagnose.Group, t lagTrend, s stability) diagnos
 	if t.span < goodLagSpan {
 		o.Missing = append(o.Missing, "lag was seen for "+say.Span(t.span)+" only")
 	}
+	if len(g.Progress.Quotas) > 0 {
+		o.Missing = append(o.Missing, "whether its quota throttles it")
+	}
 	if t.hidden > 0 {
 		o.Missing = append(o.Missing, say.Plural(t.hidden, "partition", "partitions")+" could not be read")
 	}

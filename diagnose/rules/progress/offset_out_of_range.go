@@ -27,6 +27,9 @@ func offsetOutOfRangeRule(all *tables) facts.Rule {
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "the topic"},
+			{Name: "partition", Unit: diagnose.UnitText, Meaning: "one of the partitions, as topic-number"},
+			{Name: "number", Unit: diagnose.UnitCount, Meaning: "its number"},
+			{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
 			{Name: "gone", Unit: diagnose.UnitCount, Meaning: "unread records that were deleted, where the offset lies below the log's start", Optional: true},
 			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of a consumer that stands there", Optional: true},
 		},
@@ -50,7 +53,7 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 		Past:      fmt.Sprintf("%s read nothing from %s: its offsets no longer fitted", t.g.ID, r.Topic),
 		Summary:   "Most likely somebody deleted the topic and created it again.",
 		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("committed offset %s, the end is %s", say.Count(r.Committed), say.Count(r.End)))},
-		Facts:     []diagnose.Fact{diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic)},
+		Facts:     []diagnose.Fact{diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactText("partition", r.name()), diagnose.FactCount("number", float64(r.Partition))},
 	}
 	if r.Owner != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("client", t.member(r.Owner).ClientID))
@@ -79,6 +82,9 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 		Summary:   fmt.Sprintf("%s unread records were deleted. Lag is %s.", say.Count(deleted.Records), say.Count(total(t.rows))),
 		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("committed offset %s, the log starts at %s", say.Count(r.Committed), say.Count(r.Start)))},
 		Missing:   []string{"OFFSET_OUT_OF_RANGE in a consumer's log"},
-		Facts:     []diagnose.Fact{diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactCount("gone", float64(deleted.Records))},
+		Facts: []diagnose.Fact{
+			diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactCount("gone", float64(deleted.Records)),
+			diagnose.FactText("partition", r.name()), diagnose.FactCount("number", float64(r.Partition)), diagnose.FactCount("log_start", float64(r.Start)),
+		},
 	}, true
 }
