@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -31,7 +32,7 @@ func TestMixed(t *testing.T) {
 		t.Fatal(err)
 	}
 	sick := []string{"stuck", "stopped", "rewind", "offset-gone", "frozen"}
-	forms := append(sick, "franz-go", "spring", "streams", "connect", "librdkafka", "kafkajs", "old-timestamps", "old-topic", "idle-transactional", "backlog")
+	forms := append(slices.Clone(sick), "franz-go", "spring", "streams", "connect", "librdkafka", "kafkajs", "old-timestamps", "old-topic", "idle-transactional", "backlog")
 	plan, err := mixed.NewPlan(mixed.Spec{Seed: 1, Groups: len(forms), Sick: len(sick), Forms: forms, WarmUp: 75 * time.Second, Length: 285 * time.Second})
 	if err != nil {
 		t.Fatal(err)

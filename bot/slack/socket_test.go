@@ -117,6 +117,7 @@ func TestSocketDelivers(t *testing.T) {
 		_, stop := r.listen(t, b)
 		posted := mustSend(t, r.sender(), root(1))
 		acked(t, r.command(t, "/kafka-diagnose group a<b & c since 30m"))
+		synctest.Wait() // handlers run side by side after the acknowledgement
 		click, err := r.Click(anna, channel, posted.TS, "Acknowledge")
 		if err != nil {
 			t.Fatal(err)

@@ -413,9 +413,10 @@ func troublePatterns() []pattern {
 	}
 }
 
+const optionalNode = `(?:[nN]ode (?P<node>\d+))?`
+
 // connectionPatterns are errors on the way to a broker.
 func connectionPatterns() []pattern {
-	const node = `(?:[nN]ode (?P<node>\d+))?`
 	return []pattern{
 		p(diagnose.LogNoCoordinator, "", "coordinator not available", ""),
 		p(diagnose.LogNoCoordinator, "", "coordinator is not available", ""),
@@ -463,7 +464,7 @@ func connectionPatterns() []pattern {
 		p(diagnose.LogNoOffset, broker, "transitioned to dead in generation", `Group (?P<group>\S+) transitioned`),
 		p(diagnose.LogNoOffset, broker, "expired offsets in", `Removed [1-9]\d* expired offsets`),
 		p(diagnose.LogWrongAddress, "", "could not be established", `[nN]ode (?P<node>\d+) \(localhost/127`),
-		p(diagnose.LogNoConnection, java, "could not be established", node+`.*(?:Broker|Node) may not be available`),
+		p(diagnose.LogNoConnection, java, "could not be established", optionalNode+`.*(?:Broker|Node) may not be available`),
 		p(diagnose.LogNoConnection, rdkafka, "connection refused", `Connect to \S+ failed`),
 		p(diagnose.LogNoConnection, rdkafka, "disconnected: connection closed by peer", ""),
 		p(diagnose.LogNoConnection, python, "econnrefused", `Kafka`),

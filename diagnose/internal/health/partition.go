@@ -155,6 +155,9 @@ func (p *Partition) dateLag(started, now time.Time) {
 			p.Arrived = facts.Earliest(p.Arrived, p.Oldest)
 		}
 	}
+	if !p.misdated() && len(p.Ends) == 0 {
+		p.Arrived = p.Oldest
+	}
 	still := p.Still
 	if p.Committed < 0 {
 		still = started

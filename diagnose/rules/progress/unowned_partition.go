@@ -91,7 +91,7 @@ func (t *table) unowned(r row) bool {
 	}
 	// Who commits though nobody in the group has the partition is outside of it.
 	outside := !r.StillLonger && t.f.At().Sub(r.Still) < standsAfter && r.Still.After(t.assignedAt(r))
-	return !outside && (t.subscribers(r.Topic) > 0 || !r.measured.Rests.IsZero() || t.f.At().Sub(r.Oldest) < 24*time.Hour)
+	return !outside && (t.subscribers(r.Topic) > 0 || r.Oldest.IsZero() || t.f.At().Sub(r.Oldest) < 24*time.Hour)
 }
 
 // expectedBy is until when a consumer may still come by itself: after a deploy, or once it
