@@ -52,6 +52,11 @@ var hazards = []hazard{
 		classes: []diagnose.Class{diagnose.StreamsNotReady},
 		undo:    "To delete them for good, replace `--dry-run` with `--execute --delete-all-internal-topics`.",
 	},
+	{command: regexp.MustCompile(`(?s)kafka-acls.*--add`), undo: "Where `allow.everyone.if.no.acl.found=true`, a resource's first ACL locks everybody else out. To go back, use `--remove`."},
+	{
+		command: regexp.MustCompile(`(?s)--topic [^:]*--to-earliest`),
+		undo:    "This rewinds every partition of the topic. " + restoreOffsets,
+	},
 	// These rewind from an offset that doesn't exist: there is nothing to go back to.
 	{command: regexp.MustCompile(`--to-earliest`), classes: []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop, diagnose.OffsetOutOfRange}},
 	{command: regexp.MustCompile(`--reset-offsets|--delete-offsets`), undo: restoreOffsets},

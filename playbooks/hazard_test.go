@@ -86,3 +86,21 @@ func expectStep(t *testing.T, d diagnose.Diagnosis, id, says string) {
 		}
 	}
 }
+
+func TestResetNamesOnlyPartitionsOutOfRange(t *testing.T) {
+	e, err := readEvidence(path.Join(corpusDir, "offset-out-of-range/live-below-start/evidence.json.gz"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := &e.Groups[0].Progress
+	healthy, below := p.Partitions[0], p.Partitions[0]
+	healthy.Partition, healthy.Committed, below.Partition = 1, healthy.End, 2
+	p.Partitions = append(p.Partitions, healthy, below)
+	step, _ := defaultSet(t).Next(rules.Classify(e, diagnose.DefaultLimits()), nil)
+	if !strings.Contains(step.View.Command, "--topic ingest:'0,2' ") {
+		t.Errorf("command: %s", step.View.Command)
+	}
+	if h := findHazard(diagnose.OffsetOutOfRange, "--topic t --reset-offsets --to-earliest"); !strings.Contains(h.undo, "every partition") {
+		t.Errorf("an overlay's reset of a whole topic says %q", h.undo)
+	}
+}

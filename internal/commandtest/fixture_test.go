@@ -53,7 +53,7 @@ func newFixture(t *testing.T, c *cluster, p proof) fixture {
 	}
 	var facts []diagnose.Fact
 	for name, text := range map[string]string{
-		"group": f.group, "biggest_group": f.group, "client": f.group, "topic": f.topic,
+		"group": f.group, "biggest_group": f.group, "client": f.group, "topic": f.topic, "numbers": "0,1",
 		"absent": p.name + "-new", "uncreated": p.name + "-new", "dead_letters": "dlq." + p.name,
 	} {
 		facts = append(facts, diagnose.FactText(name, text))

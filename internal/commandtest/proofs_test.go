@@ -62,7 +62,7 @@ var proofs = []proof{
 		f.run()
 		f.expectOffsets(4, 7)
 	}},
-	{name: "rewind", command: groups + "--group {group} --topic {topic} --reset-offsets --to-earliest --execute", prove: func(f fixture) {
+	{name: "rewind", command: groups + "--group {group} --topic {topic}:{numbers} --reset-offsets --to-earliest --execute", prove: func(f fixture) {
 		f.fillTopic()
 		f.commit(900)
 		f.run()
@@ -188,7 +188,7 @@ var proofs = []proof{
 	{name: "list-acls", command: acls + "--list --topic {uncreated} --resource-pattern-type match", prove: proveACLList},
 	{name: "list-topic-acls", command: acls + "--list --topic {topic} --resource-pattern-type match", prove: proveACLList},
 	{name: "grant", plainGroup: true, prove: proveGrant, command: acls +
-		"--add --allow-principal User:NAME --operation All --topic {group}- --resource-pattern-type prefixed"},
+		"--add --allow-principal User:NAME --operation Create --topic {group}- --resource-pattern-type prefixed"},
 }
 
 func prints(pattern string) func(fixture) {

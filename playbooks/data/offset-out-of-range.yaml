@@ -3,14 +3,14 @@ meaning: The group's offset lies past the end of a topic that was created again,
 impact: With `auto.offset.reset=none` its consumers stop there, and new records aren't read.
 steps:
   - id: resume-at-log-start
-    title: Stop the consumers, and reset {partition} to its log start offset
+    title: Stop the consumers, and reset the affected partitions of {topic} to their log start
     safety: restart
     when: has(log_start)
     text: >-
-      The committed offset is out of range: everything below {log_start} has been deleted. With `auto.offset.reset=none`
+      The committed offset is out of range: in {partition} everything below {log_start} has been deleted. With `auto.offset.reset=none`
       a consumer fails there. The reset skips no record that still exists. Start the consumers again afterwards.
     command: >-
-      kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
+      kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers}
       --reset-offsets --to-earliest --execute
     avoid:
       text: Don't skip a record.
@@ -24,10 +24,10 @@ steps:
     safety: restart
     when: not has(log_start)
     text: >-
-      Kafka refuses the command while a consumer is there, so stop all of them first. It skips nothing, but rewinds every
-      partition of {topic}. If some still move, name only the others, as in `--topic {topic}:0,2`.
+      Kafka refuses the command while a consumer is there, so stop all of them first. It skips nothing, and resets only
+      the partitions that are out of range.
     command: >-
-      kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic} --reset-offsets
+      kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers} --reset-offsets
       --to-earliest --execute
     avoid: &waiting
       text: Don't just restart them.

@@ -33,13 +33,25 @@ steps:
       text: Don't just add partitions to the internal topics.
       why: Its state would lie in the wrong partitions, and results would be wrong without an error.
     verify: *starts
-  - id: reset-the-application
+  - id: confirm-invalid-partitions
     title: Search its log for `invalid partitions`
     safety: look
     when: has(outgrown)
+    text: If that line names `{outgrown}`, its internal topics no longer fit its input, and the next step applies.
+    avoid:
+      text: Don't just add partitions to the internal topics.
+      why: Its state would lie in the wrong partitions, and results would be wrong without an error.
+    verify:
+      read: The group's state.
+      shows: It is Stable.
+      wait: 2m
+  - id: reset-the-application
+    title: If the log confirms it, stop all instances and reset the application
+    safety: change-client
+    when: has(outgrown)
     text: >-
-      If that line names `{outgrown}`, stop all instances and use Kafka's application reset tool. It deletes the
-      internal topics. State is rebuilt from the input that is still retained, and results are written again.
+      Use Kafka's application reset tool, with `--dry-run` first. It deletes the internal topics, which can't be
+      undone. State is rebuilt from the input that is still retained, and results are written again.
     avoid:
       text: Don't just add partitions to the internal topics.
       why: Its state would lie in the wrong partitions, and results would be wrong without an error.
@@ -70,20 +82,19 @@ steps:
     safety: look
     when: no_right_to_create
     text: >-
-      If there is none and the brokers have `allow.everyone.if.no.acl.found=true` (Amazon MSK's default), no permission is
-      missing: leave out the next step.
+      If the brokers have `allow.everyone.if.no.acl.found=true` (Amazon MSK's default), leave out the next step unless this
+      lists an ACL on `*`, or on a prefix that covers all of `{group}-`.
     command: kafka-acls.sh --bootstrap-server "$BOOTSTRAP" --list --topic {uncreated} --resource-pattern-type match
     avoid: *by-hand
     verify: *starts
   - id: right-to-create
-    title: If ACLs deny it, let `{group}` create and use its internal topics
+    title: If ACLs deny it, let `{group}` create its internal topics
     safety: change-broker
     when: no_right_to_create
     text: >-
-      Their names begin with `{group}-`. Put the application's user in place of NAME. To go back, run the command with
-      `--remove` in place of `--add`.
+      The ACL covers every topic whose name begins with `{group}-`. Put the application's user in place of NAME.
     command: >-
-      kafka-acls.sh --bootstrap-server "$BOOTSTRAP" --add --allow-principal User:NAME --operation All --topic {group}-
+      kafka-acls.sh --bootstrap-server "$BOOTSTRAP" --add --allow-principal User:NAME --operation Create --topic {group}-
       --resource-pattern-type prefixed
     avoid:
       text: Don't add it if `allow.everyone.if.no.acl.found=true` keeps these topics open.

@@ -3,6 +3,7 @@ package progress
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -28,7 +29,7 @@ func offsetOutOfRangeRule(all *tables) facts.Rule {
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "the topic"},
 			{Name: "partition", Unit: diagnose.UnitText, Meaning: "one of the partitions, as topic-number"},
-			{Name: "number", Unit: diagnose.UnitCount, Meaning: "its number"},
+			{Name: "numbers", Unit: diagnose.UnitText, Meaning: "the topic's partitions that are out of range, as 0,2"},
 			{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
 			{Name: "gone", Unit: diagnose.UnitCount, Meaning: "unread records that were deleted, where the offset lies below the log's start", Optional: true},
 			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of a consumer that stands there", Optional: true},
@@ -53,7 +54,7 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 		Past:      fmt.Sprintf("%s read nothing from %s: its offsets no longer fitted", t.g.ID, r.Topic),
 		Summary:   "Most likely somebody deleted the topic and created it again.",
 		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("committed offset %s, the end is %s", say.Count(r.Committed), say.Count(r.End)))},
-		Facts:     []diagnose.Fact{diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactText("partition", r.name()), diagnose.FactCount("number", float64(r.Partition))},
+		Facts:     []diagnose.Fact{diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactText("partition", r.name()), t.listOutOfRange(r.Topic)},
 	}
 	if r.Owner != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("client", t.member(r.Owner).ClientID))
@@ -84,7 +85,18 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 		Missing:   []string{"OFFSET_OUT_OF_RANGE in a consumer's log"},
 		Facts: []diagnose.Fact{
 			diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactCount("gone", float64(deleted.Records)),
-			diagnose.FactText("partition", r.name()), diagnose.FactCount("number", float64(r.Partition)), diagnose.FactCount("log_start", float64(r.Start)),
+			diagnose.FactText("partition", r.name()), t.listOutOfRange(r.Topic), diagnose.FactCount("log_start", float64(r.Start)),
 		},
 	}, true
+}
+
+// listOutOfRange names the partitions to reset: any other would be read again from its start.
+func (t *table) listOutOfRange(topic string) diagnose.Fact {
+	var numbers []string
+	for _, r := range t.rows {
+		if r.Topic == topic && r.Committed >= 0 && (r.Committed < r.Start || r.End >= 0 && r.Committed > r.End) {
+			numbers = append(numbers, fmt.Sprint(r.Partition))
+		}
+	}
+	return diagnose.FactText("numbers", strings.Join(numbers, ","))
 }
