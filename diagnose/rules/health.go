@@ -50,7 +50,8 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 	for _, h := range f.Health {
 		// A question about a broker or a topic includes its groups, not the rest of the cluster.
 		included := target == diagnose.Target{Cluster: target.Cluster} || f.SubjectGroup(h.Subject) != nil
-		asked := h.Subject == f.TargetSubject() || included && h.State == diagnose.Unwell
+		pending := len(h.Signs) > 0 && !h.Signs[0].Due.IsZero()
+		asked := h.Subject == f.TargetSubject() || included && (h.State == diagnose.Unwell || pending)
 		if asked && h.Urgency.Exceeds(least) {
 			least = h.Urgency
 		}

@@ -77,3 +77,13 @@ func shiftRecordTimestamps(e diagnose.Evidence, by time.Duration) diagnose.Evide
 	}
 	return e
 }
+
+func TestClusterIsNotGreenWhileAGroupMayHaveStalled(t *testing.T) {
+	f := &facts.Facts{Evidence: &diagnose.Evidence{}, Health: []diagnose.Health{{
+		Subject: "group pay", State: diagnose.HealthUnknown, Urgency: diagnose.UrgencyUnknown,
+		Signs: []diagnose.Sign{{Kind: diagnose.SignStalled, Due: time.Unix(60, 0)}},
+	}}}
+	if got := leadByHealth(f, []diagnose.Finding{{Class: diagnose.Quiet, Urgency: diagnose.NothingToDo}}); got[0].Urgency != diagnose.UrgencyUnknown {
+		t.Errorf("urgency %s", got[0].Urgency)
+	}
+}

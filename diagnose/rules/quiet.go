@@ -62,7 +62,7 @@ func quiet(f *groups.Membership, t tally) diagnose.Outcome {
 		}
 		_, cites := groupNormal(f, g)
 		o.Citations = append(o.Citations, cites...)
-		if nobody = nobodyWords(f, g); nobody == "" {
+		if nobody = nobodyWords(f, g); nobody == "" && f.Evidence.Survey.Groups == 0 {
 			watched = append(watched, "consumers")
 		}
 	}

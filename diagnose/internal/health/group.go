@@ -105,7 +105,11 @@ func (g *group) newSign(kind diagnose.SignKind, urgency diagnose.Urgency, parts 
 	s := diagnose.Sign{Kind: kind, Count: len(parts), Partition: worst.TopicPartition, Since: worst.Rests, HabitSeconds: int(worst.Pause.Seconds())}
 	for _, p := range parts {
 		s.Records += p.Lag
-		s.PerMinute += float64(int64(p.In.PerMinute))
+		growth := p.In
+		if !p.misdated() { // nothing is read, so the newest rate of arrival is the growth
+			growth = measureRate(p.Ends, p.End, g.now, shortestRate)
+		}
+		s.PerMinute += float64(int64(growth.PerMinute))
 	}
 	if !s.Since.IsZero() {
 		s.BehindSeconds = int(g.now.Sub(s.Since).Seconds())

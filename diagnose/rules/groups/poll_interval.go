@@ -46,7 +46,11 @@ func slowBatch(l *loss, n int) string {
 }
 
 func pollTold(l *loss) string {
-	return fmt.Sprintf("Whether client %s logs “Consumer poll timeout has expired”.", l.m.ClientID)
+	line := "Consumer poll timeout has expired"
+	if lib, _ := l.library(); lib == diagnose.LibraryLibrdkafka {
+		line = "Application maximum poll interval"
+	}
+	return fmt.Sprintf("Whether client %s logs “%s”.", l.m.ClientID, line)
 }
 
 // defaultRebalance is the rebalance timeout of franz-go, Sarama and Connect.

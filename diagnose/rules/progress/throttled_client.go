@@ -53,7 +53,7 @@ func judgeThrottled(t *table) diagnose.Outcome {
 	}
 	switch {
 	case !late:
-		return diagnose.Excluded("the group keeps up")
+		return diagnose.Excluded("no partition is read too slowly")
 	case !t.g.Progress.QuotasReading.Usable():
 		return diagnose.Blind(diagnose.NeedAdmin, "whether a quota holds its consumers back can't be seen")
 	case len(t.g.Progress.Quotas) == 0:
