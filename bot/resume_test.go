@@ -293,3 +293,27 @@ func writeState(t *testing.T, path string) {
 		t.Fatal(err)
 	}
 }
+
+func TestAlertAfterDowntimeDoesNotReopenAnExpiredThread(t *testing.T) {
+	in(t, func(t *testing.T) {
+		r := newRig(t).start()
+		a := one{name: "KafkaGroupMemberLost", labels: map[string]string{"group": "orders"}, starts: time.Now()}
+		r.post(webhook(a))
+		pass(time.Minute)
+		r.post(webhook(a.over()))
+		pass(time.Minute)
+		r.stop()
+		pass(24 * time.Hour)
+		r.open()
+		a.starts = time.Now()
+		if code := r.post(webhook(a)); code != 200 { // it waits beside the overdue timer
+			t.Fatalf("webhook: %d", code)
+		}
+		r.begin()
+		defer r.stop()
+		pass(time.Minute)
+		if n := len(r.slack.roots()); n != 2 {
+			t.Errorf("%d threads, want 2:\n%s", n, r.slack.thread())
+		}
+	})
+}

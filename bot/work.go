@@ -104,6 +104,7 @@ func (s *Server) workOnce(ctx context.Context) (int, error) {
 	start := time.Now()
 	b := newBatch(s)
 	for _, it := range items {
+		timers = b.closeExpired(timers, it.Received)
 		b.take(ctx, it)
 	}
 	for _, t := range timers {
@@ -193,6 +194,19 @@ func (b *batch) ring(t store.Timer) {
 	if st, ok := b.incident(t.Incident); ok {
 		b.step(st, incident.TimerDue{Timer: incident.TimerKind(t.Kind), Seq: t.Seq})
 	}
+}
+
+// closeExpired rings the close timers that were due before an event came, and returns the
+// other timers. After downtime an alert would otherwise reopen a thread past its window.
+func (b *batch) closeExpired(timers []store.Timer, received time.Time) (rest []store.Timer) {
+	for _, t := range timers {
+		if incident.TimerKind(t.Kind) == incident.TimerClose && t.Due.Before(received) {
+			b.ring(t)
+		} else {
+			rest = append(rest, t)
+		}
+	}
+	return rest
 }
 
 func (b *batch) survive(kind string) {
