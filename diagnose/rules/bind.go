@@ -10,7 +10,7 @@ import (
 )
 
 // declared is built once: declaring and sorting the rules costs a fifth of a diagnosis.
-var declared = sync.OnceValue(func() []facts.Rule { return declareRules(nil) })
+var declared = sync.OnceValue(declareRules)
 
 // allRules returns every rule in the catalogue's order, with the group rules bound to m.
 // The progress rules are made anew too: they remember the tables of one diagnosis.

@@ -348,14 +348,14 @@ func (t tally) excluded(c diagnose.Class) (string, bool) {
 // Rules returns every rule in the order of the catalogue.
 func Rules() []diagnose.Rule {
 	var out []diagnose.Rule
-	for _, r := range declareRules(nil) {
+	for _, r := range declareRules() {
 		out = append(out, r.Rule)
 	}
 	return out
 }
 
-func declareRules(m *groups.Membership) []facts.Rule {
-	rules := slices.Concat(basics.Rules(), sessions.Rules(), progress.Rules(), groups.Rules(m), []facts.Rule{{Rule: quietRule()}, {Rule: unexplainedAlertRule()}, {Rule: undecidedRule()}})
+func declareRules() []facts.Rule {
+	rules := slices.Concat(basics.Rules(), sessions.Rules(), progress.Rules(), groups.Rules(nil), []facts.Rule{{Rule: quietRule()}, {Rule: unexplainedAlertRule()}, {Rule: undecidedRule()}})
 	slices.SortStableFunc(rules, func(a, b facts.Rule) int { return diagnose.ByCatalogue(a.Class, b.Class) })
 	return rules
 }

@@ -68,25 +68,21 @@ func judgeStoppedGroups(f *facts.Facts, cause string, fits errorFilter) []diagno
 			continue
 		}
 		u := f.Evidence.Basics.Unread[i]
-		stop := diagnose.Sign{State: diagnose.Unwell, Urgency: diagnose.ActNow, Since: u.Left, Records: u.Waiting}
-		if n := len(g.History.Commits); n > 0 {
-			stop.Partition = g.History.Commits[n-1].TopicPartition
-		}
-		b, e, found := findErrorOnset(f, stop.Since, fits)
+		b, e, found := findErrorOnset(f, u.Left, fits)
 		if !found {
 			continue
 		}
 		seen := fmt.Sprintf("broker %d began to reject %s", b.ID, describeRejected(e.Request, e.Error))
 		var values facts.Values
 		values.Text("group", g.ID)
-		if e.Error == "TOPIC_AUTHORIZATION_FAILED" && e.Request != "Produce" {
-			values.Text("topic", stop.Partition.Topic)
+		if n := len(g.History.Commits); n > 0 && e.Error == "TOPIC_AUTHORIZATION_FAILED" && e.Request != "Produce" {
+			values.Text("topic", g.History.Commits[n-1].Topic)
 		}
 		out = append(out, diagnose.Outcome{
-			Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID), Urgency: stop.Urgency, Provisional: stop.State != diagnose.Unwell, Facts: values,
+			Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID), Urgency: diagnose.ActNow, Facts: values,
 			Headline:  "Group " + g.ID + " stopped reading: " + cause,
-			Summary:   fmt.Sprintf("It stopped at %s, as %s. Lag is %s.", say.Clock(stop.Since), seen, say.Count(stop.Records)),
-			Citations: []diagnose.Citation{b.Cite(e.Signal, seen+" at about "+say.Clock(stop.Since))},
+			Summary:   fmt.Sprintf("It stopped at %s, as %s. Lag is %s.", say.Clock(u.Left), seen, say.Count(u.Waiting)),
+			Citations: []diagnose.Citation{b.Cite(e.Signal, seen+" at about "+say.Clock(u.Left))},
 			Missing:   []string{unnamedClient}, Decides: "whether the group's consumers log this error",
 		})
 	}
