@@ -54,7 +54,7 @@ type PartitionProgress struct {
 	// Committed is the group's offset, -1 when it never committed.
 	Committed int64 `json:"committed"`
 	// CommitAt is the last commit that is known, Still since when Committed has not
-	// changed. StillLonger says that it may be longer: commits are known from then on only.
+	// changed, or only in a loop. StillLonger says that it may be longer: commits are known from then on only.
 	CommitAt    time.Time `json:"commit_at,omitzero"`
 	Still       time.Time `json:"still,omitzero"`
 	StillLonger bool      `json:"still_longer,omitempty"`

@@ -28,6 +28,7 @@ func TestDestructiveStepsNeedEvidence(t *testing.T) {
 	}{
 		{"poison record", stuck, asRecorded, skip, "--to-offset 8313"},
 		{"its leader may wait for fetch.min.bytes", stuck, func(p *progress) { p.Partitions[0].Leader = 2 }, skip, ""},
+		{"its commits go back, so the record isn't known", stuck, func(p *progress) { p.Partitions[0].Jump = diagnose.OffsetJump{At: p.AsOf, From: 8320, To: 8310} }, skip, ""},
 		{"unknown log start", stuck, func(p *progress) { p.Partitions[0].Start = -1 }, skip, ""},
 		{"stuck out of range", stuck, deleteOffset, skip, ""},
 		{"stuck out of range, the fix", stuck, deleteOffset, "resume-at-log-start", "below 8,372"},

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 )
 
@@ -28,4 +29,21 @@ func findJump(steps []offsets.Step, records []diagnose.GroupRecord, since time.T
 		}
 	}
 	return largest
+}
+
+// findLoop returns when the highest offset was first committed, if the group has kept going
+// back since without passing it. Such commits move, and are no progress.
+func findLoop(steps []offsets.Step) (since time.Time, loops bool) {
+	const laps = 3 // a person may rewind once or twice
+	var highest offsets.Step
+	var back []time.Time
+	for i, s := range steps {
+		switch {
+		case i == 0 || s.Offset > highest.Offset:
+			highest, back = s, back[:0]
+		case s.Offset < steps[i-1].Offset:
+			back = append(back, s.At)
+		}
+	}
+	return highest.At, len(back) >= laps && steps[len(steps)-1].At.Sub(back[len(back)-laps]) < health.MinPatience
 }

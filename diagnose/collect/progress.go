@@ -384,6 +384,9 @@ func (e *logEnds) walk(x *diagnose.PartitionProgress, log groupLog) {
 		return
 	}
 	still, pause := offsets.Still(steps)
+	if since, loops := findLoop(steps); loops {
+		still = since
+	}
 	x.CommitAt, x.Still, x.PauseSeconds = steps[len(steps)-1].At, still, int(pause.Seconds())
 	x.StillLonger = still.Equal(steps[0].At)
 }

@@ -102,3 +102,22 @@ func TestGroupPolicySaysWhatIsWrong(t *testing.T) {
 		}
 	}
 }
+
+func TestCommitsInALoopAreNoProgress(t *testing.T) {
+	for name, c := range map[string]struct {
+		offsets []int64
+		loops   bool
+	}{
+		"loop":           {[]int64{5, 9, 6, 9, 6, 9, 6, 7}, true},
+		"got past it":    {[]int64{5, 9, 6, 9, 6, 9, 6, 10}, false},
+		"replayed twice": {[]int64{5, 9, 1, 2, 1, 2, 3}, false},
+	} {
+		var steps []offsets.Step
+		for i, o := range c.offsets {
+			steps = append(steps, offsets.Step{At: time.Unix(int64(5*i), 0), Offset: o})
+		}
+		if since, loops := findLoop(steps); loops != c.loops || loops && !since.Equal(steps[1].At) {
+			t.Errorf("%s: loops %t since %s", name, loops, since)
+		}
+	}
+}

@@ -153,7 +153,7 @@ func (s *groupStory) foundCrashLoop(worst int, lost []*loss) diagnose.Outcome {
 	outOfRange := slices.ContainsFunc(s.g.Progress.Partitions, func(x diagnose.PartitionProgress) bool {
 		return x.OffsetDeleted() || x.Committed > x.End
 	})
-	o.Facts = append(o.Facts, diagnose.FactYes("skippable", p.OffsetInLog() && !outOfRange && moved && dead >= crashes))
+	o.Facts = append(o.Facts, diagnose.FactYes("skippable", p.Jump.To >= p.Jump.From && p.OffsetInLog() && !outOfRange && moved && dead >= crashes))
 	if h := hostOf(last.m); h != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("host", h))
 	}
