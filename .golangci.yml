@@ -129,6 +129,10 @@ linters:
             - {pkg: github.com/kafka-oncall/kafka-oncall/cmd, desc: arrows point away from cmd}
             - {pkg: github.com/kafka-oncall/kafka-oncall/internal/slackdouble, desc: "the double serves tests, demo and lab; one wrong number must not pass twice"}
             - {pkg: github.com/twmb/franz-go, desc: bot knows no Kafka client}
+        test-support:
+          files: ["**/*.go", "!**/internal/testkit/**", "!**/internal/stage/*.go", "!**/e2e/*.go"]
+          deny:
+            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/testkit, desc: only tests import test support}
         slack-only:
           files: ["**/*.go", "!**/bot/slack/*.go", "!**/internal/slackdouble/**/*.go"]
           deny:
@@ -196,7 +200,7 @@ linters:
       - path: _test\.go
         linters: [forbidigo, funlen, depguard, noctx, errcheck]
       # Only tests import it; what it holds is named for reading tests.
-      - path: internal/evidencetest/
+      - path: internal/testkit/evidencetest/
         linters: [forbidigo, funlen, depguard, noctx, errcheck, revive]
       # diagnose/collect, diagnose/offsets are shells and decoders, not the core.
       - path: diagnose/(collect|offsets)/

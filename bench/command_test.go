@@ -14,8 +14,8 @@ import (
 	"github.com/gorilla/websocket"
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/promstore"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/promstore"
 )
 
 // commandAck is the time until Slack has the acknowledgement of

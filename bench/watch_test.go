@@ -20,7 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/promstore"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/promstore"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 

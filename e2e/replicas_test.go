@@ -21,8 +21,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/realpostgres"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/realpostgres"
 )
 
 // takeover is how soon a replica has to work after the other has failed.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -37,7 +38,7 @@ something has, 2 when the configuration can't be used.`,
 			return a.checkAll(c.Context(), file, output)
 		},
 	}
-	check.Flags().StringVarP(&file, "config", "c", a.getenv(envConfig), "configuration file")
+	check.Flags().StringVarP(&file, "config", "c", a.getenv(config.EnvConfig), "configuration file")
 	check.Flags().StringVarP(&output, "output", "o", "text", "text or json")
 	check.AddCommand(&cobra.Command{
 		Use:   "config FILE",
@@ -55,20 +56,20 @@ Exit code 0 when the file is fine, 2 when it is not, 1 when it cannot be read.`,
 }
 
 func (a *app) checkConfigFile(file string) error {
-	c, err := a.loadConfig(file)
-	if err != nil && !isProblems(err) {
+	c, err := config.Load(file, a.getenv)
+	if err != nil && !config.IsProblems(err) {
 		return failed("%w", err)
 	}
 	var ps playbooks.Problems
 	errors.As(err, &ps)
-	if c.doc != nil {
-		ps = append(ps, a.checkServe(c)...)
+	if c.Doc != nil {
+		ps = append(ps, c.CheckServe(a.getenv)...)
 	}
 	if len(ps) > 0 {
 		printProblems(a.stdout, ps)
 		return &exitError{code: exitUsage, err: fmt.Errorf("%s in %s", playbooks.Count(len(ps), "problem"), file)}
 	}
-	ws := c.warnings()
+	ws := c.Warnings()
 	printProblems(a.stdout, ws)
 	more := ""
 	if len(ws) > 0 {

@@ -11,7 +11,10 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/preflight"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/service"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -25,26 +28,26 @@ type checkReport struct {
 
 // checkAll proves everything that the configuration names, as far as it can be read.
 func (a *app) checkAll(ctx context.Context, file, output string) error {
-	cfg, err := a.loadConfig(file)
-	if err != nil && !isProblems(err) {
+	cfg, err := config.Load(file, a.getenv)
+	if err != nil && !config.IsProblems(err) {
 		return failed("%w", err)
 	}
-	if cfg.doc == nil {
+	if cfg.Doc == nil {
 		return &exitError{exitUsage, err}
 	}
 	var ps playbooks.Problems
 	errors.As(err, &ps)
 	r := checkReport{Schema: 1}
-	for _, p := range append(ps, a.checkServe(cfg)...) {
+	for _, p := range append(ps, cfg.CheckServe(a.getenv)...) {
 		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Fault, What: playbooks.Clean(p.String(), 1000)})
 	}
-	for _, p := range cfg.warnings() {
+	for _, p := range cfg.Warnings() {
 		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Warning, What: playbooks.Clean(p.String(), 1000)})
 	}
 	if len(r.Results) == 0 {
 		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Fine, What: file + " is right"})
 	}
-	if isTerminal(a.stderr) {
+	if render.IsTerminal(a.stderr) {
 		_, _ = fmt.Fprintln(a.stderr, "connecting to everything …")
 	}
 	setup, done := a.setup(cfg)
@@ -75,7 +78,7 @@ func (a *app) checkAll(ctx context.Context, file, output string) error {
 }
 
 // listUnchecked names what is configured and was left out.
-func listUnchecked(cfg config, s preflight.Setup) []preflight.Result {
+func listUnchecked(cfg config.Config, s preflight.Setup) []preflight.Result {
 	var out []preflight.Result
 	warn := func(about string) {
 		out = append(out, preflight.Result{About: about, State: preflight.Warning, What: "Not checked: its configuration can't be used", Fix: "Correct it, and run this again."})
@@ -93,11 +96,11 @@ func listUnchecked(cfg config, s preflight.Setup) []preflight.Result {
 
 // setup builds the clients of what is configured. What is configured wrongly is left out:
 // the configuration's own check has named it.
-func (a *app) setup(cfg config) (preflight.Setup, func()) {
+func (a *app) setup(cfg config.Config) (preflight.Setup, func()) {
 	log := slog.New(slog.DiscardHandler)
 	s := preflight.Setup{Bot: cfg.Server, ExternalURL: cfg.ExternalURL, Now: a.now}
-	s.Bot.WebhookTokens, _ = readTokens(cfg.Webhook.BearerTokenFiles) // checkServe names what is wrong
-	s.Bot.StorePassword, _ = cfg.storePassword()
+	s.Bot.WebhookTokens, _ = config.ReadTokens(cfg.Webhook.BearerTokenFiles) // checkServe names what is wrong
+	s.Bot.StorePassword, _ = cfg.StorePassword()
 	if resolved, err := cfg.Slack.Resolve(a.getenv); err == nil && resolved.Validate() == nil {
 		s.Slack = resolved
 	} else if cfg.Slack.BotToken != "" {
@@ -106,7 +109,7 @@ func (a *app) setup(cfg config) (preflight.Setup, func()) {
 	s.Alertmanager = api("Alertmanager", "alertmanager", cfg.Alertmanager.URL, cfg.Alertmanager.HTTP)
 	var kafkas []*collect.Kafka
 	for i, c := range cfg.Clusters {
-		r, err := runnerConfig(c, log, a.now)
+		r, err := service.RunnerConfig(c, log, a.now)
 		if err != nil {
 			continue
 		}
@@ -130,7 +133,7 @@ func (a *app) setup(cfg config) (preflight.Setup, func()) {
 }
 
 func api(name, key, url string, h collect.HTTPClient) preflight.API {
-	client, err := newHTTPClient(h)
+	client, err := config.NewHTTPClient(h)
 	if err != nil {
 		url = "" // the configuration's own check says why
 	}
@@ -140,7 +143,7 @@ func api(name, key, url string, h collect.HTTPClient) preflight.API {
 // printChecks writes what is fine first, in a line for each system, and the faults last: that
 // is what is seen on a terminal.
 func (a *app) printChecks(r checkReport) error {
-	p := &printer{w: a.stdout, width: widthOf(a.stdout)}
+	p := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}
 	var about []string
 	fine := map[string][]string{}
 	for _, x := range r.Results {
@@ -152,24 +155,24 @@ func (a *app) printChecks(r checkReport) error {
 		}
 	}
 	for _, name := range about {
-		p.wrapped("✓ ", name+": "+strings.Join(fine[name], "; "))
+		p.Wrapped("✓ ", name+": "+strings.Join(fine[name], "; "))
 	}
 	for _, state := range []preflight.State{preflight.Warning, preflight.Fault} {
 		for _, x := range r.Results {
 			if x.State == state {
-				p.line("")
-				p.check(x)
+				p.Line("")
+				printCheck(p, x)
 			}
 		}
 	}
-	p.line("")
+	p.Line("")
 	switch {
 	case r.Faults > 0:
-		p.line("%s to mend, %s.", say.Plural(r.Faults, "thing", "things"), say.Plural(r.Warnings, "warning", "warnings"))
+		p.Line("%s to mend, %s.", say.Plural(r.Faults, "thing", "things"), say.Plural(r.Warnings, "warning", "warnings"))
 	case r.Warnings > 0:
-		p.line("Nothing to mend, %s.", say.Plural(r.Warnings, "warning", "warnings"))
+		p.Line("Nothing to mend, %s.", say.Plural(r.Warnings, "warning", "warnings"))
 	default:
-		p.line("Everything is fine. Send a test through all of it: kafka-oncall test-alert")
+		p.Line("Everything is fine. Send a test through all of it: kafka-oncall test-alert")
 	}
-	return p.err
+	return p.Err
 }

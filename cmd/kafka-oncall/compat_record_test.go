@@ -2,8 +2,6 @@
 
 package main
 
-// Records a release's fixtures from its binary; `.ci/compat record` runs it.
-
 import (
 	"archive/zip"
 	"bytes"
@@ -25,6 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
@@ -157,7 +156,7 @@ func TestRecordReleaseSurface(t *testing.T) {
 // joinGroup runs a consumer with a committed offset, so that evidence has a group to tell of.
 func (s *compatSite) joinGroup() {
 	t, ctx := s.t, s.t.Context()
-	cfg, err := (&app{}).loadConfig(s.config)
+	cfg, err := config.Load(s.config, (&app{}).getenv)
 	noError(t, err)
 	client, err := kgo.NewClient(kgo.SeedBrokers(cfg.Clusters[0].Kafka.BootstrapServers...), kgo.ConsumerGroup("orders"), kgo.ConsumeTopics("orders"))
 	noError(t, err)

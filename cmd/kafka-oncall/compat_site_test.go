@@ -16,6 +16,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/demo"
+	"github.com/kafka-oncall/kafka-oncall/internal/service"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -69,19 +72,19 @@ func (s *compatSite) serveToday(now func() time.Time) *prometheus.Registry {
 	t, registry := s.t, prometheus.NewRegistry()
 	cfg, err := (&app{env: s.env}).serveConfig(s.config)
 	noError(t, err)
-	log := newLogger(t.Output(), logConfig{Level: "warn", Format: "text"})
-	sites, err := openSites(cfg, registry, log, now)
+	log := service.NewLogger(t.Output(), config.Log{Level: "warn", Format: "text"})
+	clusters, err := service.OpenClusters(cfg, registry, log, now)
 	noError(t, err)
-	t.Cleanup(sites.close)
+	t.Cleanup(clusters.Close)
 	words, err := sitePlaybooks()
 	noError(t, err)
-	service, err := newService(cfg, sites, words, registry, log, func(d *bot.Deps) { d.Now = now })
+	svc, err := service.New(cfg, clusters, words, registry, log, func(d *bot.Deps) { d.Now = now })
 	noError(t, err)
 	ended := make(chan error, 1)
-	go func() { ended <- service.run(t.Context()) }()
+	go func() { ended <- svc.Run(t.Context()) }()
 	t.Cleanup(func() { noError(t, <-ended) })
-	s.await("the server to listen", func() bool { return service.server.Addr() != nil })
-	s.useServer(service.server.Addr().String())
+	s.await("the server to listen", func() bool { return svc.Server.Addr() != nil })
+	s.useServer(svc.Server.Addr().String())
 	return registry
 }
 
@@ -125,9 +128,9 @@ func (s *compatSite) call(method, url, token, body string) (code int, answer str
 
 // webhook is the alert that every recorded database holds; ended is zero while it fires.
 func (s *compatSite) webhook(ended time.Time) string {
-	body, err := json.Marshal(play{alert: siteAlert}.webhook(diagnose.Target{Broker: new(int32)}, s.began, ended))
+	body, err := json.Marshal(demo.Scenario{Alert: siteAlert}.Webhook(diagnose.Target{Broker: new(int32)}, s.began, ended))
 	noError(s.t, err)
-	return strings.ReplaceAll(string(body), demoCluster, "prod")
+	return strings.ReplaceAll(string(body), demo.Cluster, "prod")
 }
 
 func (s *compatSite) sendAlert(ended time.Time) {

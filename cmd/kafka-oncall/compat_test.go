@@ -1,7 +1,5 @@
 package main
 
-// What a release offered keeps working: docs/maintainers/compatibility.md.
-
 import (
 	"archive/zip"
 	"fmt"
@@ -12,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 )
 
@@ -85,9 +84,8 @@ func TestCompatOverlay(t *testing.T) {
 		defer archive.Close()
 		dir := t.TempDir()
 		noError(t, os.CopyFS(dir, archive))
-		var k configCheck
-		if k.playbooks(dir); len(k.problems) > 0 {
-			t.Errorf("the bot would not start: %v", k.problems)
+		if problems, _ := config.LintPlaybooks(dir); len(problems) > 0 {
+			t.Errorf("the bot would not start: %v", problems)
 		}
 	})
 }
@@ -103,7 +101,7 @@ func TestCompatFacts(t *testing.T) {
 				`{class: %s, meaning: m, impact: i, steps: [{id: all, title: T, safety: look, verify: {read: r, shows: s, wait: 1m}, text: "{%s}"}]}`,
 				class, strings.ReplaceAll(facts, " ", "} {")))
 		}
-		problems, _ := lintPlaybooks(w.dir)
+		problems, _ := config.LintPlaybooks(w.dir)
 		for _, p := range problems {
 			t.Error(p)
 		}

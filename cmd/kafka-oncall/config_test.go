@@ -10,6 +10,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
@@ -33,7 +34,7 @@ func TestReferenceConfigIsComplete(t *testing.T) {
 	if err := yaml.Unmarshal(data, &doc); err != nil {
 		t.Fatal(err)
 	}
-	for _, field := range strictyaml.Fields(reflect.TypeFor[config]()) {
+	for _, field := range strictyaml.Fields(reflect.TypeFor[config.Config]()) {
 		if !has(doc, strings.Split(strings.ReplaceAll(field, "[]", ""), ".")) {
 			t.Errorf("%s is not in the reference", field)
 		}
@@ -207,8 +208,8 @@ func TestEnvironmentReplacesKeys(t *testing.T) {
 	if err := os.WriteFile(file, []byte(fine), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	a := &app{env: []string{envListen + "=127.0.0.1:9", envStore + "=/data/x.db", envLogLevel + "=debug"}}
-	c, err := a.loadConfig(file)
+	a := &app{env: []string{config.EnvListen + "=127.0.0.1:9", config.EnvStore + "=/data/x.db", config.EnvLogLevel + "=debug"}}
+	c, err := config.Load(file, a.getenv)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -228,7 +229,7 @@ func TestConfigPicksTheCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	src := &recorded{evidence: evidence(t, "quiet/broker")}
-	r := cli(t, src, []string{envConfig + "=" + file}, "diagnose", "--cluster", "other")
+	r := cli(t, src, []string{config.EnvConfig + "=" + file}, "diagnose", "--cluster", "other")
 	if r.code != 0 || src.asked[0].Target.Cluster != "other" {
 		t.Errorf("%+v asked %+v", r, src.asked)
 	}

@@ -5,25 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/playback"
+	"github.com/kafka-oncall/kafka-oncall/internal/demo"
 )
 
-func TestEachScenarioHasItsRecording(t *testing.T) {
-	for _, p := range plays() {
-		r, err := playback.Load(p.name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := rules.Classify(r.Looks[0], diagnose.DefaultLimits()).Primary().Class; got != p.expect {
-			t.Errorf("%s is judged %s", p.name, got)
-		}
-	}
-}
-
 func TestDemoSaysThatListenIsTaken(t *testing.T) {
-	taken, err := net.Listen("tcp", anyPort)
+	taken, err := net.Listen("tcp", demo.AnyPort)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-
 	"cmp"
 	"context"
 	"errors"
@@ -20,6 +18,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -85,7 +86,7 @@ Exit code: 0 no problem found, 10 a cause was named, 20 cannot tell yet,
 
 // sources are the flags that say where Kafka and its metrics are.
 func (f *diagnoseFlags) sources(fl *pflag.FlagSet) {
-	fl.StringVar(&f.config, "config", "", "configuration file (or $"+envConfig+")")
+	fl.StringVar(&f.config, "config", "", "configuration file (or $"+config.EnvConfig+")")
 	fl.StringVar(&f.cluster, "cluster", "", "cluster of the configuration file; with --bootstrap only a name")
 	fl.StringSliceVar(&f.bootstrap, "bootstrap", nil, "host:port of a broker, instead of a configuration file")
 	fl.StringVar(&f.prometheus, "prometheus", "", "address of Prometheus, with --bootstrap")
@@ -109,7 +110,7 @@ func (a *app) diagnose(ctx context.Context, f diagnoseFlags, hasBroker bool) err
 	if err != nil {
 		return err
 	}
-	set, err := loadPlaybooks(dir)
+	set, err := config.LoadPlaybooks(dir)
 	if err != nil {
 		return asUsage(err)
 	}
@@ -169,11 +170,11 @@ func metricsMissing(c collect.PrometheusConfig, m diagnose.MetricsSource) string
 }
 
 // read collects evidence and shows on a terminal what takes time.
-func (a *app) read(ctx context.Context, col collector, c clusterConfig, r diagnose.Request) (diagnose.Evidence, error) {
-	p := progress{w: a.stderr, on: isTerminal(a.stderr)}
-	p.start(c.Budget, r.Target.Group)
+func (a *app) read(ctx context.Context, col collector, c config.Cluster, r diagnose.Request) (diagnose.Evidence, error) {
+	p := render.Progress{W: a.stderr, On: render.IsTerminal(a.stderr)}
+	p.Start(c.Budget, r.Target.Group)
 	e := col.Collect(ctx, r)
-	p.done(e)
+	p.Done(e)
 	if why := metricsMissing(c.Prometheus, e.Metrics); why != "" {
 		// The card says it among all that is missing.
 		_, _ = fmt.Fprintf(a.stderr, "%s What follows rests on Kafka alone.\n\n", why)
@@ -253,12 +254,12 @@ func parseMoment(s string) (time.Time, error) {
 
 // source finds the cluster to ask: from a configuration file, or from
 // --bootstrap and --prometheus alone.
-func (a *app) source(f diagnoseFlags) (clusterConfig, diagnose.Limits, string, error) {
+func (a *app) source(f diagnoseFlags) (config.Cluster, diagnose.Limits, string, error) {
 	cfg, err := a.asked(f)
 	if err != nil {
-		return clusterConfig{}, cfg.Limits, "", err
+		return config.Cluster{}, cfg.Limits, "", err
 	}
-	c, err := cfg.cluster(f.cluster)
+	c, err := cfg.Cluster(f.cluster)
 	if err != nil {
 		return c, cfg.Limits, "", usage("%w", err)
 	}
@@ -266,16 +267,16 @@ func (a *app) source(f diagnoseFlags) (clusterConfig, diagnose.Limits, string, e
 }
 
 // asked is the configuration that the flags mean. Without a file it has one cluster.
-func (a *app) asked(f diagnoseFlags) (config, error) {
+func (a *app) asked(f diagnoseFlags) (config.Config, error) {
 	if f.direct() {
 		c, err := direct(f)
-		return config{Clusters: []clusterConfig{c}, Limits: diagnose.DefaultLimits(), file: "--bootstrap"}, err
+		return config.Config{Clusters: []config.Cluster{c}, Limits: diagnose.DefaultLimits(), File: "--bootstrap"}, err
 	}
-	file := cmp.Or(f.config, a.getenv(envConfig))
+	file := cmp.Or(f.config, a.getenv(config.EnvConfig))
 	if file == "" {
-		return config{}, usage("say where Kafka is: --config FILE, or --bootstrap HOST:PORT --prometheus URL")
+		return config.Config{}, usage("say where Kafka is: --config FILE, or --bootstrap HOST:PORT --prometheus URL")
 	}
-	cfg, err := a.loadConfig(file)
+	cfg, err := config.Load(file, a.getenv)
 	if err != nil {
 		return cfg, configError(err)
 	}
@@ -291,29 +292,29 @@ func (f diagnoseFlags) direct() bool {
 }
 
 // direct is the one-line first try, without a file.
-func direct(f diagnoseFlags) (clusterConfig, error) {
+func direct(f diagnoseFlags) (config.Cluster, error) {
 	switch {
 	case f.config != "":
-		return clusterConfig{}, usage("--config and --bootstrap/--prometheus/--selector exclude each other")
+		return config.Cluster{}, usage("--config and --bootstrap/--prometheus/--selector exclude each other")
 	case len(f.bootstrap) == 0:
-		return clusterConfig{}, usage("--prometheus and --selector want --bootstrap HOST:PORT beside them")
+		return config.Cluster{}, usage("--prometheus and --selector want --bootstrap HOST:PORT beside them")
 	}
 	if err := checkAddress(f.prometheus); err != nil {
-		return clusterConfig{}, err
+		return config.Cluster{}, err
 	}
 	for _, b := range f.bootstrap {
 		if host, port, err := net.SplitHostPort(b); err != nil || host == "" || port == "" {
-			return clusterConfig{}, usage("--bootstrap %s: wants host:port", b)
+			return config.Cluster{}, usage("--bootstrap %s: wants host:port", b)
 		}
 	}
-	c := clusterConfig{
+	c := config.Cluster{
 		Name: f.cluster, Kafka: collect.KafkaConfig{BootstrapServers: slices.Clone(f.bootstrap)},
 		Prometheus: collect.PrometheusConfig{URL: f.prometheus, Selector: f.selector, ExternalURL: f.prometheus}, Budget: f.budget,
 	}
 	if c.Name == "" {
 		c.Name = "kafka"
 	}
-	c.withDefaults()
+	c.WithDefaults()
 	if err := c.Kafka.Validate(); err != nil {
 		return c, usage("%w", err)
 	}
@@ -336,9 +337,9 @@ func checkAddress(prometheus string) error {
 func (a *app) writer(output string, verbose bool, set *playbooks.Set) (func(diagnose.Diagnosis) error, error) {
 	switch output {
 	case outputJSON:
-		return func(d diagnose.Diagnosis) error { return writeJSON(a.stdout, d, set) }, nil
+		return func(d diagnose.Diagnosis) error { return render.JSON(a.stdout, d, set) }, nil
 	case outputMarkdown:
-		return func(d diagnose.Diagnosis) error { return writeMarkdown(a.stdout, cardOf(d, set, true)) }, nil
+		return func(d diagnose.Diagnosis) error { return render.Markdown(a.stdout, cardOf(d, set, true)) }, nil
 	case outputText:
 		return func(d diagnose.Diagnosis) error { return a.writeCard(d, cardOf(d, set, verbose), verbose) }, nil
 	}

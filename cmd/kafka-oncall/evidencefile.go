@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 )
 
@@ -26,9 +27,9 @@ func loadEvidence(name string) (diagnose.Evidence, error) {
 		}
 		name = found
 	}
-	data, err := readBounded(name, diagnose.MaxEvidenceBytes)
+	data, err := config.ReadBounded(name, diagnose.MaxEvidenceBytes)
 	if err != nil {
-		return diagnose.Evidence{}, fmt.Errorf("read evidence: %s", reason(err))
+		return diagnose.Evidence{}, fmt.Errorf("read evidence: %s", config.FileErrorText(err))
 	}
 	if data, err = evidencefile.Unpack(data); err != nil {
 		return diagnose.Evidence{}, err
@@ -50,7 +51,7 @@ func saveEvidence(name string, e diagnose.Evidence) error {
 		}
 	}
 	if err := os.WriteFile(name, data, 0o600); err != nil {
-		return fmt.Errorf("record evidence: %s", reason(err))
+		return fmt.Errorf("record evidence: %s", config.FileErrorText(err))
 	}
 	return nil
 }

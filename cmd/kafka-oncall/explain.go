@@ -1,10 +1,6 @@
 package main
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
-
 	"slices"
 	"strings"
 	"time"
@@ -12,7 +8,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -42,16 +42,16 @@ func (a *app) explain(class string) error {
 }
 
 func (a *app) printRule(r diagnose.Rule) error {
-	p := printer{w: a.stdout}
+	p := render.Printer{Out: a.stdout}
 	e, _ := diagnose.Lookup(r.Class)
-	p.line("%s (%s)", e.Headline, e.Class)
-	p.wrapped("", say.Upper(e.Meaning)+".")
+	p.Line("%s (%s)", e.Headline, e.Class)
+	p.Wrapped("", say.Upper(e.Meaning)+".")
 	list := func(title string, items []string) {
 		if len(items) > 0 {
-			p.line("\n%s", title)
+			p.Line("\n%s", title)
 		}
 		for _, x := range items {
-			p.wrapped("  • ", x)
+			p.Wrapped("  • ", x)
 		}
 	}
 	var needs []string
@@ -72,33 +72,33 @@ func (a *app) printRule(r diagnose.Rule) error {
 		list(say.Upper(means)+" it", said[means])
 	}
 	list("Seen as well, it is confirmed", r.Corroboration)
-	p.line("")
-	p.wrapped("Source: ", r.Source)
-	return p.err
+	p.Line("")
+	p.Wrapped("Source: ", r.Source)
+	return p.Err
 }
 
 // printWeighed shows how each lost member was weighed: the clues that were seen, and what
 // they say.
 func (a *app) printWeighed(all []groups.Weighed) error {
-	p := printer{w: a.stdout}
+	p := render.Printer{Out: a.stdout}
 	for _, w := range all {
 		verdict := string(w.Class)
 		if verdict == "" {
 			verdict = "undecided"
 		}
-		p.line("\nWhat was seen of %s of group %s, dropped by %s: %s", playbooks.Clean(w.Member, 200), playbooks.Clean(w.Group, 200), w.At.In(a.now().Location()).Format(clockForm), verdict)
+		p.Line("\nWhat was seen of %s of group %s, dropped by %s: %s", playbooks.Clean(w.Member, 200), playbooks.Clean(w.Group, 200), w.At.In(a.now().Location()).Format(clockForm), verdict)
 		for _, c := range w.Clues {
-			p.wrapped("  • ", playbooks.Clean(a.localTimes(c.Says), 500))
+			p.Wrapped("  • ", playbooks.Clean(a.localTimes(c.Says), 500))
 			for _, of := range c.Of {
 				var names []string
 				for _, class := range of.Classes {
 					names = append(names, string(class))
 				}
-				p.wrapped("      "+of.Means+" ", strings.Join(names, ", "))
+				p.Wrapped("      "+of.Means+" ", strings.Join(names, ", "))
 			}
 		}
 	}
-	return p.err
+	return p.Err
 }
 
 // clockForm is a moment of the day that is looked at.

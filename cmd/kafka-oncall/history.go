@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -135,27 +136,27 @@ func (a *app) printHistory(h history) error {
 		return err
 	}
 	zone := a.now().Location()
-	p, w := &printer{w: a.stdout, width: widthOf(a.stdout)}, words{zone: zone}
-	p.line("%s: %s", playbooks.Clean(say.Upper(h.Subject), 300), sums(h))
+	p, w := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}, render.Terminal{Zone: zone}
+	p.Line("%s: %s", playbooks.Clean(say.Upper(h.Subject), 300), sums(h))
 	if h.Habit != "" {
-		p.wrapped("", w.text(playbooks.Parted(playbooks.Clean(h.Habit, 500))))
+		p.Wrapped("", w.Text(playbooks.Parted(playbooks.Clean(h.Habit, 500))))
 	}
 	if len(h.Incidents) > 0 {
-		p.line("\nIncidents")
+		p.Line("\nIncidents")
 	}
 	for _, x := range h.Incidents[:min(historyLines, len(h.Incidents))] {
 		ended := string(x.State)
 		if x.State == past.Over {
 			ended = "over after " + say.Ago(x.Lasted())
 		}
-		p.wrapped("  "+x.Began.In(zone).Format("Mon _2 Jan 15:04")+"  ", fmt.Sprintf("%s, %s (%s)", playbooks.Clean(x.Headline, 200), ended, x.ID))
+		p.Wrapped("  "+x.Began.In(zone).Format("Mon _2 Jan 15:04")+"  ", fmt.Sprintf("%s, %s (%s)", playbooks.Clean(x.Headline, 200), ended, x.ID))
 	}
 	if more := len(h.Incidents) - historyLines; more > 0 {
-		p.line("  and %s: --since shows fewer, -o json all", say.Plural(more, "older one", "older ones"))
+		p.Line("  and %s: --since shows fewer, -o json all", say.Plural(more, "older one", "older ones"))
 	}
 	moments := past.Moments(h.Unsettled)
 	if len(moments) > 0 {
-		p.line("\nRebalances, lost consumers, standstills")
+		p.Line("\nRebalances, lost consumers, standstills")
 	}
 	single := !slices.ContainsFunc(h.Unsettled, func(x ledger.Spell) bool { return "group "+x.Group != h.Subject })
 	for _, x := range moments[:min(historyLines, len(moments))] {
@@ -163,10 +164,10 @@ func (a *app) printHistory(h history) error {
 		if !single {
 			text = say.Some(x.Groups, len(x.Groups)) + ": " + text
 		}
-		p.wrapped("  "+momentSpan(x, zone)+"  ", playbooks.Clean(text, 500))
+		p.Wrapped("  "+momentSpan(x, zone)+"  ", playbooks.Clean(text, 500))
 	}
 	if more := len(moments) - historyLines; more > 0 {
-		p.line("  and %s: --since shows fewer, -o json all", say.Plural(more, "older one", "older ones"))
+		p.Line("  and %s: --since shows fewer, -o json all", say.Plural(more, "older one", "older ones"))
 	}
 	// Nobody looks unless an alert fires or somebody asks.
 	i := slices.IndexFunc(h.Unsettled, func(x ledger.Spell) bool { return x.Losses > 0 && x.Class == "" })
@@ -175,12 +176,12 @@ func (a *app) printHistory(h history) error {
 		from := x.From.In(zone).Format("Mon _2 Jan 15:04")
 		at := x.To.Add(time.Second).UTC().Format(time.RFC3339) // the loss itself is in it
 		if group, ok := playbooks.QuoteArgument(x.Group); ok {
-			p.line("\nNo cause is known for %s. To look for it:\n  kafka-oncall diagnose --group %s --at %s", from, group, at)
+			p.Line("\nNo cause is known for %s. To look for it:\n  kafka-oncall diagnose --group %s --at %s", from, group, at)
 		} else {
-			p.line("\nNo cause is known for %s. To look for it, diagnose the group with --at %s", from, at)
+			p.Line("\nNo cause is known for %s. To look for it, diagnose the group with --at %s", from, at)
 		}
 	}
-	return p.err
+	return p.Err
 }
 
 // sums says how much there was.

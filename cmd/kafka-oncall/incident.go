@@ -17,7 +17,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -43,7 +45,7 @@ changes nothing. Closed incidents are kept for 30 days (retention).`,
 }
 
 func (a *app) databaseFlags(to *pflag.FlagSet, f *incidentFlags) {
-	to.StringVarP(&f.config, "config", "c", a.getenv(envConfig), "the bot's configuration file, which names the database")
+	to.StringVarP(&f.config, "config", "c", a.getenv(config.EnvConfig), "the bot's configuration file, which names the database")
 	to.StringVar(&f.db, "db", "", "the database itself, instead of --config: a file, or postgres://…")
 }
 
@@ -137,17 +139,17 @@ func (a *app) database(f incidentFlags) (store.Options, error) {
 	case f.db != "":
 		return store.Options{Path: f.db}, nil
 	case f.config != "":
-		cfg, err := a.loadConfig(f.config)
+		cfg, err := config.Load(f.config, a.getenv)
 		if err != nil {
 			return store.Options{}, configError(err)
 		}
-		password, err := cfg.storePassword()
+		password, err := cfg.StorePassword()
 		if err != nil {
 			return store.Options{}, failed("%w", err)
 		}
 		return store.Options{Path: beside(cfg.Server.Store, f.config), Password: password.Reveal()}, nil
 	}
-	return store.Options{Path: cmp.Or(a.getenv(envStore), bot.DefaultConfig().Store)}, nil
+	return store.Options{Path: cmp.Or(a.getenv(config.EnvStore), bot.DefaultConfig().Store)}, nil
 }
 
 // beside finds a database that isn't in the working folder beside the configuration: who
@@ -202,15 +204,15 @@ func (a *app) listIncidents(all []past.Summary, output string) error {
 		_, err := fmt.Fprintln(a.stdout, "No incidents.")
 		return err
 	}
-	p := &printer{w: a.stdout}
+	p := &render.Printer{Out: a.stdout}
 	for _, x := range all {
 		what := playbooks.Clean(x.Headline, 200)
 		if x.Times > 1 {
 			what += fmt.Sprintf(" (%d times)", x.Times)
 		}
-		p.line("%s  %s  %-8s %-11s  %s", x.ID, x.Began.In(a.now().Location()).Format("2006-01-02 15:04"), say.Span(x.Lasted()), x.State, what)
+		p.Line("%s  %s  %-8s %-11s  %s", x.ID, x.Began.In(a.now().Location()).Format("2006-01-02 15:04"), say.Span(x.Lasted()), x.State, what)
 	}
-	return p.err
+	return p.Err
 }
 
 // showIncident prints the card as it stands, the story, and the steps.
@@ -222,30 +224,30 @@ func (a *app) showIncident(r past.Record, set *playbooks.Set) error {
 	if err := a.writeCard(d, playbooks.Root(bot.View(r.Incident, set, a.now())), true); err != nil {
 		return err
 	}
-	p, w := &printer{w: a.stdout, width: widthOf(a.stdout)}, words{zone: a.now().Location()}
-	p.line("\nWhat happened")
+	p, w := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}, render.Terminal{Zone: a.now().Location()}
+	p.Line("\nWhat happened")
 	day := ""
 	for _, l := range r.Lines() {
-		at := l.At.In(w.zone)
+		at := l.At.In(w.Zone)
 		if d := at.Format("Mon 2 Jan 2006"); d != day {
 			day = d
-			p.line("  %s", day)
+			p.Line("  %s", day)
 		}
-		p.wrapped("  "+at.Format("15:04:05")+"  ", who(l)+w.text(playbooks.Parted(playbooks.Clean(l.Words, 1000))))
+		p.Wrapped("  "+at.Format("15:04:05")+"  ", who(l)+w.Text(playbooks.Parted(playbooks.Clean(l.Words, 1000))))
 	}
 	if steps := r.Steps(); len(steps) > 0 {
-		p.line("\nSteps")
+		p.Line("\nSteps")
 		for i, d := range steps {
-			p.wrapped(fmt.Sprintf("  %d. ", i+1), fmt.Sprintf("%s (%s, %s): %s", playbooks.Clean(d.Title, 300), playbooks.Clean(d.By, 100), d.At.In(w.zone).Format("15:04"), say.Lower(past.Outcome(d))))
+			p.Wrapped(fmt.Sprintf("  %d. ", i+1), fmt.Sprintf("%s (%s, %s): %s", playbooks.Clean(d.Title, 300), playbooks.Clean(d.By, 100), d.At.In(w.Zone).Format("15:04"), say.Lower(past.Outcome(d))))
 			for _, x := range [][2]string{{"Before", d.Before}, {"After", past.After(d)}} {
 				if x[1] != "" {
-					p.wrapped("     "+x[0]+": ", w.text(playbooks.Parted(playbooks.Clean(x[1], 1000))))
+					p.Wrapped("     "+x[0]+": ", w.Text(playbooks.Parted(playbooks.Clean(x[1], 1000))))
 				}
 			}
 		}
 	}
-	p.line("\nFor a postmortem: kafka-oncall incident export %s DIR", r.ID)
-	return p.err
+	p.Line("\nFor a postmortem: kafka-oncall incident export %s DIR", r.ID)
+	return p.Err
 }
 
 func who(l past.Line) string {

@@ -17,7 +17,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -55,20 +57,13 @@ with --hide-names they are replaced everywhere.`,
 	return c
 }
 
-// exported is one evidence file.
-type exported struct {
-	name string
-	look past.Look
-	data []byte
-}
-
 func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide bool) error {
 	names := evidencefile.NewNames()
 	evidence, err := exportEvidence(r, names)
 	if err != nil {
 		return err
 	}
-	text, err := postmortem(r, set, evidence, a.now().Location())
+	text, err := render.Postmortem(r, set, evidence, a.now().Location())
 	if err != nil {
 		return err
 	}
@@ -83,7 +78,7 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 		}
 		text, timeline = []byte(names.Text(string(text))), []byte(names.Text(string(timeline)))
 	}
-	files := []exported{{name: "postmortem.md", data: append(text, '\n')}, {name: "timeline.json", data: append(timeline, '\n')}}
+	files := []render.File{{Name: "postmortem.md", Data: append(text, '\n')}, {Name: "timeline.json", Data: append(timeline, '\n')}}
 	files = append(files, evidence...)
 	switch {
 	case to == "-":
@@ -97,13 +92,13 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 		err = writeFolder(to, files)
 	}
 	if err != nil {
-		return failed("write %s: %s", to, reason(err))
+		return failed("write %s: %s", to, config.FileErrorText(err))
 	}
 	if to == "-" {
 		return nil
 	}
 	for _, f := range files {
-		if _, err := fmt.Fprintln(a.stdout, filepath.Join(to, f.name)); err != nil {
+		if _, err := fmt.Fprintln(a.stdout, filepath.Join(to, f.Name)); err != nil {
 			return failed("print: %w", err)
 		}
 	}
@@ -112,7 +107,7 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 
 // exportEvidence picks the looks that changed the verdict. The one behind the verdict
 // that stands comes last, and has the name that replay looks for in a folder.
-func exportEvidence(r past.Record, names *evidencefile.Names) ([]exported, error) {
+func exportEvidence(r past.Record, names *evidencefile.Names) ([]render.File, error) {
 	stands := -1
 	for i, l := range r.Looks {
 		if f := l.Diagnosis.Primary(); f.Class == r.Class && f.Confidence == r.Confidence {
@@ -122,7 +117,7 @@ func exportEvidence(r past.Record, names *evidencefile.Names) ([]exported, error
 	if stands < 0 {
 		stands = len(r.Looks) - 1
 	}
-	var out []exported
+	var out []render.File
 	for i, l := range r.Looks[:stands+1] {
 		if i != stands && (i > 0 && sameVerdict(l, r.Looks[i-1]) || sameVerdict(l, r.Looks[stands])) {
 			continue
@@ -135,7 +130,7 @@ func exportEvidence(r past.Record, names *evidencefile.Names) ([]exported, error
 		if err != nil {
 			return nil, fmt.Errorf("evidence of %s: %w", l.At.Format("2006-01-02 15:04:05 MST"), err)
 		}
-		out = append(out, exported{name, l, data})
+		out = append(out, render.File{Name: name, Look: l, Data: data})
 	}
 	return out, nil
 }
@@ -161,24 +156,24 @@ func hidden(evidence []byte, names *evidencefile.Names) ([]byte, error) {
 }
 
 // writeFolder never writes over a postmortem that somebody may have worked on.
-func writeFolder(dir string, files []exported) error {
+func writeFolder(dir string, files []render.File) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	for _, f := range files {
-		if err := create(filepath.Join(dir, f.name), f.data); err != nil {
+		if err := create(filepath.Join(dir, f.Name), f.Data); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func writeZip(to io.Writer, files []exported) error {
+func writeZip(to io.Writer, files []render.File) error {
 	z := zip.NewWriter(to)
 	for _, f := range files {
-		w, err := z.Create(f.name)
+		w, err := z.Create(f.Name)
 		if err == nil {
-			_, err = w.Write(f.data)
+			_, err = w.Write(f.Data)
 		}
 		if err != nil {
 			return err

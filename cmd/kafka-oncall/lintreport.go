@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/internal/lint"
 	"github.com/kafka-oncall/kafka-oncall/internal/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -112,7 +113,7 @@ func (a *app) writeLint(output string, r lintReport) error {
 // writeLintText prints one line a finding in the form that editors follow, the
 // fix below it, and the sum.
 func (a *app) writeLintText(r lintReport) error {
-	p := &printer{w: colorprofile.NewWriter(a.stdout, a.env), width: widthOf(a.stdout)}
+	p := &render.Printer{Out: colorprofile.NewWriter(a.stdout, a.env), Width: render.WidthOf(a.stdout)}
 	for _, f := range r.Files {
 		if f.Error != "" {
 			_, _ = fmt.Fprintf(a.stderr, "kafka-oncall: %s: %s\n", place(f.File, f.Line, f.Column), playbooks.Clean(f.Error, 500))
@@ -122,15 +123,15 @@ func (a *app) writeLintText(r lintReport) error {
 	for _, f := range r.Findings {
 		if f.File != last.File || f.Part != last.Part {
 			last = r.file(f)
-			p.line("%s (%s)", strong(last.title()), last.Kind.Words())
+			p.Line("%s (%s)", render.Bold(last.title()), last.Kind.Words())
 		}
 		key := f.Key
 		if key != "" {
 			key += ": "
 		}
-		p.line("%s: %s: %s%s [%s]", place(f.File, f.Line, f.Column), severityWord(f.Severity), key, f.Message, f.Check)
+		p.Line("%s: %s: %s%s [%s]", place(f.File, f.Line, f.Column), severityWord(f.Severity), key, f.Message, f.Check)
 		if f.Fix != "" {
-			p.wrapped("    → ", f.Fix)
+			p.Wrapped("    → ", f.Fix)
 		}
 	}
 	read := map[string]bool{}
@@ -139,16 +140,16 @@ func (a *app) writeLintText(r lintReport) error {
 		case f.Error != "":
 			continue
 		case f.Skipped != "":
-			p.line("%s: not checked: %s", f.title(), playbooks.Clean(f.Skipped, 300))
+			p.Line("%s: not checked: %s", f.title(), playbooks.Clean(f.Skipped, 300))
 		case !r.mentions(f):
-			p.line("%s: fine (%s)", f.title(), f.Kind.Words())
+			p.Line("%s: fine (%s)", f.title(), f.Kind.Words())
 		}
 		read[f.File] = true
 	}
 	if len(r.Findings) > 0 {
-		p.line("%s, %s, %d advice in %s", playbooks.Count(r.Errors, "error"), playbooks.Count(r.Warnings, "warning"), r.Advice, playbooks.Count(len(read), "file"))
+		p.Line("%s, %s, %d advice in %s", playbooks.Count(r.Errors, "error"), playbooks.Count(r.Warnings, "warning"), r.Advice, playbooks.Count(len(read), "file"))
 	}
-	return p.err
+	return p.Err
 }
 
 // file is the file, or the part of it, that a finding is about.
@@ -178,17 +179,17 @@ func severityWord(s lint.Severity) string {
 // writeLintGitHub prints workflow commands, which show in the pull request's
 // diff. Everything from the file is escaped, so that it cannot be a command.
 func (a *app) writeLintGitHub(r lintReport) error {
-	p := &printer{w: a.stdout}
+	p := &render.Printer{Out: a.stdout}
 	level := map[lint.Severity]string{lint.Error: "error", lint.Warning: "warning", lint.Advice: "notice"}
 	for _, f := range r.Files {
 		if f.Error != "" {
-			p.line("%s", annotation("error", lint.Finding{File: f.File, Line: f.Line, Column: f.Column, Check: "unreadable", Message: f.Error}))
+			p.Line("%s", annotation("error", lint.Finding{File: f.File, Line: f.Line, Column: f.Column, Check: "unreadable", Message: f.Error}))
 		}
 	}
 	for _, f := range r.Findings {
-		p.line("%s", annotation(level[f.Severity], f))
+		p.Line("%s", annotation(level[f.Severity], f))
 	}
-	return p.err
+	return p.Err
 }
 
 var (

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-
 	"cmp"
 	"fmt"
 	"maps"
@@ -14,6 +12,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -35,7 +35,7 @@ func (a *app) diagnoseLogs(f diagnoseFlags, r diagnose.Request) error {
 	if err != nil {
 		return err
 	}
-	set, err := loadPlaybooks("")
+	set, err := config.LoadPlaybooks("")
 	if err != nil {
 		return asUsage(err)
 	}
@@ -137,7 +137,7 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 		}
 		isText, err := a.readLog(r, name)
 		if err != nil {
-			return diagnose.LogText{}, logs.Left{}, failed("--logs %s: %s", playbooks.Clean(name, 200), reason(err))
+			return diagnose.LogText{}, logs.Left{}, failed("--logs %s: %s", playbooks.Clean(name, 200), config.FileErrorText(err))
 		}
 		if !isText {
 			binary = name

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 )
 
 const pollLog = "2031-03-01 10:00:05,120 WARN [Consumer clientId=fraud-1, groupId=fraud] consumer poll timeout has expired. password=HIDEME\n"
@@ -20,7 +22,7 @@ func cliStdin(t *testing.T, stdin string, args ...string) result {
 	t.Helper()
 	var out, errs bytes.Buffer
 	a := &app{stdin: strings.NewReader(stdin), stdout: &out, stderr: &errs, now: func() time.Time { return now },
-		newCollector: func(clusterConfig, *app) (collector, error) {
+		newCollector: func(config.Cluster, *app) (collector, error) {
 			t.Error("a cluster is asked")
 			return &recorded{}, nil
 		}}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 )
 
 var update = flag.Bool("update", false, "write the golden files")
@@ -47,7 +48,7 @@ func cli(t *testing.T, src *recorded, env []string, args ...string) result {
 	var out, errs bytes.Buffer
 	a := &app{
 		stdin: strings.NewReader(""), stdout: &out, stderr: &errs, env: env, now: func() time.Time { return now },
-		newCollector: func(clusterConfig, *app) (collector, error) {
+		newCollector: func(config.Cluster, *app) (collector, error) {
 			if src == nil {
 				return nil, errors.New("no cluster in this test")
 			}

@@ -19,6 +19,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -63,7 +64,7 @@ func (keptOpen) Close() error { return nil }
 type assistant struct {
 	a     *app
 	flags diagnoseFlags
-	cfg   config
+	cfg   config.Config
 	set   *playbooks.Set
 	// looking has room for one: a diagnosis costs Kafka some dozens of requests.
 	looking    chan struct{}
@@ -93,11 +94,11 @@ func (a *app) newAssistant(f diagnoseFlags) (*assistant, error) {
 		return nil, err
 	}
 	if f.cluster != "" {
-		if _, err := cfg.cluster(f.cluster); err != nil {
+		if _, err := cfg.Cluster(f.cluster); err != nil {
 			return nil, usage("%w", err)
 		}
 	}
-	set, err := loadPlaybooks(cfg.PlaybooksDir)
+	set, err := config.LoadPlaybooks(cfg.PlaybooksDir)
 	if err != nil {
 		return nil, asUsage(err)
 	}
@@ -202,7 +203,7 @@ func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer
 		ask.Since = s.a.now().Add(-span)
 	}
 	out := &answer{}
-	return out, s.a.withStore(ctx, incidentFlags{config: s.cfg.file}, func(db *store.Store) error {
+	return out, s.a.withStore(ctx, incidentFlags{config: s.cfg.File}, func(db *store.Store) error {
 		all, err := past.List(ctx, db, ask, s.a.now())
 		for _, x := range all {
 			kind, name, _ := strings.Cut(x.Subject, " ")
@@ -274,7 +275,7 @@ func (s *assistant) look(ctx context.Context, q diagnose.Question) (diagnose.Dia
 	if name == "" {
 		name = s.flags.cluster
 	}
-	cluster, err := s.cfg.cluster(name)
+	cluster, err := s.cfg.Cluster(name)
 	if err != nil {
 		return diagnose.Diagnosis{}, err
 	}

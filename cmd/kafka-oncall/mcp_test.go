@@ -18,8 +18,10 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/openapitest"
-	"github.com/kafka-oncall/kafka-oncall/internal/testgc"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/openapitest"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/testgc"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -29,7 +31,7 @@ const mostWire = 4096
 // talk connects the SDK's client to an assistant that sees what src has.
 func talk(src *recorded, f diagnoseFlags) (*mcp.ClientSession, error) {
 	a := &app{stdin: strings.NewReader(""), stdout: new(bytes.Buffer), stderr: new(bytes.Buffer), now: func() time.Time { return now },
-		newCollector: func(clusterConfig, *app) (collector, error) { return src, nil }}
+		newCollector: func(config.Cluster, *app) (collector, error) { return src, nil }}
 	s, err := a.newAssistant(f)
 	if err != nil {
 		return nil, err
@@ -88,7 +90,7 @@ func newAnswers(set *playbooks.Set) (*answers, error) {
 
 func (x *answers) check(e diagnose.Evidence) error {
 	var line bytes.Buffer
-	if err := writeJSON(&line, rules.Classify(e, diagnose.DefaultLimits()), x.set); err != nil {
+	if err := render.JSON(&line, rules.Classify(e, diagnose.DefaultLimits()), x.set); err != nil {
 		return err
 	}
 	if err := x.doc.Value("Report", line.Bytes()); err != nil {
@@ -148,7 +150,7 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 	d := rules.Classify(evidence(t, "quiet/broker"), diagnose.DefaultLimits())
 	d.Partitions = []diagnose.PartitionLine{{Partition: "pay-0", LevelAt: now}}
 	d.Survey = diagnose.Survey{Groups: 3}
-	if err := writeJSON(&late, d, told.set); err != nil {
+	if err := render.JSON(&late, d, told.set); err != nil {
 		t.Fatal(err)
 	}
 	for _, report := range []string{log.stdout, late.String()} {
@@ -251,7 +253,7 @@ func assistantRemembers(t *testing.T, dir string) {
 	if err := os.WriteFile(file, []byte(fine+"store: bot.db\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	a := &app{now: time.Now, newCollector: func(clusterConfig, *app) (collector, error) { return nil, errors.New("nobody asks a cluster") }}
+	a := &app{now: time.Now, newCollector: func(config.Cluster, *app) (collector, error) { return nil, errors.New("nobody asks a cluster") }}
 	s, err := a.newAssistant(diagnoseFlags{config: file})
 	if err != nil {
 		t.Fatal(err)

@@ -24,6 +24,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -113,13 +114,13 @@ func renderSurfaces(t *testing.T, set *playbooks.Set, name string) map[string]st
 		failOn(t, write(&app{stdout: &out, now: func() time.Time { return now }}))
 		return out.String()
 	}
-	draft, err := postmortem(past.Record{Incident: incident.State{Diagnosis: &d}}, set, nil, time.UTC)
+	draft, err := render.Postmortem(past.Record{Incident: incident.State{Diagnosis: &d}}, set, nil, time.UTC)
 	failOn(t, err)
 	surfaces := map[string]string{
 		"Slack card": postToSlack(t, cardOf(d, set, false)),
 		"Slack More": postToSlack(t, playbooks.Message{Text: "More", Details: card.Details}),
 		"terminal":   capture(func(a *app) error { return a.writeCard(d, card, true) }),
-		"Markdown":   capture(func(a *app) error { return writeMarkdown(a.stdout, card) }),
+		"Markdown":   capture(func(a *app) error { return render.Markdown(a.stdout, card) }),
 		"postmortem": string(draft),
 		"history": capture(func(a *app) error {
 			spell := ledger.Spell{Group: name, From: now, To: now, Events: ledger.Events{Losses: 1, Lost: []ledger.Lost{{Client: "reader"}}}}

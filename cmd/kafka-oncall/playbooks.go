@@ -1,20 +1,19 @@
 package main
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-
 	"errors"
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -77,35 +76,11 @@ func classes() []string {
 	return out
 }
 
-// loadPlaybooks reads the built-in playbooks and those of dir, if any.
-func loadPlaybooks(dir string) (*playbooks.Set, error) {
-	if dir == "" {
-		return playbooks.Default()
-	}
-	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return nil, usage("%s is not a folder of playbooks that can be read", dir)
-	}
-	return playbooks.Load(os.DirFS(dir))
-}
-
-// lintPlaybooks lists what keeps an overlay from working, and what only deserves a look.
-func lintPlaybooks(dir string) (problems, warnings []playbooks.Problem) {
-	set, err := loadPlaybooks(dir)
-	var ps playbooks.Problems
-	switch {
-	case errors.As(err, &ps):
-		return ps, nil
-	case err != nil:
-		return []playbooks.Problem{{Message: err.Error()}}, nil
-	}
-	return playbooks.Review(set, rules.Rules())
-}
-
 func (a *app) lintPlaybooks(dir string) error {
-	if _, err := loadPlaybooks(dir); err != nil && !isProblems(err) {
+	if _, err := config.LoadPlaybooks(dir); err != nil && !config.IsProblems(err) {
 		return asUsage(err)
 	}
-	ps, warnings := lintPlaybooks(dir)
+	ps, warnings := config.LintPlaybooks(dir)
 	for i := range warnings {
 		warnings[i].Message = "warning: " + warnings[i].Message
 	}
@@ -123,7 +98,7 @@ func (a *app) lintPlaybooks(dir string) error {
 }
 
 func (a *app) listPlaybooks(dir string) error {
-	set, err := loadPlaybooks(dir)
+	set, err := config.LoadPlaybooks(dir)
 	if err != nil {
 		return asUsage(err)
 	}
@@ -149,7 +124,7 @@ func (a *app) showPlaybook(dir, class, output string) error {
 	if !slices.Contains([]string{"text", "markdown", "yaml"}, output) {
 		return usage("-o %s: wants text, markdown or yaml", output)
 	}
-	set, err := loadPlaybooks(dir)
+	set, err := config.LoadPlaybooks(dir)
 	if err != nil {
 		return asUsage(err)
 	}
@@ -169,34 +144,34 @@ func (a *app) showPlaybook(dir, class, output string) error {
 
 func writeBook(w io.Writer, b playbooks.Playbook) error {
 	e, _ := diagnose.Lookup(b.Class)
-	p := printer{w: w}
-	p.line("%s (%s)", e.Headline, b.Class)
-	p.wrapped("", b.Meaning)
-	p.wrapped("", b.Impact)
+	p := render.Printer{Out: w}
+	p.Line("%s (%s)", e.Headline, b.Class)
+	p.Wrapped("", b.Meaning)
+	p.Wrapped("", b.Impact)
 	for _, name := range slices.Sorted(maps.Keys(b.Conditions)) {
-		p.wrapped("   "+name+" = ", b.Conditions[name])
+		p.Wrapped("   "+name+" = ", b.Conditions[name])
 	}
 	for i, s := range b.Steps {
-		p.line("")
-		p.line("%d. %s [%s]", i+1, s.Title, s.Safety.Words())
-		p.field("only if", s.When)
-		p.wrapped("   ", s.Words()+" "+b.Undo(s))
+		p.Line("")
+		p.Line("%d. %s [%s]", i+1, s.Title, s.Safety.Words())
+		p.Field("only if", s.When)
+		p.Wrapped("   ", s.Words()+" "+b.Undo(s))
 		for _, c := range s.Compute {
-			p.field(c.Name+" =", strings.TrimSpace(c.Expr+"   "+only(c.When)+round(c.Round)))
+			p.Field(c.Name+" =", strings.TrimSpace(c.Expr+"   "+only(c.When)+round(c.Round)))
 		}
-		p.field("$", s.Command)
+		p.Field("$", s.Command)
 		if s.Avoid != nil {
-			p.wrapped("   ! ", s.Avoid.Text+" "+s.Avoid.Why)
+			p.Wrapped("   ! ", s.Avoid.Text+" "+s.Avoid.Why)
 		}
 		for _, v := range s.Variants() {
-			p.wrapped("   "+v.Place()+": ", strings.TrimSpace(v.Words()))
-			p.field("$", v.Command)
+			p.Wrapped("   "+v.Place()+": ", strings.TrimSpace(v.Words()))
+			p.Field("$", v.Command)
 		}
 		if s.Verify != nil {
-			p.wrapped("   ✓ ", s.Verify.Read+" "+s.Verify.Shows)
+			p.Wrapped("   ✓ ", s.Verify.Read+" "+s.Verify.Shows)
 		}
 	}
-	return p.err
+	return p.Err
 }
 
 func round(s string) string {
@@ -216,35 +191,35 @@ func only(when string) string {
 
 func writeBookMarkdown(w io.Writer, b playbooks.Playbook) error {
 	e, _ := diagnose.Lookup(b.Class)
-	p := printer{w: w}
-	p.line("# %s\n\n`%s`\n\n%s\n\n%s", e.Headline, b.Class, b.Meaning, b.Impact)
+	p := render.Printer{Out: w}
+	p.Line("# %s\n\n`%s`\n\n%s\n\n%s", e.Headline, b.Class, b.Meaning, b.Impact)
 	for _, name := range slices.Sorted(maps.Keys(b.Conditions)) {
-		p.line("\n- `%s` = `%s`", name, strings.TrimSpace(b.Conditions[name]))
+		p.Line("\n- `%s` = `%s`", name, strings.TrimSpace(b.Conditions[name]))
 	}
 	for i, s := range b.Steps {
-		p.line("\n## %d. %s\n\n*%s*", i+1, s.Title, s.Safety.Words())
+		p.Line("\n## %d. %s\n\n*%s*", i+1, s.Title, s.Safety.Words())
 		if s.When != "" {
-			p.line("\nOnly if `%s`.", strings.TrimSpace(s.When))
+			p.Line("\nOnly if `%s`.", strings.TrimSpace(s.When))
 		}
-		p.line("\n%s", strings.TrimSpace(s.Words()+" "+b.Undo(s)))
+		p.Line("\n%s", strings.TrimSpace(s.Words()+" "+b.Undo(s)))
 		for _, c := range s.Compute {
-			p.line("\n- `%s` = `%s` %s", c.Name, strings.TrimSpace(c.Expr), only(c.When)+round(c.Round))
+			p.Line("\n- `%s` = `%s` %s", c.Name, strings.TrimSpace(c.Expr), only(c.When)+round(c.Round))
 		}
 		if s.Command != "" {
-			p.line("\n```\n%s\n```", s.Command)
+			p.Line("\n```\n%s\n```", s.Command)
 		}
 		if s.Avoid != nil {
-			p.line("\n**What not to do.** %s %s", s.Avoid.Text, s.Avoid.Why)
+			p.Line("\n**What not to do.** %s %s", s.Avoid.Text, s.Avoid.Why)
 		}
 		for _, v := range s.Variants() {
-			p.line("\n**%s.** %s", say.Upper(v.Place()), v.Words())
+			p.Line("\n**%s.** %s", say.Upper(v.Place()), v.Words())
 			if v.Command != "" {
-				p.line("\n```\n%s\n```", v.Command)
+				p.Line("\n```\n%s\n```", v.Command)
 			}
 		}
 		if s.Verify != nil {
-			p.line("\n**How to see that it worked.** %s %s", s.Verify.Read, s.Verify.Shows)
+			p.Line("\n**How to see that it worked.** %s %s", s.Verify.Read, s.Verify.Shows)
 		}
 	}
-	return p.err
+	return p.Err
 }

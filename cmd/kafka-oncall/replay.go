@@ -1,15 +1,15 @@
 package main
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-
 	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -138,13 +138,13 @@ func worse(a, b int) int {
 func (a *app) judging(file string) (diagnose.Limits, *playbooks.Set, error) {
 	limits, dir := diagnose.DefaultLimits(), ""
 	if file != "" {
-		c, err := a.loadConfig(file)
+		c, err := config.Load(file, a.getenv)
 		if err != nil {
 			return limits, nil, configError(err)
 		}
 		limits, dir = c.Limits, c.PlaybooksDir
 	}
-	set, err := loadPlaybooks(dir)
+	set, err := config.LoadPlaybooks(dir)
 	if err != nil {
 		return limits, nil, asUsage(err)
 	}
@@ -154,7 +154,7 @@ func (a *app) judging(file string) (diagnose.Limits, *playbooks.Set, error) {
 // configError gives a faulty file the code of bad configuration and a missing
 // one that of a program that could not run.
 func configError(err error) error {
-	if isProblems(err) {
+	if config.IsProblems(err) {
 		return &exitError{exitUsage, err}
 	}
 	return &exitError{exitFailed, err}

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -76,10 +77,10 @@ func (a *app) replayStored(ctx context.Context, f incidentFlags, output string, 
 			}
 		}
 		if output == outputText {
-			p := &printer{w: a.stdout}
-			p.line("%s of %s judged anew: %s.", say.Plural(len(ids), "verdict", "verdicts"), say.Plural(incidents, "incident", "incidents"), changes(changed))
-			if p.err != nil {
-				return p.err
+			p := &render.Printer{Out: a.stdout}
+			p.Line("%s of %s judged anew: %s.", say.Plural(len(ids), "verdict", "verdicts"), say.Plural(incidents, "incident", "incidents"), changes(changed))
+			if p.Err != nil {
+				return p.Err
 			}
 		}
 		switch {
@@ -144,14 +145,14 @@ func (a *app) printChange(x verdictChange, output string) error {
 	if output == outputJSON {
 		return json.NewEncoder(a.stdout).Encode(x)
 	}
-	p := &printer{w: a.stdout}
-	p.line("%s  %s", x.At.In(a.now().Location()).Format("2006-01-02 15:04"), playbooks.Clean(x.Incident, 100))
+	p := &render.Printer{Out: a.stdout}
+	p.Line("%s  %s", x.At.In(a.now().Location()).Format("2006-01-02 15:04"), playbooks.Clean(x.Incident, 100))
 	for _, v := range []struct {
 		when string
 		briefVerdict
 	}{{"was", x.Was}, {"now", x.Now}} {
-		p.line("  %s  %s (%s, %s, about %s)", v.when, playbooks.Clean(v.Headline, 300), v.Class, v.Confidence, playbooks.Clean(v.Subject, 300))
+		p.Line("  %s  %s (%s, %s, about %s)", v.when, playbooks.Clean(v.Headline, 300), v.Class, v.Confidence, playbooks.Clean(v.Subject, 300))
 	}
-	p.line("")
-	return p.err
+	p.Line("")
+	return p.Err
 }

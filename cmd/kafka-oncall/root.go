@@ -12,7 +12,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // Exit codes. The first three answer a diagnosis.
@@ -30,7 +33,7 @@ type app struct {
 	stdout, stderr io.Writer
 	env            []string
 	now            func() time.Time
-	newCollector   func(clusterConfig, *app) (collector, error)
+	newCollector   func(config.Cluster, *app) (collector, error)
 }
 
 // exitError ends the program with a code. An empty message prints nothing: the
@@ -55,6 +58,18 @@ func usage(format string, args ...any) error {
 
 func failed(format string, args ...any) error {
 	return &exitError{exitFailed, fmt.Errorf(format, args...)}
+}
+
+// asFailure gives an error, if there is one, the exit code of a command that could not run.
+func asFailure(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &exitError{exitFailed, err}
+}
+
+func (a *app) writeCard(d diagnose.Diagnosis, m playbooks.Message, verbose bool) error {
+	return render.Card(a.stdout, a.env, a.now().Location(), d, m, verbose)
 }
 
 // getenv reads the environment the program was given.

@@ -8,6 +8,8 @@ import (
 	"github.com/charmbracelet/colorprofile"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/internal/score"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -25,7 +27,7 @@ func (a *app) score(dir, output, configFile string) error {
 		return err
 	}
 	if info, err := os.Stat(dir); err != nil {
-		return failed("%s: %s\nGive the folder that holds the cases: kafka-oncall replay --score DIR", playbooks.Clean(dir, 500), reason(err))
+		return failed("%s: %s\nGive the folder that holds the cases: kafka-oncall replay --score DIR", playbooks.Clean(dir, 500), config.FileErrorText(err))
 	} else if !info.IsDir() {
 		return usage("%s is a file; --score wants the folder that holds the cases", playbooks.Clean(dir, 500))
 	}
@@ -65,8 +67,8 @@ func (a *app) writeScore(output string, r score.Report) error {
 		e.SetIndent("", "  ")
 		return e.Encode(r)
 	}
-	p := &printer{w: colorprofile.NewWriter(a.stdout, a.env), width: widthOf(a.stdout)}
-	p.wrapped("", fmt.Sprintf("%s: %d recorded on real brokers, %d synthetic. Rules were tuned on %d of them; held out: %d. A case is one look; known runs of the lab behind them: %d.",
+	p := &render.Printer{Out: colorprofile.NewWriter(a.stdout, a.env), Width: render.WidthOf(a.stdout)}
+	p.Wrapped("", fmt.Sprintf("%s: %d recorded on real brokers, %d synthetic. Rules were tuned on %d of them; held out: %d. A case is one look; known runs of the lab behind them: %d.",
 		playbooks.Count(r.Runs, "case"), r.RecordedRuns, r.SyntheticRuns, r.TunedRuns, r.HeldOutRuns, r.LabRunsTotal))
 	for _, part := range []struct {
 		title string
@@ -80,13 +82,13 @@ func (a *app) writeScore(output string, r score.Report) error {
 		{"With something else going on", r.NoiseTable()},
 		{"Simpler ways of judging, same cases", r.BaselineTable()},
 	} {
-		p.line("\n%s\n\n%s", strong(part.title), part.table.Plain())
+		p.Line("\n%s\n\n%s", render.Bold(part.title), part.table.Plain())
 	}
 	if len(r.Misjudged) > 0 {
-		p.line("%s\n", strong("Misjudged (held-out cases are not named)"))
+		p.Line("%s\n", render.Bold("Misjudged (held-out cases are not named)"))
 	}
 	for _, m := range r.Misjudged {
-		p.line("%s: %s, found %s (%s)", playbooks.Clean(m.Case, 200), m.Truth, m.Found, m.Confidence)
+		p.Line("%s: %s, found %s (%s)", playbooks.Clean(m.Case, 200), m.Truth, m.Found, m.Confidence)
 	}
-	return p.err
+	return p.Err
 }

@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/preflight"
+	"github.com/kafka-oncall/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 )
 
 func (a *app) testAlertCommand() *cobra.Command {
@@ -33,7 +35,7 @@ Exit code 0 when the thread is there, 1 when it is not.`,
 			if cfg.Alertmanager.URL == "" {
 				return usage("set alertmanager.url in %s: the test begins there", file)
 			}
-			site, err := cfg.cluster(cluster)
+			site, err := cfg.Cluster(cluster)
 			if err != nil && cluster == "" {
 				site = cfg.Clusters[0]
 			} else if err != nil {
@@ -43,33 +45,33 @@ Exit code 0 when the thread is there, 1 when it is not.`,
 			defer stop()
 			setup, done := a.setup(cfg)
 			defer done()
-			p := &printer{w: a.stdout, width: widthOf(a.stdout)}
+			p := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}
 			bad := false
 			setup.TestAlert(ctx, site.Name, wait, func(r preflight.Result) {
 				bad = bad || r.State == preflight.Fault
-				p.check(r)
+				printCheck(p, r)
 			})
-			if p.err == nil && bad {
+			if p.Err == nil && bad {
 				return &exitError{code: exitFailed}
 			}
-			p.line("The thread says that this is a test, and ends by itself.")
-			return p.err
+			p.Line("The thread says that this is a test, and ends by itself.")
+			return p.Err
 		},
 	}
-	c.Flags().StringVarP(&file, "config", "c", a.getenv(envConfig), "configuration file")
+	c.Flags().StringVarP(&file, "config", "c", a.getenv(config.EnvConfig), "configuration file")
 	c.Flags().StringVar(&cluster, "cluster", "", "cluster that the alert names; the first one if empty")
 	c.Flags().DurationVar(&wait, "wait", wait, "how long to wait for the thread; Alertmanager's group_wait is a part of it")
 	return c
 }
 
-// check writes one result, with what to copy as it is.
-func (p *printer) check(r preflight.Result) {
+// printCheck writes one result, with what to copy as it is.
+func printCheck(p *render.Printer, r preflight.Result) {
 	mark := map[preflight.State]string{preflight.Fine: "✓ ", preflight.Warning: "! ", preflight.Fault: "✗ "}[r.State]
-	p.wrapped(mark, r.About+": "+r.What)
+	p.Wrapped(mark, r.About+": "+r.What)
 	if r.Fix != "" {
-		p.wrapped("  ", r.Fix)
+		p.Wrapped("  ", r.Fix)
 	}
 	for _, line := range r.Run {
-		p.line("      %s", line)
+		p.Line("      %s", line)
 	}
 }

@@ -2,6 +2,7 @@ package collect
 
 import (
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -9,8 +10,8 @@ import (
 // Nobody lists a group whose coordinator is offline, and that doesn't make it a typing error.
 func TestGroupWithoutCoordinatorIsNotMissing(t *testing.T) {
 	c := &collection{
-		topo:     &topology{brokers: brokers(1), topics: map[string]*topicInfo{offsetsTopic: {parts: []partInfo{{leader: -1, replicas: []int32{2}}}}}},
-		topoRead: ok(srcMetadata, lookAt), sweep: sweepResult{sweep: &sweep{}},
+		topo:     &topology{brokers: []BrokerInfo{{ID: 1}}, topics: map[string]*topicInfo{offsetsTopic: {parts: []partInfo{{leader: -1, replicas: []int32{2}}}}}},
+		topoRead: ok(srcMetadata, time.Time{}), sweep: sweepResult{sweep: &sweep{}},
 	}
 	c.q.Target.Group = "orders"
 	c.groups = []diagnose.Group{{ID: "orders", Reading: c.notListed(t.Context(), "orders")}}

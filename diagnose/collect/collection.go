@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/loki"
 )
 
 // collection is one Collect under way: what each source brought.
@@ -27,7 +28,7 @@ type collection struct {
 	exported diagnose.ExportedGroups
 	pods     podsResult
 	watcher  diagnose.Watcher
-	logs     lokiResult
+	logs     loki.Result
 	scan     scanResult
 	survey   diagnose.Survey
 	groups   []diagnose.Group
@@ -195,13 +196,13 @@ func (c *collection) beginAlert(ctx context.Context) section[diagnose.Alert] {
 	return begin(c.r, "alert", fail, func() diagnose.Alert { return p.Alert(ctx, c.q.At, c.q.metricsRange, *t) })
 }
 
-func (c *collection) beginLogs(ctx context.Context) section[lokiResult] {
+func (c *collection) beginLogs(ctx context.Context) section[loki.Result] {
 	l := c.r.cfg.Loki
 	if l == nil {
-		return never(lokiResult{reading: skipped("no log source is configured")})
+		return never(loki.Result{Reading: skipped("no log source is configured")})
 	}
-	fail := func(f failure) lokiResult { return lokiResult{reading: f.reading(srcLoki, c.now())} }
-	return begin(c.r, "logs", fail, func() lokiResult { return l.read(ctx, c.q, c.now) })
+	fail := func(f failure) loki.Result { return loki.Result{Reading: f.reading(loki.Source, c.now())} }
+	return begin(c.r, "logs", fail, func() loki.Result { return l.client.Read(ctx, c.q.Request, c.now) })
 }
 
 func (c *collection) beginFacts(ctx context.Context) section[clusterFacts] {

@@ -25,8 +25,8 @@ func (c *collection) evidence() diagnose.Evidence {
 		Clients:        c.clients.clients,
 		Pods:           c.pods.reading,
 		PodList:        c.pods.pods,
-		Logs:           c.logs.reading,
-		LogText:        c.logs.text,
+		Logs:           c.logs.Reading,
+		LogText:        c.logs.Text,
 	}
 	kafka := c.r.cfg.Kafka.cfg
 	e.Cluster.Secured = kafka.TLS.Enabled || kafka.SASL.Mechanism != ""

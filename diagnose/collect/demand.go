@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -150,7 +151,7 @@ func namedByBroker(in demandInput, name func(diagnose.Member) string) map[int32]
 	for _, g := range in.groups {
 		counted := map[*diagnose.NamedDemand]bool{}
 		for _, m := range g.snapshot.Members {
-			who := clip(name(m))
+			who := source.Clip(name(m))
 			if who == "" || sessionlessID(m.ID) {
 				continue
 			}

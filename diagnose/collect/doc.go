@@ -9,10 +9,9 @@
 //
 // One time budget is shared out. A source that is slow, refuses or breaks costs
 // its own section only, and the section's Reading says what happened: a safe
-// text without addresses, and a hint about the missing right or exporter rule.
+// text without addresses, and a hint about the missing ACL or exporter rule.
 //
-// Prometheus: prometheus.go (client and queries), dialects.go (signal → series),
-// identity.go (series → broker), clients.go. Kafka: sweep.go (all groups in a
+// Prometheus and Loki have packages under internal. Kafka: sweep.go (all groups in a
 // handful of requests per broker), watcher.go (the last hour), tail.go (the
 // offsets topic, newest first), demand.go. runner.go puts it together.
 package collect

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -25,7 +26,7 @@ func (c *collection) subject(ctx context.Context) diagnose.Reading {
 	switch t := c.q.Target; {
 	case t.Broker == nil && c.q.Unresolved != "":
 		r := ok(srcMetadata, c.topo.at)
-		r.Status, r.Error = diagnose.StatusPartial, "the alert names “"+clip(c.q.Unresolved)+"”, which is not known to be a broker; all brokers were looked at"
+		r.Status, r.Error = diagnose.StatusPartial, "the alert names “"+source.Clip(c.q.Unresolved)+"”, which is not known to be a broker; all brokers were looked at"
 		r.Hint = "map it under alerts.mapping.brokers, or put a label broker_id on the scrape targets"
 		return r
 	case t.Broker != nil && !c.topo.has(*t.Broker):
@@ -70,14 +71,14 @@ func (c *collection) noGroup(id string) diagnose.Reading {
 	}
 	r := g.Reading
 	if at, gone := deletedAt(g); gone {
-		r.Error = "group " + clip(id) + " is gone: it was deleted, or it expired, by " + at.UTC().Format("15:04 UTC on 2 January") + ". It had no members then"
+		r.Error = "group " + source.Clip(id) + " is gone: it was deleted, or it expired, by " + at.UTC().Format("15:04 UTC on 2 January") + ". It had no members then"
 		return r
 	}
 	lost := slices.ContainsFunc(c.watcher.Losses, func(l diagnose.Loss) bool { return l.Group == id })
 	if g.Seen() || lost {
 		return ok(srcMetadata, c.topo.at)
 	}
-	r.Error = "there is no group " + clip(id)
+	r.Error = "there is no group " + source.Clip(id)
 	if c.sweep.sweep != nil {
 		c.near = near(id, slices.Collect(maps.Keys(c.sweep.groups)))
 		r.Error += didYouMean(c.near)
@@ -101,9 +102,9 @@ func deletedAt(g diagnose.Group) (time.Time, bool) {
 func (c *collection) noTopic(ctx context.Context, topic string) diagnose.Reading {
 	c.near = near(topic, slices.Collect(maps.Keys(c.topo.topics)))
 	r := diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.topo.at, Source: srcMetadata,
-		Error: "there is no topic " + clip(topic) + didYouMean(c.near)}
+		Error: "there is no topic " + source.Clip(topic) + didYouMean(c.near)}
 	if err := c.r.cfg.Kafka.topicVisible(ctx, topic); errors.Is(err, kerr.TopicAuthorizationFailed) {
-		r.Status, r.Error, r.Hint = diagnose.StatusForbidden, "topic "+clip(topic)+" is hidden from the bot, or there is none", adviseACL("Describe on Topic "+clip(topic))
+		r.Status, r.Error, r.Hint = diagnose.StatusForbidden, "topic "+source.Clip(topic)+" is hidden from the bot, or there is none", adviseACL("Describe on Topic "+source.Clip(topic))
 	}
 	return r
 }
@@ -130,7 +131,7 @@ func didYouMean(names []string) string {
 	}
 	var out []string
 	for _, n := range names[:min(3, len(names))] {
-		out = append(out, clip(n))
+		out = append(out, source.Clip(n))
 	}
 	return ". Did you mean " + strings.Join(out, " or ") + "?"
 }

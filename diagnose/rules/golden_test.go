@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
 var diagnosesDir = flag.String("diagnoses", "", "write each case's whole diagnosis into this folder, to see what is behind a changed digest")

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
 // Without the LeaveGroup counter a healthy member that was closed and one that could

@@ -1,7 +1,7 @@
 package rules_test
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 
 	"bytes"
 	"compress/gzip"

@@ -17,7 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
 // newerOnly are removals that take away all that was seen of a newer event, or of

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
 // TestSyntheticCorpus keeps the synthetic cases on disk equal to what is

@@ -1,5 +1,5 @@
 // Package stage plays a recorded incident back for the benches, as if it happened now.
-// (The demo needs less: internal/playback.)
+// (The demo needs less: internal/demo/playback.)
 //
 // A [Recording] is what `kafka-lab run … --record DIR` wrote about a real
 // broker: Prometheus samples, records of __consumer_offsets, every changed

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/promstore"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/promstore"
 )
 
 // offsetsTopic is where coordinators keep their groups.

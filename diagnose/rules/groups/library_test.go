@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
 // The client's own log and metrics tell, and a finding carries what was told.

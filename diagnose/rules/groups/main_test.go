@@ -3,7 +3,7 @@ package groups
 import (
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/testgc"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/testgc"
 )
 
 func TestMain(m *testing.M) {

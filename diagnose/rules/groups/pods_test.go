@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
 func TestPodNames(t *testing.T) {

@@ -1,0 +1,270 @@
+// Package config reads and checks the configuration file.
+package config
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// Config is the configuration file. Each component owns its own part; this
+// File only puts them side by side. docs/config.reference.yaml shows every key.
+type Config struct {
+	// Server is the bot's part: its keys stand at the top of the file.
+	Server bot.Config `yaml:",inline"`
+	// StorePasswordFile holds PostgreSQL's password, where store is such a database.
+	StorePasswordFile string `yaml:"store_password_file"`
+	// ExternalURL is where people reach this server; empty = no links to it.
+	ExternalURL string        `yaml:"external_url"`
+	Log         Log           `yaml:"log"`
+	Webhook     webhookConfig `yaml:"webhook"`
+	API         apiConfig     `yaml:"api"`
+	Slack       slack.Config  `yaml:"slack"`
+	Clusters    []Cluster     `yaml:"clusters"`
+	// Alertmanager is asked whether an alert that is not heard of still fires, and told to
+	// silence.
+	Alertmanager alertmanagerConfig `yaml:"alertmanager"`
+	// Limits are the thresholds of the rules.
+	Limits diagnose.Limits `yaml:"limits"`
+	// PlaybooksDir holds playbooks that replace or add to the built-in ones.
+	PlaybooksDir string `yaml:"playbooks_dir"`
+
+	Doc *strictyaml.Document `yaml:"-"`
+	// file is the configuration's own name, for problems and relative paths.
+	File string `yaml:"-"`
+}
+
+// Log configures the server's own log.
+type Log struct {
+	// Level is debug, info, warn or error.
+	Level string `yaml:"level"`
+	// Format is json or text.
+	Format string `yaml:"format"`
+}
+
+type webhookConfig struct {
+	// BearerTokenFiles hold one token each; any of them may post, so that one
+	// can replace another.
+	BearerTokenFiles []string `yaml:"bearer_token_files"`
+	// Open lets everybody post who reaches the port. Without it the server wants a
+	// token, or an address that only this machine reaches.
+	Open bool `yaml:"open"`
+}
+
+type apiConfig struct {
+	// BearerTokenFiles hold one token each; any of them may ask. Without one the API is off.
+	BearerTokenFiles []string `yaml:"bearer_token_files"`
+}
+
+// Cluster is one Kafka cluster.
+type Cluster struct {
+	// Name is the cluster's name in alerts and messages.
+	Name       string                   `yaml:"name"`
+	Kafka      collect.KafkaConfig      `yaml:"kafka"`
+	Prometheus collect.PrometheusConfig `yaml:"prometheus"`
+	// Loki is where logs are; without a url they are not read.
+	Loki collect.LokiConfig `yaml:"loki"`
+	// Window is the span to judge, at least 1 min; fetch sessions are always
+	// judged over at least 6 min.
+	Window time.Duration `yaml:"window"`
+	// Budget is the time for one diagnosis.
+	Budget time.Duration `yaml:"budget"`
+	// Channels are where commands about this cluster are taken; empty =
+	// everywhere. A command there means this cluster.
+	Channels []string `yaml:"channels"`
+	// Groups say which groups are ignored, and how far behind they may be.
+	Groups collect.GroupPolicies `yaml:"groups"`
+	// Watch sets the pace of the background watcher of groups.
+	Watch watchConfig `yaml:"watch"`
+}
+
+// watchConfig is the pace of a watcher; 0 = its defaults.
+type watchConfig struct {
+	// Interval is the time between two lists of all groups.
+	Interval time.Duration `yaml:"interval"`
+	// Full is the longest time after which a group is described anew.
+	Full time.Duration `yaml:"full"`
+}
+
+// Environment variables that replace keys of the file.
+const (
+	EnvConfig       = "KAFKA_ONCALL_CONFIG"
+	EnvListen       = "KAFKA_ONCALL_LISTEN"
+	envExternalURL  = "KAFKA_ONCALL_EXTERNAL_URL"
+	EnvStore        = "KAFKA_ONCALL_STORE"
+	envChannel      = "KAFKA_ONCALL_CHANNEL"
+	envPlaybooksDir = "KAFKA_ONCALL_PLAYBOOKS_DIR"
+	EnvLogLevel     = "KAFKA_ONCALL_LOG_LEVEL"
+)
+
+// Default is the configuration before any file is read.
+func Default() Config {
+	return Config{Server: bot.DefaultConfig(), Log: Log{Level: "info", Format: "json"}, Limits: diagnose.DefaultLimits()}
+}
+
+// maxConfigFile bounds the configuration file.
+const maxConfigFile = 1 << 20
+
+// Load reads a configuration file. The error holds every problem found,
+// one a line, as file:line:column: key: what is wrong.
+func Load(file string, getenv func(string) string) (Config, error) {
+	data, err := ReadBounded(file, maxConfigFile)
+	if err != nil {
+		return Config{}, fmt.Errorf("read the configuration: %w", err)
+	}
+	c := Default()
+	c.File = file
+	doc, ps := strictyaml.Decode(file, data, &c)
+	if len(ps) > 0 {
+		return c, playbooks.Problems(ps)
+	}
+	c.Doc = doc
+	c.override(getenv)
+	c.relativeTo(filepath.Dir(file))
+	for i := range c.Clusters {
+		c.Clusters[i].WithDefaults()
+		c.Server.Clusters = append(c.Server.Clusters, bot.Cluster{Name: c.Clusters[i].Name, Channels: c.Clusters[i].Channels})
+	}
+	if c.Server.Channel == "" {
+		c.Server.Channel = c.Slack.DefaultChannel
+	}
+	if ps := c.check(); len(ps) > 0 {
+		return c, playbooks.Problems(ps)
+	}
+	return c, nil
+}
+
+// override puts the environment over the file.
+func (c *Config) override(getenv func(string) string) {
+	for key, target := range map[string]*string{
+		EnvListen: &c.Server.Listen, envExternalURL: &c.ExternalURL, EnvStore: &c.Server.Store,
+		envChannel: &c.Server.Channel, envPlaybooksDir: &c.PlaybooksDir, EnvLogLevel: &c.Log.Level,
+	} {
+		if v := getenv(key); v != "" {
+			*target = v
+		}
+	}
+}
+
+// relativeTo makes the file names in the configuration relative to its folder,
+// so that it works from wherever the program was started.
+func (c *Config) relativeTo(dir string) {
+	join := func(p *string) {
+		if *p != "" && !filepath.IsAbs(*p) {
+			*p = filepath.Join(dir, *p)
+		}
+	}
+	for i := range c.Webhook.BearerTokenFiles {
+		join(&c.Webhook.BearerTokenFiles[i])
+	}
+	for i := range c.API.BearerTokenFiles {
+		join(&c.API.BearerTokenFiles[i])
+	}
+	join(&c.PlaybooksDir)
+	join(&c.Server.WebConfigFile)
+	join(&c.StorePasswordFile)
+	c.Alertmanager.HTTP.SetDirectory(dir)
+	join(&c.Slack.BotTokenFile)
+	join(&c.Slack.AppTokenFile)
+	join(&c.Slack.SigningSecretFile)
+	for i := range c.Clusters {
+		c.Clusters[i].Prometheus.HTTP.SetDirectory(dir)
+		c.Clusters[i].Loki.HTTP.SetDirectory(dir)
+		k := &c.Clusters[i].Kafka
+		for _, p := range []*string{
+			&k.TLS.CAFile, &k.TLS.CertFile, &k.TLS.KeyFile, &k.SASL.PasswordFile,
+			&k.SASL.OAuth.TokenFile, &k.SASL.OAuth.CAFile, &k.SASL.OAuth.ClientSecretFile,
+		} {
+			join(p)
+		}
+	}
+}
+
+// ReadTokens reads files that hold one token each.
+func ReadTokens(files []string) ([]slack.Secret, error) {
+	var tokens []slack.Secret
+	for _, f := range files {
+		b, err := ReadBounded(f, maxTokenFile)
+		if err != nil {
+			return nil, err
+		}
+		t := strings.TrimSpace(string(b))
+		if t == "" {
+			return nil, fmt.Errorf("%s is empty", f)
+		}
+		tokens = append(tokens, slack.Secret(t))
+	}
+	return tokens, nil
+}
+
+// StorePassword reads the database's password; without a file there is none, and PostgreSQL's
+// own variables count.
+func (c Config) StorePassword() (slack.Secret, error) {
+	if c.StorePasswordFile == "" {
+		return "", nil
+	}
+	b, err := ReadBounded(c.StorePasswordFile, maxTokenFile)
+	if err != nil {
+		return "", fmt.Errorf("read the database's password: %w", err)
+	}
+	return slack.Secret(strings.TrimSpace(string(b))), nil
+}
+
+// maxTokenFile bounds a file that holds one token.
+const maxTokenFile = 64 << 10
+
+// WithDefaults fills in the window and the budget.
+func (c *Cluster) WithDefaults() {
+	if c.Window == 0 {
+		c.Window = 10 * time.Minute
+	}
+	if c.Budget == 0 {
+		c.Budget = 10 * time.Second
+	}
+}
+
+// Cluster picks a cluster by name; the only one needs none.
+func (c Config) Cluster(name string) (Cluster, error) {
+	var names []string
+	for _, x := range c.Clusters {
+		if x.Name == name || name == "" && len(c.Clusters) == 1 {
+			return x, nil
+		}
+		names = append(names, x.Name)
+	}
+	if name == "" {
+		return Cluster{}, fmt.Errorf("name a cluster with --cluster: %s", strings.Join(names, ", "))
+	}
+	return Cluster{}, fmt.Errorf("there is no cluster %q in %s%s; it has: %s", name, c.File, nearest.DidYouMean(name, names), strings.Join(names, ", "))
+}
+
+// ReadBounded reads a file, and refuses one larger than most bytes.
+func ReadBounded(file string, most int64) ([]byte, error) {
+	info, err := os.Stat(file)
+	switch {
+	case err != nil:
+		return nil, err
+	case info.IsDir():
+		return nil, fmt.Errorf("%s is a folder", file)
+	case info.Size() > most:
+		return nil, fmt.Errorf("%s is larger than %d kB", file, most>>10)
+	}
+	return os.ReadFile(file)
+}
+
+// IsProblems tells a faulty file from one that cannot be read.
+func IsProblems(err error) bool {
+	var ps playbooks.Problems
+	return errors.As(err, &ps)
+}

@@ -1,0 +1,54 @@
+package config
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// Warnings are about a configuration that works, but lets others read secrets or isn't heeded
+// as a whole.
+func (c Config) Warnings() []playbooks.Problem {
+	k := &checker{doc: c.Doc}
+	http := func(field string, h collect.HTTPClient) {
+		if h.TLSConfig.InsecureSkipVerify {
+			k.add(field+".http_client.tls_config.insecure_skip_verify", "any certificate is taken: whoever answers there gets the secrets of http_client")
+		}
+	}
+	if _, err := playbooks.ParseLayout(c.Server.Card); err != nil {
+		k.add("card", "%v; until then cards have the usual layout", err)
+	}
+	if c.PlaybooksDir != "" {
+		if _, ws := LintPlaybooks(c.PlaybooksDir); len(ws) > 0 {
+			k.add("playbooks_dir", "the playbooks load with %s: see kafka-oncall playbooks lint --dir %s", playbooks.Count(len(ws), "warning"), playbooks.ShellQuote(c.PlaybooksDir))
+		}
+	}
+	http("alertmanager", c.Alertmanager.HTTP)
+	for i, cl := range c.Clusters {
+		field := fmt.Sprintf("clusters[%d]", i)
+		http(field+".prometheus", cl.Prometheus.HTTP)
+		http(field+".loki", cl.Loki.HTTP)
+		switch mechanism := strings.ToUpper(strings.TrimSpace(cl.Kafka.SASL.Mechanism)); {
+		case cl.Kafka.TLS.InsecureSkipVerify:
+			k.add(field+".kafka.tls.insecure_skip_verify", "any certificate is taken: whoever answers there gets the password")
+		case (mechanism == "PLAIN" || mechanism == "OAUTHBEARER") && !cl.Kafka.TLS.Enabled && !allLoopback(cl.Kafka.BootstrapServers):
+			k.add(field+".kafka.sasl.mechanism", "%s without TLS sends the password as it is: set tls.enabled to true", mechanism)
+		}
+	}
+	return k.problems
+}
+
+// allLoopback says that all addresses are on this machine.
+func allLoopback(addresses []string) bool {
+	for _, a := range addresses {
+		host, _, _ := net.SplitHostPort(a)
+		if ip, err := netip.ParseAddr(host); host != "localhost" && (err != nil || !ip.IsLoopback()) {
+			return false
+		}
+	}
+	return true
+}

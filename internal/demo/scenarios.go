@@ -1,0 +1,129 @@
+package demo
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+)
+
+// Scenario is one incident of the demo.
+type Scenario struct {
+	Name string
+	// aliases are what other releases called it.
+	aliases []string
+	// title is in the page's menu, intro above its messages.
+	title, intro string
+	// expect is the class that has to be named.
+	expect diagnose.Class
+	// Alert is the name of the alert that begins it.
+	Alert string
+	// passes says that it ends without anybody's help.
+	passes bool
+}
+
+// Scenarios lists the incidents, the default first.
+func Scenarios() []Scenario {
+	return []Scenario{
+		{
+			Name: "restart-burst", title: "Restart burst", intro: "A broker was restarted while 20 consumers read from it. This one is over by itself, within seconds.",
+			expect: diagnose.RestartBurst, Alert: "KafkaFetchSessionErrors", passes: true,
+		},
+		{
+			Name: "cache-thrash", title: "Sustained thrashing", intro: "The same errors as in a restart burst, but they keep coming: clients evict each other from the fetch session cache.",
+			expect: diagnose.CacheThrash, Alert: "KafkaFetchSessionLiveEvictions",
+		},
+		{
+			Name: "poll-interval", aliases: []string{"slow-batch"}, title: "Eviction trigger",
+			intro:  "A consumer took longer than max.poll.interval.ms over one batch, so Kafka gave its partitions to others.",
+			expect: diagnose.PollInterval, Alert: "KafkaGroupMemberLost",
+		},
+		{
+			Name: "broker-down", title: "Broker down", intro: "One of three brokers was killed. Press Done as if you had started it again.",
+			expect: diagnose.BrokerDown, Alert: "KafkaUnderReplicatedPartitions",
+		},
+		{
+			Name: "stuck-partition", title: "Stuck partition", intro: "A consumer is alive, and one of its partitions doesn't move. Press Done as if you had fixed it.",
+			expect: diagnose.StuckPartition, Alert: "KafkaConsumerGroupLagGrowing",
+		},
+	}
+}
+
+// FindScenario returns the one that --scenario names.
+func FindScenario(name string) (Scenario, error) {
+	var known []string
+	for _, p := range Scenarios() {
+		if p.Name == name || slices.Contains(p.aliases, name) {
+			return p, nil
+		}
+		known = append(append(known, p.Name), p.aliases...)
+	}
+	return Scenario{}, fmt.Errorf("there is no scenario %q%s; there are: %s", name, nearest.DidYouMean(name, known), strings.Join(known, ", "))
+}
+
+// Cluster is the cluster's name in the recordings.
+const Cluster = "kafka-prod"
+
+// labels are those of the alert as the shipped rules would give them.
+func (p Scenario) labels(about diagnose.Target) map[string]string {
+	l := map[string]string{"alertname": p.Alert, "cluster": Cluster, "severity": "warning"}
+	if about.Group != "" {
+		l["group"] = about.Group
+	}
+	if about.Broker != nil {
+		l["broker_id"] = fmt.Sprint(*about.Broker)
+	}
+	return l
+}
+
+// Webhook is Alertmanager's payload, version 4. ended is zero while it fires.
+func (p Scenario) Webhook(about diagnose.Target, started, ended time.Time) map[string]any {
+	labels, status := p.labels(about), "firing"
+	if !ended.IsZero() {
+		status = "resolved"
+	}
+	return map[string]any{
+		"version": "4", "groupKey": `{}:{alertname="` + p.Alert + `"}`, "truncatedAlerts": 0, "status": status, "receiver": "kafka-oncall",
+		"groupLabels": map[string]string{"alertname": p.Alert}, "commonLabels": labels, "commonAnnotations": map[string]string{},
+		"externalURL": "http://localhost:9093",
+		"alerts": []any{map[string]any{
+			"status": status, "labels": labels, "startsAt": started.Format(time.RFC3339Nano), "endsAt": ended.Format(time.RFC3339Nano),
+			"annotations": map[string]string{}, "fingerprint": "d3m0d3m0d3m0d3m0",
+		}},
+	}
+}
+
+func (t *stack) webhookURL() string {
+	return "http://" + t.service.Server.Addr().String() + "/webhook/alertmanager"
+}
+
+// sendAlert posts the alert to the bot as Alertmanager does; ended is zero while it fires.
+func (t *stack) sendAlert(ctx context.Context, started, ended time.Time) error {
+	body, err := json.Marshal(t.scenario.Webhook(t.about, started, ended))
+	if err != nil {
+		return err
+	}
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, t.webhookURL(), bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	req.Header.Set("Content-Type", "application/json")
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	text, _ := io.ReadAll(io.LimitReader(resp.Body, 1000))
+	if resp.StatusCode != http.StatusOK {
+		return fmt.Errorf("the webhook answered %d: %s", resp.StatusCode, text)
+	}
+	return nil
+}

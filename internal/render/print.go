@@ -1,0 +1,75 @@
+// Package render writes diagnoses and incidents for a terminal, as Markdown and as JSON.
+package render
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"charm.land/lipgloss/v2"
+)
+
+// textWidth is the width of wrapped text where the terminal's is not known.
+const textWidth = 100
+
+// Printer writes lines and keeps the first error.
+type Printer struct {
+	Out   io.Writer
+	Width int
+	Err   error
+	// most bounds the lines, 0 = none; what is beyond it is counted.
+	most, lines int
+}
+
+// rest says how much was left out, and lifts the bound.
+func (p *Printer) rest() {
+	more := p.lines - p.most
+	cut := p.most > 0 && more > 0
+	p.most = 0
+	if cut {
+		p.Line("… %d more lines with -v", more)
+	}
+}
+
+// Line writes one formatted line.
+func (p *Printer) Line(format string, args ...any) {
+	p.lines++
+	if p.most > 0 && p.lines > p.most {
+		return
+	}
+	if p.Err == nil {
+		_, p.Err = fmt.Fprintf(p.Out, format+"\n", args...)
+	}
+}
+
+// Field writes a labelled line, unless the text is empty.
+func (p *Printer) Field(label, text string) {
+	if strings.TrimSpace(text) != "" {
+		p.Line("   %s %s", label, strings.TrimSpace(text))
+	}
+}
+
+// Wrapped writes a text in lines of the width, each after the first indented as
+// far as the prefix. The marks of code are left out: a terminal shows them raw.
+func (p *Printer) Wrapped(prefix, text string) {
+	width := p.Width
+	if width == 0 {
+		width = textWidth
+	}
+	indent := strings.Repeat(" ", len([]rune(prefix)))
+	line, start := prefix, true
+	for _, word := range strings.Fields(strings.ReplaceAll(text, "`", "")) {
+		if !start && lipgloss.Width(line)+1+lipgloss.Width(word) > width {
+			p.Line("%s", line)
+			line, start = indent, true
+		}
+		if !start {
+			line += " "
+		}
+		line += word
+		start = false
+	}
+	if !start {
+		p.Line("%s", line)
+	}
+}
