@@ -3,7 +3,6 @@ package bot
 import (
 	"context"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // Remembering is what a Collector may also be: it hands over what has unsettled consumer
@@ -179,7 +179,7 @@ func (s *Server) condenseGroup(ctx context.Context, group store.SpellQuery) erro
 // note writes down that a look has named the cause of what a group did.
 func (s *Server) note(d diagnose.Diagnosis) {
 	f := d.Primary()
-	group, ok := strings.CutPrefix(f.Subject, "group ")
+	group, ok := subjects.GroupName(f.Subject)
 	if !ok || !f.Class.Decides() {
 		return
 	}

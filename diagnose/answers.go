@@ -100,6 +100,8 @@ type Finding struct {
 	// Facts are the numbers that playbooks compute with, by name. Each rule
 	// declares the names it provides (Rule.Provides).
 	Facts []Fact `json:"facts,omitempty"`
+	// Impact is nil only in findings that an earlier release stored.
+	Impact *Impact `json:"impact,omitempty"`
 	// Basis is "logs" for a finding that rests on log text alone.
 	Basis string `json:"basis,omitempty"`
 	// Aside says that it does not touch what was asked: it is true, and stands
@@ -360,6 +362,8 @@ type Outcome struct {
 	// NextLookSeconds is when time will have told, 0 = the default schedule.
 	NextLookSeconds int
 	Facts           []Fact
+	// Impact is what the rule knows beyond the subject's health.
+	Impact Impact
 	// Touched is what else the cause was seen to reach.
 	Touched []Touched
 	// Members are the consumers it is about; one alone is told by the citations.
@@ -442,7 +446,7 @@ func NewFinding(c Class, o Outcome, explains []Class) Finding {
 		Citations:    append([]Citation{}, o.Citations...),
 		Alternatives: append([]Alternative{}, o.Alternatives...),
 		Missing:      o.Missing, Explains: slices.Clone(explains), Touched: o.Touched, Facts: o.Facts,
-		Members: listed(o.Members),
+		Members: listed(o.Members), Impact: new(o.Impact),
 	}
 }
 

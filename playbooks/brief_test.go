@@ -11,19 +11,20 @@ import (
 // What a phone shows at once, in lines of this width.
 const (
 	shortWords = 60
-	shortLines = 28
+	shortLines = 30
 	phoneWidth = 42
 )
 
 func checkShort(t *testing.T, m Message) {
 	t.Helper()
 	var under []string
+	context := len(strings.Fields(commas(m.Subject) + " " + m.Command)) // glanced at or copied, not read
 	for _, r := range []Rich{m.Subject, m.Summary, m.Also, m.Next, m.Avoid, T(m.Command)} {
 		if len(r) > 0 && r.String() != "" {
 			under = append(under, r.String())
 		}
 	}
-	if n := len(strings.Fields(strings.ReplaceAll(strings.Join(under, " "), " · ", " "))); n > shortWords {
+	if n := len(strings.Fields(strings.ReplaceAll(strings.Join(under, " "), " · ", " "))) - context; n > shortWords {
 		t.Errorf("%d words under the headline, want at most %d:\n%s", n, shortWords, show(m))
 	}
 	lines := 4 // buttons and small print

@@ -2,8 +2,8 @@ package playbooks
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -14,16 +14,13 @@ import (
 // for a while.
 type Harm struct{ Lost, Twice, Late string }
 
-// HarmOf reads it from what the finding said while it lasted: rules put harm into words once.
+// HarmOf words a finding's impact.
 func HarmOf(f diagnose.Finding) Harm {
 	var h Harm
-	for s := range strings.SplitSeq(f.Headline+". "+f.Summary, ". ") {
-		for _, p := range harms {
-			if m := p.now.FindStringSubmatchIndex(s); m != nil {
-				into := p.of(&h)
-				*into = cmp.Or(*into, string(p.now.ExpandString(nil, p.then, s, m)))
-			}
-		}
+	if f.Impact != nil {
+		h = describeImpact(*f.Impact)
+	} else {
+		h = parseStoredHarm(f)
 	}
 	if gone, ok := f.Fact("gone"); ok && gone.Unit == diagnose.UnitCount && gone.Number > 0 {
 		h.Lost = say.Plural(gone.Number, "record was", "records were") + " deleted unread."
@@ -31,24 +28,22 @@ func HarmOf(f diagnose.Finding) Harm {
 	return h
 }
 
-func (h *Harm) twice() *string { return &h.Twice }
-func (h *Harm) late() *string  { return &h.Late }
-
-// harms are the ways in which rules speak of records that suffer, and how it reads later.
-var harms = []struct {
-	now  *regexp.Regexp
-	then string
-	of   func(*Harm) *string
-}{
-	{regexp.MustCompile(`(?i)^(.*\brecords\b.*) may be (processed|read) twice`), "$1 may have been $2 twice.", (*Harm).twice},
-	{regexp.MustCompile(`its last records were processed twice`), "Its last records may have been processed twice.", (*Harm).twice},
-	{regexp.MustCompile(`skips records, or reads all of them again`), "Records may have been skipped, or all read again.", (*Harm).twice},
-	{regexp.MustCompile(`^Nobody can (read or write .*[^.])`), "Nobody could $1.", (*Harm).late},
-	{regexp.MustCompile(`^(Producers.*) can't write to ([^:]*[^:.])`), "$1 couldn't write to $2.", (*Harm).late},
-	{regexp.MustCompile(`\b([\d,]+) records wait`), "At least $1 records came late.", (*Harm).late},
-	{regexp.MustCompile(`waited (?:up to )?([^,.]+) for it`), "Records came up to $1 late.", (*Harm).late},
-	{regexp.MustCompile(`was late for ([^,.]+)`), "Records came up to $1 late.", (*Harm).late},
-	{regexp.MustCompile(`new records wait`), "New records came late.", (*Harm).late},
+func describeImpact(i diagnose.Impact) Harm {
+	var h Harm
+	if i.Reprocessed {
+		h.Twice = "Some records may have been processed twice."
+	}
+	switch {
+	case i.Offline > 0:
+		h.Late = Count(i.Offline, "partition") + " couldn't be read or written."
+	case i.UnderMinISR > 0:
+		h.Late = Count(i.UnderMinISR, "partition") + " rejected writes with acks=all."
+	case i.Lag > 0:
+		h.Late = "At least " + say.Plural(i.Lag, "record", "records") + " came late."
+	case i.DelaySeconds > 0:
+		h.Late = "Records came up to " + say.Ago(time.Duration(i.DelaySeconds)*time.Second) + " late."
+	}
+	return h
 }
 
 // worst is the one sentence that a card has room for.

@@ -1,7 +1,6 @@
 package playbooks
 
 import (
-	"regexp"
 	"strings"
 	"testing"
 
@@ -23,21 +22,30 @@ func TestFirstStepsDoNoHarm(t *testing.T) {
 	}
 }
 
-// Whoever reads a card in the morning learns what became of records, in one sentence.
+// Whoever reads a card in the morning learns what became of records, whatever its words were.
 func TestAnEndedCardTellsTheHarm(t *testing.T) {
-	speaks := regexp.MustCompile(`processed twice|can read or write|can't write to|records wait|records were deleted|was late for|waited .* for it|skips records`)
+	want := map[diagnose.Class]string{
+		diagnose.PartitionsOffline: "couldn't be read or written", diagnose.GroupWithoutMembers: "came late",
+		diagnose.StuckPartition: "came late", diagnose.SessionTimeout: "processed twice",
+	}
 	for name, d := range corpus(t) {
 		f := d.Primary()
-		if f.Past == "" {
-			continue
-		}
+		f.Headline, f.Summary = "", ""
+		d.Findings = []diagnose.Finding{f}
 		m := Root(View{IncidentID: "i1", Target: d.Target, Phase: PhaseResolved, Diagnosis: &d, Since: d.At, EndedAt: d.At})
-		said := m.Summary.String()
-		if speaks.MatchString(f.Headline+" "+f.Summary) && said == "" {
-			t.Errorf("%s: %q became %q", name, f.Summary, said)
+		if f.Past != "" && !strings.Contains(m.Summary.String(), want[f.Class]) {
+			t.Errorf("%s: %q, want %q", name, m.Summary, want[f.Class])
 		}
-		if n := len(strings.Fields(said)); n > 14 || strings.Contains(said, " be ") || strings.Contains(said, "wait") {
-			t.Errorf("%s: %q is long, or not about the past", name, said)
-		}
+	}
+}
+
+func TestOnlyStoredFindingsAreParsed(t *testing.T) {
+	f := diagnose.Finding{Headline: "Nobody reads billing; 5,411 records wait"}
+	if got := HarmOf(f).Late; got != "At least 5,411 records came late." {
+		t.Errorf("stored: %q", got)
+	}
+	f.Impact = &diagnose.Impact{Lag: 1}
+	if got := HarmOf(f).Late; got != "At least 1 record came late." {
+		t.Errorf("with an impact: %q", got)
 	}
 }

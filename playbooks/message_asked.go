@@ -3,9 +3,9 @@ package playbooks
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // The answers to what people ask in an incident's thread. Each is short: they have read
@@ -38,10 +38,10 @@ func Affected(v View, explained []string) Message {
 	if f.Class == "" && len(explained) == 0 {
 		return unknownYet(v)
 	}
-	others := map[string][]string{}
-	add := func(kind string, names ...string) {
+	others := map[subjects.Kind][]string{}
+	add := func(kind subjects.Kind, names ...string) {
 		for _, name := range names {
-			if name != "" && kind+" "+name != about(v, f) && !slices.Contains(others[kind], name) {
+			if name != "" && string(kind)+" "+name != about(v, f) && !slices.Contains(others[kind], name) {
 				others[kind] = append(others[kind], name)
 			}
 		}
@@ -50,23 +50,23 @@ func Affected(v View, explained []string) Message {
 		explained = append(explained, t.Subject)
 	}
 	for _, subject := range explained {
-		kind, name, _ := strings.Cut(subject, " ")
-		add(kind, name)
+		s := subjects.Parse(subject)
+		add(s.Kind, s.Name)
 	}
 	var lag diagnose.Blast
 	if v.Diagnosis != nil {
 		lag = v.Diagnosis.Blast
-		add("group", lag.Groups...)
-		add("topic", lag.Topics...)
+		add(subjects.Group, lag.Groups...)
+		add(subjects.Topic, lag.Topics...)
 	}
 	var lines []Rich
-	for _, kind := range []string{"broker", "group", "topic", "instance"} {
+	for _, kind := range []subjects.Kind{subjects.Broker, subjects.Group, subjects.Topic, subjects.Instance} {
 		switch all := others[kind]; len(all) {
 		case 0:
 		case 1:
-			lines = append(lines, T(kind+" "+names(all)))
+			lines = append(lines, T(string(kind)+" "+names(all)))
 		default:
-			lines = append(lines, T(Count(len(all), kind)+": "+names(all)))
+			lines = append(lines, T(Count(len(all), string(kind))+": "+names(all)))
 		}
 	}
 	lag.Groups, lag.Topics = nil, nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // Root builds the card of an incident for somebody who was just woken up: what is
@@ -190,7 +191,7 @@ func about(v View, f diagnose.Finding) string {
 // inHeadline says that the headline is a sentence of the finding's own, which names
 // whom it is about.
 func inHeadline(f diagnose.Finding, about string) bool {
-	_, name, _ := strings.Cut(about, " ")
+	name := subjects.Parse(about).Name
 	return f.Headline != "" && (f.Headline != headline(f.Class) || strings.Contains(f.Headline, name) && name != "")
 }
 
@@ -247,7 +248,7 @@ func also(d diagnose.Diagnosis) Rich {
 	}
 	f := others[0]
 	words, _, _ := strings.Cut(inSentence(f), ";")
-	if !inHeadline(f, f.Subject) && f.Subject != "" && !strings.HasPrefix(f.Subject, "cluster") {
+	if !inHeadline(f, f.Subject) && f.Subject != "" && subjects.Parse(f.Subject).Kind != subjects.Cluster {
 		words += " (" + Clean(f.Subject, maxName) + ")"
 	}
 	if n > 1 {
@@ -260,7 +261,7 @@ func also(d diagnose.Diagnosis) Rich {
 // group keeps it as it is.
 func inSentence(f diagnose.Finding) string {
 	head := Clean(f.Headline, maxHeadline)
-	if _, name, _ := strings.Cut(f.Subject, " "); name != "" && strings.HasPrefix(head, name) {
+	if name := subjects.Parse(f.Subject).Name; name != "" && strings.HasPrefix(head, name) {
 		return head
 	}
 	return lowerFirst(head)

@@ -2,10 +2,10 @@ package playbooks
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // maxListedGroups is what an answer lists before More.
@@ -25,12 +25,12 @@ func newSurvey(d diagnose.Diagnosis) survey {
 	slices.SortStableFunc(all, func(a, b diagnose.Finding) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
 	listed := map[string]bool{}
 	for _, f := range all {
-		if _, isGroup := groupName(f.Subject); isGroup && !listed[f.Subject] && f.Urgency.Exceeds(diagnose.UrgencyUnknown) {
+		if _, isGroup := subjects.GroupName(f.Subject); isGroup && !listed[f.Subject] && f.Urgency.Exceeds(diagnose.UrgencyUnknown) {
 			listed[f.Subject], s.troubled = true, append(s.troubled, f)
 		}
 	}
 	for _, h := range d.Health {
-		switch name, isGroup := groupName(h.Subject); {
+		switch name, isGroup := subjects.GroupName(h.Subject); {
 		case !isGroup || listed[h.Subject]:
 		case h.State == diagnose.Unwell: // its cause is a broker's
 			s.troubled = append(s.troubled, diagnose.Finding{Urgency: h.Urgency, Headline: say.Upper(h.Subject) + ": " + string(h.Signs[0].Kind)})
@@ -42,8 +42,6 @@ func newSurvey(d diagnose.Diagnosis) survey {
 	}
 	return s
 }
-
-func groupName(subject string) (string, bool) { return strings.CutPrefix(subject, "group ") }
 
 // addSurvey makes an answer about the whole cluster count its groups. Trouble of brokers
 // keeps the headline.
@@ -57,7 +55,7 @@ func addSurvey(m *Message, v View) {
 	if n := len(s.troubled); n > 0 {
 		count = say.Count(n) + " of " + groups + say.Fitting(n, " needs", " need") + " attention"
 	}
-	_, aboutGroup := groupName(f.Subject)
+	_, aboutGroup := subjects.GroupName(f.Subject)
 	if !aboutGroup && f.Class != diagnose.Quiet {
 		m.Summary = append(m.Summary, Span{Text: " " + count + "."})
 		return
@@ -67,7 +65,7 @@ func addSurvey(m *Message, v View) {
 		m.Summary = append(T(sentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
 	}
 	d.Findings = append([]diagnose.Finding{f}, slices.DeleteFunc(slices.Clone(d.Findings[1:]), func(x diagnose.Finding) bool {
-		_, isGroup := groupName(x.Subject)
+		_, isGroup := subjects.GroupName(x.Subject)
 		return isGroup
 	})...)
 	m.Also = also(d)

@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/sizing"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // unit adds questions to diagnose.Unit.
@@ -68,14 +69,14 @@ func factsOf(d diagnose.Diagnosis) values {
 	text("decides", lowerFirst(strings.TrimRight(strings.TrimSpace(f.Decides), ".")))
 	text("alternatives", alternatives(f))
 	v["next_look_seconds"] = number(diagnose.UnitSeconds, float64(d.NextLookSeconds))
-	kind, id, _ := strings.Cut(f.Subject, " ")
-	switch kind {
-	case "group", "topic":
-		text(kind, id)
-	case "broker":
-		if n, err := strconv.Atoi(id); err == nil {
+	switch s := subjects.Parse(f.Subject); s.Kind {
+	case subjects.Group, subjects.Topic:
+		text(string(s.Kind), s.Name)
+	case subjects.Broker:
+		if n, err := strconv.Atoi(s.Name); err == nil {
 			v["broker"] = number(diagnose.UnitNone, float64(n))
 		}
+	default:
 	}
 	for _, x := range f.Facts {
 		most := maxLine

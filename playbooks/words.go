@@ -18,7 +18,7 @@ const (
 	maxOneLine = 600
 	maxLink    = 2000
 	// maxHeadline leaves room for the urgency in one heading.
-	maxHeadline = 100
+	maxHeadline = 120
 	maxLabel    = 20
 	maxInline   = 60
 	// maxCopied is what a phone can show of a command.

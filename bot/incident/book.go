@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // Book holds the incidents that may still change, and finds the one an alert
@@ -244,7 +245,7 @@ const countedFor = time.Minute
 // counted reports whether a finding about a group that lost a member cites series of
 // the alert's broker, its coordinator: those name no group.
 func (s State) counted(f diagnose.Finding, a Alert) bool {
-	if a.Kind != KindMembership || a.Subject.Kind != SubjectBroker || f.Family != diagnose.FamilyEvictionTrigger || !strings.HasPrefix(f.Subject, "group ") {
+	if a.Kind != KindMembership || a.Subject.Kind != SubjectBroker || f.Family != diagnose.FamilyEvictionTrigger || subjects.Parse(f.Subject).Kind != subjects.Group {
 		return false
 	}
 	return !a.StartsAt.After(s.Diagnosis.At.Add(countedFor)) && slices.ContainsFunc(f.Citations, func(c diagnose.Citation) bool {

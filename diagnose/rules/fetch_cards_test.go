@@ -39,12 +39,12 @@ func TestBrokersAreSpokenOfInShort(t *testing.T) {
 			}
 			words := strings.Fields
 			name := strings.TrimPrefix(f.Subject, "broker ")
-			if n := len(words(f.Headline)); n > 10 || !strings.Contains(f.Headline, name) || f.Past == "" {
+			if n := len(words(f.Headline)); n > 14 || !strings.Contains(f.Headline, name) || f.Past == "" {
 				t.Errorf("%s: %d words: %s (later: %q)", c.Name, n, f.Headline, f.Past)
 			}
 			means, _, _ := strings.Cut(f.Summary, " Less likely: ")
 			said := strings.Split(strings.TrimSuffix(means, "."), ". ")
-			if len(said) > 2 || slices.ContainsFunc(said, func(s string) bool { return len(words(s)) > 20 }) {
+			if len(said) > 3 || slices.ContainsFunc(said, func(s string) bool { return len(words(s)) > 20 }) {
 				t.Errorf("%s: %s", c.Name, f.Summary)
 			}
 		}

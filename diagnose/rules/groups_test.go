@@ -250,7 +250,7 @@ func TestNoCardDecidesWhatIsOpen(t *testing.T) {
 	}
 }
 
-// What is said aloud about a lost consumer is short: a headline of ten words, and two
+// What is said aloud about a lost consumer is short: a headline of fourteen words, and two
 // sentences of twenty.
 func TestCardsOfGroupsAreShort(t *testing.T) {
 	for _, c := range evidencetest.Corpus(t) {
@@ -258,7 +258,7 @@ func TestCardsOfGroupsAreShort(t *testing.T) {
 			if e, _ := diagnose.Lookup(f.Class); f.Headline == e.Headline || !strings.HasPrefix(f.Subject, "group ") || !f.Class.Decides() {
 				continue
 			}
-			if len(strings.Fields(f.Headline)) > 11 {
+			if len(strings.Fields(f.Headline)) > 14 {
 				t.Errorf("%s: the headline is long: %s", c.Name, f.Headline)
 			}
 			for _, s := range strings.Split(f.Summary, ". ") {

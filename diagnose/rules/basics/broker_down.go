@@ -75,7 +75,7 @@ func brokersDown(f *facts.Facts, away []diagnose.AbsentBroker) diagnose.Outcome 
 		o.Decides = "whether it is back by " + say.Clock(since.Add(health.RestartTime))
 		o.NextLookSeconds = max(15, int((health.RestartTime-gone)/time.Second)+1)
 	}
-	o.Summary = downMeans(f, parts)
+	o.Summary, o.Impact = downMeans(f, parts), diagnose.Impact{Offline: parts.Leaderless, UnderMinISR: parts.BelowMin}
 	o.Citations = downCitations(f, away, hurt)
 	return o
 }

@@ -76,7 +76,8 @@ func diskOutcome(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool,
 	switch {
 	case down:
 		o.Headline = who + " is down; its disk was full"
-		o.Summary = downMeans(f, f.Evidence.Basics.Partitions)
+		parts := f.Evidence.Basics.Partitions
+		o.Summary, o.Impact = downMeans(f, parts), diagnose.Impact{Offline: parts.Leaderless, UnderMinISR: parts.BelowMin}
 	case d.Failed:
 		o.Headline = who + " has lost a log directory"
 		o.Summary = "It gave " + d.Dir + " up after a disk error. The partitions there are one copy short, or have no leader."

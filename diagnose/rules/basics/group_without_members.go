@@ -145,6 +145,7 @@ func unreadOutcome(f *facts.Facts, u diagnose.UnreadGroup, how, path string, r d
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfGroup(u.Group), NextLookSeconds: diagnose.DefaultNextLook,
 		Headline:  fmt.Sprintf("Nobody reads %s; %s", u.Group, say.Plural(u.Waiting, "record waits", "records wait")),
+		Impact:    diagnose.Impact{Lag: u.Waiting},
 		Past:      u.Group + " had no consumer",
 		Citations: []diagnose.Citation{facts.Cite(path, fmt.Sprintf("%s has no members, and %s", u.Group, say.Plural(u.Waiting, "record waits", "records wait")), r)},
 		Facts:     []diagnose.Fact{diagnose.FactText("group", u.Group)},

@@ -38,6 +38,7 @@ func judgePartitionsOffline(f *facts.Facts) []diagnose.Outcome {
 			Headline:  say.Plural(n, "partition has", "partitions have") + " no leader",
 			Past:      say.Plural(n, "partition", "partitions") + " had no leader",
 			Summary:   "Nobody can read or write " + faultyNames(own, n) + ", though the brokers are up.",
+			Impact:    diagnose.Impact{Offline: n},
 			Citations: []diagnose.Citation{citeFaulty(f, own, "no leader: "+faultyNames(own, n))},
 		}
 		if len(own) > 0 {

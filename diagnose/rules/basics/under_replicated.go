@@ -55,6 +55,7 @@ func writesRefused(f *facts.Facts, own, refusing []diagnose.FaultyPartition) dia
 	o := copiesOutcome(f, own, refusing)
 	o.Headline = "Producers can't write to " + faultyNames(refusing, 0)
 	o.Past = "Producers couldn't write to " + faultyNames(refusing, 0)
+	o.Impact.UnderMinISR = len(refusing)
 	p := refusing[0]
 	o.Summary = fmt.Sprintf("min.insync.replicas of %s wants %d of %d copies in sync; %d %s. Writes with acks=all are refused, reading goes on.",
 		p.Topic, min(p.MinInSync, len(p.Replicas)), len(p.Replicas), len(p.InSync), say.Fitting(len(p.InSync), "is", "are"))

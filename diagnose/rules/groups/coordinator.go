@@ -142,7 +142,7 @@ func (s *groupStory) foundSpared(x hole, w woken, silent time.Duration) diagnose
 	v.Time("dropped_at", x.to)
 	v.Count("returned_members", w.undone)
 	return diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: b.Subject(), At: x.to, Facts: v,
+		Answer: diagnose.Yes, Subject: b.Subject(), At: x.to, Facts: v, Impact: diagnose.Impact{DelaySeconds: int(silent.Seconds())},
 		Citations: append([]diagnose.Citation{x.cite(b), facts.Cite(diagnose.PathOfGroup(s.g.ID, "history.commits"), fmt.Sprintf("group %s committed nothing for %s", s.g.ID, say.Span(silent)), s.g.History.Reading)}, w.cites...),
 		Missing:   append([]string{"the records of the groups that lost members: only this group's were read"}, s.f.kafkaMissing()...),
 		Touched:   touchedGroups(facts.Unique(append(slices.Clone(w.groups), s.g.ID)), x.to),

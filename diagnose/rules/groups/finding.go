@@ -164,7 +164,7 @@ func (w *way) found(l *loss, mine []*loss) diagnose.Outcome {
 
 // say writes the card of a loss: who lost whom and why, and what that costs.
 func (w *way) say(o *diagnose.Outcome, l *loss, mine []*loss) {
-	o.Members = members(mine)
+	o.Members, o.Impact.Reprocessed = members(mine), true
 	n := len(mine)
 	lost := cmp.Or(l.s.g.ID, "A group") + " lost " + say.Fitting(n, "a consumer", say.Count(n)+" consumers")
 	causes := []string{w.cause(l, n)}

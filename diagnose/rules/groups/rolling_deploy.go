@@ -204,6 +204,7 @@ func (s *groupStory) staticRestart() diagnose.Outcome {
 	o.Past, o.Summary = o.Headline, "No record is lost or late."
 	if l.rec < 0 {
 		// Between two looks a member may as well have been dropped and be back.
+		o.Impact.Reprocessed = true
 		o.Headline, o.NamesOpen, o.Urgency = "A consumer of "+s.g.ID+" left and came back", true, diagnose.CanWait
 		o.Past, o.Summary = o.Headline, "It restarted, or it was dropped and its last records were processed twice."
 		o.Alternatives = []diagnose.Alternative{
