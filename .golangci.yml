@@ -199,8 +199,8 @@ linters:
       # Tests of the cores may read files and the clock.
       - path: _test\.go
         linters: [forbidigo, funlen, depguard, noctx, errcheck]
-      # Only tests import it; what it holds is named for reading tests.
-      - path: internal/testkit/evidencetest/
+      # Tables of cases and their builders; what they hold is named for reading tests.
+      - path: internal/(testkit/evidencetest|synthetic)/
         linters: [forbidigo, funlen, depguard, noctx, errcheck, revive]
       # diagnose/collect, diagnose/offsets are shells and decoders, not the core.
       - path: diagnose/(collect|offsets)/

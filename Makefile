@@ -35,6 +35,7 @@ fmt: ## format the code
 	$(LINT) fmt ./...
 
 update: ## rewrite golden files; read the diff by eye
+	$(GO) test ./internal/synthetic -update
 	$(GO) test ./diagnose/offsets ./diagnose/rules ./playbooks ./bot ./bot/slack ./cmd/kafka-oncall ./internal/score ./lab -update
 
 demo: ## the main job, with no Kafka, Prometheus or Slack

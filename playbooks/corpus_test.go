@@ -3,10 +3,7 @@ package playbooks
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 
-	"bytes"
-	"compress/gzip"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -15,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/casefile"
 )
 
 // corpusDir is the classifier's corpus: real and synthetic evidence by class.
@@ -38,7 +36,7 @@ type judgedCases struct {
 }
 
 var classified = sync.OnceValues(func() (judgedCases, error) {
-	files, err := filepath.Glob(filepath.Join(corpusDir, "*", "*", "evidence.json*"))
+	files, err := filepath.Glob(filepath.Join(corpusDir, "*", "*", "case.json"))
 	out := judgedCases{map[string]diagnose.Diagnosis{}, map[string][]string{}}
 	for _, f := range files {
 		e, err := readEvidence(f)
@@ -59,14 +57,9 @@ var classified = sync.OnceValues(func() (judgedCases, error) {
 	return out, err
 })
 
+// readEvidence reads the evidence of the case that a file belongs to.
 func readEvidence(file string) (diagnose.Evidence, error) {
-	data, err := os.ReadFile(file)
-	if err == nil && strings.HasSuffix(file, ".gz") {
-		var z *gzip.Reader
-		if z, err = gzip.NewReader(bytes.NewReader(data)); err == nil {
-			data, err = io.ReadAll(z)
-		}
-	}
+	data, err := casefile.ReadEvidence(os.DirFS(filepath.Dir(file)), ".")
 	if err != nil {
 		return diagnose.Evidence{}, err
 	}

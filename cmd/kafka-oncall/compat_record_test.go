@@ -171,8 +171,11 @@ func (s *compatSite) joinGroup() {
 // probeCorpus has the release judge its own corpus, for the keys, values, exit codes and
 // facts of all its verdicts. Which case gets which verdict is not kept.
 func (s surface) probeCorpus(t *testing.T, p program) {
-	files, err := filepath.Glob(inRelease("diagnose/testdata/corpus/*/*/evidence.json*"))
+	files, err := filepath.Glob(inRelease("diagnose/testdata/corpus/*/*/case.json"))
 	noError(t, err)
+	for i := range files {
+		files[i] = filepath.Dir(files[i])
+	}
 	r := p.run(append([]string{"replay", "-o", "json"}, files...)...)
 	answers := slices.Collect(strings.Lines(r.stdout))
 	if len(files) == 0 || len(answers) != len(files) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/casefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 )
@@ -23,7 +24,11 @@ func loadEvidence(name string) (diagnose.Evidence, error) {
 			}
 		}
 		if found == "" {
-			return diagnose.Evidence{}, fmt.Errorf("the folder holds no evidence.json and no evidence.json.gz")
+			data, err := casefile.ReadEvidence(os.DirFS(name), ".") // a synthetic case
+			if err != nil {
+				return diagnose.Evidence{}, err
+			}
+			return diagnose.Decode(data)
 		}
 		name = found
 	}

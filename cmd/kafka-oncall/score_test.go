@@ -66,8 +66,8 @@ func TestReplayScoreNamesTheWrongOnes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	write("seen", `{"provenance":"synthetic","class":"misrouted-sessions"}`)
-	write("held-31", `{"provenance":"synthetic","class":"misrouted-sessions","set":"held-out"}`)
+	write("seen", `{"provenance":"synthetic","generated":"cache-thrash/waves","class":"misrouted-sessions"}`)
+	write("held-31", `{"provenance":"synthetic","generated":"cache-thrash/waves","class":"misrouted-sessions","set":"held-out"}`)
 	r := cli(t, nil, []string{"NO_COLOR=1"}, "replay", "--score", dir)
 	if r.code != exitQuiet || !strings.Contains(r.stdout, "seen: misrouted-sessions, found cache-thrash (confirmed)") || strings.Contains(r.stdout, "held-31") {
 		t.Errorf("code %d\n%s%s", r.code, r.stdout, r.stderr)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
@@ -54,12 +55,12 @@ func TestLibraryByCensus(t *testing.T) {
 		read   diagnose.Reading
 		want   diagnose.Library
 	}{
-		{"one library and the bot", []diagnose.Software{bot, java, {Name: diagnose.JavaSoftware, Version: "3.9.2"}}, evidencetest.Ok("jmx"), diagnose.LibraryJava},
-		{"bindings of librdkafka", []diagnose.Software{{Name: "confluent-kafka-python", Version: "2.16.0-rdkafka-2.16.0"}, {Name: "librdkafka", Version: "2.16.0"}}, evidencetest.Ok("jmx"), diagnose.LibraryLibrdkafka},
-		{"two libraries", []diagnose.Software{java, {Name: "kgo"}}, evidencetest.Ok("jmx"), ""},
-		{"one that names none", []diagnose.Software{java, {Name: "unknown", Version: "unknown"}}, evidencetest.Ok("jmx"), ""},
-		{"one that is not known here", []diagnose.Software{java, lab}, evidencetest.Ok("jmx"), ""},
-		{"the bot alone", []diagnose.Software{bot}, evidencetest.Ok("jmx"), ""},
+		{"one library and the bot", []diagnose.Software{bot, java, {Name: diagnose.JavaSoftware, Version: "3.9.2"}}, synthetic.Ok("jmx"), diagnose.LibraryJava},
+		{"bindings of librdkafka", []diagnose.Software{{Name: "confluent-kafka-python", Version: "2.16.0-rdkafka-2.16.0"}, {Name: "librdkafka", Version: "2.16.0"}}, synthetic.Ok("jmx"), diagnose.LibraryLibrdkafka},
+		{"two libraries", []diagnose.Software{java, {Name: "kgo"}}, synthetic.Ok("jmx"), ""},
+		{"one that names none", []diagnose.Software{java, {Name: "unknown", Version: "unknown"}}, synthetic.Ok("jmx"), ""},
+		{"one that is not known here", []diagnose.Software{java, lab}, synthetic.Ok("jmx"), ""},
+		{"the bot alone", []diagnose.Software{bot}, synthetic.Ok("jmx"), ""},
 		{"not exported", []diagnose.Software{java}, evidencetest.Skipped, ""},
 	} {
 		b := &facts.Broker{Broker: &diagnose.Broker{ID: 1, SoftwareReading: tc.read, Software: tc.census}}

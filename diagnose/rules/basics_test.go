@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
@@ -18,10 +19,10 @@ func TestBasicFaultIsNeverQuiet(t *testing.T) {
 		if text.LogsOnly(&c.Ev) || c.Ev.TargetReading.Status == diagnose.StatusEmpty || !c.Ev.Cluster.Usable() {
 			continue // log text knows no brokers; a name that nobody has is answered as such; these faults are seen through Kafka
 		}
-		for name, fault := range evidencetest.BasicFaults() {
+		for name, fault := range synthetic.BasicFaults() {
 			e := c.Ev
-			e.Basics = evidencetest.HealthyBasics()
-			evidencetest.Shift(&e.Basics, e.At)
+			e.Basics = synthetic.HealthyBasics()
+			synthetic.Shift(&e.Basics, e.At)
 			fault.Put(&e.Basics)
 			d := Classify(e, diagnose.DefaultLimits())
 			if p := d.Primary().Class; !p.Decides() && !isSign(d.Primary()) {
@@ -36,8 +37,8 @@ func TestBasicFaultIsNeverQuiet(t *testing.T) {
 
 // Eleven minutes in which 2 % went say nothing about tonight.
 func TestShortDiskTrendIsNoForecast(t *testing.T) {
-	e := evidencetest.Whole(func(b *diagnose.Basics) {
-		b.Disks[2].Usable, b.Disks[2].Before = 210e9, &diagnose.DiskPoint{At: evidencetest.Ago(11 * time.Minute), Usable: 215e9}
+	e := synthetic.Whole(func(b *diagnose.Basics) {
+		b.Disks[2].Usable, b.Disks[2].Before = 210e9, &diagnose.DiskPoint{At: synthetic.Ago(11 * time.Minute), Usable: 215e9}
 	})
 	if d := Classify(e, diagnose.DefaultLimits()); d.Primary().Class != diagnose.Quiet {
 		t.Errorf("%v, want quiet", evidencetest.Verdicts(d))
@@ -76,9 +77,9 @@ func TestDiskTrendStaysBesideTheGroup(t *testing.T) {
 
 // A question that a broker which is away may have swallowed says nothing of the controllers.
 func TestSilenceIsNoMissingController(t *testing.T) {
-	e := evidencetest.Whole(func(b *diagnose.Basics) {
-		evidencetest.BasicFaults()["broker down"].Put(b)
-		evidencetest.BasicFaults()["no controller"].Put(b)
+	e := synthetic.Whole(func(b *diagnose.Basics) {
+		synthetic.BasicFaults()["broker down"].Put(b)
+		synthetic.BasicFaults()["no controller"].Put(b)
 	})
 	d := Classify(e, diagnose.DefaultLimits())
 	if d.Primary().Class != diagnose.BrokerDown || len(d.Findings) != 1 {
@@ -91,13 +92,13 @@ func TestSilenceIsNoMissingController(t *testing.T) {
 
 // Two basic faults at once: both are named, and the more urgent one stands first.
 func TestBasicFaultsDoNotHideEachOther(t *testing.T) {
-	for one, a := range evidencetest.BasicFaults() {
-		for two, b := range evidencetest.BasicFaults() {
+	for one, a := range synthetic.BasicFaults() {
+		for two, b := range synthetic.BasicFaults() {
 			if a.Class == b.Class || a.Class == diagnose.KafkaUnreachable || b.Class == diagnose.KafkaUnreachable {
 				continue // without Kafka the others are not seen
 			}
-			e := evidencetest.Whole(func(all *diagnose.Basics) {
-				first := evidencetest.HealthyBasics()
+			e := synthetic.Whole(func(all *diagnose.Basics) {
+				first := synthetic.HealthyBasics()
 				a.Put(&first)
 				b.Put(all)
 				all.Partitions.Faulty = append(all.Partitions.Faulty, first.Partitions.Faulty...)
@@ -130,9 +131,9 @@ func TestBasicFaultsDoNotHideEachOther(t *testing.T) {
 
 // Health that was not watched for long enough is provisional, and says until when.
 func TestQuietTakesTime(t *testing.T) {
-	young := evidencetest.Restarted(3, evidencetest.Ago(66*time.Second), evidencetest.Ago(60*time.Second))
-	young.Slots, young.Sessions = 64, evidencetest.Always(64)
-	d := Classify(evidencetest.World(evidencetest.Stable(1), evidencetest.Stable(2), young).Evidence(), diagnose.DefaultLimits())
+	young := synthetic.Restarted(3, synthetic.Ago(66*time.Second), synthetic.Ago(60*time.Second))
+	young.Slots, young.Sessions = 64, synthetic.Always(64)
+	d := Classify(synthetic.World(synthetic.Stable(1), synthetic.Stable(2), young).Evidence(), diagnose.DefaultLimits())
 	if f := d.Primary(); f.Confidence == diagnose.Confirmed || d.NextLookSeconds == 0 {
 		t.Errorf("66 s after a start: %s, %s, next look in %d s: %s", f.Class, f.Confidence, d.NextLookSeconds, f.Summary)
 	}
@@ -141,13 +142,13 @@ func TestQuietTakesTime(t *testing.T) {
 // The order of the basics among each other, and beside what touches the question.
 func TestBasicsStandFirstWhereTheyTouch(t *testing.T) {
 	asked := func(g diagnose.Group, put func(b *diagnose.Basics)) diagnose.Evidence {
-		e := evidencetest.Ask(g)
+		e := synthetic.Ask(g)
 		put(&e.Basics)
 		return e
 	}
-	steady := evidencetest.Orders(evidencetest.LagSpec{Totals: evidencetest.Ramp(12, 12), Span: 600 * time.Second, Produce: 6000, Took: 6000})
+	steady := synthetic.Orders(synthetic.LagSpec{Totals: synthetic.Ramp(12, 12), Span: 600 * time.Second, Produce: 6000, Took: 6000})
 	elsewhere := func(b *diagnose.Basics) {
-		evidencetest.BrokerAway(b, 5*time.Minute)
+		synthetic.BrokerAway(b, 5*time.Minute)
 		for i := range b.Partitions.Faulty {
 			b.Partitions.Faulty[i].Topic = "other"
 		}
@@ -157,11 +158,11 @@ func TestBasicsStandFirstWhereTheyTouch(t *testing.T) {
 		want []diagnose.Class
 	}{
 		"a healthy group, and a broker that is down elsewhere": {asked(steady, elsewhere), []diagnose.Class{diagnose.BrokerDown}},
-		"an unread group, and a broker that is down elsewhere": {asked(evidencetest.Left(500, 9*time.Minute), elsewhere), []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.BrokerDown}},
-		"a group whose partitions only lack a copy":            {asked(evidencetest.Left(500, 9*time.Minute), func(b *diagnose.Basics) { evidencetest.BrokerAway(b, 5*time.Minute) }), []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.BrokerDown}},
-		"a group whose partitions have no leader": {asked(evidencetest.Left(500, 9*time.Minute), func(b *diagnose.Basics) {
-			evidencetest.BrokerAway(b, 5*time.Minute)
-			evidencetest.NoLeader(b)
+		"an unread group, and a broker that is down elsewhere": {asked(synthetic.Left(500, 9*time.Minute), elsewhere), []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.BrokerDown}},
+		"a group whose partitions only lack a copy":            {asked(synthetic.Left(500, 9*time.Minute), func(b *diagnose.Basics) { synthetic.BrokerAway(b, 5*time.Minute) }), []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.BrokerDown}},
+		"a group whose partitions have no leader": {asked(synthetic.Left(500, 9*time.Minute), func(b *diagnose.Basics) {
+			synthetic.BrokerAway(b, 5*time.Minute)
+			synthetic.NoLeader(b)
 			b.Partitions.Faulty[len(b.Partitions.Faulty)-1].Topic = "orders"
 		}), []diagnose.Class{diagnose.BrokerDown, diagnose.GroupWithoutMembers}},
 	} {
@@ -181,10 +182,10 @@ func TestBasicsStandFirstWhereTheyTouch(t *testing.T) {
 // can join them or commit until another broker leads their part of the offsets topic.
 func TestCoordinatorDownTouchesItsGroups(t *testing.T) {
 	for coordinator, aside := range map[int32]bool{1: true, 3: false} {
-		g := evidencetest.Orders(evidencetest.LagSpec{Totals: evidencetest.Ramp(12, 12), Span: 600 * time.Second, Produce: 6000, Took: 6000})
+		g := synthetic.Orders(synthetic.LagSpec{Totals: synthetic.Ramp(12, 12), Span: 600 * time.Second, Produce: 6000, Took: 6000})
 		g.Coordinator = coordinator
-		e := evidencetest.Ask(g)
-		evidencetest.BrokerAway(&e.Basics, 5*time.Minute)
+		e := synthetic.Ask(g)
+		synthetic.BrokerAway(&e.Basics, 5*time.Minute)
 		if p := Classify(e, diagnose.DefaultLimits()).Primary(); p.Class != diagnose.BrokerDown || p.Aside != aside {
 			t.Errorf("coordinator %d: %s, aside %v", coordinator, p.Class, p.Aside)
 		}

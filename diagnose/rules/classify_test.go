@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
@@ -69,10 +70,10 @@ func TestRankOnOneSubject(t *testing.T) {
 
 // Commits that were refused are said, also where nobody can tell whose they were.
 func TestRefusedCommitsAreSaid(t *testing.T) {
-	b := evidencetest.Stable(2)
-	b.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalOffsetCommit25: {{At: evidencetest.Ago(3 * time.Minute), N: 11}}}
-	e := evidencetest.World(b).Evidence()
-	e.Target, e.Groups = diagnose.Target{Group: "orders"}, []diagnose.Group{evidencetest.Orders(evidencetest.LagSpec{Totals: evidencetest.Ramp(1, 1), Span: 600 * time.Second})}
+	b := synthetic.Stable(2)
+	b.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalOffsetCommit25: {{At: synthetic.Ago(3 * time.Minute), N: 11}}}
+	e := synthetic.World(b).Evidence()
+	e.Target, e.Groups = diagnose.Target{Group: "orders"}, []diagnose.Group{synthetic.Orders(synthetic.LagSpec{Totals: synthetic.Ramp(1, 1), Span: 600 * time.Second})}
 	e.Watcher = diagnose.Watcher{Reading: evidencetest.Skipped}
 	p := Classify(e, diagnose.DefaultLimits()).Primary()
 	if p.Class != diagnose.Undecided || !strings.Contains(p.Headline, "refuses calls") || !strings.HasPrefix(p.Summary, "11 since") {
@@ -101,8 +102,8 @@ func TestConfidence(t *testing.T) {
 
 // TestScope: a question is about its target.
 func TestScope(t *testing.T) {
-	thrashing := evidencetest.Small(evidencetest.Alike(evidencetest.Waves(64, evidencetest.Every120(30*time.Second, 10)...)))
-	w := evidencetest.World(evidencetest.Stable(1), evidencetest.Stable(2), thrashing)
+	thrashing := synthetic.Small(synthetic.Alike(synthetic.Waves(64, synthetic.Every120(30*time.Second, 10)...)))
+	w := synthetic.World(synthetic.Stable(1), synthetic.Stable(2), thrashing)
 	id := int32(1)
 	w.Target = &id
 	if d := Classify(w.Evidence(), diagnose.DefaultLimits()); d.Primary().Class != diagnose.Quiet || d.Primary().Subject != "broker 1" {
@@ -113,7 +114,7 @@ func TestScope(t *testing.T) {
 		t.Errorf("the cluster is not: %s of %s", d.Primary().Class, d.Primary().Subject)
 	}
 	e := w.Evidence()
-	g := evidencetest.Orders(evidencetest.LagSpec{Totals: evidencetest.Ramp(1, 1), Span: 600 * time.Second})
+	g := synthetic.Orders(synthetic.LagSpec{Totals: synthetic.Ramp(1, 1), Span: 600 * time.Second})
 	e.Groups, e.Target.Group = []diagnose.Group{g}, g.ID
 	if d := Classify(e, diagnose.DefaultLimits()); d.Primary().Class != diagnose.Quiet || d.Primary().Subject != "group orders" {
 		t.Errorf("the group is fine: %s of %s", d.Primary().Class, d.Primary().Subject)
@@ -125,7 +126,7 @@ func TestScope(t *testing.T) {
 func TestMissingTarget(t *testing.T) {
 	id := int32(7)
 	for _, target := range []diagnose.Target{{Broker: &id}, {Group: "nobody"}, {Topic: "nothing"}, {}} {
-		e := evidencetest.World(evidencetest.Stable(1)).Evidence()
+		e := synthetic.World(synthetic.Stable(1)).Evidence()
 		e.Brokers, e.Target = nil, target
 		d := Classify(e, diagnose.DefaultLimits())
 		if p := d.Primary(); p.Class != diagnose.Undecided || p.Confidence != diagnose.Open || p.Summary == "" || p.Decides == "" {
@@ -136,7 +137,7 @@ func TestMissingTarget(t *testing.T) {
 
 // TestForeign: the fetch-session classes do not apply to a Kafka-like system.
 func TestForeign(t *testing.T) {
-	e := evidencetest.World(evidencetest.Stable(1), evidencetest.Stable(2), evidencetest.Small(evidencetest.Alike(evidencetest.Waves(64, evidencetest.Every120(30*time.Second, 10)...)))).Evidence()
+	e := synthetic.World(synthetic.Stable(1), synthetic.Stable(2), synthetic.Small(synthetic.Alike(synthetic.Waves(64, synthetic.Every120(30*time.Second, 10)...)))).Evidence()
 	e.Cluster.Flavour = "redpanda"
 	d := Classify(e, diagnose.DefaultLimits())
 	if p := d.Primary(); p.Class != diagnose.Undecided || !strings.Contains(p.Headline, "redpanda") {
@@ -152,7 +153,7 @@ func TestForeign(t *testing.T) {
 // Each Kafka-like system is told apart from Apache Kafka alike.
 func TestForeignByAnyName(t *testing.T) {
 	for _, flavour := range []string{"azure-event-hubs", "warpstream", "bufstream"} {
-		e := evidencetest.World(evidencetest.Stable(1), evidencetest.Small(evidencetest.Alike(evidencetest.Waves(64, evidencetest.Every120(30*time.Second, 10)...)))).Evidence()
+		e := synthetic.World(synthetic.Stable(1), synthetic.Small(synthetic.Alike(synthetic.Waves(64, synthetic.Every120(30*time.Second, 10)...)))).Evidence()
 		e.Cluster.Flavour = flavour
 		for _, r := range Classify(e, diagnose.DefaultLimits()).RuledOut {
 			if x, _ := diagnose.Lookup(r.Class); x.Family == diagnose.FamilySustainedThrash && !strings.Contains(r.Because, flavour) {
@@ -165,9 +166,9 @@ func TestForeignByAnyName(t *testing.T) {
 // TestBlindSpots: what could not be read names its status, its hint and the
 // classes it leaves open.
 func TestBlindSpots(t *testing.T) {
-	b := evidencetest.Small(evidencetest.Alike(evidencetest.Waves(64, evidencetest.Every120(30*time.Second, 10)...)))
+	b := synthetic.Small(synthetic.Alike(synthetic.Waves(64, synthetic.Every120(30*time.Second, 10)...)))
 	b.Consumers = -1
-	d := Classify(evidencetest.World(evidencetest.Stable(1), evidencetest.Stable(2), b).Evidence(), diagnose.DefaultLimits())
+	d := Classify(synthetic.World(synthetic.Stable(1), synthetic.Stable(2), b).Evidence(), diagnose.DefaultLimits())
 	want := diagnose.BlindSpot{Reading: "demand", Status: diagnose.StatusForbidden, LeavesOpen: []diagnose.Class{diagnose.CacheThrash, diagnose.MisroutedSessions}, Detail: "DescribeGroups: not authorized; grant DESCRIBE on groups"}
 	if len(d.BlindSpots) != 1 || fmt.Sprint(d.BlindSpots[0]) != fmt.Sprint(want) {
 		t.Errorf("%+v, want %+v", d.BlindSpots, want)
@@ -176,11 +177,11 @@ func TestBlindSpots(t *testing.T) {
 
 // TestNextLook: a provisional burst is looked at when time has told.
 func TestNextLook(t *testing.T) {
-	d := Classify(evidencetest.World(evidencetest.Stable(1), evidencetest.Stable(2), evidencetest.Burst3(time.Minute, 20)).Evidence(), diagnose.DefaultLimits())
+	d := Classify(synthetic.World(synthetic.Stable(1), synthetic.Stable(2), synthetic.Burst3(time.Minute, 20)).Evidence(), diagnose.DefaultLimits())
 	if n := d.NextLookSeconds; n < 180 || n > 260 {
 		t.Errorf("next look in %d s, want when two periods of 120 s are over", n)
 	}
-	if n := Classify(evidencetest.World(evidencetest.Stable(1)).Evidence(), diagnose.DefaultLimits()).NextLookSeconds; n != 0 {
+	if n := Classify(synthetic.World(synthetic.Stable(1)).Evidence(), diagnose.DefaultLimits()).NextLookSeconds; n != 0 {
 		t.Errorf("quiet: next look in %d s", n)
 	}
 }
@@ -205,7 +206,7 @@ func TestAnyLimits(t *testing.T) {
 // TestWindowDifference: waves are seen in any window, since the cache is never
 // judged over less than three periods.
 func TestWindowDifference(t *testing.T) {
-	e := evidencetest.World(evidencetest.Stable(1), evidencetest.Stable(2), evidencetest.Small(evidencetest.Alike(evidencetest.Waves(64, evidencetest.Every120(100*time.Second, 10)...)))).Evidence()
+	e := synthetic.World(synthetic.Stable(1), synthetic.Stable(2), synthetic.Small(synthetic.Alike(synthetic.Waves(64, synthetic.Every120(100*time.Second, 10)...)))).Evidence()
 	for _, w := range []int{60, 120, 360, 600, 1200} {
 		e.WindowSeconds = w
 		if p := Classify(e, diagnose.DefaultLimits()).Primary(); p.Class != diagnose.CacheThrash || p.Confidence != diagnose.Confirmed {
@@ -232,7 +233,7 @@ func TestWords(t *testing.T) {
 func TestNoSubject(t *testing.T) {
 	id := int32(3)
 	for status, want := range map[diagnose.Status]diagnose.Class{diagnose.StatusEmpty: diagnose.Undecided, diagnose.StatusForbidden: diagnose.Undecided, diagnose.StatusUnreachable: diagnose.BrokerDown} {
-		e := evidencetest.World(evidencetest.Stable(1), evidencetest.Stable(3)).Evidence()
+		e := synthetic.World(synthetic.Stable(1), synthetic.Stable(3)).Evidence()
 		e.Basics = diagnose.Basics{}
 		e.Target.Broker, e.TargetReading = &id, diagnose.Reading{Status: status, Error: "there is no broker 3"}
 		d := Classify(e, diagnose.DefaultLimits())
@@ -246,9 +247,9 @@ func TestNoSubject(t *testing.T) {
 // TestNothingComesBack: a broker that leads nothing and awaits nothing, and one
 // whose partitions are new, have no burst to come.
 func TestNothingComesBack(t *testing.T) {
-	start := evidencetest.Ago(5 * time.Minute)
-	fresh := evidencetest.BrokerSpec{
-		Id: 1, Procs: []evidencetest.Proc{{Start: start}}, Leaders: 14, Sessions: evidencetest.Always(0), Slots: 1000, Followers: 0, Connections: 3, Bytes: [3]float64{30, 29, 29},
+	start := synthetic.Ago(5 * time.Minute)
+	fresh := synthetic.BrokerSpec{
+		Id: 1, Procs: []synthetic.Proc{{Start: start}}, Leaders: 14, Sessions: synthetic.Always(0), Slots: 1000, Followers: 0, Connections: 3, Bytes: [3]float64{30, 29, 29},
 	}
 	none, some := 0, 2
 	for name, c := range map[string]struct {
@@ -259,11 +260,11 @@ func TestNothingComesBack(t *testing.T) {
 		"idle":                 {&none, time.Time{}, diagnose.Quiet},
 		"partitions elsewhere": {&some, time.Time{}, diagnose.RestartBurst},
 		"not known":            {nil, time.Time{}, diagnose.RestartBurst},
-		"its first partitions": {&none, evidencetest.Ago(15 * time.Second), diagnose.Quiet},
+		"its first partitions": {&none, synthetic.Ago(15 * time.Second), diagnose.Quiet},
 	} {
 		b := fresh
-		b.Procs = []evidencetest.Proc{{Start: start, LeadersAt: c.back}}
-		e := evidencetest.World(b).Evidence()
+		b.Procs = []synthetic.Proc{{Start: start, LeadersAt: c.back}}
+		e := synthetic.World(b).Evidence()
 		e.Brokers[0].Awaited = c.awaited
 		if p := Classify(e, diagnose.DefaultLimits()).Primary(); p.Class != c.want {
 			t.Errorf("%s: %s (%s), want %s", name, p.Class, p.Summary, c.want)
@@ -273,12 +274,12 @@ func TestNothingComesBack(t *testing.T) {
 
 // Two brokers that are asked for what the other leads are no election, however short it was.
 func TestStraysOnTwoBrokersAreARoutingFault(t *testing.T) {
-	astray := func() evidencetest.BrokerSpec {
-		b := evidencetest.Stable(3)
-		b.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalNotLeaderList: evidencetest.GoingOn(1200, 5*time.Second, 40*time.Second)}
+	astray := func() synthetic.BrokerSpec {
+		b := synthetic.Stable(3)
+		b.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalNotLeaderList: synthetic.GoingOn(1200, 5*time.Second, 40*time.Second)}
 		return b
 	}
-	if p := Classify(evidencetest.World(astray(), astray(), evidencetest.Stable(3)).Evidence(), diagnose.DefaultLimits()).Primary(); p.Class != diagnose.MisroutedSessions || p.Confidence != diagnose.Provisional {
+	if p := Classify(synthetic.World(astray(), astray(), synthetic.Stable(3)).Evidence(), diagnose.DefaultLimits()).Primary(); p.Class != diagnose.MisroutedSessions || p.Confidence != diagnose.Provisional {
 		t.Errorf("%s, %s: %s", p.Class, p.Confidence, p.Summary)
 	}
 }

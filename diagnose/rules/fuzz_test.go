@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
@@ -33,9 +34,9 @@ func tiny(f *testing.F, e diagnose.Evidence) []byte {
 func FuzzDecode(f *testing.F) {
 	f.Add([]byte(`{"schema":0,"window":"1h"}`))
 	f.Add([]byte(`{"schema":1,"at":"0001-01-01T00:00:01Z","window_seconds":1,"brokers":[{"id":1,"signals":{"process_start":{"status":"ok","series":[{"samples":[[0,1e300]]}]}}}]}`))
-	f.Add(tiny(f, evidencetest.World(evidencetest.Restarted(3, evidencetest.Ago(2*time.Minute), evidencetest.Ago(time.Minute))).Evidence()))
-	f.Add(tiny(f, evidencetest.World(evidencetest.Small(evidencetest.Alike(evidencetest.Waves(64, evidencetest.Ago(time.Minute), evidencetest.Ago(3*time.Minute))))).Evidence()))
-	f.Add(tiny(f, evidencetest.Ask(evidencetest.Orders(evidencetest.LagSpec{Totals: evidencetest.Ramp(10, 9000), Span: 10 * time.Minute, Produce: 9000}))))
+	f.Add(tiny(f, synthetic.World(synthetic.Restarted(3, synthetic.Ago(2*time.Minute), synthetic.Ago(time.Minute))).Evidence()))
+	f.Add(tiny(f, synthetic.World(synthetic.Small(synthetic.Alike(synthetic.Waves(64, synthetic.Ago(time.Minute), synthetic.Ago(3*time.Minute))))).Evidence()))
+	f.Add(tiny(f, synthetic.Ask(synthetic.Orders(synthetic.LagSpec{Totals: synthetic.Ramp(10, 9000), Span: 10 * time.Minute, Produce: 9000}))))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		e, err := diagnose.Decode(b)
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
@@ -21,7 +22,7 @@ func TestUnreachableNeedsTheLeaveCounter(t *testing.T) {
 			continue
 		}
 		e := evidencetest.Clone(c.Ev)
-		evidencetest.NoBrokerMetrics(&e)
+		synthetic.NoBrokerMetrics(&e)
 		p := Classify(e, diagnose.DefaultLimits()).Primary()
 		names := p.Class == diagnose.RollingDeploy
 		for _, a := range p.Alternatives {
@@ -39,10 +40,10 @@ func TestUnreachableNeedsTheLeaveCounter(t *testing.T) {
 // alternatives, or the answer is open: never another cause alone.
 func TestLessEvidenceNeverNamesAnotherCauseAlone(t *testing.T) {
 	less := []evidencetest.Removal{
-		{What: "watcher", From: evidencetest.NoWatcher},
+		{What: "watcher", From: synthetic.NoWatcher},
 		{What: "offsets topic", From: func(e *diagnose.Evidence) {
 			if len(e.Groups) > 0 {
-				evidencetest.NoOffsets(e)
+				synthetic.NoOffsets(e)
 			}
 		}},
 		{What: "Prometheus", From: func(e *diagnose.Evidence) {
@@ -53,7 +54,7 @@ func TestLessEvidenceNeverNamesAnotherCauseAlone(t *testing.T) {
 			e.Groups, e.GroupsReading, e.Cluster = nil, evidencetest.Skipped, diagnose.Cluster{Reading: evidencetest.Skipped}
 		}},
 		{What: "earlier looks", From: func(e *diagnose.Evidence) {
-			evidencetest.NoWatcher(e)
+			synthetic.NoWatcher(e)
 			for i := range e.Groups {
 				g := &e.Groups[i]
 				if n := len(g.Snapshots); n > 0 {
@@ -109,15 +110,15 @@ func TestGroupThatNobodyKnewIsNotConfirmedQuiet(t *testing.T) {
 		want   diagnose.Confidence
 	}{
 		{"watched before it began", func(*diagnose.Evidence) {}, diagnose.Confirmed},
-		{"nobody had looked", evidencetest.NoWatcher, diagnose.Likely},
+		{"nobody had looked", synthetic.NoWatcher, diagnose.Likely},
 		{"the record without members that 4.x writes first", func(e *diagnose.Evidence) {
-			evidencetest.NoWatcher(e)
+			synthetic.NoWatcher(e)
 			h := &e.Groups[0].History
 			h.Records = slices.Insert(h.Records, 0, diagnose.GroupRecord{At: h.Records[0].At.Add(-time.Second)})
 		}, diagnose.Likely},
-		{"its first commits are at 0", func(e *diagnose.Evidence) { evidencetest.NoWatcher(e); commitsAt(0)(e) }, diagnose.Confirmed},
+		{"its first commits are at 0", func(e *diagnose.Evidence) { synthetic.NoWatcher(e); commitsAt(0)(e) }, diagnose.Confirmed},
 		{"one of its first commits is not", func(e *diagnose.Evidence) {
-			evidencetest.NoWatcher(e)
+			synthetic.NoWatcher(e)
 			commitsAt(0)(e)
 			e.Groups[0].History.Commits[0].Offset = 55
 		}, diagnose.Likely},
@@ -140,7 +141,7 @@ func TestGroupThatNobodyKnewIsNotConfirmedQuiet(t *testing.T) {
 // before a group's first record that means that its state was lost.
 func TestGroupThatItsMembersMissed(t *testing.T) {
 	e := evidencetest.CaseNamed(t, "group-metadata-lost/near-new-group")
-	evidencetest.NoWatcher(&e)
+	synthetic.NoWatcher(&e)
 	i := slices.IndexFunc(e.Brokers, func(b diagnose.Broker) bool { return b.ID == e.Groups[0].Coordinator })
 	first := e.Groups[0].History.Records[0].At
 	refused := func(n float64) diagnose.Metric {
@@ -152,7 +153,7 @@ func TestGroupThatItsMembersMissed(t *testing.T) {
 			}
 			s.Samples = append(s.Samples, x)
 		}
-		return diagnose.Metric{Reading: evidencetest.Ok("prometheus"), Series: []diagnose.Series{s}}
+		return diagnose.Metric{Reading: synthetic.Ok("prometheus"), Series: []diagnose.Series{s}}
 	}
 	for n, want := range map[float64]diagnose.Class{0: diagnose.Quiet, 3: diagnose.GroupMetadataLost} {
 		e.Brokers[i].Signals[diagnose.SignalCommit69] = refused(n)
@@ -164,13 +165,13 @@ func TestGroupThatItsMembersMissed(t *testing.T) {
 
 // A group of a thousand members that is restarted whole is no quiet group.
 func TestALargeGroupIsJudged(t *testing.T) {
-	if Classify(evidencetest.LargeGroup(), diagnose.DefaultLimits()).Primary().Class == diagnose.Quiet {
+	if Classify(synthetic.LargeGroup(), diagnose.DefaultLimits()).Primary().Class == diagnose.Quiet {
 		t.Error("a thousand members were replaced, and the answer is quiet")
 	}
 }
 
 func BenchmarkClassifyLargeGroup(b *testing.B) {
-	e := evidencetest.LargeGroup()
+	e := synthetic.LargeGroup()
 	for b.Loop() {
 		Classify(e, diagnose.DefaultLimits())
 	}
@@ -179,10 +180,10 @@ func BenchmarkClassifyLargeGroup(b *testing.B) {
 // A group that is shut down whole is no trouble of its coordinator, and does not
 // hide what happened to it before. The errors 25 are another group's, later.
 func TestShutDownAfterALoss(t *testing.T) {
-	x := evidencetest.Stalled()
-	x.Turns = append(x.Turns, evidencetest.Turn{Start: evidencetest.Ago(evidencetest.Lasting(60)), At: evidencetest.Ago(evidencetest.Lasting(60))})
-	x.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalOffsetCommit25: {{At: evidencetest.Ago(evidencetest.Lasting(110)), N: 3}}, diagnose.SignalLeaveRequests: {{At: evidencetest.Ago(evidencetest.Lasting(60)), N: 2}}, diagnose.SignalHeartbeat25: {{At: evidencetest.Ago(evidencetest.Lasting(2)), N: 4}}}
-	x.Change = evidencetest.NoWatcher
+	x := synthetic.Stalled()
+	x.Turns = append(x.Turns, synthetic.Turn{Start: synthetic.Ago(synthetic.Lasting(60)), At: synthetic.Ago(synthetic.Lasting(60))})
+	x.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalOffsetCommit25: {{At: synthetic.Ago(synthetic.Lasting(110)), N: 3}}, diagnose.SignalLeaveRequests: {{At: synthetic.Ago(synthetic.Lasting(60)), N: 2}}, diagnose.SignalHeartbeat25: {{At: synthetic.Ago(synthetic.Lasting(2)), N: 4}}}
+	x.Change = synthetic.NoWatcher
 	d := Classify(x.Evidence(), diagnose.DefaultLimits())
 	var got []string
 	for _, f := range d.Findings {

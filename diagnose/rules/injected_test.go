@@ -4,12 +4,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
 // TestInjectedCasesExist: a case that was renamed keeps its truth.
 func TestInjectedCasesExist(t *testing.T) {
-	for name := range evidencetest.InjectedIn {
+	for name := range synthetic.InjectedIn {
 		if !slices.ContainsFunc(evidencetest.Corpus(t), func(c evidencetest.CorpusCase) bool { return c.Name == name }) {
 			t.Errorf("injectedIn names %s, which is not in the corpus", name)
 		}

@@ -193,6 +193,8 @@ func (c logCase) meta() []byte {
 	return append(raw, '\n')
 }
 
+var writeCorpus = flag.Bool("write-corpus", false, "write the corpus' cases with log text")
+
 // The cases with log text lie on disk as they are described here, the log decides
 // them, and without it they are another verdict.
 func TestLogCases(t *testing.T) {
@@ -205,7 +207,6 @@ func TestLogCases(t *testing.T) {
 			wanted[c.base] = base
 		}
 	}
-	write := flag.Lookup("write-corpus").Value.String() == "true"
 	for _, c := range logCases() {
 		e := c.build(t, wanted)
 		raw, err := diagnose.Encode(e)
@@ -213,7 +214,7 @@ func TestLogCases(t *testing.T) {
 			t.Fatalf("%s: %v", c.name, err)
 		}
 		dir := evidencetest.Path("corpus", c.name)
-		if write {
+		if *writeCorpus {
 			writeLogCase(t, dir, raw, c.meta())
 		} else if got, meta := readLogCase(t, dir); !bytes.Equal(got, raw) || !bytes.Equal(meta, c.meta()) {
 			t.Errorf("%s differs from its description (go test ./diagnose/rules -write-corpus)", dir)

@@ -6,22 +6,22 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 )
 
 // A cluster that refuses what producers send looks normal from every other side.
 func TestRefusedWritesAreNeverQuiet(t *testing.T) {
-	refuses := evidencetest.Stable(1)
-	refuses.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalWritesRefused: {{At: evidencetest.Ago(2 * time.Minute), N: 40}}}
+	refuses := synthetic.Stable(1)
+	refuses.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalWritesRefused: {{At: synthetic.Ago(2 * time.Minute), N: 40}}}
 	for _, c := range []struct {
 		name   string
-		broker evidencetest.BrokerSpec
+		broker synthetic.BrokerSpec
 		want   diagnose.Class
 	}{
 		{"refuses", refuses, diagnose.WritesRejected},
-		{"healthy", evidencetest.Stable(1), diagnose.Quiet},
+		{"healthy", synthetic.Stable(1), diagnose.Quiet},
 	} {
-		f := Classify(evidencetest.World(evidencetest.Stable(2), c.broker).Evidence(), diagnose.DefaultLimits()).Primary()
+		f := Classify(synthetic.World(synthetic.Stable(2), c.broker).Evidence(), diagnose.DefaultLimits()).Primary()
 		if f.Class != c.want {
 			t.Errorf("%s: %s (%s), want %s", c.name, f.Class, f.Headline, c.want)
 		}

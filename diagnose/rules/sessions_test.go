@@ -6,14 +6,15 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
 // leaking is evidence of a leak at broker 3, which a case may add to.
 func leaking(change func(b *diagnose.Broker)) diagnose.Evidence {
-	b := evidencetest.Stable(3)
-	b.Sessions, b.Made = evidencetest.Climbing(100, 700), 0.02
-	e := evidencetest.World(evidencetest.Stable(1), evidencetest.Stable(2), b).Evidence()
+	b := synthetic.Stable(3)
+	b.Sessions, b.Made = synthetic.Climbing(100, 700), 0.02
+	e := synthetic.World(synthetic.Stable(1), synthetic.Stable(2), b).Evidence()
 	change(&e.Brokers[2])
 	return e
 }
@@ -38,7 +39,7 @@ func TestLikelyClientOfALeak(t *testing.T) {
 	} {
 		f := Classify(leaking(func(b *diagnose.Broker) {
 			if c.software != nil {
-				evidencetest.Connected(c.software...)(b)
+				synthetic.Connected(c.software...)(b)
 			}
 		}), diagnose.DefaultLimits()).Primary()
 		if f.Class != diagnose.LeakingClient {

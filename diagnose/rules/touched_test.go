@@ -9,12 +9,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
 // A restart accounts for what it was seen to reach, and for nothing else.
 func TestRestartTouches(t *testing.T) {
-	start := evidencetest.Ago(4*time.Minute + 40*time.Second) // leaders are back 40 s later
+	start := synthetic.Ago(4*time.Minute + 40*time.Second) // leaders are back 40 s later
 	for _, c := range []struct {
 		name   string
 		change func(g *diagnose.Group, other *diagnose.Broker)
@@ -26,12 +27,12 @@ func TestRestartTouches(t *testing.T) {
 			g.Snapshots[0].At, g.History.Records[0].At = start.Add(time.Minute), start.Add(time.Minute)
 		}, nil},
 		{"a group of which nothing from before is known", func(g *diagnose.Group, _ *diagnose.Broker) {
-			g.Snapshots[0].At, g.History = evidencetest.T0, diagnose.GroupHistory{Reading: evidencetest.Skipped, OffsetsPartition: -1}
+			g.Snapshots[0].At, g.History = synthetic.T0, diagnose.GroupHistory{Reading: evidencetest.Skipped, OffsetsPartition: -1}
 		}, nil},
 		{"a group that lost a member since", func(g *diagnose.Group, _ *diagnose.Broker) {
 			was := g.Snapshots[0]
-			was.Until = evidencetest.Ago(time.Minute)
-			g.Snapshots = []diagnose.GroupSnapshot{was, {At: evidencetest.Ago(50 * time.Second), Until: evidencetest.T0, State: "Stable", Epoch: -1, Members: evidencetest.Members(2)}}
+			was.Until = synthetic.Ago(time.Minute)
+			g.Snapshots = []diagnose.GroupSnapshot{was, {At: synthetic.Ago(50 * time.Second), Until: synthetic.T0, State: "Stable", Epoch: -1, Members: synthetic.Members(2)}}
 		}, nil},
 		{"copies missing since it stopped", func(g *diagnose.Group, b *diagnose.Broker) {
 			g.Coordinator = 1
@@ -39,13 +40,13 @@ func TestRestartTouches(t *testing.T) {
 		}, []string{"broker 1"}},
 		{"copies missing since a minute ago", func(g *diagnose.Group, b *diagnose.Broker) {
 			g.Coordinator = 1
-			lacks(b, evidencetest.Ago(time.Minute), evidencetest.T0)
+			lacks(b, synthetic.Ago(time.Minute), synthetic.T0)
 		}, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			g := evidencetest.Orders(evidencetest.LagSpec{})
+			g := synthetic.Orders(synthetic.LagSpec{})
 			g.Coordinator = 3
-			e := evidencetest.World(evidencetest.Stable(1), evidencetest.Stable(2), evidencetest.Burst3(4*time.Minute, 20)).Evidence()
+			e := synthetic.World(synthetic.Stable(1), synthetic.Stable(2), synthetic.Burst3(4*time.Minute, 20)).Evidence()
 			c.change(&g, &e.Brokers[0])
 			e.Groups = []diagnose.Group{g}
 			p := Classify(e, diagnose.DefaultLimits()).Findings
@@ -56,7 +57,7 @@ func TestRestartTouches(t *testing.T) {
 			var got []string
 			for _, x := range p[i].Touched {
 				got = append(got, x.Subject)
-				if x.Until.IsZero() || x.Until.After(evidencetest.T0.Add(facts.AlertDelay)) {
+				if x.Until.IsZero() || x.Until.After(synthetic.T0.Add(facts.AlertDelay)) {
 					t.Errorf("%s until %s", x.Subject, x.Until)
 				}
 			}
@@ -81,7 +82,7 @@ func lacks(b *diagnose.Broker, from, to time.Time) {
 // Rebalances belong to the coordinator's restart when they follow it, in a group
 // that was there.
 func TestRestartCovers(t *testing.T) {
-	start := evidencetest.Ago(4*time.Minute + 40*time.Second)
+	start := synthetic.Ago(4*time.Minute + 40*time.Second)
 	for _, c := range []struct {
 		name        string
 		begin       time.Time
@@ -89,12 +90,12 @@ func TestRestartCovers(t *testing.T) {
 		made        time.Time
 		want        bool
 	}{
-		{"right after the restart", start.Add(30 * time.Second), 3, evidencetest.Ago(time.Hour), true},
-		{"at another coordinator", start.Add(30 * time.Second), 1, evidencetest.Ago(time.Hour), false},
-		{"before it", start.Add(-3 * time.Minute), 3, evidencetest.Ago(time.Hour), false},
+		{"right after the restart", start.Add(30 * time.Second), 3, synthetic.Ago(time.Hour), true},
+		{"at another coordinator", start.Add(30 * time.Second), 1, synthetic.Ago(time.Hour), false},
+		{"before it", start.Add(-3 * time.Minute), 3, synthetic.Ago(time.Hour), false},
 		{"in a group that was made after it", start.Add(50 * time.Second), 3, start.Add(20 * time.Second), false},
 	} {
-		g := evidencetest.Orders(evidencetest.LagSpec{})
+		g := synthetic.Orders(synthetic.LagSpec{})
 		g.Coordinator, g.History = c.coordinator, diagnose.GroupHistory{Reading: evidencetest.Skipped, OffsetsPartition: -1}
 		g.Snapshots = nil
 		for i, state := range []string{"Stable", "PreparingRebalance", "Stable", "PreparingRebalance", "Stable"} {
@@ -102,9 +103,9 @@ func TestRestartCovers(t *testing.T) {
 			if i == 0 {
 				at = c.made
 			}
-			g.Snapshots = append(g.Snapshots, diagnose.GroupSnapshot{At: at, Until: at.Add(10 * time.Second), State: state, Epoch: -1, Members: evidencetest.Members(3)})
+			g.Snapshots = append(g.Snapshots, diagnose.GroupSnapshot{At: at, Until: at.Add(10 * time.Second), State: state, Epoch: -1, Members: synthetic.Members(3)})
 		}
-		e := evidencetest.World(evidencetest.Stable(1), evidencetest.Stable(2), evidencetest.Burst3(4*time.Minute, 20)).Evidence()
+		e := synthetic.World(synthetic.Stable(1), synthetic.Stable(2), synthetic.Burst3(4*time.Minute, 20)).Evidence()
 		e.Groups = []diagnose.Group{g}
 		f := groups.NewMembership(facts.New(&e, diagnose.DefaultLimits())).Facts
 		cause, storm := diagnose.Finding{Class: diagnose.RestartBurst, Subject: "broker 3"}, diagnose.Finding{Class: diagnose.RebalanceStorm, Subject: "group orders"}

@@ -1,7 +1,6 @@
 package evidencefile_test
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,23 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
-
-func load(t *testing.T, path string) diagnose.Evidence {
-	t.Helper()
-	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if data, err = evidencefile.Unpack(data); err != nil {
-		t.Fatal(err)
-	}
-	e, err := diagnose.Decode(data)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return e
-}
 
 // verdict is what has to stay.
 func verdict(e diagnose.Evidence) string {
@@ -40,7 +24,7 @@ func verdict(e diagnose.Evidence) string {
 
 // Some cases of each class, those whose verdict rests on a client's name among them.
 func TestOtherNamesGiveTheSameVerdict(t *testing.T) {
-	cases, err := filepath.Glob("../../diagnose/testdata/corpus/*/*/evidence.json*")
+	cases, err := filepath.Glob("../../diagnose/testdata/corpus/*/*/case.json")
 	if err != nil || len(cases) < 1000 {
 		t.Fatal(len(cases), err)
 	}
@@ -50,7 +34,7 @@ func TestOtherNamesGiveTheSameVerdict(t *testing.T) {
 		if n[class]++; n[class] > 2 && !strings.Contains(path, "kgo") {
 			continue
 		}
-		e := load(t, path)
+		e := evidencetest.WithEvidence(t, evidencetest.LoadMeta(t, filepath.Dir(path))).Ev
 		hidden, err := evidencefile.NewNames().Hide(e)
 		if err != nil {
 			t.Fatal(path, err)

@@ -5,13 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"iter"
 	"path"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/casefile"
 )
 
 // Provenance and set of a case, as case.json spells them.
@@ -22,9 +21,6 @@ const (
 	HeldOut   = "held-out"
 	Partial   = "partial"
 )
-
-// maxCaseBytes bounds case.json, which is a few lines.
-const maxCaseBytes = 1 << 20
 
 // Meta is case.json: what is true of a case, and what must come out.
 type Meta struct {
@@ -53,6 +49,8 @@ type Meta struct {
 	Produced []string `json:"produced,omitempty"`
 	// Fault is what the lab did; it goes before the marks of the class.
 	Fault *Fault `json:"fault,omitempty"`
+	// Generated names the synthetic case whose evidence is made on demand.
+	Generated string `json:"generated,omitempty"`
 	// Seed and Parameters made a synthetic case, or a recorded run.
 	Seed       uint64         `json:"seed,omitempty"`
 	Parameters map[string]any `json:"parameters,omitempty"`
@@ -103,7 +101,7 @@ func Load(root fs.FS) iter.Seq2[Case, error] {
 
 func read(root fs.FS, dir string) (Case, error) {
 	c := Case{Name: dir}
-	raw, err := bounded(root, path.Join(dir, "case.json"), maxCaseBytes)
+	raw, err := casefile.ReadMeta(root, dir)
 	if err != nil {
 		return c, err
 	}
@@ -113,7 +111,7 @@ func read(root fs.FS, dir string) (Case, error) {
 	if opened(root, dir) {
 		c.Set = Tuned
 	}
-	raw, err = evidence(root, dir)
+	raw, err = casefile.ReadEvidence(root, dir)
 	if err != nil {
 		return c, err
 	}
@@ -159,39 +157,4 @@ func short(s string) string {
 		return string(r[:60]) + "…"
 	}
 	return s
-}
-
-// evidence reads evidence.json, or the same gzipped.
-func evidence(root fs.FS, dir string) ([]byte, error) {
-	raw, err := bounded(root, path.Join(dir, "evidence.json"), diagnose.MaxEvidenceBytes)
-	if err == nil || !errors.Is(err, fs.ErrNotExist) {
-		return raw, err
-	}
-	raw, err = bounded(root, path.Join(dir, "evidence.json.gz"), diagnose.MaxEvidenceBytes)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, errors.New("the folder has a case.json, but no evidence.json and no evidence.json.gz")
-	}
-	if err != nil {
-		return nil, err
-	}
-	if raw, err = evidencefile.Unzip(raw); err != nil {
-		return nil, fmt.Errorf("evidence.json.gz: %w", err)
-	}
-	return raw, nil
-}
-
-func bounded(root fs.FS, name string, limit int64) ([]byte, error) {
-	f, err := root.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	raw, err := io.ReadAll(io.LimitReader(f, limit+1))
-	_ = f.Close() // it was only read
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path.Base(name), err)
-	}
-	if int64(len(raw)) > limit {
-		return nil, fmt.Errorf("%s is larger than %d bytes", path.Base(name), limit)
-	}
-	return raw, nil
 }

@@ -7,19 +7,20 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
 // failingBroker counts one error at a steady rate between two moments before T0.
 func failingBroker(request, code string, perMinute float64, from, until time.Duration) diagnose.Evidence {
-	e := evidencetest.World(evidencetest.Stable(1)).Evidence()
+	e := synthetic.World(synthetic.Stable(1)).Evidence()
 	series := diagnose.Series{Labels: map[string]string{"request": request, "error": code}}
 	for _, s := range e.Brokers[0].Signals[diagnose.SignalErrorsAny].Series[0].Samples {
 		if ago := e.At.Sub(s.T); ago < from {
 			series.Samples = append(series.Samples, diagnose.Sample{T: s.T, V: perMinute * (from - max(ago, until)).Minutes()})
 		}
 	}
-	e.Brokers[0].Signals[diagnose.SignalRequestErrors] = diagnose.Metric{Reading: evidencetest.Ok("prometheus"), Series: []diagnose.Series{series}}
+	e.Brokers[0].Signals[diagnose.SignalRequestErrors] = diagnose.Metric{Reading: synthetic.Ok("prometheus"), Series: []diagnose.Series{series}}
 	return e
 }
 

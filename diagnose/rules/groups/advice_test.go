@@ -7,14 +7,14 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 )
 
 // The broker of a KIP-848 group logs no leave reason, so nobody is sent to look
 // for one.
 func TestKIP848AsksForTheClientsLog(t *testing.T) {
 	for protocol, want := range map[string]string{"classic": "broker's log", "consumer": "log of client"} {
-		l := storyOf(evidencetest.Stalled().Evidence()).losses[0]
+		l := storyOf(synthetic.Stalled().Evidence()).losses[0]
 		l.s.g.Protocol = protocol
 		if got := rollingDeploy.told(l); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", protocol, got)
@@ -32,9 +32,9 @@ func TestLongestSession(t *testing.T) {
 		{"consumer", "group.max.session.timeout.ms", "90000", "1m0s"},
 		{"consumer", "group.consumer.max.session.timeout.ms", "4000", "4s"},
 	} {
-		s := storyOf(evidencetest.Stalled().Evidence())
+		s := storyOf(synthetic.Stalled().Evidence())
 		s.g.Protocol = tc.protocol
-		s.coordinator().Settings = map[string]diagnose.Setting{tc.setting: {Reading: evidencetest.Ok("kafka: DescribeConfigs"), Value: tc.value}}
+		s.coordinator().Settings = map[string]diagnose.Setting{tc.setting: {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.value}}
 		if got := s.longestSession(); got.String() != tc.want {
 			t.Errorf("%+v: %v", tc, got)
 		}
@@ -53,10 +53,10 @@ func TestStoodStillFrom(t *testing.T) {
 		{"consumer", "10000", 45 * time.Second, 35 * time.Second},
 		{"classic", "", 3 * time.Second, 2 * time.Second},
 	} {
-		l := storyOf(evidencetest.Stalled().Evidence()).losses[0]
+		l := storyOf(synthetic.Stalled().Evidence()).losses[0]
 		l.s.g.Protocol, l.m.SessionTimeoutMS = tc.protocol, int32(tc.session.Milliseconds())
 		if tc.beat != "" {
-			l.s.g.Settings = map[string]diagnose.Setting{"consumer.heartbeat.interval.ms": {Reading: evidencetest.Ok("kafka: DescribeConfigs"), Value: tc.beat}}
+			l.s.g.Settings = map[string]diagnose.Setting{"consumer.heartbeat.interval.ms": {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.beat}}
 		}
 		if got := l.surelySilent(); got != tc.want {
 			t.Errorf("%+v: %s", tc, got)
@@ -81,10 +81,10 @@ func TestLongestHeartbeat(t *testing.T) {
 		{"consumer", "5000", 45 * time.Second, "5 s", "the setting of the group"},
 		{"consumer", "60000", 45 * time.Second, "15 s", "a third"}, // cannot be: longer than the session
 	} {
-		l := storyOf(evidencetest.Stalled().Evidence()).losses[0]
+		l := storyOf(synthetic.Stalled().Evidence()).losses[0]
 		l.s.g.Protocol, l.m.SessionTimeoutMS = tc.protocol, int32(tc.session.Milliseconds())
 		if tc.beat != "" {
-			l.s.g.Settings = map[string]diagnose.Setting{"consumer.heartbeat.interval.ms": {Reading: evidencetest.Ok("kafka: DescribeConfigs"), Value: tc.beat}}
+			l.s.g.Settings = map[string]diagnose.Setting{"consumer.heartbeat.interval.ms": {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.beat}}
 		}
 		if got, by := l.longestHeartbeat(); say.Seconds(got) != tc.want || !strings.Contains(by, tc.by) {
 			t.Errorf("%+v: %s (%s)", tc, say.Seconds(got), by)

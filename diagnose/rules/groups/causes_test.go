@@ -7,21 +7,21 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 )
 
 // What is proven leaves no alternative, and says so where it rules others out.
 func TestProvenStandsAlone(t *testing.T) {
 	for _, tc := range []struct {
 		name string
-		tale evidencetest.Tale
+		tale synthetic.Tale
 		want diagnose.Class
 	}{
-		{"frozen coordinator", evidencetest.Frozen(), diagnose.CoordinatorTrouble},
-		{"listed through the rebalance", evidencetest.Held(evidencetest.Bob, evidencetest.Alice), diagnose.RebalanceTimeout},
-		{"stuck leader", evidencetest.LeaderStuck(), diagnose.SickLeader},
-		{"removed", evidencetest.Removed(), diagnose.RemovedByAdmin},
-		{"state lost", evidencetest.Wiped(), diagnose.GroupMetadataLost},
+		{"frozen coordinator", synthetic.Frozen(), diagnose.CoordinatorTrouble},
+		{"listed through the rebalance", synthetic.Held(synthetic.Bob, synthetic.Alice), diagnose.RebalanceTimeout},
+		{"stuck leader", synthetic.LeaderStuck(), diagnose.SickLeader},
+		{"removed", synthetic.Removed(), diagnose.RemovedByAdmin},
+		{"state lost", synthetic.Wiped(), diagnose.GroupMetadataLost},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			l := storyOf(tc.tale.Evidence()).losses[0]
@@ -69,7 +69,7 @@ func TestHeldUpNeedsMoreThanASession(t *testing.T) {
 	} {
 		l := &loss{
 			m:    diagnose.RecordMember{SessionTimeoutMS: int32(tc.session * 1000), RebalanceTimeoutMS: int32(tc.reb * 1000)},
-			wait: waiting{seen: true, begun: tc.Lower, held: evidencetest.Lasting(tc.held), least: evidencetest.Lasting(tc.least), most: evidencetest.Lasting(tc.most)},
+			wait: waiting{seen: true, begun: tc.Lower, held: synthetic.Lasting(tc.held), least: synthetic.Lasting(tc.least), most: synthetic.Lasting(tc.most)},
 		}
 		if got := l.heldUp(); got != tc.want {
 			t.Errorf("%+v: %v", tc, got)
@@ -82,7 +82,7 @@ func TestStaticOversleptIsAnInterval(t *testing.T) {
 		return &loss{
 			s:   &groupStory{g: &diagnose.Group{}},
 			m:   diagnose.RecordMember{InstanceID: "a", SessionTimeoutMS: 45_000, RebalanceTimeoutMS: 300_000},
-			sil: silence{known: true, lo: evidencetest.Lasting(lo), hi: evidencetest.Lasting(hi), rhythm: 5 * time.Second},
+			sil: silence{known: true, lo: synthetic.Lasting(lo), hi: synthetic.Lasting(hi), rhythm: 5 * time.Second},
 		}
 	}
 	for _, tc := range []struct {
@@ -104,7 +104,7 @@ func TestSteadyRefusals(t *testing.T) {
 	at := func(secs ...float64) []facts.Step {
 		var out []facts.Step
 		for _, s := range secs {
-			out = append(out, facts.Step{From: evidencetest.Ago(evidencetest.Lasting(s + 15)), At: evidencetest.Ago(evidencetest.Lasting(s)), N: 4})
+			out = append(out, facts.Step{From: synthetic.Ago(synthetic.Lasting(s + 15)), At: synthetic.Ago(synthetic.Lasting(s)), N: 4})
 		}
 		return out
 	}
@@ -119,7 +119,7 @@ func TestSteadyRefusals(t *testing.T) {
 		{"two, as a member with three partitions makes them", at(300, 60), 3, false},
 		{"two, and nobody holds more than one partition", at(300, 60), 1, true},
 		{"three in 90 s", at(150, 100, 60), 0, false},
-		{"one burst and two stragglers", append([]facts.Step{{From: evidencetest.Ago(evidencetest.Lasting(315)), At: evidencetest.Ago(evidencetest.Lasting(300)), N: 100}}, at(180, 60)...), 0, false},
+		{"one burst and two stragglers", append([]facts.Step{{From: synthetic.Ago(synthetic.Lasting(315)), At: synthetic.Ago(synthetic.Lasting(300)), N: 100}}, at(180, 60)...), 0, false},
 	} {
 		if got := goOn(tc.steps, tc.held); got != tc.want {
 			t.Errorf("%s: %v", tc.name, got)
@@ -128,7 +128,7 @@ func TestSteadyRefusals(t *testing.T) {
 }
 
 func TestStormSources(t *testing.T) {
-	for _, c := range evidencetest.StormCases() {
+	for _, c := range synthetic.StormCases() {
 		if c.Primary != diagnose.RebalanceStorm {
 			continue
 		}
@@ -139,8 +139,8 @@ func TestStormSources(t *testing.T) {
 		}
 	}
 	// A restart of the coordinator explains what follows within three minutes.
-	x := evidencetest.Restless(3)
-	x.Started = evidencetest.Ago(evidencetest.Lasting(485))
+	x := synthetic.Restless(3)
+	x.Started = synthetic.Ago(synthetic.Lasting(485))
 	s := storyOf(x.Evidence())
 	if !s.afterCoordinatorStart(s.storm()) {
 		t.Error("rebalances right after the coordinator's start are taken for a storm")
@@ -149,7 +149,7 @@ func TestStormSources(t *testing.T) {
 
 // Trouble of one coordinator accounts for its own groups in that minute only.
 func TestTroubleCovers(t *testing.T) {
-	e := evidencetest.Frozen().Evidence().Sorted()
+	e := synthetic.Frozen().Evidence().Sorted()
 	other := e.Groups[0]
 	other.ID, other.Coordinator = "elsewhere", 3
 	e.Groups = append(e.Groups, other)
@@ -166,9 +166,9 @@ func TestTroubleCovers(t *testing.T) {
 		s    diagnose.Finding
 		want bool
 	}{
-		{"same minute", loss("orders", evidencetest.Ago(evidencetest.Lasting(120))), true},
-		{"five minutes later", loss("orders", evidencetest.T0.Add(3*time.Minute)), false},
-		{"another coordinator", loss("elsewhere", evidencetest.Ago(evidencetest.Lasting(133))), false},
+		{"same minute", loss("orders", synthetic.Ago(synthetic.Lasting(120))), true},
+		{"five minutes later", loss("orders", synthetic.T0.Add(3*time.Minute)), false},
+		{"another coordinator", loss("elsewhere", synthetic.Ago(synthetic.Lasting(133))), false},
 		{"rebalances", diagnose.Finding{Class: diagnose.RebalanceStorm, Subject: facts.OfGroup("orders")}, true},
 	} {
 		if got := troubleCovers(f.Facts, cause, tc.s); got != tc.want {

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
@@ -36,9 +37,9 @@ func weighed(t *testing.T) []*loss {
 	var out []*loss
 	for _, c := range evidencetest.Corpus(t) {
 		out = append(out, lossesOf(c.Ev)...)
-		for _, less := range []func(*diagnose.Evidence){evidencetest.NoWatcher, evidencetest.NoBrokerMetrics, func(e *diagnose.Evidence) {
+		for _, less := range []func(*diagnose.Evidence){synthetic.NoWatcher, synthetic.NoBrokerMetrics, func(e *diagnose.Evidence) {
 			if len(e.Groups) > 0 {
-				evidencetest.NoOffsets(e)
+				synthetic.NoOffsets(e)
 			}
 		}} {
 			e := evidencetest.LightClone(c.Ev)
@@ -126,7 +127,7 @@ func everyClueCounts(t *testing.T, all []*loss) {
 	for _, p := range dirs { // those that the score alone judges
 		// The others are counted above, and the cache model plays no groups.
 		c := evidencetest.LoadMeta(t, filepath.Dir(p))
-		if len(idle) > 0 && c.Primary == "" && !strings.HasPrefix(filepath.Base(c.Dir), evidencetest.ModelPrefix) {
+		if len(idle) > 0 && c.Primary == "" && !strings.HasPrefix(filepath.Base(c.Dir), synthetic.ModelPrefix) {
 			count(lossesOf(evidencetest.WithEvidence(t, c).Ev))
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 )
 
 // epochTale is what the records of a KIP-848 group of a, b and c show: session
@@ -18,18 +18,18 @@ type epochTale struct {
 	// quiet is when a, or all, commit last.
 	quiet    time.Time
 	allQuiet bool
-	calls    []evidencetest.Event
+	calls    []synthetic.Event
 	session  string // the coordinator's setting, "" = not read
 	instance string
 }
 
 func (x epochTale) evidence() diagnose.Evidence {
-	b := evidencetest.Tale{Turns: []evidencetest.Turn{evidencetest.Settled(evidencetest.Alice)}, Events: map[diagnose.Signal][]evidencetest.Event{diagnose.SignalGroupBeat25: x.calls}, Stable: 3}
+	b := synthetic.Tale{Turns: []synthetic.Turn{synthetic.Settled(synthetic.Alice)}, Events: map[diagnose.Signal][]synthetic.Event{diagnose.SignalGroupBeat25: x.calls}, Stable: 3}
 	e := b.Evidence()
 	g := &e.Groups[0]
 	g.Protocol, g.Snapshots = "consumer", nil
 	e.Watcher.Losses = nil
-	first := epochRecord(evidencetest.Ago(5*time.Minute), 7, inEpoch("a", 7, 0), inEpoch("b", 7, 1), inEpoch("c", 7, 2))
+	first := epochRecord(synthetic.Ago(5*time.Minute), 7, inEpoch("a", 7, 0), inEpoch("b", 7, 1), inEpoch("c", 7, 2))
 	g.History.Records = append([]diagnose.GroupRecord{first}, x.after...)
 	for i := range g.History.Records {
 		for k := range g.History.Records[i].Members {
@@ -39,9 +39,9 @@ func (x epochTale) evidence() diagnose.Evidence {
 		}
 	}
 	g.History.Baseline, g.History.Commits = true, nil
-	for t := evidencetest.Ago(4 * time.Minute); t.Before(evidencetest.T0); t = t.Add(time.Second) {
+	for t := synthetic.Ago(4 * time.Minute); t.Before(synthetic.T0); t = t.Add(time.Second) {
 		for p := range int32(3) {
-			if t.After(x.quiet) && (p == 0 || x.allQuiet) && t.Before(evidencetest.Ago(10*time.Second)) {
+			if t.After(x.quiet) && (p == 0 || x.allQuiet) && t.Before(synthetic.Ago(10*time.Second)) {
 				continue
 			}
 			g.History.Commits = append(g.History.Commits, diagnose.Commit{At: t, TopicPartition: diagnose.TopicPartition{Topic: "orders", Partition: p}, Offset: t.Unix()})
@@ -49,7 +49,7 @@ func (x epochTale) evidence() diagnose.Evidence {
 	}
 	if x.session != "" {
 		for i := range e.Brokers {
-			e.Brokers[i].Settings = map[string]diagnose.Setting{"group.consumer.session.timeout.ms": {Reading: evidencetest.Ok("kafka: DescribeConfigs"), Value: x.session}}
+			e.Brokers[i].Settings = map[string]diagnose.Setting{"group.consumer.session.timeout.ms": {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: x.session}}
 		}
 	}
 	return e
@@ -61,7 +61,7 @@ func epochRecord(at time.Time, epoch int32, ms ...diagnose.RecordMember) diagnos
 
 func inEpoch(id string, epoch, partition int32) diagnose.RecordMember {
 	return diagnose.RecordMember{ID: id, ClientID: "orders-" + id[:1], Host: "/10.2.7.31", RebalanceTimeoutMS: 12000, Epoch: epoch, State: diagnose.MemberStable,
-		StateAt: evidencetest.Ago(5 * time.Minute), Partitions: []diagnose.TopicPartition{{Topic: "orders", Partition: partition}}}
+		StateAt: synthetic.Ago(5 * time.Minute), Partitions: []diagnose.TopicPartition{{Topic: "orders", Partition: partition}}}
 }
 
 // asked is a member that was asked to give up its partition.
@@ -86,27 +86,27 @@ type epochStory struct {
 
 func epochStories() []epochStory {
 	a, b, c := inEpoch("a", 7, 0), inEpoch("b", 7, 1), inEpoch("c", 7, 2)
-	at := func(s float64) time.Time { return evidencetest.Ago(evidencetest.Lasting(s)) }
+	at := func(s float64) time.Time { return synthetic.Ago(synthetic.Lasting(s)) }
 	back := epochRecord(at(20), 9, inEpoch("a", 9, 2), b, c)
 	all := []diagnose.RecordMember{a, b, c}
 	return []epochStory{
 		{"session ran out, back under the same id", epochTale{
-			after: []diagnose.GroupRecord{epochRecord(at(54), 8, b, c), back}, quiet: at(60), session: "6000", calls: []evidencetest.Event{{At: at(21), N: 1}},
+			after: []diagnose.GroupRecord{epochRecord(at(54), 8, b, c), back}, quiet: at(60), session: "6000", calls: []synthetic.Event{{At: at(21), N: 1}},
 		}, map[diagnose.Class]fit{diagnose.SessionTimeout: fits, diagnose.PollInterval: excluded, diagnose.ProcessGone: excluded, diagnose.RebalanceTimeout: excluded}, diagnose.SessionTimeout},
 		{"librdkafka past its poll limit: silent, fenced one session later", epochTale{
-			after: []diagnose.GroupRecord{epochRecord(at(lasting60(17.5)), 8, b, c), back}, quiet: at(60), session: "6000", calls: []evidencetest.Event{{At: at(21), N: 1}},
+			after: []diagnose.GroupRecord{epochRecord(at(lasting60(17.5)), 8, b, c), back}, quiet: at(60), session: "6000", calls: []synthetic.Event{{At: at(21), N: 1}},
 		}, map[diagnose.Class]fit{diagnose.PollInterval: fits, diagnose.ProcessGone: excluded, diagnose.RollingDeploy: excluded}, diagnose.PollInterval},
 		{"as long, and the session timeout is not known", epochTale{
-			after: []diagnose.GroupRecord{epochRecord(at(lasting60(17.5)), 8, b, c), back}, quiet: at(60), calls: []evidencetest.Event{{At: at(21), N: 1}},
+			after: []diagnose.GroupRecord{epochRecord(at(lasting60(17.5)), 8, b, c), back}, quiet: at(60), calls: []synthetic.Event{{At: at(21), N: 1}},
 		}, map[diagnose.Class]fit{diagnose.PollInterval: possible}, diagnose.SessionTimeout},
 		{"too slow to give up: one rebalance timeout after it was asked", epochTale{
-			after: []diagnose.GroupRecord{epochRecord(at(58), 8, asked(a, at(58)), b, c), epochRecord(at(46), 9, b, c), back}, quiet: at(60), session: "6000", calls: []evidencetest.Event{{At: at(21), N: 1}},
+			after: []diagnose.GroupRecord{epochRecord(at(58), 8, asked(a, at(58)), b, c), epochRecord(at(46), 9, b, c), back}, quiet: at(60), session: "6000", calls: []synthetic.Event{{At: at(21), N: 1}},
 		}, map[diagnose.Class]fit{diagnose.RebalanceTimeout: fits, diagnose.PollInterval: excluded, diagnose.SessionTimeout: excluded}, ""},
 		{"asked to give up when it had not polled for long", epochTale{
-			after: []diagnose.GroupRecord{epochRecord(at(50), 8, asked(a, at(50)), b, c), epochRecord(at(lasting60(12.5)), 9, b, c), back}, quiet: at(60), session: "6000", calls: []evidencetest.Event{{At: at(21), N: 1}},
+			after: []diagnose.GroupRecord{epochRecord(at(50), 8, asked(a, at(50)), b, c), epochRecord(at(lasting60(12.5)), 9, b, c), back}, quiet: at(60), session: "6000", calls: []synthetic.Event{{At: at(21), N: 1}},
 		}, map[diagnose.Class]fit{diagnose.PollInterval: fits, diagnose.RebalanceTimeout: excluded}, diagnose.PollInterval},
 		{"franz-go in its callback: the session runs out instead", epochTale{
-			after: []diagnose.GroupRecord{epochRecord(at(60), 8, asked(a, at(60)), b, c), epochRecord(at(54), 9, b, c), back}, quiet: at(60), session: "6000", calls: []evidencetest.Event{{At: at(21), N: 1}},
+			after: []diagnose.GroupRecord{epochRecord(at(60), 8, asked(a, at(60)), b, c), epochRecord(at(54), 9, b, c), back}, quiet: at(60), session: "6000", calls: []synthetic.Event{{At: at(21), N: 1}},
 		}, map[diagnose.Class]fit{diagnose.SessionTimeout: fits, diagnose.RebalanceTimeout: possible}, diagnose.SessionTimeout},
 		{"static member closed and not started again", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(60), 7, leftNow(a, at(60)), b, c), epochRecord(at(54), 8, b, c)}, quiet: at(60), session: "6000", instance: "i-1",
@@ -119,7 +119,7 @@ func epochStories() []epochStory {
 		}, map[diagnose.Class]fit{diagnose.RollingDeploy: fits, diagnose.SessionTimeout: excluded, diagnose.PollInterval: excluded}, diagnose.RollingDeploy},
 		{"all fenced one after the other within two milliseconds", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(54), 8, b, c), epochRecord(at(53.999), 9, c), epochRecord(at(53.998), 10), epochRecord(at(20), 12, all...)},
-			quiet: at(60), allQuiet: true, session: "6000", calls: []evidencetest.Event{{At: at(21), N: 3}},
+			quiet: at(60), allQuiet: true, session: "6000", calls: []synthetic.Event{{At: at(21), N: 3}},
 		}, map[diagnose.Class]fit{diagnose.SessionTimeout: fits}, diagnose.SessionTimeout},
 	}
 }
@@ -156,8 +156,8 @@ func lasting60(silence float64) float64 { return 60 - silence }
 
 func TestMembersFencedAtOneMomentAreLostTogether(t *testing.T) {
 	b, c := inEpoch("b", 7, 1), inEpoch("c", 7, 2)
-	at := evidencetest.Ago(54 * time.Second)
-	s := storyOf(epochTale{after: []diagnose.GroupRecord{epochRecord(at, 8, b, c), epochRecord(at.Add(time.Millisecond), 9, c), epochRecord(at.Add(2*time.Millisecond), 10)}, quiet: evidencetest.Ago(time.Minute)}.evidence())
+	at := synthetic.Ago(54 * time.Second)
+	s := storyOf(epochTale{after: []diagnose.GroupRecord{epochRecord(at, 8, b, c), epochRecord(at.Add(time.Millisecond), 9, c), epochRecord(at.Add(2*time.Millisecond), 10)}, quiet: synthetic.Ago(time.Minute)}.evidence())
 	for _, l := range s.losses {
 		if l.together != 3 || l.survivors != 0 {
 			t.Errorf("%s: lost with %d, %d stayed; want 3 and none", l.m.ID, l.together, l.survivors)
@@ -172,7 +172,7 @@ func TestMembersFencedAtOneMomentAreLostTogether(t *testing.T) {
 // second, and its own records leave no doubt that it was gone.
 func TestBackAtOnceIsALoss(t *testing.T) {
 	b, c := inEpoch("b", 7, 1), inEpoch("c", 7, 2)
-	x := epochTale{after: []diagnose.GroupRecord{epochRecord(evidencetest.Ago(54*time.Second), 8, b, c), epochRecord(evidencetest.Ago(evidencetest.Lasting(53.6)), 9, inEpoch("a", 9, 0), b, c)}, quiet: evidencetest.Ago(54 * time.Second)}
+	x := epochTale{after: []diagnose.GroupRecord{epochRecord(synthetic.Ago(54*time.Second), 8, b, c), epochRecord(synthetic.Ago(synthetic.Lasting(53.6)), 9, inEpoch("a", 9, 0), b, c)}, quiet: synthetic.Ago(54 * time.Second)}
 	s := storyOf(x.evidence())
 	if len(s.losses) != 1 || s.losses[0].back == nil || !s.losses[0].back.sameID || s.losses[0].back.at.Sub(s.losses[0].by) != 400*time.Millisecond {
 		t.Errorf("losses %+v", s.losses)
@@ -182,15 +182,15 @@ func TestBackAtOnceIsALoss(t *testing.T) {
 // A group's own session timeout replaces that of its coordinator; where it could
 // not be read the coordinator's holds.
 func TestTheGroupsOwnSessionTimeoutCounts(t *testing.T) {
-	e := epochTale{after: []diagnose.GroupRecord{epochRecord(evidencetest.Ago(54*time.Second), 8, inEpoch("b", 7, 1), inEpoch("c", 7, 2))}, quiet: evidencetest.Ago(time.Minute), session: "45000"}.evidence()
+	e := epochTale{after: []diagnose.GroupRecord{epochRecord(synthetic.Ago(54*time.Second), 8, inEpoch("b", 7, 1), inEpoch("c", 7, 2))}, quiet: synthetic.Ago(time.Minute), session: "45000"}.evidence()
 	for _, tc := range []struct {
 		own  diagnose.Setting
 		want time.Duration
 	}{
 		{diagnose.Setting{}, 45 * time.Second},
-		{diagnose.Setting{Reading: evidencetest.Ok("kafka: DescribeConfigs of the group"), Value: "6000", Origin: "GROUP_CONFIG"}, 6 * time.Second},
+		{diagnose.Setting{Reading: synthetic.Ok("kafka: DescribeConfigs of the group"), Value: "6000", Origin: "GROUP_CONFIG"}, 6 * time.Second},
 		{diagnose.Setting{Reading: diagnose.Reading{Status: diagnose.StatusForbidden}}, 45 * time.Second},
-		{diagnose.Setting{Reading: evidencetest.Ok("kafka: DescribeConfigs of the group"), Value: "-1"}, 45 * time.Second},
+		{diagnose.Setting{Reading: synthetic.Ok("kafka: DescribeConfigs of the group"), Value: "-1"}, 45 * time.Second},
 	} {
 		e.Groups[0].Settings = map[string]diagnose.Setting{"consumer.session.timeout.ms": tc.own}
 		if got := storyOf(e).losses[0].session(); got != tc.want {
@@ -202,10 +202,10 @@ func TestTheGroupsOwnSessionTimeoutCounts(t *testing.T) {
 // A look at the group just after the return changes nothing of that.
 func TestALookAfterTheReturnForgetsNoLoss(t *testing.T) {
 	b, c := inEpoch("b", 7, 1), inEpoch("c", 7, 2)
-	x := epochTale{after: []diagnose.GroupRecord{epochRecord(evidencetest.Ago(1500*time.Millisecond), 8, b, c), epochRecord(evidencetest.Ago(time.Second), 9, inEpoch("a", 9, 0), b, c)}, quiet: evidencetest.Ago(1500 * time.Millisecond)}
+	x := epochTale{after: []diagnose.GroupRecord{epochRecord(synthetic.Ago(1500*time.Millisecond), 8, b, c), epochRecord(synthetic.Ago(time.Second), 9, inEpoch("a", 9, 0), b, c)}, quiet: synthetic.Ago(1500 * time.Millisecond)}
 	e := x.evidence()
-	e.Groups[0].Reading, e.GroupsReading = evidencetest.Ok("kafka: ConsumerGroupDescribe"), evidencetest.Ok("kafka: ListGroups")
-	look := diagnose.GroupSnapshot{At: evidencetest.Ago(evidencetest.Lasting(0.2)), Until: evidencetest.Ago(evidencetest.Lasting(0.2)), State: "Stable", Epoch: 9}
+	e.Groups[0].Reading, e.GroupsReading = synthetic.Ok("kafka: ConsumerGroupDescribe"), synthetic.Ok("kafka: ListGroups")
+	look := diagnose.GroupSnapshot{At: synthetic.Ago(synthetic.Lasting(0.2)), Until: synthetic.Ago(synthetic.Lasting(0.2)), State: "Stable", Epoch: 9}
 	for _, m := range x.after[1].Members {
 		look.Members = append(look.Members, diagnose.Member{ID: m.ID, ClientID: m.ClientID, Host: m.Host})
 	}
@@ -218,10 +218,10 @@ func TestALookAfterTheReturnForgetsNoLoss(t *testing.T) {
 // An implied epoch 1 is no beginning: only the reader knows where a KIP-848
 // group's log begins.
 func TestFirstEpochIsNoBaseline(t *testing.T) {
-	e := epochTale{quiet: evidencetest.T0}.evidence()
+	e := epochTale{quiet: synthetic.T0}.evidence()
 	h := &e.Groups[0].History
 	h.Baseline, h.Records[0].Generation = false, 1
-	evidencetest.NoWatcher(&e)
+	synthetic.NoWatcher(&e)
 	if storyOf(e).baselineKnown() {
 		t.Error("the membership before the window is claimed to be known")
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
@@ -23,7 +24,7 @@ func TestLibraryOfALoss(t *testing.T) {
 		{"aiokafka writes kafka-python's lines", "aiokafka-0.14.0", func(e *diagnose.Evidence) { e.LogText.Findings[0].By = "kafka-python" }, "aiokafka by its log"},
 		{"its log and its id differ", "sarama", func(e *diagnose.Evidence) { e.LogText.Findings[0].By = "java" }, ""},
 	} {
-		e := evidencetest.Stalled().Evidence()
+		e := synthetic.Stalled().Evidence()
 		e.Clients, e.ClientsReading = nil, evidencetest.Skipped
 		for i := range e.Brokers {
 			e.Brokers[i].Software = nil
@@ -31,7 +32,7 @@ func TestLibraryOfALoss(t *testing.T) {
 		id := storyOf(e).losses[0].m.ID
 		rename(&e, id, tc.client)
 		l := storyOf(e).losses[0]
-		e.Logs = evidencetest.Ok("file")
+		e.Logs = synthetic.Ok("file")
 		e.LogText.Findings = []diagnose.LogFinding{{Kind: diagnose.LogHeartbeatUnknown, Client: tc.client, First: l.by, Last: l.by, Count: 1}}
 		tc.change(&e)
 		l = storyOf(e).losses[0]

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 )
 
 // storyOf works out the story of the only group of some evidence.
@@ -20,26 +20,26 @@ func storyOf(e diagnose.Evidence) *groupStory {
 }
 
 func TestSilenceIsAnInterval(t *testing.T) {
-	slow := evidencetest.Overslept()
-	slow.Turns[1].Start, slow.Turns[1].At = evidencetest.Ago(evidencetest.Lasting(374)), evidencetest.Ago(evidencetest.Lasting(110))
-	slow.Silent[evidencetest.Bob.Id] = []evidencetest.Span2{{From: evidencetest.Ago(evidencetest.Lasting(419)), To: evidencetest.Ago(evidencetest.Lasting(110))}}
-	onlyRecords := func(e *diagnose.Evidence) { evidencetest.NoWatcher(e); e.Groups[0].Snapshots = nil }
+	slow := synthetic.Overslept()
+	slow.Turns[1].Start, slow.Turns[1].At = synthetic.Ago(synthetic.Lasting(374)), synthetic.Ago(synthetic.Lasting(110))
+	slow.Silent[synthetic.Bob.Id] = []synthetic.Span2{{From: synthetic.Ago(synthetic.Lasting(419)), To: synthetic.Ago(synthetic.Lasting(110))}}
+	onlyRecords := func(e *diagnose.Evidence) { synthetic.NoWatcher(e); e.Groups[0].Snapshots = nil }
 	for _, tc := range []struct {
 		name   string
-		tale   evidencetest.Tale
+		tale   synthetic.Tale
 		change func(*diagnose.Evidence)
 		lo, hi time.Duration
 	}{
 		// The last commit is 180 s old at the drop 45 s later; the record follows
 		// 2 s after that, and a look every 10 s narrows it.
-		{"snapshots", evidencetest.Stalled(), func(*diagnose.Evidence) {}, evidencetest.Lasting(40), evidencetest.Lasting(47)},
+		{"snapshots", synthetic.Stalled(), func(*diagnose.Evidence) {}, synthetic.Lasting(40), synthetic.Lasting(47)},
 		// Records alone: the survivor's last commit is 7 s older than the end of the
 		// join phase, a heartbeat is at most 15 s.
-		{"records only", evidencetest.Stalled(), onlyRecords, evidencetest.Lasting(25), evidencetest.Lasting(47)},
+		{"records only", synthetic.Stalled(), onlyRecords, synthetic.Lasting(25), synthetic.Lasting(47)},
 		// A survivor that was busy for 309 s hides the drop: up to the rebalance
 		// timeout of 300 s belongs to its rejoin.
-		{"slow survivor", slow, onlyRecords, evidencetest.Lasting(10), evidencetest.Lasting(310)},
-		{"nobody else", alone(), onlyRecords, evidencetest.Lasting(45), evidencetest.Lasting(45)},
+		{"slow survivor", slow, onlyRecords, synthetic.Lasting(10), synthetic.Lasting(310)},
+		{"nobody else", alone(), onlyRecords, synthetic.Lasting(45), synthetic.Lasting(45)},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			tc.tale.Change = tc.change
@@ -75,38 +75,38 @@ func TestNobodyIsMissedWhereNothingWaits(t *testing.T) {
 
 // alone is a group of one member that was dropped: its empty record is written
 // at once.
-func alone() evidencetest.Tale {
-	return evidencetest.Tale{
-		Turns:  []evidencetest.Turn{evidencetest.Settled(evidencetest.Alice), {Start: evidencetest.Ago(evidencetest.Lasting(135)), At: evidencetest.Ago(evidencetest.Lasting(135))}},
-		Silent: map[string][]evidencetest.Span2{evidencetest.Alice.Id: {{From: evidencetest.Ago(evidencetest.Lasting(179)), To: evidencetest.T0}}},
+func alone() synthetic.Tale {
+	return synthetic.Tale{
+		Turns:  []synthetic.Turn{synthetic.Settled(synthetic.Alice), {Start: synthetic.Ago(synthetic.Lasting(135)), At: synthetic.Ago(synthetic.Lasting(135))}},
+		Silent: map[string][]synthetic.Span2{synthetic.Alice.Id: {{From: synthetic.Ago(synthetic.Lasting(179)), To: synthetic.T0}}},
 	}
 }
 
 func TestComebacks(t *testing.T) {
-	elsewhere := evidencetest.AliceAgain
+	elsewhere := synthetic.AliceAgain
 	elsewhere.Host = "/10.2.9.9"
-	shared := func(letter string) evidencetest.Who {
-		w := evidencetest.Person(letter, 1)
+	shared := func(letter string) synthetic.Who {
+		w := synthetic.Person(letter, 1)
 		w.Client, w.Host = "orders", "/10.2.7.1"
 		return w
 	}
 	for _, tc := range []struct {
 		name  string
-		turns []evidencetest.Turn
+		turns []synthetic.Turn
 		want  []string // member id → return, oldest loss first
 	}{
-		{"same host", evidencetest.Stalled().Turns, []string{"orders-a-1 by orders-a-2"}},
-		{"still away", evidencetest.Stalled().Turns[:2], []string{"orders-a-1 away"}},
-		{"another host", []evidencetest.Turn{evidencetest.Settled(evidencetest.Alice, evidencetest.Bob), {Start: evidencetest.Ago(evidencetest.Lasting(135)), At: evidencetest.Ago(evidencetest.Lasting(133)), Members: []evidencetest.Who{evidencetest.Bob}}, {Start: evidencetest.Ago(evidencetest.Lasting(120)), At: evidencetest.Ago(evidencetest.Lasting(118)), Members: []evidencetest.Who{evidencetest.Bob, elsewhere}}}, []string{"orders-a-1 by orders-a-2 elsewhere"}},
-		{"somebody else joined", []evidencetest.Turn{evidencetest.Settled(evidencetest.Alice, evidencetest.Bob), {Start: evidencetest.Ago(evidencetest.Lasting(135)), At: evidencetest.Ago(evidencetest.Lasting(133)), Members: []evidencetest.Who{evidencetest.Bob}}, {Start: evidencetest.Ago(evidencetest.Lasting(120)), At: evidencetest.Ago(evidencetest.Lasting(118)), Members: []evidencetest.Who{evidencetest.Bob, evidencetest.Carol}}}, []string{"orders-a-1 away"}},
-		{"in the same record", []evidencetest.Turn{evidencetest.Settled(evidencetest.Alice, evidencetest.Bob), {Start: evidencetest.Ago(evidencetest.Lasting(135)), At: evidencetest.Ago(evidencetest.Lasting(100)), Members: []evidencetest.Who{evidencetest.AliceAgain, evidencetest.Bob}}}, []string{"orders-a-1 by orders-a-2 same record"}},
+		{"same host", synthetic.Stalled().Turns, []string{"orders-a-1 by orders-a-2"}},
+		{"still away", synthetic.Stalled().Turns[:2], []string{"orders-a-1 away"}},
+		{"another host", []synthetic.Turn{synthetic.Settled(synthetic.Alice, synthetic.Bob), {Start: synthetic.Ago(synthetic.Lasting(135)), At: synthetic.Ago(synthetic.Lasting(133)), Members: []synthetic.Who{synthetic.Bob}}, {Start: synthetic.Ago(synthetic.Lasting(120)), At: synthetic.Ago(synthetic.Lasting(118)), Members: []synthetic.Who{synthetic.Bob, elsewhere}}}, []string{"orders-a-1 by orders-a-2 elsewhere"}},
+		{"somebody else joined", []synthetic.Turn{synthetic.Settled(synthetic.Alice, synthetic.Bob), {Start: synthetic.Ago(synthetic.Lasting(135)), At: synthetic.Ago(synthetic.Lasting(133)), Members: []synthetic.Who{synthetic.Bob}}, {Start: synthetic.Ago(synthetic.Lasting(120)), At: synthetic.Ago(synthetic.Lasting(118)), Members: []synthetic.Who{synthetic.Bob, synthetic.Carol}}}, []string{"orders-a-1 away"}},
+		{"in the same record", []synthetic.Turn{synthetic.Settled(synthetic.Alice, synthetic.Bob), {Start: synthetic.Ago(synthetic.Lasting(135)), At: synthetic.Ago(synthetic.Lasting(100)), Members: []synthetic.Who{synthetic.AliceAgain, synthetic.Bob}}}, []string{"orders-a-1 by orders-a-2 same record"}},
 		// Two of three that share a client id are dropped, one comes back: it
 		// counts once.
-		{"shared client id", []evidencetest.Turn{evidencetest.Settled(shared("a"), shared("b"), shared("c")), {Start: evidencetest.Ago(evidencetest.Lasting(135)), At: evidencetest.Ago(evidencetest.Lasting(133)), Members: []evidencetest.Who{shared("c")}}, {Start: evidencetest.Ago(evidencetest.Lasting(120)), At: evidencetest.Ago(evidencetest.Lasting(118)), Members: []evidencetest.Who{shared("c"), shared("d")}}}, []string{"orders-a-1 by orders-d-1", "orders-b-1 away"}},
+		{"shared client id", []synthetic.Turn{synthetic.Settled(shared("a"), shared("b"), shared("c")), {Start: synthetic.Ago(synthetic.Lasting(135)), At: synthetic.Ago(synthetic.Lasting(133)), Members: []synthetic.Who{shared("c")}}, {Start: synthetic.Ago(synthetic.Lasting(120)), At: synthetic.Ago(synthetic.Lasting(118)), Members: []synthetic.Who{shared("c"), shared("d")}}}, []string{"orders-a-1 by orders-d-1", "orders-b-1 away"}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			s := storyOf(evidencetest.Tale{Turns: tc.turns, Silent: map[string][]evidencetest.Span2{evidencetest.Alice.Id: {{From: evidencetest.Ago(evidencetest.Lasting(179)), To: evidencetest.T0}}}, Change: func(e *diagnose.Evidence) {
-				evidencetest.NoWatcher(e)
+			s := storyOf(synthetic.Tale{Turns: tc.turns, Silent: map[string][]synthetic.Span2{synthetic.Alice.Id: {{From: synthetic.Ago(synthetic.Lasting(179)), To: synthetic.T0}}}, Change: func(e *diagnose.Evidence) {
+				synthetic.NoWatcher(e)
 				e.Groups[0].Snapshots = nil
 			}}.Evidence())
 			var got []string
@@ -138,13 +138,13 @@ func returnOf(l *loss) string {
 // An answer that lists nobody for a moment, as from a coordinator that does not
 // hold the group, loses no classic member: ids are never given back.
 func TestAnEmptyAnswerIsNoLoss(t *testing.T) {
-	x := evidencetest.Tale{Turns: []evidencetest.Turn{evidencetest.Settled(evidencetest.Alice, evidencetest.Bob)}, Change: func(e *diagnose.Evidence) {
+	x := synthetic.Tale{Turns: []synthetic.Turn{synthetic.Settled(synthetic.Alice, synthetic.Bob)}, Change: func(e *diagnose.Evidence) {
 		g := &e.Groups[0]
 		last := g.Snapshots[0]
-		g.Snapshots[0].Until = evidencetest.Ago(evidencetest.Lasting(200))
-		last.At = evidencetest.Ago(evidencetest.Lasting(180))
-		g.Snapshots = append(g.Snapshots, diagnose.GroupSnapshot{At: evidencetest.Ago(evidencetest.Lasting(190)), Until: evidencetest.Ago(evidencetest.Lasting(190)), State: "Dead", Epoch: -1}, last)
-		e.Watcher.Losses = []diagnose.Loss{{Group: "orders", Coordinator: 2, MemberID: evidencetest.Alice.Id, After: evidencetest.Ago(evidencetest.Lasting(200)), By: evidencetest.Ago(evidencetest.Lasting(190))}}
+		g.Snapshots[0].Until = synthetic.Ago(synthetic.Lasting(200))
+		last.At = synthetic.Ago(synthetic.Lasting(180))
+		g.Snapshots = append(g.Snapshots, diagnose.GroupSnapshot{At: synthetic.Ago(synthetic.Lasting(190)), Until: synthetic.Ago(synthetic.Lasting(190)), State: "Dead", Epoch: -1}, last)
+		e.Watcher.Losses = []diagnose.Loss{{Group: "orders", Coordinator: 2, MemberID: synthetic.Alice.Id, After: synthetic.Ago(synthetic.Lasting(200)), By: synthetic.Ago(synthetic.Lasting(190))}}
 	}}
 	if s := storyOf(x.Evidence()); len(s.losses) != 0 {
 		t.Errorf("%d losses, first %s at %v", len(s.losses), s.losses[0].m.ID, s.losses[0].by)
@@ -152,9 +152,9 @@ func TestAnEmptyAnswerIsNoLoss(t *testing.T) {
 }
 
 func TestStaticRestartIsNoLoss(t *testing.T) {
-	static, again := evidencetest.Alice, evidencetest.AliceAgain
+	static, again := synthetic.Alice, synthetic.AliceAgain
 	static.Instance, again.Instance = "inst-a", "inst-a"
-	x := evidencetest.Tale{Turns: []evidencetest.Turn{evidencetest.Settled(static, evidencetest.Bob), {Start: evidencetest.Ago(evidencetest.Lasting(60)), At: evidencetest.Ago(evidencetest.Lasting(60)), Generation: 4, Members: []evidencetest.Who{again, evidencetest.Bob}}}}
+	x := synthetic.Tale{Turns: []synthetic.Turn{synthetic.Settled(static, synthetic.Bob), {Start: synthetic.Ago(synthetic.Lasting(60)), At: synthetic.Ago(synthetic.Lasting(60)), Generation: 4, Members: []synthetic.Who{again, synthetic.Bob}}}}
 	s := storyOf(x.Evidence())
 	if len(s.losses) != 0 || len(s.replaced) != 1 {
 		t.Errorf("%d losses and %d replaced, want a replaced static member", len(s.losses), len(s.replaced))
@@ -163,56 +163,56 @@ func TestStaticRestartIsNoLoss(t *testing.T) {
 
 func TestCoordinatorCountersAreAttributed(t *testing.T) {
 	stranger := func(after, by float64) []diagnose.Loss {
-		return []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: evidencetest.Ago(evidencetest.Lasting(after)), By: evidencetest.Ago(evidencetest.Lasting(by))}}
+		return []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: synthetic.Ago(synthetic.Lasting(after)), By: synthetic.Ago(synthetic.Lasting(by))}}
 	}
 	for _, tc := range []struct {
 		name          string
-		change        func(x *evidencetest.Tale)
+		change        func(x *synthetic.Tale)
 		leave, called diagnose.Answer
 	}{
-		{"nothing", func(x *evidencetest.Tale) { x.Events = nil }, diagnose.No, diagnose.No},
-		{"called", func(*evidencetest.Tale) {}, diagnose.No, diagnose.Yes},
-		{"left", func(x *evidencetest.Tale) {
-			x.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalLeaveRequests: {{At: evidencetest.Ago(evidencetest.Lasting(135)), N: 1}}}
+		{"nothing", func(x *synthetic.Tale) { x.Events = nil }, diagnose.No, diagnose.No},
+		{"called", func(*synthetic.Tale) {}, diagnose.No, diagnose.Yes},
+		{"left", func(x *synthetic.Tale) {
+			x.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalLeaveRequests: {{At: synthetic.Ago(synthetic.Lasting(135)), N: 1}}}
 		}, diagnose.Yes, diagnose.No},
-		{"left, but the drop is not dated", func(x *evidencetest.Tale) {
-			x.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalLeaveRequests: {{At: evidencetest.Ago(evidencetest.Lasting(200)), N: 1}}}
+		{"left, but the drop is not dated", func(x *synthetic.Tale) {
+			x.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalLeaveRequests: {{At: synthetic.Ago(synthetic.Lasting(200)), N: 1}}}
 			x.Change = func(e *diagnose.Evidence) {
-				evidencetest.NoOffsets(e)
-				evidencetest.NoWatcher(e)
-				e.Groups[0].Snapshots[0].Until = evidencetest.Ago(evidencetest.Lasting(300))
+				synthetic.NoOffsets(e)
+				synthetic.NoWatcher(e)
+				e.Groups[0].Snapshots[0].Until = synthetic.Ago(synthetic.Lasting(300))
 			}
 		}, diagnose.Unknown, diagnose.No},
-		{"left long before", func(x *evidencetest.Tale) {
-			x.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalLeaveRequests: {{At: evidencetest.Ago(evidencetest.Lasting(300)), N: 5}}}
+		{"left long before", func(x *synthetic.Tale) {
+			x.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalLeaveRequests: {{At: synthetic.Ago(synthetic.Lasting(300)), N: 5}}}
 		}, diagnose.No, diagnose.No},
-		{"one leave for two losses", func(x *evidencetest.Tale) {
-			x.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalLeaveRequests: {{At: evidencetest.Ago(evidencetest.Lasting(135)), N: 1}}}
+		{"one leave for two losses", func(x *synthetic.Tale) {
+			x.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalLeaveRequests: {{At: synthetic.Ago(synthetic.Lasting(135)), N: 1}}}
 			x.Strangers = stranger(140, 130)
 		}, diagnose.Unknown, diagnose.No},
-		{"two leaves for two losses", func(x *evidencetest.Tale) {
-			x.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalLeaveRequests: {{At: evidencetest.Ago(evidencetest.Lasting(135)), N: 2}}}
+		{"two leaves for two losses", func(x *synthetic.Tale) {
+			x.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalLeaveRequests: {{At: synthetic.Ago(synthetic.Lasting(135)), N: 2}}}
 			x.Strangers = stranger(140, 130)
 		}, diagnose.Yes, diagnose.No},
-		{"another group lost a member earlier", func(x *evidencetest.Tale) { x.Strangers = stranger(310, 300) }, diagnose.No, diagnose.Unknown},
-		{"another coordinator's group", func(x *evidencetest.Tale) {
+		{"another group lost a member earlier", func(x *synthetic.Tale) { x.Strangers = stranger(310, 300) }, diagnose.No, diagnose.Unknown},
+		{"another coordinator's group", func(x *synthetic.Tale) {
 			x.Strangers = stranger(310, 300)
 			x.Strangers[0].Coordinator = 3
 		}, diagnose.No, diagnose.Yes},
-		{"refused all the time", func(x *evidencetest.Tale) {
-			x.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalOffsetCommit25: evidencetest.Waves(8, evidencetest.Ago(evidencetest.Lasting(500)), evidencetest.Ago(evidencetest.Lasting(300)), evidencetest.Ago(evidencetest.Lasting(100)))}
+		{"refused all the time", func(x *synthetic.Tale) {
+			x.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalOffsetCommit25: synthetic.Waves(8, synthetic.Ago(synthetic.Lasting(500)), synthetic.Ago(synthetic.Lasting(300)), synthetic.Ago(synthetic.Lasting(100)))}
 		}, diagnose.No, diagnose.Unknown},
-		{"somebody was refused once, before", func(x *evidencetest.Tale) {
-			x.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalOffsetCommit25: {{At: evidencetest.Ago(evidencetest.Lasting(300)), N: 3}}}
+		{"somebody was refused once, before", func(x *synthetic.Tale) {
+			x.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalOffsetCommit25: {{At: synthetic.Ago(synthetic.Lasting(300)), N: 3}}}
 		}, diagnose.No, diagnose.No},
 		// The member is back at 118 s; whoever is refused at 20 s is somebody else.
-		{"refused long after its return", func(x *evidencetest.Tale) {
-			x.Events = map[diagnose.Signal][]evidencetest.Event{diagnose.SignalOffsetCommit25: {{At: evidencetest.Ago(evidencetest.Lasting(10)), N: 3}}}
+		{"refused long after its return", func(x *synthetic.Tale) {
+			x.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalOffsetCommit25: {{At: synthetic.Ago(synthetic.Lasting(10)), N: 3}}}
 		}, diagnose.No, diagnose.No},
-		{"not exported", func(x *evidencetest.Tale) { x.Change = evidencetest.NoBrokerMetrics }, diagnose.Unknown, diagnose.Unknown},
+		{"not exported", func(x *synthetic.Tale) { x.Change = synthetic.NoBrokerMetrics }, diagnose.Unknown, diagnose.Unknown},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			x := evidencetest.Stalled()
+			x := synthetic.Stalled()
 			tc.change(&x)
 			l := storyOf(x.Evidence()).losses[0]
 			if l.leave.answer != tc.leave || l.called.answer != tc.called {
@@ -228,49 +228,49 @@ func TestCoordinatorCountersAreAttributed(t *testing.T) {
 func TestCoordinatorHealth(t *testing.T) {
 	for _, tc := range []struct {
 		name   string
-		tale   func() evidencetest.Tale
+		tale   func() synthetic.Tale
 		want   diagnose.Answer
 		reason string
 	}{
-		{"others commit", evidencetest.Stalled, diagnose.Yes, "commits of other members"},
-		{"other groups are fine", func() evidencetest.Tale { x := alone(); x.Stable = 11; return x }, diagnose.Yes, "11 other groups"},
+		{"others commit", synthetic.Stalled, diagnose.Yes, "commits of other members"},
+		{"other groups are fine", func() synthetic.Tale { x := alone(); x.Stable = 11; return x }, diagnose.Yes, "11 other groups"},
 		{"nobody shows it", alone, diagnose.Unknown, "no other group"},
-		{"everybody at once", func() evidencetest.Tale {
+		{"everybody at once", func() synthetic.Tale {
 			x := alone()
-			x.Turns[0] = evidencetest.Settled(evidencetest.Alice, evidencetest.Bob)
-			x.Silent[evidencetest.Bob.Id] = []evidencetest.Span2{{From: evidencetest.Ago(evidencetest.Lasting(179)), To: evidencetest.T0}}
+			x.Turns[0] = synthetic.Settled(synthetic.Alice, synthetic.Bob)
+			x.Silent[synthetic.Bob.Id] = []synthetic.Span2{{From: synthetic.Ago(synthetic.Lasting(179)), To: synthetic.T0}}
 			return x
 		}, diagnose.Unknown, "no other group or member"},
-		{"two groups at once", func() evidencetest.Tale {
-			x := evidencetest.Stalled()
-			x.Silent[evidencetest.Bob.Id], x.Stable = x.Silent[evidencetest.Alice.Id], 0
-			x.Strangers = []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: evidencetest.Ago(evidencetest.Lasting(140)), By: evidencetest.Ago(evidencetest.Lasting(133))}}
+		{"two groups at once", func() synthetic.Tale {
+			x := synthetic.Stalled()
+			x.Silent[synthetic.Bob.Id], x.Stable = x.Silent[synthetic.Alice.Id], 0
+			x.Strangers = []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: synthetic.Ago(synthetic.Lasting(140)), By: synthetic.Ago(synthetic.Lasting(133))}}
 			return x
 		}, diagnose.No, "1 other group"},
-		{"two groups at once, and eleven kept their members", func() evidencetest.Tale {
-			x := evidencetest.Stalled()
-			x.Silent[evidencetest.Bob.Id] = x.Silent[evidencetest.Alice.Id]
-			x.Strangers = []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: evidencetest.Ago(evidencetest.Lasting(140)), By: evidencetest.Ago(evidencetest.Lasting(133))}}
+		{"two groups at once, and eleven kept their members", func() synthetic.Tale {
+			x := synthetic.Stalled()
+			x.Silent[synthetic.Bob.Id] = x.Silent[synthetic.Alice.Id]
+			x.Strangers = []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: synthetic.Ago(synthetic.Lasting(140)), By: synthetic.Ago(synthetic.Lasting(133))}}
 			return x
 		}, diagnose.Yes, "11 other groups"},
-		{"two groups at once, and another member went on", func() evidencetest.Tale {
-			x := evidencetest.Stalled()
-			x.Strangers = []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: evidencetest.Ago(evidencetest.Lasting(140)), By: evidencetest.Ago(evidencetest.Lasting(133))}}
+		{"two groups at once, and another member went on", func() synthetic.Tale {
+			x := synthetic.Stalled()
+			x.Strangers = []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: synthetic.Ago(synthetic.Lasting(140)), By: synthetic.Ago(synthetic.Lasting(133))}}
 			return x
 		}, diagnose.Yes, "commits of other members"},
-		{"two groups 20 s apart", func() evidencetest.Tale {
-			x := evidencetest.Stalled()
-			x.Strangers = []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: evidencetest.Ago(evidencetest.Lasting(160)), By: evidencetest.Ago(evidencetest.Lasting(153))}}
+		{"two groups 20 s apart", func() synthetic.Tale {
+			x := synthetic.Stalled()
+			x.Strangers = []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: synthetic.Ago(synthetic.Lasting(160)), By: synthetic.Ago(synthetic.Lasting(153))}}
 			return x
 		}, diagnose.Yes, "commits of other members"},
-		{"not scraped for 40 s", func() evidencetest.Tale {
-			x := evidencetest.Stalled()
-			x.Silent[evidencetest.Bob.Id] = x.Silent[evidencetest.Alice.Id]
+		{"not scraped for 40 s", func() synthetic.Tale {
+			x := synthetic.Stalled()
+			x.Silent[synthetic.Bob.Id] = x.Silent[synthetic.Alice.Id]
 			x.Change = func(e *diagnose.Evidence) {
 				for sig, m := range e.Brokers[1].Signals {
 					for i := range m.Series {
 						m.Series[i].Samples = slices.DeleteFunc(m.Series[i].Samples, func(s diagnose.Sample) bool {
-							return s.T.After(evidencetest.Ago(evidencetest.Lasting(178))) && s.T.Before(evidencetest.Ago(evidencetest.Lasting(130)))
+							return s.T.After(synthetic.Ago(synthetic.Lasting(178))) && s.T.Before(synthetic.Ago(synthetic.Lasting(130)))
 						})
 					}
 					e.Brokers[1].Signals[sig] = m
@@ -303,10 +303,10 @@ func TestClientMetricsTellWhoStoodStill(t *testing.T) {
 		{"just below the default of 3 s", map[string]func(time.Time) float64{"orders-a": same(41_900)}, diagnose.Unknown, diagnose.No},
 		{"as long as the default of 3 s allows", map[string]func(time.Time) float64{"orders-a": same(42_000)}, diagnose.Yes, diagnose.No},
 		{"as long as the poll limit", map[string]func(time.Time) float64{"orders-a": same(300_000)}, diagnose.Yes, diagnose.Yes},
-		{"a gap in its scrapes", evidencetest.FrozenPolls(evidencetest.Ago(evidencetest.Lasting(179)), evidencetest.T0), diagnose.Yes, diagnose.Unknown},
+		{"a gap in its scrapes", synthetic.FrozenPolls(synthetic.Ago(synthetic.Lasting(179)), synthetic.T0), diagnose.Yes, diagnose.Unknown},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			x := evidencetest.Stalled()
+			x := synthetic.Stalled()
 			x.Polls = tc.polls
 			l := storyOf(x.Evidence()).losses[0]
 			if got := l.stoodStill(); got != tc.still {
@@ -325,17 +325,17 @@ func TestBusyAlive(t *testing.T) {
 	for _, tc := range []struct {
 		name       string
 		last, next time.Time
-		hole       evidencetest.Span2
+		hole       synthetic.Span2
 		busy       bool
 		still      diagnose.Answer
 	}{
-		{"did not poll for the silence", evidencetest.Ago(evidencetest.Lasting(180)), evidencetest.Ago(evidencetest.Lasting(121)), evidencetest.Span2{}, true, diagnose.Unknown},
-		{"polled again after 29 s", evidencetest.Ago(evidencetest.Lasting(180)), evidencetest.Ago(evidencetest.Lasting(151)), evidencetest.Span2{}, false, diagnose.No},
-		{"not scraped for 30 s of it", evidencetest.Ago(evidencetest.Lasting(180)), evidencetest.Ago(evidencetest.Lasting(121)), evidencetest.Span2{From: evidencetest.Ago(evidencetest.Lasting(175)), To: evidencetest.Ago(evidencetest.Lasting(145))}, false, diagnose.Yes},
+		{"did not poll for the silence", synthetic.Ago(synthetic.Lasting(180)), synthetic.Ago(synthetic.Lasting(121)), synthetic.Span2{}, true, diagnose.Unknown},
+		{"polled again after 29 s", synthetic.Ago(synthetic.Lasting(180)), synthetic.Ago(synthetic.Lasting(151)), synthetic.Span2{}, false, diagnose.No},
+		{"not scraped for 30 s of it", synthetic.Ago(synthetic.Lasting(180)), synthetic.Ago(synthetic.Lasting(121)), synthetic.Span2{From: synthetic.Ago(synthetic.Lasting(175)), To: synthetic.Ago(synthetic.Lasting(145))}, false, diagnose.Yes},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			x := evidencetest.Stalled()
-			x.Change = func(e *diagnose.Evidence) { evidencetest.LastPolls(e, tc.last, tc.next, tc.hole) }
+			x := synthetic.Stalled()
+			x.Change = func(e *diagnose.Evidence) { synthetic.LastPolls(e, tc.last, tc.next, tc.hole) }
 			l := storyOf(x.Evidence()).losses[0]
 			if l.busyAlive() != tc.busy || l.stoodStill() != tc.still {
 				t.Errorf("busy %v, stood still %v: %+v", l.busyAlive(), l.stoodStill(), l.client)
@@ -360,33 +360,33 @@ func TestPickClientByHost(t *testing.T) {
 func TestTimePerRecord(t *testing.T) {
 	// 150 records every 5 s on three partitions.
 	const each = 5 * time.Second / 150
-	lagged := func(x *evidencetest.Tale, total func(i int) int64) {
+	lagged := func(x *synthetic.Tale, total func(i int) int64) {
 		for i := range 20 {
-			x.Lag = append(x.Lag, diagnose.LagPoint{At: evidencetest.Ago(time.Duration(600-30*i) * time.Second), Total: total(i)})
+			x.Lag = append(x.Lag, diagnose.LagPoint{At: synthetic.Ago(time.Duration(600-30*i) * time.Second), Total: total(i)})
 		}
 	}
 	for _, c := range []struct {
 		name   string
-		change func(x *evidencetest.Tale)
+		change func(x *synthetic.Tale)
 		each   time.Duration
 		says   string
 		atMost time.Duration
 	}{
-		{"a backlog before the stall", func(x *evidencetest.Tale) { lagged(x, func(int) int64 { return 5000 }) }, each, "", 0},
-		{"no lag", func(*evidencetest.Tale) {}, 0, "lag at that time was not read, so its commits may show the producers' pace", each},
-		{"the backlog was empty once", func(x *evidencetest.Tale) {
+		{"a backlog before the stall", func(x *synthetic.Tale) { lagged(x, func(int) int64 { return 5000 }) }, each, "", 0},
+		{"no lag", func(*synthetic.Tale) {}, 0, "lag at that time was not read, so its commits may show the producers' pace", each},
+		{"the backlog was empty once", func(x *synthetic.Tale) {
 			lagged(x, func(i int) int64 {
 				if i == 5 {
 					return 0
 				}
 				return 5000
 			})
-			x.Silent[evidencetest.AliceAgain.Id] = []evidencetest.Span2{{From: evidencetest.Ago(evidencetest.Lasting(600)), To: evidencetest.T0}}
-			x.Silent[evidencetest.Bob.Id] = x.Silent[evidencetest.AliceAgain.Id]
+			x.Silent[synthetic.AliceAgain.Id] = []synthetic.Span2{{From: synthetic.Ago(synthetic.Lasting(600)), To: synthetic.T0}}
+			x.Silent[synthetic.Bob.Id] = x.Silent[synthetic.AliceAgain.Id]
 		}, 0, "the group had no backlog", each},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			x := evidencetest.Overslept()
+			x := synthetic.Overslept()
 			c.change(&x)
 			p := storyOf(x.Evidence()).losses[0].timePerRecord()
 			if p.perRecord != c.each || p.atMost != c.atMost || !strings.Contains(p.missing, c.says) {
@@ -413,7 +413,7 @@ func TestBetterPrefersWhatFitsAndTheCommoner(t *testing.T) {
 
 func TestDurationsInWords(t *testing.T) {
 	for d, want := range map[time.Duration]string{
-		6 * time.Second: "6 s", evidencetest.Lasting(6.25): "6.3 s", evidencetest.Lasting(302.6): "303 s", 12 * time.Minute: "12 min", 0: "0 s",
+		6 * time.Second: "6 s", synthetic.Lasting(6.25): "6.3 s", synthetic.Lasting(302.6): "303 s", 12 * time.Minute: "12 min", 0: "0 s",
 	} {
 		if got := say.Seconds(d); got != want {
 			t.Errorf("seconds(%v) = %q, want %q", d, got, want)
@@ -423,9 +423,9 @@ func TestDurationsInWords(t *testing.T) {
 		x    silence
 		want string
 	}{
-		{silence{lo: evidencetest.Lasting(44), hi: evidencetest.Lasting(45)}, "45 s"},
-		{silence{lo: evidencetest.Lasting(4), hi: evidencetest.Lasting(8)}, "4 s to 8 s"},
-		{silence{lo: evidencetest.Lasting(10), hi: evidencetest.Lasting(310)}, "10 s to 310 s"},
+		{silence{lo: synthetic.Lasting(44), hi: synthetic.Lasting(45)}, "45 s"},
+		{silence{lo: synthetic.Lasting(4), hi: synthetic.Lasting(8)}, "4 s to 8 s"},
+		{silence{lo: synthetic.Lasting(10), hi: synthetic.Lasting(310)}, "10 s to 310 s"},
 	} {
 		if got := tc.x.words(); got != tc.want {
 			t.Errorf("%v to %v: %q, want %q", tc.x.lo, tc.x.hi, got, tc.want)
@@ -451,9 +451,9 @@ func TestFollowingALargeGroupIsLinear(t *testing.T) {
 	for i := range n {
 		ms = append(ms, diagnose.RecordMember{ID: fmt.Sprintf("m-%d", i), ClientID: fmt.Sprint(i)})
 	}
-	e := evidencetest.Stalled().Evidence()
+	e := synthetic.Stalled().Evidence()
 	e.Watcher, e.Groups[0].Snapshots, e.Groups[0].History.Commits = diagnose.Watcher{}, nil, nil
-	e.Groups[0].History.Records = []diagnose.GroupRecord{{At: evidencetest.Ago(evidencetest.Lasting(300)), Generation: 1, Members: ms}, {At: evidencetest.Ago(evidencetest.Lasting(100)), Generation: 2, Members: ms[:1]}}
+	e.Groups[0].History.Records = []diagnose.GroupRecord{{At: synthetic.Ago(synthetic.Lasting(300)), Generation: 1, Members: ms}, {At: synthetic.Ago(synthetic.Lasting(100)), Generation: 2, Members: ms[:1]}}
 	start := time.Now()
 	s := newStory(&Membership{Facts: &facts.Facts{Evidence: &e, Limits: diagnose.DefaultLimits()}}, &e.Groups[0])
 	if took := time.Since(start); took > 5*time.Second {
@@ -470,7 +470,7 @@ func TestPaceNeedsABacklogBefore(t *testing.T) {
 	lag := func(n int64, at ...float64) []diagnose.LagPoint {
 		var out []diagnose.LagPoint
 		for _, a := range at {
-			out = append(out, diagnose.LagPoint{At: evidencetest.Ago(evidencetest.Lasting(a)), Total: n})
+			out = append(out, diagnose.LagPoint{At: synthetic.Ago(synthetic.Lasting(a)), Total: n})
 		}
 		return out
 	}
@@ -482,9 +482,9 @@ func TestPaceNeedsABacklogBefore(t *testing.T) {
 		"looks after only": {lag(5000, 470, 460, 450), false}, "one before, one after": {lag(5000, 490, 470), false},
 		"what came since the last commit": {lag(300, 500, 490), false},
 	} {
-		e := evidencetest.Overslept().Evidence()
-		e.Groups[0].LagReading, e.Groups[0].Lag = evidencetest.Ok("kafka: lag"), c.lag
-		if got := storyOf(e).backlog(evidencetest.Ago(evidencetest.Lasting(500)), evidencetest.Ago(evidencetest.Lasting(480)), 5*time.Second); got != c.want {
+		e := synthetic.Overslept().Evidence()
+		e.Groups[0].LagReading, e.Groups[0].Lag = synthetic.Ok("kafka: lag"), c.lag
+		if got := storyOf(e).backlog(synthetic.Ago(synthetic.Lasting(500)), synthetic.Ago(synthetic.Lasting(480)), 5*time.Second); got != c.want {
 			t.Errorf("%s: backlog %v, want %v", name, got, c.want)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 )
 
 func TestPodNames(t *testing.T) {
@@ -47,7 +47,7 @@ func TestMemberAddress(t *testing.T) {
 // that is the pod's by no accident.
 func TestPickPod(t *testing.T) {
 	seen := func(p diagnose.Pod) diagnose.Pod {
-		p.FirstSeen, p.LastSeen = evidencetest.Ago(20*time.Minute), evidencetest.T0
+		p.FirstSeen, p.LastSeen = synthetic.Ago(20*time.Minute), synthetic.T0
 		return p
 	}
 	hashed := seen(diagnose.Pod{Namespace: "shop", Name: "orders-7f8b9c6d5-x2x9z", IP: "10.9.0.1", HostIP: "10.2.0.3"})
@@ -65,9 +65,9 @@ func TestPickPod(t *testing.T) {
 		{"an ordinal as instance id", diagnose.RecordMember{Host: "/172.16.0.1", InstanceID: "orders-0", ClientID: "consumer-orders-1"}, []diagnose.Pod{ordinal}, "orders-0 by name"},
 		{"in two namespaces", diagnose.RecordMember{Host: "/172.16.0.1", InstanceID: "orders-0"}, []diagnose.Pod{ordinal, seen(diagnose.Pod{Namespace: "test", Name: "orders-0", IP: "10.9.0.3"})}, ""},
 		{"two with the address", diagnose.RecordMember{Host: "/10.9.0.2", InstanceID: "orders-0"}, []diagnose.Pod{ordinal, seen(diagnose.Pod{Namespace: "test", Name: "x-0", IP: "10.9.0.2"})}, ""},
-		{"gone before", diagnose.RecordMember{Host: "/10.9.0.1"}, []diagnose.Pod{{Name: "old", IP: "10.9.0.1", FirstSeen: evidencetest.Ago(2 * time.Hour), LastSeen: evidencetest.Ago(time.Hour)}}, ""},
+		{"gone before", diagnose.RecordMember{Host: "/10.9.0.1"}, []diagnose.Pod{{Name: "old", IP: "10.9.0.1", FirstSeen: synthetic.Ago(2 * time.Hour), LastSeen: synthetic.Ago(time.Hour)}}, ""},
 	} {
-		l := &loss{m: c.m, by: evidencetest.Ago(time.Minute), after: evidencetest.Ago(2 * time.Minute), s: &groupStory{f: &Membership{Facts: &facts.Facts{Evidence: &diagnose.Evidence{PodList: c.pods}}}}}
+		l := &loss{m: c.m, by: synthetic.Ago(time.Minute), after: synthetic.Ago(2 * time.Minute), s: &groupStory{f: &Membership{Facts: &facts.Facts{Evidence: &diagnose.Evidence{PodList: c.pods}}}}}
 		got := ""
 		if i, byName := l.pickPod(); i >= 0 {
 			if got = c.pods[i].Name; byName {

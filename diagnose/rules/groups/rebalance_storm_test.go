@@ -6,16 +6,16 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 )
 
 // stormOf is a group with the given memberships, one a minute, each written as
 // "a=0,1 b=2": the partitions of topic t; "a=u0" is one of topic u.
 func stormOf(assignor string, memberships ...string) *groupStory {
-	e := diagnose.Evidence{At: evidencetest.T0, WindowSeconds: 900, GroupsReading: evidencetest.Ok("kafka")}
-	g := diagnose.Group{ID: "orders", Reading: evidencetest.Ok("kafka"), History: diagnose.GroupHistory{Reading: evidencetest.Ok("kafka"), Baseline: true}}
+	e := diagnose.Evidence{At: synthetic.T0, WindowSeconds: 900, GroupsReading: synthetic.Ok("kafka")}
+	g := diagnose.Group{ID: "orders", Reading: synthetic.Ok("kafka"), History: diagnose.GroupHistory{Reading: synthetic.Ok("kafka"), Baseline: true}}
 	for i, m := range memberships {
-		r := diagnose.GroupRecord{At: evidencetest.Ago(time.Duration(len(memberships)-i) * time.Minute), Generation: int32(i + 5), Assignor: assignor}
+		r := diagnose.GroupRecord{At: synthetic.Ago(time.Duration(len(memberships)-i) * time.Minute), Generation: int32(i + 5), Assignor: assignor}
 		for _, f := range strings.Fields(m) {
 			id, held, _ := strings.Cut(f, "=")
 			rm := diagnose.RecordMember{ID: id}

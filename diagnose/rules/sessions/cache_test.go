@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 )
 
 func TestFullShare(t *testing.T) {
@@ -20,10 +20,10 @@ func TestFullShare(t *testing.T) {
 		{600, 29, 707, -1},    // above 50 %: p50 is no longer the small form
 		{29, 0, 707, -1},
 	} {
-		e := diagnose.Evidence{At: evidencetest.AtSecond(0)}
+		e := diagnose.Evidence{At: synthetic.AtSecond(0)}
 		f := &facts.Facts{Evidence: &e, Limits: diagnose.DefaultLimits()}
 		b := facts.NewBroker(f, &diagnose.Broker{Signals: map[diagnose.Signal]diagnose.Metric{
-			diagnose.SignalFetchBytesMean: evidencetest.OkMetric(evidencetest.Series("", 0, tt.mean)), diagnose.SignalFetchBytesP50: evidencetest.OkMetric(evidencetest.Series("", 0, tt.p50)), diagnose.SignalFetchBytesP99: evidencetest.OkMetric(evidencetest.Series("", 0, tt.p99)),
+			diagnose.SignalFetchBytesMean: synthetic.OkMetric(synthetic.Series("", 0, tt.mean)), diagnose.SignalFetchBytesP50: synthetic.OkMetric(synthetic.Series("", 0, tt.p50)), diagnose.SignalFetchBytesP99: synthetic.OkMetric(synthetic.Series("", 0, tt.p99)),
 		}})
 		if got := fullShare(b); math.Abs(got-tt.want) > 0.001 {
 			t.Errorf("%v: %v, want %v", tt, got, tt.want)
@@ -33,9 +33,9 @@ func TestFullShare(t *testing.T) {
 
 // Whoever has to make room needs to know whose consumers fill the cache.
 func TestClientsThatFillTheCacheAreNamed(t *testing.T) {
-	e := diagnose.Evidence{At: evidencetest.AtSecond(0)}
+	e := diagnose.Evidence{At: synthetic.AtSecond(0)}
 	b := facts.NewBroker(&facts.Facts{Evidence: &e, Limits: diagnose.DefaultLimits()}, &diagnose.Broker{
-		Signals: map[diagnose.Signal]diagnose.Metric{diagnose.SignalSessions: evidencetest.OkMetric(evidencetest.Series("", 0, 60))},
+		Signals: map[diagnose.Signal]diagnose.Metric{diagnose.SignalSessions: synthetic.OkMetric(synthetic.Series("", 0, 60))},
 		Demand: diagnose.Demand{Consumers: 59, ByClient: []diagnose.NamedDemand{
 			{Name: "notifier-*", Members: 40}, {Name: "billing", Members: 12}, {Name: "orders", Members: 4}, {Name: "rare", Members: 3},
 		}},

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 )
 
 // scraped is broker 3 with so many slots at second `at`, of which these signals were
@@ -19,9 +19,9 @@ func scraped(at, slots int, signals map[diagnose.Signal]diagnose.Metric) *facts.
 	for s := 0; s <= at; s += 10 {
 		any = append(any, float64(s), 100+float64(s))
 	}
-	signals[diagnose.SignalErrorsAny] = evidencetest.OkMetric(evidencetest.Series("", any...))
+	signals[diagnose.SignalErrorsAny] = synthetic.OkMetric(synthetic.Series("", any...))
 	e := diagnose.Evidence{
-		At: evidencetest.AtSecond(at), WindowSeconds: 600, Metrics: diagnose.MetricsSource{Reading: diagnose.Reading{Status: diagnose.StatusOK}, ScrapeSeconds: 10},
+		At: synthetic.AtSecond(at), WindowSeconds: 600, Metrics: diagnose.MetricsSource{Reading: diagnose.Reading{Status: diagnose.StatusOK}, ScrapeSeconds: 10},
 		Cluster: diagnose.Cluster{ShardedCache: &sharded}, Brokers: []diagnose.Broker{b},
 	}
 	return facts.New(&e, diagnose.DefaultLimits()).Brokers[0]
@@ -33,7 +33,7 @@ func every(from int, values ...float64) diagnose.Metric {
 	for i, v := range values {
 		pairs = append(pairs, float64(from+10*i), v)
 	}
-	return evidencetest.OkMetric(evidencetest.Series("", pairs...))
+	return synthetic.OkMetric(synthetic.Series("", pairs...))
 }
 
 // Consumers cannot evict more sessions within 120 s than were there before.
@@ -56,16 +56,16 @@ func TestOverrun(t *testing.T) {
 		{"four in a process of 100 s", every(20, 0, 0, 4), every(20, 64, 64, 64), -60, 4, 0, true},
 		{"four in a process of 130 s", every(20, 0, 0, 4), every(20, 64, 64, 64), -90, 0, 0, false},
 		{"one in a young process: a reading may be off by one", every(20, 0, 0, 1), every(20, 64, 64, 64), -60, 0, 0, false},
-		{"after a gap of 120 s nothing is dated", evidencetest.OkMetric(evidencetest.Series("", 0, 0, 120, 500)), every(0, 64), -5000, 0, 0, false},
+		{"after a gap of 120 s nothing is dated", synthetic.OkMetric(synthetic.Series("", 0, 0, 120, 500)), every(0, 64), -5000, 0, 0, false},
 		{"sessions not visible: the slots bound them", every(0, 0, 68), diagnose.Metric{}, -5000, 68, 64, true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			signals := map[diagnose.Signal]diagnose.Metric{diagnose.SignalEvictions: tt.evictions, diagnose.SignalSessions: tt.sessions}
-			start := float64(evidencetest.AtSecond(0).Unix()) + tt.start
+			start := float64(synthetic.AtSecond(0).Unix()) + tt.start
 			signals[diagnose.SignalProcessStart] = every(0, start, start, start)
 			last := tt.evictions.Series[0].Samples
-			b := scraped(int(last[len(last)-1].T.Sub(evidencetest.AtSecond(0)).Seconds()), 64, signals)
+			b := scraped(int(last[len(last)-1].T.Sub(synthetic.AtSecond(0)).Seconds()), 64, signals)
 			x, ok := overrunOf(b)
 			if ok != tt.ok || x.n != tt.n || x.most != tt.most {
 				t.Errorf("%v of %v (%v), want %v of %v (%v)", x.n, x.most, ok, tt.n, tt.most, tt.ok)
@@ -187,7 +187,7 @@ func TestStartedTogether(t *testing.T) {
 		after time.Duration
 		want  int
 	}{{9 * time.Second, 0}, {10 * time.Second, 1}} {
-		e := evidencetest.World(evidencetest.Burstless(2, evidencetest.Ago(3*time.Minute-tt.after)), evidencetest.Burstless(3, evidencetest.Ago(3*time.Minute))).Evidence()
+		e := synthetic.World(synthetic.Burstless(2, synthetic.Ago(3*time.Minute-tt.after)), synthetic.Burstless(3, synthetic.Ago(3*time.Minute))).Evidence()
 		if got := returns(facts.New(&e, diagnose.DefaultLimits()).Brokers[1]); len(got) != tt.want {
 			t.Errorf("started %v later: %d returns, want %d", tt.after, len(got), tt.want)
 		}

@@ -2,12 +2,8 @@ package evidencetest
 
 import (
 	"bytes"
-	"compress/gzip"
 	"encoding/json"
-	"errors"
 	"flag"
-	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/casefile"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -23,6 +20,7 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 type CorpusCase struct {
 	Notes      string                `json:"notes"`
 	Provenance string                `json:"provenance"`
+	Generated  string                `json:"generated"`
 	Truth      string                `json:"truth"`
 	Primary    diagnose.Class        `json:"primary"`
 	Confidence []diagnose.Confidence `json:"confidence"`
@@ -120,20 +118,9 @@ func WithEvidence(t testing.TB, c CorpusCase) CorpusCase {
 
 func ReadEvidence(t testing.TB, dir string) []byte {
 	t.Helper()
-	plain, err := os.ReadFile(filepath.Join(dir, "evidence.json"))
-	if err == nil {
-		return plain
-	}
-	if !errors.Is(err, fs.ErrNotExist) {
-		t.Fatal(err)
-	}
-	z, err := gzip.NewReader(bytes.NewReader(ReadFile(t, filepath.Join(dir, "evidence.json.gz"))))
+	raw, err := casefile.ReadEvidence(os.DirFS(dir), ".")
 	if err != nil {
-		t.Fatal(err)
-	}
-	raw, err := io.ReadAll(z)
-	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("%s: %v", dir, err)
 	}
 	return raw
 }
@@ -192,40 +179,6 @@ func EncodeDiagnosis(t testing.TB, d diagnose.Diagnosis) []byte {
 	return append(b, '\n')
 }
 
-// maxPlain is the size from which evidence is kept compressed; what the cache
-// model played always is.
-const maxPlain = 16 << 10
-
-// writeEvidence writes evidence.json, or evidence.json.gz for a large one. A
-// file that already decodes to the same bytes is left alone, since compression
-// may differ between Go releases.
-func writeEvidence(t testing.TB, dir string, ev []byte) {
-	t.Helper()
-	plain, packed := filepath.Join(dir, "evidence.json"), filepath.Join(dir, "evidence.json.gz")
-	if len(ev) <= maxPlain && !strings.Contains(filepath.ToSlash(dir), "/"+ModelPrefix) {
-		os.Remove(packed)
-		if err := os.WriteFile(plain, ev, 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	os.Remove(plain)
-	if _, err := os.Stat(packed); err == nil && bytes.Equal(ReadEvidence(t, dir), ev) {
-		return
-	}
-	var b bytes.Buffer
-	z := gzip.NewWriter(&b)
-	if _, err := z.Write(ev); err != nil {
-		t.Fatal(err)
-	}
-	if err := z.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(packed, b.Bytes(), 0o644); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // Path leads to a file below diagnose/testdata, whichever package's test asks.
 func Path(elem ...string) string {
 	root, err := os.Getwd()
@@ -236,4 +189,13 @@ func Path(elem ...string) string {
 		root = filepath.Dir(root)
 	}
 	return filepath.Join(append([]string{root, "diagnose", "testdata"}, elem...)...)
+}
+
+func CaseNamed(t *testing.T, name string) diagnose.Evidence {
+	t.Helper()
+	c := LoadMeta(t, Path("corpus", filepath.FromSlash(name)))
+	if c.Set == "held-out" {
+		t.Fatalf("%s is held out", name)
+	}
+	return WithEvidence(t, c).Ev
 }

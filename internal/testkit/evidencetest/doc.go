@@ -1,3 +1,2 @@
-// Package evidencetest makes evidence for tests: worlds of brokers with counters, tales of
-// consumer groups, cases that have to come out as a class, and the recorded corpus.
+// Package evidencetest loads the corpus for tests, changes evidence, and compares golden files.
 package evidencetest

@@ -1,0 +1,34 @@
+// Package synthetic generates the evidence of the corpus' synthetic cases: brokers with counters,
+// histories of consumer groups, and runs of the fetch session cache's model. Only their
+// case.json is stored. Tests build their own evidence from the same parts.
+package synthetic
+
+import (
+	"fmt"
+	"sync"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+var generators = sync.OnceValue(func() map[string]func() diagnose.Evidence {
+	out := map[string]func() diagnose.Evidence{}
+	for _, c := range SyntheticCases() {
+		out[c.Class+"/"+c.Name] = func() diagnose.Evidence { return c.Ev }
+	}
+	for _, c := range ModelCases() {
+		out[c.Name()] = sync.OnceValue(func() diagnose.Evidence {
+			e, _ := c.Play()
+			return e
+		})
+	}
+	return out
+})
+
+// Generate returns the encoded evidence of the case CLASS/NAME, the same on every call.
+func Generate(name string) ([]byte, error) {
+	generate, ok := generators()[name]
+	if !ok {
+		return nil, fmt.Errorf("this version has no synthetic case %.100q; use the program built from the corpus' source tree", name)
+	}
+	return diagnose.Encode(generate())
+}
