@@ -89,13 +89,3 @@ func (p *Prometheus) Pods(ctx context.Context, at time.Time, rng time.Duration, 
 func (p *Prometheus) Alert(ctx context.Context, at time.Time, rng time.Duration, t diagnose.Trigger) diagnose.Alert {
 	return p.client.Alert(ctx, at, rng, t)
 }
-
-// AlertRules lists Prometheus' alert rules about Kafka, with the labels that their alerts would have.
-func (r *Runner) AlertRules(ctx context.Context) ([]diagnose.AlertRule, diagnose.Reading) {
-	if r.cfg.Prometheus == nil {
-		return nil, skipped("no Prometheus is configured")
-	}
-	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
-	defer cancel()
-	return r.cfg.Prometheus.client.AlertRules(ctx, r.cfg.Now())
-}

@@ -197,24 +197,13 @@ func (b *Broker) Cite(s diagnose.Signal, value string) diagnose.Citation {
 	return Cite(b.Path(string(s)), value, b.Signals[s].Reading)
 }
 
-// lazy are the signals whose series are born at the first event: absent beside
-// a sibling means zero.
-func lazy(s diagnose.Signal) bool {
-	switch s {
-	case diagnose.SignalEvictions, diagnose.SignalConnectionsMade, diagnose.SignalFailedLogins, diagnose.SignalFetchBytesMean, diagnose.SignalFetchBytesP50, diagnose.SignalFetchBytesP99, diagnose.SignalErrorsAny:
-		return false
-	default:
-		return true
-	}
-}
-
 // Counter follows a counter signal of the broker.
 func (b *Broker) Counter(s diagnose.Signal) Counter {
 	if c, ok := b.counters[s]; ok {
 		return c
 	}
 	m, asked := b.Signals[s]
-	c := newCounter(m, b.Scrapes, asked && lazy(s) && b.errorsVisible())
+	c := newCounter(m, b.Scrapes, asked && s.MBean().Lazy() && b.errorsVisible())
 	b.counters[s] = c
 	return c
 }
@@ -329,7 +318,7 @@ func (b *Broker) metricsReading() diagnose.Reading {
 	}
 	for _, s := range []diagnose.Signal{diagnose.SignalErrorsAny, diagnose.SignalErrors70, diagnose.SignalEvictions, diagnose.SignalSessions, diagnose.SignalProcessStart} {
 		m := b.Signals[s]
-		if !m.Usable() || len(m.Series) == 0 && (!lazy(s) || !b.errorsVisible()) {
+		if !m.Usable() || len(m.Series) == 0 && (!s.MBean().Lazy() || !b.errorsVisible()) {
 			r := m.Reading
 			if r.Known() == diagnose.StatusOK || r.Known() == diagnose.StatusEmpty {
 				r.Status = diagnose.StatusNotExported

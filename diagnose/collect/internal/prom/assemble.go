@@ -273,15 +273,15 @@ func witness(fs []found) []found {
 func (r raw) absent(ts []*target, s diagnose.Signal) (diagnose.Status, string) {
 	kind := diagnose.Signal("")
 	switch {
-	case s != diagnose.SignalErrorsAny && strings.HasPrefix(string(s), "errors."):
+	case s.MBean().Error != "":
 		kind = diagnose.SignalErrorsAny
-	case strings.HasPrefix(string(s), "requests."):
+	case s.MBean().Lazy():
 		kind = auxRequests
 	}
 	has := func(want diagnose.Signal) func(*target) bool {
 		return func(t *target) bool {
 			for sig := range t.found {
-				if sig == want || want == auxRequests && strings.HasPrefix(string(sig), "requests.") {
+				if sig == want || want == auxRequests && sig.MBean().Name == requestsPerSec {
 					return true
 				}
 			}

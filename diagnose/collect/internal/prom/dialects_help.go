@@ -1,6 +1,7 @@
 package prom
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -51,41 +52,9 @@ func parseHelp(text string) (mbean, bool) {
 	return mbean{domain: m[1], name: m[2], kind: m[3], attribute: m[4]}, true
 }
 
-// gaugeBeans are the beans with one value a broker.
-func gaugeBeans() map[diagnose.Signal]mbean {
-	cache := func(name, attribute string) mbean { return mbean{"kafka.server", name, "FetchSessionCache", attribute} }
-	replicas := func(name string) mbean { return mbean{"kafka.server", name, "ReplicaManager", "Value"} }
-	return map[diagnose.Signal]mbean{
-		diagnose.SignalLeaders:          replicas("LeaderCount"),
-		diagnose.SignalUnderReplicated:  replicas("UnderReplicatedPartitions"),
-		auxPartitions:                   replicas("PartitionCount"),
-		diagnose.SignalBrokerState:      {"kafka.server", "BrokerState", "KafkaServer", "Value"},
-		auxController:                   {"kafka.controller", "ActiveControllerCount", "KafkaController", "Value"},
-		diagnose.SignalSessions:         cache("NumIncrementalFetchSessions", "Value"),
-		diagnose.SignalCachedPartitions: cache("NumIncrementalFetchPartitionsCached", "Value"),
-		diagnose.SignalEvictions:        cache("IncrementalFetchSessionEvictionsPerSec", "Count"),
-		diagnose.SignalProcessStart:     {"java.lang", "null", "Runtime", "StartTime"},
-	}
-}
-
-func requestBean(name, attribute string) mbean {
-	return mbean{"kafka.network", name, "RequestMetrics", attribute}
-}
-
-// percentile is a signal that is one percentile of a request's bean.
-type percentile struct {
-	signal        diagnose.Signal
-	bean, request string
-	attribute     string
-	quantiles     []string
-}
-
-func percentiles() []percentile {
-	return []percentile{
-		{diagnose.SignalFetchBytesP50, "RequestBytes", "FetchConsumer", "50thPercentile", []string{"0.5", "0.50"}},
-		{diagnose.SignalFetchBytesP99, "RequestBytes", "FetchConsumer", "99thPercentile", []string{"0.99"}},
-		{diagnose.SignalHeartbeatP99, "TotalTimeMs", "Heartbeat", "99thPercentile", []string{"0.99"}},
-	}
+// inHelp is an MBean as a HELP text names it.
+func inHelp(b diagnose.MBean) mbean {
+	return mbean{b.Domain, cmp.Or(b.Name, "null"), b.Type, b.Attribute}
 }
 
 // helped builds a dialect for an unknown exporter configuration: which series
@@ -101,7 +70,7 @@ func (p *Client) helped(ctx context.Context, at time.Time) (dialect, bool, diagn
 	if !h.broker() {
 		return dialect{}, false, reading
 	}
-	d := h.dialect(p.requestLabels(ctx, h.of(requestBean("ErrorsPerSec", "Count")), at))
+	d := h.dialect(p.requestLabels(ctx, h.of(inHelp(diagnose.SignalErrorsAny.MBean())), at))
 	if len(meta) >= maxMetadata {
 		d.note = fmt.Sprintf("Only %d HELP texts were read; a series may be among the others", maxMetadata)
 	}
@@ -110,8 +79,8 @@ func (p *Client) helped(ctx context.Context, at time.Time) (dialect, bool, diagn
 
 // broker reports whether one of the series that every broker has is named.
 func (h helpIndex) broker() bool {
-	beans := gaugeBeans()
-	return slices.ContainsFunc(brokerGauges(), func(s diagnose.Signal) bool { return len(h.of(beans[s])) > 0 })
+	beans := signalBeans()
+	return slices.ContainsFunc(brokerGauges(), func(s diagnose.Signal) bool { return len(h.of(inHelp(beans[s]))) > 0 })
 }
 
 // metadata reads the HELP texts of all metrics.
@@ -184,7 +153,7 @@ type labelled struct {
 // requestLabels looks at a few error counters: the label whose value is NONE is
 // the error, the one whose value is an API's name is the request.
 func (p *Client) requestLabels(ctx context.Context, errors []string, at time.Time) labelled {
-	out := labelled{request: "request", err: "error"}
+	out := plainLabels
 	var parts []string
 	for _, text := range errors {
 		if sel, err := parseSelector(text); err == nil {
@@ -229,45 +198,19 @@ func apiName(s string) bool {
 	return false
 }
 
-// with adds a matcher to a series that may have one already.
-func with(series, matchers string) string {
-	if head, ok := strings.CutSuffix(series, "}"); ok {
-		return head + "," + matchers + "}"
-	}
-	return series + "{" + matchers + "}"
-}
-
-func each(series []string, matchers string) []string {
-	var out []string
-	for _, s := range series {
-		out = append(out, with(s, matchers))
-	}
-	return out
-}
-
 // dialect maps the signals whose beans are named.
 func (h helpIndex) dialect(l labelled) dialect {
 	d := dialect{
 		name: helpName, title: "series found by the MBean names in their HELP texts (no known exporter configuration)",
-		signals: map[diagnose.Signal][]string{}, hints: map[diagnose.Signal]string{}, scale: map[string]float64{},
+		hints: map[string]string{}, scale: map[string]float64{},
 		beanLabels: []string{l.request, l.err},
 	}
-	put := func(s diagnose.Signal, b mbean, selectors []string) {
-		if len(selectors) > 0 {
-			d.signals[s] = selectors
-		}
-		d.hints[s] = "No HELP text names " + b.String() + ": add a rule for it to the exporter, or give the selector under prometheus.overrides."
-	}
-	for s, b := range gaugeBeans() {
-		put(s, b, h.of(b))
+	d.mapSignals(func(b diagnose.MBean) []string { return l.matchKeys(b, h.findSeries(b)...) })
+	for s, b := range signalBeans() {
+		d.hints[string(s)] = "No HELP text names " + inHelp(b).String() + ": add a rule for it to the exporter, or give the selector under prometheus.overrides."
 	}
 	h.start(&d, l)
-	h.requests(&d, l, put)
-	sockets := mbean{"kafka.server", "null", "socket-server-metrics", "connection-creation-total"}
-	put(diagnose.SignalConnectionsMade, sockets, each(h.of(sockets), `listener=~".+"`))
-	sockets.attribute = "failed-authentication-total"
-	put(diagnose.SignalFailedLogins, sockets, each(h.of(sockets), `listener=~".+"`))
-	sockets.attribute = "connections"
+	sockets := mbean{"kafka.server", "null", socketMetrics, "connections"}
 	if names := h.of(sockets); len(names) > 0 {
 		d.census = with(names[0], `listener=~".+"`)
 	}
@@ -287,59 +230,26 @@ func (h helpIndex) start(d *dialect, l labelled) {
 	}
 }
 
-func (h helpIndex) requests(d *dialect, l labelled, put func(diagnose.Signal, mbean, []string)) {
-	errors, requests := requestBean("ErrorsPerSec", "Count"), requestBean("RequestsPerSec", "Count")
-	request := func(name string) string { return is(l.request, name) }
-	failed := func(r, e string) string { return request(r) + "," + is(l.err, e) }
-	counted := request
-	if l.fused {
-		failed = func(r, e string) string { return request(r + fusedError + e) }
-		counted = func(name string) string { return fmt.Sprintf("%s=~%q", l.request, name+fusedVersion+".*") }
-	}
-	for _, e := range errorSignals() {
-		put(e.signal, errors, each(h.of(errors), failed(e.request, e.error)))
-	}
-	for s, r := range requestSignals() {
-		put(s, requests, each(h.of(requests), counted(r)))
-	}
-	put(diagnose.SignalErrorsAny, errors, h.of(errors))
-	d.witness = l.witness(h.of(errors))
-	mean := requestBean("RequestBytes", "Mean")
-	put(diagnose.SignalFetchBytesMean, mean, each(h.of(mean), request("FetchConsumer")))
-	for _, q := range percentiles() {
-		bean := requestBean(q.bean, q.attribute)
-		put(q.signal, bean, h.percentile(q, request(q.request)))
-	}
-}
-
-// witness is one selector: the series of the first name.
-func (l labelled) witness(series []string) string {
-	if len(series) == 0 {
-		return ""
-	}
-	const first = "ApiVersions|Fetch|BrokerRegistration|ControllerRegistration|Metadata"
-	if l.fused {
-		return with(series[0], fmt.Sprintf("%s=~%q", l.request, "("+first+")"+fusedError+"NONE"))
-	}
-	return with(series[0], fmt.Sprintf("%s=~%q,%s=%q", l.request, first, l.err, "NONE"))
-}
-
-// percentile finds a percentile in a series of its own, or under a label
+// findSeries finds an MBean's series. A percentile has one of its own, or stands under a label
 // quantile beside the others, where the text names any attribute of the bean.
-func (h helpIndex) percentile(q percentile, request string) []string {
-	own := requestBean(q.bean, q.attribute)
-	out := each(h.of(own), request+`,quantile=""`)
+func (h helpIndex) findSeries(b diagnose.MBean) []string {
+	own := inHelp(b)
+	if b.Type == socketMetrics {
+		return each(h.of(own), `listener=~".+"`)
+	}
+	if !strings.HasSuffix(b.Attribute, "Percentile") {
+		return h.of(own)
+	}
+	out := each(h.of(own), `quantile=""`)
 	var shared []string
-	for b, names := range h {
-		if b.domain == own.domain && b.kind == own.kind && b.name == own.name {
+	for other, names := range h {
+		if other.domain == own.domain && other.kind == own.kind && other.name == own.name {
 			shared = append(shared, names...)
 		}
 	}
 	slices.Sort(shared)
-	for _, n := range slices.Compact(shared) {
-		for _, v := range q.quantiles {
-			out = append(out, with(n, request+fmt.Sprintf(",quantile=%q", v)))
-		}
+	for _, name := range slices.Compact(shared) {
+		out = append(out, matchQuantile(b, name)...)
 	}
 	return out[:min(len(out), 2*maxHelped)]
 }

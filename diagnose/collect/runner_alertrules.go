@@ -1,0 +1,17 @@
+package collect
+
+import (
+	"context"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// AlertRules lists Prometheus' alert rules about Kafka, with the labels that their alerts would have.
+func (r *Runner) AlertRules(ctx context.Context) ([]diagnose.AlertRule, diagnose.Reading) {
+	if r.cfg.Prometheus == nil {
+		return nil, skipped("no Prometheus is configured")
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
+	defer cancel()
+	return r.cfg.Prometheus.client.AlertRules(ctx, r.cfg.Now())
+}
