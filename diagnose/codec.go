@@ -232,6 +232,7 @@ func (e Evidence) Sorted() Evidence {
 	e.Groups = mapped(Ordered(e.Groups, func(a, b Group) int { return cmp.Compare(a.ID, b.ID) }), sortedGroup)
 	e.Clients = mapped(Ordered(e.Clients, compareClients), sortedClient)
 	e.Watcher.Losses = Ordered(e.Watcher.Losses, compareLosses)
+	e.Departures.Losses = Ordered(e.Departures.Losses, compareLosses)
 	e.Watcher.StableGroups = Ordered(e.Watcher.StableGroups, func(a, b CoordinatorGroups) int { return cmp.Compare(a.Broker, b.Broker) })
 	e.PodList = mapped(Ordered(e.PodList, comparePods), sortedPod)
 	e.Exported = sortedExported(e.Exported)
@@ -515,7 +516,7 @@ type placed struct {
 func statuses(e Evidence) []placed {
 	out := []placed{
 		{"alert", e.Alert.Status}, {"target_reading", e.TargetReading.Status}, {"cluster", e.Cluster.Status}, {"metrics", e.Metrics.Status}, {"groups_reading", e.GroupsReading.Status},
-		{"exported_groups", e.Exported.Status}, {"watcher", e.Watcher.Status}, {"clients_reading", e.ClientsReading.Status},
+		{"exported_groups", e.Exported.Status}, {"watcher", e.Watcher.Status}, {"departures", e.Departures.Status}, {"clients_reading", e.ClientsReading.Status},
 		{"pods_reading", e.Pods.Status}, {"logs_reading", e.Logs.Status},
 	}
 	for _, b := range e.Brokers {

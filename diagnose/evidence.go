@@ -56,6 +56,9 @@ type Evidence struct {
 	Exported ExportedGroups `json:"exported_groups,omitzero"`
 	// Watcher is what the background watcher saw in the last hour.
 	Watcher Watcher `json:"watcher"`
+	// Departures are the members that any group lost on the coordinators of those Groups whose
+	// membership changed in the window.
+	Departures Departures `json:"departures,omitzero"`
 	// Clients are client-side metrics, sorted by client id.
 	ClientsReading Reading  `json:"clients_reading"`
 	Clients        []Client `json:"clients,omitempty"`
@@ -338,6 +341,8 @@ type GroupHistory struct {
 	OffsetsPartition int32 `json:"offsets_partition"`
 	// From is the timestamp of the oldest record read.
 	From time.Time `json:"from,omitzero"`
+	// CompleteFrom is the moment from which no record is missing, up to AsOf.
+	CompleteFrom time.Time `json:"complete_from,omitzero"`
 	// Baseline says that a membership record from before the window was found,
 	// so that "who left" is visible. Without it a verdict about membership is
 	// never confirmed.
@@ -446,6 +451,16 @@ type Watcher struct {
 	// StableGroups is the number of groups on each coordinator that kept their
 	// members through the window, by broker id.
 	StableGroups []CoordinatorGroups `json:"stable_groups,omitempty"`
+}
+
+// Departures is what the offsets topic says about all groups of some coordinators. It tells
+// whether other groups account for a broker's counters.
+type Departures struct {
+	// Reading is OK only if Losses lacks nobody.
+	Reading
+	// Losses are oldest first, from a minute before the window. By is the record that no longer
+	// lists the member, After the earliest moment at which it can have gone.
+	Losses []Loss `json:"losses,omitempty"`
 }
 
 // CoordinatorGroups counts the groups of one coordinator.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 )
 
 const (
@@ -15,8 +14,8 @@ const (
 	// maxUnread is the number of groups that are told in detail, besides the one
 	// that was asked about.
 	maxUnread = 5
-	// stayBytes bounds what is read of the offsets topic to find a group's last
-	// member.
+	// stayBytes bounds what is read of the offsets topic to find the last member
+	// of a group that was not asked about.
 	stayBytes = 4 << 20
 )
 
@@ -74,7 +73,7 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	var wg together
 	for i := range all[:n] {
 		u := &all[i]
-		wg.Go(func() { u.take(k.lastStay(ctx, c.topo, u.Group, u.Assigns, now)) })
+		wg.Go(func() { u.take(c.history.findLastStay(ctx, u)) })
 		open = append(open, dated[u.Group]...)
 	}
 	wg.Go(func() { k.closeIn(ctx, c.topo, open, now) })
@@ -189,25 +188,21 @@ func lastStayOf(ps []presence) stay {
 	return s
 }
 
-// lastStay reads the group's log backwards until it shows when the last members came.
-func (k *Kafka) lastStay(ctx context.Context, topo *topology, group string, assigns bool, now time.Time) stay {
-	partition, leader, found := offsetsPartition(topo, group)
+// findLastStay reads the group's log backwards until it shows when the last members came.
+func (r *historyReader) findLastStay(ctx context.Context, u *unreadGroup) (s stay) {
+	partition, _, found := offsetsPartition(r.topo, u.Group)
 	if !found {
-		return stay{}
+		return s
 	}
-	d := offsets.NewDecoder(group)
-	d.NameTopics(topo.names)
-	enough := func() bool {
-		h := d.History(group, time.Time{})
-		return assigns && len(h.Commits) > 0 ||
-			!stayIn(h).joined.IsZero()
+	needed := func(c *cursor) bool {
+		s := stayIn(c.d.History(u.Group, time.Time{}))
+		return s.joined.IsZero() && (!u.Assigns || s.commit.IsZero()) && (u.asked || c.fetched < stayBytes)
 	}
-	t := &tail{
-		k: k, topo: topo, partition: partition, leader: leader, d: d, maxBytes: stayBytes,
-		from: now, to: now, needMore: func() bool { return !enough() },
-	}
-	_ = t.read(ctx) // what came before an error counts; the rest stays unknown
-	return stayIn(d.History(group, time.Time{}))
+	// What came before an error counts; the rest stays unknown.
+	r.read(ctx, map[int32][]string{partition: {u.Group}}, r.sp.from, needed, func(c *cursor, _ error) {
+		s = stayIn(c.d.History(u.Group, time.Time{}))
+	})
+	return s
 }
 
 func stayIn(h diagnose.GroupHistory) stay {

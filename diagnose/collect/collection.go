@@ -19,22 +19,24 @@ type collection struct {
 
 	topo *topology
 	// topoRead is how reading the topology went; topo may be an older one.
-	topoRead diagnose.Reading
-	facts    clusterFacts
-	sweep    sweepResult
-	prom     PrometheusResult
-	alert    diagnose.Alert
-	clients  clientsResult
-	exported diagnose.ExportedGroups
-	pods     podsResult
-	watcher  diagnose.Watcher
-	logs     loki.Result
-	scan     scanResult
-	survey   diagnose.Survey
-	groups   []diagnose.Group
-	ends     *logEnds // nil = the groups' partitions were not read
-	basics   basicsResult
-	unread   unreadResult
+	topoRead   diagnose.Reading
+	facts      clusterFacts
+	sweep      sweepResult
+	prom       PrometheusResult
+	alert      diagnose.Alert
+	clients    clientsResult
+	exported   diagnose.ExportedGroups
+	pods       podsResult
+	watcher    diagnose.Watcher
+	logs       loki.Result
+	scan       scanResult
+	survey     diagnose.Survey
+	groups     []diagnose.Group
+	ends       *logEnds // nil = the groups' partitions were not read
+	basics     basicsResult
+	unread     unreadResult
+	history    *historyReader
+	departures diagnose.Departures
 	// exists says whether what was asked about does.
 	exists diagnose.Reading
 	// near are names that the target may have meant.
@@ -66,6 +68,7 @@ func (c *collection) run(outer context.Context) {
 	defer cancel()
 	c.watcher = c.memory()
 	c.readTopology(ctx)
+	c.history = c.newHistoryReader()
 
 	prom := c.beginPrometheus(ctx)
 	alert := c.beginAlert(ctx)
@@ -99,6 +102,7 @@ func (c *collection) run(outer context.Context) {
 	noGroups := func(f failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
 	c.groups = begin(c.r, "chosen groups", noGroups, func() []diagnose.Group { return c.buildGroups(ctx, chosen, histories) }).wait(outer)
 	c.keepWorst()
+	departures := c.beginDepartures(ctx)
 	clients := c.beginClients(ctx)
 	exported := c.beginExported(ctx)
 	locks := c.beginLocks(ctx)
@@ -114,6 +118,7 @@ func (c *collection) run(outer context.Context) {
 	c.prom = prom.wait(outer)
 	c.alert = alert.wait(outer)
 	c.logs = logs.wait(outer)
+	c.departures = departures.wait(outer)
 	c.ended = c.now()
 }
 
@@ -249,7 +254,7 @@ func (c *collection) beginHistories(ctx context.Context, ids []string) section[m
 		return out
 	}
 	return begin(c.r, "offsets topic", fail, func() map[string]groupLog {
-		return c.r.cfg.Kafka.readHistories(ctx, c.topo, ids, c.q.sp, c.now)
+		return c.history.readHistories(ctx, ids)
 	})
 }
 
@@ -270,11 +275,12 @@ func (c *collection) beginScan(ctx context.Context) section[scanResult] {
 	fail := func(f failure) scanResult {
 		return scanResult{reading: f.reading(srcOffsets, c.now()), suspects: seen}
 	}
-	// Half of what is left, since the chosen groups are read in full afterwards.
-	ctx, cancel := halfOf(ctx)
+	var brokers []int32
+	if b := c.q.Target.Broker; b != nil {
+		brokers = append(brokers, *b)
+	}
 	return begin(c.r, "scan", fail, func() scanResult {
-		defer cancel()
-		out := c.r.cfg.Kafka.scanOffsets(ctx, c.topo, c.q.Target.Broker, c.q.sp, c.now)
+		out := c.history.scanOffsets(ctx, c.q.sp.from, brokers...)
 		out.suspects = mergeSuspects(seen, out.suspects)
 		return out
 	})

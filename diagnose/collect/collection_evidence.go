@@ -21,6 +21,7 @@ func (c *collection) evidence() diagnose.Evidence {
 		Survey:         c.survey,
 		Exported:       c.exported,
 		Watcher:        c.watcher,
+		Departures:     c.departures,
 		ClientsReading: c.clients.reading,
 		Clients:        c.clients.clients,
 		Pods:           c.pods.reading,

@@ -163,7 +163,7 @@ func TestScanFindsConsumerProtocolGroups(t *testing.T) {
 		f := newFake(t, 1)
 		now := time.Now()
 		f.offsetsLog(8).play848(recorded848(t), now.Add(-time.Minute))
-		s := f.k.scanOffsets(f.ctx(), f.topology(), nil, span{now.Add(-10 * time.Minute), now}, clock(nil))
+		s := f.scan(span{now.Add(-10 * time.Minute), now})
 		if want := []suspect{{group848, 1, false}}; !s.reading.OK() || !slices.Equal(s.suspects, want) {
 			t.Errorf("suspects %+v (%+v), want %+v", s.suspects, s.reading, want)
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func (f *fakeKafka) topology() *topology {
@@ -25,7 +25,18 @@ func (f *fakeKafka) topology() *topology {
 
 func (f *fakeKafka) history(group string, sp span) diagnose.GroupHistory {
 	f.t.Helper()
-	return f.k.readHistories(f.ctx(), f.topology(), []string{group}, sp, clock(nil))[group].GroupHistory
+	return f.reader(sp, RunnerConfig{}).readHistories(f.ctx(), []string{group})[group].GroupHistory
+}
+
+func (f *fakeKafka) reader(sp span, cfg RunnerConfig) *historyReader {
+	cfg.Kafka = f.k
+	c := NewRunner(cfg, quiet()).newCollection(diagnose.Request{At: sp.to, Window: sp.to.Sub(sp.from)})
+	c.topo = f.topology()
+	return c.newHistoryReader()
+}
+
+func (f *fakeKafka) scan(sp span, brokers ...int32) scanResult {
+	return f.reader(sp, RunnerConfig{}).scanOffsets(f.ctx(), sp.from, brokers...)
 }
 
 func generations(h diagnose.GroupHistory) []int32 {
@@ -127,20 +138,12 @@ func TestTailKeepsTheNewestWithinItsBound(t *testing.T) {
 		log.record("orders", now.Add(-2*time.Hour), 7, "a", "b")
 		log.commits("orders", now.Add(-time.Hour), now.Add(-2*time.Minute), 4000)
 		log.record("orders", now.Add(-time.Minute), 8, "a")
-		d := offsets.NewDecoder("orders")
-		from := now.Add(-10 * time.Minute)
-		tl := &tail{
-			k: f.k, topo: f.topology(), partition: 0, leader: 0, d: d, from: from.Add(-historyMargin), to: now, maxBytes: 1,
-			needMore: func() bool { return !d.Baseline("orders", from) },
-		}
-		if err := tl.read(f.ctx()); err != nil {
-			t.Fatal(err)
-		}
-		h := d.History("orders", from)
+		r := f.reader(span{now.Add(-10 * time.Minute), now}, RunnerConfig{HistoryBytes: 1})
+		h := r.readHistories(f.ctx(), []string{"orders"})["orders"].GroupHistory
 		if got := generations(h); !slices.Equal(got, []int32{8}) {
 			t.Errorf("generations %v, want the newest only", got)
 		}
-		if r := tl.reading("orders", h, nil, now); r.Status != diagnose.StatusPartial || h.Baseline {
+		if r := h.Reading; r.Status != diagnose.StatusPartial || !strings.Contains(r.Error, "read back only to "+say.Clock(h.CompleteFrom)) || r.Hint == "" || h.Baseline {
 			t.Errorf("reading %+v, baseline %v", r, h.Baseline)
 		}
 	})
@@ -183,13 +186,13 @@ func TestScanFindsTheWorstGroups(t *testing.T) {
 		topo := f.topology()
 		sp := span{ago(10 * time.Minute), now}
 
-		all := f.k.scanOffsets(f.ctx(), topo, nil, sp, clock(nil))
+		all := f.scan(sp)
 		want := []suspect{{"worse", 2, false}, {"hurt", 1, false}, {"unclear", 0, true}}
 		if !all.reading.OK() || !slices.Equal(all.suspects, want) {
 			t.Errorf("suspects %+v (%+v), want %+v", all.suspects, all.reading, want)
 		}
 		for _, b := range []int32{0, 1} {
-			one := f.k.scanOffsets(f.ctx(), topo, &b, sp, clock(nil))
+			one := f.scan(sp, b)
 			for _, s := range one.suspects {
 				if _, leader, _ := offsetsPartition(topo, s.group); leader != b {
 					t.Errorf("%s is on broker %d, not %d", s.group, leader, b)
@@ -197,7 +200,7 @@ func TestScanFindsTheWorstGroups(t *testing.T) {
 			}
 		}
 		f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: offsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})
-		if no := f.k.scanOffsets(f.ctx(), topo, nil, sp, clock(nil)); no.reading.Status != diagnose.StatusForbidden || no.reading.Hint == "" {
+		if no := f.scan(sp); no.reading.Status != diagnose.StatusForbidden || no.reading.Hint == "" {
 			t.Errorf("refused: %+v", no.reading)
 		}
 	})

@@ -28,6 +28,11 @@ type RunnerConfig struct {
 	Window time.Duration
 	// Budget is the time for one collection; default 10 s.
 	Budget time.Duration
+	// HistoryBytes bounds what one collection fetches of __consumer_offsets; default 1 GB.
+	HistoryBytes int64
+	// Progress may be nil. It is told the bytes of __consumer_offsets that a collection has
+	// fetched so far, from several goroutines.
+	Progress func(bytes int64)
 	// Groups say which groups are ignored, and how far behind they may be.
 	Groups GroupPolicies
 	// Now is the clock; default time.Now.
@@ -35,9 +40,9 @@ type RunnerConfig struct {
 }
 
 const (
-	defaultWindow = 10 * time.Minute
-	minWindow     = time.Minute
-	defaultBudget = 10 * time.Second
+	minWindow           = time.Minute
+	defaultBudget       = 10 * time.Second
+	defaultHistoryBytes = 1e9
 	// metricsMargin is how far before the window samples are read: counters
 	// need a value from before it, and a restart burst its broker's start.
 	metricsMargin = 10 * time.Minute
@@ -71,6 +76,12 @@ func NewRunner(cfg RunnerConfig, log *slog.Logger) *Runner {
 	}
 	if cfg.Budget <= 0 {
 		cfg.Budget = defaultBudget
+	}
+	if cfg.HistoryBytes <= 0 {
+		cfg.HistoryBytes = defaultHistoryBytes
+	}
+	if cfg.Watcher != nil {
+		cfg.Watcher.follower.keepWindow(cfg.Window)
 	}
 	cfg.Now = clock(cfg.Now)
 	r := &Runner{cfg: cfg, log: log.With("component", "collect")}

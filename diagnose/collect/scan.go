@@ -2,27 +2,23 @@ package collect
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"slices"
 	"sort"
-	"sync"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 const (
 	// maxScanGroups is the number of groups that a scan names.
 	maxScanGroups = 5
-	// scanBytes bounds what is read of one partition in a scan.
-	scanBytes = 4 << 20
-	// scanAtOnce bounds the partitions that are read at the same time: each
-	// takes up to three times fetchBytes of memory.
-	scanAtOnce = 3
+	// maxDepartures bounds the departures in one Evidence, newest kept.
+	maxDepartures = 2000
+	// departuresMargin is how far before the window a departure can still show in a scraped counter.
+	departuresMargin = time.Minute
 )
-
-var errScanCut = fmt.Errorf("the last %d MB of a partition don't cover the window", scanBytes>>20)
 
 // suspect is a group that lost members, or whose membership changed in a way
 // that cannot be told.
@@ -38,41 +34,45 @@ type suspect struct {
 type scanResult struct {
 	reading  diagnose.Reading
 	suspects []suspect
+	losses   []diagnose.Loss
 }
 
-// scanOffsets reads the window of all offsets partitions that a broker leads
-// (nil = any broker) and finds the groups that lost members.
-func (k *Kafka) scanOffsets(ctx context.Context, topo *topology, broker *int32, sp span, now func() time.Time) scanResult {
-	info := topo.topics[offsetsTopic]
+// scanOffsets finds the groups that lost members since a moment, on some coordinators or,
+// if none is named, on all.
+func (r *historyReader) scanOffsets(ctx context.Context, from time.Time, brokers ...int32) scanResult {
+	info := r.topo.topics[offsetsTopic]
 	if info == nil {
-		return scanResult{reading: k.offsetsHidden(ctx, now)}
+		return scanResult{reading: r.k.offsetsHidden(ctx, r.now)}
 	}
-	var mu sync.Mutex
-	var wg together
-	out := scanResult{reading: ok(srcOffsets+", all partitions of the coordinator", now())}
-	failed := map[int32]failure{}
-	looked := false
-	slots := make(chan struct{}, scanAtOnce)
+	partitions := map[int32][]string{}
 	for p, part := range info.parts {
-		if part.leader < 0 || broker != nil && part.leader != *broker {
-			continue
+		if part.leader >= 0 && (len(brokers) == 0 || slices.Contains(brokers, part.leader)) {
+			partitions[int32(p)] = nil
 		}
-		slots <- struct{}{}
-		wg.Go(func() {
-			defer func() { <-slots }()
-			found, read, err := k.scanPartition(ctx, topo, int32(p), part.leader, sp)
-			mu.Lock()
-			defer mu.Unlock()
-			out.suspects = append(out.suspects, found...)
-			if errors.Is(err, errScanCut) {
-				failed[part.leader] = failure{status: diagnose.StatusPartial, text: err.Error()}
-			} else if err != nil {
-				failed[part.leader] = kafkaFailure(err, needOffsets)
-			}
-			looked = looked || read
-		})
 	}
-	wg.Wait()
+	var out scanResult
+	failed := map[int32]failure{}
+	looked, complete := false, from
+	lacksBaseline := func(c *cursor) bool {
+		return slices.ContainsFunc(c.d.Changed(from), func(id string) bool { return !c.d.Baseline(id, from) })
+	}
+	r.read(ctx, partitions, from, lacksBaseline, func(c *cursor, err error) {
+		for _, id := range c.d.Changed(from) {
+			records := c.d.Membership(id, from)
+			losses := findLosses(id, c.leader, records, from)
+			unknown := !c.d.Baseline(id, from) || changedIn(records, span{from, c.missed})
+			if len(losses) > 0 || unknown {
+				out.suspects, out.losses = append(out.suspects, suspect{id, len(losses), unknown}), append(out.losses, losses...)
+			}
+		}
+		if !c.covers(from) {
+			failed[c.leader], complete = c.describeStop(err), latest(complete, c.since)
+		} else if c.d.Stats().Dropped > 0 {
+			failed[c.leader] = failure{status: diagnose.StatusPartial, text: fmt.Sprintf("%s-%d holds more groups than one scan decodes", offsetsTopic, c.partition)}
+		}
+		looked, complete = looked || c.lo < c.hi, latest(complete, c.compacted)
+	})
+	out.reading = ok(srcOffsets+" from "+say.Clock(complete)+", all partitions of the coordinator", r.now())
 	if len(failed) > 0 {
 		out.reading.Status, out.reading.Error = diagnose.StatusPartial, describeFailures(failed)
 		for _, f := range failed {
@@ -100,43 +100,6 @@ func rank(s []suspect) {
 	})
 }
 
-// scanPartition also reports whether any record could be read.
-func (k *Kafka) scanPartition(ctx context.Context, topo *topology, partition, leader int32, sp span) ([]suspect, bool, error) {
-	d := offsets.NewDecoder()
-	d.NameTopics(topo.names)
-	t := &tail{
-		k: k, topo: topo, partition: partition, leader: leader, d: d, maxBytes: scanBytes, from: sp.from, to: sp.to,
-		needMore: func() bool { return len(changedWithoutBaseline(d, sp)) > 0 },
-	}
-	err := t.read(ctx)
-	if err == nil && !t.reached {
-		err = errScanCut
-	}
-	var out []suspect
-	for _, g := range d.Groups() {
-		h := d.History(g, sp.from)
-		if s := (suspect{group: g, lost: lostInRecords(h.Records, sp)}); s.lost > 0 || changedIn(h.Records, sp) {
-			s.unknown = !h.Baseline
-			if s.lost > 0 || s.unknown {
-				out = append(out, s)
-			}
-		}
-	}
-	return out, t.bytes > 0, err
-}
-
-// changedWithoutBaseline lists the groups with a membership record in the
-// window and none before it.
-func changedWithoutBaseline(d *offsets.Decoder, sp span) []string {
-	var out []string
-	for _, g := range d.Groups() {
-		if !d.Baseline(g, sp.from) && changedIn(d.History(g, sp.from).Records, sp) {
-			out = append(out, g)
-		}
-	}
-	return out
-}
-
 func changedIn(records []diagnose.GroupRecord, sp span) bool {
 	for _, r := range records {
 		if r.At.After(sp.from) && !r.At.After(sp.to) {
@@ -146,12 +109,13 @@ func changedIn(records []diagnose.GroupRecord, sp span) bool {
 	return false
 }
 
-// lostInRecords counts members of one record that are not in the next, for
-// records within the window. A static member under a new id was restarted.
-func lostInRecords(records []diagnose.GroupRecord, sp span) int {
-	n := 0
+// findLosses lists members of one record that are not in the next, for
+// records after a moment. A static member under a new id was restarted.
+func findLosses(group string, coordinator int32, records []diagnose.GroupRecord, from time.Time) []diagnose.Loss {
+	var out []diagnose.Loss
 	for i := 1; i < len(records); i++ {
-		if !records[i].At.After(sp.from) || records[i].At.After(sp.to) {
+		by := records[i].At
+		if !by.After(from) {
 			continue
 		}
 		ids := map[string]bool{}
@@ -163,9 +127,13 @@ func lostInRecords(records []diagnose.GroupRecord, sp span) int {
 		}
 		for _, m := range records[i-1].Members {
 			if !ids[m.ID] && (m.InstanceID == "" || !ids["instance\x00"+m.InstanceID]) {
-				n++
+				after := by
+				if records[i].Protocol == "" { // a classic group writes its record when the rebalance ends
+					after = latest(records[i-1].At, by.Add(-time.Duration(m.RebalanceTimeoutMS)*time.Millisecond))
+				}
+				out = append(out, diagnose.Loss{Group: group, Coordinator: coordinator, MemberID: m.ID, ClientID: m.ClientID, Host: m.Host, After: after, By: by})
 			}
 		}
 	}
-	return n
+	return out
 }

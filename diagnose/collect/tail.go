@@ -1,9 +1,11 @@
 package collect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -20,8 +22,6 @@ const (
 	// firstGuess is the assumed size of a record until one was read: commits
 	// take 93 B when packed and 140 B when not (measured).
 	firstGuess = 120
-	// tailBytes bounds what is read of one partition for a group.
-	tailBytes = 16 << 20
 	// historyMargin is how far before the window commits matter: an eviction by
 	// max.poll.interval.ms (5 min by default) is dated by the last commit before
 	// it.
@@ -31,94 +31,261 @@ const (
 	pastAfter = 30 * time.Second
 )
 
-// tail reads one partition of the offsets topic backwards, newest piece first,
-// so that a bound costs the past and not the present.
+// tail is the decoded end of one partition of the offsets topic. It grows at both ends and
+// never has a hole, so no record is fetched twice.
 type tail struct {
-	k         *Kafka
-	topo      *topology
-	partition int32
-	leader    int32
-	d         *offsets.Decoder
-	// from is where the tail must reach back to, to is its end.
-	from, to time.Time
-	// needMore says whether history from before from is wanted still.
-	needMore func() bool
-	maxBytes int
-
-	bytes     int
-	useful    int     // records of the tail that were read
-	perOffset float64 // bytes
-	reached   bool    // from was reached
-	atStart   bool    // the log's start was reached
-	exhausted bool    // maxBytes was reached
+	// lock is held by sending to it, so that a question can give up waiting.
+	lock chan struct{}
+	tailState
 }
 
-// read fills the decoder. An error comes with what was read before it.
-func (t *tail) read(ctx context.Context) error {
-	end, start, err := t.bounds(ctx)
-	if err != nil {
-		return err
+type tailState struct {
+	d       *offsets.Decoder // nil = nothing was read
+	topicID [16]byte
+	// The offsets in [lo, hi) were read. They hold what was written from since until syncedAt.
+	lo, hi          int64
+	since, syncedAt time.Time
+	atStart         bool // lo is the start of the log
+	// perOffset and perNewOffset are the bytes per offset around lo and around hi.
+	perOffset, perNewOffset float64
+	// Compaction had removed records up to compacted, and up to missed between two reads.
+	// Commits before forgotten were dropped here.
+	compacted, missed, forgotten time.Time
+	transactions                 transactions
+}
+
+func newTail() *tail { return &tail{lock: make(chan struct{}, 1)} }
+
+func (t *tail) acquire(ctx context.Context) error {
+	if t.tryAcquire() { // what is in memory needs no time
+		return nil
 	}
-	t.perOffset = firstGuess
-	for hi := end; ; {
-		t.reached = hi <= start
-		if t.reached && !t.needMore() {
+	select {
+	case t.lock <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func (t *tail) tryAcquire() bool {
+	select {
+	case t.lock <- struct{}{}:
+		return true
+	default:
+		return false
+	}
+}
+
+func (t *tail) release() { <-t.lock }
+
+// cursor is a tail that one reader holds.
+type cursor struct {
+	*tail
+	r                 *historyReader
+	partition, leader int32
+	// only are the groups to decode; nil = all.
+	only    []string
+	fetched int
+}
+
+// reset starts anew at the end of the log.
+func (c *cursor) reset(end int64) {
+	d := offsets.NewDecoder(c.only...)
+	d.FollowCommits()
+	if c.r.commitsOf != nil && c.only == nil {
+		d.KeepCommitsOf(c.r.commitsOf...)
+	}
+	c.tailState = tailState{d: d, topicID: c.r.topicID(), lo: end, hi: end, since: c.r.sp.to, syncedAt: c.r.sp.to, perOffset: firstGuess}
+}
+
+// continuesTo says whether the log is still the one that was read: not truncated, not created anew.
+func (c *cursor) continuesTo(end int64) bool {
+	return c.d != nil && c.hi <= end && c.topicID == c.r.topicID()
+}
+
+// sync brings the tail up to the end of the window.
+func (c *cursor) sync(ctx context.Context) (err error) {
+	end := int64(-1)
+	if c.r.past {
+		if end, err = c.offsetAt(ctx, c.r.sp.to.UnixMilli()); err != nil {
+			return err
+		}
+	}
+	if end < 0 { // nothing is as young as that
+		if end, err = c.offsetAt(ctx, readkafka.AtEnd); err != nil {
+			return err
+		}
+	}
+	if c.continuesTo(end) {
+		// The other half is for reading backwards, should the backlog be too long.
+		half, cancel := halfOf(ctx)
+		defer cancel()
+		if c.backlog(end) <= c.r.bytesLeft() {
+			if err = c.catchUp(half, end); err == nil || half.Err() == nil || ctx.Err() != nil {
+				return err
+			}
+		}
+	}
+	c.reset(end)
+	return nil
+}
+
+// backlog estimates the bytes between the tail and an offset.
+func (t *tail) backlog(end int64) int64 {
+	return int64(float64(end-t.hi) * cmp.Or(t.perNewOffset, firstGuess))
+}
+
+func (c *cursor) catchUp(ctx context.Context, end int64) error {
+	for c.hi < end {
+		f, err := c.fetch(ctx, c.hi, fetchBytes)
+		if errors.Is(err, kerr.OffsetOutOfRange) {
+			c.reset(end)
 			return nil
 		}
-		if t.bytes >= t.maxBytes {
-			t.exhausted = true
-			return nil
-		}
-		lo := max(0, hi-max(1, int64(fetchBytes/t.perOffset)))
-		if !t.reached {
-			lo = max(lo, start)
-		}
-		bytes, useful := t.bytes, t.useful
-		logStart, err := t.piece(ctx, lo, hi)
 		if err != nil {
 			return err
 		}
-		if lo <= logStart {
-			t.reached, t.atStart = true, true
+		if f.Next <= c.hi {
+			break
+		}
+		p, err := c.decode([]readkafka.Fetched{f}, c.hi, f.Next, c.r.sp.to)
+		if err != nil {
+			return err
+		}
+		c.transactions = joinTransactions(c.d, c.transactions, p.transactions)
+		c.perNewOffset = float64(f.Bytes) / float64(f.Next-c.hi)
+		c.hi, c.missed = f.Next, latest(c.missed, p.compacted)
+	}
+	c.syncedAt = latest(c.syncedAt, c.r.sp.to)
+	return nil
+}
+
+func (c *cursor) covers(from time.Time) bool { return c.atStart || !c.since.After(from) }
+
+// readBackTo reads the newest piece first, so that a limit costs the past and not the present.
+func (c *cursor) readBackTo(ctx context.Context, from time.Time) error {
+	if c.covers(from) {
+		return nil
+	}
+	start, err := c.offsetAt(ctx, from.UnixMilli())
+	for err == nil && start >= 0 && c.lo > start && !c.atStart {
+		err = c.readPiece(ctx, start)
+	}
+	if err == nil {
+		c.since = earliest(c.since, from)
+	}
+	return err
+}
+
+// readBackWhile reads older pieces while they are needed.
+func (c *cursor) readBackWhile(ctx context.Context, needed func() bool) error {
+	for !c.atStart && needed() {
+		if err := c.readPiece(ctx, 0); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readPiece adds the piece before lo, whole or not at all. It begins at floor or later.
+func (c *cursor) readPiece(ctx context.Context, floor int64) error {
+	const least, most = 16 << 10, 4 * fetchBytes
+	// A little less than a fetch, as the size of a record is an estimate.
+	size := 0.9 * float64(min(fetchBytes, max(least, c.r.bytesLeft())))
+	lo := max(floor, c.lo-max(1, int64(min(float64(c.lo), size/c.perOffset))))
+	var piece []readkafka.Fetched
+	var logStart int64
+	pos, bytes := lo, 0
+	for pos < c.lo {
+		if bytes >= most { // denser than expected: the next call takes a smaller step
 			return nil
 		}
-		if t.useful > useful {
-			t.perOffset = max(1, float64(t.bytes-bytes)/float64(hi-lo))
-		} else {
-			// Compaction left nothing in this piece: take a larger step.
-			t.perOffset = max(1, t.perOffset/4)
+		if len(piece) == 0 && c.r.bytesLeft() <= 0 {
+			return errByteLimit
 		}
-		hi = lo
+		f, err := c.fetch(ctx, pos, int32(min(fetchBytes, least+1.02*c.perOffset*float64(c.lo-pos))))
+		if logStart = f.Start; errors.Is(err, kerr.OffsetOutOfRange) && pos < f.Start {
+			lo, pos = f.Start, f.Start
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		if f.Next <= pos {
+			break
+		}
+		piece, pos, bytes = append(piece, f), f.Next, bytes+f.Bytes
+		// Where compaction left little, the steps grow.
+		c.perOffset = max(c.perOffset/4, float64(bytes)/float64(pos-lo))
 	}
+	p, err := c.decode(piece, lo, c.lo, c.since)
+	if err != nil {
+		return err
+	}
+	if bytes == 0 {
+		c.perOffset /= 4
+	}
+	c.transactions = joinTransactions(c.d, p.transactions, c.transactions)
+	c.lo, c.since, c.atStart = lo, earliest(c.since, p.oldest), lo <= logStart
+	return nil
 }
 
-// bounds finds the end of the tail and the first offset at or after from.
-func (t *tail) bounds(ctx context.Context) (end, start int64, err error) {
-	end = -1
-	if t.topo.at.Sub(t.to) > pastAfter {
-		if end, err = t.offsetAt(ctx, t.to.UnixMilli()); err != nil {
-			return 0, 0, err
-		}
-	}
-	if end < 0 { // nothing is as young as that: the end of the log
-		if end, err = t.offsetAt(ctx, readkafka.AtEnd); err != nil {
-			return 0, 0, err
-		}
-	}
-	if !t.from.Before(t.to) { // nothing but the last records
-		return end, end, nil
-	}
-	if start, err = t.offsetAt(ctx, t.from.UnixMilli()); err != nil {
-		return 0, 0, err
-	}
-	if start < 0 || start > end {
-		start = end
-	}
-	return end, start, nil
+// decodedPiece is what a piece shows besides its groups.
+type decodedPiece struct {
+	oldest, compacted time.Time
+	transactions      transactions
 }
 
-func (t *tail) offsetAt(ctx context.Context, at int64) (int64, error) {
-	resp, err := t.k.c.ListOffsets(ctx, t.leader, map[string][]int32{offsetsTopic: {t.partition}}, at)
+// decode adds the offsets [lo, hi), which end at the moment until.
+func (c *cursor) decode(piece []readkafka.Fetched, lo, hi int64, until time.Time) (decodedPiece, error) {
+	p := decodedPiece{oldest: until, transactions: transactions{}}
+	next := lo
+	for _, f := range piece {
+		err := f.Visit(next, hi, func(r *readkafka.Record) {
+			if next == lo {
+				p.oldest = r.At.UTC()
+			}
+			if r.Offset > next {
+				p.compacted = r.At.UTC()
+			}
+			next = r.Offset + 1
+			if r.Transactional {
+				p.transactions.add(c.d, r)
+			}
+			if !r.Control {
+				c.d.Add(offsets.Record{Offset: r.Offset, At: r.At, Key: r.Key, Value: r.Value})
+			}
+		})
+		if err != nil {
+			c.reset(c.hi) // half a piece would be a hole
+			return p, err
+		}
+	}
+	if next < hi {
+		p.compacted = until
+	}
+	c.compacted = latest(c.compacted, p.compacted)
+	return p, nil
+}
+
+func (c *cursor) fetch(ctx context.Context, offset int64, size int32) (readkafka.Fetched, error) {
+	got, err := c.r.k.c.Fetch(ctx, readkafka.FetchSpec{
+		Broker: c.leader, Topic: offsetsTopic, TopicID: c.topicID, Offsets: map[int32]int64{c.partition: offset}, MaxBytes: size,
+	})
+	if err != nil {
+		return readkafka.Fetched{}, err
+	}
+	if len(got) == 0 {
+		return readkafka.Fetched{}, errors.New("the answer of Fetch lacks the partition")
+	}
+	c.fetched += got[0].Bytes
+	c.r.countBytes(got[0].Bytes)
+	return got[0], got[0].Err
+}
+
+func (c *cursor) offsetAt(ctx context.Context, at int64) (int64, error) {
+	resp, err := c.r.k.c.ListOffsets(ctx, c.leader, map[string][]int32{offsetsTopic: {c.partition}}, at)
 	if err != nil {
 		return 0, err
 	}
@@ -132,54 +299,8 @@ func (t *tail) offsetAt(ctx context.Context, at int64) (int64, error) {
 	return p.Offset, nil
 }
 
-// piece reads [lo, hi) forwards and returns the first offset in the log.
-func (t *tail) piece(ctx context.Context, lo, hi int64) (int64, error) {
-	var logStart int64
-	for pos := lo; pos < hi; {
-		got, err := t.k.c.Fetch(ctx, readkafka.FetchSpec{
-			Broker: t.leader, Topic: offsetsTopic, TopicID: t.topo.topics[offsetsTopic].id,
-			Offsets: map[int32]int64{t.partition: pos}, MaxBytes: t.fetchSize(hi - pos),
-		})
-		if err != nil {
-			return 0, err
-		}
-		if len(got) == 0 {
-			return 0, errors.New("the answer of Fetch lacks the partition")
-		}
-		f := got[0]
-		logStart = f.Start
-		if errors.Is(f.Err, kerr.OffsetOutOfRange) && pos < f.Start {
-			pos = f.Start // the log was cut from its start meanwhile
-			continue
-		}
-		if f.Err != nil {
-			return 0, f.Err
-		}
-		t.add(f, hi)
-		t.bytes += f.Bytes
-		if f.Next <= pos { // nothing there: the end, or a hole up to hi
-			break
-		}
-		pos = f.Next
-	}
-	return logStart, nil
-}
-
-// fetchSize avoids reading far beyond the piece: those records are known.
-func (t *tail) fetchSize(offsets int64) int32 {
-	const least = 64 << 10
-	return int32(min(fetchBytes, max(least, 1.2*t.perOffset*float64(offsets))))
-}
-
-func (t *tail) add(f readkafka.Fetched, hi int64) {
-	for _, r := range f.Records {
-		if r.Offset >= hi || r.Timestamp.After(t.to) {
-			continue
-		}
-		t.useful++
-		t.d.Add(offsets.Record{Offset: r.Offset, At: r.Timestamp, Key: r.Key, Value: r.Value})
-	}
-}
+func latest(ts ...time.Time) time.Time   { return slices.MaxFunc(ts, time.Time.Compare) }
+func earliest(ts ...time.Time) time.Time { return slices.MinFunc(ts, time.Time.Compare) }
 
 // offsetsPartition finds a group's partition and its leader.
 func offsetsPartition(topo *topology, group string) (partition, leader int32, ok bool) {

@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,6 +34,9 @@ type WatcherConfig struct {
 	Keep time.Duration
 	// MaxGroups bounds the groups that are kept; default 50,000.
 	MaxGroups int
+	// FollowRate caps the steady reading of __consumer_offsets, in bytes a second; default
+	// 200 kB. With a negative value the topic is read only for a diagnosis.
+	FollowRate int64
 	// Groups say which groups are ignored, and how far behind they may be.
 	Groups GroupPolicies
 	// Registerer takes the metrics; nil = none are exported.
@@ -59,6 +63,7 @@ func (c WatcherConfig) withDefaults() WatcherConfig {
 	if c.MaxGroups <= 0 {
 		c.MaxGroups = 50_000
 	}
+	c.FollowRate = cmp.Or(c.FollowRate, defaultFollowRate)
 	c.Now = clock(c.Now)
 	return c
 }
@@ -98,10 +103,11 @@ const (
 // interval it describes all of them, and every lag interval it reads the lag.
 // One failing broker costs only the groups it coordinates.
 type Watcher struct {
-	cfg     WatcherConfig
-	k       *Kafka
-	log     *slog.Logger
-	metrics *watcherMetrics
+	cfg      WatcherConfig
+	k        *Kafka
+	log      *slog.Logger
+	metrics  *watcherMetrics
+	follower *historyFollower
 
 	// These belong to the goroutine of Run.
 	topo              *topology
@@ -138,10 +144,10 @@ func NewWatcher(cfg WatcherConfig, k *Kafka, log *slog.Logger) (*Watcher, error)
 	w := &Watcher{
 		cfg: cfg, k: k, log: log.With("component", "watcher"), metrics: m,
 		groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{},
-		spells: spells{},
+		spells: spells{}, follower: newHistoryFollower(cfg, k, log),
 	}
 	if cfg.Registerer != nil {
-		if err := cfg.Registerer.Register(newBasicsMetrics(w)); err != nil {
+		if err := errors.Join(cfg.Registerer.Register(newBasicsMetrics(w)), w.follower.register(cfg.Registerer)); err != nil {
 			return nil, fmt.Errorf("registering the metrics of cluster %s: %w", cfg.Cluster, err)
 		}
 	}
@@ -189,6 +195,9 @@ func (w *Watcher) Look(ctx context.Context) {
 	w.apply(s)
 	w.lookAtBasics(ctx, s)
 	w.dateUnread(ctx, s)
+	if w.follower.follow(ctx, s.topo) {
+		w.staleTopo = true
+	}
 }
 
 // noKafka notes that nobody answered.

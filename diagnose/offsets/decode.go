@@ -60,38 +60,18 @@ func keyKind(key []byte) (int16, Kind) {
 	}
 }
 
-// keyGroup reads the group id, which follows the type in every key.
-func keyGroup(key []byte) (string, bool) {
-	if len(key) < 4 {
-		return "", false
+// keyHeader is the key's type and the length of the group id, which follows in every key.
+const keyHeader = 4
+
+func keyGroup(key []byte) ([]byte, bool) {
+	if len(key) < keyHeader {
+		return nil, false
 	}
 	n := int(int16(binary.BigEndian.Uint16(key[2:])))
-	if n < 0 || len(key) < 4+n {
-		return "", false
+	if n < 0 || len(key) < keyHeader+n {
+		return nil, false
 	}
-	return string(key[4 : 4+n]), true
-}
-
-func decodeCommit(r Record) (diagnose.Commit, error) {
-	var k kmsg.OffsetCommitKey
-	if err := k.ReadFrom(r.Key); err != nil {
-		return diagnose.Commit{}, fmt.Errorf("decoding an offset commit key: %w", err)
-	}
-	var v kmsg.OffsetCommitValue
-	if err := v.ReadFrom(r.Value); err != nil {
-		return diagnose.Commit{}, fmt.Errorf("decoding an offset commit value: %w", err)
-	}
-	at := r.At
-	// The commit's own timestamp is the moment the coordinator accepted it; the
-	// record's may be later by the time an append took.
-	if v.CommitTimestamp > 0 {
-		at = time.UnixMilli(v.CommitTimestamp)
-	}
-	return diagnose.Commit{
-		At:             at.UTC(),
-		TopicPartition: diagnose.TopicPartition{Topic: k.Topic, Partition: k.Partition},
-		Offset:         v.Offset,
-	}, nil
+	return key[keyHeader : keyHeader+n], true
 }
 
 func decodeGroup(r Record) (diagnose.GroupRecord, error) {

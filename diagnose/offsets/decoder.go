@@ -1,6 +1,7 @@
 package offsets
 
 import (
+	"slices"
 	"sort"
 	"time"
 
@@ -23,33 +24,37 @@ type Decoder struct {
 	oldest time.Time
 	stats  Stats
 	follow bool
+	// commitsOf are the groups whose commits are kept; nil = all.
+	commitsOf map[string]bool
+	// last is the group of the record before: a request commits many partitions in a row.
+	last selection
+	// aborted are the records of aborted transactions.
+	aborted []abortedBatch
+	// membershipBytes estimates the memory of all membership records that were added.
+	membershipBytes int
+}
+
+// selection is what a decoder keeps of one group. log is nil where it keeps nothing.
+type selection struct {
+	name    string
+	log     *groupLog
+	commits bool
 }
 
 type groupLog struct {
 	kip848   bool
-	names    map[[16]byte]string
 	classic  []loggedRecord
 	consumer consumerLog
 	// records is the membership over time, of both protocols; stale says that
 	// it lacks what was added last.
 	records []loggedRecord
 	stale   bool
-	commits []loggedCommit
-	// added is the index-free memory of the last commit added per partition:
-	// a later record of the same piece may need it (see thin.go).
-	added map[diagnose.TopicPartition]int64
-	// trail has every commit, for those who ask how partitions move.
-	trail Trail
+	commits commitLog
 }
 
 type loggedRecord struct {
 	offset int64
 	diagnose.GroupRecord
-}
-
-type loggedCommit struct {
-	offset int64
-	diagnose.Commit
 }
 
 // NewDecoder returns a decoder for the named groups, or for every group of the
@@ -67,11 +72,21 @@ func NewDecoder(groups ...string) *Decoder {
 
 // NameTopics tells the names of topic ids. Records of KIP-848 groups hold ids
 // only; a topic that is not named here appears by its id, and its commits are
-// nobody's. It must be called before the first Add.
+// nobody's. It may be called again when topics were created.
 func (d *Decoder) NameTopics(names map[[16]byte]string) { d.names = names }
 
+// KeepCommitsOf skips the commits of all other groups by their key. Their membership is
+// still decoded. It must be called before the first Add.
+func (d *Decoder) KeepCommitsOf(groups ...string) {
+	d.commitsOf = map[string]bool{}
+	for _, g := range groups {
+		d.commitsOf[g] = true
+	}
+}
+
 // Add takes one record and says what it was, also for groups that were not
-// asked for. Records of one piece must come in log order.
+// asked for. Records of one piece must come in log order. It keeps no reference to
+// the key or the value.
 func (d *Decoder) Add(r Record) Kind {
 	d.stats.Records++
 	if d.oldest.IsZero() || r.At.Before(d.oldest) {
@@ -102,22 +117,30 @@ func (d *Decoder) add(r Record) Kind {
 	if !ok || len(r.Value) > maxValueBytes {
 		return KindMalformed
 	}
-	if d.only != nil && !d.only[group] {
-		return kind
+	if d.last.log == nil || d.last.name != string(group) {
+		if d.only != nil && !d.only[string(group)] {
+			return kind
+		}
+		name := string(group)
+		d.last = selection{name: name, log: d.group(name), commits: d.commitsOf == nil || d.commitsOf[name]}
 	}
-	g := d.group(group)
+	g := d.last.log
 	if g == nil {
 		d.stats.Dropped++
 		return kind
 	}
-	switch kind {
-	case KindKIP848:
-		return g.addConsumer(r)
-	case KindCommit:
-		return g.addCommit(r)
-	default:
-		return g.addRecord(r)
+	if kind != KindCommit {
+		d.membershipBytes += entryBytes + 2*len(r.Value)
 	}
+	switch {
+	case kind == KindKIP848:
+		return g.addConsumer(r)
+	case kind == KindGroup:
+		return g.addRecord(r)
+	case d.last.commits:
+		return g.commits.decode(r, r.Key[keyHeader+len(group):])
+	}
+	return kind
 }
 
 func (d *Decoder) group(name string) *groupLog {
@@ -127,31 +150,9 @@ func (d *Decoder) group(name string) *groupLog {
 	if len(d.groups) >= maxGroups {
 		return nil
 	}
-	g := &groupLog{names: d.names, added: map[diagnose.TopicPartition]int64{}}
-	if d.follow {
-		g.trail = Trail{}
-	}
+	g := &groupLog{}
 	d.groups[name] = g
 	return g
-}
-
-func (g *groupLog) addCommit(r Record) Kind {
-	if len(r.Value) == 0 { // the commit expired or was deleted
-		return KindSkipped
-	}
-	c, err := decodeCommit(r)
-	if err != nil {
-		return KindMalformed
-	}
-	g.commits = append(g.commits, loggedCommit{r.Offset, c})
-	g.added[c.TopicPartition] = r.Offset
-	if g.trail != nil {
-		g.trail[c.TopicPartition] = append(g.trail[c.TopicPartition], Step{r.Offset, c.At, c.Offset})
-	}
-	if len(g.commits) > thinAbove {
-		g.thin()
-	}
-	return KindCommit
 }
 
 func (g *groupLog) addRecord(r Record) Kind {
@@ -207,6 +208,30 @@ func (d *Decoder) UnknownLost(group string, windowStart time.Time) int {
 	return g.consumer.unknownLost(windowStart)
 }
 
+// entryBytes is roughly the memory of a group, a partition or a record, apart from its content.
+const entryBytes = 150
+
+// Size estimates the decoder's memory in bytes.
+func (d *Decoder) Size() int {
+	n := d.membershipBytes
+	for _, g := range d.groups {
+		n += entryBytes * (3 + len(g.commits.partitions))
+		for _, ch := range g.commits.chunks {
+			n += cap(ch.packed)
+		}
+	}
+	return n
+}
+
+// Forget drops the commits before a moment, except the last few of each partition.
+func (d *Decoder) Forget(before time.Time) {
+	aborted := d.abortedFilter()
+	for _, g := range d.groups {
+		g.commits.forget(before, aborted)
+	}
+	d.aborted = slices.DeleteFunc(d.aborted, func(b abortedBatch) bool { return b.at.Before(before) })
+}
+
 // Stats returns what was added so far.
 func (d *Decoder) Stats() Stats { return d.stats }
 
@@ -218,7 +243,7 @@ func (d *Decoder) Baseline(group string, windowStart time.Time) bool {
 	if g == nil {
 		return false
 	}
-	g.sort()
+	g.sort(d.names)
 	if len(g.records) == 0 {
 		return false
 	}
@@ -240,14 +265,34 @@ func (d *Decoder) History(group string, windowStart time.Time) diagnose.GroupHis
 		return h
 	}
 	h.Baseline = d.Baseline(group, windowStart)
-	g.thin()
-	for _, r := range g.fromBaseline(windowStart) {
-		h.Records = append(h.Records, r.GroupRecord)
-	}
-	for _, c := range g.commits {
-		h.Commits = append(h.Commits, c.Commit)
-	}
+	h.Records, h.Commits = d.Membership(group, windowStart), g.selectCommits()
 	return h
+}
+
+// Membership returns the Records of [Decoder.History] without the cost of its commits.
+func (d *Decoder) Membership(group string, windowStart time.Time) []diagnose.GroupRecord {
+	g := d.groups[group]
+	if g == nil {
+		return nil
+	}
+	g.sort(d.names)
+	var out []diagnose.GroupRecord
+	for _, r := range g.fromBaseline(windowStart) {
+		out = append(out, r.GroupRecord)
+	}
+	return out
+}
+
+// Changed lists the groups with a membership record after a moment, sorted.
+func (d *Decoder) Changed(since time.Time) []string {
+	var out []string
+	for name, g := range d.groups {
+		if g.sort(d.names); len(g.records) > 0 && g.records[len(g.records)-1].At.After(since) {
+			out = append(out, name)
+		}
+	}
+	sort.Strings(out)
+	return out
 }
 
 // fromBaseline leaves out records older than the three before the window: the
@@ -259,14 +304,12 @@ func (g *groupLog) fromBaseline(windowStart time.Time) []loggedRecord {
 
 // sort puts everything in log order, drops what was added twice and brings the
 // records up to date.
-func (g *groupLog) sort() {
-	sort.SliceStable(g.commits, func(i, j int) bool { return g.commits[i].offset < g.commits[j].offset })
-	g.commits = uniq(g.commits, func(c loggedCommit) int64 { return c.offset })
+func (g *groupLog) sort(names map[[16]byte]string) {
 	if !g.stale {
 		return
 	}
 	g.classic = inOrder(g.classic)
-	g.records = newest(converted(inOrder(append(g.consumer.records(g.names), g.classic...))))
+	g.records = newest(converted(inOrder(append(g.consumer.records(names), g.classic...))))
 	g.stale = false
 }
 

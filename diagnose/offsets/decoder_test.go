@@ -3,6 +3,7 @@ package offsets
 import (
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // load reads a recorded piece of the topic: offset, ms, key, value.
@@ -55,7 +58,8 @@ func b64(t testing.TB, s string) []byte {
 // describe writes a record in the form of the .want files.
 func describe(t *testing.T, r Record) string {
 	t.Helper()
-	group, _ := keyGroup(r.Key)
+	id, _ := keyGroup(r.Key)
+	group := string(id)
 	switch _, kind := keyKind(r.Key); kind {
 	case KindCommit:
 		c, err := decodeCommit(r)
@@ -255,4 +259,13 @@ func FuzzAdd(f *testing.F) {
 			}
 		}
 	})
+}
+
+// decodeCommit sends one commit record through a decoder.
+func decodeCommit(r Record) (diagnose.Commit, error) {
+	d := NewDecoder()
+	if d.Add(r) != KindCommit {
+		return diagnose.Commit{}, errors.New("not a commit")
+	}
+	return d.History(d.Groups()[0], time.Time{}).Commits[0], nil
 }

@@ -29,5 +29,6 @@
 // A value version that is not known is an error, never a guess
 // ([Decoder.Undecoded]); tagged fields that are not known are skipped.
 //
-// Memory is bounded whatever the topic holds: see the limits in thin.go.
+// Membership is bounded by the limits in thin.go. A commit takes about 5 bytes
+// until [Decoder.Forget] drops it.
 package offsets

@@ -1,6 +1,7 @@
 package offsets
 
 import (
+	"sort"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -20,10 +21,9 @@ const (
 	// comes or goes costs about two records a member.
 	maxChanges = 20000
 	maxHeld    = 400000
-	// maxCommits is what History returns at most per group, in round numbers:
-	// the last commits before changes are kept beyond it, up to twice as many.
+	// maxCommits is the number of requests that History returns per group. The last
+	// commits before changes are kept beyond it, up to twice as many.
 	maxCommits = 400
-	thinAbove  = 8 * maxCommits
 	// lastPerChange is how many commits per partition are kept before each
 	// membership change: the last one dates it, the others give the pace.
 	lastPerChange = 4
@@ -45,47 +45,50 @@ func newest(rs []loggedRecord) []loggedRecord {
 	return append([]loggedRecord(nil), rs[from:]...)
 }
 
-// thin keeps the commits that matter: first those that date a change, then,
+// selectCommits returns the commits that matter: first those that date a change, then,
 // newest first, one per member and request, since that shows the rhythm.
-func (g *groupLog) thin() {
-	g.sort()
-	if len(g.commits) <= maxCommits {
-		return
-	}
-	keep := make([]bool, len(g.commits))
-	n := g.keepBeforeChanges(keep)
-	g.keepRhythm(keep, n)
-	out := g.commits[:0]
-	for i, c := range g.commits {
-		if keep[i] {
-			out = append(out, c)
+func (g *groupLog) selectCommits() []diagnose.Commit {
+	var kept []commit
+	for c := range g.commits.backward(g.commits.chunks) {
+		if kept = append(kept, c); len(kept) > maxCommits {
+			kept = g.addRhythm(g.selectBeforeChanges())
+			break
 		}
 	}
-	g.commits = out
+	sort.Slice(kept, func(i, j int) bool { return kept[i].record < kept[j].record })
+	var out []diagnose.Commit
+	for _, c := range uniq(kept, func(c commit) int64 { return c.record }) {
+		out = append(out, diagnose.Commit{At: c.at(), TopicPartition: g.commits.partitions[c.partition].TopicPartition, Offset: c.offset})
+	}
+	return out
 }
 
-// keepBeforeChanges marks, newest change first, the last commits on the
-// partitions of every member that a membership record dropped. It also marks
-// what was added last: a record later in the same piece may date itself by it.
-// It returns the number marked.
-func (g *groupLog) keepBeforeChanges(keep []bool) int {
-	left := map[diagnose.TopicPartition]int{}
-	n, rec := 0, len(g.records)
-	for i := len(g.commits) - 1; i >= 0 && n < 2*maxCommits; i-- {
-		c := g.commits[i]
-		for rec > 0 && g.records[rec-1].offset > c.offset {
+// selectBeforeChanges picks each partition's last commit and, newest change first, the last
+// commits on the partitions of every member that a membership record dropped.
+func (g *groupLog) selectBeforeChanges() []commit {
+	var latest, dating []commit
+	left, seen := make([]int, len(g.commits.partitions)), make([]bool, len(g.commits.partitions))
+	rec := len(g.records)
+	for c := range g.commits.backward(g.commits.chunks) {
+		for rec > 0 && g.records[rec-1].offset > c.record {
 			rec--
-			for tp := range g.dropped(rec) {
-				left[tp] = lastPerChange
+			dropped := g.dropped(rec)
+			for i, p := range g.commits.partitions {
+				if dropped[p.TopicPartition] {
+					left[i] = lastPerChange
+				}
 			}
 		}
-		if left[c.TopicPartition] > 0 || g.added[c.TopicPartition] == c.offset {
-			keep[i] = true
-			n++
-			left[c.TopicPartition]--
+		switch {
+		case left[c.partition] > 0 && len(dating) < 2*maxCommits:
+			dating = append(dating, c)
+			left[c.partition]--
+		case !seen[c.partition] && len(latest) < maxCommits:
+			latest = append(latest, c)
 		}
+		seen[c.partition] = true
 	}
-	return n
+	return append(latest, dating...)
 }
 
 // dropped returns the partitions of the members that record i no longer lists.
@@ -108,29 +111,29 @@ func (g *groupLog) dropped(i int) map[diagnose.TopicPartition]bool {
 	return out
 }
 
-// keepRhythm fills up to the limit with one commit per member and request.
-func (g *groupLog) keepRhythm(keep []bool, n int) {
-	type batch struct {
+// addRhythm adds one commit per member and request, of the newest requests.
+func (g *groupLog) addRhythm(kept []commit) []commit {
+	type request struct {
 		owner string
 		at    int64
 	}
-	seen := map[batch]bool{}
+	seen := map[request]bool{}
 	rec := len(g.records) - 1
 	owners := g.owners(rec)
-	for i := len(g.commits) - 1; i >= 0 && n < maxCommits; i-- {
-		c := g.commits[i]
-		for rec >= 0 && g.records[rec].offset > c.offset {
+	for c := range g.commits.backward(g.commits.chunks) {
+		for rec >= 0 && g.records[rec].offset > c.record {
 			rec--
 			owners = g.owners(rec)
 		}
-		b := batch{owners[c.TopicPartition], c.At.UnixMilli() / batchWindow.Milliseconds()}
-		if keep[i] || seen[b] {
-			seen[b] = true
-			continue
+		r := request{owners[g.commits.partitions[c.partition].TopicPartition], c.ms / batchWindow.Milliseconds()}
+		if !seen[r] {
+			seen[r], kept = true, append(kept, c)
 		}
-		seen[b], keep[i] = true, true
-		n++
+		if len(seen) == maxCommits {
+			break
+		}
 	}
+	return kept
 }
 
 // owners maps partitions to members after the i-th record.

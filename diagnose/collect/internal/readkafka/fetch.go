@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -26,7 +25,8 @@ type FetchSpec struct {
 // Fetched is what a fetch brought for one partition.
 type Fetched struct {
 	Partition int32
-	Records   []*kgo.Record
+	// batches are the whole record batches of the answer, as sent.
+	batches [][]byte
 	// Next is the offset to continue at.
 	Next int64
 	// End is the high watermark, Start the first offset in the log.
@@ -80,13 +80,7 @@ func (s FetchSpec) decode(p *kmsg.FetchResponseTopicPartition) Fetched {
 		f.Err = fmt.Errorf("Fetch: %w", err)
 		return f
 	}
-	got, next := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{
-		Offset: f.Next, Topic: s.Topic, Partition: p.Partition,
-	}, p, kgo.DefaultDecompressor(), nil)
-	f.Records, f.Err = got.Records, got.Err
-	if next > f.Next {
-		f.Next = next
-	}
+	f.split(p.RecordBatches)
 	return f
 }
 

@@ -1,0 +1,50 @@
+package collect
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func (c *collection) newHistoryReader() *historyReader {
+	cfg := c.r.cfg
+	r := &historyReader{
+		k: cfg.Kafka, topo: c.topo, tails: &tails{}, sp: c.q.sp, past: c.q.past, now: c.now,
+		commitsOf: targetGroup(c.q), maxBytes: cfg.HistoryBytes, progress: cfg.Progress,
+	}
+	if cfg.Watcher != nil {
+		f := cfg.Watcher.follower
+		r.counter = f.bytes.WithLabelValues("diagnosis")
+		if !r.past && c.q.Window+historyMargin < f.retention() {
+			r.tails, r.commitsOf = &f.tails, nil
+		}
+	}
+	return r
+}
+
+// beginDepartures reads who else left on the coordinators of the groups that changed.
+func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Departures] {
+	var brokers []int32
+	for _, g := range c.groups {
+		if g.Coordinator >= 0 && changedIn(g.History.Records, c.q.sp) {
+			brokers = append(brokers, g.Coordinator)
+		}
+	}
+	if len(brokers) == 0 {
+		return never(diagnose.Departures{Reading: skipped("the offsets topic shows no change of membership")})
+	}
+	fail := func(f failure) diagnose.Departures {
+		return diagnose.Departures{Reading: f.reading(srcOffsets, c.now())}
+	}
+	return begin(c.r, "departures", fail, func() diagnose.Departures {
+		s := c.history.scanOffsets(ctx, c.q.sp.from.Add(-departuresMargin), brokers...)
+		slices.SortFunc(s.losses, func(a, b diagnose.Loss) int { return cmp.Or(a.By.Compare(b.By), cmp.Compare(a.MemberID, b.MemberID)) })
+		out := diagnose.Departures{Reading: s.reading, Losses: s.losses[max(0, len(s.losses)-maxDepartures):]}
+		if out.OK() && (len(s.losses) > maxDepartures || slices.ContainsFunc(s.suspects, func(s suspect) bool { return s.unknown })) {
+			out.Status, out.Error = diagnose.StatusPartial, "the earliest departures of some groups are missing"
+		}
+		return out
+	})
+}

@@ -1,0 +1,211 @@
+package collect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+)
+
+const (
+	// defaultFollowRate is 17 GB a day at most.
+	defaultFollowRate = 200_000
+	// followBurst is for how long an unused rate is saved up.
+	followBurst = time.Minute
+	// forgetEvery is how often old commits are dropped.
+	forgetEvery = 2 * time.Minute
+	// maxTailMemory bounds all tails of a cluster.
+	maxTailMemory = 96 << 20
+	// deniedPause spaces fetches that an ACL denies: each is a line in the broker's log.
+	deniedPause = time.Hour
+)
+
+// historyFollower keeps the tails of the offsets topic up to date within a rate of bytes, so that
+// history is there before compaction removes it. What it leaves out, a question reads itself.
+type historyFollower struct {
+	k     *Kafka
+	log   *slog.Logger
+	now   func() time.Time
+	rate  int64
+	burst time.Duration
+	tails tails
+	// window is the longest default window of the runners that read the tails.
+	window atomic.Int64
+
+	bytes              *prometheus.CounterVec
+	unfollowed, memory prometheus.Gauge
+
+	// These belong to the watcher's goroutine.
+	allowance          int64
+	filledAt, deniedAt time.Time
+}
+
+func newHistoryFollower(cfg WatcherConfig, k *Kafka, log *slog.Logger) *historyFollower {
+	opts := func(name, help string) prometheus.Opts {
+		return prometheus.Opts{Name: "kafka_oncall_history_" + name, Help: help, ConstLabels: prometheus.Labels{"cluster": cfg.Cluster}}
+	}
+	return &historyFollower{
+		k: k, log: log.With("component", "history"), now: cfg.Now, rate: cfg.FollowRate, burst: max(followBurst, cfg.Interval),
+		bytes: prometheus.NewCounterVec(prometheus.CounterOpts(opts("fetched_bytes_total",
+			"Bytes fetched from __consumer_offsets, by reason: follow or diagnosis.")), []string{"reason"}),
+		unfollowed: prometheus.NewGauge(prometheus.GaugeOpts(opts("unfollowed_partitions",
+			"Partitions of __consumer_offsets that are read only for a diagnosis: over the rate cap, switched off or failing."))),
+		memory: prometheus.NewGauge(prometheus.GaugeOpts(opts("memory_bytes", "Estimated memory of the groups' decoded history."))),
+	}
+}
+
+func (f *historyFollower) register(r prometheus.Registerer) error {
+	return errors.Join(r.Register(f.bytes), r.Register(f.unfollowed), r.Register(f.memory))
+}
+
+func (f *historyFollower) keepWindow(w time.Duration) { f.window.Store(max(f.window.Load(), int64(w))) }
+
+// retention is for how long commits are kept.
+func (f *historyFollower) retention() time.Duration {
+	return max(defaultWindow, time.Duration(f.window.Load())) + historyMargin + 2*pastAfter
+}
+
+// follow does one round. It reports whether a partition has another leader than the topology says.
+func (f *historyFollower) follow(ctx context.Context, topo *topology) (moved bool) {
+	now := f.now()
+	r := &historyReader{k: f.k, topo: topo, tails: &f.tails, sp: span{to: now}, counter: f.bytes.WithLabelValues("follow")}
+	info := topo.topics[offsetsTopic]
+	if info == nil {
+		return false
+	}
+	f.trim(len(info.parts), now)
+	unfollowed := len(info.parts)
+	defer func() { f.unfollowed.Set(float64(unfollowed)) }()
+	if f.rate < 0 || now.Sub(f.deniedAt) < deniedPause {
+		return false
+	}
+	earned := func(d time.Duration) int64 { return int64(float64(f.rate) * min(d, f.burst).Seconds()) }
+	r.maxBytes, f.filledAt = min(earned(f.burst), f.allowance+earned(now.Sub(f.filledAt))), now
+	backlogs, moved := f.listBacklogs(ctx, r)
+	for _, b := range backlogs {
+		if b.bytes > max(0, r.bytesLeft()) {
+			break
+		}
+		err := b.fetchAll(ctx)
+		if errors.Is(err, kerr.TopicAuthorizationFailed) {
+			f.deniedAt = now
+			f.log.Info("an ACL denies reading " + offsetsTopic + ": it is not followed")
+			break
+		}
+		if err == nil {
+			unfollowed--
+		}
+	}
+	f.allowance = r.bytesLeft()
+	return moved
+}
+
+// backlog is what one tail lacks.
+type backlog struct {
+	*cursor
+	end, bytes int64
+}
+
+func (b backlog) fetchAll(ctx context.Context) error {
+	if !b.tryAcquire() { // a question is reading it
+		return nil
+	}
+	defer b.release()
+	if !b.continuesTo(b.end) { // or a question has read past that end meanwhile
+		return b.sync(ctx)
+	}
+	return b.catchUp(ctx, b.end)
+}
+
+// listBacklogs sorts the smallest first: one busy group must not cost all others their history.
+func (f *historyFollower) listBacklogs(ctx context.Context, r *historyReader) (out []backlog, moved bool) {
+	byLeader := map[int32][]int32{}
+	for p, part := range r.topo.topics[offsetsTopic].parts {
+		if part.leader >= 0 {
+			byLeader[part.leader] = append(byLeader[part.leader], int32(p))
+		}
+	}
+	ctx, cancel := halfOf(ctx) // a silent broker leaves time for the others
+	defer cancel()
+	var mu sync.Mutex
+	var wg together
+	for leader, partitions := range byLeader {
+		wg.Go(func() {
+			resp, err := f.k.c.ListOffsets(ctx, leader, map[string][]int32{offsetsTopic: partitions}, readkafka.AtEnd)
+			if err != nil || len(resp.Topics) == 0 {
+				return // counted as unfollowed
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			for _, p := range resp.Topics[0].Partitions {
+				if moved = moved || p.ErrorCode == kerr.NotLeaderForPartition.Code; p.ErrorCode == 0 {
+					out = append(out, measureBacklog(r.newCursor(p.Partition), p.Offset))
+				}
+			}
+		})
+	}
+	wg.Wait()
+	slices.SortFunc(out, func(a, b backlog) int { return cmp.Compare(a.bytes, b.bytes) })
+	return out, moved
+}
+
+func measureBacklog(c *cursor, end int64) backlog {
+	b := backlog{cursor: c, end: end}
+	if c.tryAcquire() {
+		defer c.release()
+		if c.d == nil {
+			c.reset(end)
+		}
+		b.bytes = c.backlog(end)
+	}
+	return b
+}
+
+// trim drops old commits, tails that nobody has read for long, and the largest tail while
+// there is too much. The next question reads a dropped tail anew.
+func (f *historyFollower) trim(partitions int, now time.Time) {
+	sizes := make([]int, partitions)
+	total := 0
+	for p := range sizes {
+		sizes[p] = f.tails.get(int32(p)).trim(now.Add(-f.retention()))
+		total += sizes[p]
+	}
+	for total > maxTailMemory {
+		p := slices.Index(sizes, slices.Max(sizes))
+		if t := f.tails.get(int32(p)); t.tryAcquire() {
+			f.log.Warn("the groups' history exceeds its memory: one partition is dropped, and read again when needed", "partition", p, "bytes", sizes[p])
+			t.tailState = tailState{}
+			t.release()
+		}
+		total, sizes[p] = total-sizes[p], 0
+	}
+	f.memory.Set(float64(total))
+}
+
+// trim drops what is older than a moment, and returns the size of the rest.
+func (t *tail) trim(before time.Time) int {
+	if !t.tryAcquire() {
+		return 0
+	}
+	defer t.release()
+	if t.d == nil || t.syncedAt.Before(before) || t.d.Stats().Dropped > 0 {
+		t.tailState = tailState{}
+		return 0
+	}
+	if before.Sub(t.forgotten) >= forgetEvery {
+		t.d.Forget(before)
+		t.forgotten = before
+		maps.DeleteFunc(t.transactions, func(_ int64, p *producerEnds) bool { return len(p.open) == 0 && p.first.at.Before(before) })
+	}
+	return t.d.Size()
+}

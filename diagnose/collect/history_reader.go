@@ -1,0 +1,160 @@
+package collect
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// partitionsAtOnce bounds the partitions that one question reads at the same time.
+const partitionsAtOnce = 3
+
+var errByteLimit = errors.New("the byte limit was reached")
+
+// tails are the tails of the offsets topic by partition. A server's questions share them.
+type tails struct {
+	mu sync.Mutex
+	of map[int32]*tail
+}
+
+func (ts *tails) get(partition int32) *tail {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	if ts.of == nil {
+		ts.of = map[int32]*tail{}
+	}
+	if ts.of[partition] == nil {
+		ts.of[partition] = newTail()
+	}
+	return ts.of[partition]
+}
+
+// historyReader reads the offsets topic for one question, within one limit of bytes.
+type historyReader struct {
+	k     *Kafka
+	topo  *topology
+	tails *tails
+	sp    span
+	past  bool
+	now   func() time.Time
+	// commitsOf are the groups whose commits are decoded; nil = all.
+	commitsOf []string
+
+	maxBytes int64
+	bytes    atomic.Int64
+	progress func(bytes int64)  // may be nil
+	counter  prometheus.Counter // may be nil
+	// synced is the set of decoders that were brought up to the end of the window.
+	synced sync.Map
+}
+
+func (r *historyReader) topicID() [16]byte { return r.topo.topics[offsetsTopic].id }
+
+func (r *historyReader) bytesLeft() int64 { return r.maxBytes - r.bytes.Load() }
+
+func (r *historyReader) countBytes(n int) {
+	total := r.bytes.Add(int64(n))
+	if r.progress != nil {
+		r.progress(total)
+	}
+	if r.counter != nil {
+		r.counter.Add(float64(n))
+	}
+}
+
+func (r *historyReader) newCursor(partition int32) *cursor {
+	return &cursor{tail: r.tails.get(partition), r: r, partition: partition, leader: r.topo.topics[offsetsTopic].parts[partition].leader}
+}
+
+// read reads partitions back to a moment, and further while needed. groups names the
+// partitions, each with the groups that matter there (nil = all). use gets one partition at a
+// time, with the error that ended its reading.
+func (r *historyReader) read(ctx context.Context, groups map[int32][]string, from time.Time, needed func(*cursor) bool, use func(*cursor, error)) {
+	if deadline, ok := ctx.Deadline(); ok { // the rest is for sources that depend on the history
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)*2/3)
+		defer cancel()
+	}
+	var mu sync.Mutex
+	var later []int32
+	// A search for an old record must not use up the limits before every partition has its window.
+	visit := func(p int32, searches bool) {
+		c := r.newCursor(p)
+		err := c.open(ctx)
+		defer c.tail.release()
+		extend := func() {
+			if err == nil {
+				err = c.readBackTo(ctx, from)
+			}
+			if err == nil && searches {
+				err = c.readBackWhile(ctx, func() bool { return needed(c) })
+			}
+		}
+		if extend(); err == nil && c.d.Stats().Dropped > 0 && groups[p] != nil { // too many groups for one decoder
+			c.tail, c.only, searches = newTail(), groups[p], true
+			err = c.open(ctx)
+			extend()
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		if err == nil && !searches && !c.atStart && needed(c) {
+			later = append(later, p)
+			return
+		}
+		use(c, err)
+	}
+	forEachPartition(slices.Sorted(maps.Keys(groups)), func(p int32) { visit(p, false) })
+	forEachPartition(later, func(p int32) { visit(p, true) })
+}
+
+// open locks the tail and brings it up to date. After an error the cursor holds an empty tail:
+// one that lacks its newest records would show every group as silent.
+func (c *cursor) open(ctx context.Context) error {
+	err := c.acquire(ctx)
+	if err == nil {
+		err = c.syncOrRelease(ctx)
+	}
+	if err != nil {
+		c.tail = newTail()
+		c.tryAcquire()
+		c.reset(0)
+	}
+	c.d.NameTopics(c.r.topo.names)
+	return err
+}
+
+func (c *cursor) syncOrRelease(ctx context.Context) error {
+	_, synced := c.r.synced.Load(c.d)
+	if synced {
+		return nil
+	}
+	defer func() {
+		if !synced { // also after a panic
+			c.release()
+		}
+	}()
+	err := c.sync(ctx)
+	if synced = err == nil; synced {
+		c.r.synced.Store(c.d, true)
+	}
+	return err
+}
+
+func forEachPartition(partitions []int32, do func(int32)) {
+	var wg together
+	slots := make(chan struct{}, partitionsAtOnce)
+	for _, p := range partitions {
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			do(p)
+		})
+	}
+	wg.Wait()
+}

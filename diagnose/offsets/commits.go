@@ -1,0 +1,186 @@
+package offsets
+
+import (
+	"encoding/binary"
+	"iter"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// chunkBytes is the size at which a chunk is closed. A chunk is unpacked whole.
+const chunkBytes = 16 << 10
+
+// commitLog holds every commit of one group in log order, delta-encoded to about 5 bytes each.
+// Which commits matter is known only once a member is lost, so none is left out beforehand.
+type commitLog struct {
+	partitions []committedPartition
+	// index finds a partition by the end of a commit's key: topic and partition number.
+	index map[string]int
+	// chunks are sorted and don't overlap. The one before open takes the next commit; 0 = none.
+	chunks []chunk
+	open   int
+}
+
+type committedPartition struct {
+	diagnose.TopicPartition
+	// last is its last offset in the open chunk.
+	last int64
+}
+
+// commit is one unpacked commit: record is its offset in the offsets topic, ms its Unix time.
+type commit struct {
+	record, ms, offset int64
+	partition          int
+}
+
+func (c commit) at() time.Time { return time.UnixMilli(c.ms).UTC() }
+
+type chunk struct {
+	first, last, lastMS int64
+	packed              []byte
+}
+
+// decode adds a commit record. partitionKey is what follows the group id in its key.
+func (l *commitLog) decode(r Record, partitionKey []byte) Kind {
+	if len(r.Value) == 0 { // the commit expired or was deleted
+		return KindSkipped
+	}
+	var v kmsg.OffsetCommitValue
+	if v.UnsafeReadFrom(r.Value) != nil {
+		return KindMalformed
+	}
+	p, known := l.index[string(partitionKey)]
+	if !known {
+		var k kmsg.OffsetCommitKey
+		if k.ReadFrom(r.Key) != nil {
+			return KindMalformed
+		}
+		if l.index == nil {
+			l.index = map[string]int{}
+		}
+		p = len(l.partitions)
+		l.index[string(partitionKey)] = p
+		l.partitions = append(l.partitions, committedPartition{TopicPartition: diagnose.TopicPartition{Topic: k.Topic, Partition: k.Partition}})
+	}
+	// The commit's own timestamp is the moment the coordinator accepted it; the
+	// record's may be later by the time an append took.
+	if v.CommitTimestamp <= 0 {
+		v.CommitTimestamp = r.At.UnixMilli()
+	}
+	l.add(commit{record: r.Offset, ms: v.CommitTimestamp, offset: v.Offset, partition: p})
+	return KindCommit
+}
+
+func (l *commitLog) add(c commit) {
+	if !l.fitsOpenChunk(c.record) {
+		i := sort.Search(len(l.chunks), func(i int) bool { return l.chunks[i].last >= c.record })
+		if i < len(l.chunks) && l.chunks[i].first <= c.record {
+			l.insert(i, c)
+			return
+		}
+		l.openChunk(i, c.record)
+	}
+	ch, p := &l.chunks[l.open-1], &l.partitions[c.partition]
+	b := binary.AppendVarint(ch.packed, c.record-ch.last)
+	b = binary.AppendVarint(b, c.ms-ch.lastMS)
+	b = binary.AppendVarint(b, int64(c.partition))
+	ch.packed = binary.AppendVarint(b, c.offset-p.last)
+	ch.last, ch.lastMS, p.last = c.record, c.ms, c.offset
+}
+
+func (l *commitLog) fitsOpenChunk(record int64) bool {
+	return l.open > 0 && record > l.chunks[l.open-1].last && len(l.chunks[l.open-1].packed) < chunkBytes &&
+		(l.open == len(l.chunks) || record < l.chunks[l.open].first)
+}
+
+func (l *commitLog) openChunk(i int, first int64) {
+	if l.open > 0 { // give back what append reserved
+		l.chunks[l.open-1].packed = slices.Clone(l.chunks[l.open-1].packed)
+	}
+	l.chunks, l.open = slices.Insert(l.chunks, i, chunk{first: first}), i+1
+	for p := range l.partitions {
+		l.partitions[p].last = 0
+	}
+}
+
+// insert splits chunk i around a commit, unless it holds it already.
+func (l *commitLog) insert(i int, c commit) {
+	all := l.unpack(l.chunks[i], nil)
+	n := sort.Search(len(all), func(k int) bool { return all[k].record >= c.record })
+	if all[n].record != c.record {
+		l.replace(i, i+1, slices.Concat(all[n:], all[:n], []commit{c}))
+	}
+}
+
+// replace puts commits in the place of the chunks [from, to).
+func (l *commitLog) replace(from, to int, with []commit) {
+	l.chunks, l.open = slices.Delete(l.chunks, from, to), 0
+	for _, c := range with {
+		l.add(c)
+	}
+}
+
+func (l *commitLog) unpack(ch chunk, into []commit) []commit {
+	b, last := ch.packed, make([]int64, len(l.partitions))
+	next := func() int64 {
+		v, n := binary.Varint(b)
+		b = b[n:]
+		return v
+	}
+	for c := (commit{}); len(b) > 0; {
+		c.record += next()
+		c.ms += next()
+		c.partition = int(next())
+		last[c.partition] += next()
+		c.offset = last[c.partition]
+		into = append(into, c)
+	}
+	return into
+}
+
+// backward yields the commits of some chunks, newest first.
+func (l *commitLog) backward(chunks []chunk) iter.Seq[commit] {
+	return func(yield func(commit) bool) {
+		var buf []commit
+		for _, ch := range slices.Backward(chunks) {
+			buf = l.unpack(ch, buf[:0])
+			for _, c := range slices.Backward(buf) {
+				if !yield(c) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// forget drops the commits before a moment, except each partition's last few changes of
+// offset and its last commit: they say since when it is stuck, and how often it moved before.
+func (l *commitLog) forget(before time.Time, aborted func(record int64) bool) {
+	ms := before.UnixMilli()
+	n := 0
+	for n < len(l.chunks) && l.chunks[n].lastMS < ms {
+		n++
+	}
+	n = min(n+1, len(l.chunks))
+	var kept []commit
+	old := make([][]commit, len(l.partitions))
+	for c := range l.backward(l.chunks[:n]) {
+		switch o := old[c.partition]; {
+		case c.ms >= ms:
+			kept = append(kept, c)
+		case aborted(c.record):
+		case len(o) > 1 && o[len(o)-1].offset == c.offset:
+			o[len(o)-1] = c
+		case len(o) <= lastPerChange:
+			old[c.partition] = append(o, c)
+		}
+	}
+	kept = append(kept, slices.Concat(old...)...)
+	sort.Slice(kept, func(i, j int) bool { return kept[i].record < kept[j].record })
+	l.replace(0, n, kept)
+}
