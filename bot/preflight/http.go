@@ -119,7 +119,7 @@ func (a API) unreached(err error) *trouble {
 		return &trouble{fmt.Sprintf("%s can't be reached: there is no host %s", a.Name, u.Hostname()), "Check the name in " + at + ", and the DNS of this machine."}
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return &trouble{fmt.Sprintf("%s can't be reached: nothing listens at %s", a.Name, u.Host), "Check the port in " + at + ", and that " + a.Name + " runs."}
-	case errors.As(err, &header), strings.Contains(err.Error(), "server gave HTTP response to HTTPS client"):
+	case errors.As(err, &header), errors.Is(err, http.ErrSchemeMismatch):
 		return &trouble{a.Name + " speaks http there, not https", fmt.Sprintf("Set %s to http://%s%s.", at, u.Host, u.Path)}
 	case errors.As(err, &cert), errors.As(err, &roots):
 		return &trouble{a.Name + "'s certificate isn't trusted", "Set " + a.Key + ".http_client.tls_config.ca_file to the authority that signed it, and check the host's name."}

@@ -8,8 +8,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"regexp"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -21,7 +19,7 @@ import (
 // bot is a running server, as it answers on its own address.
 type running struct {
 	ready   string
-	metrics string
+	metrics scrape
 	// locked says that it wants a password, and tells no more.
 	locked bool
 }
@@ -37,7 +35,8 @@ func (s Setup) running(ctx context.Context) *running {
 	}
 	r := &running{}
 	r.ready, _ = s.ask(ctx, "/-/ready")
-	r.metrics, _ = s.ask(ctx, "/metrics")
+	page, _ = s.ask(ctx, "/metrics")
+	r.metrics = parseScrape(page)
 	return r
 }
 
@@ -61,11 +60,6 @@ func (s Setup) ask(ctx context.Context, path string) (string, int) {
 	return read(ctx, http.DefaultClient, "http://"+address)
 }
 
-var (
-	refusals = regexp.MustCompile(`(?m)^kafka_oncall_webhook_requests_total\{code="401"\} ([1-9]\d*)$`)
-	started  = regexp.MustCompile(`(?m)^process_start_time_seconds (\S+)$`)
-)
-
 // checkServer proves that the bot can listen, or that it does.
 func (s Setup) checkServer(ctx context.Context) []Result {
 	f := &findings{about: "Server"}
@@ -86,10 +80,10 @@ func (s Setup) checkServer(ctx context.Context) []Result {
 		}
 		more += rest // a replica that stands by says so
 	}
-	if m := refusals.FindStringSubmatch(r.metrics); m != nil {
-		// They are counted from the start, and may have been mended long ago.
-		f.add(Warning, "The running bot has refused "+m[1]+" webhooks since it started"+s.ago(r.metrics)+": their token was wrong or missing",
-			"If that is mended, fine. Else give Alertmanager's receiver the token of webhook.bearer_token_files (http_config.authorization.credentials_file).")
+	if n := r.metrics.countRejectedWebhooks(); n > 0 {
+		// They are counted from the start, and may have been fixed long ago.
+		f.add(Warning, "The running bot has refused "+say.Count(n)+" webhooks since it started"+s.ago(r.metrics)+": their token was wrong or missing",
+			"If that is fixed, fine. Else give Alertmanager's receiver the token of webhook.bearer_token_files (http_config.authorization.credentials_file).")
 	}
 	if len(f.all) == 0 {
 		f.fine("the bot runs at " + s.Bot.Listen + more)
@@ -98,13 +92,9 @@ func (s Setup) checkServer(ctx context.Context) []Result {
 }
 
 // ago says how long ago the bot started, if its metrics tell.
-func (s Setup) ago(metrics string) string {
-	m := started.FindStringSubmatch(metrics)
-	if m == nil {
-		return ""
-	}
-	at, err := strconv.ParseFloat(m[1], 64)
-	if err != nil {
+func (s Setup) ago(metrics scrape) string {
+	at := metrics.sum("process_start_time_seconds", nil)
+	if at == 0 {
 		return ""
 	}
 	return " " + say.Ago(s.Now().Sub(time.Unix(int64(at), 0))) + " ago"

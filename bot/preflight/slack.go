@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/goccy/go-yaml"
@@ -48,16 +47,12 @@ func (f *findings) refused(err error, token, fix string) {
 		return
 	}
 	var retry *slack.RetryError
-	said := err.Error()
-	has := func(words ...string) bool {
-		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(said, w) })
-	}
-	switch {
+	switch code := slack.ErrorCode(err); {
 	case errors.As(err, &retry):
 		f.add(Fault, "Slack can't be reached from here", "Let this machine reach https://slack.com and wss://*.slack.com, or set HTTPS_PROXY.")
-	case has("token_revoked", "account_inactive", "token_expired"):
+	case code == "token_revoked", code == "account_inactive", code == "token_expired":
 		f.add(Fault, "Slack has revoked the "+token, "Install the app again in "+settings+", and store its new token.")
-	case has("missing_scope"):
+	case code == "missing_scope":
 		f.add(Fault, "The "+token+" lacks a scope", fix)
 	default:
 		f.add(Fault, "Slack refuses the "+token, fix)
@@ -95,9 +90,8 @@ func (f *findings) scopes(has []string) {
 
 // channel posts where alerts will go, and takes it back.
 func (f *findings) channel(ctx context.Context, sender *slack.Sender, channel string) {
-	if err := sender.Reach(ctx, channel); errors.Is(err, slack.ErrChannel) {
-		what, fix, _ := strings.Cut(err.Error(), ". ")
-		f.add(Fault, what, fix+".")
+	if e, ok := errors.AsType[*slack.ChannelError](sender.Reach(ctx, channel)); ok {
+		f.add(Fault, e.Problem, e.Fix+".")
 		return
 	}
 	const trial = "Trying whether I can post here. I delete this at once."
@@ -147,7 +141,7 @@ func (s Setup) checkClicks(ctx context.Context, f *findings) {
 			f.fine(socketOpens)
 		}
 	case s.Slack.SigningSecret == "":
-		f.add(Warning, "Commands and buttons don't work: there is no app token", "Set slack.app_token_file (README, step 2).")
+		f.add(Warning, "Commands and buttons don't work: there is no app token", "Set slack.app_token_file to a file with an app-level token (xapp-…).")
 	case s.ExternalURL == "":
 		f.add(Warning, "I can't see whether Slack reaches me: external_url isn't set", "Set it to the address that Slack's settings have. Or press a button in a thread.")
 	default:

@@ -9,10 +9,10 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
-	"regexp"
-	"strconv"
 	"strings"
 	"time"
+
+	"github.com/prometheus/common/model"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
@@ -227,26 +227,12 @@ func (t *trial) stuck(ctx context.Context, arrived bool, unread error) {
 	}
 }
 
-var (
-	tests    = regexp.MustCompile(`(?m)^kafka_oncall_alerts_total\{decision="opened",reason="test"\} (\d+)$`)
-	failures = regexp.MustCompile(`(?m)^alertmanager_notification_requests_failed_total\{[^}]*integration="webhook"[^}]*\} (\d+)$`)
-)
-
 func (t *trial) count(ctx context.Context) counts {
-	var c counts
-	if page, code := t.ask(ctx, "/metrics"); code == http.StatusOK && strings.Contains(page, "kafka_oncall_") {
-		c.here, c.taken, c.refused = true, sum(tests, page), sum(refusals, page)
+	page, _ := t.ask(ctx, "/metrics")
+	own, theirs := parseScrape(page), parseScrape(t.Alertmanager.page(ctx, "/metrics"))
+	return counts{
+		here: own.isFromBot(), refused: own.countRejectedWebhooks(),
+		taken:    own.sum("kafka_oncall_alerts_total", model.LabelSet{"decision": "opened", "reason": "test"}),
+		failures: theirs.sum("alertmanager_notification_requests_failed_total", model.LabelSet{"integration": "webhook"}),
 	}
-	c.failures = sum(failures, t.Alertmanager.page(ctx, "/metrics"))
-	return c
-}
-
-// sum adds up a counter over its labels.
-func sum(counter *regexp.Regexp, page string) int {
-	total := 0
-	for _, m := range counter.FindAllStringSubmatch(page, -1) {
-		n, _ := strconv.Atoi(m[1]) // digits
-		total += n
-	}
-	return total
 }

@@ -129,7 +129,7 @@ func classifyWord(doing string, a slackapi.SlackErrorResponse) error {
 	case passing[a.Err]:
 		return &RetryError{After: passingRetryAfter, Ambiguous: true, Err: fmt.Errorf("%s: %s", doing, word)}
 	case a.Err == "missing_scope":
-		return fmt.Errorf("%s: missing_scope, needed %s: %w", doing, clip(sanitize(a.Needed), 100), ErrAuth)
+		return &wordError{doing: doing, word: word, why: "needed " + clip(sanitize(a.Needed), 100), kind: ErrAuth}
 	}
 	kind, known := words[a.Err]
 	if !known {
@@ -187,8 +187,8 @@ func (e *wordError) Error() string {
 
 func (e *wordError) Unwrap() error { return e.kind }
 
-// wordOf returns Slack's error word, if err carries one.
-func wordOf(err error) string {
+// ErrorCode returns Slack's error word, if err carries one.
+func ErrorCode(err error) string {
 	var w *wordError
 	if errors.As(err, &w) {
 		return w.word

@@ -61,7 +61,7 @@ func (s *Sender) search(ctx context.Context, p Post, since time.Time, most int, 
 	cursor, limit := "", pageSize
 	for range maxPages {
 		messages, more, err := next(ctx, p, oldest, cursor, limit)
-		if err != nil && limit > smallPageSize && wordOf(err) == "invalid_limit" {
+		if err != nil && limit > smallPageSize && ErrorCode(err) == "invalid_limit" {
 			limit = smallPageSize
 			continue
 		}

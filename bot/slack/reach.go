@@ -28,11 +28,11 @@ func (s *Sender) Reach(ctx context.Context, channel string) error {
 	})
 	switch {
 	case errors.Is(err, ErrChannel): // Slack hides private channels from those outside
-		return unreachable("Slack doesn't show me channel %s. If it's private, type `/invite @kafka-oncall` there; else its id is wrong", channel)
+		return &ChannelError{fmt.Sprintf("Slack doesn't show me channel %s", channel), "If it's private, type `/invite @kafka-oncall` there; else its id is wrong"}
 	case err != nil:
 		return err
 	case found.IsArchived:
-		return unreachable("#%s (%s) is archived. Unarchive it, or configure another channel", clip(sanitize(found.Name), 80), channel)
+		return &ChannelError{fmt.Sprintf("#%s (%s) is archived", clip(sanitize(found.Name), 80), channel), "Unarchive it, or configure another channel"}
 	case found.IsMember || found.IsIM:
 		return nil
 	}
@@ -41,17 +41,13 @@ func (s *Sender) Reach(ctx context.Context, channel string) error {
 	if err == nil || errors.As(err, &retry) {
 		return err
 	}
-	return unreachable("I'm not in #%s (%s). Type `/invite @kafka-oncall` there", clip(sanitize(found.Name), 80), channel)
+	return &ChannelError{fmt.Sprintf("I'm not in #%s (%s)", clip(sanitize(found.Name), 80), channel), "Type `/invite @kafka-oncall` there"}
 }
 
-// unreachableError is ErrChannel in words for whoever set the bot up.
-type unreachableError string
+// ChannelError is ErrChannel in words for whoever set the bot up.
+type ChannelError struct{ Problem, Fix string }
 
-func unreachable(format string, args ...any) error {
-	return unreachableError(fmt.Sprintf(format, args...))
-}
-
-func (e unreachableError) Error() string { return string(e) }
+func (e *ChannelError) Error() string { return e.Problem + ". " + e.Fix }
 
 // Unwrap returns ErrChannel.
-func (unreachableError) Unwrap() error { return ErrChannel }
+func (*ChannelError) Unwrap() error { return ErrChannel }

@@ -98,7 +98,7 @@ func (p Post) late() bool { return p.May != nil && !p.May() }
 
 func (s *Sender) sendJoining(ctx context.Context, p Post, r rendered) (Posted, error) {
 	posted, err := s.send(ctx, p, r)
-	if p.Outside || wordOf(err) != "not_in_channel" {
+	if p.Outside || ErrorCode(err) != "not_in_channel" {
 		return posted, err
 	}
 	joinErr := s.join(ctx, p.Channel)
@@ -245,7 +245,7 @@ func notSent(doing string, err error) error {
 
 // refusedBlocks says whether the same message could pass without its blocks.
 func refusedBlocks(err error) bool {
-	switch wordOf(err) {
+	switch ErrorCode(err) {
 	case "invalid_blocks", "invalid_blocks_format", "msg_blocks_too_long", "msg_too_long", "invalid_arguments":
 		return true
 	}

@@ -158,7 +158,7 @@ func (s *Socket) open(ctx context.Context) (*conn, error) {
 	if isLimited(err) {
 		s.metrics.rateLimited.WithLabelValues(methodOpen).Inc()
 	}
-	if wordOf(err) == "socket_mode_not_enabled" || wordOf(err) == "forbidden_team" {
+	if ErrorCode(err) == "socket_mode_not_enabled" || ErrorCode(err) == "forbidden_team" {
 		return nil, ErrSocketOff
 	}
 	if err != nil {
