@@ -132,7 +132,7 @@ func (f *findings) reportRefusal(site Site, principal string, r refusal, pattern
 	if patterns[0].IsWildcard() && (r.remedy == remedyListFirst || r.remedy == remedyUnknown) {
 		names[0] = "some or " + names[0]
 	}
-	what := fmt.Sprintf("I can't see %s: %s has no right to %s %s", r.describeLoss(), principal, r.operation, say.Some(names, len(names)))
+	what := fmt.Sprintf("I can't see %s: %s has no ACL to %s %s", r.describeLoss(), principal, r.operation, say.Some(names, len(names)))
 	list := "kafka-acls.sh " + site.Admin + " --list"
 	switch r.remedy {
 	case remedyGrant:
@@ -172,7 +172,7 @@ func (r refusal) describeLoss() string {
 	case r.resource == "topic":
 		return "which partitions refuse writes"
 	case r.operation == "Describe":
-		return "disks, controllers and moving partitions"
+		return "disks, controllers and partition reassignments"
 	}
 	return "the brokers' settings"
 }

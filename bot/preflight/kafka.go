@@ -52,7 +52,7 @@ func (f *findings) brokers(all []diagnose.BrokerAddress) bool {
 			answer++
 			continue
 		}
-		f.add(Fault, fmt.Sprintf("Broker %d can't be reached where it says it is, %s: %s", b.ID, b.Address.Address, b.Said),
+		f.add(Fault, fmt.Sprintf("Broker %d can't be reached at its advertised address, %s: %s", b.ID, b.Address.Address, b.Said),
 			fmt.Sprintf("If it runs, set advertised.listeners on broker %d to an address that this machine can reach, or let this machine resolve the name.", b.ID))
 	}
 	if answer > 0 {

@@ -57,11 +57,11 @@ func (f *findings) metrics(ctx context.Context, site Site, e diagnose.Evidence) 
 		stale, failure := inspectSignals(b)
 		switch {
 		case b.Identity.Status == diagnose.StatusNotExported:
-			f.add(Fault, fmt.Sprintf("Prometheus has no metrics of broker %d", b.ID), "Add its exporter to the scrape job, or mend it."+site.Prometheus.down(ctx, b.Host))
+			f.add(Fault, fmt.Sprintf("Prometheus has no metrics of broker %d", b.ID), "Add its exporter to the scrape job, or fix it."+site.Prometheus.down(ctx, b.Host))
 		case !b.Identity.Usable():
 			f.add(Fault, fmt.Sprintf("I can't tell which metrics are broker %d's: %s", b.ID, say.Lower(b.Identity.Error)), b.Identity.Hint)
 		case stale:
-			f.add(Fault, fmt.Sprintf("Prometheus gets no metrics of broker %d any more", b.ID), "Mend its exporter."+site.Prometheus.down(ctx, b.Host))
+			f.add(Fault, fmt.Sprintf("Prometheus gets no metrics of broker %d any more", b.ID), "Fix its exporter."+site.Prometheus.down(ctx, b.Host))
 		case failure != "":
 			f.add(Warning, fmt.Sprintf("I couldn't check all metrics of broker %d: %s", b.ID, failure), "Run this again. If it stays so, look at Prometheus' log and its query limits.")
 		default:
@@ -90,9 +90,9 @@ func inspectSignals(b diagnose.Broker) (stale bool, failure string) {
 var needed = map[diagnose.Signal]string{
 	diagnose.SignalProcessStart: "restarts of brokers",
 	diagnose.SignalErrorsAny:    "errors that clients get",
-	diagnose.SignalSessions:     "how full the fetch-session cache is",
-	diagnose.SignalEvictions:    "clients that push each other out of the fetch-session cache",
-	diagnose.SignalLeaders:      "which broker leads how much",
+	diagnose.SignalSessions:     "how full the fetch session cache is",
+	diagnose.SignalEvictions:    "evictions from the fetch session cache",
+	diagnose.SignalLeaders:      "each broker's leader count",
 }
 
 // signals reports what the exporter's configuration drops, once for each reason.

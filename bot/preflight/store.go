@@ -75,11 +75,11 @@ func (f *findings) database(ctx context.Context, o store.Options, name string) {
 	case errors.Is(err, store.ErrAway):
 		f.add(Fault, name+" can't be reached", "Check its address in store, and that it runs.")
 	case errors.Is(err, store.ErrCorrupt):
-		f.add(Fault, name+" is damaged, or no database of the bot", "Set store to another file, or put a copy back.")
+		f.add(Fault, name+" is damaged, or no database of the bot", "Set store to another file, or restore a backup.")
 	case !errors.As(err, &schema):
 		f.add(Fault, name+" can't be opened: "+err.Error(), "Check store; for PostgreSQL also the user, its password and its privileges.")
 	case schema.Has > schema.Knows: // the bot upgrades an older one when it starts
-		f.add(Fault, "A newer version has written "+name, "Run that version, or put back the copy made before the upgrade.")
+		f.add(Fault, "A newer version has written "+name, "Run that version, or restore the backup made before the upgrade.")
 	}
 }
 

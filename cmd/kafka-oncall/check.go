@@ -17,13 +17,13 @@ func (a *app) checkCommand() *cobra.Command {
 		Use:   "check --config FILE",
 		Short: "Check the whole set-up before an incident does",
 		Long: `Connect to everything that the configuration names, and say what is wrong and how
-to mend it: Kafka's addresses and rights, each cluster's metrics, alert rules,
-Alertmanager's way here, Slack, clocks and storage. It takes seconds.
+to mend it: Kafka's listeners and ACLs, each cluster's metrics, alert rules,
+Alertmanager's route, Slack, clocks and storage. It takes seconds.
 
 It only reads, but for one message in each Slack channel that alerts go to, which
 it deletes at once. Run it where the bot will run, as the same user.
 
-Exit code 0 when nothing has to be mended (warnings count as nothing), 1 when
+Exit code 0 when nothing has to be fixed (there may be warnings), 1 when
 something has, 2 when the configuration can't be used.`,
 		Example: `  kafka-oncall check --config config.yaml
   kafka-oncall check --config config.yaml -o json | jq '.results[] | select(.state == "fault")'`,

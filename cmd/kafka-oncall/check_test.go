@@ -380,8 +380,8 @@ func TestCheckFindsTheFault(t *testing.T) {
 			w.metadata = func(r *kmsg.MetadataResponse) {
 				r.Brokers = []kmsg.MetadataResponseBroker{{NodeID: 7, Host: "kafka-7.invalid", Port: 9092}}
 			}
-		}, "Broker 7 can't be reached where it says it is, kafka-7.invalid:9092: no such host", "set advertised.listeners on broker 7"},
-		{"Kafka: may not read offsets", func(w *world) { w.without("Read topic") }, "I can't see who left a group, and when: User:bot has no right to Read topic __consumer_offsets", "--command-config admin.properties --add --allow-principal User:bot --operation Read --topic __consumer_offsets"},
+		}, "Broker 7 can't be reached at its advertised address, kafka-7.invalid:9092: no such host", "set advertised.listeners on broker 7"},
+		{"Kafka: may not read offsets", func(w *world) { w.without("Read topic") }, "I can't see who left a group, and when: User:bot has no ACL to Read topic __consumer_offsets", "--command-config admin.properties --add --allow-principal User:bot --operation Read --topic __consumer_offsets"},
 		{"Kafka: may not see groups", func(w *world) { w.without("Describe group") }, "I can't see consumer groups", "--operation Describe --group '*'"},
 		{"Kafka: may not see topics", func(w *world) { w.without("Describe topic") }, "I can't see topics and lag", "--operation Describe --topic '*'"},
 		{"Kafka: may not read topics' settings", func(w *world) { w.without("DescribeConfigs topic") }, "which partitions refuse writes", "--operation DescribeConfigs --topic '*'"},
@@ -403,7 +403,7 @@ func TestCheckFindsTheFault(t *testing.T) {
 		{"metrics: selector misspelt", func(w *world) { w.edit(`cluster="prod"`, `cluster="prd"`) }, "Prometheus has no broker metrics for prod", `Those that are there have {cluster="prod"}`},
 		{"metrics: no broker is scraped", func(w *world) { w.drop = "." }, "Prometheus has no broker metrics for prod", "scrape job"},
 		{"metrics: one broker isn't scraped", func(w *world) { w.kafka = []kfake.Opt{kfake.NumBrokers(2)} }, "Prometheus has no metrics of broker 1", "http://b1:7071/metrics: connection refused"},
-		{"metrics: session cache left out", func(w *world) { w.drop = "fetchsessioncache" }, "how full the fetch-session cache is", "entry that drops it"},
+		{"metrics: session cache left out", func(w *world) { w.drop = "fetchsessioncache" }, "how full the fetch session cache is", "entry that drops it"},
 		{"metrics: start time left out", func(w *world) { w.drop = "process_start" }, "restarts of brokers", "metric_relabel_configs"},
 		{"clusters: one selector for two", func(w *world) { w.second(`cluster="prod"`) }, "prod and second read the same metrics, for example those of b0:7071", "Narrow prometheus.selector in clusters[0] and clusters[1]"},
 		{"clusters: one Kafka for two", func(w *world) { w.second(`cluster=~"pro."`) }, "prod and second are the same Kafka cluster", "bootstrap_servers in clusters[0].kafka or clusters[1].kafka"},

@@ -168,9 +168,9 @@ func (a *app) printChecks(r checkReport) error {
 	p.Line("")
 	switch {
 	case r.Faults > 0:
-		p.Line("%s to mend, %s.", say.Plural(r.Faults, "thing", "things"), say.Plural(r.Warnings, "warning", "warnings"))
+		p.Line("%s to fix, %s.", say.Plural(r.Faults, "thing", "things"), say.Plural(r.Warnings, "warning", "warnings"))
 	case r.Warnings > 0:
-		p.Line("Nothing to mend, %s.", say.Plural(r.Warnings, "warning", "warnings"))
+		p.Line("Nothing to fix, %s.", say.Plural(r.Warnings, "warning", "warnings"))
 	default:
 		p.Line("Everything is fine. Send a test through all of it: kafka-oncall test-alert")
 	}

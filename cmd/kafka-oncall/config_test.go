@@ -184,7 +184,7 @@ func TestCheckConfigReportsAllAtOnce(t *testing.T) {
 	}
 	two := strings.Replace(fine, "slack:", "  - name: kafka-prod\n    kafka: {bootstrap_servers: [\"x:1\"]}\n    prometheus: {url: \"http://localhost:9090\"}\nslack:", 1)
 	r = check(t, two)
-	for _, want := range []string{`clusters[1].name: the name "kafka-prod" stands here twice`, "clusters[0].prometheus: selector is missing", "clusters[1].prometheus: selector is missing"} {
+	for _, want := range []string{`clusters[1].name: the name "kafka-prod" is used twice`, "clusters[0].prometheus: selector is missing", "clusters[1].prometheus: selector is missing"} {
 		if !strings.Contains(r.stdout, want) {
 			t.Errorf("%q is missing in:\n%s", want, r.stdout)
 		}

@@ -46,14 +46,14 @@ func (a *app) diagnoseCommand() *cobra.Command {
 written to Kafka.
 
 Every answer begins with the basics: brokers, partitions, disks, controllers, and
-groups that nobody reads. Without --group, --broker or --topic the whole cluster is
-looked at: fetch sessions of all brokers, and groups that lost members.
+groups without consumers. Without --group, --broker or --topic the whole cluster is
+checked: the fetch sessions of all brokers, and every consumer group.
 
 With --logs alone the text of a log is judged, with no configuration and no
 network: nothing is confirmed then, since a line says what a program believed.
 --group and --broker ask about one that the log names; --since and --at leave out
 lines before and after (stamps without a zone are read as UTC).
-Beside --config or --bootstrap it is one more witness.
+Beside --config or --bootstrap it is one more source of evidence.
 
 Exit code: 0 no problem found, 10 a cause was named, 20 cannot tell yet,
 1 could not run or Kafka can't be reached, 2 bad usage or configuration, or a name that the cluster lacks.`,
@@ -69,15 +69,15 @@ Exit code: 0 no problem found, 10 a cause was named, 20 cannot tell yet,
 	fl := c.Flags()
 	fl.BoolVarP(&f.verbose, "verbose", "v", false, "print everything: all evidence, what was ruled out, all steps")
 	f.sources(fl)
-	fl.StringVar(&f.group, "group", "", "consumer group to look at")
-	fl.Int32Var(&f.broker, "broker", 0, "broker id to look at")
-	fl.StringVar(&f.topic, "topic", "", "topic to look at")
+	fl.StringVar(&f.group, "group", "", "consumer group to diagnose")
+	fl.Int32Var(&f.broker, "broker", 0, "broker id to diagnose")
+	fl.StringVar(&f.topic, "topic", "", "topic to diagnose")
 	fl.StringVar(&f.since, "since", "", "span to judge, 1m to 24h, for example 30m (default 10m; fetch sessions are judged over at least 6m)")
-	fl.StringVar(&f.at, "at", "", "moment to look from: RFC 3339, \"2006-01-02 15:04\" in UTC, or unix seconds; metrics, group history and log text only")
+	fl.StringVar(&f.at, "at", "", "time to diagnose: RFC 3339, \"2006-01-02 15:04\" in UTC, or unix seconds; metrics, group history and log text only")
 	fl.StringVarP(&f.output, "output", "o", "text", "text, json or markdown")
 	fl.StringVar(&f.record, "record", "", "write the evidence to a file that replays to the same verdict (.json or .json.gz)")
 	fl.StringArrayVar(&f.logs, "logs", nil, "file of client or broker log text, - for standard input; repeat for several (.gz is read too)")
-	fl.DurationVar(&f.watch, "watch", 0, "keep looking for this long and print each change of the verdict, for example 15m")
+	fl.DurationVar(&f.watch, "watch", 0, "repeat the diagnosis for this long and print each change of the verdict, for example 15m")
 	c.PreRunE = func(c *cobra.Command, _ []string) error {
 		return cmp.Or(oneOf(c, "group", "broker", "topic"), oneOf(c, "watch", "at"), oneOf(c, "watch", "logs"))
 	}

@@ -19,7 +19,7 @@ import (
 func (a *app) explainCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "explain CLASS",
-		Short: "Say how a class is told from the others",
+		Short: "Explain how a class is recognised",
 		Long: `Say what a class is, what has to be readable to tell it, and what speaks for
 and against it. 'kafka-oncall replay -v FILE' shows which of that was seen in
 recorded evidence.`,

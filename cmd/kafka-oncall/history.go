@@ -30,11 +30,11 @@ func (a *app) historyCommand() *cobra.Command {
 	var f historyFlags
 	c := &cobra.Command{
 		Use:   "history",
-		Short: "Tell what a group went through in the last weeks",
-		Long: `List incidents, rebalances, lost consumers and standstills of a group, newest first:
+		Short: "List a group's past rebalances, evictions and incidents",
+		Long: `List incidents, rebalances, evicted consumers and stuck partitions of a group, newest first:
 what the bot has seen of all groups, whether or not an alert fired. With --broker it
-is about the groups that the broker coordinates, with --topic about groups that stood
-still on it, and without any about the whole cluster.
+is about the groups that the broker coordinates, with --topic about groups that were
+stuck on it, and without any about the whole cluster.
 
 It reads the bot's database, also while the bot runs, and changes nothing. Things are
 kept for 30 days (retention); what happened in the last minute may be missing. Times

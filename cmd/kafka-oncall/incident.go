@@ -85,7 +85,7 @@ func (a *app) incidentListCommand(f *incidentFlags) *cobra.Command {
 func (a *app) incidentShowCommand(f *incidentFlags) *cobra.Command {
 	return &cobra.Command{
 		Use:     "show ID",
-		Short:   "Tell one incident: its card, what happened when, and what each step changed",
+		Short:   "Show one incident: its card, its timeline, and what each step changed",
 		Example: "  kafka-oncall incident show k3m2q5f35z",
 		Args:    oneArg("ID"),
 		RunE: func(c *cobra.Command, args []string) error {

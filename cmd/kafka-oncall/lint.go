@@ -31,10 +31,10 @@ func (a *app) lintCommand() *cobra.Command {
 		Use:   "lint FILE...",
 		Short: "Check Kafka configuration files: keys, timeouts, session slots, poll budget",
 		Long: `Check configuration files of Kafka clients (Java, Spring, Streams, Connect,
-librdkafka) and brokers (server.properties) for what costs a night later: keys
+librdkafka) and brokers (server.properties) for settings that cause incidents: keys
 that do not exist, heartbeats that do not fit the session, timeouts that the
 broker refuses, fetch session slots that hold nothing, a batch that takes longer
-than the poll limit. - reads standard input. Files are only read.
+than max.poll.interval.ms. - reads standard input. Files are only read.
 
 YAML is read where it holds such settings: Spring's application.yml, config maps
 of Strimzi's Kafka, KafkaConnect, KafkaMirrorMaker2 and their like, config: maps

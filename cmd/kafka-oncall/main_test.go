@@ -100,7 +100,7 @@ func TestUsageErrorsExitTwoAndSayWhat(t *testing.T) {
 		{"playbooks show", "wants one CLASS"},
 		{"playbooks show nope", `there is no playbook for "nope"`},
 		{"playbooks show poll_interval", `did you mean "poll-interval"?`},
-		{"playbooks list poll-interval", `takes no bare word such as "poll-interval"`},
+		{"playbooks list poll-interval", `takes no argument such as "poll-interval"`},
 		{"demo --scenario slow-bach", `did you mean "slow-batch"?`},
 		{"demo slow-batch", "did you mean --scenario slow-batch?"},
 		{"serve config.yaml", "did you mean --config config.yaml?"},
@@ -115,7 +115,7 @@ func TestUsageErrorsExitTwoAndSayWhat(t *testing.T) {
 		{"diagnose --prometheus http://x", "want --bootstrap HOST:PORT beside them"},
 		{"diagnose --bootstrap a:1 --config f", "exclude each other"},
 		{"diagnose --bootstrap a:1 --group g --broker 1", "--group and --broker exclude each other"},
-		{"diagnose --bootstrap a:1 --broker kafka-1", "--broker kafka-1: wants a whole number (broker id to look at)"},
+		{"diagnose --bootstrap a:1 --broker kafka-1", "--broker kafka-1: wants a whole number (broker id to diagnose)"},
 		{"diagnose --bootstrap a:1 --budget 10", "--budget 10: wants a duration such as 30s or 5m"},
 		{"diagnose --bootstrap a:1 --prometheus 127.0.0.1:9090", "did you mean http://127.0.0.1:9090?"},
 		{"diagnose --bootstrap a:1 --prometheus ftp://x", "wants a URL such as http://localhost:9090"},
@@ -130,7 +130,7 @@ func TestUsageErrorsExitTwoAndSayWhat(t *testing.T) {
 		{"diagnose --nope", "unknown flag: --nope"},
 		{"demo --page 0.0.0.0:8080", "the demo is for this machine only"},
 		{"diagnose --grup payments", `did you mean "--group"?`},
-		{"version extra", `takes no bare word such as "extra"`},
+		{"version extra", `takes no argument such as "extra"`},
 	} {
 		t.Run(c.args, func(t *testing.T) {
 			r := cli(t, nil, nil, strings.Fields(c.args)...)

@@ -33,7 +33,7 @@ func (a *app) mcpCommand() *cobra.Command {
 		Long: `Answer an assistant over the Model Context Protocol, on standard input and output.
 The assistant's program starts this command; docs/assistants.md shows how to tell it.
 
-It can ask for a diagnosis, why it is that, how far a group is in each partition, what
+It can ask for a diagnosis, why it is that, a group's lag on each partition, what
 could not be seen, and, with a configuration file, what was wrong before. The verdicts
 are those of 'kafka-oncall diagnose'. Nothing is written anywhere.`,
 		Example: "  kafka-oncall mcp --config /etc/kafka-oncall/config.yaml\n  kafka-oncall mcp --bootstrap localhost:9092 --prometheus http://localhost:9090",

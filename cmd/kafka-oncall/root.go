@@ -113,7 +113,7 @@ Try it on your cluster, nothing to set up:
   kafka-oncall diagnose --bootstrap localhost:9092 --prometheus http://localhost:9090
 
 Exit codes of diagnose and replay: 0 no problem found, 10 a cause was named,
-20 cannot tell yet. lint: 0 fine, 1 something to mend. All others: 1 could not
+20 cannot tell yet. lint: 0 fine, 1 something to fix. All others: 1 could not
 run, 2 bad usage or configuration.`,
 		SilenceUsage: true, SilenceErrors: true,
 		Args: cobra.ArbitraryArgs,
@@ -178,7 +178,7 @@ func noArgs(flag string) cobra.PositionalArgs {
 		if flag != "" {
 			hint = fmt.Sprintf("; did you mean --%s %s?", flag, args[0])
 		}
-		return usage("%s takes no bare word such as %q%s", c.CommandPath(), args[0], hint)
+		return usage("%s takes no argument such as %q%s", c.CommandPath(), args[0], hint)
 	}
 }
 

@@ -68,7 +68,7 @@ func (a *app) writeScore(output string, r score.Report) error {
 		return e.Encode(r)
 	}
 	p := &render.Printer{Out: colorprofile.NewWriter(a.stdout, a.env), Width: render.WidthOf(a.stdout)}
-	p.Wrapped("", fmt.Sprintf("%s: %d recorded on real brokers, %d synthetic. Rules were tuned on %d of them; held out: %d. A case is one look; known runs of the lab behind them: %d.",
+	p.Wrapped("", fmt.Sprintf("%s: %d recorded on real brokers, %d synthetic. Rules were tuned on %d of them; held out: %d. A case is one diagnosis; known runs of the lab behind them: %d.",
 		playbooks.Count(r.Runs, "case"), r.RecordedRuns, r.SyntheticRuns, r.TunedRuns, r.HeldOutRuns, r.LabRunsTotal))
 	for _, part := range []struct {
 		title string

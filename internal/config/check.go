@@ -66,7 +66,7 @@ func (c Config) check() []playbooks.Problem {
 	for i, cl := range c.Clusters {
 		k.cluster(fmt.Sprintf("clusters[%d]", i), cl)
 		if names[cl.Name] {
-			k.add(fmt.Sprintf("clusters[%d].name", i), "the name %q stands here twice", cl.Name)
+			k.add(fmt.Sprintf("clusters[%d].name", i), "the name %q is used twice", cl.Name)
 		}
 		names[cl.Name] = true
 		urls[cl.Prometheus.URL]++

@@ -38,12 +38,12 @@ func Scenarios() []Scenario {
 			expect: diagnose.RestartBurst, Alert: "KafkaFetchSessionErrors", passes: true,
 		},
 		{
-			Name: "cache-thrash", title: "Sustained thrashing", intro: "The same errors as in a restart burst, but they keep coming: clients evict each other from the fetch session cache.",
+			Name: "cache-thrash", title: "Sustained thrashing", intro: "FETCH_SESSION_ID_NOT_FOUND as in a restart burst, but it keeps coming: clients evict each other from the fetch session cache.",
 			expect: diagnose.CacheThrash, Alert: "KafkaFetchSessionLiveEvictions",
 		},
 		{
 			Name: "poll-interval", aliases: []string{"slow-batch"}, title: "Eviction trigger",
-			intro:  "A consumer took longer than max.poll.interval.ms over one batch, so Kafka gave its partitions to others.",
+			intro:  "A consumer took longer than max.poll.interval.ms over one batch, so it left the group, which rebalanced.",
 			expect: diagnose.PollInterval, Alert: "KafkaGroupMemberLost",
 		},
 		{
@@ -51,7 +51,7 @@ func Scenarios() []Scenario {
 			expect: diagnose.BrokerDown, Alert: "KafkaUnderReplicatedPartitions",
 		},
 		{
-			Name: "stuck-partition", title: "Stuck partition", intro: "A consumer is alive, and one of its partitions doesn't move. Press Done as if you had fixed it.",
+			Name: "stuck-partition", title: "Stuck partition", intro: "A consumer is alive, and the committed offset of one partition is stuck. Press Done as if you had fixed it.",
 			expect: diagnose.StuckPartition, Alert: "KafkaConsumerGroupLagGrowing",
 		},
 	}

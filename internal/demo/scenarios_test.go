@@ -14,7 +14,7 @@ func TestEachScenarioHasItsRecording(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := rules.Classify(r.Looks[0], diagnose.DefaultLimits()).Primary().Class; got != p.expect {
+		if got := rules.Classify(r.Snapshots[0], diagnose.DefaultLimits()).Primary().Class; got != p.expect {
 			t.Errorf("%s is judged %s", p.Name, got)
 		}
 	}

@@ -50,7 +50,7 @@ func newStack(p Scenario, listen, dir string, log *slog.Logger) (*stack, error) 
 	if err != nil {
 		return nil, err
 	}
-	t := &stack{scenario: p, about: rec.Looks[0].Target, clock: playback.NewClock(p.catchUp(rec))}
+	t := &stack{scenario: p, about: rec.Snapshots[0].Target, clock: playback.NewClock(p.catchUp(rec))}
 	t.player = playback.NewPlayer(rec, t.clock.Now)
 	// Nobody else on this machine knows the tokens.
 	tokens := slack.Config{BotToken: slack.Secret("xoxb-" + rand.Text()), AppToken: slack.Secret("xapp-" + rand.Text())}
@@ -123,7 +123,7 @@ func (t *stack) playAlerts(ctx context.Context) error {
 		if err := t.slack.Wait(ctx, "somebody to press Done", func() bool { return t.pressed("Done") }); err != nil {
 			return err
 		}
-		t.player.Mend()
+		t.player.Fix()
 		wait = clearsAfter
 	}
 	select {

@@ -83,7 +83,7 @@ func (c *checker) heartbeats(s scope) {
 	case sess < held: // a unit forgotten: whether the client starts is no question yet
 		c.add(Warning, at, note{check: "heartbeat-ratio", message: fewBeats + sum, fix: fix, source: source})
 	case beat >= sess && s.kind == Librdkafka:
-		c.add(Error, at, note{check: "heartbeat-ratio", message: "no heartbeat is sent within a session, so the member is thrown out again and again: " + sum, fix: fix, source: "librdkafka 2.16 accepts it (measured)"})
+		c.add(Error, at, note{check: "heartbeat-ratio", message: "no heartbeat is sent within a session, so the member is evicted again and again: " + sum, fix: fix, source: "librdkafka 2.16 accepts it (measured)"})
 	case beat >= sess:
 		c.add(Error, at, note{check: "heartbeat-ratio", message: "the client refuses to start, a heartbeat must come within the session: " + sum, fix: fix, source: source + " (measured on 4.4.0)"})
 	default:
@@ -91,7 +91,7 @@ func (c *checker) heartbeats(s scope) {
 	}
 }
 
-const fewBeats = "fewer than 3 heartbeats fit a session, so one or two lost ones cost the membership: "
+const fewBeats = "fewer than 3 heartbeats fit a session, so one or two lost ones get the member evicted: "
 
 // leastSession is Kafka's default of group.min.session.timeout.ms. What is below
 // it was meant in seconds, or has a unit that is not read.
@@ -147,7 +147,7 @@ func (c *checker) sessionLength(s scope, worker bool) {
 		pause := int64(sizing.PauseNeeded(float64(sess), float64(beat)))
 		switch {
 		case sess < 10000:
-			c.add(Advice, s.set[session], note{check: "session-length", message: fmt.Sprintf("a pause of %s − %s = %s (garbage collection, CPU throttling) can cost the membership", millis(sess), millis(beat), millis(pause)), fix: "45 s is Kafka's default since 3.0", source: "KIP-735"})
+			c.add(Advice, s.set[session], note{check: "session-length", message: fmt.Sprintf("a pause of %s − %s = %s (garbage collection, CPU throttling) can get the member evicted", millis(sess), millis(beat), millis(pause)), fix: "45 s is Kafka's default since 3.0", source: "KIP-735"})
 		case sess > 300000:
 			c.add(Advice, s.set[session], note{check: "session-length", message: fmt.Sprintf("a process that died keeps its partitions unread for %s", millis(sess)), source: "KIP-62"})
 		}
@@ -176,7 +176,7 @@ func (c *checker) requests(s scope) {
 		case w > 0 && t > 0 && w >= t:
 			c.add(Error, at, note{check: "request-timeout", message: fmt.Sprintf("a fetch of an idle topic is answered after %s (%s) and given up after %s (%s): it never comes back, and each costs the connection", millis(w), wait, millis(t), timeout), fix: fmt.Sprintf("%s=%d", wait, min(500, t/2)), source: "classes NetworkClient, Fetcher"})
 		case w > 120000:
-			c.add(Warning, at, note{check: "request-timeout", message: fmt.Sprintf("%s of %s: a fetch session that is silent for more than 120 s may be thrown out by anybody", wait, millis(w)), source: "class FetchSessionCache, constant of 120 s"})
+			c.add(Warning, at, note{check: "request-timeout", message: fmt.Sprintf("%s of %s: a fetch session that is silent for more than 120 s can be evicted by any new session", wait, millis(w)), source: "class FetchSessionCache, constant of 120 s"})
 		}
 	}
 	if x := s.set[request]; x != nil && s.kind != Librdkafka && !s.unsure(request, session) {
@@ -199,7 +199,7 @@ func (c *checker) fixedMember(s scope) {
 		c.add(Error, x, note{check: "static-member", message: fmt.Sprintf("Kafka %s has no static members: they came with 2.3", v), source: "KIP-345"})
 	}
 	if !x.filledLater() {
-		c.add(Advice, x, note{check: "static-member", message: "this id must be another one in every process: two processes with one id throw each other out (FENCED_INSTANCE_ID)", fix: "have the deployment fill it in, for example with the pod's name", source: "KIP-345"})
+		c.add(Advice, x, note{check: "static-member", message: "group.instance.id must be unique: two processes with one id fence each other (FENCED_INSTANCE_ID)", fix: "have the deployment fill it in, for example with the pod's name", source: "KIP-345"})
 	}
 	if s.unsure(session, interval) || c.newProtocol(s) {
 		return
@@ -207,7 +207,7 @@ func (c *checker) fixedMember(s scope) {
 	sess, poll := s.number(session, c.o.Version), s.number(interval, c.o.Version)
 	c.add(Advice, x, note{check: "static-member", message: fmt.Sprintf(
 		"a static member sends no LeaveGroup: a restart must be over within %s (%s), a process that is gone is noticed after the same, and one that polls too late after %s + %s = %s",
-		millis(sess), session, millis(poll), millis(sess), millis(poll+sess)), source: "KIP-345; measured: drop after the poll limit and a session timeout"})
+		millis(sess), session, millis(poll), millis(sess), millis(poll+sess)), source: "KIP-345; measured: evicted after max.poll.interval.ms plus session.timeout.ms"})
 }
 
 // pollBudget holds max.poll.records × the time of a record against the limit.
@@ -244,10 +244,10 @@ func (c *checker) pollBudget(s scope) {
 	n1 := note{check: "poll-budget", source: "KIP-62; half of the limit is kept for slow batches"}
 	switch {
 	case took > limit:
-		n1.message, n1.fix = "a full batch takes longer than the group allows, and the member leaves in the middle of it: "+sum, fix
+		n1.message, n1.fix = "a full batch exceeds max.poll.interval.ms, and the member leaves in the middle of it: "+sum, fix
 		c.add(Error, at, n1)
 	case took > limit*sizing.PollShare:
-		n1.message, n1.fix = "a full batch takes more than half of what the group allows; one slow call makes it leave: "+sum, fix
+		n1.message, n1.fix = "a full batch takes more than half of max.poll.interval.ms; one slow call makes it leave: "+sum, fix
 		c.add(Warning, at, n1)
 	case s.kind == Librdkafka:
 		n1.message = "fits: " + sum + ". If you consume in batches, all of a batch counts"

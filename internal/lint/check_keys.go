@@ -53,7 +53,7 @@ func (c *checker) keys() {
 				counts = "some readers of YAML refuse that, for others this later line counts"
 			}
 			c.add(Warning, s, note{check: "duplicate-key", message: fmt.Sprintf(
-				"stands here twice, first in line %d with %q; %s", first.Line, c.shown(first), counts),
+				"is used twice, first in line %d with %q; %s", first.Line, c.shown(first), counts),
 				fix: "keep one of them"})
 		}
 		seen[id] = s
@@ -94,7 +94,7 @@ func (c *checker) unknown(s *setting) {
 	if s.name == inventedKey {
 		c.add(Error, s, note{check: "invented-key",
 			message: "no such setting exists. It is a constant of 120 s in the broker; Kafka ignores the key, so it looks set and does nothing",
-			fix:     "delete the line; if sessions are thrown out, raise max.incremental.fetch.session.cache.slots",
+			fix:     "delete the line; if sessions are evicted, raise max.incremental.fetch.session.cache.slots",
 			source:  "KIP-227 lists it under constants; class FetchSessionCache"})
 		return
 	}

@@ -45,7 +45,7 @@ func (c *checker) protocol(s scope) {
 		c.add(Error, x, note{check: "group-protocol", message: "with group.protocol=consumer " + c.sparedBy(s) + ": the broker decides", fix: fix, source: "KIP-848; measured on kafka-clients 3.9.2 and 4.4.0, librdkafka 2.16"})
 	}
 	if c.o.Move && len(c.out) == before {
-		c.add(Advice, at, note{check: "group-move", message: "nothing in this file keeps the group from group.protocol=consumer. Its partitions are then shared out by the broker's uniform assignor; an application that joins topics by partition wants group.remote.assignor=range", fix: "group.protocol=consumer, one instance after another; check the brokers' file the same way", source: "KIP-848; measured on 4.4.0"})
+		c.add(Advice, at, note{check: "group-move", message: "nothing in this file keeps the group from group.protocol=consumer. Its partitions are then assigned by the broker's uniform assignor; an application that joins topics by partition wants group.remote.assignor=range", fix: "group.protocol=consumer, one instance after another; check the brokers' file the same way", source: "KIP-848; measured on 4.4.0"})
 	}
 }
 

@@ -211,7 +211,7 @@ func TestCompanyTakesNothingAway(t *testing.T) {
 		"session.timeout.ms=45000\nheartbeat.interval.ms=20000": "heartbeat.interval.ms=10000 or less",
 		"session.timeout.ms=45000\nheartbeat.interval.ms=45000": "refuses to start",
 		"session.timeout.ms=9000\nheartbeat.interval.ms=4000":   "heartbeat.interval.ms=3000 or less",
-		"session.timeout.ms=9000\nheartbeat.interval.ms=3000":   "can cost the membership",
+		"session.timeout.ms=9000\nheartbeat.interval.ms=3000":   "can get the member evicted",
 	} {
 		alone := run(t, Java, Options{}, strings.Split(lines, "\n")...)
 		for _, b := range []Bounds{{6000, 30000, "b"}, {60000, 1800000, "b"}} {

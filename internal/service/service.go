@@ -23,7 +23,7 @@ import (
 func Serve(ctx context.Context, cfg config.Config, stderr io.Writer, now func() time.Time) error {
 	log := NewLogger(stderr, cfg.Log)
 	for _, w := range cfg.Warnings() {
-		log.Warn("the configuration needs a look", "key", w.Field, "detail", w.Message)
+		log.Warn("check the configuration", "key", w.Field, "detail", w.Message)
 	}
 	registry := prometheus.NewRegistry()
 	clusters, err := OpenClusters(cfg, registry, log, now)

@@ -24,20 +24,20 @@ var embedded embed.FS
 
 // Recording is an incident as it was seen, look by look.
 type Recording struct {
-	// Looks are those while it lasted, Mended those after it was repaired. There is at
+	// Snapshots are those while it lasted, Fixed those after it was repaired. There is at
 	// least one look.
-	Looks, Mended []diagnose.Evidence
+	Snapshots, Fixed []diagnose.Evidence
 }
 
 // Load reads one of the recordings in this package.
 func Load(name string) (Recording, error) {
 	var r Recording
 	var err error
-	if r.Looks, err = load(name, "look-*.json.gz"); err == nil && len(r.Looks) == 0 {
+	if r.Snapshots, err = load(name, "look-*.json.gz"); err == nil && len(r.Snapshots) == 0 {
 		err = fmt.Errorf("there is no recording %s", name)
 	}
 	if err == nil {
-		r.Mended, err = load(name, "mended-*.json.gz")
+		r.Fixed, err = load(name, "fixed-*.json.gz")
 	}
 	return r, err
 }
@@ -66,7 +66,9 @@ func load(name, pattern string) ([]diagnose.Evidence, error) {
 }
 
 // Takes is the time from the first look to the last.
-func (r Recording) Takes() time.Duration { return r.Looks[len(r.Looks)-1].At.Sub(r.Looks[0].At) }
+func (r Recording) Takes() time.Duration {
+	return r.Snapshots[len(r.Snapshots)-1].At.Sub(r.Snapshots[0].At)
+}
 
 // Player plays a recording to whoever collects evidence. Its first look is at once.
 type Player struct {
@@ -76,14 +78,14 @@ type Player struct {
 	// left are the looks still to come, at the times at which they are due.
 	left  []diagnose.Evidence
 	shown diagnose.Evidence
-	// mended are moved when their time has come.
-	mended []diagnose.Evidence
+	// fixed are moved when their time has come.
+	fixed []diagnose.Evidence
 }
 
 // NewPlayer begins to play. It changes the recording.
 func NewPlayer(r Recording, now func() time.Time) *Player {
-	p := &Player{now: now, mended: r.Mended}
-	p.play(r.Looks)
+	p := &Player{now: now, fixed: r.Fixed}
+	p.play(r.Snapshots)
 	return p
 }
 
@@ -95,13 +97,13 @@ func (p *Player) play(looks []diagnose.Evidence) {
 	p.shown, p.left = looks[0], looks[1:]
 }
 
-// Mend goes on with what was seen after the repair, if that was recorded.
-func (p *Player) Mend() {
+// Fix goes on with what was seen after the repair, if that was recorded.
+func (p *Player) Fix() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.mended) > 0 {
-		p.play(p.mended)
-		p.mended = nil
+	if len(p.fixed) > 0 {
+		p.play(p.fixed)
+		p.fixed = nil
 	}
 }
 

@@ -19,7 +19,7 @@ func TestPlayerShowsWhatWasSeenByNow(t *testing.T) {
 			return diagnose.Evidence{At: then.Add(after), Target: diagnose.Target{Group: "orders"}, Cluster: diagnose.Cluster{ControllerID: controller}}
 		}
 		p := NewPlayer(Recording{
-			Looks: []diagnose.Evidence{look(1, 0), look(2, 4*time.Minute)}, Mended: []diagnose.Evidence{look(3, 9*time.Hour)},
+			Snapshots: []diagnose.Evidence{look(1, 0), look(2, 4*time.Minute)}, Fixed: []diagnose.Evidence{look(3, 9*time.Hour)},
 		}, time.Now)
 		see := func(want int32, at time.Duration) {
 			t.Helper()
@@ -33,17 +33,17 @@ func TestPlayerShowsWhatWasSeenByNow(t *testing.T) {
 		see(1, 0)
 		time.Sleep(2 * time.Minute)
 		see(2, 4*time.Minute)
-		p.Mend()
+		p.Fix()
 		see(3, 5*time.Minute)
 		time.Sleep(time.Hour)
-		p.Mend() // a second press changes nothing
+		p.Fix() // a second press changes nothing
 		see(3, 5*time.Minute)
 	})
 }
 
 func TestPlayerSaysWhatItCanBeAsked(t *testing.T) {
 	three, four := int32(3), int32(4)
-	p := NewPlayer(Recording{Looks: []diagnose.Evidence{{At: time.Now(), Target: diagnose.Target{Broker: &three}}}}, time.Now)
+	p := NewPlayer(Recording{Snapshots: []diagnose.Evidence{{At: time.Now(), Target: diagnose.Target{Broker: &three}}}}, time.Now)
 	for _, c := range []struct {
 		asked diagnose.Target
 		ok    bool

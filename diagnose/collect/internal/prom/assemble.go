@@ -226,7 +226,7 @@ func markStale(signals map[diagnose.Signal]diagnose.Metric, gap time.Duration) {
 	for s, m := range signals {
 		if m.Status == diagnose.StatusOK || m.Status == diagnose.StatusEmpty {
 			m.Status, m.Stale = diagnose.StatusPartial, true
-			m.Error = fmt.Sprintf("The broker's metrics end %d s before this look", int(gap.Seconds()))
+			m.Error = fmt.Sprintf("The broker's metrics end %d s before this diagnosis", int(gap.Seconds()))
 			signals[s] = m
 		}
 	}

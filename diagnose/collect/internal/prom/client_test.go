@@ -103,7 +103,7 @@ func TestSilentBrokerIsPartial(t *testing.T) {
 	res := prom(t, l.st, Config{}).Brokers(t.Context(), lookAt, lookBack, brokers(2))
 	b := byID(t, res, 1)
 	for _, s := range []diagnose.Signal{diagnose.SignalLeaders, diagnose.SignalErrors70} {
-		if m := b.Signals[s]; m.Status != diagnose.StatusPartial || m.Error != "The broker's metrics end 180 s before this look" {
+		if m := b.Signals[s]; m.Status != diagnose.StatusPartial || m.Error != "The broker's metrics end 180 s before this diagnosis" {
 			t.Errorf("%s: %+v: what happened since the last scrape is unknown", s, m.Reading)
 		}
 	}
