@@ -590,7 +590,7 @@ const (
 
 // PodSignals lists every pod signal in the order of their names.
 func PodSignals() []Signal {
-	return sorted([]Signal{SignalPodRestarts, SignalPodTerminated, SignalPodOOM, SignalPodPeriods, SignalPodThrottled})
+	return slices.Sorted(slices.Values([]Signal{SignalPodRestarts, SignalPodTerminated, SignalPodOOM, SignalPodPeriods, SignalPodThrottled}))
 }
 
 func comparePods(a, b Pod) int {

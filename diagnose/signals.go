@@ -3,7 +3,6 @@ package diagnose
 import (
 	"maps"
 	"slices"
-	"sort"
 	"strings"
 )
 
@@ -191,10 +190,5 @@ var brokerSignals = slices.Sorted(maps.Keys(brokerMBeans))
 
 // ClientSignals lists every client signal in the order of their names.
 func ClientSignals() []Signal {
-	return sorted([]Signal{SignalPollMax, SignalLastPoll, SignalLastHeartbeat, SignalRebalances, SignalGC})
-}
-
-func sorted(s []Signal) []Signal {
-	sort.Slice(s, func(i, j int) bool { return s[i] < s[j] })
-	return s
+	return slices.Sorted(slices.Values([]Signal{SignalPollMax, SignalLastPoll, SignalLastHeartbeat, SignalRebalances, SignalGC}))
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
@@ -89,7 +90,7 @@ func Load(overlay fs.FS) (*Set, error) {
 func (s *Set) add(fsys fs.FS, overlay bool) Problems {
 	entries, err := fs.ReadDir(fsys, ".")
 	if err != nil {
-		return Problems{{Message: "the folder of playbooks cannot be read: " + reason(err)}}
+		return Problems{{Message: "the folder of playbooks cannot be read: " + say.FileError(err)}}
 	}
 	var ps Problems
 	from := map[diagnose.Class]string{}
@@ -113,19 +114,10 @@ func (s *Set) add(fsys fs.FS, overlay bool) Problems {
 	return ps
 }
 
-// reason words a file error without the path of the machine.
-func reason(err error) string {
-	var p *fs.PathError
-	if errors.As(err, &p) {
-		return p.Err.Error()
-	}
-	return err.Error()
-}
-
 func readBook(fsys fs.FS, name string) (*book, Problems) {
 	data, err := fs.ReadFile(fsys, name)
 	if err != nil {
-		return nil, Problems{{File: name, Message: "the file cannot be read: " + reason(err)}}
+		return nil, Problems{{File: name, Message: "the file cannot be read: " + say.FileError(err)}}
 	}
 	if len(data) > maxFile {
 		return nil, Problems{{File: name, Message: fmt.Sprintf("the file is larger than %d kB", maxFile>>10)}}

@@ -55,7 +55,7 @@ func (f *findings) folder(dir string) {
 		return
 	}
 	if err != nil {
-		f.add(Fault, fmt.Sprintf("The database's folder %s can't be written: %s", dir, cause(err)), who(dir, "Mount it writable, or give it to the user that runs the bot:"), give(quoted(dir))...)
+		f.add(Fault, fmt.Sprintf("The database's folder %s can't be written: %s", dir, say.FileError(err)), who(dir, "Mount it writable, or give it to the user that runs the bot:"), give(quoted(dir))...)
 		return
 	}
 	_ = probe.Close()
@@ -90,7 +90,7 @@ func (f *findings) file(path string) bool {
 		return false
 	}
 	if err != nil {
-		f.add(Fault, fmt.Sprintf("The database %s can't be written: %s", path, cause(err)), who(path, "Give it to the user that runs the bot:"), give(quoted(path)+"*")...)
+		f.add(Fault, fmt.Sprintf("The database %s can't be written: %s", path, say.FileError(err)), who(path, "Give it to the user that runs the bot:"), give(quoted(path)+"*")...)
 		return false
 	}
 	defer file.Close()
@@ -110,12 +110,4 @@ func who(path, fix string) string {
 		return fmt.Sprintf("It belongs to user %d, and I run as %d. %s", uid, os.Getuid(), fix)
 	}
 	return fix
-}
-
-func cause(err error) string {
-	var p *fs.PathError
-	if errors.As(err, &p) {
-		return p.Err.Error()
-	}
-	return err.Error()
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/casefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // loadEvidence reads an evidence file: JSON, the same gzipped (recognised by
@@ -34,7 +35,7 @@ func loadEvidence(name string) (diagnose.Evidence, error) {
 	}
 	data, err := config.ReadBounded(name, diagnose.MaxEvidenceBytes)
 	if err != nil {
-		return diagnose.Evidence{}, fmt.Errorf("read evidence: %s", config.FileErrorText(err))
+		return diagnose.Evidence{}, fmt.Errorf("read evidence: %s", say.FileError(err))
 	}
 	if data, err = evidencefile.Unpack(data); err != nil {
 		return diagnose.Evidence{}, err
@@ -56,7 +57,7 @@ func saveEvidence(name string, e diagnose.Evidence) error {
 		}
 	}
 	if err := os.WriteFile(name, data, 0o600); err != nil {
-		return fmt.Errorf("record evidence: %s", config.FileErrorText(err))
+		return fmt.Errorf("record evidence: %s", say.FileError(err))
 	}
 	return nil
 }

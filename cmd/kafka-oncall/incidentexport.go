@@ -17,9 +17,9 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -92,7 +92,7 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 		err = writeFolder(to, files)
 	}
 	if err != nil {
-		return failed("write %s: %s", to, config.FileErrorText(err))
+		return failed("write %s: %s", to, say.FileError(err))
 	}
 	if to == "-" {
 		return nil

@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/lint"
 	"github.com/kafka-oncall/kafka-oncall/internal/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -162,21 +162,21 @@ func (a *app) readInput(name string) ([]byte, error) {
 	if name != "-" {
 		info, err := os.Stat(name)
 		if err != nil {
-			return nil, errors.New(config.FileErrorText(err))
+			return nil, errors.New(say.FileError(err))
 		}
 		if info.IsDir() {
 			return nil, errors.New("is a folder; name its files, for example " + playbooks.Clean(strings.TrimSuffix(name, "/"), 200) + "/*.yaml")
 		}
 		f, err := os.Open(name)
 		if err != nil {
-			return nil, errors.New(config.FileErrorText(err))
+			return nil, errors.New(say.FileError(err))
 		}
 		defer f.Close()
 		in = f
 	}
 	data, err := io.ReadAll(io.LimitReader(in, properties.MaxBytes+1))
 	if err != nil {
-		return nil, errors.New(config.FileErrorText(err))
+		return nil, errors.New(say.FileError(err))
 	}
 	return data, nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -137,7 +138,7 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 		}
 		isText, err := a.readLog(r, name)
 		if err != nil {
-			return diagnose.LogText{}, logs.Left{}, failed("--logs %s: %s", playbooks.Clean(name, 200), config.FileErrorText(err))
+			return diagnose.LogText{}, logs.Left{}, failed("--logs %s: %s", playbooks.Clean(name, 200), say.FileError(err))
 		}
 		if !isText {
 			binary = name

@@ -8,8 +8,8 @@ import (
 	"github.com/charmbracelet/colorprofile"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/score"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -27,7 +27,7 @@ func (a *app) score(dir, output, configFile string) error {
 		return err
 	}
 	if info, err := os.Stat(dir); err != nil {
-		return failed("%s: %s\nGive the folder that holds the cases: kafka-oncall replay --score DIR", playbooks.Clean(dir, 500), config.FileErrorText(err))
+		return failed("%s: %s\nGive the folder that holds the cases: kafka-oncall replay --score DIR", playbooks.Clean(dir, 500), say.FileError(err))
 	} else if !info.IsDir() {
 		return usage("%s is a file; --score wants the folder that holds the cases", playbooks.Clean(dir, 500))
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -183,7 +184,7 @@ func (c Config) CheckServe(getenv func(string) string) []playbooks.Problem {
 	}
 	k.errs("", c.Server.Validate())
 	if _, err := c.StorePassword(); err != nil {
-		k.add("store_password_file", "cannot be read: %v", FileErrorText(err))
+		k.add("store_password_file", "cannot be read: %v", say.FileError(err))
 	} else if c.StorePasswordFile != "" && !store.IsPostgres(c.Server.Store) {
 		k.add("store_password_file", "is for PostgreSQL, and store names a file")
 	}
@@ -223,7 +224,7 @@ func (k *checker) webConfig(c Config) bool {
 		return false
 	}
 	if err := web.Validate(file); err != nil {
-		k.add("web_config_file", "%v", FileErrorText(err))
+		k.add("web_config_file", "%v", say.FileError(err))
 		return false
 	}
 	var content struct {
@@ -234,7 +235,7 @@ func (k *checker) webConfig(c Config) bool {
 		err = yaml.Unmarshal(data, &content)
 	}
 	if err != nil {
-		k.add("web_config_file", "%v", FileErrorText(err))
+		k.add("web_config_file", "%v", say.FileError(err))
 		return false
 	}
 	if len(content.Users) == 0 {
@@ -258,7 +259,7 @@ func (k *checker) tokens(of string, files []string) {
 	for i, f := range files {
 		field := fmt.Sprintf("%s.bearer_token_files[%d]", of, i)
 		if b, err := ReadBounded(f, maxTokenFile); err != nil {
-			k.add(field, "cannot be read: %v", FileErrorText(err))
+			k.add(field, "cannot be read: %v", say.FileError(err))
 		} else if strings.TrimSpace(string(b)) == "" {
 			k.add(field, "is empty")
 		}
@@ -294,13 +295,4 @@ func (k *checker) channels(c Config) {
 			check(fmt.Sprintf("clusters[%d].channels[%d]", i, j), ch)
 		}
 	}
-}
-
-// FileErrorText is an error without its path, for messages that name the file themselves.
-func FileErrorText(err error) string {
-	var p *os.PathError
-	if errors.As(err, &p) {
-		return p.Err.Error()
-	}
-	return err.Error()
 }

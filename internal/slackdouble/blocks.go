@@ -1,6 +1,7 @@
 package slackdouble
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -192,7 +193,7 @@ func (c *blockCheck) text(path string, v any, kind string, least, most int) {
 	c.keys(path, o, "text", "emoji verbatim")
 	got, _ := o["type"].(string)
 	if (got != "plain_text" && got != "mrkdwn") || (kind != "" && got != kind) {
-		c.fail(path+"/type", "must be %s, is %q", orElse(kind, "plain_text or mrkdwn"), got)
+		c.fail(path+"/type", "must be %s, is %q", cmp.Or(kind, "plain_text or mrkdwn"), got)
 	}
 	if _, there := o["emoji"]; there && got == "mrkdwn" {
 		c.fail(path+"/emoji", "not allowed with mrkdwn")
@@ -234,13 +235,6 @@ func (c *blockCheck) list(path string, v any, least, most int) []any {
 		c.fail(path, "no fewer than %d items allowed", least)
 	}
 	return l
-}
-
-func orElse(s, other string) string {
-	if s == "" {
-		return other
-	}
-	return s
 }
 
 // CheckMessage says what Slack would refuse about a message, with default

@@ -1,6 +1,7 @@
 package slackdouble
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -84,7 +85,7 @@ func withEntities(s string, like run) []run {
 		if m[4] >= 0 {
 			label = s[m[4]:m[5]]
 		}
-		r.text = entities.Replace(orElse(label, target))
+		r.text = entities.Replace(cmp.Or(label, target))
 		if d := date.FindStringSubmatch(target); d != nil {
 			unix, _ := strconv.ParseInt(d[1], 10, 64)
 			r.at, r.dateForm = time.Unix(unix, 0).UTC(), d[2]

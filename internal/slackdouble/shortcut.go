@@ -1,6 +1,7 @@
 package slackdouble
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 )
@@ -68,7 +69,7 @@ func withFiles(m *Message, host string) object {
 	o := m.wire(true)
 	var files []any
 	for _, f := range m.Files {
-		at := orElse(f.URL, "http://"+host+"/files/"+f.ID)
+		at := cmp.Or(f.URL, "http://"+host+"/files/"+f.ID)
 		files = append(files, object{
 			"id": f.ID, "name": f.Name, "title": f.Name, "mimetype": "text/plain", "filetype": "text", "mode": "snippet",
 			"size": len(f.Content), "url_private": at, "url_private_download": at, "is_external": false,

@@ -1,6 +1,7 @@
 package slackdouble
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/http"
@@ -63,7 +64,7 @@ type Group struct {
 	Users      []string
 }
 
-func (u User) team() string { return orElse(u.Team, teamID) }
+func (u User) team() string { return cmp.Or(u.Team, teamID) }
 
 // Names of the workspace of a double with default options.
 const (
@@ -153,8 +154,8 @@ func withDefaults(o Options) Options {
 	if len(o.Users) == 0 {
 		o.Users = []User{{ID: DefaultUser, Name: "anna"}}
 	}
-	o.BotToken = orElse(o.BotToken, DefaultBotToken)
-	o.AppToken = orElse(o.AppToken, DefaultAppToken)
+	o.BotToken = cmp.Or(o.BotToken, DefaultBotToken)
+	o.AppToken = cmp.Or(o.AppToken, DefaultAppToken)
 	if o.PingEvery == 0 {
 		o.PingEvery = 5 * time.Second
 	}

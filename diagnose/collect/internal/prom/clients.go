@@ -117,12 +117,8 @@ func clientSelector(ids []string) selector {
 func namedIn(names, spellings, ids []string) selector {
 	sort.Strings(names)
 	out := selector{match: []*labels.Matcher{labels.MustNewMatcher(labels.MatchRegexp, model.MetricNameLabel, strings.Join(names, "|"))}}
-	quoted := make([]string, len(ids))
-	for i, id := range ids {
-		quoted[i] = quoteRegexp(id)
-	}
 	for _, l := range spellings {
-		out.match = append(out.match, labels.MustNewMatcher(labels.MatchRegexp, l, strings.Join(quoted, "|")+"|"))
+		out.match = append(out.match, labels.MustNewMatcher(labels.MatchRegexp, l, quoteAlternatives(ids)+"|"))
 	}
 	return out
 }

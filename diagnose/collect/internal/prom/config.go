@@ -3,6 +3,7 @@ package prom
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"regexp"
 	"slices"
@@ -128,7 +129,7 @@ func (b BrokerIDConfig) check() (*regexp.Regexp, error) {
 func checkOverrides(in map[diagnose.Signal]string) (map[diagnose.Signal]selector, error) {
 	out := map[diagnose.Signal]selector{}
 	var errs []error
-	for _, sig := range sortedSignals(in) {
+	for _, sig := range slices.Sorted(maps.Keys(in)) {
 		s, err := parseSelector(in[sig])
 		switch n := s.name(); {
 		case err != nil:
@@ -142,13 +143,4 @@ func checkOverrides(in map[diagnose.Signal]string) (map[diagnose.Signal]selector
 		}
 	}
 	return out, errors.Join(errs...)
-}
-
-func sortedSignals[V any](m map[diagnose.Signal]V) []diagnose.Signal {
-	out := make([]diagnose.Signal, 0, len(m))
-	for s := range m {
-		out = append(out, s)
-	}
-	slices.Sort(out)
-	return out
 }

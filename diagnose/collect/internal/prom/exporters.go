@@ -3,6 +3,7 @@ package prom
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sort"
 	"strings"
@@ -201,11 +202,7 @@ func pickExported(all []exportedSeries, id string) (diagnose.ExportedGroup, bool
 		key := s.exporter + s.target.String()
 		by[key] = append(by[key], s)
 	}
-	keys := make([]string, 0, len(by))
-	for k := range by {
-		keys = append(keys, k)
-	}
-	sort.Strings(keys)
+	keys := slices.Sorted(maps.Keys(by))
 	for _, k := range keys {
 		n := 0
 		for _, s := range by[k] {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/prometheus/common/model"
-	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
@@ -33,7 +32,7 @@ func (p *Client) addGC(ctx context.Context, at time.Time, rng time.Duration, cs 
 	var instances []string
 	for _, c := range cs {
 		if v := labelValue(c.target.labels, "instance"); v != "" {
-			instances = append(instances, quoteRegexp(v))
+			instances = append(instances, v)
 		}
 	}
 	slices.Sort(instances)
@@ -41,10 +40,7 @@ func (p *Client) addGC(ctx context.Context, at time.Time, rng time.Duration, cs 
 	if len(instances) == 0 {
 		return
 	}
-	sel := selector{match: []*labels.Matcher{
-		labels.MustNewMatcher(labels.MatchRegexp, model.MetricNameLabel, gcSeries),
-		labels.MustNewMatcher(labels.MatchRegexp, "instance", strings.Join(instances, "|")),
-	}}.and(p.set.client)
+	sel := oneOfValues(gcSeries, "instance", instances).and(p.set.client)
 	a := p.ask(ctx, sel.overRange(rng), at)
 	a.reading.Link = p.link(sel, at, rng)
 	for i, c := range cs {

@@ -2,6 +2,7 @@ package prom
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"sort"
 	"strings"
@@ -52,7 +53,7 @@ var checkDialects = sync.OnceValue(func() error {
 func plan(d dialect, overrides map[diagnose.Signal]selector) ([]batch, error) {
 	groups := map[string][]lookup{}
 	var out []batch
-	for _, sig := range sortedSignals(d.signals) {
+	for _, sig := range slices.Sorted(maps.Keys(d.signals)) {
 		if _, ok := overrides[sig]; ok {
 			continue
 		}
@@ -65,11 +66,7 @@ func plan(d dialect, overrides map[diagnose.Signal]selector) ([]batch, error) {
 			groups[key] = append(groups[key], l)
 		}
 	}
-	keys := make([]string, 0, len(groups))
-	for k := range groups {
-		keys = append(keys, k)
-	}
-	sort.Strings(keys)
+	keys := slices.Sorted(maps.Keys(groups))
 	for _, k := range keys {
 		var sels []selector
 		for _, l := range groups[k] {
@@ -77,7 +74,7 @@ func plan(d dialect, overrides map[diagnose.Signal]selector) ([]batch, error) {
 		}
 		out = append(out, batch{sel: merge(sels), lookups: groups[k]})
 	}
-	for _, sig := range sortedSignals(overrides) {
+	for _, sig := range slices.Sorted(maps.Keys(overrides)) {
 		l := lookup{signal: sig, sel: overrides[sig], fetch: overrides[sig], scale: 1, override: true}
 		out = append(out, batch{sel: l.fetch, lookups: []lookup{l}})
 	}

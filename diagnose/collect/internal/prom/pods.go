@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/prometheus/common/model"
-	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
@@ -115,17 +114,6 @@ func addresses(hosts []string) []string {
 	slices.Sort(out)
 	out = slices.Compact(out)
 	return out[:min(len(out), maxPods)]
-}
-
-func oneOfValues(name, label string, values []string) selector {
-	quoted := make([]string, len(values))
-	for i, v := range values {
-		quoted[i] = quoteRegexp(v)
-	}
-	return selector{match: []*labels.Matcher{
-		labels.MustNewMatcher(labels.MatchRegexp, model.MetricNameLabel, name),
-		labels.MustNewMatcher(labels.MatchRegexp, label, strings.Join(quoted, "|")),
-	}}
 }
 
 // podsOf lists the pods that kube_pod_info knows, without those whose address

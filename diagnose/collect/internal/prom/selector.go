@@ -2,6 +2,8 @@ package prom
 
 import (
 	"fmt"
+	"maps"
+	"regexp"
 	"slices"
 	"sort"
 	"strings"
@@ -109,11 +111,7 @@ func merge(sels []selector) selector {
 			values[m.Name] = append(values[m.Name], pattern(m))
 		}
 	}
-	names := make([]string, 0, len(values))
-	for n := range values {
-		names = append(names, n)
-	}
-	sort.Strings(names)
+	names := slices.Sorted(maps.Keys(values))
 	var out selector
 	for _, n := range names {
 		v := values[n]
@@ -128,7 +126,7 @@ func merge(sels []selector) selector {
 // expression. Only = and =~ occur in the dialect table (a test checks that).
 func pattern(m *labels.Matcher) string {
 	if m.Type == labels.MatchEqual {
-		return quoteRegexp(m.Value)
+		return regexp.QuoteMeta(m.Value)
 	}
 	return m.Value
 }
@@ -144,20 +142,6 @@ func oneOf(name string, patterns []string, sels []selector) *labels.Matcher {
 		}
 	}
 	return labels.MustNewMatcher(labels.MatchRegexp, name, strings.Join(patterns, "|"))
-}
-
-// quoteRegexp escapes what has a meaning in RE2. Unlike regexp.QuoteMeta it
-// leaves everything else alone, so that Prometheus recognises a plain list of
-// alternatives and looks them up instead of scanning all values.
-func quoteRegexp(s string) string {
-	var b strings.Builder
-	for _, r := range s {
-		if strings.ContainsRune(`\.+*?()|[]{}^$`, r) {
-			b.WriteByte('\\')
-		}
-		b.WriteRune(r)
-	}
-	return b.String()
 }
 
 // plain returns a label name in the form in which dialects are compared: lower
@@ -188,4 +172,19 @@ func sortedLabels(m model.Metric) []string {
 	}
 	sort.Strings(out)
 	return out
+}
+
+func oneOfValues(name, label string, values []string) selector {
+	return selector{match: []*labels.Matcher{
+		labels.MustNewMatcher(labels.MatchRegexp, model.MetricNameLabel, name),
+		labels.MustNewMatcher(labels.MatchRegexp, label, quoteAlternatives(values)),
+	}}
+}
+
+func quoteAlternatives(values []string) string {
+	quoted := make([]string, len(values))
+	for i, v := range values {
+		quoted[i] = regexp.QuoteMeta(v)
+	}
+	return strings.Join(quoted, "|")
 }
