@@ -33,9 +33,9 @@ func (r *rig) deliver(body string) {
 }
 
 const storyThread = `
-	🟢 Too few fetch-session slots — Over
+	🟢 Fetch session cache thrashing — Over
 	  Why I think so
-	  ! Now: too few fetch-session slots
+	  ! Now: fetch session cache thrashing
 	  Over
 `
 

@@ -180,8 +180,8 @@ func TestEndToEnd(t *testing.T) {
 		r.post(webhook(a.over()))
 		pass(5 * time.Second)
 		r.wantShown(`
-			Endless rebalancing. Over
-			  Why I think so, endless rebalancing
+			Rebalance storm. Over
+			  Why I think so, rebalance storm
 			  Now
 			  Over
 		`)

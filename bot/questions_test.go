@@ -78,7 +78,7 @@ func TestQuestionsInAThread(t *testing.T) {
 			{"status", "— "},
 			{"help", "Here I can answer: why?"},
 			{"<!channel> thanks", "Here I can answer: why?"},
-			{"playbook cache-thrash", "Too few fetch-session slots"},
+			{"playbook cache-thrash", "Fetch session cache thrashing"},
 		} {
 			if got := r.ask(c.text, root.ts, c.text); c.want == "" || !strings.Contains(got, c.want) || strings.Contains(got, "<!channel>") {
 				t.Errorf("%q is answered with %q, want %q", c.text, got, c.want)

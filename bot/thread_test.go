@@ -86,8 +86,8 @@ func TestSlowVerdictIsAnEditAndAReply(t *testing.T) {
 		r.wantThread("⚪ I'm looking into KafkaFetchSessionErrors — warning, says the alert\n")
 		pass(4 * time.Second)
 		r.wantThread(`
-			🟡 Too few fetch-session slots — Can wait
-			  🟡 Too few fetch-session slots — Can wait
+			🟡 Fetch session cache thrashing — Can wait
+			  🟡 Fetch session cache thrashing — Can wait
 			  Why I think so
 		`)
 	})
@@ -120,9 +120,9 @@ func TestUpgradeIsBroadcast(t *testing.T) {
 		r.oracle.set(diagnose.CacheThrash, diagnose.Confirmed)
 		pass(time.Minute + 6*time.Second)
 		r.wantThread(`
-			🟡 Too few fetch-session slots — Can wait
+			🟡 Fetch session cache thrashing — Can wait
 			  Why I think so
-			  ! Now: too few fetch-session slots
+			  ! Now: fetch session cache thrashing
 		`)
 	})
 }

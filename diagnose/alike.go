@@ -15,7 +15,7 @@ var lookAlikes = map[Class][]Alike{
 		{BrokerDown, "another broker answers."},
 	},
 	BrokerDown: {
-		{UnderReplicated, "every broker is listed; a copy only lags."},
+		{UnderReplicated, "every broker is listed; a replica only lags."},
 		{RestartBurst, "the broker is back, and its clients reconnect."},
 	},
 	AdvertisedAddress: {
@@ -59,10 +59,10 @@ var lookAlikes = map[Class][]Alike{
 		{KafkaUnreachable, "the brokers don't answer either."},
 	},
 	PartitionsOffline: {
-		{BrokerDown, "the broker with the copies is missing."},
+		{BrokerDown, "the broker with the replicas is offline."},
 	},
 	UnderReplicated: {
-		{BrokerDown, "the broker with the copies is missing."},
+		{BrokerDown, "the broker with the replicas is offline."},
 		{PartitionsOffline, "there is no leader at all, so reading stops too."},
 	},
 	GroupWithoutMembers: {
@@ -88,7 +88,7 @@ var lookAlikes = map[Class][]Alike{
 		{RestartBurst, "a restart explains errors; the number of sessions after it says whether the cache is small."},
 	},
 	DeadSessionTurnover: {
-		{CacheThrash, "about one session error for each eviction: the sessions were in use."},
+		{CacheThrash, "about one FETCH_SESSION_ID_NOT_FOUND for each eviction: the sessions were in use."},
 		{LeakingClient, "the sessions came without new connections: one client that stays connected opens them."},
 		{CacheNearLimit, "no evictions, and the number of clients that need a session is close to the slots."},
 	},
@@ -98,7 +98,7 @@ var lookAlikes = map[Class][]Alike{
 	},
 	LeakingClient: {
 		{DeadSessionTurnover, "each session came with a new connection: clients come and go."},
-		{MisroutedSessions, "session errors rise with the sessions, on several brokers."},
+		{MisroutedSessions, "FETCH_SESSION_ID_NOT_FOUND rises with the sessions, on several brokers."},
 		{CacheSaturated, "demand itself is above the capacity."},
 	},
 	EpochMismatch: {
@@ -107,7 +107,7 @@ var lookAlikes = map[Class][]Alike{
 	},
 	MisroutedSessions: {
 		{CacheThrash, "demand is above 85 % of the capacity; a routing fault fills the cache with far fewer clients."},
-		{LeakingClient, "hardly a session error while the sessions rise."},
+		{LeakingClient, "hardly a FETCH_SESSION_ID_NOT_FOUND while the sessions rise."},
 		{RestartBurst, "one error per client on one broker, timed by the return of leadership."},
 	},
 	SessionsDisabled: {
@@ -116,47 +116,47 @@ var lookAlikes = map[Class][]Alike{
 	},
 	SessionTimeout: {
 		{ClientUnreachable, "at the broker it looks the same. The client's time-between-poll-max tells: a frozen process has a gap as long as the silence."},
-		{ProcessGone, "nobody called with the old member id afterwards, and the member stayed away."},
+		{ProcessGone, "nobody sent a request with the old member id afterwards, and the member stayed away."},
 		{PollInterval, "the member left by itself: a LeaveGroup request."},
-		{PollIntervalStatic, "a static member sends no LeaveGroup; its silence is poll limit and session timeout together."},
+		{PollIntervalStatic, "a static member sends no LeaveGroup; its silence is max.poll.interval.ms and session timeout together."},
 	},
 	ProcessGone: {
 		{SessionTimeout, "it came back with its old id: UNKNOWN_MEMBER_ID on Heartbeat or OffsetCommit."},
-		{ProcessReplaced, "a successor of the same client id was listed before the dead member was dropped."},
+		{ProcessReplaced, "a successor of the same client id was listed before the dead member was evicted."},
 		{PollInterval, "the member left by itself: a LeaveGroup request."},
 	},
 	PollInterval: {
 		{SessionTimeout, "no LeaveGroup, and the silence is the session timeout. A static member is the exception: see poll-interval-static."},
-		{RollingDeploy, "the drop came soon after the last commit, and the members came back one after another."},
-		{RemovedByAdmin, "somebody called with the old member id after the LeaveGroup."},
+		{RollingDeploy, "the eviction came soon after the last commit, and the members came back one after another."},
+		{RemovedByAdmin, "somebody sent a request with the old member id after the LeaveGroup."},
 	},
 	JoinSyncRace: {
-		{SessionTimeout, "the member had committed before it was dropped."},
+		{SessionTimeout, "the member had committed before it was evicted."},
 		{SickLeader, "the whole group waited in CompletingRebalance."},
 		{RebalanceTimeout, "the member was in the group before and did not rejoin in time."},
 	},
 	RollingDeploy: {
-		{PollInterval, "the member had been silent for its poll limit before it left."},
+		{PollInterval, "the member had been silent for max.poll.interval.ms before it left."},
 		{ProcessGone, "no LeaveGroup: the process was killed before it could close."},
 		{ProcessReplaced, "the new process is there before the old one has left."},
 	},
 	ClientUnreachable: {
-		{SessionTimeout, "the client's time-between-poll-max has a gap as long as the silence: the process stood still. GC advice fits only there."},
+		{SessionTimeout, "the client's time-between-poll-max has a gap as long as the silence: the process paused. GC advice fits only there."},
 		{CoordinatorTrouble, "other groups of the same coordinator lost members in the same second."},
 	},
 	ProcessReplaced: {
-		{ProcessGone, "no successor was listed before the dead member was dropped."},
+		{ProcessGone, "no successor was listed before the dead member was evicted."},
 		{RollingDeploy, "the old member left by itself: a LeaveGroup request."},
-		{SessionTimeout, "somebody called with the old member id afterwards."},
+		{SessionTimeout, "somebody sent a request with the old member id afterwards."},
 	},
 	PollIntervalStatic: {
-		{SessionTimeout, "the silence is the session timeout alone, or somebody called with the old member id afterwards."},
-		{PollInterval, "a dynamic member: it leaves at its poll limit, with a LeaveGroup request."},
+		{SessionTimeout, "the silence is the session timeout alone, or somebody sent a request with the old member id afterwards."},
+		{PollInterval, "a dynamic member: it leaves at max.poll.interval.ms, with a LeaveGroup request."},
 	},
 	SickLeader: {
 		{RebalanceTimeout, "the group did not wait in CompletingRebalance before, or the member was not its leader."},
 		{JoinSyncRace, "a follower that never synced: the group reads Stable all the time."},
-		{ProcessGone, "the leader was dropped when its session ran out: it was silent as a whole."},
+		{ProcessGone, "the leader was evicted when its session ran out: it was silent as a whole."},
 	},
 	RebalanceTimeout: {
 		{SessionTimeout, "the member was listed no longer when the rebalance began."},
@@ -173,19 +173,19 @@ var lookAlikes = map[Class][]Alike{
 		{RemovedByAdmin, "the group was empty and deleted before it began anew."},
 	},
 	RemovedByAdmin: {
-		{RollingDeploy, "nobody called with an old member id afterwards: a client that closes drops it first."},
+		{RollingDeploy, "nobody sent a request with an old member id afterwards: a client that closes drops it first."},
 		{SessionTimeout, "no LeaveGroup request, and a silence of the session timeout."},
 	},
 	StrayCommits: {
-		{SessionTimeout, "a member was lost: its own calls are refused so, in one burst, heartbeats among them."},
+		{SessionTimeout, "a member was lost: its own requests are rejected so, in one burst, heartbeats among them."},
 		{PollInterval, "a KIP-848 Java client that commits after its slow batch is refused once."},
 	},
 	DuplicateStaticID: {
 		{RollingDeploy, "the id changed hands and nobody was fenced: a restart within the session timeout."},
-		{StrayCommits, "refused with UNKNOWN_MEMBER_ID, not FENCED_INSTANCE_ID."},
+		{StrayCommits, "rejected with UNKNOWN_MEMBER_ID, not FENCED_INSTANCE_ID."},
 	},
 	RebalanceStorm: {
-		{SessionTimeout, "a member is dropped again and again; the rebalances follow from that."},
+		{SessionTimeout, "a member is evicted again and again; the rebalances follow from that."},
 		{RollingDeploy, "members leave and come back, one rebalance each, and then it is over."},
 		{RestartBurst, "the rebalances come right after the coordinator's start."},
 	},
@@ -208,7 +208,7 @@ var lookAlikes = map[Class][]Alike{
 		{UnownedPartition, "no consumer has the partition."},
 	},
 	SlowBatch: {
-		{StuckPartition, "its other partitions move, or it is still there after its poll limit."},
+		{StuckPartition, "its other partitions move, or it is still there after max.poll.interval.ms."},
 		{PollInterval, "the batch took too long, and the consumer has left the group."},
 	},
 	UnownedPartition: {
@@ -216,7 +216,7 @@ var lookAlikes = map[Class][]Alike{
 		{StuckPartition, "a consumer has the partition and doesn't move."},
 	},
 	OpenTransaction: {
-		{StuckPartition, "committed records wait there, and the consumer doesn't read them."},
+		{StuckPartition, "the lag is below the last stable offset, and the consumer doesn't read on."},
 	},
 	HotPartition: {
 		{LagStableGroup, "most partitions fall behind, not one alone."},

@@ -1,9 +1,5 @@
 package diagnose
 
-import (
-	"sync"
-)
-
 // Class is the stable code of a cause. Codes never change their meaning.
 type Class string
 
@@ -135,55 +131,55 @@ const (
 // Catalogue lists every class in its documented order.
 func Catalogue() []Entry {
 	return []Entry{
-		{KafkaUnreachable, FamilyBasics, "Kafka can't be reached", "no bootstrap server answers, so brokers and groups can't be seen", 200, ActNow},
-		{BrokerDown, FamilyBasics, "A broker is down", "the cluster has lost a broker that holds copies of partitions", 190, ActNow},
+		{KafkaUnreachable, FamilyBasics, "Kafka can't be reached", "no bootstrap server answers, so brokers and groups can't be checked", 200, ActNow},
+		{BrokerDown, FamilyBasics, "A broker is down", "a broker that hosts partition replicas is offline", 190, ActNow},
 		{DiskFull, FamilyBasics, "A broker's disk is full", "a log directory has failed, is full, or will be soon", 185, ActNow},
-		{ControllerTrouble, FamilyBasics, "The cluster has no controller", "no controller leads, or one of them lags behind", 180, ActNow},
+		{ControllerTrouble, FamilyBasics, "The cluster has no controller", "there is no active controller, or a KRaft voter lags behind", 180, ActNow},
 		{AdvertisedAddress, FamilyBasics, "Wrong advertised.listeners", "the bootstrap server answers, and the address that a broker advertises doesn't", 188, ActNow},
 		{BrokerUnresponsive, FamilyBasics, "A broker hangs", "a listed broker takes connections, and its requests time out", 187, ActNow},
 		{NoCoordinator, FamilyBasics, "No group coordinator", "no broker serves the group's partition of __consumer_offsets (COORDINATOR_NOT_AVAILABLE)", 176, ActNow},
-		{PartitionsOffline, FamilyBasics, "Partitions have no leader", "nobody can read or write these partitions, and no broker is missing", 175, ActNow},
-		{UnderReplicated, FamilyBasics, "Partitions lack copies", "copies are not in sync although every broker is there; below min.insync.replicas writes are refused", 170, Today},
-		{GroupWithoutMembers, FamilyBasics, "Nobody reads a group's records", "the group has no consumer, and its records wait", 165, ActNow},
-		{RestartBurst, FamilyRestartBurst, "A broker's restart", "after a broker's restart each client gets one harmless session error, and then it's over", 30, NothingToDo},
-		{CacheThrash, FamilySustainedThrash, "Too few fetch-session slots", "clients push each other out of the broker's fetch sessions, because it has fewer slots than they need", 80, CanWait},
-		{CacheSaturated, FamilySustainedThrash, "No fetch-session slot for new clients", "all fetch sessions are in use, so new clients get none: no errors, but more work for the broker", 70, CanWait},
-		{DeadSessionTurnover, FamilyOther, "Abandoned fetch sessions", "the broker clears out fetch sessions that nobody uses any more", 20, NothingToDo},
-		{FollowerChurn, FamilySustainedThrash, "Brokers that keep reconnecting", "other brokers reconnect again and again, and take fetch sessions from consumers", 75, Today},
-		{CacheNearLimit, FamilyOther, "Few fetch-session slots left", "clients need nearly all fetch-session slots, or all are taken and nobody knows how many are needed", 25, CanWait},
-		{LeakingClient, FamilySustainedThrash, "A client that uses up fetch sessions", "one client opens a new fetch session for every fetch or run", 72, CanWait},
-		{EpochMismatch, FamilyOther, "A client that fetches out of turn", "a client, or a proxy in front of it, sends fetches twice or in the wrong order", 50, CanWait},
-		{MisroutedSessions, FamilyOther, "One address for several brokers", "clients reach another broker than they mean, as one address leads to several", 78, Today},
-		{SessionsDisabled, FamilyOther, "Fetch sessions turned off", "the broker keeps no fetch sessions at all, so every fetch is more work", 40, CanWait},
-		{SessionTimeout, FamilyEvictionTrigger, "Session timeout", "a consumer's process froze for so long that Kafka dropped it", 64, Today},
-		{ClientUnreachable, FamilyEvictionTrigger, "Network failure", "a consumer ran, but its heartbeats didn't reach the broker", 63, Today},
+		{PartitionsOffline, FamilyBasics, "Partitions have no leader", "partitions are offline (LEADER_NOT_AVAILABLE) although every broker is up", 175, ActNow},
+		{UnderReplicated, FamilyBasics, "Under-replicated partitions", "replicas are out of the ISR although every broker is up; below min.insync.replicas, writes with acks=all fail", 170, Today},
+		{GroupWithoutMembers, FamilyBasics, "A group without consumers", "the group is Empty and has lag", 165, ActNow},
+		{RestartBurst, FamilyRestartBurst, "A broker's restart", "after a broker restarts, each client gets one harmless FETCH_SESSION_ID_NOT_FOUND", 30, NothingToDo},
+		{CacheThrash, FamilySustainedThrash, "Fetch session cache thrashing", "clients evict each other's fetch sessions (FETCH_SESSION_ID_NOT_FOUND), because the cache has too few slots", 80, CanWait},
+		{CacheSaturated, FamilySustainedThrash, "Fetch session cache full", "new clients get no fetch session and send full fetches: no errors, but more load on the broker", 70, CanWait},
+		{DeadSessionTurnover, FamilyOther, "Abandoned fetch sessions", "the broker evicts fetch sessions that no client uses any more", 20, NothingToDo},
+		{FollowerChurn, FamilySustainedThrash, "Followers that keep reconnecting", "replica fetchers reconnect again and again, and evict consumers' fetch sessions", 75, Today},
+		{CacheNearLimit, FamilyOther, "Few fetch session slots left", "clients need nearly all fetch session slots, or all are taken and the demand is unknown", 25, CanWait},
+		{LeakingClient, FamilySustainedThrash, "A client leaking fetch sessions", "one client opens a new fetch session for every fetch or run", 72, CanWait},
+		{EpochMismatch, FamilyOther, "Fetch session epoch mismatch", "a client or proxy sends fetches twice or out of order (INVALID_FETCH_SESSION_EPOCH)", 50, CanWait},
+		{MisroutedSessions, FamilyOther, "One address for several brokers", "fetches reach the wrong broker, through a load balancer or a shared advertised.listeners", 78, Today},
+		{SessionsDisabled, FamilyOther, "Fetch sessions turned off", "the fetch session cache has no usable slot, so every fetch is a full one", 40, CanWait},
+		{SessionTimeout, FamilyEvictionTrigger, "Session timeout", "a consumer's process paused for longer than session.timeout.ms, and was evicted (UNKNOWN_MEMBER_ID)", 64, Today},
+		{ClientUnreachable, FamilyEvictionTrigger, "Network failure", "a consumer ran, but its heartbeats didn't reach the coordinator", 63, Today},
 		{ProcessGone, FamilyEvictionTrigger, "Dead process", "a consumer's process was killed, or its machine was lost", 65, Today},
 		{ProcessReplaced, FamilyEvictionTrigger, "Replaced process", "a new process took a dead consumer's place", 61, Today},
-		{PollInterval, FamilyEvictionTrigger, "Slow processing", "one batch took too long, so the consumer left the group", 68, Today},
-		{PollIntervalStatic, FamilyEvictionTrigger, "Slow processing (static member)", "one batch took too long; as the consumer has a group.instance.id, the broker noticed late", 67, Today},
-		{JoinSyncRace, FamilyEvictionTrigger, "Unfinished join", "a consumer joined and never asked for its partitions", 66, Today},
-		{SickLeader, FamilyEvictionTrigger, "Stuck group leader", "one consumer has to hand out the partitions and didn't, so the others waited", 69, Today},
-		{RebalanceTimeout, FamilyEvictionTrigger, "Slow rejoin", "a consumer took too long to join again, and the others waited for it", 62, Today},
-		{CoordinatorTrouble, FamilyOther, "Trouble at the group's broker", "a broker drops consumers of many groups at once; they did nothing wrong", 90, Today},
-		{GroupMetadataLost, FamilyOther, "Lost offsets", "Kafka forgot the group, and its committed offsets may be gone", 92, ActNow},
-		{RemovedByAdmin, FamilyOther, "Removal by somebody", "somebody removed consumers with an admin tool, or deleted the group", 45, CanWait},
+		{PollInterval, FamilyEvictionTrigger, "Poll timeout", "a consumer exceeded max.poll.interval.ms and left the group", 68, Today},
+		{PollIntervalStatic, FamilyEvictionTrigger, "Poll timeout (static member)", "a consumer with a group.instance.id exceeded max.poll.interval.ms, and was evicted a session timeout later", 67, Today},
+		{JoinSyncRace, FamilyEvictionTrigger, "Missing SyncGroup", "a consumer sent JoinGroup, but no SyncGroup", 66, Today},
+		{SickLeader, FamilyEvictionTrigger, "Stuck group leader", "the group leader sent no assignment, so the group waited in CompletingRebalance", 69, Today},
+		{RebalanceTimeout, FamilyEvictionTrigger, "Rebalance timeout", "a consumer didn't rejoin within the rebalance timeout, and the others waited for it", 62, Today},
+		{CoordinatorTrouble, FamilyOther, "Group coordinator trouble", "a coordinator evicts healthy consumers of many groups at once", 90, Today},
+		{GroupMetadataLost, FamilyOther, "Lost offsets", "the coordinator lost the group's metadata, and maybe its committed offsets", 92, ActNow},
+		{RemovedByAdmin, FamilyOther, "Admin removal", "somebody removed consumers with an admin tool, or deleted the group", 45, CanWait},
 		{RollingDeploy, FamilyOther, "A deploy", "consumers closed normally and came back", 35, NothingToDo},
-		{StrayCommits, FamilyOther, "Commits from outside the group", "somebody who is no member commits to the group, and Kafka refuses it", 42, Today},
-		{DuplicateStaticID, FamilyEvictionTrigger, "Instance id used twice", "two processes use one group.instance.id and throw each other out", 60, Today},
-		{RebalanceStorm, FamilyOther, "Endless rebalancing", "the group rebalances again and again, although nobody is thrown out", 55, Today},
-		{CrashLoop, FamilyStandstill, "Consumers die at the same place", "each consumer that reads a partition dies at the same offset, and the next one starts there again", 67, ActNow},
-		{OffsetOutOfRange, FamilyStandstill, "Offsets out of range", "the group waits at an offset that the topic doesn't have: past its end, or below its start", 66, ActNow},
+		{StrayCommits, FamilyOther, "Commits from outside the group", "a non-member commits offsets, and the coordinator rejects them with UNKNOWN_MEMBER_ID", 42, Today},
+		{DuplicateStaticID, FamilyEvictionTrigger, "Duplicate group.instance.id", "two processes share a group.instance.id and fence each other (FENCED_INSTANCE_ID)", 60, Today},
+		{RebalanceStorm, FamilyOther, "Rebalance storm", "the group rebalances again and again, although no member is evicted", 55, Today},
+		{CrashLoop, FamilyStandstill, "Consumer crash loop", "each consumer of a partition dies at the same offset, often at a poison pill", 67, ActNow},
+		{OffsetOutOfRange, FamilyStandstill, "Offsets out of range", "the committed offset is past the log end offset or below the log start offset (OFFSET_OUT_OF_RANGE)", 66, ActNow},
 		{OffsetRewound, FamilyOther, "Rewound offsets", "the group committed a lower offset than before, and reads records again", 60, Today},
-		{StuckPartition, FamilyStandstill, "A partition stands still", "its consumer is alive, new records wait, and the committed offset doesn't move", 61, ActNow},
-		{SlowBatch, FamilyStandstill, "A consumer hangs in one batch", "every partition of one consumer stands still while its heartbeats go on", 59, Today},
-		{UnownedPartition, FamilyStandstill, "Nobody reads a partition", "the group has consumers, and none of them has this partition", 63, ActNow},
-		{OpenTransaction, FamilyStandstill, "An open transaction holds readers back", "consumers that read committed records only can't pass a transaction that nobody ended", 62, ActNow},
-		{HotPartition, FamilyStandstill, "One partition gets most records", "one consumer has to read them all, so more consumers can't help", 58, Today},
-		{ThrottledClient, FamilyStandstill, "A quota slows consumers down", "the broker delays its answers because the clients reach their quota", 57, Today},
-		{RecordsExpiring, FamilyStandstill, "Unread records are deleted", "the group is so late that the topic's retention reaches records that it hasn't read", 56, ActNow},
+		{StuckPartition, FamilyStandstill, "A stuck partition", "its consumer is alive, lag grows, and the committed offset doesn't move", 61, ActNow},
+		{SlowBatch, FamilyStandstill, "A consumer hangs in one batch", "every partition of one consumer is stuck while its heartbeats go on", 59, Today},
+		{UnownedPartition, FamilyStandstill, "An unassigned partition", "the group has consumers, and this partition is assigned to none of them", 63, ActNow},
+		{OpenTransaction, FamilyStandstill, "A hanging transaction", "an open transaction holds back the last stable offset, and with it read_committed consumers", 62, ActNow},
+		{HotPartition, FamilyStandstill, "A hot partition", "one partition gets most records, so more consumers can't help", 58, Today},
+		{ThrottledClient, FamilyStandstill, "Quota throttling", "the broker throttles consumers that reach their quota", 57, Today},
+		{RecordsExpiring, FamilyStandstill, "Unread records are deleted", "the group lags so far that retention deletes records that it hasn't read", 56, ActNow},
 		{StreamsNotReady, FamilyStandstill, "A Streams application can't start", "a topic that the application needs is missing or has the wrong number of partitions", 64, ActNow},
-		{ShareLockShort, FamilyStandstill, "A share group handles records again", "its consumers need longer for a batch than Kafka waits before it hands the records out again", 55, Today},
-		{LagStableGroup, FamilyOther, "Consumers that are too slow", "all consumers are there, and more records arrive than they read", 52, Today},
+		{ShareLockShort, FamilyStandstill, "A share group redelivers records", "a batch takes longer than the record lock lasts (share.record.lock.duration.ms)", 55, Today},
+		{LagStableGroup, FamilyOther, "Consumers that are too slow", "the group is Stable, and lag grows because records arrive faster than it reads", 52, Today},
 		{AccessDenied, FamilyStandstill, "A missing ACL", "a broker denies a client's requests (TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED)", 71, ActNow},
 		{LoginFailed, FamilyStandstill, "Failed logins", "a client's SASL login or TLS handshake fails", 70, ActNow},
 		{WritesRejected, FamilyOther, "Rejected writes", "a broker rejects Produce requests, for example with MESSAGE_TOO_LARGE", 82, Today},
@@ -192,34 +188,29 @@ func Catalogue() []Entry {
 		{ClientMisconfigured, FamilyOther, "A client setting that can't work", "the brokers lack what a client asks for, or another process has its state.dir or transactional.id", 54, Today},
 		{ApplicationError, FamilyOther, "An error in the application", "a consumer or Connect task fails at a record (a poison pill), or an exception has ended it", 53, ActNow},
 		{Quiet, FamilyNone, "No problem found", "what was asked about was watched for long enough and is normal", 0, NothingToDo},
-		{UnexplainedAlert, FamilyNone, "I can't explain this alert", "no rule covers this kind of alert, and what was looked at is normal", 2, UrgencyUnknown},
+		{UnexplainedAlert, FamilyNone, "I can't explain this alert", "no rule covers this kind of alert, and what was checked is normal", 2, UrgencyUnknown},
 		{Undecided, FamilyNone, "I can't tell yet", "more than one cause is left, or too little could be read to name one", 1, UrgencyUnknown},
 	}
 }
 
-// byClass is the catalogue by class, built once: it is a constant in all but name,
-// and every loss looks into it.
-var byClass = sync.OnceValue(func() map[Class]Entry {
-	out := map[Class]Entry{}
-	for _, e := range Catalogue() {
-		out[e.Class] = e
-	}
-	return out
-})
-
-// places are the classes' places in the catalogue, built once for the same reason.
-var places = sync.OnceValue(func() map[Class]int {
-	out := map[Class]int{}
-	for i, e := range Catalogue() {
-		out[e.Class] = i
-	}
-	return out
-})
+// Every lost member is looked up, so the table and its index are built once.
+var (
+	catalogue = Catalogue()
+	places    = func() map[Class]int {
+		out := map[Class]int{}
+		for i, e := range catalogue {
+			out[e.Class] = i
+		}
+		return out
+	}()
+)
 
 // Lookup returns the catalogue entry of a class; ok is false for an unknown code.
 func Lookup(c Class) (Entry, bool) {
-	e, ok := byClass()[c]
-	return e, ok
+	if i, ok := places[c]; ok {
+		return catalogue[i], true
+	}
+	return Entry{}, false
 }
 
 // ByCatalogue compares classes by their place in the catalogue.
@@ -227,7 +218,7 @@ func ByCatalogue(a, b Class) int { return CatalogueIndex(a) - CatalogueIndex(b) 
 
 // CatalogueIndex is the class's place in the catalogue, -1 for an unknown code.
 func CatalogueIndex(c Class) int {
-	if i, ok := places()[c]; ok {
+	if i, ok := places[c]; ok {
 		return i
 	}
 	return -1

@@ -66,7 +66,7 @@ func TestSpellWords(t *testing.T) {
 		want  string
 	}{
 		{ledger.Spell{Events: one}, "2 rebalances, only 10.2.7.31 (pay-a) was lost"},
-		{slow, "Slow processing: 4 rebalances, only 10.2.7.31 (pay-a) was lost, twice"},
+		{slow, "Poll timeout: 4 rebalances, only 10.2.7.31 (pay-a) was lost, twice"},
 		{ledger.Spell{Events: ledger.Of(threads, nil)}, "2 consumers lost on a: c-1 and c-2"},
 		{ledger.Spell{Events: ledger.Of(threads, []diagnose.Member{{Host: "/b"}})}, "Only a was lost"},
 		{spell(0, "a", "b"), "2 consumers lost: a and b"},

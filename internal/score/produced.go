@@ -27,14 +27,11 @@ var brokerMarks = map[diagnose.Class][]string{
 }
 
 // groupMarks are the counters beside the group's own records, commits and
-// snapshots (group runs, table of signatures).
+// snapshots (group runs, table of signatures). A class in none of the tables moves only those.
 var groupMarks = map[diagnose.Class][]string{
 	diagnose.SessionTimeout:     {"errors.heartbeat_unknown_member", "errors.offset_commit_unknown_member", "errors.consumer_group_heartbeat_unknown_member"},
 	diagnose.ClientUnreachable:  {"errors.heartbeat_unknown_member", "errors.offset_commit_unknown_member", "errors.consumer_group_heartbeat_unknown_member"},
-	diagnose.ProcessGone:        {},
-	diagnose.ProcessReplaced:    {},
 	diagnose.PollInterval:       {"requests.leave_group", "errors.offset_commit_unknown_member", "errors.consumer_group_heartbeat_unknown_member"},
-	diagnose.PollIntervalStatic: {},
 	diagnose.JoinSyncRace:       {"errors.heartbeat_unknown_member", "errors.sync_group_unknown_member", "errors.join_group_unknown_member"},
 	diagnose.SickLeader:         {"errors.heartbeat_rebalance_in_progress"},
 	diagnose.RebalanceTimeout:   {"errors.heartbeat_unknown_member", "errors.offset_commit_unknown_member", "requests.leave_group"},
@@ -45,19 +42,7 @@ var groupMarks = map[diagnose.Class][]string{
 	diagnose.StrayCommits:       {"errors.offset_commit_unknown_member"},
 	diagnose.DuplicateStaticID:  {"errors.offset_commit_fenced_instance", "errors.consumer_group_heartbeat_unreleased_instance"},
 	diagnose.RebalanceStorm:     {"requests.join_group", "errors.heartbeat_rebalance_in_progress"},
-	diagnose.LagStableGroup:     {},
 	diagnose.CrashLoop:          {"requests.leave_group"},
-	diagnose.OffsetOutOfRange:   {},
-	diagnose.OffsetRewound:      {},
-	diagnose.StuckPartition:     {},
-	diagnose.SlowBatch:          {},
-	diagnose.UnownedPartition:   {},
-	diagnose.OpenTransaction:    {},
-	diagnose.HotPartition:       {},
-	diagnose.ThrottledClient:    {},
-	diagnose.RecordsExpiring:    {},
-	diagnose.StreamsNotReady:    {},
-	diagnose.ShareLockShort:     {},
 }
 
 // basicMarks are the parts of the basics that a fault moves.
@@ -94,11 +79,10 @@ func Produced(c diagnose.Class, e diagnose.Evidence) []string {
 		}
 		return onBrokers(marks, e)
 	}
-	marks, ok := groupMarks[c]
-	if !ok {
+	if !c.Decides() {
 		return nil
 	}
-	out := append(onBrokers(marks, e), "watcher.losses", "watcher.stable_groups", "logs", "pods")
+	out := append(onBrokers(groupMarks[c], e), "watcher.losses", "watcher.stable_groups", "logs", "pods")
 	for _, g := range inQuestion(e) {
 		for _, part := range []string{"history", "snapshots", "lag", "progress", "streams"} {
 			out = append(out, fmt.Sprintf("groups[%s].%s", g.ID, part))

@@ -384,17 +384,8 @@ func TestProducedNamesTheSubject(t *testing.T) {
 		t.Error("nothing is produced where nothing was done")
 	}
 	for _, entry := range diagnose.Catalogue() {
-		_, broker := brokerMarks[entry.Class]
-		_, group := groupMarks[entry.Class]
-		_, basic := basicMarks[entry.Class]
-		lists := 0
-		for _, in := range []bool{broker, group, basic} {
-			if in {
-				lists++
-			}
-		}
-		if want := entry.Class.Decides(); want && lists != 1 || !want && lists != 0 {
-			t.Errorf("%s: what its fault moves must stand in one list", entry.Class)
+		if got := Produced(entry.Class, e); entry.Class.Decides() != (len(got) > 0) {
+			t.Errorf("%s moves %v: a cause must be grounded in something, and nothing else", entry.Class, got)
 		}
 	}
 }
