@@ -15,7 +15,7 @@ const withheld = 30 * time.Second
 // seen: their root still waits for its own verdict. The root is withheld first,
 // so that it cannot go out meanwhile.
 func (b *batch) absorb(ctx context.Context, st incident.State) {
-	for _, o := range b.s.book.All() {
+	for _, o := range b.s.index.All() {
 		if now, ok := b.incident(o.ID); ok {
 			o = now
 		}
@@ -42,8 +42,8 @@ func (b *batch) swallow(st, o incident.State) incident.State {
 	into, closed, effects := b.s.cfg.Incident.Absorb(st, o, b.now)
 	t := b.touch(into)
 	t.happened = append(t.happened, incident.Happened(st, into, nil, effects, b.now)...)
-	b.s.book.Put(closed)
-	b.s.book.Put(into)
+	b.s.index.Put(closed)
+	b.s.index.Put(into)
 	for _, f := range effects {
 		b.effect(t, f)
 	}

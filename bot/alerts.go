@@ -46,14 +46,14 @@ func (b *batch) alerts(d alertmanager.Delivery) {
 			b.decided(incident.State{Cluster: m.Cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: incident.WhyConfigured})
 			continue
 		}
-		if st, ok := b.s.book.Known(in.Fingerprint); ok && st.Kind == incident.KindUnknownCluster && b.s.cfg.knows(m.Cluster) {
+		if st, ok := b.s.index.Known(in.Fingerprint); ok && st.Kind == incident.KindUnknownCluster && b.s.cfg.knows(m.Cluster) {
 			b.step(st, incident.MovedOut{Fingerprint: in.Fingerprint})
 		}
-		if _, known := b.s.book.Known(in.Fingerprint); !known && in.Firing && testID(a.Labels) != "" {
+		if _, known := b.s.index.Known(in.Fingerprint); !known && in.Firing && testID(a.Labels) != "" {
 			groups = b.test(groups, m.Cluster, testID(a.Labels), in)
 			continue
 		}
-		id, why, ok := b.s.book.Place(m.Cluster, in, d.GroupKey, b.now)
+		id, why, ok := b.s.index.Place(m.Cluster, in, d.GroupKey, b.now)
 		switch {
 		case ok:
 			st, _ := b.incident(id)
@@ -90,7 +90,7 @@ func (b *batch) open(groups []*group, cluster string, in incident.Alert) []*grou
 		return b.gather(groups, incident.KindRest, cluster, in)
 	}
 	st := incident.New(b.s.deps.NewID(), cluster, in.Kind)
-	if prev, ok := b.s.book.About(cluster, in.Subject); ok {
+	if prev, ok := b.s.index.About(cluster, in.Subject); ok {
 		st.Previous = prev.ID
 	}
 	return add(groups, st, in, incident.WhyNew, true)

@@ -82,8 +82,8 @@ func (b *batch) lookingInto(a ask) {
 	})
 }
 
-// heard takes back what was not said yet.
-func (b *batch) heard(a ask) {
+// cancelProgressNote takes back what was not said yet.
+func (b *batch) cancelProgressNote(a ask) {
 	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
 		return tx.DropKind(ctx, "looking "+a.ID, store.KindRespond)
 	})

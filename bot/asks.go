@@ -131,7 +131,7 @@ func (b *batch) answerAsks(v verdictEvent) {
 		a.Done, a.Diagnosis, a.Trouble, a.Near = true, v.Diagnosis, v.Trouble, v.Near
 		delete(b.s.asking, id)
 		b.asks[id] = &a
-		b.heard(a)
+		b.cancelProgressNote(a)
 		out := replyTo(a.URL, a.Channel, a.Thread, b.answerMessage(a))
 		if a.Logs {
 			out = replyTo("", a.Channel, a.Thread, out.Message)
@@ -204,7 +204,7 @@ func (b *batch) share(ctx context.Context, c slack.Click) string {
 
 // about is the open incident on a target.
 func (b *batch) about(t diagnose.Target) (incident.State, bool) {
-	st, ok := b.s.book.About(t.Cluster, subjectOf(t))
+	st, ok := b.s.index.About(t.Cluster, subjectOf(t))
 	return st, ok && st.Phase != incident.Resolved
 }
 

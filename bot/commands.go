@@ -208,12 +208,12 @@ func helpMessage() playbooks.Message {
 		{"/kafka-diagnose", "what is wrong in the cluster"},
 		{"/kafka-diagnose group orders", "why this group is behind, or loses consumers"},
 		{"/kafka-diagnose broker 3", "what is wrong with this broker"},
-		{"/kafka-diagnose topic payments", "who reads this topic, and how far they are"},
-		{"… cluster kafka-prod since 30m", "behind any of these: another cluster, a longer look back"},
+		{"/kafka-diagnose topic payments", "who reads this topic, and their lag"},
+		{"… cluster kafka-prod since 30m", "behind any of these: another cluster, a longer window"},
 		{"/kafka-diagnose list", "what is wrong now"},
 		{"/kafka-diagnose history group orders", "what was wrong before, and how it ended"},
 		{"/kafka-diagnose playbook cache-thrash", "what to do about a cause"},
-		{"/kafka-diagnose status", "how I am"},
+		{"/kafka-diagnose status", "my own health"},
 		{"@kafka-oncall why?", "in an incident's thread; also: what changed? who else? what now? status"},
 	}
 	d := playbooks.Detail{Title: "Commands"}
@@ -234,7 +234,7 @@ const listed = 20
 func (b *batch) listMessage(channel string) playbooks.Message {
 	var lines []playbooks.Rich
 	n := 0
-	for _, st := range b.s.book.All() {
+	for _, st := range b.s.index.All() {
 		if st.Phase == incident.Resolved || !b.s.cfg.spokenOf(st.Cluster, channel) {
 			continue
 		}
@@ -277,7 +277,7 @@ func phaseWords(p incident.Phase) string { return strings.ReplaceAll(string(p), 
 
 func (b *batch) statusMessage() playbooks.Message {
 	n := map[incident.Phase]int{}
-	for _, st := range b.s.book.All() {
+	for _, st := range b.s.index.All() {
 		n[st.Phase]++
 	}
 	lines := []playbooks.Rich{

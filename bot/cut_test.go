@@ -302,7 +302,7 @@ func TestFallbackChannel(t *testing.T) {
 				r.post(webhook(a.over()))
 				pass(10 * time.Second)
 				root := r.slack.roots()[len(r.slack.roots())-1]
-				if root.channel != "C-fallback" || !strings.Contains(text1(root), "This belongs into #kafka") || !strings.Contains(text1(root), "Over") {
+				if root.channel != "C-fallback" || !strings.Contains(text1(root), "This belongs in #kafka") || !strings.Contains(text1(root), "Over") {
 					t.Errorf("%s: %s", root.channel, text1(root))
 				}
 				if got := r.slack.thread(); strings.Count(got, "  Over\n") != 1 || strings.Count(got, "  Why I think so\n") > 2 {
@@ -358,7 +358,7 @@ func TestRefusedPayloadGoesOutShort(t *testing.T) {
 		defer r.stop()
 		r.post(webhook(burst("3")))
 		pass(2 * time.Second)
-		if got := r.slack.thread(); !strings.HasPrefix(got, "A broker's restart. Nothing to do. kafka-prod, broker 3") {
+		if got := r.slack.thread(); !strings.HasPrefix(got, "A broker's restart. Nothing to do. cluster kafka-prod, broker 3") {
 			t.Error(got)
 		}
 	})

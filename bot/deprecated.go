@@ -32,3 +32,8 @@ func (s *Server) awaitWork(ctx context.Context) {
 	}
 	s.sleep(ctx, wait, s.store.Arrived())
 }
+
+// Twins is the former name of [DuplicateFinder].
+//
+// Deprecated: use [DuplicateFinder].
+type Twins = DuplicateFinder

@@ -124,7 +124,7 @@ func (r *real) shown() string {
 
 func firstWords(m *slackdouble.Message) string {
 	text, _, _ := strings.Cut(m.Text, ": ")
-	text, _, _ = strings.Cut(text, ". kafka-prod")
+	text, _, _ = strings.Cut(text, ". cluster kafka-prod")
 	return text
 }
 
@@ -153,7 +153,7 @@ func TestEndToEnd(t *testing.T) {
 		r.post(webhook(a))
 		pass(4 * time.Second)
 		r.wantShown(`
-			Dead process. Today
+			Dead process. In working hours
 			  Why I think so, dead process
 		`)
 		root := r.double.Messages(slackdouble.DefaultChannel)[0]

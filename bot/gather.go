@@ -28,7 +28,7 @@ func (c Config) knows(cluster string) bool {
 // welcome hands over again what fires in clusters that were unknown before the
 // restart: somebody has configured them since.
 func (s *Server) welcome(ctx context.Context) error {
-	for _, st := range s.book.All() {
+	for _, st := range s.index.All() {
 		var d alertmanager.Delivery
 		for _, a := range st.Alerts {
 			again := alertmanager.Alert{
@@ -63,14 +63,14 @@ func (b *batch) room(groups []*group, in incident.Alert) bool {
 			fresh++
 		}
 	}
-	open, young := b.s.book.Threads(b.now.Add(-threadsWithin))
+	open, young := b.s.index.Threads(b.now.Add(-threadsWithin))
 	if young+fresh >= most {
 		return false
 	}
 	if open+fresh < b.s.cfg.MaxOpenIncidents {
 		return true
 	}
-	old, ok := b.s.book.Ended()
+	old, ok := b.s.index.Ended()
 	if ok {
 		b.step(old, incident.TimerDue{Timer: incident.TimerClose, Seq: old.Timers.Close})
 	}
@@ -93,7 +93,7 @@ func (b *batch) gather(groups []*group, kind incident.Kind, cluster string, in i
 			return groups
 		}
 	}
-	st, there := b.s.book.Gathering(channel, kind, b.now)
+	st, there := b.s.index.Gathering(channel, kind, b.now)
 	if !there {
 		st = incident.NewGathering(b.s.deps.NewID(), channel, kind)
 	}

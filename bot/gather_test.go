@@ -221,7 +221,7 @@ func TestLongAlertsAreKeptShort(t *testing.T) {
 		}
 		pass(10 * time.Second)
 		kept := 0
-		for _, st := range r.server.book.All() {
+		for _, st := range r.server.index.All() {
 			b, _ := json.Marshal(st)
 			kept += len(b)
 		}

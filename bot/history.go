@@ -42,12 +42,12 @@ func (b *batch) history(ctx context.Context, c slack.Command, q slack.Query) str
 		b.reply(c, sentence("I couldn't read my past incidents; my log has the reason."))
 		return "failed"
 	}
-	spells, err := b.s.unsettled(ctx, cluster, t, ask.Since)
+	episodes, err := b.s.unsettled(ctx, cluster, t, ask.Since)
 	if err != nil {
 		b.s.deps.Log.Error("what groups did could not be read", "command_id", c.ID, "error", err)
 	}
 	name := aloud(t)
-	if len(found)+len(spells) == 0 {
+	if len(found)+len(episodes) == 0 {
 		b.reply(c, sentence(fmt.Sprintf("I know of no incident about %s. I keep them for %s.", name, say.Ago(b.s.cfg.Retention))))
 		return "ok"
 	}
@@ -56,7 +56,7 @@ func (b *batch) history(ctx context.Context, c slack.Command, q slack.Query) str
 		title = fmt.Sprintf("%s: the last %d incidents", say.Upper(name), historyMost)
 	}
 	m := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}}
-	if h, ok := past.Habit(spells, b.now); ok && t.Group != "" {
+	if h, ok := past.Habit(episodes, b.now); ok && t.Group != "" {
 		m.Summary = playbooks.Parted(playbooks.Clean(h.String(), nameShown))
 	}
 	if len(found) > 0 {
@@ -66,16 +66,16 @@ func (b *batch) history(ctx context.Context, c slack.Command, q slack.Query) str
 		}
 		m.Details = append(m.Details, d)
 	}
-	if len(spells) > 0 {
-		m.Details = append(m.Details, spellDetail(past.Moments(spells), t.Group == ""))
+	if len(episodes) > 0 {
+		m.Details = append(m.Details, episodeDetail(past.Moments(episodes), t.Group == ""))
 	}
 	b.reply(c, m)
 	return "ok"
 }
 
-// spellDetail lists when groups were unsettled, with their names where they are several.
-func spellDetail(moments []past.Moment, named bool) playbooks.Detail {
-	d := playbooks.Detail{Title: "Rebalances, lost consumers, standstills"}
+// episodeDetail lists when groups were unsettled, with their names where they are several.
+func episodeDetail(moments []past.Moment, named bool) playbooks.Detail {
+	d := playbooks.Detail{Title: "Rebalances, lost consumers, stuck partitions"}
 	for _, x := range moments[:min(historyMost, len(moments))] {
 		r := playbooks.Rich{{Text: x.From.UTC().Format("2006-01-02 15:04 UTC"), Time: x.From}}
 		if x.To.Sub(x.From) >= time.Minute {
@@ -159,13 +159,13 @@ func (b *batch) habit(ctx context.Context, st incident.State, class diagnose.Cla
 	if st.Subjects[0].Kind != incident.SubjectGroup || !class.Empties() {
 		return ""
 	}
-	spells, err := b.s.spells(ctx, st.Cluster, st.Subjects[0].Name, b.now.Add(-past.Lately))
+	episodes, err := b.s.episodes(ctx, st.Cluster, st.Subjects[0].Name, b.now.Add(-past.Lately))
 	if err != nil {
 		b.s.deps.Log.Warn("what the group did before can't be told", "incident_id", st.ID, "error", err)
 		return ""
 	}
-	h, ok := past.Habit(spells, b.now)
-	if !ok || b.now.Sub(spells[0].To) > time.Hour {
+	h, ok := past.Habit(episodes, b.now)
+	if !ok || b.now.Sub(episodes[0].To) > time.Hour {
 		return ""
 	}
 	return h.String()

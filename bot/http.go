@@ -57,7 +57,7 @@ func (s *Server) routes() http.Handler {
 func (s *Server) healthy(w http.ResponseWriter, _ *http.Request) {
 	last := s.alive.Load()
 	if last != 0 && time.Since(time.UnixMilli(last)) > stuckAfter {
-		http.Error(w, "the worker stands still", http.StatusServiceUnavailable)
+		http.Error(w, "the worker is stuck", http.StatusServiceUnavailable)
 		return
 	}
 	_, _ = fmt.Fprintln(w, "healthy")

@@ -17,10 +17,10 @@ import (
 const (
 	// standbyPause is how often a replica that stands by asks whether it has to take over.
 	standbyPause = time.Second
-	// hearEvery is how often a replica asks whether it reaches Slack, and unheard how long
+	// hearEvery is how often a replica asks whether it reaches Slack, and leaseCheckTimeout how long
 	// it may get no answer before it gives way to one that does.
-	hearEvery = 3 * time.Second
-	unheard   = 9 * time.Second
+	hearEvery         = 3 * time.Second
+	leaseCheckTimeout = 9 * time.Second
 )
 
 // shared reports whether there may be another replica.
@@ -30,7 +30,7 @@ func (s *Server) shared() bool { return store.IsPostgres(s.cfg.Store) }
 func (s *Server) hear(ctx context.Context) {
 	who, can := s.deps.Poster.(Identified)
 	for can && s.shared() && !s.stopping(ctx) {
-		call, cancel := context.WithTimeout(ctx, unheard)
+		call, cancel := context.WithTimeout(ctx, leaseCheckTimeout)
 		if _, err := who.Check(call); err == nil {
 			now := time.Now()
 			s.heard.Store(&now)
@@ -44,7 +44,7 @@ func (s *Server) hear(ctx context.Context) {
 func (s *Server) hearsSlack() bool {
 	_, asks := s.deps.Poster.(Identified)
 	at := s.heard.Load()
-	return !asks || at != nil && time.Since(*at) < unheard
+	return !asks || at != nil && time.Since(*at) < leaseCheckTimeout
 }
 
 // lead works for as long as this replica leads, and stands by while another does.
@@ -122,8 +122,8 @@ func (s *Server) giveWay(ctx context.Context, leave func()) {
 
 // overtaken is a message that was under way while another replica took over.
 type overtaken struct {
-	Thread string `json:"thread"`
-	Twin   twinOf `json:"twin"`
+	Thread string          `json:"thread"`
+	Twin   duplicateSearch `json:"twin"`
 }
 
 // tellOvertaken says that a message may reach Slack although another replica works: that
@@ -136,7 +136,7 @@ func (s *Server) tellOvertaken(o store.Out, th store.Thread, err error) {
 	s.deps.Log.Warn("a message was under way while another replica took over", "incident_id", o.Thread, "seq", o.Seq, "kind", o.Kind)
 	for !s.stopping(s.ops) {
 		ctx, cancel := context.WithTimeout(s.ops, 10*time.Second)
-		err := s.append(ctx, itemOvertaken, overtaken{o.Thread, twinFor(o, th)})
+		err := s.append(ctx, itemOvertaken, overtaken{o.Thread, newDuplicateSearch(o, th)})
 		cancel()
 		if err == nil {
 			return
@@ -147,7 +147,9 @@ func (s *Server) tellOvertaken(o store.Out, th store.Thread, err error) {
 
 func (b *batch) overtaken(o overtaken) {
 	now := b.now
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error { return searchTwin(ctx, tx, o.Thread, o.Twin, now) })
+	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+		return scheduleDuplicateSearch(ctx, tx, o.Thread, o.Twin, now)
+	})
 }
 
 // refresh writes an incident's messages again, as they should be.

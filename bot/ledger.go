@@ -24,16 +24,16 @@ const (
 	ledgerEvery = time.Minute
 	// ledgerRows bounds one transaction: alerts wait for it.
 	ledgerRows = 100
-	// ledgerWaits is how many spells wait where they can't be written. Beyond it they stay
+	// ledgerWaits is how many episodes wait where they can't be written. Beyond it they stay
 	// with the Collector, which sums them up.
 	ledgerWaits = 10_000
 )
 
-// spellsRead bounds what is read of a whole cluster for a list of ten.
-const spellsRead = 1000
+// episodesRead bounds what is read of a whole cluster for a list of ten.
+const episodesRead = 1000
 
-// notebook holds what is not written yet.
-type notebook struct {
+// episodeBuffer holds what is not written yet.
+type episodeBuffer struct {
 	mu    sync.Mutex
 	fresh []ledger.Spell
 }
@@ -58,7 +58,7 @@ func (s *Server) remember(ctx context.Context) {
 	}
 }
 
-func (n *notebook) forget(c Collector) {
+func (n *episodeBuffer) forget(c Collector) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.fetch(c)
@@ -66,8 +66,8 @@ func (n *notebook) forget(c Collector) {
 }
 
 // fetch takes over what the Collector has; causes come behind what they explain. The
-// notebook is locked.
-func (n *notebook) fetch(c Collector) {
+// buffer is locked.
+func (n *episodeBuffer) fetch(c Collector) {
 	if from, ok := c.(Remembering); ok && len(n.fresh) < ledgerWaits {
 		n.fresh = append(from.Spells(), n.fresh...)
 	}
@@ -75,14 +75,14 @@ func (n *notebook) fetch(c Collector) {
 
 func (s *Server) writeLedger(ctx context.Context) error {
 	for {
-		if more, err := s.writeSpells(ctx); err != nil || !more {
+		if more, err := s.writeEpisodes(ctx); err != nil || !more {
 			return err
 		}
 	}
 }
 
-// writeSpells writes as many as one transaction may hold.
-func (s *Server) writeSpells(ctx context.Context) (more bool, err error) {
+// writeEpisodes writes as many as one transaction may hold.
+func (s *Server) writeEpisodes(ctx context.Context) (more bool, err error) {
 	s.notes.mu.Lock()
 	defer s.notes.mu.Unlock()
 	s.notes.fetch(s.deps.Collector)
@@ -92,7 +92,7 @@ func (s *Server) writeSpells(ctx context.Context) (more bool, err error) {
 	}
 	err = s.store.Update(ctx, "writing down what groups did", func(tx *store.Tx) error {
 		for _, x := range some {
-			if err := writeSpell(ctx, tx, x); err != nil {
+			if err := writeEpisode(ctx, tx, x); err != nil {
 				return err
 			}
 		}
@@ -104,8 +104,8 @@ func (s *Server) writeSpells(ctx context.Context) (more bool, err error) {
 	return len(s.notes.fresh) > 0, err
 }
 
-// writeSpell continues a group's last spell, or begins another.
-func writeSpell(ctx context.Context, tx *store.Tx, x ledger.Spell) error {
+// writeEpisode continues a group's last episode, or begins another.
+func writeEpisode(ctx context.Context, tx *store.Tx, x ledger.Spell) error {
 	row, ok, err := tx.SpellBefore(ctx, x.Cluster, x.Group, x.To.Add(ledger.Pause))
 	if err != nil {
 		return err
@@ -128,10 +128,10 @@ func writeSpell(ctx context.Context, tx *store.Tx, x ledger.Spell) error {
 			return err
 		}
 	}
-	return saveSpell(ctx, tx, last)
+	return saveEpisode(ctx, tx, last)
 }
 
-func saveSpell(ctx context.Context, tx *store.Tx, x ledger.Spell) error {
+func saveEpisode(ctx context.Context, tx *store.Tx, x ledger.Spell) error {
 	row, err := past.Pack(x)
 	if err != nil {
 		return err
@@ -139,7 +139,7 @@ func saveSpell(ctx context.Context, tx *store.Tx, x ledger.Spell) error {
 	return tx.SaveSpell(ctx, row)
 }
 
-// condenseLedger joins spells of groups that never settle.
+// condenseLedger joins episodes of groups that never settle.
 func (s *Server) condenseLedger(ctx context.Context) error {
 	groups, err := s.store.Restless(ctx, ledger.MostOfGroup)
 	if err != nil {
@@ -154,21 +154,21 @@ func (s *Server) condenseLedger(ctx context.Context) error {
 }
 
 func (s *Server) condenseGroup(ctx context.Context, group store.SpellQuery) error {
-	s.notes.mu.Lock() // nobody else writes spells meanwhile
+	s.notes.mu.Lock() // nobody else writes episodes meanwhile
 	defer s.notes.mu.Unlock()
-	spells, err := past.Spells(ctx, s.store, group)
-	if err != nil || len(spells) == 0 {
+	episodes, err := past.Spells(ctx, s.store, group)
+	if err != nil || len(episodes) == 0 {
 		return err
 	}
-	slices.Reverse(spells) // the oldest first
+	slices.Reverse(episodes) // the oldest first
 	// A few less than allowed, so that this isn't done for each new one.
-	fewer := ledger.Condense(spells, ledger.MostOfGroup*9/10)
+	fewer := ledger.Condense(episodes, ledger.MostOfGroup*9/10)
 	return s.store.Update(ctx, "joining what a group did", func(tx *store.Tx) error {
-		if err := tx.DropSpells(ctx, group.Cluster, group.Group, spells[0].From, spells[len(spells)-1].From); err != nil {
+		if err := tx.DropSpells(ctx, group.Cluster, group.Group, episodes[0].From, episodes[len(episodes)-1].From); err != nil {
 			return err
 		}
 		for _, x := range fewer {
-			if err := saveSpell(ctx, tx, x); err != nil {
+			if err := saveEpisode(ctx, tx, x); err != nil {
 				return err
 			}
 		}
@@ -194,8 +194,8 @@ func (s *Server) note(d diagnose.Diagnosis) {
 	})
 }
 
-// spells is what a group did since a moment, the newest first, with what isn't written yet.
-func (s *Server) spells(ctx context.Context, cluster, group string, since time.Time) ([]ledger.Spell, error) {
+// episodes is what a group did since a moment, the newest first, with what isn't written yet.
+func (s *Server) episodes(ctx context.Context, cluster, group string, since time.Time) ([]ledger.Spell, error) {
 	s.notes.mu.Lock()
 	defer s.notes.mu.Unlock()
 	s.notes.fetch(s.deps.Collector)
@@ -217,7 +217,7 @@ func (s *Server) spells(ctx context.Context, cluster, group string, since time.T
 // coordinates, those that stood still on a topic, or all.
 func (s *Server) unsettled(ctx context.Context, cluster string, t diagnose.Target, since time.Time) ([]ledger.Spell, error) {
 	if t.Group != "" {
-		return s.spells(ctx, cluster, t.Group, since)
+		return s.episodes(ctx, cluster, t.Group, since)
 	}
-	return past.Spells(ctx, s.store, store.SpellQuery{Cluster: cluster, Topic: t.Topic, Broker: t.Broker, Since: since, Most: spellsRead})
+	return past.Spells(ctx, s.store, store.SpellQuery{Cluster: cluster, Topic: t.Topic, Broker: t.Broker, Since: since, Most: episodesRead})
 }

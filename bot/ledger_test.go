@@ -18,7 +18,7 @@ func (o *oracle) lose(group, host string) {
 	e.Rebalances = 2
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.spells = append(o.spells, ledger.Spell{Cluster: "kafka-prod", Group: group, Broker: 2, From: now, To: now, Events: e})
+	o.episodes = append(o.episodes, ledger.Spell{Cluster: "kafka-prod", Group: group, Broker: 2, From: now, To: now, Events: e})
 }
 
 // Each night at ten past two the same consumer is lost. The third time the thread says so,
@@ -98,7 +98,7 @@ func TestARestlessGroupIsSummedUp(t *testing.T) {
 			rebalances += x.Rebalances
 		}
 		if len(got) > ledger.MostOfGroup+3 || rebalances != 2*7*24*3 || got[len(got)-1].From.Format("02 15:04") != "01 00:00" {
-			t.Errorf("%d spells with %d rebalances since %s", len(got), rebalances, got[len(got)-1].From)
+			t.Errorf("%d episodes with %d rebalances since %s", len(got), rebalances, got[len(got)-1].From)
 		}
 	})
 }

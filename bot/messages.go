@@ -326,7 +326,7 @@ func quiet(a incident.Alert) string {
 	case a.Firing && a.AtSender == incident.SenderSilences:
 		return "silenced"
 	case a.Firing && a.AtSender == incident.SenderInhibits:
-		return "held back by another alert"
+		return "inhibited by another alert"
 	}
 	return ""
 }
@@ -372,7 +372,7 @@ func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
 	case incident.LineStill:
 		return playbooks.StillReply(s.view(st))
 	case incident.LineRefired:
-		return playbooks.Note(s.view(st), "Firing again", fmt.Sprintf("Occurrence %d of this incident. I am looking at it anew.", f.Occurrence))
+		return playbooks.Note(s.view(st), "Firing again", fmt.Sprintf("Occurrence %d of this incident. I'm diagnosing it again.", f.Occurrence))
 	case incident.LineSeverity:
 		alerts, _ := current(st)
 		return playbooks.Note(s.view(st), "Got worse", alertWords(alerts[0])+" fires now.")
@@ -391,7 +391,7 @@ func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
 	case incident.LineCorrected:
 		return playbooks.Remark(s.view(st), correctionWords(*f.Correction))
 	case incident.LineTrouble:
-		return playbooks.Note(s.view(st), "No diagnosis", f.Trouble+" I try again at the next look.")
+		return playbooks.Note(s.view(st), "No diagnosis", f.Trouble+" I'll retry at the next check.")
 	}
 	return playbooks.Note(s.view(st), string(f.Line), "")
 }

@@ -54,12 +54,12 @@ func seconds(name, help string, buckets ...float64) prometheus.HistogramOpts {
 func newMetrics(reg *prometheus.Registry, s *Server) *metrics {
 	m := &metrics{
 		s:              s,
-		alerts:         counters("alerts_total", "Alerts received, by what became of them and why.", "decision", "reason"),
+		alerts:         counters("alerts_total", "Alerts received, by result and reason.", "decision", "reason"),
 		webhooks:       counters("webhook_requests_total", "Webhook requests by HTTP code.", "code"),
 		webhookSeconds: prometheus.NewHistogram(seconds("webhook_seconds", "Time to answer a webhook: until it is on disk.", .001, .002, .005, .01, .025, .05, .1, .5, 1, 5)),
-		cuts:           counters("webhook_cut_total", "What was beyond the bounds of a webhook.", "what"),
+		cuts:           counters("webhook_cut_total", "Parts of webhooks that exceeded a size limit.", "what"),
 		storeErrors:    counters("store_errors_total", "Failed reads and writes of the database.", "reason"),
-		batches:        prometheus.NewHistogram(seconds("batch_seconds", "Time to work and commit a batch of events.", .001, .002, .005, .01, .025, .05, .1, .5, 1, 5)),
+		batches:        prometheus.NewHistogram(seconds("batch_seconds", "Time to process and commit a batch of events.", .001, .002, .005, .01, .025, .05, .1, .5, 1, 5)),
 		open:           prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: namespace, Name: "incidents", Help: "Incidents that are not closed, by phase."}, []string{"phase"}),
 		verdicts:       counters("verdicts_total", "Verdicts by class and confidence.", "class", "confidence"),
 		looks:          counters("looks_total", "Diagnoses by purpose and result.", "purpose", "result"),
@@ -68,9 +68,9 @@ func newMetrics(reg *prometheus.Registry, s *Server) *metrics {
 		postDelay:      prometheus.NewHistogramVec(seconds("post_delay_seconds", "How long a message waited after it was due.", .1, .5, 1, 2, 5, 10, 30, 60, 300, 900), []string{"kind"}),
 		rootSeconds:    prometheus.NewHistogram(seconds("root_seconds", "From the webhook to the posted root.", .5, 1, 2, 3, 4, 5, 6, 8, 10, 30, 60, 300)),
 		verdictSeconds: prometheus.NewHistogram(seconds("verdict_seconds", "From the webhook to the first verdict.", .25, .5, 1, 2, 3, 5, 10, 20, 30, 60)),
-		duplicates:     counter("possible_duplicates_total", "Messages sent again although it could not be seen whether they had arrived."),
+		duplicates:     counter("possible_duplicates_total", "Messages sent again because their delivery could not be confirmed."),
 		fallbacks:      counter("fallback_total", "Threads that went to the fallback channel."),
-		recreated:      counter("roots_recreated_total", "Roots that were posted again because theirs was deleted."),
+		recreated:      counter("roots_recreated_total", "Root messages reposted after they were deleted."),
 		commands:       counters("commands_total", "Slash commands and mentions by verb and result.", "verb", "result"),
 		clicks:         counters("clicks_total", "Pressed buttons by action and result.", "action", "result"),
 	}
@@ -105,13 +105,13 @@ func (s *Server) gauges() []prometheus.Collector {
 	return []prometheus.Collector{
 		gauge("channels_closed", "Configured Slack channels that can't be posted to; /-/ready names them.", func() float64 { return float64(len(s.closedChannels())) }),
 		gauge("threads_undelivered", "Incidents with a message that Slack has not taken for 15 s or more; /-/ready says where and why.", s.countUndelivered),
-		gauge("leads", "1 while this replica works, 0 while it stands by for another.", func() float64 {
+		gauge("leads", "1 while this replica is the leader, 0 while it is on standby.", func() float64 {
 			if s.store.Leads() {
 				return 1
 			}
 			return 0
 		}),
-		gauge("inbox_rows", "Events that wait to be worked.", func() float64 { return float64(s.store.Waiting()) }),
+		gauge("inbox_rows", "Events queued for processing.", func() float64 { return float64(s.store.Waiting()) }),
 		gauge("outbox_rows", "Messages that are due and not sent.", func() float64 { return float64(outbox().Rows) }),
 		gauge("outbox_oldest_seconds", "How long the oldest due message has waited.", func() float64 {
 			if o := outbox().Oldest; !o.IsZero() {
@@ -131,9 +131,9 @@ func (m *metrics) cut(c alertmanager.Cut) {
 }
 
 // incidents sets the gauge of open incidents.
-func (m *metrics) incidents(book *incident.Book) {
+func (m *metrics) incidents(index *incident.Index) {
 	n := map[incident.Phase]int{incident.Firing: 0, incident.Partly: 0, incident.Resolved: 0, incident.Unknown: 0}
-	for _, s := range book.All() {
+	for _, s := range index.All() {
 		n[s.Phase]++
 	}
 	for phase, count := range n {

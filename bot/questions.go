@@ -50,7 +50,7 @@ func readQuestion(text string) question {
 	return askedUnknown
 }
 
-// lineShown bounds a line of the story.
+// lineShown bounds a line of the timeline.
 const lineShown = 300
 
 const answerable = "Here I can answer: why? · what changed? · who else? · what now? · status. A mention alone makes me look again."
@@ -79,14 +79,14 @@ func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State
 	return asked
 }
 
-// happened is the incident's story in lines, each with its time.
+// happened is the incident's timeline in lines, each with its time.
 func (b *batch) happened(ctx context.Context, st incident.State) []playbooks.Rich {
-	story, err := past.Story(ctx, b.s.store, st.ID)
+	timeline, err := past.Story(ctx, b.s.store, st.ID)
 	if err != nil {
 		b.s.deps.Log.Error("what has happened could not be read", "incident_id", st.ID, "error", err)
 	}
 	var out []playbooks.Rich
-	for _, l := range (past.Record{Story: story}).Lines() {
+	for _, l := range (past.Record{Story: timeline}).Lines() {
 		words := playbooks.Clean(l.Words, lineShown)
 		if l.Who != "" {
 			words = playbooks.Clean(l.Who, nameShown) + ": " + words

@@ -90,7 +90,7 @@ func TestQuestionsInAThread(t *testing.T) {
 		// The morning after, in a thread that is closed.
 		r.post(webhook(a.over()))
 		pass(3 * time.Minute)
-		if _, open := r.server.book.Get("inc1"); open {
+		if _, open := r.server.index.Get("inc1"); open {
 			t.Fatal("it isn't closed")
 		}
 		if got := r.ask("later", root.ts, "what happened?"); !strings.Contains(got, "Over: no alert fired any more.") {

@@ -79,7 +79,7 @@ func (s *Server) moveThread(ctx context.Context, tx *store.Tx, th store.Thread, 
 	}
 	th.Lane, th.Channel, th.Reason = to, "", ""
 	if to != home {
-		th.Reason = fmt.Sprintf("This belongs into %s, which does not take messages (unknown, archived, or the bot is not in it).", home)
+		th.Reason = fmt.Sprintf("This belongs in %s, which does not take messages (unknown, archived, or the bot is not in it).", home)
 	}
 	if th.RootTS != "" {
 		return s.anew(ctx, tx, th, "")

@@ -37,16 +37,16 @@ type oracle struct {
 	unread bool
 	// names are the groups that there are; none = whichever is asked about.
 	names []string
-	// spells are handed over once.
-	spells []ledger.Spell
+	// episodes are handed over once.
+	episodes []ledger.Spell
 }
 
 // Spells is what groups did.
 func (o *oracle) Spells() []ledger.Spell {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	out := o.spells
-	o.spells = nil
+	out := o.episodes
+	o.episodes = nil
 	return out
 }
 

@@ -43,7 +43,7 @@ func (r Rights) of(a playbooks.Action) right {
 	case playbooks.ActionDone:
 		return right{groups: r.Done, does: "mark steps as done"}
 	case playbooks.ActionLookAgain:
-		return right{groups: r.Look, does: "ask for a new look"}
+		return right{groups: r.Look, does: "ask for a new diagnosis"}
 	case playbooks.ActionSilence:
 		return right{groups: r.Silence, does: "silence alerts", risky: true}
 	case playbooks.ActionWrongVerdict:

@@ -138,14 +138,14 @@ func (s *Server) sendLane(ctx context.Context, lane string) {
 // booked in the row.
 func (s *Server) sendRow(ctx context.Context, o store.Out) error {
 	if o.Kind == store.KindTwin {
-		return s.removeTwins(ctx, o)
+		return s.removeDuplicates(ctx, o)
 	}
 	if o.Maybe && o.Kind != store.KindEdit && o.Kind != store.KindEditDetails {
 		done, err := s.lookForLost(ctx, o)
 		if err != nil || done {
 			return err
 		}
-		if err := s.expectTwin(ctx, o); err != nil {
+		if err := s.expectDuplicate(ctx, o); err != nil {
 			return err
 		}
 	}

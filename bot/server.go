@@ -30,9 +30,9 @@ type Server struct {
 	metrics *metrics
 	handler http.Handler
 
-	// book, asking and dirty belong to the worker. dirty says that memory is
+	// index, asking and dirty belong to the worker. dirty says that memory is
 	// ahead of the file, because a commit failed.
-	book   *incident.Book
+	index  *incident.Index
 	asking waiting
 	dirty  bool
 
@@ -54,7 +54,7 @@ type Server struct {
 	started   time.Time
 	cleanups  *cleanups
 	shown     *shown
-	notes     notebook
+	notes     episodeBuffer
 	stopOnce  sync.Once
 	stopErr   error
 }
@@ -110,29 +110,29 @@ func (s *Server) open() error {
 	return s.load(ctx)
 }
 
-// load fills the book from the store: at the start, and after a batch failed
+// load fills the index from the store: at the start, and after a batch failed
 // half-way.
 func (s *Server) load(ctx context.Context) error {
 	rows, err := s.store.Incidents(ctx, string(incident.Closed))
 	if err != nil {
 		return err
 	}
-	book := incident.NewBook(s.cfg.Incident)
+	index := incident.NewIndex(s.cfg.Incident)
 	for _, r := range rows {
 		var st incident.State
 		if err := json.Unmarshal(r.Body, &st); err != nil {
 			return fmt.Errorf("reading incident %s: %w", r.ID, err)
 		}
-		book.Put(st)
+		index.Put(st)
 	}
-	s.book = book
-	s.metrics.incidents(book)
+	s.index = index
+	s.metrics.incidents(index)
 	return s.loadAsks(ctx)
 }
 
 // Start begins to listen and to work. The context only bounds the start.
 func (s *Server) Start(ctx context.Context) error {
-	open := len(s.book.All()) // the worker's from here on
+	open := len(s.index.All()) // the worker's from here on
 	if err := s.start(ctx); err != nil {
 		return errors.Join(err, s.Stop(ctx))
 	}

@@ -167,12 +167,12 @@ func TestImpossibleTimes(t *testing.T) {
 				t.Fatalf("%s: %d", end, code)
 			}
 			pass(time.Minute)
-			if st := r.server.book.All()[0]; st.Phase != incident.Resolved {
+			if st := r.server.index.All()[0]; st.Phase != incident.Resolved {
 				t.Errorf("%s: %s", end, st.Phase)
 			}
 			r.post(webhook(a.again()))
 			pass(time.Minute)
-			if st := r.server.book.All()[0]; st.Phase != incident.Firing {
+			if st := r.server.index.All()[0]; st.Phase != incident.Firing {
 				t.Errorf("after an end at %s it does not fire again: %s", end, st.Phase)
 			}
 		}

@@ -90,7 +90,7 @@ func (s *Server) silenceForm(ctx context.Context, st incident.State, user string
 		Title: "Silence alerts", Submit: "Silence", Text: text,
 		Fields: []slack.Field{
 			{Name: fieldPeriod, Label: "For how long?", Options: s.periods(ctx, user)},
-			{Name: fieldComment, Label: "Why?", Optional: true, Most: maxComment, Hint: "Stands beside the silence in Alertmanager."},
+			{Name: fieldComment, Label: "Why?", Optional: true, Most: maxComment, Hint: "Shown as the silence's comment in Alertmanager."},
 		},
 	}, sets
 }

@@ -34,7 +34,7 @@ const testsWithin = 5
 // test opens a thread that says what it is: no diagnosis, and nobody is called.
 func (b *batch) test(groups []*group, cluster, id string, in incident.Alert) []*group {
 	young := 0
-	for _, st := range b.s.book.All() {
+	for _, st := range b.s.index.All() {
 		if st.Kind == incident.KindTest && b.now.Sub(st.Opened) < threadsWithin {
 			young++
 		}

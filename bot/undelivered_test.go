@@ -164,7 +164,7 @@ func TestThreadWithoutChannelArrivesAfterAnyFix(t *testing.T) {
 				pass(channelPause)
 				r.wantUndelivered(0)
 				roots := r.slack.roots()
-				if len(roots) != 1 || roots[0].channel != open || strings.Contains(text1(roots[0]), "belongs into") != (fixed == "#fallback") {
+				if len(roots) != 1 || roots[0].channel != open || strings.Contains(text1(roots[0]), "belongs in") != (fixed == "#fallback") {
 					t.Errorf("roots: %+v", roots)
 				}
 			})

@@ -258,7 +258,7 @@ func (b *batch) step(st incident.State, e incident.Event) *touched {
 	next, effects := b.s.cfg.Incident.Step(st, e, b.now)
 	t := b.touch(next)
 	t.happened = append(t.happened, incident.Happened(st, next, e, effects, b.now)...)
-	b.s.book.Put(next)
+	b.s.index.Put(next)
 	for _, f := range effects {
 		b.effect(t, f)
 	}
@@ -281,7 +281,7 @@ func (b *batch) incident(id string) (incident.State, bool) {
 	if t, ok := b.state[id]; ok {
 		return t.st, true
 	}
-	return b.s.book.Get(id)
+	return b.s.index.Get(id)
 }
 
 func (b *batch) effect(t *touched, f incident.Effect) {
@@ -375,7 +375,7 @@ func (b *batch) committed() {
 		f()
 	}
 	if len(b.order) > 0 {
-		b.s.metrics.incidents(b.s.book)
+		b.s.metrics.incidents(b.s.index)
 	}
 	wake(b.s.wakeSend)
 	wake(b.s.wakeLook)

@@ -32,10 +32,10 @@ type basic struct {
 
 func basics() []basic {
 	return []basic{
-		{scenario: "empty-group", class: diagnose.GroupWithoutMembers, says: "Nobody reads ", code: 10},
+		{scenario: "empty-group", class: diagnose.GroupWithoutMembers, says: "has no consumers", code: 10},
 		{scenario: "broker-down", class: diagnose.BrokerDown, says: "Broker 3 is ", code: 10},
 		{scenario: "under-min-isr", class: diagnose.UnderReplicated, says: "Producers can't write to ", code: 10},
-		{scenario: "no-controller", class: diagnose.ControllerTrouble, says: "The cluster has no controller", code: 10},
+		{scenario: "no-controller", class: diagnose.ControllerTrouble, says: "The cluster has no active controller", code: 10},
 		{scenario: "two-incidents", class: diagnose.ProcessGone, says: "lost a consumer", code: 10},
 		// How full the disk was only the watcher remembers.
 		{scenario: "disk-full", class: diagnose.DiskFull, says: "disk was full", code: 10, unseen: diagnose.BrokerDown},

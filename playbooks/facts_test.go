@@ -18,7 +18,7 @@ var readElsewhere = map[string]string{
 func TestFactsAreRead(t *testing.T) {
 	set, provided, read := defaultSet(t), map[string]string{}, map[string]bool{}
 	for _, r := range rules.Rules() {
-		own := set.books[r.Class].names()
+		own := set.byClass[r.Class].names()
 		for _, f := range r.Provides {
 			provided[f.Name] = string(r.Class)
 			read[f.Name] = read[f.Name] || own[f.Name] || readElsewhere[f.Name] != ""
@@ -32,7 +32,7 @@ func TestFactsAreRead(t *testing.T) {
 }
 
 // names are all facts that a playbook reads.
-func (b *book) names() map[string]bool {
+func (b *playbook) names() map[string]bool {
 	out := map[string]bool{}
 	add := func(names []string) {
 		for _, name := range names {

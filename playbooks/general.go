@@ -8,18 +8,20 @@ import (
 // inGeneral stands in a title for a value that only an incident has.
 var inGeneral = map[string]string{
 	"group": "the group", "host": "its machine", "broker": "the broker", "client": "the consumer", "member": "the consumer", "who": "the consumer", "topic": "the topic",
-	"partition": "the partition", "dir": "the disk", "suspect": "the client", "client_id": "the client", "brokers": "the number of brokers", "absent": "that is missing",
-	"transaction": "of the transaction", "decides": "what tells the causes apart", "unread": "the missing evidence", "dropped_at": "that time", "gc_seconds": "that time",
-	"stall_seconds": "that time", "since": "then", "back_by": "then", "ends_at": "its end", "next_look_seconds": "a little", "records_new": "a few", "members_new": "more",
+	"partition": "the partition", "dir": "the disk", "suspect": "the client", "client_id": "the client", "brokers": "the number of brokers",
+	"decides": "what tells the causes apart", "unread": "the missing evidence", "dropped_at": "that time", "gc_seconds": "that time",
+	"stall_seconds": "that time", "since": "then", "back_by": "then", "ends_at": "its end", "next_look_seconds": "a few minutes", "records_new": "a few", "members_new": "more",
+	"stack_dump": "a thread dump", "poll_timeout_line": "a poll timeout", "session_timeout_line": "a session timeout",
+	"last": "it crashed", "joined_at": "its join", "follower": "the follower", "expected_by": "the end of a deploy",
 	"replicas": "more", "setting": "the limit", "rewound_at": "that time",
-	"partitions": "more", "members": "some", "missing_members": "some", "baseline_members": "the", "uncreated": "its internal topics", "doubled": "twice as much",
+	"partitions": "more", "members": "some", "baseline_members": "the", "uncreated": "its internal topics", "doubled": "twice as much",
 }
 
 var (
-	// settingsValue is the value of a setting that depends on the incident.
-	settingsValue = regexp.MustCompile(`=\{[a-z_]+\}`)
+	// settingsValue is the value of a setting that depends on the incident, or an aside with one.
+	settingsValue = regexp.MustCompile(`=\{[a-z_]+\}| \([^()]*\{[^()]*\)`)
 	// naming is a noun with the name that an incident gives it, as in "broker {broker}".
-	naming      = regexp.MustCompile(`(?:the )?\b(largest )?(broker|controller|group id|group|pod|port|offset|name|client) \{[a-z_]+\}`)
+	naming      = regexp.MustCompile("(?:the )?\\b(largest )?(broker|controller|group id|group|topic|pod|port|offset|name|client) `?\\{[a-z_]+\\}`?")
 	anyValue    = regexp.MustCompile("`?\\{([a-z_]+)\\}`?")
 	sentenceEnd = regexp.MustCompile(`[.?!] +`)
 )

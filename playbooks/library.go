@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 
@@ -179,7 +180,7 @@ func (st step) inGroup() step {
 
 // said is the step in one wording.
 func (st step) said(w wording) step {
-	for _, t := range []*template{&st.title, &st.text, &st.command, &st.avoid, &st.why, &st.read, &st.shows} {
+	for _, t := range []*template{&st.title, &st.tells, &st.text, &st.command, &st.avoid, &st.why, &st.read, &st.shows} {
 		*t = w.in(*t)
 	}
 	st.compute = append([]computed(nil), st.compute...)
@@ -192,9 +193,29 @@ func (st step) said(w wording) step {
 // kip848 says that the group of a diagnosis runs by the new protocol.
 func (v values) kip848() bool { return v["protocol"].text == "consumer" }
 
-// libraryOf is the library of the client that a diagnosis is about, as far as it is
-// known to the rules.
-func libraryOf(v values) diagnose.Library { return diagnose.Library(v["library"].text) }
+// libraryOf is the library of the client that a diagnosis is about, as far as the rules or a
+// default client id tell.
+func libraryOf(v values) diagnose.Library {
+	return cmp.Or(diagnose.Library(v["library"].text), diagnose.ClientIDLibrary(v["client"].original, v["group"].original))
+}
+
+// libraryFacts are what to search a library's log for, and how to see its stacks. The
+// entry "" stands for all other libraries.
+var libraryFacts = map[string]map[diagnose.Library]string{
+	"rebalance_setting": rebalanceSettings,
+	"poll_timeout_line": {
+		"": "poll", diagnose.LibraryJava: "poll timeout has expired", diagnose.LibraryLibrdkafka: "MAXPOLL", diagnose.LibraryKafkaPython: "poll expired",
+	},
+	"session_timeout_line": {
+		"": "session timed out", diagnose.LibraryLibrdkafka: "SESSTMOUT", diagnose.LibraryFranzGo: "heartbeat errored",
+		diagnose.LibrarySarama: "member is not known", diagnose.LibraryKafkaGo: "Unknown Member ID", diagnose.LibraryKafkaJS: "not aware of this member",
+		diagnose.LibraryKafkaPython: "Heartbeat", diagnose.LibraryAiokafka: "Heartbeat",
+	},
+	"stack_dump": {
+		"": "a thread dump", diagnose.LibraryKafkaPython: "a py-spy dump", diagnose.LibraryAiokafka: "a py-spy dump", diagnose.LibraryKafkaJS: "an inspector profile",
+		diagnose.LibraryFranzGo: "a goroutine dump", diagnose.LibrarySarama: "a goroutine dump", diagnose.LibraryKafkaGo: "a goroutine dump",
+	},
+}
 
 // rebalanceSettings are what sets the rebalance timeout of a member, the longest that
 // a rebalance waits for it.
@@ -213,7 +234,9 @@ var rebalanceSettings = map[diagnose.Library]string{
 // addLibrary puts in the facts that follow from the library.
 func (v values) addLibrary() {
 	lib := libraryOf(v)
-	v["rebalance_setting"] = value{unit: unit(diagnose.UnitText), text: rebalanceSettings[lib], original: rebalanceSettings[lib]}
+	for name, by := range libraryFacts {
+		v[name] = literal(cmp.Or(by[lib], by[""]))
+	}
 	if batchOf500[lib] {
 		v["batch_default"] = number(diagnose.UnitCount, 500)
 	}

@@ -69,10 +69,10 @@ func withLibrary(d diagnose.Diagnosis, lib diagnose.Library) diagnose.Diagnosis 
 // others; where the library is not known, the name is said to be Java's.
 func TestBatchInEachLibrary(t *testing.T) {
 	for lib, want := range map[diagnose.Library]string{
-		"":                          "Let one poll bring at most 230 records|max.poll.records=230|The line is for Java",
-		diagnose.LibraryJava:        "Set max.poll.records=230|max.poll.records=230|stay within half",
-		diagnose.LibraryKafkaPython: "Set max_poll_records=230|max_poll_records=230|stay within half",
-		diagnose.LibraryLibrdkafka:  "Take at most 230 messages before you poll again||librdkafka (shown by its client id) has no setting for a batch",
+		"":                          "Process at most 230 records per poll; in Java, set max.poll.records=230|max.poll.records=230|The line is for Java",
+		diagnose.LibraryJava:        "Set max.poll.records=230 (default 500)|max.poll.records=230|stay within half",
+		diagnose.LibraryKafkaPython: "Set max_poll_records=230 (default 500)|max_poll_records=230|stay within half",
+		diagnose.LibraryLibrdkafka:  "Process at most 230 messages between two polls||librdkafka (shown by its client id) has no setting for a batch",
 		diagnose.LibraryAiokafka:    "Set max_poll_records=230|max_poll_records=230|getmany() returns all it has unless",
 	} {
 		s, ok := defaultSet(t).Next(withLibrary(pollBreach(), lib), nil)
@@ -249,7 +249,7 @@ func TestFrozenProcessesDidNotKeepPolling(t *testing.T) {
 		}
 		n++
 		for _, s := range set.Steps(d) {
-			if strings.Contains(s.Text, "so it did not stand still") {
+			if s.ID == "look-at-the-network" && s.Playbook == diagnose.SessionTimeout {
 				t.Errorf("%s, step %s: %s", name, s.ID, s.Text)
 			}
 		}

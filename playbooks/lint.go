@@ -44,16 +44,16 @@ func Review(s *Set, rules []diagnose.Rule) (ps, warnings []Problem) {
 	provided := map[diagnose.Class][]diagnose.FactSpec{}
 	for _, r := range rules {
 		provided[r.Class] = r.Provides
-		if _, ok := s.books[r.Class]; !ok {
+		if _, ok := s.byClass[r.Class]; !ok {
 			ps = append(ps, Problem{File: string(r.Class) + ".yaml", Message: fmt.Sprintf("the class %s is judged and has no playbook", r.Class)})
 		}
 	}
 	for _, pb := range s.List() {
-		l := linter{book: s.books[pb.Class], facts: map[string]diagnose.FactSpec{}}
+		l := linter{playbook: s.byClass[pb.Class], facts: map[string]diagnose.FactSpec{}}
 		for _, f := range append(CommonFacts(), provided[pb.Class]...) {
 			l.facts[f.Name] = f
 		}
-		l.lintBook()
+		l.lintPlaybook()
 		ps, warnings = append(ps, l.problems...), append(warnings, l.warnings...)
 	}
 	strictyaml.Sort(ps)
@@ -63,7 +63,7 @@ func Review(s *Set, rules []diagnose.Rule) (ps, warnings []Problem) {
 
 // linter looks at one playbook.
 type linter struct {
-	book     *book
+	playbook *playbook
 	facts    map[string]diagnose.FactSpec
 	problems []Problem
 	warnings []Problem
@@ -72,28 +72,28 @@ type linter struct {
 }
 
 func (l *linter) add(field, format string, args ...any) {
-	l.problems = append(l.problems, l.book.doc.At("$"+field, fmt.Sprintf(format, args...)))
+	l.problems = append(l.problems, l.playbook.doc.At("$"+field, fmt.Sprintf(format, args...)))
 }
 
 // warn reports what works all the same. Built-in playbooks are held to it; users' files
 // are not, or each new rule would stop somebody's bot at an upgrade.
 func (l *linter) warn(field, format string, args ...any) {
-	if !l.book.overlay {
+	if !l.playbook.overlay {
 		l.add(field, format, args...)
 		return
 	}
-	l.warnings = append(l.warnings, l.book.doc.At("$"+field, fmt.Sprintf(format, args...)))
+	l.warnings = append(l.warnings, l.playbook.doc.At("$"+field, fmt.Sprintf(format, args...)))
 }
 
-func (l *linter) lintBook() {
-	l.length(".meaning", l.book.Meaning, maxMeaning)
-	l.length(".impact", l.book.Impact, maxImpact)
-	if len(l.book.steps) == 0 || len(l.book.steps) > maxSteps {
+func (l *linter) lintPlaybook() {
+	l.length(".meaning", l.playbook.Meaning, maxMeaning)
+	l.length(".impact", l.playbook.Impact, maxImpact)
+	if len(l.playbook.steps) == 0 || len(l.playbook.steps) > maxSteps {
 		l.add(".steps", "a playbook has 1 to %d steps", maxSteps)
 	}
 	l.lintConditions()
 	seen := map[string]bool{}
-	for i, st := range l.book.steps {
+	for i, st := range l.playbook.steps {
 		at := fmt.Sprintf(".steps[%d]", i)
 		if !stepID.MatchString(st.def.ID) {
 			l.add(at+".id", "an id is 2 to 40 small letters, digits and dashes")

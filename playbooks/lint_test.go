@@ -120,7 +120,7 @@ func TestLintWantsAPlaybookForEachJudgedClass(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	delete(set.books, diagnose.CacheThrash)
+	delete(set.byClass, diagnose.CacheThrash)
 	ps := Lint(set, rules.Rules())
 	if len(ps) != 1 || ps[0].String() != "cache-thrash.yaml: the class cache-thrash is judged and has no playbook" {
 		t.Errorf("problems: %v", ps)

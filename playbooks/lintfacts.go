@@ -17,12 +17,12 @@ import (
 // lintConditions checks what the steps ask by name.
 func (l *linter) lintConditions() {
 	var used []string
-	for _, st := range l.book.steps {
+	for _, st := range l.playbook.steps {
 		for _, src := range append([]string{st.def.When, cmp.Or(st.def.Verify, &Check{}).Condition}, whens(st.def.Compute)...) {
 			used = append(used, identifiers(src)...)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(l.book.Conditions)) {
+	for _, name := range slices.Sorted(maps.Keys(l.playbook.Conditions)) {
 		at := ".conditions." + name
 		if !isName(name) {
 			l.add(at, "needs a name of small letters, digits and _")
@@ -33,7 +33,7 @@ func (l *linter) lintConditions() {
 		if !slices.Contains(used, name) {
 			l.warn(at, "no step asks for it")
 		}
-		l.expression(at, l.book.Conditions[name], questions(l.factTypes()), expr.AsBool())
+		l.expression(at, l.playbook.Conditions[name], questions(l.factTypes()), expr.AsBool())
 	}
 }
 
@@ -48,7 +48,7 @@ func whens(cs []Compute) []string {
 // lintFacts checks every name a step uses: it exists and has the right type.
 func (l *linter) lintFacts(at string, st step) {
 	env := l.factTypes()
-	for name := range l.book.conditions {
+	for name := range l.playbook.conditions {
 		env[name] = true
 	}
 	if v := st.def.Verify; v != nil {
@@ -90,7 +90,7 @@ func (l *linter) lintFacts(at string, st step) {
 // lintValueName checks that the name of a computed value is free. A fact of that name may be
 // younger than a user's file.
 func (l *linter) lintValueName(at, name string, earlier []computed) {
-	_, isCondition := l.book.Conditions[name]
+	_, isCondition := l.playbook.Conditions[name]
 	if isCondition || functions[name] || slices.ContainsFunc(earlier, func(c computed) bool { return c.def.Name == name }) {
 		l.add(at, "the name %s is taken by a condition, a function or an earlier value", name)
 	} else if _, isFact := l.facts[name]; isFact {
@@ -101,7 +101,7 @@ func (l *linter) lintValueName(at, name string, earlier []computed) {
 // warnOfLost reports the retired facts among names that have no value any more.
 func (l *linter) warnOfLost(at string, names []string) {
 	for _, name := range names {
-		if l.book.isLost(l.step, name) {
+		if l.playbook.isLost(l.step, name) {
 			l.warn(at, "the fact %s is no longer collected: texts say (unknown), and a step that needs its value is left out", name)
 		}
 	}
@@ -113,7 +113,7 @@ func (l *linter) names(at string, t template, env map[string]any) {
 	for _, name := range t.names() {
 		switch env[name].(type) {
 		case nil:
-			l.add(at, "the class %s has no fact %s", l.book.Class, name)
+			l.add(at, "the class %s has no fact %s", l.playbook.Class, name)
 		case bool:
 			l.add(at, "%s is a condition, not a value", name)
 		}
@@ -149,7 +149,7 @@ func (v variant) texts() []field {
 func (l *linter) factTypes() map[string]any {
 	env := sizing.Functions()
 	env["has"] = func(string) bool { return true }
-	maps.Copy(env, l.book.retiredTypes())
+	maps.Copy(env, l.playbook.retiredTypes())
 	for name, f := range l.facts {
 		if unit(f.Unit).isText() {
 			env[name] = ""
@@ -212,7 +212,7 @@ func (l *linter) expression(field, src string, env map[string]any, result expr.O
 	ast.Walk(&tree.Node, &a)
 	for _, name := range a.facts {
 		if _, ok := env[name]; !ok {
-			l.add(field, "the class %s has no fact %s", l.book.Class, name)
+			l.add(field, "the class %s has no fact %s", l.playbook.Class, name)
 		}
 	}
 	for _, class := range a.classes {
@@ -260,7 +260,7 @@ func (l *linter) arithmetic(at string, st step) {
 		}
 		for _, name := range identifiers(c.def.Expr) {
 			// A value with a fallback shows as the value that was made from it.
-			if _, named := l.book.Conditions[name]; !named && !l.facts[name].Optional && !conditional[name] && !slices.Contains(shown, name) {
+			if _, named := l.playbook.Conditions[name]; !named && !l.facts[name].Optional && !conditional[name] && !slices.Contains(shown, name) {
 				l.warn(fmt.Sprintf("%s.compute[%d].show", at, i), "the arithmetic does not show %s", name)
 			}
 		}

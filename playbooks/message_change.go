@@ -13,10 +13,7 @@ import (
 func ChangeReply(v View, was, now diagnose.Diagnosis) Message {
 	a, b := was.Primary(), now.Primary()
 	v.Diagnosis = &now
-	m := Message{Title: bold(changeWords(a, b)), Subject: context(v, b)}
-	if b.Summary != "" {
-		m.Summary = T(Clean(b.Summary, maxSummary))
-	}
+	m := Message{Title: bold(changeWords(a, b)), Subject: context(v, b), Summary: summary(b)}
 	if lines := difference(a, b); len(lines) > 0 && !apart(a, b) {
 		m.Details = []Detail{{Title: "What changed in the evidence", Lines: lines}}
 	}

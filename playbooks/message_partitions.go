@@ -1,7 +1,6 @@
 package playbooks
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -37,20 +36,19 @@ func partitionTable(ls []diagnose.PartitionLine) *Table {
 		return nil
 	}
 	number := func(text string, n float64) Cell { return Cell{Text: text, Number: &n} }
-	t := &Table{Columns: []string{"Partition", "Waiting", "Behind", "Growth", "Read by"}}
+	t := &Table{Columns: []string{"Partition", "Lag", "Behind", "Growth", "Consumer"}}
 	for _, l := range ls {
 		behind, pace := "–", "–"
 		if l.Waiting > 0 && l.BehindSeconds > 0 {
 			behind = say.Span(time.Duration(l.BehindSeconds) * time.Second)
 		}
-		gains := 0.0
-		if l.Gains != nil {
-			gains = *l.Gains
-			pace = fmt.Sprintf("%+d/min", int(gains))
+		gains, known := lagGrowth(l)
+		if known {
+			pace = formatGrowth(gains)
 		}
 		reader := Clean(l.Consumer, maxName)
 		if reader == "" {
-			reader = "nobody"
+			reader = "unassigned"
 		}
 		t.Rows = append(t.Rows, []Cell{
 			{Text: Clean(l.Partition, maxName)}, number(say.Count(l.Waiting), float64(l.Waiting)), number(behind, float64(l.BehindSeconds)), number(pace, gains), {Text: reader},
@@ -67,36 +65,46 @@ func chartDetail(d diagnose.Diagnosis) []Detail {
 	return []Detail{{Title: d.Chart.Title + ":", Text: T(d.Chart.Words), Chart: d.Chart}}
 }
 
-// PartitionLines says how far a group is in each partition, in time before records:
-// "pay-0: 24 minutes behind, 118 more a minute · still since 11:02 · read by pay-1".
+// PartitionLines says how far a group is in each partition, as in
+// "pay-0: lag 2,832 (24 min), +118/min · stuck since 11:02 · consumer pay-1".
 func PartitionLines(ls []diagnose.PartitionLine) []Rich {
 	var out []Rich
 	for _, l := range ls {
 		var line dots
-		switch {
-		case l.Waiting == 0:
-			line.text("nothing waits")
-		case l.BehindSeconds < 60:
-			line.text(say.Plural(l.Waiting, "record", "records") + " behind")
-		default:
-			line.text(fmt.Sprintf("%s behind, %s", say.Ago(time.Duration(l.BehindSeconds)*time.Second), say.Plural(l.Waiting, "record", "records")))
-		}
-		if g := l.Gains; g != nil && l.Waiting > 0 && l.BehindSeconds >= 60 {
-			switch {
-			case *g >= 1:
-				line.text(say.Count(*g) + " more a minute")
-			case *g <= -1:
-				line.text(say.Count(-*g) + " fewer a minute")
+		lag := "lag " + say.Count(l.Waiting)
+		if l.Waiting > 0 && l.BehindSeconds >= 60 {
+			lag += " (" + say.Span(time.Duration(l.BehindSeconds)*time.Second) + ")"
+			if gains, ok := lagGrowth(l); ok && int(gains) != 0 {
+				lag += ", " + formatGrowth(gains)
 			}
 		}
-		line.moment("level at ", l.LevelAt)
-		line.moment("still since ", l.StillSince)
+		line.text(lag)
+		if l.StillSince.IsZero() {
+			line.moment("caught up by ", l.LevelAt)
+		}
+		line.moment("stuck since ", l.StillSince)
 		if l.Consumer == "" {
-			line.text("nobody reads it")
+			line.text("unassigned")
 		} else {
-			line.text(l.Consumer)
+			line.text("consumer " + Clean(l.Consumer, maxName))
 		}
 		out = append(out, append(Rich{{Text: l.Partition + ": "}}, line.r...))
 	}
 	return out
+}
+
+// lagGrowth is in records a minute. A stuck partition's lag can't shrink: such a rate was
+// measured before it got stuck.
+func lagGrowth(l diagnose.PartitionLine) (float64, bool) {
+	if l.Gains == nil || *l.Gains < 0 && !l.StillSince.IsZero() {
+		return 0, false
+	}
+	return *l.Gains, true
+}
+
+func formatGrowth(perMinute float64) string {
+	if perMinute < 0 {
+		return say.Count(perMinute) + "/min"
+	}
+	return "+" + say.Count(perMinute) + "/min"
 }

@@ -49,7 +49,7 @@ func looking(v View) Message {
 	}
 	m := Message{Subject: context(v, diagnose.Finding{}), Footer: footer(v, diagnose.Finding{}), Buttons: buttons(v)}
 	head := "I'm looking into " + what
-	m.Summary = T("I'm reading brokers, groups and metrics. The answer will stand here.")
+	m.Summary = T("I'm reading brokers, groups and metrics. The answer will appear here.")
 	switch {
 	case v.Phase == PhaseResolved:
 		head, m.Summary = what, T("I hadn't found out yet why it fired.")
@@ -68,7 +68,7 @@ type mark struct{ symbol, words string }
 
 var marks = map[diagnose.Urgency]mark{
 	diagnose.ActNow:         {"🔴", "Act now"},
-	diagnose.Today:          {"🟠", "Today"},
+	diagnose.Today:          {"🟠", "In working hours"},
 	diagnose.CanWait:        {"🟡", "Can wait"},
 	diagnose.NothingToDo:    {"🟢", "Nothing to do"},
 	diagnose.UrgencyUnknown: {"⚪", ""},
@@ -99,9 +99,21 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 		return mark{m.symbol, v.quiet()}
 	case m.words == "" && severity(v) != "":
 		return mark{m.symbol, severity(v) + ", says the alert"}
+	case m.words == "" && f.Class != "":
+		return mark{m.symbol, describeUnknownUrgency(v, f)}
 	default:
 		return m
 	}
+}
+
+// describeUnknownUrgency says whether time will tell.
+func describeUnknownUrgency(v View, f diagnose.Finding) string {
+	for _, h := range v.Diagnosis.Health {
+		if h.Subject == f.Subject && h.State == diagnose.HealthUnknown && len(h.Signs) > 0 && !h.Signs[0].Due.IsZero() {
+			return "Too early to tell"
+		}
+	}
+	return "Urgency unknown"
 }
 
 // quiet says that the sender tells nobody about the alerts: they neither fire for anybody
@@ -113,7 +125,7 @@ func (v View) quiet() string {
 	case !v.SilencedUntil.IsZero():
 		return "Silenced"
 	case v.Inhibited:
-		return "Held back by another alert"
+		return "Inhibited by another alert"
 	}
 	return ""
 }
@@ -153,7 +165,9 @@ func severity(v View) string {
 // with its severity, and since when.
 func context(v View, f diagnose.Finding) Rich {
 	var d dots
-	d.text(Clean(v.Target.Cluster, maxName))
+	if name := Clean(v.Target.Cluster, maxName); name != "" {
+		d.rich(Rich{{Text: "cluster "}, {Text: name, Style: Code}})
+	}
 	if about := about(v, f); !inHeadline(f, about) && about != "cluster "+v.Target.Cluster {
 		d.text(Clean(about, maxName))
 	}
@@ -226,7 +240,7 @@ func summary(f diagnose.Finding) Rich {
 	if f.Summary == "" {
 		return nil
 	}
-	return T(Clean(f.Summary, maxSummary))
+	return markTerms(Clean(f.Summary, maxSummary))
 }
 
 func alternativesLabel(f diagnose.Finding) string {
@@ -306,7 +320,7 @@ func next(s StepView) (Rich, string) {
 	switch said := line.String(); {
 	case command == "":
 	case len(command) > maxCopied:
-		line, command = append(line, Span{Text: " More has the command."}), ""
+		line, command = append(line, Span{Text: " The command is under More."}), ""
 	case strings.ContainsAny(command, "'\n"): // a sentence is wrapped and cut, which would change what is quoted
 	case strings.Contains(said, command):
 		line, command = withCode(line, command), ""
@@ -354,23 +368,34 @@ func withCode(r Rich, command string) Rich {
 	return r
 }
 
-// avoid is the popular wrong fix, with its reason where that is short.
+// avoid is the popular wrong fix, with the first sentence of its reason.
 func avoid(v View, f diagnose.Finding) Rich {
 	if v.Step == nil || v.Gone || v.Phase == PhaseResolved || !f.Class.Decides() || len(v.Step.View.Avoid) == 0 {
 		return nil
 	}
 	r := closed(slices.Clone(v.Step.View.Avoid))
-	why := slices.Clone(v.Step.View.Why)
-	if !brief(why) {
+	why := firstSentence(v.Step.View.Why)
+	if len(why) == 0 {
 		return r
 	}
 	if why[0].Text == ifSo {
-		return append(append(r, Span{Text: " "}), why...)
+		return nil // under another cause it may be the right thing to do
 	}
 	last := &r[len(r)-1]
 	last.Text = strings.TrimSuffix(last.Text, ".") + ": "
 	why[0].Text = lowerFirst(why[0].Text)
 	return append(r, why...)
+}
+
+func firstSentence(r Rich) Rich {
+	r = slices.Clone(r)
+	for i, s := range r {
+		if end := strings.Index(s.Text, ". "); end >= 0 && s.Style == Plain {
+			r[i].Text = s.Text[:end+1]
+			return r[:i+1]
+		}
+	}
+	return r
 }
 
 // footer says in small print what the verdict is called, how sure it is, and when

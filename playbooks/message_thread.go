@@ -98,7 +98,7 @@ func asked(d diagnose.Diagnosis, footer []Rich) []Rich {
 // Titles of what the first reply says.
 const (
 	TitleWhy    = "Why I think so"
-	titleWhyNot = "Why not …"
+	titleWhyNot = "Ruled out"
 	titleUnseen = "Couldn't see"
 )
 
@@ -113,7 +113,9 @@ func why(v View) []Detail {
 	out = append(append(out, chartDetail(d)...), memberDetail(f.Members, maxMembers)...)
 	out = append(out, partitionDetail(d)...)
 	out.list(TitleWhy, first(maxReasons, evidence(f.Citations)))
-	out.line(titleWhyNot, whyNot(d, f))
+	for _, line := range first(maxWhyNot, ruleOutSuspects(d, f)) {
+		out.line("Not", line)
+	}
 	out.line(titleUnseen, unseen(d, f))
 	return out
 }
@@ -133,25 +135,13 @@ func (ds *details) line(title string, text Rich) {
 	}
 }
 
-// whyNot says what excludes the two causes that look most like f.
-func whyNot(d diagnose.Diagnosis, f diagnose.Finding) Rich {
-	var line dots
-	for _, s := range first(maxWhyNot, against(d, f)) {
-		line.text(s)
-	}
-	return line.r
-}
-
 // against says of each cause that looks like f what excludes it.
 func against(d diagnose.Diagnosis, f diagnose.Finding) []string {
 	var out []string
 	for _, a := range diagnose.LookAlikes(f.Class) {
-		i := slices.IndexFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == a.Class })
-		if i < 0 {
-			continue
+		if because, ok := findExclusion(d, a.Class); ok {
+			out = append(out, lowerFirst(headline(a.Class))+": "+because)
 		}
-		because, _, _ := strings.Cut(d.RuledOut[i].Because, "; ") // one broker of several is enough
-		out = append(out, lowerFirst(headline(a.Class))+": "+Clean(strings.TrimSuffix(because, "."), maxLine))
 	}
 	return out
 }
@@ -203,7 +193,7 @@ func first[T any](n int, of []T) []T { return of[:min(n, len(of))] }
 // decidesLabel says whether an observation or time has to tell.
 func decidesLabel(f diagnose.Finding) string {
 	if len(f.Alternatives) == 0 && f.Class != diagnose.Undecided {
-		return "What time has to show"
+		return "Still to be confirmed"
 	}
 	return "What decides"
 }
@@ -380,7 +370,7 @@ func behind(s StepView) []Rich {
 			out = append(out, append(T(label), r...))
 		}
 	}
-	add("The sum: ", s.Arithmetic)
+	add("Calculation: ", s.Arithmetic)
 	if len(s.Why) > 0 {
 		add("", append(append(slices.Clone(s.Avoid), Span{Text: " "}), s.Why...))
 	}

@@ -30,12 +30,12 @@ func (s *Set) Steps(d diagnose.Diagnosis) []Step {
 	if st, ok := adviceStep(d.Primary()); ok {
 		return []Step{st}
 	}
-	b, ok := s.books[d.Primary().Class]
+	b, ok := s.byClass[d.Primary().Class]
 	if !ok {
 		return nil
 	}
 	out := b.filled(d)
-	if undecided, ok := s.books[diagnose.Undecided]; ok && len(out) == 0 && d.Primary().Basis == diagnose.BasisLogs {
+	if undecided, ok := s.byClass[diagnose.Undecided]; ok && len(out) == 0 && d.Primary().Basis == diagnose.BasisLogs {
 		out = undecided.filled(d)
 	}
 	for i := range out {
@@ -44,9 +44,9 @@ func (s *Set) Steps(d diagnose.Diagnosis) []Step {
 	return out
 }
 
-// filled are the steps of a book that apply, with the values in them. One that needs a
+// filled are the steps of a playbook that apply, with the values in them. One that needs a
 // value which is not known doesn't apply.
-func (b *book) filled(d diagnose.Diagnosis) []Step {
+func (b *playbook) filled(d diagnose.Diagnosis) []Step {
 	v := b.judged(factsOf(d))
 	lib := libraryOf(v)
 	var out []Step
@@ -58,9 +58,9 @@ func (b *book) filled(d diagnose.Diagnosis) []Step {
 	return out
 }
 
-// judged adds the conditions of the book to the facts. One that needs a missing fact is
+// judged adds the conditions of the playbook to the facts. One that needs a missing fact is
 // missing as well: neither it nor its opposite holds.
-func (b *book) judged(facts values) values {
+func (b *playbook) judged(facts values) values {
 	v := maps.Clone(facts)
 	b.deriveRetired(v)
 	env := v.env()
@@ -83,7 +83,7 @@ func (s *Set) Fill(v View, done []string) View {
 	}
 	v.Steps = s.Steps(*v.Diagnosis)
 	v.Step, _ = s.Next(*v.Diagnosis, done)
-	if b, ok := s.books[v.Diagnosis.Primary().Class]; ok {
+	if b, ok := s.byClass[v.Diagnosis.Primary().Class]; ok {
 		v.Impact = b.Impact
 	}
 	return v
@@ -233,7 +233,7 @@ const ifSo = "If it is this cause: "
 // Worked says whether a step has worked, by a diagnosis made after it was done: its
 // class is ruled out, or its verify condition holds already.
 func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (bool, error) {
-	b, ok := s.books[c]
+	b, ok := s.byClass[c]
 	if !ok {
 		return false, fmt.Errorf("no playbook for %s", c)
 	}

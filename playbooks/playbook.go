@@ -21,10 +21,20 @@ type Playbook struct {
 	Meaning string `yaml:"meaning" json:"meaning"`
 	// Impact is one sentence: what it costs the people who use the cluster.
 	Impact string `yaml:"impact" json:"impact"`
+	// Symptoms open the class's page, for people who search.
+	Symptoms Symptoms `yaml:"symptoms" json:"symptoms,omitzero"`
 	// Conditions are what steps ask for that takes more than one comparison, by the name
 	// of what it means.
 	Conditions map[string]string `yaml:"conditions" json:"conditions,omitempty"`
 	Steps      []StepDef         `yaml:"steps" json:"steps"`
+}
+
+// Symptoms are the exact strings by which a class shows up.
+type Symptoms struct {
+	// Errors are error codes and exceptions, Logs parts of log lines, Alerts names of alerts and metrics.
+	Errors []string `yaml:"errors" json:"errors,omitempty"`
+	Logs   []string `yaml:"logs" json:"logs,omitempty"`
+	Alerts []string `yaml:"alerts" json:"alerts,omitempty"`
 }
 
 // StepDef is a step as its file says it, before values are filled in.
@@ -143,8 +153,8 @@ type Check struct {
 	Wait time.Duration `yaml:"wait" json:"wait"`
 }
 
-// book is a playbook made ready to run.
-type book struct {
+// playbook is a playbook made ready to run.
+type playbook struct {
 	Playbook
 	doc        *strictyaml.Document
 	source     []byte

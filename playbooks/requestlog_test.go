@@ -62,8 +62,8 @@ func commandOf(t *testing.T, class diagnose.Class, id string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	book, _ := set.Show(class)
-	for _, s := range book.Steps {
+	playbook, _ := set.Show(class)
+	for _, s := range playbook.Steps {
 		if s.ID == id {
 			return s.Command
 		}

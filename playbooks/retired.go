@@ -47,8 +47,8 @@ var retiredFacts = []struct {
 	{[]diagnose.Class{diagnose.Undecided}, []string{"window_seconds"}, []string{"down", "candidates"}},
 }
 
-// retiredTypes has a value of the right type for each retired fact that the book may name.
-func (b *book) retiredTypes() map[string]any {
+// retiredTypes has a value of the right type for each retired fact that the playbook may name.
+func (b *playbook) retiredTypes() map[string]any {
 	types := map[string]any{}
 	for _, r := range retiredFacts {
 		if !b.overlay || !slices.Contains(r.classes, b.Class) {
@@ -102,7 +102,7 @@ func chooseText(holds bool, yes, no string) value {
 }
 
 // deriveRetired adds the retired facts that follow from v.
-func (b *book) deriveRetired(v values) {
+func (b *playbook) deriveRetired(v values) {
 	for name := range b.retiredTypes() {
 		if derive := derivations[name]; derive != nil {
 			if x, ok := derive(v); ok {
@@ -113,14 +113,14 @@ func (b *book) deriveRetired(v values) {
 }
 
 // isLost says that a name in a step stands for a retired fact that can't be worked out.
-func (b *book) isLost(st step, name string) bool {
+func (b *playbook) isLost(st step, name string) bool {
 	return name != "" && b.retiredTypes()[name] != nil && derivations[name] == nil &&
 		!slices.ContainsFunc(st.compute, func(c computed) bool { return c.def.Name == name })
 }
 
 // markLost writes "(unknown)" for lost facts in a step's prose, so that the step is still
 // shown. A command, a condition or a sum that needs one leaves the step out.
-func (b *book) markLost(st step) step {
+func (b *playbook) markLost(st step) step {
 	if !b.overlay {
 		return st
 	}

@@ -30,7 +30,7 @@ func TestOlderOverlaysKeepTheirSteps(t *testing.T) {
 		{diagnose.PollInterval, `text: "{basis}", compute: [{name: basis, expr: "3", show: "{basis}"}]`, "3", "hides"},
 	} {
 		file := fmt.Sprintf("class: %s\nmeaning: m\nimpact: i\nsteps: [{id: one, title: T, safety: look, verify: {read: r, shows: s, wait: 1m}, %s}]", c.class, c.step)
-		set := &Set{books: map[diagnose.Class]*book{}}
+		set := &Set{byClass: map[diagnose.Class]*playbook{}}
 		if ps := set.add(fstest.MapFS{"p.yaml": {Data: []byte(file)}}, true); len(ps) > 0 {
 			t.Fatal(ps)
 		}
@@ -51,7 +51,7 @@ func TestOlderOverlaysKeepTheirSteps(t *testing.T) {
 		if text != c.text {
 			t.Errorf("%s: says %q, want %q", c.step, text, c.text)
 		}
-		set.books[c.class].overlay = false
+		set.byClass[c.class].overlay = false
 		if problems, _ := Review(set, rule); c.warning != "" && len(problems) == 0 {
 			t.Errorf("%s: passes in a built-in playbook", c.step)
 		}
@@ -60,7 +60,7 @@ func TestOlderOverlaysKeepTheirSteps(t *testing.T) {
 
 func TestNoRuleProvidesARetiredFact(t *testing.T) {
 	for _, r := range rules.Rules() {
-		retired := (&book{Playbook: Playbook{Class: r.Class}, overlay: true}).retiredTypes()
+		retired := (&playbook{Playbook: Playbook{Class: r.Class}, overlay: true}).retiredTypes()
 		for _, f := range append(CommonFacts(), r.Provides...) {
 			if retired[f.Name] != nil {
 				t.Errorf("%s provides %s again: take it out of retiredFacts", r.Class, f.Name)

@@ -30,7 +30,7 @@ const maxFile = 256 << 10
 // Set is a collection of playbooks, at most one a class. It does not change
 // after loading and may be used from several goroutines.
 type Set struct {
-	books map[diagnose.Class]*book
+	byClass map[diagnose.Class]*playbook
 }
 
 // Problems is an error that holds every mistake found while loading.
@@ -52,7 +52,7 @@ func Default() (*Set, error) {
 		return nil, err
 	}
 	own := *s
-	own.books = maps.Clone(s.books) // Load writes an overlay into it
+	own.byClass = maps.Clone(s.byClass) // Load writes an overlay into it
 	return &own, nil
 }
 
@@ -64,7 +64,7 @@ func compileBuiltIn() (*Set, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the built-in playbooks: %w", err)
 	}
-	s := &Set{books: map[diagnose.Class]*book{}}
+	s := &Set{byClass: map[diagnose.Class]*playbook{}}
 	if ps := s.add(sub, false); len(ps) > 0 {
 		return nil, ps
 	}
@@ -98,7 +98,7 @@ func (s *Set) add(fsys fs.FS, overlay bool) Problems {
 		if ext := path.Ext(e.Name()); e.IsDir() || ext != ".yaml" && ext != ".yml" {
 			continue
 		}
-		b, problems := readBook(fsys, e.Name())
+		b, problems := readPlaybook(fsys, e.Name())
 		ps = append(ps, problems...)
 		if len(problems) > 0 {
 			continue
@@ -109,12 +109,12 @@ func (s *Set) add(fsys fs.FS, overlay bool) Problems {
 		}
 		from[b.Class] = e.Name()
 		b.overlay = overlay
-		s.books[b.Class] = b
+		s.byClass[b.Class] = b
 	}
 	return ps
 }
 
-func readBook(fsys fs.FS, name string) (*book, Problems) {
+func readPlaybook(fsys fs.FS, name string) (*playbook, Problems) {
 	data, err := fs.ReadFile(fsys, name)
 	if err != nil {
 		return nil, Problems{{File: name, Message: "the file cannot be read: " + say.FileError(err)}}
@@ -122,7 +122,7 @@ func readBook(fsys fs.FS, name string) (*book, Problems) {
 	if len(data) > maxFile {
 		return nil, Problems{{File: name, Message: fmt.Sprintf("the file is larger than %d kB", maxFile>>10)}}
 	}
-	b := &book{source: data}
+	b := &playbook{source: data}
 	doc, ps := strictyaml.Decode(name, data, &b.Playbook)
 	if len(ps) > 0 {
 		return nil, ps
@@ -157,7 +157,7 @@ func readBook(fsys fs.FS, name string) (*book, Problems) {
 // Show returns the playbook of a class as its file says it. Its steps and conditions
 // belong to the set: copy them to change them.
 func (s *Set) Show(c diagnose.Class) (Playbook, bool) {
-	b, ok := s.books[c]
+	b, ok := s.byClass[c]
 	if !ok {
 		return Playbook{}, false
 	}
@@ -166,7 +166,7 @@ func (s *Set) Show(c diagnose.Class) (Playbook, bool) {
 
 // Source returns the file of a class's playbook, for somebody who wants to change it.
 func (s *Set) Source(c diagnose.Class) []byte {
-	if b, ok := s.books[c]; ok {
+	if b, ok := s.byClass[c]; ok {
 		return slices.Clone(b.source)
 	}
 	return nil
@@ -178,8 +178,8 @@ func (s *Set) List() []Playbook {
 	for i, e := range diagnose.Catalogue() {
 		rank[e.Class] = i
 	}
-	out := make([]Playbook, 0, len(s.books))
-	for _, b := range s.books {
+	out := make([]Playbook, 0, len(s.byClass))
+	for _, b := range s.byClass {
 		out = append(out, b.Playbook)
 	}
 	sort.Slice(out, func(i, j int) bool { return rank[out[i].Class] < rank[out[j].Class] })

@@ -24,6 +24,7 @@ func settings() []string {
 		"auto.leader.rebalance.enable", "leader.imbalance.check.interval.seconds", "controlled.shutdown.enable",
 		"max.incremental.fetch.session.cache.slots", "num.replica.fetchers", "num.network.threads", "num.io.threads",
 		"offsets.topic.num.partitions", "offsets.retention.minutes", "advertised.listeners",
+		"follower.replication.throttled.rate", "group.consumer.migration.policy", "metadata.max.age.ms",
 		"min.insync.replicas", "controller.quorum.bootstrap.servers", "controller.quorum.voters",
 		"bootstrap.servers", "security.protocol", "sasl.mechanism", "state.dir", "buffer.memory", "offset.flush.timeout.ms",
 		"transactional.id", "transaction.timeout.ms", "transaction.max.timeout.ms", "max.message.bytes", "auto.create.topics.enable",
@@ -70,6 +71,24 @@ func settingNames(s string) []string {
 		out = append(out, w)
 	}
 	return out
+}
+
+// kafkaTerm is a word that may be an error code, or a setting with or without a value.
+var kafkaTerm = regexp.MustCompile("^(\\(?)`?(([A-Z]+(?:_[A-Z]+)+|__consumer_offsets)|([a-z]+(?:\\.[a-z]+)+)(?:=[\\w-]+)?)`?([).,:;]* ?)$")
+
+// markTerms sets the error codes and settings in a rule's sentence as code. Nothing else in
+// it is markup, since it holds names from outside.
+func markTerms(sentence string) Rich {
+	var r Rich
+	for word := range strings.SplitAfterSeq(sentence, " ") {
+		m := kafkaTerm.FindStringSubmatch(word)
+		if m == nil || m[3] == "" && !knownSetting(m[4]) {
+			r = r.with(Span{Text: word})
+			continue
+		}
+		r = r.with(Span{Text: m[1]}).with(Span{Text: m[2], Style: Code}).with(Span{Text: m[5]})
+	}
+	return slices.DeleteFunc(r, func(s Span) bool { return s.Text == "" })
 }
 
 func knownSetting(name string) bool { return slices.Contains(settings(), name) }

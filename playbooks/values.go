@@ -48,6 +48,10 @@ func CommonFacts() []diagnose.FactSpec {
 		{Name: "topic", Unit: diagnose.UnitText, Meaning: "the topic, when the subject is one", Optional: true},
 		{Name: "decides", Unit: diagnose.UnitText, Meaning: "the observation that would tell the alternatives apart", Optional: true},
 		{Name: "rebalance_setting", Unit: diagnose.UnitText, Meaning: "what sets the rebalance timeout in the client's library"},
+		{Name: "poll_timeout_line", Unit: diagnose.UnitText, Meaning: "what the client's library logs when it exceeds max.poll.interval.ms"},
+		{Name: "session_timeout_line", Unit: diagnose.UnitText, Meaning: "what it logs after a session timeout"},
+		{Name: "stack_dump", Unit: diagnose.UnitText, Meaning: "what shows where it blocks, as in: a thread dump"},
+		{Name: "on_host", Unit: diagnose.UnitText, Meaning: "a space and “on HOST”, or nothing where the host is unknown"},
 		{Name: "batch_default", Unit: diagnose.UnitCount, Meaning: "records that a poll returns at most in the client's library, unless it is set; Java's where the library is not known", Optional: true},
 		{Name: "alternatives", Unit: diagnose.UnitText, Meaning: "the other causes that could be it, as a list", Optional: true},
 	}
@@ -86,8 +90,14 @@ func factsOf(d diagnose.Diagnosis) values {
 		v[x.Name] = value{unit: unit(x.Unit), number: x.Number, exact: x.Number, text: Clean(x.Text, most), original: x.Text}
 	}
 	v.addLibrary()
+	v["on_host"] = literal("")
+	if host := v["host"].text; host != "" {
+		v["on_host"] = literal(" on " + host)
+	}
 	return v
 }
+
+func literal(s string) value { return value{unit: unit(diagnose.UnitText), text: s, original: s} }
 
 // condition is the unit of what holds or not; texts don't show it.
 const condition unit = "condition"

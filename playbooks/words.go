@@ -29,7 +29,7 @@ const (
 func (s Safety) Words() string {
 	switch s {
 	case Look:
-		return "looks only"
+		return "read-only"
 	case ChangeClient:
 		return "changes the client"
 	case ChangeBroker:

@@ -19,7 +19,7 @@
 // comes back, because Slack notifies nobody about edits. Only what got worse is
 // also shown in the channel.
 //
-// [Book] finds the incident that an alert belongs to: by fingerprint, then by
+// [Index] finds the incident that an alert belongs to: by fingerprint, then by
 // subject, then by what an incident's diagnosis explains, then by the sender's
 // grouping.
 package incident

@@ -33,7 +33,7 @@ func (s State) Gathers() bool {
 }
 
 // Gathering finds the incident of a kind that gathers a channel's alerts now.
-func (b *Book) Gathering(channel string, kind Kind, now time.Time) (State, bool) {
+func (b *Index) Gathering(channel string, kind Kind, now time.Time) (State, bool) {
 	return b.about("", Subject{SubjectChannel, channel}, func(s State) bool {
 		return s.Kind == kind && now.Sub(s.Opened) < gatherFor
 	})
@@ -41,7 +41,7 @@ func (b *Book) Gathering(channel string, kind Kind, now time.Time) (State, bool)
 
 // Threads counts the incidents that have a thread of their own: all that are not
 // closed, and those opened after a moment.
-func (b *Book) Threads(after time.Time) (open, young int) {
+func (b *Index) Threads(after time.Time) (open, young int) {
 	for _, s := range b.byID {
 		if s.Gathers() {
 			continue
@@ -55,7 +55,7 @@ func (b *Book) Threads(after time.Time) (open, young int) {
 }
 
 // Ended returns the incident that has been over for longest.
-func (b *Book) Ended() (State, bool) {
+func (b *Index) Ended() (State, bool) {
 	var oldest State
 	for _, s := range b.byID {
 		older := oldest.ID == "" || s.Ended.Before(oldest.Ended) || s.Ended.Equal(oldest.Ended) && s.ID < oldest.ID

@@ -141,11 +141,11 @@ func alertsChanged(was, now State, at time.Time) []Entry {
 			ended = append(ended, a)
 		}
 	}
-	out := told(AlertBegan, began, func(a Alert) time.Time { return a.StartsAt }, at)
-	return append(out, told(AlertEnded, ended, func(a Alert) time.Time { return a.EndsAt }, at)...)
+	out := listAlertEntries(AlertBegan, began, func(a Alert) time.Time { return a.StartsAt }, at)
+	return append(out, listAlertEntries(AlertEnded, ended, func(a Alert) time.Time { return a.EndsAt }, at)...)
 }
 
-func told(what Happening, alerts []Alert, when func(Alert) time.Time, at time.Time) []Entry {
+func listAlertEntries(what Happening, alerts []Alert, when func(Alert) time.Time, at time.Time) []Entry {
 	slices.SortStableFunc(alerts, func(a, b Alert) int { return b.Rank() - a.Rank() })
 	var out []Entry
 	for _, a := range alerts[:min(len(alerts), maxListed)] {

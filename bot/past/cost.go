@@ -52,11 +52,11 @@ func (r Record) late() string {
 	case !known:
 		return NotKnown
 	case most == 0:
-		return "None waited whenever I looked."
+		return "No lag at any check."
 	}
-	s := fmt.Sprintf("Up to %s waited, at %s.", say.Plural(most, "record", "records"), say.Clock(at))
+	s := fmt.Sprintf("Lag peaked at %s, at %s.", say.Plural(most, "record", "records"), say.Clock(at))
 	if oldest > 0 {
-		s += " The oldest had waited for " + say.Ago(time.Duration(oldest)*time.Second) + "."
+		s += " The longest delay was " + say.Ago(time.Duration(oldest)*time.Second) + "."
 	}
 	return s
 }

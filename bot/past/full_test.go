@@ -14,7 +14,7 @@ import (
 )
 
 // full writes a month of groups that are all as restless as may be kept: as many
-// spells each, with as many names, as there is room for.
+// episodes each, with as many names, as there is room for.
 func full(t testing.TB, groups int) (path string, s *store.Store) {
 	t.Helper()
 	path = filepath.Join(t.TempDir(), "db")

@@ -30,9 +30,9 @@ func TestCostIsNeverInvented(t *testing.T) {
 		"lag could not be read":  {diagnose.Quiet, []Look{look(diagnose.Quiet, "No record is lost or late.", -1, "mail")}, Cost{NotKnown, NotKnown, NotKnown}},
 		"no group was looked at": {diagnose.BrokerDown, []Look{look(diagnose.BrokerDown, "", 0)}, Cost{NotKnown, NotKnown, NotKnown}},
 		"read twice": {diagnose.PollInterval, []Look{look(diagnose.PollInterval, "It is back. Uncommitted records may be processed twice.", 0, "mail")},
-			Cost{"None waited whenever I looked.", "Uncommitted records may have been processed twice.", NotKnown}},
+			Cost{"No lag at any check.", "Uncommitted records may have been processed twice.", NotKnown}},
 		"deleted unread": {diagnose.RecordsExpiring, []Look{gone, look(diagnose.Quiet, "", 0, "mail")},
-			Cost{"Up to 70 records waited, at 2026-12-01T07:05:00Z. The oldest had waited for 9 minutes.", NotKnown, "1,200 records were deleted unread."}},
+			Cost{"Lag peaked at 70 records, at 2026-12-01T07:05:00Z. The longest delay was 9 minutes.", NotKnown, "1,200 records were deleted unread."}},
 		"a verdict that was withdrawn says nothing": {diagnose.Quiet, []Look{look(diagnose.PollInterval, "Records may be processed twice.", -1, "mail")},
 			Cost{NotKnown, NotKnown, NotKnown}},
 	} {

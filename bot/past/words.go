@@ -95,9 +95,9 @@ func words(e incident.Entry, before *incident.Verdict) string {
 		}
 		return "No change seen after: " + say.Sentence(say.Lower(e.Step.Title))
 	case incident.Taken:
-		return "Took it."
+		return "Acknowledged."
 	case incident.GivenBack:
-		return "Gave it back."
+		return "Released."
 	case incident.PeopleCalled:
 		return "People were called."
 	case incident.ChannelTold:

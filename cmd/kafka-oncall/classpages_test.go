@@ -32,7 +32,7 @@ The same pages in a terminal: ` + "`kafka-oncall playbooks show CLASS`" + `.
 |---|---|---|
 `
 
-const classPageNote = "*Written by a test from the rule and the playbook; edit those. [All classes](README.md).*"
+const classPageNote = "*Generated from the rule and the playbook; edit those. [All classes](README.md).*"
 
 // families are the families as people on call speak of them.
 var families = map[diagnose.Family]string{
@@ -115,12 +115,14 @@ func classPage(t *testing.T, r diagnose.Rule, set *playbooks.Set) string {
 		t.Fatalf("%s has no playbook", r.Class)
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "# %s\n\n`%s` · %s\n\n%s\n\n%s\n\n%s\n", e.Headline, e.Class, families[e.Family], classPageNote, oneLine(book.Meaning), oneLine(book.Impact))
-	b.WriteString("\n## How it is told\n")
+	fmt.Fprintf(&b, "# %s\n\n`%s` · %s\n", e.Headline, e.Class, families[e.Family])
+	writeSymptoms(&b, book.Symptoms)
+	fmt.Fprintf(&b, "\n%s\n\n%s\n\n%s\n", oneLine(book.Meaning), oneLine(book.Impact), classPageNote)
+	b.WriteString("\n## How it is detected\n")
 	writeNeeds(t, &b, r)
 	writeList(&b, "All of this must hold:", r.Conditions)
 	writeClues(&b, groups.Clues(r.Class))
-	writeList(&b, "Seen as well, it is confirmed; else it is likely:", r.Corroboration)
+	writeList(&b, "It is confirmed, not just likely, if also:", r.Corroboration)
 	fmt.Fprintf(&b, "\nSource: %s.\n", strings.Replace(r.Source, "docs/adr/0002:", "[decision 2](../adr/0002-unknown-is-a-status.md):", 1))
 	writeLookAlikes(t, &b, r.Class)
 	b.WriteString("\n## Steps\n\nValues in braces are filled in from the evidence. Steps that apply are offered in this order; one that needs an unknown value is left out.\n")
@@ -128,12 +130,25 @@ func classPage(t *testing.T, r diagnose.Rule, set *playbooks.Set) string {
 	for _, name := range slices.Sorted(maps.Keys(book.Conditions)) {
 		conditions = append(conditions, fmt.Sprintf("`%s`: `%s`", name, oneLine(book.Conditions[name])))
 	}
-	writeList(&b, "What they ask by name:", conditions)
+	writeList(&b, "Named conditions:", conditions)
 	for i, s := range book.Steps {
 		s.Text += " " + book.Undo(s)
 		writePageStep(&b, i+1, s)
 	}
 	return b.String()
+}
+
+func writeSymptoms(b *strings.Builder, s playbooks.Symptoms) {
+	var lines []string
+	add := func(label string, names []string) {
+		if len(names) > 0 {
+			lines = append(lines, label+": `"+strings.Join(names, "`, `")+"`")
+		}
+	}
+	add("Errors", s.Errors)
+	add("Log lines", s.Logs)
+	add("Alerts and metrics", s.Alerts)
+	writeList(b, "You may see:", lines)
 }
 
 // writeClues writes the class's column of the table that weighs lost members.
@@ -161,7 +176,7 @@ func writeNeeds(t *testing.T, b *strings.Builder, r diagnose.Rule) {
 		}
 		needs = append(needs, sources[n])
 	}
-	writeList(b, "It needs, or it stays open:", needs)
+	writeList(b, "Evidence it needs:", needs)
 }
 
 func writeLookAlikes(t *testing.T, b *strings.Builder, c diagnose.Class) {
@@ -195,7 +210,7 @@ func writePageStep(b *strings.Builder, n int, s playbooks.StepDef) {
 		fmt.Fprintf(b, "\n```\n%s\n```\n", strings.TrimSpace(s.Command))
 	}
 	if s.Avoid != nil {
-		fmt.Fprintf(b, "\n**What not to do.** %s %s\n", oneLine(s.Avoid.Text), oneLine(s.Avoid.Why))
+		fmt.Fprintf(b, "\n**%s** %s\n", oneLine(s.Avoid.Text), oneLine(s.Avoid.Why))
 	}
 	for _, v := range s.Variants() {
 		fmt.Fprintf(b, "\n**%s.** %s\n", say.Upper(v.Place()), oneLine(v.Words()))
@@ -204,7 +219,7 @@ func writePageStep(b *strings.Builder, n int, s playbooks.StepDef) {
 		}
 	}
 	if s.Verify != nil {
-		fmt.Fprintf(b, "\n**How to see that it worked.** %s %s Give it %d min.\n", oneLine(s.Verify.Read), oneLine(s.Verify.Shows), int(s.Verify.Wait.Minutes()))
+		fmt.Fprintf(b, "\n**Verify.** %s %s Give it %d min.\n", oneLine(s.Verify.Read), oneLine(s.Verify.Shows), int(s.Verify.Wait.Minutes()))
 	}
 }
 

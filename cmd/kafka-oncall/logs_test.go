@@ -118,7 +118,7 @@ func TestStepsFromLogsSayWhatTheyTouch(t *testing.T) {
 		{notCoordinator, "restart", "— restarts processes"},
 		{old + fmt.Sprintf(error70, 1) + fmt.Sprintf(error70, 9), "change-broker", "— changes brokers"},
 		{pollLog, "change-client", "— changes the client"},
-		{"nothing\n", "look", "— looks only"},
+		{"nothing\n", "look", "— read-only"},
 	} {
 		var d struct {
 			Next struct {

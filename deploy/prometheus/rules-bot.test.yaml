@@ -81,7 +81,7 @@ tests:
           - exp_labels: {cluster: c1, broker: "3", severity: warning}
             exp_annotations:
               summary: "Broker 3 is down"
-              description: "The cluster has not listed it for 5 min. Its partitions have one copy less."
+              description: "The cluster has not listed it for 5 min. Its partitions are under-replicated or offline."
   - name: a group that lost its readers fires, a nightly job does not
     interval: 4m
     input_series:
@@ -93,8 +93,8 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: c1, group: orders, severity: warning}
             exp_annotations:
-              summary: "Nobody reads for group orders"
-              description: "500 records wait, and the group has had no member for 10 min."
+              summary: "Group orders has no consumers"
+              description: "Lag is 500, and the group has been empty for 10 min."
   - name: a group with a partition that stands still fires, one that commits each minute does not
     interval: 1m
     input_series:
@@ -106,8 +106,8 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: c1, group: orders, severity: warning}
             exp_annotations:
-              summary: "Group orders stands still in a partition"
-              description: "Its consumers are alive, records wait, and the offset hasn't moved for 7m 0s."
+              summary: "Group orders is stuck on a partition"
+              description: "It has members and lag, and the committed offset hasn't moved for 7m 0s."
   - name: a group that falls behind fires, one with a steady delay does not
     interval: 1m
     input_series:

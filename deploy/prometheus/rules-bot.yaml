@@ -33,21 +33,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Broker {{ $labels.broker }} is down"
-          description: "The cluster has not listed it for 5 min. Its partitions have one copy less."
+          description: "The cluster has not listed it for 5 min. Its partitions are under-replicated or offline."
       - alert: KafkaPartitionsOffline
         expr: max by (cluster) (kafka_oncall_partitions_offline) > 0
         for: 3m
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partitions have no leader"
-          description: "Nobody can read or write them."
+          description: "They can't be read or written."
       - alert: KafkaUnderMinInSync
         expr: max by (cluster) (kafka_oncall_partitions_under_min_insync) > 0
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} partitions refuse writes"
-          description: "They have fewer copies in sync than min.insync.replicas. Producers with acks=all get errors."
+          summary: "{{ $value }} partitions are below min.insync.replicas"
+          description: "Producers with acks=all get NOT_ENOUGH_REPLICAS."
       - alert: KafkaUnderReplicated
         # A broker that is down has an alert of its own.
         expr: |
@@ -56,8 +56,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} partitions lack a copy"
-          description: "All brokers are up, and some copies have been behind for 15 min."
+          summary: "{{ $value }} partitions are under-replicated"
+          description: "All brokers are up, and some replicas have been out of the ISR for 15 min."
       - alert: KafkaDiskFull
         expr: |
           min by (cluster, broker, dir) (kafka_oncall_disk_usable_bytes)
@@ -84,13 +84,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A disk of broker {{ $labels.broker }} failed"
-          description: "The broker gave up {{ $labels.dir }} after an I/O error. Its partitions there are offline."
+          description: "The broker took {{ $labels.dir }} offline after an I/O error. Its replicas there are offline."
       - alert: KafkaNoController
         expr: max by (cluster) (kafka_oncall_controller_present) == 0
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: "The cluster has no controller"
+          summary: "The cluster has no active controller"
           description: "Leaders cannot move and topics cannot change until the controllers agree on one."
       - alert: KafkaControllerLate
         expr: max by (cluster) (kafka_oncall_controllers_late) > 0
@@ -107,15 +107,15 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Nobody reads for group {{ $labels.group }}"
-          description: "{{ $value | humanize }} records wait, and the group has had no member for 10 min."
+          summary: "Group {{ $labels.group }} has no consumers"
+          description: "Lag is {{ $value | humanize }}, and the group has been empty for 10 min."
       - alert: KafkaGroupStandsStill
         # For a sink that commits less often than twice an hour, set its max_lag.
         expr: max by (cluster, group) (kafka_oncall_group_still_seconds) > 300
         labels: {severity: warning}
         annotations:
-          summary: "Group {{ $labels.group }} stands still in a partition"
-          description: "Its consumers are alive, records wait, and the offset hasn't moved for {{ $value | humanizeDuration }}."
+          summary: "Group {{ $labels.group }} is stuck on a partition"
+          description: "It has members and lag, and the committed offset hasn't moved for {{ $value | humanizeDuration }}."
       - alert: KafkaGroupLagGrows
         expr: max by (cluster, group) (kafka_oncall_group_unwell{sign="behind", urgency!="can-wait"})
         for: 10m

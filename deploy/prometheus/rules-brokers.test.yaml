@@ -104,7 +104,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
             exp_annotations:
-              summary: "Fetch session errors go on on b3:9404"
+              summary: "Fetch session errors persist on b3:9404"
               description: "Errors in every 5 min for 15 min, and no restart explains them."
   - name: epoch errors in most windows; one error is noise
     interval: 1m
@@ -155,7 +155,7 @@ tests:
           - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
-              description: "A consumer used a membership that the coordinator no longer knows."
+              description: "A consumer used a member id that the coordinator no longer knows."
   - name: rules that are new do not fire for what happened before them
     interval: 30s
     input_series:
@@ -199,7 +199,7 @@ tests:
           - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
-              description: "A consumer used a membership that the coordinator no longer knows."
+              description: "A consumer used a member id that the coordinator no longer knows."
       - eval_time: 31m
         alertname: KafkaFetchSessionCacheFull
         exp_alerts:
@@ -237,7 +237,7 @@ tests:
           - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
-              description: "A consumer used a membership that the coordinator no longer knows."
+              description: "A consumer used a member id that the coordinator no longer knows."
       - eval_time: 31m
         alertname: KafkaFetchSessionCacheFull
         exp_alerts:
@@ -275,7 +275,7 @@ tests:
           - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
-              description: "A consumer used a membership that the coordinator no longer knows."
+              description: "A consumer used a member id that the coordinator no longer knows."
       - eval_time: 31m
         alertname: KafkaFetchSessionCacheFull
         exp_alerts:
@@ -313,7 +313,7 @@ tests:
           - exp_labels: {cluster: c1, instance: "b3:9404", pod: kafka-3, severity: warning}
             exp_annotations:
               summary: "UNKNOWN_MEMBER_ID on b3:9404"
-              description: "A consumer used a membership that the coordinator no longer knows."
+              description: "A consumer used a member id that the coordinator no longer knows."
       - eval_time: 31m
         alertname: KafkaFetchSessionCacheFull
         exp_alerts:

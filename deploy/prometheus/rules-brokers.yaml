@@ -85,7 +85,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Fetch session errors go on on {{ $labels.instance }}"
+          summary: "Fetch session errors persist on {{ $labels.instance }}"
           description: "Errors in every 5 min for 15 min, and no restart explains them."
       - alert: KafkaFetchSessionLiveEvictions
         expr: |
@@ -131,4 +131,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "UNKNOWN_MEMBER_ID on {{ $labels.instance }}"
-          description: "A consumer used a membership that the coordinator no longer knows."
+          description: "A consumer used a member id that the coordinator no longer knows."

@@ -15,11 +15,11 @@ tests:
         exp_alerts:
           - exp_labels: {client_id: c1, severity: warning}
             exp_annotations:
-              summary: "Consumer c1 uses more than half of its poll interval"
+              summary: "Consumer c1 uses more than half of max.poll.interval.ms"
               description: "When the whole of max.poll.interval.ms is used, the client leaves its group."
           - exp_labels: {client_id: c2, severity: warning}
             exp_annotations:
-              summary: "Consumer c2 uses more than half of its poll interval"
+              summary: "Consumer c2 uses more than half of max.poll.interval.ms"
               description: "When the whole of max.poll.interval.ms is used, the client leaves its group."
       - eval_time: 15m
         alertname: KafkaConsumerPollBudget

@@ -16,7 +16,7 @@ groups:
           or org_apache_kafka_consumer_last_poll_seconds_ago > 0.5 * 300
         labels: {severity: warning}
         annotations:
-          summary: "Consumer {{ $labels.client_id }}{{ $labels.clientId }}{{ $labels.clientid }} uses more than half of its poll interval"
+          summary: "Consumer {{ $labels.client_id }}{{ $labels.clientId }}{{ $labels.clientid }} uses more than half of max.poll.interval.ms"
           description: "When the whole of max.poll.interval.ms is used, the client leaves its group."
       - alert: KafkaConsumerHeartbeatStale
         # A third of the default session timeout of 45 s. Look at the last poll

@@ -121,8 +121,8 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: c1, consumergroup: empty, severity: warning}
             exp_annotations:
-              summary: "Nobody consumes in group empty"
-              description: "50 records wait, and the group has no member for 5 min."
+              summary: "Group empty has no consumers"
+              description: "Lag is 50, and the group has been empty for 5 min."
   - name: members that go and stay away, by kminion; a deploy that comes back does not fire
     interval: 1m
     input_series:
@@ -159,8 +159,8 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: c1, group_id: empty, severity: warning}
             exp_annotations:
-              summary: "Nobody consumes in group empty"
-              description: "50 records wait, and the group has no member for 5 min."
+              summary: "Group empty has no consumers"
+              description: "Lag is 50, and the group has been empty for 5 min."
   - name: members that go and stay away, by Redpanda; a deploy that comes back does not fire
     interval: 1m
     input_series:
@@ -197,8 +197,8 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: c1, redpanda_group: empty, severity: warning}
             exp_annotations:
-              summary: "Nobody consumes in group empty"
-              description: "50 records wait, and the group has no member for 5 min."
+              summary: "Group empty has no consumers"
+              description: "Lag is 50, and the group has been empty for 5 min."
   - name: a rebalance that does not end, by kminion
     interval: 1m
     input_series:

@@ -55,8 +55,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Nobody consumes in group {{ $labels.consumergroup }}{{ $labels.group_id }}{{ $labels.redpanda_group }}"
-          description: "{{ $value | humanize }} records wait, and the group has no member for 5 min."
+          summary: "Group {{ $labels.consumergroup }}{{ $labels.group_id }}{{ $labels.redpanda_group }} has no consumers"
+          description: "Lag is {{ $value | humanize }}, and the group has been empty for 5 min."
       - alert: KafkaGroupNotStable
         # kminion has the state as a label: a new state is a new series, and 1 is
         # only the value of a stable one.

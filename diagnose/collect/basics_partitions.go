@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -70,7 +71,10 @@ func worstFirst(ps []diagnose.FaultyPartition, asked func(diagnose.FaultyPartiti
 		default:
 			n += 2
 		}
-		return n
+		if strings.HasPrefix(p.Topic, "__") {
+			return 2*n + 1 // or the 50 partitions of __consumer_offsets crowd out users' topics
+		}
+		return 2 * n
 	}
 	slices.SortFunc(ps, func(a, b diagnose.FaultyPartition) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))

@@ -14,6 +14,8 @@ type Rule struct {
 	// Covers says whether a cause of this class accounts for a symptom of a
 	// class in Explains; nil = it does for the same subject.
 	Covers func(f *Facts, cause, symptom diagnose.Finding) bool
+	// Errors narrows the sign request-errors to those that this cause can produce.
+	Errors func(request, code string) bool
 	// Signs are the signs of ill health that this cause can produce. Others on the same
 	// subject are left unexplained by it.
 	Signs []diagnose.SignKind

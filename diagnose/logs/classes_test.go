@@ -111,40 +111,40 @@ Caused by: org.apache.kafka.clients.consumer.CommitFailedException: Commit canno
 `, diagnose.RestartBurst, "harmless"},
 	{"misrouted, told by the broker", `
 [2031-03-01 10:00:00,001] INFO [Consumer clientId=s-1, groupId=stock] Rebootstrap requested by server due to cluster metadata mismatch for cluster x and node 1 (org.apache.kafka.clients.Metadata)
-`, diagnose.MisroutedSessions, "another broker"},
+`, diagnose.MisroutedSessions, "wrong broker"},
 	{"session per fetch, JSON request log", `
 [2031-03-01 10:00:00,001] DEBUG Completed request:{"requestHeader":{"requestApiKey":1,"clientId":"leaky"},"request":{"replicaId":-1,"sessionId":0,"sessionEpoch":0}} (kafka.request.logger)
 [2031-03-01 10:00:00,251] DEBUG Completed request:{"requestHeader":{"requestApiKey":1,"clientId":"leaky"},"request":{"replicaId":-1,"sessionId":0,"sessionEpoch":0}} (kafka.request.logger)
 `, diagnose.LeakingClient, "leaky"},
 	{"a rolling restart, broker by broker", rolling, diagnose.RestartBurst, "ends by itself"},
-	{"one client, many errors in seconds", strings.Repeat(one70, 6), diagnose.CacheThrash, "can read"},
-	{"a client that joins for ever", strings.Repeat("2031-03-01 10:00:00,001 INFO [Consumer clientId=s-1, groupId=stock] Request joining group due to: cached metadata has changed from (version6: {a=4}) at the beginning of the rebalance to (version9: {a=5})\n2031-03-01 10:00:03,001 INFO [Consumer clientId=s-1, groupId=stock] Successfully joined group with generation Generation{generationId=8, memberId='s-1-aa11bb22-3333-4444-5555-666677778888', protocol='range'}\n", 6), diagnose.RebalanceStorm, "nobody is dropped"},
+	{"one client, many errors in seconds", strings.Repeat(one70, 6), diagnose.CacheThrash, "still consume"},
+	{"a client that joins for ever", strings.Repeat("2031-03-01 10:00:00,001 INFO [Consumer clientId=s-1, groupId=stock] Request joining group due to: cached metadata has changed from (version6: {a=4}) at the beginning of the rebalance to (version9: {a=5})\n2031-03-01 10:00:03,001 INFO [Consumer clientId=s-1, groupId=stock] Successfully joined group with generation Generation{generationId=8, memberId='s-1-aa11bb22-3333-4444-5555-666677778888', protocol='range'}\n", 6), diagnose.RebalanceStorm, "no member timed out"},
 	{"two applications, one group id", `
 2031-03-01 10:00:00,001 ERROR [main] org.apache.kafka.common.errors.InconsistentGroupProtocolException: The group member's supported protocols are incompatible with those of existing members or first group member tried to join with empty protocol type or empty protocol list.
-`, diagnose.Undecided, "same group id"},
+`, diagnose.ClientMisconfigured, "same group id"},
 	{"KIP-848 client of a group that is gone", `
 2031-03-01 10:00:00,001 ERROR [consumer_background_thread] [Consumer clientId=s-1, groupId=stock] ConsumerGroupHeartbeatRequest failed due to unexpected error: GROUP_ID_NOT_FOUND (org.apache.kafka.clients.consumer.internals.ConsumerHeartbeatRequestManager)
 `, diagnose.GroupMetadataLost, "doesn't exist"},
 	{"the brokers don't let a group change its protocol", `
 [2031-03-01 10:00:00,130] ERROR [Consumer clientId=new, groupId=gold] ConsumerGroupHeartbeatRequest failed due to unexpected error GROUP_ID_NOT_FOUND: Cannot upgrade classic group gold to consumer group because online upgrade is disabled. (org.apache.kafka.clients.consumer.internals.ConsumerHeartbeatRequestManager)
 [2031-03-01 10:00:00,133] ERROR [Consumer clientId=new, groupId=gold] Member 41DkBv1qRQWzkoiNB0_2zg with epoch 0 transitioned to fatal state (org.apache.kafka.clients.consumer.internals.ConsumerMembershipManager)
-`, diagnose.Undecided, "The old ones go on"},
+`, diagnose.ClientMisconfigured, "The old ones go on"},
 	{"a custom assignor keeps the group, the broker's line", `
 [2031-03-01 10:00:00,163] WARN [GroupCoordinator id=1 topic=__consumer_offsets partition=3] Cannot upgrade classic group gold to consumer group: userData from a custom assignor would be lost. (org.apache.kafka.coordinator.group.GroupMetadataManager)
-`, diagnose.Undecided, "The old ones go on"},
+`, diagnose.ClientMisconfigured, "The old ones go on"},
 	{"an assignor that the brokers lack", `
 [2031-03-01 10:00:00,359] ERROR [Consumer clientId=na, groupId=x] ConsumerGroupHeartbeatRequest failed due to UNSUPPORTED_ASSIGNOR: ServerAssignor sticky is not supported. Supported assignors: uniform, range. (org.apache.kafka.clients.consumer.internals.ConsumerHeartbeatRequestManager)
 `, diagnose.ClientMisconfigured, "group.remote.assignor"},
 	{"a share group gives a record its last try", `
 [2031-03-01 10:00:00,872] WARN The offset 572 is on last delivery attempt in share partition: billing-KYRtoxkPSyyeY4HBfrCQQw:bills-0, should be delivered alone in this fetch (kafka.server.share.SharePartition)
-`, diagnose.Undecided, "gives them up"},
+`, diagnose.Undecided, "archived unprocessed"},
 	{"a share group's dead-letter topic is missing", `
 [2031-03-01 10:00:00,262] ERROR Failed to write to DLQ, proceeding to ARCHIVED regardless. (kafka.server.share.SharePartition)
 org.apache.kafka.common.config.ConfigException: DLQ topic does not exist and auto create is disabled on cluster for share group: dqg, topic: dlq.dqg.
 `, diagnose.TopicMissing, "gone for that group"},
 	{"a static member in its own way", `
 [2031-03-01 10:00:00,001] ERROR [Consumer instanceId=pay-1, clientId=pay, groupId=pay] ConsumerGroupHeartbeatRequest failed due to unreleased instance id pay-1: Static member 9tQx3kU0QgKkE0b2Jw3n1Q with instance id pay-1 cannot join the group because the instance id is owned by 9tQx3kU0QgKkE0b2Jw3n1Q member. (org.apache.kafka.clients.consumer.internals.ConsumerHeartbeatRequestManager)
-`, diagnose.Undecided, "session has run out"},
+`, diagnose.Undecided, "session has expired"},
 	{"two static members, KIP-848", `
 [2031-03-01 10:00:00,001] INFO [GroupCoordinator id=1 topic=__consumer_offsets partition=9] [GroupId pay] Static member 9tQx3kU0QgKkE0b2Jw3n1Q with instance id pay-1 cannot join the group because the instance id is owned by member AtQx3kU0QgKkE0b2Jw3n1Q. (org.apache.kafka.coordinator.group.GroupMetadataManager)
 `, diagnose.DuplicateStaticID, "pay-1"},
@@ -173,7 +173,7 @@ Caused by: java.lang.NullPointerException: price
 	at com.shop.Totals.lambda$main$0(Totals.java:41)
 2031-03-01 10:07:01,122 INFO [app-StreamThread-1] stream-thread [app-StreamThread-1] State transition from RUNNING to PENDING_SHUTDOWN (org.apache.kafka.streams.processor.internals.StreamThread)
 2031-03-01 10:07:01,130 INFO [app-StreamThread-1] [Consumer clientId=app-1-consumer, groupId=totals] Member app-1-consumer-aa11bb22-3333-4444-5555-666677778888 sending LeaveGroup request to coordinator b1:9092 (id: 2147483646 rack: null) due to the consumer is being closed (org.apache.kafka.clients.consumer.internals.ConsumerCoordinator)
-`, diagnose.ApplicationError, "error ended a consumer"},
+`, diagnose.ApplicationError, "error stopped a consumer"},
 	{"a Connect task that is stopped fails on its way out", `
 [2031-03-01 10:07:01,120] ERROR [sink|task-0] WorkerSinkTask{id=sink-0} Task threw an uncaught and unrecoverable exception during shutdown (org.apache.kafka.connect.runtime.WorkerTask:212)
 [2031-03-01 10:07:01,130] INFO [sink|task-0] [Consumer clientId=connector-consumer-sink-0, groupId=connect-sink] Member connector-consumer-sink-0-aa11bb22-3333-4444-5555-666677778888 sending LeaveGroup request to coordinator b1:9092 (id: 2147483646 rack: null) due to the consumer is being closed (org.apache.kafka.clients.consumer.internals.ConsumerCoordinator:1174)

@@ -17,7 +17,7 @@ func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) 
 			if s.State != diagnose.Unwell {
 				continue
 			}
-			i := slices.IndexFunc(found, func(c diagnose.Finding) bool { return canProduce(f, rules, c, h.Subject, s.Kind) })
+			i := slices.IndexFunc(found, func(c diagnose.Finding) bool { return canProduce(f, rules, c, h.Subject, s) })
 			switch {
 			case i >= 0 && s.Urgency.Exceeds(found[i].Urgency):
 				found[i].Urgency = s.Urgency
@@ -32,12 +32,13 @@ func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) 
 
 // canProduce says whether a finding accounts for a sign. One that leaves several causes
 // open does so if any of them would.
-func canProduce(f *facts.Facts, rules []facts.Rule, c diagnose.Finding, subject string, kind diagnose.SignKind) bool {
+func canProduce(f *facts.Facts, rules []facts.Rule, c diagnose.Finding, subject string, s diagnose.Sign) bool {
 	if c.Subject != subject && !c.Reaches(subject) && f.SubjectGroup(subject) != nil {
 		return false
 	}
 	return slices.ContainsFunc(rules, func(r facts.Rule) bool {
-		return (r.Class == c.Class || !c.Class.Decides() && mayBe(c, r.Class)) && slices.Contains(r.Signs, kind)
+		return (r.Class == c.Class || !c.Class.Decides() && mayBe(c, r.Class)) && slices.Contains(r.Signs, s.Kind) &&
+			(s.Kind != diagnose.SignRequestErrors || r.Errors != nil && r.Errors(s.Request, s.Error))
 	})
 }
 

@@ -1,14 +1,18 @@
 class: access-denied
 meaning: A broker denies a client's requests, because no ACL allows them or one forbids them.
 impact: The client can't read or write there. Many consumers stop for good while their process runs on.
+symptoms:
+  errors: [TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, TopicAuthorizationException]
+  logs: ["Not authorized to access"]
+  alerts: [KafkaGroupUnread]
 steps:
   - id: find-the-denial
     title: Search the brokers' `kafka-authorizer.log` for `is Denied`
     safety: look
     text: The line names the principal, its host, the operation and the resource.
     avoid: &dont
-      text: Don't add the first ACL to an open resource.
-      why: It locks everybody else out.
+      text: Don't add a wildcard ACL.
+      why: It can lock other clients out.
     verify: &fixed
       read: The client's requests.
       shows: None is denied.
@@ -24,6 +28,8 @@ steps:
   - id: restore-the-acl
     title: Allow that one operation, then restart the client
     safety: change-broker
-    text: Ask first whether it was revoked on purpose. Grant it to that principal on that resource only. A wildcard ACL can lock others out. A resource is open if it has no ACL and `allow.everyone.if.no.acl.found=true`.
+    text: >-
+      Ask first whether it was revoked on purpose. Grant it to that principal on that resource only. With
+      `allow.everyone.if.no.acl.found=true`, a resource's first ACL locks everybody else out.
     avoid: *dont
     verify: *fixed

@@ -1,15 +1,17 @@
 class: advertised-address
 meaning: A broker tells clients an address at which they can't reach it.
 impact: Clients connect to the bootstrap server, and then can't read or write that broker's partitions.
+symptoms:
+  logs: ["could not be established", "Connection refused"]
 steps:
   - id: check-the-listeners
     title: Check `advertised.listeners` of broker {broker}
     safety: look
     when: has(broker)
-    text: If the address is right, check DNS and firewalls between the clients and it.
+    text: If it is right, check DNS and firewalls for that address.
     avoid: &dont
       text: Don't change the clients' `bootstrap.servers`.
-      why: They get past it already.
+      why: Bootstrapping works.
     verify: &fixed
       read: The broker's advertised address.
       shows: It answers.

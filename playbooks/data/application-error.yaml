@@ -1,6 +1,9 @@
 class: application-error
-meaning: The application fails at a record, or an exception has ended its consumer or task.
+meaning: The application fails on a record (a poison pill), or an exception has stopped its consumer or task.
 impact: Its partitions are stuck or records are skipped, although the process may look healthy.
+symptoms:
+  errors: [RecordDeserializationException, SerializationException]
+  logs: ["threw an uncaught and unrecoverable exception", "Seek to current after exception"]
 steps:
   - id: check-the-format
     title: Compare the record's format with the deserializer or converter
@@ -24,7 +27,7 @@ steps:
       why: The restore may begin again.
     verify: *fixed
   - id: read-the-cause
-    title: Read the last `Caused by` below that line
+    title: Read the last `Caused by` of that stack trace
     safety: look
     text: Fix that, then restart the consumer or task if it has stopped.
     avoid: *dont

@@ -1,40 +1,46 @@
 class: broker-down
-meaning: The cluster has lost a broker that holds copies of partitions.
-impact: Partitions whose only copy is there can't be read or written. All others are one copy short until it is back.
+meaning: A broker that hosts replicas is offline.
+impact: Partitions with no other in-sync replica can't be read or written. Its other partitions are under-replicated.
+symptoms:
+  errors: [LEADER_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS]
+  logs: ["could not be established"]
+  alerts: [KafkaBrokerDown, UnderReplicatedPartitions, OfflinePartitionsCount]
 conditions:
   nobody_knows_its_host: restarting == "no" and not has(host)
 steps:
   - id: wait-for-the-restart
-    title: Start it if it isn't back by {back_by}
+    title: Start broker {broker} if it isn't back by {back_by}
     safety: restart
     when: restarting == "yes"
     text: A restart takes a minute or two.
     avoid: &others
       text: Don't restart other brokers now.
-      why: Partitions that are one copy short could stop.
+      why: Partitions could lose their last in-sync replica.
     verify: &back
       read: The brokers of the cluster.
       shows: The broker is listed again.
       wait: 2m
   - id: start-it-on-host
-    title: Start Kafka on {host}
+    title: Read the end of `server.log` on {host}, then start broker {broker}
     safety: restart
     when: restarting == "no"
-    text: If it stops again, the end of its log says why.
+    text: The log says why it stopped. If it ends without a shutdown message, check `dmesg` for the OOM killer.
     avoid: *others
     verify: *back
   - id: start-it
-    title: Start broker {broker}
+    title: Read the end of `server.log` on broker {broker}, then start it
     safety: restart
     when: nobody_knows_its_host
-    text: If it stops again, the end of its log says why.
+    text: The log says why it stopped. If it ends without a shutdown message, check `dmesg` for the OOM killer.
     avoid: *others
     verify: *back
   - id: restart-it-if-it-hangs
-    title: If it runs and stays away, take a thread dump and restart it
+    title: If it runs and stays offline, take a thread dump and restart it
     safety: restart
     when: restarting == "no"
-    text: A broker that hangs counts as down. The dump shows what it waits for. If its log says that it's still loading, let it.
+    text: >-
+      The controller fences a broker that hangs. The dump shows where it blocks. If it is still recovering its logs, let
+      it finish.
     command: jcmd kafka.Kafka Thread.print
     avoid: *others
     verify: *back

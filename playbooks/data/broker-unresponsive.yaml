@@ -1,9 +1,14 @@
 class: broker-unresponsive
-meaning: A broker takes connections and doesn't answer. It hangs, or is overloaded.
+meaning: A broker accepts connections and doesn't answer requests. It hangs, or is overloaded.
 impact: Requests for its partitions and groups time out. Nothing fails over while the controller gets its heartbeats.
+symptoms:
+  errors: [REQUEST_TIMED_OUT, TimeoutException]
+  logs: ["due to request timeout"]
+  alerts: [RequestHandlerAvgIdlePercent]
 steps:
   - id: dump-threads
     title: Take a thread dump on that broker
+    tells: If it still hangs, restart it.
     safety: look
     text: See what its request handler threads wait for. Check its GC log and disk latency too.
     command: jcmd kafka.Kafka Thread.print

@@ -1,10 +1,11 @@
 class: cache-near-limit
 meaning: >-
-  Demand for fetch sessions comes close to the slots, or the cache is full and nobody can say how many of its
-  sessions are still used.
+  The fetch session cache is nearly too small for its clients, or it is full and the number of live sessions is unknown.
 impact: >-
   It costs nothing yet. The next deploy or the loss of a broker can push demand over the slots, and then clients lose their
   sessions or get none.
+symptoms:
+  alerts: [KafkaFetchSessionCacheFull, NumIncrementalFetchSessions]
 conditions:
   # The most that some managed platforms accept.
   more_than_platforms_take: >-
@@ -15,53 +16,51 @@ conditions:
     and slots_wanted(sessions_planned(sessions, 0.0), has(new_connections_per_second) ? new_connections_per_second : 0.0) > slots
 steps:
   - id: count-who-fetches
-    title: Let me see all groups and topics, so that I can find the cause
-    tells: Add only the ACLs that `kafka-oncall check` prints.
+    title: Run `kafka-oncall check`, and grant me only the ACLs that it prints
+    tells: Then I can count the clients that need a slot.
     safety: look
     when: overflow_visible == "no"
     text: >-
-      {sessions} of {slots} slots are taken, which proves nothing: sessions of clients long gone stay until somebody
-      needs the slot. An ACL on `*` can lock other clients out. Until I can count who needs a slot, the
-      number of sessions 10 min after the next restart is the best measure.
+      {sessions} of {slots} slots are taken, but stale sessions stay until their slot is needed. An ACL on `*` can lock
+      other clients out. Without ACLs, the number of sessions 10 min after the next restart is the best measure.
     avoid:
-      text: Don't raise the slots just because all are taken.
-      why: The gauge only climbs. It reaches the limit on every cluster whose clients come and go.
+      text: Don't enlarge the cache yet.
+      why: Stale sessions fill a cache of any size.
     verify:
       read: Demand for sessions on this broker.
       shows: A number of consumers and followers.
       condition: overflow_visible == "yes"
       wait: 1m
   - id: ask-the-platform
-    title: Ask whether your platform takes so many slots
+    title: Check whether your platform allows more than 10,000 cache slots
     safety: look
     when: more_than_platforms_take
     text: >-
-      {demand_consumers} consumers and {demand_followers} replica fetchers want a session on this broker, and planned
-      with room that is more than 10,000 slots, the most that some managed platforms accept (Aiven). There, spread the
-      partitions over more brokers, or run fewer consumers with more partitions each.
+      {demand_consumers} consumers and {demand_followers} replica fetchers need a session on this broker. With headroom
+      that is over 10,000 slots, the limit on some managed platforms (Aiven). There, spread the partitions over more
+      brokers, or run fewer consumers.
     verify:
       read: Your platform's limit for the setting.
       shows: A number.
       wait: 15m
   - id: plan-slots
-    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` on all brokers with the next planned restart
+    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
     when: slots_new > slots
     uses: slots-for-demand
     text: >-
-      {used_percent} of the {capacity} sessions that the cache can hold are spoken for. Refusals start below 100 %,
-      since the cache is divided into 8 parts that fill unevenly. Put the new value into the configuration of all
-      brokers; it counts from the next restart.
+      Clients need {used_percent} of the cache's {capacity} slots. Some get no session before 100 %, since its 8 shards
+      fill unevenly. Set it on all brokers; it is read at startup.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
-      text: Don't restart brokers now for this.
-      why: Nobody is refused yet, and every restart gives each consumer an error of its own.
+      text: Don't restart brokers just for this.
+      why: No client is affected yet.
     verify:
       read: The slots of this broker and the demand for them.
       shows: Demand below 80 % of the slots.
       wait: 15m
   - id: plan-slots-by-sessions
-    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` on all brokers with the next planned restart
+    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
     when: sessions_outgrow_slots
     compute:
@@ -75,7 +74,7 @@ steps:
       - name: want
         expr: planned * skew
         unit: count
-        show: "{planned} × {skew} as the 8 parts fill unevenly = {want}"
+        show: "{planned} × {skew} as the 8 shards fill unevenly = {want}"
       - name: arrivals
         when: has(new_connections_per_second)
         expr: arrival_slots(new_connections_per_second)
@@ -99,13 +98,12 @@ steps:
         unit: bytes
         show: "about {heap} of heap per broker at 50 partitions a session"
     text: >-
-      Soon after a restart, before sessions of clients long gone gather, the number of sessions is the number of clients
-      that need one: {sessions} here. Put the new value into the configuration of all brokers; it counts from the next
-      restart.
+      Soon after a restart there are no stale sessions, so {sessions} clients need one. Set it on all brokers; it is read
+      at startup.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
-      text: Don't restart brokers now for this.
-      why: Nobody is refused yet, and every restart gives each consumer an error of its own.
+      text: Don't restart brokers just for this.
+      why: No client is affected yet.
     verify:
       read: Sessions of this broker 10 min after its next restart.
       shows: Fewer than 80 % of the slots.

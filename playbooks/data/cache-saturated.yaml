@@ -1,9 +1,11 @@
 class: cache-saturated
-meaning: >-
-  The fetch session cache is full of sessions in use, so newcomers get none. That is silent: no error, no eviction.
+meaning: The fetch session cache is full of live sessions, so new clients get none. No error and no eviction shows it.
 impact: >-
-  The clients without a session send and get full fetches for as long as they run. Records still flow; the broker
-  parses more, and it shows in CPU and request bytes.
+  Clients without a session send full fetch requests for as long as they run. Records still flow; it costs broker CPU and
+  network.
+symptoms:
+  logs: ["broker likely maxed on sessions"]
+  alerts: [KafkaFetchSessionCacheFull, NumIncrementalFetchSessions]
 conditions:
   # The most that some managed platforms accept.
   more_than_platforms_take: >-
@@ -11,33 +13,27 @@ conditions:
   demand_unknown: not has(demand_consumers) and basis != "logs"
 steps:
   - id: ask-the-platform
-    title: Ask whether your platform takes so many slots
+    title: Check whether your platform allows more than 10,000 cache slots
     safety: look
     when: more_than_platforms_take
     text: >-
-      {demand_consumers} consumers and {demand_followers} replica fetchers want a session on this broker, and planned
-      with room that is more than 10,000 slots, the most that some managed platforms accept (Aiven). There, spread the
-      partitions over more brokers, or run fewer consumers with more partitions each.
+      {demand_consumers} consumers and {demand_followers} replica fetchers need a session on this broker. With headroom
+      that is over 10,000 slots, the limit on some managed platforms (Aiven). There, spread the partitions over more
+      brokers, or run fewer consumers.
     verify:
       read: Your platform's limit for the setting.
       shows: A number.
       wait: 15m
   - id: raise-slots
-    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` on all brokers with the next planned restart
+    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
     when: slots_new > slots
     uses: slots-for-demand
     text: >-
-      The cache holds {capacity} sessions and {demand_consumers} consumers and {demand_followers} replica fetchers
-      want one. Plan it for the next rolling restart: this is waste, not an outage. Expect up to {demand_consumers}
-      `FETCH_SESSION_ID_NOT_FOUND` a broker, within about 6 min of its restart, when it leads again; I will label them. A
-      deploy that starts everything twice (blue/green) needs consumers × 2.
+      {demand_consumers} consumers and {demand_followers} replica fetchers need a session. Set it on all brokers; it takes
+      a rolling restart. Expect up to {demand_consumers} harmless `FETCH_SESSION_ID_NOT_FOUND` per broker within about 6
+      min of its restart. A blue/green deploy needs twice the consumers' slots.
     command: max.incremental.fetch.session.cache.slots={slots_new}
-    avoid:
-      text: Don't take silence as proof that the slots are enough.
-      why: >-
-        A newcomer that is refused a session gets no error; it just fetches in full. Waiting for errors means waiting
-        for ever.
     verify:
       read: Sessions of this broker after the roll, and the size of its consumer fetches.
       shows: Fewer sessions than slots 10 min after the restart.
@@ -48,23 +44,22 @@ steps:
     when: not has(demand_consumers)
     uses: slots-for-connections
     text: >-
-      Who needs a session could not be counted from the groups, so this uses {connections} client connections: an
-      upper bound, since one client holds at most one session per broker. Plan it for the next rolling restart.
+      The groups couldn't be counted, so this uses {connections} client connections: an upper bound, since a client holds
+      at most one session per broker. It takes a rolling restart, which gives each consumer one harmless
+      `FETCH_SESSION_ID_NOT_FOUND` per broker.
     command: max.incremental.fetch.session.cache.slots={slots_new}
-    avoid:
-      text: Don't take silence as proof that the slots are enough.
-      why: A newcomer that is refused a session gets no error; it just fetches in full.
     verify:
       read: Sessions of this broker after the roll, and the size of its consumer fetches.
       shows: Fewer sessions than slots 10 min after the restart.
       wait: 15m
   - id: compare-with-the-slots
-    title: Compare the broker's sessions with its slots
+    title: Compare the broker's `NumIncrementalFetchSessions` with `max.incremental.fetch.session.cache.slots`
+    tells: If they are equal, the cache is full.
     safety: look
     when: basis == "logs"
     text: >-
-      `NumIncrementalFetchSessions` at `max.incremental.fetch.session.cache.slots`: the cache is full. Then count the
-      clients; more slots take a rolling restart.
+      Either it is too small for its clients, or one client opens a session with every fetch. More slots take a rolling
+      restart.
     verify:
       read: Sessions of this broker, and its slots.
       shows: Fewer sessions than slots.
@@ -82,13 +77,13 @@ steps:
       shows: Demand below 80 % of the slots.
       wait: 15m
   - id: count-who-fetches
-    title: Let me see all groups and topics, so that I can find the cause
-    tells: Add only the ACLs that `kafka-oncall check` prints.
+    title: Run `kafka-oncall check`, and grant me only the ACLs that it prints
+    tells: Then I can count the clients that need a slot.
     safety: look
     when: demand_unknown
     text: >-
-      The full cache by itself proves nothing: dead sessions keep their slots until somebody needs them. With `Describe` on
-      the hidden groups and topics I count who needs a session here. An ACL on `*` can lock other clients out.
+      The full cache by itself proves nothing: stale sessions keep their slots until somebody needs them. With `Describe`
+      on the hidden groups and topics I count who needs a session here. An ACL on `*` can lock other clients out.
     verify:
       read: Demand for sessions on this broker.
       shows: A number of consumers and followers.

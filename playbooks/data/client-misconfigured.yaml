@@ -1,15 +1,15 @@
 class: client-misconfigured
-meaning: A client asks for what the brokers lack, or shares what must be its own.
+meaning: A client's settings don't fit the brokers or its group, or it shares an id or directory that must be unique.
 impact: That client stops, or doesn't start.
+symptoms:
+  errors: [INCONSISTENT_GROUP_PROTOCOL, UNSUPPORTED_ASSIGNOR, UNSUPPORTED_VERSION, ProducerFencedException]
+  logs: ["state directory is already locked by another process"]
 steps:
   - id: use-classic
     title: Set `group.protocol=classic`
     safety: change-client
     when: reason == "group-protocol-unsupported"
     text: The consumer protocol needs Kafka 4.0 or newer, with its features upgraded.
-    avoid: &dont
-      text: Don't just restart it.
-      why: The setting stays the same.
     verify: &fixed
       read: The client's log.
       shows: The error is gone.
@@ -19,19 +19,28 @@ steps:
     safety: change-client
     when: reason == "assignor-unsupported"
     text: The brokers then use the first of their `group.consumer.assignors`.
-    avoid: *dont
+    verify: *fixed
+  - id: postpone-the-migration
+    title: Set `group.protocol=classic` again, or stop all classic consumers first
+    safety: change-client
+    when: reason == "group-move-refused"
+    text: An online migration needs a built-in assignor, and a `group.consumer.migration.policy` on the brokers that allows upgrades.
+    verify: *fixed
+  - id: compare-the-assignors
+    title: Compare `partition.assignment.strategy` of all clients with this `group.id`
+    safety: look
+    when: reason == "group-protocol-mismatch"
+    text: Members need one assignor in common; different applications need different groups.
     verify: *fixed
   - id: own-state-dir
     title: Give each process its own `state.dir`
     safety: change-client
     when: reason == "state-locked"
     text: Check first that the other process isn't an old one that failed to stop.
-    avoid: *dont
     verify: *fixed
   - id: own-transactional-id
     title: Check whether two processes share a `transactional.id`
     safety: look
     when: reason == "producer-fenced"
     text: If so, give each its own. Otherwise a transaction may have outlasted `transaction.timeout.ms`.
-    avoid: *dont
     verify: *fixed

@@ -1,53 +1,53 @@
 class: client-unreachable
-meaning: >-
-  The process ran and kept polling; its heartbeats didn't reach the coordinator for the whole session timeout. The
-  network between the two was silent.
+meaning: The consumer kept polling, but its heartbeats didn't reach the coordinator for the whole session timeout.
 impact: >-
-  Its partitions stood unread for the session timeout and a rebalance. Records since its last commit are processed
+  Its partitions weren't consumed for the session timeout and a rebalance. Records since its last commit are processed
   twice.
+symptoms:
+  errors: [UNKNOWN_MEMBER_ID]
+  logs: ["session timed out without receiving a heartbeat response", SESSTMOUT]
+  alerts: [KafkaGroupMemberLost, KafkaConsumerHeartbeatStale]
 conditions:
   session_could_be_longer: >-
     session_timeout_seconds < 45 and (not has(session_max_seconds) or session_timeout_seconds < session_max_seconds)
 steps:
   - id: look-at-the-network
-    title: Find out what cut `{who}` off from Kafka around {dropped_at}
+    title: Check the network between `{who}` and the brokers around {dropped_at}
+    tells: Look for packet loss, firewall or NAT drops.
     safety: look
     when: not has(host)
     text: >-
-      Between `{member}` and its coordinator: lost packets, a firewall or NAT that drops idle connections, a moved
-      address, a node change. Did other clients of that network fall silent in the same minute?
+      The member was `{member}`. An address or node may have changed. Check whether other clients on that network were
+      evicted in the same minute.
     avoid: &notgc
-      text: Don't tune its garbage collector or its CPU limit.
-      why: The process ran all the time.
+      text: Don't tune GC or CPU limits.
+      why: The process kept polling.
       happened: true
     verify: &gone
-      read: The group's losses.
-      shows: No member lost.
+      read: The group's membership.
+      shows: No member is evicted.
       wait: 30m
   - id: look-at-the-network-of-host
-    title: Find out what cut {host} off from Kafka around {dropped_at}
+    title: Check the network between {host} and the brokers around {dropped_at}
+    tells: Look for packet loss, firewall or NAT drops.
     safety: look
     when: has(host)
-    text: >-
-      Look for lost packets, a firewall or NAT that drops idle connections, a moved address, a node change. Did other
-      clients on {host} fall silent in the same minute?
+    text: An address or node may have changed. Check whether other clients on {host} were evicted in the same minute.
     avoid: *notgc
     verify: *gone
   - id: read-the-client-log
-    title: Read the client's log for the minute before {dropped_at}
+    title: Search the client's log for `{session_timeout_line}` before {dropped_at}
     safety: look
-    text: >-
-      "session timed out without receiving a heartbeat response" **during** the silence, and several cancelled
-      heartbeats, confirm it. librdkafka writes SESSTMOUT "after N ms" with N close to the session timeout.
+    text: Heartbeat timeouts logged **during** the outage confirm it. A paused process logs them only when it resumes.
     avoid:
-      text: Don't read the CommitFailedException text as the cause.
-      why: It is the same text for every lost membership and blames slow processing.
+      text: Don't trust the text of CommitFailedException.
+      why: It blames slow processing for every eviction.
     verify:
       read: The log of this client.
       shows: Heartbeats that got no answer.
       wait: 10m
   - id: ride-out-short-gaps
-    title: If the network stays like this, let the session outlast it
+    title: If the outages recur, raise the session timeout
     safety: change-client
     when: session_could_be_longer
     compute:
@@ -73,6 +73,6 @@ steps:
         kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name {group}
         --add-config consumer.session.timeout.ms={session_ms}
     avoid:
-      text: Don't take that for the repair.
-      why: A process that has really died is then noticed that much later.
+      text: Don't treat that as the fix.
+      why: A dead consumer is then detected that much later.
     verify: *gone

@@ -1,30 +1,34 @@
 class: controller-trouble
-meaning: No controller leads the cluster, or one of them lags behind.
+meaning: The cluster has no active controller, or a voter of the KRaft quorum is lagging.
 impact: Reading and writing go on. But partitions of a broker that stops get no new leader, and no topic can be changed.
+symptoms:
+  errors: [NOT_CONTROLLER]
+  alerts: [KafkaNoController, KafkaControllerLate, ActiveControllerCount]
 steps:
   - id: start-the-controllers
     title: Start the controllers that are down
+    tells: A majority of the KRaft quorum must run.
     safety: restart
     when: missing == "quorum"
-    text: More than half of them have to run. Your brokers' configuration lists them under `controller.quorum.bootstrap.servers` or `controller.quorum.voters`.
+    text: The brokers' `controller.quorum.bootstrap.servers` or `controller.quorum.voters` lists them.
     avoid: &norestart
       text: Don't restart brokers now.
-      why: Without a controller a broker that stops can't come back.
+      why: Without a controller they can't register again.
     verify: &leads
-      read: Who leads the controllers.
-      shows: A controller leads, and none lags.
+      read: The controller quorum.
+      shows: It has a leader, and no voter lags.
       wait: 2m
   - id: check-zookeeper
-    title: Check ZooKeeper
+    title: Check that a majority of the ZooKeeper nodes are running
     safety: look
     when: missing == "ZooKeeper"
-    text: The brokers elect a controller as soon as more than half of the ZooKeeper nodes answer.
+    text: The brokers then elect a controller.
     avoid: *norestart
     verify: *leads
   - id: look-at-the-controller
-    title: See whether controller {behind} runs
+    title: Check that controller {behind} is running
     safety: look
     when: has(behind)
-    text: If it runs, its log says why it can't reach the others.
+    text: If so, read its log. This shows its lag.
     command: kafka-metadata-quorum.sh --bootstrap-server "$BOOTSTRAP" describe --replication
     verify: *leads

@@ -1,50 +1,52 @@
 class: coordinator-trouble
-meaning: >-
-  The broker that coordinates these groups was in trouble and dropped members of healthy clients. The clients are the
-  victims.
+meaning: The group coordinator paused, restarted or was overloaded, and evicted healthy consumers.
 impact: >-
   Every group of this coordinator may lose all its members at once and rebalance; records since the last commits are
   processed twice.
+symptoms:
+  errors: [NOT_COORDINATOR, UNKNOWN_MEMBER_ID]
+  logs: ["This is not the correct coordinator", "Marking the coordinator dead"]
+  alerts: [KafkaGroupUnknownMember, KafkaGroupMemberLost]
 conditions:
   session_could_be_longer: >-
     session_timeout_seconds < 45 and (not has(session_max_seconds) or session_timeout_seconds < session_max_seconds)
 steps:
   - id: look-at-the-pause
-    title: Find out why broker {broker} froze
-    tells: "In its log, look for a long garbage collection or a slow disk."
+    title: Check the GC log and disk latency of broker {broker} before {dropped_at}
     safety: look
     when: kind == "frozen"
     text: >-
-      Groups that lost members as it woke at {dropped_at}: {hurt_groups}. Look for a long garbage collection in its log, a
-      frozen virtual machine, a stalled disk, CPU throttling of its container.
+      {hurt_groups} groups lost members when it resumed. A frozen virtual machine or CPU throttling of its container has
+      the same effect.
     avoid: &notclients
-      text: Don't tune or restart the clients.
-      why: They did nothing wrong; another restart is another rebalance in each of these groups.
+      text: Don't tune or restart the consumers.
+      why: The fault was the broker's.
       happened: true
     verify: &well
-      read: The losses of all groups of this broker.
+      read: The membership of all groups of this broker.
       shows: No group loses members.
       wait: 15m
   - id: after-the-start
-    title: Wait; broker {broker} has just started
+    title: Check whether the restart of broker {broker} was planned
+    tells: The consumers rejoin by themselves.
     safety: look
     when: kind == "started"
     text: >-
-      A coordinator that has loaded its groups gives each member one session timeout to call. Clients that found it too
-      late were dropped and join again. {returned_members} of {lost_members} are back. If it keeps restarting, look there.
+      After loading its groups, a coordinator gives each member one session timeout to send a heartbeat.
+      {returned_members} of {lost_members} have rejoined.
     avoid: *notclients
     verify: *well
   - id: relieve-the-broker
-    title: Find what keeps broker {broker} busy
+    title: Check `RequestHandlerAvgIdlePercent` and disk latency on broker {broker}
     safety: look
     when: kind == "overloaded"
     text: >-
-      Heartbeats took over a second there. Look at its request queue, idle request handler and network threads, disk
-      latency, and who sends most requests.
+      Heartbeats took over a second there. Check its request queue and network threads too, and which client sends most
+      requests.
     avoid: *notclients
     verify: *well
   - id: look-at-the-broker
-    title: Look at broker {broker} around {dropped_at}
+    title: Read `server.log` and the GC log of broker {broker} around {dropped_at}
     safety: look
     when: kind == "several groups"
     text: >-
@@ -53,31 +55,30 @@ steps:
     avoid: *notclients
     verify: *well
   - id: look-at-the-coordinator
-    title: Look at the group's coordinator
+    title: Read the coordinator's `server.log` for a pause or a restart
     safety: restart
     when: not has(kind)
     text: >-
-      Its log says whether it paused or has just started. A client that goes on asking the wrong broker for longer than
-      some seconds keeps an old address: restart that client.
+      A client that gets NOT_COORDINATOR for more than a few seconds has cached the old coordinator: restart that client.
     avoid:
       text: Don't tune the clients' timeouts.
       why: Their heartbeats were sent.
     verify:
-      read: The group's losses.
-      shows: No member lost.
+      read: The group's membership.
+      shows: No member is evicted.
       wait: 10m
   - id: see-them-return
-    title: See that all consumers are back
+    title: Check that all consumers are back
     safety: look
     text: >-
-      {returned_members} of the {lost_members} that were looked at are back. What hasn't returned in some minutes needs
-      a look at that application; Kafka has nothing to undo.
+      {returned_members} of {lost_members} have rejoined. If one is still missing after a few minutes, read that
+      application's log.
     avoid:
       text: Don't raise `session.timeout.ms` in every client.
-      why: It hides short pauses of the broker and delays every real failure; the broker is what has to be mended.
+      why: It hides broker pauses, and delays every real failover.
     verify: *well
   - id: longer-session
-    title: As a stopgap, let sessions outlast such a pause
+    title: As a stopgap, raise the session timeout
     safety: change-client
     when: session_could_be_longer
     compute:

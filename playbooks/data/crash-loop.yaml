@@ -1,16 +1,17 @@
 class: crash-loop
-meaning: A consumer dies, starts again at the same offset, and dies again.
-impact: New records wait until somebody steps in. Each start also makes the rest of the group rebalance.
+meaning: A consumer crashes, restarts at the same offset and crashes again, often on a poison pill.
+impact: Lag grows until somebody intervenes. Each restart also rebalances the group.
+symptoms:
+  errors: [RecordDeserializationException, CrashLoopBackOff]
+  alerts: [KafkaGroupMemberLost, KafkaGroupUnread]
 conditions:
   record_exists: offset >= 0
   cause_unproven: skippable == "no"
 steps:
   - id: read-its-last-lines
-    title: Read what `{client}` logged last, before it crashed
+    title: Read the last error that `{client}`{on_host} logged before {last}
     safety: look
-    text: >-
-      That was at {last}. An error there names the record, or what else stopped the program. On Kubernetes, use
-      `kubectl logs --previous`.
+    text: It names the record, or whatever else stopped the program. On Kubernetes, use `kubectl logs --previous`.
     avoid: &alone
       text: Don't add consumers.
       why: They would crash as well.
@@ -29,9 +30,9 @@ steps:
     avoid: *alone
     verify: *moves
   - id: go-back-a-version
-    title: Go back to the version of `{group}` before, if there was a deploy
+    title: Roll back the consumers of group `{group}` if they were just deployed
     safety: restart
-    text: It may be able to read the record, or to start.
+    text: The previous version may be able to read the record, or to start.
     avoid: *alone
     verify: *moves
   - id: find-the-record
@@ -55,12 +56,12 @@ steps:
         unit: count
         show: "{offset} + 1 = {after}"
     text: >-
-      Stop all consumers of {group} first, and start them again afterwards: Kafka refuses this while one is there. If the
-      log names another offset, go to the one after that.
+      Stop all consumers of {group} first, and start them again afterwards: a reset needs an empty group. If the log names
+      another offset, go to the one after that.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-offset {after} --execute
     avoid:
       text: Don't use `--to-latest`.
-      why: It skips every record that waits.
+      why: It skips all unread records.
     verify: *moves

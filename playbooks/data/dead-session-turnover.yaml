@@ -1,10 +1,12 @@
 class: dead-session-turnover
 meaning: >-
-  The cache is full of sessions that nobody uses any more. Kafka keeps them until somebody needs the slot, and counts
-  that as an eviction.
+  The fetch session cache is full of stale sessions. The broker keeps each until its slot is needed, and counts that as an
+  eviction.
 impact: >-
-  None for clients in use, or next to none: few session errors, if any. When short-lived clients come faster than dead sessions expire,
-  newcomers get no session and fetch in full.
+  Next to none for running clients. If short-lived clients arrive faster than stale sessions expire, new clients get no
+  session and send full fetch requests.
+symptoms:
+  alerts: [KafkaFetchSessionCacheFull, IncrementalFetchSessionEvictionsPerSec]
 conditions:
   newcomers_are_counted: refused == "yes" and has(new_connections_per_second)
   newcomers_are_not_counted: refused == "yes" and not has(new_connections_per_second)
@@ -14,24 +16,23 @@ steps:
     safety: look
     when: refused != "yes"
     text: >-
-      {evictions} evictions in {window_seconds} and {errors} session errors: hardly anybody used the sessions that went.
-      {sessions} of {slots} slots being in use says nothing about how many are needed.
+      {evictions} evictions in {window_seconds} and {errors} session errors: nearly all evicted sessions were stale.
+      {sessions} of {slots} slots are taken, which says nothing about how many are needed.
     avoid: &noslots
-      text: Don't raise the fetch-session slots for this.
-      why: >-
-        A larger cache fills with dead sessions just as well. What counts is errors for each eviction, and there are
-        few, if any.
+      text: Don't enlarge the cache for this.
+      why: Stale sessions would fill it again.
     verify: &held
       read: Session errors of this broker against its evictions.
       shows: Still far fewer errors than evictions.
       condition: holds("dead-session-turnover")
       wait: 30m
   - id: find-the-short-lived
-    title: Look for jobs that connect, read and quit every few minutes
+    title: Find cron jobs or probes that keep starting new consumers
+    tells: Make them reuse one.
     safety: change-client
     when: refused == "yes"
     text: >-
-      {evictions} dead sessions were replaced in {window_seconds}, as fast as they expire, so newcomers get none. Cron
+      {evictions} stale sessions were replaced in {window_seconds}, as fast as they expire, so new clients get none. Cron
       jobs, console consumers, health checks and Java clients before 3.5 leave a session behind at each run. Run them as
       one long-lived consumer, or update them: from 3.5 on close() ends the session.
     avoid: *noslots
@@ -46,12 +47,12 @@ steps:
     when: newcomers_are_counted
     uses: slots-for-demand
     text: >-
-      A dead session holds its slot for 120 s, so one short-lived client a second needs 120 slots besides those of the
+      A stale session holds its slot for 120 s, so one short-lived client a second needs 120 slots besides those of the
       clients that stay. It takes a rolling restart: plan it, this is no outage.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid: &firstlook
       text: Don't do this before looking for the clients.
-      why: Mending one cron job is cheaper than memory on every broker.
+      why: Fixing one cron job is cheaper than memory on every broker.
     verify: *fewer
   - id: add-slots-for-each
     title: If they must stay, add 120 slots for each that arrives in a second
@@ -71,8 +72,8 @@ steps:
         unit: bytes
         show: "→ × 120 s = {slots_more} slots more ({more_heap} of heap at 50 partitions a session); those that were refused a session come on top"
     text: >-
-      A dead session holds its slot for 120 s, so one short-lived client a second needs 120 slots besides the
-      {capacity} there are. The evictions count only those that got a session. It takes a rolling restart: plan it, this
-      is no outage.
+      A stale session holds its slot for 120 s, so one short-lived client a second needs 120 slots besides the {capacity}
+      there are. The evictions count only those that got a session. It takes a rolling restart: plan it, this is no
+      outage.
     avoid: *firstlook
     verify: *fewer

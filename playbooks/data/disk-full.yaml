@@ -1,31 +1,37 @@
 class: disk-full
 meaning: A broker's log directory has failed, is full, or will be soon.
-impact: A broker stops at the first write that fails. Its partitions are then one copy short, or have no leader.
+impact: >-
+  A failed write takes the log directory offline, and the broker with its last one. Its partitions become under-replicated
+  or offline.
+symptoms:
+  errors: [KAFKA_STORAGE_ERROR, KafkaStorageException]
+  logs: ["No space left on device"]
+  alerts: [KafkaDiskFull, KafkaDiskFillingUp, KafkaDiskFailed, OfflineLogDirectoryCount]
 steps:
   - id: replace-the-disk
-    title: See why broker {broker} gave {dir} up
+    title: Check broker {broker} for I/O errors on {dir}
     safety: look
     when: state == "given up"
-    text: Look for I/O errors in the kernel's log on that machine. The broker uses the directory again after a restart.
+    text: Fix or replace the disk, then restart the broker.
     command: dmesg --ctime | grep -i error | tail
     verify: &room
       read: The log directories of the brokers.
       shows: The disk has room again.
       wait: 10m
   - id: make-room-and-start
-    title: Make the disk of broker {broker} larger, then start Kafka there
+    title: Enlarge the disk of broker {broker}, then start it
     safety: restart
     when: state == "stopped its broker"
     text: It can't start while the disk is full.
     avoid: &files
-      text: Don't delete files in the log directory by hand.
-      why: The broker may not start with half of a partition.
+      text: Don't delete log segments by hand.
+      why: You may lose records or corrupt partitions.
     verify: *room
   - id: make-room
-    title: Make room on the disk of broker {broker}
+    title: Enlarge the disk of broker {broker}, or lower its largest topic's `retention.ms`
     safety: change-broker
     when: state == "filling"
-    text: Make the disk larger, or keep less of the largest topic. This lists what each partition takes.
+    text: This lists partition sizes.
     command: kafka-log-dirs.sh --bootstrap-server "$BOOTSTRAP" --describe --broker-list {broker}
     avoid: *files
     verify: *room

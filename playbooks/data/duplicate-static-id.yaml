@@ -1,44 +1,43 @@
 class: duplicate-static-id
 meaning: >-
-  Two processes use one group.instance.id. In a classic group the newcomer throws the old one out; in a KIP-848 group
-  the newcomer is refused.
-impact: >-
-  One of the two stops with a fatal error. If something restarts it, they may push each other out in turn, for ever.
+  Two processes use the same group.instance.id. In a classic group the new one fences the old one; in a KIP-848 group the
+  new one is rejected.
+impact: One of the two stops with a fatal error. If it is restarted automatically, they may keep fencing each other.
+symptoms:
+  errors: [FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID, FencedInstanceIdException]
+  logs: ["Static consumer fenced by other consumer"]
 steps:
   - id: find-both
-    title: Find the two processes with `group.instance.id={instance_id}`
-    tells: "Stop the one that shouldn't run, or give it an id of its own."
+    title: Find the two processes with `group.instance.id={instance_id}` (on {host} and {new_host})
+    tells: Stop one, or give it a unique id.
     safety: look
     when: has(new_host)
-    text: >-
-      The old one runs on {host}, the new one on {new_host}; times the id changed hands: {takeovers}, last at
-      {taken_over_at}.
+    text: "The newer one is on {new_host}. Takeovers of the id: {takeovers}, the last at {taken_over_at}."
     avoid: &notmore
-      text: Don't keep restarting them.
-      why: The one that starts later throws the other out, or is refused, each time.
+      text: Don't just restart it.
+      why: The ids would collide again.
     verify: &single
-      read: Fenced commits and refused heartbeats at the coordinator.
+      read: Fenced commits and rejected heartbeats at the coordinator.
       shows: None are added.
       wait: 10m
   - id: find-the-twin
-    title: Find the other process that uses this `group.instance.id`
-    tells: "Stop the one that shouldn't run, or give it an id of its own."
+    title: Search the consumers' logs for `FENCED_INSTANCE_ID` or `UNRELEASED_INSTANCE_ID`
+    tells: Stop that process, or give it a unique `group.instance.id`.
     safety: look
     when: not has(new_host)
     text: >-
-      {refused} calls were refused at {coordinator}. Search the clients' logs for FENCED_INSTANCE_ID (classic) or
-      UNRELEASED_INSTANCE_ID (KIP-848): that process shares its id with a member of the group.
+      {refused} requests were rejected at {coordinator}. The first error is the classic protocol's, the second KIP-848's.
     avoid: *notmore
     verify: *single
   - id: stop-the-surplus
     title: Stop the one that shouldn't run
     safety: restart
     text: >-
-      Usually it is an old instance that a deploy left behind, a second copy started by hand, or a replica count raised
-      while all copies read one id from the same configuration.
+      Usually a deploy left an old instance behind, somebody started a second one, or several replicas read the same id
+      from one configuration.
     avoid:
       text: Don't raise `session.timeout.ms`.
-      why: No session ran out; one id can have one owner only.
+      why: No session expired; one id can have one owner only.
       happened: true
     verify: *single
   - id: unique-ids

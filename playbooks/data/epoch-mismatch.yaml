@@ -1,12 +1,16 @@
 class: epoch-mismatch
 meaning: >-
-  A client sends fetches of one session out of step: twice, or over two connections. The broker refuses the second with
+  A client sends Fetch requests of one session twice or out of order. The broker rejects them with
   INVALID_FETCH_SESSION_EPOCH.
 impact: >-
   One full fetch for each error. No record is lost or read twice, and the cache isn't the reason.
+symptoms:
+  errors: [INVALID_FETCH_SESSION_EPOCH]
+  logs: ["Possible duplicate request"]
+  alerts: [KafkaFetchSessionEpochErrors]
 steps:
   - id: name-the-client
-    title: Look at {suspect} first
+    title: Find the service that uses {suspect}, and check for a newer version
     safety: look
     when: has(suspect)
     text: >-
@@ -14,8 +18,8 @@ steps:
       here and isn't the Apache Kafka client; libraries with their own fetch sessions are where this error comes from.
       Ask its owner for the library's version and its change log.
     avoid: &noslots
-      text: Don't restart brokers for this, and don't give them more fetch-session slots.
-      why: The session was found; only its number was wrong. More slots change nothing.
+      text: Don't enlarge the cache.
+      why: The session was found; only its epoch was wrong.
       happened: true
     verify: &silent
       read: INVALID_FETCH_SESSION_EPOCH errors of this broker.
@@ -40,8 +44,8 @@ steps:
     avoid: *noslots
     verify: *silent
   - id: find-the-client
-    title: Find out which client it is
-    tells: Then look for an update of it.
+    title: Search client logs for `INVALID_FETCH_SESSION_EPOCH`, and the broker's for duplicates
+    tells: Then upgrade that client.
     safety: look
     when: not has(suspect)
     text: >-

@@ -1,10 +1,13 @@
 class: follower-churn
 meaning: >-
-  Replica fetchers of other brokers come back and take session slots from consumers: a follower's session beats a
-  consumer's of any age.
+  Replica fetchers keep reconnecting and evict consumers' fetch sessions: a follower's session takes priority over any
+  consumer's.
 impact: >-
-  One full fetch for each consumer that lost its slot. The sessions that the followers had before keep slots for 120 s
-  more. The errors are the smaller part: something restarts or disconnects replication.
+  One full fetch for each evicted consumer. The followers' old sessions hold their slots for 120 s more. The real problem
+  is whatever keeps interrupting replication.
+symptoms:
+  errors: [FETCH_SESSION_ID_NOT_FOUND]
+  alerts: [KafkaFetchSessionFollowerChurn, IsrShrinksPerSec]
 conditions:
   nobody_was_seen_to_go: restarts == 0 and not has(losses)
 steps:
@@ -13,51 +16,52 @@ steps:
     safety: look
     when: restarts == 1
     text: >-
-      {evictions} slots changed hands when {follower} was restarted: replica fetchers took some, and the slots of its old
-      sessions go back to consumers 120 s later. It happens once at each restart of a follower while the cache is full.
+      {evictions} sessions were evicted when {follower} was restarted: replica fetchers took some, and the slots of its
+      old sessions go back to consumers 120 s later. It happens once at each restart of a follower while the cache is
+      full.
     avoid: &noconsumers
-      text: Don't blame or restart the consumers.
-      why: Consumers can't evict sessions younger than 120 s. They are who lost theirs.
+      text: Don't restart the consumers.
+      why: Followers cause these evictions.
     verify: &silent
       read: Evictions of this broker.
       shows: None for 240 s.
       wait: 5m
   - id: look-at-replication
-    title: See which partitions are short of copies
-    tells: "The log of a broker that `Isr` lacks says why."
+    title: List the under-replicated partitions
+    tells: On the broker missing from `Isr`, search `server.log` for `ReplicaFetcher`.
     safety: look
     when: nobody_was_seen_to_go
     text: >-
-      {busiest_evictions} evictions within {busiest_seconds}, where consumers alone can cause {most_by_consumers}. Look at
+      {busiest_evictions} evictions within {busiest_seconds}, where consumers alone can cause {most_by_consumers}. Check
       the other brokers: restarts, disconnects in the ReplicaFetcherThread lines of their logs, request timeouts, a
-      saturated network. Mend that first, and the evictions end with it.
+      saturated network. Fix that first, and the evictions end with it.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --under-replicated-partitions
     avoid: *noconsumers
     verify: *silent
   - id: find-the-broker
-    title: Find the broker that went away, and why
+    title: Find the broker that keeps leaving the ISR
+    tells: Search its `server.log` for restarts and `ReplicaFetcher` errors.
     safety: look
     when: has(losses)
     text: >-
-      Partitions of this broker lost a follower (times: {losses}) within {window_seconds}, and {evictions} slots changed
-      hands with that. The command shows which broker their replicas miss (Replicas without Isr). Was its process started
-      anew? Then look at its log, its memory, its liveness probe; a planned roll ends by itself. If it ran on, look at
-      the ReplicaFetcherThread lines of its log and at the network.
+      ISR shrinks within {window_seconds}: {losses}, with {evictions} evictions. The broker is under Replicas and not
+      under Isr. If it restarted, check its memory and liveness probe; otherwise its network. A planned rolling restart
+      needs no action.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --under-replicated-partitions
     avoid: *noconsumers
     verify: *silent
   - id: stop-the-restarts
-    title: Find out why brokers restart
+    title: Read `server.log` of {follower} for why it restarted
+    tells: A planned rolling restart needs no action.
     safety: look
     when: restarts > 1
     text: >-
-      {restarts} restarts of other brokers within {window_seconds}, {follower} the last, and {evictions} slots changed
-      hands. If it is a planned roll, it ends with it. If not, look at that broker's process: its log, its memory, its
-      liveness probe.
+      Other brokers restarted {restarts} times within {window_seconds}, causing {evictions} evictions. Check memory and
+      the liveness probe too.
     avoid: *noconsumers
     verify: *silent
   - id: room-for-rolls
-    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` with the next roll
+    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` with the next rolling restart
     safety: change-broker
     when: slots_new > slots
     uses: slots-for-demand

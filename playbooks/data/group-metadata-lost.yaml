@@ -1,31 +1,33 @@
 class: group-metadata-lost
-meaning: >-
-  The coordinator lost this group's state: its members had to join a group that begins anew, and its committed offsets
-  are usually gone as well.
+meaning: The coordinator lost the group's metadata, and usually its committed offsets too.
 impact: >-
   Members without a committed offset start where auto.offset.reset says: with `latest` records are skipped, with
   `earliest` all are read again.
+symptoms:
+  errors: [GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID]
+  logs: ["Found no committed offset for partition"]
+  alerts: [KafkaGroupUnknownMember]
 conditions:
   members_gave_up: protocol == "consumer" and members < baseline_members
 steps:
   - id: check-offsets
-    title: See whether its offsets are still there
-    tells: "`-` under CURRENT-OFFSET means gone."
+    title: Check the group's committed offsets
+    tells: If CURRENT-OFFSET is missing or has jumped, stop the consumers.
     safety: look
     text: >-
-      The state of group `{group}` was gone by {lost_at}. Compare its committed offsets with what the
-      application last processed. If they are missing or far off, stop the consumers until they are set.
+      The metadata of group `{group}` was lost by {lost_at}. Set the offsets to what the application last processed before
+      you start it again.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid: &nodelete
-      text: Don't delete the group or reset its offsets yet.
-      why: What is left in `__consumer_offsets` is the only record of where it was.
+      text: Don't reset offsets yet.
+      why: That overwrites what is left of them.
       happened: true
     verify: &known
       read: The group's records and its commits.
       shows: The generation rises again and commits are taken.
       wait: 10m
   - id: check-offsets-first
-    title: See whether the group's offsets are still there
+    title: Check whether the group's offsets are still there
     safety: look
     when: not has(lost_at)
     text: >-
@@ -58,8 +60,8 @@ steps:
     title: Protect `__consumer_offsets`
     safety: change-broker
     text: >-
-      Three replicas on three brokers, commits taken only while two of them are in sync, and unclean leader election
-      off. An existing topic needs a partition reassignment to get more replicas.
+      Give it three replicas, require two in sync (`min.insync.replicas`), and keep unclean leader election off. Adding
+      replicas takes a partition reassignment.
     avoid:
       text: Don't ask for two in-sync replicas while the topic has one or two.
       why: Commits then fail as soon as one broker is down.

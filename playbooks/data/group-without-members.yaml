@@ -1,14 +1,17 @@
 class: group-without-members
-meaning: The group has no consumer, and its records wait.
+meaning: The group is empty and has lag.
 impact: Nothing is processed until a consumer is back. Records that outlive the topic's retention are deleted unread.
+symptoms:
+  logs: ["has no active members"]
+  alerts: [KafkaGroupUnread, KafkaGroupWithoutMembers]
 steps:
   - id: find-the-service
-    title: See whether the service behind {group} was stopped, scaled to 0, or is crashing
+    title: Check whether the service behind group `{group}` is stopped, scaled to 0 or crashing
+    tells: If it runs, read its last error.
     safety: look
-    text: When a consumer is back, it goes on where the last one stopped.
-    avoid:
-      text: Don't reset the group's offsets.
-      why: The records that wait would be skipped.
+    text: >-
+      An exception can stop a consumer or Connect task while its process lives. Once started, it resumes from the
+      committed offsets.
     verify:
       read: The members of the group.
       shows: A consumer reads again.

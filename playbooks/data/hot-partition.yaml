@@ -1,9 +1,12 @@
 class: hot-partition
 meaning: One partition gets far more records than the others of its topic, and its consumer can't keep up.
-impact: Records of that partition are handled later and later. All others are up to date.
+impact: Lag grows on that partition. The others keep up.
+symptoms:
+  alerts: [KafkaGroupLagGrows, KafkaConsumerGroupLagGrowing, records-lag-max]
 steps:
   - id: count-the-keys
-    title: See which key fills {partition}
+    title: Find the hot key in {partition}
+    tells: Then have its producer spread that key.
     safety: look
     text: The command counts the keys of the next 1,000 records, and shows the busiest ones first.
     command: >-
@@ -11,7 +14,7 @@ steps:
       --property print.key=true --property print.value=false | sort | uniq -c | sort -rn | head
     avoid: &alone
       text: Don't add consumers.
-      why: Only one can read a partition.
+      why: They can't share a partition.
     verify: &catchesup
       read: New records and read records in {partition}.
       shows: The group reads more than is written.

@@ -1,30 +1,33 @@
 class: join-sync-race
-meaning: >-
-  A member joined, was given partitions and never fetched its assignment (SyncGroup), so the coordinator dropped it
-  after the rebalance timeout.
-impact: >-
-  For that whole time its partitions stood unread while every tool called the group Stable.
+meaning: A member sent JoinGroup but never SyncGroup, so the coordinator evicted it after the rebalance timeout.
+impact: Its partitions weren't consumed for that whole time, while the group's state was Stable.
+symptoms:
+  errors: [UNKNOWN_MEMBER_ID]
+  logs: ["SyncGroup failed", "on pending sync request expiration"]
+  alerts: [KafkaGroupMemberLost]
 steps:
   - id: look-at-the-newcomer
-    title: See in the log of the new consumer where it got stuck
+    title: Read the log of `{who}` from {joined_at}
+    tells: Look for slow startup work after it joined.
     safety: look
     when: not has(host)
     text: &newcomer >-
-      `{member}` joined at {joined_at} and was dropped {pending_seconds} later without having asked for its
-      assignment. Usual reasons: slow start-up work in the first poll() or in a rebalance listener, long gaps between
-      calls of poll(), or a client library of one's own.
+      `{member}` joined at {joined_at} and was evicted {pending_seconds} later without having asked for its assignment.
+      Usual reasons: slow start-up work in the first poll() or in a rebalance listener, long gaps between calls of poll(),
+      or a client library of one's own.
     avoid: &notsession
       text: Don't raise `session.timeout.ms`.
       why: >-
-        Its heartbeats kept it in. The limit it ran into is the rebalance timeout ({rebalance_setting}); a longer one
-        leaves the partitions unread for longer.
+        The rebalance timeout expired, not the session. That is {rebalance_setting}; a longer one leaves the partitions
+        unread for longer.
       happened: true
     verify: &joined
-      read: The group's records and its losses.
+      read: The group's records and its membership.
       shows: The member joins, stays and commits.
       wait: 10m
   - id: look-at-the-newcomer-on-host
-    title: See in the log on {host} where it got stuck
+    title: Read the log of `{who}`{on_host} from {joined_at}
+    tells: Look for slow startup work after it joined.
     safety: look
     when: has(host)
     text: *newcomer

@@ -1,12 +1,16 @@
 class: kafka-unreachable
-meaning: No bootstrap server answers. Kafka is down, the address is wrong, or something between here and there is.
+meaning: No bootstrap server answers. Kafka is down, the address is wrong, or the network blocks it.
 impact: Brokers and groups can't be seen from here. If your services can't reach Kafka either, nothing is read or written.
+symptoms:
+  errors: [ECONNREFUSED]
+  logs: ["could not be established", "All broker connections are down"]
+  alerts: [KafkaUnreachable]
 steps:
   - id: check-the-name
     title: Check the name {host}
     safety: look
     when: look_at == "name"
-    text: No DNS server that this machine asks knows it.
+    text: It doesn't resolve on this machine.
     verify: &answers
       read: The connection to Kafka.
       shows: A bootstrap server answers.
@@ -28,6 +32,6 @@ steps:
     title: Try it from another machine
     safety: look
     when: look_at == "network"
-    text: If it answers there, look at the network between here and Kafka. If it doesn't, start Kafka.
+    text: If that connects, check my network; if not, start Kafka.
     command: nc -vz {host} {port}
     verify: *answers

@@ -1,9 +1,8 @@
 class: lag-stable-group
-meaning: >-
-  The group kept all its members and falls behind all the same: it processes fewer records than arrive. Nobody was
-  evicted.
-impact: >-
-  Records are handled later and later. If lag reaches the topic's retention, records are deleted unread.
+meaning: The group is Stable, and consumes more slowly than producers write. No member was evicted.
+impact: Lag grows. If it reaches the topic's retention, records are deleted unread.
+symptoms:
+  alerts: [KafkaGroupLagGrows, KafkaConsumerGroupLagGrowing, kafka_consumergroup_lag]
 conditions:
   # With a quarter more than what arrives, so that the lag goes down.
   more_consumers_keep_up: >-
@@ -16,17 +15,17 @@ conditions:
   partitions_not_seen: committing == "yes" and by_partition == "no"
 steps:
   - id: ask-kafka-itself
-    title: See whether the group commits, and on which partitions it lags
+    title: Describe the group twice, and compare CURRENT-OFFSET and LAG
     safety: look
     when: committing == "unknown"
     text: >-
       Kafka could not be asked; a group exporter counts {members} members and {lag_records} records of lag, {lag_growth}
-      more than {span_seconds} ago. With rights on the group this says which partitions lag, whether offsets move and
-      whether the members are still the same.
+      more than {span_seconds} ago. With a Describe ACL on the group this says which partitions lag, whether offsets move
+      and whether the members are still the same.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid:
       text: Don't restart the group.
-      why: A member count that doesn't move says that nobody was lost; a restart only adds a rebalance to the lag.
+      why: That only adds a rebalance.
       happened: true
     verify:
       read: The group, through the admin API.
@@ -34,24 +33,24 @@ steps:
       condition: committing != "unknown"
       wait: 10m
   - id: stuck-consumers
-    title: Look at what the consumers are stuck on
+    title: Take {stack_dump} of one consumer
+    tells: This lists their hosts.
     safety: look
     when: committing == "no"
     text: >-
-      No member is missing ({members} of them send heartbeats), but nothing was committed for {span_seconds}. Take a thread
-      dump of one consumer: the thread that calls poll() shows what it waits for. One record that fails again and
-      again looks like this too.
+      All {members} members send heartbeats, but nothing was committed for {span_seconds}. The thread that calls poll()
+      shows where it blocks. A poison pill looks like this too.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid:
-      text: Don't restart all consumers at once.
-      why: They come back to the same record, and you have lost the thread dump.
+      text: Don't restart them first.
+      why: They would block on the same record.
     verify:
       read: Commits and lag of the group.
       shows: Commits move again.
       condition: committing == "yes"
       wait: 5m
   - id: add-consumers
-    title: Scale {group} up to {members_new} consumers in total
+    title: Scale group `{group}` up to {members_new} consumers (now {members}, for {partitions} partitions)
     safety: change-client
     when: more_consumers_keep_up
     compute:
@@ -68,15 +67,16 @@ steps:
       {produce_per_second} records/s arrive and {consume_per_second} are handled. The group has {members} members for
       {partitions} partitions, so more of them can work. This assumes that the work spreads evenly over the partitions.
     avoid: &lagwrong
-      text: Don't change timeouts, and don't restart the group.
-      why: Nobody was thrown out, so no timeout is too short; a restart only adds a rebalance to the lag.
+      text: Don't restart the group.
+      why: That only adds a rebalance.
       happened: true
     verify:
       read: Lag of the group.
-      shows: Lag falls from one look to the next.
+      shows: Lag falls from one check to the next.
       wait: 10m
   - id: more-partitions
-    title: Handle each record faster; even {partitions} consumers are too few
+    title: Scale up to {partitions} consumers (now {members}), one per partition
+    tells: Catching up takes {needed}, so also add partitions or speed up processing.
     safety: change-client
     when: more_consumers_fall_behind
     compute:
@@ -90,18 +90,16 @@ steps:
         unit: count
         show: "{partitions} consumers × {consume_per_second} records/s ÷ {members} members = {reach} records/s, of {produce_per_second} that arrive"
     text: >-
-      {produce_per_second} records/s arrive and {consume_per_second} are handled by {members} members. One consumer per
-      partition helps, and isn't enough to catch up. Take out of the loop what each record waits for (one call per batch
-      instead of one per record, work handed to threads), or give the topic more partitions and run as many consumers;
-      records with a key go to other partitions then.
+      {produce_per_second} records/s are produced and {consume_per_second} consumed. Batch the calls that each record
+      waits for, or hand them to threads. Adding partitions changes which partition a key goes to.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid: *lagwrong
     verify:
       read: Lag of the group.
-      shows: Lag falls from one look to the next.
+      shows: Lag falls from one check to the next.
       wait: 10m
   - id: one-slow-partition
-    title: See whether the lag is on a few partitions
+    title: Check whether the lag is on a few partitions
     safety: look
     when: partitions_not_seen
     text: >-
@@ -114,15 +112,16 @@ steps:
       shows: You know whether it is all of them or a few.
       wait: 10m
   - id: cheaper-records
-    title: Make each record cheaper, or add partitions
+    title: Take {stack_dump} of a consumer to find its slowest call
+    tells: More consumers won't help without more partitions.
     safety: change-client
     when: every_partition_has_its_consumer
     text: >-
-      {produce_per_second} records/s arrive and {consume_per_second} are handled. Each of the {partitions} partitions has its
-      consumer, so another one would get none. Time one record in the consumer: a call to another system per record is the usual reason. Batch those calls or run them beside each
-      other. More partitions change which key goes where.
+      {produce_per_second} records/s are produced and {consume_per_second} consumed, and each of the {partitions}
+      partitions has its own consumer. The usual cause is one remote call per record: batch or parallelise those. Adding
+      partitions changes which partition a key goes to.
     avoid: *lagwrong
     verify:
       read: Lag of the group.
-      shows: Lag falls from one look to the next.
+      shows: Lag falls from one check to the next.
       wait: 10m

@@ -1,58 +1,52 @@
 class: limit-reached
 meaning: A client or broker has reached a configured limit.
 impact: What exceeds the limit fails, each time it is tried.
+symptoms:
+  errors: [GROUP_MAX_SIZE_REACHED, INVALID_SESSION_TIMEOUT]
+  logs: ["Too many open files", "timed out while waiting for producer to flush outstanding"]
 steps:
   - id: resize-the-group
-    title: Check whether the group needs more consumers than `{setting}`
+    title: Run fewer consumers, or raise the brokers' `{setting}`
     safety: look
     when: has(setting)
-    text: Consumers beyond the number of partitions are idle anyway, so run fewer. Otherwise raise it with the next rolling restart.
-    avoid: &dont
-      text: Don't count on a restart.
-      why: The limit stays the same.
+    text: Raising it takes a rolling restart.
     verify: &fixed
       read: The log of that process.
       shows: The error is gone.
       wait: 5m
   - id: resize-the-logged-group
-    title: Check whether the group needs more consumers than `group.max.size`
+    title: Run fewer consumers, or raise the brokers' `group.max.size`
     safety: look
     when: reason == "group-full"
-    text: With `group.protocol=consumer` it is `group.consumer.max.size`. Run fewer, or raise it with the next rolling restart.
-    avoid: *dont
+    text: With `group.protocol=consumer` it is `group.consumer.max.size`. Raising it takes a rolling restart.
     verify: *fixed
   - id: raise-open-files
-    title: Raise that process's limit of open files
+    title: Raise that process's open file limit (`ulimit -n`)
     safety: restart
     when: reason == "too-many-open-files"
     text: Under systemd it is `LimitNOFILE`; a broker needs 100000 or more. If sockets keep growing, a client leaks connections.
-    avoid: *dont
     verify: *fixed
   - id: raise-fetch-size
     title: Raise `max.partition.fetch.bytes` to the topic's `max.message.bytes`
     safety: change-client
     when: reason == "record-too-large"
     text: In Sarama it is `Consumer.Fetch.Max`.
-    avoid: *dont
     verify: *fixed
   - id: fit-the-timeout
     title: Set the client's timeout within the brokers' limits
     safety: change-client
     when: reason == "timeout-refused"
     text: They are `group.min.session.timeout.ms`, `group.max.session.timeout.ms` and `transaction.max.timeout.ms`.
-    avoid: *dont
     verify: *fixed
   - id: raise-read-timeout
     title: Raise `Net.ReadTimeout` above `Consumer.Group.Rebalance.Timeout`
     safety: change-client
     when: reason == "read-timeout"
     text: A join is answered only when the rebalance ends.
-    avoid: *dont
     verify: *fixed
   - id: raise-flush-timeout
     title: Raise the worker's `offset.flush.timeout.ms`
     safety: change-client
     when: reason == "flush-timeout"
     text: Or lower its producer's `buffer.memory`, so that there is less to flush.
-    avoid: *dont
     verify: *fixed

@@ -1,6 +1,10 @@
 class: login-failed
 meaning: A client's SASL login or TLS handshake fails.
 impact: It can't open connections. Clients that are still connected may fail at their next restart.
+symptoms:
+  errors: [SASL_AUTHENTICATION_FAILED, SaslAuthenticationException, SslAuthenticationException]
+  logs: ["Failed authentication", "SSL handshake failed"]
+  alerts: [failed-authentication-total]
 steps:
   - id: check-the-certificate
     title: Check the certificate's expiry date and issuer
@@ -25,6 +29,6 @@ steps:
   - id: fix-the-credentials
     title: Correct the client's credentials, then restart it
     safety: change-client
-    text: See whether a secret was rotated. `security.protocol` and `sasl.mechanism` must fit the listener.
+    text: Check whether a secret was rotated. `security.protocol` and `sasl.mechanism` must fit the listener.
     avoid: *dont
     verify: *fixed

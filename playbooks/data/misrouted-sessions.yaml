@@ -1,24 +1,24 @@
 class: misrouted-sessions
 meaning: >-
-  Clients reach another broker than they mean. One address, proxy or balancer stands for several brokers, so a fetch
-  session is asked for where it was never opened.
+  One address, proxy or load balancer leads to several brokers, so Fetch requests reach a broker that doesn't have their
+  session.
 impact: >-
-  With N brokers behind one address (N − 1) of N fetches go wrong, half of them with two, and are sent again in full; with some balancers clients ask the wrong broker for
-  leaders for ever. Consumption is slow. It doesn't heal by itself.
+  With N brokers behind one address, N − 1 of N fetches fail and are retried in full. Some clients never find their
+  leader. Consumption is slow until it is fixed.
+symptoms:
+  errors: [FETCH_SESSION_ID_NOT_FOUND, NOT_LEADER_OR_FOLLOWER, REBOOTSTRAP_REQUIRED]
+  alerts: [KafkaFetchSessionErrorsSustained]
 steps:
   - id: compare-the-addresses
-    title: Look for brokers that give out the same address
+    title: Check that each broker's `advertised.listeners` leads to that broker only
     safety: look
     text: >-
-      {signs}. Each broker must advertise an address of its own, and that address must lead to this broker only. Resolve
-      every advertised name from a client's network and connect to it: the answer must come from the broker that
-      advertises it.
+      {signs}. Resolve every advertised name from a client's network and connect to it: the answer must come from the
+      broker that advertises it.
     command: kafka-broker-api-versions.sh --bootstrap-server "$BOOTSTRAP" | grep "id:"
     avoid: &noslots
-      text: Don't raise the fetch-session slots.
-      why: >-
-        It looks like a cache that is too small, and it is not: every retry leaves a session on the wrong broker, so a
-        larger cache fills as well.
+      text: Don't enlarge the fetch session cache.
+      why: Misrouted retries would fill it again.
     verify: &silent
       read: Session errors, REBOOTSTRAP_REQUIRED and NOT_LEADER errors of the brokers.
       shows: None for 10 min.
@@ -40,6 +40,6 @@ steps:
       it in each broker's `server.properties`, keep the other listeners in the list, and restart the brokers one at a time.
       With KRaft it can't be changed at run time.
     avoid:
-      text: Don't balance Kafka's connections or requests over several brokers behind one advertised address.
-      why: The protocol needs a given broker for each partition; the balancer takes that away.
+      text: Don't load-balance an advertised address.
+      why: Clients must reach each partition's leader.
     verify: *silent

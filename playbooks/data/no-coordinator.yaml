@@ -1,6 +1,9 @@
 class: no-coordinator
 meaning: No broker serves the group's partition of `__consumer_offsets`.
 impact: Consumers can neither join nor commit. Committed offsets aren't lost by this.
+symptoms:
+  errors: [COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS]
+  logs: ["The coordinator is not available"]
 steps:
   - id: start-brokers
     title: Run {replicas} brokers, or set `offsets.topic.replication.factor={brokers}`

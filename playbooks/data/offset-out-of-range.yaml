@@ -1,9 +1,13 @@
 class: offset-out-of-range
-meaning: The group's offset lies past the end of a topic that was created again, or below the start of one whose records were deleted.
+meaning: The committed offset is below the log start offset, or past the log end offset of a recreated topic.
 impact: With `auto.offset.reset=none` its consumers stop there, and new records aren't read.
+symptoms:
+  errors: [OFFSET_OUT_OF_RANGE, OffsetOutOfRangeException]
+  logs: ["Offset out of range"]
+  alerts: [KafkaGroupStandsStill]
 steps:
   - id: resume-at-log-start
-    title: Stop the consumers, and reset the affected partitions of {topic} to their log start
+    title: Stop the consumers, reset the affected partitions to earliest, then start them
     safety: restart
     when: has(log_start)
     text: >-
@@ -13,25 +17,25 @@ steps:
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers}
       --reset-offsets --to-earliest --execute
     avoid:
-      text: Don't skip a record.
-      why: The committed offset is out of range.
+      text: Don't use `--to-latest`.
+      why: It also skips the records that still exist.
     verify:
       read: The group's committed offset in {partition}.
       shows: It moves again.
       wait: 5m
   - id: start-at-the-beginning
-    title: Stop the consumers, set the group to the start of {topic}, start them again
+    title: Stop the consumers, reset their offsets on `{topic}` to earliest, then start them
     safety: restart
     when: not has(log_start)
     text: >-
-      Kafka refuses the command while a consumer is there, so stop all of them first. It skips nothing, and resets only
-      the partitions that are out of range.
+      A reset needs an empty group, so stop all consumers first. It skips nothing, and resets only the partitions that are
+      out of range.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers} --reset-offsets
       --to-earliest --execute
     avoid: &waiting
       text: Don't just restart them.
-      why: They would stand at the same offsets again.
+      why: The offsets would still be out of range.
     verify: &reads
       read: The group's committed offsets in {topic}.
       shows: They move again.

@@ -1,13 +1,18 @@
 class: offset-rewound
 meaning: The group committed a lower offset than before, so it reads records again.
 impact: Those records are processed twice, and new ones wait behind them.
+symptoms:
+  logs: ["Resetting offset", "Seeking to offset"]
+  alerts: [KafkaGroupLagGrows]
 steps:
   - id: find-who-rewound
-    title: Search the consumers' logs for `Resetting offset` or a seek before {rewound_at}
+    title: Search the consumers' logs for an offset reset or seek before {rewound_at}
+    tells: If duplicates do harm, stop the consumers first.
     safety: look
     text: >-
-      A reset follows OFFSET_OUT_OF_RANGE with `auto.offset.reset=earliest`. A seek, or a commit of an old offset, comes
-      from the application. With neither, ask who ran `--reset-offsets` on {group}.
+      Java logs `Resetting offset` or `Seeking to`, librdkafka `offset reset`. A reset follows OFFSET_OUT_OF_RANGE with
+      `auto.offset.reset=earliest`. A seek, or a commit of an old offset, comes from the application. With neither, ask
+      who ran `--reset-offsets` on {group}.
     avoid: &latest
       text: Don't reset to the latest offset.
       why: That also skips what was never read.

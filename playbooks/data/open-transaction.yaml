@@ -1,9 +1,13 @@
 class: open-transaction
-meaning: A producer began a transaction and hasn't ended it. Consumers that read committed records only stop there.
-impact: Everything written after it waits, also records of other producers.
+meaning: >-
+  An open or hanging transaction holds back the last stable offset (LSO). Consumers with `read_committed` can't read past
+  it.
+impact: All later records of the partition are blocked, those of other producers too.
+symptoms:
+  alerts: [KafkaGroupStandsStill, LastStableOffsetLag, PartitionsWithLateTransactionsCount]
 steps:
   - id: see-whose-it-is
-    title: See which producer began a transaction at offset {first}
+    title: Check which producer began a transaction at offset {first}
     safety: look
     when: hangs == "unknown"
     text: The tool's subcommand `list` has the transactional id of each producer id.
@@ -16,21 +20,21 @@ steps:
       shows: It moves again.
       wait: 5m
   - id: find-the-producer
-    title: Restart the producer with the transactional id `{transaction}`
+    title: Restart the producer with `transactional.id={transaction}`
     safety: restart
     when: hangs == "no"
-    text: That ends the transaction at once.
+    text: That aborts its open transaction.
     avoid: *same
     verify: *goeson
   - id: wait-for-its-end
     title: Wait until {ends_at} if you can't find it
     safety: look
     when: hangs == "no"
-    text: Kafka ends the transaction then.
+    text: The coordinator aborts it then (`transaction.timeout.ms`).
     avoid: *same
     verify: *goeson
   - id: see-whether-it-hangs
-    title: See whether Kafka lists the transaction as hanging
+    title: Check whether Kafka lists the transaction as hanging
     safety: look
     when: hangs != "no"
     text: >-

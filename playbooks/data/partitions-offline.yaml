@@ -1,16 +1,19 @@
 class: partitions-offline
-meaning: Partitions have no leader although every broker is there.
-impact: Nobody can read or write them.
+meaning: Partitions have no leader although all brokers are online.
+impact: They can't be read or written.
+symptoms:
+  errors: [LEADER_NOT_AVAILABLE]
+  logs: ["Leader not available"]
+  alerts: [KafkaPartitionsOffline, OfflinePartitionsCount]
 steps:
   - id: find-the-last-copy
-    title: Find out which broker has the last good copy
-    tells: "`Isr` names it; its log says why it doesn't lead."
+    title: Find the broker with the last in-sync replica, and search its `server.log` for disk errors
     safety: look
-    text: It stands behind Isr or LastKnownElr. Its log says why it can't lead, most often a failed disk.
+    text: It is under `Isr` or `LastKnownElr`.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --unavailable-partitions
     avoid:
-      text: Don't force an unclean election.
-      why: It loses records.
+      text: Don't force an unclean leader election.
+      why: It can lose acknowledged records.
     verify:
       read: The partitions' leaders.
       shows: Every partition has a leader.

@@ -1,10 +1,12 @@
 class: poll-interval-static
 meaning: >-
-  A static member took longer than max.poll.interval.ms between two polls. It doesn't leave: it stops its heartbeats,
-  and the broker drops it one session timeout later.
-impact: >-
-  Its partitions stood unread for the poll limit and the session timeout together. The batch is given to others and
-  processed twice.
+  A static member exceeded max.poll.interval.ms. It sends no LeaveGroup: its heartbeats stop, and the coordinator evicts
+  it one session timeout later.
+impact: Its partitions weren't consumed for max.poll.interval.ms plus the session timeout. Its batch is processed twice.
+symptoms:
+  errors: [CommitFailedException]
+  logs: ["consumer poll timeout has expired", MAXPOLL]
+  alerts: [KafkaGroupMemberLost, KafkaConsumerPollBudget]
 conditions:
   smaller_batches_help: >-
     fit_records(rebalance_timeout_seconds, per_record_seconds) >= 1
@@ -12,23 +14,20 @@ conditions:
   only_the_pause_is_known: not has(per_record_seconds) and stall_seconds >= rebalance_timeout_seconds
 steps:
   - id: confirm-in-the-log
-    title: Search the log of `{who}` for "poll"
-    tells: "If you find it, one batch took too long."
+    title: Search the log of `{who}`{on_host} for `{poll_timeout_line}`
+    tells: A poll timeout there means slow processing.
     safety: look
     when: not has(stall_seconds)
-    text: >-
-      In the log of `{member}`, some minutes before {dropped_at}: "consumer poll timeout has expired" (Java),
-      "Application maximum poll interval" (librdkafka) or "Heartbeat poll expired" (kafka-python). If it stands there, it
-      was slow processing. If nothing does, the process stood still or died while it was busy.
+    text: Look for one of `{member}` shortly before {dropped_at}. Without it, the process paused or died.
     avoid: &notsession
       text: Don't raise `session.timeout.ms`.
-      why: Its partitions would wait longer.
+      why: Failover would take longer.
     verify:
       read: The log of this client.
       shows: You know which of the two it was.
       wait: 10m
   - id: cap-the-batch
-    title: Let one poll bring at most {records_new} records
+    title: Process at most {records_new} records per poll; in Java, set `max.poll.records={records_new}`
     safety: change-client
     when: smaller_batches_help
     compute:
@@ -49,24 +48,24 @@ steps:
     command: max.poll.records={records_new}
     libraries:
       - for: [java, kafka-python]
-        title: Set `max.poll.records={records_new}`
+        title: Set `max.poll.records={records_new}` (default {batch_default})
         text: >-
           One record takes about {per_record_seconds} ({per_record_by}). With {batch_default} records, the default, a
           batch needs {batch_seconds} of the {rebalance_timeout_seconds} it may take. {records_new} records stay within
           half of that.
         command: max.poll.records={records_new}
       - for: [librdkafka, aiokafka]
-        title: Take at most {records_new} messages before you poll again
+        title: Process at most {records_new} messages between two polls
         text: >-
           One message takes about {per_record_seconds} ({per_record_by}), and {rebalance_timeout_seconds} may pass between
           two polls. A batch is what your code takes in between: {records_new} messages stay within half of that.
     avoid: *notsession
     verify: &better
-      read: The group's losses, and time-between-poll-max of this client where it is exported.
-      shows: No member is dropped after its poll limit.
+      read: The group's membership, and time-between-poll-max of this client where it is exported.
+      shows: No member is evicted for a poll timeout.
       wait: 30m
   - id: scale-the-batch
-    title: Make batches smaller
+    title: Shrink batches; in Java, set `max.poll.records={records_default}` (default 500)
     safety: change-client
     when: only_the_pause_is_known
     compute:
@@ -87,20 +86,21 @@ steps:
     command: max.poll.records={records_default}
     libraries:
       - for: [java, kafka-python]
-        title: Make batches smaller
+        title: Set `max.poll.records={records_default}` (default 500), or {share} of your own value
         text: >-
           How long one record takes isn't known. If the slow batch was a full one, {share} of `max.poll.records` stays
           within half of the limit, whatever it is set to: {records_default} where it is 500, the default.
         command: max.poll.records={records_default}
       - for: [librdkafka, aiokafka]
-        title: Take {share} of the messages before you poll again
+        title: Process only {share} as many messages between two polls
         text: >-
           How long one message takes isn't known. {share} of what your code takes between two polls stays within half
           of the limit: {records_default} messages where it took 500.
     avoid: *notsession
     verify: *better
   - id: time-a-batch
-    title: Find out how long one batch takes
+    title: Read what the consumer{on_host} logged before its poll timeout
+    tells: Look for a slow or blocked call.
     safety: look
     when: not has(per_record_seconds)
     text: >-
@@ -125,6 +125,6 @@ steps:
       Hand the batch to workers, pause() its partitions and go on calling poll() with a real timeout until it is done.
       Static membership saves rebalances at restarts; it costs a session timeout more each time a batch is too slow.
     avoid:
-      text: "Don't wait for the workers in a loop of polls that don't wait (Java: poll(Duration.ZERO))."
-      why: It burns a CPU, and partitions that arrive in a rebalance aren't paused, so their records come out of it.
+      text: Don't poll with a zero timeout meanwhile.
+      why: It burns a CPU. Partitions assigned in a rebalance aren't paused, so such a loop can discard their records.
     verify: *better

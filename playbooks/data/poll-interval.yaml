@@ -1,10 +1,13 @@
 class: poll-interval
 meaning: >-
-  The time between two calls of poll() went over max.poll.interval.ms, so the client took itself out of the group.
-  Its heartbeats were fine.
+  The consumer exceeded max.poll.interval.ms between two calls of poll(), and left the group. Its heartbeats were fine.
 impact: >-
-  The batch it was working on is given to others and processed twice. If it stays that slow, it happens again with
-  the same records.
+  Its partitions are reassigned and its batch is processed twice. If processing stays that slow, it happens again on the
+  same records.
+symptoms:
+  errors: [CommitFailedException, UNKNOWN_MEMBER_ID]
+  logs: ["consumer poll timeout has expired", "Application maximum poll interval", MAXPOLL, "Heartbeat poll expired"]
+  alerts: [KafkaGroupMemberLost, KafkaConsumerPollBudget]
 conditions:
   smaller_batches_help: >-
     fit_records(rebalance_timeout_seconds, per_record_seconds) >= 1
@@ -23,16 +26,13 @@ steps:
     safety: look
     when: confidence != "confirmed"
     text: "It could also be: {alternatives}. The steps after this one are right for processing that took too long only."
-    avoid:
-      text: Don't change the batch or the timeouts yet.
-      why: That helps only if one batch took too long, and against none of the other causes that are left.
     verify:
       read: The same evidence again.
       shows: One cause is left.
       condition: confidence == "confirmed"
       wait: 3m
   - id: cap-the-batch
-    title: Let one poll bring at most {records_new} records
+    title: Process at most {records_new} records per poll; in Java, set `max.poll.records={records_new}`
     safety: change-client
     when: smaller_batches_help
     compute:
@@ -53,14 +53,14 @@ steps:
     command: max.poll.records={records_new}
     libraries:
       - for: [java, kafka-python]
-        title: Set `max.poll.records={records_new}`
+        title: Set `max.poll.records={records_new}` (default {batch_default})
         text: >-
           One record takes about {per_record_seconds} ({per_record_by}). With {batch_default} records, the default of
           `max.poll.records`, a batch needs {batch_seconds} of the {rebalance_timeout_seconds} it may take. {records_new}
           records stay within half of the limit.
         command: max.poll.records={records_new}
       - for: [librdkafka]
-        title: Take at most {records_new} messages before you poll again
+        title: Process at most {records_new} messages between two polls
         text: >-
           One message takes about {per_record_seconds} ({per_record_by}). librdkafka (shown by {library_by}) has no
           setting for a batch: `max.poll.interval.ms`, here {rebalance_timeout_seconds}, runs from one call of poll() or
@@ -74,14 +74,14 @@ steps:
         command: max.poll.records={records_new}
     avoid: &heartbeats
       text: Don't raise `session.timeout.ms`.
-      why: Heartbeats come from a thread of their own and were fine. The client left because poll() came too late.
+      why: Its heartbeats were fine.
       happened: true
     verify: &noleave
-      read: The group's losses, and time-between-poll-max of this client where it is exported.
-      shows: No member leaves at the poll limit.
+      read: The group's membership, and time-between-poll-max of this client where it is exported.
+      shows: No member leaves for a poll timeout.
       wait: 30m
   - id: one-slow-call
-    title: Look in the log of `{who}` for a call that hung
+    title: Search the log of `{who}`{on_host} for a call that blocked before {dropped_at}
     safety: look
     when: usual_batch_fits
     compute:
@@ -99,26 +99,26 @@ steps:
         show: "half of {rebalance_timeout_seconds} ÷ {each}, rounded down → {fits}"
     text: >-
       At its usual pace {fits} records fit well, so something in this batch took far longer: a call without a timeout, a
-      lock, a database that stood still. A thread dump while it happens shows it; a timeout on every outside call ends
-      it. Only if a poll may bring more than {fits} (`max.poll.records` of Java, 500 unless it is set), cut it to that.
+      lock, a stalled database. A thread dump while it happens shows it; a timeout on every outside call ends it. Only if
+      a poll may bring more than {fits} (`max.poll.records` of Java, 500 unless it is set), cut it to that.
     libraries:
       - for: [java, kafka-python]
         text: >-
-          At its usual pace {fits} records fit well, so something in this batch took far longer: a call without a
-          timeout, a lock, a database that stood still. A thread dump while it happens shows it; a timeout on every
-          outside call ends it. Only if `max.poll.records` is set above {fits}, cut it to that.
+          At its usual pace {fits} records fit well, so something in this batch took far longer: a call without a timeout,
+          a lock, a stalled database. A thread dump while it happens shows it; a timeout on every outside call ends it.
+          Only if `max.poll.records` is set above {fits}, cut it to that.
       - for: [librdkafka, aiokafka]
         text: >-
           At its usual pace {fits} messages fit well, so something took far longer: a call without a timeout, a lock, a
-          database that stood still. A stack dump while it happens shows it; a timeout on every outside call ends it.
-          Only if your code takes more than {fits} messages before it polls again, make it fewer.
+          stalled database. A stack dump while it happens shows it; a timeout on every outside call ends it. Only if your
+          code takes more than {fits} messages before it polls again, make it fewer.
     avoid:
-      text: Don't raise a timeout for this.
-      why: One call that hangs breaks any limit.
+      text: Don't just raise `max.poll.interval.ms`.
+      why: Its usual batches fit easily.
       happened: true
     verify: *noleave
   - id: scale-the-batch
-    title: Make batches smaller
+    title: Shrink batches; in Java, set `max.poll.records={records_default}` (default 500)
     safety: change-client
     when: pace_unknown
     compute:
@@ -142,20 +142,21 @@ steps:
     command: max.poll.records={records_default}
     libraries:
       - for: [java, kafka-python]
-        title: Make batches smaller
+        title: Set `max.poll.records={records_default}` (default 500), or {share} of your own value
         text: >-
           How long one record takes isn't known. If the slow batch was a full one, {share} of `max.poll.records` stays
           within half of the limit, whatever it is set to: {records_default} where it is 500, the default.
         command: max.poll.records={records_default}
       - for: [librdkafka, aiokafka]
-        title: Take {share} of the messages before you poll again
+        title: Process only {share} as many messages between two polls
         text: >-
           How long one message takes isn't known. {share} of what your code takes between two polls stays within half
           of the limit: {records_default} messages where it took 500.
     avoid: *heartbeats
     verify: *noleave
   - id: time-a-batch
-    title: Find out how long one batch takes
+    title: Read what the consumer{on_host} logged before its poll timeout
+    tells: Look for a slow or blocked call.
     safety: look
     when: not has(per_record_seconds)
     text: >-
@@ -179,7 +180,7 @@ steps:
       condition: has(per_record_seconds)
       wait: 10m
   - id: more-time-by-polls
-    title: Or give a slow batch more time, `max.poll.interval.ms={poll_ms}`
+    title: Or set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds})
     safety: change-client
     when: seen_between_polls
     compute:
@@ -189,20 +190,18 @@ steps:
         round: up 10000
         show: "longest time between two polls {stall_seconds} × 1.5 = {poll_ms.exact} → `{poll_ms}` ms"
     text: >-
-      If a record can't be made cheaper, the limit has to cover the slowest batch. By the client's own metrics it took
+      If processing can't be made faster, the limit has to cover the slowest batch. By the client's own metrics it took
       {stall_seconds}, against a limit of {rebalance_timeout_seconds}.
     command: max.poll.interval.ms={poll_ms}
     avoid: &hours
       text: Don't set it to hours to be safe.
-      why: >-
-        A consumer that is stuck keeps its partitions for as long, and every rebalance may wait as long for a slow
-        member.
+      why: A stuck consumer would block its partitions, and rebalances, that long.
     verify:
-      read: time-between-poll-max of this client, and the group's losses.
-      shows: No member leaves at the poll limit.
+      read: time-between-poll-max of this client, and the group's membership.
+      shows: No member leaves for a poll timeout.
       wait: 30m
   - id: more-time
-    title: Or give a slow batch more time, `max.poll.interval.ms={poll_ms}`
+    title: Or set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds})
     safety: change-client
     when: not seen_between_polls
     compute:
@@ -211,16 +210,16 @@ steps:
         unit: ms
         round: up 10000
         show: >-
-          ({delta_seconds} from its last commit to the drop + {return_seconds} until it was back, not below today's
+          ({delta_seconds} from its last commit to its leave + {return_seconds} until it was back, not below today's
           {rebalance_timeout_seconds}) × 1.5 = {poll_ms.exact} → `{poll_ms}` ms
     text: >-
-      If a record can't be made cheaper, the limit has to cover the slowest batch. This one took about
-      {delta_seconds} and {return_seconds} more.
+      If processing can't be made faster, the limit has to cover the slowest batch. This one took about {delta_seconds}
+      and {return_seconds} more.
     command: max.poll.interval.ms={poll_ms}
     avoid: *hours
     verify:
-      read: The group's losses.
-      shows: No member leaves at the poll limit.
+      read: The group's membership.
+      shows: No member leaves for a poll timeout.
       wait: 30m
   - id: move-work-off
     title: Move slow work off the thread that polls
@@ -229,9 +228,9 @@ steps:
       Hand the batch to workers, pause() its partitions and go on calling poll() with a real timeout until it is done;
       pause what a rebalance adds as well. Then commit and resume().
     avoid:
-      text: "Don't wait for the workers in a loop of polls that don't wait (Java: poll(Duration.ZERO))."
-      why: It burns a CPU, and partitions that arrive in a rebalance aren't paused, so their records come out of it.
+      text: Don't poll with a zero timeout meanwhile.
+      why: It burns a CPU. Partitions assigned in a rebalance aren't paused, so such a loop can discard their records.
     verify:
-      read: The group's losses.
-      shows: No member leaves at the poll limit.
+      read: The group's membership.
+      shows: No member leaves for a poll timeout.
       wait: 1h

@@ -1,5 +1,5 @@
 class: quiet
-meaning: What was asked about was read, was watched for long enough, and is normal.
+meaning: The brokers or groups were observed for long enough, and are healthy.
 impact: None that shows in Kafka.
 steps:
   - id: ask-about-earlier

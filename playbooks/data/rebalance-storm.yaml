@@ -4,37 +4,40 @@ meaning: >-
   subscription or its topics.
 impact: >-
   With an eager assignor all consumption stops at each rebalance; lag grows in steps.
+symptoms:
+  errors: [REBALANCE_IN_PROGRESS, RebalanceInProgressException]
+  logs: ["Preparing to rebalance group", "Attempt to heartbeat failed since group is rebalancing"]
+  alerts: [KafkaGroupRebalanceStorm]
 conditions:
   library_has_static_members: not has(library) or library not in ["kafka-go", "kafkajs"]
 steps:
   - id: find-short-lived-members
-    title: Find what starts short-lived consumers with the `group.id` {group}
+    title: Find what starts short-lived consumers with `group.id={group}`
+    tells: Give health checks their own group; fix a consumer that crashes at startup.
     safety: look
     when: has(short_lived)
-    text: >-
-      Usual sources are a health check that subscribes, code that makes a consumer for each request, and a process that
-      crashes at its start. Give probes a `group.id` of their own, or let them use the admin client.
+    text: Code that creates a consumer for each request does this too. Probes can use the admin client instead.
     verify:
       read: The group's generation.
       shows: It stays the same.
       wait: 10m
   - id: stop-the-scaling
-    title: Look at what adds members to {group}
+    title: Check the autoscaler or rollout that adds members to group `{group}`
     safety: look
     when: changed == "scaling"
     text: >-
-      {rebalances} rebalances in {span_seconds}; members that joined meanwhile: {joined_members}. Look at the
-      autoscaler or rollout behind it; let it move several at once, with a longer pause between two steps.
+      {rebalances} rebalances in {span_seconds}; members that joined meanwhile: {joined_members}. Check the autoscaler or
+      rollout behind it; let it move several at once, with a longer pause between two steps.
     avoid: &nottimeouts
-      text: Don't change timeouts before you know the reason.
-      why: No timeout ran out; nobody was thrown out.
+      text: Don't raise timeouts.
+      why: No member timed out.
       happened: true
     verify: &calm
       read: The group's generation.
       shows: It stays the same.
       wait: 10m
   - id: look-at-the-topics
-    title: Look at what changes the topics of {group}
+    title: Check what creates or deletes topics that group `{group}` subscribes to
     safety: look
     when: changed == "metadata"
     text: >-
@@ -43,7 +46,7 @@ steps:
     avoid: *nottimeouts
     verify: *calm
   - id: finish-the-rollout
-    title: Finish the change of assignor in {group}
+    title: Give all members of group `{group}` the same assignor
     safety: look
     when: changed == "assignor"
     text: >-
@@ -86,7 +89,7 @@ steps:
         instances restart often, a fixed `group.instance.id` for each saves the rebalance.
       avoid:
         text: Don't give one id to two processes.
-        why: The second one is refused until the first has left.
+        why: The second one is rejected until the first has left.
     libraries:
       - for: [java, librdkafka, franz-go, kafka-python]
         text: >-

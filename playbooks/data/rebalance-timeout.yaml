@@ -2,8 +2,11 @@ class: rebalance-timeout
 meaning: >-
   A rebalance began, and this member didn't rejoin (KIP-848: give up its partitions) within the rebalance timeout
   although its heartbeats were fine. The group went on without it.
-impact: >-
-  With an eager assignor all partitions of the group stand still while it waits, up to the rebalance timeout.
+impact: With an eager assignor the whole group stops consuming for up to the rebalance timeout.
+symptoms:
+  errors: [UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH]
+  logs: ["removed dynamic members who haven't joined", "failed to transition from epoch"]
+  alerts: [KafkaGroupNotStable, KafkaGroupMemberLost]
 conditions:
   cooperative_would_help: >-
     not (has(protocol) and protocol == "consumer") and not (has(assignor) and assignor contains "cooperative")
@@ -11,6 +14,7 @@ conditions:
 steps:
   - id: dump-its-threads
     title: Take a thread dump of `{who}`
+    tells: Look for a blocked rebalance listener or a slow batch.
     safety: look
     when: not has(host)
     text: &held >-
@@ -36,21 +40,22 @@ steps:
           lock), or a batch is worked on while the rebalance waits (with `kgo.BlockRebalanceOnPoll`, until
           AllowRebalance()). `/debug/pprof/goroutine?debug=2` shows it; SIGQUIT does too and ends the process.
       - for: [kafkajs]
-        title: Look at what holds the handler of `{who}`
+        title: Check what blocks the handler of `{who}`
         text: &js-held >-
           The coordinator waited for it until {dropped_at}. Usual reason: eachMessage or eachBatch doesn't return (a call
           without a timeout, a batch that is too long), so the member could not join again. A stack with `node --inspect`
           or a log line at the beginning and the end of the handler shows it.
     avoid: &notsession
       text: Don't raise `session.timeout.ms`.
-      why: Its heartbeats were fine all the time. What ran out is the rebalance timeout ({rebalance_setting}).
+      why: Its heartbeats were fine. What expired is the rebalance timeout ({rebalance_setting}).
       happened: true
     verify: &rejoins
-      read: The group's state and its losses.
-      shows: Rebalances end within seconds and nobody is dropped.
+      read: The group's state and its membership.
+      shows: Rebalances end within seconds and nobody is evicted.
       wait: 15m
   - id: dump-its-threads-on-host
-    title: Take a thread dump of the consumer on {host}
+    title: Take {stack_dump} of `{who}`{on_host}
+    tells: Look for a blocked rebalance listener or a slow batch.
     safety: look
     when: has(host)
     text: *held
@@ -65,7 +70,7 @@ steps:
         title: Take a goroutine dump of the member on {host}
         text: *go-held
       - for: [kafkajs]
-        title: Look at what holds the handler of the member on {host}
+        title: Check what blocks the handler of the member on {host}
         text: *js-held
     avoid: *notsession
     verify: *rejoins
@@ -82,7 +87,7 @@ steps:
         members go on.
       avoid:
         text: Don't raise the rebalance timeout ({rebalance_setting}) to give the callback more time.
-        why: The partitions that it has to give up then stand unread for that much longer.
+        why: The partitions that it has to give up then aren't consumed for that much longer.
     libraries:
       - for: [franz-go]
         text: >-
@@ -101,14 +106,14 @@ steps:
           Work on small batches and call heartbeat() between messages: while the group rebalances it throws, and that
           error has to end the handler. The whole group waits for it, up to `rebalanceTimeout`.
       - for: [kafka-go]
-        title: Look at the way from this client to the coordinator
+        title: Check the network from this client to the coordinator
         text: >-
           The whole group waits until this member has joined again, up to `ReaderConfig.RebalanceTimeout` (30 s unless it
           is set). It does so in the background, with no callback of yours in between: a commit that is retried or a slow
           network is what holds it.
     avoid:
       text: Don't raise the rebalance timeout ({rebalance_setting}) to give the callback more time.
-      why: The rebalance takes that much longer, and with an eager assignor every other member stands still for it.
+      why: The rebalance takes that much longer, and with an eager assignor every other member waits for it.
     verify: *rejoins
   - id: cooperative
     title: Use cooperative rebalancing
@@ -116,24 +121,23 @@ steps:
     when: cooperative_would_help
     text: >-
       With a cooperative assignor (Java's CooperativeStickyAssignor, or `group.protocol=consumer` from 4.0 on) the others
-      go on with the partitions they keep, instead of standing still for up to {rebalance_timeout_seconds}. Roll it out
-      in two restarts as its documentation says.
+      go on with the partitions they keep, instead of stopping for up to {rebalance_timeout_seconds}. Roll it out in two
+      restarts as its documentation says.
     libraries:
       - for: [librdkafka]
         text: >-
           With `partition.assignment.strategy=cooperative-sticky` (or `group.protocol=consumer` from 4.0 on) the others go
-          on with the partitions they keep, instead of standing still for up to {rebalance_timeout_seconds}. librdkafka
-          can't have cooperative and eager assignors in one list: stop all members, then start them with it.
+          on with the partitions they keep, instead of stopping for up to {rebalance_timeout_seconds}. librdkafka can't
+          have cooperative and eager assignors in one list: stop all members, then start them with it.
       - for: [franz-go]
         text: >-
           CooperativeStickyBalancer is what franz-go takes unless `kgo.Balancers` names others: with it the others go on
-          with the partitions they keep, instead of standing still for up to {rebalance_timeout_seconds}. A change from
-          an eager one takes the two restarts of KIP-429.
+          with the partitions they keep, instead of stopping for up to {rebalance_timeout_seconds}. A change from an eager
+          one takes the two restarts of KIP-429.
       - for: [kafka-python]
         text: >-
-          With CooperativeStickyAssignor the others go on with the partitions they keep, instead of
-          standing still for up to {rebalance_timeout_seconds}. A change from an eager one takes the two restarts of
-          KIP-429.
+          With CooperativeStickyAssignor the others go on with the partitions they keep, instead of stopping for up to
+          {rebalance_timeout_seconds}. A change from an eager one takes the two restarts of KIP-429.
     avoid:
       text: Don't switch all members in one step.
       why: Members with no assignor in common can't form a group.

@@ -1,62 +1,66 @@
 class: records-expiring
-meaning: The group is so late that Kafka deletes records before it has read them.
-impact: Deleted records can't be read again. Only whoever wrote them can send them once more.
+meaning: The group's lag reaches the topic's retention, so records are deleted before it has read them.
+impact: Deleted records are lost to the group, unless their producer sends them again.
+symptoms:
+  errors: [OFFSET_OUT_OF_RANGE]
+  logs: ["Offset out of range"]
+  alerts: [KafkaGroupLagGrows, records-lead-min]
 conditions:
   ends_soon: has(longer) or has(more)
 steps:
   - id: keep-them-longer
-    title: Keep the records of {topic} twice as long
+    title: Double `retention.ms` of topic `{topic}` (now {today})
     safety: change-broker
     compute:
       - name: today
         expr: longer / 2
         unit: ms
         show: "{today} × 2 = {longer} ms"
-    text: It's {today} today. Keeping records for longer is harmless while the disks have room for them.
+    text: Check that the disks have room.
     command: >-
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {topic}
       --add-config retention.ms={longer}
     avoid: &skip
-      text: Don't reset the group to the newest offset.
-      why: That skips every record that waits.
+      text: Don't reset to the latest offset.
+      why: That skips all unread records.
     verify: &safe
       read: The oldest record that the group hasn't read, and the topic's retention.
       shows: No unread record is close to its end.
       wait: 5m
   - id: keep-more-of-them
-    title: Let {topic} keep twice as much
+    title: Double `retention.bytes` of topic `{topic}` (now {size})
     safety: change-broker
     compute:
       - name: size
         expr: more / 2
         unit: bytes
         show: "{size} × 2"
-    text: It keeps {size} of each partition today. Check first that the disks have room for it.
+    text: Check that the disks have room.
     command: >-
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {topic}
       --add-config retention.bytes={more}
     avoid: *skip
     verify: *safe
   - id: find-the-delay
-    title: See why {group} is so late
+    title: Check where group `{group}` lags
     safety: look
-    text: It lists each partition with its consumer and the records that wait.
+    text: This lists each partition's consumer and lag.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid: *skip
     verify: *safe
   - id: send-them-again
-    title: Ask whoever writes {topic} to send the deleted records again
+    title: Ask the producers of `{topic}` to resend the deleted records
     safety: look
     when: gone > 0
     text: "{gone} records were deleted before {group} had read them."
     avoid: *skip
     verify: *safe
   - id: put-it-back
-    title: Put the retention of {topic} back once {group} has caught up
+    title: Restore the retention of `{topic}` once group `{group}` has caught up
     safety: change-broker
     when: ends_soon
-    text: The command is the same, with the value from before. Else the disks fill up with records that nobody needs.
+    text: Use the same command with the old value, or the disks may fill up.
     avoid:
-      text: Don't put it back while the group is late.
+      text: Don't restore it while the group lags.
       why: Kafka would delete the unread records at once.
     verify: *safe

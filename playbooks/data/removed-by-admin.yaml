@@ -1,35 +1,34 @@
 class: removed-by-admin
-meaning: >-
-  Somebody took these members out of the group through the admin API. Neither the clients nor the broker did it.
+meaning: An admin client removed these members from the group.
 impact: >-
   One rebalance. Dynamic members come back by themselves within seconds; records since the last commit are processed
   twice.
+symptoms:
+  errors: [UNKNOWN_MEMBER_ID]
+  logs: ["member was removed by an admin"]
+  alerts: [KafkaGroupMemberLost]
 steps:
   - id: bring-them-back
-    title: See why only {members} of {baseline_members} consumers are back
+    title: Check why only {members} of {baseline_members} consumers are back
     safety: look
     when: members < baseline_members
     text: >-
-      A removed dynamic member joins again by itself. One that stays away was stopped, or its application gave up: look
-      at its state and its log.
+      A removed dynamic member joins again by itself. One that stays away was stopped, or its application gave up: check
+      its state and its log.
     avoid: &notimeouts
       text: Don't change timeouts because of this.
-      why: No timeout ran out; somebody removed them.
+      why: No timeout expired; somebody removed them.
       happened: true
     verify:
       read: The members of the group.
       shows: "{baseline_members} members."
       wait: 10m
   - id: find-who
-    title: Ask who removed them at {dropped_at}
+    title: Ask who ran `removeMembersFromConsumerGroup` or a Streams reset at {dropped_at}
     safety: look
     text: >-
-      The usual callers: an operator or a script with removeMembersFromConsumerGroup, Kafka Streams with
-      kafka-streams-application-reset, a web console. The broker's log names the reason "member was removed by an admin"
-      (audit logs name the caller).
-    avoid:
-      text: Don't look for a deploy.
-      why: A consumer that is stopped leaves by itself.
+      It may have been an operator, a script or a web console. The coordinator logs "member was removed by an admin";
+      audit logs name the caller.
     verify:
       read: The members of the group.
       shows: The count stays.

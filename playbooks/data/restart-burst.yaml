@@ -4,6 +4,10 @@ meaning: >-
   error when the broker leads partitions again, and opens a new one.
 impact: >-
   One extra full fetch per consumer. No record is lost or read twice, nobody stops consuming, no offset moves.
+symptoms:
+  errors: [FETCH_SESSION_ID_NOT_FOUND]
+  logs: ["was unable to process the fetch request"]
+  alerts: [KafkaFetchSessionErrors]
 conditions:
   errors_came: over == "no" and leadership_back == "yes" and errors > 0
   no_error_yet: leadership_back == "yes" and errors == 0
@@ -16,10 +20,8 @@ steps:
       Nothing for you to do. The errors should stay at {errors}: each client opens a new session with its next
       fetch. If they go on, it was something else.
     avoid:
-      text: Don't raise the fetch-session slots.
-      why: >-
-        The restart emptied the cache; it isn't too small. The new value would need another rolling restart,
-        which gives the consumers with partitions there one more of these errors each.
+      text: Don't enlarge the fetch session cache.
+      why: The restart emptied it; it isn't too small.
     verify: &silent
       read: FETCH_SESSION_ID_NOT_FOUND errors and evictions of this broker.
       shows: No new error for two periods of 120 s and one scrape.
@@ -34,11 +36,11 @@ steps:
       partitions there that uses fetch sessions (Java does, librdkafka and Sarama do not), and after a kill hardly any.
       If they go on, it was something else.
     avoid:
-      text: Don't raise the fetch-session slots.
-      why: The restart emptied the cache; it isn't too small.
+      text: Don't enlarge the fetch session cache.
+      why: The restart emptied it; it isn't too small.
     verify: *silent
   - id: wait-for-leaders
-    title: Wait for the leaders to come back
+    title: Wait for the preferred leader election
     safety: look
     when: leadership_back == "no"
     text: >-
@@ -47,9 +49,6 @@ steps:
       error then for each consumer with partitions there that uses fetch sessions (Java does, librdkafka and Sarama do
       not); after a kill hardly any.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --under-replicated-partitions
-    avoid:
-      text: Don't read the silence until then as the all-clear.
-      why: A client that fetches nothing from this broker can't get the error yet.
     verify:
       read: Leaders on this broker, and its under-replicated partitions.
       shows: It leads partitions again, and none of its replicas lags.
@@ -62,9 +61,6 @@ steps:
     text: >-
       {errors} errors at the return of leadership, none for {silent_seconds}. If the restart was planned, silence
       the alert for this broker next time: each broker of a rolling restart gives one burst of its own.
-    avoid:
-      text: Don't hide the client's `FetchSessionHandler` log line for good.
-      why: The same line tells you about a cache that is too small.
     verify:
       read: FETCH_SESSION_ID_NOT_FOUND errors and evictions of this broker.
       shows: Still none.

@@ -3,6 +3,10 @@ meaning: >-
   Members left cleanly and came back, one after another: a deploy or a scale-out, not an eviction.
 impact: >-
   A short rebalance per member. With a clean close nothing is processed twice.
+symptoms:
+  errors: [REBALANCE_IN_PROGRESS]
+  logs: ["the consumer is being closed"]
+  alerts: [KafkaGroupMemberLost, KafkaGroupMembersMissing]
 conditions:
   all_came_back: missing_members <= 0 and not has(static_restarts) and not has(started)
   static_ids_would_help: >-
@@ -11,13 +15,13 @@ conditions:
 steps:
   - id: see-whether-it-commits
     title: Check whether the new version of `{group}` commits
+    tells: If not, roll back.
     safety: look
     when: has(started)
-    text: >-
-      With `enable.auto.commit=false` it has to call commit itself. If it doesn't, go back to the version before.
+    text: With `enable.auto.commit=false` the application must commit by itself.
     avoid:
-      text: Don't skip records, and don't reset offsets.
-      why: The records are fine. Only where the group stands isn't written down.
+      text: Don't reset offsets.
+      why: You could skip unprocessed records.
     verify:
       read: The group's committed offsets.
       shows: They move again.
@@ -26,13 +30,7 @@ steps:
     title: Nothing to do
     safety: look
     when: all_came_back
-    text: >-
-      Members that left by themselves since {first_leave_at}: {lost_members}. Members of the group now: {members}; nobody
-      is missing.
-    avoid: &notimeouts
-      text: Don't change timeouts because of this.
-      why: None ran out.
-      happened: true
+    text: "{lost_members} members left cleanly since {first_leave_at}. The group is back at {members}."
     verify:
       read: The members of the group, and its lag.
       shows: The count stays and lag falls.
@@ -45,54 +43,45 @@ steps:
     text: >-
       Static members that restarted and took over their ids since {first_leave_at}: {static_restarts}. Members of the
       group now: {members}. Nobody left, and the group didn't rebalance.
-    avoid:
-      text: Don't change timeouts because of this.
-      why: Nobody was thrown out; a static member that is back within its session timeout keeps its partitions.
-      happened: true
     verify:
       read: The members of the group, and its lag.
       shows: The count stays and lag falls.
       condition: not holds("lag-stable-group")
       wait: 10m
   - id: see-them-return
-    title: See that all consumers are back
+    title: Check that all consumers are back
     safety: look
     when: not has(missing_members)
     text: >-
       The deploy is over when every replica is up and the group has as many members as before.
-    avoid: *notimeouts
     verify:
       read: The members of the group.
       shows: As many as before.
       condition: not holds("lag-stable-group")
       wait: 10m
   - id: wait-for-members
-    title: Wait for {missing_members} of {baseline_members} consumers to come back
+    title: Check the rollout if the missing consumers ({missing_members} of {baseline_members}) aren't back in 10 min
     safety: look
     when: missing_members > 0
-    text: >-
-      {members} of {baseline_members} are there. If the count isn't back 10 min after the last one left, the deploy is
-      stuck or was meant to scale in: look at its rollout.
-    avoid: *notimeouts
+    text: The group has {members} members now. If it stays at that, the deploy is stuck or was meant to scale in.
     verify:
       read: The members of the group.
       shows: "{baseline_members} members."
       condition: missing_members <= 0
       wait: 10m
   - id: finish-the-deploy
-    title: If they don't come back, finish the deploy or go back to the version before
+    title: If they don't rejoin, finish the deploy or roll back
     safety: restart
     when: missing_members > 0
     text: >-
       Its rollout says why new replicas don't start. If the group was meant to have only {members}, there is nothing to do.
-    avoid: *notimeouts
     verify:
       read: The members of the group.
       shows: "{baseline_members} members."
       condition: missing_members <= 0
       wait: 5m
   - id: cheaper-deploys
-    title: Make the next deploy cheaper with `group.instance.id`
+    title: Avoid rebalances in the next deploy with `group.instance.id`
     safety: change-client
     when: static_ids_would_help
     compute:

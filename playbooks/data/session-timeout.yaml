@@ -1,10 +1,14 @@
 class: session-timeout
 meaning: >-
-  The coordinator heard no heartbeat of this member for the whole session timeout and dropped it. The process was
-  alive: it stood still, or its network did.
+  The coordinator got no heartbeat from this member for session.timeout.ms, and evicted it. The process was alive: it
+  paused, or its network failed.
 impact: >-
-  Its partitions stand unread for the session timeout and a rebalance. Records since its last commit are processed
+  Its partitions aren't consumed for the session timeout and a rebalance. Records since its last commit are processed
   twice.
+symptoms:
+  errors: [UNKNOWN_MEMBER_ID, CommitFailedException]
+  logs: ["session timed out without receiving a heartbeat response", SESSTMOUT, "has failed, removing it from the group"]
+  alerts: [KafkaGroupMemberLost, KafkaGroupUnknownMember, KafkaConsumerHeartbeatStale]
 conditions:
   # The session runs from the last heartbeat, which may have gone out an interval before the pause.
   stood_still: stall_seconds >= pause_needed(session_timeout_seconds, heartbeat_interval_seconds)
@@ -22,16 +26,14 @@ conditions:
   java_without_poll_metrics: not has(stall_seconds) and (not has(library) or library == "java")
 steps:
   - id: find-the-process
-    title: See whether `{who}` still runs
-    tells: If not, start it. If so, take a thread dump before a restart.
+    title: Check whether `{who}`{on_host} is running
+    tells: If not, start it. If so, take {stack_dump}.
     safety: look
     when: has(away_seconds)
-    text: >-
-      Member `{member}` on {host} has been away for {away_seconds}. If its process is gone, the cause is whatever
-      killed it; if it runs, take a thread dump before anybody restarts it.
+    text: Member `{member}` on {host} was evicted {away_seconds} ago. If its process is gone, find what killed it.
     avoid: &notpoll
-      text: Don't change its batches or its poll limit.
-      why: Heartbeats were missing, and slow batches don't stop those.
+      text: Don't shrink its batches.
+      why: Heartbeats stopped, which slow processing doesn't cause.
       happened: true
     verify:
       read: The members of the group.
@@ -39,56 +41,52 @@ steps:
       condition: holds("process-gone")
       wait: 5m
   - id: read-the-client-log
-    title: Look at the client's log around {dropped_at}
+    title: Search the consumer's log{on_host} for `{session_timeout_line}` around {dropped_at}
+    tells: A gap before it means a pause; otherwise suspect the network.
     safety: look
     when: nobody_saw_it_poll
     text: >-
-      Search it for "session timed out without receiving a heartbeat response" (librdkafka: `SESSTMOUT` and
-      "after N ms"). Written **during** the silence: its
-      network to the coordinator was silent. Written **at its end**, when the process woke up: the process stood still.
+      Logged **during** the outage, the network to the coordinator failed. Logged only **at its end**, the process had
+      paused.
     libraries:
       - for: [librdkafka]
         text: >-
-          Search it for `SESSTMOUT` and "after N ms". N close to the session timeout: the process ran, and nothing
-          answered. N well above it: the process stood still and noticed late.
-      - for: [franz-go, sarama, kafka-go, kafkajs, kafka-python, aiokafka]
-        text: >-
-          Search it for heartbeats that failed or were answered late. Written **during** the silence: its network to the
-          coordinator was silent. Only **at its end**, when the process woke up: the process stood still.
+          It says "after N ms". With N close to the session timeout, the process ran and got no answer. With N well above
+          it, the process had paused.
     avoid: *notpoll
     verify:
       read: The log of this client.
       shows: You know which of the two it was.
       wait: 10m
   - id: long-collections
-    title: Look at the garbage collection of {gc_seconds}
+    title: Read the consumer's GC log for the pause of {gc_seconds}
     safety: look
     when: gc_seconds >= pause_needed(session_timeout_seconds, heartbeat_interval_seconds)
     text: >-
-      The JVM of client `{client_id}` spent {gc_seconds} in garbage collection while the member was silent. Its GC log
-      shows which collection it was: a full one means that the heap is too small for what the consumer keeps, or that
+      The JVM of client `{client_id}` spent {gc_seconds} in garbage collection while its heartbeats were missing. Its GC
+      log shows which collection it was: a full one means that the heap is too small for what the consumer keeps, or that
       it leaks.
     avoid:
       text: Don't just raise `session.timeout.ms`.
-      why: The pauses stay, and a process that has really died is noticed that much later.
+      why: The pauses would stay, and failover would take longer.
     verify:
-      read: Garbage collection of this client, and the group's losses.
-      shows: No pause that long, and no member lost.
+      read: Garbage collection of this client, and the group's membership.
+      shows: No pause that long, and no member evicted.
       wait: 30m
   - id: cpu-throttling
     title: Raise or lift the CPU limit of its container
     safety: change-client
     when: throttled_percent > 25
     text: >-
-      While the member was silent its container was throttled in {throttled_percent} of the CPU periods. A limit that
-      is used up stops the heartbeat thread as well. Compare it with what the container uses when it is busy.
+      While its heartbeats were missing its container was throttled in {throttled_percent} of the CPU periods. A limit
+      that is used up stops the heartbeat thread as well. Compare it with what the container uses when it is busy.
     avoid: *notpoll
     verify:
-      read: Throttled CPU periods of the pod, and the group's losses.
-      shows: Hardly any throttling, and no member lost.
+      read: Throttled CPU periods of the pod, and the group's membership.
+      shows: Hardly any throttling, and no member evicted.
       wait: 30m
   - id: find-the-pause
-    title: Find what stopped the process for {stall_seconds}
+    title: Check GC logs and CPU throttling{on_host} for the pause of {stall_seconds}
     safety: look
     when: stood_still
     compute:
@@ -97,30 +95,30 @@ steps:
         unit: s
         show: "{session_timeout_seconds} session timeout − {heartbeat_interval_seconds} heartbeat interval ({heartbeat_interval_by}) = {least}"
     text: >-
-      Its own metrics show {stall_seconds} between two polls. Look at the same minute for a long garbage collection,
-      CPU throttling of its container, or a frozen host. A pause below {least} is too short: the
-      session runs from the last heartbeat, and the pause began at most one heartbeat interval after it.
+      Its own metrics show {stall_seconds} between two polls. Check the same minute for a long garbage collection, CPU
+      throttling of its container, or a frozen host. A pause below {least} is too short: the session runs from the last
+      heartbeat, and the pause began at most one heartbeat interval after it.
     avoid:
       text: Don't just raise `session.timeout.ms`.
-      why: The pauses stay, and a process that has really died is noticed that much later.
+      why: The pauses would stay, and failover would take longer.
     verify:
-      read: time-between-poll-max of this client, and the group's losses.
-      shows: No pause above that, and no member lost.
+      read: time-between-poll-max of this client, and the group's membership.
+      shows: No pause above that, and no member evicted.
       wait: 30m
   - id: look-at-the-network
-    title: Look at the network between this client and its coordinator
+    title: Check the network between this client and its coordinator
     safety: look
     when: kept_polling
     text: >-
-      The process of `{member}` kept polling (at most {stall_seconds} between two polls), so it didn't stand still: its heartbeats
-      didn't arrive. Look for lost packets, a firewall that drops idle connections, a node change.
+      The process of `{member}` kept polling (at most {stall_seconds} between two polls), so it didn't pause: its
+      heartbeats didn't arrive. Look for lost packets, a firewall that drops idle connections, a node change.
     avoid:
-      text: Don't tune its garbage collector or its CPU limit.
-      why: The process ran all the time.
+      text: Don't tune GC or CPU limits.
+      why: The process kept polling.
       happened: true
     verify:
-      read: The group's losses.
-      shows: No member lost.
+      read: The group's membership.
+      shows: No member is evicted.
       wait: 30m
   - id: compare-with-the-session-timeout
     title: Compare {stall_seconds} with the group's session timeout
@@ -128,12 +126,12 @@ steps:
     when: timeout_unknown
     text: >-
       The longest time between two polls of this client was {stall_seconds}. As long as the session timeout
-      (`session.timeout.ms`): the process stood still. Much shorter: its network was silent.
+      (`session.timeout.ms`): the process paused. Much shorter: its network failed.
     kip848:
       text: >-
-        The longest time between two polls of this client was {stall_seconds}. As long as the session timeout: the
-        process stood still. Much shorter: its network was silent. The timeout is `consumer.session.timeout.ms` of the
-        group, else `group.consumer.session.timeout.ms` of the broker.
+        The longest time between two polls of this client was {stall_seconds}. As long as the session timeout: the process
+        paused. Much shorter: its network failed. The timeout is `consumer.session.timeout.ms` of the group, else
+        `group.consumer.session.timeout.ms` of the broker.
       command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --all --entity-type groups --entity-name {group}
       avoid:
         text: Don't set `session.timeout.ms` in the client.
@@ -174,11 +172,11 @@ steps:
       text: Don't leave it there.
       why: A dead process then holds its partitions unread for as long.
     verify:
-      read: The group's losses.
-      shows: No member lost.
+      read: The group's membership.
+      shows: No member is evicted.
       wait: 30m
   - id: default-session
-    title: Set `session.timeout.ms={session_ms}`
+    title: Set `session.timeout.ms={session_ms}` (now {session_timeout_seconds})
     safety: change-client
     when: session_is_short
     compute:
@@ -208,16 +206,16 @@ steps:
       text: Don't raise `heartbeat.interval.ms` together with it.
       why: More heartbeats per session survive more lost ones.
     verify:
-      read: The group's losses.
-      shows: No member lost.
+      read: The group's membership.
+      shows: No member is evicted.
       wait: 30m
   - id: export-poll-metrics
     title: Export the client's poll metrics
     safety: change-client
     when: java_without_poll_metrics
     text: >-
-      With `time-between-poll-max` of this client in Prometheus I tell a process that stood still from a silent network
-      by myself. For a Java client the JMX exporter on the consumer, without rules, is enough.
+      With `time-between-poll-max` of this client in Prometheus I tell a process that paused from a network failure by
+      myself. For a Java client the JMX exporter on the consumer, without rules, is enough.
     verify:
       read: Client metrics of the group.
       shows: They are there for this client.

@@ -1,21 +1,19 @@
 class: sessions-disabled
 meaning: >-
-  The broker keeps no fetch sessions: the slots are set to 0, or to fewer than 8 on Kafka 3.8 and newer, where each of
-  8 shards gets the eighth part, rounded down.
+  Fetch sessions are disabled: max.incremental.fetch.session.cache.slots is 0, or below 8 on Kafka 3.8 and newer, where 8
+  shards divide it.
 impact: >-
   Every fetch names all its partitions. Records flow as always; requests are larger and the broker parses more of them.
+symptoms:
+  alerts: [NumIncrementalFetchSessions]
 steps:
   - id: ask-whether-meant
-    title: Ask who set the slots to 0, and why
+    title: Check whether `max.incremental.fetch.session.cache.slots={slots}` is intended
+    tells: If not, restore the default of 1000 with the next planned restart.
     safety: look
     when: has(broker)
-    text: >-
-      Somebody may have set it as a cure for session errors, or to try an article out. Without sessions there are no
-      session errors either, so it may have looked like one. The broker's configuration management has the reason.
+    text: It may have been set to silence fetch session errors. The history of the broker's configuration should say.
     command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --all --entity-type brokers --entity-name {broker} | grep max.incremental.fetch.session.cache.slots
-    avoid: &nothurry
-      text: Don't restart brokers for this alone tonight.
-      why: Nothing is lost. The cost is steady, and the restart brings its own session errors once sessions are back.
     verify: &held
       read: The slots of this broker, and the sessions in its cache.
       shows: Sessions in the cache.
@@ -30,8 +28,8 @@ steps:
         round: up 8
         show: "Kafka's default of 1,000, or what the clients here need if that is more: {slots_new}"
     text: >-
-      Take a multiple of 8, since each of 8 shards gets the eighth part. The setting is read at start: plan it for the
-      next rolling restart.
+      Take a multiple of 8, since each of 8 shards gets an eighth. The setting is read at start: plan it for the next
+      rolling restart.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
       text: Don't set a value between 1 and 7.

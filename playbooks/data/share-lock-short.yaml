@@ -1,39 +1,42 @@
 class: share-lock-short
-meaning: Kafka waits for a consumer to finish its records, and hands them out again when that takes too long.
+meaning: >-
+  A share group's acquisition locks expire before its consumers acknowledge the records, so the broker redelivers them.
 impact: Each record may be handled several times, and the group is slower for it.
+symptoms:
+  errors: [INVALID_RECORD_STATE]
+  logs: ["is on last delivery attempt"]
+  alerts: [AcquisitionLockTimeoutPerSec]
 conditions:
   lock_can_grow: has(lock_ms)
   lock_cannot_grow: not has(lock_ms)
 steps:
   - id: longer-lock
-    title: Let Kafka wait longer, set `share.record.lock.duration.ms={lock_ms}`
+    title: Set `share.record.lock.duration.ms={lock_ms}` (now {lock_seconds})
     safety: change-broker
     when: lock_can_grow
-    text: That is a setting of the group, and it works without a restart. Until now Kafka waits {lock_seconds}.
+    text: It works without a restart.
     command: >-
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name {group}
       --add-config share.record.lock.duration.ms={lock_ms}
     avoid: &more
-      text: Don't raise share.delivery.count.limit.
-      why: Records would be handled even more often.
+      text: Don't raise `share.delivery.count.limit`.
+      why: That only adds redeliveries.
     verify: &ends
       read: AcquisitionLockTimeoutPerSec of the group, in the brokers' metrics.
       shows: It no longer grows.
       wait: 5m
   - id: smaller-batches
-    title: Let the consumers take smaller batches
+    title: Set `max.poll.records={records}` and `share.acquire.mode=record_limit`
     safety: change-client
     when: lock_cannot_grow
-    text: >-
-      Set `max.poll.records={records}` and `share.acquire.mode=record_limit`. Without the second one a consumer still gets whole
-      batches, as the producer made them.
+    text: Without the second, a consumer still gets whole producer batches.
     avoid: *more
     verify: *ends
   - id: dead-letter-topic
-    title: Give `{group}` a topic for the records that Kafka gives up
+    title: Give group `{group}` a dead-letter topic
     safety: change-broker
     when: has(dead_letters)
-    text: After {tries} tries a record is gone for this group, and nobody hears of it. With a dead-letter topic it is kept there.
+    text: After {tries} deliveries a record is silently archived for this group. A dead-letter topic keeps it.
     command: >-
       kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --create --topic {dead_letters} --config errors.deadletterqueue.group.enable=true
       && kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name {group}

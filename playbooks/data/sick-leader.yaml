@@ -1,38 +1,39 @@
 class: sick-leader
 meaning: >-
-  The member that leads the group didn't hand out the assignment (SyncGroup). The healthy followers waited, timed out
-  and rejoined behind it.
+  The group leader, a consumer, didn't send the assignment (SyncGroup). The other members waited, timed out and rejoined.
 impact: >-
-  The whole group stood still for a session timeout and a rebalance timeout. The followers' logs complain, and they are
+  The whole group stopped consuming for a session timeout plus a rebalance timeout. The other members log errors, but are
   healthy.
+symptoms:
+  errors: [REBALANCE_IN_PROGRESS, DisconnectException]
+  logs: ["rebalance failed due to", "removed dynamic members who haven't joined"]
+  alerts: [KafkaGroupNotStable]
 steps:
   - id: look-at-the-leader
-    title: Find out what `{who}` was busy with
-    tells: Its log may say.
+    title: Take {stack_dump} of `{who}`
+    tells: Look for a blocked assignor.
     safety: look
     when: not has(host)
     text: &leader >-
-      It leads the group. Take a thread dump before anybody restarts it: usually its assignor waits (a custom assignor,
-      metadata of very many partitions), or the thread that polls is stuck between join and sync.
+      It was the group leader. Usual causes: a custom assignor, metadata of very many partitions, or a poll thread stuck
+      between JoinGroup and SyncGroup.
     avoid: &notfollowers
-      text: Don't restart the others, and don't raise their timeouts.
-      why: >-
-        They log "rebalance failed due to DisconnectException" because they waited for the leader. Each restart is one
-        more rebalance that the same leader has to finish.
+      text: Don't restart the other consumers.
+      why: They only waited for the leader. That is why they log "rebalance failed due to DisconnectException".
     verify: &assigned
-      read: The group's state and its losses.
+      read: The group's state and its membership.
       shows: The group leaves CompletingRebalance within seconds.
       wait: 10m
   - id: look-at-the-leader-on-host
-    title: Find out what the consumer on {host} was busy with
-    tells: Its log may say.
+    title: Take {stack_dump} of `{who}`{on_host}
+    tells: Look for a blocked assignor.
     safety: look
     when: has(host)
     text: *leader
     avoid: *notfollowers
     verify: *assigned
   - id: restart-the-leader
-    title: Restart the one process that leads
+    title: Restart only the group leader
     safety: restart
     when: has(return_seconds)
     text: >-
@@ -53,8 +54,8 @@ steps:
           runs, nobody in the group gets an assignment.
         avoid:
           text: Don't lower the rebalance timeout ({rebalance_setting}) to cut the wait short.
-          why: Members that finish their work first would then be dropped for it.
+          why: Members that finish their work first would then be evicted for it.
     avoid:
       text: Don't lower the rebalance timeout ({rebalance_setting}) to cut the wait short.
-      why: In Java and librdkafka it is the poll limit as well, so slow batches would then lose their membership.
+      why: In Java and librdkafka it also limits the time between polls, so slow batches would then lose their membership.
     verify: *assigned

@@ -1,45 +1,48 @@
 class: slow-batch
-meaning: A consumer has worked on the same batch for minutes. Its heartbeats go on, so Kafka still counts it as alive.
+meaning: A consumer has been processing one batch for minutes. It still sends heartbeats, so it keeps its partitions.
 impact: >-
-  Nothing moves in its partitions. If the batch takes too long, the consumer is removed, and another one begins it again.
+  Lag grows on its partitions. At max.poll.interval.ms it leaves the group, and another consumer reprocesses the batch.
+symptoms:
+  alerts: [KafkaGroupStandsStill, KafkaConsumerPollBudget, last-poll-seconds-ago]
 steps:
   - id: see-whether-it-commits
     title: Check whether the new version of `{group}` commits
+    tells: If not, roll back.
     safety: look
     when: has(started)
-    text: >-
-      With `enable.auto.commit=false` it has to call commit itself. If it doesn't, go back to the version before.
+    text: With `enable.auto.commit=false` the application must commit by itself.
     avoid:
-      text: Don't skip records, and don't reset offsets.
-      why: The records are fine. Only where the group stands isn't written down.
+      text: Don't reset offsets.
+      why: You could skip unprocessed records.
     verify:
       read: The group's committed offsets.
       shows: They move again.
       wait: 5m
   - id: check-what-they-share
-    title: Check the database or service that all consumers of `{group}` use
+    title: Check the database or service that its consumers call
     safety: look
     when: all == "yes"
-    text: "{consumers} consumers hang at the same time."
+    text: All {consumers} stopped together.
     avoid:
       text: Don't restart them all.
-      why: They would hang in the same place again.
+      why: They would block again.
     verify: &moves
       read: The group's committed offsets.
       shows: All of them move again.
       wait: 5m
   - id: read-its-log
-    title: Read the end of the log of `{client}` on {host}
+    title: Read the log of `{client}` on {host}
+    tells: No error? Take {stack_dump}.
     safety: look
     text: >-
-      An error there names the record that it can't get past, at offset {offset} of {partition} or soon after. Without one
-      it waits for something.
+      An error there names the record that it fails on, at offset {offset} of {partition} or soon after. Without an error,
+      it is blocked in a call.
     avoid: &dumpfirst
-      text: Don't restart it before you know where it hangs.
-      why: It would begin the same records again, and hang in the same place.
+      text: Don't restart it first.
+      why: You'd lose the evidence.
     verify: *moves
   - id: dump-threads
-    title: Take a thread dump of `{client}` on {host} now
+    title: Take {stack_dump} of `{client}` on {host}
     safety: look
     text: "Java: `jstack PID`. Python: `py-spy dump --pid PID`."
     avoid: *dumpfirst
@@ -58,7 +61,7 @@ steps:
     text: A few seconds are enough for most. One slow answer then can't hold up a whole batch.
     avoid: &longer
       text: Don't raise `max.poll.interval.ms`.
-      why: The records would only wait longer.
+      why: Its partitions would only be stuck for longer.
     verify: *moves
   - id: smaller-batches
     title: Take smaller batches if nothing hangs

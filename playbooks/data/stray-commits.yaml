@@ -1,27 +1,32 @@
 class: stray-commits
 meaning: >-
-  Somebody who is no member of a group commits offsets to it. The broker refuses that while the group has members.
-  Membership is stable.
+  A client that isn't a member commits offsets for the group. The coordinator rejects that with UNKNOWN_MEMBER_ID while
+  the group has members.
 impact: >-
   The group itself is fine. Whoever commits from outside loses those commits, and errors with UNKNOWN_MEMBER_ID fill
   logs and dashboards.
+symptoms:
+  errors: [UNKNOWN_MEMBER_ID, CommitFailedException]
+  logs: ["Offset commit failed on partition"]
+  alerts: [KafkaGroupUnknownMember]
 steps:
   - id: find-the-outsider
-    title: Find the program that logs UNKNOWN_MEMBER_ID when it commits
+    title: Find the client that logs `UNKNOWN_MEMBER_ID` or `CommitFailedException`
+    tells: Usually it uses `assign()` and needs its own `group.id`.
     safety: look
     text: >-
-      {refused} commits, each partition counted, were refused at {coordinator} from {first_at} to {last_at}. Look for a
+      {refused} commits, each partition counted, were rejected at {coordinator} from {first_at} to {last_at}. Look for a
       second application with the same `group.id`, a consumer with assign() that uses a live group's name, a tool that
-      resets or copies offsets.
+      resets or mirrors offsets.
     avoid: &notmembers
-      text: Don't change timeouts, and don't restart the consumers.
-      why: Nobody was thrown out; the error comes from outside the group.
+      text: Don't raise timeouts.
+      why: No member was evicted.
     verify: &silent
-      read: Refused commits at this broker.
-      shows: The counter stands still.
+      read: Rejected commits at this broker.
+      shows: The counter stops rising.
       wait: 10m
   - id: own-group-id
-    title: Give the outsider a `group.id` of its own
+    title: Give that client its own `group.id`
     safety: change-client
     text: >-
       A consumer with assign() needs a group id that no subscribing consumer uses. A tool that moves offsets works only
@@ -29,7 +34,7 @@ steps:
     avoid: *notmembers
     verify: *silent
   - id: name-it-in-the-broker
-    title: If nobody owns up, let the broker name the client
+    title: If you can't find it, turn on the broker's request log
     safety: look
     text: >-
       The request log of {coordinator} at TRACE for a minute names client id and address of each OffsetCommit. The counter

@@ -1,6 +1,9 @@
 class: streams-not-ready
-meaning: Kafka doesn't let this Streams application start, because of a topic that it needs.
-impact: None of its instances reads anything. Its records wait.
+meaning: "A Kafka Streams application can't start: a source or internal topic is missing, or has the wrong partition count."
+impact: None of its instances processes anything, and lag grows.
+symptoms:
+  errors: [MissingSourceTopicException]
+  logs: ["has invalid partitions", "source topics were missing during rebalance"]
 conditions:
   no_right_to_create: has(uncreated) and not has(copies)
   topics_are_there: not has(absent) and not has(internal) and not has(outgrown) and not has(joined) and not has(uncreated)
@@ -23,24 +26,25 @@ steps:
     safety: change-client
     when: has(internal)
     text: >-
-      `{internal}` needs {partitions} partitions. Kafka creates it anew when the application starts. Its counts and other
-      state are built again from the topics that it reads, as far back as those still go. `--to-earliest` makes it read them
-      from their start, so it writes its results a second time.
+      `{internal}` needs {partitions} partitions. Kafka creates it again when the application starts. Its counts and other
+      state are built again from the topics that it reads, as far back as those still go. `--to-earliest` makes it read
+      them from their start, so it writes its results a second time.
     command: >-
       kafka-streams-groups.sh --bootstrap-server "$BOOTSTRAP" --reset-offsets --group {group} --all-input-topics
       --to-earliest --dry-run
     avoid:
       text: Don't just add partitions to the internal topics.
-      why: Its state would lie in the wrong partitions, and results would be wrong without an error.
+      why: State would be mispartitioned, silently corrupting results.
     verify: *starts
   - id: confirm-invalid-partitions
     title: Search its log for `invalid partitions`
+    tells: If it is there, the application needs a reset.
     safety: look
     when: has(outgrown)
     text: If that line names `{outgrown}`, its internal topics no longer fit its input, and the next step applies.
     avoid:
       text: Don't just add partitions to the internal topics.
-      why: Its state would lie in the wrong partitions, and results would be wrong without an error.
+      why: State would be mispartitioned, silently corrupting results.
     verify:
       read: The group's state.
       shows: It is Stable.
@@ -54,7 +58,7 @@ steps:
       undone. State is rebuilt from the input that is still retained, and results are written again.
     avoid:
       text: Don't just add partitions to the internal topics.
-      why: Its state would lie in the wrong partitions, and results would be wrong without an error.
+      why: State would be mispartitioned, silently corrupting results.
     verify:
       read: The group's state.
       shows: It is Stable.
@@ -72,7 +76,7 @@ steps:
     title: Set `replication.factor` of `{group}` to {brokers} or less
     safety: change-client
     when: has(copies)
-    text: It asks for {copies} copies of each topic. Or start the brokers that are missing.
+    text: It is {copies} now. Or start the missing brokers.
     avoid: &by-hand
       text: Don't create the internal topics by hand.
       why: They need settings that the application gives.
@@ -101,12 +105,12 @@ steps:
       why: Their first ACL locks everybody else out.
     verify: *starts
   - id: look-again
-    title: Look at `{group}` again in a minute
+    title: Check `{group}` again in a minute
     safety: look
     when: topics_are_there
     text: Its topics are there. If it still isn't ready, its log says why.
     command: kafka-streams-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group} --state
     avoid:
       text: Don't delete the group.
-      why: Kafka would forget where it stood.
+      why: Its committed offsets would be lost.
     verify: *starts

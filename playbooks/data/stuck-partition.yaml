@@ -1,6 +1,12 @@
 class: stuck-partition
-meaning: A consumer is alive and reads its other partitions, but one of them doesn't move.
-impact: New records of that partition wait until somebody steps in. The others aren't affected.
+meaning: >-
+  A consumer keeps polling, but its committed offset on one partition doesn't advance: a poison pill, or a paused
+  partition.
+impact: Lag grows on that partition until somebody intervenes. The others aren't affected.
+symptoms:
+  errors: [RecordDeserializationException]
+  logs: ["Seek to current after exception"]
+  alerts: [KafkaGroupStandsStill]
 conditions:
   record_exists: offset >= 0 and not has(log_start)
   may_wait_for_bytes: skippable == "no" and not has(log_start)
@@ -16,41 +22,47 @@ steps:
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-earliest --execute
     avoid:
-      text: Don't skip a record.
-      why: The committed offset is out of range.
+      text: Don't use `--to-latest`.
+      why: It also skips the records that still exist.
     verify:
       read: The group's committed offset in {partition}.
       shows: It moves again.
       wait: 5m
   - id: see-whether-it-commits
     title: Check whether the new version of `{group}` commits
+    tells: If not, roll back.
     safety: look
     when: has(started)
-    text: >-
-      With `enable.auto.commit=false` it has to call commit itself. If it doesn't, go back to the version before.
+    text: With `enable.auto.commit=false` the application must commit by itself.
     avoid:
-      text: Don't skip records, and don't reset offsets.
-      why: The records are fine. Only where the group stands isn't written down.
+      text: Don't reset offsets.
+      why: You could skip unprocessed records.
     verify:
       read: The group's committed offsets.
       shows: They move again.
       wait: 5m
   - id: read-the-log-there
-    title: Look for errors since {since} in the log of `{client}`
+    title: Search the log of `{client}` for errors from {since} on
+    tells: If there are none, restart it.
     safety: look
-    text: It runs on {host}.
+    text: >-
+      It runs on {host}. Start at the first error: Java retries a record that it can't deserialize, but with librdkafka
+      the application may log it once and read on without committing.
     avoid: &alone
       text: Don't add consumers.
-      why: Only one can read a partition.
+      why: They can't share a partition.
     verify: &moves
       read: The group's committed offset in {partition}.
       shows: It moves again.
       wait: 5m
   - id: read-the-log
-    title: Look for errors since {since} in the log of `{client}`
+    title: Search the log of `{client}` for errors from {since} on
+    tells: If there are none, restart it.
     safety: look
     when: not has(host)
-    text: A record that fails again and again is logged each time.
+    text: >-
+      Start at the first error: Java retries a record that it can't deserialize, but with librdkafka the application may
+      log it once and read on without committing.
     avoid: *alone
     verify: *moves
   - id: check-fetch-min-bytes
@@ -58,8 +70,8 @@ steps:
     safety: look
     when: may_wait_for_bytes
     text: >-
-      If both are large, the broker holds records back until enough have come, and nothing is wrong. If the log names one
-      record again and again instead, follow "Skip a record" in kafka-oncall's page on commands.
+      If both are large, the broker delays its response until enough data has arrived, and nothing is wrong. If the log
+      names a failing record instead, follow "Skip a record" in kafka-oncall's page on commands.
     avoid:
       text: Don't skip a record that the log doesn't name.
       why: The consumer may not have received it yet.
@@ -77,7 +89,9 @@ steps:
   - id: restart-one-client
     title: Restart `{client}` if its log shows no error
     safety: restart
-    text: It has probably paused the partition and forgotten it. After a restart it reads on from offset {offset}.
+    text: >-
+      It has probably called pause() and never resume(). It restarts from offset {offset}, so whatever it read without
+      committing is processed twice.
     avoid:
       text: Don't restart the whole group.
       why: The other consumers are fine.
@@ -92,12 +106,12 @@ steps:
         unit: count
         show: "{offset} + 1 = {after}"
     text: >-
-      Stop all consumers of {group} first, and start them again afterwards: Kafka refuses this while one is there. If the
-      log names another offset, go to the one after that.
+      Stop all consumers of {group} first, and start them again afterwards: a reset needs an empty group. If the log names
+      another offset, go to the one after that.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-offset {after} --execute
     avoid:
       text: Don't use `--to-latest`.
-      why: It skips every record that waits.
+      why: It skips all unread records.
     verify: *moves

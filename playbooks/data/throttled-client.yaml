@@ -1,14 +1,16 @@
 class: throttled-client
-meaning: Kafka delays its answers to these consumers because they have reached their quota.
-impact: They can't read faster, whatever they do. Records are handled later and later.
+meaning: Brokers throttle these consumers because they have reached their `consumer_byte_rate` quota.
+impact: They can't consume any faster, so lag grows.
+symptoms:
+  alerts: [KafkaGroupLagGrows, fetch-throttle-time-avg]
 steps:
   - id: see-the-quotas
-    title: See which quotas are set for `{client}`
-    tells: If nobody wants it that low, raise it.
+    title: Check the `consumer_byte_rate` quota of `{client}`
+    tells: Raise it unless it is intended.
     safety: look
     text: >-
-      Without a line of its own, the default holds. If there is none either, the quota belongs to a user: write `users`
-      instead of `clients`.
+      Without an entry for this client id, the default applies. If there is none either, it is a user quota: replace
+      `clients` with `users`.
     command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --entity-type clients
     avoid: &shared
       text: Don't add consumers with the same client id.
@@ -18,7 +20,7 @@ steps:
       shows: It reads more than is written.
       wait: 10m
   - id: raise-the-quota
-    title: Let `{client}` read {doubled} a second from each broker
+    title: Raise `consumer_byte_rate` of `{client}` to {doubled} a second
     safety: change-broker
     compute:
       - name: doubled

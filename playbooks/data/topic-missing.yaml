@@ -1,6 +1,9 @@
 class: topic-missing
 meaning: A client's topic doesn't exist on this cluster, or an ACL hides it.
 impact: The client runs, and reads or writes nothing there.
+symptoms:
+  errors: [UNKNOWN_TOPIC_OR_PARTITION]
+  logs: ["Unknown topic or partition"]
 steps:
   - id: check-the-dead-letter-topic
     title: Check the share group's dead-letter topic
@@ -16,7 +19,8 @@ steps:
       wait: 5m
   - id: check-the-name
     title: Check the topic's name in the client's configuration
+    tells: If it is right, check the client's Describe ACL.
     safety: look
-    text: "Check `bootstrap.servers` too: it may be another cluster. If the topic exists, the client needs Describe on it."
+    text: "Check `bootstrap.servers` too: it may be another cluster."
     avoid: *dont
     verify: *fixed

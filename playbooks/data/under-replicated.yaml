@@ -1,35 +1,39 @@
 class: under-replicated
-meaning: Copies of partitions aren't in sync although their brokers are there.
+meaning: Replicas have dropped out of the ISR although their brokers are online.
 impact: Reading goes on. Below min.insync.replicas, producers with acks=all can't write.
+symptoms:
+  errors: [NOT_ENOUGH_REPLICAS, NotEnoughReplicasException]
+  logs: ["Shrinking ISR", "Not enough in-sync replicas"]
+  alerts: [KafkaUnderReplicated, KafkaUnderMinInSync, UnderReplicatedPartitions, UnderMinIsrPartitionCount]
 conditions:
   several_brokers_lag: moving == "no" and not has(broker)
 steps:
   - id: wait-for-the-move
-    title: Wait until the move is done
+    title: Wait for the reassignment to finish
     safety: look
     when: moving == "yes"
-    text: This shows how far it is.
+    text: This lists what is left.
     command: kafka-reassign-partitions.sh --bootstrap-server "$BOOTSTRAP" --list
     verify: &synced
-      read: The copies in sync.
-      shows: Every copy is in sync.
+      read: The partitions' ISR.
+      shows: Every replica is in sync.
       wait: 5m
   - id: look-at-the-slow-broker
-    title: See whether a throttle slows broker {broker} down
-    tells: "That's `follower.replication.throttled.rate`. Without one, read its log."
+    title: Check broker {broker} for a leftover `follower.replication.throttled.rate`
+    tells: Without one, search its `server.log` for `ReplicaFetcher`.
     safety: look
     when: moving == "no"
-    text: Somebody may have forgotten one. If none is set, look at its disk, its network and its log.
+    text: A reassignment may have left the throttle behind. Check its disk and network too.
     command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --entity-type brokers --entity-name {broker}
     avoid: &keep
       text: Don't restart the other brokers now.
-      why: They have the good copies.
+      why: They hold the in-sync replicas.
     verify: *synced
   - id: list-the-copies
-    title: See which copies lag
+    title: List the under-replicated partitions
     safety: look
     when: several_brokers_lag
-    text: Where one broker is missing in all of them, look at that one.
+    text: Read `server.log` of the broker most often missing from `Isr`.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --under-replicated-partitions
     avoid: *keep
     verify: *synced

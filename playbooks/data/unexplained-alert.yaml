@@ -11,21 +11,21 @@ steps:
     text: "{runbook}"
     avoid: &not-the-all-clear
       text: Don't take this for the all-clear.
-      why: The alert still fires, and it may be about something that I don't look at.
+      why: The alert still fires.
     verify: &ended
       read: The alert.
       shows: It has ended.
       condition: not holds("unexplained-alert")
       wait: 10m
   - id: open-the-graph
-    title: Look at the alert's graph
+    title: Check the alert's graph
     safety: look
     when: not has(runbook)
     text: "I have no link to a runbook for it. See when its value began to change, and what was changed then: {graph}"
     avoid: *not-the-all-clear
     verify: *ended
   - id: open-the-rule
-    title: Look at the alert's rule in Prometheus
+    title: Check the alert's rule in Prometheus
     safety: look
     when: alert_has_no_link
     text: I have no link to a runbook for it. Its rule says what it measures and when it fires.

@@ -1,25 +1,23 @@
 class: unowned-partition
-meaning: The group has consumers, but none of them reads this partition.
-impact: Its records wait until a consumer gets it. If that takes longer than the topic keeps them, they are lost.
+meaning: The group has members, but this partition is assigned to none of them.
+impact: Its lag grows until it is assigned. Records that outlive the topic's retention are lost.
+symptoms:
+  alerts: [KafkaGroupStandsStill, KafkaConsumerGroupLagGrowing]
 conditions:
   somebody_may_subscribe: not has(subscribers) or subscribers > 0
   abandoned: subscribers == 0 and not has(expected_by)
 steps:
   - id: wait-for-a-consumer
-    title: Wait a few minutes for a consumer
+    title: If it is still unassigned at {expected_by}, check the service that reads `{topic}`
     safety: look
     when: has(expected_by)
-    text: >-
-      If none has come by {expected_by}, see whether the service that reads `{topic}` is running.
-    avoid:
-      text: Don't reset offsets.
-      why: The records that wait would be skipped.
+    text: A deploy, or a new partition that consumers haven't discovered yet, leaves it unassigned for a few minutes.
     verify:
       read: The partitions of the group's consumers.
       shows: One of them has {partition}.
       wait: 5m
   - id: find-the-service
-    title: See whether the service that reads `{topic}` is running
+    title: Check whether the service that reads `{topic}` is running
     safety: look
     when: subscribers == 0
     text: It may have been stopped, or moved to another group.
@@ -34,17 +32,17 @@ steps:
     title: Restart the consumers of `{group}` one by one
     safety: restart
     when: somebody_may_subscribe
-    text: The group then shares out all partitions again.
+    text: The rebalance reassigns all partitions.
     avoid:
       text: Don't restart them all at once.
-      why: Then nobody reads anything for a while.
+      why: The whole group would stop consuming.
     verify: *owned
   - id: own-group-id
     title: If two services share the group id `{group}`, give one of them its own
     safety: change-client
     text: >-
-      One may not know the other's topics when it shares out the partitions. Note where the group stands first, and set
-      the new group to the same offsets. Otherwise it begins where `auto.offset.reset` says.
+      One may not know the other's topics when it assigns the partitions. Note the group's offsets first, and set the new
+      group to the same offsets. Otherwise it begins where `auto.offset.reset` says.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid:
       text: Don't start under the new id without offsets.
@@ -54,9 +52,9 @@ steps:
     title: If nobody wants {topic} any more, delete the group's offsets there
     safety: change-client
     when: abandoned
-    text: Its records then no longer count as waiting.
+    text: Its lag then no longer counts.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic} --delete-offsets
     avoid:
       text: Don't do it while somebody may still want these records.
-      why: Kafka forgets where the group stood.
+      why: The committed offsets are lost.
     verify: *owned

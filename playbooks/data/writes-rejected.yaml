@@ -1,17 +1,18 @@
 class: writes-rejected
 meaning: A broker rejects records that producers send.
 impact: Producers lose these records, or retry and hold up those behind them.
+symptoms:
+  errors: [MESSAGE_TOO_LARGE, RecordTooLargeException, INVALID_RECORD, NOT_ENOUGH_REPLICAS]
+  logs: ["Message size too large"]
+  alerts: [FailedProduceRequestsPerSec]
 conditions:
   isr_too_small: error == "NOT_ENOUGH_REPLICAS" or error == "NOT_ENOUGH_REPLICAS_AFTER_APPEND"
 steps:
   - id: find-the-large-records
-    title: Search the producers' logs for `RecordTooLargeException`
+    title: Search the producers' logs for `RecordTooLargeException` or `Message size too large`
     safety: look
     when: error == "MESSAGE_TOO_LARGE"
-    text: Other clients write `Message size too large`. Send smaller records, or raise that topic's `max.message.bytes`.
-    avoid: &dont
-      text: Don't restart the broker.
-      why: It would reject the same records.
+    text: Send smaller records, or raise that topic's `max.message.bytes`.
     verify: &fixed
       read: The broker's Produce errors.
       shows: They no longer rise.
@@ -22,11 +23,9 @@ steps:
     when: isr_too_small
     text: If none is left, it is over. With `min.insync.replicas` as high as the replication factor, every restart does this.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --under-replicated-partitions
-    avoid: *dont
     verify: *fixed
   - id: find-the-producer
     title: Search the producers' logs for failed sends
     safety: look
     text: They name the topic and the reason. Records that a producer gave up must be sent again.
-    avoid: *dont
     verify: *fixed

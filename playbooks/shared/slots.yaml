@@ -13,7 +13,7 @@ slots-for-demand:
   - name: want
     expr: planned * skew
     unit: count
-    show: "{planned} × {skew} as the 8 parts fill unevenly = {want}"
+    show: "{planned} × {skew} as the 8 shards fill unevenly = {want}"
   - name: per_session
     expr: 'has(partitions_per_session) ? partitions_per_session : 50'
     unit: count
@@ -53,7 +53,7 @@ slots-for-connections:
   - name: want
     expr: planned * skew
     unit: count
-    show: "{planned} × {skew} as the 8 parts fill unevenly = {want}"
+    show: "{planned} × {skew} as the 8 shards fill unevenly = {want}"
   - name: arrivals
     when: has(new_connections_per_second)
     expr: arrival_slots(new_connections_per_second)

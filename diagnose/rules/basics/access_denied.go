@@ -22,7 +22,7 @@ func accessDeniedRule() facts.Rule {
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "a topic that the group no longer reads", Optional: true},
 			{Name: "error", Unit: diagnose.UnitText, Meaning: "Kafka's name of the error, for a broker", Optional: true},
 		},
-	}, Judge: judgeAccessDenied, Signs: append([]diagnose.SignKind{diagnose.SignRequestErrors}, stopSigns...)}
+	}, Judge: judgeAccessDenied, Errors: isDenied, Signs: append([]diagnose.SignKind{diagnose.SignRequestErrors}, stopSigns...)}
 }
 
 func isDenied(_, code string) bool { return strings.HasSuffix(code, "_AUTHORIZATION_FAILED") }

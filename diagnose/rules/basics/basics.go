@@ -3,6 +3,7 @@ package basics
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -29,10 +30,7 @@ var (
 
 // SubjectCluster is the subject of what concerns the cluster as a whole.
 func SubjectCluster(f *facts.Facts) string {
-	if f.Evidence.Target.Cluster != "" {
-		return "cluster " + f.Evidence.Target.Cluster
-	}
-	return "cluster"
+	return strings.TrimSpace("cluster " + f.Evidence.Target.Cluster)
 }
 
 // touches says whether one of the partitions belongs to what was asked: all do where
@@ -60,10 +58,7 @@ func asksForBroker(f *facts.Facts, id int32) bool {
 
 // askedTopics are the topic of the question, or those that its group reads.
 func askedTopics(f *facts.Facts) map[string]bool {
-	out := map[string]bool{}
-	if t := f.Evidence.Target.Topic; t != "" {
-		out[t] = true
-	}
+	out := map[string]bool{f.Evidence.Target.Topic: true}
 	if f.Evidence.Target.Group == "" {
 		return out
 	}
@@ -83,13 +78,17 @@ func askedTopics(f *facts.Facts) map[string]bool {
 }
 
 // faultyNames writes "payments-2, payments-5 and 2 more". all counts those that
-// are not in the list as well.
+// are not in the list as well. Users' topics come before Kafka's internal ones.
 func faultyNames(parts []diagnose.FaultyPartition, all int) string {
-	var names []string
+	var own, internal []string
 	for _, p := range parts {
-		names = append(names, fmt.Sprintf("%s-%d", p.Topic, p.Partition))
+		if name := fmt.Sprintf("%s-%d", p.Topic, p.Partition); strings.HasPrefix(name, "__") {
+			internal = append(internal, name)
+		} else {
+			own = append(own, name)
+		}
 	}
-	return say.Some(names, max(all, len(parts)))
+	return say.Some(append(own, internal...), max(all, len(parts)))
 }
 
 // citeFaulty cites the first of the partitions.
@@ -110,13 +109,11 @@ func oneBasic(f *facts.Facts, r diagnose.Reading, judge func() diagnose.Outcome)
 	case r.Known() == diagnose.StatusSkipped || Unreachable(f.Evidence):
 		return nil
 	case !r.Usable():
-		o = diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedAdmin}, Because: r.Source + ": " + r.Known().Words()}
+		o = diagnose.Blind(diagnose.NeedAdmin, r.Source+": "+r.Known().Words())
 	default:
 		o = judge()
 	}
-	if o.Subject == "" {
-		o.Subject = SubjectCluster(f)
-	}
+	o.Subject = SubjectCluster(f)
 	return []diagnose.Outcome{o}
 }
 

@@ -17,10 +17,10 @@ func brokerDownRule() facts.Rule {
 		Class: diagnose.BrokerDown,
 		Needs: []diagnose.Need{diagnose.NeedAdmin},
 		Conditions: []string{
-			"the cluster does not list a broker that has copies of partitions, or that the controllers know",
-			"provisional while it has been away for less than 2 min: a restart looks the same",
+			"the cluster does not list a broker that hosts replicas, or that the controllers know",
+			"provisional while it has been offline for less than 2 min: a restart looks the same",
 		},
-		Corroboration: []string{"since when it is away is known, from the watcher or the controllers"},
+		Corroboration: []string{"when it went offline is known, from the watcher or the controllers"},
 		Source:        "Metadata keeps assigning partitions to a dead broker; measured on 3.9.2 and 4.4.0 after kill -9",
 		Provides: []diagnose.FactSpec{
 			{Name: "brokers", Unit: diagnose.UnitText, Meaning: "the ids, with commas"},
@@ -34,128 +34,95 @@ func brokerDownRule() facts.Rule {
 
 func judgeBrokerDown(f *facts.Facts) []diagnose.Outcome {
 	if offline := health.OfflineBrokers(f); len(offline) > 0 && !Unreachable(f.Evidence) {
-		return []diagnose.Outcome{brokersDown(f, offline)}
+		return []diagnose.Outcome{describeOfflineBrokers(f, offline)}
 	}
-	return oneBasic(f, f.Evidence.Basics.Partitions.Reading, func() diagnose.Outcome { return diagnose.Excluded("every broker is there") })
+	return oneBasic(f, f.Evidence.Basics.Partitions.Reading, func() diagnose.Outcome { return diagnose.Excluded("all brokers are online") })
 }
 
-func brokersDown(f *facts.Facts, away []diagnose.AbsentBroker) diagnose.Outcome {
-	parts := health.CountOfflineCost(f)
-	hurt := health.FaultyPartitions(f, func(a0 diagnose.FaultyPartition) bool { return health.HasOfflineReplica(f, a0) })
-	since := health.OfflineSince(away)
-	known, gone := !since.IsZero(), f.At().Sub(since)
-	young := health.MayBeRestarting(f, away)
+func describeOfflineBrokers(f *facts.Facts, offline []diagnose.AbsentBroker) diagnose.Outcome {
+	var ids []string
+	for _, a := range offline {
+		ids = append(ids, fmt.Sprint(a.ID))
+	}
+	n, since, restarting := len(ids), health.OfflineSince(offline), health.MayBeRestarting(f, offline)
+	var v facts.Values
+	v.Text("brokers", say.List(ids))
+	v.Text("broker", ids[0])
+	v.Text("host", offline[0].Host)
+	who, affected := say.Fitting(n, "Broker ", "Brokers ")+say.List(ids), listAffected(f, func(diagnose.FaultyPartition) bool { return true })
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: SubjectCluster(f), Provisional: young, NextLookSeconds: diagnose.DefaultNextLook,
-		Aside: !touches(f, hurt) && !slices.ContainsFunc(away, func(a diagnose.AbsentBroker) bool { return asksForBroker(f, a.ID) }), Urgency: health.OfflineUrgency(f, away),
-		Facts: []diagnose.Fact{
-			diagnose.FactText("brokers", brokerIDs(away)), diagnose.FactText("broker", fmt.Sprint(away[0].ID)),
-			diagnose.FactYes("restarting", young),
-		},
+		Answer: diagnose.Yes, Subject: say.Fitting(n, facts.OfBroker(offline[0].ID), SubjectCluster(f)), Provisional: restarting,
+		Aside:    !touches(f, affected) && !slices.ContainsFunc(offline, func(a diagnose.AbsentBroker) bool { return asksForBroker(f, a.ID) }),
+		Headline: who + say.Fitting(n, " is", " are") + " offline", Past: who + say.Fitting(n, " was", " were") + " offline",
+		Urgency: health.OfflineUrgency(f, offline), Facts: append(v, diagnose.FactYes("restarting", restarting)), Citations: citeOffline(f, offline, affected),
 	}
-	if len(away) == 1 {
-		o.Subject = facts.OfBroker(away[0].ID)
+	o.Summary, o.Impact = describeOfflineImpact(f)
+	switch backBy := since.Add(health.RestartTime); {
+	case restarting:
+		o.Facts = append(o.Facts, diagnose.FactTime("back_by", backBy))
+		o.Headline += " and may be restarting"
+		o.Decides = "whether it is back by " + say.Clock(backBy)
+		o.NextLookSeconds = max(15, int(backBy.Sub(f.At())/time.Second)+1)
+	case o.Impact.Offline > 0:
+		o.Headline += "; " + say.Plural(o.Impact.Offline, "partition has", "partitions have") + " no leader"
+	case o.Impact.UnderMinISR > 0:
+		o.Headline += "; " + say.Plural(o.Impact.UnderMinISR, "partition rejects", "partitions reject") + " writes"
 	}
-	if away[0].Host != "" {
-		o.Facts = append(o.Facts, diagnose.FactText("host", away[0].Host))
+	if since.IsZero() {
+		o.Missing = []string{"when it went offline"}
 	}
-	if !known {
-		o.Missing = append(o.Missing, "since when it is away")
-	}
-	who, is := "Broker "+brokerIDs(away), "is"
-	o.Past = who + " was down"
-	if len(away) > 1 {
-		who, is = "Brokers "+brokerIDs(away), "are"
-		o.Past = who + " were down"
-	}
-	o.Headline = who + " " + is + " down" + costWords(parts)
-	if young {
-		o.Facts = append(o.Facts, diagnose.FactTime("back_by", since.Add(health.RestartTime)))
-		o.Headline = who + " " + is + " away and may be restarting"
-		o.Decides = "whether it is back by " + say.Clock(since.Add(health.RestartTime))
-		o.NextLookSeconds = max(15, int((health.RestartTime-gone)/time.Second)+1)
-	}
-	o.Summary, o.Impact = downMeans(f, parts), diagnose.Impact{Offline: parts.Leaderless, UnderMinISR: parts.BelowMin}
-	o.Citations = downCitations(f, away, hurt)
 	return o
 }
 
-func brokerIDs(away []diagnose.AbsentBroker) string {
-	var ids []string
-	for _, a := range away {
-		ids = append(ids, fmt.Sprint(a.ID))
-	}
-	return say.List(ids)
+// listAffected picks among the partitions that have a replica on an offline broker.
+func listAffected(f *facts.Facts, fits func(diagnose.FaultyPartition) bool) []diagnose.FaultyPartition {
+	return health.FaultyPartitions(f, func(p diagnose.FaultyPartition) bool { return fits(p) && health.HasOfflineReplica(f, p) })
 }
 
-// costWords ends a headline with the worst that it costs.
-func costWords(p diagnose.Partitions) string {
-	switch {
-	case p.Leaderless > 0:
-		return "; " + say.Plural(p.Leaderless, "partition has", "partitions have") + " no leader"
-	case p.BelowMin > 0:
-		return "; " + say.Plural(p.BelowMin, "partition refuses", "partitions refuse") + " writes"
-	case p.UnderReplicated > 0:
-		return "; " + say.Plural(p.UnderReplicated, "partition is", "partitions are") + " one copy short"
-	default:
-		return ""
-	}
-}
-
-// downMeans says who notices.
-func downMeans(f *facts.Facts, p diagnose.Partitions) string {
+// describeOfflineImpact names the two worst effects of the offline brokers.
+func describeOfflineImpact(f *facts.Facts) (string, diagnose.Impact) {
+	p := health.CountOfflineCost(f)
 	var out []string
 	if p.Leaderless > 0 {
-		due := health.FaultyPartitions(f, func(p diagnose.FaultyPartition) bool { return health.IsLeaderless(p) && health.HasOfflineReplica(f, p) })
-		out = append(out, "Nobody can read or write "+faultyNames(due, p.Leaderless)+".")
+		out = append(out, faultyNames(listAffected(f, health.IsLeaderless), p.Leaderless)+" can't be read or written.")
 	}
-	if p.BelowMin > 0 {
-		due := health.FaultyPartitions(f, func(p diagnose.FaultyPartition) bool {
-			return health.IsUnderMinISR(p) && health.HasOfflineReplica(f, p)
-		})
-		why := ""
-		if len(due) > 0 && !slices.ContainsFunc(due, func(p diagnose.FaultyPartition) bool { return p.MinInSync < len(p.Replicas) }) {
-			why = ": min.insync.replicas wants all" // so each restart stops them
+	if below := listAffected(f, health.IsUnderMinISR); p.BelowMin > 0 {
+		why := "the ISR is below min.insync.replicas."
+		if len(below) > 0 && !slices.ContainsFunc(below, func(p diagnose.FaultyPartition) bool { return p.MinInSync < len(p.Replicas) }) {
+			why = "min.insync.replicas requires every replica." // so each restart stops them
 		}
-		out = append(out, "Producers with acks=all can't write to "+faultyNames(due, p.BelowMin)+why+".")
+		out = append(out, "Producers with acks=all can't write to "+faultyNames(below, p.BelowMin)+": "+why)
 	}
-	if p.UnderReplicated > 0 && len(out) < 2 {
-		words := "%s one copy short."
-		if len(out) == 0 {
-			words = "Nothing has stopped yet, but %s one copy short."
-		}
-		out = append(out, fmt.Sprintf(words, say.Plural(p.UnderReplicated, "partition is", "partitions are")))
+	switch under := say.Plural(p.UnderReplicated, "partition is", "partitions are") + " under-replicated."; {
+	case len(out) == 1 && p.UnderReplicated > p.BelowMin:
+		out = append(out, under)
+	case len(out) > 0:
+	case p.UnderReplicated > 0:
+		out = []string{under, "Reads and writes still work."}
+	case health.QuorumSilent(f) || health.QuorumLeaderless(f):
+		out = []string{"I see no active controller, and without one its partitions get no new leader."}
+	default:
+		out = []string{"No partition is affected. It may have been decommissioned."}
 	}
-	switch {
-	case len(out) == 0 && health.QuorumSilent(f):
-		return "Nobody says who leads the controllers. Without one, nobody takes its partitions over."
-	case len(out) == 0 && health.QuorumLeaderless(f):
-		return "Nobody can take its partitions over until a controller leads."
-	case len(out) == 0:
-		return "No partition is hurt. If nobody took it out, start it."
-	}
-	return strings.Join(out, " ")
+	return strings.Join(out, " "), diagnose.Impact{Offline: p.Leaderless, UnderMinISR: p.BelowMin}
 }
 
-func downCitations(f *facts.Facts, away []diagnose.AbsentBroker, hurt []diagnose.FaultyPartition) []diagnose.Citation {
+func citeOffline(f *facts.Facts, offline []diagnose.AbsentBroker, affected []diagnose.FaultyPartition) []diagnose.Citation {
 	var out []diagnose.Citation
-	for _, a := range away {
+	for _, a := range offline {
 		i := slices.IndexFunc(f.Evidence.Basics.Absent, func(b diagnose.AbsentBroker) bool { return b.ID == a.ID })
 		if i < 0 {
 			out = append(out, facts.Cite("target_reading", f.Evidence.TargetReading.Error, f.Evidence.TargetReading))
 			continue
 		}
-		words := fmt.Sprintf("the cluster does not list broker %d, and %s a copy on it", a.ID, say.Plural(a.Partitions, "partition has", "partitions have"))
-		if a.Partitions == 0 {
-			words = fmt.Sprintf("the controllers know broker %d, and the cluster does not list it", a.ID)
-		}
+		words := fmt.Sprintf("broker %d is missing from the cluster metadata, and hosts %s", a.ID, say.Plural(a.Partitions, "replica", "replicas"))
 		if !a.LastSeen.IsZero() {
 			words += "; last seen " + say.Clock(a.LastSeen)
 		}
 		out = append(out, facts.Cite(fmt.Sprintf("basics.absent[%d]", i), words, f.Evidence.Basics.Partitions.Reading))
 	}
-	if len(hurt) > 0 {
-		out = append(out, citeFaulty(f, hurt, "hurt: "+faultyNames(hurt, 0)))
+	if len(affected) > 0 {
+		out = append(out, citeFaulty(f, affected, "affected: "+faultyNames(affected, 0)))
 	}
 	return out
 }

@@ -15,7 +15,7 @@ func controllerTroubleRule() facts.Rule {
 		Class: diagnose.ControllerTrouble,
 		Needs: []diagnose.Need{diagnose.NeedAdmin},
 		Conditions: []string{
-			"brokers answer and no controller leads: DescribeQuorum names none, or is held back though no broker is away",
+			"brokers answer and no controller leads: DescribeQuorum names none, or times out though no broker is offline",
 			"or a controller has lacked metadata for more than a minute",
 		},
 		Source: "KIP-595, KIP-836; measured with two of three voters killed: brokers serve on, DescribeQuorum gets no answer",
@@ -30,7 +30,7 @@ func judgeControllerTrouble(f *facts.Facts) []diagnose.Outcome {
 	c := f.Evidence.Basics.Controllers
 	// A broker that is away can swallow the question as well: then nobody knows.
 	if health.QuorumSilent(f) && len(f.Evidence.Basics.Absent) == 0 {
-		return []diagnose.Outcome{missingController(f, "all brokers answer, but hold back the question who leads the controllers")}
+		return []diagnose.Outcome{missingController(f, "all brokers answer, but DescribeQuorum times out")}
 	}
 	return oneBasic(f, c.Reading, func() diagnose.Outcome {
 		if c.Leader < 0 {
@@ -50,7 +50,7 @@ func missingController(f *facts.Facts, seen string) diagnose.Outcome {
 		missing = "quorum"
 	}
 	return diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: SubjectCluster(f), Headline: "The cluster has no controller", Past: "The cluster had no controller", Urgency: diagnose.ActNow, Aside: f.Evidence.Target != diagnose.Target{Cluster: f.Evidence.Target.Cluster}, NextLookSeconds: diagnose.DefaultNextLook,
+		Answer: diagnose.Yes, Subject: SubjectCluster(f), Headline: "The cluster has no active controller", Past: "The cluster had no active controller", Urgency: diagnose.ActNow, Aside: f.Evidence.Target != diagnose.Target{Cluster: f.Evidence.Target.Cluster}, NextLookSeconds: diagnose.DefaultNextLook,
 		Summary:   "Reading and writing go on for now. But if a broker stops, its partitions get no new leader, and no topic can be changed.",
 		Citations: []diagnose.Citation{facts.Cite("basics.controllers", seen, c.Reading)},
 		Facts:     []diagnose.Fact{diagnose.FactText("missing", missing)},
@@ -60,14 +60,14 @@ func missingController(f *facts.Facts, seen string) diagnose.Outcome {
 func lateVoter(f *facts.Facts, v diagnose.Voter, more int) diagnose.Outcome {
 	c := f.Evidence.Basics.Controllers
 	since := "has been behind for " + say.Ago(f.At().Sub(v.CaughtUp))
-	last := "was up to date last at " + say.Clock(v.CaughtUp)
+	last := "last caught up at " + say.Clock(v.CaughtUp)
 	if v.CaughtUp.IsZero() {
 		since, last = "is down, or far behind", "has not caught up since it started"
 	}
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: SubjectCluster(f), Urgency: diagnose.Today, Aside: f.Evidence.Target != diagnose.Target{Cluster: f.Evidence.Target.Cluster},
 		Headline: fmt.Sprintf("Controller %d %s", v.ID, since), Past: fmt.Sprintf("Controller %d was behind", v.ID),
-		Summary: standing(len(c.Voters)-more, len(c.Voters)),
+		Summary: describeQuorum(len(c.Voters)-more, len(c.Voters)),
 		Facts:   []diagnose.Fact{diagnose.FactText("behind", fmt.Sprint(v.ID))},
 	}
 	i := slices.IndexFunc(c.Voters, func(x diagnose.Voter) bool { return x.ID == v.ID })
@@ -76,10 +76,10 @@ func lateVoter(f *facts.Facts, v diagnose.Voter, more int) diagnose.Outcome {
 	return o
 }
 
-// standing says how many more controllers may fail: a majority has to be up to date.
-func standing(upToDate, all int) string {
+// describeQuorum says how many more controllers may fail: a majority has to be up to date.
+func describeQuorum(upToDate, all int) string {
 	if spare := upToDate - (all/2 + 1); spare > 0 {
-		return fmt.Sprintf("The cluster works, and still would with %s less.", say.Plural(spare, "controller", "controllers"))
+		return fmt.Sprintf("The cluster works, and its quorum can lose %s.", say.Plural(spare, "more controller", "more controllers"))
 	}
-	return "The cluster works, but if one more fails, it has no controller."
+	return "The cluster works, but one more controller failure would lose the KRaft quorum."
 }

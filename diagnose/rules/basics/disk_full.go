@@ -16,7 +16,7 @@ func diskFullRule() facts.Rule {
 		Class: diagnose.DiskFull,
 		Needs: []diagnose.Need{diagnose.NeedAdmin},
 		Conditions: []string{
-			"a broker gave a log directory up, or less than 2 % of its disk is free, or it is full within hours at its pace, which is followed for six times as long as it was watched",
+			"a log directory is offline, or less than 2 % of its disk is free, or it is full within hours at its pace, which is followed for six times as long as it was watched",
 			"or less than 5 % is free, or less than 10 % and it may be full within a day",
 			"or a broker is down, and its disk was full when it was last seen, or at its pace right after",
 		},
@@ -53,7 +53,7 @@ func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
 	}
 	return oneBasic(f, f.Evidence.Basics.DisksReading, func() diagnose.Outcome {
 		if slices.ContainsFunc(f.Evidence.Basics.Disks, func(d diagnose.Disk) bool { return d.Total < 0 }) {
-			return diagnose.Outcome{Answer: diagnose.No, Because: "no broker gave a log directory up; how full the disks are is not visible before Kafka 3.3"}
+			return diagnose.Outcome{Answer: diagnose.No, Because: "no log directory is offline; how full the disks are is not visible before Kafka 3.3"}
 		}
 		if len(f.Evidence.Basics.Absent) > 0 || f.Evidence.Basics.DisksReading.Status == diagnose.StatusPartial {
 			return diagnose.Excluded("the disks that could be read have room")
@@ -63,60 +63,35 @@ func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
 }
 
 func diskOutcome(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool, path string) diagnose.Outcome {
+	who, state, seen := fmt.Sprintf("Broker %d", d.Broker), "filling", d.Dir+" is offline"
+	if !d.Failed {
+		seen = fmt.Sprintf("%s has %s of %s free", d.Dir, say.Bytes(float64(d.Usable)), say.Bytes(float64(d.Total)))
+	}
+	unnoticed := !down && !health.IsDiskFull(d) && f.Evidence.Target.Group != ""
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: facts.OfBroker(d.Broker), Urgency: diagnose.ActNow, Aside: !asksForBroker(f, d.Broker), NextLookSeconds: 300,
-		Facts: []diagnose.Fact{diagnose.FactText("broker", fmt.Sprint(d.Broker)), diagnose.FactText("dir", d.Dir), diagnose.FactText("state", diskState(d, down))},
+		Answer: diagnose.Yes, Subject: facts.OfBroker(d.Broker), Aside: !asksForBroker(f, d.Broker) || unnoticed, NextLookSeconds: 300,
+		Headline: who + "'s disk is nearly full", Past: who + "'s disk was full, or nearly",
+		Summary: seen + ". The broker stops at the first write that fails.", Citations: []diagnose.Citation{facts.Cite(path, seen, d.Reading)},
 	}
-	free := ""
-	if d.Total > 0 && d.Usable >= 0 {
-		free = fmt.Sprintf("%s of %s free", bytesWords(d.Usable), bytesWords(d.Total))
-	}
-	who := fmt.Sprintf("Broker %d", d.Broker)
-	o.Past = who + "'s disk was full, or nearly"
 	switch {
 	case down:
-		o.Headline = who + " is down; its disk was full"
-		parts := f.Evidence.Basics.Partitions
-		o.Summary, o.Impact = downMeans(f, parts), diagnose.Impact{Offline: parts.Leaderless, UnderMinISR: parts.BelowMin}
+		o.Headline, state = who+" is offline; its disk was full", "stopped its broker"
+		o.Summary, o.Impact = describeOfflineImpact(f)
 	case d.Failed:
-		o.Headline = who + " has lost a log directory"
-		o.Summary = "It gave " + d.Dir + " up after a disk error. The partitions there are one copy short, or have no leader."
+		o.Headline, o.Summary = who+" has an offline log directory", d.Dir+" failed with an I/O error. Its partitions are under-replicated or have no leader."
 	case health.IsDiskFull(d):
 		o.Headline = who + "'s disk is full"
-		o.Summary = "Only " + free + ". At the first write that fails, the broker stops."
 	case left > 0:
-		o.Headline = fmt.Sprintf("%s's disk will be full in %s", who, say.Ago(left))
-		o.Summary = "It has " + free + ", and it keeps filling. A full disk stops the broker."
-	default:
-		o.Headline = who + "'s disk is nearly full"
-		o.Summary = "Only " + free + ". At the first write that fails, the broker stops."
-	}
-	if !down && !health.IsDiskFull(d) && f.Evidence.Target.Group != "" {
-		o.Aside = true // no group notices yet
-	}
-	words := d.Dir
-	if free != "" {
-		words += ": " + free
+		o.Headline = who + "'s disk will be full in " + say.Ago(left)
 	}
 	if d.Failed {
-		words += ": the broker gave it up"
+		state = "given up"
 	}
-	o.Citations = []diagnose.Citation{facts.Cite(path, words, d.Reading)}
+	o.Facts = []diagnose.Fact{diagnose.FactText("broker", fmt.Sprint(d.Broker)), diagnose.FactText("dir", d.Dir), diagnose.FactText("state", state)}
 	return o
 }
 
-func diskState(d diagnose.Disk, down bool) string {
-	switch {
-	case d.Failed:
-		return "given up"
-	case down:
-		return "stopped its broker"
-	default:
-		return "filling"
-	}
-}
-
-// diskCovers: a full disk explains that its broker is down, and what its copies lack.
+// diskCovers: a full disk explains that its broker is down, and that its replicas are out of sync.
 func diskCovers(f *facts.Facts, cause, symptom diagnose.Finding) bool {
 	if cause.Subject == symptom.Subject {
 		return true
@@ -126,17 +101,4 @@ func diskCovers(f *facts.Facts, cause, symptom diagnose.Finding) bool {
 	return failed && symptom.Class != diagnose.BrokerDown && !slices.ContainsFunc(b.Partitions.Faulty, func(p diagnose.FaultyPartition) bool {
 		return !slices.ContainsFunc(health.OutOfSync(p), func(id int32) bool { return facts.OfBroker(id) == cause.Subject })
 	})
-}
-
-// bytesWords writes bytes as people say them: 700 MB, 73.6 GB.
-func bytesWords(n int64) string {
-	units := []string{"B", "kB", "MB", "GB", "TB"}
-	v, i := float64(n), 0
-	for v >= 1000 && i < len(units)-1 {
-		v, i = v/1000, i+1
-	}
-	if v >= 100 || i == 0 {
-		return fmt.Sprintf("%.0f %s", v, units[i])
-	}
-	return fmt.Sprintf("%.1f %s", v, units[i])
 }

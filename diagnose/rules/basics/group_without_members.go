@@ -1,6 +1,7 @@
 package basics
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ func groupWithoutMembersRule() facts.Rule {
 		Class: diagnose.GroupWithoutMembers,
 		Needs: []diagnose.Need{diagnose.NeedAdmin, diagnose.NeedLag},
 		Conditions: []string{
-			"the group has no members, and records wait behind its committed offsets",
+			"the group has no members, and has lag",
 			"it is no job between two runs, and its members left within 5 days; an alert about it or its max_lag ends these excuses",
 			"it had members: readers that assign their partitions themselves only commit",
 			"provisional for 2 min after the last member left: a deploy looks the same",
@@ -64,12 +65,7 @@ func judgeGroupWithoutMembers(f *facts.Facts) []diagnose.Outcome {
 // stoppedService says that a group that nobody asked about was in use until lately, and
 // is no job that comes and goes.
 func stoppedService(u diagnose.UnreadGroup, now time.Time) bool {
-	stopped := u.Left
-	for _, t := range []time.Time{u.LastCommit, u.Oldest} { // the record that waits was written while somebody read, or soon after
-		if stopped.IsZero() {
-			stopped = t
-		}
-	}
+	stopped := cmp.Or(u.Left.UTC(), u.LastCommit.UTC(), u.Oldest) // the oldest unread record was written soon after the stop
 	if u.Assigns || stopped.IsZero() || now.Sub(stopped) > emptyFresh {
 		return false
 	}
@@ -86,18 +82,18 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	case len(st.Members) > 0:
 		return diagnose.Excluded("the group has %s", say.Plural(len(st.Members), "member", "members"))
 	case !g.LagReading.Usable() || len(g.Lag) == 0:
-		return diagnose.Blind(diagnose.NeedLag, "whether records wait is not known")
+		return diagnose.Blind(diagnose.NeedLag, "its lag is not known")
 	}
 	waiting := g.Lag[len(g.Lag)-1].Total
 	if waiting == 0 {
-		return diagnose.Excluded("nobody reads it, and no record waits")
+		return diagnose.Excluded("the group is empty and has no lag")
 	}
 	u, path, how := unread(f, g, waiting)
 	h := f.HealthOf(facts.OfGroup(g.ID))
 	sign, _ := h.Sign(diagnose.SignUnread)
 	switch {
 	case u.Assigns:
-		return diagnose.Excluded("its readers assign their partitions themselves: they commit and are no members")
+		return diagnose.Excluded("its consumers use assign(): they commit without joining")
 	case sign.Kind == "" && (h.State != diagnose.HealthUnknown || f.Evidence.Target.Group == "" && !stoppedService(u, f.At())):
 		return diagnose.Excluded("it is read at times only, or has nothing to read")
 	}
@@ -144,10 +140,10 @@ func unread(f *facts.Facts, g *diagnose.Group, waiting int64) (u diagnose.Unread
 func unreadOutcome(f *facts.Facts, u diagnose.UnreadGroup, how, path string, r diagnose.Reading) diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfGroup(u.Group), NextLookSeconds: diagnose.DefaultNextLook,
-		Headline:  fmt.Sprintf("Nobody reads %s; %s", u.Group, say.Plural(u.Waiting, "record waits", "records wait")),
+		Headline:  "Group " + u.Group + " has no consumers",
 		Impact:    diagnose.Impact{Lag: u.Waiting},
-		Past:      u.Group + " had no consumer",
-		Citations: []diagnose.Citation{facts.Cite(path, fmt.Sprintf("%s has no members, and %s", u.Group, say.Plural(u.Waiting, "record waits", "records wait")), r)},
+		Past:      "Group " + u.Group + " had no consumers",
+		Citations: []diagnose.Citation{facts.Cite(path, "the group is Empty, with lag "+say.Count(u.Waiting), r)},
 		Facts:     []diagnose.Fact{diagnose.FactText("group", u.Group)},
 	}
 	switch {
@@ -157,14 +153,16 @@ func unreadOutcome(f *facts.Facts, u diagnose.UnreadGroup, how, path string, r d
 		o.Summary = "Its last commit was at " + say.Clock(u.LastCommit) + "."
 		o.Missing = append(o.Missing, "who read it last")
 	default:
-		o.Summary = "It has no consumer."
+		o.Summary = "I can't see since when."
 		o.Missing = append(o.Missing, "who read it last, and until when")
 	}
+	o.Summary += " Lag is " + say.Count(u.Waiting)
 	if !u.Oldest.IsZero() && u.Oldest.Before(f.At()) {
-		o.Summary += " The oldest unread record is " + say.Ago(f.At().Sub(u.Oldest)) + " old."
+		o.Summary += " (" + say.Span(f.At().Sub(u.Oldest)) + ")"
 	}
+	o.Summary += "."
 	if gone := f.At().Sub(u.Left); !u.Left.IsZero() && gone < emptyTime {
-		o.Provisional = true
+		o.Provisional, o.Summary = true, o.Summary+" If it is a restart, a consumer should be back by "+say.Clock(u.Left.Add(emptyTime))+"."
 		o.Decides = "whether a consumer is back by " + say.Clock(u.Left.Add(emptyTime))
 		o.NextLookSeconds = max(15, int((emptyTime-gone)/time.Second)+1)
 	}

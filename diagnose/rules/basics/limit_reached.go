@@ -43,9 +43,9 @@ func judgeFullGroups(f *facts.Facts) []diagnose.Outcome {
 		}
 		out = append(out, diagnose.Outcome{
 			Answer:  diagnose.Yes,
-			Subject: facts.OfGroup(g.ID), Headline: "Group " + g.ID + " is full: Kafka lets no more consumers in", Urgency: diagnose.Today,
+			Subject: facts.OfGroup(g.ID), Headline: "Group " + g.ID + " is full: no more consumers can join", Urgency: diagnose.Today,
 			Facts:     []diagnose.Fact{diagnose.FactText("setting", name)},
-			Summary:   fmt.Sprintf("It has %s, and %s=%d. Any further one is rejected.", say.Plural(len(st.Members), "consumer", "consumers"), name, most),
+			Summary:   fmt.Sprintf("It has %s, and %s=%d. Any further one gets GROUP_MAX_SIZE_REACHED.", say.Plural(len(st.Members), "consumer", "consumers"), name, most),
 			Citations: []diagnose.Citation{facts.Cite(b.Path("settings."+name), name+"="+limit.Value, limit.Reading)},
 			Decides:   "whether more consumers were started: their logs say GROUP_MAX_SIZE_REACHED",
 		})

@@ -17,10 +17,11 @@ func loginFailedRule() facts.Rule {
 		Source:   "failed-authentication-total of socket-server-metrics; measured on 3.9.2 with a wrong SASL/PLAIN password",
 		Explains: stopLookAlikes,
 		Provides: []diagnose.FactSpec{groupFact, reasonFact},
-	}, Judge: judgeLoginFailed, Signs: append([]diagnose.SignKind{diagnose.SignRequestErrors}, stopSigns...)}
+	}, Judge: judgeLoginFailed, Errors: isLogin, Signs: append([]diagnose.SignKind{diagnose.SignRequestErrors}, stopSigns...)}
 }
 
+func isLogin(request, _ string) bool { return request == health.LoginRequest }
+
 func judgeLoginFailed(f *facts.Facts) []diagnose.Outcome {
-	isLogin := func(request, _ string) bool { return request == health.LoginRequest }
 	return append(judgeStoppedGroups(f, "its login seems to fail", isLogin), judgeFailingRequests(f, "A client's password, token or certificate is wrong.", isLogin)...)
 }

@@ -2,6 +2,7 @@ package basics
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -22,7 +23,12 @@ func noCoordinatorRule() facts.Rule {
 			{Name: "brokers", Unit: diagnose.UnitCount, Meaning: "the number of brokers, where they are too few", Optional: true},
 			{Name: "replicas", Unit: diagnose.UnitCount, Meaning: "offsets.topic.replication.factor, where it exceeds them", Optional: true},
 		},
-	}, Judge: judgeNoCoordinator, Signs: append([]diagnose.SignKind{diagnose.SignNoCoordinator, diagnose.SignRequestErrors}, stopSigns...)}
+	}, Judge: judgeNoCoordinator, Errors: isCoordinatorError, Signs: append([]diagnose.SignKind{diagnose.SignNoCoordinator, diagnose.SignRequestErrors}, stopSigns...)}
+}
+
+// isCoordinatorError includes the brokers' own attempts to create __consumer_offsets.
+func isCoordinatorError(_, code string) bool {
+	return strings.HasPrefix(code, "COORDINATOR_") || code == "INVALID_REPLICATION_FACTOR"
 }
 
 func judgeNoCoordinator(f *facts.Facts) []diagnose.Outcome {

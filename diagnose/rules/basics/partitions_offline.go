@@ -1,6 +1,7 @@
 package basics
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -13,10 +14,10 @@ func partitionsOfflineRule() facts.Rule {
 	return facts.Rule{Rule: diagnose.Rule{
 		Class:      diagnose.PartitionsOffline,
 		Needs:      []diagnose.Need{diagnose.NeedAdmin},
-		Conditions: []string{"partitions have no leader, and no broker with a copy of them is missing"},
-		Source:     "Metadata names leader -1 (LEADER_NOT_AVAILABLE); without unclean election only a copy that was in sync may lead",
+		Conditions: []string{"partitions have no leader, and no broker with a replica of them is missing"},
+		Source:     "Metadata names leader -1 (LEADER_NOT_AVAILABLE); without unclean election only a replica that was in sync may lead",
 		Provides: []diagnose.FactSpec{
-			{Name: "broker", Unit: diagnose.UnitText, Meaning: "a broker that has the last copy in sync", Optional: true},
+			{Name: "broker", Unit: diagnose.UnitText, Meaning: "a broker that has the last replica in sync", Optional: true},
 		},
 	}, Judge: judgePartitionsOffline, Signs: []diagnose.SignKind{diagnose.SignLeaderless, diagnose.SignNoCoordinator}}
 }
@@ -30,21 +31,19 @@ func judgePartitionsOffline(f *facts.Facts) []diagnose.Outcome {
 		case p.Leaderless == 0:
 			return diagnose.Excluded("every partition has a leader")
 		case len(all) > 0 && len(own) == 0:
-			return diagnose.Excluded("the partitions without leader have a copy on a broker that is down")
+			return diagnose.Excluded("the partitions without leader have a replica on a broker that is down")
 		}
 		n := max(len(own), p.Leaderless-(len(all)-len(own)))
 		o := diagnose.Outcome{
-			Answer: diagnose.Yes, Subject: SubjectCluster(f), Urgency: diagnose.ActNow, Aside: !touches(f, own), NextLookSeconds: diagnose.DefaultNextLook,
+			Answer: diagnose.Yes, Aside: !touches(f, own),
 			Headline:  say.Plural(n, "partition has", "partitions have") + " no leader",
 			Past:      say.Plural(n, "partition", "partitions") + " had no leader",
-			Summary:   "Nobody can read or write " + faultyNames(own, n) + ", though the brokers are up.",
+			Summary:   faultyNames(own, n) + " can't be read or written, although the brokers are online.",
 			Impact:    diagnose.Impact{Offline: n},
 			Citations: []diagnose.Citation{citeFaulty(f, own, "no leader: "+faultyNames(own, n))},
 		}
-		if len(own) > 0 {
-			if in := own[0].InSync; len(in) > 0 {
-				o.Facts = append(o.Facts, diagnose.FactText("broker", say.Count(in[0])))
-			}
+		if len(own) > 0 && len(own[0].InSync) > 0 {
+			o.Facts = append(o.Facts, diagnose.FactText("broker", fmt.Sprint(own[0].InSync[0])))
 		}
 		return o
 	})

@@ -1,6 +1,7 @@
 package basics
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -20,7 +21,7 @@ type errorFilter func(request, code string) bool
 var stopSigns = []diagnose.SignKind{diagnose.SignUnread, diagnose.SignStalled, diagnose.SignBehind, diagnose.SignMembersLost, diagnose.SignChurn}
 
 // stopLookAlikes are the classes that such a group is otherwise taken for.
-var stopLookAlikes = []diagnose.Class{diagnose.RollingDeploy, diagnose.LagStableGroup, diagnose.SlowBatch, diagnose.TopicMissing}
+var stopLookAlikes = []diagnose.Class{diagnose.RollingDeploy, diagnose.LagStableGroup, diagnose.SlowBatch, diagnose.StuckPartition, diagnose.TopicMissing}
 
 // judgeFailingRequests reports each broker's worst failing request of a kind.
 func judgeFailingRequests(f *facts.Facts, effect string, fits errorFilter) []diagnose.Outcome {
@@ -63,12 +64,11 @@ func describeRejected(request, code string) string {
 func judgeStoppedGroups(f *facts.Facts, cause string, fits errorFilter) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for _, g := range f.GroupsAsked() {
-		i := slices.IndexFunc(f.Evidence.Basics.Unread, func(u diagnose.UnreadGroup) bool { return u.Group == g.ID && stoppedService(u, f.At()) })
-		if i < 0 {
+		stop, stopped := findStop(f, g)
+		if !stopped {
 			continue
 		}
-		u := f.Evidence.Basics.Unread[i]
-		b, e, found := findErrorOnset(f, u.Left, fits)
+		b, e, found := findErrorOnset(f, stop.Since, fits)
 		if !found {
 			continue
 		}
@@ -76,17 +76,29 @@ func judgeStoppedGroups(f *facts.Facts, cause string, fits errorFilter) []diagno
 		var values facts.Values
 		values.Text("group", g.ID)
 		if n := len(g.History.Commits); n > 0 && e.Error == "TOPIC_AUTHORIZATION_FAILED" && e.Request != "Produce" {
-			values.Text("topic", g.History.Commits[n-1].Topic)
+			values.Text("topic", cmp.Or(stop.Partition.Topic, g.History.Commits[n-1].Topic))
 		}
 		out = append(out, diagnose.Outcome{
 			Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID), Urgency: diagnose.ActNow, Facts: values,
 			Headline:  "Group " + g.ID + " stopped reading: " + cause,
-			Summary:   fmt.Sprintf("It stopped at %s, as %s. Lag is %s.", say.Clock(u.Left), seen, say.Count(u.Waiting)),
-			Citations: []diagnose.Citation{b.Cite(e.Signal, seen+" at about "+say.Clock(u.Left))},
+			Summary:   fmt.Sprintf("It stopped at %s, as %s. Lag is %s.", say.Clock(stop.Since), seen, say.Count(stop.Records)),
+			Citations: []diagnose.Citation{b.Cite(e.Signal, seen+" at about "+say.Clock(stop.Since))},
 			Missing:   []string{unnamedClient}, Decides: "whether the group's consumers log this error",
 		})
 	}
 	return out
+}
+
+// findStop says when a group stopped reading. Some clients leave when they are denied;
+// others stay members and retry.
+func findStop(f *facts.Facts, g *diagnose.Group) (diagnose.Sign, bool) {
+	for _, u := range f.Evidence.Basics.Unread {
+		if u.Group == g.ID && stoppedService(u, f.At()) {
+			return diagnose.Sign{Since: u.Left, Records: u.Waiting}, true
+		}
+	}
+	s, _ := f.HealthOf(facts.OfGroup(g.ID)).Sign(diagnose.SignStalled)
+	return s, s.State == diagnose.Unwell
 }
 
 const (

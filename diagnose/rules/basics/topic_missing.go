@@ -48,7 +48,7 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 		words := say.Fitting(len(st.Members), "Its only consumer has no partition", "None of its "+say.Count(len(st.Members))+" consumers has a partition")
 		out = append(out, diagnose.Outcome{
 			Answer:  diagnose.Yes,
-			Subject: facts.OfGroup(g.ID), Headline: "Group " + g.ID + " reads nothing", Urgency: diagnose.Today,
+			Subject: facts.OfGroup(g.ID), Headline: "Group " + g.ID + " has no partitions assigned", Urgency: diagnose.Today,
 			Summary: words + ". Its topic doesn't exist, or an ACL hides it.", Missing: []string{"what it subscribes to"},
 			Facts:     []diagnose.Fact{diagnose.FactText("group", g.ID)},
 			Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), words, g.Reading)},

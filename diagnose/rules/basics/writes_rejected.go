@@ -12,13 +12,15 @@ func writesRejectedRule() facts.Rule {
 		Conditions: []string{"a broker rejected Produce requests within the window, with an error that no leader election causes and no ACL"},
 		Source:     "ErrorsPerSec; measured on 3.9.2 and 4.4.0 with a small max.message.bytes: one error a batch, and nothing else to see",
 		Provides:   []diagnose.FactSpec{{Name: "error", Unit: diagnose.UnitText, Meaning: "Kafka's name of the error", Optional: true}},
-	}, Judge: judgeWritesRejected, Signs: []diagnose.SignKind{diagnose.SignRequestErrors}}
+	}, Judge: judgeWritesRejected, Errors: isRejectedWrite, Signs: []diagnose.SignKind{diagnose.SignRequestErrors}}
 }
 
 func judgeWritesRejected(f *facts.Facts) []diagnose.Outcome {
-	return judgeFailingRequests(f, "Their producers lose records or are stuck.", func(request, code string) bool {
-		return request == "Produce" && !isDenied(request, code)
-	})
+	return judgeFailingRequests(f, "Their producers lose records or are stuck.", isRejectedWrite)
+}
+
+func isRejectedWrite(request, code string) bool {
+	return request == "Produce" && !isDenied(request, code)
 }
 
 // RefusedWrites are the brokers that rejected records.

@@ -201,9 +201,7 @@ func (c Scope) span(kinds ...diagnose.LogKind) (from, to time.Time) {
 		if from.IsZero() || f.First.Before(from) {
 			from = f.First
 		}
-		if f.Last.After(to) {
-			to = f.Last
-		}
+		to = facts.Latest(to, f.Last)
 	}
 	return from, to
 }

@@ -30,12 +30,12 @@ func (s *Log) Order(found []diagnose.Finding) []diagnose.Finding {
 	for _, f := range found {
 		all = append(all, logged{f, s.findLastLine(f)})
 	}
-	left := slices.DeleteFunc(s.listTroubles(), func(l *loud) bool {
+	left := slices.DeleteFunc(s.listTroubles(), func(l *errorLines) bool {
 		return slices.ContainsFunc(all, l.belongsTo)
 	})
 	// A consumer that an error ends closes on its way out, and that is no deploy.
 	all = slices.DeleteFunc(all, func(f logged) bool {
-		return f.Class == diagnose.RollingDeploy && slices.ContainsFunc(left, func(l *loud) bool { return l.last.Sub(f.last).Abs() < sameEvent })
+		return f.Class == diagnose.RollingDeploy && slices.ContainsFunc(left, func(l *errorLines) bool { return l.last.Sub(f.last).Abs() < sameEvent })
 	})
 	all = append(all, s.describeTroubles(left)...)
 	var newest time.Time
@@ -95,12 +95,12 @@ func (s *Log) WithoutUnrelatedCloses(group string) *Log {
 }
 
 // belongsTo says that these lines only accompany a finding, and add nothing to it.
-func (l *loud) belongsTo(f logged) bool {
+func (l *errorLines) belongsTo(f logged) bool {
 	outlasts := !f.last.IsZero() && l.last.Sub(f.last) > sameEvent
 	harmful := f.Urgency.Exceeds(diagnose.CanWait)
 	switch {
 	case l.class == diagnose.Undecided:
-		return !outlasts || harmful || l.count < loudCount
+		return !outlasts || harmful || l.count < persistentCount
 	case l.kind == diagnose.LogEnded:
 		return !outlasts && harmful
 	case l.transient:

@@ -49,22 +49,22 @@ var fetchRules = []rule{
 		when: func(c Scope) bool {
 			return c.Where(func(f diagnose.LogFinding) bool { return f.Count >= 2 }).Has(diagnose.LogFetchNew)
 		},
-		headline: "A client uses up the fetch-session slots of {where}",
-		says:     "The client {client_id} opens a new session with every fetch. Others get none: they can read, but they make the broker work harder.",
+		headline: "A client leaks fetch sessions on {where}",
+		says:     "The client {client_id} opens a new session with every fetch. Other clients get none; their full fetches cost broker CPU and network.",
 		decides:  "the library and version behind that client id",
 		facts:    func(c Scope) []diagnose.Fact { return c.names(diagnose.LogFetchNew) },
 	},
 	{
 		class: diagnose.MisroutedSessions, of: []diagnose.LogKind{diagnose.LogRebootstrap}, beside: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogFetchEpoch, diagnose.LogNotLeader},
-		headline: "Clients end up at {where} instead of another broker",
-		says:     "A client was told that it had reached another broker than it meant. One address leads to several brokers, or addresses have moved.",
+		headline: "Requests are misrouted between {where} and other brokers",
+		says:     "A client reached the wrong broker (REBOOTSTRAP_REQUIRED). One address leads to several brokers, or addresses have moved.",
 		decides:  pathOrClient,
 	},
 	{
 		class: diagnose.MisroutedSessions, of: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogFetchEpoch}, beside: []diagnose.LogKind{diagnose.LogNotLeader},
 		when:     Scope.diesAtOnce,
-		headline: "Clients end up at {where} instead of another broker",
-		says:     "One address seems to lead to several brokers. Reading is slow, and it doesn't mend by itself.",
+		headline: "Requests are misrouted between {where} and other brokers",
+		says:     "One address seems to lead to several brokers. Consumers are slow until that is fixed.",
 		decides:  pathOrClient,
 		rest:     []diagnose.Alternative{{Class: diagnose.EpochMismatch, Because: "a client that uses one session from two threads looks alike, on one broker"}},
 	},
@@ -75,7 +75,7 @@ var fetchRules = []rule{
 				return f.Count >= 3 && f.Last.Sub(f.First) <= time.Duration(f.Count)*time.Minute
 			}).Has(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch)
 		},
-		headline: "A client of {where} keeps getting fetch errors",
+		headline: "A client of {where} keeps getting INVALID_FETCH_SESSION_EPOCH",
 		says:     "No records are lost. The client, or a proxy in front of it, sends requests twice.",
 		decides:  "the client's version, and " + pathOrClient,
 		rest:     []diagnose.Alternative{{Class: diagnose.MisroutedSessions, Because: "a proxy that repeats or spreads requests gives the same error"}},
@@ -86,8 +86,8 @@ var fetchRules = []rule{
 	},
 	{
 		class: diagnose.EpochMismatch, of: []diagnose.LogKind{diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch}, beside: []diagnose.LogKind{diagnose.LogSoftwareVersion}, without: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown, diagnose.LogFetchRefused},
-		headline: "Fetch errors from {where}, harmless", urgency: diagnose.NothingToDo,
-		says:    "A fetch was sent twice or out of step, which is harmless: the client opened a new session by itself. No record was lost or read twice.",
+		headline: "INVALID_FETCH_SESSION_EPOCH from {where} is harmless here", urgency: diagnose.NothingToDo,
+		says:    "A fetch was sent twice or out of order. The client opened a new session by itself. No record was lost or read twice.",
 		decides: "whether it happens several times in ten minutes",
 		facts:   func(Scope) []diagnose.Fact { return []diagnose.Fact{diagnose.FactCount("per_minute", 0)} },
 	},
@@ -95,9 +95,9 @@ var fetchRules = []rule{
 		class: diagnose.RestartBurst, of: []diagnose.LogKind{diagnose.LogFetchUnknown}, beside: []diagnose.LogKind{diagnose.LogBrokerStopped, diagnose.LogBrokerStarted, diagnose.LogFetchTransport},
 		when:     Scope.forgotten,
 		headline: "Clients are reconnecting after a restart of {where}",
-		says:     "{clients} got one harmless session error. No records are lost, and it ends by itself.",
+		says:     "{clients} got one harmless FETCH_SESSION_ID_NOT_FOUND. No records are lost, and it ends by itself.",
 		decides:  "whether the broker restarted just before, and whether the errors end within minutes",
-		rest:     []diagnose.Alternative{{Class: diagnose.CacheThrash, Because: "a full cache can throw out several clients at once, too"}},
+		rest:     []diagnose.Alternative{{Class: diagnose.CacheThrash, Because: "a full cache can evict several clients at once, too"}},
 		facts: func(c Scope) []diagnose.Fact {
 			return []diagnose.Fact{diagnose.FactCount("errors", float64(c.count(diagnose.LogFetchUnknown))), diagnose.FactYes("leadership_back", true), diagnose.FactYes("over", false)}
 		},
@@ -105,25 +105,25 @@ var fetchRules = []rule{
 	{
 		class: diagnose.CacheThrash, of: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown}, beside: []diagnose.LogKind{diagnose.LogFetchRefused, diagnose.LogCacheSessions, diagnose.LogCacheEvictions, diagnose.LogSoftwareVersion},
 		when:     Scope.evicted,
-		headline: "Fetch sessions in use are thrown out of {where}",
-		says:     "Its clients got {n} session errors in {time}. They can read, but they make the broker work harder.",
+		headline: "The fetch session cache of {where} is thrashing",
+		says:     "Its clients got {n} FETCH_SESSION_ID_NOT_FOUND in {time}. They still consume; their full fetches cost broker CPU and network.",
 		decides:  whoHoldsSessions, rest: notTheCache,
 		facts: Scope.oldBroker,
 	},
 	{
 		class: diagnose.CacheSaturated, of: []diagnose.LogKind{diagnose.LogFetchRefused}, beside: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogCacheSessions, diagnose.LogCacheEvictions},
 		headline: "New clients get no fetch session from {where}",
-		says:     "They can read, but they make the broker work harder.",
+		says:     "They still consume; their full fetches cost broker CPU and network.",
 		decides:  whoHoldsSessions, rest: notTheCache,
 	},
 	{
 		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown},
-		headline: "Session errors from {where}, harmless so far", urgency: diagnose.CanWait,
+		headline: "Fetch session errors from {where}, harmless so far", urgency: diagnose.CanWait,
 		says:    "{n} FETCH_SESSION_ID_NOT_FOUND from {where}. After such an error a client fetches again at once; no record is lost.",
 		decides: "whether the broker restarted shortly before, or its session cache is full",
 		rest: []diagnose.Alternative{
-			{Class: diagnose.RestartBurst, Because: "a broker that restarted has forgotten its sessions"},
-			{Class: diagnose.CacheThrash, Because: "a session in use may have been thrown out of a full cache"},
+			{Class: diagnose.RestartBurst, Because: "a broker that restarted has lost its sessions"},
+			{Class: diagnose.CacheThrash, Because: "a session in use may have been evicted from a full cache"},
 		},
 	},
 	{
@@ -143,24 +143,24 @@ var fetchRules = []rule{
 // what they tell of.
 var groupRules = []rule{
 	{
-		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogMoveRefused},
-		headline: "New consumers can't join: the group still uses the old protocol", urgency: diagnose.Today,
-		says:    "They have group.protocol=consumer, the old ones don't. The old ones go on; each new one ends with an error. Take the change back, or stop all old consumers first.",
+		class: diagnose.ClientMisconfigured, of: []diagnose.LogKind{diagnose.LogMoveRefused}, facts: withReason(diagnose.LogMoveRefused),
+		headline: "New consumers can't join: the group still uses the classic protocol", urgency: diagnose.Today,
+		says:    "They have group.protocol=consumer, the old ones don't. The old ones go on; each new one ends with an error.",
 		decides: "group.consumer.migration.policy of the brokers, and whether the old consumers have an assignor of your own",
 	},
 	{
 		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogLastTry},
-		headline: "A share group hands out records for the last time", urgency: diagnose.Today,
-		says:    "Nobody has finished these records in all tries before. If this one fails too, Kafka gives them up.",
+		headline: "A share group is on its last delivery attempt for some records", urgency: diagnose.Today,
+		says:    "No consumer has acknowledged them. If this attempt fails too, they are archived unprocessed.",
 		decides: "whether its consumers fail at these records, or only need longer than share.record.lock.duration.ms",
 		rest:    []diagnose.Alternative{{Class: diagnose.ShareLockShort, Because: "a consumer that is too slow never finishes a record in time"}},
 	},
 	{
 		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogShutOut},
-		headline: "A consumer was shut out by its own earlier join", urgency: diagnose.Today,
-		says:    "Kafka still counts it as running, refuses it, and the client stops for good. Start it again once its session has run out, by default after 45 seconds.",
+		headline: "A static member is blocked by its own earlier join", urgency: diagnose.Today,
+		says:    "It got UNRELEASED_INSTANCE_ID, and has stopped. Start it again once its session has expired, by default after 45 seconds.",
 		decides: "whether it joins after that; if not, another process has its group.instance.id",
-		rest:    []diagnose.Alternative{{Class: diagnose.DuplicateStaticID, Because: "a second process with that id would be refused as well, but under a member id of its own"}},
+		rest:    []diagnose.Alternative{{Class: diagnose.DuplicateStaticID, Because: "a second process with that id would be rejected as well, but under a member id of its own"}},
 	},
 	{
 		class: diagnose.DuplicateStaticID, of: []diagnose.LogKind{diagnose.LogFenced}, beside: []diagnose.LogKind{diagnose.LogStaticReplaced},
@@ -171,41 +171,41 @@ var groupRules = []rule{
 	{
 		class: diagnose.DuplicateStaticID, of: []diagnose.LogKind{diagnose.LogHeartbeatUnknown}, beside: []diagnose.LogKind{diagnose.LogJoined},
 		when:    Scope.replaced,
-		says:    "A consumer is forgotten, joins again, and the group doesn't rebalance. Only a static member does that, when another process takes its group.instance.id.",
+		says:    "A consumer gets UNKNOWN_MEMBER_ID and rejoins, and the group doesn't rebalance. Only a static member does that, when another process takes its group.instance.id.",
 		decides: "which two processes have the same group.instance.id in their configuration",
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "if it happened once: a new process took the place of one that was about to end"}},
 	},
 	{
 		class: diagnose.GroupMetadataLost, of: []diagnose.LogKind{diagnose.LogOffsetsDeleted}, beside: []diagnose.LogKind{diagnose.LogCoordinatorLost, diagnose.LogNoCoordinator},
-		says:    "Somebody deletes the topic __consumer_offsets. Every group loses its position with it.",
+		says:    "Somebody deletes the topic __consumer_offsets. Every group loses its committed offsets with it.",
 		decides: "who deletes that topic: a topic operator, a script, a person",
 	},
 	{
 		class: diagnose.CoordinatorTrouble, of: []diagnose.LogKind{diagnose.LogGroupNotStored}, beside: []diagnose.LogKind{diagnose.LogFewReplicas},
 		says:    "The coordinator can't store the group, so each rebalance ends in the next one. Its partition of __consumer_offsets takes no writes.",
-		decides: "whether __consumer_offsets has more copies in sync than min.insync.replicas asks for",
+		decides: "whether __consumer_offsets has more in-sync replicas than min.insync.replicas asks for",
 	},
 	{
-		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogProtocolMismatch},
+		class: diagnose.ClientMisconfigured, of: []diagnose.LogKind{diagnose.LogProtocolMismatch}, facts: withReason(diagnose.LogProtocolMismatch),
 		headline: "A consumer can't join: it shares no assignor with the group", urgency: diagnose.Today,
-		says:    "Either two applications use the same group id, or the assignment strategy was changed while old members still ran. Then all have to stop first.",
+		says:    "Either two applications use the same group id, or the assignment strategy was changed while old members still ran.",
 		decides: "which applications use this group.id, and their partition.assignment.strategy",
 		rest: []diagnose.Alternative{
 			{Class: diagnose.StrayCommits, Because: "two applications with one group id rarely share an assignor"},
-			{Class: diagnose.RollingDeploy, Because: "a deploy that changes the assignor in one step is refused until the last old member has left"},
+			{Class: diagnose.RollingDeploy, Because: "a deploy that changes the assignor in one step is rejected until the last old member has left"},
 		},
 	},
 	{
 		class: diagnose.StrayCommits, of: []diagnose.LogKind{diagnose.LogManualAssign}, beside: []diagnose.LogKind{diagnose.LogMemberUnknown, diagnose.LogCommitFailed}, without: append([]diagnose.LogKind{diagnose.LogSessionTimedOut, diagnose.LogMemberFailed, diagnose.LogHeartbeatUnknown}, reasons...),
 		when:    func(c Scope) bool { return c.Has(diagnose.LogMemberUnknown, diagnose.LogCommitFailed) },
-		says:    "The consumer whose commits are refused assigns its partitions itself and was never a member. It uses the group id of consumers that subscribe.",
+		says:    "The consumer whose commits are rejected uses assign() and was never a member. It uses the group id of consumers that subscribe.",
 		decides: "the group.id of both consumers",
-		rest:    []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "if the refused consumer does subscribe, it lost its membership"}},
+		rest:    []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "if the rejected consumer does subscribe, it lost its membership"}},
 	},
 	{
 		class: diagnose.CoordinatorTrouble, of: []diagnose.LogKind{diagnose.LogNotCoordinator}, beside: []diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogCoordinatorLost}, without: reasons,
 		when:    func(c Scope) bool { return c.count(diagnose.LogNotCoordinator) >= 2 },
-		says:    "A client was told {n} times that it asks the wrong broker: another one coordinates its group.",
+		says:    "A client got NOT_COORDINATOR {n} times: another broker coordinates its group.",
 		decides: "which broker leads the group's partition of __consumer_offsets",
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "after a roll of the brokers this is normal for a few seconds"}},
 	},
@@ -213,7 +213,7 @@ var groupRules = []rule{
 		class: diagnose.RebalanceStorm, of: []diagnose.LogKind{diagnose.LogRebalanceBegan, diagnose.LogJoined, diagnose.LogSynced}, beside: []diagnose.LogKind{diagnose.LogStabilized, diagnose.LogRejoin, diagnose.LogMemberUnknown},
 		without: append([]diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogMemberExpired, diagnose.LogSessionTimedOut, diagnose.LogHeartbeatUnknown, diagnose.LogProcessStop}, reasons...),
 		when:    Scope.storms,
-		says:    "The group rebalanced again and again within {time}, and nobody is dropped for being silent.",
+		says:    "The group rebalanced again and again within {time}, and no member timed out.",
 		decides: "the reasons in \"Preparing to rebalance\", in the coordinator's log",
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "members of a deploy that join one after the other do this for a while"}},
 	},
@@ -244,7 +244,7 @@ var groupRules = []rule{
 	{
 		class: diagnose.RollingDeploy, of: []diagnose.LogKind{diagnose.LogJoined, diagnose.LogSynced, diagnose.LogStabilized}, beside: movedKinds, without: append([]diagnose.LogKind{diagnose.LogEnded}, LossKinds...),
 		when:    func(c Scope) bool { return c.Has(movedKinds...) },
-		says:    "Members came or went by themselves, and the group settled again. A heartbeat answered with \"rebalancing\" is how a member learns of it, and no failure.",
+		says:    "Members joined or left cleanly, and the group settled again. A heartbeat answered with \"rebalancing\" is how a member learns of it, and no failure.",
 		decides: "the member count before and after, and whether somebody deployed or scaled",
 	},
 	{
@@ -254,6 +254,11 @@ var groupRules = []rule{
 		decides: "whether a broker was restarted, and whether the client joined again",
 		rest:    []diagnose.Alternative{{Class: diagnose.CoordinatorTrouble, Because: "if it goes on, the group has no working coordinator"}, {Class: diagnose.ClientUnreachable, Because: "a client that is cut off loses its coordinator, too"}},
 	},
+}
+
+// withReason selects the playbook's step for a kind of line.
+func withReason(kind diagnose.LogKind) func(Scope) []diagnose.Fact {
+	return func(Scope) []diagnose.Fact { return []diagnose.Fact{diagnose.FactText("reason", string(kind))} }
 }
 
 var movedKinds = []diagnose.LogKind{diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance, diagnose.LogRebalanceBegan, diagnose.LogProcessStop}

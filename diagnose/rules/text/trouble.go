@@ -5,16 +5,17 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// loud are lines that say the same.
-type loud struct {
+// errorLines are lines that say the same.
+type errorLines struct {
 	trouble
-	count       int
+	rank, count int
 	first, last time.Time
 	at          []int
 	// over says that the client got through afterwards.
@@ -52,59 +53,48 @@ func (s *Log) Trouble() []diagnose.Finding { return s.Order(nil) }
 
 // listTroubles gathers error lines that say the same. Known errors come before others, and
 // causes before what follows from them.
-func (s *Log) listTroubles() []*loud {
-	said := map[string]*loud{}
-	var all []*loud
+func (s *Log) listTroubles() []*errorLines {
+	said := map[string]*errorLines{}
+	var all []*errorLines
 	for i, f := range s.All {
 		k := slices.IndexFunc(troubles, func(t trouble) bool { return t.kind == f.Kind })
 		if k < 0 || s.E.Target.Group != "" && s.Of[i] != "" && s.Of[i] != s.E.Target.Group {
 			continue
 		}
-		id := string(f.Kind) + strings.Map(func(r rune) rune {
-			if r >= '0' && r <= '9' {
-				return -1
-			}
-			return r
-		}, f.Detail)
+		id := string(f.Kind) + strings.Join(strings.FieldsFunc(f.Detail, unicode.IsDigit), "")
 		l := said[id]
 		if l == nil {
-			l = &loud{trouble: troubles[k], first: f.First, last: f.Last}
+			l = &errorLines{trouble: troubles[k], rank: k}
 			said[id], all = l, append(all, l)
 		}
 		l.count, l.at = l.count+f.Count, append(l.at, i)
-		if !f.First.IsZero() && (l.first.IsZero() || f.First.Before(l.first)) {
-			l.first = f.First
-		}
-		if f.Last.After(l.last) {
-			l.last = f.Last
-		}
 	}
 	for _, l := range all {
+		l.first, l.last = Scope{S: s, at: l.at}.span(l.kind)
 		s.weighTrouble(l)
 	}
-	rank := func(l *loud) int {
-		return slices.IndexFunc(troubles, func(t trouble) bool { return t.kind == l.kind })
-	}
-	slices.SortStableFunc(all, func(a, b *loud) int {
-		return cmp.Or(cmp.Compare(a.weak(), b.weak()), cmp.Compare(rank(a), rank(b)), cmp.Compare(b.count, a.count))
+	slices.SortStableFunc(all, func(a, b *errorLines) int {
+		return cmp.Or(cmp.Compare(a.weak(), b.weak()), cmp.Compare(a.rank, b.rank), cmp.Compare(b.count, a.count))
 	})
 	return all
 }
 
-// loudCount is the number of lines from which an error is more than a retry or two.
-const loudCount = 10
+// persistentCount is the number of lines from which an error is more than a retry or two.
+const persistentCount = 10
 
-func (l *loud) brief() bool { return l.count < loudCount && l.last.Sub(l.first) < sameEvent }
+func (l *errorLines) brief() bool {
+	return l.count < persistentCount && l.last.Sub(l.first) < sameEvent
+}
 
 // weighTrouble lowers what the table says where the lines don't bear it out.
-func (s *Log) weighTrouble(l *loud) {
+func (s *Log) weighTrouble(l *errorLines) {
 	line := s.All[l.at[0]]
 	connects := slices.Contains([]diagnose.LogKind{diagnose.LogNoConnection, diagnose.LogWrongAddress, diagnose.LogNoCoordinator}, l.kind)
 	switch {
 	case l.kind == diagnose.LogNoConnection && line.By == "":
 		// No Kafka client wrote it: the address may be a database's.
 		l.class, l.urgency = diagnose.Undecided, diagnose.UrgencyUnknown
-	case l.class == diagnose.LoginFailed && line.Level == "INFO" && l.count < loudCount:
+	case l.class == diagnose.LoginFailed && line.Level == "INFO" && l.count < persistentCount:
 		// Brokers write this for every port scan and health check.
 		l.class, l.urgency = diagnose.Undecided, diagnose.UrgencyUnknown
 	case connects && s.again(l.last, line.Node):
@@ -119,22 +109,22 @@ func (s *Log) weighTrouble(l *loud) {
 }
 
 // weak is above 0 for lines that may mean nothing.
-func (l *loud) weak() int {
+func (l *errorLines) weak() int {
 	if l.class != diagnose.Undecided {
 		return 0
 	}
 	return slices.Index([]diagnose.LogKind{diagnose.LogOtherError, diagnose.LogNoOffset}, l.kind) + 2
 }
 
-// maxLoud bounds the wordings of one error that are cited.
-const maxLoud = 3
+// maxWordings bounds the wordings of one error that are cited.
+const maxWordings = 3
 
 // describeTroubles makes one finding of each kind of error. Lines that name no cause speak
 // only where no others do.
-func (s *Log) describeTroubles(all []*loud) []logged {
+func (s *Log) describeTroubles(all []*errorLines) []logged {
 	var out []logged
 	for i, l := range all {
-		same := func(x *loud) bool { return x.kind == l.kind && x.urgency == l.urgency }
+		same := func(x *errorLines) bool { return x.kind == l.kind && x.urgency == l.urgency }
 		if slices.ContainsFunc(all[:i], same) || l.class == diagnose.Undecided && i > 0 {
 			continue
 		}
@@ -145,7 +135,7 @@ func (s *Log) describeTroubles(all []*loud) []logged {
 				at, last = append(at, x.at[0]), facts.Latest(last, x.last)
 			}
 		}
-		f := s.describeTrouble(l, at[:min(len(at), maxLoud)])
+		f := s.describeTrouble(l, at[:min(len(at), maxWordings)])
 		if slices.ContainsFunc(all[i+1:], l.caused) {
 			f.Urgency = diagnose.ActNow
 		}
@@ -156,11 +146,11 @@ func (s *Log) describeTroubles(all []*loud) []logged {
 
 // caused says that a consumer ended as this error came, which makes it as urgent as that end.
 // Of the transient errors only a missing topic ends one: Kafka Streams.
-func (l *loud) caused(end *loud) bool {
+func (l *errorLines) caused(end *errorLines) bool {
 	return end.kind == diagnose.LogEnded && end.last.Sub(l.last).Abs() < sameEvent && (!l.transient || l.kind == diagnose.LogNoTopic)
 }
 
-func (s *Log) describeTrouble(l *loud, at []int) diagnose.Finding {
+func (s *Log) describeTrouble(l *errorLines, at []int) diagnose.Finding {
 	o := diagnose.Outcome{
 		Answer: diagnose.Unknown, Subject: "log", Headline: s.times(l), Summary: l.means, Urgency: l.urgency, Decides: l.decides,
 		Alternatives: l.rest, NamesOpen: true, Missing: []string{OnlyText}, Citations: Scope{S: s}.cite(at),
@@ -175,7 +165,7 @@ func (s *Log) describeTrouble(l *loud, at []int) diagnose.Finding {
 }
 
 // times says how often a line came, and since when.
-func (s *Log) times(l *loud) string {
+func (s *Log) times(l *errorLines) string {
 	words := s.All[l.at[0]].Detail
 	if l.count > 1 {
 		words = say.Count(l.count) + " × " + words

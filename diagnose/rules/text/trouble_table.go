@@ -25,7 +25,7 @@ var troubles = []trouble{
 	},
 	{
 		kind: diagnose.LogNoFiles, class: diagnose.LimitReached, urgency: diagnose.ActNow,
-		means:   "The process has no file handles left, so it can't open files or connections. Raise its limit (ulimit -n).",
+		means:   "The process has no file descriptors left, so it can't open files or connections.",
 		decides: "the limit of open files of that process, and how many it has open",
 	},
 	{
@@ -45,22 +45,22 @@ var troubles = []trouble{
 	},
 	{
 		kind: diagnose.LogOldProtocol, class: diagnose.ClientMisconfigured, urgency: diagnose.ActNow,
-		means:   "The new group protocol isn't switched on in this cluster. With group.protocol=classic the consumer works as before.",
+		means:   "The consumer group protocol (KIP-848) isn't enabled on this cluster, so the consumer can't join.",
 		decides: "whether kafka-features describe shows group.version=1",
 	},
 	{
 		kind: diagnose.LogLetterLost, class: diagnose.TopicMissing, urgency: diagnose.ActNow,
-		means:   "Kafka gave up records of a share group, and couldn't put them on the group's dead-letter topic. They are gone for that group.",
+		means:   "Records of a share group were archived, and couldn't be written to its dead-letter topic. They are gone for that group.",
 		decides: "whether that topic exists, with errors.deadletterqueue.group.enable=true",
 	},
 	{
 		kind: diagnose.LogNoAssignor, class: diagnose.ClientMisconfigured, urgency: diagnose.ActNow,
-		means:   "The consumer asks for an assignor that the brokers don't have, and stops. Set its group.remote.assignor to uniform or range.",
+		means:   "The consumer asks for a group.remote.assignor that the brokers don't have, and stops.",
 		decides: "group.remote.assignor of the client, and group.consumer.assignors of the brokers",
 	},
 	{
 		kind: diagnose.LogTimeoutRefused, class: diagnose.LimitReached, urgency: diagnose.ActNow,
-		means:   "The client asks for a timeout that the brokers don't allow. Use a shorter one in the client, or raise the brokers' limit.",
+		means:   "The client asks for a timeout that the brokers don't allow.",
 		decides: "the timeout in the client, and the broker setting that the line names",
 	},
 	{
@@ -70,18 +70,18 @@ var troubles = []trouble{
 	},
 	{
 		kind: diagnose.LogBadRecord, class: diagnose.ApplicationError, urgency: diagnose.ActNow,
-		means:   "One record can't be deserialized. Most consumers stop at it each time, and move on only when it is skipped or handled.",
+		means:   "One record can't be deserialized (a poison pill). Most consumers stop at it each time, and move on only when it is skipped or handled.",
 		decides: "the record at that offset",
 	},
 	{
 		kind: diagnose.LogBigRecord, class: diagnose.LimitReached, urgency: diagnose.ActNow,
-		means:   "One record is larger than the consumer's fetch size, and it can't get past it. Raise max.partition.fetch.bytes above that record's size.",
+		means:   "One record is larger than the consumer's fetch size, and it can't get past it.",
 		decides: "the size of the record at that offset",
 	},
 	{
 		kind: diagnose.LogOffsetGone, class: diagnose.RecordsExpiring, urgency: diagnose.Today,
 		means:   "The consumer's offset is out of range: usually retention has deleted records that it hadn't read. It goes on where auto.offset.reset says.",
-		decides: "the topic's retention, and how long the consumer stood still",
+		decides: "the topic's retention, and how long the consumer was stopped",
 		rest:    []diagnose.Alternative{{Class: diagnose.OffsetOutOfRange, Because: "a topic that was created again gives the same error"}},
 	},
 	{
@@ -106,7 +106,7 @@ var troubles = []trouble{
 	},
 	{
 		kind: diagnose.LogWrongAddress, class: diagnose.AdvertisedAddress, urgency: diagnose.ActNow, transient: true,
-		means:   "A broker tells its clients the address localhost, which only works on its own host. Set advertised.listeners to an address that clients reach.",
+		means:   "A broker advertises localhost, which only works on its own host.",
 		decides: "advertised.listeners of that broker",
 		rest:    []diagnose.Alternative{{Class: diagnose.BrokerDown, Because: "if the client runs on the same host, the address is right"}},
 	},
@@ -134,17 +134,17 @@ var troubles = []trouble{
 	},
 	{
 		kind: diagnose.LogFlushTimeout, class: diagnose.LimitReached, urgency: diagnose.Today, transient: true,
-		means:   "More records wait in the connector's producer than reach the brokers within offset.flush.timeout.ms. They are sent again, so some may be there twice.",
+		means:   "The connector's producer can't flush its records within offset.flush.timeout.ms. They are sent again, so some may be duplicated.",
 		decides: "the producer's rate, and offset.flush.timeout.ms of the worker",
 	},
 	{
 		kind: diagnose.LogStateLocked, class: diagnose.ClientMisconfigured, urgency: diagnose.Today,
-		means:   "Two processes of that application use one state directory on this host. The second one can't start; give each a state.dir of its own.",
+		means:   "Two processes of that application use one state directory on this host. The second one can't start.",
 		decides: "which processes have that state.dir",
 	},
 	{
 		kind: diagnose.LogEnded, class: diagnose.ApplicationError, urgency: diagnose.ActNow,
-		means:   "That error ended a consumer, or kept it from starting. Most don't start again by themselves, and their records wait.",
+		means:   "That error stopped a consumer, or kept it from starting. Most don't restart by themselves, so lag grows.",
 		decides: "the whole error below that line, and whether the consumer runs again",
 	},
 	{
@@ -154,17 +154,17 @@ var troubles = []trouble{
 	},
 	{
 		kind: diagnose.LogStateRebuilt, class: diagnose.ApplicationError, urgency: diagnose.CanWait, transient: true,
-		means:   "Kafka Streams found its local state unusable. It reads it again from Kafka, and processes nothing of that part until then.",
+		means:   "Kafka Streams found its local state unusable. The task is paused until it is restored from the changelog.",
 		decides: "how far the restore is, and whether the process was killed before",
 	},
 	{
 		kind: diagnose.LogNoOffset, class: diagnose.Undecided, urgency: diagnose.UrgencyUnknown,
-		means:   "The group has no committed offset there. It is new, or it stood empty for longer than the retention of offsets (offsets.retention.minutes).",
+		means:   "The group has no committed offset there. It is new, or it was empty for longer than offsets.retention.minutes.",
 		decides: "when the group last had members, and its auto.offset.reset",
 	},
 	{
 		kind: diagnose.LogOtherError, class: diagnose.Undecided, urgency: diagnose.UrgencyUnknown,
-		means:   "That is the loudest error in this log. What it means for Kafka isn't known here.",
+		means:   "That is the most frequent error in this log. I don't know what it means for Kafka.",
 		decides: "what the application does when it writes this line",
 	},
 }

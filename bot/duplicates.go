@@ -18,26 +18,26 @@ import (
 // have been slow all the same: then there are two of it. One of them would stay as it is
 // for ever, so it is taken away.
 
-// twinAfter is when a second copy is looked for.
-const twinAfter = time.Minute
+// duplicateSearchDelay is when a second copy is looked for.
+const duplicateSearchDelay = time.Minute
 
-// Twins is what a Poster may also be: it finds all messages that one post became.
-type Twins interface {
+// DuplicateFinder is what a Poster may also be: it finds all messages that one post became.
+type DuplicateFinder interface {
 	Copies(ctx context.Context, p slack.Post, since time.Time) ([]slack.Posted, error)
 	Deleter
 }
 
-// twinOf is the body of a row that looks for copies.
-type twinOf struct {
+// duplicateSearch is the body of a row that looks for copies.
+type duplicateSearch struct {
 	Channel string    `json:"channel"`
 	Seq     int64     `json:"seq"`
 	Kind    string    `json:"kind"`
 	Since   time.Time `json:"since"`
 }
 
-// expectTwin notes, before a message is sent again, that there may be two of it.
-func (s *Server) expectTwin(ctx context.Context, o store.Out) error {
-	if _, can := s.deps.Poster.(Twins); !can || o.Kind == store.KindRespond {
+// expectDuplicate notes, before a message is sent again, that there may be two of it.
+func (s *Server) expectDuplicate(ctx context.Context, o store.Out) error {
+	if _, can := s.deps.Poster.(DuplicateFinder); !can || o.Kind == store.KindRespond {
 		return nil
 	}
 	th, ok, err := s.store.Thread(ctx, o.Thread)
@@ -46,29 +46,29 @@ func (s *Server) expectTwin(ctx context.Context, o store.Out) error {
 	}
 	now := s.deps.Now()
 	return s.store.Update(ctx, "noting that a message may be there twice", func(tx *store.Tx) error {
-		return searchTwin(ctx, tx, o.Thread, twinFor(o, th), now)
+		return scheduleDuplicateSearch(ctx, tx, o.Thread, newDuplicateSearch(o, th), now)
 	})
 }
 
-// twinFor says what copies of a message look like.
-func twinFor(o store.Out, th store.Thread) twinOf {
-	return twinOf{Channel: cmp.Or(th.Channel, th.Lane), Seq: o.Seq, Kind: o.Kind, Since: o.Intent.Add(-searchBack)}
+// newDuplicateSearch says what copies of a message look like.
+func newDuplicateSearch(o store.Out, th store.Thread) duplicateSearch {
+	return duplicateSearch{Channel: cmp.Or(th.Channel, th.Lane), Seq: o.Seq, Kind: o.Kind, Since: o.Intent.Add(-searchBack)}
 }
 
-// searchTwin has copies looked for after a while.
-func searchTwin(ctx context.Context, tx *store.Tx, thread string, w twinOf, now time.Time) error {
+// scheduleDuplicateSearch has copies looked for after a while.
+func scheduleDuplicateSearch(ctx context.Context, tx *store.Tx, thread string, w duplicateSearch, now time.Time) error {
 	body, err := json.Marshal(w)
 	if err != nil {
-		return fmt.Errorf("encoding a search for copies: %w", err)
+		return fmt.Errorf("encoding a search for duplicates: %w", err)
 	}
-	_, err = tx.Enqueue(ctx, store.Out{Lane: "twin " + w.Channel, Thread: thread, Kind: store.KindTwin, Body: body, Created: now, Due: now.Add(twinAfter)})
+	_, err = tx.Enqueue(ctx, store.Out{Lane: "twin " + w.Channel, Thread: thread, Kind: store.KindTwin, Body: body, Created: now, Due: now.Add(duplicateSearchDelay)})
 	return err
 }
 
-// removeTwins leaves the copy that the thread hangs on, and of a reply the first one.
-func (s *Server) removeTwins(ctx context.Context, o store.Out) error {
-	var w twinOf
-	slackHas, can := s.deps.Poster.(Twins)
+// removeDuplicates leaves the copy that the thread hangs on, and of a reply the first one.
+func (s *Server) removeDuplicates(ctx context.Context, o store.Out) error {
+	var w duplicateSearch
+	slackHas, can := s.deps.Poster.(DuplicateFinder)
 	th, ok, err := s.store.Thread(ctx, o.Thread)
 	if err != nil {
 		return err
@@ -91,7 +91,7 @@ func (s *Server) removeTwins(ctx context.Context, o store.Out) error {
 	copies, err := slackHas.Copies(call, p, w.Since)
 	var retry *slack.RetryError
 	if errors.As(err, &retry) {
-		return s.later(ctx, o, max(retry.After, twinAfter), false)
+		return s.later(ctx, o, max(retry.After, duplicateSearchDelay), false)
 	}
 	slices.SortFunc(copies, func(a, b slack.Posted) int { return strings.Compare(a.TS, b.TS) })
 	// An edit gives a message a new number, so the one in use may not be among them.
@@ -113,5 +113,5 @@ func (s *Server) removeTwins(ctx context.Context, o store.Out) error {
 		s.count(o, "removed")
 		s.deps.Log.Info("a message was there twice, and one is removed", "incident_id", o.Thread, "kind", w.Kind)
 	}
-	return s.store.Update(ctx, "ending a search for copies", func(tx *store.Tx) error { return tx.Drop(ctx, o.Seq) })
+	return s.store.Update(ctx, "ending a search for duplicates", func(tx *store.Tx) error { return tx.Drop(ctx, o.Seq) })
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
-// Book holds the incidents that may still change, and finds the one an alert
+// Index holds the incidents that may still change, and finds the one an alert
 // belongs to. It is not safe for concurrent use.
-type Book struct {
+type Index struct {
 	p      Policy
 	byID   map[string]State
 	byFP   map[string]string
@@ -24,13 +24,13 @@ type subjectKey struct {
 	subject Subject
 }
 
-// NewBook returns an empty book.
-func NewBook(p Policy) *Book {
-	return &Book{p: p, byID: map[string]State{}, byFP: map[string]string{}, bySubj: map[subjectKey][]string{}}
+// NewIndex returns an empty index.
+func NewIndex(p Policy) *Index {
+	return &Index{p: p, byID: map[string]State{}, byFP: map[string]string{}, bySubj: map[subjectKey][]string{}}
 }
 
 // Put adds or replaces a state; a closed one is taken out.
-func (b *Book) Put(s State) {
+func (b *Index) Put(s State) {
 	b.remove(s.ID)
 	if s.Phase == Closed {
 		return
@@ -52,7 +52,7 @@ func (s State) all() []Subject {
 	return append(slices.Clone(s.Subjects), s.Joined...)
 }
 
-func (b *Book) remove(id string) {
+func (b *Index) remove(id string) {
 	old, ok := b.byID[id]
 	if !ok {
 		return
@@ -74,13 +74,13 @@ func (b *Book) remove(id string) {
 }
 
 // Get returns a state by id.
-func (b *Book) Get(id string) (State, bool) {
+func (b *Index) Get(id string) (State, bool) {
 	s, ok := b.byID[id]
 	return s, ok
 }
 
 // All returns the states, oldest first.
-func (b *Book) All() []State {
+func (b *Index) All() []State {
 	out := make([]State, 0, len(b.byID))
 	for _, s := range b.byID {
 		out = append(out, s)
@@ -95,15 +95,15 @@ func (b *Book) All() []State {
 }
 
 // Known returns the incident that holds a fingerprint.
-func (b *Book) Known(fingerprint string) (State, bool) { return b.Get(b.byFP[fingerprint]) }
+func (b *Index) Known(fingerprint string) (State, bool) { return b.Get(b.byFP[fingerprint]) }
 
 // About returns the incident about a subject: one that fires, or else the
 // newest.
-func (b *Book) About(cluster string, sub Subject) (State, bool) {
+func (b *Index) About(cluster string, sub Subject) (State, bool) {
 	return b.about(cluster, sub, func(State) bool { return true })
 }
 
-func (b *Book) about(cluster string, sub Subject, fits func(State) bool) (State, bool) {
+func (b *Index) about(cluster string, sub Subject, fits func(State) bool) (State, bool) {
 	var best State
 	for _, id := range b.bySubj[subjectKey{cluster, sub}] {
 		if s := b.byID[id]; fits(s) && (best.ID == "" || better(s, best)) {
@@ -129,7 +129,7 @@ func better(a, b State) bool {
 }
 
 // Place finds the incident for an alert, and why.
-func (b *Book) Place(cluster string, a Alert, groupKey string, now time.Time) (id string, why Reason, ok bool) {
+func (b *Index) Place(cluster string, a Alert, groupKey string, now time.Time) (id string, why Reason, ok bool) {
 	// A gathered alert that comes back may get a thread of its own this time.
 	if s, ok := b.Known(a.Fingerprint); ok && !(s.Gathers() && a.Firing && !s.fires(a.Fingerprint)) {
 		// What a coordinator counts comes back for another group: it belongs to
@@ -155,7 +155,7 @@ func (b *Book) Place(cluster string, a Alert, groupKey string, now time.Time) (i
 }
 
 // explaining finds the open incident that takes an alert on another subject.
-func (b *Book) explaining(cluster string, a Alert, groupKey string, now time.Time) (State, Reason) {
+func (b *Index) explaining(cluster string, a Alert, groupKey string, now time.Time) (State, Reason) {
 	var best State
 	var reason Reason
 	for _, s := range b.byID {
@@ -179,7 +179,7 @@ func (s State) fires(fingerprint string) bool {
 
 func rankReason(r Reason) int { return strings.Index("same_group explained", string(r)) }
 
-func (b *Book) takes(s State, a Alert, groupKey string, now time.Time) Reason {
+func (b *Index) takes(s State, a Alert, groupKey string, now time.Time) Reason {
 	if s.Explains(a, b.p, now) {
 		return WhyExplained
 	}

@@ -62,7 +62,7 @@ func TestPlace(t *testing.T) {
 		"a resolved alert opens nothing":           {alert: func() Alert { a := alertOn(KindFetch, "A", Broker(3)); a.Firing = false; return a }(), why: WhyNeverFired},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := NewBook(DefaultPolicy())
+			b := NewIndex(DefaultPolicy())
 			s := opened("i", c.class)
 			if c.kind != "" {
 				s.Kind = c.kind
@@ -88,7 +88,7 @@ func TestFindingsOnGroupsExplainTheirAlerts(t *testing.T) {
 	d.Findings = append(d.Findings, diagnosis(diagnose.SessionTimeout, diagnose.Likely, 0).Findings...)
 	d.Findings[1].Subject = "group orders"
 	s, _ := DefaultPolicy().Step(opened("i", ""), Diagnosed{1, d, nil, ""}, at(time.Second))
-	b := NewBook(DefaultPolicy())
+	b := NewIndex(DefaultPolicy())
 	b.Put(s)
 	for group, want := range map[string]bool{"orders": true, "billing": true, "mail": false} {
 		_, why, ok := b.Place("c", alertOn(KindLag, "Lag", Subject{SubjectGroup, group}), "", at(time.Minute))
@@ -99,7 +99,7 @@ func TestFindingsOnGroupsExplainTheirAlerts(t *testing.T) {
 }
 
 func TestBookForgetsWhatIsClosedOrChanged(t *testing.T) {
-	b := NewBook(DefaultPolicy())
+	b := NewIndex(DefaultPolicy())
 	s := opened("i", "")
 	b.Put(s)
 	s.Phase = Closed
@@ -110,7 +110,7 @@ func TestBookForgetsWhatIsClosedOrChanged(t *testing.T) {
 }
 
 func TestAboutPrefersWhatFires(t *testing.T) {
-	b := NewBook(DefaultPolicy())
+	b := NewIndex(DefaultPolicy())
 	old, over := opened("a", ""), opened("b", "")
 	over.Opened, over.Phase = at(time.Hour), Resolved
 	b.Put(over)
@@ -121,7 +121,7 @@ func TestAboutPrefersWhatFires(t *testing.T) {
 }
 
 func TestWhatIsOverComesBackWithItsOwnKindOnly(t *testing.T) {
-	b := NewBook(DefaultPolicy())
+	b := NewIndex(DefaultPolicy())
 	s := opened("i", "")
 	s.Phase = Resolved
 	b.Put(s)
@@ -164,7 +164,7 @@ func TestAbsorb(t *testing.T) {
 // last time, the alert goes to that group's incident.
 func TestCoordinatorAlertFollowsTheGroup(t *testing.T) {
 	p := DefaultPolicy()
-	b := NewBook(p)
+	b := NewIndex(p)
 	alert := fired("fp-coordinator", Broker(1), start)
 	alert.Kind = KindMembership
 	old, _ := p.Step(New("old", "c", KindMembership), delivery(alert), start)

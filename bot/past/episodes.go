@@ -32,7 +32,7 @@ func Spells(ctx context.Context, s *store.Store, q store.SpellQuery) ([]ledger.S
 	return out, nil
 }
 
-// Pack makes a row of a spell.
+// Pack makes a row of an episode.
 func Pack(x ledger.Spell) (store.Spell, error) {
 	body, err := json.Marshal(x.Events)
 	if err != nil {
@@ -45,7 +45,7 @@ func Pack(x ledger.Spell) (store.Spell, error) {
 	return r, nil
 }
 
-// Unpack makes a spell of a row.
+// Unpack makes an episode of a row.
 func Unpack(r store.Spell) (ledger.Spell, error) {
 	x := ledger.Spell{Cluster: r.Cluster, Group: r.Group, Broker: r.Broker, From: r.From, To: r.To}
 	if err := json.Unmarshal(r.Body, &x.Events); err != nil {
@@ -54,7 +54,7 @@ func Unpack(r store.Spell) (ledger.Spell, error) {
 	return x, nil
 }
 
-// SpellWords says what happened in a spell: Slow processing: 14 rebalances, only 10.2.7.31 was lost, 7 times.
+// SpellWords says what happened in an episode: Slow processing: 14 rebalances, only 10.2.7.31 was lost, 7 times.
 func SpellWords(x ledger.Spell) string {
 	var parts []string
 	if x.Rebalances > 0 {
@@ -64,7 +64,7 @@ func SpellWords(x ledger.Spell) string {
 		parts = append(parts, lostWords(x))
 	}
 	if x.Still != nil {
-		parts = append(parts, fmt.Sprintf("%s-%d stood still for %s", x.Still.Topic, x.Still.Partition, say.Ago(x.Still.Lasted())))
+		parts = append(parts, fmt.Sprintf("%s-%d was stuck for %s", x.Still.Topic, x.Still.Partition, say.Ago(x.Still.Lasted())))
 	}
 	s := strings.Join(parts, ", ")
 	switch e, ok := diagnose.Lookup(x.Class); {
@@ -108,7 +108,7 @@ func times(n int) string {
 	return say.Count(n) + " times"
 }
 
-// alone names the process if a spell lost members of one only: by its host, and the client
+// alone names the process if an episode lost members of one only: by its host, and the client
 // if it was a single one. It is empty if there were others, or if none stayed.
 func alone(x ledger.Spell) string {
 	if len(x.Lost) == 0 || x.Unnamed() > 0 {
@@ -142,40 +142,40 @@ const (
 	together = 5 * time.Minute
 )
 
-// Moments makes lines of spells, the newest first.
-func Moments(spells []ledger.Spell) []Moment {
-	spells = slices.Clone(spells)
-	slices.SortStableFunc(spells, func(a, b ledger.Spell) int { return b.From.Compare(a.From) })
+// Moments makes lines of episodes, the newest first.
+func Moments(episodes []ledger.Spell) []Moment {
+	episodes = slices.Clone(episodes)
+	slices.SortStableFunc(episodes, func(a, b ledger.Spell) int { return b.From.Compare(a.From) })
 	var out []Moment
-	for len(spells) > 0 {
+	for len(episodes) > 0 {
 		n := 1
-		for n < len(spells) && spells[0].From.Sub(spells[n].From) <= together {
+		for n < len(episodes) && episodes[0].From.Sub(episodes[n].From) <= together {
 			n++
 		}
-		if groups := groupsOf(spells[:n]); len(groups) >= crowd {
-			out = append(out, manyAtOnce(spells[:n], groups))
+		if groups := groupsOf(episodes[:n]); len(groups) >= crowd {
+			out = append(out, manyAtOnce(episodes[:n], groups))
 		} else {
 			n = 1
-			out = append(out, Moment{From: spells[0].From, To: spells[0].To, Groups: groupsOf(spells[:1]), Words: SpellWords(spells[0])})
+			out = append(out, Moment{From: episodes[0].From, To: episodes[0].To, Groups: groupsOf(episodes[:1]), Words: SpellWords(episodes[0])})
 		}
-		spells = spells[n:]
+		episodes = episodes[n:]
 	}
 	return out
 }
 
-func groupsOf(spells []ledger.Spell) []string {
+func groupsOf(episodes []ledger.Spell) []string {
 	var names []string
-	for _, x := range spells {
+	for _, x := range episodes {
 		names = append(names, x.Group)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
 }
 
-func manyAtOnce(spells []ledger.Spell, groups []string) Moment {
-	m := Moment{From: spells[len(spells)-1].From, Groups: groups}
+func manyAtOnce(episodes []ledger.Spell, groups []string) Moment {
+	m := Moment{From: episodes[len(episodes)-1].From, Groups: groups}
 	rebalances, losses, still := 0, 0, 0
-	for _, x := range spells {
+	for _, x := range episodes {
 		if x.To.After(m.To) {
 			m.To = x.To
 		}
@@ -192,7 +192,7 @@ func manyAtOnce(spells []ledger.Spell, groups []string) Moment {
 		parts = append(parts, say.Plural(losses, "consumer", "consumers")+" lost")
 	}
 	if still > 0 {
-		parts = append(parts, say.Plural(still, "group", "groups")+" stood still")
+		parts = append(parts, say.Plural(still, "group", "groups")+" was stuck")
 	}
 	m.Words = strings.Join(parts, ", ")
 	return m

@@ -1,0 +1,48 @@
+package playbooks
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+)
+
+// suspects are the causes that people think of first, and the verdicts at which they do.
+// The first reply rules out only these; More lists everything that was ruled out.
+var suspects = []struct {
+	class diagnose.Class
+	name  string
+	at    []diagnose.Class
+}{
+	{diagnose.SessionTimeout, "a session timeout", []diagnose.Class{diagnose.PollInterval, diagnose.JoinSyncRace, diagnose.RebalanceTimeout, diagnose.RemovedByAdmin, diagnose.StrayCommits}},
+	{diagnose.PollInterval, "a poll timeout", []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.RollingDeploy}},
+	{diagnose.RollingDeploy, "a normal deploy", []diagnose.Class{diagnose.PollInterval, diagnose.ProcessReplaced, diagnose.DuplicateStaticID}},
+	{diagnose.RestartBurst, "a broker restart", []diagnose.Class{diagnose.CacheThrash}},
+	{diagnose.CacheThrash, "cache thrashing", []diagnose.Class{diagnose.RestartBurst, diagnose.DeadSessionTurnover, diagnose.EpochMismatch, diagnose.MisroutedSessions}},
+	{diagnose.BrokerDown, "an offline broker", []diagnose.Class{diagnose.UnderReplicated, diagnose.AdvertisedAddress}},
+	{diagnose.HotPartition, "a hot partition", []diagnose.Class{diagnose.LagStableGroup}},
+}
+
+func ruleOutSuspects(d diagnose.Diagnosis, f diagnose.Finding) []Rich {
+	if d.Survey.Groups > 0 && subjects.Parse(f.Subject).Kind == subjects.Group {
+		return nil // the first reason may be another group's
+	}
+	var out []Rich
+	for _, s := range suspects {
+		if because, ok := findExclusion(d, s.class); ok && slices.Contains(s.at, f.Class) {
+			out = append(out, T(s.name+": "+because))
+		}
+	}
+	return out
+}
+
+// findExclusion returns the observation that rules a class out.
+func findExclusion(d diagnose.Diagnosis, c diagnose.Class) (string, bool) {
+	i := slices.IndexFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == c })
+	if i < 0 {
+		return "", false
+	}
+	because, _, _ := strings.Cut(d.RuledOut[i].Because, "; ") // one broker of several is enough
+	return Clean(strings.TrimSuffix(because, "."), maxLine), true
+}

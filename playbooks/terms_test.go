@@ -1,0 +1,78 @@
+package playbooks
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// paraphrases are what nobody searches for, by the term to use instead.
+var paraphrases = map[string]string{
+	"replica, ISR": `copies|copy (short|less)|good copy`, "lag": `records? (that )?waits?[.,;]|\d records? waits?`, "ACL": `rights`,
+	"rejects requests": `refuses? calls|calls? (were )?refused`, "max.poll.interval.ms": `poll limit|one batch took`,
+	"evict, fence": `thrown? out|(throw|push)(ing)? each other out`, "coordinator": `the group's broker`, "offline": `is away`,
+	"stuck": `(stands?|stood|standing) still`, "fix": `mend(s|ed|ing)?`,
+}
+
+func TestCardsUseKafkasTerms(t *testing.T) {
+	set, lines := defaultSet(t), map[string]string{}
+	add := func(where, text string) {
+		for line := range strings.Lines(text) {
+			lines[strings.ToLower(line)] = where
+		}
+	}
+	for _, p := range set.List() {
+		add(string(p.Class), p.Meaning+" "+p.Impact)
+		for _, s := range p.Steps {
+			add(string(p.Class), stripPlaceholders(s.Title+" "+s.Words()+" "+avoidText(s.Avoid)))
+			for _, v := range s.Variants() {
+				add(string(p.Class), v.Words())
+			}
+		}
+	}
+	for name, d := range corpus(t) {
+		if f := d.Primary(); f.Family == diagnose.FamilyBasics {
+			add(name, f.Headline+". "+f.Summary)
+		}
+	}
+	for term, pattern := range paraphrases {
+		paraphrase := regexp.MustCompile(`\b(` + pattern + `)(\W|$)`)
+		for line, where := range lines {
+			if paraphrase.MatchString(line) {
+				t.Errorf("%s: say %q in: %s", where, term, line)
+			}
+		}
+	}
+}
+
+func TestEveryDontHasItsReason(t *testing.T) {
+	set := defaultSet(t)
+	for name, d := range corpus(t) {
+		if dont := Root(set.Fill(View{Diagnosis: &d}, nil)).Avoid.String(); dont != "" && !strings.Contains(dont, ": ") {
+			t.Errorf("%s: %s", name, dont)
+		}
+	}
+}
+
+func TestMarkTerms(t *testing.T) {
+	for sentence, want := range map[string]string{
+		"It got UNKNOWN_MEMBER_ID.":                             "It got `UNKNOWN_MEMBER_ID`.",
+		"Too few (min.insync.replicas), and `group.max.size=2`": "Too few (`min.insync.replicas`), and `group.max.size=2`",
+		"orders.eu on kafka.example.org":                        "orders.eu on kafka.example.org",
+	} {
+		if got := marked(markTerms(sentence)); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestStepsNameTheLibrarysLogLine(t *testing.T) {
+	for lib, want := range map[diagnose.Library]string{diagnose.LibraryJava: "session timed out", diagnose.LibraryLibrdkafka: "SESSTMOUT"} {
+		s, ok := defaultSet(t).Next(withLibrary(sessionDoubt(), lib), []string{"find-the-process"})
+		if !ok || !strings.Contains(s.Title, want) {
+			t.Errorf("%s: %+v", lib, s)
+		}
+	}
+}
