@@ -41,6 +41,7 @@ func CommonFacts() []diagnose.FactSpec {
 		{Name: "cluster", Unit: diagnose.UnitText, Meaning: "the cluster's name"},
 		{Name: "subject", Unit: diagnose.UnitText, Meaning: "what the finding is about, for example broker 3"},
 		{Name: "confidence", Unit: diagnose.UnitText, Meaning: "confirmed, likely, provisional or open"},
+		{Name: "urgency", Unit: diagnose.UnitText, Meaning: "act-now, today, can-wait, nothing-to-do or unknown"},
 		{Name: "basis", Unit: diagnose.UnitText, Meaning: "logs where there is nothing but log text, else live"},
 		{Name: "next_look_seconds", Unit: diagnose.UnitSeconds, Meaning: "time until the evidence can tell more; the bot may look sooner"},
 		{Name: "broker", Unit: diagnose.UnitNone, Meaning: "the broker's id, when the subject is one", Optional: true},
@@ -51,7 +52,7 @@ func CommonFacts() []diagnose.FactSpec {
 		{Name: "poll_timeout_line", Unit: diagnose.UnitText, Meaning: "what the client's library logs when it exceeds max.poll.interval.ms"},
 		{Name: "session_timeout_line", Unit: diagnose.UnitText, Meaning: "what it logs after a session timeout"},
 		{Name: "stack_dump", Unit: diagnose.UnitText, Meaning: "what shows where it blocks, as in: a thread dump"},
-		{Name: "on_host", Unit: diagnose.UnitText, Meaning: "a space and “on HOST”, or nothing where the host is unknown"},
+		{Name: "on_host", Unit: diagnose.UnitText, Meaning: "a space and “on HOST”, with the member id if the client id is a default; may be empty"},
 		{Name: "batch_default", Unit: diagnose.UnitCount, Meaning: "records that a poll returns at most in the client's library, unless it is set; Java's where the library is not known", Optional: true},
 		{Name: "alternatives", Unit: diagnose.UnitText, Meaning: "the other causes that could be it, as a list", Optional: true},
 	}
@@ -69,6 +70,7 @@ func factsOf(d diagnose.Diagnosis) values {
 	text("cluster", d.Target.Cluster)
 	text("subject", f.Subject)
 	text("confidence", string(f.Confidence))
+	text("urgency", string(Urgency(f)))
 	text("basis", cmp.Or(f.Basis, "live"))
 	text("decides", lowerFirst(strings.TrimRight(strings.TrimSpace(f.Decides), ".")))
 	text("alternatives", alternatives(f))
@@ -90,11 +92,21 @@ func factsOf(d diagnose.Diagnosis) values {
 		v[x.Name] = value{unit: unit(x.Unit), number: x.Number, exact: x.Number, text: Clean(x.Text, most), original: x.Text}
 	}
 	v.addLibrary()
-	v["on_host"] = literal("")
-	if host := v["host"].text; host != "" {
-		v["on_host"] = literal(" on " + host)
-	}
+	v["on_host"] = literal(v.locateClient())
 	return v
+}
+
+// locateClient tells a consumer from the others. Outside Java a default client id is the same
+// in every process, so the start of the member id is added.
+func (v values) locateClient() string {
+	where, client := "", v["who"].text
+	if host := v["host"].text; host != "" {
+		where = " on " + host
+	}
+	if lib := diagnose.ClientIDLibrary(client, v["group"].text); lib != "" && lib != diagnose.LibraryJava && v["member"].text != "" {
+		where += " (member " + Clean(v["member"].text, len(client)+len("-1a2b3c4d-")) + ")"
+	}
+	return where
 }
 
 func literal(s string) value { return value{unit: unit(diagnose.UnitText), text: s, original: s} }

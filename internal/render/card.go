@@ -35,6 +35,7 @@ const screen = 25
 // where NO_COLOR is set or the output is no terminal.
 func Card(out io.Writer, env []string, zone *time.Location, d diagnose.Diagnosis, m playbooks.Message, verbose bool) error {
 	p := &Printer{Out: colorprofile.NewWriter(out, env), Width: WidthOf(out)}
+	p.keepBackticks = true
 	if !verbose {
 		p.most = screen - 2 - len(m.Footer)
 	}

@@ -19,6 +19,8 @@ type Printer struct {
 	Err   error
 	// most bounds the lines, 0 = none; what is beyond it is counted.
 	most, lines int
+	// keepBackticks shows where a name or a string to search for ends.
+	keepBackticks bool
 }
 
 // rest says how much was left out, and lifts the bound.
@@ -58,7 +60,10 @@ func (p *Printer) Wrapped(prefix, text string) {
 	}
 	indent := strings.Repeat(" ", len([]rune(prefix)))
 	line, start := prefix, true
-	for _, word := range strings.Fields(strings.ReplaceAll(text, "`", "")) {
+	if !p.keepBackticks {
+		text = strings.ReplaceAll(text, "`", "")
+	}
+	for _, word := range strings.Fields(text) {
 		if !start && lipgloss.Width(line)+1+lipgloss.Width(word) > width {
 			p.Line("%s", line)
 			line, start = indent, true

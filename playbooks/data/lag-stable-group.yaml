@@ -33,7 +33,7 @@ steps:
       condition: committing != "unknown"
       wait: 10m
   - id: stuck-consumers
-    title: Take {stack_dump} of one consumer
+    title: Take {stack_dump} of one consumer to see where its time goes
     tells: This lists their hosts.
     safety: look
     when: committing == "no"
@@ -43,7 +43,7 @@ steps:
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid:
       text: Don't restart them first.
-      why: They would block on the same record.
+      why: You'd lose the evidence.
     verify:
       read: Commits and lag of the group.
       shows: Commits move again.

@@ -20,9 +20,21 @@ conditions:
     not has(per_record_seconds)
     and (not has(per_record_at_most_seconds) or fit_records(rebalance_timeout_seconds, per_record_at_most_seconds) < 500)
   seen_between_polls: has(stall_seconds) and stall_seconds >= rebalance_timeout_seconds
+  group_is_empty: has(away_seconds) and members == 0 and urgency == "act-now"
 steps:
+  - id: restart-the-last-consumer
+    title: Take {stack_dump} of `{who}`{on_host}, then restart it
+    safety: restart
+    when: group_is_empty
+    text: The group has no other member. This one rejoins only when it polls again; the dump shows which call blocks it.
+    verify:
+      read: The members of the group.
+      shows: A consumer reads again.
+      condition: members > 0
+      wait: 2m
   - id: tell-them-apart
     title: Check {decides}
+    tells: After a poll timeout, shrink its batches.
     safety: look
     when: confidence != "confirmed"
     text: "It could also be: {alternatives}. The steps after this one are right for processing that took too long only."

@@ -60,7 +60,7 @@ var troubles = []trouble{
 	},
 	{
 		kind: diagnose.LogTimeoutRefused, class: diagnose.LimitReached, urgency: diagnose.ActNow,
-		means:   "The client asks for a timeout that the brokers don't allow.",
+		means:   "The client asks for a timeout that the brokers don't allow. Use a shorter one in the client, or raise the brokers' limit.",
 		decides: "the timeout in the client, and the broker setting that the line names",
 	},
 	{
