@@ -195,7 +195,7 @@ func (t *stack) verifyThread(ctx context.Context) error {
 		return fmt.Errorf("%d roots were posted for one incident", n)
 	}
 	if wrong := t.slack.Audit(); len(wrong) > 0 {
-		return fmt.Errorf("Slack would not have liked: %s", strings.Join(wrong, "; "))
+		return fmt.Errorf("these calls break Slack's rules: %s", strings.Join(wrong, "; "))
 	}
 	return nil
 }

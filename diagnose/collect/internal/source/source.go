@@ -16,6 +16,7 @@ func Clip(s string) string {
 	return s
 }
 
+// CheckURL parses the http or https URL of a configuration key, and names the key in its error.
 func CheckURL(key, text string, mandatory bool) (*url.URL, error) {
 	if text == "" {
 		if mandatory {
