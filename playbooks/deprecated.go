@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Previous is the verdict before the present one.
@@ -37,7 +38,7 @@ func Unfilled(text string) Rich {
 func (d *dots) addDeprecated(v View, f diagnose.Finding) {
 	if v.Phase != PhaseResolved {
 		if v.Was != nil && v.Was.Class != f.Class {
-			d.text("was: " + lowerFirst(headline(v.Was.Class)))
+			d.text("was: " + say.Lower(headline(v.Was.Class)))
 		}
 		d.moment("next look ", v.NextLook)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func TestDeprecatedNamesStillWork(t *testing.T) {
@@ -19,7 +20,7 @@ func TestDeprecatedNamesStillWork(t *testing.T) {
 		t.Errorf("the step of an advice: %+v", st)
 	}
 	got := Root(View{Diagnosis: &d, Was: &Previous{Class: diagnose.RestartBurst}, NextLook: time.Unix(3600, 0), Took: 2 * time.Second}).Footer[0].String()
-	for _, want := range []string{"was: " + lowerFirst(headline(diagnose.RestartBurst)), "01:00", "verdict in 2 s"} {
+	for _, want := range []string{"was: " + say.Lower(headline(diagnose.RestartBurst)), "01:00", "verdict in 2 s"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q lacks %q", got, want)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
@@ -131,7 +132,7 @@ func unknownYet(v View) Message {
 func plainLines(in []string) []Rich {
 	var out []Rich
 	for _, s := range in {
-		out = append(out, T(upperFirst(s)))
+		out = append(out, T(say.Upper(s)))
 	}
 	return out
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // ChangeReply is the reply in the thread when the verdict changed: what is true now,
@@ -25,7 +26,7 @@ func changeWords(was, now diagnose.Finding) string {
 	case now.Class == diagnose.Undecided && !measured:
 		return "Unclear again"
 	case was.Class == now.Class && !apart(was, now) && was.Confidence != now.Confidence:
-		return upperFirst(sure(now)) + ": " + inSentence(now)
+		return say.Upper(sure(now)) + ": " + inSentence(now)
 	case !now.Class.Decides():
 		return Clean(now.Headline, maxHeadline)
 	default:
@@ -103,7 +104,7 @@ func EndReply(v View) Message {
 func StillReply(v View) Message {
 	words := "The alert has ended, and I still see it: " + inSentence(primary(v)) + "."
 	if s := shownStep(v); s != nil {
-		words += " Next: " + sentence(lowerFirst(s.Title))
+		words += " Next: " + sentence(say.Lower(s.Title))
 	}
 	return Note(v, "Its cause is still there", words)
 }

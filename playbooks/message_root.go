@@ -278,7 +278,7 @@ func inSentence(f diagnose.Finding) string {
 	if name := subjects.Parse(f.Subject).Name; name != "" && strings.HasPrefix(head, name) {
 		return head
 	}
-	return lowerFirst(head)
+	return say.Lower(head)
 }
 
 // sentence ends a text with a dot.
@@ -315,7 +315,7 @@ func brief(r Rich) bool { return len(r) > 0 && len(strings.Fields(r.String())) <
 // too long for a sentence comes back by itself.
 func next(s StepView) (Rich, string) {
 	line, command := s.do(), s.Command
-	line[0].Text = lowerFirst(line[0].Text)
+	line[0].Text = say.Lower(line[0].Text)
 	line = closed(line)
 	switch said := line.String(); {
 	case command == "":
@@ -383,7 +383,7 @@ func avoid(v View, f diagnose.Finding) Rich {
 	}
 	last := &r[len(r)-1]
 	last.Text = strings.TrimSuffix(last.Text, ".") + ": "
-	why[0].Text = lowerFirst(why[0].Text)
+	why[0].Text = say.Lower(why[0].Text)
 	return append(r, why...)
 }
 
@@ -504,7 +504,7 @@ func oneLine(v View, m Message) string {
 	head, urgency, _ := strings.Cut(m.Title[1:].String(), " — ")
 	parts := []string{sentence(head)}
 	if urgency != "" {
-		parts = append(parts, upperFirst(sentence(urgency)))
+		parts = append(parts, say.Upper(sentence(urgency)))
 	}
 	for _, r := range []Rich{context(View{Target: v.Target, Alerts: v.Alerts, Firing: v.Firing, Truncated: v.Truncated}, primary(v)), m.Summary} {
 		if s := commas(r); s != "" {

@@ -140,7 +140,7 @@ func against(d diagnose.Diagnosis, f diagnose.Finding) []string {
 	var out []string
 	for _, a := range diagnose.LookAlikes(f.Class) {
 		if because, ok := findExclusion(d, a.Class); ok {
-			out = append(out, lowerFirst(headline(a.Class))+": "+because)
+			out = append(out, say.Lower(headline(a.Class))+": "+because)
 		}
 	}
 	return out
@@ -274,7 +274,7 @@ func some(s string) []string {
 func texts(in []string) []Rich {
 	var out []Rich
 	for _, s := range in {
-		out = append(out, T(upperFirst(Clean(sentence(s), maxLine))))
+		out = append(out, T(say.Upper(Clean(sentence(s), maxLine))))
 	}
 	return out
 }
@@ -296,7 +296,7 @@ func blindSpots(d diagnose.Diagnosis) []Rich {
 		}
 		r = append(r, Span{Text: "."})
 		if b.Detail != "" {
-			r = append(r, Span{Text: " " + upperFirst(Clean(sentence(b.Detail), maxLine))})
+			r = append(r, Span{Text: " " + say.Upper(Clean(sentence(b.Detail), maxLine))})
 		}
 		out = append(out, r)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/expr-lang/expr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Next returns the first step of the primary finding's playbook that applies
@@ -202,7 +203,7 @@ func (st step) fillVerify(v values) (Rich, error) {
 		read[n-1].Text = strings.TrimSuffix(strings.TrimSpace(read[n-1].Text), ".")
 	}
 	if len(shows) > 0 {
-		shows[0].Text = lowerFirst(shows[0].Text)
+		shows[0].Text = say.Lower(shows[0].Text)
 	}
 	r := append(append(read, Span{Text: ": "}), shows...)
 	if wait := st.def.Verify.Wait; wait > 0 {
@@ -222,7 +223,7 @@ func (st step) fillAvoid(v values) (what, why Rich, err error) {
 	}
 	_, open := v["alternatives"]
 	if open && v["confidence"].text != string(diagnose.Open) && st.happened {
-		why[0].Text = lowerFirst(why[0].Text)
+		why[0].Text = say.Lower(why[0].Text)
 		why = append(Rich{{Text: ifSo}}, why...)
 	}
 	return what, why, nil

@@ -72,7 +72,7 @@ func factsOf(d diagnose.Diagnosis) values {
 	text("confidence", string(f.Confidence))
 	text("urgency", string(Urgency(f)))
 	text("basis", cmp.Or(f.Basis, "live"))
-	text("decides", lowerFirst(strings.TrimRight(strings.TrimSpace(f.Decides), ".")))
+	text("decides", say.Lower(strings.TrimRight(strings.TrimSpace(f.Decides), ".")))
 	text("alternatives", alternatives(f))
 	v["next_look_seconds"] = number(diagnose.UnitSeconds, float64(d.NextLookSeconds))
 	switch s := subjects.Parse(f.Subject); s.Kind {

@@ -64,29 +64,6 @@ func Clean(s string, n int) string {
 // halfTime is what a cut leaves of a time in a sentence.
 var halfTime = regexp.MustCompile(`\d{4}-\d\d(-\d\d(T[\d:]*)?)?$`)
 
-// lowerFirst starts a headline inside a sentence. Names and "I" stay as they are.
-func lowerFirst(s string) string {
-	if first, _, _ := strings.Cut(s, " "); first == "I" || first == "Kafka" || strings.ContainsAny(first, "'’") && first[0] == 'I' {
-		return s
-	}
-	r := []rune(s)
-	if len(r) > 1 && unicode.IsUpper(r[0]) && (unicode.IsLower(r[1]) || r[1] == ' ') {
-		r[0] = unicode.ToLower(r[0])
-	}
-	return string(r)
-}
-
-// upperFirst starts a sentence, unless it starts with a name such as
-// time-between-poll-max.
-func upperFirst(s string) string {
-	r := []rune(s)
-	first, _, _ := strings.Cut(s, " ")
-	if len(r) > 0 && !strings.ContainsAny(first, "-_.()[]") {
-		r[0] = unicode.ToUpper(r[0])
-	}
-	return string(r)
-}
-
 // ReadingWords names the section of a blind spot for people.
 func ReadingWords(b diagnose.BlindSpot) string {
 	return Clean(diagnose.Need(b.Reading).Words(), maxName)

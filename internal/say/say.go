@@ -6,15 +6,19 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 )
 
-// Lower writes the beginning of a sentence as it stands within one: member, not
-// Member; GC stays.
+// Lower starts a headline inside a sentence. Names and "I" stay as they are.
 func Lower(s string) string {
-	if len(s) > 1 && (s[1] == ' ' || s[1] >= 'a' && s[1] <= 'z') {
-		return strings.ToLower(s[:1]) + s[1:]
+	if first, _, _ := strings.Cut(s, " "); first == "I" || first == "Kafka" || strings.ContainsAny(first, "'’") && first[0] == 'I' {
+		return s
 	}
-	return s
+	r := []rune(s)
+	if len(r) > 1 && unicode.IsUpper(r[0]) && (unicode.IsLower(r[1]) || r[1] == ' ') {
+		r[0] = unicode.ToLower(r[0])
+	}
+	return string(r)
 }
 
 // Seconds writes a duration as people compare timeouts: in seconds up to ten
@@ -48,12 +52,15 @@ func Some(names []string, all int) string {
 	return List(names)
 }
 
-// Upper starts a sentence.
+// Upper starts a sentence, unless it starts with a name such as
+// time-between-poll-max.
 func Upper(s string) string {
-	if s == "" {
-		return s
+	r := []rune(s)
+	first, _, _ := strings.Cut(s, " ")
+	if len(r) > 0 && !strings.ContainsAny(first, "-_.()[]") {
+		r[0] = unicode.ToUpper(r[0])
 	}
-	return strings.ToUpper(s[:1]) + s[1:]
+	return string(r)
 }
 
 // Sentence closes a sentence that is not closed yet.
