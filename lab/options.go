@@ -76,6 +76,9 @@ type Options struct {
 	NoRequestMetrics bool
 	// NoOwnScrapes saves the brokers the lab's own scrapes, which only Run needs.
 	NoOwnScrapes bool
+	// SASLAddr gives broker 1 an authorizer and a second listener, where SASLUser logs in
+	// with PLAIN and its name as the password. Anonymous clients stay super users.
+	SASLAddr string
 	// HeapMB is each broker's heap.
 	HeapMB int
 	// Replace ends a lab of the same name that still runs, as a test does
@@ -84,6 +87,9 @@ type Options struct {
 	// Progress gets one line per thing that happened; nil means silence.
 	Progress func(line string)
 }
+
+// SASLUser has no ACL until the caller creates one.
+const SASLUser = "restricted"
 
 var nameShape = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,39}$`)
 

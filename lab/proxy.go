@@ -92,6 +92,9 @@ func (w *Way) Bootstrap() string { return w.p.bootstrap() }
 // Requests is how many went this way so far.
 func (w *Way) Requests() int { return int(w.p.requests.Load()) }
 
+// Silence stops or resumes all forwarding; connections stay open.
+func (w *Way) Silence(on bool) { w.p.silence(on) }
+
 // Close ends the way and every connection on it.
 func (w *Way) Close() error { return w.p.close() }
 

@@ -50,6 +50,7 @@ type serverProperties struct {
 	Controller                bool
 	Broker                    bool
 	KafkaAddr, ControllerAddr string
+	SASLAddr, SASLUser        string
 	Voters                    string
 	DataDir                   string
 	Replication               int
@@ -70,6 +71,9 @@ func renderServer(o Options, s *State, id int) ([]byte, error) {
 		OffsetsPartitions: o.OffsetsPartitions, Slots: o.Slots,
 		LeaderImbalanceSeconds: int(o.LeaderImbalanceCheck / time.Second),
 		ConsumerProtocol:       log4j2(o.Version),
+	}
+	if id == 1 {
+		p.SASLAddr, p.SASLUser = o.SASLAddr, SASLUser
 	}
 	if !p.Broker {
 		p.ControllerAddr = p.KafkaAddr

@@ -25,11 +25,11 @@ func mixedCommand() *cobra.Command {
 healthy and odd; some get a fault at a drawn moment. Every group and the cluster are
 asked about several times, with 'diagnose' and through the API of 'serve'. Prints a
 line for each miss, then the figures. The exit code is 0 whatever the score.`,
-		Example: "  kafka-lab mixed --seed 7 --groups 230 --sick 70 --oncall ./kafka-oncall",
+		Example: "  kafka-lab mixed --seed 7 --groups 230 --sick 70 --oncall ./kafka-oncall\n  kafka-lab mixed --scenario triggers --seed 7 --oncall ./kafka-oncall",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if !cmd.Flags().Changed("sick") {
-				spec.Sick = spec.Groups * 3 / 10
+			if err := fillDefaults(&spec, cmd.Flags().Changed); err != nil {
+				return usage(err)
 			}
 			plan, err := mixed.NewPlan(spec)
 			if err != nil {
@@ -51,6 +51,8 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 		},
 	}
 	f := cmd.Flags()
+	f.StringVar((*string)(&spec.Scenario), "scenario", string(mixed.Health), "what to measure: health or triggers; sets the defaults of the numbers")
+	f.IntVar(&spec.CommitRate, "commit-rate", 0, "commit records a second of neighbour groups, whose members also keep leaving (default 1000, for health none)")
 	f.Uint64Var(&spec.Seed, "seed", 1, "draws forms, clients, rates and moments")
 	f.IntVar(&spec.Groups, "groups", 75, "number of groups, the sick ones included")
 	f.IntVar(&spec.Sick, "sick", 0, "groups that get a fault (default 30 % of --groups)")
@@ -65,6 +67,33 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 	f.StringVar(&o.Lab.Dir, "dir", ".klab", "folder of run state and logs")
 	cmd.AddCommand(mixedScoreCommand())
 	return cmd
+}
+
+// fillDefaults takes from the scenario what no flag has set.
+func fillDefaults(spec *mixed.Spec, changed func(flag string) bool) error {
+	usual, err := mixed.DefaultSpec(spec.Scenario)
+	if err != nil {
+		return err
+	}
+	if !changed("groups") {
+		spec.Groups = usual.Groups
+	}
+	if !changed("sick") {
+		spec.Sick = spec.Groups * usual.Sick / usual.Groups
+		if spec.Scenario == mixed.Health {
+			spec.Sick = spec.Groups * 3 / 10
+		}
+	}
+	if !changed("warm-up") {
+		spec.WarmUp = usual.WarmUp
+	}
+	if !changed("length") {
+		spec.Length = usual.Length
+	}
+	if !changed("commit-rate") {
+		spec.CommitRate = usual.CommitRate
+	}
+	return nil
 }
 
 func mixedScoreCommand() *cobra.Command {

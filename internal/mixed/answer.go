@@ -14,11 +14,12 @@ type answer struct {
 }
 
 type finding struct {
-	Class      diagnose.Class      `json:"class"`
-	Urgency    diagnose.Urgency    `json:"urgency"`
-	Confidence diagnose.Confidence `json:"confidence"`
-	Subject    string              `json:"subject"`
-	Headline   string              `json:"headline"`
+	Class        diagnose.Class         `json:"class"`
+	Urgency      diagnose.Urgency       `json:"urgency"`
+	Confidence   diagnose.Confidence    `json:"confidence"`
+	Subject      string                 `json:"subject"`
+	Headline     string                 `json:"headline"`
+	Alternatives []diagnose.Alternative `json:"alternatives,omitempty"`
 }
 
 type health struct {
@@ -83,6 +84,10 @@ func (a answer) blamesNeighbour(g Group) bool {
 
 func (a answer) namesCause(g Group) bool {
 	return slices.Contains(g.Accepted, a.lead().Class) && !a.blamesNeighbour(g)
+}
+
+func (a answer) listsCause(g Group) bool {
+	return a.namesCause(g) || slices.ContainsFunc(a.lead().Alternatives, func(x diagnose.Alternative) bool { return slices.Contains(g.Accepted, x.Class) })
 }
 
 // isWrongAndConfirmed spares a confirmed symptom that claims no cause.

@@ -9,6 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
 // app is a running group: what a form's script acts on. The first step that fails cancels
@@ -20,6 +22,8 @@ type app struct {
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	members []consumer
+	proxy   *lab.Way
+	syncer  *lateSyncer
 	work    time.Duration // a record, for consumers that start from now on
 }
 
@@ -47,7 +51,7 @@ func (a *app) createTopics() []string {
 		topics = append(topics, a.otherTopic())
 	}
 	for _, topic := range topics {
-		_, err := a.stage.admin.CreateTopic(a.ctx, int32(a.Partitions), 1, a.form.topicConfig, topic)
+		_, err := a.stage.admin.CreateTopic(a.ctx, int32(a.Partitions), -1, a.form.topicConfig, topic)
 		a.check("creating "+topic, err)
 		a.stage.producer.setRate(topic, a.allPartitions(), a.Rate, a.Timestamps)
 	}
@@ -61,6 +65,15 @@ func (a *app) startConsumer(topic string) consumer {
 	}
 	s := a.form.settings
 	s.ownProcess = s.ownProcess && len(a.members) == 0
+	if s.proxied && a.proxy == nil {
+		var err error
+		if a.proxy, err = a.stage.cluster.Way(0); err != nil {
+			a.check("starting a proxy", err)
+			return nil
+		}
+		context.AfterFunc(a.ctx, func() { _ = a.proxy.Close() })
+		s.bootstrap = a.proxy.Bootstrap()
+	}
 	c, err := a.stage.hosts.startConsumer(a.ctx, a.Group, topic, s)
 	a.check("starting a consumer", err)
 	a.tell(c, work, a.work)
@@ -84,24 +97,28 @@ func (a *app) closeMembers() {
 func (a *app) waitForMembers(n int) {
 	const patience = 5 * time.Minute
 	for begin := time.Now(); a.sleep(2); {
-		groups, err := a.stage.admin.DescribeGroups(a.ctx, a.Name)
-		g := groups[a.Name]
-		if (g.State == "Stable" || g.State == "Empty") && countReaders(g, a.topic()) == n {
+		state, readers, err := a.countReaders()
+		if (state == "Stable" || state == "Empty") && readers == n {
 			return
 		}
 		if time.Since(begin) > patience {
-			a.check(fmt.Sprintf("waiting for %d members", n), errors.Join(err, fmt.Errorf("state %q with %d after %s", g.State, len(g.Members), patience)))
+			a.check(fmt.Sprintf("waiting for %d members", n), errors.Join(err, fmt.Errorf("state %q with %d after %s", state, readers, patience)))
 		}
 	}
 }
 
-func countReaders(g kadm.DescribedGroup, topic string) (n int) {
-	for _, m := range g.Members {
-		if assigned, ok := m.Assigned.AsConsumer(); ok && len(assigned.Topics) > 0 && assigned.Topics[0].Topic == topic {
+func (a *app) countReaders() (state string, n int, err error) {
+	if a.KIP848 {
+		groups, err := a.stage.admin.DescribeConsumerGroups(a.ctx, a.Name)
+		return groups[a.Name].State, len(groups[a.Name].Members), err
+	}
+	groups, err := a.stage.admin.DescribeGroups(a.ctx, a.Name)
+	for _, m := range groups[a.Name].Members {
+		if assigned, ok := m.Assigned.AsConsumer(); ok && len(assigned.Topics) > 0 && assigned.Topics[0].Topic == a.topic() {
 			n++
 		}
 	}
-	return n
+	return groups[a.Name].State, n, err
 }
 
 func (a *app) tell(c consumer, v verb, d time.Duration) {

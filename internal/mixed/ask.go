@@ -31,7 +31,7 @@ const (
 
 func (p Plan) questions() []question {
 	var all []question
-	for at := p.Length; at >= p.WarmUp; at -= askEvery {
+	for at := p.Length; at >= p.WarmUp && p.Scenario != Triggers; at -= askEvery {
 		all = append(all, question{due: at})
 	}
 	for _, g := range p.Groups {
@@ -43,12 +43,16 @@ func (p Plan) questions() []question {
 	return all
 }
 
-// askAll puts every question both ways, each way at its own pace.
-func (s *stage) askAll(ctx context.Context, o Options, srv *server) (looks []Look) {
+// askAll puts every question in every way, each at its own pace.
+func (s *stage) askAll(ctx context.Context, o Options, servers map[Via]*server) (looks []Look) {
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	questions := s.plan.questions()
-	for via, workers := range map[Via]int{ViaDiagnose: diagnoseAtOnce, ViaServe: serveAtOnce} {
+	atOnce := map[Via]int{ViaDiagnose: diagnoseAtOnce}
+	for via := range servers {
+		atOnce[via] = serveAtOnce
+	}
+	for via, workers := range atOnce {
 		queue := make(chan question, len(questions))
 		for _, q := range questions {
 			queue <- q
@@ -61,10 +65,10 @@ func (s *stage) askAll(ctx context.Context, o Options, srv *server) (looks []Loo
 						continue
 					}
 					l := Look{Group: q.group, Via: via, Due: q.due, At: s.now()}
-					l.setAnswer(s.ask(ctx, o, srv, l))
+					l.setAnswer(s.ask(ctx, o, servers[via], l))
 					mu.Lock()
 					looks = append(looks, l)
-					if q.group == "" && via == ViaServe {
+					if len(looks)%50 == 0 {
 						s.progress(fmt.Sprintf("%s: %d answers", l.At.duration(), len(looks)))
 					}
 					mu.Unlock()
@@ -85,7 +89,7 @@ func (s *stage) ask(ctx context.Context, o Options, srv *server, l Look) (answer
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return nil, err
 	}
-	if l.Via == ViaServe {
+	if srv != nil {
 		answer, err = srv.diagnose(ctx, l.Group)
 	} else {
 		answer, err = runOncall(ctx, o.Oncall, lab.DiagnoseArgs(s.cluster.Info(), lab.Target{Group: l.Group}, filepath.Join(o.Record, l.evidenceFile())))

@@ -12,13 +12,13 @@ import (
 )
 
 // verb is a command to a consumer. The programs in apps/ read them from standard input as
-// "VERB ID MILLISECONDS", after "start ID GROUP TOPIC LIBRARY OFFSET_RESET".
+// "VERB ID MILLISECONDS", after "start ID GROUP TOPIC LIBRARY [KEY=VALUE]...".
 type verb string
 
 const (
 	work          verb = "work"   // take this long for each record
 	stall         verb = "stall"  // don't poll for this long, once; not kafkajs
-	pause         verb = "pause"  // stop reading partition 0; not Streams
+	pause         verb = "pause"  // stop reading partition 0; not Streams or plain Java
 	rewind        verb = "rewind" // seek to the start; franz-go only
 	closeConsumer verb = "close"
 )

@@ -24,7 +24,10 @@ type Draw struct {
 	Kafka string    `json:"kafka"`
 	Start time.Time `json:"start"`
 	Looks []Look    `json:"looks"`
-	Dir   string    `json:"-"`
+	// BusyCommits and Leaves count what the neighbours did during the draw.
+	BusyCommits int64  `json:"busy_commits,omitempty"`
+	Leaves      int64  `json:"leaves,omitempty"`
+	Dir         string `json:"-"`
 }
 
 func (d Draw) path(file string) string { return filepath.Join(d.Dir, file) }
@@ -36,6 +39,8 @@ type Via string
 const (
 	ViaDiagnose Via = "diagnose"
 	ViaServe    Via = "serve"
+	// ViaRestricted is a server without the ACL to read __consumer_offsets.
+	ViaRestricted Via = "serve-no-offsets"
 )
 
 // Look is one question with its answer, or with the reason why there is none.

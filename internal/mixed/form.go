@@ -21,6 +21,9 @@ type form struct {
 	topicConfig     map[string]*string
 	settings        settings
 
+	trigger    Trigger
+	heartbeats bool // go on while SyncGroup is held back
+
 	// prepare runs before the draw's clock and the server start; nil starts the members.
 	prepare func(*app)
 	// play runs from the start of the draw, or from the moment of the fault.
@@ -39,6 +42,8 @@ type form struct {
 // settings are the departures from a library's defaults that make a form.
 type settings struct {
 	ownProcess  bool   // for the first member and its successors, which crash or get signals
+	proxied     bool   // the first member connects through a proxy; not kafkajs
+	bootstrap   string // of that proxy
 	offsetReset string // librdkafka only
 	rareCommits bool   // franz-go only: once a period
 	clientID    bool   // franz-go only: the group's name, for a quota
@@ -58,7 +63,10 @@ func FormNames() []string {
 	return names
 }
 
-func findForm(name string) form { return allForms()[slices.Index(FormNames(), name)] }
+func findForm(name string) form {
+	all := append(allForms(), triggerForms()...)
+	return all[slices.IndexFunc(all, func(f form) bool { return f.name == name })]
+}
 
 // anyConsumer draws franz-go most often, since it needs the least CPU.
 var anyConsumer = []Library{franz, franz, franz, spring, librdkafka, kafkajs}

@@ -22,6 +22,10 @@ var (
 	pom []byte
 	//go:embed apps/Apps.java
 	javaSource []byte
+	//go:embed apps/plain.pom.xml
+	plainPom []byte
+	//go:embed apps/Plain.java
+	plainSource []byte
 	//go:embed apps/apps.py
 	pythonSource []byte
 	//go:embed apps/package.json
@@ -72,6 +76,9 @@ func buildProgram(ctx context.Context, c *lab.Cluster, l Library) (lab.Program, 
 	case spring, streams:
 		p, err := c.BuildJava(ctx, pom, javaSource)
 		return p.With("Apps", info.Bootstrap, filepath.Join(info.Dir, "streams")), err
+	case java:
+		p, err := c.BuildJava(ctx, plainPom, plainSource)
+		return p.With("Plain", info.Bootstrap), err
 	case connect:
 		p, err := c.BuildJava(ctx, pom, javaSource)
 		return p.With("org.apache.kafka.connect.cli.ConnectStandalone"), err
@@ -95,6 +102,9 @@ func (h *hosts) startConsumer(ctx context.Context, g Group, topic string, s sett
 	h.lastID++
 	program := h.programs[g.Library]
 	name := program.Path
+	if g.Library == java {
+		name = "plain-java"
+	}
 	if s.ownProcess {
 		name = fmt.Sprintf("%s-%d", g.Name, h.lastID)
 	}
@@ -106,12 +116,31 @@ func (h *hosts) startConsumer(ctx context.Context, g Group, topic string, s sett
 		h.running[name] = &host{proc, stdin}
 	}
 	c := hostedConsumer{h.running[name], h.lastID}
-	_, err := fmt.Fprintln(c.host.stdin, "start", c.id, g.Name, topic, g.Library, cmp.Or(s.offsetReset, "default"))
+	_, err := fmt.Fprintln(c.host.stdin, "start", c.id, g.Name, topic, g.Library, strings.Join(listProperties(g, s), " "))
 	return c, err
 }
 
-func (h *hosts) startFranz(ctx context.Context, g Group, topic string, s settings) (consumer, error) {
-	opts := []kgo.Opt{kgo.SeedBrokers(strings.Split(h.cluster.Info().Bootstrap, ",")...), kgo.ConsumerGroup(g.Name), kgo.ConsumeTopics(topic)}
+// listProperties uses the names that Java and librdkafka share.
+func listProperties(g Group, s settings) (all []string) {
+	for property, wanted := range map[string]bool{
+		"auto.offset.reset=" + s.offsetReset:                  s.offsetReset != "",
+		"bootstrap.servers=" + s.bootstrap:                    s.bootstrap != "",
+		"group.protocol=consumer":                             g.KIP848,
+		fmt.Sprint("max.poll.interval.ms=", 1000*g.PollLimit): g.PollLimit > 0,
+		fmt.Sprint("auto.commit.interval.ms=", 1000*g.Period): g.Trigger != "" && g.Period > 0,
+	} {
+		if wanted {
+			all = append(all, property)
+		}
+	}
+	return all
+}
+
+func (h *hosts) startFranz(ctx context.Context, g Group, topic string, s settings, opts ...kgo.Opt) (*franzConsumer, error) {
+	opts = append(opts, kgo.SeedBrokers(strings.Split(cmp.Or(s.bootstrap, h.cluster.Info().Bootstrap), ",")...), kgo.ConsumerGroup(g.Name), kgo.ConsumeTopics(topic))
+	if g.PollLimit > 0 {
+		opts = append(opts, kgo.RebalanceTimeout(g.PollLimit.duration()))
+	}
 	if s.rareCommits {
 		opts = append(opts, kgo.AutoCommitInterval(g.Period.duration()))
 	}

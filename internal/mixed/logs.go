@@ -16,6 +16,7 @@ const (
 	rebalanced    event = "a rebalance"
 	memberLeft    event = "a LeaveGroup"
 	memberExpired event = "an evicted member"
+	syncExpired   event = "a missing SyncGroup"
 	pollLimit     event = "an exceeded max.poll.interval.ms"
 	crashed       event = "a crash"
 )
@@ -25,10 +26,14 @@ var troubles = []event{memberLeft, memberExpired, pollLimit, crashed}
 
 var phrases = map[string]event{
 	"Stabilized group":                           rebalanced,
+	"joins the consumer group":                   rebalanced,
+	"left the consumer group":                    memberLeft,
+	"fenced from the group":                      memberExpired,
+	"pending sync request expiration":            syncExpired,
+	"onsumer poll timeout has expired":           pollLimit, // Java; with a capital under KIP-848
 	"has left group":                             memberLeft,
 	"has failed, removing it from the group":     memberExpired,
 	"removed dynamic members who haven't joined": memberExpired,
-	"consumer poll timeout has expired":          pollLimit, // Java
 	"Application maximum poll interval":          pollLimit, // librdkafka
 	" crashed: ":                                 crashed,   // the lab's applications
 	"Task threw an uncaught and unrecoverable":   crashed,   // Connect
@@ -63,7 +68,7 @@ func keepLogs(from, to string) (eventCounts, error) {
 		return nil, fmt.Errorf("keeping the logs: %w", err)
 	}
 	counts := eventCounts{}
-	for pattern, isWitness := range map[string]bool{"broker-*/*.log": true, "client-*.log": true, "serve.log": false} {
+	for pattern, isWitness := range map[string]bool{"broker-*/*.log": true, "client-*.log": true, "serve*.log": false} {
 		names, _ := fs.Glob(os.DirFS(from), pattern) // fails for a bad pattern only
 		for _, name := range names {
 			text, err := os.ReadFile(filepath.Join(from, name))

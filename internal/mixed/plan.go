@@ -7,6 +7,7 @@
 package mixed
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -28,6 +29,7 @@ type Library string
 
 const (
 	franz      Library = "franz-go"
+	java       Library = "java"
 	spring     Library = "spring"
 	streams    Library = "streams"
 	connect    Library = "connect"
@@ -55,6 +57,11 @@ type Group struct {
 	Timestamps Timestamps `json:"timestamps,omitempty"`
 	Period     Seconds    `json:"period,omitempty"` // between runs, commits, bursts or deploys
 
+	KIP848    bool    `json:"kip848,omitempty"`
+	PollLimit Seconds `json:"poll_limit,omitempty"` // max.poll.interval.ms, or franz-go's rebalance timeout
+	Trigger   Trigger `json:"trigger,omitempty"`
+	Lasts     Seconds `json:"lasts,omitempty"` // from the fault until the evicted member can return
+
 	Sick     bool             `json:"sick"`
 	Outage   bool             `json:"outage,omitempty"` // the harm goes on, so Act now is right
 	Accepted []diagnose.Class `json:"accepted,omitempty"`
@@ -69,16 +76,30 @@ type Group struct {
 func (g Group) topic() string      { return g.Name + ".in" }
 func (g Group) otherTopic() string { return g.Name + ".other" }
 
+// Scenario says what a draw measures.
+type Scenario string
+
+// The scenarios.
+const (
+	Health   Scenario = "health"   // all faults beside their healthy look-alikes
+	Triggers Scenario = "triggers" // evictions at a busy coordinator
+)
+
 // Plan is everything that the seed decides.
 type Plan struct {
-	Seed   uint64  `json:"seed"`
-	WarmUp Seconds `json:"warm_up"`
-	Length Seconds `json:"length"`
-	Groups []Group `json:"groups"`
+	Scenario   Scenario `json:"scenario,omitempty"`
+	CommitRate int      `json:"commit_rate,omitempty"`
+	Seed       uint64   `json:"seed"`
+	WarmUp     Seconds  `json:"warm_up"`
+	Length     Seconds  `json:"length"`
+	Groups     []Group  `json:"groups"`
 }
 
 // Spec says what to draw.
 type Spec struct {
+	Scenario Scenario
+	// CommitRate is the commit records a second of the neighbours; 0 starts none.
+	CommitRate     int
 	Seed           uint64
 	Groups, Sick   int
 	WarmUp, Length time.Duration
@@ -99,12 +120,16 @@ var services = []string{"orders", "billing", "mail", "stock", "audit", "search",
 
 // NewPlan draws the groups. No form comes twice before each of its kind has come once.
 func NewPlan(s Spec) (Plan, error) {
-	p := Plan{Seed: s.Seed, WarmUp: toSeconds(s.WarmUp), Length: toSeconds(s.Length)}
+	p := Plan{Scenario: s.Scenario, CommitRate: s.CommitRate, Seed: s.Seed, WarmUp: toSeconds(s.WarmUp), Length: toSeconds(s.Length)}
 	if err := s.check(); err != nil {
 		return p, err
 	}
 	r := rand.New(rand.NewPCG(s.Seed, 0))
 	numbers := r.Perm(s.Groups)
+	if s.Scenario == Triggers {
+		err := p.drawTriggers(r, s, numbers)
+		return p, err
+	}
 	for _, kind := range []struct {
 		name  string
 		forms []form
@@ -127,8 +152,23 @@ func NewPlan(s Spec) (Plan, error) {
 	return p, nil
 }
 
+// DefaultSpec is the draw whose figures are published for a scenario.
+func DefaultSpec(s Scenario) (Spec, error) {
+	switch s {
+	case Health:
+		return Spec{Scenario: s, Groups: 75, Sick: 22, WarmUp: 4 * time.Minute, Length: 13 * time.Minute}, nil
+	case Triggers:
+		return Spec{Scenario: s, Groups: 78, Sick: 60, WarmUp: 2 * time.Minute, Length: 9 * time.Minute, CommitRate: 1000}, nil
+	}
+	return Spec{}, fmt.Errorf("scenario %q: want health or triggers", s)
+}
+
 func (s Spec) check() error {
 	switch {
+	case s.CommitRate < 0 || s.CommitRate > 100_000:
+		return fmt.Errorf("commit rate %d: want 0 to 100000 records a second", s.CommitRate)
+	case s.Scenario == Triggers && len(s.Forms) > 0:
+		return errors.New("the triggers have their own forms: leave --forms out")
 	case s.Groups < 1 || s.Groups > 999:
 		return fmt.Errorf("groups %d: want 1 to 999", s.Groups)
 	case s.Sick < 0 || s.Sick > s.Groups:

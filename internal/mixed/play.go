@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -33,6 +34,9 @@ type stage struct {
 	hosts    *hosts
 	progress func(string)
 	start    time.Time
+	// saslAddr is where the restricted server connects, if there is one.
+	saslAddr            string
+	busyCommits, leaves atomic.Int64
 }
 
 func (s *stage) now() Seconds { return toSeconds(time.Since(s.start)) }
@@ -62,7 +66,15 @@ func Play(ctx context.Context, p Plan, o Options) (d Draw, err error) {
 	if s.progress == nil {
 		s.progress = func(string) {}
 	}
-	if s.cluster, err = lab.Up(ctx, likeProduction(o.Lab)); err != nil {
+	o.Lab = likeProduction(o.Lab)
+	if p.Scenario == Triggers {
+		if s.saslAddr, err = lab.FreeAddr(); err != nil {
+			return d, err
+		}
+		// With one partition, every group's records lie among all of the neighbours' commits.
+		o.Lab.OffsetsPartitions, o.Lab.SASLAddr = 1, s.saslAddr
+	}
+	if s.cluster, err = lab.Up(ctx, o.Lab); err != nil {
 		return d, err
 	}
 	defer func() { err = errors.Join(err, s.cluster.Down(context.WithoutCancel(ctx))) }()
@@ -83,7 +95,10 @@ func Play(ctx context.Context, p Plan, o Options) (d Draw, err error) {
 // than by default, so that it deletes within a deadline.
 func likeProduction(o lab.Options) lab.Options {
 	o.ScrapeInterval, o.NoOwnScrapes, o.OffsetsPartitions, o.HeapMB = 30*time.Second, true, 50, 1024
-	o.Set = []lab.Setting{{Key: "group.initial.rebalance.delay.ms", Value: "3000"}, {Key: "log.retention.check.interval.ms", Value: "30000"}}
+	o.Set = []lab.Setting{
+		{Key: "group.initial.rebalance.delay.ms", Value: "3000"}, {Key: "log.retention.check.interval.ms", Value: "30000"},
+		{Key: "group.consumer.session.timeout.ms", Value: "45000"}, {Key: "group.consumer.heartbeat.interval.ms", Value: "5000"},
+	}
 	return o
 }
 
@@ -97,11 +112,22 @@ func (s *stage) run(ctx context.Context, o Options) (Draw, error) {
 	if err != nil {
 		return Draw{}, err
 	}
-	srv, err := startServer(ctx, s.cluster, o.Oncall)
-	if err != nil {
+	servers := map[Via]*server{}
+	if servers[ViaServe], err = s.startServer(ctx, ViaServe, o.Oncall); err != nil {
 		return Draw{}, err
 	}
-	defer srv.close()
+	defer servers[ViaServe].close()
+	if s.saslAddr != "" {
+		if servers[ViaRestricted], err = s.startRestrictedServer(ctx, o.Oncall); err != nil {
+			return Draw{}, err
+		}
+		defer servers[ViaRestricted].close()
+	}
+	if s.plan.CommitRate > 0 {
+		if err := s.startNeighbours(ctx, &background); err != nil {
+			return Draw{}, err
+		}
+	}
 
 	s.start = time.Now()
 	s.progress(fmt.Sprintf("%d groups run; the draw ends in %s", len(apps), s.plan.Length.duration()))
@@ -114,7 +140,9 @@ func (s *stage) run(ctx context.Context, o Options) (Draw, error) {
 	}
 	stopSampling := s.sampleOffsets(ctx)
 	d := Draw{Plan: s.plan, Kafka: o.Lab.Version, Start: s.start, Dir: o.Record}
-	d.Looks = s.askAll(ctx, o, srv)
+	d.Looks = s.askAll(ctx, o, servers)
+	s.waitUntil(ctx, s.plan.Length)
+	d.BusyCommits, d.Leaves = s.busyCommits.Load(), s.leaves.Load()
 	offsets := stopSampling()
 	if err := ctx.Err(); err != nil {
 		return d, err

@@ -9,7 +9,7 @@ import (
 
 // Report gives a line for each miss and each group in doubt, then the figures.
 func Report(d Draw) string {
-	ways := slices.DeleteFunc([]Via{ViaDiagnose, ViaServe}, func(v Via) bool { return len(d.looksByGroup([]Via{v})) == 0 })
+	ways := slices.DeleteFunc([]Via{ViaDiagnose, ViaServe, ViaRestricted}, func(v Via) bool { return len(d.looksByGroup([]Via{v})) == 0 })
 	var lines []string
 	for _, via := range ways {
 		lines = append(lines, d.describeMisses(via)...)
@@ -33,11 +33,17 @@ func Report(d Draw) string {
 	}
 	summary := fmt.Sprintf("Seed %d, Kafka %s: %d sick and %d healthy groups, %d more in doubt and not scored. %d looks, at most %d s late.",
 		d.Seed, d.Kafka, sick, healthy, doubted, len(d.Looks), late)
+	if d.CommitRate > 0 {
+		summary += fmt.Sprintf("\nNeighbours wrote %d commit records a second, and %d of their members left.", d.BusyCommits/int64(d.Length), d.Leaves)
+	}
 	return strings.Join(append(lines, "", summary, "", d.tabulate(ways)), "\n")
 }
 
 func (g Group) describe() string {
 	traits := string(g.Library)
+	if g.KIP848 {
+		traits += ", KIP-848"
+	}
 	if g.Timestamps != "" {
 		traits += ", " + string(g.Timestamps) + " timestamps"
 	}
@@ -48,7 +54,7 @@ func (g Group) describe() string {
 func (d Draw) describeMisses(via Via) (lines []string) {
 	figures := Score(d, via)
 	failed := map[string][]string{}
-	for _, m := range measures() {
+	for _, m := range d.measures() {
 		for _, miss := range figures[m.name].Misses {
 			line := d.describeMiss(miss)
 			failed[line] = append(failed[line], string(m.name))
@@ -70,7 +76,7 @@ func (d Draw) describeMiss(m Miss) string {
 		said = fmt.Sprintf("%q", l.Error)
 	}
 	file := l.evidenceFile()
-	if l.Via == ViaServe {
+	if l.Via != ViaDiagnose {
 		file = l.answerFile()
 	}
 	return fmt.Sprintf("%s %s, %s after %d s: %s %s", kind, g.describe(), l.Via, l.At-g.FaultAt, said, d.path(file))
@@ -79,17 +85,19 @@ func (d Draw) describeMiss(m Miss) string {
 func (d Draw) tabulate(ways []Via) string {
 	labels, bars := []string{""}, []string{"bar"}
 	overall := Score(d, ways...)
-	for _, m := range measures() {
+	for _, m := range d.measures() {
 		labels, bars = append(labels, string(m.name)), append(bars, m.formatBar(overall[m.name]))
 	}
 	columns := [][]string{append(labels, "faults detected", "time to detection: median, 90 %, most")}
 	for _, via := range ways {
 		columns = append(columns, d.formatColumn(string(via), via))
 	}
-	if len(ways) > 1 {
+	if len(ways) == 2 {
 		columns = append(columns, d.formatColumn("worst of both", ways...))
 	}
-	columns = append(columns, append(bars, "", ""))
+	if d.Scenario != Triggers { // whose bars differ by column
+		columns = append(columns, append(bars, "", ""))
+	}
 	var out strings.Builder
 	w := tabwriter.NewWriter(&out, 0, 0, 3, ' ', 0)
 	for row := range columns[0] {
@@ -105,7 +113,7 @@ func (d Draw) tabulate(ways []Via) string {
 
 func (d Draw) formatColumn(title string, ways ...Via) []string {
 	cells, figures := []string{title}, Score(d, ways...)
-	for _, m := range measures() {
+	for _, m := range d.measures() {
 		f := figures[m.name]
 		count := len(f.Misses)
 		if m.hits {

@@ -42,7 +42,14 @@ type measure struct {
 	unless Measure
 }
 
-func measures() []measure {
+func (p Plan) measures() []measure {
+	if p.Scenario == Triggers {
+		return triggerMeasures()
+	}
+	return healthMeasures()
+}
+
+func healthMeasures() []measure {
 	sick := func(g Group) bool { return g.Sick }
 	healthy := func(g Group) bool { return !g.Sick }
 	outage := func(g Group) bool { return g.Outage }
@@ -89,7 +96,7 @@ func (f Figure) hasMiss(g Group) bool {
 func Score(d Draw, ways ...Via) map[Measure]Figure {
 	looks := d.looksByGroup(ways)
 	figures := map[Measure]Figure{}
-	for _, m := range measures() {
+	for _, m := range d.measures() {
 		var f Figure
 		for _, g := range d.Groups {
 			subject := g.Name

@@ -5,13 +5,17 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
@@ -19,51 +23,73 @@ import (
 )
 
 // serverConfig names addresses and tokens, and leaves all else at its default.
-const serverConfig = `listen: %s
-webhook: {bearer_token_files: [alerts.token]}
-api: {bearer_token_files: [api.token]}
-slack: {bot_token_file: bot.token, app_token_file: app.token, api_url: %q}
-channel: %s
-store: %q
+const serverConfig = `listen: %[1]s
+webhook: {bearer_token_files: [%[8]s.token]}
+api: {bearer_token_files: [%[8]s-api.token]}
+slack: {bot_token_file: bot.token, app_token_file: app.token, api_url: %[2]q}
+channel: %[3]s
+store: %[4]q
 clusters:
   - name: %[5]q
-    kafka: {bootstrap_servers: [%[6]q]}
+    kafka: {%[6]s}
     prometheus: {url: %[7]q, selector: '{cluster=%[5]q}'}
 `
 
 // server is a running `kafka-oncall serve`.
 type server struct {
-	addr, token string
-	proc        lab.Proc
-	slack       *slackdouble.Server
+	via Via
+	// kafka is the YAML that says how it connects.
+	kafka                     string
+	addr, token, webhookToken string
+	proc                      lab.Proc
+	slack                     *slackdouble.Server
 }
 
-func startServer(ctx context.Context, c *lab.Cluster, binary string) (s *server, err error) {
-	s = &server{token: rand.Text()}
-	if s.addr, err = lab.FreeAddr(); err != nil {
+func (s *stage) startServer(ctx context.Context, via Via, binary string) (srv *server, err error) {
+	srv = &server{via: via, token: rand.Text(), webhookToken: rand.Text()}
+	srv.kafka = `bootstrap_servers: ["` + strings.ReplaceAll(s.cluster.Info().Bootstrap, ",", `", "`) + `"]`
+	if via == ViaRestricted {
+		srv.kafka = fmt.Sprintf("bootstrap_servers: [%q], sasl: {mechanism: PLAIN, username: %s, password_file: sasl.password}", s.saslAddr, lab.SASLUser)
+	}
+	if srv.addr, err = lab.FreeAddr(); err != nil {
 		return nil, err
 	}
-	if s.slack, err = slackdouble.Start("127.0.0.1:0", slackdouble.Options{}); err != nil {
+	if srv.slack, err = slackdouble.Start("127.0.0.1:0", slackdouble.Options{}); err != nil {
 		return nil, err
 	}
-	if err := s.launch(ctx, c, binary); err != nil {
-		s.close()
-		return nil, fmt.Errorf("starting kafka-oncall serve (see serve.log in %s): %w", c.Info().Dir, err)
+	if err := srv.launch(ctx, s.cluster, binary); err != nil {
+		srv.close()
+		return nil, fmt.Errorf("starting kafka-oncall serve (see %s.log in %s): %w", via, s.cluster.Info().Dir, err)
 	}
-	return s, nil
+	return srv, nil
+}
+
+// startRestrictedServer starts one that may describe everything and read nothing.
+func (s *stage) startRestrictedServer(ctx context.Context, binary string) (*server, error) {
+	created, err := s.admin.CreateACLs(ctx, kadm.NewACLs().Allow("User:"+lab.SASLUser).Topics("*").Groups("*").Clusters().
+		ResourcePatternType(kadm.ACLPatternLiteral).Operations(kadm.OpDescribe, kadm.OpDescribeConfigs))
+	for _, acl := range created {
+		err = errors.Join(err, acl.Err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("creating the ACLs of the restricted server: %w", err)
+	}
+	return s.startServer(ctx, ViaRestricted, binary)
 }
 
 func (s *server) launch(ctx context.Context, c *lab.Cluster, binary string) error {
 	i := c.Info()
-	for name, text := range map[string]string{
-		"serve.yaml": fmt.Sprintf(serverConfig, s.addr, s.slack.APIURL(), slackdouble.DefaultChannel, filepath.Join(i.Dir, "serve.db"), i.Name, i.Brokers[0].Kafka, i.Prometheus),
-		"api.token":  s.token, "alerts.token": rand.Text(), "bot.token": slackdouble.DefaultBotToken, "app.token": slackdouble.DefaultAppToken,
+	name := string(s.via)
+	for file, text := range map[string]string{
+		name + ".yaml":      fmt.Sprintf(serverConfig, s.addr, s.slack.APIURL(), slackdouble.DefaultChannel, filepath.Join(i.Dir, name+".db"), i.Name, s.kafka, i.Prometheus, name),
+		name + "-api.token": s.token, name + ".token": s.webhookToken, "sasl.password": lab.SASLUser,
+		"bot.token": slackdouble.DefaultBotToken, "app.token": slackdouble.DefaultAppToken,
 	} {
-		if err := os.WriteFile(filepath.Join(i.Dir, name), []byte(text), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(i.Dir, file), []byte(text), 0o600); err != nil {
 			return err
 		}
 	}
-	proc, stdin, err := c.StartProgram("serve", lab.Program{Path: binary}.With("serve", "--config", filepath.Join(i.Dir, "serve.yaml")))
+	proc, stdin, err := c.StartProgram(name, lab.Program{Path: binary}.With("serve", "--config", filepath.Join(i.Dir, name+".yaml")))
 	if err != nil {
 		return err
 	}
@@ -73,10 +99,10 @@ func (s *server) launch(ctx context.Context, c *lab.Cluster, binary string) erro
 	defer cancel()
 	for {
 		_, err := s.request(ctx, http.MethodGet, "/-/ready", nil)
-		if err == nil {
+		if err == nil && s.via == ViaServe {
 			return c.ScrapeBot(s.addr)
 		}
-		if !proc.Alive() || !sleep(ctx, time.Second) {
+		if err == nil || !proc.Alive() || !sleep(ctx, time.Second) {
 			return err
 		}
 	}

@@ -21,7 +21,7 @@ class Apps {
         Map<String, App> apps = new HashMap<>();
         var in = new BufferedReader(new InputStreamReader(System.in));
         for (String line; (line = in.readLine()) != null; ) {
-            String[] words = line.split(" ");
+            String[] words = line.split("[ =]");
             App app = apps.computeIfAbsent(words[1], id -> new App());
             switch (words[0]) {
                 case "start" -> {
@@ -29,7 +29,11 @@ class Apps {
                     if (words[4].equals("streams")) {
                         app.startStreams(args[0], words[3], args[1] + "/" + words[1]);
                     } else {
-                        app.startSpring(args[0], words[3]);
+                        Map<String, Object> config = new HashMap<>(Map.of("bootstrap.servers", args[0], "group.id", app.group));
+                        for (int i = 5; i < words.length; i += 2) {
+                            config.put(words[i], words[i + 1]);
+                        }
+                        app.startSpring(config, words[3]);
                     }
                 }
                 case "work" -> app.workMs.set(Long.parseLong(words[2]));
@@ -49,9 +53,8 @@ class Apps {
         Runnable pause;
         Runnable close;
 
-        void startSpring(String bootstrap, String topic) {
-            var factory = new DefaultKafkaConsumerFactory<>(
-                Map.of("bootstrap.servers", bootstrap, "group.id", group), new StringDeserializer(), new StringDeserializer());
+        void startSpring(Map<String, Object> config, String topic) {
+            var factory = new DefaultKafkaConsumerFactory<>(config, new StringDeserializer(), new StringDeserializer());
             var properties = new ContainerProperties(topic);
             properties.setMessageListener((MessageListener<String, String>) record -> handle(record.value()));
             var container = new KafkaMessageListenerContainer<>(factory, properties);

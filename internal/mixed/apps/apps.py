@@ -11,14 +11,13 @@ from confluent_kafka import Consumer, KafkaError, Message
 
 
 class App(threading.Thread):
-    def __init__(self, group: str, topic: str, reset: str) -> None:
+    def __init__(self, group: str, topic: str, settings: list[str]) -> None:
         super().__init__(daemon=True)
         self.commands: queue.SimpleQueue[tuple[str, float]] = queue.SimpleQueue()
         self.log = logging.getLogger(group)
         self.work = 0.0
         config = {"bootstrap.servers": sys.argv[1], "group.id": group}
-        if reset != "default":
-            config["auto.offset.reset"] = reset
+        config.update(setting.split("=") for setting in settings)
         self.consumer = Consumer(config, logger=self.log)
         self.consumer.subscribe([topic])
 
@@ -65,8 +64,8 @@ def main() -> None:
     for line in sys.stdin:
         verb, name, *rest = line.split()
         if verb == "start":
-            group, topic, _, reset = rest
-            apps[name] = App(group, topic, reset)
+            group, topic, _, *settings = rest
+            apps[name] = App(group, topic, settings)
             apps[name].start()
         else:
             app = apps.pop(name) if verb == "close" else apps[name]
