@@ -219,3 +219,21 @@ func (p *player) drain() {
 	p.end(ctx)
 	_ = poll(ctx, 20*time.Millisecond, "the member to leave", func(context.Context) (bool, error) { return p.left.Load(), nil })
 }
+
+// ThrashCache starts half as many clients again as broker 1 has fetch session slots, with
+// partition sets that vary. They run until stop.
+func (c *Cluster) ThrashCache(ctx context.Context, slots int) (stop func(), err error) {
+	const topic = "reports"
+	d := &driver{c: c, groups: []string{"reports1", "reports2"}, perGroup: slots * 3 / 4, vary: true, every: 2 * time.Second}
+	if err := c.createOn(ctx, topic, d.perGroup*cachePerMember); err != nil {
+		return nil, err
+	}
+	if d.topic, err = c.topic(ctx, topic); err != nil {
+		return nil, err
+	}
+	if err := d.start(ctx); err != nil {
+		d.stop()
+		return nil, err
+	}
+	return d.stop, nil
+}

@@ -51,7 +51,7 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar((*string)(&spec.Scenario), "scenario", string(mixed.Health), "what to measure: health or triggers; sets the defaults of the numbers")
+	f.StringVar((*string)(&spec.Scenario), "scenario", string(mixed.Health), "what to measure: health, triggers, restart or thrash; sets the defaults of the numbers")
 	f.IntVar(&spec.CommitRate, "commit-rate", 0, "commit records a second of neighbour groups, whose members also keep leaving (default 1000, for health none)")
 	f.Uint64Var(&spec.Seed, "seed", 1, "draws forms, clients, rates and moments")
 	f.IntVar(&spec.Groups, "groups", 75, "number of groups, the sick ones included")
@@ -59,6 +59,7 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 	f.DurationVar(&spec.WarmUp, "warm-up", 4*time.Minute, "time before the first fault and the first question")
 	f.DurationVar(&spec.Length, "length", 13*time.Minute, "time until the last question; forms that need longer are left out")
 	f.StringSliceVar(&spec.Forms, "forms", nil, "play only these of: "+strings.Join(mixed.FormNames(), ", "))
+	f.StringSliceVar(&o.Rules, "rules", []string{"deploy/prometheus/rules-brokers.yaml", "deploy/prometheus/rules-groups.yaml", "deploy/prometheus/rules-bot.yaml"}, "alert rules for restart and thrash")
 	f.BoolVar(&list, "list", false, "print the plan as JSON, and start nothing")
 	f.StringVar(&o.Oncall, "oncall", "kafka-oncall", "the kafka-oncall binary to ask")
 	f.StringVar(&o.Record, "record", "", "new folder for truth, answers, evidence and logs (default DIR/draws/SEED)")

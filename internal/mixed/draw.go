@@ -21,9 +21,10 @@ const drawFile = "draw.json"
 // Draw is a plan that was played: the truth and all answers.
 type Draw struct {
 	Plan
-	Kafka string    `json:"kafka"`
-	Start time.Time `json:"start"`
-	Looks []Look    `json:"looks"`
+	Kafka   string    `json:"kafka"`
+	Start   time.Time `json:"start"`
+	Looks   []Look    `json:"looks"`
+	Threads []Thread  `json:"threads,omitempty"`
 	// BusyCommits and Leaves count what the neighbours did during the draw.
 	BusyCommits int64  `json:"busy_commits,omitempty"`
 	Leaves      int64  `json:"leaves,omitempty"`

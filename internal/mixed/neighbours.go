@@ -20,6 +20,16 @@ const (
 
 // startNeighbours keeps the coordinator busy with groups that nobody asks about.
 func (s *stage) startNeighbours(ctx context.Context, wg *sync.WaitGroup) error {
+	if s.plan.Scenario == Thrash {
+		stop, err := s.cluster.ThrashCache(ctx, thrashSlots)
+		if err != nil {
+			return err
+		}
+		wg.Go(func() { <-ctx.Done(); stop() })
+	}
+	if s.plan.CommitRate == 0 {
+		return nil
+	}
 	if _, err := s.admin.CreateTopic(ctx, busyPartitions, -1, nil, busyTopic); err != nil {
 		return fmt.Errorf("creating %s: %w", busyTopic, err)
 	}
@@ -34,6 +44,9 @@ func (s *stage) startNeighbours(ctx context.Context, wg *sync.WaitGroup) error {
 		defer client.Close()
 		s.commitForever(ctx, kadm.NewClient(client))
 	})
+	if s.plan.Scenario.restarts() {
+		return nil // members that keep leaving deserve threads of their own
+	}
 	for i := range uint64(neighbourGroups) {
 		wg.Go(func() {
 			s.leaveForever(ctx, Group{Name: fmt.Sprintf("neighbour-%d", i)}, rand.New(rand.NewPCG(s.plan.Seed, i+1)))

@@ -83,6 +83,8 @@ type Scenario string
 const (
 	Health   Scenario = "health"   // all faults beside their healthy look-alikes
 	Triggers Scenario = "triggers" // evictions at a busy coordinator
+	Restart  Scenario = "restart"  // a rolling restart of three brokers
+	Thrash   Scenario = "thrash"   // the same while a fetch session cache thrashes
 )
 
 // Plan is everything that the seed decides.
@@ -159,8 +161,12 @@ func DefaultSpec(s Scenario) (Spec, error) {
 		return Spec{Scenario: s, Groups: 75, Sick: 22, WarmUp: 4 * time.Minute, Length: 13 * time.Minute}, nil
 	case Triggers:
 		return Spec{Scenario: s, Groups: 78, Sick: 60, WarmUp: 2 * time.Minute, Length: 9 * time.Minute, CommitRate: 1000}, nil
+	case Restart:
+		return Spec{Scenario: s, Groups: 20, WarmUp: 2 * time.Minute, Length: 8 * time.Minute, CommitRate: 1000}, nil
+	case Thrash: // sessions can be evicted from an age of 2 minutes
+		return Spec{Scenario: s, Groups: 12, WarmUp: 3 * time.Minute, Length: 10 * time.Minute, CommitRate: 1000}, nil
 	}
-	return Spec{}, fmt.Errorf("scenario %q: want health or triggers", s)
+	return Spec{}, fmt.Errorf("scenario %q: want health, triggers, restart or thrash", s)
 }
 
 func (s Spec) check() error {

@@ -1,6 +1,7 @@
 package mixed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
@@ -23,6 +25,8 @@ type Options struct {
 	Oncall string
 	// Record is a new or empty folder for truth, answers, evidence and logs.
 	Record string
+	// Rules are the files whose alerts reach the server during a restart.
+	Rules []string
 }
 
 // stage is what all groups of a draw share.
@@ -74,6 +78,11 @@ func Play(ctx context.Context, p Plan, o Options) (d Draw, err error) {
 		// With one partition, every group's records lie among all of the neighbours' commits.
 		o.Lab.OffsetsPartitions, o.Lab.SASLAddr = 1, s.saslAddr
 	}
+	if p.Scenario.restarts() {
+		if err := o.forRestart(p.Scenario); err != nil {
+			return d, err
+		}
+	}
 	if s.cluster, err = lab.Up(ctx, o.Lab); err != nil {
 		return d, err
 	}
@@ -113,20 +122,16 @@ func (s *stage) run(ctx context.Context, o Options) (Draw, error) {
 		return Draw{}, err
 	}
 	servers := map[Via]*server{}
-	if servers[ViaServe], err = s.startServer(ctx, ViaServe, o.Oncall); err != nil {
+	defer func() {
+		for _, srv := range servers {
+			srv.close()
+		}
+	}()
+	if err := s.startServers(ctx, o.Oncall, servers); err != nil {
 		return Draw{}, err
 	}
-	defer servers[ViaServe].close()
-	if s.saslAddr != "" {
-		if servers[ViaRestricted], err = s.startRestrictedServer(ctx, o.Oncall); err != nil {
-			return Draw{}, err
-		}
-		defer servers[ViaRestricted].close()
-	}
-	if s.plan.CommitRate > 0 {
-		if err := s.startNeighbours(ctx, &background); err != nil {
-			return Draw{}, err
-		}
+	if err := s.startNeighbours(ctx, &background); err != nil {
+		return Draw{}, err
 	}
 
 	s.start = time.Now()
@@ -138,13 +143,18 @@ func (s *stage) run(ctx context.Context, o Options) (Draw, error) {
 			}
 		})
 	}
+	var roll errgroup.Group
+	if s.plan.Scenario.restarts() {
+		roll.Go(func() error { return s.rollBrokers(ctx) })
+	}
 	stopSampling := s.sampleOffsets(ctx)
 	d := Draw{Plan: s.plan, Kafka: o.Lab.Version, Start: s.start, Dir: o.Record}
 	d.Looks = s.askAll(ctx, o, servers)
 	s.waitUntil(ctx, s.plan.Length)
 	d.BusyCommits, d.Leaves = s.busyCommits.Load(), s.leaves.Load()
 	offsets := stopSampling()
-	if err := ctx.Err(); err != nil {
+	d.Threads = servers[ViaServe].listThreads()
+	if err := cmp.Or(roll.Wait(), ctx.Err()); err != nil {
 		return d, err
 	}
 

@@ -27,6 +27,9 @@ func Report(d Draw) string {
 		}
 	}
 	slices.Sort(lines)
+	if d.Scenario.restarts() {
+		lines = append(lines, d.describeRestart()...)
+	}
 	var late Seconds
 	for _, l := range d.Looks {
 		late = max(late, l.At-l.Due)

@@ -28,6 +28,7 @@ webhook: {bearer_token_files: [%[8]s.token]}
 api: {bearer_token_files: [%[8]s-api.token]}
 slack: {bot_token_file: bot.token, app_token_file: app.token, api_url: %[2]q}
 channel: %[3]s
+call: {who: [` + onCall + `]}
 store: %[4]q
 clusters:
   - name: %[5]q
@@ -43,6 +44,24 @@ type server struct {
 	addr, token, webhookToken string
 	proc                      lab.Proc
 	slack                     *slackdouble.Server
+}
+
+// startServers adds each server that it has started to running.
+func (s *stage) startServers(ctx context.Context, binary string, running map[Via]*server) error {
+	srv, err := s.startServer(ctx, ViaServe, binary)
+	if err != nil {
+		return err
+	}
+	running[ViaServe] = srv
+	if s.plan.Scenario.restarts() {
+		return s.cluster.SetWebhook(ctx, "http://"+srv.addr+"/webhook/alertmanager", srv.webhookToken)
+	}
+	if s.saslAddr != "" {
+		if srv, err = s.startRestrictedServer(ctx, binary); err == nil {
+			running[ViaRestricted] = srv
+		}
+	}
+	return err
 }
 
 func (s *stage) startServer(ctx context.Context, via Via, binary string) (srv *server, err error) {
