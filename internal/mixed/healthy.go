@@ -28,7 +28,7 @@ func healthyForms() []form {
 		{name: "idle-transactional", libraries: []Library{spring}, play: endWithMarkers, proofs: []proof{keepsUp, lagsByMarkers}},
 		{name: "backlog", libraries: []Library{franz, franz, librdkafka}, members: 1, rate: 1, settings: settings{offsetReset: "earliest"}, prepare: startBehind, proofs: []proof{catchesUp}},
 		{name: "deploys", libraries: anyConsumer, members: 2, period: 210, play: deployForever, accepted: deployed, logged: []event{memberLeft}, proofs: level},
-		{name: "scaled-out", libraries: anyConsumer, play: scaleOut, accepted: deployed, proofs: level},
+		{name: "scaled-out", libraries: anyConsumer, play: scaleOut, proofs: level},
 		{name: "job", libraries: []Library{franz, franz, librdkafka}, members: 1, period: 240, prepare: func(*app) {}, play: runJob, accepted: empty, logged: []event{memberLeft}, proofs: level},
 		{name: "abandoned", libraries: []Library{franz}, members: 1, prepare: readOnce, accepted: empty, logged: []event{memberLeft}, proofs: []proof{allStall}},
 		{name: "retired", libraries: []Library{franz}, members: 1, prepare: retire, accepted: empty, logged: []event{memberLeft}, proofs: []proof{allStall}},

@@ -57,3 +57,25 @@ func TestPlanRejectsBadSpecs(t *testing.T) {
 		}
 	}
 }
+
+func TestTriggersAreDrawnEvenly(t *testing.T) {
+	spec, _ := DefaultSpec(Triggers)
+	for spec.Seed = range uint64(20) {
+		p, err := NewPlan(spec)
+		if err != nil {
+			t.Fatal(err)
+		}
+		counts := map[Trigger]int{}
+		for _, g := range p.Groups {
+			if g.Sick && g.Period == 0 {
+				counts[g.Trigger]++
+			}
+			if slices.Max(g.AskAt) > p.Length || g.KIP848 && g.Trigger == joinSync || g.Trigger == pollInterval && g.Lasts <= g.PollLimit {
+				t.Errorf("seed %d: %+v", spec.Seed, g)
+			}
+		}
+		if want := (map[Trigger]int{sessionTimeout: 20, pollInterval: 20, joinSync: 20}); !reflect.DeepEqual(counts, want) {
+			t.Errorf("seed %d: %v", spec.Seed, counts)
+		}
+	}
+}

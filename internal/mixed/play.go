@@ -149,9 +149,12 @@ func (s *stage) run(ctx context.Context, o Options) (Draw, error) {
 	}
 	stopSampling := s.sampleOffsets(ctx)
 	d := Draw{Plan: s.plan, Kafka: o.Lab.Version, Start: s.start, Dir: o.Record}
+	roll.Go(func() error {
+		s.waitUntil(ctx, s.plan.Length)
+		d.BusyCommits, d.Leaves = s.busyCommits.Load(), s.leaves.Load()
+		return nil
+	})
 	d.Looks = s.askAll(ctx, o, servers)
-	s.waitUntil(ctx, s.plan.Length)
-	d.BusyCommits, d.Leaves = s.busyCommits.Load(), s.leaves.Load()
 	offsets := stopSampling()
 	d.Threads = servers[ViaServe].listThreads()
 	if err := cmp.Or(roll.Wait(), ctx.Err()); err != nil {

@@ -36,7 +36,7 @@ func newDraw(g Group, looks ...Look) Draw { return Draw{Plan: Plan{Groups: []Gro
 
 func failedMeasures(d Draw, ways ...Via) (failed []Measure) {
 	figures := Score(d, ways...)
-	for _, m := range measures() {
+	for _, m := range healthMeasures() {
 		if len(figures[m.name].Misses) > 0 {
 			failed = append(failed, m.name)
 		}

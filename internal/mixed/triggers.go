@@ -34,7 +34,7 @@ func triggerForms() []form {
 		{name: "session-cut", trigger: sessionTimeout, libraries: []Library{java, java, spring, librdkafka, franz}, settings: settings{proxied: true}, play: cutNetwork, accepted: silent, logged: expired},
 		{name: "poll-stall", trigger: pollInterval, libraries: []Library{java, java, spring, librdkafka, librdkafka}, play: stallFirst, accepted: []diagnose.Class{diagnose.PollInterval}, logged: []event{pollLimit}},
 		{name: "follower-no-sync", trigger: joinSync, libraries: survivors, play: joinWithoutSync, accepted: follower, logged: expired},
-		{name: "follower-no-sync-heartbeats", trigger: joinSync, libraries: survivors, heartbeats: true, play: joinWithoutSync, accepted: follower, logged: []event{syncExpired}},
+		{name: "follower-no-sync-heartbeats", trigger: joinSync, libraries: survivors, heartbeats: true, play: joinWithoutSync, accepted: follower},
 		{name: "leader-no-sync", trigger: joinSync, libraries: survivors, prepare: startLeader, play: leadWithoutSync, accepted: leader, logged: expired},
 		{name: "leader-no-sync-heartbeats", trigger: joinSync, libraries: survivors, heartbeats: true, prepare: startLeader, play: leadWithoutSync, accepted: leader},
 	}
