@@ -357,7 +357,7 @@ func (w *Watcher) noteMissing(s *sweep, now time.Time) {
 			continue
 		}
 		if r.missed == 0 {
-			r.missedAt = now
+			r.missedAt, w.staleTopo = now, true // it may have moved to a broker that has just come back
 		}
 		r.missed++
 		if r.missed == goneAfter {

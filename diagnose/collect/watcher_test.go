@@ -210,6 +210,9 @@ func TestWatcherSeesAGroupVanish(t *testing.T) {
 	}
 	look(true)
 	look(false)
+	if !w.staleTopo {
+		t.Error("the next list would leave out a broker that has come back")
+	}
 	look(true) // only moving
 	if len(w.losses) != 0 {
 		t.Fatalf("lost %v", w.losses)

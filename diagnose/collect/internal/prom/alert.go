@@ -238,8 +238,8 @@ func (p *Client) about(ctx context.Context, name string) string {
 	return name + " (" + strings.TrimRight(help, ".") + ")"
 }
 
-// ownSeries begins the names of what the bot itself exports.
-const ownSeries = "kafka_oncall_"
+// ownSeries begins the names of what the bot itself exports, and of its recording rules.
+const ownSeries = "kafka_oncall[_:]"
 
 // watched are the selectors of everything that the collectors read, in all
 // exporter configurations.
