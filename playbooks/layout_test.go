@@ -22,7 +22,7 @@ func TestLayout(t *testing.T) {
 	for _, r := range got {
 		text = append(text, r.String())
 	}
-	want := "🟡 Can wait orders lost 2 consumers: somebody removed them\n\nprod: https://evil.example\n" +
+	want := "🟡 Can wait Group orders lost 2 consumers: somebody removed them\n\nprod: https://evil.example\n" +
 		"Ours: https://wiki.example/removed-by-admin/https:%2F%2Fevil.example or ask\nAlways there"
 	if s := strings.Join(text, "\n"); s != want {
 		t.Errorf("got\n%s\nwant\n%s", s, want)

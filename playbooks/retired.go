@@ -12,6 +12,7 @@ var retiredFacts = []struct {
 	classes        []diagnose.Class
 	numbers, texts []string
 }{
+	{[]diagnose.Class{diagnose.RollingDeploy}, nil, []string{"started"}},
 	{
 		[]diagnose.Class{diagnose.CacheThrash, diagnose.CacheSaturated, diagnose.DeadSessionTurnover, diagnose.FollowerChurn, diagnose.CacheNearLimit, diagnose.LeakingClient},
 		[]string{"demand", "full_fetch_percent"},

@@ -44,7 +44,7 @@ func TestLogsAloneNeedNoClusterAndReplay(t *testing.T) {
 	if r.code != exitFound || f.Class != "poll-interval" || f.Confidence != "likely" || f.Subject != "group fraud" || f.Basis != "logs" || d.Next.Text == "" {
 		t.Errorf("code %d: %+v", r.code, d)
 	}
-	if clues := cli(t, nil, nil, "replay", "-v", file).stdout; !strings.Contains(clues, "a log says that its poll limit ran out\n") {
+	if clues := cli(t, nil, nil, "replay", "-v", file).stdout; !strings.Contains(clues, "a log says that its max.poll.interval.ms ran out\n") {
 		t.Errorf("replay -v shows no clues:\n%s", clues)
 	}
 	again := cli(t, nil, nil, "replay", "-o", "json", file)
@@ -71,7 +71,7 @@ func TestLogsInSeveralFilesOneGzipped(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := cliStdin(t, "", "diagnose", "--logs", plain, "--logs", packed)
-	if r.code != exitFound || !strings.Contains(r.stdout, "fraud lost a consumer: one batch took too long") {
+	if r.code != exitFound || !strings.Contains(r.stdout, "fraud lost a consumer: it exceeded max.poll.interval.ms") {
 		t.Errorf("code %d: %s%s", r.code, r.stdout, r.stderr)
 	}
 }

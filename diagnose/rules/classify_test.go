@@ -76,7 +76,7 @@ func TestRefusedCommitsAreSaid(t *testing.T) {
 	e.Target, e.Groups = diagnose.Target{Group: "orders"}, []diagnose.Group{synthetic.Orders(synthetic.LagSpec{Totals: synthetic.Ramp(1, 1), Span: 600 * time.Second})}
 	e.Watcher = diagnose.Watcher{Reading: evidencetest.Skipped}
 	p := Classify(e, diagnose.DefaultLimits()).Primary()
-	if p.Class != diagnose.Undecided || !strings.Contains(p.Headline, "refuses calls") || !strings.HasPrefix(p.Summary, "11 since") {
+	if p.Class != diagnose.Undecided || !strings.Contains(p.Headline, "rejected 11 requests with UNKNOWN_MEMBER_ID") {
 		t.Errorf("%s: %s", p.Class, p.Summary)
 	}
 }

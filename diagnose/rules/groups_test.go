@@ -240,7 +240,7 @@ func TestNoCardDecidesWhatIsOpen(t *testing.T) {
 				continue
 			}
 			n++
-			open := []string{"Either ", "Its process died or froze", "It restarted, or it was dropped", "Most likely ", "Less likely: ", "It may be ", "I can't see whether "}
+			open := []string{"Either ", "Its process died or froze", "It restarted, or it was evicted", "Most likely ", "Less likely: ", "It may be ", "I can't see whether "}
 			if !strings.Contains(f.Headline, "I can't tell why") && !slices.ContainsFunc(open, func(s string) bool { return strings.Contains(f.Summary, s) }) {
 				t.Errorf("%s (%s): %s. %s", c.Name, f.Class, f.Headline, f.Summary)
 			}
@@ -273,37 +273,15 @@ func TestCardsOfGroupsAreShort(t *testing.T) {
 
 // A deploy is over when the new version commits, and not when its consumers are there.
 func TestADeployThatCommitsNothingIsNotOver(t *testing.T) {
-	const silent = "committed nothing yet"
-	said := 0
-	for _, c := range evidencetest.Corpus(t) {
-		was := Classify(c.Ev, diagnose.DefaultLimits()).Primary()
-		if was.Class != diagnose.RollingDeploy {
-			continue
-		}
-		if strings.Contains(was.Headline, silent) {
-			t.Errorf("%s commits: %s", c.Name, was.Headline)
-		}
-		e := evidencetest.Clone(c.Ev)
-		for i := range e.Groups {
-			g := &e.Groups[i]
-			if n := len(g.History.Records); n > 0 {
-				last := g.History.Records[n-1].At
-				g.History.Commits = slices.DeleteFunc(g.History.Commits, func(x diagnose.Commit) bool { return !x.At.Before(last) })
-			}
-			if n := len(g.Lag); n > 0 {
-				g.Lag[n-1].Total += 500
-			}
-		}
-		p := Classify(e, diagnose.DefaultLimits()).Primary()
-		if !strings.Contains(p.Headline, silent) {
-			continue
-		}
-		said++
-		if p.Confidence != diagnose.Provisional || p.Urgency == diagnose.NothingToDo {
-			t.Errorf("%s: %s, %s", c.Name, p.Confidence, p.Urgency)
-		}
+	e := evidencetest.Clone(evidencetest.WithEvidence(t, evidencetest.LoadMeta(t, evidencetest.Path("corpus", "rolling-deploy", "busy"))).Ev)
+	g := &e.Groups[0]
+	deployed := e.At.Add(-90 * time.Second)
+	g.History.Commits = slices.DeleteFunc(g.History.Commits, func(c diagnose.Commit) bool { return c.At.After(deployed) })
+	for i := range g.Progress.Partitions {
+		p := &g.Progress.Partitions[i]
+		p.Still, p.CommitAt, p.Oldest, p.Committed, p.Commits = deployed, deployed, deployed, p.Committed/2, nil
 	}
-	if said == 0 {
-		t.Error("no deploy without commits is told")
+	if p := Classify(e, diagnose.DefaultLimits()).Primary(); p.Urgency == diagnose.NothingToDo {
+		t.Errorf("%s: %s", p.Urgency, p.Headline)
 	}
 }

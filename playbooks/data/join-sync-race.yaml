@@ -1,5 +1,5 @@
 class: join-sync-race
-meaning: A member sent JoinGroup but never SyncGroup, so the coordinator evicted it after the rebalance timeout.
+meaning: A member sent JoinGroup but never SyncGroup, so the coordinator evicted it after its session or rebalance timeout.
 impact: Its partitions weren't consumed for that whole time, while the group's state was Stable.
 symptoms:
   errors: [UNKNOWN_MEMBER_ID]
@@ -18,8 +18,7 @@ steps:
     avoid: &notsession
       text: Don't raise `session.timeout.ms`.
       why: >-
-        The rebalance timeout expired, not the session. That is {rebalance_setting}; a longer one leaves the partitions
-        unread for longer.
+        A longer one, like a longer {rebalance_setting}, leaves the partitions unread for longer.
       happened: true
     verify: &joined
       read: The group's records and its membership.

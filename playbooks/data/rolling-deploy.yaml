@@ -1,6 +1,6 @@
 class: rolling-deploy
 meaning: >-
-  Members left cleanly and came back, one after another: a deploy or a scale-out, not an eviction.
+  Members left cleanly and came back, one after another: a deploy or a restart, not an eviction.
 impact: >-
   A short rebalance per member. With a clean close nothing is processed twice.
 symptoms:
@@ -8,24 +8,11 @@ symptoms:
   logs: ["the consumer is being closed"]
   alerts: [KafkaGroupMemberLost, KafkaGroupMembersMissing]
 conditions:
-  all_came_back: missing_members <= 0 and not has(static_restarts) and not has(started)
+  all_came_back: missing_members <= 0 and not has(static_restarts)
   static_ids_would_help: >-
     missing_members <= 0 and not has(instance_id) and not (has(library) and library in ["kafka-go", "kafkajs"])
     and (not has(session_max_seconds) or return_seconds < session_max_seconds)
 steps:
-  - id: see-whether-it-commits
-    title: Check whether the new version of `{group}` commits
-    tells: If not, roll back.
-    safety: look
-    when: has(started)
-    text: With `enable.auto.commit=false` the application must commit by itself.
-    avoid:
-      text: Don't reset offsets.
-      why: You could skip unprocessed records.
-    verify:
-      read: The group's committed offsets.
-      shows: They move again.
-      wait: 5m
   - id: nothing-to-do
     title: Nothing to do
     safety: look

@@ -14,9 +14,9 @@ import (
 // for one.
 func TestKIP848AsksForTheClientsLog(t *testing.T) {
 	for protocol, want := range map[string]string{"classic": "broker's log", "consumer": "log of client"} {
-		l := storyOf(synthetic.Stalled().Evidence()).losses[0]
+		l := historyOf(synthetic.Stalled().Evidence()).losses[0]
 		l.s.g.Protocol = protocol
-		if got := rollingDeploy.told(l); !strings.Contains(got, want) {
+		if got := rollingDeploy.describeCheck(l); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", protocol, got)
 		}
 	}
@@ -32,7 +32,7 @@ func TestLongestSession(t *testing.T) {
 		{"consumer", "group.max.session.timeout.ms", "90000", "1m0s"},
 		{"consumer", "group.consumer.max.session.timeout.ms", "4000", "4s"},
 	} {
-		s := storyOf(synthetic.Stalled().Evidence())
+		s := historyOf(synthetic.Stalled().Evidence())
 		s.g.Protocol = tc.protocol
 		s.coordinator().Settings = map[string]diagnose.Setting{tc.setting: {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.value}}
 		if got := s.longestSession(); got.String() != tc.want {
@@ -53,7 +53,7 @@ func TestStoodStillFrom(t *testing.T) {
 		{"consumer", "10000", 45 * time.Second, 35 * time.Second},
 		{"classic", "", 3 * time.Second, 2 * time.Second},
 	} {
-		l := storyOf(synthetic.Stalled().Evidence()).losses[0]
+		l := historyOf(synthetic.Stalled().Evidence()).losses[0]
 		l.s.g.Protocol, l.m.SessionTimeoutMS = tc.protocol, int32(tc.session.Milliseconds())
 		if tc.beat != "" {
 			l.s.g.Settings = map[string]diagnose.Setting{"consumer.heartbeat.interval.ms": {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.beat}}
@@ -81,7 +81,7 @@ func TestLongestHeartbeat(t *testing.T) {
 		{"consumer", "5000", 45 * time.Second, "5 s", "the setting of the group"},
 		{"consumer", "60000", 45 * time.Second, "15 s", "a third"}, // cannot be: longer than the session
 	} {
-		l := storyOf(synthetic.Stalled().Evidence()).losses[0]
+		l := historyOf(synthetic.Stalled().Evidence()).losses[0]
 		l.s.g.Protocol, l.m.SessionTimeoutMS = tc.protocol, int32(tc.session.Milliseconds())
 		if tc.beat != "" {
 			l.s.g.Settings = map[string]diagnose.Setting{"consumer.heartbeat.interval.ms": {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.beat}}

@@ -24,7 +24,7 @@ func TestProvenStandsAlone(t *testing.T) {
 		{"state lost", synthetic.Wiped(), diagnose.GroupMetadataLost},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			l := storyOf(tc.tale.Evidence()).losses[0]
+			l := historyOf(tc.tale.Evidence()).losses[0]
 			d := l.decision
 			if !d.is(tc.want) || len(d.rest) != 0 {
 				t.Errorf("%s with alternatives %v, want %s alone", d.class(), d.rest, tc.want)
@@ -80,7 +80,7 @@ func TestHeldUpNeedsMoreThanASession(t *testing.T) {
 func TestStaticOversleptIsAnInterval(t *testing.T) {
 	l := func(lo, hi float64) *loss {
 		return &loss{
-			s:   &groupStory{g: &diagnose.Group{}},
+			s:   &groupHistory{g: &diagnose.Group{}},
 			m:   diagnose.RecordMember{InstanceID: "a", SessionTimeoutMS: 45_000, RebalanceTimeoutMS: 300_000},
 			sil: silence{known: true, lo: synthetic.Lasting(lo), hi: synthetic.Lasting(hi), rhythm: 5 * time.Second},
 		}
@@ -133,7 +133,7 @@ func TestStormSources(t *testing.T) {
 			continue
 		}
 		e := c.Ev.Sorted()
-		s := NewMembership(facts.New(&e, diagnose.DefaultLimits())).stories[0]
+		s := NewMembership(facts.New(&e, diagnose.DefaultLimits())).histories[0]
 		if x := s.storm(); x.n < 3 || x.cite.Path == "" || !x.from.Before(x.to) {
 			t.Errorf("%s: %+v", c.Name, x)
 		}
@@ -141,7 +141,7 @@ func TestStormSources(t *testing.T) {
 	// A restart of the coordinator explains what follows within three minutes.
 	x := synthetic.Restless(3)
 	x.Started = synthetic.Ago(synthetic.Lasting(485))
-	s := storyOf(x.Evidence())
+	s := historyOf(x.Evidence())
 	if !s.afterCoordinatorStart(s.storm()) {
 		t.Error("rebalances right after the coordinator's start are taken for a storm")
 	}
@@ -155,8 +155,8 @@ func TestTroubleCovers(t *testing.T) {
 	e.Groups = append(e.Groups, other)
 	e = e.Sorted()
 	f := NewMembership(facts.New(&e, diagnose.DefaultLimits()))
-	i := slices.IndexFunc(f.stories, func(s *groupStory) bool { return s.g.ID == "orders" })
-	mine := f.stories[i].decidedFor(diagnose.CoordinatorTrouble)
+	i := slices.IndexFunc(f.histories, func(s *groupHistory) bool { return s.g.ID == "orders" })
+	mine := f.histories[i].decidedFor(diagnose.CoordinatorTrouble)
 	cause := diagnose.NewFinding(diagnose.CoordinatorTrouble, troubleOutcome(f, 2, mine), nil)
 	loss := func(group string, at time.Time) diagnose.Finding {
 		return diagnose.Finding{Class: diagnose.SessionTimeout, Subject: facts.OfGroup(group), At: at}

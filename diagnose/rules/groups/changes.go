@@ -20,10 +20,10 @@ type changes struct {
 	cites       []diagnose.Citation
 }
 
-func (s *groupStory) changedIn() changes {
+func (s *groupHistory) changedIn() changes {
 	rounds := s.rounds()
 	if len(rounds) == 0 {
-		return s.joinedByLooks()
+		return s.joinedBySnapshots()
 	}
 	var c changes
 	topics, sizes, last := []string{}, map[string]int{}, rounds[len(rounds)-1]
@@ -54,16 +54,16 @@ func (s *groupStory) changedIn() changes {
 	return c
 }
 
-func (s *groupStory) nothingChanged() string {
+func (s *groupHistory) nothingChanged() string {
 	if !s.baselineKnown() {
 		return "no change of members, topics or partitions is visible, so a client may ask for them (a changing subscription, enforceRebalance, or a topic pattern)"
 	}
 	return "the members, topics and partitions stayed the same, so a client asks for them (a changing subscription, enforceRebalance, or a topic pattern)"
 }
 
-// joinedByLooks is all that looks show where there is no record of a rebalance: members
+// joinedBySnapshots is all that looks show where there is no record of a rebalance: members
 // that are listed for the first time.
-func (s *groupStory) joinedByLooks() changes {
+func (s *groupHistory) joinedBySnapshots() changes {
 	c := changes{kind: "unknown", words: s.nothingChanged()}
 	for i, x := range s.seen {
 		if i > 0 && x.from.After(s.f.From()) && len(s.fresh[i]) > 0 {
@@ -80,7 +80,7 @@ func (s *groupStory) joinedByLooks() changes {
 // rounds are the memberships in the window, one a generation, with the one before it: the
 // last record of each, since those of a KIP-848 group show step by step how its members
 // take up their partitions.
-func (s *groupStory) rounds() []diagnose.GroupRecord {
+func (s *groupHistory) rounds() []diagnose.GroupRecord {
 	var out []diagnose.GroupRecord
 	if !s.g.History.Usable() {
 		return nil

@@ -35,7 +35,7 @@ func newClientView(l *loss) clientView {
 	v.after = l.back != nil && len(within(c, diagnose.SignalPollMax, l.back.at, to)) > 0
 	v.lived = v.covered && v.gap == 0 && moved(c, l.by, to)
 	if v.cite.Path == "" && v.gap == 0 {
-		return clientView{why: "the client's poll metrics have no samples around the drop"}
+		return clientView{why: "the client's poll metrics have no samples around the eviction"}
 	}
 	return v
 }
@@ -135,11 +135,8 @@ func longestGap(c *diagnose.Client, from, to time.Time) time.Duration {
 func (l *loss) scrapedThrough(c *diagnose.Client) bool {
 	need, from := l.silentAtLeast(), l.quietSince()
 	return need > 0 && slices.ContainsFunc([]diagnose.Signal{diagnose.SignalLastPoll, diagnose.SignalPollMax}, func(s diagnose.Signal) bool {
-		at, hole := from, time.Duration(0)
-		for _, x := range within(c, s, from, l.by) {
-			at, hole = x.T, max(hole, x.T.Sub(at))
-		}
-		return at.After(from) && max(hole, l.by.Sub(at)) < need
+		scrapes := sampleTimes(within(c, s, from, l.by))
+		return len(scrapes) > 0 && longestPause(scrapes, from, l.by) < need
 	})
 }
 
@@ -246,7 +243,7 @@ func (l *loss) timePerRecord() pace {
 
 // movedOn is how many records a member got done in a span by its commits, or the whole
 // group where none is named.
-func (s *groupStory) movedOn(id string, from, to time.Time) int64 {
+func (s *groupHistory) movedOn(id string, from, to time.Time) int64 {
 	var n int64
 	last := map[diagnose.TopicPartition]int64{}
 	for i, c := range s.g.History.Commits {
@@ -264,7 +261,7 @@ func (s *groupStory) movedOn(id string, from, to time.Time) int64 {
 // backlog says that two looks before the end of a span saw more to do than a group leaves
 // that keeps up: what comes in 10 s, or between a few commits. Later looks do not count,
 // since the stall makes a lag of its own.
-func (s *groupStory) backlog(from, to time.Time, every time.Duration) bool {
+func (s *groupHistory) backlog(from, to time.Time, every time.Duration) bool {
 	usual := float64(s.movedOn("", from, to)) / to.Sub(from).Seconds() * max(3*every, 10*time.Second).Seconds()
 	looks := 0
 	for _, x := range s.g.Lag {

@@ -7,18 +7,16 @@ import (
 )
 
 // A silent network drops the heartbeats of a healthy process.
-var clientUnreachable = way{
+var clientUnreachable = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.ClientUnreachable,
 		Needs:         []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedClientMetrics},
-		Corroboration: []string{"somebody called with the old member id after the drop"},
+		Corroboration: []string{"somebody called with the old member id after the eviction"},
 		Source:        "measured: from the broker a silent network and a stalled process look the same; time-between-poll-max is at most 1.1 s in the first and as long as the stall (10.0 to 20.0 s) in the second",
-		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup},
-		Provides:      lossSpecs(),
 	},
 	returns: true, otherwise: "a silent network looks the same from the broker",
 	cause: says("its network failed", "their network failed"),
-	told: func(l *loss) string {
+	describeCheck: func(l *loss) string {
 		return fmt.Sprintf("“Session timed out” in the log of client %s while it was away: its network failed.", l.m.ClientID)
 	},
 	missing: func(l *loss) []string {

@@ -28,7 +28,9 @@ type clue struct {
 	opens []diagnose.Class
 }
 
-// table is the table.
+// noHeartbeats are the causes for which a session runs out.
+var noHeartbeats = []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone}
+
 var table = [...]clue{
 	// It left, or it did not.
 	{
@@ -87,7 +89,7 @@ var table = [...]clue{
 		fits: []diagnose.Class{diagnose.ProcessGone}, doubts: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
 	{
-		says: "what it did before it was dropped isn't visible", seen: func(l *loss) bool { return !l.stayed() && (!l.sil.known || l.sil.idle) },
+		says: "what it did before it was evicted isn't visible", seen: func(l *loss) bool { return !l.stayed() && (!l.sil.known || l.sil.idle) },
 		doubts: []diagnose.Class{diagnose.ProcessGone},
 	},
 	{
@@ -95,7 +97,7 @@ var table = [...]clue{
 		fits: []diagnose.Class{diagnose.ProcessReplaced}, doubts: []diagnose.Class{diagnose.ProcessGone, diagnose.SessionTimeout},
 	},
 	{
-		says: "its successor was there before it was dropped", seen: func(l *loss) bool { return l.tookOver() && !l.sharedClient() },
+		says: "its successor was there before it was evicted", seen: func(l *loss) bool { return l.tookOver() && !l.sharedClient() },
 		excludes: []diagnose.Class{diagnose.ProcessGone},
 	},
 	{
@@ -129,31 +131,39 @@ var table = [...]clue{
 		opens: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
-		says: "its last commit was too recent ({silence}) for its poll limit ({limit})", seen: (*loss).tooSoonForPoll,
+		says: "its last commit was too recent ({silence}) for its max.poll.interval.ms ({limit})", seen: func(l *loss) bool { return l.tooSoonForPoll() && !l.noPollLimit() },
 		excludes: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it was silent for its session timeout ({silence}), and its poll limit hadn't run out", seen: func(l *loss) bool {
-			return l.tooSoonForPoll() && !l.leftAtOnce() && (l.back == nil || !l.back.sameRecord)
+		says: "it was silent for its session timeout ({silence}), and its max.poll.interval.ms hadn't run out", seen: func(l *loss) bool {
+			return (l.tooSoonForPoll() || l.noPollLimit() && l.matchesSession()) && !l.leftAtOnce() && (l.back == nil || !l.back.sameRecord)
 		},
 		fits: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
-		says: "it was silent for far longer than its session timeout ({silence}), so its heartbeats went on", seen: (*loss).pastSession,
+		says: "it was silent for far longer than its session timeout ({silence}), so its heartbeats went on", seen: func(l *loss) bool { return l.pastSession() && (!l.s.busyLeaves || !l.heldUp()) },
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it was dropped one session timeout after its poll limit ({silence})", seen: (*loss).staticOverslept,
+		says: "it was out one max.poll.interval.ms ({limit}) after its last commit ({silence})", seen: func(l *loss) bool { return l.matchesPollLimit() && !l.stayed() && !l.heldUp() },
+		fits: []diagnose.Class{diagnose.PollInterval}, doubts: noHeartbeats,
+	},
+	{
+		says: "its partitions' lag grew for longer than a usual session timeout while it was a member", seen: func(l *loss) bool { return l.sampledStall() > max(l.session(), defaultSession)+defaultGroupBeat },
+		fits: []diagnose.Class{diagnose.PollInterval},
+	},
+	{
+		says: "it was evicted one session timeout after its max.poll.interval.ms ({silence})", seen: (*loss).staticOverslept,
 		excludes: []diagnose.Class{diagnose.ProcessReplaced}, fits: []diagnose.Class{diagnose.PollIntervalStatic}, doubts: []diagnose.Class{diagnose.SessionTimeout, diagnose.ProcessGone, diagnose.ClientUnreachable},
 	},
 	{
-		says: "its last commit was too recent ({silence}) for poll limit and session timeout together", seen: func(l *loss) bool {
+		says: "its last commit was too recent ({silence}) for max.poll.interval.ms and session timeout together", seen: func(l *loss) bool {
 			return l.sil.known && l.rebalance() > 0 && l.session() > 0 && l.sil.hi < l.bothLimits()
 		},
 		excludes: []diagnose.Class{diagnose.PollIntervalStatic},
 	},
 	{
-		says: "it's a static member, and those don't leave at their poll limit", seen: (*loss).static,
+		says: "it's a static member, and those don't leave at their max.poll.interval.ms", seen: (*loss).static,
 		excludes: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
@@ -161,7 +171,7 @@ var table = [...]clue{
 		excludes: []diagnose.Class{diagnose.PollIntervalStatic},
 	},
 	{
-		says: "its client library has no poll limit ({library})", seen: (*loss).noPollLimit,
+		says: "its client library has no max.poll.interval.ms ({library})", seen: (*loss).noPollLimit,
 		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
 	},
 
@@ -193,19 +203,23 @@ var table = [...]clue{
 
 	// Joining.
 	{
-		says: "it never committed and was dropped one rebalance timeout after it joined ({joined})", seen: (*loss).pendingFits,
+		says: "it never committed and was evicted one rebalance timeout after it joined ({joined})", seen: (*loss).pendingFits,
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it never committed, didn't leave, and was dropped one rebalance timeout after it joined ({joined})", seen: func(l *loss) bool { return l.pendingFits() && !l.left() },
+		says: "it never committed, didn't leave, and was evicted one rebalance timeout after it joined ({joined})", seen: func(l *loss) bool { return l.pendingFits() && !l.left() },
 		fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
-		says: "no record shows when it joined, and it was first seen a short while before", seen: (*loss).mayHaveJustJoined,
+		says: "it never committed, was evicted one session timeout after it joined ({joined}), and a SyncGroup came too late", seen: (*loss).syncedTooLate,
+		fits: []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
+		says: "it had only just joined, and no commit of it was seen", seen: (*loss).mayHaveJustJoined,
 		opens: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
-		says: "it tried to finish joining after it had been dropped", seen: (*loss).neverSynced,
+		says: "it tried to finish joining after it had been evicted", seen: (*loss).neverSynced,
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone},
 	},
 
@@ -227,7 +241,7 @@ var table = [...]clue{
 		fits: []diagnose.Class{diagnose.RebalanceTimeout}, doubts: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it committed less than its rebalance timeout ({limit}) before it was dropped, so nobody had waited for it", seen: func(l *loss) bool { return l.s.classic() && !l.heldUp() && !l.heldByRecords() && l.committedLate() },
+		says: "it committed less than its rebalance timeout ({limit}) before it was evicted, so nobody had waited for it", seen: func(l *loss) bool { return l.s.classic() && !l.heldUp() && !l.heldByRecords() && l.committedLate() },
 		excludes: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
@@ -247,16 +261,14 @@ var table = [...]clue{
 		excludes: []diagnose.Class{diagnose.RebalanceTimeout}, fits: []diagnose.Class{diagnose.SickLeader}, doubts: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it led a rebalance that never ended, and nobody of the group committed meanwhile ({still})", seen: (*loss).leaderByRecords,
-		fits: []diagnose.Class{diagnose.SickLeader}, doubts: []diagnose.Class{diagnose.PollInterval},
+		says: "it led a rebalance that never ended, and nobody of the group committed meanwhile", seen: (*loss).leaderByRecords,
+		fits: []diagnose.Class{diagnose.SickLeader}, doubts: append([]diagnose.Class{diagnose.PollInterval, diagnose.RebalanceTimeout, diagnose.ProcessReplaced}, noHeartbeats...),
 	},
 
 	{
-		says: "a rebalance before it was dropped never ended", seen: func(l *loss) bool { return l.generationGap() && !l.left() },
-		opens: []diagnose.Class{diagnose.SickLeader},
-	},
-	{
-		says: "it led the group, and the others were told for its rebalance timeout that a rebalance went on", seen: (*loss).mayNotHaveSynced,
+		says: "a rebalance before it was evicted never ended", seen: func(l *loss) bool {
+			return l.generationGap() && (!l.s.change(l.rec).fresh || l.led() && !l.heldUp()) && !l.left()
+		},
 		opens: []diagnose.Class{diagnose.SickLeader},
 	},
 
@@ -278,7 +290,7 @@ var table = [...]clue{
 		excludes: []diagnose.Class{diagnose.CoordinatorTrouble, diagnose.GroupMetadataLost},
 	},
 	{
-		says: "the group's state began anew as it was dropped ({rebirth})", seen: (*loss).wentWithState,
+		says: "the group's state began anew as it was evicted ({rebirth})", seen: (*loss).wentWithState,
 		only: []diagnose.Class{diagnose.GroupMetadataLost},
 	},
 	{
@@ -288,65 +300,65 @@ var table = [...]clue{
 
 	// What a log says in so many words.
 	{
-		says: "the broker's log says that an admin removed it", seen: func(l *loss) bool { return l.heard(diagnose.LogAdminRemoved) },
+		says: "the broker's log says that an admin removed it", seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogAdminRemoved) },
 		only: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
-		says: "a log says that its poll limit ran out", seen: (*loss).heardPollLimit,
+		says: "a log says that its max.poll.interval.ms ran out", seen: (*loss).logsPollLimit,
 		only: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
 	},
 	{
-		says: "the broker's log says that it never finished joining", seen: func(l *loss) bool { return l.heard(diagnose.LogPendingSync, diagnose.LogPendingMember) },
+		says: "the broker's log says that it never finished joining", seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogPendingSync, diagnose.LogPendingMember) },
 		only: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
-		says: "the broker's log says that it hadn't rejoined in time", seen: func(l *loss) bool { return l.heard(diagnose.LogNotJoined, diagnose.LogRevokeSlow) },
+		says: "the broker's log says that it hadn't rejoined in time", seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogNotJoined, diagnose.LogRevokeSlow) },
 		only: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
-		says: "a log says that it closed", seen: (*loss).heardClosing,
+		says: "a log says that it closed", seen: (*loss).logsClose,
 		only: []diagnose.Class{diagnose.RollingDeploy},
 	},
 	{
 		says: "the broker's log says that its session ran out", seen: func(l *loss) bool {
-			return l.s.classic() && l.heard(diagnose.LogMemberFailed, diagnose.LogMemberExpired)
+			return l.s.classic() && l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired)
 		},
 		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.RollingDeploy, diagnose.RemovedByAdmin, diagnose.JoinSyncRace},
 	},
 	{
-		says: "its own log counts far more than its session timeout without an answer: it noticed late, so it had stood still", seen: func(l *loss) bool { return l.heardRunning() == diagnose.No },
+		says: "its own log counts far more than its session timeout without an answer: it noticed late, so it had stood still", seen: func(l *loss) bool { return l.logsRunning() == diagnose.No },
 		only: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
-		says: "its own log shows that it ran, and that nothing answered", seen: func(l *loss) bool { return l.heardRunning() == diagnose.Yes },
+		says: "its own log shows that it ran, and that nothing answered", seen: func(l *loss) bool { return l.logsRunning() == diagnose.Yes },
 		only: []diagnose.Class{diagnose.ClientUnreachable},
 	},
 
 	// What the lines of a log say together, where there is nothing else.
 	{
-		says: "a log says that its heartbeats didn't arrive", seen: (*loss).heardSilent,
+		says: "a log says that its heartbeats didn't arrive", seen: (*loss).logsSilence,
 		excludes: []diagnose.Class{diagnose.PollInterval}, fits: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
 	{
 		says: "the coordinator didn't know it any more, and that doesn't say why", seen: func(l *loss) bool {
-			return l.logged() && l.heard(diagnose.LogHeartbeatUnknown, diagnose.LogMemberUnknown, diagnose.LogCommitFailed)
+			return l.logged() && l.hasLogLine(diagnose.LogHeartbeatUnknown, diagnose.LogMemberUnknown, diagnose.LogCommitFailed)
 		},
 		opens: []diagnose.Class{diagnose.JoinSyncRace, diagnose.RemovedByAdmin, diagnose.GroupMetadataLost},
 	},
 	{
-		says: "its own log goes on after that, so its process lived", seen: (*loss).heardItself,
+		says: "its own log goes on after that, so its process lived", seen: (*loss).hasClientLog,
 		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced},
 	},
 	{
-		says: "it was refused as it asked for its assignment, so it was lost while it joined", seen: func(l *loss) bool { return l.heard(diagnose.LogSyncUnknown) },
+		says: "it was refused as it asked for its assignment, so it was lost while it joined", seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogSyncUnknown) },
 		fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
-		says: "a member gave up waiting for the assignment, which the group's leader hands out", seen: func(l *loss) bool { return l.heard(diagnose.LogLeaderDisconnect) },
+		says: "a member gave up waiting for the assignment, which the group's leader hands out", seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogLeaderDisconnect) },
 		fits: []diagnose.Class{diagnose.SickLeader},
 	},
 	{
-		says: "a client was told that its group doesn't exist", seen: func(l *loss) bool { return l.heard(diagnose.LogGroupGone) },
+		says: "a client was told that its group doesn't exist", seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogGroupGone) },
 		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.RollingDeploy, diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.RebalanceTimeout, diagnose.CoordinatorTrouble},
 		fits:     []diagnose.Class{diagnose.GroupMetadataLost}, opens: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
@@ -367,11 +379,11 @@ var table = [...]clue{
 		only: []diagnose.Class{diagnose.RollingDeploy, diagnose.ProcessReplaced},
 	},
 	{
-		says: "a log says that its process was killed shortly before", seen: (*loss).heardKill,
+		says: "a log says that its process was killed shortly before", seen: (*loss).logsKill,
 		only: []diagnose.Class{diagnose.ProcessGone},
 	},
 	{
-		says: "a new member of the same client had joined before it was dropped", seen: func(l *loss) bool { return l.logged() && l.beside != "" },
+		says: "a new member of the same client had joined before it was evicted", seen: func(l *loss) bool { return l.logged() && l.beside != "" },
 		fits: []diagnose.Class{diagnose.ProcessReplaced}, doubts: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
 }

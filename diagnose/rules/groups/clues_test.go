@@ -25,7 +25,7 @@ func lossesOf(e diagnose.Evidence) []*loss {
 		}
 		return out
 	}
-	for _, s := range NewMembership(facts.New(&e, diagnose.DefaultLimits())).stories {
+	for _, s := range NewMembership(facts.New(&e, diagnose.DefaultLimits())).histories {
 		out = append(out, s.losses...)
 	}
 	return out
@@ -47,18 +47,18 @@ func weighed(t *testing.T) []*loss {
 			out = append(out, lossesOf(e)...)
 		}
 	}
-	for _, x := range epochStories() {
-		out = append(out, storyOf(x.tale.evidence()).losses...)
+	for _, x := range epochCases() {
+		out = append(out, historyOf(x.tale.evidence()).losses...)
 	}
-	for _, text := range toldByLogs() {
+	for _, text := range logOnlyCases() {
 		out = append(out, lossesOf(logEvidence(text))...)
 	}
 	return out
 }
 
-// toldByLogs are lines that say something together, where there is nothing else. Each
+// logOnlyCases are lines that say something together, where there is nothing else. Each
 // case is one way in which Kafka's programs write of a lost member.
-func toldByLogs() [][]diagnose.LogFinding {
+func logOnlyCases() [][]diagnose.LogFinding {
 	client := func(after time.Duration, k diagnose.LogKind) diagnose.LogFinding { return logLine(after, "java", k) }
 	broker := func(after time.Duration, k diagnose.LogKind) diagnose.LogFinding { return logLine(after, "broker", k) }
 	killed, stopped := logLine(0, "app", diagnose.LogProcessKilled), logLine(0, "app", diagnose.LogProcessStop)
@@ -112,8 +112,8 @@ func everyClueCounts(t *testing.T, all []*loss) {
 	}
 	count := func(losses []*loss) {
 		for _, l := range losses {
-			for k, i := range l.decision.spoke {
-				if idle[i] && !weigh(slices.Delete(slices.Clone(l.decision.spoke), k, k+1)).same(l.decision) {
+			for k, i := range l.decision.matched {
+				if idle[i] && !weigh(slices.Delete(slices.Clone(l.decision.matched), k, k+1)).same(l.decision) {
 					delete(idle, i)
 				}
 			}
@@ -140,7 +140,7 @@ func everyClueCounts(t *testing.T, all []*loss) {
 func cluesHaveNoOrder(t *testing.T, all []*loss) {
 	t.Helper()
 	for _, l := range all {
-		back := slices.Clone(l.decision.spoke)
+		back := slices.Clone(l.decision.matched)
 		slices.Reverse(back)
 		if got := weigh(back); !got.same(l.decision) {
 			t.Errorf("%s at %s: %s backwards, %s forwards", l.name(), l.by, got.class(), l.decision.class())
@@ -152,14 +152,14 @@ func cluesHaveNoOrder(t *testing.T, all []*loss) {
 func cluesAreSentences(t *testing.T, all []*loss) {
 	t.Helper()
 	for _, l := range all {
-		for _, i := range l.decision.spoke {
+		for _, i := range l.decision.matched {
 			if s := l.fill(table[i].says); s == "" || strings.ContainsAny(s, "{}") || strings.Contains(s, "()") {
 				t.Fatalf("%q becomes %q", table[i].says, s)
 			}
 		}
 	}
-	for _, w := range ways {
-		if w.otherwise == "" || w.told == nil {
+	for _, w := range lossCauses {
+		if w.otherwise == "" || w.describeCheck == nil {
 			t.Errorf("%s does not say what holds where no clue speaks, or where to read it", w.Class)
 		}
 	}

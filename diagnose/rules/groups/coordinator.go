@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -20,7 +21,7 @@ type hole struct{ from, to time.Time }
 // spared answers Yes where the coordinator could not be scraped for as long as a session
 // of the group lasts, nothing of the group was committed meanwhile, and members were
 // dropped as that ended; Unknown where only a part of this can be seen.
-func (s *groupStory) spared() diagnose.Outcome {
+func (s *groupHistory) spared() diagnose.Outcome {
 	b := s.coordinator()
 	if s.f.Foreign() || len(s.seen) == 0 {
 		return diagnose.Outcome{Answer: diagnose.No}
@@ -48,15 +49,11 @@ func (s *groupStory) spared() diagnose.Outcome {
 
 // othersLost: other groups of the coordinator lost members, and without its metrics
 // nothing shows whether it stood still then.
-func (s *groupStory) othersLost() diagnose.Outcome {
-	w := s.f.Evidence.Watcher
-	for _, v := range w.Losses {
-		if w.Usable() && v.Group != s.g.ID && v.Coordinator == s.g.Coordinator && v.By.After(s.f.From()) {
-			return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}, Because: fmt.Sprintf(
-				"group %s of the same broker lost a member by %s, and whether broker %d stood still then is not visible without its metrics", v.Group, say.Clock(v.By), s.g.Coordinator)}
-		}
+func (s *groupHistory) othersLost() diagnose.Outcome {
+	if _, neighbours := s.countLosses(s.f.From(), s.f.At()); neighbours == 0 || !s.f.Evidence.Watcher.Usable() {
+		return diagnose.Outcome{Answer: diagnose.No}
 	}
-	return diagnose.Outcome{Answer: diagnose.No}
+	return diagnose.Blind(diagnose.NeedBrokerMetrics, fmt.Sprintf("other groups of broker %d lost members, and whether it stood still then is not visible", s.g.Coordinator))
 }
 
 // woken is what shows that a coordinator dropped members as it woke.
@@ -70,11 +67,11 @@ type woken struct {
 	cites  []diagnose.Citation
 }
 
-func (s *groupStory) wokenIn(x hole) woken {
+func (s *groupHistory) wokenIn(x hole) woken {
 	b, lost := s.coordinator(), s.f.Evidence.Watcher
 	var w woken
 	for i, v := range lost.Losses {
-		if lost.Usable() && v.Group != s.g.ID && v.Coordinator == b.ID && v.By.After(x.from.Add(s.shortestSilence()-b.Scrapes.Every)) && v.After.Before(x.to.Add(b.Scrapes.Every)) {
+		if lost.Usable() && v.Group != s.g.ID && !s.f.isRestless(v.Group) && v.Coordinator == b.ID && v.By.After(x.from.Add(s.shortestSilence()-b.Scrapes.Every)) && v.After.Before(x.to.Add(b.Scrapes.Every)) {
 			w.groups = append(w.groups, v.Group)
 			w.cites = []diagnose.Citation{facts.Cite(fmt.Sprintf("watcher.losses[%d]", i), fmt.Sprintf("group %s lost a member between %s and %s", v.Group, say.Clock(v.After), say.Clock(v.By)), lost.Reading)}
 		}
@@ -85,7 +82,7 @@ func (s *groupStory) wokenIn(x hole) woken {
 		}
 	}
 	for _, sig := range beat25 {
-		if n := b.Counter(sig).Increase(x.from, x.to.Add(3*b.Scrapes.Every/2)); n > 0 {
+		if n := b.Counter(sig).Increase(x.from, x.to.Add(3*b.Scrapes.Every/2)); n > 0 && !s.busyLeaves {
 			w.cites = append(w.cites, b.Cite(sig, fmt.Sprintf("%s from %s to %s", say.Plural(n, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID"), say.Clock(x.from), say.Clock(x.to))))
 		}
 	}
@@ -98,7 +95,7 @@ func (s *groupStory) wokenIn(x hole) woken {
 
 // shortestSilence is the shortest silence that lets a session of the group run
 // out, that of the defaults where it is not known.
-func (s *groupStory) shortestSilence() time.Duration {
+func (s *groupHistory) shortestSilence() time.Duration {
 	session := defaultSession
 	for _, id := range s.seen[len(s.seen)-1].ids {
 		if n := s.member(id, len(s.seen)-1).SessionTimeoutMS; n > 0 {
@@ -110,7 +107,7 @@ func (s *groupStory) shortestSilence() time.Duration {
 
 // commitHole is the longest time without a commit of the group that touches a
 // span, 0 when that is nothing unusual for it.
-func (s *groupStory) commitHole(from, to time.Time) time.Duration {
+func (s *groupHistory) commitHole(from, to time.Time) time.Duration {
 	var longest time.Duration
 	for i := 1; i < len(s.commitTimes); i++ {
 		if s.commitTimes[i].After(from) && s.commitTimes[i-1].Before(to) {
@@ -123,12 +120,12 @@ func (s *groupStory) commitHole(from, to time.Time) time.Duration {
 	return longest
 }
 
-func (s *groupStory) foundSpared(x hole, w woken, silent time.Duration) diagnose.Outcome {
+func (s *groupHistory) foundSpared(x hole, w woken, silent time.Duration) diagnose.Outcome {
 	b := s.coordinator()
 	hurt, whom := "not known by name", "consumers of other groups"
-	harm := s.g.ID + " kept its own, and was late for " + say.Ago(silent) + "."
+	harm := s.title() + " kept its own, and was late for " + say.Ago(silent) + "."
 	if n := w.undone; n > 0 {
-		hurt, whom = s.g.ID, say.Fitting(n, "a consumer", say.Count(n)+" consumers")+" of "+s.g.ID
+		hurt, whom = s.g.ID, say.Fitting(n, "a consumer", say.Count(n)+" consumers")+" of group "+s.g.ID
 		harm = say.Fitting(n, "It is back. It", "All are back. They") + " did nothing wrong."
 	}
 	if n := len(w.groups); n > 0 {
@@ -146,7 +143,7 @@ func (s *groupStory) foundSpared(x hole, w woken, silent time.Duration) diagnose
 		Citations: append([]diagnose.Citation{x.cite(b), facts.Cite(diagnose.PathOfGroup(s.g.ID, "history.commits"), fmt.Sprintf("group %s committed nothing for %s", s.g.ID, say.Span(silent)), s.g.History.Reading)}, w.cites...),
 		Missing:   append([]string{"the records of the groups that lost members: only this group's were read"}, s.f.kafkaMissing()...),
 		Touched:   touchedGroups(facts.Unique(append(slices.Clone(w.groups), s.g.ID)), x.to),
-		Headline:  fmt.Sprintf("Broker %d froze and dropped %s", b.ID, whom),
+		Headline:  fmt.Sprintf("Broker %d froze and evicted %s", b.ID, whom),
 		Summary:   harm,
 	}
 }
@@ -161,22 +158,23 @@ const (
 
 // newCoordView asks first what shows that the coordinator was well: a commit of
 // another member that was accepted meanwhile outweighs any coincidence.
-func newCoordView(l *loss, m *Membership) coordView {
+func newCoordView(l *loss) coordView {
 	if l.sil.steady {
 		c := l.s.g.History.Commits[l.sil.served]
 		return coordView{well: diagnose.Yes, why: "commits of other members were accepted meanwhile", cite: facts.Cite(
 			diagnose.PathOfGroup(l.s.g.ID, fmt.Sprintf("history.commits[%d]", l.sil.served)),
 			fmt.Sprintf("another member's commit was accepted at %s", say.Clock(c.At)), l.s.g.History.Reading)}
 	}
-	if v, ok := l.coordSuspect(m); ok {
+	if v, ok := l.coordSuspect(); ok {
 		return v
 	}
 	if silent, ok := l.allSilent(); ok {
 		// It may have dropped this one alone as it woke (measured: 1 of 8 members).
-		return coordView{why: fmt.Sprintf("nobody of the group committed for %s around the drop, and whether broker %d, the coordinator, stood still is not visible without its metrics", say.Span(silent), l.s.g.Coordinator)}
+		return coordView{why: fmt.Sprintf("nobody of the group committed for %s around the eviction, and whether broker %d, the coordinator, stood still is not visible without its metrics", say.Span(silent), l.s.g.Coordinator)}
 	}
-	if kept, hurt, _ := groupsAt(l.s.f.Facts, l.s.g.Coordinator); kept > 0 && (hurt <= 1 || kept > hurt) {
-		words := fmt.Sprintf("%s on broker %d kept their members", say.Plural(kept, "other group", "other groups"), l.s.g.Coordinator)
+	untouched, _, _ := groupsAt(l.s.f.Facts, l.s.g.Coordinator)
+	if kept := l.peers.spared; untouched > 0 && kept > len(l.peers.hit) {
+		words := fmt.Sprintf("%s on broker %d kept their members then", say.Plural(kept, "other group", "other groups"), l.s.g.Coordinator)
 		return coordView{well: diagnose.Yes, why: words, cite: facts.Cite("watcher.stable_groups", words, l.s.f.Evidence.Watcher.Reading)}
 	}
 	return coordView{why: "no other group or member shows whether the coordinator was well"}
@@ -192,63 +190,56 @@ func (l *loss) allSilent() (time.Duration, bool) {
 	return silent, silent > 0 && silent >= l.silentAtLeast()
 }
 
-// coordSuspect looks for what points to the coordinator.
-func (l *loss) coordSuspect(m *Membership) (coordView, bool) {
-	moment := time.Duration(l.s.f.Limits.SameMomentMS) * time.Millisecond
-	groups, at := m.sameMoment(l, moment)
+// coordSuspect looks for what points to the coordinator: its own metrics, or, where those can't
+// show a freeze, most of its groups losing members at once.
+func (l *loss) coordSuspect() (coordView, bool) {
+	p := l.peers
 	if b := l.s.coordinator(); b != nil {
-		for _, look := range []func(*facts.Broker, int) (coordView, bool){l.coordRestart, l.coordHole} {
-			if v, ok := look(b, groups); ok {
+		for _, check := range []func(*facts.Broker) (coordView, bool){l.coordRestart, l.coordHole, l.coordOverload} {
+			if v, ok := check(b); ok {
 				return v, true
 			}
 		}
-	}
-	// Where more groups kept their members, those that lost some share something else, a
-	// host perhaps.
-	if kept, hurt, _ := groupsAt(l.s.f.Facts, l.s.g.Coordinator); groups > 0 && kept <= hurt {
-		by := l.dropCitation()
-		by.Value = fmt.Sprintf("%s on broker %d lost members at the same moment, %s", say.Plural(groups, "other group", "other groups"), l.s.g.Coordinator, say.Clock(at))
-		return coordView{well: diagnose.No, sure: l.survivors == 0, kind: coordMany, why: by.Value, cite: by}, true
-	}
-	if v, ok := l.coordSwept(); ok {
-		return v, true
-	}
-	if b := l.s.coordinator(); b != nil && m.others(l) > 0 {
-		return l.coordOverload(b)
-	}
-	return coordView{}, false
-}
-
-// coordSwept: a coordinator that does not answer blinds the watcher, too, so that the
-// moments of its losses are known badly. Everybody of this group was dropped at once, and
-// two groups more lost members between the same two looks, while few kept theirs. Where
-// there are no metrics of the broker, nothing else tells.
-func (l *loss) coordSwept() (coordView, bool) {
-	kept, hurt, _ := groupsAt(l.s.f.Facts, l.s.g.Coordinator)
-	if hurt <= 2*kept || l.survivors != 0 || l.by.Sub(l.after) > time.Minute {
-		return coordView{}, false
-	}
-	groups := map[string]bool{}
-	for _, v := range l.s.f.Evidence.Watcher.Losses {
-		if v.Group != l.s.g.ID && v.Coordinator == l.s.g.Coordinator && v.By.Sub(v.After) <= time.Minute && v.After.Before(l.by) && v.By.After(l.after) {
-			groups[v.Group] = true
+		if l.sawBrokerRunning(b) {
+			return coordView{}, false
 		}
 	}
-	words := fmt.Sprintf("%s of broker %d lost members around %s, and %s kept theirs", say.Plural(len(groups), "other group", "other groups"), l.s.g.Coordinator, say.Clock(l.by), say.Plural(kept, "group", "groups"))
-	return coordView{well: diagnose.No, sure: true, kind: coordMany, why: words, cite: facts.Cite("watcher.stable_groups", words, l.s.f.Evidence.Watcher.Reading)}, len(groups) >= 2
+	// A frozen coordinator blinds the watcher too, so vague moments count where nearly all groups share one.
+	most := len(p.exact) > 0 && len(p.exact)+1 >= p.spared+len(p.hit)-len(p.exact)
+	nearlyAll := len(p.hit) > 1 && len(p.hit)+1 > 2*p.spared && l.survivors == 0 && l.by.Sub(l.after) <= time.Minute
+	by := l.dropCitation()
+	by.Value = fmt.Sprintf("%s on broker %d lost members at the same moment, %s", say.Plural(len(p.hit), "other group", "other groups"), l.s.g.Coordinator, say.Clock(l.by))
+	return coordView{well: diagnose.No, sure: l.survivors == 0, kind: coordMany, why: by.Value, cite: by}, most || nearlyAll
+}
+
+// sawBrokerRunning says that the broker's scrapes leave no room for a freeze that ends a session.
+func (l *loss) sawBrokerRunning(b *facts.Broker) bool {
+	freeze := cmp.Or(l.surelySilent(), defaultSession-defaultHeartbeat)
+	// An exporter in a process of its own answers while the broker is frozen, but without request metrics.
+	return b.Counter(diagnose.SignalHeartbeat25).Known && longestPause(b.Scrapes.Times, l.after.Add(-freeze), l.by) < freeze
+}
+
+// longestPause is the longest part of a span without any of the sorted times.
+func longestPause(times []time.Time, from, to time.Time) (longest time.Duration) {
+	for _, t := range times {
+		if t.After(from) && !t.After(to) {
+			from, longest = t, max(longest, t.Sub(from))
+		}
+	}
+	return max(longest, to.Sub(from))
 }
 
 // coordRestart: a coordinator that has just loaded the group re-arms every
 // session; whoever does not reach it in time is dropped exactly one session
 // later. A commit after the start shows that it had been reached.
-func (l *loss) coordRestart(b *facts.Broker, groups int) (coordView, bool) {
+func (l *loss) coordRestart(b *facts.Broker) (coordView, bool) {
 	if b.Start.IsZero() || !b.Start.After(l.quietSince()) || b.Start.After(l.by) {
 		return coordView{}, false
 	}
 	later := l.by.Sub(b.Start)
 	timely := l.session() > 0 && later >= l.silentAtLeast() && later <= l.session()+loading
-	return coordView{well: diagnose.No, sure: timely && (l.survivors == 0 || groups > 0), kind: coordStarted,
-		why:  fmt.Sprintf("broker %d, the coordinator, started at %s, %s before the drop", b.ID, say.Clock(b.Start), say.Span(later)),
+	return coordView{well: diagnose.No, sure: timely && (l.survivors == 0 || len(l.peers.exact) > 0), kind: coordStarted,
+		why:  fmt.Sprintf("broker %d, the coordinator, started at %s, %s before the eviction", b.ID, say.Clock(b.Start), say.Span(later)),
 		cite: b.Cite(diagnose.SignalProcessStart, "process start "+say.Clock(b.Start))}, true
 }
 
@@ -257,7 +248,7 @@ const loading = time.Minute
 
 // coordHole: a frozen broker cannot be scraped. Its timers run out as it wakes,
 // so the drop comes at the end of the hole.
-func (l *loss) coordHole(b *facts.Broker, groups int) (coordView, bool) {
+func (l *loss) coordHole(b *facts.Broker) (coordView, bool) {
 	from := l.quietSince()
 	need := holeFrom(b, l.silentAtLeast())
 	for _, x := range holes(b, need) {
@@ -267,7 +258,7 @@ func (l *loss) coordHole(b *facts.Broker, groups int) (coordView, bool) {
 		waking := !l.by.Before(x.from.Add(need-b.Scrapes.Every)) && !l.by.After(x.to.Add(b.Scrapes.Every))
 		waking = waking || l.reloaded(x.to)
 		served := l.s.commitHole(x.from, x.to) < need
-		return coordView{well: diagnose.No, sure: waking && (l.survivors == 0 || groups > 0 || !served), kind: coordFrozen, why: x.words(b), cite: x.cite(b)}, true
+		return coordView{well: diagnose.No, sure: waking && (l.survivors == 0 || len(l.peers.exact) > 0 || !served), kind: coordFrozen, why: x.words(b), cite: x.cite(b)}, true
 	}
 	return coordView{}, false
 }
@@ -330,7 +321,7 @@ func unscraped(f *facts.Facts, from, to time.Time, but *facts.Broker) bool {
 // run has measured the limit itself.
 const slowHeartbeatMS = 1000
 
-// coordOverload: heartbeats took over a second at the broker. It is asked for
+// coordOverload: heartbeats took over a second at the broker. That counts
 // only when several groups lost members.
 func (l *loss) coordOverload(b *facts.Broker) (coordView, bool) {
 	worst := 0.0
@@ -339,47 +330,12 @@ func (l *loss) coordOverload(b *facts.Broker) (coordView, bool) {
 			worst = max(worst, v.V)
 		}
 	}
-	if worst <= slowHeartbeatMS {
+	if _, neighbours := l.s.countLosses(l.s.f.From(), l.s.f.At()); neighbours == 0 || worst <= slowHeartbeatMS {
 		return coordView{}, false
 	}
 	words := fmt.Sprintf("heartbeats took up to %s at broker %d (99th percentile)", say.Seconds(time.Duration(worst*float64(time.Millisecond))), b.ID)
 	return coordView{well: diagnose.No, sure: true, kind: coordOverloaded, why: words, cite: b.Cite(diagnose.SignalHeartbeatP99, words)}, true
 }
-
-// sameMoment counts the other groups of the coordinator that lost members
-// within a moment of this loss. Only moments that are known well enough count:
-// two losses between the same two looks of the watcher prove nothing.
-func (f *Membership) sameMoment(l *loss, moment time.Duration) (groups int, at time.Time) {
-	hit := map[string]bool{}
-	close := func(group string, after, by time.Time) {
-		if l.sameTime(after, by, moment) {
-			hit[group] = true
-		}
-	}
-	for _, s := range f.stories {
-		if s == l.s || s.g.Coordinator != l.s.g.Coordinator {
-			continue
-		}
-		for _, x := range s.losses {
-			close(s.g.ID, x.after, x.by)
-		}
-	}
-	for _, v := range f.strangers(l, l.after.Add(-moment), l.by.Add(moment)) {
-		close(v.Group, v.After, v.By)
-	}
-	return len(hit), l.by
-}
-
-// sameTime says that another loss can have come within a moment of this one, and
-// that both are dated well enough for that to mean something.
-func (l *loss) sameTime(after, by time.Time, moment time.Duration) bool {
-	exact := by.Sub(after) <= exactWithin && l.by.Sub(l.after) <= exactWithin
-	return exact && !l.by.Before(after.Add(-moment)) && !by.Before(l.after.Add(-moment))
-}
-
-// exactWithin is how well a moment must be known to compare two of them: the
-// watcher looks every 10 s, and a group's records follow the survivors' rejoin.
-const exactWithin = 12 * time.Second
 
 // kafkaMissing names what is not known of the cluster itself.
 func (f *Membership) kafkaMissing() []string {

@@ -13,7 +13,7 @@ import (
 
 // A coordinator that froze, was overloaded or has just started drops members of healthy
 // clients.
-var coordinatorTrouble = way{
+var coordinatorTrouble = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.CoordinatorTrouble,
 		Needs:         []diagnose.Need{diagnose.NeedWatcher, diagnose.NeedOffsets},
@@ -35,8 +35,8 @@ var coordinatorTrouble = way{
 	judge:     judgeCoordinators,
 	covers:    troubleCovers,
 	otherwise: "nothing shows whether its coordinator was well",
-	cause:     says("its broker was in trouble", "their broker was in trouble"),
-	told: func(l *loss) string {
+	cause:     says("its coordinator was in trouble", "their coordinator was in trouble"),
+	describeCheck: func(l *loss) string {
 		return fmt.Sprintf("Whether other groups of broker %d lost members in the same second.", l.s.g.Coordinator)
 	},
 }
@@ -83,12 +83,13 @@ func judgeCoordinators(f *Membership) []diagnose.Outcome {
 func troubleOutcome(f *Membership, id int32, mine []*loss) diagnose.Outcome {
 	slices.SortStableFunc(mine, func(a, b *loss) int { return a.by.Compare(b.by) })
 	l := mine[len(mine)-1]
+	var groups []string
 	for _, x := range mine {
+		groups = facts.Unique(slices.Concat(groups, x.peers.exact, []string{x.s.g.ID}))
 		if x.coord.sure && !l.coord.sure {
 			l = x
 		}
 	}
-	groups := f.hurtWith(id, mine)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfBroker(id), At: l.by, Citations: []diagnose.Citation{l.coord.cite},
 		Alternatives: l.alternatives(), Facts: troubleFacts(l, mine, groups),
@@ -126,22 +127,6 @@ func troubleOutcome(f *Membership, id int32, mine []*loss) diagnose.Outcome {
 
 const maxTroubleCitations = 6
 
-// hurtWith lists the groups of a coordinator that lost members within the
-// moment of one of these losses.
-func (f *Membership) hurtWith(id int32, mine []*loss) []string {
-	var out []string
-	for _, l := range mine {
-		out = append(out, l.s.g.ID)
-		moment := time.Duration(l.s.f.Limits.SameMomentMS) * time.Millisecond
-		for _, v := range l.s.f.Evidence.Watcher.Losses {
-			if v.Coordinator == id && l.sameTime(v.After, v.By, moment) {
-				out = append(out, v.Group)
-			}
-		}
-	}
-	return facts.Unique(out)
-}
-
 func troubleFacts(l *loss, mine []*loss, groups []string) []diagnose.Fact {
 	var v facts.Values
 	v.Text("kind", l.coord.kind)
@@ -160,11 +145,11 @@ func troubleFacts(l *loss, mine []*loss, groups []string) []diagnose.Fact {
 
 func troubleWords(l *loss, id int32, mine []*loss, groups []string) string {
 	did := map[string]string{coordFrozen: "froze and ", coordStarted: "restarted and ", coordOverloaded: "is overloaded and "}[l.coord.kind]
-	whom := say.Fitting(len(mine), "a consumer", say.Count(len(mine))+" consumers") + " of " + l.s.g.ID
+	whom := say.Fitting(len(mine), "a consumer", say.Count(len(mine))+" consumers") + " of group " + l.s.g.ID
 	if len(groups) > 1 {
 		whom = "consumers of " + say.Count(len(groups)) + " groups"
 	}
-	return fmt.Sprintf("Broker %d %sdropped %s", id, did, whom)
+	return fmt.Sprintf("Broker %d %sevicted %s", id, did, whom)
 }
 
 // troubleCovers: a coordinator in trouble accounts for losses of its groups in

@@ -19,14 +19,14 @@ func crashLoopRule() diagnose.Rule {
 		Class: diagnose.CrashLoop,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
-			"records wait in a partition, and its committed offset hasn't moved for 2 min",
+			"a partition has lag, and its committed offset hasn't moved for 2 min",
 			"since then, 2 or more consumers that had the partition were lost, and not because a batch took too long",
 			"none of these called again with its old member id, and its coordinator wasn't in trouble: such a process lived",
 			"if another partition moved on after the first of them, a record is to blame; if none did, it may be the program's start",
 		},
 		Source: "whoever restarts after a crash reads again from the committed offset, and so the same record; measured on 4.4.0 with consumers that are started again 10 s, 20 s, 40 s … after they died",
 		Explains: []diagnose.Class{
-			diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced,
+			diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.JoinSyncRace,
 			diagnose.RollingDeploy, diagnose.RebalanceStorm, diagnose.StuckPartition, diagnose.SlowBatch, diagnose.LagStableGroup,
 		},
 		Provides: []diagnose.FactSpec{
@@ -57,7 +57,7 @@ func judgeCrashLoops(f *Membership) []diagnose.Outcome {
 	return out
 }
 
-func (s *groupStory) judgeCrashLoop() diagnose.Outcome {
+func (s *groupHistory) judgeCrashLoop() diagnose.Outcome {
 	p := s.g.Progress
 	if !p.Usable() {
 		return diagnose.Blind(diagnose.NeedLag, "the group's partitions could not be read")
@@ -77,7 +77,7 @@ func (s *groupStory) judgeCrashLoop() diagnose.Outcome {
 // lostAt are the consumers that had a partition and were lost while its offset stood still
 // and its first unread record was there: who is done before a deploy ends it, didn't die of
 // one. Whoever closes on an error leaves like one that is stopped, so leaving is no sign of life.
-func (s *groupStory) lostAt(p diagnose.PartitionProgress) []*loss {
+func (s *groupHistory) lostAt(p diagnose.PartitionProgress) []*loss {
 	if p.Waiting() == 0 || p.Committed >= 0 && (p.Committed < p.Start || p.Still.IsZero() || s.f.At().Sub(p.Still) < standsLong) {
 		return nil
 	}
@@ -102,7 +102,7 @@ func (l *loss) had(p diagnose.TopicPartition) bool { return slices.Contains(l.m.
 // standsLong is how long a partition rests before that is news.
 const standsLong = 2 * time.Minute
 
-func (s *groupStory) foundCrashLoop(worst int, lost []*loss) diagnose.Outcome {
+func (s *groupHistory) foundCrashLoop(worst int, lost []*loss) diagnose.Outcome {
 	p, first, last := s.g.Progress.Partitions[worst], lost[0], lost[len(lost)-1]
 	name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
 	// Once a whole group can't start, every offset rests where its last good consumer left it.
@@ -113,9 +113,9 @@ func (s *groupStory) foundCrashLoop(worst int, lost []*loss) diagnose.Outcome {
 	died := say.Count(len(lost)) + " have crashed since " + say.Clock(first.by)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, At: last.by,
-		Headline: fmt.Sprintf("%s: consumers crash when they read %s", s.g.ID, name),
-		Past:     fmt.Sprintf("%s: consumers crashed when they read %s", s.g.ID, name),
-		Summary:  fmt.Sprintf("%s, all at offset %s. Most likely one bad record there crashes them. %s.", died, say.Count(max(p.Committed, p.Start)), say.Plural(p.Waiting(), "record waits", "records wait")),
+		Headline: fmt.Sprintf("%s: consumers crash when they read %s", s.title(), name),
+		Past:     fmt.Sprintf("%s: consumers crashed when they read %s", s.title(), name),
+		Summary:  fmt.Sprintf("%s, all at offset %s. Most likely one bad record there crashes them. Lag is %s.", died, say.Count(max(p.Committed, p.Start)), say.Count(p.Waiting())),
 		Decides:  "the last lines of " + last.m.ClientID + " before " + say.Clock(last.by),
 		Facts: []diagnose.Fact{
 			diagnose.FactText("group", s.g.ID), diagnose.FactText("partition", name), diagnose.FactText("topic", p.Topic), diagnose.FactCount("number", float64(p.Partition)),
@@ -132,8 +132,8 @@ func (s *groupStory) foundCrashLoop(worst int, lost []*loss) diagnose.Outcome {
 		for _, x := range s.g.Progress.Partitions {
 			waiting += x.Waiting()
 		}
-		o.Headline, o.Past = s.g.ID+": all consumers crash again and again", s.g.ID+": all consumers crashed again and again"
-		o.Summary = fmt.Sprintf("%s. Nothing is read, and %s. Either a bad record crashes them, or they can't start.", died, say.Plural(waiting, "record waits", "records wait"))
+		o.Headline, o.Past = s.title()+": all consumers crash again and again", s.title()+": all consumers crashed again and again"
+		o.Summary = fmt.Sprintf("%s. Nothing is read; lag is %s. Either a bad record crashes them, or they can't start.", died, say.Count(waiting))
 	}
 	// Without the refusals that a broker counts, a member that was dropped and came back looks
 	// like a process that was started again.

@@ -6,7 +6,7 @@
 // and the others are its alternatives. A new kind of evidence comes in as a row.
 //
 // groups.go is where it begins. What is known of a group and of each lost member stands in
-// story.go; the other files fill that in from their source (timeline.go, signals.go,
+// history.go; the other files fill that in from their source (timeline.go, signals.go,
 // client.go, coordinator.go, pods.go, log.go) or make findings of it (finding.go).
 //
 // A class is one value in a file of its own (poll_interval.go): what it needs, the words

@@ -1,9 +1,9 @@
 package groups
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -37,10 +37,10 @@ func duplicateStaticIDRule() diagnose.Rule {
 }
 
 func judgeDuplicateIDs(f *Membership) []diagnose.Outcome {
-	return f.eachGroup((*groupStory).judgeDuplicate)
+	return f.eachGroup((*groupHistory).judgeDuplicate)
 }
 
-func (s *groupStory) judgeDuplicate() diagnose.Outcome {
+func (s *groupHistory) judgeDuplicate() diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "the group's members are not visible", Blind: blind}
 	}
@@ -52,7 +52,7 @@ func (s *groupStory) judgeDuplicate() diagnose.Outcome {
 
 // judgeFenced is the classic kind: the newcomer takes the id over, and the old
 // holder is fenced at its next commit.
-func (s *groupStory) judgeFenced() diagnose.Outcome {
+func (s *groupHistory) judgeFenced() diagnose.Outcome {
 	n, known := s.fenced()
 	switch {
 	case len(s.replaced) == 0 && s.baselineKnown():
@@ -71,11 +71,11 @@ func (s *groupStory) judgeFenced() diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
-			b.Cite(s.fencedBy(), fmt.Sprintf("%s refused with FENCED_INSTANCE_ID at broker %d since %s", say.Plural(n, "call", "calls"), b.ID, say.Clock(s.f.From()))),
+			b.Cite(s.fencedBy(), fmt.Sprintf("%s rejected with FENCED_INSTANCE_ID at broker %d since %s", say.Plural(n, "request", "requests"), b.ID, say.Clock(s.f.From()))),
 			l.dropCitation(),
 		},
 		Facts:   s.duplicateFacts(l, n),
-		Summary: "Only the newer one reads now. If you restart both, they keep throwing each other out.",
+		Summary: "Only the newer one reads now. If you restart both, they keep fencing each other.",
 	}
 	o.Headline, o.Past = s.sharedID(l)
 	if !s.baselineKnown() {
@@ -87,7 +87,7 @@ func (s *groupStory) judgeFenced() diagnose.Outcome {
 // judgeUnreleased is the KIP-848 kind: the newcomer is refused, the holder does
 // not notice. A static process that was killed and comes back is refused as
 // well, until the session of its former life runs out: then the holder goes.
-func (s *groupStory) judgeUnreleased() diagnose.Outcome {
+func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 	b := s.coordinator()
 	if !s.hasStatics() {
 		return diagnose.Excluded("the group has no static member")
@@ -99,7 +99,7 @@ func (s *groupStory) judgeUnreleased() diagnose.Outcome {
 	if len(steps) == 0 {
 		return diagnose.Excluded("nobody was refused its instance id at broker %d", b.ID)
 	}
-	session := s.staticSession()
+	session := cmp.Or(ms(s.serverSession()), defaultSession)
 	first := steps[0].From
 	if len(s.replaced) > 0 {
 		return diagnose.Excluded("the instance id changed hands, so its holder was let go: a killed process came back and waited for that")
@@ -107,7 +107,7 @@ func (s *groupStory) judgeUnreleased() diagnose.Outcome {
 	if slices.ContainsFunc(s.losses, func(l *loss) bool {
 		return l.static() && l.by.After(first.Add(-session)) && l.after.Before(first.Add(session+sampling))
 	}) {
-		return diagnose.Excluded("a static member was dropped around the refusals: a killed process came back and waited for its former self's session to run out")
+		return diagnose.Excluded("a static member was evicted around the refusals: a killed process came back and waited for its former self's session to run out")
 	}
 	n, holder := facts.Total(steps), s.onlyStatic()
 	o := diagnose.Outcome{
@@ -117,7 +117,7 @@ func (s *groupStory) judgeUnreleased() diagnose.Outcome {
 			facts.Cite(s.seen[len(s.seen)-1].path, "the holders of the instance ids are still members", s.seen[len(s.seen)-1].reading),
 		},
 		Facts:   s.duplicateFacts(holder, n),
-		Summary: "The newer one is refused and stops with an error. The other one reads on.",
+		Summary: "The newer one gets UNRELEASED_INSTANCE_ID and stops. The other one reads on.",
 	}
 	o.Headline, o.Past = s.sharedID(holder)
 	if s.f.At().Sub(steps[0].At) < session+sampling {
@@ -133,25 +133,16 @@ func (s *groupStory) judgeUnreleased() diagnose.Outcome {
 }
 
 // sharedID says that two processes use one id, now and once it is over.
-func (s *groupStory) sharedID(holder *loss) (now, past string) {
-	if holder == nil {
-		return "Two processes of " + s.g.ID + " use one id", "Two processes of " + s.g.ID + " used one id"
+func (s *groupHistory) sharedID(holder *loss) (now, past string) {
+	who, id := s.title()+": two processes", " the same group.instance.id"
+	if holder != nil {
+		id = " group.instance.id=" + holder.m.InstanceID
 	}
-	who, id := "Two processes of "+s.g.ID, " the id "+holder.m.InstanceID
 	return who + " use" + id, who + " used" + id
 }
 
-// staticSession is the session timeout of the group, the default where it is
-// not known.
-func (s *groupStory) staticSession() time.Duration {
-	if n := s.serverSession(); n > 0 {
-		return ms(n)
-	}
-	return defaultSession
-}
-
 // hasStatics says that the group has, or had, a member with an instance id.
-func (s *groupStory) hasStatics() bool {
+func (s *groupHistory) hasStatics() bool {
 	return slices.ContainsFunc(s.seen, func(x listing) bool {
 		for _, m := range x.members {
 			if m.InstanceID != "" {
@@ -164,7 +155,7 @@ func (s *groupStory) hasStatics() bool {
 
 // onlyStatic is the group's static member if there is but one, as the holder of
 // its id.
-func (s *groupStory) onlyStatic() *loss {
+func (s *groupHistory) onlyStatic() *loss {
 	var out *loss
 	for _, id := range s.seen[len(s.seen)-1].ids {
 		if m := s.member(id, len(s.seen)-1); m.InstanceID != "" {
@@ -177,7 +168,7 @@ func (s *groupStory) onlyStatic() *loss {
 	return out
 }
 
-func (s *groupStory) duplicateFacts(l *loss, n float64) []diagnose.Fact {
+func (s *groupHistory) duplicateFacts(l *loss, n float64) []diagnose.Fact {
 	var v facts.Values
 	v.Text("group", s.g.ID)
 	if l != nil {
@@ -195,7 +186,7 @@ func (s *groupStory) duplicateFacts(l *loss, n float64) []diagnose.Fact {
 }
 
 // holder is the member that took an instance id over.
-func (s *groupStory) holder(l *loss) (diagnose.RecordMember, bool) {
+func (s *groupHistory) holder(l *loss) (diagnose.RecordMember, bool) {
 	if l.by.IsZero() || l.drop < 0 {
 		return diagnose.RecordMember{}, false
 	}

@@ -26,7 +26,7 @@ const sameFence = 100 * time.Millisecond
 
 // joinMoments counts members that were fenced one by one at one moment as lost
 // together.
-func (s *groupStory) joinMoments() {
+func (s *groupHistory) joinMoments() {
 	for _, x := range s.losses {
 		if !epochs(s.g.History, x.rec) {
 			continue

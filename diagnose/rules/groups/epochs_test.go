@@ -84,7 +84,7 @@ type epochStory struct {
 	primary diagnose.Class
 }
 
-func epochStories() []epochStory {
+func epochCases() []epochStory {
 	a, b, c := inEpoch("a", 7, 0), inEpoch("b", 7, 1), inEpoch("c", 7, 2)
 	at := func(s float64) time.Time { return synthetic.Ago(synthetic.Lasting(s)) }
 	back := epochRecord(at(20), 9, inEpoch("a", 9, 2), b, c)
@@ -93,7 +93,7 @@ func epochStories() []epochStory {
 		{"session ran out, back under the same id", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(54), 8, b, c), back}, quiet: at(60), session: "6000", calls: []synthetic.Event{{At: at(21), N: 1}},
 		}, map[diagnose.Class]fit{diagnose.SessionTimeout: fits, diagnose.PollInterval: excluded, diagnose.ProcessGone: excluded, diagnose.RebalanceTimeout: excluded}, diagnose.SessionTimeout},
-		{"librdkafka past its poll limit: silent, fenced one session later", epochTale{
+		{"librdkafka past its max.poll.interval.ms: silent, fenced one session later", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(lasting60(17.5)), 8, b, c), back}, quiet: at(60), session: "6000", calls: []synthetic.Event{{At: at(21), N: 1}},
 		}, map[diagnose.Class]fit{diagnose.PollInterval: fits, diagnose.ProcessGone: excluded, diagnose.RollingDeploy: excluded}, diagnose.PollInterval},
 		{"as long, and the session timeout is not known", epochTale{
@@ -111,7 +111,7 @@ func epochStories() []epochStory {
 		{"static member closed and not started again", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(60), 7, leftNow(a, at(60)), b, c), epochRecord(at(54), 8, b, c)}, quiet: at(60), session: "6000", instance: "i-1",
 		}, map[diagnose.Class]fit{diagnose.SessionTimeout: excluded, diagnose.ProcessGone: excluded, diagnose.PollIntervalStatic: excluded}, diagnose.RollingDeploy},
-		{"static member past its poll limit", epochTale{
+		{"static member past its max.poll.interval.ms", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(48), 7, leftNow(a, at(48)), b, c), epochRecord(at(42), 8, b, c)}, quiet: at(60), session: "6000", instance: "i-1",
 		}, map[diagnose.Class]fit{diagnose.PollIntervalStatic: fits, diagnose.SessionTimeout: excluded, diagnose.PollInterval: excluded}, ""},
 		{"closed, and back as a new process", epochTale{
@@ -125,9 +125,9 @@ func epochStories() []epochStory {
 }
 
 func TestEpochStories(t *testing.T) {
-	for _, tc := range epochStories() {
+	for _, tc := range epochCases() {
 		t.Run(tc.name, func(t *testing.T) {
-			s := storyOf(tc.tale.evidence())
+			s := historyOf(tc.tale.evidence())
 			if len(s.losses) == 0 {
 				t.Fatal("no loss")
 			}
@@ -144,7 +144,7 @@ func TestEpochStories(t *testing.T) {
 				t.Errorf("the silence is %v to %v, want one number: nobody has to rejoin first", l.sil.lo, l.sil.hi)
 			}
 			if !slices.Equal(l.m.Partitions, []diagnose.TopicPartition{{Topic: "orders", Partition: 0}}) {
-				t.Errorf("it held %v before the drop, want %v", l.m.Partitions, "orders-0")
+				t.Errorf("it held %v before the eviction, want %v", l.m.Partitions, "orders-0")
 			}
 		})
 	}
@@ -157,7 +157,7 @@ func lasting60(silence float64) float64 { return 60 - silence }
 func TestMembersFencedAtOneMomentAreLostTogether(t *testing.T) {
 	b, c := inEpoch("b", 7, 1), inEpoch("c", 7, 2)
 	at := synthetic.Ago(54 * time.Second)
-	s := storyOf(epochTale{after: []diagnose.GroupRecord{epochRecord(at, 8, b, c), epochRecord(at.Add(time.Millisecond), 9, c), epochRecord(at.Add(2*time.Millisecond), 10)}, quiet: synthetic.Ago(time.Minute)}.evidence())
+	s := historyOf(epochTale{after: []diagnose.GroupRecord{epochRecord(at, 8, b, c), epochRecord(at.Add(time.Millisecond), 9, c), epochRecord(at.Add(2*time.Millisecond), 10)}, quiet: synthetic.Ago(time.Minute)}.evidence())
 	for _, l := range s.losses {
 		if l.together != 3 || l.survivors != 0 {
 			t.Errorf("%s: lost with %d, %d stayed; want 3 and none", l.m.ID, l.together, l.survivors)
@@ -173,7 +173,7 @@ func TestMembersFencedAtOneMomentAreLostTogether(t *testing.T) {
 func TestBackAtOnceIsALoss(t *testing.T) {
 	b, c := inEpoch("b", 7, 1), inEpoch("c", 7, 2)
 	x := epochTale{after: []diagnose.GroupRecord{epochRecord(synthetic.Ago(54*time.Second), 8, b, c), epochRecord(synthetic.Ago(synthetic.Lasting(53.6)), 9, inEpoch("a", 9, 0), b, c)}, quiet: synthetic.Ago(54 * time.Second)}
-	s := storyOf(x.evidence())
+	s := historyOf(x.evidence())
 	if len(s.losses) != 1 || s.losses[0].back == nil || !s.losses[0].back.sameID || s.losses[0].back.at.Sub(s.losses[0].by) != 400*time.Millisecond {
 		t.Errorf("losses %+v", s.losses)
 	}
@@ -193,7 +193,7 @@ func TestTheGroupsOwnSessionTimeoutCounts(t *testing.T) {
 		{diagnose.Setting{Reading: synthetic.Ok("kafka: DescribeConfigs of the group"), Value: "-1"}, 45 * time.Second},
 	} {
 		e.Groups[0].Settings = map[string]diagnose.Setting{"consumer.session.timeout.ms": tc.own}
-		if got := storyOf(e).losses[0].session(); got != tc.want {
+		if got := historyOf(e).losses[0].session(); got != tc.want {
 			t.Errorf("%+v: %v, want %v", tc.own, got, tc.want)
 		}
 	}
@@ -210,7 +210,7 @@ func TestALookAfterTheReturnForgetsNoLoss(t *testing.T) {
 		look.Members = append(look.Members, diagnose.Member{ID: m.ID, ClientID: m.ClientID, Host: m.Host})
 	}
 	e.Groups[0].Snapshots = []diagnose.GroupSnapshot{look}
-	if s := storyOf(e); len(s.losses) != 1 || s.losses[0].back == nil {
+	if s := historyOf(e); len(s.losses) != 1 || s.losses[0].back == nil {
 		t.Errorf("losses %+v", s.losses)
 	}
 }
@@ -222,7 +222,7 @@ func TestFirstEpochIsNoBaseline(t *testing.T) {
 	h := &e.Groups[0].History
 	h.Baseline, h.Records[0].Generation = false, 1
 	synthetic.NoWatcher(&e)
-	if storyOf(e).baselineKnown() {
+	if historyOf(e).baselineKnown() {
 		t.Error("the membership before the window is claimed to be known")
 	}
 }

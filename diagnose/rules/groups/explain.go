@@ -10,7 +10,7 @@ import (
 )
 
 // Explain shows how the members that were lost were weighed: the rows of the table that
-// spoke. Same evidence and limits as rules.Classify.
+// matched. Same evidence and limits as rules.Classify.
 func Explain(e diagnose.Evidence, l diagnose.Limits) []Weighed {
 	e = e.Sorted()
 	var losses []*loss
@@ -34,7 +34,7 @@ func Explain(e diagnose.Evidence, l diagnose.Limits) []Weighed {
 
 func (l *loss) weighed() Weighed {
 	w := Weighed{Group: l.s.g.ID, Member: l.name(), MemberID: l.m.ID, ClientID: l.m.ClientID, At: l.by, Class: l.decision.class()}
-	for _, i := range l.decision.spoke {
+	for _, i := range l.decision.matched {
 		s := Spoken{Says: l.fill(table[i].says)}
 		for _, kind := range clueKinds {
 			if of := kind.classes(&table[i]); len(of) > 0 {

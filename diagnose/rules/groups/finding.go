@@ -14,17 +14,17 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-func (w *way) answers(f *Membership) []diagnose.Outcome {
+func (w *lossCause) answers(f *Membership) []diagnose.Outcome {
 	if w.judge != nil {
 		return w.judge(f)
 	}
-	return f.eachGroup(func(s *groupStory) diagnose.Outcome { return s.judge(w.Class) })
+	return f.eachGroup(func(s *groupHistory) diagnose.Outcome { return s.judge(w.Class) })
 }
 
-// judge answers for a way to lose members: Yes where a loss was decided for it, No where
+// judge answers for a loss cause: Yes where a loss was decided for it, No where
 // a clue excludes it for every loss, Unknown where it is one of several candidates or
 // where losses are not visible.
-func (s *groupStory) judge(c diagnose.Class) diagnose.Outcome {
+func (s *groupHistory) judge(c diagnose.Class) diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "who left the group is not visible", Blind: blind}
 	}
@@ -50,7 +50,7 @@ func (s *groupStory) judge(c diagnose.Class) diagnose.Outcome {
 // gravest is the last loss of the gravest kind, which the first finding is about;
 // mixed says that there are losses of other kinds, so that a reason has to say
 // which it means.
-func (s *groupStory) gravest() (worst *loss, mixed bool) {
+func (s *groupHistory) gravest() (worst *loss, mixed bool) {
 	most := -1
 	for _, l := range s.losses {
 		mixed = mixed || !l.decision.is(s.losses[0].decision.class())
@@ -63,7 +63,7 @@ func (s *groupStory) gravest() (worst *loss, mixed bool) {
 
 // nobodyLost: no loss was seen. That only excludes anything if it would have
 // been seen.
-func (s *groupStory) nobodyLost() diagnose.Outcome {
+func (s *groupHistory) nobodyLost() diagnose.Outcome {
 	if s.baselineKnown() {
 		return diagnose.Outcome{Answer: diagnose.No, Because: "no member was lost since " + say.Clock(s.f.From())}
 	}
@@ -75,14 +75,14 @@ func (s *groupStory) nobodyLost() diagnose.Outcome {
 
 // found builds the finding for losses of one class. It is about the last one that is
 // still away, or else the last one.
-func (s *groupStory) found(mine []*loss) diagnose.Outcome {
+func (s *groupHistory) found(mine []*loss) diagnose.Outcome {
 	l := mine[len(mine)-1]
 	for _, x := range mine {
 		if x.back == nil {
 			l = x
 		}
 	}
-	return l.decision.way.found(l, mine)
+	return l.decision.lossCause.found(l, mine)
 }
 
 // lossSpecs are the facts that every rule about lost members provides: first
@@ -98,7 +98,7 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "instance_id", Unit: diagnose.UnitText, Meaning: "its group.instance.id, for a static member", Optional: true},
 		{Name: "library", Unit: diagnose.UnitText, Meaning: "its client library: java, librdkafka, franz-go, sarama, kafka-go, kafka-python, aiokafka or kafkajs", Optional: true},
 		{Name: "library_by", Unit: diagnose.UnitText, Meaning: "what shows the library, as in: its client id", Optional: true},
-		{Name: "dropped_at", Unit: diagnose.UnitTime, Meaning: "when it was dropped, at the latest"},
+		{Name: "dropped_at", Unit: diagnose.UnitTime, Meaning: "when it was evicted, at the latest"},
 		{Name: "delta_seconds", Unit: diagnose.UnitSeconds, Meaning: "last commit to drop, at most", Optional: true},
 		{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "its session timeout: session.timeout.ms from the group's own record; of a KIP-848 group consumer.session.timeout.ms of the group, else group.consumer.session.timeout.ms of the broker", Optional: true},
 		{Name: "heartbeat_interval_seconds", Unit: diagnose.UnitSeconds, Meaning: "its heartbeat interval where a setting shows it (KIP-848), else the longest to reckon with", Optional: true},
@@ -131,7 +131,7 @@ func protocolSpec() diagnose.FactSpec {
 }
 
 // found builds the finding about losses of this class; l stands for all.
-func (w *way) found(l *loss, mine []*loss) diagnose.Outcome {
+func (w *lossCause) found(l *loss, mine []*loss) diagnose.Outcome {
 	if l.logged() {
 		return w.foundInLog(l, mine)
 	}
@@ -145,7 +145,7 @@ func (w *way) found(l *loss, mine []*loss) diagnose.Outcome {
 	}
 	switch {
 	case len(o.Alternatives) > 0:
-		o.Blind, o.Decides = l.s.blindFor(l), w.told(l)
+		o.Blind, o.Decides = l.s.blindFor(l), w.describeCheck(l)
 	case l.back == nil:
 		o.Decides = "Whether it comes back."
 	}
@@ -158,15 +158,15 @@ func (w *way) found(l *loss, mine []*loss) diagnose.Outcome {
 	if w.finish != nil {
 		return w.finish(o, mine)
 	}
-	w.say(&o, l, mine)
+	w.writeCard(&o, l, mine)
 	return o
 }
 
-// say writes the card of a loss: who lost whom and why, and what that costs.
-func (w *way) say(o *diagnose.Outcome, l *loss, mine []*loss) {
+// writeCard writes the card of a loss: who lost whom and why, and what that costs.
+func (w *lossCause) writeCard(o *diagnose.Outcome, l *loss, mine []*loss) {
 	o.Members, o.Impact.Reprocessed = members(mine), true
 	n := len(mine)
-	lost := cmp.Or(l.s.g.ID, "A group") + " lost " + say.Fitting(n, "a consumer", say.Count(n)+" consumers")
+	lost := l.s.title() + " lost " + say.Fitting(n, "a consumer", say.Count(n)+" consumers")
 	causes := []string{w.cause(l, n)}
 	for _, a := range o.Alternatives {
 		causes = append(causes, l.decision.view(a.Class).cause(l, n))
@@ -176,16 +176,25 @@ func (w *way) say(o *diagnose.Outcome, l *loss, mine []*loss) {
 	if l.logged() { // no line tells what came of it
 		there, double = say.Upper(l.because(l.decision.view(w.Class)))+".", ""
 	}
-	if w.held != nil && !l.logged() && o.Urgency != diagnose.ActNow {
-		there, double = l.waited(w.held(l), len(mine) > returned(mine)), ""
+	if w.describeWait != nil && !l.logged() && o.Urgency != diagnose.ActNow {
+		there, double = l.waited(w.describeWait(l), len(mine) > returned(mine)), ""
 	}
 	if len(causes) == 1 {
 		o.Past = lost + ": " + causes[0]
 		o.Headline, o.Summary = o.Past, strings.TrimSpace(there+" "+double)
 		return
 	}
+	expired := l.matchesSession() && l.decision.view(diagnose.PollInterval).fit == excluded && slices.Contains(noHeartbeats, w.Class)
+	if rest := l.decision.rest; len(rest) > 0 && rest[0].fit < l.decision.view(w.Class).fit && !slices.Contains(noHeartbeats, w.Class) && !l.logged() {
+		o.Past = lost + ": probably " + causes[0]
+		o.Headline, o.Summary = o.Past, there
+		return
+	}
 	o.Past, o.Headline, o.NamesOpen = lost, lost+"; I can't tell why yet", true
-	if n == 1 && l.back != nil && l.back.at.Sub(l.by) >= time.Second {
+	if expired {
+		o.Past += l.fill(": no heartbeat within the session timeout ({session})")
+		o.Headline = o.Past
+	} else if n == 1 && l.back != nil && l.back.at.Sub(l.by) >= time.Second {
 		o.Headline = lost + " for " + say.Ago(l.back.at.Sub(l.by))
 		there = double
 	}
@@ -226,10 +235,10 @@ func (l *loss) there(o *diagnose.Outcome, mine []*loss) string {
 		return []string{"The consumer is back.", "Both are back.", "All are back."}[min(n, 3)-1]
 	case now == 0 && l.s.idle(mine):
 		o.Urgency = diagnose.Today
-		return "Nobody reads " + l.s.g.ID + " now, and no record waits."
+		return "The group has no members now, and no lag."
 	case now == 0:
 		o.Urgency = diagnose.ActNow
-		return "Nobody reads " + l.s.g.ID + " now; new records wait."
+		return "The group has no members now, so its lag grows."
 	case now > 0:
 		return gone + "; the others read " + say.Fitting(n, "its", "their") + " partitions."
 	default:
@@ -238,7 +247,7 @@ func (l *loss) there(o *diagnose.Outcome, mine []*loss) string {
 }
 
 // idle says that the lost members had nothing to read, and that no record waits.
-func (s *groupStory) idle(mine []*loss) bool {
+func (s *groupHistory) idle(mine []*loss) bool {
 	n := len(s.g.Lag)
 	return s.g.LagReading.Usable() && (n == 0 || s.g.Lag[n-1].Total == 0) &&
 		!slices.ContainsFunc(mine, func(l *loss) bool { return len(l.m.Partitions) > 0 })
@@ -264,14 +273,14 @@ func (l *loss) waited(who string, gone bool) string {
 
 // ofPartitions names the partitions that a member had where they are few: " of orders-3".
 func (l *loss) ofPartitions() string {
-	switch n := len(l.m.Partitions); {
-	case n == 0:
-		return ""
-	case n <= 2:
-		return " of " + strings.ReplaceAll(partitionNames(l.m.Partitions), ", ", " and ")
-	default:
+	if n := len(l.m.Partitions); n > 2 {
 		return " of " + say.Count(n) + " partitions"
 	}
+	words := ""
+	for i, p := range l.m.Partitions {
+		words += fmt.Sprintf(" %s %s-%d", [...]string{"of", "and"}[i], p.Topic, p.Partition)
+	}
+	return words
 }
 
 // nextLook is when time will have told whether a member that is away is gone.
@@ -282,7 +291,7 @@ func (l *loss) nextLook() int {
 
 // citations are the observations behind a finding, strongest first. Without a class
 // they are what every loss has.
-func (l *loss) citations(w *way) []diagnose.Citation {
+func (l *loss) citations(w *lossCause) []diagnose.Citation {
 	out := []diagnose.Citation{l.dropCitation()}
 	if w != nil && w.cites != nil {
 		out = append(out, w.cites(l)...)
@@ -291,7 +300,11 @@ func (l *loss) citations(w *way) []diagnose.Citation {
 	if l.sil.known {
 		out = append(out, l.silenceCitation())
 	}
-	out = append(out, l.leave.cite, l.called.cite)
+	for _, v := range [...]signalView{l.leave, l.called} {
+		if v.answer != diagnose.Unknown || !l.s.busyErrors {
+			out = append(out, v.cite)
+		}
+	}
 	if l.back != nil {
 		out = append(out, l.returnCitation())
 	}
@@ -319,10 +332,10 @@ func (l *loss) dropCitation() diagnose.Citation {
 func (l *loss) silenceCitation() diagnose.Citation {
 	v := "its last commit was " + l.sil.before()
 	if l.session() > 0 {
-		v += "; session timeout " + say.Seconds(l.session())
+		v += "; session.timeout.ms " + say.Seconds(l.session())
 	}
-	if l.rebalance() > 0 {
-		v += ", poll limit " + say.Seconds(l.rebalance())
+	if l.rebalance() > 0 && !l.noPollLimit() {
+		v += ", max.poll.interval.ms " + say.Seconds(l.rebalance())
 	}
 	return facts.Cite(diagnose.PathOfGroup(l.s.g.ID, fmt.Sprintf("history.commits[%d]", l.sil.commit)), v, l.s.g.History.Reading)
 }
@@ -336,7 +349,7 @@ func (l *loss) returnCitation() diagnose.Citation {
 }
 
 // missing names corroboration that was not seen.
-func (l *loss) missing(w *way) []string {
+func (l *loss) missing(w *lossCause) []string {
 	var out []string
 	if !l.s.baselineKnown() {
 		out = append(out, "membership before the window: no record from before it, and the watcher had not watched the whole of it")
@@ -354,7 +367,7 @@ func (l *loss) missing(w *way) []string {
 }
 
 // blindFor lists the sections whose absence keeps alternatives of a loss open.
-func (s *groupStory) blindFor(l *loss) []diagnose.Need {
+func (s *groupHistory) blindFor(l *loss) []diagnose.Need {
 	var out []diagnose.Need
 	if l.leave.blind && s.classic() || l.called.blind {
 		out = append(out, diagnose.NeedBrokerMetrics)
@@ -373,14 +386,14 @@ func (s *groupStory) blindFor(l *loss) []diagnose.Need {
 
 // foundInLog builds the finding about losses of this class that only a log tells of. It
 // says what settled it and nothing that no line shows.
-func (w *way) foundInLog(l *loss, mine []*loss) diagnose.Outcome {
+func (w *lossCause) foundInLog(l *loss, mine []*loss) diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Citations: l.logCitations(), Alternatives: l.alternatives(), Missing: []string{text.OnlyText}, Decides: "whether it comes back",
 	}
 	if len(o.Alternatives) > 0 {
 		o.Decides = l.otherSide()
 	}
-	w.say(&o, l, mine)
+	w.writeCard(&o, l, mine)
 	var v facts.Values
 	v.Text("member", cmp.Or(l.m.ID, l.m.ClientID))
 	v.Text("who", cmp.Or(l.m.ClientID, l.m.ID))
@@ -442,18 +455,18 @@ func (l *loss) alternatives() []diagnose.Alternative {
 	return out
 }
 
-// told names what would settle an undecided loss: where to read whether it was the first
+// describeCheck names what would settle an undecided loss: where to read whether it was the first
 // candidate of another family than the likeliest one's.
-func (d decision) told(l *loss) string {
+func (d decision) describeCheck(l *loss) string {
 	if len(d.rest) == 0 {
 		return "the broker's log around " + say.Clock(l.by)
 	}
 	for _, v := range d.rest {
 		if v.family() != d.rest[0].family() {
-			return v.way.told(l)
+			return v.lossCause.describeCheck(l)
 		}
 	}
-	return d.rest[0].way.told(l)
+	return d.rest[0].lossCause.describeCheck(l)
 }
 
 // number is a name in braces, bracket the words in brackets around some.

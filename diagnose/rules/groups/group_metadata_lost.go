@@ -13,7 +13,7 @@ import (
 // The coordinator loses a group's state: its generation begins again, and committed
 // offsets usually go with it. A group that was empty or deleted in between begins again
 // as well, and is another matter.
-var groupMetadataLost = way{
+var groupMetadataLost = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.GroupMetadataLost,
 		Needs:         []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedAdmin},
@@ -30,12 +30,12 @@ var groupMetadataLost = way{
 	},
 	judge: judgeMetadataLost,
 	rare:  true, otherwise: "the group's state did not begin anew",
-	cause: says("Kafka lost the group's state", "Kafka lost the group's state"),
-	told:  func(*loss) string { return "Whether the group's generation is back at 1: then its state was lost." },
+	cause:         says("Kafka lost the group's state", "Kafka lost the group's state"),
+	describeCheck: func(*loss) string { return "Whether the group's generation is back at 1: then its state was lost." },
 }
 
 // reborn finds the last moment in the window at which the group began anew.
-func (s *groupStory) reborn() *rebirth {
+func (s *groupHistory) reborn() *rebirth {
 	var out *rebirth
 	for _, r := range []*rebirth{s.fallInRecords(), s.bornAgain(), s.fallInEpochs(), s.vanished(), s.missedByItsMembers()} {
 		if r != nil && r.by.After(s.f.From()) && !r.by.After(s.f.At()) && (out == nil || r.by.After(out.by)) {
@@ -46,7 +46,7 @@ func (s *groupStory) reborn() *rebirth {
 }
 
 // fallInRecords: a record of a lower generation follows one with members.
-func (s *groupStory) fallInRecords() *rebirth {
+func (s *groupHistory) fallInRecords() *rebirth {
 	h := s.g.History
 	if !h.Usable() {
 		return nil
@@ -57,7 +57,7 @@ func (s *groupStory) fallInRecords() *rebirth {
 		if len(a.Members) == 0 || a.Tombstone || b.Tombstone || !s.beganAnew(a.Generation, b.Generation) {
 			continue
 		}
-		out = &rebirth{after: a.At, by: b.At, before: a.Generation, now: b.Generation, members: len(a.Members), cite: facts.Cite(
+		out = &rebirth{after: a.At, by: b.At, members: len(a.Members), cite: facts.Cite(
 			diagnose.PathOfGroup(s.g.ID, fmt.Sprintf("history.records[%d]", i)),
 			fmt.Sprintf("generation %d at %s after generation %d with %s", b.Generation, say.Clock(b.At), a.Generation, say.Plural(len(a.Members), "member", "members")), h.Reading)}
 	}
@@ -67,7 +67,7 @@ func (s *groupStory) fallInRecords() *rebirth {
 // beganAnew tells a group that began again from two records in the wrong order:
 // the clocks of two coordinators may differ. A fall by one has to be backed by
 // refused calls.
-func (s *groupStory) beganAnew(before, now int32) bool {
+func (s *groupHistory) beganAnew(before, now int32) bool {
 	return now < before && now <= firstGenerations && (before-now > 1 || s.refusals(s.f.From()).n > 0)
 }
 
@@ -80,7 +80,7 @@ type refusals struct {
 	cite  diagnose.Citation
 }
 
-func (s *groupStory) refusals(since time.Time) refusals {
+func (s *groupHistory) refusals(since time.Time) refusals {
 	var r refusals
 	b := s.coordinator()
 	if b == nil {
@@ -99,7 +99,7 @@ func (s *groupStory) refusals(since time.Time) refusals {
 
 // vanished: the coordinator does not hold a group that was Stable a moment ago. Only
 // an empty group is deleted, and that leaves a tombstone in the log.
-func (s *groupStory) vanished() *rebirth {
+func (s *groupHistory) vanished() *rebirth {
 	g := s.g
 	if !facts.Unlisted(g) || g.History.Status != diagnose.StatusEmpty {
 		return nil
@@ -108,7 +108,7 @@ func (s *groupStory) vanished() *rebirth {
 	if x.State == "Empty" || len(x.Members) == 0 {
 		return nil
 	}
-	return &rebirth{after: facts.Until(x), by: g.AsOf, before: -1, members: len(x.Members), unlisted: true, cite: facts.Cite(
+	return &rebirth{after: facts.Until(x), by: g.AsOf, members: len(x.Members), unlisted: true, cite: facts.Cite(
 		diagnose.PathOfGroup(g.ID, "status"),
 		fmt.Sprintf("no broker lists the group at %s, and it was %s with %s at %s", say.Clock(g.AsOf), x.State, say.Plural(len(x.Members), "member", "members"), say.Clock(facts.Until(x))), g.Reading)}
 }
@@ -117,7 +117,7 @@ func (s *groupStory) vanished() *rebirth {
 // it was seen Stable with members before that. Its first record is of generation 2
 // where nobody synced in the first; as a group could have reached that by itself,
 // all members have to be others and calls refused for want of the group's state.
-func (s *groupStory) bornAgain() *rebirth {
+func (s *groupHistory) bornAgain() *rebirth {
 	h := s.g.History
 	if !h.Usable() || len(h.Records) == 0 || h.Records[0].Generation > firstGenerations || h.Records[0].Tombstone {
 		return nil
@@ -138,7 +138,7 @@ func (s *groupStory) bornAgain() *rebirth {
 		if first.Generation > 1 && (s.refusals(until).n == 0 || listsAnyOf(first, x.Members)) {
 			return nil
 		}
-		return &rebirth{after: until, by: first.At, before: -1, now: first.Generation, members: len(x.Members), cite: facts.Cite(
+		return &rebirth{after: until, by: first.At, members: len(x.Members), cite: facts.Cite(
 			diagnose.PathOfGroup(s.g.ID, "history.records[0]"),
 			fmt.Sprintf("generation %d at %s is the group's first record, and it was Stable with %s before", first.Generation, say.Clock(first.At), say.Plural(len(x.Members), "member", "members")), h.Reading)}
 	}
@@ -148,7 +148,7 @@ func (s *groupStory) bornAgain() *rebirth {
 // missedByItsMembers: nobody looked before the group's first record, and members called
 // right before it with GROUP_ID_NOT_FOUND for an answer. A broker from 4.0 on says so to
 // members of a group that it does not hold, and only an empty group can be deleted.
-func (s *groupStory) missedByItsMembers() *rebirth {
+func (s *groupHistory) missedByItsMembers() *rebirth {
 	at, unseen := s.UnseenBirth()
 	b := s.coordinator()
 	if !unseen || b == nil {
@@ -158,7 +158,7 @@ func (s *groupStory) missedByItsMembers() *rebirth {
 	for _, sig := range [...]diagnose.Signal{diagnose.SignalCommit69, diagnose.SignalGroupBeat69} {
 		if n := b.Counter(sig).Increase(from, at.Add(2*b.Scrapes.Every)); n > 0 {
 			now := s.g.History.Records[len(s.g.History.Records)-1]
-			return &rebirth{after: from, by: at, before: -1, now: now.Generation, members: len(now.Members), called: true, cite: b.Cite(sig,
+			return &rebirth{after: from, by: at, members: len(now.Members), called: true, cite: b.Cite(sig,
 				fmt.Sprintf("%s with GROUP_ID_NOT_FOUND right before the group's first record, of %s", say.Plural(n, "call was refused", "calls were refused"), say.Clock(at)))}
 		}
 	}
@@ -173,7 +173,7 @@ func listsAnyOf(r diagnose.GroupRecord, members []diagnose.Member) bool {
 
 // fallInEpochs: the epoch of a KIP-848 group fell, by half or with refused
 // heartbeats, or the group is none any more.
-func (s *groupStory) fallInEpochs() *rebirth {
+func (s *groupHistory) fallInEpochs() *rebirth {
 	var out *rebirth
 	refused := s.refusals(s.f.From()).n > 0
 	for i := 1; i < len(s.g.Snapshots); i++ {
@@ -186,7 +186,7 @@ func (s *groupStory) fallInEpochs() *rebirth {
 		if b.Epoch < 0 {
 			words = fmt.Sprintf("%s without members at %s after epoch %d with %s", b.State, say.Clock(b.At), a.Epoch, say.Plural(len(a.Members), "member", "members"))
 		}
-		out = &rebirth{after: facts.Until(a), by: b.At, before: a.Epoch, now: max(0, b.Epoch), members: len(a.Members),
+		out = &rebirth{after: facts.Until(a), by: b.At, members: len(a.Members),
 			cite: facts.Cite(diagnose.PathOfGroup(s.g.ID, fmt.Sprintf("snapshots[%d]", i)), words, s.g.Reading)}
 	}
 	return out
@@ -214,18 +214,11 @@ func (l *loss) mayBeReborn() bool {
 	return !well && !l.s.refusals(l.after).known && !first.Tombstone && first.Generation <= firstGenerations && first.At.After(l.after) && !first.At.After(l.by.Add(skew))
 }
 
-func (s *groupStory) notReborn() string {
-	if s.classic() {
-		return "the group's generation did not fall back"
-	}
-	return "the group's epoch did not fall back"
-}
-
 func judgeMetadataLost(f *Membership) []diagnose.Outcome {
-	return f.eachGroup((*groupStory).judgeRebirth)
+	return f.eachGroup((*groupHistory).judgeRebirth)
 }
 
-func (s *groupStory) judgeRebirth() diagnose.Outcome {
+func (s *groupHistory) judgeRebirth() diagnose.Outcome {
 	if s.f.Foreign() {
 		return diagnose.Excluded("%s", s.f.notApplicable())
 	}
@@ -239,7 +232,7 @@ func (s *groupStory) judgeRebirth() diagnose.Outcome {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: fmt.Sprintf("the group's first record is from %s, and whether it had members before is not visible", say.Clock(at)), Blind: []diagnose.Need{diagnose.NeedWatcher}}
 	}
 	if s.hasRecords() || !s.classic() || s.baselineKnown() {
-		return diagnose.Excluded("%s", s.notReborn())
+		return diagnose.Excluded("the group's %s did not fall back", s.generationWord())
 	}
 	if len(s.losses) == 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "generations are only in the offsets topic", Blind: []diagnose.Need{diagnose.NeedOffsets}}
@@ -249,7 +242,7 @@ func (s *groupStory) judgeRebirth() diagnose.Outcome {
 
 // UnseenBirth says that a group began within the window and that nobody had looked
 // before: it is new, or its state was lost.
-func (s *groupStory) UnseenBirth() (time.Time, bool) {
+func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 	if !s.hasRecords() || s.startedAtZero() {
 		return time.Time{}, false
 	}
@@ -270,7 +263,7 @@ func (s *groupStory) UnseenBirth() (time.Time, bool) {
 
 // startedAtZero says that the group began at the first record of each partition that
 // it commits, before there was one to read: then it had nothing to lose.
-func (s *groupStory) startedAtZero() bool {
+func (s *groupHistory) startedAtZero() bool {
 	begun := map[diagnose.TopicPartition]bool{}
 	for _, c := range s.g.History.Commits {
 		if !begun[c.TopicPartition] && c.Offset != 0 {
@@ -281,7 +274,7 @@ func (s *groupStory) startedAtZero() bool {
 	return len(begun) > 0
 }
 
-func (s *groupStory) foundRebirth(r *rebirth) diagnose.Outcome {
+func (s *groupHistory) foundRebirth(r *rebirth) diagnose.Outcome {
 	calls := s.refusals(r.after)
 	o := diagnose.Outcome{Answer: diagnose.Yes, Citations: []diagnose.Citation{r.cite}, Facts: s.rebirthFacts(r)}
 	switch {
@@ -299,8 +292,8 @@ func (s *groupStory) foundRebirth(r *rebirth) diagnose.Outcome {
 	if kept, hurt, known := groupsAt(s.f.Facts, s.g.Coordinator); r.called && (!known || kept+hurt > 1) {
 		o.Missing = append(o.Missing, "whose calls were refused: the counter is the broker's")
 	}
-	o.Headline = "The offsets of " + s.g.ID + " may be gone"
-	o.Past = "Kafka lost track of " + s.g.ID
+	o.Headline = "The committed offsets of group " + s.g.ID + " may be gone"
+	o.Past = "The coordinator lost the state of group " + s.g.ID
 	o.Summary = "Without them, its consumers skip records or read all again."
 	switch {
 	case r.unlisted:
@@ -311,7 +304,7 @@ func (s *groupStory) foundRebirth(r *rebirth) diagnose.Outcome {
 	return o
 }
 
-func (s *groupStory) rebirthFacts(r *rebirth) []diagnose.Fact {
+func (s *groupHistory) rebirthFacts(r *rebirth) []diagnose.Fact {
 	var v facts.Values
 	v.Text("group", s.g.ID)
 	v.Time("lost_at", r.by)

@@ -16,29 +16,32 @@ import (
 func NewMembership(f *facts.Facts) *Membership {
 	m := &Membership{Facts: f}
 	for i := range f.Evidence.Groups {
-		m.stories = append(m.stories, newStory(m, &f.Evidence.Groups[i]))
+		m.histories = append(m.histories, newHistory(m, &f.Evidence.Groups[i]))
 	}
 	// Signals of a broker are shared by its groups: attributing them needs the
 	// losses of all.
-	for _, s := range m.stories {
+	for _, s := range m.histories {
 		for _, l := range s.losses {
-			l.listen()
+			l.measureSilence()
 		}
 	}
-	for _, s := range m.stories {
-		s.Rebirth, s.crowded = s.reborn(), s.hasBusyNeighbours()
+	m.losses = m.listLosses()
+	m.moments = m.listMoments()
+	for _, s := range m.histories {
+		s.Rebirth = s.reborn()
+		s.measureBackground()
 		for _, l := range s.losses {
-			l.observe(m)
+			l.observe()
 		}
 	}
-	for _, s := range m.stories {
+	for _, s := range m.histories {
 		for _, l := range s.losses {
 			if l.tookOver() && !l.sharedClient() {
 				s.takenOver = append(s.takenOver, l)
 			}
 		}
 		for _, l := range s.losses {
-			l.decision = weigh(l.spoken())
+			l.decision = weigh(l.matchClues())
 		}
 	}
 	f.Past = m.pasts()
@@ -46,8 +49,8 @@ func NewMembership(f *facts.Facts) *Membership {
 	return m
 }
 
-func newStory(f *Membership, g *diagnose.Group) *groupStory {
-	s := &groupStory{f: f, g: g, changes: map[int]memberChange{}, stayed: map[[2]int]int{}, relisted: map[string]time.Time{}}
+func newHistory(f *Membership, g *diagnose.Group) *groupHistory {
+	s := &groupHistory{f: f, g: g, changes: map[int]memberChange{}, stayed: map[[2]int]int{}, relisted: map[string]time.Time{}}
 	s.seen = listings(f, g)
 	s.first, s.fresh = firstSeen(s.seen)
 	s.owners = commitOwners(g)
@@ -70,7 +73,7 @@ func newStory(f *Membership, g *diagnose.Group) *groupStory {
 // pasts are the groups' pasts, in the order of the evidence.
 func (f *Membership) pasts() []facts.GroupPast {
 	var out []facts.GroupPast
-	for _, s := range f.stories {
+	for _, s := range f.histories {
 		p := facts.GroupPast{Group: s.g.ID, Coordinator: s.g.Coordinator}
 		if b := s.coordinator(); b != nil && s.keptThrough(b.Start) {
 			p.Kept, p.Stormed = true, s.afterCoordinatorStart(s.storm())
@@ -96,7 +99,7 @@ func (f *Membership) pasts() []facts.GroupPast {
 
 // keptThrough says that the group had members before that moment and has them all
 // still. Whoever is missing was lost for a reason of its own.
-func (s *groupStory) keptThrough(t time.Time) bool {
+func (s *groupHistory) keptThrough(t time.Time) bool {
 	if t.IsZero() || len(s.losses)+len(s.replaced) > 0 || s.Rebirth != nil {
 		return false
 	}
@@ -131,8 +134,8 @@ func Rules(m *Membership) []facts.Rule {
 		{Rule: rebalanceStormRule(), Judge: by(judgeStorms), Signs: append([]diagnose.SignKind{diagnose.SignChurn}, lagging...)},
 		{Rule: lagStableGroupRule(), Judge: by(judgeLagStableGroup), Signs: lagging},
 	}
-	for i := range ways {
-		r := facts.Rule{Rule: ways[i].rule(), Judge: by(ways[i].answers), Covers: ways[i].covers}
+	for i := range lossCauses {
+		r := facts.Rule{Rule: lossCauses[i].rule(), Judge: by(lossCauses[i].answers), Covers: lossCauses[i].covers}
 		if entry, _ := diagnose.Lookup(r.Class); entry.Urgency != diagnose.NothingToDo {
 			r.Signs = lost
 		}
@@ -141,20 +144,19 @@ func Rules(m *Membership) []facts.Rule {
 	return out
 }
 
-// observe works out what the sources saw around a loss. All losses must have
-// been listened to before, since that dates them.
-func (l *loss) observe(m *Membership) {
-	l.leave = l.leaves(m)
-	l.called = l.calls(m)
-	l.client = newClientView(l)
-	l.coord = newCoordView(l, m)
+// observe works out what the sources saw around a loss. All losses must have been dated.
+func (l *loss) observe() {
+	l.leave = l.leaves()
+	l.called = l.calls()
+	l.client, l.peers = newClientView(l), l.findPeers()
+	l.coord = newCoordView(l)
 	l.pod, l.gc, l.log = newPodView(l), newGCView(l), l.logsOf()
 }
 
 // Losses are the members that a group's lines tell of, each with its lines.
 func Losses(s *text.Log, id string) []*loss {
 	c := s.Group(id)
-	g := &groupStory{f: &Membership{Facts: &facts.Facts{Evidence: s.E}}, g: &diagnose.Group{ID: id, Coordinator: -1}}
+	g := &groupHistory{f: &Membership{Facts: &facts.Facts{Evidence: s.E}}, g: &diagnose.Group{ID: id, Coordinator: -1}}
 	var out []*loss
 	for _, i := range c.Only(text.LossKinds...) {
 		k := slices.IndexFunc(out, func(l *loss) bool {
@@ -170,7 +172,7 @@ func Losses(s *text.Log, id string) []*loss {
 	}
 	for _, l := range out {
 		l.read()
-		l.decision = weigh(l.spoken())
+		l.decision = weigh(l.matchClues())
 	}
 	return out
 }
@@ -179,8 +181,8 @@ func Losses(s *text.Log, id string) []*loss {
 // where no other is.
 func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 	var out []diagnose.Finding
-	for k := range ways {
-		w := &ways[k]
+	for k := range lossCauses {
+		w := &lossCauses[k]
 		if mine := slices.DeleteFunc(slices.Clone(losses), func(l *loss) bool { return !l.decision.is(w.Class) }); len(mine) > 0 {
 			o := w.found(mine[0], mine)
 			o.Subject = subject
@@ -191,7 +193,7 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 		l := losses[0]
 		out = append(out, diagnose.NewFinding(diagnose.Undecided, diagnose.Outcome{
 			Answer: diagnose.Unknown, Subject: subject, Alternatives: l.alternatives(), Citations: l.logCitations(), Missing: []string{text.OnlyText}, Decides: l.otherSide(),
-			Summary: say.Upper(l.name()) + " is out of its group, and these lines don't say why." + l.refusal(), NamesOpen: l.heard(diagnose.LogHeartbeatUnknown, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogMemberUnknown),
+			Summary: say.Upper(l.name()) + " is out of its group, and these lines don't say why." + l.refusal(), NamesOpen: l.hasLogLine(diagnose.LogHeartbeatUnknown, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogMemberUnknown),
 		}, nil))
 	}
 	return out
@@ -200,6 +202,6 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 // fellSilent says that it broke its rhythm for as long as a session takes to run out,
 // and was not seen to close at the end of a long batch.
 func (l *loss) fellSilent() bool {
-	closed := l.heardClosing() || l.left() && !l.silentBeforeLeaving()
+	closed := l.logsClose() || l.left() && !l.silentBeforeLeaving()
 	return !closed && l.brokeRhythm() && l.session() > 0 && l.sil.hi >= l.surelySilent() && l.sil.lo >= l.session()/3
 }

@@ -11,24 +11,23 @@ import (
 )
 
 // A member joins and never syncs in time.
-var joinSyncRace = way{
+var joinSyncRace = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.JoinSyncRace,
-		Needs:         []diagnose.Need{diagnose.NeedOffsets},
-		Corroboration: []string{"UNKNOWN_MEMBER_ID on SyncGroup or Heartbeat after the drop: the member was alive and never synced in time"},
+		Corroboration: []string{"UNKNOWN_MEMBER_ID on SyncGroup or Heartbeat after the eviction: the member was alive and never synced in time"},
 		Source:        "KAFKA-12890 pending sync expiry (2.8.1, 3.0.0); measured: dropped 12.02 s after joining for 12 s, while every API called the group Stable",
-		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup},
 		Provides: append(lossSpecs(),
 			diagnose.FactSpec{Name: "joined_at", Unit: diagnose.UnitTime, Meaning: "when it joined"},
 			diagnose.FactSpec{Name: "pending_seconds", Unit: diagnose.UnitSeconds, Meaning: "join to drop"},
 		),
 	},
-	rare: true, otherwise: "it had been a member for longer than joining takes",
-	held: func(l *loss) string {
-		return "Nobody read its partitions for " + say.Ago(l.rebalance())
+	missing: leaveUnseen,
+	rare:    true, otherwise: "it had been a member for longer than joining takes",
+	describeWait: func(l *loss) string {
+		return "Nobody read its partitions for " + say.Ago(min(l.rebalance(), l.pendingHigh()))
 	},
-	cause: says("it got stuck while joining", "they got stuck while joining"),
-	told: func(*loss) string {
+	cause: says("it joined and sent no SyncGroup", "they joined and sent no SyncGroup"),
+	describeCheck: func(*loss) string {
 		return "“Pending sync request expiration” in the broker's log: it never finished joining."
 	},
 	own: func(l *loss) []diagnose.Fact {
@@ -49,18 +48,26 @@ var joinSyncRace = way{
 // be dropped: the coordinator's timer (measured 0.02 s).
 const syncSlack = time.Second
 
-// pendingFits says that a member of a classic group which never committed was dropped
-// exactly one rebalance timeout after it joined.
-func (l *loss) pendingFits() bool {
-	return l.s.classic() && !l.joined.IsZero() && !l.sil.known && l.commitsVisible() && l.rebalance() > 0 &&
-		max(0, l.after.Sub(l.joined)) <= l.rebalance()+syncSlack && l.pendingHigh() >= l.rebalance()-pollSlack
+// expiredAfterJoin says that a member of a classic group which never committed was evicted
+// exactly one timeout after it joined.
+func (l *loss) expiredAfterJoin(timeout time.Duration) bool {
+	return l.s.classic() && !l.joined.IsZero() && !l.sil.known && l.commitsVisible() && timeout > 0 &&
+		max(0, l.after.Sub(l.joined)) <= timeout+syncSlack && l.pendingHigh() >= timeout-pollSlack
 }
 
-// mayHaveJustJoined says that nothing shows when it joined, and that it was not listed
-// for longer than joining takes.
+func (l *loss) pendingFits() bool { return l.expiredAfterJoin(l.rebalance()) }
+
+// syncedTooLate is for clients that send no heartbeat before SyncGroup, so that their session runs
+// out first. A process that crashes at its start is out at the same moment, and sends no late SyncGroup.
+func (l *loss) syncedTooLate() bool {
+	n, _ := l.pendingSync()
+	return l.expiredAfterJoin(l.session()) && l.pendingHigh() <= l.session()+l.heartbeat() && n > 0 && l.back != nil && !l.back.sameRecord
+}
+
+// mayHaveJustJoined says that it was not listed for longer than joining takes.
 func (l *loss) mayHaveJustJoined() bool {
 	if !l.s.classic() || l.s.hasRecords() || l.logged() {
-		return false
+		return l.expiredAfterJoin(l.session()) && l.back == nil && !l.longGone()
 	}
 	i := slices.IndexFunc(l.s.seen, func(x listing) bool { return x.has(l.m.ID) })
 	return i < 0 || l.by.Sub(l.s.seen[i].from) <= max(l.rebalance(), 5*time.Minute)
@@ -77,7 +84,7 @@ func (l *loss) commitsVisible() bool {
 // neverSynced says that its SyncGroup came, too late.
 func (l *loss) neverSynced() bool {
 	n, _ := l.pendingSync()
-	return l.pendingFits() && n > 0
+	return l.pendingFits() && n > 0 && !l.s.busyErrors
 }
 
 // pendingSync counts UNKNOWN_MEMBER_ID on SyncGroup after the drop; 0 when it
@@ -87,6 +94,6 @@ func (l *loss) pendingSync() (float64, diagnose.Citation) {
 	if b == nil || !b.Counter(diagnose.SignalSyncGroup25).Known {
 		return 0, diagnose.Citation{}
 	}
-	n := l.callsIn(b.Counter(diagnose.SignalSyncGroup25), b)
+	n := l.countCalls(b.Counter(diagnose.SignalSyncGroup25).Steps...)
 	return n, b.Cite(diagnose.SignalSyncGroup25, fmt.Sprintf("%s on SyncGroup at broker %d since %s", say.Plural(n, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID"), b.ID, say.Clock(l.after)))
 }

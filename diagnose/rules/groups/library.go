@@ -11,8 +11,8 @@ import (
 // library is the client library of the lost member, empty when no source shows it or
 // two contradict each other.
 func (l *loss) library() (diagnose.Library, string) {
-	heard := append(l.libraryHeard(), l.s.f.LibraryShown(l.s.g, l.m.ID, l.m.ClientID)...)
-	return diagnose.Agreed(heard)
+	witnesses := append(l.libraryByClient(), l.s.f.LibraryShown(l.s.g, l.m.ID, l.m.ClientID)...)
+	return diagnose.Agreed(witnesses)
 }
 
 // libraryWords names the library and what shows it: franz-go, by its client id.
@@ -21,9 +21,9 @@ func (l *loss) libraryWords() string {
 	return string(lib) + ", by " + by
 }
 
-// libraryHeard is what the client itself says: its log, and metrics that only Java's
+// libraryByClient is what the client itself says: its log, and metrics that only Java's
 // clients have.
-func (l *loss) libraryHeard() []diagnose.Witness {
+func (l *loss) libraryByClient() []diagnose.Witness {
 	var out []diagnose.Witness
 	if l.client.known {
 		out = append(out, diagnose.Witness{Library: diagnose.LibraryJava, By: "its metrics"})
@@ -42,7 +42,7 @@ func (l *loss) libraryHeard() []diagnose.Witness {
 
 // library is the one library of all members listed now, empty when one of them is of
 // another or not known.
-func (s *groupStory) library() (diagnose.Library, string) {
+func (s *groupHistory) library() (diagnose.Library, string) {
 	if len(s.seen) == 0 {
 		return "", ""
 	}
@@ -76,8 +76,8 @@ func (l *loss) concerns(f diagnose.LogFinding) bool {
 	return !f.Last.Before(from) && !f.First.After(l.by.Add(l.rebalance()+time.Minute))
 }
 
-// mayBeLibrdkafka goes by the coordinator's connections where nothing names the library.
-func (l *loss) mayBeLibrdkafka() bool {
+// mayCommitByTimer goes by the coordinator's connections where nothing names the library.
+func (l *loss) mayCommitByTimer() bool {
 	lib, _ := l.library()
 	if b := l.s.coordinator(); lib == "" {
 		return b == nil || !l.s.f.Evidence.Metrics.Usable() || slices.ContainsFunc(slices.Concat(b.Software, b.SoftwareGone), func(s diagnose.Software) bool {

@@ -51,16 +51,16 @@ func (l *loss) read() {
 	if len(l.m.ID)-len(own) == uuid {
 		l.m.ClientID = cmp.Or(l.m.ClientID, own)
 	}
-	if l.heard(diagnose.LogLeaderDisconnect) {
+	if l.hasLogLine(diagnose.LogLeaderDisconnect) {
 		l.m = diagnose.RecordMember{} // who complains is healthy; the leader isn't named
 	}
-	if l.heard(diagnose.LogLeaveSent, diagnose.LogMemberLeft, diagnose.LogMemberClosed) {
+	if l.hasLogLine(diagnose.LogLeaveSent, diagnose.LogMemberLeft, diagnose.LogMemberClosed) {
 		l.leave.answer = diagnose.Yes
 	}
-	if l.heard(diagnose.LogHeartbeatUnknown) && !l.text.Stopped(text.LossKinds...) {
+	if l.hasLogLine(diagnose.LogHeartbeatUnknown) && !l.text.Stopped(text.LossKinds...) {
 		l.called.answer = diagnose.Yes // one that is being stopped calls until it is gone
 	}
-	if !l.heard(diagnose.LogMemberFailed, diagnose.LogMemberExpired) || l.by.IsZero() {
+	if !l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired) || l.by.IsZero() {
 		return
 	}
 	joined := l.text.Where(func(f diagnose.LogFinding) bool {
@@ -89,11 +89,11 @@ func hurtAt(s *text.Log, at time.Time) int {
 	return len(facts.Unique(hurt))
 }
 
-// heardKill says that a log tells of a killed process that explains the drop: a little
+// logsKill says that a log tells of a killed process that explains the drop: a little
 // more than one session timeout before it at most, and of somebody who shares a name with
 // the member. A line that names nobody can only mean the group of a log that tells of one
 // alone.
-func (l *loss) heardKill() bool {
+func (l *loss) logsKill() bool {
 	const slack = 30 * time.Second
 	own := nameParts(l.m.ID + " " + l.m.ClientID + " " + l.m.InstanceID + " " + l.s.g.ID)
 	before := func(at time.Time) bool {
@@ -104,7 +104,7 @@ func (l *loss) heardKill() bool {
 		its := slices.ContainsFunc(names, func(n string) bool { return slices.Contains(own, n) })
 		return (before(f.First) || before(f.Last)) && (its || len(names) == 0 && len(l.text.S.Groups) <= 1)
 	})
-	return l.heard(diagnose.LogMemberFailed, diagnose.LogMemberExpired) && kills.Has(diagnose.LogProcessKilled)
+	return l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired) && kills.Has(diagnose.LogProcessKilled)
 }
 
 // nameParts are the parts of names that may tell processes apart: words of three
@@ -118,13 +118,13 @@ func nameParts(s string) []string {
 
 var commonNames = []string{"consumer", "group", "kafka", "client", "service", "worker", "rdkafka", "sarama", "app", "pod", "prod"}
 
-// heardSilent says that a log tells of heartbeats that did not get through.
-func (l *loss) heardSilent() bool {
-	return l.logged() && l.heard(diagnose.LogSessionTimedOut, diagnose.LogMemberFailed, diagnose.LogMemberExpired)
+// logsSilence says that a log tells of heartbeats that did not get through.
+func (l *loss) logsSilence() bool {
+	return l.logged() && l.hasLogLine(diagnose.LogSessionTimedOut, diagnose.LogMemberFailed, diagnose.LogMemberExpired)
 }
 
-// heardItself says that its client wrote of the loss.
-func (l *loss) heardItself() bool {
+// hasClientLog says that its client wrote of the loss.
+func (l *loss) hasClientLog() bool {
 	return l.logged() && l.wrote(func(f diagnose.LogFinding) bool { return f.By != "broker" })
 }
 
@@ -154,17 +154,17 @@ func (l *loss) workedOn() bool {
 // refusal explains a refused commit or heartbeat, whichever the log has.
 func (l *loss) refusal() string {
 	switch {
-	case l.heard(diagnose.LogHeartbeatUnknown):
+	case l.hasLogLine(diagnose.LogHeartbeatUnknown):
 		words := " Either it was silent for longer than its session timeout, or somebody removed it from the group."
 		if l.wrote(func(f diagnose.LogFinding) bool { return f.By == "kafkajs" }) {
 			words += " While kafkajs handles a record it sends no heartbeat, so one slow record is enough."
 		}
 		return words
-	case l.heard(diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed):
-		return " It was silent for too long, one batch took too long, or somebody removed it from the group. A refused commit speaks of max.poll.interval.ms whatever the cause."
-	case l.heard(diagnose.LogMemberUnknown):
-		return " It was silent for too long, one batch took too long, or somebody removed it from the group."
-	case l.heard(diagnose.LogHeartbeatOld):
+	case l.hasLogLine(diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed):
+		return " It was silent for too long, it exceeded max.poll.interval.ms, or somebody removed it from the group. A refused commit speaks of max.poll.interval.ms whatever the cause."
+	case l.hasLogLine(diagnose.LogMemberUnknown):
+		return " It was silent for too long, it exceeded max.poll.interval.ms, or somebody removed it from the group."
+	case l.hasLogLine(diagnose.LogHeartbeatOld):
 		return " Its heartbeat was refused because a rebalance had gone on without it."
 	default:
 		return ""
@@ -173,7 +173,7 @@ func (l *loss) refusal() string {
 
 // otherSide is what decides where one side's log leaves several causes.
 func (l *loss) otherSide() string {
-	if l.heardItself() {
+	if l.hasClientLog() {
 		return "the coordinator's reason for dropping that member, in its broker's log"
 	}
 	return "the client's own log of the minutes before, and whether its process was stopped or killed"
@@ -198,26 +198,26 @@ func (l *loss) wrote(like func(f diagnose.LogFinding) bool) bool {
 	return slices.ContainsFunc(l.log, func(i int) bool { return like(l.s.f.Evidence.LogText.Findings[i]) })
 }
 
-// heard says that a log has a line of one of the kinds about this loss.
-func (l *loss) heard(kinds ...diagnose.LogKind) bool {
+// hasLogLine says that a log has a line of one of the kinds about this loss.
+func (l *loss) hasLogLine(kinds ...diagnose.LogKind) bool {
 	return l.wrote(func(f diagnose.LogFinding) bool { return slices.Contains(kinds, f.Kind) })
 }
 
-// heardPollLimit says that a log tells of a poll limit that ran out.
-func (l *loss) heardPollLimit() bool {
-	return l.heard(diagnose.LogPollTimeout, diagnose.LogPollOvershoot)
+// logsPollLimit says that a log tells of a poll limit that ran out.
+func (l *loss) logsPollLimit() bool {
+	return l.hasLogLine(diagnose.LogPollTimeout, diagnose.LogPollOvershoot)
 }
 
-// heardClosing says that a log names a close as the reason of a leave. A KIP-848 leave
+// logsClose says that a log names a close as the reason of a leave. A KIP-848 leave
 // gives none.
-func (l *loss) heardClosing() bool { return l.heard(diagnose.LogMemberClosed) }
+func (l *loss) logsClose() bool { return l.hasLogLine(diagnose.LogMemberClosed) }
 
-// heardRunning says whether its own log shows that it ran while nothing answered.
+// logsRunning says whether its own log shows that it ran while nothing answered.
 // librdkafka counts from the last answer, so a stall shows as a longer time than the
 // session, a silent network as the session itself (measured: 11.0 s and 6.0 s for 6 s).
 // Java cancels heartbeats in flight only when its network was silent (2 lines against
 // none).
-func (l *loss) heardRunning() diagnose.Answer {
+func (l *loss) logsRunning() diagnose.Answer {
 	session := l.session().Milliseconds()
 	for _, i := range l.log {
 		switch f := l.s.f.Evidence.LogText.Findings[i]; {

@@ -13,10 +13,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 )
 
-// storyOf works out the story of the only group of some evidence.
-func storyOf(e diagnose.Evidence) *groupStory {
+// historyOf works out the membership history of the only group of some evidence.
+func historyOf(e diagnose.Evidence) *groupHistory {
 	e = e.Sorted()
-	return NewMembership(facts.New(&e, diagnose.DefaultLimits())).stories[0]
+	return NewMembership(facts.New(&e, diagnose.DefaultLimits())).histories[0]
 }
 
 func TestSilenceIsAnInterval(t *testing.T) {
@@ -43,7 +43,7 @@ func TestSilenceIsAnInterval(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			tc.tale.Change = tc.change
-			l := storyOf(tc.tale.Evidence()).losses[0]
+			l := historyOf(tc.tale.Evidence()).losses[0]
 			if !l.sil.known || l.sil.lo != tc.lo || l.sil.hi != tc.hi {
 				t.Errorf("silence %v to %v (known %v), want %v to %v", l.sil.lo, l.sil.hi, l.sil.known, tc.lo, tc.hi)
 			}
@@ -53,7 +53,7 @@ func TestSilenceIsAnInterval(t *testing.T) {
 
 // Whoever never had a partition leaves no record unread.
 func TestNobodyIsMissedWhereNothingWaits(t *testing.T) {
-	l := storyOf(alone().Evidence()).losses[0]
+	l := historyOf(alone().Evidence()).losses[0]
 	ok := diagnose.Reading{Status: diagnose.StatusOK}
 	for _, tc := range []struct {
 		partitions []diagnose.TopicPartition
@@ -61,9 +61,9 @@ func TestNobodyIsMissedWhereNothingWaits(t *testing.T) {
 		urgency    diagnose.Urgency
 		want       string
 	}{
-		{nil, 0, diagnose.Today, "now, and no record waits."},
-		{nil, 7, diagnose.ActNow, "now; new records wait."},
-		{[]diagnose.TopicPartition{{Topic: "t"}}, 0, diagnose.ActNow, "now; new records wait."},
+		{nil, 0, diagnose.Today, "now, and no lag."},
+		{nil, 7, diagnose.ActNow, "so its lag grows."},
+		{[]diagnose.TopicPartition{{Topic: "t"}}, 0, diagnose.ActNow, "so its lag grows."},
 	} {
 		l.m.Partitions, l.s.g.LagReading, l.s.g.Lag = tc.partitions, ok, []diagnose.LagPoint{{Total: tc.waiting}}
 		var o diagnose.Outcome
@@ -105,7 +105,7 @@ func TestComebacks(t *testing.T) {
 		{"shared client id", []synthetic.Turn{synthetic.Settled(shared("a"), shared("b"), shared("c")), {Start: synthetic.Ago(synthetic.Lasting(135)), At: synthetic.Ago(synthetic.Lasting(133)), Members: []synthetic.Who{shared("c")}}, {Start: synthetic.Ago(synthetic.Lasting(120)), At: synthetic.Ago(synthetic.Lasting(118)), Members: []synthetic.Who{shared("c"), shared("d")}}}, []string{"orders-a-1 by orders-d-1", "orders-b-1 away"}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			s := storyOf(synthetic.Tale{Turns: tc.turns, Silent: map[string][]synthetic.Span2{synthetic.Alice.Id: {{From: synthetic.Ago(synthetic.Lasting(179)), To: synthetic.T0}}}, Change: func(e *diagnose.Evidence) {
+			s := historyOf(synthetic.Tale{Turns: tc.turns, Silent: map[string][]synthetic.Span2{synthetic.Alice.Id: {{From: synthetic.Ago(synthetic.Lasting(179)), To: synthetic.T0}}}, Change: func(e *diagnose.Evidence) {
 				synthetic.NoWatcher(e)
 				e.Groups[0].Snapshots = nil
 			}}.Evidence())
@@ -146,7 +146,7 @@ func TestAnEmptyAnswerIsNoLoss(t *testing.T) {
 		g.Snapshots = append(g.Snapshots, diagnose.GroupSnapshot{At: synthetic.Ago(synthetic.Lasting(190)), Until: synthetic.Ago(synthetic.Lasting(190)), State: "Dead", Epoch: -1}, last)
 		e.Watcher.Losses = []diagnose.Loss{{Group: "orders", Coordinator: 2, MemberID: synthetic.Alice.Id, After: synthetic.Ago(synthetic.Lasting(200)), By: synthetic.Ago(synthetic.Lasting(190))}}
 	}}
-	if s := storyOf(x.Evidence()); len(s.losses) != 0 {
+	if s := historyOf(x.Evidence()); len(s.losses) != 0 {
 		t.Errorf("%d losses, first %s at %v", len(s.losses), s.losses[0].m.ID, s.losses[0].by)
 	}
 }
@@ -155,7 +155,7 @@ func TestStaticRestartIsNoLoss(t *testing.T) {
 	static, again := synthetic.Alice, synthetic.AliceAgain
 	static.Instance, again.Instance = "inst-a", "inst-a"
 	x := synthetic.Tale{Turns: []synthetic.Turn{synthetic.Settled(static, synthetic.Bob), {Start: synthetic.Ago(synthetic.Lasting(60)), At: synthetic.Ago(synthetic.Lasting(60)), Generation: 4, Members: []synthetic.Who{again, synthetic.Bob}}}}
-	s := storyOf(x.Evidence())
+	s := historyOf(x.Evidence())
 	if len(s.losses) != 0 || len(s.replaced) != 1 {
 		t.Errorf("%d losses and %d replaced, want a replaced static member", len(s.losses), len(s.replaced))
 	}
@@ -214,7 +214,7 @@ func TestCoordinatorCountersAreAttributed(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			x := synthetic.Stalled()
 			tc.change(&x)
-			l := storyOf(x.Evidence()).losses[0]
+			l := historyOf(x.Evidence()).losses[0]
 			if l.leave.answer != tc.leave || l.called.answer != tc.called {
 				t.Errorf("leave %v (%s), called %v (%s); want %v, %v", l.leave.answer, l.leave.why, l.called.answer, l.called.why, tc.leave, tc.called)
 			}
@@ -241,12 +241,19 @@ func TestCoordinatorHealth(t *testing.T) {
 			x.Silent[synthetic.Bob.Id] = []synthetic.Span2{{From: synthetic.Ago(synthetic.Lasting(179)), To: synthetic.T0}}
 			return x
 		}, diagnose.Unknown, "no other group or member"},
-		{"two groups at once", func() synthetic.Tale {
+		{"two groups at once, without broker metrics", func() synthetic.Tale {
+			x := synthetic.Stalled()
+			x.Silent[synthetic.Bob.Id], x.Stable = x.Silent[synthetic.Alice.Id], 0
+			x.Strangers = []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: synthetic.Ago(synthetic.Lasting(140)), By: synthetic.Ago(synthetic.Lasting(133))}}
+			x.Change = synthetic.NoBrokerMetrics
+			return x
+		}, diagnose.No, "1 other group"},
+		{"two groups at once, and the broker answered every scrape", func() synthetic.Tale {
 			x := synthetic.Stalled()
 			x.Silent[synthetic.Bob.Id], x.Stable = x.Silent[synthetic.Alice.Id], 0
 			x.Strangers = []diagnose.Loss{{Group: "billing", Coordinator: 2, MemberID: "x", After: synthetic.Ago(synthetic.Lasting(140)), By: synthetic.Ago(synthetic.Lasting(133))}}
 			return x
-		}, diagnose.No, "1 other group"},
+		}, diagnose.Unknown, "no other group"},
 		{"two groups at once, and eleven kept their members", func() synthetic.Tale {
 			x := synthetic.Stalled()
 			x.Silent[synthetic.Bob.Id] = x.Silent[synthetic.Alice.Id]
@@ -280,7 +287,7 @@ func TestCoordinatorHealth(t *testing.T) {
 		}, diagnose.No, "could not be scraped"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			c := storyOf(tc.tale().Evidence()).losses[0].coord
+			c := historyOf(tc.tale().Evidence()).losses[0].coord
 			if c.well != tc.want || !strings.Contains(c.why, tc.reason) {
 				t.Errorf("well %v: %s; want %v: %s", c.well, c.why, tc.want, tc.reason)
 			}
@@ -302,13 +309,13 @@ func TestClientMetricsTellWhoStoodStill(t *testing.T) {
 		{"as long as a heartbeat interval of 15 s allows", map[string]func(time.Time) float64{"orders-a": same(30_000)}, diagnose.Unknown, diagnose.No},
 		{"just below the default of 3 s", map[string]func(time.Time) float64{"orders-a": same(41_900)}, diagnose.Unknown, diagnose.No},
 		{"as long as the default of 3 s allows", map[string]func(time.Time) float64{"orders-a": same(42_000)}, diagnose.Yes, diagnose.No},
-		{"as long as the poll limit", map[string]func(time.Time) float64{"orders-a": same(300_000)}, diagnose.Yes, diagnose.Yes},
+		{"as long as the max.poll.interval.ms", map[string]func(time.Time) float64{"orders-a": same(300_000)}, diagnose.Yes, diagnose.Yes},
 		{"a gap in its scrapes", synthetic.FrozenPolls(synthetic.Ago(synthetic.Lasting(179)), synthetic.T0), diagnose.Yes, diagnose.Unknown},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			x := synthetic.Stalled()
 			x.Polls = tc.polls
-			l := storyOf(x.Evidence()).losses[0]
+			l := historyOf(x.Evidence()).losses[0]
 			if got := l.stoodStill(); got != tc.still {
 				t.Errorf("stood still: %v, want %v (%+v)", got, tc.still, l.client)
 			}
@@ -336,7 +343,7 @@ func TestBusyAlive(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			x := synthetic.Stalled()
 			x.Change = func(e *diagnose.Evidence) { synthetic.LastPolls(e, tc.last, tc.next, tc.hole) }
-			l := storyOf(x.Evidence()).losses[0]
+			l := historyOf(x.Evidence()).losses[0]
 			if l.busyAlive() != tc.busy || l.stoodStill() != tc.still {
 				t.Errorf("busy %v, stood still %v: %+v", l.busyAlive(), l.stoodStill(), l.client)
 			}
@@ -345,7 +352,7 @@ func TestBusyAlive(t *testing.T) {
 }
 
 func TestPickClientByHost(t *testing.T) {
-	l := &loss{m: diagnose.RecordMember{ClientID: "orders", Host: "/10.0.0.2"}, s: &groupStory{f: &Membership{Facts: &facts.Facts{Evidence: &diagnose.Evidence{Clients: []diagnose.Client{
+	l := &loss{m: diagnose.RecordMember{ClientID: "orders", Host: "/10.0.0.2"}, s: &groupHistory{f: &Membership{Facts: &facts.Facts{Evidence: &diagnose.Evidence{Clients: []diagnose.Client{
 		{ClientID: "orders", Instance: "10.0.0.1:9404"}, {ClientID: "orders", Instance: "10.0.0.2:9404"}, {ClientID: "billing", Instance: "10.0.0.2:9405"},
 	}}}}}}
 	if c, why := l.pickClient(); c == nil || c.Instance != "10.0.0.2:9404" {
@@ -388,7 +395,7 @@ func TestTimePerRecord(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			x := synthetic.Overslept()
 			c.change(&x)
-			p := storyOf(x.Evidence()).losses[0].timePerRecord()
+			p := historyOf(x.Evidence()).losses[0].timePerRecord()
 			if p.perRecord != c.each || p.atMost != c.atMost || !strings.Contains(p.missing, c.says) {
 				t.Errorf("%+v, want %v, at most %v, %q", p, c.each, c.atMost, c.says)
 			}
@@ -455,7 +462,7 @@ func TestFollowingALargeGroupIsLinear(t *testing.T) {
 	e.Watcher, e.Groups[0].Snapshots, e.Groups[0].History.Commits = diagnose.Watcher{}, nil, nil
 	e.Groups[0].History.Records = []diagnose.GroupRecord{{At: synthetic.Ago(synthetic.Lasting(300)), Generation: 1, Members: ms}, {At: synthetic.Ago(synthetic.Lasting(100)), Generation: 2, Members: ms[:1]}}
 	start := time.Now()
-	s := newStory(&Membership{Facts: &facts.Facts{Evidence: &e, Limits: diagnose.DefaultLimits()}}, &e.Groups[0])
+	s := newHistory(&Membership{Facts: &facts.Facts{Evidence: &e, Limits: diagnose.DefaultLimits()}}, &e.Groups[0])
 	if took := time.Since(start); took > 5*time.Second {
 		t.Errorf("took %s", took)
 	}
@@ -484,7 +491,7 @@ func TestPaceNeedsABacklogBefore(t *testing.T) {
 	} {
 		e := synthetic.Overslept().Evidence()
 		e.Groups[0].LagReading, e.Groups[0].Lag = synthetic.Ok("kafka: lag"), c.lag
-		if got := storyOf(e).backlog(synthetic.Ago(synthetic.Lasting(500)), synthetic.Ago(synthetic.Lasting(480)), 5*time.Second); got != c.want {
+		if got := historyOf(e).backlog(synthetic.Ago(synthetic.Lasting(500)), synthetic.Ago(synthetic.Lasting(480)), 5*time.Second); got != c.want {
 			t.Errorf("%s: backlog %v, want %v", name, got, c.want)
 		}
 	}

@@ -128,7 +128,7 @@ func (v *podView) restarts(l *loss, p *diagnose.Pod, path string) {
 			continue
 		}
 		if at.After(l.by.Add(facts.MedianGap(sampleTimes(s.Samples)))) {
-			v.why = fmt.Sprintf("container %s of pod %s was restarted at %s, after the drop; it may have hung before that", s.Labels["container"], v.label, say.Clock(at))
+			v.why = fmt.Sprintf("container %s of pod %s was restarted at %s, after the eviction; it may have hung before that", s.Labels["container"], v.label, say.Clock(at))
 			return
 		}
 		v.ended = diagnose.Yes
@@ -181,7 +181,7 @@ func (v *podView) vanished(l *loss, p *diagnose.Pod, path string) {
 	if p.LastSeen.IsZero() || asOf.Sub(p.LastSeen) < podFresh || p.LastSeen.After(l.by.Add(restartDelay)) {
 		return
 	}
-	v.ended, v.deleted = diagnose.Yes, true
+	v.ended = diagnose.Yes
 	v.words = fmt.Sprintf("pod %s is gone, last seen at %s", v.label, say.Clock(p.LastSeen))
 	v.cites = []diagnose.Citation{facts.Cite(path, v.words, l.s.f.Evidence.Pods)}
 }

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -9,26 +10,23 @@ import (
 )
 
 // A client that does not poll in time leaves the group by itself.
-var pollInterval = way{
+var pollInterval = lossCause{
 	Rule: diagnose.Rule{
 		Class: diagnose.PollInterval,
-		Needs: []diagnose.Need{diagnose.NeedOffsets},
 		Corroboration: []string{
 			"LeaveGroup requests at the coordinator, with no other group that lost members",
 			"last-poll-seconds-ago or time-between-poll-max of the client reached max.poll.interval.ms",
 			"the member came back",
 		},
-		Source:   "KIP-62; Java ConsumerCoordinator.maybeLeaveGroup; measured: drop 14.0 s after the last commit for 12 s (2.0 s of it the others' rejoin), no error 25 on classic groups",
-		Explains: []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup},
-		Provides: lossSpecs(),
+		Source: "KIP-62; Java ConsumerCoordinator.maybeLeaveGroup; measured: drop 14.0 s after the last commit for 12 s (2.0 s of it the others' rejoin), no error 25 on classic groups",
 	},
 	returns: true, otherwise: "how long it hadn't polled isn't visible",
-	cause: slowBatch,
-	told:  pollTold,
+	cause:         slowBatch,
+	describeCheck: describePollCheck,
 	missing: func(l *loss) []string {
 		out := leaveUnseen(l)
 		if l.rebalance() == defaultRebalance && l.overslept() != diagnose.Yes {
-			out = append(out, "whether its client has a poll limit at all: 60 s is also the fixed rebalance timeout of franz-go, Sarama and Connect")
+			out = append(out, "whether its client has a max.poll.interval.ms at all: 60 s is also the fixed rebalance timeout of franz-go, Sarama and Connect")
 		}
 		if lib, _ := l.library(); lib == "" && l.sil.known && l.sil.hi < l.rebalance()-pollSlack {
 			out = append(out, "its client library: only librdkafka commits after its last poll")
@@ -38,14 +36,10 @@ var pollInterval = way{
 }
 
 func slowBatch(l *loss, n int) string {
-	took := "too long"
-	if l.rebalance() > 0 {
-		took = "over " + say.Ago(l.rebalance())
-	}
-	return say.Fitting(n, "one batch", "batches") + " took " + took
+	return l.fill(say.Fitting(n, "it", "they") + " exceeded max.poll.interval.ms ({limit})")
 }
 
-func pollTold(l *loss) string {
+func describePollCheck(l *loss) string {
 	line := "Consumer poll timeout has expired"
 	if lib, _ := l.library(); lib == diagnose.LibraryLibrdkafka {
 		line = "Application maximum poll interval"
@@ -78,14 +72,26 @@ func (l *loss) tooSoonForPoll() bool {
 	return l.sil.known && l.rebalance() > 0 && l.sil.hi < l.rebalance()-l.commitAfterPoll()
 }
 
-// commitAfterPoll is how long after its last poll a member may still have committed. Java
-// commits inside poll; librdkafka's timer commits once more, up to an interval later.
-func (l *loss) commitAfterPoll() time.Duration {
-	if !l.mayBeLibrdkafka() {
-		return pollSlack
+// matchesPollLimit says that a steady committer was out one max.poll.interval.ms after its last
+// commit. Under KIP-848 librdkafka doesn't leave then, and its session runs out on top.
+func (l *loss) matchesPollLimit() bool {
+	most := l.rebalance() + l.noticedWithin()
+	if !l.s.classic() && l.mayCommitByTimer() {
+		most += l.session()
 	}
-	const autoCommit = 5 * time.Second
-	return pollSlack + min(l.sil.rhythm, autoCommit)
+	return l.stoppedCommitting() && !l.noPollLimit() && !l.static() && !l.tooSoonForPoll() && l.sil.hi > l.session()+l.noticedWithin() && l.sil.lo <= most
+}
+
+// commitAfterPoll is how long after its last poll a member may still have committed. Java
+// commits inside poll; a timer commits once more, up to an interval later.
+func (l *loss) commitAfterPoll() time.Duration {
+	switch lib, _ := l.library(); {
+	case lib == diagnose.LibraryAiokafka:
+		return l.rebalance() // it repeats unchanged offsets until it leaves
+	case l.mayCommitByTimer():
+		return pollSlack + cmp.Or(l.sil.rhythm, 5*time.Second)
+	}
+	return pollSlack
 }
 
 // noPollLimit recognises clients that never leave because of slow processing. The

@@ -8,22 +8,19 @@ import (
 
 // A static member that stops polling sends no leave: its heartbeats stop at the poll
 // limit, and the session runs out after that.
-var pollIntervalStatic = way{
+var pollIntervalStatic = lossCause{
 	Rule: diagnose.Rule{
 		Class: diagnose.PollIntervalStatic,
-		Needs: []diagnose.Need{diagnose.NeedOffsets},
 		Corroboration: []string{
 			"last-poll-seconds-ago or time-between-poll-max of the client reached max.poll.interval.ms",
 			"the member came back under its instance id",
 		},
-		Source:   "KIP-345: a static member sends no LeaveGroup; measured: dropped 17.3 to 19 s after the last commit with a poll limit of 12 s and a session timeout of 6 s, no error 25",
-		Explains: []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup},
-		Provides: lossSpecs(),
+		Source: "KIP-345: a static member sends no LeaveGroup; measured: dropped 17.3 to 19 s after the last commit with a max.poll.interval.ms of 12 s and a session timeout of 6 s, no error 25",
 	},
-	returns: true, otherwise: "a static member past its poll limit is dropped without leaving",
-	cause:   slowBatch,
-	told:    pollTold,
-	missing: returnUnseen,
+	returns: true, otherwise: "a static member past its max.poll.interval.ms is evicted without leaving",
+	cause:         slowBatch,
+	describeCheck: describePollCheck,
+	missing:       returnUnseen,
 }
 
 // bothLimits is the shortest silence that poll limit and session timeout make one

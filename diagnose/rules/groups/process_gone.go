@@ -6,14 +6,11 @@ import (
 )
 
 // A process that is killed sends nothing; the session timeout only discovers it.
-var processGone = way{
+var processGone = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.ProcessGone,
-		Needs:         []diagnose.Need{diagnose.NeedOffsets},
 		Corroboration: []string{"pod evidence: a container restarted (OOMKilled, Error), a process killed for memory, or the pod gone"},
-		Source:        "Kafka GroupCoordinator heartbeat expiry; measured: kill -9 leaves errors 25 at 0 for ever",
-		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup},
-		Provides:      lossSpecs(),
+		Source:        "Kafka GroupCoordinator heartbeat expiry; measured: kill -9 leaves UNKNOWN_MEMBER_ID errors at 0 for ever",
 	},
 	otherwise: "a process that died leaves nothing else behind",
 	cause: func(l *loss, n int) string {
@@ -22,8 +19,8 @@ var processGone = way{
 		}
 		return say.Fitting(n, "its process died", "their processes died")
 	},
-	told:    func(*loss) string { return "Whether its pod or host was restarted, killed or replaced." },
-	missing: whyEnded,
+	describeCheck: func(*loss) string { return "Whether its pod or host was restarted, killed or replaced." },
+	missing:       whyEnded,
 }
 
 // whyEnded is what is missing where the end of the process was not seen.

@@ -13,18 +13,15 @@ import (
 // A successor is started without the old process leaving. A kill after the grace
 // period, a crash loop and a Kafka Streams deploy look the same to every source of
 // Kafka.
-var processReplaced = way{
+var processReplaced = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.ProcessReplaced,
-		Needs:         []diagnose.Need{diagnose.NeedOffsets},
 		Corroboration: []string{"pod or node evidence: killed after its grace period, crash loop, or a Kafka Streams deploy"},
-		Source:        "measured: kill -9 and start again, and a Kafka Streams restart (no LeaveGroup on close): old and new member listed together for one session timeout, errors 25 and LeaveGroup 0",
-		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup},
-		Provides:      lossSpecs(),
+		Source:        "measured: kill -9 and start again, and a Kafka Streams restart (no LeaveGroup on close): old and new member listed together for one session timeout, UNKNOWN_MEMBER_ID errors and LeaveGroup 0",
 	},
 	rare: true, otherwise: "no successor was listed beside it",
-	cause: says("a new process replaced it", "new processes replaced them"),
-	told:  func(*loss) string { return "Whether its pod was killed, crashes again and again, or was redeployed." },
+	cause:         says("a new process replaced it", "new processes replaced them"),
+	describeCheck: func(*loss) string { return "Whether its pod was killed, crashes again and again, or was redeployed." },
 	cites: func(l *loss) []diagnose.Citation {
 		for _, x := range l.s.seen {
 			if l.beside != "" && x.has(l.m.ID) && x.has(l.beside) {
@@ -41,7 +38,8 @@ var processReplaced = way{
 // replaced without leaving. Clients that gave up on a coordinator that stood still
 // come back with a new member id beside the old one as well.
 func (l *loss) tookOver() bool {
-	if l.called.answer != diagnose.No || l.left() || l.staticOverslept() || l.coord.kind == coordFrozen {
+	unrefuted := l.called.answer == diagnose.No || l.s.busyErrors && l.beside != "" && !l.sharedClient()
+	if !unrefuted || l.left() || l.staticOverslept() || l.coord.kind == coordFrozen {
 		return false
 	}
 	swapped := l.back != nil && l.back.sameRecord && !l.back.sameID && l.stayed() &&
@@ -52,7 +50,7 @@ func (l *loss) tookOver() bool {
 // likeOthers says that it is one of several that were replaced without leaving:
 // its successor took longer to start than its session lasted.
 func (l *loss) likeOthers() bool {
-	if l.back == nil || l.back.sameID || l.called.answer != diagnose.No || !l.stayed() || l.back.at.Sub(l.by) > max(l.session(), time.Minute) {
+	if l.back == nil || l.back.sameID || l.calledBack() || l.left() || l.leftAtOnce() || l.back.at.Sub(l.by) > max(l.session(), time.Minute) {
 		return false
 	}
 	return slices.ContainsFunc(l.s.takenOver, func(x *loss) bool {

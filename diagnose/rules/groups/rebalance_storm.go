@@ -43,7 +43,7 @@ func rebalanceStormRule() diagnose.Rule {
 	}
 }
 
-func judgeStorms(f *Membership) []diagnose.Outcome { return f.eachGroup((*groupStory).judgeStorm) }
+func judgeStorms(f *Membership) []diagnose.Outcome { return f.eachGroup((*groupHistory).judgeStorm) }
 
 // storm is a run of rebalances as one source shows it.
 type storm struct {
@@ -52,7 +52,7 @@ type storm struct {
 	cite     diagnose.Citation
 }
 
-func (s *groupStory) judgeStorm() diagnose.Outcome {
+func (s *groupHistory) judgeStorm() diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "rebalances of the group are not visible", Blind: blind}
 	}
@@ -90,7 +90,7 @@ func (s *groupStory) judgeStorm() diagnose.Outcome {
 }
 
 // joins counts the looks in the window that show a member first.
-func (s *groupStory) joins() int {
+func (s *groupHistory) joins() int {
 	n := 0
 	for i, x := range s.seen {
 		if i > 0 && len(s.fresh[i]) > 0 && x.from.After(s.f.From()) {
@@ -101,15 +101,15 @@ func (s *groupStory) joins() int {
 }
 
 // rebalancesVisible says that rebalances of the whole window would be seen.
-func (s *groupStory) rebalancesVisible() bool {
+func (s *groupHistory) rebalancesVisible() bool {
 	h := s.g.History
 	return h.Usable() && h.Baseline || s.birthRead() || s.watchedWhole() && len(s.g.Snapshots) > 0
 }
 
 // storm takes the source that shows most rebalances; records come first.
-func (s *groupStory) storm() storm {
+func (s *groupHistory) storm() storm {
 	out := s.byRecords()
-	for _, x := range []storm{s.byLooks(), s.byClients()} {
+	for _, x := range []storm{s.bySnapshots(), s.byClients()} {
 		if x.n > out.n {
 			out = x
 		}
@@ -118,7 +118,7 @@ func (s *groupStory) storm() storm {
 }
 
 // byRecords counts the records of a higher generation or epoch.
-func (s *groupStory) byRecords() storm {
+func (s *groupHistory) byRecords() storm {
 	h := s.g.History
 	var x storm
 	if !h.Usable() {
@@ -139,16 +139,16 @@ func (s *groupStory) byRecords() storm {
 	return x
 }
 
-func (s *groupStory) generationWord() string {
+func (s *groupHistory) generationWord() string {
 	if s.classic() {
 		return "generation"
 	}
 	return "epoch"
 }
 
-// byLooks counts the times at which the group was seen out of Stable, or at a
+// bySnapshots counts the times at which the group was seen out of Stable, or at a
 // higher epoch.
-func (s *groupStory) byLooks() storm {
+func (s *groupHistory) bySnapshots() storm {
 	var x storm
 	for i := 1; i < len(s.g.Snapshots); i++ {
 		a, b := s.g.Snapshots[i-1], s.g.Snapshots[i]
@@ -166,7 +166,7 @@ func (s *groupStory) byLooks() storm {
 }
 
 // byClients counts rebalance-total of the member that counts most.
-func (s *groupStory) byClients() storm {
+func (s *groupHistory) byClients() storm {
 	var out storm
 	if !s.f.Evidence.ClientsReading.Usable() || len(s.seen) == 0 {
 		return out
@@ -208,7 +208,7 @@ func clientRebalances(c diagnose.Client, f *Membership) storm {
 
 // started says that the group was made, or was empty, in the window: a group
 // that starts up rebalances as its members come.
-func (s *groupStory) started() bool {
+func (s *groupHistory) started() bool {
 	// Membership is known and nothing was written before the window: the group began in it.
 	// Its number doesn't tell, as KIP-848 groups begin at epoch 2 (measured on 4.4.0).
 	if h := s.g.History; h.Usable() && h.Baseline && len(h.Records) > 0 && h.Records[0].At.After(s.f.From()) {
@@ -233,7 +233,7 @@ const startBurst = 5 * time.Second
 
 // sinceBurst counts the rebalances after the processes that were started together
 // had come: later ones are started one by one.
-func (s *groupStory) sinceBurst() int {
+func (s *groupHistory) sinceBurst() int {
 	h := s.g.History
 	if !h.Usable() {
 		return 0
@@ -249,7 +249,7 @@ func (s *groupStory) sinceBurst() int {
 
 // burstEnd is the record at which the processes that were started together had
 // come, the first one where there was no such start.
-func (s *groupStory) burstEnd() int {
+func (s *groupHistory) burstEnd() int {
 	h := s.g.History
 	end := 0
 	for i := 1; i < len(h.Records); i++ {
@@ -261,12 +261,12 @@ func (s *groupStory) burstEnd() int {
 	return end
 }
 
-func (s *groupStory) afterCoordinatorStart(x storm) bool {
+func (s *groupHistory) afterCoordinatorStart(x storm) bool {
 	b := s.coordinator()
 	return b != nil && !b.Start.IsZero() && !x.from.Before(b.Start) && x.to.Sub(b.Start) <= facts.AfterStart
 }
 
-func (s *groupStory) foundStorm(x storm) diagnose.Outcome {
+func (s *groupHistory) foundStorm(x storm) diagnose.Outcome {
 	ch := s.changedIn()
 	o := diagnose.Outcome{Answer: diagnose.Yes, Citations: append([]diagnose.Citation{x.cite}, ch.cites...)}
 	if ch.kind == "unknown" {
@@ -283,7 +283,7 @@ func (s *groupStory) foundStorm(x storm) diagnose.Outcome {
 		o.Blind = append(o.Blind, diagnose.NeedOffsets, diagnose.NeedWatcher)
 		o.Alternatives = append(o.Alternatives,
 			diagnose.Alternative{Class: diagnose.RollingDeploy, Because: "members may have left and come back; who was a member before is not visible"},
-			diagnose.Alternative{Class: diagnose.SessionTimeout, Because: "members may have been dropped; who was a member before is not visible"})
+			diagnose.Alternative{Class: diagnose.SessionTimeout, Because: "members may have been evicted; who was a member before is not visible"})
 		o.Decides = "Who was a member before: a longer read of the offsets topic, or the watcher running for longer."
 	}
 	var v facts.Values
@@ -298,13 +298,13 @@ func (s *groupStory) foundStorm(x storm) diagnose.Outcome {
 	v.Library(s.library())
 	v.Text("assignor", s.assignor())
 	o.Facts = v
-	o.Past = s.g.ID + " rebalanced " + say.Plural(x.n, "time", "times") + " in " + say.Ago(max(time.Second, x.to.Sub(x.from)))
-	o.Headline = s.g.ID + " keeps rebalancing" + map[string]string{
+	o.Past = s.title() + " rebalanced " + say.Plural(x.n, "time", "times") + " in " + say.Ago(max(time.Second, x.to.Sub(x.from)))
+	o.Headline = s.title() + " keeps rebalancing" + map[string]string{
 		"scaling": ": consumers join one by one", "metadata": ": its topics change", "assignor": ": its assignor changes", "unknown": "; I can't see why",
 	}[ch.kind]
 	o.Summary = "All its consumers stop reading for a moment each time."
 	if !s.classic() || strings.Contains(s.assignor(), "cooperative") {
-		o.Summary = "Only the partitions that move stand still for a moment each time."
+		o.Summary = "Only the partitions that move pause for a moment each time."
 	}
 	if ch.kind == "unknown" && len(o.Alternatives) > 1 {
 		o.NamesOpen = true
@@ -314,7 +314,7 @@ func (s *groupStory) foundStorm(x storm) diagnose.Outcome {
 }
 
 // assignor is the group's assignor as last seen.
-func (s *groupStory) assignor() string {
+func (s *groupHistory) assignor() string {
 	for i := len(s.g.Snapshots) - 1; i >= 0; i-- {
 		if a := s.g.Snapshots[i].Assignor; a != "" {
 			return a

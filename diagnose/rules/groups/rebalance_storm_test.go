@@ -11,7 +11,7 @@ import (
 
 // stormOf is a group with the given memberships, one a minute, each written as
 // "a=0,1 b=2": the partitions of topic t; "a=u0" is one of topic u.
-func stormOf(assignor string, memberships ...string) *groupStory {
+func stormOf(assignor string, memberships ...string) *groupHistory {
 	e := diagnose.Evidence{At: synthetic.T0, WindowSeconds: 900, GroupsReading: synthetic.Ok("kafka")}
 	g := diagnose.Group{ID: "orders", Reading: synthetic.Ok("kafka"), History: diagnose.GroupHistory{Reading: synthetic.Ok("kafka"), Baseline: true}}
 	for i, m := range memberships {
@@ -34,7 +34,7 @@ func stormOf(assignor string, memberships ...string) *groupStory {
 		g.History.Records = append(g.History.Records, r)
 	}
 	e.Groups = []diagnose.Group{g}
-	return storyOf(e)
+	return historyOf(e)
 }
 
 func TestWhatAStormIsAbout(t *testing.T) {

@@ -12,19 +12,18 @@ import (
 
 // A member does not rejoin in time. It stays listed through the rebalance that it holds
 // up; a member whose session ran out does not.
-var rebalanceTimeout = way{
+var rebalanceTimeout = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.RebalanceTimeout,
 		Needs:         []diagnose.Need{diagnose.NeedAdmin, diagnose.NeedWatcher},
 		Corroboration: []string{"it was seen in the rebalance: records or client metrics alone make it likely"},
 		Source:        "Kafka GroupCoordinator: “removed dynamic members who haven't joined”; measured: a blocking revoke callback ends so for the Java client, exactly one rebalance timeout after the rebalance began",
-		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup},
 		Provides: append(lossSpecs(),
 			diagnose.FactSpec{Name: "assignor", Unit: diagnose.UnitText, Meaning: "the group's assignor, as it was last seen", Optional: true},
 		),
 	},
 	otherwise: "whether the group waited for it isn't visible",
-	held: func(l *loss) string {
+	describeWait: func(l *loss) string {
 		who := "The others"
 		if !l.s.classic() || strings.Contains(l.s.assignor(), "cooperative") {
 			who = "The partitions that had to move"
@@ -33,11 +32,11 @@ var rebalanceTimeout = way{
 	},
 	cause: func(l *loss, n int) string {
 		if l.s.classic() {
-			return say.Fitting(n, "it took too long to rejoin", "they took too long to rejoin")
+			return say.Fitting(n, "it didn't rejoin within the rebalance timeout", "they didn't rejoin within the rebalance timeout")
 		}
-		return say.Fitting(n, "it kept its partitions too long", "they kept their partitions too long")
+		return say.Fitting(n, "it didn't revoke its partitions in time", "they didn't revoke their partitions in time")
 	},
-	told: func(*loss) string {
+	describeCheck: func(*loss) string {
 		return "“Removed dynamic members who haven't joined” in the broker's log: it rejoined too late."
 	},
 	own: func(l *loss) []diagnose.Fact {
@@ -85,7 +84,7 @@ func (l *loss) shortRebalance() bool {
 // outwaited says that the group's records show a wait for this member that no
 // silence of its own explains (see standstill).
 func (l *loss) outwaited() bool {
-	return l.heldByRecords() && l.rebalanceFirst() || l.leaderByRecords()
+	return l.heldByRecords() && l.rebalanceFirst()
 }
 
 // leftLate says that the group had waited for it for its rebalance timeout and

@@ -10,7 +10,7 @@ import (
 
 // Somebody removes members through the admin API, which sends a LeaveGroup in their
 // name; they call with their old id afterwards.
-var removedByAdmin = way{
+var removedByAdmin = lossCause{
 	Rule: diagnose.Rule{
 		Class: diagnose.RemovedByAdmin,
 		Needs: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedBrokerMetrics},
@@ -20,11 +20,10 @@ var removedByAdmin = way{
 		},
 		Source:   "KIP-571 removeMembersFromConsumerGroup: one LeaveGroup request for all members; measured: victims get error 25 on heartbeat or commit and are back within a second, on classic and KIP-848 groups",
 		Explains: []diagnose.Class{diagnose.RebalanceStorm},
-		Provides: lossSpecs(),
 	},
 	rare: true, otherwise: "nothing points to a removal through the admin API",
-	cause: says("somebody removed it", "somebody removed them"),
-	told:  leaveReason,
+	cause:         says("somebody removed it", "somebody removed them"),
+	describeCheck: leaveReason,
 	missing: func(l *loss) []string {
 		if l.leave.n > 0 {
 			return nil

@@ -12,10 +12,9 @@ import (
 
 // A closed client commits, leaves, and its successor joins: a deploy, a restart, or a
 // scale-in.
-var rollingDeploy = way{
+var rollingDeploy = lossCause{
 	Rule: diagnose.Rule{
 		Class: diagnose.RollingDeploy,
-		Needs: []diagnose.Need{diagnose.NeedOffsets},
 		Corroboration: []string{
 			"the member count is back at its baseline",
 			"lag does not keep rising",
@@ -25,18 +24,17 @@ var rollingDeploy = way{
 		Explains: []diagnose.Class{diagnose.RebalanceStorm},
 		Provides: append(lossSpecs(),
 			diagnose.FactSpec{Name: "first_leave_at", Unit: diagnose.UnitTime, Meaning: "when the first member left"},
-			diagnose.FactSpec{Name: "started", Unit: diagnose.UnitTime, Meaning: "when the last consumer came, if the group has committed nothing since", Optional: true},
 			diagnose.FactSpec{Name: "missing_members", Unit: diagnose.UnitCount, Meaning: "members still missing, 0 when all are back"},
 			diagnose.FactSpec{Name: "static_restarts", Unit: diagnose.UnitCount, Meaning: "static members that took their id over within the session timeout: nobody left", Optional: true},
 		),
 	},
-	silent:    true,
-	judge:     judgeDeploys,
-	otherwise: "whether it left by itself isn't visible",
-	finish:    finishDeploy,
-	cause:     says("it was restarted", "they were restarted"),
-	told:      leaveReason,
-	missing:   leaveUnseen,
+	silent:        true,
+	judge:         judgeDeploys,
+	otherwise:     "whether it left by itself isn't visible",
+	finish:        finishDeploy,
+	cause:         says("it was restarted", "they were restarted"),
+	describeCheck: leaveReason,
+	missing:       leaveUnseen,
 }
 
 // silentBeforeLeaving says that it had been silent for a session timeout before it
@@ -47,7 +45,7 @@ func (l *loss) silentBeforeLeaving() bool {
 	case l.left():
 		return long && !l.tooSoonForPoll() && !l.noPollLimit()
 	case l.s.classic():
-		return long && !l.leave.blind
+		return !l.leave.blind && (long || l.matchesSession())
 	default:
 		return l.brokeRhythm()
 	}
@@ -56,7 +54,7 @@ func (l *loss) silentBeforeLeaving() bool {
 // judgeDeploys: where nobody was lost since, a static member that took its instance id
 // over was restarted, too.
 func judgeDeploys(f *Membership) []diagnose.Outcome {
-	return f.eachGroup(func(s *groupStory) diagnose.Outcome {
+	return f.eachGroup(func(s *groupHistory) diagnose.Outcome {
 		if _, churns := s.sign(diagnose.SignChurn); churns {
 			return diagnose.Excluded("members leave within seconds of joining, again and again")
 		}
@@ -77,35 +75,35 @@ func finishDeploy(o diagnose.Outcome, mine []*loss) diagnose.Outcome {
 	last := mine[len(mine)-1]
 	s := last.s
 	missing := max(0, s.baseline()-s.current())
+	// A deploy replaces the members that were there; scaling only adds to them for a while.
+	first := slices.IndexFunc(s.seen, func(x listing) bool { return len(x.ids) > 0 })
+	scaled := first >= 0 && s.seen[first].from.Before(s.f.From()) && s.current() == len(s.seen[first].ids) &&
+		!slices.ContainsFunc(s.losses, func(l *loss) bool { return !l.joined.After(s.f.From()) })
+	if scaled {
+		missing = 0
+	}
 	grace := time.Duration(s.f.Limits.DeployBaselineSeconds) * time.Second
 	if missing > 0 && last.away() > grace {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: fmt.Sprintf("%s left and %s still missing %s later", say.Plural(len(mine), "member", "members"), say.Plural(missing, "is", "are"), say.Span(last.away()))}
 	}
 	o.Facts = append(o.Facts, deployFacts(mine, missing)...)
 	there := s.current()
-	o.Past = s.g.ID + " was redeployed"
+	o.Past = s.title() + " was redeployed"
 	o.Headline = o.Past + "; " + allBack(there)
-	o.Summary = "Nobody was thrown out, and no record is lost."
+	if scaled {
+		o.Past = s.title() + " was scaled out and back in"
+		o.Headline = o.Past
+	}
+	o.Summary = "No member was evicted, and no record is lost."
 	if missing > 0 {
-		o.Headline = fmt.Sprintf("%s is being redeployed; %s of %s consumers are there", s.g.ID, say.Count(there), say.Count(s.baseline()))
-		o.Summary = "The others read all partitions until then."
-		if s.leavesUnread() {
-			o.Summary = "The others read only their own topics until then."
-		}
+		o.Headline = fmt.Sprintf("%s is being redeployed; %s of %s consumers are there", s.title(), say.Count(there), say.Count(s.baseline()))
+		o.Summary = "The others take over the partitions of their topics until then."
 		if there == 0 {
-			o.Headline, o.Summary = s.g.ID+" is being redeployed; nobody reads it yet", "New records wait until a consumer is back."
+			o.Headline, o.Summary = s.title()+" is being redeployed; it has no members yet", "Lag grows until a consumer is back."
 		}
 		o.Provisional = true
 		o.NextLookSeconds = 60
 		o.Decides = "Whether the member count is back at " + say.Count(s.baseline()) + " within " + say.Span(grace) + "."
-	}
-	if at := s.silentSince(); missing == 0 && !at.IsZero() {
-		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
-		o.Summary = "Until they do, a restart reads all since then again."
-		o.Headline, o.Urgency = o.Past+"; its consumers have committed nothing yet", diagnose.UrgencyUnknown
-		o.Provisional = true
-		o.NextLookSeconds = 60
-		o.Decides = "Whether the new version commits."
 	}
 	o.Missing = append(o.Missing, s.lagUnseen()...)
 	if grown := s.lagGrown(last.by); grown > s.f.Limits.LagGrowthRecords {
@@ -114,36 +112,8 @@ func finishDeploy(o diagnose.Outcome, mine []*loss) diagnose.Outcome {
 	return o
 }
 
-// leavesUnread says that records wait in a partition that none of its consumers has: those
-// that are there may not subscribe to its topic.
-func (s *groupStory) leavesUnread() bool {
-	return s.g.Progress.Usable() && slices.ContainsFunc(s.g.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
-		return p.Owner == "" && p.Waiting() > 0
-	})
-}
-
-// silentSince is when the last member came, if a group that used to commit has not done so
-// since, though records wait. A deploy is over when the new version commits.
-func (s *groupStory) silentSince() time.Time {
-	n := len(s.commitTimes)
-	if n < minRhythm || len(s.g.Lag) == 0 || s.g.Lag[len(s.g.Lag)-1].Total == 0 {
-		return time.Time{}
-	}
-	for i := len(s.seen) - 1; i > 0; i-- {
-		at := s.seen[i].from
-		if len(s.fresh[i]) == 0 {
-			continue
-		}
-		if s.commitTimes[n-1].Before(at) && s.f.At().Sub(at) > max(3*s.usualCommit, 30*time.Second) {
-			return at
-		}
-		break
-	}
-	return time.Time{}
-}
-
 // lagUnseen is what is missing where nobody knows whether lag keeps rising.
-func (s *groupStory) lagUnseen() []string {
+func (s *groupHistory) lagUnseen() []string {
 	if s.g.LagReading.Usable() && len(s.g.Lag) > 0 {
 		return nil
 	}
@@ -169,7 +139,7 @@ func deployFacts(mine []*loss, missing int) []diagnose.Fact {
 }
 
 // lagGrown is the growth of the group's lag since a moment, 0 when unknown.
-func (s *groupStory) lagGrown(since time.Time) int64 {
+func (s *groupHistory) lagGrown(since time.Time) int64 {
 	i := slices.IndexFunc(s.g.Lag, func(p diagnose.LagPoint) bool { return !p.At.Before(since) })
 	if i < 0 || !s.g.LagReading.Usable() {
 		return 0
@@ -181,7 +151,7 @@ func (s *groupStory) lagGrown(since time.Time) int64 {
 // a process that restarts within its session timeout takes its instance id over
 // without a rebalance, which is what static membership is for. Whether the old
 // process still runs only the refused commits of a fenced one tell.
-func (s *groupStory) staticRestart() diagnose.Outcome {
+func (s *groupHistory) staticRestart() diagnose.Outcome {
 	l := s.replaced[len(s.replaced)-1]
 	n, known := s.fenced()
 	switch {
@@ -200,18 +170,18 @@ func (s *groupStory) staticRestart() diagnose.Outcome {
 	}
 	o.Missing = append(o.Missing, s.lagUnseen()...)
 	o.Facts = append(o.Facts, diagnose.Fact{Name: "static_restarts", Unit: diagnose.UnitCount, Number: float64(len(s.replaced))})
-	o.Headline = say.Fitting(len(s.replaced), "A consumer", say.Count(len(s.replaced))+" consumers") + " of " + s.g.ID + " restarted without a rebalance"
+	o.Headline = say.Fitting(len(s.replaced), "A consumer", say.Count(len(s.replaced))+" consumers") + " of group " + s.g.ID + " restarted without a rebalance"
 	o.Past, o.Summary = o.Headline, "No record is lost or late."
 	if l.rec < 0 {
 		// Between two looks a member may as well have been dropped and be back.
 		o.Impact.Reprocessed = true
-		o.Headline, o.NamesOpen, o.Urgency = "A consumer of "+s.g.ID+" left and came back", true, diagnose.CanWait
-		o.Past, o.Summary = o.Headline, "It restarted, or it was dropped and its last records were processed twice."
+		o.Headline, o.NamesOpen, o.Urgency = "A consumer of group "+s.g.ID+" left and came back", true, diagnose.CanWait
+		o.Past, o.Summary = o.Headline, "It restarted, or it was evicted and its last records were processed twice."
 		o.Alternatives = []diagnose.Alternative{
 			{Class: diagnose.PollIntervalStatic, Because: "a slow batch drops a static member, and it comes back with a new id as well"},
 			{Class: diagnose.SessionTimeout, Because: "a member that stood still comes back with a new id as well"},
 		}
-		o.Decides = "the client's log: “consumer poll timeout has expired” or “session timed out” = it was dropped"
+		o.Decides = "the client's log: “consumer poll timeout has expired” or “session timed out” = it was evicted"
 	}
 	return o
 }

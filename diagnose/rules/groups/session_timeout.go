@@ -11,18 +11,15 @@ import (
 )
 
 // A process that stands still sends no heartbeats; its session runs out.
-var sessionTimeout = way{
+var sessionTimeout = lossCause{
 	Rule: diagnose.Rule{
 		Class: diagnose.SessionTimeout,
-		Needs: []diagnose.Need{diagnose.NeedOffsets},
 		Corroboration: []string{
 			"the member came back",
 			"its own metrics show a hole as long as the silence",
 			"garbage collection or CPU throttling that long names the reason; less refutes it",
 		},
-		Source:   "Kafka GroupCoordinator heartbeat expiry; measured: silence 6.0 s of 6 s in 5 runs, error 25 on either heartbeat or commit (a race)",
-		Explains: []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup},
-		Provides: lossSpecs(),
+		Source: "Kafka GroupCoordinator heartbeat expiry; measured: silence 6.0 s of 6 s in 5 runs, error 25 on either heartbeat or commit (a race)",
 	},
 	// A long silence alone proves no poll breach, since slow survivors stretch any silence.
 	usual: true, returns: true, otherwise: "a process that stands still leaves nothing else behind",
@@ -36,7 +33,7 @@ var sessionTimeout = way{
 			return say.Fitting(n, "its process froze", "their processes froze")
 		}
 	},
-	told: func(l *loss) string {
+	describeCheck: func(l *loss) string {
 		if l.back == nil {
 			return "Whether its process still runs."
 		}
@@ -73,4 +70,9 @@ func newGCView(l *loss) gcView {
 		known: counted, spent: spent,
 		cite: facts.Cite("clients["+c.ClientID+"]."+string(diagnose.SignalGC), say.Seconds(spent)+" of garbage collection while it was silent", m.Reading),
 	}
+}
+
+// matchesSession says that a steady committer was out one session timeout after its last commit.
+func (l *loss) matchesSession() bool {
+	return l.stoppedCommitting() && l.sil.hi >= l.surelySilent()-skew && l.sil.hi <= l.session()+l.noticedWithin()
 }

@@ -107,7 +107,7 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	tries := shareSetting(g, "share.delivery.count.limit", shareTries)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, At: last.at,
-		Headline: g.ID + " handles the same records again and again", Past: g.ID + " handled records more than once",
+		Headline: "Share group " + g.ID + " handles the same records again and again", Past: "Share group " + g.ID + " handled records more than once",
 		Facts: []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactSeconds("lock_seconds", lock), diagnose.FactCount("tries", float64(tries))},
 		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("locks.partitions[%d]", worst)),
 			fmt.Sprintf("%s-%d: locks ran out in %d batches, the last time at %s", g.Locks.Partitions[worst].Topic, g.Locks.Partitions[worst].Partition, len(most), say.Clock(last.at)), g.Locks.Reading)},

@@ -12,25 +12,24 @@ import (
 // The group's leader never hands out the assignment; the others look guilty. Kafka
 // reads one request of a connection at a time, so the followers' heartbeats queue
 // behind their SyncGroup, and they give up after their own session timeout.
-var sickLeader = way{
+var sickLeader = lossCause{
 	Rule: diagnose.Rule{
 		Class:         diagnose.SickLeader,
 		Needs:         []diagnose.Need{diagnose.NeedAdmin, diagnose.NeedWatcher, diagnose.NeedOffsets},
 		Corroboration: []string{"REBALANCE_IN_PROGRESS on Heartbeat rises: the followers' heartbeats went on"},
 		Source:        "Kafka SocketServer mutes a connection while a request of it is answered; measured: Heartbeat 27 rose by 11, error 25 stayed 0, the leader ended as “haven't joined”",
 		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup, diagnose.SessionTimeout, diagnose.ClientUnreachable},
-		Provides:      lossSpecs(),
 	},
 	rare: true, otherwise: "no rebalance was seen waiting for its leader",
-	held: func(l *loss) string {
+	describeWait: func(l *loss) string {
 		wait := l.leaderWait().length
 		if wait == 0 {
-			wait = l.session() // the records show the whole wait, not its parts
+			wait = max(l.session(), l.sil.hi)
 		}
 		return "The others waited " + say.Ago(wait) + " for it"
 	},
-	cause: says("it held up all others", "they held up all others"),
-	told: func(l *loss) string {
+	cause: says("the group leader sent no SyncGroup", "the group leaders sent no SyncGroup"),
+	describeCheck: func(l *loss) string {
 		return fmt.Sprintf("“Removed dynamic members who haven't joined” in the broker's log around %s names who held up the others.", say.Clock(l.by))
 	},
 	cites: func(l *loss) []diagnose.Citation {
@@ -38,6 +37,8 @@ var sickLeader = way{
 		if w := l.leaderWait(); w.at >= 0 {
 			x := l.s.seen[w.at]
 			out = append(out, facts.Cite(x.path, fmt.Sprintf("CompletingRebalance for %s from %s", say.Span(w.length), say.Clock(x.from)), x.reading))
+		} else if l.generationGap() {
+			out = append(out, facts.Cite(diagnose.PathOfGroup(l.s.g.ID, "history.records"), "it led a rebalance that ended without an assignment", l.s.g.History.Reading))
 		}
 		if n, c := l.beats27(); n > 0 {
 			out = append(out, c)
@@ -48,7 +49,7 @@ var sickLeader = way{
 		if n, _ := l.beats27(); n > 0 {
 			return nil
 		}
-		return []string{"heartbeats of the followers answered with REBALANCE_IN_PROGRESS: none were counted"}
+		return []string{"heartbeats of the followers answered with REBALANCE_IN_PROGRESS: none can be told to be this group's"}
 	},
 }
 
@@ -100,7 +101,7 @@ func (l *loss) leaderWait() completing {
 }
 
 // between is the time from the look before a snapshot to the look after it.
-func (s *groupStory) between(i int) time.Duration {
+func (s *groupHistory) between(i int) time.Duration {
 	from, to := s.seen[i].from, s.seen[i].until
 	for k := i - 1; k >= 0; k-- {
 		if s.seen[k].rec < 0 {
@@ -128,35 +129,27 @@ func (l *loss) waitSince() time.Time {
 // beats27 counts REBALANCE_IN_PROGRESS on heartbeats since the group waited.
 func (l *loss) beats27() (float64, diagnose.Citation) {
 	b := l.s.coordinator()
-	if b == nil {
+	if b == nil || l.s.busyErrors {
 		return 0, diagnose.Citation{}
 	}
 	n := b.Counter(diagnose.SignalHeartbeat27).Increase(l.waitSince(), l.by.Add(time.Minute))
 	return n, b.Cite(diagnose.SignalHeartbeat27, fmt.Sprintf("%s REBALANCE_IN_PROGRESS on Heartbeat at broker %d: followers were alive and waiting", say.Count(n), b.ID))
 }
 
-// mayNotHaveSynced says that it led the group and was silent for its rebalance timeout,
-// while REBALANCE_IN_PROGRESS came more often than one rebalance gives it: each member
-// hears it once or twice.
-func (l *loss) mayNotHaveSynced() bool {
-	n, _ := l.beats27()
-	return l.led() && !l.left() && !l.wait.begun && l.sil.known && l.rebalance() > 0 && l.sil.hi >= l.rebalance() && n > float64(2*max(1, l.survivors))
-}
-
-// leaderByRecords says that it led the group, that a rebalance before the drop
-// never ended, and that the others stood still for their session timeout and its
-// rebalance timeout, one after the other.
+// leaderByRecords says that it led a generation that was never written down, which takes the leader's
+// SyncGroup, while nobody committed. One that stays away may have died instead, unless the group
+// waited for both timeouts in turn: then its heartbeats went on.
 func (l *loss) leaderByRecords() bool {
-	x, reb := l.still, l.rebalance()
-	return x.known && l.generationGap() && l.led() && reb > 0 && l.session() > 0 &&
-		x.length >= reb+l.silentAtLeast() && x.length <= reb+l.session()+2*l.lastWords()
-}
-
-// generationGap says that a rebalance never ended. A gap in a record that also
-// adds members is normal: two fresh members joining at once make one.
-func (l *loss) generationGap() bool {
-	if l.rec < 1 || l.s.change(l.rec).fresh {
+	if !l.generationGap() || !l.led() || l.session() == 0 {
 		return false
 	}
-	return l.s.g.History.Records[l.rec].Generation-l.s.g.History.Records[l.rec-1].Generation > 1
+	if l.longGone() {
+		return l.still.known && !l.s.change(l.rec).fresh && l.still.length >= l.rebalance()+l.silentAtLeast()
+	}
+	return l.survivors > 0 && l.sil.known && longestPause(l.s.commitTimes, l.sil.last, l.by) >= max(l.silentAtLeast(), 3*l.s.usualCommit)
+}
+
+// generationGap says that a rebalance never ended. Two members that join at once make a gap as well.
+func (l *loss) generationGap() bool {
+	return l.rec > 0 && l.s.classic() && l.s.g.History.Records[l.rec].Generation-l.s.g.History.Records[l.rec-1].Generation > 1
 }

@@ -3,8 +3,6 @@ package groups
 import (
 	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -16,7 +14,7 @@ import (
 // itself sends one; a session that runs out, and a process that dies, none.
 // KIP-848 members leave by heartbeat, which this counter does not see; their
 // records show it for static members only.
-func (l *loss) leaves(m *Membership) signalView {
+func (l *loss) leaves() signalView {
 	b := l.s.coordinator()
 	if v, ok := l.leftForNow(); ok {
 		return v
@@ -32,15 +30,15 @@ func (l *loss) leaves(m *Membership) signalView {
 		return signalView{why: "LeaveGroup requests are not exported", blind: true}
 	}
 	if c.Since.After(l.by) {
-		return signalView{why: "the coordinator was not scraped around the drop", blind: true}
+		return signalView{why: "the coordinator was not scraped around the eviction", blind: true}
 	}
 	if c.Last.Before(l.by) {
-		return signalView{why: "the coordinator has not been scraped since the drop"}
+		return signalView{why: "the coordinator has not been scraped since the eviction"}
 	}
 	from, to := l.after.Add(-skew), l.by.Add(skew)
 	v := signalView{n: overlapping(c.Steps, from, to)}
 	at := say.Clock(l.by)
-	rivals := m.near(l, from, to)
+	rivals, _ := l.s.countLosses(from, to)
 	v.rivals = rivals
 	switch {
 	case v.n == 0:
@@ -49,8 +47,8 @@ func (l *loss) leaves(m *Membership) signalView {
 	case l.by.Sub(l.after) > leaveWithin:
 		v.why = fmt.Sprintf("%s at broker %d between %s and %s, too long a time to say whose", say.Plural(v.n, "LeaveGroup request", "LeaveGroup requests"), b.ID, say.Clock(l.after), at)
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, v.why)
-	case int(v.n) > rivals && !m.watched(from), l.s.crowded:
-		v.why = fmt.Sprintf("%s at broker %d around %s, so members of other groups left there as well", say.Plural(v.n, "LeaveGroup request", "LeaveGroup requests"), b.ID, at)
+	case l.s.busyLeaves, !l.s.f.watched(from) && (int(v.n) > rivals || l.matchesSession()):
+		v.why = fmt.Sprintf("%s at broker %d around %s, which members of other groups may have sent", say.Plural(v.n, "LeaveGroup request", "LeaveGroup requests"), b.ID, at)
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, v.why)
 	case int(v.n) >= rivals:
 		v.answer = diagnose.Yes
@@ -60,31 +58,6 @@ func (l *loss) leaves(m *Membership) signalView {
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, v.why)
 	}
 	return v
-}
-
-// hasBusyNeighbours says that members of other groups keep leaving at the coordinator: in
-// a quarter of the window or more, it counts LeaveGroup requests beyond this group's losses.
-// Its counters can then still say that nothing happened, and not whose a request was.
-func (s *groupStory) hasBusyNeighbours() bool {
-	b := s.coordinator()
-	if b == nil || len(s.losses) == 0 {
-		return false
-	}
-	c := b.Counter(diagnose.SignalLeaveRequests)
-	var busy time.Duration
-	steps := 0
-	for _, step := range c.Within(s.f.From(), s.f.At()) {
-		own := 0
-		for _, l := range s.losses {
-			if step.At.After(l.after.Add(-skew)) && step.From.Before(l.by.Add(skew)) {
-				own++
-			}
-		}
-		if int(step.N) > own {
-			busy, steps = busy+step.At.Sub(step.From), steps+1
-		}
-	}
-	return steps > 2 && 4*busy >= s.f.At().Sub(facts.Latest(s.f.From(), c.Since))
 }
 
 // watched says that the watcher knows whom the other groups have lost since a moment.
@@ -109,40 +82,6 @@ func overlapping(steps []facts.Step, from, to time.Time) float64 {
 	return n
 }
 
-// near counts the losses at the same coordinator, this one included, whose
-// moment can lie in the span: a counter of the broker cannot tell them apart.
-func (f *Membership) near(l *loss, from, to time.Time) int {
-	n := 0
-	for _, s := range f.stories {
-		if s.g.Coordinator != l.s.g.Coordinator {
-			continue
-		}
-		for _, x := range s.losses {
-			if x == l || x.by.After(from) && x.after.Before(to) {
-				n++
-			}
-		}
-	}
-	return n + len(f.strangers(l, from, to))
-}
-
-// strangers are the watcher's losses at the same coordinator, in groups that
-// are not in the evidence, whose moment can lie in the span.
-func (f *Membership) strangers(l *loss, from, to time.Time) []diagnose.Loss {
-	w := l.s.f.Evidence.Watcher
-	if !w.Usable() {
-		return nil
-	}
-	var out []diagnose.Loss
-	for _, v := range w.Losses {
-		known := slices.ContainsFunc(f.stories, func(s *groupStory) bool { return s.g.ID == v.Group })
-		if !known && v.Coordinator == l.s.g.Coordinator && v.By.After(from) && v.After.Before(to) {
-			out = append(out, v)
-		}
-	}
-	return out
-}
-
 // beat25 are the errors 25 that a member with an old id gets. Which of them is
 // a race between its heartbeat and its commit, so only the sum means anything;
 // commits count once a partition.
@@ -150,7 +89,7 @@ var beat25 = [...]diagnose.Signal{diagnose.SignalHeartbeat25, diagnose.SignalOff
 
 // calls counts UNKNOWN_MEMBER_ID after the drop: somebody called with the old
 // member id, so the process lived.
-func (l *loss) calls(m *Membership) signalView {
+func (l *loss) calls() signalView {
 	b := l.s.coordinator()
 	if b == nil {
 		return signalView{why: "the coordinator's metrics were not read", blind: true}
@@ -158,11 +97,11 @@ func (l *loss) calls(m *Membership) signalView {
 	if !l.s.classic() && !b.Counter(diagnose.SignalGroupBeat25).Known {
 		// A member of such a group calls by ConsumerGroupHeartbeat first; that nobody
 		// was refused elsewhere says nothing.
-		return signalView{why: "errors 25 of ConsumerGroupHeartbeat are not exported", blind: true}
+		return signalView{why: "UNKNOWN_MEMBER_ID errors of ConsumerGroupHeartbeat are not exported", blind: true}
 	}
 	v := signalView{answer: diagnose.No}
 	var last time.Time
-	seen, recurring := 0, false
+	seen := 0
 	for _, s := range beat25 {
 		c := b.Counter(s)
 		if !c.Known || c.Since.After(l.after) {
@@ -170,21 +109,17 @@ func (l *loss) calls(m *Membership) signalView {
 		}
 		seen++
 		last = c.Last
-		n := l.callsIn(c, b)
+		n := l.countCalls(c.Steps...)
 		v.n += n
-		// A tool that commits from outside is refused again and again, before the first
-		// loss already; a single time belongs to a loss of its own.
-		early := c.Within(l.s.f.From(), l.s.losses[0].after)
-		recurring = recurring || len(early) > 1 && lastStep(early).Sub(early[0].At) > time.Minute
 		if v.cite.Path == "" || n > 0 {
 			v.cite = b.Cite(s, "")
 		}
 	}
 	switch {
 	case seen == 0:
-		return signalView{why: "errors 25 are not exported, or not since before the drop", blind: true}
+		return signalView{why: "UNKNOWN_MEMBER_ID errors are not exported, or not since before the eviction", blind: true}
 	case last.Before(l.by):
-		return signalView{why: "the coordinator has not been scraped since the drop"}
+		return signalView{why: "the coordinator has not been scraped since the eviction"}
 	}
 	v.cite.Value = fmt.Sprintf("%s at broker %d since %s", say.Plural(v.n, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID"), b.ID, say.Clock(l.after))
 	if v.n == 0 {
@@ -197,32 +132,25 @@ func (l *loss) calls(m *Membership) signalView {
 		return v
 	}
 	v.answer = diagnose.Yes
-	if others := m.others(l); others > 0 {
-		v.answer = diagnose.Unknown
-		v.why = fmt.Sprintf("errors 25 at broker %d can come from %s that lost members there", b.ID, say.Plural(others, "other group", "other groups"))
-	} else if l.s.crowded {
-		v.answer = diagnose.Unknown
-		v.why = fmt.Sprintf("errors 25 at broker %d can come from other groups, whose members keep leaving there", b.ID)
-	} else if recurring {
-		v.answer = diagnose.Unknown
-		v.why = fmt.Sprintf("errors 25 at broker %d went on before the first loss already", b.ID)
+	if l.s.busyErrors || !l.s.f.watched(l.after) && l.left() && l.matchesPollLimit() {
+		v.answer, v.why = diagnose.Unknown, fmt.Sprintf("UNKNOWN_MEMBER_ID at broker %d can come from other groups", b.ID)
 	}
 	return v
 }
 
-// callsIn counts the errors of a counter that the lost member can have got. The
+// countCalls counts the errors of a counter that the lost member can have got. The
 // counter is the broker's, so the time has to fit: a process that calls with an
 // old id rejoins at once, and one that was removed calls at its next heartbeat.
 // Errors long after its return, or long ago while it is still away, are somebody
 // else's.
-func (l *loss) callsIn(c facts.Counter, b *facts.Broker) float64 {
+func (l *loss) countCalls(steps ...facts.Step) float64 {
 	removed := l.leave.answer == diagnose.Yes
-	slack := 2*b.Scrapes.Every + l.heartbeat()
+	slack := 2*l.s.coordinator().Scrapes.Every + l.heartbeat()
 	if !removed {
 		slack += max(l.session(), defaultSession)
 	}
 	n := 0.0
-	for _, s := range c.Steps {
+	for _, s := range steps {
 		fits := !s.At.After(l.by.Add(slack)) || !removed && s.At.After(l.s.f.At().Add(-slack))
 		if l.back != nil {
 			fits = !s.At.After(l.back.at.Add(slack))
@@ -232,21 +160,6 @@ func (l *loss) callsIn(c facts.Counter, b *facts.Broker) float64 {
 		}
 	}
 	return n
-}
-
-// others counts the other groups of the coordinator that lost members in the
-// window.
-func (f *Membership) others(l *loss) int {
-	groups := map[string]bool{}
-	for _, s := range f.stories {
-		if s != l.s && s.g.Coordinator == l.s.g.Coordinator && len(s.losses) > 0 {
-			groups[s.g.ID] = true
-		}
-	}
-	for _, v := range f.strangers(l, l.s.f.From(), l.s.f.At()) {
-		groups[v.Group] = true
-	}
-	return len(groups)
 }
 
 // facts are the values that lossSpecs declares, for one loss.
@@ -309,20 +222,6 @@ func (l *loss) returning(v *facts.Values) {
 		return
 	}
 	v.Seconds("return_seconds", max(0, l.back.at.Sub(l.by)))
-}
-
-// partitionNames lists at most six partitions: orders-3, orders-7.
-func partitionNames(ps []diagnose.TopicPartition) string {
-	const most = 6
-	var out []string
-	for i, p := range ps {
-		if i == most {
-			out = append(out, fmt.Sprintf("%d more", len(ps)-most))
-			break
-		}
-		out = append(out, fmt.Sprintf("%s-%d", p.Topic, p.Partition))
-	}
-	return strings.Join(out, ", ")
 }
 
 // protocol is the protocol by which the lost member was one: a group that is being

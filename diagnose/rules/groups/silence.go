@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -53,7 +54,7 @@ func inOneRequest(earlier, later time.Time) bool {
 
 // requests are the distinct commit requests of a member in (from, to], by the
 // index of one commit each.
-func (s *groupStory) requests(id string, from, to time.Time) []int {
+func (s *groupHistory) requests(id string, from, to time.Time) []int {
 	var out []int
 	for _, i := range s.owned[id] {
 		c := &s.g.History.Commits[i]
@@ -69,8 +70,8 @@ func (s *groupStory) requests(id string, from, to time.Time) []int {
 	return out
 }
 
-// listen measures the member's silence and narrows the moment of its drop.
-func (l *loss) listen() {
+// measureSilence measures the member's silence and narrows the moment of its drop.
+func (l *loss) measureSilence() {
 	l.sil = silence{commit: -1, served: -1, join: -1}
 	if !l.s.hasRecords() {
 		return
@@ -91,7 +92,7 @@ func (l *loss) listen() {
 	if l.sil.known {
 		l.sil.lo, l.sil.hi = max(0, l.after.Sub(l.sil.last)), max(0, l.by.Sub(l.sil.last))
 	}
-	l.hearSurvivors()
+	l.findSurvivorCommits()
 	l.still = l.stillness()
 }
 
@@ -221,9 +222,9 @@ func (l *loss) quietSince() time.Time {
 	}
 }
 
-// hearSurvivors looks for commits of others that were accepted while the member
+// findSurvivorCommits looks for commits of others that were accepted while the member
 // was silent.
-func (l *loss) hearSurvivors() {
+func (l *loss) findSurvivorCommits() {
 	from := l.quietSince()
 	for _, m := range l.others() {
 		reqs := l.s.requests(m, from, l.by)
@@ -235,9 +236,6 @@ func (l *loss) hearSurvivors() {
 			gap = max(gap, l.commitAt(reqs[i]).Sub(l.commitAt(reqs[i-1])))
 		}
 		gap = max(gap, l.after.Sub(l.commitAt(reqs[len(reqs)-1])))
-		if l.sil.served < 0 {
-			l.sil.served = reqs[len(reqs)-1]
-		}
 		if l.session() > 0 && gap < l.silentAtLeast() {
 			l.sil.served, l.sil.steady = reqs[len(reqs)-1], true
 			return
@@ -265,6 +263,18 @@ func (l *loss) brokeRhythm() bool {
 	return l.sil.known && !l.sil.idle && l.sil.rhythm > 0 && l.sil.lo > 3*l.sil.rhythm
 }
 
+// stoppedCommitting says that its silence can be held against its timers as it is: it broke
+// the member's rhythm, and no slow survivor stretched it.
+func (l *loss) stoppedCommitting() bool {
+	return l.session() > 0 && l.brokeRhythm() && (l.sil.join == 0 || l.sil.steady)
+}
+
+// noticedWithin is how much longer than the timer a silence usually is: the last commit is up to an
+// interval old, and the survivors learn of the rebalance at their next heartbeat.
+func (l *loss) noticedWithin() time.Duration {
+	return l.sil.rhythm + min(l.heartbeat(), defaultHeartbeat) + skew
+}
+
 // pastSession says that its session would have run out long before, had the
 // whole process been silent. Where it committed too rarely to have a rhythm, a second
 // session stands for that.
@@ -281,11 +291,7 @@ func (l *loss) pastSession() bool {
 // longGone says that it has been away for longer than a pause explains: twice
 // the session timeout after the drop, so three since it fell silent.
 func (l *loss) longGone() bool {
-	limit := 2 * l.session()
-	if limit == 0 {
-		limit = 2 * defaultSession
-	}
-	return l.back == nil && !l.logged() && l.away() > limit
+	return l.back == nil && !l.logged() && l.away() > 2*cmp.Or(l.session(), defaultSession)
 }
 
 // sampling is how far apart two looks at a group may be: the watcher lists
@@ -303,9 +309,9 @@ func (x silence) words() string {
 // before says how long before the drop the last commit was.
 func (x silence) before() string {
 	if x.hi < 50*time.Millisecond {
-		return "right before the drop"
+		return "right before the eviction"
 	}
-	return x.words() + " before the drop"
+	return x.words() + " before the eviction"
 }
 
 // A member's timeouts, as far as a source shows them. 0 = not known.

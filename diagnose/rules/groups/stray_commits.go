@@ -17,7 +17,7 @@ func strayCommitsRule() diagnose.Rule {
 		Needs: []diagnose.Need{diagnose.NeedBrokerMetrics, diagnose.NeedWatcher},
 		Conditions: []string{
 			"OffsetCommit is refused with UNKNOWN_MEMBER_ID (25) in at least 3 scrapes, over at least 2 min, and not once in a burst; or more than 5 times for each partition that members hold there",
-			"no heartbeat is refused with 25: a member that was dropped calls with both",
+			"no heartbeat is refused with 25: a member that was evicted calls with both",
 			"no group of that coordinator is seen to have lost a member",
 		},
 		Corroboration: []string{
@@ -113,7 +113,7 @@ func (f *Membership) judgeStray(b *facts.Broker) diagnose.Outcome {
 
 // accountedFrom is the moment from which nobody who left the group unseen calls any
 // more: a session after its first record. Without one nobody is accounted for.
-func (s *groupStory) accountedFrom() time.Time {
+func (s *groupHistory) accountedFrom() time.Time {
 	if !s.hasRecords() {
 		return s.f.At()
 	}
@@ -148,7 +148,7 @@ func goOn(steps []facts.Step, held int) bool {
 // as these were looked at: a commit is refused once for each.
 func (f *Membership) heldAt(broker int32) int {
 	n := 0
-	for _, s := range f.stories {
+	for _, s := range f.histories {
 		if len(s.seen) == 0 || s.g.Coordinator != broker {
 			continue
 		}
@@ -161,12 +161,12 @@ func (f *Membership) heldAt(broker int32) int {
 
 func (f *Membership) foundStray(b *facts.Broker, steps []facts.Step) diagnose.Outcome {
 	n, first, last := facts.Total(steps), steps[0].At, steps[len(steps)-1].At
-	words := fmt.Sprintf("%s refused in %d scrapes from %s to %s", say.Plural(n, "commit was", "commits were"), len(steps), say.Clock(first), say.Clock(last))
+	words := fmt.Sprintf("%s rejected with UNKNOWN_MEMBER_ID in %d scrapes from %s to %s", say.Plural(n, "commit was", "commits were"), len(steps), say.Clock(first), say.Clock(last))
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Citations: []diagnose.Citation{b.Cite(diagnose.SignalOffsetCommit25, words)},
-		Headline: "A program saves offsets for a group that it isn't in",
+		Headline: "A client commits offsets for a group that it hasn't joined",
 		Past:     fmt.Sprintf("Somebody outside committed to a group on broker %d", b.ID),
-		Summary:  "Kafka refuses them, so they are lost. The group itself is fine.",
+		Summary:  "The coordinator rejects them with UNKNOWN_MEMBER_ID, so they are lost. The group itself is fine.",
 		Facts: []diagnose.Fact{
 			diagnose.FactCount("refused", n), diagnose.FactTime("first_at", first), diagnose.FactTime("last_at", last), diagnose.FactText("coordinator", b.Subject()),
 		},
@@ -176,7 +176,7 @@ func (f *Membership) foundStray(b *facts.Broker, steps []facts.Step) diagnose.Ou
 		o.Citations = append(o.Citations, facts.Cite("watcher.stable_groups", fmt.Sprintf("no group of broker %d lost a member", b.ID), f.Evidence.Watcher.Reading))
 	}
 	if id := f.Evidence.Target.Group; kept+hurt == 1 && id != "" {
-		o.Headline, o.Past = "A program outside "+id+" saves offsets for it", "A program outside "+id+" saved offsets for it"
+		o.Headline, o.Past = "A client outside group "+id+" commits offsets for it", "A client outside group "+id+" committed offsets for it"
 	}
 	if kept+hurt != 1 {
 		o.Missing = append(o.Missing, "which group the refused commits name: the counter is the broker's, and the offsets topic keeps no refused commit")

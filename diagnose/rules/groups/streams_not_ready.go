@@ -60,7 +60,7 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	}
 	topics := streamsTopics(g.Streams)
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Past: g.ID + " could not start",
+		Answer: diagnose.Yes, Past: "Group " + g.ID + " could not start",
 		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), "state "+st.State+", "+say.Plural(len(st.Members), "member", "members"), g.Reading)},
 		Facts:     []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactCount("brokers", float64(len(f.Brokers)))},
 	}
@@ -75,13 +75,13 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	uncreated := topics.where(func(t diagnose.StreamsTopic) bool { return t.Role != diagnose.StreamsSource && t.Partitions == 0 })
 	switch { // in the order in which the coordinator checks them
 	case len(absent) > 0:
-		o.Headline = fmt.Sprintf("%s can't start: %s", g.ID, say.Fitting(len(absent), "topic "+absent.names()+" doesn't exist", "topics "+absent.names()+" don't exist"))
+		o.Headline = fmt.Sprintf("Group %s can't start: %s", g.ID, say.Fitting(len(absent), "topic "+absent.names()+" doesn't exist", "topics "+absent.names()+" don't exist"))
 		o.Summary = "It reads nothing until somebody creates " + say.Fitting(len(absent), "it", "them") + ". Kafka won't do that by itself."
 		o.Facts = append(o.Facts, diagnose.FactText("absent", absent[0].Topic))
 		o.Citations = append(o.Citations, absent.cite(g, "doesn't exist"))
 	case len(wrong) > 0:
 		t := wrong[0]
-		o.Headline = fmt.Sprintf("%s can't start: an internal topic has the wrong size", g.ID)
+		o.Headline = fmt.Sprintf("Group %s can't start: an internal topic has the wrong size", g.ID)
 		o.Summary = fmt.Sprintf("%s has %s and needs %s. Most often somebody added partitions to a topic that it reads.", t.Topic, say.Plural(t.Partitions, "partition", "partitions"), say.Count(t.Needs))
 		fact := "internal"
 		if g.Protocol != "streams" {
@@ -90,7 +90,7 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		o.Facts = append(o.Facts, diagnose.FactText(fact, t.Topic), diagnose.FactCount("partitions", float64(t.Needs)))
 		o.Citations = append(o.Citations, wrong.cite(g, fmt.Sprintf("%s, needs %d", say.Plural(t.Partitions, "partition", "partitions"), t.Needs)))
 	case len(uneven) > 0:
-		o.Headline = fmt.Sprintf("%s can't start: two topics have different numbers of partitions", g.ID)
+		o.Headline = fmt.Sprintf("Group %s can't start: two topics have different numbers of partitions", g.ID)
 		o.Summary = fmt.Sprintf("%s. It joins them, so they need the same number.", uneven.counts())
 		o.Facts = append(o.Facts, diagnose.FactText("joined", uneven.counts()))
 		o.Citations = append(o.Citations, uneven.cite(g, say.Plural(uneven[0].Partitions, "partition", "partitions")))
@@ -98,7 +98,7 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	case len(uncreated) > 0:
 		uncreatedTopics(f, g, uncreated, &o)
 	default:
-		o.Headline = g.ID + " isn't ready yet"
+		o.Headline = "Group " + g.ID + " isn't ready yet"
 		o.Summary = "Its topics are there. It may be starting."
 		o.Provisional, o.Decides = true, "whether it has started in a minute"
 	}
@@ -108,15 +108,15 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 // uncreatedTopics speaks of topics that the brokers create while an application starts.
 func uncreatedTopics(f *Membership, g *diagnose.Group, ts streamsTopics, o *diagnose.Outcome) {
 	t := ts[0]
-	o.Headline = fmt.Sprintf("%s can't start: Kafka has not created its internal topics", g.ID)
+	o.Headline = fmt.Sprintf("Group %s can't start: Kafka has not created its internal topics", g.ID)
 	o.Facts = append(o.Facts, diagnose.FactText("uncreated", t.Topic))
 	o.Citations = append(o.Citations, ts.cite(g, "doesn't exist"))
 	if brokers := len(f.Brokers); t.Copies > brokers && brokers > 0 {
-		o.Summary = fmt.Sprintf("It asks for %d copies of each, and the cluster has %s.", t.Copies, say.Plural(brokers, "broker", "brokers"))
+		o.Summary = fmt.Sprintf("It asks for %d replicas of each, and the cluster has %s.", t.Copies, say.Plural(brokers, "broker", "brokers"))
 		o.Facts = append(o.Facts, diagnose.FactCount("copies", float64(t.Copies)))
 		return
 	}
-	o.Summary = fmt.Sprintf("%s missing. The application may lack the right to create topics.", say.Fitting(len(ts), ts.names()+" is", ts.names()+" are"))
+	o.Summary = fmt.Sprintf("%s missing. The application may lack the Create ACL.", say.Fitting(len(ts), ts.names()+" is", ts.names()+" are"))
 	o.Provisional, o.Decides = true, "whether they are there in a minute"
 }
 

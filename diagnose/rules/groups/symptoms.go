@@ -85,14 +85,10 @@ func (x *exportedFacts) members() memberCount {
 	return c
 }
 
-// restless is a state of the window in which the group did not consume; "" =
-// none was seen.
+// restless is a state of the window in which the group did not consume, or empty.
 func (x *exportedFacts) restless() string {
 	for _, s := range x.g.States {
-		if s.Until.Before(x.f.From()) || s.From.After(x.f.At()) {
-			continue
-		}
-		if !facts.Consuming(s.State) {
+		if !s.Until.Before(x.f.From()) && !s.From.After(x.f.At()) && !facts.Consuming(s.State) {
 			return s.State
 		}
 	}
@@ -160,7 +156,7 @@ func ExportedSymptoms(f *Membership) []facts.Symptom {
 			words += ", " + say.Count(m.last) + " now"
 		}
 		out = append(out, facts.Symptom{
-			Subject: facts.OfGroup(id), Odd: id + " lost consumers; I can't ask Kafka why", Urgency: diagnose.Today, Text: fmt.Sprintf("An exporter counted %s, then %s at %s", say.Count(m.first), say.Count(m.lo), say.Clock(m.at)),
+			Subject: facts.OfGroup(id), Odd: "Group " + id + " lost consumers; I can't ask Kafka why", Urgency: diagnose.Today, Text: fmt.Sprintf("An exporter counted %s, then %s at %s", say.Count(m.first), say.Count(m.lo), say.Clock(m.at)),
 			Citations: []diagnose.Citation{x.cite("members", words)}, ByAny: true,
 			Candidates: []diagnose.Alternative{
 				{Class: diagnose.SessionTimeout, Because: "a member may have been silent for its session timeout"},
@@ -253,17 +249,15 @@ func GroupSymptoms(f *Membership) []facts.Symptom {
 		if s == nil || s.restsByHabit() {
 			continue
 		}
-		out = append(out, s.undecidedLosses()...)
-		out = append(out, s.missingAfterLeave()...)
-		out = append(out, s.replacedStatics()...)
+		out = slices.Concat(out, s.undecidedLosses(), s.missingAfterLeave(), s.replacedStatics(), s.findEpochJump())
 	}
 	return append(out, f.callsWithoutLoss()...)
 }
 
 // undecidedLosses are the members whose loss has causes of different families
 // left; the last one stands for all.
-func (s *groupStory) undecidedLosses() []facts.Symptom {
-	mine := slices.DeleteFunc(slices.Clone(s.losses), func(x *loss) bool { return x.decision.way != nil })
+func (s *groupHistory) undecidedLosses() []facts.Symptom {
+	mine := slices.DeleteFunc(slices.Clone(s.losses), func(x *loss) bool { return x.decision.lossCause != nil })
 	if len(mine) == 0 {
 		return nil
 	}
@@ -274,14 +268,14 @@ func (s *groupStory) undecidedLosses() []facts.Symptom {
 		text = fmt.Sprintf("The last one, %s, went at %s. %s", l.name(), say.Clock(l.by), l.there(&o, mine))
 	}
 	return []facts.Symptom{{
-		Subject: facts.OfGroup(s.g.ID), Odd: s.g.ID + " lost " + say.Fitting(len(mine), "a consumer", say.Count(len(mine))+" consumers") + "; I can't tell why", Urgency: o.Urgency,
-		Text: text, Citations: l.citations(nil), Candidates: l.alternatives(), Decides: l.decision.told(l),
+		Subject: facts.OfGroup(s.g.ID), Odd: s.title() + " lost " + say.Fitting(len(mine), "a consumer", say.Count(len(mine))+" consumers") + "; I can't tell why", Urgency: o.Urgency,
+		Text: text, Citations: l.citations(nil), Candidates: l.alternatives(), Decides: l.decision.describeCheck(l),
 	}}
 }
 
 // missingAfterLeave: members left cleanly and were not replaced in time. That
 // is no deploy any more, or one that went wrong.
-func (s *groupStory) missingAfterLeave() []facts.Symptom {
+func (s *groupHistory) missingAfterLeave() []facts.Symptom {
 	mine := s.decidedFor(diagnose.RollingDeploy)
 	if len(mine) == 0 {
 		return nil
@@ -292,7 +286,7 @@ func (s *groupStory) missingAfterLeave() []facts.Symptom {
 	}
 	return []facts.Symptom{{
 		Subject:   facts.OfGroup(s.g.ID),
-		Odd:       fmt.Sprintf("%s has only %s of its %s consumers", s.g.ID, say.Count(s.current()), say.Count(s.baseline())),
+		Odd:       fmt.Sprintf("%s has only %s of its %s consumers", s.title(), say.Count(s.current()), say.Count(s.baseline())),
 		Urgency:   diagnose.Today,
 		Text:      fmt.Sprintf("%s closed normally, the last at %s, and not all came back", say.Fitting(len(mine), "One", say.Count(len(mine))), say.Clock(l.by)),
 		Citations: l.citations(&rollingDeploy),
@@ -307,7 +301,7 @@ func (s *groupStory) missingAfterLeave() []facts.Symptom {
 // replacedStatics: a static member's id changed under the same instance id. A
 // restart within the session looks like that, and so do two processes with one
 // instance id; only the fenced one's error tells.
-func (s *groupStory) replacedStatics() []facts.Symptom {
+func (s *groupHistory) replacedStatics() []facts.Symptom {
 	if len(s.replaced) == 0 {
 		return nil
 	}
@@ -325,7 +319,7 @@ func (s *groupStory) replacedStatics() []facts.Symptom {
 	}
 	return []facts.Symptom{{
 		Subject:    facts.OfGroup(s.g.ID),
-		Odd:        "A new process of " + s.g.ID + " took over an id",
+		Odd:        s.title() + ": a new process took over a group.instance.id",
 		Urgency:    diagnose.Today,
 		Text:       fmt.Sprintf("It has used group.instance.id=%s since %s", l.m.InstanceID, say.Clock(l.by)),
 		Citations:  []diagnose.Citation{l.dropCitation()},
@@ -336,71 +330,54 @@ func (s *groupStory) replacedStatics() []facts.Symptom {
 }
 
 // fencedBy is the counter that shows it: the one that moved.
-func (s *groupStory) fencedBy() diagnose.Signal {
+func (s *groupHistory) fencedBy() diagnose.Signal {
 	if b := s.coordinator(); b.Counter(diagnose.SignalCommitFenced).Increase(s.f.From(), s.f.At()) == 0 && b.Counter(diagnose.SignalBeatFenced).Increase(s.f.From(), s.f.At()) > 0 {
 		return diagnose.SignalBeatFenced
 	}
 	return diagnose.SignalCommitFenced
 }
 
-// callsWithoutLoss: UNKNOWN_MEMBER_ID at a broker where nobody lost a member.
-// Commits from outside a group are answered so for ever.
-func (f *Membership) callsWithoutLoss() []facts.Symptom {
-	var out []facts.Symptom
+// callsWithoutLoss is UNKNOWN_MEMBER_ID at a broker where nobody is seen to have lost a member.
+func (f *Membership) callsWithoutLoss() (out []facts.Symptom) {
 	for _, b := range f.Brokers {
 		subject, ok := f.scopeOf(b)
-		if !ok || f.lossAt(b.ID, f.At()) || f.MeasuredWhole(subject) {
+		n, where := calls25(b, f)
+		// A group that lost nobody while members left there has neighbours to whom the errors may belong.
+		shared := f.SubjectGroup(subject) != nil && b.Counter(diagnose.SignalLeaveRequests).Increase(f.From(), f.At()) > 0
+		if !ok || n == 0 || f.lossAt(b.ID, f.At()) || f.MeasuredWhole(subject) || shared && f.hidden(b.ID) == nil {
 			continue
 		}
-		n, where := calls25(b, f)
-		if n == 0 {
-			continue
+		count := say.Plural(n, "request", "requests") + " with UNKNOWN_MEMBER_ID"
+		x := facts.Symptom{
+			Subject: subject, Odd: fmt.Sprintf("Broker %d rejected %s", b.ID, count), Urgency: diagnose.Today,
+			Text:      "I can't see whose. No group there seems to have lost a consumer since " + say.Clock(f.From()),
+			Citations: []diagnose.Citation{b.Cite(where, count+" since "+say.Clock(f.From()))},
+			Candidates: []diagnose.Alternative{
+				{Class: diagnose.StrayCommits, Because: "somebody outside a group may commit to it (assign(), an admin reset, a tool)"},
+				{Class: diagnose.SessionTimeout, Because: "a member may have been evicted whose history was not read"},
+			},
+			Decides: "which client logs UNKNOWN_MEMBER_ID",
+			By:      []diagnose.Class{diagnose.StrayCommits, diagnose.GroupMetadataLost, diagnose.CoordinatorTrouble, diagnose.RemovedByAdmin},
 		}
 		if s := f.hidden(b.ID); s != nil {
-			out = append(out, s.hiddenLoss(subject, b, n, where))
-			continue
+			x.Odd, x.Text, x.Under = s.title()+" may have lost a consumer", x.Odd+", and I can't see the group's earlier members", b.Subject()
 		}
-		out = append(out, facts.Symptom{
-			Subject:    subject,
-			Odd:        fmt.Sprintf("Broker %d refuses calls; I can't see whose", b.ID),
-			Urgency:    diagnose.Today,
-			Text:       fmt.Sprintf("%s since %s. No group there seems to have lost a consumer", say.Count(n), say.Clock(f.From())),
-			Citations:  []diagnose.Citation{b.Cite(where, fmt.Sprintf("%s since %s", say.Plural(n, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID"), say.Clock(f.From())))},
-			Candidates: []diagnose.Alternative{{Class: diagnose.StrayCommits, Because: "somebody outside a group commits to it (assign(), an admin reset, a tool): refused for ever, membership stable"}, {Class: diagnose.SessionTimeout, Because: "a member of a group that was not looked at may have lost its membership"}},
-			Decides:    "which client logs UNKNOWN_MEMBER_ID",
-			By:         []diagnose.Class{diagnose.StrayCommits, diagnose.GroupMetadataLost, diagnose.CoordinatorTrouble, diagnose.RemovedByAdmin},
-		})
+		if shared {
+			x.Urgency = diagnose.UrgencyUnknown
+		}
+		out = append(out, x)
 	}
 	return out
 }
 
 // hidden is the group asked about, if whoever left it is not visible.
-func (f *Membership) hidden(broker int32) *groupStory {
-	for _, s := range f.stories {
+func (f *Membership) hidden(broker int32) *groupHistory {
+	for _, s := range f.histories {
 		if s.g.ID == f.Evidence.Target.Group && s.g.Coordinator == broker && !s.baselineKnown() {
 			return s
 		}
 	}
 	return nil
-}
-
-// hiddenLoss: somebody was dropped somewhere, and this group's past is dark.
-func (s *groupStory) hiddenLoss(subject string, b *facts.Broker, n float64, where diagnose.Signal) facts.Symptom {
-	words := say.Plural(n, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID") + " since " + say.Clock(s.f.From())
-	return facts.Symptom{
-		Subject:   subject,
-		Odd:       s.g.ID + " may have lost a consumer",
-		Urgency:   diagnose.Today,
-		Text:      fmt.Sprintf("Broker %d refused %s, and I know the group only since %s", b.ID, say.Plural(n, "call", "calls"), say.Clock(s.firstRecordAt())),
-		Citations: []diagnose.Citation{b.Cite(where, words)},
-		Candidates: []diagnose.Alternative{
-			{Class: diagnose.SessionTimeout, Because: "a member may have been dropped before the oldest record that was read"},
-			{Class: diagnose.StrayCommits, Because: "somebody outside the group may commit to it"},
-		},
-		Decides: "which client logs UNKNOWN_MEMBER_ID",
-		By:      []diagnose.Class{diagnose.CoordinatorTrouble, diagnose.StrayCommits},
-		Under:   b.Subject(),
-	}
 }
 
 // scopeOf is the subject under which a broker's group errors are in scope: the
@@ -419,20 +396,10 @@ func (f *Membership) scopeOf(b *facts.Broker) (string, bool) {
 	}
 }
 
-// lossAt says that a group of the coordinator lost a member by a moment, or that
-// this cannot be excluded for a group in the evidence.
+// lossAt says that a group of the coordinator lost or replaced a member by a moment.
 func (f *Membership) lossAt(broker int32, by time.Time) bool {
-	for _, s := range f.stories {
-		if s.g.Coordinator == broker && (s.lostBy(by) || len(s.replaced) > 0) {
-			return true
-		}
-	}
-	for _, v := range f.Evidence.Watcher.Losses {
-		if v.Coordinator == broker && !v.By.Before(f.From()) && v.After.Before(by) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(f.losses[broker], func(v diagnose.Loss) bool { return v.After.Before(by) }) ||
+		slices.ContainsFunc(f.histories, func(s *groupHistory) bool { return s.g.Coordinator == broker && len(s.replaced) > 0 })
 }
 
 // calls25 counts UNKNOWN_MEMBER_ID on heartbeats and commits in the window, and

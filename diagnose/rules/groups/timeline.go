@@ -13,7 +13,7 @@ import (
 
 // findComebacks matches each lost member with the new member that is the same
 // client again, and notes a successor that was listed beside it.
-func (s *groupStory) findComebacks() {
+func (s *groupHistory) findComebacks() {
 	taken := map[string]bool{}
 	for _, x := range s.losses {
 		if x.beside == "" {
@@ -32,7 +32,7 @@ func (s *groupStory) findComebacks() {
 // comeback finds the first new member after the drop that is the same client:
 // the same instance id, or else the same client id. Where all members share a client
 // id, each new one counts once.
-func (s *groupStory) comeback(x *loss, taken map[string]bool) *comeback {
+func (s *groupHistory) comeback(x *loss, taken map[string]bool) *comeback {
 	from := x.drop
 	if from < 0 { // the watcher's loss: by time
 		from = slices.IndexFunc(s.seen, func(l listing) bool { return !l.from.Before(x.after) })
@@ -65,7 +65,7 @@ func sameClient(a, b diagnose.RecordMember) bool {
 // besides finds a successor: a member of the same client id that came while
 // this one was silent and was listed together with it. Siblings that have
 // always been there are no successors.
-func (s *groupStory) besides(x *loss) string {
+func (s *groupHistory) besides(x *loss) string {
 	if x.last < 0 {
 		return ""
 	}
@@ -160,7 +160,7 @@ func firstSeen(seen []listing) (first map[string]int, fresh [][]string) {
 }
 
 // follow walks through the listings and notes who is no longer listed.
-func (s *groupStory) follow() {
+func (s *groupHistory) follow() {
 	last := map[string]int{} // present members, by the listing that showed them last
 	gone := map[string]*loss{}
 	for i, l := range s.seen {
@@ -187,7 +187,7 @@ func (s *groupStory) follow() {
 // came from a coordinator that did not hold the group; such a loss is forgotten.
 // A KIP-848 member keeps its id for life and has come back, at once where its own
 // records say so.
-func (s *groupStory) recover(x *loss, l listing) {
+func (s *groupHistory) recover(x *loss, l listing) {
 	written := l.rec > x.rec && epochs(s.g.History, x.rec) && s.seen[x.drop].rec == x.rec
 	if s.classic() || l.from.Sub(x.by) <= 2*skew && !written {
 		if s.classic() && l.from.Sub(x.by) > 2*skew {
@@ -201,7 +201,7 @@ func (s *groupStory) recover(x *loss, l listing) {
 	}
 }
 
-func (s *groupStory) drop(id string, last, drop int) *loss {
+func (s *groupHistory) drop(id string, last, drop int) *loss {
 	x := &loss{s: s, m: s.member(id, last), last: last, drop: drop, rec: -1, watched: -1}
 	from, to := s.seen[last], s.seen[drop]
 	x.after, x.by = from.until, to.from
@@ -233,7 +233,7 @@ func (s *groupStory) drop(id string, last, drop int) *loss {
 // member joins what the listings know of a member: the timeouts are in records
 // only, the partitions are those it held in listing last or before. (A KIP-848
 // member may be back under its id, with others.)
-func (s *groupStory) member(id string, last int) diagnose.RecordMember {
+func (s *groupHistory) member(id string, last int) diagnose.RecordMember {
 	out := diagnose.RecordMember{ID: id}
 	for i, l := range s.seen {
 		m, ok := l.members[id]
@@ -259,11 +259,11 @@ func (s *groupStory) member(id string, last int) diagnose.RecordMember {
 
 // serverSession is the session timeout of KIP-848 groups in milliseconds, a setting
 // of the group itself or else of the coordinator; 0 when neither was read.
-func (s *groupStory) serverSession() int32 { return s.serverSetting("consumer.session.timeout.ms") }
+func (s *groupHistory) serverSession() int32 { return s.serverSetting("consumer.session.timeout.ms") }
 
 // serverSetting is a setting of KIP-848 groups in milliseconds: the group's own, or
 // else its coordinator's, whose name begins with "group."; 0 when neither was read.
-func (s *groupStory) serverSetting(name string) int32 {
+func (s *groupHistory) serverSetting(name string) int32 {
 	if n := timeoutSetting(s.g.Settings[name]); n > 0 {
 		return n
 	}
@@ -277,7 +277,7 @@ func (s *groupStory) serverSetting(name string) int32 {
 // longestSession is what the broker lets a session timeout be at most: its
 // group.consumer.max.session.timeout.ms for KIP-848 groups, group.max.session.timeout.ms
 // for classic ones, else their defaults (60 s, 30 min). Rounded down to 5 s.
-func (s *groupStory) longestSession() time.Duration {
+func (s *groupHistory) longestSession() time.Duration {
 	name, most := "group.max.session.timeout.ms", 30*time.Minute
 	if !s.classic() {
 		name, most = "group.consumer.max.session.timeout.ms", time.Minute
@@ -300,7 +300,7 @@ func timeoutSetting(v diagnose.Setting) int32 {
 }
 
 // joined is the end of the join phase that made it a member, from records.
-func (s *groupStory) joined(id string) time.Time {
+func (s *groupHistory) joined(id string) time.Time {
 	seen := false
 	for _, l := range s.seen {
 		if l.rec < 0 {
@@ -344,7 +344,7 @@ func (l *loss) notePreparing() {
 
 // change compares record rec with the one before; the first record has none.
 // Every loss of a record asks, so the answer is worked out once.
-func (s *groupStory) change(rec int) memberChange {
+func (s *groupHistory) change(rec int) memberChange {
 	if rec < 1 {
 		return memberChange{}
 	}
@@ -376,7 +376,7 @@ func idSet(ms []diagnose.RecordMember) map[string]bool {
 
 // keepInWindow drops what was cancelled, what lies before the window, and sets
 // apart static members whose id was replaced.
-func (s *groupStory) keepInWindow() {
+func (s *groupHistory) keepInWindow() {
 	var kept []*loss
 	for _, x := range s.losses {
 		switch {
@@ -392,7 +392,7 @@ func (s *groupStory) keepInWindow() {
 
 // inPlace says that a new member id took over the instance id in the very
 // listing that dropped the old one, without a rebalance.
-func (s *groupStory) inPlace(x *loss) bool {
+func (s *groupHistory) inPlace(x *loss) bool {
 	if x.m.InstanceID == "" {
 		return false
 	}
@@ -410,7 +410,7 @@ func (s *groupStory) inPlace(x *loss) bool {
 
 // addWatched joins the watcher's losses: they narrow the moment of a known one,
 // and are all there is where nothing else was read.
-func (s *groupStory) addWatched() {
+func (s *groupHistory) addWatched() {
 	w := s.f.Evidence.Watcher
 	if !w.Usable() {
 		return
@@ -446,7 +446,7 @@ func (l *loss) narrow(i int, v diagnose.Loss) {
 	l.after, l.by = facts.Latest(l.after, after), facts.Earliest(l.by, by)
 }
 
-func (s *groupStory) lossOf(id string, near time.Time) *loss {
+func (s *groupHistory) lossOf(id string, near time.Time) *loss {
 	for _, x := range s.losses {
 		// A KIP-848 member may be lost twice under one id.
 		if x.m.ID == id && (s.classic() || near.Sub(x.by).Abs() < time.Minute) {
@@ -456,16 +456,16 @@ func (s *groupStory) lossOf(id string, near time.Time) *loss {
 	return nil
 }
 
-func (s *groupStory) listedAfter(id string, t time.Time) bool {
+func (s *groupHistory) listedAfter(id string, t time.Time) bool {
 	return slices.ContainsFunc(s.seen, func(l listing) bool { return l.from.After(t) && l.has(id) })
 }
 
-func (s *groupStory) replacedOf(id string) bool {
+func (s *groupHistory) replacedOf(id string) bool {
 	return slices.ContainsFunc(s.replaced, func(x *loss) bool { return x.m.ID == id })
 }
 
 // firstRecordAt is the oldest record of the group that was read.
-func (s *groupStory) firstRecordAt() time.Time {
+func (s *groupHistory) firstRecordAt() time.Time {
 	if len(s.g.History.Records) == 0 {
 		return s.f.From()
 	}
@@ -474,7 +474,7 @@ func (s *groupStory) firstRecordAt() time.Time {
 
 // baselineKnown says that the membership at the beginning of the window is
 // known, so that whoever left is visible.
-func (s *groupStory) baselineKnown() bool {
+func (s *groupHistory) baselineKnown() bool {
 	h := s.g.History
 	if h.Usable() && (h.Baseline || s.birthRead() && !epochs(h, 0)) {
 		return true
@@ -483,14 +483,14 @@ func (s *groupStory) baselineKnown() bool {
 }
 
 // birthRead says that the oldest record which was read is the group's first.
-func (s *groupStory) birthRead() bool {
+func (s *groupHistory) birthRead() bool {
 	return s.hasRecords() && (s.g.History.Records[0].Generation <= 1 || s.watchedFirst())
 }
 
 // watchedFirst says that the watcher was there before a classic group's first record
 // and had not seen the group: nobody left before. Two members that join at once make
 // that the second generation, since nobody has synced in the first (measured).
-func (s *groupStory) watchedFirst() bool {
+func (s *groupHistory) watchedFirst() bool {
 	first, w := s.g.History.Records[0], s.f.Evidence.Watcher
 	looked := w.Usable() && !w.Since.IsZero() && s.f.Evidence.GroupsReading.Usable() && s.g.Usable()
 	return looked && first.Generation <= firstGenerations && w.Since.Before(first.At.Add(-2*skew)) &&
@@ -505,7 +505,7 @@ const firstGenerations = 2
 // coordinator in the window. Whichever the old holder sends first is refused, so
 // that nobody was fenced is known only where both are counted, and were scraped since
 // the old holder's next heartbeat.
-func (s *groupStory) fenced() (float64, bool) {
+func (s *groupHistory) fenced() (float64, bool) {
 	b := s.coordinator()
 	if b == nil {
 		return 0, false

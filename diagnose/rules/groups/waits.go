@@ -61,7 +61,7 @@ func (l *loss) rebalanceFirst() bool {
 		}
 	}
 	b := l.s.coordinator()
-	if b == nil {
+	if b == nil || l.s.busyErrors {
 		return false
 	}
 	for _, s := range b.Counter(diagnose.SignalHeartbeat27).Steps {

@@ -7,14 +7,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// ways lists them, commoner ones first.
-var ways = [...]way{
+// lossCauses lists them, commoner ones first.
+var lossCauses = [...]lossCause{
 	joinSyncRace, pollInterval, rollingDeploy, sessionTimeout, processGone, clientUnreachable, pollIntervalStatic,
 	processReplaced, rebalanceTimeout, sickLeader, coordinatorTrouble, removedByAdmin, groupMetadataLost,
 }
 
-// spoken are the clues that were seen of a loss, as places in the table.
-func (l *loss) spoken() []int {
+// matchClues are the clues that were seen of a loss, as places in the table.
+func (l *loss) matchClues() []int {
 	out := make([]int, 0, 12)
 	for i := range table {
 		if table[i].seen(l) {
@@ -30,16 +30,16 @@ func (l *loss) spoken() []int {
 // merely possible. Among equals of one family the commoner one is the primary and the
 // others are its alternatives; equals of different families stay undecided, since a
 // wrong action would follow from a guess.
-func weigh(spoke []int) decision {
-	d := decision{spoke: spoke, views: make([]view, 0, len(ways))}
-	var all [len(ways)]said
-	for _, i := range spoke {
-		for k := range ways {
-			all[k].hear(&table[i], ways[k].Class)
+func weigh(matched []int) decision {
+	d := decision{matched: matched, views: make([]view, 0, len(lossCauses))}
+	var all [len(lossCauses)]said
+	for _, i := range matched {
+		for k := range lossCauses {
+			all[k].addClue(&table[i], lossCauses[k].Class)
 		}
 	}
-	for k := range ways {
-		d.views = append(d.views, ways[k].view(all[k]))
+	for k := range lossCauses {
+		d.views = append(d.views, lossCauses[k].view(all[k]))
 	}
 	d.leaveProven()
 	left := slices.DeleteFunc(slices.Clone(d.views), func(v view) bool { return v.fit == excluded })
@@ -52,7 +52,7 @@ func weigh(spoke []int) decision {
 	if families(best) > 1 {
 		return d
 	}
-	d.way, d.rest = left[0].way, left[1:]
+	d.lossCause, d.rest = left[0].lossCause, left[1:]
 	return d
 }
 
@@ -60,8 +60,8 @@ func weigh(spoke []int) decision {
 // of the first clue that has it.
 type said struct{ excludes, only, fits, doubts, opens string }
 
-// hear notes what a clue says of a class.
-func (s *said) hear(c *clue, class diagnose.Class) {
+// addClue notes what a clue says of a class.
+func (s *said) addClue(c *clue, class diagnose.Class) {
 	for _, x := range [...]struct {
 		classes []diagnose.Class
 		first   *string
@@ -73,7 +73,7 @@ func (s *said) hear(c *clue, class diagnose.Class) {
 }
 
 // view judges the class by what was said of it.
-func (w *way) view(s said) view {
+func (w *lossCause) view(s said) view {
 	switch {
 	case s.excludes != "":
 		return view{w, excluded, s.excludes}
@@ -97,7 +97,7 @@ func (d decision) leaveProven() {
 	p := d.views[i]
 	for k, v := range d.views {
 		if v.fit != excluded && v.fit != proven {
-			d.views[k] = view{v.way, excluded, p.because}
+			d.views[k] = view{v.lossCause, excluded, p.because}
 		}
 	}
 }

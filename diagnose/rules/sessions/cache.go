@@ -137,6 +137,8 @@ func clues(b *facts.Broker, c cache) []cacheClue {
 	room := fmt.Sprintf("the cache has room: at most %s of %s sessions", say.Count(c.sessions), say.Count(c.capacity))
 	need := fmt.Sprintf("%s, the cache holds %s", demandWords(b), say.Count(c.capacity))
 	low := c.demand.high < 0 && !c.above(l.DemandShare)
+	// Sessions are evicted in waves, so a full cache may be between two of them.
+	brief := full && b.Watched(ev) < time.Duration(l.MinWindowSeconds)*time.Second
 	return []cacheClue{
 		{b.Capacity == 0, "the cache holds no session at all (" + say.Count(b.SlotCount) + " slots)", all, ""},
 		{ev.NoStep(from), "0 evictions in " + b.SeenFor(diagnose.SignalEvictions), thrown, ""},
@@ -148,7 +150,7 @@ func clues(b *facts.Broker, c cache) []cacheClue {
 		{sized && !full && (c.sessions < l.NearShare*c.capacity || !c.near(l)), room, []diagnose.Class{diagnose.CacheNearLimit}, ""},
 		{sized && c.below(l.DemandShare), need, []diagnose.Class{diagnose.CacheThrash}, ""},
 		{sized && (c.below(1) || countedLow(b, c)), need, []diagnose.Class{diagnose.CacheSaturated}, ""},
-		{sized && (c.below(l.NearShare) || countedLow(b, c)), need, []diagnose.Class{diagnose.CacheNearLimit}, ""},
+		{sized && !brief && (c.below(l.NearShare) || countedLow(b, c)), need, []diagnose.Class{diagnose.CacheNearLimit}, ""},
 		{c.near(l), need, []diagnose.Class{diagnose.DeadSessionTurnover}, ""},
 
 		{!ev.Known || !e70.Known, "evictions or session errors are not visible", append(thrown, diagnose.CacheSaturated), diagnose.NeedBrokerMetrics},

@@ -33,7 +33,7 @@ func nearLimit(b *facts.Broker, c cache) diagnose.Outcome {
 		used = c.sessions
 	}
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Citations: cacheCitations(b, c), Past: fmt.Sprintf("Broker %d had few fetch-session slots left", b.ID),
+		Answer: diagnose.Yes, Citations: cacheCitations(b, c), Past: fmt.Sprintf("Broker %d had few fetch session slots left", b.ID),
 		Facts: append(cacheFactValues(b, c), diagnose.FactPercent("used_percent", used/c.capacity), diagnose.FactYes("overflow_visible", counted && !c.above(1))),
 	}
 	if len(unseen(b, diagnose.SignalEvictions, diagnose.SignalErrors70)) > 0 {
@@ -42,7 +42,7 @@ func nearLimit(b *facts.Broker, c cache) diagnose.Outcome {
 	}
 	switch {
 	case !counted:
-		o.Headline = fmt.Sprintf("All fetch-session slots of broker %d are taken", b.ID)
+		o.Headline = fmt.Sprintf("All fetch session slots of broker %d are taken", b.ID)
 		o.Summary = "That's normal when clients come and go. I can't see whether it slows anybody down."
 		o.NamesOpen = true
 		o.Missing = append(o.Missing, "the demand is not known")
@@ -50,8 +50,8 @@ func nearLimit(b *facts.Broker, c cache) diagnose.Outcome {
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.CacheSaturated, Because: "if more than " + say.Count(c.capacity) + " clients need a session, some have none"}}
 		o.Decides = "the number of clients that need a session here: group members and connections"
 	case c.above(1):
-		o.Headline = fmt.Sprintf("Broker %d has more clients than fetch-session slots", b.ID)
-		o.Summary = fmt.Sprintf("%s clients need one of %s slots. Those without one can read, but they make the broker work harder.", say.Count(used), say.Count(c.capacity))
+		o.Headline = fmt.Sprintf("Broker %d has more clients than fetch session slots", b.ID)
+		o.Summary = fmt.Sprintf("%s clients need one of %s slots. Those without one can read, but only with full fetches.", say.Count(used), say.Count(c.capacity))
 		o.Missing = append(o.Missing, "what happens once all clients have come")
 		o.Alternatives = []diagnose.Alternative{
 			{Class: diagnose.CacheThrash, Because: "if sessions are evicted, clients get errors in waves"},
@@ -59,7 +59,7 @@ func nearLimit(b *facts.Broker, c cache) diagnose.Outcome {
 		}
 		o.Decides = "evictions and FETCH_SESSION_ID_NOT_FOUND of this broker over 10 min"
 	default:
-		o.Headline = fmt.Sprintf("Broker %d has few fetch-session slots left", b.ID)
+		o.Headline = fmt.Sprintf("Broker %d has few fetch session slots left", b.ID)
 		o.Summary = fmt.Sprintf("Its clients need %s of %s. Nothing is wrong yet, but the next deploy may not fit.", say.Count(used), say.Count(c.capacity))
 	}
 	return o

@@ -30,9 +30,9 @@ func cacheSaturatedRule() facts.Rule {
 
 func saturates(b *facts.Broker, c cache) diagnose.Outcome {
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Headline: fmt.Sprintf("Broker %d works harder than it needs to", b.ID),
-		Past:    fmt.Sprintf("Broker %d worked harder than it needed to", b.ID),
-		Summary: "It has no fetch-session slot left for new clients. They read without errors, but each read costs it more.",
+		Answer: diagnose.Yes, Headline: fmt.Sprintf("Broker %d's fetch session cache is full", b.ID),
+		Past:    fmt.Sprintf("Broker %d's fetch session cache was full", b.ID),
+		Summary: "New clients get no session. They read without errors, but their full fetches cost CPU and network.",
 		Citations: append(cacheCitations(b, c),
 			b.Cite(diagnose.SignalEvictions, "0 evictions in "+b.SeenFor(diagnose.SignalEvictions)), b.Cite(diagnose.SignalErrors70, "no session error in "+b.SeenFor(diagnose.SignalErrors70))),
 		Facts: cacheFactValues(b, c),

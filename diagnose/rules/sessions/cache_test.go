@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -43,5 +44,31 @@ func TestClientsThatFillTheCacheAreNamed(t *testing.T) {
 	const want = "most consumers by client id: notifier-* (40), billing (12), orders (4)"
 	if got := cacheCitations(b, cache{}); !slices.ContainsFunc(got, func(c diagnose.Citation) bool { return c.Value == want }) {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestFullCacheIsClearedOnlyAfterThreeWaves(t *testing.T) {
+	for watched, want := range map[time.Duration]diagnose.Answer{2 * time.Minute: diagnose.Yes, 10 * time.Minute: diagnose.No} {
+		e := synthetic.World(synthetic.Stable(1)).Evidence()
+		b := &e.Brokers[0]
+		for signal, m := range b.Signals {
+			for i := range m.Series {
+				s := &m.Series[i]
+				s.Samples = slices.DeleteFunc(s.Samples, func(x diagnose.Sample) bool { return e.At.Sub(x.T) > watched })
+				for k := range s.Samples {
+					switch signal {
+					case diagnose.SignalSessions:
+						s.Samples[k].V = 1000
+					case diagnose.SignalEvictions:
+						s.Samples[k].V = 70 // before the first sample
+					default:
+					}
+				}
+			}
+		}
+		e.Target.Broker = &b.ID
+		if o := cacheNearLimitRule().Judge(facts.New(&e, diagnose.DefaultLimits()))[0]; o.Answer != want {
+			t.Errorf("watched for %s: %v (%s), want %v", watched, o.Answer, o.Because, want)
+		}
 	}
 }

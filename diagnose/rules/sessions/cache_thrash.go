@@ -36,22 +36,24 @@ func cacheThrashRule() facts.Rule {
 			diagnose.FactSpec{Name: "errors", Unit: diagnose.UnitCount, Meaning: "errors 70 in the window"},
 			diagnose.FactSpec{Name: "evictions", Unit: diagnose.UnitCount, Meaning: "evictions in the window"},
 			diagnose.FactSpec{Name: "waves", Unit: diagnose.UnitCount, Meaning: "120 s periods with evictions"},
-			diagnose.FactSpec{Name: "broker_version", Unit: diagnose.UnitText, Meaning: "the broker's version, where a log names one that throws out sessions in use by mistake", Optional: true},
+			diagnose.FactSpec{Name: "broker_version", Unit: diagnose.UnitText, Meaning: "the broker's version, where a log names one that evicts sessions in use by mistake", Optional: true},
 		),
 	}, Judge: ofCache(diagnose.CacheThrash, thrashes)}
 }
 
-const harder = " Consumers still read, but the broker works harder."
+const notFound = "FETCH_SESSION_ID_NOT_FOUND"
+
+const harder = " Consumers keep reading; full fetches cost CPU and network."
 
 func thrashes(b *facts.Broker, c cache) diagnose.Outcome {
 	waves := len(periods(b, c.evictions))
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Provisional: waves < 2,
-		Headline: fmt.Sprintf("Broker %d has too few fetch-session slots for its clients", b.ID),
-		Past:     fmt.Sprintf("Broker %d had too few fetch-session slots for its clients", b.ID),
-		Summary:  fmt.Sprintf("Its clients keep pushing each other out of %s slots.", say.Count(c.capacity)) + harder,
+		Headline: fmt.Sprintf("Broker %d's fetch session cache is thrashing", b.ID),
+		Past:     fmt.Sprintf("Broker %d's fetch session cache was thrashing", b.ID),
+		Summary:  fmt.Sprintf("Its clients keep evicting each other from %s slots.", say.Count(c.capacity)) + harder,
 		Citations: append([]diagnose.Citation{
-			b.Cite(diagnose.SignalErrors70, fmt.Sprintf("%s in %s, none of them from a restart", say.Plural(facts.Total(c.errors), "error", "errors"), say.Span(b.Facts.CacheWindow()))),
+			b.Cite(diagnose.SignalErrors70, fmt.Sprintf("%s in %s, none of them from a restart", say.Plural(facts.Total(c.errors), notFound, notFound), say.Span(b.Facts.CacheWindow()))),
 			b.Cite(diagnose.SignalEvictions, fmt.Sprintf("%s in %s, in %s of %d s", say.Plural(facts.Total(c.evictions), "eviction", "evictions"), say.Span(b.Facts.CacheWindow()), say.Plural(waves, "period", "periods"), b.Facts.Limits.WaveSeconds)),
 		}, cacheCitations(b, c)...),
 		Facts: append(cacheFactValues(b, c), diagnose.FactCount("errors", facts.Total(c.errors)), diagnose.FactCount("evictions", facts.Total(c.evictions)),
@@ -62,10 +64,10 @@ func thrashes(b *facts.Broker, c cache) diagnose.Outcome {
 		o.NextLookSeconds = max(15, int((c.evictions[0].At.Add(b.Facts.Wave()+2*b.Scrapes.Every).Sub(b.Facts.At()))/time.Second))
 	}
 	if c.above(1) {
-		o.Summary = fmt.Sprintf("%s clients share %s slots and keep pushing each other out.", say.Count(c.demand.low), say.Count(c.capacity)) + harder
+		o.Summary = fmt.Sprintf("%s clients share %s slots and keep evicting each other.", say.Count(c.demand.low), say.Count(c.capacity)) + harder
 	}
 	if weakenThrash(b, c, &o); len(o.Alternatives) > 0 {
-		o.Headline = fmt.Sprintf("Broker %d throws out fetch sessions that are in use", b.ID)
+		o.Headline = fmt.Sprintf("Broker %d evicts fetch sessions that are in use", b.ID)
 	}
 	return o
 }

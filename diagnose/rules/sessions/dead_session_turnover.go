@@ -32,7 +32,7 @@ func turnsOver(b *facts.Broker, c cache) diagnose.Outcome {
 	t := turnoverOf(b, c)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Citations: deadCitations(b, c, t), Facts: turnoverValues(b, c, t),
-		Headline: fmt.Sprintf("Broker %d clears out old fetch sessions", b.ID), Past: fmt.Sprintf("Broker %d cleared out old fetch sessions", b.ID),
+		Headline: fmt.Sprintf("Broker %d evicts unused fetch sessions", b.ID), Past: fmt.Sprintf("Broker %d evicted unused fetch sessions", b.ID),
 		Summary: "Nobody used them any more, so clients notice nothing.",
 	}
 	if n := facts.Total(c.errors); n > 0 {
@@ -40,8 +40,8 @@ func turnsOver(b *facts.Broker, c cache) diagnose.Outcome {
 	}
 	if t.ceiling {
 		o.Urgency = diagnose.CanWait
-		o.Headline = fmt.Sprintf("Short-lived clients make broker %d work harder", b.ID)
-		o.Summary = "They leave fetch sessions behind, so new clients get none. Those read without errors, but each read costs the broker more."
+		o.Headline = fmt.Sprintf("Short-lived clients fill broker %d's fetch session cache", b.ID)
+		o.Summary = "They leave fetch sessions behind, so new clients get none. Those read without errors, but with full fetches."
 	}
 	if !c.below(b.Facts.Limits.NearShare) {
 		o.Missing = append(o.Missing, "how many clients outside groups need a session")

@@ -67,7 +67,7 @@ func epochsOff(b *facts.Broker, n, fetches float64) diagnose.Outcome {
 	first := b.Counter(diagnose.SignalErrors71).Within(b.Facts.CacheFrom(), b.Facts.At())[0]
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Provisional: b.Facts.At().Sub(first.At) < epochPeriod || b.Young(),
-		Headline: fmt.Sprintf("A client of broker %d keeps getting fetch errors", b.ID), Past: fmt.Sprintf("A client of broker %d kept getting fetch errors", b.ID),
+		Headline: fmt.Sprintf("A client of broker %d keeps getting INVALID_FETCH_SESSION_EPOCH", b.ID), Past: fmt.Sprintf("A client of broker %d kept getting INVALID_FETCH_SESSION_EPOCH", b.ID),
 		Summary:   "No records are lost. The client, or a proxy in front of it, sends requests twice.",
 		Citations: []diagnose.Citation{b.Cite(diagnose.SignalErrors71, fmt.Sprintf("%s in %s, again and again in the last minutes", say.Plural(n, "epoch error", "epoch errors"), say.Span(w)))},
 		Facts: []diagnose.Fact{

@@ -65,15 +65,15 @@ func churns(b *facts.Broker, c cache) diagnose.Outcome {
 		o.Urgency = diagnose.NothingToDo
 		o.Headline = fmt.Sprintf("Broker %d restarted; consumers of broker %d are reconnecting", visits[0].peer.ID, b.ID)
 		o.Past = fmt.Sprintf("Broker %d restarted; consumers of broker %d are back", visits[0].peer.ID, b.ID)
-		o.Summary = say.Plural(e, "consumer got one harmless session error.", "consumers got one harmless session error each.") + " No records are lost, nobody stopped."
+		o.Summary = say.Plural(e, "consumer got one harmless FETCH_SESSION_ID_NOT_FOUND.", "consumers got one harmless FETCH_SESSION_ID_NOT_FOUND each.") + " No records are lost, nobody stopped."
 	case len(visits) > 1:
 		o.Headline = fmt.Sprintf("Other brokers restart and disturb consumers of broker %d", b.ID)
 		o.Past = fmt.Sprintf("Other brokers restarted and disturbed consumers of broker %d", b.ID)
-		o.Summary = "With each restart some consumers get one harmless session error. If it is no planned roll, find out why."
+		o.Summary = "With each restart some consumers get one harmless FETCH_SESSION_ID_NOT_FOUND. If it is no planned roll, find out why."
 	default:
-		o.Headline = fmt.Sprintf("Other brokers keep reconnecting to broker %d", b.ID)
-		o.Past = fmt.Sprintf("Other brokers kept reconnecting to broker %d", b.ID)
-		o.Summary = "They copy its partitions, and the copies may fall behind. Consumers there get harmless errors from that."
+		o.Headline = fmt.Sprintf("Replica fetchers keep reconnecting to broker %d", b.ID)
+		o.Past = fmt.Sprintf("Replica fetchers kept reconnecting to broker %d", b.ID)
+		o.Summary = "Their replicas of its partitions may fall out of the ISR. Consumers there get harmless errors from that."
 		citeLosses(b, c, &o)
 	}
 	citeFollowers(b, &o)

@@ -78,8 +78,8 @@ const leastLeft = 10
 func leaks(b *facts.Broker, c cache, t turnover, opened float64, known []diagnose.Software) diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Citations: deadCitations(b, c, t),
-		Headline: fmt.Sprintf("One client makes broker %d work harder", b.ID), Past: fmt.Sprintf("One client made broker %d work harder", b.ID),
-		Summary: "It takes up all fetch sessions. Other clients still read without errors, but each read costs the broker more.",
+		Headline: fmt.Sprintf("A client leaks fetch sessions on broker %d", b.ID), Past: fmt.Sprintf("A client leaked fetch sessions on broker %d", b.ID),
+		Summary: "It takes up all fetch sessions. Other clients still read without errors, but with full fetches.",
 		Facts:   append(turnoverValues(b, c, t), diagnose.FactCount("opened", opened)),
 	}
 	if !c.full(b.Facts.Limits) {

@@ -198,14 +198,14 @@ func burstToCome(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Provisional: true, NextLookSeconds: diagnose.DefaultNextLook, Past: fmt.Sprintf("Broker %d restarted", b.ID),
 		Headline:  fmt.Sprintf("Broker %d restarted and leads no partition yet", b.ID),
-		Summary:   "When its partitions return, each consumer may get one harmless session error. No records are lost.",
+		Summary:   "When its partitions return, each consumer may get one harmless FETCH_SESSION_ID_NOT_FOUND. No records are lost.",
 		Decides:   "the return of leadership (preferred leader election), and silence after it",
 		Citations: burstCitations(b, x), Facts: burstFacts(b, x, false), Touched: touchedByStart(b),
 		Alternatives: []diagnose.Alternative{{Class: diagnose.Quiet, Because: "there may be no error at all: after a kill hardly any client gets one, nor do clients without fetch sessions"}},
 	}
 	if back || leadsByTopology(b) {
 		o.Headline = fmt.Sprintf("Broker %d restarted and has its partitions back", b.ID)
-		o.Summary = "Each consumer may now get one harmless session error. No records are lost."
+		o.Summary = "Each consumer may now get one harmless FETCH_SESSION_ID_NOT_FOUND. No records are lost."
 		o.Decides = "the next two scrapes show the errors, or there are none"
 	}
 	return o
@@ -220,8 +220,8 @@ func burstSeen(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Provisional: !over, Missing: burstMissing(b, x),
 		Citations: burstCitations(b, x), Facts: burstFacts(b, x, over), Touched: touchedByStart(b),
-		Headline: fmt.Sprintf("Broker %d restarted; its clients are reconnecting", b.ID), Past: fmt.Sprintf("Broker %d restarted; all clients are back", b.ID),
-		Summary: say.Plural(x.total, "consumer got one harmless session error.", "consumers got one harmless session error each.") + " No records are lost, nobody stopped.",
+		Headline: fmt.Sprintf("Broker %d restarted; its fetch session errors are harmless", b.ID), Past: fmt.Sprintf("Broker %d restarted; all clients are back", b.ID),
+		Summary: say.Plural(x.total, "consumer got one FETCH_SESSION_ID_NOT_FOUND.", "consumers got one FETCH_SESSION_ID_NOT_FOUND each.") + " No records are lost, nobody stopped.",
 	}
 	if over {
 		o.Headline = o.Past

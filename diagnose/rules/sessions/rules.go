@@ -88,7 +88,7 @@ const (
 )
 
 // unclearErrors is the headline of errors that have several causes. None loses records.
-const unclearErrors = "Clients of broker %d get fetch errors; I can't tell why"
+const unclearErrors = "Clients of broker %d get fetch session errors; I can't tell why"
 
 // BrokerSymptoms are the observations about brokers that some class has to
 // account for. Candidates that a rule excludes are not offered.
@@ -114,7 +114,7 @@ func BrokerSymptoms(f *facts.Facts) []facts.Symptom {
 		odd(diagnose.SignalErrors70, facts.Total(c.errors), unclearErrors, "session error that no restart explains", "session errors that no restart explains",
 			"whether one address leads to several brokers",
 			[]diagnose.Alternative{{Class: diagnose.CacheThrash, Because: becauseThrash}, {Class: diagnose.MisroutedSessions, Because: becauseRouting}, {Class: diagnose.FollowerChurn, Because: becauseFollowers}}, diagnose.RestartBurst, diagnose.DeadSessionTurnover)
-		odd(diagnose.SignalEvictions, facts.Total(c.evictions), "Broker %d throws out fetch sessions; I can't tell whose", "eviction", "evictions",
+		odd(diagnose.SignalEvictions, facts.Total(c.evictions), "Broker %d evicts fetch sessions; I can't tell whose", "eviction", "evictions",
 			"which clients connect again and again",
 			[]diagnose.Alternative{{Class: diagnose.CacheThrash, Because: becauseThrash}, {Class: diagnose.FollowerChurn, Because: becauseFollowers}, {Class: diagnose.DeadSessionTurnover, Because: becauseDead}, {Class: diagnose.LeakingClient, Because: becauseLeak}}, diagnose.RestartBurst, diagnose.MisroutedSessions)
 		if judgeEpochs(b).Answer != diagnose.No {

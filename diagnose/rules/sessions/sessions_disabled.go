@@ -63,8 +63,8 @@ func judgeDisabled(b *facts.Broker) diagnose.Outcome {
 
 func disabled(b *facts.Broker, seen bool) diagnose.Outcome {
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Headline: fmt.Sprintf("Broker %d works harder than it needs to", b.ID), Past: fmt.Sprintf("Broker %d worked harder than it needed to", b.ID),
-		Summary:   "Its fetch sessions are turned off, so each read costs it more. Nothing is lost.",
+		Answer: diagnose.Yes, Headline: fmt.Sprintf("Broker %d has fetch sessions turned off", b.ID), Past: fmt.Sprintf("Broker %d had fetch sessions turned off", b.ID),
+		Summary:   "Every fetch is a full one, which costs CPU and network. Nothing is lost.",
 		Citations: []diagnose.Citation{citeSlots(b)},
 		Facts:     []diagnose.Fact{diagnose.FactCount("slots", float64(b.SlotCount))},
 	}

@@ -14,21 +14,24 @@ import (
 // who was dropped from which group, when, and what the sources saw around it.
 type Membership struct {
 	*facts.Facts
-	stories []*groupStory
+	histories []*groupHistory
+	// losses are those of all groups, by coordinator.
+	losses  map[int32][]diagnose.Loss
+	moments map[string][]time.Time
 }
 
-// Story returns the story of a group in scope.
-func (f *Membership) Story(g *diagnose.Group) *groupStory {
-	i := slices.IndexFunc(f.stories, func(s *groupStory) bool { return s.g.ID == g.ID })
+// Story returns the membership history of a group in scope.
+func (f *Membership) Story(g *diagnose.Group) *groupHistory {
+	i := slices.IndexFunc(f.histories, func(s *groupHistory) bool { return s.g.ID == g.ID })
 	if i < 0 {
 		return nil
 	}
-	return f.stories[i]
+	return f.histories[i]
 }
 
 // eachGroup asks a judge about every group in scope. Share groups lose nothing with a
 // member: the others get its records.
-func (f *Membership) eachGroup(judge func(s *groupStory) diagnose.Outcome) []diagnose.Outcome {
+func (f *Membership) eachGroup(judge func(s *groupHistory) diagnose.Outcome) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for _, g := range f.GroupsAsked() {
 		o := diagnose.Excluded("the consumers of a share group share all records")
@@ -41,12 +44,13 @@ func (f *Membership) eachGroup(judge func(s *groupStory) diagnose.Outcome) []dia
 	return out
 }
 
-// groupStory is one group's membership over time.
-type groupStory struct {
-	// crowded says that other groups keep the counters of its coordinator moving.
-	crowded bool
-	f       *Membership
-	g       *diagnose.Group
+// groupHistory is one group's membership over time.
+type groupHistory struct {
+	// busyLeaves and busyErrors say that neighbours can account for LeaveGroup requests and
+	// for UNKNOWN_MEMBER_ID at its coordinator.
+	busyLeaves, busyErrors bool
+	f                      *Membership
+	g                      *diagnose.Group
 	// seen is every sight of the member list, in the order of time.
 	seen []listing
 	// losses are the members dropped in the window, oldest first.
@@ -83,28 +87,33 @@ type groupStory struct {
 }
 
 // coordinator returns the facts of the group's coordinator, nil if unknown.
-func (s *groupStory) coordinator() *facts.Broker { return s.f.Broker(s.g.Coordinator) }
+func (s *groupHistory) coordinator() *facts.Broker { return s.f.Broker(s.g.Coordinator) }
+
+// title is how a headline begins. A log may not name the group.
+func (s *groupHistory) title() string {
+	if s.g.ID == "" {
+		return "A group"
+	}
+	return "Group " + s.g.ID
+}
 
 // classic says that members come and go by the classic protocol.
-func (s *groupStory) classic() bool { return s.g.Protocol != "consumer" }
+func (s *groupHistory) classic() bool { return s.g.Protocol != "consumer" }
 
 // hasRecords says that the group's log was read and holds its membership.
-func (s *groupStory) hasRecords() bool {
+func (s *groupHistory) hasRecords() bool {
 	return s.g.History.Usable() && len(s.g.History.Records) > 0
 }
 
 // watchedWhole says that the watcher has seen the whole window.
-func (s *groupStory) watchedWhole() bool {
-	w := s.f.Evidence.Watcher
-	return w.Usable() && !w.Since.IsZero() && !w.Since.After(s.f.From())
-}
+func (s *groupHistory) watchedWhole() bool { return s.f.watched(s.f.From()) }
 
 // sighted says that the member list was seen at all.
-func (s *groupStory) sighted() bool { return len(s.seen) > 0 || len(s.losses) > 0 }
+func (s *groupHistory) sighted() bool { return len(s.seen) > 0 || len(s.losses) > 0 }
 
 // Invisible lists the sections without which nothing is known of the group's
 // membership.
-func (s *groupStory) Invisible() []diagnose.Need {
+func (s *groupHistory) Invisible() []diagnose.Need {
 	if s.sighted() {
 		return nil
 	}
@@ -116,13 +125,13 @@ func (s *groupStory) Invisible() []diagnose.Need {
 
 // lostBy says that a member may have been lost by then. Who left later explains
 // nothing that was before.
-func (s *groupStory) lostBy(t time.Time) bool {
+func (s *groupHistory) lostBy(t time.Time) bool {
 	return slices.ContainsFunc(s.losses, func(l *loss) bool { return l.after.Before(t) })
 }
 
 // current is the number of members now, -1 when it is not known: those of the last
 // listing without those that the watcher saw go since.
-func (s *groupStory) current() int {
+func (s *groupHistory) current() int {
 	if len(s.seen) == 0 {
 		return -1
 	}
@@ -137,7 +146,7 @@ func (s *groupStory) current() int {
 }
 
 // baseline is the number of members before the first loss, -1 when unknown.
-func (s *groupStory) baseline() int {
+func (s *groupHistory) baseline() int {
 	if len(s.losses) == 0 {
 		return s.current()
 	}
@@ -154,7 +163,7 @@ func (s *groupStory) baseline() int {
 }
 
 // decidedFor are the losses that were decided for a class, latest last.
-func (s *groupStory) decidedFor(c diagnose.Class) []*loss {
+func (s *groupHistory) decidedFor(c diagnose.Class) []*loss {
 	return slices.DeleteFunc(slices.Clone(s.losses), func(l *loss) bool { return !l.decision.is(c) })
 }
 
@@ -181,7 +190,7 @@ func (l listing) settled() bool {
 
 // loss is one member that was dropped from its group.
 type loss struct {
-	s *groupStory
+	s *groupHistory
 	// m is what is known of the member, from records where there are any.
 	m diagnose.RecordMember
 	// after and by bound the true moment of the drop.
@@ -212,6 +221,7 @@ type loss struct {
 	leave  signalView
 	called signalView
 	client clientView
+	peers  peers
 	coord  coordView
 	pod    podView
 	gc     gcView
@@ -410,8 +420,6 @@ type podView struct {
 	label string
 	// ended says that a process of the pod ended, or the pod itself.
 	ended diagnose.Answer
-	// deleted says that the pod is gone, not only a container of it restarted.
-	deleted bool
 	// words say what happened, as in "container app of pod shop/orders-1 was
 	// restarted at 02:16:10 (OOMKilled)".
 	words string
@@ -433,9 +441,7 @@ type gcView struct {
 type rebirth struct {
 	// after and by bound the moment.
 	after, by time.Time
-	// before is the last generation or epoch seen, -1 when only members were.
-	before, now int32
-	members     int
+	members   int
 	// unlisted says that the group has not begun again yet: its coordinator does not
 	// hold it.
 	unlisted bool
@@ -453,13 +459,13 @@ type memberChange struct {
 }
 
 // sign returns a sign of the group's ill health.
-func (s *groupStory) sign(kind diagnose.SignKind) (diagnose.Sign, bool) {
+func (s *groupHistory) sign(kind diagnose.SignKind) (diagnose.Sign, bool) {
 	sign, found := s.f.HealthOf(facts.OfGroup(s.g.ID)).Sign(kind)
 	return sign, found && sign.State == diagnose.Unwell
 }
 
 // restsByHabit says that the group is expected to be empty now.
-func (s *groupStory) restsByHabit() bool {
+func (s *groupHistory) restsByHabit() bool {
 	h := s.f.HealthOf(facts.OfGroup(s.g.ID))
 	return s.current() == 0 && h.State == diagnose.Well && len(h.Signs) > 0
 }

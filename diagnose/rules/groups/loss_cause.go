@@ -8,8 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// way is a class of lost members: one way to lose one. Each stands in its own file.
-type way struct {
+// lossCause is a class of lost members: one way to lose one. Each stands in its own file.
+type lossCause struct {
 	// Rule has its class, needs, source and facts. Its conditions are the clues.
 	diagnose.Rule
 	// judge answers about all groups in scope; nil = each for its own losses.
@@ -26,10 +26,10 @@ type way struct {
 	otherwise string
 	// cause ends the sentence "orders lost a consumer: …"; n is how many were lost alike.
 	cause func(l *loss, n int) string
-	// held says who had to wait for it, and for how long, where somebody had to.
-	held func(l *loss) string
-	// told says where one can read that it was this and nothing else.
-	told func(l *loss) string
+	// describeWait says who had to wait for it, and for how long, where somebody had to.
+	describeWait func(l *loss) string
+	// describeCheck says where one can read that it was this and nothing else.
+	describeCheck func(l *loss) string
 	// own are the facts that only this class provides, cites what it rests on besides
 	// what every loss cites, and missing what would make it certain.
 	own     func(l *loss) []diagnose.Fact
@@ -41,9 +41,18 @@ type way struct {
 	finish func(o diagnose.Outcome, mine []*loss) diagnose.Outcome
 }
 
-// rule completes the class's rule with what all of them share.
-func (w *way) rule() diagnose.Rule {
+// rule completes the class's rule with what most of them share.
+func (w *lossCause) rule() diagnose.Rule {
 	r := w.Rule
+	if r.Needs == nil {
+		r.Needs = []diagnose.Need{diagnose.NeedOffsets}
+	}
+	if r.Explains == nil {
+		r.Explains = []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup}
+	}
+	if r.Provides == nil {
+		r.Provides = lossSpecs()
+	}
 	r.Corroboration = append(slices.Clone(r.Corroboration), "membership before the window is known")
 	return r
 }
@@ -70,7 +79,7 @@ const (
 // view is what the clues make of one class. Because is the sentence that settles it, whose
 // numbers are those of the loss.
 type view struct {
-	*way
+	*lossCause
 	fit     fit
 	because string
 }
@@ -78,24 +87,24 @@ type view struct {
 // decision is the answer for one loss: a class, or the candidates when causes
 // of different families are left.
 type decision struct {
-	// way is that class, nil when it is undecided.
-	way *way
+	// lossCause is that class, nil when it is undecided.
+	lossCause *lossCause
 	// rest are the other views that are not excluded, better ones first.
 	rest []view
-	// views holds every view, in the order of ways.
+	// views holds every view, in the order of lossCauses.
 	views []view
-	// spoke are the clues that were seen, as indexes into the table.
-	spoke []int
+	// matched are the clues that were seen, as indexes into the table.
+	matched []int
 }
 
 // is says that the loss was decided so; the empty class stands for undecided.
 func (d decision) is(c diagnose.Class) bool { return d.class() == c }
 
 func (d decision) class() diagnose.Class {
-	if d.way == nil {
+	if d.lossCause == nil {
 		return ""
 	}
-	return d.way.Class
+	return d.lossCause.Class
 }
 
 func (d decision) view(c diagnose.Class) view {

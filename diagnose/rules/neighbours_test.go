@@ -1,0 +1,81 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+)
+
+// addNeighbours gives a coordinator five more groups, of which one loses a member every 4 s.
+func addNeighbours(e diagnose.Evidence, coordinator int32) diagnose.Evidence {
+	e = evidencetest.Clone(e).Sorted()
+	f := facts.New(&e, diagnose.DefaultLimits())
+	if b := f.Broker(coordinator); b != nil {
+		for signal, every := range map[diagnose.Signal]time.Duration{
+			diagnose.SignalLeaveRequests: 4 * time.Second, diagnose.SignalHeartbeat27: 2 * time.Second, diagnose.SignalHeartbeat25: 10 * time.Second,
+			diagnose.SignalOffsetCommit25: 7 * time.Second, diagnose.SignalGroupBeat25: 20 * time.Second, diagnose.SignalSyncGroup25: 40 * time.Second,
+		} {
+			if !b.Counter(signal).Known {
+				continue
+			}
+			series := diagnose.Series{Labels: map[string]string{"version": "neighbours"}}
+			for _, at := range b.Scrapes.Times {
+				since := facts.Latest(b.Scrapes.Times[0], b.Scrapes.StartBy(at))
+				series.Samples = append(series.Samples, diagnose.Sample{T: at, V: float64(at.Sub(since) / every)})
+			}
+			m := b.Signals[signal]
+			m.Status, m.Series = diagnose.StatusOK, append(m.Series, series)
+			b.Signals[signal] = m
+		}
+	}
+	w := &e.Watcher
+	for i, at := 0, e.At; w.Usable() && at.After(f.From()); i, at = i+1, at.Add(-4*time.Second) {
+		w.Losses = append(w.Losses, diagnose.Loss{Group: fmt.Sprint("neighbour-", i%5), MemberID: fmt.Sprint(i), Coordinator: coordinator, After: at.Add(-10 * time.Second), By: at})
+	}
+	if i := slices.IndexFunc(w.StableGroups, func(c diagnose.CoordinatorGroups) bool { return c.Broker == coordinator }); i >= 0 {
+		w.StableGroups[i].Hurt += 5
+	}
+	return e
+}
+
+// Busy neighbours may leave more candidates. They never take a cause off the card, confirm
+// one, blame a broker, or raise an alarm about a well group.
+func TestNeighboursChangeNoCause(t *testing.T) {
+	alarms := func(f diagnose.Finding) bool {
+		return f.Urgency != diagnose.NothingToDo && f.Urgency != diagnose.UrgencyUnknown
+	}
+	// Only a broker's counter shows these: a member that is closed after a session timeout without
+	// a commit, all members going at once, and commits from outside.
+	counterOnly := []string{"client-unreachable/near-closed", "session-timeout/near-left", "poll-interval/near-299s", "poll-interval/near-kgo", "group-metadata-lost/near-redpanda",
+		"stray-commits/run-stray-commits-4.4.0-java-bnjw-during"}
+	for _, c := range evidencetest.Corpus(t) {
+		i := slices.IndexFunc(c.Ev.Groups, func(g diagnose.Group) bool { return g.ID == c.Ev.Target.Group })
+		if i < 0 || slices.Contains(counterOnly, c.Name) {
+			continue
+		}
+		was := Classify(c.Ev, diagnose.DefaultLimits()).Primary()
+		now := Classify(addNeighbours(c.Ev, c.Ev.Groups[i].Coordinator), diagnose.DefaultLimits()).Primary()
+		var fault string
+		switch other := now.Class != was.Class && now.Class.Decides(); {
+		case !alarms(was) && alarms(now):
+			fault = "an alarm"
+		case now.Confidence == diagnose.Confirmed && now.Class.Decides() && (other || was.Confidence != diagnose.Confirmed):
+			fault = "more confidence"
+		case other && (!mayBe(now, was.Class) || now.Subject != was.Subject):
+			fault = "another cause"
+		case other:
+			t.Logf("%s: %s leads, and %s stays a candidate", c.Name, now.Class, was.Class)
+			continue
+		case alarms(was) && was.Class.Decides() && now.Urgency == diagnose.NothingToDo:
+			fault = "an all-clear"
+		default:
+			continue
+		}
+		t.Errorf("%s: %s: %s (%s) becomes %s (%s)", c.Name, fault, was.Class, was.Confidence, now.Class, now.Confidence)
+	}
+}
