@@ -27,7 +27,7 @@ func zipped(t *testing.T, text string) []byte {
 }
 
 func TestLogsOfAMessage(t *testing.T) {
-	const verdict = "payments lost a consumer: it exceeded"
+	const verdict = "Group payments lost a consumer: it exceeded"
 	picture := []slackdouble.File{{Name: "shot.png", Content: []byte("\x89PNG\r\n\x1a\n\x00\x00")}}
 	for _, c := range []struct {
 		name, text, want string

@@ -34,17 +34,17 @@ var logCases = []logCase{
 	{"confluent-kafka in Rust, wrapped", `
 ERROR librdkafka: librdkafka: MAXPOLL [thrd:main]: Application maximum poll interval (60000ms) exceeded by 398ms (adjust max.poll.interval.ms for long-running message processing): leaving group
    at src/client.rs:77
-`, diagnose.PollInterval, "poll limit"},
+`, diagnose.PollInterval, "max.poll.interval.ms"},
 	{"JSON with the facility in a field of its own", `
 {"time":"2031-03-01T10:00:00Z","level":"WARN","Tag":"MAXPOLL","msg":"[thrd:main]: Application maximum poll interval (300000ms) exceeded by 12ms (adjust max.poll.interval.ms for long-running message processing): leaving group","name":"rdkafka#consumer-4"}
-`, diagnose.PollInterval, "poll limit"},
+`, diagnose.PollInterval, "max.poll.interval.ms"},
 	{"broker 3.9 names the poll timeout", `
 [2031-03-01 10:00:05,001] INFO [GroupCoordinator 2]: Preparing to rebalance group billing in state PreparingRebalance with old generation 7 (__consumer_offsets-3) (reason: Removing member billing-1-0b0e21c4-2222-4f0a-8d6b-0d3b61a7e8c1 on LeaveGroup; client reason: consumer poll timeout has expired.) (kafka.coordinator.group.GroupCoordinator)
 [2031-03-01 10:00:05,001] INFO [GroupCoordinator 2]: Member MemberMetadata(memberId=billing-1-0b0e21c4-2222-4f0a-8d6b-0d3b61a7e8c1, groupInstanceId=None, clientId=billing-1, clientHost=/10.1.1.9, sessionTimeoutMs=45000, rebalanceTimeoutMs=300000, supportedProtocols=List(range)) has left group billing through explicit ` + "`LeaveGroup`" + `; client reason: consumer poll timeout has expired. (kafka.coordinator.group.GroupCoordinator)
 `, diagnose.PollInterval, "poll"},
 	{"static member past its poll limit", `
 2031-03-01T10:00:05.001Z  WARN 7 --- [ad | shipments] o.a.k.c.c.internals.ConsumerCoordinator  : [Consumer instanceId=ship-2, clientId=shipper-2, groupId=shipments] consumer poll timeout has expired. This means the time between subsequent calls to poll() was longer than the configured max.poll.interval.ms
-`, diagnose.PollIntervalStatic, "poll limit"},
+`, diagnose.PollIntervalStatic, "max.poll.interval.ms"},
 	{"aiokafka session expiry", `
 2031-03-01 10:00:01,120 ERROR aiokafka.consumer.group_coordinator Heartbeat session expired - marking coordinator dead
 2031-03-01 10:00:01,121 WARNING aiokafka.consumer.group_coordinator Marking the coordinator dead (node 3)for group reports.

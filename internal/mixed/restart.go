@@ -78,7 +78,7 @@ func (s *server) listThreads() (threads []Thread) {
 			continue
 		}
 		var t Thread
-		for _, m := range append([]*slackdouble.Message{root}, s.slack.Thread(root.Channel, root.TS)...) {
+		for _, m := range s.slack.Thread(root.Channel, root.TS) {
 			t.Messages = append(t.Messages, m.Text)
 			t.Mentions = t.Mentions || strings.Contains(fmt.Sprint(m.Text, m.Blocks), onCall)
 		}

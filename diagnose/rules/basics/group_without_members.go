@@ -57,10 +57,8 @@ func judgeGroupWithoutMembers(f *facts.Facts) []diagnose.Outcome {
 		}
 		o := unreadOutcome(f, u, "left", fmt.Sprintf("basics.unread[%d]", i), f.Evidence.Basics.UnreadReading)
 		o.Aside = f.Evidence.Target.Broker != nil && *f.Evidence.Target.Broker != u.Coordinator || f.Evidence.Target.Topic != ""
-		// An alert during a restart is not about a group that had stopped before it.
-		o.Aside = o.Aside || f.Evidence.Trigger.Fires() && slices.ContainsFunc(f.Brokers, func(b *facts.Broker) bool {
-			return b.Young() && cmp.Or(u.Left, u.LastCommit).Before(b.Start)
-		})
+		// An alert about a broker, or during a restart, is not about a group that nobody measured.
+		o.Aside = o.Aside || f.Evidence.Trigger.Fires() && (f.Evidence.Target.Broker != nil || slices.ContainsFunc(f.Brokers, (*facts.Broker).Young))
 		out = append(out, o)
 	}
 	return out

@@ -441,12 +441,12 @@ func TestDurationsInWords(t *testing.T) {
 }
 
 func TestPartitionNames(t *testing.T) {
-	var ps []diagnose.TopicPartition
-	for p := range int32(8) {
-		ps = append(ps, diagnose.TopicPartition{Topic: "orders", Partition: p})
-	}
-	if got, want := partitionNames(ps), "orders-0, orders-1, orders-2, orders-3, orders-4, orders-5, 2 more"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	var l loss
+	for p, want := range []string{" of orders-0", " of orders-0 and orders-1", " of 3 partitions"} {
+		l.m.Partitions = append(l.m.Partitions, diagnose.TopicPartition{Topic: "orders", Partition: int32(p)})
+		if got := l.ofPartitions(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 

@@ -57,6 +57,9 @@ func overrunOf(b *facts.Broker) (worst overrun, ok bool) {
 		if s.At.Sub(steps[first].From) > b.Facts.Wave()-scrapeJitter {
 			continue // a gap between scrapes: its evictions cannot be dated
 		}
+		if start := b.Scrapes.StartBy(s.At); s.At.Sub(start) < b.Facts.Wave() && !b.Scrapes.Before(start).IsZero() {
+			continue // after its own restart every follower opens new sessions, as leadership returns
+		}
 		x := overrun{n: sum, most: oldSessions(b, sessions, steps[first].From, s.At), from: steps[first].From, at: s.At}
 		if x.n > x.most+max(1, overrunShare*x.most) && x.n-x.most > worst.n-worst.most {
 			worst, ok = x, true
