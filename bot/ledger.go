@@ -43,11 +43,14 @@ func (s *Server) remember(ctx context.Context) {
 	if s.shared() {
 		s.notes.forget(s.deps.Collector) // the replica that worked until now has written it
 	}
+	habits := habitSync{s: s}
+	habits.run(ctx)
 	for {
 		s.sleep(ctx, ledgerEvery, nil)
 		if ctx.Err() != nil {
 			return
 		}
+		habits.run(ctx)
 		if err := s.writeLedger(ctx); err != nil {
 			s.metrics.storeError(err)
 			s.deps.Log.Warn("what groups did was not written down, trying again in a minute", "reason", storeReason(err), "error", err)

@@ -295,6 +295,14 @@ type Group struct {
 	Locks *ShareLocks `json:"locks,omitempty"`
 	// MaxLagSeconds is how far behind the configuration lets it be; 0 = its habit decides.
 	MaxLagSeconds int `json:"max_lag_seconds,omitempty"`
+	// Habit is what a server has learned of it, across restarts.
+	Habit Habit `json:"habit,omitzero"`
+}
+
+// Habit is a group's usual pause between commits, and between its runs as a job; 0 = none is known.
+type Habit struct {
+	CommitPauseSeconds int `json:"commit_pause_seconds,omitempty"`
+	RunPauseSeconds    int `json:"run_pause_seconds,omitempty"`
 }
 
 // Seen says that the evidence holds a trace of the group: a look, a record, a commit.

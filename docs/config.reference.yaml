@@ -114,6 +114,14 @@ clusters:
     watch:
       interval: 10s
       full: 1m
+    # What is read of __consumer_offsets. See docs/history.md.
+    history:
+      # The most that one diagnosis fetches.
+      max_mb: 1000
+      # The cap on the server's steady reading: 200 is 17 GB a day at most.
+      follow_kb_per_second: 200
+      # true: no steady reading, only for a diagnosis.
+      on_demand: false
     kafka:
       bootstrap_servers: [localhost:9092]
       # Shown in the brokers' request logs and quotas.

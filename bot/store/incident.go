@@ -89,6 +89,9 @@ func (s *Store) Clean(ctx context.Context, closedPhase string, before time.Time)
 				return err
 			}
 		}
+		if err := t.forgetHabits(ctx, at); err != nil {
+			return err
+		}
 		return t.forgetSpells(ctx, at)
 	})
 }

@@ -11,11 +11,8 @@ import (
 // OpenToRead opens a database that exists, for looking only, also while the bot runs. Of
 // the store's methods only those that read work.
 func OpenToRead(ctx context.Context, o Options) (*Store, error) {
-	names, err := fs.Glob(migrations, "migrations/*.sql")
-	if err != nil {
-		return nil, err
-	}
-	return openToRead(ctx, o, len(names))
+	const oldest = 5 // later schemas add only what the running bot reads
+	return openToRead(ctx, o, oldest)
 }
 
 // OpenBeforeUpgrade is like OpenToRead, and also takes a database that an older program

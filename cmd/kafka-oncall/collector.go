@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/internal/service"
 )
 
@@ -23,5 +24,6 @@ func newCollector(c config.Cluster, a *app) (collector, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.Progress = render.Progress{W: a.stderr, On: render.IsTerminal(a.stderr)}.Fetched
 	return collect.NewRunner(r, log), nil
 }

@@ -33,6 +33,7 @@ type diagnoseFlags struct {
 	record                          string
 	logs                            []string
 	broker                          int32
+	historyMB                       uint32
 	budget, watch                   time.Duration
 	verbose                         bool
 }
@@ -91,6 +92,7 @@ func (f *diagnoseFlags) sources(fl *pflag.FlagSet) {
 	fl.StringSliceVar(&f.bootstrap, "bootstrap", nil, "host:port of a broker, instead of a configuration file")
 	fl.StringVar(&f.prometheus, "prometheus", "", "address of Prometheus, with --bootstrap")
 	fl.StringVar(&f.selector, "selector", "", `matchers of this cluster's series, for example '{cluster="x"}'`)
+	fl.Uint32Var(&f.historyMB, "history-max-mb", 0, "the most to fetch of __consumer_offsets, in `MB` (default 1000)")
 	fl.DurationVar(&f.budget, "budget", 0, "time for reading all sources (default 10s)")
 }
 
@@ -281,6 +283,7 @@ func (a *app) asked(f diagnoseFlags) (config.Config, error) {
 		return cfg, configError(err)
 	}
 	for i := range cfg.Clusters {
+		cfg.Clusters[i].History.MaxMB = cmp.Or(int(f.historyMB), cfg.Clusters[i].History.MaxMB)
 		cfg.Clusters[i].Budget = cmp.Or(f.budget, cfg.Clusters[i].Budget)
 	}
 	return cfg, nil
@@ -310,6 +313,7 @@ func direct(f diagnoseFlags) (config.Cluster, error) {
 	c := config.Cluster{
 		Name: f.cluster, Kafka: collect.KafkaConfig{BootstrapServers: slices.Clone(f.bootstrap)},
 		Prometheus: collect.PrometheusConfig{URL: f.prometheus, Selector: f.selector, ExternalURL: f.prometheus}, Budget: f.budget,
+		History: config.History{MaxMB: int(f.historyMB)},
 	}
 	if c.Name == "" {
 		c.Name = "kafka"

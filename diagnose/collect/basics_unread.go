@@ -194,12 +194,16 @@ func (r *historyReader) findLastStay(ctx context.Context, u *unreadGroup) (s sta
 	if !found {
 		return s
 	}
+	if !u.asked { // the server asks this every few minutes: catching up on a shared tail would evade its rate cap
+		r = &historyReader{k: r.k, topo: r.topo, tails: &tails{}, sp: r.sp, past: r.past, now: r.now,
+			commitsOf: []string{u.Group}, maxBytes: min(stayBytes, r.bytesLeft()), counter: r.counter}
+	}
 	needed := func(c *cursor) bool {
 		s := stayIn(c.d.History(u.Group, time.Time{}))
-		return s.joined.IsZero() && (!u.Assigns || s.commit.IsZero()) && (u.asked || c.fetched < stayBytes)
+		return s.joined.IsZero() && (!u.Assigns || s.commit.IsZero())
 	}
 	// What came before an error counts; the rest stays unknown.
-	r.read(ctx, map[int32][]string{partition: {u.Group}}, r.sp.from, needed, func(c *cursor, _ error) {
+	r.read(ctx, map[int32][]string{partition: {u.Group}}, r.sp.to, needed, func(c *cursor, _ error) {
 		s = stayIn(c.d.History(u.Group, time.Time{}))
 	})
 	return s

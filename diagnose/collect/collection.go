@@ -230,6 +230,9 @@ func (c *collection) beginSweep(ctx context.Context) section[sweepResult] {
 		want.offsets = func(g listedGroup) bool { return g.id == id }
 	}
 	return begin(c.r, "groups", fail, func() sweepResult {
+		if s := c.sweepTarget(ctx); s != nil {
+			return sweepResult{sweep: s}
+		}
 		return sweepResult{sweep: c.r.cfg.Kafka.sweepGroups(ctx, c.topo, want, c.now)}
 	})
 }

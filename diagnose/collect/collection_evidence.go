@@ -132,6 +132,9 @@ func (c *collection) demand() func(int32) diagnose.Demand {
 	if c.sweep.sweep == nil {
 		return unknown(c.sweep.failed)
 	}
+	if c.asksOneGroup() {
+		return unknown(skipped("not read for a question about a group"))
+	}
 	in := demandInput{
 		topo: c.topo, groups: c.sweep.groups, fetchers: fetcherCounts(c.facts.settings),
 		software: map[int32][]diagnose.Software{}, connections: c.prom.Connections,

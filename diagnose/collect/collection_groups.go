@@ -132,7 +132,7 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 		// the baseline.
 		if mem, known := w.group(id, time.Time{}, c.q.At); known {
 			g.Coordinator, g.Protocol, g.ProtocolType = mem.coordinator, mem.protocol, mem.protocolType
-			g.Snapshots, g.Lag = mem.snapshots, mem.lag
+			g.Snapshots, g.Lag, g.Habit = mem.snapshots, mem.lag, mem.habit
 		}
 	}
 	if c.sweep.sweep == nil {
@@ -308,4 +308,33 @@ func (c *collection) beginProgress(ctx context.Context, ids []string) section[*l
 	return begin(c.r, "partitions of the groups", none, func() *logEnds {
 		return c.r.cfg.Kafka.readEnds(ctx, c.topo, looks, c.r.cfg.Watcher.endHistory(), c.now())
 	})
+}
+
+func (c *collection) asksOneGroup() bool {
+	return c.q.Target.Group != "" && c.q.Target.Broker == nil && !c.q.Scan
+}
+
+// sweepTarget reads only the group that was asked about; nil where all have to be listed.
+func (c *collection) sweepTarget(ctx context.Context) *sweep {
+	if !c.asksOneGroup() {
+		return nil
+	}
+	g := listedGroup{id: c.q.Target.Group}
+	_, g.coordinator, _ = offsetsPartition(c.topo, g.id)
+	if w := c.r.cfg.Watcher; w != nil {
+		mem, known := w.group(g.id, c.q.At, c.q.At)
+		if g.protocol = mem.protocol; known && c.topo.topics[offsetsTopic] == nil {
+			g.coordinator = mem.coordinator
+		}
+	}
+	if !c.topo.has(g.coordinator) || g.isNewer() {
+		return nil
+	}
+	s := c.r.cfg.Kafka.sweepOne(ctx, c.topo, g, c.now)
+	// Which application owns a Streams topic follows from the other groups' names.
+	alone := collection{topo: c.topo, sweep: sweepResult{sweep: s}}
+	if s != nil && s.groups[g.id] != nil && alone.findOutgrownTopics(s.groups[g.id]) != nil {
+		return nil
+	}
+	return s
 }

@@ -28,7 +28,7 @@ func (c *collection) newHistoryReader() *historyReader {
 func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Departures] {
 	var brokers []int32
 	for _, g := range c.groups {
-		if g.Coordinator >= 0 && changedIn(g.History.Records, c.q.sp) {
+		if g.Coordinator >= 0 && changedIn(g.History.Records, c.q.sp) && !isFirstJoin(g.History) {
 			brokers = append(brokers, g.Coordinator)
 		}
 	}
@@ -48,3 +48,5 @@ func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Depar
 		return out
 	})
 }
+
+func isFirstJoin(h diagnose.GroupHistory) bool { return h.Baseline && len(h.Records) == 1 }

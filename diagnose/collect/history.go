@@ -59,6 +59,9 @@ func (r *historyReader) readHistories(ctx context.Context, groups []string) map[
 				h.CompleteFrom = latest(h.since, c.compacted)
 			}
 			h.Reading = took(c.describeHistory(id, h.GroupHistory, err), start, r.now())
+			if at, ok := r.synced.Load(c.d); ok { // reading backwards took time, and brought nothing newer
+				h.AsOf, _ = at.(time.Time)
+			}
 			out[id] = h
 		}
 	})

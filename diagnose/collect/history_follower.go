@@ -50,12 +50,12 @@ type historyFollower struct {
 	filledAt, deniedAt time.Time
 }
 
-func newHistoryFollower(cfg WatcherConfig, k *Kafka, log *slog.Logger) *historyFollower {
+func newHistoryFollower(k *Kafka, cluster string, rate int64, interval time.Duration, now func() time.Time, log *slog.Logger) *historyFollower {
 	opts := func(name, help string) prometheus.Opts {
-		return prometheus.Opts{Name: "kafka_oncall_history_" + name, Help: help, ConstLabels: prometheus.Labels{"cluster": cfg.Cluster}}
+		return prometheus.Opts{Name: "kafka_oncall_history_" + name, Help: help, ConstLabels: prometheus.Labels{"cluster": cluster}}
 	}
 	return &historyFollower{
-		k: k, log: log.With("component", "history"), now: cfg.Now, rate: cfg.FollowRate, burst: max(followBurst, cfg.Interval),
+		k: k, log: log.With("component", "history"), now: now, rate: rate, burst: max(followBurst, interval),
 		bytes: prometheus.NewCounterVec(prometheus.CounterOpts(opts("fetched_bytes_total",
 			"Bytes fetched from __consumer_offsets, by reason: follow or diagnosis.")), []string{"reason"}),
 		unfollowed: prometheus.NewGauge(prometheus.GaugeOpts(opts("unfollowed_partitions",
@@ -73,6 +73,11 @@ func (f *historyFollower) keepWindow(w time.Duration) { f.window.Store(max(f.win
 // retention is for how long commits are kept.
 func (f *historyFollower) retention() time.Duration {
 	return max(defaultWindow, time.Duration(f.window.Load())) + historyMargin + 2*pastAfter
+}
+
+// isClosed says that the offsets topic is hidden, or that an ACL denies reading it.
+func (f *historyFollower) isClosed(topo *topology) bool {
+	return topo.topics[offsetsTopic] == nil || f.now().Sub(f.deniedAt) < deniedPause
 }
 
 // follow does one round. It reports whether a partition has another leader than the topology says.

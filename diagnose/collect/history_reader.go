@@ -50,7 +50,7 @@ type historyReader struct {
 	bytes    atomic.Int64
 	progress func(bytes int64)  // may be nil
 	counter  prometheus.Counter // may be nil
-	// synced is the set of decoders that were brought up to the end of the window.
+	// synced has the time at which each decoder was brought up to the end of the window.
 	synced sync.Map
 }
 
@@ -141,7 +141,7 @@ func (c *cursor) syncOrRelease(ctx context.Context) error {
 	}()
 	err := c.sync(ctx)
 	if synced = err == nil; synced {
-		c.r.synced.Store(c.d, true)
+		c.r.synced.Store(c.d, c.r.now())
 	}
 	return err
 }

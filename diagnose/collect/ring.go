@@ -20,6 +20,8 @@ type groupRing struct {
 	snaps   []ringSnapshot
 	lag     lagLog
 	lagRead diagnose.Reading
+	// dense are the points between those of lag, where the offsets topic is closed.
+	dense lagLog
 	// rests are the partitions that were behind at the last look, sorted.
 	rests []rest
 	// health is as of the last look at its lag; nil for a group that keeps up.
@@ -44,6 +46,8 @@ func (r *groupRing) last() *diagnose.GroupSnapshot {
 	}
 	return &r.snaps[len(r.snaps)-1].GroupSnapshot
 }
+
+func (r *groupRing) hasMembers() bool { return r.last() != nil && len(r.last().Members) > 0 }
 
 // add takes a new look and returns the members that are gone since the last
 // one. The first look at a group loses nobody.

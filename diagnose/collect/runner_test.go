@@ -309,7 +309,7 @@ func TestCollectKeepsSectionsApart(t *testing.T) {
 		}, map[string]diagnose.Status{"history": diagnose.StatusForbidden}},
 		{"group refused", func(f *fakeKafka, _ *fakeMetrics) {
 			f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.DescribeGroups}, Group: "orders", Err: kerr.GroupAuthorizationFailed, Count: -1})
-		}, map[string]diagnose.Status{"group": diagnose.StatusForbidden, "groups": diagnose.StatusPartial, "demand": diagnose.StatusPartial}},
+		}, map[string]diagnose.Status{"group": diagnose.StatusForbidden, "groups": diagnose.StatusPartial}},
 		{"end offsets refused", func(f *fakeKafka, _ *fakeMetrics) {
 			f.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Topic: "t", Err: kerr.TopicAuthorizationFailed, Count: -1})
 		}, map[string]diagnose.Status{"lag": diagnose.StatusPartial}},
@@ -317,7 +317,7 @@ func TestCollectKeepsSectionsApart(t *testing.T) {
 			for node := range int32(3) {
 				f.silence(node, kmsg.DescribeConfigs)
 			}
-		}, map[string]diagnose.Status{"slots": diagnose.StatusTimeout, "group": "", "lag": "", "groups": "", "history": "", "demand": "", "clients": "", "cluster": ""}},
+		}, map[string]diagnose.Status{"slots": diagnose.StatusTimeout, "group": "", "lag": "", "groups": "", "history": "", "clients": "", "cluster": ""}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			inFakeTime(t, func(t *testing.T) {
@@ -332,7 +332,7 @@ func TestCollectKeepsSectionsApart(t *testing.T) {
 				got := map[string]diagnose.Status{
 					"metrics": e.Metrics.Status, "cluster": e.Cluster.Status, "groups": e.GroupsReading.Status, "clients": e.ClientsReading.Status,
 					"group": e.Groups[0].Status, "lag": e.Groups[0].LagReading.Status, "history": e.Groups[0].History.Status,
-					"slots": e.Brokers[0].Slots.Status, "demand": e.Brokers[0].Demand.Status,
+					"slots": e.Brokers[0].Slots.Status,
 				}
 				for section, status := range got {
 					want, named := tc.want[section]

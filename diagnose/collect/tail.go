@@ -85,8 +85,7 @@ type cursor struct {
 	r                 *historyReader
 	partition, leader int32
 	// only are the groups to decode; nil = all.
-	only    []string
-	fetched int
+	only []string
 }
 
 // reset starts anew at the end of the log.
@@ -279,7 +278,6 @@ func (c *cursor) fetch(ctx context.Context, offset int64, size int32) (readkafka
 	if len(got) == 0 {
 		return readkafka.Fetched{}, errors.New("the answer of Fetch lacks the partition")
 	}
-	c.fetched += got[0].Bytes
 	c.r.countBytes(got[0].Bytes)
 	return got[0], got[0].Err
 }

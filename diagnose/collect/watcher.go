@@ -85,8 +85,8 @@ const (
 	maxLosses = 2000
 	// maxZeros is the number of groups that have a series before they lose anybody.
 	maxZeros = 2000
-	// gapFactor times the interval without any answer is a gap in the watch.
-	gapFactor = 3
+	// maxDenseGroups is the largest cluster whose commits are sampled at every interval.
+	maxDenseGroups = 2000
 	// goneAfter is the number of complete lists without a group after which it
 	// is believed to be gone: while a coordinator moves, nobody lists a group
 	// for a moment.
@@ -123,15 +123,18 @@ type Watcher struct {
 	// broker answered.
 	since, looked time.Time
 	groups        map[string]*groupRing
-	losses        []diagnose.Loss
-	spells        spells
-	ends          endHistory
-	failed        map[int32]diagnose.Reading // brokers that did not list
-	overflow      int                        // groups beyond MaxGroups
-	shortened     time.Time                  // memory was cut to this moment
-	lastTopo      *topology                  // for readers
-	brokers       map[int32]*knownBroker
-	basics        watchedBasics
+	habits        map[string]*habitLearner
+	// populated counts the groups with members, by coordinator.
+	populated map[int32]int
+	losses    []diagnose.Loss
+	spells    spells
+	ends      endHistory
+	failed    map[int32]diagnose.Reading // brokers that did not list
+	overflow  int                        // groups beyond MaxGroups
+	shortened time.Time                  // memory was cut to this moment
+	lastTopo  *topology                  // for readers
+	brokers   map[int32]*knownBroker
+	basics    watchedBasics
 }
 
 // NewWatcher prepares a watcher and registers its metrics. Run starts it.
@@ -144,7 +147,7 @@ func NewWatcher(cfg WatcherConfig, k *Kafka, log *slog.Logger) (*Watcher, error)
 	w := &Watcher{
 		cfg: cfg, k: k, log: log.With("component", "watcher"), metrics: m,
 		groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{},
-		spells: spells{}, follower: newHistoryFollower(cfg, k, log),
+		spells: spells{}, habits: map[string]*habitLearner{}, follower: newHistoryFollower(k, cfg.Cluster, cfg.FollowRate, cfg.Interval, cfg.Now, log),
 	}
 	if cfg.Registerer != nil {
 		if err := errors.Join(cfg.Registerer.Register(newBasicsMetrics(w)), w.follower.register(cfg.Registerer)); err != nil {
@@ -216,6 +219,9 @@ func (w *Watcher) sweep(ctx context.Context, now time.Time) (*sweep, error) {
 		want.offsets = func(listedGroup) bool { return true }
 	}
 	if w.topo != nil && !full && !lag && !w.staleTopo {
+		if w.follower.isClosed(w.topo) && len(w.groups) <= maxDenseGroups {
+			return w.sampleDensely(ctx), nil
+		}
 		return w.k.sweepGroups(ctx, w.topo, want, w.cfg.Now), nil
 	}
 	s, err := w.k.sweepAll(ctx, w.topo, want, w.cfg.Now)
@@ -230,6 +236,24 @@ func (w *Watcher) sweep(ctx context.Context, now time.Time) (*sweep, error) {
 		w.lastLag = now
 	}
 	return s, nil
+}
+
+// sampleDensely stands in for a closed offsets topic: it reads members and commits of the
+// groups in use at every interval. The extra points only time a lost member's silence.
+func (w *Watcher) sampleDensely(ctx context.Context) *sweep {
+	inUse := func(g listedGroup) bool { return g.state != "Empty" || w.changed(g) }
+	s := w.k.sweepGroups(ctx, w.topo, sweepWant{describe: inUse, offsets: inUse}, w.cfg.Now)
+	s.ends = nil
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for id, g := range s.groups {
+		if r := w.groups[id]; r != nil && g.lagReading.Usable() {
+			r.dense.add(packed(g.lag))
+			r.dense.forget(s.at.Add(-w.follower.retention()))
+		}
+		g.lagReading = skipped("not asked for")
+	}
+	return s
 }
 
 // changed says whether a listed group has to be described.
@@ -274,6 +298,12 @@ func (w *Watcher) apply(s *sweep) {
 		w.noteOverflow(beyond)
 	}
 	w.forget(now)
+	w.populated = map[int32]int{}
+	for _, r := range w.groups {
+		if r.hasMembers() {
+			w.populated[r.coordinator]++
+		}
+	}
 	w.metrics.groups.Set(float64(len(w.groups)))
 }
 
@@ -342,6 +372,7 @@ func (w *Watcher) applyGroup(g *groupLook) bool {
 		r.addLag(g.lag, g.lagReading)
 		if g.lagReading.Usable() {
 			r.addRests(g.commits, g.lag.At)
+			w.learnHabit(r, g)
 			r.health = w.measureHealth(r, g, before)
 			tp, span := r.stillest(g.lag.At)
 			w.spells.still(w.spellOf(r), tp, span, g.lag.At)
@@ -411,6 +442,7 @@ func (w *Watcher) forget(now time.Time) {
 	for id, r := range w.groups {
 		if r.missed >= goneAfter && r.missedAt.Before(cut) {
 			delete(w.groups, id)
+			delete(w.habits, id)
 			w.metrics.forget(id)
 		}
 	}

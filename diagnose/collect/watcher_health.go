@@ -27,7 +27,7 @@ func (w *Watcher) measureHealth(r *groupRing, look *groupLook, before ringLag) *
 	g := diagnose.Group{
 		Reading: r.reading, ID: r.id, Protocol: r.protocol, ProtocolType: r.protocolType, MaxLagSeconds: int(policy.MaxLag.Seconds()),
 		Snapshots: r.snapshots(time.Time{}, now), LagReading: r.lagRead, Lag: r.lagPoints(time.Time{}, now),
-		Progress: diagnose.Progress{Reading: r.lagRead},
+		Progress: diagnose.Progress{Reading: r.lagRead}, Habit: w.habits[r.id].evidence(),
 	}
 	owners := findOwners(*r.last())
 	for _, c := range look.commits {

@@ -1,7 +1,9 @@
 package collect
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"sort"
 	"time"
 
@@ -51,20 +53,18 @@ func (w *Watcher) leftOut(group string) bool {
 // somebody in the window, and those that did not.
 func (w *Watcher) countStable(hurt map[string]bool) []diagnose.CoordinatorGroups {
 	by := map[int32]*diagnose.CoordinatorGroups{}
-	for id, r := range w.groups {
-		last := r.last()
-		if last == nil || len(last.Members) == 0 && !hurt[id] {
+	for broker, n := range w.populated {
+		by[broker] = &diagnose.CoordinatorGroups{Broker: broker, Stable: n}
+	}
+	for id := range hurt {
+		r := w.groups[id]
+		if r == nil {
 			continue
 		}
-		c := by[r.coordinator]
-		if c == nil {
-			c = &diagnose.CoordinatorGroups{Broker: r.coordinator}
-			by[r.coordinator] = c
-		}
-		if hurt[id] {
-			c.Hurt++
-		} else {
-			c.Stable++
+		c := cmp.Or(by[r.coordinator], &diagnose.CoordinatorGroups{Broker: r.coordinator})
+		by[r.coordinator] = c
+		if c.Hurt++; r.hasMembers() {
+			c.Stable--
 		}
 	}
 	var out []diagnose.CoordinatorGroups
@@ -105,6 +105,7 @@ type remembered struct {
 	protocol, protocolType string
 	snapshots              []diagnose.GroupSnapshot
 	lag                    []diagnose.LagPoint
+	habit                  diagnose.Habit
 }
 
 // group returns the changes and lag points of a group in a span. ok is false
@@ -118,8 +119,21 @@ func (w *Watcher) group(id string, from, to time.Time) (remembered, bool) {
 	}
 	return remembered{
 		coordinator: r.coordinator, protocol: r.protocol, protocolType: r.protocolType,
-		snapshots: r.snapshots(from, to), lag: r.lagPoints(from, to),
+		snapshots: r.snapshots(from, to), lag: w.addDensePoints(r, r.lagPoints(from, to), to), habit: w.habits[id].evidence(),
 	}, true
+}
+
+// addDensePoints adds the samples that lead up to the group's losses until a moment.
+func (w *Watcher) addDensePoints(r *groupRing, lag []diagnose.LagPoint, to time.Time) []diagnose.LagPoint {
+	for p := range r.dense.all() {
+		if slices.ContainsFunc(w.losses, func(l diagnose.Loss) bool {
+			return l.Group == r.id && !l.By.After(to) && !p.at().After(to) && l.By.Sub(p.at()) < historyMargin && p.at().Sub(l.By) < w.cfg.Interval
+		}) {
+			lag = append(lag, p.point())
+		}
+	}
+	slices.SortFunc(lag, func(a, b diagnose.LagPoint) int { return a.At.Compare(b.At) })
+	return lag
 }
 
 // topology is the last one that was read, nil before the first look.

@@ -98,6 +98,12 @@ func TestWatcherSeesAMemberDie(t *testing.T) {
 		if !known || len(mem.lag) < 6 {
 			t.Fatalf("memory of the group: %+v", mem)
 		}
+		// There is no offsets topic here, so samples have to time the member's silence.
+		for i, p := range mem.lag[1:] {
+			if gap := p.At.Sub(mem.lag[i].At); !p.At.After(l.By) && gap > 11*time.Second {
+				t.Errorf("no sample for %s before %s", gap, p.At)
+			}
+		}
 		last := mem.snapshots[len(mem.snapshots)-1]
 		if len(mem.snapshots[0].Members) != 2 || len(last.Members) != 1 || last.State != "Stable" {
 			t.Errorf("snapshots %+v", mem.snapshots)
@@ -111,6 +117,7 @@ func TestWatcherDescribesLittle(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(4, "t"))
 		f.member("orders", "t")
 		f.waitStable("orders", 1)
+		f.offsetsLog(1)
 		f.watch(WatcherConfig{FullInterval: 5 * time.Minute, LagInterval: time.Minute})
 		time.Sleep(11 * time.Second)
 		f.calls.reset()
@@ -194,7 +201,7 @@ func TestWatcherDoesNotInventLosses(t *testing.T) {
 
 // A group that no broker lists any more is gone, on the second list.
 func TestWatcherSeesAGroupVanish(t *testing.T) {
-	w := &Watcher{cfg: WatcherConfig{}.withDefaults(), log: quiet(), groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{}, spells: spells{}}
+	w := &Watcher{habits: map[string]*habitLearner{}, cfg: WatcherConfig{}.withDefaults(), log: quiet(), groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{}, spells: spells{}}
 	w.metrics, _ = newWatcherMetrics("c", nil)
 	now := time.Unix(1000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }
@@ -374,7 +381,7 @@ func TestWatcherSurvivesAPanic(t *testing.T) {
 
 // A group's own leader writes the assignment, and no broker checks it.
 func TestWatcherCountsPartitions(t *testing.T) {
-	w := &Watcher{cfg: WatcherConfig{}.withDefaults(), log: quiet(), groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{}, spells: spells{}}
+	w := &Watcher{habits: map[string]*habitLearner{}, cfg: WatcherConfig{}.withDefaults(), log: quiet(), groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{}, spells: spells{}}
 	w.metrics, _ = newWatcherMetrics("c", nil)
 	now := time.Unix(100000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }
@@ -409,7 +416,7 @@ func TestTwoWatchersShareARegistry(t *testing.T) {
 
 // Storms must not eat the memory: 2,000 groups that change at every look.
 func TestWatcherMemoryInAStorm(t *testing.T) {
-	w := &Watcher{cfg: WatcherConfig{}.withDefaults(), log: quiet(), groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{}, spells: spells{}}
+	w := &Watcher{habits: map[string]*habitLearner{}, cfg: WatcherConfig{}.withDefaults(), log: quiet(), groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{}, spells: spells{}}
 	w.metrics, _ = newWatcherMetrics("c", nil)
 	now := time.Unix(100000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }

@@ -100,6 +100,12 @@ func (k *checker) cluster(field string, c Cluster) {
 	if c.Budget < time.Second || c.Budget > time.Minute {
 		k.add(field+".budget", "must be 1s to 1m")
 	}
+	if c.History.MaxMB < 0 {
+		k.add(field+".history.max_mb", "must be positive")
+	}
+	if n := c.History.FollowKBPerSecond; n < 0 || n == 0 && k.doc.Has("$."+field+".history.follow_kb_per_second") {
+		k.add(field+".history.follow_kb_per_second", "must be positive; on_demand: true stops the following")
+	}
 	for i, p := range c.Groups {
 		if err := p.Validate(); err != nil {
 			k.add(fmt.Sprintf("%s.groups[%d]", field, i), "%v", err)

@@ -87,6 +87,26 @@ type Cluster struct {
 	Groups collect.GroupPolicies `yaml:"groups"`
 	// Watch sets the pace of the background watcher of groups.
 	Watch watchConfig `yaml:"watch"`
+	// History bounds what is read of __consumer_offsets.
+	History History `yaml:"history"`
+}
+
+// History bounds what is read of __consumer_offsets; 0 = the default.
+type History struct {
+	// MaxMB is the most that one diagnosis fetches.
+	MaxMB int `yaml:"max_mb"`
+	// OnDemand stops the server from following the topic.
+	OnDemand bool `yaml:"on_demand"`
+	// FollowKBPerSecond caps the following.
+	FollowKBPerSecond int `yaml:"follow_kb_per_second"`
+}
+
+// FollowRate is the value for [collect.WatcherConfig].
+func (h History) FollowRate() int64 {
+	if h.OnDemand {
+		return -1
+	}
+	return int64(h.FollowKBPerSecond) * 1e3
 }
 
 // watchConfig is the pace of a watcher; 0 = its defaults.

@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Progress says on a terminal what is being read and how long it took. It goes
@@ -29,6 +30,13 @@ func (p Progress) Start(budget time.Duration, group string) {
 	}
 }
 
+// Fetched shows how much of the offsets topic was read, on a line that the next one overwrites.
+func (p Progress) Fetched(bytes int64) {
+	if p.On && bytes >= 1e6 {
+		_, _ = fmt.Fprintf(p.W, "  __consumer_offsets %d MB\r", bytes/1e6)
+	}
+}
+
 // Done lists each source with its status and duration.
 func (p Progress) Done(e diagnose.Evidence) {
 	if !p.On {
@@ -45,6 +53,11 @@ func (p Progress) Done(e diagnose.Evidence) {
 			continue
 		}
 		_, _ = fmt.Fprintf(p.W, "  %-15s %-13s %.1f s\n", x.what, x.r.Known().Words(), float64(x.r.DurationMS)/1000)
+	}
+	for _, g := range e.Groups {
+		if h := g.History; g.ID == e.Target.Group && !h.CompleteFrom.IsZero() {
+			_, _ = fmt.Fprintf(p.W, "  %-15s %-13s %.1f s, covers the last %s\n", "group history", h.Known().Words(), float64(h.DurationMS)/1000, say.Span(e.At.Sub(h.CompleteFrom)))
+		}
 	}
 }
 

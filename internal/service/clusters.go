@@ -60,6 +60,7 @@ func openCluster(c config.Cluster, registry prometheus.Registerer, log *slog.Log
 	}
 	r.Watcher, err = collect.NewWatcher(collect.WatcherConfig{
 		Cluster: c.Name, Interval: c.Watch.Interval, FullInterval: c.Watch.Full, Groups: c.Groups, Registerer: registry, Now: now,
+		FollowRate: c.History.FollowRate(),
 	}, r.Kafka, log)
 	if err != nil {
 		r.Kafka.Close()
@@ -144,6 +145,21 @@ func (s *Clusters) Spells() (all []ledger.Spell) {
 	return all
 }
 
+// TakeHabits hands over the habits that changed since the last call.
+func (s *Clusters) TakeHabits() (all []ledger.Habit) {
+	for _, one := range s.byName {
+		all = append(all, one.watcher.TakeHabits()...)
+	}
+	return all
+}
+
+// RestoreHabits gives stored habits back to the watchers.
+func (s *Clusters) RestoreHabits(habits []ledger.Habit) {
+	for _, one := range s.byName {
+		one.watcher.RestoreHabits(habits)
+	}
+}
+
 // brokerOf resolves the scrape target of an alert.
 func (s *Clusters) brokerOf(cluster, instance string) (int32, bool) {
 	one, ok := s.byName[cluster]
@@ -163,7 +179,7 @@ func RunnerConfig(c config.Cluster, log *slog.Logger, now func() time.Time) (col
 	if err != nil {
 		return collect.RunnerConfig{}, fmt.Errorf("set up Kafka of cluster %s: %w", c.Name, err)
 	}
-	r := collect.RunnerConfig{Cluster: c.Name, Kafka: kafka, Window: c.Window, Budget: c.Budget, Groups: c.Groups, Now: now}
+	r := collect.RunnerConfig{Cluster: c.Name, Kafka: kafka, Window: c.Window, Budget: c.Budget, HistoryBytes: int64(c.History.MaxMB) * 1e6, Groups: c.Groups, Now: now}
 	if c.Prometheus.URL != "" {
 		if r.Prometheus, err = collect.NewPrometheus(c.Prometheus, log); err != nil {
 			kafka.Close()

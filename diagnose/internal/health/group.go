@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -47,7 +48,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	if of.Progress.Since.IsZero() && summed {
 		byOwner = []Partition{total}
 		for i := range g.parts {
-			g.parts[i].Pause = total.Pause
+			g.parts[i].Pause = cmp.Or(total.Pause, time.Duration(of.Habit.CommitPauseSeconds)*time.Second)
 		}
 		if len(g.parts) == 0 {
 			g.parts = byOwner
@@ -210,7 +211,7 @@ func (g *group) findUnread() []diagnose.Sign {
 	if !failed && !active.IsZero() {
 		s.Since = active
 	}
-	idle, pause := g.now.Sub(s.Since), jobPause(runs)
+	idle, pause := g.now.Sub(s.Since), cmp.Or(time.Duration(g.Habit.RunPauseSeconds)*time.Second, jobPause(runs))
 	switch {
 	case g.limit > 0 && (s.Since.IsZero() || idle > g.limit):
 	case g.alerted() && (pause > 0 && !failed || g.assignsItself()):

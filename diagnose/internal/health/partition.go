@@ -72,7 +72,7 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 	}
 	out := make([]Partition, len(g.Progress.Partitions))
 	for i, x := range g.Progress.Partitions {
-		p := Partition{PartitionProgress: x, Pause: time.Duration(x.PauseSeconds) * time.Second}
+		p := Partition{PartitionProgress: x, Pause: time.Duration(max(x.PauseSeconds, g.Habit.CommitPauseSeconds)) * time.Second}
 		if p.Owner == "" && t.rebalancing { // DescribeGroups shows no assignment meanwhile
 			p.Owner = t.owners[x.TopicPartition]
 		}

@@ -152,6 +152,14 @@ func (c *Client) MaxVersions(ctx context.Context, broker int32, now time.Time) (
 	return max, nil
 }
 
+// Ping checks that a broker answers.
+func (c *Client) Ping(ctx context.Context, broker int32) error {
+	req := kmsg.NewPtrApiVersionsRequest()
+	req.ClientSoftwareName, req.ClientSoftwareVersion = softwareName, "1"
+	_, err := ask[*kmsg.ApiVersionsResponse](ctx, c, broker, req)
+	return err
+}
+
 // ListGroups lists the groups that one broker coordinates.
 func (c *Client) ListGroups(ctx context.Context, broker int32) (*kmsg.ListGroupsResponse, error) {
 	return ask[*kmsg.ListGroupsResponse](ctx, c, broker, kmsg.NewPtrListGroupsRequest())

@@ -1,0 +1,30 @@
+package store
+
+import (
+	"context"
+	"time"
+)
+
+// habitGrace is how much longer than incidents a habit is kept: a weekly job's must outlast
+// any retention.
+const habitGrace = 14 * 24 * time.Hour
+
+// SaveHabit inserts or replaces a group's habit. body is JSON.
+func (t *Tx) SaveHabit(ctx context.Context, cluster, group string, at time.Time, body []byte) error {
+	_, err := t.exec(ctx, `INSERT INTO habit (cluster, group_id, updated, body) VALUES (?, ?, ?, ?)
+ON CONFLICT (cluster, group_id) DO UPDATE SET updated = excluded.updated, body = excluded.body`, cluster, group, at.UnixMilli(), body)
+	return err
+}
+
+// Habits returns the bodies of all habits.
+func (s *Store) Habits(ctx context.Context) ([][]byte, error) {
+	return all(ctx, s, "reading the groups' habits", func(scan func(...any) error) (body []byte, err error) {
+		err = scan(&body)
+		return body, err
+	}, "SELECT body FROM habit ORDER BY cluster, group_id")
+}
+
+func (t *Tx) forgetHabits(ctx context.Context, before int64) error {
+	_, err := t.exec(ctx, "DELETE FROM habit WHERE updated < ?", before-habitGrace.Milliseconds())
+	return err
+}

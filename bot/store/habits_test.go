@@ -1,0 +1,24 @@
+package store
+
+import (
+	"errors"
+	"testing"
+)
+
+func TestHabitsAfterAnUpgrade(t *testing.T) {
+	ctx, o := t.Context(), place(t)
+	s := open(t, o)
+	_, err := s.write.Exec("DROP TABLE habit; DELETE FROM schema_version WHERE version = 6")
+	if err := errors.Join(err, s.Close()); err != nil {
+		t.Fatal(err)
+	}
+	s = open(t, o)
+	update(t, s, func(tx *Tx) error {
+		return errors.Join(
+			tx.SaveHabit(ctx, "main", "job", t0, []byte("1")), tx.SaveHabit(ctx, "main", "job", t0, []byte("2")),
+			tx.SaveHabit(ctx, "main", "gone", t0.Add(-2*habitGrace), []byte("3")), tx.forgetHabits(ctx, t0.UnixMilli()))
+	})
+	if got, err := s.Habits(ctx); err != nil || len(got) != 1 || string(got[0]) != "2" {
+		t.Errorf("%q, %v; want the job's latest", got, err)
+	}
+}

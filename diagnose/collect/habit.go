@@ -1,0 +1,109 @@
+package collect
+
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+)
+
+// gapFactor times the interval without any answer is a gap in the watch.
+const gapFactor = 3
+
+// How many like pauses in a row make a habit.
+const runRepeats, commitRepeats = 2, 3
+
+// habitLearner learns one group's habit from samples of its lag. A pause counts only once
+// the group has read everything that arrived during it.
+type habitLearner struct {
+	ledger.Habit
+	// changed says that the habit has to be stored.
+	changed bool
+	last    habitSample
+	// The run under way: when it began, the pause before it (0 = unknown), and the sum of
+	// offsets that it has to reach.
+	runSince    time.Time
+	pauseBefore time.Duration
+	goal        int64
+	// waitingSince is since when the same members have had lag and no commit.
+	waitingSince time.Time
+	quickCommits int
+}
+
+type habitSample struct {
+	at time.Time
+	// due is the sum of end offsets, less a transaction marker for each partition.
+	committed, due int64
+	// hadMembers and rebalanced are about the time since the sample before.
+	hadMembers, rebalanced bool
+}
+
+func (l *habitLearner) add(s habitSample, interval time.Duration) {
+	was := l.Habit
+	if s.at.Sub(l.last.at) > gapFactor*interval { // only a pause in which nothing moved outlasts a gap
+		l.runSince, l.waitingSince = time.Time{}, time.Time{}
+		if s.hadMembers || s.committed != l.Committed {
+			l.IdleSince, l.Failed = time.Time{}, false
+		}
+	} else {
+		l.learnRuns(s)
+		l.learnCommits(s)
+	}
+	l.last, l.changed = s, l.changed || was != l.Habit
+}
+
+func (l *habitLearner) learnRuns(s habitSample) {
+	switch active := s.hadMembers || s.committed != l.last.committed; {
+	case active && l.runSince.IsZero():
+		l.runSince, l.goal, l.pauseBefore = s.at, l.last.due, 0
+		if !l.IdleSince.IsZero() {
+			l.pauseBefore, l.IdleSince = s.at.Sub(l.IdleSince), time.Time{}
+		}
+	case active:
+		if s.at.Sub(l.runSince) > max(l.pauseBefore, l.Runs.Usual) { // a job pauses for longer than it runs
+			l.Runs, l.pauseBefore = ledger.Rhythm{}, 0
+		}
+	case !l.runSince.IsZero():
+		l.runSince, l.IdleSince, l.Committed, l.Failed = time.Time{}, l.last.at, s.committed, s.committed < l.goal
+		if l.Failed {
+			l.Runs.Repeats = 0
+		} else if l.pauseBefore > 0 {
+			l.Runs.Observe(l.pauseBefore, s.at.Sub(l.last.at), runRepeats)
+		}
+	}
+}
+
+func (l *habitLearner) learnCommits(s habitSample) {
+	moved, pause := s.committed != l.last.committed, s.at.Sub(l.waitingSince)
+	switch {
+	case !moved:
+	case l.waitingSince.IsZero() || pause < health.MinPatience:
+		l.Commits.Repeats = 0
+		if l.quickCommits++; l.quickCommits >= commitRepeats {
+			l.Commits = ledger.Rhythm{}
+		}
+	case s.rebalanced || s.committed < l.last.due:
+		l.Commits.Repeats = 0
+	default:
+		l.quickCommits = 0
+		l.Commits.Observe(pause, s.at.Sub(l.last.at), commitRepeats)
+	}
+	if moved || s.rebalanced {
+		l.waitingSince = time.Time{}
+	}
+	if l.waitingSince.IsZero() && s.committed < s.due && !s.rebalanced {
+		l.waitingSince = s.at
+	}
+}
+
+func (l *habitLearner) evidence() diagnose.Habit {
+	if l == nil {
+		return diagnose.Habit{}
+	}
+	h := diagnose.Habit{CommitPauseSeconds: int(l.Commits.Usual.Seconds())}
+	if !l.Failed {
+		h.RunPauseSeconds = int(l.Runs.Usual.Seconds())
+	}
+	return h
+}

@@ -1,0 +1,85 @@
+package collect
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+)
+
+func TestHistoryIsWholeWhetherFollowedOrNot(t *testing.T) {
+	for rate, followed := range map[int64]bool{0: true, 1: false, -1: false} {
+		inFakeTime(t, func(t *testing.T) {
+			f := newFake(t, 2)
+			log := f.offsetsLog(1)
+			w := f.watch(WatcherConfig{FollowRate: rate})
+			time.Sleep(time.Second)
+			log.record("orders", time.Now(), 1, "a", "b")
+			log.commits("orders", time.Now(), time.Now(), 20)
+			time.Sleep(time.Minute)
+			_, leader, _ := offsetsPartition(f.topology(), "orders")
+			if err := f.c.MoveTopicPartition(offsetsTopic, 0, 1-leader); err != nil {
+				t.Fatal(err)
+			}
+			log.record("orders", time.Now(), 2, "a")
+			time.Sleep(5 * time.Minute)
+			r := f.reader(span{time.Now().Add(-10 * time.Minute), time.Now()}, RunnerConfig{Watcher: w})
+			h := r.readHistories(f.ctx(), []string{"orders"})["orders"]
+			if !h.OK() || len(h.Commits) != 20 || !slices.Equal(generations(h.GroupHistory), []int32{1, 2}) {
+				t.Errorf("rate %d: %+v", rate, h.GroupHistory)
+			}
+			if unfollowed := testutil.ToFloat64(w.follower.unfollowed); (r.bytes.Load() == 0) != followed || (unfollowed == 0) != followed {
+				t.Errorf("rate %d: the question fetched %d bytes, %v partitions are unfollowed", rate, r.bytes.Load(), unfollowed)
+			}
+		})
+	}
+}
+
+func TestAbortedCommitsAreNoProgress(t *testing.T) {
+	d, at := offsets.NewDecoder(), time.Unix(1e9, 0)
+	d.FollowCommits()
+	commit := func(ts transactions, record int64) {
+		k, v := kmsg.OffsetCommitKey{Version: 1, Group: "g", Topic: "t"}, kmsg.OffsetCommitValue{Version: 3, Offset: record}
+		ts.add(d, &readkafka.Record{Offset: record})
+		d.Add(offsets.Record{Offset: record, At: at, Key: k.AppendTo(nil), Value: v.AppendTo(nil)})
+	}
+	earlier, later := transactions{}, transactions{}
+	later.add(d, &readkafka.Record{Offset: 4, At: at, Control: true, Key: []byte{0, 0, 0, 0}})
+	commit(earlier, 1)
+	earlier.add(d, &readkafka.Record{Offset: 2, At: at, Control: true, Key: []byte{0, 0, 0, 1}})
+	commit(earlier, 3)
+	joinTransactions(d, earlier, later)
+	for _, when := range []string{"read", "forgotten"} {
+		if steps := d.Trail("g")[tp("t", 0)]; len(steps) != 1 || steps[0].Offset != 1 {
+			t.Errorf("%s: %+v, want only the committed offset 1", when, steps)
+		}
+		d.Forget(at.Add(time.Hour))
+	}
+}
+
+func TestAGroupQuestionListsNoGroups(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(2, "t"))
+		log := f.offsetsLog(2)
+		for _, g := range []string{"orders", "neighbour"} {
+			log.record(g, time.Now(), 1, "a", "b")
+			log.record(g, time.Now(), 2, "a")
+		}
+		f.member("orders", "t")
+		f.waitStable("orders", 1)
+		f.calls.reset()
+		e := f.runner(nil, nil).Collect(f.ctx(), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
+		f.calls.mu.Lock()
+		defer f.calls.mu.Unlock()
+		if n := f.calls.by[0][kmsg.ListGroups.Int16()]; n > 0 || !e.Groups[0].OK() || len(e.Departures.Losses) != 2 {
+			t.Errorf("%d ListGroups requests, group %+v, departures %+v", n, e.Groups[0].Reading, e.Departures)
+		}
+	})
+}

@@ -1,0 +1,56 @@
+package collect
+
+import (
+	"context"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// sweepOne reads one group at its presumed coordinator without listing any, so that its cost
+// doesn't depend on their number. It returns nil where only the lists can tell: for a group
+// that is unknown, has moved, or is a share or streams group.
+func (k *Kafka) sweepOne(ctx context.Context, topo *topology, g listedGroup, now func() time.Time) *sweep {
+	s := &sweep{at: now(), topo: topo, brokers: make([]brokerSweep, len(topo.brokers)), groups: map[string]*groupLook{}}
+	protocols := []string{"classic", "consumer"}
+	if g.protocol == "consumer" {
+		protocols = protocols[1:]
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	found := false
+	var wg together
+	for i, id := range topo.ids() {
+		wg.Go(func() {
+			const source = "kafka: ApiVersions"
+			b := &s.brokers[i]
+			b.id, b.list = id, ok(source, s.at)
+			if err := k.c.Ping(ctx, id); err != nil {
+				b.list = kafkaFailure(err, "").reading(source, now())
+			}
+			if id != g.coordinator {
+				return
+			}
+			found = !b.list.OK() // lists would only wait for it again
+			for n := 0; n < len(protocols) && !found; n++ {
+				b.lists = []listedGroup{{id: g.id, coordinator: id, protocol: protocols[n]}}
+				if protocols[n] == "consumer" {
+					b.lists[0].protocolType = "consumer"
+				}
+				k.askCoordinator(ctx, b, everything(), now)
+				clear(s.groups)
+				s.merge(b)
+				look := s.groups[g.id]
+				found = look.reading.OK() && look.state != "Dead" || look.reading.Status == diagnose.StatusTimeout
+			}
+			if !found {
+				cancel()
+			}
+		})
+	}
+	if wg.Wait(); !found {
+		return nil
+	}
+	k.readLag(ctx, s, now)
+	return s
+}

@@ -1,0 +1,38 @@
+package ledger
+
+import "time"
+
+// Habit is what a watcher has learned of a group's rhythm, and what it needs to go on
+// learning after a restart.
+type Habit struct {
+	Cluster string `json:"cluster"`
+	Group   string `json:"group"`
+	// Commits are the pauses between commits with lag, Runs those between a job's runs.
+	Commits Rhythm `json:"commits,omitzero"`
+	Runs    Rhythm `json:"runs,omitzero"`
+	// IdleSince is the end of the last run; zero during a run and when unknown.
+	IdleSince time.Time `json:"idle_since,omitzero"`
+	// Committed is the sum of its offsets then.
+	Committed int64 `json:"committed,omitempty"`
+	// Failed says that the last run did not read what had arrived before it.
+	Failed bool `json:"failed,omitempty"`
+}
+
+// Rhythm learns a pause from its repetition, so that an outage never becomes the usual one.
+type Rhythm struct {
+	Usual time.Duration `json:"usual,omitempty"`
+	// Last is the latest pause. Repeats counts how many in a row were like it.
+	Last    time.Duration `json:"last,omitempty"`
+	Repeats int           `json:"repeats,omitempty"`
+}
+
+// Observe takes a pause that was measured to a precision. It is the usual one from the
+// needed number in a row.
+func (r *Rhythm) Observe(pause, precision time.Duration, needed int) {
+	if (pause - r.Last).Abs() > r.Last/4+precision {
+		r.Repeats = 0
+	}
+	if r.Last, r.Repeats = pause, min(needed, r.Repeats+1); r.Repeats == needed {
+		r.Usual = pause
+	}
+}
