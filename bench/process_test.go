@@ -3,6 +3,7 @@ package bench
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"fmt"
 	"net"
 	"net/http"
@@ -23,11 +24,12 @@ import (
 type process struct {
 	cmd   *exec.Cmd
 	addr  string
+	token string
 	slack *slackdouble.Server
 }
 
 // serve runs the built program against a Kafka and a Prometheus.
-func serve(b *testing.B, bin, cluster string, bootstrap []string, prometheus string) *process {
+func serve(b *testing.B, bin, cluster string, bootstrap []string, prometheus string, settings ...string) *process {
 	b.Helper()
 	dir := b.TempDir()
 	slack, err := slackdouble.Start("127.0.0.1:0", slackdouble.Options{})
@@ -35,17 +37,22 @@ func serve(b *testing.B, bin, cluster string, bootstrap []string, prometheus str
 		b.Fatal(err)
 	}
 	b.Cleanup(slack.Close)
-	p := &process{slack: slack, addr: freeAddr(b)}
+	p := &process{slack: slack, addr: freeAddr(b), token: rand.Text()}
+	if err := os.WriteFile(filepath.Join(dir, "api.token"), []byte(p.token), 0o600); err != nil {
+		b.Fatal(err)
+	}
 	config := fmt.Sprintf(`listen: %s
 store: %s/bot.db
 channel: %s
 slack: {api_url: %s/api/}
+api: {bearer_token_files: [api.token]}
 clusters:
   - name: %s
     kafka: {bootstrap_servers: ["%s"]}
     prometheus: {url: %q}
     watch: {interval: 2s, full: 4s}
-`, p.addr, dir, slackdouble.DefaultChannel, slack.URL, cluster, strings.Join(bootstrap, `", "`), prometheus)
+    %s
+`, p.addr, dir, slackdouble.DefaultChannel, slack.URL, cluster, strings.Join(bootstrap, `", "`), prometheus, strings.Join(settings, "\n    "))
 	file := filepath.Join(dir, "config.yaml")
 	if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
 		b.Fatal(err)

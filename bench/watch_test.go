@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -17,9 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/promstore"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
@@ -67,6 +66,7 @@ func watch(b *testing.B, bin string, t *table) {
 	}
 	near := c.Info().Bootstrap
 	made := 0
+	var smallest time.Duration
 	for _, groups := range pickSize([]int{100, 2000, 20_000}, []int{100}) {
 		var g errgroup.Group
 		for n := range topics {
@@ -87,8 +87,10 @@ func watch(b *testing.B, bin string, t *table) {
 			_ = far.Close()
 			tool(b, t, c, groups)
 		}
-		questions(b, t, near, groups)
-		memory(b, bin, near, groups, t)
+		if groups == 100 {
+			history(b, bin, near, c.Info().Prometheus, t)
+		}
+		smallest = cmp.Or(smallest, measureServer(b, bin, near, groups, smallest, t))
 	}
 }
 
@@ -163,7 +165,7 @@ type watching struct {
 func newWatch(b *testing.B, bootstrap string) *watching {
 	w := &watching{registry: prometheus.NewRegistry(), count: &calls{}}
 	w.w, _ = collect.NewWatcher(collect.WatcherConfig{
-		Cluster: "c", Interval: time.Minute, FullInterval: time.Second, LagInterval: time.Second, Registerer: w.registry,
+		Cluster: "c", Interval: time.Minute, FullInterval: time.Second, LagInterval: time.Second, Registerer: w.registry, FollowRate: -1,
 		Now: func() time.Time { return time.Now().Add(w.skew) },
 	}, client(b, bootstrap, w.count), slog.New(slog.DiscardHandler))
 	return w
@@ -256,36 +258,31 @@ func tool(b *testing.B, t *table, c *lab.Cluster, groups int) {
 		fmt.Sprintf("1/%d, time %s", theirs/max(1, ours), ratio(took, time.Since(start))), "≤ 1/50")
 }
 
-// questions asks about one group after the other, without a watcher: each answer begins
-// with the basics of the cluster and ends with the group's partitions.
-func questions(b *testing.B, t *table, bootstrap string, groups int) {
-	count := &calls{}
-	r := collect.NewRunner(collect.RunnerConfig{Cluster: "c", Kafka: client(b, bootstrap, count)}, slog.New(slog.DiscardHandler))
-	var out cost
-	for i := range pickSize(21, 2) {
-		count.take()
-		start := time.Now()
-		e := r.Collect(b.Context(), diagnose.Request{Target: diagnose.Target{Group: fmt.Sprintf("crowd-%05d", (37*i)%groups)}})
-		rules.Classify(e, diagnose.DefaultLimits())
-		if i > 0 { // the first one connects
-			out.add(time.Since(start), count.take())
-		}
-	}
-	t.add(fmt.Sprintf("question about one group of %d", groups), out.text(), "–", "–", "p95 ≤ 500 ms, ≤ 15 requests to one broker")
-}
-
-// memory is the most that a whole bot takes, in a process of its own.
-func memory(b *testing.B, bin, bootstrap string, groups int, t *table) {
+// measureServer asks a whole bot, in a process of its own, and returns the time of a group
+// question. smallest is that time at 100 groups.
+func measureServer(b *testing.B, bin, bootstrap string, groups int, smallest time.Duration, t *table) time.Duration {
 	srv := httptest.NewServer(promstore.NewServer(promstore.New(), time.Now))
 	defer srv.Close()
 	p := serve(b, bin, "c", strings.Split(bootstrap, ","), srv.URL)
 	defer stop(p.cmd)
-	looks := pickSize(10.0, 1)
+	looks := pickSize(3.0, 1)
 	if groups > 2000 {
 		looks = 32 // more than a minute: the lag is read twice
 	}
 	await(b, "looks at all groups", func() bool {
 		return p.metric(b, `kafka_oncall_watcher_groups\{[^}]*\}`) == float64(groups) && p.metric(b, `kafka_oncall_watcher_sweep_duration_seconds_count\{[^}]*\}`) >= looks
 	})
+	var one, all []time.Duration
+	for i := range pickSize(101, 1) {
+		one = append(one, p.ask(b, fmt.Sprintf("crowd-%05d", 37*i%groups)))
+	}
+	t.add(fmt.Sprintf("group question to the server, %d groups", groups), middle(one), "the same at 100 groups", ratio(quantile(one, 50), smallest), "≤ 200 ms, ≤ 1.5×")
+	if groups == pickSize(2000, 100) {
+		for range pickSize(5, 1) {
+			all = append(all, p.ask(b, ""))
+		}
+		t.add(fmt.Sprintf("whole-cluster answer from the server, %d groups", groups), middle(all), "–", "–", "≤ 1 s")
+	}
 	t.add(fmt.Sprintf("memory of the whole bot at most, %d groups", groups), fmt.Sprintf("%.0f MB", p.mostMB(b)), "–", "–", "≤ 256 MB")
+	return quantile(one, 50)
 }
