@@ -11,7 +11,7 @@ import (
 )
 
 // sampledStall stands in for the silence where __consumer_offsets can't be read: for how long the
-// member's share of the records went unread between the last two samples of lag that list it.
+// member's share of the records went unread in the last minute of lag samples that list it.
 func (l *loss) sampledStall() time.Duration {
 	lag := l.s.g.Lag
 	i := slices.IndexFunc(lag, func(p diagnose.LagPoint) bool { return p.At.After(l.after.Add(2 * skew)) })
@@ -19,6 +19,9 @@ func (l *loss) sampledStall() time.Duration {
 		return 0
 	}
 	a, b := lag[i-2], lag[i-1]
+	for n := i - 3; n >= 0 && b.At.Sub(lag[n].At) <= time.Minute+skew && lag[n].EndTotal < b.EndTotal; n-- {
+		a = lag[n]
+	}
 	share := float64(len(l.m.Partitions)) / float64(max(len(l.m.Partitions), len(l.s.g.Progress.Partitions)))
 	return time.Duration(min(1, float64(b.Total-a.Total)/float64(b.EndTotal-a.EndTotal)/share) * float64(b.At.Sub(a.At)))
 }
