@@ -49,4 +49,7 @@ func (c *collection) beginDepartures(ctx context.Context) section[diagnose.Depar
 	})
 }
 
-func isFirstJoin(h diagnose.GroupHistory) bool { return h.Baseline && len(h.Records) == 1 }
+// isFirstJoin says that nobody can have left: only the last record has members.
+func isFirstJoin(h diagnose.GroupHistory) bool {
+	return h.Baseline && slices.IndexFunc(h.Records, func(r diagnose.GroupRecord) bool { return len(r.Members) > 0 }) == len(h.Records)-1
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 	"time"
+	"unique"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -54,18 +55,9 @@ func (l *commitLog) decode(r Record, partitionKey []byte) Kind {
 	if v.UnsafeReadFrom(r.Value) != nil {
 		return KindMalformed
 	}
-	p, known := l.index[string(partitionKey)]
-	if !known {
-		var k kmsg.OffsetCommitKey
-		if k.ReadFrom(r.Key) != nil {
-			return KindMalformed
-		}
-		if l.index == nil {
-			l.index = map[string]int{}
-		}
-		p = len(l.partitions)
-		l.index[string(partitionKey)] = p
-		l.partitions = append(l.partitions, committedPartition{TopicPartition: diagnose.TopicPartition{Topic: k.Topic, Partition: k.Partition}})
+	p, ok := l.findPartition(partitionKey)
+	if !ok {
+		return KindMalformed
 	}
 	// The commit's own timestamp is the moment the coordinator accepted it; the
 	// record's may be later by the time an append took.
@@ -74,6 +66,34 @@ func (l *commitLog) decode(r Record, partitionKey []byte) Kind {
 	}
 	l.add(commit{record: r.Offset, ms: v.CommitTimestamp, offset: v.Offset, partition: p})
 	return KindCommit
+}
+
+// findPartition returns the place of a key's partition, and adds one that is new.
+func (l *commitLog) findPartition(key []byte) (int, bool) {
+	const unindexed = 16 // most groups have few, and an index would double their memory
+	if p, known := l.index[string(key)]; known {
+		return p, true
+	}
+	w := wire{b: key}
+	topic := w.take(int(w.int16()))
+	number, n := w.int32(), len(l.partitions)
+	if w.err != nil {
+		return 0, false
+	}
+	for i, p := range l.partitions[:min(n, unindexed)] {
+		if p.Partition == number && p.Topic == string(topic) {
+			return i, true
+		}
+	}
+	if n == unindexed {
+		l.index = map[string]int{}
+	}
+	if n >= unindexed {
+		l.index[string(key)] = n
+	}
+	tp := diagnose.TopicPartition{Topic: unique.Make(string(topic)).Value(), Partition: number}
+	l.partitions = append(l.partitions, committedPartition{TopicPartition: tp})
+	return n, true
 }
 
 func (l *commitLog) add(c commit) {
