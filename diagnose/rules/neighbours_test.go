@@ -43,7 +43,7 @@ func addNeighbours(e diagnose.Evidence, coordinator int32) diagnose.Evidence {
 	return e
 }
 
-// Busy neighbours may leave more candidates. They never take a cause off the card, confirm
+// Busy neighbours may leave more candidates, in another order. They never replace a cause, confirm
 // one, blame a broker, or raise an alarm about a well group.
 func TestNeighboursChangeNoCause(t *testing.T) {
 	alarms := func(f diagnose.Finding) bool {

@@ -38,7 +38,7 @@ var processReplaced = lossCause{
 // replaced without leaving. Clients that gave up on a coordinator that stood still
 // come back with a new member id beside the old one as well.
 func (l *loss) tookOver() bool {
-	unrefuted := l.called.answer == diagnose.No || l.s.busyErrors && l.beside != "" && !l.sharedClient()
+	unrefuted := l.called.answer == diagnose.No || l.s.busyErrors && l.sil.known && l.beside != "" && !l.sharedClient()
 	if !unrefuted || l.left() || l.staticOverslept() || l.coord.kind == coordFrozen {
 		return false
 	}
