@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// Requests 9, 36: all alerts of a group are there to be read, with their runbooks.
+// All alerts of a group are there to be read, with their runbooks.
 func TestEachAlertCanBeRead(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)
@@ -40,7 +40,7 @@ func TestEachAlertCanBeRead(t *testing.T) {
 	})
 }
 
-// Request 32: whatever label or text is missing, no hole is left where it would stand.
+// Whatever label or text is missing, no hole is left where it would stand.
 func TestMissingLabelsLeaveNoHoles(t *testing.T) {
 	for _, missing := range []string{`"alertname":"KafkaLag"`, `"cluster":"kafka-prod"`, `"severity":"warning"`, `"consumergroup":"orders"`, `"summary":"20 errors"`, `"runbook_url":"https://runbooks.example.org/x"`} {
 		t.Run(missing, func(t *testing.T) {
@@ -69,7 +69,7 @@ func TestMissingLabelsLeaveNoHoles(t *testing.T) {
 	}
 }
 
-// Request 58: the same alert from two clusters by turns is two threads, each with its
+// The same alert from two clusters by turns is two threads, each with its
 // own cluster's name.
 func TestEachClusterHasItsName(t *testing.T) {
 	in(t, func(t *testing.T) {

@@ -85,7 +85,7 @@ func TestCommandIsAnsweredInPrivateAndShared(t *testing.T) {
 		if len(buttons) != 2 || buttons[0].Action != playbooks.ActionShare || buttons[1].Action != playbooks.ActionMore {
 			t.Fatalf("%+v", buttons)
 		}
-		// Request 43: a button works after a restart.
+		// A button works after a restart.
 		r.stop()
 		r.start()
 		r.click("k1", playbooks.ActionShare, buttons[0].Value)
@@ -102,7 +102,7 @@ func TestCommandIsAnsweredInPrivateAndShared(t *testing.T) {
 	})
 }
 
-// Requests 44, 45: delivered three times, and typed again, it runs once.
+// Delivered three times, and typed again, it runs once.
 func TestRepeatedCommandRunsOnce(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)
@@ -226,7 +226,7 @@ func TestAmbiguousName(t *testing.T) {
 	})
 }
 
-// Request 47: a channel means a cluster.
+// A channel means a cluster.
 func TestClusters(t *testing.T) {
 	s := &Server{cfg: Config{Clusters: []Cluster{{Name: "a", Channels: []string{"C1"}}, {Name: "b"}}}}
 	for _, c := range []struct{ named, channel, want, problem string }{
@@ -261,7 +261,7 @@ func TestListKeepsToItsChannel(t *testing.T) {
 	})
 }
 
-// Request 40: whoever presses a button sees what it did, or is told why it did nothing.
+// Whoever presses a button sees what it did, or is told why it did nothing.
 func TestButtons(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)
@@ -308,7 +308,7 @@ func TestButtons(t *testing.T) {
 	})
 }
 
-// Request 9: what the first reply leaves out is told to whoever presses More, below an incident and
+// What the first reply leaves out is told to whoever presses More, below an incident and
 // below an answer, also after that was shared.
 func TestMoreTellsEverything(t *testing.T) {
 	in(t, func(t *testing.T) {

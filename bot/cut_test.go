@@ -68,7 +68,7 @@ func (c *cutter) hook(after bool) func(slack.Post) error {
 	}
 }
 
-// Request 14, 56: killed between intent and call, or between Slack's acceptance
+// Killed between intent and call, or between Slack's acceptance
 // and our commit, at every message of the story: nothing is lost and nothing is
 // doubled.
 func TestKilledAtEveryMessage(t *testing.T) {
@@ -158,7 +158,7 @@ func TestBlindResendIsCounted(t *testing.T) {
 	})
 }
 
-// Requests 24, 25: a 429 is waited for, the order stays, others go on.
+// A 429 is waited for, the order stays, others go on.
 func TestRateLimitHoldsOneChannelOnly(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)
@@ -185,12 +185,12 @@ func TestRateLimitHoldsOneChannelOnly(t *testing.T) {
 			  Why I think so
 		`)
 		if got := text1(r.slack.roots()[1]); !strings.Contains(got, "40s late") {
-			t.Errorf("request 26: the delay is not in the message: %s", got)
+			t.Errorf("the delay is not in the message: %s", got)
 		}
 	})
 }
 
-// Requests 11, 12: a deleted root is noticed by the edit or by a reply that
+// A deleted root is noticed by the edit or by a reply that
 // went astray, and posted again once, with a link; nothing is left in the
 // channel.
 func TestDeletedRootIsPostedAgainOnce(t *testing.T) {
@@ -261,7 +261,7 @@ func TestNothingIsPostedBesideAMissingRoot(t *testing.T) {
 	})
 }
 
-// Request 13: replies belong to the root, not to the reply before them.
+// Replies belong to the root, not to the reply before them.
 func TestADeletedReplyBreaksNothing(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t).start()
@@ -280,7 +280,7 @@ func TestADeletedReplyBreaksNothing(t *testing.T) {
 	})
 }
 
-// Request 51: a channel that cannot be posted to, at first or later.
+// A channel that cannot be posted to, at first or later.
 func TestFallbackChannel(t *testing.T) {
 	for _, from := range []string{"root", "reply"} {
 		t.Run(from, func(t *testing.T) {

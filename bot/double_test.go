@@ -219,7 +219,7 @@ func TestEndToEndCommand(t *testing.T) {
 	})
 }
 
-// Request 42: a mention is answered in its thread, also one that nobody understands. In an
+// A mention is answered in its thread, also one that nobody understands. In an
 // incident's thread it is about that incident.
 func TestEndToEndMention(t *testing.T) {
 	in(t, func(t *testing.T) {

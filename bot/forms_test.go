@@ -95,7 +95,6 @@ func lagging(group string) one {
 	return one{name: "ConsumerLag", labels: map[string]string{"consumergroup": group, "topic": "pay", "pod": "exporter-1"}, starts: time.Now().Add(-time.Minute)}
 }
 
-// Request 48.
 func TestSilence(t *testing.T) {
 	for _, c := range []struct {
 		name, end string
@@ -281,7 +280,7 @@ func buttonsOf(m *slackdouble.Message) []string {
 	return out
 }
 
-// Request 41: who may press what: two people, one group, and a Slack that may not say.
+// Who may press what: two people, one group, and a Slack that may not say.
 func TestRights(t *testing.T) {
 	const bob, admins = "U0BOB00001", "S0ADMINS1"
 	people := slackdouble.Options{

@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Request 16: closed incidents are found too, and those about something else are not.
+// Closed incidents are found too, and those about something else are not.
 func TestHistoryOfAGroup(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)

@@ -56,7 +56,7 @@ func inWords(m playbooks.Message) string {
 	return strings.Join(lines, "\n")
 }
 
-// Request 42: nobody looks at the cluster for a question about what is known.
+// Nobody looks at the cluster for a question about what is known.
 func TestQuestionsInAThread(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)

@@ -16,7 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Request 10: no news is not green, and a restart in between loses nothing.
+// No news is not green, and a restart in between loses nothing.
 func TestNoNewsEndsInUnknown(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)
@@ -37,7 +37,7 @@ func TestNoNewsEndsInUnknown(t *testing.T) {
 	})
 }
 
-// Requests 10, 15, 21: a restart looks again when it was due, posts nothing twice, and
+// A restart looks again when it was due, posts nothing twice, and
 // edits what was posted into a channel that was configured by its name.
 func TestRestartResumesLooks(t *testing.T) {
 	in(t, func(t *testing.T) {
@@ -74,7 +74,7 @@ func TestTheNextLookIsOnTime(t *testing.T) {
 	})
 }
 
-// Request 56: answered 200 and killed at once.
+// Answered 200 and killed at once.
 func TestKilledRightAfterTheAnswer(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t).start()
@@ -147,7 +147,7 @@ func TestFullFile(t *testing.T) {
 	})
 }
 
-// No secret in the log or in a message, whatever happens (request 52).
+// No secret in the log or in a message, whatever happens.
 func TestSecretsStaySecret(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)
@@ -215,7 +215,7 @@ func TestDecisionLines(t *testing.T) {
 	})
 }
 
-// Request 27, 28: too many members are cut and counted, and the message says so.
+// Too many members are cut and counted, and the message says so.
 func TestHugeDelivery(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t).start()

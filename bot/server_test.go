@@ -179,7 +179,7 @@ func TestImpossibleTimes(t *testing.T) {
 	})
 }
 
-// Request 35: a link in the bot's message looks like the bot's own.
+// A link in the bot's message looks like the bot's own.
 func TestLinksLeadWhereTheConfigurationSays(t *testing.T) {
 	r := newRig(t)
 	r.cfg.Links = map[string]string{"http://prometheus-0:9090/": "https://metrics.acme.example/"}

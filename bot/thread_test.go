@@ -15,7 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// Requests 1, 2, 3, 5: one root for the whole life; it is edited, and the end
+// One root for the whole life; it is edited, and the end
 // is also a reply. Looks that change nothing edit the reply with the reasons.
 func TestOneThreadFromFiringToResolved(t *testing.T) {
 	in(t, func(t *testing.T) {
@@ -93,7 +93,7 @@ func TestSlowVerdictIsAnEditAndAReply(t *testing.T) {
 	})
 }
 
-// Request 53: a source that hangs does not hold the root up, and the card says
+// A source that hangs does not hold the root up, and the card says
 // what is the matter.
 func TestHangingDiagnosisStillPosts(t *testing.T) {
 	in(t, func(t *testing.T) {
@@ -127,7 +127,7 @@ func TestUpgradeIsBroadcast(t *testing.T) {
 	})
 }
 
-// Request 14: 50 concurrent deliveries of the same group give one root.
+// 50 concurrent deliveries of the same group give one root.
 func TestConcurrentDeliveriesGiveOneRoot(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t).start()
@@ -180,7 +180,7 @@ func TestGroupsThatLostMembersHaveTheirOwnThreads(t *testing.T) {
 	})
 }
 
-// Requests 6, 7, 23: real payloads, three receivers with group keys of their own: one
+// Real payloads, three receivers with group keys of their own: one
 // root whose counts follow.
 func TestRealPayloads(t *testing.T) {
 	for _, version := range []string{"0.25", "0.35"} {
@@ -224,7 +224,7 @@ func TestRealPayloads(t *testing.T) {
 	}
 }
 
-// Request 17: the same problem again is the same thread.
+// The same problem again is the same thread.
 func TestRefiredInTheSameThread(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t).start()

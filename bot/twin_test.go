@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Request 14: Slack may take a post long after the caller gave up. What can't be found after 15 s is
+// Slack may take a post long after the caller gave up. What can't be found after 15 s is
 // sent again, and the copy that turns up later is taken away.
 func TestASecondCopyIsTakenAway(t *testing.T) {
 	for _, c := range []struct {

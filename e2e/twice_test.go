@@ -25,7 +25,7 @@ import (
 
 // Nothing is told twice, and nothing is lost.
 
-// Requests 18, 19: two Alertmanagers send an alert each as soon as the receiver has failed
+// Two Alertmanagers send an alert each as soon as the receiver has failed
 // for a while, since neither hears from the other that it was delivered.
 func TestTwoAlertmanagersGiveOneThread(t *testing.T) {
 	t.Parallel()
@@ -68,7 +68,7 @@ func TestTwoAlertmanagersGiveOneThread(t *testing.T) {
 	}
 }
 
-// Requests 14, 56: the bot is killed again and again while Slack takes its time with a
+// The bot is killed again and again while Slack takes its time with a
 // message: before Slack has it, and before the bot hears that Slack has it.
 func TestKilledWhilePosting(t *testing.T) {
 	t.Parallel()

@@ -136,7 +136,7 @@ func TestACardIsReadInFiveSeconds(t *testing.T) {
 	}
 }
 
-// Request 39: Slack shows a moment by the reader's clock.
+// Slack shows a moment by the reader's clock.
 func TestTimesInSentencesBecomeMoments(t *testing.T) {
 	for text, want := range map[string]string{
 		"left at 2026-11-30T02:14:09Z.":                             "left at <02:14 UTC>.",

@@ -119,7 +119,7 @@ func on(subject string, d diagnose.Diagnosis) diagnose.Diagnosis {
 	return d
 }
 
-// Request 33: it is all that a phone shows before it is unlocked.
+// It is all that a phone shows before it is unlocked.
 func TestEveryMessageHasOneLineOfText(t *testing.T) {
 	for _, d := range []diagnose.Diagnosis{hostile(), thrash(), {}} {
 		v := view(t, d)

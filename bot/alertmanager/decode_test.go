@@ -144,7 +144,7 @@ func TestReadErrorsStay(t *testing.T) {
 	}
 }
 
-// Request 28: 20,000 members cost the memory of the bound, and all are counted.
+// 20,000 members cost the memory of the bound, and all are counted.
 func TestMembersAreBounded(t *testing.T) {
 	b := DefaultBounds()
 	b.Members = 10

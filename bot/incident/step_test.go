@@ -134,7 +134,7 @@ func TestStories(t *testing.T) {
 	verdict := happening{2 * s, Diagnosed{1, burst(diagnose.Provisional), nil, ""}, "say:verdict details edit look@1m0s", Firing}
 
 	for name, story := range map[string][]happening{
-		"requests 1, 2, 3: fire, confirm, resolve, close": {
+		"fire, confirm, resolve, close": {
 			opening, verdict,
 			{1 * m, TimerDue{TimerLook, 2}, "look#2", Firing},
 			{62 * s, Diagnosed{2, burst(diagnose.Provisional), nil, ""}, "details edit look@3m0s", Firing},
@@ -175,13 +175,13 @@ func TestStories(t *testing.T) {
 			{s, Diagnosed{1, diagnosis(diagnose.Undecided, diagnose.Open, 0), nil, ""}, "say:verdict details edit look@1m0s", Firing},
 			{m, Diagnosed{2, diagnosis(diagnose.CacheThrash, diagnose.Confirmed, 0), nil, ""}, "say:changed details edit look@3m0s", Firing},
 		},
-		"requests 6, 7: partly resolved": {
+		"partly resolved": {
 			{0, delivery(a, b), "a:opened/new_subject b:opened/new_subject root look#1 news@4h30m0s", Firing},
 			verdict,
 			{30 * s, delivery(a, resolved(b, at(29*s))), "a:repeated/known_fingerprint b:resolved/known_fingerprint edit", Partly},
 			{40 * s, delivery(resolved(a, at(39*s))), "a:resolved/known_fingerprint say:resolved close@12h0m40s edit details", Resolved},
 		},
-		"requests 18, 20, 21: duplicates and repeats change nothing": {
+		"duplicates and repeats change nothing": {
 			opening, verdict,
 			{3 * s, delivery(a), "a:duplicate/sent_again", Firing},
 			{4 * s, Delivered{Alerts: []Placed{a}, GroupKey: "{}:{}", Repeat: true}, "a:repeated/known_fingerprint", Firing},
@@ -190,11 +190,11 @@ func TestStories(t *testing.T) {
 			{5*m + s, delivery(resolved(a, at(5*m+5*s))), "a:duplicate/sent_again", Resolved},
 			{6 * m, delivery(a), "a:ignored/starts_before_its_end", Resolved},
 		},
-		"request 22: a changed annotation is the same incident": {
+		"a changed annotation is the same incident": {
 			opening,
 			{4 * m, delivery(func() Placed { c := a; c.Summary = "21 errors"; return c }()), "a:repeated/known_fingerprint edit", Firing},
 		},
-		"request 17: back in the same thread": {
+		"back in the same thread": {
 			opening, verdict,
 			{4 * m, delivery(resolved(a, at(4*m))), "a:resolved/known_fingerprint say:resolved close@12h4m0s edit details", Resolved},
 			{9 * m, delivery(fired("a", Broker(3), at(8*m))), "say:refired edit a:refired/after_its_end look#2 news@4h39m0s", Firing},
@@ -206,7 +206,7 @@ func TestStories(t *testing.T) {
 			opening,
 			{s, delivery(resolved(b, at(s))), "b:ignored/never_fired", Firing},
 		},
-		"request 10: no news is not green": {
+		"no news is not green": {
 			opening, verdict,
 			{10 * m, delivery(a), "a:repeated/known_fingerprint", Firing},
 			{4*h + 30*m, TimerDue{TimerNews, 1}, "news@4h40m0s", Firing},
@@ -233,7 +233,7 @@ func TestStories(t *testing.T) {
 			{5 * h, TimerDue{TimerNews, 1}, "ask[a]", Firing},
 			{5 * h, Asked{Known: true, Firing: []string{"a"}}, "news@9h30m0s", Firing},
 		},
-		"request 4: a higher severity is also shown in the channel": {
+		"a higher severity is also shown in the channel": {
 			opening, verdict,
 			{30 * s, delivery(func() Placed { c := b; c.Severity, c.Why = "critical", WhySubject; return c }()),
 				"b:joined/same_subject say:severity! look#2 edit", Firing},
@@ -269,14 +269,14 @@ func TestStories(t *testing.T) {
 			{40 * s, delivery(resolved(a, at(40*s))), "a:resolved/known_fingerprint say:resolved close@12h0m40s edit details", Resolved},
 			{m, Diagnosed{2, elsewhere, nil, ""}, "edit", Resolved},
 		},
-		"request 53: no diagnosis is said, and tried again": {
+		"no diagnosis is said, and tried again": {
 			opening,
 			{10 * s, LookFailed{1, "Prometheus gave no answer in time."}, "say:trouble edit look@1m0s", Firing},
 			{m, TimerDue{TimerLook, 2}, "look#2", Firing},
 			{m + s, LookFailed{2, "Prometheus gave no answer in time."}, "edit look@3m0s", Firing},
 			{3 * m, Diagnosed{3, burst(diagnose.Likely), nil, ""}, "say:verdict details edit look@5m0s", Firing},
 		},
-		"request 45: buttons pressed twice act once": {
+		"buttons pressed twice act once": {
 			opening, verdict,
 			{3 * s, Acknowledged{By: "ana"}, "edit", Firing},
 			{3 * s, Acknowledged{By: "ben"}, "", Firing},
@@ -343,7 +343,7 @@ func TestScheduleGoesOnWhileFiring(t *testing.T) {
 	}
 }
 
-func TestValuesThatFiredStay(t *testing.T) { // request 8
+func TestValuesThatFiredStay(t *testing.T) {
 	a := fired("a", Broker(3), start)
 	later := a
 	later.Summary = "0 errors"

@@ -2,7 +2,7 @@ package slack
 
 import "testing"
 
-// Request 31: whoever writes the configuration can notify people and groups, and nothing else gets
+// Whoever writes the configuration can notify people and groups, and nothing else gets
 // through: @channel from a thread would notify nobody, and text must stay text.
 func TestCalls(t *testing.T) {
 	for _, c := range []struct {

@@ -38,7 +38,7 @@ func kinds(m *slackdouble.Message) string {
 	return strings.Join(out, " ")
 }
 
-// Request 38: a workspace that refuses tables and charts gets lines, and isn't asked again for a day.
+// A workspace that refuses tables and charts gets lines, and isn't asked again for a day.
 func TestTablesAndChartsFallBackToLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})

@@ -92,7 +92,7 @@ func (g generator) message() playbooks.Message {
 	return m
 }
 
-// Requests 29, 31: whatever a message holds, Slack takes it, nobody is mentioned, and
+// Whatever a message holds, Slack takes it, nobody is mentioned, and
 // headline and step are there.
 func TestAnyMessageIsWithinLimitsAndInert(t *testing.T) {
 	messages := uint64(60)
@@ -112,7 +112,7 @@ func TestAnyMessageIsWithinLimitsAndInert(t *testing.T) {
 	}
 }
 
-// Request 30: what to do and the buttons survive any amount of details, and what
+// What to do and the buttons survive any amount of details, and what
 // is left out is said.
 func TestOmissionIsStated(t *testing.T) {
 	r := render(huge())

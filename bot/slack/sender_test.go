@@ -13,7 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// Request 34: the double complains about a post that lets Slack show previews of links.
+// The double complains about a post that lets Slack show previews of links.
 func TestSendPostsRepliesAndEdits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
@@ -110,7 +110,7 @@ func TestEditsKeepTheRate(t *testing.T) {
 	})
 }
 
-// Request 25: a channel that Slack holds up holds up nobody else.
+// A channel that Slack holds up holds up nobody else.
 func TestRateLimitPausesOneChannel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{Channels: []slackdouble.Channel{{ID: channel, Name: "a"}, {ID: "C0OTHER", Name: "b"}}})

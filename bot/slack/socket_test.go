@@ -234,7 +234,6 @@ func TestRefreshLosesNoCommand(t *testing.T) {
 	}
 }
 
-// Request 45.
 func TestOneEffectPerDelivery(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})
@@ -265,7 +264,7 @@ func TestOneEffectPerDelivery(t *testing.T) {
 	})
 }
 
-// Request 46: a connection that looks alive and is not is noticed within a minute; readiness
+// A connection that looks alive and is not is noticed within a minute; readiness
 // goes down and comes back with the next.
 func TestHalfOpenConnectionIsNoticed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -292,7 +291,7 @@ func TestHalfOpenConnectionIsNoticed(t *testing.T) {
 	})
 }
 
-// Request 46: Slack gives each delivery to one connection, whoever holds it. So a second bot
+// Slack gives each delivery to one connection, whoever holds it. So a second bot
 // is named, and the next connection of the same one isn't.
 func TestASecondBotIsNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -315,7 +314,6 @@ func TestASecondBotIsNamed(t *testing.T) {
 	})
 }
 
-// Request 44.
 func TestHandlersDoNotDelayAcknowledgements(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, slackdouble.Options{})

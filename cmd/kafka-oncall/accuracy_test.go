@@ -176,7 +176,7 @@ func TestWrongWay(t *testing.T) {
 	}
 }
 
-// Request 54: with less evidence a verdict becomes an alternative or a doubt. It is never
+// With less evidence a verdict becomes an alternative or a doubt. It is never
 // another one without a doubt: that would send somebody the wrong way.
 func TestDegradationNeverConfirmsAWrongCause(t *testing.T) {
 	rows := wholeScore(t).Degradations

@@ -97,7 +97,7 @@ func night(t *testing.T, db string, during func()) {
 	}
 }
 
-// Request 50: what somebody finds in the morning. The database is read while the bot runs, and after.
+// What somebody finds in the morning. The database is read while the bot runs, and after.
 func TestIncidentTheMorningAfter(t *testing.T) {
 	dir := t.TempDir()
 	db, to := filepath.Join(dir, "bot.db"), filepath.Join(dir, "out")

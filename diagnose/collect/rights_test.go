@@ -72,7 +72,7 @@ func guarded(t *testing.T, rights []right) *fakeKafka {
 	return f
 }
 
-// Request 55: each right that is missing costs its own section and is named.
+// Each right that is missing costs its own section and is named.
 func TestRights(t *testing.T) {
 	for _, tc := range []struct {
 		name   string

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Request 49: a name that nobody uses is said so, whatever kind of thing it names.
+// A name that nobody uses is said so, whatever kind of thing it names.
 func TestSubjectsThatAreNotThere(t *testing.T) {
 	inFakeTime(t, func(t *testing.T) {
 		f := busy(t)

@@ -255,7 +255,6 @@ func TestWarningsMakePartial(t *testing.T) {
 	}
 }
 
-// Request 53.
 func TestEmptyIsNotFailed(t *testing.T) {
 	p := prom(t, promstore.New(), Config{Selector: `{cluster="typo"}`})
 	res := p.Brokers(t.Context(), lookAt, lookBack, brokers(1))
