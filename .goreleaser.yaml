@@ -16,7 +16,7 @@ archives:
     wrap_in_directory: true
     format_overrides:
       - {goos: windows, formats: [zip]}
-    # What the README's steps use stands beside the program.
+    # What the setup steps use stands beside the program.
     files: [LICENSE, README.md, CHANGELOG.md, docs/*.md, docs/*.yaml, deploy/**/*]
 
 checksum:

@@ -224,7 +224,7 @@ components:
             properties:
               partition: {type: string, description: Topic and number.}
               consumer: {type: string, description: Client id of its reader.}
-              stands_out: {type: boolean, description: "It stands still, falls behind or has no reader."}
+              stands_out: {type: boolean, description: "It is stuck, lags more and more, or is unassigned."}
               waiting: {type: integer, description: Unread records.}
               behind_seconds: {type: integer, description: Age of the oldest unread record.}
               gains_per_minute: {type: number, description: By how many records a minute it falls behind; negative while it catches up.}

@@ -3,7 +3,7 @@
 // built binary, and the strict Slack double in Slack's place.
 //
 // The tests in twice_test.go and replicas_test.go need no broker, the latter a real
-// PostgreSQL. TestReadme builds the program as the README says, and needs the packages
+// PostgreSQL. TestReadme builds the program as docs/setup.md says, and needs the packages
 // bubblewrap and busybox-static.
 //
 // Run them with `make e2e` (build tag e2e). They need Java 17, Maven and

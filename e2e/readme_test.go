@@ -20,7 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
-// TestReadme follows the README's "Set it up" as it stands, up to the first verdict in a
+// TestReadme follows docs/setup.md as it stands, up to the first verdict in a
 // thread. The program is built in this clone; the rest is typed where there is only
 // busybox and the system's libraries.
 func TestReadme(t *testing.T) {
@@ -106,15 +106,15 @@ func cleanRoot(t *testing.T) string {
 	return root
 }
 
-// commands are what the README's "Set it up" has its reader type, with the reader's own
+// commands are what docs/setup.md has its reader type, with the reader's own
 // values in the place of the examples: up to the running bot, and beside it.
 func commands(t *testing.T, own map[string]string) (first, later string) {
 	t.Helper()
-	text, err := os.ReadFile("../README.md")
+	text, err := os.ReadFile("../docs/setup.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(string(text), "\n## Set it up\n")
+	_, section, _ := strings.Cut(string(text), "# Set it up\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	for example, value := range own {
 		section = strings.ReplaceAll(section, example, value)

@@ -138,7 +138,7 @@ one that rules were tuned on, for good.`,
 			return writeTotal(cmd.OutOrStdout(), total)
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "the file that docs/maintainers/accuracy.md is written from")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "the file that docs/maintainers/scores.md is written from")
 	return cmd
 }
 

@@ -234,3 +234,12 @@ func writeList(b *strings.Builder, title string, items []string) {
 }
 
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
+
+func TestEveryClassHasARule(t *testing.T) {
+	judged := rules.JudgedClasses()
+	for _, e := range diagnose.Catalogue() {
+		if !slices.Contains(judged, e.Class) {
+			t.Errorf("%s has no rule", e.Class)
+		}
+	}
+}

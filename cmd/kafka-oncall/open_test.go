@@ -267,7 +267,7 @@ func TestOpenQuestionsCanBeJudged(t *testing.T) {
 	}
 }
 
-// openPage is the part of docs/maintainers/accuracy.md about cases that we did not choose.
+// openPage is the part of docs/maintainers/scores.md about cases that we did not choose.
 func openPage(figures map[string]openFigures) string {
 	table := score.Table{Head: []string{"cases", "number", "right", "of these a doubt", "of these by words", "harmful", "wrong and confirmed"}}
 	for _, set := range openSets() {

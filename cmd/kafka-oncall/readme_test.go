@@ -1,33 +1,18 @@
 package main
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
-
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 const readme = "../../README.md"
 
-func readReadme(t *testing.T) string {
-	t.Helper()
-	data, err := os.ReadFile(readme)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(data)
-}
-
-// The README's configuration works as it stands, with its token files beside it.
-func TestReadmeConfigIsFine(t *testing.T) {
-	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(readReadme(t), -1)
+// The setup page's configuration works as it stands, with its token files beside it.
+func TestSetupConfigIsFine(t *testing.T) {
+	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(pages(t)["setup.md"], -1)
 	if len(blocks) != 1 {
 		t.Fatalf("%d yaml blocks, want the configuration alone", len(blocks))
 	}
@@ -42,21 +27,6 @@ func TestReadmeConfigIsFine(t *testing.T) {
 	r := cli(t, nil, nil, "check", "config", filepath.Join(dir, "config.yaml"))
 	if r.code != 0 || !strings.HasSuffix(r.stdout, ": fine, 1 cluster\n") {
 		t.Errorf("%+v", r)
-	}
-}
-
-// Every class has a rule, and the README names it in its table.
-func TestReadmeNamesEveryClass(t *testing.T) {
-	text := readReadme(t)
-	judged := rules.JudgedClasses()
-	for _, e := range diagnose.Catalogue() {
-		if !slices.Contains(judged, e.Class) {
-			t.Errorf("%s has no rule", e.Class)
-		}
-		row := fmt.Sprintf("| [`%s`](docs/classes/%s.md) | %s | %s |\n", e.Class, e.Class, e.Headline, e.Meaning)
-		if !strings.Contains(text, row) {
-			t.Errorf("the table lacks the row %s", row)
-		}
 	}
 }
 

@@ -58,7 +58,7 @@ func tell(h diagnose.GroupHistory, from time.Time) string {
 	return b.String()
 }
 
-// What the recorded runs add up to, checked by hand against their describe
+// What the recorded runs add up to, model-checked against their describe
 // answers.
 func TestEpochsAddUpToMembership(t *testing.T) {
 	for _, tc := range []struct{ file, group string }{

@@ -20,7 +20,7 @@ func judged(truth, found diagnose.Class, more ...func(*Judgement)) Judgement {
 	return j
 }
 
-// The figures of a small set, worked out by hand: three bursts of which one is
+// The figures of a small set, worked out step by step: three bursts of which one is
 // taken for thrashing with confidence, one thrash, one quiet case left undecided.
 func TestTally(t *testing.T) {
 	confirmed := func(j *Judgement) { j.Confidence = diagnose.Confirmed }

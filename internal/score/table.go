@@ -2,8 +2,6 @@ package score
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -75,15 +73,6 @@ func (r Report) Sets() Table {
 	return t
 }
 
-// SoaksTable is the table of figures by soak and version.
-func (r Report) SoaksTable() Table {
-	t := figuresTable("soak and version")
-	for _, name := range slices.Sorted(maps.Keys(r.Soaks)) {
-		t.add(name, r.Soaks[name])
-	}
-	return t
-}
-
 func figuresTable(first string) Table {
 	return Table{Head: []string{first, "number", "macro-F1", "right", "of these by a named alternative", "for that moment", "grounded", "undecided", "wrong and confirmed"}}
 }
@@ -116,28 +105,6 @@ func classTable(figures map[diagnose.Class]ClassFigures) Table {
 		row := []string{name, number0(f.Runs), number0(f.Recorded), number0(f.HeldOut), fraction(f.Recall), fraction(f.Precision), fraction(f.F1)}
 		if f.Runs == 0 {
 			row[4], row[6] = "–", "–"
-		}
-		t.Rows = append(t.Rows, row)
-	}
-	return t
-}
-
-// LabRunsTable is the table of the lab's runs by class and version.
-func (r Report) LabRunsTable() Table {
-	var versions []string
-	for _, byVersion := range r.LabRuns {
-		for v := range byVersion {
-			if !slices.Contains(versions, v) {
-				versions = append(versions, v)
-			}
-		}
-	}
-	slices.Sort(versions)
-	t := Table{Head: append([]string{"class"}, versions...)}
-	for _, c := range classesOf(r.LabRuns) {
-		row := []string{string(c)}
-		for _, v := range versions {
-			row = append(row, cell(r.LabRuns[c][v]))
 		}
 		t.Rows = append(t.Rows, row)
 	}
