@@ -55,9 +55,12 @@ type PartitionProgress struct {
 	Committed int64 `json:"committed"`
 	// CommitAt is the last commit that is known, Still since when Committed has not
 	// changed, or only in a loop. StillLonger says that it may be longer: commits are known from then on only.
-	CommitAt    time.Time `json:"commit_at,omitzero"`
-	Still       time.Time `json:"still,omitzero"`
-	StillLonger bool      `json:"still_longer,omitempty"`
+	CommitAt time.Time `json:"commit_at,omitzero"`
+	// CaughtUpAtCommit says that the group had read to the end of the log then. It is looked up
+	// for empty groups that ran only once.
+	CaughtUpAtCommit bool      `json:"caught_up_at_commit,omitempty"`
+	Still            time.Time `json:"still,omitzero"`
+	StillLonger      bool      `json:"still_longer,omitempty"`
 	// PauseSeconds is the usual time between two changes before that.
 	PauseSeconds int `json:"pause_seconds,omitempty"`
 	// Oldest is when the first unread record was written at the latest, by its own

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 )
 
 // What limits a group from outside: how long records are kept, transactions that
@@ -233,6 +234,8 @@ func (k *Kafka) readQuotas(ctx context.Context, topo *topology, looks []*groupLo
 // they store them, so that offsets tell bytes.
 func (k *Kafka) readRecordSizes(ctx context.Context, parts map[int32]map[string][]int32, e *logEnds) {
 	bytes, records := map[string]int64{}, map[string]int64{}
+	// Sizes count local segments only. Brokers without tiered storage give the start, or an error.
+	local := k.marksAt(ctx, parts, time.UnixMilli(readkafka.AtLocalStart))
 	var mu sync.Mutex
 	var wg together
 	for leader, of := range parts {
@@ -249,7 +252,7 @@ func (k *Kafka) readRecordSizes(ctx context.Context, parts map[int32]map[string]
 						tp := diagnose.TopicPartition{Topic: t.Topic, Partition: p.Partition}
 						if start := e.start(tp); start >= 0 && !p.IsFuture {
 							bytes[t.Topic] += p.Size
-							records[t.Topic] += known(e.end, tp) - start
+							records[t.Topic] += known(e.end, tp) - max(start, local[tp].offset)
 						}
 					}
 				}

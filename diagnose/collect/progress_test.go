@@ -48,3 +48,44 @@ func TestWhereAGroupStands(t *testing.T) {
 		})
 	}
 }
+
+func TestRecordSizesLeaveOutTieredStorage(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
+		f.produce("t", 1, 100)
+		tp := diagnose.TopicPartition{Topic: "t"}
+		measure := func() float64 {
+			e := &logEnds{starts: map[diagnose.TopicPartition]int64{tp: 0}, end: map[diagnose.TopicPartition]int64{tp: 100}, topics: map[string]diagnose.TopicProgress{}}
+			f.k.readRecordSizes(f.ctx(), byLeader(f.topology(), []diagnose.TopicPartition{tp}), e)
+			return e.topics["t"].RecordBytes
+		}
+		allLocal := measure()
+		f.c.ControlKey(kmsg.ListOffsets.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			resp := r.ResponseKind().(*kmsg.ListOffsetsResponse)
+			resp.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: "t", Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: 75}}}}
+			return resp, nil, r.(*kmsg.ListOffsetsRequest).Topics[0].Partitions[0].Timestamp == -4
+		})
+		if got := measure(); allLocal == 0 || got != 4*allLocal {
+			t.Errorf("%v bytes a record with a quarter of them local, %v with all", got, allLocal)
+		}
+	})
+}
+
+func TestCaughtUpAtTheLastCommit(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
+		f.produce("t", 1, 10)
+		time.Sleep(time.Minute)
+		left := time.Now()
+		f.produce("t", 1, 5)
+		c := &collection{r: f.runner(nil, nil), topo: f.topology()}
+		for committed, want := range map[int64]bool{10: true, 4: false} {
+			var g diagnose.Group
+			g.History.Records = []diagnose.GroupRecord{{Generation: 2}}
+			g.Progress.Partitions = []diagnose.PartitionProgress{{TopicPartition: diagnose.TopicPartition{Topic: "t"}, End: 15, Committed: committed, CommitAt: left}}
+			if got := c.markCaughtUp(f.ctx(), []diagnose.Group{g})[0].Progress.Partitions[0].CaughtUpAtCommit; got != want {
+				t.Errorf("committed %d of 10: caught up %t", committed, got)
+			}
+		}
+	})
+}

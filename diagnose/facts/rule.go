@@ -19,6 +19,15 @@ type Rule struct {
 	// Signs are the signs of ill health that this cause can produce. Others on the same
 	// subject are left unexplained by it.
 	Signs []diagnose.SignKind
+	// Absorbs says whether a cause of this class accounts for a symptom that doesn't list it.
+	Absorbs func(cause diagnose.Finding, s Symptom) bool
+	// Precedes is a family whose findings on the same subject may follow from this cause.
+	Precedes diagnose.Family
+	// Settle adjusts the other findings once one of this class is among them.
+	Settle func(all []diagnose.Finding) []diagnose.Finding
+	// Caveat is set for a cause that can leave a subject looking healthy. Where that is the only
+	// reason why the rule doesn't know, it returns what a quiet answer has to add.
+	Caveat func(subject string) (diagnose.Outcome, bool)
 }
 
 // Symptom is an observation that is not normal and that some class has to
@@ -49,3 +58,6 @@ type Symptom struct {
 	// accounts for it too.
 	Under string
 }
+
+// AbsorbOwn is the Absorbs of a cause that holds however the subject's members left.
+func AbsorbOwn(cause diagnose.Finding, s Symptom) bool { return cause.Subject == s.Subject }

@@ -191,3 +191,8 @@ func TestCoordinatorDownTouchesItsGroups(t *testing.T) {
 		}
 	}
 }
+
+func isSign(f diagnose.Finding) bool {
+	_, ok := f.Fact("sign")
+	return ok
+}

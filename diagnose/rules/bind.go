@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/progress"
@@ -25,4 +26,12 @@ func allRules(m *groups.Membership) []facts.Rule {
 		}
 	}
 	return rules
+}
+
+// findRule returns what a class declares. Its functions are bound to no diagnosis.
+func findRule(c diagnose.Class) facts.Rule {
+	if i := slices.IndexFunc(declared(), func(r facts.Rule) bool { return r.Class == c }); i >= 0 {
+		return declared()[i]
+	}
+	return facts.Rule{}
 }

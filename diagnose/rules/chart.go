@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// Chart returns the course that tells the story of a diagnosis: session errors of a
+// Chart returns the series behind a diagnosis: session errors of a
 // broker, or the lag of a group that falls behind. It is nil where there is none.
 func Chart(e diagnose.Evidence, d diagnose.Diagnosis, l diagnose.Limits) *diagnose.Chart {
 	e = e.Sorted()
@@ -101,7 +101,7 @@ func lagChart(f *facts.Facts, g *diagnose.Group) *diagnose.Chart {
 	end := g.Lag[n-1].At
 	span := end.Sub(g.Lag[0].At)
 	step := max(1, int(math.Ceil(span.Minutes()/diagnose.MaxChart)))
-	c := diagnose.Chart{Title: "Records behind", Unit: "records", Step: step}
+	c := diagnose.Chart{Title: "Consumer lag", Unit: "records", Step: step}
 	for i := min(diagnose.MaxChart, int(span.Minutes())/step+1) - 1; i >= 0; i-- {
 		until := end.Add(-time.Duration(i*step) * time.Minute)
 		after := slices.IndexFunc(g.Lag, func(p diagnose.LagPoint) bool { return p.At.After(until) })

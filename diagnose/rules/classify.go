@@ -49,12 +49,14 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	findings := rank(absorb(f, rules, t.findings()))
 	odd := unexplained(symptoms(f), findings)
 	findings = explainSigns(f.Facts, rules, append(findings, undecidedFindings(f, odd, t)...))
-	wait, said := 0, []diagnose.Finding(nil)
-	if len(findings) == 0 {
+	wait, nothing := 0, len(findings) == 0
+	if nothing {
 		findings, wait = closing(f, t)
-		said = heard(e)
 	}
-	findings = slices.Concat(said, alertFirst(f, t, leadByHealth(f.Facts, basicsFirst(f, t, findings))))
+	findings = alertFirst(f, t, leadByHealth(f.Facts, settle(f, t, findings)))
+	if nothing || findings[0].Urgency == diagnose.NothingToDo {
+		findings = append(findLoggedTrouble(e, nothing), findings...)
+	}
 	return diagnose.Diagnosis{
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target,
 		Health: f.Health, Survey: e.Survey, Findings: addImpact(f.Facts, findings), RuledOut: t.ruledOut(findings), BlindSpots: t.blindSpots(f, findings),
@@ -65,7 +67,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 
 // verdict is one rule's answer for one subject.
 type verdict struct {
-	rule diagnose.Rule
+	rule *facts.Rule
 	diagnose.Outcome
 }
 
@@ -74,12 +76,12 @@ type tally []verdict
 
 func judgeAll(f *groups.Membership, rules []facts.Rule) tally {
 	t := make(tally, 0, len(rules))
-	for _, r := range rules {
+	for i, r := range rules {
 		if r.Judge == nil {
 			continue
 		}
 		for _, o := range r.Judge(f.Facts) {
-			t = append(t, verdict{r.Rule, o})
+			t = append(t, verdict{&rules[i], o})
 		}
 	}
 	return t
@@ -151,8 +153,8 @@ func precedes(a, b diagnose.Finding) bool {
 	if a, b := a.Confidence == diagnose.Confirmed, b.Confidence == diagnose.Confirmed; a != b {
 		return a
 	}
-	// The process that loses its instance id dies of it, or looks as if it had.
-	return a.Class == diagnose.DuplicateStaticID && b.Family == diagnose.FamilyEvictionTrigger && b.Class != diagnose.DuplicateStaticID
+	first := findRule(a.Class).Precedes
+	return first != "" && b.Family == first && b.Class != a.Class
 }
 
 // independent counts the places in the evidence that a finding rests on.
@@ -232,7 +234,7 @@ func severity(f diagnose.Finding) int {
 	case diagnose.ActNow:
 		return weight + 2*step
 	case diagnose.Today:
-		if f.Class != diagnose.BrokerDown { // which may be why a group stands still
+		if !slices.Contains(findRule(f.Class).Signs, diagnose.SignUnreachable) { // which may be why a group is stuck
 			return weight + step/2
 		}
 		return weight + step
@@ -241,22 +243,11 @@ func severity(f diagnose.Finding) int {
 	}
 }
 
-// basicsFirst settles how the basics stand beside the rest. Without Kafka the
-// metrics speak alone: what only holds for now is left out, and nothing is certain.
-// A cause that emptied a group is said before the empty group, and is as urgent.
-func basicsFirst(f *groups.Membership, t tally, all []diagnose.Finding) []diagnose.Finding {
-	if basics.Unreachable(f.Evidence) {
-		return fromMetricsAlone(all)
-	}
-	for i := range all {
-		if all[i].Class != diagnose.GroupWithoutMembers || all[i].Aside {
-			continue
-		}
-		j := slices.IndexFunc(all, func(c diagnose.Finding) bool { return c.Subject == all[i].Subject && c.Class.Empties() })
-		if j >= 0 {
-			all[i].Aside, all[j].Urgency = true, diagnose.ActNow
-		} else if slices.ContainsFunc(all, func(c diagnose.Finding) bool { return c.Class.Empties() && c.Reaches(all[i].Subject) }) {
-			all[i].Urgency = diagnose.ActNow // its coordinator emptied it, so it is no deploy to wait for
+// settle lets each cause that was found adjust the others, and ranks them anew.
+func settle(f *groups.Membership, t tally, all []diagnose.Finding) []diagnose.Finding {
+	for _, r := range declared() {
+		if r.Settle != nil && slices.ContainsFunc(all, func(c diagnose.Finding) bool { return c.Class == r.Class }) {
+			all = r.Settle(all)
 		}
 	}
 	all = rank(all)
@@ -265,24 +256,6 @@ func basicsFirst(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 		all[0].Summary += " I found no problem" + inWhat(f) + " itself."
 	}
 	return all
-}
-
-func fromMetricsAlone(all []diagnose.Finding) []diagnose.Finding {
-	out := slices.DeleteFunc(all, func(f diagnose.Finding) bool {
-		return f.Class != diagnose.KafkaUnreachable && (f.Confidence == diagnose.Provisional || !f.Class.Decides() && !isSign(f))
-	})
-	for i := range out {
-		if out[i].Class == diagnose.KafkaUnreachable {
-			continue
-		}
-		out[i].Aside = true
-		out[i].Headline = "Metrics alone say: " + say.Lower(out[i].Headline)
-		out[i].Missing = append(out[i].Missing, "Kafka itself: this is what metrics alone say")
-		if out[i].Confidence == diagnose.Confirmed {
-			out[i].Confidence = diagnose.Likely
-		}
-	}
-	return rank(out)
 }
 
 // maxReasons bounds the subjects named for one excluded class.
@@ -399,7 +372,7 @@ func blastGroups(f *groups.Membership, primary diagnose.Finding) []string {
 		return []string{g.ID}
 	}
 	var out []string
-	if primary.Class == diagnose.CoordinatorTrouble {
+	if slices.Contains(findRule(primary.Class).Signs, diagnose.SignMembersLost) {
 		for _, t := range primary.Touched {
 			if id, ok := strings.CutPrefix(t.Subject, facts.OfGroup("")); ok {
 				out = append(out, id)

@@ -127,7 +127,7 @@ func TestGroupThatNobodyKnewIsNotConfirmedQuiet(t *testing.T) {
 		tc.change(&e)
 		p := Classify(e, diagnose.DefaultLimits()).Primary()
 		named := slices.ContainsFunc(p.Alternatives, func(a diagnose.Alternative) bool { return a.Class == diagnose.GroupMetadataLost })
-		said := strings.Contains(strings.Join(p.Missing, "; "), "the offsets topic holds nothing older")
+		said := strings.Contains(strings.Join(p.Missing, "; "), "whether it had members before")
 		if p.Class != diagnose.Quiet || p.Confidence != tc.want || named != (tc.want == diagnose.Likely) || said != named || named != (p.Decides != "") {
 			t.Errorf("%s: %s (%s), alternatives %v, missing %v, decides %q", tc.name, p.Class, p.Confidence, p.Alternatives, p.Missing, p.Decides)
 		}

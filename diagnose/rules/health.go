@@ -44,6 +44,7 @@ func canProduce(f *facts.Facts, rules []facts.Rule, c diagnose.Finding, subject 
 
 // leadByHealth makes sure that the first finding is no calmer than what was measured.
 func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
+	var worst diagnose.Health
 	least, target := diagnose.NothingToDo, f.Evidence.Target
 	if f.Evidence.Survey.Unjudged > 0 {
 		least = diagnose.UrgencyUnknown
@@ -54,22 +55,19 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 		pending := len(h.Signs) > 0 && !h.Signs[0].Due.IsZero()
 		asked := h.Subject == f.TargetSubject() || included && (h.State == diagnose.Unwell || pending)
 		if asked && h.Urgency.Exceeds(least) {
-			least = h.Urgency
+			least, worst = h.Urgency, h
 		}
 	}
 	i := slices.IndexFunc(all, func(c diagnose.Finding) bool { return !c.Aside && !least.Exceeds(c.Urgency) })
 	switch {
 	case !least.Exceeds(all[0].Urgency):
+	case least == diagnose.UrgencyUnknown && f.Evidence.Survey.Groups > 0 && len(worst.Signs) > 0 && f.SubjectGroup(all[0].Subject) != nil:
+		// Among all groups, another one's deploy doesn't say why the answer is open.
+		return slices.Insert(all, 0, diagnose.NewFinding(diagnose.Undecided, describeSign(f, worst.Subject, worst.Signs[0]), nil))
 	case i < 0 || least == diagnose.UrgencyUnknown:
 		all[0].Urgency = least
 	default:
 		return slices.Concat(all[i:i+1], all[:i], all[i+1:])
 	}
 	return all
-}
-
-// isSign says that a finding tells a measurement for which no cause is known.
-func isSign(f diagnose.Finding) bool {
-	_, ok := f.Fact("sign")
-	return ok
 }

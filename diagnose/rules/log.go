@@ -47,14 +47,17 @@ func classifyLogs(e diagnose.Evidence) diagnose.Diagnosis {
 	return d
 }
 
-// heard is what a log says that was given beside a cluster in which nothing is found. Brokers
+// findLoggedTrouble reads a log that was given beside a cluster in which no harm shows. Brokers
 // don't see a client that can't join, or one that can't read a record.
-func heard(e *diagnose.Evidence) []diagnose.Finding {
+func findLoggedTrouble(e *diagnose.Evidence, harmlessToo bool) []diagnose.Finding {
 	if e.LogText.Lines == 0 {
 		return nil
 	}
 	s := text.Read(e)
-	out := s.Order(rank(findings(s)))
+	out := slices.DeleteFunc(s.Order(rank(findings(s))), func(f diagnose.Finding) bool {
+		// On fetch sessions the brokers know better than one client.
+		return !harmlessToo && (!f.Urgency.Exceeds(diagnose.CanWait) || !f.Class.Decides() || f.Family == diagnose.FamilySustainedThrash)
+	})
 	for i := range out {
 		out[i].Basis, out[i].Aside = diagnose.BasisLogs, false
 	}

@@ -20,7 +20,7 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		Facts: append(undecidedFacts(false), diagnose.FactYes("certain", true), diagnose.FactText("sign", string(s.Kind))),
 	}
 	if g := f.SubjectGroup(subject); g != nil {
-		_, o.Citations = citeGroup(g)
+		o.Citations = citeGroup(g)
 		if owner, ok := findOwner(g, s.Partition); ok && s.Kind == diagnose.SignStalled {
 			o.Decides = fmt.Sprintf("the log and a thread dump of %s on %s", owner.ClientID, diagnose.MemberAddress(owner.Host))
 		}
@@ -46,17 +46,16 @@ func findOwner(g *diagnose.Group, tp diagnose.TopicPartition) (diagnose.Member, 
 }
 
 // citeGroup describes a group's present state and lag.
-func citeGroup(g *diagnose.Group) (string, []diagnose.Citation) {
+func citeGroup(g *diagnose.Group) []diagnose.Citation {
 	st, ok := facts.State(g)
 	if !ok {
-		return "Group " + g.ID + " has no state", nil
+		return nil
 	}
 	words := fmt.Sprintf("Group %s: %s, %s", g.ID, st.State, say.Plural(len(st.Members), "member", "members"))
 	cites := []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), words, g.Reading)}
 	if n := len(g.Lag); n > 0 && g.LagReading.Usable() {
 		lag := "lag " + say.Plural(g.Lag[n-1].Total, "record", "records")
-		words += ", " + lag
 		cites = append(cites, facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), lag, g.LagReading))
 	}
-	return words, cites
+	return cites
 }

@@ -24,28 +24,10 @@ func symptoms(f *groups.Membership) []facts.Symptom {
 
 // unexplained leaves the symptoms that no finding accounts for.
 func unexplained(all []facts.Symptom, findings []diagnose.Finding) []facts.Symptom {
-	var out []facts.Symptom
-	for _, s := range all {
-		if !accounted(s, findings) {
-			out = append(out, s)
-		}
-	}
-	return out
-}
-
-func accounted(s facts.Symptom, findings []diagnose.Finding) bool {
-	for _, f := range findings {
-		if f.Subject == s.Subject && (s.ByAny || slices.Contains(s.By, f.Class)) {
-			return true
-		}
-		// That nobody reads a group is true however its members left, and so is that they die
-		// at the same place again and again.
-		if (f.Class == diagnose.GroupWithoutMembers || f.Class == diagnose.CrashLoop) && f.Subject == s.Subject {
-			return true
-		}
-		if f.Class == diagnose.CoordinatorTrouble && s.Under != "" && f.Subject == s.Under {
-			return true
-		}
-	}
-	return false
+	return slices.DeleteFunc(all, func(s facts.Symptom) bool {
+		return slices.ContainsFunc(findings, func(f diagnose.Finding) bool {
+			absorbs := findRule(f.Class).Absorbs
+			return f.Subject == s.Subject && (s.ByAny || slices.Contains(s.By, f.Class)) || absorbs != nil && absorbs(f, s)
+		})
+	})
 }

@@ -2,10 +2,8 @@ package rules
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -114,9 +112,7 @@ func noSubject(f *groups.Membership) (diagnose.Outcome, bool) {
 	}
 	o.Decides = "the name as the cluster has it"
 	if f.Evidence.Target.Group != "" && r.Status == diagnose.StatusEmpty && !f.Foreign() {
-		// A KIP-848 group whose records were wiped is listed no longer, and its clients
-		// stop for good (seen on 4.4.0).
-		o.Alternatives = []diagnose.Alternative{{Class: diagnose.GroupMetadataLost, Because: "if it was there before, Kafka has lost its state and its offsets"}}
+		o.Alternatives = groups.CausesOfAbsence()
 		o.NamesOpen = true
 		o.Summary += " If its consumers run, the topic that they want may not exist. If the group was there before, Kafka has lost its offsets."
 	}
@@ -159,93 +155,22 @@ func blindUndecided(f *groups.Membership, t tally, notQuiet diagnose.Outcome) di
 			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: v.rule.Class, Because: v.Because})
 		}
 	}
-	if refused, by := refusals(f); len(refused) > 0 {
-		o.Headline, o.Summary = say.Upper(refused[0]), "I can't see whose they were."
-		if said, cites := checked(f); len(said) > 0 {
-			o.Summary += " " + quietWords(said)
-			by = append(by, cites...)
-		}
-		o.Citations, o.Facts = by, undecidedFacts(false)
-		o.Decides = "which group the refused calls name: the client's log, or the broker's request log"
-		return o
-	}
 	o.Facts = append(undecidedFacts(true), lacking(f, blind)...)
 	if len(blind) == 0 {
 		o.Headline, o.Summary = "I found nothing to look at", "I could read no broker and no group of this question."
 		o.Decides = "a question that names a group or a broker, and sources that answer"
 		return o
 	}
-	_, o.Citations = checked(f)
-	o.Headline, o.Summary = fine(f, blind)
-	o.Summary += cannotSee(blind)
-	o.Decides = "what could not be read: " + strings.Join(wordsOf(blind), "; ")
-	if n, group := waiting(f); n > 0 {
-		o.Headline = say.Plural(n, "record waits", "records wait") + " in " + group
-		o.Summary = "One look can't tell whether it gets more."
-		o.Decides = "whether it is more in two minutes"
-		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "time"))
+	o.Citations, o.Decides = citeGroups(f), "what could not be read: "+strings.Join(wordsOf(blind), "; ")
+	o.Headline, o.Summary = "I can't see how "+o.Subject+" is doing", joined([]string{describeBasics(f)})
+	switch g, target := f.Group(f.Evidence.Target.Group), f.Evidence.Target; {
+	case g != nil && f.HealthOf(o.Subject).Healthy():
+		o.Headline, o.Summary = say.Upper(o.Subject)+" looks fine as far as I can see", joined([]string{describeGroup(f)})
+	case target == diagnose.Target{Cluster: target.Cluster} && o.Summary != "":
+		o.Headline, o.Summary = say.Upper(describeBasics(f)), ""
 	}
-	if g, x, ok := behind(f); ok {
-		o.Headline = fmt.Sprintf("%s is %s behind in %s-%d", g.ID, say.Ago(f.At().Sub(x.Oldest)), x.Topic, x.Partition)
-		o.Summary = say.Plural(x.Waiting(), "record waits", "records wait") + " there. I can't see whether the group moves on."
-		o.Decides = "whether the group's offset there has moved in two minutes"
-		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "time"))
-	}
+	o.Summary = strings.TrimSpace(o.Summary + " " + cannotSee(blind))
 	return o
-}
-
-// behindFrom is how old an unread record has to be before a group isn't fine: sinks and
-// pauses take a minute or two.
-const behindFrom = 3 * time.Minute
-
-// behind finds the partition with the oldest unread record of a group that was asked about.
-func behind(f *groups.Membership) (in *diagnose.Group, worst diagnose.PartitionProgress, ok bool) {
-	for _, g := range f.GroupsAsked() {
-		for _, x := range g.Progress.Partitions {
-			if g.Progress.Usable() && x.Waiting() > 0 && !x.Oldest.IsZero() && f.At().Sub(x.Oldest) >= behindFrom && (!ok || x.Oldest.Before(worst.Oldest)) {
-				in, worst, ok = g, x, true
-			}
-		}
-	}
-	return in, worst, ok
-}
-
-// fine says what is all right as far as it was seen.
-func fine(f *groups.Membership, blind []gap) (headline, summary string) {
-	const asFar = " as far as I can see"
-	for _, g := range f.GroupsAsked() {
-		st, ok := facts.State(g)
-		if f.Evidence.Target.Group != g.ID || !ok || st.State != "Stable" || len(st.Members) == 0 {
-			continue
-		}
-		summary = say.Plural(len(st.Members), "consumer reads it", "consumers read it")
-		if n := len(g.Lag); n > 0 && g.LagReading.Usable() {
-			waits := "nothing waits"
-			if total := g.Lag[n-1].Total; total > 0 {
-				waits = say.Plural(total, "record waits", "records wait")
-			}
-			summary += ", and " + waits
-		}
-		return g.ID + " looks fine" + asFar, summary + ". "
-	}
-	looked := basicsLooked(f)
-	_, name, _ := strings.Cut(f.TargetSubject(), " ")
-	switch t := f.Evidence.Target; {
-	case t.Group != "" || t.Topic != "":
-		headline = "I can't see how " + name + " is doing"
-	case t.Broker != nil && !slices.ContainsFunc(blind, func(g gap) bool { return g.need == diagnose.NeedBrokerMetrics }):
-		return fmt.Sprintf("Broker %d looks fine%s", *t.Broker, asFar), ""
-	case t.Broker != nil:
-		headline = fmt.Sprintf("I can't see how broker %d is doing", *t.Broker)
-	case len(looked) > 0:
-		return say.Upper(say.List(looked)) + " look normal", ""
-	default:
-		headline = "I can't see how the cluster is doing"
-	}
-	if len(looked) > 0 {
-		summary = say.Upper(say.List(looked)) + " look normal. "
-	}
-	return headline, summary
 }
 
 // gap is something that an answer could not read, or that a source which was read does
@@ -333,55 +258,4 @@ func lacking(f *groups.Membership, gaps []gap) []diagnose.Fact {
 		out = append(out, diagnose.FactText("hint", strings.TrimSuffix(g.reading.Hint, ".")))
 	}
 	return out
-}
-
-// waiting is the lag of the group asked about where it was seen once only: it may be a
-// backlog that shrinks.
-func waiting(f *groups.Membership) (int64, string) {
-	for _, g := range f.GroupsAsked() {
-		if len(g.Lag) == 1 && g.LagReading.Usable() && g.Lag[0].Total >= f.Limits.LagGrowthRecords {
-			return g.Lag[0].Total, g.ID
-		}
-	}
-	return 0, ""
-}
-
-// refusals are the calls that the coordinators of the groups asked about refused in
-// the window, in words. Who says that nothing was wrong has none.
-func refusals(f *groups.Membership) (said []string, cites []diagnose.Citation) {
-	for _, b := range f.Brokers {
-		if !slices.ContainsFunc(f.GroupsAsked(), func(g *diagnose.Group) bool { return g.Coordinator == b.ID }) {
-			continue
-		}
-		for _, x := range []struct {
-			what    string
-			signals []diagnose.Signal
-		}{
-			{"commit", []diagnose.Signal{diagnose.SignalOffsetCommit25, diagnose.SignalCommit22, diagnose.SignalCommit69, diagnose.SignalCommitFenced}},
-			{"heartbeat", []diagnose.Signal{diagnose.SignalHeartbeat25, diagnose.SignalGroupBeat25, diagnose.SignalGroupBeat69, diagnose.SignalBeatFenced, diagnose.SignalUnreleased}},
-		} {
-			for _, s := range x.signals {
-				n := b.Counter(s).Increase(f.From(), f.At())
-				if n == 0 {
-					continue
-				}
-				words := fmt.Sprintf("broker %d refused %s since %s", b.ID, say.Plural(n, x.what, x.what+"s"), say.Clock(f.From()))
-				said, cites = append(said, words), append(cites, b.Cite(s, words))
-			}
-		}
-	}
-	return said, cites
-}
-
-// checked describes the groups asked about of which nobody was seen to come or go:
-// what can be said of them although something else is missing.
-func checked(f *groups.Membership) (said []string, cites []diagnose.Citation) {
-	for _, g := range f.GroupsAsked() {
-		if _, ok := facts.State(g); !ok || f.Stability(g).Changed || f.SideShow(facts.OfGroup(g.ID)) {
-			continue
-		}
-		words, by := groupNormal(f, g)
-		said, cites = append(said, words), append(cites, by...)
-	}
-	return said, cites
 }

@@ -52,7 +52,7 @@ func unexplainedAlert(f *groups.Membership, t tally, looked diagnose.Outcome) di
 func alertFirst(f *groups.Membership, t tally, all []diagnose.Finding) []diagnose.Finding {
 	_, beyond := f.Evidence.Alert.Unwatched()
 	p := all[0]
-	outage := p.Urgency == diagnose.ActNow && p.Class != diagnose.GroupWithoutMembers
+	outage := p.Urgency == diagnose.ActNow && !strings.HasPrefix(p.Subject, facts.OfGroup(""))
 	if !f.Evidence.Trigger.Fires() || !beyond || p.Family != diagnose.FamilyBasics || outage || p.Subject == f.TargetSubject() && f.Evidence.Target.Group != "" {
 		return all
 	}

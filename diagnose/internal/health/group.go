@@ -67,12 +67,32 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 			signs[i] = g.deferSign(signs[i], g.now.Add(time.Minute))
 		}
 	}
-	// Lag that has waited, and of which nothing shows whether it moves, was not measured.
-	undated := slices.ContainsFunc(g.parts, func(p Partition) bool {
-		return p.Lag > 0 && p.Rests.IsZero() && g.now.Sub(p.Arrived) >= MinPatience
-	})
-	whole := summed && of.LagReading.Status != diagnose.StatusPartial && !undated
+	if len(signs) == 0 {
+		signs = g.findUnmeasuredLag()
+	}
+	whole := summed && of.LagReading.Status != diagnose.StatusPartial
 	return FromSigns(facts.OfGroup(of.ID), signs, whole)
+}
+
+// findUnmeasuredLag finds lag that is old or large, and of which nothing shows whether it moves.
+func (g *group) findUnmeasuredLag() []diagnose.Sign {
+	parts := g.filter(func(p Partition) bool {
+		return p.Lag > markerLag && p.Rests.IsZero() && g.now.Sub(p.Arrived) >= MinPatience
+	})
+	if limit := g.f.Limits.LagGrowthRecords; limit > 0 && len(g.Lag) == 1 && g.Lag[0].Total >= limit && g.Progress.Since.IsZero() {
+		parts = g.filter(func(p Partition) bool { return p.Lag > 0 })
+	}
+	if len(parts) == 0 {
+		return nil
+	}
+	s := g.newSign(diagnose.SignBehind, diagnose.UrgencyUnknown, parts)
+	s.PerMinute, s.BehindSeconds, s.Due = 0, 0, g.now.Add(MinPatience)
+	for _, p := range parts {
+		if !p.Arrived.IsZero() {
+			s.BehindSeconds = max(s.BehindSeconds, int(g.now.Sub(p.Arrived).Seconds()))
+		}
+	}
+	return []diagnose.Sign{s}
 }
 
 // assignsItself says that the group's readers commit without joining, as Flink's do.
@@ -144,6 +164,9 @@ func (g *group) findStalls() []diagnose.Sign {
 	if g.members == 0 {
 		return g.findUnread()
 	}
+	if jobPause(g.runs) > 0 && g.now.Sub(g.started) < MinPatience/2 && g.limit == 0 && !g.failedIn(g.runs[len(g.runs)-1]) {
+		return nil // a job's next run has only just begun
+	}
 	var out []diagnose.Sign
 	for _, kind := range []diagnose.SignKind{diagnose.SignStalled, diagnose.SignUnread} {
 		parts := g.filter(func(p Partition) bool {
@@ -203,10 +226,7 @@ func (g *group) findUnread() []diagnose.Sign {
 	if len(runs) > 0 {
 		last = runs[len(runs)-1]
 	}
-	// A run that left a partition where it was has failed, and teaches no habit.
-	failed := !last.from.IsZero() && slices.ContainsFunc(parts, func(p Partition) bool {
-		return !g.Progress.Since.IsZero() && p.Stalled(g.now) && p.Rests.Before(last.from)
-	})
+	failed := g.failedIn(last)
 	active := g.lastActive(last, entry)
 	if !failed && !active.IsZero() {
 		s.Since = active
@@ -227,12 +247,23 @@ func (g *group) findUnread() []diagnose.Sign {
 		s = withUrgency(s, diagnose.Today) // without a membership, a finished job looks the same
 	case len(runs) == 1 && g.fromBirth && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
 		s = withUrgency(s, diagnose.UrgencyUnknown) // a console consumer, or a new service that failed
+		if !slices.ContainsFunc(parts, func(p Partition) bool { return !p.retired() }) {
+			s.Kind = diagnose.SignAbandoned
+			s = withUrgency(s, diagnose.NothingToDo)
+		}
 	case !failed && !slices.ContainsFunc(parts, Partition.mayGrow):
 		s = g.deferSign(withUrgency(s, diagnose.Today), s.Since.Add(MinPatience))
 	default:
 		s = g.deferSign(s, s.Since.Add(MinPatience))
 	}
 	return []diagnose.Sign{s}
+}
+
+// failedIn says that a run left a partition where it was. Such a run teaches no habit.
+func (g *group) failedIn(r run) bool {
+	return !r.from.IsZero() && !g.Progress.Since.IsZero() && slices.ContainsFunc(g.parts, func(p Partition) bool {
+		return p.Stalled(g.now) && p.Rests.Before(r.from)
+	})
 }
 
 // lastActive is the last sign of a reader. The oldest unread record stands in where there

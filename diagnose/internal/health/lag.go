@@ -87,7 +87,9 @@ func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
 	case shrinks && worst.In.Known():
 		s.State, s.Urgency = diagnose.Recovering, diagnose.NothingToDo
 	case !rated || !arrivalSeen:
-		s.PerMinute, s.Due = 0, g.now.Add(MinPatience)
+		if s.PerMinute, s.Due = 0, g.now.Add(MinPatience); !worst.Out.Known() {
+			s.BehindSeconds = 0 // the pace leaves out the partition that it works on
+		}
 		return withUrgency(s, diagnose.UrgencyUnknown), true
 	case age < patience && before < out/2:
 		return s, false // a burst that has only just come

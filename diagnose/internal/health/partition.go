@@ -170,11 +170,17 @@ func (p *Partition) dateLag(started, now time.Time) {
 // mayGrow is false only where the ends themselves were seen to stand.
 func (p Partition) mayGrow() bool { return !p.EndsObserved || !p.In.Known() || p.In.PerMinute > 0 }
 
+// retired says that the group had read to the end when it last committed, and that nothing
+// is produced any more.
+func (p Partition) retired() bool {
+	return p.CaughtUpAtCommit && !p.misdated() && p.In.Known() && p.In.PerMinute == 0
+}
+
 // hasBacklog says that its consumer gets full fetches from it: more is unread than
 // between two commits, or it is read far faster than it is written.
 func (p Partition) hasBacklog(now time.Time) bool {
 	if !p.Out.Known() {
-		return !p.Arrived.IsZero() && now.Sub(p.Arrived) >= time.Minute
+		return p.Committed < p.Jump.From && p.Lag > 0 || !p.Arrived.IsZero() && now.Sub(p.Arrived) >= time.Minute
 	}
 	between := max(smoothPause, 2*p.Pause).Minutes()
 	return float64(p.Lag) > p.Out.PerMinute*between || p.In.PerMinute > 0 && p.Out.PerMinute > 5*p.In.PerMinute
@@ -186,7 +192,11 @@ func (p Partition) hasBacklog(now time.Time) bool {
 func markQueued(all []Partition, now time.Time) {
 	busy := map[string]bool{}
 	for _, p := range all {
-		if p.Owner != "" && now.Sub(p.Still) < p.Patience()/2 {
+		recent := p.Patience() / 2
+		if !p.Arrived.IsZero() && p.Still.Sub(p.Arrived) >= recent {
+			recent = p.Patience() // it was far behind at its last commit, so it polls full batches
+		}
+		if p.Owner != "" && now.Sub(p.Still) < recent {
 			was, seen := busy[p.Owner]
 			busy[p.Owner] = (was || !seen) && p.hasBacklog(now)
 		}

@@ -74,7 +74,7 @@ func describeBehind(who string, s diagnose.Sign) Words {
 		w.Headline = who + " has a backlog"
 	}
 	if s.PerMinute < 0 && !s.Due.IsZero() {
-		w.Detail += " It should be level at about " + say.Clock(s.Due) + "."
+		w.Detail += " It should have caught up at about " + say.Clock(s.Due) + "."
 	}
 	return w
 }

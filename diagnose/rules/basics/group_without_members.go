@@ -28,7 +28,7 @@ func groupWithoutMembersRule() facts.Rule {
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 		},
-	}, Judge: judgeGroupWithoutMembers, Signs: []diagnose.SignKind{diagnose.SignUnread}}
+	}, Judge: judgeGroupWithoutMembers, Settle: yieldToEmptyingCause, Absorbs: facts.AbsorbOwn, Signs: []diagnose.SignKind{diagnose.SignUnread}}
 }
 
 const (

@@ -21,7 +21,7 @@ func kafkaUnreachableRule() facts.Rule {
 			{Name: "look_at", Unit: diagnose.UnitText, Meaning: "where the trouble is: name, settings, this machine (the address is its own), or network"},
 			{Name: "check", Unit: diagnose.UnitText, Meaning: "what to check", Optional: true},
 		},
-	}, Judge: judgeKafkaUnreachable, Signs: []diagnose.SignKind{diagnose.SignUnreachable}}
+	}, Judge: judgeKafkaUnreachable, Settle: doubtMetricsAlone, Signs: []diagnose.SignKind{diagnose.SignUnreachable}}
 }
 
 func judgeKafkaUnreachable(f *facts.Facts) []diagnose.Outcome {

@@ -141,7 +141,7 @@ func Rules(m *Membership) []facts.Rule {
 		}
 		out = append(out, r)
 	}
-	return out
+	return declarePrecedence(m, out)
 }
 
 // observe works out what the sources saw around a loss. All losses must have been dated.

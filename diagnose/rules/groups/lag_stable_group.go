@@ -116,6 +116,7 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	limit := max(f.Limits.LagGrowthRecords, t.untilCommit(g))
 	h := f.HealthOf(facts.OfGroup(g.ID))
 	behind, _ := h.Sign(diagnose.SignBehind)
+	stalled, _ := h.Sign(diagnose.SignStalled)
 	switch {
 	case !g.Usable() || !described:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedAdmin}, Because: "the group could not be described"}
@@ -125,7 +126,9 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		o, w := lagHolds(f, g, t, f.stableSince(g, f.At().Add(-minLagSpan))), health.Describe(h.Subject, behind, f.At())
 		o.Headline, o.Past, o.Summary, o.Urgency = w.Headline, say.Upper(h.Subject)+" fell behind", "Its consumers are too slow. "+w.Detail, behind.Urgency
 		return o
-	case lagExcused(h, g):
+	case stalled.State == diagnose.Unwell && t.last.Total < limit:
+		return diagnose.Excluded("its offsets have stopped rather than slowed")
+	case f.lagExcused(g):
 		return diagnose.Excluded("lag is %s, which the group works off", say.Plural(t.last.Total, "record", "records"))
 	case t.last.Total < limit && t.growth < limit && t.hidden == 0:
 		return diagnose.Excluded("lag is %s", say.Plural(t.last.Total, "record", "records"))
@@ -157,7 +160,14 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 
 // lagExcused says that the group's commits were measured by partition and show its lag to
 // be no harm, however many records it has.
-func lagExcused(h diagnose.Health, g *diagnose.Group) bool {
+func (f *Membership) lagExcused(g *diagnose.Group) bool {
+	h := f.HealthOf(facts.OfGroup(g.ID))
+	// A few samples of bursts can look like a steady rise, but the lag is then too young for its size.
+	if h.Healthy() && slices.ContainsFunc(health.Partitions(g, f.At()), func(p health.Partition) bool {
+		return !p.Oldest.IsZero() && p.In.Known() && float64(p.Lag) > p.In.PerMinute*max(1, 2*f.At().Sub(p.Arrived).Minutes())
+	}) {
+		return true
+	}
 	// The total then holds the lag of a topic that the group no longer reads.
 	inflated := slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner == "" })
 	return h.Healthy() && g.Progress.Usable() && (inflated || len(h.Signs) > 0 || g.MaxLagSeconds > 0 || len(g.Lag) < 3 || !risesSteadily(g.Lag))
@@ -195,16 +205,16 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 	for _, g := range f.GroupsAsked() {
 		t, seen := f.lagTrend(g)
 		falling := float64(t.last.Total) < lagFalling*float64(t.peak)
-		if !seen || !g.LagReading.Usable() || t.growth < max(f.Limits.LagGrowthRecords, t.untilCommit(g)) || falling || lagExcused(f.HealthOf(facts.OfGroup(g.ID)), g) {
+		if !seen || !g.LagReading.Usable() || t.growth < max(f.Limits.LagGrowthRecords, t.untilCommit(g)) || falling || f.lagExcused(g) {
 			continue
 		}
 		words := fmt.Sprintf("lag grew by %s, to %s, in %s", say.Count(t.growth), say.Plural(t.last.Total, "record", "records"), say.Span(t.span))
-		wait := fmt.Sprintf("%s, %s more than %s ago", say.Plural(t.last.Total, "record waits", "records wait"), say.Count(t.growth), say.Ago(t.span))
+		wait := fmt.Sprintf("lag is %s, %s more than %s ago", say.Count(t.last.Total), say.Count(t.growth), say.Ago(t.span))
 		s := facts.Symptom{
 			Subject:    facts.OfGroup(g.ID),
 			ByAny:      true,
 			Under:      facts.OfBroker(g.Coordinator),
-			Odd:        g.ID + " falls behind; I can't tell yet whether it lasts",
+			Odd:        "Group " + g.ID + " is falling behind; I can't tell yet whether it lasts",
 			Urgency:    diagnose.Today,
 			Text:       wait + ". Consumers came and went meanwhile",
 			Citations:  []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), words, g.LagReading)},
@@ -217,7 +227,7 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 			s.Text, s.Candidates = wait, []diagnose.Alternative{{Class: diagnose.LagStableGroup, Because: o.Because}}
 			s.Decides = "whether lag still grows in " + say.Span(minLagSpan)
 		case ok && len(st.Members) == 0:
-			s.Odd, s.Urgency, s.Text, s.Candidates = "Nobody reads "+g.ID, diagnose.ActNow, wait, nil
+			s.Odd, s.Urgency, s.Text, s.Candidates = "Group "+g.ID+" has no consumers", diagnose.ActNow, wait, nil
 			s.Decides = "whether the application runs, and why its members left"
 		}
 		out = append(out, s)
@@ -240,7 +250,7 @@ func lagHolds(f *Membership, g *diagnose.Group, t lagTrend, s stability) diagnos
 			diagnose.FactYes("committing", t.last.CommittedTotal != t.first.CommittedTotal), diagnose.FactYes("by_partition", g.Progress.OK()),
 		},
 	}
-	t.say(&o, g.ID)
+	t.describe(&o, g.ID)
 	if s.Known {
 		o.Citations = append(o.Citations, s.By)
 	} else {
@@ -253,6 +263,9 @@ func lagHolds(f *Membership, g *diagnose.Group, t lagTrend, s stability) diagnos
 	}
 	if t.span < goodLagSpan {
 		o.Missing = append(o.Missing, "lag was seen for "+say.Span(t.span)+" only")
+	}
+	if f.MeasuredHealthy(facts.OfGroup(g.ID)) {
+		o.Missing = append(o.Missing, "whether it lasts: the group is less than 2 minutes behind")
 	}
 	if len(g.Progress.Quotas) > 0 {
 		o.Missing = append(o.Missing, "whether its quota throttles it")
@@ -291,13 +304,14 @@ func assigned(s diagnose.GroupSnapshot) int {
 	return n
 }
 
-// say words the lag of a group that keeps its consumers.
-func (t lagTrend) say(o *diagnose.Outcome, group string) {
+// describe words the lag of a group that keeps its consumers.
+func (t lagTrend) describe(o *diagnose.Outcome, group string) {
+	group, lag := "Group "+group, "Lag is "+say.Count(t.last.Total)+"."
 	pace := " by " + say.Plural(float64(t.growth)/t.span.Minutes(), "record", "records") + " a minute"
 	o.Headline, o.Past = group+" falls behind"+pace, group+" fell behind"+pace
-	o.Summary = "All its consumers are there, but they are too slow. " + say.Plural(t.last.Total, "record waits.", "records wait.")
+	o.Summary = "The group is stable, but its consumers are too slow. " + lag
 	if _, consumed, known := t.rates(); known && consumed == 0 {
 		o.Headline, o.Past = group+" commits nothing, and its lag grows", group+" committed nothing for "+say.Ago(t.span)
-		o.Summary = "All its consumers are there, but none gets on. " + say.Plural(t.last.Total, "record waits.", "records wait.")
+		o.Summary = "The group is stable, but no consumer makes progress. " + lag
 	}
 }

@@ -133,7 +133,7 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 		Missing: []string{"Kafka's own word: " + by + " counts members and does not tell whether one was replaced, nor whether the group commits"},
 		Blind:   otherwise.Blind,
 	}
-	t.say(&o, id)
+	t.describe(&o, id)
 	return o
 }
 

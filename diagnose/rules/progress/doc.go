@@ -1,8 +1,8 @@
-// Package progress judges what stands still, or falls behind, in a group that keeps its
+// Package progress judges what is stuck, or falls behind, in a group that keeps its
 // consumers: which partition, since when, and what holds it.
 //
 // Every rule looks at the same table, the group's partitions (table.go). A partition
-// stands still when records wait that its consumer may read, and the committed offset has
+// is stuck when records wait that its consumer may read, and the committed offset has
 // not changed for longer than it usually takes. Why it does follows from what else moves:
 //
 //	the consumer's other partitions move       it polls: this one is stuck

@@ -74,9 +74,9 @@ func judgeHot(t *table) diagnose.Outcome {
 	share := r.in / all
 	o := diagnose.Outcome{
 		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("%s: one partition, %s, gets %s of the records", t.g.ID, r.name(), say.Percent(share)),
-		Past:      fmt.Sprintf("%s: %s got most records", t.g.ID, r.name()),
-		Summary:   fmt.Sprintf("%s records a minute are written there, and its one consumer reads %s. %s.", say.Count(r.in), say.Count(r.out), say.Plural(r.Waiting(), "record waits", "records wait")),
+		Headline:  fmt.Sprintf("Group %s lags on hot partition %s, which gets %s of the records", t.g.ID, r.name(), say.Percent(share)),
+		Past:      fmt.Sprintf("Group %s lagged on hot partition %s", t.g.ID, r.name()),
+		Summary:   fmt.Sprintf("%s records a minute are produced to it, and its consumer reads %s. %s", say.Count(r.in), say.Count(r.out), t.describeLag()),
 		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("%s records a minute written, %s read", say.Count(r.in), say.Count(r.out)))},
 		Facts: []diagnose.Fact{
 			diagnose.FactText("group", t.g.ID), diagnose.FactText("partition", r.name()), diagnose.FactText("topic", r.Topic), diagnose.FactCount("number", float64(r.Partition)),

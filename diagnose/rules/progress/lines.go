@@ -59,6 +59,8 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 
 // Resting is the partition of the group that was asked about whose offset rests for longer
 // than usual, though not yet long enough to be news. left is until it is.
+//
+// Deprecated: read the stalled sign in [diagnose.Diagnosis.Health].
 func Resting(f *facts.Facts) (partition string, rests, left time.Duration) {
 	g := f.Group(f.Evidence.Target.Group)
 	if g == nil || !g.Progress.Usable() {

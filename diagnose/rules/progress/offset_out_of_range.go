@@ -50,9 +50,9 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 	r := rows[0]
 	o := diagnose.Outcome{
 		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("%s reads nothing from %s: its offsets no longer fit", t.g.ID, r.Topic),
-		Past:      fmt.Sprintf("%s read nothing from %s: its offsets no longer fitted", t.g.ID, r.Topic),
-		Summary:   "Most likely somebody deleted the topic and created it again.",
+		Headline:  fmt.Sprintf("Group %s: its offsets are past the end of topic %s", t.g.ID, r.Topic),
+		Past:      fmt.Sprintf("Group %s: its offsets were past the end of topic %s", t.g.ID, r.Topic),
+		Summary:   "It reads nothing there. Most likely the topic was deleted and created again.",
 		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("committed offset %s, the end is %s", say.Count(r.Committed), say.Count(r.End)))},
 		Facts:     []diagnose.Fact{diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactText("partition", r.name()), t.listOutOfRange(r.Topic)},
 	}
@@ -80,7 +80,7 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 		Answer:    diagnose.Yes,
 		Headline:  fmt.Sprintf("Group %s is stuck below the log start of %s", t.g.ID, r.name()),
 		Past:      fmt.Sprintf("Group %s was stuck below the log start of %s", t.g.ID, r.name()),
-		Summary:   fmt.Sprintf("%s unread records were deleted. Lag is %s.", say.Count(deleted.Records), say.Count(total(t.rows))),
+		Summary:   fmt.Sprintf("%s unread records were deleted, so its offset is out of range. %s", say.Count(deleted.Records), t.describeLag()),
 		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("committed offset %s, the log starts at %s", say.Count(r.Committed), say.Count(r.Start)))},
 		Missing:   []string{"OFFSET_OUT_OF_RANGE in a consumer's log"},
 		Facts: []diagnose.Fact{

@@ -50,10 +50,10 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 	r, now := earliest(held), t.f.At()
 	o := diagnose.Outcome{
 		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("%s waits for an open transaction in %s", t.g.ID, names(held)),
-		Past:      fmt.Sprintf("%s waited for an open transaction in %s", t.g.ID, names(held)),
-		Summary:   fmt.Sprintf("It has read nothing there since %s. %s.", say.Clock(r.stands), say.Plural(r.Waiting(), "record waits", "records wait")),
-		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("readers of committed records stop at offset %s, the log ends at %s", say.Count(r.Stable), say.Count(r.End)))},
+		Headline:  fmt.Sprintf("Group %s is blocked by an open transaction on %s", t.g.ID, names(held)),
+		Past:      fmt.Sprintf("Group %s was blocked by an open transaction on %s", t.g.ID, names(held)),
+		Summary:   fmt.Sprintf("It has been at the last stable offset since %s. %s", say.Clock(r.stands), t.describeLag()),
+		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("the last stable offset is %s, the log ends at %s", say.Count(r.Stable), say.Count(r.End)))},
 		Facts: []diagnose.Fact{
 			diagnose.FactText("group", t.g.ID), diagnose.FactText("partition", r.name()), diagnose.FactText("topic", r.Topic),
 			diagnose.FactCount("number", float64(r.Partition)), diagnose.FactCount("first", float64(r.Stable)), diagnose.FactTime("since", r.stands),
@@ -75,7 +75,7 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 	}
 	o.Facts = append(o.Facts, diagnose.FactText("transaction", x.ID))
 	o.Citations = append(o.Citations, facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.transactions[%d]", i)),
-		fmt.Sprintf("transaction %s, open since %s, may take %s", x.ID, say.Clock(x.Started), say.Ago(time.Duration(x.TimeoutMS)*time.Millisecond)), t.g.Progress.TransactionsReading))
+		fmt.Sprintf("transaction %s, open since %s, timeout %s", x.ID, say.Clock(x.Started), say.Ago(time.Duration(x.TimeoutMS)*time.Millisecond)), t.g.Progress.TransactionsReading))
 	ends := x.Started.Add(time.Duration(x.TimeoutMS) * time.Millisecond)
 	switch {
 	case x.Started.IsZero() || x.TimeoutMS <= 0 || x.State != "Ongoing": // its end is being written, or nothing is known
@@ -83,10 +83,10 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 		o.Missing = append(o.Missing, "whether the transaction "+x.ID+" is about to end")
 	case now.After(ends.Add(cleanup)):
 		o.Facts = append(o.Facts, diagnose.FactYes("hangs", true))
-		o.Summary += fmt.Sprintf(" Kafka won't end the transaction %s by itself.", x.ID)
+		o.Summary += fmt.Sprintf(" Transaction %s hangs: Kafka won't abort it.", x.ID)
 	default:
 		o.Facts = append(o.Facts, diagnose.FactYes("hangs", false), diagnose.FactTime("ends_at", ends))
-		o.Summary += fmt.Sprintf(" Kafka ends the transaction at %s if its producer doesn't.", say.Clock(ends))
+		o.Summary += fmt.Sprintf(" The transaction times out at %s.", say.Clock(ends))
 		o.NextLookSeconds = max(15, int(ends.Sub(now).Seconds())+15)
 	}
 	return o

@@ -12,7 +12,7 @@ import (
 type reader struct {
 	diagnose.Member
 	stands []row
-	// moves are partitions whose offset changed after the first of the others stood still.
+	// moves are partitions whose offset changed after the first of the others got stuck.
 	moves []row
 	// committed is the last commit to its partitions, polled its last known poll: commits
 	// happen between polls, and so does joining.
@@ -27,7 +27,7 @@ type reader struct {
 	library diagnose.Library
 }
 
-// readers are the consumers with a partition that stands still, in the order of their ids.
+// readers are the consumers with a partition that is stuck, in the order of their ids.
 func (t *table) readers() []reader {
 	by := map[string]*reader{}
 	for _, r := range t.rows {

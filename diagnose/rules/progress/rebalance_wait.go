@@ -61,10 +61,10 @@ func (t *table) judgeWait() diagnose.Outcome {
 	m := t.member(first.id)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Urgency: diagnose.ActNow,
-		Headline: fmt.Sprintf("One consumer of %s hangs, and all others wait for it", t.g.ID),
-		Past:     fmt.Sprintf("One consumer of %s hung, and all others waited for it", t.g.ID),
-		Summary: fmt.Sprintf("It is %s, stuck in a batch. Nobody has read since %s; %s.",
-			m.ClientID, say.Clock(began), say.Plural(total(t.rows), "record waits", "records wait")),
+		Headline: fmt.Sprintf("Group %s: a rebalance waits for one hanging consumer", t.g.ID),
+		Past:     fmt.Sprintf("Group %s: a rebalance waited for one hanging consumer", t.g.ID),
+		Summary: fmt.Sprintf("Consumer %s hasn't rejoined, so no member has committed since %s. %s",
+			t.describeMember(m), say.Clock(began), t.describeLag()),
 		Citations: []diagnose.Citation{
 			facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("snapshots[%d]", len(t.g.Snapshots)-1)), "the group is "+t.st.State, t.g.Reading), t.citeStill(first.unread),
 		},
@@ -83,7 +83,7 @@ func (t *table) judgeWait() diagnose.Outcome {
 		o.Facts = append(o.Facts, diagnose.FactText("host", h))
 	}
 	if limit, _ := t.pollLimit(m); limit > 0 && began.Add(limit).After(now) {
-		o.Summary += " At " + say.Clock(began.Add(limit)) + " Kafka removes it from the group, and the others go on."
+		o.Summary += " At " + say.Clock(began.Add(limit)) + " the coordinator evicts it."
 	}
 	return o
 }

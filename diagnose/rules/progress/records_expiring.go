@@ -54,7 +54,7 @@ func judgeExpiring(t *table) diagnose.Outcome {
 	if len(soon) > 0 {
 		r = slices.MinFunc(soon, func(a, b row) int { return goes(a).Compare(goes(b)) })
 		from, l := goes(r), limits[r.Topic]
-		o.Headline = fmt.Sprintf("Kafka will soon delete records that %s hasn't read", t.g.ID)
+		o.Headline = fmt.Sprintf("Group %s is about to lose unread records to retention", t.g.ID)
 		when := "from " + say.Clock(from) + " on"
 		if !from.After(now) {
 			when = "any moment now"
@@ -66,18 +66,18 @@ func judgeExpiring(t *table) diagnose.Outcome {
 		} else {
 			o.Facts = append(o.Facts, diagnose.FactCount("longer", float64(2*l.RetentionMS)))
 		}
-		o.Past = fmt.Sprintf("Kafka was about to delete records that %s hadn't read", t.g.ID)
-		o.Summary = fmt.Sprintf("%s keeps %s. Kafka deletes the first unread ones %s.", r.Topic, kept, when)
+		o.Past = fmt.Sprintf("Group %s was about to lose unread records to retention", t.g.ID)
+		o.Summary = fmt.Sprintf("Topic %s keeps %s. Kafka deletes the first unread ones %s.", r.Topic, kept, when)
 		o.Citations = append(o.Citations, t.cite(r, "the oldest unread record is from "+say.Clock(r.Oldest)))
 		if from.Sub(now) > time.Hour {
 			o.Urgency = diagnose.Today
 		}
 	}
 	if len(lost) > 0 {
-		o.Headline = fmt.Sprintf("%s has lost unread records of %s", t.g.ID, names(lost))
+		o.Headline = fmt.Sprintf("Group %s has lost unread records of %s", t.g.ID, names(lost))
 		o.Past = o.Headline
 		o.Summary = say.Plural(gone, "record was", "records were") + " deleted before the group had read " + say.Fitting(int(min(gone, 2)), "it", "them") + ". " + o.Summary
-		o.Citations = append([]diagnose.Citation{t.cite(lost[0], fmt.Sprintf("the group stands at offset %s, the log begins at %s", say.Count(lost[0].Committed), say.Count(lost[0].Start)))}, o.Citations...)
+		o.Citations = append([]diagnose.Citation{t.cite(lost[0], fmt.Sprintf("committed offset %s, the log starts at %s", say.Count(lost[0].Committed), say.Count(lost[0].Start)))}, o.Citations...)
 		o.Missing = append(o.Missing, "whether somebody deleted them on purpose")
 	}
 	o.Facts = append(o.Facts, diagnose.FactText("partition", r.name()), diagnose.FactText("topic", r.Topic))

@@ -13,7 +13,7 @@ func slowBatchRule(all *tables) facts.Rule {
 		Class: diagnose.SlowBatch,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
-			"every partition of a consumer that has new records stands still",
+			"every partition of a consumer that has new records is stuck",
 			"it is a member, so its heartbeats go on, and nothing shows that it polls",
 			"while a classic group rebalances, nobody reads: then it is the one that stopped before all others",
 		},
@@ -24,7 +24,7 @@ func slowBatchRule(all *tables) facts.Rule {
 			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of the consumer"},
 			{Name: "host", Unit: diagnose.UnitText, Meaning: "where it runs", Optional: true},
 			{Name: "since", Unit: diagnose.UnitTime, Meaning: "its last sign of progress"},
-			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition that has stood still longest, as topic-number"},
+			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition that has been stuck longest, as topic-number"},
 			{Name: "offset", Unit: diagnose.UnitCount, Meaning: "the offset where it stands"},
 			{Name: "started", Unit: diagnose.UnitTime, Meaning: "when its consumers started, if they have committed nothing since", Optional: true},
 			{Name: "consumers", Unit: diagnose.UnitCount, Meaning: "how many hang"},
@@ -48,39 +48,35 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		return diagnose.Excluded("no consumer has stopped as a whole")
 	}
 	c, now := busy[0], t.f.At()
-	var rows []row
-	for _, b := range busy {
-		rows = append(rows, b.stands...)
-	}
 	since := earliest(c.stands).stands
 	all := len(busy) > 1 && len(t.where(func(r row) bool { return r.waiting > 0 && r.stands.IsZero() })) == 0
 	o := diagnose.Outcome{
 		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("%s: %s hasn't finished a batch for %s", t.g.ID, c.ClientID, say.Ago(now.Sub(since))),
-		Past:      fmt.Sprintf("%s: a batch of %s took long", t.g.ID, c.ClientID),
-		Summary:   fmt.Sprintf("None of its partitions moves. %s.", say.Plural(total(rows), "record waits", "records wait")),
+		Headline:  fmt.Sprintf("Group %s: a consumer has made no progress for %s", t.g.ID, say.Ago(now.Sub(since))),
+		Past:      fmt.Sprintf("Group %s: a consumer hung in a batch", t.g.ID),
+		Summary:   fmt.Sprintf("Consumer %s heartbeats, but commits nothing for %s. %s", t.describeMember(c.Member), names(c.stands), t.describeLag()),
 		Citations: []diagnose.Citation{t.citeStill(earliest(c.stands))},
 		Facts: []diagnose.Fact{
 			diagnose.FactText("group", t.g.ID), diagnose.FactText("client", c.ClientID), diagnose.FactTime("since", since),
 			diagnose.FactText("partition", earliest(c.stands).name()), diagnose.FactCount("offset", float64(earliest(c.stands).Committed)),
 			diagnose.FactCount("consumers", float64(len(busy))), diagnose.FactYes("all", all),
 		},
-		Alternatives: []diagnose.Alternative{{Class: diagnose.StuckPartition, Because: "a consumer that polls and fails on the same record each time, or has paused, looks alike until its poll limit"}},
+		Alternatives: []diagnose.Alternative{{Class: diagnose.StuckPartition, Because: "a consumer that polls and fails on the same record each time, or has paused, looks alike until max.poll.interval.ms expires"}},
 		Decides:      "what its thread is doing: a thread dump, or the end of its log",
 	}
 	for _, b := range busy {
 		o.Members = append(o.Members, diagnose.MemberLine{Consumer: b.ClientID, Host: host(b.Member), State: "stuck for " + say.Ago(now.Sub(earliest(b.stands).stands))})
 	}
 	if len(busy) > 1 {
-		o.Headline = fmt.Sprintf("%s: %d consumers hang, %s for %s", t.g.ID, len(busy), c.ClientID, say.Ago(now.Sub(since)))
+		o.Headline = fmt.Sprintf("Group %s: %d consumers have made no progress for %s", t.g.ID, len(busy), say.Ago(now.Sub(since)))
 	}
 	if all {
-		o.Headline = fmt.Sprintf("%s: no consumer has moved for %s", t.g.ID, say.Ago(now.Sub(since)))
-		o.Summary += " They may all wait for the same thing, for example a database."
+		o.Headline = fmt.Sprintf("Group %s: no consumer has made progress for %s", t.g.ID, say.Ago(now.Sub(since)))
+		o.Summary = "They heartbeat, and may all wait for one thing, such as a database. " + t.describeLag()
 	}
 	if at := silentSince(busy); !at.IsZero() {
-		o.Headline = t.g.ID + " has committed nothing since its consumers started"
-		o.Summary = fmt.Sprintf("They started at %s. Either they hang in their first batch, or this version doesn't commit. %s.", say.Clock(at), say.Plural(total(rows), "record waits", "records wait"))
+		o.Headline = "Group " + t.g.ID + " has committed nothing since its consumers started"
+		o.Summary = fmt.Sprintf("They started at %s. Either they hang in their first batch, or this version doesn't commit. %s", say.Clock(at), t.describeLag())
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
 	if h := host(c.Member); h != "" {
@@ -91,7 +87,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		if !silentSince(busy).IsZero() {
 			return o // it may poll all the time
 		}
-		o.Summary += fmt.Sprintf(" Kafka removes it at %s unless it polls before.", say.Clock(at))
+		o.Summary += fmt.Sprintf(" `max.poll.interval.ms` expires at %s.", say.Clock(at))
 		o.NextLookSeconds = max(15, int(at.Sub(now).Seconds())+15)
 	}
 	return o

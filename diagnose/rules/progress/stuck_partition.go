@@ -14,7 +14,7 @@ func stuckPartitionRule(all *tables) facts.Rule {
 		Class: diagnose.StuckPartition,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
-			"records wait that the consumer may read, and the committed offset hasn't changed for 2 min, and for three times as long as it usually takes",
+			"the partition has lag below its last stable offset, and the committed offset hasn't changed for 2 min, and for three times as long as it usually takes",
 			"its consumer polls: its other partitions move, it commits the same offset again, or it is still a member after its poll limit",
 			"it isn't just slow: one of its partitions that move keeps up",
 		},
@@ -23,7 +23,7 @@ func stuckPartitionRule(all *tables) facts.Rule {
 		Explains:      []diagnose.Class{diagnose.LagStableGroup},
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition that has stood still longest, as topic-number"},
+			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition that has been stuck longest, as topic-number"},
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "its topic"},
 			{Name: "number", Unit: diagnose.UnitCount, Meaning: "its number"},
 			{Name: "offset", Unit: diagnose.UnitCount, Meaning: "the offset where it stands"},
@@ -31,7 +31,7 @@ func stuckPartitionRule(all *tables) facts.Rule {
 			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of its consumer"},
 			{Name: "host", Unit: diagnose.UnitText, Meaning: "where that runs", Optional: true},
 			{Name: "started", Unit: diagnose.UnitTime, Meaning: "when its consumers started, if they have committed nothing since", Optional: true},
-			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "how many stand still"},
+			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "how many are stuck"},
 			{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the offset is in the log and the consumer gets other records from the same leader, which excludes a wait for fetch.min.bytes"},
 			{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
 		},
@@ -58,9 +58,9 @@ func judgeStuck(t *table) diagnose.Outcome {
 	span := say.Ago(t.f.At().Sub(r.stands))
 	o := diagnose.Outcome{
 		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("%s is stuck at %s, for %s now", t.g.ID, names(rows), span),
-		Past:      fmt.Sprintf("%s: %s stood still", t.g.ID, names(rows)),
-		Summary:   fmt.Sprintf("%s behind offset %s. Its consumer %s is alive: either it's stuck on one record, or it has paused the partition.", say.Plural(r.Waiting(), "record waits", "records wait"), say.Count(r.Committed), c.ClientID),
+		Headline:  fmt.Sprintf("Group %s has been stuck on %s for %s", t.g.ID, names(rows), span),
+		Past:      fmt.Sprintf("Group %s was stuck on %s", t.g.ID, names(rows)),
+		Summary:   fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s of %s: it fails there, or has paused. %s", t.describeMember(c.Member), say.Count(r.Committed), r.name(), t.describeLag()),
 		Citations: []diagnose.Citation{t.citeStill(r)},
 		Facts: []diagnose.Fact{
 			diagnose.FactText("group", t.g.ID), diagnose.FactText("partition", r.name()), diagnose.FactText("topic", r.Topic), diagnose.FactCount("number", float64(r.Partition)),
@@ -70,13 +70,9 @@ func judgeStuck(t *table) diagnose.Outcome {
 	// Brokers can't see why a client asks for nothing: retries with a delay pause on purpose.
 	o.Missing = []string{"whether it is paused on purpose"}
 	o.Decides = "the log of " + c.ClientID + " since " + say.Clock(r.stands) + ": an error that repeats is one record, no error a pause"
-	if len(rows) > 1 {
-		o.Headline = fmt.Sprintf("%s: %s have stood still, the first for %s", t.g.ID, names(rows), span)
-		o.Summary = fmt.Sprintf("%s there. The consumer of %s, %s, is alive: either it's stuck on one record, or it has paused the partition.", say.Plural(total(rows), "record waits", "records wait"), r.name(), c.ClientID)
-	}
 	if at := silentSince(stuck); !at.IsZero() {
-		o.Headline = t.g.ID + " has committed nothing since its consumers started"
-		o.Summary = fmt.Sprintf("They started at %s, and they do ask for records. Most likely this version doesn't commit. After a restart it reads all since then again.", say.Clock(at))
+		o.Headline = "Group " + t.g.ID + " has committed nothing since its consumers started"
+		o.Summary = fmt.Sprintf("They started at %s, and they do poll. Most likely this version doesn't commit, so a restart would reprocess everything since then.", say.Clock(at))
 		o.Decides = "whether this version commits: enable.auto.commit, or a call to commit"
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
@@ -88,7 +84,7 @@ func judgeStuck(t *table) diagnose.Outcome {
 		o.Facts = append(o.Facts, diagnose.FactText("host", h))
 	}
 	if len(c.moves) > 0 {
-		o.Citations = append(o.Citations, t.cite(c.moves[0], "the same consumer moved on at "+say.Clock(c.moves[0].Still)))
+		o.Citations = append(o.Citations, t.cite(c.moves[0], "the same consumer committed a new offset at "+say.Clock(c.moves[0].Still)))
 	} else {
 		o.Missing = append(o.Missing, "another partition of the same consumer that moves")
 	}

@@ -159,16 +159,9 @@ func names(rows []row) string {
 	return say.Some(out, len(out))
 }
 
-// earliest is the row that has stood still longest.
+// earliest is the row that has been stuck longest.
 func earliest(rows []row) row {
 	return slices.MinFunc(rows, func(a, b row) int { return a.stands.Compare(b.stands) })
-}
-
-func total(rows []row) (n int64) {
-	for _, r := range rows {
-		n += r.Waiting()
-	}
-	return n
 }
 
 // member is the consumer that has a partition.
@@ -182,6 +175,37 @@ func (t *table) member(id string) diagnose.Member {
 
 func host(m diagnose.Member) string { return strings.TrimPrefix(m.Host, "/") }
 
+// describeMember names a consumer so that it can be found: by the start of its member id where
+// another has the same client id and host.
+func (t *table) describeMember(m diagnose.Member) string {
+	name := m.ClientID
+	if slices.ContainsFunc(t.st.Members, func(x diagnose.Member) bool { return x.ID != m.ID && x.ClientID == m.ClientID && x.Host == m.Host }) {
+		name = m.ID
+		if uuid, ok := strings.CutPrefix(m.ID, m.ClientID+"-"); ok {
+			uuid, _, _ = strings.Cut(uuid, "-")
+			name = m.ClientID + "-" + uuid
+		}
+	}
+	if host(m) == "" {
+		return name
+	}
+	return name + " on " + host(m)
+}
+
+// describeLag gives the group's lag as records, and as the age of the oldest unread one.
+func (t *table) describeLag() string {
+	lag, oldest := t.g.Progress.Rest.Waiting, t.f.At()
+	for _, r := range t.rows {
+		if lag += r.measured.Lag; !r.measured.Arrived.IsZero() {
+			oldest = facts.Earliest(oldest, r.measured.Arrived)
+		}
+	}
+	if age := t.f.At().Sub(oldest); age >= time.Minute {
+		return fmt.Sprintf("Lag is %s (%s).", say.Count(lag), say.Ago(age))
+	}
+	return "Lag is " + say.Count(lag) + "."
+}
+
 // cite says what a row shows.
 func (t *table) cite(r row, words string) diagnose.Citation {
 	return facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.partitions[%d]", r.index)), r.name()+": "+words, t.g.Progress.Reading)
@@ -189,11 +213,11 @@ func (t *table) cite(r row, words string) diagnose.Citation {
 
 // citeStill says since when an offset has not changed.
 func (t *table) citeStill(r row) diagnose.Citation {
-	words := fmt.Sprintf("offset %s since %s", say.Count(r.Committed), say.Clock(r.Still))
+	words := fmt.Sprintf("committed offset %s since %s", say.Count(r.Committed), say.Clock(r.Still))
 	if r.StillLonger {
-		words = fmt.Sprintf("offset %s since %s or longer", say.Count(r.Committed), say.Clock(r.Still))
+		words = fmt.Sprintf("committed offset %s since %s or longer", say.Count(r.Committed), say.Clock(r.Still))
 	}
-	return t.cite(r, words+", "+say.Plural(r.Waiting(), "record waits", "records wait"))
+	return t.cite(r, words+", lag "+say.Count(r.Waiting()))
 }
 
 // tables holds each group's table, so that the rules of one diagnosis measure it once.
@@ -240,10 +264,10 @@ func (t *table) unseen() (diagnose.Outcome, bool) {
 	if len(t.where(func(r row) bool { return r.waiting > 0 && r.Committed >= 0 && r.Still.IsZero() })) == 0 {
 		return diagnose.Outcome{}, false
 	}
-	return diagnose.Blind(diagnose.NeedOffsets, "since when its offsets stand still can't be seen"), true
+	return diagnose.Blind(diagnose.NeedOffsets, "when its offsets last moved can't be seen"), true
 }
 
-// Rules are the rules about what stands still.
+// Rules are the rules about what is stuck.
 func Rules() []facts.Rule {
 	all := &tables{}
 	return []facts.Rule{

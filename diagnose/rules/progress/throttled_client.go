@@ -10,9 +10,9 @@ import (
 )
 
 // atQuota is the share of a quota from which clients may be held back by it. Brokers count
-// whole answers, with batches that did not fit and are sent again: of 10 kB a second, 5.4
-// and 5.6 were records that a held-back consumer got on with (measured on 4.4.0).
-const atQuota = 0.5
+// whole answers, with batches that did not fit and are sent again: of 10 kB a second, 4.9
+// to 5.6 were records that a held-back consumer got on with (measured on 4.4.0).
+const atQuota = 0.4
 
 func throttledClientRule(all *tables) facts.Rule {
 	return facts.Rule{Judge: all.judged(judgeThrottled), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
@@ -20,7 +20,7 @@ func throttledClientRule(all *tables) facts.Rule {
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
 			"a quota on bytes holds for the client id of the group's consumers",
-			"the records that they read from one broker are half of it or more, and more is written than they read",
+			"the records that they read from one broker are 40 % of it or more, and more is written than they read",
 		},
 		Source:   "KIP-13, KIP-124: a quota holds on each broker, for all clients with the same id together; the broker delays its answers instead of refusing them",
 		Explains: []diagnose.Class{diagnose.LagStableGroup},
@@ -71,16 +71,16 @@ func judgeThrottled(t *table) diagnose.Outcome {
 			}
 			o := diagnose.Outcome{
 				Answer:   diagnose.Yes,
-				Headline: fmt.Sprintf("A quota slows %s down", t.g.ID),
-				Past:     fmt.Sprintf("A quota slowed %s down", t.g.ID),
-				Summary:  fmt.Sprintf("Its consumer %s may read %s a second per broker. %s.", m.ClientID, say.Bytes(q.Value), say.Plural(total(t.rows), "record waits", "records wait")),
+				Headline: fmt.Sprintf("Group %s is throttled by a quota", t.g.ID),
+				Past:     fmt.Sprintf("Group %s was throttled by a quota", t.g.ID),
+				Summary:  fmt.Sprintf("`consumer_byte_rate` limits client %s to %s a second per broker. %s", m.ClientID, say.Bytes(q.Value), t.describeLag()),
 				Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.quotas[%d]", i)),
 					fmt.Sprintf("quota of %s a second, about %s a second read from broker %d", say.Bytes(q.Value), say.Bytes(n), r.Leader), t.g.Progress.QuotasReading)},
 				Facts: []diagnose.Fact{
 					diagnose.FactText("group", t.g.ID), diagnose.FactText("client", m.ClientID),
 					{Name: "quota", Unit: diagnose.UnitBytes, Number: q.Value},
 				},
-				Missing:      []string{"the brokers' own count of delayed answers"},
+				Missing:      []string{"the brokers' throttle-time metrics"},
 				Alternatives: []diagnose.Alternative{{Class: diagnose.LagStableGroup, Because: "consumers that are slow by themselves may read as much"}},
 				Decides:      "fetch-throttle-time-avg in the consumers' own metrics: above 0 while the quota holds them back",
 			}

@@ -20,7 +20,7 @@ func unownedPartitionRule(all *tables) facts.Rule {
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedAdmin},
 		Conditions: []string{
 			"the group is stable and has consumers, and none of them has the partition",
-			"provisional until records have waited there for 2 min, as in a deploy, or for 5 min where the group never committed: consumers see a new partition by then",
+			"provisional until it has had lag for 2 min, as in a deploy, or for 5 min where the group never committed: consumers see a new partition by then",
 			"a consumer subscribes to the topic, or the group moved in it within the last day",
 			"nobody commits there from outside the group",
 		},
@@ -53,10 +53,10 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	r := rows[0]
 	o := diagnose.Outcome{
 		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("Nobody in %s reads %s", t.g.ID, names(rows)),
-		Past:      fmt.Sprintf("Nobody in %s read %s", t.g.ID, names(rows)),
-		Summary:   fmt.Sprintf("%s there. The group has %s, and none of them has %s.", say.Plural(total(rows), "record waits", "records wait"), say.Plural(len(t.st.Members), "consumer", "consumers"), say.Fitting(len(rows), "it", "them")),
-		Citations: []diagnose.Citation{t.cite(r, "no owner, "+say.Plural(r.Waiting(), "record waits", "records wait"))},
+		Headline:  fmt.Sprintf("Group %s has no consumer for %s", t.g.ID, names(rows)),
+		Past:      fmt.Sprintf("Group %s had no consumer for %s", t.g.ID, names(rows)),
+		Summary:   fmt.Sprintf("The group has %s, and none is assigned %s. %s", say.Plural(len(t.st.Members), "member", "members"), say.Fitting(len(rows), "this partition", "these partitions"), t.describeLag()),
+		Citations: []diagnose.Citation{t.cite(r, "unassigned, lag "+say.Count(r.Waiting()))},
 		Facts: []diagnose.Fact{
 			diagnose.FactText("group", t.g.ID), diagnose.FactText("partition", r.name()), diagnose.FactText("topic", r.Topic),
 			diagnose.FactCount("partitions", float64(len(rows))), diagnose.FactCount("members", float64(len(t.st.Members))),
@@ -67,8 +67,8 @@ func judgeUnowned(t *table) diagnose.Outcome {
 		o.Missing = append(o.Missing, "which topics its consumers subscribe to")
 	case n == 0:
 		o.Facts = append(o.Facts, diagnose.FactCount("subscribers", 0))
-		o.Headline, o.Past = fmt.Sprintf("The group %s no longer reads %s", t.g.ID, r.Topic), fmt.Sprintf("The group %s no longer read %s", t.g.ID, r.Topic)
-		o.Summary = fmt.Sprintf("%s there. Its %s other topics.", say.Plural(total(rows), "record waits", "records wait"), say.Plural(len(t.st.Members), "consumer reads", "consumers read"))
+		o.Headline, o.Past = fmt.Sprintf("Group %s no longer subscribes to topic %s", t.g.ID, r.Topic), fmt.Sprintf("Group %s no longer subscribed to topic %s", t.g.ID, r.Topic)
+		o.Summary = fmt.Sprintf("%s Its %s other topics.", t.describeLag(), say.Plural(len(t.st.Members), "consumer reads", "consumers read"))
 		o.Missing = append(o.Missing, "whether somebody still wants "+r.Topic+" read")
 	default:
 		o.Facts = append(o.Facts, diagnose.FactCount("subscribers", float64(n)))
@@ -81,7 +81,7 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	return o
 }
 
-// unowned says that records wait in a partition that the group reads and no consumer has.
+// unowned says that there is lag in a partition that the group reads and no consumer has.
 func (t *table) unowned(r row) bool {
 	if r.Owner != "" || r.Leader < 0 || r.measured.Lag == 0 {
 		return false
@@ -115,11 +115,11 @@ func (t *table) mayCome(o *diagnose.Outcome, rows []row) {
 	}) {
 		what = rows[0].Topic
 	}
-	o.Headline = fmt.Sprintf("Nobody in %s reads %s now", t.g.ID, what)
-	o.Summary = say.Plural(total(rows), "record waits", "records wait") + " there. If it's a deploy, a consumer is back in a minute or two."
+	o.Headline = fmt.Sprintf("Group %s has no consumer for %s now", t.g.ID, what)
+	o.Summary = t.describeLag() + " If it's a deploy, a consumer is back in a minute or two."
 	if !slices.ContainsFunc(rows, func(r row) bool { return r.Committed >= 0 }) {
-		o.Headline = fmt.Sprintf("Nobody in %s reads %s yet", t.g.ID, what)
-		o.Summary = say.Plural(total(rows), "record waits", "records wait") + " there. Consumers find new partitions within 5 minutes, unless `metadata.max.age.ms` is longer."
+		o.Headline = fmt.Sprintf("Group %s has no consumer for %s yet", t.g.ID, what)
+		o.Summary = t.describeLag() + " Consumers find new partitions within 5 minutes, unless `metadata.max.age.ms` is longer."
 	}
 	o.Urgency, o.Provisional = diagnose.Today, true
 	o.NextLookSeconds = max(15, int(by.Sub(t.f.At()).Seconds())+1)

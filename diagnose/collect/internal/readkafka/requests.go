@@ -235,6 +235,8 @@ const (
 	AtEnd int64 = -1
 	// AtStart is its first offset.
 	AtStart int64 = -2
+	// AtLocalStart is the first offset that is not only in tiered storage (KIP-405).
+	AtLocalStart int64 = -4
 )
 
 // ListOffsets asks a leader for the offsets of its partitions at one timestamp

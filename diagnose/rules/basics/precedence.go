@@ -1,0 +1,43 @@
+package basics
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// yieldToEmptyingCause puts what emptied a group before the empty group, and makes it as urgent.
+func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
+	for i := range all {
+		if all[i].Class != diagnose.GroupWithoutMembers || all[i].Aside {
+			continue
+		}
+		j := slices.IndexFunc(all, func(c diagnose.Finding) bool { return c.Subject == all[i].Subject && c.Class.Empties() })
+		if j >= 0 {
+			all[i].Aside, all[j].Urgency = true, diagnose.ActNow
+		} else if slices.ContainsFunc(all, func(c diagnose.Finding) bool { return c.Class.Empties() && c.Reaches(all[i].Subject) }) {
+			all[i].Urgency = diagnose.ActNow // its coordinator emptied it, so it is no deploy to wait for
+		}
+	}
+	return all
+}
+
+// doubtMetricsAlone leaves out what only holds for now, and makes nothing else certain.
+func doubtMetricsAlone(all []diagnose.Finding) []diagnose.Finding {
+	var out []diagnose.Finding
+	for _, f := range all {
+		if f.Class != diagnose.KafkaUnreachable {
+			if _, measured := f.Fact("sign"); f.Confidence == diagnose.Provisional || !f.Class.Decides() && !measured {
+				continue
+			}
+			f.Aside, f.Headline = true, "Metrics alone say: "+say.Lower(f.Headline)
+			f.Missing = append(f.Missing, "Kafka itself: this is what metrics alone say")
+			if f.Confidence == diagnose.Confirmed {
+				f.Confidence = diagnose.Likely
+			}
+		}
+		out = append(out, f)
+	}
+	return out
+}
