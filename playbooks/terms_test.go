@@ -33,7 +33,7 @@ func TestCardsUseKafkasTerms(t *testing.T) {
 		}
 	}
 	for name, d := range corpus(t) {
-		if f := d.Primary(); f.Class.Decides() && f.Family != diagnose.FamilyStandstill && f.Class != diagnose.LagStableGroup {
+		if f := d.Primary(); f.Headline != "" {
 			add(name, f.Headline+". "+f.Summary)
 		}
 	}

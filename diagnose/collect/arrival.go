@@ -2,12 +2,8 @@ package collect
 
 import (
 	"context"
-	"maps"
 	"slices"
-	"sync"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -109,34 +105,4 @@ func topicsWithRecord(marks map[diagnose.TopicPartition]mark) map[string]bool {
 		}
 	}
 	return out
-}
-
-// markCaughtUp looks up whether groups that ran only once had read everything when they left.
-func (c *collection) markCaughtUp(ctx context.Context, groups []diagnose.Group) []diagnose.Group {
-	// inFlight is how long a record may take from its timestamp to a consumer that keeps up.
-	const inFlight = 2 * time.Second
-	asked := map[diagnose.TopicPartition]*diagnose.PartitionProgress{}
-	for _, g := range groups {
-		records := g.History.Records
-		if n := len(records); n == 0 || len(records[n-1].Members) > 0 || records[n-1].Generation > 2 {
-			continue
-		}
-		for i, p := range g.Progress.Partitions {
-			if p.Waiting() > 0 && !p.CommitAt.IsZero() {
-				asked[p.TopicPartition] = &g.Progress.Partitions[i]
-			}
-		}
-	}
-	k := c.r.cfg.Kafka
-	lookUp := func(ctx context.Context, broker int32, of map[string][]int32) (*kmsg.ListOffsetsResponse, error) {
-		return k.c.OffsetsAt(ctx, broker, of, func(topic string, partition int32) int64 {
-			return asked[diagnose.TopicPartition{Topic: topic, Partition: partition}].CommitAt.Add(-inFlight).UnixMilli()
-		})
-	}
-	for tp, m := range k.ask(ctx, byLeader(c.topo, slices.Collect(maps.Keys(asked))), map[int32]failure{}, &sync.Mutex{}, lookUp) {
-		if p := asked[tp]; p != nil {
-			p.CaughtUpAtCommit = m.offset >= 0 && m.offset <= p.Committed
-		}
-	}
-	return groups
 }

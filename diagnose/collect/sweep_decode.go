@@ -126,12 +126,19 @@ func (g *groupLook) describedClassic(in *kmsg.DescribeGroupsResponseGroup, most 
 		most -= len(member.Partitions)
 		g.lag.Hidden += dropped
 		g.snapshot.Members = append(g.snapshot.Members, member)
-		var sub kmsg.ConsumerMemberMetadata
-		if in.ProtocolType == "consumer" && len(m.ProtocolMetadata) > 0 && sub.ReadFrom(m.ProtocolMetadata) == nil {
-			g.subscribe(sub.Topics)
+		if topics, ok := readSubscription(m.ProtocolMetadata); ok && in.ProtocolType == "consumer" {
+			g.subscribe(topics)
 		}
 	}
 	sortMembers(g.snapshot.Members)
+}
+
+// readSubscription reads any version as version 0, as the coordinator does: some clients
+// state a version whose later fields they leave out.
+func readSubscription(metadata []byte) ([]string, bool) {
+	var sub kmsg.ConsumerMemberMetadata
+	ok := len(metadata) > 2 && sub.ReadFrom(append([]byte{0, 0}, metadata[2:]...)) == nil
+	return sub.Topics, ok
 }
 
 // subscribe counts a member for its topics. One that subscribes by a pattern lists what

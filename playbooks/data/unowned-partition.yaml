@@ -4,7 +4,7 @@ impact: Its lag grows until it is assigned. Records that outlive the topic's ret
 symptoms:
   alerts: [KafkaGroupStandsStill, KafkaConsumerGroupLagGrowing]
 conditions:
-  somebody_may_subscribe: not has(subscribers) or subscribers > 0
+  somebody_may_subscribe: not has(subscribers) or subscribers >= members
   abandoned: subscribers == 0 and not has(expected_by)
 steps:
   - id: wait-for-a-consumer

@@ -97,6 +97,8 @@ func TestGroup(t *testing.T) {
 		{"rare commits", groupOf(service, edited(stopped(400), func(p *partition) { p.PauseSeconds = 600 })), "", "well nothing-to-do"},
 		{"transaction marker", groupOf(service, edited(flowing(1, 0, 0), func(p *partition) { p.Still = ago(900) })), "", "well nothing-to-do"},
 		{"old topic", groupOf(service, flowing(3, 1, 1), edited(stopped(900), func(p *partition) { p.Topic, p.Owner = "old", "" })), "", "well nothing-to-do"},
+		{"a new partition stays unassigned", groupOf(service, flowing(3, 1, 1), edited(stopped(400), func(p *partition) { p.Owner, p.Committed = "", -1 })), "", "unwell act-now unread"},
+		{"one backlog ends, the next is read", groupOf(service, flowing(9000, 1, 30), edited(flowing(9, 1, 1), func(p *partition) { p.Commits = nil }), stopped(400)), "", "recovering nothing-to-do behind"},
 		{"too slow", groupOf(service, flowing(1000, 6, 4)), "", "unwell today behind"},
 		{"30 hours behind", groupOf(service, flowing(30*3600*4, 4, 4)), "", "unwell act-now behind"},
 		{"steady delay", groupOf(service, flowing(1200, 4, 4)), "", "unwell can-wait behind"},

@@ -80,6 +80,9 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 			p.Pause = x.Still.Sub(t.started) // its only commit so far
 		}
 		subscribers := findTopic(g, x.Topic).Subscribers
+		if subscribers < 0 && p.Owner == "" && slices.ContainsFunc(g.Progress.Partitions, func(y diagnose.PartitionProgress) bool { return y.Topic == x.Topic && y.Owner != "" }) {
+			subscribers = 1
+		}
 		p.Dropped = p.Owner == "" && subscribers <= 0 && t.droppedTopic(x.Topic)
 		p.measureRates(now)
 		// Whoever starts at the newest record has nothing to commit until another comes.
@@ -196,7 +199,8 @@ func markQueued(all []Partition, now time.Time) {
 		if !p.Arrived.IsZero() && p.Still.Sub(p.Arrived) >= recent {
 			recent = p.Patience() // it was far behind at its last commit, so it polls full batches
 		}
-		if p.Owner != "" && now.Sub(p.Still) < recent {
+		// Without a pace, little lag may just be the end of a backlog.
+		if p.Owner != "" && now.Sub(p.Still) < recent && (p.Out.Known() || p.hasBacklog(now)) {
 			was, seen := busy[p.Owner]
 			busy[p.Owner] = (was || !seen) && p.hasBacklog(now)
 		}

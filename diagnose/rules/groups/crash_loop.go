@@ -132,7 +132,7 @@ func (s *groupHistory) foundCrashLoop(worst int, lost []*loss) diagnose.Outcome 
 		for _, x := range s.g.Progress.Partitions {
 			waiting += x.Waiting()
 		}
-		o.Headline, o.Past = s.title()+": all consumers crash again and again", s.title()+": all consumers crashed again and again"
+		o.Headline, o.Past = s.title()+": all consumers are in a crash loop", s.title()+": all consumers were in a crash loop"
 		o.Summary = fmt.Sprintf("%s. Nothing is read; lag is %s. Either a bad record crashes them, or they can't start.", died, say.Count(waiting))
 	}
 	// Without the refusals that a broker counts, a member that was dropped and came back looks

@@ -469,3 +469,18 @@ func (s *groupHistory) restsByHabit() bool {
 	h := s.f.HealthOf(facts.OfGroup(s.g.ID))
 	return s.current() == 0 && h.State == diagnose.Well && len(h.Signs) > 0
 }
+
+// peers is how the coordinator's other groups fared at the moment of a loss. Groups that lose
+// members all the time are left out.
+type peers struct {
+	// hit lost members too; exact are those of them whose moment is known to seconds.
+	hit, exact []string
+	// spared is how many did not, as far as the watcher counted.
+	spared int
+}
+
+// watched says that the watcher knows whom the other groups have lost since a moment.
+func (f *Membership) watched(from time.Time) bool {
+	w := f.Evidence.Watcher
+	return w.Usable() && !w.Since.IsZero() && !w.Since.After(from)
+}

@@ -247,8 +247,11 @@ func lagHolds(f *Membership, g *diagnose.Group, t lagTrend, s stability) diagnos
 		Facts: []diagnose.Fact{
 			diagnose.FactCount("lag_records", float64(t.last.Total)), diagnose.FactCount("lag_growth", float64(t.growth)),
 			diagnose.FactSeconds("span_seconds", t.span), diagnose.FactCount("members", float64(len(st.Members))),
-			diagnose.FactYes("committing", t.last.CommittedTotal != t.first.CommittedTotal), diagnose.FactYes("by_partition", g.Progress.OK()),
+			diagnose.FactYes("committing", t.span == 0 || t.last.CommittedTotal != t.first.CommittedTotal), diagnose.FactYes("by_partition", g.Progress.OK()),
 		},
+	}
+	if t.span == 0 {
+		o.Citations[0].Value = "lag " + say.Count(t.last.Total)
 	}
 	t.describe(&o, g.ID)
 	if s.Known {
@@ -262,7 +265,7 @@ func lagHolds(f *Membership, g *diagnose.Group, t lagTrend, s stability) diagnos
 		o.Decides = "Whether lag still grows in " + say.Span(minLagSpan) + "."
 	}
 	if t.span < goodLagSpan {
-		o.Missing = append(o.Missing, "lag was seen for "+say.Span(t.span)+" only")
+		o.Missing = append(o.Missing, "whether it lasts: lag was seen for less than "+say.Span(goodLagSpan))
 	}
 	if f.MeasuredHealthy(facts.OfGroup(g.ID)) {
 		o.Missing = append(o.Missing, "whether it lasts: the group is less than 2 minutes behind")

@@ -91,15 +91,6 @@ func (s *groupHistory) measureBackground() {
 	})
 }
 
-// peers is how the coordinator's other groups fared at the moment of a loss. Groups that lose
-// members all the time are left out.
-type peers struct {
-	// hit lost members too; exact are those of them whose moment is known to seconds.
-	hit, exact []string
-	// spared is how many did not, as far as the watcher counted.
-	spared int
-}
-
 // exactWithin allows for the watcher's 10 s, and for records that follow the survivors' rejoin.
 const exactWithin = 12 * time.Second
 

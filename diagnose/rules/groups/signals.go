@@ -60,12 +60,6 @@ func (l *loss) leaves() signalView {
 	return v
 }
 
-// watched says that the watcher knows whom the other groups have lost since a moment.
-func (f *Membership) watched(from time.Time) bool {
-	w := f.Evidence.Watcher
-	return w.Usable() && !w.Since.IsZero() && !w.Since.After(from)
-}
-
 // leaveWithin is how well the moment of the drop must be known to call a
 // LeaveGroup request the member's own: consumers that come and go between two
 // looks of the watcher send them too.

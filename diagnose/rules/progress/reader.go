@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -133,4 +134,12 @@ func (t *table) busy() (busy, stuck []reader) {
 		}
 	}
 	return busy, stuck
+}
+
+// describeSilent is the headline for n consumers that have never committed.
+func (t *table) describeSilent(n int) string {
+	if n < len(t.st.Members) {
+		return fmt.Sprintf("Group %s: %d of %d consumers committed nothing since starting", t.g.ID, n, len(t.st.Members))
+	}
+	return "Group " + t.g.ID + " has committed nothing since its consumers started"
 }

@@ -52,7 +52,9 @@ func (t *table) judgeWait() diagnose.Outcome {
 		return diagnose.Excluded("the group is rebalancing, and read until %s", say.Clock(began))
 	}
 	pause := time.Duration(first.unread.PauseSeconds) * time.Second
-	if first.unread.Still.IsZero() || len(all) > 1 && all[1].at.Sub(first.at) < pause+together {
+	// The only consumer with partitions may itself be waiting, for one that has none.
+	alone := len(all) == 1 && now.Sub(began) < standsAfter
+	if alone || first.unread.Still.IsZero() || len(all) > 1 && all[1].at.Sub(first.at) < pause+together {
 		return diagnose.Outcome{
 			Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedClientMetrics},
 			Because: "the group has been rebalancing since " + say.Clock(began) + ", and no sign tells which consumer it waits for",

@@ -75,7 +75,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		o.Summary = "They heartbeat, and may all wait for one thing, such as a database. " + t.describeLag()
 	}
 	if at := silentSince(busy); !at.IsZero() {
-		o.Headline = "Group " + t.g.ID + " has committed nothing since its consumers started"
+		o.Headline = t.describeSilent(len(busy))
 		o.Summary = fmt.Sprintf("They started at %s. Either they hang in their first batch, or this version doesn't commit. %s", say.Clock(at), t.describeLag())
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}

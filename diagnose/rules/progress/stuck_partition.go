@@ -71,7 +71,7 @@ func judgeStuck(t *table) diagnose.Outcome {
 	o.Missing = []string{"whether it is paused on purpose"}
 	o.Decides = "the log of " + c.ClientID + " since " + say.Clock(r.stands) + ": an error that repeats is one record, no error a pause"
 	if at := silentSince(stuck); !at.IsZero() {
-		o.Headline = "Group " + t.g.ID + " has committed nothing since its consumers started"
+		o.Headline = t.describeSilent(len(stuck))
 		o.Summary = fmt.Sprintf("They started at %s, and they do poll. Most likely this version doesn't commit, so a restart would reprocess everything since then.", say.Clock(at))
 		o.Decides = "whether this version commits: enable.auto.commit, or a call to commit"
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))

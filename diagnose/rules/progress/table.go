@@ -214,7 +214,9 @@ func (t *table) cite(r row, words string) diagnose.Citation {
 // citeStill says since when an offset has not changed.
 func (t *table) citeStill(r row) diagnose.Citation {
 	words := fmt.Sprintf("committed offset %s since %s", say.Count(r.Committed), say.Clock(r.Still))
-	if r.StillLonger {
+	if r.Committed < 0 {
+		words = "no committed offset"
+	} else if r.StillLonger {
 		words = fmt.Sprintf("committed offset %s since %s or longer", say.Count(r.Committed), say.Clock(r.Still))
 	}
 	return t.cite(r, words+", lag "+say.Count(r.Waiting()))

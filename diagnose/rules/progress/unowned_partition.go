@@ -87,7 +87,7 @@ func (t *table) unowned(r row) bool {
 		return false
 	}
 	if r.Committed < 0 {
-		return t.subscribers(r.Topic) > 0
+		return true
 	}
 	// Who commits though nobody in the group has the partition is outside of it.
 	outside := !r.StillLonger && t.f.At().Sub(r.Still) < standsAfter && r.Still.After(t.assignedAt(r))
