@@ -135,3 +135,6 @@ func jobPause(runs []run) time.Duration {
 	}
 	return median(pauses)
 }
+
+// IsJob says that a group pauses between runs for longer than it runs.
+func IsJob(g *diagnose.Group, now time.Time) bool { return jobPause(readTimeline(g, now).runs) > 0 }

@@ -85,11 +85,6 @@ func (s *groupHistory) found(mine []*loss) diagnose.Outcome {
 	return l.decision.lossCause.found(l, mine)
 }
 
-// protocolSpec is the fact by which steps name the settings that exist there.
-func protocolSpec() diagnose.FactSpec {
-	return diagnose.FactSpec{Name: "protocol", Unit: diagnose.UnitText, Meaning: "classic, or consumer (KIP-848), whose session is a setting of the group and not of its clients", Optional: true}
-}
-
 // found builds the finding about losses of this class; l stands for all.
 func (w *lossCause) found(l *loss, mine []*loss) diagnose.Outcome {
 	if l.logged() {

@@ -156,3 +156,8 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "per_record_missing", Unit: diagnose.UnitText, Meaning: "why the processing time a record is not known; missing where it is", Optional: true},
 	}
 }
+
+// protocolSpec is the fact by which steps name the settings that exist there.
+func protocolSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{Name: "protocol", Unit: diagnose.UnitText, Meaning: "classic, or consumer (KIP-848), whose session is a setting of the group and not of its clients", Optional: true}
+}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -92,6 +93,10 @@ func finishDeploy(o diagnose.Outcome, mine []*loss) diagnose.Outcome {
 	o.Headline = o.Past + "; " + allBack(there)
 	if scaled {
 		o.Past = s.title() + " was scaled out and back in"
+		o.Headline = o.Past
+	}
+	if health.IsJob(s.g, s.f.At()) {
+		o.Past = s.title() + " is a job whose consumers leave after each run"
 		o.Headline = o.Past
 	}
 	o.Summary = "No member was evicted, and no record is lost."

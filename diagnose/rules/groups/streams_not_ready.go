@@ -81,7 +81,7 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		o.Citations = append(o.Citations, absent.cite(g, "doesn't exist"))
 	case len(wrong) > 0:
 		t := wrong[0]
-		o.Headline = fmt.Sprintf("Group %s can't start: an internal topic has the wrong partition count", g.ID)
+		o.Headline = fmt.Sprintf("Group %s can't start: its topics' partition counts disagree", g.ID)
 		o.Summary = fmt.Sprintf("%s has %s and needs %s. Most often somebody added partitions to a topic that it reads.", t.Topic, say.Plural(t.Partitions, "partition", "partitions"), say.Count(t.Needs))
 		fact := "internal"
 		if g.Protocol != "streams" {
