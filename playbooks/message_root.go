@@ -254,7 +254,8 @@ func alternativesLabel(f diagnose.Finding) string {
 func also(d diagnose.Diagnosis) Rich {
 	others := slices.DeleteFunc(slices.Clone(d.Findings[1:]), func(f diagnose.Finding) bool {
 		said := f.Class == diagnose.GroupWithoutMembers && f.Subject == d.Primary().Subject // how it lost them says so
-		return !f.Class.Decides() || said
+		harmless := f.Urgency == diagnose.NothingToDo && f.Subject == d.Primary().Subject && subjects.Parse(f.Subject).Kind == subjects.Group
+		return !f.Class.Decides() || said || harmless
 	})
 	n := len(others)
 	if n == 0 {

@@ -17,7 +17,7 @@ func (a *app) checkCommand() *cobra.Command {
 		Use:   "check --config FILE",
 		Short: "Check the whole set-up before an incident does",
 		Long: `Connect to everything that the configuration names, and say what is wrong and how
-to mend it: Kafka's listeners and ACLs, each cluster's metrics, alert rules,
+to fix it: Kafka's listeners and ACLs, each cluster's metrics, alert rules,
 Alertmanager's route, Slack, clocks and storage. It takes seconds.
 
 It only reads, but for one message in each Slack channel that alerts go to, which

@@ -50,7 +50,9 @@ func (l *habitLearner) add(s habitSample, interval time.Duration) {
 		l.learnRuns(s)
 		l.learnCommits(s)
 	}
-	l.last, l.changed = s, l.changed || was != l.Habit
+	// The store forgets habits that were not written for long.
+	newDay := !l.last.at.IsZero() && s.at.YearDay() != l.last.at.YearDay() && l.Runs.Usual+l.Commits.Usual > 0
+	l.last, l.changed = s, l.changed || was != l.Habit || newDay
 }
 
 func (l *habitLearner) learnRuns(s habitSample) {

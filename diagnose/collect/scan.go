@@ -73,6 +73,9 @@ func (r *historyReader) scanOffsets(ctx context.Context, from time.Time, brokers
 		looked, complete = looked || c.lo < c.hi, latest(complete, c.compacted)
 	})
 	out.reading = ok(srcOffsets+" from "+say.Clock(complete)+", all partitions of the coordinator", r.now())
+	if n := len(info.parts) - len(partitions); n > 0 && len(brokers) == 0 {
+		out.reading.Status, out.reading.Error = diagnose.StatusPartial, "no leader for "+say.Plural(n, "partition", "partitions")+" of "+offsetsTopic
+	}
 	if len(failed) > 0 {
 		out.reading.Status, out.reading.Error = diagnose.StatusPartial, describeFailures(failed)
 		for _, f := range failed {

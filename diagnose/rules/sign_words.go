@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -55,6 +56,9 @@ func citeGroup(g *diagnose.Group) []diagnose.Citation {
 	cites := []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), words, g.Reading)}
 	if n := len(g.Lag); n > 0 && g.LagReading.Usable() {
 		lag := "lag " + say.Plural(g.Lag[n-1].Total, "record", "records")
+		if slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed < 0 }) {
+			lag += " in the partitions that have a committed offset"
+		}
 		cites = append(cites, facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), lag, g.LagReading))
 	}
 	return cites

@@ -62,7 +62,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 		signs = signs[i : i+1]
 	}
 	// A habit that exists and could not be read just now might excuse any of them.
-	if of.History.Status == diagnose.StatusTimeout {
+	if of.History.Status == diagnose.StatusTimeout && g.limit == 0 && !g.alerted() && of.Habit == (diagnose.Habit{}) {
 		for i := range signs {
 			signs[i] = g.deferSign(signs[i], g.now.Add(time.Minute))
 		}
@@ -126,11 +126,7 @@ func (g *group) newSign(kind diagnose.SignKind, urgency diagnose.Urgency, parts 
 	s := diagnose.Sign{Kind: kind, Count: len(parts), Partition: worst.TopicPartition, Since: worst.Rests, HabitSeconds: int(worst.Pause.Seconds())}
 	for _, p := range parts {
 		s.Records += p.Lag
-		growth := p.In
-		if !p.misdated() { // nothing is read, so the newest rate of arrival is the growth
-			growth = measureRate(p.Ends, p.End, g.now, shortestRate)
-		}
-		s.PerMinute += float64(int64(growth.PerMinute))
+		s.PerMinute += float64(int64(p.RecentArrival(g.now).PerMinute))
 	}
 	if !s.Since.IsZero() {
 		s.BehindSeconds = int(g.now.Sub(s.Since).Seconds())
@@ -240,9 +236,11 @@ func (g *group) findUnread() []diagnose.Sign {
 	case g.limit > 0, pause > 0 && !failed && idle < pause*3/2+time.Minute:
 		s.Kind, s.HabitSeconds = diagnose.SignBetweenRuns, int(pause.Seconds())
 		s = withUrgency(s, diagnose.NothingToDo)
-	case idle >= abandonedAfter && !failed, g.assignsItself() && s.HabitSeconds == 0:
+	case idle >= abandonedAfter && !failed:
 		s.Kind = diagnose.SignAbandoned
 		s = withUrgency(s, diagnose.NothingToDo)
+	case g.assignsItself() && s.HabitSeconds == 0:
+		s = withUrgency(s, diagnose.UrgencyUnknown) // offsets set by a tool, or a reader whose earlier commits were compacted
 	case g.assignsItself():
 		s = withUrgency(s, diagnose.Today) // without a membership, a finished job looks the same
 	case len(runs) == 1 && g.fromBirth && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
@@ -288,7 +286,11 @@ func (g *group) findChurn() []diagnose.Sign {
 	if len(at) < churnRebalances || g.now.Sub(at[len(at)-1]) > MinPatience || jobPause(g.runs) > 0 {
 		return nil
 	}
-	return []diagnose.Sign{withUrgency(diagnose.Sign{Kind: diagnose.SignChurn, Since: at[0], Count: len(at)}, diagnose.Today)}
+	s := diagnose.Sign{Kind: diagnose.SignChurn, Since: at[0], Count: len(at)}
+	for _, p := range g.parts {
+		s.Records += p.Lag
+	}
+	return []diagnose.Sign{withUrgency(s, diagnose.Today)}
 }
 
 // findLosses finds members that fell silent and then dropped out.

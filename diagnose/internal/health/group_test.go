@@ -81,6 +81,8 @@ func TestGroup(t *testing.T) {
 	expiring.Progress.Topics = []diagnose.TopicProgress{{Topic: "t", RetentionMS: 300_000}}
 	timedOut := groupOf(job, stopped(200))
 	timedOut.History = diagnose.GroupHistory{Reading: diagnose.Reading{Status: diagnose.StatusTimeout}}
+	standalone := groupOf(nil, edited(stopped(900), func(p *partition) { p.PauseSeconds = 0 }))
+	standalone.ProtocolType = ""
 	forbidden := groupOf(service, flowing(5, 1, 1))
 	forbidden.LagReading.Status = diagnose.StatusForbidden
 	for _, c := range []struct {
@@ -91,6 +93,8 @@ func TestGroup(t *testing.T) {
 	}{
 		{"keeps up", groupOf(service, flowing(5000, 1000, 1000)), "", "well nothing-to-do"},
 		{"habit not read in time", timedOut, "", "unknown unknown unread"},
+		{"habit not read in time, past its limit", limited(timedOut, 60), "", "unwell act-now unread"},
+		{"commits without joining, and stopped", standalone, "", "unknown unknown unread"},
 		{"lag not readable", forbidden, "", "unknown unknown"},
 		{"one partition stuck", groupOf(service, stopped(400), flowing(3, 1, 1)), "", "unwell act-now stalled"},
 		{"stuck for a moment", groupOf(service, stopped(90)), "", "unknown unknown stalled"},

@@ -130,6 +130,14 @@ func (p *Partition) measureRates(now time.Time) {
 	}
 }
 
+// RecentArrival is the newest rate of writes, which is how the lag of a stalled partition grows.
+func (p Partition) RecentArrival(now time.Time) Rate {
+	if p.misdated() {
+		return p.In
+	}
+	return measureRate(p.Ends, p.End, now, shortestRate)
+}
+
 // measureRate compares an offset with the newest sample that is at least span old, or
 // else with the oldest. An offset that went back has no rate.
 func measureRate(samples []diagnose.Sample, offset int64, now time.Time, span time.Duration) Rate {

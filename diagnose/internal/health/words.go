@@ -46,7 +46,10 @@ func Describe(subject string, s diagnose.Sign, now time.Time) Words {
 	case diagnose.SignExpiring:
 		return Words{who + " is about to lose unread records on " + where, "Retention reaches them at " + say.Clock(s.Due) + ". " + lag, "the retention of topic " + s.Partition.Topic}
 	case diagnose.SignChurn:
-		return Words{who + " keeps rebalancing: members join and leave within seconds", "That happened " + say.Count(s.Count) + " times in " + span + ".", "what starts these members: a health check, or a crash"}
+		if lag = " " + lag; s.Records == 0 { // none, or not read
+			lag = ""
+		}
+		return Words{who + " keeps rebalancing: members join and leave within seconds", "That happened " + say.Count(s.Count) + " times in " + span + "." + lag, "what starts these members: a health check, or a crash"}
 	case diagnose.SignMembersLost:
 		return Words{who + " lost " + say.Plural(s.Count, "consumer", "consumers"), "The last one stopped committing and was out of the group by " + since + ".", logs + " before " + since}
 	default:
@@ -72,6 +75,8 @@ func describeBehind(who string, s diagnose.Sign) Words {
 		w.Headline = who + " is catching up"
 	case s.BehindSeconds == 0:
 		w.Headline = who + " has a backlog"
+	case s.PerMinute >= 1:
+		w.Headline = who + " is falling behind, with a backlog of " + say.Ago(time.Duration(s.BehindSeconds)*time.Second) + " of work"
 	}
 	if s.PerMinute < 0 && !s.Due.IsZero() {
 		w.Detail += " It should have caught up at about " + say.Clock(s.Due) + "."

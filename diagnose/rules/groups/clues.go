@@ -54,7 +54,7 @@ var table = [...]clue{
 		opens: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
-		says: "it had been silent for long ({silence}), and a client that closes commits first", seen: (*loss).silentBeforeLeaving,
+		says: "its last commit was old ({silence}), and a clean shutdown commits", seen: (*loss).silentBeforeLeaving,
 		excludes: []diagnose.Class{diagnose.RollingDeploy},
 	},
 
@@ -65,7 +65,7 @@ var table = [...]clue{
 
 	// Its process lived, or it did not.
 	{
-		says: "it called again afterwards, so its process lived", seen: (*loss).calledBack,
+		says: "it sent requests after the eviction, so its process lived", seen: (*loss).calledBack,
 		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.RollingDeploy},
 	},
 	{

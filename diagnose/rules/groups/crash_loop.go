@@ -109,7 +109,7 @@ func (s *groupHistory) foundCrashLoop(worst int, lost []*loss) diagnose.Outcome 
 	ended := slices.IndexFunc(s.losses, func(l *loss) bool { return l.by.After(p.Still) && l.had(p.TopicPartition) })
 	moved := slices.ContainsFunc(s.g.Progress.Partitions, func(o diagnose.PartitionProgress) bool { return o.Still.After(s.losses[ended].by) })
 	gone := last.dropCitation()
-	gone.Value = fmt.Sprintf("%s, the last at %s", say.Plural(len(lost), "consumer was lost there", "consumers were lost there"), say.Clock(last.by))
+	gone.Value = fmt.Sprintf("%s, the last at %s", say.Plural(len(lost), "member dropped out at that offset", "members dropped out at that offset"), say.Clock(last.by))
 	died := say.Count(len(lost)) + " have crashed since " + say.Clock(first.by)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, At: last.by,

@@ -122,6 +122,9 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, l *loss, mine []*loss) {
 	o.Members, o.Impact.Reprocessed = members(mine), true
 	n := len(mine)
 	lost := l.s.title() + " lost " + say.Fitting(n, "a consumer", say.Count(n)+" consumers")
+	if n == 1 && !l.logged() && returned(mine) == 0 && l.s.current() == 0 {
+		lost = l.s.title() + " lost its last consumer"
+	}
 	causes := []string{w.cause(l, n)}
 	for _, a := range o.Alternatives {
 		causes = append(causes, l.decision.view(a.Class).cause(l, n))
@@ -150,7 +153,7 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, l *loss, mine []*loss) {
 		o.Past += l.fill(": no heartbeat within the session timeout ({session})")
 		o.Headline = o.Past
 	} else if n == 1 && l.back != nil && l.back.at.Sub(l.by) >= time.Second {
-		o.Headline = lost + " for " + say.Ago(l.back.at.Sub(l.by))
+		o.Headline = lost + "; it rejoined " + say.Ago(l.back.at.Sub(l.by)) + " later"
 		there = double
 	}
 	o.Summary = oneOf(causes) + " " + there
@@ -223,7 +226,7 @@ func (l *loss) waited(who string, gone bool) string {
 	if gone {
 		return who + "."
 	}
-	return who + ". It is back."
+	return who + ". It has rejoined."
 }
 
 // ofPartitions names the partitions that a member had where they are few: " of orders-3".
@@ -278,10 +281,10 @@ func (l *loss) dropCitation() diagnose.Citation {
 	if l.rec >= 0 {
 		r := l.s.g.History.Records[l.rec]
 		return facts.Cite(diagnose.PathOfGroup(l.s.g.ID, fmt.Sprintf("history.records[%d]", l.rec)),
-			fmt.Sprintf("%s was gone at %s", l.name(), say.Clock(r.At)), l.s.g.History.Reading)
+			fmt.Sprintf("%s was out of the group at %s", l.name(), say.Clock(r.At)), l.s.g.History.Reading)
 	}
 	x := l.s.seen[l.drop]
-	return facts.Cite(x.path, fmt.Sprintf("%s was gone at %s", l.name(), say.Clock(x.from)), x.reading)
+	return facts.Cite(x.path, fmt.Sprintf("%s was out of the group at %s", l.name(), say.Clock(x.from)), x.reading)
 }
 
 func (l *loss) silenceCitation() diagnose.Citation {
@@ -310,7 +313,7 @@ func (l *loss) missing(w *lossCause) []string {
 		out = append(out, "membership before the window: no record from before it, and the watcher had not watched the whole of it")
 	}
 	if l.called.answer == diagnose.Unknown && l.called.why != "" && !w.silent {
-		out = append(out, "whether it called again afterwards: "+l.called.why)
+		out = append(out, "whether its process outlived the eviction: "+l.called.why)
 	}
 	if l.left() && !l.s.f.Evidence.Watcher.Usable() {
 		out = append(out, "whether another group's consumer left then: the watcher was not running")

@@ -229,7 +229,7 @@ func (s *groupHistory) judgeRebirth() diagnose.Outcome {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether the group's state began anew is not visible", Blind: blind}
 	}
 	if at, ok := s.UnseenBirth(); ok {
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: fmt.Sprintf("the group's first record is from %s, and whether it had members before is not visible", say.Clock(at)), Blind: []diagnose.Need{diagnose.NeedWatcher}}
+		return diagnose.Outcome{Answer: diagnose.Unknown, Because: fmt.Sprintf("whether it had members before %s, when its history begins", say.Clock(at)), Blind: []diagnose.Need{diagnose.NeedWatcher}}
 	}
 	if s.hasRecords() || !s.classic() || s.baselineKnown() {
 		return diagnose.Excluded("the group's %s did not fall back", s.generationWord())

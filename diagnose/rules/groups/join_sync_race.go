@@ -44,10 +44,6 @@ var joinSyncRace = lossCause{
 	},
 }
 
-// syncSlack is how much later than its rebalance timeout a pending member can
-// be dropped: the coordinator's timer (measured 0.02 s).
-const syncSlack = time.Second
-
 // expiredAfterJoin says that a member of a classic group which never committed was evicted
 // exactly one timeout after it joined.
 func (l *loss) expiredAfterJoin(timeout time.Duration) bool {

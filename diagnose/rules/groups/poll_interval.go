@@ -47,9 +47,6 @@ func describePollCheck(l *loss) string {
 	return fmt.Sprintf("Whether client %s logs “%s”.", l.m.ClientID, line)
 }
 
-// defaultRebalance is the rebalance timeout of franz-go, Sarama and Connect.
-const defaultRebalance = 60 * time.Second
-
 func leaveUnseen(l *loss) []string {
 	if l.leave.answer != diagnose.Unknown || l.leave.why == "" {
 		return nil
@@ -63,9 +60,6 @@ func returnUnseen(l *loss) []string {
 	}
 	return []string{"its return"}
 }
-
-// pollSlack covers the time between a poll and the commit that it sends.
-const pollSlack = 500 * time.Millisecond
 
 // tooSoonForPoll says that it was dropped sooner than its poll limit allows.
 func (l *loss) tooSoonForPoll() bool {

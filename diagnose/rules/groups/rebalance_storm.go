@@ -270,7 +270,7 @@ func (s *groupHistory) foundStorm(x storm) diagnose.Outcome {
 	ch := s.changedIn()
 	o := diagnose.Outcome{Answer: diagnose.Yes, Citations: append([]diagnose.Citation{x.cite}, ch.cites...)}
 	if ch.kind == "unknown" {
-		o.Missing = append(o.Missing, "what asked for the rebalances: members, topics and partitions are the same as far as is visible")
+		o.Missing = append(o.Missing, "what triggers the rebalances: members, topics and partitions are the same as far as is visible")
 		o.Decides = "The reasons in the broker's log: “Preparing to rebalance group " + s.g.ID + " … (reason: …)”."
 	}
 	if b := s.coordinator(); b == nil || b.Start.IsZero() || b.Estimated {

@@ -395,3 +395,13 @@ func (l *loss) surelySilent() time.Duration {
 	}
 	return l.session() - min(l.heartbeat(), l.usualHeartbeat())
 }
+
+// syncSlack is how much later than its rebalance timeout a pending member can
+// be dropped: the coordinator's timer (measured 0.02 s).
+const syncSlack = time.Second
+
+// pollSlack covers the time between a poll and the commit that it sends.
+const pollSlack = 500 * time.Millisecond
+
+// defaultRebalance is the rebalance timeout of franz-go, Sarama and Connect.
+const defaultRebalance = 60 * time.Second

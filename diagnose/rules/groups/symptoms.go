@@ -232,7 +232,7 @@ func (f *Membership) stableSince(g *diagnose.Group, from time.Time) stability {
 	case w.Usable() && !w.Since.IsZero() && !w.Since.After(from):
 		return stability{Known: true, By: facts.Cite("watcher.since", "watched since "+say.Clock(w.Since)+", nobody lost", w.Reading)}
 	case g.History.Usable() && g.History.Baseline:
-		return stability{Known: true, By: facts.Cite(diagnose.PathOfGroup(g.ID, "history"), "no other members since "+say.Clock(from), g.History.Reading)}
+		return stability{Known: true, By: facts.Cite(diagnose.PathOfGroup(g.ID, "history"), "no member joined or left in the last "+say.Ago(f.At().Sub(from)), g.History.Reading)}
 	case len(s.seen) > 0 && !s.seen[0].from.After(from):
 		return stability{Known: true, By: facts.Cite(s.seen[0].path, "the same members since "+say.Clock(from), s.seen[0].reading)}
 	default:

@@ -33,6 +33,9 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 		if at := r.measured.Arrived; !at.IsZero() {
 			l.BehindSeconds = int(f.At().Sub(at).Seconds())
 		}
+		if !r.stands.IsZero() {
+			l.StillSince, r.in, r.out = cmp.Or(r.measured.Rests, r.stands), r.measured.RecentArrival(f.At()).PerMinute, 0
+		}
 		if gains := math.Round(r.in - r.out); r.rated {
 			l.Gains = &gains
 			if minutes := float64(l.Waiting) / -gains; gains < 0 && l.BehindSeconds > 60 && minutes < 24*60 {
