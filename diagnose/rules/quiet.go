@@ -153,6 +153,9 @@ func describeGroup(f *groups.Membership) string {
 	words := "it has " + say.Plural(len(st.Members), "consumer", "consumers")
 	if len(st.Members) == 0 {
 		words = "it has no members"
+		if slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return f.At().Sub(p.CommitAt) < time.Minute }) && len(g.History.Records) <= 1 && g.ProtocolType == "" {
+			words = "it has consumers that commit without joining,"
+		}
 	}
 	if n := len(g.Lag); n > 0 && g.LagReading.Usable() {
 		lag := g.Lag[n-1].Total

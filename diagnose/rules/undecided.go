@@ -114,7 +114,7 @@ func noSubject(f *groups.Membership) (diagnose.Outcome, bool) {
 	if f.Evidence.Target.Group != "" && r.Status == diagnose.StatusEmpty && !f.Foreign() {
 		o.Alternatives = groups.CausesOfAbsence()
 		o.NamesOpen = true
-		o.Summary += " If its consumers run, the topic that they want may not exist. If the group was there before, Kafka has lost its offsets."
+		o.Summary += " If its consumers run, they haven't joined or committed yet. If the group was there before, Kafka has lost its offsets."
 	}
 	if r.Hint != "" {
 		o.Decides += "; the bot " + r.Hint

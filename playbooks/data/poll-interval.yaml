@@ -168,7 +168,7 @@ steps:
     verify: *noleave
   - id: time-a-batch
     title: Read what the consumer{on_host} logged before its poll timeout
-    tells: Look for a slow or blocked call.
+    tells: Look for a blocked call; restart it if it still hangs.
     safety: look
     when: not has(per_record_seconds)
     text: >-

@@ -167,9 +167,7 @@ func (g *group) findStalls() []diagnose.Sign {
 	for _, kind := range []diagnose.SignKind{diagnose.SignStalled, diagnose.SignUnread} {
 		parts := g.filter(func(p Partition) bool {
 			unowned := p.Owner == "" && p.Topic != "" && !g.rebalancing
-			// Well before it has stalled, it is no longer known to be well.
-			suspect := !p.Rests.IsZero() && !p.Queued && g.now.Sub(p.Rests) >= max(p.Patience()/2, g.limit) || g.overLimit(p)
-			return suspect && unowned == (kind == diagnose.SignUnread)
+			return g.mayHaveStalled(p) && unowned == (kind == diagnose.SignUnread)
 		})
 		if stalled := slices.DeleteFunc(slices.Clone(parts), func(p Partition) bool { return g.stallsAt(p).After(g.now) }); len(stalled) > 0 {
 			parts = stalled
@@ -180,6 +178,11 @@ func (g *group) findStalls() []diagnose.Sign {
 		}
 	}
 	return out
+}
+
+// mayHaveStalled holds from half of a partition's patience: it is then no longer known to be well.
+func (g *group) mayHaveStalled(p Partition) bool {
+	return !p.Rests.IsZero() && !p.Queued && g.now.Sub(p.Rests) >= max(p.Patience()/2, g.limit) || g.overLimit(p)
 }
 
 func (g *group) overLimit(p Partition) bool {

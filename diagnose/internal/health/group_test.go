@@ -98,6 +98,7 @@ func TestGroup(t *testing.T) {
 		{"lag not readable", forbidden, "", "unknown unknown"},
 		{"one partition stuck", groupOf(service, stopped(400), flowing(3, 1, 1)), "", "unwell act-now stalled"},
 		{"stuck for a moment", groupOf(service, stopped(90)), "", "unknown unknown stalled"},
+		{"about to stall, not slow", groupOf(service, stopped(117)), "", "unknown unknown stalled"},
 		{"rare commits", groupOf(service, edited(stopped(400), func(p *partition) { p.PauseSeconds = 600 })), "", "well nothing-to-do"},
 		{"transaction marker", groupOf(service, edited(flowing(1, 0, 0), func(p *partition) { p.Still = ago(900) })), "", "well nothing-to-do"},
 		{"old topic", groupOf(service, flowing(3, 1, 1), edited(stopped(900), func(p *partition) { p.Topic, p.Owner = "old", "" })), "", "well nothing-to-do"},

@@ -27,7 +27,9 @@ const (
 func (g *group) findBehind(parts []Partition) []diagnose.Sign {
 	byOwner := map[string][]Partition{}
 	for _, p := range parts {
-		if !p.Dropped && !p.Stalled(g.now) {
+		// A consumer that kept up until its last commit has stopped; it has no pace to be slow at.
+		stopped := g.members > 0 && p.Topic != "" && g.mayHaveStalled(p) && !p.Arrived.Before(p.Still.Add(-smoothPause))
+		if !p.Dropped && !p.Stalled(g.now) && !stopped {
 			byOwner[p.Owner] = append(byOwner[p.Owner], p)
 		}
 	}

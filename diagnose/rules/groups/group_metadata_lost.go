@@ -235,7 +235,7 @@ func (s *groupHistory) judgeRebirth() diagnose.Outcome {
 		return diagnose.Excluded("the group's %s did not fall back", s.generationWord())
 	}
 	if len(s.losses) == 0 {
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "generations are only in the offsets topic", Blind: []diagnose.Need{diagnose.NeedOffsets}}
+		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "the group's generations, which are only in the offsets topic", Blind: []diagnose.Need{diagnose.NeedOffsets}}
 	}
 	return diagnose.Excluded("nothing points to a loss of the group's state")
 }
