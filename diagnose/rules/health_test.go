@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
@@ -85,5 +86,29 @@ func TestClusterIsNotGreenWhileAGroupMayHaveStalled(t *testing.T) {
 	}}}
 	if got := leadByHealth(f, []diagnose.Finding{{Class: diagnose.Quiet, Urgency: diagnose.NothingToDo}}); got[0].Urgency != diagnose.UrgencyUnknown {
 		t.Errorf("urgency %s", got[0].Urgency)
+	}
+}
+
+func TestALossJustBeforeTheWindowIsNoEviction(t *testing.T) {
+	e := synthetic.World(synthetic.Stable(2)).Evidence()
+	e.Target, e.Groups = diagnose.Target{Group: "orders"}, []diagnose.Group{synthetic.Orders(synthetic.LagSpec{Totals: synthetic.Ramp(1, 1), Span: 10 * time.Minute})}
+	from := e.At.Add(-time.Duration(e.WindowSeconds) * time.Second)
+	e.Watcher.Losses = []diagnose.Loss{{Group: "orders", Coordinator: 2, MemberID: "old", After: from.Add(-40 * time.Second), By: from.Add(20 * time.Second)}}
+	if p := Classify(e, diagnose.DefaultLimits()).Primary(); p.Urgency.Exceeds(diagnose.UrgencyUnknown) {
+		t.Errorf("%s: %s", p.Urgency, p.Headline)
+	}
+}
+
+func TestACrashLoopIsNamedWhateverTheTimestamps(t *testing.T) {
+	all := evidencetest.Corpus(t)
+	e := all[slices.IndexFunc(all, func(c evidencetest.CorpusCase) bool { return c.Name == "crash-loop/live-alone" })].Ev
+	e.Groups = slices.Clone(e.Groups)
+	parts := slices.Clone(e.Groups[0].Progress.Partitions)
+	for i := range parts {
+		parts[i].Misdated, parts[i].Oldest = true, e.At
+	}
+	e.Groups[0].Progress.Partitions = parts
+	if p := Classify(e, diagnose.DefaultLimits()).Primary(); p.Class != diagnose.CrashLoop {
+		t.Errorf("%s: %s", p.Class, p.Headline)
 	}
 }

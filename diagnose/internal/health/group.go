@@ -246,7 +246,7 @@ func (g *group) findUnread() []diagnose.Sign {
 		s = withUrgency(s, diagnose.UrgencyUnknown) // offsets set by a tool, or a reader whose earlier commits were compacted
 	case g.assignsItself():
 		s = withUrgency(s, diagnose.Today) // without a membership, a finished job looks the same
-	case len(runs) == 1 && g.fromBirth && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
+	case len(runs) == 1 && (g.fromBirth || g.emptiedOnce()) && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
 		s = withUrgency(s, diagnose.UrgencyUnknown) // a console consumer, or a new service that failed
 		if !slices.ContainsFunc(parts, func(p Partition) bool { return !p.retired() }) {
 			s.Kind = diagnose.SignAbandoned
@@ -258,6 +258,12 @@ func (g *group) findUnread() []diagnose.Sign {
 		s = g.deferSign(s, s.Since.Add(MinPatience))
 	}
 	return []diagnose.Sign{s}
+}
+
+// emptiedOnce says that an empty group has had a single generation with members.
+func (g *group) emptiedOnce() bool {
+	n := len(g.History.Records)
+	return n > 0 && g.History.Records[n-1].Generation == 2
 }
 
 // failedIn says that a run left a partition where it was. Such a run teaches no habit.

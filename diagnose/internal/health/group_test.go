@@ -149,3 +149,15 @@ func TestGroup(t *testing.T) {
 		})
 	}
 }
+
+func TestATrialRunBeforeTheWindowWakesNobody(t *testing.T) {
+	g := groupOf([]int{2010, 2000}, stopped(2000))
+	g.History.Records = []diagnose.GroupRecord{{At: ago(2000), Generation: 2}}
+	for joined, want := range map[int]diagnose.Urgency{2010: diagnose.UrgencyUnknown, 9000: diagnose.ActNow} {
+		e := diagnose.Evidence{At: askedAt, WindowSeconds: 600}
+		e.Basics.Unread = []diagnose.UnreadGroup{{Group: "g", Joined: ago(joined), Left: ago(2000)}}
+		if h := Group(&facts.Facts{Evidence: &e}, &g); h.Urgency != want {
+			t.Errorf("joined %d s ago: %s, want %s", joined, h.Urgency, want)
+		}
+	}
+}

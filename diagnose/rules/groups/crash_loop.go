@@ -81,6 +81,9 @@ func (s *groupHistory) lostAt(p diagnose.PartitionProgress) []*loss {
 	if p.Waiting() == 0 || p.Committed >= 0 && (p.Committed < p.Start || p.Still.IsZero() || s.f.At().Sub(p.Still) < standsLong) {
 		return nil
 	}
+	if p.Misdated {
+		p.Oldest = time.Time{}
+	}
 	var out []*loss
 	for _, l := range s.losses {
 		if !l.livedOn() && l.by.After(facts.Latest(p.Still, p.Oldest)) && l.had(p.TopicPartition) {

@@ -426,6 +426,9 @@ func (s *groupHistory) addWatched() {
 			x.narrow(i, v)
 			continue
 		}
+		if h := s.g.History; h.OK() && h.Baseline && v.After.Before(s.f.From()) && !s.listedAfter(v.MemberID, s.f.From()) {
+			continue // the records show no such loss in the window, so it was just before
+		}
 		m := s.member(v.MemberID, len(s.seen))
 		if m.ClientID == "" {
 			m.ClientID, m.Host = v.ClientID, v.Host
