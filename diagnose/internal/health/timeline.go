@@ -1,6 +1,7 @@
 package health
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -137,4 +138,7 @@ func jobPause(runs []run) time.Duration {
 }
 
 // IsJob says that a group pauses between runs for longer than it runs.
-func IsJob(g *diagnose.Group, now time.Time) bool { return jobPause(readTimeline(g, now).runs) > 0 }
+func IsJob(g *diagnose.Group, now time.Time) bool {
+	emptied := slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool { return r.Generation > 0 && len(r.Members) == 0 })
+	return emptied && jobPause(readTimeline(g, now).runs) > 0
+}

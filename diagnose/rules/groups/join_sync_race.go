@@ -26,7 +26,7 @@ var joinSyncRace = lossCause{
 	describeWait: func(l *loss) string {
 		return "Nobody read its partitions for " + say.Ago(min(l.rebalance(), l.pendingHigh()))
 	},
-	cause: says("it joined and sent no SyncGroup", "they joined and sent no SyncGroup"),
+	cause: says("its SyncGroup was late or missing", "their SyncGroups were late or missing"),
 	describeCheck: func(*loss) string {
 		return "“Pending sync request expiration” in the broker's log: it never finished joining."
 	},
