@@ -1,7 +1,6 @@
 package health
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -139,6 +138,11 @@ func jobPause(runs []run) time.Duration {
 
 // IsJob says that a group pauses between runs for longer than it runs.
 func IsJob(g *diagnose.Group, now time.Time) bool {
-	emptied := slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool { return r.Generation > 0 && len(r.Members) == 0 })
-	return emptied && jobPause(readTimeline(g, now).runs) > 0
+	records := g.History.Records
+	for i := 1; i < len(records); i++ { // only a group that has paused is worth a timeline
+		if len(records[i-1].Members) == 0 && records[i].At.Sub(records[i-1].At) >= shortestJobPause {
+			return jobPause(readTimeline(g, now).runs) > 0
+		}
+	}
+	return false
 }
