@@ -91,7 +91,7 @@ func (f *historyFollower) follow(ctx context.Context, topo *topology) (moved boo
 	f.trim(len(info.parts), now)
 	unfollowed := len(info.parts)
 	defer func() { f.unfollowed.Set(float64(unfollowed)) }()
-	if f.rate < 0 || now.Sub(f.deniedAt) < deniedPause {
+	if f.rate < 0 || f.isClosed(topo) {
 		return false
 	}
 	earned := func(d time.Duration) int64 { return int64(float64(f.rate) * min(d, f.burst).Seconds()) }

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // Classify names the causes. Same evidence and limits, same diagnosis.
@@ -374,7 +375,7 @@ func blastGroups(f *groups.Membership, primary diagnose.Finding) []string {
 	var out []string
 	if slices.Contains(findRule(primary.Class).Signs, diagnose.SignMembersLost) {
 		for _, t := range primary.Touched {
-			if id, ok := strings.CutPrefix(t.Subject, facts.OfGroup("")); ok {
+			if id, ok := subjects.GroupName(t.Subject); ok {
 				out = append(out, id)
 			}
 		}

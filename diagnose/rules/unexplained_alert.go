@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 func unexplainedAlertRule() diagnose.Rule {
@@ -52,7 +53,7 @@ func unexplainedAlert(f *groups.Membership, t tally, looked diagnose.Outcome) di
 func alertFirst(f *groups.Membership, t tally, all []diagnose.Finding) []diagnose.Finding {
 	_, beyond := f.Evidence.Alert.Unwatched()
 	p := all[0]
-	outage := p.Urgency == diagnose.ActNow && !strings.HasPrefix(p.Subject, facts.OfGroup(""))
+	outage := p.Urgency == diagnose.ActNow && subjects.Parse(p.Subject).Kind != subjects.Group
 	if !f.Evidence.Trigger.Fires() || !beyond || p.Family != diagnose.FamilyBasics || outage || p.Subject == f.TargetSubject() && f.Evidence.Target.Group != "" {
 		return all
 	}

@@ -31,10 +31,10 @@ func (f *Membership) describeUnseenBirth(subject string) (diagnose.Outcome, bool
 	}
 	at, unseen := f.Story(g).UnseenBirth()
 	return diagnose.Outcome{
-		At: at, Headline: say.Upper(subject) + " looks fine, if it is new",
-		Summary: "The group was created at " + say.Clock(at) + "; if it existed before, it lost its offsets.",
-		Because: "the first record of " + subject + " is from " + say.Clock(at) + ": it is new, or its state was lost",
-		Decides: "whether " + subject + " is older than " + say.Clock(at),
+		Headline: say.Upper(subject) + " looks fine, if it is new",
+		Summary:  "The group was created at " + say.Clock(at) + "; if it existed before, it lost its offsets.",
+		Because:  "the first record of " + subject + " is from " + say.Clock(at) + ": it is new, or its state was lost",
+		Decides:  "whether " + subject + " is older than " + say.Clock(at),
 	}, unseen
 }
 
