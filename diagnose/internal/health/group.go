@@ -169,15 +169,20 @@ func (g *group) findStalls() []diagnose.Sign {
 			unowned := p.Owner == "" && p.Topic != "" && !g.rebalancing
 			return g.mayHaveStalled(p) && unowned == (kind == diagnose.SignUnread)
 		})
-		if stalled := slices.DeleteFunc(slices.Clone(parts), func(p Partition) bool { return g.stallsAt(p).After(g.now) }); len(stalled) > 0 {
-			parts = stalled
-		}
 		if len(parts) > 0 {
-			first := slices.MinFunc(parts, func(a, b Partition) int { return g.stallsAt(a).Compare(g.stallsAt(b)) })
-			out = append(out, g.deferSign(g.newSign(kind, diagnose.ActNow, parts), g.stallsAt(first)))
+			out = append(out, g.newStallSign(kind, parts))
 		}
 	}
 	return out
+}
+
+// newStallSign sums up the partitions that have stalled. Until the first has, it is left open.
+func (g *group) newStallSign(kind diagnose.SignKind, parts []Partition) diagnose.Sign {
+	if stalled := slices.DeleteFunc(slices.Clone(parts), func(p Partition) bool { return g.stallsAt(p).After(g.now) }); len(stalled) > 0 {
+		parts = stalled
+	}
+	first := slices.MinFunc(parts, func(a, b Partition) int { return g.stallsAt(a).Compare(g.stallsAt(b)) })
+	return g.deferSign(g.newSign(kind, diagnose.ActNow, parts), g.stallsAt(first))
 }
 
 // mayHaveStalled holds from half of a partition's patience: it is then no longer known to be well.
@@ -214,6 +219,9 @@ func (g *group) stallsAt(p Partition) time.Time {
 func (g *group) findUnread() []diagnose.Sign {
 	parts := g.filter(func(p Partition) bool { return p.Lag > 0 && (!g.assignsItself() || p.Stalled(g.now) || g.overLimit(p)) })
 	if len(parts) == 0 {
+		if resting := g.filter(g.mayHaveStalled); len(resting) > 0 {
+			return []diagnose.Sign{g.newStallSign(diagnose.SignStalled, resting)}
+		}
 		return nil
 	}
 	s := g.newSign(diagnose.SignUnread, diagnose.ActNow, parts)

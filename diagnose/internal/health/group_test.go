@@ -161,3 +161,13 @@ func TestATrialRunBeforeTheWindowWakesNobody(t *testing.T) {
 		}
 	}
 }
+
+func TestAReaderThatNeverJoinsIsNotWellWhileItMayHaveStalled(t *testing.T) {
+	for rested, want := range map[int]diagnose.Urgency{20: diagnose.NothingToDo, 80: diagnose.UrgencyUnknown, 230: diagnose.Today} {
+		g := groupOf(nil, stopped(rested), flowing(3, 1, 1))
+		g.ProtocolType = ""
+		if h := Group(&facts.Facts{Evidence: &diagnose.Evidence{At: askedAt, WindowSeconds: 600}}, &g); h.Urgency != want {
+			t.Errorf("no commit for %d s: %s, want %s", rested, h.Urgency, want)
+		}
+	}
+}

@@ -70,7 +70,7 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 	case x.n < s.f.Limits.StormRebalances && s.rebalancesVisible():
 		return diagnose.Excluded("%s completed since %s", say.Plural(x.n, "rebalance", "rebalances"), say.Clock(s.f.From()))
 	case x.n < s.f.Limits.StormRebalances:
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "how often the group rebalanced is not visible", Blind: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher}}
+		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "how often the group rebalanced", Blind: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher}}
 	case len(s.losses) > 0:
 		return diagnose.Excluded("members were lost, which explains the rebalances")
 	case len(s.replaced) > 0:
