@@ -99,6 +99,8 @@ type Call struct {
 type Cluster struct {
 	Name     string   `yaml:"name"`
 	Channels []string `yaml:"channels"`
+	// OpenThreads says that trouble which the watcher finds gets a thread without an alert.
+	OpenThreads bool `yaml:"-"`
 }
 
 // DefaultConfig returns the documented defaults.

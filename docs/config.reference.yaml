@@ -117,6 +117,9 @@ clusters:
     watch:
       interval: 10s
       full: 1m
+      # Open a thread for trouble that the watcher finds, without waiting for an alert.
+      # Kafka and Slack are then all that the bot needs. See docs/channel.md.
+      open_threads: false
     # What is read of __consumer_offsets. See docs/history.md.
     history:
       # The most that one diagnosis fetches.

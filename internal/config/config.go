@@ -117,6 +117,8 @@ type watchConfig struct {
 	Interval time.Duration `yaml:"interval"`
 	// Full is the longest time after which a group is described anew.
 	Full time.Duration `yaml:"full"`
+	// OpenThreads lets the bot open a thread for trouble that it finds itself.
+	OpenThreads bool `yaml:"open_threads"`
 }
 
 // Environment variables that replace keys of the file.
@@ -165,7 +167,7 @@ func LoadEdited(file string, getenv func(string) string, edit func(*Config) erro
 	for i := range c.Clusters {
 		c.Clusters[i].WithDefaults()
 		c.Clusters[i].Kafka, _ = c.Clusters[i].Kafka.Resolve() // check reports the error, with its place
-		c.Server.Clusters = append(c.Server.Clusters, bot.Cluster{Name: c.Clusters[i].Name, Channels: c.Clusters[i].Channels})
+		c.Server.Clusters = append(c.Server.Clusters, bot.Cluster{Name: c.Clusters[i].Name, Channels: c.Clusters[i].Channels, OpenThreads: c.Clusters[i].Watch.OpenThreads})
 	}
 	if c.Server.Channel == "" {
 		c.Server.Channel = c.Slack.DefaultChannel
