@@ -198,6 +198,19 @@ func (c *Cluster) StartBroker(ctx context.Context, id int) error {
 	return c.waitBroker(ctx, id, begin)
 }
 
+// Reconfigure adds a line to one broker's server.properties, which holds from its next start.
+func (c *Cluster) Reconfigure(s Setting) error {
+	path := filepath.Join(c.state.brokerDir(s.Broker), "server.properties")
+	text, err := os.ReadFile(path)
+	if err == nil {
+		err = os.WriteFile(path, fmt.Appendf(text, "\n%s=%s\n", s.Key, s.Value), 0o644)
+	}
+	if err != nil {
+		return fmt.Errorf("setting %s on broker %d: %w", s.Key, s.Broker, err)
+	}
+	return nil
+}
+
 // startDown starts every broker that is down, all at once: none answers before the
 // controller does.
 func (c *Cluster) startDown(ctx context.Context) error {

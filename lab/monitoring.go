@@ -44,18 +44,29 @@ func (c *Cluster) daemon(name, path string, args ...string) error {
 
 func (c *Cluster) waitMonitoring(ctx context.Context) error {
 	for name, url := range map[string]string{"prometheus": c.state.Prometheus, "alertmanager": c.state.Alertmanager} {
-		log := filepath.Join(c.state.Dir, name+".log")
-		err := pollWithin(ctx, 30*time.Second, 100*time.Millisecond, name+" (log: "+log+")", func(ctx context.Context) (bool, error) {
-			if !c.state.Others[name].Alive() {
-				return false, fmt.Errorf("%s ended; see %s", name, log)
-			}
-			return call(ctx, http.MethodGet, url+"/-/ready") == nil, nil
-		})
-		if err != nil {
+		if err := c.waitMonitor(ctx, name, url); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// StartMonitor starts a further Prometheus or Alertmanager, and returns when it is ready at url.
+func (c *Cluster) StartMonitor(ctx context.Context, name string, p Program, url string) error {
+	if err := c.daemon(name, p.Path, p.Args...); err != nil {
+		return err
+	}
+	return c.waitMonitor(ctx, name, url)
+}
+
+func (c *Cluster) waitMonitor(ctx context.Context, name, url string) error {
+	log := filepath.Join(c.state.Dir, name+".log")
+	return pollWithin(ctx, 30*time.Second, 100*time.Millisecond, name+" (log: "+log+")", func(ctx context.Context) (bool, error) {
+		if !c.state.Others[name].Alive() {
+			return false, fmt.Errorf("%s ended; see %s", name, log)
+		}
+		return call(ctx, http.MethodGet, url+"/-/ready") == nil, nil
+	})
 }
 
 func call(ctx context.Context, method, url string) error {

@@ -17,6 +17,7 @@ import (
 func mixedCommand() *cobra.Command {
 	var spec mixed.Spec
 	var list bool
+	var channel channelFlags
 	o := mixed.Options{Lab: lab.Options{Progress: progress}}
 	cmd := &cobra.Command{
 		Use:   "mixed",
@@ -38,10 +39,13 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 			if list {
 				return printJSON(plan)
 			}
+			o.Record = cmp.Or(o.Record, fmt.Sprintf("%s/draws/%d", o.Lab.Dir, spec.Seed))
+			if spec.Scenario.ReadsChannel() {
+				return channel.play(cmd, plan, o)
+			}
 			if err := checkOncall(o.Oncall); err != nil {
 				return err
 			}
-			o.Record = cmp.Or(o.Record, fmt.Sprintf("%s/draws/%d", o.Lab.Dir, spec.Seed))
 			draw, err := mixed.Play(cmd.Context(), plan, o)
 			if err != nil {
 				return err
@@ -51,7 +55,7 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar((*string)(&spec.Scenario), "scenario", string(mixed.Health), "what to measure: health, triggers, restart or thrash; sets the defaults of the numbers")
+	f.StringVar((*string)(&spec.Scenario), "scenario", string(mixed.Health), "what to measure: health, triggers, restart, thrash, channel or channel-brokers; sets the defaults of the numbers")
 	f.IntVar(&spec.CommitRate, "commit-rate", 0, "commit records a second of neighbour groups, whose members also keep leaving (default 1000, for health none)")
 	f.Uint64Var(&spec.Seed, "seed", 1, "draws forms, clients, rates and moments")
 	f.IntVar(&spec.Groups, "groups", 75, "number of groups, the sick ones included")
@@ -66,6 +70,7 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 	f.StringVar(&o.Lab.Version, "version", "4.4.0", "Kafka version: "+strings.Join(lab.Versions, ", "))
 	f.StringVar(&o.Lab.Name, "name", "mixed", "name of the lab")
 	f.StringVar(&o.Lab.Dir, "dir", ".klab", "folder of run state and logs")
+	channel.register(cmd)
 	cmd.AddCommand(mixedScoreCommand())
 	return cmd
 }
@@ -106,6 +111,9 @@ func mixedScoreCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return usage(errors.New("mixed score wants one DIR, the --record folder of a draw"))
+			}
+			if mixed.HoldsChannel(args[0]) {
+				return scoreChannel(cmd, args[0], binary)
 			}
 			draw, err := mixed.Load(args[0])
 			if err != nil {

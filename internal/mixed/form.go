@@ -21,6 +21,9 @@ type form struct {
 	topicConfig     map[string]*string
 	settings        settings
 
+	// lasts is the least time until a channel's fault is mended; 0: it never is.
+	lasts Seconds
+
 	trigger    Trigger
 	heartbeats bool // go on while SyncGroup is held back
 
@@ -30,6 +33,7 @@ type form struct {
 	play func(*app)
 
 	// deadline is the time from the fault to the first answer that counts; 0 is a healthy form.
+	// In a channel it ends with the eviction or the group's patience, whichever is first.
 	deadline Seconds
 	outage   bool
 	// accepted are the right causes. Of a healthy group they are true, and no reason for an alarm.
@@ -64,7 +68,7 @@ func FormNames() []string {
 }
 
 func findForm(name string) form {
-	all := append(allForms(), triggerForms()...)
+	all := slices.Concat(allForms(), triggerForms(), channelHealthyForms(), channelFaults(), []form{databaseHang()})
 	return all[slices.IndexFunc(all, func(f form) bool { return f.name == name })]
 }
 

@@ -60,7 +60,8 @@ type Group struct {
 	KIP848    bool    `json:"kip848,omitempty"`
 	PollLimit Seconds `json:"poll_limit,omitempty"` // max.poll.interval.ms, or franz-go's rebalance timeout
 	Trigger   Trigger `json:"trigger,omitempty"`
-	Lasts     Seconds `json:"lasts,omitempty"` // from the fault until the evicted member can return
+	Lasts     Seconds `json:"lasts,omitempty"`  // from the fault until it is mended, or the evicted member can return
+	Origin    string  `json:"origin,omitempty"` // shared by groups that have one fault
 
 	Sick     bool             `json:"sick"`
 	Outage   bool             `json:"outage,omitempty"` // the harm goes on, so Act now is right
@@ -85,6 +86,9 @@ const (
 	Triggers Scenario = "triggers" // evictions at a busy coordinator
 	Restart  Scenario = "restart"  // a rolling restart of three brokers
 	Thrash   Scenario = "thrash"   // the same while a fetch session cache thrashes
+
+	Channel        Scenario = "channel"         // what Slack shows of faults that come and go
+	ChannelBrokers Scenario = "channel-brokers" // the same of a restart, an eviction, thrashing and its fix
 )
 
 // Plan is everything that the seed decides.
@@ -128,6 +132,10 @@ func NewPlan(s Spec) (Plan, error) {
 	}
 	r := rand.New(rand.NewPCG(s.Seed, 0))
 	numbers := r.Perm(s.Groups)
+	if s.Scenario.ReadsChannel() {
+		err := p.drawCast(r, s, numbers)
+		return p, err
+	}
 	if s.Scenario == Triggers {
 		err := p.drawTriggers(r, s, numbers)
 		return p, err
@@ -163,10 +171,14 @@ func DefaultSpec(s Scenario) (Spec, error) {
 		return Spec{Scenario: s, Groups: 78, Sick: 60, WarmUp: 2 * time.Minute, Length: 9 * time.Minute, CommitRate: 1000}, nil
 	case Restart:
 		return Spec{Scenario: s, Groups: 20, WarmUp: 2 * time.Minute, Length: 8 * time.Minute, CommitRate: 1000}, nil
+	case Channel:
+		return Spec{Scenario: s, Groups: 100, Sick: 25, WarmUp: 6 * time.Minute, Length: 23 * time.Minute}, nil
+	case ChannelBrokers:
+		return Spec{Scenario: s, Groups: 6, Sick: 1, WarmUp: time.Minute, Length: 25 * time.Minute}, nil
 	case Thrash: // sessions can be evicted from an age of 2 minutes
 		return Spec{Scenario: s, Groups: 12, WarmUp: 3 * time.Minute, Length: 10 * time.Minute, CommitRate: 1000}, nil
 	}
-	return Spec{}, fmt.Errorf("scenario %q: want health, triggers, restart or thrash", s)
+	return Spec{}, fmt.Errorf("scenario %q: want health, triggers, restart, thrash, channel or channel-brokers", s)
 }
 
 func (s Spec) check() error {
@@ -182,9 +194,13 @@ func (s Spec) check() error {
 	case s.WarmUp < time.Minute:
 		return fmt.Errorf("warm-up %s: want 1m or more, which is two scrapes", s.WarmUp)
 	}
+	known := FormNames()
+	if s.Scenario.ReadsChannel() {
+		known = channelFormNames()
+	}
 	for _, name := range s.Forms {
-		if !slices.Contains(FormNames(), name) {
-			return fmt.Errorf("form %q: the lab knows %s", name, strings.Join(FormNames(), ", "))
+		if !slices.Contains(known, name) {
+			return fmt.Errorf("form %q: the lab knows %s", name, strings.Join(known, ", "))
 		}
 	}
 	return nil

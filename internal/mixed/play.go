@@ -27,6 +27,8 @@ type Options struct {
 	Record string
 	// Rules are the files whose alerts reach the server during a restart.
 	Rules []string
+	// Setups are the installations whose channels PlayChannel reads.
+	Setups []Setup
 }
 
 // stage is what all groups of a draw share.
@@ -59,7 +61,12 @@ func sleep(ctx context.Context, d time.Duration) bool {
 }
 
 // Play starts a cluster, plays the plan, records the draw and ends everything that it started.
-func Play(ctx context.Context, p Plan, o Options) (d Draw, err error) {
+func Play(ctx context.Context, p Plan, o Options) (Draw, error) {
+	return onStage(ctx, p, o, (*stage).run)
+}
+
+// onStage calls run while the plan's cluster is up.
+func onStage[T any](ctx context.Context, p Plan, o Options, run func(*stage, context.Context, Options) (T, error)) (d T, err error) {
 	if entries, _ := os.ReadDir(o.Record); len(entries) > 0 {
 		return d, fmt.Errorf("%s is not empty: record each draw in a folder of its own", o.Record)
 	}
@@ -71,12 +78,18 @@ func Play(ctx context.Context, p Plan, o Options) (d Draw, err error) {
 		s.progress = func(string) {}
 	}
 	o.Lab = likeProduction(o.Lab)
-	if p.Scenario == Triggers {
+	if p.Scenario == Triggers || p.Scenario == Channel {
 		if s.saslAddr, err = lab.FreeAddr(); err != nil {
 			return d, err
 		}
+		o.Lab.SASLAddr = s.saslAddr
+	}
+	if p.Scenario == ChannelBrokers {
+		o.Lab = withThreeBrokers(o.Lab, true)
+	}
+	if p.Scenario == Triggers {
 		// With one partition, every group's records lie among all of the neighbours' commits.
-		o.Lab.OffsetsPartitions, o.Lab.SASLAddr = 1, s.saslAddr
+		o.Lab.OffsetsPartitions = 1
 	}
 	if p.Scenario.restarts() {
 		if err := o.forRestart(p.Scenario); err != nil {
@@ -97,7 +110,12 @@ func Play(ctx context.Context, p Plan, o Options) (d Draw, err error) {
 		return d, err
 	}
 	defer s.hosts.close()
-	return s.run(ctx, o)
+	if s.saslAddr != "" {
+		if err := s.createRestrictedACLs(ctx); err != nil {
+			return d, err
+		}
+	}
+	return run(s, ctx, o)
 }
 
 // likeProduction undoes what the lab scales down. Only retention is checked more often
@@ -134,15 +152,7 @@ func (s *stage) run(ctx context.Context, o Options) (Draw, error) {
 		return Draw{}, err
 	}
 
-	s.start = time.Now()
-	s.progress(fmt.Sprintf("%d groups run; the draw ends in %s", len(apps), s.plan.Length.duration()))
-	for _, a := range apps {
-		background.Go(func() {
-			if a.form.play != nil && a.waitUntil(a.FaultAt) {
-				a.form.play(a)
-			}
-		})
-	}
+	s.startScripts(apps, &background)
 	var roll errgroup.Group
 	if s.plan.Scenario.restarts() {
 		roll.Go(func() error { return s.rollBrokers(ctx) })
@@ -176,6 +186,19 @@ func (s *stage) run(ctx context.Context, o Options) (Draw, error) {
 		}
 	}
 	return d, errors.Join(writeJSON(d.path(drawFile), d), writeJSON(d.path("offsets.json"), offsets))
+}
+
+// startScripts starts the draw's clock, too.
+func (s *stage) startScripts(apps []*app, background *sync.WaitGroup) {
+	s.start = time.Now()
+	s.progress(fmt.Sprintf("%d groups run; the draw ends in %s", len(apps), s.plan.Length.duration()))
+	for _, a := range apps {
+		background.Go(func() {
+			if a.form.play != nil && a.waitUntil(a.FaultAt) {
+				a.form.play(a)
+			}
+		})
+	}
 }
 
 // prepareApps returns when every group is in its first state, or has failed to get there.

@@ -17,6 +17,8 @@ import (
 const (
 	rolledBrokers = 3
 	thrashSlots   = 32
+	// rollPause follows the return of each broker.
+	rollPause Seconds = 20
 	// onCall is whom the server mentions when somebody has to get up.
 	onCall = "U0ONCALL"
 )
@@ -44,12 +46,21 @@ func (o *Options) forRestart(s Scenario) error {
 		}
 		rules += groups
 	}
-	o.Lab.Brokers, o.Lab.Controllers, o.Lab.OffsetsPartitions = rolledBrokers, 3, 6
+	o.Lab = withThreeBrokers(o.Lab, s == Thrash)
 	o.Lab.RulesFile = filepath.Join(o.Record, "rules.yaml")
-	if s == Thrash {
-		o.Lab.Set = append(o.Lab.Set, lab.Setting{Broker: 1, Key: "max.incremental.fetch.session.cache.slots", Value: strconv.Itoa(thrashSlots)})
-	}
 	return os.WriteFile(o.Lab.RulesFile, []byte(rules), 0o644)
+}
+
+func withThreeBrokers(o lab.Options, smallCache bool) lab.Options {
+	o.Brokers, o.Controllers, o.OffsetsPartitions = rolledBrokers, 3, 6
+	if smallCache {
+		o.Set = append(o.Set, cacheSlots(thrashSlots))
+	}
+	return o
+}
+
+func cacheSlots(n int) lab.Setting {
+	return lab.Setting{Broker: 1, Key: "max.incremental.fetch.session.cache.slots", Value: strconv.Itoa(n)}
 }
 
 // rollBrokers restarts each broker once the one before leads its partitions again.
@@ -67,7 +78,7 @@ func (s *stage) rollBrokers(ctx context.Context) error {
 		if err := s.cluster.PreferredElection(ctx); err != nil {
 			return err
 		}
-		sleep(ctx, 20*time.Second)
+		sleep(ctx, rollPause.duration())
 	}
 	return nil
 }

@@ -33,14 +33,17 @@ store: %[4]q
 clusters:
   - name: %[5]q
     kafka: {%[6]s}
-    prometheus: {url: %[7]q, selector: '{cluster=%[5]q}'}
-`
+%[7]s`
+
+func formatPrometheus(url, cluster string) string {
+	return fmt.Sprintf("    prometheus: {url: %q, selector: '{cluster=%q}'}\n", url, cluster)
+}
 
 // server is a running `kafka-oncall serve`.
 type server struct {
 	via Via
-	// kafka is the YAML that says how it connects.
-	kafka                     string
+	// kafka is the YAML that says how it connects, and sources what follows that.
+	kafka, sources            string
 	addr, token, webhookToken string
 	proc                      lab.Proc
 	slack                     *slackdouble.Server
@@ -57,50 +60,61 @@ func (s *stage) startServers(ctx context.Context, binary string, running map[Via
 		return s.cluster.SetWebhook(ctx, "http://"+srv.addr+"/webhook/alertmanager", srv.webhookToken)
 	}
 	if s.saslAddr != "" {
-		if srv, err = s.startRestrictedServer(ctx, binary); err == nil {
+		if srv, err = s.startServer(ctx, ViaRestricted, binary); err == nil {
 			running[ViaRestricted] = srv
 		}
 	}
 	return err
 }
 
-func (s *stage) startServer(ctx context.Context, via Via, binary string) (srv *server, err error) {
-	srv = &server{via: via, token: rand.Text(), webhookToken: rand.Text()}
-	srv.kafka = `bootstrap_servers: ["` + strings.ReplaceAll(s.cluster.Info().Bootstrap, ",", `", "`) + `"]`
-	if via == ViaRestricted {
-		srv.kafka = fmt.Sprintf("bootstrap_servers: [%q], sasl: {mechanism: PLAIN, username: %s, password_file: sasl.password}", s.saslAddr, lab.SASLUser)
-	}
-	if srv.addr, err = lab.FreeAddr(); err != nil {
+func (s *stage) startServer(ctx context.Context, via Via, binary string) (*server, error) {
+	srv, err := s.newServer(via, via == ViaRestricted)
+	if err != nil {
 		return nil, err
 	}
-	if srv.slack, err = slackdouble.Start("127.0.0.1:0", slackdouble.Options{}); err != nil {
-		return nil, err
-	}
-	if err := srv.launch(ctx, s.cluster, binary); err != nil {
-		srv.close()
-		return nil, fmt.Errorf("starting kafka-oncall serve (see %s.log in %s): %w", via, s.cluster.Info().Dir, err)
-	}
-	return srv, nil
+	srv.sources = formatPrometheus(s.cluster.Info().Prometheus, s.cluster.Info().Name)
+	return srv, srv.start(ctx, s.cluster, binary)
 }
 
-// startRestrictedServer starts one that may describe everything and read nothing.
-func (s *stage) startRestrictedServer(ctx context.Context, binary string) (*server, error) {
+func (s *stage) newServer(via Via, restricted bool) (srv *server, err error) {
+	srv = &server{via: via, token: rand.Text(), webhookToken: rand.Text()}
+	srv.kafka = `bootstrap_servers: ["` + strings.ReplaceAll(s.cluster.Info().Bootstrap, ",", `", "`) + `"]`
+	if restricted {
+		srv.kafka = fmt.Sprintf("bootstrap_servers: [%q], sasl: {mechanism: PLAIN, username: %s, password_file: sasl.password}", s.saslAddr, lab.SASLUser)
+	}
+	srv.addr, err = lab.FreeAddr()
+	return srv, err
+}
+
+func (s *server) start(ctx context.Context, c *lab.Cluster, binary string) (err error) {
+	if s.slack, err = slackdouble.Start("127.0.0.1:0", slackdouble.Options{}); err != nil {
+		return err
+	}
+	if err := s.launch(ctx, c, binary); err != nil {
+		s.close()
+		return fmt.Errorf("starting kafka-oncall serve (see %s.log in %s): %w", s.via, c.Info().Dir, err)
+	}
+	return nil
+}
+
+// createRestrictedACLs lets the SASL user describe everything and read nothing.
+func (s *stage) createRestrictedACLs(ctx context.Context) error {
 	created, err := s.admin.CreateACLs(ctx, kadm.NewACLs().Allow("User:"+lab.SASLUser).Topics("*").Groups("*").Clusters().
 		ResourcePatternType(kadm.ACLPatternLiteral).Operations(kadm.OpDescribe, kadm.OpDescribeConfigs))
 	for _, acl := range created {
 		err = errors.Join(err, acl.Err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("creating the ACLs of the restricted server: %w", err)
+		return fmt.Errorf("creating the ACLs of the restricted server: %w", err)
 	}
-	return s.startServer(ctx, ViaRestricted, binary)
+	return nil
 }
 
 func (s *server) launch(ctx context.Context, c *lab.Cluster, binary string) error {
 	i := c.Info()
 	name := string(s.via)
 	for file, text := range map[string]string{
-		name + ".yaml":      fmt.Sprintf(serverConfig, s.addr, s.slack.APIURL(), slackdouble.DefaultChannel, filepath.Join(i.Dir, name+".db"), i.Name, s.kafka, i.Prometheus, name),
+		name + ".yaml":      fmt.Sprintf(serverConfig, s.addr, s.slack.APIURL(), slackdouble.DefaultChannel, filepath.Join(i.Dir, name+".db"), i.Name, s.kafka, s.sources, name),
 		name + "-api.token": s.token, name + ".token": s.webhookToken, "sasl.password": lab.SASLUser,
 		"bot.token": slackdouble.DefaultBotToken, "app.token": slackdouble.DefaultAppToken,
 	} {

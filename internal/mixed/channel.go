@@ -1,0 +1,164 @@
+package mixed
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+)
+
+const channelFile = "channel.json"
+
+// The script of ChannelBrokers. A fetch session can be evicted from an age of 2 minutes,
+// so errors come in waves.
+const (
+	evictionAt Seconds = 360
+	thrashAt   Seconds = 480
+	fixAt      Seconds = thrashAt + 4*wave
+	wave       Seconds = 120
+	fixedSlots         = 1000
+)
+
+// ChannelRun is a plan that was played, as far as it has come, and what each Slack showed.
+type ChannelRun struct {
+	Plan
+	Kafka string    `json:"kafka"`
+	Start time.Time `json:"start"`
+	Until Seconds   `json:"until"`
+	// FixedAt is when the last broker was back with a larger fetch session cache.
+	FixedAt  Seconds                 `json:"fixed_at,omitempty"`
+	Offsets  map[string][]sample     `json:"offsets"`
+	Channels map[SetupName][]version `json:"channels"`
+}
+
+// PlayChannel plays the plan before all set-ups at once, and records it every half minute.
+func PlayChannel(ctx context.Context, p Plan, o Options) (ChannelRun, error) {
+	return onStage(ctx, p, o, (*stage).runChannel)
+}
+
+func (s *stage) runChannel(ctx context.Context, o Options) (run ChannelRun, err error) {
+	var background sync.WaitGroup
+	defer background.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	background.Go(func() { s.producer.run(ctx) })
+	apps, err := s.prepareApps(ctx)
+	if err != nil {
+		return run, err
+	}
+	servers := map[SetupName]*server{}
+	defer func() {
+		for _, srv := range servers {
+			srv.close()
+		}
+		_, logErr := keepLogs(s.cluster.Info().Dir, filepath.Join(o.Record, "logs"))
+		err = errors.Join(err, logErr)
+	}()
+	for _, u := range o.Setups {
+		srv, err := s.startSetup(ctx, u)
+		if err != nil {
+			return run, err
+		}
+		servers[u.Name] = srv
+	}
+	s.startScripts(apps, &background)
+	run = ChannelRun{Plan: s.plan, Kafka: o.Lab.Version, Start: s.start, Offsets: map[string][]sample{}, Channels: map[SetupName][]version{}}
+	run.Groups = slices.Clone(run.Groups)
+
+	var fixedAt atomic.Int64
+	scripts, playing := errgroup.WithContext(ctx)
+	if s.plan.Scenario == ChannelBrokers {
+		scripts.Go(func() error { return s.playBrokers(playing, &fixedAt) })
+	}
+	scripts.Go(func() error {
+		return s.sampleAndSave(playing, run.Offsets, func() error {
+			run.Until, run.FixedAt = s.now(), Seconds(fixedAt.Load())
+			for name, srv := range servers {
+				run.Channels[name] = srv.listVersions(s.start)
+			}
+			for i, a := range apps {
+				if doubt := context.Cause(a.ctx); doubt != nil {
+					run.Groups[i].Doubt = doubt.Error()
+				}
+			}
+			return run.save(o.Record)
+		})
+	})
+	err = scripts.Wait()
+	return run, err
+}
+
+// sampleAndSave reads the offsets as often as clients commit, until the plan's end.
+func (s *stage) sampleAndSave(ctx context.Context, offsets map[string][]sample, save func() error) error {
+	for n := 0; sleep(ctx, 5*time.Second); n++ {
+		if err := s.addSamples(ctx, offsets); err != nil {
+			s.progress(fmt.Sprintf("a sample of the offsets is missing: %v", err))
+		}
+		if over := s.now() >= s.plan.Length; ctx.Err() == nil && (over || n%6 == 0) {
+			if err := save(); err != nil || over {
+				return err
+			}
+		}
+	}
+	return ctx.Err()
+}
+
+func (s *stage) playBrokers(ctx context.Context, fixedAt *atomic.Int64) error {
+	if err := s.rollBrokers(ctx); err != nil {
+		return err
+	}
+	s.waitUntil(ctx, thrashAt)
+	stop, err := s.cluster.ThrashCache(ctx, thrashSlots)
+	if err != nil {
+		return err
+	}
+	defer stop()
+	s.waitUntil(ctx, fixAt)
+	if err := s.cluster.Reconfigure(cacheSlots(fixedSlots)); err != nil {
+		return err
+	}
+	if err := s.rollBrokers(ctx); err != nil {
+		return err
+	}
+	fixedAt.Store(int64(s.now() - rollPause))
+	s.waitUntil(ctx, s.plan.Length)
+	return nil
+}
+
+func (r ChannelRun) save(dir string) error {
+	path := filepath.Join(dir, channelFile)
+	if err := writeJSON(path+".new", r); err != nil {
+		return err
+	}
+	err := errors.Join(os.Rename(path+".new", path), os.WriteFile(filepath.Join(dir, "report.txt"), []byte(r.Report()), 0o644))
+	for name := range r.Channels {
+		err = errors.Join(err, os.WriteFile(filepath.Join(dir, string(name)+".txt"), []byte(r.Transcript(name)), 0o644))
+	}
+	return err
+}
+
+// HoldsChannel says whether PlayChannel has recorded in dir.
+func HoldsChannel(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, channelFile))
+	return err == nil
+}
+
+// LoadChannel reads what PlayChannel has recorded in dir so far.
+func LoadChannel(dir string) (r ChannelRun, err error) {
+	data, err := os.ReadFile(filepath.Join(dir, channelFile))
+	if err == nil {
+		err = json.Unmarshal(data, &r)
+	}
+	if err != nil {
+		return r, fmt.Errorf("reading the channel in %s: %w", dir, err)
+	}
+	return r, nil
+}

@@ -1,0 +1,263 @@
+package mixed
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+const (
+	watcherBar, alertBar, resetBar Seconds = 60, 180, 180
+	resetWaves                             = 3
+	mostMessages                           = 4
+	// editLag is how much later than a mention its card may be edited.
+	editLag Seconds = 15
+)
+
+// Bar is a demand on a channel, with the cases that it was held against.
+type Bar struct {
+	Demand string
+	Cases  int
+	Misses []string
+	// Tolerated is the share of cases that may miss, in percent.
+	Tolerated int
+	// values are the seconds or counts of the cases that have one.
+	values []int
+}
+
+// Met is also true without cases.
+func (b *Bar) Met() bool { return 100*len(b.Misses) <= b.Tolerated*b.Cases }
+
+func (b *Bar) judge(met bool, miss string) {
+	b.Cases++
+	if !met {
+		b.Misses = append(b.Misses, miss)
+	}
+}
+
+func (b *Bar) limit(value, most int, subject string) {
+	b.values = append(b.values, value)
+	b.judge(value <= most, fmt.Sprintf("%s: %d", subject, value))
+}
+
+// reading is one set-up's channel beside the truth.
+type reading struct {
+	ChannelRun
+	threads []*thread
+	// faults have taken, and are due by now.
+	faults []Group
+}
+
+// Score holds what a set-up's Slack showed against the lab's truth.
+func (r ChannelRun) Score(name SetupName) []*Bar {
+	c := reading{ChannelRun: r, threads: splitThreads(r.Channels[name])}
+	for _, g := range r.Groups {
+		if g.Sick && g.ScoredFrom <= r.Until && r.findDoubt(g) == "" {
+			c.faults = append(c.faults, g)
+		}
+	}
+	detection := alertBar
+	if name.watches() {
+		detection = watcherBar
+	}
+	if r.Scenario == ChannelBrokers {
+		return append(c.scoreBrokers(), c.scoreDetection(detection), c.scoreReset(), c.scoreMessages())
+	}
+	return slices.Concat(c.scoreOutages(), c.scoreNoise(), []*Bar{c.scoreDetection(detection), c.scoreReset(), c.scoreMessages(), c.scoreThreadsPerFault()})
+}
+
+func (r ChannelRun) observe(g Group) observed {
+	return observed{Group: g, form: findForm(g.Form), samples: r.Offsets[g.Name]}
+}
+
+func (r ChannelRun) endOfFault(g Group) Seconds {
+	if g.Lasts == 0 {
+		return r.Until
+	}
+	return min(g.mendedAt(), r.Until)
+}
+
+// findDoubt says how the offsets contradict the plan, if they do.
+func (r ChannelRun) findDoubt(g Group) string {
+	o := r.observe(g)
+	if g.Doubt != "" || len(o.samples) == 0 {
+		return cmp.Or(g.Doubt, "the lab couldn't read its offsets")
+	}
+	if (g.Sick || len(o.form.proofs) > 0) && r.Scenario == Channel {
+		if err := keepsUp(o); err != nil {
+			return err.Error()
+		}
+	}
+	from, to := o.at(g.FaultAt+leastPatience/2), o.at(r.endOfFault(g)-1)
+	if g.Outage && to.At > from.At && to.Partitions[0].Committed != from.Partitions[0].Committed {
+		return "partition 0 was read during the outage"
+	}
+	return ""
+}
+
+// recoveredAt is the first sample after the mending in which a commit has moved partition 0,
+// which every outage stops.
+func (r ChannelRun) recoveredAt(g Group) (Seconds, bool) {
+	o := r.observe(g)
+	if g.Lasts == 0 || len(o.samples) == 0 {
+		return 0, false
+	}
+	before := o.at(g.mendedAt() - 1).Partitions[0].Committed
+	for _, s := range o.samples {
+		if s.At >= g.mendedAt() && s.Partitions[0].Committed > before {
+			return s.At, true
+		}
+	}
+	return 0, false
+}
+
+func (c reading) threadsAbout(groups ...Group) []*thread {
+	return slices.DeleteFunc(slices.Clone(c.threads), func(t *thread) bool { return !slices.ContainsFunc(groups, t.isAbout) })
+}
+
+// firstCardAt wants a card that shows an outage as trouble while it lasts.
+func (c reading) firstCardAt(g Group) (Seconds, bool) {
+	var times []Seconds
+	for _, t := range c.threads {
+		for _, v := range t.cards {
+			if v.namesFault(g) && (!g.Outage || v.showsTrouble() && v.At <= c.endOfFault(g)) {
+				times = append(times, v.At)
+			}
+		}
+	}
+	if len(times) == 0 {
+		return 0, false
+	}
+	return slices.Min(times), true
+}
+
+func (c reading) scoreOutages() []*Bar {
+	card, mention := &Bar{Demand: "recall: an outage gets a card"}, &Bar{Demand: "recall: an outage gets a mention"}
+	green := &Bar{Demand: "seconds of an outage green, closed or unnamed after its first card: 0"}
+	for _, g := range c.faults {
+		if !g.Outage {
+			continue
+		}
+		first, found := c.firstCardAt(g)
+		threads := c.threadsAbout(g)
+		card.judge(found, g.label())
+		mention.judge(slices.ContainsFunc(threads, func(t *thread) bool {
+			mentions, _ := t.listPosts()
+			return slices.ContainsFunc(mentions, func(v version) bool { return v.At >= g.FaultAt && v.At <= c.endOfFault(g) })
+		}), g.label())
+		if found {
+			green.limit(countHiddenSeconds(threads, g, first, c.endOfFault(g)), 0, g.label())
+		}
+	}
+	return []*Bar{card, mention, green}
+}
+
+func countHiddenSeconds(threads []*thread, g Group, from, to Seconds) (hidden int) {
+	for at := from; at < to; at++ {
+		if !slices.ContainsFunc(threads, func(t *thread) bool {
+			v, posted := t.cardAt(at)
+			return posted && v.showsTrouble() && v.names(g)
+		}) {
+			hidden++
+		}
+	}
+	return hidden
+}
+
+func (c reading) scoreNoise() []*Bar {
+	precision := &Bar{Demand: "precision: 90 % of threads are about a fault", Tolerated: 10}
+	deserved := &Bar{Demand: "a mention is for a fault"}
+	for _, t := range c.threads {
+		precision.judge(slices.ContainsFunc(c.Groups, t.isAbout), t.describe())
+		mentions, _ := t.listPosts()
+		for _, m := range mentions {
+			before, _ := t.cardAt(m.At)
+			after, _ := t.cardAt(m.At + editLag)
+			deserved.judge(slices.ContainsFunc(c.Groups, func(g Group) bool { return m.namesFault(g) || before.namesFault(g) || after.namesFault(g) }),
+				fmt.Sprintf("at %d s in the %s", m.At, t.describe()))
+		}
+	}
+	return []*Bar{precision, deserved}
+}
+
+func (c reading) scoreDetection(most Seconds) *Bar {
+	b := &Bar{Demand: fmt.Sprintf("detection: seconds from the eviction or the end of patience to a card: %d", most)}
+	for _, g := range c.faults {
+		if first, found := c.firstCardAt(g); found {
+			b.limit(int(first-g.ScoredFrom), int(most), g.label())
+		} else {
+			b.judge(false, g.label()+": no card")
+		}
+	}
+	return b
+}
+
+func (c reading) scoreReset() *Bar {
+	b := &Bar{Demand: fmt.Sprintf("reset: seconds from a thread's last recovery to green: %d", resetBar)}
+	for _, t := range c.threadsAbout(c.faults...) {
+		last, all := Seconds(0), true
+		for _, g := range c.Groups {
+			if t.isAbout(g) {
+				at, recovered := c.recoveredAt(g)
+				last, all = max(last, at), all && recovered
+			}
+		}
+		if all {
+			b.limitReset(t, last, resetBar)
+		}
+	}
+	return b
+}
+
+func (b *Bar) limitReset(t *thread, recovered, most Seconds) {
+	if since, green := t.greenSince(); green {
+		b.limit(int(max(since-recovered, 0)), int(most), t.describe())
+	} else {
+		b.judge(false, fmt.Sprintf("%s: recovered at %d s, and not green at the end", t.describe(), recovered))
+	}
+}
+
+func (c reading) scoreMessages() *Bar {
+	b := &Bar{Demand: fmt.Sprintf("messages in a thread, mentions aside: %d", mostMessages)}
+	for _, t := range c.threads {
+		_, others := t.listPosts()
+		b.limit(len(others), mostMessages, t.describe())
+	}
+	return b
+}
+
+func (c reading) scoreThreadsPerFault() *Bar {
+	b := &Bar{Demand: "threads about one fault: 1"}
+	origin := func(g Group) string { return cmp.Or(g.Origin, g.label()) }
+	for i, g := range c.faults {
+		if slices.ContainsFunc(c.faults[:i], func(other Group) bool { return origin(other) == origin(g) }) {
+			continue
+		}
+		hit := slices.DeleteFunc(slices.Clone(c.faults), func(other Group) bool { return origin(other) != origin(g) })
+		if n := len(c.threadsAbout(hit...)); n > 0 {
+			b.limit(n, 1, origin(g))
+		}
+	}
+	return b
+}
+
+func (c reading) scoreBrokers() []*Bar {
+	three, fixed := &Bar{Demand: "a restart, an eviction and thrashing are three threads"}, &Bar{Demand: `the last thread ends with "Fixed"`}
+	reset := &Bar{Demand: fmt.Sprintf("reset: seconds from the fix to green: %d waves of %d", resetWaves, wave)}
+	three.judge(len(c.threads) == 3, fmt.Sprintf("%d threads", len(c.threads)))
+	if len(c.threads) == 0 || c.FixedAt == 0 {
+		fixed.judge(false, "no thread, or no fix yet")
+		return []*Bar{three, fixed}
+	}
+	t := c.threads[len(c.threads)-1]
+	ending := t.lastCard().Lines[0]
+	if len(t.replies) > 0 {
+		ending += " / " + t.replies[len(t.replies)-1].Lines[0]
+	}
+	fixed.judge(strings.Contains(ending, "Fixed"), ending)
+	reset.limitReset(t, c.FixedAt, resetWaves*wave)
+	return []*Bar{three, fixed, reset}
+}
+
+func (g Group) label() string { return fmt.Sprintf("%s (%s, %s)", g.Name, g.Form, g.Library) }

@@ -1,0 +1,134 @@
+package mixed
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/lab"
+)
+
+// SetupName says how a server learns of trouble, and what it may read.
+type SetupName string
+
+// The set-ups.
+const (
+	Alerts           SetupName = "alerts"  // the shipped rules and routing
+	Watcher          SetupName = "watcher" // Kafka and Slack only
+	AlertsNoOffsets  SetupName = "alerts-no-offsets"
+	WatcherNoOffsets SetupName = "watcher-no-offsets"
+	Baseline         SetupName = "baseline" // like Alerts, for another release
+)
+
+// SetupNames lists them all.
+func SetupNames() []SetupName {
+	return []SetupName{Alerts, Watcher, AlertsNoOffsets, WatcherNoOffsets, Baseline}
+}
+
+func (n SetupName) watches() bool      { return n == Watcher || n == WatcherNoOffsets }
+func (n SetupName) isRestricted() bool { return n == AlertsNoOffsets || n == WatcherNoOffsets }
+
+// Release is a binary and the deploy folder that ships with it.
+type Release struct{ Oncall, Deploy string }
+
+// Setup is one installation with a Slack of its own.
+type Setup struct {
+	Name SetupName
+	Release
+}
+
+// CheckSetups finds mistakes before a cluster is started for them.
+func CheckSetups(s Scenario, setups []Setup) error {
+	for i, u := range setups {
+		switch {
+		case !slices.Contains(SetupNames(), u.Name):
+			return fmt.Errorf("set-up %q: the lab knows %v", u.Name, SetupNames())
+		case slices.ContainsFunc(setups[:i], func(other Setup) bool { return other.Name == u.Name }):
+			return fmt.Errorf("set-up %s is named twice", u.Name)
+		case s == ChannelBrokers && u.Name != Alerts && u.Name != Baseline:
+			return fmt.Errorf("set-up %s: %s is played with %s and %s only", u.Name, s, Alerts, Baseline)
+		}
+		if _, err := exec.LookPath(u.Oncall); err != nil {
+			return fmt.Errorf("the binary of set-up %s: %w", u.Name, err)
+		}
+		if _, err := os.Stat(filepath.Join(u.Deploy, routingFile)); err != nil && !u.Name.watches() {
+			return fmt.Errorf("the deploy folder of set-up %s: %w", u.Name, err)
+		}
+	}
+	return nil
+}
+
+const (
+	routingFile = "alertmanager/receiver.yaml"
+	scrapeFile  = "prometheus/prometheus.yaml"
+	// shippedAddr is where both files expect the server.
+	shippedAddr = "kafka-oncall:8080"
+)
+
+// brokerScrapes continues scrapeFile, which ends with its scrape_configs.
+const brokerScrapes = `  - job_name: kafka
+    static_configs: [{targets: ["%s"], labels: {cluster: %q}}]
+global: {scrape_interval: 30s, scrape_timeout: 30s, evaluation_interval: 30s}
+alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}
+`
+
+func (s *stage) startSetup(ctx context.Context, u Setup) (*server, error) {
+	srv, err := s.newServer(ViaServe+Via("-"+u.Name), u.Name.isRestricted())
+	if err != nil {
+		return nil, err
+	}
+	if u.Name.watches() {
+		srv.sources = "    watch: {open_threads: true}\n"
+	} else if srv.sources, err = s.startAlerting(ctx, srv, u.Deploy); err != nil {
+		return nil, fmt.Errorf("starting Prometheus and Alertmanager for %s: %w", u.Name, err)
+	}
+	return srv, srv.start(ctx, s.cluster, u.Oncall)
+}
+
+// startAlerting gives a server a Prometheus and an Alertmanager of its own, since the rules
+// read its metrics. It returns the YAML that names them.
+func (s *stage) startAlerting(ctx context.Context, srv *server, deploy string) (string, error) {
+	info := s.cluster.Info()
+	dir := filepath.Join(info.Dir, string(srv.via))
+	prometheus, err := lab.FreeAddr()
+	if err != nil {
+		return "", err
+	}
+	alertmanager, err := lab.FreeAddr()
+	if err != nil {
+		return "", err
+	}
+	var targets []string
+	for _, b := range slices.Concat(info.Brokers, info.Controllers) {
+		targets = append(targets, b.Metrics)
+	}
+	if err := os.CopyFS(dir, os.DirFS(deploy)); err != nil {
+		return "", err
+	}
+	local := strings.NewReplacer(shippedAddr, srv.addr, "/etc/alertmanager/kafka-oncall.token", dir+".token")
+	for _, d := range []struct {
+		program           lab.Program
+		addr, file, added string
+	}{
+		{lab.Program{Path: "prometheus-alertmanager"}.With("--cluster.listen-address=", "--storage.path="+dir+"/alerts"), alertmanager, routingFile, ""},
+		{lab.Program{Path: "prometheus"}.With("--storage.tsdb.path=" + dir + "/series"), prometheus, scrapeFile, fmt.Sprintf(brokerScrapes, strings.Join(targets, `", "`), info.Name, alertmanager)},
+	} {
+		path := filepath.Join(dir, d.file)
+		shipped, err := os.ReadFile(path)
+		if err != nil {
+			return "", err
+		}
+		if err := os.WriteFile(path, []byte(local.Replace(string(shipped))+d.added), 0o600); err != nil {
+			return "", err
+		}
+		program := d.program.With("--config.file="+path, "--web.listen-address="+d.addr, "--web.external-url=http://"+d.addr)
+		if err := s.cluster.StartMonitor(ctx, string(srv.via)+"-"+program.Path, program, "http://"+d.addr); err != nil {
+			return "", err
+		}
+	}
+	return formatPrometheus("http://"+prometheus, info.Name) + fmt.Sprintf("alertmanager: {url: %q}\n", "http://"+alertmanager), nil
+}
