@@ -31,6 +31,12 @@ type process struct {
 // serve runs the built program against a Kafka and a Prometheus.
 func serve(b *testing.B, bin, cluster string, bootstrap []string, prometheus string, settings ...string) *process {
 	b.Helper()
+	return serveWatching(b, bin, cluster, bootstrap, prometheus, append(settings, "watch: {interval: 2s, full: 4s}")...)
+}
+
+// serveWatching leaves the watcher's pace to the settings.
+func serveWatching(b *testing.B, bin, cluster string, bootstrap []string, prometheus string, settings ...string) *process {
+	b.Helper()
 	dir := b.TempDir()
 	slack, err := slackdouble.Start("127.0.0.1:0", slackdouble.Options{})
 	if err != nil {
@@ -50,7 +56,6 @@ clusters:
   - name: %s
     kafka: {bootstrap_servers: ["%s"]}
     prometheus: {url: %q}
-    watch: {interval: 2s, full: 4s}
     %s
 `, p.addr, dir, slackdouble.DefaultChannel, slack.URL, cluster, strings.Join(bootstrap, `", "`), prometheus, strings.Join(settings, "\n    "))
 	file := filepath.Join(dir, "config.yaml")

@@ -1,0 +1,266 @@
+package scriptedkafka
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"io"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+const (
+	brokerID     = 1
+	offsetsTopic = "__consumer_offsets"
+	// The timestamps by which ListOffsets asks for the end, the start and the newest record.
+	atEnd, atStart, atNewest = -1, -2, -3
+)
+
+// maxVersions name topics, not their ids. Requests without a case in answer get an empty response.
+var maxVersions = map[kmsg.Key]int16{
+	kmsg.ApiVersions: 3, kmsg.Metadata: 12, kmsg.ListGroups: 5, kmsg.DescribeGroups: 5, kmsg.OffsetFetch: 8,
+	kmsg.ListOffsets: 7, kmsg.Fetch: 12, kmsg.DescribeConfigs: 4, kmsg.DescribeLogDirs: 4,
+	kmsg.ListPartitionReassignments: 0, kmsg.DescribeProducers: 0, kmsg.ListTransactions: 0, kmsg.DescribeClientQuotas: 1,
+}
+
+var settings = map[string]string{"min.insync.replicas": "1", "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1"}
+
+// Dial connects in memory, so that it works in testing/synctest.
+func (c *Cluster) Dial(context.Context, string, string) (net.Conn, error) {
+	client, server := net.Pipe()
+	go c.serveConn(server)
+	return client, nil
+}
+
+// Serve answers until the listener is closed.
+func (c *Cluster) Serve(ln net.Listener) {
+	for {
+		conn, err := ln.Accept()
+		if err != nil {
+			return
+		}
+		go c.serveConn(conn)
+	}
+}
+
+func (c *Cluster) serveConn(conn io.ReadWriteCloser) {
+	defer conn.Close()
+	var out []byte
+	for {
+		req, correlationID, err := readRequest(conn)
+		if err != nil {
+			return
+		}
+		resp := c.answer(req)
+		resp.SetVersion(req.GetVersion())
+		out = kbin.AppendInt32(append(out[:0], 0, 0, 0, 0), correlationID)
+		if resp.IsFlexible() && req.Key() != kmsg.ApiVersions.Int16() {
+			out = append(out, 0) // no tagged fields
+		}
+		out = resp.AppendTo(out)
+		binary.BigEndian.PutUint32(out, uint32(len(out)-4))
+		if _, err := conn.Write(out); err != nil {
+			return
+		}
+	}
+}
+
+func readRequest(conn io.Reader) (req kmsg.Request, correlationID int32, err error) {
+	var size uint32
+	if err := binary.Read(conn, binary.BigEndian, &size); err != nil {
+		return nil, 0, err
+	}
+	r := kbin.Reader{Src: make([]byte, size)}
+	if _, err := io.ReadFull(conn, r.Src); err != nil {
+		return nil, 0, err
+	}
+	req = kmsg.RequestForKey(r.Int16())
+	req.SetVersion(r.Int16())
+	correlationID = r.Int32()
+	r.NullableString() // the client id
+	if req.IsFlexible() {
+		kmsg.SkipTags(&r)
+	}
+	return req, correlationID, req.ReadFrom(r.Src)
+}
+
+func (c *Cluster) answer(req kmsg.Request) kmsg.Response {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch req := req.(type) {
+	case *kmsg.ApiVersionsRequest:
+		resp := kmsg.NewPtrApiVersionsResponse()
+		for key, version := range maxVersions {
+			resp.ApiKeys = append(resp.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: key.Int16(), MaxVersion: version})
+		}
+		return resp
+	case *kmsg.MetadataRequest:
+		return c.describeTopics(req)
+	case *kmsg.ListGroupsRequest:
+		resp := &kmsg.ListGroupsResponse{Groups: make([]kmsg.ListGroupsResponseGroup, 0, len(c.groups))}
+		for id, g := range c.groups {
+			resp.Groups = append(resp.Groups, kmsg.ListGroupsResponseGroup{Group: id, ProtocolType: "consumer", GroupState: g.state(), GroupType: "classic"})
+		}
+		return resp
+	case *kmsg.DescribeGroupsRequest:
+		return c.describeGroups(req)
+	case *kmsg.OffsetFetchRequest:
+		return c.fetchOffsets(req)
+	case *kmsg.ListOffsetsRequest:
+		return c.listOffsets(req)
+	case *kmsg.FetchRequest:
+		return c.fetchRecords(req)
+	case *kmsg.DescribeConfigsRequest:
+		return describeConfigs(req)
+	case *kmsg.DescribeLogDirsRequest:
+		return &kmsg.DescribeLogDirsResponse{Dirs: []kmsg.DescribeLogDirsResponseDir{{Dir: "/data", TotalBytes: 1 << 40, UsableBytes: 1 << 39}}}
+	}
+	return req.ResponseKind()
+}
+
+func (c *Cluster) describeTopics(req *kmsg.MetadataRequest) kmsg.Response {
+	resp := &kmsg.MetadataResponse{
+		ClusterID: new("scripted"), ControllerID: brokerID, Brokers: []kmsg.MetadataResponseBroker{{NodeID: brokerID, Host: c.host, Port: c.port}},
+	}
+	replicas := []int32{brokerID}
+	describe := func(name string, partitions int) {
+		if req.Topics != nil && !slices.ContainsFunc(req.Topics, func(t kmsg.MetadataRequestTopic) bool { return *t.Topic == name }) {
+			return
+		}
+		id := sha256.Sum256([]byte(name))
+		t := kmsg.MetadataResponseTopic{Topic: &name, TopicID: [16]byte(id[:]), IsInternal: name == offsetsTopic}
+		for p := range int32(partitions) {
+			t.Partitions = append(t.Partitions, kmsg.MetadataResponseTopicPartition{Partition: p, Leader: brokerID, Replicas: replicas, ISR: replicas})
+		}
+		resp.Topics = append(resp.Topics, t)
+	}
+	describe(offsetsTopic, len(c.logs))
+	for name, t := range c.topics {
+		describe(name, t.partitions)
+	}
+	return resp
+}
+
+func (c *Cluster) describeGroups(req *kmsg.DescribeGroupsRequest) kmsg.Response {
+	resp := &kmsg.DescribeGroupsResponse{Groups: make([]kmsg.DescribeGroupsResponseGroup, len(req.Groups))}
+	for i, id := range req.Groups {
+		out := &resp.Groups[i]
+		out.Group, out.State = id, "Dead"
+		g := c.groups[id]
+		if g == nil {
+			continue
+		}
+		out.State, out.ProtocolType = g.state(), "consumer"
+		for _, m := range g.members {
+			out.Protocol = "range"
+			out.Members = append(out.Members, kmsg.DescribeGroupsResponseGroupMember{
+				MemberID: m.id, ClientID: m.clientID, ClientHost: m.host, ProtocolMetadata: m.subscription, MemberAssignment: m.assignment,
+			})
+		}
+	}
+	return resp
+}
+
+func (c *Cluster) fetchOffsets(req *kmsg.OffsetFetchRequest) kmsg.Response {
+	resp := &kmsg.OffsetFetchResponse{Groups: make([]kmsg.OffsetFetchResponseGroup, len(req.Groups))}
+	for i, asked := range req.Groups {
+		resp.Groups[i].Group = asked.Group
+		if g := c.groups[asked.Group]; g != nil {
+			partitions := make([]kmsg.OffsetFetchResponseGroupTopicPartition, len(g.committed))
+			for p, offset := range g.committed {
+				partitions[p] = kmsg.OffsetFetchResponseGroupTopicPartition{Partition: int32(p), Offset: offset, LeaderEpoch: -1}
+			}
+			resp.Groups[i].Topics = []kmsg.OffsetFetchResponseGroupTopic{{Topic: g.topic, Partitions: partitions}}
+		}
+	}
+	return resp
+}
+
+func (c *Cluster) listOffsets(req *kmsg.ListOffsetsRequest) kmsg.Response {
+	resp := kmsg.NewPtrListOffsetsResponse()
+	for _, t := range req.Topics {
+		out := kmsg.ListOffsetsResponseTopic{Topic: t.Topic}
+		for _, p := range t.Partitions {
+			found := kmsg.ListOffsetsResponseTopicPartition{Partition: p.Partition}
+			if t.Topic == offsetsTopic {
+				found.Offset, found.Timestamp = c.logs[p.Partition].findOffset(p.Timestamp)
+			} else {
+				found.Offset, found.Timestamp = c.findOffset(c.topics[t.Topic], p.Timestamp)
+			}
+			out.Partitions = append(out.Partitions, found)
+		}
+		resp.Topics = append(resp.Topics, out)
+	}
+	return resp
+}
+
+// findOffset returns the first record at or after a timestamp, with its own; -1 where there is none.
+func (c *Cluster) findOffset(t topic, timestamp int64) (offset, millis int64) {
+	end := c.endAt(t, time.Now())
+	switch {
+	case timestamp == atEnd:
+		return end, -1
+	case timestamp == atNewest:
+		offset = end - 1
+	case timestamp <= atStart:
+		return 0, -1
+	default:
+		offset = c.endAt(t, time.UnixMilli(timestamp-1))
+	}
+	if offset < 0 || offset >= end {
+		return -1, -1
+	}
+	return offset, c.created.UnixMilli() + (offset+1)*1000/t.perSecond
+}
+
+func (l *offsetsLog) findOffset(timestamp int64) (offset, millis int64) {
+	switch i := l.searchTime(timestamp); {
+	case timestamp == atEnd:
+		return l.end, -1
+	case timestamp == atStart:
+		return 0, -1
+	case i < len(l.records):
+		return l.records[i].offset, l.records[i].millis
+	}
+	return -1, -1
+}
+
+func (c *Cluster) fetchRecords(req *kmsg.FetchRequest) kmsg.Response {
+	resp := kmsg.NewPtrFetchResponse()
+	for _, t := range req.Topics {
+		out := kmsg.FetchResponseTopic{Topic: t.Topic}
+		for _, p := range t.Partitions {
+			got := kmsg.NewFetchResponseTopicPartition()
+			got.Partition = p.Partition
+			if t.Topic == offsetsTopic {
+				l := &c.logs[p.Partition]
+				got.HighWatermark, got.LastStableOffset, got.LogStartOffset = l.end, l.end, 0
+				got.RecordBatches = l.encodeFrom(p.FetchOffset, int(p.PartitionMaxBytes))
+			} else {
+				got.ErrorCode = kerr.TopicAuthorizationFailed.Code
+			}
+			out.Partitions = append(out.Partitions, got)
+		}
+		resp.Topics = append(resp.Topics, out)
+	}
+	return resp
+}
+
+func describeConfigs(req *kmsg.DescribeConfigsRequest) kmsg.Response {
+	resp := kmsg.NewPtrDescribeConfigsResponse()
+	for _, r := range req.Resources {
+		out := kmsg.DescribeConfigsResponseResource{ResourceType: r.ResourceType, ResourceName: r.ResourceName}
+		for _, name := range r.ConfigNames {
+			if value, ok := settings[name]; ok {
+				out.Configs = append(out.Configs, kmsg.DescribeConfigsResponseResourceConfig{Name: name, Value: &value, Source: kmsg.ConfigSourceDefaultConfig})
+			}
+		}
+		resp.Resources = append(resp.Resources, out)
+	}
+	return resp
+}

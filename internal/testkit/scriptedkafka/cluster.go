@@ -1,0 +1,260 @@
+// Package scriptedkafka is one broker whose consumer groups do what a test tells them. It has
+// no clients and stores no topic's records, so a week of hundreds of groups is cheap, where
+// kfake would need a consumer for each member. Only __consumer_offsets is a real log.
+//
+// Groups use the classic protocol, and a rebalance takes no time.
+package scriptedkafka
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+)
+
+const (
+	// CommitInterval is how often a working member commits.
+	CommitInterval = 30 * time.Second
+	// SessionTimeout is how long a script should wait between [Group.Hang] and [Group.Leave] for a crash.
+	SessionTimeout = 45 * time.Second
+	// commitPhases spreads the groups' commits over the interval.
+	commitPhases = 6
+	// topicAge is how long before the cluster's start the topics were created.
+	topicAge = 60 * 24 * time.Hour
+)
+
+// Cluster is safe for concurrent use.
+type Cluster struct {
+	host    string
+	port    int32
+	created time.Time
+
+	mu     sync.Mutex
+	topics map[string]topic
+	groups map[string]*Group
+	logs   []offsetsLog
+	// serial numbers the members.
+	serial int
+}
+
+// topic gets perSecond records in each partition, and deletes none.
+type topic struct {
+	partitions int
+	perSecond  int64
+}
+
+// New returns a cluster whose broker advertises host and port.
+func New(host string, port, offsetsPartitions int) *Cluster {
+	return &Cluster{
+		host: host, port: int32(port), created: time.Now().Add(-topicAge),
+		topics: map[string]topic{}, groups: map[string]*Group{}, logs: make([]offsetsLog, offsetsPartitions),
+	}
+}
+
+// CreateTopic adds a topic that gets perSecond records in each partition.
+func (c *Cluster) CreateTopic(name string, partitions int, perSecond int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.topics[name] = topic{partitions, perSecond}
+}
+
+func (c *Cluster) endAt(t topic, at time.Time) int64 {
+	return max(0, at.Sub(c.created).Milliseconds()*t.perSecond/1000)
+}
+
+// Run commits for the working members and compacts the offsets topic, until ctx ends.
+func (c *Cluster) Run(ctx context.Context) {
+	commit, compact := time.NewTicker(CommitInterval/commitPhases), time.NewTicker(time.Hour)
+	defer commit.Stop()
+	defer compact.Stop()
+	for phase := 0; ; {
+		select {
+		case <-ctx.Done():
+			return
+		case now := <-commit.C:
+			phase = (phase + 1) % commitPhases
+			c.commitGroups(phase, now)
+		case now := <-compact.C:
+			c.compactLogs(now.Add(-time.Hour))
+		}
+	}
+}
+
+func (c *Cluster) commitGroups(phase int, now time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, g := range c.groups {
+		if g.phase == phase && len(g.members) > 0 {
+			g.commit(now)
+		}
+	}
+}
+
+func (c *Cluster) compactLogs(before time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for p := range c.logs {
+		c.logs[p].compact(before)
+	}
+}
+
+// Group is a consumer group that reads one topic.
+type Group struct {
+	// ID is the group's id.
+	ID string
+
+	c          *Cluster
+	topic      string
+	log        *offsetsLog
+	phase      int
+	generation int32
+	members    []member // oldest first
+	committed  []int64
+	// speed is how many times faster than they arrive it can read records.
+	speed       int64
+	readAt      time.Time
+	metadataKey string
+	commitKeys  []string
+}
+
+type member struct {
+	id, clientID, host       string
+	hangs                    bool
+	partitions               []int32
+	subscription, assignment []byte
+}
+
+// AddGroup adds a group whose members joined at a moment, and read the topic to its end.
+// Groups that begin in the past must be added in order of time, as a log's timestamps rise.
+func (c *Cluster) AddGroup(id, topic string, members int, speed int64, at time.Time) *Group {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	g := &Group{
+		ID: id, c: c, topic: topic, speed: speed, phase: len(c.groups) % commitPhases, readAt: at,
+		log:         &c.logs[offsets.Partition(id, int32(len(c.logs)))],
+		metadataKey: string((&kmsg.GroupMetadataKey{Version: 2, Group: id}).AppendTo(nil)),
+	}
+	c.groups[id] = g
+	for range members {
+		g.addMember()
+	}
+	if members == 0 {
+		g.generation = 10 // not a trial run
+	}
+	g.rebalance(at)
+	for p := range int32(c.topics[topic].partitions) {
+		g.commitKeys = append(g.commitKeys, string((&kmsg.OffsetCommitKey{Version: 1, Group: id, Topic: topic, Partition: p}).AppendTo(nil)))
+		g.committed = append(g.committed, 0)
+		g.commitOffset(p, c.endAt(c.topics[topic], at), at)
+	}
+	return g
+}
+
+// Join adds n members.
+func (g *Group) Join(n int) {
+	g.change(func(now time.Time) {
+		g.commit(now)
+		for range n {
+			g.addMember()
+		}
+		g.rebalance(now)
+	})
+}
+
+// Leave removes the n oldest members. Those that don't hang commit first.
+func (g *Group) Leave(n int) {
+	g.change(func(now time.Time) {
+		g.commit(now)
+		g.members = slices.Delete(g.members, 0, n)
+		g.rebalance(now)
+	})
+}
+
+// Hang makes the n oldest members commit a last time, and all others work.
+func (g *Group) Hang(n int) {
+	g.change(func(now time.Time) {
+		g.commit(now)
+		for i := range g.members {
+			g.members[i].hangs = i < n
+		}
+	})
+}
+
+// Delete removes the group, as the expiry of its offsets does.
+func (g *Group) Delete() {
+	g.change(func(now time.Time) {
+		delete(g.c.groups, g.ID)
+		for _, key := range append(g.commitKeys, g.metadataKey) {
+			g.log.append(key, nil, now)
+		}
+	})
+}
+
+func (g *Group) change(do func(now time.Time)) {
+	g.c.mu.Lock()
+	defer g.c.mu.Unlock()
+	do(time.Now())
+}
+
+func (g *Group) addMember() {
+	g.c.serial++
+	n, clientID := g.c.serial, "consumer-"+g.ID+"-1"
+	g.members = append(g.members, member{
+		id: fmt.Sprintf("%s-%08x-0000-4000-8000-000000000000", clientID, n), clientID: clientID,
+		host:         fmt.Sprintf("/10.%d.%d.%d", n>>16&255, n>>8&255, n&255),
+		subscription: (&kmsg.ConsumerMemberMetadata{Topics: []string{g.topic}}).AppendTo(nil),
+	})
+}
+
+// rebalance assigns ranges, and writes the new generation to the offsets topic.
+func (g *Group) rebalance(at time.Time) {
+	g.generation++
+	v := kmsg.GroupMetadataValue{Version: 3, ProtocolType: "consumer", Generation: g.generation, CurrentStateTimestamp: at.UnixMilli()}
+	total := g.c.topics[g.topic].partitions
+	for i := range g.members {
+		m := &g.members[i]
+		m.partitions = nil
+		for p := total * i / len(g.members); p < total*(i+1)/len(g.members); p++ {
+			m.partitions = append(m.partitions, int32(p))
+		}
+		m.assignment = (&kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: g.topic, Partitions: m.partitions}}}).AppendTo(nil)
+		v.Protocol, v.Leader = new("range"), new(g.members[0].id)
+		v.Members = append(v.Members, kmsg.GroupMetadataValueMember{
+			MemberID: m.id, ClientID: m.clientID, ClientHost: m.host, Subscription: m.subscription, Assignment: m.assignment,
+			RebalanceTimeoutMillis: 300_000, SessionTimeoutMillis: int32(SessionTimeout.Milliseconds()),
+		})
+	}
+	g.log.append(g.metadataKey, v.AppendTo(nil), at)
+}
+
+// commit moves the partitions of working members on by what they could read since the last call.
+func (g *Group) commit(now time.Time) {
+	t := g.c.topics[g.topic]
+	read := now.Sub(g.readAt).Milliseconds() * t.perSecond * g.speed / 1000
+	g.readAt = now
+	for _, m := range g.members {
+		for _, p := range m.partitions {
+			if next := min(g.committed[p]+read, g.c.endAt(t, now)); !m.hangs && next > g.committed[p] {
+				g.commitOffset(p, next, now)
+			}
+		}
+	}
+}
+
+func (g *Group) commitOffset(partition int32, offset int64, at time.Time) {
+	g.committed[partition] = offset
+	v := kmsg.OffsetCommitValue{Version: 3, Offset: offset, LeaderEpoch: -1, CommitTimestamp: at.UnixMilli()}
+	g.log.append(g.commitKeys[partition], v.AppendTo(make([]byte, 0, 24)), at)
+}
+
+func (g *Group) state() string {
+	if len(g.members) == 0 {
+		return "Empty"
+	}
+	return "Stable"
+}
