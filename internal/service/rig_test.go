@@ -21,8 +21,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/testgc"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
+
+func TestMain(m *testing.M) {
+	testgc.Relax()
+	m.Run()
+}
 
 // serveScripted runs the cluster and a server with Kafka and Slack only, until the test ends.
 func serveScripted(t *testing.T, kafka *scriptedkafka.Cluster, watchInterval time.Duration) *channel {

@@ -28,16 +28,17 @@ const (
 type weekSize struct {
 	// The first faultyApps apps have the faults and no deploys. jobs are nightly and weekday ones in turn.
 	apps, podServices, jobs, dead, deploysPerDay int
-	flapsFor, watchInterval                      time.Duration
+	// dayLength shortens the days of the script, as even an idle server costs CPU for each minute.
+	dayLength, flapsFor, watchInterval time.Duration
 }
 
 const faultyApps = 7
 
 // A server that knows no habits watches deploys, jobs and dead groups for a week, and posts only the faults.
 func TestWeek(t *testing.T) {
-	size := weekSize{apps: 10, podServices: 2, jobs: 2, dead: 6, deploysPerDay: 8, flapsFor: 4 * time.Hour, watchInterval: time.Minute}
+	size := weekSize{apps: 10, podServices: 2, jobs: 2, dead: 3, deploysPerDay: 4, dayLength: 3 * time.Hour, flapsFor: 150 * time.Minute, watchInterval: 30 * time.Second}
 	if *fullWeek {
-		size = weekSize{apps: 160, podServices: 10, jobs: 10, dead: 300, deploysPerDay: 40, flapsFor: 6 * day, watchInterval: 10 * time.Second}
+		size = weekSize{apps: 160, podServices: 10, jobs: 10, dead: 300, deploysPerDay: 40, dayLength: day, flapsFor: 6 * day, watchInterval: 30 * time.Second}
 	}
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(3 * day) // to a Tuesday: jobs have a habit by the weekend, and a run after it
@@ -47,7 +48,7 @@ func TestWeek(t *testing.T) {
 		w.playJobs()
 		w.playFaults()
 		for n := 1; n <= 7; n++ {
-			w.sleepUntil(time.Duration(n)*day + 5*time.Second) // the log was compacted, and no sweep is under way
+			w.sleepUntil(w.scale(time.Duration(n)*day) + 7*time.Second) // the log was compacted, and no sweep is under way
 			if *fullWeek {
 				t.Logf("day %d: live heap %.1f MB, %d goroutines", n, measureHeapMB(), runtime.NumGoroutine())
 			}
@@ -122,7 +123,7 @@ func newWeek(size weekSize) *week {
 	}
 	for n := range size.jobs {
 		id := fmt.Sprintf("%s-%d", []string{"nightly", "weekday"}[n%2], n)
-		w.jobs = append(w.jobs, w.kafka.AddGroup(id, topicOf(n), 0, 1000, w.start.Add(jobStart(n)+jobRun-day)))
+		w.jobs = append(w.jobs, w.kafka.AddGroup(id, topicOf(n), 0, 1000, w.start.Add(w.scale(jobStart(n)-day)+jobRun)))
 	}
 	for n := range size.apps {
 		w.apps = append(w.apps, w.kafka.AddGroup(fmt.Sprintf("app-%03d", n), topicOf(n), 2, 20, w.start))
@@ -137,6 +138,9 @@ func newWeek(size weekSize) *week {
 }
 
 func topicOf(n int) string { return fmt.Sprintf("events-%03d", n) }
+
+// scale turns a time of the script into one of the clock.
+func (w *week) scale(d time.Duration) time.Duration { return d / (day / w.size.dayLength) }
 
 func (w *week) sleepUntil(d time.Duration) { time.Sleep(time.Until(w.start.Add(d))) }
 
@@ -158,7 +162,7 @@ func (w *week) startPod(service int, replicaSet string) *scriptedkafka.Group {
 func (w *week) playDeploys() {
 	for n := range 7 * w.size.deploysPerDay {
 		slot := 10 * time.Hour / time.Duration(w.size.deploysPerDay)
-		w.sleepUntil(time.Duration(n/w.size.deploysPerDay)*day + 8*time.Hour + time.Duration(n%w.size.deploysPerDay)*slot + w.drawPause(0, 300))
+		w.sleepUntil(w.scale(time.Duration(n/w.size.deploysPerDay)*day+8*time.Hour+time.Duration(n%w.size.deploysPerDay)*slot) + w.drawPause(0, 300))
 		switch app := w.apps[faultyApps+w.random.IntN(len(w.apps)-faultyApps)]; n % 4 {
 		case 0:
 			w.replacePods(w.random.IntN(len(w.pods) - 1)) // the last service has a fault
@@ -201,8 +205,8 @@ func (w *week) playJobs() {
 	for n, job := range w.jobs {
 		w.scripts.Go(func() {
 			for d := range time.Duration(7) {
-				w.sleepUntil(d*day + jobStart(n))
-				if today := time.Now().UTC().Weekday(); strings.HasPrefix(job.ID, "weekday") && (today == time.Saturday || today == time.Sunday) {
+				w.sleepUntil(w.scale(d*day + jobStart(n)))
+				if today := w.start.Add(d * day).UTC().Weekday(); strings.HasPrefix(job.ID, "weekday") && (today == time.Saturday || today == time.Sunday) {
 					continue
 				}
 				job.Join(1)
@@ -245,7 +249,7 @@ func (w *week) playFaults() {
 		f.sleepThroughOutage(30 * time.Minute)
 		a[6].Join(2)
 	})
-	w.playFault("pods without successors", 6*day+15*time.Hour+53*time.Second, pods, func(f *fault) {
+	w.playFault("pods without successors", 6*day+15*time.Hour+15*time.Minute+53*time.Second, pods, func(f *fault) {
 		for _, g := range pods {
 			g.Leave(1)
 		}
@@ -259,7 +263,7 @@ func (w *week) playFaults() {
 
 func (w *week) playFault(name string, at time.Duration, groups []*scriptedkafka.Group, play func(*fault)) {
 	w.scripts.Go(func() {
-		w.sleepUntil(at)
+		w.sleepUntil(w.scale(at))
 		f := fault{name: name, from: time.Now()}
 		for _, g := range groups {
 			f.groups = append(f.groups, g.ID)

@@ -24,6 +24,8 @@ const (
 	SessionTimeout = 45 * time.Second
 	// commitPhases spreads the groups' commits over the interval.
 	commitPhases = 6
+	// compactAfter is how often the offsets topic is compacted, and the least age of what is removed.
+	compactAfter = 20 * time.Minute
 	// topicAge is how long before the cluster's start the topics were created.
 	topicAge = 60 * 24 * time.Hour
 )
@@ -69,7 +71,7 @@ func (c *Cluster) endAt(t topic, at time.Time) int64 {
 
 // Run commits for the working members and compacts the offsets topic, until ctx ends.
 func (c *Cluster) Run(ctx context.Context) {
-	commit, compact := time.NewTicker(CommitInterval/commitPhases), time.NewTicker(time.Hour)
+	commit, compact := time.NewTicker(CommitInterval/commitPhases), time.NewTicker(compactAfter)
 	defer commit.Stop()
 	defer compact.Stop()
 	for phase := 0; ; {
@@ -80,7 +82,7 @@ func (c *Cluster) Run(ctx context.Context) {
 			phase = (phase + 1) % commitPhases
 			c.commitGroups(phase, now)
 		case now := <-compact.C:
-			c.compactLogs(now.Add(-time.Hour))
+			c.compactLogs(now.Add(-compactAfter))
 		}
 	}
 }
