@@ -35,14 +35,14 @@ func serveScripted(t *testing.T, kafka *scriptedkafka.Cluster, watchInterval tim
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "config.yaml")
 	text := fmt.Sprintf(`listen: ""
-store: bot.db
+store: %q
 channel: C0000000001
 call: {who: [U0000000001]}
 clusters:
   - name: prod
     kafka: {bootstrap_servers: ["127.0.0.1:9092"]}
     watch: {interval: %s, open_threads: true}
-`, watchInterval)
+`, filepath.Join(t.TempDir(), "bot.db"), watchInterval)
 	check(t, os.WriteFile(file, []byte(text), 0o600))
 	cfg, err := config.Load(file, func(string) string { return "" })
 	check(t, err)
