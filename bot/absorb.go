@@ -20,11 +20,11 @@ func (b *batch) absorb(ctx context.Context, st incident.State) {
 			o = now
 		}
 		young := b.now.Sub(o.Opened) <= 2*b.s.cfg.FirstVerdict
-		if !young || !st.Absorbs(o, b.s.cfg.Incident, b.now) {
+		if !young || st.Hidden || st.Phase == incident.Closed || o.Diagnosis != nil && o.Ailed() || !st.Absorbs(o, b.s.cfg.Incident, b.now) {
 			continue
 		}
-		if t, ok := b.state[o.ID]; ok && t.open {
-			// Opened in this very batch: there is no root to withhold yet.
+		if t, ok := b.state[o.ID]; ok && t.open || o.Hidden {
+			// Hidden, or opened in this very batch: there is no root to withhold yet.
 			st = b.swallow(st, o)
 			continue
 		}
@@ -50,6 +50,7 @@ func (b *batch) mergeByCause(ctx context.Context, t *touched) bool {
 		b.s.deps.Log.Warn("an incident could not be absorbed", "incident_id", t.st.ID, "into", st.ID, "error", err)
 		return false
 	}
+	held = held || t.open
 	b.swallow(st, t.st)
 	t.absorbed, t.edit = held, !held
 	return true

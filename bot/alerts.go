@@ -26,15 +26,9 @@ type group struct {
 	fresh  bool
 }
 
-// ownThreads is how many groups of one delivery get a thread each. A coordinator
-// that fails hurts dozens at once; the rest shares the last thread.
-const ownThreads = 5
-
-// alerts places the members of a delivery. Those that no incident takes open
-// one together if they are of one cluster, channel and measure: the sender grouped
-// them, and one thread with five subjects is better than five threads. Groups
-// that lost members get a thread each, up to ownThreads: each has a cause of its
-// own, which the others' verdicts would hide.
+// alerts places the members of a delivery. Those that no incident takes open one together if
+// they are of one cluster, channel and measure. Its first diagnosis splits off the groups that
+// have a trouble of their own.
 func (b *batch) alerts(d alertmanager.Delivery) {
 	var groups []*group
 	for _, a := range d.Alerts {
@@ -54,21 +48,36 @@ func (b *batch) alerts(d alertmanager.Delivery) {
 			groups = b.test(groups, m.Cluster, testID(a.Labels), in)
 			continue
 		}
-		id, why, ok := b.s.index.Place(m.Cluster, in, d.GroupKey, b.now)
-		switch {
-		case ok:
-			st, _ := b.incident(id)
-			groups = add(groups, st, in, why, false)
-		case why != "":
-			b.decided(incident.State{Cluster: m.Cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: why})
-		default:
-			groups = b.open(groups, m.Cluster, in)
-		}
+		groups = b.place(groups, m.Cluster, in)
 	}
 	for _, g := range groups {
 		b.deliver(g, d)
 	}
 	b.cutMembers(d.Cut)
+}
+
+func (b *batch) place(groups []*group, cluster string, in incident.Alert) []*group {
+	id, why, ok := b.s.index.Place(cluster, in, "", b.now)
+	switch {
+	case ok:
+		st, _ := b.incident(id)
+		return add(groups, st, in, why, false)
+	case why != "":
+		b.decided(incident.State{Cluster: cluster}, incident.Decided{Fingerprint: in.Fingerprint, Name: in.Name, Decision: incident.Ignored, Reason: why})
+		return groups
+	}
+	return b.open(groups, cluster, in)
+}
+
+// split opens an incident for alerts that have another cause than the one they were in.
+func (b *batch) split(cluster string, alerts []incident.Alert) {
+	var groups []*group
+	for _, a := range alerts {
+		groups = b.open(groups, cluster, a)
+	}
+	for _, g := range groups {
+		b.deliver(g, alertmanager.Delivery{})
+	}
 }
 
 func earlier(a, b time.Time) time.Time {
@@ -100,7 +109,6 @@ func (b *batch) open(groups []*group, cluster string, in incident.Alert) []*grou
 // sharing finds the fresh incident that takes an alert of the same delivery.
 func sharing(groups []*group, cluster string, in incident.Alert) *group {
 	var last *group
-	n := 0
 	for _, g := range groups {
 		if !g.fresh || g.st.Gathers() || g.st.Cluster != cluster || !g.placed[0].SharesChannel(in) {
 			continue
@@ -111,11 +119,8 @@ func sharing(groups []*group, cluster string, in incident.Alert) *group {
 			}
 		}
 		if g.st.Kind == in.Kind && g.placed[0].Measure == in.Measure {
-			last, n = g, n+1
+			last = g
 		}
-	}
-	if in.LostMembers() && n < ownThreads {
-		return nil
 	}
 	return last
 }
@@ -137,14 +142,7 @@ func (b *batch) deliver(g *group, d alertmanager.Delivery) {
 	if now, ok := b.incident(g.st.ID); ok && now.Phase != incident.Closed {
 		g.st = now
 	}
-	t := b.step(g.st, incident.Delivered{Alerts: g.placed, GroupKey: d.GroupKey, Truncated: d.Truncated + d.Cut.Members(), Repeat: d.Repeat()})
-	switch {
-	case !t.open || t.channel != "":
-	case g.st.Gathers():
-		t.channel = g.st.Subjects[0].Name
-	default:
-		t.channel = g.placed[0].Channel
-	}
+	b.step(g.st, incident.Delivered{Alerts: g.placed, GroupKey: d.GroupKey, Truncated: d.Truncated + d.Cut.Members(), Repeat: d.Repeat()})
 }
 
 // cutMembers accounts for members beyond the bound: none goes without a word.

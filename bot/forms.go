@@ -49,7 +49,7 @@ func (s *Server) personalButtons(st incident.State, may []playbooks.Action) []pl
 	if s.deps.Forms == nil || st.Gathers() {
 		return nil
 	}
-	if sets, _ := s.matchers(st); slices.Contains(may, playbooks.ActionSilence) && s.deps.Silencer != nil && len(sets) > 0 {
+	if sets, _ := s.matchers(st); slices.Contains(may, playbooks.ActionSilence) && (s.deps.Silencer != nil && len(sets) > 0 || s.silencesLocally(st)) {
 		out = append(out, playbooks.Button{Action: playbooks.ActionSilence, Label: "Silence…", Value: st.ID, Describe: "Choose for how long these alerts stay quiet"})
 	}
 	if slices.Contains(may, playbooks.ActionWrongVerdict) && st.Diagnosis != nil {
@@ -84,7 +84,7 @@ func (s *Server) openForm(ctx context.Context, c slack.Click) string {
 	var f slack.Form
 	switch {
 	case c.Action == playbooks.ActionSilence:
-		if f, state.Silences = s.silenceForm(ctx, st, c.UserID); len(state.Silences) == 0 {
+		if f, state.Silences = s.silenceForm(ctx, st, c.UserID); len(f.Fields) == 0 {
 			tell("None of these alerts fires any more.")
 			return "repeated"
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -54,7 +55,7 @@ func (s *Server) welcome(ctx context.Context) error {
 // room.
 func (b *batch) room(groups []*group, in incident.Alert) bool {
 	most := b.s.cfg.MaxNewThreads
-	if in.Rank() < incident.WorstRank {
+	if in.Rank() < incident.WorstRank && !in.IsOwn() {
 		most -= most / 4
 	}
 	fresh := 0
@@ -86,7 +87,9 @@ func (b *batch) gather(groups []*group, kind incident.Kind, cluster string, in i
 	}
 	// Only a card reads these any more.
 	in.Cluster, in.Name, in.Severity, in.Topic = playbooks.Clean(cluster, nameShown), playbooks.Clean(in.Name, nameShown), playbooks.Clean(in.Severity, nameShown), ""
-	in.Subject.Name = playbooks.Clean(in.Subject.Name, nameShown)
+	if kind == incident.KindUnknownCluster {
+		in.Subject.Name = playbooks.Clean(in.Subject.Name, nameShown)
+	}
 	for _, g := range groups {
 		if g.st.Kind == kind && g.st.Subjects[0].Name == channel {
 			g.placed = append(g.placed, incident.Placed{Alert: in, Why: why})
@@ -111,6 +114,9 @@ func (s *Server) gathered(st incident.State) playbooks.Message {
 	if st.Kind == incident.KindTest {
 		return tested(st)
 	}
+	if st.Kind == incident.KindEarlier {
+		return describeEarlier(st)
+	}
 	v := s.view(st)
 	v.Alerts = nil // one alert's runbook is not that of all
 	m := playbooks.Root(v)
@@ -120,7 +126,7 @@ func (s *Server) gathered(st incident.State) playbooks.Message {
 		from = "a cluster"
 	}
 	title := fmt.Sprintf("%s from %s", playbooks.Count(len(alerts)+st.Truncated, "more alert"), from)
-	summary := fmt.Sprintf("I open %d threads in ten minutes at most, and these came on top. I have not looked into them: ask me with /kafka-diagnose.", s.cfg.MaxNewThreads)
+	summary := fmt.Sprintf("I open %d threads in ten minutes at most, and these came on top. I name those that are urgent; about the others ask me with /kafka-diagnose.", s.cfg.MaxNewThreads)
 	if st.Kind == incident.KindUnknownCluster {
 		title = fmt.Sprintf("%s from %s I don't know", playbooks.Count(len(alerts)+st.Truncated, "alert"), from)
 		summary = "I can't look into them. Add the cluster to my configuration, or map its name there (labels.clusters)."
@@ -148,7 +154,8 @@ func (s *Server) gathered(st incident.State) playbooks.Message {
 		m.Details = []playbooks.Detail{{Title: "Worst first", Lines: lines}}
 	}
 	m.Text = title + "."
-	if len(alerts) > 0 {
+	nameUrgent(&m, st)
+	if len(alerts) > 0 && !st.IsAiling() {
 		m.Text += " Worst: " + alertWords(alerts[0]) + ", " + place(alerts[0].Cluster, alerts[0].Subject) + "."
 	}
 	if st.Phase == incident.Closed {
@@ -157,6 +164,52 @@ func (s *Server) gathered(st incident.State) playbooks.Message {
 	for i := range m.Buttons {
 		m.Buttons[i].Value = st.ID
 	}
+	return m
+}
+
+// troubleShown is how many subjects in trouble a gathering incident names.
+const troubleShown = 30
+
+// nameUrgent puts first what was diagnosed as unwell among alerts without a thread.
+func nameUrgent(m *playbooks.Message, st incident.State) {
+	unwell := slices.DeleteFunc(slices.Clone(st.Standings), func(x incident.Standing) bool { return !x.Course.Ailed || x.HasRecovered() })
+	if len(unwell) == 0 || !st.IsAiling() {
+		return
+	}
+	slices.SortStableFunc(unwell, func(a, b incident.Standing) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
+	var lines []playbooks.Rich
+	for _, x := range unwell {
+		lines = append(lines, playbooks.Marked(x.Urgency, x.Headline))
+	}
+	title := playbooks.Count(len(unwell), "more subject") + " in trouble, without a thread"
+	m.Title, m.Text = playbooks.Marked(unwell[0].Urgency, title), title+". Worst: "+playbooks.Clean(unwell[0].Headline, textShown)+"."
+	m.Details = []playbooks.Detail{{Title: "Worst first", Lines: boundLines(lines)}}
+}
+
+func boundLines(lines []playbooks.Rich) []playbooks.Rich {
+	if more := len(lines) - troubleShown; more > 0 {
+		return append(lines[:troubleShown], playbooks.T(fmt.Sprintf("+%d more", more)))
+	}
+	return lines
+}
+
+// describeEarlier is the one message about what was unwell before the watcher began.
+func describeEarlier(st incident.State) playbooks.Message {
+	var lines []playbooks.Rich
+	for _, a := range st.Alerts {
+		if a.Firing {
+			lines = append(lines, playbooks.Parted(cmp.Or(a.Summary, a.Subject.String())+" ("+a.Cluster+")"))
+		}
+	}
+	title := "Unwell before I started: " + playbooks.Count(len(lines), "subject")
+	m := playbooks.Message{
+		Summary: playbooks.T("None of this is new, so I open no threads for it. Ask about one with /kafka-diagnose, or set ignore under clusters[].groups."),
+		Details: []playbooks.Detail{{Title: "Worst first", Lines: boundLines(lines)}},
+	}
+	if len(lines) == 0 {
+		title, m = "What was unwell before I started has recovered, or is no longer in use", playbooks.Message{}
+	}
+	m.Title, m.Text = playbooks.Rich{{Text: title, Style: playbooks.Bold}}, title+"."
 	return m
 }
 
@@ -183,11 +236,14 @@ func (s *Server) gatheredLine(st incident.State, f incident.Say) playbooks.Messa
 	card := s.gathered(st)
 	title := map[incident.Line]string{
 		incident.LineSeverity: "Got worse", incident.LineResolved: "Over", incident.LineRefired: "Firing again",
-		incident.LineUnknown: "No news", incident.LineNewsAgain: "Still firing",
+		incident.LineUnknown: "No news", incident.LineNewsAgain: "Still firing", incident.LineCall: "Act now",
 	}[f.Line]
 	m := playbooks.Message{Text: title + ": " + card.Text, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}}
 	if len(card.Details) > 0 {
 		m.Summary = card.Details[0].Lines[0]
+	}
+	if f.Line == incident.LineCall {
+		m.Calls, m.Summary, m.Details = s.cfg.listCalled(st), nil, card.Details[:min(1, len(card.Details))]
 	}
 	return m
 }
@@ -230,11 +286,11 @@ func alertWords(a incident.Alert) string {
 func place(cluster string, sub incident.Subject) string {
 	switch {
 	case cluster == "":
-		return sub.String()
+		return playbooks.Clean(sub.String(), nameShown)
 	case sub.Kind == incident.SubjectCluster:
 		return cluster
 	}
-	return cluster + ", " + sub.String()
+	return cluster + ", " + playbooks.Clean(sub.String(), nameShown)
 }
 
 func gathers(st incident.State) int {

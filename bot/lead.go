@@ -99,7 +99,7 @@ func (s *Server) leadOnce(ctx context.Context) {
 		s.shown.forget()
 		loops.Go(func() { s.giveWay(ctx, leave) })
 	}
-	for _, do := range []func(context.Context){s.work, s.runDiagnoses, s.send, s.watchRoots, s.tidy, s.remember} {
+	for _, do := range []func(context.Context){s.work, s.runDiagnoses, s.send, s.watchRoots, s.tidy, s.remember, s.relayReports} {
 		loops.Go(func() { do(ctx) })
 	}
 	loops.Wait()

@@ -25,6 +25,9 @@ type lookJob struct {
 	Incident string           `json:"incident,omitempty"`
 	Seq      int64            `json:"seq,omitempty"`
 	Request  diagnose.Request `json:"request"`
+	// Others are measured besides, and with OnlyOthers instead of, the request.
+	Others     []incident.Other `json:"others,omitempty"`
+	OnlyOthers bool             `json:"only_others,omitempty"`
 	// Ask are the fingerprints of a question.
 	Ask []string `json:"ask,omitempty"`
 	// Silence is set where Alertmanager has to be told something.
@@ -64,6 +67,8 @@ type verdictEvent struct {
 	Job       lookJob             `json:"job"`
 	Diagnosis *diagnose.Diagnosis `json:"diagnosis,omitempty"`
 	Trouble   string              `json:"trouble,omitempty"`
+	Traits    incident.Traits     `json:"traits,omitzero"`
+	Others    []incident.Standing `json:"others,omitempty"`
 	// Near are the names that a question may have meant, where there is none such.
 	Near []string `json:"near,omitempty"`
 }
@@ -143,6 +148,10 @@ func (s *Server) runLook(ctx context.Context, r store.Look) {
 		s.askSender(ctx, j)
 	case j.Silence != nil:
 		s.makeSilences(ctx, j)
+	case j.OnlyOthers:
+		if v := (verdictEvent{Job: j, Others: s.measureOthers(ctx, j)}); ctx.Err() == nil {
+			s.finish(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, v, store.Packed{}) })
+		}
 	default:
 		s.diagnose(ctx, j)
 	}
@@ -153,6 +162,10 @@ func (s *Server) diagnose(ctx context.Context, j lookJob) {
 	call, cancel := context.WithTimeout(ctx, s.cfg.LookTimeout)
 	defer cancel()
 	evidence, d, err := s.safely(call, j)
+	v := verdictEvent{Job: j}
+	if err == nil && j.Incident != "" {
+		v.Traits, v.Others = incident.ReadTraits(evidence, s.deps.Limits), s.measureOthers(ctx, j)
+	}
 	if ctx.Err() != nil {
 		return // stopping: the row stays, the next start looks again
 	}
@@ -160,8 +173,7 @@ func (s *Server) diagnose(ctx context.Context, j lookJob) {
 	if err == nil {
 		packed, err = s.pack(j, evidence, d)
 	}
-	v := verdictEvent{Job: j}
-	v.Job.Logs = nil // a whole message
+	v.Job.Logs, v.Job.Others = nil, nil // they are long
 	if err != nil {
 		v.Trouble = trouble(err, s.cfg.LookTimeout)
 	} else {
@@ -309,11 +321,15 @@ func (b *batch) verdict(ctx context.Context, v verdictEvent) {
 	if st, ok := b.incident(v.Job.Incident); ok {
 		first := st.FirstAt.IsZero()
 		var e incident.Event = incident.LookFailed{Seq: v.Job.Seq, Trouble: v.Trouble}
-		if v.Diagnosis != nil {
-			e = incident.Diagnosed{Seq: v.Job.Seq, Diagnosis: *v.Diagnosis, Worked: b.s.worked(st, *v.Diagnosis), Skipped: b.s.skipped(st, *v.Diagnosis)}
+		switch {
+		case v.Diagnosis != nil:
+			found := incident.Diagnosed{Seq: v.Job.Seq, Diagnosis: *v.Diagnosis, Worked: b.s.worked(st, *v.Diagnosis), Skipped: b.s.skipped(st, *v.Diagnosis)}
+			e = incident.Examined{Diagnosed: found, Traits: v.Traits, Others: v.Others}
+		case v.Job.OnlyOthers:
+			e = incident.Examined{Diagnosed: incident.Diagnosed{Seq: v.Job.Seq}, Others: v.Others}
 		}
 		t := b.step(st, e)
-		if first && !t.st.FirstAt.IsZero() {
+		if first && !t.st.FirstAt.IsZero() && !t.st.Hidden {
 			took := t.st.FirstAt.Sub(t.st.Opened)
 			b.after = append(b.after, func() { b.s.metrics.verdictSeconds.Observe(took.Seconds()) })
 			if !b.mergeByCause(ctx, t) {

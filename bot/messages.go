@@ -33,7 +33,11 @@ func (b *batch) messages(ctx context.Context, tx *store.Tx, t *touched) error {
 		return tx.Forget(ctx, t.st.ID)
 	}
 	if t.open {
-		if err := tx.SaveThread(ctx, store.Thread{ID: t.st.ID, Lane: t.channel}); err != nil {
+		lane := t.st.Alerts[0].Channel
+		if t.st.Gathers() {
+			lane = t.st.Subjects[0].Name
+		}
+		if err := tx.SaveThread(ctx, store.Thread{ID: t.st.ID, Lane: lane}); err != nil {
 			return err
 		}
 	}
@@ -207,7 +211,13 @@ func (s *Server) rootMessage(st incident.State) playbooks.Message {
 
 func (s *Server) detailsMessage(st incident.State) playbooks.Message {
 	m := playbooks.Thread(s.view(st))
-	if len(st.History) > 1 {
+	if common := st.Common(); len(common) > 0 {
+		var lines []playbooks.Rich
+		for _, x := range common[:min(len(common), historyShown)] {
+			lines = append(lines, playbooks.Parted(playbooks.Clean(x.Headline, textShown)))
+		}
+		m.Details = append(m.Details, playbooks.Detail{Title: "Group by group", Lines: lines})
+	} else if len(st.History) > 1 {
 		m.Details = append(m.Details, playbooks.Detail{Title: "Verdicts so far", Lines: history(st)})
 	}
 	return m
@@ -230,7 +240,7 @@ func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View
 	}
 	v.Checking = !st.CheckBy().IsZero()
 	v.Inhibited = st.Inhibited()
-	v.Gone, v.Still = !st.Gone.IsZero(), st.Still()
+	v.Gone, v.Course = !st.Gone.IsZero(), describeCourse(st)
 	if st.Silence != nil {
 		v.SilencedUntil = st.Silence.Until
 	}
@@ -291,7 +301,7 @@ func history(st incident.State) []playbooks.Rich {
 func joinedNames(st incident.State) string {
 	var names []string
 	for _, a := range st.Alerts {
-		if n := a.Name + " (" + a.Subject.String() + ")"; a.Subject != st.Alerts[0].Subject && !slices.Contains(names, n) {
+		if n := a.Name + " (" + a.Subject.String() + ")"; a.Subject != st.Alerts[0].Subject && !a.IsOwn() && a.Occurrence == st.Occurrence && !slices.Contains(names, n) {
 			names = append(names, n)
 		}
 	}
@@ -312,7 +322,7 @@ func alertLines(st incident.State) []playbooks.AlertLine {
 	alerts := worstFirst(st.Alerts)
 	for _, firing := range []bool{true, false} {
 		for _, a := range alerts {
-			if a.Firing != firing || a.Occurrence != st.Occurrence || len(out) >= alertsShown {
+			if a.Watcher || a.Firing != firing || a.Occurrence != st.Occurrence || len(out) >= alertsShown {
 				continue
 			}
 			out = append(out, playbooks.AlertLine{
@@ -370,11 +380,15 @@ func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
 		return playbooks.ChangeReply(s.view(st), *f.Was, *f.Now)
 	case incident.LineResolved, incident.LineUnknown:
 		return playbooks.EndReply(s.view(st))
-	case incident.LineGone:
-		return playbooks.Note(s.view(st), "Seems over", "I don't see the problem any more. The alert still fires; most end some minutes later.")
-	case incident.LineStill:
-		return playbooks.StillReply(s.view(st))
+	case incident.LineGone, incident.LineStill: // no longer said
+	case incident.LineFixed:
+		return playbooks.FixedReply(s.view(st))
+	case incident.LineRetired:
+		return playbooks.Remark(s.view(st), playbooks.Clean(st.RetiredBy, nameShown)+" silenced this until the group has members again.")
 	case incident.LineRefired:
+		if f.Now != nil {
+			return playbooks.BackReply(s.view(st))
+		}
 		return playbooks.Note(s.view(st), "Firing again", fmt.Sprintf("Occurrence %d of this incident. I'm diagnosing it again.", f.Occurrence))
 	case incident.LineSeverity:
 		alerts, _ := current(st)
@@ -386,7 +400,7 @@ func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
 	case incident.LineSkipped:
 		return playbooks.Remark(s.view(st), "Not needed any more: "+say.Lower(f.Step.Title)+".")
 	case incident.LineCall:
-		m := playbooks.Note(s.view(st), "Act now", "Press Acknowledge above if you are on it.")
+		m := playbooks.CallReply(s.view(st))
 		m.Calls = s.cfg.listCalled(st)
 		return m
 	case incident.LineSilenced, incident.LineLoud, incident.LineBlind:

@@ -93,7 +93,7 @@ func (c Config) listCalled(st incident.State) (who []string) {
 		if a.Labels == nil {
 			continue // only the first alerts keep theirs
 		}
-		ids := c.findRoute(st.Cluster, a).Call
+		ids := c.findRoute(cmp.Or(a.Cluster, st.Cluster), a).Call
 		if ids == nil {
 			ids = c.Call.Who
 		}

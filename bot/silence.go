@@ -42,7 +42,7 @@ const (
 func (s *Server) matchers(st incident.State) (sets []matchers, left int) {
 	used := 0
 	for _, a := range worstFirst(st.Alerts) {
-		if !a.Firing {
+		if !a.Firing || a.Watcher {
 			continue
 		}
 		set := matchers(s.mapping.Identify(a))
@@ -67,7 +67,27 @@ const (
 	maxComment   = 300
 )
 
+// silencesLocally reports whether the bot has to keep quiet by itself: there is no
+// Alertmanager, or no alert of it to silence.
+func (s *Server) silencesLocally(st incident.State) bool {
+	firing, _ := st.Counts()
+	return st.IsAiling() && (s.deps.Silencer == nil || firing == 0)
+}
+
+// untilMembers is the choice of a silence that lasts until the group has members again.
+const untilMembers = "members"
+
+// silenceForm has no fields where there is nothing to silence.
 func (s *Server) silenceForm(ctx context.Context, st incident.State, user string) (slack.Form, []matchers) {
+	periods := s.periods(ctx, user)
+	if st.MayRetire() {
+		periods = append(periods, slack.Option{Value: untilMembers, Label: "Until the group has members again (only my mentions)"})
+	}
+	period := slack.Field{Name: fieldPeriod, Label: "For how long?", Options: periods}
+	if s.silencesLocally(st) {
+		text := []playbooks.Rich{playbooks.T("I will mention nobody about this incident, unless another group joins it. The card stays up to date.")}
+		return slack.Form{Title: "Silence", Submit: "Silence", Text: text, Fields: []slack.Field{period}}, nil
+	}
 	sets, left := s.matchers(st)
 	if len(sets) == 0 || s.deps.Silencer == nil {
 		return slack.Form{}, nil
@@ -89,7 +109,7 @@ func (s *Server) silenceForm(ctx context.Context, st incident.State, user string
 	return slack.Form{
 		Title: "Silence alerts", Submit: "Silence", Text: text,
 		Fields: []slack.Field{
-			{Name: fieldPeriod, Label: "For how long?", Options: s.periods(ctx, user)},
+			period,
 			{Name: fieldComment, Label: "Why?", Optional: true, Most: maxComment, Hint: "Shown as the silence's comment in Alertmanager."},
 		},
 	}, sets
@@ -151,9 +171,17 @@ type silencedEvent struct {
 
 // silence has the silences made that a form showed.
 func (b *batch) silence(st incident.State, f slack.Submission, state formState) error {
+	if f.Values[fieldPeriod] == untilMembers {
+		b.step(st, incident.Retired{By: who(f.UserName, f.UserID)})
+		return nil
+	}
 	end, err := silenceEnd(f.Values[fieldPeriod], b.now)
 	if err != nil {
 		b.tell(f.ID, state.URL, "That time is over. Please press Silence again.")
+		return nil
+	}
+	if len(state.Silences) == 0 {
+		b.step(st, incident.Silenced{By: who(f.UserName, f.UserID), Until: end})
 		return nil
 	}
 	comment := playbooks.Clean(f.Values[fieldComment], maxComment)
@@ -232,5 +260,5 @@ func silenceWords(line incident.Line, s incident.Silence) string {
 	case incident.LineBlind:
 		return by + "'s silence is over. I couldn't ask Alertmanager whether the alert still fires."
 	}
-	return by + " silenced these alerts until " + s.Until.UTC().Format(time.RFC3339) + "."
+	return by + " silenced this until " + s.Until.UTC().Format(time.RFC3339) + "."
 }

@@ -29,6 +29,8 @@ const (
 	// itemOvertaken is from a replica that doesn't work any more.
 	itemOvertaken = "overtaken"
 	itemRefresh   = "refresh"
+	// itemNotice is trouble that the watcher found.
+	itemNotice = "notice"
 )
 
 // batchRows bounds what one transaction works: enough for a storm, short enough
@@ -159,8 +161,7 @@ type batch struct {
 
 // touched is an incident that the batch changed.
 type touched struct {
-	st      incident.State
-	channel string
+	st incident.State
 	// open, edit and details say which messages have to show the new state.
 	open, edit, details bool
 	// repost: the messages have to be posted anew.
@@ -219,6 +220,8 @@ func (b *batch) dispatch(ctx context.Context, it store.Item) error {
 	switch it.Kind {
 	case itemAlerts:
 		return decode(it.Body, b.alerts)
+	case itemNotice:
+		return decode(it.Body, b.notices)
 	case itemVerdict:
 		return decode(it.Body, func(v verdictEvent) { b.verdict(ctx, v) })
 	case itemAsked:
@@ -299,7 +302,10 @@ func (b *batch) effect(t *touched, f incident.Effect) {
 	case incident.Look:
 		b.addLook(lookJob{
 			ID: fmt.Sprintf("%s/%d", t.st.ID, f.Seq), Incident: t.st.ID, Seq: f.Seq, Request: f.Request, Purpose: purpose(f.First),
+			Others: t.st.Others(), OnlyOthers: t.st.Gathers(),
 		})
+	case incident.Split:
+		b.split(t.st.Cluster, f.Alerts)
 	case incident.AskSender:
 		b.addLook(lookJob{ID: fmt.Sprintf("%s/ask/%d", t.st.ID, b.now.UnixMilli()), Incident: t.st.ID, Ask: f.Fingerprints, Purpose: purposeAsk})
 	case incident.SetTimer:
@@ -361,6 +367,9 @@ func (b *batch) save(ctx context.Context, tx *store.Tx, t *touched) error {
 	o.Started, o.Ended = t.st.Span()
 	if t.st.Diagnosis != nil {
 		o.Class = string(t.st.Diagnosis.Primary().Class)
+	}
+	if t.st.Hidden {
+		return nil // nobody has seen it
 	}
 	if err := tx.SaveOccurrence(ctx, o); err != nil {
 		return err

@@ -309,6 +309,8 @@ type Group struct {
 type Habit struct {
 	CommitPauseSeconds int `json:"commit_pause_seconds,omitempty"`
 	RunPauseSeconds    int `json:"run_pause_seconds,omitempty"`
+	// Replaced says that it was a pod's own group, and that its successor's took over.
+	Replaced bool `json:"replaced,omitempty"`
 }
 
 // Seen says that the evidence holds a trace of the group: a look, a record, a commit.

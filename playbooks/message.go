@@ -231,6 +231,8 @@ type View struct {
 	// Gone says that the problem isn't seen any more, though the alert still fires. Still
 	// says that it was seen again after the alert's end.
 	Gone, Still bool
+	// Course is what an incident has been through; zero for an answer.
+	Course Course
 	// Diagnosis is nil while looking, or when looking failed (see Trouble).
 	Diagnosis *diagnose.Diagnosis
 	// Trouble is a safe sentence on why there is no diagnosis.

@@ -97,10 +97,16 @@ func EndReply(v View) Message {
 	if v.Phase == PhaseUnknown {
 		return Note(v, "No news", "Alertmanager hasn't said anything about this alert for longer than usual. I can't tell whether it is over.")
 	}
+	if v.Course.Ailed {
+		card := root(v)
+		return replied(Message{Title: append(bold("Over: "), card.Title[1])}, v)
+	}
 	return Note(v, "Over", endSentence(v, primary(v)))
 }
 
 // StillReply says that a look after the end has found the cause again.
+//
+// Deprecated: an incident stays open while its trouble lasts.
 func StillReply(v View) Message {
 	words := "The alert has ended, and I still see it: " + inSentence(primary(v)) + "."
 	if s := shownStep(v); s != nil {
@@ -139,7 +145,7 @@ func VerifiedReply(v View, title string, worked bool, before, now string) Messag
 		words += " Before: " + sentence(before) + " Now: " + sentence(now)
 	}
 	if worked {
-		return Note(v, "That worked", words)
+		return Note(v, "Fixed", words)
 	}
 	return Note(v, "No change so far", words)
 }

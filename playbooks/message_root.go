@@ -27,7 +27,7 @@ func root(v View) Message {
 		Footer: footer(v, f), Buttons: buttons(v),
 	}
 	switch {
-	case v.Gone && v.Phase != PhaseResolved:
+	case v.Gone && v.Phase != PhaseResolved && !v.Course.Ailed:
 		m.Summary, m.Also = T("I don't see the problem any more. The alert still fires; most end some minutes later."), nil
 	case past(v, f):
 		m.Summary = HarmOf(f).worst()
@@ -36,6 +36,7 @@ func root(v View) Message {
 		m.Next, m.Command = next(*s)
 	}
 	m.Avoid = avoid(v, f)
+	tellCourse(&m, v, f)
 	m.Text = oneLine(v, m)
 	return m
 }
@@ -89,8 +90,15 @@ func Urgency(f diagnose.Finding) diagnose.Urgency {
 
 func urgencyOf(v View, f diagnose.Finding) mark {
 	u := Urgency(f)
+	if c := v.Course; c.Ailed && c.Recovered.IsZero() && !u.Exceeds(diagnose.UrgencyUnknown) || c.Flapping && c.Well {
+		u = diagnose.Today // trouble that isn't known to be over is never green
+	}
 	switch m := marks[u]; {
-	case v.Phase == PhaseResolved && shownStep(v) == nil:
+	case v.Course.Retired:
+		return mark{grey, "Closed"}
+	case v.Course.RetiredBy != "":
+		return mark{grey, "Silenced until it has members again"}
+	case v.Phase == PhaseResolved && (shownStep(v) == nil || v.Course.Ailed):
 		return mark{marks[diagnose.NothingToDo].symbol, "Over"}
 	case v.Phase == PhaseResolved && u == diagnose.ActNow:
 		return marks[diagnose.Today] // the harm is over, its cause is not
@@ -156,7 +164,7 @@ func title(v View, f diagnose.Finding) Rich {
 // past says that the card speaks of something that is over: what it did then is no
 // longer true.
 func past(v View, f diagnose.Finding) bool {
-	return f.Past != "" && (v.Phase == PhaseResolved || v.Gone) && shownStep(v) == nil
+	return f.Past != "" && (v.Phase == PhaseResolved || v.Gone) && (shownStep(v) == nil || v.Course.Ailed)
 }
 
 func headed(m mark, headline string) Rich {
@@ -339,10 +347,16 @@ func sentence(s string) string {
 }
 
 // shownStep is the step to put under the verdict, nil where there is nothing to do.
-// After the alert has ended that is so unless the cause is still there: then steps
-// that change something are worth a person's time.
+// After the end that is so unless the cause is still there, as that of an eviction is until
+// somebody fixes it.
 func shownStep(v View) *StepView {
-	f := primary(v)
+	f, c := primary(v), v.Course
+	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Retired && c.Fix.Setting == "" {
+		return &v.Step.View
+	}
+	if c.Fix.Setting != "" && c.Kept || c.RetiredBy != "" {
+		return nil
+	}
 	if v.Step == nil || v.Gone || f.Class == "" || Urgency(f) == diagnose.NothingToDo {
 		return nil
 	}

@@ -24,20 +24,26 @@ func (s State) Absorbs(o State, p Policy, now time.Time) bool {
 
 // Absorb moves another incident's alerts into this one. The other one is closed;
 // its alerts were decided when they came, so there is no second decision. An incident
-// that is over is reopened.
+// that is over is diagnosed again.
 func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects []Effect) {
 	m := &move{p: p, s: s.clone(), now: now}
-	c := changes{}
-	if s.over() && slices.ContainsFunc(o.Alerts, s.firesAnew) {
-		m.reopen()
+	m.adoptStored()
+	c := changes{alerting: s.isAlerting(), text: true}
+	if i := slices.IndexFunc(o.Alerts, s.firesAnew); i >= 0 && s.over() {
+		m.wake(o.Alerts[i])
 		c.reopened = true
 	}
+	common := s.beganWith(o)
 	for _, a := range o.Alerts {
+		why := WhyExplained
+		if common && a.Subject.Kind == SubjectGroup {
+			why = WhyNew
+		}
 		switch i := m.find(a.Fingerprint); {
 		case i >= 0:
 			m.known(i, a, &c)
-		case len(m.s.Alerts) < maxAlerts:
-			m.add(Placed{a, WhyExplained}, &c)
+		case len(m.s.Alerts) < maxAlerts && a.Firing:
+			m.add(Placed{a, why}, &c)
 		}
 	}
 	for _, k := range o.GroupKeys {
@@ -46,10 +52,15 @@ func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects [
 		}
 	}
 	m.s.LastNews = later(m.s.LastNews, o.LastNews)
+	if common {
+		for _, x := range o.Standings {
+			m.record(x)
+		}
+		m.call()
+	}
 	if o.Diagnosis == nil || s.SharesCause(o) {
 		c.added, c.refired = 0, 0 // it is explained: no reason for another look
 	}
-	c.text = true
 	m.settle(c)
 	o = o.clone()
 	o.Phase, o.ClosedAt, o.Into = Closed, now, s.ID

@@ -7,19 +7,23 @@
 // the root, edit it, say a line in its thread, look again, set a timer. Nothing
 // here reads a clock, waits, or knows Slack, SQLite or Alertmanager.
 //
-// step.go leads from the first alert to the first verdict, change.go goes on from
-// there, and timer.go is about time that passes.
-//
-// States: looking and firing, partly resolved, resolved, unknown (no news for
-// too long and nobody could say), closed. A resolved incident comes back in the
+// An incident is an episode of trouble; alerts and the watcher are its witnesses. It ends
+// when its subjects were measured healthy twice and no alert fires. Where nothing that the
+// bot measures was ever wrong, the alerts' end ends it. A resolved incident comes back in the
 // same thread within [Policy.Reopen] as a new occurrence. Closed is final.
 //
-// Speaking: the root is edited on every change. A line is added to the thread
-// when the verdict changes, when it is confirmed, and when the incident ends or
-// comes back, because Slack notifies nobody about edits. Only what got worse is
-// also shown in the channel.
+//	step.go      alerts come in, looks are planned
+//	standing.go  how a subject is doing, by one diagnosis
+//	cause.go     which findings are one trouble
+//	judge.go     what a diagnosis does to the card
+//	others.go    several groups on one card, and splitting them off
+//	episode.go   the end, a relapse, flapping
+//	fix.go       whether the advised change has worked
+//	call.go      mentions
+//
+// A line is added to the thread only when its reader has to do something else, because Slack
+// notifies everybody in a thread of a reply and nobody of an edit.
 //
 // [Index] finds the incident that an alert belongs to: by fingerprint, then by
-// subject, then by what an incident's diagnosis explains, then by the sender's
-// grouping.
+// subject, then by what an incident's diagnosis explains.
 package incident

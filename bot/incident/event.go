@@ -37,6 +37,20 @@ type Diagnosed struct {
 	Skipped string
 }
 
+// Examined is a diagnosis with what the same look read besides: see [ReadTraits] and [State.Others].
+type Examined struct {
+	Diagnosed
+	Traits Traits
+	Others []Standing
+}
+
+// Retired says that somebody silenced it until its group has members again.
+type Retired struct{ By string }
+
+// WatcherMuted says whether a silence in Alertmanager fits what the watcher reported. Until is
+// zero where none does.
+type WatcherMuted struct{ Muted }
+
 // LookFailed says that there is no diagnosis. Trouble is safe to show.
 type LookFailed struct {
 	Seq     int64
@@ -102,6 +116,8 @@ func (Silenced) event()     {}
 func (Corrected) event()    {}
 func (LookAsked) event()    {}
 func (StepDone) event()     {}
+func (Retired) event()      {}
+func (WatcherMuted) event() {}
 
 // Effect is something to do.
 type Effect interface{ effect() }
@@ -133,6 +149,9 @@ type SetTimer struct {
 
 // AskSender asks the sender's API whether these alerts still fire.
 type AskSender struct{ Fingerprints []string }
+
+// Split opens another incident for alerts that turned out to have another cause.
+type Split struct{ Alerts []Alert }
 
 // Decided is what became of one alert of a delivery.
 type Decided struct {
@@ -174,6 +193,7 @@ func (SetTimer) effect()    {}
 func (AskSender) effect()   {}
 func (Decided) effect()     {}
 func (Say) effect()         {}
+func (Split) effect()       {}
 
 // TimerKind names a timer.
 type TimerKind string
@@ -190,7 +210,7 @@ const (
 // Line is the kind of a line in the thread.
 type Line string
 
-// The lines.
+// The lines. Step says none of LineConfirmed, LineGone and LineStill: they ask nothing of a reader.
 const (
 	LineVerdict   Line = "verdict"
 	LineChanged   Line = "changed"
@@ -212,6 +232,8 @@ const (
 	LineLoud      Line = "silence_over"
 	LineBlind     Line = "silence_over_unknown"
 	LineCorrected Line = "corrected"
+	LineFixed     Line = "fixed"
+	LineRetired   Line = "retired"
 )
 
 // Decision is what became of an alert. The set is closed.

@@ -3,12 +3,14 @@ package incident
 import "time"
 
 // Some incidents only gather alerts that get no thread of their own. They list
-// and count them, and are never diagnosed.
+// and count them. Only those beyond the bounds on threads are diagnosed, to find what is urgent.
 const (
 	// KindUnknownCluster gathers alerts of clusters that nobody configured.
 	KindUnknownCluster Kind = "unknown_cluster"
 	// KindRest gathers alerts beyond the bounds on threads.
 	KindRest Kind = "rest"
+	// KindEarlier gathers what was unwell before the watcher began.
+	KindEarlier Kind = "earlier"
 	// KindTest is one alert that somebody sent to see whether it arrives.
 	KindTest Kind = "test"
 )
@@ -29,7 +31,7 @@ func NewGathering(id, channel string, kind Kind) State {
 
 // Gathers reports whether the incident only gathers alerts.
 func (s State) Gathers() bool {
-	return s.Kind == KindUnknownCluster || s.Kind == KindRest || s.Kind == KindTest
+	return s.Kind == KindUnknownCluster || s.Kind == KindRest || s.Kind == KindEarlier || s.Kind == KindTest
 }
 
 // Gathering finds the incident of a kind that gathers a channel's alerts now.

@@ -73,6 +73,10 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 		if was.AckedBy == "" && now.AckedBy != "" {
 			add(Entry{What: Taken, By: e.By})
 		}
+	case Retired:
+		if was.RetiredBy == "" && now.RetiredBy != "" {
+			add(Entry{What: Taken, By: e.By})
+		}
 	case Released:
 		if was.AckedBy != "" && now.AckedBy == "" {
 			add(Entry{What: GivenBack, By: cmp.Or(e.By, was.AckedBy)})
@@ -108,7 +112,7 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 		}
 	}
 	switch {
-	case was.Phase == now.Phase:
+	case was.Phase == now.Phase, was.Waking && was.Occurrence == now.Occurrence:
 	case now.Phase == Resolved:
 		add(Entry{What: WasOver})
 	case now.Phase == Unknown:
@@ -135,6 +139,7 @@ func alertsChanged(was, now State, at time.Time) []Entry {
 	var began, ended []Alert
 	for _, a := range now.Alerts {
 		switch {
+		case a.Watcher:
 		case a.Firing && !fired[a.Fingerprint]:
 			began = append(began, a)
 		case !a.Firing && fired[a.Fingerprint]:

@@ -37,8 +37,8 @@ func (b *Index) Put(s State) {
 	}
 	b.byID[s.ID] = s
 	for _, a := range s.Alerts {
-		// An alert may have moved on from an incident that is over.
-		if other, ok := b.byID[b.byFP[a.Fingerprint]]; !ok || !better(other, s) {
+		// An alert may have moved on to another incident: it belongs where it fires.
+		if other, ok := b.byID[b.byFP[a.Fingerprint]]; !ok || a.Firing && !s.Gathers() || !other.Fires(a.Fingerprint) && !better(other, s) {
 			b.byFP[a.Fingerprint] = s.ID
 		}
 	}
@@ -128,85 +128,75 @@ func better(a, b State) bool {
 	return a.ID > b.ID
 }
 
-// Place finds the incident for an alert, and why.
-func (b *Index) Place(cluster string, a Alert, groupKey string, now time.Time) (id string, why Reason, ok bool) {
+// Place finds the incident for an alert, and why. The sender's group key is no reason.
+func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id string, why Reason, ok bool) {
 	// A gathered alert that comes back may get a thread of its own this time.
-	if s, ok := b.Known(a.Fingerprint); ok && !(s.Gathers() && a.Firing && !s.fires(a.Fingerprint)) {
-		// What a coordinator counts comes back for another group: it belongs to
-		// that group's incident, not to the one that is over.
-		if s.over() && a.countsAtCoordinator() && s.firesAnew(a) {
-			if other, why := b.explaining(cluster, a, groupKey, now); why == WhyExplained {
-				return other.ID, why, true
-			}
-			if s.lossGroup() != "" {
-				return "", "", false // its own verdict tells which group's thread it belongs to
-			}
-		}
+	if s, ok := b.Known(a.Fingerprint); ok && !(s.Gathers() && a.Firing && !s.Fires(a.Fingerprint)) {
 		return s.ID, WhyKnown, true
 	}
 	if !a.Firing {
 		return "", WhyNeverFired, false
 	}
-	// What is over comes back with an alert of its own kind only: a full disk
+	// Brokers come back with an alert of the same kind only: a full disk
 	// hours after a restart burst is not the burst again.
-	fits := func(s State) bool { return (!s.over() || s.Kind == a.Kind) && s.sharesChannel(a) && s.answers(a) }
+	fits := func(s State) bool {
+		return (!s.over() || s.Kind == a.Kind || a.Subject.Kind == SubjectGroup) && s.sharesChannel(a) && s.answers(a)
+	}
 	if s, ok := b.about(cluster, a.Subject, fits); ok {
 		return s.ID, WhySubject, true
 	}
-	best, reason := b.explaining(cluster, a, groupKey, now)
-	return best.ID, reason, best.ID != ""
+	var best State
+	for _, s := range b.byID {
+		if s.Cluster == cluster && !s.hasRecovered() && s.sharesChannel(a) && !a.IsOwn() && s.Explains(a, b.p, now) && (best.ID == "" || better(s, best)) {
+			best = s
+		}
+	}
+	if best.ID == "" {
+		return "", "", false
+	}
+	return best.ID, WhyExplained, true
 }
 
-// FindHome returns the incident that a newly diagnosed one belongs to: the oldest with its
-// cause, else the best about the group that its verdict found.
+// FindHome returns the incident that a newly diagnosed one belongs to: the oldest that has
+// its cause or began with it, else the best that takes its restart or is about the group that
+// its verdict found.
 func (b *Index) FindHome(o State) (home State, found bool) {
 	for _, s := range b.All() {
-		if s.SharesCause(o) {
+		if s.Hidden || s.Gathers() || o.AckedBy != "" || !o.canMoveTo(s) {
+			continue
+		}
+		if s.SharesCause(o) || s.beganWith(o) {
 			return s, true
 		}
-		if s.hasGroupOf(o) && (!found || better(s, home)) {
+		ofGroup := o.Lead.Kind == SubjectGroup && o.Alerts[0].Subject != o.Lead && s.About(o.Lead)
+		if (ofGroup || s.takesRestart(o)) && (!found || better(s, home)) {
 			home, found = s, true
 		}
 	}
 	return home, found
 }
 
-// explaining finds the open incident that takes an alert on another subject.
-func (b *Index) explaining(cluster string, a Alert, groupKey string, now time.Time) (State, Reason) {
-	var best State
-	var reason Reason
+// Covers reports whether an incident has, or had, the trouble that the watcher saw at a moment.
+// A thread in another channel counts unless the trouble is urgent.
+func (b *Index) Covers(cluster string, a Alert, seen time.Time) bool {
 	for _, s := range b.byID {
-		if s.Cluster != cluster || s.over() || !s.sharesChannel(a) {
-			continue
+		about := s.Cluster == cluster && s.About(a.Subject) || s.Gathers() && slices.ContainsFunc(s.Alerts, func(k Alert) bool {
+			return k.Firing && k.Cluster == cluster && k.Subject == a.Subject
+		})
+		if a.Subject.Kind == SubjectCluster {
+			about = s.Cluster == cluster && s.Ailed() && s.Diagnosis != nil && isOutage(s.Diagnosis.Primary())
 		}
-		r := b.takes(s, a, groupKey, now)
-		if r == "" {
-			continue
-		}
-		if best.ID == "" || rankReason(r) > rankReason(reason) || (r == reason && better(s, best)) {
-			best, reason = s, r
+		known := !s.hasRecovered() && (s.Ailed() || s.Looking) || s.Ailed() && seen.Before(s.Gone)
+		if about && known && (s.sharesChannel(a) || a.Rank() < WorstRank) {
+			return true
 		}
 	}
-	return best, reason
+	return false
 }
 
-func (s State) fires(fingerprint string) bool {
+// Fires reports whether an alert fires in this incident.
+func (s State) Fires(fingerprint string) bool {
 	return slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && a.Fingerprint == fingerprint })
-}
-
-func rankReason(r Reason) int { return strings.Index("same_group explained", string(r)) }
-
-func (b *Index) takes(s State, a Alert, groupKey string, now time.Time) Reason {
-	if s.Explains(a, b.p, now) || a.LostMembers() && s.lossGroup() == a.Subject.Name && s.answers(a) {
-		return WhyExplained
-	}
-	// What the sender grouped is no identity: the shipped receiver groups by name
-	// and cluster. It joins brokers that start to fire together: see [Subject.Wide].
-	together := a.Subject.Wide() && !slices.ContainsFunc(s.Subjects, func(x Subject) bool { return !x.Wide() }) && now.Sub(s.Since) <= b.p.Join
-	if together && s.Kind == a.Kind && groupKey != "" && slices.Contains(s.GroupKeys, groupKey) && s.answers(a) {
-		return WhyGroup
-	}
-	return ""
 }
 
 // Explains reports whether an alert on another subject belongs to this

@@ -5,7 +5,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // SharesChannel reports whether two alerts are routed to one channel.
@@ -25,7 +24,7 @@ func (s State) sharesChannel(a Alert) bool {
 // answers reports whether the incident's card answers another alert on its subject. An alert
 // that it doesn't answer is diagnosed apart, and merged if the cause is the same.
 func (s State) answers(a Alert) bool {
-	if slices.ContainsFunc(s.Alerts, a.Resembles) {
+	if slices.ContainsFunc(s.Alerts, a.Resembles) || a.IsOwn() {
 		return true
 	}
 	// A group is diagnosed as a whole, so only a green card may have missed the point.
@@ -48,37 +47,29 @@ func canExplain(f diagnose.Finding, a Alert) bool {
 }
 
 // SharesCause reports whether two open incidents of one channel were diagnosed with the same
-// cause on the same subject.
+// cause on the same subject, or with a full cache on any brokers.
 func (s State) SharesCause(o State) bool {
 	if !s.canMerge(o) || s.Diagnosis == nil || o.Diagnosis == nil || !s.Gone.IsZero() || o.AckedBy != "" {
 		return false
 	}
 	a, b := s.Diagnosis.Primary(), o.Diagnosis.Primary()
-	return a.Class.Decides() && a.Confidence != diagnose.Open && a.Class == b.Class && a.Subject == b.Subject && a.Urgency == b.Urgency
+	same := a.Class == b.Class && a.Subject == b.Subject && a.Urgency == b.Urgency || isOfCache(a.Class) && isOfCache(b.Class)
+	return a.Class.Decides() && a.Confidence != diagnose.Open && same
 }
 
-// hasGroupOf reports whether the other incident has only a coordinator's alerts, and its verdict
-// found the group that this one is about. This one may be over.
-func (s State) hasGroupOf(o State) bool {
-	return o.canMoveTo(s) && o.AckedBy == "" && o.lossGroup() != "" && s.lossGroup() == o.lossGroup() &&
-		!slices.ContainsFunc(o.Alerts, func(a Alert) bool { return !a.countsAtCoordinator() })
+// beganWith reports whether the other incident's group stopped together with this one's.
+func (s State) beganWith(o State) bool {
+	return s.IsAiling() && s.Lead.Kind == SubjectGroup && s.Lead != o.Lead && s.LeadStanding().stoppedWith(o.LeadStanding())
 }
 
-// lossGroup is the group whose lost members the incident is about, by its alert or else by its
-// verdict; "" if there is none.
-func (s State) lossGroup() string {
-	if s.Kind != KindMembership {
-		return ""
+// takesRestart reports whether the other incident is a broker's restart that goes on with this
+// one's rolling restart, or may carry out its fix.
+func (s State) takesRestart(o State) bool {
+	if s.Diagnosis == nil || o.Diagnosis == nil || !isRestart(o.Diagnosis.Primary()) || s.hasRecovered() && o.Opened.Sub(later(s.Gone, s.Ended)) > recentRestart {
+		return false
 	}
-	if len(s.Subjects) == 1 && s.Subjects[0].Kind == SubjectGroup {
-		return s.Subjects[0].Name
-	}
-	if s.Diagnosis != nil {
-		if named := subjects.Parse(s.Diagnosis.Primary().Subject); named.Kind == subjects.Group {
-			return named.Name
-		}
-	}
-	return ""
+	f := s.Diagnosis.Primary()
+	return isRestart(f) && len(s.Restarted)+len(s.LeadStanding().Traits.Offline) > 0 || isOfCache(f.Class) && s.Ailed()
 }
 
 // countsAtCoordinator reports whether the alert is about lost members, and names only their coordinator.
@@ -96,7 +87,7 @@ func (s State) canMoveTo(into State) bool {
 // adoptJoined turns to the alerts that outlive the outage that they joined, and its own alerts:
 // they have another cause.
 func (m *move) adoptJoined() {
-	own := slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing && !a.Joined })
+	own := m.s.IsAiling() || slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing && !a.Joined })
 	if f := m.s.Diagnosis.Primary(); own || f.Class.Decides() && (m.s.Gone.IsZero() || f.Family != diagnose.FamilyBasics) {
 		return
 	}

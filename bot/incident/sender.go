@@ -34,6 +34,9 @@ const askTwice = 2 * time.Minute
 
 // nextNews sets when the sender is asked.
 func (m *move) nextNews() {
+	if !m.s.isAlerting() {
+		return
+	}
 	wait := m.p.News
 	if m.p.Ask > 0 {
 		wait = min(m.p.Ask, wait)
@@ -48,7 +51,7 @@ func (m *move) overdue() bool { return m.p.Ask == 0 || !m.now.Before(m.s.LastNew
 // it may be keeping quiet about them.
 func (m *move) leftOver(e Delivered) {
 	ended := !slices.ContainsFunc(e.Alerts, func(a Placed) bool { return a.Firing })
-	if m.p.Ask > 0 && ended && !m.s.over() && !m.s.Gathers() {
+	if m.p.Ask > 0 && ended && m.s.isAlerting() && !m.s.Gathers() {
 		m.do(AskSender{m.firing()})
 	}
 }
@@ -60,7 +63,7 @@ func (m *move) compare(e Asked, atOnce bool) (ended int, known, again bool) {
 		a := &m.s.Alerts[i]
 		at := slices.IndexFunc(e.Muted, func(x Muted) bool { return x.Fingerprint == a.Fingerprint })
 		switch {
-		case !a.Firing || a.Grafana:
+		case !a.Firing || a.Grafana || a.Watcher:
 		case slices.Contains(e.Firing, a.Fingerprint):
 			was := a.AtSender
 			known, a.AtSender = true, SenderTells
@@ -106,16 +109,30 @@ func (m *move) hush(muted []Muted) {
 	}
 }
 
-// stand says that every firing alert stands like this.
+// watcherMuted lets a silence in Alertmanager hold for what only the watcher reports.
+func (m *move) watcherMuted(e Muted) {
+	at, i := SenderSilences, m.find(e.Fingerprint)
+	if e.Until.IsZero() {
+		at = SenderTells
+	}
+	if i < 0 || m.s.isAlerting() || at == SenderTells && m.s.Alerts[i].AtSender != SenderSilences {
+		return
+	}
+	m.s.Alerts[i].AtSender = at
+	m.hush([]Muted{e})
+}
+
+// stand says that every firing alert stands like this. The watcher's count only without others.
 func (s State) stand(at AtSender) bool {
-	n := 0
+	n, alerting := 0, s.isAlerting()
 	for _, a := range s.Alerts {
-		if a.Firing && a.AtSender != at {
+		if !a.Firing || a.Watcher && alerting {
+			continue
+		}
+		if a.AtSender != at {
 			return false
 		}
-		if a.Firing {
-			n++
-		}
+		n++
 	}
 	return n > 0
 }

@@ -1,6 +1,10 @@
 package incident
 
-import "time"
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
 
 // Silence is one that somebody made from the thread. Meanwhile Alertmanager doesn't even
 // say that an alert has ended, so it is asked when the silence is over.
@@ -26,8 +30,11 @@ func (m *move) silenceDue() {
 	if m.s.Silence == nil {
 		return
 	}
-	if m.s.over() {
-		m.s.Silence = nil
+	if !m.s.isAlerting() {
+		if m.s.Silence = nil; !m.s.over() {
+			m.call()
+			m.edit()
+		}
 		return
 	}
 	s := *m.s.Silence
@@ -45,4 +52,17 @@ func (m *move) silenceEnded() *Silence {
 	m.s.Silence = nil
 	m.edit()
 	return s
+}
+
+func (m *move) retired(e Retired) {
+	if m.s.MayRetire() && m.s.RetiredBy == "" {
+		m.s.RetiredBy = e.By
+		m.do(Say{Line: LineRetired})
+		m.edit()
+	}
+}
+
+// MayRetire reports whether the incident is about one group that nobody reads.
+func (s State) MayRetire() bool {
+	return s.IsAiling() && s.Common() == nil && s.LeadStanding().Sign.Kind == diagnose.SignUnread
 }

@@ -7,7 +7,7 @@ import (
 
 // Span is when the alerts of this occurrence began and ended, by their sender's clock; to
 // is zero while one fires. The bot hears of both later: rules have a `for`, and the sender
-// waits to group.
+// waits to group. Trouble that was measured has its own beginning and end.
 func (s State) Span() (from, to time.Time) {
 	from = s.Since
 	for _, a := range s.Alerts {
@@ -21,11 +21,19 @@ func (s State) Span() (from, to time.Time) {
 			to = a.EndsAt
 		}
 	}
+	for _, x := range s.Standings {
+		if stopped := x.Course.Stopped; !stopped.IsZero() && stopped.Before(from) {
+			from = stopped
+		}
+	}
 	if s.Ended.IsZero() {
 		return from, time.Time{}
 	}
 	if to.Before(from) {
 		to = s.Ended
+	}
+	if s.Ailed() && !s.Gone.IsZero() {
+		to = s.Gone
 	}
 	return from, to
 }

@@ -3,6 +3,7 @@ package incident
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -71,8 +72,7 @@ func (s Subject) String() string {
 }
 
 // Wide says that several such subjects are looked at together, as the whole
-// cluster. A group or a topic that comes later is an incident of its own: its cause
-// is in its own history, and the headline of another would hide it.
+// cluster. The cause of a group or a topic is in its own history.
 func (s Subject) Wide() bool { return s.Kind != SubjectGroup && s.Kind != SubjectTopic }
 
 // Alert is one alert of an incident, and one member of a delivery.
@@ -113,7 +113,21 @@ type Alert struct {
 	ClusterAdvice string `json:"cluster_advice,omitempty"`
 	// Grafana sent it, so Alertmanager can neither silence it nor tell whether it fires.
 	Grafana bool `json:"grafana,omitempty"`
+	// Watcher says that no sender knows it: the bot's watcher reported the trouble, and health ends it.
+	Watcher bool `json:"watcher,omitempty"`
 }
+
+// WatcherFingerprint identifies what the watcher reports of a subject to a channel.
+func WatcherFingerprint(cluster, channel string, sub Subject) string {
+	return "watcher " + strconv.Quote(cluster) + " " + channel + " " + sub.String()
+}
+
+// TroubleSeries is the metric by which the bot publishes its own judgement of groups.
+const TroubleSeries = "kafka_oncall_group_trouble"
+
+// IsOwn reports whether the alert only repeats what the bot has judged, so that it is no
+// evidence for a diagnosis.
+func (a Alert) IsOwn() bool { return a.Watcher || strings.Contains(a.Expression, TroubleSeries) }
 
 // WorstRank is the rank of a critical alert.
 const WorstRank = 3
@@ -121,8 +135,7 @@ const WorstRank = 3
 // Rank orders alerts by severity; the highest is the worst.
 func (a Alert) Rank() int { return rank(a.Severity) }
 
-// LostMembers says that the alert is about a group that lost members. Even of one
-// delivery, such groups are incidents of their own.
+// LostMembers says that the alert is about a group that lost members.
 func (a Alert) LostMembers() bool {
 	return a.Kind == KindMembership && a.Subject.Kind == SubjectGroup
 }
@@ -184,7 +197,27 @@ type State struct {
 	Diagnosis *diagnose.Diagnosis `json:"diagnosis,omitempty"`
 	FirstAt   time.Time           `json:"first_at,omitzero"`
 	Was       *Verdict            `json:"was,omitempty"`
-	// Gone is since when looks don't find any more what is shown, while the alert still fires.
+	// Kept says that later looks showed another phase of the trouble, so only its cause is current.
+	Kept bool `json:"kept,omitempty"`
+	// Lead is the group whose diagnosis is shown, zero where it is about brokers or topics.
+	Lead Subject `json:"lead,omitzero"`
+	// Standings are the latest measurements of its subjects.
+	Standings []Standing `json:"standings,omitempty"`
+	// Restarted are the brokers that are back from a restart.
+	Restarted []int32 `json:"restarted,omitempty"`
+	Fix       Fix     `json:"fix,omitzero"`
+	// Hidden says that only the watcher reported it, and that no diagnosis has borne that out.
+	Hidden bool `json:"hidden,omitempty"`
+	// Waking says that an alert came after the end, and has not been diagnosed yet.
+	Waking bool `json:"waking,omitempty"`
+	// Relapses counts the occurrences in a row that began soon after the one before ended.
+	Relapses int  `json:"relapses,omitempty"`
+	Flapping bool `json:"flapping,omitempty"`
+	// ToldOver says that the thread has a reply about the end of this occurrence.
+	ToldOver bool `json:"told_over,omitempty"`
+	// Edited is when the root was last written.
+	Edited time.Time `json:"edited,omitzero"`
+	// Gone is since when the trouble is over, although alerts may still fire.
 	Gone time.Time `json:"gone,omitzero"`
 	// Over is true when a look after the end found nothing any more.
 	Over    bool      `json:"over,omitempty"`
@@ -208,6 +241,10 @@ type State struct {
 	Done    []Done `json:"done,omitempty"`
 	// Called is when people were notified last.
 	Called time.Time `json:"called,omitzero"`
+	// Calls counts the mentions of this occurrence that came while no alert fired.
+	Calls int `json:"calls,omitempty"`
+	// RetiredBy silenced it until its group has members again.
+	RetiredBy string `json:"retired_by,omitempty"`
 	// Silence is the newest one that was made here, until it ends.
 	Silence     *Silence     `json:"silence,omitempty"`
 	Corrections []Correction `json:"corrections,omitempty"`
@@ -234,6 +271,8 @@ const (
 )
 
 // Still says that a look after the end has found the cause again.
+//
+// Deprecated: an incident stays open while its trouble lasts; see [State.IsAiling].
 func (s State) Still() bool {
 	return s.over() && !s.Over && s.Diagnosis != nil && s.Diagnosis.Primary().Class.Decides() && s.Diagnosis.At.After(s.Ended)
 }
@@ -244,6 +283,7 @@ func (s State) clone() State {
 	s.GroupKeys = slices.Clone(s.GroupKeys)
 	s.Alerts = slices.Clone(s.Alerts)
 	s.History = slices.Clone(s.History)
+	s.Standings = slices.Clone(s.Standings)
 	s.Done = slices.Clone(s.Done)
 	s.Corrections = slices.Clone(s.Corrections)
 	return s
@@ -257,6 +297,7 @@ func (s State) over() bool { return s.Phase == Resolved || s.Phase == Closed }
 func (s State) Counts() (firing, resolved int) {
 	for _, a := range s.Alerts {
 		switch {
+		case a.Watcher && !s.Gathers():
 		case a.Firing:
 			firing++
 		case a.Occurrence == s.Occurrence:
@@ -286,6 +327,15 @@ func (s State) DoneSteps() []string {
 func (s State) Target() (t diagnose.Target, scan bool) {
 	t.Cluster = s.Cluster
 	subjects, topics := s.subjects()
+	if s.Lead.Kind == SubjectGroup && !s.asksCoordinatorAgain() {
+		if t.Group = s.Lead.Name; len(topics) == 1 && subjects[0] == s.Lead {
+			t.Topic = topics[0]
+		}
+		return t, false
+	}
+	if _, _, rolling := s.RollingRestart(); rolling || s.spansBrokers() {
+		return t, false
+	}
 	if len(subjects) == 0 {
 		return t, s.Kind == KindMembership
 	}
@@ -297,9 +347,6 @@ func (s State) Target() (t diagnose.Target, scan bool) {
 		}
 		scan = s.Kind == KindMembership
 	case SubjectGroup:
-		if len(subjects) > 1 && s.Kind == KindMembership {
-			return t, true
-		}
 		t.Group = first.Name
 		if len(topics) == 1 {
 			t.Topic = topics[0]
@@ -310,6 +357,19 @@ func (s State) Target() (t diagnose.Target, scan bool) {
 		scan = s.Kind == KindMembership
 	}
 	return t, scan
+}
+
+// asksCoordinatorAgain reports whether only alerts that name no group outlive the group's
+// trouble: by now they may be about another one.
+func (s State) asksCoordinatorAgain() bool {
+	subjects, _ := s.subjects()
+	return s.hasRecovered() && !s.isOnlyEchoed() && !slices.ContainsFunc(subjects, func(x Subject) bool { return x.Kind == SubjectGroup })
+}
+
+// spansBrokers reports whether a restart or a full cache was found on several brokers.
+func (s State) spansBrokers() bool {
+	brokers := slices.DeleteFunc(s.all(), func(x Subject) bool { return x.Kind != SubjectBroker })
+	return len(brokers) > 1 && s.Diagnosis != nil && (isOfCache(s.Diagnosis.Primary().Class) || isRestart(s.Diagnosis.Primary()))
 }
 
 func brokerID(name string) *int32 {
@@ -325,13 +385,13 @@ func brokerID(name string) *int32 {
 // order in which they came, or all when none fires; and the first's topics.
 func (s State) subjects() (out []Subject, topics []string) {
 	for _, a := range s.Alerts {
-		if !a.Firing || a.Joined {
+		if !a.Firing || a.Joined && (a.Subject.Kind == SubjectGroup || s.Lead.Kind != SubjectGroup) {
 			continue
 		}
 		if !slices.Contains(out, a.Subject) {
 			out = append(out, a.Subject)
 		}
-		if a.Subject == out[0] && a.Topic != "" && !slices.Contains(topics, a.Topic) {
+		if a.Subject == out[0] && a.Topic != "" && !a.Watcher && !slices.Contains(topics, a.Topic) {
 			topics = append(topics, a.Topic)
 		}
 	}
@@ -357,7 +417,8 @@ func (s State) resolved(sub Subject) *int32 {
 // unresolved is the instance that the incident is about, "" when it is about
 // something else or the instance is known to be a broker.
 func (s State) unresolved() string {
-	if subjects, _ := s.subjects(); len(subjects) > 0 && subjects[0].Kind == SubjectInstance {
+	target, _ := s.Target()
+	if subjects, _ := s.subjects(); len(subjects) > 0 && subjects[0].Kind == SubjectInstance && target.Group == "" {
 		return subjects[0].Name
 	}
 	return ""
@@ -369,11 +430,15 @@ func (s State) trigger() *diagnose.Trigger {
 	alerts := slices.Clone(s.Alerts)
 	slices.SortStableFunc(alerts, func(a, b Alert) int { return b.Rank() - a.Rank() })
 	subjects, _ := s.subjects()
+	target, _ := s.Target()
 	for _, want := range []struct{ firing, joined bool }{{true, false}, {true, true}, {false, false}} {
 		for _, a := range alerts {
 			// Of several groups or topics, the first is diagnosed.
 			elsewhere := a.Firing && !a.Joined && !a.Subject.Wide() && a.Subject != subjects[0]
-			if a.Firing == want.firing && a.Joined == want.joined && !elsewhere {
+			if target.Group != "" {
+				elsewhere = a.Subject != Subject{SubjectGroup, target.Group}
+			}
+			if a.Firing == want.firing && a.Joined == want.joined && !elsewhere && !a.IsOwn() {
 				return &diagnose.Trigger{
 					AlertName: a.Name, Labels: a.Labels, StartsAt: a.StartsAt, EndsAt: a.EndsAt,
 					Severity: a.Severity, RunbookURL: a.RunbookURL, Expression: a.Expression,

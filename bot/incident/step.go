@@ -20,13 +20,20 @@ func (p Policy) Step(s State, e Event, now time.Time) (State, []Effect) {
 		m.closed(e)
 		return m.s, m.out
 	}
+	m.adoptStored()
 	switch e := e.(type) {
 	case Delivered:
 		m.delivered(e)
 	case MovedOut:
 		m.movedOut(e)
 	case Diagnosed:
-		m.diagnosed(e)
+		m.examined(Examined{Diagnosed: e})
+	case Examined:
+		m.examined(e)
+	case Retired:
+		m.retired(e)
+	case WatcherMuted:
+		m.watcherMuted(e.Muted)
 	case LookFailed:
 		m.lookFailed(e)
 	case TimerDue:
@@ -42,7 +49,7 @@ func (p Policy) Step(s State, e Event, now time.Time) (State, []Effect) {
 	case Corrected:
 		m.corrected(e)
 	case LookAsked:
-		if !m.s.Looking {
+		if m.s.Edited = (time.Time{}); !m.s.Looking {
 			m.requestDiagnosis()
 		}
 	case StepDone:
@@ -57,12 +64,16 @@ type move struct {
 	s   State
 	now time.Time
 	out []Effect
+	// reworded says that the card's words have changed, newlyUrgent that another subject than the
+	// lead has become Act now.
+	reworded, newlyUrgent bool
 }
 
 func (m *move) do(e Effect) { m.out = append(m.out, e) }
 
 // edit asks for one edit however many things changed.
 func (m *move) edit() {
+	m.s.Edited = m.now
 	if !slices.Contains(m.out, Effect(EditRoot{})) && !slices.Contains(m.out, Effect(OpenRoot{})) {
 		m.do(EditRoot{})
 	}
@@ -71,8 +82,8 @@ func (m *move) edit() {
 // changes counts what a delivery changed.
 type changes struct {
 	opened, added, refired, resolved int
-	// reopened: a new occurrence began.
-	reopened bool
+	// reopened: an alert came after the end. alerting: one fired before the delivery.
+	reopened, alerting bool
 	// text: a summary changed. news: somebody said that it still fires.
 	text, news bool
 	// repeat: the sender only reminds.
@@ -80,12 +91,12 @@ type changes struct {
 }
 
 func (m *move) delivered(e Delivered) {
-	c := changes{repeat: e.Repeat}
+	c := changes{repeat: e.Repeat, alerting: m.s.isAlerting()}
 	if m.s.Phase == "" {
 		c.opened = 1
 		m.s.Opened, m.s.Since, m.s.Occurrence = m.now, m.now, 1
-	} else if m.s.over() && m.comesBack(e) {
-		m.reopen()
+	} else if i := slices.IndexFunc(e.Alerts, func(a Placed) bool { return m.s.firesAnew(a.Alert) }); i >= 0 && m.s.over() {
+		m.wake(e.Alerts[i].Alert)
 		c.reopened = true
 	}
 	for _, a := range e.Alerts {
@@ -133,7 +144,7 @@ func (m *move) add(a Placed, c *changes) {
 	in := a.Alert
 	in.First, in.LastSeen, in.Occurrence, in.EndsAt = in.Summary, m.now, m.s.Occurrence, time.Time{}
 	in.Joined = a.Why == WhyExplained
-	if len(m.s.Alerts) >= maxShown {
+	if len(m.s.Alerts) >= maxShown && !in.IsOwn() {
 		in.Labels, in.Summary, in.First, in.RunbookURL, in.SourceURL, in.Expression = nil, "", "", "", "", ""
 		in.ClusterAdvice = ""
 	}
@@ -152,15 +163,14 @@ func (m *move) add(a Placed, c *changes) {
 
 // settle works out the phase after a change, and what to say about it.
 func (m *move) settle(c changes) {
-	firing, done := m.s.Counts()
 	switch {
 	case c.opened > 0:
-		m.open(firing)
-		return
-	case firing == 0 && !m.s.over():
-		m.resolve()
+		m.open()
 		return
 	case m.s.over():
+		return
+	case m.mayEnd():
+		m.resolve()
 		return
 	}
 	if m.s.Phase == Unknown && c.news {
@@ -169,35 +179,44 @@ func (m *move) settle(c changes) {
 		m.edit()
 	}
 	m.s.Phase = Firing
-	if done > 0 {
+	if firing, done := m.s.Counts(); firing > 0 && done > 0 {
 		m.s.Phase = Partly
 	}
+	if m.s.Hidden && m.s.isAlerting() {
+		m.s.Hidden = false
+		m.do(OpenRoot{})
+	}
 	m.severity()
-	if c.reopened {
+	switch {
+	case c.reopened:
 		m.requestDiagnosis()
-		m.nextNews()
-	} else if c.added+c.refired > 0 {
+	case c.added+c.refired > 0, c.resolved > 0 && !m.s.isAlerting() && m.s.Diagnosis != nil:
 		m.lookBy(m.now)
 	}
-	if c.added+c.refired+c.resolved > 0 || c.text {
+	if c.added+c.refired > 0 && !c.alerting || c.reopened {
+		m.nextNews()
+	}
+	if (c.added+c.refired+c.resolved > 0 || c.text) && !m.s.Waking {
 		m.edit()
 	}
 }
 
-func (m *move) open(firing int) {
-	if firing == 0 {
+func (m *move) open() {
+	if !slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing }) {
 		return
 	}
 	m.s.Phase = Firing
 	m.s.Peak, _ = m.peak()
-	m.do(OpenRoot{})
+	if m.s.Hidden = !m.s.isAlerting() && !m.s.Gathers(); !m.s.Hidden {
+		m.do(OpenRoot{})
+	}
 	m.requestDiagnosis()
 	m.nextNews()
 }
 
 func (m *move) peak() (top int, severity string) {
 	for _, a := range m.s.Alerts {
-		if r := rank(a.Severity); a.Firing && r > top {
+		if r := rank(a.Severity); a.Firing && !a.Watcher && r > top {
 			top, severity = r, a.Severity
 		}
 	}
@@ -206,7 +225,7 @@ func (m *move) peak() (top int, severity string) {
 
 // requestDiagnosis asks for a diagnosis, or for another one after the one under way.
 func (m *move) requestDiagnosis() {
-	if m.s.Gathers() {
+	if m.s.Gathers() && m.s.Kind != KindRest {
 		return
 	}
 	if m.s.Looking {
@@ -217,16 +236,19 @@ func (m *move) requestDiagnosis() {
 	m.s.LookSeq++
 	m.s.Timers.Look, m.s.NextLook = 0, time.Time{}
 	t, scan := m.s.Target()
+	if t.Group != "" {
+		m.s.Lead = Subject{SubjectGroup, t.Group}
+	}
 	m.do(Look{
 		Seq:     m.s.LookSeq,
 		Request: diagnose.Request{Target: t, Trigger: m.s.trigger(), Scan: scan, Unresolved: m.s.unresolved()},
-		First:   m.s.Diagnosis == nil,
+		First:   m.s.Diagnosis == nil && !m.s.Gathers() || m.s.Waking,
 	})
 }
 
 // lookBy asks for a look no later than at.
 func (m *move) lookBy(at time.Time) {
-	if m.s.Gathers() {
+	if m.s.Gathers() && m.s.Kind != KindRest {
 		return
 	}
 	if m.s.Looking {
@@ -265,37 +287,30 @@ func (m *move) set(k TimerKind, at time.Time) {
 	m.do(SetTimer{k, n, at})
 }
 
-func (m *move) diagnosed(e Diagnosed) {
-	if e.Seq <= m.s.SeenSeq || len(e.Diagnosis.Findings) == 0 {
-		return
-	}
-	first := m.s.over() && !m.s.LastLook.After(m.s.Ended)
-	m.lookEnded(e.Seq)
-	m.s.Trouble = ""
-	m.name(e.Diagnosis.Target.Broker)
-	m.judge(e.Diagnosis)
-	m.adoptJoined()
-	if e.Skipped != "" && !m.s.over() && m.s.Gone.IsZero() {
-		m.do(Say{Line: LineSkipped, Step: &Done{Title: e.Skipped}})
-	}
-	if first && m.s.Still() {
-		m.do(Say{Line: LineStill})
-	}
-	m.checkSteps(e.Diagnosis, e.Worked)
-	m.call()
-	m.after(e.Diagnosis.NextLookSeconds)
-}
-
 func (m *move) lookFailed(e LookFailed) {
 	if e.Seq <= m.s.SeenSeq {
 		return
 	}
 	m.lookEnded(e.Seq)
-	if m.s.Diagnosis == nil && m.s.Trouble == "" {
+	if m.s.Waking && m.s.isAlerting() {
+		m.reopen()
+	}
+	if m.s.Diagnosis == nil && m.s.Trouble == "" && !m.s.Gathers() {
 		m.do(Say{Line: LineTrouble, Trouble: e.Trouble, Late: true})
 	}
-	m.s.Trouble = e.Trouble
+	m.s.Trouble, m.s.Waking = e.Trouble, false
+	measured := m.s.Since
+	for i, x := range m.s.Standings {
+		m.s.Standings[i].Course.Wells, m.s.Standings[i].Pending, measured = 0, false, later(measured, x.At)
+	}
+	if !m.s.isAlerting() && m.now.Sub(measured) > m.p.Reopen { // such as a cluster that is no longer configured
+		m.close()
+		return
+	}
 	m.edit()
+	if !m.s.over() && m.mayEnd() {
+		m.resolve()
+	}
 	m.after(0)
 }
 
@@ -314,58 +329,6 @@ func (m *move) name(id *int32) {
 	}
 	if b := Broker(*id); !slices.Contains(m.s.Subjects, b) {
 		m.s.Subjects = append(m.s.Subjects, b)
-	}
-}
-
-// judge takes a diagnosis in.
-func (m *move) judge(d diagnose.Diagnosis) {
-	now := verdictOf(d, m.now)
-	defer m.edit()
-	if m.s.Diagnosis == nil {
-		m.s.FirstAt = m.now
-		m.show(d, now)
-		m.do(Say{Line: LineVerdict, Now: &d, Late: true})
-		m.do(ShowDetails{})
-		return
-	}
-	was := verdictOf(*m.s.Diagnosis, m.s.LastLook)
-	if was.Class.Decides() && normal(now) && !m.s.over() {
-		if m.s.Gone.IsZero() {
-			m.s.Gone = m.now
-			m.do(Say{Line: LineGone})
-		}
-		if m.now.Sub(m.s.Gone) < outlives {
-			return
-		}
-	}
-	m.s.Gone = time.Time{}
-	switch {
-	case was.Class == now.Class && was.about(now):
-		m.same(d, was, now)
-	case m.s.over() && (!worse(m.s.Diagnosis.Primary(), d.Primary()) || !was.about(now)):
-		// What fired stays visible: after the end, a milder look only says that it
-		// is over. What is found elsewhere by then is another incident's.
-		m.s.Over = now.Class == diagnose.Quiet || !was.about(now) && !holds(d, was)
-	default:
-		m.changed(d, was, now)
-	}
-}
-
-// outlives is how long an alert may fire on after its cause has gone: rules look back some
-// minutes, and Alertmanager tells an end with its next group interval. Until then the cause
-// stays on the card.
-const outlives = 15 * time.Minute
-
-// normal says that a look found nothing wrong, whether or not an alert fires.
-func normal(v Verdict) bool {
-	return v.Class == diagnose.Quiet || v.Class == diagnose.UnexplainedAlert
-}
-
-func (m *move) show(d diagnose.Diagnosis, v Verdict) {
-	m.s.Diagnosis = &d
-	m.s.History = append(m.s.History, v)
-	if len(m.s.History) > maxHistory {
-		m.s.History = slices.Delete(m.s.History, 1, 2)
 	}
 }
 
@@ -396,10 +359,24 @@ func (m *move) planLook(soon int) {
 	if again, wanted := m.callAt(); wanted && again.Before(at) {
 		at = later(again, m.now.Add(m.p.MinGap))
 	}
-	if soon > 0 {
-		if wish := m.now.Add(max(time.Duration(soon)*time.Second, m.p.MinGap)); wish.Before(at) {
+	for _, wait := range []time.Duration{time.Duration(soon) * time.Second, m.s.healthDue()} {
+		if wish := m.now.Add(max(wait, m.p.MinGap)); wait > 0 && wish.Before(at) {
 			at = wish
 		}
 	}
 	m.set(TimerLook, at)
+}
+
+// healthDue is how soon health has to be measured again, 0 where nothing depends on it.
+func (s State) healthDue() time.Duration {
+	const ailing, confirming = time.Minute, 20 * time.Second
+	switch {
+	case s.hasUnchecked():
+		return time.Second
+	case s.IsAiling() && slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed && x.State == diagnose.Well && !x.HasRecovered() }):
+		return confirming
+	case s.IsAiling(), s.Fix.isPending(), s.LeadStanding().Pending:
+		return ailing
+	}
+	return 0
 }

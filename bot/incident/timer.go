@@ -25,7 +25,10 @@ func (m *move) timer(e TimerDue) {
 
 // followUp reports whether an ended incident still has something to learn.
 func (m *move) followUp() bool {
-	if m.s.Phase != Resolved || m.now.Sub(m.s.Ended) >= m.p.Confirm || m.s.Over || m.s.Diagnosis == nil {
+	if m.s.Phase == Resolved && m.s.Fix.isPending() && m.now.Sub(m.s.Ended) < m.p.Confirm {
+		return true
+	}
+	if m.s.Phase != Resolved || m.s.Ailed() || m.now.Sub(m.s.Ended) >= m.p.Confirm || m.s.Over || m.s.Diagnosis == nil {
 		return false
 	}
 	// Whether its cause has gone, too, only a look after the end can tell.
@@ -33,7 +36,7 @@ func (m *move) followUp() bool {
 }
 
 func (m *move) newsDue() {
-	if m.s.over() {
+	if !m.s.isAlerting() {
 		return
 	}
 	if due := m.s.LastNews.Add(m.p.News); m.now.Before(due) && m.p.Ask == 0 {
@@ -46,7 +49,7 @@ func (m *move) newsDue() {
 func (m *move) firing() []string {
 	var fps []string
 	for _, a := range m.s.Alerts {
-		if a.Firing {
+		if a.Firing && !a.Watcher {
 			fps = append(fps, a.Fingerprint)
 		}
 	}
@@ -57,13 +60,13 @@ func (m *move) asked(e Asked) {
 	silence := m.silenceEnded()
 	e.Known = e.Known && slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing && !a.Grafana })
 	switch {
-	case m.s.over():
+	case !m.s.isAlerting():
 		return
 	case !e.Known && silence != nil:
 		m.do(Say{Line: LineBlind, Silence: silence})
 		m.nextNews()
 		return
-	case !e.Known && !m.overdue():
+	case !e.Known && (!m.overdue() || m.s.IsAiling()):
 		m.nextNews()
 		return
 	case !e.Known:
@@ -75,7 +78,7 @@ func (m *move) asked(e Asked) {
 	if known || atOnce {
 		m.s.LastNews = m.now
 	}
-	m.settle(changes{resolved: ended, news: known})
+	m.settle(changes{resolved: ended, news: known, alerting: true})
 	if m.s.over() {
 		return
 	}

@@ -83,7 +83,7 @@ func List(ctx context.Context, s *store.Store, q Query, now time.Time) ([]Summar
 			return fmt.Errorf("reading incident %s: %w", i.ID, err)
 		}
 		asked := (q.Cluster == "" || st.Cluster == q.Cluster) && (q.Subject == incident.Subject{} || st.About(q.Subject))
-		if asked && !st.Gathers() && st.Into == "" && (st.Ended.IsZero() || !st.Ended.Before(q.Since)) {
+		if asked && !st.Gathers() && st.Into == "" && !st.Hidden && (st.Ended.IsZero() || !st.Ended.Before(q.Since)) {
 			found = append(found, st)
 		}
 		if len(found) == q.Most && q.Most > 0 {

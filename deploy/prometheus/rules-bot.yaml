@@ -1,23 +1,19 @@
 # Alert rules over what kafka-oncall itself serves. No exporter is needed for them.
 #
-# kafka_oncall_group_member_lost_total counts members that a group lost. No
-# broker metric has it: a poll breach, a dead process and a deploy move no error
-# counter at all. Scrape kafka-oncall's /metrics for it.
+# kafka_oncall_group_trouble is the bot's own diagnosis of a group, so the rules on it
+# need no wait: a deploy, scaling and a job's run never set it. Scrape kafka-oncall's
+# /metrics for it.
 groups:
   - name: kafka-oncall-members
     rules:
       - alert: KafkaGroupMemberLost
-        expr: |
-          max by (cluster, group) (
-            increase(kafka_oncall_group_member_lost_total[5m]) > 0
-            or (kafka_oncall_group_member_lost_total > 0
-              unless last_over_time(kafka_oncall_group_member_lost_total[1h] offset 5m)))
+        expr: max by (cluster, group) (kafka_oncall_group_trouble{sign="members-lost"})
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} lost a member"
-          description: "kafka-oncall names the eviction trigger, or says that it was a deploy."
+          description: "A consumer was evicted or died. kafka-oncall names the trigger."
   - name: kafka-oncall-basics
-    # Each waits longer than a broker takes to restart. The labels of the scrape are
+    # Those on brokers wait longer than a broker takes to restart. The labels of the scrape are
     # dropped: the subject is a broker or a group, not kafka-oncall.
     rules:
       - alert: KafkaUnreachable
@@ -100,25 +96,20 @@ groups:
           summary: "A controller lags behind the others"
           description: "The cluster works. If more controllers fail, no topic can change and no partition gets a new leader."
       - alert: KafkaGroupUnread
-        # A nightly job leaves its group alone at this time of every day.
-        expr: |
-          max by (cluster, group) (kafka_oncall_group_unread_records) > 0
-          unless max by (cluster, group) (kafka_oncall_group_unread_records offset 1d) > 0
-        for: 10m
+        expr: max by (cluster, group) (kafka_oncall_group_trouble{sign="unread"})
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} has no consumers"
-          description: "Lag is {{ $value | humanize }}, and the group has been empty for 10 min."
+          description: "It has lag that nobody reads, for longer than a deploy or its usual pause between runs."
       - alert: KafkaGroupStandsStill
-        # For a sink that commits less often than twice an hour, set its max_lag.
-        expr: max by (cluster, group) (kafka_oncall_group_still_seconds) > 300
+        # For a sink whose rare commits the bot hasn't seen yet, set its max_lag.
+        expr: max by (cluster, group) (kafka_oncall_group_trouble{sign="stalled"})
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} is stuck on a partition"
-          description: "It has members and lag, and the committed offset hasn't moved for {{ $value | humanizeDuration }}."
+          description: "It has members and lag, and the committed offset hasn't moved for longer than its habit allows."
       - alert: KafkaGroupLagGrows
-        expr: max by (cluster, group) (kafka_oncall_group_unwell{sign="behind", urgency!="can-wait"})
-        for: 10m
+        expr: max by (cluster, group) (kafka_oncall_group_trouble{sign="behind", urgency!="can-wait"})
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} falls behind"

@@ -51,7 +51,7 @@ func (l *habitLearner) add(s habitSample, interval time.Duration) {
 		l.learnCommits(s)
 	}
 	// The store forgets habits that were not written for long.
-	newDay := !l.last.at.IsZero() && s.at.YearDay() != l.last.at.YearDay() && l.Runs.Usual+l.Commits.Usual > 0
+	newDay := !l.last.at.IsZero() && s.at.YearDay() != l.last.at.YearDay() && (l.Runs.Usual+l.Commits.Usual > 0 || l.hasEnded())
 	l.last, l.changed = s, l.changed || was != l.Habit || newDay
 }
 
@@ -59,6 +59,7 @@ func (l *habitLearner) learnRuns(s habitSample) {
 	switch active := s.hadMembers || s.committed != l.last.committed; {
 	case active && l.runSince.IsZero():
 		l.runSince, l.goal, l.pauseBefore = s.at, l.last.due, 0
+		l.Weekdays |= 1 << s.at.Weekday()
 		if !l.IdleSince.IsZero() {
 			l.pauseBefore, l.IdleSince = s.at.Sub(l.IdleSince), time.Time{}
 		}
@@ -70,7 +71,7 @@ func (l *habitLearner) learnRuns(s habitSample) {
 		l.runSince, l.IdleSince, l.Committed, l.Failed = time.Time{}, l.last.at, s.committed, s.committed < l.goal
 		if l.Failed {
 			l.Runs.Repeats = 0
-		} else if l.pauseBefore > 0 {
+		} else if l.pauseBefore > 0 && !l.spansWeekend(l.pauseBefore) {
 			l.Runs.Observe(l.pauseBefore, s.at.Sub(l.last.at), runRepeats)
 		}
 	}
@@ -104,8 +105,41 @@ func (l *habitLearner) evidence() diagnose.Habit {
 		return diagnose.Habit{}
 	}
 	h := diagnose.Habit{CommitPauseSeconds: int(l.Commits.Usual.Seconds())}
-	if !l.Failed {
-		h.RunPauseSeconds = int(l.Runs.Usual.Seconds())
+	if h.Replaced = l.Replaced; !l.Failed {
+		h.RunPauseSeconds = int(l.expectedPause().Seconds())
 	}
 	return h
+}
+
+const (
+	// nightly is the shortest pause of a job that may rest at weekends.
+	nightly = 12 * time.Hour
+	weekend = 48 * time.Hour
+)
+
+// expectedPause is the pause before a job's next run. A single pause of a night or more
+// counts: nobody leaves an outage for that long, and then runs the service for a shorter time.
+func (l *habitLearner) expectedPause() time.Duration {
+	pause := l.Runs.Usual
+	if pause == 0 && l.Runs.Last >= nightly {
+		pause = l.Runs.Last
+	}
+	// Friday's run may fall on Thursday or Saturday in UTC.
+	next := l.IdleSince.Add(pause).Weekday()
+	if pause >= nightly && pause < weekend && l.Weekdays&(1<<next) == 0 && (next >= time.Friday || next == time.Sunday) {
+		pause += weekend
+	}
+	return pause
+}
+
+// spansWeekend reports whether a pause is the known daily one and a weekend.
+func (l *habitLearner) spansWeekend(pause time.Duration) bool {
+	return l.Runs.Last >= nightly && (pause-weekend-l.Runs.Last).Abs() < nightly/2
+}
+
+func (l *habitLearner) hasEnded() bool { return l != nil && (l.Brief || l.Replaced) }
+
+func (l *habitLearner) setEnd(brief, replaced bool) {
+	l.changed = l.changed || brief != l.Brief || replaced != l.Replaced
+	l.Brief, l.Replaced = brief, replaced
 }

@@ -215,3 +215,24 @@ func (t *tail) trim(before time.Time) int {
 	}
 	return t.d.Size()
 }
+
+// listRebalanced finds the groups with a membership record after a moment. A rebalance that
+// is over between two lists of the groups shows only here.
+func (f *historyFollower) listRebalanced(topo *topology, since time.Time) map[string]bool {
+	out := map[string]bool{}
+	if info := topo.topics[offsetsTopic]; info != nil {
+		for p := range info.parts {
+			t := f.tails.get(int32(p))
+			if !t.tryAcquire() { // a question is reading it; the next round looks back far enough
+				continue
+			}
+			if t.d != nil {
+				for _, id := range t.d.Changed(since) {
+					out[id] = true
+				}
+			}
+			t.release()
+		}
+	}
+	return out
+}

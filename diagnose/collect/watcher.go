@@ -26,7 +26,7 @@ type WatcherConfig struct {
 	// FullInterval is the longest time after which a group is described anew
 	// though nothing seems to have changed; default 1 min. A rebalance that is
 	// over between two lists leaves no trace in them, so this bounds how
-	// precisely a loss is dated.
+	// precisely a loss is dated where the offsets topic isn't followed.
 	FullInterval time.Duration
 	// LagInterval is the time between two lag points; default 1 min.
 	LagInterval time.Duration
@@ -99,7 +99,7 @@ const (
 // and says from when on it has watched.
 //
 // Every interval it lists the groups of each broker and describes those that
-// are new, not settled, or listed in another state than last time; every full
+// are new, not settled, listed in another state than last time, or have rebalanced by the offsets topic; every full
 // interval it describes all of them, and every lag interval it reads the lag.
 // One failing broker costs only the groups it coordinates.
 type Watcher struct {
@@ -113,6 +113,8 @@ type Watcher struct {
 	topo              *topology
 	lastFull, lastLag time.Time
 	staleTopo         bool
+	// rebalanced are the groups of which the offsets topic has a new membership record.
+	rebalanced map[string]bool
 	// basicsAt and basicsOf are the moment and the brokers of the last sample at the
 	// basics, lastDisks is that at the disks.
 	basicsAt, lastDisks time.Time
@@ -122,8 +124,10 @@ type Watcher struct {
 	// since is when the watch without a gap began; looked is the last time any
 	// broker answered.
 	since, looked time.Time
-	groups        map[string]*groupRing
-	habits        map[string]*habitLearner
+	// began is when all brokers first listed their groups.
+	began  time.Time
+	groups map[string]*groupRing
+	habits map[string]*habitLearner
 	// populated counts the groups with members, by coordinator.
 	populated map[int32]int
 	losses    []diagnose.Loss
@@ -202,6 +206,7 @@ func (w *Watcher) Look(ctx context.Context) {
 	if w.follower.follow(ctx, s.topo) {
 		w.staleTopo = true
 	}
+	w.rebalanced = w.follower.listRebalanced(s.topo, start.Add(-2*w.cfg.Interval))
 }
 
 // noKafka notes that nobody answered.
@@ -215,7 +220,7 @@ func (w *Watcher) noKafka() {
 func (w *Watcher) sweep(ctx context.Context, now time.Time) (*sweep, error) {
 	full := now.Sub(w.lastFull) >= w.cfg.FullInterval
 	lag := now.Sub(w.lastLag) >= w.cfg.LagInterval
-	want := sweepWant{describe: func(g listedGroup) bool { return full || w.changed(g) }}
+	want := sweepWant{describe: func(g listedGroup) bool { return full || w.rebalanced[g.id] || w.changed(g) }}
 	if lag {
 		want.offsets = func(listedGroup) bool { return true }
 	}
@@ -240,7 +245,7 @@ func (w *Watcher) sweep(ctx context.Context, now time.Time) (*sweep, error) {
 }
 
 // sampleDensely stands in for a closed offsets topic: it reads members and commits of the
-// groups in use at every interval. The extra points only time a lost member's silence.
+// groups in use at every interval. The extra points only time a stall and a lost member's silence.
 func (w *Watcher) sampleDensely(ctx context.Context) *sweep {
 	inUse := func(g listedGroup) bool { return g.state != "Empty" || w.changed(g) }
 	s := w.k.sweepGroups(ctx, w.topo, sweepWant{describe: inUse, offsets: inUse}, w.cfg.Now)
@@ -249,6 +254,7 @@ func (w *Watcher) sampleDensely(ctx context.Context) *sweep {
 	defer w.mu.Unlock()
 	for id, g := range s.groups {
 		if r := w.groups[id]; r != nil && g.lagReading.Usable() {
+			r.addRests(g.commits, g.lag.At)
 			r.dense.add(packed(g.lag))
 			r.dense.forget(s.at.Add(-w.follower.retention()))
 		}
@@ -294,10 +300,12 @@ func (w *Watcher) apply(s *sweep) {
 	}
 	if complete {
 		w.noteMissing(s, now)
+		w.began = cmp.Or(w.began, now)
 	}
 	if complete || beyond > w.overflow {
 		w.noteOverflow(beyond)
 	}
+	w.noteEndedGroups(now)
 	w.forget(now)
 	w.populated = map[int32]int{}
 	for _, r := range w.groups {
@@ -349,7 +357,9 @@ func (w *Watcher) applyGroup(g *sweptGroup) bool {
 		if len(w.groups) >= w.cfg.MaxGroups {
 			return false
 		}
-		r = &groupRing{id: g.id}
+		if r = (&groupRing{id: g.id}); !w.began.IsZero() {
+			r.born = w.looked
+		}
 		w.groups[g.id] = r
 		if len(w.groups) <= maxZeros {
 			w.metrics.seen(g.id)

@@ -30,6 +30,11 @@ type groupRing struct {
 	health *diagnose.Health
 	// read is the last sign of a reader: a member, or a commit that moved.
 	read time.Time
+	// born is when it appeared, zero if it was there when the watch began. upset is when it last
+	// lost a member, or its offsets went back.
+	born, upset time.Time
+	// mostMembers is the largest size that it had, memberless how often it was seen to become empty.
+	mostMembers, memberless int
 	// missed counts complete lists in a row without the group; missedAt is the
 	// first of them.
 	missed   int
@@ -57,6 +62,7 @@ func (r *groupRing) add(s diagnose.GroupSnapshot) []diagnose.Loss {
 	if len(s.Members) > 0 {
 		r.read = s.At
 	}
+	r.mostMembers = max(r.mostMembers, len(s.Members))
 	prev := r.last()
 	if prev == nil {
 		r.snaps = append(r.snaps, ringSnapshot{GroupSnapshot: s})
@@ -67,6 +73,11 @@ func (r *groupRing) add(s diagnose.GroupSnapshot) []diagnose.Loss {
 		return nil
 	}
 	losses := lost(*prev, s, r.id, r.coordinator)
+	if len(losses) > 0 {
+		if r.upset = s.At; len(s.Members) == 0 {
+			r.memberless++
+		}
+	}
 	var fresh int
 	s.Members, fresh = shareMembers(prev.Members, s.Members)
 	r.snaps = append(r.snaps, ringSnapshot{s, fresh})
@@ -146,6 +157,9 @@ func (r *groupRing) addLag(p diagnose.LagPoint, committed int, reading diagnose.
 	}
 	if r.lag.n > 0 && p.CommittedTotal > r.lag.last.committed {
 		r.read = p.At
+	}
+	if r.lag.n > 0 && reading.OK() && committed >= r.committed && p.CommittedTotal < r.lag.last.committed {
+		r.upset = p.At
 	}
 	// A partition counts from its first commit. The backlog that it brings along is no growth.
 	if committed > r.committed && p.Total > r.lag.last.total() {

@@ -16,6 +16,11 @@ type Habit struct {
 	Committed int64 `json:"committed,omitempty"`
 	// Failed says that the last run did not read what had arrived before it.
 	Failed bool `json:"failed,omitempty"`
+	// Weekdays has a bit for each day of the week, in UTC, on which a run began.
+	Weekdays uint8 `json:"weekdays,omitempty"`
+	// Brief says that it is empty after a life of minutes, Replaced that a successor took its topics over.
+	Brief    bool `json:"brief,omitempty"`
+	Replaced bool `json:"replaced,omitempty"`
 }
 
 // Rhythm learns a pause from its repetition, so that an outage never becomes the usual one.

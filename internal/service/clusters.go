@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
@@ -31,6 +32,7 @@ type cluster struct {
 	kafka   *collect.Kafka
 	runner  *collect.Runner
 	watcher *collect.Watcher
+	lookout *lookout
 	// instances maps scrape targets to broker ids, as the last diagnosis found them.
 	mu        sync.Mutex
 	instances map[string]int32
@@ -55,6 +57,14 @@ func OpenClusters(cfg config.Config, registry prometheus.Registerer, log *slog.L
 		}
 		s.byName[c.Name] = one
 		s.names = append(s.names, c.Name)
+		one.lookout = newLookout(one, cfg.Limits, log.With("cluster", c.Name), now)
+		if registry == nil {
+			continue
+		}
+		if err := registry.Register(one.lookout); err != nil {
+			s.Close()
+			return nil, fmt.Errorf("registering the metrics of cluster %s: %w", c.Name, err)
+		}
 	}
 	sort.Strings(s.names)
 	return s, nil
@@ -97,6 +107,10 @@ func (s *Clusters) watch(ctx context.Context, g *errgroup.Group) {
 	for _, name := range s.names {
 		one := s.byName[name]
 		g.Go(func() error { return one.watcher.Run(ctx) })
+		g.Go(func() error {
+			one.lookout.run(ctx)
+			return nil
+		})
 		g.Go(func() error {
 			one.refreshTargets(ctx)
 			return nil
@@ -176,6 +190,14 @@ func (s *Clusters) Collect(ctx context.Context, r diagnose.Request) (diagnose.Ev
 func (s *Clusters) Spells() (all []ledger.Episode) {
 	for _, name := range s.names {
 		all = append(all, s.byName[name].watcher.Spells()...)
+	}
+	return all
+}
+
+// Reports tells what is in trouble in each cluster.
+func (s *Clusters) Reports() (all []bot.Report) {
+	for _, name := range s.names {
+		all = append(all, s.byName[name].lookout.report())
 	}
 	return all
 }

@@ -249,7 +249,7 @@ func (g *group) findUnread() []diagnose.Sign {
 	case g.limit > 0, pause > 0 && !failed && idle < pause*3/2+time.Minute:
 		s.Kind, s.HabitSeconds = diagnose.SignBetweenRuns, int(pause.Seconds())
 		s = withUrgency(s, diagnose.NothingToDo)
-	case idle >= abandonedAfter && !failed:
+	case idle >= abandonedAfter && !failed, g.Habit.Replaced:
 		s.Kind = diagnose.SignAbandoned
 		s = withUrgency(s, diagnose.NothingToDo)
 	case g.assignsItself() && s.HabitSeconds == 0:

@@ -1,0 +1,55 @@
+package bot
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// describeCourse is what a card shows of an incident beyond its diagnosis.
+func describeCourse(st incident.State) playbooks.Course {
+	lead := st.LeadStanding()
+	c := playbooks.Course{Ailed: st.Ailed(), Flapping: st.Flapping && st.IsAiling(), RetiredBy: st.RetiredBy, Stopped: lead.Course.Stopped}
+	if c.Ailed && !st.IsAiling() {
+		c.Recovered = st.Gone
+		c.Retired = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && !x.Retired })
+	}
+	if st.IsAiling() {
+		c.Blind = st.Trouble != "" || lead.State == diagnose.HealthUnknown && !lead.Pending
+		c.Well = lead.State == diagnose.Well
+		if st.Kept {
+			c.Kept, c.Sign = true, lead.Sign
+		}
+	}
+	if back, all, ok := st.RollingRestart(); ok {
+		c.BrokersBack, c.Brokers = back, all
+	}
+	if f := st.Fix; f.Was != f.Now && f.Was != "" && f.Now != "" {
+		c.Fix = playbooks.Fix{Setting: f.Setting, Was: f.Was, Now: f.Now, Before: f.Before, After: f.After, Confirmed: !f.At.IsZero()}
+	}
+	common := st.Common()
+	for _, x := range common {
+		c.Groups = append(c.Groups, playbooks.StoppedGroup{Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent()})
+	}
+	if len(common) > 0 {
+		c.Shared = playbooks.Shared{
+			Topic:       findShared(common, func(t incident.Traits) []string { return t.Topics }),
+			Host:        findShared(common, func(t incident.Traits) []string { return t.Hosts }),
+			Client:      findShared(common, func(t incident.Traits) []string { return t.Clients }),
+			Coordinator: findShared(common, func(t incident.Traits) []string { return []string{t.Coordinator} }),
+		}
+	}
+	return c
+}
+
+// findShared returns a value that all groups have, "" without one.
+func findShared(all []incident.Standing, values func(incident.Traits) []string) string {
+	for _, v := range values(all[0].Traits) {
+		if !slices.ContainsFunc(all, func(x incident.Standing) bool { return !slices.Contains(values(x.Traits), v) }) {
+			return v
+		}
+	}
+	return ""
+}

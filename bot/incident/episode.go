@@ -1,0 +1,219 @@
+package incident
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// An incident lasts as long as its trouble. This file begins, ends and repeats it.
+
+const (
+	// relapseWithin is how soon trouble must be back to keep its acknowledgement, and how long
+	// a flapping subject must stay well.
+	relapseWithin = time.Hour
+	// flapsFrom is the relapse from which the incident stays open.
+	flapsFrom = 3
+	// firstLookWithin is how long an alert's end waits for the first verdict.
+	firstLookWithin = time.Minute
+)
+
+// hasRecovered reports whether the trouble is over, although alerts may still fire.
+func (s State) hasRecovered() bool { return s.over() || !s.Gone.IsZero() }
+
+// IsAiling reports whether trouble was measured and is not over: the card is not green then.
+func (s State) IsAiling() bool { return s.Ailed() && !s.hasRecovered() }
+
+// isAlerting reports whether Alertmanager or Grafana says that an alert fires.
+func (s State) isAlerting() bool {
+	return slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && !a.Watcher })
+}
+
+func (s State) isOnlyEchoed() bool {
+	return !slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && !a.IsOwn() })
+}
+
+// hasActed reports whether somebody has pressed a button that takes the incident on.
+func (s State) hasActed() bool { return s.AckedBy != "" || len(s.Done) > 0 || s.Silence != nil }
+
+// mayEnd reports whether nothing keeps the incident open: no alert, no trouble, no open question.
+func (m *move) mayEnd() bool {
+	s := m.s
+	switch {
+	case s.isAlerting(), s.Waking, s.Hidden, s.IsAiling():
+		return false
+	case s.Diagnosis == nil && s.Looking && m.now.Sub(s.Since) < firstLookWithin:
+		return false
+	case s.Kind == KindEarlier:
+		return !slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing })
+	}
+	return !s.hasUnchecked() && (s.hasRecovered() || !slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Pending }))
+}
+
+// reveal posts the root of what only the watcher reported, if a diagnosis bears it out. If none
+// does, the incident is closed unseen.
+func (m *move) reveal() bool {
+	if !m.s.Ailed() {
+		m.close()
+		m.out = slices.DeleteFunc(m.out, func(e Effect) bool { _, split := e.(Split); return !split })
+		return false
+	}
+	m.s.Hidden = false
+	m.out = slices.Insert(m.out, 0, Effect(OpenRoot{}))
+	return true
+}
+
+// followHealth ends the trouble once every subject that ailed has recovered.
+func (m *move) followHealth(d diagnose.Diagnosis) {
+	if m.s.over() && m.s.Gone.IsZero() && m.s.Ailed() { // the first verdict came after the alert's end
+		m.resume()
+	}
+	m.noteCause()
+	if m.s.LeadStanding().Sign.Kind != diagnose.SignUnread && m.s.LeadStanding().State != diagnose.HealthUnknown {
+		m.s.RetiredBy = "" // it has members again
+	}
+	fixed := m.confirmFix(d)
+	if m.s.IsAiling() && !slices.ContainsFunc(m.s.Standings, m.stillAils) && !m.s.hasUnchecked() {
+		m.s.Gone, m.s.Flapping, m.reworded = m.now, false, true
+		m.endWatcherAlerts()
+		if !fixed {
+			m.sayOver()
+		}
+	}
+	if !m.s.over() && m.mayEnd() {
+		m.resolve()
+	}
+}
+
+func (m *move) stillAils(x Standing) bool {
+	var calm time.Duration
+	switch {
+	case m.s.Flapping:
+		calm = relapseWithin
+	case m.s.Diagnosis != nil && isOfCache(m.s.Diagnosis.Primary().Class):
+		calm = cachePeriod
+	}
+	return x.Course.Ailed && (!x.HasRecovered() || m.now.Sub(x.Course.WellSince) < calm)
+}
+
+func (m *move) endWatcherAlerts() {
+	for i, a := range m.s.Alerts {
+		if a.Watcher && a.Firing {
+			m.s.Alerts[i].Firing, m.s.Alerts[i].EndsAt = false, m.now
+		}
+	}
+}
+
+// sayOver replies once, and only to people who were mentioned or have acted.
+func (m *move) sayOver() {
+	if !m.s.ToldOver && (!m.s.Called.IsZero() || m.s.hasActed() || m.s.Gathers() && m.s.Kind != KindEarlier) {
+		m.s.ToldOver = true
+		m.do(Say{Line: LineResolved, Lasted: m.now.Sub(m.s.Since), Occurrence: m.s.Occurrence, Now: m.s.Diagnosis})
+	}
+}
+
+func (m *move) resolve() {
+	m.s.Phase, m.s.Ended = Resolved, m.now
+	m.endWatcherAlerts()
+	m.sayOver()
+	m.s.Timers.News = 0
+	m.set(TimerClose, m.now.Add(m.p.Reopen))
+	switch {
+	case m.s.Looking:
+	case m.followUp():
+		m.lookBy(m.now.Add(time.Minute))
+	default:
+		m.s.Timers.Look, m.s.NextLook = 0, time.Time{}
+	}
+	m.edit()
+	if m.s.Diagnosis != nil && !m.reworded {
+		m.do(ShowDetails{}) // they list what fires
+	}
+}
+
+// wake takes an ended incident up again without a word: only a diagnosis tells a relapse
+// from a late alert or another cause.
+func (m *move) wake(by Alert) {
+	if m.s.Diagnosis == nil {
+		m.reopen()
+		return
+	}
+	if m.s.Gone.IsZero() {
+		m.s.Gone = m.s.Ended
+	}
+	if by.Subject.Kind == SubjectGroup && slices.Contains(m.s.Subjects, by.Subject) {
+		m.s.Lead = by.Subject
+	}
+	m.s.Phase, m.s.Ended, m.s.Timers.Close, m.s.Waking = Firing, time.Time{}, 0, true
+}
+
+// resume takes back an end that only an alert had reported.
+func (m *move) resume() {
+	m.s.Phase, m.s.Ended, m.s.Gone, m.s.Timers.Close = Firing, time.Time{}, time.Time{}, 0
+	m.s.Over, m.s.ToldOver, m.reworded = false, false, true
+}
+
+// reopen begins a new occurrence that has no verdict yet.
+func (m *move) reopen() {
+	m.nextOccurrence()
+	m.s.Diagnosis, m.s.Trouble = nil, ""
+	m.do(Say{Line: LineRefired, Occurrence: m.s.Occurrence, Broadcast: m.p.BroadcastRefired})
+	m.edit()
+}
+
+// relapse begins a new occurrence with its verdict.
+func (m *move) relapse(d diagnose.Diagnosis, x Standing) {
+	m.nextOccurrence()
+	m.record(x)
+	m.countRestarts(x.Traits)
+	m.show(d)
+	if d.Primary().Urgency != diagnose.NothingToDo {
+		m.do(Say{Line: LineRefired, Occurrence: m.s.Occurrence, Now: &d, Broadcast: m.p.BroadcastRefired})
+	}
+}
+
+func (m *move) nextOccurrence() {
+	if m.s.Ailed() && m.now.Sub(m.s.Gone) < relapseWithin {
+		m.s.Relapses++
+	} else {
+		m.s.Relapses = 0
+	}
+	if m.now.Sub(later(m.s.Gone, m.s.Ended)) >= relapseWithin {
+		m.s.AckedBy, m.s.AckedID = "", ""
+	}
+	m.resume()
+	m.s.Occurrence++
+	m.s.Since, m.s.Flapping, m.s.Waking = m.now, m.s.Relapses >= flapsFrom, false
+	m.s.Standings, m.s.Restarted, m.s.Fix = m.s.forgetCourses(), nil, Fix{}
+	m.s.Was, m.s.Called, m.s.Calls = nil, time.Time{}, 0
+	m.s.Peak, _ = m.peak()
+	for i, a := range m.s.Alerts {
+		if a.Firing {
+			m.s.Alerts[i].Occurrence = m.s.Occurrence
+		}
+	}
+}
+
+// forgetCourses keeps only the evictions that are known, so that none counts twice.
+func (s State) forgetCourses() (out []Standing) {
+	for _, x := range s.Standings {
+		if !x.Evicted.IsZero() {
+			out = append(out, Standing{Cluster: x.Cluster, Subject: x.Subject, Evicted: x.Evicted})
+		}
+	}
+	return out
+}
+
+// adoptStored measures an incident that an earlier release stored by the diagnosis it shows.
+func (m *move) adoptStored() {
+	if m.s.Diagnosis == nil || len(m.s.Standings) > 0 {
+		return
+	}
+	if name := m.s.Diagnosis.Target.Group; name != "" {
+		m.s.Lead = Subject{SubjectGroup, name}
+	}
+	if !m.s.hasRecovered() {
+		m.s.Standings = []Standing{Assess(*m.s.Diagnosis, m.s.leadSubject(), Traits{}).following(Standing{}, m.s.LastLook)}
+	}
+}

@@ -1,0 +1,83 @@
+package incident
+
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// The settings that playbooks advise to change and that Kafka lets the bot read.
+const (
+	settingSlots   = "max.incremental.fetch.session.cache.slots"
+	settingSession = "session.timeout.ms"
+	settingPoll    = "max.poll.interval.ms"
+)
+
+const (
+	// cachePeriod is two waves of evictions: a broker evicts no session younger than 120 s,
+	// so the first wave after a restart shows nothing.
+	cachePeriod = 4 * time.Minute
+	// evictionPeriod outlasts the default max.poll.interval.ms.
+	evictionPeriod = 6 * time.Minute
+)
+
+// Fix follows the setting that the playbook of the shown cause advises to change.
+type Fix struct {
+	// Setting had the value Was during the trouble, and has Now.
+	Setting string `json:"setting,omitempty"`
+	Was     string `json:"was,omitempty"`
+	Now     string `json:"now,omitempty"`
+	// Before is the strongest observation of the trouble, After the one that rules it out.
+	Before string `json:"before,omitempty"`
+	After  string `json:"after,omitempty"`
+	// At is when a whole period of the fault had passed without it.
+	At time.Time `json:"at,omitzero"`
+}
+
+func (f Fix) isPending() bool { return f.Was != "" && f.Now != "" && f.Now != f.Was && f.At.IsZero() }
+
+func findAdvisedSetting(c diagnose.Class) (setting string, period time.Duration) {
+	switch {
+	case isOfCache(c):
+		return settingSlots, cachePeriod
+	case c == diagnose.PollInterval, c == diagnose.PollIntervalStatic:
+		return settingPoll, evictionPeriod
+	case c == diagnose.SessionTimeout, c == diagnose.ClientUnreachable:
+		return settingSession, evictionPeriod
+	}
+	return "", 0
+}
+
+// noteCause keeps the advised setting as it was during the trouble, and as it is now.
+func (m *move) noteCause() {
+	if m.s.Diagnosis == nil || !m.s.Ailed() || !m.s.Fix.At.IsZero() {
+		return
+	}
+	setting, _ := findAdvisedSetting(m.s.Diagnosis.Primary().Class)
+	x := m.s.LeadStanding()
+	if m.s.Fix.Setting != setting || m.s.Fix.Was == "" {
+		m.s.Fix = Fix{Setting: setting, Was: x.Traits.Settings[setting]}
+	}
+	if m.s.Fix.Now = x.Traits.Settings[setting]; m.s.Fix.Now == m.s.Fix.Was && !m.s.Kept {
+		m.s.Fix.Before = verdictOf(*m.s.Diagnosis, m.now).Observed
+	}
+}
+
+// confirmFix says that a changed setting has worked, once the fault has stayed away for its period.
+func (m *move) confirmFix(d diagnose.Diagnosis) bool {
+	if !m.s.Fix.isPending() || m.s.Diagnosis == nil || m.s.Flapping {
+		return false
+	}
+	class, x := m.s.Diagnosis.Primary().Class, m.s.LeadStanding()
+	if _, period := findAdvisedSetting(class); !x.HasRecovered() || m.now.Sub(x.Course.WellSince) < period {
+		return false
+	}
+	for _, r := range d.RuledOut {
+		if r.Class == class {
+			m.s.Fix.After = r.Because
+		}
+	}
+	m.s.Fix.At, m.s.ToldOver, m.reworded = m.now, true, true
+	m.do(Say{Line: LineFixed})
+	return true
+}

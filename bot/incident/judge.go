@@ -1,0 +1,234 @@
+package incident
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+)
+
+// examined takes in what a look has found.
+func (m *move) examined(e Examined) {
+	if e.Seq <= m.s.SeenSeq || len(e.Diagnosis.Findings) == 0 && !m.s.Gathers() {
+		return
+	}
+	m.lookEnded(e.Seq)
+	m.reworded = m.s.Trouble != ""
+	m.s.Trouble = ""
+	if !m.s.Gathers() && !m.s.isAboutFormerLead(e.Diagnosis) {
+		m.name(e.Diagnosis.Target.Broker)
+		m.judge(m.s.focus(e.Diagnosis), e.Traits)
+	}
+	m.sortOthers(e.Others)
+	if m.s.Hidden && !m.reveal() {
+		return
+	}
+	m.followHealth(e.Diagnosis)
+	if m.s.Diagnosis != nil {
+		m.adoptJoined()
+		m.checkSteps(e.Diagnosis, e.Worked)
+	}
+	if e.Skipped != "" && !m.s.hasRecovered() && m.s.hasActed() {
+		m.do(Say{Line: LineSkipped, Step: &Done{Title: e.Skipped}})
+	}
+	m.call()
+	m.refresh()
+	m.after(e.Diagnosis.NextLookSeconds)
+}
+
+func (s State) isAboutFormerLead(d diagnose.Diagnosis) bool {
+	return s.Diagnosis != nil && d.Target.Group != "" && s.Lead.Kind == SubjectGroup && d.Target.Group != s.Lead.Name
+}
+
+// figuresEvery is the least time between two edits that change only figures.
+const figuresEvery = time.Minute
+
+// refresh shows a look's result: at once if words changed.
+func (m *move) refresh() {
+	if !m.reworded && (m.s.over() || m.now.Sub(m.s.Edited) < figuresEvery) {
+		return
+	}
+	if m.s.Diagnosis != nil {
+		m.do(ShowDetails{})
+	}
+	m.edit()
+}
+
+// judge decides what a diagnosis does to the card.
+func (m *move) judge(d diagnose.Diagnosis, t Traits) {
+	m.adoptGroup(d.Primary())
+	x, f := Assess(d, m.s.leadSubject(), t), d.Primary()
+	if m.s.Diagnosis == nil {
+		m.s.FirstAt = m.now
+		m.record(x)
+		m.countRestarts(t)
+		m.show(d)
+		m.do(Say{Line: LineVerdict, Now: &d, Late: true})
+		return
+	}
+	was, independent := m.s.Diagnosis.Primary(), m.s.isIndependent(f)
+	if m.s.Lead.Kind != SubjectGroup && was.Class.Decides() && (independent || !f.Class.Decides() && x.State != diagnose.Unwell) {
+		x = m.s.clearCause(d, x)
+	}
+	if independent && !m.s.isLateWitness(f) {
+		m.splitAlerts(f)
+	}
+	switch {
+	case independent && m.s.Lead.Kind == SubjectGroup:
+		m.s.Waking = false
+	case m.s.hasRecovered():
+		m.judgeAfterEnd(d, x, independent)
+	default:
+		m.record(x)
+		m.countRestarts(t)
+		if !independent {
+			m.judgeOpen(d, m.s.LeadStanding())
+		}
+	}
+}
+
+// adoptGroup makes the incident about the group that its verdict found, where the alert is
+// about members or lag and names none.
+func (m *move) adoptGroup(f diagnose.Finding) {
+	name, ok := subjects.GroupName(f.Subject)
+	open := m.s.Diagnosis == nil || !m.s.Diagnosis.Primary().Class.Decides() && !m.s.Ailed()
+	if !ok || !open || m.s.Lead.Kind == SubjectGroup || !f.Urgency.Exceeds(diagnose.UrgencyUnknown) || m.s.Kind != KindMembership && m.s.Kind != KindLag {
+		return
+	}
+	m.s.Lead, m.s.Standings = Subject{SubjectGroup, name}, nil
+	if !m.s.About(m.s.Lead) {
+		m.s.Subjects = append(m.s.Subjects, m.s.Lead)
+	}
+}
+
+// catchUp is how long lag after a stop is still that stop: rates span it.
+const catchUp = 5 * time.Minute
+
+// judgeOpen keeps the cause on the card through its phases, its recovery and gaps in the evidence.
+func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
+	was, f := m.s.Diagnosis.Primary(), d.Primary()
+	sameGroup := isOfGroup(was) && was.Subject == f.Subject
+	lostCause := was.Class.Decides() && !isSymptom(was.Class) && (f.Class == diagnose.Undecided || was.Class.Empties() && isSymptom(f.Class))
+	catchingUp := x.Sign.Kind == diagnose.SignBehind && m.now.Sub(x.Course.LastStopped) < catchUp
+	switch {
+	case x.Course.Ailed && x.State != diagnose.Unwell:
+		if x.State == diagnose.Well && f.Family == diagnose.FamilyEvictionTrigger || was.Class == f.Class && x.State == diagnose.Well {
+			m.revise(d) // it says that the member is back
+		} else {
+			m.s.Kept = true
+		}
+	case x.Course.Ailed && sameGroup && (lostCause || catchingUp):
+		kept := *m.s.Diagnosis
+		kept.Findings = slices.Clone(kept.Findings)
+		kept.Findings[0].Urgency = f.Urgency
+		m.revise(kept)
+		m.s.Kept = true
+	case was.Class.Decides() && isNormal(f):
+		m.s.Gone, m.reworded = m.now, true
+	default:
+		m.revise(d)
+	}
+}
+
+// outlives is how long an alert may fire on after its cause has gone: rules look back some
+// minutes, and Alertmanager tells an end with its next group interval. Until then the cause
+// stays on the card.
+const outlives = 15 * time.Minute
+
+// judgeAfterEnd tells a relapse from an alert that is late or outlives its cause.
+func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing, independent bool) {
+	was, f, waking := m.s.Diagnosis.Primary(), d.Primary(), m.s.Waking
+	trouble, late := x.showsTrouble(m.s.LeadStanding()), m.s.isLateWitness(f)
+	m.s.Waking = false
+	switch {
+	case independent:
+		m.record(x)
+		m.s.Over = true
+	case trouble && !m.s.Ailed() && !waking: // the alert ended before the trouble was measured
+		m.resume()
+		m.record(x)
+		m.revise(d)
+	case trouble, waking && m.s.isAlerting() && !late:
+		m.relapse(d, x)
+	case !m.s.over() && (m.now.Sub(m.s.Gone) >= outlives && m.s.isAlerting() && !m.s.isOnlyEchoed() || !m.s.Ailed() && !isNormal(f)):
+		m.s.Gone, m.s.Standings, m.reworded = time.Time{}, m.s.forgetCourses(), true
+		m.record(x)
+		m.revise(d)
+	case was.Class == f.Class && !m.s.Ailed():
+		m.record(x)
+		m.revise(d)
+	default:
+		m.record(x)
+		m.s.Over = true
+		m.reworded = m.reworded || waking && m.s.isAlerting()
+	}
+}
+
+// isLateWitness reports whether what fires only tells of the trouble that has just ended, or of
+// the restart that fixed it.
+func (s State) isLateWitness(f diagnose.Finding) bool {
+	was := s.Diagnosis.Primary()
+	if isOfCache(was.Class) && isRestart(f) {
+		return !s.hasRecovered() || s.LastLook.Sub(s.Gone) < outlives
+	}
+	if !s.Waking || !s.Ailed() || s.LastLook.Sub(s.Gone) >= outlives || f.Class.Decides() && !isSameTrouble(was, f) && f.Urgency != diagnose.NothingToDo {
+		return false
+	}
+	return (!isOfGroup(f) || s.About(Subject{SubjectGroup, subjects.Parse(f.Subject).Name})) &&
+		!slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && !a.IsOwn() && (!canExplain(was, a) || a.Rank() == WorstRank) })
+}
+
+// isNormal says that a look found nothing wrong, whether or not an alert fires.
+func isNormal(f diagnose.Finding) bool {
+	return f.Class == diagnose.Quiet || f.Class == diagnose.UnexplainedAlert
+}
+
+// revise puts a diagnosis on the card, and replies if its reader has to do something else.
+func (m *move) revise(d diagnose.Diagnosis) {
+	before := m.s.Diagnosis
+	was, f := before.Primary(), d.Primary()
+	switch told := m.s.hasShown(f.Class); {
+	case m.s.over():
+	case worse(was, f) && !m.s.Flapping:
+		m.do(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
+	case !told && f.Class.Decides() && f.Urgency != diagnose.NothingToDo && (!isSymptom(f.Class) || !isOfGroup(f) || f.Urgency.Exceeds(was.Urgency)):
+		m.do(Say{Line: LineChanged, Was: before, Now: &d})
+	}
+	if was.Class != f.Class {
+		v := verdictOf(*before, m.s.LastLook)
+		if m.s.Was = &v; !v.about(verdictOf(d, m.now)) {
+			m.s.Was = nil
+		}
+	}
+	if was.Class != f.Class || was.Subject != f.Subject || was.Confidence != f.Confidence || was.Urgency != f.Urgency {
+		m.show(d)
+	}
+	m.s.Diagnosis, m.s.Kept = &d, false
+}
+
+func (s State) hasShown(c diagnose.Class) bool {
+	return slices.ContainsFunc(s.History, func(v Verdict) bool { return v.Class == c && !v.At.Before(s.Since) })
+}
+
+func (m *move) show(d diagnose.Diagnosis) {
+	m.s.Diagnosis, m.s.Kept, m.reworded = &d, false, true
+	m.s.History = append(m.s.History, verdictOf(d, m.now))
+	if len(m.s.History) > maxHistory {
+		m.s.History = slices.Delete(m.s.History, 1, 2)
+	}
+}
+
+// worse reports whether a verdict is graver than the one before. Deciding what
+// was undecided is not worse: nothing was known. Nor is another cause of the same urgency.
+func worse(was, now diagnose.Finding) bool {
+	switch {
+	case was.Urgency == "" || now.Urgency == "": // stored without one
+		a, _ := diagnose.Lookup(was.Class)
+		b, _ := diagnose.Lookup(now.Class)
+		return (was.Class.Decides() || was.Class == diagnose.Quiet) && now.Class.Decides() && b.Severity > a.Severity
+	case isRestart(now):
+		return false
+	}
+	return now.Urgency.Exceeds(was.Urgency) && now.Urgency != diagnose.UrgencyUnknown && (was.Urgency != diagnose.UrgencyUnknown || now.Urgency == diagnose.ActNow)
+}

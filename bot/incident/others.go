@@ -1,0 +1,140 @@
+package incident
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// An incident may be about several groups. The card shows the diagnosis of one, the lead; each
+// look measures the others too, and those with a trouble of their own are split off.
+
+// Other is a subject that a look measures besides the lead.
+type Other struct {
+	// Cluster is set where the incident gathers alerts of several.
+	Cluster string  `json:"cluster,omitempty"`
+	Subject Subject `json:"subject"`
+}
+
+// Others lists what a look has to measure besides its request, the longest unmeasured first.
+func (s State) Others() []Other {
+	if s.Gathers() && s.Kind != KindRest {
+		return nil
+	}
+	measured := map[Other]Standing{}
+	for _, x := range s.Standings {
+		measured[Other{x.Cluster, x.Subject}] = x
+	}
+	var out []Other
+	listed := map[Other]bool{{Subject: s.Lead}: true}
+	for _, a := range s.Alerts {
+		o := Other{a.Cluster, a.Subject}
+		if !listed[o] && (s.Gathers() || a.Subject.Kind == SubjectGroup) && (a.Firing || measured[o].Course.Ailed && !s.over()) {
+			out, listed[o] = append(out, o), true
+		}
+	}
+	slices.SortStableFunc(out, func(a, b Other) int { return measured[a].At.Compare(measured[b].At) })
+	return out
+}
+
+// hasUnchecked reports whether the watcher has reported a subject that no look has measured yet.
+func (s State) hasUnchecked() bool {
+	return slices.ContainsFunc(s.Alerts, func(a Alert) bool {
+		other := s.Kind == KindRest || a.Subject.Kind == SubjectGroup && !s.Gathers()
+		return other && a.Firing && a.Watcher && s.standingOf(a.Cluster, a.Subject).At.IsZero()
+	})
+}
+
+// sortOthers keeps the subjects that share the lead's trouble, and splits off the rest.
+func (m *move) sortOthers(others []Standing) {
+	lead := m.s.LeadStanding()
+	var apart []Subject
+	for _, x := range others {
+		before := m.s.standingOf(x.Cluster, x.Subject)
+		switch {
+		case x.Subject == m.s.Lead, !slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Subject == x.Subject }):
+		case !m.s.Gathers() && !m.s.keeps(lead, before, x):
+			apart = append(apart, x.Subject)
+		case m.s.hasRecovered() && x.showsTrouble(before) && !m.s.Gathers():
+			m.s.Lead, m.s.Again = x.Subject, true // its own diagnosis makes it a relapse
+		default:
+			m.record(x)
+		}
+	}
+	m.splitSubjects(apart)
+	m.passLead()
+}
+
+// keeps reports whether another subject belongs on the card.
+func (s State) keeps(lead, before, x Standing) bool {
+	switch {
+	case x.State == "", x.Class == lead.Class && x.Cause == lead.Cause:
+		return true
+	case before.Course.Ailed && s.Lead.Kind == SubjectGroup:
+		return x.State != diagnose.Unwell || x.Class == before.Class || x.lacksOwnCause() || isSymptom(x.Class)
+	case x.showsTrouble(before):
+		return !s.hasRecovered() && lead.stoppedWith(x)
+	}
+	return !lead.Course.Ailed || slices.Contains(s.Joined, x.Subject) || s.isOnlyEchoed() && !s.Hidden
+}
+
+// passLead lets a group lead that is still unwell, once the lead no longer is.
+func (m *move) passLead() {
+	if m.s.Lead.Kind != SubjectGroup || m.s.LeadStanding().State != diagnose.Well {
+		return
+	}
+	if i := slices.IndexFunc(m.s.Standings, func(x Standing) bool { return x.State == diagnose.Unwell && x.Course.Ailed }); i >= 0 {
+		m.s.Lead, m.s.Again = m.s.Standings[i].Subject, true
+	}
+}
+
+// splitSubjects moves groups to another incident. One whose alerts have ended goes as the
+// watcher's, since its trouble has not.
+func (m *move) splitSubjects(apart []Subject) {
+	var moved []Alert
+	for _, sub := range apart {
+		own := slices.DeleteFunc(slices.Clone(m.s.Alerts), func(a Alert) bool { return a.Subject != sub })
+		firing := slices.DeleteFunc(slices.Clone(own), func(a Alert) bool { return !a.Firing })
+		if len(firing) == 0 {
+			a := own[0]
+			a.Fingerprint, a.Firing, a.Watcher = WatcherFingerprint(m.s.Cluster, a.Channel, sub), true, true
+			firing = []Alert{a}
+		}
+		moved = append(moved, firing...)
+	}
+	if len(moved) == 0 {
+		return
+	}
+	leaves := func(sub Subject) bool { return slices.Contains(apart, sub) }
+	m.s.Alerts = slices.DeleteFunc(m.s.Alerts, func(a Alert) bool { return leaves(a.Subject) })
+	m.s.Standings = slices.DeleteFunc(m.s.Standings, func(x Standing) bool { return leaves(x.Subject) })
+	m.s.Subjects, m.s.Joined = slices.DeleteFunc(m.s.Subjects, leaves), slices.DeleteFunc(m.s.Joined, leaves)
+	m.reworded = true
+	m.do(Split{moved})
+}
+
+// splitAlerts gives the firing alerts that an independent cause explains to another incident.
+func (m *move) splitAlerts(f diagnose.Finding) {
+	var moved []Alert
+	for i, a := range m.s.Alerts {
+		elsewhere := a.Subject.Kind == SubjectGroup && isOfGroup(f) && a.Subject.String() != f.Subject
+		explained := !f.Unrelated && canExplain(f, a) && (f.Urgency != diagnose.NothingToDo || m.s.hasRecovered())
+		if a.Firing && !elsewhere && (explained || m.s.Waking) {
+			moved = append(moved, a)
+			m.s.Alerts[i].Firing, m.s.Alerts[i].EndsAt, m.s.Alerts[i].Occurrence = false, m.now, 0
+		}
+	}
+	if len(moved) > 0 {
+		m.reworded = m.reworded || !m.s.Waking
+		m.do(Split{moved})
+	}
+}
+
+// Common returns the groups of a common outage, and nil where fewer than two have stopped.
+func (s State) Common() []Standing {
+	all := slices.DeleteFunc(slices.Clone(s.Standings), func(x Standing) bool { return x.Course.Stopped.IsZero() })
+	if len(all) < 2 || s.Lead.Kind != SubjectGroup {
+		return nil
+	}
+	return all
+}

@@ -1,0 +1,211 @@
+package incident
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Standing is how one subject is doing by its latest diagnosis.
+type Standing struct {
+	// Cluster is set where the incident gathers alerts of several.
+	Cluster string    `json:"cluster,omitempty"`
+	Subject Subject   `json:"subject"`
+	At      time.Time `json:"at"`
+	// State is Unwell, Well or HealthUnknown, and empty where the diagnosis measures no health.
+	State diagnose.HealthState `json:"state,omitempty"`
+	// Pending says that it is unknown, and that time will tell.
+	Pending bool `json:"pending,omitempty"`
+	// Retired says that the group needs nobody because it is abandoned or deleted.
+	Retired bool `json:"retired,omitempty"`
+	// Class, Cause, Headline and Urgency are those of the leading finding; Cause is its subject.
+	Class    diagnose.Class   `json:"class,omitempty"`
+	Cause    string           `json:"cause,omitempty"`
+	Headline string           `json:"headline,omitempty"`
+	Urgency  diagnose.Urgency `json:"urgency,omitempty"`
+	// Sign is the worst one, lost members aside: those are past.
+	Sign diagnose.Sign `json:"sign,omitzero"`
+	// Whole says that the sign holds for most of the group's partitions.
+	Whole bool `json:"whole,omitempty"`
+	// Evicted is when the group last lost a member that did not close normally.
+	Evicted time.Time `json:"evicted,omitzero"`
+	Traits  Traits    `json:"traits,omitzero"`
+	// Course is kept by the incident.
+	Course Course `json:"course,omitzero"`
+}
+
+// Course is what an incident has seen of a subject in the current occurrence.
+type Course struct {
+	// Ailed says that it was unwell, or had a member evicted. Urgent says that it was Act now.
+	Ailed  bool `json:"ailed,omitempty"`
+	Urgent bool `json:"urgent,omitempty"`
+	// Stopped is when it stopped consuming, LastStopped when it was last seen so.
+	Stopped     time.Time `json:"stopped,omitzero"`
+	LastStopped time.Time `json:"last_stopped,omitzero"`
+	// WellSince and Wells are the first and the number of the healthy measurements in a row.
+	WellSince time.Time `json:"well_since,omitzero"`
+	Wells     int       `json:"wells,omitempty"`
+}
+
+// Assess reads from a diagnosis how a subject is doing. Any subject but a group stands for
+// whatever the leading finding is about.
+func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
+	f := d.Primary()
+	s := Standing{Subject: sub, At: d.At, Class: f.Class, Cause: f.Subject, Headline: f.Headline, Urgency: f.Urgency, Traits: t}
+	switch {
+	case t.Deleted && !f.Class.Decides():
+		s.State, s.Retired = diagnose.Well, true
+	case len(d.Health) == 0:
+	case sub.Kind == SubjectGroup:
+		s.assessGroup(d)
+	case isRestart(f) && f.Class != diagnose.RestartBurst:
+		s.State, s.Pending = diagnose.HealthUnknown, true
+	case !isOfGroup(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown):
+		s.State = diagnose.Unwell
+	case slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return h.State == diagnose.HealthUnknown && !isGroup(h.Subject) }):
+		s.State = diagnose.HealthUnknown
+	default:
+		s.State = diagnose.Well
+	}
+	return s
+}
+
+func (s *Standing) assessGroup(d diagnose.Diagnosis) {
+	s.State = diagnose.HealthUnknown
+	i := slices.IndexFunc(d.Health, func(h diagnose.Health) bool { return h.Subject == s.Subject.String() })
+	if i < 0 {
+		return
+	}
+	h, f := d.Health[i], d.Primary()
+	s.Evicted = findEviction(d, h, s.Traits)
+	if i := slices.IndexFunc(h.Signs, func(x diagnose.Sign) bool { return x.Kind != diagnose.SignMembersLost }); i >= 0 {
+		s.Sign = h.Signs[i]
+		s.Whole = 2*s.Sign.Count > len(d.Partitions)
+	}
+	own := f.Subject == h.Subject && f.Class.Decides()
+	switch {
+	case s.Sign.State == diagnose.Unwell:
+		s.State = diagnose.Unwell
+	case s.Sign.State == diagnose.HealthUnknown && own && f.Urgency == diagnose.ActNow && !s.Evicted.IsZero():
+		s.State = diagnose.Unwell // its last consumer was evicted: no deploy, so no patience
+	case s.Sign.State == diagnose.HealthUnknown, h.State == diagnose.HealthUnknown:
+		s.Pending = !s.Sign.Due.IsZero()
+	case own && h.State != diagnose.Recovering && !f.Class.Empties() && f.Class != diagnose.RollingDeploy && f.Urgency.Exceeds(diagnose.UrgencyUnknown):
+		s.State = diagnose.Unwell // harm that offsets don't show, such as a failed Connect task
+	default:
+		s.State, s.Retired = diagnose.Well, s.Sign.Kind == diagnose.SignAbandoned
+	}
+}
+
+// findEviction dates the last loss of a member that did not close normally. Kafka Streams
+// sends no LeaveGroup when it closes, so there a process that is gone is a deploy.
+func findEviction(d diagnose.Diagnosis, h diagnose.Health, t Traits) (at time.Time) {
+	silent, _ := h.Sign(diagnose.SignMembersLost)
+	for _, f := range d.Findings {
+		gone := mayBe(f, diagnose.ProcessReplaced) || mayBe(f, diagnose.ProcessGone)
+		switch dropped, _ := f.Fact("dropped_at"); {
+		case f.Subject != h.Subject, t.Streams && gone:
+		case f.Family == diagnose.FamilyEvictionTrigger:
+			when, _ := time.Parse(time.RFC3339, dropped.Text) // zero without the fact
+			at = later(at, later(when, silent.Since))
+		case f.Class.Empties(), f.Class == diagnose.Undecided && len(f.Alternatives) > 0:
+			at = later(at, silent.Since)
+		}
+	}
+	return at
+}
+
+func mayBe(f diagnose.Finding, c diagnose.Class) bool {
+	return f.Class == c || slices.ContainsFunc(f.Alternatives, func(a diagnose.Alternative) bool { return a.Class == c })
+}
+
+// HasStopped reports whether the group was measured not to consume.
+func (s Standing) HasStopped() bool {
+	return s.State == diagnose.Unwell && (s.Sign.Kind == diagnose.SignStalled || s.Sign.Kind == diagnose.SignUnread)
+}
+
+// IsUrgent reports whether somebody has to act now, as far as was last measured.
+func (s Standing) IsUrgent() bool { return s.Urgency == diagnose.ActNow && s.State != diagnose.Well }
+
+// sameEviction is how far two datings of one eviction differ: the watcher's is by a sample.
+const sameEviction = 30 * time.Second
+
+// showsTrouble reports whether it is unwell, or has an eviction that was not known before.
+func (s Standing) showsTrouble(before Standing) bool {
+	return s.State == diagnose.Unwell || !s.Evicted.IsZero() && s.Evicted.Sub(before.Evicted) > sameEviction
+}
+
+// afterEviction is how long a group must keep its members before it counts as well.
+const afterEviction = time.Minute
+
+// following is the standing with the course that led to it. What couldn't be measured keeps
+// the last known cause and urgency.
+func (s Standing) following(before Standing, now time.Time) Standing {
+	c := before.Course
+	c.Ailed = c.Ailed || s.showsTrouble(before)
+	c.Urgent = c.Urgent || s.State == diagnose.Unwell && s.IsUrgent()
+	s.Evicted = later(s.Evicted, before.Evicted)
+	if s.HasStopped() {
+		if c.LastStopped = now; c.Stopped.IsZero() {
+			c.Stopped = s.Sign.Since
+		}
+	}
+	if s.State == diagnose.HealthUnknown && c.Ailed && before.Class != "" {
+		s.Class, s.Cause, s.Headline, s.Urgency = before.Class, before.Cause, before.Headline, before.Urgency
+	}
+	switch {
+	case s.State != diagnose.Well || now.Sub(s.Evicted) < afterEviction:
+		c.WellSince, c.Wells = time.Time{}, 0
+	case c.Wells == 0:
+		c.WellSince, c.Wells = now, 1
+	default:
+		c.Wells++
+	}
+	s.At, s.Course = now, c
+	return s
+}
+
+// HasRecovered reports whether it was measured healthy twice in a row.
+func (s Standing) HasRecovered() bool { return s.Course.Wells >= 2 }
+
+// standingOf returns the zero Standing for a subject that was not measured yet.
+func (s State) standingOf(cluster string, sub Subject) Standing {
+	if i := s.findStanding(cluster, sub); i >= 0 {
+		return s.Standings[i]
+	}
+	return Standing{}
+}
+
+func (s State) findStanding(cluster string, sub Subject) int {
+	return slices.IndexFunc(s.Standings, func(x Standing) bool { return x.Subject == sub && x.Cluster == cluster })
+}
+
+// LeadStanding is that of the subject whose diagnosis the card shows.
+func (s State) LeadStanding() Standing { return s.standingOf("", s.leadSubject()) }
+
+// leadSubject is the leading group. Brokers and topics are diagnosed together, as the cluster.
+func (s State) leadSubject() Subject {
+	if s.Lead.Kind == SubjectGroup {
+		return s.Lead
+	}
+	return Subject{Kind: SubjectCluster}
+}
+
+// Ailed reports whether anything that the bot measures was wrong in this occurrence.
+func (s State) Ailed() bool {
+	return slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed })
+}
+
+// record keeps a measurement, and notes what it changes for a reader.
+func (m *move) record(x Standing) {
+	before := m.s.standingOf(x.Cluster, x.Subject)
+	x = x.following(before, m.now)
+	m.reworded = m.reworded || x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind)
+	m.newlyUrgent = m.newlyUrgent || x.Course.Urgent && !before.Course.Urgent && (m.s.Gathers() || x.Subject != m.s.leadSubject())
+	if i := m.s.findStanding(x.Cluster, x.Subject); i >= 0 {
+		m.s.Standings[i] = x
+	} else {
+		m.s.Standings = append(m.s.Standings, x)
+	}
+}

@@ -1,0 +1,127 @@
+package incident
+
+import (
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+// Traits are what an incident needs of the evidence besides the diagnosis.
+type Traits struct {
+	// Topics, Hosts, Clients and Coordinator are what a group may share with others. The
+	// coordinator is empty where the cluster has one broker.
+	Topics      []string `json:"topics,omitempty"`
+	Hosts       []string `json:"hosts,omitempty"`
+	Clients     []string `json:"clients,omitempty"`
+	Coordinator string   `json:"coordinator,omitempty"`
+	// Streams says that the group is a Kafka Streams application, Deleted that no broker lists it.
+	Streams bool `json:"streams,omitempty"`
+	Deleted bool `json:"deleted,omitempty"`
+	// Brokers counts them all. Restarted are back from a recent restart, Offline are away.
+	Brokers   int     `json:"brokers,omitempty"`
+	Restarted []int32 `json:"restarted,omitempty"`
+	Offline   []int32 `json:"offline,omitempty"`
+	// Settings are those that playbooks advise to change, by name, where they were read and
+	// all brokers or members agree.
+	Settings map[string]string `json:"settings,omitempty"`
+}
+
+const (
+	// maxTraits bounds each list: a common card holds them for hundreds of groups.
+	maxTraits = 8
+	// recentRestart is how long after its start a broker counts towards a rolling restart.
+	recentRestart = 15 * time.Minute
+)
+
+// ReadTraits reads the traits of the evidence's target.
+func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
+	t := Traits{Settings: map[string]string{}}
+	if e.Target.Group == "" {
+		t.readBrokers(facts.New(&e, l))
+		return t
+	}
+	t.Deleted = e.TargetReading.Status == diagnose.StatusEmpty
+	for _, g := range e.Groups {
+		if g.ID != e.Target.Group {
+			continue
+		}
+		t.readGroup(g)
+		if len(e.Brokers) > 1 && g.Coordinator >= 0 {
+			t.Coordinator = strconv.Itoa(int(g.Coordinator))
+		}
+	}
+	return t
+}
+
+func (t *Traits) readBrokers(f *facts.Facts) {
+	for _, a := range f.Evidence.Basics.Absent {
+		t.Offline = append(t.Offline, a.ID)
+	}
+	t.Brokers = len(t.Offline)
+	var slots []string
+	for _, b := range f.Brokers {
+		if slices.Contains(t.Offline, b.ID) {
+			continue
+		}
+		t.Brokers++
+		if f.At().Sub(b.Start) < recentRestart && !b.Scrapes.Before(b.Start).IsZero() {
+			t.Restarted = append(t.Restarted, b.ID)
+		}
+		if asked := f.Evidence.Target.Broker; asked == nil || *asked == b.ID {
+			slots = append(slots, b.Slots.Value)
+		}
+	}
+	t.agree(settingSlots, slots)
+}
+
+func (t *Traits) readGroup(g diagnose.Group) {
+	t.Streams = g.Protocol == "streams"
+	for _, p := range g.Progress.Partitions {
+		t.Topics = addTrait(t.Topics, p.Topic)
+	}
+	for _, s := range slices.Backward(g.Snapshots) {
+		for _, m := range s.Members {
+			t.Streams = t.Streams || strings.Contains(m.ClientID, "-StreamThread-")
+			// A sidecar's loopback address and a library's default client id are no common ground.
+			host := diagnose.MemberAddress(m.Host)
+			if addr, err := netip.ParseAddr(host); err != nil || !addr.IsLoopback() {
+				t.Hosts = addTrait(t.Hosts, host)
+			}
+			if diagnose.ClientIDLibrary(m.ClientID, g.ID) == "" {
+				t.Clients = addTrait(t.Clients, m.ClientID)
+			}
+		}
+		if len(s.Members) > 0 {
+			break
+		}
+	}
+	for _, r := range slices.Backward(g.History.Records) {
+		var session, poll []string
+		for _, m := range r.Members {
+			session, poll = append(session, strconv.Itoa(int(m.SessionTimeoutMS))), append(poll, strconv.Itoa(int(m.RebalanceTimeoutMS)))
+		}
+		if len(r.Members) > 0 {
+			t.agree(settingSession, session)
+			t.agree(settingPoll, poll)
+			break
+		}
+	}
+}
+
+func (t *Traits) agree(setting string, values []string) {
+	if values = slices.Compact(values); len(values) == 1 && values[0] != "" && values[0] != "0" {
+		t.Settings[setting] = values[0]
+	}
+}
+
+func addTrait(to []string, x string) []string {
+	if x == "" || len(to) == maxTraits || slices.Contains(to, x) {
+		return to
+	}
+	return append(to, x)
+}

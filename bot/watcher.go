@@ -1,0 +1,251 @@
+package bot
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// What the watcher finds becomes an alert of the bot's own, so that routes, bounds and joins
+// hold for it as for any other. It is reported for as long as it lasts, and taken in once: a
+// restart neither loses nor repeats it.
+
+// Reporter is what a Collector may also be: it watches its clusters and tells what is in trouble.
+type Reporter interface {
+	Reports() []Report
+}
+
+// Report is the trouble in one cluster.
+type Report struct {
+	Cluster string
+	// Began is when the watch did. Complete says that all that was in trouble then has been found.
+	Began    time.Time
+	Complete bool
+	Troubles []Trouble
+}
+
+// Trouble is a subject that a diagnosis has found unwell, or with an evicted member.
+type Trouble struct {
+	incident.Standing
+	Signs []diagnose.SignKind
+	// Found is when the watcher first knew.
+	Found time.Time
+}
+
+// SilenceLister is what an Asker may also be: it knows the silences in force.
+type SilenceLister interface {
+	Silences(ctx context.Context) (alertmanager.Silences, error)
+}
+
+// WatcherAlert is the alertname of what the watcher reports.
+const WatcherAlert = "KafkaWatcherTrouble"
+
+const (
+	// reportEvery is how often the watcher's troubles are taken over.
+	reportEvery = 2 * time.Second
+	// silencesEvery is how long Alertmanager's silences are believed.
+	silencesEvery = 30 * time.Second
+	// inUse is how lately a group must have committed for its outage to be news at a start.
+	inUse = time.Hour
+	// firstRounds is how long after a start trouble without a date counts as older than the watch.
+	firstRounds = 4 * time.Minute
+)
+
+// noticeEvent holds the troubles of a cluster that were diagnosed since the last one.
+type noticeEvent struct {
+	Cluster string   `json:"cluster"`
+	Notices []notice `json:"notices,omitempty"`
+	// Ended are the subjects that are no longer in trouble. With All set, only those in Notices are.
+	Ended []incident.Subject `json:"ended,omitempty"`
+	All   bool               `json:"all,omitempty"`
+}
+
+type notice struct {
+	Alert incident.Alert `json:"alert"`
+	// At is when it was diagnosed, Evicted when it last had a member evicted.
+	At      time.Time `json:"at"`
+	Evicted time.Time `json:"evicted,omitzero"`
+	Unwell  bool      `json:"unwell,omitempty"`
+	// Earlier says that it is older than the watch, and no news.
+	Earlier bool           `json:"earlier,omitempty"`
+	Muted   incident.Muted `json:"muted,omitzero"`
+}
+
+// reportRelay remembers what was passed on of one cluster.
+type reportRelay struct {
+	sent     map[incident.Subject]time.Time
+	complete bool
+}
+
+// relayReports puts the watcher's troubles into the inbox, for clusters that ask for it.
+func (s *Server) relayReports(ctx context.Context) {
+	from, ok := s.deps.Collector.(Reporter)
+	relays := map[string]reportRelay{}
+	for _, c := range s.cfg.Clusters {
+		if c.OpenThreads {
+			relays[c.Name] = reportRelay{}
+		}
+	}
+	silences := silenceCache{s: s}
+	for ok && len(relays) > 0 && !s.stopping(ctx) {
+		for _, r := range from.Reports() {
+			relay, wanted := relays[r.Cluster]
+			if !wanted {
+				continue
+			}
+			e, next := relay.diff(s.cfg, r)
+			for i, n := range e.Notices {
+				e.Notices[i].Muted = silences.read(ctx).Find(n.Alert.Fingerprint, n.Alert.Labels)
+			}
+			if len(e.Notices)+len(e.Ended) == 0 && !e.All || s.append(ctx, itemNotice, e) == nil {
+				relays[r.Cluster] = next
+			}
+		}
+		s.sleep(ctx, reportEvery, nil)
+	}
+}
+
+// diff returns what is new in a report. Earlier trouble waits until all of it is known.
+func (relay reportRelay) diff(cfg Config, r Report) (noticeEvent, reportRelay) {
+	e := noticeEvent{Cluster: r.Cluster, All: r.Complete && !relay.complete}
+	next := reportRelay{sent: map[incident.Subject]time.Time{}, complete: r.Complete}
+	for _, t := range r.Troubles {
+		earlier := t.isEarlier(r.Began)
+		if !t.Urgency.Exceeds(diagnose.CanWait) || earlier && !r.Complete {
+			continue
+		}
+		if next.sent[t.Subject] = t.At; e.All || !relay.sent[t.Subject].Equal(t.At) {
+			e.Notices = append(e.Notices, notice{Alert: t.asAlert(cfg, r.Cluster), At: t.At, Evicted: t.Evicted, Unwell: t.State == diagnose.Unwell, Earlier: earlier})
+		}
+	}
+	for sub := range relay.sent {
+		if _, still := next.sent[sub]; !still {
+			e.Ended = append(e.Ended, sub)
+		}
+	}
+	return e, next
+}
+
+func (t Trouble) isEarlier(began time.Time) bool {
+	since := t.Sign.Since
+	switch {
+	case t.Evicted.After(began):
+		return false
+	case t.Urgency == diagnose.ActNow:
+		return t.Subject.Kind == incident.SubjectGroup && since.Before(began.Add(-inUse)) && (!since.IsZero() || t.Found.Sub(began) < firstRounds)
+	}
+	return since.Before(began) && t.Found.Sub(began) < firstRounds
+}
+
+func (t Trouble) asAlert(cfg Config, cluster string) incident.Alert {
+	a := incident.Alert{
+		Name: WatcherAlert, Kind: incident.KindBroker, Firing: true, Watcher: true, StartsAt: t.At, Severity: "warning",
+		Subject: t.Subject, Topic: t.Sign.Partition.Topic, Summary: playbooks.Clean(t.Headline, textShown),
+	}
+	if t.Urgency == diagnose.ActNow {
+		a.Severity = "critical"
+	}
+	a.Labels = map[string]string{"alertname": a.Name, "cluster": cluster, "severity": a.Severity}
+	if t.Subject.Kind == incident.SubjectGroup {
+		if a.Topic == "" && len(t.Traits.Topics) > 0 {
+			a.Topic = t.Traits.Topics[0]
+		}
+		a.Kind, a.Labels["group"], a.Labels["topic"] = incident.KindLag, t.Subject.Name, a.Topic
+	}
+	a.Channel = cfg.channelFor(cluster, a)
+	a.Fingerprint = incident.WatcherFingerprint(cluster, a.Channel, a.Subject)
+	return a
+}
+
+// silenceCache spares Alertmanager a request for each trouble. While it doesn't answer, the
+// last known silences hold.
+type silenceCache struct {
+	s    *Server
+	all  alertmanager.Silences
+	when time.Time
+}
+
+func (c *silenceCache) read(ctx context.Context) alertmanager.Silences {
+	if lister, ok := c.s.deps.Asker.(SilenceLister); ok && time.Since(c.when) >= silencesEvery {
+		if all, err := lister.Silences(ctx); err != nil {
+			c.s.deps.Log.Warn("Alertmanager's silences could not be read for what the watcher found", "error", err)
+		} else {
+			c.all = all
+		}
+		c.when = time.Now()
+	}
+	return c.all
+}
+
+// notices takes in the troubles that no incident covers yet.
+func (b *batch) notices(e noticeEvent) {
+	var groups []*group
+	for _, n := range e.Notices {
+		a := n.Alert
+		muted := n.Muted.Until.After(b.now)
+		holder, held := b.s.index.Known(a.Fingerprint)
+		if held = held && holder.Fires(a.Fingerprint); held && holder.Kind == incident.KindEarlier && !n.Earlier {
+			b.step(holder, incident.MovedOut{Fingerprint: a.Fingerprint})
+			held = false
+		}
+		switch {
+		case held && !holder.Gathers():
+			b.updateNotice(holder, n)
+		case held, muted, b.s.index.Covers(e.Cluster, a, cmp.Or(unwellAt(n), n.Evicted)):
+		case n.Earlier:
+			groups = b.gather(groups, incident.KindEarlier, e.Cluster, a)
+		default:
+			groups = b.place(groups, e.Cluster, a)
+		}
+	}
+	for _, g := range groups {
+		b.deliver(g, alertmanager.Delivery{})
+	}
+	b.endEarlier(e)
+}
+
+func unwellAt(n notice) time.Time {
+	if n.Unwell {
+		return n.At
+	}
+	return time.Time{}
+}
+
+// updateNotice passes on a new severity, and a silence that began or ended.
+func (b *batch) updateNotice(st incident.State, n notice) {
+	a := st.Alerts[slices.IndexFunc(st.Alerts, func(a incident.Alert) bool { return a.Fingerprint == n.Alert.Fingerprint })]
+	if a.Severity != n.Alert.Severity {
+		st = b.step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: n.Alert, Why: incident.WhyKnown}}}).st
+		st = b.step(st, incident.LookAsked{}).st
+	}
+	if muted := n.Muted.Until.After(b.now); muted || a.AtSender == incident.SenderSilences {
+		n.Muted.Fingerprint = a.Fingerprint
+		b.step(st, incident.WatcherMuted{Muted: n.Muted})
+	}
+}
+
+// endEarlier takes what has recovered off the lists of earlier trouble. Nothing diagnoses those.
+func (b *batch) endEarlier(e noticeEvent) {
+	if len(e.Ended) == 0 && !e.All {
+		return
+	}
+	for _, st := range b.s.index.All() {
+		var ended []incident.Placed
+		for _, a := range st.Alerts {
+			over := slices.Contains(e.Ended, a.Subject) || e.All && !slices.ContainsFunc(e.Notices, func(n notice) bool { return n.Alert.Subject == a.Subject })
+			if st.Kind == incident.KindEarlier && a.Firing && a.Cluster == e.Cluster && over {
+				a.Firing, a.EndsAt = false, b.now
+				ended = append(ended, incident.Placed{Alert: a, Why: incident.WhyKnown})
+			}
+		}
+		if len(ended) > 0 {
+			b.step(st, incident.Delivered{Alerts: ended})
+		}
+	}
+}

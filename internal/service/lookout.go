@@ -1,0 +1,232 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+)
+
+const (
+	// lookoutEvery is the pause between two rounds, lookoutBudget the time that one may take.
+	lookoutEvery  = 5 * time.Second
+	lookoutBudget = 10 * time.Second
+	// lookoutParallel bounds the diagnoses at once: they share Prometheus with people's questions.
+	lookoutParallel = 2
+	// A suspect is diagnosed again after a tenth of the time for which it has not changed, within these bounds.
+	soonestAgain, latestAgain = 20 * time.Second, 15 * time.Minute
+	// evictionShown outlasts a scrape, an evaluation and Alertmanager's group_interval.
+	evictionShown = 3 * time.Minute
+	// lasting is how long growing lag, and trouble of brokers, must go on to count: both follow
+	// any restart.
+	lasting = 2 * time.Minute
+	// seriesAge is how long after a group's last consumer its series is served, maxSeries how many are.
+	seriesAge = 24 * time.Hour
+	maxSeries = 1000
+)
+
+// lookout diagnoses what the watcher of one cluster suspects, and keeps what is real trouble:
+// for the shipped alert rules, and for the bot to open threads.
+type lookout struct {
+	cluster  string
+	suspects func() collect.Suspicion
+	collect  func(context.Context, diagnose.Request) diagnose.Evidence
+	limits   diagnose.Limits
+	now      func() time.Time
+	log      *slog.Logger
+	desc     *prometheus.Desc
+
+	mu sync.Mutex
+	// began is when the watch did. caughtUp is the last time that no diagnosis was due.
+	began, caughtUp time.Time
+	cases           map[incident.Subject]*suspectCase
+}
+
+// suspectCase is one suspect with its latest diagnosis.
+type suspectCase struct {
+	suspect  collect.Suspect
+	standing incident.Standing
+	// changed is when the watcher last saw something else, unwell since when diagnoses say so.
+	changed, unwell, due time.Time
+}
+
+func newLookout(c *cluster, limits diagnose.Limits, log *slog.Logger, now func() time.Time) *lookout {
+	if now == nil {
+		now = time.Now
+	}
+	return &lookout{
+		cluster: c.name, suspects: c.watcher.Suspects, collect: c.runner.Collect, limits: limits, now: now, log: log,
+		cases: map[incident.Subject]*suspectCase{},
+		desc: prometheus.NewDesc(incident.TroubleSeries,
+			"1 for each sign of a group that a diagnosis has found unwell; members-lost for 3 minutes after an eviction. Never for a deploy or a job. The 1,000 most urgent.",
+			[]string{"group", "sign", "urgency"}, prometheus.Labels{"cluster": c.name}),
+	}
+}
+
+func (l *lookout) run(ctx context.Context) {
+	tick := time.NewTicker(lookoutEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+			l.diagnoseDue(ctx)
+		}
+	}
+}
+
+// diagnoseDue does one round. What it has no time for goes first in the next.
+func (l *lookout) diagnoseDue(ctx context.Context) {
+	start := l.now()
+	var g errgroup.Group
+	g.SetLimit(lookoutParallel)
+	done := true
+	for _, sub := range l.listDue(l.suspects(), start) {
+		if done = ctx.Err() == nil && l.now().Sub(start) < lookoutBudget; !done {
+			break
+		}
+		g.Go(func() error {
+			l.diagnose(ctx, sub)
+			return nil
+		})
+	}
+	_ = g.Wait() // none fails
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if done {
+		l.caughtUp = start
+	}
+}
+
+// listDue takes in the watcher's suspects and returns those to diagnose, the longest due first.
+func (l *lookout) listDue(seen collect.Suspicion, now time.Time) (due []incident.Subject) {
+	current := map[incident.Subject]collect.Suspect{}
+	for _, s := range seen.Groups {
+		current[incident.Subject{Kind: incident.SubjectGroup, Name: s.Group}] = s
+	}
+	if seen.Cluster {
+		current[incident.Subject{Kind: incident.SubjectCluster}] = collect.Suspect{Changed: seen.Since}
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.began = seen.Since
+	for sub := range current {
+		if l.cases[sub] == nil {
+			l.cases[sub] = &suspectCase{changed: now, due: now}
+		}
+	}
+	for sub, c := range l.cases {
+		s, suspected := current[sub]
+		if !suspected && c.unwell.IsZero() && now.Sub(c.standing.Evicted) >= evictionShown {
+			delete(l.cases, sub)
+			continue
+		}
+		if s != c.suspect {
+			if c.suspect, c.changed = s, now; c.due.After(now) {
+				c.due = now
+			}
+		}
+		if !c.due.After(now) {
+			due = append(due, sub)
+		}
+	}
+	slices.SortFunc(due, func(a, b incident.Subject) int {
+		return cmp.Or(l.cases[a].due.Compare(l.cases[b].due), cmp.Compare(a.Name, b.Name))
+	})
+	return due
+}
+
+func (l *lookout) diagnose(ctx context.Context, sub incident.Subject) {
+	x := incident.Standing{Subject: sub, State: diagnose.HealthUnknown}
+	defer func() {
+		if p := recover(); p != nil {
+			l.log.Error("the diagnosis of a suspect panicked", "subject", sub.String(), "panic", p)
+		}
+		l.keep(x)
+	}()
+	e := l.collect(ctx, diagnose.Request{Target: diagnose.Target{Cluster: l.cluster, Group: sub.Name}})
+	x = incident.Assess(rules.Classify(e, l.limits), sub, incident.ReadTraits(e, l.limits))
+	l.log.Debug("suspect diagnosed", "subject", sub.String(), "state", string(x.State), "class", string(x.Class), "sign", string(x.Sign.Kind))
+}
+
+// keep stores a diagnosis and plans the next. Trouble that can't be measured just now goes on.
+func (l *lookout) keep(x incident.Standing) {
+	now := l.now()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	c := l.cases[x.Subject]
+	c.due = now.Add(min(max(now.Sub(c.changed)/10, soonestAgain), latestAgain))
+	if x.Pending && x.Sign.Due.After(now) && x.Sign.Due.Before(c.due) {
+		c.due = x.Sign.Due
+	}
+	x.At, x.Traits = now, incident.Traits{Topics: x.Traits.Topics}
+	switch {
+	case x.State == diagnose.Unwell:
+		c.standing, c.unwell = x, cmp.Or(c.unwell, now)
+	case x.State == diagnose.Well || c.unwell.IsZero():
+		c.standing, c.unwell = x, time.Time{}
+	}
+}
+
+// listSigns names the case's trouble; none where it needs nobody.
+func (c *suspectCase) listSigns(now time.Time) (signs []diagnose.SignKind) {
+	x := c.standing
+	passing := x.Sign.Kind == diagnose.SignBehind || x.Subject.Kind != incident.SubjectGroup
+	if !c.unwell.IsZero() && (!passing || x.At.Sub(c.unwell) >= lasting) && (x.Sign.State == diagnose.Unwell || x.Evicted.IsZero()) {
+		signs = append(signs, cmp.Or(x.Sign.Kind, "other"))
+	}
+	if now.Sub(x.Evicted) < evictionShown {
+		signs = append(signs, diagnose.SignMembersLost)
+	}
+	return signs
+}
+
+// report lists the troubles, the most urgent first.
+func (l *lookout) report() bot.Report {
+	now := l.now()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	// A stall takes the watcher three samples to see.
+	r := bot.Report{Cluster: l.cluster, Began: l.began, Complete: !l.began.IsZero() && l.caughtUp.Sub(l.began) > 3*time.Minute}
+	for _, c := range l.cases {
+		if signs := c.listSigns(now); len(signs) > 0 {
+			r.Troubles = append(r.Troubles, bot.Trouble{Standing: c.standing, Signs: signs, Found: cmp.Or(c.unwell, c.standing.Evicted)})
+		}
+	}
+	slices.SortFunc(r.Troubles, func(a, b bot.Trouble) int {
+		return cmp.Or(diagnose.ByUrgency(a.Urgency, b.Urgency), b.Sign.Since.Compare(a.Sign.Since), cmp.Compare(a.Subject.Name, b.Subject.Name))
+	})
+	return r
+}
+
+// Describe implements prometheus.Collector.
+func (l *lookout) Describe(ch chan<- *prometheus.Desc) { ch <- l.desc }
+
+// Collect implements prometheus.Collector.
+func (l *lookout) Collect(ch chan<- prometheus.Metric) {
+	served := map[string]bool{}
+	for _, t := range l.report().Troubles {
+		name := strings.ToValidUTF8(t.Subject.Name, "\uFFFD") // a client chooses it
+		retired := t.Sign.Kind == diagnose.SignUnread && l.now().Sub(t.Sign.Since) >= seriesAge
+		if t.Subject.Kind != incident.SubjectGroup || retired || served[name] || len(served) == maxSeries {
+			continue
+		}
+		served[name] = true
+		for _, sign := range t.Signs {
+			ch <- prometheus.MustNewConstMetric(l.desc, prometheus.GaugeValue, 1, name, string(sign), string(t.Urgency))
+		}
+	}
+}
