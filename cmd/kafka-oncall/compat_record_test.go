@@ -24,6 +24,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
@@ -199,6 +200,9 @@ func (s surface) probeCorpus(t *testing.T, p program) {
 				}
 			}
 			for _, fact := range f.Facts {
+				if fact.Name == logcause.FactName {
+					continue // a marker, which no release lets playbooks name
+				}
 				if facts[f.Class] == nil {
 					facts[f.Class] = surface{}
 				}
