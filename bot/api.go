@@ -135,7 +135,9 @@ func (a *api) diagnose(w http.ResponseWriter, r *http.Request) (any, error) {
 	case e.Mistyped():
 		return nil, refused{http.StatusNotFound, playbooks.Clean(d.Primary().Summary, 500)}
 	}
-	return playbooks.NewReport(d, a.s.deps.Playbooks, nil), nil
+	report := playbooks.NewReport(d, a.s.deps.Playbooks, nil)
+	report.OpenIncidents, err = a.s.readOpenIncidents(r.Context(), ask.Target)
+	return report, err
 }
 
 // question reads what is asked. No body asks about the whole cluster.
@@ -222,7 +224,7 @@ func (a *api) filter(given url.Values) (past.Query, error) {
 		return past.Query{}, err
 	}
 	out := past.Query{Cluster: q.Cluster, Most: apiIncidents}
-	if !ask.Scan {
+	if !ask.Target.IsCluster() {
 		out.Subject = subjectOf(ask.Target)
 	}
 	if s := given.Get("since"); s != "" {

@@ -147,15 +147,19 @@ func (b *batch) answerView(a ask) playbooks.View {
 	if a.Diagnosis != nil && a.Diagnosis.Target.Cluster != "" {
 		target = a.Diagnosis.Target
 	}
-	return b.s.deps.Playbooks.Fill(playbooks.View{
-		Target: target, Diagnosis: a.Diagnosis, Trouble: a.Trouble, LastLook: b.now, AnswerID: a.ID,
-	}, nil)
+	v := playbooks.View{Target: target, Diagnosis: a.Diagnosis, Trouble: a.Trouble, LastLook: b.now, AnswerID: a.ID}
+	if !a.Logs && a.Look != "" {
+		v.OpenIncidents = b.s.listOpenIncidents(context.Background(), b.s.index.All(), target)
+	}
+	return b.s.deps.Playbooks.Fill(v, nil)
 }
 
 // answerMessage is the private answer, with its buttons.
 func (b *batch) answerMessage(a ask) playbooks.Message {
-	m := a.choices(playbooks.Answer(b.answerView(a)))
-	if line := b.openIncident(a); line != nil {
+	v := b.answerView(a)
+	m := a.choices(playbooks.Answer(v))
+	linked := a.Diagnosis != nil && len(v.OpenIncidents) > 0
+	if line := b.openIncident(a); line != nil && !linked {
 		m.Footer = append(m.Footer, line)
 	}
 	return m
@@ -202,10 +206,11 @@ func (b *batch) share(ctx context.Context, c slack.Click) string {
 	return "ok"
 }
 
-// about is the open incident on a target.
+// about is the open incident on a group, a broker or a topic. An answer about the cluster
+// lists all of its incidents instead.
 func (b *batch) about(t diagnose.Target) (incident.State, bool) {
 	st, ok := b.s.index.About(t.Cluster, subjectOf(t))
-	return st, ok && st.Phase != incident.Resolved
+	return st, ok && st.Phase != incident.Resolved && !t.IsCluster()
 }
 
 func subjectOf(t diagnose.Target) incident.Subject {

@@ -60,7 +60,7 @@ func (b *batch) command(ctx context.Context, c slack.Command) {
 	})
 }
 
-// question starts a diagnosis, or joins one that is under way.
+// question starts a diagnosis. A bare mention in an open thread waits for that incident's.
 func (b *batch) question(ctx context.Context, c slack.Command, q slack.Query) string {
 	here, inThread := b.threadOf(ctx, c, q)
 	if inThread {
@@ -84,21 +84,24 @@ func (b *batch) question(ctx context.Context, c slack.Command, q slack.Query) st
 		return "joined"
 	}
 	b.asks[a.ID], b.s.asking[a.ID] = a, a
+	b.lookingInto(*a)
 	st, open := b.about(a.Target)
-	if inThread && here.Phase != incident.Resolved && here.Phase != incident.Closed {
+	inOpenThread := inThread && here.Phase != incident.Resolved && here.Phase != incident.Closed
+	if inOpenThread {
 		st, open = here, true
 	}
 	if open {
 		a.Incident = st.ID
 	}
-	if open && q.Since == 0 {
-		b.lookingInto(*a)
+	if open && q.Since == 0 { // so that the card doesn't lag behind the answer
 		b.step(st, incident.LookAsked{By: who(c.UserName, c.UserID)})
+	}
+	// An incident's diagnosis answers its alert, so it only stands in for "look again".
+	if inOpenThread && q.Since == 0 {
 		return "joined_incident"
 	}
 	a.Look = "ask " + a.ID
-	b.lookingInto(*a)
-	b.addLook(lookJob{ID: a.Look, Purpose: purposeCommand, Request: diagnose.Request{Target: a.Target, Window: q.Since}})
+	b.addLook(lookJob{ID: a.Look, Purpose: purposeCommand, Request: diagnose.NewRequest(a.Target, q.Since)})
 	return "ok"
 }
 

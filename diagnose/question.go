@@ -17,7 +17,7 @@ type Question struct {
 
 // Request checks a question. The error is for whoever asked.
 func (q Question) Request() (Request, error) {
-	r := Request{Target: Target{Cluster: q.Cluster, Group: q.Group, Broker: q.Broker, Topic: q.Topic}}
+	r := NewRequest(Target{Cluster: q.Cluster, Group: q.Group, Broker: q.Broker, Topic: q.Topic}, 0)
 	about := 0
 	for _, given := range []bool{q.Group != "", q.Broker != nil, q.Topic != ""} {
 		if given {
@@ -30,7 +30,6 @@ func (q Question) Request() (Request, error) {
 	case q.Broker != nil && *q.Broker < 0:
 		return r, fmt.Errorf("broker %d: a broker id is not negative", *q.Broker)
 	}
-	r.Scan = about == 0
 	if q.Since != "" {
 		var err error
 		if r.Window, err = ParseWindow(q.Since); err != nil {

@@ -19,3 +19,12 @@ type Request struct {
 	// all brokers are looked at instead, and the answer says so.
 	Unresolved string
 }
+
+// NewRequest is the request behind a question, however it was asked. One about the whole
+// cluster surveys all groups.
+func NewRequest(t Target, window time.Duration) Request {
+	return Request{Target: t, Window: window, Scan: t.IsCluster()}
+}
+
+// IsCluster reports whether the target names no group, broker or topic.
+func (t Target) IsCluster() bool { return t.Group == "" && t.Broker == nil && t.Topic == "" }

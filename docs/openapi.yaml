@@ -196,6 +196,20 @@ components:
                     habit_seconds: {type: integer, description: Usual pause between commits or runs.}
                     request: {type: string}
                     error: {type: string}
+        open_incidents:
+          description: >-
+            The target's open incidents whose cards aren't green, worst first. Only in the answer of POST /api/v1/diagnose,
+            and absent if there is none. The findings may be milder than these.
+          type: array
+          items:
+            type: object
+            required: [id, headline, urgency]
+            additionalProperties: false
+            properties:
+              id: {type: string}
+              headline: {type: string}
+              urgency: {description: "The card's colour, named like a finding's urgency.", type: string}
+              url: {description: Its thread in Slack., type: string}
         history_from:
           description: Where the groups' history in the offsets topic begins for this answer. Absent where none was read.
           type: string

@@ -192,6 +192,8 @@ type Step struct {
 type Report struct {
 	diagnose.Diagnosis
 	NextStep *Step `json:"next_step"`
+	// OpenIncidents are those on the target. Only the server knows them.
+	OpenIncidents []OpenIncident `json:"open_incidents,omitempty"`
 }
 
 // Phase is where an incident stands, as a card shows it.
@@ -236,6 +238,8 @@ type View struct {
 	// Trouble is a safe sentence on why there is no diagnosis.
 	Trouble string
 	Step    *Step
+	// OpenIncidents are those on an answer's target, worst first.
+	OpenIncidents []OpenIncident
 	// Steps are all steps that apply, for the thread; [Set.Fill] sets Step,
 	// Steps and Impact.
 	Steps []Step

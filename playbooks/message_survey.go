@@ -55,9 +55,14 @@ func (s survey) count(of diagnose.Survey) string {
 	return say.Count(n) + " of " + say.Plural(of.Groups, "group", "groups") + say.Fitting(n, state[0], state[1])
 }
 
-// addSurvey makes an answer about the whole cluster count its groups. Trouble of brokers
-// keeps the headline.
+// addSurvey adds what an answer knows beyond its finding.
 func addSurvey(m *Message, v View) {
+	addGroupCount(m, v)
+	addOpenIncidents(m, v)
+}
+
+// addGroupCount counts the cluster's groups. Trouble of brokers keeps the headline.
+func addGroupCount(m *Message, v View) {
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
 	if d.Survey.Groups == 0 {
 		return

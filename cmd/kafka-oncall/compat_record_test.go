@@ -20,10 +20,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
-
-	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
@@ -152,21 +148,6 @@ func TestRecordReleaseSurface(t *testing.T) {
 	site.joinGroup()
 	p.run("diagnose", "--config", site.config, "--group", "orders", "--record", file)
 	writeFixture(t, "evidence.json.gz", readFixture(t, file))
-}
-
-// joinGroup runs a consumer with a committed offset, so that evidence has a group to tell of.
-func (s *compatSite) joinGroup() {
-	t, ctx := s.t, s.t.Context()
-	cfg, err := config.Load(s.config, (&app{}).getenv)
-	noError(t, err)
-	client, err := kgo.NewClient(kgo.SeedBrokers(cfg.Clusters[0].Kafka.BootstrapServers...), kgo.ConsumerGroup("orders"), kgo.ConsumeTopics("orders"))
-	noError(t, err)
-	t.Cleanup(client.Close)
-	_, err = kadm.NewClient(client).CreateTopic(ctx, 2, 1, nil, "orders")
-	noError(t, err)
-	noError(t, client.ProduceSync(ctx, &kgo.Record{Topic: "orders"}).FirstErr())
-	noError(t, client.PollFetches(ctx).Err())
-	noError(t, client.CommitUncommittedOffsets(ctx))
 }
 
 // probeCorpus has the release judge its own corpus, for the keys, values, exit codes and

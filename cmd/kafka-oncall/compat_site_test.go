@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -157,4 +159,19 @@ func (s *compatSite) thread() []*slackdouble.Message {
 func (s *compatSite) awaitMetric(line string) {
 	s.t.Helper()
 	s.await(line, func() bool { _, page := s.request("GET /metrics", ""); return strings.Contains(page, "\n"+line) })
+}
+
+// joinGroup runs a consumer with a committed offset, so that evidence has a group to tell of.
+func (s *compatSite) joinGroup() {
+	t, ctx := s.t, s.t.Context()
+	cfg, err := config.Load(s.config, (&app{}).getenv)
+	noError(t, err)
+	client, err := kgo.NewClient(kgo.SeedBrokers(cfg.Clusters[0].Kafka.BootstrapServers...), kgo.ConsumerGroup("orders"), kgo.ConsumeTopics("orders"))
+	noError(t, err)
+	t.Cleanup(client.Close)
+	_, err = kadm.NewClient(client).CreateTopic(ctx, 2, 1, nil, "orders")
+	noError(t, err)
+	noError(t, client.ProduceSync(ctx, &kgo.Record{Topic: "orders"}).FirstErr())
+	noError(t, client.PollFetches(ctx).Err())
+	noError(t, client.CommitUncommittedOffsets(ctx))
 }

@@ -225,19 +225,13 @@ func (a *app) read(ctx context.Context, col collector, c config.Cluster, r diagn
 
 // request turns flags into a question.
 func (a *app) request(f diagnoseFlags, hasBroker bool) (diagnose.Request, error) {
-	r := diagnose.Request{Target: diagnose.Target{Group: f.group, Topic: f.topic}}
+	q := diagnose.Question{Group: f.group, Topic: f.topic, Since: f.since}
 	if hasBroker {
-		if f.broker < 0 {
-			return r, usage("--broker %d: a broker id is not negative", f.broker)
-		}
-		r.Target.Broker = &f.broker
+		q.Broker = &f.broker
 	}
-	r.Scan = f.group == "" && f.topic == "" && !hasBroker
-	var err error
-	if f.since != "" {
-		if r.Window, err = diagnose.ParseWindow(f.since); err != nil {
-			return r, usage("--since %s: %w", f.since, err)
-		}
+	r, err := q.Request()
+	if err != nil {
+		return r, usage("--%w", err) // it begins with the field's name, which is the flag's
 	}
 	r.At, err = a.moment(f.at)
 	return r, err

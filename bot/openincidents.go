@@ -1,0 +1,56 @@
+package bot
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// listOpenIncidents returns the open incidents on a target whose cards aren't green, worst first.
+func (s *Server) listOpenIncidents(ctx context.Context, all []incident.State, t diagnose.Target) (open []playbooks.OpenIncident) {
+	for _, st := range all {
+		if !concerns(st, t) || st.Gathers() || st.Phase == incident.Resolved || st.Phase == incident.Closed {
+			continue
+		}
+		x := playbooks.NewOpenIncident(s.view(st))
+		if x.Urgency == diagnose.NothingToDo {
+			continue
+		}
+		thread, _, err := s.store.Thread(ctx, st.ID)
+		if err != nil {
+			s.deps.Log.Warn("an answer can't link an incident's thread", "incident_id", st.ID, "error", err)
+		}
+		if st.Diagnosis == nil && thread.RootTS == "" {
+			continue // nobody has seen it, and its first verdict may drop it
+		}
+		x.URL = s.permalink(thread.Channel, thread.RootTS)
+		open = append(open, x)
+	}
+	slices.SortStableFunc(open, func(a, b playbooks.OpenIncident) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
+	return open
+}
+
+// concerns reports whether an incident is about a target, or explains its trouble.
+func concerns(st incident.State, t diagnose.Target) bool {
+	return st.Cluster == t.Cluster && (t.IsCluster() || slices.Contains(st.Subjects, subjectOf(t)) || slices.Contains(st.Joined, subjectOf(t)))
+}
+
+// readOpenIncidents is listOpenIncidents for callers outside the worker, which owns the index.
+func (s *Server) readOpenIncidents(ctx context.Context, t diagnose.Target) ([]playbooks.OpenIncident, error) {
+	rows, err := s.store.Incidents(ctx, string(incident.Closed))
+	if err != nil {
+		return nil, err
+	}
+	all := make([]incident.State, len(rows))
+	for i, row := range rows {
+		if err := json.Unmarshal(row.Body, &all[i]); err != nil {
+			return nil, fmt.Errorf("reading incident %s: %w", row.ID, err)
+		}
+	}
+	return s.listOpenIncidents(ctx, all, t), nil
+}
