@@ -2,6 +2,7 @@ package playbooks
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -63,7 +64,7 @@ func addOpenIncidents(m *Message, v View) {
 	if worst := open[0]; worst.Urgency.Exceeds(urgency) {
 		target := Clean(say.Upper(cmp.Or(about(v, diagnose.Finding{}), "cluster "+v.Target.Cluster)), maxName)
 		m.Title, m.Subject = headed(cmp.Or(worst.mark, marks[worst.Urgency]), target+" has "+count), nil
-		m.Summary = append(list[1:], Span{Text: " This diagnosis alone: " + sentence(strings.TrimPrefix(headline, target+": "))})
+		m.Summary = slices.Concat(list[1:], T(" This diagnosis alone: "+sentence(strings.TrimPrefix(headline, target+": "))))
 		m.Next, m.Command, m.Avoid = T("read "+say.Fitting(len(open), "its thread.", "their threads, worst first.")), "", nil
 	} else {
 		m.Summary = append(append(m.Summary, Span{Text: " "}), list...)
