@@ -105,21 +105,23 @@ func whole(pattern, value string) bool {
 }
 
 // checkAlertmanager proves that alerts are sent to the bot, and notes it in each.
-func (s Setup) checkAlertmanager(ctx context.Context, alerts []Alert) []Result {
+func (s Setup) checkAlertmanager(ctx context.Context, alerts []Alert) ([]Result, delivery) {
 	f := &findings{about: "Alertmanager"}
 	if s.Alertmanager.URL == "" {
-		f.add(Warning, "I don't know where Alertmanager is, so I can't see whether it sends me alerts",
-			"Set alertmanager.url. I also ask there whether an alert still fires, and silence it if you want.")
-		return f.all
+		if slices.ContainsFunc(s.Sites, s.expectsAlerts) {
+			f.add(Warning, "I don't know where Alertmanager is, so I can't see whether it sends me alerts",
+				"Set alertmanager.url. I also ask there whether an alert still fires, and silence it if you want.")
+		}
+		return f.all, deliveryUnknown
 	}
 	to, t := s.routing(ctx, f)
 	if t != nil {
 		f.add(Fault, t.what, t.fix)
-		return f.all
+		return f.all, deliveryPossible
 	}
-	hooks := to.findBotWebhooks(f)
+	hooks, delivered := to.findBotWebhooks(f)
 	if len(hooks) == 0 {
-		return f.all
+		return f.all, delivered
 	}
 	var names, unseen []string
 	for _, hook := range hooks {
@@ -137,6 +139,7 @@ func (s Setup) checkAlertmanager(ctx context.Context, alerts []Alert) []Result {
 	const test = "Send a test: kafka-oncall test-alert"
 	switch {
 	case len(names) == 0:
+		delivered = deliveryNone
 		for i := range alerts {
 			alerts[i].Routed = new(false)
 		}
@@ -147,6 +150,9 @@ func (s Setup) checkAlertmanager(ctx context.Context, alerts []Alert) []Result {
 		f.add(Warning, "I can't read a matcher of the routes, so I can't tell where alerts go", test)
 	default:
 		f.followRoutes(to, hooks, alerts)
+		if !slices.ContainsFunc(alerts, func(a Alert) bool { return a.Routed == nil || *a.Routed }) {
+			delivered = deliveryNone
+		}
 	}
 	if len(f.all) == 0 {
 		what := "it routes alerts to receiver " + say.List(unique(names))
@@ -155,7 +161,7 @@ func (s Setup) checkAlertmanager(ctx context.Context, alerts []Alert) []Result {
 		}
 		f.fine(what)
 	}
-	return f.all
+	return f.all, delivered
 }
 
 // followRoutes reports alerts that miss the bot, or reach nobody else.

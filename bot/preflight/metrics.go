@@ -22,6 +22,10 @@ func (s Setup) checkMetrics(ctx context.Context) (out []Result, seen []diagnose.
 	var wg sync.WaitGroup
 	for i, site := range s.Sites {
 		all[i] = &findings{about: "Metrics of " + site.Name}
+		if !s.expectsAlerts(site) {
+			all[i].fine("no Prometheus is set, so " + withoutMetrics)
+			continue
+		}
 		if site.Prometheus.URL == "" {
 			all[i].add(Warning, "No Prometheus is set, so "+withoutMetrics, "Groups, lag, partitions and disks are read from Kafka. For the rest, set "+site.nameSetting("prometheus.url", "--prometheus")+".")
 			continue

@@ -2,7 +2,7 @@
 //
 // It writes nothing but a message in Slack that it deletes again. One file a system: kafka.go and acls.go,
 // metrics.go and rules.go (Prometheus), alertmanager.go and receivers.go, slack.go, store.go, server.go.
-// testalert.go sends an alert the whole way.
+// threads.go sees that trouble can reach somebody; testalert.go sends an alert the whole way.
 package preflight
 
 import (
@@ -112,7 +112,8 @@ func (s Setup) Run(ctx context.Context) []Result {
 	checks = append(checks, func(ctx context.Context) []Result {
 		metrics, seen := s.checkMetrics(ctx)
 		rules, alerts := s.checkRules(ctx, seen)
-		return slices.Concat(metrics, rules, s.checkAlertmanager(ctx, alerts))
+		routes, delivered := s.checkAlertmanager(ctx, alerts)
+		return slices.Concat(metrics, rules, routes, s.checkThreads(delivered))
 	}, s.checkSlack)
 	found := make([][]Result, len(checks))
 	var wg sync.WaitGroup

@@ -25,7 +25,7 @@ func isBotName(name string) bool {
 }
 
 // findBotWebhooks returns the best fits among all receivers. If there is none, it adds one finding.
-func (r routing) findBotWebhooks(f *findings) []botWebhook {
+func (r routing) findBotWebhooks(f *findings) ([]botWebhook, delivery) {
 	var byBoth, byPath, byName []botWebhook
 	var hidden []string
 	var misdirected *url.URL
@@ -54,13 +54,14 @@ func (r routing) findBotWebhooks(f *findings) []botWebhook {
 	}
 	for _, hooks := range [][]botWebhook{byBoth, byPath, byName} {
 		if len(hooks) > 0 {
-			return hooks
+			return hooks, deliveryPossible
 		}
 	}
 	switch {
 	case len(hidden) > 0:
 		f.add(Warning, "I can't tell whether one of Alertmanager's receivers is me: "+say.List(unique(hidden)),
 			"It hides their URLs. Give me a receiver of my own named kafka-oncall, or send a test: kafka-oncall test-alert")
+		return nil, deliveryPossible
 	case misdirected != nil:
 		// A team may have given its pager this very name.
 		f.add(Fault, fmt.Sprintf("Alertmanager's receiver %s posts to %s, where I take no alerts", misdirectedBy, misdirected.Path),
@@ -69,7 +70,7 @@ func (r routing) findBotWebhooks(f *findings) []botWebhook {
 	default:
 		f.add(Fault, "Alertmanager has no receiver that leads to me", "Merge deploy/alertmanager/receiver.yaml into alertmanager.yml and reload it.")
 	}
-	return nil
+	return nil, deliveryNone
 }
 
 // dropBot returns the receivers other than the bot's.

@@ -67,7 +67,7 @@ func (s Setup) checkRules(ctx context.Context, seen []diagnose.Evidence) ([]Resu
 	c := &ruleCheck{findings: findings{about: "Alert rules"}, mapping: mapping, unplaced: map[string][]string{}}
 	listed := map[string]bool{} // by URL: whether that server has rules
 	for _, site := range s.Sites {
-		if _, asked := listed[site.Prometheus.URL]; !asked {
+		if _, asked := listed[site.Prometheus.URL]; !asked && s.expectsAlerts(site) {
 			listed[site.Prometheus.URL] = false
 			for _, rule := range c.readRules(ctx, site) {
 				listed[site.Prometheus.URL] = true

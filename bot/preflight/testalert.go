@@ -65,7 +65,7 @@ func (t *trial) leadsHere(ctx context.Context, tell func(Result)) bool {
 	}
 	told := to.Route.receivers(t.labels, "")
 	unsure := &findings{about: t.about}
-	hooks := to.findBotWebhooks(unsure)
+	hooks, _ := to.findBotWebhooks(unsure)
 	others := dropBot(told, hooks)
 	switch {
 	case len(hooks) == 0 && unsure.all[0].State == Fault:

@@ -75,6 +75,7 @@ const worldConfig = `listen: LISTEN
 webhook: {bearer_token_files: [webhook.token]}
 slack: {bot_token_file: bot.token, app_token_file: app.token, api_url: SLACK/api/}
 channel: C0ALERTS1
+call: {who: [S0ONCALL1]}
 store: DIR/bot.db
 alertmanager: {url: "ALERTMANAGER"}
 clusters:
@@ -262,6 +263,22 @@ func (w *world) bot(ready, metrics string) {
 	w.pages["/-/healthy"], w.pages["/-/ready"], w.pages["/metrics"] = "healthy\n", ready, metrics
 }
 
+// openThreads lets the watcher of cluster prod open threads.
+func (w *world) openThreads() {
+	w.edit("  - name: prod\n", "  - name: prod\n    watch: {open_threads: true}\n")
+}
+
+// dropMonitoring leaves Kafka and Slack.
+func (w *world) dropMonitoring() {
+	w.edit("webhook: {bearer_token_files: [webhook.token]}\n", "", `alertmanager: {url: "ALERTMANAGER"}`, "",
+		`    prometheus: {url: "PROMETHEUS", selector: '{cluster="prod"}'}`, "")
+}
+
+// route adds a route to the usual channel.
+func (w *world) route(match string) {
+	w.more += "routes: [{channel: C0ALERTS1, " + match + "}]\n"
+}
+
 // What looks unusual, and is as it should be.
 func TestCheckFindsNoFault(t *testing.T) {
 	t.Parallel()
@@ -271,6 +288,16 @@ func TestCheckFindsNoFault(t *testing.T) {
 		says string
 	}{
 		{"each alert is listed", func(*world) {}, "KafkaLag yes prod: group orders consumer lag yes"},
+		{"Kafka and Slack only", func(w *world) { w.openThreads(); w.dropMonitoring() }, "fetch sessions need Prometheus, and still come by alert"},
+		{"a route that the watcher's incidents can take", func(w *world) {
+			w.openThreads()
+			w.route(`match: {severity: critical}, match_re: {group: "pay.*", team: "|payments"}`)
+		}, "I open threads for prod without an alert"},
+		{"a route for alerts, without the watcher's threads", func(w *world) { w.route("match: {team: payments}") }, "routes alerts to receiver"},
+		{"only a route mentions", func(w *world) {
+			w.edit("call: {who: [S0ONCALL1]}\n", "")
+			w.route("match: {cluster: prod}, call: [S0ONCALL1]")
+		}, "routes alerts to receiver"},
 		{"a replica stands by", func(w *world) { w.bot("ready, standing by: another replica works\n", "") }, "standing by: another replica works"},
 		{"the bot runs elsewhere", func(w *world) {
 			w.after = func(s *slackdouble.Server) {
@@ -451,6 +478,14 @@ func TestCheckFindsTheFault(t *testing.T) {
 		{"Alertmanager: another token", func(w *world) {
 			w.routing = strings.Replace(worldRouting, "/elsewhere", w.write("am.token", "wrong"), 1)
 		}, "sends another token than I want", "am.token"},
+
+		{"threads: no watcher's threads, and no receiver", func(w *world) { w.routing = "route: {receiver: team}\nreceivers: [{name: team}]" }, "I have no way to speak about prod", "clusters[0].watch.open_threads"},
+		{"threads: no watcher's threads, and no route", func(w *world) { w.routing = strings.Replace(worldRouting, "Kafka.*", "Disk.*", 1) }, "I have no way to speak about prod", "clusters[0].watch.open_threads"},
+		{"threads: Kafka and Slack, without the key", (*world).dropMonitoring, "Unless something sends me alerts, I have no way to speak about prod", "clusters[0].watch.open_threads"},
+		{"threads: nobody to mention", func(w *world) { w.edit("call: {who: [S0ONCALL1]}\n", "") }, "I have nobody to mention", "call.who"},
+		{"threads: a route on another label", func(w *world) { w.openThreads(); w.route("match: {team: payments}") }, "can't match routes[0], which asks for team", "cluster, group, topic or severity"},
+		{"threads: a route on another severity", func(w *world) { w.openThreads(); w.route(`match_re: {severity: "page|p1"}`) }, "can't match routes[0], which asks for severity", "critical or warning"},
+		{"threads: a route on an alert's name", func(w *world) { w.openThreads(); w.route("match: {alertname: KafkaLag}") }, "can't match routes[0], which asks for alertname", "Add a route"},
 
 		{"Slack: revoked", func(w *world) { w.after = refuses("auth.test", "token_revoked") }, "Slack has revoked the bot token", "Install the app again"},
 		{"Slack: unknown token", func(w *world) { w.write("bot.token", "xoxb-other") }, "Slack refuses the bot token", "xoxb-"},

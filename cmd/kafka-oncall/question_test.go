@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -133,4 +134,21 @@ func (s *compatSite) awaitAnswer(messages func() []*slackdouble.Message) (answer
 		return answer != ""
 	})
 	return answer
+}
+
+func TestServeNeedsOnlyKafkaAndSlack(t *testing.T) {
+	t.Parallel()
+	site := newCompatSite(t, time.Now())
+	site.env = []string{"SLACK_BOT_TOKEN=" + slackdouble.DefaultBotToken, socketEnv}
+	site.config = site.write("config.yaml", fmt.Sprintf(`listen: 127.0.0.1:0
+store: %q
+channel: %s
+slack: {api_url: %q}
+clusters: [{name: prod, kafka: {bootstrap_servers: [%q]}, watch: {open_threads: true}}]
+`, site.sqlite(), slackdouble.DefaultChannel, site.double.APIURL(), site.startKafka()))
+	site.joinGroup()
+	site.serveToday(time.Now)
+	if answer := site.askByCommand(""); !strings.Contains(answer, "the only group is healthy") {
+		t.Errorf("the groups weren't surveyed:\n%s", answer)
+	}
 }

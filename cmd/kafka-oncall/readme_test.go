@@ -10,23 +10,21 @@ import (
 
 const readme = "../../README.md"
 
-// The setup page's configuration works as it stands, with its token files beside it.
+// The setup page's configurations work as they stand, with their token files beside them.
 func TestSetupConfigIsFine(t *testing.T) {
 	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(pages(t)["setup.md"], -1)
-	if len(blocks) != 1 {
-		t.Fatalf("%d yaml blocks, want the configuration alone", len(blocks))
+	if len(blocks) != 2 {
+		t.Fatalf("%d yaml blocks, want a configuration with alerts and one without", len(blocks))
 	}
-	dir := t.TempDir()
-	for name, content := range map[string]string{
-		"config.yaml": blocks[0][1], "bot-token": "xoxb-1\n", "app-token": "xapp-1\n", "webhook-token": "w\n",
-	} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
-			t.Fatal(err)
+	for _, block := range blocks {
+		w := newWorld(t)
+		for name, token := range map[string]string{"bot-token": "xoxb-1\n", "app-token": "xapp-1\n", "webhook-token": "w\n"} {
+			w.write(name, token)
 		}
-	}
-	r := cli(t, nil, nil, "check", "config", filepath.Join(dir, "config.yaml"))
-	if r.code != 0 || !strings.HasSuffix(r.stdout, ": fine, 1 cluster\n") {
-		t.Errorf("%+v", r)
+		r := cli(t, nil, nil, "check", "config", w.write("config.yaml", block[1]))
+		if r.code != 0 || !strings.HasSuffix(r.stdout, ": fine, 1 cluster\n") {
+			t.Errorf("%+v", r)
+		}
 	}
 }
 

@@ -1,6 +1,16 @@
 # The configuration file, as docs/setup.md has it: --set-file config=config.yaml. Files that
 # it names without a folder are the secret's keys. listen is set by the chart.
 # Empty = you keep it yourself, as config.yaml in a ConfigMap of the release's name.
+# For example:
+#   config: |
+#     channel: C0123ABCD
+#     call: {who: [S0123ABCD]}
+#     slack: {bot_token_file: bot-token, app_token_file: app-token}
+#     webhook: {bearer_token_files: [webhook-token]}
+#     clusters:
+#       - name: kafka-prod
+#         kafka: {bootstrap_servers: ["kafka:9092"]}
+#         watch: {open_threads: true}
 config: ""
 # A Secret with the files bot-token, app-token and webhook-token, and what else the
 # configuration names, such as a password for Kafka.
