@@ -238,7 +238,7 @@ func (b *batch) listMessage(channel string) playbooks.Message {
 	var lines []playbooks.Rich
 	n := 0
 	for _, st := range b.s.index.All() {
-		if st.Phase == incident.Resolved || !b.s.cfg.spokenOf(st.Cluster, channel) {
+		if st.Phase == incident.Resolved || st.Hidden || !b.s.cfg.spokenOf(st.Cluster, channel) {
 			continue
 		}
 		if n++; n <= listed {
@@ -263,7 +263,7 @@ func (b *batch) listLine(st incident.State) playbooks.Rich {
 	target, _ := st.Target()
 	where := st.Cluster + " · " + targetName(target)
 	if st.Gathers() {
-		what, where = b.s.gathered(st).Title.String(), "not looked into"
+		what, where = b.s.gathered(st).Title.String(), "no threads of their own"
 	}
 	r := playbooks.Rich{{Text: what, Style: playbooks.Bold}, {Text: fmt.Sprintf(" · %s · %s since ", where, phaseWords(st.Phase))},
 		{Text: st.Since.UTC().Format("15:04 UTC"), Time: st.Since}}

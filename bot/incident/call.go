@@ -42,14 +42,14 @@ func (m *move) callAt() (at time.Time, wanted bool) {
 	if !m.p.Call || !s.isUrgent() || s.Inhibited() || s.AckedBy != "" || s.RetiredBy != "" || s.Calls >= maxCalls && !s.isAlerting() {
 		return time.Time{}, false
 	}
-	at = m.now
-	if !s.Called.IsZero() {
-		at = s.Called.Add(m.p.CallAgain)
+	if s.Called.IsZero() { // whoever silenced it before doesn't know that it is urgent now
+		return m.now, s.isAlerting() || !s.stand(SenderSilences)
 	}
+	at = s.Called.Add(m.p.CallAgain)
 	if s.Silence != nil {
 		at = later(at, s.Silence.Until) // somebody knows
 	}
-	return at, s.Called.IsZero() || m.p.CallAgain > 0
+	return at, m.p.CallAgain > 0
 }
 
 func (s State) isUrgent() bool {

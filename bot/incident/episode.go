@@ -186,7 +186,9 @@ func (m *move) nextOccurrence() {
 	m.s.Occurrence++
 	m.s.Since, m.s.Flapping, m.s.Waking = m.now, m.s.Relapses >= flapsFrom, false
 	m.s.Standings, m.s.Restarted, m.s.Fix = m.s.forgetCourses(), nil, Fix{}
-	m.s.Was, m.s.Called, m.s.Calls = nil, time.Time{}, 0
+	if m.s.Was, m.s.Calls = nil, 0; m.s.Silence == nil {
+		m.s.Called = time.Time{}
+	}
 	m.s.Peak, _ = m.peak()
 	for i, a := range m.s.Alerts {
 		if a.Firing {

@@ -132,6 +132,12 @@ func better(a, b State) bool {
 func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id string, why Reason, ok bool) {
 	// A gathered alert that comes back may get a thread of its own this time.
 	if s, ok := b.Known(a.Fingerprint); ok && !(s.Gathers() && a.Firing && !s.Fires(a.Fingerprint)) {
+		// What a coordinator counts may come back for another group.
+		if s.over() && a.countsAtCoordinator() && s.firesAnew(a) {
+			if other, ok := b.explaining(cluster, a, now); ok {
+				return other.ID, WhyExplained, true
+			}
+		}
 		return s.ID, WhyKnown, true
 	}
 	if !a.Firing {
@@ -145,16 +151,20 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 	if s, ok := b.about(cluster, a.Subject, fits); ok {
 		return s.ID, WhySubject, true
 	}
-	var best State
+	if s, ok := b.explaining(cluster, a, now); ok {
+		return s.ID, WhyExplained, true
+	}
+	return "", "", false
+}
+
+// explaining finds the open incident whose diagnosis accounts for an alert on another subject.
+func (b *Index) explaining(cluster string, a Alert, now time.Time) (best State, found bool) {
 	for _, s := range b.byID {
 		if s.Cluster == cluster && !s.hasRecovered() && s.sharesChannel(a) && !a.IsOwn() && s.Explains(a, b.p, now) && (best.ID == "" || better(s, best)) {
 			best = s
 		}
 	}
-	if best.ID == "" {
-		return "", "", false
-	}
-	return best.ID, WhyExplained, true
+	return best, best.ID != ""
 }
 
 // FindHome returns the incident that a newly diagnosed one belongs to: the oldest that has

@@ -368,8 +368,8 @@ func (s State) asksCoordinatorAgain() bool {
 
 // spansBrokers reports whether a restart or a full cache was found on several brokers.
 func (s State) spansBrokers() bool {
-	brokers := slices.DeleteFunc(s.all(), func(x Subject) bool { return x.Kind != SubjectBroker })
-	return len(brokers) > 1 && s.Diagnosis != nil && (isOfCache(s.Diagnosis.Primary().Class) || isRestart(s.Diagnosis.Primary()))
+	other := func(a Alert) bool { return a.Kind == KindFetch && a.Subject != s.Alerts[0].Subject }
+	return slices.ContainsFunc(s.Alerts, other) && s.Diagnosis != nil && (isOfCache(s.Diagnosis.Primary().Class) || isRestart(s.Diagnosis.Primary()))
 }
 
 func brokerID(name string) *int32 {

@@ -190,7 +190,7 @@ func (m *move) settle(c changes) {
 	switch {
 	case c.reopened:
 		m.requestDiagnosis()
-	case c.added+c.refired > 0, c.resolved > 0 && !m.s.isAlerting() && m.s.Diagnosis != nil:
+	case c.added+c.refired > 0, c.resolved > 0 && !m.s.isAlerting() && m.s.IsAiling():
 		m.lookBy(m.now)
 	}
 	if c.added+c.refired > 0 && !c.alerting || c.reopened {
