@@ -21,9 +21,6 @@ const (
 	deliveryPossible
 )
 
-// watcherAlertName is the alertname of incidents that the watcher opens.
-const watcherAlertName = "KafkaOncallWatcher"
-
 func (s Setup) opensThreads(site Site) bool {
 	return slices.ContainsFunc(s.Bot.Clusters, func(c bot.Cluster) bool { return c.Name == site.Name && c.OpenThreads })
 }
@@ -81,7 +78,7 @@ func listUnmatchedLabels(r bot.Route) []string {
 		case "severity":
 			return acceptsAny(r, label, "critical", "warning")
 		case "alertname":
-			return acceptsAny(r, label, watcherAlertName)
+			return acceptsAny(r, label, bot.WatcherAlert)
 		}
 		return acceptsAny(r, label, "")
 	})
