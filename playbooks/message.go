@@ -192,6 +192,8 @@ type Step struct {
 type Report struct {
 	diagnose.Diagnosis
 	NextStep *Step `json:"next_step"`
+	// OpenIncidents are those on the target. Only the server knows them.
+	OpenIncidents []OpenIncident `json:"open_incidents,omitempty"`
 }
 
 // Phase is where an incident stands, as a card shows it.
@@ -231,11 +233,15 @@ type View struct {
 	// Gone says that the problem isn't seen any more, though the alert still fires. Still
 	// says that it was seen again after the alert's end.
 	Gone, Still bool
+	// Course is what an incident has been through; zero for an answer.
+	Course Course
 	// Diagnosis is nil while looking, or when looking failed (see Trouble).
 	Diagnosis *diagnose.Diagnosis
 	// Trouble is a safe sentence on why there is no diagnosis.
 	Trouble string
 	Step    *Step
+	// OpenIncidents are those on an answer's target, worst first.
+	OpenIncidents []OpenIncident
 	// Steps are all steps that apply, for the thread; [Set.Fill] sets Step,
 	// Steps and Impact.
 	Steps []Step
