@@ -70,7 +70,7 @@ func (s Standing) stoppedWith(o Standing) bool {
 	if !s.lacksOwnCause() || !o.lacksOwnCause() {
 		return s.Class == o.Class && s.Sign.Partition.Topic == o.Sign.Partition.Topic
 	}
-	return s.Sign.Kind == o.Sign.Kind
+	return s.Sign.Kind == o.Sign.Kind && s.Evicted.Before(s.Course.Stopped.Add(-together)) == o.Evicted.Before(o.Sign.Since.Add(-together))
 }
 
 // lacksOwnCause reports whether something outside the group could have stopped it like this.
@@ -115,7 +115,8 @@ func (s State) isIndependent(f diagnose.Finding) bool {
 		return false
 	}
 	_, _, rolling := s.RollingRestart()
-	return was.Confidence != diagnose.Provisional || rolling || s.hasRecovered()
+	followsUp := s.over() && !s.Ailed() // only to confirm or contradict a provisional verdict
+	return was.Confidence != diagnose.Provisional || rolling || s.hasRecovered() && !followsUp
 }
 
 // clearCause says how the shown cause stands by a diagnosis that doesn't find it: well only

@@ -39,6 +39,7 @@ func TestWhatHappenedIsWrittenDown(t *testing.T) {
 		{10 * m, LookFailed{Seq: 4, Trouble: "Prometheus gave no answer."}},
 		{20 * m, delivery(resolved(first, start.Add(19*m)), resolved(worse, start.Add(18*m)))},
 		{31 * m, delivery(again)},
+		{31 * m, Diagnosed{Seq: 5, Diagnosis: thrash}},
 		{32 * m, Asked{}},
 	} {
 		next, effects := p.Step(s, x.event, at(x.at))
@@ -78,6 +79,7 @@ func TestWhatHappenedIsWrittenDown(t *testing.T) {
 20m0s ended
 30m0s alert_began  Alerta
 31m0s reopened
+31m0s verdict  cache-thrash
 32m0s no_news`
 	if got := strings.Join(lines, "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)

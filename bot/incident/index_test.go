@@ -43,7 +43,7 @@ func TestPlace(t *testing.T) {
 		"same subject":                             {alert: alertOn(KindBroker, "A", Broker(3)), why: WhySubject},
 		"other cluster":                            {cluster: "d", alert: alertOn(KindFetch, "A", Broker(3)), why: ""},
 		"other broker, nothing known":              {alert: alertOn(KindFetch, "A", Broker(5)), why: ""},
-		"other broker, the sender groups them":     {alert: alertOn(KindFetch, "A", Broker(5)), key: "{}:{}", why: WhyGroup},
+		"other broker, the sender groups them":     {alert: alertOn(KindFetch, "A", Broker(5)), key: "{}:{}", why: ""},
 		"grouped, but 20 min later":                {alert: alertOn(KindFetch, "A", Broker(5)), key: "{}:{}", after: 20 * time.Minute, why: ""},
 		"grouped, but a group lost members":        {class: "", kind: KindMembership, alert: alertOn(KindMembership, "A", group), key: "{}:{}", why: ""},
 		"grouped, but another group's lag":         {kind: KindLag, alert: alertOn(KindLag, "A", group), key: "{}:{}", why: ""},

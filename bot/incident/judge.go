@@ -29,8 +29,10 @@ func (m *move) examined(e Examined) {
 		m.adoptJoined()
 		m.checkSteps(e.Diagnosis, e.Worked)
 	}
-	if e.Skipped != "" && !m.s.hasRecovered() && m.s.hasActed() {
-		m.do(Say{Line: LineSkipped, Step: &Done{Title: e.Skipped}})
+	if e.Skipped != "" && !m.s.hasRecovered() {
+		if m.reworded = true; m.s.hasActed() {
+			m.do(Say{Line: LineSkipped, Step: &Done{Title: e.Skipped}})
+		}
 	}
 	m.call()
 	m.refresh()
@@ -71,12 +73,15 @@ func (m *move) judge(d diagnose.Diagnosis, t Traits) {
 	if m.s.Lead.Kind != SubjectGroup && was.Class.Decides() && (independent || !f.Class.Decides() && x.State != diagnose.Unwell) {
 		x = m.s.clearCause(d, x)
 	}
-	if independent && !m.s.isLateWitness(f) {
+	late := m.s.isLateWitness(f)
+	if independent && m.s.isNews(d, x, late) {
 		m.splitAlerts(f)
+	} else if m.s.Lead.Kind == SubjectGroup {
+		independent = isOfGroup(f) && f.Subject != m.s.Lead.String()
 	}
 	switch {
 	case independent && m.s.Lead.Kind == SubjectGroup:
-		m.s.Waking = false
+		m.reworded, m.s.Waking = m.reworded || m.s.Waking && m.s.isAlerting(), false
 	case m.s.hasRecovered():
 		m.judgeAfterEnd(d, x, independent)
 	default:
@@ -86,6 +91,22 @@ func (m *move) judge(d diagnose.Diagnosis, t Traits) {
 			m.judgeOpen(d, m.s.LeadStanding())
 		}
 	}
+}
+
+// isNews reports whether an independent finding deserves a message of its own: it is trouble
+// that the incident doesn't know, or answers an alert that has just fired.
+func (s State) isNews(d diagnose.Diagnosis, x Standing, late bool) bool {
+	f := d.Primary()
+	name, ofGroup := subjects.GroupName(f.Subject)
+	switch {
+	case ofGroup && name != s.Lead.Name:
+		// A process that is gone sends no requests, so it moves no counter that an alert is on.
+		other := Assess(d, Subject{SubjectGroup, name}, Traits{Streams: true})
+		return other.showsTrouble(Standing{Evicted: later(s.Since, s.Gone)}) || s.Waking && !late
+	case s.Lead.Kind == SubjectGroup:
+		return x.showsTrouble(s.LeadStanding()) || s.Waking && !late
+	}
+	return !late
 }
 
 // adoptGroup makes the incident about the group that its verdict found, where the alert is
@@ -140,6 +161,7 @@ const outlives = 15 * time.Minute
 func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing, independent bool) {
 	was, f, waking := m.s.Diagnosis.Primary(), d.Primary(), m.s.Waking
 	trouble, late := x.showsTrouble(m.s.LeadStanding()), m.s.isLateWitness(f)
+	trouble = trouble || x.State == "" && m.s.over() && was.Subject == f.Subject && worse(was, f)
 	m.s.Waking = false
 	switch {
 	case independent:
@@ -171,6 +193,9 @@ func (s State) isLateWitness(f diagnose.Finding) bool {
 	was := s.Diagnosis.Primary()
 	if isOfCache(was.Class) && isRestart(f) {
 		return !s.hasRecovered() || s.LastLook.Sub(s.Gone) < outlives
+	}
+	if s.Waking && s.isOnlyEchoed() && s.Lead.Kind == SubjectGroup {
+		return true
 	}
 	if !s.Waking || !s.Ailed() || s.LastLook.Sub(s.Gone) >= outlives || f.Class.Decides() && !isSameTrouble(was, f) && f.Urgency != diagnose.NothingToDo {
 		return false

@@ -12,7 +12,7 @@ import (
 func TestASilenceKeepsPeopleFromBeingCalledAgain(t *testing.T) {
 	p := DefaultPolicy()
 	p.Call, p.CallAgain = true, 10*m
-	mild, urgent := diagnosis(diagnose.SessionTimeout, diagnose.Likely, 0), diagnosis(diagnose.BrokerDown, diagnose.Confirmed, 0)
+	mild, urgent := diagnosis(diagnose.UnderReplicated, diagnose.Likely, 0), diagnosis(diagnose.BrokerDown, diagnose.Confirmed, 0)
 	mild.Findings[0].Urgency, urgent.Findings[0].Urgency = diagnose.Today, diagnose.ActNow
 	s := New("inc-1", "kafka-prod", KindFetch)
 	for i, x := range []struct {

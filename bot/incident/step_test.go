@@ -57,6 +57,8 @@ func words(effects []Effect) string {
 			out = append(out, fmt.Sprintf("ask%v", e.Fingerprints))
 		case Decided:
 			out = append(out, fmt.Sprintf("%s:%s/%s", e.Fingerprint, e.Decision, e.Reason))
+		case Split:
+			out = append(out, fmt.Sprintf("split:%d", len(e.Alerts)))
 		case Say:
 			s := "say:" + string(e.Line)
 			if e.Broadcast {
@@ -86,7 +88,7 @@ func tell(t *testing.T, p Policy, story []happening) State {
 			t.Fatalf("line %d: the state that went in was changed", i)
 		}
 		if got := words(effects); got != h.want {
-			t.Fatalf("line %d (%+v):\n got %s\nwant %s", i, h.event, got, h.want)
+			t.Errorf("line %d (%T):\n got %s\nwant %s", i, h.event, got, h.want)
 		}
 		if next.Phase != h.phase {
 			t.Fatalf("line %d: phase %s, want %s", i, next.Phase, h.phase)
@@ -139,10 +141,10 @@ func TestStories(t *testing.T) {
 			{1 * m, TimerDue{TimerLook, 2}, "look#2", Firing},
 			{62 * s, Diagnosed{2, burst(diagnose.Provisional), nil, ""}, "details edit look@3m0s", Firing},
 			{3 * m, TimerDue{TimerLook, 3}, "look#3", Firing},
-			{3*m + s, Diagnosed{3, burst(diagnose.Confirmed), nil, ""}, "say:confirmed details edit look@5m0s", Firing},
-			{4 * m, delivery(resolved(a, at(4*m))), "a:resolved/known_fingerprint say:resolved close@12h4m0s edit details", Resolved},
+			{3*m + s, Diagnosed{3, burst(diagnose.Confirmed), nil, ""}, "details edit look@5m0s", Firing},
+			{4 * m, delivery(resolved(a, at(4*m))), "a:resolved/known_fingerprint close@12h4m0s edit details", Resolved},
 			{5 * m, TimerDue{TimerLook, 4}, "look#4", Resolved}, // whether the cause has gone, too
-			{5*m + s, Diagnosed{4, diagnosis(diagnose.Quiet, diagnose.Confirmed, 0), nil, ""}, "edit", Resolved},
+			{5*m + s, Diagnosed{4, diagnosis(diagnose.Quiet, diagnose.Confirmed, 0), nil, ""}, "", Resolved},
 			{12*h + 4*m, TimerDue{TimerClose, 5}, "edit", Closed},
 			{13 * h, delivery(a), "a:ignored/closed", Closed},
 			{13 * h, LookAsked{}, "", Closed},
@@ -155,14 +157,14 @@ func TestStories(t *testing.T) {
 		},
 		"the cause is gone, and the alert fires on for some minutes": {
 			opening, verdict,
-			{1 * m, Diagnosed{2, diagnosis(diagnose.Quiet, diagnose.Confirmed, 0), nil, ""}, "say:gone edit look@3m0s", Firing},
-			{3 * m, Diagnosed{3, diagnosis(diagnose.UnexplainedAlert, diagnose.Open, 0), nil, ""}, "edit look@5m0s", Firing},
-			{4 * m, delivery(resolved(a, at(4*m))), "a:resolved/known_fingerprint say:resolved close@12h4m0s edit details", Resolved},
+			{1 * m, Diagnosed{2, diagnosis(diagnose.Quiet, diagnose.Confirmed, 0), nil, ""}, "details edit look@3m0s", Firing},
+			{3 * m, Diagnosed{3, diagnosis(diagnose.UnexplainedAlert, diagnose.Open, 0), nil, ""}, "details edit look@5m0s", Firing},
+			{4 * m, delivery(resolved(a, at(4*m))), "a:resolved/known_fingerprint close@12h4m0s edit details", Resolved},
 		},
 		"an alert that fires long after its cause has another": {
 			opening, verdict,
-			{1 * m, Diagnosed{2, diagnosis(diagnose.Quiet, diagnose.Confirmed, 0), nil, ""}, "say:gone edit look@3m0s", Firing},
-			{16 * m, Diagnosed{3, diagnosis(diagnose.UnexplainedAlert, diagnose.Open, 0), nil, ""}, "say:changed details edit look@31m0s", Firing},
+			{1 * m, Diagnosed{2, diagnosis(diagnose.Quiet, diagnose.Confirmed, 0), nil, ""}, "details edit look@3m0s", Firing},
+			{16 * m, Diagnosed{3, diagnosis(diagnose.UnexplainedAlert, diagnose.Open, 0), nil, ""}, "details edit look@31m0s", Firing},
 		},
 		"what can wait longer is not worse, whatever its class": {
 			opening,
@@ -179,14 +181,14 @@ func TestStories(t *testing.T) {
 			{0, delivery(a, b), "a:opened/new_subject b:opened/new_subject root look#1 news@4h30m0s", Firing},
 			verdict,
 			{30 * s, delivery(a, resolved(b, at(29*s))), "a:repeated/known_fingerprint b:resolved/known_fingerprint edit", Partly},
-			{40 * s, delivery(resolved(a, at(39*s))), "a:resolved/known_fingerprint say:resolved close@12h0m40s edit details", Resolved},
+			{40 * s, delivery(resolved(a, at(39*s))), "a:resolved/known_fingerprint close@12h0m40s edit details", Resolved},
 		},
 		"duplicates and repeats change nothing": {
 			opening, verdict,
 			{3 * s, delivery(a), "a:duplicate/sent_again", Firing},
 			{4 * s, Delivered{Alerts: []Placed{a}, GroupKey: "{}:{}", Repeat: true}, "a:repeated/known_fingerprint", Firing},
 			{4 * m, delivery(fired("a", Broker(3), at(s))), "a:repeated/known_fingerprint", Firing},
-			{5 * m, delivery(resolved(a, at(5*m))), "a:resolved/known_fingerprint say:resolved close@12h5m0s edit details", Resolved},
+			{5 * m, delivery(resolved(a, at(5*m))), "a:resolved/known_fingerprint close@12h5m0s edit details", Resolved},
 			{5*m + s, delivery(resolved(a, at(5*m+5*s))), "a:duplicate/sent_again", Resolved},
 			{6 * m, delivery(a), "a:ignored/starts_before_its_end", Resolved},
 		},
@@ -196,10 +198,10 @@ func TestStories(t *testing.T) {
 		},
 		"back in the same thread": {
 			opening, verdict,
-			{4 * m, delivery(resolved(a, at(4*m))), "a:resolved/known_fingerprint say:resolved close@12h4m0s edit details", Resolved},
-			{9 * m, delivery(fired("a", Broker(3), at(8*m))), "say:refired edit a:refired/after_its_end look#2 news@4h39m0s", Firing},
+			{4 * m, delivery(resolved(a, at(4*m))), "a:resolved/known_fingerprint close@12h4m0s edit details", Resolved},
+			{9 * m, delivery(fired("a", Broker(3), at(8*m))), "a:refired/after_its_end look#2 news@4h39m0s", Firing},
 			{9*m + s, delivery(resolved(a, at(4*m))), "a:ignored/ends_before_its_start", Firing},
-			{9*m + 2*s, Diagnosed{2, burst(diagnose.Provisional), nil, ""}, "say:verdict details edit look@10m0s", Firing},
+			{9*m + 2*s, Diagnosed{2, burst(diagnose.Provisional), nil, ""}, "say:refired details edit look@10m2s", Firing},
 			{12*h + 4*m, TimerDue{TimerClose, 3}, "", Firing},
 		},
 		"a late resolved of an alert nobody saw": {
@@ -226,7 +228,7 @@ func TestStories(t *testing.T) {
 		"the sender knows that it ended": {
 			opening,
 			{5 * h, TimerDue{TimerNews, 1}, "ask[a]", Firing},
-			{5 * h, Asked{Known: true}, "say:resolved close@17h0m0s edit", Resolved},
+			{5 * h, Asked{Known: true}, "close@17h0m0s edit", Resolved},
 		},
 		"the sender knows that it still fires": {
 			opening,
@@ -255,19 +257,19 @@ func TestStories(t *testing.T) {
 		},
 		"resolved while provisional: looked after until it is sure": {
 			opening, verdict,
-			{40 * s, delivery(resolved(a, at(40*s))), "a:resolved/known_fingerprint say:resolved close@12h0m40s edit details", Resolved},
+			{40 * s, delivery(resolved(a, at(40*s))), "a:resolved/known_fingerprint close@12h0m40s edit details", Resolved},
 			{m, TimerDue{TimerLook, 2}, "look#2", Resolved},
-			{m, Diagnosed{2, diagnosis(diagnose.Quiet, diagnose.Confirmed, 0), nil, ""}, "edit", Resolved},
+			{m, Diagnosed{2, diagnosis(diagnose.Quiet, diagnose.Confirmed, 0), nil, ""}, "", Resolved},
 		},
 		"after the end only a graver verdict replaces what fired": {
 			opening, verdict,
-			{40 * s, delivery(resolved(a, at(40*s))), "a:resolved/known_fingerprint say:resolved close@12h0m40s edit details", Resolved},
-			{m, Diagnosed{2, diagnosis(diagnose.CacheThrash, diagnose.Likely, 0), nil, ""}, "say:worse! details edit", Resolved},
+			{40 * s, delivery(resolved(a, at(40*s))), "a:resolved/known_fingerprint close@12h0m40s edit details", Resolved},
+			{m, Diagnosed{2, diagnosis(diagnose.CacheThrash, diagnose.Likely, 0), nil, ""}, "say:worse! close@12h1m0s edit details look@3m0s", Resolved},
 		},
 		"after the end a fault elsewhere is another incident's": {
 			opening, verdict,
-			{40 * s, delivery(resolved(a, at(40*s))), "a:resolved/known_fingerprint say:resolved close@12h0m40s edit details", Resolved},
-			{m, Diagnosed{2, elsewhere, nil, ""}, "edit", Resolved},
+			{40 * s, delivery(resolved(a, at(40*s))), "a:resolved/known_fingerprint close@12h0m40s edit details", Resolved},
+			{m, Diagnosed{2, elsewhere, nil, ""}, "", Resolved},
 		},
 		"no diagnosis is said, and tried again": {
 			opening,
@@ -293,37 +295,38 @@ func TestStories(t *testing.T) {
 			{2 * s, Diagnosed{1, madeAt(diagnose.BrokerDown, 2*s), nil, ""}, "say:verdict details edit look@1m0s", Firing},
 			{4 * s, StepDone{Step: "start", Title: "Start it", Class: diagnose.BrokerDown, By: "ana", Wait: 5 * m}, "edit", Firing},
 			{m, TimerDue{TimerLook, 2}, "look#2", Firing},
-			{m + s, Diagnosed{2, madeAt(diagnose.BrokerDown, m), []string{"start"}, ""}, "details edit say:step look@3m0s", Firing},
+			{m + s, Diagnosed{2, madeAt(diagnose.BrokerDown, m), []string{"start"}, ""}, "say:step edit look@3m0s", Firing},
 		},
 		"what comes now and then has to stay away for the whole time": {
 			opening, verdict,
 			{4 * s, StepDone{Step: "wait", Title: "Wait", Class: diagnose.RestartBurst, By: "ana", Wait: 3 * m}, "edit", Firing},
 			{m, TimerDue{TimerLook, 2}, "look#2", Firing},
-			{m + s, Diagnosed{2, madeAt(diagnose.RestartBurst, m), []string{"wait"}, ""}, "details edit look@3m0s", Firing},
+			{m + s, Diagnosed{2, madeAt(diagnose.RestartBurst, m), []string{"wait"}, ""}, "look@3m0s", Firing},
 			{3*m + 4*s, TimerDue{TimerLook, 3}, "look#3", Firing},
-			{3*m + 5*s, Diagnosed{3, madeAt(diagnose.RestartBurst, 3*m+4*s), []string{"wait"}, ""}, "details edit say:step look@5m0s", Firing},
+			{3*m + 5*s, Diagnosed{3, madeAt(diagnose.RestartBurst, 3*m+4*s), []string{"wait"}, ""}, "say:step edit look@5m0s", Firing},
 		},
-		"a step is checked after the alert's end, too, and a cause that stays is said": {
+		"a step is checked after the alert's end, too": {
 			opening,
 			{2 * s, Diagnosed{1, madeAt(diagnose.StuckPartition, 2*s), nil, ""}, "say:verdict details edit look@1m0s", Firing},
-			{30 * s, delivery(resolved(a, at(30*s))), "a:resolved/known_fingerprint say:resolved close@12h0m30s edit details", Resolved},
+			{30 * s, delivery(resolved(a, at(30*s))), "a:resolved/known_fingerprint close@12h0m30s edit details", Resolved},
 			{40 * s, StepDone{Step: "restart", Title: "Restart it", Class: diagnose.StuckPartition, By: "ana", Wait: 5 * m}, "edit", Resolved},
 			{m, TimerDue{TimerLook, 2}, "look#2", Resolved},
-			{m + s, Diagnosed{2, madeAt(diagnose.StuckPartition, m), nil, ""}, "details edit say:still_there look@3m0s", Resolved},
+			{m + s, Diagnosed{2, madeAt(diagnose.StuckPartition, m), nil, ""}, "look@3m0s", Resolved},
 			{3 * m, TimerDue{TimerLook, 4}, "look#3", Resolved},
-			{3*m + s, Diagnosed{3, madeAt(diagnose.Quiet, 3*m), []string{"restart"}, ""}, "edit say:step", Resolved},
+			{3*m + s, Diagnosed{3, madeAt(diagnose.Quiet, 3*m), []string{"restart"}, ""}, "say:step edit", Resolved},
 		},
-		"a step that doesn't apply any more is skipped, and said so": {
+		"a step that doesn't apply any more is skipped, and whoever is on it is told": {
 			opening, verdict,
-			{1 * m, Diagnosed{2, burst(diagnose.Provisional), nil, "Take a thread dump"}, "details edit say:skipped look@3m0s", Firing},
+			{3 * s, Acknowledged{By: "ana"}, "edit", Firing},
+			{1 * m, Diagnosed{2, burst(diagnose.Provisional), nil, "Take a thread dump"}, "say:skipped details edit look@3m0s", Firing},
 		},
 		"a step that changed nothing in its time is said to": {
 			opening, verdict,
 			{4 * s, StepDone{Step: "wait", Title: "Wait", Class: diagnose.RestartBurst, By: "ana", Wait: m}, "edit", Firing},
 			{m, TimerDue{TimerLook, 2}, "look#2", Firing},
-			{m + s, Diagnosed{2, madeAt(diagnose.RestartBurst, m), nil, ""}, "details edit look@1m11s", Firing},
+			{m + s, Diagnosed{2, madeAt(diagnose.RestartBurst, m), nil, ""}, "look@1m11s", Firing},
 			{m + 11*s, TimerDue{TimerLook, 3}, "look#3", Firing},
-			{m + 12*s, Diagnosed{3, madeAt(diagnose.RestartBurst, m), nil, ""}, "details edit say:step look@3m0s", Firing},
+			{m + 12*s, Diagnosed{3, madeAt(diagnose.RestartBurst, m), nil, ""}, "say:step edit look@3m0s", Firing},
 		},
 	} {
 		t.Run(name, func(t *testing.T) { tell(t, DefaultPolicy(), story) })
@@ -351,8 +354,8 @@ func TestValuesThatFiredStay(t *testing.T) {
 		{0, delivery(a), "a:opened/new_subject root look#1 news@4h30m0s", Firing},
 		{s, Diagnosed{1, diagnosis(diagnose.CacheThrash, diagnose.Likely, 0), nil, ""}, "say:verdict details edit look@1m0s", Firing},
 		{m, delivery(later), "a:repeated/known_fingerprint edit", Firing},
-		{2 * m, delivery(resolved(later, at(2*m))), "a:resolved/known_fingerprint say:resolved close@12h2m0s edit details", Resolved},
-		{3 * m, Diagnosed{2, diagnosis(diagnose.Quiet, diagnose.Confirmed, 0), nil, ""}, "edit", Resolved},
+		{2 * m, delivery(resolved(later, at(2*m))), "a:resolved/known_fingerprint close@12h2m0s edit details", Resolved},
+		{3 * m, Diagnosed{2, diagnosis(diagnose.Quiet, diagnose.Confirmed, 0), nil, ""}, "", Resolved},
 	})
 	if st.Alerts[0].First != "20 errors" || st.Diagnosis.Primary().Class != diagnose.CacheThrash || !st.Over {
 		t.Errorf("%+v", st)
@@ -375,7 +378,7 @@ func TestTargets(t *testing.T) {
 		"a group and its topic":      {KindLag, []Placed{group("orders", "t1")}, "group orders topic t1"},
 		"a group with two topics":    {KindLag, []Placed{group("orders", "t1"), group("orders", "t2")}, "group orders"},
 		"lag of two groups":          {KindLag, []Placed{group("orders", ""), group("mail", "")}, "group orders"},
-		"members lost in two groups": {KindMembership, []Placed{group("orders", ""), group("mail", "")}, "cluster scan"},
+		"members lost in two groups": {KindMembership, []Placed{group("orders", ""), group("mail", "")}, "group orders"},
 		"members lost, no group":     {KindMembership, []Placed{fired("a", Broker(2), start)}, "broker 2 scan"},
 		"members lost, no labels":    {KindMembership, []Placed{fired("a", Subject{Kind: SubjectCluster}, start)}, "cluster scan"},
 		"an unresolved instance":     {KindFetch, []Placed{fired("a", Subject{SubjectInstance, "10.0.0.1:9404"}, start)}, "cluster"},

@@ -151,7 +151,8 @@ func (w *walker) check(seed uint64) {
 	if w.decided != w.given {
 		t.Fatalf("seed %d: %d alerts given, %d decided", seed, w.given, w.decided)
 	}
-	wrong := (w.s.Phase == Firing && (firing == 0 || done > 0)) || (w.s.Phase == Partly && (firing == 0 || done == 0)) ||
+	awaitsVerdict := w.s.Looking && (w.s.Waking || w.s.Diagnosis == nil)
+	wrong := (w.s.Phase == Firing && (firing == 0 && !awaitsVerdict || firing > 0 && done > 0)) || (w.s.Phase == Partly && (firing == 0 || done == 0)) ||
 		(w.s.Phase == Resolved && firing > 0)
 	if wrong {
 		t.Fatalf("seed %d: phase %s with %d firing and %d resolved", seed, w.s.Phase, firing, done)
@@ -162,7 +163,7 @@ func (w *walker) check(seed uint64) {
 	if w.s.Phase != Closed && !w.s.over() && !w.s.Looking && w.s.Timers.Look == 0 {
 		t.Fatalf("seed %d: phase %s and nobody will look again", seed, w.s.Phase)
 	}
-	if !w.s.over() && w.asking == nil && w.s.Timers.News == 0 {
+	if firing > 0 && !w.s.over() && w.asking == nil && w.s.Timers.News == 0 {
 		t.Fatalf("seed %d: phase %s and nobody will miss news", seed, w.s.Phase)
 	}
 	if (w.s.Phase == Resolved || w.s.Phase == Unknown) && w.s.Timers.Close == 0 {
@@ -174,8 +175,8 @@ func (w *walker) check(seed uint64) {
 func (w *walker) end(seed uint64) {
 	for range 500 {
 		if w.s.Phase == Closed {
-			if w.said[LineResolved] < w.said[LineRefired] {
-				w.t.Fatalf("seed %d: came back %d times, ended %d times", seed, w.said[LineRefired], w.said[LineResolved])
+			if w.said[LineResolved] > w.s.Occurrence+w.said[LineWorse] {
+				w.t.Fatalf("seed %d: %d occurrences, ended %d times", seed, w.s.Occurrence, w.said[LineResolved])
 			}
 			return
 		}
