@@ -84,7 +84,7 @@ func BenchmarkWeek(b *testing.B) {
 	if testing.Short() {
 		b.Skip("its smallest size is an ordinary test")
 	}
-	cmd := exec.CommandContext(b.Context(), "go", strings.Fields("test -count 1 -timeout 0 -v -run ^TestWeek$ ../internal/service -full-week")...)
+	cmd := exec.CommandContext(b.Context(), "go", strings.Fields("test -count 1 -timeout 0 -v -run ^TestWeek$ ../internal/service -full-week -day 24h")...)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	if err := cmd.Run(); err != nil {
 		b.Fatal(err)

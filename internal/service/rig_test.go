@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"log/slog"
 	"os"
@@ -24,6 +25,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/testgc"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
+
+var transcript = flag.Bool("transcript", false, "print every message and edit")
 
 func TestMain(m *testing.M) {
 	testgc.Relax()
@@ -101,8 +104,8 @@ type colourChange struct {
 	green bool
 }
 
-// groupID matches the ids that these tests give their groups.
-var groupID = regexp.MustCompile(`\b(app|pod|dead|nightly|weekday)-[a-z0-9-]+`)
+// groupID matches the ids that these tests give their groups, and the client ids that contain them.
+var groupID = regexp.MustCompile(`\b(consumer-)?(app|pod|dead|nightly|weekday)-[a-z0-9-]+`)
 
 // Send implements bot.Poster. A thread's ts is its index.
 func (c *channel) Send(_ context.Context, p slack.Post) (slack.Posted, error) {
@@ -136,8 +139,11 @@ func (c *channel) Send(_ context.Context, p slack.Post) (slack.Posted, error) {
 			ts, isReply = fmt.Sprintf("%d.%d", n, th.messages), true
 		}
 	}
+	if *transcript {
+		fmt.Printf("%s #%s edit=%t calls=%v %s\n", now.Format("Mon 15:04:05"), ts, p.UpdateTS != "", m.Calls, m.Text)
+	}
 	for _, id := range groupID.FindAllString(text, -1) {
-		if th.named[id].IsZero() {
+		if th.named[id].IsZero() && !strings.HasPrefix(id, "consumer-") {
 			th.named[strings.Clone(id)] = now
 		}
 	}
@@ -170,5 +176,5 @@ func (th thread) isGreenAt(at time.Time) (green bool) {
 }
 
 func (th thread) String() string {
-	return fmt.Sprintf("%s, %d messages, %d with a mention, %d edits: %s", th.opened.Format("Mon 15:04:05"), th.messages, th.mentions, th.edits, th.first)
+	return fmt.Sprintf("%s, %d messages, %d with a mention, %d edits: %.100s", th.opened.Format("Mon 15:04:05"), th.messages, th.mentions, th.edits, th.first)
 }

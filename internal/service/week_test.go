@@ -15,7 +15,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/scriptedkafka"
 )
 
-var fullWeek = flag.Bool("full-week", false, "play TestWeek at the size of docs/maintainers/bench.md, and print the heap")
+var (
+	fullWeek = flag.Bool("full-week", false, "play TestWeek at the size of docs/maintainers/bench.md")
+	// Even an idle server costs CPU for each minute. But only whole days have a weekend that it knows of.
+	dayLength = flag.Duration("day", 3*time.Hour, "the length of a day in TestWeek, a divisor of 24h")
+)
 
 const (
 	day = 24 * time.Hour
@@ -28,17 +32,16 @@ const (
 type weekSize struct {
 	// The first faultyApps apps have the faults and no deploys. jobs are nightly and weekday ones in turn.
 	apps, podServices, jobs, dead, deploysPerDay int
-	// dayLength shortens the days of the script, as even an idle server costs CPU for each minute.
-	dayLength, flapsFor, watchInterval time.Duration
+	flapsFor, watchInterval                      time.Duration
 }
 
 const faultyApps = 7
 
 // A server that knows no habits watches deploys, jobs and dead groups for a week, and posts only the faults.
 func TestWeek(t *testing.T) {
-	size := weekSize{apps: 10, podServices: 2, jobs: 2, dead: 3, deploysPerDay: 4, dayLength: 3 * time.Hour, flapsFor: 150 * time.Minute, watchInterval: 30 * time.Second}
+	size := weekSize{apps: 10, podServices: 2, jobs: 2, dead: 3, deploysPerDay: 4, flapsFor: 150 * time.Minute, watchInterval: 30 * time.Second}
 	if *fullWeek {
-		size = weekSize{apps: 160, podServices: 10, jobs: 10, dead: 300, deploysPerDay: 40, dayLength: day, flapsFor: 6 * day, watchInterval: 30 * time.Second}
+		size = weekSize{apps: 160, podServices: 10, jobs: 10, dead: 300, deploysPerDay: 40, flapsFor: scale(6 * day), watchInterval: 30 * time.Second}
 	}
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(3 * day) // to a Tuesday: jobs have a habit by the weekend, and a run after it
@@ -48,10 +51,8 @@ func TestWeek(t *testing.T) {
 		w.playJobs()
 		w.playFaults()
 		for n := 1; n <= 7; n++ {
-			w.sleepUntil(w.scale(time.Duration(n)*day) + 7*time.Second) // the log was compacted, and no sweep is under way
-			if *fullWeek {
-				t.Logf("day %d: live heap %.1f MB, %d goroutines", n, measureHeapMB(), runtime.NumGoroutine())
-			}
+			w.sleepUntil(scale(time.Duration(n)*day) + 7*time.Second) // the log was compacted, and no sweep is under way
+			t.Logf("day %d: live heap %.1f MB, %d goroutines", n, measureHeapMB(), runtime.NumGoroutine())
 		}
 		w.scripts.Wait()
 		w.checkThreads(t, ch.listThreads())
@@ -123,7 +124,7 @@ func newWeek(size weekSize) *week {
 	}
 	for n := range size.jobs {
 		id := fmt.Sprintf("%s-%d", []string{"nightly", "weekday"}[n%2], n)
-		w.jobs = append(w.jobs, w.kafka.AddGroup(id, topicOf(n), 0, 1000, w.start.Add(w.scale(jobStart(n)-day)+jobRun)))
+		w.jobs = append(w.jobs, w.kafka.AddGroup(id, topicOf(n), 0, 1000, w.start.Add(scale(jobStart(n)-day)+jobRun)))
 	}
 	for n := range size.apps {
 		w.apps = append(w.apps, w.kafka.AddGroup(fmt.Sprintf("app-%03d", n), topicOf(n), 2, 20, w.start))
@@ -140,7 +141,7 @@ func newWeek(size weekSize) *week {
 func topicOf(n int) string { return fmt.Sprintf("events-%03d", n) }
 
 // scale turns a time of the script into one of the clock.
-func (w *week) scale(d time.Duration) time.Duration { return d / (day / w.size.dayLength) }
+func scale(d time.Duration) time.Duration { return d / (day / *dayLength) }
 
 func (w *week) sleepUntil(d time.Duration) { time.Sleep(time.Until(w.start.Add(d))) }
 
@@ -162,7 +163,7 @@ func (w *week) startPod(service int, replicaSet string) *scriptedkafka.Group {
 func (w *week) playDeploys() {
 	for n := range 7 * w.size.deploysPerDay {
 		slot := 10 * time.Hour / time.Duration(w.size.deploysPerDay)
-		w.sleepUntil(w.scale(time.Duration(n/w.size.deploysPerDay)*day+8*time.Hour+time.Duration(n%w.size.deploysPerDay)*slot) + w.drawPause(0, 300))
+		w.sleepUntil(scale(time.Duration(n/w.size.deploysPerDay)*day+8*time.Hour+time.Duration(n%w.size.deploysPerDay)*slot) + w.drawPause(0, 300))
 		switch app := w.apps[faultyApps+w.random.IntN(len(w.apps)-faultyApps)]; n % 4 {
 		case 0:
 			w.replacePods(w.random.IntN(len(w.pods) - 1)) // the last service has a fault
@@ -205,7 +206,7 @@ func (w *week) playJobs() {
 	for n, job := range w.jobs {
 		w.scripts.Go(func() {
 			for d := range time.Duration(7) {
-				w.sleepUntil(w.scale(d*day + jobStart(n)))
+				w.sleepUntil(scale(d*day + jobStart(n)))
 				if today := w.start.Add(d * day).UTC().Weekday(); strings.HasPrefix(job.ID, "weekday") && (today == time.Saturday || today == time.Sunday) {
 					continue
 				}
@@ -263,7 +264,7 @@ func (w *week) playFaults() {
 
 func (w *week) playFault(name string, at time.Duration, groups []*scriptedkafka.Group, play func(*fault)) {
 	w.scripts.Go(func() {
-		w.sleepUntil(w.scale(at))
+		w.sleepUntil(scale(at))
 		f := fault{name: name, from: time.Now()}
 		for _, g := range groups {
 			f.groups = append(f.groups, g.ID)
