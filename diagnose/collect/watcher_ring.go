@@ -35,6 +35,8 @@ type groupRing struct {
 	born, upset time.Time
 	// mostMembers is the largest size that it had, memberless how often it was seen to become empty.
 	mostMembers, memberless int
+	// succeeds says that it took over from another pod's group.
+	succeeds bool
 	// missed counts complete lists in a row without the group; missedAt is the
 	// first of them.
 	missed   int

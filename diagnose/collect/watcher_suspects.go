@@ -75,20 +75,23 @@ func (w *Watcher) suspectsCluster() bool {
 }
 
 // wasBrief reports whether the group was created under the watcher's eyes, had one consumer
-// for some minutes, and is empty: somebody read a topic, or a job ran for the first time.
+// for some minutes, and is empty: somebody read a topic, or a job ran for the first time. A
+// pod's successor that dies young is an outage.
 func (r *groupRing) wasBrief() bool {
-	return !r.born.IsZero() && !r.hasMembers() && r.read.Sub(r.born) < briefLife && r.mostMembers <= 1 && r.memberless <= 1
+	return !r.born.IsZero() && !r.succeeds && !r.hasMembers() && r.read.Sub(r.born) < briefLife && r.mostMembers <= 1 && r.memberless <= 1
 }
 
-// generated matches the end of a name that a deploy makes up: a pod's hash, an ordinal, a UUID.
-var generated = regexp.MustCompile(`[-_.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$|([-_.][0-9a-z]{8,10})?[-_.][0-9a-z]{5}$|[-_.][0-9a-z]*[0-9][0-9a-z]*$|[-_.][a-f]{8,}$`)
+// generated matches the end of a name that a deploy makes up: a UUID, a Kubernetes pod's suffix
+// (which has no vowels), anything with a digit, a hash.
+var generated = regexp.MustCompile(`[-_.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$|` +
+	`(-[2-9b-df-hj-np-tv-xz]{8,10})?-[2-9b-df-hj-np-tv-xz]{5}$|[-_.][0-9a-z]*[0-9][0-9a-z]*$|[-_.][a-f]{8,}$`)
 
 // noteEndedGroups marks the groups that are empty on purpose, so that a restart of the bot
 // doesn't take them for outages. The watcher is locked.
 func (w *Watcher) noteEndedGroups(now time.Time) {
 	var young []*groupRing
 	for _, r := range w.groups {
-		if r.hasMembers() && now.Sub(r.born) < 2*handover {
+		if r.hasMembers() && r.committed > 0 && now.Sub(r.born) < 2*handover {
 			young = append(young, r)
 		}
 	}
@@ -99,7 +102,10 @@ func (w *Watcher) noteEndedGroups(now time.Time) {
 		case r.hasMembers():
 			l.setEnd(false, false)
 		case !l.Replaced && now.Sub(r.read) < 2*handover:
-			l.setEnd(l.Brief || r.wasBrief(), slices.ContainsFunc(young, r.isReplacedBy))
+			i := slices.IndexFunc(young, r.isReplacedBy)
+			if l.setEnd(l.Brief || r.wasBrief(), i >= 0); i >= 0 {
+				young[i].succeeds = true
+			}
 		}
 	}
 }
