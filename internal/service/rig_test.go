@@ -95,13 +95,13 @@ type thread struct {
 	first string
 	// named has the groups that the card or a reply named, and when it first did.
 	named                     map[string]time.Time
-	colours                   []colourChange
+	states                    []stateChange
 	messages, edits, mentions int
 }
 
-type colourChange struct {
-	at    time.Time
-	green bool
+type stateChange struct {
+	at   time.Time
+	over bool
 }
 
 // groupID matches the ids that these tests give their groups, and the client ids that contain them.
@@ -147,13 +147,16 @@ func (c *channel) Send(_ context.Context, p slack.Post) (slack.Posted, error) {
 			th.named[strings.Clone(id)] = now
 		}
 	}
-	if green := isGreen(m); !isReply && (len(th.colours) == 0 || th.colours[len(th.colours)-1].green != green) {
-		th.colours = append(th.colours, colourChange{now, green})
+	if over := saysOver(m); !isReply && (len(th.states) == 0 || th.states[len(th.states)-1].over != over) {
+		th.states = append(th.states, stateChange{now, over})
 	}
 	return slack.Posted{Channel: p.Channel, TS: ts, Threaded: isReply}, nil
 }
 
-func isGreen(m playbooks.Message) bool { return strings.Contains(m.Text+m.Title.String(), "🟢") }
+// saysOver reports whether a card is green, or closed because its group is no longer in use.
+func saysOver(m playbooks.Message) bool {
+	return strings.Contains(m.Title.String(), "🟢") || strings.Contains(m.Text, ". Closed.")
+}
 
 // Find implements bot.Poster: no answer is ever lost.
 func (c *channel) Find(context.Context, slack.Post, time.Time) (slack.Posted, bool, error) {
@@ -166,13 +169,13 @@ func (c *channel) listThreads() []thread {
 	return slices.Clone(c.threads)
 }
 
-func (th thread) isGreenAt(at time.Time) (green bool) {
-	for _, c := range th.colours {
+func (th thread) isOverAt(at time.Time) (over bool) {
+	for _, c := range th.states {
 		if !c.at.After(at) {
-			green = c.green
+			over = c.over
 		}
 	}
-	return green
+	return over
 }
 
 func (th thread) String() string {

@@ -74,7 +74,7 @@ func TestGroupsThatStopTogetherAreOneThread(t *testing.T) {
 		if len(threads) != 1 {
 			t.Fatalf("%d threads, want 1: %v", len(threads), threads)
 		}
-		if th, late := threads[0], threads[0].opened.Sub(stopped)-patience; late > 90*time.Second || th.mentions == 0 || th.isGreenAt(time.Now()) {
+		if th, late := threads[0], threads[0].opened.Sub(stopped)-patience; late > 90*time.Second || th.mentions == 0 || th.isOverAt(time.Now()) {
 			t.Errorf("%v after the end of their patience: %v", late, th)
 		}
 	})
@@ -295,7 +295,7 @@ func (w *week) checkThreads(t *testing.T, threads []thread) {
 			t.Errorf("%s: %d threads, want 1: %v", f.name, len(own), own[:min(3, len(own))])
 			continue
 		}
-		w.checkFault(t, f, own[0])
+		checkFault(t, f, own[0])
 	}
 	cards := map[string]int{}
 	for i, th := range threads {
@@ -316,9 +316,8 @@ func (w *week) checkThreads(t *testing.T, threads []thread) {
 	}
 }
 
-func (w *week) checkFault(t *testing.T, f fault, th thread) {
-	// A sweep may be an interval late.
-	within := time.Minute + w.size.watchInterval
+func checkFault(t *testing.T, f fault, th thread) {
+	const within = time.Minute
 	late := th.opened.Sub(f.outages[0][0])
 	t.Logf("%s, %v after its patience: %v", f.name, late.Round(time.Second), th)
 	if late > within || th.mentions == 0 {
@@ -331,15 +330,19 @@ func (w *week) checkFault(t *testing.T, f fault, th thread) {
 	}
 	for _, o := range f.outages {
 		from, to := o[0].Add(within), o[1]
-		if th.isGreenAt(from) || slices.ContainsFunc(th.colours, func(c colourChange) bool { return c.green && c.at.After(from) && c.at.Before(to) }) {
-			t.Errorf("%s: green in the outage from %s", f.name, o[0].Format("Mon 15:04:05"))
+		if th.isOverAt(from) || slices.ContainsFunc(th.states, func(c stateChange) bool { return c.over && c.at.After(from) && c.at.Before(to) }) {
+			t.Errorf("%s: shown as over in the outage from %s", f.name, o[0].Format("Mon 15:04:05"))
 			break
 		}
 	}
-	if !th.isGreenAt(time.Now()) {
-		t.Errorf("%s: not green at the end of the week", f.name)
+	if !th.isOverAt(time.Now()) {
+		t.Errorf("%s: still open at the end of the week", f.name)
 	}
-	if n := th.messages - th.mentions; n > 4 {
-		t.Errorf("%s: %d messages besides mentions, want at most 4", f.name, n)
+	// The first three relapses may each mention, and tell a cause and an end; then the card says that it flaps.
+	if most := 3 * min(4, len(f.outages)); th.mentions > most {
+		t.Errorf("%s: %d mentions, want at most %d", f.name, th.mentions, most)
+	}
+	if n, most := th.messages-th.mentions, 4+2*min(3, len(f.outages)-1); n > most {
+		t.Errorf("%s: %d messages besides mentions, want at most %d", f.name, n, most)
 	}
 }
