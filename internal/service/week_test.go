@@ -173,8 +173,8 @@ func (w *week) playDeploys() {
 			app.Join(2)
 		default:
 			for range 2 {
-				app.Join(1)
-				time.Sleep(w.drawPause(5, 30))
+				app.Join(1) // one of three members has no partition until the new one is ready
+				time.Sleep(w.drawPause(5, 60))
 				app.Leave(1)
 				time.Sleep(w.drawPause(5, 30))
 			}

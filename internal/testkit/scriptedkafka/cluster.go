@@ -159,8 +159,8 @@ func (c *Cluster) AddGroup(id, topic string, members int, speed int64, at time.T
 
 // Join adds n members.
 func (g *Group) Join(n int) {
+	g.commitBeforeRebalance()
 	g.change(func(now time.Time) {
-		g.commit(now)
 		for range n {
 			g.addMember()
 		}
@@ -170,11 +170,17 @@ func (g *Group) Join(n int) {
 
 // Leave removes the n oldest members. Those that don't hang commit first.
 func (g *Group) Leave(n int) {
+	g.commitBeforeRebalance()
 	g.change(func(now time.Time) {
-		g.commit(now)
 		g.members = slices.Delete(g.members, 0, n)
 		g.rebalance(now)
 	})
+}
+
+// commitBeforeRebalance takes a round trip, so that the commits' timestamps fall into the old generation.
+func (g *Group) commitBeforeRebalance() {
+	g.change(g.commit)
+	time.Sleep(5 * time.Millisecond)
 }
 
 // Hang makes the n oldest members commit a last time, and all others work.
