@@ -11,8 +11,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// story is one incident with a root, edits, replies and details: fire, upgrade,
-// resolve.
+// story is one incident with a root, edits, replies and details: fire, acknowledge,
+// upgrade, resolve.
 func story(t *testing.T, r *rig) {
 	t.Helper()
 	a := burst("3")
@@ -20,6 +20,7 @@ func story(t *testing.T, r *rig) {
 	r.deliver(webhook(a))
 	pass(15 * time.Second)
 	r.oracle.set(diagnose.CacheThrash, diagnose.Confirmed)
+	r.acknowledge()
 	pass(35 * time.Second)
 	r.deliver(webhook(a.over()))
 	pass(15 * time.Second)
@@ -200,6 +201,7 @@ func TestDeletedRootIsPostedAgainOnce(t *testing.T) {
 		a := burst("3")
 		r.post(webhook(a))
 		pass(2 * time.Second)
+		r.acknowledge()
 		old := r.slack.roots()[0]
 		r.slack.set(func(s *tinySlack) {
 			for _, m := range s.messages {
@@ -269,6 +271,7 @@ func TestADeletedReplyBreaksNothing(t *testing.T) {
 		a := burst("3")
 		r.post(webhook(a))
 		pass(2 * time.Second)
+		r.acknowledge()
 		r.slack.set(func(s *tinySlack) { s.messages[len(s.messages)-1].deleted = true })
 		r.post(webhook(a.over()))
 		pass(10 * time.Second)
@@ -298,6 +301,7 @@ func TestFallbackChannel(t *testing.T) {
 				a := burst("3")
 				r.post(webhook(a))
 				pass(2 * time.Second)
+				r.acknowledge()
 				r.slack.set(func(*tinySlack) { archived = true })
 				r.post(webhook(a.over()))
 				pass(10 * time.Second)

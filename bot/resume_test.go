@@ -54,8 +54,10 @@ func TestRestartResumesLooks(t *testing.T) {
 		r.wantThread(`
 			🟢 A broker's restart — Nothing to do
 			  Why I think so
-			  Confirmed: a broker's restart
 		`)
+		if got := text1(r.slack.roots()[0]); !strings.Contains(got, "confirmed") {
+			t.Errorf("the card has not got the new verdict: %s", got)
+		}
 	})
 }
 

@@ -39,6 +39,19 @@ type oracle struct {
 	names []string
 	// episodes are handed over once.
 	episodes []ledger.Episode
+	// reports stands in for the watcher; nil = it finds nothing.
+	reports func() []Report
+}
+
+// Reports is what the watcher has found.
+func (o *oracle) Reports() []Report {
+	o.mu.Lock()
+	reports := o.reports
+	o.mu.Unlock()
+	if reports == nil {
+		return nil
+	}
+	return reports()
 }
 
 // Spells is what groups did.
@@ -250,6 +263,12 @@ func (r *rig) post(body string) int {
 	r.mu.Unlock()
 	server.Handler().ServeHTTP(w, httptest.NewRequestWithContext(context.Background(), http.MethodPost, "/webhook/alertmanager", strings.NewReader(body)))
 	return w.Code
+}
+
+// acknowledge takes the first incident on, so that its end is a reply.
+func (r *rig) acknowledge() {
+	r.click("ack", playbooks.ActionAcknowledge, "inc1.0")
+	pass(time.Second)
 }
 
 func (r *rig) sample(name string) {

@@ -15,8 +15,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// One root for the whole life; it is edited, and the end
-// is also a reply. Looks that change nothing edit the reply with the reasons.
+// One root for the whole life; it is edited, also at the end, of which nobody
+// is notified. Looks that change nothing edit the reply with the reasons.
 func TestOneThreadFromFiringToResolved(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t).start()
@@ -39,8 +39,6 @@ func TestOneThreadFromFiringToResolved(t *testing.T) {
 		r.wantThread(`
 			🟢 A broker's restart — Over
 			  Why I think so
-			  Confirmed: a broker's restart
-			  Over
 		`)
 		if got := text1(r.slack.messages[1]); strings.Contains(got, "Firing alerts") {
 			t.Errorf("after the end the thread still lists what fires: %s", got)
@@ -151,31 +149,32 @@ func TestConcurrentDeliveriesGiveOneRoot(t *testing.T) {
 }
 
 // The shipped receiver gives all groups of a cluster one group key. Each group
-// that lost members has a thread of its own all the same, up to ownThreads.
+// with a trouble of its own has a thread of its own all the same.
 func TestGroupsThatLostMembersHaveTheirOwnThreads(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)
-		r.oracle.set(diagnose.SessionTimeout, diagnose.Likely)
+		w := newWard(r.oracle)
 		r.start()
 		defer r.stop()
-		lost := func(groups ...string) {
+		all := []string{"orders", "pay", "mail", "a", "b", "c", "d", "e", "f", "g"}
+		for _, group := range all {
+			w.stop(group, diagnose.StuckPartition, time.Minute)
+		}
+		for _, n := range []int{2, 3, len(all)} {
 			var members []one
-			for _, g := range groups {
+			for _, g := range all[:n] {
 				members = append(members, one{name: "KafkaGroupMemberLost", labels: map[string]string{"group": g}, starts: time.Now()})
 			}
-			if code := r.post(webhook(members...)); code != http.StatusOK {
-				t.Fatal(code)
-			}
+			r.deliver(webhook(members...))
 			pass(7 * time.Second)
+			if len(r.slack.roots()) != n {
+				t.Fatalf("want a root for each of %d groups:\n%s", n, r.slack.thread())
+			}
 		}
-		lost("orders", "pay")
-		lost("orders", "pay", "mail")
-		if n := len(r.slack.roots()); n != 3 {
-			t.Fatalf("%d roots for 3 groups:\n%s", n, r.slack.thread())
-		}
-		lost("a", "b", "c", "d", "e", "f", "g")
-		if n := len(r.slack.roots()); n != 3+ownThreads {
-			t.Errorf("%d roots, want %d more for 7 groups at once", n, ownThreads)
+		for _, group := range all {
+			if strings.Count(r.slack.thread(), "🔴 Group "+group+" has stopped") != 1 {
+				t.Errorf("%s has no card:\n%s", group, r.slack.thread())
+			}
 		}
 	})
 }
@@ -239,9 +238,6 @@ func TestRefiredInTheSameThread(t *testing.T) {
 		r.wantThread(`
 			🟢 A broker's restart — Nothing to do
 			  Why I think so
-			  Over
-			  Firing again
-			  🟢 A broker's restart — Nothing to do
 		`)
 		if got := text1(r.slack.roots()[0]); !strings.Contains(got, "fired 2 times") {
 			t.Error(got)
