@@ -107,7 +107,13 @@ func (m *move) endWatcherAlerts() {
 
 // sayOver replies once, and only to people who were mentioned or have acted.
 func (m *move) sayOver() {
-	if !m.s.ToldOver && (!m.s.Called.IsZero() || m.s.hasActed() || m.s.Gathers() && m.s.Kind != KindEarlier) {
+	if !m.s.Called.IsZero() || m.s.hasActed() || m.s.Gathers() && m.s.Kind != KindEarlier {
+		m.tellOver()
+	}
+}
+
+func (m *move) tellOver() {
+	if !m.s.ToldOver {
 		m.s.ToldOver = true
 		m.do(Say{Line: LineResolved, Lasted: m.now.Sub(m.s.Since), Occurrence: m.s.Occurrence, Now: m.s.Diagnosis})
 	}

@@ -80,6 +80,9 @@ func (m *move) asked(e Asked) {
 	}
 	m.settle(changes{resolved: ended, news: known, alerting: true})
 	if m.s.over() {
+		if silence != nil { // whoever made it has acted
+			m.tellOver()
+		}
 		return
 	}
 	m.nextNews()
