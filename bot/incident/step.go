@@ -236,7 +236,7 @@ func (m *move) requestDiagnosis() {
 	m.s.LookSeq++
 	m.s.Timers.Look, m.s.NextLook = 0, time.Time{}
 	t, scan := m.s.Target()
-	if t.Group != "" {
+	if t.Group != "" && !m.s.Gathers() {
 		m.s.Lead = Subject{SubjectGroup, t.Group}
 	}
 	m.do(Look{
