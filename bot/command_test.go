@@ -426,7 +426,7 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 			pass(2 * time.Second)
 		}
 		check("k2")
-		if got := r.answers(); !strings.HasPrefix(got, "url-k2: I'm checking.") || strings.Contains(r.slack.thread(), "That worked") {
+		if got := r.answers(); !strings.HasPrefix(got, "url-k2: I'm checking.") || strings.Contains(r.slack.thread(), "  Fixed\n") {
 			t.Errorf("told %q", got)
 		}
 		r.oracle.mu.Lock()
@@ -437,11 +437,11 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 		}
 		r.oracle.mu.Unlock()
 		check("k3")
-		if got := r.slack.thread(); strings.Contains(got, "That worked") {
+		if got := r.slack.thread(); strings.Contains(got, "  Fixed\n") {
 			t.Errorf("it may come again within its 10 minutes:\n%s", got)
 		}
 		pass(12 * time.Minute)
-		if got := r.slack.thread(); strings.Count(got, "That worked") != 1 {
+		if got := r.slack.thread(); strings.Count(got, "  Fixed\n") != 1 {
 			t.Errorf("the thread is\n%s", got)
 		}
 		if got := smallPrint(root.post.Message); !strings.Contains(got, "✓ ana did: ") {

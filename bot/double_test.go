@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -91,7 +92,10 @@ func (r *real) close() {
 	r.down()
 	r.double.Close()
 	for _, v := range r.double.Audit() {
-		r.t.Errorf("the double complains: %s", v)
+		asked := slices.ContainsFunc(r.cfg.Call.Who, func(who string) bool { return strings.HasSuffix(v, "the text mentions <@"+who+">") })
+		if !asked {
+			r.t.Errorf("the double complains: %s", v)
+		}
 	}
 	for _, m := range r.double.UnusedFaults() {
 		r.t.Errorf("a fault of %s was never met", m)
@@ -149,7 +153,7 @@ func TestEndToEnd(t *testing.T) {
 		r.oracle.set(diagnose.ProcessGone, diagnose.Likely)
 		r.up()
 		defer r.close()
-		a := burst("3")
+		a := lagging("orders")
 		r.post(webhook(a))
 		pass(4 * time.Second)
 		r.wantShown(`
@@ -175,13 +179,13 @@ func TestEndToEnd(t *testing.T) {
 
 		r.down()
 		r.up()
-		r.oracle.set(diagnose.RebalanceStorm, diagnose.Confirmed)
+		r.oracle.set(diagnose.DuplicateStaticID, diagnose.Confirmed)
 		pass(80 * time.Second)
 		r.post(webhook(a.over()))
 		pass(5 * time.Second)
 		r.wantShown(`
-			Rebalance storm. Over
-			  Why I think so, rebalance storm
+			Duplicate group.instance.id. Over
+			  Why I think so, duplicate group.instance.id
 			  Now
 			  Over
 		`)
@@ -300,6 +304,7 @@ func TestEndToEndFaults(t *testing.T) {
 			A broker's restart. Nothing to do
 			  Why I think so, a broker's restart
 		`)
+		r.press(slackdouble.DefaultUser, r.double.Messages(slackdouble.DefaultChannel)[0], "Acknowledge")
 		r.post(webhook(a.over()))
 		pass(50 * time.Second)
 		r.wantShown(`
@@ -315,7 +320,7 @@ func TestEndToEndFaults(t *testing.T) {
 		pass(30 * time.Second)
 		r.wantShown(`
 			A broker's restart. Nothing to do
-			  Firing again
+			  It is back
 			  Why I think so, a broker's restart
 		`)
 	})

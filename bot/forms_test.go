@@ -130,7 +130,7 @@ func TestSilence(t *testing.T) {
 				if strings.Join(got, " ") != shown || s.By != "anna" || !strings.HasPrefix(s.Comment, "we <!here> know (kafka-oncall") || time.Until(s.Ends).Round(time.Minute) != time.Hour {
 					t.Errorf("silenced %s by %s until %s: %s", got, s.By, s.Ends, s.Comment)
 				}
-				if got := r.lastReply(); !strings.HasPrefix(got, "anna silenced these alerts until <!date^") {
+				if got := r.lastReply(); !strings.HasPrefix(got, "anna silenced this until <!date^") {
 					t.Errorf("the thread says %q", got)
 				}
 				if root := r.double.Messages(slackdouble.DefaultChannel)[0]; !strings.Contains(blocksText(root), "silenced until") {

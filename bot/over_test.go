@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // 2,000 alerts about 200 groups in a minute, and Slack takes one message a second: what is
@@ -44,6 +45,9 @@ func TestAStormIsToldInOrder(t *testing.T) {
 		}
 		pass(30 * time.Second)
 		known := r.slack.roots()
+		for _, m := range known { // whoever is on it gets a reply at the end
+			r.click(m.ts, playbooks.ActionAcknowledge, m.post.IncidentID+".0")
+		}
 		for _, members := range storm {
 			for i := range members {
 				members[i] = members[i].over()

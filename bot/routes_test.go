@@ -1,10 +1,8 @@
 package bot
 
 import (
-	"cmp"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -62,19 +60,17 @@ func TestCoordinatorAlertReturnsToItsGroupsThread(t *testing.T) {
 	}{{"another group", "billing", true, 2}, {"another group, no alert of its own", "billing", false, 2}, {"the same group", "orders", true, 1}, {"the same group, no alert of its own", "orders", false, 1}} {
 		in(t, func(t *testing.T) {
 			r := newRig(t)
-			var lost atomic.Value
-			r.oracle.after(time.Second, diagnose.SessionTimeout, diagnose.Likely)
+			w := newWard(r.oracle)
 			r.open()
 			r.server.deps.Classify = func(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 				d := r.oracle.Classify(e, l)
-				d.Findings[0].Subject = "group " + cmp.Or(e.Target.Group, lost.Load().(string))
-				d.Findings[0].Headline = d.Findings[0].Subject + " lost a consumer"
+				d.Findings[0].Subject = d.Health[0].Subject // not the coordinator that was asked about
 				return d
 			}
 			r.begin()
 			defer r.stop()
 			for _, group := range []string{"orders", c.second} {
-				lost.Store(group)
+				w.stop(group, diagnose.SessionTimeout, 0)
 				alerts := []one{{name: "KafkaGroupUnknownMember", labels: map[string]string{"broker_id": "1"}, starts: time.Now()}}
 				if c.groupAlert {
 					alerts = append(alerts, one{name: "KafkaGroupMemberLost", labels: map[string]string{"group": group}, starts: time.Now()})
@@ -84,6 +80,7 @@ func TestCoordinatorAlertReturnsToItsGroupsThread(t *testing.T) {
 					pass(200 * time.Millisecond)
 				}
 				pass(time.Minute)
+				w.mend(group)
 				for _, a := range alerts {
 					a.ends = time.Now()
 					r.post(webhook(a))
@@ -92,7 +89,7 @@ func TestCoordinatorAlertReturnsToItsGroupsThread(t *testing.T) {
 			}
 			roots := r.slack.roots()
 			if len(roots) != c.wantRoots || !strings.Contains(text1(roots[0]), "group orders") || !strings.Contains(text1(roots[len(roots)-1]), "group "+c.second) ||
-				strings.Count(r.slack.thread(), "Over") < 2 {
+				strings.Count(r.slack.thread(), "— Over\n") != c.wantRoots || strings.Count(r.slack.thread(), "It is back") != 2-c.wantRoots {
 				t.Errorf("%s: want %d threads, and both losses ended:\n%s", c.name, c.wantRoots, r.slack.thread())
 			}
 		})

@@ -229,7 +229,7 @@ func TestSilenceIsAskedAbout(t *testing.T) {
 		pass(2*time.Minute + 10*time.Second)
 		r.wantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
 		pass(2*time.Minute + 10*time.Second)
-		r.wantThread("🟢 A broker's restart — Over\n  Why I think so\n  Over\n")
+		r.wantThread("🟢 A broker's restart — Over\n  Why I think so\n")
 		if asked != 2 {
 			t.Errorf("asked %d times", asked)
 		}

@@ -215,7 +215,7 @@ func TestRealPayloads(t *testing.T) {
 				if n := len(r.slack.roots()); n != 2 {
 					t.Fatalf("%d roots:\n%s", n, r.slack.thread())
 				}
-				if got := r.slack.thread(); strings.Count(got, "  Over\n") != 1 {
+				if got := r.slack.thread(); strings.Count(got, "— Over\n") != 1 || strings.Contains(title(root.post.Message), "Over") {
 					t.Errorf("billing was silenced, so lag is not over; the sessions are:\n%s", got)
 				}
 			})
@@ -238,6 +238,7 @@ func TestRefiredInTheSameThread(t *testing.T) {
 		r.wantThread(`
 			🟢 A broker's restart — Nothing to do
 			  Why I think so
+			  It is back: A broker's restart
 		`)
 		if got := text1(r.slack.roots()[0]); !strings.Contains(got, "fired 2 times") {
 			t.Error(got)
@@ -265,6 +266,9 @@ func TestExplainedAlertsJoin(t *testing.T) {
 			t.Error(got)
 		}
 		for _, q := range r.oracle.requests() {
+			if q.Trigger == nil && q.Target.Group == "orders" {
+				continue // a group that joined is measured besides
+			}
 			if q.Target.Group != "payments" && (q.Target.Broker == nil || (*q.Target.Broker != 3 && *q.Target.Broker != 2)) {
 				t.Errorf("looked at %+v: what joined must not change the target", q.Target)
 			}

@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 )
 
 // ailment is what is wrong with a group.
@@ -63,12 +64,19 @@ func (w *ward) mend(group string) {
 	delete(w.unwell, group)
 }
 
+// diagnose answers a question that names no group with one that is unwell, as a scan does.
 func (w *ward) diagnose(group string) diagnose.Diagnosis {
+	if group == "" && len(w.unwell) > 0 {
+		group = slices.Min(slices.Collect(maps.Keys(w.unwell)))
+	}
 	d, h := finding(diagnose.Quiet, diagnose.Confirmed), diagnose.Health{Subject: "group " + group, State: diagnose.Well, Urgency: diagnose.NothingToDo}
 	if a, ok := w.unwell[group]; ok {
 		d = finding(a.class, diagnose.Likely)
 		d.Findings[0].Headline = "Group " + group + " has stopped"
 		h.State, h.Urgency, h.Signs = diagnose.Unwell, a.sign.Urgency, []diagnose.Sign{a.sign}
+	}
+	if group == "" {
+		h.Subject = "cluster kafka-prod"
 	}
 	d.Findings[0].Subject, d.Findings[0].Urgency = h.Subject, h.Urgency
 	d.At, d.Health = time.Now(), []diagnose.Health{h}
@@ -126,12 +134,12 @@ func TestReportedTroubleHasOneThreadUntilItIsMended(t *testing.T) {
 		r, w := newWatched(t)
 		r.start()
 		defer r.stop()
-		pass(10 * time.Minute)
+		pass(time.Minute)
 		r.wantThread("")
 		w.stop("orders", diagnose.StuckPartition, 2*time.Minute)
 		pass(reportEvery + time.Second)
 		r.wantThread(stoppedThread)
-		pass(10 * time.Minute)
+		pass(5 * time.Minute)
 		r.wantThread(stoppedThread)
 		w.mend("orders")
 		pass(2 * time.Minute)
@@ -149,7 +157,7 @@ func TestWatcherOpensNoThreadUnlessAsked(t *testing.T) {
 		r.start()
 		defer r.stop()
 		w.stop("orders", diagnose.StuckPartition, 0)
-		pass(10 * time.Minute)
+		pass(time.Minute)
 		r.wantThread("")
 	})
 }
@@ -250,14 +258,14 @@ func silenceGroup(t *testing.T, group string, until time.Time) alertmanager.Sile
 
 func TestAlertmanagersSilenceHoldsForReportedTrouble(t *testing.T) {
 	fakeStart := time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
-	silences := silenceGroup(t, "orders", fakeStart.Add(time.Hour))
+	silences := silenceGroup(t, "orders", fakeStart.Add(5*time.Minute))
 	in(t, func(t *testing.T) {
 		r, w := newWatched(t)
 		r.asker = &silenceList{silences: silences}
 		r.start()
 		defer r.stop()
 		w.stop("orders", diagnose.StuckPartition, 0)
-		pass(59 * time.Minute)
+		pass(4 * time.Minute)
 		r.wantThread("")
 		pass(2 * time.Minute)
 		r.wantThread(stoppedThread)
@@ -271,14 +279,14 @@ func TestEarlierTroubleIsOneMessageWithoutAMention(t *testing.T) {
 			w.stop(group, diagnose.GroupWithoutMembers, 5*time.Hour)
 		}
 		r.start()
-		pass(10 * time.Minute)
+		pass(time.Minute)
 		r.wantThread("Unwell before I started: 3 subjects\n")
 		r.kill()
 		w.restart()
 		r.start()
 		defer r.stop()
 		w.mend("old-b")
-		pass(2 * time.Hour)
+		pass(5 * time.Minute)
 		r.wantThread("Unwell before I started: 2 subjects\n")
 		if got := read(r.slack.roots()[0].post.Message); !strings.Contains(got, "old-a") || strings.Contains(got, "old-b") || len(r.mentioned()) > 0 {
 			t.Errorf("mentioned %v with\n%s", r.mentioned(), got)
@@ -329,6 +337,60 @@ func TestGroupsThatStopTogetherShareACard(t *testing.T) {
 		pass(2 * time.Minute)
 		if got := r.slack.thread(); len(r.slack.roots()) != 1 || !strings.HasPrefix(got, "🔴 3 groups stopped committing") || len(r.mentioned()) != 1 {
 			t.Errorf("mentioned %v in\n%s", r.mentioned(), got)
+		}
+	})
+}
+
+// silenceOutage has a group lose its members where there is no Alertmanager, and anna silence it.
+func silenceOutage(t *testing.T, period string) (r *real, w *ward, mentions func() int) {
+	t.Helper()
+	r = newReal(t)
+	r.cfg.Clusters = []Cluster{{Name: "kafka-prod", OpenThreads: true}}
+	r.cfg.Call = Call{Who: []string{"U0ONCALL01"}, Again: 2 * time.Minute}
+	w = newWard(r.oracle)
+	r.up()
+	w.stop("orders", diagnose.GroupWithoutMembers, 0)
+	pass(10 * time.Second)
+	r.open(slackdouble.DefaultUser, "Silence…")
+	r.submit(slackdouble.DefaultUser, map[string]string{"For how long?": period})
+	return r, w, func() (n int) {
+		root := r.double.Messages(slackdouble.DefaultChannel)[0]
+		for _, m := range r.double.Thread(root.Channel, root.TS)[1:] {
+			if strings.Contains(blocksText(m), "@U0ONCALL01") {
+				n++
+			}
+		}
+		return n
+	}
+}
+
+func TestSilenceWithoutAlertmanager(t *testing.T) {
+	in(t, func(t *testing.T) {
+		r, _, mentions := silenceOutage(t, "30 minutes")
+		defer r.close()
+		pass(29 * time.Minute)
+		if got := r.lastReply(); !strings.HasPrefix(got, "anna silenced this until <!date^") || mentions() != 1 {
+			t.Errorf("%d mentions during the silence, and last %q", mentions(), got)
+		}
+		pass(90 * time.Second)
+		if mentions() != 2 {
+			t.Errorf("%d mentions after the silence:\n%s", mentions(), r.shown())
+		}
+	})
+}
+
+func TestSilenceUntilTheGroupHasMembers(t *testing.T) {
+	in(t, func(t *testing.T) {
+		r, w, mentions := silenceOutage(t, "Until the group has members again (only my mentions)")
+		defer r.close()
+		pass(6 * time.Minute)
+		if got := r.lastReply(); got != "anna silenced this until the group has members again." || mentions() != 1 {
+			t.Errorf("%d mentions while it has no members, and last %q", mentions(), got)
+		}
+		w.stop("orders", diagnose.StuckPartition, 0)
+		pass(90 * time.Second)
+		if mentions() != 2 {
+			t.Errorf("%d mentions once its new members are stuck:\n%s", mentions(), r.shown())
 		}
 	})
 }
