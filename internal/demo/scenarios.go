@@ -28,6 +28,8 @@ type Scenario struct {
 	Alert string
 	// passes says that it ends without anybody's help.
 	passes bool
+	// heals is how long the bot checks after the repair before it calls the trouble over.
+	heals time.Duration
 }
 
 // Scenarios lists the incidents, the default first.
@@ -39,20 +41,20 @@ func Scenarios() []Scenario {
 		},
 		{
 			Name: "cache-thrash", title: "Sustained thrashing", intro: "FETCH_SESSION_ID_NOT_FOUND as in a restart burst, but it keeps coming: clients evict each other from the fetch session cache.",
-			expect: diagnose.CacheThrash, Alert: "KafkaFetchSessionLiveEvictions",
+			expect: diagnose.CacheThrash, Alert: "KafkaFetchSessionLiveEvictions", heals: 6 * time.Minute,
 		},
 		{
 			Name: "poll-interval", aliases: []string{"slow-batch"}, title: "Eviction trigger",
 			intro:  "A consumer took longer than max.poll.interval.ms over one batch, so it left the group, which rebalanced.",
-			expect: diagnose.PollInterval, Alert: "KafkaGroupMemberLost",
+			expect: diagnose.PollInterval, Alert: "KafkaGroupMemberLost", heals: time.Minute,
 		},
 		{
 			Name: "broker-down", title: "Broker down", intro: "One of three brokers was killed. Press Done as if you had started it again.",
-			expect: diagnose.BrokerDown, Alert: "KafkaUnderReplicatedPartitions",
+			expect: diagnose.BrokerDown, Alert: "KafkaUnderReplicatedPartitions", heals: time.Minute,
 		},
 		{
 			Name: "stuck-partition", title: "Stuck partition", intro: "A consumer is alive, and the committed offset of one partition is stuck. Press Done as if you had fixed it.",
-			expect: diagnose.StuckPartition, Alert: "KafkaConsumerGroupLagGrowing",
+			expect: diagnose.StuckPartition, Alert: "KafkaConsumerGroupLagGrowing", heals: time.Minute,
 		},
 	}
 }

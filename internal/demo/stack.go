@@ -30,7 +30,7 @@ import (
 type stack struct {
 	scenario Scenario
 	about    diagnose.Target
-	clock    playback.Clock
+	clock    *playback.Clock
 	player   *playback.Player
 	slack    *slackdouble.Server
 	service  *service.Service
@@ -50,7 +50,8 @@ func newStack(p Scenario, listen, dir string, log *slog.Logger) (*stack, error) 
 	if err != nil {
 		return nil, err
 	}
-	t := &stack{scenario: p, about: rec.Snapshots[0].Target, clock: playback.NewClock(p.catchUp(rec))}
+	ago, took := p.catchUp(rec)
+	t := &stack{scenario: p, about: rec.Snapshots[0].Target, clock: playback.NewClock(ago, took, p.heals)}
 	t.player = playback.NewPlayer(rec, t.clock.Now)
 	// Nobody else on this machine knows the tokens.
 	tokens := slack.Config{BotToken: slack.Secret("xoxb-" + rand.Text()), AppToken: slack.Secret("xapp-" + rand.Text())}
@@ -108,6 +109,9 @@ func (t *stack) run(ctx context.Context) error {
 // clearsAfter is how long the alert goes on firing when its cause is gone.
 const clearsAfter = 6 * time.Second
 
+// healsWithin is how soon the checks after a repair have been played.
+const healsWithin = 6 * time.Second
+
 // playAlerts has the alert fire, and end when the incident is over: by itself, or as soon as
 // somebody says that the next step is done.
 func (t *stack) playAlerts(ctx context.Context) error {
@@ -124,6 +128,7 @@ func (t *stack) playAlerts(ctx context.Context) error {
 			return err
 		}
 		t.player.Fix()
+		t.clock.Spend(healsWithin)
 		wait = clearsAfter
 	}
 	select {
@@ -162,6 +167,10 @@ func (t *stack) awaitReady(ctx context.Context) error {
 // label is the expected class as the card's last line has it.
 func (t *stack) label() string { return strings.ReplaceAll(string(t.scenario.expect), "-", " ") }
 
+func saysEnd(m *slackdouble.Message) bool {
+	return strings.HasPrefix(m.Text, "Over") || strings.HasPrefix(m.Text, "Fixed") || strings.Contains(m.Text, ". Over. ")
+}
+
 // verifyThread waits for the right verdict, presses Done where there is something to do, and
 // waits for the end of the incident.
 func (t *stack) verifyThread(ctx context.Context) error {
@@ -186,7 +195,9 @@ func (t *stack) verifyThread(ctx context.Context) error {
 		}
 	}
 	err = t.slack.Wait(ctx, "the end", func() bool {
-		return slices.ContainsFunc(t.slack.Thread(root.Channel, root.TS), func(m *slackdouble.Message) bool { return strings.HasPrefix(m.Text, "Over") })
+		thread := t.slack.Thread(root.Channel, root.TS)
+		told := t.scenario.passes || slices.ContainsFunc(thread[1:], saysEnd) // only who has acted gets a reply
+		return told && saysEnd(thread[0])
 	})
 	if err != nil {
 		return fmt.Errorf("the thread should say that it's over: %w", err)

@@ -1,33 +1,58 @@
 package playback
 
-import "time"
+import (
+	"sync"
+	"time"
+)
 
 // Clock begins in the past and runs fast until it shows the time of day. So what a
 // recording needs minutes for is over within seconds, and no time on a card lies ahead.
 type Clock struct {
-	// Start is the time that it showed when it began to run, at Began.
-	Start, Began time.Time
-	// Speed is how many of its seconds pass in one until it has caught up.
-	Speed float64
+	mu sync.Mutex
+	// start is the time that it showed when it began to run, at began.
+	start, began time.Time
+	// speed is how many of its seconds pass in one until it has caught up.
+	speed float64
+	// reserve is how far it stays behind until that is spent.
+	reserve time.Duration
 }
 
-// NewClock returns one that begins that long ago and has caught up after took.
-func NewClock(ago, took time.Duration) Clock {
+// NewClock returns one that has made up for ago after took. It stays behind by reserve, for
+// [Clock.Spend].
+func NewClock(ago, took, reserve time.Duration) *Clock {
 	now := time.Now()
-	return Clock{Start: now.Add(-ago), Began: now, Speed: 1 + ago.Seconds()/took.Seconds()}
+	return &Clock{start: now.Add(-ago - reserve), began: now, speed: 1 + ago.Seconds()/took.Seconds(), reserve: reserve}
+}
+
+// Spend has it catch up with the time of day within took.
+func (c *Clock) Spend(took time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := time.Now()
+	c.start, c.began, c.reserve = c.read(now), now, 0
+	c.speed = 1 + now.Sub(c.start).Seconds()/took.Seconds()
 }
 
 // Now returns its time.
-func (c Clock) Now() time.Time {
-	now := time.Now()
-	if t := c.Start.Add(time.Duration(float64(now.Sub(c.Began)) * c.Speed)); t.Before(now) {
-		return t.UTC()
+func (c *Clock) Now() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.read(time.Now()).UTC()
+}
+
+func (c *Clock) read(now time.Time) time.Time {
+	latest := now.Add(-c.reserve)
+	if t := c.start.Add(time.Duration(float64(now.Sub(c.began)) * c.speed)); t.Before(latest) {
+		return t
 	}
-	return now.UTC()
+	return latest
 }
 
 // Real returns how long d on this clock takes.
-func (c Clock) Real(d time.Duration) time.Duration {
-	behind := time.Since(c.Now())
-	return max(time.Duration(float64(d)/c.Speed), d-behind)
+func (c *Clock) Real(d time.Duration) time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := time.Now()
+	behind := now.Sub(c.read(now)) - c.reserve
+	return max(time.Duration(float64(d)/c.speed), d-behind)
 }

@@ -65,7 +65,7 @@ func TestPlayerSaysWhatItCanBeAsked(t *testing.T) {
 // The clock begins in the past, catches up, and from then on shows the time of day.
 func TestClockCatchesUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := NewClock(4*time.Minute, 8*time.Second)
+		c := NewClock(4*time.Minute, 8*time.Second, 0)
 		if ago := time.Since(c.Now()); ago != 4*time.Minute {
 			t.Errorf("it begins %s ago", ago)
 		}
@@ -82,6 +82,23 @@ func TestClockCatchesUp(t *testing.T) {
 		}
 		if !c.Now().Equal(time.Now()) {
 			t.Error("it has not caught up")
+		}
+	})
+}
+
+func TestClockKeepsItsReserveUntilItIsSpent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := NewClock(30*time.Second, 2*time.Second, 5*time.Minute)
+		time.Sleep(time.Hour)
+		if ago, takes := time.Since(c.Now()), c.Real(time.Minute); ago != 5*time.Minute || takes != time.Minute {
+			t.Errorf("it is %s behind, and a minute takes %s", ago, takes)
+		}
+		c.Spend(4 * time.Second)
+		for _, want := range []time.Duration{5 * time.Minute, 150 * time.Second, 0, 0} {
+			if ago := time.Since(c.Now()); ago != want {
+				t.Errorf("it is %s behind, want %s", ago, want)
+			}
+			time.Sleep(2 * time.Second)
 		}
 	})
 }
