@@ -5,32 +5,29 @@ rule_files: [rules-bot.yaml]
 group_eval_order: [kafka-oncall-members, kafka-oncall-basics, kafka-oncall-self]
 evaluation_interval: 30s
 tests:
-  - name: a lost member fires once, also with two replicas, and when the bot saw the group for the first time
+  - name: an eviction fires at once and once, also with two replicas, and ends with its series
     interval: 30s
     input_series:
-      - series: 'kafka_oncall_group_member_lost_total{cluster="c1",group="orders",instance="a:8080"}'
-        values: '0x10 1x30'
-      - series: 'kafka_oncall_group_member_lost_total{cluster="c1",group="orders",instance="b:8080"}'
-        values: '0x10 1x30'
-      - series: 'kafka_oncall_group_member_lost_total{cluster="c1",group="new"}'
-        values: '_x10 1x30'
-      - series: 'kafka_oncall_group_member_lost_total{cluster="c1",group="still"}'
-        values: '3x40'
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="orders",sign="members-lost",urgency="today",instance="a:8080"}', values: '_x10 1x5 stale'}
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="orders",sign="members-lost",urgency="today",instance="b:8080"}', values: '_x10 1x5 stale'}
     alert_rule_test:
-      - eval_time: 6m
+      - eval_time: 5m
         alertname: KafkaGroupMemberLost
         exp_alerts:
-          - exp_labels: {cluster: c1, group: new, severity: warning}
-            exp_annotations:
-              summary: "Group new lost a member"
-              description: "kafka-oncall names the eviction trigger, or says that it was a deploy."
           - exp_labels: {cluster: c1, group: orders, severity: warning}
             exp_annotations:
               summary: "Group orders lost a member"
-              description: "kafka-oncall names the eviction trigger, or says that it was a deploy."
-      - eval_time: 16m
+              description: "A consumer was evicted or died. kafka-oncall names the trigger."
+      - eval_time: 8m
         alertname: KafkaGroupMemberLost
-        exp_alerts: []
+  - name: a deploy and a job move the watcher's series, and fire nothing
+    interval: 30s
+    input_series:
+      - {series: 'kafka_oncall_group_member_lost_total{cluster="c1",group="deployed"}', values: '0x10 3x50'}
+      - {series: 'kafka_oncall_group_unread_records{cluster="c1",group="nightly"}', values: '500x60'}
+      - {series: 'kafka_oncall_group_still_seconds{cluster="c1",group="sink"}', values: '120+30x60'}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS[30m])', eval_time: 30m, exp_samples: []}
   - name: a rolling restart fires nothing
     interval: 30s
     input_series:
@@ -82,45 +79,47 @@ tests:
             exp_annotations:
               summary: "Broker 3 is down"
               description: "The cluster has not listed it for 5 min. Its partitions are under-replicated or offline."
-  - name: a group that lost its readers fires, a nightly job does not
-    interval: 4m
+  - name: each sign of a group fires its own alert at once, a steady delay none
+    interval: 30s
     input_series:
-      - {series: 'kafka_oncall_group_unread_records{cluster="c1",group="orders",instance="b:8080"}', values: '_x375 500x30'}
-      - {series: 'kafka_oncall_group_unread_records{cluster="c1",group="nightly",instance="b:8080"}', values: '7x340 _x10 7x60'}
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="orders",sign="unread",urgency="act-now",instance="b:8080"}', values: '_x4 1x10'}
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="billing",sign="stalled",urgency="act-now",instance="b:8080"}', values: '_x4 1x10'}
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="search",sign="behind",urgency="today",instance="b:8080"}', values: '_x4 1x10'}
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="retry",sign="behind",urgency="can-wait",instance="b:8080"}', values: '_x4 1x10'}
     alert_rule_test:
-      - eval_time: 26h
+      - eval_time: 2m
         alertname: KafkaGroupUnread
         exp_alerts:
           - exp_labels: {cluster: c1, group: orders, severity: warning}
             exp_annotations:
               summary: "Group orders has no consumers"
-              description: "Lag is 500, and the group has been empty for 10 min."
-  - name: a group with a partition that stands still fires, one that commits each minute does not
-    interval: 1m
-    input_series:
-      - {series: 'kafka_oncall_group_still_seconds{cluster="c1",group="orders",instance="b:8080"}', values: '_x3 120+60x10'}
-      - {series: 'kafka_oncall_group_still_seconds{cluster="c1",group="sink",instance="b:8080"}', values: '120 _ 120 _ 120 _ 120 _ 120 _ 120'}
-    alert_rule_test:
-      - eval_time: 8m
+              description: "It has lag that nobody reads, for longer than a deploy or its usual pause between runs."
+      - eval_time: 2m
         alertname: KafkaGroupStandsStill
         exp_alerts:
-          - exp_labels: {cluster: c1, group: orders, severity: warning}
+          - exp_labels: {cluster: c1, group: billing, severity: warning}
             exp_annotations:
-              summary: "Group orders is stuck on a partition"
-              description: "It has members and lag, and the committed offset hasn't moved for 7m 0s."
-  - name: a group that falls behind fires, one with a steady delay does not
-    interval: 1m
-    input_series:
-      - {series: 'kafka_oncall_group_unwell{cluster="c1",group="orders",sign="behind",urgency="today"}', values: '1x15'}
-      - {series: 'kafka_oncall_group_unwell{cluster="c1",group="retry",sign="behind",urgency="can-wait"}', values: '1x15'}
-    alert_rule_test:
-      - eval_time: 12m
+              summary: "Group billing is stuck on a partition"
+              description: "It has members and lag, and the committed offset hasn't moved for longer than its habit allows."
+      - eval_time: 2m
         alertname: KafkaGroupLagGrows
         exp_alerts:
-          - exp_labels: {cluster: c1, group: orders, severity: warning}
+          - exp_labels: {cluster: c1, group: search, severity: warning}
             exp_annotations:
-              summary: "Group orders falls behind"
+              summary: "Group search falls behind"
               description: "It is minutes behind and not catching up, or past its max_lag."
+      - eval_time: 2m
+        alertname: KafkaGroupMemberLost
+  - name: a change of urgency is the same alert
+    interval: 30s
+    input_series:
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="orders",sign="behind",urgency="today"}', values: '1x4 stale'}
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="orders",sign="behind",urgency="act-now"}', values: '_x5 1x5'}
+    promql_expr_test:
+      - expr: 'count_over_time(ALERTS{alertstate="firing"}[10m])'
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="KafkaGroupLagGrows",alertstate="firing",cluster="c1",group="orders",severity="warning"}', value: 11}
   - name: the bot is down
     interval: 1m
     input_series:
