@@ -107,14 +107,16 @@ tests:
           - exp_labels: {cluster: c1, group: search, severity: warning}
             exp_annotations:
               summary: "Group search falls behind"
-              description: "It is minutes behind and not catching up, or past its max_lag."
+              description: "It is minutes behind and not catching up, past its max_lag, or losing unread records to retention."
       - eval_time: 2m
         alertname: KafkaGroupMemberLost
-  - name: a change of urgency is the same alert
+  - name: lag that gets urgent, and then loses records to retention, is the same alert
     interval: 30s
     input_series:
       - {series: 'kafka_oncall_group_trouble{cluster="c1",group="orders",sign="behind",urgency="today"}', values: '1x4 stale'}
-      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="orders",sign="behind",urgency="act-now"}', values: '_x5 1x5'}
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="orders",sign="behind",urgency="act-now"}', values: '_x5 1 stale'}
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="orders",sign="expiring",urgency="act-now"}', values: '_x6 1 stale'}
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="orders",sign="deleted",urgency="act-now"}', values: '_x7 1x3'}
     promql_expr_test:
       - expr: 'count_over_time(ALERTS{alertstate="firing"}[10m])'
         eval_time: 5m

@@ -109,11 +109,12 @@ groups:
           summary: "Group {{ $labels.group }} is stuck on a partition"
           description: "It has members and lag, and the committed offset hasn't moved for longer than its habit allows."
       - alert: KafkaGroupLagGrows
-        expr: max by (cluster, group) (kafka_oncall_group_trouble{sign="behind", urgency!="can-wait"})
+        # A group's series has its worst sign, and records lost to retention outrank a stall.
+        expr: max by (cluster, group) (kafka_oncall_group_trouble{sign=~"behind|expiring|deleted", urgency!="can-wait"})
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} falls behind"
-          description: "It is minutes behind and not catching up, or past its max_lag."
+          description: "It is minutes behind and not catching up, past its max_lag, or losing unread records to retention."
   - name: kafka-oncall-self
     rules:
       - alert: KafkaOncallDown
