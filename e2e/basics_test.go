@@ -28,11 +28,14 @@ type basic struct {
 	code int
 	// unseen: a single command cannot know it. It sees the other class instead.
 	unseen diagnose.Class
+	// established: the group has to be older than the bot's watch, and than a trial run. A lone
+	// consumer that came and went within minutes is nobody's outage.
+	established bool
 }
 
 func basics() []basic {
 	return []basic{
-		{scenario: "empty-group", class: diagnose.GroupWithoutMembers, says: "has no consumers", code: 10},
+		{scenario: "empty-group", class: diagnose.GroupWithoutMembers, says: "has no consumers", code: 10, established: true},
 		{scenario: "broker-down", class: diagnose.BrokerDown, says: "Broker 3 is ", code: 10},
 		{scenario: "under-min-isr", class: diagnose.UnderReplicated, says: "Producers can't write to ", code: 10},
 		{scenario: "no-controller", class: diagnose.ControllerTrouble, says: "The cluster has no active controller", code: 10},
@@ -55,7 +58,7 @@ func TestBasics(t *testing.T) {
 }
 
 func playBasics(t *testing.T, version string) {
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 23*time.Minute)
 	defer cancel()
 	dir := t.TempDir()
 	if err := os.MkdirAll(recordings(), 0o755); err != nil {
@@ -92,18 +95,34 @@ func playBasics(t *testing.T, version string) {
 // play breaks the cluster, asks while the fault is there, and lets it be fixed.
 func (s basic) play(ctx context.Context, t *testing.T, c *lab.Cluster, b *bot, slack *slackdouble.Server) {
 	effect, looked, ended := make(chan lab.Truth, 1), make(chan struct{}), make(chan error, 1)
+	ready, watched := make(chan struct{}), make(chan struct{})
 	began := time.Now()
 	go func() {
 		_, err := c.Run(ctx, s.scenario, lab.Params{
 			Hold: 10 * time.Minute, Release: looked, Record: filepath.Join(recordings(), s.scenario+"-"+c.Info().Version),
 			OnEvent: func(event string, truth lab.Truth) {
-				if event == lab.EventEffect {
+				switch {
+				case event == lab.EventReady && s.established:
+					close(ready)
+					<-watched
+				case event == lab.EventEffect:
 					effect <- truth
 				}
 			},
 		})
 		ended <- err
 	}()
+	if s.established {
+		select {
+		case <-ready:
+		case err := <-ended:
+			t.Fatalf("the scenario ended early: %v", err)
+		}
+		b.stop(syscall.SIGTERM)
+		b.start(ctx)
+		time.Sleep(40 * time.Second)
+		close(watched)
+	}
 	select {
 	case truth := <-effect:
 		s.ask(ctx, t, b, truth)

@@ -34,6 +34,8 @@ type scenario struct {
 	alternatives []diagnose.Class
 	// cut kills the bot with SIGKILL when the incident is young.
 	cut bool
+	// unposted says that no shipped rule fires for it: only the command line names it.
+	unposted bool
 }
 
 func (s scenario) title() string {
@@ -57,7 +59,7 @@ func groupScenarios() []scenario {
 		{name: "session-timeout", class: diagnose.SessionTimeout, steps: []string{"find-the-pause", "read-the-client-log", "find-the-process"}},
 		{name: "poll-interval", class: diagnose.PollInterval, steps: []string{"cap-the-batch", "scale-the-batch", "one-slow-call", "time-a-batch"}, cut: true},
 		{name: "process-gone", class: diagnose.ProcessGone, steps: []string{"find-why-it-died", "find-why-it-died-on-host"}},
-		{name: "rolling-deploy", class: diagnose.RollingDeploy, steps: []string{"nothing-to-do"}},
+		{name: "rolling-deploy", class: diagnose.RollingDeploy, steps: []string{"nothing-to-do"}, unposted: true},
 		{name: "join-sync-race", class: diagnose.JoinSyncRace, steps: []string{"look-at-the-newcomer", "look-at-the-newcomer-on-host"}},
 	}
 }
@@ -96,7 +98,7 @@ func TestRealBrokers(t *testing.T) {
 }
 
 func both(t *testing.T, version string) {
-	ctx, cancel := context.WithTimeout(context.Background(), 17*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), 24*time.Minute)
 	defer cancel()
 	w := newWorld(ctx, t, version)
 	var wg sync.WaitGroup
@@ -130,6 +132,10 @@ type world struct {
 	bot                  *bot
 	// running are the scenarios that still hold their clients.
 	running sync.WaitGroup
+
+	mu sync.Mutex
+	// unposted are what must have no message at the end.
+	unposted []lab.Truth
 }
 
 func newWorld(ctx context.Context, t *testing.T, version string) *world {
@@ -187,7 +193,13 @@ func (w *world) playStable(ctx context.Context, c *lab.Cluster, all []scenario) 
 }
 
 func (w *world) one(ctx context.Context, c *lab.Cluster, s scenario) {
-	if truth, ok := w.run(ctx, c, s); ok {
+	truth, ok := w.run(ctx, c, s)
+	switch {
+	case ok && s.unposted:
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.unposted = append(w.unposted, truth)
+	case ok:
 		w.endings.Go(func() { w.ends(ctx, s, truth) })
 	}
 }
@@ -198,7 +210,7 @@ func (w *world) run(ctx context.Context, c *lab.Cluster, s scenario) (lab.Truth,
 	var truth lab.Truth
 	var mu sync.Mutex
 	p := lab.Params{
-		StableFor: s.stable, Hold: 16 * time.Minute, Release: w.releases(c), Record: filepath.Join(recordings(), s.title()+"-"+c.Info().Version),
+		StableFor: s.stable, Hold: 23 * time.Minute, Release: w.releases(c), Record: filepath.Join(recordings(), s.title()+"-"+c.Info().Version),
 		OnEvent: func(event string, tr lab.Truth) {
 			mu.Lock()
 			truth = tr
@@ -254,6 +266,9 @@ func recordings() string {
 func (w *world) verdict(ctx context.Context, s scenario, truth lab.Truth) bool {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
+	if s.unposted {
+		return w.commandAgrees(ctx, s, truth)
+	}
 	if s.cut {
 		w.cut(ctx, truth)
 	}
@@ -349,22 +364,26 @@ func (w *world) commandAgrees(ctx context.Context, s scenario, truth lab.Truth) 
 	return true
 }
 
-// ends waits until a reply says that it is over.
+// ends waits until the card says that it is over. Nobody was mentioned or has acted, so no
+// reply does.
 func (w *world) ends(ctx context.Context, s scenario, truth lab.Truth) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
+	// KafkaGroupMemberLost fires for 3 minutes. Evictions from the cache have to leave the
+	// window of 6 minutes, and then stay away for two waves.
+	within := 6 * time.Minute
+	if s.class == diagnose.CacheThrash {
+		within = 13 * time.Minute
+	}
+	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
+	var roots []*slackdouble.Message
 	err := w.slack.Wait(ctx, "the end of "+s.title(), func() bool {
-		roots := w.roots(truth)
-		if len(roots) != 1 {
-			return false
-		}
-		thread := w.slack.Thread(roots[0].Channel, roots[0].TS)
-		return slices.ContainsFunc(thread[1:], func(m *slackdouble.Message) bool {
-			return strings.HasPrefix(m.Text, "Over")
-		})
+		roots = w.roots(truth)
+		return len(roots) == 1 && hasEnded(w.slack, roots[0])
 	})
 	if err != nil {
-		w.t.Errorf("%s: %v\nroots: %s", s.title(), err, texts(w.roots(truth)))
+		w.t.Errorf("%s: %v\nroots: %s", s.title(), err, texts(roots))
+	} else if n := countEndReplies(w.slack, roots[0]); n > 0 {
+		w.t.Errorf("%s: %d replies about its end", s.title(), n)
 	}
 }
 
@@ -395,6 +414,11 @@ func texts(ms []*slackdouble.Message) string {
 // sane looks at the whole run: nothing impolite to Slack, no stray roots, no
 // secret in the log.
 func (w *world) sane() {
+	for _, truth := range w.unposted {
+		if roots := w.roots(truth); len(roots) > 0 {
+			w.t.Errorf("healthy group %s has messages: %s", truth.Subject.Group, texts(roots))
+		}
+	}
 	for _, wrong := range w.slack.Audit() {
 		// A killed bot leaves an envelope behind; Slack delivers it again.
 		w.t.Errorf("audit: %s", wrong)

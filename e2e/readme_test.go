@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -75,18 +76,22 @@ func TestReadme(t *testing.T) {
 		_, err := c.Run(ctx, "process-gone", lab.Params{Release: over})
 		ended <- err
 	}()
-	err = slack.Wait(ctx, "the first verdict", func() bool {
-		for _, m := range slack.Messages(slackdouble.DefaultChannel) {
-			if names(m, diagnose.ProcessGone) {
-				return true
-			}
-		}
-		return false
-	})
-	if err != nil {
+	var cards []*slackdouble.Message
+	found := func() bool {
+		cards = slices.DeleteFunc(slack.Messages(slackdouble.DefaultChannel), func(m *slackdouble.Message) bool {
+			return m.ThreadTS != "" || !names(m, diagnose.ProcessGone)
+		})
+		return len(cards) > 0
+	}
+	if err := slack.Wait(ctx, "the first verdict", found); err != nil {
 		t.Errorf("%v\n%s", err, screen)
 	}
 	t.Logf("the first verdict stood %s after the first command", time.Since(begun).Round(time.Second))
+	// The watcher is first, and the shipped alert joins its thread.
+	err = slack.Wait(ctx, "the alert on that card", func() bool { return found() && strings.Contains(cards[0].Text, "KafkaGroupMemberLost") })
+	if err != nil || len(cards) != 1 {
+		t.Errorf("%v, cards: %s\n%s", err, texts(cards), screen)
+	}
 	close(over)
 	if err := <-ended; err != nil {
 		t.Error(err)

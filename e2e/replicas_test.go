@@ -15,6 +15,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -196,11 +197,34 @@ func (p *pair) ask(ctx context.Context) {
 	}
 }
 
-// check resolves all alerts, and looks at what stands in the channel.
+// acknowledge takes an incident on, with a click that Slack tells to whichever replica it likes.
+func (p *pair) acknowledge(ctx context.Context, i int) {
+	shows := func(label string) func() bool {
+		return func() bool {
+			roots := p.threads(i)
+			return len(roots) == 1 && slices.ContainsFunc(roots[0].Buttons(), func(b slackdouble.Button) bool { return b.Label == label })
+		}
+	}
+	err := p.slack.Wait(ctx, "the card of "+groupName(i), shows("Acknowledge"))
+	if err == nil {
+		root := p.threads(i)[0]
+		_, err = p.slack.Click(slackdouble.DefaultUser, root.Channel, root.TS, "Acknowledge")
+	}
+	if err == nil {
+		err = p.slack.Wait(ctx, "the acknowledgement of "+groupName(i), shows("Release"))
+	}
+	if err != nil {
+		p.t.Errorf("%v, %d threads", err, len(p.threads(i)))
+	}
+}
+
+// check resolves all alerts, and looks at what stands in the channel. Every card ends; those
+// that were acknowledged also get one reply about it.
 func (p *pair) check(ctx context.Context, each int) {
 	var all []int
 	for i := range each {
 		all = append(all, i, 1000+i)
+		p.acknowledge(ctx, i)
 	}
 	for _, i := range all {
 		p.alert(ctx, i, false, p.replicas[i%2], p.replicas[(i+1)%2])
@@ -208,13 +232,13 @@ func (p *pair) check(ctx context.Context, each int) {
 	twice := 0
 	posted := map[string]bool{}
 	for _, i := range all {
+		replies := 0
+		if i < each {
+			replies = 1
+		}
 		err := p.slack.Wait(ctx, "the end of "+groupName(i), func() bool {
 			roots := p.threads(i)
-			if len(roots) != 1 {
-				return false
-			}
-			all := p.slack.Thread(roots[0].Channel, roots[0].TS)
-			return strings.HasPrefix(all[len(all)-1].Text, "Over") && strings.Contains(roots[0].Text, "Over")
+			return len(roots) == 1 && hasEnded(p.slack, roots[0]) && countEndReplies(p.slack, roots[0]) == replies
 		})
 		if err != nil {
 			p.t.Errorf("lost, or there twice: %v, %d threads", err, len(p.threads(i)))

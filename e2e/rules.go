@@ -10,9 +10,10 @@ import (
 )
 
 // shortRules writes the shipped rules with short windows, so that an alert
-// resolves within a minute. The expressions stay as shipped. Without basics those
-// rules are left out that wait for longer than a restart takes: with short windows
-// each restart would set them off.
+// resolves within a minute. The expressions stay as shipped, and so do the rules on the
+// bot's own judgement of groups, which have no window. Without basics those rules are left
+// out that wait for longer than a restart takes: with short windows each restart would
+// set them off.
 func shortRules(dir string, basics bool) (string, error) {
 	short := strings.NewReplacer(
 		"[5m]", "[45s]", "offset 5m", "offset 45s",

@@ -84,7 +84,7 @@ clusters: [{name: prod, budget: 1s, kafka: {bootstrap_servers: [%q]}, prometheus
 	}
 	wait("the line in the thread", func() bool {
 		all := slack.Thread(root.Channel, root.TS)
-		return bytes.HasPrefix([]byte(all[len(all)-1].Text), []byte("anna silenced these alerts until "))
+		return bytes.HasPrefix([]byte(all[len(all)-1].Text), []byte("anna silenced this until "))
 	})
 
 	var silences []struct {

@@ -12,6 +12,7 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -133,20 +134,16 @@ func TestKilledWhilePosting(t *testing.T) {
 	}
 	for i := range kills {
 		err := slack.Wait(ctx, "the end of "+groupName(i), func() bool {
-			for _, root := range threads(i) {
-				all := slack.Thread(root.Channel, root.TS)
-				if strings.HasPrefix(all[len(all)-1].Text, "Over") {
-					return true
-				}
-			}
-			return false
+			return slices.ContainsFunc(threads(i), func(root *slackdouble.Message) bool { return hasEnded(slack, root) })
 		})
 		if err != nil {
 			t.Errorf("lost: %v", err)
 			continue
 		}
-		if n := len(threads(i)); n != 1 {
-			t.Errorf("%s has %d threads", groupName(i), n)
+		if roots := threads(i); len(roots) != 1 {
+			t.Errorf("%s has %d threads", groupName(i), len(roots))
+		} else if n := countEndReplies(slack, roots[0]); n > 0 {
+			t.Errorf("%s has %d replies about its end, though nobody was mentioned or has acted", groupName(i), n)
 		}
 	}
 	// A second copy would be taken away after a minute, so what is left proves nothing.
@@ -164,6 +161,20 @@ func TestKilledWhilePosting(t *testing.T) {
 	if t.Failed() {
 		t.Logf("log: %s", b.tail())
 	}
+}
+
+// hasEnded reports whether a card says that it is over, and has its evidence in the thread.
+func hasEnded(slack *slackdouble.Server, root *slackdouble.Message) bool {
+	return strings.Contains(root.Text, " Over. ") && len(slack.Thread(root.Channel, root.TS)) > 1
+}
+
+func countEndReplies(slack *slackdouble.Server, root *slackdouble.Message) (n int) {
+	for _, m := range slack.Thread(root.Channel, root.TS)[1:] {
+		if strings.HasPrefix(m.Text, "Over") {
+			n++
+		}
+	}
+	return n
 }
 
 func groupName(i int) string { return fmt.Sprintf("orders-%03d", i) }
