@@ -92,7 +92,8 @@ slack:
   timeout: 10s
 
 # Asked whether an alert still fires, or is silenced or inhibited, and told to silence
-# alerts. Empty: what is not heard of any more ends as "unknown", and there is no button to silence.
+# alerts. Its silences hold for open_threads too. Empty: an alert that is not heard of any more ends
+# as "unknown", and Silence only stops the bot's mentions.
 alertmanager:
   url: ""
   http_client: {}
@@ -108,7 +109,7 @@ clusters:
     channels: []
     # Groups by pattern (* and ?); the first match holds. See docs/health.md.
     groups:
-      # Left out of answers about the whole cluster, and of the metrics on lag.
+      # Left out of answers about the whole cluster, the metrics on lag, and the watcher's threads.
       - {match: "console-consumer-*", ignore: true}
       # How far behind it may be, in place of its own habit.
       - {match: "connect-s3-*", max_lag: 2h}
@@ -259,7 +260,7 @@ labels:
   # Alerts that open nothing.
   ignore: [watchdog, infoinhibitor, deadmansswitch]
 
-# Who is notified in the thread where somebody has to act now: ids of people (U…) or user
+# Who is mentioned in the thread where somebody has to act now: ids of people (U…) or user
 # groups (S…). Again after this time, until somebody presses Acknowledge; 0 = once. Nothing else
 # notifies anybody.
 call:
@@ -275,16 +276,17 @@ rights:
   silence: []
   wrong_verdict: []
 
-# Times of an incident's life.
+# Times of an incident's life. See docs/channel.md.
 incident:
-  # When to look again, from the start; after the last one, every `every` while it fires.
+  # When to look again, from the start; after the last one, every `every` while it is open.
+  # Measured trouble is checked every minute besides.
   looks: [1m, 3m, 5m, 15m]
   every: 15m
   # Least time between two looks that nobody asked for.
   min_gap: 10s
   # How long a provisional verdict is followed up after the end.
   confirm: 20m
-  # How long a resolved incident may come back in its thread.
+  # How long an ended incident may come back in its thread.
   reopen: 12h
   # How long an alert may fire without being sent again; above repeat_interval.
   news: 4h30m
@@ -314,7 +316,8 @@ join_commands: 15s
 keep_evidence: 20
 retention: 720h
 # Threads that are opened within ten minutes, and incidents that are kept until
-# they are closed. The last quarter of the threads is for critical alerts. Alerts beyond them are counted in one thread of their channel.
+# they are closed. The last quarter of the threads is for critical alerts and the bot's
+# own findings. What is beyond them shares one thread of its channel.
 max_new_threads: 20
 max_open_incidents: 500
 # Deliveries that may wait; beyond it the webhook answers 503.

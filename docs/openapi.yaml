@@ -307,9 +307,9 @@ components:
         id: {type: string}
         cluster: {type: string}
         subject: {type: string, examples: [group orders]}
-        alert: {type: string, description: The worst that fired.}
+        alert: {type: string, description: "The worst that fired; KafkaWatcherTrouble stands for the bot's own watcher."}
         began: {type: string, format: date-time}
-        ended: {type: string, format: date-time, description: Missing while it fires.}
+        ended: {type: string, format: date-time, description: Missing while it is open.}
         times: {type: integer, description: How often it fired.}
         seconds: {type: integer, description: How long it fired in all.}
         headline: {type: string}
