@@ -81,8 +81,8 @@ func startScripted(b *testing.B, groups, busyGroups int) (bootstrap string, busy
 // BenchmarkWeek plays TestWeek of internal/service at its full size, in a process of its own:
 // testing/synctest runs only in tests.
 func BenchmarkWeek(b *testing.B) {
-	if testing.Short() {
-		b.Skip("its smallest size is an ordinary test")
+	if os.Getenv("KAFKA_ONCALL_BENCH_WEEK") == "" {
+		b.Skip("it takes half an hour: set KAFKA_ONCALL_BENCH_WEEK=1")
 	}
 	cmd := exec.CommandContext(b.Context(), "go", strings.Fields("test -count 1 -timeout 0 -v -run ^TestWeek$ ../internal/service -full-week -day 24h")...)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
