@@ -2,6 +2,7 @@ package bot
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -20,6 +21,9 @@ func (b *batch) absorb(ctx context.Context, st incident.State) {
 			o = now
 		}
 		young := b.now.Sub(o.Opened) <= 2*b.s.cfg.FirstVerdict
+		if t, ok := b.state[o.ID]; ok && t.split {
+			continue
+		}
 		if !young || st.Hidden || st.Phase == incident.Closed || o.Diagnosis != nil && o.Ailed() || !st.Absorbs(o, b.s.cfg.Incident, b.now) {
 			continue
 		}
@@ -57,7 +61,12 @@ func (b *batch) mergeByCause(ctx context.Context, t *touched) bool {
 }
 
 func (b *batch) swallow(st, o incident.State) incident.State {
-	into, closed, effects := b.s.cfg.Incident.Absorb(st, o, b.now)
+	policy, called, calledToo := b.s.cfg.Incident, b.s.cfg.listCalled(st), b.s.cfg.listCalled(o)
+	policy.Call = len(called)+len(calledToo) > 0
+	if st.Silence == nil && slices.ContainsFunc(calledToo, func(id string) bool { return !slices.Contains(called, id) }) {
+		st.Called = time.Time{} // its route mentions people who haven't heard of this card
+	}
+	into, closed, effects := policy.Absorb(st, o, b.now)
 	t := b.touch(into)
 	t.happened = append(t.happened, incident.Happened(st, into, nil, effects, b.now)...)
 	b.s.index.Put(closed)

@@ -77,6 +77,7 @@ func (b *batch) split(cluster string, alerts []incident.Alert) {
 	}
 	for _, g := range groups {
 		b.deliver(g, alertmanager.Delivery{})
+		b.state[g.st.ID].split = true
 	}
 }
 

@@ -18,7 +18,7 @@ func describeCourse(st incident.State) playbooks.Course {
 	}
 	if st.IsAiling() {
 		c.Blind = st.Trouble != "" || lead.State == diagnose.HealthUnknown && !lead.Pending
-		c.Well = lead.State == diagnose.Well
+		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
 		if st.Kept {
 			c.Kept, c.Sign = true, lead.Sign
 		}

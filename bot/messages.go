@@ -33,11 +33,7 @@ func (b *batch) messages(ctx context.Context, tx *store.Tx, t *touched) error {
 		return tx.Forget(ctx, t.st.ID)
 	}
 	if t.open {
-		lane := t.st.Alerts[0].Channel
-		if t.st.Gathers() {
-			lane = t.st.Subjects[0].Name
-		}
-		if err := tx.SaveThread(ctx, store.Thread{ID: t.st.ID, Lane: lane}); err != nil {
+		if err := tx.SaveThread(ctx, store.Thread{ID: t.st.ID, Lane: b.s.cfg.channelOf(t.st)}); err != nil {
 			return err
 		}
 	}

@@ -84,13 +84,24 @@ func (c Config) channelFor(cluster string, a incident.Alert) string {
 	return cmp.Or(c.findRoute(cluster, a).Channel, c.Channel)
 }
 
+// channelOf is where a new incident's root goes.
+func (c Config) channelOf(st incident.State) string {
+	switch {
+	case st.Gathers():
+		return st.Subjects[0].Name
+	case len(st.Alerts) > 0:
+		return cmp.Or(st.Alerts[0].Channel, c.channelFor(st.Cluster, st.Alerts[0]))
+	}
+	return c.Channel
+}
+
 // listCalled returns whom the routes of an incident's alerts mention.
 func (c Config) listCalled(st incident.State) (who []string) {
 	if !slices.ContainsFunc(c.Routes, func(r Route) bool { return r.Call != nil }) {
 		return c.Call.Who
 	}
-	for _, a := range st.Alerts {
-		if a.Labels == nil {
+	for i, a := range st.Alerts {
+		if a.Labels == nil && i > 0 {
 			continue // only the first alerts keep theirs
 		}
 		ids := c.findRoute(cmp.Or(a.Cluster, st.Cluster), a).Call

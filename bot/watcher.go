@@ -27,7 +27,9 @@ type Report struct {
 	// Began is when the watch did. Complete says that all that was in trouble then has been found.
 	Began    time.Time
 	Complete bool
-	Troubles []Trouble
+	// Completed is since when.
+	Completed time.Time
+	Troubles  []Trouble
 }
 
 // Trouble is a subject that a diagnosis has found unwell, or with an evicted member.
@@ -53,7 +55,7 @@ const (
 	silencesEvery = 30 * time.Second
 	// inUse is how lately a group must have committed for its outage to be news at a start.
 	inUse = time.Hour
-	// firstRounds is how long after a start trouble without a date counts as older than the watch.
+	// firstRounds is how long the watcher takes at least to find what was there at its start.
 	firstRounds = 4 * time.Minute
 )
 
@@ -116,7 +118,7 @@ func (relay reportRelay) diff(cfg Config, r Report) (noticeEvent, reportRelay) {
 	e := noticeEvent{Cluster: r.Cluster, All: r.Complete && !relay.complete}
 	next := reportRelay{sent: map[incident.Subject]time.Time{}, complete: r.Complete}
 	for _, t := range r.Troubles {
-		earlier := t.isEarlier(r.Began)
+		earlier := t.isEarlier(r)
 		if !t.Urgency.Exceeds(diagnose.CanWait) || earlier && !r.Complete {
 			continue
 		}
@@ -132,15 +134,17 @@ func (relay reportRelay) diff(cfg Config, r Report) (noticeEvent, reportRelay) {
 	return e, next
 }
 
-func (t Trouble) isEarlier(began time.Time) bool {
-	since := t.Sign.Since
+// isEarlier reports whether trouble was there when the watch began. An outage still is news
+// while its group has committed lately.
+func (t Trouble) isEarlier(r Report) bool {
+	atStart := !r.Complete || t.Found.Sub(r.Began) < firstRounds || !t.Found.After(r.Completed)
 	switch {
-	case t.Evicted.After(began):
+	case !atStart || t.Evicted.After(r.Began):
 		return false
 	case t.Urgency == diagnose.ActNow:
-		return t.Subject.Kind == incident.SubjectGroup && since.Before(began.Add(-inUse)) && (!since.IsZero() || t.Found.Sub(began) < firstRounds)
+		return t.HasStopped() && (t.Whole || t.Sign.Kind == diagnose.SignUnread) && t.Sign.Since.Before(r.Began.Add(-inUse))
 	}
-	return since.Before(began) && t.Found.Sub(began) < firstRounds
+	return t.Sign.Since.Before(r.Began)
 }
 
 func (t Trouble) asAlert(cfg Config, cluster string) incident.Alert {

@@ -168,6 +168,8 @@ type touched struct {
 	repost bool
 	// absorbed: it became part of another incident and is not shown.
 	absorbed bool
+	// split: it was split off another incident in this batch.
+	split    bool
 	says     []saying
 	happened []incident.Entry
 }

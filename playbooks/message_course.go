@@ -17,7 +17,7 @@ type Course struct {
 	// Recovered when the trouble was over; each is zero otherwise.
 	Ailed              bool
 	Stopped, Recovered time.Time
-	// Well says that the latest check was healthy, Blind that it could measure nothing.
+	// Well says that the latest check found all its subjects healthy, Blind that it could measure nothing.
 	Well, Blind bool
 	// Kept says that of the diagnosis only the cause is current. Sign tells the present then.
 	Kept bool

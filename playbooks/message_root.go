@@ -96,6 +96,8 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 	switch m := marks[u]; {
 	case v.Course.Retired:
 		return mark{grey, "Closed"}
+	case v.Course.Well && v.Course.Kept && !v.Course.Flapping:
+		return mark{marks[diagnose.CanWait].symbol, "Looks better, checking"}
 	case v.Course.RetiredBy != "":
 		return mark{grey, "Silenced until it has members again"}
 	case v.Phase == PhaseResolved && (shownStep(v) == nil || v.Course.Ailed):
@@ -354,7 +356,7 @@ func shownStep(v View) *StepView {
 	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Retired && c.Fix.Setting == "" {
 		return &v.Step.View
 	}
-	if c.Fix.Setting != "" && c.Kept || c.RetiredBy != "" {
+	if c.Kept && (c.Fix.Setting != "" || c.Well) || c.RetiredBy != "" {
 		return nil
 	}
 	if v.Step == nil || v.Gone || f.Class == "" || Urgency(f) == diagnose.NothingToDo {

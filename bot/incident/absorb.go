@@ -15,7 +15,7 @@ func (s State) Absorbs(o State, p Policy, now time.Time) bool {
 		return false
 	}
 	for _, a := range o.Alerts {
-		if a.Firing && !s.Explains(a, p, now) {
+		if a.Firing && (a.IsOwn() || !s.Explains(a, p, now)) {
 			return false
 		}
 	}

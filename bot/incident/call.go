@@ -17,7 +17,7 @@ const maxCalls = 3
 func (m *move) call() {
 	at, wanted := m.callAt()
 	// Whoever acknowledged or silenced the card didn't know of a subject that joined it since.
-	unknown := m.newlyUrgent && m.p.Call && m.s.IsAiling() && (m.s.hasActed() || m.s.Gathers() || m.now.Sub(m.s.Called) > 2*together)
+	unknown := m.newlyUrgent && m.p.Call && m.s.IsAiling() && (m.s.hasActed() || m.untold || m.now.Sub(m.s.Called) > 2*together)
 	if !unknown && (!wanted || at.After(m.now)) {
 		return
 	}

@@ -15,6 +15,8 @@ const (
 	relapseWithin = time.Hour
 	// flapsFrom is the relapse from which the incident stays open.
 	flapsFrom = 3
+	// flapsNoMore is how long unbroken trouble takes to be an outage again, with its mentions.
+	flapsNoMore = 30 * time.Minute
 	// firstLookWithin is how long an alert's end waits for the first verdict.
 	firstLookWithin = time.Minute
 )
@@ -68,6 +70,9 @@ func (m *move) reveal() bool {
 func (m *move) followHealth(d diagnose.Diagnosis) {
 	if m.s.over() && m.s.Gone.IsZero() && m.s.Ailed() { // the first verdict came after the alert's end
 		m.resume()
+	}
+	if since := m.s.LeadStanding().Course.UnwellSince; m.s.Flapping && !since.IsZero() && m.now.Sub(since) >= flapsNoMore {
+		m.s.Flapping, m.s.Relapses, m.s.Calls, m.reworded = false, 0, 0, true
 	}
 	m.noteCause()
 	if m.s.LeadStanding().Sign.Kind != diagnose.SignUnread && m.s.LeadStanding().State != diagnose.HealthUnknown {

@@ -354,3 +354,64 @@ func TestTroubleIsNeverGreen(t *testing.T) {
 		}
 	}
 }
+
+func TestFormerGroupOfACardIsNotCoveredByIt(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.SlowBatch, diagnose.SignStalled)
+	w.set("b", diagnose.SlowBatch, diagnose.SignStalled)
+	w.step(delivery(w.notice("a"), w.notice("b")))
+	w.set("a", diagnose.Quiet, "")
+	w.set("b", diagnose.Quiet, "")
+	w.pass(2 * h)
+	w.set("a", diagnose.SlowBatch, diagnose.SignStalled)
+	w.step(delivery(w.notice("a")))
+	index := NewIndex(w.p)
+	index.Put(w.s)
+	if a, b := index.Covers("c", w.notice("a").Alert, w.now), index.Covers("c", w.notice("b").Alert, w.now); !a || b {
+		t.Errorf("a is covered: %v, b: %v", a, b)
+	}
+}
+
+func TestSeemsOverEndsWithinAMinuteOfNewTrouble(t *testing.T) {
+	for class, splits := range map[diagnose.Class]bool{diagnose.SlowBatch: false, diagnose.OpenTransaction: true} {
+		w := newWorld(t, KindMembership)
+		w.set("a", diagnose.SessionTimeout, "")
+		a := w.alert("a")
+		a.Name, a.Kind, a.Expression = "KafkaGroupMemberLost", KindMembership, TroubleSeries
+		w.step(delivery(a))
+		w.pass(18 * m)
+		w.set("a", class, diagnose.SignStalled)
+		if w.pass(m); w.s.IsAiling() == splits || len(w.split) > 0 != splits {
+			t.Errorf("%s: ailing %v, split off %v", class, w.s.IsAiling(), w.split)
+		}
+	}
+}
+
+func TestAlertmanagerDoesNotEndASilenceThatItNeverKnew(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.SlowBatch, diagnose.SignStalled)
+	w.step(delivery(w.notice("a")))
+	w.step(Silenced{"ana", w.now.Add(h)})
+	a := w.alert("a")
+	w.step(delivery(a))
+	w.step(Asked{Known: true, Firing: []string{a.Fingerprint}})
+	w.pass(50 * m)
+	w.want(diagnose.SlowBatch, true, LineCall, LineSilenced)
+}
+
+func TestFlappingThatTurnsIntoAnOutageMentionsAgain(t *testing.T) {
+	w := newWorld(t, KindLag)
+	for range 10 {
+		w.set("a", diagnose.SlowBatch, diagnose.SignStalled)
+		w.step(delivery(w.notice("a")))
+		w.pass(5 * m)
+		w.set("a", diagnose.Quiet, "")
+		w.pass(15 * m)
+	}
+	w.said = nil
+	w.set("a", diagnose.SlowBatch, diagnose.SignStalled)
+	w.pass(25 * m)
+	w.want(diagnose.SlowBatch, true)
+	w.pass(10 * m)
+	w.want(diagnose.SlowBatch, true, LineCall)
+}

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"strings"
@@ -190,9 +191,10 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 // A thread in another channel counts unless the trouble is urgent.
 func (b *Index) Covers(cluster string, a Alert, seen time.Time) bool {
 	for _, s := range b.byID {
-		about := s.Cluster == cluster && s.About(a.Subject) || s.Gathers() && slices.ContainsFunc(s.Alerts, func(k Alert) bool {
-			return k.Firing && k.Cluster == cluster && k.Subject == a.Subject
+		fires := slices.ContainsFunc(s.Alerts, func(k Alert) bool {
+			return k.Firing && cmp.Or(k.Cluster, s.Cluster) == cluster && k.Subject == a.Subject
 		})
+		about := fires || s.Cluster == cluster && (s.Lead == a.Subject || s.standingOf("", a.Subject).Course.Ailed)
 		if a.Subject.Kind == SubjectCluster {
 			about = s.Cluster == cluster && s.Ailed() && s.Diagnosis != nil && isOutage(s.Diagnosis.Primary())
 		}

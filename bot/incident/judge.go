@@ -134,8 +134,9 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 	catchingUp := x.Sign.Kind == diagnose.SignBehind && m.now.Sub(x.Course.LastStopped) < catchUp
 	switch {
 	case x.Course.Ailed && x.State != diagnose.Unwell:
-		if x.State == diagnose.Well && f.Family == diagnose.FamilyEvictionTrigger || was.Class == f.Class && x.State == diagnose.Well {
+		if x.State == diagnose.Well && sameGroup && f.Family == diagnose.FamilyEvictionTrigger && (x.Course.Stopped.IsZero() || was.Class == f.Class) {
 			m.revise(d) // it says that the member is back
+			m.s.Kept = !x.Course.Stopped.IsZero()
 		} else {
 			m.s.Kept = true
 		}
@@ -191,7 +192,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing, independent bool)
 // the restart that fixed it.
 func (s State) isLateWitness(f diagnose.Finding) bool {
 	was := s.Diagnosis.Primary()
-	if isOfCache(was.Class) && isRestart(f) {
+	if (isOfCache(was.Class) || isRestart(was) && len(s.Restarted) > 0) && isRestart(f) {
 		return !s.hasRecovered() || s.LastLook.Sub(s.Gone) < outlives
 	}
 	if s.Waking && s.isOnlyEchoed() && s.Lead.Kind == SubjectGroup {
@@ -214,9 +215,10 @@ func (m *move) revise(d diagnose.Diagnosis) {
 	before := m.s.Diagnosis
 	was, f := before.Primary(), d.Primary()
 	switch told := m.s.hasShown(f.Class); {
-	case m.s.over():
+	case m.s.over(), isOfGroup(was) && isOfGroup(f) && was.Subject != f.Subject: // another group of the card leads
 	case worse(was, f) && !m.s.Flapping:
 		m.do(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
+	case isOfGroup(f) && was.Class.Decides() && mayBe(was, f.Class): // the card had named it as an alternative
 	case !told && f.Class.Decides() && f.Urgency != diagnose.NothingToDo && (!isSymptom(f.Class) || !isOfGroup(f) || f.Urgency.Exceeds(was.Urgency)):
 		m.do(Say{Line: LineChanged, Was: before, Now: &d})
 	}

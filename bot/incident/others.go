@@ -55,7 +55,11 @@ func (m *move) sortOthers(others []Standing) {
 		case x.Subject == m.s.Lead, !slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Subject == x.Subject }):
 		case !m.s.Gathers() && !m.s.keeps(lead, before, x):
 			apart = append(apart, x.Subject)
-		case m.s.hasRecovered() && x.showsTrouble(before) && !m.s.Gathers():
+		case m.s.hasRecovered() && x.showsTrouble(before) && m.s.Gathers():
+			m.nextOccurrence()
+			m.s.Flapping = false // these are different subjects
+			m.record(x)
+		case m.s.hasRecovered() && x.showsTrouble(before):
 			m.s.Lead, m.s.Again = x.Subject, true // its own diagnosis makes it a relapse
 		default:
 			m.record(x)
@@ -96,9 +100,7 @@ func (m *move) splitSubjects(apart []Subject) {
 		own := slices.DeleteFunc(slices.Clone(m.s.Alerts), func(a Alert) bool { return a.Subject != sub })
 		firing := slices.DeleteFunc(slices.Clone(own), func(a Alert) bool { return !a.Firing })
 		if len(firing) == 0 {
-			a := own[0]
-			a.Fingerprint, a.Firing, a.Watcher = WatcherFingerprint(m.s.Cluster, a.Channel, sub), true, true
-			firing = []Alert{a}
+			firing = []Alert{m.s.watchInstead(own[0], sub)}
 		}
 		moved = append(moved, firing...)
 	}
@@ -113,21 +115,34 @@ func (m *move) splitSubjects(apart []Subject) {
 	m.do(Split{moved})
 }
 
+// watchInstead is the watcher's report of a group, routed like an alert that has ended or
+// doesn't name it.
+func (s State) watchInstead(a Alert, group Subject) Alert {
+	a.Fingerprint, a.Subject, a.Firing, a.Watcher = WatcherFingerprint(s.Cluster, a.Channel, group), group, true, true
+	return a
+}
+
 // splitAlerts gives the firing alerts that an independent cause explains to another incident.
+// A new trouble of the lead takes all of them: this card must not stay green beside it.
 func (m *move) splitAlerts(f diagnose.Finding) {
 	var moved []Alert
+	ofLead := m.s.Lead.Kind == SubjectGroup && (!isOfGroup(f) || f.Subject == m.s.Lead.String())
 	for i, a := range m.s.Alerts {
 		elsewhere := a.Subject.Kind == SubjectGroup && isOfGroup(f) && a.Subject.String() != f.Subject
 		explained := !f.Unrelated && canExplain(f, a) && (f.Urgency != diagnose.NothingToDo || m.s.hasRecovered())
-		if a.Firing && !elsewhere && (explained || m.s.Waking) {
+		if a.Firing && !elsewhere && (explained || m.s.Waking || ofLead) {
 			moved = append(moved, a)
 			m.s.Alerts[i].Firing, m.s.Alerts[i].EndsAt, m.s.Alerts[i].Occurrence = false, m.now, 0
 		}
 	}
-	if len(moved) > 0 {
-		m.reworded = m.reworded || !m.s.Waking
-		m.do(Split{moved})
+	if len(moved) == 0 {
+		return
 	}
+	if ofLead && isOfGroup(f) && !slices.ContainsFunc(moved, func(a Alert) bool { return a.Subject == m.s.Lead }) {
+		moved = slices.Insert(moved, 0, m.s.watchInstead(moved[0], m.s.Lead))
+	}
+	m.reworded = m.reworded || !m.s.Waking
+	m.do(Split{moved})
 }
 
 // Common returns the groups of a common outage, and nil where fewer than two have stopped.

@@ -97,12 +97,12 @@ func (m *move) hush(muted []Muted) {
 	s := m.s.Silence
 	switch {
 	case m.s.stand(SenderSilences) && s == nil:
-		m.silenced(Silenced{By: last.By, Until: last.Until})
+		m.silenced(Silenced{By: last.By, Until: last.Until}, false)
 	case m.s.stand(SenderSilences) && last.Until.Sub(s.Until).Abs() > time.Second && last.Until.After(m.now):
 		m.s.Silence = &Silence{By: last.By, Until: last.Until}
 		m.set(TimerSilence, last.Until)
 		m.edit()
-	case s != nil && !s.Over && last.Until.IsZero() && slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing && a.AtSender == SenderTells }):
+	case s != nil && !s.Over && !s.Local && last.Until.IsZero() && slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing && a.AtSender == SenderTells }):
 		m.s.Silence, m.s.Timers.Silence = nil, 0
 		m.do(Say{Line: LineLoud, Silence: s})
 		m.edit()

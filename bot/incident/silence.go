@@ -13,13 +13,15 @@ type Silence struct {
 	Until time.Time `json:"until"`
 	// Over says that its time is up, and that Alertmanager is being asked.
 	Over bool `json:"over,omitempty"`
+	// Local says that Alertmanager doesn't know it, and so can't end it.
+	Local bool `json:"local,omitempty"`
 }
 
-func (m *move) silenced(e Silenced) {
+func (m *move) silenced(e Silenced, local bool) {
 	if m.s.over() || !e.Until.After(m.now) {
 		return
 	}
-	m.s.Silence = &Silence{By: e.By, Until: e.Until}
+	m.s.Silence = &Silence{By: e.By, Until: e.Until, Local: local}
 	m.do(Say{Line: LineSilenced, Silence: m.s.Silence})
 	m.set(TimerSilence, e.Until)
 	m.edit()

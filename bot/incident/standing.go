@@ -43,6 +43,8 @@ type Course struct {
 	// Stopped is when it stopped consuming, LastStopped when it was last seen so.
 	Stopped     time.Time `json:"stopped,omitzero"`
 	LastStopped time.Time `json:"last_stopped,omitzero"`
+	// UnwellSince is since when it has not been measured healthy.
+	UnwellSince time.Time `json:"unwell_since,omitzero"`
 	// WellSince and Wells are the first and the number of the healthy measurements in a row.
 	WellSince time.Time `json:"well_since,omitzero"`
 	Wells     int       `json:"wells,omitempty"`
@@ -154,6 +156,11 @@ func (s Standing) following(before Standing, now time.Time) Standing {
 	if s.State == diagnose.HealthUnknown && c.Ailed && before.Class != "" {
 		s.Class, s.Cause, s.Headline, s.Urgency = before.Class, before.Cause, before.Headline, before.Urgency
 	}
+	if s.State == diagnose.Well {
+		c.UnwellSince = time.Time{}
+	} else if s.State == diagnose.Unwell && c.UnwellSince.IsZero() {
+		c.UnwellSince = now
+	}
 	switch {
 	case s.State != diagnose.Well || now.Sub(s.Evicted) < afterEviction:
 		c.WellSince, c.Wells = time.Time{}, 0
@@ -202,7 +209,13 @@ func (m *move) record(x Standing) {
 	before := m.s.standingOf(x.Cluster, x.Subject)
 	x = x.following(before, m.now)
 	m.reworded = m.reworded || x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind)
-	m.newlyUrgent = m.newlyUrgent || x.Course.Urgent && !before.Course.Urgent && (m.s.Gathers() || x.Subject != m.s.leadSubject())
+	another := m.s.Gathers() || x.Subject != m.s.leadSubject()
+	// All brokers share one standing, so there the cause tells the subject.
+	elsewhere := x.Subject.Kind == SubjectCluster && before.Course.Ailed && x.Cause != before.Cause
+	if x.Course.Urgent && !before.Course.Urgent && (another || elsewhere) {
+		m.newlyUrgent = true
+		m.untold = m.untold || m.s.Gathers() || x.Course.Stopped.After(m.s.Called)
+	}
 	if i := m.s.findStanding(x.Cluster, x.Subject); i >= 0 {
 		m.s.Standings[i] = x
 	} else {

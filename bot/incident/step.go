@@ -45,7 +45,7 @@ func (p Policy) Step(s State, e Event, now time.Time) (State, []Effect) {
 	case Released:
 		m.released()
 	case Silenced:
-		m.silenced(e)
+		m.silenced(e, !m.s.isAlerting())
 	case Corrected:
 		m.corrected(e)
 	case LookAsked:
@@ -65,8 +65,8 @@ type move struct {
 	now time.Time
 	out []Effect
 	// reworded says that the card's words have changed, newlyUrgent that another subject than the
-	// lead has become Act now.
-	reworded, newlyUrgent bool
+	// lead has become Act now, untold that its trouble began after the last mention.
+	reworded, newlyUrgent, untold bool
 }
 
 func (m *move) do(e Effect) { m.out = append(m.out, e) }
@@ -375,7 +375,7 @@ func (s State) healthDue() time.Duration {
 		return time.Second
 	case s.IsAiling() && slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed && x.State == diagnose.Well && !x.HasRecovered() }):
 		return confirming
-	case s.IsAiling(), s.Fix.isPending(), s.LeadStanding().Pending:
+	case s.Ailed() && !s.over(), s.Fix.isPending(), s.LeadStanding().Pending:
 		return ailing
 	}
 	return 0

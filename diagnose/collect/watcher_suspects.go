@@ -48,7 +48,7 @@ func (w *Watcher) Suspects() Suspicion {
 	out := Suspicion{Since: w.began, Cluster: w.suspectsCluster()}
 	for id, r := range w.groups {
 		late := r.health != nil && !r.health.Healthy() && len(r.health.Signs) > 0
-		if !late && now.Sub(r.upset) >= suspectFor || r.missed > 0 || r.last() == nil || r.wasBrief() || w.habits[id].hasEnded() || w.cfg.Groups.match(id).Ignore {
+		if !late && !w.hasPaused(r) && now.Sub(r.upset) >= suspectFor || r.missed > 0 || r.last() == nil || r.wasBrief() || w.habits[id].hasEnded() || w.cfg.Groups.match(id).Ignore {
 			continue
 		}
 		s := Suspect{Group: id, Changed: latest(r.last().At, r.upset)}
@@ -59,6 +59,16 @@ func (w *Watcher) Suspects() Suspicion {
 	}
 	slices.SortFunc(out.Groups, func(a, b Suspect) int { return cmp.Compare(a.Group, b.Group) })
 	return out
+}
+
+// hasPaused reports whether a partition with lag has not moved between two samples, in a group
+// that isn't known to commit rarely. Samples date a stall up to two minutes late; a diagnosis
+// reads the commit itself.
+func (w *Watcher) hasPaused(r *groupRing) bool {
+	if r.health == nil || !r.hasMembers() || r.lag.last.total() <= int64(len(r.rests)) || w.habits[r.id].evidence().CommitPauseSeconds > 0 {
+		return false
+	}
+	return slices.ContainsFunc(r.rests, func(x rest) bool { return r.lag.last.at().Sub(x.since()) >= w.cfg.LagInterval/2 })
 }
 
 func (w *Watcher) suspectsCluster() bool {
@@ -114,7 +124,7 @@ func (w *Watcher) noteEndedGroups(now time.Time) {
 // topics of this one when it ended.
 func (r *groupRing) isReplacedBy(next *groupRing) bool {
 	stem := generated.ReplaceAllString(r.id, "")
-	if next == r || next.born.Sub(r.read).Abs() > handover || !next.born.After(r.born) || stem == r.id || stem != generated.ReplaceAllString(next.id, "") {
+	if next == r || next.succeeds || next.born.Sub(r.read).Abs() > handover || !next.born.After(r.born) || stem == r.id || stem != generated.ReplaceAllString(next.id, "") {
 		return false
 	}
 	topics, taken := r.listLastTopics(), next.listLastTopics()

@@ -49,9 +49,9 @@ type lookout struct {
 	desc     *prometheus.Desc
 
 	mu sync.Mutex
-	// began is when the watch did. caughtUp is the last time that no diagnosis was due.
-	began, caughtUp time.Time
-	cases           map[incident.Subject]*suspectCase
+	// began is when the watch did. completed is when all that was in trouble then had been diagnosed.
+	began, completed time.Time
+	cases            map[incident.Subject]*suspectCase
 }
 
 // suspectCase is one suspect with its latest diagnosis.
@@ -106,8 +106,8 @@ func (l *lookout) diagnoseDue(ctx context.Context) {
 	_ = g.Wait() // none fails
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if done {
-		l.caughtUp = start
+	if done && l.completed.IsZero() && !l.began.IsZero() && start.Sub(l.began) > 3*time.Minute { // a stall takes three samples
+		l.completed = l.now()
 	}
 }
 
@@ -199,8 +199,7 @@ func (l *lookout) report() bot.Report {
 	now := l.now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	// A stall takes the watcher three samples to see.
-	r := bot.Report{Cluster: l.cluster, Began: l.began, Complete: !l.began.IsZero() && l.caughtUp.Sub(l.began) > 3*time.Minute}
+	r := bot.Report{Cluster: l.cluster, Began: l.began, Complete: !l.completed.IsZero(), Completed: l.completed}
 	for _, c := range l.cases {
 		if signs := c.listSigns(now); len(signs) > 0 {
 			r.Troubles = append(r.Troubles, bot.Trouble{Standing: c.standing, Signs: signs, Found: cmp.Or(c.unwell, c.standing.Evicted)})
