@@ -267,10 +267,10 @@ func TestAnotherCauseGetsAnotherMessage(t *testing.T) {
 func TestOnlyAChangedSettingIsAFix(t *testing.T) {
 	for slots, want := range map[string][]Line{"1000": {LineFixed}, "64": nil} {
 		w := newWorld(t, KindFetch)
-		w.traits.Settings = map[string]string{settingSlots: "64"}
+		w.traits.Settings = []Setting{{"broker 1", settingSlots, "1000"}, {"broker 3", settingSlots, "64"}}
 		w.setBrokers(diagnose.CacheThrash, diagnose.Confirmed)
 		w.step(delivery(fired("a", Broker(3), start)))
-		w.traits.Settings = map[string]string{settingSlots: slots}
+		w.traits.Settings = []Setting{{"broker 1", settingSlots, "1000"}, {"broker 3", settingSlots, slots}}
 		w.setBrokers(diagnose.RestartBurst, diagnose.Provisional)
 		w.pass(4 * m)
 		w.want(diagnose.CacheThrash, true)

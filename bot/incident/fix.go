@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -23,7 +24,8 @@ const (
 
 // Fix follows the setting that the playbook of the shown cause advises to change.
 type Fix struct {
-	// Setting had the value Was during the trouble, and has Now.
+	// Setting of the subject Of had the value Was during the trouble, and has Now.
+	Of      string `json:"of,omitempty"`
 	Setting string `json:"setting,omitempty"`
 	Was     string `json:"was,omitempty"`
 	Now     string `json:"now,omitempty"`
@@ -53,12 +55,13 @@ func (m *move) noteCause() {
 	if m.s.Diagnosis == nil || !m.s.Ailed() || !m.s.Fix.At.IsZero() {
 		return
 	}
-	setting, _ := findAdvisedSetting(m.s.Diagnosis.Primary().Class)
-	x := m.s.LeadStanding()
-	if m.s.Fix.Setting != setting || m.s.Fix.Was == "" {
-		m.s.Fix = Fix{Setting: setting, Was: x.Traits.Settings[setting]}
+	f, traits := m.s.Diagnosis.Primary(), m.s.LeadStanding().Traits
+	if setting, _ := findAdvisedSetting(f.Class); m.s.Fix.Setting != setting || m.s.Fix.Was == "" {
+		m.s.Fix = Fix{Setting: setting, Of: f.Subject, Was: traits.findSetting(f.Subject, setting)}
 	}
-	if m.s.Fix.Now = x.Traits.Settings[setting]; m.s.Fix.Now == m.s.Fix.Was && !m.s.Kept {
+	now := cmp.Or(traits.findSetting(m.s.Fix.Of, m.s.Fix.Setting), m.s.Fix.Now) // a broker may be away
+	m.reworded = m.reworded || now != m.s.Fix.Now && now != m.s.Fix.Was
+	if m.s.Fix.Now = now; now == m.s.Fix.Was && !m.s.Kept {
 		m.s.Fix.Before = verdictOf(*m.s.Diagnosis, m.now).Observed
 	}
 }

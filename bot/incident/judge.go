@@ -87,7 +87,9 @@ func (m *move) judge(d diagnose.Diagnosis, t Traits) {
 	default:
 		m.record(x)
 		m.countRestarts(t)
-		if !independent {
+		if independent {
+			m.s.Kept = m.s.Ailed()
+		} else {
 			m.judgeOpen(d, m.s.LeadStanding())
 		}
 	}

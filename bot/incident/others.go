@@ -131,6 +131,9 @@ func (m *move) splitAlerts(f diagnose.Finding) {
 		elsewhere := a.Subject.Kind == SubjectGroup && isOfGroup(f) && a.Subject.String() != f.Subject
 		explained := !f.Unrelated && canExplain(f, a) && (f.Urgency != diagnose.NothingToDo || m.s.hasRecovered())
 		if a.Firing && !elsewhere && (explained || m.s.Waking || ofLead) {
+			if !m.s.Waking {
+				a.StartsAt = m.now // until now it was about the other cause
+			}
 			moved = append(moved, a)
 			m.s.Alerts[i].Firing, m.s.Alerts[i].EndsAt, m.s.Alerts[i].Occurrence = false, m.now, 0
 		}

@@ -214,7 +214,7 @@ func (m *move) record(x Standing) {
 	elsewhere := x.Subject.Kind == SubjectCluster && before.Course.Ailed && x.Cause != before.Cause
 	if x.Course.Urgent && !before.Course.Urgent && (another || elsewhere) {
 		m.newlyUrgent = true
-		m.untold = m.untold || m.s.Gathers() || x.Course.Stopped.After(m.s.Called)
+		m.untold = m.untold || m.s.Gathers() || x.Course.Stopped.After(m.s.Called) && m.now.Sub(m.s.Called) > sameEviction
 	}
 	if i := m.s.findStanding(x.Cluster, x.Subject); i >= 0 {
 		m.s.Standings[i] = x

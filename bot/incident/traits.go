@@ -26,9 +26,25 @@ type Traits struct {
 	Brokers   int     `json:"brokers,omitempty"`
 	Restarted []int32 `json:"restarted,omitempty"`
 	Offline   []int32 `json:"offline,omitempty"`
-	// Settings are those that playbooks advise to change, by name, where they were read and
-	// all brokers or members agree.
-	Settings map[string]string `json:"settings,omitempty"`
+	// Settings are those that playbooks advise to change, where they were read: a broker's own,
+	// and a group's if all its members agree.
+	Settings []Setting `json:"settings,omitempty"`
+}
+
+// Setting is a value that was read of a subject, such as "broker 3".
+type Setting struct {
+	Of    string `json:"of"`
+	Name  string `json:"name"`
+	Value string `json:"value"`
+}
+
+func (t Traits) findSetting(of, name string) string {
+	for _, s := range t.Settings {
+		if s.Of == of && s.Name == name {
+			return s.Value
+		}
+	}
+	return ""
 }
 
 const (
@@ -40,7 +56,7 @@ const (
 
 // ReadTraits reads the traits of the evidence's target.
 func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
-	t := Traits{Settings: map[string]string{}}
+	var t Traits
 	if e.Target.Group == "" {
 		t.readBrokers(facts.New(&e, l))
 		return t
@@ -63,7 +79,6 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 		t.Offline = append(t.Offline, a.ID)
 	}
 	t.Brokers = len(t.Offline)
-	var slots []string
 	for _, b := range f.Brokers {
 		if slices.Contains(t.Offline, b.ID) {
 			continue
@@ -72,11 +87,8 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 		if f.At().Sub(b.Start) < recentRestart && !b.Scrapes.Before(b.Start).IsZero() {
 			t.Restarted = append(t.Restarted, b.ID)
 		}
-		if asked := f.Evidence.Target.Broker; asked == nil || *asked == b.ID {
-			slots = append(slots, b.Slots.Value)
-		}
+		t.addSetting(b.Subject(), settingSlots, b.Slots.Value)
 	}
-	t.agree(settingSlots, slots)
 }
 
 func (t *Traits) readGroup(g diagnose.Group) {
@@ -106,16 +118,16 @@ func (t *Traits) readGroup(g diagnose.Group) {
 			session, poll = append(session, strconv.Itoa(int(m.SessionTimeoutMS))), append(poll, strconv.Itoa(int(m.RebalanceTimeoutMS)))
 		}
 		if len(r.Members) > 0 {
-			t.agree(settingSession, session)
-			t.agree(settingPoll, poll)
+			t.addSetting(facts.OfGroup(g.ID), settingSession, session...)
+			t.addSetting(facts.OfGroup(g.ID), settingPoll, poll...)
 			break
 		}
 	}
 }
 
-func (t *Traits) agree(setting string, values []string) {
+func (t *Traits) addSetting(of, name string, values ...string) {
 	if values = slices.Compact(values); len(values) == 1 && values[0] != "" && values[0] != "0" {
-		t.Settings[setting] = values[0]
+		t.Settings = append(t.Settings, Setting{of, name, values[0]})
 	}
 }
 
