@@ -93,7 +93,7 @@ func TestQuestionsInAThread(t *testing.T) {
 		if _, open := r.server.index.Get("inc1"); open {
 			t.Fatal("it isn't closed")
 		}
-		if got := r.ask("later", root.ts, "what happened?"); !strings.Contains(got, "Over: no alert fired any more.") {
+		if got := r.ask("later", root.ts, "what happened?"); !strings.Contains(got, "Over.") {
 			t.Errorf("later: %q", got)
 		}
 	})

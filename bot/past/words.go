@@ -120,7 +120,7 @@ func words(e incident.Entry, before *incident.Verdict) string {
 	case incident.Disagreed:
 		return Correction(*e.Correction)
 	case incident.WasOver:
-		return "Over: no alert fired any more."
+		return "Over."
 	}
 	return strings.ReplaceAll(string(e.What), "_", " ") + "."
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -52,6 +53,7 @@ func night(t *testing.T, db string, during func()) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	evidencefile.Shift(&e, time.Since(e.At)) // an eviction that lies ahead never ends
 	words, err := playbooks.Default()
 	if err != nil {
 		t.Fatal(err)

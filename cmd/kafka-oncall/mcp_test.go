@@ -144,7 +144,7 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 	if len(unlike) > 10 {
 		t.Errorf("and %d more", len(unlike)-10)
 	}
-	// What no case has: a log alone, a survey, and a group that catches up.
+	// What no case has: a log alone, a survey, a group that catches up, and an open incident.
 	log := cliStdin(t, "Member c-1 in group orders has failed, removing it from the group\n", "diagnose", "--logs", "-", "-o", "json")
 	var late bytes.Buffer
 	d := rules.Classify(evidence(t, "quiet/broker"), diagnose.DefaultLimits())
@@ -154,7 +154,13 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 	if err := render.JSON(&late, d, told.set); err != nil {
 		t.Fatal(err)
 	}
-	for _, report := range []string{log.stdout, late.String()} {
+	beside := playbooks.NewReport(d, told.set, nil)
+	beside.OpenIncidents = []playbooks.OpenIncident{{ID: "k3m2q5f35z", Headline: "Broker 3 is offline", Urgency: diagnose.ActNow, URL: "https://acme.slack.com/archives/C1/p1"}}
+	open, err := json.Marshal(beside)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, report := range []string{log.stdout, late.String(), string(open)} {
 		if err := told.doc.Value("Report", []byte(report)); err != nil {
 			t.Error(err)
 		}
