@@ -240,7 +240,9 @@ type silenceList struct {
 	silences alertmanager.Silences
 }
 
-func (l *silenceList) Silences(context.Context) (alertmanager.Silences, error) { return l.silences, nil }
+func (l *silenceList) Silences(context.Context) (alertmanager.Silences, error) {
+	return l.silences, nil
+}
 
 // silenceGroup returns what Alertmanager's client makes of a silence on a group.
 func silenceGroup(t *testing.T, group string, until time.Time) alertmanager.Silences {
