@@ -240,7 +240,9 @@ type silenceList struct {
 	silences alertmanager.Silences
 }
 
-func (l *silenceList) Silences(context.Context) (alertmanager.Silences, error) { return l.silences, nil }
+func (l *silenceList) Silences(context.Context) (alertmanager.Silences, error) {
+	return l.silences, nil
+}
 
 // silenceGroup returns what Alertmanager's client makes of a silence on a group.
 func silenceGroup(t *testing.T, group string, until time.Time) alertmanager.Silences {
@@ -331,7 +333,7 @@ func TestGroupsThatStopTogetherShareACard(t *testing.T) {
 		r.start()
 		defer r.stop()
 		for _, group := range []string{"orders", "pay", "mail"} {
-			w.stop(group, diagnose.SlowBatch, 0)
+			w.stop(group, diagnose.SlowBatch, 2*time.Minute)
 			pass(20 * time.Second)
 		}
 		pass(2 * time.Minute)
