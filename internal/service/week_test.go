@@ -338,11 +338,11 @@ func checkFault(t *testing.T, f fault, th thread) {
 	if !th.isOverAt(time.Now()) {
 		t.Errorf("%s: still open at the end of the week", f.name)
 	}
-	// The first three relapses may each mention, and tell a cause and an end; then the card says that it flaps.
+	// The first three relapses may each mention and tell their end; then the card says that it flaps.
 	if most := 3 * min(4, len(f.outages)); th.mentions > most {
 		t.Errorf("%s: %d mentions, want at most %d", f.name, th.mentions, most)
 	}
-	if n, most := th.messages-th.mentions, 4+2*min(3, len(f.outages)-1); n > most {
+	if n, most := th.messages-th.mentions, 4+min(3, len(f.outages)-1); n > most {
 		t.Errorf("%s: %d messages besides mentions, want at most %d", f.name, n, most)
 	}
 }
