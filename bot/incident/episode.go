@@ -96,8 +96,8 @@ func (m *move) stillAils(x Standing) bool {
 	switch {
 	case m.s.Flapping:
 		calm = relapseWithin
-	case m.s.Diagnosis != nil && isOfCache(m.s.Diagnosis.Primary().Class):
-		calm = cachePeriod
+	case m.s.Diagnosis != nil && isOfCache(m.s.Diagnosis.Primary().Class) && (len(x.Traits.Restarted) > 0 || m.s.Fix.isPending()):
+		calm = cachePeriod // a restart empties the cache and its counters, and so looks like a fix
 	}
 	return x.Course.Ailed && (!x.HasRecovered() || m.now.Sub(x.Course.WellSince) < calm)
 }

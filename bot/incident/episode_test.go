@@ -271,6 +271,7 @@ func TestOnlyAChangedSettingIsAFix(t *testing.T) {
 		w.setBrokers(diagnose.CacheThrash, diagnose.Confirmed)
 		w.step(delivery(fired("a", Broker(3), start)))
 		w.traits.Settings = []Setting{{"broker 1", settingSlots, "1000"}, {"broker 3", settingSlots, slots}}
+		w.traits.Restarted = []int32{3}
 		w.setBrokers(diagnose.RestartBurst, diagnose.Provisional)
 		w.pass(4 * m)
 		w.want(diagnose.CacheThrash, true)

@@ -259,7 +259,6 @@ const (
 	WhyNew           Reason = "new_subject"
 	WhySubject       Reason = "same_subject"
 	WhyExplained     Reason = "explained"
-	WhyGroup         Reason = "same_group"
 	WhyKnown         Reason = "known_fingerprint"
 	WhyResent        Reason = "sent_again"
 	WhyLater         Reason = "after_its_end"
@@ -272,4 +271,6 @@ const (
 	WhyConfigured    Reason = "configured"
 	WhyTest          Reason = "test"
 	WhyClosed        Reason = "closed"
+	// WhyGroup is never given: the sender's grouping joins nothing.
+	WhyGroup Reason = "same_group"
 )

@@ -1,7 +1,6 @@
 package incident
 
 import (
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -101,7 +100,7 @@ func (t *Traits) readGroup(g diagnose.Group) {
 			t.Streams = t.Streams || strings.Contains(m.ClientID, "-StreamThread-")
 			// A sidecar's loopback address and a library's default client id are no common ground.
 			host := diagnose.MemberAddress(m.Host)
-			if addr, err := netip.ParseAddr(host); err != nil || !addr.IsLoopback() {
+			if !strings.HasPrefix(host, "127.") && !strings.HasSuffix(host, ":0:0:0:0:0:0:1") && host != "::1" {
 				t.Hosts = addTrait(t.Hosts, host)
 			}
 			if diagnose.ClientIDLibrary(m.ClientID, g.ID) == "" {

@@ -109,7 +109,6 @@ groups:
           summary: "Group {{ $labels.group }} is stuck on a partition"
           description: "It has members and lag, and the committed offset hasn't moved for longer than its habit allows."
       - alert: KafkaGroupLagGrows
-        # A group's series has its worst sign, and records lost to retention outrank a stall.
         expr: max by (cluster, group) (kafka_oncall_group_trouble{sign=~"behind|expiring|deleted", urgency!="can-wait"})
         labels: {severity: warning}
         annotations:

@@ -58,6 +58,8 @@ type lookout struct {
 type suspectCase struct {
 	suspect  collect.Suspect
 	standing incident.Standing
+	// signs are all that make it unwell, so that no alert ends because a worse one was added.
+	signs []diagnose.SignKind
 	// changed is when the watcher last saw something else, unwell since when diagnoses say so.
 	changed, unwell, due time.Time
 }
@@ -151,19 +153,28 @@ func (l *lookout) listDue(seen collect.Suspicion, now time.Time) (due []incident
 
 func (l *lookout) diagnose(ctx context.Context, sub incident.Subject) {
 	x := incident.Standing{Subject: sub, State: diagnose.HealthUnknown}
+	var signs []diagnose.SignKind
 	defer func() {
 		if p := recover(); p != nil {
 			l.log.Error("the diagnosis of a suspect panicked", "subject", sub.String(), "panic", p)
 		}
-		l.keep(x)
+		l.keep(x, signs)
 	}()
 	e := l.collect(ctx, diagnose.Request{Target: diagnose.Target{Cluster: l.cluster, Group: sub.Name}})
-	x = incident.Assess(rules.Classify(e, l.limits), sub, incident.ReadTraits(e, l.limits))
+	d := rules.Classify(e, l.limits)
+	x = incident.Assess(d, sub, incident.ReadTraits(e, l.limits))
+	for _, h := range d.Health {
+		for _, s := range h.Signs {
+			if h.Subject == sub.String() && s.State == diagnose.Unwell && s.Kind != diagnose.SignMembersLost && s.Kind != diagnose.SignBehind {
+				signs = append(signs, s.Kind)
+			}
+		}
+	}
 	l.log.Debug("suspect diagnosed", "subject", sub.String(), "state", string(x.State), "class", string(x.Class), "sign", string(x.Sign.Kind))
 }
 
 // keep stores a diagnosis and plans the next. Trouble that can't be measured just now goes on.
-func (l *lookout) keep(x incident.Standing) {
+func (l *lookout) keep(x incident.Standing, signs []diagnose.SignKind) {
 	now := l.now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -175,7 +186,7 @@ func (l *lookout) keep(x incident.Standing) {
 	x.At, x.Traits = now, incident.Traits{Topics: x.Traits.Topics}
 	switch {
 	case x.State == diagnose.Unwell:
-		c.standing, c.unwell = x, cmp.Or(c.unwell, now)
+		c.standing, c.signs, c.unwell = x, signs, cmp.Or(c.unwell, now)
 	case x.State == diagnose.Well || c.unwell.IsZero():
 		c.standing, c.unwell = x, time.Time{}
 	}
@@ -186,7 +197,7 @@ func (c *suspectCase) listSigns(now time.Time) (signs []diagnose.SignKind) {
 	x := c.standing
 	passing := x.Sign.Kind == diagnose.SignBehind || x.Subject.Kind != incident.SubjectGroup
 	if !c.unwell.IsZero() && (!passing || x.At.Sub(c.unwell) >= lasting) && (x.Sign.State == diagnose.Unwell || x.Evicted.IsZero()) {
-		signs = append(signs, cmp.Or(x.Sign.Kind, "other"))
+		signs = slices.Compact(slices.Sorted(slices.Values(append([]diagnose.SignKind{cmp.Or(x.Sign.Kind, "other")}, c.signs...))))
 	}
 	if now.Sub(x.Evicted) < evictionShown {
 		signs = append(signs, diagnose.SignMembersLost)

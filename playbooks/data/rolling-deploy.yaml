@@ -6,7 +6,7 @@ impact: >-
 symptoms:
   errors: [REBALANCE_IN_PROGRESS]
   logs: ["the consumer is being closed"]
-  alerts: [KafkaGroupMemberLost, KafkaGroupMembersMissing]
+  alerts: [KafkaGroupMembersMissing]
 conditions:
   all_came_back: missing_members <= 0 and not has(static_restarts) and not has(stalled_at)
   static_ids_would_help: >-
