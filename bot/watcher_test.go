@@ -333,7 +333,7 @@ func TestGroupsThatStopTogetherShareACard(t *testing.T) {
 		r.start()
 		defer r.stop()
 		for _, group := range []string{"orders", "pay", "mail"} {
-			w.stop(group, diagnose.SlowBatch, 0)
+			w.stop(group, diagnose.SlowBatch, 2*time.Minute) // found one by one, as their patience ends
 			pass(20 * time.Second)
 		}
 		pass(2 * time.Minute)
