@@ -80,6 +80,11 @@ func (m *move) confirmFix(d diagnose.Diagnosis) bool {
 			m.s.Fix.After = r.Because
 		}
 	}
+	for i, step := range m.s.Done {
+		if step.Pending() && step.Class == class { // one reply says it for the step too
+			m.s.Done[i].Judged, m.s.Done[i].Worked = m.now, true
+		}
+	}
 	m.s.Fix.At, m.s.ToldOver, m.reworded = m.now, true, true
 	m.do(Say{Line: LineFixed})
 	return true
