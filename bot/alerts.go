@@ -90,6 +90,9 @@ func earlier(a, b time.Time) time.Time {
 
 // open puts an alert that no incident takes into a new one.
 func (b *batch) open(groups []*group, cluster string, in incident.Alert) []*group {
+	if _, own := selfAlerts[in.Name]; own {
+		return b.gather(groups, incident.KindSelf, cluster, in)
+	}
 	if !b.s.cfg.knows(cluster) {
 		return b.gather(groups, incident.KindUnknownCluster, cluster, in)
 	}

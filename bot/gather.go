@@ -103,6 +103,13 @@ func (b *batch) gather(groups []*group, kind incident.Kind, cluster string, in i
 	return add(groups, st, in, why, !there)
 }
 
+// selfAlerts explain the shipped rules that are about the bot: no diagnosis of Kafka could.
+var selfAlerts = map[string]string{
+	"KafkaOncallDown":               "Prometheus can't scrape one of my replicas. If that is this one, the rules of rules-bot.yaml can't fire: check the target's error in Prometheus.",
+	"KafkaOncallThreadsUndelivered": "Slack doesn't take some of my threads. I keep them and retry; my /-/ready names the channel and the reason.",
+	"KafkaOncallChannelClosed":      "I can't post to a configured channel. My /-/ready names it and the fix.",
+}
+
 // What the card of a gathering incident shows: alerts, and characters of a name.
 const (
 	gatheredShown = 10
@@ -134,6 +141,9 @@ func (s *Server) gathered(st incident.State) playbooks.Message {
 			summary = "I can't look into them. " + alerts[0].ClusterAdvice
 		}
 		summary += s.known(st.Subjects[0].Name)
+	}
+	if st.Kind == incident.KindSelf && len(alerts) > 0 {
+		title, summary = playbooks.Count(len(alerts), "alert")+" about me, not about Kafka", selfAlerts[alerts[0].Name]
 	}
 	switch {
 	case len(alerts) == 0:

@@ -396,3 +396,16 @@ func TestSilenceUntilTheGroupHasMembers(t *testing.T) {
 		}
 	})
 }
+
+func TestAlertAboutTheBotIsExplainedWithoutADiagnosis(t *testing.T) {
+	in(t, func(t *testing.T) {
+		r := newRig(t).start()
+		defer r.stop()
+		r.post(webhook(one{name: "KafkaOncallChannelClosed", starts: time.Now()}))
+		pass(time.Minute)
+		roots := r.slack.roots()
+		if len(roots) != 1 || !strings.Contains(read(roots[0].post.Message), "/-/ready") || len(r.oracle.requests()) > 0 {
+			t.Errorf("%d diagnoses, and\n%s", len(r.oracle.requests()), r.slack.thread())
+		}
+	})
+}

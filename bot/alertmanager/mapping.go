@@ -206,7 +206,7 @@ func (m Mapped) Subject() incident.Subject {
 		order = []incident.Subject{group, broker, instance}
 	case incident.KindOther:
 		order = []incident.Subject{group, topic, broker, instance}
-	case incident.KindFetch, incident.KindBroker, incident.KindUnknownCluster, incident.KindRest, incident.KindEarlier, incident.KindTest:
+	case incident.KindFetch, incident.KindBroker, incident.KindUnknownCluster, incident.KindRest, incident.KindEarlier, incident.KindSelf, incident.KindTest:
 	}
 	i := slices.IndexFunc(order, func(s incident.Subject) bool { return s.Name != "" })
 	if i < 0 {

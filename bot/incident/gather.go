@@ -11,6 +11,8 @@ const (
 	KindRest Kind = "rest"
 	// KindEarlier gathers what was unwell before the watcher began.
 	KindEarlier Kind = "earlier"
+	// KindSelf gathers the shipped alerts about the bot itself.
+	KindSelf Kind = "self"
 	// KindTest is one alert that somebody sent to see whether it arrives.
 	KindTest Kind = "test"
 )
@@ -31,7 +33,7 @@ func NewGathering(id, channel string, kind Kind) State {
 
 // Gathers reports whether the incident only gathers alerts.
 func (s State) Gathers() bool {
-	return s.Kind == KindUnknownCluster || s.Kind == KindRest || s.Kind == KindEarlier || s.Kind == KindTest
+	return s.Kind == KindUnknownCluster || s.Kind == KindRest || s.Kind == KindEarlier || s.Kind == KindSelf || s.Kind == KindTest
 }
 
 // Gathering finds the incident of a kind that gathers a channel's alerts now.
