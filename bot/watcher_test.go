@@ -333,7 +333,7 @@ func TestGroupsThatStopTogetherShareACard(t *testing.T) {
 		r.start()
 		defer r.stop()
 		for _, group := range []string{"orders", "pay", "mail"} {
-			w.stop(group, diagnose.SlowBatch, 2*time.Minute)
+			w.stop(group, diagnose.SlowBatch, 2*time.Minute) // found one by one, as their patience ends
 			pass(20 * time.Second)
 		}
 		pass(2 * time.Minute)
@@ -393,6 +393,19 @@ func TestSilenceUntilTheGroupHasMembers(t *testing.T) {
 		pass(90 * time.Second)
 		if mentions() != 2 {
 			t.Errorf("%d mentions once its new members are stuck:\n%s", mentions(), r.shown())
+		}
+	})
+}
+
+func TestAlertAboutTheBotIsExplainedWithoutADiagnosis(t *testing.T) {
+	in(t, func(t *testing.T) {
+		r := newRig(t).start()
+		defer r.stop()
+		r.post(webhook(one{name: "KafkaOncallChannelClosed", starts: time.Now()}))
+		pass(time.Minute)
+		roots := r.slack.roots()
+		if len(roots) != 1 || !strings.Contains(read(roots[0].post.Message), "/-/ready") || len(r.oracle.requests()) > 0 {
+			t.Errorf("%d diagnoses, and\n%s", len(r.oracle.requests()), r.slack.thread())
 		}
 	})
 }
