@@ -140,6 +140,10 @@ func (b *batch) rootDue(t *touched, th store.Thread) time.Time {
 	if t.repost || t.st.Diagnosis != nil || t.st.Trouble != "" || t.st.Phase != incident.Firing || t.st.Kind == incident.KindTest {
 		return b.now
 	}
+	if !t.st.Gathers() && !slices.ContainsFunc(t.st.Alerts, func(a incident.Alert) bool { return !a.IsOwn() }) {
+		// Such an alert says nothing that its verdict won't, and may belong on another card.
+		return t.st.Opened.Add(max(b.s.cfg.FirstVerdict, b.s.cfg.LookTimeout+othersBudget))
+	}
 	return t.st.Opened.Add(b.s.cfg.FirstVerdict)
 }
 

@@ -66,7 +66,7 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	case c.Fix.Confirmed:
 		m.Title, m.Summary = headed(mark{urgency.symbol, ""}, "Fixed: "+describeFixed(f)), describeFix(c.Fix)
 	case c.Retired:
-		m.Title, m.Summary = headed(urgency, who+" is no longer in use"), T("It was deleted, or nobody has read it for days. Nothing was fixed.")
+		m.Title, m.Summary = headed(urgency, who+" is no longer in use"), T("It was deleted or replaced, or nobody has read it for days. Nothing was fixed.")
 	case len(c.Groups) > 0:
 		tellCommon(m, v, urgency, cause)
 	case c.Brokers > 0 && Urgency(f) != diagnose.ActNow:

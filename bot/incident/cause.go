@@ -47,13 +47,19 @@ func isStop(c diagnose.Class) bool {
 	return c == diagnose.Undecided || c == diagnose.SlowBatch || c == diagnose.GroupWithoutMembers || familyOf(c) == diagnose.FamilyEvictionTrigger
 }
 
+// isHang reports whether a class is a phase of consumers that stay members and commit nothing: a
+// slow batch is a stuck partition once it outlasts max.poll.interval.ms.
+func isHang(c diagnose.Class) bool {
+	return c == diagnose.Undecided || c == diagnose.SlowBatch || c == diagnose.StuckPartition
+}
+
 // isSameTrouble reports whether two findings can be one fault, seen at different times.
 func isSameTrouble(a, b diagnose.Finding) bool {
 	switch {
 	case isOfGroup(a) != isOfGroup(b):
 		return false
 	case isOfGroup(a):
-		return a.Class == b.Class || isStop(a.Class) && isStop(b.Class)
+		return a.Class == b.Class || isStop(a.Class) && isStop(b.Class) || isHang(a.Class) && isHang(b.Class)
 	}
 	return a.Class == b.Class || isOfCache(a.Class) && isOfCache(b.Class) || isOutage(a) && isOutage(b)
 }

@@ -107,7 +107,7 @@ func findEviction(d diagnose.Diagnosis, h diagnose.Health, t Traits) (at time.Ti
 	for _, f := range d.Findings {
 		gone := mayBe(f, diagnose.ProcessReplaced) || mayBe(f, diagnose.ProcessGone)
 		switch dropped, _ := f.Fact("dropped_at"); {
-		case f.Subject != h.Subject, t.Streams && gone:
+		case f.Subject != h.Subject, t.Streams && gone, t.Spare && silent.Since.IsZero() && mayBe(f, diagnose.RollingDeploy):
 		case f.Class == diagnose.ProcessReplaced && d.HistoryFrom.IsZero(): // in samples alone, any deploy whose pods overlap looks so
 		case f.Family == diagnose.FamilyEvictionTrigger:
 			when, _ := time.Parse(time.RFC3339, dropped.Text) // zero without the fact

@@ -21,6 +21,8 @@ type Traits struct {
 	// Streams says that the group is a Kafka Streams application, Deleted that no broker lists it.
 	Streams bool `json:"streams,omitempty"`
 	Deleted bool `json:"deleted,omitempty"`
+	// Spare says that a member without partitions has gone: it had nothing to commit, so it seems to have fallen silent.
+	Spare bool `json:"spare,omitempty"`
 	// Brokers counts them all. Restarted are back from a recent restart, Offline are away.
 	Brokers   int     `json:"brokers,omitempty"`
 	Restarted []int32 `json:"restarted,omitempty"`
@@ -92,6 +94,7 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 
 func (t *Traits) readGroup(g diagnose.Group) {
 	t.Streams = g.Protocol == "streams"
+	t.Spare = lostSpareMember(g.History.Records)
 	for _, p := range g.Progress.Partitions {
 		t.Topics = addTrait(t.Topics, p.Topic)
 	}
@@ -135,4 +138,16 @@ func addTrait(to []string, x string) []string {
 		return to
 	}
 	return append(to, x)
+}
+
+// lostSpareMember reports whether a member held no partitions in the last record that has it.
+func lostSpareMember(records []diagnose.GroupRecord) bool {
+	for i := 1; i < len(records); i++ {
+		for _, m := range records[i-1].Members {
+			if len(m.Partitions) == 0 && !slices.ContainsFunc(records[i].Members, func(x diagnose.RecordMember) bool { return x.ID == m.ID }) {
+				return true
+			}
+		}
+	}
+	return false
 }

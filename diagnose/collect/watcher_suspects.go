@@ -34,8 +34,8 @@ const (
 	suspectFor = 3 * time.Minute
 	// briefLife is too short for anybody to depend on a lone consumer.
 	briefLife = 5 * time.Minute
-	// handover is how far apart a pod's end and its successor's start may be.
-	handover = 5 * time.Minute
+	// A pod's successor starts at most handover before its end, or lateSuccessor after it, once a failed deploy is mended.
+	handover, lateSuccessor = 5 * time.Minute, 50 * time.Minute
 	// fullDisk is the share of free space below which a disk is worth a diagnosis.
 	fullDisk = 0.1
 )
@@ -111,7 +111,7 @@ func (w *Watcher) noteEndedGroups(now time.Time) {
 		case l == nil || r.last() == nil:
 		case r.hasMembers():
 			l.setEnd(false, false)
-		case !l.Replaced && now.Sub(r.read) < 2*handover:
+		case !l.Replaced && now.Sub(r.read) < lateSuccessor+handover:
 			i := slices.IndexFunc(young, r.isReplacedBy)
 			if l.setEnd(l.Brief || r.wasBrief(), i >= 0); i >= 0 {
 				young[i].succeeds = true
@@ -124,7 +124,7 @@ func (w *Watcher) noteEndedGroups(now time.Time) {
 // topics of this one when it ended.
 func (r *groupRing) isReplacedBy(next *groupRing) bool {
 	stem := generated.ReplaceAllString(r.id, "")
-	if next == r || next.succeeds || next.born.Sub(r.read).Abs() > handover || !next.born.After(r.born) || stem == r.id || stem != generated.ReplaceAllString(next.id, "") {
+	if next == r || next.succeeds || r.read.Sub(next.born) > handover || next.born.Sub(r.read) > lateSuccessor || !next.born.After(r.born) || stem == r.id || stem != generated.ReplaceAllString(next.id, "") {
 		return false
 	}
 	topics, taken := r.listLastTopics(), next.listLastTopics()

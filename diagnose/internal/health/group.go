@@ -211,7 +211,7 @@ func (g *group) stallsAt(p Partition) time.Time {
 		return p.Rests.Add(newPartition)
 	case restarts == 0 && !slices.ContainsFunc(g.parts, func(x Partition) bool { return x.Committed >= 0 }):
 		return p.Rests.Add(firstCommit)
-	case len(g.runs) > 0 && restarts == 0: // its consumers are back, and get one fresh start
+	case (len(g.runs) > 0 || g.resumed) && restarts == 0: // its consumers are back, and get one fresh start
 		return facts.Latest(p.Rests, g.started).Add(p.Patience())
 	}
 	return p.Rests.Add(p.Patience())

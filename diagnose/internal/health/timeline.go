@@ -24,6 +24,8 @@ type timeline struct {
 	// started is since when it has had members without a gap, born that it had none before.
 	started time.Time
 	born    bool
+	// resumed says that it was seen empty before, though the run before that may be compacted away.
+	resumed bool
 	// runs are the times with members that are over, oldest first.
 	runs []run
 	// shortLived are the moments at which members left that had just joined.
@@ -86,7 +88,7 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 				current.from = s.At
 			}
 			if i > 0 {
-				current.pauseBefore = s.At.Sub(emptySince)
+				current.pauseBefore, t.resumed = s.At.Sub(emptySince), true
 			}
 		case len(s.Members) == 0 && len(joined) > 0:
 			current.to, emptySince = s.At, s.At
