@@ -171,6 +171,10 @@ type silencedEvent struct {
 
 // silence has the silences made that a form showed.
 func (b *batch) silence(st incident.State, f slack.Submission, state formState) error {
+	if len(state.Silences) == 0 && !st.IsAiling() {
+		b.tell(f.ID, state.URL, "It is over by now, so I silenced nothing.")
+		return nil
+	}
 	if f.Values[fieldPeriod] == untilMembers {
 		b.step(st, incident.Retired{By: who(f.UserName, f.UserID)})
 		return nil

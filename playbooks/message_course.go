@@ -62,6 +62,9 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	c, who := v.Course, say.Upper(Clean(f.Subject, maxName))
 	urgency, over := urgencyOf(v, f), !c.Recovered.IsZero()
 	cause := sentence(Clean(cmp.Or(f.Past, f.Headline), maxHeadline))
+	if !over && !c.Kept {
+		cause = sentence(Clean(f.Headline, maxHeadline))
+	}
 	switch {
 	case c.Fix.Confirmed:
 		m.Title, m.Summary = headed(mark{urgency.symbol, ""}, "Fixed: "+describeFixed(f)), describeFix(c.Fix)
@@ -185,7 +188,9 @@ func tellCommon(m *Message, v View, urgency mark, cause string) {
 	head, words := say.Count(len(all))+" groups stopped committing at "+say.Clock(since), describeShared(c.Shared, v.Diagnosis)+" "+cause
 	if !c.Recovered.IsZero() {
 		head, words = say.Count(len(all))+" groups are reading again, after "+say.Ago(c.Recovered.Sub(since)), "They had stopped together. "+cause
-	} else if len(well) > 0 && len(stopped) > 0 {
+	} else if len(stopped) == 0 {
+		words = "They look healthy now. I'm checking that they stay so."
+	} else if len(well) > 0 {
 		words += " Still stopped: " + listNames(stopped, groupsInHeadline) + "."
 	}
 	m.Title, m.Summary, m.Also = headed(urgency, head+": "+listNames(all, groupsInHeadline)), markTerms(Clean(words, maxSummary)), nil

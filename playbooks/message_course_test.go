@@ -22,7 +22,7 @@ func TestCardTellsItsCourse(t *testing.T) {
 		"flapping":     {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — In working hours", "It is flapping"},
 		"recovered":    {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again, after 12 minutes — Over", "Before: group a hung."},
 		"deleted":      {Course{Recovered: over, Retired: true}, "⚫ Group a is no longer in use — Closed", "Nothing was fixed"},
-		"common":       {Course{Groups: both, Shared: Shared{Host: "10.0.0.1"}}, "🔴 2 groups stopped committing at 02:00 UTC: a and b — Act now", "They share host 10.0.0.1. Group a hung. Still stopped: b."},
+		"common":       {Course{Groups: both, Shared: Shared{Host: "10.0.0.1"}}, "🔴 2 groups stopped committing at 02:00 UTC: a and b — Act now", "They share host 10.0.0.1. Group a hangs. Still stopped: b."},
 		"fixed": {
 			Course{Recovered: over, Fix: Fix{Setting: "session.timeout.ms", Was: "10000", Now: "45000", Confirmed: true}},
 			"🟢 Fixed: group a keeps its consumers", "is now 45000 (was 10000)",

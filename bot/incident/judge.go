@@ -29,7 +29,7 @@ func (m *move) examined(e Examined) {
 		m.adoptJoined()
 		m.checkSteps(e.Diagnosis, e.Worked)
 	}
-	if e.Skipped != "" && !m.s.hasRecovered() {
+	if e.Skipped != "" && !m.s.hasRecovered() && !m.s.Kept {
 		if m.reworded = true; m.s.hasActed() {
 			m.do(Say{Line: LineSkipped, Step: &Done{Title: e.Skipped}})
 		}
@@ -220,6 +220,7 @@ func (m *move) revise(d diagnose.Diagnosis) {
 	case m.s.over(), isOfGroup(was) && isOfGroup(f) && was.Subject != f.Subject: // another group of the card leads
 	case worse(was, f) && !m.s.Flapping:
 		m.do(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
+	case isRestart(was) && isRestart(f): // the next broker's turn
 	case isOfGroup(f) && was.Class.Decides() && mayBe(was, f.Class): // the card had named it as an alternative
 	case !told && f.Class.Decides() && f.Urgency != diagnose.NothingToDo && (!isSymptom(f.Class) || !isOfGroup(f) || f.Urgency.Exceeds(was.Urgency)):
 		m.do(Say{Line: LineChanged, Was: before, Now: &d})

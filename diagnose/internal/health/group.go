@@ -229,7 +229,7 @@ func (g *group) findUnread() []diagnose.Sign {
 	s := g.newSign(diagnose.SignUnread, diagnose.ActNow, parts)
 	runs, entry := g.runs, g.unreadEntry()
 	if len(runs) == 0 && !entry.Left.IsZero() {
-		runs = []run{{entry.Joined, entry.Left, time.Duration(entry.EmptyBeforeSeconds) * time.Second}}
+		runs = []run{{from: entry.Joined, to: entry.Left, pauseBefore: time.Duration(entry.EmptyBeforeSeconds) * time.Second}}
 	}
 	var last run
 	if len(runs) > 0 {

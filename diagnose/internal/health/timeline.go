@@ -44,6 +44,8 @@ type timeline struct {
 type run struct {
 	from, to    time.Time
 	pauseBefore time.Duration
+	// runBefore is how long the run before that pause lasted at least.
+	runBefore time.Duration
 }
 
 // The members of one are valid only until the next.
@@ -78,12 +80,13 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 	t.fromBirth = g.History.Usable() && len(g.History.Records) > 0 && g.History.Records[0].Generation <= 1
 	var current run
 	var emptySince time.Time
+	var lastRun time.Duration
 	joined, spare := map[string]time.Time{}, map[string]time.Time{}
 	for i, s := range listMemberships(g) {
 		t.whole = t.whole || i == 0 && now.Sub(s.At) >= MinPatience
 		switch {
 		case len(s.Members) > 0 && len(joined) == 0:
-			t.started, current = s.At, run{}
+			t.started, current = s.At, run{runBefore: lastRun}
 			if i > 0 || t.fromBirth {
 				current.from = s.At
 			}
@@ -91,7 +94,7 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 				current.pauseBefore, t.resumed = s.At.Sub(emptySince), true
 			}
 		case len(s.Members) == 0 && len(joined) > 0:
-			current.to, emptySince = s.At, s.At
+			current.to, emptySince, lastRun = s.At, s.At, s.At.Sub(t.started)
 			t.runs = append(t.runs, current)
 		case i == 0:
 			emptySince = s.At
@@ -132,11 +135,11 @@ func (t timeline) droppedTopic(topic string) bool {
 }
 
 // jobPause is the usual pause between a job's runs, 0 for a group that is no job. A job
-// pauses for longer than it runs.
+// pauses for longer than it runs, before and after: else a service's outage would be its habit.
 func jobPause(runs []run) time.Duration {
 	var pauses []time.Duration
 	for _, r := range runs {
-		if r.pauseBefore >= max(shortestJobPause, r.to.Sub(r.from)) {
+		if r.pauseBefore >= max(shortestJobPause, r.to.Sub(r.from), r.runBefore) {
 			pauses = append(pauses, r.pauseBefore)
 		} else {
 			pauses = nil
