@@ -1,6 +1,12 @@
 package collect
 
-import "github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+import (
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+)
 
 func (w *Watcher) learnHabit(r *groupRing, g *sweptGroup) {
 	now := r.last()
@@ -43,4 +49,72 @@ func (w *Watcher) RestoreHabits(habits []ledger.Habit) {
 			w.habits[h.Group] = &habitLearner{Habit: h}
 		}
 	}
+}
+
+const (
+	// briefLife is too short for anybody to depend on a lone consumer.
+	briefLife = 5 * time.Minute
+	// A pod's successor starts at most handover before its end, or lateSuccessor after it, once a failed deploy is mended.
+	handover, lateSuccessor = 5 * time.Minute, 50 * time.Minute
+)
+
+// wasBrief reports whether the group was created under the watcher's eyes, had one consumer
+// for some minutes, and is empty: somebody read a topic, or a job ran for the first time. A
+// pod's successor that dies young is an outage.
+func (r *groupRing) wasBrief() bool {
+	return !r.born.IsZero() && !r.succeeds && !r.hasMembers() && r.read.Sub(r.born) < briefLife && r.mostMembers <= 1 && r.memberless <= 1
+}
+
+// generated matches the end of a name that a deploy makes up: a UUID, a Kubernetes pod's suffix
+// (which has no vowels), anything with a digit, a hash.
+var generated = regexp.MustCompile(`[-_.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$|` +
+	`(-[2-9b-df-hj-np-tv-xz]{8,10})?-[2-9b-df-hj-np-tv-xz]{5}$|[-_.][0-9a-z]*[0-9][0-9a-z]*$|[-_.][a-f]{8,}$`)
+
+// noteEndedGroups marks the groups that are empty on purpose, so that a restart of the bot
+// doesn't take them for outages. The watcher is locked.
+func (w *Watcher) noteEndedGroups(now time.Time) {
+	var young []*groupRing
+	for _, r := range w.groups {
+		if r.hasMembers() && r.committed > 0 && now.Sub(r.born) < 2*handover {
+			young = append(young, r)
+		}
+	}
+	for id, r := range w.groups {
+		l := w.habits[id]
+		switch {
+		case l == nil || r.last() == nil:
+		case r.hasMembers():
+			l.setEnd(false, false)
+		case !l.Replaced && now.Sub(r.read) < lateSuccessor+handover:
+			i := slices.IndexFunc(young, r.isReplacedBy)
+			if l.setEnd(l.Brief || r.wasBrief(), i >= 0); i >= 0 {
+				young[i].succeeds = true
+			}
+		}
+	}
+}
+
+// isReplacedBy reports whether a new group with the same stem of its name took over all
+// topics of this one when it ended.
+func (r *groupRing) isReplacedBy(next *groupRing) bool {
+	stem := generated.ReplaceAllString(r.id, "")
+	if next == r || next.succeeds || r.read.Sub(next.born) > handover || next.born.Sub(r.read) > lateSuccessor || !next.born.After(r.born) || stem == r.id || stem != generated.ReplaceAllString(next.id, "") {
+		return false
+	}
+	topics, taken := r.listLastTopics(), next.listLastTopics()
+	return len(topics) > 0 && !slices.ContainsFunc(topics, func(t string) bool { return !slices.Contains(taken, t) })
+}
+
+func (r *groupRing) listLastTopics() (topics []string) {
+	for _, s := range slices.Backward(r.snaps) {
+		for _, m := range s.Members {
+			for _, p := range m.Partitions {
+				topics = append(topics, p.Topic)
+			}
+		}
+		if len(topics) > 0 {
+			break
+		}
+	}
+	return slices.Compact(topics)
 }
