@@ -186,11 +186,12 @@ func tellCommon(m *Message, v View, urgency mark, cause string) {
 	}
 	slices.Sort(all)
 	head, words := say.Count(len(all))+" groups stopped committing at "+say.Clock(since), describeShared(c.Shared, v.Diagnosis)+" "+cause
-	if !c.Recovered.IsZero() {
+	switch {
+	case !c.Recovered.IsZero():
 		head, words = say.Count(len(all))+" groups are reading again, after "+say.Ago(c.Recovered.Sub(since)), "They had stopped together. "+cause
-	} else if len(stopped) == 0 {
+	case len(stopped) == 0:
 		words = "They look healthy now. I'm checking that they stay so."
-	} else if len(well) > 0 {
+	case len(well) > 0:
 		words += " Still stopped: " + listNames(stopped, groupsInHeadline) + "."
 	}
 	m.Title, m.Summary, m.Also = headed(urgency, head+": "+listNames(all, groupsInHeadline)), markTerms(Clean(words, maxSummary)), nil
