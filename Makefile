@@ -2,7 +2,7 @@
 GO      ?= go
 BIN     ?= bin/kafka-oncall
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
-LDFLAGS  = -s -w -X main.version=$(VERSION)
+LDFLAGS  = -s -w -funcalign=16 -X main.version=$(VERSION)
 LINT     = $(GO) tool -modfile=tools/golangci-lint/go.mod golangci-lint
 # Our build tags are read from the source, so that a new one is checked too. UNTAGGED are
 # the packages with files that a tag switches off.
