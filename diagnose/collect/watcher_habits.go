@@ -97,8 +97,10 @@ func (w *Watcher) noteEndedGroups(now time.Time) {
 // isReplacedBy reports whether a new group with the same stem of its name took over all
 // topics of this one when it ended.
 func (r *groupRing) isReplacedBy(next *groupRing) bool {
-	stem := generated.ReplaceAllString(r.id, "")
-	if next == r || next.succeeds || r.read.Sub(next.born) > handover || next.born.Sub(r.read) > lateSuccessor || !next.born.After(r.born) || stem == r.id || stem != generated.ReplaceAllString(next.id, "") {
+	if next == r || next.succeeds || r.read.Sub(next.born) > handover || next.born.Sub(r.read) > lateSuccessor || !next.born.After(r.born) {
+		return false
+	}
+	if stem := generated.ReplaceAllString(r.id, ""); stem == r.id || stem != generated.ReplaceAllString(next.id, "") {
 		return false
 	}
 	topics, taken := r.listLastTopics(), next.listLastTopics()
