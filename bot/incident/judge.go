@@ -176,7 +176,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing, independent bool)
 		m.revise(d)
 	case trouble, waking && m.s.isAlerting() && !late:
 		m.relapse(d, x)
-	case !m.s.over() && (m.now.Sub(m.s.Gone) >= outlives && m.s.isAlerting() && !m.s.isOnlyEchoed() || !m.s.Ailed() && !isNormal(f)):
+	case !m.s.over() && (m.now.Sub(m.s.Gone) >= outlives && !m.s.isOnlyEchoed() || !m.s.Ailed() && !isNormal(f)):
 		m.s.Gone, m.s.Standings, m.reworded = time.Time{}, m.s.forgetCourses(), true
 		m.record(x)
 		m.revise(d)
