@@ -311,6 +311,8 @@ type Habit struct {
 	RunPauseSeconds    int `json:"run_pause_seconds,omitempty"`
 	// Replaced says that it was a pod's own group, and that its successor's took over.
 	Replaced bool `json:"replaced,omitempty"`
+	// Brief says that its only consumer left within minutes of its creation.
+	Brief bool `json:"brief,omitempty"`
 }
 
 // Seen says that the evidence holds a trace of the group: a look, a record, a commit.

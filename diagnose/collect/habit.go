@@ -105,7 +105,7 @@ func (l *habitLearner) evidence() diagnose.Habit {
 		return diagnose.Habit{}
 	}
 	h := diagnose.Habit{CommitPauseSeconds: int(l.Commits.Usual.Seconds())}
-	if h.Replaced = l.Replaced; !l.Failed {
+	if h.Replaced, h.Brief = l.Replaced, l.Brief; !l.Failed {
 		h.RunPauseSeconds = int(l.expectedPause().Seconds())
 	}
 	return h

@@ -256,7 +256,7 @@ func (g *group) findUnread() []diagnose.Sign {
 		s = withUrgency(s, diagnose.UrgencyUnknown) // offsets set by a tool, or a reader whose earlier commits were compacted
 	case g.assignsItself():
 		s = withUrgency(s, diagnose.Today) // without a membership, a finished job looks the same
-	case len(runs) == 1 && (g.fromBirth || g.emptiedOnce()) && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
+	case g.Habit.Brief, len(runs) == 1 && (g.fromBirth || g.emptiedOnce()) && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
 		s = withUrgency(s, diagnose.UrgencyUnknown) // a console consumer, or a new service that failed
 		if !slices.ContainsFunc(parts, func(p Partition) bool { return !p.retired() }) {
 			s.Kind = diagnose.SignAbandoned

@@ -77,6 +77,8 @@ func TestGroup(t *testing.T) {
 		g.History.Records[0].Generation = 1
 		return g
 	}
+	visitor := groupOf([]int{390, 300}, stopped(300))
+	visitor.Habit.Brief = true
 	expiring := groupOf(job, stopped(200))
 	expiring.Progress.Topics = []diagnose.TopicProgress{{Topic: "t", RetentionMS: 300_000}}
 	timedOut := groupOf(job, stopped(200))
@@ -125,6 +127,7 @@ func TestGroup(t *testing.T) {
 		{"ran once, to the end of a topic that is idle now", ranOnce(0, true), "", "well nothing-to-do abandoned"},
 		{"ran once, and stopped halfway", ranOnce(0, false), "", "unknown unknown unread"},
 		{"ran once, and records keep coming", ranOnce(1, true), "", "unknown unknown unread"},
+		{"somebody read for 90 s", visitor, "", "unknown unknown unread"},
 		{"a job's next run begins", groupOf(append(job, 2), stopped(200)), "", "well nothing-to-do"},
 		{"a job's next run begins after one that failed", groupOf(append(job, 2), stopped(900)), "", "unwell act-now stalled"},
 		{"a slow batch takes over a minute", groupOf(service, edited(flowing(2000, 10, 4), func(p *partition) { p.Still = ago(70) }), stopped(200)), "", "unwell today behind"},
