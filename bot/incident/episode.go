@@ -36,6 +36,14 @@ func (s State) isOnlyEchoed() bool {
 	return !slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && !a.IsOwn() })
 }
 
+// hasUnmeasuredEcho reports whether a shipped rule repeated the bot's own judgement of a group
+// that can't be measured now. Something was wrong with it, so the alert's end is no recovery.
+func (s State) hasUnmeasuredEcho() bool {
+	return !s.hasRecovered() && slices.ContainsFunc(s.Alerts, func(a Alert) bool {
+		return a.IsOwn() && a.Occurrence == s.Occurrence && s.standingOf(a.Cluster, a.Subject).State == diagnose.HealthUnknown
+	})
+}
+
 // hasActed reports whether somebody has pressed a button that takes the incident on.
 func (s State) hasActed() bool { return s.AckedBy != "" || len(s.Done) > 0 || s.Silence != nil }
 
@@ -43,7 +51,7 @@ func (s State) hasActed() bool { return s.AckedBy != "" || len(s.Done) > 0 || s.
 func (m *move) mayEnd() bool {
 	s := m.s
 	switch {
-	case s.isAlerting(), s.Waking, s.Hidden, s.IsAiling():
+	case s.isAlerting(), s.Waking, s.Hidden, s.IsAiling(), s.hasUnmeasuredEcho():
 		return false
 	case s.Diagnosis == nil && s.Looking && m.now.Sub(s.Since) < firstLookWithin:
 		return false
@@ -96,7 +104,7 @@ func (m *move) stillAils(x Standing) bool {
 	switch {
 	case m.s.Flapping:
 		calm = relapseWithin
-	case m.s.Diagnosis != nil && isOfCache(m.s.Diagnosis.Primary().Class) && (len(x.Traits.Restarted) > 0 || m.s.Fix.isPending()):
+	case m.s.Diagnosis != nil && isOfCache(m.s.Diagnosis.Primary().Class) && (x.Traits.LastStart.After(m.s.Since) || m.s.Fix.isPending()):
 		calm = cachePeriod // a restart empties the cache and its counters, and so looks like a fix
 	}
 	return x.Course.Ailed && (!x.HasRecovered() || m.now.Sub(x.Course.WellSince) < calm)

@@ -271,7 +271,7 @@ func TestOnlyAChangedSettingIsAFix(t *testing.T) {
 		w.setBrokers(diagnose.CacheThrash, diagnose.Confirmed)
 		w.step(delivery(fired("a", Broker(3), start)))
 		w.traits.Settings = []Setting{{"broker 1", settingSlots, "1000"}, {"broker 3", settingSlots, slots}}
-		w.traits.Restarted = []int32{3}
+		w.traits.Restarted, w.traits.LastStart = []int32{3}, w.now.Add(s)
 		w.setBrokers(diagnose.RestartBurst, diagnose.Provisional)
 		w.pass(4 * m)
 		w.want(diagnose.CacheThrash, true)
@@ -415,4 +415,31 @@ func TestFlappingThatTurnsIntoAnOutageMentionsAgain(t *testing.T) {
 	w.want(diagnose.SlowBatch, true)
 	w.pass(10 * m)
 	w.want(diagnose.SlowBatch, true, LineCall)
+}
+
+func TestRestartBeforeThrashingDoesNotDelayItsEnd(t *testing.T) {
+	w := newWorld(t, KindFetch)
+	w.traits.Restarted, w.traits.LastStart = []int32{3}, start.Add(-3*m)
+	w.setBrokers(diagnose.CacheThrash, diagnose.Confirmed)
+	w.step(delivery(fired("a", Broker(3), start)))
+	w.setBrokers(diagnose.Quiet, diagnose.Likely)
+	w.pass(2 * m)
+	w.want(diagnose.CacheThrash, false)
+}
+
+func TestEndOfAShippedAlertIsNoRecovery(t *testing.T) {
+	w := newWorld(t, KindMembership)
+	w.set("a", diagnose.Undecided, "", blind)
+	a := w.alert("a")
+	a.Expression = TroubleSeries
+	w.step(delivery(a))
+	w.pass(2 * m)
+	w.step(delivery(resolved(a, w.now)))
+	if w.pass(10 * m); w.s.hasRecovered() {
+		t.Fatal("it ended without a measurement")
+	}
+	w.set("a", diagnose.Quiet, "")
+	if w.pass(90 * s); w.s.Phase != Resolved {
+		t.Errorf("phase %s after it was measured well", w.s.Phase)
+	}
 }

@@ -29,7 +29,7 @@ func (s State) Others() []Other {
 	listed := map[Other]bool{{Subject: s.Lead}: true}
 	for _, a := range s.Alerts {
 		o := Other{a.Cluster, a.Subject}
-		if !listed[o] && (s.Gathers() || a.Subject.Kind == SubjectGroup) && (a.Firing || measured[o].Course.Ailed && !s.over()) {
+		if !listed[o] && (s.Gathers() || a.Subject.Kind == SubjectGroup) && (a.Firing || !s.over() && (measured[o].Course.Ailed || measured[o].State == diagnose.HealthUnknown)) {
 			out, listed[o] = append(out, o), true
 		}
 	}

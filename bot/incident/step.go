@@ -375,7 +375,7 @@ func (s State) healthDue() time.Duration {
 		return time.Second
 	case s.IsAiling() && slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed && x.State == diagnose.Well && !x.HasRecovered() }):
 		return confirming
-	case s.Ailed() && !s.over(), s.Fix.isPending(), s.LeadStanding().Pending:
+	case s.Ailed() && !s.over(), s.Fix.isPending(), s.LeadStanding().Pending, s.hasUnmeasuredEcho():
 		return ailing
 	}
 	return 0

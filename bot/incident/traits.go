@@ -27,6 +27,8 @@ type Traits struct {
 	Brokers   int     `json:"brokers,omitempty"`
 	Restarted []int32 `json:"restarted,omitempty"`
 	Offline   []int32 `json:"offline,omitempty"`
+	// LastStart is that of the broker that was restarted last.
+	LastStart time.Time `json:"last_start,omitzero"`
 	// Settings are those that playbooks advise to change, where they were read: a broker's own,
 	// and a group's if all its members agree.
 	Settings []Setting `json:"settings,omitempty"`
@@ -86,7 +88,7 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 		}
 		t.Brokers++
 		if f.At().Sub(b.Start) < recentRestart && !b.Scrapes.Before(b.Start).IsZero() {
-			t.Restarted = append(t.Restarted, b.ID)
+			t.Restarted, t.LastStart = append(t.Restarted, b.ID), later(t.LastStart, b.Start)
 		}
 		t.addSetting(b.Subject(), settingSlots, b.Slots.Value)
 	}
