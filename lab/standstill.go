@@ -206,11 +206,12 @@ func (s *standstill) client(opts ...kgo.Opt) (*kgo.Client, error) {
 
 // write fills the topic, each partition at its own rate.
 func (s *standstill) write(ctx context.Context, g StandGroup, topic string) error {
-	value, compression := make([]byte, 100), kgo.SnappyCompression()
+	value, opts := make([]byte, 100), []kgo.Opt{kgo.ProducerBatchCompression(kgo.SnappyCompression())}
 	if g.How == "quota" {
-		value, compression = make([]byte, 1000), kgo.NoCompression()
+		// A batch is fetched whole. A large one is throttled for longer than a session lasts.
+		value, opts = make([]byte, 1000), []kgo.Opt{kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ProducerBatchMaxBytes(4096)}
 	}
-	cl, err := s.client(kgo.ProducerBatchCompression(compression))
+	cl, err := s.client(opts...)
 	if err != nil {
 		return err
 	}
