@@ -86,7 +86,15 @@ tests:
       - {series: 'kafka_oncall_group_trouble{cluster="c1",group="billing",sign="stalled",urgency="act-now",instance="b:8080"}', values: '_x4 1x10'}
       - {series: 'kafka_oncall_group_trouble{cluster="c1",group="search",sign="behind",urgency="today",instance="b:8080"}', values: '_x4 1x10'}
       - {series: 'kafka_oncall_group_trouble{cluster="c1",group="retry",sign="behind",urgency="can-wait",instance="b:8080"}', values: '_x4 1x10'}
+      - {series: 'kafka_oncall_group_trouble{cluster="c1",group="mail",sign="rewound",urgency="today",instance="b:8080"}', values: '_x4 1x10'}
     alert_rule_test:
+      - eval_time: 2m
+        alertname: KafkaGroupUnwell
+        exp_alerts:
+          - exp_labels: {cluster: c1, group: mail, severity: warning}
+            exp_annotations:
+              summary: "Group mail is unwell"
+              description: "Trouble that the other group alerts don't cover: offsets jumped, members keep rejoining, or a Connect task failed."
       - eval_time: 2m
         alertname: KafkaGroupUnread
         exp_alerts:

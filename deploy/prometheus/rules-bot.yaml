@@ -114,6 +114,15 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} falls behind"
           description: "It is minutes behind and not catching up, past its max_lag, or losing unread records to retention."
+      - alert: KafkaGroupUnwell
+        expr: |
+          max by (cluster, group) (
+            kafka_oncall_group_trouble{sign!~"members-lost|unread|stalled|behind|expiring|deleted", urgency!="can-wait"}
+          )
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} is unwell"
+          description: "Trouble that the other group alerts don't cover: offsets jumped, members keep rejoining, or a Connect task failed."
   - name: kafka-oncall-self
     rules:
       - alert: KafkaOncallDown

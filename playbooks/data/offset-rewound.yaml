@@ -3,7 +3,7 @@ meaning: The group committed a lower offset than before, so it reads records aga
 impact: Those records are processed twice, and new ones wait behind them.
 symptoms:
   logs: ["Resetting offset", "Seeking to offset"]
-  alerts: [KafkaConsumerGroupLagGrowing]
+  alerts: [KafkaConsumerGroupLagGrowing, KafkaGroupUnwell]
 steps:
   - id: find-who-rewound
     title: Check whether processing a record twice does harm, as with mails or payments

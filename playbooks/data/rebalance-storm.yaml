@@ -7,7 +7,7 @@ impact: >-
 symptoms:
   errors: [REBALANCE_IN_PROGRESS, RebalanceInProgressException]
   logs: ["Preparing to rebalance group", "Attempt to heartbeat failed since group is rebalancing"]
-  alerts: [KafkaGroupRebalanceStorm]
+  alerts: [KafkaGroupRebalanceStorm, KafkaGroupUnwell]
 conditions:
   library_has_static_members: not has(library) or library not in ["kafka-go", "kafkajs"]
 steps:
