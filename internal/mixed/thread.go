@@ -46,10 +46,10 @@ func (v version) showsTrouble() bool {
 	return !v.Deleted && strings.ContainsAny(v.Lines[0], "🟡🟠🔴⚪")
 }
 
-// names doesn't take a topic's name for that of its group.
+// names doesn't take a topic's name for that of its group, nor a remark for a place on the card.
 func (v version) names(g Group) bool {
 	return slices.ContainsFunc(v.Lines, func(line string) bool {
-		return !strings.HasPrefix(line, smallPrint) && strings.Contains(strings.ReplaceAll(line, g.topic(), ""), g.Name)
+		return !strings.HasPrefix(line, smallPrint) && !strings.HasPrefix(line, "Also: ") && strings.Contains(strings.ReplaceAll(line, g.topic(), ""), g.Name)
 	})
 }
 
