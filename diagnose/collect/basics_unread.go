@@ -43,6 +43,9 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	if g := c.q.Target.Group; g != "" { // others have nothing to do with it
 		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool { return l.id != g })
 	}
+	if w := c.r.cfg.Watcher; w != nil && c.q.Target.Group == "" && !c.surveys() { // their health won't be in the evidence
+		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool { return w.isEmptyOnPurpose(l.id) })
+	}
 	if topic := c.q.Target.Topic; topic != "" {
 		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool {
 			return !slices.ContainsFunc(l.commits, func(x committed) bool { return x.Topic == topic })

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
@@ -63,6 +64,18 @@ const (
 // pod's successor that dies young is an outage.
 func (r *groupRing) wasBrief() bool {
 	return !r.born.IsZero() && !r.succeeds && !r.hasMembers() && r.read.Sub(r.born) < briefLife && r.mostMembers <= 1 && r.memberless <= 1
+}
+
+// isEmptyOnPurpose reports whether a group has ended, or is a job between its runs.
+func (w *Watcher) isEmptyOnPurpose(id string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	r := w.groups[id]
+	if r == nil || r.health == nil {
+		return w.habits[id].hasEnded()
+	}
+	_, rests := r.health.Sign(diagnose.SignBetweenRuns)
+	return rests || w.habits[id].hasEnded()
 }
 
 // generated matches the end of a name that a deploy makes up: a UUID, a Kubernetes pod's suffix

@@ -52,3 +52,18 @@ func TestWeekdayJobMayRestForTheWeekend(t *testing.T) {
 		}
 	}
 }
+
+func TestEndedGroupsAndRestingJobsAreEmptyOnPurpose(t *testing.T) {
+	with := func(kind diagnose.SignKind) *groupRing {
+		return &groupRing{health: &diagnose.Health{Signs: []diagnose.Sign{{Kind: kind}}}}
+	}
+	w := &Watcher{
+		groups: map[string]*groupRing{"job": with(diagnose.SignBetweenRuns), "stopped": with(diagnose.SignUnread), "visitor": with(diagnose.SignUnread)},
+		habits: map[string]*habitLearner{"visitor": {Habit: ledger.Habit{Brief: true}}, "pod": {Habit: ledger.Habit{Replaced: true}}},
+	}
+	for id, want := range map[string]bool{"job": true, "visitor": true, "pod": true, "stopped": false, "unseen": false} {
+		if got := w.isEmptyOnPurpose(id); got != want {
+			t.Errorf("%s: %v", id, got)
+		}
+	}
+}

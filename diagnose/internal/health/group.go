@@ -278,9 +278,16 @@ func (g *group) emptiedOnce() bool {
 
 // failedIn says that a run left a partition where it was. Such a run teaches no habit.
 func (g *group) failedIn(r run) bool {
-	return !r.from.IsZero() && !g.Progress.Since.IsZero() && slices.ContainsFunc(g.parts, func(p Partition) bool {
-		return p.Stalled(g.now) && p.Rests.Before(r.from)
-	})
+	if r.from.IsZero() {
+		return false
+	}
+	if g.Progress.Since.IsZero() { // only the watcher's sums have a past
+		return slices.ContainsFunc(g.Lag, func(p diagnose.LagPoint) bool {
+			last := g.Lag[len(g.Lag)-1]
+			return p.At.Before(r.from) && last.At.After(r.to) && p.Total > int64(len(g.parts)) && p.CommittedTotal == last.CommittedTotal
+		})
+	}
+	return slices.ContainsFunc(g.parts, func(p Partition) bool { return p.Stalled(g.now) && p.Rests.Before(r.from) })
 }
 
 // lastActive is the last sign of a reader. The oldest unread record stands in where there

@@ -57,6 +57,9 @@ func judgeGroupWithoutMembers(f *facts.Facts) []diagnose.Outcome {
 		}
 		o := unreadOutcome(f, u, "left", fmt.Sprintf("basics.unread[%d]", i), f.Evidence.Basics.UnreadReading)
 		o.Aside = f.Evidence.Target.Broker != nil && *f.Evidence.Target.Broker != u.Coordinator || f.Evidence.Target.Topic != ""
+		if o.Provisional { // as health has it for a group that was read whole
+			o.Urgency = diagnose.UrgencyUnknown
+		}
 		out = append(out, o)
 	}
 	return out
@@ -100,7 +103,7 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	}
 	o := unreadOutcome(f, u, how, path, g.Reading)
 	if o.Urgency = sign.Urgency; sign.State == diagnose.HealthUnknown && sign.Due.IsZero() {
-		o.Summary += " It ran only once, for seconds."
+		o.Summary += " It ran only once, and briefly."
 		o.Missing = append(o.Missing, "whether anybody depends on it")
 	}
 	return o

@@ -122,6 +122,8 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedAdmin}, Because: "the group could not be described"}
 	case !g.LagReading.Usable() || !seen:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: "the lag is not known"}
+	case stalled.State == diagnose.Unwell && 2*stalled.Records > t.last.Total && t.last.CommittedTotal > t.first.CommittedTotal:
+		return diagnose.Excluded("most of its lag is on partitions that have stopped rather than slowed")
 	case behind.State == diagnose.Unwell && behind.PerMinute > 0 && g.Progress.Usable() && len(st.Members) > 0 && facts.Consuming(st.State) && !f.stableSince(g, f.At().Add(-minLagSpan)).Changed:
 		o := lagHolds(f, g, t, f.stableSince(g, f.At().Add(-minLagSpan)))
 		lag, _ := health.FormatLag(g, f.At())
