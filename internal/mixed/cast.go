@@ -78,6 +78,10 @@ func (p *Plan) drawCast(r *rand.Rand, s Spec, numbers []int) error {
 		}
 		add(shortFreeze()).schedule(shortFreeze(), evictionAt, shortFreeze().lasts)
 		healthy = channelHealthyForms()[:1]
+		// A clean restart raises fetch session errors, and so an alert, only with Java clients.
+		java := healthy[0]
+		java.libraries = []Library{spring}
+		healthy = append([]form{java}, healthy...)
 	}
 	if p.roomForFaults() < 2*leastPatience {
 		return fmt.Errorf("no outage fits into %s after a warm-up of %s: allow more time", s.Length, s.WarmUp)
