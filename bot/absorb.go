@@ -2,7 +2,6 @@ package bot
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -63,10 +62,7 @@ func (b *batch) mergeByCause(ctx context.Context, t *touched) bool {
 func (b *batch) swallow(st, o incident.State) incident.State {
 	policy, called, calledToo := b.s.cfg.Incident, b.s.cfg.listCalled(st), b.s.cfg.listCalled(o)
 	policy.Call = len(called)+len(calledToo) > 0
-	if st.Silence == nil && slices.ContainsFunc(calledToo, func(id string) bool { return !slices.Contains(called, id) }) {
-		st.Called = time.Time{} // its route mentions people who haven't heard of this card
-	}
-	into, closed, effects := policy.Absorb(st, o, b.now)
+	into, closed, effects := policy.Absorb(b.s.cfg.callAnew(st, o), o, b.now)
 	t := b.touch(into)
 	t.happened = append(t.happened, incident.Happened(st, into, nil, effects, b.now)...)
 	b.s.index.Put(closed)

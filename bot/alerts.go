@@ -146,7 +146,13 @@ func (b *batch) deliver(g *group, d alertmanager.Delivery) {
 	if now, ok := b.incident(g.st.ID); ok && now.Phase != incident.Closed {
 		g.st = now
 	}
-	b.step(g.st, incident.Delivered{Alerts: g.placed, GroupKey: d.GroupKey, Truncated: d.Truncated + d.Cut.Members(), Repeat: d.Repeat()})
+	joining := incident.State{Cluster: g.st.Cluster}
+	for _, p := range g.placed {
+		if p.Firing && p.Why != incident.WhyKnown && !g.st.Gathers() {
+			joining.Alerts = append(joining.Alerts, p.Alert)
+		}
+	}
+	b.step(b.s.cfg.callAnew(g.st, joining), incident.Delivered{Alerts: g.placed, GroupKey: d.GroupKey, Truncated: d.Truncated + d.Cut.Members(), Repeat: d.Repeat()})
 }
 
 // cutMembers accounts for members beyond the bound: none goes without a word.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -112,4 +113,14 @@ func (c Config) listCalled(st incident.State) (who []string) {
 	}
 	slices.Sort(who)
 	return slices.Compact(who)
+}
+
+// callAnew makes a mention due if the alerts that join an incident are routed to people who
+// haven't heard of its card.
+func (c Config) callAnew(st, joining incident.State) incident.State {
+	called := c.listCalled(st)
+	if st.Silence == nil && slices.ContainsFunc(c.listCalled(joining), func(id string) bool { return !slices.Contains(called, id) }) {
+		st.Called = time.Time{}
+	}
+	return st
 }

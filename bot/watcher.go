@@ -141,6 +141,8 @@ func (t Trouble) isEarlier(r Report) bool {
 	switch {
 	case !atStart || t.Evicted.After(r.Began):
 		return false
+	case t.Subject.Kind != incident.SubjectGroup: // nothing dates it but the first diagnosis
+		return t.Urgency != diagnose.ActNow && t.Found.Sub(r.Began) < time.Minute
 	case t.Urgency == diagnose.ActNow:
 		return t.HasStopped() && (t.Whole || t.Sign.Kind == diagnose.SignUnread) && t.Sign.Since.Before(r.Began.Add(-inUse))
 	}

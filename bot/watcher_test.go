@@ -409,3 +409,28 @@ func TestAlertAboutTheBotIsExplainedWithoutADiagnosis(t *testing.T) {
 		}
 	})
 }
+
+func TestRouteOfAJoiningAlertIsMentioned(t *testing.T) {
+	in(t, func(t *testing.T) {
+		r, w := newWatched(t)
+		r.cfg.Routes = []Route{{Match: map[string]string{"pod": "exporter-1"}, Channel: r.cfg.Channel, Call: []string{"S0PAYMENTS"}}}
+		r.start()
+		defer r.stop()
+		w.stop("orders", diagnose.StuckPartition, 0)
+		pass(time.Minute)
+		r.post(webhook(lagging("orders")))
+		pass(10 * time.Minute)
+		if !slices.Contains(r.mentioned(), "S0PAYMENTS") {
+			t.Errorf("10 minutes after the team's alert: mentioned %v", r.mentioned())
+		}
+	})
+}
+
+func TestBrokerTroubleSoonAfterTheStartIsNews(t *testing.T) {
+	began := time.Now()
+	x := Trouble{Found: began.Add(200 * time.Second)}
+	x.Standing = incident.Standing{Subject: incident.Subject{Kind: incident.SubjectCluster}, State: diagnose.Unwell, Urgency: diagnose.Today}
+	if x.isEarlier(Report{Began: began, Complete: true, Completed: began.Add(185 * time.Second)}) {
+		t.Error("a broker that went away 200 s after the start counts as earlier trouble")
+	}
+}

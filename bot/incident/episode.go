@@ -81,6 +81,12 @@ func (m *move) followHealth(d diagnose.Diagnosis) {
 	}
 	if since := m.s.LeadStanding().Course.UnwellSince; m.s.Flapping && !since.IsZero() && m.now.Sub(since) >= flapsNoMore {
 		m.s.Flapping, m.s.Relapses, m.s.Calls, m.reworded = false, 0, 0, true
+		if m.s.AckedBy != "" { // no mention will come, so the channel has to see it
+			m.do(Say{Line: LineRefired, Occurrence: m.s.Occurrence, Now: m.s.Diagnosis, Broadcast: true})
+		}
+	}
+	if m.s.Phase == Unknown && m.s.IsAiling() { // health is news, whatever became of the alert
+		m.s.Phase, m.s.Timers.Close, m.reworded = Firing, 0, true
 	}
 	m.noteCause()
 	if m.s.LeadStanding().Sign.Kind != diagnose.SignUnread && m.s.LeadStanding().State != diagnose.HealthUnknown {

@@ -26,6 +26,7 @@ func (m *move) examined(e Examined) {
 	}
 	m.followHealth(e.Diagnosis)
 	if m.s.Diagnosis != nil {
+		m.splitFailedRestart(e.Diagnosis)
 		m.adoptJoined()
 		m.checkSteps(e.Diagnosis, e.Worked)
 	}

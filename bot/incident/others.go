@@ -53,7 +53,7 @@ func (m *move) sortOthers(others []Standing) {
 		before := m.s.standingOf(x.Cluster, x.Subject)
 		switch {
 		case x.Subject == m.s.Lead, !slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Subject == x.Subject }):
-		case !m.s.Gathers() && !m.s.keeps(lead, before, x):
+		case !m.s.Gathers() && (!m.s.keeps(lead, before, x) || m.s.IsAiling() && before.hasLongRecovered(m.now) && x.showsTrouble(before)):
 			apart = append(apart, x.Subject)
 		case m.s.hasRecovered() && x.showsTrouble(before) && m.s.Gathers():
 			m.nextOccurrence()
@@ -146,6 +146,26 @@ func (m *move) splitAlerts(f diagnose.Finding) {
 	}
 	m.reworded = m.reworded || !m.s.Waking
 	m.do(Split{moved})
+}
+
+// splitFailedRestart gives back the alerts of a restart that was taken for the fix of a full
+// cache, once it has become an outage.
+func (m *move) splitFailedRestart(d diagnose.Diagnosis) {
+	failed := func(f diagnose.Finding) bool { return isOutage(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown) }
+	if !isOfCache(m.s.Diagnosis.Primary().Class) || !slices.ContainsFunc(d.Findings, failed) {
+		return
+	}
+	var moved []Alert
+	for i, a := range m.s.Alerts {
+		if a.Firing && a.Kind == KindBroker && i > 0 {
+			moved = append(moved, a)
+			m.s.Alerts[i].Firing, m.s.Alerts[i].EndsAt, m.s.Alerts[i].Occurrence = false, m.now, 0
+		}
+	}
+	if len(moved) > 0 {
+		m.reworded = true
+		m.do(Split{moved})
+	}
 }
 
 // Common returns the groups of a common outage, and nil where fewer than two have stopped.

@@ -40,6 +40,9 @@ type Course struct {
 	// Ailed says that it was unwell, or had a member evicted. Urgent says that it was Act now.
 	Ailed  bool `json:"ailed,omitempty"`
 	Urgent bool `json:"urgent,omitempty"`
+	// UrgentFor are the causes for which it was. All brokers share one standing, so there the
+	// cause tells the subject.
+	UrgentFor []string `json:"urgent_for,omitempty"`
 	// Stopped is when it stopped consuming, LastStopped when it was last seen so.
 	Stopped     time.Time `json:"stopped,omitzero"`
 	LastStopped time.Time `json:"last_stopped,omitzero"`
@@ -147,7 +150,11 @@ const afterEviction = time.Minute
 func (s Standing) following(before Standing, now time.Time) Standing {
 	c := before.Course
 	c.Ailed = c.Ailed || s.showsTrouble(before)
-	c.Urgent = c.Urgent || s.State == diagnose.Unwell && s.IsUrgent()
+	if s.State == diagnose.Unwell && s.IsUrgent() {
+		if c.Urgent = true; s.Subject.Kind == SubjectCluster && !slices.Contains(c.UrgentFor, s.Cause) {
+			c.UrgentFor = slices.Concat(c.UrgentFor, []string{s.Cause})
+		}
+	}
 	s.Evicted = later(s.Evicted, before.Evicted)
 	if s.HasStopped() {
 		if c.LastStopped = now; c.Stopped.IsZero() {
@@ -165,7 +172,7 @@ func (s Standing) following(before Standing, now time.Time) Standing {
 	switch {
 	case s.State != diagnose.Well || now.Sub(s.Evicted) < afterEviction:
 		c.WellSince, c.Wells = time.Time{}, 0
-	case c.Wells == 0:
+	case c.Wells == 0, s.showsTrouble(before): // an eviction between two checks
 		c.WellSince, c.Wells = now, 1
 	default:
 		c.Wells++
@@ -176,6 +183,11 @@ func (s Standing) following(before Standing, now time.Time) Standing {
 
 // HasRecovered reports whether it was measured healthy twice in a row.
 func (s Standing) HasRecovered() bool { return s.Course.Wells >= 2 }
+
+// hasLongRecovered reports whether new trouble would be no relapse.
+func (s Standing) hasLongRecovered(now time.Time) bool {
+	return s.HasRecovered() && now.Sub(s.Course.WellSince) >= relapseWithin
+}
 
 // standingOf returns the zero Standing for a subject that was not measured yet.
 func (s State) standingOf(cluster string, sub Subject) Standing {
@@ -208,12 +220,14 @@ func (s State) Ailed() bool {
 // record keeps a measurement, and notes what it changes for a reader.
 func (m *move) record(x Standing) {
 	before := m.s.standingOf(x.Cluster, x.Subject)
+	another := m.s.Gathers() || x.Subject != m.s.leadSubject()
+	if another && before.HasRecovered() && (!m.s.hasActed() || before.hasLongRecovered(m.now)) {
+		before.Course.Urgent = false // its next outage is news
+	}
 	x = x.following(before, m.now)
 	m.reworded = m.reworded || x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind)
-	another := m.s.Gathers() || x.Subject != m.s.leadSubject()
-	// All brokers share one standing, so there the cause tells the subject.
-	elsewhere := x.Subject.Kind == SubjectCluster && before.Course.Ailed && x.Cause != before.Cause
-	if x.Course.Urgent && !before.Course.Urgent && (another || elsewhere) {
+	elsewhere := before.Course.Ailed && x.Cause != before.Cause && len(x.Course.UrgentFor) > len(before.Course.UrgentFor)
+	if another && x.Course.Urgent && !before.Course.Urgent || elsewhere {
 		m.newlyUrgent = true
 		m.untold = m.untold || m.s.Gathers() || x.Course.Stopped.After(m.s.Called) && m.now.Sub(m.s.Called) > sameEviction
 	}

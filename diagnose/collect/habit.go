@@ -26,6 +26,8 @@ type habitLearner struct {
 	runSince    time.Time
 	pauseBefore time.Duration
 	goal        int64
+	// joinedLate says that it was under way when the samples began.
+	joinedLate bool
 	// waitingSince is since when the same members have had lag and no commit.
 	waitingSince time.Time
 	quickCommits int
@@ -58,16 +60,20 @@ func (l *habitLearner) add(s habitSample, interval time.Duration) {
 func (l *habitLearner) learnRuns(s habitSample) {
 	switch active := s.hadMembers || s.committed != l.last.committed; {
 	case active && l.runSince.IsZero():
-		l.runSince, l.goal, l.pauseBefore = s.at, l.last.due, 0
+		l.runSince, l.goal, l.pauseBefore, l.joinedLate = s.at, l.last.due, 0, l.last.hadMembers
 		l.Weekdays |= 1 << s.at.Weekday()
 		if !l.IdleSince.IsZero() {
 			l.pauseBefore, l.IdleSince = s.at.Sub(l.IdleSince), time.Time{}
+		}
+		if l.Served && l.pauseBefore >= nightly { // an outage, which would count at once
+			l.pauseBefore = 0
 		}
 	case active:
 		if s.at.Sub(l.runSince) > max(l.pauseBefore, l.Runs.Usual) { // a job pauses for longer than it runs
 			l.Runs, l.pauseBefore = ledger.Rhythm{}, 0
 		}
 	case !l.runSince.IsZero():
+		l.Served = l.joinedLate || s.at.Sub(l.runSince) >= nightly
 		l.runSince, l.IdleSince, l.Committed, l.Failed = time.Time{}, l.last.at, s.committed, s.committed < l.goal
 		if l.Failed {
 			l.Runs.Repeats = 0
@@ -118,7 +124,7 @@ const (
 )
 
 // expectedPause is the pause before a job's next run. A single pause of a night or more
-// counts: nobody leaves an outage for that long, and then runs the service for a shorter time.
+// counts, if it lay between two shorter runs.
 func (l *habitLearner) expectedPause() time.Duration {
 	pause := l.Runs.Usual
 	if pause == 0 && l.Runs.Last >= nightly {

@@ -45,3 +45,23 @@ func TestHabitsAreLearnedOnlyFromHealthyRepetition(t *testing.T) {
 		}
 	}
 }
+
+func TestOneLongOutageIsNoHabit(t *testing.T) {
+	l, s := &habitLearner{}, habitSample{at: time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)}
+	play := func(d time.Duration, up bool) {
+		for range int(d / time.Minute) {
+			s.at, s.due, s.hadMembers = s.at.Add(time.Minute), s.due+100, up
+			if up {
+				s.committed = s.due
+			}
+			l.add(s, time.Minute)
+		}
+	}
+	play(21*24*time.Hour+18*time.Hour, true) // a service, for three weeks
+	play(14*time.Hour, false)                // down overnight
+	play(3*time.Hour, true)                  // restarted, catches up
+	play(10*time.Minute, false)              // dies again
+	if got := l.evidence().RunPauseSeconds; got != 0 {
+		t.Errorf("the service is now a job that pauses for %s", time.Duration(got)*time.Second)
+	}
+}

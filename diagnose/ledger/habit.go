@@ -16,6 +16,8 @@ type Habit struct {
 	Committed int64 `json:"committed,omitempty"`
 	// Failed says that the last run did not read what had arrived before it.
 	Failed bool `json:"failed,omitempty"`
+	// Served says that the last run may have been a service's: it lasted a night, or its start wasn't seen.
+	Served bool `json:"served,omitempty"`
 	// Weekdays has a bit for each day of the week, in UTC, on which a run began.
 	Weekdays uint8 `json:"weekdays,omitempty"`
 	// Brief says that it is empty after a life of minutes, Replaced that a successor took its topics over.

@@ -179,7 +179,14 @@ func (l *lookout) keep(x incident.Standing, signs []diagnose.SignKind) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.cases[x.Subject]
-	c.due = now.Add(min(max(now.Sub(c.changed)/10, soonestAgain), latestAgain))
+	if x.State == diagnose.Unwell && c.unwell.IsZero() {
+		c.changed = now
+	}
+	latest := latestAgain
+	if x.Subject.Kind == incident.SubjectCluster { // one suspicion stands for all brokers, so a new fault doesn't change it
+		latest = time.Minute
+	}
+	c.due = now.Add(min(max(now.Sub(c.changed)/10, soonestAgain), latest))
 	if x.Pending && x.Sign.Due.After(now) && x.Sign.Due.Before(c.due) {
 		c.due = x.Sign.Due
 	}
