@@ -3,6 +3,7 @@ package incident
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -118,4 +119,21 @@ func TestLackOfNewsDoesNotCloseAnOutage(t *testing.T) {
 	if w.s.Phase == Closed {
 		t.Errorf("closed while ailing %v", w.s.IsAiling())
 	}
+}
+
+func TestOutageDoesNotEndByPassingForAJob(t *testing.T) {
+	w := newWorld(t, KindLag)
+	restsSince := func(since time.Time) func(*diagnose.Diagnosis) {
+		return func(d *diagnose.Diagnosis) {
+			d.Health[0].Signs = []diagnose.Sign{{Kind: diagnose.SignBetweenRuns, State: diagnose.Well, Since: since, HabitSeconds: 300}}
+		}
+	}
+	w.set("a", diagnose.GroupWithoutMembers, diagnose.SignUnread)
+	w.step(delivery(w.notice("a")))
+	w.set("a", diagnose.Quiet, "", restsSince(start.Add(-2*m)))
+	w.pass(5 * m)
+	w.want(diagnose.GroupWithoutMembers, true, LineCall)
+	w.set("a", diagnose.Quiet, "", restsSince(w.now)) // it has run
+	w.pass(2 * m)
+	w.want(diagnose.GroupWithoutMembers, false, LineCall, LineResolved)
 }

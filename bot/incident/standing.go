@@ -96,6 +96,8 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 		s.State = diagnose.Unwell // its last consumer was evicted: no deploy, so no patience
 	case s.Sign.State == diagnose.HealthUnknown, h.State == diagnose.HealthUnknown:
 		s.Pending = !s.Sign.Due.IsZero()
+	case own && f.Urgency == diagnose.ActNow && f.Class != diagnose.RollingDeploy: // never green beside a red answer
+		s.State = diagnose.Unwell
 	case own && h.State != diagnose.Recovering && !f.Class.Empties() && f.Class != diagnose.RollingDeploy && f.Urgency.Exceeds(diagnose.UrgencyUnknown):
 		s.State = diagnose.Unwell // harm that offsets don't show, such as a failed Connect task
 	default:
@@ -142,6 +144,14 @@ func (s Standing) showsTrouble(before Standing) bool {
 	return s.State == diagnose.Unwell || !s.Evicted.IsZero() && s.Evicted.Sub(before.Evicted) > sameEviction
 }
 
+// isExcusedLater reports whether a group that has not run since its outage began now passes
+// for a job. Only older runs leaving the window can have caused that.
+func (s Standing) isExcusedLater(before Standing) bool {
+	empty := before.Sign.Kind == diagnose.SignUnread || before.Sign.Kind == diagnose.SignBetweenRuns
+	return s.Sign.Kind == diagnose.SignBetweenRuns && s.Sign.HabitSeconds > 0 && empty && !before.Course.UnwellSince.IsZero() &&
+		s.Sign.Since.Before(before.Course.UnwellSince)
+}
+
 // afterEviction is how long a group must keep its members before it counts as well.
 const afterEviction = time.Minute
 
@@ -149,6 +159,9 @@ const afterEviction = time.Minute
 // the last known cause and urgency.
 func (s Standing) following(before Standing, now time.Time) Standing {
 	c := before.Course
+	if s.isExcusedLater(before) {
+		s.State, s.Pending = diagnose.HealthUnknown, true
+	}
 	c.Ailed = c.Ailed || s.showsTrouble(before)
 	if s.State == diagnose.Unwell && s.IsUrgent() {
 		if c.Urgent = true; s.Subject.Kind == SubjectCluster && !slices.Contains(c.UrgentFor, s.Cause) {

@@ -241,6 +241,9 @@ func (g *group) findUnread() []diagnose.Sign {
 		s.Since = active
 	}
 	idle, pause := g.now.Sub(s.Since), cmp.Or(time.Duration(g.Habit.RunPauseSeconds)*time.Second, jobPause(runs))
+	if g.Habit.RunPauseSeconds == 0 && slices.ContainsFunc(g.findLosses(), func(x diagnose.Sign) bool { return x.Since.After(last.from) }) {
+		pause = 0 // it died, and a few runs don't show that it always ends so
+	}
 	switch {
 	case g.limit > 0 && (s.Since.IsZero() || idle > g.limit):
 	case g.alerted() && (pause > 0 && !failed || g.assignsItself()):

@@ -44,7 +44,7 @@ type timeline struct {
 type run struct {
 	from, to    time.Time
 	pauseBefore time.Duration
-	// runBefore is how long the run before that pause lasted at least.
+	// runBefore is how long the run before that pause is taken to have lasted.
 	runBefore time.Duration
 }
 
@@ -95,7 +95,9 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 			}
 		case len(s.Members) == 0 && len(joined) > 0:
 			current.to, emptySince, lastRun = s.At, s.At, s.At.Sub(t.started)
-			t.runs = append(t.runs, current)
+			if t.runs = append(t.runs, current); current.from.IsZero() {
+				lastRun *= 2 // it began earlier, so a pause that is barely longer proves nothing
+			}
 		case i == 0:
 			emptySince = s.At
 		}

@@ -9,7 +9,7 @@ import (
 
 func TestAnOutageDoesNotMakeAServiceAJob(t *testing.T) {
 	start := time.Date(2026, 11, 30, 2, 0, 0, 0, time.UTC)
-	for first, want := range map[time.Duration]time.Duration{6 * time.Minute: 0, time.Minute: 5 * time.Minute} {
+	for first, want := range map[time.Duration]time.Duration{6 * time.Minute: 0, 4 * time.Minute: 0, time.Minute: 5 * time.Minute} {
 		var g diagnose.Group
 		at := start
 		for i, lasts := range []time.Duration{first, 5 * time.Minute, 2 * time.Minute, time.Minute} {
