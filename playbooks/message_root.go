@@ -353,7 +353,7 @@ func sentence(s string) string {
 // somebody fixes it.
 func shownStep(v View) *StepView {
 	f, c := primary(v), v.Course
-	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Retired && c.Fix.Setting == "" {
+	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Retired && c.Fix.Setting == "" && len(c.Groups) == 0 {
 		return &v.Step.View
 	}
 	if c.Kept && (c.Fix.Setting != "" || c.Well) || c.RetiredBy != "" {
@@ -434,7 +434,7 @@ func withCode(r Rich, command string) Rich {
 
 // avoid is the popular wrong fix, with the first sentence of its reason.
 func avoid(v View, f diagnose.Finding) Rich {
-	if v.Step == nil || v.Gone || v.Phase == PhaseResolved || !f.Class.Decides() || len(v.Step.View.Avoid) == 0 {
+	if v.Step == nil || v.Gone || v.Course.Well && v.Course.Kept || v.Phase == PhaseResolved || !f.Class.Decides() || len(v.Step.View.Avoid) == 0 {
 		return nil
 	}
 	r := closed(slices.Clone(v.Step.View.Avoid))

@@ -94,7 +94,11 @@ func surveyDetail(d diagnose.Diagnosis, most int) []Detail {
 	var lines []Rich
 	for _, f := range first(most, s.troubled) {
 		m := marks[f.Urgency]
-		lines = append(lines, T(m.symbol+" "+Clean(f.Headline, maxHeadline)+" — "+m.words))
+		line := m.symbol + " " + Clean(f.Headline, maxHeadline) + " — " + m.words
+		if keepsUpAfterLoss(d, f) {
+			line += "; it keeps up now"
+		}
+		lines = append(lines, T(line))
 	}
 	if n := len(s.troubled) - most; n > 0 {
 		lines = append(lines, T(say.Plural(n, "other group needs", "other groups need")+" attention too"))
@@ -111,4 +115,11 @@ func surveyDetail(d diagnose.Diagnosis, most int) []Detail {
 	var out details
 	out.list("Groups", lines)
 	return out
+}
+
+// keepsUpAfterLoss reports whether lost members are all that is wrong with a finding's group.
+func keepsUpAfterLoss(d diagnose.Diagnosis, f diagnose.Finding) bool {
+	return f.Urgency != diagnose.ActNow && slices.ContainsFunc(d.Health, func(h diagnose.Health) bool {
+		return h.Subject == f.Subject && len(h.Signs) == 1 && h.Signs[0].Kind == diagnose.SignMembersLost
+	})
 }

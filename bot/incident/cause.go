@@ -53,6 +53,12 @@ func isHang(c diagnose.Class) bool {
 	return c == diagnose.Undecided || c == diagnose.SlowBatch || c == diagnose.StuckPartition
 }
 
+// isSameEviction reports whether the eviction that ended a stop is that stop's own. Any other
+// may come from the restart that mended it.
+func isSameEviction(was, now diagnose.Class) bool {
+	return was == now || was == diagnose.SlowBatch && (now == diagnose.PollInterval || now == diagnose.PollIntervalStatic)
+}
+
 // isSameTrouble reports whether two findings can be one fault, seen at different times.
 func isSameTrouble(a, b diagnose.Finding) bool {
 	switch {

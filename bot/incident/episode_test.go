@@ -443,3 +443,13 @@ func TestEndOfAShippedAlertIsNoRecovery(t *testing.T) {
 		t.Errorf("phase %s after it was measured well", w.s.Phase)
 	}
 }
+
+func TestEvictionThatEndsAHangIsTold(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.SlowBatch, diagnose.SignStalled)
+	w.step(delivery(w.notice("a")))
+	w.pass(3 * m)
+	w.set("a", diagnose.PollInterval, "") // the other consumer has taken over
+	w.pass(3 * m)
+	w.want(diagnose.PollInterval, false, LineCall, LineChanged, LineResolved)
+}

@@ -137,7 +137,7 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 	catchingUp := x.Sign.Kind == diagnose.SignBehind && m.now.Sub(x.Course.LastStopped) < catchUp
 	switch {
 	case x.Course.Ailed && x.State != diagnose.Unwell:
-		if x.State == diagnose.Well && sameGroup && f.Family == diagnose.FamilyEvictionTrigger && (x.Course.Stopped.IsZero() || was.Class == f.Class) {
+		if x.State == diagnose.Well && sameGroup && f.Family == diagnose.FamilyEvictionTrigger && (x.Course.Stopped.IsZero() || isSameEviction(was.Class, f.Class)) {
 			m.revise(d) // it says that the member is back
 			m.s.Kept = !x.Course.Stopped.IsZero()
 		} else {

@@ -55,7 +55,7 @@ func (a *app) checkAll(ctx context.Context, f diagnoseFlags) error {
 	defer done()
 	r.Results = append(r.Results, setup.Run(ctx)...)
 	r.Results = append(r.Results, listUnchecked(cfg, setup)...)
-	return a.reportChecks(r, f)
+	return a.reportChecks(r, f, cfg.Alertmanager.URL != "")
 }
 
 // checkCluster checks the cluster that flags name.
@@ -74,10 +74,10 @@ func (a *app) checkCluster(ctx context.Context, f diagnoseFlags) error {
 	for _, warning := range c.Kafka.Warnings() {
 		r.Results = append(r.Results, preflight.Result{About: "Configuration", State: preflight.Warning, What: playbooks.Clean(warning, 1000)})
 	}
-	return a.reportChecks(r, f)
+	return a.reportChecks(r, f, false)
 }
 
-func (a *app) reportChecks(r checkReport, f diagnoseFlags) (err error) {
+func (a *app) reportChecks(r checkReport, f diagnoseFlags, hasAlertmanager bool) (err error) {
 	for _, x := range r.Results {
 		switch x.State {
 		case preflight.Fault:
@@ -93,7 +93,7 @@ func (a *app) reportChecks(r checkReport, f diagnoseFlags) (err error) {
 		enc.SetEscapeHTML(false)
 		err = enc.Encode(r)
 	} else {
-		err = a.printChecks(r, !f.direct())
+		err = a.printChecks(r, hasAlertmanager)
 	}
 	if err == nil && r.Faults > 0 {
 		return &exitError{code: exitFailed}
@@ -178,7 +178,7 @@ func api(name, key, url string, h collect.HTTPClient) preflight.API {
 
 // printChecks writes what is fine first, in a line for each system, and the faults last: that
 // is what is seen on a terminal.
-func (a *app) printChecks(r checkReport, hasServer bool) error {
+func (a *app) printChecks(r checkReport, hasAlertmanager bool) error {
 	p := &render.Printer{Out: a.stdout, Width: render.WidthOf(a.stdout)}
 	var about []string
 	fine := map[string][]string{}
@@ -208,7 +208,7 @@ func (a *app) printChecks(r checkReport, hasServer bool) error {
 		p.Line("%s to fix, %s.", say.Plural(r.Faults, "thing", "things"), say.Plural(r.Warnings, "warning", "warnings"))
 	case r.Warnings > 0:
 		p.Line("Nothing to fix, %s.", say.Plural(r.Warnings, "warning", "warnings"))
-	case !hasServer:
+	case !hasAlertmanager:
 		p.Line("Everything is fine.")
 	default:
 		p.Line("Everything is fine. Send a test through all of it: kafka-oncall test-alert")
