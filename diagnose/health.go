@@ -60,6 +60,8 @@ const (
 	SignNoController SignKind = "no-controller"
 	// SignDisk: a log directory has failed or is nearly full.
 	SignDisk SignKind = "disk"
+	// SignSlow: a broker runs, and its slowest writes stay slow, or it was fenced.
+	SignSlow SignKind = "slow"
 	// SignRequestErrors: requests fail with an error code that is not routine.
 	SignRequestErrors SignKind = "request-errors"
 )

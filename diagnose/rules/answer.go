@@ -112,6 +112,7 @@ var signMeasures = map[diagnose.SignKind]measure.Measure{
 	diagnose.SignNoController:    measure.Controller,
 	diagnose.SignDisk:            measure.DiskSpace | measure.LogDir,
 	diagnose.SignRequestErrors:   measure.RequestErrors,
+	diagnose.SignSlow:            measure.Load,
 	diagnose.SignRewound:         measure.Rewind,
 }
 

@@ -7,6 +7,18 @@ symptoms:
 conditions:
   leads_too_much: skewed == "yes" and waits_for != "followers"
 steps:
+  - id: find-the-stall
+    title: Check broker {broker} for CPU throttling, long GC pauses and a slow network
+    safety: look
+    when: waits_for == "its machine"
+    text: The controller fences a broker that sends no heartbeat for `broker.session.timeout.ms`.
+    avoid:
+      text: Don't move leaders back to it yet.
+      why: Their writes would stall again.
+    verify:
+      read: The broker's `LeaderCount`.
+      shows: It is back, and stays.
+      wait: 10m
   - id: spread-the-leaders
     title: Move leaders off broker {broker}
     safety: change-broker

@@ -9,7 +9,7 @@ import (
 )
 
 // Cluster measures the cluster, and then each broker that was asked about. A broker that
-// is unreachable or short of disk shows in the cluster's signs too; failing requests don't.
+// is unreachable or short of disk shows in the cluster's signs too; slow or failing requests don't.
 func Cluster(f *facts.Facts) []diagnose.Health {
 	b := f.Evidence.Basics
 	subject := strings.TrimSpace("cluster " + f.Evidence.Target.Cluster)
@@ -28,6 +28,9 @@ func Cluster(f *facts.Facts) []diagnose.Health {
 		if broker := f.Broker(id); broker != nil {
 			for _, failure := range FailingRequests(broker) {
 				signs = append(signs, failure.Sign)
+			}
+			if slow := MeasureSlowness(broker); slow.Kind != "" {
+				signs = append(signs, slow.Sign)
 			}
 		}
 		out = append(out, FromSigns(facts.OfBroker(id), signs, read))

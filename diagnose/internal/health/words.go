@@ -125,6 +125,8 @@ func describeBrokerSign(who string, s diagnose.Sign) Words {
 	switch s.Kind {
 	case diagnose.SignRequestErrors:
 		return Words{fmt.Sprintf("%s rejects %s requests with %s", who, s.Request, s.Error), fmt.Sprintf("%s so far, %.3g a minute.", say.Count(s.Count), s.PerMinute), "which client logs " + s.Error}
+	case diagnose.SignSlow:
+		return Words{who + " is slow", "Writes to its partitions may time out.", "its CPU, garbage collection and disk"}
 	case diagnose.SignLeaderless:
 		return Words{who + ": no leader for " + partitions, "They can't be read or written.", log}
 	case diagnose.SignUnderReplicated:

@@ -21,6 +21,7 @@ const (
 	atFollowers bottleneck = "followers"
 	atNetwork   bottleneck = "network threads"
 	atGC        bottleneck = "garbage collection"
+	atMachine   bottleneck = "its machine"
 )
 
 // produceStages are the parts of a Produce request's time. Fetch times say little: they
@@ -37,14 +38,12 @@ var produceStages = []struct {
 
 const (
 	// A healthy write takes milliseconds, or tens of them between regions.
-	slowMedianMS, slowTailMS = 250, 500
+	slowMedianMS = 250
 	// slowAppendMS is an append that holds its handler long enough to be why others queue.
 	slowAppendMS = 100
 	// Shares of the time. Kafka's documentation wants handlers to be idle for 30 % of it.
 	saturatedHandlers, busyHandlers, idleHandlers = 0.9, 0.7, 0.3
 	stallingGC, busyGC                            = 0.25, 0.1
-	// minWrites tells a percentile of the present from one that an idle broker has kept.
-	minWrites = 20
 )
 
 // strain is one measurement of a bottleneck.
@@ -94,6 +93,23 @@ func (l load) listStrains() []strain {
 	return append(found, mild...)
 }
 
+// listSlowness words what health has measured.
+func listSlowness(slow health.Slowness) []strain {
+	var out []strain
+	if n := len(slow.Fencings); n > 0 {
+		last := slow.Fencings[n-1]
+		words := fmt.Sprintf("it lost the leadership of %s by %s, without a restart", say.Plural(last.N, "partition", "partitions"), say.Clock(last.At))
+		out = append(out, strain{at: atMachine, signal: diagnose.SignalLeaders, words: words})
+	}
+	for _, stage := range produceStages {
+		if stage.tail == slow.Tail {
+			words := fmt.Sprintf("for %s, the slowest 1 %% of Produce requests have waited %s ms or more for %s", say.Span(health.TailMemory), say.Count(slow.TailMS), stage.at)
+			out = append(out, strain{at: stage.at, signal: stage.tail, words: words})
+		}
+	}
+	return out
+}
+
 func (l load) countWrites() float64 {
 	return l.Counter(diagnose.SignalProduceRequests).Increase(l.from, l.Scrapes.Last())
 }
@@ -104,7 +120,7 @@ func (l load) findSlowStage(tail bool) (strain, bool) {
 	var longest, sustained float64
 	limit, slowAppend, which := float64(slowMedianMS), float64(slowAppendMS), "median"
 	if tail {
-		limit, slowAppend, which = slowTailMS, slowMedianMS, "p99"
+		limit, slowAppend, which = health.SlowTailMS, slowMedianMS, "p99"
 	}
 	for _, stage := range produceStages {
 		signal := stage.median
@@ -121,7 +137,7 @@ func (l load) findSlowStage(tail bool) (strain, bool) {
 			worst = strain{stage.at, signal, fmt.Sprintf("Produce requests wait %s ms for %s (%s %s)", say.Count(ms), stage.at, which, signal.MBean().Name), tail}
 		}
 	}
-	return worst, sustained >= limit && l.countWrites() >= minWrites
+	return worst, sustained >= limit && l.countWrites() >= health.MinWrites
 }
 
 // readSustained returns what a gauge has reached in at least half of the scrapes, and in the last.

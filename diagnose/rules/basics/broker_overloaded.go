@@ -1,12 +1,14 @@
 package basics
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -17,6 +19,7 @@ func brokerOverloadedRule() facts.Rule {
 		Needs: []diagnose.Need{diagnose.NeedBrokerMetrics},
 		Conditions: []string{
 			"for most of a minute, with at least 20 writes, the median Produce request took 250 ms; or request handlers were 90 % busy; or GC took 25 % of the time",
+			"or it lost every leadership without a restart; or for 5 min a p99 was 500 ms, and 4 times its own past or its peers'",
 			"under an alert on load or memory: a p99 of 500 ms, handlers 70 % busy, or 10 % in GC",
 			"the broker has run for 2 min",
 		},
@@ -25,13 +28,13 @@ func brokerOverloadedRule() facts.Rule {
 		Explains:      []diagnose.Class{diagnose.BrokerUnresponsive},
 		Provides: []diagnose.FactSpec{
 			{Name: "broker", Unit: diagnose.UnitText, Meaning: "the broker's id"},
-			{Name: "waits_for", Unit: diagnose.UnitText, Meaning: "request handlers, the disk, followers, network threads or garbage collection"},
+			{Name: "waits_for", Unit: diagnose.UnitText, Meaning: "request handlers, the disk, followers, network threads, garbage collection, or its machine for a broker that was fenced"},
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "the topic that brings at least half of its bytes in", Optional: true},
 			{Name: "skewed", Unit: diagnose.UnitText, Meaning: "yes when it leads 1.5 times as many partitions as its peers, and 10 more"},
 			{Name: "threads", Unit: diagnose.UnitCount, Meaning: "the size of the thread pool that requests wait for", Optional: true},
 			{Name: "more_threads", Unit: diagnose.UnitCount, Meaning: "twice that, the most that one dynamic change allows", Optional: true},
 		},
-	}, Judge: judgeBrokerOverloaded, Covers: overloadCovers, Spares: spareOtherBottlenecks, Signs: []diagnose.SignKind{diagnose.SignUnreachable}}
+	}, Judge: judgeBrokerOverloaded, Covers: overloadCovers, Spares: spareOtherBottlenecks, Signs: []diagnose.SignKind{diagnose.SignUnreachable, diagnose.SignSlow}}
 }
 
 func overloadCovers(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
@@ -55,9 +58,12 @@ func judgeBrokerOverloaded(f *facts.Facts) []diagnose.Outcome {
 		l, measured := measureLoad(b)
 		busy, visible := l.measureHandlers()
 		var o diagnose.Outcome
-		switch strains := l.listStrains(); {
-		case measured && len(strains) > 0 && (alerted || !strains[0].mild):
+		switch strains, slow := l.listStrains(), health.MeasureSlowness(b); {
+		case measured && len(strains) > 0 && (!strains[0].mild || alerted && len(slow.Fencings) == 0):
 			o = describeOverload(f, b, strains)
+		case slow.Kind != "":
+			o = describeOverload(f, b, listSlowness(slow))
+			o.Urgency = cmp.Or(o.Urgency, slow.Urgency)
 		case !alerted:
 			continue
 		case !measured || !visible:
@@ -85,6 +91,11 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 	if worst.mild && worst.signal == diagnose.SignalHandlerIdle {
 		o.Headline, o.Past, o.Urgency = fmt.Sprintf("Broker %d is near its capacity", b.ID), fmt.Sprintf("Broker %d was near its capacity", b.ID), diagnose.CanWait
 	}
+	if worst.at == atMachine {
+		o.Headline, o.Past = fmt.Sprintf("Broker %d stalled and was fenced", b.ID), fmt.Sprintf("Broker %d stalled and was fenced", b.ID)
+		o.Summary += " Writes to them may have timed out."
+		o.Missing = []string{"why it missed its heartbeats to the controller"}
+	}
 	if !worst.mild && worst.at != atFollowers && isSwamped(f, b) {
 		o.Urgency, o.Summary = diagnose.ActNow, o.Summary+" My own requests time out."
 	}
@@ -92,7 +103,7 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 		o.Citations = append(o.Citations, b.Cite(s.signal, s.words))
 	}
 	if _, known := b.Now(diagnose.SignalProduceLocalP50); !known {
-		o.Missing = []string{"percentiles of Produce requests: a slow disk keeps handlers busy too"}
+		o.Missing = append(o.Missing, "percentiles of Produce requests: a slow disk keeps handlers busy too")
 	}
 	if len(b.Gauge(diagnose.SignalHandlerIdle)) == 0 {
 		o.Missing = append(o.Missing, "how busy its request handlers are: percentiles remember a queue that has gone")
@@ -115,7 +126,7 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 	if i := slices.IndexFunc(a.Traffic, func(t diagnose.TopicTraffic) bool { return t.Broker == b.ID }); i >= 0 {
 		t := a.Traffic[i]
 		o.Citations = append(o.Citations, facts.Cite(fmt.Sprintf("basics.activity.traffic[%d]", i), fmt.Sprintf("its busiest topic is %s, at %s/s", t.Topic, say.Bytes(t.BytesPerSecond)), a.TrafficReading))
-		if t.Share >= 0.5 {
+		if t.Share >= 0.5 && worst.at != atMachine {
 			o.Summary += fmt.Sprintf(" Topic %s brings %s of its incoming bytes.", t.Topic, say.Percent(t.Share))
 			values.Text("topic", t.Topic)
 		}
@@ -134,6 +145,9 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 // findStrainedBroker finds one with a bottleneck of its own: every leader that it follows waits for it.
 func findStrainedBroker(f *facts.Facts) *facts.Broker {
 	for _, b := range f.Brokers {
+		if len(health.MeasureSlowness(b).Fencings) > 0 {
+			return b
+		}
 		if l, ok := measureLoad(b); ok {
 			if s := l.listStrains(); len(s) > 0 && !s[0].mild && s[0].at != atFollowers {
 				return b

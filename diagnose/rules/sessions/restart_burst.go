@@ -188,6 +188,8 @@ func leadsByTopology(b *facts.Broker) bool { return b.Leading != nil && *b.Leadi
 func burstToCome(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
 	back := b.LeadersBack()
 	switch {
+	case !back && len(b.Leaders.Rises) > 0:
+		return diagnose.Excluded("it has led partitions since its start, so that isn't why it leads none")
 	case !back && !leadsByTopology(b) && b.Awaited != nil && *b.Awaited == 0:
 		return diagnose.Excluded("no partition is to come back to it: it is the preferred leader of none that another broker leads")
 	case back && (!b.Leaders.Known || !b.Scrapes.Last().Before(b.Leaders.Settled(b.Scrapes.Every, b.Facts.PollGap()))):
