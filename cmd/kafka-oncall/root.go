@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -182,12 +183,17 @@ func noArgs(flag string) cobra.PositionalArgs {
 	}
 }
 
-// exitCode is the code of a diagnosis: by its primary finding.
+// exitCode is the code of a diagnosis: by its primary finding. Finding nothing isn't
+// enough for 0 where the health of what was asked about is open.
 func exitCode(d diagnose.Diagnosis) int {
 	switch d.Primary().Class {
 	case diagnose.Undecided, diagnose.UnexplainedAlert, "":
 		return exitUndecided
 	case diagnose.Quiet:
+		unproven := d.Survey.Unjudged > 0 || slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return !h.Healthy() })
+		if unproven && d.Primary().Urgency != diagnose.NothingToDo {
+			return exitUndecided
+		}
 		return exitQuiet
 	case diagnose.KafkaUnreachable:
 		if d.Primary().Basis == diagnose.BasisLogs {
