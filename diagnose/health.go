@@ -42,6 +42,8 @@ const (
 	SignChurn SignKind = "churn"
 	// SignMembersLost: members stopped committing and then dropped out of the group.
 	SignMembersLost SignKind = "members-lost"
+	// SignTimedOut: Kafka didn't answer in time whether its offsets move.
+	SignTimedOut SignKind = "timed-out"
 	// SignBetweenRuns and SignAbandoned are lag that nobody is expected to read now.
 	SignBetweenRuns SignKind = "between-runs"
 	SignAbandoned   SignKind = "abandoned"

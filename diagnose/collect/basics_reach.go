@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
 const offsetsReplicasConfig = "offsets.topic.replication.factor"
@@ -73,14 +74,14 @@ func (c *collection) checkOffsetsReplicas() *diagnose.MissingCoordinator {
 	return &diagnose.MissingCoordinator{Reason: diagnose.CoordinatorUncreated, Replicas: replicas, Brokers: len(c.topo.brokers)}
 }
 
-// hasDeniedClients says that a broker has counted a failed authorization or login. A group's
-// fetches are denied by its partitions' leaders, not by its coordinator.
+// hasDeniedClients says that a broker has counted a failed authorization, login or fetch. A group's
+// fetches are rejected by its partitions' leaders, not by its coordinator.
 func hasDeniedClients(b *diagnose.Broker) bool {
 	rose := func(s diagnose.Series) bool {
 		return len(s.Samples) > 0 && s.Samples[len(s.Samples)-1].V != s.Samples[0].V
 	}
 	return slices.ContainsFunc(b.Signals[diagnose.SignalFailedLogins].Series, rose) ||
 		slices.ContainsFunc(b.Signals[diagnose.SignalRequestErrors].Series, func(s diagnose.Series) bool {
-			return strings.HasSuffix(s.Labels["error"], "_AUTHORIZATION_FAILED")
+			return strings.HasSuffix(s.Labels["error"], "_AUTHORIZATION_FAILED") || s.Labels["request"] == "Fetch" && !health.IsRoutineError(s.Labels["error"]) && rose(s)
 		})
 }

@@ -20,6 +20,8 @@ type Facts struct {
 	Past []GroupPast
 	// Health is what was measured before any rule ran, worst first.
 	Health []diagnose.Health
+	// GroupErrors has, by group id, the broker's error that fits an unhealthy group best.
+	GroupErrors map[string]GroupError
 }
 
 // HealthOf returns the health of a subject; unknown for one that was not measured.

@@ -90,7 +90,8 @@ func TestVerdictsOutliveTheirClients(t *testing.T) {
 		_, churns := was.Fact("short_lived")
 		seen, _ := was.Fact("errors")
 		waits := was.Confidence == diagnose.Provisional && (group || was.Class != diagnose.RestartBurst || seen.Number == 0)
-		if !was.Class.Decides() || was.Class == diagnose.CacheNearLimit || was.Class == diagnose.LagStableGroup || churns || was.Family == diagnose.FamilyStandstill || waits {
+		rejected := group && was.Class == diagnose.ClientMisconfigured // only while its clients retry
+		if !was.Class.Decides() || rejected || was.Class == diagnose.CacheNearLimit || was.Class == diagnose.LagStableGroup || churns || was.Family == diagnose.FamilyStandstill || waits {
 			continue
 		}
 		// Java clients close their sessions; nobody closes those that were left behind.

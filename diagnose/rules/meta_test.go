@@ -250,7 +250,7 @@ func checkFacts(t *testing.T, f diagnose.Finding) {
 	rules := Rules()
 	r := rules[slices.IndexFunc(rules, func(r diagnose.Rule) bool { return r.Class == f.Class })]
 	for _, x := range f.Facts {
-		if x.Name == logcause.FactName && f.Basis == diagnose.BasisLogs {
+		if x.Name == logcause.FactName {
 			continue // any class may have it; it selects the step, and no playbook reads it
 		}
 		if !slices.ContainsFunc(r.Provides, func(s diagnose.FactSpec) bool { return s.Name == x.Name && s.Unit == x.Unit }) {

@@ -20,6 +20,7 @@ func addNeighbours(e diagnose.Evidence, coordinator int32) diagnose.Evidence {
 		for signal, every := range map[diagnose.Signal]time.Duration{
 			diagnose.SignalLeaveRequests: 4 * time.Second, diagnose.SignalHeartbeat27: 2 * time.Second, diagnose.SignalHeartbeat25: 10 * time.Second,
 			diagnose.SignalOffsetCommit25: 7 * time.Second, diagnose.SignalGroupBeat25: 20 * time.Second, diagnose.SignalSyncGroup25: 40 * time.Second,
+			diagnose.SignalBeatFenced: 10 * time.Second,
 		} {
 			if !b.Counter(signal).Known {
 				continue
@@ -50,15 +51,15 @@ func TestNeighboursChangeNoCause(t *testing.T) {
 	alarms := func(f diagnose.Finding) bool {
 		return f.Urgency != diagnose.NothingToDo && f.Urgency != diagnose.UrgencyUnknown
 	}
-	// Among neighbours these leave the very evidence of another case: a member that is closed just
-	// when its session would expire, and commits from outside, which harm no member.
-	counterOnly := []string{"client-unreachable/near-closed", "session-timeout/near-left", "stray-commits/run-stray-commits-4.4.0-java-bnjw-during"}
-	picksNone := regexp.MustCompile(`^Group \S+ (lost a consumer(: no heartbeat within .*|; it rejoined .*)?|rebalanced without a timeout; .*)$`)
+	// A member that is closed just when its session would expire: among neighbours, the very evidence of a timeout.
+	sameEvidence := []string{"client-unreachable/near-closed", "session-timeout/near-left"}
+	picksNone := regexp.MustCompile(`^Group \S+ (lost a consumer(: no heartbeat within .*|; it rejoined .*)?|rebalanced without a timeout; .*)$|restarted without a rebalance$`)
 	for _, c := range evidencetest.Corpus(t) {
 		i := slices.IndexFunc(c.Ev.Groups, func(g diagnose.Group) bool { return g.ID == c.Ev.Target.Group })
-		if i < 0 || slices.Contains(counterOnly, c.Name) {
+		if i < 0 || slices.Contains(sameEvidence, c.Name) {
 			continue
 		}
+		_, h := measureHealth(c.Ev.Sorted())
 		was := Classify(c.Ev, diagnose.DefaultLimits()).Primary()
 		now := Classify(addNeighbours(c.Ev, c.Ev.Groups[i].Coordinator), diagnose.DefaultLimits()).Primary()
 		var fault string
@@ -72,7 +73,7 @@ func TestNeighboursChangeNoCause(t *testing.T) {
 		case other:
 			t.Logf("%s: %s leads, and %s stays a candidate", c.Name, now.Class, was.Class)
 			continue
-		case alarms(was) && was.Class.Decides() && now.Urgency == diagnose.NothingToDo:
+		case alarms(was) && was.Class.Decides() && now.Urgency == diagnose.NothingToDo && !h.Healthy():
 			fault = "an all-clear"
 		default:
 			continue

@@ -1,29 +1,40 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
 )
 
-// failFetches makes the first broker reject a Fetch request a second from a moment on.
-func failFetches(e *diagnose.Evidence, code string, from time.Time) {
-	s := diagnose.Series{Labels: map[string]string{"request": "Fetch", "error": code}}
-	for at := e.At.Add(-20 * time.Minute); !at.After(e.At); at = at.Add(15 * time.Second) {
-		s.Samples = append(s.Samples, diagnose.Sample{T: at, V: max(0, at.Sub(from).Seconds())})
+// failRequests makes every broker with metrics reject a request a second between two moments.
+func failRequests(e *diagnose.Evidence, request, code string, from, until time.Time) {
+	sorted := e.Sorted()
+	for _, b := range facts.New(&sorted, diagnose.DefaultLimits()).Brokers {
+		s := diagnose.Series{Labels: map[string]string{"request": request, "error": code, "version": "added"}}
+		for _, at := range b.Scrapes.Times {
+			since := facts.Latest(from, b.Scrapes.StartBy(at))
+			s.Samples = append(s.Samples, diagnose.Sample{T: at, V: max(0, facts.Earliest(at, until).Sub(since).Seconds())})
+		}
+		if i := slices.IndexFunc(e.Brokers, func(x diagnose.Broker) bool { return x.ID == b.ID }); len(s.Samples) > 0 {
+			signals := e.Brokers[i].Signals
+			signals[diagnose.SignalRequestErrors] = diagnose.Metric{Reading: synthetic.Ok("prometheus"), Series: append(slices.Clip(signals[diagnose.SignalRequestErrors].Series), s)}
+		}
 	}
-	e.Brokers[0].Signals[diagnose.SignalRequestErrors] = diagnose.Metric{Reading: synthetic.Ok("prometheus"), Series: []diagnose.Series{s}}
 }
 
 func TestRejectedWritesDoNotExplainFailingFetches(t *testing.T) {
 	b := synthetic.Stable(1)
 	b.Events = map[diagnose.Signal][]synthetic.Event{diagnose.SignalWritesRefused: {{At: synthetic.Ago(2 * time.Minute), N: 40}}}
 	e := synthetic.World(b).Evidence()
-	failFetches(&e, "CORRUPT_MESSAGE", e.At.Add(-5*time.Minute))
+	failRequests(&e, "Fetch", "CORRUPT_MESSAGE", e.At.Add(-5*time.Minute), e.At)
 	var got []diagnose.Class
 	for _, f := range Classify(e, diagnose.DefaultLimits()).Findings {
 		got = append(got, f.Class)
@@ -33,16 +44,98 @@ func TestRejectedWritesDoNotExplainFailingFetches(t *testing.T) {
 	}
 }
 
-// A consumer that retries a denied Fetch stays a member.
-func TestAMissingACLIsNamedForAGroupWithMembers(t *testing.T) {
-	c := evidencetest.WithEvidence(t, evidencetest.LoadMeta(t, evidencetest.Path("corpus", "stuck-partition", "live-old-timestamps")))
-	_, h := measureHealth(c.Ev.Sorted())
-	stall, _ := h.Sign(diagnose.SignStalled)
-	for after, want := range map[time.Duration]diagnose.Class{0: diagnose.AccessDenied, 3 * time.Minute: diagnose.StuckPartition} {
-		e := evidencetest.Clone(c.Ev)
-		failFetches(&e, "TOPIC_AUTHORIZATION_FAILED", stall.Since.Add(after))
-		if f := Classify(e, diagnose.DefaultLimits()).Primary(); f.Class != want {
-			t.Errorf("denied %s after the stall: %s (%s), want %s", after, f.Class, f.Headline, want)
+// stalledGroup has one consumer, which stays a member. Unless partly, it stops in all partitions at once.
+func stalledGroup(t *testing.T, partly bool) (e diagnose.Evidence, since time.Time) {
+	e = findCase(t, "stuck-partition/live-old-timestamps")
+	parts := e.Groups[0].Progress.Partitions
+	for i := 1; i < len(parts) && !partly; i++ {
+		parts[i] = parts[0]
+		parts[i].Partition = int32(i)
+	}
+	return e, parts[0].Still
+}
+
+func TestAnErrorGoesToTheGroupThatItFits(t *testing.T) {
+	const denied, m, none = "TOPIC_AUTHORIZATION_FAILED", time.Minute, diagnose.Class("")
+	for _, c := range []struct {
+		name, request, code string
+		from, until         time.Duration // after the stall
+		partly              bool
+		want                diagnose.Class
+	}{
+		{"it retries a denied fetch", "Fetch", denied, 0, time.Hour, false, diagnose.AccessDenied},
+		{"denied later", "Fetch", denied, 3 * m, time.Hour, false, none},
+		{"denied before", "Fetch", denied, -3 * m, time.Hour, false, none},
+		{"denied only for a moment", "Fetch", denied, 0, 10 * time.Second, false, none},
+		{"it reads the topic's other partitions", "Fetch", denied, 0, time.Hour, true, none},
+		{"a producer is denied", "Produce", denied, 0, time.Hour, false, none},
+		{"its members have joined", "JoinGroup", "INCONSISTENT_GROUP_PROTOCOL", 0, time.Hour, false, none},
+		{"a codec that it lacks", "Fetch", "UNSUPPORTED_COMPRESSION_TYPE", 0, time.Hour, false, diagnose.ClientMisconfigured},
+		{"one partition is stuck", "Fetch", "UNSUPPORTED_COMPRESSION_TYPE", 0, time.Hour, true, none},
+		{"its commits are too large", "OffsetCommit", "OFFSET_METADATA_TOO_LARGE", 0, time.Hour, false, diagnose.RequestFailed},
+		{"a routine error that lasts", "OffsetFetch", "UNSTABLE_OFFSET_COMMIT", 0, time.Hour, false, diagnose.RequestFailed},
+		{"a code of a later release", "Fetch", "NOT_YET_INVENTED", 0, time.Hour, false, diagnose.RequestFailed},
+	} {
+		e, since := stalledGroup(t, c.partly)
+		want := cmp.Or(c.want, Classify(e, diagnose.DefaultLimits()).Primary().Class)
+		failRequests(&e, c.request, c.code, since.Add(c.from), since.Add(c.until))
+		f := Classify(e, diagnose.DefaultLimits()).Primary()
+		if checkFinding(t, e, f); f.Class != want || c.want != none && f.Confidence == diagnose.Confirmed {
+			t.Errorf("%s: %s, %s (%s), want %s", c.name, f.Class, f.Confidence, f.Headline, want)
 		}
+	}
+}
+
+func TestAnErrorThatFitsSeveralGroupsIsACandidate(t *testing.T) {
+	e, since := stalledGroup(t, false)
+	alone := Classify(e, diagnose.DefaultLimits()).Primary().Class
+	failRequests(&e, "Fetch", "TOPIC_AUTHORIZATION_FAILED", since, e.At)
+	e.Basics.Unread = []diagnose.UnreadGroup{{Group: "payouts", Waiting: 100, Left: since}}
+	all := Classify(e, diagnose.DefaultLimits()).Findings
+	named := slices.ContainsFunc(all, func(f diagnose.Finding) bool {
+		return f.Class == diagnose.AccessDenied && strings.Contains(f.Headline, "payouts")
+	})
+	if all[0].Class != alone || !named {
+		t.Errorf("%+v", all)
+	}
+}
+
+// Whatever was asked about, errors that were there all along change nothing that is said of a
+// group, and those that begin in the window nothing of a healthy one. The cases take turns with the codes.
+func TestOtherClientsErrorsChangeNoGroup(t *testing.T) {
+	var codes []string
+	for _, row := range logcause.All() {
+		codes = append(codes, row.Codes...)
+	}
+	describeGroups := func(e diagnose.Evidence, onlyHealthy bool) (out []string) {
+		d := Classify(e, diagnose.DefaultLimits())
+		for _, f := range d.Findings {
+			healthy := slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return h.Subject == f.Subject && h.Healthy() })
+			if strings.HasPrefix(f.Subject, "group ") && f.Class.Decides() && (healthy || !onlyHealthy) {
+				out = append(out, f.Subject+": "+string(f.Class))
+			}
+		}
+		return facts.Unique(out)
+	}
+	turn := 0
+	for _, c := range evidencetest.Corpus(t) {
+		if len(c.Ev.Groups) == 0 || len(c.Ev.Brokers) == 0 {
+			continue
+		}
+		code, recent := codes[turn%len(codes)], turn/len(codes)%2 == 1
+		from := c.Ev.At.Add(-time.Hour)
+		if turn++; recent {
+			from = c.Ev.At.Add(-time.Duration(1+turn%9) * time.Minute)
+		}
+		e := evidencetest.Clone(c.Ev)
+		for _, request := range []string{"Fetch", "OffsetCommit", "JoinGroup"} {
+			failRequests(&e, request, code, from, e.At)
+		}
+		if was, now := describeGroups(c.Ev, recent), describeGroups(e, recent); !slices.Equal(was, now) {
+			t.Errorf("%s with %s: %v becomes %v", c.Name, code, was, now)
+		}
+	}
+	if turn < 2*len(codes) {
+		t.Errorf("%d cases for %d codes", turn, len(codes))
 	}
 }

@@ -16,8 +16,10 @@ type Cause struct {
 	ID   string
 	Kind diagnose.LogKind
 	// Class is empty where the rules weigh the Kind together with other lines.
-	Class   diagnose.Class
-	Urgency diagnose.Urgency
+	Class diagnose.Class
+	// Suggests is the class that such a row's Codes point to without other lines.
+	Suggests diagnose.Class
+	Urgency  diagnose.Urgency
 	// Transient errors also come with every restart or rebalance, and clients retry them.
 	Transient bool
 	// Weak errors accompany many causes, and are the answer only where nothing else is.
@@ -69,6 +71,16 @@ func (c *Cause) Name() string { return cmp.Or(c.ID, string(c.Kind)) }
 func All() []*Cause {
 	all, _ := load()
 	return all
+}
+
+// FindCode returns the row that explains a protocol error, or nil.
+func FindCode(code string) *Cause {
+	for _, c := range All() {
+		if slices.Contains(c.Codes, code) && c.Means != "" {
+			return c
+		}
+	}
+	return nil
 }
 
 // Find returns the row that explains a finding, or nil.

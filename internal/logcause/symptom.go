@@ -459,7 +459,11 @@ var symptomRows = []*Cause{
 	{Kind: diagnose.LogNotCoordinator, Codes: []string{"NOT_COORDINATOR"}, Lines: []string{"] not coordinator for group:"}},
 	{Kind: diagnose.LogPartitionsLost, Lines: []string{"local: group partition assignment lost"}},
 	{Kind: diagnose.LogFenced, Codes: []string{"FENCED_INSTANCE_ID", "UNRELEASED_INSTANCE_ID"}},
-	{Kind: diagnose.LogProtocolMismatch, Codes: []string{"INCONSISTENT_GROUP_PROTOCOL"}, Lines: []string{"protocol type is incompatible with the other members"}},
+	{
+		Kind: diagnose.LogProtocolMismatch, Suggests: diagnose.ClientMisconfigured, Playbook: true,
+		Means: "New consumers share no assignor with the group, and can't join.",
+		Codes: []string{"INCONSISTENT_GROUP_PROTOCOL"}, Lines: []string{"protocol type is incompatible with the other members"},
+	},
 	{Kind: diagnose.LogGroupGone, Codes: []string{"GROUP_ID_NOT_FOUND"}},
 	{Kind: diagnose.LogFetchUnknown, Codes: []string{"FETCH_SESSION_ID_NOT_FOUND"}},
 	{Kind: diagnose.LogFetchEpoch, Codes: []string{"INVALID_FETCH_SESSION_EPOCH"}},

@@ -28,9 +28,12 @@ steps:
     verify: *fixed
   - id: compare-the-assignors
     title: Compare `partition.assignment.strategy` of all clients with this `group.id`
+    tells: If it was changed, stop all old consumers.
     safety: look
     when: reason == "group-protocol-mismatch"
-    text: Members need one assignor in common; different applications need different groups.
+    text: >-
+      Members need one assignor in common. A rolling restart can't change to one that the old consumers lack.
+      Different applications need different groups.
     verify: *fixed
   - id: own-state-dir
     title: Give each process its own `state.dir`

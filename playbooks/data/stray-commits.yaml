@@ -3,13 +3,24 @@ meaning: >-
   A client that isn't a member commits offsets for the group. The coordinator rejects that with UNKNOWN_MEMBER_ID while
   the group has members.
 impact: >-
-  The group itself is fine. Whoever commits from outside loses those commits, and errors with UNKNOWN_MEMBER_ID fill
-  logs and dashboards.
+  The members are fine. Whoever commits from outside loses those commits, and reads the records again after a restart.
 symptoms:
   errors: [UNKNOWN_MEMBER_ID, CommitFailedException]
   logs: ["Offset commit failed on partition"]
   alerts: [KafkaGroupUnknownMember]
 steps:
+  - id: move-the-subscriber
+    title: Give the subscriber its own `group.id`
+    safety: change-client
+    when: has(topic)
+    text: Copy its offsets to the new group first. The reader of `{topic}` can commit again once this group has no members.
+    avoid:
+      text: Don't restart the reader of `{topic}` first.
+      why: It would go back to its last commit.
+    verify:
+      read: The group's offsets.
+      shows: They move in `{topic}` again.
+      wait: 5m
   - id: find-the-outsider
     title: Find the client that logs `UNKNOWN_MEMBER_ID` or `CommitFailedException`
     tells: Usually it uses `assign()` and needs its own `group.id`.

@@ -14,6 +14,8 @@ const (
 	// abandonedAfter outlasts a long weekend, and is less than the 7 days for which Kafka
 	// keeps the offsets of an empty group.
 	abandonedAfter = 5 * 24 * time.Hour
+	// unmissedAfter is how long a topic must have gone unread to show that nobody misses it.
+	unmissedAfter = 24 * time.Hour
 	// firstCommit is how long a group without a habit may take for a commit: checkpoints
 	// of 10 minutes are common.
 	firstCommit = 12 * time.Minute
@@ -70,11 +72,37 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 			signs[i] = g.deferSign(signs[i], g.now.Add(time.Minute))
 		}
 	}
+	signs = g.replaceUnreadSigns(signs)
 	if len(signs) == 0 {
-		signs = g.findUnmeasuredLag()
+		signs = slices.Concat(g.findUnmeasuredLag(), g.findUnseenDrop())
 	}
-	whole := summed && of.LagReading.Status != diagnose.StatusPartial
+	whole := summed && of.LagReading.Status != diagnose.StatusPartial && of.Progress.Status != diagnose.StatusPartial
 	return FromSigns(facts.OfGroup(of.ID), signs, whole)
+}
+
+// replaceUnreadSigns says that reads timed out, instead of what rests on them.
+func (g *group) replaceUnreadSigns(signs []diagnose.Sign) []diagnose.Sign {
+	before := len(signs)
+	signs = slices.DeleteFunc(signs, func(s diagnose.Sign) bool {
+		ofPace := s.Kind == diagnose.SignStalled || s.Kind == diagnose.SignBehind
+		return ofPace && slices.ContainsFunc(g.parts, func(p Partition) bool { return p.TopicPartition == s.Partition && g.wasCutShort(p) })
+	})
+	if len(signs) < before || g.LagReading.Status == diagnose.StatusTimeout || g.Progress.Status == diagnose.StatusTimeout {
+		signs = append(signs, g.deferSign(diagnose.Sign{Kind: diagnose.SignTimedOut}, g.now.Add(time.Minute)))
+	}
+	return signs
+}
+
+// wasCutShort says that the read of the offsets topic ended before a partition's newest commit,
+// or may have, and its leader didn't date the lag either.
+func (g *group) wasCutShort(p Partition) bool {
+	if g.History.Status != diagnose.StatusPartial || p.Committed < 0 {
+		return false
+	}
+	outdated := slices.ContainsFunc(g.History.Commits, func(c diagnose.Commit) bool {
+		return c.TopicPartition == p.TopicPartition && c.At.Equal(p.CommitAt) && c.Offset < p.Committed
+	})
+	return outdated && g.mayHaveStalled(p) || len(p.Ends) == 0 && p.Oldest.IsZero()
 }
 
 // findUnmeasuredLag finds lag that is old or large, and of which nothing shows whether it moves.
@@ -96,6 +124,21 @@ func (g *group) findUnmeasuredLag() []diagnose.Sign {
 		}
 	}
 	return []diagnose.Sign{s}
+}
+
+// findUnseenDrop finds topics that get records and that no member was seen to give up. Their
+// service may as well have died before the oldest record that was read.
+func (g *group) findUnseenDrop() []diagnose.Sign {
+	parts := g.filter(func(p Partition) bool {
+		return p.Dropped && !p.Held && p.Committed >= 0 && p.In.PerMinute > 0 && !p.Oldest.IsZero() && g.now.Sub(p.Oldest) < unmissedAfter && g.now.Sub(p.Still) >= p.Patience()
+	})
+	if len(parts) == 0 {
+		return nil
+	}
+	for i := range parts {
+		parts[i].Lag = parts[i].Waiting()
+	}
+	return []diagnose.Sign{g.newSign(diagnose.SignUnread, diagnose.UrgencyUnknown, parts)}
 }
 
 // assignsItself says that the group's readers commit without joining, as Flink's do.

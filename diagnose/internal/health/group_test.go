@@ -85,6 +85,20 @@ func TestGroup(t *testing.T) {
 	standalone.ProtocolType = ""
 	forbidden := groupOf(service, flowing(5, 1, 1))
 	forbidden.LagReading.Status = diagnose.StatusForbidden
+	unowned := edited(stopped(900), func(p *partition) { p.Topic, p.Owner = "old", "" })
+	dropped := groupOf(service, flowing(3, 1, 1), unowned)
+	oldVersion := diagnose.GroupRecord{At: ago(31 * day), Generation: 9, Members: []diagnose.RecordMember{{ID: "old", Partitions: []diagnose.TopicPartition{{Topic: "old"}}}}}
+	dropped.History.Records = append([]diagnose.GroupRecord{oldVersion}, dropped.History.Records...)
+	lockedOut := groupOf([]int{895}, flowing(3, 1, 1), unowned)
+	lockedOut.History.Records[0].Generation = 1
+	lagTimedOut := groupOf(service)
+	lagTimedOut.LagReading.Status = diagnose.StatusTimeout
+	cutShort := func(by int64) diagnose.Group {
+		p := stopped(400)
+		g := groupOf(service, p)
+		g.History.Status, g.History.Commits = diagnose.StatusPartial, []diagnose.Commit{{At: p.CommitAt, TopicPartition: p.TopicPartition, Offset: p.Committed + by}}
+		return g
+	}
 	for _, c := range []struct {
 		name  string
 		group diagnose.Group
@@ -101,7 +115,13 @@ func TestGroup(t *testing.T) {
 		{"about to stall, not slow", groupOf(service, stopped(117)), "", "unknown unknown stalled"},
 		{"rare commits", groupOf(service, edited(stopped(400), func(p *partition) { p.PauseSeconds = 600 })), "", "well nothing-to-do"},
 		{"transaction marker", groupOf(service, edited(flowing(1, 0, 0), func(p *partition) { p.Still = ago(900) })), "", "well nothing-to-do"},
-		{"old topic", groupOf(service, flowing(3, 1, 1), edited(stopped(900), func(p *partition) { p.Topic, p.Owner = "old", "" })), "", "well nothing-to-do"},
+		{"old topic", dropped, "", "well nothing-to-do"},
+		{"a topic that no member was seen to give up", groupOf(service, flowing(3, 1, 1), unowned), "", "unknown unknown unread"},
+		{"nobody has missed it for days", groupOf(service, flowing(3, 1, 1), edited(unowned, func(p *partition) { p.Oldest = ago(2 * day) })), "", "well nothing-to-do"},
+		{"its reader is locked out", lockedOut, "", "unwell act-now unread"},
+		{"offsets not read in time", lagTimedOut, "", "unknown unknown timed-out"},
+		{"newest commits not read in time", cutShort(-50), "", "unknown unknown timed-out"},
+		{"only older commits not read in time", cutShort(0), "", "unwell act-now stalled"},
 		{"a new partition stays unassigned", groupOf(service, flowing(3, 1, 1), edited(stopped(400), func(p *partition) { p.Owner, p.Committed = "", -1 })), "", "unwell act-now unread"},
 		{"one backlog ends, the next is read", groupOf(service, flowing(9000, 1, 30), edited(flowing(9, 1, 1), func(p *partition) { p.Commits = nil }), stopped(400)), "", "recovering nothing-to-do behind"},
 		{"too slow", groupOf(service, flowing(1000, 6, 4)), "", "unwell today behind"},
@@ -179,6 +199,7 @@ func TestADroppedTopicIsNoBacklogInTheTotal(t *testing.T) {
 	for age := int64(600); age >= 0; age -= 30 {
 		g.Lag = append(g.Lag, diagnose.LagPoint{At: ago(int(age)), Total: 603 - age, EndTotal: 10_603 - 2*age, CommittedTotal: 10_000 - age})
 	}
+	g.Progress.Partitions[1].Oldest = time.Time{} // nor does it date records
 	if h := Group(&facts.Facts{Evidence: &diagnose.Evidence{At: askedAt, WindowSeconds: 600}}, &g); h.State != diagnose.Well {
 		t.Errorf("%+v", h)
 	}

@@ -42,6 +42,10 @@ type Partition struct {
 	Pause time.Duration
 	// In and Out are what is written and what is committed.
 	In, Out Rate
+	// Held says that a member is known to have held a partition of its topic.
+	Held bool
+	// lockedOut says that its reader never joined, and can't commit since the group has members.
+	lockedOut bool
 	// step is the number of records in its last commit, where that is all that shows its pace.
 	step int64
 }
@@ -94,7 +98,10 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 		if subscribers < 0 && p.Owner == "" && slices.ContainsFunc(g.Progress.Partitions, func(y diagnose.PartitionProgress) bool { return y.Topic == x.Topic && y.Owner != "" }) {
 			subscribers = 1
 		}
-		p.Dropped = p.Owner == "" && subscribers <= 0 && t.droppedTopic(x.Topic)
+		unwanted := p.Owner == "" && subscribers <= 0
+		_, p.Held = t.readers[x.Topic]
+		p.lockedOut = unwanted && !p.Held && t.locksOut(x)
+		p.Dropped = unwanted && !p.lockedOut && t.droppedTopic(x.Topic)
 		p.measureRates(now)
 		// Whoever starts at the newest record has nothing to commit until another comes.
 		expected := x.Committed >= 0 || p.Owner != "" && p.In.PerMinute > 0 || p.Owner == "" && subscribers > 0

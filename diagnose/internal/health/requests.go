@@ -12,19 +12,25 @@ import (
 
 // routineErrors are how the protocol steers healthy clients, or are measured better
 // elsewhere. Every other code counts, those of future Kafka releases too.
-var routineErrors = []string{
+var routineErrors = slices.Concat(groupStateErrors, sessionErrors, []string{
 	// Leaders and coordinators move; the partitions show when none is left.
 	"NOT_LEADER_OR_FOLLOWER", "NOT_LEADER_FOR_PARTITION", "LEADER_NOT_AVAILABLE", "REPLICA_NOT_AVAILABLE", "FENCED_LEADER_EPOCH",
 	"UNKNOWN_LEADER_EPOCH", "OFFSET_NOT_AVAILABLE", "NOT_COORDINATOR", "NOT_CONTROLLER", "ELECTION_NOT_NEEDED", "REBOOTSTRAP_REQUIRED",
-	// Membership and offsets belong to a group's health.
-	"MEMBER_ID_REQUIRED", "REBALANCE_IN_PROGRESS", "UNKNOWN_MEMBER_ID", "ILLEGAL_GENERATION", "FENCED_MEMBER_EPOCH", "STALE_MEMBER_EPOCH",
-	"FENCED_INSTANCE_ID", "UNRELEASED_INSTANCE_ID", "GROUP_ID_NOT_FOUND", "OFFSET_OUT_OF_RANGE", "OFFSET_MOVED_TO_TIERED_STORAGE",
-	// The client opens a new session and loses nothing.
-	"FETCH_SESSION_ID_NOT_FOUND", "INVALID_FETCH_SESSION_EPOCH", "FETCH_SESSION_TOPIC_ID_ERROR", "SHARE_SESSION_NOT_FOUND", "INVALID_SHARE_SESSION_EPOCH",
 	// Retries of idempotent and transactional clients.
 	"CONCURRENT_TRANSACTIONS", "UNSTABLE_OFFSET_COMMIT", "DUPLICATE_SEQUENCE_NUMBER", "UNKNOWN_PRODUCER_ID",
 	// Clients ask for deleted topics, and create those that exist.
 	"UNKNOWN_TOPIC_OR_PARTITION", "UNKNOWN_TOPIC_ID", "TOPIC_ALREADY_EXISTS",
+})
+
+// A group's own membership and offsets show better what groupStateErrors tell.
+var groupStateErrors = []string{
+	"MEMBER_ID_REQUIRED", "REBALANCE_IN_PROGRESS", "UNKNOWN_MEMBER_ID", "ILLEGAL_GENERATION", "FENCED_MEMBER_EPOCH", "STALE_MEMBER_EPOCH",
+	"FENCED_INSTANCE_ID", "UNRELEASED_INSTANCE_ID", "GROUP_ID_NOT_FOUND", "OFFSET_OUT_OF_RANGE", "OFFSET_MOVED_TO_TIERED_STORAGE",
+}
+
+// After sessionErrors the client opens a new session and loses nothing.
+var sessionErrors = []string{
+	"FETCH_SESSION_ID_NOT_FOUND", "INVALID_FETCH_SESSION_EPOCH", "FETCH_SESSION_TOPIC_ID_ERROR", "SHARE_SESSION_NOT_FOUND", "INVALID_SHARE_SESSION_EPOCH",
 }
 
 // lookups are parts of the names of requests that monitoring sends, this program too.
@@ -61,15 +67,14 @@ type RequestFailure struct {
 	Signal diagnose.Signal
 }
 
-// ListRequestErrors returns the broker's counters that are not routine.
-func ListRequestErrors(b *facts.Broker) []RequestErrors {
+func listErrorCounters(b *facts.Broker) []RequestErrors {
 	out := []RequestErrors{{diagnose.SignalFailedLogins, LoginRequest, LoginError, b.Counter(diagnose.SignalFailedLogins)}}
 	for _, signal := range []diagnose.Signal{diagnose.SignalWritesRefused, diagnose.SignalRequestErrors} {
 		for _, s := range b.Signals[signal].Series {
 			// The selector of refused writes fixes the request, so their series lack that label.
 			request, code := cmp.Or(s.Labels["request"], "Produce"), s.Labels["error"]
 			listed := slices.ContainsFunc(out, func(e RequestErrors) bool { return e.Request == request && e.Error == code })
-			if listed || isRoutine(b.Facts, request, code) {
+			if listed || code == "NONE" {
 				continue
 			}
 			out = append(out, RequestErrors{signal, request, code, b.CounterWhere(signal, func(x diagnose.Series) bool {
@@ -80,18 +85,26 @@ func ListRequestErrors(b *facts.Broker) []RequestErrors {
 	return out
 }
 
+// IsRoutineError says that healthy clients get this error too.
+func IsRoutineError(code string) bool { return slices.Contains(routineErrors, code) }
+
+// isOwnRead says that the errors may come from our own reads of __consumer_offsets.
+func isOwnRead(f *facts.Facts, request, code string) bool {
+	return request == "Fetch" && code == "TOPIC_AUTHORIZATION_FAILED" &&
+		slices.ContainsFunc(f.Evidence.Groups, func(g diagnose.Group) bool { return g.History.Status == diagnose.StatusForbidden })
+}
+
 func isRoutine(f *facts.Facts, request, code string) bool {
-	if request == "Fetch" && code == "TOPIC_AUTHORIZATION_FAILED" {
-		// These may be our own reads of __consumer_offsets.
-		return slices.ContainsFunc(f.Evidence.Groups, func(g diagnose.Group) bool { return g.History.Status == diagnose.StatusForbidden })
-	}
-	return code == "NONE" || slices.Contains(routineErrors, code) || slices.ContainsFunc(lookups, func(part string) bool { return strings.Contains(request, part) })
+	return isOwnRead(f, request, code) || IsRoutineError(code) || slices.ContainsFunc(lookups, func(part string) bool { return strings.Contains(request, part) })
 }
 
 // FailingRequests are the broker's errors that need a person, the worst first.
 func FailingRequests(b *facts.Broker) []RequestFailure {
 	var out []RequestFailure
-	for _, e := range ListRequestErrors(b) {
+	for _, e := range listErrorCounters(b) {
+		if isRoutine(b.Facts, e.Request, e.Error) {
+			continue
+		}
 		if s, ok := measureRequestErrors(b, e); ok {
 			out = append(out, RequestFailure{s, e.Signal})
 		}
@@ -102,14 +115,25 @@ func FailingRequests(b *facts.Broker) []RequestFailure {
 	return out
 }
 
+// goesOn says that a counter rose in each of the last spans.
+func goesOn(b *facts.Broker, c facts.Counter) bool {
+	span := max(failingSpan, b.Scrapes.Every)
+	for i := range time.Duration(failingSpans) {
+		// Half a scrape keeps jitter from moving a sample into the neighbouring span.
+		if end := c.Last.Add(b.Scrapes.Every/2 - i*span); c.Increase(end.Add(-span), end) == 0 {
+			return false
+		}
+	}
+	return true
+}
+
 func measureRequestErrors(b *facts.Broker, e RequestErrors) (diagnose.Sign, bool) {
 	f, c := b.Facts, e.Counter
 	steps := c.Within(f.From(), f.At())
 	if len(steps) == 0 {
 		return diagnose.Sign{}, false
 	}
-	span := max(failingSpan, b.Scrapes.Every)
-	recent := failingSpans * span
+	recent := failingSpans * max(failingSpan, b.Scrapes.Every)
 	s := diagnose.Sign{
 		Kind: diagnose.SignRequestErrors, State: diagnose.Unwell, Urgency: diagnose.Today, Request: e.Request, Error: e.Error,
 		Since: steps[0].At, Count: int(facts.Total(steps)), PerMinute: c.Increase(c.Last.Add(-recent), c.Last) / recent.Minutes(),
@@ -117,11 +141,8 @@ func measureRequestErrors(b *facts.Broker, e RequestErrors) (diagnose.Sign, bool
 	if e.Signal == diagnose.SignalWritesRefused {
 		return s, true // even one may be a lost record
 	}
-	for i := range time.Duration(failingSpans) {
-		// Half a scrape keeps jitter from moving a sample into the neighbouring span.
-		if end := c.Last.Add(b.Scrapes.Every/2 - i*span); c.Increase(end.Add(-span), end) == 0 {
-			return s, false
-		}
+	if !goesOn(b, c) {
+		return s, false
 	}
 	before := f.From().Sub(b.Scrapes.Times[0])
 	if before >= recent && 2*c.Increase(time.Time{}, f.From())/before.Minutes() >= s.PerMinute {

@@ -26,6 +26,8 @@ type timeline struct {
 	born    bool
 	// resumed says that it was seen empty before, though the run before that may be compacted away.
 	resumed bool
+	// shrank is from when to when it lost the members that it still lacks; zero if it lacks none.
+	shrank Span
 	// runs are the times with members that are over, oldest first.
 	runs []run
 	// shortLived are the moments at which members left that had just joined.
@@ -81,6 +83,7 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 	var current run
 	var emptySince time.Time
 	var lastRun time.Duration
+	var full int // its size before it shrank
 	joined, spare := map[string]time.Time{}, map[string]time.Time{}
 	for i, s := range listMemberships(g) {
 		t.whole = t.whole || i == 0 && now.Sub(s.At) >= MinPatience
@@ -98,6 +101,14 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 			t.runs = append(t.runs, current)
 		case i == 0:
 			emptySince = s.At
+		}
+		switch n := len(s.Members); {
+		case n >= full:
+			full, t.shrank = n, Span{}
+		case n < len(joined) && (t.shrank.To.IsZero() || s.At.Sub(t.shrank.To) > MinPatience):
+			full, t.shrank = len(joined), Span{s.At, s.At}
+		case n < len(joined):
+			t.shrank.To = s.At
 		}
 		t.addMembers(s, joined, spare)
 		joined, spare = spare, joined
@@ -134,6 +145,21 @@ func (t timeline) droppedTopic(topic string) bool {
 	return t.whole && len(t.readers) > 0 && t.readers[topic] <= t.members
 }
 
+// locksOut says that a partition was last committed to while the group had no members, and just
+// before they came. Kafka rejects the commits of a reader that doesn't join from then on.
+func (t timeline) locksOut(p diagnose.PartitionProgress) bool {
+	if t.members == 0 || !t.born && !t.resumed || p.Committed < 0 || p.StillLonger {
+		return false
+	}
+	emptySince := time.Time{}
+	if n := len(t.runs); n > 0 {
+		emptySince = t.runs[n-1].to
+	}
+	// Offsets that a tool has set have no pause, and a reader that had ended before isn't locked out.
+	pause := time.Duration(p.PauseSeconds) * time.Second
+	return pause > 0 && p.Still.After(emptySince) && p.Still.Before(t.started) && t.started.Sub(p.Still) <= max(onsetSlack, usualPauses*pause)
+}
+
 // jobPause is the usual pause between a job's runs, 0 for a group that is no job. A job
 // pauses for longer than it runs, before and after: else a service's outage would be its habit.
 func jobPause(runs []run) time.Duration {
@@ -146,6 +172,11 @@ func jobPause(runs []run) time.Duration {
 		}
 	}
 	return median(pauses)
+}
+
+// LacksMembers says that members have left a group and aren't back.
+func LacksMembers(g *diagnose.Group, now time.Time) bool {
+	return !readTimeline(g, now).shrank.To.IsZero()
 }
 
 // IsJob says that a group pauses between runs for longer than it runs.

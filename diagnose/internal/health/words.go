@@ -50,6 +50,8 @@ func Describe(subject string, s diagnose.Sign, now time.Time) Words {
 			lag = ""
 		}
 		return Words{who + " keeps rebalancing: members join and leave within seconds", "That happened " + say.Count(s.Count) + " times in " + span + "." + lag, "what starts these members: a health check, or a crash"}
+	case diagnose.SignTimedOut:
+		return Words{who + " can't be judged: Kafka answers too slowly", "My reads of its offsets timed out.", "the load of its coordinator and of its partitions' leaders"}
 	case diagnose.SignMembersLost:
 		return Words{who + " lost " + say.Plural(s.Count, "consumer", "consumers"), "The last one stopped committing and dropped out by " + since + ".", logs + " before " + since}
 	default:

@@ -12,7 +12,7 @@ func accessDeniedRule() facts.Rule {
 		Class: diagnose.AccessDenied,
 		Needs: []diagnose.Need{diagnose.NeedBrokerMetrics},
 		Conditions: []string{
-			"a group stopped reading within 30 s of a broker's first authorization error in 5 min",
+			groupErrorCondition,
 			"or a broker denied a write, or keeps denying other requests; or a log says so",
 		},
 		Source:   "ErrorsPerSec; measured on 3.9.2: without its Read ACL a Java consumer throws at its next fetch",
@@ -22,11 +22,11 @@ func accessDeniedRule() facts.Rule {
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "a topic that the group no longer reads", Optional: true},
 			{Name: "error", Unit: diagnose.UnitText, Meaning: "Kafka's name of the error, for a broker", Optional: true},
 		},
-	}, Judge: judgeAccessDenied, Errors: isDenied, Signs: append([]diagnose.SignKind{diagnose.SignRequestErrors}, stopSigns...)}
+	}, Judge: judgeAccessDenied, Covers: groupErrorCovers, Errors: isDenied, Signs: append([]diagnose.SignKind{diagnose.SignRequestErrors}, stopSigns...)}
 }
 
 func isDenied(_, code string) bool { return strings.HasSuffix(code, "_AUTHORIZATION_FAILED") }
 
 func judgeAccessDenied(f *facts.Facts) []diagnose.Outcome {
-	return append(judgeStoppedGroups(f, "an ACL seems to be missing", isDenied), judgeFailingRequests(f, "A client lacks an ACL.", isDenied)...)
+	return append(judgeGroupErrors(f, diagnose.AccessDenied), judgeFailingRequests(f, "A client lacks an ACL.", isDenied)...)
 }

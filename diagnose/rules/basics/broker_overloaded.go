@@ -51,7 +51,11 @@ func isSwamped(f *facts.Facts, b *facts.Broker) bool {
 func judgeBrokerOverloaded(f *facts.Facts) []diagnose.Outcome {
 	alerted := isAlerted(f, measure.Load|measure.Memory)
 	var out []diagnose.Outcome
-	for _, b := range f.BrokersAsked() {
+	brokers := f.BrokersAsked()
+	if _, timedOut := f.HealthOf(f.TargetSubject()).Sign(diagnose.SignTimedOut); timedOut {
+		brokers = f.Brokers
+	}
+	for _, b := range brokers {
 		if _, asked := b.Signals[diagnose.SignalHandlerIdle]; !asked {
 			continue
 		}
@@ -64,6 +68,7 @@ func judgeBrokerOverloaded(f *facts.Facts) []diagnose.Outcome {
 		case slow.Kind != "":
 			o = describeOverload(f, b, listSlowness(slow))
 			o.Urgency = cmp.Or(o.Urgency, slow.Urgency)
+			o.Missing = append(o.Missing, "what slows it: its CPU, disk and network")
 		case !alerted:
 			continue
 		case !measured || !visible:
@@ -94,7 +99,6 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 	if worst.at == atMachine {
 		o.Headline, o.Past = fmt.Sprintf("Broker %d stalled and was fenced", b.ID), fmt.Sprintf("Broker %d stalled and was fenced", b.ID)
 		o.Summary += " Writes to them may have timed out."
-		o.Missing = []string{"why it missed its heartbeats to the controller"}
 	}
 	if !worst.mild && worst.at != atFollowers && isSwamped(f, b) {
 		o.Urgency, o.Summary = diagnose.ActNow, o.Summary+" My own requests time out."

@@ -5,16 +5,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
-// Only logs show these causes, so they have no judge here: package text finds them in logs.
+// Package text finds these causes in logs. Two of them also show in a broker's error counters.
 
 func clientMisconfiguredRule() facts.Rule {
-	return facts.Rule{Rule: diagnose.Rule{
+	return withGroupErrors(diagnose.Rule{
 		Class:      diagnose.ClientMisconfigured,
 		Needs:      []diagnose.Need{diagnose.NeedLogs},
 		Conditions: []string{"a client logs a group protocol or assignor that the brokers lack, or a state.dir or transactional.id that another process has"},
 		Source:     "the clients' own error messages",
 		Provides:   []diagnose.FactSpec{reasonFact},
-	}}
+	})
 }
 
 func applicationErrorRule() facts.Rule {
@@ -37,10 +37,16 @@ func brokerErrorRule() facts.Rule {
 }
 
 func requestFailedRule() facts.Rule {
-	return facts.Rule{Rule: diagnose.Rule{
+	return withGroupErrors(diagnose.Rule{
 		Class:      diagnose.RequestFailed,
 		Needs:      []diagnose.Need{diagnose.NeedLogs},
 		Conditions: []string{"a log has a protocol error, its exception or its message, and no other class covers it"},
 		Source:     "the error codes of Kafka's protocol",
-	}}
+	})
+}
+
+func withGroupErrors(r diagnose.Rule) facts.Rule {
+	r.Needs, r.Conditions, r.Explains = append(r.Needs, diagnose.NeedBrokerMetrics), append(r.Conditions, "or "+groupErrorCondition), stopLookAlikes
+	judge := func(f *facts.Facts) []diagnose.Outcome { return judgeGroupErrors(f, r.Class) }
+	return facts.Rule{Rule: r, Judge: judge, Covers: groupErrorCovers, Signs: stopSigns}
 }

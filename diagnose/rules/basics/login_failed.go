@@ -11,17 +11,17 @@ func loginFailedRule() facts.Rule {
 		Class: diagnose.LoginFailed,
 		Needs: []diagnose.Need{diagnose.NeedBrokerMetrics},
 		Conditions: []string{
-			"a group stopped reading within 30 s of a broker's first failed login in 5 min",
+			groupErrorCondition,
 			"or logins keep failing on a broker; or a log says so",
 		},
 		Source:   "failed-authentication-total of socket-server-metrics; measured on 3.9.2 with a wrong SASL/PLAIN password",
 		Explains: stopLookAlikes,
 		Provides: []diagnose.FactSpec{groupFact, reasonFact},
-	}, Judge: judgeLoginFailed, Errors: isLogin, Signs: append([]diagnose.SignKind{diagnose.SignRequestErrors}, stopSigns...)}
+	}, Judge: judgeLoginFailed, Covers: groupErrorCovers, Errors: isLogin, Signs: append([]diagnose.SignKind{diagnose.SignRequestErrors}, stopSigns...)}
 }
 
 func isLogin(request, _ string) bool { return request == health.LoginRequest }
 
 func judgeLoginFailed(f *facts.Facts) []diagnose.Outcome {
-	return append(judgeStoppedGroups(f, "its login seems to fail", isLogin), judgeFailingRequests(f, "A client's password, token or certificate is wrong.", isLogin)...)
+	return append(judgeGroupErrors(f, diagnose.LoginFailed), judgeFailingRequests(f, "A client's password, token or certificate is wrong.", isLogin)...)
 }

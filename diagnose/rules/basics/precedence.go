@@ -13,7 +13,9 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 		if all[i].Class != diagnose.GroupWithoutMembers || all[i].Aside {
 			continue
 		}
-		j := slices.IndexFunc(all, func(c diagnose.Finding) bool { return c.Subject == all[i].Subject && c.Class.Empties() })
+		j := slices.IndexFunc(all, func(c diagnose.Finding) bool {
+			return c.Subject == all[i].Subject && (c.Class.Empties() || groupErrorHeadlines[c.Class] != "") && !c.Aside
+		})
 		if j >= 0 {
 			all[i].Aside, all[j].Urgency = true, diagnose.ActNow
 		} else if slices.ContainsFunc(all, func(c diagnose.Finding) bool { return c.Class.Empties() && c.Reaches(all[i].Subject) }) {

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -19,6 +19,9 @@ type errorFilter func(request, code string) bool
 
 // stopSigns are those of a group whose consumers Kafka turns away.
 var stopSigns = []diagnose.SignKind{diagnose.SignUnread, diagnose.SignStalled, diagnose.SignBehind, diagnose.SignMembersLost, diagnose.SignChurn}
+
+// groupErrorCondition is what every class asks of an error that it gives to a group.
+const groupErrorCondition = "a broker's error of this kind began within 30 s of a group's trouble, stands out from the 5 min before, answers a request that the group sends, and goes on unless the group is empty"
 
 // stopLookAlikes are the classes that such a group is otherwise taken for.
 var stopLookAlikes = []diagnose.Class{diagnose.RollingDeploy, diagnose.LagStableGroup, diagnose.SlowBatch, diagnose.StuckPartition, diagnose.TopicMissing}
@@ -59,67 +62,93 @@ func describeRejected(request, code string) string {
 	return request + " requests with " + code
 }
 
-// judgeStoppedGroups reports the groups that stopped as errors of a kind began. A broker's
-// counters name no client, so this is never confirmed and says nothing of a healthy group.
-func judgeStoppedGroups(f *facts.Facts, cause string, fits errorFilter) []diagnose.Outcome {
+// groupErrorHeadlines are for the classes that a broker's error can give a group. Other classes
+// have evidence of their own, so their codes are reported as failed requests.
+var groupErrorHeadlines = map[diagnose.Class]string{
+	diagnose.AccessDenied:        "an ACL seems to be missing",
+	diagnose.LoginFailed:         "its login seems to fail",
+	diagnose.ClientMisconfigured: "a client setting doesn't seem to fit",
+	diagnose.RequestFailed:       "its requests seem to fail",
+}
+
+// judgeGroupErrors reports the groups whose trouble an error of a class fits. A broker's
+// counters name no client, so this is never confirmed.
+func judgeGroupErrors(f *facts.Facts, class diagnose.Class) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for _, g := range f.GroupsAsked() {
-		stop, stopped := findStop(f, g)
-		if !stopped {
+		e, fits := f.GroupErrors[g.ID]
+		if !fits || e.Trouble == facts.LockedOut { // stray commits
 			continue
 		}
-		b, e, found := findErrorOnset(f, stop.Since, fits)
-		if !found {
-			continue
+		row := findErrorRow(e.Error)
+		if row.Class == class {
+			out = append(out, describeGroupError(f, g, e, row))
 		}
-		seen := fmt.Sprintf("broker %d began to reject %s", b.ID, describeRejected(e.Request, e.Error))
-		var values facts.Values
-		values.Text("group", g.ID)
-		if n := len(g.History.Commits); n > 0 && e.Error == "TOPIC_AUTHORIZATION_FAILED" && e.Request != "Produce" {
-			values.Text("topic", cmp.Or(stop.Partition.Topic, g.History.Commits[n-1].Topic))
-		}
-		out = append(out, diagnose.Outcome{
-			Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID), Urgency: diagnose.ActNow, Facts: values,
-			Headline:  "Group " + g.ID + " stopped reading: " + cause,
-			Summary:   fmt.Sprintf("It stopped at %s, as %s. Lag is %s.", say.Clock(stop.Since), seen, say.Count(stop.Records)),
-			Citations: []diagnose.Citation{b.Cite(e.Signal, seen+" at about "+say.Clock(stop.Since))},
-			Missing:   []string{unnamedClient}, Decides: "whether the group's consumers log this error",
-		})
 	}
 	return out
 }
 
-// findStop says when a group stopped reading. Some clients leave when they are denied;
-// others stay members and retry.
-func findStop(f *facts.Facts, g *diagnose.Group) (diagnose.Sign, bool) {
-	for _, u := range f.Evidence.Basics.Unread {
-		if u.Group == g.ID && stoppedService(u, f.At()) {
-			return diagnose.Sign{Since: u.Left, Records: u.Waiting}, true
-		}
+// findErrorRow gives a code the class, meaning and first step that it has in a log.
+func findErrorRow(code string) logcause.Cause {
+	if code == health.LoginError {
+		return logcause.Cause{Class: diagnose.LoginFailed, Playbook: true}
 	}
-	s, _ := f.HealthOf(facts.OfGroup(g.ID)).Sign(diagnose.SignStalled)
-	return s, s.State == diagnose.Unwell
+	row := logcause.FindCode(code)
+	if row == nil {
+		return logcause.Cause{Class: diagnose.RequestFailed, Playbook: true}
+	}
+	out := *row
+	if out.Class = cmp.Or(row.Class, row.Suggests); groupErrorHeadlines[out.Class] == "" {
+		out.Class, out.Playbook = diagnose.RequestFailed, false
+	}
+	return out
 }
 
-const (
-	// onsetSlack allows for the last commit interval, and for a restart with a wrong password.
-	onsetSlack = 30 * time.Second
-	// onsetCalm is how long a counter must have rested, or the errors are somebody else's.
-	onsetCalm = 5 * time.Minute
-)
-
-// findErrorOnset finds the counter that began to rise at a moment. Fetch comes first: the
-// commit that follows it is denied as well.
-func findErrorOnset(f *facts.Facts, at time.Time, fits errorFilter) (on *facts.Broker, first health.RequestErrors, found bool) {
-	from := at.Add(-onsetSlack)
-	for _, b := range f.Brokers {
-		for _, e := range health.ListRequestErrors(b) {
-			c := e.Counter
-			began := c.Covers(from.Add(-onsetCalm)) && c.Increase(from.Add(-onsetCalm), from) == 0 && c.Increase(from, at.Add(onsetSlack+b.Scrapes.Every)) > 0
-			if began && fits(e.Request, e.Error) && (!found || e.Request == "Fetch") {
-				on, first, found = b, e, true
-			}
-		}
+func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, row logcause.Cause) diagnose.Outcome {
+	h := f.HealthOf(facts.OfGroup(g.ID))
+	seen := fmt.Sprintf("broker %d began to reject %s", e.Broker.ID, describeRejected(e.Request, e.Error))
+	state, then := "stopped reading", "It stopped"
+	o := diagnose.Outcome{
+		Answer: diagnose.Yes, Subject: h.Subject, Urgency: diagnose.ActNow,
+		Citations: []diagnose.Citation{e.Broker.Cite(e.Signal, fmt.Sprintf("%s at %s: %s", seen, say.Clock(e.Steps[0].At), say.Plural(facts.Total(e.Steps), "error", "errors")))},
+		Missing:   []string{unnamedClient}, Decides: "whether the group's consumers log this error",
 	}
-	return on, first, found
+	if e.Trouble == facts.Shrunk {
+		state, then, o.Urgency = "lacks consumers", "They left", h.Urgency
+	}
+	o.Headline = fmt.Sprintf("Group %s %s: %s", g.ID, state, groupErrorHeadlines[row.Class])
+	o.Summary = fmt.Sprintf("%s at %s, as %s.", then, say.Clock(e.Began), seen)
+	if row.Means != "" && row.Class != diagnose.AccessDenied { // its headline says as much
+		o.Summary += " " + row.Means
+	}
+	if lag, known := health.FormatLag(g, f.At()); known {
+		o.Summary += " Lag is " + lag + "."
+	}
+	// Where the group reads on elsewhere, one record or one consumer explains as much.
+	if o.Aside = e.Partly || len(e.Rivals) > 0; o.Aside {
+		o.Headline = fmt.Sprintf("The %s errors on broker %d may be group %s's", e.Error, e.Broker.ID, g.ID)
+	}
+	if n := len(e.Rivals); n > 0 {
+		o.Headline += ", or those of " + say.Some(e.Rivals, n)
+	}
+	var values facts.Values
+	switch {
+	case !row.Playbook:
+		values.Text(logcause.FactName, row.Name())
+		o.Decides = row.Check
+	case row.Class == diagnose.ClientMisconfigured:
+		values.Text("reason", string(row.Kind))
+	case row.Class != diagnose.RequestFailed:
+		values.Text("group", g.ID)
+	}
+	if n := len(g.History.Commits); n > 0 && e.Error == "TOPIC_AUTHORIZATION_FAILED" {
+		values.Text("topic", cmp.Or(e.Topic, g.History.Commits[n-1].Topic))
+	}
+	o.Facts = values
+	return o
+}
+
+// groupErrorCovers leaves other causes standing beside an error that may be another group's.
+func groupErrorCovers(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
+	return cause.Subject == symptom.Subject && !cause.Aside
 }

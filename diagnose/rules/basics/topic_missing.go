@@ -14,7 +14,7 @@ func topicMissingRule() facts.Rule {
 	return facts.Rule{Rule: diagnose.Rule{
 		Class:      diagnose.TopicMissing,
 		Needs:      []diagnose.Need{diagnose.NeedAdmin},
-		Conditions: []string{"a consumer group has been Stable for 15 s and no member has a partition; or a log names an unknown topic"},
+		Conditions: []string{"a consumer group has been Stable for 15 s and no member has a partition, and no topic that they subscribe to is seen to exist; or a log names an unknown topic"},
 		Source:     "measured on 3.9.2: a consumer of a misspelled topic joins and is assigned nothing",
 		Provides:   []diagnose.FactSpec{groupFact, reasonFact},
 	}, Judge: judgeTopicMissing}
@@ -41,8 +41,9 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 			since = g.History.Records[n-1].At
 		}
 		busy := slices.ContainsFunc(st.Members, func(m diagnose.Member) bool { return len(m.Partitions) > 0 })
+		exists := slices.ContainsFunc(g.Progress.Topics, func(t diagnose.TopicProgress) bool { return t.Subscribers != 0 })
 		// Connect workers and schema registries form groups too, and share no partitions.
-		if busy || !slices.Contains([]string{"", "consumer", "share", "streams"}, g.ProtocolType) || f.At().Sub(since) < idleTime {
+		if busy || exists || !slices.Contains([]string{"", "consumer", "share", "streams"}, g.ProtocolType) || f.At().Sub(since) < idleTime {
 			continue
 		}
 		words := say.Fitting(len(st.Members), "Its only consumer has no partition", "None of its "+say.Count(len(st.Members))+" consumers has a partition")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -15,7 +16,7 @@ func duplicateStaticIDRule() diagnose.Rule {
 		Class: diagnose.DuplicateStaticID,
 		Needs: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedBrokerMetrics},
 		Conditions: []string{
-			"classic group: a new member id took over a group.instance.id without a rebalance, and heartbeats or commits were rejected with FENCED_INSTANCE_ID (82) afterwards: the old holder still runs",
+			"classic group: a new member id took over a group.instance.id without a rebalance, and heartbeats or commits were rejected with FENCED_INSTANCE_ID (82) from then on, well above those before: the old holder still runs",
 			"KIP-848 group: ConsumerGroupHeartbeat was rejected with UNRELEASED_INSTANCE_ID (111), and the holder of the id was still a member one session timeout later",
 		},
 		Corroboration: []string{
@@ -53,7 +54,8 @@ func (s *groupHistory) judgeDuplicate() diagnose.Outcome {
 // judgeFenced is the classic kind: the newcomer takes the id over, and the old
 // holder is fenced at its next commit.
 func (s *groupHistory) judgeFenced() diagnose.Outcome {
-	n, known := s.fenced()
+	fenced := s.measureFencing()
+	n := fenced.own
 	switch {
 	case len(s.replaced) == 0 && s.baselineKnown():
 		return diagnose.Excluded("no member id was replaced under its group.instance.id since %s", say.Clock(s.f.From()))
@@ -61,8 +63,10 @@ func (s *groupHistory) judgeFenced() diagnose.Outcome {
 		return diagnose.Excluded("the group has no static member")
 	case len(s.replaced) == 0:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether an instance id changed hands is not visible", Blind: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher}}
-	case !known:
+	case !fenced.known:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether anybody was fenced is not visible", Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}}
+	case n == 0 && fenced.foreign > 0:
+		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "the coordinator's FENCED_INSTANCE_ID errors didn't begin with this group's restarts", Blind: []diagnose.Need{diagnose.NeedLogs}}
 	case n == 0:
 		return diagnose.Excluded("an instance id changed hands and nobody was fenced: a restart within its session timeout")
 	}
@@ -71,7 +75,7 @@ func (s *groupHistory) judgeFenced() diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
-			b.Cite(s.fencedBy(), fmt.Sprintf("%s rejected with FENCED_INSTANCE_ID at broker %d since %s", say.Plural(n, "request", "requests"), b.ID, say.Clock(s.f.From()))),
+			b.Cite(fenced.signal, fmt.Sprintf("%s rejected with FENCED_INSTANCE_ID at broker %d since %s", say.Plural(n, "request", "requests"), b.ID, say.Clock(s.f.From()))),
 			l.dropCitation(),
 		},
 		Facts:   s.duplicateFacts(l, n),
@@ -81,7 +85,50 @@ func (s *groupHistory) judgeFenced() diagnose.Outcome {
 	if !s.baselineKnown() {
 		o.Missing = append(o.Missing, "earlier members")
 	}
+	if fenced.foreign > 0 {
+		o.Missing = append(o.Missing, "which group it was: the counter is the broker's")
+	}
 	return o
+}
+
+// fencing is what the coordinator's FENCED_INSTANCE_ID errors say of a group's takeovers.
+type fencing struct {
+	// own counts the errors that began with them, in signal; foreign those that didn't.
+	own, foreign float64
+	signal       diagnose.Signal
+	// known is false while nothing is counted, and an error could have gone unseen.
+	known bool
+}
+
+// measureFencing looks at commits and heartbeats: whichever the old holder sends first is refused. So
+// that nobody was fenced is known only where both were scraped since its next heartbeat.
+func (s *groupHistory) measureFencing() fencing {
+	b := s.coordinator()
+	if b == nil {
+		return fencing{}
+	}
+	var takeovers []health.Span
+	for _, l := range s.replaced {
+		from := l.after
+		if l.rec >= 0 { // the record is the takeover itself
+			from = l.by
+		}
+		takeovers = append(takeovers, health.Span{From: from.Add(-skew), To: l.by.Add(cmp.Or(l.heartbeat(), defaultSession/3) + skew)})
+	}
+	var x fencing
+	for _, signal := range []diagnose.Signal{diagnose.SignalBeatFenced, diagnose.SignalCommitFenced} {
+		c := b.Counter(signal)
+		if onset, began := health.FindOnset(s.f.Facts, c, takeovers...); began {
+			x.own, x.signal = x.own+c.Increase(onset.From, s.f.At()), signal
+			x.foreign += c.Increase(s.f.From(), onset.From)
+		} else {
+			x.foreign += c.Increase(s.f.From(), s.f.At())
+		}
+	}
+	commits := b.Counter(diagnose.SignalCommitFenced)
+	scraped := !slices.ContainsFunc(s.replaced, func(l *loss) bool { return commits.Last.Before(l.by.Add(l.heartbeat())) })
+	x.known = x.own > 0 || commits.Known && (b.Counter(diagnose.SignalBeatFenced).Known || !s.classic()) && scraped
+	return x
 }
 
 // judgeUnreleased is the KIP-848 kind: the newcomer is refused, the holder does

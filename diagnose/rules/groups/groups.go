@@ -47,6 +47,7 @@ func NewMembership(f *facts.Facts) *Membership {
 	}
 	f.Past = m.pasts()
 	f.Health = health.Measure(f)
+	f.GroupErrors = health.FindGroupErrors(f)
 	return m
 }
 
@@ -127,7 +128,7 @@ func Rules(m *Membership) []facts.Rule {
 	lost, lagging := []diagnose.SignKind{diagnose.SignMembersLost, diagnose.SignChurn}, []diagnose.SignKind{diagnose.SignBehind, diagnose.SignStalled}
 	stopped := append([]diagnose.SignKind{diagnose.SignUnread}, lagging...)
 	out := []facts.Rule{
-		{Rule: strayCommitsRule(), Judge: by(judgeStrayCommits)},
+		{Rule: strayCommitsRule(), Judge: by(judgeStrayCommits), Covers: strayCommitsCover, Signs: []diagnose.SignKind{diagnose.SignUnread}},
 		{Rule: duplicateStaticIDRule(), Judge: by(judgeDuplicateIDs), Signs: slices.Concat(lost, lagging)},
 		{Rule: crashLoopRule(), Judge: by(judgeCrashLoops), Signs: slices.Concat(lost, stopped)},
 		{Rule: streamsNotReadyRule(), Judge: by(judgeStreams), Signs: stopped},

@@ -127,6 +127,9 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		lag, _ := health.FormatLag(g, f.At())
 		o.Headline, o.Past, o.Urgency = say.Upper(h.Subject)+" is falling behind: its consumers are too slow", say.Upper(h.Subject)+" fell behind", behind.Urgency
 		o.Summary = "Lag is " + lag + " and grows by " + say.Count(behind.PerMinute) + " a minute." + health.DescribeGrowth(g, h)
+		if health.LacksMembers(g, f.At()) {
+			o.Missing = append(o.Missing, "why consumers that left aren't back")
+		}
 		return o
 	case stalled.State == diagnose.Unwell && t.last.Total < limit:
 		return diagnose.Excluded("its offsets have stopped rather than slowed")

@@ -180,11 +180,11 @@ func (s *groupHistory) lagGrown(since time.Time) int64 {
 // process still runs only the refused commits of a fenced one tell.
 func (s *groupHistory) staticRestart() diagnose.Outcome {
 	l := s.replaced[len(s.replaced)-1]
-	n, known := s.fenced()
+	fenced := s.measureFencing()
 	switch {
-	case !known:
+	case !fenced.known:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "a static member's id was replaced, and whether the old one was fenced is not visible", Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}}
-	case n > 0:
+	case fenced.own > 0:
 		return diagnose.Excluded("the process that had the instance id still runs: it was fenced")
 	}
 	b := s.coordinator()
@@ -199,6 +199,10 @@ func (s *groupHistory) staticRestart() diagnose.Outcome {
 	o.Facts = append(o.Facts, diagnose.Fact{Name: "static_restarts", Unit: diagnose.UnitCount, Number: float64(len(s.replaced))})
 	o.Headline = say.Fitting(len(s.replaced), "A consumer", say.Count(len(s.replaced))+" consumers") + " of group " + s.g.ID + " restarted without a rebalance"
 	o.Past, o.Summary = o.Headline, "No record is lost or late."
+	if fenced.foreign > 0 {
+		o.Citations, o.Decides = o.Citations[:1], "whether a consumer of this group logs FENCED_INSTANCE_ID"
+		o.Alternatives = []diagnose.Alternative{{Class: diagnose.DuplicateStaticID, Because: "its coordinator fences somebody, but that didn't begin with these restarts"}}
+	}
 	if l.rec < 0 {
 		// Between two looks a member may as well have been dropped and be back.
 		o.Impact.Reprocessed = true

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -19,17 +20,20 @@ func strayCommitsRule() diagnose.Rule {
 			"OffsetCommit is rejected with UNKNOWN_MEMBER_ID (25) in at least 3 scrapes, over at least 2 min, and not once in a burst; or more than 5 times for each partition that members hold there",
 			"no heartbeat is rejected with 25: a member that was evicted sends both",
 			"no group of that coordinator is seen to have lost a member",
+			"or, whatever other groups do: the rejections began when members joined a group whose reader committed without joining, and go on",
 		},
 		Corroboration: []string{
 			"the coordinator has no other group, so that the rejections are about this one",
 			"membership is known for the whole window",
 		},
-		Source: "measured: commits without membership (assign() and an admin reset on a live group) are refused with 25 for ever, classic and KIP-848; no record, nothing in the broker's log, group Stable",
+		Source:   "measured: commits without membership (assign() and an admin reset on a live group) are refused with 25 for ever, classic and KIP-848; no record, nothing in the broker's log, group Stable",
+		Explains: []diagnose.Class{diagnose.UnownedPartition, diagnose.LagStableGroup},
 		Provides: []diagnose.FactSpec{
 			{Name: "refused", Unit: diagnose.UnitCount, Meaning: "refused commits in the window, one per partition"},
 			{Name: "first_at", Unit: diagnose.UnitTime, Meaning: "the first scrape in the window that shows them"},
 			{Name: "last_at", Unit: diagnose.UnitTime, Meaning: "the last one"},
 			{Name: "coordinator", Unit: diagnose.UnitText, Meaning: "the broker that refuses them, as broker N"},
+			{Name: "topic", Unit: diagnose.UnitText, Meaning: "the topic whose reader can no longer commit", Optional: true},
 		},
 	}
 }
@@ -46,12 +50,21 @@ const (
 
 func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 	var out []diagnose.Outcome
+	named := map[int32]bool{}
+	for _, g := range f.GroupsAsked() {
+		if e, fits := f.GroupErrors[g.ID]; fits && e.Trouble == facts.LockedOut {
+			out, named[g.Coordinator] = append(out, f.describeLockout(g, e)), true
+		}
+	}
 	for _, b := range f.Brokers {
 		subject, ok := f.scopeOf(b)
-		if !ok || f.Evidence.Target.Topic != "" {
+		if !ok || named[b.ID] || f.Evidence.Target.Topic != "" {
 			continue
 		}
 		o := f.judgeStray(b)
+		if s, _ := f.HealthOf(subject).Sign(diagnose.SignUnread); o.Answer == diagnose.Yes && s.State == diagnose.Unwell {
+			o = diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: "the rejected commits didn't begin with the group's trouble"}
+		}
 		// Who asks about a broker's fetch sessions asks about no group.
 		if len(f.GroupsAsked()) == 0 && (o.Answer == diagnose.No || slices.Contains(o.Blind, diagnose.NeedBrokerMetrics)) {
 			continue
@@ -68,6 +81,37 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 		out = append(out, o)
 	}
 	return out
+}
+
+// describeLockout reports a reader that committed without joining until the group got members.
+func (f *Membership) describeLockout(g *diagnose.Group, e facts.GroupError) diagnose.Outcome {
+	n, first, last := facts.Total(e.Steps), e.Steps[0].At, lastStep(e.Steps)
+	lag, _ := health.FormatLag(g, f.At())
+	o := diagnose.Outcome{
+		Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID),
+		Headline: fmt.Sprintf("Group %s: its reader of topic %s can no longer commit", g.ID, e.Topic),
+		Past:     fmt.Sprintf("Group %s: its reader of topic %s couldn't commit", g.ID, e.Topic),
+		Summary: fmt.Sprintf("It commits without joining. Since a subscriber joined at %s, broker %d rejects commits with UNKNOWN_MEMBER_ID. Lag is %s; a restart would read that again.",
+			say.Clock(e.Began), e.Broker.ID, lag),
+		Citations:    []diagnose.Citation{e.Broker.Cite(e.Signal, fmt.Sprintf("%s rejected with UNKNOWN_MEMBER_ID since %s", say.Plural(n, "commit was", "commits were"), say.Clock(first)))},
+		Missing:      []string{"which group the commits were for: the counter is the broker's"},
+		Alternatives: []diagnose.Alternative{{Class: diagnose.UnownedPartition, Because: "that reader may have stopped just then"}}, NamesOpen: true,
+		Decides: "whether the reader of " + e.Topic + " runs, and logs UNKNOWN_MEMBER_ID",
+		Facts: []diagnose.Fact{
+			diagnose.FactCount("refused", n), diagnose.FactTime("first_at", first), diagnose.FactTime("last_at", last),
+			diagnose.FactText("coordinator", e.Broker.Subject()), diagnose.FactText("topic", e.Topic),
+		},
+	}
+	if len(e.Rivals) > 0 {
+		o.Summary += " The errors may also be those of " + say.Some(e.Rivals, len(e.Rivals)) + "."
+	}
+	return o
+}
+
+// strayCommitsCover lets only a reader that is locked out account for lag.
+func strayCommitsCover(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
+	_, lockedOut := cause.Fact("topic")
+	return lockedOut && cause.Subject == symptom.Subject
 }
 
 // StrayUnseen is the answer where refused commits are not counted. Nothing else

@@ -306,8 +306,9 @@ func (s *groupHistory) replacedStatics() []facts.Symptom {
 		return nil
 	}
 	l := s.replaced[len(s.replaced)-1]
-	fenced, known := s.fenced()
-	if known && fenced == 0 {
+	x := s.measureFencing()
+	fenced := x.own
+	if x.known && fenced == 0 {
 		return nil
 	}
 	c := []diagnose.Alternative{
@@ -329,14 +330,6 @@ func (s *groupHistory) replacedStatics() []facts.Symptom {
 	}}
 }
 
-// fencedBy is the counter that shows it: the one that moved.
-func (s *groupHistory) fencedBy() diagnose.Signal {
-	if b := s.coordinator(); b.Counter(diagnose.SignalCommitFenced).Increase(s.f.From(), s.f.At()) == 0 && b.Counter(diagnose.SignalBeatFenced).Increase(s.f.From(), s.f.At()) > 0 {
-		return diagnose.SignalBeatFenced
-	}
-	return diagnose.SignalCommitFenced
-}
-
 // callsWithoutLoss is UNKNOWN_MEMBER_ID at a broker where nobody is seen to have lost a member.
 func (f *Membership) callsWithoutLoss() (out []facts.Symptom) {
 	for _, b := range f.Brokers {
@@ -346,6 +339,9 @@ func (f *Membership) callsWithoutLoss() (out []facts.Symptom) {
 		shared := f.SubjectGroup(subject) != nil && b.Counter(diagnose.SignalLeaveRequests).Increase(f.From(), f.At()) > 0
 		if !ok || n == 0 || f.lossAt(b.ID, f.At()) || f.MeasuredWhole(subject) || f.sparesTopic(b.ID) || shared && f.hidden(b.ID) == nil {
 			continue
+		}
+		if g := f.SubjectGroup(subject); g != nil && g.LagReading.Status == diagnose.StatusEmpty && f.hidden(b.ID) == nil {
+			continue // it lost nobody, and has never committed
 		}
 		count := say.Plural(n, "request", "requests") + " with UNKNOWN_MEMBER_ID"
 		x := facts.Symptom{

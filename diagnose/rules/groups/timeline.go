@@ -504,21 +504,6 @@ func (s *groupHistory) watchedFirst() bool {
 // members that join at once make it the second (measured).
 const firstGenerations = 2
 
-// fenced counts refused commits and heartbeats of fenced members at the
-// coordinator in the window. Whichever the old holder sends first is refused, so
-// that nobody was fenced is known only where both are counted, and were scraped since
-// the old holder's next heartbeat.
-func (s *groupHistory) fenced() (float64, bool) {
-	b := s.coordinator()
-	if b == nil {
-		return 0, false
-	}
-	commits, beats := b.Counter(diagnose.SignalCommitFenced), b.Counter(diagnose.SignalBeatFenced)
-	n := commits.Increase(s.f.From(), s.f.At()) + beats.Increase(s.f.From(), s.f.At())
-	scraped := !slices.ContainsFunc(s.replaced, func(l *loss) bool { return commits.Last.Before(l.by.Add(l.heartbeat())) })
-	return n, n > 0 || commits.Known && (beats.Known || !s.classic()) && scraped
-}
-
 // pendingHigh is the time from the end of the join phase that made it a member to its
 // drop, at most.
 func (l *loss) pendingHigh() time.Duration { return l.by.Sub(l.joined) }

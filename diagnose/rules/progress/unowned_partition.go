@@ -39,7 +39,7 @@ func unownedPartitionRule(all *tables) facts.Rule {
 }
 
 func judgeUnowned(t *table) diagnose.Outcome {
-	if !t.settled || !slices.ContainsFunc(t.rows, func(r row) bool { return r.Owner != "" }) {
+	if !t.settled || !slices.ContainsFunc(t.rows, func(r row) bool { return r.Owner != "" || len(t.st.Members) > 0 && t.subscribers(r.Topic) != 0 }) {
 		return diagnose.Excluded("the group has no consumer with partitions, or it is rebalancing")
 	}
 	rows := t.where(func(r row) bool { return t.unowned(r) && !t.expectedBy(r).After(t.f.At()) })
@@ -70,6 +70,10 @@ func judgeUnowned(t *table) diagnose.Outcome {
 		o.Headline, o.Past = fmt.Sprintf("Group %s no longer subscribes to topic %s", t.g.ID, r.Topic), fmt.Sprintf("Group %s no longer subscribed to topic %s", t.g.ID, r.Topic)
 		o.Summary = fmt.Sprintf("%s Its %s other topics.", t.describeLag(), say.Plural(len(t.st.Members), "consumer reads", "consumers read"))
 		o.Missing = append(o.Missing, "whether "+r.Topic+" was dropped on purpose")
+		if !r.measured.Held {
+			o.Alternatives = []diagnose.Alternative{{Class: diagnose.StrayCommits, Because: "a reader that uses assign() can't commit while the group has members"}}
+			o.Decides = "whether the reader of " + r.Topic + " runs, and logs UNKNOWN_MEMBER_ID"
+		}
 	default:
 		o.Facts = append(o.Facts, diagnose.FactCount("subscribers", float64(n)))
 	}
