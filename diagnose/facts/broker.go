@@ -137,6 +137,10 @@ func (b *Broker) fallback() (time.Time, bool) {
 // memory is as it was. A new one has an empty session cache and leads nothing at
 // first. Where neither is visible, or there was nothing, nobody can tell.
 func (b *Broker) wentOn(before, after time.Time) bool {
+	// A new process can't have been idle for longer than it has run; on 3.9 a controller beside it counts as well.
+	if slices.ContainsFunc(b.Gauge(diagnose.SignalHandlerIdle), func(s diagnose.Sample) bool { return s.T.Equal(after) && s.V > 2*float64(after.Sub(before)) }) {
+		return true
+	}
 	told := false
 	for _, s := range []diagnose.Signal{diagnose.SignalSessions, diagnose.SignalLeaders} {
 		was, now := 0.0, 0.0

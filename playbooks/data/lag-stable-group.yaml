@@ -14,6 +14,16 @@ conditions:
   every_partition_has_its_consumer: committing == "yes" and members >= partitions
   partitions_not_seen: committing == "yes" and by_partition == "no"
 steps:
+  - id: count-the-consumers
+    title: Check that no consumer fails to join
+    tells: The group has {members} now; more may be running.
+    safety: look
+    when: has(may_lack_members)
+    text: Look for errors in the logs of those that aren't members. New ones would fail in the same way.
+    verify:
+      read: The group's members.
+      shows: Every running consumer is among them.
+      wait: 2m
   - id: ask-kafka-itself
     title: Describe the group twice, and compare CURRENT-OFFSET and LAG
     safety: look

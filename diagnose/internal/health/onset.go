@@ -206,3 +206,10 @@ func listRivals(e facts.GroupError, fitting map[string][]facts.GroupError) []str
 	}
 	return facts.Unique(out)
 }
+
+// MayLackMembers says that members have left a group and aren't back, or that its coordinator keeps rejecting somebody's joins.
+func MayLackMembers(f *facts.Facts, g *diagnose.Group) bool {
+	b := f.Broker(g.Coordinator)
+	return !readTimeline(g, f.At()).shrank.To.IsZero() ||
+		b != nil && slices.ContainsFunc(FailingRequests(b), func(x RequestFailure) bool { return slices.Contains(joinRequests, x.Request) })
+}

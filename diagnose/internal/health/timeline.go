@@ -83,7 +83,8 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 	var current run
 	var emptySince time.Time
 	var lastRun time.Duration
-	var full int // its size before it shrank
+	var full int // the largest size that lasted: a deploy's extra member isn't missed
+	var before time.Time
 	joined, spare := map[string]time.Time{}, map[string]time.Time{}
 	for i, s := range listMemberships(g) {
 		t.whole = t.whole || i == 0 && now.Sub(s.At) >= MinPatience
@@ -102,19 +103,28 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 		case i == 0:
 			emptySince = s.At
 		}
-		switch n := len(s.Members); {
-		case n >= full:
-			full, t.shrank = n, Span{}
-		case n < len(joined) && (t.shrank.To.IsZero() || s.At.Sub(t.shrank.To) > MinPatience):
-			full, t.shrank = len(joined), Span{s.At, s.At}
-		case n < len(joined):
-			t.shrank.To = s.At
+		if i == 1 || s.At.Sub(before) >= MinPatience {
+			full = max(full, len(joined))
 		}
+		t.noteSize(s, len(joined), full)
+		before = s.At
 		t.addMembers(s, joined, spare)
 		joined, spare = spare, joined
 	}
 	t.born = t.fromBirth && len(t.runs) == 0
 	return t
+}
+
+// noteSize follows how the group falls short of its full size. Members that leave minutes apart leave for reasons of their own.
+func (t *timeline) noteSize(s diagnose.GroupSnapshot, was, full int) {
+	switch n := len(s.Members); {
+	case n >= max(1, full):
+		t.shrank = Span{}
+	case n < was && s.At.Sub(t.shrank.To) > MinPatience:
+		t.shrank = Span{s.At, s.At}
+	case n < was:
+		t.shrank.To = s.At
+	}
 }
 
 // addMembers notes who holds what and who left, and fills joined with when each member did.
@@ -172,11 +182,6 @@ func jobPause(runs []run) time.Duration {
 		}
 	}
 	return median(pauses)
-}
-
-// LacksMembers says that members have left a group and aren't back.
-func LacksMembers(g *diagnose.Group, now time.Time) bool {
-	return !readTimeline(g, now).shrank.To.IsZero()
 }
 
 // IsJob says that a group pauses between runs for longer than it runs.

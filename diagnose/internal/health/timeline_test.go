@@ -1,6 +1,7 @@
 package health
 
 import (
+	"strconv"
 	"testing"
 	"time"
 
@@ -21,6 +22,31 @@ func TestAnOutageDoesNotMakeAServiceAJob(t *testing.T) {
 		}
 		if got := jobPause(readTimeline(&g, at).runs); got != want {
 			t.Errorf("after a first run of %s its usual pause is %s, want %s", first, got, want)
+		}
+	}
+}
+
+func TestAGroupLacksOnlyMembersThatItHadForLong(t *testing.T) {
+	for _, c := range []struct {
+		name  string
+		sizes []int // 30 s apart
+		want  bool
+	}{
+		{"two left", []int{3, 2, 1}, true},
+		{"one came back", []int{3, 2, 3}, false},
+		{"a deploy starts the new one first", []int{3, 4, 3, 4, 3}, false},
+		{"all left a new group", []int{0, 2, 0}, true},
+	} {
+		var g diagnose.Group
+		for i, n := range c.sizes {
+			s := diagnose.GroupSnapshot{At: ago(300 - 30*i)}
+			for id := range n {
+				s.Members = append(s.Members, diagnose.Member{ID: strconv.Itoa(id)})
+			}
+			g.Snapshots = append(g.Snapshots, s)
+		}
+		if got := readTimeline(&g, askedAt).shrank; got.To.IsZero() == c.want {
+			t.Errorf("%s: %+v", c.name, got)
 		}
 	}
 }

@@ -33,6 +33,7 @@ func lagStableGroupRule() diagnose.Rule {
 			{Name: "consume_per_second", Unit: diagnose.UnitCount, Meaning: "records committed per second", Optional: true},
 			{Name: "members", Unit: diagnose.UnitCount, Meaning: "members of the group"},
 			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "partitions assigned in the group", Optional: true},
+			{Name: "may_lack_members", Unit: diagnose.UnitText, Meaning: "yes when consumers left and aren't back, or its coordinator rejects joins", Optional: true},
 			{Name: "by_partition", Unit: diagnose.UnitText, Meaning: "yes when it is known how each partition does, else no"},
 			{Name: "committing", Unit: diagnose.UnitText, Meaning: "no when nothing was committed in the span, else yes; unknown where only an exporter shows the lag"},
 		},
@@ -127,8 +128,9 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		lag, _ := health.FormatLag(g, f.At())
 		o.Headline, o.Past, o.Urgency = say.Upper(h.Subject)+" is falling behind: its consumers are too slow", say.Upper(h.Subject)+" fell behind", behind.Urgency
 		o.Summary = "Lag is " + lag + " and grows by " + say.Count(behind.PerMinute) + " a minute." + health.DescribeGrowth(g, h)
-		if health.LacksMembers(g, f.At()) {
-			o.Missing = append(o.Missing, "why consumers that left aren't back")
+		if health.MayLackMembers(f.Facts, g) {
+			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.ClientMisconfigured, Because: "more consumers may run, and fail to join"})
+			o.Facts, o.Decides = append(o.Facts, diagnose.FactYes("may_lack_members", true)), "whether all of its consumers have joined"
 		}
 		return o
 	case stalled.State == diagnose.Unwell && t.last.Total < limit:

@@ -95,8 +95,8 @@ func (f *Membership) describeLockout(g *diagnose.Group, e facts.GroupError) diag
 			say.Clock(e.Began), e.Broker.ID, lag),
 		Citations:    []diagnose.Citation{e.Broker.Cite(e.Signal, fmt.Sprintf("%s rejected with UNKNOWN_MEMBER_ID since %s", say.Plural(n, "commit was", "commits were"), say.Clock(first)))},
 		Missing:      []string{"which group the commits were for: the counter is the broker's"},
-		Alternatives: []diagnose.Alternative{{Class: diagnose.UnownedPartition, Because: "that reader may have stopped just then"}}, NamesOpen: true,
-		Decides: "whether the reader of " + e.Topic + " runs, and logs UNKNOWN_MEMBER_ID",
+		Alternatives: []diagnose.Alternative{{Class: diagnose.UnownedPartition, Because: "that reader may have stopped just then"}},
+		Decides:      "whether the reader of " + e.Topic + " runs, and logs UNKNOWN_MEMBER_ID",
 		Facts: []diagnose.Fact{
 			diagnose.FactCount("refused", n), diagnose.FactTime("first_at", first), diagnose.FactTime("last_at", last),
 			diagnose.FactText("coordinator", e.Broker.Subject()), diagnose.FactText("topic", e.Topic),
