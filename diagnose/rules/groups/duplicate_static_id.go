@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -89,46 +88,6 @@ func (s *groupHistory) judgeFenced() diagnose.Outcome {
 		o.Missing = append(o.Missing, "which group it was: the counter is the broker's")
 	}
 	return o
-}
-
-// fencing is what the coordinator's FENCED_INSTANCE_ID errors say of a group's takeovers.
-type fencing struct {
-	// own counts the errors that began with them, in signal; foreign those that didn't.
-	own, foreign float64
-	signal       diagnose.Signal
-	// known is false while nothing is counted, and an error could have gone unseen.
-	known bool
-}
-
-// measureFencing looks at commits and heartbeats: whichever the old holder sends first is refused. So
-// that nobody was fenced is known only where both were scraped since its next heartbeat.
-func (s *groupHistory) measureFencing() fencing {
-	b := s.coordinator()
-	if b == nil {
-		return fencing{}
-	}
-	var takeovers []health.Span
-	for _, l := range s.replaced {
-		from := l.after
-		if l.rec >= 0 { // the record is the takeover itself
-			from = l.by
-		}
-		takeovers = append(takeovers, health.Span{From: from.Add(-skew), To: l.by.Add(cmp.Or(l.heartbeat(), defaultSession/3) + skew)})
-	}
-	var x fencing
-	for _, signal := range []diagnose.Signal{diagnose.SignalBeatFenced, diagnose.SignalCommitFenced} {
-		c := b.Counter(signal)
-		if onset, began := health.FindOnset(s.f.Facts, c, takeovers...); began {
-			x.own, x.signal = x.own+c.Increase(onset.From, s.f.At()), signal
-			x.foreign += c.Increase(s.f.From(), onset.From)
-		} else {
-			x.foreign += c.Increase(s.f.From(), s.f.At())
-		}
-	}
-	commits := b.Counter(diagnose.SignalCommitFenced)
-	scraped := !slices.ContainsFunc(s.replaced, func(l *loss) bool { return commits.Last.Before(l.by.Add(l.heartbeat())) })
-	x.known = x.own > 0 || commits.Known && (b.Counter(diagnose.SignalBeatFenced).Known || !s.classic()) && scraped
-	return x
 }
 
 // judgeUnreleased is the KIP-848 kind: the newcomer is refused, the holder does

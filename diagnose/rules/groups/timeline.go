@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
 // findComebacks matches each lost member with the new member that is the same
@@ -503,6 +505,46 @@ func (s *groupHistory) watchedFirst() bool {
 // firstGenerations is the highest generation of a group's first record: two
 // members that join at once make it the second (measured).
 const firstGenerations = 2
+
+// fencing is what the coordinator's FENCED_INSTANCE_ID errors say of a group's takeovers.
+type fencing struct {
+	// own counts the errors that began with them, in signal; foreign those that didn't.
+	own, foreign float64
+	signal       diagnose.Signal
+	// known is false while nothing is counted, and an error could have gone unseen.
+	known bool
+}
+
+// measureFencing looks at commits and heartbeats: whichever the old holder sends first is refused. So
+// that nobody was fenced is known only where both were scraped since its next heartbeat.
+func (s *groupHistory) measureFencing() fencing {
+	b := s.coordinator()
+	if b == nil {
+		return fencing{}
+	}
+	var takeovers []health.Span
+	for _, l := range s.replaced {
+		from := l.after
+		if l.rec >= 0 { // the record is the takeover itself
+			from = l.by
+		}
+		takeovers = append(takeovers, health.Span{From: from.Add(-skew), To: l.by.Add(cmp.Or(l.heartbeat(), defaultSession/3) + skew)})
+	}
+	var x fencing
+	for _, signal := range []diagnose.Signal{diagnose.SignalBeatFenced, diagnose.SignalCommitFenced} {
+		c := b.Counter(signal)
+		if onset, began := health.FindOnset(s.f.Facts, c, takeovers...); began {
+			x.own, x.signal = x.own+c.Increase(onset.From, s.f.At()), signal
+			x.foreign += c.Increase(s.f.From(), onset.From)
+		} else {
+			x.foreign += c.Increase(s.f.From(), s.f.At())
+		}
+	}
+	commits := b.Counter(diagnose.SignalCommitFenced)
+	scraped := !slices.ContainsFunc(s.replaced, func(l *loss) bool { return commits.Last.Before(l.by.Add(l.heartbeat())) })
+	x.known = x.own > 0 || commits.Known && (b.Counter(diagnose.SignalBeatFenced).Known || !s.classic()) && scraped
+	return x
+}
 
 // pendingHigh is the time from the end of the join phase that made it a member to its
 // drop, at most.
