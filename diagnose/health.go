@@ -42,6 +42,8 @@ const (
 	SignChurn SignKind = "churn"
 	// SignMembersLost: members stopped committing and then dropped out of the group.
 	SignMembersLost SignKind = "members-lost"
+	// SignTimedOut: Kafka didn't answer in time whether its offsets move.
+	SignTimedOut SignKind = "timed-out"
 	// SignBetweenRuns and SignAbandoned are lag that nobody is expected to read now.
 	SignBetweenRuns SignKind = "between-runs"
 	SignAbandoned   SignKind = "abandoned"
@@ -60,6 +62,8 @@ const (
 	SignNoController SignKind = "no-controller"
 	// SignDisk: a log directory has failed or is nearly full.
 	SignDisk SignKind = "disk"
+	// SignSlow: a broker runs, and its slowest writes stay slow, or it was fenced.
+	SignSlow SignKind = "slow"
 	// SignRequestErrors: requests fail with an error code that is not routine.
 	SignRequestErrors SignKind = "request-errors"
 )

@@ -26,6 +26,8 @@ type timeline struct {
 	born    bool
 	// resumed says that it was seen empty before, though the run before that may be compacted away.
 	resumed bool
+	// shrank is from when to when it lost the members that it still lacks; zero if it lacks none.
+	shrank Span
 	// runs are the times with members that are over, oldest first.
 	runs []run
 	// shortLived are the moments at which members left that had just joined.
@@ -81,6 +83,8 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 	var current run
 	var emptySince time.Time
 	var lastRun time.Duration
+	var full int // the largest size that lasted: a deploy's extra member isn't missed
+	var before time.Time
 	joined, spare := map[string]time.Time{}, map[string]time.Time{}
 	for i, s := range listMemberships(g) {
 		t.whole = t.whole || i == 0 && now.Sub(s.At) >= MinPatience
@@ -101,11 +105,28 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 		case i == 0:
 			emptySince = s.At
 		}
+		if i == 1 || s.At.Sub(before) >= MinPatience {
+			full = max(full, len(joined))
+		}
+		t.noteSize(s, len(joined), full)
+		before = s.At
 		t.addMembers(s, joined, spare)
 		joined, spare = spare, joined
 	}
 	t.born = t.fromBirth && len(t.runs) == 0
 	return t
+}
+
+// noteSize follows how the group falls short of its full size. Members that leave minutes apart leave for reasons of their own.
+func (t *timeline) noteSize(s diagnose.GroupSnapshot, was, full int) {
+	switch n := len(s.Members); {
+	case n >= max(1, full):
+		t.shrank = Span{}
+	case n < was && s.At.Sub(t.shrank.To) > MinPatience:
+		t.shrank = Span{s.At, s.At}
+	case n < was:
+		t.shrank.To = s.At
+	}
 }
 
 // addMembers notes who holds what and who left, and fills joined with when each member did.
@@ -134,6 +155,21 @@ func (t *timeline) addMembers(s diagnose.GroupSnapshot, before, joined map[strin
 // after a new version. Where members went away with the topic, somebody is missing.
 func (t timeline) droppedTopic(topic string) bool {
 	return t.whole && len(t.readers) > 0 && t.readers[topic] <= t.members
+}
+
+// locksOut says that a partition was last committed to while the group had no members, and just
+// before they came. Kafka rejects the commits of a reader that doesn't join from then on.
+func (t timeline) locksOut(p diagnose.PartitionProgress) bool {
+	if t.members == 0 || !t.born && !t.resumed || p.Committed < 0 || p.StillLonger {
+		return false
+	}
+	emptySince := time.Time{}
+	if n := len(t.runs); n > 0 {
+		emptySince = t.runs[n-1].to
+	}
+	// Offsets that a tool has set have no pause, and a reader that had ended before isn't locked out.
+	pause := time.Duration(p.PauseSeconds) * time.Second
+	return pause > 0 && p.Still.After(emptySince) && p.Still.Before(t.started) && t.started.Sub(p.Still) <= max(onsetSlack, usualPauses*pause)
 }
 
 // jobPause is the usual pause between a job's runs, 0 for a group that is no job. A job
