@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -52,7 +51,7 @@ type Events struct {
 	Stayed bool `json:"others_stayed,omitempty"`
 	// Still is the partition that stood still longest while records waited.
 	Still *Still `json:"standstill,omitempty"`
-	// Class is the cause that the last look named, if any did.
+	// Class is the last cause that a diagnosis named. A harmless one or a phase doesn't replace it.
 	Class diagnose.Class `json:"class,omitempty"`
 }
 
@@ -143,7 +142,7 @@ func Add(episodes []Episode, s Episode) []Episode {
 func Join(a, b Episode) Episode {
 	out := a
 	if b.Bare() {
-		out.Class = cmp.Or(b.Class, a.Class)
+		out.Class = pickCause(a.Class, b.Class)
 		return out
 	}
 	out.Broker = b.Broker
@@ -161,8 +160,28 @@ func Join(a, b Episode) Episode {
 		out.lose(l)
 	}
 	out.Still = longer(a.Still, b.Still)
-	out.Class = cmp.Or(b.Class, a.Class)
+	out.Class = pickCause(a.Class, b.Class)
 	return out
+}
+
+// pickCause takes the later of two causes, unless it says less: the restart that ends an episode
+// isn't its cause, and a stall between two evictions doesn't explain them.
+func pickCause(earlier, later diagnose.Class) diagnose.Class {
+	weight := func(c diagnose.Class) int {
+		switch e, known := diagnose.Lookup(c); {
+		case c.Empties():
+			return 3
+		case known && e.Urgency != diagnose.NothingToDo:
+			return 2
+		case c != "":
+			return 1
+		}
+		return 0
+	}
+	if weight(later) < weight(earlier) {
+		return earlier
+	}
+	return later
 }
 
 // longer picks the standstill that lasted longer. The same one, seen again, goes on.

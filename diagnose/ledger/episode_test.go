@@ -97,3 +97,21 @@ func TestNamesAreBounded(t *testing.T) {
 		t.Errorf("%d bytes: %s", n, e.Lost[0].Client)
 	}
 }
+
+func TestTheRestartThatEndsAnEpisodeIsNotItsCause(t *testing.T) {
+	for _, tc := range []struct{ earlier, later, want diagnose.Class }{
+		{diagnose.PollInterval, diagnose.RollingDeploy, diagnose.PollInterval},
+		{diagnose.PollInterval, diagnose.SlowBatch, diagnose.PollInterval},
+		{diagnose.StuckPartition, diagnose.RollingDeploy, diagnose.StuckPartition},
+		{diagnose.SlowBatch, diagnose.PollInterval, diagnose.PollInterval},
+		{diagnose.SessionTimeout, diagnose.ProcessGone, diagnose.ProcessGone},
+		{"", diagnose.RollingDeploy, diagnose.RollingDeploy},
+	} {
+		named := func(minute int, c diagnose.Class) Episode {
+			return Episode{From: at(minute), To: at(minute), Events: Events{Class: c}}
+		}
+		if got := keep(loss(0, "a"), named(1, tc.earlier), loss(2, "a"), named(3, tc.later)); got[0].Class != tc.want {
+			t.Errorf("%s, then %s: %s, want %s", tc.earlier, tc.later, got[0].Class, tc.want)
+		}
+	}
+}
