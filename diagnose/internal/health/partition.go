@@ -90,6 +90,7 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 		if p.Pause == 0 && t.born && x.StillLonger && x.Still.After(t.started) {
 			p.Pause = x.Still.Sub(t.started) // its only commit so far
 		}
+		p.Pause = max(p.Pause, measureLastBatch(g, x))
 		subscribers := findTopic(g, x.Topic).Subscribers
 		if subscribers < 0 && p.Owner == "" && slices.ContainsFunc(g.Progress.Partitions, func(y diagnose.PartitionProgress) bool { return y.Topic == x.Topic && y.Owner != "" }) {
 			subscribers = 1

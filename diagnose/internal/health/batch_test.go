@@ -1,0 +1,30 @@
+package health
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestOnlyAFinishedFullBatchSetsThePace(t *testing.T) {
+	for _, tc := range []struct {
+		name string
+		// Seconds ago: the commit before the last, and the arrival of the oldest unread record.
+		before, oldest int
+		want           time.Duration
+	}{
+		{"a batch from a backlog", 305, 900, 175 * time.Second},
+		{"an idle partition, then a burst", 305, 135, 0},
+		{"an outage that outlasted the rebalance timeout", 500, 900, 0},
+	} {
+		p := diagnose.PartitionProgress{End: 1000, Committed: 500, Still: ago(130), Oldest: ago(tc.oldest)}
+		h := diagnose.GroupHistory{
+			Records: []diagnose.GroupRecord{{At: ago(3600), Members: []diagnose.RecordMember{{RebalanceTimeoutMS: 300_000}}}},
+			Commits: []diagnose.Commit{{At: ago(tc.before), Offset: 250}, {At: ago(130), Offset: 500}},
+		}
+		if got := measureLastBatch(&diagnose.Group{History: h, Progress: diagnose.Progress{Partitions: []diagnose.PartitionProgress{p}}}, p); got != tc.want {
+			t.Errorf("%s: %v, want %v", tc.name, got, tc.want)
+		}
+	}
+}
