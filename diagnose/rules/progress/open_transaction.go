@@ -19,7 +19,7 @@ func openTransactionRule(all *tables) facts.Rule {
 		Class: diagnose.OpenTransaction,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
-			"the group stands where the last stable offset is, and the log goes on behind it",
+			"the group stands where the last stable offset is, or stopped when that did, and the log goes on behind it",
 			"it has stood there for 2 min, and for three times as long as it usually takes",
 		},
 		Corroboration: []string{"the producer whose transaction begins there is known"},
@@ -37,6 +37,25 @@ func openTransactionRule(all *tables) facts.Rule {
 			{Name: "hangs", Unit: diagnose.UnitText, Meaning: "yes when nobody will end it by itself, no when its coordinator will, unknown without its timeout"},
 		},
 	}}
+}
+
+// stoppedWithTransaction says that the offset stopped when the last stable offset did: by the
+// transaction's start, or as no more lies between them than arrives in a moment. Readers skip
+// aborted records and don't commit them, so the two offsets need not meet.
+func (t *table) stoppedWithTransaction(r row) bool {
+	moment := max(together, 2*r.measured.Pause)
+	if x, ok := t.findTransaction(r); ok && !t.g.Progress.Transactions[x].Started.IsZero() {
+		return t.g.Progress.Transactions[x].Started.Sub(r.Still).Abs() <= moment && r.measured.Stalled(t.f.At())
+	}
+	return r.measured.Stalled(t.f.At()) && float64(r.waiting) <= r.measured.In.PerMinute*moment.Minutes()
+}
+
+// findTransaction is the index of the transaction that begins at the last stable offset.
+func (t *table) findTransaction(r row) (int, bool) {
+	i := slices.IndexFunc(t.g.Progress.Transactions, func(x diagnose.Transaction) bool {
+		return x.TopicPartition == r.TopicPartition && x.First == r.Stable
+	})
+	return i, i >= 0
 }
 
 func judgeOpenTransaction(t *table) diagnose.Outcome {
@@ -59,10 +78,12 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 			diagnose.FactCount("number", float64(r.Partition)), diagnose.FactCount("first", float64(r.Stable)), diagnose.FactTime("since", r.stands),
 		},
 	}
-	i := slices.IndexFunc(t.g.Progress.Transactions, func(x diagnose.Transaction) bool {
-		return x.TopicPartition == r.TopicPartition && x.First == r.Stable
-	})
-	if i < 0 {
+	if r.waiting > markers {
+		o.Summary = fmt.Sprintf("It stopped at %s, together with the last stable offset. %s", say.Clock(r.stands), t.describeLag())
+		o.Missing = append(o.Missing, fmt.Sprintf("whether the %s records before the transaction were aborted, which would leave them uncommitted", say.Count(r.waiting)))
+	}
+	i, known := t.findTransaction(r)
+	if !known {
 		o.Missing = append(o.Missing, "whose transaction it is")
 		o.Facts = append(o.Facts, diagnose.FactText("hangs", "unknown"))
 		return o

@@ -73,7 +73,7 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 		r := row{PartitionProgress: g.Progress.Partitions[i], measured: p, index: i, waiting: p.Lag}
 		if p.Stable >= 0 && p.Stable < p.End {
 			r.waiting = max(0, p.Stable-max(p.Committed, p.Start))
-			r.held = p.Committed >= 0 && r.waiting <= markers
+			r.held = p.Committed >= 0 && (r.waiting <= markers || t.stoppedWithTransaction(r))
 		}
 		r.in, r.out, r.rated = p.In.PerMinute, p.Out.PerMinute, p.In.Known() && p.Out.Known()
 		if r.held && p.Rests.IsZero() {
