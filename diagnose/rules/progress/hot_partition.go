@@ -43,7 +43,8 @@ func judgeHot(t *table) diagnose.Outcome {
 	}
 	var hot []row
 	for _, r := range t.rows {
-		if r.Owner == "" || r.out == 0 || !r.late(t.lateFrom()) {
+		rests := !r.Still.IsZero() && t.f.At().Sub(r.Still) >= r.measured.Patience()
+		if r.Owner == "" || r.out == 0 || rests || !r.late(t.lateFrom()) {
 			continue
 		}
 		peers := t.where(func(x row) bool { return x.Topic == r.Topic && x.Partition != r.Partition && x.rated })

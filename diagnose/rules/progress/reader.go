@@ -91,16 +91,17 @@ func silentSince(all []reader) time.Time {
 }
 
 // pollLimit is max.poll.interval.ms of clients that have one: they send it as their
-// rebalance timeout. 60 s is what the others send.
+// rebalance timeout. The others send 60 s or 30 s, and aiokafka its session timeout.
 func (t *table) pollLimit(m diagnose.Member) (time.Duration, diagnose.Library) {
 	lib, _ := diagnose.Agreed(t.f.LibraryShown(t.g, m.ID, m.ClientID))
 	n := len(t.g.History.Records)
-	if n == 0 || lib != "" && !lib.HasPollLimit() {
+	if n == 0 || lib != "" && !lib.HasPollLimit() || lib == diagnose.LibraryAiokafka {
 		return 0, lib
 	}
 	for _, r := range t.g.History.Records[n-1].Members {
 		limit := time.Duration(r.RebalanceTimeoutMS) * time.Millisecond
-		if r.ID == m.ID && (lib != "" || limit != time.Minute) {
+		ambiguous := limit == time.Minute || limit == time.Minute/2 || r.RebalanceTimeoutMS == r.SessionTimeoutMS
+		if r.ID == m.ID && (lib != "" || !ambiguous) {
 			return limit, lib
 		}
 	}
@@ -108,9 +109,9 @@ func (t *table) pollLimit(m diagnose.Member) (time.Duration, diagnose.Library) {
 }
 
 // polls says that it still asks for records: something of it moves, it repeats a commit, or
-// it is still a member long after its limit.
+// it is still a member long after its limit. aiokafka repeats commits without polling.
 func (c reader) polls(now time.Time) bool {
-	return len(c.moves) > 0 || c.repeats || c.limit > 0 && now.Sub(c.polled) > c.limit+together
+	return len(c.moves) > 0 || c.repeats && c.library != diagnose.LibraryAiokafka || c.limit > 0 && now.Sub(c.polled) > c.limit+together
 }
 
 // leavesAt is when it will be out of the group unless it polls before; zero when it has no
