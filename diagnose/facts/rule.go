@@ -19,6 +19,8 @@ type Rule struct {
 	// Signs are the signs of ill health that this cause can produce. Others on the same
 	// subject are left unexplained by it.
 	Signs []diagnose.SignKind
+	// LoopSigns are the further signs that a finding produces for as long as its cause recurs.
+	LoopSigns func(c diagnose.Finding) []diagnose.SignKind
 	// Spares returns the measures of the catalogue's row that a mild case doesn't move.
 	Spares func(c diagnose.Finding) diagnose.Measure
 	// Absorbs says whether a cause of this class accounts for a symptom that doesn't list it.

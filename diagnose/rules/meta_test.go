@@ -26,6 +26,10 @@ import (
 var newerOnly = []string{
 	// The description alone saw the next member of the deploy leave.
 	"rolling-deploy/*-during without group * described",
+	// The description alone saw a second member go with it, as at a removal by an admin.
+	"poll-interval/loop-[67]-* without group * described",
+	// Its records alone show that the group ran only once.
+	"coordinator-trouble/near-console-consumer without group debug-1 history",
 	// One broker of two: nothing is left that says there is another.
 	"misrouted-sessions/* without broker 1 ",
 	// Only the leader counts its shrinks.

@@ -11,8 +11,19 @@ conditions:
   smaller_batches_help: >-
     fit_records(rebalance_timeout_seconds, per_record_seconds) >= 1
     and fit_records(rebalance_timeout_seconds, per_record_seconds) < 500
-  only_the_pause_is_known: not has(per_record_seconds) and stall_seconds >= rebalance_timeout_seconds
+  batch_may_be_full: >-
+    not has(per_record_seconds) and not (has(batches) and batches == "small")
+    and (has(stall_seconds) ? stall_seconds >= rebalance_timeout_seconds : has(batches) and has(slowest_batch_seconds))
 steps:
+  - id: let-it-catch-up
+    title: Let it catch up
+    safety: look
+    when: batches == "finishing"
+    text: Its batches have finished in time since the restart, and nobody was evicted.
+    verify:
+      read: The group's membership and its lag.
+      shows: No member is evicted for a poll timeout, and lag shrinks.
+      wait: 10m
   - id: confirm-in-the-log
     title: Search the log of `{who}`{on_host} for `{poll_timeout_line}`
     tells: A poll timeout there means slow processing.
@@ -67,13 +78,16 @@ steps:
   - id: scale-the-batch
     title: Shrink batches; in Java, set `max.poll.records={records_default}` (default 500)
     safety: change-client
-    when: only_the_pause_is_known
+    when: batch_may_be_full
     compute:
+      - name: slow_batch
+        expr: 'max(rebalance_timeout_seconds, has(stall_seconds) ? stall_seconds : slowest_batch_seconds)'
+        unit: s
       - name: share
-        expr: max(1, rebalance_timeout_seconds * 50 / stall_seconds)
+        expr: max(1, rebalance_timeout_seconds * 50 / slow_batch)
         unit: percent
         round: down 1
-        show: "half of the limit of {rebalance_timeout_seconds} ÷ {stall_seconds} between two polls = {share}"
+        show: "half of the limit of {rebalance_timeout_seconds} ÷ {slow_batch} between two polls = {share}"
       - name: records_default
         expr: max(1, 500 * share / 100)
         unit: count

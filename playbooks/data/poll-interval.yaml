@@ -16,16 +16,28 @@ conditions:
   usual_batch_fits: >-
     has(per_record_seconds) ? per_record_seconds > 0 and fit_records(rebalance_timeout_seconds, per_record_seconds) >= 500
     : per_record_at_most_seconds > 0 and fit_records(rebalance_timeout_seconds, per_record_at_most_seconds) >= 500
-  pace_unknown: >-
-    not has(per_record_seconds)
+  batch_may_be_full: >-
+    not has(per_record_seconds) and not (has(batches) and batches == "small")
     and (not has(per_record_at_most_seconds) or fit_records(rebalance_timeout_seconds, per_record_at_most_seconds) < 500)
   seen_between_polls: has(stall_seconds) and stall_seconds >= rebalance_timeout_seconds
-  group_is_empty: has(away_seconds) and members == 0 and urgency == "act-now"
+  # After a restart it would get the same full batch.
+  restart_helps: >-
+    has(away_seconds) and members == 0 and urgency == "act-now"
+    and not (has(batches) and batches == "full" and not has(per_record_seconds))
 steps:
+  - id: let-it-catch-up
+    title: Let it catch up
+    safety: look
+    when: batches == "finishing"
+    text: Its batches have finished in time since the restart, and nobody was evicted.
+    verify:
+      read: The group's membership and its lag.
+      shows: No member leaves for a poll timeout, and lag shrinks.
+      wait: 10m
   - id: restart-the-last-consumer
     title: Take {stack_dump} of `{who}`{on_host}, then restart it
     safety: restart
-    when: group_is_empty
+    when: restart_helps
     text: The group has no other member. This one rejoins only when it polls again; the dump shows which call blocks it.
     verify:
       read: The members of the group.
@@ -132,10 +144,12 @@ steps:
   - id: scale-the-batch
     title: Shrink batches; in Java, set `max.poll.records={records_default}` (default 500)
     safety: change-client
-    when: pace_unknown
+    when: batch_may_be_full
     compute:
       - name: slow_batch
-        expr: 'max(rebalance_timeout_seconds, seen_between_polls ? stall_seconds : delta_seconds + return_seconds)'
+        expr: >-
+          max(rebalance_timeout_seconds, seen_between_polls ? stall_seconds
+          : has(slowest_batch_seconds) ? slowest_batch_seconds : delta_seconds + return_seconds)
         unit: s
       - name: share
         expr: max(1, rebalance_timeout_seconds * 50 / slow_batch)

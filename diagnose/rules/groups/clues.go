@@ -118,7 +118,7 @@ var table = [...]clue{
 	// How long it had been silent, against its timeouts.
 	{
 		says: "it had committed within session.timeout.ms ({session})", seen: (*loss).leftAtOnce,
-		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.PollIntervalStatic},
+		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.PollIntervalStatic, diagnose.SickLeader},
 	},
 	{
 		says: "it went right after a commit ({silence}), and so does a member that somebody removes", seen: func(l *loss) bool { return l.leftAtOnce() && l.called.answer != diagnose.No },
@@ -149,6 +149,10 @@ var table = [...]clue{
 	{
 		says: "it was out one max.poll.interval.ms ({limit}) after its last commit ({silence})", seen: func(l *loss) bool { return l.matchesPollLimit() && !l.stayed() && !l.heldUp() },
 		fits: []diagnose.Class{diagnose.PollInterval}, doubts: noHeartbeats,
+	},
+	{
+		says: "it repeated the same offsets for the default max.poll.interval.ms ({poll}) before it went, as aiokafka does", seen: (*loss).repeatedForPollLimit,
+		fits: []diagnose.Class{diagnose.PollInterval}, doubts: []diagnose.Class{diagnose.RollingDeploy},
 	},
 	{
 		says: "its partitions' lag grew for longer than a usual session timeout while it was a member", seen: func(l *loss) bool { return l.sampledStall() > max(l.session(), defaultSession)+defaultGroupBeat },
@@ -221,6 +225,14 @@ var table = [...]clue{
 		fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
+		says: "it never committed, and was out too soon after it joined for any timeout", seen: (*loss).leftAfterJoining,
+		excludes: append([]diagnose.Class{diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.RebalanceTimeout, diagnose.PollIntervalStatic}, noHeartbeats...), fits: []diagnose.Class{diagnose.RollingDeploy},
+	},
+	{
+		says: "it led the group, whose record is written at its leader's SyncGroup", seen: (*loss).syncedAsLeader,
+		excludes: []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
 		says: "it had only just joined, and no commit of it was seen", seen: (*loss).mayHaveJustJoined,
 		opens: []diagnose.Class{diagnose.JoinSyncRace},
 	},
@@ -243,15 +255,21 @@ var table = [...]clue{
 		doubts: []diagnose.Class{diagnose.SessionTimeout, diagnose.ProcessGone, diagnose.ClientUnreachable},
 	},
 	{
+		says: "it committed until a rebalance ended without it, whose other members never asked for their assignment", seen: (*loss).workedThroughRebalance,
+		fits: []diagnose.Class{diagnose.RebalanceTimeout}, doubts: append([]diagnose.Class{diagnose.SickLeader, diagnose.ProcessReplaced}, noHeartbeats...),
+	},
+	{
 		says: "the group had waited for it, and it left right after that ({leaves})", seen: (*loss).leftLate,
 		fits: []diagnose.Class{diagnose.RebalanceTimeout}, doubts: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it committed less than its rebalance timeout ({limit}) before it was evicted, so nobody had waited for it", seen: func(l *loss) bool { return l.s.classic() && !l.heldUp() && !l.heldByRecords() && l.committedLate() },
+		says: "it committed less than its rebalance timeout ({limit}) before it was evicted, so nobody had waited for it", seen: func(l *loss) bool {
+			return l.s.classic() && !l.heldUp() && !l.heldByRecords() && !l.workedThroughRebalance() && l.committedLate()
+		},
 		excludes: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
-		says: "the rebalance took less than its rebalance timeout ({limit})", seen: (*loss).shortRebalance,
+		says: "the rebalance took less than its rebalance timeout ({limit})", seen: func(l *loss) bool { return l.shortRebalance() && !l.workedThroughRebalance() },
 		excludes: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{

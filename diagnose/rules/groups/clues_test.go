@@ -117,7 +117,7 @@ func everyClueCounts(t *testing.T, all []*loss) {
 	count := func(losses []*loss) {
 		for _, l := range losses {
 			for k, i := range l.decision.matched {
-				if idle[i] && !weigh(slices.Delete(slices.Clone(l.decision.matched), k, k+1)).same(l.decision) {
+				if idle[i] && !weigh(slices.Delete(slices.Clone(l.decision.matched), k, k+1)).same(weigh(l.decision.matched)) {
 					delete(idle, i)
 				}
 			}
@@ -146,7 +146,7 @@ func cluesHaveNoOrder(t *testing.T, all []*loss) {
 	for _, l := range all {
 		back := slices.Clone(l.decision.matched)
 		slices.Reverse(back)
-		if got := weigh(back); !got.same(l.decision) {
+		if got := weigh(back); !got.same(weigh(l.decision.matched)) {
 			t.Errorf("%s at %s: %s backwards, %s forwards", l.name(), l.by, got.class(), l.decision.class())
 		}
 	}

@@ -231,9 +231,9 @@ func longestPause(times []time.Time, from, to time.Time) (longest time.Duration)
 
 // coordRestart: a coordinator that has just loaded the group re-arms every
 // session; whoever does not reach it in time is dropped exactly one session
-// later. A commit after the start shows that it had been reached.
+// later. A commit or a join after the start shows that it had been reached.
 func (l *loss) coordRestart(b *facts.Broker) (coordView, bool) {
-	if b.Start.IsZero() || !b.Start.After(l.quietSince()) || b.Start.After(l.by) {
+	if b.Start.IsZero() || !b.Start.After(l.lastActive()) || b.Start.After(l.by) {
 		return coordView{}, false
 	}
 	later := l.by.Sub(b.Start)

@@ -21,6 +21,7 @@ func crashLoopRule() diagnose.Rule {
 		Conditions: []string{
 			"a partition has lag, and its committed offset hasn't moved for 2 min",
 			"since then, 2 or more consumers that had the partition were lost, and not because a batch took too long",
+			"consumers that were members together and went within 12 s count as one",
 			"none of these used its old member id again, and its coordinator wasn't in trouble: such a process lived",
 			"if another partition moved on after the first of them, a record is to blame; if none did, it may be the program's start",
 		},
@@ -86,18 +87,31 @@ func (s *groupHistory) lostAt(p diagnose.PartitionProgress) []*loss {
 	}
 	var out []*loss
 	for _, l := range s.losses {
-		if !l.livedOn() && l.by.After(facts.Latest(p.Still, p.Oldest)) && l.had(p.TopicPartition) {
+		if !l.livedOn() && !l.heldForPollLimit(p) && l.by.After(facts.Latest(p.Still, p.Oldest)) && l.had(p.TopicPartition) && !slices.ContainsFunc(out, l.wentWith) {
 			out = append(out, l)
 		}
 	}
 	return out
 }
 
+// heldForPollLimit says that it may have left by itself after it had the resting partition for
+// its max.poll.interval.ms. That needs none of its commits.
+func (l *loss) heldForPollLimit(p diagnose.PartitionProgress) bool {
+	return l.leave.n > 0 && l.pollLimit() > 0 && !l.noPollLimit() && l.by.Sub(facts.Latest(facts.Latest(p.Still, l.assignedAt()), l.sil.last)) >= l.pollLimit()-pollSlack
+}
+
+// wentWith says that both were members together and went within seconds, as when a service is
+// stopped. The later one holds the other's partitions for that moment.
+func (l *loss) wentWith(other *loss) bool {
+	return l.by.Sub(other.by) <= exactWithin && l.joined.Before(other.by)
+}
+
 // livedOn says that the member was lost, and its process wasn't: it called again, or what took
 // it out leaves processes alone. A batch that takes too long repeats as well, and has its own class.
 func (l *loss) livedOn() bool {
 	spares := []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.CoordinatorTrouble, diagnose.RemovedByAdmin, diagnose.GroupMetadataLost}
-	return l.calledBack() || l.mayHaveLeftAtPollLimit() || l.back != nil && l.back.sameID || slices.Contains(spares, l.decision.class())
+	heartbeated := l.decision.is(diagnose.JoinSyncRace) && l.pendingFits() && l.rebalance() > l.session()+l.heartbeat()
+	return heartbeated || l.calledBack() || l.mayHaveLeftAtPollLimit() || l.back != nil && l.back.sameID || slices.Contains(spares, l.decision.class())
 }
 
 func (l *loss) had(p diagnose.TopicPartition) bool { return slices.Contains(l.m.Partitions, p) }

@@ -28,6 +28,8 @@ func TestCrashLoop(t *testing.T) {
 		{"one died, and its successor stands still", [][2]float64{{9, 6}, {5, 0}}, 6, 40, false},
 		{"two went, and the third moves on", [][2]float64{{9, 8}, {7, 6}, {5, 0}}, 0.1, 40, false},
 		{"two went, and nothing waits", [][2]float64{{9, 6}, {5, 4}}, 6, 0, false},
+		{"two members are stopped within a second", [][2]float64{{9, 4}, {8, 3.99}}, 6, 40, false},
+		{"its replacement dies within seconds", [][2]float64{{9, 4}, {3.95, 3.9}}, 6, 40, true},
 		{"two went a minute ago", [][2]float64{{9, 1}, {0.9, 0.5}}, 1, 40, false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -108,13 +108,21 @@ func (w *lossCause) found(l *loss, mine []*loss) diagnose.Outcome {
 	if w.own != nil {
 		o.Facts = append(o.Facts, w.own(l)...)
 	}
-	if w.returns && l.back == nil {
+	p := l.s.findLoop(w)
+	if w.byBatch {
+		o.Facts = append(o.Facts, p.batchFacts()...)
+	}
+	if w.returns && l.back == nil && p.period == 0 {
 		o.Provisional, o.NextLookSeconds = true, l.nextLook()
 	}
 	if w.finish != nil {
 		return w.finish(o, mine)
 	}
 	w.writeCard(&o, l, mine)
+	p.rewriteCard(&o, l)
+	if w.byBatch && len(o.Alternatives) == 0 && p.findBacklog() == diagnose.No {
+		o.Summary += " It had no backlog then."
+	}
 	return o
 }
 
@@ -352,8 +360,8 @@ func (l *loss) silenceCitation() diagnose.Citation {
 	if l.session() > 0 {
 		v += "; session.timeout.ms " + say.Seconds(l.session())
 	}
-	if l.rebalance() > 0 && !l.noPollLimit() {
-		v += ", max.poll.interval.ms " + say.Seconds(l.rebalance())
+	if l.pollLimit() > 0 && !l.noPollLimit() {
+		v += ", max.poll.interval.ms " + say.Seconds(l.pollLimit())
 	}
 	return facts.Cite(diagnose.PathOfGroup(l.s.g.ID, fmt.Sprintf("history.commits[%d]", l.sil.commit)), v, l.s.g.History.Reading)
 }
@@ -535,6 +543,10 @@ func (l *loss) number(name string) string {
 	case "limit":
 		if l.rebalance() > 0 {
 			return say.Seconds(l.rebalance())
+		}
+	case "poll":
+		if l.pollLimit() > 0 {
+			return say.Seconds(l.pollLimit())
 		}
 	case "listed":
 		return say.Seconds(l.wait.held)

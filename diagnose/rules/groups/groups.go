@@ -44,6 +44,9 @@ func NewMembership(f *facts.Facts) *Membership {
 			l.decision = weigh(l.matchClues())
 			l.markRival()
 		}
+		s.dropGhosts()
+		s.weighEarlier()
+		s.alignRepeats()
 	}
 	f.Past = m.pasts()
 	f.Health = health.Measure(f)
@@ -66,6 +69,7 @@ func newHistory(f *Membership, g *diagnose.Group) *groupHistory {
 	s.usualCommit = facts.MedianGap(s.commitTimes)
 	s.follow()
 	s.addWatched()
+	s.earlier = s.earlier[max(0, len(s.earlier)-maxEarlier):]
 	s.findComebacks()
 	slices.SortStableFunc(s.losses, func(a, b *loss) int { return a.by.Compare(b.by) })
 	return s
@@ -139,6 +143,9 @@ func Rules(m *Membership) []facts.Rule {
 		r := facts.Rule{Rule: lossCauses[i].rule(), Judge: by(lossCauses[i].answers), Covers: lossCauses[i].covers}
 		if entry, _ := diagnose.Lookup(r.Class); entry.Urgency != diagnose.NothingToDo {
 			r.Signs = lost
+		}
+		if lossCauses[i].recurs {
+			m.declarePhases(&r, &lossCauses[i])
 		}
 		out = append(out, r)
 	}

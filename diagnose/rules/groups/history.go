@@ -55,6 +55,8 @@ type groupHistory struct {
 	seen []listing
 	// losses are the members dropped in the window, oldest first.
 	losses []*loss
+	// earlier are those dropped before it, as far as the records reach.
+	earlier []*loss
 	// replaced are static members whose member id changed under the same
 	// instance id: a restart within the session, or two processes with one id.
 	replaced []*loss

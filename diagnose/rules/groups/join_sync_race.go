@@ -22,7 +22,7 @@ var joinSyncRace = lossCause{
 		),
 	},
 	missing: leaveUnseen,
-	rare:    true, otherwise: "it had been a member for longer than joining takes",
+	rare:    true, recurs: true, otherwise: "it had been a member for longer than joining takes",
 	describeWait: func(l *loss) string {
 		return "Nobody read its partitions for " + say.Ago(min(l.rebalance(), l.pendingHigh()))
 	},
@@ -68,6 +68,9 @@ func (l *loss) syncedTooLate() bool {
 	return l.expiredAfterJoin(l.session()) && l.pendingHigh() <= l.session()+l.heartbeat() && n > 0 && l.back != nil && !l.back.sameRecord
 }
 
+// syncedAsLeader says that it never committed, and that the generation which it led got its assignment.
+func (l *loss) syncedAsLeader() bool { return l.pendingFits() && l.led() && !l.generationGap() }
+
 // mayHaveJustJoined says that it was not listed for longer than joining takes.
 func (l *loss) mayHaveJustJoined() bool {
 	if !l.s.classic() || l.s.hasRecords() || l.logged() {
@@ -78,8 +81,13 @@ func (l *loss) mayHaveJustJoined() bool {
 }
 
 // commitsVisible says that commits were read for the time it was a member: that
-// there are none of its own only means something then.
+// there are none of its own only means something then. In a loop nobody commits for long, so
+// a whole log of a group that has offsets counts as well.
 func (l *loss) commitsVisible() bool {
+	whole := !l.s.g.History.CompleteFrom.IsZero() && !l.s.g.History.CompleteFrom.After(l.joined)
+	if whole && slices.ContainsFunc(l.s.g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 && l.had(p.TopicPartition) }) {
+		return true
+	}
 	return slices.ContainsFunc(l.s.g.History.Commits, func(c diagnose.Commit) bool {
 		return !c.At.Before(l.joined.Add(-l.session())) && c.At.Before(l.by)
 	})

@@ -37,6 +37,9 @@ type lossCause struct {
 	missing func(l *loss) []string
 	// returns: the member usually comes back by itself, and time will tell.
 	returns bool
+	// recurs: the process lives on, so that it can happen again and again (see loop).
+	// byBatch: the member's work does it, so that whoever inherits its records is next.
+	recurs, byBatch bool
 	// finish completes a finding about losses that only mean something together.
 	finish func(o diagnose.Outcome, mine []*loss) diagnose.Outcome
 }

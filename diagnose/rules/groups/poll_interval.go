@@ -3,9 +3,12 @@ package groups
 import (
 	"cmp"
 	"fmt"
+	"math"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -18,9 +21,10 @@ var pollInterval = lossCause{
 			"last-poll-seconds-ago or time-between-poll-max of the client reached max.poll.interval.ms",
 			"the member came back",
 		},
-		Source: "KIP-62; Java ConsumerCoordinator.maybeLeaveGroup; measured: drop 14.0 s after the last commit for 12 s (2.0 s of it the others' rejoin), no error 25 on classic groups",
+		Provides: batchSpecs(),
+		Source:   "KIP-62; Java ConsumerCoordinator.maybeLeaveGroup; measured: drop 14.0 s after the last commit for 12 s (2.0 s of it the others' rejoin), no error 25 on classic groups",
 	},
-	returns: true, otherwise: "how long it hadn't polled isn't visible",
+	returns: true, recurs: true, byBatch: true, otherwise: "how long it hadn't polled isn't visible",
 	cause:         slowBatch,
 	describeCheck: describePollCheck,
 	missing: func(l *loss) []string {
@@ -35,8 +39,100 @@ var pollInterval = lossCause{
 	},
 }
 
+func batchSpecs() []diagnose.FactSpec {
+	return append(lossSpecs(),
+		diagnose.FactSpec{Name: "batches", Unit: diagnose.UnitText, Optional: true,
+			Meaning: "full where it was behind at its last poll, small where it had kept up, finishing where restarted consumers work off the backlog"},
+		diagnose.FactSpec{Name: "slowest_batch_seconds", Unit: diagnose.UnitSeconds, Optional: true,
+			Meaning: "the longest time from an evicted member's last poll to its return; while none is back from a full batch, a quarter more than the limit"},
+	)
+}
+
+// batchFacts are the values that batchSpecs adds.
+func (p loop) batchFacts() []diagnose.Fact {
+	var v facts.Values
+	backlog := p.findBacklog()
+	switch {
+	case p.batchesFinish():
+		v.Text("batches", "finishing")
+	case backlog == diagnose.Yes:
+		v.Text("batches", "full")
+	case backlog == diagnose.No:
+		v.Text("batches", "small")
+	}
+	var slowest time.Duration
+	for _, l := range p.losses {
+		if l.back != nil && (l.sil.known || l.commitsVisible()) {
+			slowest = max(slowest, l.back.at.Sub(l.lastActive()))
+		}
+	}
+	if slowest == 0 && (backlog == diagnose.Yes || p.restartsBatch()) {
+		slowest = p.last().pollLimit() * 5 / 4
+	}
+	if slowest > 0 {
+		v.Seconds("slowest_batch_seconds", slowest)
+	}
+	return v
+}
+
+// smallBatch is the number of records that no max.poll.records would cut in time.
+const smallBatch = 20
+
+// hadBacklog says whether more was unread at its last poll than arrives between two commits. The
+// end offsets of that moment are worked out from later ones, so a burst in between counts as unread.
+func (l *loss) hadBacklog() diagnose.Answer {
+	polled := l.by.Add(-l.pollLimit())
+	if l.static() {
+		polled = polled.Add(-l.session())
+	}
+	unread, usual, seen := 0.0, float64(smallBatch), 0
+	for _, p := range l.s.g.Progress.Partitions {
+		if !l.had(p.TopicPartition) {
+			continue
+		}
+		ends := slices.DeleteFunc(append(slices.Clone(p.Ends), diagnose.Sample{T: l.s.f.At(), V: float64(p.End)}), func(e diagnose.Sample) bool { return e.T.Before(polled) })
+		committed, known := l.s.committedBy(p, l.by)
+		if len(ends) < 2 || !known || p.Misdated && !p.EndsObserved {
+			continue
+		}
+		perSecond := math.Inf(1)
+		for i, e := range ends[1:] {
+			if span := e.T.Sub(ends[i].T); span >= takeOver {
+				perSecond = min(perSecond, (e.V-ends[i].V)/span.Seconds())
+			}
+		}
+		if math.IsInf(perSecond, 1) {
+			continue
+		}
+		since := perSecond * ends[0].T.Sub(polled).Seconds()
+		unread, usual, seen = unread+max(0, ends[0].V-since-float64(committed)), usual+since/10+perSecond*l.sil.rhythm.Seconds(), seen+1
+	}
+	switch {
+	case l.pollLimit() == 0 || seen == 0:
+		return diagnose.Unknown
+	case unread > 2*usual:
+		return diagnose.Yes
+	case unread <= usual && seen == len(l.m.Partitions):
+		return diagnose.No
+	}
+	return diagnose.Unknown
+}
+
+// committedBy is a partition's offset at a moment.
+func (s *groupHistory) committedBy(p diagnose.PartitionProgress, at time.Time) (offset int64, known bool) {
+	if p.Committed >= 0 && !p.Still.IsZero() && p.Still.Before(at) {
+		return p.Committed, true
+	}
+	for _, c := range s.g.History.Commits {
+		if c.TopicPartition == p.TopicPartition && c.At.Before(at) {
+			offset, known = c.Offset, true
+		}
+	}
+	return offset, known
+}
+
 func slowBatch(l *loss, n int) string {
-	return l.fill(say.Fitting(n, "it", "they") + " exceeded max.poll.interval.ms ({limit})")
+	return l.fill(say.Fitting(n, "it", "they") + " exceeded max.poll.interval.ms ({poll})")
 }
 
 func describePollCheck(l *loss) string {
@@ -79,13 +175,52 @@ func (l *loss) matchesPollLimit() bool {
 // commitAfterPoll is how long after its last poll a member may still have committed. Java
 // commits inside poll; a timer commits once more, up to an interval later.
 func (l *loss) commitAfterPoll() time.Duration {
-	switch lib, _ := l.library(); {
-	case lib == diagnose.LibraryAiokafka:
+	switch {
+	case l.mayBeAiokafka():
 		return l.rebalance() // it repeats unchanged offsets until it leaves
 	case l.mayCommitByTimer():
 		return pollSlack + cmp.Or(l.sil.rhythm, 5*time.Second)
 	}
 	return pollSlack
+}
+
+// defaultPollLimit is max.poll.interval.ms in every library that has it.
+const defaultPollLimit = 5 * time.Minute
+
+// mayBeAiokafka goes by its timeouts where nothing names the library: aiokafka sends its
+// session timeout as its rebalance timeout.
+func (l *loss) mayBeAiokafka() bool {
+	lib, _ := l.library()
+	return lib == diagnose.LibraryAiokafka || lib == "" && l.session() > 0 && l.rebalance() == l.session() && l.repeatedOffsets() > l.session()
+}
+
+// repeatedOffsets is for how long before the drop it committed without moving an offset.
+func (l *loss) repeatedOffsets() time.Duration {
+	var moved time.Time
+	last := map[diagnose.TopicPartition]int64{}
+	for _, i := range l.s.owned[l.m.ID] {
+		c := l.s.g.History.Commits[i]
+		if was, seen := last[c.TopicPartition]; !c.At.After(l.by) && (!seen || was != c.Offset) {
+			moved, last[c.TopicPartition] = c.At, c.Offset
+		}
+	}
+	return max(0, l.sil.last.Sub(moved))
+}
+
+// repeatedForPollLimit says that a client whose limit is in no record went after the default one.
+func (l *loss) repeatedForPollLimit() bool {
+	return l.mayBeAiokafka() && !l.stayed() && (l.repeatedOffsets()-defaultPollLimit).Abs() <= l.sil.rhythm+l.noticedWithin()
+}
+
+// pollLimit is its max.poll.interval.ms, 0 when that isn't known.
+func (l *loss) pollLimit() time.Duration {
+	switch {
+	case l.repeatedForPollLimit():
+		return defaultPollLimit
+	case l.mayBeAiokafka():
+		return 0
+	}
+	return l.rebalance()
 }
 
 // noPollLimit recognises clients that never leave because of slow processing. The

@@ -22,7 +22,7 @@ var rebalanceTimeout = lossCause{
 			diagnose.FactSpec{Name: "assignor", Unit: diagnose.UnitText, Meaning: "the group's assignor, as it was last seen", Optional: true},
 		),
 	},
-	otherwise: "whether the group waited for it isn't visible",
+	recurs: true, otherwise: "whether the group waited for it isn't visible",
 	describeWait: func(l *loss) string {
 		who := "The others"
 		if !l.s.classic() || strings.Contains(l.s.assignor(), "cooperative") {
@@ -75,10 +75,32 @@ func (l *loss) committedLate() bool {
 }
 
 // shortRebalance says that the others rejoined in less than its rebalance timeout, as
-// far as their commits tell, and that nobody saw it last longer.
+// far as their commits tell, and that nobody saw it last longer; or that it was seen to begin too late.
 func (l *loss) shortRebalance() bool {
+	if l.wait.begun && l.wait.most < l.rebalance()-sampling {
+		return true
+	}
 	most := l.rebalance() * 8 / 10
 	return l.s.classic() && most > 0 && l.sil.join >= 0 && l.sil.join < most && (l.wait.at < 0 || l.wait.least < most)
+}
+
+// workedThroughRebalance says that it committed until a rebalance ended without it, and that the
+// record came a session later. Sarama gives up on a JoinGroup after 30 s (Net.ReadTimeout) and
+// sends another; the generation with the abandoned member gets no assignment, and isn't written.
+// Survivors show the wait; without any, the library has to fit.
+func (l *loss) workedThroughRebalance() bool {
+	if !l.generationGap() || l.left() || !l.sil.known || l.sil.rhythm == 0 || l.rebalance() <= l.session() {
+		return false
+	}
+	silent := settledAt(l.s.g.History, l.rec).Sub(l.sil.last)
+	if silent < l.silentAtLeast() || silent > l.session()+l.noticedWithin() {
+		return false
+	}
+	if l.still.known {
+		return l.sil.last.Sub(l.still.since) >= l.rebalance()-l.lastWords()
+	}
+	lib, _ := l.library()
+	return l.survivors == 0 && l.s.change(l.rec).fresh && (lib == diagnose.LibrarySarama || lib == "" && l.rebalance() == defaultRebalance)
 }
 
 // outwaited says that the group's records show a wait for this member that no

@@ -22,7 +22,7 @@ var sessionTimeout = lossCause{
 		Source: "Kafka GroupCoordinator heartbeat expiry; measured: silence 6.0 s of 6 s in 5 runs, error 25 on either heartbeat or commit (a race)",
 	},
 	// A long silence alone proves no poll breach, since slow survivors stretch any silence.
-	usual: true, returns: true, otherwise: "a frozen process leaves nothing else behind",
+	usual: true, returns: true, recurs: true, otherwise: "a frozen process leaves nothing else behind",
 	cause: func(l *loss, n int) string {
 		switch {
 		case l.gc.known && l.silentAtLeast() > 0 && l.gc.spent >= l.silentAtLeast():

@@ -20,7 +20,7 @@ var sickLeader = lossCause{
 		Source:        "Kafka SocketServer mutes a connection while a request of it is answered; measured: Heartbeat 27 rose by 11, error 25 stayed 0, the leader ended as “haven't joined”",
 		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup, diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
-	rare: true, otherwise: "no rebalance was seen waiting for its leader",
+	rare: true, recurs: true, otherwise: "no rebalance was seen waiting for its leader",
 	describeWait: func(l *loss) string {
 		wait := l.leaderWait().length
 		if wait == 0 {

@@ -204,8 +204,12 @@ func (l *loss) timing(v *facts.Values) {
 		v.Seconds("heartbeat_interval_seconds", beat)
 		v.Text("heartbeat_interval_by", by)
 	}
-	if l.rebalance() > 0 {
-		v.Seconds("rebalance_timeout_seconds", l.rebalance())
+	limit := l.rebalance()
+	if w := l.decision.lossCause; w != nil && w.byBatch {
+		limit = l.pollLimit() // its steps compute with that
+	}
+	if limit > 0 {
+		v.Seconds("rebalance_timeout_seconds", limit)
 	}
 	if l.client.known && l.client.longest() > 0 {
 		v.Seconds("stall_seconds", l.client.longest())

@@ -222,6 +222,14 @@ func (l *loss) quietSince() time.Time {
 	}
 }
 
+// lastActive is quietSince, or the later rebalance that a classic member took part in.
+func (l *loss) lastActive() time.Time {
+	if at := l.assignedAt(); l.s.classic() && !at.IsZero() {
+		return facts.Latest(at, l.sil.last)
+	}
+	return l.quietSince()
+}
+
 // findSurvivorCommits looks for commits of others that were accepted while the member
 // was silent.
 func (l *loss) findSurvivorCommits() {
@@ -249,6 +257,12 @@ func (l *loss) others() []string {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(l.s.seen[l.last].ids), func(id string) bool { return id == l.m.ID })
+}
+
+// leftAfterJoining says that it never committed, and was out sooner after a rebalance than its session can expire.
+func (l *loss) leftAfterJoining() bool {
+	at := l.assignedAt()
+	return l.s.classic() && l.sil.commit < 0 && !at.IsZero() && l.by.Sub(at) < min(l.silentAtLeast(), l.rebalance()-pollSlack)
 }
 
 // leftAtOnce says that the member was dropped sooner after its last commit than

@@ -15,7 +15,7 @@ import (
 // client again, and notes a successor that was listed beside it.
 func (s *groupHistory) findComebacks() {
 	taken := map[string]bool{}
-	for _, x := range s.losses {
+	for _, x := range slices.Concat(s.losses, s.earlier) {
 		if x.beside == "" {
 			x.beside = s.besides(x)
 		}
@@ -317,6 +317,16 @@ func (s *groupHistory) joined(id string) time.Time {
 	return time.Time{}
 }
 
+// assignedAt is the end of the last rebalance that it took part in, zero where no record lists it.
+func (l *loss) assignedAt() time.Time {
+	for _, x := range slices.Backward(l.s.seen[:l.last+1]) {
+		if x.rec >= 0 && x.has(l.m.ID) {
+			return x.from
+		}
+	}
+	return time.Time{}
+}
+
 // notePreparing measures the rebalance before the drop: a member that is only
 // slow to rejoin stays listed all through it, a lost one does not.
 func (l *loss) notePreparing() {
@@ -374,13 +384,17 @@ func idSet(ms []diagnose.RecordMember) map[string]bool {
 	return ids
 }
 
-// keepInWindow drops what was cancelled, what lies before the window, and sets
-// apart static members whose id was replaced.
+// keepInWindow drops what was cancelled, and sets apart what lies before the window
+// and static members whose id was replaced.
 func (s *groupHistory) keepInWindow() {
 	var kept []*loss
 	for _, x := range s.losses {
 		switch {
-		case x.by.IsZero(), x.by.Before(s.f.From()), x.after.After(s.f.At()):
+		case x.by.IsZero(), x.after.After(s.f.At()):
+		case x.by.Before(s.f.From()):
+			if !s.inPlace(x) {
+				s.earlier = append(s.earlier, x)
+			}
 		case s.inPlace(x):
 			s.replaced = append(s.replaced, x)
 		default:

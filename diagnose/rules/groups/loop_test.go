@@ -1,0 +1,165 @@
+package groups_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
+)
+
+// phase is a time, in seconds since the fault began, with one owner of each of two partitions.
+// An empty owner is nobody; an owner commits every 5 s unless it is silent.
+type phase struct {
+	from   int
+	owners [2]string
+	silent [2]bool
+	// signal rises at the coordinator as the phase begins.
+	signal diagnose.Signal
+}
+
+// loopStory is a fault that goes on for 40 minutes in a group that gets a record every 5 s and partition.
+type loopStory struct {
+	name  string
+	class diagnose.Class
+	// burst records arrive in partition 0 as it begins; evicted is the first eviction.
+	burst, evicted int
+	first          phase
+	round          func(n int) []phase
+	// batches is the fact of that name, says a part of the summary after half an hour.
+	batches, says string
+}
+
+func member(client string, n int) string { return fmt.Sprint(client, "-", n) }
+
+func inheritedBatch(n int) []phase {
+	heir := member([]string{"b", "a"}[n%2], (n+1)/2)
+	return []phase{{300 + 300*n, [2]string{heir, heir}, [2]bool{true, true}, diagnose.SignalLeaveRequests}}
+}
+
+func loopStories() []loopStory {
+	pair := phase{from: 1, owners: [2]string{"a-0", "b-0"}, silent: [2]bool{true}}
+	lone := phase{from: 1, owners: [2]string{"a-0", "a-0"}, silent: [2]bool{true, true}}
+	return []loopStory{
+		{"two consumers inherit a full batch", diagnose.PollInterval, 900, 300, pair, inheritedBatch, "full", "Nothing was committed for"},
+		{"two consumers inherit a call that blocks", diagnose.PollInterval, 0, 300, pair, inheritedBatch, "", "Nothing was committed for"},
+		{"a lone consumer starts its batch again", diagnose.PollInterval, 900, 300, lone, func(n int) []phase {
+			again := member("a", n+1)
+			return []phase{{from: 300 + 350*n, signal: diagnose.SignalLeaveRequests}, {from: 350 + 350*n, owners: [2]string{again, again}, silent: [2]bool{true, true}}}
+		}, "full", "Nothing was committed for"},
+		{"a call blocks again and again", diagnose.PollInterval, 0, 300, pair, func(n int) []phase {
+			both := [2]string{member("a", n+1), "b-0"}
+			return []phase{{from: 300 + 400*n, owners: [2]string{"b-0", "b-0"}, signal: diagnose.SignalLeaveRequests}, {from: 330 + 400*n, owners: both}, {from: 400 + 400*n, owners: both, silent: [2]bool{true}}}
+		}, "small", ""},
+		{"a pause recurs", diagnose.SessionTimeout, 0, 45, pair, func(n int) []phase {
+			both := [2]string{member("a", n+1), "b-0"}
+			return []phase{{from: 45 + 150*n, owners: [2]string{"b-0", "b-0"}}, {from: 60 + 150*n, owners: both, signal: diagnose.SignalHeartbeat25}, {from: 150 + 150*n, owners: both, silent: [2]bool{true}}}
+		}, "", "The group still commits"},
+		{"a join keeps failing", diagnose.JoinSyncRace, 0, 305, phase{from: 1, owners: [2]string{"b-0", "b-0"}}, func(n int) []phase {
+			return []phase{{from: 5 + 310*n, owners: [2]string{member("a", n+1), "b-0"}, silent: [2]bool{true}}, {from: 305 + 310*n, owners: [2]string{"b-0", "b-0"}, silent: [2]bool{true}, signal: diagnose.SignalSyncGroup25}}
+		}, "", "Nothing was committed on pay-0"},
+	}
+}
+
+// evidenceAt is what a diagnosis reads some seconds into the story: 16 minutes of records and one before.
+func (s loopStory) evidenceAt(now int) diagnose.Evidence {
+	at := func(t int) time.Time { return synthetic.Ago(time.Duration(now-t) * time.Second) }
+	const start, reach = -1200, 960
+	phases := []phase{{from: start, owners: s.first.owners}, s.first}
+	for n := range 20 {
+		phases = append(phases, s.round(n)...)
+	}
+	ok := diagnose.Reading{Status: diagnose.StatusOK, AsOf: at(now), Source: "kafka"}
+	g := diagnose.Group{Reading: ok, ID: "pay", Protocol: "classic", ProtocolType: "consumer", Coordinator: 2, LagReading: ok}
+	g.History = diagnose.GroupHistory{Reading: ok, Baseline: true, CompleteFrom: at(now - reach)}
+	g.Progress = diagnose.Progress{Reading: ok, Since: at(now - reach), Partitions: make([]diagnose.PartitionProgress, 2)}
+	b := synthetic.Stable(2)
+	b.Events = map[diagnose.Signal][]synthetic.Event{}
+	var current phase
+	for t := start; t <= now; t++ {
+		if i := slices.IndexFunc(phases, func(p phase) bool { return p.from == t }); i >= 0 {
+			if phases[i].owners != current.owners {
+				if t < now-reach {
+					g.History.Records = nil
+				}
+				g.History.Records = append(g.History.Records, diagnose.GroupRecord{At: at(t), Generation: int32(10 + len(g.History.Records)), Leader: phases[i].owners[1], Members: phases[i].members()})
+			}
+			if current = phases[i]; current.signal != "" && t > now-reach {
+				b.Events[current.signal] = append(b.Events[current.signal], synthetic.Event{At: at(t), N: 1})
+			}
+		}
+		for i := range g.Progress.Partitions {
+			p := &g.Progress.Partitions[i]
+			p.TopicPartition, p.Leader, p.Owner, p.PauseSeconds, p.EndsObserved = diagnose.TopicPartition{Topic: "pay", Partition: int32(i)}, 2, current.owners[i], 5, true
+			if t == 1 && i == 0 {
+				p.End += int64(s.burst)
+			}
+			if t%5 == 0 {
+				if p.End++; p.Owner != "" && !current.silent[i] {
+					p.Committed, p.Still, p.CommitAt = p.End, at(t), at(t)
+					if t > now-reach {
+						g.History.Commits = append(g.History.Commits, diagnose.Commit{At: at(t), TopicPartition: p.TopicPartition, Offset: p.End})
+					}
+				}
+			}
+			if p.Stable = p.End; t%60 == 30 && t > now-600 {
+				p.Ends, p.Commits = append(p.Ends, diagnose.Sample{T: at(t), V: float64(p.End)}), append(p.Commits, diagnose.Sample{T: at(t), V: float64(p.Committed)})
+			}
+		}
+	}
+	state := diagnose.GroupSnapshot{At: at(now), Until: at(now), State: "Empty", Epoch: -1}
+	for _, m := range current.members() {
+		state.State, state.Members = "Stable", append(state.Members, diagnose.Member{ID: m.ID, ClientID: m.ClientID, Epoch: -1, Partitions: m.Partitions})
+	}
+	g.Snapshots, g.Lag = []diagnose.GroupSnapshot{state}, []diagnose.LagPoint{{At: at(now), Total: g.Progress.Partitions[0].Waiting() + g.Progress.Partitions[1].Waiting()}}
+	e := synthetic.World(b).Evidence()
+	e.Target, e.Groups, e.GroupsReading = diagnose.Target{Group: "pay"}, []diagnose.Group{g}, ok
+	return e
+}
+
+func (p phase) members() (out []diagnose.RecordMember) {
+	for i, id := range p.owners {
+		if id == "" {
+			continue
+		}
+		if len(out) == 0 || out[0].ID != id {
+			out = append(out, diagnose.RecordMember{ID: id, ClientID: id[:1], SessionTimeoutMS: 45000, RebalanceTimeoutMS: 300000})
+		}
+		last := &out[len(out)-1]
+		last.Partitions = append(last.Partitions, diagnose.TopicPartition{Topic: "pay", Partition: int32(i)})
+	}
+	return out
+}
+
+func TestATriggerLeadsForAsLongAsItsLoopLasts(t *testing.T) {
+	for _, s := range loopStories() {
+		for _, metrics := range []bool{true, false} {
+			t.Run(fmt.Sprint(s.name, ", broker metrics ", metrics), func(t *testing.T) {
+				for now := s.evicted + 40; now < 2400; now += 37 {
+					e := s.evidenceAt(now)
+					if !metrics {
+						e.Metrics.Reading, e.Brokers = diagnose.Reading{Status: diagnose.StatusSkipped}, nil
+					}
+					s.check(t, now, rules.Classify(e, diagnose.DefaultLimits()).Primary())
+				}
+			})
+		}
+	}
+}
+
+func (s loopStory) check(t *testing.T, now int, got diagnose.Finding) {
+	t.Helper()
+	if got.Class != s.class {
+		t.Errorf("after %d s: %s: %s. %s", now, got.Class, got.Headline, got.Summary)
+	}
+	if batches, _ := got.Fact("batches"); s.batches != "" && batches.Text != s.batches {
+		t.Errorf("after %d s: batches are %q, want %q", now, batches.Text, s.batches)
+	}
+	if now > 1800 && s.says != "" && (!strings.Contains(got.Summary, "Consumers were evicted") || !strings.Contains(got.Summary, s.says)) {
+		t.Errorf("after %d s: no count, or not %q: %s", now, s.says, got.Summary)
+	}
+}

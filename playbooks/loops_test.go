@@ -1,0 +1,31 @@
+package playbooks
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestThePollTimeoutsFirstStepFitsTheEvidence(t *testing.T) {
+	set, err := Default()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tc := range []struct {
+		name, step, says string
+		urgency          diagnose.Urgency
+	}{
+		{"loop-1-first-eviction", "scale-the-batch", "Nothing was committed on puralute-0", diagnose.ActNow},
+		{"loop-3-rebalance-waits", "scale-the-batch", "starts the same batch again", diagnose.ActNow},
+		{"loop-5-third-round", "scale-the-batch", "evicted twice", diagnose.ActNow},
+		{"loop-7-catching-up", "let-it-catch-up", "evicted twice", diagnose.Today},
+		{"live-auto-commit", "time-a-batch", "no backlog", diagnose.Today},
+	} {
+		d := corpus(t)["poll-interval/"+tc.name]
+		step, ok := set.Next(d, nil)
+		if p := d.Primary(); !ok || step.ID != tc.step || p.Urgency != tc.urgency || !strings.Contains(p.Summary, tc.says) {
+			t.Errorf("%s: %s, %s Next: %+v", tc.name, p.Urgency, p.Summary, step)
+		}
+	}
+}
