@@ -22,7 +22,7 @@ import (
 // Health is measured first and sets the least urgency. Then all rules run,
 // since an incident may have two causes. What holds becomes a
 // finding; symptoms that a finding explains are absorbed; the rest is ranked
-// (severity, then independent citations, then code, then subject). What was
+// as docs/ranking.md says. What was
 // excluded is listed with the observation, what could not be read with the
 // classes it leaves open. With no finding left the answer is quiet, if what was
 // needed was read and normal, else undecided; while an alert fires, only what can
@@ -49,13 +49,13 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	t := judgeAll(f, rules)
 	findings := rank(absorb(f, rules, t.findings()))
 	odd := unexplained(symptoms(f), findings)
-	findings = explainSigns(f.Facts, rules, append(findings, undecidedFindings(f, odd, t)...))
+	findings = raiseCauses(explainSigns(f.Facts, rules, append(findings, undecidedFindings(f, odd, t)...)))
 	wait, nothing := 0, len(findings) == 0
 	if nothing && !e.Trigger.Fires() {
 		findings, wait = closing(f, t)
 	}
 	if len(findings) > 0 {
-		findings = leadByHealth(f.Facts, settle(f, t, findings))
+		findings = doubtRivals(f.Facts, rules, leadByHealth(f.Facts, settle(f, t, findings)))
 	}
 	if nothing || findings[0].Urgency == diagnose.NothingToDo {
 		findings = addLoggedTrouble(f, findings, nothing)
@@ -127,8 +127,8 @@ func explains(f *groups.Membership, rules []facts.Rule, cause, symptom diagnose.
 	return cause.Subject == symptom.Subject
 }
 
-// rank orders findings so that ties are stable. On one subject a confirmed one comes
-// first, then a cause before the loss that it led to.
+// rank orders findings so that ties are stable. On one subject losses that agree come before
+// an odd one, then a confirmed finding, then a cause before the loss that it led to.
 func rank(all []diagnose.Finding) []diagnose.Finding {
 	slices.SortStableFunc(all, func(a, b diagnose.Finding) int {
 		return cmp.Or(
@@ -154,11 +154,22 @@ func precedes(a, b diagnose.Finding) bool {
 	if standing(a) != standing(b) {
 		return false
 	}
+	if a, b := countLost(a), countLost(b); min(a, b) == 1 && a != b {
+		return a > b
+	}
 	if a, b := a.Confidence == diagnose.Confirmed, b.Confidence == diagnose.Confirmed; a != b {
 		return a
 	}
 	first := findRule(a.Class).Precedes
 	return first != "" && b.Family == first && b.Class != a.Class
+}
+
+// countLost is the number of members that an eviction trigger took out, 0 for other findings.
+func countLost(f diagnose.Finding) float64 {
+	if n, ok := f.Fact("lost_members"); ok && f.Family == diagnose.FamilyEvictionTrigger {
+		return n.Number
+	}
+	return 0
 }
 
 // independent counts the places in the evidence that a finding rests on.

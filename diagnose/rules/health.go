@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // explainSigns gives each sign of ill health to the findings whose cause can produce it,
@@ -37,8 +38,54 @@ func canProduce(f *facts.Facts, rules []facts.Rule, c diagnose.Finding, subject 
 		return false
 	}
 	return slices.ContainsFunc(rules, func(r facts.Rule) bool {
+		if r.Class == c.Class && r.LoopSigns != nil && c.Subject == subject && slices.Contains(r.LoopSigns(c), s.Kind) {
+			return true
+		}
 		return (r.Class == c.Class || !c.Class.Decides() && mayBe(c, r.Class)) && slices.Contains(r.Signs, s.Kind) &&
 			(s.Kind != diagnose.SignRequestErrors || r.Errors != nil && r.Errors(s.Request, s.Error))
+	})
+}
+
+// isHarmfulCause leaves out what only costs something or is harmless: that is no answer to ill health.
+func isHarmfulCause(c diagnose.Finding) bool {
+	return c.Class.Decides() && !c.Aside && c.Urgency.Exceeds(diagnose.CanWait)
+}
+
+// raiseCauses makes a subject's first harmful cause as urgent as what is left undecided there,
+// so that it ranks above that.
+func raiseCauses(found []diagnose.Finding) []diagnose.Finding {
+	for _, open := range found {
+		i := slices.IndexFunc(found, func(c diagnose.Finding) bool { return c.Subject == open.Subject && isHarmfulCause(c) })
+		if i >= 0 && open.Class == diagnose.Undecided && open.Urgency.Exceeds(found[i].Urgency) {
+			found[i].Urgency = open.Urgency
+		}
+	}
+	return found
+}
+
+// doubtRivals leaves no finding confirmed while another could produce one of its signs.
+func doubtRivals(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) []diagnose.Finding {
+	for i, c := range found {
+		if c.Confidence != diagnose.Confirmed {
+			continue
+		}
+		if k := slices.IndexFunc(found, func(other diagnose.Finding) bool { return shareSign(f, rules, c, other) }); k >= 0 {
+			entry, _ := diagnose.Lookup(found[k].Class)
+			found[i].Confidence = diagnose.Likely
+			found[i].Missing = []string{"how much of it is due to another finding: " + say.Lower(entry.Headline)}
+		}
+	}
+	return found
+}
+
+// shareSign says that two causes can produce the same sign of c's subject. Lost members don't
+// count, since each is weighed by itself, nor does a finding that has yielded to its cause.
+func shareSign(f *facts.Facts, rules []facts.Rule, c, other diagnose.Finding) bool {
+	if c.Class == other.Class || c.Aside || other.Aside || !other.Class.Decides() || other.Subject != c.Subject && !other.Reaches(c.Subject) {
+		return false
+	}
+	return slices.ContainsFunc(f.HealthOf(c.Subject).Signs, func(s diagnose.Sign) bool {
+		return s.State == diagnose.Unwell && s.Kind != diagnose.SignMembersLost && canProduce(f, rules, c, c.Subject, s) && canProduce(f, rules, other, c.Subject, s)
 	})
 }
 

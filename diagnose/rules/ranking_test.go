@@ -1,0 +1,118 @@
+package rules
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+)
+
+// The promises of docs/ranking.md, for every case, also with each source taken away.
+func TestRankingKeepsItsPromises(t *testing.T) {
+	for _, c := range evidencetest.Corpus(t) {
+		if text.LogsOnly(&c.Ev) {
+			continue
+		}
+		t.Run(c.Name, func(t *testing.T) {
+			t.Parallel()
+			if checkRanking(t, "nothing", c.Ev) < 2 && len(c.Not) == 0 {
+				return
+			}
+			for _, r := range evidencetest.Removals(c.Ev) {
+				e := evidencetest.LightClone(c.Ev)
+				r.From(&e)
+				checkRanking(t, r.What, e)
+			}
+		})
+	}
+}
+
+// checkRanking returns the number of findings.
+func checkRanking(t *testing.T, without string, e diagnose.Evidence) int {
+	t.Helper()
+	e = e.Sorted()
+	f := groups.NewMembership(facts.New(&e, diagnose.DefaultLimits()))
+	rules := allRules(f)
+	found := classifyWith(f, rules).Findings
+	for i, c := range found {
+		for _, below := range found[i+1:] {
+			if c.Class == diagnose.Undecided && below.Subject == c.Subject && isHarmfulCause(below) && !below.Unrelated {
+				t.Errorf("without %s: %q stands above %q", without, c.Headline, below.Headline)
+			}
+		}
+		if c.Confidence == diagnose.Confirmed && slices.ContainsFunc(found, func(other diagnose.Finding) bool { return shareSign(f.Facts, rules, c, other) }) {
+			t.Errorf("without %s: %s is confirmed beside a rival", without, c.Class)
+		}
+	}
+	return len(found)
+}
+
+func finding(c diagnose.Class, subject string, u diagnose.Urgency, given ...diagnose.Fact) diagnose.Finding {
+	return diagnose.NewFinding(c, diagnose.Outcome{Answer: diagnose.Yes, Subject: subject, Urgency: u, Facts: given}, nil)
+}
+
+// The table of docs/ranking.md, from top to bottom.
+func TestFindingsRankAsDocumented(t *testing.T) {
+	aside := finding(diagnose.PartitionsOffline, "cluster c", diagnose.ActNow)
+	aside.Aside = true
+	want := []diagnose.Finding{
+		finding(diagnose.GroupWithoutMembers, "group a", diagnose.ActNow),
+		finding(diagnose.BrokerDown, "broker 1", diagnose.Today),
+		finding(diagnose.StuckPartition, "group b", diagnose.ActNow),
+		finding(diagnose.Undecided, "group c", diagnose.ActNow, diagnose.FactYes("certain", true)),
+		finding(diagnose.UnderReplicated, "broker 2", diagnose.Today),
+		finding(diagnose.CacheThrash, "broker 3", diagnose.CanWait),
+		finding(diagnose.PollInterval, "group d", diagnose.Today),
+		finding(diagnose.DiskFull, "broker 4", diagnose.CanWait),
+		finding(diagnose.RollingDeploy, "group e", diagnose.NothingToDo),
+		aside,
+		finding(diagnose.Undecided, "group f", diagnose.Today),
+	}
+	got := slices.Clone(want)
+	slices.Reverse(got)
+	for i, f := range rank(got) {
+		if f.Subject != want[i].Subject {
+			t.Errorf("place %d: %s of %s, want %s of %s", i+1, f.Class, f.Subject, want[i].Class, want[i].Subject)
+		}
+	}
+}
+
+func TestLossesThatAgreeOutrankAnOddOne(t *testing.T) {
+	odd := finding(diagnose.ProcessGone, "group a", diagnose.Today, diagnose.FactCount("lost_members", 1))
+	agreeing := finding(diagnose.SessionTimeout, "group a", diagnose.Today, diagnose.FactCount("lost_members", 3))
+	agreeing.Confidence = diagnose.Likely
+	if got := rank([]diagnose.Finding{odd, agreeing}); got[0].Class != agreeing.Class {
+		t.Errorf("%s leads", got[0].Class)
+	}
+}
+
+func TestOnlyAHarmfulCauseStandsAboveAnUnexplainedSign(t *testing.T) {
+	stall := finding(diagnose.Undecided, "group a", diagnose.ActNow, diagnose.FactYes("certain", true))
+	for _, tc := range []struct {
+		other diagnose.Finding
+		want  diagnose.Class
+	}{
+		{finding(diagnose.SessionTimeout, "group a", diagnose.Today), diagnose.SessionTimeout},
+		{finding(diagnose.SessionTimeout, "group b", diagnose.Today), diagnose.Undecided},
+		{finding(diagnose.RollingDeploy, "group a", diagnose.NothingToDo), diagnose.Undecided},
+	} {
+		if got := rank(raiseCauses([]diagnose.Finding{stall, tc.other}))[0]; got.Class != tc.want || got.Urgency != diagnose.ActNow {
+			t.Errorf("beside %s of %s: %s (%s) leads", tc.other.Class, tc.other.Subject, got.Class, got.Urgency)
+		}
+	}
+}
+
+func TestRivalsForOneSignAreNotConfirmed(t *testing.T) {
+	f := facts.New(&diagnose.Evidence{}, diagnose.DefaultLimits())
+	f.Health = []diagnose.Health{{Subject: "group a", Signs: []diagnose.Sign{{Kind: diagnose.SignBehind, State: diagnose.Unwell}}}}
+	for other, want := range map[diagnose.Class]diagnose.Confidence{diagnose.ThrottledClient: diagnose.Likely, diagnose.UnownedPartition: diagnose.Confirmed} {
+		got := doubtRivals(f, declared(), []diagnose.Finding{finding(diagnose.HotPartition, "group a", diagnose.Today), finding(other, "group a", diagnose.Today)})
+		if got[0].Confidence != want || got[1].Confidence != want {
+			t.Errorf("beside %s: %s and %s, want %s", other, got[0].Confidence, got[1].Confidence, want)
+		}
+	}
+}
