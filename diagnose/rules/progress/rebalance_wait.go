@@ -81,7 +81,10 @@ func (t *table) judgeWait() diagnose.Outcome {
 		o.Provisional = true
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.ProcessGone, Because: "the group also waits for a dead consumer, until its session timeout"}}
 	}
-	if slices.ContainsFunc(t.f.Past, func(p facts.GroupPast) bool { return p.Group == t.g.ID && p.Last != nil && p.Last.At.After(first.unread.Still) }) {
+	lostSince := func(p facts.GroupPast) bool {
+		return p.Group == t.g.ID && p.Last != nil && p.Last.At.After(first.unread.Still)
+	}
+	if slices.ContainsFunc(t.f.Past, lostSince) {
 		o.Missing = append(o.Missing, "whether it hangs, or has inherited a batch that was too slow for the member that was lost")
 	}
 	if h := host(m); h != "" {
