@@ -28,9 +28,6 @@ type clue struct {
 	opens []diagnose.Class
 }
 
-// noHeartbeats are the causes for which a session runs out.
-var noHeartbeats = []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone}
-
 var table = [...]clue{
 	// It left, or it did not.
 	{

@@ -114,8 +114,6 @@ func (l *loss) livedOn() bool {
 	return heartbeated || l.calledBack() || l.mayHaveLeftAtPollLimit() || l.back != nil && l.back.sameID || slices.Contains(spares, l.decision.class())
 }
 
-func (l *loss) had(p diagnose.TopicPartition) bool { return slices.Contains(l.m.Partitions, p) }
-
 // standsLong is how long a partition rests before that is news.
 const standsLong = 2 * time.Minute
 

@@ -496,3 +496,5 @@ func (f *Membership) HistoryFrom() (from time.Time) {
 	}
 	return from
 }
+
+func (l *loss) had(p diagnose.TopicPartition) bool { return slices.Contains(l.m.Partitions, p) }

@@ -36,19 +36,6 @@ type loop struct {
 	lasts bool
 }
 
-// weighEarlier weighs the losses from before the window by their timing alone: the
-// coordinator's counters are only attributed within it.
-func (s *groupHistory) weighEarlier() {
-	if !slices.ContainsFunc(s.losses, func(l *loss) bool { return !l.decision.is(diagnose.RollingDeploy) }) {
-		s.earlier = nil
-	}
-	for _, l := range s.earlier {
-		l.measureSilence()
-		l.leave.blind, l.called.blind = true, true
-		l.decision = weigh(l.matchClues())
-	}
-}
-
 // alignRepeats gives losses that repeat each other one cause, unless their own clues differ. A
 // member that inherits a batch never commits, so it leaves few clues. The first loss leaves the
 // most, and those before the window the fewest: so it goes forwards, then backwards.

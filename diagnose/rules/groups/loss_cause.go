@@ -166,3 +166,6 @@ func lossSpecs() []diagnose.FactSpec {
 func protocolSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{Name: "protocol", Unit: diagnose.UnitText, Meaning: "classic, or consumer (KIP-848), whose session is a setting of the group and not of its clients", Optional: true}
 }
+
+// noHeartbeats are the causes for which a session runs out.
+var noHeartbeats = []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone}

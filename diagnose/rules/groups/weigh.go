@@ -144,3 +144,16 @@ func (l *loss) markRival() {
 		counter.answer = diagnose.Unknown
 	}
 }
+
+// weighEarlier weighs the losses from before the window by their timing alone: the
+// coordinator's counters are only attributed within it.
+func (s *groupHistory) weighEarlier() {
+	if !slices.ContainsFunc(s.losses, func(l *loss) bool { return !l.decision.is(diagnose.RollingDeploy) }) {
+		s.earlier = nil
+	}
+	for _, l := range s.earlier {
+		l.measureSilence()
+		l.leave.blind, l.called.blind = true, true
+		l.decision = weigh(l.matchClues())
+	}
+}
