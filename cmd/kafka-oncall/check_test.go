@@ -28,6 +28,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/deploy"
 	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/testkit/promstore"
+	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
 // world is a set-up in which everything works. A fault changes one thing in it.
@@ -240,12 +241,11 @@ func (w *world) run(ctx context.Context, command string) (string, int) {
 
 func freePort(t *testing.T) string {
 	t.Helper()
-	ln, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	addr, err := lab.FreeAddr() // below the ports that the kernel gives to other tests
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer ln.Close()
-	_, port, _ := net.SplitHostPort(ln.Addr().String())
+	_, port, _ := net.SplitHostPort(addr)
 	return port
 }
 
