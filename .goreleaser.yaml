@@ -6,6 +6,7 @@ builds:
   - main: ./cmd/kafka-oncall
     env: [CGO_ENABLED=0]
     flags: [-trimpath]
+    gcflags: [github.com/aws/...=-l, github.com/expr-lang/...=-l, github.com/goccy/...=-l, github.com/modelcontextprotocol/...=-l]
     ldflags: ["-s -w -funcalign=16 -X main.version={{ .Version }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
     # One line: .ci/package builds the first only, as each of the others takes minutes.

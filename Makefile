@@ -3,6 +3,8 @@ GO      ?= go
 BIN     ?= bin/kafka-oncall
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 LDFLAGS  = -s -w -funcalign=16 -X main.version=$(VERSION)
+# These libraries are seldom run, and 0.8 MB smaller without inlining. As in .goreleaser.yaml.
+GCFLAGS  = $(foreach owner,aws expr-lang goccy modelcontextprotocol,-gcflags=github.com/$(owner)/...=-l)
 LINT     = $(GO) tool -modfile=tools/golangci-lint/go.mod golangci-lint
 # Our build tags are read from the source, so that a new one is checked too. UNTAGGED are
 # the packages with files that a tag switches off.
@@ -16,7 +18,7 @@ help: ## list the verbs
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "%-12s %s\n",$$1,$$2}' $(MAKEFILE_LIST)
 
 build: ## static binary in bin/
-	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN) ./cmd/kafka-oncall
+	CGO_ENABLED=0 $(GO) build -trimpath $(GCFLAGS) -ldflags '$(LDFLAGS)' -o $(BIN) ./cmd/kafka-oncall
 
 test: ## all tests that need only Go
 	$(GO) test -race -shuffle=on ./...
