@@ -13,6 +13,7 @@ import (
 
 // TestChannel holds what Slack shows to the bars, through the shipped rules and through the watcher.
 func TestChannel(t *testing.T) {
+	t.Parallel() // it waits for most of its time
 	ctx, cancel := context.WithTimeout(t.Context(), 12*time.Minute)
 	defer cancel()
 	binary, err := build()
@@ -30,13 +31,7 @@ func TestChannel(t *testing.T) {
 		Record: t.TempDir(),
 		Setups: []mixed.Setup{{Name: mixed.Alerts, Release: release}, {Name: mixed.Watcher, Release: release}},
 	}
-	played := make(chan error, 1)
-	go func() {
-		_, err := mixed.PlayChannel(ctx, plan, o)
-		played <- err
-	}()
-	t.Parallel() // only now: it needs little CPU, and so plays beside the tests that run in turn
-	if err := <-played; err != nil {
+	if _, err := mixed.PlayChannel(ctx, plan, o); err != nil {
 		t.Fatal(err)
 	}
 	run, err := mixed.LoadChannel(o.Record)

@@ -186,8 +186,12 @@ func (w *world) play(ctx context.Context, c *lab.Cluster, all []scenario) {
 func (w *world) playStable(ctx context.Context, c *lab.Cluster, all []scenario) {
 	var wg sync.WaitGroup
 	for i, s := range all {
-		s.stable, s.cut = long+time.Duration(i)*apart, false
-		wg.Go(func() { w.one(ctx, c, s) })
+		late := time.Duration(i) * 10 * time.Second // a dozen JVMs that start at once starve Prometheus
+		s.stable, s.cut = long+time.Duration(i)*apart-late, false
+		wg.Go(func() {
+			time.Sleep(late)
+			w.one(ctx, c, s)
+		})
 	}
 	wg.Wait()
 }
