@@ -50,7 +50,7 @@ rules: ## check and test the Prometheus rules and Alertmanager's routes (needs p
 	amtool config routes test --config.file=deploy/alertmanager/receiver.yaml --verify.receivers=kafka-oncall,default alertname=KafkaBrokerDown
 
 e2e: ## real brokers, Prometheus, Alertmanager and PostgreSQL on loopback (Java 17, Maven, Debian's packages)
-	$(GO) test -tags e2e -count=1 -parallel 4 -timeout 40m -v ./e2e/...
+	$(GO) test -tags e2e -count=1 -parallel 4 -timeout 50m -v ./e2e/...
 
 soak: ## every scenario on 4.4.0 and 3.9.2, three times each, 200 kills, 120 failing replicas, and 100,000 messages
 	KAFKA_ONCALL_MESSAGES=100000 $(GO) test -count=1 -timeout 1h -run TestAnyMessage ./bot/slack

@@ -5,6 +5,7 @@ import sys
 
 lines = collections.defaultdict(list)
 bad = []
+unfinished: list[tuple[str, str]] = []  # what a timeout cut off
 with open(sys.argv[1], encoding="utf-8", errors="replace") as events:
     for raw in events:
         try:
@@ -15,8 +16,12 @@ with open(sys.argv[1], encoding="utf-8", errors="replace") as events:
         key = (event.get("Package") or event.get("ImportPath"), event.get("Test"))
         if event.get("Action") in ("output", "build-output"):
             lines[key].append(event.get("Output", ""))
+        elif event.get("Action") == "run":
+            unfinished.append(key)
+        elif event.get("Action") == "pass" and key in unfinished:
+            unfinished.remove(key)
         elif event.get("Action") in ("fail", "build-fail") or (event.get("Action") == "skip" and key[1]):
             bad.append(key)
-for key in bad:
+for key in dict.fromkeys(bad + unfinished):
     print("---", *(part for part in key if part))
     print("".join(lines[key])[-12000:])
