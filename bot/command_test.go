@@ -282,6 +282,7 @@ func TestButtons(t *testing.T) {
 		r.click("k1", playbooks.ActionDone, done)
 		pass(time.Second)
 		r.click("k2", playbooks.ActionDone, done)
+		pass(time.Second) // private answers are sent side by side
 		r.click("k3", playbooks.ActionAcknowledge, done)
 		r.click("k4", playbooks.ActionAcknowledge, done)
 		pass(2 * time.Second)

@@ -196,3 +196,15 @@ func isSign(f diagnose.Finding) bool {
 	_, ok := f.Fact("sign")
 	return ok
 }
+
+// Only a few facts are read of a group that nobody asked about. It gets the patience of any other.
+func TestGroupThatHasJustLeftIsNotUrgent(t *testing.T) {
+	all := evidencetest.Corpus(t)
+	e := evidencetest.Clone(all[slices.IndexFunc(all, func(c evidencetest.CorpusCase) bool { return c.Name == "group-without-members/not-asked" })].Ev)
+	for i := range e.Basics.Unread {
+		e.Basics.Unread[i].Left = e.At.Add(-45 * time.Second)
+	}
+	if f := Classify(e, diagnose.DefaultLimits()).Primary(); f.Class != diagnose.GroupWithoutMembers || f.Urgency != diagnose.UrgencyUnknown {
+		t.Errorf("%s, %s", f.Class, f.Urgency)
+	}
+}

@@ -62,7 +62,11 @@ func (l *loss) takeCause(other *loss) {
 }
 
 // repeats says that it is the same client as one lost earlier, or had one of its partitions.
+// So is each step of a rolling deploy, so one of the two must be none.
 func (l *loss) repeats(before *loss) bool {
+	if l.leavesOpen(diagnose.RollingDeploy) && before.leavesOpen(diagnose.RollingDeploy) {
+		return false
+	}
 	return l.by.Sub(before.by) > exactWithin && (before.back != nil && before.back.id == l.m.ID || slices.ContainsFunc(before.m.Partitions, l.had))
 }
 
