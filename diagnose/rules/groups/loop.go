@@ -62,12 +62,22 @@ func (l *loss) takeCause(other *loss) {
 }
 
 // repeats says that it is the same client as one lost earlier, or had one of its partitions.
-// So is each step of a rolling deploy, so one of the two must be none.
 func (l *loss) repeats(before *loss) bool {
-	if l.leavesOpen(diagnose.RollingDeploy) && before.leavesOpen(diagnose.RollingDeploy) {
+	related := before.back != nil && before.back.id == l.m.ID || slices.ContainsFunc(before.m.Partitions, l.had)
+	return related && l.by.Sub(before.by) > exactWithin && !l.mayBeSurge() && !before.mayBeSurge()
+}
+
+// mayBeSurge says that it had nothing to commit, and so only seems silent if a deploy closed it.
+func (l *loss) mayBeSurge() bool {
+	if !l.leavesOpen(diagnose.RollingDeploy) {
 		return false
 	}
-	return l.by.Sub(before.by) > exactWithin && (before.back != nil && before.back.id == l.m.ID || slices.ContainsFunc(before.m.Partitions, l.had))
+	for _, r := range slices.Backward(l.s.g.History.Records) { // l.m keeps the partitions that it had earlier
+		if i := slices.IndexFunc(r.Members, func(m diagnose.RecordMember) bool { return m.ID == l.m.ID }); i >= 0 {
+			return len(r.Members[i].Partitions) == 0
+		}
+	}
+	return len(l.m.Partitions) == 0
 }
 
 // agreesWith says that no cause fits it better than the recurring one which fits another loss.
