@@ -149,7 +149,9 @@ func newWorld(ctx context.Context, t *testing.T, version string) *world {
 	}
 	start := func(name string, brokers int) *lab.Cluster {
 		return up(ctx, t, lab.Options{
-			Version: version, Brokers: brokers, Name: name, Dir: w.dir, Slots: 64, RulesFile: rules, ScrapeInterval: time.Second, HeapMB: 400,
+			Version: version, Brokers: brokers, Name: name, Dir: w.dir, Slots: 64, RulesFile: rules, HeapMB: 400,
+			// Scraping four brokers every second takes most of a core, and the tests have two.
+			ScrapeInterval: 3 * time.Second, NoOwnScrapes: true,
 		})
 	}
 	w.fetch = start("fetch", 3)
@@ -315,7 +317,7 @@ func (w *world) cut(ctx context.Context, truth lab.Truth) {
 // 120 s after the first.
 func (s scenario) patience() time.Duration {
 	if s.class == diagnose.CacheThrash {
-		return 200 * time.Second
+		return 260 * time.Second
 	}
 	return 30 * time.Second
 }
@@ -343,6 +345,7 @@ func (w *world) commandAgrees(ctx context.Context, s scenario, truth lab.Truth) 
 		if right || time.Now().After(deadline) {
 			break
 		}
+		time.Sleep(5 * time.Second)
 	}
 	if got := r.Findings[0].Class; got != string(s.class) {
 		w.t.Errorf("%s: diagnose says %s (%s), want %s", s.title(), got, r.Findings[0].Confidence, s.class)
