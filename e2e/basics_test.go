@@ -71,7 +71,7 @@ func playBasics(t *testing.T, version string) {
 	c := up(ctx, t, lab.Options{
 		Version: version, Brokers: 3, Controllers: 3, SmallDisk: 3, Name: "basics", Dir: dir, RulesFile: rules,
 		Set:            []lab.Setting{{Key: "replica.lag.time.max.ms", Value: "3000"}},
-		ScrapeInterval: time.Second, HeapMB: 300,
+		ScrapeInterval: 3 * time.Second, NoOwnScrapes: true, HeapMB: 300,
 	})
 	slack, err := slackdouble.Start("127.0.0.1:0", slackdouble.Options{})
 	if err != nil {

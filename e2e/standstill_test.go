@@ -24,7 +24,7 @@ func TestStandstill(t *testing.T) {
 	defer cancel()
 	c := up(ctx, t, lab.Options{
 		Version: "4.4.0", Brokers: 1, Name: "still", Dir: t.TempDir(), HeapMB: 500,
-		ScrapeInterval: 5 * time.Second,
+		ScrapeInterval: 5 * time.Second, NoOwnScrapes: true,
 	})
 	for seed := range uint64(rounds()) {
 		groups := lab.DrawStandstill(seed+1, lab.StandForms(), true, "", 200*time.Second, 200*time.Second)

@@ -173,6 +173,9 @@ func FuzzExport(f *testing.F) {
 func BenchmarkScale(b *testing.B) {
 	for _, form := range [][3]string{{"lines", "", "%s\n"}, {"export", "[", `{"message":%q},`}} {
 		for _, records := range []int{200_000, 2_000_000} {
+			if testing.Short() && records > 200_000 {
+				break
+			}
 			b.Run(fmt.Sprint(form[0], "/", records), func(b *testing.B) {
 				var r *logs.Reader
 				for b.Loop() {
