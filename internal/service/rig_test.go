@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,6 +31,7 @@ var transcript = flag.Bool("transcript", false, "print every message and edit")
 
 func TestMain(m *testing.M) {
 	testgc.Relax()
+	runtime.GOMAXPROCS(1) // with more, the race detector itself crashes in these synctest bubbles: golang/go#78156
 	m.Run()
 }
 
