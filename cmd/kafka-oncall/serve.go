@@ -1,8 +1,6 @@
 package main
 
 import (
-	"runtime/debug"
-
 	"github.com/spf13/cobra"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
@@ -33,7 +31,7 @@ same address, and /api/v1/ for scripts once api.bearer_token_files names a token
 			ctx, stop := stoppable(c.Context())
 			defer stop()
 			if a.getenv("GOGC") == "" {
-				debug.SetGCPercent(50) // it mostly waits: it can spend time to save memory
+				go tuneCollector(ctx)
 			}
 			return asFailure(service.Serve(ctx, cfg, a.stderr, a.now))
 		},
