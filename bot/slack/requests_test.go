@@ -49,6 +49,7 @@ func TestRequestsDeliver(t *testing.T) {
 		command := r.command(t, "/kafka-diagnose group a<b & c")
 		acked(t, command)
 		acked(t, r.Redeliver(command))
+		synctest.Wait() // handlers run side by side, and the mention must come second
 		click, err := r.Click(anna, channel, posted.TS, "Acknowledge")
 		if err != nil {
 			t.Fatal(err)
