@@ -58,6 +58,26 @@ func (c *Cluster) BuildPython(ctx context.Context, source []byte) (Program, erro
 	return Program{Path: l.path, Args: []string{"-c", string(source)}, Env: l.env}, err
 }
 
+// BuildPip prepares a script that can import the packages of a requirements.txt.
+func (c *Cluster) BuildPip(ctx context.Context, requirements, source []byte) (Program, error) {
+	dir, err := c.buildOnce(ctx, "requirements.txt", requirements, func(dir string) error {
+		return tool(ctx, dir, "python3", "-m", "pip", "install", "--quiet", "--target", "lib", "-r", "requirements.txt")
+	})
+	return Program{Path: "python3", Args: []string{"-c", string(source)}, Env: []string{"PYTHONPATH=" + filepath.Join(dir, "lib")}}, err
+}
+
+// BuildGo compiles a source file in a module of its own, so that its libraries stay out of ours.
+func (c *Cluster) BuildGo(ctx context.Context, goMod, source []byte) (Program, error) {
+	versioned := fmt.Appendf(nil, "%s\n// go.mod %x\n", source, sha256.Sum256(goMod))
+	dir, err := c.buildOnce(ctx, "main.go", versioned, func(dir string) error {
+		if err := os.WriteFile(filepath.Join(dir, "go.mod"), goMod, 0o644); err != nil {
+			return err
+		}
+		return tool(ctx, dir, "go", "build", "-mod=mod", "-buildvcs=false", "-o", "program", "main.go")
+	})
+	return Program{Path: filepath.Join(dir, "program")}, err
+}
+
 // BuildNode prepares a script that can require the dependencies of a package.json.
 func (c *Cluster) BuildNode(ctx context.Context, manifest, source []byte) (Program, error) {
 	dir, err := c.buildOnce(ctx, "package.json", manifest, func(dir string) error {

@@ -18,7 +18,7 @@ type verb string
 const (
 	work          verb = "work"   // take this long for each record
 	stall         verb = "stall"  // don't poll for this long, once; not kafkajs
-	pause         verb = "pause"  // stop reading partition 0; not Streams or plain Java
+	pause         verb = "pause"  // stop reading partition 0; franz-go, Spring, librdkafka and kafkajs
 	rewind        verb = "rewind" // seek to the start; franz-go only
 	closeConsumer verb = "close"
 )

@@ -32,6 +32,14 @@ var (
 	nodeManifest []byte
 	//go:embed apps/apps.js
 	nodeSource []byte
+	//go:embed apps/requirements.txt
+	pureRequirements []byte
+	//go:embed apps/pure.py
+	pureSource []byte
+	//go:embed apps/apps.mod
+	goMod []byte
+	//go:embed apps/apps.go
+	goSource []byte
 )
 
 // connectPrefix is what Connect puts before a sink's name to name its group.
@@ -43,7 +51,7 @@ type host struct {
 	stdin io.WriteCloser
 }
 
-// hosts runs consumers, in one process a language unless a fault needs its own.
+// hosts runs consumers, in one process a library unless a fault needs its own.
 type hosts struct {
 	cluster  *lab.Cluster
 	programs map[Library]lab.Program
@@ -88,6 +96,12 @@ func buildProgram(ctx context.Context, c *lab.Cluster, l Library) (lab.Program, 
 	case kafkajs:
 		p, err := c.BuildNode(ctx, nodeManifest, nodeSource)
 		return p.With(info.Bootstrap), err
+	case kafkaPython, aiokafka:
+		p, err := c.BuildPip(ctx, pureRequirements, pureSource)
+		return p.With(info.Bootstrap), err
+	case sarama, kafkaGo:
+		p, err := c.BuildGo(ctx, goMod, goSource)
+		return p.With(info.Bootstrap), err
 	default:
 		return lab.Program{}, nil
 	}
@@ -101,9 +115,9 @@ func (h *hosts) startConsumer(ctx context.Context, g Group, topic string, s sett
 	defer h.mu.Unlock()
 	h.lastID++
 	program := h.programs[g.Library]
-	name := program.Path
-	if g.Library == java {
-		name = "plain-java"
+	name := string(g.Library)
+	if g.Library == streams {
+		name = string(spring) // one JVM less
 	}
 	if s.ownProcess {
 		name = fmt.Sprintf("%s-%d", g.Name, h.lastID)
@@ -125,6 +139,8 @@ func listProperties(g Group, s settings) (all []string) {
 	for property, wanted := range map[string]bool{
 		"auto.offset.reset=" + s.offsetReset:                  s.offsetReset != "",
 		"bootstrap.servers=" + s.bootstrap:                    s.bootstrap != "",
+		fmt.Sprint("session.timeout.ms=", 1000*s.session):     s.session > 0,
+		fmt.Sprint("max.poll.records=", s.pollRecords):        s.pollRecords > 0,
 		"group.protocol=consumer":                             g.KIP848,
 		fmt.Sprint("max.poll.interval.ms=", 1000*g.PollLimit): g.PollLimit > 0,
 		fmt.Sprint("auto.commit.interval.ms=", 1000*g.Period): g.Trigger != "" && g.Period > 0,

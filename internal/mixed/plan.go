@@ -28,13 +28,17 @@ func toSeconds(d time.Duration) Seconds { return Seconds(d / time.Second) }
 type Library string
 
 const (
-	franz      Library = "franz-go"
-	java       Library = "java"
-	spring     Library = "spring"
-	streams    Library = "streams"
-	connect    Library = "connect"
-	librdkafka Library = "librdkafka"
-	kafkajs    Library = "kafkajs"
+	franz       Library = "franz-go"
+	java        Library = "java"
+	spring      Library = "spring"
+	streams     Library = "streams"
+	connect     Library = "connect"
+	librdkafka  Library = "librdkafka"
+	kafkajs     Library = "kafkajs"
+	sarama      Library = "sarama"
+	kafkaGo     Library = "kafka-go"
+	kafkaPython Library = "kafka-python"
+	aiokafka    Library = "aiokafka"
 )
 
 // Timestamps says how the records of a topic are dated; empty is the time of writing.
