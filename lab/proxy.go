@@ -31,6 +31,7 @@ type proxy struct {
 	gate      gate
 	next      atomic.Uint64 // round robin
 	longer    time.Duration // what each answer takes more
+	syncDelay atomic.Int64  // how long a SyncGroup is held back
 	requests  atomic.Int64
 	wg        sync.WaitGroup
 
@@ -94,6 +95,9 @@ func (w *Proxy) Requests() int { return int(w.p.requests.Load()) }
 
 // Silence stops or resumes all forwarding; connections stay open.
 func (w *Proxy) Silence(on bool) { w.p.silence(on) }
+
+// DelaySyncGroup holds back every SyncGroup request, and what follows it on its connection.
+func (w *Proxy) DelaySyncGroup(d time.Duration) { w.p.syncDelay.Store(int64(d)) }
 
 // Close ends the proxy and every connection on it.
 func (w *Proxy) Close() error { return w.p.close() }
@@ -224,6 +228,9 @@ func (p *proxy) serve(client net.Conn, brokers []string) {
 			if up[i], err = net.Dial("tcp4", brokers[i]); err != nil || !p.keep(up[i]) {
 				return
 			}
+		}
+		if kmsg.Key(binary.BigEndian.Uint16(f)) == kmsg.SyncGroup {
+			time.Sleep(time.Duration(p.syncDelay.Load()))
 		}
 		p.gate.wait()
 		p.requests.Add(1)

@@ -72,6 +72,7 @@ func (a *app) startConsumer(topic string) consumer {
 			return nil
 		}
 		context.AfterFunc(a.ctx, func() { _ = a.proxy.Close() })
+		a.proxy.DelaySyncGroup(s.syncDelay)
 		s.bootstrap = a.proxy.Bootstrap()
 	}
 	c, err := a.stage.hosts.startConsumer(a.ctx, a.Group, topic, s)

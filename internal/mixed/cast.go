@@ -15,7 +15,9 @@ const leastPatience, defaultSession Seconds = 120, 45
 const databaseGroups = 3
 
 // ReadsChannel says whether the scenario is for PlayChannel.
-func (s Scenario) ReadsChannel() bool { return s == Channel || s == ChannelBrokers }
+func (s Scenario) ReadsChannel() bool {
+	return s == Channel || s == ChannelBrokers || s == ChannelLoops
+}
 
 // mostlyFranz keeps a hundred groups within two cores.
 var mostlyFranz = []Library{franz, franz, franz, franz, spring, librdkafka}

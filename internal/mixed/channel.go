@@ -37,6 +37,8 @@ type ChannelRun struct {
 	FixedAt  Seconds                 `json:"fixed_at,omitempty"`
 	Offsets  map[string][]sample     `json:"offsets"`
 	Channels map[SetupName][]version `json:"channels"`
+	// Losses are the moments at which the broker logged that a group lost a member.
+	Losses map[string][]Seconds `json:"losses,omitempty"`
 }
 
 // PlayChannel plays the plan before all set-ups at once, and records it every half minute.
@@ -89,7 +91,9 @@ func (s *stage) runChannel(ctx context.Context, o Options) (run ChannelRun, err 
 					run.Groups[i].Doubt = doubt.Error()
 				}
 			}
-			return run.save(o.Record)
+			losses, err := readLosses(s.cluster.Info().Dir, s.start)
+			run.Losses = losses
+			return errors.Join(err, run.save(o.Record))
 		})
 	})
 	err = scripts.Wait()

@@ -61,6 +61,9 @@ func (r ChannelRun) Score(name SetupName) []*Bar {
 	if name.watches() {
 		detection = watcherBar
 	}
+	if r.Scenario == ChannelLoops {
+		return slices.Concat(c.scoreLoops(), c.scoreOutages(), c.scoreNoise(), []*Bar{c.scoreMessages(), c.scoreThreadsPerFault()})
+	}
 	if r.Scenario == ChannelBrokers {
 		return append(c.scoreBrokers(), c.scoreDetection(detection), c.scoreReset(), c.scoreMessages())
 	}
@@ -84,10 +87,13 @@ func (r ChannelRun) findDoubt(g Group) string {
 	if g.Doubt != "" || len(o.samples) == 0 {
 		return cmp.Or(g.Doubt, "the lab couldn't read its offsets")
 	}
-	if (g.Sick || len(o.form.proofs) > 0) && r.Scenario == Channel {
+	if (g.Sick || len(o.form.proofs) > 0) && r.Scenario != ChannelBrokers {
 		if err := keepsUp(o); err != nil {
 			return err.Error()
 		}
+	}
+	if e := r.listEvictions(g); g.Trigger != "" && r.Until >= g.mendedAt() && (len(e) == 0 || e[len(e)-1]-e[0] < shortPollLimit) {
+		return fmt.Sprintf("no loop: the broker logged lost members at %v s", e)
 	}
 	from, to := o.at(g.FaultAt+leastPatience/2), o.at(r.endOfFault(g)-1)
 	if g.Outage && to.At > from.At && to.Partitions[0].Committed != from.Partitions[0].Committed {

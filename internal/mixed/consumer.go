@@ -20,6 +20,7 @@ const (
 	stall         verb = "stall"  // don't poll for this long, once; not kafkajs
 	pause         verb = "pause"  // stop reading partition 0; franz-go, Spring, librdkafka and kafkajs
 	rewind        verb = "rewind" // seek to the start; franz-go only
+	commitSync    verb = "commit" // after each batch; a refusal restarts the consumer. Plain Java only
 	closeConsumer verb = "close"
 )
 

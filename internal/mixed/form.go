@@ -2,6 +2,7 @@ package mixed
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -45,14 +46,15 @@ type form struct {
 
 // settings are the departures from a library's defaults that make a form.
 type settings struct {
-	ownProcess  bool    // for the first member and its successors, which crash or get signals
-	proxied     bool    // the first member connects through a proxy; not kafkajs
-	bootstrap   string  // of that proxy
-	offsetReset string  // librdkafka only
-	session     Seconds // not franz-go or kafkajs
-	pollRecords int     // Java, Spring, kafka-python and aiokafka
-	rareCommits bool    // franz-go only: once a period
-	clientID    bool    // franz-go only: the group's name, for a quota
+	ownProcess  bool          // for the first member and its successors, which crash or get signals
+	proxied     bool          // the first member connects through a proxy; not kafkajs
+	bootstrap   string        // of that proxy
+	offsetReset string        // librdkafka only
+	session     Seconds       // not franz-go or kafkajs
+	pollRecords int           // Java, Spring, kafka-python and aiokafka
+	syncDelay   time.Duration // of that proxy
+	rareCommits bool          // franz-go only: once a period
+	clientID    bool          // franz-go only: the group's name, for a quota
 }
 
 // warmUp is long enough for a habit to have shown twice.
@@ -70,7 +72,7 @@ func FormNames() []string {
 }
 
 func findForm(name string) form {
-	all := slices.Concat(allForms(), triggerForms(), channelHealthyForms(), channelFaults(), []form{databaseHang()})
+	all := slices.Concat(allForms(), triggerForms(), loopForms(), channelHealthyForms(), channelFaults(), []form{databaseHang()})
 	return all[slices.IndexFunc(all, func(f form) bool { return f.name == name })]
 }
 

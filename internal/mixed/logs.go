@@ -6,7 +6,9 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
+	"time"
 )
 
 // event is something that a broker or a client logs about a group.
@@ -84,4 +86,26 @@ func keepLogs(from, to string) (eventCounts, error) {
 		}
 	}
 	return counts, nil
+}
+
+// readLosses dates the members that each group lost, by the brokers' logs.
+func readLosses(dir string, start time.Time) (map[string][]Seconds, error) {
+	losses := map[string][]Seconds{}
+	paths, _ := filepath.Glob(filepath.Join(dir, "broker-*", "*.log")) // fails for a bad pattern only
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return nil, fmt.Errorf("reading the broker's log: %w", err)
+		}
+		for line := range strings.Lines(string(text)) {
+			stamp, _, _ := strings.Cut(strings.TrimPrefix(line, "["), "]")
+			at, err := time.ParseInLocation(time.DateTime, stamp, time.Local)
+			for phrase, e := range phrases {
+				if err == nil && slices.Contains([]event{memberLeft, memberExpired, syncExpired}, e) && strings.Contains(line, phrase) {
+					losses[logName(line)] = append(losses[logName(line)], toSeconds(at.Sub(start)))
+				}
+			}
+		}
+	}
+	return losses, nil
 }

@@ -7,7 +7,6 @@
 package mixed
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -93,6 +92,7 @@ const (
 
 	Channel        Scenario = "channel"         // what Slack shows of faults that come and go
 	ChannelBrokers Scenario = "channel-brokers" // the same of a restart, an eviction, thrashing and its fix
+	ChannelLoops   Scenario = "channel-loops"   // the same of evictions that repeat until their fix
 )
 
 // Plan is everything that the seed decides.
@@ -136,6 +136,10 @@ func NewPlan(s Spec) (Plan, error) {
 	}
 	r := rand.New(rand.NewPCG(s.Seed, 0))
 	numbers := r.Perm(s.Groups)
+	if s.Scenario == ChannelLoops {
+		err := p.drawLoops(r, s, numbers)
+		return p, err
+	}
 	if s.Scenario.ReadsChannel() {
 		err := p.drawCast(r, s, numbers)
 		return p, err
@@ -179,18 +183,20 @@ func DefaultSpec(s Scenario) (Spec, error) {
 		return Spec{Scenario: s, Groups: 100, Sick: 25, WarmUp: 6 * time.Minute, Length: 23 * time.Minute}, nil
 	case ChannelBrokers:
 		return Spec{Scenario: s, Groups: 6, Sick: 1, WarmUp: time.Minute, Length: 25 * time.Minute}, nil
+	case ChannelLoops:
+		return Spec{Scenario: s, Groups: 52, Sick: 40, WarmUp: 90 * time.Second, Length: 24 * time.Minute}, nil
 	case Thrash: // sessions can be evicted from an age of 2 minutes
 		return Spec{Scenario: s, Groups: 12, WarmUp: 3 * time.Minute, Length: 10 * time.Minute, CommitRate: 1000}, nil
 	}
-	return Spec{}, fmt.Errorf("scenario %q: want health, triggers, restart, thrash, channel or channel-brokers", s)
+	return Spec{}, fmt.Errorf("scenario %q: want health, triggers, restart, thrash, channel, channel-brokers or channel-loops", s)
 }
 
 func (s Spec) check() error {
 	switch {
 	case s.CommitRate < 0 || s.CommitRate > 100_000:
 		return fmt.Errorf("commit rate %d: want 0 to 100000 records a second", s.CommitRate)
-	case s.Scenario == Triggers && len(s.Forms) > 0:
-		return errors.New("the triggers have their own forms: leave --forms out")
+	case (s.Scenario == Triggers || s.Scenario == ChannelLoops) && len(s.Forms) > 0:
+		return fmt.Errorf("scenario %s has its own forms: leave --forms out", s.Scenario)
 	case s.Groups < 1 || s.Groups > 999:
 		return fmt.Errorf("groups %d: want 1 to 999", s.Groups)
 	case s.Sick < 0 || s.Sick > s.Groups:

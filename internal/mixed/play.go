@@ -84,6 +84,9 @@ func onStage[T any](ctx context.Context, p Plan, o Options, run func(*stage, con
 		}
 		o.Lab.SASLAddr = s.saslAddr
 	}
+	if p.Scenario == ChannelLoops { // a neighbour of every loop: the Java consumers compete for one fetch session
+		o.Lab.Set = append(o.Lab.Set, cacheSlots(1))
+	}
 	if p.Scenario == ChannelBrokers {
 		o.Lab = withThreeBrokers(o.Lab, true)
 	}

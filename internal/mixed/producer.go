@@ -34,9 +34,9 @@ type feed struct {
 }
 
 func newProducerClient(i lab.Info, opts ...kgo.Opt) (*kgo.Client, error) {
-	return kgo.NewClient(append(opts, kgo.SeedBrokers(strings.Split(i.Bootstrap, ",")...), kgo.ClientID("kafka-lab"), kgo.RetryTimeout(2*time.Minute),
+	return kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(strings.Split(i.Bootstrap, ",")...), kgo.ClientID("kafka-lab"), kgo.RetryTimeout(2 * time.Minute),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.UnknownTopicRetries(-1),
-		kgo.ProducerBatchMaxBytes(16<<10))...) // Java's batch.size: consumers can't fetch less than a batch
+		kgo.ProducerBatchMaxBytes(16 << 10)}, opts...)...) // Java's batch.size: consumers can't fetch less than a batch
 }
 
 func newRecord(tp topicPartition, t Timestamps) *kgo.Record {

@@ -86,6 +86,9 @@ func (s *stage) startSetup(ctx context.Context, u Setup) (*server, error) {
 	} else if srv.sources, err = s.startAlerting(ctx, srv, u.Deploy); err != nil {
 		return nil, fmt.Errorf("starting Prometheus and Alertmanager for %s: %w", u.Name, err)
 	}
+	if s.plan.Scenario == ChannelLoops { // no real cluster has this many faults in ten minutes
+		srv.sources += "max_new_threads: 100\n"
+	}
 	return srv, srv.start(ctx, s.cluster, u.Oncall)
 }
 

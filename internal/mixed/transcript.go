@@ -107,6 +107,9 @@ func (r ChannelRun) describeTruth(g Group) string {
 		return fmt.Sprintf("fault at %d, due at %d, never mended", g.FaultAt, g.ScoredFrom)
 	}
 	text := fmt.Sprintf("fault at %d, due at %d, mended at %d", g.FaultAt, g.ScoredFrom, g.mendedAt())
+	if g.Trigger != "" {
+		text += fmt.Sprintf(", members lost at %v", r.Losses[g.Name])
+	}
 	if at, recovered := r.recoveredAt(g); recovered {
 		text += fmt.Sprintf(", commits at %d", at)
 	}

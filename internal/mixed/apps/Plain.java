@@ -13,7 +13,7 @@ class Plain extends Thread {
     final Map<String, Object> config = new HashMap<>();
     final AtomicLong stallMs = new AtomicLong();
     volatile long workMs;
-    volatile boolean closed;
+    volatile boolean closed, commitsSync;
     String topic;
 
     public static void main(String[] args) throws Exception {
@@ -33,6 +33,7 @@ class Plain extends Thread {
                 }
                 case "work" -> app.workMs = Long.parseLong(words[2]);
                 case "stall" -> app.stallMs.set(Long.parseLong(words[2]));
+                case "commit" -> app.commitsSync = true;
                 case "close" -> app.closed = true;
                 default -> throw new IllegalArgumentException("unknown command: " + line);
             }
@@ -42,12 +43,28 @@ class Plain extends Thread {
 
     @Override
     public void run() {
+        try {
+            consume();
+            while (commitsSync && !closed) {
+                Thread.sleep(5000); // a supervisor's back-off
+                consume();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void consume() throws InterruptedException {
         try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(topic));
             while (!closed) {
-                Thread.sleep(consumer.poll(Duration.ofSeconds(1)).count() * workMs + stallMs.getAndSet(0));
+                int records = consumer.poll(Duration.ofSeconds(1)).count();
+                Thread.sleep(records * workMs + stallMs.getAndSet(0));
+                if (commitsSync && records > 0) {
+                    consumer.commitSync();
+                }
             }
-        } catch (InterruptedException | RuntimeException e) {
+        } catch (RuntimeException e) {
             System.err.println(config.get("group.id") + " crashed: " + e);
         }
     }
