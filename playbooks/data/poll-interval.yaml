@@ -29,7 +29,7 @@ steps:
     title: Let it catch up
     safety: look
     when: batches == "finishing"
-    text: Its batches have finished in time since the restart, and nobody was evicted.
+    text: Its batches now finish in time.
     verify:
       read: The group's membership and its lag.
       shows: No member leaves for a poll timeout, and lag shrinks.

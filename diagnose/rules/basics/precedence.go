@@ -14,7 +14,8 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 			continue
 		}
 		j := slices.IndexFunc(all, func(c diagnose.Finding) bool {
-			return c.Subject == all[i].Subject && (c.Class.Empties() || groupErrorHeadlines[c.Class] != "") && !c.Aside
+			_, rejoined := c.Fact("return_seconds") // then something later emptied it
+			return c.Subject == all[i].Subject && (c.Class.Empties() && !rejoined || groupErrorHeadlines[c.Class] != "") && !c.Aside
 		})
 		if j >= 0 {
 			all[i].Aside, all[j].Urgency = true, diagnose.ActNow

@@ -135,7 +135,7 @@ var table = [...]clue{
 	},
 	{
 		says: "it was silent for its session timeout ({silence}), and its max.poll.interval.ms hadn't run out", seen: func(l *loss) bool {
-			return (l.tooSoonForPoll() || l.noPollLimit() && l.matchesSession()) && !l.leftAtOnce() && !l.mayHaveBeenClosed() && (l.back == nil || !l.back.sameRecord)
+			return (l.tooSoonForPoll() || l.polledUntilSilent() || l.noPollLimit() && l.matchesSession()) && !l.leftAtOnce() && !l.mayHaveBeenClosed() && (l.back == nil || !l.back.sameRecord)
 		},
 		fits: []diagnose.Class{diagnose.SessionTimeout},
 	},
@@ -218,8 +218,8 @@ var table = [...]clue{
 		fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
-		says: "it never committed, was evicted one session timeout after it joined ({joined}), and a SyncGroup came too late", seen: (*loss).syncedTooLate,
-		fits: []diagnose.Class{diagnose.JoinSyncRace},
+		says: "it never committed, was out one session timeout after it joined ({joined}), and its client keeps trying", seen: (*loss).syncedTooLate,
+		excludes: []diagnose.Class{diagnose.RollingDeploy}, fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
 		says: "it never committed, and was out too soon after it joined for any timeout", seen: (*loss).leftAfterJoining,

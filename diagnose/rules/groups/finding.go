@@ -112,6 +112,9 @@ func (w *lossCause) found(l *loss, mine []*loss) diagnose.Outcome {
 	if w.byBatch {
 		o.Facts = append(o.Facts, p.batchFacts()...)
 	}
+	if p.lasts && p.period > 0 || p.restartsBatch() {
+		o.Facts = append(o.Facts, diagnose.Fact{Name: "loop_evictions", Unit: diagnose.UnitCount, Number: float64(len(p.losses))})
+	}
 	if w.returns && l.back == nil && p.period == 0 {
 		o.Provisional, o.NextLookSeconds = true, l.nextLook()
 	}
@@ -159,7 +162,8 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, l *loss, mine []*loss) {
 		o.Headline, o.Summary = o.Past, strings.TrimSpace(there+" "+double)
 		return
 	}
-	expired := l.matchesSession() && l.decision.view(diagnose.PollInterval).fit == excluded && slices.Contains(noHeartbeats, w.Class)
+	pollFit := l.decision.view(diagnose.PollInterval).fit
+	expired := l.wasSilentForSession() && (pollFit == excluded || pollFit < fits && l.polledUntilSilent()) && slices.Contains(noHeartbeats, w.Class)
 	if rest := l.decision.rest; len(rest) > 0 && rest[0].fit < l.decision.view(w.Class).fit && !slices.Contains(noHeartbeats, w.Class) && !l.logged() && !l.decision.contested {
 		o.Past = lost + ": " + probably(causes[0])
 		o.Headline, o.Summary, o.Hedged = o.Past, there, true

@@ -36,7 +36,7 @@ func NewMembership(f *facts.Facts) *Membership {
 	}
 	for _, s := range m.histories {
 		for _, l := range s.losses {
-			if l.tookOver() && !l.sharedClient() {
+			if l.tookOver() && !l.sharedClient() && !l.leftAtOnce() {
 				s.takenOver = append(s.takenOver, l)
 			}
 		}

@@ -62,14 +62,35 @@ func (l *loss) expiredAfterJoin(timeout time.Duration) bool {
 func (l *loss) pendingFits() bool { return l.expiredAfterJoin(l.rebalance()) }
 
 // syncedTooLate is for clients that send no heartbeat before SyncGroup, so that their session runs
-// out first. A process that crashes at its start is out at the same moment, and sends no late SyncGroup.
+// out first. A process that crashes at its start is out at the same moment, and sends no late SyncGroup;
+// where those aren't counted, members that stay alive beside it have to do.
 func (l *loss) syncedTooLate() bool {
+	if l.left() || !l.sentNoHeartbeat() || !l.triesAgain() {
+		return false
+	}
+	b := l.s.coordinator()
+	uncounted := b == nil || b.Counter(diagnose.SignalSyncGroup25).Last.Before(l.by.Add(l.session()))
 	n, _ := l.pendingSync()
-	return l.expiredAfterJoin(l.session()) && l.pendingHigh() <= l.session()+l.heartbeat() && n > 0 && l.back != nil && !l.back.sameRecord
+	return n > 0 || uncounted && l.survivors > 0
+}
+
+// sentNoHeartbeat says that its session ran from the end of the join phase, as nearly as the others' rejoin shows it.
+func (l *loss) sentNoHeartbeat() bool {
+	return l.expiredAfterJoin(l.session()) && l.pendingHigh() <= l.session()+max(l.heartbeat(), 2*defaultHeartbeat)
+}
+
+// triesAgain says that its client joined anew. A member without partitions has nothing to commit, so a
+// deploy that closes it at that moment looks the same, but not twice in a row.
+func (l *loss) triesAgain() bool {
+	return l.back != nil && !l.back.sameRecord && len(l.m.Partitions) > 0 || slices.ContainsFunc(l.s.losses, func(other *loss) bool {
+		return (other.back != nil && other.back.id == l.m.ID || l.back != nil && l.back.id == other.m.ID) && other.sentNoHeartbeat()
+	})
 }
 
 // syncedAsLeader says that it never committed, and that the generation which it led got its assignment.
-func (l *loss) syncedAsLeader() bool { return l.pendingFits() && l.led() && !l.generationGap() }
+func (l *loss) syncedAsLeader() bool {
+	return l.pendingFits() && slices.ContainsFunc(l.s.g.History.Records, func(r diagnose.GroupRecord) bool { return r.Leader == l.m.ID })
+}
 
 // mayHaveJustJoined says that it was not listed for longer than joining takes.
 func (l *loss) mayHaveJustJoined() bool {

@@ -61,6 +61,16 @@ func (l *loss) takeCause(other *loss) {
 	l.decision.contested = l.decision.contested && len(left) > 0
 }
 
+// findPrevious is the loss after which this member joined as the same client, nil without one.
+func (l *loss) findPrevious() *loss {
+	for _, before := range l.s.losses {
+		if before != l && before.back != nil && before.back.id == l.m.ID {
+			return before
+		}
+	}
+	return nil
+}
+
 // repeats says that it is the same client as one lost earlier, or had one of its partitions.
 func (l *loss) repeats(before *loss) bool {
 	related := before.back != nil && before.back.id == l.m.ID || slices.ContainsFunc(before.m.Partitions, l.had)
@@ -129,20 +139,37 @@ func (s *groupHistory) findLoop(w *lossCause) loop {
 		}
 	}
 	for _, x := range health.Partitions(s.g, s.f.At()) {
-		if !x.Rests.IsZero() && slices.ContainsFunc(p.losses, func(l *loss) bool { return l.had(x.TopicPartition) && x.Rests.Before(l.by) }) {
+		if !x.Rests.IsZero() && !p.waitsItsTurn(x.PartitionProgress) && slices.ContainsFunc(p.losses, func(l *loss) bool { return l.had(x.TopicPartition) && x.Rests.Before(l.by) }) {
 			p.stuck = append(p.stuck, x.PartitionProgress)
 		}
 	}
-	p.lasts = p.period > 0 && p.last().away() <= p.period*3/2+takeOver && !p.endedByDeploy() || p.isNextDue()
+	p.lasts = p.period > 0 && p.last().away() <= p.period*3/2+takeOver && !p.wasMended() || p.isNextDue()
 	return p
+}
+
+// waitsItsTurn says that the partition's owner has been working off a larger backlog since the last eviction.
+func (p loop) waitsItsTurn(x diagnose.PartitionProgress) bool {
+	return x.Owner != "" && slices.ContainsFunc(p.last().s.g.Progress.Partitions, func(o diagnose.PartitionProgress) bool {
+		return o.Owner == x.Owner && o.Still.After(p.last().by) && o.End-o.Committed > x.End-x.Committed
+	})
 }
 
 func (p loop) last() *loss { return p.losses[len(p.losses)-1] }
 
-// endedByDeploy says that consumers were restarted after the last eviction, and commit again.
-func (p loop) endedByDeploy() bool {
-	deploys := p.last().s.decidedFor(diagnose.RollingDeploy)
-	return len(p.stuck) == 0 && len(deploys) > 0 && deploys[len(deploys)-1].by.After(p.last().by)
+// wasMended says that the group commits again after a restart, or that a batch which outlasted
+// its last owner is through. A restart within a rebalance leaves no record.
+func (p loop) wasMended() bool {
+	l := p.last()
+	deploys := l.s.decidedFor(diagnose.RollingDeploy)
+	restarted := len(deploys) > 0 && deploys[len(deploys)-1].by.After(l.by)
+	inherited := p.cause.byBatch && p.period > 0 && l.pendingFits()
+	return len(p.stuck) == 0 && (restarted || inherited && l.s.commitsSince(l.by.Add(takeOver)) >= 2)
+}
+
+// commitsSince counts the group's commit requests after a moment.
+func (s *groupHistory) commitsSince(t time.Time) int {
+	i, _ := slices.BinarySearchFunc(s.commitTimes, t, time.Time.Compare)
+	return len(s.commitTimes) - i
 }
 
 // isNextDue says that a consumer is as silent as the last one was before its eviction. One that is
@@ -162,7 +189,18 @@ func (p loop) isNextDue() bool {
 
 // hasPhase says that a finding of this class is a phase of the loop.
 func (p loop) hasPhase(c diagnose.Class) bool {
+	if c == diagnose.OffsetRewound {
+		return p.rewoundAtReturn()
+	}
 	return p.lasts && (c != diagnose.StuckPartition || len(p.stuck) > 0 && p.cause.byBatch)
+}
+
+// rewoundAtReturn says that offsets went back as an evicted member rejoined: it committed what it had fetched before.
+func (p loop) rewoundAtReturn() bool {
+	return slices.ContainsFunc(p.losses, func(l *loss) bool {
+		rewind, rewound := l.s.sign(diagnose.SignRewound)
+		return rewound && l.back != nil && rewind.Since.Sub(l.back.at).Abs() <= exactWithin
+	})
 }
 
 // restartsBatch says that the batch has outlived an owner: one was evicted over it again, or a
@@ -204,7 +242,7 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 	case p.batchesFinish():
 		behind, _ := l.s.f.HealthOf(facts.OfGroup(l.s.g.ID)).Sign(diagnose.SignBehind)
 		o.Headline = l.s.title() + l.fill(" is catching up; its batches now finish within max.poll.interval.ms ({poll})")
-		o.Summary = fmt.Sprintf("%s. Since the restart a batch takes %s. Lag is %s and shrinks.",
+		o.Summary = fmt.Sprintf("%s. A batch now takes %s. Lag is %s and shrinks.",
 			p.describeCount(), say.Seconds(time.Duration(behind.HabitSeconds)*time.Second), say.Count(behind.Records))
 	case p.lasts && p.last().away() >= takeOver && l.s.current() > 0:
 		o.Summary += p.describeProgress()
@@ -217,7 +255,7 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 
 // batchesFinish says that restarted consumers work off the backlog that slow batches left.
 func (p loop) batchesFinish() bool {
-	if len(p.losses) == 0 || p.lasts || !p.cause.byBatch || !p.endedByDeploy() {
+	if len(p.losses) == 0 || p.lasts || !p.cause.byBatch || !p.wasMended() {
 		return false
 	}
 	s := p.last().s
@@ -257,6 +295,7 @@ func (p loop) describeCommits() string {
 	switch {
 	case latest.Still.IsZero():
 		return "I see no commits"
+	case !stalled && s.f.At().Sub(latest.Still) < takeOver && p.last().away() < takeOver: // the next owner has had no time yet
 	case len(p.stuck) > 0 && !latest.Still.After(p.last().by) && p.period > 0:
 		return "Nothing was committed for " + say.Ago(s.f.At().Sub(latest.Still))
 	case len(p.stuck) > 0:
@@ -275,16 +314,20 @@ func compareStill(a, b diagnose.PartitionProgress) int { return a.Still.Compare(
 
 // declarePhases lets a cause explain the group's lag, and the findings about it, while its loop lasts.
 func (f *Membership) declarePhases(r *facts.Rule, w *lossCause) {
-	phases := []diagnose.Class{diagnose.SlowBatch, diagnose.StuckPartition, diagnose.HotPartition}
+	phases := []diagnose.Class{diagnose.SlowBatch, diagnose.StuckPartition, diagnose.HotPartition, diagnose.OffsetRewound}
 	find := func(c diagnose.Finding) loop { return f.History(f.SubjectGroup(c.Subject)).findLoop(w) }
 	r.Explains = slices.Concat(r.Explains, phases)
 	r.Covers = func(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 		return cause.Subject == symptom.Subject && (!slices.Contains(phases, symptom.Class) || find(cause).hasPhase(symptom.Class))
 	}
-	r.LoopSigns = func(c diagnose.Finding) []diagnose.SignKind {
-		if !find(c).lasts {
-			return nil
+	r.LoopSigns = func(c diagnose.Finding) (signs []diagnose.SignKind) {
+		p := find(c)
+		if p.lasts {
+			signs = []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}
 		}
-		return []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}
+		if p.rewoundAtReturn() {
+			signs = append(signs, diagnose.SignRewound)
+		}
+		return signs
 	}
 }

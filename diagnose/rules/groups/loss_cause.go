@@ -153,6 +153,7 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "ended", Unit: diagnose.UnitText, Meaning: "what its pod shows of the end of the process, as in: container app of pod shop/orders-0 was restarted by 02:27:15 (OOMKilled)", Optional: true},
 		{Name: "end_reason", Unit: diagnose.UnitText, Meaning: "the reason that Kubernetes gives, as in OOMKilled, Error", Optional: true},
 		{Name: "lost_members", Unit: diagnose.UnitCount, Meaning: "how many members were lost alike in the window"},
+		{Name: "loop_evictions", Unit: diagnose.UnitCount, Meaning: "the evictions of a loop, while the next one is to be expected", Optional: true},
 		{Name: "members", Unit: diagnose.UnitCount, Meaning: "members of the group now"},
 		{Name: "baseline_members", Unit: diagnose.UnitCount, Meaning: "members before the first loss"},
 		{Name: "per_record_seconds", Unit: diagnose.UnitSeconds, Meaning: "its processing time a record, from its commits while the group had a backlog", Optional: true},

@@ -200,11 +200,18 @@ func (l *loss) repeatedOffsets() time.Duration {
 	last := map[diagnose.TopicPartition]int64{}
 	for _, i := range l.s.owned[l.m.ID] {
 		c := l.s.g.History.Commits[i]
-		if was, seen := last[c.TopicPartition]; !c.At.After(l.by) && (!seen || was != c.Offset) {
-			moved, last[c.TopicPartition] = c.At, c.Offset
+		// Of older requests only one partition is kept, so another may first be seen late.
+		if was, seen := last[c.TopicPartition]; !c.At.After(l.by) && (moved.IsZero() || seen && was != c.Offset) {
+			moved = c.At
 		}
+		last[c.TopicPartition] = c.Offset
 	}
 	return max(0, l.sil.last.Sub(moved))
+}
+
+// polledUntilSilent says that aiokafka's last commit before a session timeout of silence still moved an offset.
+func (l *loss) polledUntilSilent() bool {
+	return l.wasSilentForSession() && l.mayBeAiokafka() && l.repeatedOffsets() <= l.sil.rhythm
 }
 
 // repeatedForPollLimit says that a client whose limit is in no record went after the default one.

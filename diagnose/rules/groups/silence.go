@@ -14,6 +14,10 @@ import (
 // sameRequest joins the commits of one request.
 const sameRequest = 100 * time.Millisecond
 
+// handOver is how long after a rebalance a commit may still be the former owner's: Kafka accepts one for
+// any partition, and kafka-go sends the last ones of an assignment in the next generation.
+const handOver = 2 * time.Second
+
 // commitOwners tells for each commit which member held its partition then.
 func commitOwners(g *diagnose.Group) []string {
 	if !g.History.Usable() {
@@ -77,7 +81,7 @@ func (l *loss) measureSilence() {
 		return
 	}
 	own := l.s.requests(l.m.ID, time.Time{}, l.by)
-	if len(own) > 0 {
+	if len(own) > 0 && (l.survivors <= 0 || l.commitAt(own[len(own)-1]).Sub(l.joined) >= handOver) {
 		l.sil.known = true
 		l.sil.commit = own[len(own)-1]
 		l.sil.last = l.s.g.History.Commits[l.sil.commit].At
@@ -303,9 +307,16 @@ func (l *loss) pastSession() bool {
 }
 
 // longGone says that it has been away for longer than a pause explains: twice
-// the session timeout after the drop, so three since it fell silent.
+// the session timeout after the drop, so three since it fell silent, and longer than last time.
 func (l *loss) longGone() bool {
-	return l.back == nil && !l.logged() && l.away() > 2*cmp.Or(l.session(), defaultSession)
+	if l.back != nil || l.logged() {
+		return false
+	}
+	pause := 2 * cmp.Or(l.session(), defaultSession)
+	if before := l.findPrevious(); before != nil && !before.leftAtOnce() {
+		pause = max(pause, before.back.at.Sub(before.by)*3/2)
+	}
+	return l.away() > pause
 }
 
 // sampling is how far apart two looks at a group may be: the watcher lists
