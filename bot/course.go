@@ -8,6 +8,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
+var triggerClasses = map[incident.Trigger]diagnose.Class{
+	incident.TriggerPoll: diagnose.PollInterval, incident.TriggerSession: diagnose.SessionTimeout, incident.TriggerJoin: diagnose.JoinSyncRace,
+}
+
 // describeCourse is what a card shows of an incident beyond its diagnosis.
 func describeCourse(st incident.State) playbooks.Course {
 	lead := st.LeadStanding()
@@ -26,12 +30,13 @@ func describeCourse(st incident.State) playbooks.Course {
 	if back, all, ok := st.RollingRestart(); ok {
 		c.BrokersBack, c.Brokers = back, all
 	}
-	if f := st.Fix; f.Was != f.Now && f.Was != "" && f.Now != "" {
-		c.Fix = playbooks.Fix{Setting: f.Setting, Was: f.Was, Now: f.Now, Before: f.Before, After: f.After, Confirmed: !f.At.IsZero()}
-	}
 	common := st.Common()
+	if f := st.Fix; f.ChangesSetting() && len(common) == 0 {
+		c.Fix = playbooks.Fix{Setting: f.Setting, Was: f.Was, Now: f.Now, Before: f.Before, After: f.After}
+	}
+	c.Fix.Mended, c.Fix.Confirmed = st.Fix.Mended, !st.Fix.At.IsZero()
 	for _, x := range common {
-		c.Groups = append(c.Groups, playbooks.StoppedGroup{Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent()})
+		c.Groups = append(c.Groups, playbooks.StoppedGroup{Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent(), Trigger: triggerClasses[x.Course.Trigger]})
 	}
 	if len(common) > 0 {
 		c.Shared = playbooks.Shared{

@@ -41,18 +41,23 @@ type StoppedGroup struct {
 	Name         string
 	Since        time.Time
 	Well, Urgent bool
+	// Trigger stands for the timer that evicted its members, if one did.
+	Trigger diagnose.Class
 }
 
 // Shared is what all groups of a common outage have in common; "" where they don't.
 type Shared struct{ Topic, Host, Client, Coordinator string }
 
-// Fix is an advised setting that was read to have changed.
+// Fix is an advised setting that was read to have changed, or the end of a loop of evictions.
 type Fix struct {
 	Setting, Was, Now string
+	Mended            time.Time
 	// Before and After are observations. Confirmed says that the fault has stayed away.
 	Before, After string
 	Confirmed     bool
 }
+
+func (f Fix) wasMade() bool { return f.Setting != "" || !f.Mended.IsZero() }
 
 // grey marks what is neither a problem nor known to be healthy.
 const grey = "⚫"
@@ -67,7 +72,8 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	}
 	switch {
 	case c.Fix.Confirmed:
-		m.Title, m.Summary = headed(mark{urgency.symbol, ""}, "Fixed: "+describeFixed(f)), describeFix(c.Fix)
+		m.Title, m.Summary = headed(mark{urgency.symbol, ""}, "Fixed: "+describeFixed(c, f)), describeFix(c.Fix)
+		listGroups(m, c)
 	case c.Retired:
 		m.Title, m.Summary = headed(urgency, who+" is no longer in use"), T("It was deleted or replaced, or nobody has read it for days. Nothing was fixed.")
 	case len(c.Groups) > 0:
@@ -106,8 +112,8 @@ func describePast(f diagnose.Finding) string {
 func describePresent(v View) Rich {
 	c := v.Course
 	switch lag := "lag is " + say.Count(c.Sign.Records) + "."; {
-	case c.Fix.Setting != "":
-		return markTerms(describeSetting(c.Fix) + " I'm checking whether the problem stays away.")
+	case c.Fix.wasMade():
+		return markTerms(describeChange(c.Fix) + " I'm checking whether the problem stays away.")
 	case c.Well:
 		return T("It looks healthy now. I'm checking that it stays so.")
 	case c.Sign.Kind == diagnose.SignUnread:
@@ -120,19 +126,25 @@ func describePresent(v View) Rich {
 	return T("It is too early to tell whether it has recovered.")
 }
 
-func describeFixed(f diagnose.Finding) string {
+func describeFixed(c Course, f diagnose.Finding) string {
+	if len(c.Groups) > 0 {
+		return listNames(c.listGroupNames(), groupsInHeadline) + " keep their consumers"
+	}
 	if subjects.Parse(f.Subject).Kind == subjects.Group {
 		return Clean(f.Subject, maxName) + " keeps its consumers"
 	}
 	return "the fetch session cache has room for its clients"
 }
 
-func describeSetting(f Fix) string {
+func describeChange(f Fix) string {
+	if f.Setting == "" {
+		return "No consumer has been evicted since " + say.Clock(f.Mended) + "."
+	}
 	return f.Setting + " is now " + Clean(f.Now, maxName) + " (was " + Clean(f.Was, maxName) + ")."
 }
 
 func describeFix(f Fix) Rich {
-	words := describeSetting(f)
+	words := describeChange(f)
 	if f.Before != "" {
 		words += " Before: " + sentence(f.Before)
 	}
@@ -144,7 +156,7 @@ func describeFix(f Fix) Rich {
 
 // FixedReply says that the advised change has worked.
 func FixedReply(v View) Message {
-	return replied(Message{Title: bold("Fixed: " + describeFixed(primary(v))), Summary: describeFix(v.Course.Fix)}, v)
+	return replied(Message{Title: bold("Fixed: " + describeFixed(v.Course, primary(v))), Summary: describeFix(v.Course.Fix)}, v)
 }
 
 func tellRollingRestart(m *Message, v View) {
@@ -168,11 +180,11 @@ const groupsInHeadline, groupsOnCard = 3, 40
 
 func tellCommon(m *Message, v View, urgency mark, cause string) {
 	c := v.Course
-	var all, well, stopped []string
-	since := c.Groups[0].Since
+	var well, stopped []string
+	all, since := c.listGroupNames(), c.Groups[0].Since
 	for _, g := range c.Groups {
 		name := Clean(g.Name, maxName)
-		if all = append(all, name); g.Well {
+		if g.Well {
 			well = append(well, name)
 		} else {
 			stopped = append(stopped, name)
@@ -184,8 +196,7 @@ func tellCommon(m *Message, v View, urgency mark, cause string) {
 			urgency = marks[diagnose.ActNow]
 		}
 	}
-	slices.Sort(all)
-	head, words := say.Count(len(all))+" groups stopped committing at "+say.Clock(since), describeShared(c.Shared, v.Diagnosis)+" "+cause
+	head, words := say.Count(len(all))+" groups stopped committing at "+say.Clock(since)+c.describeTrigger(), describeShared(c.Shared, v.Diagnosis)+" "+cause
 	switch {
 	case !c.Recovered.IsZero():
 		head, words = say.Count(len(all))+" groups are reading again, after "+say.Ago(c.Recovered.Sub(since)), "They had stopped together. "+cause
@@ -195,9 +206,48 @@ func tellCommon(m *Message, v View, urgency mark, cause string) {
 		words += " Still stopped: " + listNames(stopped, groupsInHeadline) + "."
 	}
 	m.Title, m.Summary, m.Also = headed(urgency, head+": "+listNames(all, groupsInHeadline)), markTerms(Clean(words, maxSummary)), nil
-	if len(all) > groupsInHeadline {
-		m.Details = []Detail{{Title: "Groups:", Text: T(listNames(all, groupsOnCard))}}
+	listGroups(m, c)
+}
+
+func (c Course) listGroupNames() (names []string) {
+	for _, g := range c.Groups {
+		names = append(names, Clean(g.Name, maxName))
 	}
+	slices.Sort(names)
+	return names
+}
+
+// listGroups adds the groups of a common outage where the headline has no room for them.
+func listGroups(m *Message, c Course) {
+	if len(c.Groups) > groupsInHeadline {
+		m.Details = []Detail{{Title: "Groups:", Text: T(listNames(c.listGroupNames(), groupsOnCard))}}
+	}
+}
+
+var triggerWords = map[diagnose.Class]string{
+	diagnose.PollInterval:   "exceeded max.poll.interval.ms",
+	diagnose.SessionTimeout: "ran into the session timeout",
+	diagnose.JoinSyncRace:   "stalled before SyncGroup",
+}
+
+// describeTrigger continues a common headline with the timer that evicted most of its groups.
+func (c Course) describeTrigger() string {
+	var most diagnose.Class
+	counts := map[diagnose.Class]int{}
+	for _, g := range c.Groups {
+		if g.Trigger != "" {
+			if counts[g.Trigger]++; counts[g.Trigger] > counts[most] {
+				most = g.Trigger
+			}
+		}
+	}
+	switch counts[most] {
+	case 0:
+		return ""
+	case len(c.Groups):
+		return " and " + triggerWords[most]
+	}
+	return ", and " + say.Count(counts[most]) + " " + triggerWords[most]
 }
 
 func listNames(names []string, most int) string {

@@ -22,7 +22,15 @@ func TestCardTellsItsCourse(t *testing.T) {
 		"flapping":     {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — In working hours", "It is flapping"},
 		"recovered":    {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again, after 12 minutes — Over", "Before: group a hung."},
 		"deleted":      {Course{Recovered: over, Retired: true}, "⚫ Group a is no longer in use — Closed", "Nothing was fixed"},
-		"common":       {Course{Groups: both, Shared: Shared{Host: "10.0.0.1"}}, "🔴 2 groups stopped committing at 02:00 UTC: a and b — Act now", "They share host 10.0.0.1. Group a hangs. Still stopped: b."},
+		"one trigger": {
+			Course{Groups: []StoppedGroup{{Name: "a", Since: stopped, Trigger: diagnose.PollInterval}, {Name: "b", Since: stopped}}},
+			"🔴 2 groups stopped committing at 02:00 UTC, and 1 exceeded max.poll.interval.ms: a and b — Act now", "They share no topic",
+		},
+		"a loop has ended": {
+			Course{Recovered: over, Fix: Fix{Mended: stopped, Confirmed: true}},
+			"🟢 Fixed: group a keeps its consumers", "No consumer has been evicted since 02:00 UTC.",
+		},
+		"common": {Course{Groups: both, Shared: Shared{Host: "10.0.0.1"}}, "🔴 2 groups stopped committing at 02:00 UTC: a and b — Act now", "They share host 10.0.0.1. Group a hangs. Still stopped: b."},
 		"fixed": {
 			Course{Recovered: over, Fix: Fix{Setting: "session.timeout.ms", Was: "10000", Now: "45000", Confirmed: true}},
 			"🟢 Fixed: group a keeps its consumers", "is now 45000 (was 10000)",

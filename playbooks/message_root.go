@@ -353,10 +353,10 @@ func sentence(s string) string {
 // somebody fixes it.
 func shownStep(v View) *StepView {
 	f, c := primary(v), v.Course
-	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Retired && c.Fix.Setting == "" && len(c.Groups) == 0 {
+	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Retired && !c.Fix.wasMade() && len(c.Groups) == 0 {
 		return &v.Step.View
 	}
-	if c.Kept && (c.Fix.Setting != "" || c.Well) || c.RetiredBy != "" {
+	if c.Kept && (c.Fix.wasMade() || c.Well) || c.RetiredBy != "" {
 		return nil
 	}
 	if v.Step == nil || v.Gone || f.Class == "" || Urgency(f) == diagnose.NothingToDo {

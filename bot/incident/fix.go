@@ -22,13 +22,16 @@ const (
 	evictionPeriod = 6 * time.Minute
 )
 
-// Fix follows the setting that the playbook of the shown cause advises to change.
+// Fix follows the change that the playbook of the shown cause advises.
 type Fix struct {
 	// Setting of the subject Of had the value Was during the trouble, and has Now.
 	Of      string `json:"of,omitempty"`
 	Setting string `json:"setting,omitempty"`
 	Was     string `json:"was,omitempty"`
 	Now     string `json:"now,omitempty"`
+	// Mended is when a loop of evictions ended with a redeploy, or with batches that finish. That is
+	// all that Kafka shows of a change to the code, or to a setting such as max.poll.records.
+	Mended time.Time `json:"mended,omitzero"`
 	// Before is the strongest observation of the trouble, After the one that rules it out.
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
@@ -36,7 +39,10 @@ type Fix struct {
 	At time.Time `json:"at,omitzero"`
 }
 
-func (f Fix) isPending() bool { return f.Was != "" && f.Now != "" && f.Now != f.Was && f.At.IsZero() }
+// ChangesSetting reports whether the advised setting was read to have a new value.
+func (f Fix) ChangesSetting() bool { return f.Was != "" && f.Now != "" && f.Now != f.Was }
+
+func (f Fix) isPending() bool { return (f.ChangesSetting() || !f.Mended.IsZero()) && f.At.IsZero() }
 
 func findAdvisedSetting(c diagnose.Class) (setting string, period time.Duration) {
 	switch {
@@ -59,6 +65,7 @@ func (m *move) noteCause() {
 	if setting, _ := findAdvisedSetting(f.Class); m.s.Fix.Setting != setting || m.s.Fix.Was == "" {
 		m.s.Fix = Fix{Setting: setting, Of: f.Subject, Was: traits.findSetting(f.Subject, setting)}
 	}
+	m.s.Fix.Mended = m.s.findMending()
 	now := cmp.Or(traits.findSetting(m.s.Fix.Of, m.s.Fix.Setting), m.s.Fix.Now) // a broker may be away
 	m.reworded = m.reworded || now != m.s.Fix.Now && now != m.s.Fix.Was
 	if m.s.Fix.Now = now; now == m.s.Fix.Was && !m.s.Kept {
@@ -66,13 +73,18 @@ func (m *move) noteCause() {
 	}
 }
 
-// confirmFix says that a changed setting has worked, once the fault has stayed away for its period.
+// confirmFix says that a change has worked, once the fault has stayed away for its period.
 func (m *move) confirmFix(d diagnose.Diagnosis) bool {
 	if !m.s.Fix.isPending() || m.s.Diagnosis == nil || m.s.Flapping {
 		return false
 	}
 	class, x := m.s.Diagnosis.Primary().Class, m.s.LeadStanding()
-	if _, period := findAdvisedSetting(class); !x.HasRecovered() || m.now.Sub(x.Course.WellSince) < period {
+	_, period := findAdvisedSetting(class)
+	stayedAway := x.HasRecovered() && m.now.Sub(x.Course.WellSince) >= period && len(m.s.Common()) == 0
+	if at := m.s.Fix.Mended; !at.IsZero() {
+		stayedAway = m.s.hasKeptMembers(at, m.now)
+	}
+	if !stayedAway {
 		return false
 	}
 	for _, r := range d.RuledOut {

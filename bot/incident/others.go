@@ -74,6 +74,8 @@ func (s State) keeps(lead, before, x Standing) bool {
 	switch {
 	case x.State == "", x.Class == lead.Class && x.Cause == lead.Cause:
 		return true
+	case x.Loops && lead.hasOtherTrigger(x):
+		return false
 	case before.Course.Ailed && s.Lead.Kind == SubjectGroup:
 		return x.State != diagnose.Unwell || x.Class == before.Class || x.lacksOwnCause() || isSymptom(x.Class)
 	case x.showsTrouble(before):

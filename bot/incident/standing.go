@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -30,7 +31,11 @@ type Standing struct {
 	Whole bool `json:"whole,omitempty"`
 	// Evicted is when the group last lost a member that did not close normally.
 	Evicted time.Time `json:"evicted,omitzero"`
-	Traits  Traits    `json:"traits,omitzero"`
+	// Loops says that evictions repeat, and the next one is to be expected.
+	Loops bool `json:"loops,omitempty"`
+	// Mended is when the group was last redeployed, or since when batches that were too slow finish.
+	Mended time.Time `json:"mended,omitzero"`
+	Traits Traits    `json:"traits,omitzero"`
 	// Course is kept by the incident.
 	Course Course `json:"course,omitzero"`
 }
@@ -43,6 +48,9 @@ type Course struct {
 	// UrgentFor are the causes for which it was. All brokers share one standing, so there the
 	// cause tells the subject.
 	UrgentFor []string `json:"urgent_for,omitempty"`
+	// Trigger is that of its last eviction. Looped says that evictions have repeated.
+	Trigger Trigger `json:"trigger,omitempty"`
+	Looped  bool    `json:"looped,omitempty"`
 	// Stopped is when it stopped consuming, LastStopped when it was last seen so.
 	Stopped     time.Time `json:"stopped,omitzero"`
 	LastStopped time.Time `json:"last_stopped,omitzero"`
@@ -84,13 +92,14 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 	}
 	h, f := d.Health[i], d.Primary()
 	s.Evicted = findEviction(d, h, s.Traits)
+	s.readLoop(d)
 	if i := slices.IndexFunc(h.Signs, func(x diagnose.Sign) bool { return x.Kind != diagnose.SignMembersLost }); i >= 0 {
 		s.Sign = h.Signs[i]
 		s.Whole = 2*s.Sign.Count > len(d.Partitions)
 	}
 	own := f.Subject == h.Subject && f.Class.Decides()
 	switch {
-	case s.Sign.State == diagnose.Unwell:
+	case s.Sign.State == diagnose.Unwell, s.Loops:
 		s.State = diagnose.Unwell
 	case s.Sign.State == diagnose.HealthUnknown && own && f.Urgency == diagnose.ActNow && !s.Evicted.IsZero():
 		s.State = diagnose.Unwell // its last consumer was evicted: no deploy, so no patience
@@ -111,12 +120,11 @@ func findEviction(d diagnose.Diagnosis, h diagnose.Health, t Traits) (at time.Ti
 	silent, _ := h.Sign(diagnose.SignMembersLost)
 	for _, f := range d.Findings {
 		gone := mayBe(f, diagnose.ProcessReplaced) || mayBe(f, diagnose.ProcessGone)
-		switch dropped, _ := f.Fact("dropped_at"); {
+		switch {
 		case f.Subject != h.Subject, t.Streams && gone, t.Spare && silent.Since.IsZero() && mayBe(f, diagnose.RollingDeploy):
 		case f.Class == diagnose.ProcessReplaced && d.HistoryFrom.IsZero(): // in samples alone, any deploy whose pods overlap looks so
 		case f.Family == diagnose.FamilyEvictionTrigger:
-			when, _ := time.Parse(time.RFC3339, dropped.Text) // zero without the fact
-			at = later(at, later(when, silent.Since))
+			at = later(at, later(readDroppedAt(f), silent.Since))
 		case f.Class.Empties(), f.Class == diagnose.Undecided && len(f.Alternatives) > 0:
 			at = later(at, silent.Since)
 		}
@@ -152,8 +160,9 @@ func (s Standing) isExcusedLater(before Standing) bool {
 		s.Sign.Since.Before(before.Course.UnwellSince)
 }
 
-// afterEviction is how long a group must keep its members before it counts as well.
-const afterEviction = time.Minute
+// afterEviction is how long a group must keep its members before it counts as well. A new
+// stall takes that long to show.
+const afterEviction = 2 * time.Minute
 
 // following is the standing with the course that led to it. What couldn't be measured keeps
 // the last known cause and urgency.
@@ -168,7 +177,8 @@ func (s Standing) following(before Standing, now time.Time) Standing {
 			c.UrgentFor = slices.Concat(c.UrgentFor, []string{s.Cause})
 		}
 	}
-	s.Evicted = later(s.Evicted, before.Evicted)
+	s.Evicted, s.Mended = later(s.Evicted, before.Evicted), later(s.Mended, before.Mended)
+	c.Trigger, c.Looped = cmp.Or(triggerOf(s.Class), c.Trigger), c.Looped || s.Loops
 	if s.HasStopped() {
 		if c.LastStopped = now; c.Stopped.IsZero() {
 			c.Stopped = s.Sign.Since

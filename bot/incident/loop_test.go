@@ -1,0 +1,69 @@
+package incident
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func looping(d *diagnose.Diagnosis) {
+	d.Findings[0].Facts = append(d.Findings[0].Facts, diagnose.Fact{Name: "loop_evictions", Number: 2})
+}
+
+func TestLoopIsNeverGreenAndOnlyAChangeFixesIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		class diagnose.Class
+		fact  diagnose.Fact
+		want  []Line
+	}{
+		"it stops by itself": {class: diagnose.PollInterval},
+		"a redeploy":         {class: diagnose.RollingDeploy, want: []Line{LineFixed}},
+		"batches finish":     {diagnose.PollInterval, diagnose.Fact{Name: "batches", Text: "finishing"}, []Line{LineFixed}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, KindLag)
+			w.set("a", diagnose.PollInterval, "", looping)
+			w.step(delivery(w.notice("a")))
+			w.pass(5 * m)
+			w.want(diagnose.PollInterval, true)
+			w.set("a", diagnose.PollInterval, "", func(d *diagnose.Diagnosis) {
+				f := d.Findings[0]
+				f.Class, f.Family, f.Facts = c.class, familyOf(c.class), slices.Concat(f.Facts, []diagnose.Fact{c.fact})
+				d.Findings = append(d.Findings, f)
+			})
+			w.pass(5 * m)
+			w.want(diagnose.PollInterval, false)
+			w.pass(3 * m)
+			w.want(diagnose.PollInterval, false, c.want...)
+		})
+	}
+}
+
+func TestDeployAfterOneEvictionIsNoFix(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.SessionTimeout, "")
+	w.step(delivery(w.notice("a")))
+	w.pass(110 * s)
+	w.want(diagnose.SessionTimeout, true)
+	w.set("a", diagnose.RollingDeploy, "", func(d *diagnose.Diagnosis) {
+		d.Findings[0].Facts = []diagnose.Fact{diagnose.FactTime("dropped_at", start.Add(2*m))}
+	})
+	w.pass(15 * m)
+	w.want(diagnose.SessionTimeout, false)
+}
+
+func TestGroupsWithDifferentTriggersShareNoCard(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.PollInterval, diagnose.SignUnread)
+	w.set("b", diagnose.PollInterval, diagnose.SignUnread)
+	w.set("c", diagnose.SessionTimeout, diagnose.SignUnread)
+	w.step(delivery(w.notice("a"), w.notice("b"), w.notice("c")))
+	if len(w.s.Common()) != 2 || len(w.split) != 1 || w.split[0].Subject.Name != "c" {
+		t.Fatalf("common %+v, split off %+v", w.s.Common(), w.split)
+	}
+	w.set("b", diagnose.JoinSyncRace, "", looping)
+	if w.pass(2 * m); len(w.split) != 2 || w.split[1].Subject.Name != "b" {
+		t.Errorf("split off %+v", w.split)
+	}
+}
