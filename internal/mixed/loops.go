@@ -159,6 +159,7 @@ func syncLateAgain(a *app) {
 	a.form.settings.proxied, a.form.settings.syncDelay = true, time.Minute
 	a.members = append(a.members, a.startConsumer(a.topic()))
 	a.waitUntil(a.mendedAt())
+	_ = a.proxy.Close() // aiokafka can't be closed while it joins
 	a.form.settings, a.Members = direct, len(a.members)
 	a.redeploy()
 }

@@ -10,8 +10,8 @@ import (
 const (
 	// triggerBar is how long after the first eviction a card has to name its trigger.
 	triggerBar Seconds = 120
-	// fixBar is the time that a plan leaves for "Fixed": a loop's period, a restart and two checks.
-	fixBar Seconds = 570
+	// fixBar is the time that a plan leaves for "Fixed": the old consumers' last batch, a loop's period and a check.
+	fixBar Seconds = 630
 )
 
 // triggerWords are what a headline says of each trigger.

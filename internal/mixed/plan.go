@@ -184,7 +184,7 @@ func DefaultSpec(s Scenario) (Spec, error) {
 	case ChannelBrokers:
 		return Spec{Scenario: s, Groups: 6, Sick: 1, WarmUp: time.Minute, Length: 25 * time.Minute}, nil
 	case ChannelLoops:
-		return Spec{Scenario: s, Groups: 52, Sick: 40, WarmUp: 90 * time.Second, Length: 24 * time.Minute}, nil
+		return Spec{Scenario: s, Groups: 52, Sick: 40, WarmUp: 90 * time.Second, Length: 27 * time.Minute}, nil
 	case Thrash: // sessions can be evicted from an age of 2 minutes
 		return Spec{Scenario: s, Groups: 12, WarmUp: 3 * time.Minute, Length: 10 * time.Minute, CommitRate: 1000}, nil
 	}

@@ -84,7 +84,7 @@ func onStage[T any](ctx context.Context, p Plan, o Options, run func(*stage, con
 		}
 		o.Lab.SASLAddr = s.saslAddr
 	}
-	if p.Scenario == ChannelLoops { // a neighbour of every loop: the Java consumers compete for one fetch session
+	if p.Scenario == ChannelLoops { // as a popular article reproduces thrashing; it only turns fetch sessions off
 		o.Lab.Set = append(o.Lab.Set, cacheSlots(1))
 	}
 	if p.Scenario == ChannelBrokers {
