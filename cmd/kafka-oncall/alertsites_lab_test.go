@@ -148,7 +148,7 @@ func startAlertSite(t *testing.T, site alertSite) *runningSite {
 	shipped, err := os.ReadFile("../../deploy/alertmanager/receiver.yaml")
 	requireNoError(t, err)
 	s.routing = strings.NewReplacer("kafka-oncall:8080", s.botAddr, "/etc/alertmanager/kafka-oncall.token", s.write("webhook.token", "t"),
-		": 10s", ": 1s", ": 1m", ": 2s", ": 4h", ": 2s", "  routes:", "  group_wait: 1s\n  group_interval: 2s\n  repeat_interval: 2s\n  routes:").Replace(string(shipped))
+		": 10s", ": 1s", ": 15s", ": 2s", ": 4h", ": 2s", "  routes:", "  group_wait: 1s\n  group_interval: 2s\n  repeat_interval: 2s\n  routes:").Replace(string(shipped))
 	s.spawn("prometheus-alertmanager", "--config.file="+s.write("am.yml", s.routing), "--storage.path="+s.dir, "--web.listen-address="+s.amAddr, "--cluster.listen-address=")
 	config := fmt.Sprintf(`global: {scrape_interval: 2s, evaluation_interval: 2s, external_labels: {cluster: k8s-eu}}
 rule_files: [%s]

@@ -2,6 +2,7 @@
 # scrape job or volume claim; an alert that takes several is posted once. `continue: true` lets
 # the routes below see them too. The last route is needed for your default receiver:
 # Alertmanager asks it only where no other route fits.
+# group_interval is how long a second group's alert waits behind the first; the bot batches by itself.
 # `kafka-oncall check` prints a route for the alerts that these miss.
 route:
   receiver: default
@@ -10,19 +11,19 @@ route:
     - matchers: ['alertname=~"(?i).*(kafka|redpanda|kraft|mirror.?maker|consumer.?(group|lag)|(replicated|offline|leaderless).?partition|min.?isr|isr.?(shrink|expand)|unclean.?leader|log.?dir|active.?controller|controller.?(count|state)|preferred.?replica|connect.?failed.?(task|connector)).*"']
       receiver: kafka-oncall
       group_wait: 10s
-      group_interval: 1m
+      group_interval: 15s
       repeat_interval: 4h
       continue: true
     - matchers: ['job=~"(?i).*(kafka|redpanda|kminion|burrow).*"']
       receiver: kafka-oncall
       group_wait: 10s
-      group_interval: 1m
+      group_interval: 15s
       repeat_interval: 4h
       continue: true
     - matchers: ['persistentvolumeclaim=~".*(kafka|redpanda).*"']
       receiver: kafka-oncall
       group_wait: 10s
-      group_interval: 1m
+      group_interval: 15s
       repeat_interval: 4h
       continue: true
     # Your other routes stand here.

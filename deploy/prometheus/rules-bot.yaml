@@ -5,6 +5,7 @@
 # /metrics for it.
 groups:
   - name: kafka-oncall-members
+    interval: 15s
     rules:
       - alert: KafkaGroupMemberLost
         expr: max by (cluster, group) (kafka_oncall_group_trouble{sign="members-lost"})

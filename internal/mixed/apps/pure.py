@@ -36,7 +36,8 @@ class App(threading.Thread):
         return seconds
 
     def run_kafka_python(self) -> None:
-        consumer = KafkaConsumer(self.topic, **self.config)
+        # The default of 2 s ends the application on a busy machine.
+        consumer = KafkaConsumer(self.topic, api_version_auto_timeout_ms=30_000, **self.config)
         while not self.closed:
             batches = consumer.poll(timeout_ms=1000)
             time.sleep(self.take_seconds(sum(map(len, batches.values()))))
