@@ -134,6 +134,10 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 	was, f := m.s.Diagnosis.Primary(), d.Primary()
 	sameGroup := isOfGroup(was) && was.Subject == f.Subject
 	lostCause := was.Class.Decides() && !isSymptom(was.Class) && (f.Class == diagnose.Undecided || was.Class.Empties() && isSymptom(f.Class))
+	if x.Loops && x.Course.Urgent && sameGroup { // the next eviction would make it urgent again, with a reply each time
+		d.Findings = slices.Clone(d.Findings)
+		d.Findings[0].Urgency = diagnose.ActNow
+	}
 	catchingUp := x.Sign.Kind == diagnose.SignBehind && m.now.Sub(x.Course.LastStopped) < catchUp
 	switch {
 	case x.Course.Ailed && x.State != diagnose.Unwell:
@@ -219,6 +223,7 @@ func (m *move) revise(d diagnose.Diagnosis) {
 	was, f := before.Primary(), d.Primary()
 	switch told := m.s.hasShown(f.Class); {
 	case m.s.over(), isOfGroup(was) && isOfGroup(f) && was.Subject != f.Subject: // another group of the card leads
+	case m.s.LeadStanding().Loops && was.Class == f.Class && !m.s.Called.IsZero(): // people know of it
 	case worse(was, f) && !m.s.Flapping:
 		m.do(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
 	case isRestart(was) && isRestart(f): // the next broker's turn

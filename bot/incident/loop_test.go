@@ -67,3 +67,20 @@ func TestGroupsWithDifferentTriggersShareNoCard(t *testing.T) {
 		t.Errorf("split off %+v", w.split)
 	}
 }
+
+func TestLoopThatStopsTheGroupStaysUrgent(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.SessionTimeout, diagnose.SignUnread)
+	w.step(delivery(w.notice("a")))
+	w.set("a", diagnose.SessionTimeout, "")
+	w.pass(m)
+	for range 3 {
+		w.set("a", diagnose.SessionTimeout, diagnose.SignUnread, looping)
+		w.pass(m)
+		w.set("a", diagnose.SessionTimeout, "", looping)
+		w.pass(m)
+		if w.want(diagnose.SessionTimeout, true, LineCall); w.s.Diagnosis.Primary().Urgency != diagnose.ActNow {
+			t.Fatalf("between two evictions it is %s", w.s.Diagnosis.Primary().Urgency)
+		}
+	}
+}

@@ -14,6 +14,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 )
 
@@ -216,10 +218,10 @@ func (t *tail) trim(before time.Time) int {
 	return t.d.Size()
 }
 
-// listRebalanced finds the groups with a membership record after a moment. A rebalance that
-// is over between two lists of the groups shows only here.
-func (f *historyFollower) listRebalanced(topo *topology, since time.Time) map[string]bool {
-	out := map[string]bool{}
+// listRebalanced finds the groups with a membership record after a moment, each with the last one
+// that dropped a member, if any did. What is over between two lists of the groups shows only here.
+func (f *historyFollower) listRebalanced(topo *topology, since time.Time) map[string]time.Time {
+	out := map[string]time.Time{}
 	if info := topo.topics[offsetsTopic]; info != nil {
 		for p := range info.parts {
 			t := f.tails.get(int32(p))
@@ -228,11 +230,24 @@ func (f *historyFollower) listRebalanced(topo *topology, since time.Time) map[st
 			}
 			if t.d != nil {
 				for _, id := range t.d.Changed(since) {
-					out[id] = true
+					out[id] = findLastDrop(t.d.Membership(id, since))
 				}
 			}
 			t.release()
 		}
 	}
 	return out
+}
+
+func findLastDrop(records []diagnose.GroupRecord) time.Time {
+	for i := len(records) - 1; i > 0; i-- {
+		stayed := map[string]bool{}
+		for _, m := range records[i].Members {
+			stayed[m.ID] = true
+		}
+		if slices.ContainsFunc(records[i-1].Members, func(m diagnose.RecordMember) bool { return !stayed[m.ID] }) {
+			return records[i].At
+		}
+	}
+	return time.Time{}
 }

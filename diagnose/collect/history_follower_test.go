@@ -140,3 +140,31 @@ func TestAGroupQuestionListsNoGroups(t *testing.T) {
 		}
 	})
 }
+
+func TestMemberThatNoSampleListedMakesASuspect(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := newFake(t, 1)
+		log := f.offsetsLog(1)
+		w := f.watch(WatcherConfig{})
+		time.Sleep(time.Second)
+		w.mu.Lock()
+		ring := &groupRing{id: "orders"}
+		w.groups["orders"] = ring
+		w.mu.Unlock()
+		wasUpset := func() bool {
+			time.Sleep(15 * time.Second)
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			return !ring.upset.IsZero()
+		}
+		log.record("orders", time.Now(), 1, "a")
+		log.record("orders", time.Now(), 2, "a", "b")
+		if wasUpset() {
+			t.Error("a new member is a loss")
+		}
+		log.record("orders", time.Now(), 3, "a")
+		if !wasUpset() {
+			t.Error("the dropped member went unnoticed")
+		}
+	})
+}

@@ -114,7 +114,7 @@ type Watcher struct {
 	lastFull, lastLag time.Time
 	staleTopo         bool
 	// rebalanced are the groups of which the offsets topic has a new membership record.
-	rebalanced map[string]bool
+	rebalanced map[string]time.Time
 	// basicsAt and basicsOf are the moment and the brokers of the last sample at the
 	// basics, lastDisks is that at the disks.
 	basicsAt, lastDisks time.Time
@@ -207,6 +207,19 @@ func (w *Watcher) Look(ctx context.Context) {
 		w.staleTopo = true
 	}
 	w.rebalanced = w.follower.listRebalanced(s.topo, start.Add(-2*w.cfg.Interval))
+	w.noteDrops()
+}
+
+// noteDrops makes suspects of groups that lost a member which no sample has listed: a join
+// that fails leaves one for a single session timeout.
+func (w *Watcher) noteDrops() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for id, at := range w.rebalanced {
+		if r := w.groups[id]; r != nil {
+			r.upset = latest(r.upset, at)
+		}
+	}
 }
 
 // noKafka notes that nobody answered.
@@ -220,7 +233,10 @@ func (w *Watcher) noKafka() {
 func (w *Watcher) sweep(ctx context.Context, now time.Time) (*sweep, error) {
 	full := now.Sub(w.lastFull) >= w.cfg.FullInterval
 	lag := now.Sub(w.lastLag) >= w.cfg.LagInterval
-	want := sweepWant{describe: func(g listedGroup) bool { return full || w.rebalanced[g.id] || w.changed(g) }}
+	want := sweepWant{describe: func(g listedGroup) bool {
+		_, rebalanced := w.rebalanced[g.id]
+		return full || rebalanced || w.changed(g)
+	}}
 	if lag {
 		want.offsets = func(listedGroup) bool { return true }
 	}

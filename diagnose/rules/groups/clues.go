@@ -210,7 +210,7 @@ var table = [...]clue{
 
 	// Joining.
 	{
-		says: "it never committed and was evicted one rebalance timeout after it joined ({joined})", seen: (*loss).pendingFits,
+		says: "it never committed and was evicted one rebalance timeout after it joined ({joined})", seen: func(l *loss) bool { return l.pendingFits() && l.pollLimit() > 0 },
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
