@@ -1,14 +1,17 @@
 package playbooks
 
 import (
+	"math"
 	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// hazard is a kind of command that skips, replays or deletes data. It is recognised by the
-// command and not declared in the playbook, so that it holds for overlays too.
+// hazard is a kind of command that changes a setting, or skips, replays or deletes data.
+// It is recognised by the command and not declared in the playbook, so that it holds for overlays too.
 type hazard struct {
 	command *regexp.Regexp
 	// classes limits it to their playbooks; nil means all.
@@ -20,6 +23,8 @@ type hazard struct {
 }
 
 const restoreOffsets = "To go back, note the offsets first (`--describe`); `--reset-offsets --to-offset` restores each."
+
+const restoreSetting = "To go back, set the value that `--describe` shows now."
 
 // hazards are tried in order; the first that matches counts.
 var hazards = []hazard{
@@ -60,19 +65,67 @@ var hazards = []hazard{
 	// These rewind from an offset that doesn't exist: there is nothing to go back to.
 	{command: regexp.MustCompile(`--to-earliest`), classes: []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop, diagnose.OffsetOutOfRange}},
 	{command: regexp.MustCompile(`--reset-offsets|--delete-offsets`), undo: restoreOffsets},
+	{command: regexp.MustCompile(`--add-config errors\.deadletterqueue\.topic\.name=`), undo: "To go back, use `--delete-config errors.deadletterqueue.topic.name`."},
+	{command: regexp.MustCompile(`--add-config`), undo: restoreSetting},
+}
+
+var (
+	offsetReset = regexp.MustCompile(`(?s)kafka-consumer-groups.*--reset-offsets`)
+	addedConfig = regexp.MustCompile(`--add-config ([\w.]+)=(\S+)`)
+	raisingVerb = regexp.MustCompile(`(?i)\b(?:raise|double|increase)\b`)
+)
+
+// presentValues says which fact tells a setting's present value, and by which factor.
+var presentValues = map[string]struct {
+	fact   string
+	factor float64
+}{
+	"consumer_byte_rate":            {"quota", 1},
+	"num.io.threads":                {"threads", 1},
+	"retention.ms":                  {"longer", 0.5},
+	"retention.bytes":               {"more", 0.5},
+	"consumer.session.timeout.ms":   {"session_timeout_seconds", 1000},
+	"share.record.lock.duration.ms": {"lock_seconds", 1000},
+}
+
+// checkSetting holds a filled-in command against the setting's present value. It returns the
+// way back, or else why the command is withheld. Built-in steps only ever raise; a user's may
+// lower on purpose, unless its title says otherwise.
+func (st step) checkSetting(command string, v values, overlay bool) (undo, withheld string) {
+	m := addedConfig.FindStringSubmatch(command)
+	if m == nil {
+		return restoreSetting, ""
+	}
+	source := presentValues[m[1]]
+	x, known := v[source.fact]
+	present := number(diagnose.UnitCount, math.Round(x.number*source.factor))
+	wanted, err := strconv.ParseFloat(m[2], 64)
+	setting := "`" + m[1] + "=" + present.raw() + "`"
+	switch {
+	case !known && overlay:
+		return restoreSetting, ""
+	case !known:
+		return "", "No command is shown: the present value is unknown."
+	case err == nil && wanted >= 0 && wanted <= present.number && (!overlay || raisingVerb.MatchString(st.title.skeleton())):
+		return "", "No command is shown: " + setting + " is high enough."
+	}
+	return "To go back, set " + setting + ".", ""
 }
 
 // findHazard returns the zero value for a harmless command.
 func findHazard(class diagnose.Class, command string) hazard {
 	for _, h := range hazards {
 		if (h.classes == nil || slices.Contains(h.classes, class)) && h.command.MatchString(command) {
+			if offsetReset.MatchString(command) && strings.Contains(command, "--dry-run") {
+				h.undo = strings.TrimSpace("This is a dry run; to apply it, use `--execute` instead. " + h.undo)
+			}
 			return h
 		}
 	}
 	return hazard{}
 }
 
-// Undo says how to go back after a step that skips or deletes data, with values in braces.
+// Undo says how to go back after a step that changes a setting or touches data, with values in braces.
 // It is empty for other steps.
 func (p Playbook) Undo(s StepDef) string { return findHazard(p.Class, s.Command).undo }
 

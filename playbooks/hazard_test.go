@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"fmt"
 	"path"
 	"regexp"
 	"slices"
@@ -103,5 +104,41 @@ func TestResetNamesOnlyPartitionsOutOfRange(t *testing.T) {
 	}
 	if h := findHazard(diagnose.OffsetOutOfRange, "--topic t --reset-offsets --to-earliest"); !strings.Contains(h.undo, "every partition") {
 		t.Errorf("an overlay's reset of a whole topic says %q", h.undo)
+	}
+}
+
+func TestRaiseNeverLowers(t *testing.T) {
+	const book = `class: poll-interval
+steps:
+  - {id: set, title: %s it, safety: change-broker, command: kafka-configs.sh --alter --add-config consumer.session.timeout.ms=45000}
+`
+	for _, c := range []struct {
+		verb    string
+		overlay bool
+		// present is in seconds, 0 for unknown.
+		present float64
+		printed bool
+		says    string
+	}{
+		{"Set", false, 10, true, "To go back, set consumer.session.timeout.ms=10000."},
+		{"Set", false, 60, false, "consumer.session.timeout.ms=60000 is high enough"},
+		{"Set", false, 0, false, "the present value is unknown"},
+		{"Raise", true, 60, false, "is high enough"},
+		{"Set", true, 60, true, "To go back, set consumer.session.timeout.ms=60000."},
+		{"Raise", true, 0, true, "--describe"},
+	} {
+		set, err := Load(fstest.MapFS{"own.yaml": {Data: fmt.Appendf(nil, book, c.verb)}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		set.byClass[diagnose.PollInterval].overlay = c.overlay
+		var facts []diagnose.Fact
+		if c.present > 0 {
+			facts = append(facts, diagnose.Fact{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Number: c.present})
+		}
+		step, _ := set.Next(diag(diagnose.PollInterval, diagnose.Likely, "group g", facts...), nil)
+		if (step.View.Command != "") != c.printed || !strings.Contains(step.Text, c.says) {
+			t.Errorf("%+v: command %q, text %q", c, step.View.Command, step.Text)
+		}
 	}
 }

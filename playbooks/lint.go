@@ -184,8 +184,21 @@ func (l *linter) length(field, s string, most int) {
 	}
 }
 
+// lintChange checks a command that resets offsets or changes a setting.
+func (l *linter) lintChange(at, command string) {
+	if strings.Contains(command, "--reset-offsets") && strings.Contains(command, "--execute") {
+		l.warn(at, "a reset is a dry run first: write --dry-run, and the step says how to apply it")
+	}
+	if m := addedConfig.FindStringSubmatch(command); m != nil && findHazard(l.playbook.Class, command).undo == restoreSetting {
+		if _, known := l.facts[presentValues[m[1]].fact]; !known {
+			l.warn(at, "no fact tells the present value of %s, so the step can't show the way back", m[1])
+		}
+	}
+}
+
 // lintAdvice checks names and numbers of settings.
 func (l *linter) lintAdvice(at string, t adviceTexts) {
+	l.lintChange(at+".command", t.command)
 	for _, x := range []struct {
 		field, text string
 		warns       bool

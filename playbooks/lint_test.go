@@ -52,6 +52,8 @@ func TestLintFindsFaults(t *testing.T) {
 		{"number without arithmetic", "text: Cap it at {records}.", "text: Set `max.poll.records` to 200.", "p.yaml:15:11: steps[0].text: a number for max.poll.records must be computed"},
 		{"number in the title", "Set `max.poll.records={records}`", "Set `max.poll.records=200`", "p.yaml:6:12: steps[0].title: a number for max.poll.records must be computed"},
 		{"number in the command", "command: max.poll.records={records}", "command: max.poll.records=200", "steps[0].command: a number for max.poll.records"},
+		{"reset without a dry run", "command: max.poll.records={records}", "command: kafka-consumer-groups.sh --reset-offsets --to-latest --execute", "steps[0].command: a reset is a dry run first"},
+		{"change of an unread setting", "command: max.poll.records={records}", "command: kafka-configs.sh --alter --add-config retention.ms={records}", "no fact tells the present value of retention.ms"},
 		{"computed, not shown", "        show: \"150 ÷ {per_record_seconds} = {records}\"\n", "", "p.yaml:10:15: steps[0].compute[0].name: the value records is advised without its arithmetic"},
 		{"otherwise without when", "        show: \"150", "        otherwise: never\n        show: \"150", "compute[0].otherwise: is never shown"},
 		{"invented setting", "text: Cap it at {records}.", "text: Set `min.incremental.fetch.session.eviction.ms` too.", "does not exist: it is a constant of 120 s"},

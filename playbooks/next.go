@@ -55,7 +55,7 @@ func (b *playbook) filled(d diagnose.Diagnosis) []Step {
 	lib := libraryOf(v)
 	var out []Step
 	for _, st := range b.steps {
-		if x, ok := b.markLost(st.in(lib, v.kip848())).fill(v, b.Class, d.Connection); ok {
+		if x, ok := b.markLost(st.in(lib, v.kip848())).fill(v, b, d.Connection); ok {
 			out = append(out, x)
 		}
 	}
@@ -95,7 +95,7 @@ func (s *Set) Fill(v View, done []string) View {
 
 // fill works the computed values out and puts all values in. ok is false where the step
 // doesn't apply.
-func (st step) fill(facts values, class diagnose.Class, conn diagnose.Connection) (x Step, ok bool) {
+func (st step) fill(facts values, b *playbook, conn diagnose.Connection) (x Step, ok bool) {
 	v := maps.Clone(facts)
 	var arithmetic Rich
 	for _, c := range st.compute {
@@ -106,23 +106,29 @@ func (st step) fill(facts values, class diagnose.Class, conn diagnose.Connection
 		arithmetic = append(arithmetic, between(arithmetic, show)...)
 		arithmetic = append(arithmetic, show...)
 	}
-	h := findHazard(class, st.command.skeleton())
+	h := findHazard(b.Class, st.command.skeleton())
 	if !holds(st.when, v.env()) || h.justified != nil && !h.justified(v) {
 		return Step{}, false
 	}
-	x = Step{Playbook: class, ID: st.def.ID, Safety: st.safety}
+	x = Step{Playbook: b.Class, ID: st.def.ID, Safety: st.safety}
 	if st.def.Verify != nil {
 		x.Wait = st.def.Verify.Wait
 	}
 	x.View.Safety, x.View.Arithmetic = st.safety, arithmetic
-	return x, st.fillCommand(&x.View, v, conn, h) == nil && st.fillTexts(&x, v) == nil
+	return x, st.fillCommand(&x.View, v, conn, h, b.overlay) == nil && st.fillTexts(&x, v) == nil
 }
 
 // fillCommand sets the command and the note that goes with it.
-func (st step) fillCommand(view *StepView, v values, conn diagnose.Connection, h hazard) error {
+func (st step) fillCommand(view *StepView, v values, conn diagnose.Connection, h hazard, overlay bool) error {
 	command, withheld, err := st.command.fillCommand(v, conn)
 	if err != nil {
 		return err
+	}
+	if h.undo == restoreSetting && withheld == "" {
+		var reason string
+		if h.undo, reason = st.checkSetting(command, v, overlay); reason != "" {
+			command, h.undo = "", reason
+		}
 	}
 	view.Command = command
 	view.Note, err = h.fillUndo(v)

@@ -99,11 +99,9 @@ steps:
       safety: change-broker
       text: >-
         These members have a session timeout of {session_timeout_seconds}, a setting of their groups (KIP-848, from Kafka
-        4.0 on), not of the clients, which refuse it: set it for each of {groups}, as `$GROUP`. A short pause or a restart of the
-        broker then no longer reaches them.
-      command: >-
-        kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name "$GROUP"
-        --add-config consumer.session.timeout.ms={session_ms}
+        4.0 on), not of the clients, which refuse it. Read it for each of {groups}, as `$GROUP`. Where it is lower, set it with
+        `--alter --add-config consumer.session.timeout.ms={session_ms}`. A short pause or a restart of the broker then no longer reaches them.
+      command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --all --entity-type groups --entity-name "$GROUP"
     avoid:
       text: Don't go above a minute or two.
       why: A process that has died keeps its partitions unread for as long.

@@ -60,7 +60,7 @@ steps:
       another offset, go to the one after that.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
-      --reset-offsets --to-offset {after} --execute
+      --reset-offsets --to-offset {after} --dry-run
     avoid:
       text: Don't use `--to-latest`.
       why: It skips all unread records.

@@ -15,7 +15,7 @@ steps:
       a consumer fails there. The reset skips no record that still exists. Start the consumers again afterwards.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers}
-      --reset-offsets --to-earliest --execute
+      --reset-offsets --to-earliest --dry-run
     avoid:
       text: Don't use `--to-latest`.
       why: It also skips the records that still exist.
@@ -32,7 +32,7 @@ steps:
       out of range.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers} --reset-offsets
-      --to-earliest --execute
+      --to-earliest --dry-run
     avoid: &waiting
       text: Don't just restart them.
       why: The offsets would still be out of range.

@@ -20,7 +20,7 @@ steps:
       a consumer fails there. The reset skips no record that still exists. Start the consumers again afterwards.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
-      --reset-offsets --to-earliest --execute
+      --reset-offsets --to-earliest --dry-run
     avoid:
       text: Don't use `--to-latest`.
       why: It also skips the records that still exist.
@@ -110,7 +110,7 @@ steps:
       an earlier offset, a restart alone skips it. For a later one, go to the offset after that.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
-      --reset-offsets --to-offset {after} --execute
+      --reset-offsets --to-offset {after} --dry-run
     avoid:
       text: Don't use `--to-latest`.
       why: It skips all unread records.

@@ -47,26 +47,28 @@ var proofs = []proof{
 	{name: "members", command: groups + "--describe --members --group {biggest_group}", prove: listsGroup(` +reader-.* reader +2`)},
 	{name: "all-members", command: groups + "--describe --all-groups --members", prove: listsGroup(` +reader-.* reader +2`)},
 	{name: "states", command: groups + "--list --state", prove: listsGroup(` +Stable`)},
-	{name: "skip", command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-offset {after} --execute", prove: func(f fixture) {
+	{name: "skip", command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-offset {after} --dry-run", prove: func(f fixture) {
 		f.fillTopic()
 		f.run()
+		f.expectOffsets(4, 4)
+		f.run("--dry-run", "--execute")
 		f.expectOffsets(4, 5)
-		f.run("--to-offset 5", "--to-offset 4")
+		f.run("--to-offset 5", "--to-offset 4", "--dry-run", "--execute")
 		f.expectOffsets(4, 4)
 	}},
-	{name: "log-start", command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-earliest --execute", prove: func(f fixture) {
+	{name: "log-start", command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-earliest --dry-run", prove: func(f fixture) {
 		f.fillTopic()
 		var below kadm.Offsets
 		below.AddOffset(f.topic, 1, 7, -1)
 		_, err := f.admin.DeleteRecords(f.Context(), below)
 		check(f.T, err)
-		f.run()
+		f.run("--dry-run", "--execute")
 		f.expectOffsets(4, 7)
 	}},
-	{name: "rewind", command: groups + "--group {group} --topic {topic}:{numbers} --reset-offsets --to-earliest --execute", prove: func(f fixture) {
+	{name: "rewind", command: groups + "--group {group} --topic {topic}:{numbers} --reset-offsets --to-earliest --dry-run", prove: func(f fixture) {
 		f.fillTopic()
 		f.commit(900)
-		f.run()
+		f.run("--dry-run", "--execute")
 		f.expectOffsets(0, 0)
 	}},
 	{name: "delete-offsets", command: groups + "--group {group} --topic {topic} --delete-offsets", prove: func(f fixture) {
@@ -156,8 +158,11 @@ var proofs = []proof{
 	}},
 	{name: "session", needs4: true, prove: setsGroupConfig("consumer.session.timeout.ms", "55000"), command: configs +
 		"--alter --entity-type groups --entity-name {group} --add-config consumer.session.timeout.ms={session_ms}"},
-	{name: "sessions", needs4: true, prove: setsGroupConfig("consumer.session.timeout.ms", "55000"), command: configs +
-		`--alter --entity-type groups --entity-name "$GROUP" --add-config consumer.session.timeout.ms={session_ms}`},
+	{name: "sessions", needs4: true, command: configs + `--describe --all --entity-type groups --entity-name "$GROUP"`, prove: func(f fixture) {
+		f.run("--describe --all", "--alter --add-config consumer.session.timeout.ms=55000")
+		f.expectConfig(kmsg.ConfigResourceTypeGroupConfig, f.group, "consumer.session.timeout.ms", "55000")
+		f.expectOutput(`consumer.session.timeout.ms=55000 `)
+	}},
 	{name: "share-lock", needs4: true, prove: setsGroupConfig("share.record.lock.duration.ms", "60000"), command: configs +
 		"--alter --entity-type groups --entity-name {group} --add-config share.record.lock.duration.ms={lock_ms}"},
 	{name: "dead-letters", needs4: true, plainGroup: true, command: topics + "--create --topic {dead_letters} --config errors.deadletterqueue.group.enable=true && " +
