@@ -163,6 +163,24 @@ type ClientQuota struct {
 	Value float64 `json:"value"`
 }
 
+// Precedence is the place of the quota's entity in the order in which brokers look for one, from 0
+// (a user with a client id) to 7 (the default client id). Only the first that matches applies.
+func (q ClientQuota) Precedence() int {
+	rank := func(name string) int {
+		switch name {
+		case "":
+			return 2
+		case "*":
+			return 1
+		}
+		return 0
+	}
+	return 3*rank(q.User) + rank(q.ClientID)
+}
+
+// OfNamedUser reports whether the quota holds only for clients that log in as one user.
+func (q ClientQuota) OfNamedUser() bool { return q.User != "" && q.User != "*" }
+
 func sortedProgress(p Progress) Progress {
 	p.Partitions = mapped(Ordered(p.Partitions, func(a, b PartitionProgress) int { return comparePartitions(a.TopicPartition, b.TopicPartition) }), func(x PartitionProgress) PartitionProgress {
 		x.Ends, x.Commits = Ordered(x.Ends, compareSamples), Ordered(x.Commits, compareSamples)

@@ -66,6 +66,13 @@ var hazards = []hazard{
 	{command: regexp.MustCompile(`--to-earliest`), classes: []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop, diagnose.OffsetOutOfRange}},
 	{command: regexp.MustCompile(`--reset-offsets|--delete-offsets`), undo: restoreOffsets},
 	{command: regexp.MustCompile(`--add-config errors\.deadletterqueue\.topic\.name=`), undo: "To go back, use `--delete-config errors.deadletterqueue.topic.name`."},
+	{
+		// On any other entity than the one that has it, a quota is a new limit.
+		command:   regexp.MustCompile(`(?s)--entity-type clients.*--add-config`),
+		classes:   []diagnose.Class{diagnose.ThrottledClient},
+		justified: func(v values) bool { return v["own_quota"].text == "yes" },
+		undo:      restoreSetting,
+	},
 	{command: regexp.MustCompile(`--add-config`), undo: restoreSetting},
 }
 

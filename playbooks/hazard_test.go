@@ -142,3 +142,40 @@ steps:
 		}
 	}
 }
+
+func TestQuotaIsRaisedOnlyWhereItIsSet(t *testing.T) {
+	const app = "billing-app" // reads 151 kB a second
+	quota := func(user, client string, kB float64) diagnose.ClientQuota {
+		return diagnose.ClientQuota{User: user, ClientID: client, Key: "consumer_byte_rate", Value: kB * 1000}
+	}
+	type quotas = []diagnose.ClientQuota
+	for name, c := range map[string]struct {
+		quotas quotas
+		// holder is empty where no quota holds it back, undo where no command is printed.
+		holder, undo string
+	}{
+		"its own":                      {quotas{quota("", "*", 30), quota("", app, 200)}, "client " + app, "To go back, set consumer_byte_rate=200000."},
+		"its own, and a user's is low": {quotas{quota("", app, 200), quota("etl", "", 20)}, "client " + app, "consumer_byte_rate=200000"},
+		"its own, or a user's":         {quotas{quota("", app, 200), quota("etl", "", 180)}, "client " + app, ""},
+		"the default":                  {quotas{quota("", "*", 200)}, "the default client", ""},
+		"a user's":                     {quotas{quota("etl", "", 200)}, "user etl", ""},
+		"the default user's overrides": {quotas{quota("", app, 9000), quota("*", "", 200)}, "the default user", ""},
+		"its own overrides":            {quotas{quota("", "*", 200), quota("", app, 9000)}, "", ""},
+		"its own is overridden":        {quotas{quota("", app, 200), quota("*", "*", 9000)}, "", ""},
+		"a pair overrides the user's":  {quotas{quota("etl", "", 200), quota("etl", app, 9000)}, "", ""},
+		"it reads far more":            {quotas{quota("", app, 30)}, "", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			e, err := readEvidence(path.Join(corpusDir, "throttled-client/near-quota-of-another-user/evidence.json.gz"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			e.Groups[0].Progress.Quotas = c.quotas
+			d := rules.Classify(e, diagnose.DefaultLimits())
+			if holder, _ := d.Primary().Fact("holder"); holder.Text != c.holder {
+				t.Fatalf("%s: %s", d.Primary().Class, d.Primary().Summary)
+			}
+			expectStep(t, d, "raise-the-quota", c.undo)
+		})
+	}
+}

@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -219,7 +220,7 @@ func (k *Kafka) readQuotas(ctx context.Context, topo *topology, groups []*sweptG
 			}
 		}
 		for _, v := range entry.Values {
-			if ours && len(out) < maxQuotas && (v.Key == byteRate || v.Key == "request_percentage") {
+			if ours && (v.Key == byteRate || v.Key == "request_percentage") {
 				out = append(out, diagnose.ClientQuota{User: q.User, ClientID: q.ClientID, Key: v.Key, Value: v.Value})
 			}
 		}
@@ -227,7 +228,19 @@ func (k *Kafka) readQuotas(ctx context.Context, topo *topology, groups []*sweptG
 	if len(out) == 0 {
 		return nil, diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now, Source: srcQuotas, Error: "no quota holds for these clients"}
 	}
-	return out, ok(srcQuotas, now)
+	return boundQuotas(out, ok(srcQuotas, now))
+}
+
+// boundQuotas drops named users' quotas first, and never keeps one without those that override it.
+func boundQuotas(all []diagnose.ClientQuota, r diagnose.Reading) ([]diagnose.ClientQuota, diagnose.Reading) {
+	if len(all) <= maxQuotas {
+		return all, r
+	}
+	slices.SortStableFunc(all, func(a, b diagnose.ClientQuota) int {
+		return cmp.Or(first(!a.OfNamedUser(), !b.OfNamedUser()), a.Precedence()-b.Precedence())
+	})
+	r.Status, r.Error = diagnose.StatusPartial, strconv.Itoa(len(all)-maxQuotas)+" more quotas may hold"
+	return all[:maxQuotas], r
 }
 
 // readRecordSizes works out how large the records of each topic are. Brokers send them as

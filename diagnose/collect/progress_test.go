@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -98,5 +99,13 @@ func TestSubscriptionsOfAnyVersionAreRead(t *testing.T) {
 		if topics, ok := readSubscription(metadata); !ok || len(topics) != 1 || topics[0] != "t" {
 			t.Errorf("%x: topics %q, read %t", metadata, topics, ok)
 		}
+	}
+}
+
+func TestManyUsersDontHideAClientsOwnQuota(t *testing.T) {
+	own := diagnose.ClientQuota{ClientID: "app"}
+	all := append(slices.Repeat([]diagnose.ClientQuota{{User: "other"}}, maxQuotas), diagnose.ClientQuota{ClientID: "*"}, own)
+	if kept, r := boundQuotas(all, diagnose.Reading{}); len(kept) != maxQuotas || kept[0] != own || r.Status != diagnose.StatusPartial {
+		t.Errorf("kept %+v, %+v", kept, r)
 	}
 }

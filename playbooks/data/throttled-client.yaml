@@ -8,9 +8,8 @@ steps:
     title: Check the `consumer_byte_rate` quota of `{client}`
     tells: Raise it unless it is intended.
     safety: look
-    text: >-
-      Without an entry for this client id, the default applies. If there is none either, it is a user quota: replace
-      `clients` with `users`.
+    when: not has(user)
+    text: Without an entry for this client id, the default applies.
     command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --entity-type clients
     avoid: &shared
       text: Don't add consumers with the same client id.
@@ -19,17 +18,34 @@ steps:
       read: What the group reads, and its quota.
       shows: It reads more than is written.
       wait: 10m
-  - id: raise-the-quota
-    title: Raise `consumer_byte_rate` of `{client}` to {doubled} a second
+  - id: see-the-user-quotas
+    title: Check as which user `{client}` logs in, and that user's quota
+    tells: It overrides a client id's. Another user's never applies.
+    safety: look
+    when: has(user)
+    text: Add `--entity-type clients` for the quotas of a user with a client id.
+    command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --entity-type users
+    avoid: *shared
+    verify: *faster
+  - id: raise-it-where-it-is-set
+    title: If it applies, raise `consumer_byte_rate` of {holder} (now {quota} a second)
     safety: change-broker
+    when: own_quota == "no"
+    text: It applies if `fetch-throttle-time-avg` of the consumers is above 0. Other clients that fall under it get more, too.
+    avoid:
+      text: Don't set a quota on another entity.
+      why: It would have no effect, or limit a client that had none.
+    verify: *faster
+  - id: raise-the-quota
+    title: Raise `consumer_byte_rate` of `{client}` from {quota} to {doubled} a second
+    safety: change-broker
+    when: own_quota == "yes"
     compute:
       - name: doubled
         expr: quota * 2
         unit: bytes
         show: "{quota} × 2 = {doubled}"
-    text: >-
-      It works at once, without a restart. If the quota belongs to a user, set it there: `--entity-type users
-      --entity-name USER`.
+    text: It works at once, without a restart.
     command: >-
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type clients --entity-name {client}
       --add-config consumer_byte_rate={doubled}

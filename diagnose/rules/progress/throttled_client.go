@@ -2,7 +2,10 @@ package progress
 
 import (
 	"fmt"
+	"maps"
+	"math"
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -15,19 +18,26 @@ import (
 // to 5.6 were records that a held-back consumer got on with (measured on 4.4.0).
 const atQuota = 0.4
 
+// pastQuota is the multiple of a quota that rules it out. The rate is estimated from the mean
+// size of a record, so a little more proves nothing.
+const pastQuota = 2
+
 func throttledClientRule(all *tables) facts.Rule {
 	return facts.Rule{Judge: all.judged(judgeThrottled), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.ThrottledClient,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
-			"a quota on bytes holds for the client id of the group's consumers",
-			"the records that they read from one broker are 40 % of it or more, and more is written than they read",
+			"a quota on bytes may hold for the group's consumers, and no more specific one overrides it",
+			"the records that they read from one broker are 40 % of it or more, but less than twice as much, and more is written than they read",
 		},
 		Source:   "KIP-13, KIP-124: a quota holds on each broker, for all clients with the same id together; the broker delays its answers instead of refusing them",
 		Explains: []diagnose.Class{diagnose.LagStableGroup},
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id, * for the default"},
+			{Name: "client", Unit: diagnose.UnitText, Meaning: "the consumers' client id"},
+			{Name: "holder", Unit: diagnose.UnitText, Meaning: "the entity that has the quota, as in: user reporting"},
+			{Name: "own_quota", Unit: diagnose.UnitText, Meaning: "yes if the quota is set for that very client id, and no user's quota fits too"},
+			{Name: "user", Unit: diagnose.UnitText, Meaning: "a user whose quota fits, * for the default", Optional: true},
 			{Name: "quota", Unit: diagnose.UnitBytes, Meaning: "bytes a second on each broker"},
 		},
 	}}
@@ -37,21 +47,7 @@ func judgeThrottled(t *table) diagnose.Outcome {
 	if o, blind := t.unseen(); blind {
 		return o
 	}
-	type path struct {
-		broker int32
-		client string
-	}
-	reads, late := map[path]float64{}, false
-	bytes := map[string]float64{}
-	for _, x := range t.g.Progress.Topics {
-		bytes[x.Topic] = x.RecordBytes
-	}
-	for _, r := range t.rows {
-		late = late || r.late(t.lateFrom())
-		if r.Owner != "" && r.rated {
-			reads[path{r.Leader, t.member(r.Owner).ClientID}] += r.out / 60 * bytes[r.Topic]
-		}
-	}
+	late := slices.ContainsFunc(t.rows, func(r row) bool { return r.late(t.lateFrom()) })
 	switch {
 	case !late:
 		return diagnose.Excluded("no partition is read too slowly")
@@ -60,39 +56,138 @@ func judgeThrottled(t *table) diagnose.Outcome {
 	case len(t.g.Progress.Quotas) == 0:
 		return diagnose.Excluded("no quota holds for its consumers")
 	}
-	for i, q := range t.g.Progress.Quotas {
-		if q.Key != "consumer_byte_rate" {
-			continue
+	reads := t.measureReads()
+	for _, client := range slices.Sorted(maps.Keys(reads)) {
+		own := findBusiest(reads[client])
+		var fits []quotaUse
+		for _, i := range listQuotasOf(client, t.g.Progress.Quotas) {
+			q, used := t.g.Progress.Quotas[i], own
+			if q.ClientID == "" { // all client ids of a user share it
+				used = findBusiest(slices.Collect(maps.Values(reads))...)
+			}
+			if used.bytes >= atQuota*q.Value && own.bytes < pastQuota*q.Value {
+				fits = append(fits, quotaUse{q, i, used})
+			}
 		}
-		for _, r := range t.rows {
-			m := t.member(r.Owner)
-			n := reads[path{r.Leader, m.ClientID}]
-			if r.Owner == "" || q.ClientID != "" && q.ClientID != "*" && q.ClientID != m.ClientID || n < atQuota*q.Value {
-				continue
-			}
-			o := diagnose.Outcome{
-				Answer:   diagnose.Yes,
-				Headline: fmt.Sprintf("Group %s is throttled by a quota", t.g.ID),
-				Past:     fmt.Sprintf("Group %s was throttled by a quota", t.g.ID),
-				Summary:  fmt.Sprintf("`consumer_byte_rate` limits client %s to %s a second per broker. %s", m.ClientID, say.Bytes(q.Value), t.describeLag()+health.DescribeGrowth(t.g, t.health)),
-				Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.quotas[%d]", i)),
-					fmt.Sprintf("quota of %s a second, about %s a second read from broker %d", say.Bytes(q.Value), say.Bytes(n), r.Leader), t.g.Progress.QuotasReading)},
-				Facts: []diagnose.Fact{
-					diagnose.FactText("group", t.g.ID), diagnose.FactText("client", m.ClientID),
-					{Name: "quota", Unit: diagnose.UnitBytes, Number: q.Value},
-				},
-				Missing:      []string{"the brokers' throttle-time metrics"},
-				Alternatives: []diagnose.Alternative{{Class: diagnose.LagStableGroup, Because: "consumers that are slow by themselves may read as much"}},
-				Decides:      "fetch-throttle-time-avg in the consumers' own metrics: above 0 while the quota holds them back",
-			}
-			if q.User != "" {
-				o.Missing = append(o.Missing, "whether its consumers log in as "+q.User)
-			}
-			return o
+		if len(fits) > 0 {
+			return t.describeThrottling(client, fits)
 		}
 	}
 	if slices.ContainsFunc(t.g.Progress.Quotas, func(q diagnose.ClientQuota) bool { return q.Key != "consumer_byte_rate" }) {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "a quota limits the time that brokers spend on its consumers' requests, and only brokers count that")
 	}
-	return diagnose.Excluded("its consumers read less than their quota allows")
+	return diagnose.Excluded("no quota fits the rate at which its consumers read")
+}
+
+// brokerRead is the bytes a second that are read from a broker.
+type brokerRead struct {
+	broker int32
+	bytes  float64
+}
+
+// quotaUse is a quota, its index in the evidence, and what counts against it.
+type quotaUse struct {
+	diagnose.ClientQuota
+	index int
+	brokerRead
+}
+
+// measureReads gives the bytes a second by client id and broker.
+func (t *table) measureReads() map[string]map[int32]float64 {
+	sizes, reads := map[string]float64{}, map[string]map[int32]float64{}
+	for _, x := range t.g.Progress.Topics {
+		sizes[x.Topic] = x.RecordBytes
+	}
+	for _, r := range t.where(func(r row) bool { return r.Owner != "" && r.rated }) {
+		client := t.member(r.Owner).ClientID
+		if reads[client] == nil {
+			reads[client] = map[int32]float64{}
+		}
+		reads[client][r.Leader] += r.out / 60 * sizes[r.Topic]
+	}
+	return reads
+}
+
+// findBusiest returns the broker from which the clients together read most.
+func findBusiest(clients ...map[int32]float64) (most brokerRead) {
+	sums := map[int32]float64{}
+	for _, reads := range clients {
+		for broker, bytes := range reads {
+			sums[broker] += math.Round(bytes) // whole numbers add up the same in any order
+		}
+	}
+	for _, broker := range slices.Sorted(maps.Keys(sums)) {
+		if sums[broker] > most.bytes {
+			most = brokerRead{broker, sums[broker]}
+		}
+	}
+	return most
+}
+
+// listQuotasOf returns the indexes of the byte quotas that may hold for a client id. Brokers don't
+// say as whom a member logs in: the first is for users without a quota, then one for each with.
+func listQuotasOf(client string, quotas []diagnose.ClientQuota) []int {
+	byUser := map[string]int{}
+	for i, q := range quotas {
+		if q.Key != "consumer_byte_rate" || q.ClientID != "" && q.ClientID != "*" && q.ClientID != client {
+			continue
+		}
+		user := ""
+		if q.OfNamedUser() {
+			user = q.User
+		}
+		if j, found := byUser[user]; !found || q.Precedence() < quotas[j].Precedence() {
+			byUser[user] = i
+		}
+	}
+	var out []int
+	for _, user := range slices.Sorted(maps.Keys(byUser)) {
+		out = append(out, byUser[user])
+	}
+	return out
+}
+
+// nameHolder words a quota's entity.
+func nameHolder(q diagnose.ClientQuota) string {
+	var parts []string
+	for _, e := range [][2]string{{"user", q.User}, {"client", q.ClientID}} {
+		if e[1] == "*" {
+			parts = append(parts, "the default "+e[0])
+		} else if e[1] != "" {
+			parts = append(parts, e[0]+" "+e[1])
+		}
+	}
+	return strings.Join(parts, " with ")
+}
+
+func (t *table) describeThrottling(client string, fits []quotaUse) diagnose.Outcome {
+	q, last, reading := fits[0], fits[len(fits)-1], t.g.Progress.QuotasReading
+	holder := nameHolder(q.ClientQuota)
+	o := diagnose.Outcome{
+		Answer:   diagnose.Yes,
+		Headline: fmt.Sprintf("Group %s is throttled by a quota", t.g.ID),
+		Past:     fmt.Sprintf("Group %s was throttled by a quota", t.g.ID),
+		Summary:  fmt.Sprintf("`consumer_byte_rate` limits %s to %s a second per broker. %s", holder, say.Bytes(q.Value), t.describeLag()+health.DescribeGrowth(t.g, t.health)),
+		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.quotas[%d]", q.index)),
+			fmt.Sprintf("quota of %s a second, about %s a second read from broker %d", say.Bytes(q.Value), say.Bytes(q.bytes), q.broker), reading)},
+		Facts: []diagnose.Fact{
+			diagnose.FactText("group", t.g.ID), diagnose.FactText("client", client), diagnose.FactText("holder", holder),
+			{Name: "quota", Unit: diagnose.UnitBytes, Number: q.Value},
+			diagnose.FactYes("own_quota", last.User == "" && q.ClientID != "*" && reading.OK()),
+		},
+		Missing:      []string{"the brokers' throttle-time metrics"},
+		Alternatives: []diagnose.Alternative{{Class: diagnose.LagStableGroup, Because: "consumers that are slow by themselves may read as much"}},
+		Decides:      "fetch-throttle-time-avg in the consumers' own metrics: above 0 while the quota holds them back",
+	}
+	if last.User != "" {
+		o.Facts = append(o.Facts, diagnose.FactText("user", last.User))
+	}
+	if last.OfNamedUser() {
+		o.Missing = append(o.Missing, "whether its consumers log in as "+last.User)
+	}
+	if q.OfNamedUser() {
+		o.Headline, o.Hedged = fmt.Sprintf("Group %s may be throttled by the quota of user %s", t.g.ID, q.User), true
+		o.Past = fmt.Sprintf("Group %s may have been throttled by a quota", t.g.ID)
+	}
+	return o
 }

@@ -135,16 +135,8 @@ var proofs = []proof{
 	}},
 	{name: "retention-ms", command: configs + "--alter --entity-type topics --entity-name {topic} --add-config retention.ms={longer}", prove: setsTopicConfig("retention.ms", "1209600000")},
 	{name: "retention-bytes", command: configs + "--alter --entity-type topics --entity-name {topic} --add-config retention.bytes={more}", prove: setsTopicConfig("retention.bytes", "20000000000")},
-	{name: "quotas", command: configs + "--describe --entity-type clients", prove: func(f fixture) {
-		limit := []kadm.AlterClientQuotaOp{{Key: "consumer_byte_rate", Value: 9e6}}
-		_, err := f.admin.AlterClientQuotas(f.Context(), []kadm.AlterClientQuotaEntry{
-			{Entity: kadm.ClientQuotaEntity{{Type: "client-id"}}, Ops: limit},
-			{Entity: kadm.ClientQuotaEntity{{Type: "user", Name: new("batch")}}, Ops: limit},
-		})
-		check(f.T, err)
-		f.expectOutput(`default client-id are consumer_byte_rate=9000000`)
-		f.expectOutput(`'batch' are consumer_byte_rate=9000000`, "clients", "users")
-	}},
+	{name: "quotas", command: configs + "--describe --entity-type clients", prove: listsQuota(`default client-id are`, kadm.ClientQuotaEntity{{Type: "client-id"}})},
+	{name: "user-quotas", command: configs + "--describe --entity-type users", prove: listsQuota(`'batch' are`, kadm.ClientQuotaEntity{{Type: "user", Name: new("batch")}})},
 	{name: "raise-quota", command: configs + "--alter --entity-type clients --entity-name {client} --add-config consumer_byte_rate={doubled}", prove: func(f fixture) {
 		f.run()
 		f.await("the quota", func() bool {
@@ -213,6 +205,16 @@ func listsGroup(pattern string) func(fixture) {
 		f.fillTopic()
 		f.joinGroup(f.topic)
 		f.expectOutput(regexp.QuoteMeta(f.group) + pattern)
+	}
+}
+
+func listsQuota(pattern string, entity kadm.ClientQuotaEntity) func(fixture) {
+	return func(f fixture) {
+		_, err := f.admin.AlterClientQuotas(f.Context(), []kadm.AlterClientQuotaEntry{
+			{Entity: entity, Ops: []kadm.AlterClientQuotaOp{{Key: "consumer_byte_rate", Value: 9e6}}},
+		})
+		check(f.T, err)
+		f.expectOutput(pattern + ` consumer_byte_rate=9000000`)
 	}
 }
 
