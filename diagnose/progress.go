@@ -66,6 +66,8 @@ type PartitionProgress struct {
 	// Oldest is when the first unread record was written at the latest, by its own
 	// timestamp: mostly within 15 s or 5 % of its age. Zero when none waits or it is unknown.
 	Oldest time.Time `json:"oldest,omitzero"`
+	// FirstAt is the timestamp of the log's first record. It is looked up where Committed lies past End.
+	FirstAt time.Time `json:"first_at,omitzero"`
 	// Ends and Commits are End and Committed a few moments before, oldest first. A
 	// producer's clock that is wrong makes Ends wrong.
 	Ends    []Sample `json:"ends,omitempty"`

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -47,7 +48,9 @@ func (t template) fillCommand(v values, conn diagnose.Connection) (command, with
 		}
 		filled++
 		word := x.raw()
-		if x.unit.isText() {
+		if at, err := time.Parse(time.RFC3339Nano, x.original); err == nil && strings.HasSuffix(command, "--to-datetime ") {
+			word = at.UTC().Format("2006-01-02T15:04:05.000Z") // the tool wants milliseconds
+		} else if x.unit.isText() {
 			if word, ok = quoteAfter(strings.Join(literals[:filled], hole), x.original); !ok {
 				withheld = "No command is shown: a name in it isn't safe to paste into a shell."
 			}

@@ -8,6 +8,7 @@ import (
 // inGeneral stands in a title for a value that only an incident has.
 var inGeneral = map[string]string{
 	"group": "the group", "host": "its machine", "broker": "the broker", "client": "the consumer", "member": "the consumer", "who": "the consumer", "topic": "the topic",
+	"holder": "the entity that has the quota", "quota": "its value", "resume_at": "when they stopped",
 	"outlier":   "the broker or topic that stands out",
 	"partition": "the partition", "dir": "the disk", "suspect": "the client", "client_id": "the client", "brokers": "the number of brokers",
 	"decides": "what tells the causes apart", "unread": "the missing evidence", "dropped_at": "that time", "gc_seconds": "that time",

@@ -22,9 +22,19 @@ type hazard struct {
 	undo string
 }
 
-const restoreOffsets = "To go back, note the offsets first (`--describe`); `--reset-offsets --to-offset` restores each."
+const (
+	restoreOffsets = "To go back, note the offsets first (`--describe`); `--reset-offsets --to-offset` restores each."
+	restoreTopic   = "This rewinds every partition of the topic. " + restoreOffsets
+	restoreSetting = "To go back, set the value that `--describe` shows now."
+)
 
-const restoreSetting = "To go back, set the value that `--describe` shows now."
+var wholeTopicRewind = regexp.MustCompile(`(?s)--topic [^:]*--to-earliest`)
+
+// isLogUnread says that the group has read none of the records that are there now.
+func isLogUnread(v values) bool {
+	_, deleted := v["log_start"]
+	return deleted || v["recreated"].text == "yes"
+}
 
 // hazards are tried in order; the first that matches counts.
 var hazards = []hazard{
@@ -58,12 +68,18 @@ var hazards = []hazard{
 		undo:    "To delete them for good, replace `--dry-run` with `--execute --delete-all-internal-topics`.",
 	},
 	{command: regexp.MustCompile(`(?s)kafka-acls.*--add`), undo: "Where `allow.everyone.if.no.acl.found=true`, a resource's first ACL locks everybody else out. To go back, use `--remove`."},
+	{command: wholeTopicRewind, classes: []diagnose.Class{diagnose.OffsetOutOfRange}, justified: isLogUnread, undo: restoreTopic},
+	{command: wholeTopicRewind, undo: restoreTopic},
+	// These move from an offset that doesn't exist, and the tool resets to none outside the log.
 	{
-		command: regexp.MustCompile(`(?s)--topic [^:]*--to-earliest`),
-		undo:    "This rewinds every partition of the topic. " + restoreOffsets,
+		command: regexp.MustCompile(`--to-earliest`), classes: []diagnose.Class{diagnose.OffsetOutOfRange}, justified: isLogUnread,
+		undo: "The group then reads {to_read} records. That can't be undone.",
 	},
-	// These rewind from an offset that doesn't exist: there is nothing to go back to.
-	{command: regexp.MustCompile(`--to-earliest`), classes: []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop, diagnose.OffsetOutOfRange}},
+	{
+		command: regexp.MustCompile(`--to-datetime (?:\x00|\{resume_at)`), classes: []diagnose.Class{diagnose.OffsetOutOfRange},
+		undo: "Up to {to_read} records are read again. That can't be undone.",
+	},
+	{command: regexp.MustCompile(`--to-earliest`), classes: []diagnose.Class{diagnose.StuckPartition, diagnose.CrashLoop}},
 	{command: regexp.MustCompile(`--reset-offsets|--delete-offsets`), undo: restoreOffsets},
 	{command: regexp.MustCompile(`--add-config errors\.deadletterqueue\.topic\.name=`), undo: "To go back, use `--delete-config errors.deadletterqueue.topic.name`."},
 	{

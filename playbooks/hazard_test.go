@@ -179,3 +179,32 @@ func TestQuotaIsRaisedOnlyWhereItIsSet(t *testing.T) {
 		})
 	}
 }
+
+func TestOffsetPastTheEndIsRewoundOnlyOnANewTopic(t *testing.T) {
+	type partition = diagnose.PartitionProgress
+	for name, c := range map[string]struct {
+		change func(*partition)
+		// These are parts of the steps' texts; empty if the step must not be offered.
+		earliest, datetime string
+	}{
+		"first record unknown": {func(*partition) {}, "", "Up to 100,000 records are read again"},
+		"truncated":            {func(p *partition) { p.FirstAt, p.Ends[0].V = p.Still.Add(-time.Hour), 99_000 }, "", "Up to 1,000 records are read again"},
+		"recreated":            {func(p *partition) { p.FirstAt = p.Still.Add(time.Second) }, "reads 100,000 records", ""},
+		"timestamps are wrong": {func(p *partition) { p.FirstAt, p.Misdated = p.Still.Add(time.Hour), true }, "", "dry run"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			e, err := readEvidence(path.Join(corpusDir, "offset-out-of-range/past-end/evidence.json.gz"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			c.change(&e.Groups[0].Progress.Partitions[0])
+			d := rules.Classify(e, diagnose.DefaultLimits())
+			expectStep(t, d, "start-at-the-beginning", c.earliest)
+			expectStep(t, d, "resume-where-it-stopped", c.datetime)
+			step, _ := defaultSet(t).Next(d, []string{"see-whether-it-reads"})
+			if c.datetime != "" && !strings.HasSuffix(step.View.Command, "--to-datetime 2026-12-25T21:36:54.000Z --dry-run") {
+				t.Errorf("command: %s", step.View.Command)
+			}
+		})
+	}
+}

@@ -40,6 +40,8 @@ type logEnds struct {
 	misdated map[string]bool
 	// before are the ends at each of the moments.
 	before []map[diagnose.TopicPartition]mark
+	// firsts are the first records of the logs that end before a committed offset.
+	firsts map[diagnose.TopicPartition]mark
 	// oldest dates the first unread records.
 	oldest map[groupPartition]time.Time
 	topics map[string]diagnose.TopicProgress
@@ -99,6 +101,7 @@ func (k *Kafka) readEnds(ctx context.Context, topo *topology, groups []*sweptGro
 	for _, f := range failed {
 		maps.Copy(e.failed, f)
 	}
+	e.firsts = k.marksAt(ctx, byLeader(topo, e.listOvershot(groups)), time.UnixMilli(0))
 	groups, all = slices.DeleteFunc(slices.Clone(groups), func(g *sweptGroup) bool { return !e.isLate(topo, g) }), nil
 	for _, g := range groups {
 		e.late[g.id] = true
@@ -108,6 +111,19 @@ func (k *Kafka) readEnds(ctx context.Context, topo *topology, groups []*sweptGro
 		k.readReasons(ctx, topo, e, groups, byLeader(topo, all))
 	}
 	return e
+}
+
+// listOvershot returns the partitions where a group has committed past the log's end.
+func (e *logEnds) listOvershot(groups []*sweptGroup) []diagnose.TopicPartition {
+	var out []diagnose.TopicPartition
+	for _, g := range groups {
+		for _, c := range g.commits {
+			if end := known(e.end, c.TopicPartition); end >= 0 && c.offset > end && !slices.Contains(out, c.TopicPartition) {
+				out = append(out, c.TopicPartition)
+			}
+		}
+	}
+	return out
 }
 
 // isLate says that the group may be behind by more than a transaction's marker and what is
@@ -244,6 +260,9 @@ func (e *logEnds) progress(topo *topology, g *sweptGroup, log groupLog) diagnose
 		}
 		if x.End < 0 {
 			unknown++
+		}
+		if m, read := e.firsts[tp]; read && m.offset >= 0 {
+			x.FirstAt = m.at
 		}
 		e.walk(&x, log)
 		p.Partitions = append(p.Partitions, x)

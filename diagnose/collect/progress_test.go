@@ -109,3 +109,17 @@ func TestManyUsersDontHideAClientsOwnQuota(t *testing.T) {
 		t.Errorf("kept %+v, %+v", kept, r)
 	}
 }
+
+func TestFirstRecordIsDatedWhereTheOffsetLiesPastTheEnd(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
+		written := time.Now()
+		f.produce("t", 1, 10)
+		f.commit("orders", "t", 1, 15)
+		time.Sleep(time.Hour)
+		e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
+		if x := e.Groups[0].Progress.Partitions[0]; x.FirstAt.Sub(written).Abs() > time.Minute {
+			t.Errorf("written at %s: %+v", written, x)
+		}
+	})
+}

@@ -1,5 +1,5 @@
 class: offset-out-of-range
-meaning: The committed offset is below the log start offset, or past the log end offset of a recreated topic.
+meaning: The committed offset is below the log start offset, or past the end of a log that was truncated or recreated.
 impact: With `auto.offset.reset=none` its consumers stop there, and new records aren't read.
 symptoms:
   errors: [OFFSET_OUT_OF_RANGE, OffsetOutOfRangeException]
@@ -26,10 +26,10 @@ steps:
   - id: start-at-the-beginning
     title: Stop the consumers, reset their offsets on `{topic}` to earliest, then start them
     safety: restart
-    when: not has(log_start)
+    when: recreated == "yes"
     text: >-
-      A reset needs an empty group, so stop all consumers first. It skips nothing, and resets only the partitions that are
-      out of range.
+      A reset needs an empty group, so stop all consumers first. It resets only the partitions that are out of range. Their
+      {to_read} records were all written after the offsets stopped.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers} --reset-offsets
       --to-earliest --dry-run
@@ -40,9 +40,32 @@ steps:
       read: The group's committed offsets in {topic}.
       shows: They move again.
       wait: 5m
+  - id: see-whether-it-reads
+    title: Check whether the consumers still get new records of `{topic}`
+    tells: If so, reset nothing. They commit again once past the old offset.
+    safety: look
+    when: has(resume_at)
+    text: With its defaults, librdkafka moves to the log's end by itself, and skips what was written until then.
+    avoid: &earliest
+      text: Don't reset to earliest.
+      why: After a truncation, that replays the whole partition.
+    verify: *reads
+  - id: resume-where-it-stopped
+    title: If they have stopped, shut them down and reset their offsets on `{topic}` to {resume_at}
+    safety: restart
+    when: has(resume_at)
+    text: >-
+      That is a minute before the offsets were seen to stop. Older records are skipped: if a consumer logged
+      `OFFSET_OUT_OF_RANGE` earlier, use that time. Start the consumers again afterwards.
+    command: >-
+      kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers} --reset-offsets
+      --to-datetime {resume_at} --dry-run
+    avoid: *earliest
+    verify: *reads
   - id: let-it-reset-itself
     title: Set `auto.offset.reset=earliest` in `{client}`
     safety: change-client
+    when: recreated == "yes"
     text: Then it finds the start by itself next time. With `none` it stops, and with `latest` it skips what was written meanwhile.
     avoid: *waiting
     verify: *reads

@@ -17,7 +17,7 @@ steps:
     when: has(log_start)
     text: >-
       The committed offset is out of range: everything below {log_start} has been deleted. With `auto.offset.reset=none`
-      a consumer fails there. The reset skips no record that still exists. Start the consumers again afterwards.
+      a consumer fails there. The reset skips none of the {to_read} records that still exist. Start the consumers again afterwards.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-earliest --dry-run

@@ -23,13 +23,16 @@ func offsetOutOfRangeRule(all *tables) facts.Rule {
 			"the committed offset lies past the end of the partition, and hasn't changed for a minute; or it lies below the log's start, and has stalled",
 			"the group has consumers, or has had one since the offset stopped",
 		},
-		Source:   "a topic that is deleted and created again begins at 0, and the group's offsets stay; with auto.offset.reset=none a consumer then stops at OFFSET_OUT_OF_RANGE; recorded on 4.4.0",
+		Source:   "a log that is truncated or created again ends before the group's offsets; with auto.offset.reset=none a consumer then stops at OFFSET_OUT_OF_RANGE, while librdkafka by default reads on and commits no lower offset; recorded on 3.9.2 and 4.4.0",
 		Explains: []diagnose.Class{diagnose.LagStableGroup, diagnose.StuckPartition, diagnose.SlowBatch, diagnose.CrashLoop, diagnose.RebalanceStorm, diagnose.RollingDeploy, diagnose.RecordsExpiring},
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "the topic"},
 			{Name: "partition", Unit: diagnose.UnitText, Meaning: "one of the partitions, as topic-number"},
 			{Name: "numbers", Unit: diagnose.UnitText, Meaning: "the topic's partitions that are out of range, as 0,2"},
+			{Name: "to_read", Unit: diagnose.UnitCount, Meaning: "the records that the group reads after the advised reset, at most"},
+			{Name: "recreated", Unit: diagnose.UnitText, Meaning: "yes if every record is younger than the offset past the log's end, else no", Optional: true},
+			{Name: "resume_at", Unit: diagnose.UnitTime, Meaning: "a minute before the offset stopped, where the log may have been truncated", Optional: true},
 			{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
 			{Name: "gone", Unit: diagnose.UnitCount, Meaning: "unread records that were deleted, where the offset lies below the log's start", Optional: true},
 			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of a consumer that stands there", Optional: true},
@@ -48,14 +51,26 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 		return diagnose.Excluded("no offset of the group lies past the end of its partition")
 	}
 	r := rows[0]
+	rows = slices.DeleteFunc(rows, func(x row) bool { return x.Topic != r.Topic })
 	o := diagnose.Outcome{
 		Answer:    diagnose.Yes,
 		Headline:  fmt.Sprintf("Group %s is stuck on topic %s: its offsets are out of range", t.g.ID, r.Topic),
 		Past:      fmt.Sprintf("Group %s was stuck on topic %s: its offsets were out of range", t.g.ID, r.Topic),
-		Summary:   "They are past the log end offset. Most likely the topic was deleted and recreated.",
+		Summary:   "They are past the log end offset, and older than every record. Most likely the topic was deleted and recreated.",
 		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("committed offset %s, the log ends at %s", say.Count(r.Committed), say.Count(r.End)))},
-		Facts:     []diagnose.Fact{diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactText("partition", r.name()), t.listOutOfRange(r.Topic)},
+		Facts:     []diagnose.Fact{diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactText("partition", r.name()), diagnose.FactYes("recreated", isRecreated(rows))},
 	}
+	var resumeAt time.Time
+	if !isRecreated(rows) {
+		// A commit follows the read, so the log may have been cut a little earlier.
+		resumeAt = slices.MinFunc(rows, func(a, b row) int { return a.Still.Compare(b.Still) }).Still.Add(-resets)
+		o.Headline = fmt.Sprintf("Group %s has committed past the end of %s", t.g.ID, names(rows))
+		o.Past = fmt.Sprintf("Group %s had committed past the end of %s", t.g.ID, names(rows))
+		o.Summary = "The log was truncated, or the topic recreated. Its consumers have stopped, or read on without committing."
+		o.Missing = []string{"OFFSET_OUT_OF_RANGE in a consumer's log"}
+		o.Facts = append(o.Facts, diagnose.FactTime("resume_at", resumeAt))
+	}
+	o.Facts = append(o.Facts, describeReset(rows, resumeAt)...)
 	if r.Owner != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("client", t.member(r.Owner).ClientID))
 	}
@@ -77,7 +92,7 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 	}
 	r := rows[0]
 	// The card names the partitions that its command resets.
-	all := t.where(func(x row) bool { return x.Topic == r.Topic && x.isOutOfRange() })
+	all := t.where(func(x row) bool { return x.Topic == r.Topic && x.OffsetDeleted() })
 	return diagnose.Outcome{
 		Answer:    diagnose.Yes,
 		Headline:  fmt.Sprintf("Group %s is stuck on %s: %s out of range", t.g.ID, names(all), say.Fitting(len(all), "its offset is", "its offsets are")),
@@ -85,24 +100,33 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 		Summary:   fmt.Sprintf("The %s records that it would read next were deleted. %s", say.Count(deleted.Records), t.describeLag()),
 		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("committed offset %s, the log starts at %s", say.Count(r.Committed), say.Count(r.Start)))},
 		Missing:   []string{"OFFSET_OUT_OF_RANGE in a consumer's log"},
-		Facts: []diagnose.Fact{
+		Facts: append([]diagnose.Fact{
 			diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactCount("gone", float64(deleted.Records)),
-			diagnose.FactText("partition", r.name()), t.listOutOfRange(r.Topic), diagnose.FactCount("log_start", float64(r.Start)),
-		},
+			diagnose.FactText("partition", r.name()), diagnose.FactCount("log_start", float64(r.Start)),
+		}, describeReset(all, time.Time{})...),
 	}, true
 }
 
-// listOutOfRange names the partitions to reset: any other would be read again from its start.
-func (t *table) listOutOfRange(topic string) diagnose.Fact {
-	var numbers []string
-	for _, r := range t.rows {
-		if r.Topic == topic && r.isOutOfRange() {
-			numbers = append(numbers, fmt.Sprint(r.Partition))
-		}
-	}
-	return diagnose.FactText("numbers", strings.Join(numbers, ","))
+// isRecreated says that the group reached its offsets before any of the present records was
+// written. A truncated log keeps older ones.
+func isRecreated(rows []row) bool {
+	isNew := func(r row) bool { return r.FirstAt.After(r.Still) && !r.Misdated }
+	return slices.ContainsFunc(rows, isNew) && !slices.ContainsFunc(rows, func(r row) bool { return r.End > r.Start && !isNew(r) })
 }
 
-func (r row) isOutOfRange() bool {
-	return r.Committed >= 0 && (r.Committed < r.Start || r.End >= 0 && r.Committed > r.End)
+// describeReset names the partitions to reset, and counts their records from a moment on, at
+// most. The zero time stands for the log's start.
+func describeReset(rows []row, from time.Time) []diagnose.Fact {
+	var numbers []string
+	var records int64
+	for _, r := range rows {
+		offset := max(0, r.Start)
+		for _, end := range r.Ends {
+			if !end.T.After(from) && !r.Misdated && int64(end.V) <= r.End {
+				offset = max(offset, int64(end.V))
+			}
+		}
+		numbers, records = append(numbers, fmt.Sprint(r.Partition)), records+max(0, r.End-offset)
+	}
+	return []diagnose.Fact{diagnose.FactText("numbers", strings.Join(numbers, ",")), diagnose.FactCount("to_read", float64(records))}
 }

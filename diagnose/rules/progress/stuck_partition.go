@@ -33,6 +33,7 @@ func stuckPartitionRule(all *tables) facts.Rule {
 			{Name: "started", Unit: diagnose.UnitTime, Meaning: "when its consumers started, if they have committed nothing since", Optional: true},
 			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "how many are stuck"},
 			{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the offset is in the log and the consumer gets other records from the same leader, which excludes a wait for fetch.min.bytes"},
+			{Name: "to_read", Unit: diagnose.UnitCount, Meaning: "the records from the log start offset on, if the committed offset is below it", Optional: true},
 			{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
 		},
 	}}
@@ -78,7 +79,7 @@ func judgeStuck(t *table) diagnose.Outcome {
 	}
 	o.Facts = append(o.Facts, diagnose.FactYes("skippable", r.Jump.To >= r.Jump.From && r.OffsetInLog() && c.fetchesBeside(r)))
 	if r.OffsetDeleted() {
-		o.Facts = append(o.Facts, diagnose.FactCount("log_start", float64(r.Start)))
+		o.Facts = append(o.Facts, diagnose.FactCount("log_start", float64(r.Start)), diagnose.FactCount("to_read", float64(r.Waiting())))
 	}
 	if h := host(c.Member); h != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("host", h))

@@ -37,6 +37,9 @@ type fixture struct {
 	command, topic, group string
 }
 
+// resumeAt is later than the records of fillTopic, and within the hour that brokers accept.
+var resumeAt = time.Now().Add(55 * time.Minute).Truncate(time.Second)
+
 func check(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -51,7 +54,7 @@ func newFixture(t *testing.T, c *cluster, p proof) fixture {
 	if !p.plainGroup {
 		f.group += ` it's $(false)`
 	}
-	var facts []diagnose.Fact
+	facts := []diagnose.Fact{diagnose.FactTime("resume_at", resumeAt)}
 	for name, text := range map[string]string{
 		"group": f.group, "biggest_group": f.group, "client": f.group, "topic": f.topic, "numbers": "0,1",
 		"absent": p.name + "-new", "uncreated": p.name + "-new", "dead_letters": "dlq." + p.name,

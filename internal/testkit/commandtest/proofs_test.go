@@ -71,6 +71,15 @@ var proofs = []proof{
 		f.run("--dry-run", "--execute")
 		f.expectOffsets(0, 0)
 	}},
+	{name: "resume", command: groups + "--group {group} --topic {topic}:{numbers} --reset-offsets --to-datetime {resume_at} --dry-run", prove: func(f fixture) {
+		f.fillTopic()
+		f.commit(900)
+		check(f.T, f.client.ProduceSync(f.Context(), &kgo.Record{Topic: f.topic, Partition: 1, Timestamp: resumeAt}).FirstErr())
+		f.run()
+		f.expectOffsets(900, 900)
+		f.run("--dry-run", "--execute")
+		f.expectOffsets(10, 10)
+	}},
 	{name: "delete-offsets", command: groups + "--group {group} --topic {topic} --delete-offsets", prove: func(f fixture) {
 		f.fillTopic()
 		f.createTopic("still-read", 1)
