@@ -150,6 +150,9 @@ type Transaction struct {
 	// Started is when it began, TimeoutMS after how long its coordinator ends it.
 	Started   time.Time `json:"started,omitzero"`
 	TimeoutMS int32     `json:"timeout_ms,omitempty"`
+	// Listed says whether the coordinator counts the partition to the producer's present
+	// transaction; nil when unknown. If not, State and Started are those of another transaction.
+	Listed *bool `json:"listed,omitempty"`
 	// Last is the producer's last record there.
 	Last time.Time `json:"last,omitzero"`
 }

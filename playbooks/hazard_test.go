@@ -16,7 +16,7 @@ import (
 
 func TestDestructiveStepsNeedEvidence(t *testing.T) {
 	const stuck, crash, open = "stuck-partition/live-poison", "crash-loop/live-one-record", "open-transaction/live-forgotten"
-	const skip = "skip-the-record"
+	const hanging, skip = "open-transaction/stray-write-hangs", "skip-the-record"
 	type progress = diagnose.Progress
 	asRecorded := func(*progress) {}
 	deleteOffset := func(p *progress) { p.Partitions[0].Start = p.Partitions[0].Committed + 59 }
@@ -38,6 +38,12 @@ func TestDestructiveStepsNeedEvidence(t *testing.T) {
 		{"crashes out of range", crash, deleteOffset, skip, ""},
 		{"internal topics", "streams-not-ready/lab-4.4.0-partitions-added", asRecorded, "reset-the-internal-topics", "--execute --delete-all-internal-topics"},
 		{"transaction past its timeout", open, func(p *progress) { p.Transactions[0].Started = p.AsOf.Add(-time.Hour) }, "abort-it", "can't be undone"},
+		{"transaction that its coordinator doesn't list", open, func(p *progress) { p.Transactions[0].Listed = new(false) }, "abort-it", "can't be undone"},
+		{"late, but listed", open, func(p *progress) {
+			p.Transactions[0].Listed, p.Transactions[0].Started = new(true), p.AsOf.Add(-time.Hour)
+		}, "abort-it", ""},
+		{"its producer has begun another", hanging, asRecorded, "abort-it", "can't be undone"},
+		{"the other one takes the partition in", hanging, func(p *progress) { p.Transactions[0].Listed = new(true) }, "abort-it", ""},
 		{"transaction that may be alive", open, func(p *progress) { p.Transactions = nil }, "abort-it", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

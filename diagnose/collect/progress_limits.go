@@ -104,12 +104,19 @@ func (k *Kafka) readTransactions(ctx context.Context, topo *topology, e *logEnds
 		t := &producers[i]
 		if s, found := known[t.ProducerID]; found {
 			t.ID, t.State, t.TimeoutMS = s.TransactionalID, s.State, s.TimeoutMillis
+			t.Listed = new(listsPartition(s, t.TopicPartition))
 			if s.StartTimestamp > 0 {
 				t.Started = time.UnixMilli(s.StartTimestamp).UTC()
 			}
 		}
 	}
 	e.transactions = producers
+}
+
+func listsPartition(s kmsg.DescribeTransactionsResponseTransactionState, tp diagnose.TopicPartition) bool {
+	return slices.ContainsFunc(s.Topics, func(t kmsg.DescribeTransactionsResponseTransactionStateTopic) bool {
+		return t.Topic == tp.Topic && slices.Contains(t.Partitions, tp.Partition)
+	})
 }
 
 // openProducers lists the producers with a transaction under way.

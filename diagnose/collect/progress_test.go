@@ -123,3 +123,12 @@ func TestFirstRecordIsDatedWhereTheOffsetLiesPastTheEnd(t *testing.T) {
 		}
 	})
 }
+
+func TestTransactionListsItsPartitions(t *testing.T) {
+	s := kmsg.DescribeTransactionsResponseTransactionState{Topics: []kmsg.DescribeTransactionsResponseTransactionStateTopic{{Topic: "t", Partitions: []int32{1}}}}
+	for tp, want := range map[diagnose.TopicPartition]bool{{Topic: "t", Partition: 1}: true, {Topic: "t"}: false, {Topic: "u", Partition: 1}: false} {
+		if listsPartition(s, tp) != want {
+			t.Errorf("%v: want listed = %t", tp, want)
+		}
+	}
+}

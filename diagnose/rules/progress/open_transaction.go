@@ -23,7 +23,7 @@ func openTransactionRule(all *tables) facts.Rule {
 			"it has stood there for 2 min, and for three times as long as it usually takes",
 		},
 		Corroboration: []string{"the producer whose transaction begins there is known"},
-		Source:        "KIP-98: consumers with read_committed get nothing from the first open transaction on; KIP-664 shows whose it is; past its timeout and still open it hangs (KAFKA-9144, KIP-890)",
+		Source:        "KIP-98: consumers with read_committed get nothing from the first open transaction on; KIP-664 shows whose it is; it hangs if its coordinator doesn't list the partition (KAFKA-9144, KIP-890)",
 		Explains:      []diagnose.Class{diagnose.LagStableGroup},
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
@@ -44,10 +44,19 @@ func openTransactionRule(all *tables) facts.Rule {
 // aborted records and don't commit them, so the two offsets need not meet.
 func (t *table) stoppedWithTransaction(r row) bool {
 	moment := max(together, 2*r.measured.Pause)
-	if x, ok := t.findTransaction(r); ok && !t.g.Progress.Transactions[x].Started.IsZero() {
+	if x, ok := t.findTransaction(r); ok && !t.g.Progress.Transactions[x].Started.IsZero() && !isOrphaned(t.g.Progress.Transactions[x], r) {
 		return t.g.Progress.Transactions[x].Started.Sub(r.Still).Abs() <= moment && r.measured.Stalled(t.f.At())
 	}
 	return r.measured.Stalled(t.f.At()) && float64(r.waiting) <= r.measured.In.PerMinute*moment.Minutes()
+}
+
+// isOrphaned says that the coordinator knows nothing of the open transaction, as find-hanging
+// tests it. In evidence without its list, the producer has begun another one since the block.
+func isOrphaned(x diagnose.Transaction, r row) bool {
+	if x.Listed != nil {
+		return !*x.Listed
+	}
+	return !r.Misdated && x.Started.Sub(facts.Latest(x.Last, facts.Latest(r.Still, r.Oldest))) > cleanup
 }
 
 // findTransaction is the index of the transaction that begins at the last stable offset.
@@ -95,14 +104,19 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 		return o
 	}
 	o.Facts = append(o.Facts, diagnose.FactText("transaction", x.ID))
-	o.Citations = append(o.Citations, facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.transactions[%d]", i)),
-		fmt.Sprintf("transaction %s, open since %s, timeout %s", x.ID, say.Clock(x.Started), say.Ago(time.Duration(x.TimeoutMS)*time.Millisecond)), t.g.Progress.TransactionsReading))
+	seen := fmt.Sprintf("transaction %s, open since %s, timeout %s", x.ID, say.Clock(x.Started), say.Ago(time.Duration(x.TimeoutMS)*time.Millisecond))
 	ends := x.Started.Add(time.Duration(x.TimeoutMS) * time.Millisecond)
+	overdue := now.After(ends.Add(cleanup))
 	switch {
-	case x.Started.IsZero() || x.TimeoutMS <= 0 || x.State != "Ongoing": // its end is being written, or nothing is known
+	case isOrphaned(x, r):
+		seen = fmt.Sprintf("the coordinator of %s no longer tracks its transaction on %s", x.ID, r.name())
+		o.Facts = append(o.Facts, diagnose.FactYes("hangs", true))
+		o.Summary += fmt.Sprintf(" Transaction %s hangs: no timeout or restart ends it.", x.ID)
+	// Its end is being written, its coordinator is late, or nothing is known.
+	case x.Started.IsZero() || x.TimeoutMS <= 0 || x.State != "Ongoing" || overdue && x.Listed != nil:
 		o.Facts = append(o.Facts, diagnose.FactText("hangs", "unknown"))
 		o.Missing = append(o.Missing, "whether the transaction "+x.ID+" is about to end")
-	case now.After(ends.Add(cleanup)):
+	case overdue:
 		o.Facts = append(o.Facts, diagnose.FactYes("hangs", true))
 		o.Summary += fmt.Sprintf(" Transaction %s hangs: Kafka won't abort it.", x.ID)
 	default:
@@ -110,5 +124,6 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 		o.Summary += fmt.Sprintf(" Left alone, it is blocked until the transaction times out at %s.", say.Clock(ends))
 		o.NextLookSeconds = max(15, int(ends.Sub(now).Seconds())+15)
 	}
+	o.Citations = append(o.Citations, facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.transactions[%d]", i)), seen, t.g.Progress.TransactionsReading))
 	return o
 }
