@@ -23,14 +23,16 @@ steps:
     title: Restart the producer with `transactional.id={transaction}`
     safety: restart
     when: hangs == "no"
-    text: That aborts its open transaction.
+    tells: Restore a Flink job from its checkpoint, or its output is lost.
+    text: Flink then commits the transaction. Other producers abort it as they start.
     avoid: *same
     verify: *goeson
   - id: wait-for-its-end
     title: Wait until {ends_at} if you can't find it
     safety: look
     when: hangs == "no"
-    text: The coordinator aborts it then (`transaction.timeout.ms`).
+    tells: If it is a Flink sink, bring the job back before that time.
+    text: The coordinator aborts it then (`transaction.timeout.ms`), and records that Flink would commit on recovery are lost.
     avoid: *same
     verify: *goeson
   - id: see-whether-it-hangs
