@@ -72,6 +72,7 @@ func TestBrokerAndTopicFaults(t *testing.T) {
 		"flaps of a restart": {"isr-flapping/follower", edits{restarted}, ""},
 
 		"election":         {"unclean-election/former-leader-offline", edits{fireAlertOn("kafka_controller_controllerstats_uncleanleaderelections_total > 0")}, "Broker 2 is offline and may still have them"},
+		"reassignment":     {"unclean-election/reassignment-counted", nil, "no topic allows one. Kafka also counts a reassignment"},
 		"election, unseen": {"unclean-election/former-leader-offline", edits{noWatcher}, "Unclean election: payments-"},
 
 		"rejected":         {"topic-silent/rejected", nil, "MESSAGE_TOO_LARGE"},

@@ -1,6 +1,6 @@
 class: unclean-election
 meaning: A replica that was not in the ISR became a partition's leader.
-impact: Records that only the former leader had are lost, acknowledged or not. New records reuse their offsets.
+impact: If the former leader had records that the new one lacks, they are lost, acknowledged or not. New records reuse their offsets.
 symptoms:
   errors: [LogTruncationException]
   logs: ["UNCLEAN partition change"]
@@ -17,9 +17,22 @@ steps:
       read: The controllers' UncleanLeaderElectionsPerSec.
       shows: It no longer rises.
       wait: 10m
+  - id: ask-who-moved-leaders
+    title: Check whether partitions were reassigned then
+    tells: If so, nothing is lost.
+    safety: look
+    when: has(disallowed)
+    text: >-
+      Otherwise ask whether somebody forced an election with `--election-type unclean`, or allowed one for a moment. That
+      can lose records: `Truncating to` in the former leader's log gives the first lost offset.
+    avoid:
+      text: Don't have producers resend yet.
+      why: That would write duplicates.
+    verify: *none
   - id: find-the-lost-offsets
     title: Search the controller's log for `UNCLEAN` or `unclean`
     safety: look
+    when: not has(disallowed)
     text: It names the partitions. `Truncating to` in the former leader's log gives the first lost offset; producers must resend from there.
     verify: *none
   - id: forbid-it

@@ -19,11 +19,13 @@ func uncleanElectionRule() facts.Rule {
 		Conditions: []string{
 			"a controller counted an unclean election within the window",
 			"during a restart, where no topic allows one and no ISR was replaced, only under an alert on it: the last replica has come back from a crash (KIP-966)",
+			"where no topic allows one and no ISR was replaced, no loss is claimed: KRaft in 3.9 also counts a reassignment that moves the leader (KAFKA-19212)",
 		},
 		Corroboration: []string{"the watcher saw a partition's whole ISR replaced"},
 		Source:        "UncleanLeaderElectionsPerSec; a former leader truncates its log to the new leader's when it returns (KIP-101)",
 		Provides: []diagnose.FactSpec{
 			{Name: "former", Unit: diagnose.UnitText, Meaning: "an offline broker that may still have the lost records", Optional: true},
+			{Name: "disallowed", Unit: diagnose.UnitText, Meaning: "yes if no topic allows unclean elections, and no ISR was seen replaced", Optional: true},
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "a topic concerned that allows unclean elections", Optional: true},
 		},
 	}, Judge: judgeUncleanElection, Settle: settleElection}
@@ -52,7 +54,7 @@ func settleElection(all []diagnose.Finding) []diagnose.Finding {
 func judgeUncleanElection(f *facts.Facts) []diagnose.Outcome {
 	u := f.Evidence.Basics.Activity.Unclean
 	n, last := u.Count(f.From())
-	recovery := len(u.Changes)+len(u.Topics) == 0 && u.TopicsReading.OK() && (isDuringRestart(f, last) || len(f.Evidence.Basics.Absent) > 0)
+	recovery := isDisallowed(u) && (isDuringRestart(f, last) || len(f.Evidence.Basics.Absent) > 0)
 	var o diagnose.Outcome
 	switch {
 	case (n == 0 || recovery) && !isAlerted(f, measure.UncleanElection), u.Counter.Known() == diagnose.StatusSkipped:
@@ -60,7 +62,7 @@ func judgeUncleanElection(f *facts.Facts) []diagnose.Outcome {
 	case n > 0:
 		o = describeElections(f, n, last)
 	case len(u.Counter.Series) == 0:
-		o = diagnose.Blind(diagnose.NeedBrokerMetrics, "no controller's UncleanLeaderElectionsPerSec matches prometheus.selector")
+		o = diagnose.Blind(diagnose.NeedBrokerMetrics, "no controller's UncleanLeaderElectionsPerSec matches prometheus.selector; KRaft has none before Kafka 3.9")
 	default:
 		o = diagnose.Excluded("the controllers counted none in the last %s", say.Span(f.Window()))
 	}
@@ -69,6 +71,11 @@ func judgeUncleanElection(f *facts.Facts) []diagnose.Outcome {
 	}
 	o.Subject = SubjectCluster(f)
 	return []diagnose.Outcome{o}
+}
+
+// isDisallowed says that only the counter speaks of an unclean election.
+func isDisallowed(u diagnose.UncleanElections) bool {
+	return len(u.Changes)+len(u.Topics) == 0 && u.TopicsReading.OK()
 }
 
 func describeElections(f *facts.Facts, n int, last time.Time) diagnose.Outcome {
@@ -87,6 +94,11 @@ func describeElections(f *facts.Facts, n int, last time.Time) diagnose.Outcome {
 		}
 	} else if len(topics) > 0 {
 		o.Summary += " It is allowed for " + say.Some(topics, len(topics)) + "."
+	}
+	if isDisallowed(u) {
+		o.Headline, o.Urgency = "The controller counted "+counted+", but no topic allows one", diagnose.CanWait
+		o.Summary = "Kafka also counts a reassignment that moves the leader, or a last replica that returns from a crash. I saw no sign of lost records."
+		o.Facts = append(o.Facts, diagnose.FactYes("disallowed", true))
 	}
 	if len(u.Changes) > 0 {
 		c := u.Changes[0]
