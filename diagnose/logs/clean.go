@@ -50,6 +50,14 @@ var echoes = []struct {
 	{"authorization", regexp.MustCompile(`(?i)(authorization\\?["']?\s*[=:]\s*)(?:\[[^\]]*\]?|[\w-]+ +(?:"[^"]*"|,\s*|\S)+)`), "$1***"},
 	// Postgres prints the record, whose values may hold parentheses.
 	{"failing row", regexp.MustCompile(`(?i)(Failing row contains \().*`), "$1***)"},
+	// JDBC drivers print the failed statement with its values, and then the reason.
+	{"values", regexp.MustCompile(`(\bVALUES\s*\(|(?i:\binto\b.*?\bvalues\s*\()).*?(\) was aborted: |$)`), "$1***$2"},
+	{"batch entry ", regexp.MustCompile(`(?i)(Batch entry \S+ (?:UPDATE|DELETE|MERGE)\b.*?\b(?:SET|WHERE|USING) ).*?( was aborted: |$)`), "$1***$2"},
+	{"duplicate ", regexp.MustCompile(`(?i)(Duplicate entry '|duplicate key value is \(|dup key: \{).*?(' for key |$)`), "$1***$2"},
+	// Connect prints a record's fields, which may hold braces.
+	{"struct{", regexp.MustCompile(`(Struct\{).*`), "$1***}"},
+	{"for input string", regexp.MustCompile(`(For input string: ").*`), `$1***"`},
+	{"sig=", regexp.MustCompile(`(?i)(\bsig=)[^\s;,&]+`), "$1***"},
 	{")=(", regexp.MustCompile(`(Key \(.*?\)=\().*?(\) already exists|\) is not present|$)`), "$1***$2"},
 }
 

@@ -85,6 +85,7 @@ func TestErrorsThatRepeatASecret(t *testing.T) {
 		"Value not specified for key 'HIDEME' in JAAS config", "No suitable driver found for jdbc:oracle:thin:scott/HIDEME@db:1521/x",
 		"Invalid value HIDEME. x for configuration ssl.key.password: no", "Invalid value " + strings.Repeat("HIDEME", 400) + " for configuration keyfile",
 		"Authorization: Splunk HIDEME", `Authorization: Digest username="a b", response="HIDEME"`, `{"Authorization":["SSWS HIDEME"]}`,
+		"INSERT INTO t (a) VALUES ('HIDEME')", "Duplicate entry 'HIDEME' for key 'PRIMARY'", "Struct{a=HIDEME}", `For input string: "HIDEME"`,
 		"Failing row contains (1, f(x), HIDEME)", "Key (email)=(HIDEME) already exists", "POST https://hooks.example/HIDEME failed",
 	} {
 		const head = "2031-03-01 10:00:05,120 ERROR org.apache.kafka.common.KafkaException: "

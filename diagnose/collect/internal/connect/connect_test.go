@@ -68,6 +68,8 @@ func TestRootCause(t *testing.T) {
 		"a.JsonParseException: bad\n at [Source: (byte[])\"the record\"; line: 1]":                        "JsonParseException|bad",
 		"a.ConfigException: Invalid value -1 for configuration batch.size":                                "ConfigException|Invalid value -1 for configuration batch.size",
 		"no trace": "|no trace",
+		`a.B: Batch entry 0 INSERT INTO "users" ("email") VALUES ('alice@example.com') was aborted: ERROR: relation "users" does not exist`: `B|Batch entry 0 INSERT INTO "users" ("***") VALUES (***) was aborted: ERROR: relation "users" does not exist`,
+		"a.B: Table 'shop.users' doesn't exist": "B|Table 'shop.users' doesn't exist",
 	} {
 		if exception, message := findRootCause(trace); exception+"|"+message != want {
 			t.Errorf("%q: got %s|%s, want %s", trace, exception, message, want)
@@ -91,6 +93,16 @@ func TestRootCauseHoldsNoSecret(t *testing.T) {
 		"Authorization: Splunk hunter2",
 		"Detail: Failing row contains (1, hunter2)",
 		"Authorization: Bearer hunter2hunter2",
+		"insert into users (id, pin) values (7, hunter2)",
+		"Batch entry 0 UPDATE users SET pin = hunter2 WHERE id = 7 was aborted: ERROR: deadlock",
+		"Duplicate entry 'o' hunter2' for key 'PRIMARY'",
+		"The duplicate key value is (hunter2).",
+		"Invalid record Struct{a=Struct{b=1},pin=hunter2}",
+		`For input string: "hunter2"`,
+		"sv=2020&sig=hunter2",
+		`invalid input syntax for type integer: "hunter2"`,
+		"Unrecognized token 'O'hunter2': was expecting a number",
+		"can't parse '" + strings.Repeat("hunter2 ", 50) + "'",
 		"-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----",
 	} {
 		if _, message := findRootCause("a.Bad: " + text); strings.Contains(message, "hunter2") || !strings.Contains(message, "***") {
