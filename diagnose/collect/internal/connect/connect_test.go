@@ -110,3 +110,12 @@ func TestRootCauseHoldsNoSecret(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedWriteIsNotTheConverters(t *testing.T) {
+	const trace = "a.ConnectException: Tolerance exceeded in error handler\n\tat a.RetryWithToleranceOperator.%s(RetryWithToleranceOperator.java:1)"
+	for method, want := range map[string]bool{"execAndHandleError": true, "executeFailed": false} {
+		if failedInConverter(fmt.Sprintf(trace, method)) != want {
+			t.Errorf("thrown in %s: want %t", method, want)
+		}
+	}
+}

@@ -46,6 +46,7 @@ func maskLiterals(message string) string {
 }
 
 // failedInConverter knows the exception in which RetryWithToleranceOperator wraps such failures.
+// It throws the same one from executeFailed, for a record that a sink could not write.
 func failedInConverter(trace string) bool {
-	return strings.Contains(trace, "Tolerance exceeded in error handler")
+	return strings.Contains(trace, "Tolerance exceeded in error handler") && !strings.Contains(trace, ".executeFailed(")
 }
