@@ -163,7 +163,7 @@ func TestTokens(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		got, err := token(t.Context())
+		got, err := token.load(t.Context())
 		if err != nil || got.Reveal() != "tok-1" {
 			t.Fatalf("token %q, error %v", got.Reveal(), err)
 		}
@@ -173,7 +173,7 @@ func TestTokens(t *testing.T) {
 	}
 	status = http.StatusUnauthorized
 	token, _ = o.fromEndpoint()
-	if _, err := token(t.Context()); err == nil || !strings.Contains(err.Error(), "401") || strings.Contains(err.Error(), password) || strings.Contains(err.Error(), srv.URL) {
+	if _, err := token.load(t.Context()); err == nil || !strings.Contains(err.Error(), "401") || strings.Contains(err.Error(), password) || strings.Contains(err.Error(), srv.URL) {
 		t.Errorf("error %v, want the status and neither secret nor URL", err)
 	}
 }
@@ -210,7 +210,7 @@ func TestClientSecretFollowsNoRedirect(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := token(t.Context()); err == nil || !strings.Contains(err.Error(), "answered 307") {
+	if _, err := token.load(t.Context()); err == nil || !strings.Contains(err.Error(), "answered 307") {
 		t.Errorf("%v", err)
 	}
 }

@@ -71,28 +71,31 @@ func (s SASLConfig) loadPassword() (Secret, error) {
 }
 
 func (o OAuthConfig) mechanism() (sasl.Mechanism, error) {
-	token := o.fromFile
-	if o.TokenURL != "" {
-		var err error
-		if token, err = o.fromEndpoint(); err != nil {
-			return nil, err
-		}
+	if o.TokenURL == "" {
+		return o.newLogin(o.fromFile), nil
 	}
+	cache, err := o.fromEndpoint()
+	if err != nil {
+		return nil, err
+	}
+	return renewingLogin{o.newLogin(cache.load), cache}, nil
+}
+
+func (o OAuthConfig) newLogin(token func(context.Context) (Secret, error)) sasl.Mechanism {
 	return oauth.Oauth(func(ctx context.Context) (oauth.Auth, error) {
 		t, err := token(ctx)
 		if err != nil {
 			return oauth.Auth{}, fmt.Errorf("%w: sasl.oauth: %w", ErrCredentials, err)
 		}
 		return oauth.Auth{Token: t.Reveal(), Extensions: o.Extensions}, nil
-	}), nil
+	})
 }
 
 func (o OAuthConfig) fromFile(context.Context) (Secret, error) {
 	return source{field: "token", file: o.TokenFile}.load()
 }
 
-// fromEndpoint keeps a token until shortly before it expires.
-func (o OAuthConfig) fromEndpoint() (func(context.Context) (Secret, error), error) {
+func (o OAuthConfig) fromEndpoint() (*tokenCache, error) {
 	client := &http.Client{Timeout: 5 * time.Second, CheckRedirect: func(*http.Request, []*http.Request) error {
 		return http.ErrUseLastResponse // the client secret would go along
 	}}
@@ -105,7 +108,7 @@ func (o OAuthConfig) fromEndpoint() (func(context.Context) (Secret, error), erro
 	if o.roots != nil {
 		client.Transport = &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{RootCAs: o.roots, MinVersion: tls.VersionTLS12}}
 	}
-	cached := oauth2.ReuseTokenSource(nil, tokenFunc(func() (*oauth2.Token, error) {
+	return &tokenCache{fetch: func() (*oauth2.Token, error) {
 		secret, err := o.secret().load()
 		if err != nil {
 			return nil, err
@@ -115,19 +118,8 @@ func (o OAuthConfig) fromEndpoint() (func(context.Context) (Secret, error), erro
 		// must not be bound to it; the HTTP client has its own timeout.
 		t, err := cc.Token(context.WithValue(context.Background(), oauth2.HTTPClient, client))
 		return t, tokenError(err)
-	}))
-	return func(context.Context) (Secret, error) {
-		t, err := cached.Token()
-		if err != nil {
-			return "", err
-		}
-		return Secret(t.AccessToken), nil
-	}, nil
+	}}, nil
 }
-
-type tokenFunc func() (*oauth2.Token, error)
-
-func (f tokenFunc) Token() (*oauth2.Token, error) { return f() }
 
 // tokenError keeps what helps and drops the answer's body and URL, which may
 // hold secrets.
