@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/config"
@@ -41,12 +42,15 @@ func (e *CredentialsError) Error() string {
 // Hint is the advice for a [CredentialsError].
 const Hint = "check AWS_PROFILE, AWS_ACCESS_KEY_ID or the role, with aws sts get-caller-identity"
 
+// renewEarly leaves a login some minutes: MSK refuses one whose credentials are nearly over.
+func renewEarly(o *aws.CredentialsCacheOptions) { o.ExpiryWindow = 5 * time.Minute }
+
 // NewProvider returns credentials that are renewed before they expire.
 func NewProvider(c Config) (aws.CredentialsProviderFunc, error) {
 	if c.RoleARN == "" && (c.ExternalID != "" || c.SessionName != "") {
 		return nil, errors.New("an external id or a session name needs a role ARN")
 	}
-	sdk, err := config.LoadDefaultConfig(context.Background(),
+	sdk, err := config.LoadDefaultConfig(context.Background(), config.WithCredentialsCacheOptions(renewEarly),
 		config.WithRegion(c.Region), config.WithDefaultRegion("aws-global"), config.WithSharedConfigProfile(c.Profile))
 	if err != nil {
 		return nil, fmt.Errorf("read the AWS configuration: %w", err)
@@ -58,7 +62,7 @@ func NewProvider(c Config) (aws.CredentialsProviderFunc, error) {
 			if c.ExternalID != "" {
 				o.ExternalID = &c.ExternalID
 			}
-		}))
+		}), renewEarly)
 	}
 	return func(ctx context.Context) (aws.Credentials, error) {
 		credentials, err := provider.Retrieve(ctx)

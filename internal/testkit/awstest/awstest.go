@@ -46,7 +46,8 @@ func Isolate(t *testing.T) {
 	t.Cleanup(sts.Close)
 	for name, value := range map[string]string{
 		"AWS_EC2_METADATA_DISABLED": "true", "AWS_CONFIG_FILE": os.DevNull, "AWS_SHARED_CREDENTIALS_FILE": os.DevNull, "AWS_ENDPOINT_URL": sts.URL,
-		"AWS_REGION": Region, "AWS_ACCESS_KEY_ID": UserKey, "AWS_SECRET_ACCESS_KEY": "secret-" + UserKey,
+		"AWS_ENDPOINT_URL_STS": sts.URL, // a profile's role is assumed without regard to the general one
+		"AWS_REGION":           Region, "AWS_ACCESS_KEY_ID": UserKey, "AWS_SECRET_ACCESS_KEY": "secret-" + UserKey,
 	} {
 		t.Setenv(name, value)
 	}
