@@ -118,3 +118,15 @@ func TestAlertWithoutCauseShowsWhatChanged(t *testing.T) {
 		}
 	}
 }
+
+func TestGrafanaCouldNotEvaluate(t *testing.T) {
+	for name, says := range map[string]string{"DatasourceError": "query failed", "DatasourceNoData": "no data"} {
+		e := evidencetest.Clone(evidencetest.CaseNamed(t, "unexplained-alert/host-disk"))
+		e.Alert = diagnose.Alert{}
+		e.Trigger = &diagnose.Trigger{AlertName: name, StartsAt: e.At, Labels: map[string]string{"alertname": name, "rulename": "Kafka consumer lag"}}
+		f := Classify(e, diagnose.DefaultLimits()).Primary()
+		if f.Headline != "Grafana couldn't evaluate rule Kafka consumer lag" || !strings.Contains(f.Summary, says) {
+			t.Errorf("%s: %s. %s", name, f.Headline, f.Summary)
+		}
+	}
+}

@@ -28,6 +28,7 @@ func unexplainedAlertRule() diagnose.Rule {
 			{Name: "runbook", Unit: diagnose.UnitLink, Meaning: "the alert's own runbook", Optional: true},
 			{Name: "outlier", Unit: diagnose.UnitText, Meaning: "the broker, topic or group that stands out from its peers", Optional: true},
 			{Name: "connect_unread", Unit: diagnose.UnitText, Meaning: "yes where the alert is about Kafka Connect, whose status wasn't read", Optional: true},
+			{Name: "grafana_rule", Unit: diagnose.UnitText, Meaning: "the rule that Grafana couldn't evaluate", Optional: true},
 			{Name: "graph", Unit: diagnose.UnitLink, Meaning: "what the alert measures, as a graph", Optional: true},
 		},
 	}
@@ -36,10 +37,19 @@ func unexplainedAlertRule() diagnose.Rule {
 // changesOnCard is how many changes the card names; the thread has all.
 const changesOnCard = 2
 
+// grafanaFailures are the alerts that Grafana sends in place of a rule's own. They measure nothing in Kafka.
+var grafanaFailures = map[string]string{"DatasourceError": "Its query failed.", "DatasourceNoData": "Its query returned no data."}
+
 // describeAlert is the answer to an alert that no finding explains: how its value stands,
 // who stands out, and what changed before.
 func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []diagnose.Finding) diagnose.Outcome {
 	a, trigger, looked := f.Evidence.Alert, f.Evidence.Trigger, quiet(f, t)
+	if reason, rule := grafanaFailures[trigger.AlertName], trigger.Labels["rulename"]; reason != "" && rule != "" {
+		return diagnose.Outcome{
+			Answer: diagnose.Unknown, Subject: f.TargetSubject(), Headline: "Grafana couldn't evaluate rule " + rule,
+			Summary: reason + " The rule can't warn you until that is fixed.", Facts: append(alertFacts(a, *trigger), diagnose.FactText("grafana_rule", rule)),
+		}
+	}
 	onset := cmp.Or(a.ActiveAt, trigger.StartsAt, f.At())
 	outlier, peers := comparePeers(f.Facts)
 	seen, changes := slices.Concat(peers, citeOwnReading(f.Facts, m)), listChanges(f.Facts, onset, others)

@@ -4,6 +4,15 @@ impact: I can't tell what it costs. The alert's severity is all there is to go b
 conditions:
   alert_has_no_link: not has(graph) and not has(runbook)
 steps:
+  - id: check-the-data-source
+    title: Run that rule's query in Grafana
+    safety: look
+    when: has(grafana_rule)
+    text: Check the data source of `{grafana_rule}`, and whether the exporter is still scraped.
+    verify:
+      read: The rule's health in Grafana.
+      shows: It is OK.
+      wait: 5m
   - id: ask-connect
     title: Ask Kafka Connect for the tasks' state
     tells: A FAILED task has its error in `trace`.
