@@ -48,6 +48,7 @@ func (f *clientFile) takeSASL() SASLConfig {
 	case mechOAuth:
 		s.OAuth = f.takeOAuth(options)
 	case MechanismIAM:
+		options.take("awsAddDefaultProviders") // there is no fallback from a role or a profile either way
 		s.AWS = awsauth.Config{
 			Profile: options.take("awsProfileName"), RoleARN: options.take("awsRoleArn"), Region: options.take("awsStsRegion"),
 			SessionName: options.take("awsRoleSessionName"), ExternalID: options.take("awsRoleExternalId"),

@@ -22,6 +22,7 @@ sasl.jaas.config = software.amazon.msk.auth.iam.IAMLoginModule required %s;`
 	for _, tc := range []struct{ name, options, secret, key, want string }{
 		{"environment", "", right, awstest.UserKey, "<nil>"},
 		{"role", `awsRoleArn="` + awstest.RoleARN + `"`, right, awstest.RoleKey, "<nil>"},
+		{"role alone", `awsRoleArn="` + awstest.RoleARN + `" awsAddDefaultProviders="false"`, right, awstest.RoleKey, "<nil>"},
 		{"role refused", `awsRoleArn="` + awstest.RoleARN + `2"`, right, awstest.RoleKey, "(AccessDenied)"},
 		{"wrong secret", "", "wrong", awstest.UserKey, "SASL_AUTHENTICATION_FAILED"},
 		{"no credentials", "", "", awstest.UserKey, "no AWS credentials"},
