@@ -85,6 +85,10 @@ func securityFailure(err error) (text, hint string) {
 		return readkafka.ErrCipherSuite.Error(), "list all three TLS 1.3 suites, or none"
 	case errors.As(err, &name):
 		return "the broker's certificate is for another host name", hintHostname
+	case strings.Contains(err.Error(), "insecure algorithm"): // x509 wraps that error in text only
+		return "the broker's certificate chain is signed with SHA-1 or MD5", "have it signed with SHA-256: Java may accept it, this client doesn't"
+	case errors.As(err, &invalid) && invalid.Reason == x509.Expired && invalid.Cert.IsCA && errors.As(err, &cert) && !invalid.Cert.Equal(cert.UnverifiedCertificates[0]):
+		return "a CA above the broker's certificate has expired, or is not valid yet", "renew that CA's certificate: Java doesn't check the dates of a CA that it trusts, this client does"
 	case errors.As(err, &invalid) && invalid.Reason == x509.Expired:
 		return "the broker's certificate has expired, or is not valid yet", "renew it, or check this machine's clock"
 	case errors.As(err, &cert), errors.As(err, &roots):

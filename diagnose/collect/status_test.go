@@ -2,8 +2,12 @@ package collect
 
 import (
 	"context"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +15,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -61,5 +66,42 @@ func TestKafkaFailure(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestChainsThatOnlyJavaAccepts(t *testing.T) {
+	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	valid, expired := now.Add(time.Hour), now.Add(-time.Hour)
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sign := func(cert, by *x509.Certificate) *x509.Certificate {
+		der, err := x509.CreateCertificate(rand.Reader, cert, by, key.Public(), key)
+		if err == nil {
+			cert, err = x509.ParseCertificate(der)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return cert
+	}
+	for says, c := range map[string]struct {
+		caUntil, until time.Time
+		algorithm      x509.SignatureAlgorithm
+	}{
+		"the broker's certificate chain is signed with SHA-1": {valid, valid, x509.ECDSAWithSHA1},
+		"a CA above":                           {expired, valid, x509.ECDSAWithSHA256},
+		"the broker's certificate has expired": {valid, expired, x509.ECDSAWithSHA256},
+	} {
+		ca := &x509.Certificate{Subject: pkix.Name{CommonName: "ca"}, IsCA: true, BasicConstraintsValid: true, NotAfter: c.caUntil}
+		ca = sign(ca, ca)
+		leaf := sign(&x509.Certificate{Subject: pkix.Name{CommonName: "broker"}, NotAfter: c.until, SignatureAlgorithm: c.algorithm}, ca)
+		roots := x509.NewCertPool()
+		roots.AddCert(ca)
+		_, err := leaf.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: now})
+		if text, _ := securityFailure(&tls.CertificateVerificationError{UnverifiedCertificates: []*x509.Certificate{leaf}, Err: err}); !strings.HasPrefix(text, says) {
+			t.Errorf("%v: got %q, want %q", err, text, says)
+		}
 	}
 }
