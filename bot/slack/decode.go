@@ -3,10 +3,10 @@ package slack
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"strings"
 
 	slackapi "github.com/slack-go/slack"
-	"github.com/slack-go/slack/slackevents"
 
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -30,10 +30,51 @@ func (s *intake) decode(e envelope) (job func(context.Context), id string) {
 	return nil, ""
 }
 
+// interaction holds only the fields that are used. It carries other apps' messages, on whose
+// remaining fields Slack and slack-go's types disagree.
+type interaction struct {
+	Type        slackapi.InteractionType
+	CallbackID  string `json:"callback_id"`
+	ResponseURL string `json:"response_url"`
+	TriggerID   string `json:"trigger_id"`
+	ActionTS    string `json:"action_ts"`
+	Channel     struct{ ID string }
+	User        struct {
+		ID, Name string
+		TeamID   string `json:"team_id"`
+	}
+	Container struct {
+		MessageTS string `json:"message_ts"`
+		ChannelID string `json:"channel_id"`
+	}
+	Actions []struct {
+		Value    string
+		ActionID string `json:"action_id"`
+		ActionTS string `json:"action_ts"`
+	}
+	View struct {
+		ID              string
+		CallbackID      string `json:"callback_id"`
+		PrivateMetadata string `json:"private_metadata"`
+		State           *slackapi.ViewState
+	}
+	Message sharedMessage
+}
+
+// decodeInteraction leaves a message's field empty if it has an unexpected type.
+func decodeInteraction(payload []byte) (p interaction, err error) {
+	err = json.Unmarshal(payload, &p)
+	if mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && strings.HasPrefix(strings.ToLower(mismatch.Field), "message.") {
+		err = nil
+	}
+	return p, err
+}
+
 // interactive reads what people do with buttons and forms.
 func (s *intake) interactive(e envelope) (job func(context.Context), id string) {
-	var p slackapi.InteractionCallback
-	if json.Unmarshal(e.Payload, &p) != nil {
+	p, err := decodeInteraction(e.Payload)
+	if err != nil {
+		s.log.Warn("slack sent an interaction that can't be read", "error", err)
 		return nil, ""
 	}
 	from := actor{user: p.User.ID, teams: []string{p.User.TeamID}, responseURL: p.ResponseURL}
@@ -72,23 +113,23 @@ func decodeCommand(e envelope) (Command, actor, bool) {
 
 // decodeClick reads a pressed button. A click that Slack's client sends twice
 // has the same time and user.
-func decodeClick(p slackapi.InteractionCallback) (Click, bool) {
-	if len(p.ActionCallback.BlockActions) == 0 {
+func decodeClick(p interaction) (Click, bool) {
+	if len(p.Actions) == 0 {
 		return Click{}, false
 	}
-	a := p.ActionCallback.BlockActions[0]
+	a := p.Actions[0]
 	action, _, _ := strings.Cut(a.ActionID, numbered)
 	c := Click{
-		Action: playbooks.Action(action), Value: a.Value, ChannelID: p.Channel.ID, MessageTS: p.Message.Timestamp,
+		Action: playbooks.Action(action), Value: a.Value, ChannelID: p.Channel.ID, MessageTS: p.Message.TS,
 		UserID: p.User.ID, UserName: clip(sanitize(p.User.Name), 80), ResponseURL: p.ResponseURL, Trigger: p.TriggerID,
 	}
 	if c.MessageTS == "" {
-		c.MessageTS = p.Container.MessageTs
+		c.MessageTS = p.Container.MessageTS
 	}
 	if c.ChannelID == "" {
 		c.ChannelID = p.Container.ChannelID
 	}
-	c.ID = strings.Join([]string{"click", c.ChannelID, c.MessageTS, a.ActionTs, c.UserID, a.ActionID}, ":")
+	c.ID = strings.Join([]string{"click", c.ChannelID, c.MessageTS, a.ActionTS, c.UserID, a.ActionID}, ":")
 	return c, a.ActionID != "" && c.UserID != ""
 }
 
@@ -100,19 +141,23 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 		Event   json.RawMessage `json:"event"`
 	}
 	var m struct {
-		slackevents.AppMentionEvent
-		Team string `json:"team"`
+		Type, User, Text, Channel, Team, TS string
+
+		ThreadTS   string `json:"thread_ts"`
+		BotID      string `json:"bot_id"`
+		UserTeam   string `json:"user_team"`
+		SourceTeam string `json:"source_team"`
 	}
 	if json.Unmarshal(e.Payload, &outer) != nil || json.Unmarshal(outer.Event, &m) != nil {
 		return Command{}, actor{}, false
 	}
-	if m.Type != string(slackevents.AppMention) || m.BotID != "" || m.User == "" {
+	if m.Type != "app_mention" || m.BotID != "" || m.User == "" {
 		return Command{}, actor{}, false
 	}
-	from := actor{user: m.User, teams: []string{m.Team, m.UserTeam, m.SourceTeam}, channel: m.Channel, threadTS: m.ThreadTimeStamp}
-	thread := m.ThreadTimeStamp
+	from := actor{user: m.User, teams: []string{m.Team, m.UserTeam, m.SourceTeam}, channel: m.Channel, threadTS: m.ThreadTS}
+	thread := m.ThreadTS
 	if thread == "" {
-		thread = m.TimeStamp
+		thread = m.TS
 	}
 	return Command{
 		ID: "mention:" + outer.EventID, ChannelID: m.Channel, ThreadTS: thread, UserID: m.User,

@@ -122,7 +122,7 @@ func input(f Field) *slackapi.InputBlock {
 }
 
 // decodeSubmission reads a form that was sent; its view's id is used once.
-func decodeSubmission(p slackapi.InteractionCallback) (Submission, bool) {
+func decodeSubmission(p interaction) (Submission, bool) {
 	s := Submission{
 		ID: "form:" + p.View.ID, Form: p.View.CallbackID, State: p.View.PrivateMetadata, Values: map[string]string{},
 		UserID: p.User.ID, UserName: clip(sanitize(p.User.Name), 80),

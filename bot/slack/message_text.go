@@ -2,14 +2,43 @@ package slack
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
 	"strings"
 
 	slackapi "github.com/slack-go/slack"
 )
 
+// sharedMessage is the message that a shortcut or a button belongs to.
+type sharedMessage struct {
+	TS, Text    string
+	ThreadTS    string `json:"thread_ts"`
+	Blocks      []json.RawMessage
+	Attachments []struct {
+		Pretext, Title, Text, Fallback string
+		Blocks                         []json.RawMessage
+		Fields                         []struct{ Value string }
+	}
+	Files []struct {
+		Name string
+		URL  string `json:"url_private_download"`
+		Size int64
+	}
+}
+
+// decodeBlocks leaves out the blocks that slack-go can't read.
+func decodeBlocks(raw []json.RawMessage) (out []slackapi.Block) {
+	for _, block := range raw {
+		var one slackapi.Blocks
+		if json.Unmarshal([]byte("["+string(block)+"]"), &one) == nil {
+			out = append(out, one.BlockSet...)
+		}
+	}
+	return out
+}
+
 // gatherText is all that a message shows: other apps put log lines into blocks and attachments.
-func gatherText(m slackapi.Msg) string {
+func gatherText(m sharedMessage) string {
 	parts := []string{chooseText(m.Text, m.Blocks)}
 	for _, a := range m.Attachments {
 		body := []string{chooseText(a.Text, a.Blocks)}
@@ -23,7 +52,7 @@ func gatherText(m slackapi.Msg) string {
 
 // chooseText takes the longer of a text and its blocks. One repeats or sums up the other, and
 // no line may count twice.
-func chooseText(text string, blocks slackapi.Blocks) string {
+func chooseText(text string, blocks []json.RawMessage) string {
 	var parts []string
 	add := func(texts ...*slackapi.TextBlockObject) {
 		for _, t := range texts {
@@ -32,7 +61,7 @@ func chooseText(text string, blocks slackapi.Blocks) string {
 			}
 		}
 	}
-	for _, block := range blocks.BlockSet {
+	for _, block := range decodeBlocks(blocks) {
 		switch b := block.(type) {
 		case *slackapi.HeaderBlock:
 			add(b.Text)

@@ -1,11 +1,8 @@
 package slack
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
-
-	slackapi "github.com/slack-go/slack"
 )
 
 func TestShortcutReadsEachLineOnce(t *testing.T) {
@@ -15,9 +12,11 @@ func TestShortcutReadsEachLineOnce(t *testing.T) {
 		`"text":"alert",` + section, rich, `"text":"ERROR a &amp; b",` + rich, `"attachments":[{` + section + `}]`,
 		`"attachments":[{"text":"ERROR a &amp; b","fallback":"ERROR a &amp; b"}]`, `"attachments":[{"fallback":"ERROR a &amp; b"}]`,
 		`"attachments":[{"fields":[{"title":"line","value":"ERROR a &amp; b"}]}]`,
+		`"attachments":[{"id":"a1","fields":[{"value":7}],"text":"ERROR a &amp; b"}]`,
+		`"blocks":[{"type":"section","text":7},{"type":"markdown","text":"ERROR a & b"}]`,
 	} {
-		var p slackapi.InteractionCallback
-		if err := json.Unmarshal([]byte(`{"message":{`+message+`}}`), &p); err != nil {
+		p, err := decodeInteraction([]byte(`{"message":{` + message + `}}`))
+		if err != nil {
 			t.Fatal(err)
 		}
 		if got, _ := decodeShortcut(p); strings.Count(got.Text, "ERROR a & b") != 1 {

@@ -9,8 +9,6 @@ import (
 	"net/url"
 	"strings"
 	"time"
-
-	slackapi "github.com/slack-go/slack"
 )
 
 // ShortcutLogs is the callback id of the entry "Diagnose these logs" in a message's menu.
@@ -43,17 +41,17 @@ const (
 	maxFiles        = 10
 )
 
-func decodeShortcut(p slackapi.InteractionCallback) (Shortcut, bool) {
+func decodeShortcut(p interaction) (Shortcut, bool) {
 	s := Shortcut{
-		ID: strings.Join([]string{"shortcut", p.Channel.ID, p.Message.Timestamp, p.ActionTs, p.User.ID, p.CallbackID}, ":"), Name: p.CallbackID,
-		ChannelID: p.Channel.ID, ThreadTS: p.Message.ThreadTimestamp, Text: clip(gatherText(p.Message.Msg), maxShortcutText),
+		ID: strings.Join([]string{"shortcut", p.Channel.ID, p.Message.TS, p.ActionTS, p.User.ID, p.CallbackID}, ":"), Name: p.CallbackID,
+		ChannelID: p.Channel.ID, ThreadTS: p.Message.ThreadTS, Text: clip(gatherText(p.Message), maxShortcutText),
 		UserID: p.User.ID, UserName: clip(sanitize(p.User.Name), 80), ResponseURL: p.ResponseURL,
 	}
 	if s.ThreadTS == "" {
-		s.ThreadTS = p.Message.Timestamp
+		s.ThreadTS = p.Message.TS
 	}
 	for _, f := range p.Message.Files[:min(len(p.Message.Files), maxFiles)] {
-		s.Files = append(s.Files, File{Name: clip(sanitize(f.Name), 120), URL: f.URLPrivateDownload, Size: int64(f.Size)})
+		s.Files = append(s.Files, File{Name: clip(sanitize(f.Name), 120), URL: f.URL, Size: f.Size})
 	}
 	return s, s.Name == ShortcutLogs && s.UserID != "" && s.ThreadTS != ""
 }
