@@ -55,6 +55,9 @@ func (f *findings) reportPermissions(site Site, a diagnose.Access) {
 			}
 			refused[key] = append(refused[key], r.Pattern())
 		case r.Status == diagnose.StatusUnsupported && needsKafka4(r.Operation, r.Resource):
+		case r.Status == diagnose.StatusUnsupported:
+			f.add(Warning, "I couldn't try "+r.Operation+" on "+describePattern(r.Pattern())+": this cluster doesn't offer the request",
+				"No permission changes that. Where a service leaves requests out, I may not see "+refusal{operation: r.Operation, resource: r.Resource}.describeLoss()+".")
 		case !r.Usable():
 			untried = append(untried, r)
 		}

@@ -66,3 +66,12 @@ func TestIAMGetsActionsAndNoACLs(t *testing.T) {
 		t.Errorf("%+v", f.all)
 	}
 }
+
+func TestUnsupportedRequestIsNotWorthAnotherRun(t *testing.T) {
+	var f findings
+	missing := diagnose.Right{Operation: "Describe", Resource: "cluster", Reading: diagnose.Reading{Status: diagnose.StatusUnsupported}}
+	f.reportPermissions(Site{}, diagnose.Access{IAM: true, Rights: []diagnose.Right{missing}})
+	if len(f.all) != 1 || strings.Contains(f.all[0].Fix, "again") || !strings.Contains(f.all[0].Fix, "disks") {
+		t.Errorf("%+v", f.all)
+	}
+}

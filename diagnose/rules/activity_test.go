@@ -131,3 +131,11 @@ func TestBrokerTroubleLeavesTheLeadToAGroup(t *testing.T) {
 	}
 	t.Fatalf("only %d cases", tried)
 }
+
+func TestUnreadDisksAreNamed(t *testing.T) {
+	e := evidencetest.Clone(evidencetest.CaseNamed(t, "offset-out-of-range/near-healthy"))
+	e.Basics.Disks, e.Basics.DisksReading = nil, diagnose.Reading{Status: diagnose.StatusUnsupported, Source: "kafka: DescribeLogDirs"}
+	if f := Classify(e, diagnose.DefaultLimits()).Primary(); !slices.Contains(f.Missing, "the brokers' disks (not possible here)") {
+		t.Errorf("%s misses %q", f.Class, f.Missing)
+	}
+}

@@ -106,13 +106,13 @@ func citeFaulty(f *facts.Facts, parts []diagnose.FaultyPartition, words string) 
 
 // oneBasic wraps the answer of a rule that looks at the cluster as a whole. The
 // zero reading says that nobody looked, as in evidence from before the basics.
-func oneBasic(f *facts.Facts, r diagnose.Reading, judge func() diagnose.Outcome) []diagnose.Outcome {
+func oneBasic(f *facts.Facts, what string, r diagnose.Reading, judge func() diagnose.Outcome) []diagnose.Outcome {
 	var o diagnose.Outcome
 	switch {
 	case r.Known() == diagnose.StatusSkipped || Unreachable(f.Evidence):
 		return nil
 	case !r.Usable():
-		o = diagnose.Blind(diagnose.NeedAdmin, r.Source+": "+r.Known().Words())
+		o = diagnose.Blind(diagnose.NeedAdmin, what+" ("+r.Known().Words()+")")
 	default:
 		o = judge()
 	}

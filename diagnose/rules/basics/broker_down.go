@@ -37,7 +37,7 @@ func judgeBrokerDown(f *facts.Facts) []diagnose.Outcome {
 	if offline := health.OfflineBrokers(f); len(offline) > 0 && !Unreachable(f.Evidence) {
 		return []diagnose.Outcome{describeOfflineBrokers(f, offline)}
 	}
-	return oneBasic(f, f.Evidence.Basics.Partitions.Reading, func() diagnose.Outcome { return diagnose.Excluded("all brokers are online") })
+	return oneBasic(f, "the brokers", f.Evidence.Basics.Partitions.Reading, func() diagnose.Outcome { return diagnose.Excluded("all brokers are online") })
 }
 
 func describeOfflineBrokers(f *facts.Facts, offline []diagnose.AbsentBroker) diagnose.Outcome {

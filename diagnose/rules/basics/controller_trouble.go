@@ -32,7 +32,7 @@ func judgeControllerTrouble(f *facts.Facts) []diagnose.Outcome {
 	if health.QuorumSilent(f) && len(f.Evidence.Basics.Absent) == 0 {
 		return []diagnose.Outcome{missingController(f, "all brokers answer, but DescribeQuorum times out")}
 	}
-	return oneBasic(f, c.Reading, func() diagnose.Outcome {
+	return oneBasic(f, "the controllers", c.Reading, func() diagnose.Outcome {
 		if c.Leader < 0 {
 			return missingController(f, "no controller is named as the leader")
 		}

@@ -58,7 +58,7 @@ func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
 	if len(out) > 0 {
 		return out
 	}
-	return oneBasic(f, f.Evidence.Basics.DisksReading, func() diagnose.Outcome {
+	return oneBasic(f, "the brokers' disks", f.Evidence.Basics.DisksReading, func() diagnose.Outcome {
 		if slices.ContainsFunc(f.Evidence.Basics.Disks, func(d diagnose.Disk) bool { return d.Total < 0 }) {
 			return diagnose.Outcome{Answer: diagnose.No, Because: "no log directory is offline; how full the disks are is not visible before Kafka 3.3"}
 		}

@@ -24,7 +24,7 @@ func partitionsOfflineRule() facts.Rule {
 
 func judgePartitionsOffline(f *facts.Facts) []diagnose.Outcome {
 	p := f.Evidence.Basics.Partitions
-	return oneBasic(f, p.Reading, func() diagnose.Outcome {
+	return oneBasic(f, "the partitions", p.Reading, func() diagnose.Outcome {
 		all := health.FaultyPartitions(f, health.IsLeaderless)
 		own := slices.DeleteFunc(slices.Clone(all), func(a0 diagnose.FaultyPartition) bool { return health.HasOfflineReplica(f, a0) })
 		switch {

@@ -30,7 +30,7 @@ func underReplicatedRule() facts.Rule {
 
 func judgeUnderReplicated(f *facts.Facts) []diagnose.Outcome {
 	p := f.Evidence.Basics.Partitions
-	return oneBasic(f, p.Reading, func() diagnose.Outcome {
+	return oneBasic(f, "the partitions", p.Reading, func() diagnose.Outcome {
 		own := health.LaggingPartitions(f)
 		if len(own) == 0 {
 			if p.UnderReplicated > 0 {
