@@ -19,6 +19,8 @@ const metadataType = "kafka_oncall_post"
 // to one channel go one after the other, in no promised order.
 type Sender struct {
 	api     *slackapi.Client
+	uploads *http.Client
+	ownHost string
 	log     *slog.Logger
 	metrics *Metrics
 	pace    *pacer
@@ -30,7 +32,7 @@ func NewSender(cfg Config, log *slog.Logger, metrics *Metrics) *Sender {
 	if metrics == nil {
 		metrics = NewMetrics(nil)
 	}
-	return &Sender{api: cfg.client(), log: log, metrics: metrics, pace: newPacer()}
+	return &Sender{api: cfg.client(), uploads: cfg.httpClient(), ownHost: ownHost(cfg), log: log, metrics: metrics, pace: newPacer()}
 }
 
 // Identity is who the bot is in its workspace.

@@ -3,6 +3,8 @@ package slack
 import (
 	"bytes"
 	"context"
+	"errors"
+	"net/http"
 
 	slackapi "github.com/slack-go/slack"
 )
@@ -25,7 +27,7 @@ func (s *Sender) Upload(ctx context.Context, channel, thread string, files []Upl
 			if err != nil {
 				return err
 			}
-			if err := s.api.UploadToURL(ctx, slackapi.UploadToURLParameters{UploadURL: to.UploadURL, Filename: f.Name, Reader: bytes.NewReader(f.Body)}); err != nil {
+			if err := s.postFile(ctx, to.UploadURL, f.Body); err != nil {
 				return err
 			}
 			sent = append(sent, slackapi.FileSummary{ID: to.FileID, Title: f.Name})
@@ -33,4 +35,22 @@ func (s *Sender) Upload(ctx context.Context, channel, thread string, files []Upl
 		_, err := s.api.CompleteUploadExternalContext(ctx, slackapi.CompleteUploadExternalParameters{Files: sent, Channel: channel, ThreadTimestamp: thread})
 		return err
 	})
+}
+
+// postFile sends the bytes as they are, which needs no token. slack-go's form ends with two closing boundaries.
+func (s *Sender) postFile(ctx context.Context, to string, body []byte) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
+	if err != nil || req.URL.Scheme != "https" && req.URL.Host != s.ownHost {
+		return errors.New("the address for the file is no https URL")
+	}
+	req.Header.Set("Content-Type", "application/octet-stream")
+	resp, err := s.uploads.Do(req)
+	if err != nil {
+		return err
+	}
+	_ = resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return slackapi.StatusCodeError{Code: resp.StatusCode, Status: resp.Status}
+	}
+	return nil
 }
