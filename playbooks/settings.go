@@ -14,7 +14,7 @@ var otherSettings = []string{
 	"errors.deadletterqueue.group.enable", "errors.tolerance", "producer.override.max.request.size",
 	"follower.replication.throttled.rate", "max.message.bytes", "flush.messages", "allow.everyone.if.no.acl.found", "retention.bytes",
 	"retention.ms", "print.key", "print.value", "kafka.request.logger", "consumer.session.timeout.ms",
-	"consumer.heartbeat.interval.ms",
+	"consumer.heartbeat.interval.ms", "consumer_byte_rate",
 }
 
 // inventedSetting is what a widely read article calls the eviction age. It is a
@@ -47,7 +47,7 @@ func settingNames(s string) []string {
 }
 
 // kafkaTerm is a word that may be an error code, or a setting with or without a value.
-var kafkaTerm = regexp.MustCompile("^(\\(?)`?(([A-Z]+(?:_[A-Z]+)+|__consumer_offsets)|([a-z]+(?:\\.[a-z]+)+)(?:=[\\w-]+)?)`?([).,:;]* ?)$")
+var kafkaTerm = regexp.MustCompile("^(\\(?)`?(([A-Z]+(?:_[A-Z]+)+|__consumer_offsets)|([a-z]+(?:[._][a-z]+)+)(?:=[\\w-]+)?)`?([).,:;]* ?)$")
 
 // markTerms sets the error codes and settings in a rule's sentence as code. Nothing else in
 // it is markup, since it holds names from outside.

@@ -97,3 +97,9 @@ func TestFirstStepFitsTheConsumer(t *testing.T) {
 		}
 	}
 }
+
+func TestQuotaKeyIsSetAsCode(t *testing.T) {
+	if r := markTerms("`consumer_byte_rate` limits my_app"); len(r) != 2 || r[0].Text != "consumer_byte_rate" || r[0].Style != Code {
+		t.Errorf("%+v", r)
+	}
+}
