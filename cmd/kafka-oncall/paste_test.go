@@ -58,7 +58,7 @@ const carelessOverlay = "class: offset-out-of-range\nsteps:\n" +
 `
 
 // shownCommand finds a command by its first and last word, whatever a surface did between them.
-var shownCommand = regexp.MustCompile(`(?s)kafka-consumer-groups\.sh .*?--to-earliest --execute|tool\.sh .*?--end|kafka-oncall diagnose --group .*? --at \S+`)
+var shownCommand = regexp.MustCompile(`(?s)kafka-consumer-groups\.sh .*?--to-earliest --dry-run|tool\.sh .*?--end|kafka-oncall diagnose --group .*? --at \S+`)
 
 // The argument that a shell hands to the tool is the name, or no command is shown.
 func TestPastedCommandsCarryTheNameUnchanged(t *testing.T) {
@@ -99,7 +99,7 @@ func TestPastedCommandsCarryTheNameUnchanged(t *testing.T) {
 // renderSurfaces returns what a reader can copy from each surface about a group of that name.
 func renderSurfaces(t *testing.T, set *playbooks.Set, name string) map[string]string {
 	t.Helper()
-	e := evidence(t, "offset-out-of-range/lab-4.4.0-created-again/evidence.json.gz")
+	e := evidence(t, "offset-out-of-range/live-below-start/evidence.json.gz")
 	recordedName := e.Target.Group
 	evidencefile.Rename(&e, func(s string) string {
 		if s == recordedName {
