@@ -66,6 +66,8 @@ type PartitionProgress struct {
 	// Oldest is when the first unread record was written at the latest, by its own
 	// timestamp: mostly within 15 s or 5 % of its age. Zero when none waits or it is unknown.
 	Oldest time.Time `json:"oldest,omitzero"`
+	// FirstAt is the timestamp of the log's first record. It is looked up where Committed lies past End.
+	FirstAt time.Time `json:"first_at,omitzero"`
 	// Ends and Commits are End and Committed a few moments before, oldest first. A
 	// producer's clock that is wrong makes Ends wrong.
 	Ends    []Sample `json:"ends,omitempty"`
@@ -148,6 +150,9 @@ type Transaction struct {
 	// Started is when it began, TimeoutMS after how long its coordinator ends it.
 	Started   time.Time `json:"started,omitzero"`
 	TimeoutMS int32     `json:"timeout_ms,omitempty"`
+	// Listed says whether the coordinator counts the partition to the producer's present
+	// transaction; nil when unknown. If not, State and Started are those of another transaction.
+	Listed *bool `json:"listed,omitempty"`
 	// Last is the producer's last record there.
 	Last time.Time `json:"last,omitzero"`
 }
@@ -162,6 +167,24 @@ type ClientQuota struct {
 	Key   string  `json:"key"`
 	Value float64 `json:"value"`
 }
+
+// Precedence is the place of the quota's entity in the order in which brokers look for one, from 0
+// (a user with a client id) to 7 (the default client id). Only the first that matches applies.
+func (q ClientQuota) Precedence() int {
+	rank := func(name string) int {
+		switch name {
+		case "":
+			return 2
+		case "*":
+			return 1
+		}
+		return 0
+	}
+	return 3*rank(q.User) + rank(q.ClientID)
+}
+
+// OfNamedUser reports whether the quota holds only for clients that log in as one user.
+func (q ClientQuota) OfNamedUser() bool { return q.User != "" && q.User != "*" }
 
 func sortedProgress(p Progress) Progress {
 	p.Partitions = mapped(Ordered(p.Partitions, func(a, b PartitionProgress) int { return comparePartitions(a.TopicPartition, b.TopicPartition) }), func(x PartitionProgress) PartitionProgress {

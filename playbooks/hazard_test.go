@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"fmt"
 	"path"
 	"regexp"
 	"slices"
@@ -15,7 +16,7 @@ import (
 
 func TestDestructiveStepsNeedEvidence(t *testing.T) {
 	const stuck, crash, open = "stuck-partition/live-poison", "crash-loop/live-one-record", "open-transaction/live-forgotten"
-	const skip = "skip-the-record"
+	const hanging, skip = "open-transaction/stray-write-hangs", "skip-the-record"
 	type progress = diagnose.Progress
 	asRecorded := func(*progress) {}
 	deleteOffset := func(p *progress) { p.Partitions[0].Start = p.Partitions[0].Committed + 59 }
@@ -37,6 +38,13 @@ func TestDestructiveStepsNeedEvidence(t *testing.T) {
 		{"crashes out of range", crash, deleteOffset, skip, ""},
 		{"internal topics", "streams-not-ready/lab-4.4.0-partitions-added", asRecorded, "reset-the-internal-topics", "--execute --delete-all-internal-topics"},
 		{"transaction past its timeout", open, func(p *progress) { p.Transactions[0].Started = p.AsOf.Add(-time.Hour) }, "abort-it", "can't be undone"},
+		{"transaction that its coordinator doesn't list", open, func(p *progress) { p.Transactions[0].Listed = new(false) }, "abort-it", "can't be undone"},
+		{"late, but listed", open, func(p *progress) {
+			p.Transactions[0].Listed, p.Transactions[0].Started = new(true), p.AsOf.Add(-time.Hour)
+		}, "abort-it", ""},
+		{"its producer has begun another", hanging, asRecorded, "abort-it", "can't be undone"},
+		{"the other one takes the partition in", hanging, func(p *progress) { p.Transactions[0].Listed = new(true) }, "abort-it", ""},
+		{"a timeout loses Flink's output", open, asRecorded, "wait-for-its-end", "Flink sink, bring the job back before"},
 		{"transaction that may be alive", open, func(p *progress) { p.Transactions = nil }, "abort-it", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -103,5 +111,107 @@ func TestResetNamesOnlyPartitionsOutOfRange(t *testing.T) {
 	}
 	if h := findHazard(diagnose.OffsetOutOfRange, "--topic t --reset-offsets --to-earliest"); !strings.Contains(h.undo, "every partition") {
 		t.Errorf("an overlay's reset of a whole topic says %q", h.undo)
+	}
+}
+
+func TestRaiseNeverLowers(t *testing.T) {
+	const book = `class: poll-interval
+steps:
+  - {id: set, title: %s it, safety: change-broker, command: kafka-configs.sh --alter --add-config consumer.session.timeout.ms=45000}
+`
+	for _, c := range []struct {
+		verb    string
+		overlay bool
+		// present is in seconds, 0 for unknown.
+		present float64
+		printed bool
+		says    string
+	}{
+		{"Set", false, 10, true, "To go back, set consumer.session.timeout.ms=10000."},
+		{"Set", false, 60, false, "consumer.session.timeout.ms=60000 is high enough"},
+		{"Set", false, 0, false, "the present value is unknown"},
+		{"Raise", true, 60, false, "is high enough"},
+		{"Set", true, 60, true, "To go back, set consumer.session.timeout.ms=60000."},
+		{"Raise", true, 0, true, "--describe"},
+	} {
+		set, err := Load(fstest.MapFS{"own.yaml": {Data: fmt.Appendf(nil, book, c.verb)}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		set.byClass[diagnose.PollInterval].overlay = c.overlay
+		var facts []diagnose.Fact
+		if c.present > 0 {
+			facts = append(facts, diagnose.Fact{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Number: c.present})
+		}
+		step, _ := set.Next(diag(diagnose.PollInterval, diagnose.Likely, "group g", facts...), nil)
+		if (step.View.Command != "") != c.printed || !strings.Contains(step.Text, c.says) {
+			t.Errorf("%+v: command %q, text %q", c, step.View.Command, step.Text)
+		}
+	}
+}
+
+func TestQuotaIsRaisedOnlyWhereItIsSet(t *testing.T) {
+	const app = "billing-app" // reads 151 kB a second
+	quota := func(user, client string, kB float64) diagnose.ClientQuota {
+		return diagnose.ClientQuota{User: user, ClientID: client, Key: "consumer_byte_rate", Value: kB * 1000}
+	}
+	type quotas = []diagnose.ClientQuota
+	for name, c := range map[string]struct {
+		quotas quotas
+		// holder is empty where no quota holds it back, undo where no command is printed.
+		holder, undo string
+	}{
+		"its own":                      {quotas{quota("", "*", 30), quota("", app, 200)}, "client " + app, "To go back, set consumer_byte_rate=200000."},
+		"its own, and a user's is low": {quotas{quota("", app, 200), quota("etl", "", 20)}, "client " + app, "consumer_byte_rate=200000"},
+		"its own, or a user's":         {quotas{quota("", app, 200), quota("etl", "", 180)}, "client " + app, ""},
+		"the default":                  {quotas{quota("", "*", 200)}, "the default client", ""},
+		"a user's":                     {quotas{quota("etl", "", 200)}, "user etl", ""},
+		"the default user's overrides": {quotas{quota("", app, 9000), quota("*", "", 200)}, "the default user", ""},
+		"its own overrides":            {quotas{quota("", "*", 200), quota("", app, 9000)}, "", ""},
+		"its own is overridden":        {quotas{quota("", app, 200), quota("*", "*", 9000)}, "", ""},
+		"a pair overrides the user's":  {quotas{quota("etl", "", 200), quota("etl", app, 9000)}, "", ""},
+		"it reads far more":            {quotas{quota("", app, 30)}, "", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			e, err := readEvidence(path.Join(corpusDir, "throttled-client/near-quota-of-another-user/evidence.json.gz"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			e.Groups[0].Progress.Quotas = c.quotas
+			d := rules.Classify(e, diagnose.DefaultLimits())
+			if holder, _ := d.Primary().Fact("holder"); holder.Text != c.holder {
+				t.Fatalf("%s: %s", d.Primary().Class, d.Primary().Summary)
+			}
+			expectStep(t, d, "raise-the-quota", c.undo)
+		})
+	}
+}
+
+func TestOffsetPastTheEndIsRewoundOnlyOnANewTopic(t *testing.T) {
+	type partition = diagnose.PartitionProgress
+	for name, c := range map[string]struct {
+		change func(*partition)
+		// These are parts of the steps' texts; empty if the step must not be offered.
+		earliest, datetime string
+	}{
+		"first record unknown": {func(*partition) {}, "", "Up to 100,000 records are read again"},
+		"truncated":            {func(p *partition) { p.FirstAt, p.Ends[0].V = p.Still.Add(-time.Hour), 99_000 }, "", "Up to 1,000 records are read again"},
+		"recreated":            {func(p *partition) { p.FirstAt = p.Still.Add(time.Second) }, "reads 100,000 records", ""},
+		"timestamps are wrong": {func(p *partition) { p.FirstAt, p.Misdated = p.Still.Add(time.Hour), true }, "", "dry run"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			e, err := readEvidence(path.Join(corpusDir, "offset-out-of-range/past-end/evidence.json.gz"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			c.change(&e.Groups[0].Progress.Partitions[0])
+			d := rules.Classify(e, diagnose.DefaultLimits())
+			expectStep(t, d, "start-at-the-beginning", c.earliest)
+			expectStep(t, d, "resume-where-it-stopped", c.datetime)
+			step, _ := defaultSet(t).Next(d, []string{"see-whether-it-reads"})
+			if c.datetime != "" && !strings.HasSuffix(step.View.Command, "--to-datetime 2026-12-25T21:36:54.000Z --dry-run") {
+				t.Errorf("command: %s", step.View.Command)
+			}
+		})
 	}
 }

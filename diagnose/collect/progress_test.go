@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -97,6 +98,37 @@ func TestSubscriptionsOfAnyVersionAreRead(t *testing.T) {
 	for _, metadata := range [][]byte{short, sub.AppendTo(nil)} {
 		if topics, ok := readSubscription(metadata); !ok || len(topics) != 1 || topics[0] != "t" {
 			t.Errorf("%x: topics %q, read %t", metadata, topics, ok)
+		}
+	}
+}
+
+func TestManyUsersDontHideAClientsOwnQuota(t *testing.T) {
+	own := diagnose.ClientQuota{ClientID: "app"}
+	all := append(slices.Repeat([]diagnose.ClientQuota{{User: "other"}}, maxQuotas), diagnose.ClientQuota{ClientID: "*"}, own)
+	if kept, r := boundQuotas(all, diagnose.Reading{}); len(kept) != maxQuotas || kept[0] != own || r.Status != diagnose.StatusPartial {
+		t.Errorf("kept %+v, %+v", kept, r)
+	}
+}
+
+func TestFirstRecordIsDatedWhereTheOffsetLiesPastTheEnd(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
+		written := time.Now()
+		f.produce("t", 1, 10)
+		f.commit("orders", "t", 1, 15)
+		time.Sleep(time.Hour)
+		e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
+		if x := e.Groups[0].Progress.Partitions[0]; x.FirstAt.Sub(written).Abs() > time.Minute {
+			t.Errorf("written at %s: %+v", written, x)
+		}
+	})
+}
+
+func TestTransactionListsItsPartitions(t *testing.T) {
+	s := kmsg.DescribeTransactionsResponseTransactionState{Topics: []kmsg.DescribeTransactionsResponseTransactionStateTopic{{Topic: "t", Partitions: []int32{1}}}}
+	for tp, want := range map[diagnose.TopicPartition]bool{{Topic: "t", Partition: 1}: true, {Topic: "t"}: false, {Topic: "u", Partition: 1}: false} {
+		if listsPartition(s, tp) != want {
+			t.Errorf("%v: want listed = %t", tp, want)
 		}
 	}
 }

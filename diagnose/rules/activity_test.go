@@ -72,6 +72,7 @@ func TestBrokerAndTopicFaults(t *testing.T) {
 		"flaps of a restart": {"isr-flapping/follower", edits{restarted}, ""},
 
 		"election":         {"unclean-election/former-leader-offline", edits{fireAlertOn("kafka_controller_controllerstats_uncleanleaderelections_total > 0")}, "Broker 2 is offline and may still have them"},
+		"reassignment":     {"unclean-election/reassignment-counted", nil, "no topic allows one. Kafka also counts a reassignment"},
 		"election, unseen": {"unclean-election/former-leader-offline", edits{noWatcher}, "Unclean election: payments-"},
 
 		"rejected":         {"topic-silent/rejected", nil, "MESSAGE_TOO_LARGE"},
@@ -129,4 +130,12 @@ func TestBrokerTroubleLeavesTheLeadToAGroup(t *testing.T) {
 		}
 	}
 	t.Fatalf("only %d cases", tried)
+}
+
+func TestUnreadDisksAreNamed(t *testing.T) {
+	e := evidencetest.Clone(evidencetest.CaseNamed(t, "offset-out-of-range/near-healthy"))
+	e.Basics.Disks, e.Basics.DisksReading = nil, diagnose.Reading{Status: diagnose.StatusUnsupported, Source: "kafka: DescribeLogDirs"}
+	if f := Classify(e, diagnose.DefaultLimits()).Primary(); !slices.Contains(f.Missing, "the brokers' disks (not possible here)") {
+		t.Errorf("%s misses %q", f.Class, f.Missing)
+	}
 }

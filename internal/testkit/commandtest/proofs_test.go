@@ -47,27 +47,38 @@ var proofs = []proof{
 	{name: "members", command: groups + "--describe --members --group {biggest_group}", prove: listsGroup(` +reader-.* reader +2`)},
 	{name: "all-members", command: groups + "--describe --all-groups --members", prove: listsGroup(` +reader-.* reader +2`)},
 	{name: "states", command: groups + "--list --state", prove: listsGroup(` +Stable`)},
-	{name: "skip", command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-offset {after} --execute", prove: func(f fixture) {
+	{name: "skip", command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-offset {after} --dry-run", prove: func(f fixture) {
 		f.fillTopic()
 		f.run()
+		f.expectOffsets(4, 4)
+		f.run("--dry-run", "--execute")
 		f.expectOffsets(4, 5)
-		f.run("--to-offset 5", "--to-offset 4")
+		f.run("--to-offset 5", "--to-offset 4", "--dry-run", "--execute")
 		f.expectOffsets(4, 4)
 	}},
-	{name: "log-start", command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-earliest --execute", prove: func(f fixture) {
+	{name: "log-start", command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-earliest --dry-run", prove: func(f fixture) {
 		f.fillTopic()
 		var below kadm.Offsets
 		below.AddOffset(f.topic, 1, 7, -1)
 		_, err := f.admin.DeleteRecords(f.Context(), below)
 		check(f.T, err)
-		f.run()
+		f.run("--dry-run", "--execute")
 		f.expectOffsets(4, 7)
 	}},
-	{name: "rewind", command: groups + "--group {group} --topic {topic}:{numbers} --reset-offsets --to-earliest --execute", prove: func(f fixture) {
+	{name: "rewind", command: groups + "--group {group} --topic {topic}:{numbers} --reset-offsets --to-earliest --dry-run", prove: func(f fixture) {
 		f.fillTopic()
 		f.commit(900)
-		f.run()
+		f.run("--dry-run", "--execute")
 		f.expectOffsets(0, 0)
+	}},
+	{name: "resume", command: groups + "--group {group} --topic {topic}:{numbers} --reset-offsets --to-datetime {resume_at} --dry-run", prove: func(f fixture) {
+		f.fillTopic()
+		f.commit(900)
+		check(f.T, f.client.ProduceSync(f.Context(), &kgo.Record{Topic: f.topic, Partition: 1, Timestamp: resumeAt}).FirstErr())
+		f.run()
+		f.expectOffsets(900, 900)
+		f.run("--dry-run", "--execute")
+		f.expectOffsets(10, 10)
 	}},
 	{name: "delete-offsets", command: groups + "--group {group} --topic {topic} --delete-offsets", prove: func(f fixture) {
 		f.fillTopic()
@@ -133,16 +144,8 @@ var proofs = []proof{
 	}},
 	{name: "retention-ms", command: configs + "--alter --entity-type topics --entity-name {topic} --add-config retention.ms={longer}", prove: setsTopicConfig("retention.ms", "1209600000")},
 	{name: "retention-bytes", command: configs + "--alter --entity-type topics --entity-name {topic} --add-config retention.bytes={more}", prove: setsTopicConfig("retention.bytes", "20000000000")},
-	{name: "quotas", command: configs + "--describe --entity-type clients", prove: func(f fixture) {
-		limit := []kadm.AlterClientQuotaOp{{Key: "consumer_byte_rate", Value: 9e6}}
-		_, err := f.admin.AlterClientQuotas(f.Context(), []kadm.AlterClientQuotaEntry{
-			{Entity: kadm.ClientQuotaEntity{{Type: "client-id"}}, Ops: limit},
-			{Entity: kadm.ClientQuotaEntity{{Type: "user", Name: new("batch")}}, Ops: limit},
-		})
-		check(f.T, err)
-		f.expectOutput(`default client-id are consumer_byte_rate=9000000`)
-		f.expectOutput(`'batch' are consumer_byte_rate=9000000`, "clients", "users")
-	}},
+	{name: "quotas", command: configs + "--describe --entity-type clients", prove: listsQuota(`default client-id are`, kadm.ClientQuotaEntity{{Type: "client-id"}})},
+	{name: "user-quotas", command: configs + "--describe --entity-type users", prove: listsQuota(`'batch' are`, kadm.ClientQuotaEntity{{Type: "user", Name: new("batch")}})},
 	{name: "raise-quota", command: configs + "--alter --entity-type clients --entity-name {client} --add-config consumer_byte_rate={doubled}", prove: func(f fixture) {
 		f.run()
 		f.await("the quota", func() bool {
@@ -156,8 +159,11 @@ var proofs = []proof{
 	}},
 	{name: "session", needs4: true, prove: setsGroupConfig("consumer.session.timeout.ms", "55000"), command: configs +
 		"--alter --entity-type groups --entity-name {group} --add-config consumer.session.timeout.ms={session_ms}"},
-	{name: "sessions", needs4: true, prove: setsGroupConfig("consumer.session.timeout.ms", "55000"), command: configs +
-		`--alter --entity-type groups --entity-name "$GROUP" --add-config consumer.session.timeout.ms={session_ms}`},
+	{name: "sessions", needs4: true, command: configs + `--describe --all --entity-type groups --entity-name "$GROUP"`, prove: func(f fixture) {
+		f.run("--describe --all", "--alter --add-config consumer.session.timeout.ms=55000")
+		f.expectConfig(kmsg.ConfigResourceTypeGroupConfig, f.group, "consumer.session.timeout.ms", "55000")
+		f.expectOutput(`consumer.session.timeout.ms=55000 `)
+	}},
 	{name: "share-lock", needs4: true, prove: setsGroupConfig("share.record.lock.duration.ms", "60000"), command: configs +
 		"--alter --entity-type groups --entity-name {group} --add-config share.record.lock.duration.ms={lock_ms}"},
 	{name: "dead-letters", needs4: true, plainGroup: true, command: topics + "--create --topic {dead_letters} --config errors.deadletterqueue.group.enable=true && " +
@@ -208,6 +214,16 @@ func listsGroup(pattern string) func(fixture) {
 		f.fillTopic()
 		f.joinGroup(f.topic)
 		f.expectOutput(regexp.QuoteMeta(f.group) + pattern)
+	}
+}
+
+func listsQuota(pattern string, entity kadm.ClientQuotaEntity) func(fixture) {
+	return func(f fixture) {
+		_, err := f.admin.AlterClientQuotas(f.Context(), []kadm.AlterClientQuotaEntry{
+			{Entity: entity, Ops: []kadm.AlterClientQuotaOp{{Key: "consumer_byte_rate", Value: 9e6}}},
+		})
+		check(f.T, err)
+		f.expectOutput(pattern + ` consumer_byte_rate=9000000`)
 	}
 }
 
