@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -24,6 +25,7 @@ type app struct {
 	members []consumer
 	proxy   *lab.Proxy
 	syncer  *lateSyncer
+	faulty  atomic.Bool   // from the moment of the fault
 	work    time.Duration // a record, for consumers that start from now on
 }
 

@@ -90,9 +90,9 @@ func (s *stage) ask(ctx context.Context, o Options, srv *server, l Look) (answer
 		return nil, err
 	}
 	if srv != nil {
-		answer, err = srv.diagnose(ctx, l.Group)
+		answer, err = srv.diagnose(ctx, s.plan.findTarget(l.Group))
 	} else {
-		answer, err = runOncall(ctx, o.Oncall, lab.DiagnoseArgs(s.cluster.Info(), lab.Target{Group: l.Group}, filepath.Join(o.Record, l.evidenceFile())))
+		answer, err = runOncall(ctx, o.Oncall, lab.DiagnoseArgs(s.cluster.Info(), s.plan.findTarget(l.Group), filepath.Join(o.Record, l.evidenceFile())))
 	}
 	if err != nil {
 		return nil, err

@@ -18,6 +18,7 @@ type form struct {
 	timestamps      Timestamps
 	needsTimestamps bool // the fault can't be played with odd timestamps
 	otherTopic      bool
+	askTopic        bool // questions name the topic, not the group
 	topicConfig     map[string]*string
 	settings        settings
 
@@ -48,6 +49,7 @@ type settings struct {
 	ownProcess  bool    // for the first member and its successors, which crash or get signals
 	proxied     bool    // the first member connects through a proxy; not kafkajs
 	bootstrap   string  // of that proxy
+	properties  string  // further KEY=VALUE, separated by spaces; Java, Spring and librdkafka
 	offsetReset string  // librdkafka only
 	session     Seconds // not franz-go or kafkajs
 	pollRecords int     // Java, Spring, kafka-python and aiokafka
@@ -70,7 +72,7 @@ func FormNames() []string {
 }
 
 func findForm(name string) form {
-	all := slices.Concat(allForms(), triggerForms(), channelHealthyForms(), channelFaults(), []form{databaseHang()})
+	all := slices.Concat(allForms(), triggerForms(), reportForms(), channelHealthyForms(), channelFaults(), []form{databaseHang()})
 	return all[slices.IndexFunc(all, func(f form) bool { return f.name == name })]
 }
 

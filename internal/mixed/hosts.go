@@ -144,6 +144,7 @@ func listProperties(g Group, s settings) (all []string) {
 		"group.protocol=consumer":                             g.KIP848,
 		fmt.Sprint("max.poll.interval.ms=", 1000*g.PollLimit): g.PollLimit > 0,
 		fmt.Sprint("auto.commit.interval.ms=", 1000*g.Period): g.Trigger != "" && g.Period > 0,
+		s.properties: s.properties != "",
 	} {
 		if wanted {
 			all = append(all, property)

@@ -140,6 +140,10 @@ func NewPlan(s Spec) (Plan, error) {
 		err := p.drawCast(r, s, numbers)
 		return p, err
 	}
+	if s.Scenario == Reports {
+		err := p.drawReports(r, s, numbers)
+		return p, err
+	}
 	if s.Scenario == Triggers {
 		err := p.drawTriggers(r, s, numbers)
 		return p, err
@@ -173,6 +177,8 @@ func DefaultSpec(s Scenario) (Spec, error) {
 		return Spec{Scenario: s, Groups: 75, Sick: 22, WarmUp: 4 * time.Minute, Length: 13 * time.Minute}, nil
 	case Triggers:
 		return Spec{Scenario: s, Groups: 78, Sick: 60, WarmUp: 2 * time.Minute, Length: 9 * time.Minute, CommitRate: 1000}, nil
+	case Reports:
+		return Spec{Scenario: s, Groups: 16, Sick: 12, WarmUp: 4 * time.Minute, Length: 12 * time.Minute}, nil
 	case Restart:
 		return Spec{Scenario: s, Groups: 20, WarmUp: 2 * time.Minute, Length: 8 * time.Minute, CommitRate: 1000}, nil
 	case Channel:
@@ -182,7 +188,7 @@ func DefaultSpec(s Scenario) (Spec, error) {
 	case Thrash: // sessions can be evicted from an age of 2 minutes
 		return Spec{Scenario: s, Groups: 12, WarmUp: 3 * time.Minute, Length: 10 * time.Minute, CommitRate: 1000}, nil
 	}
-	return Spec{}, fmt.Errorf("scenario %q: want health, triggers, restart, thrash, channel or channel-brokers", s)
+	return Spec{}, fmt.Errorf("scenario %q: want health, triggers, reports, restart, thrash, channel or channel-brokers", s)
 }
 
 func (s Spec) check() error {
@@ -201,6 +207,9 @@ func (s Spec) check() error {
 	known := FormNames()
 	if s.Scenario.ReadsChannel() {
 		known = channelFormNames()
+	}
+	if s.Scenario == Reports {
+		known = reportFormNames()
 	}
 	for _, name := range s.Forms {
 		if !slices.Contains(known, name) {

@@ -194,7 +194,8 @@ func (s *stage) startScripts(apps []*app, background *sync.WaitGroup) {
 	s.progress(fmt.Sprintf("%d groups run; the draw ends in %s", len(apps), s.plan.Length.duration()))
 	for _, a := range apps {
 		background.Go(func() {
-			if a.form.play != nil && a.waitUntil(a.FaultAt) {
+			a.faulty.Store(a.waitUntil(a.FaultAt) && a.Sick)
+			if a.form.play != nil && a.ctx.Err() == nil {
 				a.form.play(a)
 			}
 		})

@@ -146,8 +146,8 @@ func (s *server) close() {
 	s.slack.Close()
 }
 
-func (s *server) diagnose(ctx context.Context, group string) ([]byte, error) {
-	question, err := json.Marshal(diagnose.Question{Group: group})
+func (s *server) diagnose(ctx context.Context, t lab.Target) ([]byte, error) {
+	question, err := json.Marshal(diagnose.Question{Group: t.Group, Topic: t.Topic})
 	if err != nil {
 		return nil, err
 	}

@@ -68,7 +68,7 @@ func repeats(e event, least int) proof {
 
 // keepsUp holds if records were committed in time: all along, or until the fault.
 func keepsUp(o observed) error {
-	if o.last().Partitions[0].End == 0 {
+	if max(o.last().Partitions[0].End, o.at(o.FaultAt).Partitions[0].End) == 0 { // a fault may delete the topic
 		return errors.New("no record was written")
 	}
 	patience := slack + o.Period + o.form.commits
