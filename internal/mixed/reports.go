@@ -237,6 +237,7 @@ func deleteTopic(a *app) {
 	a.stopFeed()
 	_, err := a.stage.admin.DeleteTopic(a.ctx, a.topic())
 	a.check("deleting the topic", err)
+	a.stage.producer.client.PurgeTopicsFromClient(a.topic()) // or its cached metadata fails each sample of the offsets
 }
 
 // backfillForever writes every two minutes what the consumer could read in one and a half.
