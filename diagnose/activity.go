@@ -98,6 +98,10 @@ type TopicWrites struct {
 	MetersReading Reading `json:"meters_reading,omitzero"`
 	Accepted      bool    `json:"accepted,omitempty"`
 	Rejected      bool    `json:"rejected,omitempty"`
+	// Oversized and Failed tell rejected writes apart: BytesRejectedPerSec counts batches above
+	// max.message.bytes, FailedProduceRequestsPerSec other errors. Older recordings have neither.
+	Oversized bool `json:"oversized,omitempty"`
+	Failed    bool `json:"failed,omitempty"`
 }
 
 func sortedActivity(a Activity) Activity {

@@ -116,7 +116,9 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 		if w := &out.Writes; c.topo.topics[target.Topic] != nil && !c.q.past {
 			*w = k.readWrites(ctx, c.topo, target.Topic, c.now())
 			if w.MetersReading = c.prom.Source.Reading; p != nil {
-				w.MetersReading, w.Accepted, w.Rejected = p.client.Writes(ctx, c.q.At, prom.Result(c.prom), target.Topic)
+				var m prom.WriteMeters
+				w.MetersReading, m = p.client.Writes(ctx, c.q.At, prom.Result(c.prom), target.Topic)
+				w.Accepted, w.Rejected, w.Oversized, w.Failed = m.Accepted, m.Oversized || m.Failed, m.Oversized, m.Failed
 			}
 		}
 		wg.Wait()

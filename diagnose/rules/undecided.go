@@ -132,6 +132,12 @@ func besideNoSubject(f *groups.Membership, absent diagnose.Finding) []diagnose.F
 		broken[i].Aside = true
 	}
 	broken = absorb(f, basics.Rules(), broken)
+	// A group without members and offsets is removed, so its topic's deletion explains its absence.
+	if i := slices.IndexFunc(broken, func(c diagnose.Finding) bool { return c.Class == diagnose.TopicMissing && c.Subject == absent.Subject }); i >= 0 {
+		cause := broken[i]
+		cause.Aside, absent.Aside = false, true
+		return slices.Concat([]diagnose.Finding{cause, absent}, rank(slices.Delete(broken, i, i+1)))
+	}
 	if f.Evidence.Trigger == nil {
 		return slices.Concat(explainAbsence(f.Evidence), []diagnose.Finding{absent}, rank(broken))
 	}

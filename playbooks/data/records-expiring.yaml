@@ -41,6 +41,15 @@ steps:
       --add-config retention.bytes={more}
     avoid: *skip
     verify: *safe
+  - id: check-the-retention
+    title: Check the retention of `{topic}`, and the timestamps of its records
+    tells: Records dated further back than `retention.ms` are deleted within minutes.
+    safety: look
+    when: has(leapt)
+    text: With `message.timestamp.type=LogAppendTime`, retention counts from their arrival.
+    command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --entity-type topics --entity-name {topic}
+    avoid: *skip
+    verify: *safe
   - id: find-the-delay
     title: Check where group `{group}` lags
     safety: look

@@ -17,6 +17,14 @@ steps:
       read: The client's topic.
       shows: The client uses it.
       wait: 5m
+  - id: check-the-deleted-topic
+    title: Check whether `{deleted_topic}` exists, and who deleted it
+    tells: If it is still needed, create it again and restart the consumers.
+    safety: look
+    when: has(deleted_topic)
+    text: Its records and the group's offsets don't come back.
+    avoid: *dont
+    verify: *fixed
   - id: check-the-name
     title: Check the topic's name in the client's configuration
     tells: If it is right, check the client's Describe ACL.

@@ -15,6 +15,12 @@ steps:
       read: The topic's newest record.
       shows: Writes arrive again.
       wait: 5m
+  - id: check-the-timestamps
+    title: Compare the producers' timestamps with the `message.timestamp` settings of {topic}
+    safety: look
+    when: rejected == "yes" and error == "INVALID_TIMESTAMP"
+    text: Producers don't retry these records; they must be sent again.
+    verify: *written
   - id: check-the-producers
     title: Check that the producers of {topic} run, and read their logs
     safety: look

@@ -24,6 +24,13 @@ steps:
     text: If none is left, it is over. With `min.insync.replicas` as high as the replication factor, every restart does this.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --under-replicated-partitions
     verify: *fixed
+  - id: find-the-fenced-producer
+    title: Search the producers' logs for `fenced` or `old epoch`
+    tells: Either two share a `transactional.id`, or a transaction outlasts `transaction.timeout.ms`.
+    safety: look
+    when: error == "INVALID_PRODUCER_EPOCH"
+    text: Records of their aborted transactions must be sent again.
+    verify: *fixed
   - id: find-the-producer
     title: Search the producers' logs for failed sends
     safety: look

@@ -30,12 +30,12 @@ var stopLookAlikes = []diagnose.Class{diagnose.RollingDeploy, diagnose.LagStable
 func judgeFailingRequests(f *facts.Facts, effect string, fits errorFilter) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for _, b := range f.BrokersAsked() {
-		failing := health.FailingRequests(b)
-		i := slices.IndexFunc(failing, func(x health.RequestFailure) bool { return fits(x.Request, x.Error) })
-		if i < 0 {
+		failing := slices.DeleteFunc(health.FailingRequests(b), func(x health.RequestFailure) bool { return !fits(x.Request, x.Error) })
+		if len(failing) == 0 {
 			continue
 		}
-		x := failing[i]
+		i := slices.IndexFunc(failing, func(x health.RequestFailure) bool { return !isOtherTopicsError(f, x) })
+		x := failing[max(i, 0)]
 		seen := fmt.Sprintf("%s since %s", say.Plural(x.Count, "error", "errors"), say.Clock(facts.Latest(x.Since, f.From())))
 		headline := fmt.Sprintf("Broker %d rejected %s", b.ID, describeRejected(x.Request, x.Error))
 		var values facts.Values
@@ -44,7 +44,7 @@ func judgeFailingRequests(f *facts.Facts, effect string, fits errorFilter) []dia
 		}
 		out = append(out, diagnose.Outcome{
 			Answer: diagnose.Yes, Subject: b.Subject(), Urgency: x.Urgency, Facts: values,
-			Headline: headline, Past: headline,
+			Headline: headline, Past: headline, Aside: i < 0,
 			Summary: seen + ". " + effect, Missing: []string{unnamedClient}, Decides: "which client logs this error",
 			Citations: []diagnose.Citation{b.Cite(x.Signal, seen)},
 		})
@@ -135,7 +135,8 @@ func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, r
 	switch {
 	case !row.Playbook:
 		values.Text(logcause.FactName, row.Name())
-		o.Decides = row.Check
+		// The counter names no client, so the error may be a neighbour's.
+		o.Decides = fmt.Sprintf("its consumers' log for %s, and if it is there, %s", e.Error, row.Check)
 	case row.Class == diagnose.ClientMisconfigured:
 		values.Text("reason", string(row.Kind))
 	case row.Class != diagnose.RequestFailed:

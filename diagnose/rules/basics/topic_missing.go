@@ -14,10 +14,17 @@ func topicMissingRule() facts.Rule {
 	return facts.Rule{Rule: diagnose.Rule{
 		Class:      diagnose.TopicMissing,
 		Needs:      []diagnose.Need{diagnose.NeedAdmin},
-		Conditions: []string{"a consumer group has been Stable for 15 s and no member has a partition, and no topic that they subscribe to is seen to exist; or a log names an unknown topic"},
+		Conditions: []string{"a consumer group has been Stable for 15 s and no member has a partition, and no topic that they subscribe to is seen to exist; or its members lost all partitions of the topics that they committed to, and its offsets are gone; or a log names an unknown topic"},
 		Source:     "measured on 3.9.2: a consumer of a misspelled topic joins and is assigned nothing",
-		Provides:   []diagnose.FactSpec{groupFact, reasonFact},
-	}, Judge: judgeTopicMissing}
+		Explains:   []diagnose.Class{diagnose.ProcessGone, diagnose.RollingDeploy, diagnose.GroupWithoutMembers},
+		Provides:   []diagnose.FactSpec{groupFact, reasonFact, {Name: "deleted_topic", Unit: diagnose.UnitText, Meaning: "a topic that the group read until it went", Optional: true}},
+	}, Judge: judgeTopicMissing, Covers: deletionCovers, Signs: []diagnose.SignKind{diagnose.SignUnread, diagnose.SignMembersLost}}
+}
+
+// deletionCovers takes consumers that end without their topic, as those of Streams do, for its effect.
+func deletionCovers(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
+	_, deleted := cause.Fact("deleted_topic")
+	return deleted && cause.Subject == symptom.Subject
 }
 
 // idleTime is how long the members of a group may have no partition: a rebalance gives
@@ -29,6 +36,10 @@ const idleTime = 15 * time.Second
 func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for _, g := range f.GroupsAsked() {
+		if o, deleted := findDeletedTopic(f, g); deleted {
+			out = append(out, o)
+			continue
+		}
 		st, ok := facts.State(g)
 		if !ok || !g.Reading.OK() || st.State != "Stable" || len(st.Members) == 0 || f.OutOfScope(facts.OfGroup(g.ID)) {
 			continue
@@ -57,4 +68,32 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 		})
 	}
 	return out
+}
+
+// findDeletedTopic finds a group whose topic went while it read: Kafka deletes the offsets with
+// the topic, and the next rebalance has nothing to assign. Nobody can delete the offsets of a
+// topic that members subscribe to, and a lost ACL leaves them in place.
+func findDeletedTopic(f *facts.Facts, g *diagnose.Group) (diagnose.Outcome, bool) {
+	records, commits := g.History.Records, g.History.Commits
+	if g.LagReading.Status != diagnose.StatusEmpty || !g.History.Usable() || len(commits) == 0 || len(g.Progress.Partitions) > 0 {
+		return diagnose.Outcome{}, false
+	}
+	// i is the first of the records since which no member has had a partition.
+	i := len(records)
+	for i > 0 && !slices.ContainsFunc(records[i-1].Members, func(m diagnose.RecordMember) bool { return len(m.Partitions) > 0 }) {
+		i--
+	}
+	if i == 0 || i == len(records) || len(records[i].Members) == 0 || f.At().Sub(records[i].At) < idleTime {
+		return diagnose.Outcome{}, false
+	}
+	topic := commits[len(commits)-1].Topic
+	seen := fmt.Sprintf("a rebalance at %s left its consumers without partitions", say.Clock(records[i].At))
+	headline := fmt.Sprintf("Group %s stopped reading: topic %s seems to have been deleted", g.ID, topic)
+	return diagnose.Outcome{
+		Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID), At: records[i].At, Headline: headline, Past: headline, Urgency: diagnose.ActNow,
+		Summary:   say.Upper(seen) + ", and its offsets are gone.",
+		Facts:     []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactText("deleted_topic", topic)},
+		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("history.records[%d]", i)), seen, g.History.Reading)},
+		Missing:   []string{"the deletion itself"}, Decides: "whether the topic exists",
+	}, true
 }

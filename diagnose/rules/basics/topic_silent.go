@@ -1,7 +1,8 @@
 package basics
 
 import (
-	"cmp"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -33,7 +34,7 @@ func topicSilentRule() facts.Rule {
 		Provides: []diagnose.FactSpec{
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "the topic"},
 			{Name: "rejected", Unit: diagnose.UnitText, Meaning: "yes when brokers were seen to reject writes to it, else no"},
-			{Name: "error", Unit: diagnose.UnitText, Meaning: "the error with which brokers reject writes", Optional: true},
+			{Name: "error", Unit: diagnose.UnitText, Meaning: "the error with which brokers reject writes; several are joined by \"or\"", Optional: true},
 		},
 	}, Judge: judgeTopicSilent, Covers: silenceCovers, Spares: spareUnlessRejected, Errors: isRejectedWrite, Signs: []diagnose.SignKind{diagnose.SignRequestErrors}}
 }
@@ -70,14 +71,19 @@ func judgeTopicSilent(f *facts.Facts) []diagnose.Outcome {
 func describeSilence(f *facts.Facts, topic string, w diagnose.TopicWrites) diagnose.Outcome {
 	o := diagnose.Outcome{Answer: diagnose.Yes, Headline: "Topic " + topic + " gets no writes", Past: "Topic " + topic + " got no writes"}
 	seen := "it holds no records"
-	if !w.Last.IsZero() {
+	codes, visible := listProduceErrors(f)
+	code := strings.Join(codes, " or ")
+	switch {
+	case w.Last.IsZero():
+	case w.Rejected && slices.Contains(codes, "INVALID_TIMESTAMP"): // then timestamps don't date writes
+		seen = "its newest record is dated " + say.Clock(w.Last)
+	default:
 		o.Headline, seen = "Topic "+topic+" has had no write for "+say.Ago(f.At().Sub(w.Last)), "the last write was at "+say.Clock(w.Last)
 	}
 	o.Summary, o.Citations = say.Upper(seen)+".", []diagnose.Citation{facts.Cite("basics.activity.writes", seen, w.Reading)}
 	if w.PauseSeconds > 0 {
 		o.Citations = append(o.Citations, facts.Cite("basics.activity.writes.pause_seconds", "the longest earlier pause I found is "+say.Span(time.Duration(w.PauseSeconds)*time.Second), w.Reading))
 	}
-	code, visible := findProduceError(f)
 	values := facts.Values{diagnose.FactText("topic", topic), diagnose.FactYes("rejected", w.Rejected)}
 	values.Text("error", code)
 	o.Facts = values
@@ -88,7 +94,7 @@ func describeSilence(f *facts.Facts, topic string, w diagnose.TopicWrites) diagn
 	case code != "":
 		o.Summary += " Brokers rejected writes with " + code + ", maybe to this topic."
 	case visible:
-		o.Summary += " No broker rejects writes: its producers send nothing, or can't connect."
+		o.Summary += " No broker rejects its writes: its producers send nothing, or can't connect."
 	default:
 		o.Missing = append(o.Missing, "whether brokers reject writes")
 	}
@@ -98,16 +104,23 @@ func describeSilence(f *facts.Facts, topic string, w diagnose.TopicWrites) diagn
 	return o
 }
 
-// findProduceError returns an error that writes fail with, and whether every broker's would show.
-func findProduceError(f *facts.Facts) (code string, visible bool) {
+// listProduceErrors returns the errors that the topic's writes may fail with, and whether every broker's would show.
+func listProduceErrors(f *facts.Facts) (codes []string, visible bool) {
 	visible = len(f.Brokers) > 0
 	for _, b := range f.Brokers {
 		visible = visible && b.Fresh() && b.Counter(diagnose.SignalWritesRefused).Known
 		for _, x := range health.FailingRequests(b) {
-			if x.Request == "Produce" {
-				code = cmp.Or(code, x.Error)
+			if x.Request == "Produce" && !isOtherTopicsError(f, x) && !slices.Contains(codes, x.Error) {
+				codes = append(codes, x.Error)
 			}
 		}
 	}
-	return code, visible
+	own := slices.DeleteFunc(slices.Clone(codes), func(code string) bool {
+		_, counted := findInTopicMeters(f.Evidence.Basics.Activity.Writes, code)
+		return !counted
+	})
+	if len(own) > 0 {
+		return own, visible
+	}
+	return codes, visible
 }

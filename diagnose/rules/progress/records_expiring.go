@@ -17,6 +17,7 @@ func recordsExpiringRule(all *tables) facts.Rule {
 		Conditions: []string{
 			"the topic isn't compacted, and the log begins after the committed offset: unread records are gone",
 			"or its oldest unread record reaches retention.ms or retention.bytes within a day, has used up half of it, and the group isn't catching up",
+			"or one commit passed over 50 or more records that are deleted now, 4 times as many as the commits around it, as their leader answered a Fetch with OFFSET_OUT_OF_RANGE",
 		},
 		Source: "the broker deletes a segment once its newest record is older than retention.ms, or once the partition without it is still as large as retention.bytes, whoever has read it or not",
 		Provides: []diagnose.FactSpec{
@@ -24,6 +25,7 @@ func recordsExpiringRule(all *tables) facts.Rule {
 			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition, as topic-number"},
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "its topic"},
 			{Name: "gone", Unit: diagnose.UnitCount, Meaning: "unread records that are deleted already"},
+			{Name: "leapt", Unit: diagnose.UnitText, Meaning: "yes when the group has moved on past the deleted records by itself", Optional: true},
 			{Name: "longer", Unit: diagnose.UnitCount, Meaning: "twice the present retention.ms", Optional: true},
 			{Name: "more", Unit: diagnose.UnitCount, Meaning: "twice the present retention.bytes, where that ends first", Optional: true},
 		},
@@ -43,7 +45,7 @@ func judgeExpiring(t *table) diagnose.Outcome {
 	lost := t.where(func(r row) bool { return r.measured.Deleted(limits[r.Topic], now) > 0 })
 	soon := t.where(func(r row) bool { return !goes(r).IsZero() })
 	if len(lost)+len(soon) == 0 {
-		return diagnose.Excluded("no unread record is close to the end of its topic's retention")
+		return judgeLeaps(t)
 	}
 	gone := int64(0)
 	for _, r := range lost {

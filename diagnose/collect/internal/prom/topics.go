@@ -59,8 +59,11 @@ func findBroker(in Result, target string) (int32, bool) {
 	return 0, false
 }
 
+// WriteMeters says which of a topic's meters have just counted.
+type WriteMeters struct{ Accepted, Oversized, Failed bool }
+
 // Writes says whether brokers have just accepted and rejected writes to a topic.
-func (p *Client) Writes(ctx context.Context, at time.Time, of Result, topic string) (r diagnose.Reading, accepted, rejected bool) {
+func (p *Client) Writes(ctx context.Context, at time.Time, of Result, topic string) (r diagnose.Reading, m WriteMeters) {
 	var parts []string
 	for _, meter := range []string{bytesIn, bytesRejected, failedProduce} {
 		if rate := p.buildTopicRate(of, meter, labels.MustNewMatcher(labels.MatchEqual, "topic", topic)); rate != "" {
@@ -68,17 +71,18 @@ func (p *Client) Writes(ctx context.Context, at time.Time, of Result, topic stri
 		}
 	}
 	if len(parts) == 0 {
-		return diagnose.Reading{Status: diagnose.StatusNotExported, AsOf: at.UTC()}, false, false
+		return diagnose.Reading{Status: diagnose.StatusNotExported, AsOf: at.UTC()}, m
 	}
 	a := p.ask(ctx, strings.Join(parts, " or "), at)
 	for _, s := range a.vector {
-		accepted = accepted || s.Value > 0 && s.Metric["meter"] == bytesIn
-		rejected = rejected || s.Value > 0 && s.Metric["meter"] != bytesIn
+		m.Accepted = m.Accepted || s.Value > 0 && s.Metric["meter"] == bytesIn
+		m.Oversized = m.Oversized || s.Value > 0 && s.Metric["meter"] == bytesRejected
+		m.Failed = m.Failed || s.Value > 0 && s.Metric["meter"] == failedProduce
 	}
 	if len(a.vector) == 0 && a.reading.Usable() {
 		a.reading.Status = diagnose.StatusNotExported
 	}
-	return a.reading, accepted, rejected
+	return a.reading, m
 }
 
 // buildTopicRate returns the PromQL for a meter's present rate, "" where the dialect lacks it.

@@ -37,10 +37,10 @@ func TestTopicMetersInEveryDialect(t *testing.T) {
 		if r, got := p.Traffic(t.Context(), at, res); len(got) != 1 || got[0].Topic != "orders" || got[0].Broker != 1 || got[0].Share != 1 {
 			t.Errorf("%s: traffic %+v, %+v", sample, got, r)
 		}
-		if r, accepted, rejected := p.Writes(t.Context(), at, res, "orders"); !r.OK() || !accepted || rejected {
-			t.Errorf("%s: accepted %v, rejected %v, %+v", sample, accepted, rejected, r)
+		if r, got := p.Writes(t.Context(), at, res, "orders"); !r.OK() || got != (WriteMeters{Accepted: true}) {
+			t.Errorf("%s: meters %+v, %+v", sample, got, r)
 		}
-		if r, _, _ := p.Writes(t.Context(), at, res, `no"such`); r.Status != diagnose.StatusNotExported {
+		if r, _ := p.Writes(t.Context(), at, res, `no"such`); r.Status != diagnose.StatusNotExported {
 			t.Errorf("%s: a topic without meters is %+v", sample, r)
 		}
 	}
