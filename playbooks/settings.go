@@ -12,7 +12,7 @@ import (
 var otherSettings = []string{
 	"share.record.lock.duration.ms", "share.delivery.count.limit", "errors.deadletterqueue.topic.name",
 	"errors.deadletterqueue.group.enable", "errors.tolerance", "producer.override.max.request.size",
-	"follower.replication.throttled.rate", "max.message.bytes", "flush.messages", "allow.everyone.if.no.acl.found", "retention.bytes",
+	"follower.replication.throttled.rate", "max.message.bytes", "flush.messages", "message.timestamp.type", "allow.everyone.if.no.acl.found", "retention.bytes",
 	"retention.ms", "print.key", "print.value", "kafka.request.logger", "consumer.session.timeout.ms",
 	"consumer.heartbeat.interval.ms",
 }

@@ -285,7 +285,8 @@ func startTransactions(a *app) {
 func (a *app) transactForever(topic string, restart Seconds) {
 	for live := true; live; live = a.sleep(restart) {
 		err := a.transactUntilError(topic)
-		if !errors.Is(err, kerr.ProducerFenced) && !errors.Is(err, kerr.InvalidProducerEpoch) {
+		// The error depends on the request that meets the newer epoch.
+		if !errors.Is(err, kerr.ProducerFenced) && !errors.Is(err, kerr.InvalidProducerEpoch) && !errors.Is(err, kerr.InvalidTxnState) {
 			a.check("writing in a transaction", err)
 		}
 	}

@@ -18,7 +18,7 @@ steps:
       shows: The client uses it.
       wait: 5m
   - id: check-the-deleted-topic
-    title: Check whether `{deleted_topic}` exists, and who deleted it
+    title: Check whether topic `{deleted_topic}` exists, and who deleted it
     tells: If it is still needed, create it again and restart the consumers.
     safety: look
     when: has(deleted_topic)

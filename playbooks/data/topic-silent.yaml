@@ -5,6 +5,7 @@ symptoms:
   alerts: [MessagesInPerSec, NoMessageForTooLong]
 conditions:
   records_too_large: rejected == "yes" and error == "MESSAGE_TOO_LARGE"
+  timestamps_rejected: rejected == "yes" and error == "INVALID_TIMESTAMP"
 steps:
   - id: allow-the-records
     title: Raise `max.message.bytes` of {topic}, or send smaller records
@@ -16,9 +17,9 @@ steps:
       shows: Writes arrive again.
       wait: 5m
   - id: check-the-timestamps
-    title: Compare the producers' timestamps with the `message.timestamp` settings of {topic}
+    title: Compare the producers' timestamps with the timestamp limits of {topic}
     safety: look
-    when: rejected == "yes" and error == "INVALID_TIMESTAMP"
+    when: timestamps_rejected
     text: Producers don't retry these records; they must be sent again.
     verify: *written
   - id: check-the-producers

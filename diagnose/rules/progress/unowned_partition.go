@@ -20,7 +20,7 @@ func unownedPartitionRule(all *tables) facts.Rule {
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedAdmin},
 		Conditions: []string{
 			"the group is stable and has consumers, and none of them has the partition",
-			"provisional until it has had lag for 2 min, as in a deploy, or for 5 min where the group never committed: consumers see a new partition by then",
+			"provisional until it has had lag for 2 min, as in a deploy, or for 5 min where the group never committed and its consumers agree on the topic: consumers see a new partition by then",
 			"a consumer subscribes to the topic, or the group moved in it within the last day",
 			"nobody commits there from outside the group",
 		},
@@ -102,10 +102,17 @@ func (t *table) unowned(r row) bool {
 // has noticed a new partition.
 func (t *table) expectedBy(r row) time.Time {
 	since := facts.Latest(r.measured.Arrived, t.assignedAt(r))
-	if r.Committed < 0 {
+	if t.mayBeNew(r) {
 		return since.Add(noticed)
 	}
 	return since.Add(standsAfter)
+}
+
+// mayBeNew says that consumers may not know the partition yet. Where only some of them subscribe
+// to its topic, it rather came with them.
+func (t *table) mayBeNew(r row) bool {
+	n := t.subscribers(r.Topic)
+	return r.Committed < 0 && (n <= 0 || n >= len(t.st.Members))
 }
 
 // mayCome words what is true before that.
@@ -121,7 +128,7 @@ func (t *table) mayCome(o *diagnose.Outcome, rows []row) {
 	}
 	o.Headline = fmt.Sprintf("Group %s has no consumer for %s now", t.g.ID, what)
 	o.Summary = t.describeLag() + " If it's a deploy, a consumer is back in a minute or two."
-	if !slices.ContainsFunc(rows, func(r row) bool { return r.Committed >= 0 }) {
+	if !slices.ContainsFunc(rows, func(r row) bool { return !t.mayBeNew(r) }) {
 		o.Headline = fmt.Sprintf("Group %s has no consumer for %s yet", t.g.ID, what)
 		o.Summary = t.describeLag() + " Consumers find new partitions within 5 minutes, unless `metadata.max.age.ms` is longer."
 	}
