@@ -1,0 +1,26 @@
+package basics
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+)
+
+// findInTopicMeters says whether a topic's own meters count such an error, and whether they just have.
+func findInTopicMeters(w diagnose.TopicWrites, code string) (metered, counted bool) {
+	switch code {
+	case "MESSAGE_TOO_LARGE":
+		return true, w.Oversized
+	case "INVALID_RECORD", "INVALID_TIMESTAMP":
+		return true, w.Failed
+	}
+	return false, false
+}
+
+// isOtherTopicsError says that an error goes on which the meters of the topic in question would count, and don't.
+func isOtherTopicsError(f *facts.Facts, x health.RequestFailure) bool {
+	w := f.Evidence.Basics.Activity.Writes
+	metered, counted := findInTopicMeters(w, x.Error)
+	kindUnknown := w.Rejected && !w.Oversized && !w.Failed
+	return x.Request == "Produce" && x.PerMinute > 0 && w.MetersReading.OK() && !kindUnknown && metered && !counted
+}
