@@ -34,6 +34,8 @@ var newerOnly = []string{
 	"misrouted-sessions/* without broker 1 ",
 	// Only the leader counts its shrinks.
 	"isr-flapping/leader* without broker 2 ",
+	// Only the one broker counts fenced writes; the topic itself still gets records.
+	"writes-rejected/two-producers-fence without broker*",
 }
 
 func isNewerOnly(name string) bool {

@@ -128,8 +128,11 @@ func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, r
 	if o.Aside = e.Partly || len(e.Rivals) > 0; o.Aside {
 		o.Headline = fmt.Sprintf("The %s errors on broker %d may be group %s's", e.Error, e.Broker.ID, g.ID)
 	}
-	if n := len(e.Rivals); n > 0 {
-		o.Headline += ", or those of " + say.Some(e.Rivals, n)
+	if n := len(e.Rivals); n == 1 {
+		o.Headline += ", or those of " + e.Rivals[0]
+	} else if n > 1 {
+		o.Headline += ", or other groups'"
+		o.Summary += " They fit " + say.Some(e.Rivals, n) + " too."
 	}
 	var values facts.Values
 	switch {

@@ -26,6 +26,9 @@ type leap struct {
 	from, to diagnose.Commit
 }
 
+// isPurged says that Streams deletes what it has read of a topic.
+func isPurged(topic string) bool { return strings.HasSuffix(topic, "-repartition") }
+
 // findLeaps returns the leaps of the window, oldest first.
 func (t *table) findLeaps() (out []leap) {
 	byPartition := map[diagnose.TopicPartition][]diagnose.Commit{}
@@ -36,7 +39,7 @@ func (t *table) findLeaps() (out []leap) {
 		}
 	}
 	for _, r := range t.rows {
-		if strings.HasSuffix(r.Topic, "-repartition") { // Streams purges what it has read
+		if isPurged(r.Topic) {
 			continue
 		}
 		c := byPartition[r.TopicPartition]
@@ -56,6 +59,12 @@ func (t *table) findLeaps() (out []leap) {
 // judgeLeaps reports the last leap that came with an OFFSET_OUT_OF_RANGE. Without that error it was a burst, read at once.
 func judgeLeaps(t *table) diagnose.Outcome {
 	o := diagnose.Excluded("no unread record is close to the end of its topic's retention")
+	passedDeleted := func(r row) bool {
+		return len(r.Commits) > 0 && int64(r.Commits[0].V)+smallestLeap <= r.Start && !isPurged(r.Topic)
+	}
+	if len(t.g.History.Commits) == 0 && slices.ContainsFunc(t.rows, passedDeleted) {
+		return diagnose.Blind(diagnose.NeedOffsets, "records that it has just passed are deleted, and its single commits can't be seen")
+	}
 	for _, l := range slices.Backward(t.findLeaps()) {
 		b := t.f.Broker(l.Leader)
 		if b == nil || !b.Signals[diagnose.SignalRequestErrors].Usable() {
