@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-func faults() []form { return slices.Concat(outages(), lesserFaults()) }
+func faults() []form { return slices.Concat(outages(), twins(), lesserFaults()) }
 
 // outages leave records unread or lose them until somebody acts.
 func outages() []form {

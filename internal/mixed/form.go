@@ -29,6 +29,8 @@ type form struct {
 
 	// prepare runs before the draw's clock and the server start; nil starts the members.
 	prepare func(*app)
+	// leadIn runs from the start of the draw, where the script of a fault needs a past.
+	leadIn func(*app)
 	// play runs from the start of the draw, or from the moment of the fault.
 	play func(*app)
 

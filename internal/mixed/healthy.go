@@ -11,7 +11,7 @@ func healthyForms() []form {
 	level := []proof{keepsUp}
 	empty := []diagnose.Class{diagnose.GroupWithoutMembers}
 	deployed := []diagnose.Class{diagnose.RollingDeploy}
-	return []form{
+	return append([]form{
 		{name: "franz-go", libraries: []Library{franz}, proofs: level},
 		{name: "spring", libraries: []Library{spring}, proofs: level},
 		{name: "librdkafka", libraries: []Library{librdkafka}, proofs: level},
@@ -33,10 +33,10 @@ func healthyForms() []form {
 		{name: "backlog", libraries: []Library{franz, franz, librdkafka}, members: 1, rate: 1, settings: settings{offsetReset: "earliest"}, prepare: startBehind, proofs: []proof{catchesUp}},
 		{name: "deploys", libraries: anyConsumer, members: 2, period: 210, play: deployForever, accepted: deployed, logged: []event{memberLeft}, proofs: level},
 		{name: "scaled-out", libraries: anyConsumer, play: scaleOut, proofs: level},
-		{name: "job", libraries: []Library{franz, franz, librdkafka}, members: 1, period: 240, prepare: func(*app) {}, play: runJob, accepted: empty, logged: []event{memberLeft}, proofs: level},
+		{name: "job", libraries: []Library{franz, franz, librdkafka}, members: 1, period: 240, prepare: startNothing, play: runJob, accepted: empty, logged: []event{memberLeft}, proofs: level},
 		{name: "abandoned", libraries: []Library{franz}, members: 1, prepare: readOnce, accepted: empty, logged: []event{memberLeft}, proofs: []proof{allStall}},
 		{name: "retired", libraries: []Library{franz}, members: 1, prepare: retire, accepted: empty, logged: []event{memberLeft}, proofs: []proof{allStall}},
-	}
+	}, oddReaders()...)
 }
 
 // writeBursts gives the consumer 40 s of work at once, every period.
@@ -86,10 +86,16 @@ func scaleOut(a *app) {
 
 func runJob(a *app) {
 	for at := Seconds(0); a.waitUntil(at); at += a.Period {
-		c := a.startConsumer(a.topic())
-		a.sleep(25)
-		a.tell(c, closeConsumer, 0)
+		runJobOnce(a, 0)
 	}
+}
+
+// runJobOnce keeps a consumer for 25 s, which takes that long for each record.
+func runJobOnce(a *app, perRecord time.Duration) {
+	a.work = perRecord
+	c := a.startConsumer(a.topic())
+	a.sleep(25)
+	a.tell(c, closeConsumer, 0)
 }
 
 // readOnce is somebody who looked into a topic and never came back.

@@ -194,6 +194,9 @@ func (s *stage) startScripts(apps []*app, background *sync.WaitGroup) {
 	s.progress(fmt.Sprintf("%d groups run; the draw ends in %s", len(apps), s.plan.Length.duration()))
 	for _, a := range apps {
 		background.Go(func() {
+			if a.form.leadIn != nil {
+				a.form.leadIn(a)
+			}
 			if a.form.play != nil && a.waitUntil(a.FaultAt) {
 				a.form.play(a)
 			}
