@@ -51,12 +51,10 @@ func TestNeighboursChangeNoCause(t *testing.T) {
 	alarms := func(f diagnose.Finding) bool {
 		return f.Urgency != diagnose.NothingToDo && f.Urgency != diagnose.UrgencyUnknown
 	}
-	// A member that is closed just when its session would expire: among neighbours, the very evidence of a timeout.
-	sameEvidence := []string{"client-unreachable/near-closed", "session-timeout/near-left"}
 	picksNone := regexp.MustCompile(`^Group \S+ (lost a consumer(: no heartbeat within .*|; it rejoined .*)?|rebalanced without a timeout; .*)$|restarted without a rebalance$`)
 	for _, c := range evidencetest.Corpus(t) {
 		i := slices.IndexFunc(c.Ev.Groups, func(g diagnose.Group) bool { return g.ID == c.Ev.Target.Group })
-		if i < 0 || slices.Contains(sameEvidence, c.Name) {
+		if i < 0 {
 			continue
 		}
 		_, h := measureHealth(c.Ev.Sorted())

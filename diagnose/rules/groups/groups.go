@@ -43,6 +43,7 @@ func NewMembership(f *facts.Facts) *Membership {
 		for _, l := range s.losses {
 			l.decision = weigh(l.matchClues())
 			l.markRival()
+			l.keepHiddenClose()
 		}
 		s.dropGhosts()
 		s.weighEarlier()

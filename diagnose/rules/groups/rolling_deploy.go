@@ -58,6 +58,23 @@ func (l *loss) mayHaveBeenClosed() bool {
 	return l.s.busyLeaves && l.leave.answer == diagnose.Unknown && l.pastSession()
 }
 
+// keepHiddenClose leaves a restart as the last candidate where only a LeaveGroup request would tell
+// it from an expired session, and neighbours hide that request.
+func (l *loss) keepHiddenClose() {
+	d := &l.decision
+	i := slices.IndexFunc(d.views, func(v view) bool { return v.Class == diagnose.RollingDeploy && v.fit == excluded })
+	if i < 0 || d.lossCause == nil || d.view(d.class()).fit == proven || !l.s.busyLeaves || l.leave.answer != diagnose.Unknown {
+		return
+	}
+	l.leave.answer = diagnose.Yes
+	then := weigh(l.matchClues()).view(diagnose.RollingDeploy)
+	l.leave.answer = diagnose.Unknown
+	if then.fit != excluded {
+		d.views[i] = view{then.lossCause, possible, then.otherwise}
+		d.rest = append(d.rest, d.views[i])
+	}
+}
+
 // stalledBeforeLeaving says that it broke its rhythm for a session timeout, which no deploy explains.
 func (l *loss) stalledBeforeLeaving() bool {
 	return l.brokeRhythm() && l.session() > 0 && l.sil.lo >= l.silentAtLeast() || l.matchesSession()
