@@ -18,6 +18,7 @@ type form struct {
 	timestamps      Timestamps
 	needsTimestamps bool // the fault can't be played with odd timestamps
 	otherTopic      bool
+	startsAtFault   bool // it has no consumer before
 	topicConfig     map[string]*string
 	settings        settings
 

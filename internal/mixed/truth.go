@@ -34,7 +34,7 @@ func checkTruth(o observed) error {
 	for _, e := range o.form.logged {
 		proofs = append(proofs, repeats(e, 1))
 	}
-	if o.Sick {
+	if o.Sick && !o.form.startsAtFault {
 		proofs = append(proofs, keepsUp)
 	}
 	for _, prove := range append(proofs, o.form.proofs...) {

@@ -25,10 +25,10 @@ func twins() []form {
 		name: "job-hangs", period: 150, prepare: startNothing, leadIn: runJobThatHangs,
 		deadline: 330, accepted: []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.SlowBatch}, proofs: all, logged: left,
 	}, {
-		name: "crashed-young", prepare: stopWrites, play: endYoung(45, (*app).writePoison),
+		name: "crashed-young", startsAtFault: true, prepare: stopWrites, play: endYoung(45, (*app).writePoison),
 		deadline: 240, accepted: died, proofs: all, logged: []event{crashed, memberLeft},
 	}, {
-		name: "killed-young", libraries: []Library{librdkafka}, settings: settings{ownProcess: true}, prepare: stopWrites, play: endYoung(15, kill),
+		name: "killed-young", libraries: []Library{librdkafka}, settings: settings{ownProcess: true}, startsAtFault: true, prepare: stopWrites, play: endYoung(15, kill),
 		deadline: 240, accepted: died, proofs: all, logged: []event{memberExpired},
 	}, {
 		name: "shared-id-scaled", otherTopic: true, prepare: shareGroupID, play: stopWhileOtherScales,
