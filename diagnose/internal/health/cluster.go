@@ -12,7 +12,7 @@ import (
 // is unreachable or short of disk shows in the cluster's signs too; slow or failing requests don't.
 func Cluster(f *facts.Facts) []diagnose.Health {
 	b := f.Evidence.Basics
-	subject := strings.TrimSpace("cluster " + f.Evidence.Target.Cluster)
+	subject := nameCluster(f)
 	if len(b.Addresses) > 0 {
 		return []diagnose.Health{FromSigns(subject, countSign(diagnose.SignUnreachable, diagnose.ActNow, len(b.Addresses)), false)}
 	}
@@ -21,6 +21,9 @@ func Cluster(f *facts.Facts) []diagnose.Health {
 	// Disks, the quorum and metrics need permissions or exporters that many sites lack.
 	// They add signs; a diagnosis names them as blind spots where they are missing.
 	read := f.Evidence.Cluster.Usable() && (b.Partitions.Usable() || b.Partitions.Known() == diagnose.StatusSkipped)
+	if _, timedOut := FindSlowAnswers(f); timedOut {
+		read = false
+	}
 	out := []diagnose.Health{FromSigns(subject, signs, read)}
 	for _, id := range listAskedBrokers(f) {
 		this := func(other int32) bool { return other == id }
@@ -36,6 +39,10 @@ func Cluster(f *facts.Facts) []diagnose.Health {
 		out = append(out, FromSigns(facts.OfBroker(id), signs, read))
 	}
 	return out
+}
+
+func nameCluster(f *facts.Facts) string {
+	return strings.TrimSpace("cluster " + f.Evidence.Target.Cluster)
 }
 
 // listAskedBrokers includes those that are offline.
@@ -87,10 +94,11 @@ func CoordinatorUrgency(c diagnose.MissingCoordinator) diagnose.Urgency {
 	return diagnose.ActNow
 }
 
-// QuorumSilent says that brokers answer, but not who leads the controllers.
+// QuorumSilent says that brokers answer, but not who leads the controllers. Where they are
+// slow at everything, that timeout proves nothing.
 func QuorumSilent(f *facts.Facts) bool {
 	c := f.Evidence.Basics.Controllers
-	return c.Quorum && c.Status == diagnose.StatusTimeout && f.Evidence.Cluster.Usable()
+	return c.Quorum && c.Status == diagnose.StatusTimeout && f.Evidence.Cluster.Usable() && !answersSlowly(f)
 }
 
 // QuorumLeaderless says that Kafka names nobody who leads the controllers.

@@ -132,6 +132,32 @@ func listFencings(b *facts.Broker) []facts.Step {
 	return out
 }
 
+// answersSlowly says that Metadata and DescribeLogDirs were both slow, and no broker that is away accounts for it.
+func answersSlowly(f *facts.Facts) bool {
+	e := f.Evidence
+	return e.Cluster.Usable() && min(e.Cluster.DurationMS, e.Basics.DisksReading.DurationMS) >= SlowTailMS && len(e.Basics.Absent)+len(e.Basics.Silent) == 0
+}
+
+// FindSlowAnswers names who is to blame where Kafka answers slowly and some reads got no answer in time:
+// the coordinator of a group that couldn't be described, the only broker, or else the cluster.
+func FindSlowAnswers(f *facts.Facts) (subject string, found bool) {
+	e := f.Evidence
+	if !answersSlowly(f) {
+		return "", false
+	}
+	all := []diagnose.Status{e.GroupsReading.Status, e.Basics.Controllers.Status, e.Basics.DisksReading.Status}
+	for _, g := range e.Groups {
+		if g.Status == diagnose.StatusTimeout && g.Coordinator >= 0 {
+			return facts.OfBroker(g.Coordinator), true
+		}
+		all = append(all, g.LagReading.Status, g.Progress.Status, g.Progress.QuotasReading.Status)
+	}
+	if subject = nameCluster(f); len(e.Brokers) == 1 && e.Target == (diagnose.Target{Cluster: e.Target.Cluster}) {
+		subject = facts.OfBroker(e.Brokers[0].ID)
+	}
+	return subject, slices.Contains(all, diagnose.StatusTimeout) || e.Cluster.Status == diagnose.StatusPartial && e.Survey.Unjudged > 0
+}
+
 func didPeersLoseReplicas(b *facts.Broker, during facts.Step) bool {
 	return slices.ContainsFunc(b.Facts.Brokers, func(p *facts.Broker) bool {
 		return p != b && slices.ContainsFunc(p.Gauge(diagnose.SignalUnderReplicated), func(s diagnose.Sample) bool {

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A listed broker that doesn't answer has one of two causes, told by whether its address
@@ -31,11 +32,14 @@ func advertisedAddressRule() facts.Rule {
 
 func brokerUnresponsiveRule() facts.Rule {
 	return facts.Rule{Rule: diagnose.Rule{
-		Class:      diagnose.BrokerUnresponsive,
-		Needs:      []diagnose.Need{diagnose.NeedAdmin},
-		Conditions: []string{"a listed broker takes connections, and answers neither ListGroups nor DescribeConfigs in time; or a client logs request timeouts"},
-		Source:     "measured on 3.9.2 with SIGSTOP; once the controller fences the broker it is broker-down",
-		Provides:   []diagnose.FactSpec{brokerFact},
+		Class: diagnose.BrokerUnresponsive,
+		Needs: []diagnose.Need{diagnose.NeedAdmin},
+		Conditions: []string{
+			"a listed broker takes connections, and answers neither ListGroups nor DescribeConfigs in time; or a client logs request timeouts",
+			"or Metadata and DescribeLogDirs each take 500 ms, and another request times out",
+		},
+		Source:   "measured on 3.9.2 with SIGSTOP; once the controller fences the broker it is broker-down",
+		Provides: []diagnose.FactSpec{brokerFact},
 	}, Judge: judgeBrokerUnresponsive, Signs: []diagnose.SignKind{diagnose.SignUnreachable}}
 }
 
@@ -53,6 +57,9 @@ func judgeAdvertisedAddress(f *facts.Facts) []diagnose.Outcome {
 }
 
 func judgeBrokerUnresponsive(f *facts.Facts) []diagnose.Outcome {
+	if subject, slow := health.FindSlowAnswers(f); slow {
+		return []diagnose.Outcome{describeSlowAnswers(f, subject)}
+	}
 	return judgeSilentBrokers(f, diagnose.StatusTimeout, func(s diagnose.SilentBroker, o *diagnose.Outcome) {
 		o.Headline, o.Past = fmt.Sprintf("Broker %d doesn't answer requests", s.ID), fmt.Sprintf("Broker %d didn't answer requests", s.ID)
 		o.Summary = fmt.Sprintf("Requests to %s time out. The cluster still lists it, so no other broker takes over its partitions.", formatAddress(s))
@@ -60,6 +67,19 @@ func judgeBrokerUnresponsive(f *facts.Facts) []diagnose.Outcome {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.BrokerOverloaded, Because: "I can't see whether it completes other requests"}}
 		}
 	})
+}
+
+// describeSlowAnswers gives no broker fact, and so no advice to restart: the broker still works.
+func describeSlowAnswers(f *facts.Facts, subject string) diagnose.Outcome {
+	e := f.Evidence
+	took := fmt.Sprintf("%.1f s", float64(e.Cluster.DurationMS)/1000)
+	return diagnose.Outcome{
+		Answer: diagnose.Yes, Subject: subject, Urgency: diagnose.Today, NextLookSeconds: diagnose.DefaultNextLook,
+		Headline: say.Upper(subject) + " answers slowly", Past: say.Upper(subject) + " answered slowly",
+		Summary:   "Metadata took " + took + ", and other requests of mine timed out. What they would have shown is unknown.",
+		Citations: []diagnose.Citation{facts.Cite("cluster", "Metadata took "+took, e.Cluster.Reading)},
+		Missing:   []string{"whether clients on other hosts wait as long"}, Decides: "whether a client on another host gets its answers in time",
+	}
 }
 
 func judgeSilentBrokers(f *facts.Facts, status diagnose.Status, describe func(diagnose.SilentBroker, *diagnose.Outcome)) []diagnose.Outcome {
