@@ -227,12 +227,20 @@ func (g *group) newStallSign(kind diagnose.SignKind, parts []Partition) diagnose
 		parts = stalled
 	}
 	first := slices.MinFunc(parts, func(a, b Partition) int { return g.stallsAt(a).Compare(g.stallsAt(b)) })
+	if first.untracked && kind == diagnose.SignStalled && g.limit == 0 && !g.alerted() {
+		return g.newSign(kind, diagnose.UrgencyUnknown, parts) // some readers never commit, and no wait would tell
+	}
 	return g.deferSign(g.newSign(kind, diagnose.ActNow, parts), g.stallsAt(first))
 }
 
 // mayHaveStalled holds from half of a partition's patience: it is then no longer known to be well.
+// Only a consumer that was seen to let records wait earns more than the least patience for that.
 func (g *group) mayHaveStalled(p Partition) bool {
-	return !p.Rests.IsZero() && !p.Queued && g.now.Sub(p.Rests) >= max(p.Patience()/2, g.limit) || g.overLimit(p)
+	patience := p.Patience()
+	if p.pausesForRecords() && g.Habit.CommitPauseSeconds == 0 {
+		patience = MinPatience
+	}
+	return !p.Rests.IsZero() && !p.Queued && g.now.Sub(p.Rests) >= max(patience/2, g.limit) || g.overLimit(p)
 }
 
 func (g *group) overLimit(p Partition) bool {
@@ -252,7 +260,7 @@ func (g *group) stallsAt(p Partition) time.Time {
 		return p.Rests.Add(g.limit)
 	case p.Committed < 0 && p.Owner == "":
 		return p.Rests.Add(newPartition)
-	case restarts == 0 && !slices.ContainsFunc(g.parts, func(x Partition) bool { return x.Committed >= 0 }):
+	case restarts == 0 && p.untracked:
 		return p.Rests.Add(firstCommit)
 	case (len(g.runs) > 0 || g.resumed) && restarts == 0: // its consumers are back, and get one fresh start
 		return facts.Latest(p.Rests, g.started).Add(p.Patience())

@@ -101,6 +101,23 @@ func TestGroup(t *testing.T) {
 		g.History.Status, g.History.Commits = diagnose.StatusPartial, []diagnose.Commit{{At: p.CommitAt, TopicPartition: p.TopicPartition, Offset: p.Committed + by}}
 		return g
 	}
+	silent := groupOf(service, edited(stopped(day), func(p *partition) { p.Committed, p.Commits, p.Still = -1, nil, time.Time{} }))
+	silent.Progress.Topics = []diagnose.TopicProgress{{Topic: "t", RetentionMS: 1000 * day}}
+	quiet := func(others ...partition) diagnose.Group {
+		p := edited(stopped(200), func(p *partition) { p.Still, p.PauseSeconds = ago(500), 600 })
+		g := groupOf(service, append([]partition{p}, others...)...)
+		g.History.Commits = []diagnose.Commit{
+			{At: ago(1100), TopicPartition: p.TopicPartition, Offset: p.Committed - 1}, {At: p.Still, TopicPartition: p.TopicPartition, Offset: p.Committed},
+		}
+		return g
+	}
+	shared := func(togetherFor int) diagnose.Group {
+		g := groupOf([]int{900}, flowing(3, 1, 1), unowned)
+		m := g.History.Records[0].Members[0]
+		g.History.Records = append([]diagnose.GroupRecord{{At: ago(900 + togetherFor), Generation: 9, Members: []diagnose.RecordMember{oldVersion.Members[0], m}}}, g.History.Records...)
+		g.Snapshots[0].Members = append(g.Snapshots[0].Members, diagnose.Member{ID: "new"})
+		return g
+	}
 	for _, c := range []struct {
 		name  string
 		group diagnose.Group
@@ -128,7 +145,15 @@ func TestGroup(t *testing.T) {
 		{"one backlog ends, the next is read", groupOf(service, flowing(9000, 1, 30), edited(flowing(9, 1, 1), func(p *partition) { p.Commits = nil }), stopped(400)), "", "recovering nothing-to-do behind"},
 		{"too slow", groupOf(service, flowing(1000, 6, 4)), "", "unwell today behind"},
 		{"30 hours behind", groupOf(service, flowing(30*3600*4, 4, 4)), "", "unwell act-now behind"},
-		{"steady delay", groupOf(service, flowing(1200, 4, 4)), "", "unwell can-wait behind"},
+		{"steady delay", groupOf(service, flowing(1200, 4, 4)), "", "unknown unknown behind"},
+		{"steady delay, with an alert on lag", groupOf(service, flowing(1200, 4, 4)), "kafka_consumergroup_lag > 100", "unwell can-wait behind"},
+		{"steady delay after keeping up", groupOf(service, edited(flowing(1200, 4, 4), func(p *partition) { p.Commits[0].V = p.Ends[0].V })), "", "unwell can-wait behind"},
+		{"never commits", silent, "", "unknown unknown stalled"},
+		{"never commits, past its limit", limited(silent, 600), "", "unwell act-now stalled"},
+		{"a quiet partition rests", quiet(), "", "unknown unknown stalled"},
+		{"a quiet partition rests, and another is read", quiet(flowing(0, 0, 0)), "", "unwell act-now stalled"},
+		{"a service that shared the group id left, and the other grew", shared(900), "", "unwell act-now unread"},
+		{"a deploy swaps the topic, member by member", shared(30), "", "well nothing-to-do"},
 		{"delay within its limit", limited(groupOf(service, flowing(1200, 4, 4)), 600), "", "well nothing-to-do"},
 		{"catching up, a partition at a time", groupOf(service, flowing(9000, 1, 30), stopped(400)), "", "recovering nothing-to-do behind"},
 		{"catching up past its limit", limited(groupOf(service, flowing(9000, 1, 30)), 120), "", "unwell today behind"},

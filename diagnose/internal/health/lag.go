@@ -97,8 +97,11 @@ func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
 		return withUrgency(s, diagnose.UrgencyUnknown), true
 	case age < patience && before < out/2:
 		return s, false // a burst that has only just come
+	case in < sameRate*out && delay < farBehind && !g.alerted() && !worst.hadLessLag():
+		s.PerMinute = 0
+		return withUrgency(s, diagnose.UrgencyUnknown), true // a steady delay, as retry topics have on purpose
 	case in < sameRate*out && delay < farBehind:
-		s = withUrgency(s, diagnose.CanWait) // a steady delay, as retry topics have on purpose
+		s = withUrgency(s, diagnose.CanWait)
 		if math.Abs(in-out) < rateNoise*out {
 			s.PerMinute = 0
 		}
@@ -111,6 +114,13 @@ func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
 		s.Due = g.now.Add(minutes(float64(s.Records) / (out - in))).Truncate(time.Second)
 	}
 	return s, true
+}
+
+// hadLessLag says that an earlier sample shows a quarter less, which is beyond the timing of commits.
+func (p Partition) hadLessLag() bool {
+	return !p.misdated() && slices.ContainsFunc(p.Commits, func(c diagnose.Sample) bool {
+		return slices.ContainsFunc(p.Ends, func(e diagnose.Sample) bool { return e.T.Equal(c.T) && e.V-c.V < 0.75*float64(p.Lag) })
+	})
 }
 
 func minutes(n float64) time.Duration {
@@ -161,7 +171,7 @@ func (p Partition) Deleted(t diagnose.TopicProgress, now time.Time) int64 {
 // within a day, half of the retention is used up, and the group isn't catching up.
 // Retention goes by the records' own timestamps, right or wrong.
 func (p Partition) ExpiresAt(t diagnose.TopicProgress, now time.Time) time.Time {
-	if t.Compacted || p.Lag == 0 || p.In.Known() && p.Out.PerMinute > p.In.PerMinute || p.Out.Known() && !p.hasBacklog(now) {
+	if t.Compacted || p.Lag == 0 || p.untracked || p.In.Known() && p.Out.PerMinute > p.In.PerMinute || p.Out.Known() && !p.hasBacklog(now) {
 		return time.Time{}
 	}
 	horizon := now.Add(24 * time.Hour)

@@ -46,7 +46,9 @@ type Partition struct {
 	Held bool
 	// lockedOut says that its reader never joined, and can't commit since the group has members.
 	lockedOut bool
-	// step is the number of records in its last commit, where that is all that shows its pace.
+	// untracked says that the group has no offsets at all, so that nothing shows what it has read.
+	untracked bool
+	// step is the number of records in its last commit, 0 when unknown.
 	step int64
 }
 
@@ -61,6 +63,12 @@ func (r Rate) Known() bool { return r.Span > 0 }
 
 // Patience is how long the partition may rest before it has stalled.
 func (p Partition) Patience() time.Duration { return max(MinPatience, usualPauses*p.Pause) }
+
+// pausesForRecords says that its pause may be the topic's rather than the consumer's: it had kept up,
+// and committed a single record.
+func (p Partition) pausesForRecords() bool {
+	return p.step > 0 && p.step <= 1+markerLag && p.Arrived.After(p.Still)
+}
 
 // Stalled says that the partition has rested for longer than its habit allows.
 func (p Partition) Stalled(now time.Time) bool {
@@ -86,8 +94,11 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 		return nil
 	}
 	out := make([]Partition, len(g.Progress.Partitions))
+	untracked := !slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 }) &&
+		!slices.ContainsFunc(g.Lag, func(p diagnose.LagPoint) bool { return p.CommittedTotal > 0 })
 	for i, x := range g.Progress.Partitions {
 		p := Partition{PartitionProgress: x, Pause: time.Duration(max(x.PauseSeconds, g.Habit.CommitPauseSeconds)) * time.Second}
+		p.untracked = untracked
 		if p.Owner == "" && t.rebalancing { // DescribeGroups shows no assignment meanwhile
 			p.Owner = t.owners[x.TopicPartition]
 		}
@@ -109,13 +120,14 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 		if expected && !p.Dropped && x.Waiting() > markerLag {
 			p.Lag = x.Waiting()
 			p.dateLag(t.started, now)
-			if !p.Out.Known() && p.Committed >= 0 {
+			if p.Committed >= 0 {
 				p.step = measureLastStep(g.History.Commits, x.TopicPartition)
 			}
 		}
 		out[i] = p
 	}
-	markQueued(out, now)
+	dropTopicPauses(out, g.Habit)
+	markQueued(out, g.History.Commits, now)
 	return out
 }
 
@@ -235,10 +247,22 @@ func (p Partition) hasBacklog(now time.Time) bool {
 	return float64(p.Lag) > p.Out.PerMinute*between || p.In.PerMinute > 0 && p.Out.PerMinute > 5*p.In.PerMinute
 }
 
+// dropTopicPauses forgets the pause of a quiet partition whose owner has since read another to
+// its end. That consumer doesn't let records wait.
+func dropTopicPauses(all []Partition, habit diagnose.Habit) {
+	for i, p := range all {
+		if p.pausesForRecords() && habit.CommitPauseSeconds == 0 && slices.ContainsFunc(all, func(x Partition) bool {
+			return x.Owner == p.Owner && x.Owner != "" && x.Lag == 0 && x.Still.Sub(p.Rests) > smoothPause
+		}) {
+			all[i].Pause = 0
+		}
+	}
+}
+
 // markQueued finds partitions that wait their turn. Clients work through what they fetched
 // from one partition, up to 1 MB, before the next. A consumer that keeps up anywhere
 // fetches from all of its partitions, so it has no such excuse.
-func markQueued(all []Partition, now time.Time) {
+func markQueued(all []Partition, commits []diagnose.Commit, now time.Time) {
 	busy := map[string]bool{}
 	for _, p := range all {
 		recent := p.Patience() / 2
@@ -251,9 +275,44 @@ func markQueued(all []Partition, now time.Time) {
 			busy[p.Owner] = (was || !seen) && p.hasBacklog(now)
 		}
 	}
-	for i := range all {
-		all[i].Queued = busy[all[i].Owner]
+	for i, p := range all {
+		all[i].Queued = busy[p.Owner] && !p.missedItsTurn(all, commits, now)
 	}
+}
+
+// missedItsTurn says that its owner has worked through a whole fetch from its leader without it: another
+// partition there was read beyond the moment that this one began to rest, then a third, then that one again.
+func (p Partition) missedItsTurn(all []Partition, commits []diagnose.Commit, now time.Time) bool {
+	if p.Rests.IsZero() || now.Sub(p.Rests) < MinPatience/2 {
+		return false
+	}
+	return slices.ContainsFunc(all, func(x Partition) bool {
+		if x.Owner != p.Owner || x.Leader != p.Leader || !x.In.Known() || !x.Still.After(p.Rests) {
+			return false
+		}
+		endThen := x.End - int64(x.In.PerMinute*(now.Sub(p.Rests)-smoothPause).Minutes())
+		i := slices.IndexFunc(commits, func(c diagnose.Commit) bool {
+			return c.TopicPartition == x.TopicPartition && c.Offset > endThen && c.At.After(p.Rests)
+		})
+		return i >= 0 && slices.ContainsFunc(all, func(third Partition) bool {
+			return third.Owner == p.Owner && third.TopicPartition != x.TopicPartition && movedBetween(commits, third.TopicPartition, commits[i].At, x.Still)
+		})
+	})
+}
+
+// movedBetween says that a partition's offset changed from one commit to the next, both within a span.
+func movedBetween(commits []diagnose.Commit, of diagnose.TopicPartition, from, to time.Time) bool {
+	offset := int64(-1)
+	for _, c := range commits {
+		if c.TopicPartition != of || c.At.Before(from) || !c.At.Before(to) {
+			continue
+		}
+		if offset >= 0 && c.Offset != offset {
+			return true
+		}
+		offset = c.Offset
+	}
+	return false
 }
 
 // sumLag makes one partition of a group's total lag over time. It stands in where commits

@@ -2,6 +2,7 @@ package health
 
 import (
 	"iter"
+	"maps"
 	"slices"
 	"time"
 
@@ -36,6 +37,8 @@ type timeline struct {
 	// size of the group when the topic was last assigned.
 	owners  map[diagnose.TopicPartition]string
 	readers map[string]int
+	// orphaned are the topics whose readers were a service of their own, and left.
+	orphaned map[string]bool
 	// whole says that the membership before the window is known.
 	whole bool
 	// fromBirth says that it is known since the first generation.
@@ -76,7 +79,7 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 	state, _ := facts.State(g)
 	t := timeline{
 		members: len(state.Members), rebalancing: len(state.Members) > 0 && state.State != "Stable",
-		owners: map[diagnose.TopicPartition]string{}, readers: map[string]int{},
+		owners: map[diagnose.TopicPartition]string{}, readers: map[string]int{}, orphaned: map[string]bool{},
 	}
 	t.whole = g.History.Usable() && g.History.Baseline
 	t.fromBirth = g.History.Usable() && len(g.History.Records) > 0 && g.History.Records[0].Generation <= 1
@@ -109,6 +112,9 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 			full = max(full, len(joined))
 		}
 		t.noteSize(s, len(joined), full)
+		if s.At.Sub(before) >= MinPatience {
+			t.noteOrphans(s, joined)
+		}
 		before = s.At
 		t.addMembers(s, joined, spare)
 		joined, spare = spare, joined
@@ -129,6 +135,27 @@ func (t *timeline) noteSize(s diagnose.GroupSnapshot, was, full int) {
 	}
 }
 
+// noteOrphans looks at the end of a membership that lasted. A deploy that drops a topic replaces members
+// that read the others too, or follows one step with the next. Here members left that read
+// nothing of what the rest reads.
+func (t *timeline) noteOrphans(s diagnose.GroupSnapshot, before map[string]time.Time) {
+	stays := map[string]bool{}
+	for _, m := range s.Members {
+		_, stays[m.ID] = before[m.ID]
+	}
+	kept, left := map[string]bool{}, map[string]bool{}
+	for p, owner := range t.owners {
+		if _, was := before[owner]; stays[owner] {
+			kept[p.Topic] = true
+		} else if was {
+			left[p.Topic] = true
+		}
+	}
+	if len(kept) > 0 && !slices.ContainsFunc(slices.Collect(maps.Keys(left)), func(topic string) bool { return kept[topic] }) {
+		maps.Copy(t.orphaned, left)
+	}
+}
+
 // addMembers notes who holds what and who left, and fills joined with when each member did.
 func (t *timeline) addMembers(s diagnose.GroupSnapshot, before, joined map[string]time.Time) {
 	clear(joined)
@@ -136,6 +163,7 @@ func (t *timeline) addMembers(s diagnose.GroupSnapshot, before, joined map[strin
 		joined[m.ID] = s.At
 		for _, p := range m.Partitions {
 			t.owners[p], t.readers[p.Topic] = m.ID, len(s.Members)
+			delete(t.orphaned, p.Topic)
 		}
 	}
 	brief := false
@@ -154,7 +182,7 @@ func (t *timeline) addMembers(s diagnose.GroupSnapshot, before, joined map[strin
 // droppedTopic says that the group went on without a topic and is no smaller for it, as
 // after a new version. Where members went away with the topic, somebody is missing.
 func (t timeline) droppedTopic(topic string) bool {
-	return t.whole && len(t.readers) > 0 && t.readers[topic] <= t.members
+	return t.whole && len(t.readers) > 0 && t.readers[topic] <= t.members && !t.orphaned[topic]
 }
 
 // locksOut says that a partition was last committed to while the group had no members, and just

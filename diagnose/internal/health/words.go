@@ -112,6 +112,8 @@ func describeBehind(who string, s diagnose.Sign) Words {
 		w.Headline = who + " is catching up"
 	case s.BehindSeconds == 0:
 		w.Headline = who + " has a backlog"
+	case s.State == diagnose.HealthUnknown && s.Due.IsZero():
+		w.Detail += " It is steady, as on a delay or retry topic. If that is intended, give the group a `max_lag`."
 	case s.PerMinute >= 1:
 		w.Headline = who + " is falling behind, with " + say.Ago(time.Duration(s.BehindSeconds)*time.Second) + " of backlog"
 	}

@@ -102,6 +102,9 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Excluded("it is read at times only, or has nothing to read")
 	}
 	o := unreadOutcome(f, u, how, path, g.Reading)
+	if !g.History.OK() && g.Habit.RunPauseSeconds == 0 && u.EmptyBeforeSeconds == 0 && len(o.Missing) == 0 && !o.Provisional {
+		o.Missing = append(o.Missing, "whether it is a job between two runs: its earlier runs couldn't be read")
+	}
 	if o.Urgency = sign.Urgency; sign.State == diagnose.HealthUnknown && sign.Due.IsZero() {
 		o.Summary += " It ran only once, and briefly."
 		o.Missing = append(o.Missing, "whether anybody depends on it")

@@ -170,15 +170,18 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 // lagExcused says that the group's commits were measured by partition and show its lag to
 // be no harm, however many records it has.
 func (f *Membership) lagExcused(g *diagnose.Group) bool {
-	h := f.HealthOf(facts.OfGroup(g.ID))
+	h, parts := f.HealthOf(facts.OfGroup(g.ID)), health.Partitions(g, f.At())
 	// A few samples of bursts can look like a steady rise, but the lag is then too young for its size.
-	if h.Healthy() && slices.ContainsFunc(health.Partitions(g, f.At()), func(p health.Partition) bool {
+	if h.Healthy() && slices.ContainsFunc(parts, func(p health.Partition) bool {
 		return !p.Oldest.IsZero() && p.In.Known() && float64(p.Lag) > p.In.PerMinute*max(1, 2*f.At().Sub(p.Arrived).Minutes())
 	}) {
 		return true
 	}
 	// The total then holds the lag of a topic that the group no longer reads.
 	inflated := slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner == "" })
+	if len(h.Signs) == 1 && h.Signs[0].Kind == diagnose.SignUnread && h.State == diagnose.HealthUnknown && slices.ContainsFunc(parts, func(p health.Partition) bool { return p.Dropped }) {
+		return true // whether anybody misses that topic is open, but the consumers keep up
+	}
 	return h.Healthy() && g.Progress.Usable() && (inflated || len(h.Signs) > 0 || g.MaxLagSeconds > 0 || len(g.Lag) < 3 || !risesSteadily(g.Lag))
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -65,6 +66,9 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 		if s, _ := f.HealthOf(subject).Sign(diagnose.SignUnread); o.Answer == diagnose.Yes && s.State == diagnose.Unwell {
 			o = diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: "the rejected commits didn't begin with the group's trouble"}
 		}
+		if g := f.SubjectGroup(subject); o.Answer == diagnose.Yes && g != nil && g.Progress.Usable() && !f.isAloneAt(b.ID) && !f.Evidence.AlertMeasure().Has(measure.RequestErrors) {
+			o = diagnose.Excluded("broker %d rejects commits of some group, and nothing in this one's offsets points to it", b.ID)
+		}
 		// Who asks about a broker's fetch sessions asks about no group.
 		if len(f.GroupsAsked()) == 0 && (o.Answer == diagnose.No || slices.Contains(o.Blind, diagnose.NeedBrokerMetrics)) {
 			continue
@@ -81,6 +85,12 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 		out = append(out, o)
 	}
 	return out
+}
+
+// isAloneAt says that a coordinator is known to have a single group.
+func (f *Membership) isAloneAt(broker int32) bool {
+	kept, hurt, _ := groupsAt(f.Facts, broker)
+	return kept+hurt == 1
 }
 
 // describeLockout reports a reader that committed without joining until the group got members.

@@ -79,6 +79,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		o.Summary = fmt.Sprintf("They started at %s. Either they hang in their first batch, or this version doesn't commit. %s", say.Clock(at), t.describeLag())
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
+	t.capUrgency(&o)
 	o.Summary, o.NamesOpen = o.Summary+" It may be retrying one record.", true
 	if h := host(c.Member); h != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("host", h))

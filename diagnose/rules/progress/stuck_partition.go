@@ -76,6 +76,7 @@ func judgeStuck(t *table) diagnose.Outcome {
 		o.Decides = "whether this version commits: enable.auto.commit, or a call to commit"
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
+	t.capUrgency(&o)
 	o.Facts = append(o.Facts, diagnose.FactYes("skippable", r.Jump.To >= r.Jump.From && r.OffsetInLog() && c.fetchesBeside(r)))
 	if r.OffsetDeleted() {
 		o.Facts = append(o.Facts, diagnose.FactCount("log_start", float64(r.Start)))

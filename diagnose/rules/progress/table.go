@@ -257,6 +257,13 @@ func (all *tables) judged(judge func(t *table) diagnose.Outcome) func(f *facts.F
 	}
 }
 
+// capUrgency keeps a cause of a stall from calling anybody where health can't tell that it is one.
+func (t *table) capUrgency(o *diagnose.Outcome) {
+	if s, _ := t.health.Sign(diagnose.SignStalled); s.State == diagnose.HealthUnknown && s.Due.IsZero() {
+		o.Urgency = diagnose.UrgencyUnknown
+	}
+}
+
 // unseen is the answer where commits have no past.
 func (t *table) unseen() (diagnose.Outcome, bool) {
 	if len(t.where(func(r row) bool { return r.waiting > 0 && r.Committed >= 0 && r.Still.IsZero() })) == 0 {
