@@ -73,6 +73,9 @@ func quiet(f *groups.Membership, t tally) diagnose.Outcome {
 		w := health.Describe(h.Subject, h.Signs[0], f.At())
 		o.Headline, o.Summary = w.Headline, w.Detail
 	}
+	if g := f.SubjectGroup(o.Subject); g != nil && health.HasLongQueue(g, f.At()) {
+		o.Missing = append(o.Missing, "whether the partitions that wait get their turn")
+	}
 	if len(caveats) > 0 {
 		c := caveats[0]
 		o.Summary, o.Decides, o.Alternatives = o.Summary+" "+c.Summary, c.Decides, []diagnose.Alternative{{Class: c.rule.Class, Because: c.Because}}

@@ -89,6 +89,11 @@ func MissesCommits(g *diagnose.Group, now time.Time) bool {
 	})
 }
 
+// HasLongQueue says that a partition would have stalled, if its consumer didn't work off another.
+func HasLongQueue(g *diagnose.Group, now time.Time) bool {
+	return slices.ContainsFunc(Partitions(g, now), func(p Partition) bool { return p.Queued && !p.Rests.IsZero() && now.Sub(p.Rests) >= p.Patience() })
+}
+
 func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition {
 	if !g.Progress.Usable() {
 		return nil
