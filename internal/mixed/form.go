@@ -20,6 +20,7 @@ type form struct {
 	needsTimestamps bool // the fault can't be played with odd timestamps
 	otherTopic      bool
 	askTopic        bool // questions name the topic, not the group
+	startsAtFault   bool // it has no consumer before
 	topicConfig     map[string]*string
 	settings        settings
 
@@ -31,6 +32,8 @@ type form struct {
 
 	// prepare runs before the draw's clock and the server start; nil starts the members.
 	prepare func(*app)
+	// leadIn runs from the start of the draw, where the script of a fault needs a past.
+	leadIn func(*app)
 	// play runs from the start of the draw, or from the moment of the fault.
 	play func(*app)
 
