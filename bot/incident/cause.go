@@ -76,7 +76,7 @@ const together = 90 * time.Second
 // stoppedWith reports whether two groups stopped at the same time and in the same way, and
 // neither for a cause of its own.
 func (s Standing) stoppedWith(o Standing) bool {
-	if s.Course.Stopped.IsZero() || !o.HasStopped() || s.Course.Stopped.Sub(o.Sign.Since).Abs() > together || s.hasOtherTrigger(o) {
+	if s.Course.Stopped.IsZero() || !o.HasStopped() || s.Course.Stopped.Sub(o.Sign.Since).Abs() > together || s.differsInEvictions(o) {
 		return false
 	}
 	if !s.lacksOwnCause() || !o.lacksOwnCause() {

@@ -80,7 +80,7 @@ func (m *move) confirmFix(d diagnose.Diagnosis) bool {
 	}
 	class, x := m.s.Diagnosis.Primary().Class, m.s.LeadStanding()
 	_, period := findAdvisedSetting(class)
-	stayedAway := x.HasRecovered() && m.now.Sub(x.Course.WellSince) >= period && len(m.s.Common()) == 0
+	stayedAway := x.HasRecovered() && m.now.Sub(x.Course.WellSince) >= max(period, x.Course.Period*5/4) && len(m.s.Common()) == 0
 	if at := m.s.Fix.Mended; !at.IsZero() {
 		stayedAway = m.s.hasKeptMembers(at, m.now)
 	}

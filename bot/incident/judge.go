@@ -134,7 +134,7 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 	was, f := m.s.Diagnosis.Primary(), d.Primary()
 	sameGroup := isOfGroup(was) && was.Subject == f.Subject
 	lostCause := was.Class.Decides() && !isSymptom(was.Class) && (f.Class == diagnose.Undecided || was.Class.Empties() && isSymptom(f.Class))
-	if x.Loops && x.Course.Urgent && sameGroup { // the next eviction would make it urgent again, with a reply each time
+	if x.loops() && x.Course.Urgent && sameGroup { // the next eviction would make it urgent again, with a reply each time
 		d.Findings = slices.Clone(d.Findings)
 		d.Findings[0].Urgency = diagnose.ActNow
 	}
@@ -168,7 +168,11 @@ const outlives = 15 * time.Minute
 // judgeAfterEnd tells a relapse from an alert that is late or outlives its cause.
 func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing, independent bool) {
 	was, f, waking := m.s.Diagnosis.Primary(), d.Primary(), m.s.Waking
-	trouble, late := x.showsTrouble(m.s.LeadStanding()), m.s.isLateWitness(f)
+	known := m.s.LeadStanding()
+	if m.s.Ailed() { // a loss from before the recovery may only now be taken for an eviction
+		known.Evicted = later(known.Evicted, m.s.Gone.Add(-time.Minute))
+	}
+	trouble, late := x.showsTrouble(known), m.s.isLateWitness(f)
 	trouble = trouble || x.State == "" && m.s.over() && was.Subject == f.Subject && worse(was, f)
 	m.s.Waking = false
 	switch {
@@ -223,7 +227,7 @@ func (m *move) revise(d diagnose.Diagnosis) {
 	was, f := before.Primary(), d.Primary()
 	switch told := m.s.hasShown(f.Class); {
 	case m.s.over(), isOfGroup(was) && isOfGroup(f) && was.Subject != f.Subject: // another group of the card leads
-	case m.s.LeadStanding().Loops && was.Class == f.Class && !m.s.Called.IsZero(): // people know of it
+	case m.s.LeadStanding().loops() && was.Class == f.Class && !m.s.Called.IsZero(): // people know of it
 	case worse(was, f) && !m.s.Flapping:
 		m.do(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
 	case isRestart(was) && isRestart(f): // the next broker's turn

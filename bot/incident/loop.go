@@ -30,9 +30,15 @@ func triggerOf(c diagnose.Class) Trigger {
 	return ""
 }
 
-// hasOtherTrigger reports whether another group's members are evicted by another timer than this one's.
-func (s Standing) hasOtherTrigger(o Standing) bool {
-	return s.Course.Trigger != "" && triggerOf(o.Class) != "" && s.Course.Trigger != triggerOf(o.Class)
+func (s Standing) loops() bool { return s.Period > 0 }
+
+// differsInEvictions reports whether another group's evictions need another first step than this one's:
+// another timer, full batches against a blocked call, or a process that returns against one that died.
+func (s Standing) differsInEvictions(o Standing) bool {
+	c := s.Course
+	return c.Trigger != "" && triggerOf(o.Class) != "" && c.Trigger != triggerOf(o.Class) ||
+		c.Backlog != diagnose.Unknown && o.Backlog != diagnose.Unknown && c.Backlog != o.Backlog ||
+		s.Class == diagnose.ProcessGone && c.Period == 0 && o.loops()
 }
 
 // readDroppedAt is zero for a finding that is about no lost member.
@@ -47,22 +53,32 @@ func (s *Standing) readLoop(d diagnose.Diagnosis) {
 		if f.Subject != s.Subject.String() {
 			continue
 		}
-		_, loops := f.Fact("loop_evictions")
-		s.Loops = s.Loops || loops && !s.Evicted.IsZero()
-		if batches, _ := f.Fact("batches"); f.Class == diagnose.RollingDeploy || batches.Text == "finishing" {
+		if period, loops := f.Fact("loop_seconds"); loops && !s.Evicted.IsZero() {
+			s.Period = max(s.Period, time.Duration(period.Number)*time.Second)
+		}
+		switch batches, _ := f.Fact("batches"); {
+		case f.Class == diagnose.RollingDeploy, batches.Text == "finishing":
 			s.Mended = later(s.Mended, readDroppedAt(f))
+		case batches.Text == "full":
+			s.Backlog = diagnose.Yes
+		case batches.Text == "small":
+			s.Backlog = diagnose.No
 		}
 	}
 }
 
 // findMending is when the last of the groups that looped was mended, zero while one wasn't.
-// A consumer that is stuck in its batch may be evicted for one more period after that.
 func (s State) findMending() (at time.Time) {
 	for _, x := range s.Standings {
-		if !x.Course.Looped {
+		if x.Course.Period == 0 {
 			continue
 		}
-		if x.Loops || !x.Mended.After(later(s.Since, x.Evicted.Add(-evictionPeriod))) {
+		// The old consumers may be evicted after the deploy: at the end of their session, or of their batch.
+		lingering := 90 * time.Second
+		if x.Course.Trigger == TriggerPoll {
+			lingering = max(lingering, x.Course.Period)
+		}
+		if x.loops() || !x.Mended.After(later(s.Since, x.Evicted.Add(-lingering))) {
 			return time.Time{}
 		}
 		at = later(at, later(x.Mended, x.Evicted))
@@ -70,9 +86,9 @@ func (s State) findMending() (at time.Time) {
 	return at
 }
 
-// hasKeptMembers reports whether all that ailed has recovered, and lost nobody for a whole period since a moment.
+// hasKeptMembers reports whether all that ailed has recovered, and lost nobody since a moment for longer than its loop took.
 func (s State) hasKeptMembers(since, now time.Time) bool {
 	return !slices.ContainsFunc(s.Standings, func(x Standing) bool {
-		return x.Course.Ailed && (!x.HasRecovered() || now.Sub(later(since, x.Evicted)) < evictionPeriod)
+		return x.Course.Ailed && (!x.HasRecovered() || now.Sub(later(since, x.Evicted)) < max(evictionPeriod, x.Course.Period*5/4))
 	})
 }

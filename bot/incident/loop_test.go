@@ -3,12 +3,13 @@ package incident
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 func looping(d *diagnose.Diagnosis) {
-	d.Findings[0].Facts = append(d.Findings[0].Facts, diagnose.Fact{Name: "loop_evictions", Number: 2})
+	d.Findings[0].Facts = append(d.Findings[0].Facts, diagnose.Fact{Name: "loop_seconds", Number: 100})
 }
 
 func TestLoopIsNeverGreenAndOnlyAChangeFixesIt(t *testing.T) {
@@ -82,5 +83,60 @@ func TestLoopThatStopsTheGroupStaysUrgent(t *testing.T) {
 		if w.want(diagnose.SessionTimeout, true, LineCall); w.s.Diagnosis.Primary().Urgency != diagnose.ActNow {
 			t.Fatalf("between two evictions it is %s", w.s.Diagnosis.Primary().Urgency)
 		}
+	}
+}
+
+func TestFixedOutlastsTheLoopAndNeedsAChangeThatHelped(t *testing.T) {
+	deployedAt := func(at time.Time) func(*diagnose.Diagnosis) {
+		return func(d *diagnose.Diagnosis) {
+			f := d.Findings[0]
+			f.Class, f.Family, f.Facts = diagnose.RollingDeploy, familyOf(diagnose.RollingDeploy), []diagnose.Fact{diagnose.FactTime("dropped_at", at)}
+			d.Findings = append(d.Findings, f)
+		}
+	}
+	for before, want := range map[time.Duration][]Line{0: {LineFixed}, 4 * m: nil} {
+		w := newWorld(t, KindLag)
+		w.set("a", diagnose.SessionTimeout, "", func(d *diagnose.Diagnosis) {
+			d.Findings[0].Facts = append(d.Findings[0].Facts, diagnose.Fact{Name: "loop_seconds", Number: 480})
+		})
+		w.step(delivery(w.notice("a")))
+		w.pass(10 * m)
+		w.set("a", diagnose.SessionTimeout, "", deployedAt(w.now.Add(-before)))
+		w.pass(9 * m)
+		w.want(diagnose.SessionTimeout, false)
+		w.pass(3 * m)
+		w.want(diagnose.SessionTimeout, false, want...)
+	}
+}
+
+func TestOldLossThatIsWeighedAnewIsNoRelapse(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.SessionTimeout, "")
+	w.step(delivery(w.notice("a")))
+	w.pass(4 * m)
+	w.set("a", diagnose.SessionTimeout, "", func(d *diagnose.Diagnosis) {
+		d.Findings[0].Facts = []diagnose.Fact{diagnose.FactTime("dropped_at", start.Add(50*s))}
+	})
+	w.step(delivery(w.notice("a")))
+	w.pass(m)
+	w.want(diagnose.SessionTimeout, false)
+}
+
+func TestFullBatchesLeaveTheCardOfBlockedCalls(t *testing.T) {
+	batches := func(text string) func(*diagnose.Diagnosis) {
+		return func(d *diagnose.Diagnosis) {
+			d.Findings[0].Facts = append(d.Findings[0].Facts, diagnose.Fact{Name: "batches", Text: text})
+		}
+	}
+	w := newWorld(t, KindLag)
+	for _, g := range []string{"a", "b", "c"} {
+		w.set(g, diagnose.SlowBatch, diagnose.SignStalled)
+	}
+	w.step(delivery(w.notice("a"), w.notice("b"), w.notice("c")))
+	for g, text := range map[string]string{"a": "small", "b": "small", "c": "full"} {
+		w.set(g, diagnose.PollInterval, diagnose.SignStalled, batches(text))
+	}
+	if w.pass(2 * m); len(w.s.Common()) != 2 || len(w.split) != 1 || w.split[0].Subject.Name != "c" {
+		t.Errorf("common %+v, split off %+v", w.s.Common(), w.split)
 	}
 }

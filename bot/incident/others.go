@@ -74,7 +74,7 @@ func (s State) keeps(lead, before, x Standing) bool {
 	switch {
 	case x.State == "", x.Class == lead.Class && x.Cause == lead.Cause:
 		return true
-	case x.Loops && lead.hasOtherTrigger(x):
+	case (x.loops() || x.Backlog != diagnose.Unknown) && lead.differsInEvictions(x):
 		return false
 	case before.Course.Ailed && s.Lead.Kind == SubjectGroup:
 		return x.State != diagnose.Unwell || x.Class == before.Class || x.lacksOwnCause() || isSymptom(x.Class)

@@ -31,8 +31,10 @@ type Standing struct {
 	Whole bool `json:"whole,omitempty"`
 	// Evicted is when the group last lost a member that did not close normally.
 	Evicted time.Time `json:"evicted,omitzero"`
-	// Loops says that evictions repeat, and the next one is to be expected.
-	Loops bool `json:"loops,omitempty"`
+	// Period is the time between two evictions, while the next one is to be expected.
+	Period time.Duration `json:"period,omitempty"`
+	// Backlog says whether a member that exceeded its poll limit had one.
+	Backlog diagnose.Answer `json:"backlog,omitzero"`
 	// Mended is when the group was last redeployed, or since when batches that were too slow finish.
 	Mended time.Time `json:"mended,omitzero"`
 	Traits Traits    `json:"traits,omitzero"`
@@ -48,9 +50,10 @@ type Course struct {
 	// UrgentFor are the causes for which it was. All brokers share one standing, so there the
 	// cause tells the subject.
 	UrgentFor []string `json:"urgent_for,omitempty"`
-	// Trigger is that of its last eviction. Looped says that evictions have repeated.
-	Trigger Trigger `json:"trigger,omitempty"`
-	Looped  bool    `json:"looped,omitempty"`
+	// Trigger and Backlog are those of its last eviction. Period is the longest of its loop, 0 without one.
+	Trigger Trigger         `json:"trigger,omitempty"`
+	Backlog diagnose.Answer `json:"backlog,omitzero"`
+	Period  time.Duration   `json:"period,omitempty"`
 	// Stopped is when it stopped consuming, LastStopped when it was last seen so.
 	Stopped     time.Time `json:"stopped,omitzero"`
 	LastStopped time.Time `json:"last_stopped,omitzero"`
@@ -99,7 +102,7 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 	}
 	own := f.Subject == h.Subject && f.Class.Decides()
 	switch {
-	case s.Sign.State == diagnose.Unwell, s.Loops:
+	case s.Sign.State == diagnose.Unwell, s.loops():
 		s.State = diagnose.Unwell
 	case s.Sign.State == diagnose.HealthUnknown && own && f.Urgency == diagnose.ActNow && !s.Evicted.IsZero():
 		s.State = diagnose.Unwell // its last consumer was evicted: no deploy, so no patience
@@ -178,7 +181,7 @@ func (s Standing) following(before Standing, now time.Time) Standing {
 		}
 	}
 	s.Evicted, s.Mended = later(s.Evicted, before.Evicted), later(s.Mended, before.Mended)
-	c.Trigger, c.Looped = cmp.Or(triggerOf(s.Class), c.Trigger), c.Looped || s.Loops
+	c.Trigger, c.Backlog, c.Period = cmp.Or(triggerOf(s.Class), c.Trigger), cmp.Or(s.Backlog, c.Backlog), max(s.Period, c.Period)
 	if s.HasStopped() {
 		if c.LastStopped = now; c.Stopped.IsZero() {
 			c.Stopped = s.Sign.Since

@@ -203,6 +203,9 @@ func (g *group) findJumps() []diagnose.Sign {
 		if p.Topic == "" || float64(size) <= p.In.PerMinute/2 || j.From > p.End || j.At.Before(g.f.From()) && p.Committed >= j.From {
 			continue
 		}
+		if s == &ahead && g.wasJoining(j.At) {
+			continue
+		}
 		if s.Count++; j.At.After(s.Since) {
 			s.Since, s.Partition = j.At, p.TopicPartition
 		}
@@ -210,6 +213,15 @@ func (g *group) findJumps() []diagnose.Sign {
 	}
 	all := []diagnose.Sign{withUrgency(back, diagnose.Today), withUrgency(ahead, diagnose.Today)}
 	return slices.DeleteFunc(all, func(s diagnose.Sign) bool { return s.Records < smallestJump })
+}
+
+// wasJoining says that the empty group's next rebalance was about to end. An evicted aiokafka consumer
+// commits what it has read as it rejoins, and Kafka accepts that as it does an operator's reset.
+func (g *group) wasJoining(at time.Time) bool {
+	const within = 4 * time.Second // group.initial.rebalance.delay.ms, and a second
+	return slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool {
+		return len(r.Members) > 0 && r.At.After(at) && r.At.Sub(at) <= within
+	})
 }
 
 // LastJump is the recorded jump. It falls back on the samples, for evidence that was recorded without jumps.

@@ -207,9 +207,13 @@ func listRivals(e facts.GroupError, fitting map[string][]facts.GroupError) []str
 	return facts.Unique(out)
 }
 
-// MayLackMembers says that members have left a group and aren't back, or that its coordinator keeps rejecting somebody's joins.
+// keptOutErrors refuse a newcomer because of the members that are there. Any other error would
+// hit those too, so it is another group's while this one keeps them.
+var keptOutErrors = []string{"INCONSISTENT_GROUP_PROTOCOL", "GROUP_MAX_SIZE_REACHED"}
+
+// MayLackMembers says that members have left a group and aren't back, or that its coordinator keeps newcomers out of some group.
 func MayLackMembers(f *facts.Facts, g *diagnose.Group) bool {
 	b := f.Broker(g.Coordinator)
 	return !readTimeline(g, f.At()).shrank.To.IsZero() ||
-		b != nil && slices.ContainsFunc(FailingRequests(b), func(x RequestFailure) bool { return slices.Contains(joinRequests, x.Request) })
+		b != nil && slices.ContainsFunc(FailingRequests(b), func(x RequestFailure) bool { return slices.Contains(keptOutErrors, x.Error) })
 }

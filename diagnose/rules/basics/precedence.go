@@ -14,8 +14,10 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 			continue
 		}
 		j := slices.IndexFunc(all, func(c diagnose.Finding) bool {
-			_, rejoined := c.Fact("return_seconds") // then something later emptied it
-			return c.Subject == all[i].Subject && (c.Class.Empties() && !rejoined || groupErrorHeadlines[c.Class] != "") && !c.Aside
+			_, rejoined := c.Fact("return_seconds")
+			_, deployed := c.Fact("deployed_at")
+			emptiedLater := rejoined || deployed && all[i].Urgency != diagnose.ActNow
+			return c.Subject == all[i].Subject && (c.Class.Empties() && !emptiedLater || groupErrorHeadlines[c.Class] != "") && !c.Aside
 		})
 		if j >= 0 {
 			all[i].Aside, all[j].Urgency = true, diagnose.ActNow

@@ -113,7 +113,10 @@ func (w *lossCause) found(l *loss, mine []*loss) diagnose.Outcome {
 		o.Facts = append(o.Facts, p.batchFacts()...)
 	}
 	if p.lasts && p.period > 0 || p.restartsBatch() {
-		o.Facts = append(o.Facts, diagnose.Fact{Name: "loop_evictions", Unit: diagnose.UnitCount, Number: float64(len(p.losses))})
+		o.Facts = append(o.Facts, diagnose.Fact{Name: "loop_seconds", Unit: diagnose.UnitSeconds, Number: cmp.Or(p.period, l.pollLimit()).Round(time.Second).Seconds()})
+	}
+	if at := l.findLaterDeploy(); !at.IsZero() {
+		o.Facts = append(o.Facts, diagnose.FactTime("deployed_at", at))
 	}
 	if w.returns && l.back == nil && p.period == 0 {
 		o.Provisional, o.NextLookSeconds = true, l.nextLook()
@@ -227,6 +230,8 @@ func (l *loss) there(o *diagnose.Outcome, mine []*loss, who string) string {
 		return "Recovered: " + state + ", and lag is " + lag + "."
 	case away == 0:
 		return gone + "."
+	case now == 0 && !l.findLaterDeploy().IsZero():
+		return gone + "; the others were closed later, as in a deploy."
 	case now == 0 && l.s.idle(mine):
 		o.Urgency = diagnose.Today
 		return "The group has no members now, and no lag."

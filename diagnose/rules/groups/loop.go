@@ -199,7 +199,22 @@ func (p loop) hasPhase(c diagnose.Class) bool {
 func (p loop) rewoundAtReturn() bool {
 	return slices.ContainsFunc(p.losses, func(l *loss) bool {
 		rewind, rewound := l.s.sign(diagnose.SignRewound)
-		return rewound && l.back != nil && rewind.Since.Sub(l.back.at).Abs() <= exactWithin
+		return rewound && l.back != nil && rewind.Since.Sub(l.back.at).Abs() <= exactWithin && !l.wentBackFurther()
+	})
+}
+
+// wentBackFurther says that a later commit lies below the offset at which the member was lost, as after a reset.
+func (l *loss) wentBackFurther() bool {
+	left := map[diagnose.TopicPartition]int64{}
+	for _, c := range l.s.g.History.Commits {
+		if !c.At.After(l.after) {
+			left[c.TopicPartition] = c.Offset
+		} else if c.Offset < left[c.TopicPartition] {
+			return true
+		}
+	}
+	return slices.ContainsFunc(l.s.g.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
+		return p.Jump.At.After(l.after) && p.Jump.To < left[p.TopicPartition]
 	})
 }
 

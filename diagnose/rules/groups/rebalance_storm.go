@@ -2,6 +2,7 @@ package groups
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -63,6 +64,9 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 		o.Headline, o.Summary = w.Headline, w.Detail
 		if lag := s.formatHarmlessLag(); lag != "" && churn.Records == 0 {
 			o.Summary += " It still keeps up: lag is " + lag + "."
+		}
+		if !s.hasRecords() && slices.ContainsFunc(s.losses, func(l *loss) bool { return l.leavesOpen(diagnose.JoinSyncRace) }) {
+			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.JoinSyncRace, Because: "a consumer whose SyncGroup keeps coming late is out as soon"})
 		}
 		o.Facts = append(o.Facts, diagnose.FactCount("short_lived", float64(churn.Count)))
 		return o

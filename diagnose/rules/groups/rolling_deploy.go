@@ -53,6 +53,15 @@ func (l *loss) silentBeforeLeaving() bool {
 	}
 }
 
+// findLaterDeploy is when the group's last loss was closed normally, if that came after this one.
+// Then an empty group is that deploy's, and has its patience.
+func (l *loss) findLaterDeploy() time.Time {
+	if n := len(l.s.losses); n > 0 && l.s.losses[n-1].decision.is(diagnose.RollingDeploy) && l.s.losses[n-1].by.After(l.by) {
+		return l.s.losses[n-1].by
+	}
+	return time.Time{}
+}
+
 // mayHaveBeenClosed says that no session timer explains when it went, and that neighbours hide whether it left.
 func (l *loss) mayHaveBeenClosed() bool {
 	return l.s.busyLeaves && l.leave.answer == diagnose.Unknown && l.pastSession()
