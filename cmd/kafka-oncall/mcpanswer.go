@@ -262,6 +262,11 @@ func (q quoting) Collect(ctx context.Context, r diagnose.Request) diagnose.Evide
 
 // quoted marks a name that could hold a sentence, and bounds it. Two names stay two.
 func quoted(s string) string {
+	// The rules know kafka-go by the end of its default client id.
+	const kafkaGo = " (github.com/segmentio/kafka-go)"
+	if program, found := strings.CutSuffix(s, kafkaGo); found && !strings.HasSuffix(program, kafkaGo) {
+		return quoted(program) + kafkaGo
+	}
 	// A sentence needs spaces, or letters of a language that has none.
 	if len(s) <= 200 && strings.IndexFunc(s, func(r rune) bool { return r <= ' ' || r > '~' || r == '"' || r == '`' }) < 0 {
 		return s

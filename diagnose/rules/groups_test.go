@@ -65,9 +65,8 @@ func TestLessEvidenceNeverNamesAnotherCauseAlone(t *testing.T) {
 		}},
 	}
 	// Without looks and without Heartbeat 27 a stuck leader leaves no trace but
-	// its drop; a KIP-848 member that was removed is one that was fenced. Only
-	// records tie a rewind to an eviction.
-	traceless := []string{"session-timeout/loop-stale-commit without offsets topic", "sick-leader/no-heartbeat-27 without earlier looks", "removed-by-admin/*-848-* without Prometheus"}
+	// its drop; a KIP-848 member that was removed is one that was fenced.
+	traceless := []string{"sick-leader/no-heartbeat-27 without earlier looks", "removed-by-admin/*-848-* without Prometheus"}
 	for _, c := range evidencetest.Corpus(t) {
 		lossClass := slices.ContainsFunc(groups.Rules(nil), func(r facts.Rule) bool { return r.Class == c.Class })
 		if c.Near || !lossClass {

@@ -30,8 +30,6 @@ var newerOnly = []string{
 	"poll-interval/loop-[67]-* without group * described",
 	// Its records alone show that the group ran only once.
 	"coordinator-trouble/near-console-consumer without group debug-1 history",
-	// The rewind did happen; only the group's records tie it to an eviction.
-	"session-timeout/loop-stale-commit without group orders-036 *",
 	// One broker of two: nothing is left that says there is another.
 	"misrouted-sessions/* without broker 1 ",
 	// Only the leader counts its shrinks.

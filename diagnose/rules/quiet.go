@@ -105,6 +105,8 @@ func collectDoubts(f *groups.Membership, t tally, o *diagnose.Outcome) (caveats 
 			caveats = append(caveats, verdict{v.rule, caveat})
 		case f.OutOfScope(v.Subject):
 			v.Because = v.Subject + ": it was not checked"
+		case ofGroup && len(v.Citations) > 0: // it saw something that health doesn't measure
+			return nil, false
 		case !ofGroup && restsOnKafkaAlone(f) && slices.Contains(v.Blind, diagnose.NeedBrokerMetrics):
 			continue
 		case !f.MeasuredHealthy(v.Subject) && (e.Family != diagnose.FamilyBasics || ofGroup):

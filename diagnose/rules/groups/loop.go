@@ -79,7 +79,7 @@ func (l *loss) repeats(before *loss) bool {
 
 // mayBeSurge says that it had nothing to commit, and so only seems silent if a deploy closed it.
 func (l *loss) mayBeSurge() bool {
-	if !l.leavesOpen(diagnose.RollingDeploy) {
+	if !l.leavesOpen(diagnose.RollingDeploy) || l.sentNoHeartbeat() && l.triesAgain() {
 		return false
 	}
 	for _, r := range slices.Backward(l.s.g.History.Records) { // l.m keeps the partitions that it had earlier

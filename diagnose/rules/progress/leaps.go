@@ -69,6 +69,7 @@ func judgeLeaps(t *table) diagnose.Outcome {
 		b := t.f.Broker(l.Leader)
 		if b == nil || !b.Signals[diagnose.SignalRequestErrors].Usable() {
 			o = diagnose.Blind(diagnose.NeedBrokerMetrics, "a commit passed over records that are deleted now, and whether they were read can't be seen")
+			o.Citations = []diagnose.Citation{t.citeLeap(l)}
 			continue
 		}
 		outOfRange := b.CounterWhere(diagnose.SignalRequestErrors, func(s diagnose.Series) bool {
@@ -90,7 +91,7 @@ func (t *table) describeLeap(l leap, leader *facts.Broker) diagnose.Outcome {
 		Summary: fmt.Sprintf("At %s its offset on %s leapt over up to %s deleted records, as `auto.offset.reset` makes it do. Lag doesn't show such a loss.",
 			say.Clock(l.to.At), l.name(), say.Count(size)),
 		Citations: []diagnose.Citation{
-			t.cite(l.row, fmt.Sprintf("the committed offset went from %s to %s at once, the log starts at %s", say.Count(l.from.Offset), say.Count(l.to.Offset), say.Count(l.Start))),
+			t.citeLeap(l),
 			leader.Cite(diagnose.SignalRequestErrors, fmt.Sprintf("broker %d answered a Fetch with OFFSET_OUT_OF_RANGE then", leader.ID)),
 		},
 		Missing: []string{"OFFSET_OUT_OF_RANGE in a consumer's log"},
@@ -99,4 +100,8 @@ func (t *table) describeLeap(l leap, leader *facts.Broker) diagnose.Outcome {
 			diagnose.FactText("partition", l.name()), diagnose.FactText("topic", l.Topic),
 		},
 	}
+}
+
+func (t *table) citeLeap(l leap) diagnose.Citation {
+	return t.cite(l.row, fmt.Sprintf("the committed offset went from %s to %s at once, the log starts at %s", say.Count(l.from.Offset), say.Count(l.to.Offset), say.Count(l.Start)))
 }

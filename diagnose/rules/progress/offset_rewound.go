@@ -53,6 +53,11 @@ func judgeRewound(t *table) diagnose.Outcome {
 			o.Citations = append(o.Citations, t.cite(x, describeJump(j)))
 		}
 	}
+	if !t.g.History.Usable() || len(t.g.History.Commits) == 0 {
+		if slices.ContainsFunc(t.f.Past, func(p facts.GroupPast) bool { return p.Group == t.g.ID && p.Last != nil }) {
+			o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "it lost a member, and an evicted one may commit old offsets as it rejoins"}}
+		}
+	}
 	if r.Jump.At.IsZero() {
 		o.Missing = []string{"the rewinding commit itself: it may have gone further"}
 	}
