@@ -77,7 +77,7 @@ func FormNames() []string {
 }
 
 func findForm(name string) form {
-	all := slices.Concat(allForms(), triggerForms(), loopForms(), reportForms(), channelHealthyForms(), channelFaults(), []form{databaseHang()})
+	all := slices.Concat(allForms(), triggerForms(), loopForms(), reportForms(), secondReportForms(), channelHealthyForms(), channelFaults(), []form{databaseHang()})
 	return all[slices.IndexFunc(all, func(f form) bool { return f.name == name })]
 }
 

@@ -79,3 +79,15 @@ func TestTriggersAreDrawnEvenly(t *testing.T) {
 		}
 	}
 }
+
+func TestReportSetsArePlayedApart(t *testing.T) {
+	for first, names := range map[string][]string{"session-limit": nil, "long-batch": {secondSet}} {
+		p, err := NewPlan(Spec{Scenario: Reports, Groups: 12, WarmUp: 2 * time.Minute, Length: 11 * time.Minute, Forms: names})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if p.Groups[0].Form != first || !p.Groups[11].Sick {
+			t.Errorf("forms %v give %+v", names, p.Groups)
+		}
+	}
+}

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -26,7 +25,7 @@ const Reports Scenario = "reports"
 const firstAsk, secondAsk, reportGap Seconds = 180, 420, 5
 
 func reportForms() []form {
-	forms := []form{{
+	return fillReportDefaults([]form{{
 		name: "session-limit", libraries: []Library{sarama}, members: 2, play: deployLongSession,
 		accepted: []diagnose.Class{diagnose.ClientMisconfigured}, proofs: []proof{allStall},
 	}, {
@@ -66,7 +65,10 @@ func reportForms() []form {
 		name: "shared-transactional-id", askTopic: true, libraries: []Library{librdkafka}, otherTopic: true,
 		prepare: startTransactions, play: func(a *app) { a.transactForever(a.otherTopic(), 1) },
 		accepted: []diagnose.Class{diagnose.WritesRejected, diagnose.ClientMisconfigured}, proofs: []proof{writesFall},
-	}}
+	}})
+}
+
+func fillReportDefaults(forms []form) []form {
 	for i := range forms {
 		f := &forms[i]
 		f.deadline, f.needsTimestamps, f.tolerated, f.members = firstAsk, true, troubles, max(f.members, 1)
@@ -80,15 +82,28 @@ func reportForms() []form {
 	return forms
 }
 
+// selectReportForms gives the named incidents, or else the first set, and the time between their starts.
+func selectReportForms(names []string) ([]form, Seconds) {
+	if len(names) == 0 {
+		return reportForms(), reportGap
+	}
+	isUnnamed := func(f form) bool { return !slices.Contains(names, f.name) }
+	first, second := slices.DeleteFunc(reportForms(), isUnnamed), secondReportForms()
+	if slices.Contains(names, secondSet) {
+		return append(first, second...), secondReportGap
+	}
+	return append(first, slices.DeleteFunc(second, isUnnamed)...), reportGap
+}
+
 // drawReports adds each incident once, and steady groups for the rest.
 func (p *Plan) drawReports(r *rand.Rand, s Spec, numbers []int) error {
-	forms := slices.DeleteFunc(reportForms(), func(f form) bool { return len(s.Forms) > 0 && !slices.Contains(s.Forms, f.name) })
-	if needed := p.WarmUp + Seconds(len(forms))*reportGap + secondAsk; len(forms) > len(numbers) || needed > p.Length {
+	forms, gap := selectReportForms(s.Forms)
+	if needed := p.WarmUp + Seconds(len(forms))*gap + secondAsk; len(forms) > len(numbers) || needed > p.Length {
 		return fmt.Errorf("%d incidents need as many groups, and a length of %s", len(forms), needed.duration())
 	}
 	for i, f := range forms {
 		g := drawGroup(r, f, numbers[i]+1)
-		g.FaultAt = p.WarmUp + Seconds(i)*reportGap
+		g.FaultAt = p.WarmUp + Seconds(i)*gap
 		g.ScoredFrom, g.AskAt = g.FaultAt+firstAsk, []Seconds{g.FaultAt + firstAsk, g.FaultAt + secondAsk}
 		p.Groups = append(p.Groups, g)
 	}
@@ -102,10 +117,10 @@ func (p *Plan) drawReports(r *rand.Rand, s Spec, numbers []int) error {
 }
 
 func reportFormNames() (names []string) {
-	for _, f := range reportForms() {
+	for _, f := range slices.Concat(reportForms(), secondReportForms()) {
 		names = append(names, f.name)
 	}
-	return names
+	return append(names, secondSet)
 }
 
 // findTarget gives what a question names: the group, or its topic where the producers are hit.
@@ -270,8 +285,7 @@ func (a *app) writeRefused(n int, want error) {
 
 func limitTimestamps(a *app) {
 	a.stopFeed()
-	_, err := a.stage.admin.AlterTopicConfigs(a.ctx, []kadm.AlterConfig{{Name: "message.timestamp.before.max.ms", Value: new("3600000")}}, a.topic())
-	a.check("limiting timestamps", err)
+	a.setTopicConfig("message.timestamp.before.max.ms", "3600000")
 	a.writeRefused(4, kerr.InvalidTimestamp)
 }
 
