@@ -47,3 +47,12 @@ func TestCardTellsItsCourse(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenIncidentKeepsAHeadlineWithATime(t *testing.T) {
+	since := time.Date(2031, 3, 1, 2, 0, 0, 0, time.UTC)
+	d := diagnose.Diagnosis{At: since, Findings: []diagnose.Finding{{Class: diagnose.SlowBatch, Subject: "group a", Headline: "Group a hangs", Urgency: diagnose.ActNow}}}
+	x := NewOpenIncident(View{Phase: PhaseFiring, Diagnosis: &d, Course: Course{Groups: []StoppedGroup{{Name: "a", Since: since}, {Name: "b", Since: since}}}})
+	if x.Headline != "2 groups stopped committing at 02:00 UTC: a and b" || x.mark.words != "Act now" {
+		t.Errorf("%+v", x)
+	}
+}

@@ -29,16 +29,20 @@ func NewOpenIncident(v View) OpenIncident {
 	return OpenIncident{ID: v.IncidentID, Headline: headline, Urgency: urgency, mark: m}
 }
 
-// splitTitle takes apart what headed has made.
+// splitTitle takes apart what headed has made. A time in the headline may have become a span of its own.
 func splitTitle(title Rich) (headline string, m mark, urgency diagnose.Urgency) {
-	m = mark{strings.TrimSpace(title[0].Text), strings.TrimPrefix(title[2:].String(), " — ")}
+	end := 2
+	for end < len(title) && !strings.HasPrefix(title[end].Text, " — ") {
+		end++
+	}
+	m = mark{strings.TrimSpace(title[0].Text), strings.TrimPrefix(title[end:].String(), " — ")}
 	urgency = diagnose.UrgencyUnknown
 	for u, known := range marks {
 		if known.symbol == m.symbol {
 			urgency = u
 		}
 	}
-	return title[1].Text, m, urgency
+	return title[1:end].String(), m, urgency
 }
 
 // addOpenIncidents names the target's open incidents. If one is more urgent than the

@@ -57,7 +57,7 @@ func (s *Standing) readLoop(d diagnose.Diagnosis) {
 			s.Period = max(s.Period, time.Duration(period.Number)*time.Second)
 		}
 		switch batches, _ := f.Fact("batches"); {
-		case f.Class == diagnose.RollingDeploy, batches.Text == "finishing":
+		case f.Class == diagnose.RollingDeploy, f.Class == diagnose.ProcessReplaced, batches.Text == "finishing":
 			s.Mended = later(s.Mended, readDroppedAt(f))
 		case batches.Text == "full":
 			s.Backlog = diagnose.Yes

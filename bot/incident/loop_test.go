@@ -140,3 +140,17 @@ func TestFullBatchesLeaveTheCardOfBlockedCalls(t *testing.T) {
 		t.Errorf("common %+v, split off %+v", w.s.Common(), w.split)
 	}
 }
+
+func TestNewTimeoutMendsALoopOnACommonCard(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.traits.Settings = []Setting{{"group a", settingPoll, "60000"}}
+	w.set("a", diagnose.PollInterval, diagnose.SignStalled, looping)
+	w.set("b", diagnose.PollInterval, diagnose.SignStalled)
+	w.step(delivery(w.notice("a"), w.notice("b")))
+	w.pass(2 * m)
+	w.traits.Settings = []Setting{{"group a", settingPoll, "120000"}}
+	w.set("a", diagnose.PollInterval, "")
+	w.set("b", diagnose.PollInterval, "")
+	w.pass(10 * m)
+	w.want(diagnose.PollInterval, false, LineCall, LineResolved, LineFixed)
+}

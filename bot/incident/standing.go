@@ -181,6 +181,9 @@ func (s Standing) following(before Standing, now time.Time) Standing {
 		}
 	}
 	s.Evicted, s.Mended = later(s.Evicted, before.Evicted), later(s.Mended, before.Mended)
+	if was, is := before.Traits.Settings, s.Traits.Settings; len(was) > 0 && len(was) == len(is) && !slices.Equal(was, is) {
+		s.Mended = now // a new timeout needs a new process, however the old one ended
+	}
 	c.Trigger, c.Backlog, c.Period = cmp.Or(triggerOf(s.Class), c.Trigger), cmp.Or(s.Backlog, c.Backlog), max(s.Period, c.Period)
 	if s.HasStopped() {
 		if c.LastStopped = now; c.Stopped.IsZero() {

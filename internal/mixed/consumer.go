@@ -66,6 +66,8 @@ func (c *franzConsumer) tell(v verb, d time.Duration) error {
 		c.rewind.Store(true)
 	case closeConsumer:
 		c.stop()
+	case commitSync:
+		return fmt.Errorf("franz-go consumers can't %s", v)
 	}
 	return nil
 }

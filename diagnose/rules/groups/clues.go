@@ -148,7 +148,7 @@ var table = [...]clue{
 		fits: []diagnose.Class{diagnose.PollInterval}, doubts: noHeartbeats,
 	},
 	{
-		says: "it repeated the same offsets for the default max.poll.interval.ms ({poll}) before it went, as aiokafka does", seen: (*loss).repeatedForPollLimit,
+		says: "it repeated the same offsets for a max.poll.interval.ms ({poll}) before it went, as aiokafka does", seen: func(l *loss) bool { return l.repeatedForPollLimit() || l.repeatedOnATimer() },
 		fits: []diagnose.Class{diagnose.PollInterval}, doubts: []diagnose.Class{diagnose.RollingDeploy},
 	},
 	{

@@ -498,3 +498,22 @@ func (f *Membership) HistoryFrom() (from time.Time) {
 }
 
 func (l *loss) had(p diagnose.TopicPartition) bool { return slices.Contains(l.m.Partitions, p) }
+
+// findPrevious is the loss after which this member joined as the same client, nil without one.
+func (l *loss) findPrevious() *loss {
+	for _, before := range l.s.losses {
+		if before != l && before.back != nil && before.back.id == l.m.ID {
+			return before
+		}
+	}
+	return nil
+}
+
+// findLaterDeploy is when the group's last loss was closed normally, if that came after this one.
+// Then an empty group is that deploy's, and has its patience.
+func (l *loss) findLaterDeploy() time.Time {
+	if n := len(l.s.losses); n > 0 && l.s.losses[n-1].decision.is(diagnose.RollingDeploy) && l.s.losses[n-1].by.After(l.by) {
+		return l.s.losses[n-1].by
+	}
+	return time.Time{}
+}

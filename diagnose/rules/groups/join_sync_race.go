@@ -63,7 +63,7 @@ func (l *loss) pendingFits() bool { return l.expiredAfterJoin(l.rebalance()) }
 
 // syncedTooLate is for clients that send no heartbeat before SyncGroup, so that their session runs
 // out first. A process that crashes at its start is out at the same moment, and sends no late SyncGroup;
-// where those aren't counted, members that stay alive beside it have to do.
+// where those aren't counted, or it had no record to crash on, members that stay alive beside it have to do.
 func (l *loss) syncedTooLate() bool {
 	if l.left() || !l.sentNoHeartbeat() || !l.triesAgain() {
 		return false
@@ -71,7 +71,7 @@ func (l *loss) syncedTooLate() bool {
 	b := l.s.coordinator()
 	uncounted := b == nil || b.Counter(diagnose.SignalSyncGroup25).Last.Before(l.by.Add(l.session()))
 	n, _ := l.pendingSync()
-	return n > 0 || uncounted && l.survivors > 0
+	return n > 0 || l.survivors > 0 && (uncounted || len(l.m.Partitions) == 0)
 }
 
 // sentNoHeartbeat says that its session ran from the end of the join phase, as nearly as the others' rejoin shows it.

@@ -61,16 +61,6 @@ func (l *loss) takeCause(other *loss) {
 	l.decision.contested = l.decision.contested && len(left) > 0
 }
 
-// findPrevious is the loss after which this member joined as the same client, nil without one.
-func (l *loss) findPrevious() *loss {
-	for _, before := range l.s.losses {
-		if before != l && before.back != nil && before.back.id == l.m.ID {
-			return before
-		}
-	}
-	return nil
-}
-
 // repeats says that it is the same client as one lost earlier, or had one of its partitions.
 func (l *loss) repeats(before *loss) bool {
 	related := before.back != nil && before.back.id == l.m.ID || slices.ContainsFunc(before.m.Partitions, l.had)
@@ -103,10 +93,6 @@ func (l *loss) agreesWith(other *loss) bool {
 	}
 	silent := other.by.Sub(other.lastActive())
 	return own >= fits || !l.assignedAt().IsZero() && (l.by.Sub(l.lastActive())-silent).Abs() <= silent/5
-}
-
-func (l *loss) leavesOpen(c diagnose.Class) bool {
-	return l.decision.is(c) || slices.ContainsFunc(l.decision.rest, func(v view) bool { return v.Class == c })
 }
 
 // dropGhosts forgets members that came and went within the rebalance which lost another: a

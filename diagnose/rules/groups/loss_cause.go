@@ -171,3 +171,7 @@ func protocolSpec() diagnose.FactSpec {
 
 // noHeartbeats are the causes for which a session runs out.
 var noHeartbeats = []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone}
+
+func (l *loss) leavesOpen(c diagnose.Class) bool {
+	return l.decision.is(c) || slices.ContainsFunc(l.decision.rest, func(v view) bool { return v.Class == c })
+}

@@ -219,6 +219,21 @@ func (l *loss) repeatedForPollLimit() bool {
 	return l.mayBeAiokafka() && !l.stayed() && (l.repeatedOffsets()-defaultPollLimit).Abs() <= l.sil.rhythm+l.noticedWithin()
 }
 
+// repeatedOnATimer says that a client whose limit is in no record stood still for as long twice in a row, and
+// was back sooner than that. Neither a deploy nor a job does so.
+func (l *loss) repeatedOnATimer() bool {
+	if !l.mayBeAiokafka() || l.stayed() {
+		return false
+	}
+	stall := l.repeatedOffsets()
+	follows := func(first, next *loss) bool {
+		return first.back != nil && first.back.id == next.m.ID && first.back.at.Sub(first.by) < stall
+	}
+	return stall > 2*l.session() && slices.ContainsFunc(l.s.losses, func(other *loss) bool {
+		return (follows(l, other) || follows(other, l)) && (other.repeatedOffsets()-stall).Abs() <= l.sil.rhythm+skew
+	})
+}
+
 // pollLimit is its max.poll.interval.ms, 0 when that isn't known.
 func (l *loss) pollLimit() time.Duration {
 	switch {

@@ -53,15 +53,6 @@ func (l *loss) silentBeforeLeaving() bool {
 	}
 }
 
-// findLaterDeploy is when the group's last loss was closed normally, if that came after this one.
-// Then an empty group is that deploy's, and has its patience.
-func (l *loss) findLaterDeploy() time.Time {
-	if n := len(l.s.losses); n > 0 && l.s.losses[n-1].decision.is(diagnose.RollingDeploy) && l.s.losses[n-1].by.After(l.by) {
-		return l.s.losses[n-1].by
-	}
-	return time.Time{}
-}
-
 // mayHaveBeenClosed says that no session timer explains when it went, and that neighbours hide whether it left.
 func (l *loss) mayHaveBeenClosed() bool {
 	return l.s.busyLeaves && l.leave.answer == diagnose.Unknown && l.pastSession()
@@ -116,7 +107,7 @@ func finishDeploy(o diagnose.Outcome, mine []*loss) diagnose.Outcome {
 	// A deploy replaces the members that were there; scaling only adds to them for a while.
 	first := slices.IndexFunc(s.seen, func(x listing) bool { return len(x.ids) > 0 })
 	scaled := first >= 0 && s.seen[first].from.Before(s.f.From()) && s.current() == len(s.seen[first].ids) &&
-		!slices.ContainsFunc(s.losses, func(l *loss) bool { return !l.joined.After(s.f.From()) })
+		!slices.ContainsFunc(s.seen[first].ids, func(id string) bool { return !s.seen[len(s.seen)-1].has(id) })
 	if scaled {
 		missing = 0
 	}
@@ -137,7 +128,7 @@ func finishDeploy(o diagnose.Outcome, mine []*loss) diagnose.Outcome {
 		o.Past = s.title() + " was scaled out and back in"
 		o.Headline = o.Past
 	}
-	if health.IsJob(s.g, s.f.At()) {
+	if health.IsJob(s.g, s.f.At()) && len(mine) == len(s.losses) && len(last.decision.rest) == 0 {
 		o.Past = s.title() + " is a job whose consumers leave after each run"
 		o.Headline, o.Summary = o.Past, "No record is lost."
 	}

@@ -75,12 +75,6 @@ func newGCView(l *loss) gcView {
 // matchesSession says that a steady committer was out one session timeout after its last commit.
 func (l *loss) matchesSession() bool { return l.stoppedCommitting() && l.wasSilentForSession() }
 
-// wasSilentForSession also holds where the session is too short to break a rhythm: 10 s, with a commit every 5 s.
-func (l *loss) wasSilentForSession() bool {
-	return l.session() > 0 && l.sil.known && !l.sil.idle && l.sil.rhythm > 0 && l.sil.rhythm < l.session() &&
-		l.sil.hi >= l.surelySilent()-skew && l.sil.hi <= l.session()+l.noticedWithin()
-}
-
 // onlySessionFits says that it was out as its session expired, and that no timer of its own would make it leave then.
 func (l *loss) onlySessionFits() bool {
 	return l.matchesSession() && (l.tooSoonForPoll() || l.noPollLimit())

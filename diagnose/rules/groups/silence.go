@@ -436,3 +436,9 @@ const pollSlack = 500 * time.Millisecond
 
 // defaultRebalance is the rebalance timeout of franz-go, Sarama and Connect.
 const defaultRebalance = 60 * time.Second
+
+// wasSilentForSession also holds where the session is too short to break a rhythm: 10 s, with a commit every 5 s.
+func (l *loss) wasSilentForSession() bool {
+	return l.session() > 0 && l.sil.known && !l.sil.idle && l.sil.rhythm > 0 && l.sil.rhythm < l.session() &&
+		l.sil.hi >= l.surelySilent()-skew && l.sil.hi <= l.session()+l.noticedWithin()
+}

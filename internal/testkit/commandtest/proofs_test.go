@@ -130,6 +130,11 @@ var proofs = []proof{
 
 	{name: "slots", prove: prints(`cache.slots=1000 `), command: configs +
 		"--describe --all --entity-type brokers --entity-name {broker} | grep max.incremental.fetch.session.cache.slots"},
+	{name: "topic-configs", command: configs + "--describe --entity-type topics --entity-name {topic}", prove: func(f fixture) {
+		f.fillTopic()
+		f.run("--describe", "--alter --add-config retention.ms=600000")
+		f.expectOutput(`retention\.ms=600000`)
+	}},
 	{name: "throttle", command: configs + "--describe --entity-type brokers --entity-name {broker}", prove: func(f fixture) {
 		_, err := f.admin.AlterBrokerConfigs(f.Context(), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1024")}}, 1)
 		check(f.T, err)
