@@ -20,16 +20,14 @@ type sockets struct {
 
 // link is one WebSocket connection of the client.
 type link struct {
-	id     int
-	ws     *websocket.Conn
-	host   string
-	write  sync.Mutex
-	frozen chan struct{} // closed: no pings, no reading, no delivery
-	done   chan struct{} // closed when the connection is over
-	once   sync.Once
-	// greeted says that hello was sent: only then is anything delivered there.
-	greeted, dead bool
-	isIced        bool
+	id           int
+	ws           *websocket.Conn
+	host         string
+	write        sync.Mutex
+	frozen       chan struct{} // closed: no pings, no reading, no delivery
+	done         chan struct{} // closed when the connection is over
+	once         sync.Once
+	dead, isIced bool
 }
 
 func (d *Double) openConnection(c *call) object {
@@ -81,10 +79,8 @@ func (d *Double) welcome(l *link) bool {
 	l.id = d.serial["link"]
 	d.sock.links = append(d.sock.links, l)
 	n := len(d.sock.links)
-	d.mu.Unlock()
+	// Under the lock: nothing is delivered before hello, and whoever has read it gets what follows.
 	l.send(object{"type": "hello", "num_connections": n, "connection_info": object{"app_id": appID}, "debug_info": debugInfo()})
-	d.mu.Lock()
-	l.greeted = true
 	d.note(Entry{Kind: Linked, Detail: fmt.Sprintf("connection %d opened, %d in all", l.id, n)})
 	waiting := d.undelivered()
 	d.mu.Unlock()
@@ -172,7 +168,7 @@ func (d *Double) unlink(l *link) {
 func (d *Double) pick() *link {
 	for range d.sock.links {
 		d.sock.next = (d.sock.next + 1) % len(d.sock.links)
-		if l := d.sock.links[d.sock.next]; l.greeted && !l.dead {
+		if l := d.sock.links[d.sock.next]; !l.dead {
 			return l
 		}
 	}
@@ -185,7 +181,7 @@ func (d *Double) Connections() int {
 	defer d.mu.Unlock()
 	n := 0
 	for _, l := range d.sock.links {
-		if l.greeted && !l.dead {
+		if !l.dead {
 			n++
 		}
 	}
