@@ -107,6 +107,7 @@ func (d *Double) serveMethod(w http.ResponseWriter, r *http.Request) {
 	}
 	status, body := d.answer(c)
 	d.note(Entry{Kind: Called, Detail: c.method + " " + outcome(status, body)})
+	w.Header().Set("X-OAuth-Scopes", strings.Join(d.app.scopes, ","))
 	d.mu.Unlock()
 	if f != nil && f.after(w, r) {
 		return
@@ -115,7 +116,6 @@ func (d *Double) serveMethod(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Retry-After", strconv.Itoa(body["retry_after"].(int)))
 		delete(body, "retry_after")
 	}
-	w.Header().Set("X-OAuth-Scopes", strings.Join(d.app.scopes, ","))
 	writeJSON(w, status, body)
 }
 
