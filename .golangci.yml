@@ -96,7 +96,7 @@ linters:
             - {pkg: github.com/kafka-oncall/kafka-oncall/bot, desc: arrows point to diagnose}
             - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect, desc: only cmd knows the collectors}
         pure-lint:
-          files: ["**/internal/lint/*.go", "**/internal/sizing/*.go", "**/internal/properties/*.go"]
+          files: ["**/cmd/kafka-oncall/internal/lint/*.go", "**/internal/sizing/*.go", "**/internal/properties/*.go"]
           deny:
             - {pkg: net, desc: the checks do no I/O}
             - {pkg: os, desc: the checks do no I/O}
@@ -106,7 +106,7 @@ linters:
             - {pkg: github.com/kafka-oncall/kafka-oncall/cmd, desc: arrows point to diagnose}
             - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect, desc: only cmd knows the collectors}
         pure-score:
-          files: ["**/internal/score/*.go", "**/internal/cachemodel/*.go"]
+          files: ["**/internal/rigs/score/*.go", "**/internal/rigs/cachemodel/*.go"]
           deny:
             - {pkg: net, desc: files come through an fs.FS}
             - {pkg: os, desc: files come through an fs.FS}
@@ -117,24 +117,20 @@ linters:
         score-for-cmd:
           files: ["**/bot/**/*.go", "**/playbooks/**/*.go", "**/diagnose/**/*.go"]
           deny:
-            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/score, desc: only cmd scores}
-        lint-for-cmd:
-          files: ["**/bot/**/*.go", "**/playbooks/**/*.go", "**/diagnose/**/*.go"]
-          deny:
-            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/lint, desc: only cmd checks files}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/rigs/score, desc: only cmd scores}
         bot:
           files: ["**/bot/**/*.go", "!**/*_test.go"]
           deny:
             - {pkg: github.com/kafka-oncall/kafka-oncall/diagnose/collect, desc: bot sees the Collector interface}
             - {pkg: github.com/kafka-oncall/kafka-oncall/cmd, desc: arrows point away from cmd}
-            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/slackdouble, desc: "the double serves tests, demo and lab; one wrong number must not pass twice"}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble, desc: "the double serves tests, demo and lab; one wrong number must not pass twice"}
             - {pkg: github.com/twmb/franz-go, desc: bot knows no Kafka client}
         test-support:
-          files: ["**/*.go", "!**/internal/testkit/**", "!**/e2e/*.go"]
+          files: ["**/*.go", "!**/internal/rigs/testkit/**", "!**/e2e/*.go"]
           deny:
-            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/testkit, desc: only tests import test support}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit, desc: only tests import test support}
         slack-only:
-          files: ["**/*.go", "!**/bot/slack/*.go", "!**/internal/slackdouble/**/*.go"]
+          files: ["**/*.go", "!**/bot/slack/*.go", "!**/internal/rigs/slackdouble/**/*.go"]
           deny:
             - {pkg: github.com/slack-go/slack, desc: slack-go stays inside bot/slack}
     forbidigo:
@@ -200,7 +196,7 @@ linters:
       - path: _test\.go
         linters: [forbidigo, funlen, depguard, noctx, errcheck]
       # Tables of cases and their builders; what they hold is named for reading tests.
-      - path: internal/(testkit/evidencetest|synthetic)/
+      - path: internal/rigs/(testkit/evidencetest|synthetic)/
         linters: [forbidigo, funlen, depguard, noctx, errcheck, revive]
       # diagnose/collect, diagnose/offsets are shells and decoders, not the core.
       - path: diagnose/(collect|offsets)/

@@ -37,8 +37,8 @@ fmt: ## format the code
 	$(LINT) fmt ./...
 
 update: ## rewrite golden files; read the diff by eye
-	$(GO) test ./internal/synthetic -update
-	$(GO) test ./diagnose/offsets ./diagnose/rules ./playbooks ./bot ./bot/slack ./cmd/kafka-oncall ./internal/score ./lab -update
+	$(GO) test ./internal/rigs/synthetic -update
+	$(GO) test ./diagnose/offsets ./diagnose/rules ./playbooks ./bot ./bot/slack ./cmd/kafka-oncall ./internal/rigs/score ./lab -update
 
 demo: ## the main job, with no Kafka, Prometheus or Slack
 	$(GO) run ./cmd/kafka-oncall demo

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/scriptedkafka"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
 // patience is that of a group that commits every 30 s.
@@ -78,13 +78,13 @@ func startScripted(b *testing.B, groups, busyGroups int) (bootstrap string, busy
 	return ln.Addr().String(), busy
 }
 
-// BenchmarkWeek plays TestWeek of internal/service at its full size, in a process of its own:
+// BenchmarkWeek plays TestWeek of cmd/kafka-oncall/internal/service at its full size, in a process of its own:
 // testing/synctest runs only in tests.
 func BenchmarkWeek(b *testing.B) {
 	if os.Getenv("KAFKA_ONCALL_BENCH_WEEK") == "" {
 		b.Skip("it takes half an hour: set KAFKA_ONCALL_BENCH_WEEK=1")
 	}
-	cmd := exec.CommandContext(b.Context(), "go", strings.Fields("test -count 1 -timeout 0 -v -run ^TestWeek$ ../internal/service -full-week -day 24h")...)
+	cmd := exec.CommandContext(b.Context(), "go", strings.Fields("test -count 1 -timeout 0 -v -run ^TestWeek$ ../cmd/kafka-oncall/internal/service -full-week -day 24h")...)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	if err := cmd.Run(); err != nil {
 		b.Fatal(err)

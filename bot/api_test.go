@@ -13,7 +13,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/openapitest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/openapitest"
 )
 
 // here asks about a whole cluster.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 )
 
 const pollLine = "2031-03-01 10:00:01,120 WARN [Consumer clientId=pay-1, groupId=payments] consumer poll timeout has expired. " +

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/mixed"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/mixed"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/casefile"
 )
 
 // corpusDir is the classifier's corpus: real and synthetic evidence by class.

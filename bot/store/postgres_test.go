@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/realpostgres"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/realpostgres"
 )
 
 var server *realpostgres.Server

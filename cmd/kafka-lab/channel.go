@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/mixed"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/mixed"
 )
 
 // channelFlags choose the installations of the channel scenarios.

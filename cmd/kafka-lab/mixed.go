@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/mixed"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/mixed"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 

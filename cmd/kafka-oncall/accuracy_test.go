@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -314,7 +314,7 @@ For what to expect on a live cluster, read [Accuracy](accuracy.md) first.
 - *Sealed*: no rule or pattern is written with these, so these are the figures to expect. Among the logs, whole clients
   and whole faults are.
 
-[The questions](../../internal/score/testdata/open/README.md) and [the logs](../../diagnose/logs/testdata/real/README.md);
+[The questions](../../internal/rigs/score/testdata/open/README.md) and [the logs](../../diagnose/logs/testdata/real/README.md);
 ` + "`go test ./cmd/kafka-oncall -run OpenQuestions -v`" + ` names the known ones that are missed.
 
 ## Unseen single faults
@@ -404,7 +404,7 @@ more than the third column says, a wrong first finding is wrong.
   do what they say; they say little about how well that fits the world.
 - *Synthetic, played* (names begin with ` + "`model-`" + `): a model of the broker's fetch session cache, whose
   evictions, errors, refusals and shares are held against the counts of real runs
-  (` + "`go test ./internal/cachemodel`" + `), plays clients with random parameters. Seed and parameters
+  (` + "`go test ./internal/rigs/cachemodel`" + `), plays clients with random parameters. Seed and parameters
   are in case.json. Every second one is held out: no test names it, the score shows only sums, and no
   rule may be changed because of one.
 

@@ -32,7 +32,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/preflight"
 	"github.com/kafka-oncall/kafka-oncall/internal/alertexpr"
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 )
 
 var alertSitesFile = flag.String("alert-sites", "testdata/alert-sites.yaml", "the rule sets to score")

@@ -7,7 +7,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/preflight"
-	"github.com/kafka-oncall/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 )
 
 // printAlerts writes a row for each of the site's alerts about Kafka.

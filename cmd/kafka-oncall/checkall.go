@@ -10,12 +10,12 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/preflight"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
-	"github.com/kafka-oncall/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/service"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

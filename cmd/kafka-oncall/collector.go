@@ -4,11 +4,11 @@ import (
 	"context"
 	"log/slog"
 
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
-	"github.com/kafka-oncall/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/internal/render"
-	"github.com/kafka-oncall/kafka-oncall/internal/service"
 )
 
 // collector reads evidence. collect.Runner is the real one.

@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
-	"github.com/kafka-oncall/kafka-oncall/internal/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 )
 
 var releaseDir = flag.String("release", "", "folder with a release's source and its binary kafka-oncall, named like the release")

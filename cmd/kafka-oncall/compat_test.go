@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 )
 

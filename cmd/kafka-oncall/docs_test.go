@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/awstest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
 )
 
 // pages are the documents that people read.

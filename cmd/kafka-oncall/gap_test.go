@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
 )
 
 // falselyQuiet is filled as the corpus is scored.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/awstest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
 )
 
 const clientProperties = `security.protocol=SASL_PLAINTEXT

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/config"
 )
 
 var update = flag.Bool("update", false, "write the golden files")

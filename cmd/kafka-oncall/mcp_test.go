@@ -16,12 +16,12 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/config"
-	"github.com/kafka-oncall/kafka-oncall/internal/render"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/openapitest"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/testgc"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/openapitest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/testgc"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

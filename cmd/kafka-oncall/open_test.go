@@ -12,13 +12,13 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
 )
 
 // openQuestions holds questions by strangers and realLogs what clients print under a
 // fault (their READMEs); openRecorded is how many were answered at the last -update.
 const (
-	openQuestions = "../../internal/score/testdata/open"
+	openQuestions = "../../internal/rigs/score/testdata/open"
 	realLogs      = "../../diagnose/logs/testdata/real"
 	openRecorded  = "open.json"
 )

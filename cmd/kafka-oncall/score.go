@@ -7,10 +7,10 @@ import (
 
 	"github.com/charmbracelet/colorprofile"
 
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/render"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/score"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 

@@ -2,7 +2,7 @@ package logs_test
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 
 	"bytes"
 	"encoding/json"

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 )
 
 func TestAlertIsAnsweredOnItsSubject(t *testing.T) {

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"flag"
 	"fmt"
 	"os"
@@ -12,15 +11,14 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 )
 
-var diagnosesDir = flag.String("diagnoses", "", "write each case's whole diagnosis into this folder, to see what is behind a changed digest")
+var diagnosesDir = flag.String("diagnoses", "", "write each case's whole diagnosis into this folder, to compare two versions")
 
 const fullGolden = "diagnosis.golden.json"
 
-// TestCorpusVerdicts keeps one line a case. Its digest covers the whole diagnosis, so
-// a changed word fails too.
+// TestCorpusVerdicts keeps one line a case. It holds no words, so a rewording leaves it alone.
 func TestCorpusVerdicts(t *testing.T) {
 	var lines bytes.Buffer
 	for _, c := range evidencetest.Corpus(t) {
@@ -28,10 +26,9 @@ func TestCorpusVerdicts(t *testing.T) {
 			continue // only scored
 		}
 		d := Classify(c.Ev, diagnose.DefaultLimits())
-		whole := evidencetest.EncodeDiagnosis(t, d)
-		fmt.Fprintf(&lines, "%s\t%s\t%.6x\n", c.Name, formatVerdicts(d), sha256.Sum256(whole))
+		fmt.Fprintf(&lines, "%s\t%s\n", c.Name, formatVerdicts(d))
 		if *diagnosesDir != "" {
-			writeDiagnosis(t, filepath.Join(*diagnosesDir, c.Name+".json"), whole)
+			writeDiagnosis(t, filepath.Join(*diagnosesDir, c.Name+".json"), evidencetest.EncodeDiagnosis(t, d))
 		}
 	}
 	evidencetest.Golden(t, evidencetest.Path("verdicts.golden.tsv"), lines.Bytes())

@@ -1,7 +1,7 @@
 package rules_test
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 
 	"bytes"
 	"compress/gzip"
@@ -18,7 +18,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
 )
 
 // Cases with log text: another case of the corpus without RequestMetrics, and the

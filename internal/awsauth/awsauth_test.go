@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/awstest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
 )
 
 func TestRoleCredentialsAreRenewedEarly(t *testing.T) {

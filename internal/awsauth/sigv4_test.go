@@ -3,7 +3,7 @@ package awsauth
 import (
 	"testing"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/awstest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
 )
 
 // No request is sent here; package prom has the tests that verify signatures.

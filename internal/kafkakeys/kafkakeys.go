@@ -1,4 +1,4 @@
-// Package kafkakeys holds the configuration keys of Kafka and librdkafka, as internal/lint/gen
+// Package kafkakeys holds the configuration keys of Kafka and librdkafka, as cmd/kafka-oncall/internal/lint/gen
 // extracts them from their own definitions.
 package kafkakeys
 

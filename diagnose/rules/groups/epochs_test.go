@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 )
 
 // epochTale is what the records of a KIP-848 group of a, b and c show: session

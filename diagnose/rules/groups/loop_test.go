@@ -9,7 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 )
 
 // phase is a time, in seconds since the fault began, with one owner of each of two partitions.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/awstest"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/promstore"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
 )
 
 func TestSigV4(t *testing.T) {

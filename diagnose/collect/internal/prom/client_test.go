@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/promstore"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
 )
 
 func TestRawSamples(t *testing.T) {

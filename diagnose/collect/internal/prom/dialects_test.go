@@ -21,7 +21,7 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/promstore"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
 )
 
 // expectation is one line of resolve.tsv.

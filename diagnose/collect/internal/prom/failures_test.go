@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/promstore"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
 )
 
 // healthy is a small cluster with every kind of signal.

@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/promstore"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
 )
 
 // Each recorded scrape gets one before it, in which the topic orders had no bytes yet.

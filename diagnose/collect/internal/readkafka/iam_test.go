@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/testkit/awstest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
 )
 
 func TestIAMLogin(t *testing.T) {

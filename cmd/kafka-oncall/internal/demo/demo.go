@@ -1,0 +1,178 @@
+// Package demo plays recorded incidents through the real bot, with a local page in Slack's place.
+package demo
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+)
+
+// AnyPort is a free port on loopback.
+const AnyPort = "127.0.0.1:0"
+
+// Options are the flags of `kafka-oncall demo`.
+type Options struct {
+	Scenario string
+	Once     bool
+	Listen   string
+	Page     string
+	Verbose  bool
+}
+
+// Run plays p once, or serves the page until the context ends.
+func Run(ctx context.Context, p Scenario, f Options, stdout, stderr io.Writer) error {
+	dir, err := os.MkdirTemp("", "kafka-oncall-demo-")
+	if err != nil {
+		return fmt.Errorf("make a folder for the demo: %w", err)
+	}
+	defer os.RemoveAll(dir)
+	log := slog.New(slog.DiscardHandler)
+	if f.Verbose {
+		log = service.NewLogger(stderr, config.Log{Level: "debug", Format: "text"})
+	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	g, ctx := errgroup.WithContext(ctx)
+	d := &demo{dir: dir, log: log, out: stdout, ctx: ctx, group: g, listen: map[string]string{p.Name: f.Listen}, open: map[string]*stack{}}
+	if f.Once {
+		g.Go(func() error {
+			defer stop()
+			return d.playOnce(ctx, p)
+		})
+	} else if err := d.showPage(ctx, f.Page, p); err != nil {
+		return err
+	}
+	if err := g.Wait(); err != nil && !errors.Is(err, context.Canceled) {
+		return err
+	}
+	return nil
+}
+
+// demo has a stack for each incident. One opens when somebody first asks for it.
+type demo struct {
+	dir   string
+	log   *slog.Logger
+	out   io.Writer
+	ctx   context.Context //nolint:containedctx // stacks outlive the request that opens them
+	group *errgroup.Group
+	// listen has the bots' addresses by scenario; the others take any port.
+	listen map[string]string
+
+	mu   sync.Mutex
+	open map[string]*stack
+}
+
+func (d *demo) printf(format string, args ...any) { _, _ = fmt.Fprintf(d.out, format, args...) }
+
+// startStack returns the one that plays p.
+func (d *demo) startStack(p Scenario) (*stack, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if t := d.open[p.Name]; t != nil {
+		return t, nil
+	}
+	d.printf("Playing: %s.\n", p.title)
+	t, err := newStack(p, cmp.Or(d.listen[p.Name], AnyPort), d.dir, d.log)
+	if err != nil {
+		return nil, fmt.Errorf("play %s: %w", p.Name, err)
+	}
+	d.open[p.Name] = t
+	d.group.Go(func() error { return t.run(d.ctx) })
+	return t, nil
+}
+
+// showPage serves one page for each incident, and begins with first.
+func (d *demo) showPage(ctx context.Context, addr string, first Scenario) error {
+	ln, err := (&net.ListenConfig{}).Listen(ctx, "tcp", addr)
+	if err != nil {
+		return fmt.Errorf("open the page (without --page any free port will do): %w", err)
+	}
+	d.printf("Open http://%s/ in a browser. Ctrl-C ends the demo.\n", ln.Addr())
+	mux := http.NewServeMux()
+	mux.Handle("GET /{$}", http.RedirectHandler("/"+first.Name+"/", http.StatusFound))
+	for _, p := range Scenarios() {
+		mux.Handle("/"+p.Name+"/", http.StripPrefix("/"+p.Name, d.pageHandler(p)))
+	}
+	srv := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}
+	context.AfterFunc(ctx, func() { _ = srv.Close() })
+	d.group.Go(func() error {
+		if err := srv.Serve(ln); !errors.Is(err, http.ErrServerClosed) {
+			return fmt.Errorf("serve the page: %w", err)
+		}
+		return nil
+	})
+	t, err := d.startStack(first)               // before anybody asks, so that the verdict is there
+	if err == nil && t.awaitReady(ctx) == nil { // the stack reports its own failure
+		d.printf("Its bot takes Alertmanager's webhooks at %s\n", t.webhookURL())
+	}
+	return err
+}
+
+// pageHandler is the page of one incident, with a menu of them all.
+func (d *demo) pageHandler(p Scenario) http.Handler {
+	front := slackdouble.Front{Intro: p.intro}
+	for _, other := range Scenarios() {
+		front.Menu = append(front.Menu, slackdouble.Link{Text: other.title, URL: "/" + other.Name + "/", Here: other.Name == p.Name})
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		t, err := d.startStack(p)
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		t.slack.Page(front).ServeHTTP(w, r)
+	})
+}
+
+// playOnce plays p to its end, does what the bot says, and prints the thread meanwhile.
+func (d *demo) playOnce(ctx context.Context, p Scenario) error {
+	t, err := d.startStack(p)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	told := make(chan struct{})
+	telling, stop := context.WithCancel(ctx)
+	go func() { defer close(told); d.printMessages(telling, t) }()
+	err = t.verifyThread(ctx)
+	stop()
+	<-told
+	if err == nil {
+		d.printf("\nAs expected: %s.\n", t.label())
+	}
+	return err
+}
+
+// printMessages prints every post and edit as it happens.
+func (d *demo) printMessages(ctx context.Context, t *stack) {
+	seen, teller := 0, t.slack.Teller(100)
+	for {
+		changed := t.slack.Changed()
+		for _, e := range t.slack.Journal(seen) {
+			seen = e.Seq
+			if text := teller.Tell(e); text != "" {
+				d.printf("%s\n", text)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-changed:
+		}
+	}
+}

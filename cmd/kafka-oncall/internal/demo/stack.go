@@ -1,0 +1,212 @@
+package demo
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/demo/playback"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/service"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// stack plays one incident of the demo: the server as `serve` builds it, with a
+// recording in Kafka's place and a double in Slack's.
+type stack struct {
+	scenario Scenario
+	about    diagnose.Target
+	clock    *playback.Clock
+	player   *playback.Player
+	slack    *slackdouble.Server
+	service  *service.Service
+}
+
+// catchUp says how long ago a scenario begins, and how soon it has caught up with the time of
+// day: the first replies, and what is over by itself, needn't be waited for.
+func (p Scenario) catchUp(r playback.Recording) (ago, took time.Duration) {
+	if p.passes {
+		return r.Takes(), 8 * time.Second
+	}
+	return 30 * time.Second, 2 * time.Second
+}
+
+func newStack(p Scenario, listen, dir string, log *slog.Logger) (*stack, error) {
+	rec, err := playback.Load(p.Name)
+	if err != nil {
+		return nil, err
+	}
+	ago, took := p.catchUp(rec)
+	t := &stack{scenario: p, about: rec.Snapshots[0].Target, clock: playback.NewClock(ago, took, p.heals)}
+	t.player = playback.NewPlayer(rec, t.clock.Now)
+	// Nobody else on this machine knows the tokens.
+	tokens := slack.Config{BotToken: slack.Secret("xoxb-" + rand.Text()), AppToken: slack.Secret("xapp-" + rand.Text())}
+	t.slack, err = slackdouble.Start("127.0.0.1:0", slackdouble.Options{
+		Stamp: t.clock.Now, BotToken: tokens.BotToken.Reveal(), AppToken: tokens.AppToken.Reveal(),
+	})
+	if err != nil {
+		return nil, err
+	}
+	tokens.APIURL, tokens.Connections = t.slack.APIURL(), 1
+	if err := t.buildService(tokens, listen, filepath.Join(dir, p.Name+".db"), log); err != nil {
+		t.slack.Close()
+		return nil, err
+	}
+	return t, nil
+}
+
+// buildService builds the server.
+func (t *stack) buildService(tokens slack.Config, listen, store string, log *slog.Logger) error {
+	cfg := config.Default()
+	cfg.Server.Listen, cfg.Server.Store, cfg.Server.Channel = listen, store, slackdouble.DefaultChannel
+	cfg.Server.Clusters = []bot.Cluster{{Name: Cluster}}
+	cfg.Server.FirstVerdict = time.Minute // no card before the verdict, which comes at once
+	words, err := playbooks.Default()
+	if err != nil {
+		return err
+	}
+	if cfg.Slack, err = tokens.Resolve(func(string) string { return "" }); err != nil {
+		return err
+	}
+	t.service, err = service.New(cfg, &service.Clusters{}, words, prometheus.NewRegistry(), log, func(d *bot.Deps) {
+		d.Collector, d.Now, d.Real, d.Silencer = t.player, t.clock.Now, t.clock.Real, noSilencer{}
+	})
+	return err
+}
+
+// noSilencer stands in for an Alertmanager: the script sends all alerts itself.
+type noSilencer struct{}
+
+// Silence does nothing, and says that it worked.
+func (noSilencer) Silence(context.Context, alertmanager.Silence, time.Time) error { return nil }
+
+// run plays until the context ends.
+func (t *stack) run(ctx context.Context) error {
+	defer t.slack.Close()
+	g, ctx := errgroup.WithContext(ctx)
+	g.Go(func() error { return t.service.Run(ctx) })
+	g.Go(func() error { return t.playAlerts(ctx) })
+	if err := g.Wait(); err != nil && !errors.Is(err, context.Canceled) {
+		return err
+	}
+	return nil
+}
+
+// clearsAfter is how long the alert goes on firing when its cause is gone.
+const clearsAfter = 6 * time.Second
+
+// healsWithin is how soon the checks after a repair have been played.
+const healsWithin = 6 * time.Second
+
+// playAlerts has the alert fire, and end when the incident is over: by itself, or as soon as
+// somebody says that the next step is done.
+func (t *stack) playAlerts(ctx context.Context) error {
+	if err := t.awaitReady(ctx); err != nil {
+		return fmt.Errorf("wait for the server: %w", err)
+	}
+	started := t.clock.Now()
+	if err := t.sendAlert(ctx, started, time.Time{}); err != nil {
+		return fmt.Errorf("send the alert: %w", err)
+	}
+	wait := time.Since(started) + time.Second
+	if !t.scenario.passes {
+		if err := t.slack.Wait(ctx, "somebody to press Done", func() bool { return t.pressed("Done") }); err != nil {
+			return err
+		}
+		t.player.Fix()
+		t.clock.Spend(healsWithin)
+		wait = clearsAfter
+	}
+	select {
+	case <-time.After(t.clock.Real(wait)):
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	if err := t.sendAlert(ctx, started, t.clock.Now()); err != nil {
+		return fmt.Errorf("end the alert: %w", err)
+	}
+	return nil
+}
+
+// pressed says whether somebody has pressed a button whose name begins so.
+func (t *stack) pressed(button string) bool {
+	return slices.ContainsFunc(t.slack.Journal(0), func(e slackdouble.Entry) bool {
+		return e.Kind == slackdouble.Clicked && strings.HasPrefix(e.Detail, button)
+	})
+}
+
+func (t *stack) awaitReady(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
+	defer cancel()
+	tick := time.NewTicker(10 * time.Millisecond)
+	defer tick.Stop()
+	for t.service.Server.Addr() == nil || !t.service.Receiver.Ready() {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+		}
+	}
+	return nil
+}
+
+// label is the expected class as the card's last line has it.
+func (t *stack) label() string { return strings.ReplaceAll(string(t.scenario.expect), "-", " ") }
+
+func saysEnd(m *slackdouble.Message) bool {
+	return strings.HasPrefix(m.Text, "Over") || strings.HasPrefix(m.Text, "Fixed") || strings.Contains(m.Text, ". Over. ")
+}
+
+// verifyThread waits for the right verdict, presses Done where there is something to do, and
+// waits for the end of the incident.
+func (t *stack) verifyThread(ctx context.Context) error {
+	var last string
+	err := t.slack.Wait(ctx, "the verdict", func() bool {
+		if roots := t.slack.Messages(slackdouble.DefaultChannel); len(roots) > 0 {
+			last = roots[0].Terminal()
+		}
+		return strings.Contains(last, t.label()+" · ")
+	})
+	if err != nil {
+		return fmt.Errorf("the expected verdict was %q; the thread ends with: %s", t.label(), last)
+	}
+	root := t.slack.Messages(slackdouble.DefaultChannel)[0]
+	// A person reads why before doing anything, too.
+	if err := t.slack.Wait(ctx, "the reasons", func() bool { return len(t.slack.Thread(root.Channel, root.TS)) > 1 }); err != nil {
+		return fmt.Errorf("the thread should say why: %w", err)
+	}
+	if !t.scenario.passes {
+		if _, err := t.slack.Click(slackdouble.DefaultUser, root.Channel, root.TS, string(playbooks.ActionDone)); err != nil {
+			return fmt.Errorf("press Done: %w", err)
+		}
+	}
+	err = t.slack.Wait(ctx, "the end", func() bool {
+		thread := t.slack.Thread(root.Channel, root.TS)
+		told := t.scenario.passes || slices.ContainsFunc(thread[1:], saysEnd) // only who has acted gets a reply
+		return told && saysEnd(thread[0])
+	})
+	if err != nil {
+		return fmt.Errorf("the thread should say that it's over: %w", err)
+	}
+	if n := len(t.slack.Messages(slackdouble.DefaultChannel)); n > 1 {
+		return fmt.Errorf("%d roots were posted for one incident", n)
+	}
+	if wrong := t.slack.Audit(); len(wrong) > 0 {
+		return fmt.Errorf("these calls break Slack's rules: %s", strings.Join(wrong, "; "))
+	}
+	return nil
+}

@@ -1,0 +1,274 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"sort"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+)
+
+// Clusters are the clusters that the server looks after. It is the bot's Collector.
+type Clusters struct {
+	byName map[string]*cluster
+	names  []string
+	log    *slog.Logger
+}
+
+// cluster is one cluster with its clients.
+type cluster struct {
+	name    string
+	kafka   *collect.Kafka
+	runner  *collect.Runner
+	watcher *collect.Watcher
+	lookout *lookout
+	// instances maps scrape targets to broker ids, as the last diagnosis found them.
+	mu        sync.Mutex
+	instances map[string]int32
+	inventory diagnose.Inventory
+	// awaitInventory returns once the cluster was read, or firstRead after the start.
+	awaitInventory func()
+	inventoryRead  context.CancelFunc
+}
+
+// firstRead is how long alerts wait at the start until they can be mapped: Alertmanager
+// retries at once what it couldn't deliver, and repeats it only hours later.
+const firstRead = 10 * time.Second
+
+// OpenClusters builds the clients; nothing connects yet.
+func OpenClusters(cfg config.Config, registry prometheus.Registerer, log *slog.Logger, now func() time.Time) (*Clusters, error) {
+	s := &Clusters{byName: map[string]*cluster{}, log: log}
+	for _, c := range cfg.Clusters {
+		one, err := openCluster(c, registry, log, now)
+		if err != nil {
+			s.Close()
+			return nil, err
+		}
+		s.byName[c.Name] = one
+		s.names = append(s.names, c.Name)
+		one.lookout = newLookout(one, cfg.Limits, log.With("cluster", c.Name), now)
+		if registry == nil {
+			continue
+		}
+		if err := registry.Register(one.lookout); err != nil {
+			s.Close()
+			return nil, fmt.Errorf("registering the metrics of cluster %s: %w", c.Name, err)
+		}
+	}
+	sort.Strings(s.names)
+	return s, nil
+}
+
+func openCluster(c config.Cluster, registry prometheus.Registerer, log *slog.Logger, now func() time.Time) (*cluster, error) {
+	log = log.With("cluster", c.Name)
+	r, err := RunnerConfig(c, log, now)
+	if err != nil {
+		return nil, err
+	}
+	r.Watcher, err = collect.NewWatcher(collect.WatcherConfig{
+		Cluster: c.Name, Interval: c.Watch.Interval, FullInterval: c.Watch.Full, Groups: c.Groups, Registerer: registry, Now: now,
+		FollowRate: c.History.FollowRate(),
+	}, r.Kafka, log)
+	if err != nil {
+		r.Kafka.Close()
+		return nil, err
+	}
+	reading, read := context.WithTimeout(context.Background(), firstRead)
+	return &cluster{
+		name: c.Name, kafka: r.Kafka, watcher: r.Watcher, runner: collect.NewRunner(r, log), instances: map[string]int32{},
+		awaitInventory: func() { <-reading.Done() }, inventoryRead: read,
+	}, nil
+}
+
+// Close closes the Kafka clients.
+func (s *Clusters) Close() {
+	for _, name := range s.names {
+		s.byName[name].kafka.Close()
+	}
+}
+
+// warmEvery is how often a cluster's brokers are read unasked, so that alerts
+// that name a scrape target find their broker at once.
+const warmEvery = 5 * time.Minute
+
+// watch runs the watchers until the context ends.
+func (s *Clusters) watch(ctx context.Context, g *errgroup.Group) {
+	for _, name := range s.names {
+		one := s.byName[name]
+		g.Go(func() error { return one.watcher.Run(ctx) })
+		g.Go(func() error {
+			one.lookout.run(ctx)
+			return nil
+		})
+		g.Go(func() error {
+			one.refreshTargets(ctx)
+			return nil
+		})
+	}
+}
+
+func (o *cluster) refreshTargets(ctx context.Context) {
+	tick := time.NewTicker(warmEvery)
+	defer tick.Stop()
+	o.refreshInventory(ctx, diagnose.Evidence{}) // Kafka may be slow to fail
+	for {
+		e := o.runner.Collect(ctx, diagnose.Request{Target: diagnose.Target{Cluster: o.name}})
+		o.rememberTargets(e)
+		o.refreshInventory(ctx, e)
+		o.inventoryRead()
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+}
+
+// refreshInventory is the only writer of o.inventory.
+func (o *cluster) refreshInventory(ctx context.Context, e diagnose.Evidence) {
+	fresh := o.runner.Inventory(ctx, e, o.inventory)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.inventory = fresh
+}
+
+func (s *Clusters) getInventory(name string) diagnose.Inventory {
+	one, ok := s.byName[name]
+	if !ok {
+		return diagnose.Inventory{}
+	}
+	one.awaitInventory()
+	one.mu.Lock()
+	defer one.mu.Unlock()
+	return one.inventory
+}
+
+// rememberTargets remembers which scrape target is which broker.
+func (o *cluster) rememberTargets(e diagnose.Evidence) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, b := range e.Brokers {
+		if !b.Identity.Usable() {
+			continue
+		}
+		for _, m := range b.Signals {
+			for _, series := range m.Series {
+				if instance := series.Labels["instance"]; instance != "" {
+					o.instances[instance] = b.ID
+				}
+			}
+		}
+	}
+}
+
+// Collect asks the collectors of the cluster that is meant.
+func (s *Clusters) Collect(ctx context.Context, r diagnose.Request) (diagnose.Evidence, error) {
+	if r.Target.Cluster == "" && len(s.names) == 1 {
+		r.Target.Cluster = s.names[0]
+	}
+	one, ok := s.byName[r.Target.Cluster]
+	if !ok {
+		return diagnose.Evidence{}, unknownCluster(r.Target.Cluster, s.names)
+	}
+	e := one.runner.Collect(ctx, r)
+	one.rememberTargets(e)
+	return e, nil
+}
+
+// Spells hands over what has unsettled consumer groups since the last call.
+func (s *Clusters) Spells() (all []ledger.Episode) {
+	for _, name := range s.names {
+		all = append(all, s.byName[name].watcher.Spells()...)
+	}
+	return all
+}
+
+// Reports tells what is in trouble in each cluster.
+func (s *Clusters) Reports() (all []bot.Report) {
+	for _, name := range s.names {
+		all = append(all, s.byName[name].lookout.report())
+	}
+	return all
+}
+
+// TakeHabits hands over the habits that changed since the last call.
+func (s *Clusters) TakeHabits() (all []ledger.Habit) {
+	for _, one := range s.byName {
+		all = append(all, one.watcher.TakeHabits()...)
+	}
+	return all
+}
+
+// RestoreHabits gives stored habits back to the watchers.
+func (s *Clusters) RestoreHabits(habits []ledger.Habit) {
+	for _, one := range s.byName {
+		one.watcher.RestoreHabits(habits)
+	}
+}
+
+// brokerOf resolves the scrape target of an alert.
+func (s *Clusters) brokerOf(cluster, instance string) (int32, bool) {
+	one, ok := s.byName[cluster]
+	if !ok {
+		return 0, false
+	}
+	one.mu.Lock()
+	defer one.mu.Unlock()
+	id, ok := one.instances[instance]
+	return id, ok
+}
+
+// RunnerConfig builds the clients of a cluster; nothing connects yet. The caller
+// closes Kafka.
+func RunnerConfig(c config.Cluster, log *slog.Logger, now func() time.Time) (collect.RunnerConfig, error) {
+	kafka, err := collect.NewKafka(c.Kafka, log)
+	if err != nil {
+		return collect.RunnerConfig{}, fmt.Errorf("set up Kafka of cluster %s: %w", c.Name, err)
+	}
+	r := collect.RunnerConfig{Cluster: c.Name, Kafka: kafka, Window: c.Window, Budget: c.Budget, HistoryBytes: int64(c.History.MaxMB) * 1e6, Groups: c.Groups, Now: now}
+	if c.Prometheus.URL != "" {
+		if r.Prometheus, err = collect.NewPrometheus(c.Prometheus, log); err != nil {
+			kafka.Close()
+			return collect.RunnerConfig{}, fmt.Errorf("set up Prometheus of cluster %s: %w", c.Name, err)
+		}
+	}
+	if c.Connect.URL != "" {
+		if r.Connect, err = collect.NewConnect(c.Connect); err != nil {
+			kafka.Close()
+			return collect.RunnerConfig{}, fmt.Errorf("set up Connect of cluster %s: %w", c.Name, err)
+		}
+	}
+	if c.Loki.URL != "" {
+		if r.Loki, err = collect.NewLoki(c.Loki); err != nil {
+			kafka.Close()
+			return collect.RunnerConfig{}, fmt.Errorf("set up Loki of cluster %s: %w", c.Name, err)
+		}
+	}
+	return r, nil
+}
+
+// safeError is text that may be shown to people in Slack.
+type safeError struct{ text string }
+
+func (e safeError) Error() string { return e.text }
+
+// Safe marks the text as fit to be shown.
+func (e safeError) Safe() string { return e.text }
+
+func unknownCluster(name string, known []string) error {
+	if name == "" {
+		return safeError{fmt.Sprintf("The question names no cluster. I know: %s.", strings.Join(known, ", "))}
+	}
+	return safeError{fmt.Sprintf("I do not know this cluster. I know: %s.", strings.Join(known, ", "))}
+}

@@ -1,0 +1,69 @@
+package synthetic
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"flag"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+var update = flag.Bool("update", false, "write case.json of the synthetic cases")
+
+func checkCaseFile(t *testing.T, name string, meta map[string]any) {
+	t.Helper()
+	meta["generated"] = name
+	want, err := json.MarshalIndent(meta, "", "  ")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want = append(want, '\n')
+	file := filepath.Join("../../../diagnose/testdata/corpus", name, "case.json")
+	if *update {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, want, 0o644)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got, _ := os.ReadFile(file); !bytes.Equal(got, want) {
+		t.Errorf("%s differs from its description (go test ./internal/rigs/synthetic -update)", file)
+	}
+	if stored, _ := filepath.Glob(filepath.Join(filepath.Dir(file), "evidence.*")); len(stored) > 0 {
+		t.Errorf("%s would be read instead of the generated evidence: remove it", stored[0])
+	}
+}
+
+func TestDescribedCasesAreInTheCorpus(t *testing.T) {
+	for _, c := range SyntheticCases() {
+		meta := map[string]any{
+			"notes": c.Notes, "provenance": "synthetic", "truth": c.Truth, "primary": c.Primary,
+			"confidence": []diagnose.Confidence{c.Confidence}, "not": append([]diagnose.Class{}, c.Not...),
+		}
+		InjectedIn[c.Class+"/"+c.Name].Describe(meta)
+		checkCaseFile(t, c.Class+"/"+c.Name, meta)
+	}
+}
+
+func TestModelCasesAreInTheCorpus(t *testing.T) {
+	held := 0
+	for _, c := range ModelCases() {
+		_, meta := c.Play()
+		checkCaseFile(t, c.Name(), meta)
+		if c.Set() == "held-out" {
+			held++
+		}
+	}
+	if all := len(ModelCases()); 2*held != all {
+		t.Errorf("%d of %d are held out, want half", held, all)
+	}
+}
+
+func TestUnknownCaseIsAnError(t *testing.T) {
+	if _, err := Generate("quiet/nothing"); err == nil || !strings.Contains(err.Error(), "quiet/nothing") {
+		t.Errorf("got %v", err)
+	}
+}

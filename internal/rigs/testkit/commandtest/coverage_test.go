@@ -1,0 +1,71 @@
+package commandtest
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+var kafkaCommand = regexp.MustCompile("kafka-[a-z-]+\\.sh [^`\n]+")
+
+// findCommands returns each printed command with one place that prints it.
+func findCommands(t *testing.T) map[string]string {
+	t.Helper()
+	found := map[string]string{}
+	add := func(place string, texts ...string) {
+		for _, command := range kafkaCommand.FindAllString(strings.Join(texts, "\n"), -1) {
+			found[command] = place
+		}
+	}
+	set, err := playbooks.Default()
+	check(t, err)
+	for _, book := range set.List() {
+		for _, step := range book.Steps {
+			add(string(book.Class), step.Command, step.Title, step.Words())
+			for _, v := range step.Variants() {
+				add(string(book.Class), v.Command, v.Words())
+			}
+		}
+	}
+	for _, pattern := range []string{"README.md", "docs/*.md", "docs/classes/*.md"} {
+		pages, err := filepath.Glob("../../../../" + pattern)
+		check(t, err)
+		for _, page := range pages {
+			if slices.Contains([]string{"rights.md", "managed-kafka.md"}, filepath.Base(page)) {
+				continue // the bot's own ACLs are proven in e2e, with check
+			}
+			text, err := os.ReadFile(page)
+			check(t, err)
+			add(page, string(text))
+		}
+	}
+	return found
+}
+
+func TestEveryPrintedCommandHasAProof(t *testing.T) {
+	printed := findCommands(t)
+	for _, p := range proofs {
+		if printed[p.command] == "" {
+			t.Errorf("proof %s is of a command that nothing prints: %s", p.name, p.command)
+		}
+		delete(printed, p.command)
+	}
+	for command, place := range printed {
+		t.Errorf("%s prints a command without a proof; add one to proofs_test.go and run it with -tags lab:\n%s", place, command)
+	}
+}
+
+func TestCommandsAreShownForTheVersionsThatHaveThem(t *testing.T) {
+	for _, p := range proofs {
+		for version, want := range map[string]bool{"3.9.2": !p.needs4, "4.4.0": true} {
+			if got := newFixture(t, &cluster{version: version}, p).command; (got != "") != want {
+				t.Errorf("%s on %s: command %q, want shown = %t", p.name, version, got, want)
+			}
+		}
+	}
+}
