@@ -98,6 +98,8 @@ type Finding struct {
 	// Touched is what else the cause was seen to reach. An alert about anything
 	// else is not explained by it.
 	Touched []Touched `json:"touched,omitempty"`
+	// Scope is the partitions and members that it is about.
+	Scope Scope `json:"scope,omitzero"`
 	// Members are the consumers it is about, where there are several.
 	Members []MemberLine `json:"members,omitempty"`
 	// Facts are the numbers that playbooks compute with, by name. Each rule
@@ -379,6 +381,8 @@ type Outcome struct {
 	Impact Impact
 	// Touched is what else the cause was seen to reach.
 	Touched []Touched
+	// Scope is the partitions and members that it is about.
+	Scope Scope
 	// Members are the consumers it is about; one alone is told by the citations.
 	Members []MemberLine
 }
@@ -459,7 +463,7 @@ func NewFinding(c Class, o Outcome, explains []Class) Finding {
 		Citations:    append([]Citation{}, o.Citations...),
 		Alternatives: append([]Alternative{}, o.Alternatives...),
 		Missing:      o.Missing, Explains: slices.Clone(explains), Touched: o.Touched, Facts: o.Facts,
-		Members: listed(o.Members), Impact: new(o.Impact),
+		Scope: o.Scope.truncate(), Members: listed(o.Members), Impact: new(o.Impact),
 	}
 	if o.Hedged {
 		f.Rivals = strings.TrimSpace(beside(c, o))

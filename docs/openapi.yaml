@@ -293,6 +293,23 @@ components:
               text: {type: string}
         basis: {const: logs, description: It rests on log text alone.}
         unrelated: {const: true, description: It can't explain the alert that fires.}
+        scope:
+          description: The partitions and consumers that it is about, worst first, up to 50 of each.
+          type: object
+          additionalProperties: false
+          properties:
+            partitions:
+              type: array
+              items:
+                type: object
+                required: [topic, partition]
+                properties: {topic: {type: string}, partition: {type: integer}}
+            members:
+              type: array
+              items:
+                type: object
+                required: [name]
+                properties: {id: {type: string}, name: {type: string}, host: {type: string}}
     Because:
       type: object
       required: [class, because]

@@ -97,6 +97,7 @@ type findingJSON struct {
 	Basis        string                 `json:"basis,omitempty"`
 	Urgency      diagnose.Urgency       `json:"urgency"`
 	Unrelated    bool                   `json:"unrelated,omitempty"`
+	Scope        diagnose.Scope         `json:"scope,omitzero"`
 }
 
 type blindJSON struct {
@@ -111,6 +112,7 @@ func finding(f diagnose.Finding) findingJSON {
 		Class: f.Class, Family: f.Family, Headline: f.Headline, Confidence: f.Confidence, Subject: f.Subject,
 		Citations: orEmpty(f.Citations), Alternatives: orEmpty(f.Alternatives), Decides: f.Decides,
 		Summary: f.Summary, Missing: f.Missing, Explains: f.Explains, Facts: f.Facts, Basis: f.Basis, Urgency: Urgency(f), Unrelated: f.Unrelated,
+		Scope: f.Scope,
 	}
 }
 
