@@ -185,11 +185,15 @@ func compileStep(d *StepDef, report func(field string, err error)) step {
 	}
 	s.when, err = program(d.When, expr.AsBool())
 	try(".when")
+	s.does, err = parseRemedies(d.Remedy)
+	try(".remedy")
 	s.title, s.tells = text(".title", d.Title), text(".tells", d.Tells)
 	s.text, s.command = text(".text", d.Text), text(".command", d.Command)
 	if d.Avoid != nil {
 		s.avoid, s.why = text(".avoid.text", d.Avoid.Text), text(".avoid.why", d.Avoid.Why)
 		s.happened = d.Avoid.Happened
+		s.warnsOf, err = parseRemedies(d.Avoid.Remedy)
+		try(".avoid.remedy")
 	}
 	if d.Verify != nil {
 		s.read, s.shows = text(".verify.read", d.Verify.Read), text(".verify.shows", d.Verify.Shows)
@@ -225,7 +229,7 @@ func compileStep(d *StepDef, report func(field string, err error)) step {
 // compileVariant makes the texts for some libraries, or for KIP-848, ready; what they leave out is the
 // step's own.
 func (st step) compileVariant(d *Variant, report func(string, error)) variant {
-	v := variant{def: d, title: st.title, text: st.text, avoid: st.avoid, why: st.why, happened: st.happened}
+	v := variant{def: d, title: st.title, text: st.text, avoid: st.avoid, why: st.why, happened: st.happened, warnsOf: st.warnsOf}
 	text := func(field, src string, into *template) {
 		t, err := parseTemplate(src)
 		if err != nil {
@@ -242,6 +246,10 @@ func (st step) compileVariant(d *Variant, report func(string, error)) variant {
 		text(".avoid.text", d.Avoid.Text, &v.avoid)
 		text(".avoid.why", d.Avoid.Why, &v.why)
 		v.happened = d.Avoid.Happened
+		var err error
+		if v.warnsOf, err = parseRemedies(d.Avoid.Remedy); err != nil {
+			report(".avoid.remedy", err)
+		}
 	}
 	for _, lib := range d.For {
 		if st.variant(lib) != nil {

@@ -33,6 +33,9 @@
 //     # reason tells what happened
 //     verify: {read: …, shows: …, wait: 6m}
 //
+// `remedy`, on a step or in its `avoid`, says which "should I …?" in a thread it answers:
+// "restart-group, add-consumers", or raise, lower or change and a setting. Lint lists the names.
+//
 // A step is left out while a fact that it names is not known, in a text or in `when`:
 // what is unknown is neither yes nor no. has(fact) asks whether it is known.
 //

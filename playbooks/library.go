@@ -149,6 +149,7 @@ func (st step) in(lib diagnose.Library, kip848 bool) step {
 			st.tells = nil // what it says of another title
 		}
 		st.title, st.text, st.command, st.avoid, st.why, st.happened = v.title, v.text, v.command, v.avoid, v.why, v.happened
+		st.warnsOf = v.warnsOf
 	}
 	if kip848 {
 		st = st.said(ofGroup).inGroup()
@@ -174,6 +175,7 @@ func (st step) inGroup() step {
 	}
 	if v.def.Avoid != nil {
 		st.avoid, st.why, st.happened = v.avoid, v.why, v.happened
+		st.warnsOf = v.warnsOf
 	}
 	return st
 }

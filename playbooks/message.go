@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
 )
 
 // Style is how a span is set.
@@ -186,6 +187,8 @@ type Step struct {
 	View StepView `json:"-"`
 	// Wait is how long it takes to show that it worked.
 	Wait time.Duration `json:"-"`
+	// does is what it has people do, warnsOf what its Don't is about.
+	does, warnsOf []remedy.Remedy
 }
 
 // Report is the public JSON contract of `diagnose -o json` and `replay`.

@@ -110,7 +110,7 @@ func (st step) fill(facts values, b *playbook, conn diagnose.Connection) (x Step
 	if !holds(st.when, v.env()) || h.justified != nil && !h.justified(v) {
 		return Step{}, false
 	}
-	x = Step{Playbook: b.Class, ID: st.def.ID, Safety: st.safety}
+	x = Step{Playbook: b.Class, ID: st.def.ID, Safety: st.safety, does: st.does, warnsOf: st.warnsOf}
 	if st.def.Verify != nil {
 		x.Wait = st.def.Verify.Wait
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/strictyaml"
 )
 
@@ -42,6 +43,9 @@ type StepDef struct {
 	ID     string `yaml:"id" json:"id"`
 	Title  string `yaml:"title" json:"title"`
 	Safety Safety `yaml:"safety" json:"safety"`
+	// Remedy names what the step has people do, for those who ask "should I …?" in a thread:
+	// "restart-consumer, raise session.timeout.ms".
+	Remedy string `yaml:"remedy" json:"-"`
 	// When is one comparison or the name of a condition, over the facts and the values
 	// of Compute; empty means always.
 	When string `yaml:"when" json:"when,omitempty"`
@@ -137,6 +141,8 @@ type Avoid struct {
 	// Happened says that the reason tells what happened. It holds if the cause does, and
 	// is said so while others are open.
 	Happened bool `yaml:"happened" json:"happened,omitempty"`
+	// Remedy names what it warns of, like that of a step.
+	Remedy string `yaml:"remedy" json:"-"`
 }
 
 // Check says how one sees that a step worked. It is shown to people now; the
@@ -171,6 +177,7 @@ type step struct {
 	compute                                              []computed
 	title, tells, text, command, avoid, why, read, shows template
 	happened                                             bool // see [Avoid]
+	does, warnsOf                                        []remedy.Remedy
 	variants                                             []variant
 	kip848                                               *variant
 }
@@ -180,6 +187,7 @@ type variant struct {
 	def                              *Variant
 	title, text, command, avoid, why template
 	happened                         bool
+	warnsOf                          []remedy.Remedy
 }
 
 // computed is a Compute made ready to run.

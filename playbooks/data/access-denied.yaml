@@ -11,6 +11,7 @@ steps:
     safety: look
     text: The line names the principal, its host, the operation and the resource.
     avoid: &dont
+      remedy: add-acl
       text: Don't add a wildcard ACL.
       why: It can lock other clients out.
     verify: &fixed
@@ -26,6 +27,7 @@ steps:
     avoid: *dont
     verify: *fixed
   - id: restore-the-acl
+    remedy: add-acl, restart-consumer
     title: Allow that one operation, then restart the client
     safety: change-broker
     text: >-

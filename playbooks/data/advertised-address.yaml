@@ -10,6 +10,7 @@ steps:
     when: has(broker)
     text: If it is right, check DNS and firewalls for that address.
     avoid: &dont
+      remedy: change bootstrap.servers
       text: Don't change the clients' `bootstrap.servers`.
       why: Bootstrapping works.
     verify: &fixed
@@ -17,6 +18,7 @@ steps:
       shows: It answers.
       wait: 2m
   - id: fix-the-listeners
+    remedy: change advertised.listeners
     title: Set `advertised.listeners` to an address that clients reach
     safety: restart
     text: Change the broker's configuration file and restart it. In a container, advertise the host's name and the published port.

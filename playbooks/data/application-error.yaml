@@ -11,6 +11,7 @@ steps:
     when: reason == "unreadable-record"
     text: If all new records fail, fix the producer or the deserializer. Send a single bad one to a dead-letter topic.
     avoid: &dont
+      remedy: reset-to-latest
       text: Don't reset the group to the latest offset.
       why: That skips every unread record.
     verify: &fixed
@@ -18,11 +19,13 @@ steps:
       shows: They move again.
       wait: 5m
   - id: await-the-restore
+    remedy: wait
     title: Let Kafka Streams restore its state
     safety: look
     when: reason == "state-rebuilt"
     text: Its log shows the progress. Standby replicas shorten the next restore.
     avoid:
+      remedy: restart-consumer, restart-group
       text: Don't restart it meanwhile.
       why: The restore may begin again.
     verify: *fixed

@@ -9,6 +9,7 @@ conditions:
   nobody_knows_its_host: restarting == "no" and not has(host)
 steps:
   - id: save-the-log
+    remedy: restart-broker
     title: After an unclean election, back up the log directories of broker {broker}, then start it
     safety: restart
     when: diverged == "yes"
@@ -18,11 +19,13 @@ steps:
       shows: It is listed again.
       wait: 10m
   - id: wait-for-the-restart
+    remedy: restart-broker
     title: Watch broker {broker}'s log now, and start it if it isn't back by {back_by}
     safety: restart
     when: restarting == "yes"
     text: A restart takes a minute or two.
     avoid: &others
+      remedy: restart-other-brokers
       text: Don't restart other brokers now.
       why: Partitions could lose their last in-sync replica.
     verify: &back
@@ -30,6 +33,7 @@ steps:
       shows: The broker is listed again.
       wait: 2m
   - id: start-it-on-host
+    remedy: restart-broker
     title: Read the end of `server.log` on {host}, then start broker {broker}
     safety: restart
     when: restarting == "no"
@@ -37,6 +41,7 @@ steps:
     avoid: *others
     verify: *back
   - id: start-it
+    remedy: restart-broker
     title: Read the end of `server.log` on broker {broker}, then start it
     safety: restart
     when: nobody_knows_its_host
@@ -44,6 +49,7 @@ steps:
     avoid: *others
     verify: *back
   - id: restart-it-if-it-hangs
+    remedy: restart-broker
     title: If it runs and stays offline, take a thread dump and restart it
     safety: restart
     when: restarting == "no"

@@ -10,6 +10,7 @@ steps:
     safety: look
     text: Later errors usually follow from the shutdown.
     avoid:
+      remedy: delete-files
       text: Don't empty its log directory to make it start.
       why: It may hold a partition's only replica.
     verify:

@@ -20,6 +20,7 @@ steps:
       shows: It is back, and stays.
       wait: 10m
   - id: spread-the-leaders
+    remedy: move-leaders
     title: Move leaders off broker {broker}
     safety: change-broker
     when: leads_too_much
@@ -29,6 +30,7 @@ steps:
       shows: They are back to normal.
       wait: 10m
   - id: add-handlers
+    remedy: raise num.io.threads
     title: Double `num.io.threads` of broker {broker}
     safety: change-broker
     when: waits_for == "request handlers"
@@ -36,6 +38,7 @@ steps:
     command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type brokers --entity-name {broker} --add-config num.io.threads={more_threads}
     verify: *fast
   - id: add-network-threads
+    remedy: raise num.network.threads
     title: Double `num.network.threads` of broker {broker}
     safety: change-broker
     when: waits_for == "network threads"
@@ -54,6 +57,7 @@ steps:
     when: waits_for == "followers"
     text: Begin with the one whose `ReplicaFetcherManager` has the highest `MaxLag`.
     avoid:
+      remedy: lower acks
       text: Don't lower `acks`.
       why: A leader's failure would then lose records.
     verify: *fast
@@ -64,6 +68,7 @@ steps:
     text: If the heap stays nearly full after each, raise `-Xmx`.
     verify: *fast
   - id: batch-the-writes
+    remedy: raise linger.ms
     title: Raise `linger.ms` of the producers of {topic}
     safety: change-client
     text: Fewer, larger requests cost less. A `producer_byte_rate` quota caps them meanwhile.

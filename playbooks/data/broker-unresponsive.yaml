@@ -7,12 +7,14 @@ symptoms:
   alerts: [RequestHandlerAvgIdlePercent]
 steps:
   - id: dump-threads
+    remedy: dump-threads
     title: Take a thread dump on that broker
     tells: If it still hangs, restart it.
     safety: look
     text: See what its request handler threads wait for. Check its GC log and disk latency too.
     command: jcmd kafka.Kafka Thread.print
     avoid: &dont
+      remedy: restart-other-brokers
       text: Don't restart other brokers.
       why: They may hold the last in-sync replicas.
     verify: &fixed
@@ -20,6 +22,7 @@ steps:
       shows: They are answered.
       wait: 2m
   - id: restart-it
+    remedy: restart-broker
     title: Restart broker {broker} if it still hangs
     safety: restart
     when: has(broker)

@@ -24,6 +24,7 @@ steps:
       {sessions} of {slots} slots are taken, but stale sessions stay until their slot is needed. An ACL on `*` can lock
       other clients out. Without ACLs, the number of sessions 10 min after the next restart is the best measure.
     avoid:
+      remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the cache yet.
       why: Stale sessions fill a cache of any size.
     verify:
@@ -44,6 +45,7 @@ steps:
       shows: A number.
       wait: 15m
   - id: plan-slots
+    remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
     when: slots_new > slots
@@ -53,6 +55,7 @@ steps:
       fill unevenly. Set it on all brokers; it is read at startup.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
+      remedy: restart-broker, restart-other-brokers
       text: Don't restart brokers just for this.
       why: No client is affected yet.
     verify:
@@ -60,6 +63,7 @@ steps:
       shows: Demand below 80 % of the slots.
       wait: 15m
   - id: plan-slots-by-sessions
+    remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
     when: sessions_outgrow_slots
@@ -102,6 +106,7 @@ steps:
       at startup.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
+      remedy: restart-broker, restart-other-brokers
       text: Don't restart brokers just for this.
       why: No client is affected yet.
     verify:

@@ -25,6 +25,7 @@ steps:
       shows: A number.
       wait: 15m
   - id: raise-slots
+    remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
     when: slots_new > slots
@@ -39,6 +40,7 @@ steps:
       shows: Fewer sessions than slots 10 min after the restart.
       wait: 15m
   - id: raise-slots-by-connections
+    remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` on all brokers with the next planned restart
     safety: change-broker
     when: not has(demand_consumers)
@@ -65,6 +67,7 @@ steps:
       shows: Fewer sessions than slots.
       wait: 15m
   - id: biggest-group
+    remedy: remove-consumers
     title: Ask whether group {biggest_group} needs all its consumers
     safety: change-client
     when: has(biggest_group)

@@ -16,11 +16,13 @@ conditions:
     slots_wanted(sessions_planned(demand_consumers, demand_followers), has(new_connections_per_second) ? new_connections_per_second : 0.0) > 10000
 steps:
   - id: wait-for-the-second-wave
+    remedy: wait
     title: Check again in {next_look_seconds} whether the evictions go on
     safety: look
     when: confidence == "provisional"
     text: A cache that is too small evicts again every 120 s.
     avoid:
+      remedy: restart-broker, restart-other-brokers
       text: Don't restart brokers yet.
       why: That causes more of these errors.
     verify:
@@ -29,6 +31,7 @@ steps:
       condition: waves >= 2
       wait: 4m
   - id: update-the-broker
+    remedy: upgrade
     title: Upgrade the brokers to 2.5 or newer
     safety: change-broker
     when: has(broker_version)
@@ -48,6 +51,7 @@ steps:
       Either it is too small for its clients, or one client opens a session with every fetch. More slots take a rolling
       restart.
     avoid:
+      remedy: change min.incremental.fetch.session.eviction.ms
       text: Don't set `min.incremental.fetch.session.eviction.ms`.
       why: That setting doesn't exist.
     verify: *calm
@@ -57,6 +61,7 @@ steps:
     when: doubt_left
     text: "It could also be: {alternatives}. The steps after this one are right for a cache that is too small only."
     avoid:
+      remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the cache yet.
       why: That fixes only one of these causes.
     verify:
@@ -77,6 +82,7 @@ steps:
       shows: A number.
       wait: 15m
   - id: raise-slots
+    remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
     when: slots_new > slots
@@ -87,6 +93,7 @@ steps:
       min of its restart. A blue/green deploy needs twice the consumers' slots.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid: &popular
+      remedy: change timeouts
       text: Don't change consumer timeouts for this.
       why: >-
         They don't affect fetch sessions. Nor does `min.incremental.fetch.session.eviction.ms`: it doesn't exist, and
@@ -96,6 +103,7 @@ steps:
       shows: No eviction for two periods of 120 s after the roll, and fewer sessions than slots.
       wait: 15m
   - id: raise-slots-by-connections
+    remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` on all brokers with the next planned restart
     safety: change-broker
     when: not has(demand_consumers)
@@ -111,6 +119,7 @@ steps:
       shows: No eviction for two periods of 120 s after the roll, and fewer sessions than slots.
       wait: 15m
   - id: biggest-group
+    remedy: remove-consumers
     title: Ask whether group {biggest_group} needs all its consumers
     safety: change-client
     when: has(biggest_group)

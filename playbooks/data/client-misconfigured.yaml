@@ -6,6 +6,7 @@ symptoms:
   logs: ["state directory is already locked by another process"]
 steps:
   - id: use-classic
+    remedy: change group.protocol
     title: Set `group.protocol=classic`
     safety: change-client
     when: reason == "group-protocol-unsupported"
@@ -21,6 +22,7 @@ steps:
     text: The brokers then use the first of their `group.consumer.assignors`.
     verify: *fixed
   - id: postpone-the-migration
+    remedy: change group.protocol
     title: Set `group.protocol=classic` again, or stop all classic consumers first
     safety: change-client
     when: reason == "group-move-refused"

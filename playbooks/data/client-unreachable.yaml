@@ -20,6 +20,7 @@ steps:
       The member was `{member}`. An address or node may have changed. Check whether other clients on that network were
       evicted in the same minute.
     avoid: &notgc
+      remedy: add-cpu, add-memory
       text: Don't tune GC or CPU limits.
       why: The process kept polling.
       happened: true
@@ -47,6 +48,7 @@ steps:
       shows: Heartbeats that got no answer.
       wait: 10m
   - id: ride-out-short-gaps
+    remedy: raise session.timeout.ms
     title: If the outages recur, raise the session timeout
     safety: change-client
     when: session_could_be_longer

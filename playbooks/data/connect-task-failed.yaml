@@ -18,6 +18,7 @@ steps:
       `errors.deadletterqueue.topic.name`.
     command: &status curl -sS "$CONNECT"/connectors/{connector_path}/status
     avoid:
+      remedy: change errors.tolerance
       text: Don't set `errors.tolerance=all` without a dead-letter topic.
       why: Bad records would be dropped.
     verify: &running
@@ -25,11 +26,13 @@ steps:
       shows: All tasks stay RUNNING.
       wait: 2m
   - id: raise-the-size-limit
+    remedy: raise max.request.size
     title: Raise the connector's `producer.override.max.request.size` above the record's size
     safety: change-client
     when: too_large
     text: The target topic's `max.message.bytes` must allow it too. Both are about 1 MB by default.
     avoid:
+      remedy: restart-task
       text: Don't just restart the task.
       why: It would fail at the same record.
     verify: *running
@@ -42,11 +45,13 @@ steps:
     command: *status
     verify: *running
   - id: restart-failed-tasks
+    remedy: restart-task
     title: Restart the failed tasks
     safety: restart
     text: They resume from their committed offsets. Before Kafka 3.0, post to `/connectors/NAME/tasks/ID/restart` for each.
     command: curl -sS -X POST "$CONNECT"/connectors/{connector_path}/restart'?includeTasks=true&onlyFailed=true'
     avoid:
+      remedy: restart-worker
       text: Don't restart the worker for this.
       why: That interrupts its other connectors.
     verify: *running

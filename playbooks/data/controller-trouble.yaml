@@ -6,12 +6,14 @@ symptoms:
   alerts: [KafkaNoController, KafkaControllerLate, ActiveControllerCount]
 steps:
   - id: start-the-controllers
+    remedy: restart-controller
     title: Start the controllers that are down
     tells: A majority of the KRaft quorum must run.
     safety: restart
     when: missing == "quorum"
     text: The brokers' `controller.quorum.bootstrap.servers` or `controller.quorum.voters` lists them.
     avoid: &norestart
+      remedy: restart-broker, restart-other-brokers
       text: Don't restart brokers now.
       why: Without a controller they can't register again.
     verify: &leads

@@ -19,6 +19,7 @@ steps:
       {hurt_groups} groups lost members when it resumed. A frozen virtual machine or CPU throttling of its container has
       the same effect.
     avoid: &notclients
+      remedy: restart-consumer, restart-group, change timeouts
       text: Don't tune or restart the consumers.
       why: The fault was the broker's.
       happened: true
@@ -61,6 +62,7 @@ steps:
     text: >-
       A client that gets NOT_COORDINATOR for more than a few seconds has cached the old coordinator: restart that client.
     avoid:
+      remedy: change timeouts
       text: Don't tune the clients' timeouts.
       why: Their heartbeats were sent.
     verify:
@@ -74,10 +76,12 @@ steps:
       {returned_members} of {lost_members} have rejoined. If one is still missing after a few minutes, read that
       application's log.
     avoid:
+      remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms` in every client.
       why: It hides broker pauses, and delays every real failover.
     verify: *well
   - id: longer-session
+    remedy: raise session.timeout.ms
     title: As a stopgap, raise the session timeout
     safety: change-client
     when: session_could_be_longer

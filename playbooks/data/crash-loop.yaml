@@ -13,6 +13,7 @@ steps:
     safety: look
     text: It names the record, or whatever else stopped the program. On Kubernetes, use `kubectl logs --previous`.
     avoid: &alone
+      remedy: add-consumers
       text: Don't add consumers.
       why: They would crash as well.
     verify: &moves
@@ -30,6 +31,7 @@ steps:
     avoid: *alone
     verify: *moves
   - id: go-back-a-version
+    remedy: roll-back
     title: Roll back the consumers of group `{group}` if they were just deployed
     safety: restart
     text: The previous version may be able to read the record, or to start.
@@ -43,10 +45,12 @@ steps:
       From the brokers I can't tell a bad record here from a program that can't start. If the log names the same record
       each time, fix the consumer, or follow "Skip a record" in kafka-oncall's page on commands.
     avoid:
+      remedy: skip-record
       text: Don't skip a record that the log doesn't name.
       why: It may be a good one.
     verify: *moves
   - id: skip-the-record
+    remedy: skip-record
     title: Skip the record if the log shows that it fails
     safety: restart
     when: skippable == "yes"
@@ -62,6 +66,7 @@ steps:
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-offset {after} --dry-run
     avoid:
+      remedy: reset-to-latest
       text: Don't use `--to-latest`.
       why: It skips all unread records.
     verify: *moves

@@ -19,6 +19,7 @@ steps:
       {evictions} evictions in {window_seconds} and {errors} `FETCH_SESSION_ID_NOT_FOUND`: nearly all evicted sessions were stale.
       {sessions} of {slots} slots are taken, which says nothing about how many are needed.
     avoid: &noslots
+      remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the cache for this.
       why: Stale sessions would fill it again.
     verify: &held
@@ -42,6 +43,7 @@ steps:
       condition: ruled_out("leaking-client")
       wait: 30m
   - id: raise-slots-for-newcomers
+    remedy: raise max.incremental.fetch.session.cache.slots
     title: If they must stay, set `max.incremental.fetch.session.cache.slots={slots_new}` on all brokers
     safety: change-broker
     when: newcomers_are_counted
@@ -55,6 +57,7 @@ steps:
       why: Fixing one cron job is cheaper than memory on every broker.
     verify: *fewer
   - id: add-slots-for-each
+    remedy: raise max.incremental.fetch.session.cache.slots
     title: If they must stay, add 120 slots for each that arrives in a second
     safety: change-broker
     when: newcomers_are_not_counted

@@ -19,15 +19,18 @@ steps:
       shows: The disk has room again.
       wait: 10m
   - id: make-room-and-start
+    remedy: add-disk, restart-broker
     title: Enlarge the disk of broker {broker}, then start it
     safety: restart
     when: state == "stopped its broker"
     text: It can't start while the disk is full.
     avoid: &files
+      remedy: delete-files
       text: Don't delete log segments by hand.
       why: You may lose records or corrupt partitions.
     verify: *room
   - id: shorten-retention
+    remedy: add-disk, lower retention.ms
     title: Enlarge the disk, or lower `retention.ms` of {topic}
     safety: change-broker
     when: state == "filling"
@@ -35,6 +38,7 @@ steps:
     avoid: *files
     verify: *room
   - id: make-room
+    remedy: add-disk, lower retention.ms
     title: Enlarge the disk of broker {broker}, or lower its largest topic's `retention.ms`
     safety: change-broker
     when: state == "filling"

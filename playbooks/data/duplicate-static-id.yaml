@@ -14,6 +14,7 @@ steps:
     when: has(new_host)
     text: "Takeovers of the id: {takeovers}, the last at {taken_over_at}."
     avoid: &notmore
+      remedy: restart-consumer, restart-group
       text: Don't just restart them.
       why: Their ids would collide again.
     verify: &single
@@ -30,17 +31,20 @@ steps:
     avoid: *notmore
     verify: *single
   - id: stop-the-surplus
+    remedy: stop-consumers
     title: Stop the one that shouldn't run
     safety: restart
     text: >-
       Usually a deploy left an old instance behind, somebody started a second one, or several replicas read the same id
       from one configuration.
     avoid:
+      remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms`.
       why: No session expired; one id can have one owner only.
       happened: true
     verify: *single
   - id: unique-ids
+    remedy: change group.instance.id
     title: Make the id unique for each instance
     safety: change-client
     text: >-

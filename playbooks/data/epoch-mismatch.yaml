@@ -10,6 +10,7 @@ symptoms:
   alerts: [KafkaFetchSessionEpochErrors]
 steps:
   - id: name-the-client
+    remedy: upgrade
     title: Find the service that uses {suspect}, and check for a newer version
     safety: look
     when: has(suspect)
@@ -18,6 +19,7 @@ steps:
       here and isn't the Apache Kafka client; libraries with their own fetch sessions are where this error comes from.
       Ask its owner for the library's version and its change log.
     avoid: &noslots
+      remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the cache.
       why: The session was found; only its epoch was wrong.
       happened: true

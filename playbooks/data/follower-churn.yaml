@@ -20,6 +20,7 @@ steps:
       old sessions go back to consumers 120 s later. It happens once at each restart of a follower while the cache is
       full.
     avoid: &noconsumers
+      remedy: restart-consumer, restart-group
       text: Don't restart the consumers.
       why: Followers cause these evictions.
     verify: &silent
@@ -61,6 +62,7 @@ steps:
     avoid: *noconsumers
     verify: *silent
   - id: room-for-rolls
+    remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` with the next rolling restart
     safety: change-broker
     when: slots_new > slots
@@ -71,6 +73,7 @@ steps:
       so it takes effect with a restart that happens anyway.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
+      remedy: restart-broker, restart-other-brokers
       text: Don't roll the brokers for this alone.
       why: Each restart makes the followers reconnect, which is what hurts.
     verify: *silent

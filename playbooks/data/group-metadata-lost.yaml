@@ -19,6 +19,7 @@ steps:
       you start it again.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid: &nodelete
+      remedy: reset-offsets
       text: Don't reset offsets yet.
       why: That overwrites what is left of them.
       happened: true
@@ -36,6 +37,7 @@ steps:
     avoid: *nodelete
     verify: *known
   - id: restart-consumers
+    remedy: restart-group
     title: Restart the consumers of this KIP-848 group
     safety: restart
     when: members_gave_up
@@ -52,6 +54,7 @@ steps:
       Are other groups of the same coordinator hit?
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --topic __consumer_offsets
     avoid:
+      remedy: change timeouts
       text: Don't tune client timeouts.
       why: Nobody was too slow; the broker forgot the group.
       happened: true

@@ -20,6 +20,7 @@ steps:
       shows: A task reads again.
       wait: 2m
   - id: find-the-service
+    remedy: restart-group, add-consumers
     title: Check whether the service behind group `{group}` is stopped, scaled to 0 or crashing
     tells: Read its last error, then restart it.
     safety: look

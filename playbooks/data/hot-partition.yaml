@@ -13,6 +13,7 @@ steps:
       kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --topic {topic} --partition {number} --max-messages 1000
       --property print.key=true --property print.value=false | sort | uniq -c | sort -rn | head
     avoid: &alone
+      remedy: add-consumers
       text: Don't add consumers.
       why: They can't share a partition.
     verify: &catchesup
@@ -34,6 +35,7 @@ steps:
       Add a number from 0 to 9 to the key, for example. Its records are then no longer in order, so ask whoever reads
       {topic} first. If the records have no key, look at the producer's own partitioner.
     avoid:
+      remedy: add-partitions
       text: Don't add partitions for this.
       why: All records of one key still go to one partition.
     verify: *catchesup

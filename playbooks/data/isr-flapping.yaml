@@ -11,6 +11,7 @@ steps:
     when: role == "follower"
     text: Without any, check its disk, CPU limit and network.
     avoid: &lag
+      remedy: raise replica.lag.time.max.ms
       text: Don't raise `replica.lag.time.max.ms`.
       why: Writes would stall for longer.
     verify: &steady

@@ -16,6 +16,7 @@ steps:
       Usual reasons: slow start-up work in the first poll() or in a rebalance listener, long gaps between calls of poll(),
       or a client library of one's own.
     avoid: &notsession
+      remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms`.
       why: Its partitions would stay unread for longer.
       happened: true
@@ -44,6 +45,7 @@ steps:
           Open connections and fill caches first, then call Consume(), in a loop. The member joins and asks for its
           assignment in one go there, before Setup() runs: look for what held the process between the two.
         avoid: &longer
+          remedy: raise max.poll.interval.ms
           text: Don't raise the rebalance timeout ({rebalance_setting}).
           why: It leaves the partitions unread for longer.
       - for: [franz-go, kafka-go, kafkajs]

@@ -34,6 +34,7 @@ steps:
       and whether the members are still the same.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid:
+      remedy: restart-consumer, restart-group
       text: Don't restart the group.
       why: That only adds a rebalance.
       happened: true
@@ -43,6 +44,7 @@ steps:
       condition: committing != "unknown"
       wait: 10m
   - id: stuck-consumers
+    remedy: dump-threads
     title: Take {stack_dump} of one consumer to see where its time goes
     tells: This lists their hosts.
     safety: look
@@ -52,6 +54,7 @@ steps:
       shows where it blocks. A poison pill looks like this too.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid:
+      remedy: restart-consumer, restart-group
       text: Don't restart them first.
       why: You'd lose the evidence.
     verify:
@@ -60,6 +63,7 @@ steps:
       condition: committing == "yes"
       wait: 5m
   - id: add-consumers
+    remedy: add-consumers
     title: Scale group `{group}` up to {members_new} consumers (now {members}, for {partitions} partitions)
     safety: change-client
     when: more_consumers_keep_up
@@ -77,6 +81,7 @@ steps:
       {produce_per_second} records/s arrive and {consume_per_second} are handled. The group has {members} members for
       {partitions} partitions, so more of them can work. This assumes that the work spreads evenly over the partitions.
     avoid: &lagwrong
+      remedy: restart-consumer, restart-group
       text: Don't restart the group.
       why: That only adds a rebalance.
       happened: true
@@ -85,6 +90,7 @@ steps:
       shows: Lag falls from one check to the next.
       wait: 10m
   - id: more-partitions
+    remedy: add-consumers, add-partitions
     title: Scale up to {partitions} consumers (now {members}), one per partition
     tells: Catching up needs {needed} consumers, so also add partitions or speed up processing.
     safety: change-client
@@ -121,6 +127,7 @@ steps:
       shows: You know whether it is all of them or a few.
       wait: 10m
   - id: cheaper-records
+    remedy: dump-threads
     title: Take {stack_dump} of a consumer to find its slowest call
     tells: More consumers won't help without more partitions.
     safety: change-client

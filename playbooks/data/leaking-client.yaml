@@ -6,6 +6,7 @@ symptoms:
   alerts: [KafkaFetchSessionCacheFull, NumIncrementalFetchSessions]
 steps:
   - id: stop-the-suspect
+    remedy: upgrade
     title: Find the service that uses {suspect}, and upgrade it
     safety: change-client
     when: has(suspect)
@@ -14,6 +15,7 @@ steps:
       connections here. Sarama 1.26.0 and 1.26.1 do this with every fetch and 1.26.2 doesn't (IBM/sarama#1644); tools
       built on them, such as Burrow 1.3.2 and 1.3.3, flooded caches.
     avoid: &noslots
+      remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the cache.
       why: The leak would fill it again.
     verify: &steady
@@ -21,6 +23,7 @@ steps:
       shows: Sessions stop growing, or evictions stop, for 10 min.
       wait: 15m
   - id: update-the-client
+    remedy: upgrade, stop-consumers
     title: Upgrade the client {client_id}, or stop it
     safety: change-client
     when: has(client_id)
@@ -49,12 +52,14 @@ steps:
     avoid: *noslots
     verify: *steady
   - id: let-it-expire
+    remedy: wait
     title: Wait for its sessions to expire
     safety: look
     text: >-
       A stale session is evicted only when its slot is needed and it has been unused for 120 s. So the session count stays
       high after the client is gone.
     avoid:
+      remedy: restart-broker, restart-other-brokers
       text: Don't restart brokers to empty the cache.
       why: Every consumer would get `FETCH_SESSION_ID_NOT_FOUND`.
     verify: *steady

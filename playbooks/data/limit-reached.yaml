@@ -6,6 +6,7 @@ symptoms:
   logs: ["Too many open files", "timed out while waiting for producer to flush outstanding"]
 steps:
   - id: resize-the-group
+    remedy: remove-consumers, raise group.max.size
     title: Run fewer consumers, or raise the brokers' `{setting}`
     safety: look
     when: has(setting)
@@ -15,6 +16,7 @@ steps:
       shows: The error is gone.
       wait: 5m
   - id: resize-the-logged-group
+    remedy: remove-consumers, raise group.max.size
     title: Run fewer consumers, or raise the brokers' `group.max.size`
     safety: look
     when: reason == "group-full"
@@ -27,12 +29,14 @@ steps:
     text: Under systemd it is `LimitNOFILE`; a broker needs 100000 or more. If sockets keep growing, a client leaks connections.
     verify: *fixed
   - id: raise-fetch-size
+    remedy: raise max.partition.fetch.bytes
     title: Raise `max.partition.fetch.bytes` to the topic's `max.message.bytes`
     safety: change-client
     when: reason == "record-too-large"
     text: In Sarama it is `Consumer.Fetch.Max`.
     verify: *fixed
   - id: fit-the-timeout
+    remedy: change timeouts
     title: Set the client's timeout within the brokers' limits
     safety: change-client
     when: reason == "timeout-refused"
@@ -45,6 +49,7 @@ steps:
     text: A join is answered only when the rebalance ends.
     verify: *fixed
   - id: raise-flush-timeout
+    remedy: raise offset.flush.timeout.ms
     title: Raise the worker's `offset.flush.timeout.ms`
     safety: change-client
     when: reason == "flush-timeout"

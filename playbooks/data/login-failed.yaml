@@ -23,10 +23,12 @@ steps:
     safety: look
     text: The line names the client's address and the reason.
     avoid: &dont
+      remedy: add-acl
       text: Don't add ACLs.
       why: They apply only after the login.
     verify: *fixed
   - id: fix-the-credentials
+    remedy: restart-consumer
     title: Correct the client's credentials, then restart it
     safety: change-client
     text: Check whether a secret was rotated. `security.protocol` and `sasl.mechanism` must fit the listener.

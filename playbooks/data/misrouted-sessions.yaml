@@ -17,6 +17,7 @@ steps:
       broker that advertises it.
     command: kafka-broker-api-versions.sh --bootstrap-server "$BOOTSTRAP" | grep "id:"
     avoid: &noslots
+      remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the fetch session cache.
       why: Misrouted retries would fill it again.
     verify: &silent
@@ -31,6 +32,7 @@ steps:
     avoid: *noslots
     verify: *silent
   - id: one-address-each
+    remedy: change advertised.listeners
     title: Give each broker an address of its own
     safety: restart
     when: has(broker)

@@ -6,6 +6,7 @@ symptoms:
   logs: ["The coordinator is not available"]
 steps:
   - id: start-brokers
+    remedy: add-brokers, lower offsets.topic.replication.factor
     title: Run {replicas} brokers, or set `offsets.topic.replication.factor={brokers}`
     safety: restart
     when: has(replicas)
@@ -24,6 +25,7 @@ steps:
     text: Start the brokers under `Replicas`. If all have a leader, its log says how far it has loaded them.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --topic __consumer_offsets
     avoid:
+      remedy: delete-topic
       text: Don't delete `__consumer_offsets`.
       why: Every group would lose its offsets.
     verify: *fixed

@@ -7,6 +7,7 @@ symptoms:
   alerts: [KafkaGroupStandsStill]
 steps:
   - id: resume-at-log-start
+    remedy: reset-to-earliest
     title: Stop the consumers, reset the affected offsets to earliest, then start them
     safety: restart
     when: has(log_start)
@@ -17,6 +18,7 @@ steps:
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers}
       --reset-offsets --to-earliest --dry-run
     avoid:
+      remedy: reset-to-latest
       text: Don't use `--to-latest`.
       why: It also skips the records that still exist.
     verify:
@@ -24,6 +26,7 @@ steps:
       shows: It moves again.
       wait: 5m
   - id: start-at-the-beginning
+    remedy: reset-to-earliest
     title: Stop the consumers, reset their offsets on `{topic}` to earliest, then start them
     safety: restart
     when: recreated == "yes"
@@ -34,6 +37,7 @@ steps:
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers} --reset-offsets
       --to-earliest --dry-run
     avoid: &waiting
+      remedy: restart-consumer, restart-group
       text: Don't just restart them.
       why: The offsets would still be out of range.
     verify: &reads
@@ -47,10 +51,12 @@ steps:
     when: has(resume_at)
     text: With its defaults, librdkafka moves to the log's end by itself, and skips what was written until then.
     avoid: &earliest
+      remedy: reset-to-earliest
       text: Don't reset to earliest.
       why: After a truncation, that replays the whole partition.
     verify: *reads
   - id: resume-where-it-stopped
+    remedy: reset-offsets
     title: If they have stopped, shut them down and reset their offsets on `{topic}` to {resume_at}
     safety: restart
     when: has(resume_at)
@@ -63,6 +69,7 @@ steps:
     avoid: *earliest
     verify: *reads
   - id: let-it-reset-itself
+    remedy: change auto.offset.reset
     title: Set `auto.offset.reset=earliest` in `{client}`
     safety: change-client
     when: recreated == "yes"

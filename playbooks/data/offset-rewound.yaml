@@ -15,6 +15,7 @@ steps:
       `auto.offset.reset=earliest`. A seek, or a commit of an old offset, comes from the application. With neither, ask
       who ran `--reset-offsets` on {group}.
     avoid: &latest
+      remedy: reset-to-latest
       text: Don't reset to the latest offset.
       why: That also skips what was never read.
     verify: &level
@@ -22,6 +23,7 @@ steps:
       shows: It is past its former offset.
       wait: 10m
   - id: stop-if-duplicates-hurt
+    remedy: stop-consumers
     title: Stop the consumers if duplicates would do harm
     safety: restart
     text: Up to {records} records are processed again. Mails and payments are such cases. Where processing is idempotent, let the group catch up.

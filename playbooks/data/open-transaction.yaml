@@ -13,6 +13,7 @@ steps:
     text: The tool's subcommand `list` has the transactional id of each producer id.
     command: kafka-transactions.sh --bootstrap-server "$BOOTSTRAP" describe-producers --topic {topic} --partition {number}
     avoid: &same
+      remedy: restart-consumer, restart-group
       text: Don't restart the consumers.
       why: They would stop at the same offset again.
     verify: &goeson
@@ -20,6 +21,7 @@ steps:
       shows: It moves again.
       wait: 5m
   - id: find-the-producer
+    remedy: restart-producer
     title: Restart the producer with `transactional.id={transaction}`
     safety: restart
     when: hangs == "no"
@@ -28,6 +30,7 @@ steps:
     avoid: *same
     verify: *goeson
   - id: wait-for-its-end
+    remedy: wait
     title: Wait until {ends_at} if you can't find it
     safety: look
     when: hangs == "no"
@@ -48,6 +51,7 @@ steps:
     avoid: *same
     verify: *goeson
   - id: abort-it
+    remedy: abort-transaction
     title: Abort the transaction if it was listed as hanging
     safety: change-broker
     when: hangs == "yes"
@@ -58,6 +62,7 @@ steps:
       kafka-transactions.sh --bootstrap-server "$BOOTSTRAP" abort --topic {topic} --partition {number}
       --start-offset {first}
     avoid:
+      remedy: change isolation.level
       text: Don't switch the consumers to `read_uncommitted`.
       why: They would process records of aborted transactions, too.
     verify: *goeson

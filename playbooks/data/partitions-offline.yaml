@@ -12,6 +12,7 @@ steps:
     text: It is under `Isr` or `LastKnownElr`.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --unavailable-partitions
     avoid:
+      remedy: change unclean.leader.election.enable
       text: Don't force an unclean leader election.
       why: It can lose acknowledged records.
     verify:

@@ -16,6 +16,7 @@ conditions:
     and (has(stall_seconds) ? stall_seconds >= rebalance_timeout_seconds : has(batches) and has(slowest_batch_seconds))
 steps:
   - id: let-it-catch-up
+    remedy: wait
     title: Let it catch up
     safety: look
     when: batches == "finishing"
@@ -31,6 +32,7 @@ steps:
     when: not has(stall_seconds)
     text: Look for one of `{member}` shortly before {dropped_at}. Without it, the process paused or died.
     avoid: &notsession
+      remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms`.
       why: Failover would take longer.
     verify:
@@ -38,6 +40,7 @@ steps:
       shows: You know which of the two it was.
       wait: 10m
   - id: cap-the-batch
+    remedy: lower max.poll.records
     title: Process at most {records_new} records per poll; in Java, set `max.poll.records={records_new}`
     safety: change-client
     when: smaller_batches_help
@@ -76,6 +79,7 @@ steps:
       shows: No member is evicted for a poll timeout.
       wait: 30m
   - id: scale-the-batch
+    remedy: lower max.poll.records
     title: Shrink batches; in Java, set `max.poll.records={records_default}` (default 500)
     safety: change-client
     when: batch_may_be_full

@@ -26,6 +26,7 @@ conditions:
     and not (has(batches) and batches == "full" and not has(per_record_seconds))
 steps:
   - id: let-it-catch-up
+    remedy: wait
     title: Let it catch up
     safety: look
     when: batches == "finishing"
@@ -35,6 +36,7 @@ steps:
       shows: No member leaves for a poll timeout, and lag shrinks.
       wait: 10m
   - id: restart-the-last-consumer
+    remedy: dump-threads, restart-consumer
     title: Take {stack_dump} of `{who}`{on_host}, then restart it
     safety: restart
     when: restart_helps
@@ -56,6 +58,7 @@ steps:
       condition: confidence == "confirmed"
       wait: 3m
   - id: cap-the-batch
+    remedy: lower max.poll.records
     title: Process at most {records_new} records per poll; in Java, set `max.poll.records={records_new}`
     safety: change-client
     when: smaller_batches_help
@@ -97,6 +100,7 @@ steps:
           `max.poll.records` bounds it; {records_new} messages stay within half of {rebalance_timeout_seconds}.
         command: max.poll.records={records_new}
     avoid: &heartbeats
+      remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms`.
       why: Its heartbeats were fine.
       happened: true
@@ -137,11 +141,13 @@ steps:
           stalled database. A stack dump while it happens shows it; a timeout on every outside call ends it. Only if your
           code takes more than {fits} messages before it polls again, make it fewer.
     avoid:
+      remedy: raise max.poll.interval.ms
       text: Don't just raise `max.poll.interval.ms`.
       why: Its usual batches fit easily.
       happened: true
     verify: *noleave
   - id: scale-the-batch
+    remedy: lower max.poll.records
     title: Shrink batches; in Java, set `max.poll.records={records_default}` (default 500)
     safety: change-client
     when: batch_may_be_full
@@ -206,6 +212,7 @@ steps:
       condition: has(per_record_seconds)
       wait: 10m
   - id: more-time-by-polls
+    remedy: raise max.poll.interval.ms
     title: Or set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds})
     safety: change-client
     when: seen_between_polls
@@ -227,6 +234,7 @@ steps:
       shows: No member leaves for a poll timeout.
       wait: 30m
   - id: more-time
+    remedy: raise max.poll.interval.ms
     title: Or set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds})
     safety: change-client
     when: not seen_between_polls

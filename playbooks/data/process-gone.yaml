@@ -12,6 +12,7 @@ conditions:
   nobody_knows_where: not has(host) and not has(ended)
 steps:
   - id: killed-for-memory
+    remedy: add-memory
     title: Raise its container's memory limit, or take a heap dump to find a leak
     safety: change-client
     when: end_reason == "OOMKilled"
@@ -19,6 +20,7 @@ steps:
       Kubernetes shows: {ended}. The container used more memory than its limit. See whether its use climbs until it is killed (a leak, a
       cache without bound, too many records fetched at once) or jumps (one large batch).
     avoid: &nolonger
+      remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms`.
       why: Failover would take longer.
     verify:
@@ -66,11 +68,13 @@ steps:
       shows: No further member is lost.
       wait: 15m
   - id: bring-members-back
+    remedy: restart-consumer, add-consumers
     title: Bring all {baseline_members} consumers back
     safety: restart
     when: members < baseline_members
     text: "{members} of {baseline_members} members carry the whole load. Start only the missing ones."
     avoid:
+      remedy: restart-group
       text: Don't restart the whole group.
       why: Every member that leaves and joins is one more rebalance for the others.
     verify:
@@ -85,6 +89,7 @@ steps:
       grace time, or call close() in its shutdown hook. Kafka Streams sends no LeaveGroup when it closes; there this is
       normal.
     avoid:
+      remedy: lower session.timeout.ms
       text: Don't shorten `session.timeout.ms` to a few seconds instead.
       why: Then a short pause evicts the member too.
     verify:

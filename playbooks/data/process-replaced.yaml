@@ -19,6 +19,7 @@ steps:
       (killed after the grace period), or a rising restart count.
     command: kubectl get events --all-namespaces --sort-by=.lastTimestamp
     avoid: &nolonger
+      remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms`.
       why: Failover would take longer.
     verify: &quieter
@@ -37,6 +38,7 @@ steps:
       shows: The member leaves by itself.
       wait: 30m
   - id: streams-and-static
+    remedy: change group.instance.id
     title: For Kafka Streams, give each instance a fixed `group.instance.id`
     safety: change-client
     when: may_be_streams
@@ -44,6 +46,7 @@ steps:
       Kafka Streams sends no LeaveGroup on close() by design. With a fixed `group.instance.id` for each instance, a
       restart within the session timeout of {session_timeout_seconds} keeps its tasks without a rebalance.
     avoid:
+      remedy: lower session.timeout.ms
       text: Don't shorten the session timeout to a few seconds instead.
       why: Then a short pause evicts the member, and the tasks move for nothing.
     verify: *quieter

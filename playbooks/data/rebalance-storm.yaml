@@ -29,6 +29,7 @@ steps:
       {rebalances} rebalances in {span_seconds}; members that joined meanwhile: {joined_members}. Check the autoscaler or
       rollout behind it; let it move several at once, with a longer pause between two steps.
     avoid: &nottimeouts
+      remedy: raise timeouts
       text: Don't raise timeouts.
       why: No member timed out.
       happened: true
@@ -75,6 +76,7 @@ steps:
     avoid: *nottimeouts
     verify: *calm
   - id: gentler-rebalances
+    remedy: change partition.assignment.strategy, change group.instance.id
     title: Make a rebalance cheaper
     safety: change-client
     when: library_has_static_members

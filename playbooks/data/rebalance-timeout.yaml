@@ -13,6 +13,7 @@ conditions:
     and not (has(library) and library in ["sarama", "kafka-go", "aiokafka", "kafkajs"])
 steps:
   - id: dump-its-threads
+    remedy: dump-threads
     title: Take a thread dump of `{who}`
     tells: Look for a blocked rebalance listener or a slow batch.
     safety: look
@@ -46,6 +47,7 @@ steps:
           without a timeout, a batch that is too long), so the member could not join again. A stack with `node --inspect`
           or a log line at the beginning and the end of the handler shows it.
     avoid: &notsession
+      remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms`.
       why: Its heartbeats were fine. What expired is the rebalance timeout ({rebalance_setting}).
       happened: true
@@ -54,6 +56,7 @@ steps:
       shows: Rebalances end within seconds and nobody is evicted.
       wait: 15m
   - id: dump-its-threads-on-host
+    remedy: dump-threads
     title: Take {stack_dump} of `{who}`{on_host}
     tells: Look for a blocked rebalance listener or a slow batch.
     safety: look
@@ -86,6 +89,7 @@ steps:
         before it or into small batches: nobody reads the partitions that it has to give up until it returns. The other
         members go on.
       avoid:
+        remedy: raise max.poll.interval.ms
         text: Don't raise the rebalance timeout ({rebalance_setting}) to give the callback more time.
         why: The partitions that it has to give up then aren't consumed for that much longer.
     libraries:
@@ -112,10 +116,12 @@ steps:
           is set). It does so in the background, with no callback of yours in between: a commit that is retried or a slow
           network is what holds it.
     avoid:
+      remedy: raise max.poll.interval.ms
       text: Don't raise the rebalance timeout ({rebalance_setting}) to give the callback more time.
       why: The rebalance takes that much longer, and with an eager assignor every other member waits for it.
     verify: *rejoins
   - id: cooperative
+    remedy: change partition.assignment.strategy
     title: Use cooperative rebalancing
     safety: change-client
     when: cooperative_would_help

@@ -9,6 +9,7 @@ conditions:
   ends_soon: has(longer) or has(more)
 steps:
   - id: keep-them-longer
+    remedy: raise retention.ms
     title: Double `retention.ms` of topic `{topic}` (now {today})
     safety: change-broker
     compute:
@@ -21,6 +22,7 @@ steps:
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {topic}
       --add-config retention.ms={longer}
     avoid: &skip
+      remedy: reset-to-latest
       text: Don't reset to the latest offset.
       why: That skips all unread records.
     verify: &safe
@@ -28,6 +30,7 @@ steps:
       shows: No unread record is close to its end.
       wait: 5m
   - id: keep-more-of-them
+    remedy: raise retention.bytes
     title: Double `retention.bytes` of topic `{topic}` (now {size})
     safety: change-broker
     compute:

@@ -16,6 +16,7 @@ steps:
       A removed dynamic member joins again by itself. One that stays away was stopped, or its application gave up: check
       its state and its log.
     avoid: &notimeouts
+      remedy: change timeouts
       text: Don't change timeouts because of this.
       why: No timeout expired; somebody removed them.
       happened: true

@@ -13,6 +13,7 @@ conditions:
   no_error_yet: leadership_back == "yes" and errors == 0
 steps:
   - id: wait
+    remedy: wait
     title: Wait
     safety: look
     when: errors_came
@@ -20,6 +21,7 @@ steps:
       Nothing for you to do. The errors should stay at {errors}: each client opens a new session with its next
       fetch. If they go on, it was something else.
     avoid:
+      remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the fetch session cache.
       why: The restart emptied it; it isn't too small.
     verify: &silent
@@ -28,6 +30,7 @@ steps:
       condition: over == "yes"
       wait: 5m
   - id: expect-one-each
+    remedy: wait
     title: Wait
     safety: look
     when: no_error_yet
@@ -36,10 +39,12 @@ steps:
       partitions there that uses fetch sessions (Java does, librdkafka and Sarama do not), and after a kill hardly any.
       If they go on, it was something else.
     avoid:
+      remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the fetch session cache.
       why: The restart emptied it; it isn't too small.
     verify: *silent
   - id: wait-for-leaders
+    remedy: wait
     title: Wait for the preferred leader election
     safety: look
     when: leadership_back == "no"

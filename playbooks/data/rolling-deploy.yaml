@@ -66,6 +66,7 @@ steps:
       condition: missing_members <= 0
       wait: 10m
   - id: finish-the-deploy
+    remedy: roll-back
     title: If they don't rejoin, finish the deploy or roll back
     safety: restart
     when: missing_members > 0
@@ -77,6 +78,7 @@ steps:
       condition: missing_members <= 0
       wait: 5m
   - id: cheaper-deploys
+    remedy: change group.instance.id
     title: Avoid rebalances in the next deploy with `group.instance.id`
     safety: change-client
     when: static_ids_would_help

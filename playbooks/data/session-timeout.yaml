@@ -32,6 +32,7 @@ steps:
     when: has(away_seconds)
     text: Member `{member}` on {host} was evicted {away_seconds} ago. If its process is gone, find what killed it.
     avoid: &notpoll
+      remedy: lower max.poll.records
       text: Don't shrink its batches.
       why: Heartbeats stopped, which slow processing doesn't cause.
       happened: true
@@ -67,6 +68,7 @@ steps:
       log shows which collection it was: a full one means that the heap is too small for what the consumer keeps, or that
       it leaks.
     avoid:
+      remedy: raise session.timeout.ms
       text: Don't just raise `session.timeout.ms`.
       why: The pauses would stay, and failover would take longer.
     verify:
@@ -74,6 +76,7 @@ steps:
       shows: No pause that long, and no member evicted.
       wait: 30m
   - id: cpu-throttling
+    remedy: add-cpu
     title: Raise or lift the CPU limit of its container
     safety: change-client
     when: throttled_percent > 25
@@ -99,6 +102,7 @@ steps:
       throttling of its container, or a frozen host. A pause below {least} is too short: the session runs from the last
       heartbeat, and the pause began at most one heartbeat interval after it.
     avoid:
+      remedy: raise session.timeout.ms
       text: Don't just raise `session.timeout.ms`.
       why: The pauses would stay, and failover would take longer.
     verify:
@@ -113,6 +117,7 @@ steps:
       The process of `{member}` kept polling (at most {stall_seconds} between two polls), so it didn't pause: its
       heartbeats didn't arrive. Look for lost packets, a firewall that drops idle connections, a node change.
     avoid:
+      remedy: add-cpu, add-memory
       text: Don't tune GC or CPU limits.
       why: The process kept polling.
       happened: true
@@ -141,6 +146,7 @@ steps:
       shows: You know which of the two it was.
       wait: 10m
   - id: longer-session
+    remedy: raise session.timeout.ms
     title: As a stopgap, set `session.timeout.ms={session_ms}`
     safety: change-client
     when: longer_session_helps
@@ -176,6 +182,7 @@ steps:
       shows: No member is evicted.
       wait: 30m
   - id: default-session
+    remedy: raise session.timeout.ms
     title: Set `session.timeout.ms={session_ms}` (now {session_timeout_seconds})
     safety: change-client
     when: session_is_short
@@ -203,6 +210,7 @@ steps:
         its clients, which refuse it. Keep `consumer.heartbeat.interval.ms` at a third of it or below.
       command: *set-session
     avoid:
+      remedy: raise heartbeat.interval.ms
       text: Don't raise `heartbeat.interval.ms` together with it.
       why: More heartbeats per session survive more lost ones.
     verify:

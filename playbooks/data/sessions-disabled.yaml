@@ -19,6 +19,7 @@ steps:
       shows: Sessions in the cache.
       wait: 15m
   - id: set-the-default
+    remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` on all brokers with the next planned restart
     safety: change-broker
     compute:

@@ -11,6 +11,7 @@ conditions:
   lock_cannot_grow: not has(lock_ms)
 steps:
   - id: longer-lock
+    remedy: raise share.record.lock.duration.ms
     title: Set `share.record.lock.duration.ms={lock_ms}` (now {lock_seconds})
     safety: change-broker
     when: lock_can_grow
@@ -19,6 +20,7 @@ steps:
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name {group}
       --add-config share.record.lock.duration.ms={lock_ms}
     avoid: &more
+      remedy: raise share.delivery.count.limit
       text: Don't raise `share.delivery.count.limit`.
       why: That only adds redeliveries.
     verify: &ends
@@ -26,6 +28,7 @@ steps:
       shows: It no longer grows.
       wait: 5m
   - id: smaller-batches
+    remedy: lower max.poll.records
     title: Set `max.poll.records={records}` and `share.acquire.mode=record_limit`
     safety: change-client
     when: lock_cannot_grow

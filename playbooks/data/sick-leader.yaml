@@ -10,6 +10,7 @@ symptoms:
   alerts: [KafkaGroupNotStable]
 steps:
   - id: look-at-the-leader
+    remedy: dump-threads
     title: Take {stack_dump} of `{who}`
     tells: Look for a blocked assignor.
     safety: look
@@ -18,6 +19,7 @@ steps:
       It was the group leader. Usual causes: a custom assignor, metadata of very many partitions, or a poll thread stuck
       between JoinGroup and SyncGroup.
     avoid: &notfollowers
+      remedy: restart-group
       text: Don't restart the other consumers.
       why: They only waited for the leader. That is why they log "rebalance failed due to DisconnectException".
     verify: &assigned
@@ -33,6 +35,7 @@ steps:
     avoid: *notfollowers
     verify: *assigned
   - id: restart-the-leader
+    remedy: restart-consumer
     title: Restart only the group leader
     safety: restart
     when: has(return_seconds)
@@ -53,9 +56,11 @@ steps:
           Keep calls to other systems out of a custom assignor and out of what runs when partitions come or go: while it
           runs, nobody in the group gets an assignment.
         avoid:
+          remedy: lower max.poll.interval.ms
           text: Don't lower the rebalance timeout ({rebalance_setting}) to cut the wait short.
           why: Members that finish their work first would then be evicted for it.
     avoid:
+      remedy: lower max.poll.interval.ms
       text: Don't lower the rebalance timeout ({rebalance_setting}) to cut the wait short.
       why: In Java and librdkafka it also limits the time between polls, so slow batches would then lose their membership.
     verify: *assigned

@@ -12,6 +12,7 @@ steps:
     when: has(started)
     text: With `enable.auto.commit=false` the application must commit by itself.
     avoid:
+      remedy: reset-offsets
       text: Don't reset offsets.
       why: You could skip unprocessed records.
     verify:
@@ -24,6 +25,7 @@ steps:
     when: all == "yes"
     text: Its {consumers} consumers stopped together.
     avoid:
+      remedy: restart-group
       text: Don't restart them all.
       why: They would block again.
     verify: &moves
@@ -38,10 +40,12 @@ steps:
       An error there names the record that it fails on, at offset {offset} of {partition} or soon after. Without an error,
       it is blocked in a call.
     avoid: &dumpfirst
+      remedy: restart-consumer, restart-group
       text: Don't restart it first.
       why: You'd lose the evidence.
     verify: *moves
   - id: dump-threads
+    remedy: dump-threads
     title: Take {stack_dump} of `{client}` on {host}
     safety: look
     text: "Java: `jstack PID`. Python: `py-spy dump --pid PID`."
@@ -60,10 +64,12 @@ steps:
     safety: change-client
     text: A few seconds are enough for most. One slow answer then can't hold up a whole batch.
     avoid: &longer
+      remedy: raise max.poll.interval.ms
       text: Don't raise `max.poll.interval.ms`.
       why: Its partitions would only be stuck for longer.
     verify: *moves
   - id: smaller-batches
+    remedy: lower max.poll.records
     title: Take smaller batches if nothing hangs
     safety: change-client
     compute:

@@ -10,11 +10,13 @@ symptoms:
   alerts: [KafkaGroupUnknownMember]
 steps:
   - id: move-the-subscriber
+    remedy: change group.id
     title: Give the subscriber its own `group.id`
     safety: change-client
     when: has(topic)
     text: Copy its offsets to the new group first. The reader of `{topic}` can commit again once this group has no members.
     avoid:
+      remedy: restart-consumer, restart-group
       text: Don't restart the reader of `{topic}` first.
       why: It would go back to its last commit.
     verify:
@@ -30,6 +32,7 @@ steps:
       second application with the same `group.id`, a consumer with assign() that uses a live group's name, a tool that
       resets or mirrors offsets.
     avoid: &notmembers
+      remedy: raise timeouts
       text: Don't raise timeouts.
       why: No member was evicted.
     verify: &silent
@@ -37,6 +40,7 @@ steps:
       shows: The counter stops rising.
       wait: 10m
   - id: own-group-id
+    remedy: change group.id
     title: Give that client its own `group.id`
     safety: change-client
     text: >-

@@ -9,12 +9,14 @@ conditions:
   topics_are_there: not has(absent) and not has(internal) and not has(outgrown) and not has(joined) and not has(uncreated)
 steps:
   - id: create-the-topic
+    remedy: create-topic
     title: Create the topic `{absent}`
     safety: change-broker
     when: has(absent)
     text: Ask whoever writes to it how many partitions it should have. If the name is wrong, correct it in the application.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --create --topic {absent} --partitions PARTITIONS
     avoid:
+      remedy: restart-consumer, restart-group
       text: Don't restart the application for that.
       why: It can't start before the topic is there.
     verify: &starts
@@ -22,6 +24,7 @@ steps:
       shows: It is no longer NotReady.
       wait: 2m
   - id: reset-the-internal-topics
+    remedy: delete-topic
     title: Stop `{group}`, and delete its internal topics
     safety: change-client
     when: has(internal)
@@ -33,6 +36,7 @@ steps:
       kafka-streams-groups.sh --bootstrap-server "$BOOTSTRAP" --reset-offsets --group {group} --all-input-topics
       --to-earliest --dry-run
     avoid:
+      remedy: add-partitions
       text: Don't just add partitions to the internal topics.
       why: State would be mispartitioned, silently corrupting results.
     verify: *starts
@@ -43,6 +47,7 @@ steps:
     when: has(outgrown)
     text: If that line names `{outgrown}`, its internal topics no longer fit its input, and the next step applies.
     avoid:
+      remedy: add-partitions
       text: Don't just add partitions to the internal topics.
       why: State would be mispartitioned, silently corrupting results.
     verify:
@@ -50,6 +55,7 @@ steps:
       shows: It is Stable.
       wait: 2m
   - id: reset-the-application
+    remedy: reset-offsets
     title: If the log confirms it, stop all instances and reset the application
     safety: change-client
     when: has(outgrown)
@@ -57,6 +63,7 @@ steps:
       Use Kafka's application reset tool, with `--dry-run` first. It deletes the internal topics, which can't be
       undone. State is rebuilt from the input that is still retained, and results are written again.
     avoid:
+      remedy: add-partitions
       text: Don't just add partitions to the internal topics.
       why: State would be mispartitioned, silently corrupting results.
     verify:
@@ -69,15 +76,18 @@ steps:
     when: has(joined)
     text: "{joined}. Or copy one into a new topic with as many partitions as the other has."
     avoid:
+      remedy: add-partitions
       text: Don't just add partitions.
       why: New records would no longer find their match.
     verify: *starts
   - id: fewer-copies
+    remedy: lower replication.factor
     title: Set `replication.factor` of `{group}` to {brokers} or less
     safety: change-client
     when: has(copies)
     text: It is {copies} now. Or start the missing brokers.
     avoid: &by-hand
+      remedy: create-topic
       text: Don't create the internal topics by hand.
       why: They need settings that the application gives.
     verify: *starts
@@ -92,6 +102,7 @@ steps:
     avoid: *by-hand
     verify: *starts
   - id: right-to-create
+    remedy: add-acl
     title: If ACLs deny it, let `{group}` create its internal topics
     safety: change-broker
     when: no_right_to_create
@@ -111,6 +122,7 @@ steps:
     text: Its topics are there. If it still isn't ready, its log says why.
     command: kafka-streams-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group} --state
     avoid:
+      remedy: delete-group
       text: Don't delete the group.
       why: Its committed offsets would be lost.
     verify: *starts

@@ -12,6 +12,7 @@ conditions:
   may_wait_for_bytes: skippable == "no" and not has(log_start)
 steps:
   - id: resume-at-log-start
+    remedy: reset-to-earliest
     title: Stop the consumers, and reset {partition} to its log start offset
     safety: restart
     when: has(log_start)
@@ -22,6 +23,7 @@ steps:
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-earliest --dry-run
     avoid:
+      remedy: reset-to-latest
       text: Don't use `--to-latest`.
       why: It also skips the records that still exist.
     verify:
@@ -35,6 +37,7 @@ steps:
     when: has(started)
     text: With `enable.auto.commit=false` the application must commit by itself.
     avoid:
+      remedy: reset-offsets
       text: Don't reset offsets.
       why: You could skip unprocessed records.
     verify:
@@ -49,6 +52,7 @@ steps:
       It runs on {host}. Start at the first error: Java retries a record that it can't deserialize, but with librdkafka
       the application may log it once and read on without committing.
     avoid: &alone
+      remedy: add-consumers
       text: Don't add consumers.
       why: They can't share a partition.
     verify: &moves
@@ -73,6 +77,7 @@ steps:
       If both are large, the broker delays its response until enough data has arrived, and nothing is wrong. If the log
       names a failing record instead, follow "Skip a record" in kafka-oncall's page on commands.
     avoid:
+      remedy: skip-record
       text: Don't skip a record that the log doesn't name.
       why: The consumer may not have received it yet.
     verify: *moves
@@ -87,16 +92,19 @@ steps:
     avoid: *alone
     verify: *moves
   - id: restart-one-client
+    remedy: restart-consumer
     title: Restart `{client}` if its log shows no error
     safety: restart
     text: >-
       It has probably called pause() and never resume(). It restarts from offset {offset}, so whatever it read without
       committing is processed twice.
     avoid:
+      remedy: restart-group
       text: Don't restart the whole group.
       why: The other consumers are fine.
     verify: *moves
   - id: skip-the-record
+    remedy: skip-record
     title: Skip the record if the log shows that offset {offset} fails
     safety: restart
     when: skippable == "yes"
@@ -112,6 +120,7 @@ steps:
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-offset {after} --dry-run
     avoid:
+      remedy: reset-to-latest
       text: Don't use `--to-latest`.
       why: It skips all unread records.
     verify: *moves

@@ -12,6 +12,7 @@ steps:
     text: Without an entry for this client id, the default applies.
     command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --entity-type clients
     avoid: &shared
+      remedy: add-consumers
       text: Don't add consumers with the same client id.
       why: They share its quota.
     verify: &faster
@@ -28,6 +29,7 @@ steps:
     avoid: *shared
     verify: *faster
   - id: raise-it-where-it-is-set
+    remedy: raise consumer_byte_rate
     title: If it applies, raise `consumer_byte_rate` of {holder} (now {quota} a second)
     safety: change-broker
     when: own_quota == "no"
@@ -37,6 +39,7 @@ steps:
       why: It would have no effect, or limit a client that had none.
     verify: *faster
   - id: raise-the-quota
+    remedy: raise consumer_byte_rate
     title: Raise `consumer_byte_rate` of `{client}` from {quota} to {doubled} a second
     safety: change-broker
     when: own_quota == "yes"

@@ -11,6 +11,7 @@ steps:
     when: reason == "dead-letter-failed"
     text: It must exist, with `errors.deadletterqueue.group.enable=true`.
     avoid: &dont
+      remedy: change auto.create.topics.enable
       text: Don't turn on `auto.create.topics.enable`.
       why: A misspelled name would become an empty topic.
     verify: &fixed

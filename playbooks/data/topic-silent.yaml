@@ -8,6 +8,7 @@ conditions:
   timestamps_rejected: rejected == "yes" and error == "INVALID_TIMESTAMP"
 steps:
   - id: allow-the-records
+    remedy: raise max.message.bytes
     title: Raise `max.message.bytes` of {topic}, or send smaller records
     safety: change-broker
     when: records_too_large

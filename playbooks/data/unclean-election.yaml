@@ -7,10 +7,12 @@ symptoms:
   alerts: [UncleanLeaderElectionsPerSec]
 steps:
   - id: save-the-log
+    remedy: restart-broker
     title: Back up those partitions' directories on broker {former}, then start it
     safety: restart
     text: "`kafka-dump-log.sh` can read the backup."
     avoid:
+      remedy: restart-broker
       text: Don't start it first.
       why: It truncates its log to the new leader's.
     verify: &none

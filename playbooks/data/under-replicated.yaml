@@ -9,6 +9,7 @@ conditions:
   several_brokers_lag: moving == "no" and not has(broker)
 steps:
   - id: wait-for-the-move
+    remedy: wait
     title: Wait for the reassignment to finish
     safety: look
     when: moving == "yes"
@@ -26,6 +27,7 @@ steps:
     text: A reassignment may have left the throttle behind. Check its disk and network too.
     command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --entity-type brokers --entity-name {broker}
     avoid: &keep
+      remedy: restart-other-brokers
       text: Don't restart the other brokers now.
       why: They hold the in-sync replicas.
     verify: *synced

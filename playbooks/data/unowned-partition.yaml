@@ -22,6 +22,7 @@ steps:
     when: subscribers == 0
     text: It may have been stopped, or moved to another group.
     avoid:
+      remedy: restart-group
       text: Don't restart the other consumers.
       why: They don't subscribe to {topic}.
     verify: &owned
@@ -29,15 +30,18 @@ steps:
       shows: One of them has {partition}.
       wait: 5m
   - id: restart-one-by-one
+    remedy: restart-consumer
     title: Restart the consumers of `{group}` one by one
     safety: restart
     when: somebody_may_subscribe
     text: The rebalance reassigns all partitions.
     avoid:
+      remedy: restart-group
       text: Don't restart them all at once.
       why: The whole group would stop consuming.
     verify: *owned
   - id: own-group-id
+    remedy: change group.id
     title: If two services share the group id `{group}`, give one of them its own
     safety: change-client
     text: >-
