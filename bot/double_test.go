@@ -157,7 +157,7 @@ func TestEndToEnd(t *testing.T) {
 		r.post(webhook(a))
 		pass(4 * time.Second)
 		r.wantShown(`
-			Dead process. In working hours
+			Dead process. Fix in working hours
 			  Why I think so, dead process
 		`)
 		root := r.double.Messages(slackdouble.DefaultChannel)[0]

@@ -252,7 +252,7 @@ func TestBrokenDiagnosis(t *testing.T) {
 		defer r.stop()
 		r.post(webhook(burst("3")))
 		pass(2 * time.Second)
-		r.wantThread("⚪ I couldn't look into KafkaFetchSessionErrors — warning, says the alert\n")
+		r.wantThread("⚪ I couldn't look into KafkaFetchSessionErrors — Urgency unknown\n")
 		pass(66 * time.Second)
 		if got := r.slack.thread(); !strings.HasPrefix(got, "🟢 No problem found") {
 			t.Error(got)

@@ -81,7 +81,7 @@ func TestSlowVerdictIsAnEditAndAReply(t *testing.T) {
 		pass(4900 * time.Millisecond)
 		r.wantThread("")
 		pass(300 * time.Millisecond)
-		r.wantThread("⚪ I'm looking into KafkaFetchSessionErrors — warning, says the alert\n")
+		r.wantThread("⚪ I'm looking into KafkaFetchSessionErrors\n")
 		pass(4 * time.Second)
 		r.wantThread(`
 			🟡 Fetch session cache thrashing — Can wait
@@ -101,7 +101,7 @@ func TestHangingDiagnosisStillPosts(t *testing.T) {
 		defer r.stop()
 		r.post(webhook(burst("3")))
 		pass(16 * time.Second)
-		r.wantThread("⚪ I couldn't look into KafkaFetchSessionErrors — warning, says the alert\n  No diagnosis\n")
+		r.wantThread("⚪ I couldn't look into KafkaFetchSessionErrors — Urgency unknown\n  No diagnosis\n")
 		if got := text1(r.slack.roots()[0]); !strings.Contains(got, "no answer within 15s") {
 			t.Error(got)
 		}

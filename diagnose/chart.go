@@ -7,13 +7,15 @@ type Chart struct {
 	// Title is what is counted, Unit what it is counted in.
 	Title string `json:"title"`
 	Unit  string `json:"unit"`
-	// Words say the same after the title, for those who don't see it.
+	// Words say the same in a sentence, for those who don't see it.
 	Words string `json:"words"`
 	// Step is the length of a step in minutes, the last of which ends with the evidence.
 	Step   int       `json:"step_minutes"`
 	Values []float64 `json:"values"`
 	// Limit is from where the alert fires, nil where that is measured otherwise.
 	Limit *float64 `json:"limit,omitempty"`
+	// Restart is the index of the step in which the broker started, nil where it didn't.
+	Restart *int `json:"restart_step,omitempty"`
 }
 
 // MaxChart is how many steps a chart has at most.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -88,7 +89,8 @@ func TestEveryCorpusCaseHasItsWords(t *testing.T) {
 	}
 }
 
-// One case of each class is kept word for word, to be read when a text changes.
+// One case of each class is kept word for word, to be read when a text changes. What is ruled
+// out reads alike within a family, so only its first class keeps that list.
 func TestCorpusCards(t *testing.T) {
 	set := defaultSet(t)
 	all := corpus(t)
@@ -102,6 +104,15 @@ func TestCorpusCards(t *testing.T) {
 	for class, name := range chosen {
 		d := all[name]
 		v := set.Fill(View{Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
-		golden(t, "corpus/"+class+".txt", name+"\n\n"+show(Answer(v))+"\n===== more\n\n"+show(Message{Text: "-", Details: Full(v).Details}))
+		more := Full(v).Details
+		if entry, _ := diagnose.Lookup(diagnose.Class(class)); findFirstOfFamily(entry.Family) != entry.Class {
+			more = slices.DeleteFunc(more, func(d Detail) bool { return d.Title == titleWhyNot })
+		}
+		golden(t, "corpus/"+class+".txt", name+"\n\n"+show(Answer(v))+"\n===== more\n\n"+show(Message{Text: "-", Details: more}))
 	}
+}
+
+func findFirstOfFamily(f diagnose.Family) diagnose.Class {
+	all := diagnose.Catalogue()
+	return all[slices.IndexFunc(all, func(e diagnose.Entry) bool { return e.Family == f })].Class
 }

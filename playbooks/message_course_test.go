@@ -19,7 +19,7 @@ func TestCardTellsItsCourse(t *testing.T) {
 		"a kept cause": {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}, "🔴 Group a hung — Act now", "lag is 1,200"},
 		"blind":        {Course{Blind: true}, "🔴 Group a hangs — Act now", "I can't see"},
 		"well once":    {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better, checking", "I'm checking"},
-		"flapping":     {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — In working hours", "It is flapping"},
+		"flapping":     {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — Fix in working hours", "It is flapping"},
 		"recovered":    {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again, after 12 minutes — Over", "Before: group a hung."},
 		"deleted":      {Course{Recovered: over, Retired: true}, "⚫ Group a is no longer in use — Closed", "Nothing was fixed"},
 		"one trigger": {

@@ -70,7 +70,7 @@ type mark struct{ symbol, words string }
 
 var marks = map[diagnose.Urgency]mark{
 	diagnose.ActNow:         {"🔴", "Act now"},
-	diagnose.Today:          {"🟠", "In working hours"},
+	diagnose.Today:          {"🟠", "Fix in working hours"},
 	diagnose.CanWait:        {"🟡", "Can wait"},
 	diagnose.NothingToDo:    {"🟢", "Nothing to do"},
 	diagnose.UrgencyUnknown: {"⚪", ""},
@@ -108,10 +108,10 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 		return mark{marks[diagnose.NothingToDo].symbol, "Seems over"}
 	case v.quiet() != "":
 		return mark{m.symbol, v.quiet()}
-	case m.words == "" && severity(v) != "":
-		return mark{m.symbol, severity(v) + ", says the alert"}
 	case m.words == "" && f.Class != "":
 		return mark{m.symbol, describeUnknownUrgency(v, f)}
+	case m.words == "" && v.Trouble != "":
+		return mark{m.symbol, urgencyUnknown}
 	case u == diagnose.Today && v.Phase != PhaseResolved:
 		return mark{m.symbol, cmp.Or(describeDeadline(f), m.words)}
 	default:
@@ -131,6 +131,8 @@ func describeDeadline(f diagnose.Finding) string {
 	return ""
 }
 
+const urgencyUnknown = "Urgency unknown"
+
 // describeUnknownUrgency says whether time will tell.
 func describeUnknownUrgency(v View, f diagnose.Finding) string {
 	for _, h := range v.Diagnosis.Health {
@@ -138,7 +140,7 @@ func describeUnknownUrgency(v View, f diagnose.Finding) string {
 			return "Too early to tell"
 		}
 	}
-	return "Urgency unknown"
+	return urgencyUnknown
 }
 
 // quiet says that the sender tells nobody about the alerts: they neither fire for anybody
@@ -198,6 +200,8 @@ func context(v View, f diagnose.Finding) Rich {
 	}
 	if !named(v, f) {
 		d.text(alertWords(v))
+	} else if s := severity(v); s != "" {
+		d.text("severity " + s)
 	}
 	switch {
 	case v.Since.IsZero():
@@ -234,7 +238,7 @@ func inHeadline(f diagnose.Finding, about string) bool {
 	return f.Headline != "" && (f.Headline != headline(f.Class) || strings.Contains(f.Headline, name) && name != "")
 }
 
-// named says that the heading holds the alert and its severity already.
+// named says that the heading holds the alert's name already.
 func named(v View, f diagnose.Finding) bool {
 	return len(v.Alerts) > 0 && Urgency(f) == diagnose.UrgencyUnknown && strings.Contains(f.Headline, v.Alerts[0].Name)
 }

@@ -101,23 +101,32 @@ func something(text string, most int) string {
 	return text
 }
 
-// chart draws the course, and the alert's threshold as a second line.
+// chart draws the course. The alert's threshold is a second line, and a restart a spike as high
+// as the chart: Slack's charts have no markers.
 func chart(c *diagnose.Chart) slackapi.Block {
 	var at []string
-	var course, limit []slackapi.DataVisualizationDataPoint
-	for i, v := range c.Values[max(0, len(c.Values)-diagnose.MaxChart):] {
-		label := strconv.Itoa(c.MinutesAgo(i))
+	var course, limit, restart []slackapi.DataVisualizationDataPoint
+	for i := max(0, len(c.Values)-diagnose.MaxChart); i < len(c.Values); i++ {
+		label, spike := strconv.Itoa(c.MinutesAgo(i)), 0.0
 		at = append(at, label)
-		course = append(course, slackapi.NewDataVisualizationDataPoint(label, v))
+		course = append(course, slackapi.NewDataVisualizationDataPoint(label, c.Values[i]))
 		if c.Limit != nil {
 			limit = append(limit, slackapi.NewDataVisualizationDataPoint(label, *c.Limit))
 		}
+		if c.Restart != nil {
+			if i == *c.Restart {
+				spike = slices.Max(c.Values)
+			}
+			restart = append(restart, slackapi.NewDataVisualizationDataPoint(label, spike))
+		}
 	}
-	name := func(s string) string { return something(s, maxChartName) }
-	series := []slackapi.DataVisualizationDataSeries{slackapi.NewDataVisualizationDataSeries(name(c.Unit), course...)}
+	series := []slackapi.DataVisualizationDataSeries{slackapi.NewDataVisualizationDataSeries(something(c.Unit, maxChartName), course...)}
 	if len(limit) > 0 {
-		series = append(series, slackapi.NewDataVisualizationDataSeries(name("alert threshold"), limit...))
+		series = append(series, slackapi.NewDataVisualizationDataSeries("alert threshold", limit...))
 	}
-	axes := slackapi.NewDataVisualizationAxisConfig(at...).WithXLabel("minutes before the end")
+	if len(restart) > 0 {
+		series = append(series, slackapi.NewDataVisualizationDataSeries("broker restart", restart...))
+	}
+	axes := slackapi.NewDataVisualizationAxisConfig(at...).WithXLabel("minutes before the last check")
 	return slackapi.NewDataVisualizationBlock(something(c.Title, maxChartTitle), slackapi.NewDataVisualizationLineChart(axes, series...))
 }

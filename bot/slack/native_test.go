@@ -2,6 +2,7 @@ package slack
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
@@ -87,4 +88,12 @@ func TestAnswersFallBackToLines(t *testing.T) {
 		}
 		_ = stop()
 	})
+}
+
+func TestChartMarksARestartAsASpike(t *testing.T) {
+	body, err := json.Marshal(chart(&diagnose.Chart{Title: "Errors", Unit: "errors", Step: 1, Values: []float64{0, 0, 20, 3}, Restart: new(1)}))
+	want := `"name":"broker restart","data":[{"label":"3","value":0},{"label":"2","value":20},{"label":"1","value":0},{"label":"0","value":0}]`
+	if err != nil || !strings.Contains(string(body), want) {
+		t.Errorf("%s, %v", body, err)
+	}
 }

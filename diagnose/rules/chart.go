@@ -37,7 +37,7 @@ func alertChart(e diagnose.Evidence) *diagnose.Chart {
 		c.Values = append(c.Values, s.V)
 	}
 	c.Values = append(c.Values, *a.Value)
-	c.Words = fmt.Sprintf("%s at %s, %s at %s.", figure(c.Values[0]), say.Clock(a.History[from].T), figure(*a.Value), say.Clock(e.At))
+	c.Words = fmt.Sprintf("It was %s at %s, and is %s now.", figure(c.Values[0]), say.Clock(a.History[from].T), figure(*a.Value))
 	return &c
 }
 
@@ -92,26 +92,31 @@ func errorChart(f *facts.Facts, b *facts.Broker, minutes int) *diagnose.Chart {
 			continue
 		}
 		c.Limit = limit(f, c)
-		if minutes > 1 {
-			sum := 0.0
-			for _, v := range c.Values {
-				sum += v
-			}
-			c.Words = fmt.Sprintf("About %s from %s to %s.", say.Count(math.Ceil(sum/float64(len(c.Values)))), say.Clock(f.At().Add(-c.Span())), say.Clock(f.At()))
-			return &c
-		}
-		most := slices.Max(c.Values)
-		c.Words = say.Count(most)
-		if ago := c.MinutesAgo(slices.Index(c.Values, most)); ago > 0 {
-			c.Words += fmt.Sprintf(" at %s, %s", say.Clock(f.At().Add(-time.Duration(ago)*time.Minute)), orNone(c.Values[len(c.Values)-1]))
-		}
-		c.Words += " at " + say.Clock(f.At()) + "."
+		c.Words = describeErrors(c, f.At())
 		if back := f.At().Sub(b.Start); !b.Start.IsZero() && back >= 0 && back < c.Span() {
-			c.Words += " The broker started at " + say.Clock(b.Start) + "."
+			c.Restart = new(len(c.Values) - 1 - int(back/length))
+			c.Words = "The broker restarted at " + say.Clock(b.Start) + ". " + c.Words
 		}
 		return &c
 	}
 	return nil
+}
+
+// describeErrors gives the peak of a burst, or the mean of waves since the first.
+func describeErrors(c diagnose.Chart, end time.Time) string {
+	at := func(i int) string { return say.Clock(end.Add(-time.Duration(c.MinutesAgo(i)) * time.Minute)) }
+	last, most := len(c.Values)-1, slices.Max(c.Values)
+	if c.Step > 1 {
+		first, sum := slices.IndexFunc(c.Values, func(v float64) bool { return v > 0 }), 0.0
+		for _, v := range c.Values {
+			sum += v
+		}
+		return fmt.Sprintf("About %s a minute since %s.", say.Count(math.Ceil(sum/float64(len(c.Values)-first))), at(first-1))
+	}
+	if peak := slices.Index(c.Values, most); peak < last {
+		return fmt.Sprintf("The peak was %s a minute at %s; %s in the last minute.", say.Count(most), at(peak), orNone(c.Values[last]))
+	}
+	return say.Count(most) + " in the last minute."
 }
 
 // minChart is how many steps tell a course.
@@ -139,9 +144,19 @@ func lagChart(f *facts.Facts, g *diagnose.Group) *diagnose.Chart {
 		return nil
 	}
 	c.Limit = limit(f, c)
-	c.Words = fmt.Sprintf("%s at %s, %s at %s.", say.Count(c.Values[0]),
-		say.Clock(end.Add(-time.Duration(c.MinutesAgo(0))*time.Minute)), say.Count(c.Values[len(c.Values)-1]), say.Clock(end))
+	c.Words = describeLag(c, end)
 	return &c
+}
+
+// describeLag tells the rise from the last step at which lag was near its lowest.
+func describeLag(c diagnose.Chart, end time.Time) string {
+	const flat = 0.02 // of the whole rise
+	low, now := slices.Min(c.Values), c.Values[len(c.Values)-1]
+	from := len(c.Values) - 2
+	for from > 0 && c.Values[from] > low+flat*(now-low) {
+		from--
+	}
+	return fmt.Sprintf("Lag rose from %s to %s since %s.", say.Count(c.Values[from]), say.Count(now), say.Clock(end.Add(-time.Duration(c.MinutesAgo(from))*time.Minute)))
 }
 
 // limit is the alert's threshold where the alert measures what the chart shows: its value

@@ -10,9 +10,9 @@ import (
 
 func TestChart(t *testing.T) {
 	for name, want := range map[string]string{
-		"restart-burst/over":            "20 at 2026-11-30T02:22:00Z, none at 2026-11-30T02:30:00Z. The broker started at 2026-11-30T02:20:20Z.",
-		"cache-thrash/waves":            "About 32 from 2026-11-30T02:10:00Z to 2026-11-30T02:30:00Z.",
-		"lag-stable-group/grows":        "10,000 at 2026-11-30T02:20:00Z, 40,000 at 2026-11-30T02:30:00Z.",
+		"restart-burst/over":            "The broker restarted at 2026-11-30T02:20:20Z. The peak was 20 a minute at 2026-11-30T02:22:00Z; none in the last minute.",
+		"cache-thrash/waves":            "About 32 a minute since 2026-11-30T02:10:00Z.",
+		"lag-stable-group/grows":        "Lag rose from 10,000 to 40,000 since 2026-11-30T02:21:00Z.",
 		"lag-stable-group/near-falling": "",
 		"quiet/broker":                  "",
 	} {
@@ -25,6 +25,20 @@ func TestChart(t *testing.T) {
 		}
 		if got.Words != want || len(got.Values) > diagnose.MaxChart {
 			t.Errorf("%s: %q, want %q; %d values", name, got.Words, want, len(got.Values))
+		}
+	}
+}
+
+func TestChartMarksTheRestart(t *testing.T) {
+	for name, want := range map[string]bool{"restart-burst/over": true, "cache-thrash/after-restart": true, "cache-thrash/waves": false} {
+		c := evidencetest.WithEvidence(t, evidencetest.LoadMeta(t, filepath.Join("..", "testdata", "corpus", filepath.FromSlash(name))))
+		l := diagnose.DefaultLimits()
+		got := Chart(c.Ev, Classify(c.Ev, l), l)
+		if got.Restart != nil != want {
+			t.Fatalf("%s: restart %v", name, got.Restart)
+		}
+		if name == "restart-burst/over" && got.MinutesAgo(*got.Restart) != 9 {
+			t.Errorf("it started 9 min 40 s before the end, and is marked %d min before", got.MinutesAgo(*got.Restart))
 		}
 	}
 }
