@@ -49,6 +49,7 @@ type Symptom struct {
 	Urgency diagnose.Urgency
 	// Text is one plain sentence.
 	Text      string
+	Scope     diagnose.Scope
 	Citations []diagnose.Citation
 	// Candidates are the classes that could be behind it.
 	Candidates []diagnose.Alternative

@@ -288,7 +288,7 @@ func (t tally) ruledOut(found []diagnose.Finding) []diagnose.RuledOut {
 		if slices.ContainsFunc(found, func(f diagnose.Finding) bool { return mayBe(f, c) }) {
 			continue
 		}
-		if because, ok := t.excluded(c); ok {
+		if because, ok := t.excluded(c, found[0].Subject); ok {
 			out = append(out, diagnose.RuledOut{Class: c, Because: because})
 		}
 	}
@@ -310,7 +310,8 @@ func (t tally) classes() []diagnose.Class {
 	return out
 }
 
-func (t tally) excluded(c diagnose.Class) (string, bool) {
+// excluded says why a class is ruled out, if it is for every subject. The reason for the leading subject comes first.
+func (t tally) excluded(c diagnose.Class, leading string) (string, bool) {
 	var subjects, reasons []string
 	for _, v := range t {
 		if v.rule.Class != c {
@@ -319,8 +320,11 @@ func (t tally) excluded(c diagnose.Class) (string, bool) {
 		if v.Answer != diagnose.No {
 			return "", false
 		}
-		subjects = append(subjects, v.Subject)
-		reasons = append(reasons, v.Because)
+		at := len(subjects)
+		if v.Subject == leading {
+			at = 0
+		}
+		subjects, reasons = slices.Insert(subjects, at, v.Subject), slices.Insert(reasons, at, v.Because)
 	}
 	if len(reasons) == 1 {
 		return reasons[0], true

@@ -51,7 +51,7 @@ func undecidedFindings(f *groups.Membership, odd []facts.Symptom, t tally) []dia
 		if slices.ContainsFunc(odd[:i], func(p facts.Symptom) bool { return p.Subject == s.Subject }) {
 			continue
 		}
-		o := diagnose.Outcome{Answer: diagnose.Unknown, Subject: s.Subject, Headline: cmp.Or(s.Headline, s.Odd), Urgency: s.Urgency}
+		o := diagnose.Outcome{Answer: diagnose.Unknown, Subject: s.Subject, Headline: cmp.Or(s.Headline, s.Odd), Urgency: s.Urgency, Scope: s.Scope}
 		var texts, decides []string
 		for _, x := range odd[i:] {
 			if x.Subject != s.Subject {

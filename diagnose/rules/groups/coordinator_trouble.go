@@ -90,15 +90,10 @@ func troubleOutcome(f *Membership, id int32, mine []*loss) diagnose.Outcome {
 			l = x
 		}
 	}
+	lost := newLossScope(mine)
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: facts.OfBroker(id), At: l.by, Citations: []diagnose.Citation{l.coord.cite},
-		Alternatives: l.alternatives(), Facts: troubleFacts(l, mine, groups),
-	}
-	o.Touched = touchedGroups(groups, l.by)
-	for _, x := range mine {
-		if c := x.dropCitation(); len(o.Citations) < maxTroubleCitations && !slices.ContainsFunc(o.Citations, func(d diagnose.Citation) bool { return d.Path == c.Path }) {
-			o.Citations = append(o.Citations, c)
-		}
+		Answer: diagnose.Yes, Subject: facts.OfBroker(id), At: l.by, Scope: lost.export(), Citations: []diagnose.Citation{l.coord.cite, lost.citeMembers()},
+		Alternatives: l.alternatives(), Facts: troubleFacts(l, lost, groups), Touched: touchedGroups(groups, l.by),
 	}
 	if l.called.cite.Path != "" && l.called.n > 0 {
 		o.Citations = append(o.Citations, l.called.cite)
@@ -113,24 +108,22 @@ func troubleOutcome(f *Membership, id int32, mine []*loss) diagnose.Outcome {
 	if len(o.Alternatives) > 0 {
 		o.Decides = fmt.Sprintf("Whether other groups of broker %d lost members in the same second.", id)
 	}
-	o.Headline = troubleWords(l, id, mine, groups)
+	o.Headline = troubleWords(l, id, lost, groups)
 	o.Past = o.Headline
 	if i := slices.IndexFunc(mine, func(x *loss) bool { return x.back == nil && x.s.current() == 0 }); i >= 0 {
 		l = mine[i]
 	}
-	o.Summary = l.there(&o, mine, "it") + say.Fitting(len(mine), " It wasn't its fault.", " It wasn't their fault.")
-	if returned(mine) == len(mine) { // of other groups only the number is known
+	o.Summary = l.s.describeState(&o, lost, "it") + say.Fitting(len(lost), " It wasn't its fault.", " It wasn't their fault.")
+	if lost.countRejoined() == len(lost) { // of other groups only the number is known
 		o.Summary = "Recovered: the broker is back, and the consumers have rejoined."
 	}
 	return o
 }
 
-const maxTroubleCitations = 6
-
-func troubleFacts(l *loss, mine []*loss, groups []string) []diagnose.Fact {
+func troubleFacts(l *loss, lost lossScope, groups []string) []diagnose.Fact {
 	var v facts.Values
 	v.Text("kind", l.coord.kind)
-	v.Count("lost_members", len(mine))
+	v.Count("lost_members", len(lost))
 	v.Count("hurt_groups", len(groups))
 	v.Text("groups", firstNames(groups))
 	v.Time("dropped_at", l.by)
@@ -138,14 +131,14 @@ func troubleFacts(l *loss, mine []*loss, groups []string) []diagnose.Fact {
 		v.Seconds("session_timeout_seconds", l.session())
 		v.Seconds("session_max_seconds", l.s.longestSession())
 	}
-	v.Text("protocol", protocolOf(mine))
-	v.Count("returned_members", returned(mine))
+	v.Text("protocol", protocolOf(lost))
+	v.Count("returned_members", lost.countRejoined())
 	return v
 }
 
-func troubleWords(l *loss, id int32, mine []*loss, groups []string) string {
+func troubleWords(l *loss, id int32, lost lossScope, groups []string) string {
 	did := map[string]string{coordFrozen: "froze and ", coordStarted: "restarted and ", coordOverloaded: "is overloaded and "}[l.coord.kind]
-	whom := say.Fitting(len(mine), "a consumer", say.Count(len(mine))+" consumers") + " of group " + l.s.g.ID
+	whom := lost.formatCount() + " of group " + l.s.g.ID
 	if len(groups) > 1 {
 		whom = "consumers of " + say.Count(len(groups)) + " groups"
 	}

@@ -1,12 +1,14 @@
 package groups
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -19,7 +21,7 @@ func crashLoopRule() diagnose.Rule {
 		Class: diagnose.CrashLoop,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
-			"a partition has lag, and its committed offset hasn't moved for 2 min",
+			"a partition has lag, and its committed offset hasn't moved for 2 min, or for 3 of its usual pauses if that is longer",
 			"since then, 2 or more consumers that had the partition were lost, and not because a batch took too long",
 			"consumers that were members together and went within 12 s count as one",
 			"none of these used its old member id again, and its coordinator wasn't in trouble: such a process lived",
@@ -36,11 +38,12 @@ func crashLoopRule() diagnose.Rule {
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "its topic"},
 			{Name: "number", Unit: diagnose.UnitCount, Meaning: "its number"},
 			{Name: "offset", Unit: diagnose.UnitCount, Meaning: "the offset where it stands"},
-			{Name: "lost_members", Unit: diagnose.UnitCount, Meaning: "how many consumers were lost there"},
-			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of the last of them"},
+			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "on how many partitions consumers crash"},
+			{Name: "lost_members", Unit: diagnose.UnitCount, Meaning: "how many consumers were lost on them"},
+			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of the last one that was lost on that partition"},
 			{Name: "host", Unit: diagnose.UnitText, Meaning: "where that ran", Optional: true},
 			{Name: "last", Unit: diagnose.UnitTime, Meaning: "when that was lost"},
-			{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the processes died, other partitions moved on, and no offset of the group is out of range"},
+			{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the processes died, other partitions moved on, they held no other stuck partition, and no offset of the group is out of range"},
 		},
 	}
 }
@@ -58,36 +61,66 @@ func judgeCrashLoops(f *Membership) []diagnose.Outcome {
 	return out
 }
 
-func (s *groupHistory) judgeCrashLoop() diagnose.Outcome {
-	p := s.g.Progress
-	if !p.Usable() {
-		return diagnose.Blind(diagnose.NeedLag, "the group's partitions could not be read")
-	}
-	worst, most := 0, []*loss(nil)
-	for i := range p.Partitions {
-		if lost := s.lostAt(p.Partitions[i]); len(lost) > len(most) {
-			worst, most = i, lost
-		}
-	}
-	if len(most) < crashes {
-		return diagnose.Excluded("no partition is stuck that lost its consumer again and again")
-	}
-	return s.foundCrashLoop(worst, most)
+// crashSite is a stuck partition with the consumers that were lost on it, oldest first.
+type crashSite struct {
+	diagnose.PartitionProgress
+	lost []*loss
+	// began is when it first lost an owner after its last commit.
+	began time.Time
 }
 
-// lostAt are the consumers that had a partition and were lost while its offset stood still
-// and its first unread record was there: who is done before a deploy ends it, didn't die of
-// one. Whoever closes on an error leaves like one that is stopped, so leaving is no sign of life.
-func (s *groupHistory) lostAt(p diagnose.PartitionProgress) []*loss {
-	if p.Waiting() == 0 || p.Committed >= 0 && (p.Committed < p.Start || p.Still.IsZero() || s.f.At().Sub(p.Still) < standsLong) {
+// offset is that of the record which each new consumer reads first.
+func (c crashSite) offset() int64 { return max(c.Committed, c.Start) }
+
+func (s *groupHistory) judgeCrashLoop() diagnose.Outcome {
+	if !s.g.Progress.Usable() {
+		return diagnose.Blind(diagnose.NeedLag, "the group's partitions could not be read")
+	}
+	if sites := s.findCrashSites(); len(sites) > 0 {
+		return s.foundCrashLoop(sites)
+	}
+	return diagnose.Excluded("no partition is stuck that lost its consumer again and again")
+}
+
+// findCrashSites returns the partitions on which consumers die: most deaths first, then the one where they
+// began. It leaves out a partition that only stopped later, when its owners inherited such a one.
+func (s *groupHistory) findCrashSites() []crashSite {
+	if len(s.losses) < crashes {
 		return nil
 	}
-	if p.Misdated {
-		p.Oldest = time.Time{}
+	var all []crashSite
+	for _, p := range health.Partitions(s.g, s.f.At()) {
+		if lost := s.lostAt(p); len(lost) >= crashes {
+			first := slices.IndexFunc(s.losses, func(l *loss) bool { return l.by.After(p.Still) && l.had(p.TopicPartition) })
+			all = append(all, crashSite{p.PartitionProgress, lost, s.losses[first].by})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b crashSite) int { return cmp.Or(len(b.lost)-len(a.lost), a.began.Compare(b.began)) })
+	var sites []crashSite
+	for _, c := range all {
+		if !slices.ContainsFunc(sites, func(worse crashSite) bool { return worse.began.Before(c.began) && c.sharesCrashesWith(worse) }) {
+			sites = append(sites, c)
+		}
+	}
+	return sites
+}
+
+// lostAt returns the owners of a stuck partition that were lost while its first unread record was there.
+// Those that sent LeaveGroup count too, since a consumer that closes on an exception does. Unlike
+// health's Stalled it counts a lag of one record: the last record may be the bad one.
+func (s *groupHistory) lostAt(p health.Partition) []*loss {
+	stuck := p.Committed < 0 || !p.OffsetDeleted() && !p.Still.IsZero() && s.f.At().Sub(p.Still) >= p.Patience()
+	if p.Waiting() == 0 || !stuck {
+		return nil
+	}
+	since := p.Still
+	if !p.Misdated {
+		since = facts.Latest(since, p.Oldest)
 	}
 	var out []*loss
 	for _, l := range s.losses {
-		if !l.livedOn() && !l.heldForPollLimit(p) && l.by.After(facts.Latest(p.Still, p.Oldest)) && l.had(p.TopicPartition) && !slices.ContainsFunc(out, l.wentWith) {
+		ownedRecord := l.had(p.TopicPartition) && l.by.After(since)
+		if ownedRecord && !l.livedOn() && !l.heldForPollLimit(p.PartitionProgress) && !slices.ContainsFunc(out, l.wentWith) {
 			out = append(out, l)
 		}
 	}
@@ -114,64 +147,87 @@ func (l *loss) livedOn() bool {
 	return heartbeated || l.calledBack() || l.mayHaveLeftAtPollLimit() || l.back != nil && l.back.sameID || slices.Contains(spares, l.decision.class())
 }
 
-// standsLong is how long a partition rests before that is news.
-const standsLong = 2 * time.Minute
+// maxCitedSites bounds the partitions that a crash loop cites.
+const maxCitedSites = 3
 
-func (s *groupHistory) foundCrashLoop(worst int, lost []*loss) diagnose.Outcome {
-	p, first, last := s.g.Progress.Partitions[worst], lost[0], lost[len(lost)-1]
-	name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
-	// Once a whole group can't start, every offset rests where its last good consumer left it.
-	ended := slices.IndexFunc(s.losses, func(l *loss) bool { return l.by.After(p.Still) && l.had(p.TopicPartition) })
-	moved := slices.ContainsFunc(s.g.Progress.Partitions, func(o diagnose.PartitionProgress) bool { return o.Still.After(s.losses[ended].by) })
-	gone := last.dropCitation()
-	gone.Value = fmt.Sprintf("%s, the last at %s", say.Plural(len(lost), "member dropped out at that offset", "members dropped out at that offset"), say.Clock(last.by))
-	died := say.Count(len(lost)) + " have crashed since " + say.Clock(first.by)
+// foundCrashLoop builds the finding. The sites are its scope, worst first; the facts are those of the first.
+func (s *groupHistory) foundCrashLoop(sites []crashSite) diagnose.Outcome {
+	worst := sites[0]
+	last := worst.lost[len(worst.lost)-1]
+	lost := lossScope{last}
+	for _, l := range slices.Backward(s.losses) {
+		if l != last && slices.ContainsFunc(sites, func(c crashSite) bool { return slices.Contains(c.lost, l) }) {
+			lost = append(lost, l)
+		}
+	}
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, At: last.by,
-		Headline: fmt.Sprintf("%s: consumers crash when they read %s", s.title(), name),
-		Past:     fmt.Sprintf("%s: consumers crashed when they read %s", s.title(), name),
-		Summary:  fmt.Sprintf("%s, all at offset %s. Most likely one bad record there crashes them. Lag is %s.", died, say.Count(max(p.Committed, p.Start)), say.Count(p.Waiting())),
-		Decides:  "the last lines of " + last.m.ClientID + " before " + say.Clock(last.by),
-		Facts: []diagnose.Fact{
-			diagnose.FactText("group", s.g.ID), diagnose.FactText("partition", name), diagnose.FactText("topic", p.Topic), diagnose.FactCount("number", float64(p.Partition)),
-			diagnose.FactCount("offset", float64(max(p.Committed, p.Start))), diagnose.FactCount("lost_members", float64(len(lost))),
-			diagnose.FactText("client", last.m.ClientID), diagnose.FactTime("last", last.by),
-		},
-		Citations: []diagnose.Citation{
-			facts.Cite(diagnose.PathOfGroup(s.g.ID, fmt.Sprintf("progress.partitions[%d]", worst)), fmt.Sprintf("%s: offset %s since %s", name, say.Count(p.Committed), say.Clock(p.Still)), s.g.Progress.Reading),
-			gone,
-		},
+		Answer: diagnose.Yes, At: last.by, Scope: diagnose.Scope{Members: lost.export().Members},
+		Decides: "the last lines of " + last.m.ClientID + " before " + say.Clock(last.by),
 	}
-	if !moved {
-		waiting := int64(0)
-		for _, x := range s.g.Progress.Partitions {
-			waiting += x.Waiting()
-		}
-		o.Headline, o.Past = s.title()+": all consumers are in a crash loop", s.title()+": all consumers were in a crash loop"
-		o.Summary = fmt.Sprintf("%s. Nothing is read; lag is %s. Either a bad record crashes them, or they can't start.", died, say.Count(waiting))
-	}
-	// Without the refusals that a broker counts, a member that was dropped and came back looks
-	// like a process that was started again.
-	dead := 0
-	for _, l := range lost {
-		if l.called.answer == diagnose.No {
-			dead++
+	// If nothing was committed since the first crash, the program may fail at its start.
+	othersMoved := slices.ContainsFunc(s.g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Still.After(worst.began) })
+	for i, c := range sites {
+		if o.Scope.Partitions = append(o.Scope.Partitions, c.TopicPartition); i == 0 || othersMoved && i < maxCitedSites {
+			o.Citations = append(o.Citations, s.citePartition(c.TopicPartition)...)
 		}
 	}
-	if dead < crashes {
+	o.Citations = slices.Insert(o.Citations, 1, lost.citeMembers())
+	s.writeCrashCard(&o, sites, lost, othersMoved)
+	// Without the coordinator's UNKNOWN_MEMBER_ID counts, an evicted member that rejoins looks like a restarted process.
+	died := len(slices.DeleteFunc(slices.Clone(worst.lost), func(l *loss) bool { return l.called.answer != diagnose.No })) >= crashes
+	if !died {
 		o.Missing = append(o.Missing, "whether its processes died")
 		if s.current() == 0 {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.GroupWithoutMembers, Because: "somebody may have stopped them"}}
 			o.Summary, o.NamesOpen = o.Summary+" Less likely: somebody stopped them.", true
 		}
 	}
-	// With auto.offset.reset=none, one offset out of range ends a consumer of many partitions.
-	outOfRange := slices.ContainsFunc(s.g.Progress.Partitions, func(x diagnose.PartitionProgress) bool {
-		return x.OffsetDeleted() || x.Committed > x.End
-	})
-	o.Facts = append(o.Facts, diagnose.FactYes("skippable", p.Jump.To >= p.Jump.From && p.OffsetInLog() && !outOfRange && moved && dead >= crashes))
-	if h := hostOf(last.m); h != "" {
-		o.Facts = append(o.Facts, diagnose.FactText("host", h))
-	}
+	var v facts.Values
+	v.Text("group", s.g.ID)
+	v.Text("partition", worst.Name())
+	v.Text("topic", worst.Topic)
+	v.Count("number", int(worst.Partition))
+	v.Count("partitions", len(sites))
+	v.Count("lost_members", len(lost))
+	v.Text("host", hostOf(last.m))
+	v.Time("last", last.by)
+	o.Facts = append(v, diagnose.FactCount("offset", float64(worst.offset())), diagnose.FactText("client", last.m.ClientID),
+		diagnose.FactYes("skippable", died && othersMoved && s.isOnlySuspectRecord(sites)))
 	return o
+}
+
+// isOnlySuspectRecord reports whether nothing but the record at the first site's offset explains its crashes.
+func (s *groupHistory) isOnlySuspectRecord(sites []crashSite) bool {
+	// With auto.offset.reset=none, one offset out of range ends a consumer of many partitions.
+	outOfRange := slices.ContainsFunc(s.g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.OffsetDeleted() || p.Committed > p.End })
+	worst := sites[0]
+	rewound := worst.Jump.To < worst.Jump.From
+	return worst.OffsetInLog() && !outOfRange && !rewound && !slices.ContainsFunc(sites[1:], worst.sharesCrashesWith)
+}
+
+// sharesCrashesWith reports whether each consumer that was lost here held the other partition too, so
+// that the bad record may be in either.
+func (c crashSite) sharesCrashesWith(other crashSite) bool {
+	return !slices.ContainsFunc(c.lost, func(l *loss) bool { return !slices.Contains(other.lost, l) })
+}
+
+func (s *groupHistory) writeCrashCard(o *diagnose.Outcome, sites []crashSite, lost lossScope, othersMoved bool) {
+	lag, _ := health.FormatLag(s.g, s.f.At())
+	first := slices.MinFunc(lost, func(a, b *loss) int { return a.by.Compare(b.by) })
+	died := say.Count(len(lost)) + " consumers have crashed in the last " + say.Ago(s.f.At().Sub(first.by))
+	if !othersMoved {
+		o.Headline, o.Past = s.title()+": all consumers are in a crash loop", s.title()+": all consumers were in a crash loop"
+		o.Summary = fmt.Sprintf("%s. Nothing is read; lag is %s. Either a bad record crashes them, or they can't start.", died, lag)
+		return
+	}
+	var names []string
+	for _, c := range sites {
+		names = append(names, c.Name())
+	}
+	where := say.Some(names, len(names))
+	o.Headline, o.Past = s.title()+": consumers crash when they read "+where, s.title()+": consumers crashed when they read "+where
+	o.Summary = fmt.Sprintf("%s, all at offset %s. Most likely one bad record there crashes them. Lag is %s.", died, say.Count(sites[0].offset()), lag)
+	if len(sites) > 1 {
+		o.Summary = fmt.Sprintf("%s, always at the same offsets. Most likely a bad record at one or more of them crashes them. Lag is %s.", died, lag)
+	}
 }

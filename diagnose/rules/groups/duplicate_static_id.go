@@ -75,8 +75,9 @@ func (s *groupHistory) judgeFenced() diagnose.Outcome {
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
 			b.Cite(fenced.signal, fmt.Sprintf("%s rejected with FENCED_INSTANCE_ID at broker %d since %s", say.Plural(n, "request", "requests"), b.ID, say.Clock(s.f.From()))),
-			l.dropCitation(),
+			l.citeTakeover(),
 		},
+		Scope:   l.exportInstance(),
 		Facts:   s.duplicateFacts(l, n),
 		Summary: "The newer one is reading; the older one was fenced.",
 	}
@@ -126,6 +127,9 @@ func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 		Summary: "The newer one gets UNRELEASED_INSTANCE_ID and stops. The other one reads on.",
 	}
 	o.Headline, o.Past = s.sharedID(holder)
+	if holder != nil {
+		o.Scope, o.Citations[1].Value = holder.exportInstance(), holder.name()+" still holds group.instance.id="+holder.m.InstanceID
+	}
 	if s.f.At().Sub(steps[0].At) < session+sampling {
 		o.Provisional = true
 		o.NextLookSeconds = int(session.Seconds()) + 15
@@ -136,6 +140,18 @@ func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 		o.Missing = append(o.Missing, "which group it was: the counter is the broker's")
 	}
 	return o
+}
+
+// exportInstance is the scope of a finding about the member's group.instance.id.
+func (l *loss) exportInstance() diagnose.Scope {
+	return diagnose.Scope{Partitions: l.m.Partitions, Members: []diagnose.ScopeMember{{ID: l.m.ID, Name: l.m.InstanceID, Host: hostOf(l.m)}}}
+}
+
+// citeTakeover cites the moment at which another process took the member's group.instance.id.
+func (l *loss) citeTakeover() diagnose.Citation {
+	c := l.dropCitation()
+	c.Value += "; a new member took over group.instance.id=" + l.m.InstanceID
+	return c
 }
 
 // sharedID says that two processes use one id, now and once it is over.

@@ -30,7 +30,7 @@ func (s *groupHistory) judge(c diagnose.Class) diagnose.Outcome {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "who left the group is not visible", Blind: blind}
 	}
 	if mine := s.decidedFor(c); len(mine) > 0 {
-		return s.found(mine)
+		return mine[0].decision.lossCause.found(newLossScope(mine))
 	}
 	if len(s.losses) == 0 {
 		return s.nobodyLost()
@@ -74,30 +74,12 @@ func (s *groupHistory) nobodyLost() diagnose.Outcome {
 	}
 }
 
-// found builds the finding for losses of one class. It is about the last one that is
-// still away, or else the last one.
-func (s *groupHistory) found(mine []*loss) diagnose.Outcome {
-	l := mine[len(mine)-1]
-	for _, x := range mine {
-		if x.back == nil {
-			l = x
-		}
-	}
-	return l.decision.lossCause.found(l, mine)
-}
-
-// found builds the finding about losses of this class; l stands for all.
-func (w *lossCause) found(l *loss, mine []*loss) diagnose.Outcome {
-	if l.logged() {
-		return w.foundInLog(l, mine)
-	}
-	o := diagnose.Outcome{Answer: diagnose.Yes, At: l.by, Citations: l.citations(w), Facts: l.facts(mine), Missing: l.missing(w)}
-	for _, x := range append([]*loss{l}, mine...) {
-		for _, a := range x.alternatives() {
-			if !slices.ContainsFunc(o.Alternatives, func(b diagnose.Alternative) bool { return a.Class == b.Class }) {
-				o.Alternatives = append(o.Alternatives, a)
-			}
-		}
+// found builds the finding about members that were lost for this cause.
+func (w *lossCause) found(lost lossScope) diagnose.Outcome {
+	l := lost[0]
+	o := diagnose.Outcome{
+		Answer: diagnose.Yes, At: l.by, Scope: lost.export(), Citations: lost.citations(w), Facts: lost.facts(),
+		Missing: l.missing(w), Alternatives: lost.listAlternatives(),
 	}
 	switch {
 	case len(o.Alternatives) > 0:
@@ -122,9 +104,9 @@ func (w *lossCause) found(l *loss, mine []*loss) diagnose.Outcome {
 		o.Provisional, o.NextLookSeconds = true, l.nextLook()
 	}
 	if w.finish != nil {
-		return w.finish(o, mine)
+		return w.finish(o, l.s.decidedFor(w.Class))
 	}
-	w.writeCard(&o, l, mine)
+	w.writeCard(&o, lost)
 	p.rewriteCard(&o, l)
 	if w.byBatch && len(o.Alternatives) == 0 && p.findBacklog() == diagnose.No {
 		o.Summary += " It had no backlog then."
@@ -132,58 +114,95 @@ func (w *lossCause) found(l *loss, mine []*loss) diagnose.Outcome {
 	return o
 }
 
-// writeCard writes the card of a loss: who lost whom and why, and what that costs.
-func (w *lossCause) writeCard(o *diagnose.Outcome, l *loss, mine []*loss) {
-	o.Members, o.Impact.Reprocessed = members(mine), true
-	n := len(mine)
-	lost := l.s.title() + " lost " + say.Fitting(n, "a consumer", say.Count(n)+" consumers")
-	if n == 1 && !l.logged() && returned(mine) == 0 && l.s.current() == 0 {
-		lost = l.s.title() + " lost its last consumer"
+// listAlternatives returns each other cause that is left open for one of the members.
+func (lost lossScope) listAlternatives() []diagnose.Alternative {
+	var out []diagnose.Alternative
+	for _, l := range lost {
+		for _, a := range l.alternatives() {
+			if !slices.ContainsFunc(out, func(b diagnose.Alternative) bool { return a.Class == b.Class }) {
+				out = append(out, a)
+			}
+		}
+	}
+	return out
+}
+
+// writeCard sets headline and summary: whom the group lost, why, and what that costs. The headline
+// names the cause if it is the only or clearly the likeliest one; else the summary lists the candidates.
+func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
+	o.Members, o.Impact.Reprocessed = lost.listMemberLines(), true
+	l, n := lost[0], len(lost)
+	what := l.s.title() + " lost " + lost.formatCount()
+	if n == 1 && !l.logged() && l.back == nil && l.s.current() == 0 {
+		what = l.s.title() + " lost its last consumer"
 	}
 	causes := []string{w.cause(l, n)}
 	for _, a := range o.Alternatives {
 		causes = append(causes, l.decision.view(a.Class).cause(l, n))
 	}
-	double := "Uncommitted records" + l.ofPartitions() + " may be processed twice."
-	who := "it"
-	if len(causes) == 1 && w.describeWait == nil {
-		who = l.name() // the step is then a fix, which names nobody
-	}
-	there := l.there(o, mine, who)
-	if l.logged() { // no line tells what came of it
-		there, double = say.Upper(l.because(l.decision.view(w.Class)))+".", ""
-	}
-	if w.describeWait != nil && !l.logged() && o.Urgency != diagnose.ActNow {
-		if double = ""; len(mine) > returned(mine) {
-			there = l.waited(w.describeWait(l))
-		} else {
-			there += " " + w.describeWait(l) + "."
-		}
-	}
-	if len(causes) == 1 {
-		o.Past = lost + ": " + causes[0]
-		o.Headline, o.Summary = o.Past, strings.TrimSpace(there+" "+double)
+	state, cost := w.describeEffects(o, lost)
+	switch {
+	case len(causes) == 1:
+		o.Past = what + ": " + causes[0]
+		o.Headline, o.Summary = o.Past, strings.TrimSpace(state+" "+cost)
+		return
+	case l.hasClearFavourite():
+		o.Past = what + ": " + probably(causes[0])
+		o.Headline, o.Summary, o.Hedged = o.Past, state, true
 		return
 	}
-	pollFit := l.decision.view(diagnose.PollInterval).fit
-	expired := l.wasSilentForSession() && (pollFit == excluded || pollFit < fits && l.polledUntilSilent()) && slices.Contains(noHeartbeats, w.Class)
-	if rest := l.decision.rest; len(rest) > 0 && rest[0].fit < l.decision.view(w.Class).fit && !slices.Contains(noHeartbeats, w.Class) && !l.logged() && !l.decision.contested {
-		o.Past = lost + ": " + probably(causes[0])
-		o.Headline, o.Summary, o.Hedged = o.Past, there, true
-		return
-	}
-	o.Past, o.Headline, o.NamesOpen = lost, lost, true
-	if expired {
+	o.Past, o.Headline, o.NamesOpen = what, what, true
+	if l.surelyMissedHeartbeats() {
 		o.Past += l.fill(": no heartbeat within the session timeout ({session})")
 		o.Headline = o.Past
 	} else if n == 1 && l.back != nil && l.back.at.Sub(l.by) >= time.Second {
-		o.Headline = lost + "; it rejoined " + say.Ago(l.back.at.Sub(l.by)) + " later"
-		there = double
+		o.Headline, state = what+"; it rejoined "+say.Ago(l.back.at.Sub(l.by))+" later", cost
 		if lag := l.s.formatHarmlessLag(); lag != "" {
-			there = "The group has recovered: lag is " + lag + "."
+			state = "The group has recovered: lag is " + lag + "."
 		}
 	}
-	o.Summary = strings.TrimSpace(there + " " + oneOf(causes))
+	o.Summary = strings.TrimSpace(state + " " + oneOf(causes))
+}
+
+// describeEffects returns a sentence on the group's state now, and one on records that may be processed twice.
+func (w *lossCause) describeEffects(o *diagnose.Outcome, lost lossScope) (state, cost string) {
+	l, who := lost[0], "it"
+	if l.logged() { // no line tells what came of it
+		return say.Upper(l.because(l.decision.view(w.Class))) + ".", ""
+	}
+	if len(o.Alternatives) == 0 && w.describeWait == nil {
+		who = l.name() // the step is then a fix, which names nobody
+	}
+	state = l.s.describeState(o, lost, who)
+	if w.describeWait != nil && o.Urgency != diagnose.ActNow {
+		if l.back == nil {
+			return l.waited(w.describeWait(l)), ""
+		}
+		return state + " " + w.describeWait(l) + ".", ""
+	}
+	held := lost.namePartitions()
+	if held == "" {
+		return state, "Uncommitted records may be processed twice."
+	}
+	if len(o.Scope.Partitions) <= maxNamedPartitions {
+		o.Citations[0].Value += say.Fitting(len(lost), "; it held ", "; they held ") + held
+	}
+	return state, "Uncommitted records of " + held + " may be processed twice."
+}
+
+// hasClearFavourite reports whether the decided cause fits better than every alternative. A cause
+// of missed heartbeats never does: from the broker these look the same.
+func (l *loss) hasClearFavourite() bool {
+	d := l.decision
+	fitsBest := len(d.rest) > 0 && d.rest[0].fit < d.view(d.class()).fit
+	return fitsBest && !d.contested && !l.logged() && !slices.Contains(noHeartbeats, d.class())
+}
+
+// surelyMissedHeartbeats reports whether the member's session expired, and max.poll.interval.ms had no part in it.
+func (l *loss) surelyMissedHeartbeats() bool {
+	pollFit := l.decision.view(diagnose.PollInterval).fit
+	polledInTime := pollFit == excluded || pollFit < fits && l.polledUntilSilent()
+	return polledInTime && l.wasSilentForSession() && slices.Contains(noHeartbeats, l.decision.class())
 }
 
 // probably hedges a cause, as in "it probably exceeded max.poll.interval.ms".
@@ -218,30 +237,30 @@ func oneOf(causes []string) string {
 	return words + strings.Join(out[:last], ", ") + ", or " + out[last] + "."
 }
 
-// there says whether the lost members are back, and who reads their partitions. It is
+// describeState says whether the lost members are back, and who reads their partitions. It is
 // urgent where nobody does. who is what to call a single one.
-func (l *loss) there(o *diagnose.Outcome, mine []*loss, who string) string {
-	n, away := len(mine), len(mine)-returned(mine)
-	state := describeReturn(mine, who)
+func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who string) string {
+	n, away := len(lost), len(lost)-lost.countRejoined()
+	state := lost.describeReturn(who)
 	gone := say.Upper(state)
-	lag := l.s.formatHarmlessLag()
-	switch now := l.s.current(); {
+	lag := s.formatHarmlessLag()
+	switch now := s.current(); {
 	case away == 0 && lag != "":
 		return "Recovered: " + state + ", and lag is " + lag + "."
 	case away == 0:
 		return gone + "."
-	case now == 0 && !l.findLaterDeploy().IsZero():
+	case now == 0 && !lost[0].findLaterDeploy().IsZero():
 		return gone + "; the others were closed later, as in a deploy."
-	case now == 0 && l.s.idle(mine):
+	case now == 0 && s.idle(lost):
 		o.Urgency = diagnose.Today
 		return "The group has no members now, and no lag."
 	case now == 0:
 		o.Urgency = diagnose.ActNow
-		if total, known := health.FormatLag(l.s.g, l.s.f.At()); known && l.s.g.Progress.Usable() {
+		if total, known := health.FormatLag(s.g, s.f.At()); known && s.g.Progress.Usable() {
 			return "Nothing is being consumed; lag is " + total + "."
 		}
 		return "The group has no members now, so its lag grows."
-	case now > 0 && !slices.ContainsFunc(mine, func(x *loss) bool { return x.back == nil && !x.replaced() }):
+	case now > 0 && !slices.ContainsFunc(lost, func(x *loss) bool { return x.back == nil && !x.replaced() }):
 		words := say.Fitting(n, "A new process joined in its place", "New processes joined in their place")
 		if lag != "" {
 			words += ", and lag is " + lag
@@ -257,13 +276,13 @@ func (l *loss) there(o *diagnose.Outcome, mine []*loss, who string) string {
 }
 
 // describeReturn says whether the lost members are back. who is what to call a single one.
-func describeReturn(mine []*loss, who string) string {
-	n, away := len(mine), len(mine)-returned(mine)
+func (lost lossScope) describeReturn(who string) string {
+	n, away := len(lost), len(lost)-lost.countRejoined()
 	switch {
 	case n == 1 && away == 0:
-		return who + " rejoined at " + say.Clock(mine[0].back.at)
+		return who + " rejoined at " + say.Clock(lost[0].back.at)
 	case n == 1:
-		return who + " has been gone since " + say.Clock(mine[0].by)
+		return who + " has been gone since " + say.Clock(lost[0].by)
 	case away == 0:
 		return say.Fitting(n-1, "both", "all") + " have rejoined"
 	case away == n:
@@ -285,10 +304,10 @@ func (s *groupHistory) formatHarmlessLag() string {
 }
 
 // idle says that the lost members had nothing to read, and that no record waits.
-func (s *groupHistory) idle(mine []*loss) bool {
+func (s *groupHistory) idle(lost lossScope) bool {
 	n := len(s.g.Lag)
 	return s.g.LagReading.Usable() && (n == 0 || s.g.Lag[n-1].Total == 0) &&
-		!slices.ContainsFunc(mine, func(l *loss) bool { return len(l.m.Partitions) > 0 })
+		len(lost.listPartitions()) == 0
 }
 
 // waited says how long the others had to wait for it, and who has its partitions.
@@ -306,18 +325,6 @@ func (l *loss) waited(who string) string {
 	return who + "."
 }
 
-// ofPartitions names the partitions that a member had where they are few: " of orders-3".
-func (l *loss) ofPartitions() string {
-	if n := len(l.m.Partitions); n > 2 {
-		return " of " + say.Count(n) + " partitions"
-	}
-	words := ""
-	for i, p := range l.m.Partitions {
-		words += fmt.Sprintf(" %s %s-%d", [...]string{"of", "and"}[i], p.Topic, p.Partition)
-	}
-	return words
-}
-
 // nextLook is when time will have told whether a member that is away is gone.
 func (l *loss) nextLook() int {
 	left := 2*l.session() - l.away()
@@ -326,8 +333,8 @@ func (l *loss) nextLook() int {
 
 // citations are the observations behind a finding, strongest first. Without a class
 // they are what every loss has.
-func (l *loss) citations(w *lossCause) []diagnose.Citation {
-	out := []diagnose.Citation{l.dropCitation()}
+func (lost lossScope) citations(w *lossCause) []diagnose.Citation {
+	l, out := lost[0], []diagnose.Citation{lost.citeMembers()}
 	if w != nil && w.cites != nil {
 		out = append(out, w.cites(l)...)
 	}
@@ -346,22 +353,6 @@ func (l *loss) citations(w *lossCause) []diagnose.Citation {
 	out = append(out, l.client.cite, l.coord.cite, l.gc.cite)
 	out = append(out, l.logCitations()...)
 	return slices.DeleteFunc(out, func(c diagnose.Citation) bool { return c.Path == "" })
-}
-
-// dropCitation is the place where the member is listed no longer.
-func (l *loss) dropCitation() diagnose.Citation {
-	if l.drop < 0 {
-		w := l.s.f.Evidence.Watcher
-		return facts.Cite(fmt.Sprintf("watcher.losses[%d]", l.watched),
-			fmt.Sprintf("%s was lost between %s and %s", l.name(), say.Clock(l.after), say.Clock(l.by)), w.Reading)
-	}
-	if l.rec >= 0 {
-		r := l.s.g.History.Records[l.rec]
-		return facts.Cite(diagnose.PathOfGroup(l.s.g.ID, fmt.Sprintf("history.records[%d]", l.rec)),
-			fmt.Sprintf("%s dropped out at %s", l.name(), say.Clock(r.At)), l.s.g.History.Reading)
-	}
-	x := l.s.seen[l.drop]
-	return facts.Cite(x.path, fmt.Sprintf("%s dropped out at %s", l.name(), say.Clock(x.from)), x.reading)
 }
 
 func (l *loss) silenceCitation() diagnose.Citation {
@@ -427,55 +418,25 @@ func (s *groupHistory) blindFor(l *loss) []diagnose.Need {
 
 // foundInLog builds the finding about losses of this class that only a log tells of. It
 // says what settled it and nothing that no line shows.
-func (w *lossCause) foundInLog(l *loss, mine []*loss) diagnose.Outcome {
+func (w *lossCause) foundInLog(lost lossScope) diagnose.Outcome {
+	l := lost[0]
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Citations: l.logCitations(), Alternatives: l.alternatives(), Missing: []string{text.OnlyText}, Decides: "whether it comes back",
+		Answer: diagnose.Yes, Scope: lost.export(), Citations: lost.citeLogLines(), Alternatives: l.alternatives(), Missing: []string{text.OnlyText}, Decides: "whether it comes back",
 	}
 	if len(o.Alternatives) > 0 {
 		o.Decides = l.otherSide()
 	}
-	w.writeCard(&o, l, mine)
+	w.writeCard(&o, lost)
 	var v facts.Values
 	v.Text("member", cmp.Or(l.m.ID, l.m.ClientID))
-	v.Text("who", cmp.Or(l.m.ClientID, l.m.ID))
+	v.Text("who", l.shortName())
 	v.Text("client_id", l.m.ClientID)
 	v.Text("instance_id", l.m.InstanceID)
 	v.Library(l.library())
 	v.Time("dropped_at", l.by)
-	v.Count("lost_members", len(mine))
+	v.Count("lost_members", len(lost))
 	o.Facts = v
 	return o
-}
-
-// members lists the lost ones, those that are still away first.
-func members(mine []*loss) []diagnose.MemberLine {
-	var away, back []diagnose.MemberLine
-	for _, l := range mine {
-		m := diagnose.MemberLine{Consumer: cmp.Or(l.m.ClientID, l.m.ID), Host: hostOf(l.m), State: "still gone"}
-		if l.back == nil {
-			if l.replaced() {
-				m.State = "replaced"
-			}
-			away = append(away, m)
-			continue
-		}
-		m.State = "back"
-		if took := l.back.at.Sub(l.by); took >= time.Second {
-			m.State += " after " + say.Ago(took)
-		}
-		back = append(back, m)
-	}
-	return append(away, back...)
-}
-
-func returned(mine []*loss) int {
-	n := 0
-	for _, x := range mine {
-		if x.back != nil {
-			n++
-		}
-	}
-	return n
 }
 
 // firstNames lists at most six names.

@@ -194,7 +194,7 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 	for k := range lossCauses {
 		w := &lossCauses[k]
 		if mine := slices.DeleteFunc(slices.Clone(losses), func(l *loss) bool { return !l.decision.is(w.Class) }); len(mine) > 0 {
-			o := w.found(mine[0], mine)
+			o := w.foundInLog(mine)
 			o.Subject = subject
 			out = append(out, diagnose.NewFinding(w.Class, o, nil))
 		}

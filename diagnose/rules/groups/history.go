@@ -254,10 +254,7 @@ func (l *loss) away() time.Duration { return max(0, l.s.f.At().Sub(l.by)) }
 
 // name is how people know the member: its client id, and the host.
 func (l *loss) name() string {
-	who := l.m.ClientID
-	if who == "" {
-		who = l.m.ID
-	}
+	who := l.shortName()
 	if who == "" {
 		return "a member"
 	}

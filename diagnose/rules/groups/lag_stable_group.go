@@ -83,6 +83,8 @@ type lagTrend struct {
 	// before, 0 for fewer than three: what is no saw-tooth between two commits. A level
 	// stretch before it (the fault began later than the watch) takes nothing from it.
 	climb int64
+	// figure is the lag now, as every card writes it.
+	figure string
 }
 
 func (f *Membership) lagTrend(g *diagnose.Group) (lagTrend, bool) {
@@ -108,6 +110,9 @@ func (f *Membership) lagTrend(g *diagnose.Group) (lagTrend, bool) {
 		t.climb = t.last.Total - foot
 	}
 	t.span, t.growth = t.last.At.Sub(t.first.At), t.last.Total-t.first.Total
+	if t.figure, _ = health.FormatLag(g, f.At()); !g.Progress.Usable() {
+		t.figure = say.Count(t.last.Total)
+	}
 	return t, seen && f.At().Sub(t.last.At) <= lagFresh
 }
 
@@ -127,9 +132,8 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Excluded("most of its lag is on partitions that have stopped rather than slowed")
 	case behind.State == diagnose.Unwell && behind.PerMinute > 0 && g.Progress.Usable() && len(st.Members) > 0 && facts.Consuming(st.State) && !f.stableSince(g, f.At().Add(-minLagSpan)).Changed:
 		o := lagHolds(f, g, t, f.stableSince(g, f.At().Add(-minLagSpan)))
-		lag, _ := health.FormatLag(g, f.At())
 		o.Headline, o.Past, o.Urgency = say.Upper(h.Subject)+" is falling behind: its consumers are too slow", say.Upper(h.Subject)+" fell behind", behind.Urgency
-		o.Summary = "Lag is " + lag + " and grows by " + say.Count(behind.PerMinute) + " a minute." + health.DescribeGrowth(g, h)
+		o.Summary = "Lag is " + t.figure + " and grows by " + say.Count(behind.PerMinute) + " a minute." + health.DescribeGrowth(g, h)
 		if health.MayLackMembers(f.Facts, g) {
 			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.ClientMisconfigured, Because: "more consumers may run, and fail to join"})
 			o.Facts, o.Decides = append(o.Facts, diagnose.FactYes("may_lack_members", true)), "whether all of its consumers have joined"
@@ -220,8 +224,7 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 		if !seen || !g.LagReading.Usable() || t.growth < max(f.Limits.LagGrowthRecords, t.untilCommit(g)) || falling || f.lagExcused(g) {
 			continue
 		}
-		words := fmt.Sprintf("lag grew by %s, to %s, in %s", say.Count(t.growth), say.Plural(t.last.Total, "record", "records"), say.Span(t.span))
-		wait := fmt.Sprintf("lag is %s, %s more than %s ago", say.Count(t.last.Total), say.Count(t.growth), say.Ago(t.span))
+		wait := fmt.Sprintf("lag is %s, %s more than %s ago", t.figure, say.Count(t.growth), say.Ago(t.span))
 		s := facts.Symptom{
 			Subject:    facts.OfGroup(g.ID),
 			ByAny:      true,
@@ -229,7 +232,7 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 			Odd:        "Group " + g.ID + " is falling behind; I can't tell yet whether it lasts",
 			Urgency:    diagnose.Today,
 			Text:       wait + ". Consumers came and went meanwhile",
-			Citations:  []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), words, g.LagReading)},
+			Citations:  []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), t.describeGrowth(), g.LagReading)},
 			Candidates: []diagnose.Alternative{{Class: diagnose.RebalanceStorm, Because: "rebalances stop the consumption again and again"}},
 			Decides:    "whether lag still grows when nobody has come or gone for " + say.Span(f.Window()),
 		}
@@ -253,7 +256,7 @@ func lagHolds(f *Membership, g *diagnose.Group, t lagTrend, s stability) diagnos
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
-			facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), fmt.Sprintf("lag went from %s to %s in %s", say.Count(t.first.Total), say.Count(t.last.Total), say.Span(t.span)), g.LagReading),
+			facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), t.describeGrowth(), g.LagReading),
 			facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), fmt.Sprintf("%s, %s", st.State, say.Plural(len(st.Members), "member", "members")), g.Reading),
 		},
 		Facts: []diagnose.Fact{
@@ -261,9 +264,6 @@ func lagHolds(f *Membership, g *diagnose.Group, t lagTrend, s stability) diagnos
 			diagnose.FactSeconds("span_seconds", t.span), diagnose.FactCount("members", float64(len(st.Members))),
 			diagnose.FactYes("committing", t.span == 0 || t.last.CommittedTotal != t.first.CommittedTotal), diagnose.FactYes("by_partition", g.Progress.OK()),
 		},
-	}
-	if t.span == 0 {
-		o.Citations[0].Value = "lag " + say.Count(t.last.Total)
 	}
 	t.describe(&o, g.ID)
 	if s.Known {
@@ -319,9 +319,16 @@ func assigned(s diagnose.GroupSnapshot) int {
 	return n
 }
 
+func (t lagTrend) describeGrowth() string {
+	if t.growth <= 0 {
+		return "lag is " + t.figure
+	}
+	return fmt.Sprintf("lag grew by %s in %s, to %s", say.Count(t.growth), say.Span(t.span), t.figure)
+}
+
 // describe words the lag of a group that keeps its consumers.
 func (t lagTrend) describe(o *diagnose.Outcome, group string) {
-	group, lag := "Group "+group, "Lag is "+say.Count(t.last.Total)+"."
+	group, lag := "Group "+group, "Lag is "+t.figure+"."
 	pace := " by " + say.Plural(float64(t.growth)/t.span.Minutes(), "record", "records") + " a minute"
 	o.Headline, o.Past = group+" falls behind"+pace, group+" fell behind"+pace
 	o.Summary = "The group is stable, but its consumers are too slow. " + lag

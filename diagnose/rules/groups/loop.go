@@ -233,20 +233,23 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 			verb = " probably can't"
 		}
 		o.Headline, o.Urgency = l.s.title()+verb+l.fill(" finish a batch within max.poll.interval.ms ({poll})"), diagnose.ActNow
-		o.Summary, o.Members = p.describeCount()+", and the next one starts the same batch again."+p.describeProgress(), nil
+		o.Summary, o.Members = p.describeCount()+", and the next one starts the same batch again.", nil
+		p.addProgress(o)
 	case p.lasts && p.period > 0:
 		cause := p.cause.cause(l, len(p.losses))
 		if hedged {
 			cause = probably(cause)
 		}
-		o.Headline, o.Summary = l.s.title()+" keeps losing consumers: "+cause, p.describeCount()+"."+p.describeProgress()
+		o.Headline, o.Summary = l.s.title()+" keeps losing consumers: "+cause, p.describeCount()+"."
+		p.addProgress(o)
 	case p.batchesFinish():
 		behind, _ := l.s.f.HealthOf(facts.OfGroup(l.s.g.ID)).Sign(diagnose.SignBehind)
+		lag, _ := health.FormatLag(l.s.g, l.s.f.At())
 		o.Headline = l.s.title() + l.fill(" is catching up; its batches now finish within max.poll.interval.ms ({poll})")
 		o.Summary = fmt.Sprintf("%s. A batch now takes %s. Lag is %s and shrinks.",
-			p.describeCount(), say.Seconds(time.Duration(behind.HabitSeconds)*time.Second), say.Count(behind.Records))
+			p.describeCount(), say.Seconds(time.Duration(behind.HabitSeconds)*time.Second), lag)
 	case p.lasts && p.last().away() >= takeOver && l.s.current() > 0:
-		o.Summary += p.describeProgress()
+		p.addProgress(o)
 		return
 	default:
 		return
@@ -279,36 +282,43 @@ func (p loop) describeCount() string {
 	}
 }
 
-// describeProgress is a further sentence on whether anything is still committed, empty where that wasn't read.
-func (p loop) describeProgress() string {
+// addProgress adds a sentence on whether anything is still committed, if offsets were read. A
+// partition that it names is cited, and leads the scope.
+func (p loop) addProgress(o *diagnose.Outcome) {
 	s := p.last().s
 	lag, known := health.FormatLag(s.g, s.f.At())
 	if !known || !s.g.Progress.Usable() {
-		return ""
+		return
 	}
-	return " " + p.describeCommits() + "; lag is " + lag + "."
+	words, named := p.describeCommits()
+	o.Summary += " " + words + "; lag is " + lag + "."
+	if named.Topic != "" {
+		others := slices.DeleteFunc(o.Scope.Partitions, func(x diagnose.TopicPartition) bool { return x == named })
+		o.Scope.Partitions, o.Citations = slices.Insert(others, 0, named), append(o.Citations, s.citePartition(named)...)
+	}
 }
 
-func (p loop) describeCommits() string {
+// describeCommits says where commits have stopped, and returns the partition if it names one.
+func (p loop) describeCommits() (words string, named diagnose.TopicPartition) {
 	s := p.last().s
 	latest := slices.MaxFunc(append([]diagnose.PartitionProgress{{}}, s.g.Progress.Partitions...), compareStill)
 	stall, stalled := s.f.HealthOf(facts.OfGroup(s.g.ID)).Sign(diagnose.SignStalled)
 	switch {
 	case latest.Still.IsZero():
-		return "I see no commits"
+		return "I see no commits", named
 	case !stalled && s.f.At().Sub(latest.Still) < takeOver && p.last().away() < takeOver: // the next owner has had no time yet
 	case len(p.stuck) > 0 && !latest.Still.After(p.last().by) && p.period > 0:
-		return "Nothing was committed for " + say.Ago(s.f.At().Sub(latest.Still))
+		return "Nothing was committed for " + say.Ago(s.f.At().Sub(latest.Still)), named
 	case len(p.stuck) > 0:
 		x := slices.MinFunc(p.stuck, compareStill)
 		if x.Still.IsZero() {
-			return fmt.Sprintf("Nothing was ever committed on %s-%d", x.Topic, x.Partition)
+			return "Nothing was ever committed on " + x.Name(), x.TopicPartition
 		}
-		return fmt.Sprintf("Nothing was committed on %s-%d for %s", x.Topic, x.Partition, say.Ago(s.f.At().Sub(x.Still)))
+		return "Nothing was committed on " + x.Name() + " for " + say.Ago(s.f.At().Sub(x.Still)), x.TopicPartition
 	case stalled && stall.Partition.Topic != "":
-		return fmt.Sprintf("Commits have stopped again, on %s-%d for %s", stall.Partition.Topic, stall.Partition.Partition, say.Ago(s.f.At().Sub(stall.Since)))
+		return "Commits have stopped again, on " + stall.Partition.Name() + " for " + say.Ago(s.f.At().Sub(stall.Since)), stall.Partition
 	}
-	return "The group still commits"
+	return "The group still commits", named
 }
 
 func compareStill(a, b diagnose.PartitionProgress) int { return a.Still.Compare(b.Still) }

@@ -128,7 +128,7 @@ func lossSpecs() []diagnose.FactSpec {
 	return []diagnose.FactSpec{
 		{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
 		protocolSpec(),
-		{Name: "member", Unit: diagnose.UnitText, Meaning: "member id of the lost member (of the last one, when several were lost alike)"},
+		{Name: "member", Unit: diagnose.UnitText, Meaning: "member id of the lost member (of several: the newest that is still gone, else the newest)"},
 		{Name: "who", Unit: diagnose.UnitText, Meaning: "the name that people know it by: its client id, else its member id"},
 		{Name: "client_id", Unit: diagnose.UnitText, Meaning: "its client id", Optional: true},
 		{Name: "host", Unit: diagnose.UnitText, Meaning: "its host as the broker saw it", Optional: true},

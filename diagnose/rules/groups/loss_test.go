@@ -67,7 +67,7 @@ func TestNobodyIsMissedWhereNothingWaits(t *testing.T) {
 	} {
 		l.m.Partitions, l.s.g.LagReading, l.s.g.Lag = tc.partitions, ok, []diagnose.LagPoint{{Total: tc.waiting}}
 		var o diagnose.Outcome
-		if got := l.there(&o, []*loss{l}, "it"); !strings.HasSuffix(got, tc.want) || o.Urgency != tc.urgency {
+		if got := l.s.describeState(&o, lossScope{l}, "it"); !strings.HasSuffix(got, tc.want) || o.Urgency != tc.urgency {
 			t.Errorf("%+v: %q, %v", tc, got, o.Urgency)
 		}
 	}
@@ -442,9 +442,9 @@ func TestDurationsInWords(t *testing.T) {
 
 func TestPartitionNames(t *testing.T) {
 	var l loss
-	for p, want := range []string{" of orders-0", " of orders-0 and orders-1", " of 3 partitions"} {
+	for p, want := range []string{"orders-0", "orders-0 and orders-1", "3 partitions"} {
 		l.m.Partitions = append(l.m.Partitions, diagnose.TopicPartition{Topic: "orders", Partition: int32(p)})
-		if got := l.ofPartitions(); got != want {
+		if got := (lossScope{&l}).namePartitions(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -135,7 +135,7 @@ func finishDeploy(o diagnose.Outcome, mine []*loss) diagnose.Outcome {
 	if len(mine) == 1 && last.stalledBeforeLeaving() && !health.IsJob(s.g, s.f.At()) {
 		o.Past = s.title() + ": a consumer stalled, then left"
 		o.Headline, o.Urgency = o.Past, diagnose.Today
-		o.Summary = "It committed nothing for " + say.Ago(last.sil.lo) + " before it was closed, as after a failed liveness probe. " + last.there(&o, mine, "it")
+		o.Summary = "It committed nothing for " + say.Ago(last.sil.lo) + " before it was closed, as after a failed liveness probe. " + s.describeState(&o, mine, "it")
 		o.Facts = append(o.Facts, diagnose.FactTime("stalled_at", last.sil.last))
 		o.Missing = append(o.Missing, "why it stalled, and who stopped it")
 	}
@@ -196,7 +196,8 @@ func (s *groupHistory) lagGrown(since time.Time) int64 {
 // without a rebalance, which is what static membership is for. Whether the old
 // process still runs only the refused commits of a fenced one tell.
 func (s *groupHistory) staticRestart() diagnose.Outcome {
-	l := s.replaced[len(s.replaced)-1]
+	restarted := newLossScope(s.replaced)
+	l := restarted[0]
 	fenced := s.measureFencing()
 	switch {
 	case !fenced.known:
@@ -206,15 +207,15 @@ func (s *groupHistory) staticRestart() diagnose.Outcome {
 	}
 	b := s.coordinator()
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Facts: append(l.facts(s.replaced), deployFacts(s.replaced, max(0, s.baseline()-s.current()))...),
-		Citations: []diagnose.Citation{l.dropCitation(), b.Cite(diagnose.SignalCommitFenced, fmt.Sprintf("no FENCED_INSTANCE_ID at broker %d since %s", b.ID, say.Clock(s.f.From())))},
+		Answer: diagnose.Yes, Scope: restarted.export(), Facts: append(restarted.facts(), deployFacts(s.replaced, max(0, s.baseline()-s.current()))...),
+		Citations: []diagnose.Citation{restarted.citeMembers(), b.Cite(diagnose.SignalCommitFenced, fmt.Sprintf("no FENCED_INSTANCE_ID at broker %d since %s", b.ID, say.Clock(s.f.From())))},
 	}
 	if !s.baselineKnown() {
 		o.Missing = append(o.Missing, "earlier members")
 	}
 	o.Missing = append(o.Missing, s.lagUnseen()...)
 	o.Facts = append(o.Facts, diagnose.Fact{Name: "static_restarts", Unit: diagnose.UnitCount, Number: float64(len(s.replaced))})
-	o.Headline = say.Fitting(len(s.replaced), "A consumer", say.Count(len(s.replaced))+" consumers") + " of group " + s.g.ID + " restarted without a rebalance"
+	o.Headline = say.Upper(restarted.formatCount()) + " of group " + s.g.ID + " restarted without a rebalance"
 	o.Past, o.Summary = o.Headline, "No record is lost or late."
 	if fenced.foreign > 0 {
 		o.Citations, o.Decides = o.Citations[:1], "whether a consumer of this group logs FENCED_INSTANCE_ID"

@@ -106,7 +106,7 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	records := slices.MaxFunc(most, func(a, b lateBatch) int { return int(a.records - b.records) }).records
 	tries := shareSetting(g, "share.delivery.count.limit", shareTries)
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, At: last.at,
+		Answer: diagnose.Yes, At: last.at, Scope: diagnose.Scope{Partitions: []diagnose.TopicPartition{g.Locks.Partitions[worst].TopicPartition}},
 		Headline: "Share group " + g.ID + " handles the same records again and again", Past: "Share group " + g.ID + " handled records more than once",
 		Facts: []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactSeconds("lock_seconds", lock), diagnose.FactCount("tries", float64(tries))},
 		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("locks.partitions[%d]", worst)),

@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -171,12 +170,13 @@ func (l *loss) countCalls(steps ...facts.Step) float64 {
 }
 
 // facts are the values that lossSpecs declares, for one loss.
-func (l *loss) facts(mine []*loss) []diagnose.Fact {
+func (lost lossScope) facts() []diagnose.Fact {
+	l := lost[0]
 	var v facts.Values
 	v.Text("group", l.s.g.ID)
 	v.Text("protocol", l.protocol())
 	v.Text("member", l.m.ID)
-	v.Text("who", cmp.Or(l.m.ClientID, l.m.ID))
+	v.Text("who", l.shortName())
 	v.Text("client_id", l.m.ClientID)
 	v.Text("host", hostOf(l.m))
 	v.Text("instance_id", l.m.InstanceID)
@@ -185,7 +185,7 @@ func (l *loss) facts(mine []*loss) []diagnose.Fact {
 	l.timing(&v)
 	l.returning(&v)
 	l.podFacts(&v)
-	v.Count("lost_members", len(mine))
+	v.Count("lost_members", len(lost))
 	v.Count("members", max(0, l.s.current()))
 	v.Count("baseline_members", max(0, l.s.baseline()))
 	return v

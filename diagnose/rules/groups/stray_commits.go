@@ -112,6 +112,14 @@ func (f *Membership) describeLockout(g *diagnose.Group, e facts.GroupError) diag
 			diagnose.FactText("coordinator", e.Broker.Subject()), diagnose.FactText("topic", e.Topic),
 		},
 	}
+	for _, p := range g.Progress.Partitions {
+		if p.Topic == e.Topic {
+			o.Scope.Partitions = append(o.Scope.Partitions, p.TopicPartition)
+		}
+	}
+	if len(o.Scope.Partitions) > 0 {
+		o.Citations = append(o.Citations, f.History(g).citePartition(o.Scope.Partitions[0])...)
+	}
 	if len(e.Rivals) > 0 {
 		o.Summary += " The errors may also be those of " + say.Some(e.Rivals, len(e.Rivals)) + "."
 	}

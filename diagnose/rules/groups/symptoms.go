@@ -123,7 +123,7 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
-			x.cite("lag", fmt.Sprintf("lag went from %s to %s in %s (%s)", say.Count(t.first.Total), say.Count(t.last.Total), say.Span(t.span), by)),
+			x.cite("lag", t.describeGrowth()+" ("+by+")"),
 			x.cite("members", fmt.Sprintf("%s all through the window (%s)", say.Plural(members, "member", "members"), by)),
 		},
 		Facts: []diagnose.Fact{
@@ -261,15 +261,16 @@ func (s *groupHistory) undecidedLosses() []facts.Symptom {
 	if len(mine) == 0 {
 		return nil
 	}
-	l := mine[len(mine)-1]
+	slices.Reverse(mine)
+	lost, l := lossScope(mine), mine[0]
 	o := diagnose.Outcome{Urgency: diagnose.Today}
-	text := l.there(&o, mine, l.name())
-	if n := len(mine); n > 1 {
-		text = fmt.Sprintf("The last one, %s, dropped out at %s. %s", l.name(), say.Clock(l.by), l.there(&o, mine, "it"))
+	text := s.describeState(&o, lost, l.name())
+	if len(lost) > 1 {
+		text = fmt.Sprintf("The last one, %s, dropped out at %s. %s", l.name(), say.Clock(l.by), text)
 	}
 	return []facts.Symptom{{
-		Subject: facts.OfGroup(s.g.ID), Odd: s.title() + " lost " + say.Fitting(len(mine), "a consumer", say.Count(len(mine))+" consumers") + "; I can't tell why", Urgency: o.Urgency,
-		Text: text, Citations: l.citations(nil), Candidates: l.alternatives(), Decides: l.decision.describeCheck(l),
+		Subject: facts.OfGroup(s.g.ID), Odd: s.title() + " lost " + lost.formatCount() + "; I can't tell why", Urgency: o.Urgency,
+		Text: text, Scope: lost.export(), Citations: lost.citations(nil), Candidates: l.alternatives(), Decides: l.decision.describeCheck(l),
 	}}
 }
 
@@ -280,8 +281,8 @@ func (s *groupHistory) missingAfterLeave() []facts.Symptom {
 	if len(mine) == 0 {
 		return nil
 	}
-	l := mine[len(mine)-1]
-	if o := s.found(mine); o.Answer == diagnose.Yes {
+	l, lost := mine[len(mine)-1], newLossScope(mine)
+	if o := rollingDeploy.found(lost); o.Answer == diagnose.Yes {
 		return nil
 	}
 	return []facts.Symptom{{
@@ -289,7 +290,8 @@ func (s *groupHistory) missingAfterLeave() []facts.Symptom {
 		Odd:       fmt.Sprintf("%s has only %s of its %s consumers", s.title(), say.Count(s.current()), say.Count(s.baseline())),
 		Urgency:   diagnose.Today,
 		Text:      fmt.Sprintf("%s closed normally, the last at %s, and not all came back", say.Fitting(len(mine), "One", say.Count(len(mine))), say.Clock(l.by)),
-		Citations: l.citations(&rollingDeploy),
+		Scope:     lost.export(),
+		Citations: lost.citations(&rollingDeploy),
 		Candidates: []diagnose.Alternative{
 			{Class: diagnose.RollingDeploy, Because: "a deploy or restart that did not come back, or the group was scaled in on purpose"},
 			{Class: diagnose.RemovedByAdmin, Because: "the members may have been removed through the admin API"},
@@ -323,7 +325,8 @@ func (s *groupHistory) replacedStatics() []facts.Symptom {
 		Odd:        s.title() + ": a new process took over a group.instance.id",
 		Urgency:    diagnose.Today,
 		Text:       fmt.Sprintf("It has used group.instance.id=%s since %s", l.m.InstanceID, say.Clock(l.by)),
-		Citations:  []diagnose.Citation{l.dropCitation()},
+		Scope:      l.exportInstance(),
+		Citations:  []diagnose.Citation{l.citeTakeover()},
 		Candidates: c,
 		By:         []diagnose.Class{diagnose.RollingDeploy, diagnose.DuplicateStaticID},
 		Decides:    "whether a client logs FENCED_INSTANCE_ID: then two processes share the id",

@@ -1,0 +1,182 @@
+package groups
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// lossScope is the lost members that one finding is about, worst first. Its counts, names,
+// citations and facts all come from here; those about a single member are about the first.
+type lossScope []*loss
+
+// newLossScope takes losses in the order of time. Members that are still gone come before those
+// that rejoined, and among each the newest first.
+func newLossScope(losses []*loss) lossScope {
+	var gone, rejoined lossScope
+	for _, l := range slices.Backward(losses) {
+		if l.back == nil {
+			gone = append(gone, l)
+		} else {
+			rejoined = append(rejoined, l)
+		}
+	}
+	return append(gone, rejoined...)
+}
+
+// export returns the members, and the partitions that they held.
+func (lost lossScope) export() diagnose.Scope {
+	var out diagnose.Scope
+	for _, l := range lost {
+		if name := l.shortName(); name != "" {
+			out.Members = append(out.Members, diagnose.ScopeMember{ID: l.m.ID, Name: name, Host: hostOf(l.m)})
+		}
+	}
+	out.Partitions = lost.listPartitions()
+	return out
+}
+
+func (lost lossScope) listPartitions() []diagnose.TopicPartition {
+	var out []diagnose.TopicPartition
+	listed := map[diagnose.TopicPartition]bool{}
+	for _, l := range lost {
+		for _, p := range l.m.Partitions {
+			if !listed[p] {
+				out, listed[p] = append(out, p), true
+			}
+		}
+	}
+	return out
+}
+
+// maxNamedPartitions is how many a sentence names; more are counted.
+const maxNamedPartitions = 2
+
+// namePartitions is "orders-0 and orders-3", or "5 partitions"; empty if the members held none.
+func (lost lossScope) namePartitions() string {
+	var names []string
+	for _, p := range lost.listPartitions() {
+		names = append(names, p.Name())
+	}
+	if len(names) > maxNamedPartitions {
+		return say.Count(len(names)) + " partitions"
+	}
+	return say.List(names)
+}
+
+// maxCitedMembers keeps the citation of a large group's losses within a line of the thread.
+const maxCitedMembers = 12
+
+// nameMembers lists each client once, with its host unless all share one.
+func (lost lossScope) nameMembers() []string {
+	hostsDiffer := slices.ContainsFunc(lost, func(l *loss) bool { return l.m.Host != lost[0].m.Host })
+	var names []string
+	for _, l := range lost {
+		name := l.shortName()
+		if host := hostOf(l.m); host != "" && hostsDiffer {
+			name += " on " + host
+		}
+		if name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	if more := len(names) - maxCitedMembers; more > 0 {
+		return append(names[:maxCitedMembers], say.Count(more)+" more")
+	}
+	return names
+}
+
+// citeMembers cites the loss of the first member, and names all.
+func (lost lossScope) citeMembers() diagnose.Citation {
+	c := lost[0].dropCitation()
+	if names := lost.nameMembers(); len(names) > 1 {
+		c.Value += fmt.Sprintf(", one of %d, with %s", len(lost), say.List(names[1:]))
+	} else if len(lost) > 1 {
+		c.Value += fmt.Sprintf(", one of %d with that client id", len(lost))
+	}
+	return c
+}
+
+// listMemberLines is the thread's list of the members, each with its state.
+func (lost lossScope) listMemberLines() []diagnose.MemberLine {
+	var out []diagnose.MemberLine
+	for _, l := range lost {
+		m := diagnose.MemberLine{Consumer: l.shortName(), Host: hostOf(l.m)}
+		switch {
+		case l.back == nil && l.replaced():
+			m.State = "replaced"
+		case l.back == nil:
+			m.State = "still gone"
+		case l.back.at.Sub(l.by) >= time.Second:
+			m.State = "back after " + say.Ago(l.back.at.Sub(l.by))
+		default:
+			m.State = "back"
+		}
+		out = append(out, m)
+	}
+	return out
+}
+
+func (lost lossScope) countRejoined() int {
+	n := 0
+	for _, l := range lost {
+		if l.back != nil {
+			n++
+		}
+	}
+	return n
+}
+
+// formatCount is "a consumer" or "3 consumers".
+func (lost lossScope) formatCount() string {
+	return say.Fitting(len(lost), "a consumer", say.Count(len(lost))+" consumers")
+}
+
+// shortName is the member's client id, or else its member id.
+func (l *loss) shortName() string { return cmp.Or(l.m.ClientID, l.m.ID) }
+
+// dropCitation cites the first record or snapshot that no longer lists the member.
+func (l *loss) dropCitation() diagnose.Citation {
+	if l.drop < 0 {
+		w := l.s.f.Evidence.Watcher
+		return facts.Cite(fmt.Sprintf("watcher.losses[%d]", l.watched),
+			fmt.Sprintf("%s was lost between %s and %s", l.name(), say.Clock(l.after), say.Clock(l.by)), w.Reading)
+	}
+	if l.rec >= 0 {
+		r := l.s.g.History.Records[l.rec]
+		return facts.Cite(diagnose.PathOfGroup(l.s.g.ID, fmt.Sprintf("history.records[%d]", l.rec)),
+			fmt.Sprintf("%s dropped out at %s", l.name(), say.Clock(r.At)), l.s.g.History.Reading)
+	}
+	x := l.s.seen[l.drop]
+	return facts.Cite(x.path, fmt.Sprintf("%s dropped out at %s", l.name(), say.Clock(x.from)), x.reading)
+}
+
+// citePartition cites since when a partition's committed offset has stood; nothing if its offsets weren't read.
+func (s *groupHistory) citePartition(of diagnose.TopicPartition) []diagnose.Citation {
+	i := slices.IndexFunc(s.g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.TopicPartition == of })
+	if i < 0 {
+		return nil
+	}
+	p := s.g.Progress.Partitions[i]
+	words := "offset " + say.Count(p.Committed)
+	if p.Committed < 0 {
+		words = "no committed offset"
+	} else if !p.Still.IsZero() {
+		words += " since " + say.Clock(p.Still)
+	}
+	return []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(s.g.ID, fmt.Sprintf("progress.partitions[%d]", i)), of.Name()+": "+words, s.g.Progress.Reading)}
+}
+
+// citeLogLines cites the first member's lines, and names all members where there are several.
+func (lost lossScope) citeLogLines() []diagnose.Citation {
+	out := lost[0].logCitations()
+	if names := lost.nameMembers(); len(names) > 1 {
+		out[0].Value += fmt.Sprintf("; %d members in all (%s)", len(lost), say.List(names))
+	}
+	return out
+}
