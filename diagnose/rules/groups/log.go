@@ -155,15 +155,15 @@ func (l *loss) workedOn() bool {
 func (l *loss) refusal() string {
 	switch {
 	case l.hasLogLine(diagnose.LogHeartbeatUnknown):
-		words := " Either it was silent for longer than its session timeout, or somebody removed it from the group."
+		words := " Either it was silent for longer than its session timeout, it didn't rejoin in time, or somebody removed it from the group."
 		if l.wrote(func(f diagnose.LogFinding) bool { return f.By == "kafkajs" }) {
 			words += " While kafkajs handles a record it sends no heartbeat, so one slow record is enough."
 		}
 		return words
 	case l.hasLogLine(diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed):
-		return " It was silent for too long, it exceeded max.poll.interval.ms, or somebody removed it from the group. A rejected commit mentions max.poll.interval.ms whatever the cause."
+		return " It was silent for too long, it exceeded max.poll.interval.ms, somebody removed it, or it never joined (assign()). A rejected commit mentions max.poll.interval.ms whatever the cause."
 	case l.hasLogLine(diagnose.LogMemberUnknown):
-		return " It was silent for too long, it exceeded max.poll.interval.ms, or somebody removed it from the group."
+		return " It was silent for too long, it exceeded max.poll.interval.ms, somebody removed it, or it never joined (assign())."
 	case l.hasLogLine(diagnose.LogHeartbeatOld):
 		return " Its heartbeat was rejected because a rebalance had gone on without it."
 	default:
