@@ -68,6 +68,9 @@ type PartitionProgress struct {
 	Oldest time.Time `json:"oldest,omitzero"`
 	// FirstAt is the timestamp of the log's first record. It is looked up where Committed lies past End.
 	FirstAt time.Time `json:"first_at,omitzero"`
+	// TransactionalProducers is how many producers have ended a transaction there. It is looked up
+	// where the lag is small enough to be their markers; nil means unknown.
+	TransactionalProducers *int `json:"transactional_producers,omitempty"`
 	// Ends and Commits are End and Committed a few moments before, oldest first. A
 	// producer's clock that is wrong makes Ends wrong.
 	Ends    []Sample `json:"ends,omitempty"`

@@ -42,6 +42,8 @@ type logEnds struct {
 	before []map[diagnose.TopicPartition]mark
 	// firsts are the first records of the logs that end before a committed offset.
 	firsts map[diagnose.TopicPartition]mark
+	// markerWriters counts the transactional producers of partitions with a small lag.
+	markerWriters map[diagnose.TopicPartition]*int
 	// oldest dates the first unread records.
 	oldest map[groupPartition]time.Time
 	topics map[string]diagnose.TopicProgress
@@ -145,6 +147,7 @@ func (k *Kafka) readReasons(ctx context.Context, topo *topology, e *logEnds, gro
 	wg.Go(func() { k.dateUnread(ctx, topo, e, groups, parts) })
 	wg.Go(func() { k.recheckEnds(ctx, topo, e, groups) })
 	wg.Go(func() { k.readTransactions(ctx, topo, e) })
+	wg.Go(func() { e.markerWriters = k.countMarkerWriters(ctx, byLeader(topo, e.listSmallLags(groups))) })
 	wg.Go(func() { e.topics = k.readRetention(ctx, topo, parts) })
 	wg.Go(func() { e.quotas, e.quotaReading = k.readQuotas(ctx, topo, groups, e.at) })
 	wg.Wait()
@@ -256,7 +259,7 @@ func (e *logEnds) progress(topo *topology, g *sweptGroup, log groupLog) diagnose
 	for _, tp := range all {
 		x := diagnose.PartitionProgress{
 			TopicPartition: tp, Leader: topo.leader(tp), Owner: owners[tp], Start: e.start(tp), End: known(e.end, tp), Stable: known(e.stable, tp),
-			Committed: committed(tp), Oldest: e.oldest[groupPartition{g.id, tp}],
+			Committed: committed(tp), Oldest: e.oldest[groupPartition{g.id, tp}], TransactionalProducers: e.markerWriters[tp],
 		}
 		if x.End < 0 {
 			unknown++

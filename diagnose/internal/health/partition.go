@@ -18,6 +18,8 @@ const (
 	// markerLag is the lag that a transaction's marker leaves on an idle partition: most
 	// clients commit the offset after their last record, and the marker follows that.
 	markerLag = 1
+	// fewMarkers is the lag that several producers' markers and an aborted transaction may leave.
+	fewMarkers = 10
 	// shortestRate is the shortest span over which a rate is taken.
 	shortestRate = 100 * time.Second
 	// smoothPause is the longest pause between commits at which that span holds enough
@@ -122,7 +124,7 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 		p.measureRates(now)
 		// Whoever starts at the newest record has nothing to commit until another comes.
 		expected := x.Committed >= 0 || p.Owner != "" && p.In.PerMinute > 0 || p.Owner == "" && subscribers > 0
-		if expected && !p.Dropped && x.Waiting() > markerLag {
+		if expected && !p.Dropped && x.Waiting() > markerLag && !p.lagIsMarkers() {
 			p.Lag = x.Waiting()
 			p.dateLag(t.started, now)
 			if p.Committed >= 0 {
@@ -134,6 +136,25 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 	dropTopicPauses(out, g.Habit)
 	markQueued(out, g.History.Commits, now)
 	return out
+}
+
+// endedAtLastCommit says that nothing was written since about the last commit, which is so when
+// a consumer has read every record and only transaction markers follow.
+func (p Partition) endedAtLastCommit() bool {
+	soonAfter := p.Still.Add(time.Minute)
+	grewLater := func(e diagnose.Sample) bool { return e.T.After(soonAfter) && int64(e.V) < p.End }
+	return p.Committed >= 0 && p.Stable == p.End && p.Recheck.Written == 0 &&
+		(p.Still.IsZero() || !p.Oldest.After(soonAfter) && !slices.ContainsFunc(p.Ends, grewLater))
+}
+
+// lagIsMarkers allows one marker for each transactional producer.
+func (p Partition) lagIsMarkers() bool {
+	return p.TransactionalProducers != nil && p.Waiting() <= int64(*p.TransactionalProducers) && p.endedAtLastCommit()
+}
+
+// lagMayBeMarkers holds unless the partition is known to have no transactional producer.
+func (p Partition) lagMayBeMarkers() bool {
+	return p.Lag <= fewMarkers && (p.TransactionalProducers == nil || *p.TransactionalProducers > 0) && p.endedAtLastCommit()
 }
 
 func findTopic(g *diagnose.Group, name string) diagnose.TopicProgress {

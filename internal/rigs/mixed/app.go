@@ -49,7 +49,7 @@ func (a *app) allPartitions() []int32 {
 
 func (a *app) createTopics() []string {
 	topics := []string{a.topic()}
-	if a.form.otherTopic {
+	if a.form.otherTopic || a.form.wide {
 		topics = append(topics, a.otherTopic())
 	}
 	for _, topic := range topics {
@@ -76,6 +76,9 @@ func (a *app) startConsumer(topic string) consumer {
 		context.AfterFunc(a.ctx, func() { _ = a.proxy.Close() })
 		a.proxy.DelaySyncGroup(s.syncDelay)
 		s.bootstrap = a.proxy.Bootstrap()
+	}
+	if a.form.wide {
+		topic += "," + a.otherTopic()
 	}
 	c, err := a.stage.hosts.startConsumer(a.ctx, a.Group, topic, s)
 	a.check("starting a consumer", err)
@@ -117,7 +120,7 @@ func (a *app) countReaders() (state string, n int, err error) {
 	}
 	groups, err := a.stage.admin.DescribeGroups(a.ctx, a.Name)
 	for _, m := range groups[a.Name].Members {
-		if assigned, ok := m.Assigned.AsConsumer(); ok && len(assigned.Topics) > 0 && assigned.Topics[0].Topic == a.topic() {
+		if assigned, ok := m.Assigned.AsConsumer(); ok && len(assigned.Topics) > 0 && (a.form.wide || assigned.Topics[0].Topic == a.topic()) {
 			n++
 		}
 	}
@@ -165,18 +168,23 @@ func (a *app) writePoison() {
 }
 
 func (a *app) writeTransaction(commit bool, partitions ...int32) {
+	if end := a.beginTransaction("", partitions...); commit {
+		end()
+	}
+}
+
+// beginTransaction writes five records to each partition, and returns what commits them.
+func (a *app) beginTransaction(id string, partitions ...int32) (commit func()) {
 	// 15 minutes is the most that brokers allow by default.
-	client, err := newProducerClient(a.stage.cluster.Info(), kgo.TransactionalID(a.Name+".tx"), kgo.TransactionTimeout(15*time.Minute))
+	client, err := newProducerClient(a.stage.cluster.Info(), kgo.TransactionalID(a.Name+".tx"+id), kgo.TransactionTimeout(15*time.Minute))
 	if err != nil {
 		a.check("starting a transactional producer", err)
-		return
+		return func() {}
 	}
-	defer client.Close()
+	context.AfterFunc(a.ctx, client.Close)
 	a.check("beginning a transaction", client.BeginTransaction())
 	a.check("writing in a transaction", client.ProduceSync(a.ctx, a.newRecords(5, partitions...)...).FirstErr())
-	if commit {
-		a.check("committing a transaction", client.EndTransaction(a.ctx, kgo.TryCommit))
-	}
+	return func() { a.check("committing a transaction", client.EndTransaction(a.ctx, kgo.TryCommit)) }
 }
 
 func (a *app) offsetsAt(topic string, at int64) (offsets kadm.Offsets) {

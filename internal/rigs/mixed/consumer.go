@@ -61,7 +61,7 @@ func (c *franzConsumer) tell(v verb, d time.Duration) error {
 	case stall:
 		c.stall.Store(int64(d))
 	case pause:
-		c.client.PauseFetchPartitions(map[string][]int32{c.group.topic(): {0}})
+		c.client.PauseFetchPartitions(map[string][]int32{c.group.topic(): {0}, c.group.otherTopic(): {2}})
 	case rewind:
 		c.rewind.Store(true)
 	case closeConsumer:

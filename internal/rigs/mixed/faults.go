@@ -129,8 +129,10 @@ func crashForever(a *app) {
 func restartForever(a *app) {
 	for backoff := Seconds(10); a.sleep(1); {
 		if !a.members[0].alive() && a.sleep(backoff) {
-			a.members = nil
-			a.members = append(a.members, a.startConsumer(a.topic()))
+			a.members = slices.DeleteFunc(a.members, func(c consumer) bool { return !c.alive() })
+			for len(a.members) < a.Members {
+				a.members = append(a.members, a.startConsumer(a.topic()))
+			}
 			backoff = min(2*backoff, 300)
 		}
 	}

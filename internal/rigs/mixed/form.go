@@ -19,6 +19,7 @@ type form struct {
 	timestamps      Timestamps
 	needsTimestamps bool // the fault can't be played with odd timestamps
 	otherTopic      bool
+	wide            bool // two consumers read both topics, of three partitions each
 	askTopic        bool // questions name the topic, not the group
 	startsAtFault   bool // it has no consumer before
 	topicConfig     map[string]*string
@@ -65,7 +66,7 @@ type settings struct {
 // warmUp is long enough for a habit to have shown twice.
 func (f form) warmUp(least, period Seconds) Seconds { return max(least, 2*max(period, f.commits)+30) }
 
-func allForms() []form { return slices.Concat(healthyForms(), faults()) }
+func allForms() []form { return slices.Concat(healthyForms(), faults(), wideForms()) }
 
 // FormNames lists the healthy forms, then the faults.
 func FormNames() []string {

@@ -154,7 +154,10 @@ func listProperties(g Group, s settings) (all []string) {
 }
 
 func (h *hosts) startFranz(ctx context.Context, g Group, topic string, s settings, opts ...kgo.Opt) (*franzConsumer, error) {
-	opts = append(opts, kgo.SeedBrokers(strings.Split(cmp.Or(s.bootstrap, h.cluster.Info().Bootstrap), ",")...), kgo.ConsumerGroup(g.Name), kgo.ConsumeTopics(topic))
+	opts = append(opts, kgo.SeedBrokers(strings.Split(cmp.Or(s.bootstrap, h.cluster.Info().Bootstrap), ",")...), kgo.ConsumerGroup(g.Name), kgo.ConsumeTopics(strings.Split(topic, ",")...))
+	if strings.Contains(topic, ",") { // each consumer gets a part of each topic
+		opts = append(opts, kgo.Balancers(kgo.RangeBalancer()))
+	}
 	if g.PollLimit > 0 {
 		opts = append(opts, kgo.RebalanceTimeout(g.PollLimit.duration()))
 	}

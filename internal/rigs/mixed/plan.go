@@ -154,11 +154,11 @@ func NewPlan(s Spec) (Plan, error) {
 	}
 	for _, kind := range []struct {
 		name  string
-		forms []form
 		count int
-	}{{"sick", faults(), s.Sick}, {"healthy", healthyForms(), s.Groups - s.Sick}} {
-		forms := slices.DeleteFunc(kind.forms, func(f form) bool {
-			return f.warmUp(p.WarmUp, f.period)+f.deadline+minTail > p.Length || len(s.Forms) > 0 && !slices.Contains(s.Forms, f.name)
+	}{{"sick", s.Sick}, {"healthy", s.Groups - s.Sick}} {
+		forms := slices.DeleteFunc(allForms(), func(f form) bool {
+			wanted := slices.Contains(s.Forms, f.name) || len(s.Forms) == 0 && !f.wide
+			return !wanted || f.deadline > 0 != (kind.name == "sick") || f.warmUp(p.WarmUp, f.period)+f.deadline+minTail > p.Length
 		})
 		if len(forms) == 0 && kind.count > 0 {
 			return p, fmt.Errorf("no form for %d %s groups fits into %s after a warm-up of %s: allow more time or other forms", kind.count, kind.name, s.Length, s.WarmUp)
@@ -237,6 +237,9 @@ func drawGroup(r *rand.Rand, f form, number int) Group {
 		g.Members = pick(r, 1, 1, 2)
 	}
 	g.Partitions = g.Members + 2
+	if f.wide {
+		g.Members, g.Partitions = 2, 3
+	}
 	if g.Rate == 0 {
 		g.Rate = pick(r, 0.2, 0.5, 2, 5)
 	}

@@ -19,7 +19,7 @@ class App(threading.Thread):
         config = {"bootstrap.servers": sys.argv[1], "group.id": group}
         config.update(setting.split("=") for setting in settings)
         self.consumer = Consumer(config, logger=self.log)
-        self.consumer.subscribe([topic])
+        self.consumer.subscribe(topic.split(","))
 
     def run(self) -> None:
         while True:

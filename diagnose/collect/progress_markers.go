@@ -1,0 +1,60 @@
+package collect
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// maxMarkers bounds the lag that is checked for being transaction markers: one for each
+// thread of a large Streams application.
+const maxMarkers = 64
+
+// listSmallLags returns the partitions where a group's lag may be markers only. A lag of 1 needs no proof.
+func (e *logEnds) listSmallLags(groups []*sweptGroup) []diagnose.TopicPartition {
+	var out []diagnose.TopicPartition
+	for _, g := range groups {
+		for _, c := range g.commits {
+			if lag := known(e.end, c.TopicPartition) - c.offset; lag > 1 && lag <= maxMarkers && !slices.Contains(out, c.TopicPartition) {
+				out = append(out, c.TopicPartition)
+			}
+		}
+	}
+	return out
+}
+
+// countMarkerWriters counts the producers that have ended a transaction in each partition.
+// Partitions that can't be asked, for lack of the ACL say, are left out.
+func (k *Kafka) countMarkerWriters(ctx context.Context, parts map[int32]map[string][]int32) map[diagnose.TopicPartition]*int {
+	out := map[diagnose.TopicPartition]*int{}
+	var mu sync.Mutex
+	var wg together
+	for leader, of := range parts {
+		wg.Go(func() {
+			resp, err := k.c.Producers(ctx, leader, of)
+			if err != nil {
+				return
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			for _, t := range resp.Topics {
+				for _, p := range t.Partitions {
+					if p.ErrorCode != 0 {
+						continue
+					}
+					n := 0
+					for _, a := range p.ActiveProducers {
+						if a.CoordinatorEpoch >= 0 { // only a marker sets it
+							n++
+						}
+					}
+					out[diagnose.TopicPartition{Topic: t.Topic, Partition: p.Partition}] = &n
+				}
+			}
+		})
+	}
+	wg.Wait()
+	return out
+}
