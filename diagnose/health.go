@@ -107,6 +107,8 @@ type Sign struct {
 	Partition TopicPartition `json:"partition,omitzero"`
 	// Records is their lag, or how many records were rewound, skipped or deleted.
 	Records int64 `json:"records,omitempty"`
+	// GroupLag is the whole group's lag, where that is more than theirs.
+	GroupLag int64 `json:"group_lag,omitempty"`
 	// BehindSeconds is the lag as time.
 	BehindSeconds int `json:"behind_seconds,omitempty"`
 	// PerMinute is the growth of the lag, negative while it shrinks, or the rate of errors.
@@ -117,6 +119,9 @@ type Sign struct {
 	Request string `json:"request,omitempty"`
 	Error   string `json:"error,omitempty"`
 }
+
+// Lag is the group's lag, for the signs whose Records is a lag.
+func (s Sign) Lag() int64 { return max(s.GroupLag, s.Records) }
 
 // Exceeds says that u asks more of a person than other. Not knowing asks more than
 // nothing, and less than any known harm.

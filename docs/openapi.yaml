@@ -191,6 +191,7 @@ components:
                     count: {type: integer, description: "Partitions, members or requests."}
                     partition: {type: object, properties: {topic: {type: string}, partition: {type: integer}}}
                     records: {type: integer, description: "Lag, or records rewound, skipped or deleted."}
+                    group_lag: {type: integer, description: "The whole group's lag, where that is more than `records`."}
                     behind_seconds: {type: integer}
                     per_minute: {type: number, description: "Growth of the lag, or rate of errors."}
                     habit_seconds: {type: integer, description: Usual pause between commits or runs.}

@@ -34,11 +34,13 @@ func corpus(t *testing.T) map[string]diagnose.Diagnosis {
 type judgedCases struct {
 	diagnoses map[string]diagnose.Diagnosis
 	kip848    map[string][]string
+	// progress is the partition table of the group that the first finding is about.
+	progress map[string]diagnose.Group
 }
 
 var classified = sync.OnceValues(func() (judgedCases, error) {
 	files, err := filepath.Glob(filepath.Join(corpusDir, "*", "*", "case.json"))
-	out := judgedCases{map[string]diagnose.Diagnosis{}, map[string][]string{}}
+	out := judgedCases{map[string]diagnose.Diagnosis{}, map[string][]string{}, map[string]diagnose.Group{}}
 	for _, f := range files {
 		e, err := readEvidence(f)
 		if err != nil {
@@ -50,6 +52,9 @@ var classified = sync.OnceValues(func() (judgedCases, error) {
 		d.Chart = rules.Chart(e, d, diagnose.DefaultLimits())
 		out.diagnoses[name] = d
 		for _, g := range e.Groups {
+			if d.Primary().Subject == "group "+g.ID {
+				out.progress[name] = diagnose.Group{ID: g.ID, Progress: g.Progress}
+			}
 			if g.Protocol == "consumer" {
 				out.kip848[name] = append(out.kip848[name], g.ID)
 			}

@@ -11,8 +11,9 @@ var readElsewhere = map[string]string{
 	"severity":     "the card",
 	"loop_seconds": "the incident, which waits for the next eviction",
 	"deployed_at":  "the order of findings",
-	"certain":      "the order of findings",
-	"protocol":     "the words of a step (see [step.in])",
+	"held":         "the abort step", "unread": "the step that deletes offsets", "offsets": "its way back",
+	"certain":  "the order of findings",
+	"protocol": "the words of a step (see [step.in])",
 }
 
 // A fact is there for a step to say or to ask about. One that no playbook reads, of all

@@ -111,7 +111,7 @@ func describePast(f diagnose.Finding) string {
 // describePresent says how it stands under a cause that an earlier diagnosis found.
 func describePresent(v View) Rich {
 	c := v.Course
-	switch lag := "lag is " + say.Count(c.Sign.Records) + "."; {
+	switch lag := "lag is " + say.Count(c.Sign.Lag()) + "."; {
 	case c.Fix.wasMade():
 		return markTerms(describeChange(c.Fix) + " I'm checking whether the problem stays away.")
 	case c.Well:

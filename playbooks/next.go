@@ -55,7 +55,9 @@ func (b *playbook) filled(d diagnose.Diagnosis) []Step {
 	lib := libraryOf(v)
 	var out []Step
 	for _, st := range b.steps {
-		if x, ok := b.markLost(st.in(lib, v.kip848())).fill(v, b, d.Connection); ok {
+		st = b.markLost(st.in(lib, v.kip848()))
+		if x, ok := st.fill(v, b, d.Connection); ok {
+			st.noteOthersInScope(&x, d.Primary().Scope, v)
 			out = append(out, x)
 		}
 	}

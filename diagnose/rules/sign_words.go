@@ -22,6 +22,13 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 	}
 	if g := f.SubjectGroup(subject); g != nil {
 		o.Citations = citeGroup(g, f.At())
+		if lag, _ := health.TotalLag(g, f.At()); s.Lag() > lag { // it counts a topic that the group may have dropped
+			o.Citations = o.Citations[:min(1, len(o.Citations))]
+		}
+		if i := slices.IndexFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.TopicPartition == s.Partition }); i >= 0 {
+			o.Scope.Partitions = []diagnose.TopicPartition{s.Partition}
+			o.Citations = append(o.Citations, citePartition(g, i))
+		}
 		if owner, ok := findOwner(g, s.Partition); ok && s.Kind == diagnose.SignStalled {
 			o.Decides = fmt.Sprintf("the log and a thread dump of %s on %s", owner.ClientID, diagnose.MemberAddress(owner.Host))
 		}
@@ -32,6 +39,14 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "time"))
 	}
 	return o
+}
+
+func citePartition(g *diagnose.Group, index int) diagnose.Citation {
+	p, committed := g.Progress.Partitions[index], "no committed offset"
+	if p.Committed >= 0 {
+		committed = "committed offset " + say.Count(p.Committed)
+	}
+	return facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("progress.partitions[%d]", index)), p.Name()+": "+committed+", the log ends at "+say.Count(p.End), g.Progress.Reading)
 }
 
 func findOwner(g *diagnose.Group, tp diagnose.TopicPartition) (diagnose.Member, bool) {

@@ -61,7 +61,7 @@ steps:
     avoid: *skip
     verify: *safe
   - id: send-them-again
-    title: Ask the producers of `{topic}` to resend the deleted records
+    title: Ask the producers of `{lost_topics}` to resend the deleted records
     safety: look
     when: gone > 0
     text: "{gone} records were deleted before {group} had read them."

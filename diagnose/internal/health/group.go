@@ -27,6 +27,11 @@ const (
 	churnRebalances = 8
 )
 
+// lagSigns are the signs whose Records is a lag.
+var lagSigns = []diagnose.SignKind{
+	diagnose.SignStalled, diagnose.SignUnread, diagnose.SignBehind, diagnose.SignExpiring, diagnose.SignChurn, diagnose.SignBetweenRuns, diagnose.SignAbandoned,
+}
+
 // group is one group while it is measured.
 type group struct {
 	*diagnose.Group
@@ -47,6 +52,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	g.parts = measurePartitions(of, g.timeline, g.now)
 	total, summed := sumLag(of, g.now)
 	byOwner := g.parts
+	groupLag, _ := addLags(of, g.parts)
 	if of.Progress.Since.IsZero() && summed {
 		for _, p := range g.filter(func(p Partition) bool { return p.Dropped && p.Committed >= 0 }) {
 			total.Lag, total.In.PerMinute = max(0, total.Lag-p.Waiting()), max(0, total.In.PerMinute-p.In.PerMinute)
@@ -75,6 +81,11 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	signs = g.replaceUnreadSigns(signs)
 	if len(signs) == 0 {
 		signs = slices.Concat(g.findUnmeasuredLag(), g.findUnseenDrop())
+	}
+	for i, s := range signs {
+		if groupLag > s.Lag() && slices.Contains(lagSigns, s.Kind) {
+			signs[i].GroupLag = groupLag
+		}
 	}
 	whole := summed && of.LagReading.Status != diagnose.StatusPartial && of.Progress.Status != diagnose.StatusPartial
 	return FromSigns(facts.OfGroup(of.ID), signs, whole)
@@ -138,7 +149,11 @@ func (g *group) findUnseenDrop() []diagnose.Sign {
 	for i := range parts {
 		parts[i].Lag = parts[i].Waiting()
 	}
-	return []diagnose.Sign{g.newSign(diagnose.SignUnread, diagnose.UrgencyUnknown, parts)}
+	s := g.newSign(diagnose.SignUnread, diagnose.UrgencyUnknown, parts)
+	if others, _ := addLags(g.Group, g.parts); others > 0 {
+		s.GroupLag = others + s.Records
+	}
+	return []diagnose.Sign{s}
 }
 
 // assignsItself says that the group's readers commit without joining, as Flink's do.

@@ -17,7 +17,7 @@ func Describe(subject string, s diagnose.Sign, now time.Time) Words {
 	lag, records := describeLag(s), say.Plural(s.Records, "record", "records")
 	where := "its partitions"
 	if s.Partition.Topic != "" {
-		where = say.Some([]string{fmt.Sprintf("%s-%d", s.Partition.Topic, s.Partition.Partition)}, s.Count)
+		where = say.Some([]string{s.Partition.Name()}, s.Count)
 	}
 	habit := func(verb string) string {
 		if s.HabitSeconds == 0 {
@@ -32,7 +32,7 @@ func Describe(subject string, s diagnose.Sign, now time.Time) Words {
 	case diagnose.SignUnread:
 		return Words{who + " has no consumer for " + where, lag, "whether its consumers run, and how their logs end"}
 	case diagnose.SignBetweenRuns:
-		return Words{Headline: who + " is between runs", Detail: "Its last run ended at " + since + ". " + habit("pauses for") + "Lag is " + say.Count(s.Records) + "."}
+		return Words{Headline: who + " is between runs", Detail: "Its last run ended at " + since + ". " + habit("pauses for") + "Lag is " + say.Count(s.Lag()) + "."}
 	case diagnose.SignAbandoned:
 		return Words{Headline: who + " is not in use", Detail: "It has no members, and no offset has moved for " + span + ". " + lag}
 	case diagnose.SignBehind:
@@ -60,7 +60,7 @@ func Describe(subject string, s diagnose.Sign, now time.Time) Words {
 }
 
 func describeLag(s diagnose.Sign) string {
-	lag := "Lag is " + say.Count(s.Records)
+	lag := "Lag is " + say.Count(s.Lag())
 	switch {
 	case s.PerMinute >= 1:
 		lag += " and grows by " + say.Count(s.PerMinute) + " a minute"
@@ -70,20 +70,33 @@ func describeLag(s diagnose.Sign) string {
 	return lag + "."
 }
 
+// TotalLag is the one figure that cards give as a group's lag. It leaves out transaction
+// markers, and topics that the group no longer reads.
+func TotalLag(g *diagnose.Group, now time.Time) (records int64, known bool) {
+	return addLags(g, Partitions(g, now))
+}
+
+func addLags(g *diagnose.Group, parts []Partition) (records int64, known bool) {
+	if n := len(g.Lag); len(parts) == 0 && n > 0 && g.LagReading.Usable() {
+		return g.Lag[n-1].Total, true
+	}
+	for _, p := range parts {
+		records += p.Lag
+	}
+	return records + g.Progress.Rest.Waiting, len(parts) > 0
+}
+
 // FormatLag gives a group's lag as records and as time, as in "1,918 (25 s)". The time is the age of
 // the oldest unread record, else how long that many records take to arrive.
 func FormatLag(g *diagnose.Group, now time.Time) (words string, known bool) {
-	parts := Partitions(g, now)
-	if len(parts) == 0 {
-		if n := len(g.Lag); n > 0 && g.LagReading.Usable() {
-			return say.Count(g.Lag[n-1].Total), true
-		}
+	lag, known := TotalLag(g, now)
+	if !known {
 		return "", false
 	}
-	lag, in := g.Progress.Rest.Waiting, 0.0
+	var in float64
 	var age time.Duration
-	for _, p := range parts {
-		if lag, in = lag+p.Lag, in+p.In.PerMinute; p.Lag > 0 && !p.Arrived.IsZero() {
+	for _, p := range Partitions(g, now) {
+		if in += p.In.PerMinute; p.Lag > 0 && !p.Arrived.IsZero() {
 			age = max(age, now.Sub(p.Arrived))
 		}
 	}

@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -26,14 +27,11 @@ func hotPartitionRule(all *tables) facts.Rule {
 		Corroboration: []string{"it was so over 5 min or more"},
 		Source:        "one partition has one consumer of a group at a time; the partitioner chooses by the hash of the key",
 		Explains:      []diagnose.Class{diagnose.LagStableGroup},
-		Provides: []diagnose.FactSpec{
-			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition, as topic-number"},
-			{Name: "topic", Unit: diagnose.UnitText, Meaning: "its topic"},
-			{Name: "number", Unit: diagnose.UnitCount, Meaning: "its number"},
-			{Name: "written", Unit: diagnose.UnitCount, Meaning: "records written there a minute"},
-			{Name: "read", Unit: diagnose.UnitCount, Meaning: "records read there a minute"},
-		},
+		Provides: withScopeFacts(
+			ownedFact,
+			diagnose.FactSpec{Name: "written", Unit: diagnose.UnitCount, Meaning: "records written there a minute"},
+			diagnose.FactSpec{Name: "read", Unit: diagnose.UnitCount, Meaning: "records read there a minute"},
+		),
 	}}
 }
 
@@ -66,29 +64,26 @@ func judgeHot(t *table) diagnose.Outcome {
 	if len(hot) == 0 {
 		return diagnose.Excluded("no partition falls behind alone")
 	}
-	r := slices.MaxFunc(hot, func(a, b row) int { return int(a.in - b.in) })
-	all := 0.0
+	slices.SortStableFunc(hot, func(a, b row) int { return cmp.Compare(b.in, a.in) })
+	r, all := hot[0], 0.0
 	for _, x := range t.rows {
 		if x.Topic == r.Topic {
 			all += x.in
 		}
 	}
-	share := r.in / all
-	o := diagnose.Outcome{
-		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("Group %s lags on hot partition %s, which gets %s of the records", t.g.ID, r.name(), say.Percent(share)),
-		Past:      fmt.Sprintf("Group %s lagged on hot partition %s", t.g.ID, r.name()),
-		Summary:   t.describeLag() + health.DescribeGrowth(t.g, t.health),
-		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("%s records a minute written, %s read", say.Count(r.in), say.Count(r.out)))},
-		Facts: []diagnose.Fact{
-			diagnose.FactText("group", t.g.ID), diagnose.FactText("partition", r.name()), diagnose.FactText("topic", r.Topic), diagnose.FactCount("number", float64(r.Partition)),
-			diagnose.FactCount("written", float64(int64(r.in))), diagnose.FactCount("read", float64(int64(r.out))),
-		},
-	}
+	o := t.newOutcome(hot, describeRates)
+	o.Headline = fmt.Sprintf("Group %s lags on hot partition %s, which gets %s of the records", t.g.ID, r.Name(), say.Percent(r.in/all))
+	o.Past = fmt.Sprintf("Group %s lagged on hot partition %s", t.g.ID, r.Name())
+	o.Summary = t.describeLag() + health.DescribeGrowth(t.g, t.health)
+	o.Facts = append(o.Facts, diagnose.FactCount("written", float64(int64(r.in))), diagnose.FactCount("read", float64(int64(r.out))))
 	if t.f.At().Sub(r.Commits[0].T).Minutes() < 5 {
 		o.Missing = append(o.Missing, "whether the skew lasts: it was seen for less than 5 minutes")
 	}
 	return o
+}
+
+func describeRates(r row) string {
+	return fmt.Sprintf("%s records a minute written, %s read", say.Count(r.in), say.Count(r.out))
 }
 
 // median is the usual number of records written to a partition a minute.

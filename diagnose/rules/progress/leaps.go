@@ -69,7 +69,7 @@ func judgeLeaps(t *table) diagnose.Outcome {
 		b := t.f.Broker(l.Leader)
 		if b == nil || !b.Signals[diagnose.SignalRequestErrors].Usable() {
 			o = diagnose.Blind(diagnose.NeedBrokerMetrics, "a commit passed over records that are deleted now, and whether they were read can't be seen")
-			o.Citations = []diagnose.Citation{t.citeLeap(l)}
+			o.Citations = []diagnose.Citation{t.cite(l.row, l.describe())}
 			continue
 		}
 		outOfRange := b.CounterWhere(diagnose.SignalRequestErrors, func(s diagnose.Series) bool {
@@ -85,23 +85,17 @@ func judgeLeaps(t *table) diagnose.Outcome {
 
 func (t *table) describeLeap(l leap, leader *facts.Broker) diagnose.Outcome {
 	size := l.to.Offset - l.from.Offset
-	headline := fmt.Sprintf("Group %s seems to have lost unread records of %s", t.g.ID, l.Topic)
-	return diagnose.Outcome{
-		Answer: diagnose.Yes, At: l.to.At, Headline: headline, Past: headline,
-		Summary: fmt.Sprintf("At %s its offset on %s leapt over up to %s deleted records, as `auto.offset.reset` makes it do. Lag doesn't show such a loss.",
-			say.Clock(l.to.At), l.name(), say.Count(size)),
-		Citations: []diagnose.Citation{
-			t.citeLeap(l),
-			leader.Cite(diagnose.SignalRequestErrors, fmt.Sprintf("broker %d answered a Fetch with OFFSET_OUT_OF_RANGE then", leader.ID)),
-		},
-		Missing: []string{"OFFSET_OUT_OF_RANGE in a consumer's log"},
-		Facts: []diagnose.Fact{
-			diagnose.FactText("group", t.g.ID), diagnose.FactCount("gone", float64(size)), diagnose.FactYes("leapt", true),
-			diagnose.FactText("partition", l.name()), diagnose.FactText("topic", l.Topic),
-		},
-	}
+	o := t.newOutcome([]row{l.row}, func(row) string { return l.describe() })
+	o.Headline = fmt.Sprintf("Group %s seems to have lost unread records of %s", t.g.ID, l.Topic)
+	o.At, o.Past = l.to.At, o.Headline
+	o.Summary = fmt.Sprintf("At %s its offset on %s leapt over up to %s deleted records, as `auto.offset.reset` makes it do. Lag doesn't show such a loss.",
+		say.Clock(l.to.At), l.Name(), say.Count(size))
+	o.Citations = append(o.Citations, leader.Cite(diagnose.SignalRequestErrors, fmt.Sprintf("broker %d answered a Fetch with OFFSET_OUT_OF_RANGE then", leader.ID)))
+	o.Missing = []string{"OFFSET_OUT_OF_RANGE in a consumer's log"}
+	o.Facts = append(o.Facts, diagnose.FactCount("gone", float64(size)), diagnose.FactYes("leapt", true), diagnose.FactText("lost_topics", l.Topic))
+	return o
 }
 
-func (t *table) citeLeap(l leap) diagnose.Citation {
-	return t.cite(l.row, fmt.Sprintf("the committed offset went from %s to %s at once, the log starts at %s", say.Count(l.from.Offset), say.Count(l.to.Offset), say.Count(l.Start)))
+func (l leap) describe() string {
+	return fmt.Sprintf("the committed offset went from %s to %s at once, the log starts at %s", say.Count(l.from.Offset), say.Count(l.to.Offset), say.Count(l.Start))
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
-// Lines say how far the group that was asked about is in each partition: the one that the
-// finding is about first, then what stands out, then by how late it is.
+// Lines say how far the group that was asked about is in each partition: the finding's
+// scope first, then what stands out, then by how late it is.
 func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 	g := f.Group(f.Evidence.Target.Group)
 	if g == nil || !g.Progress.Usable() {
@@ -21,13 +21,15 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 	if t == nil {
 		return nil
 	}
+	// A lost member's partitions are in its scope, and may be fine.
+	ofPartitions := slices.ContainsFunc(Rules(), func(r facts.Rule) bool { return r.Class == about.Class })
 	var out []diagnose.PartitionLine
 	for _, r := range t.rows {
 		l := diagnose.PartitionLine{
-			Partition: r.name(), Waiting: r.Waiting(), StillSince: r.stands,
+			Partition: r.Name(), Waiting: r.Waiting(), StillSince: r.stands,
 			StandsOut: !r.stands.IsZero() || r.measured.Lag > 0 && t.settled && r.Owner == "" || r.late(t.lateFrom()),
 		}
-		l.StandsOut = l.StandsOut || about.Class == diagnose.OffsetRewound && r.Waiting() > 0 && r.measured.LastJump().To < r.measured.LastJump().From
+		l.StandsOut = l.StandsOut || ofPartitions && r.Waiting() > 0 && slices.Contains(about.Scope.Partitions, r.TopicPartition)
 		if r.Owner != "" {
 			l.Consumer = t.member(r.Owner).ClientID
 		}
@@ -45,15 +47,15 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 		}
 		out = append(out, l)
 	}
-	first, _ := about.Fact("partition")
 	place := func(l diagnose.PartitionLine) int {
-		switch {
-		case l.Partition == first.Text:
-			return 0
+		scope := about.Scope.Partitions
+		switch i := slices.IndexFunc(scope, func(p diagnose.TopicPartition) bool { return p.Name() == l.Partition }); {
+		case i >= 0:
+			return i
 		case l.StandsOut:
-			return 1
+			return len(scope)
 		}
-		return 2
+		return len(scope) + 1
 	}
 	slices.SortStableFunc(out, func(a, b diagnose.PartitionLine) int {
 		return cmp.Or(cmp.Compare(place(a), place(b)), cmp.Compare(b.BehindSeconds, a.BehindSeconds))
@@ -78,7 +80,7 @@ func Resting(f *facts.Facts) (partition string, rests, left time.Duration) {
 		span := f.At().Sub(r.measured.Rests)
 		usual := max(30*time.Second, pauses*time.Duration(r.PauseSeconds)*time.Second)
 		if !r.measured.Rests.IsZero() && span > usual && span > rests {
-			partition, rests, left = r.name(), span, max(standsAfter-span, 0)
+			partition, rests, left = r.Name(), span, max(standsAfter-span, 0)
 		}
 	}
 	return partition, rests, left

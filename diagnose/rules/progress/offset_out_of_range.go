@@ -25,18 +25,14 @@ func offsetOutOfRangeRule(all *tables) facts.Rule {
 		},
 		Source:   "a log that is truncated or created again ends before the group's offsets; with auto.offset.reset=none a consumer then stops at OFFSET_OUT_OF_RANGE, while librdkafka by default reads on and commits no lower offset; recorded on 3.9.2 and 4.4.0",
 		Explains: []diagnose.Class{diagnose.LagStableGroup, diagnose.StuckPartition, diagnose.SlowBatch, diagnose.CrashLoop, diagnose.RebalanceStorm, diagnose.RollingDeploy, diagnose.RecordsExpiring},
-		Provides: []diagnose.FactSpec{
-			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "topic", Unit: diagnose.UnitText, Meaning: "the topic"},
-			{Name: "partition", Unit: diagnose.UnitText, Meaning: "one of the partitions, as topic-number"},
-			{Name: "numbers", Unit: diagnose.UnitText, Meaning: "the topic's partitions that are out of range, as 0,2"},
-			{Name: "to_read", Unit: diagnose.UnitCount, Meaning: "the records that the group reads after the advised reset, at most"},
-			{Name: "recreated", Unit: diagnose.UnitText, Meaning: "yes if every record is younger than the offset past the log's end, else no", Optional: true},
-			{Name: "resume_at", Unit: diagnose.UnitTime, Meaning: "a minute before the offset stopped, where the log may have been truncated", Optional: true},
-			{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
-			{Name: "gone", Unit: diagnose.UnitCount, Meaning: "unread records that were deleted, where the offset lies below the log's start", Optional: true},
-			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of a consumer that stands there", Optional: true},
-		},
+		Provides: withScopeFacts(
+			diagnose.FactSpec{Name: "numbers", Unit: diagnose.UnitText, Meaning: "the topic's partitions that are out of range, as 0,2"},
+			diagnose.FactSpec{Name: "to_read", Unit: diagnose.UnitCount, Meaning: "the records that the group reads after the advised reset, at most"},
+			diagnose.FactSpec{Name: "recreated", Unit: diagnose.UnitText, Meaning: "yes if every record is younger than the offset past the log's end, else no", Optional: true},
+			diagnose.FactSpec{Name: "resume_at", Unit: diagnose.UnitTime, Meaning: "a minute before the offset stopped, where the log may have been truncated", Optional: true},
+			diagnose.FactSpec{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
+			diagnose.FactSpec{Name: "gone", Unit: diagnose.UnitCount, Meaning: "unread records that were deleted, where the offset lies below the log's start", Optional: true},
+		),
 	}}
 }
 
@@ -52,14 +48,13 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 	}
 	r := rows[0]
 	rows = slices.DeleteFunc(rows, func(x row) bool { return x.Topic != r.Topic })
-	o := diagnose.Outcome{
-		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("Group %s is stuck on topic %s: its offsets are out of range", t.g.ID, r.Topic),
-		Past:      fmt.Sprintf("Group %s was stuck on topic %s: its offsets were out of range", t.g.ID, r.Topic),
-		Summary:   "They are past the log end offset, and older than every record. Most likely the topic was deleted and recreated.",
-		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("committed offset %s, the log ends at %s", say.Count(r.Committed), say.Count(r.End)))},
-		Facts:     []diagnose.Fact{diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactText("partition", r.name()), diagnose.FactYes("recreated", isRecreated(rows))},
-	}
+	o := t.newOutcome(rows, func(r row) string {
+		return fmt.Sprintf("committed offset %s, the log ends at %s", say.Count(r.Committed), say.Count(r.End))
+	})
+	o.Headline = fmt.Sprintf("Group %s is stuck on topic %s: its offsets are out of range", t.g.ID, r.Topic)
+	o.Past = fmt.Sprintf("Group %s was stuck on topic %s: its offsets were out of range", t.g.ID, r.Topic)
+	o.Summary = "They are past the log end offset, and older than every record. Most likely the topic was deleted and recreated."
+	o.Facts = append(o.Facts, diagnose.FactYes("recreated", isRecreated(rows)))
 	var resumeAt time.Time
 	if !isRecreated(rows) {
 		// A commit follows the read, so the log may have been cut a little earlier.
@@ -71,9 +66,6 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 		o.Facts = append(o.Facts, diagnose.FactTime("resume_at", resumeAt))
 	}
 	o.Facts = append(o.Facts, describeReset(rows, resumeAt)...)
-	if r.Owner != "" {
-		o.Facts = append(o.Facts, diagnose.FactText("client", t.member(r.Owner).ClientID))
-	}
 	return o
 }
 
@@ -92,19 +84,15 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 	}
 	r := rows[0]
 	// The card names the partitions that its command resets.
-	all := t.where(func(x row) bool { return x.Topic == r.Topic && x.OffsetDeleted() })
-	return diagnose.Outcome{
-		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("Group %s is stuck on %s: %s out of range", t.g.ID, names(all), say.Fitting(len(all), "its offset is", "its offsets are")),
-		Past:      fmt.Sprintf("Group %s was stuck on %s: %s out of range", t.g.ID, names(all), say.Fitting(len(all), "its offset was", "its offsets were")),
-		Summary:   fmt.Sprintf("The %s records that it would read next were deleted. %s", say.Count(deleted.Records), t.describeLag()),
-		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("committed offset %s, the log starts at %s", say.Count(r.Committed), say.Count(r.Start)))},
-		Missing:   []string{"OFFSET_OUT_OF_RANGE in a consumer's log"},
-		Facts: append([]diagnose.Fact{
-			diagnose.FactText("group", t.g.ID), diagnose.FactText("topic", r.Topic), diagnose.FactCount("gone", float64(deleted.Records)),
-			diagnose.FactText("partition", r.name()), diagnose.FactCount("log_start", float64(r.Start)),
-		}, describeReset(all, time.Time{})...),
-	}, true
+	rows = putFirst(r.TopicPartition, t.where(func(x row) bool { return x.Topic == r.Topic && x.OffsetDeleted() }))
+	o := t.newOutcome(rows, describeLogStart)
+	o.Headline = fmt.Sprintf("Group %s is stuck on %s: %s out of range", t.g.ID, names(rows), say.Fitting(len(rows), "its offset is", "its offsets are"))
+	o.Past = fmt.Sprintf("Group %s was stuck on %s: %s out of range", t.g.ID, names(rows), say.Fitting(len(rows), "its offset was", "its offsets were"))
+	o.Summary = fmt.Sprintf("The %s records that it would read next were deleted. %s", say.Count(countDeleted(rows)), t.describeLag())
+	o.Missing = []string{"OFFSET_OUT_OF_RANGE in a consumer's log"}
+	o.Facts = append(o.Facts, diagnose.FactCount("gone", float64(countDeleted(rows))), diagnose.FactCount("log_start", float64(r.Start)))
+	o.Facts = append(o.Facts, describeReset(rows, time.Time{})...)
+	return o, true
 }
 
 // isRecreated says that the group reached its offsets before any of the present records was
@@ -119,7 +107,7 @@ func isRecreated(rows []row) bool {
 func describeReset(rows []row, from time.Time) []diagnose.Fact {
 	var numbers []string
 	var records int64
-	for _, r := range rows {
+	for _, r := range slices.SortedFunc(slices.Values(rows), func(a, b row) int { return a.index - b.index }) {
 		offset := max(0, r.Start)
 		for _, end := range r.Ends {
 			if !end.T.After(from) && !r.Misdated && int64(end.V) <= r.End {

@@ -20,12 +20,10 @@ func offsetRewoundRule(all *tables) facts.Rule {
 		Corroboration: []string{"the commit itself was read"},
 		Source:        "the coordinator accepts any offset from a member, and from an admin client while the group is empty",
 		Explains:      []diagnose.Class{diagnose.LagStableGroup, diagnose.HotPartition, diagnose.RollingDeploy},
-		Provides: []diagnose.FactSpec{
-			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition that was rewound last, as topic-number"},
-			{Name: "rewound_at", Unit: diagnose.UnitTime, Meaning: "when, at the latest"},
-			{Name: "records", Unit: diagnose.UnitCount, Meaning: "how many records are read again"},
-		},
+		Provides: withScopeFacts(
+			diagnose.FactSpec{Name: "rewound_at", Unit: diagnose.UnitTime, Meaning: "when, at the latest"},
+			diagnose.FactSpec{Name: "records", Unit: diagnose.UnitCount, Meaning: "how many records are read again"},
+		),
 	}}
 }
 
@@ -37,22 +35,14 @@ func judgeRewound(t *table) diagnose.Outcome {
 		}
 		return diagnose.Excluded("no committed offset went back")
 	}
-	r := t.rows[slices.IndexFunc(t.rows, func(r row) bool { return r.TopicPartition == s.Partition })]
-	w := health.Describe(t.health.Subject, s, t.f.At())
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes, At: s.Since, Headline: w.Headline, Past: w.Headline, Summary: w.Detail + " " + t.describeLag(),
-		Facts: []diagnose.Fact{
-			diagnose.FactText("group", t.g.ID), diagnose.FactText("partition", r.name()),
-			diagnose.FactTime("rewound_at", s.Since), diagnose.FactCount("records", float64(s.Records)),
-		},
-	}
-	j := r.measured.LastJump()
-	o.Citations = []diagnose.Citation{t.cite(r, describeJump(j))}
-	for _, x := range t.rows {
-		if j := x.measured.LastJump(); x.TopicPartition != r.TopicPartition && j.To < j.From && len(o.Citations) < min(3, s.Count) {
-			o.Citations = append(o.Citations, t.cite(x, describeJump(j)))
-		}
-	}
+	rows := putFirst(s.Partition, t.where(func(r row) bool {
+		j := r.measured.LastJump()
+		return j.To < j.From || r.TopicPartition == s.Partition
+	}))
+	r, w := rows[0], health.Describe(t.health.Subject, s, t.f.At())
+	o := t.newOutcome(rows[:min(len(rows), s.Count)], describeJump)
+	o.At, o.Headline, o.Past, o.Summary = s.Since, w.Headline, w.Headline, w.Detail+" "+t.describeLag()
+	o.Facts = append(o.Facts, diagnose.FactTime("rewound_at", s.Since), diagnose.FactCount("records", float64(s.Records)))
 	if !t.g.History.Usable() || len(t.g.History.Commits) == 0 {
 		if slices.ContainsFunc(t.f.Past, func(p facts.GroupPast) bool { return p.Group == t.g.ID && p.Last != nil }) {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "it lost a member, and an evicted one may commit old offsets as it rejoins"}}
@@ -64,6 +54,7 @@ func judgeRewound(t *table) diagnose.Outcome {
 	return o
 }
 
-func describeJump(j diagnose.OffsetJump) string {
+func describeJump(r row) string {
+	j := r.measured.LastJump()
 	return "the committed offset went from " + say.Count(j.From) + " back to " + say.Count(j.To)
 }

@@ -25,17 +25,14 @@ func openTransactionRule(all *tables) facts.Rule {
 		Corroboration: []string{"the producer whose transaction begins there is known"},
 		Source:        "KIP-98: consumers with read_committed get nothing from the first open transaction on; KIP-664 shows whose it is; it hangs if its coordinator doesn't list the partition (KAFKA-9144, KIP-890)",
 		Explains:      []diagnose.Class{diagnose.LagStableGroup},
-		Provides: []diagnose.FactSpec{
-			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition, as topic-number"},
-			{Name: "topic", Unit: diagnose.UnitText, Meaning: "its topic"},
-			{Name: "number", Unit: diagnose.UnitCount, Meaning: "its number"},
-			{Name: "first", Unit: diagnose.UnitCount, Meaning: "the offset where the transaction begins"},
-			{Name: "since", Unit: diagnose.UnitTime, Meaning: "since when the group waits for it"},
-			{Name: "transaction", Unit: diagnose.UnitText, Meaning: "its transactional id", Optional: true},
-			{Name: "ends_at", Unit: diagnose.UnitTime, Meaning: "when its coordinator ends it", Optional: true},
-			{Name: "hangs", Unit: diagnose.UnitText, Meaning: "yes when nobody will end it by itself, no when its coordinator will, unknown without its timeout"},
-		},
+		Provides: withScopeFacts(
+			diagnose.FactSpec{Name: "first", Unit: diagnose.UnitCount, Meaning: "the offset where the transaction begins"},
+			diagnose.FactSpec{Name: "held", Unit: diagnose.UnitCount, Meaning: "the records from there to the log's end"},
+			diagnose.FactSpec{Name: "since", Unit: diagnose.UnitTime, Meaning: "since when the group waits for it"},
+			diagnose.FactSpec{Name: "transaction", Unit: diagnose.UnitText, Meaning: "its transactional id", Optional: true},
+			diagnose.FactSpec{Name: "ends_at", Unit: diagnose.UnitTime, Meaning: "when its coordinator ends it", Optional: true},
+			diagnose.FactSpec{Name: "hangs", Unit: diagnose.UnitText, Meaning: "yes when nobody will end it by itself, no when its coordinator will, unknown without its timeout"},
+		),
 	}}
 }
 
@@ -75,18 +72,14 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 	if len(held) == 0 {
 		return diagnose.Excluded("no open transaction holds the group back")
 	}
-	r, now := earliest(held), t.f.At()
-	o := diagnose.Outcome{
-		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("Group %s is blocked by an open transaction on %s", t.g.ID, names(held)),
-		Past:      fmt.Sprintf("Group %s was blocked by an open transaction on %s", t.g.ID, names(held)),
-		Summary:   fmt.Sprintf("It has been at the last stable offset since %s. %s", say.Clock(r.stands), t.describeLag()),
-		Citations: []diagnose.Citation{t.cite(r, fmt.Sprintf("the last stable offset is %s, the log ends at %s", say.Count(r.Stable), say.Count(r.End)))},
-		Facts: []diagnose.Fact{
-			diagnose.FactText("group", t.g.ID), diagnose.FactText("partition", r.name()), diagnose.FactText("topic", r.Topic),
-			diagnose.FactCount("number", float64(r.Partition)), diagnose.FactCount("first", float64(r.Stable)), diagnose.FactTime("since", r.stands),
-		},
-	}
+	r, now := sortByStall(held)[0], t.f.At()
+	o := t.newOutcome(held, func(r row) string {
+		return fmt.Sprintf("the last stable offset is %s, the log ends at %s", say.Count(r.Stable), say.Count(r.End))
+	})
+	o.Headline = fmt.Sprintf("Group %s is blocked by an open transaction on %s", t.g.ID, names(held))
+	o.Past = fmt.Sprintf("Group %s was blocked by an open transaction on %s", t.g.ID, names(held))
+	o.Summary = fmt.Sprintf("It has been at the last stable offset since %s. %s", say.Clock(r.stands), t.describeLag())
+	o.Facts = append(o.Facts, diagnose.FactCount("first", float64(r.Stable)), diagnose.FactCount("held", float64(r.End-r.Stable)), diagnose.FactTime("since", r.stands))
 	if r.waiting > markers {
 		o.Summary = fmt.Sprintf("It stopped at %s, together with the last stable offset. %s", say.Clock(r.stands), t.describeLag())
 		o.Missing = append(o.Missing, fmt.Sprintf("whether the %s records before the transaction were aborted, which would leave them uncommitted", say.Count(r.waiting)))
@@ -109,7 +102,7 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 	overdue := now.After(ends.Add(cleanup))
 	switch {
 	case isOrphaned(x, r):
-		seen = fmt.Sprintf("the coordinator of %s no longer tracks its transaction on %s", x.ID, r.name())
+		seen = fmt.Sprintf("the coordinator of %s no longer tracks its transaction on %s", x.ID, r.Name())
 		o.Facts = append(o.Facts, diagnose.FactYes("hangs", true))
 		o.Summary += fmt.Sprintf(" Transaction %s hangs: no timeout or restart ends it.", x.ID)
 	// Its end is being written, its coordinator is late, or nothing is known.

@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -12,6 +13,7 @@ import (
 // reader is one consumer with its partitions.
 type reader struct {
 	diagnose.Member
+	// stands are its stuck partitions, the longest stuck first.
 	stands []row
 	// moves are partitions whose offset changed after the first of the others got stuck.
 	moves []row
@@ -28,7 +30,7 @@ type reader struct {
 	library diagnose.Library
 }
 
-// readers are the consumers with a partition that is stuck, in the order of their ids.
+// readers are the consumers with a partition that is stuck, the longest stuck first.
 func (t *table) readers() []reader {
 	by := map[string]*reader{}
 	for _, r := range t.rows {
@@ -42,7 +44,7 @@ func (t *table) readers() []reader {
 	}
 	var out []reader
 	for _, c := range by {
-		since := earliest(c.stands).stands
+		since := sortByStall(c.stands)[0].stands
 		for _, r := range t.rows {
 			if r.Owner != c.ID {
 				continue
@@ -58,8 +60,19 @@ func (t *table) readers() []reader {
 		c.polled = facts.Latest(c.committed, c.joined)
 		out = append(out, *c)
 	}
-	slices.SortFunc(out, func(a, b reader) int { return earliest(a.stands).stands.Compare(earliest(b.stands).stands) })
+	slices.SortFunc(out, func(a, b reader) int {
+		return cmp.Or(a.stands[0].stands.Compare(b.stands[0].stands), a.stands[0].index-b.stands[0].index)
+	})
 	return out
+}
+
+// listStuck returns the consumers' stuck partitions: first the worst of each, so that citations reach each consumer.
+func listStuck(all []reader) []row {
+	var worst, others []row
+	for _, c := range all {
+		worst, others = append(worst, c.stands[0]), append(others, c.stands[1:]...)
+	}
+	return append(worst, sortByStall(others)...)
 }
 
 // joinedAt is the first record that lists a member after one that doesn't.

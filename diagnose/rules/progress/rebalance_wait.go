@@ -61,22 +61,14 @@ func (t *table) judgeWait() diagnose.Outcome {
 		}
 	}
 	m := t.member(first.id)
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Urgency: diagnose.ActNow,
-		Headline: fmt.Sprintf("Group %s: a rebalance waits for one hanging consumer", t.g.ID),
-		Past:     fmt.Sprintf("Group %s: a rebalance waited for one hanging consumer", t.g.ID),
-		Summary: fmt.Sprintf("Consumer %s hasn't rejoined, so no member has committed since %s. %s",
-			t.describeMember(m), say.Clock(began), t.describeLag()),
-		Citations: []diagnose.Citation{
-			facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("snapshots[%d]", len(t.g.Snapshots)-1)), "the group is "+t.st.State, t.g.Reading), t.citeStill(first.unread),
-		},
-		Facts: []diagnose.Fact{
-			diagnose.FactText("group", t.g.ID), diagnose.FactText("client", m.ClientID), diagnose.FactTime("since", first.at),
-			diagnose.FactText("partition", first.unread.name()), diagnose.FactCount("offset", float64(first.unread.Committed)),
-			diagnose.FactCount("consumers", 1), diagnose.FactYes("all", false),
-		},
-		Decides: "what its thread is doing: a thread dump, or the end of its log",
-	}
+	o := t.newOutcome([]row{first.unread}, t.describeStall)
+	o.Urgency = diagnose.ActNow
+	o.Headline = fmt.Sprintf("Group %s: a rebalance waits for one hanging consumer", t.g.ID)
+	o.Past = fmt.Sprintf("Group %s: a rebalance waited for one hanging consumer", t.g.ID)
+	o.Summary = fmt.Sprintf("Consumer %s hasn't rejoined, so no member has committed since %s. %s", t.describeMember(m), say.Clock(began), t.describeLag())
+	o.Citations = slices.Insert(o.Citations, 0, facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("snapshots[%d]", len(t.g.Snapshots)-1)), "the group is "+t.st.State, t.g.Reading))
+	o.Facts = append(o.Facts, diagnose.FactTime("since", first.at), diagnose.FactCount("consumers", 1), diagnose.FactYes("all", false))
+	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
 	if now.Sub(first.at) < t.session(first.id)+together { // longer than that, a dead one isn't waited for
 		o.Provisional = true
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.ProcessGone, Because: "the group also waits for a dead consumer, until its session timeout"}}
@@ -86,9 +78,6 @@ func (t *table) judgeWait() diagnose.Outcome {
 	}
 	if slices.ContainsFunc(t.f.Past, lostSince) {
 		o.Missing = append(o.Missing, "whether it hangs, or has inherited a batch that was too slow for the member that was lost")
-	}
-	if h := host(m); h != "" {
-		o.Facts = append(o.Facts, diagnose.FactText("host", h))
 	}
 	if limit, _ := t.pollLimit(m); limit > 0 && began.Add(limit).After(now) {
 		o.Summary += " At " + say.Clock(began.Add(limit)) + " the coordinator evicts it."

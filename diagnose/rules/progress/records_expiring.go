@@ -1,8 +1,10 @@
 package progress
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -20,15 +22,13 @@ func recordsExpiringRule(all *tables) facts.Rule {
 			"or one commit passed over 50 or more records that are deleted now, 4 times as many as the commits around it, as their leader answered a Fetch with OFFSET_OUT_OF_RANGE",
 		},
 		Source: "the broker deletes a segment once its newest record is older than retention.ms, or once the partition without it is still as large as retention.bytes, whoever has read it or not",
-		Provides: []diagnose.FactSpec{
-			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition, as topic-number"},
-			{Name: "topic", Unit: diagnose.UnitText, Meaning: "its topic"},
-			{Name: "gone", Unit: diagnose.UnitCount, Meaning: "unread records that are deleted already"},
-			{Name: "leapt", Unit: diagnose.UnitText, Meaning: "yes when the group has moved on past the deleted records by itself", Optional: true},
-			{Name: "longer", Unit: diagnose.UnitCount, Meaning: "twice the present retention.ms", Optional: true},
-			{Name: "more", Unit: diagnose.UnitCount, Meaning: "twice the present retention.bytes, where that ends first", Optional: true},
-		},
+		Provides: withScopeFacts(
+			diagnose.FactSpec{Name: "gone", Unit: diagnose.UnitCount, Meaning: "unread records that are deleted already"},
+			diagnose.FactSpec{Name: "lost_topics", Unit: diagnose.UnitText, Meaning: "the topics of those records; {topic} is where the next ones go", Optional: true},
+			diagnose.FactSpec{Name: "leapt", Unit: diagnose.UnitText, Meaning: "yes when the group has moved on past the deleted records by itself", Optional: true},
+			diagnose.FactSpec{Name: "longer", Unit: diagnose.UnitCount, Meaning: "twice the present retention.ms", Optional: true},
+			diagnose.FactSpec{Name: "more", Unit: diagnose.UnitCount, Meaning: "twice the present retention.bytes, where that ends first", Optional: true},
+		),
 	}}
 }
 
@@ -47,45 +47,62 @@ func judgeExpiring(t *table) diagnose.Outcome {
 	if len(lost)+len(soon) == 0 {
 		return judgeLeaps(t)
 	}
-	gone := int64(0)
-	for _, r := range lost {
-		gone += r.Start - r.Committed
-	}
-	o := diagnose.Outcome{Answer: diagnose.Yes, Facts: []diagnose.Fact{diagnose.FactText("group", t.g.ID), diagnose.FactCount("gone", float64(gone))}}
-	r := slices.Concat(lost, soon)[0]
+	slices.SortStableFunc(lost, func(a, b row) int { return cmp.Compare(b.Start-b.Committed, a.Start-a.Committed) })
+	slices.SortStableFunc(soon, func(a, b row) int { return goes(a).Compare(goes(b)) })
+	var o diagnose.Outcome
 	if len(soon) > 0 {
-		r = slices.MinFunc(soon, func(a, b row) int { return goes(a).Compare(goes(b)) })
-		from, l := goes(r), limits[r.Topic]
-		o.Headline = fmt.Sprintf("Group %s is about to lose unread records to retention", t.g.ID)
-		when := "at " + say.Clock(from)
-		if !from.After(now) {
-			when = "at any moment"
-		}
-		which := "unread records"
-		if len(lost) > 0 {
-			which = "more"
-		}
-		kept := "only " + say.Ago(time.Duration(l.RetentionMS)*time.Millisecond) + " of data"
-		if !from.Equal(r.Oldest.Add(time.Duration(l.RetentionMS) * time.Millisecond)) {
-			kept = "only " + say.Bytes(float64(l.RetentionBytes)) + " per partition"
-			o.Facts = append(o.Facts, diagnose.FactCount("more", float64(2*l.RetentionBytes)))
-		} else {
-			o.Facts = append(o.Facts, diagnose.FactCount("longer", float64(2*l.RetentionMS)))
-		}
-		o.Past = fmt.Sprintf("Group %s was about to lose unread records to retention", t.g.ID)
-		o.Summary = fmt.Sprintf("%s Topic %s keeps %s, so %s can be deleted %s.", t.describeLag(), r.Topic, kept, which, when)
-		o.Citations = append(o.Citations, t.cite(r, "the oldest unread record is from "+say.Clock(r.Oldest)))
-		if from.Sub(now) > time.Hour {
-			o.Urgency = diagnose.Today
-		}
+		o = t.describeExpiring(soon, limits[soon[0].Topic], len(lost) > 0)
 	}
 	if len(lost) > 0 {
-		o.Headline = fmt.Sprintf("Group %s has lost unread records of %s", t.g.ID, names(lost))
-		o.Past = o.Headline
-		o.Summary = say.Plural(gone, "record was", "records were") + " deleted, and Kafka can't restore " + say.Fitting(int(min(gone, 2)), "it", "them") + ". " + o.Summary
-		o.Citations = append([]diagnose.Citation{t.cite(lost[0], fmt.Sprintf("committed offset %s, the log starts at %s", say.Count(lost[0].Committed), say.Count(lost[0].Start)))}, o.Citations...)
-		o.Missing = append(o.Missing, "whether somebody deleted them on purpose")
+		o = t.addLoss(o, lost, soon)
 	}
-	o.Facts = append(o.Facts, diagnose.FactText("partition", r.name()), diagnose.FactText("topic", r.Topic))
+	o.Facts = append(o.Facts, diagnose.FactCount("gone", float64(countDeleted(lost))))
+	return o
+}
+
+// describeExpiring words the partitions whose unread records are about to go, by the limits of the first.
+func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lostSome bool) diagnose.Outcome {
+	r, now := soon[0], t.f.At()
+	o := t.newOutcome(soon, func(r row) string { return "the oldest unread record is from " + say.Clock(r.Oldest) })
+	o.Headline = fmt.Sprintf("Group %s is about to lose unread records to retention", t.g.ID)
+	o.Past = fmt.Sprintf("Group %s was about to lose unread records to retention", t.g.ID)
+	from, retention := r.measured.ExpiresAt(limits, now), time.Duration(limits.RetentionMS)*time.Millisecond
+	when, which := "at "+say.Clock(from), "unread records"
+	if !from.After(now) {
+		when = "at any moment"
+	}
+	if lostSome {
+		which = "more"
+	}
+	kept, doubled := say.Ago(retention)+" of data", diagnose.FactCount("longer", float64(2*limits.RetentionMS))
+	if !from.Equal(r.Oldest.Add(retention)) {
+		kept, doubled = say.Bytes(float64(limits.RetentionBytes))+" per partition", diagnose.FactCount("more", float64(2*limits.RetentionBytes))
+	}
+	o.Summary = fmt.Sprintf("%s Topic %s keeps only %s, so %s can be deleted %s.", t.describeLag(), r.Topic, kept, which, when)
+	o.Facts = append(o.Facts, doubled)
+	if from.Sub(now) > time.Hour {
+		o.Urgency = diagnose.Today
+	}
+	return o
+}
+
+// addLoss puts what is lost already before what is about to be. The facts stay those of the
+// latter, since only its topic's retention is worth raising.
+func (t *table) addLoss(expiring diagnose.Outcome, lost, soon []row) diagnose.Outcome {
+	o, gone := t.newOutcome(lost, describeLogStart), countDeleted(lost)
+	o.Headline = fmt.Sprintf("Group %s has lost unread records of %s", t.g.ID, names(lost))
+	o.Past = o.Headline
+	o.Summary = say.Plural(gone, "record was", "records were") + " deleted, and Kafka can't restore " + say.Fitting(int(min(gone, 2)), "it", "them") + "."
+	o.Missing = []string{"whether somebody deleted them on purpose"}
+	if len(soon) > 0 {
+		o.Scope, o.Facts, o.Urgency = t.newScope(slices.Concat(lost, soon)), expiring.Facts, expiring.Urgency
+		o.Summary, o.Citations = o.Summary+" "+expiring.Summary, append(o.Citations, expiring.Citations[0])
+	}
+	var topics []string
+	for _, r := range lost {
+		topics = append(topics, r.Topic)
+	}
+	slices.Sort(topics)
+	o.Facts = append(o.Facts, diagnose.FactText("lost_topics", strings.Join(slices.Compact(topics), ", ")))
 	return o
 }

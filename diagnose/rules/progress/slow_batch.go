@@ -19,17 +19,13 @@ func slowBatchRule(all *tables) facts.Rule {
 		},
 		Source:   "KIP-62: heartbeats have a thread of their own, so they go on while a batch hangs; Java and librdkafka leave the group after max.poll.interval.ms without a poll, other clients don't",
 		Explains: []diagnose.Class{diagnose.LagStableGroup},
-		Provides: []diagnose.FactSpec{
-			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of the consumer"},
-			{Name: "host", Unit: diagnose.UnitText, Meaning: "where it runs", Optional: true},
-			{Name: "since", Unit: diagnose.UnitTime, Meaning: "its last sign of progress"},
-			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition that has been stuck longest, as topic-number"},
-			{Name: "offset", Unit: diagnose.UnitCount, Meaning: "the offset where it stands"},
-			{Name: "started", Unit: diagnose.UnitTime, Meaning: "when its consumers started, if they have committed nothing since", Optional: true},
-			{Name: "consumers", Unit: diagnose.UnitCount, Meaning: "how many hang"},
-			{Name: "all", Unit: diagnose.UnitText, Meaning: "yes when no consumer of the group moves, else no"},
-		},
+		Provides: withScopeFacts(
+			ownedFact,
+			diagnose.FactSpec{Name: "since", Unit: diagnose.UnitTime, Meaning: "its last sign of progress"},
+			diagnose.FactSpec{Name: "started", Unit: diagnose.UnitTime, Meaning: "when its consumers started, if they have committed nothing since", Optional: true},
+			diagnose.FactSpec{Name: "consumers", Unit: diagnose.UnitCount, Meaning: "how many hang"},
+			diagnose.FactSpec{Name: "all", Unit: diagnose.UnitText, Meaning: "yes when no consumer of the group moves, else no"},
+		),
 	}}
 }
 
@@ -47,28 +43,23 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	case len(busy) == 0:
 		return diagnose.Excluded("no consumer has stopped as a whole")
 	}
-	c, now := busy[0], t.f.At()
-	since := earliest(c.stands).stands
+	c, now, rows := busy[0], t.f.At(), listStuck(busy)
+	since := rows[0].stands
 	all := len(busy) > 1 && len(t.where(func(r row) bool { return r.waiting > 0 && r.stands.IsZero() })) == 0
-	o := diagnose.Outcome{
-		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("Group %s: a consumer has made no progress for %s", t.g.ID, say.Ago(now.Sub(since))),
-		Past:      fmt.Sprintf("Group %s: a consumer hung in a batch", t.g.ID),
-		Summary:   fmt.Sprintf("Consumer %s heartbeats, but commits nothing for %s. %s", t.describeMember(c.Member), names(c.stands), t.describeLag()),
-		Citations: []diagnose.Citation{t.citeStill(earliest(c.stands))},
-		Facts: []diagnose.Fact{
-			diagnose.FactText("group", t.g.ID), diagnose.FactText("client", c.ClientID), diagnose.FactTime("since", since),
-			diagnose.FactText("partition", earliest(c.stands).name()), diagnose.FactCount("offset", float64(earliest(c.stands).Committed)),
-			diagnose.FactCount("consumers", float64(len(busy))), diagnose.FactYes("all", all),
-		},
-		Alternatives: []diagnose.Alternative{{Class: diagnose.StuckPartition, Because: "a consumer that polls and fails on the same record each time, or has paused, looks alike until max.poll.interval.ms expires"}},
-		Decides:      "what its thread is doing: a thread dump, or the end of its log",
-	}
+	o := t.newOutcome(rows, t.describeStall)
+	o.Headline = fmt.Sprintf("Group %s: a consumer has made no progress for %s", t.g.ID, say.Ago(now.Sub(since)))
+	o.Past = fmt.Sprintf("Group %s: a consumer hung in a batch", t.g.ID)
+	o.Summary = fmt.Sprintf("Consumer %s heartbeats, but commits nothing for %s. %s", t.describeMember(c.Member), names(rows), t.describeLag())
+	o.Facts = append(o.Facts, diagnose.FactTime("since", since), diagnose.FactCount("consumers", float64(len(busy))), diagnose.FactYes("all", all))
+	o.Alternatives = []diagnose.Alternative{{Class: diagnose.StuckPartition, Because: "a consumer that polls and fails on the same record each time, or has paused, looks alike until max.poll.interval.ms expires"}}
+	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
 	for _, b := range busy {
-		o.Members = append(o.Members, diagnose.MemberLine{Consumer: t.nameMember(b.Member), Host: host(b.Member), State: "stuck for " + say.Ago(now.Sub(earliest(b.stands).stands))})
+		o.Members = append(o.Members, diagnose.MemberLine{Consumer: t.nameMember(b.Member), Host: host(b.Member), State: "stuck for " + say.Ago(now.Sub(b.stands[0].stands))})
 	}
 	if len(busy) > 1 {
 		o.Headline = fmt.Sprintf("Group %s: %d consumers have made no progress for %s", t.g.ID, len(busy), say.Ago(now.Sub(since)))
+		o.Past = fmt.Sprintf("Group %s: %d consumers hung in a batch", t.g.ID, len(busy))
+		o.Summary = fmt.Sprintf("They heartbeat, but commit nothing for %s. %s", names(rows), t.describeLag())
 	}
 	if all {
 		o.Headline = fmt.Sprintf("Group %s: no consumer has made progress for %s", t.g.ID, say.Ago(now.Sub(since)))
@@ -81,9 +72,6 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	}
 	t.capUrgency(&o)
 	o.Summary, o.NamesOpen = o.Summary+" It may be retrying one record.", true
-	if h := host(c.Member); h != "" {
-		o.Facts = append(o.Facts, diagnose.FactText("host", h))
-	}
 	if at := c.leavesAt(); !at.IsZero() {
 		o.Provisional = true
 		if !silentSince(busy).IsZero() {

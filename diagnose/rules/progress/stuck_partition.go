@@ -21,21 +21,14 @@ func stuckPartitionRule(all *tables) facts.Rule {
 		Corroboration: []string{"the consumer's other partitions move"},
 		Source:        "a consumer that fails on a record seeks back to it for ever; a paused partition stays paused until resume(), also over a rebalance (spring-kafka#4708)",
 		Explains:      []diagnose.Class{diagnose.LagStableGroup},
-		Provides: []diagnose.FactSpec{
-			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "partition", Unit: diagnose.UnitText, Meaning: "the partition that has been stuck longest, as topic-number"},
-			{Name: "topic", Unit: diagnose.UnitText, Meaning: "its topic"},
-			{Name: "number", Unit: diagnose.UnitCount, Meaning: "its number"},
-			{Name: "offset", Unit: diagnose.UnitCount, Meaning: "the offset where it stands"},
-			{Name: "since", Unit: diagnose.UnitTime, Meaning: "since when"},
-			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of its consumer"},
-			{Name: "host", Unit: diagnose.UnitText, Meaning: "where that runs", Optional: true},
-			{Name: "started", Unit: diagnose.UnitTime, Meaning: "when its consumers started, if they have committed nothing since", Optional: true},
-			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "how many are stuck"},
-			{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the offset is in the log and the consumer gets other records from the same leader, which excludes a wait for fetch.min.bytes"},
-			{Name: "to_read", Unit: diagnose.UnitCount, Meaning: "the records from the log start offset on, if the committed offset is below it", Optional: true},
-			{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
-		},
+		Provides: withScopeFacts(
+			ownedFact,
+			diagnose.FactSpec{Name: "since", Unit: diagnose.UnitTime, Meaning: "since when"},
+			diagnose.FactSpec{Name: "started", Unit: diagnose.UnitTime, Meaning: "when its consumers started, if they have committed nothing since", Optional: true},
+			diagnose.FactSpec{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the offset is in the log and the consumer gets other records from the same leader, which excludes a wait for fetch.min.bytes"},
+			diagnose.FactSpec{Name: "to_read", Unit: diagnose.UnitCount, Meaning: "the records from the log start offset on, if the committed offset is below it", Optional: true},
+			diagnose.FactSpec{Name: "log_start", Unit: diagnose.UnitCount, Meaning: "the log start offset, if the committed offset is below it", Optional: true},
+		),
 	}}
 }
 
@@ -50,24 +43,14 @@ func judgeStuck(t *table) diagnose.Outcome {
 	case len(stuck) == 0:
 		return diagnose.Excluded("every partition with new records has moved, or its consumer is late or has stopped as a whole")
 	}
-	var rows []row
-	for _, c := range stuck {
-		rows = append(rows, c.stands...)
-	}
-	r := earliest(rows)
-	c := stuck[slices.IndexFunc(stuck, func(c reader) bool { return c.ID == r.Owner })]
-	span := say.Ago(t.f.At().Sub(r.stands))
-	o := diagnose.Outcome{
-		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("Group %s has been stuck on %s for %s", t.g.ID, names(rows), span),
-		Past:      fmt.Sprintf("Group %s was stuck on %s", t.g.ID, names(rows)),
-		Summary:   fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s of %s. Either that record keeps failing, or the partition is paused. %s", t.describeMember(c.Member), say.Count(r.Committed), r.name(), t.describeLag()),
-		Citations: []diagnose.Citation{t.citeStill(r)},
-		Facts: []diagnose.Fact{
-			diagnose.FactText("group", t.g.ID), diagnose.FactText("partition", r.name()), diagnose.FactText("topic", r.Topic), diagnose.FactCount("number", float64(r.Partition)),
-			diagnose.FactCount("offset", float64(r.Committed)), diagnose.FactTime("since", r.stands), diagnose.FactText("client", c.ClientID), diagnose.FactCount("partitions", float64(len(rows))),
-		},
-	}
+	rows := listStuck(stuck)
+	r, c := rows[0], stuck[0]
+	o := t.newOutcome(rows, t.describeStall)
+	o.Headline = fmt.Sprintf("Group %s has been stuck on %s for %s", t.g.ID, names(rows), say.Ago(t.f.At().Sub(r.stands)))
+	o.Past = fmt.Sprintf("Group %s was stuck on %s", t.g.ID, names(rows))
+	o.Summary = fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s of %s. Either that record keeps failing, or the partition is paused. %s",
+		t.describeMember(c.Member), say.Count(r.Committed), r.Name(), t.describeLag())
+	o.Facts = append(o.Facts, diagnose.FactTime("since", r.stands))
 	// Brokers can't see why a client asks for nothing: retries with a delay pause on purpose.
 	o.Missing = []string{"whether it is paused on purpose"}
 	o.Decides = "the log of " + c.ClientID + " since " + say.Clock(r.stands) + ": an error that repeats is one record, no error a pause"
@@ -82,12 +65,9 @@ func judgeStuck(t *table) diagnose.Outcome {
 	if r.OffsetDeleted() {
 		o.Facts = append(o.Facts, diagnose.FactCount("log_start", float64(r.Start)), diagnose.FactCount("to_read", float64(r.Waiting())))
 	}
-	if h := host(c.Member); h != "" {
-		o.Facts = append(o.Facts, diagnose.FactText("host", h))
-	}
 	o.Citations = append(o.Citations, t.citeRepeatedError(r)...)
 	if len(c.moves) > 0 {
-		o.Citations = append(o.Citations, t.cite(c.moves[0], "the same consumer committed a new offset at "+say.Clock(c.moves[0].Still)))
+		o.Citations = append(o.Citations, t.cite(c.moves[0], t.nameMember(c.Member)+" committed a new offset at "+say.Clock(c.moves[0].Still)))
 	} else {
 		o.Missing = append(o.Missing, "another partition of the same consumer that moves")
 	}

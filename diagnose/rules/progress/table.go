@@ -1,7 +1,6 @@
 package progress
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -10,7 +9,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 const (
@@ -148,22 +146,6 @@ func (t *table) where(fits func(row) bool) []row {
 	return out
 }
 
-func (r row) name() string { return fmt.Sprintf("%s-%d", r.Topic, r.Partition) }
-
-// names writes "pay-0, pay-3 and 2 more".
-func names(rows []row) string {
-	var out []string
-	for _, r := range rows {
-		out = append(out, r.name())
-	}
-	return say.Some(out, len(out))
-}
-
-// earliest is the row that has been stuck longest.
-func earliest(rows []row) row {
-	return slices.MinFunc(rows, func(a, b row) int { return a.stands.Compare(b.stands) })
-}
-
 // member is the consumer that has a partition.
 func (t *table) member(id string) diagnose.Member {
 	i := slices.IndexFunc(t.st.Members, func(m diagnose.Member) bool { return m.ID == id })
@@ -200,22 +182,6 @@ func (t *table) nameMember(m diagnose.Member) string {
 func (t *table) describeLag() string {
 	lag, _ := health.FormatLag(t.g, t.f.At())
 	return "Lag is " + lag + "."
-}
-
-// cite says what a row shows.
-func (t *table) cite(r row, words string) diagnose.Citation {
-	return facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.partitions[%d]", r.index)), r.name()+": "+words, t.g.Progress.Reading)
-}
-
-// citeStill says since when an offset has not changed.
-func (t *table) citeStill(r row) diagnose.Citation {
-	words := fmt.Sprintf("committed offset %s since %s", say.Count(r.Committed), say.Clock(r.Still))
-	if r.Committed < 0 {
-		words = "no committed offset"
-	} else if r.StillLonger {
-		words = fmt.Sprintf("committed offset %s since %s or longer", say.Count(r.Committed), say.Clock(r.Still))
-	}
-	return t.cite(r, words+", lag "+say.Count(r.Waiting()))
 }
 
 // tables holds each group's table, so that the rules of one diagnosis measure it once.

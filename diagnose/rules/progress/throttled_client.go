@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -32,14 +33,13 @@ func throttledClientRule(all *tables) facts.Rule {
 		},
 		Source:   "KIP-13, KIP-124: a quota holds on each broker, for all clients with the same id together; the broker delays its answers instead of refusing them",
 		Explains: []diagnose.Class{diagnose.LagStableGroup},
-		Provides: []diagnose.FactSpec{
-			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "client", Unit: diagnose.UnitText, Meaning: "the consumers' client id"},
-			{Name: "holder", Unit: diagnose.UnitText, Meaning: "the entity that has the quota, as in: user reporting"},
-			{Name: "own_quota", Unit: diagnose.UnitText, Meaning: "yes if the quota is set for that very client id, and no user's quota fits too"},
-			{Name: "user", Unit: diagnose.UnitText, Meaning: "a user whose quota fits, * for the default", Optional: true},
-			{Name: "quota", Unit: diagnose.UnitBytes, Meaning: "bytes a second on each broker"},
-		},
+		Provides: withScopeFacts(
+			ownedFact,
+			diagnose.FactSpec{Name: "holder", Unit: diagnose.UnitText, Meaning: "the entity that has the quota, as in: user reporting"},
+			diagnose.FactSpec{Name: "own_quota", Unit: diagnose.UnitText, Meaning: "yes if the quota is set for that very client id, and no user's quota fits too"},
+			diagnose.FactSpec{Name: "user", Unit: diagnose.UnitText, Meaning: "a user whose quota fits, * for the default", Optional: true},
+			diagnose.FactSpec{Name: "quota", Unit: diagnose.UnitBytes, Meaning: "bytes a second on each broker"},
+		),
 	}}
 }
 
@@ -163,22 +163,19 @@ func nameHolder(q diagnose.ClientQuota) string {
 func (t *table) describeThrottling(client string, fits []quotaUse) diagnose.Outcome {
 	q, last, reading := fits[0], fits[len(fits)-1], t.g.Progress.QuotasReading
 	holder := nameHolder(q.ClientQuota)
-	o := diagnose.Outcome{
-		Answer:   diagnose.Yes,
-		Headline: fmt.Sprintf("Group %s is throttled by a quota", t.g.ID),
-		Past:     fmt.Sprintf("Group %s was throttled by a quota", t.g.ID),
-		Summary:  fmt.Sprintf("`consumer_byte_rate` limits %s to %s a second per broker. %s", holder, say.Bytes(q.Value), t.describeLag()+health.DescribeGrowth(t.g, t.health)),
-		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.quotas[%d]", q.index)),
-			fmt.Sprintf("quota of %s a second, about %s a second read from broker %d", say.Bytes(q.Value), say.Bytes(q.bytes), q.broker), reading)},
-		Facts: []diagnose.Fact{
-			diagnose.FactText("group", t.g.ID), diagnose.FactText("client", client), diagnose.FactText("holder", holder),
-			{Name: "quota", Unit: diagnose.UnitBytes, Number: q.Value},
-			diagnose.FactYes("own_quota", last.User == "" && q.ClientID != "*" && reading.OK()),
-		},
-		Missing:      []string{"the brokers' throttle-time metrics"},
-		Alternatives: []diagnose.Alternative{{Class: diagnose.LagStableGroup, Because: "consumers that are slow by themselves may read as much"}},
-		Decides:      "fetch-throttle-time-avg in the consumers' own metrics: above 0 while the quota holds them back",
-	}
+	rows := t.where(func(r row) bool { return r.Owner != "" && r.rated && t.member(r.Owner).ClientID == client })
+	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(b.Waiting(), a.Waiting()) })
+	o := t.newOutcome(rows, describeRates)
+	o.Headline = fmt.Sprintf("Group %s is throttled by a quota", t.g.ID)
+	o.Past = fmt.Sprintf("Group %s was throttled by a quota", t.g.ID)
+	o.Summary = fmt.Sprintf("`consumer_byte_rate` limits %s to %s a second per broker. %s", holder, say.Bytes(q.Value), t.describeLag()+health.DescribeGrowth(t.g, t.health))
+	o.Citations = []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.quotas[%d]", q.index)),
+		fmt.Sprintf("quota of %s a second; client %s reads about %s a second from broker %d", say.Bytes(q.Value), client, say.Bytes(q.bytes), q.broker), reading), o.Citations[0]}
+	o.Facts = append(o.Facts, diagnose.FactText("holder", holder), diagnose.Fact{Name: "quota", Unit: diagnose.UnitBytes, Number: q.Value},
+		diagnose.FactYes("own_quota", last.User == "" && q.ClientID != "*" && reading.OK()))
+	o.Missing = []string{"the brokers' throttle-time metrics"}
+	o.Alternatives = []diagnose.Alternative{{Class: diagnose.LagStableGroup, Because: "consumers that are slow by themselves may read as much"}}
+	o.Decides = "fetch-throttle-time-avg in the consumers' own metrics: above 0 while the quota holds them back"
 	if last.User != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("user", last.User))
 	}

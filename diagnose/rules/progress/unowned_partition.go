@@ -3,6 +3,7 @@ package progress
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -26,15 +27,13 @@ func unownedPartitionRule(all *tables) facts.Rule {
 		},
 		Source:   "assignors give partitions by each member's subscription; where two services share a group id, the one that leads may know only its own topics (kafkajs), or a service with the other subscription is not running",
 		Explains: []diagnose.Class{diagnose.LagStableGroup},
-		Provides: []diagnose.FactSpec{
-			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "partition", Unit: diagnose.UnitText, Meaning: "one of the partitions, as topic-number"},
-			{Name: "topic", Unit: diagnose.UnitText, Meaning: "its topic"},
-			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "how many nobody reads"},
-			{Name: "subscribers", Unit: diagnose.UnitCount, Meaning: "consumers that subscribe to the topic", Optional: true},
-			{Name: "members", Unit: diagnose.UnitCount, Meaning: "consumers of the group"},
-			{Name: "expected_by", Unit: diagnose.UnitTime, Meaning: "until when a consumer may still come by itself", Optional: true},
-		},
+		Provides: withScopeFacts(
+			diagnose.FactSpec{Name: "subscribers", Unit: diagnose.UnitCount, Meaning: "consumers that subscribe to the topic", Optional: true},
+			diagnose.FactSpec{Name: "unread", Unit: diagnose.UnitCount, Meaning: "the group's lag in all partitions of the topic"},
+			diagnose.FactSpec{Name: "offsets", Unit: diagnose.UnitText, Meaning: "its committed offsets there, as 0=120, 1=98, of up to 8 partitions", Optional: true},
+			diagnose.FactSpec{Name: "members", Unit: diagnose.UnitCount, Meaning: "consumers of the group"},
+			diagnose.FactSpec{Name: "expected_by", Unit: diagnose.UnitTime, Meaning: "until when a consumer may still come by itself", Optional: true},
+		),
 	}}
 }
 
@@ -51,17 +50,12 @@ func judgeUnowned(t *table) diagnose.Outcome {
 		return diagnose.Excluded("every partition with new records has a consumer")
 	}
 	r := rows[0]
-	o := diagnose.Outcome{
-		Answer:    diagnose.Yes,
-		Headline:  fmt.Sprintf("Group %s has no consumer for %s", t.g.ID, names(rows)),
-		Past:      fmt.Sprintf("Group %s had no consumer for %s", t.g.ID, names(rows)),
-		Summary:   fmt.Sprintf("The group has %s, and none is assigned %s. %s", say.Plural(len(t.st.Members), "member", "members"), say.Fitting(len(rows), "this partition", "these partitions"), t.describeLag()),
-		Citations: []diagnose.Citation{t.cite(r, "unassigned, lag "+say.Count(r.Waiting()))},
-		Facts: []diagnose.Fact{
-			diagnose.FactText("group", t.g.ID), diagnose.FactText("partition", r.name()), diagnose.FactText("topic", r.Topic),
-			diagnose.FactCount("partitions", float64(len(rows))), diagnose.FactCount("members", float64(len(t.st.Members))),
-		},
-	}
+	o := t.newOutcome(rows, func(r row) string { return "unassigned, " + say.Plural(r.Waiting(), "unread record", "unread records") })
+	o.Headline = fmt.Sprintf("Group %s has no consumer for %s", t.g.ID, names(rows))
+	o.Past = fmt.Sprintf("Group %s had no consumer for %s", t.g.ID, names(rows))
+	o.Summary = fmt.Sprintf("The group has %s, and none is assigned %s. %s",
+		say.Plural(len(t.st.Members), "member", "members"), say.Fitting(len(rows), "this partition", "these partitions"), t.describeLag())
+	o.Facts = append(append(o.Facts, diagnose.FactCount("members", float64(len(t.st.Members)))), t.describeTopicOffsets(r.Topic)...)
 	switch n := t.subscribers(r.Topic); {
 	case n < 0:
 		o.Missing = append(o.Missing, "which topics its consumers subscribe to")
@@ -83,6 +77,24 @@ func judgeUnowned(t *table) diagnose.Outcome {
 		o.Urgency = diagnose.UrgencyUnknown
 	}
 	return o
+}
+
+// describeTopicOffsets gives what deleting a topic's offsets would drop.
+func (t *table) describeTopicOffsets(topic string) []diagnose.Fact {
+	const listed = 8
+	var offsets []string
+	var unread int64
+	for _, r := range t.where(func(r row) bool { return r.Topic == topic }) {
+		if unread += r.Waiting(); r.Committed >= 0 {
+			offsets = append(offsets, fmt.Sprintf("%d=%d", r.Partition, r.Committed))
+		}
+	}
+	out := []diagnose.Fact{diagnose.FactCount("unread", float64(unread))}
+	// Partitions that the evidence left out would be missing from the way back.
+	if n := len(offsets); n > 0 && n <= listed && t.g.Progress.Rest.Partitions == 0 {
+		out = append(out, diagnose.FactText("offsets", strings.Join(offsets, ", ")))
+	}
+	return out
 }
 
 // unowned says that there is lag in a partition that the group reads and no consumer has.

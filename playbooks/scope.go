@@ -1,0 +1,23 @@
+package playbooks
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// noteOthersInScope makes a step about one of several partitions or consumers say so. A setting
+// holds for all consumers, so its step needs no such note.
+func (st step) noteOthersInScope(x *Step, scope diagnose.Scope, v values) {
+	var note Rich
+	switch partitions, members := len(scope.Partitions), len(scope.Members); {
+	case partitions > 1 && x.View.Command != "" && slices.Contains(st.command.names(), "number"):
+		note = T("This is for " + v["partition"].text + " only, one of " + say.Count(max(partitions, int(v["partitions"].number))) + " affected partitions.")
+		x.View.Note = joinSentences(x.View.Note, note)
+	case members > 1 && (st.safety == Look || st.safety == Restart) && slices.Contains(st.title.names(), "client"):
+		note = T("It is one of " + say.Count(members) + " affected consumers.")
+	}
+	x.View.Text = joinSentences(x.View.Text, note)
+	x.Text = x.View.Text.String()
+}
