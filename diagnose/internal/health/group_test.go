@@ -77,6 +77,11 @@ func TestGroup(t *testing.T) {
 		g.History.Records[0].Generation = 1
 		return g
 	}
+	idle := func(lag int64, producers *int, lastWrite int) diagnose.Group {
+		return groupOf(service, edited(flowing(lag, 0, 0), func(p *partition) {
+			p.Still, p.CommitAt, p.Oldest, p.Stable, p.TransactionalProducers = ago(900), ago(900), ago(lastWrite), p.End, producers
+		}))
+	}
 	visitor := groupOf([]int{390, 300}, stopped(300))
 	visitor.Habit.Brief = true
 	expiring := groupOf(job, stopped(200))
@@ -130,6 +135,12 @@ func TestGroup(t *testing.T) {
 		{"commits without joining, and stopped", standalone, "", "unknown unknown unread"},
 		{"lag not readable", forbidden, "", "unknown unknown"},
 		{"one partition stuck", groupOf(service, stopped(400), flowing(3, 1, 1)), "", "unwell act-now stalled"},
+		{"a marker for each producer", idle(12, new(12), 895), "", "well nothing-to-do"},
+		{"markers and an aborted record", idle(3, new(2), 895), "", "unknown unknown stalled"},
+		{"markers, if any producer is transactional", idle(2, nil, 895), "", "unknown unknown stalled"},
+		{"too many for markers", idle(40, new(2), 895), "", "unwell act-now stalled"},
+		{"no producer is transactional", idle(2, new(0), 895), "", "unwell act-now stalled"},
+		{"records that came after the last commit", idle(2, new(2), 700), "", "unwell act-now stalled"},
 		{"stuck for a moment", groupOf(service, stopped(90)), "", "unknown unknown stalled"},
 		{"about to stall, not slow", groupOf(service, stopped(117)), "", "unknown unknown stalled"},
 		{"rare commits", groupOf(service, edited(stopped(400), func(p *partition) { p.PauseSeconds = 600 })), "", "well nothing-to-do"},

@@ -109,6 +109,9 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 		o.Summary += " It ran only once, and briefly."
 		o.Missing = append(o.Missing, "whether anybody depends on it")
 	}
+	if _, job := h.Sign(diagnose.SignBetweenRuns); job && sign.Kind == "" { // the read of its habit timed out
+		o.Urgency = diagnose.UrgencyUnknown
+	}
 	return o
 }
 

@@ -71,6 +71,9 @@ func (t *table) newScope(rows []row) (s diagnose.Scope) {
 
 // names writes "pay-0, pay-3 and 2 more".
 func names(rows []row) string {
+	if len(rows) <= maxCited { // all are named, and read better in their own order
+		rows = slices.SortedFunc(slices.Values(rows), func(a, b row) int { return a.index - b.index })
+	}
 	var out []string
 	for _, r := range rows {
 		out = append(out, r.Name())

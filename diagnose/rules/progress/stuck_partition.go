@@ -60,6 +60,9 @@ func judgeStuck(t *table) diagnose.Outcome {
 		o.Decides = "whether this version commits: enable.auto.commit, or a call to commit"
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
+	if t.mayBeMuted(r) {
+		o.Alternatives = []diagnose.Alternative{{Class: diagnose.ThrottledClient, Because: "after one large fetch, a small quota mutes a consumer for minutes"}}
+	}
 	t.capUrgency(&o)
 	o.Facts = append(o.Facts, diagnose.FactYes("skippable", r.Jump.To >= r.Jump.From && r.OffsetInLog() && c.fetchesBeside(r)))
 	if r.OffsetDeleted() {

@@ -79,6 +79,16 @@ func judgeThrottled(t *table) diagnose.Outcome {
 	return diagnose.Excluded("no quota fits the rate at which its consumers read")
 }
 
+// mayBeMuted says that a quota of its consumer is too small to have paid for a stalled
+// partition's lag during the stall.
+func (t *table) mayBeMuted(r row) bool {
+	i := slices.IndexFunc(t.g.Progress.Topics, func(x diagnose.TopicProgress) bool { return x.Topic == r.Topic })
+	return i >= 0 && slices.ContainsFunc(listQuotasOf(t.member(r.Owner).ClientID, t.g.Progress.Quotas), func(index int) bool {
+		q := t.g.Progress.Quotas[index]
+		return !q.OfNamedUser() && float64(r.waiting)*t.g.Progress.Topics[i].RecordBytes >= atQuota*q.Value*t.f.At().Sub(r.stands).Seconds()
+	})
+}
+
 // brokerRead is the bytes a second that are read from a broker.
 type brokerRead struct {
 	broker int32

@@ -35,7 +35,7 @@ func TestPlanKeepsItsBounds(t *testing.T) {
 				}
 			}
 		}
-		if len(names) != 230 || sick != 70 || len(forms) != len(FormNames()) {
+		if len(names) != 230 || sick != 70 || len(forms) != len(FormNames())-len(wideForms()) {
 			t.Errorf("seed %d: %d names, %d sick, %d forms", seed, len(names), sick, len(forms))
 		}
 	}
