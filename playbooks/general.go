@@ -7,7 +7,7 @@ import (
 
 // inGeneral stands in a title for a value that only an incident has.
 var inGeneral = map[string]string{
-	"group": "the group", "host": "its machine", "broker": "the broker", "client": "the consumer", "member": "the consumer", "who": "the consumer", "topic": "the topic",
+	"group": "the group", "host": "its machine", "broker": "the broker", "client": "the consumer", "member": "the consumer", "who": "the consumer", "topic": "the topic", "lost_topics": "the topic",
 	"holder": "the entity that has the quota", "quota": "its value", "resume_at": "when they stopped",
 	"outlier":   "the broker or topic that stands out",
 	"partition": "the partition", "dir": "the disk", "suspect": "the client", "client_id": "the client", "brokers": "the number of brokers",
