@@ -17,6 +17,9 @@ const TestLabel = "kafka_oncall_test"
 // TestIncident is the id of the incident that a test becomes: by it the message is found.
 func TestIncident(test string) string { return "test-" + test }
 
+// IsSelfAlert reports whether an alert is a shipped one about the bot itself, and so about no cluster.
+func IsSelfAlert(name string) bool { return selfAlerts[name] != "" }
+
 var testName = regexp.MustCompile(`^[a-z0-9]{4,20}$`)
 
 // testID names the test that an alert is, "" for a real one.

@@ -111,6 +111,8 @@ func (s Setup) checkAlertmanager(ctx context.Context, alerts []Alert) ([]Result,
 		if slices.ContainsFunc(s.Sites, s.expectsAlerts) {
 			f.add(Warning, "I don't know where Alertmanager is, so I can't see whether it sends me alerts",
 				"Set alertmanager.url. I also ask there whether an alert still fires, and silence it if you want.")
+		} else if len(s.Sites) > 0 {
+			f.fine("none is set, so I checked no alert rules or routes")
 		}
 		return f.all, deliveryUnknown
 	}

@@ -22,7 +22,7 @@ func (s Setup) checkMetrics(ctx context.Context) (out []Result, seen []diagnose.
 	var wg sync.WaitGroup
 	for i, site := range s.Sites {
 		all[i] = &findings{about: "Metrics of " + site.Name}
-		if !s.expectsAlerts(site) {
+		if site.Prometheus.URL == "" && s.opensThreads(site) {
 			all[i].fine("no Prometheus is set, so " + withoutMetrics)
 			continue
 		}

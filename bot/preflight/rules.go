@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 
+	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -19,7 +20,7 @@ type Alert struct {
 	Name string `json:"name"`
 	// Routed says whether Alertmanager sends it to the bot, nil if that can't be told.
 	Routed *bool `json:"routed"`
-	// Cluster is empty if none was found. Subject is an example, empty if the rule has no series now.
+	// Cluster is empty if none was found, or the alert is about the bot. Subject is an example, empty if the rule has no series now.
 	Cluster string `json:"cluster"`
 	Subject string `json:"subject"`
 	Measure string `json:"measure"`
@@ -87,11 +88,10 @@ func (s Setup) checkRules(ctx context.Context, seen []diagnose.Evidence) ([]Resu
 		c.add(state, "I can't tell the cluster of "+say.Some(names, len(names)), advice)
 	}
 	if len(c.all) == 0 && len(c.alerts) > 0 {
-		what := say.Plural(len(c.alerts)-len(c.untried), "alert", "alerts") + ", and I know what they are about"
-		if untried := unique(c.untried); len(untried) > 0 {
-			what += "; not checked, as I found no series: " + say.Some(untried, len(untried))
-		}
-		c.fine(what)
+		c.fine(say.Plural(len(c.alerts)-len(c.untried), "alert", "alerts") + ", and I know what they are about")
+	}
+	if untried := unique(c.untried); len(untried) > 0 && len(c.untried) < len(c.alerts) {
+		c.fine("not checked, as I found no series: " + say.Some(untried, len(untried)))
 	}
 	if len(c.all) > 0 {
 		c.all[0].Alerts = c.alerts
@@ -126,13 +126,16 @@ func (c *ruleCheck) tryRule(rule diagnose.AlertRule) {
 	for _, labels := range examples {
 		m := c.mapping.Map(alertmanager.Alert{Labels: labels, GeneratorURL: link})
 		a := Alert{Name: playbooks.Clean(rule.Name, longestName), Measure: m.Measure, Explainable: m.Explainable(), labels: labels, foreign: m.Ignored}
-		if len(rule.Labels) > 0 {
-			a.Cluster, a.Subject = m.Cluster, playbooks.Clean(m.Subject().String(), longestName)
-			if m.ClusterAdvice != "" {
-				a.Cluster, a.foreign, advice = "", m.Cluster != "", append(advice, m.ClusterAdvice)
-			} else {
-				c.checkSubject(rule.Name, m, labels)
-			}
+		subject := playbooks.Clean(m.Subject().String(), longestName)
+		switch {
+		case len(rule.Labels) == 0:
+		case bot.IsSelfAlert(rule.Name):
+			a.Subject, a.Measure, a.Explainable = "the bot itself", "its own health", true
+		case m.ClusterAdvice != "":
+			a.Subject, a.foreign, advice = subject, m.Cluster != "", append(advice, m.ClusterAdvice)
+		default:
+			a.Cluster, a.Subject = m.Cluster, subject
+			c.checkSubject(rule.Name, m, labels)
 		}
 		found = append(found, a)
 	}

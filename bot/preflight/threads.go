@@ -25,9 +25,9 @@ func (s Setup) opensThreads(site Site) bool {
 	return slices.ContainsFunc(s.Bot.Clusters, func(c bot.Cluster) bool { return c.Name == site.Name && c.OpenThreads })
 }
 
-// expectsAlerts is false for a cluster that is meant to run on Kafka and Slack alone.
+// expectsAlerts is false for a cluster whose threads are all meant to come from the watcher.
 func (s Setup) expectsAlerts(site Site) bool {
-	return site.Prometheus.URL != "" || !s.opensThreads(site)
+	return !s.opensThreads(site) || site.Prometheus.URL != "" && s.Alertmanager.URL != ""
 }
 
 // checkThreads proves that each cluster's trouble can open a thread, and reach somebody.

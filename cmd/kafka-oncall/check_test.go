@@ -165,6 +165,7 @@ func (w *world) monitoring() http.Handler {
 			fmt.Fprintf(&text, "%s{cluster=\"prod\",instance=\"b0:7071\",broker_id=\"0\"%s} %s %d\n", name, rest, value, at.UnixMilli())
 		}
 	}
+	fmt.Fprintf(&text, "up{job=\"kafka-oncall\",instance=\"bot:8080\"} 1 %d\n", now.Add(-time.Second).UnixMilli())
 	if _, err := st.Load(strings.NewReader(text.String())); err != nil {
 		w.t.Fatal(err)
 	}
@@ -289,6 +290,15 @@ func TestCheckFindsNoFault(t *testing.T) {
 	}{
 		{"each alert is listed", func(*world) {}, "KafkaLag yes prod: group orders consumer lag yes"},
 		{"Kafka and Slack only", func(w *world) { w.openThreads(); w.dropMonitoring() }, "fetch sessions need Prometheus, and still come by alert"},
+		{"Prometheus, and no Alertmanager yet", func(w *world) {
+			w.openThreads()
+			w.edit(`alertmanager: {url: "ALERTMANAGER"}`, "")
+			w.rules = `{"status":"success","data":{"groups":[]}}`
+		}, "Alertmanager: none is set, so I checked no alert rules or routes"},
+		{"the shipped alert about the bot", func(w *world) {
+			w.rules = strings.Replace(worldRules, `"rules":[`, `"rules":[{"type":"alerting","name":"KafkaOncallDown","health":"ok","query":"up{job=\"kafka-oncall\"} == 0"},`, 1)
+		}, "KafkaOncallDown yes the bot itself"},
+		{"a rule without series gets no row", func(w *world) { w.drop = "kafka_group_lag" }, "KafkaCacheFull yes prod: broker 0 fetch sessions yes Everything is fine"},
 		{"a route that the watcher's incidents can take", func(w *world) {
 			w.openThreads()
 			w.route(`match: {severity: critical}, match_re: {group: "pay.*", team: "|payments"}`)
