@@ -5,7 +5,9 @@ package e2e
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,18 +23,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
-// TestReadme follows docs/setup.md as it stands, up to the first verdict in a
-// thread. The program is built in this clone; the rest is typed where there is only
-// busybox and the system's libraries.
+// TestReadme follows docs/setup.md as it stands: to a first thread with Kafka and Slack, then with
+// Prometheus, then with Alertmanager. The program is built in this clone; the rest is typed where
+// there is only busybox and the system's libraries.
 func TestReadme(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
 	root := cleanRoot(t)
-	c := up(ctx, t, lab.Options{
-		Version: "4.4.0", Name: "readme", Dir: t.TempDir(), ScrapeInterval: time.Second, HeapMB: 300,
-		RulesFile: "../deploy/prometheus/rules-bot.yaml",
-	})
+	c := up(ctx, t, lab.Options{Version: "4.4.0", Name: "readme", Dir: t.TempDir(), ScrapeInterval: time.Second, HeapMB: 300, RulesFile: joinShippedRules(t)})
 	slack, err := slackdouble.Start("127.0.0.1:0", slackdouble.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -40,36 +39,24 @@ func TestReadme(t *testing.T) {
 	t.Cleanup(slack.Close)
 
 	b := &bot{t: t, addr: freeAddr(t)}
-	typed, later := commands(t, map[string]string{
-		"xoxb-…": slackdouble.DefaultBotToken, "xapp-…": slackdouble.DefaultAppToken, "C0123ABCD": slackdouble.DefaultChannel,
-		`":8080"`: b.addr, "localhost:9092": c.Info().Bootstrap, "http://localhost:9090": c.Info().Prometheus, "http://localhost:9093": c.Info().Alertmanager, "kafka-prod": c.Info().Name,
-		"-o bin/":  "-o " + root + "/root/bin/",
-		"slack: {": "slack: {api_url: " + slack.URL + "/api/, ",
-	})
+	own := strings.NewReplacer(
+		"xoxb-…", slackdouble.DefaultBotToken, "xapp-…", slackdouble.DefaultAppToken, "C0123ABCD", slackdouble.DefaultChannel, "U0123ABCD", slackdouble.DefaultUser,
+		"127.0.0.1:8080", b.addr, `":8080"`, b.addr, "localhost:9092", c.Info().Bootstrap, "kafka-prod", c.Info().Name,
+		"http://localhost:9090", c.Info().Prometheus, "http://localhost:9093", c.Info().Alertmanager,
+		"-o bin/", "-o "+root+"/root/bin/", "slack: {", "slack: {api_url: "+slack.URL+"/api/, ",
+	)
 	begun := time.Now()
-	first, typed, _ := strings.Cut(typed, "\n")
+	first, typed, _ := strings.Cut(readCommands(t, "With Kafka and Slack only", own), "\n")
 	build := exec.CommandContext(ctx, "sh", "-c", first)
 	build.Dir = ".."
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v\n%s", first, err, out)
 	}
-	screen, _ := typeIn(t, root, typed)
-	if err := b.waitReady(ctx); err != nil {
+	screen, shell := typeIn(t, root, typed)
+	if err := errors.Join(c.ScrapeBot(b.addr), b.waitReady(ctx)); err != nil {
 		t.Fatalf("the bot did not become ready: %v\n%s", err, screen)
 	}
-	secret, err := os.ReadFile(filepath.Join(root, "root/kafka-oncall-config/webhook-token"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.ScrapeBot(b.addr); err != nil {
-		t.Fatal(err)
-	}
-	if err := c.SetWebhook(ctx, "http://"+b.addr+"/webhook/alertmanager", strings.TrimSpace(string(secret))); err != nil {
-		t.Fatal(err)
-	}
-	if out, shell := typeIn(t, root, "export PATH=\"$PWD/bin:$PATH\"\ncd ~/kafka-oncall-config\n"+later); shell.Wait() != nil {
-		t.Errorf("what is typed beside the running bot failed:\n%s", out)
-	}
+	wantNoWarning(t, screen)
 
 	over, ended := make(chan struct{}), make(chan error, 1)
 	go func() {
@@ -84,18 +71,84 @@ func TestReadme(t *testing.T) {
 		return len(cards) > 0
 	}
 	if err := slack.Wait(ctx, "the first verdict", found); err != nil {
-		t.Errorf("%v\n%s", err, screen)
+		t.Fatalf("%v\n%s", err, screen)
 	}
-	t.Logf("the first verdict stood %s after the first command", time.Since(begun).Round(time.Second))
-	// The watcher is first, and the shipped alert joins its thread.
+	t.Logf("the first verdict stood %s after the first command:\n%s", time.Since(begun).Round(time.Second), cards[0].Terminal())
+	// The shipped alert joins the watcher's thread. Sent before the restart, it needs no second fault.
+	if err := c.SetWebhook(ctx, "http://"+b.addr+"/webhook/alertmanager", ""); err != nil {
+		t.Fatal(err)
+	}
 	err = slack.Wait(ctx, "the alert on that card", func() bool { return found() && strings.Contains(cards[0].Text, "KafkaGroupMemberLost") })
 	if err != nil || len(cards) != 1 {
 		t.Errorf("%v, cards: %s\n%s", err, texts(cards), screen)
 	}
+
+	const again = "export PATH=\"$PWD/bin:$PATH\"\ncd ~/kafka-oncall-config\n"
+	wantNoWarning(t, typeToEnd(t, root, again+readCommands(t, "Add Prometheus", own)))
+
+	files, checks, _ := strings.Cut(readCommands(t, "Add Alertmanager", own), "kafka-oncall check")
+	typeToEnd(t, root, again+files)
+	useShippedReceiver(ctx, t, c, b.addr, filepath.Join(root, "root/kafka-oncall-config/webhook-token"))
+	_ = shell.Process.Kill() // the bot goes with it
+	_ = shell.Wait()
+	screen, _ = typeIn(t, root, again+"kafka-oncall serve --config config.yaml\n")
+	if err := b.waitReady(ctx); err != nil {
+		t.Fatalf("the bot did not become ready again: %v\n%s", err, screen)
+	}
+	wantNoWarning(t, typeToEnd(t, root, again+"kafka-oncall check"+checks))
 	close(over)
 	if err := <-ended; err != nil {
 		t.Error(err)
 	}
+}
+
+func wantNoWarning(t *testing.T, s *screen) {
+	t.Helper()
+	t.Log(s)
+	if said := s.String(); !strings.Contains(said, "Everything is fine") || strings.Contains(said, "(no series)") {
+		t.Error("check should find everything fine, and list no rule without series")
+	}
+}
+
+// joinShippedRules writes all shipped rules into one file, evaluated as often as the lab scrapes.
+func joinShippedRules(t *testing.T) string {
+	t.Helper()
+	all := "groups:\n"
+	for _, name := range []string{"bot", "brokers", "groups", "clients"} {
+		_, groups, _ := strings.Cut(readFile(t, "../deploy/prometheus/rules-"+name+".yaml"), "\ngroups:\n")
+		all += strings.ReplaceAll(groups, "interval: 15s", "interval: 1s")
+	}
+	file := filepath.Join(t.TempDir(), "rules.yaml")
+	write(t, file, all)
+	return file
+}
+
+// useShippedReceiver gives the lab's Alertmanager the shipped routes, with short waits.
+func useShippedReceiver(ctx context.Context, t *testing.T, c *lab.Cluster, addr, tokenFile string) {
+	t.Helper()
+	own := strings.NewReplacer("kafka-oncall:8080", addr, "/etc/alertmanager/kafka-oncall.token", tokenFile, "group_wait: 10s", "group_wait: 1s")
+	write(t, filepath.Join(c.Info().Dir, "alertmanager.yml"), own.Replace(readFile(t, "../deploy/alertmanager/receiver.yaml")))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.Info().Alertmanager+"/-/reload", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		t.Fatalf("Alertmanager refuses receiver.yaml: %s", resp.Status)
+	}
+}
+
+func readFile(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }
 
 // cleanRoot is a root file system with busybox, a home, and the names that
@@ -111,36 +164,34 @@ func cleanRoot(t *testing.T) string {
 	return root
 }
 
-// commands are what docs/setup.md has its reader type, with the reader's own
-// values in the place of the examples: up to the running bot, and beside it.
-func commands(t *testing.T, own map[string]string) (first, later string) {
+// readCommands returns what a section of docs/setup.md has its reader type, with the reader's
+// own values in the place of the examples.
+func readCommands(t *testing.T, heading string, own *strings.Replacer) (typed string) {
 	t.Helper()
-	text, err := os.ReadFile("../docs/setup.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(text), "# Set it up\n")
+	_, section, _ := strings.Cut(readFile(t, "../docs/setup.md"), "\n## "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n## ")
-	for example, value := range own {
-		section = strings.ReplaceAll(section, example, value)
-	}
-	// A line of code, code within a step, or the file.
-	code := regexp.MustCompile("(?m)^ {4,}(.+)$|`((?:kafka-oncall|echo|head) [^`]+)`|(?s)```yaml\n(.*?)```")
-	for _, m := range code.FindAllStringSubmatch(section, -1) {
-		line := m[1] + m[2]
-		switch {
-		case m[3] != "":
-			line = "cat > config.yaml <<'END'\n" + m[3] + "END"
-		case strings.HasPrefix(line, "kafka-oncall check --config"):
-			line += " || [ $? = 1 ]" // it misses what the steps after it bring
-		}
-		if strings.Contains(first, "kafka-oncall serve") {
-			later += line + "\n"
-		} else {
-			first += line + "\n"
+	code := regexp.MustCompile("(?m)^ {4}(.+)$|(?s)```yaml\n(.*?)```")
+	for _, m := range code.FindAllStringSubmatch(own.Replace(section), -1) {
+		switch command, yaml := m[1], m[2]; {
+		case command != "":
+			typed += command + "\n"
+		case strings.HasPrefix(yaml, " "):
+			typed += "cat >> config.yaml <<'END'\n" + yaml + "END\n"
+		default: // the whole file, or what replaces its first line
+			typed += "touch config.yaml\nsed 1d config.yaml > rest\ncat - rest > config.yaml <<'END'\n" + yaml + "END\n"
 		}
 	}
-	return first, later
+	return typed
+}
+
+// typeToEnd types commands that end by themselves.
+func typeToEnd(t *testing.T, root, typed string) *screen {
+	t.Helper()
+	s, shell := typeIn(t, root, typed)
+	if err := shell.Wait(); err != nil {
+		t.Errorf("%v\n%s", err, s)
+	}
+	return s
 }
 
 // typeIn gives the commands to a shell in the root; one that fails ends it.

@@ -10,20 +10,27 @@ import (
 
 const readme = "../../README.md"
 
-// The setup page's configurations work as they stand, with their token files beside them.
+// The setup page's configuration works at each stage, with its token files beside it. An indented
+// block is appended, another takes the first line's place.
 func TestSetupConfigIsFine(t *testing.T) {
 	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(pages(t)["setup.md"], -1)
-	if len(blocks) != 2 {
-		t.Fatalf("%d yaml blocks, want a configuration with alerts and one without", len(blocks))
+	want := []string{"1 cluster", "1 cluster", "1 cluster", "2 clusters"}
+	if len(blocks) != len(want) {
+		t.Fatalf("%d yaml blocks, want Kafka and Slack, Prometheus, Alertmanager and a second cluster", len(blocks))
 	}
-	for _, block := range blocks {
-		w := newWorld(t)
-		for name, token := range map[string]string{"bot-token": "xoxb-1\n", "app-token": "xapp-1\n", "webhook-token": "w\n"} {
-			w.write(name, token)
+	w, config := newWorld(t), ""
+	for name, token := range map[string]string{"bot-token": "xoxb-1\n", "app-token": "xapp-1\n", "webhook-token": "w\n"} {
+		w.write(name, token)
+	}
+	for i, block := range blocks {
+		if _, rest, _ := strings.Cut(config, "\n"); strings.HasPrefix(block[1], " ") {
+			config += block[1]
+		} else {
+			config = block[1] + rest
 		}
-		r := cli(t, nil, nil, "check", "config", w.write("config.yaml", block[1]))
-		if r.code != 0 || !strings.HasSuffix(r.stdout, ": fine, 1 cluster\n") {
-			t.Errorf("%+v", r)
+		r := cli(t, nil, nil, "check", "config", w.write("config.yaml", config))
+		if r.code != 0 || !strings.HasSuffix(r.stdout, ": fine, "+want[i]+"\n") {
+			t.Errorf("block %d: %+v", i+1, r)
 		}
 	}
 }
