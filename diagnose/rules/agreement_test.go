@@ -44,6 +44,6 @@ func openElsewhere(e diagnose.Evidence, found []diagnose.Finding, class diagnose
 	return slices.ContainsFunc(judgeAll(f, allRules(f)), func(v verdict) bool {
 		stands := v.Answer != diagnose.Yes || slices.ContainsFunc(found, func(f diagnose.Finding) bool { return f.Class == v.rule.Class && f.Subject == v.Subject })
 		at := slices.ContainsFunc(found, func(f diagnose.Finding) bool { return f.Class == class && f.Subject == v.Subject })
-		return stands && !at && slices.Contains(v.opens(), class)
+		return stands && !at && slices.Contains(v.listOpenClasses(), class)
 	})
 }

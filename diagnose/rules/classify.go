@@ -17,16 +17,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
-// Classify names the causes. Same evidence and limits, same diagnosis.
+// Classify names the causes. It is pure: the same evidence and limits give the same diagnosis.
 //
-// Health is measured first and sets the least urgency. Then all rules run,
-// since an incident may have two causes. What holds becomes a
-// finding; symptoms that a finding explains are absorbed; the rest is ranked
-// as docs/ranking.md says. What was
-// excluded is listed with the observation, what could not be read with the
-// classes it leaves open. With no finding left the answer is quiet, if what was
-// needed was read and normal, else undecided; while an alert fires, only what can
-// explain it leads.
+// Health is measured first and sets the least urgency. Then all rules run, since an incident may have
+// two causes, and their findings are ordered as docs/ranking.md says. Without a finding the answer is
+// quiet if everything needed was read and normal, else undecided. The diagnosis also lists what was
+// ruled out, and what couldn't be read.
 func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	e = e.Sorted()
 	if text.LogsOnly(&e) {
@@ -36,7 +32,7 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	return classifyWith(f, allRules(f))
 }
 
-// classifyWith lets the rules explain the health that f has measured.
+// classifyWith runs the rules and orders their findings.
 func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	e := f.Evidence
 	if o, absent := noSubject(f); absent {
@@ -47,25 +43,29 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 		}
 	}
 	t := judgeAll(f, rules)
-	findings := rank(absorb(f, rules, t.findings()))
-	odd := unexplained(symptoms(f), findings)
-	findings = raiseCauses(explainSigns(f.Facts, rules, append(findings, undecidedFindings(f, odd, t)...)))
+	// The numbers are the steps of docs/ranking.md.
+	findings := rank(dropExplained(f, rules, t.listFindings())) // 1; sorted, so that a sign goes to the first cause that can produce it
+	findings = append(findings, undecidedFindings(f, unexplained(symptoms(f), findings), t)...)
+	findings = raiseCauses(explainSigns(f.Facts, rules, findings)) // 2
 	wait, nothing := 0, len(findings) == 0
 	if nothing && !e.Trigger.Fires() {
-		findings, wait = closing(f, t)
+		findings, wait = judgeWithoutFindings(f, t)
 	}
 	if len(findings) > 0 {
-		findings = doubtRivals(f.Facts, rules, leadByHealth(f.Facts, settle(f, t, findings)))
+		findings = rank(applySettleRules(findings)) // 3 to 5
+		noteHealthyTarget(f, t, findings)
+		findings = leadByHealth(f.Facts, findings)       // 6
+		findings = doubtRivals(f.Facts, rules, findings) // 7
 	}
 	if nothing || findings[0].Urgency == diagnose.NothingToDo {
-		findings = addLoggedTrouble(f, findings, nothing)
+		findings = addLoggedTrouble(f, findings, nothing) // 8
 	}
-	findings = answerAlert(f, t, findings)
+	findings = answerAlert(f, t, findings) // 9
 	return diagnose.Diagnosis{
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target,
-		HistoryFrom: f.HistoryFrom(), Health: f.Health, Survey: e.Survey, Findings: addImpact(f.Facts, findings), RuledOut: t.ruledOut(findings), BlindSpots: t.blindSpots(f, findings),
-		NotJudged: []diagnose.Class{}, Blast: blast(f, findings[0]), Partitions: progress.Lines(f.Facts, findings[0]),
-		NextLookSeconds: cmp.Or(wait, nextLook(findings, t)), Connection: e.Cluster.Connection(),
+		HistoryFrom: f.HistoryFrom(), Health: f.Health, Survey: e.Survey, Findings: addImpact(f.Facts, findings), RuledOut: t.listRuledOut(findings), BlindSpots: t.listBlindSpots(f, findings),
+		NotJudged: []diagnose.Class{}, Blast: measureBlast(f, findings[0]), Partitions: progress.Lines(f.Facts, findings[0]),
+		NextLookSeconds: cmp.Or(wait, secondsToNextLook(findings, t)), Connection: e.Cluster.Connection(),
 	}
 }
 
@@ -78,6 +78,7 @@ type verdict struct {
 // tally is every answer, in the order of the rules and their subjects.
 type tally []verdict
 
+// judgeAll runs every rule.
 func judgeAll(f *groups.Membership, rules []facts.Rule) tally {
 	t := make(tally, 0, len(rules))
 	for i, r := range rules {
@@ -91,8 +92,8 @@ func judgeAll(f *groups.Membership, rules []facts.Rule) tally {
 	return t
 }
 
-// findings are the answers that hold.
-func (t tally) findings() []diagnose.Finding {
+// listFindings turns the answers that are Yes into findings.
+func (t tally) listFindings() []diagnose.Finding {
 	var out []diagnose.Finding
 	for _, v := range t {
 		if v.Answer == diagnose.Yes {
@@ -102,21 +103,16 @@ func (t tally) findings() []diagnose.Finding {
 	return out
 }
 
-// absorb drops the findings that another one explains.
-func absorb(f *groups.Membership, rules []facts.Rule, all []diagnose.Finding) []diagnose.Finding {
-	var out []diagnose.Finding
-	for i, s := range all {
-		explained := slices.ContainsFunc(all, func(c diagnose.Finding) bool {
-			return explains(f, rules, c, s)
-		})
-		if !explained {
-			out = append(out, all[i])
-		}
-	}
-	return out
+// dropExplained drops the findings that another one explains.
+func dropExplained(f *groups.Membership, rules []facts.Rule, all []diagnose.Finding) []diagnose.Finding {
+	return slices.DeleteFunc(slices.Clone(all), func(effect diagnose.Finding) bool {
+		return slices.ContainsFunc(all, func(cause diagnose.Finding) bool { return explainsFinding(f, rules, cause, effect) })
+	})
 }
 
-func explains(f *groups.Membership, rules []facts.Rule, cause, symptom diagnose.Finding) bool {
+// explainsFinding reports whether one finding is the cause of another: its class explains that class, on the
+// same subject or as its rule's Covers says.
+func explainsFinding(f *groups.Membership, rules []facts.Rule, cause, symptom diagnose.Finding) bool {
 	if cause.Class == symptom.Class || !slices.Contains(cause.Explains, symptom.Class) {
 		return false
 	}
@@ -127,63 +123,9 @@ func explains(f *groups.Membership, rules []facts.Rule, cause, symptom diagnose.
 	return cause.Subject == symptom.Subject
 }
 
-// rank orders findings so that ties are stable. On one subject losses that agree come before
-// an odd one, then a confirmed finding, then a cause before the loss that it led to.
-func rank(all []diagnose.Finding) []diagnose.Finding {
-	slices.SortStableFunc(all, func(a, b diagnose.Finding) int {
-		return cmp.Or(
-			cmp.Compare(standing(a), standing(b)),
-			cmp.Compare(severity(b), severity(a)),
-			cmp.Compare(independent(b), independent(a)),
-			cmp.Compare(a.Class, b.Class),
-			cmp.Compare(a.Subject, b.Subject),
-		)
-	})
-	for i := range all {
-		for k := i + 1; k < len(all); k++ {
-			if all[k].Subject == all[i].Subject && precedes(all[k], all[i]) {
-				all[i], all[k] = all[k], all[i]
-			}
-		}
-	}
-	return all
-}
-
-// precedes compares two findings on one subject.
-func precedes(a, b diagnose.Finding) bool {
-	if standing(a) != standing(b) {
-		return false
-	}
-	if a, b := countLost(a), countLost(b); min(a, b) == 1 && a != b {
-		return a > b
-	}
-	if a, b := a.Confidence == diagnose.Confirmed, b.Confidence == diagnose.Confirmed; a != b {
-		return a
-	}
-	first := findRule(a.Class).Precedes
-	return first != "" && b.Family == first && b.Class != a.Class
-}
-
-// countLost is the number of members that an eviction trigger took out, 0 for other findings.
-func countLost(f diagnose.Finding) float64 {
-	if n, ok := f.Fact("lost_members"); ok && f.Family == diagnose.FamilyEvictionTrigger {
-		return n.Number
-	}
-	return 0
-}
-
-// independent counts the places in the evidence that a finding rests on.
-func independent(f diagnose.Finding) int {
-	seen := map[string]bool{}
-	for _, c := range f.Citations {
-		seen[c.Path] = true
-	}
-	return len(seen)
-}
-
-// closing is the answer when nothing holds and nothing is odd, and when to look
-// again.
-func closing(f *groups.Membership, t tally) ([]diagnose.Finding, int) {
+// judgeWithoutFindings answers quiet or undecided when no rule found anything, and returns the seconds until the
+// next look.
+func judgeWithoutFindings(f *groups.Membership, t tally) ([]diagnose.Finding, int) {
 	o := quiet(f, t)
 	for _, h := range f.Health {
 		if len(h.Signs) == 0 || h.Signs[0].State != diagnose.HealthUnknown {
@@ -201,8 +143,8 @@ func closing(f *groups.Membership, t tally) ([]diagnose.Finding, int) {
 	return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, blindUndecided(f, t, o), nil)}, 0
 }
 
-// nextLook is the soonest moment at which one of the findings can have changed.
-func nextLook(findings []diagnose.Finding, t tally) int {
+// secondsToNextLook is when the leading finding's rule wants to look again, by default in a minute; 0 for quiet.
+func secondsToNextLook(findings []diagnose.Finding, t tally) int {
 	if findings[0].Class == diagnose.Quiet {
 		return 0
 	}
@@ -215,92 +157,49 @@ func nextLook(findings []diagnose.Finding, t tally) int {
 	return next
 }
 
-// standing orders findings: causes that touch the question, those that do not, and
-// last the answers that name no cause.
-func standing(f diagnose.Finding) int {
-	certain, _ := f.Fact("certain")
-	switch {
-	case f.Class == diagnose.Undecided && certain.Text == "yes" && !f.Aside:
-		return 0 // no cause, but what is true of the subject
-	case !f.Class.Decides():
-		return 2
-	case f.Aside:
-		return 1
-	default:
-		return 0
-	}
-}
-
-// severity is that of the class. The basics stand before all others, in the order of
-// their urgency; what can wait does not push itself before somebody's lost consumer. A
-// broker that may just be restarting stands behind a missing controller, and before a
-// group that nobody reads.
-func severity(f diagnose.Finding) int {
-	entry, _ := diagnose.Lookup(f.Class)
-	const waits, step, unsure = 45, 1000, 12
-	switch {
-	case entry.Family != diagnose.FamilyBasics && f.Urgency == diagnose.ActNow:
-		return entry.Severity + step // it hurts now; others may be over
-	case entry.Family != diagnose.FamilyBasics:
-		return entry.Severity
-	}
-	weight := entry.Severity
-	if f.Confidence == diagnose.Provisional {
-		weight -= unsure
-	}
-	switch f.Urgency {
-	case diagnose.ActNow:
-		return weight + 2*step
-	case diagnose.Today:
-		if !slices.Contains(findRule(f.Class).Signs, diagnose.SignUnreachable) { // which may be why a group is stuck
-			return weight + step/2
-		}
-		return weight + step
-	default:
-		return waits
-	}
-}
-
-// settle lets each cause that was found adjust the others, and ranks them anew.
-func settle(f *groups.Membership, t tally, all []diagnose.Finding) []diagnose.Finding {
+// applySettleRules runs the Settle function of each class that was found.
+func applySettleRules(all []diagnose.Finding) []diagnose.Finding {
 	for _, r := range declared() {
 		if r.Settle != nil && slices.ContainsFunc(all, func(c diagnose.Finding) bool { return c.Class == r.Class }) {
 			all = r.Settle(all)
 		}
 	}
-	all = rank(all)
-	odd := slices.ContainsFunc(all, func(f diagnose.Finding) bool { return !f.Class.Decides() })
-	if all[0].Aside && !odd && !f.Evidence.Trigger.Fires() && quiet(f, t).Answer == diagnose.Yes {
+	return all
+}
+
+// noteHealthyTarget adds to a leading finding about something else that the question's own subject is fine.
+func noteHealthyTarget(f *groups.Membership, t tally, all []diagnose.Finding) {
+	anyOpen := slices.ContainsFunc(all, func(f diagnose.Finding) bool { return !f.Class.Decides() })
+	if all[0].Aside && !anyOpen && !f.Evidence.Trigger.Fires() && quiet(f, t).Answer == diagnose.Yes {
 		all[0].Summary += " I found no problem" + inWhat(f) + " itself."
 	}
-	return all
 }
 
 // maxReasons bounds the subjects named for one excluded class.
 const maxReasons = 3
 
-// ruledOut lists the classes that every subject's observation excludes, one
-// entry a class. What a finding may be as well is not among them: it speaks of
-// something that was not looked at.
-func (t tally) ruledOut(found []diagnose.Finding) []diagnose.RuledOut {
+// listRuledOut lists the classes that are excluded for every subject, with the reasons. An alternative of a
+// finding is never listed.
+func (t tally) listRuledOut(found []diagnose.Finding) []diagnose.RuledOut {
 	out := []diagnose.RuledOut{}
-	for _, c := range t.classes() {
+	for _, c := range t.listClasses() {
 		if slices.ContainsFunc(found, func(f diagnose.Finding) bool { return mayBe(f, c) }) {
 			continue
 		}
-		if because, ok := t.excluded(c, found[0].Subject); ok {
+		if because, ok := t.explainExclusion(c, found[0].Subject); ok {
 			out = append(out, diagnose.RuledOut{Class: c, Because: because})
 		}
 	}
 	return out
 }
 
+// mayBe reports whether a class is among a finding's alternatives.
 func mayBe(f diagnose.Finding, c diagnose.Class) bool {
 	return slices.ContainsFunc(f.Alternatives, func(a diagnose.Alternative) bool { return a.Class == c })
 }
 
-// classes lists the classes that answered, in the order of the rules.
-func (t tally) classes() []diagnose.Class {
+// listClasses lists the classes that answered, in the order of the rules.
+func (t tally) listClasses() []diagnose.Class {
 	var out []diagnose.Class
 	for _, v := range t {
 		if !slices.Contains(out, v.rule.Class) {
@@ -310,8 +209,8 @@ func (t tally) classes() []diagnose.Class {
 	return out
 }
 
-// excluded says why a class is ruled out, if it is for every subject. The reason for the leading subject comes first.
-func (t tally) excluded(c diagnose.Class, leading string) (string, bool) {
+// explainExclusion says why a class is ruled out, if it is for every subject. The reason for the leading subject comes first.
+func (t tally) explainExclusion(c diagnose.Class, leading string) (string, bool) {
 	var subjects, reasons []string
 	for _, v := range t {
 		if v.rule.Class != c {
@@ -364,10 +263,10 @@ func JudgedClasses() []diagnose.Class {
 	return out
 }
 
-// blast says what else the primary finding touches.
-func blast(f *groups.Membership, primary diagnose.Finding) diagnose.Blast {
+// measureBlast lists the groups, topics and lag that the leading finding affects.
+func measureBlast(f *groups.Membership, primary diagnose.Finding) diagnose.Blast {
 	b := diagnose.Blast{LagRecords: -1}
-	for _, id := range blastGroups(f, primary) {
+	for _, id := range listAffectedGroups(f, primary) {
 		b.Groups = append(b.Groups, id)
 		g := f.Group(id)
 		if g == nil {
@@ -380,13 +279,13 @@ func blast(f *groups.Membership, primary diagnose.Finding) diagnose.Blast {
 	}
 	slices.Sort(b.Topics)
 	b.Topics = slices.Compact(b.Topics)
-	b.OtherGroups = otherGroups(f, primary)
+	b.OtherGroups = describeOtherGroups(f, primary)
 	return b
 }
 
-// blastGroups are the groups of the subject: itself, or the biggest users of
-// the broker's session cache.
-func blastGroups(f *groups.Membership, primary diagnose.Finding) []string {
+// listAffectedGroups returns the finding's own group, the groups whose members a broker evicted, or the biggest
+// users of its fetch session cache.
+func listAffectedGroups(f *groups.Membership, primary diagnose.Finding) []string {
 	if primary.Class == diagnose.Quiet {
 		return nil
 	}
@@ -424,8 +323,8 @@ func groupTopics(g *diagnose.Group) []string {
 	return slices.Compact(out)
 }
 
-// otherGroups tells how the other groups of the coordinator fare.
-func otherGroups(f *groups.Membership, primary diagnose.Finding) string {
+// describeOtherGroups says how many groups of the same coordinator kept and lost members.
+func describeOtherGroups(f *groups.Membership, primary diagnose.Finding) string {
 	g := f.SubjectGroup(primary.Subject)
 	if g == nil || !f.Evidence.Watcher.Usable() {
 		return ""
@@ -439,17 +338,15 @@ func otherGroups(f *groups.Membership, primary diagnose.Finding) string {
 	return ""
 }
 
-// blindSpots lists what could not be read, one entry for each need and status,
-// with the classes that it leaves open. Detail carries the reading's error and
-// hint. What is found somewhere is not left open there, nor does a symptom that a
-// finding explains leave anything open.
-func (t tally) blindSpots(f *groups.Membership, found []diagnose.Finding) []diagnose.BlindSpot {
+// listBlindSpots lists each source that couldn't be read, with the classes that it leaves open. Classes that
+// were found anyway, and findings that were dropped as effects, leave nothing open.
+func (t tally) listBlindSpots(f *groups.Membership, found []diagnose.Finding) []diagnose.BlindSpot {
 	out := []diagnose.BlindSpot{}
 	for _, v := range t {
 		if v.Answer == diagnose.Yes && !isFound(found, v.rule.Class, v.Subject) {
 			continue
 		}
-		open := slices.DeleteFunc(v.opens(), func(c diagnose.Class) bool { return isFound(found, c, v.Subject) })
+		open := slices.DeleteFunc(v.listOpenClasses(), func(c diagnose.Class) bool { return isFound(found, c, v.Subject) })
 		if len(open) == 0 {
 			continue
 		}
@@ -469,8 +366,8 @@ func isFound(found []diagnose.Finding, c diagnose.Class, subject string) bool {
 	return slices.ContainsFunc(found, func(f diagnose.Finding) bool { return f.Class == c && f.Subject == subject })
 }
 
-// opens lists the classes that stay open because of this answer's blind needs.
-func (v verdict) opens() []diagnose.Class {
+// listOpenClasses returns the classes that this answer can't decide for want of a source.
+func (v verdict) listOpenClasses() []diagnose.Class {
 	switch v.Answer {
 	case diagnose.Unknown:
 		return []diagnose.Class{v.rule.Class}
@@ -485,12 +382,13 @@ func (v verdict) opens() []diagnose.Class {
 	}
 }
 
+// addBlind adds classes to the blind spot of a source and status, which it creates if need be.
 func addBlind(out []diagnose.BlindSpot, n diagnose.Need, r diagnose.Reading, open []diagnose.Class) []diagnose.BlindSpot {
 	i := slices.IndexFunc(out, func(b diagnose.BlindSpot) bool { return b.Reading == string(n) && b.Status == r.Known() })
 	if i < 0 {
 		i = len(out)
 		out = append(out, diagnose.BlindSpot{
-			Reading: string(n), Status: r.Known(), LeavesOpen: []diagnose.Class{}, Detail: detail(r),
+			Reading: string(n), Status: r.Known(), LeavesOpen: []diagnose.Class{}, Detail: joinErrorAndHint(r),
 		})
 	}
 	for _, c := range open {
@@ -501,14 +399,14 @@ func addBlind(out []diagnose.BlindSpot, n diagnose.Need, r diagnose.Reading, ope
 	return out
 }
 
-// detail joins what went wrong and what would help.
-func detail(r diagnose.Reading) string {
+// joinErrorAndHint is a reading's error and its hint in one line.
+func joinErrorAndHint(r diagnose.Reading) string {
 	parts := slices.DeleteFunc([]string{r.Error, r.Hint}, func(s string) bool { return s == "" })
 	return strings.Join(parts, "; ")
 }
 
-// blindReading is the reading behind a need that an answer lacked. Where the
-// source was read and did not hold what was needed, it says what that was.
+// blindReading returns the reading of a source that an answer lacked. If the source was read but didn't hold
+// what was needed, the error says what that was.
 func blindReading(f *groups.Membership, n diagnose.Need, o diagnose.Outcome) diagnose.Reading {
 	r := f.NeedReading(n, o.Subject)
 	if r.Usable() && r.Error == "" {

@@ -21,7 +21,7 @@ func TestAbsorb(t *testing.T) {
 	cause := diagnose.NewFinding(diagnose.ProcessGone, diagnose.Outcome{Answer: diagnose.Yes, Subject: "group orders"}, []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup})
 	storm := diagnose.NewFinding(diagnose.RebalanceStorm, diagnose.Outcome{Answer: diagnose.Yes, Subject: "group orders"}, nil)
 	lag := diagnose.NewFinding(diagnose.LagStableGroup, diagnose.Outcome{Answer: diagnose.Yes, Subject: "group billing"}, nil)
-	if got := absorb(f, allRules(nil), []diagnose.Finding{cause, storm, lag}); len(got) != 2 || got[0].Class != diagnose.ProcessGone || got[1].Class != diagnose.LagStableGroup {
+	if got := dropExplained(f, allRules(nil), []diagnose.Finding{cause, storm, lag}); len(got) != 2 || got[0].Class != diagnose.ProcessGone || got[1].Class != diagnose.LagStableGroup {
 		t.Errorf("a dead process explains the rebalances of its group, not the lag of another: %v", got)
 	}
 }

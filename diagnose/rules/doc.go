@@ -8,8 +8,9 @@
 //   - basics: brokers, partitions, disks, controllers, and groups that nobody reads
 //   - sessions: what the brokers' fetch session caches show
 //   - groups: who left a consumer group and why, weighed by one table (clues.go)
+//   - progress: why a group's partitions stall, lag or lose records
 //   - text: what log lines say where there is nothing else
 //
 // To follow a verdict: the class's file in its family, then what it calls in package
-// facts, then classify.go, which ranks.
+// facts and in internal/health, then classify.go and rank.go, which order the findings.
 package rules

@@ -8,9 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// explainSigns gives each sign of ill health to the findings whose cause can produce it,
-// and makes those at least as urgent. A subject's worst sign that is left over becomes a
-// finding of its own.
+// explainSigns raises, for each sign of ill health, the first finding that can produce it to the sign's urgency.
+// If none can produce a subject's worst sign, that becomes an undecided finding.
 func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) []diagnose.Finding {
 	for _, h := range f.Health {
 		carried := diagnose.NothingToDo
@@ -46,13 +45,13 @@ func canProduce(f *facts.Facts, rules []facts.Rule, c diagnose.Finding, subject 
 	})
 }
 
-// isHarmfulCause leaves out what only costs something or is harmless: that is no answer to ill health.
+// isHarmfulCause reports whether a finding names a cause that touches the question and can't wait.
 func isHarmfulCause(c diagnose.Finding) bool {
 	return c.Class.Decides() && !c.Aside && c.Urgency.Exceeds(diagnose.CanWait)
 }
 
-// raiseCauses makes a subject's first harmful cause as urgent as what is left undecided there,
-// so that it ranks above that.
+// raiseCauses gives a subject's first harmful cause the urgency of an undecided finding there, so that the cause
+// ranks above it.
 func raiseCauses(found []diagnose.Finding) []diagnose.Finding {
 	for _, open := range found {
 		i := slices.IndexFunc(found, func(c diagnose.Finding) bool { return c.Subject == open.Subject && isHarmfulCause(c) })
@@ -63,7 +62,7 @@ func raiseCauses(found []diagnose.Finding) []diagnose.Finding {
 	return found
 }
 
-// doubtRivals leaves no finding confirmed while another could produce one of its signs.
+// doubtRivals lowers a confirmed finding to likely if another one can produce the same sign.
 func doubtRivals(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) []diagnose.Finding {
 	for i, c := range found {
 		if c.Confidence != diagnose.Confirmed {
@@ -89,7 +88,8 @@ func shareSign(f *facts.Facts, rules []facts.Rule, c, other diagnose.Finding) bo
 	})
 }
 
-// leadByHealth makes sure that the first finding is no calmer than what was measured.
+// leadByHealth makes sure that the first finding is as urgent as the health of what was asked about: it moves
+// one up that is, or else raises the first.
 func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 	var worst diagnose.Health
 	least, target := diagnose.NothingToDo, f.Evidence.Target

@@ -34,7 +34,7 @@ func TestHealthProperties(t *testing.T) {
 		}
 		unwell++
 		// A rule that doesn't hold changes nothing by its absence.
-		for _, found := range judgeAll(f, allRules(f)).findings() {
+		for _, found := range judgeAll(f, allRules(f)).listFindings() {
 			rest := slices.DeleteFunc(allRules(f), func(r facts.Rule) bool { return r.Class == found.Class })
 			if p := classifyWith(f, rest).Primary(); h.Urgency.Exceeds(p.Urgency) && p.Class != diagnose.UnexplainedAlert {
 				t.Errorf("%s without the rule %s: %s is %s, its health %s", c.Name, found.Class, p.Class, p.Urgency, h.Urgency)

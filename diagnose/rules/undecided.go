@@ -127,11 +127,11 @@ func noSubject(f *groups.Membership) (diagnose.Outcome, bool) {
 // besideNoSubject adds the basics to the answer about a name that is not there. An alert
 // may name what is gone because of them, so those that can explain it come first.
 func besideNoSubject(f *groups.Membership, absent diagnose.Finding) []diagnose.Finding {
-	broken := judgeAll(f, basics.Rules()).findings()
+	broken := judgeAll(f, basics.Rules()).listFindings()
 	for i := range broken {
 		broken[i].Aside = true
 	}
-	broken = absorb(f, basics.Rules(), broken)
+	broken = dropExplained(f, basics.Rules(), broken)
 	// A group without members and offsets is removed, so its topic's deletion explains its absence.
 	if i := slices.IndexFunc(broken, func(c diagnose.Finding) bool { return c.Class == diagnose.TopicMissing && c.Subject == absent.Subject }); i >= 0 {
 		cause := broken[i]
