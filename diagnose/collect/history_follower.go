@@ -239,15 +239,10 @@ func (f *historyFollower) listRebalanced(topo *topology, since time.Time) map[st
 	return out
 }
 
+// findLastDrop is the time of the last record that lost a member, zero without one.
 func findLastDrop(records []diagnose.GroupRecord) time.Time {
-	for i := len(records) - 1; i > 0; i-- {
-		stayed := map[string]bool{}
-		for _, m := range records[i].Members {
-			stayed[m.ID] = true
-		}
-		if slices.ContainsFunc(records[i-1].Members, func(m diagnose.RecordMember) bool { return !stayed[m.ID] }) {
-			return records[i].At
-		}
+	if losses := findLosses("", 0, records, time.Time{}); len(losses) > 0 {
+		return losses[len(losses)-1].By
 	}
 	return time.Time{}
 }

@@ -112,8 +112,7 @@ func changedIn(records []diagnose.GroupRecord, sp span) bool {
 	return false
 }
 
-// findLosses lists members of one record that are not in the next, for
-// records after a moment. A static member under a new id was restarted.
+// findLosses lists the members that the records after a moment have lost.
 func findLosses(group string, coordinator int32, records []diagnose.GroupRecord, from time.Time) []diagnose.Loss {
 	var out []diagnose.Loss
 	for i := 1; i < len(records); i++ {
@@ -121,21 +120,12 @@ func findLosses(group string, coordinator int32, records []diagnose.GroupRecord,
 		if !by.After(from) {
 			continue
 		}
-		ids := map[string]bool{}
-		for _, m := range records[i].Members {
-			ids[m.ID] = true
-			if m.InstanceID != "" {
-				ids["instance\x00"+m.InstanceID] = true
+		for _, m := range listDeparted(records[i-1].Members, records[i].Members, func(m diagnose.RecordMember) (string, string) { return m.ID, m.InstanceID }) {
+			after := by
+			if records[i].Protocol == "" { // a classic group writes its record when the rebalance ends
+				after = latest(records[i-1].At, by.Add(-time.Duration(m.RebalanceTimeoutMS)*time.Millisecond))
 			}
-		}
-		for _, m := range records[i-1].Members {
-			if !ids[m.ID] && (m.InstanceID == "" || !ids["instance\x00"+m.InstanceID]) {
-				after := by
-				if records[i].Protocol == "" { // a classic group writes its record when the rebalance ends
-					after = latest(records[i-1].At, by.Add(-time.Duration(m.RebalanceTimeoutMS)*time.Millisecond))
-				}
-				out = append(out, diagnose.Loss{Group: group, Coordinator: coordinator, MemberID: m.ID, ClientID: m.ClientID, Host: m.Host, After: after, By: by})
-			}
+			out = append(out, diagnose.Loss{Group: group, Coordinator: coordinator, MemberID: m.ID, ClientID: m.ClientID, Host: m.Host, After: after, By: by})
 		}
 	}
 	return out

@@ -89,25 +89,28 @@ func (r *groupRing) add(s diagnose.GroupSnapshot) []diagnose.Loss {
 	return losses
 }
 
-// lost compares two samples. A static member whose instance is still there under
-// another member id was restarted, not lost.
-func lost(prev, now diagnose.GroupSnapshot, group string, coordinator int32) []diagnose.Loss {
+// listDeparted returns the members of one list that the next lacks. A static member whose instance id is
+// still there under another member id was restarted, not lost.
+func listDeparted[M any](before, now []M, identify func(M) (id, instance string)) []M {
 	ids, instances := map[string]bool{}, map[string]bool{}
-	for _, m := range now.Members {
-		ids[m.ID] = true
-		if m.InstanceID != "" {
-			instances[m.InstanceID] = true
+	for _, m := range now {
+		id, instance := identify(m)
+		ids[id], instances[instance] = true, instance != ""
+	}
+	var out []M
+	for _, m := range before {
+		if id, instance := identify(m); !ids[id] && !instances[instance] {
+			out = append(out, m)
 		}
 	}
+	return out
+}
+
+// lost lists the members that a group has lost between two samples.
+func lost(prev, now diagnose.GroupSnapshot, group string, coordinator int32) []diagnose.Loss {
 	var out []diagnose.Loss
-	for _, m := range prev.Members {
-		if ids[m.ID] || m.InstanceID != "" && instances[m.InstanceID] {
-			continue
-		}
-		out = append(out, diagnose.Loss{
-			Group: group, Coordinator: coordinator, MemberID: m.ID, ClientID: m.ClientID, Host: m.Host,
-			After: prev.Until, By: now.At,
-		})
+	for _, m := range listDeparted(prev.Members, now.Members, func(m diagnose.Member) (string, string) { return m.ID, m.InstanceID }) {
+		out = append(out, diagnose.Loss{Group: group, Coordinator: coordinator, MemberID: m.ID, ClientID: m.ClientID, Host: m.Host, After: prev.Until, By: now.At})
 	}
 	return out
 }
