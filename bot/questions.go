@@ -2,81 +2,105 @@ package bot
 
 import (
 	"context"
-	"strings"
-	"unicode"
+	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/question"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
-
-// question is what somebody wants to know in an incident's thread.
-type question string
-
-const (
-	askedWhy     question = "why"
-	askedChanged question = "changed"
-	askedElse    question = "else"
-	askedStatus  question = "status"
-	askedNext    question = "next"
-	askedUnknown question = "unknown"
-)
-
-// phrases tell a question by a few of its words. The first that fits counts: "what changed
-// now?" isn't about the next step.
-var phrases = []struct {
-	asked question
-	any   []string
-}{
-	{askedWhy, []string{"why", "how come", "how do you know", "reason", "reasons", "what caused", "the cause"}},
-	{askedChanged, []string{"changed", "changes", "what happened", "what has happened", "timeline", "whats new", "what is new"}},
-	{askedElse, []string{"who else", "what else", "which else", "anybody else", "anyone else", "affected", "others"}},
-	{askedNext, []string{"next", "what now", "and now", "what do i", "what do we", "what to do", "what should", "what can i", "what can we", "how do i fix", "how do we fix", "how to fix"}},
-	{askedStatus, []string{"status", "state", "since when", "is it over", "still", "how is it", "who is on it"}},
-}
-
-// readQuestion tells what is asked, whatever the case and the punctuation.
-func readQuestion(text string) question {
-	text = strings.NewReplacer("'", "", "’", "").Replace(strings.ToLower(text))
-	said := " " + strings.Join(strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }), " ") + " "
-	for _, p := range phrases {
-		for _, words := range p.any {
-			if strings.Contains(said, " "+words+" ") {
-				return p.asked
-			}
-		}
-	}
-	return askedUnknown
-}
 
 // lineShown bounds a line of the timeline.
 const lineShown = 300
 
-const answerable = "Here I can answer: why? · what changed? · who else? · what now? · status. A mention alone makes me look again."
-
-// inThread answers a question about the incident in whose thread it stands.
-func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State) question {
-	asked, v := readQuestion(c.Text), b.s.view(st)
-	switch asked {
-	case askedWhy:
-		b.reply(c, playbooks.Reasons(v))
-	case askedChanged:
-		b.reply(c, playbooks.Happened(v, b.happened(ctx, st)))
-	case askedElse:
-		var others []string
-		for _, x := range append(append([]incident.Subject{}, st.Subjects...), st.Joined...) {
-			others = append(others, x.String())
-		}
-		b.reply(c, playbooks.Affected(v, others))
-	case askedNext:
-		b.reply(c, playbooks.Now(v))
-	case askedStatus:
-		b.reply(c, playbooks.Standing(v))
-	case askedUnknown:
-		b.reply(c, sentence(answerable))
+// inThread answers the questions about the incident in whose thread they stand, and returns
+// the kind of the first. named are subjects that the text is known to name.
+func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State, named ...incident.Subject) question.Kind {
+	v, known := b.s.view(st), b.readBackground(ctx, st)
+	asked := question.Read(c.Text, describeThread(v, known, named))
+	if len(asked) == 0 {
+		return "none"
 	}
-	return asked
+	has := func(k question.Kind) bool {
+		return slices.ContainsFunc(asked, func(q question.Question) bool { return q.Kind == k })
+	}
+	if m := playbooks.Replies(v, known, asked); m.Text != "" {
+		b.reply(c, m)
+	}
+	if has(question.Before) {
+		b.history(ctx, c, slack.Query{})
+	}
+	if has(question.LookAgain) || has(question.Did) {
+		b.question(ctx, c, slack.Query{})
+	}
+	return asked[0].Kind
+}
+
+// readBackground gathers what an incident holds beyond its card.
+func (b *batch) readBackground(ctx context.Context, st incident.State) playbooks.Background {
+	known := playbooks.Background{
+		Timeline: b.happened(ctx, st), Latest: st.LeadStanding().Sign, Others: map[string]playbooks.OpenIncident{},
+		Mentions: len(b.s.cfg.listCalled(st)) > 0, CanSilence: len(b.s.personalButtons(st, []playbooks.Action{playbooks.ActionSilence})) > 0,
+	}
+	for _, x := range slices.Concat(st.Subjects, st.Joined) {
+		known.Explained = append(known.Explained, x.String())
+	}
+	for _, verdict := range st.History {
+		known.Earlier = append(known.Earlier, verdict.Class)
+	}
+	for _, open := range b.s.listOpenIncidents(ctx, b.s.index.All(), diagnose.Target{Cluster: st.Cluster}) {
+		if other, ok := b.s.index.Get(open.ID); ok && open.ID != st.ID {
+			for _, x := range slices.Concat(other.Subjects, other.Joined) {
+				known.Others[x.String()] = open
+			}
+		}
+	}
+	return known
+}
+
+// describeThread lists the names that a question may hold, the incident's own first.
+func describeThread(v playbooks.View, known playbooks.Background, named []incident.Subject) question.Thread {
+	all := slices.Clone(known.Explained)
+	if d := v.Diagnosis; d != nil {
+		f := d.Primary()
+		all = slices.Insert(all, 0, f.Subject)
+		for _, h := range d.Health {
+			all = append(all, h.Subject)
+		}
+		for _, t := range f.Touched {
+			all = append(all, t.Subject)
+		}
+		for _, group := range d.Blast.Groups {
+			all = append(all, "group "+group)
+		}
+		for _, topic := range d.Blast.Topics {
+			all = append(all, "topic "+topic)
+		}
+		for _, name := range []string{"who", "client", "pod"} {
+			if consumer, ok := f.Fact(name); ok {
+				all = append(all, "instance "+consumer.Text)
+			}
+		}
+	}
+	for subject := range known.Others {
+		all = append(all, subject)
+	}
+	for _, x := range named {
+		all = append(all, x.String())
+	}
+	var t question.Thread
+	for _, subject := range all {
+		if s := subjects.Parse(subject); s.Kind != subjects.Cluster && s.Name != "" {
+			t.Names = append(t.Names, s)
+		}
+	}
+	if len(all) > 0 {
+		t.About = subjects.Parse(all[0])
+	}
+	return t
 }
 
 // happened is the incident's timeline in lines, each with its time.

@@ -10,21 +10,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-func TestQuestionsAreKnownByAFewWords(t *testing.T) {
-	for text, want := range map[string]question{
-		"why?": askedWhy, "WHY is this": askedWhy, "how do you know": askedWhy,
-		"what changed?": askedChanged, "What's changed since 3?": askedChanged, "what happened…": askedChanged, "what’s new": askedChanged,
-		"who else?": askedElse, "is anyone else affected": askedElse, "what changed, and who else?": askedChanged,
-		"what now?": askedNext, "next": askedNext, "ok -- so what do we do": askedNext, "What should I do now?!": askedNext,
-		"status": askedStatus, "Is it over?": askedStatus, "still firing?": askedStatus,
-		"thanks": askedUnknown, "the nextgen whystle": askedUnknown, "": askedUnknown, "<!channel> `rm -rf`": askedUnknown,
-	} {
-		if got := readQuestion(text); got != want {
-			t.Errorf("%q is taken for %q, want %q", text, got, want)
-		}
-	}
-}
-
 // ask mentions the bot in a thread and returns what it answers there.
 func (r *rig) ask(id, thread, text string) string {
 	r.t.Helper()
@@ -73,11 +58,11 @@ func TestQuestionsInAThread(t *testing.T) {
 		for _, c := range []struct{ text, want string }{
 			{"why?", "an observation"},
 			{"What changed?", "KafkaFetchSessionErrors (warning) for broker 3 began to fire."},
-			{"who else?", "Nobody else, as far as I can see."},
+			{"who else?", "I know of nobody else."},
 			{"what now?", step},
 			{"status", "— "},
-			{"help", "Here I can answer: why?"},
-			{"<!channel> thanks", "Here I can answer: why?"},
+			{"help", "Ask me about this incident: can I sleep?"},
+			{"<!channel> sing a song", "I don't know how to answer that."},
 			{"playbook cache-thrash", "Fetch session cache thrashing"},
 		} {
 			if got := r.ask(c.text, root.ts, c.text); c.want == "" || !strings.Contains(got, c.want) || strings.Contains(got, "<!channel>") {

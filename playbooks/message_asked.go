@@ -1,16 +1,18 @@
 package playbooks
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/question"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
-// The answers to what people ask in an incident's thread. Each is short: they have read
-// the card.
+// The answers to what people ask in an incident's thread. Each is short, as they have read
+// the card, and begins with the direct answer.
 
 // Bounds of an answer.
 const (
@@ -18,85 +20,202 @@ const (
 	maxHappened = 8
 )
 
+// Background is what an incident holds beyond its card.
+type Background struct {
+	// Explained are the subjects that it is about or took in, such as "group orders".
+	Explained []string
+	// Timeline is what has happened, oldest first. Earlier are the classes of its verdicts so far.
+	Timeline []Rich
+	Earlier  []diagnose.Class
+	// Latest is the worst sign of the last check, which may be newer than the diagnosis.
+	Latest diagnose.Sign
+	// Others are the other open incidents of its cluster, by subject.
+	Others map[string]OpenIncident
+	// Mentions says that people are mentioned when it becomes urgent, CanSilence that More offers a silence.
+	Mentions, CanSilence bool
+}
+
+// reply answers one question.
+type reply struct {
+	// lead is the direct answer.
+	lead Rich
+	more details
+	// withNext adds the card's step, and avoid is a Don't to go with it.
+	withNext bool
+	avoid    Rich
+}
+
+func saying(sentences ...string) reply {
+	return reply{lead: markTerms(Clean(strings.Join(sentences, " "), maxSummary))}
+}
+
+func (r reply) andNext() reply { r.withNext = true; return r }
+
+func (r reply) and(title string, lines []Rich) reply {
+	r.more.list(title, lines)
+	return r
+}
+
+// asking is one question about one incident.
+type asking struct {
+	question.Question
+	Background
+	v     View
+	f     diagnose.Finding
+	card  OpenIncident
+	stage stage
+}
+
+// answerers has, for each kind, what its answer is labelled with among several, and whether it
+// can be given without a diagnosis.
+var answerers = map[question.Kind]struct {
+	label  string
+	answer func(asking) reply
+	blind  bool
+}{
+	question.Sleep:    {"Urgency", asking.answerSleep, true},
+	question.Fixed:    {"State", asking.answerFixed, true},
+	question.Since:    {"Since", asking.answerSince, true},
+	question.Happened: {"So far", asking.answerHappened, true},
+	question.Changed:  {"Changes", asking.answerChanged, true},
+	question.Status:   {"Status", asking.answerStatus, true},
+	question.Subject:  {"Others", asking.answerSubject, true},
+	question.Else:     {"Others", asking.answerElse, true},
+	question.Silence:  {"Silence", asking.answerSilence, true},
+	question.Owner:    {"Who", asking.answerOwner, true},
+	question.Notify:   {"Watching", asking.answerNotify, true},
+	question.Did:      {"Done", asking.answerDid, true},
+	question.Help:     {"Help", func(asking) reply { return saying("Ask me about this incident:", examples) }, true},
+	question.Unknown:  {"", func(asking) reply { return saying("I don't know how to answer that. Try:", examples) }, true},
+	question.Lost:     {"Data loss", asking.answerLost, false},
+	question.Twice:    {"Processed twice", asking.answerTwice, false},
+	question.Impact:   {"Impact", asking.answerImpact, false},
+	question.Lag:      {"Lag", asking.answerLag, false},
+	question.Until:    {"How long", asking.answerUntil, false},
+	question.Recurs:   {"Recurrence", asking.answerRecurs, false},
+	question.Why:      {"Cause", asking.answerWhy, false},
+	question.Sure:     {"How sure", asking.answerSure, false},
+	question.Side:     {"Whose side", asking.answerSide, false},
+	question.Brokers:  {"Brokers", asking.answerBrokers, false},
+	question.Suspect:  {"That cause", asking.answerSuspect, false},
+	question.Where:    {"Where", asking.answerWhere, false},
+	question.Meaning:  {"Meaning", asking.answerMeaning, false},
+	question.Value:    {"Setting", asking.answerValue, false},
+	question.Next:     {"To do", asking.answerNext, false},
+	question.Steps:    {"Steps", asking.answerSteps, false},
+	question.Avoid:    {"Avoid", asking.answerAvoid, false},
+	question.Verify:   {"Check", asking.answerVerify, false},
+	question.Rights:   {"Access", asking.answerRights, false},
+	question.Should:   {"", asking.answerShould, false},
+}
+
+const examples = "can I sleep? · is data lost? · who else? · since when? · why? · what now? · should I restart it? · is it fixed?"
+
+// Replies answers the questions of one message in a thread, each in a line of its own.
+func Replies(v View, b Background, questions []question.Question) Message {
+	a := asking{Background: b, v: v, f: primary(v), card: NewOpenIncident(v)}
+	a.stage = a.findStage()
+	var m Message
+	var leads details
+	for _, a.Question = range questions {
+		label, r := a.answer()
+		if !slices.ContainsFunc(leads, func(d Detail) bool { return d.Text.String() == r.lead.String() }) {
+			leads.line(label+":", r.lead)
+			m.Details = append(m.Details, r.more...)
+		}
+		if s := a.step(); r.withNext && s != nil {
+			m.Next, m.Command = next(*s)
+		}
+		if len(r.avoid) > 0 {
+			m.Avoid = r.avoid
+		}
+	}
+	for _, d := range leads {
+		m.Text += d.Text.String() + " "
+	}
+	if len(m.Next) > 0 {
+		m.Text += "Next: " + m.Next.String()
+	}
+	m.Text = Clean(m.Text, maxOneLine)
+	switch len(leads) {
+	case 0:
+	case 1:
+		m.Summary = leads[0].Text
+	default: // a step is shown above all details, and belongs below the answers
+		leads.line("Next:", m.Next)
+		if m.Command != "" {
+			leads.line("Command:", Rich{{Text: m.Command, Style: Code}})
+		}
+		leads.line("Careful:", m.Avoid)
+		m = Message{Text: m.Text, Details: append(leads, m.Details...)}
+	}
+	return m.at(v.now())
+}
+
+func (a asking) answer() (label string, r reply) {
+	// What is known of this incident doesn't hold for another group or topic.
+	if a.About.Kind != subjects.Broker && a.About.Name != "" && !a.isOwn(a.About) && a.Kind != question.Subject {
+		r = a.answerSubject()
+		r.lead = slices.Concat(T("This thread is about "+Clean(a.subject(), maxName)+", not "+Clean(a.About.Name, maxName)+". "), r.lead)
+		return Clean(a.About.Name, maxName), r
+	}
+	how, known := answerers[a.Kind]
+	switch label = cmp.Or(say.Upper(a.Remedy.Words()), how.label); {
+	case !known:
+		return label, reply{}
+	case a.f.Class == "" && !how.blind:
+		return label, a.answerWithoutDiagnosis()
+	}
+	return label, how.answer(a)
+}
+
+func (a asking) answerWithoutDiagnosis() reply {
+	switch {
+	case a.v.Trouble != "":
+		return saying("I don't know: I couldn't look into it.", a.v.Trouble)
+	case a.v.Phase == PhaseResolved:
+		return saying("I don't know: the alert ended before I found out why it fired.")
+	}
+	return saying("I don't know yet: I'm still looking.")
+}
+
+// confirm opens a sentence with yes or no, where the question was put so. holds answers its direct form.
+func (a asking) confirm(holds bool, sentence string) string {
+	switch {
+	case a.Form == question.Open:
+		return say.Upper(sentence)
+	case holds == (a.Form == question.Direct):
+		return "Yes, " + sentence
+	}
+	return "No, " + sentence
+}
+
+// step is the card's step. A card that asks for nothing has none.
+func (a asking) step() *StepView {
+	if a.f.Class == "" || len(root(a.v).Next) == 0 {
+		return nil
+	}
+	return shownStep(a.v)
+}
+
+func (a asking) subject() string { return cmp.Or(about(a.v, a.f), "cluster "+a.v.Target.Cluster) }
+
+// headline is the card's, as a sentence.
+func (a asking) headline() string { return sentence(a.card.Headline) }
+
 // Reasons answers "why?": what carries the verdict, and what speaks against the others.
 func Reasons(v View) Message {
-	f := primary(v)
-	if f.Class == "" {
-		return unknownYet(v)
-	}
-	var out details
-	out.list(TitleWhy, first(maxAnswered, evidence(f.Citations)))
-	out.list(alternativesLabel(f), first(maxAnswered, alternativeLines(f)))
-	out.list(titleWhyNot, plainLines(first(maxAnswered, against(*v.Diagnosis, f))))
-	out.line(titleUnseen, unseen(*v.Diagnosis, f))
-	return answered(v, TitleWhy+", "+inSentence(f)+".", out)
+	return Replies(v, Background{}, []question.Question{{Kind: question.Why}})
 }
 
 // Affected answers "who else?". explained are subjects that the incident took in besides,
 // such as "group orders".
 func Affected(v View, explained []string) Message {
-	f := primary(v)
-	if f.Class == "" && len(explained) == 0 {
-		return unknownYet(v)
-	}
-	others := map[subjects.Kind][]string{}
-	add := func(kind subjects.Kind, names ...string) {
-		for _, name := range names {
-			if name != "" && string(kind)+" "+name != about(v, f) && !slices.Contains(others[kind], name) {
-				others[kind] = append(others[kind], name)
-			}
-		}
-	}
-	for _, t := range f.Touched {
-		explained = append(explained, t.Subject)
-	}
-	for _, subject := range explained {
-		s := subjects.Parse(subject)
-		add(s.Kind, s.Name)
-	}
-	var lag diagnose.Blast
-	if v.Diagnosis != nil {
-		lag = v.Diagnosis.Blast
-		add(subjects.Group, lag.Groups...)
-		add(subjects.Topic, lag.Topics...)
-	}
-	var lines []Rich
-	for _, kind := range []subjects.Kind{subjects.Broker, subjects.Group, subjects.Topic, subjects.Instance} {
-		switch all := others[kind]; len(all) {
-		case 0:
-		case 1:
-			lines = append(lines, T(string(kind)+" "+names(all)))
-		default:
-			lines = append(lines, T(Count(len(all), string(kind))+": "+names(all)))
-		}
-	}
-	lag.Groups, lag.Topics = nil, nil
-	lines = append(lines, blast(lag)...)
-	if len(lines) == 0 {
-		return Remark(v, "Nobody else, as far as I can see.")
-	}
-	return answered(v, "Also affected: "+lines[0].String(), details{{Title: "Also affected", Lines: lines}})
+	return Replies(v, Background{Explained: explained}, []question.Question{{Kind: question.Else}})
 }
 
 // Now answers "what now?": the next step with what to copy for it.
-func Now(v View) Message {
-	s := shownStep(v)
-	switch {
-	case primary(v).Class == "":
-		return unknownYet(v)
-	case s == nil && len(v.StepsDone) > 0:
-		return Remark(v, "Nothing more to do: all steps are done.")
-	case s == nil:
-		return Remark(v, "Nothing to do.")
-	}
-	m := Message{Avoid: avoid(v, primary(v))}
-	m.Next, m.Command = next(*s)
-	m.Text = Clean("Next: "+sentence(m.Next.String()), maxOneLine)
-	var out details
-	out.line("Then see whether it worked:", s.Verify)
-	m.Details = out
-	return m.at(v.now())
-}
+func Now(v View) Message { return Replies(v, Background{}, []question.Question{{Kind: question.Next}}) }
 
 // Standing answers "status": the card without its step.
 func Standing(v View) Message {
@@ -106,27 +225,9 @@ func Standing(v View) Message {
 	return m
 }
 
-// Happened answers "what changed?": the newest lines of what has happened, oldest first.
+// Happened answers "what happened?": the newest lines of what has happened, oldest first.
 func Happened(v View, lines []Rich) Message {
-	if len(lines) == 0 {
-		return Remark(v, "Nothing since it began.")
-	}
-	title := "Since it began"
-	if more := len(lines) - maxHappened; more > 0 {
-		lines, title = lines[more:], fmt.Sprintf("The last %d things that happened", maxHappened)
-	}
-	return answered(v, title+": "+lines[len(lines)-1].String(), details{{Title: title, Lines: lines}})
-}
-
-func answered(v View, text string, ds details) Message {
-	return Message{Text: Clean(text, maxOneLine), Details: ds}.at(v.now())
-}
-
-func unknownYet(v View) Message {
-	if v.Trouble != "" {
-		return Remark(v, "I don't know: "+v.Trouble)
-	}
-	return Remark(v, "I don't know yet. I'm still looking.")
+	return Replies(v, Background{Timeline: lines}, []question.Question{{Kind: question.Happened}})
 }
 
 func plainLines(in []string) []Rich {

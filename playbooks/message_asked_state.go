@@ -1,0 +1,367 @@
+package playbooks
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+)
+
+// The answers on how an incident stands: urgency, recovery, lag and time.
+
+// stage is how far an incident has come, as its card shows it.
+type stage int
+
+const (
+	stageOngoing stage = iota
+	// stageUnseen: the latest check measured nothing, or the alert's sender has gone quiet.
+	stageUnseen
+	stageFlapping
+	stageBetter
+	// stageEnded: the alert or its cause is gone, and no health was measured that could recover.
+	stageEnded
+	stageRecovered
+	stageFixed
+	stageRetired
+)
+
+func (a asking) findStage() stage {
+	switch c := a.v.Course; {
+	case c.Retired:
+		return stageRetired
+	case c.Fix.Confirmed && !c.Recovered.IsZero():
+		return stageFixed
+	case !c.Recovered.IsZero():
+		return stageRecovered
+	case c.Blind, a.v.Phase == PhaseUnknown:
+		return stageUnseen
+	case c.Flapping:
+		return stageFlapping
+	case c.Well && a.card.Urgency != diagnose.ActNow:
+		return stageBetter
+	case a.v.Phase == PhaseResolved, a.v.Gone:
+		return stageEnded
+	}
+	return stageOngoing
+}
+
+func (a asking) isOver() bool { return a.stage >= stageEnded }
+
+func (a asking) isHarmless() bool { return !a.isOver() && a.card.Urgency == diagnose.NothingToDo }
+
+const (
+	unseenNow   = "I can't see how it is doing now."
+	looksBetter = "it looks healthy now, and I'm checking that it stays so."
+	notInUse    = "the group is no longer in use. Nothing was fixed."
+)
+
+func (a asking) answerSleep() reply {
+	urgent := a.findUrgentOther()
+	switch {
+	case a.card.Urgency == diagnose.ActNow:
+		return saying(a.confirm(false, "this needs somebody now."), a.headline()).andNext()
+	case a.f.Class == "":
+		r := a.answerWithoutDiagnosis()
+		r.lead = joinSentences(r.lead, T(a.describeSeverity()))
+		return r
+	case a.stage == stageUnseen:
+		return saying("I don't know:", unseenNow, a.describeSeverity())
+	case a.stage == stageRetired:
+		return saying("It can wait if that was meant:", notInUse)
+	case a.stage == stageEnded && !a.f.Class.Decides():
+		return saying("I don't know: the alert has ended, but I never found its cause.")
+	case a.isOver() && a.step() != nil:
+		return saying(a.confirm(true, "it is over for now."), "Its cause remains: fix that in working hours.").andNext()
+	case a.isOver():
+		return saying(a.confirm(true, "it is over."), a.describeWatch())
+	case urgent != "":
+		return saying(a.confirm(false, "something else that I found needs somebody now:"), sentence(urgent))
+	case a.stage == stageBetter && a.v.Course.Kept:
+		return saying("Too early to tell:", looksBetter, a.describeWatch())
+	case a.card.Urgency == diagnose.UrgencyUnknown || !Urgency(a.f).Exceeds(diagnose.UrgencyUnknown) && !a.isHarmless():
+		return saying("I don't know: I can't tell yet how much harm it does.", a.describeSeverity()).andNext()
+	case a.f.Class == diagnose.Quiet:
+		return saying("I found nothing wrong in Kafka, but the alert still fires.", a.describeSeverity())
+	case a.isHarmless():
+		return saying(a.confirm(true, "there is nothing to do."), a.headline(), a.describeDoubt(), a.describeWatch())
+	case a.f.Class == diagnose.OffsetRewound:
+		return saying("It can wait only if processing records twice does no harm.").andNext()
+	case describeDeadline(a.f) != "":
+		return saying("It can't wait until morning: it becomes urgent in about", say.Ago(time.Duration(a.f.Impact.UrgentInSeconds)*time.Second)+".").andNext()
+	}
+	return saying(a.confirm(true, "it can wait until working hours."), a.headline(), a.describeDoubt(), a.describeWatch())
+}
+
+func (a asking) findUrgentOther() string {
+	if a.f.Class == "" || a.v.Course.Kept {
+		return ""
+	}
+	if others := listOthers(*a.v.Diagnosis); len(others) > 0 && others[0].Urgency == diagnose.ActNow {
+		return nameFinding(others[0])
+	}
+	return ""
+}
+
+func (a asking) describeSeverity() string {
+	if s := severity(a.v); s != "" && a.v.Phase != PhaseResolved {
+		return "Go by the alert's severity: " + s + "."
+	}
+	return ""
+}
+
+func (a asking) describeDoubt() string {
+	if a.f.Confidence == diagnose.Provisional || a.f.Confidence == diagnose.Open {
+		return "That isn't confirmed yet."
+	}
+	return ""
+}
+
+// describeWatch says whether anybody would hear of a turn for the worse.
+func (a asking) describeWatch() string {
+	switch {
+	case !a.v.Watched:
+		return ""
+	case a.Mentions && a.v.AckedBy == "" && a.v.quiet() == "":
+		return "If it becomes urgent, I'll mention who is on call."
+	}
+	return "I keep checking and update the card, but I won't page anybody."
+}
+
+func (a asking) answerNotify() reply {
+	if a.Mentions && a.card.Urgency == diagnose.ActNow {
+		return saying("It is urgent already, so don't wait for that. I keep the card up to date, and reply here when it is over.")
+	}
+	return saying(cmp.Or(a.describeWatch(), "I'm not checking this incident any more. I'll look again when an alert fires, or when you mention me."))
+}
+
+func (a asking) answerFixed() reply {
+	c := a.v.Course
+	switch {
+	case a.stage == stageFixed:
+		return reply{lead: joinSentences(T(a.confirm(true, "it is fixed.")), describeFix(c.Fix))}
+	case a.stage == stageRetired:
+		return saying("It has ended because", notInUse)
+	case a.stage == stageRecovered:
+		return saying(a.confirm(true, "it is over: it has been healthy since "+say.Clock(c.Recovered)+"."), "I saw no fix, so it may come back.").andNext()
+	case a.stage == stageEnded && a.v.Phase == PhaseResolved:
+		return saying("The alert has ended. I didn't see a fix, and can't tell whether it stays away.").andNext()
+	case a.stage == stageEnded:
+		return saying("It seems over: I don't see the problem any more, though the alert still fires.")
+	case a.stage == stageUnseen:
+		return saying("I don't know:", unseenNow)
+	case a.stage == stageFlapping:
+		return saying(a.confirm(false, fmt.Sprintf("it keeps coming back: %d times so far.", a.v.Occurrence))).andNext()
+	case a.stage == stageBetter:
+		return saying("Too early to tell:", looksBetter)
+	case a.f.Class == "":
+		return a.answerWithoutDiagnosis()
+	case a.isHarmless():
+		return saying("I see nothing to fix, though the alert still fires.", a.headline())
+	case c.Fix.wasMade():
+		return saying("Too early to tell:", describeChange(c.Fix), "I'm checking whether the problem stays away.")
+	case !a.f.Class.Decides() && !c.Ailed:
+		return saying("I don't know: the alert still fires, and I haven't found its cause.")
+	}
+	return saying(a.confirm(false, "it isn't over"+a.describeLastCheck()+"."), cmp.Or(a.describeLag(), a.headline()))
+}
+
+func (a asking) describeLastCheck() string {
+	if a.v.LastLook.IsZero() {
+		return ""
+	}
+	return " as of " + say.Clock(a.v.LastLook)
+}
+
+func (a asking) findHealth(subject string) (diagnose.Health, bool) {
+	if a.v.Diagnosis != nil {
+		if i := slices.IndexFunc(a.v.Diagnosis.Health, func(h diagnose.Health) bool { return h.Subject == subject }); i >= 0 {
+			return a.v.Diagnosis.Health[i], true
+		}
+	}
+	return diagnose.Health{}, false
+}
+
+// findLagSign is the newest measurement of the subject's lag that stands out.
+func (a asking) findLagSign() (diagnose.Sign, bool) {
+	signs := []diagnose.Sign{a.Latest}
+	if h, _ := a.findHealth(a.f.Subject); !a.v.Course.Kept && !a.isOver() {
+		signs = append(signs, h.Signs...)
+	}
+	i := slices.IndexFunc(signs, func(s diagnose.Sign) bool {
+		return s.Kind == diagnose.SignStalled || s.Kind == diagnose.SignUnread || s.Kind == diagnose.SignBehind
+	})
+	return signs[max(i, 0)], i >= 0
+}
+
+func (a asking) describeLag() string {
+	s, ok := a.findLagSign()
+	if !ok {
+		return ""
+	}
+	words := "Lag is " + say.Count(s.Records)
+	if len(a.v.Course.Groups) > 0 {
+		words = "Lag of " + a.subject() + " is " + say.Count(s.Records)
+	}
+	if s.BehindSeconds >= 60 {
+		words += " (" + say.Ago(time.Duration(s.BehindSeconds)*time.Second) + ")"
+	}
+	switch {
+	case s.PerMinute >= 1:
+		words += " and grows by " + say.Count(s.PerMinute) + " a minute"
+	case s.PerMinute <= -1 && s.Kind == diagnose.SignBehind:
+		words += " and shrinks by " + say.Count(-s.PerMinute) + " a minute"
+	}
+	if s.Kind != diagnose.SignBehind && !s.Since.IsZero() {
+		words += ", on " + Count(max(1, s.Count), "partition") + " with no progress since " + say.Clock(s.Since)
+	}
+	return words + "."
+}
+
+func (a asking) answerLag() reply {
+	switch d, lag := a.v.Diagnosis, a.describeLag(); {
+	case a.stage == stageUnseen:
+		return saying("I don't know:", unseenNow)
+	case lag != "" && a.stage != stageRetired:
+		return saying(lag)
+	case d.Blast.LagRecords >= 0 && len(d.Blast.Groups) > 0 && !a.v.Course.Kept && a.stage != stageRetired:
+		r := saying("Lag of", listNames(d.Blast.Groups, groupsInHeadline), "was", say.Plural(d.Blast.LagRecords, "record", "records"), "at", say.Clock(d.At)+".")
+		r.lead = joinSentences(r.lead, a.opened().answerFixed().lead)
+		return r
+	case a.stage != stageOngoing || a.v.Course.Kept:
+		return a.opened().answerFixed()
+	}
+	return saying("I don't know: I have measured no lag and no trend for this incident.", a.headline())
+}
+
+func (a asking) answerUntil() reply {
+	s, _ := a.findLagSign()
+	switch {
+	case s.Kind == diagnose.SignBehind && s.PerMinute < 0 && !s.Due.IsZero() && a.stage != stageUnseen:
+		return saying("At this pace it catches up by itself at about", say.Clock(s.Due)+".", a.describeLag())
+	case a.stage != stageOngoing:
+		return a.opened().answerFixed()
+	case a.isHarmless():
+		return saying("It needs nobody, and should end by itself; I can't say when.", a.headline())
+	}
+	return saying("I don't know when it ends: I see no sign that it recovers by itself.", a.describeLag()).andNext()
+}
+
+func (a asking) answerRecurs() reply {
+	switch {
+	case a.stage == stageFlapping:
+		return saying(a.confirm(true, fmt.Sprintf("it keeps coming back: %d times so far.", a.v.Occurrence))).andNext()
+	case a.stage == stageFixed:
+		return reply{lead: joinSentences(T("It has stayed away since the fix."), describeFix(a.v.Course.Fix))}
+	case !a.f.Class.Decides():
+		return saying("I don't know: I haven't found its cause.")
+	case Urgency(a.f) == diagnose.NothingToDo:
+		return saying("It may, with the same cause, and that does no harm.", sentence(a.f.Headline))
+	}
+	return saying("It may: I haven't seen its cause fixed.").andNext()
+}
+
+// onsetFacts date the beginning of a finding's trouble.
+var onsetFacts = []string{"since", "first_at", "dropped_at", "rewound_at", "started"}
+
+func (a asking) answerSince() reply {
+	began := a.v.Since
+	earlier := func(t time.Time) {
+		if !t.IsZero() && (began.IsZero() || t.Before(began)) {
+			began = t
+		}
+	}
+	if h, _ := a.findHealth(a.f.Subject); len(h.Signs) > 0 && h.Signs[0].State == diagnose.Unwell {
+		earlier(h.Signs[0].Since)
+	}
+	for _, name := range onsetFacts {
+		earlier(a.readTime(name))
+	}
+	if began.IsZero() {
+		return saying("I don't know when it began.")
+	}
+	words := "Since " + say.Clock(began) + " at the latest: " + say.Ago(a.v.now().Sub(began)) + a.describeLastCheck() + "."
+	if end := cmp.Or(a.v.Course.Recovered, a.v.EndedAt); a.isOver() && end.After(began) {
+		words = "It began at " + say.Clock(began) + " at the latest, and ended at " + say.Clock(end) + ", after " + say.Ago(end.Sub(began)) + "."
+	}
+	if a.v.Since.Sub(began) >= time.Minute {
+		words += " This incident dates from " + say.Clock(a.v.Since) + "."
+	}
+	return saying(words)
+}
+
+// readTime is zero where the finding has no such time.
+func (a asking) readTime(fact string) time.Time {
+	x, _ := a.f.Fact(fact)
+	t, _ := time.Parse(time.RFC3339, x.Text)
+	return t
+}
+
+func (a asking) answerStatus() reply {
+	card := root(a.v)
+	r := reply{lead: joinSentences(closed(card.Title), card.Summary), withNext: true}
+	if a.v.AckedBy != "" && !a.isOver() {
+		r.lead = joinSentences(r.lead, a.answerOwner().lead)
+	}
+	return r
+}
+
+func (a asking) answerHappened() reply { return a.withTimeline(saying(a.headline())) }
+
+func (a asking) withTimeline(r reply) reply {
+	if more := len(a.Timeline) - maxHappened; more > 0 {
+		return r.and(fmt.Sprintf("The last %d things that happened", maxHappened), a.Timeline[more:])
+	}
+	return r.and("Since it began", a.Timeline)
+}
+
+func (a asking) answerChanged() reply {
+	words := "I saw no deploy, restart or changed setting behind it. I don't see your pipeline, so check that too."
+	switch deployed := a.readTime("deployed_at"); {
+	case a.f.Class == "":
+		return a.withTimeline(a.answerWithoutDiagnosis())
+	case a.v.Course.Fix.Setting != "":
+		words = describeChange(a.v.Course.Fix)
+	case !deployed.IsZero():
+		words = say.Upper(a.subject()) + " was deployed at " + say.Clock(deployed) + "."
+	case slices.Contains(changeClasses, a.f.Class) || subjects.Parse(a.f.Subject).Kind != subjects.Group && a.f.Class.Decides():
+		words = "This is the only change that I saw: " + sentence(inSentence(a.f))
+	}
+	return a.withTimeline(saying(words))
+}
+
+// changeClasses are the causes in a group that are themselves a change.
+var changeClasses = []diagnose.Class{
+	diagnose.RollingDeploy, diagnose.ProcessReplaced, diagnose.ProcessGone, diagnose.RemovedByAdmin, diagnose.OffsetRewound, diagnose.GroupWithoutMembers,
+	diagnose.CrashLoop, diagnose.DuplicateStaticID, diagnose.RebalanceStorm,
+}
+
+func (a asking) answerOwner() reply {
+	if a.v.AckedBy != "" {
+		return reply{lead: Rich{Somebody(a.v.AckedBy, a.v.AckedID), {Text: " has acknowledged it."}}}
+	}
+	return saying("Nobody has acknowledged it, and I don't know names or teams.", a.describeOwner())
+}
+
+func (a asking) answerSilence() reply {
+	how := "Press More on the card, then Silence."
+	if !a.CanSilence {
+		how = "I can't do that here: silence it where the alert comes from."
+	}
+	switch {
+	case a.v.Phase == PhaseResolved:
+		return saying("No need: it has ended.")
+	case !a.v.SilencedUntil.IsZero():
+		return saying("It is silenced already, until", say.Clock(a.v.SilencedUntil)+".")
+	case a.card.Urgency == diagnose.ActNow:
+		return saying("Only if somebody is on it: this needs somebody now, and a silence fixes nothing.", how)
+	case a.card.Urgency == diagnose.UrgencyUnknown || a.stage == stageUnseen || !a.f.Class.Decides():
+		return saying("I don't know whether that is safe: I can't tell how urgent it is.", how)
+	case a.stage == stageOngoing && describeDeadline(a.f) != "":
+		return saying("Only briefly: it may not wait until morning.", how)
+	}
+	return saying("Yes, you can silence it: it isn't urgent now.", how)
+}

@@ -1,0 +1,191 @@
+package playbooks
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// The answers on what to do, and what not to.
+
+// listRemaining has the steps from the next one on.
+func (a asking) listRemaining() []Step {
+	i := slices.IndexFunc(a.v.Steps, func(s Step) bool { return a.v.Step != nil && s.ID == a.v.Step.ID })
+	if i < 0 {
+		return nil
+	}
+	return a.v.Steps[i:]
+}
+
+func (a asking) answerNext() reply {
+	switch s := a.step(); {
+	case s != nil:
+		r := reply{withNext: true, avoid: avoid(a.v, a.f)}
+		r.more.line("To check it:", s.Verify)
+		return r
+	case a.isOver():
+		return saying("Nothing to do now: it is over.")
+	case a.stage == stageBetter || a.v.Course.Fix.wasMade():
+		return saying("Wait: I'm checking whether the problem stays away.")
+	case a.isHarmless():
+		return saying("Nothing to do.", a.headline())
+	}
+	return saying("I don't know what else to try: I have no step left, and it isn't over.", a.describeOwner())
+}
+
+func (a asking) answerSteps() reply {
+	var lines []Rich
+	for _, s := range a.listRemaining() {
+		lines = append(lines, slices.Concat(T(fmt.Sprintf("%d. ", s.View.Number)), s.View.do(), T(" ("+s.Safety.Words()+")")))
+	}
+	if len(lines) == 0 || a.step() == nil && !a.isOver() {
+		return a.answerNext()
+	}
+	r := saying("These are the steps, in order. More on the card has their commands.")
+	if a.isOver() {
+		r = saying("It is over. These are the steps for its cause.")
+	}
+	for _, alert := range first(1, a.v.Alerts) {
+		r.lead = append(r.lead, link(alert.RunbookURL, " The alert's runbook ▸")...)
+	}
+	return r.and("Steps", lines)
+}
+
+// describeDont is a step's Don't with its whole reason.
+func describeDont(s Step) Rich { return joinSentences(closed(slices.Clone(s.View.Avoid)), s.View.Why) }
+
+func (a asking) answerAvoid() reply {
+	var lines []Rich
+	for i, s := range a.listRemaining() {
+		// A later step's Don't without a remedy makes sense only beside that step.
+		if len(s.View.Avoid) > 0 && (i == 0 || len(s.warnsOf) > 0) && !slices.ContainsFunc(lines, func(r Rich) bool { return r.String() == describeDont(s).String() }) {
+			lines = append(lines, describeDont(s))
+		}
+	}
+	if len(lines) == 0 {
+		return saying("I know of no particular mistake for this cause. Don't reset offsets or delete anything on a guess.")
+	}
+	return reply{lead: lines[0]}.and("Also", first(maxReasons, lines[1:]))
+}
+
+func (a asking) answerVerify() reply {
+	if s := a.step(); s != nil && len(s.Verify) > 0 {
+		return reply{lead: joinSentences(s.Verify, T("Press Done → next on the card, and I'll check it too."))}
+	}
+	return a.opened().answerFixed()
+}
+
+func (a asking) answerRights() reply {
+	s := a.step()
+	if s == nil {
+		return a.answerNext()
+	}
+	needs := map[Safety]string{
+		Look: "The next step only reads.", ChangeClient: "The next step changes the application, and needs no admin rights in Kafka.",
+		ChangeBroker: "The next step needs admin rights in Kafka.", Restart: "The next step needs access to the process that it restarts.",
+	}
+	return saying(needs[s.Safety], "If you can't do it, pass this thread on.", a.describeOwner()).andNext()
+}
+
+func (a asking) answerDid() reply {
+	r := saying("I'm checking again.")
+	if steps := a.listRemaining(); a.step() != nil {
+		r = saying("I'm checking again. If that was the card's step, press Done → next.")
+		if len(steps) > 1 {
+			r.more.line("The step after it:", closed(steps[1].View.do()))
+		}
+	}
+	return r
+}
+
+// findStep returns the first of the steps whose list has a remedy that fits.
+func findStep(steps []Step, list func(Step) []remedy.Remedy, fits func(remedy.Remedy) bool) (Step, bool) {
+	for _, s := range steps {
+		if slices.ContainsFunc(list(s), fits) {
+			return s, true
+		}
+	}
+	return Step{}, false
+}
+
+func (s Step) listDone() []remedy.Remedy   { return s.does }
+func (s Step) listWarned() []remedy.Remedy { return s.warnsOf }
+
+// answerShould gives the step that does what is asked, or the Don't that warns of it. It says
+// yes only to the card's own step.
+func (a asking) answerShould() reply {
+	steps, asked := a.listRemaining(), a.Remedy
+	step, advised := findStep(steps, Step.listDone, asked.Includes)
+	warning, warned := findStep(steps, Step.listWarned, asked.Includes)
+	if !advised {
+		step, _ = findStep(steps, Step.listDone, asked.Resembles)
+	}
+	var r reply
+	switch isNext := step.ID != "" && step.ID == steps[0].ID; {
+	case a.step() == nil && (a.isOver() || a.stage == stageBetter || a.v.Course.Fix.wasMade()):
+		r = a.answerNext()
+		r.lead = joinSentences(T(say.Upper(asked.Words())+" isn't needed now."), r.lead)
+		if advised {
+			r.more.line("If it comes back:", closed(step.View.do()))
+		}
+		return r
+	case advised && isNext && a.step() != nil:
+		r = saying("Yes, in this way:").andNext()
+	case asked.Action == remedy.Wait:
+		return a.opened().answerSleep()
+	case warned:
+		r = reply{lead: joinSentences(T(describeRefusal(warning, advised)), describeDont(warning)), withNext: true}
+	case advised && a.step() != nil:
+		r = reply{lead: slices.Concat(T(fmt.Sprintf("Not yet. It is step %d, after the one below: ", step.View.Number)), closed(step.View.do())), withNext: true}
+	case isNext && a.step() != nil && (asked.Setting == "" || !slices.ContainsFunc(step.does, asked.Opposes)):
+		r = saying("Only in this way:").andNext()
+	default:
+		r = a.answerUnadvised()
+	}
+	if step.ID != "" && step.ID != steps[0].ID && a.step() != nil {
+		text := step.View.Text
+		if warned || !advised {
+			text = joinSentences(closed(step.View.do()), text)
+		}
+		r.more.line(fmt.Sprintf("Later, at step %d:", step.View.Number), text)
+		if step.View.Command != "" && advised && !warned {
+			r.more.list("Its command", []Rich{{{Text: step.View.Command, Style: Code}}})
+		}
+	}
+	if near, ok := findStep(steps, Step.listWarned, asked.Resembles); ok && !warned && (r.withNext && near.ID == steps[0].ID || !advised) {
+		r.avoid = describeDont(near)
+	}
+	return r
+}
+
+func describeRefusal(warning Step, laterStep bool) string {
+	switch {
+	case laterStep:
+		return "Not yet."
+	case len(warning.View.Why) > 0 && warning.View.Why[0].Text == ifSo:
+		return "Probably not."
+	}
+	return "No."
+}
+
+// answerUnadvised is for a remedy that no remaining step names.
+func (a asking) answerUnadvised() reply {
+	asked := a.Remedy
+	_, done := findStep(a.v.Steps[:len(a.v.Steps)-len(a.listRemaining())], Step.listDone, asked.Includes)
+	switch {
+	case done:
+		return saying("That step is marked as done.").andNext()
+	case a.isHarmless() && a.f.Class != diagnose.Quiet:
+		return saying("No,", asked.Words(), "isn't needed: there is nothing to do.", a.headline())
+	case asked.Action == remedy.DumpThreads:
+		return saying("You can: a thread dump only reads, though it isn't among the steps for this cause.").andNext()
+	case !a.f.Class.Decides():
+		return saying("I don't know whether", asked.Words(), "helps: I haven't found the cause.", asked.Cost()).andNext()
+	case asked.Action == remedy.RollBack && !a.readTime("deployed_at").IsZero():
+		return saying("It may help:", a.subject(), "was deployed at", say.Clock(a.readTime("deployed_at"))+".").andNext()
+	}
+	return saying("I can't recommend", asked.Words()+": it isn't among the steps for what I found.", asked.Cost()).andNext()
+}

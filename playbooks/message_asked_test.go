@@ -1,0 +1,123 @@
+package playbooks
+
+import (
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/question"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+)
+
+func askAbout(v View, text string) Message {
+	about := subjects.Parse(primary(v).Subject)
+	return Replies(v, Background{}, question.Read(text, question.Thread{About: about, Names: []subjects.Subject{about, subjects.Parse("group payouts")}}))
+}
+
+// inPhases changes a firing view into each of the others.
+var inPhases = map[string]func(*View){
+	"firing":  func(*View) {},
+	"ailing":  func(v *View) { v.Course.Ailed = true },
+	"pending": func(v *View) { v.Phase, v.Diagnosis = PhaseLooking, nil },
+	"failed":  func(v *View) { v.Phase, v.Diagnosis, v.Trouble = PhaseLooking, nil, "Prometheus didn't answer." },
+	"blind":   func(v *View) { v.Course = Course{Ailed: true, Blind: true} },
+	"no news": func(v *View) { v.Phase = PhaseUnknown },
+	"better":  func(v *View) { v.Course = Course{Ailed: true, Well: true, Kept: true} },
+	"loop":    func(v *View) { v.Course, v.Occurrence = Course{Ailed: true, Flapping: true}, 3 },
+	"common": func(v *View) {
+		v.Course = Course{Ailed: true, Groups: []StoppedGroup{{Name: "payouts", Since: v.Since, Urgent: true}, {Name: "refunds", Since: v.Since}}}
+	},
+	"ended": func(v *View) { v.Phase, v.EndedAt = PhaseResolved, v.LastLook },
+	"over": func(v *View) {
+		v.Phase, v.Gone, v.Course = PhaseResolved, true, Course{Ailed: true, Recovered: v.LastLook}
+	},
+	"fixed": func(v *View) {
+		v.Phase, v.Gone, v.Course = PhaseResolved, true, Course{Ailed: true, Recovered: v.LastLook, Fix: Fix{Setting: "max.poll.interval.ms", Was: "1", Now: "2", Confirmed: true}}
+	},
+}
+
+func viewIn(set *Set, d diagnose.Diagnosis, phase string) View {
+	v := View{IncidentID: "i", Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, Since: d.At.Add(-time.Minute), LastLook: d.At}
+	inPhases[phase](&v)
+	return set.Fill(v, nil)
+}
+
+// One case of each class and urgency, in each phase.
+func TestAnswersNeverContradictTheCard(t *testing.T) {
+	set, seen := defaultSet(t), map[[2]string]bool{}
+	for name, d := range corpus(t) {
+		kind := [2]string{string(d.Primary().Class), string(d.Primary().Urgency)}
+		if seen[kind] {
+			continue
+		}
+		seen[kind] = true
+		for phase := range inPhases {
+			v := viewIn(set, d, phase)
+			card, urgency := Root(v), NewOpenIncident(v).Urgency
+			answers := map[question.Kind]string{}
+			for kind := range answerers {
+				m := Replies(v, Background{}, []question.Question{{Kind: kind, Form: question.Direct}})
+				if answers[kind] = m.Text; m.Text == "" || len(m.Next) > 0 && (m.Next.String() != card.Next.String() || m.Command != card.Command) {
+					t.Errorf("%s, %s: %s is answered with %q, and the card's step is %q", name, phase, kind, m.Text, card.Next)
+				}
+			}
+			says := func(k question.Kind, start string) bool { return strings.HasPrefix(answers[k], start) }
+			unseen := phase == "pending" || phase == "failed" || phase == "blind" || phase == "no news"
+			for fault, holds := range map[string]bool{
+				"red, and no need to get up":   urgency == diagnose.ActNow != says(question.Sleep, "No, this needs"),
+				"sleep without knowing":        says(question.Sleep, "Yes") && (unseen || phase == "better" || urgency == diagnose.UrgencyUnknown),
+				"over without a measurement":   says(question.Fixed, "Yes") != (phase == "over" || phase == "fixed"),
+				"fixed without a fix":          says(question.Fixed, "Yes, it is fixed") != (phase == "fixed"),
+				"no loss, without a doubt":     says(question.Lost, "No,") || says(question.Twice, "No,"),
+				"no loss, and nothing is seen": unseen && says(question.Lost, "I see no sign"),
+				"silence what is urgent":       says(question.Silence, "Yes") && (unseen || urgency == diagnose.ActNow),
+			} {
+				if holds {
+					t.Errorf("%s, %s: %s:\n%s\n%q", name, phase, fault, card.Text, []string{answers[question.Sleep], answers[question.Fixed], answers[question.Lost]})
+				}
+			}
+		}
+	}
+}
+
+func TestAnswers(t *testing.T) {
+	set, all := defaultSet(t), corpus(t)
+	const stuck, down, burst = "stuck-partition/live-poison", "broker-down/no-leader", "restart-burst/during"
+	for _, c := range []struct{ name, phase, text, want, not string }{
+		{stuck, "ailing", "is it urgent?", "Yes, this needs somebody now", ""},
+		{stuck, "ailing", "should I scale up?", "No. Don't add consumers", ""},
+		{stuck, "ailing", "can I skip it?", "--dry-run", "Yes"},
+		{stuck, "ailing", "reset to latest?", "No. Don't use", "--dry-run"},
+		{stuck, "ailing", "should I restart payouts?", "not payouts", "Next"},
+		{stuck, "over", "can I skip it?", "isn't needed now", "--dry-run"},
+		{stuck, "better", "should I restart it?", "I'm checking", "Yes"},
+		{stuck, "pending", "should I restart it?", "I don't know yet", ""},
+		{stuck, "common", "is payouts affected?", "Group payouts is affected", ""},
+		{stuck, "common", "who else?", "payouts and group refunds", ""},
+		{stuck, "ailing", "is checkout ok?", "I haven't measured checkout", ""},
+		{down, "ailing", "should I restart it?", "Yes", ""},
+		{down, "ailing", "should I restart broker 2?", "No. Don't restart other brokers", "Yes"},
+		{down, "ailing", "is data lost?", "may be lost", ""},
+		{burst, "firing", "more slots?", "No. Don't enlarge", ""},
+		{burst, "firing", "is data lost?", "Not from this cause", ""},
+		{"records-expiring/live-slow", "ailing", "is the data safe?", "deleted unread", "Yes"},
+		{"offset-rewound/live-commit", "ailing", "any duplicates?", "Yes, the group's offsets were rewound", ""},
+		{"offset-rewound/live-commit", "ailing", "can I sleep?", "only if processing records twice does no harm", "Yes"},
+		{"unexplained-alert/blind", "firing", "is data lost? can I sleep?", "I don't know", "Yes"},
+	} {
+		got := show(askAbout(viewIn(set, all[c.name], c.phase), c.text))
+		if !strings.Contains(got, c.want) || c.not != "" && strings.Contains(got, c.not) {
+			t.Errorf("%s, %s: %q is answered with\n%s\nwant %q and not %q", c.name, c.phase, c.text, got, c.want, c.not)
+		}
+	}
+}
+
+func TestAnUnknownRemedyIsRefused(t *testing.T) {
+	const file = "class: quiet\nmeaning: m\nimpact: i\nsteps:\n  - {id: a, title: t, safety: look, text: t, remedy: 'wait, pray'}\n"
+	_, err := Load(fstest.MapFS{"quiet.yaml": {Data: []byte(file)}})
+	if err == nil || !strings.Contains(err.Error(), `"pray" is not a remedy`) || !strings.Contains(err.Error(), "quiet.yaml:5") {
+		t.Errorf("got %v", err)
+	}
+}
