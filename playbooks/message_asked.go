@@ -64,6 +64,8 @@ type asking struct {
 	f     diagnose.Finding
 	card  OpenIncident
 	stage stage
+	// hasStep is false where the card asks for nothing.
+	hasStep bool
 }
 
 // answerers has, for each kind, what its answer is labelled with among several, and whether it
@@ -114,7 +116,7 @@ const examples = "can I sleep? · is data lost? · who else? · since when? · w
 // Replies answers the questions of one message in a thread, each in a line of its own.
 func Replies(v View, b Background, questions []question.Question) Message {
 	a := asking{Background: b, v: v, f: primary(v), card: NewOpenIncident(v)}
-	a.stage = a.findStage()
+	a.stage, a.hasStep = a.findStage(), len(root(v).Next) > 0
 	var m Message
 	var leads details
 	for _, a.Question = range questions {
@@ -190,9 +192,9 @@ func (a asking) confirm(holds bool, sentence string) string {
 	return "No, " + sentence
 }
 
-// step is the card's step. A card that asks for nothing has none.
+// step is the card's step, if it has one.
 func (a asking) step() *StepView {
-	if a.f.Class == "" || len(root(a.v).Next) == 0 {
+	if !a.hasStep {
 		return nil
 	}
 	return shownStep(a.v)

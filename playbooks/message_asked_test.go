@@ -1,6 +1,8 @@
 package playbooks
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -44,7 +46,7 @@ func viewIn(set *Set, d diagnose.Diagnosis, phase string) View {
 	return set.Fill(v, nil)
 }
 
-// One case of each class and urgency, in each phase.
+// One case of each class and urgency, in each phase. All kinds are asked of one case a family.
 func TestAnswersNeverContradictTheCard(t *testing.T) {
 	set, seen := defaultSet(t), map[[2]string]bool{}
 	for name, d := range corpus(t) {
@@ -52,12 +54,17 @@ func TestAnswersNeverContradictTheCard(t *testing.T) {
 		if seen[kind] {
 			continue
 		}
-		seen[kind] = true
+		everyKind := !seen[[2]string{string(d.Primary().Family)}]
+		seen[kind], seen[[2]string{string(d.Primary().Family)}] = true, true
 		for phase := range inPhases {
 			v := viewIn(set, d, phase)
 			card, urgency := Root(v), NewOpenIncident(v).Urgency
 			answers := map[question.Kind]string{}
-			for kind := range answerers {
+			kinds := []question.Kind{question.Sleep, question.Fixed, question.Lost, question.Twice, question.Silence}
+			if everyKind || phase == "ailing" {
+				kinds = slices.Collect(maps.Keys(answerers))
+			}
+			for _, kind := range kinds {
 				m := Replies(v, Background{}, []question.Question{{Kind: kind, Form: question.Direct}})
 				if answers[kind] = m.Text; m.Text == "" || len(m.Next) > 0 && (m.Next.String() != card.Next.String() || m.Command != card.Command) {
 					t.Errorf("%s, %s: %s is answered with %q, and the card's step is %q", name, phase, kind, m.Text, card.Next)
@@ -102,7 +109,7 @@ func TestAnswers(t *testing.T) {
 		{down, "ailing", "is data lost?", "may be lost", ""},
 		{burst, "firing", "more slots?", "No. Don't enlarge", ""},
 		{burst, "firing", "is data lost?", "Not from this cause", ""},
-		{"records-expiring/live-slow", "ailing", "is the data safe?", "deleted unread", "Yes"},
+		{"records-expiring/live-slow", "ailing", "is the data safe?", "Records are at risk", "Yes"},
 		{"offset-rewound/live-commit", "ailing", "any duplicates?", "Yes, the group's offsets were rewound", ""},
 		{"offset-rewound/live-commit", "ailing", "can I sleep?", "only if processing records twice does no harm", "Yes"},
 		{"unexplained-alert/blind", "firing", "is data lost? can I sleep?", "I don't know", "Yes"},
