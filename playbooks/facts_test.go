@@ -8,10 +8,8 @@ import (
 
 // readElsewhere are the facts that code reads by name and no playbook does.
 var readElsewhere = map[string]string{
-	"severity":     "the card",
-	"loop_seconds": "the incident, which waits for the next eviction",
-	"deployed_at":  "the order of findings",
-	"held":         "the abort step", "unread": "the step that deletes offsets", "offsets": "its way back",
+	"severity": "the card",
+	"held":     "the abort step", "unread": "the step that deletes offsets", "offsets": "its way back",
 	"certain":  "the order of findings",
 	"protocol": "the words of a step (see [step.in])",
 }

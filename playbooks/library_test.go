@@ -69,11 +69,11 @@ func withLibrary(d diagnose.Diagnosis, lib diagnose.Library) diagnose.Diagnosis 
 // others; where the library is not known, the name is said to be Java's.
 func TestBatchInEachLibrary(t *testing.T) {
 	for lib, want := range map[diagnose.Library]string{
-		"":                          "Process at most 230 records per poll; in Java, set max.poll.records=230|max.poll.records=230|The line is for Java",
-		diagnose.LibraryJava:        "Set max.poll.records=230 (default 500)|max.poll.records=230|stay within half",
-		diagnose.LibraryKafkaPython: "Set max_poll_records=230 (default 500)|max_poll_records=230|stay within half",
+		"":                          "Process at most 230 records per poll; in Java, max.poll.records=230 (default 500)|max.poll.records=230|The line is for Java",
+		diagnose.LibraryJava:        "Set max.poll.records=230 (assuming it is the default 500 now)|max.poll.records=230|stay within half",
+		diagnose.LibraryKafkaPython: "Set max_poll_records=230 (assuming it is the default 500 now)|max_poll_records=230|stay within half",
 		diagnose.LibraryLibrdkafka:  "Process at most 230 messages between two polls||librdkafka (shown by its client id) has no setting for a batch",
-		diagnose.LibraryAiokafka:    "Set max_poll_records=230|max_poll_records=230|getmany() returns all it has unless",
+		diagnose.LibraryAiokafka:    "Set max_poll_records=230 (assuming it isn't set now)|max_poll_records=230|getmany() returns all it has unless",
 	} {
 		s, ok := defaultSet(t).Next(withLibrary(pollBreach(), lib), nil)
 		if !ok {
@@ -223,7 +223,7 @@ func TestSessionIsSetByProtocol(t *testing.T) {
 				f.Facts[i].Number = 6
 			}
 		}
-		f.Facts = append(f.Facts, num("session_max_seconds", diagnose.UnitSeconds, tc.most))
+		f.Facts = append(f.Facts, num("session_max_seconds", diagnose.UnitSeconds, tc.most), num("longest_silence_seconds", diagnose.UnitSeconds, 10))
 		if tc.protocol != "" {
 			f.Facts = append(f.Facts, txt("protocol", tc.protocol))
 		}

@@ -152,16 +152,17 @@ func TestPollBudgetFollowsTheMeasuredTime(t *testing.T) {
 // number, and the card says what is missing.
 func TestPollBudgetWithoutATimePerRecord(t *testing.T) {
 	for _, c := range []struct {
-		atMost, stall float64
-		returns       bool
-		steps, sum    string
+		atMost, stall, backlog float64
+		returns                bool
+		steps, sum             string
 	}{
 		// 300 s ÷ 2 ÷ 322.6 s = 46 %.
-		{0, 0, true, "scale-the-batch time-a-batch more-time move-work-off", "half of the limit of 5 min ÷ 5 min 23 s that the slow batch took at most = 46 %; where it is 500, 500 × 46 % = 230"},
-		{0, 600, true, "scale-the-batch time-a-batch more-time-by-polls move-work-off", "÷ 10 min that the slow batch took at most = 25 %; where it is 500, 500 × 25 % = 125"},
-		{2, 600, true, "scale-the-batch time-a-batch more-time-by-polls move-work-off", "= 25 %"},
-		{0.1, 0, true, "one-slow-call time-a-batch more-time move-work-off", "× at most 100 ms a record = 50 s of 5 min; half of 5 min ÷ 100 ms, rounded down → 1,500"},
-		{0, 0, false, "time-a-batch move-work-off", ""},
+		{0, 0, 900, true, "scale-the-batch time-a-batch more-time move-work-off", "half of the limit of 5 min ÷ 5 min 23 s that the slow batch took at most = 46 %; 500 records in that batch × 46 % = 230"},
+		{0, 600, 900, true, "scale-the-batch time-a-batch more-time-by-polls move-work-off", "÷ 10 min that the slow batch took at most = 25 %; 500 records in that batch × 25 % = 125"},
+		{2, 600, 60, true, "scale-the-batch time-a-batch more-time-by-polls move-work-off", "60 records in that batch × 25 % = 15"},
+		{0, 600, 0, true, "time-a-batch more-time-by-polls move-work-off", ""},
+		{0.1, 0, 0, true, "one-slow-call time-a-batch more-time move-work-off", "× at most 100 ms a record = 50 s of 5 min; half of 5 min ÷ 100 ms, rounded down → 1,500"},
+		{0, 0, 0, false, "time-a-batch move-work-off", ""},
 	} {
 		d := pollBreach()
 		f := &d.Findings[0]
@@ -169,6 +170,9 @@ func TestPollBudgetWithoutATimePerRecord(t *testing.T) {
 			return strings.HasPrefix(x.Name, "per_record") || x.Name == "return_seconds" && !c.returns
 		})
 		f.Facts = append(f.Facts, txt("per_record_missing", "the group had no backlog, so its commits show the producers' pace"))
+		if c.backlog > 0 {
+			f.Facts = append(f.Facts, txt("batches", "full"), num("backlog_records", diagnose.UnitCount, c.backlog))
+		}
 		if c.atMost > 0 {
 			set(&d, "per_record_at_most_seconds", diagnose.UnitSeconds, c.atMost)
 		}
@@ -192,7 +196,7 @@ func TestPollBudgetWithoutATimePerRecord(t *testing.T) {
 func TestPollLimitFollowsTheObservedGap(t *testing.T) {
 	for stall, want := range map[float64]string{
 		0: "max.poll.interval.ms=490000", 299: "max.poll.interval.ms=490000", 300: "max.poll.interval.ms=450000",
-		420: "max.poll.interval.ms=630000", 1e9: "max.poll.interval.ms=86400000",
+		420: "max.poll.interval.ms=630000", 1e9: "",
 	} {
 		d := pollBreach()
 		if stall > 0 {
@@ -207,12 +211,13 @@ func TestPollLimitFollowsTheObservedGap(t *testing.T) {
 // A short session is worth a step, the default is not.
 func TestShortSessionIsNamed(t *testing.T) {
 	for session, want := range map[float64]string{
-		10: "a pause of 10 s − 3 s heartbeat interval (as set) = 7 s is enough to lose a member; Kafka's default, 45 s, or the broker's limit if that is less → 45000 ms",
-		6:  "a pause of 6 s − 3 s heartbeat interval (as set) = 3 s is enough to lose a member; Kafka's default, 45 s, or the broker's limit if that is less → 45000 ms",
+		10: "a pause of 10 s − 3 s heartbeat interval (as set) = 7 s is enough to lose a member; Kafka's default, 45 s, or the most that is accepted → 45000 ms",
+		6:  "a pause of 6 s − 3 s heartbeat interval (as set) = 3 s is enough to lose a member; Kafka's default, 45 s, or the most that is accepted → 45000 ms",
 		30: "", 45: "", 0: "", 1e9: "",
 	} {
 		d := sessionDoubt()
 		set(&d, "session_timeout_seconds", diagnose.UnitSeconds, session)
+		set(&d, "longest_silence_seconds", diagnose.UnitSeconds, session+4)
 		heartbeat(&d, 3, "as set")
 		got := ""
 		for _, s := range defaultSet(t).Steps(d) {

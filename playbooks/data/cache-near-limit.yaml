@@ -52,7 +52,7 @@ steps:
     uses: slots-for-demand
     text: >-
       Clients need {used_percent} of the cache's {capacity} slots. Some get no session before 100 %, since its 8 shards
-      fill unevenly. Set it on all brokers; it is read at startup.
+      fill unevenly. Set it on all brokers that have fewer; it is read at startup.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
       remedy: restart-broker, restart-other-brokers
@@ -102,7 +102,7 @@ steps:
         unit: bytes
         show: "about {heap} of heap per broker at 50 partitions a session"
     text: >-
-      Soon after a restart there are no stale sessions, so {sessions} clients need one. Set it on all brokers; it is read
+      Soon after a restart there are no stale sessions, so {sessions} clients need one. Set it on all brokers that have fewer; it is read
       at startup.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:

@@ -11,6 +11,9 @@ conditions:
   more_than_platforms_take: >-
     slots_wanted(sessions_planned(demand_consumers, demand_followers), has(new_connections_per_second) ? new_connections_per_second : 0.0) > 10000
   demand_unknown: not has(demand_consumers) and basis != "logs"
+  connections_outgrow_slots: >-
+    not has(demand_consumers)
+    and slots_wanted(sessions_planned(connections, 0.0), has(new_connections_per_second) ? new_connections_per_second : 0.0) > slots
 steps:
   - id: ask-the-platform
     title: Check whether your platform allows more than 10,000 cache slots
@@ -31,7 +34,7 @@ steps:
     when: slots_new > slots
     uses: slots-for-demand
     text: >-
-      {demand_consumers} consumers and {demand_followers} replica fetchers need a session. Set it on all brokers; it takes
+      {demand_consumers} consumers and {demand_followers} replica fetchers need a session. Set it on all brokers that have fewer; it takes
       a rolling restart. Expect up to {demand_consumers} harmless `FETCH_SESSION_ID_NOT_FOUND` per broker within about 6
       min of its restart. A blue/green deploy needs twice the consumers' slots.
     command: max.incremental.fetch.session.cache.slots={slots_new}
@@ -41,13 +44,13 @@ steps:
       wait: 15m
   - id: raise-slots-by-connections
     remedy: raise max.incremental.fetch.session.cache.slots
-    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` on all brokers with the next planned restart
+    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
-    when: not has(demand_consumers)
+    when: connections_outgrow_slots
     uses: slots-for-connections
     text: >-
       The groups couldn't be counted, so this uses {connections} client connections: an upper bound, since a client holds
-      at most one session per broker. It takes a rolling restart, which gives each consumer one harmless
+      at most one session per broker. Set it on all brokers that have fewer. It takes a rolling restart, which gives each consumer one harmless
       `FETCH_SESSION_ID_NOT_FOUND` per broker.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     verify:

@@ -7,12 +7,9 @@ symptoms:
   errors: [UNKNOWN_MEMBER_ID]
   logs: ["session timed out without receiving a heartbeat response", SESSTMOUT]
   alerts: [KafkaGroupMemberLost, KafkaConsumerHeartbeatStale]
-conditions:
-  session_could_be_longer: >-
-    session_timeout_seconds < 45 and (not has(session_max_seconds) or session_timeout_seconds < session_max_seconds)
 steps:
   - id: look-at-the-network
-    title: Check the network between `{who}` and the brokers around {dropped_at}
+    title: Check the network between `{who}`{on_host} and the brokers around {dropped_at}
     tells: Look for packet loss, firewall or NAT drops.
     safety: look
     when: not has(host)
@@ -49,21 +46,21 @@ steps:
       wait: 10m
   - id: ride-out-short-gaps
     remedy: raise session.timeout.ms
-    title: If the outages recur, raise the session timeout
+    title: If the outages recur, set `session.timeout.ms={session_ms}` (now {session_timeout_seconds})
     safety: change-client
-    when: session_could_be_longer
+    when: session_ms > outage_ms
     compute:
+      - name: outage_ms
+        expr: max(session_timeout_seconds, longest_silence_seconds) * 1000
+        unit: ms
       - name: longest
-        expr: 'has(session_max_seconds) ? session_max_seconds : 1800.0'
+        expr: 'min(300, has(session_max_seconds) ? session_max_seconds : 300.0)'
         unit: s
       - name: session_ms
-        expr: min(longest, max(45, session_timeout_seconds * 3)) * 1000
+        expr: min(longest * 1000, max(45000, ceil(outage_ms * 1.5 / 5000) * 5000))
         unit: ms
-        round: up 5000
-        show: >-
-          today's {session_timeout_seconds} × 3, at least the default of 45 s, at most the broker's limit of {longest} = {session_ms.exact} → `{session_ms}` ms
-    text: >-
-      Set `session.timeout.ms={session_ms}` and leave `heartbeat.interval.ms` at a third or less.
+        show: "longest outage {outage_ms} × 1.5, rounded up, at least the default of 45 s, at most {longest} → `{session_ms}` ms"
+    text: It outlasts outages of {outage_ms}. Leave `heartbeat.interval.ms` as it is.
     command: session.timeout.ms={session_ms}
     kip848:
       safety: change-broker
@@ -76,5 +73,5 @@ steps:
         --add-config consumer.session.timeout.ms={session_ms}
     avoid:
       text: Don't treat that as the fix.
-      why: A dead consumer is then detected that much later.
+      why: A dead consumer then holds its partitions unread for {session_ms}.
     verify: *gone

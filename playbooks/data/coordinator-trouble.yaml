@@ -82,7 +82,7 @@ steps:
     verify: *well
   - id: longer-session
     remedy: raise session.timeout.ms
-    title: As a stopgap, raise the session timeout
+    title: As a stopgap, set `session.timeout.ms={session_ms}` (now {session_timeout_seconds})
     safety: change-client
     when: session_could_be_longer
     compute:
@@ -90,14 +90,13 @@ steps:
         expr: 'has(session_max_seconds) ? session_max_seconds : 1800.0'
         unit: s
       - name: session_ms
-        expr: min(longest, max(45, session_timeout_seconds * 3)) * 1000
+        expr: min(longest, max(45, ceil(session_timeout_seconds * 3 / 5) * 5)) * 1000
         unit: ms
-        round: up 5000
         show: >-
-          today's {session_timeout_seconds} × 3, at least the default of 45 s, at most the broker's limit of {longest} = {session_ms.exact} → `{session_ms}` ms
+          today's {session_timeout_seconds} × 3, at least the default of 45 s, at most {longest} → `{session_ms}` ms
     text: >-
-      These members have a session timeout of {session_timeout_seconds}. A short pause or a restart of the broker then
-      no longer reaches them.
+      These members have a session timeout of {session_timeout_seconds}. They then outlast a broker's pause of nearly
+      {session_ms}. Leave the groups alone whose timeout is longer already.
     command: session.timeout.ms={session_ms}
     kip848:
       safety: change-broker
@@ -108,5 +107,5 @@ steps:
       command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --all --entity-type groups --entity-name "$GROUP"
     avoid:
       text: Don't go above a minute or two.
-      why: A process that has died keeps its partitions unread for as long.
+      why: A process that has died keeps its partitions unread for {session_ms}.
     verify: *well

@@ -8,7 +8,8 @@ impact: >-
 symptoms:
   alerts: [KafkaFetchSessionCacheFull, IncrementalFetchSessionEvictionsPerSec]
 conditions:
-  newcomers_are_counted: refused == "yes" and has(new_connections_per_second)
+  newcomers_outgrow_slots: >-
+    refused == "yes" and slots_wanted(sessions_planned(demand_consumers, demand_followers), new_connections_per_second) > slots
   newcomers_are_not_counted: refused == "yes" and not has(new_connections_per_second)
 steps:
   - id: nothing-to-do
@@ -44,13 +45,13 @@ steps:
       wait: 30m
   - id: raise-slots-for-newcomers
     remedy: raise max.incremental.fetch.session.cache.slots
-    title: If they must stay, set `max.incremental.fetch.session.cache.slots={slots_new}` on all brokers
+    title: If they must stay, set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots})
     safety: change-broker
-    when: newcomers_are_counted
+    when: newcomers_outgrow_slots
     uses: slots-for-demand
     text: >-
       A stale session holds its slot for 120 s, so one short-lived client a second needs 120 slots besides those of the
-      clients that stay. It takes a rolling restart: plan it, this is no outage.
+      clients that stay. Set it on all brokers that have fewer. It takes a rolling restart: plan it, this is no outage.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid: &firstlook
       text: Don't do this before looking for the clients.
@@ -58,7 +59,7 @@ steps:
     verify: *fewer
   - id: add-slots-for-each
     remedy: raise max.incremental.fetch.session.cache.slots
-    title: If they must stay, add 120 slots for each that arrives in a second
+    title: If they must stay, add cache slots (at least {slots_more}; now {slots})
     safety: change-broker
     when: newcomers_are_not_counted
     compute:

@@ -63,7 +63,7 @@ steps:
     verify: *silent
   - id: room-for-rolls
     remedy: raise max.incremental.fetch.session.cache.slots
-    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` with the next rolling restart
+    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next rolling restart
     safety: change-broker
     when: slots_new > slots
     uses: slots-for-demand

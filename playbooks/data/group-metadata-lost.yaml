@@ -60,11 +60,11 @@ steps:
       happened: true
     verify: *known
   - id: protect-the-topic
-    title: Protect `__consumer_offsets`
+    title: If `__consumer_offsets` has fewer than three replicas, add some
     safety: change-broker
     text: >-
-      Give it three replicas, require two in sync (`min.insync.replicas`), and keep unclean leader election off. Adding
-      replicas takes a partition reassignment.
+      That takes a partition reassignment. Then require two in sync (`min.insync.replicas`), and keep unclean leader
+      election off.
     avoid:
       text: Don't ask for two in-sync replicas while the topic has one or two.
       why: Commits then fail as soon as one broker is down.

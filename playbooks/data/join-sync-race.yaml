@@ -7,7 +7,7 @@ symptoms:
   alerts: [KafkaGroupMemberLost]
 steps:
   - id: look-at-the-newcomer
-    title: Read the log of `{who}` from {joined_at}
+    title: Read the log of `{who}`{on_host} from {joined_at}
     tells: Look for slow startup work, and do it before subscribing.
     safety: look
     when: not has(host)

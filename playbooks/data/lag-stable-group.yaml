@@ -73,13 +73,17 @@ steps:
         unit: count
         show: "{members} members × {produce_per_second} records/s in ÷ {consume_per_second} records/s out × 1.25 to catch up = {want}"
       - name: members_new
-        expr: min(partitions, max(members + 1, want))
+        expr: min(partitions, max(members + 1, partitions / floor(partitions / want)))
         unit: count
         round: up 1
-        show: "→ {members_new} (at least one more, at most {partitions}, one per partition)"
+        show: "→ {members_new}, so that even the one with the most of the {partitions} partitions catches up"
+      - name: reach
+        expr: members_new * consume_per_second / members
+        unit: count
+        show: "{members_new} consumers × {consume_per_second} records/s ÷ {members} members = {reach} records/s"
     text: >-
-      {produce_per_second} records/s arrive and {consume_per_second} are handled. The group has {members} members for
-      {partitions} partitions, so more of them can work. This assumes that the work spreads evenly over the partitions.
+      {produce_per_second} records/s arrive and {consume_per_second} are handled. {members_new} consumers handle up to
+      {reach}, if the partitions get equal shares and what the consumers call keeps up.
     avoid: &lagwrong
       remedy: restart-consumer, restart-group
       text: Don't restart the group.

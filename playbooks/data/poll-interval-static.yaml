@@ -11,9 +11,10 @@ conditions:
   smaller_batches_help: >-
     fit_records(rebalance_timeout_seconds, per_record_seconds) >= 1
     and fit_records(rebalance_timeout_seconds, per_record_seconds) < 500
-  batch_may_be_full: >-
-    not has(per_record_seconds) and not (has(batches) and batches == "small")
-    and (has(stall_seconds) ? stall_seconds >= rebalance_timeout_seconds : has(batches) and has(slowest_batch_seconds))
+  batch_was_full: not has(per_record_seconds) and batches == "full"
+  pace_unknown: not has(per_record_seconds) and not (has(batches) and batches == "small")
+  # The restart may have brought the remedy.
+  restarted_since: has(deployed_at) and not has(loop_seconds) and batches == "full" and members > 0
 steps:
   - id: let-it-catch-up
     remedy: wait
@@ -24,6 +25,17 @@ steps:
     verify:
       read: The group's membership and its lag.
       shows: No member is evicted for a poll timeout, and lag shrinks.
+      wait: 10m
+  - id: see-whether-it-helped
+    remedy: wait
+    title: Wait for the next batch after the restart (at {deployed_at})
+    tells: If that changed nothing, one will be evicted again.
+    safety: look
+    when: restarted_since
+    text: The steps after this one are for that case.
+    verify:
+      read: The group's membership and its lag.
+      shows: Nobody is evicted, and lag shrinks.
       wait: 10m
   - id: confirm-in-the-log
     title: Search the log of `{who}`{on_host} for `{poll_timeout_line}`
@@ -39,9 +51,26 @@ steps:
       read: The log of this client.
       shows: You know which of the two it was.
       wait: 10m
+  - id: find-the-blocked-call
+    title: Search the log of `{who}`{on_host} for a call that blocked at {polled_at}
+    tells: Restart it if it still hangs.
+    safety: look
+    when: batches == "small"
+    text: >-
+      One poll took over {rebalance_timeout_seconds} with almost no records. Usual reasons: a call without a timeout, a
+      lock, a stalled database. A timeout on every outside call ends it.
+    avoid:
+      remedy: lower max.poll.records
+      text: Don't shrink its batches.
+      why: This one was nearly empty.
+      happened: true
+    verify:
+      read: The group's membership.
+      shows: No member is evicted for a poll timeout.
+      wait: 30m
   - id: cap-the-batch
     remedy: lower max.poll.records
-    title: Process at most {records_new} records per poll; in Java, set `max.poll.records={records_new}`
+    title: Process at most {records_new} records per poll; in Java, `max.poll.records={records_new}` (default 500)
     safety: change-client
     when: smaller_batches_help
     compute:
@@ -62,7 +91,7 @@ steps:
     command: max.poll.records={records_new}
     libraries:
       - for: [java, kafka-python]
-        title: Set `max.poll.records={records_new}` (default {batch_default})
+        title: Set `max.poll.records={records_new}` (assuming it is the default {batch_default} now)
         text: >-
           One record takes about {per_record_seconds} ({per_record_by}). With {batch_default} records, the default, a
           batch needs {batch_seconds} of the {rebalance_timeout_seconds} it may take. {records_new} records stay within
@@ -80,9 +109,9 @@ steps:
       wait: 30m
   - id: scale-the-batch
     remedy: lower max.poll.records
-    title: Shrink batches; in Java, set `max.poll.records={records_default}` (default 500)
+    title: Shrink batches to {share}; with Java's default of 500, set `max.poll.records={records_default}`
     safety: change-client
-    when: batch_may_be_full
+    when: batch_was_full
     compute:
       - name: slow_batch
         expr: 'max(rebalance_timeout_seconds, has(stall_seconds) ? stall_seconds : slowest_batch_seconds)'
@@ -92,35 +121,36 @@ steps:
         unit: percent
         round: down 1
         show: "half of the limit of {rebalance_timeout_seconds} ÷ {slow_batch} between two polls = {share}"
+      - name: batch
+        expr: 'has(backlog_records) ? min(500, backlog_records) : 500'
+        unit: count
       - name: records_default
-        expr: max(1, 500 * share / 100)
+        expr: max(1, batch * share / 100)
         unit: count
         round: down 1
-        show: "where it is 500, 500 × {share} = {records_default}"
+        show: "{batch} records in that batch × {share} = {records_default}"
     text: >-
-      How long one record takes isn't known. If the slow batch was a full one, {share} of it stays within half of the
-      limit. In Java that is {share} of `max.poll.records`: {records_default} where it is 500, the default. librdkafka
-      has no such setting: take that much less before you poll again.
+      It was behind, so it took a large batch; {share} of that stays within half of the limit. If Java's
+      `max.poll.records` is already below {batch}, take {share} of your value instead. librdkafka has no such setting: take
+      that much less before you poll again.
     command: max.poll.records={records_default}
     libraries:
       - for: [java, kafka-python]
-        title: Set `max.poll.records={records_default}` (default 500), or {share} of your own value
+        title: Set `max.poll.records={records_default}` (assuming it is the default 500 now)
         text: >-
-          How long one record takes isn't known. If the slow batch was a full one, {share} of `max.poll.records` stays
-          within half of the limit, whatever it is set to: {records_default} where it is 500, the default.
+          It was behind, so it took a large batch; {share} of that stays within half of the limit. If `max.poll.records`
+          is already below {batch}, take {share} of your value instead.
         command: max.poll.records={records_default}
       - for: [librdkafka, aiokafka]
-        title: Process only {share} as many messages between two polls
-        text: >-
-          How long one message takes isn't known. {share} of what your code takes between two polls stays within half
-          of the limit: {records_default} messages where it took 500.
+        title: Shrink each batch to {share} of its size, so that it polls in time
+        text: It was behind. {share} of what your code takes between two polls stays within half of the limit.
     avoid: *notsession
     verify: *better
   - id: time-a-batch
     title: Read what the consumer{on_host} logged before its poll timeout
-    tells: Look for a slow or blocked call.
+    tells: Look for a blocked call; if the batch was just large, {poll_timeout_fix}.
     safety: look
-    when: not has(per_record_seconds)
+    when: pace_unknown
     text: >-
       Not known yet: {per_record_missing}. Time a batch in the consumer from one poll to the next (Java has it in
       `time-between-poll-max` and `poll-idle-ratio-avg`), and divide by the records in it (at most 500 in Java, unless

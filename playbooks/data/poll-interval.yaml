@@ -14,11 +14,15 @@ conditions:
     and fit_records(rebalance_timeout_seconds, per_record_seconds) < 500
   # At most so long a record: 500 of them, a usual batch, would have been in time.
   usual_batch_fits: >-
+    not (has(batches) and batches == "small") and (
     has(per_record_seconds) ? per_record_seconds > 0 and fit_records(rebalance_timeout_seconds, per_record_seconds) >= 500
-    : per_record_at_most_seconds > 0 and fit_records(rebalance_timeout_seconds, per_record_at_most_seconds) >= 500
-  batch_may_be_full: >-
-    not has(per_record_seconds) and not (has(batches) and batches == "small")
+    : per_record_at_most_seconds > 0 and fit_records(rebalance_timeout_seconds, per_record_at_most_seconds) >= 500)
+  batch_was_full: >-
+    not has(per_record_seconds) and batches == "full"
     and (not has(per_record_at_most_seconds) or fit_records(rebalance_timeout_seconds, per_record_at_most_seconds) < 500)
+  pace_unknown: not has(per_record_seconds) and not (has(batches) and batches == "small")
+  # The restart may have brought the remedy.
+  restarted_since: has(deployed_at) and not has(loop_seconds) and batches == "full" and members > 0
   seen_between_polls: has(stall_seconds) and stall_seconds >= rebalance_timeout_seconds
   # After a restart it would get the same full batch.
   restart_helps: >-
@@ -34,6 +38,17 @@ steps:
     verify:
       read: The group's membership and its lag.
       shows: No member leaves for a poll timeout, and lag shrinks.
+      wait: 10m
+  - id: see-whether-it-helped
+    remedy: wait
+    title: Wait for the next batch after the restart (at {deployed_at})
+    tells: If that changed nothing, one will be evicted again.
+    safety: look
+    when: restarted_since
+    text: The steps after this one are for that case.
+    verify:
+      read: The group's membership and its lag.
+      shows: Nobody is evicted, and lag shrinks.
       wait: 10m
   - id: restart-the-last-consumer
     remedy: dump-threads, restart-consumer
@@ -57,9 +72,26 @@ steps:
       shows: One cause is left.
       condition: confidence == "confirmed"
       wait: 3m
+  - id: find-the-blocked-call
+    title: Search the log of `{who}`{on_host} for a call that blocked at {polled_at}
+    tells: Restart it if it still hangs.
+    safety: look
+    when: batches == "small"
+    text: >-
+      One poll took over {rebalance_timeout_seconds} with almost no records. Usual reasons: a call without a timeout, a
+      lock, a stalled database. A timeout on every outside call ends it.
+    avoid:
+      remedy: lower max.poll.records
+      text: Don't shrink its batches.
+      why: This one was nearly empty.
+      happened: true
+    verify:
+      read: The group's membership.
+      shows: No member is evicted for a poll timeout.
+      wait: 30m
   - id: cap-the-batch
     remedy: lower max.poll.records
-    title: Process at most {records_new} records per poll; in Java, set `max.poll.records={records_new}`
+    title: Process at most {records_new} records per poll; in Java, `max.poll.records={records_new}` (default 500)
     safety: change-client
     when: smaller_batches_help
     compute:
@@ -80,7 +112,7 @@ steps:
     command: max.poll.records={records_new}
     libraries:
       - for: [java, kafka-python]
-        title: Set `max.poll.records={records_new}` (default {batch_default})
+        title: Set `max.poll.records={records_new}` (assuming it is the default {batch_default} now)
         text: >-
           One record takes about {per_record_seconds} ({per_record_by}). With {batch_default} records, the default of
           `max.poll.records`, a batch needs {batch_seconds} of the {rebalance_timeout_seconds} it may take. {records_new}
@@ -94,7 +126,7 @@ steps:
           consume() to the next, and a batch is what your code takes in between. {records_new} messages stay within half
           of it.
       - for: [aiokafka]
-        title: Set `max.poll.records={records_new}`
+        title: Set `max.poll.records={records_new}` (assuming it isn't set now)
         text: >-
           One message takes about {per_record_seconds} ({per_record_by}). getmany() returns all it has unless
           `max.poll.records` bounds it; {records_new} messages stay within half of {rebalance_timeout_seconds}.
@@ -148,9 +180,9 @@ steps:
     verify: *noleave
   - id: scale-the-batch
     remedy: lower max.poll.records
-    title: Shrink batches; in Java, set `max.poll.records={records_default}` (default 500)
+    title: Shrink batches to {share}; with Java's default of 500, set `max.poll.records={records_default}`
     safety: change-client
-    when: batch_may_be_full
+    when: batch_was_full
     compute:
       - name: slow_batch
         expr: >-
@@ -162,35 +194,36 @@ steps:
         unit: percent
         round: down 1
         show: "half of the limit of {rebalance_timeout_seconds} ÷ {slow_batch} that the slow batch took at most = {share}"
+      - name: batch
+        expr: 'has(backlog_records) ? min(500, backlog_records) : 500'
+        unit: count
       - name: records_default
-        expr: max(1, 500 * share / 100)
+        expr: max(1, batch * share / 100)
         unit: count
         round: down 1
-        show: "where it is 500, 500 × {share} = {records_default}"
+        show: "{batch} records in that batch × {share} = {records_default}"
     text: >-
-      How long one record takes isn't known. If the slow batch was a full one, {share} of it stays within half of the
-      limit. In Java that is {share} of `max.poll.records`: {records_default} where it is 500, the default. librdkafka
-      has no such setting: take that much less before you poll again.
+      It was behind, so it took a large batch; {share} of that stays within half of the limit. If Java's
+      `max.poll.records` is already below {batch}, take {share} of your value instead. librdkafka has no such setting: take
+      that much less before you poll again.
     command: max.poll.records={records_default}
     libraries:
       - for: [java, kafka-python]
-        title: Set `max.poll.records={records_default}` (default 500); if yours differs, cut it to {share}
+        title: Set `max.poll.records={records_default}` (assuming it is the default 500 now)
         text: >-
-          How long one record takes isn't known. If the slow batch was a full one, {share} of `max.poll.records` stays
-          within half of the limit, whatever it is set to: {records_default} where it is 500, the default.
+          It was behind, so it took a large batch; {share} of that stays within half of the limit. If `max.poll.records`
+          is already below {batch}, take {share} of your value instead.
         command: max.poll.records={records_default}
       - for: [librdkafka, aiokafka]
         title: Shrink each batch to {share} of its size, so that it polls in time
-        text: >-
-          How long one message takes isn't known. {share} of what your code takes between two polls stays within half
-          of the limit: {records_default} messages where it took 500.
+        text: It was behind. {share} of what your code takes between two polls stays within half of the limit.
     avoid: *heartbeats
     verify: *noleave
   - id: time-a-batch
     title: Read what the consumer{on_host} logged before its poll timeout
-    tells: Look for a blocked call; restart it if it still hangs.
+    tells: Look for a blocked call; if the batch was just large, {poll_timeout_fix}.
     safety: look
-    when: not has(per_record_seconds)
+    when: pace_unknown
     text: >-
       Not known yet: {per_record_missing}. Time a batch in the consumer from one poll to the next (Java has it in
       `time-between-poll-max` and `poll-idle-ratio-avg`), and divide by the records in it (at most 500 in Java, unless
@@ -215,16 +248,17 @@ steps:
     remedy: raise max.poll.interval.ms
     title: Or set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds})
     safety: change-client
-    when: seen_between_polls
+    when: poll_ms <= 86400000
     compute:
       - name: poll_ms
-        expr: min(86400000, stall_seconds * 1.5 * 1000)
+        expr: stall_seconds * 1.5 * 1000
         unit: ms
+        when: seen_between_polls
         round: up 10000
         show: "longest time between two polls {stall_seconds} × 1.5 = {poll_ms.exact} → `{poll_ms}` ms"
     text: >-
       If processing can't be made faster, the limit has to cover the slowest batch. By the client's own metrics it took
-      {stall_seconds}, against a limit of {rebalance_timeout_seconds}.
+      {stall_seconds}, against a limit of {rebalance_timeout_seconds}. A consumer that hangs then keeps its partitions for {poll_ms}.
     command: max.poll.interval.ms={poll_ms}
     avoid: &hours
       text: Don't set it to hours to be safe.
@@ -237,18 +271,21 @@ steps:
     remedy: raise max.poll.interval.ms
     title: Or set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds})
     safety: change-client
-    when: not seen_between_polls
+    when: poll_ms <= 86400000
     compute:
+      - name: slow_batch
+        when: not seen_between_polls
+        expr: max(delta_seconds, rebalance_timeout_seconds) + return_seconds
+        unit: s
+        show: "from its last poll until it was back, about {slow_batch}"
       - name: poll_ms
-        expr: min(86400000, max(delta_seconds + return_seconds, rebalance_timeout_seconds) * 1.5 * 1000)
+        expr: slow_batch * 1.5 * 1000
         unit: ms
         round: up 10000
-        show: >-
-          ({delta_seconds} from its last commit to its leave + {return_seconds} until it was back, not below today's
-          {rebalance_timeout_seconds}) × 1.5 = {poll_ms.exact} → `{poll_ms}` ms
+        show: "{slow_batch} × 1.5 = {poll_ms.exact} → `{poll_ms}` ms"
     text: >-
-      If processing can't be made faster, the limit has to cover the slowest batch. This one took about {delta_seconds}
-      and {return_seconds} more.
+      If processing can't be made faster, the limit has to cover the slowest batch, here about {slow_batch}. A consumer that
+      hangs then keeps its partitions for {poll_ms}.
     command: max.poll.interval.ms={poll_ms}
     avoid: *hours
     verify:

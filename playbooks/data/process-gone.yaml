@@ -40,7 +40,7 @@ steps:
       shows: No further member is lost.
       wait: 15m
   - id: find-why-it-died
-    title: Check whether `{who}` is running
+    title: Check whether `{who}`{on_host} is running
     tells: If not, look for an OOM kill.
     safety: look
     when: nobody_knows_where

@@ -9,7 +9,9 @@ symptoms:
   logs: ["Preparing to rebalance group", "Attempt to heartbeat failed since group is rebalancing"]
   alerts: [KafkaGroupRebalanceStorm, KafkaGroupUnwell]
 conditions:
-  library_has_static_members: not has(library) or library not in ["kafka-go", "kafkajs"]
+  rebalances_could_be_cheaper: >-
+    (not has(library) or library not in ["kafka-go", "kafkajs"])
+    and (has(protocol) and protocol == "consumer" or assignor in ["range", "roundrobin", "sticky"])
 steps:
   - id: find-short-lived-members
     title: Find what starts short-lived consumers with `group.id={group}`
@@ -77,9 +79,9 @@ steps:
     verify: *calm
   - id: gentler-rebalances
     remedy: change partition.assignment.strategy, change group.instance.id
-    title: Make a rebalance cheaper
+    title: Use a cooperative assignor (now `{assignor}`)
     safety: change-client
-    when: library_has_static_members
+    when: rebalances_could_be_cheaper
     text: >-
       A cooperative assignor (Java's CooperativeStickyAssignor, `cooperative-sticky` in librdkafka and franz-go) moves
       only what has to move, and the others read on. Where instances restart often, a fixed `group.instance.id` for each

@@ -9,12 +9,12 @@ symptoms:
   alerts: [KafkaGroupNotStable, KafkaGroupMemberLost]
 conditions:
   cooperative_would_help: >-
-    not (has(protocol) and protocol == "consumer") and not (has(assignor) and assignor contains "cooperative")
+    not (has(protocol) and protocol == "consumer") and assignor in ["range", "roundrobin", "sticky"]
     and not (has(library) and library in ["sarama", "kafka-go", "aiokafka", "kafkajs"])
 steps:
   - id: dump-its-threads
     remedy: dump-threads
-    title: Take a thread dump of `{who}`
+    title: Take a thread dump of `{who}`{on_host}
     tells: Look for a blocked rebalance listener or a slow batch.
     safety: look
     when: not has(host)
@@ -23,25 +23,25 @@ steps:
       another system), or a batch holds the thread that polls.
     libraries:
       - for: [sarama]
-        title: Take a goroutine dump of `{who}`
+        title: Take a goroutine dump of `{who}`{on_host}
         text: &sarama-held >-
           The coordinator waited for it until {dropped_at}. Usual reasons: ConsumeClaim() goes on after the session's context
           has ended, or Cleanup() blocks (a flush, a lock, another system). `/debug/pprof/goroutine?debug=2` shows it;
           SIGQUIT does too and ends the process.
       - for: [kafka-go]
-        title: Take a goroutine dump of `{who}`
+        title: Take a goroutine dump of `{who}`{on_host}
         text: &kafka-go-held >-
           The coordinator waited for it until {dropped_at}. kafka-go joins again by itself in the background, whatever your code
           does with a message. `/debug/pprof/goroutine?debug=2` shows whether its last commit or the way to the
           coordinator held it.
       - for: [franz-go]
-        title: Take a goroutine dump of `{who}`
+        title: Take a goroutine dump of `{who}`{on_host}
         text: &go-held >-
           The coordinator waited for it until {dropped_at}. Usual reasons: a rebalance callback blocks (a flush, a commit, a
           lock), or a batch is worked on while the rebalance waits (with `kgo.BlockRebalanceOnPoll`, until
           AllowRebalance()). `/debug/pprof/goroutine?debug=2` shows it; SIGQUIT does too and ends the process.
       - for: [kafkajs]
-        title: Check what blocks the handler of `{who}`
+        title: Check what blocks the handler of `{who}`{on_host}
         text: &js-held >-
           The coordinator waited for it until {dropped_at}. Usual reason: eachMessage or eachBatch doesn't return (a call
           without a timeout, a batch that is too long), so the member could not join again. A stack with `node --inspect`
@@ -122,7 +122,7 @@ steps:
     verify: *rejoins
   - id: cooperative
     remedy: change partition.assignment.strategy
-    title: Use cooperative rebalancing
+    title: Use a cooperative assignor (now `{assignor}`)
     safety: change-client
     when: cooperative_would_help
     text: >-

@@ -87,20 +87,20 @@ steps:
         expr: 'has(session_max_seconds) ? session_max_seconds : 1800.0'
         unit: s
       - name: session_ms
-        expr: min(longest, max(45, return_seconds * 2)) * 1000
+        expr: max(session_timeout_seconds, min(longest, max(45, ceil(return_seconds * 2 / 5) * 5))) * 1000
         unit: ms
-        round: up 5000
         show: >-
-          {return_seconds} to come back × 2, at least the default of 45 s, at most the broker's limit of {longest} = {session_ms.exact} → `{session_ms}` ms
+          {return_seconds} to come back × 2, at least 45 s and today's {session_timeout_seconds}, at most {longest} → `{session_ms}` ms
     text: >-
       A static member that is back within its session timeout keeps its partitions without a rebalance. Give each
-      instance a fixed id, and `session.timeout.ms={session_ms}`.
+      instance a fixed id, and `session.timeout.ms={session_ms}` (now {session_timeout_seconds}). One that doesn't come back
+      leaves its partitions unread for that long.
     kip848:
       safety: change-broker
       text: >-
         A static member that is back within its session timeout keeps its partitions. Give each instance a fixed
         `group.instance.id`. The session timeout is a setting of the group (from Kafka 4.0 on), not of the client: let it
-        be at least `consumer.session.timeout.ms={session_ms}`.
+        be at least `consumer.session.timeout.ms={session_ms}` (now {session_timeout_seconds}).
       command: >-
         kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name {group}
         --add-config consumer.session.timeout.ms={session_ms}
@@ -111,7 +111,7 @@ steps:
           why: They fence each other.
         text: >-
           A static member that is back within its session timeout keeps its partitions without a rebalance. Give each
-          instance a fixed `group.instance.id`, and `session.timeout.ms={session_ms}`. Without it a restart of
+          instance a fixed `group.instance.id`, and `session.timeout.ms={session_ms}` (now {session_timeout_seconds}). Without it a restart of
           {return_seconds} costs two rebalances.
     avoid:
       text: Don't do it where processing is slow.

@@ -17,12 +17,14 @@ conditions:
     not has(stall_seconds)
     or not has(metrics_cover_drop) and stall_seconds < pause_needed(session_timeout_seconds, heartbeat_interval_seconds)
   timeout_unknown: has(metrics_cover_drop) and not has(session_timeout_seconds)
-  longer_session_helps: >-
-    stall_seconds >= pause_needed(session_timeout_seconds, heartbeat_interval_seconds)
-    and (not has(session_max_seconds) or session_timeout_seconds < session_max_seconds)
+  # Only a member that came back was alive: for a dead one a longer session delays the failover.
   session_is_short: >-
-    session_timeout_seconds > 0 and session_timeout_seconds < 30 and (not has(stall_seconds) or stall_seconds < 30)
-    and (not has(session_max_seconds) or session_timeout_seconds < session_max_seconds)
+    session_timeout_seconds > 0
+    and max(session_timeout_seconds, longest_silence_seconds) < min(30, has(session_max_seconds) ? session_max_seconds : 30)
+    and (not has(stall_seconds) or stall_seconds < pause_needed(session_timeout_seconds, heartbeat_interval_seconds))
+  pause_is_known: >-
+    has(stall_seconds) and stall_seconds >= pause_needed(session_timeout_seconds, heartbeat_interval_seconds)
+    or longest_silence_seconds >= 30
   java_without_poll_metrics: not has(stall_seconds) and (not has(library) or library == "java")
 steps:
   - id: find-the-process
@@ -147,26 +149,30 @@ steps:
       wait: 10m
   - id: longer-session
     remedy: raise session.timeout.ms
-    title: As a stopgap, set `session.timeout.ms={session_ms}`
+    title: As a stopgap, set `session.timeout.ms={session_ms}` (now {session_timeout_seconds})
     safety: change-client
-    when: longer_session_helps
+    when: session_ms > pause_ms
     compute:
-      - name: longest
-        expr: 'has(session_max_seconds) ? session_max_seconds : 1800.0'
+      - name: pause_ms
+        when: pause_is_known
+        expr: 'max(session_timeout_seconds, has(stall_seconds) && stood_still ? stall_seconds : longest_silence_seconds) * 1000'
+        unit: ms
+      - name: longest # after a pause beyond their poll limit these libraries leave anyway
+        expr: >-
+          min(300, has(session_max_seconds) ? session_max_seconds : 300.0,
+          has(library) && library in ["java", "kafka-python"] && has(rebalance_timeout_seconds) ? rebalance_timeout_seconds : 300.0)
         unit: s
       - name: session_ms
-        expr: min(longest, max(stall_seconds * 1.5, session_timeout_seconds)) * 1000
+        expr: min(longest * 1000, ceil(pause_ms * 1.5 / 5000) * 5000)
         unit: ms
-        round: up 5000
-        show: >-
-          longest pause {stall_seconds} × 1.5 (not below today's {session_timeout_seconds}, not above the broker's limit of {longest}) = {session_ms.exact} → `{session_ms}` ms
+        show: "longest pause {pause_ms} × 1.5, rounded up, at most {longest} → `{session_ms}` ms"
     text: >-
-      It buys time while you look for the pause. Leave `heartbeat.interval.ms` alone: more heartbeats per timeout are
-      safer.
+      It outlasts pauses of {pause_ms} while you look for their cause. Leave `heartbeat.interval.ms` alone: more heartbeats
+      per timeout are safer.
     command: session.timeout.ms={session_ms}
     kip848:
       safety: change-broker
-      title: As a stopgap, set `consumer.session.timeout.ms={session_ms}` for the group
+      title: As a stopgap, set `consumer.session.timeout.ms={session_ms}` for the group (now {session_timeout_seconds})
       text: >-
         In a KIP-848 group the session timeout is a setting of the group (from Kafka 4.0 on), at most
         `group.consumer.max.session.timeout.ms` of the brokers; without it `group.consumer.session.timeout.ms` of the
@@ -176,7 +182,7 @@ steps:
         --add-config consumer.session.timeout.ms={session_ms}
     avoid:
       text: Don't leave it there.
-      why: A dead process then holds its partitions unread for as long.
+      why: A dead process then holds its partitions unread for {session_ms}.
     verify:
       read: The group's membership.
       shows: No member is evicted.
@@ -196,14 +202,14 @@ steps:
       - name: session_ms
         expr: 'has(session_max_seconds) ? min(45.0, session_max_seconds) * 1000 : 45000.0'
         unit: ms
-        show: "Kafka's default, 45 s, or the broker's limit if that is less → `{session_ms}` ms"
+        show: "Kafka's default, 45 s, or the most that is accepted → `{session_ms}` ms"
     text: >-
       This member had a session of {session_timeout_seconds}. A pause of {least} can end that: a full garbage
-      collection, or a throttled container. Keep `heartbeat.interval.ms` at a third of it or below.
+      collection, or a throttled container. A dead process then holds its partitions unread for {session_ms}.
     command: session.timeout.ms={session_ms}
     kip848:
       safety: change-broker
-      title: Set `consumer.session.timeout.ms={session_ms}` for the group
+      title: Set `consumer.session.timeout.ms={session_ms}` for the group (now {session_timeout_seconds})
       text: >-
         This member had a session of {session_timeout_seconds}. A pause of {least} can end that: a full garbage
         collection, or a throttled container. In a KIP-848 group it is a setting of the group (from Kafka 4.0 on), not of
@@ -213,6 +219,19 @@ steps:
       remedy: raise heartbeat.interval.ms
       text: Don't raise `heartbeat.interval.ms` together with it.
       why: More heartbeats per session survive more lost ones.
+    verify:
+      read: The group's membership.
+      shows: No member is evicted.
+      wait: 30m
+  - id: end-the-pauses
+    remedy: add-memory, add-cpu
+    title: End the pauses of `{who}`{on_host}
+    tells: Give it more heap or CPU, or move it to another host.
+    safety: change-client
+    when: has(loop_seconds)
+    text: >-
+      It is evicted about every {loop_seconds}. Long pauses in its GC log call for more heap, throttling for a higher CPU
+      limit. If there is neither, suspect its host or its network.
     verify:
       read: The group's membership.
       shows: No member is evicted.

@@ -20,8 +20,9 @@ steps:
       wait: 15m
   - id: set-the-default
     remedy: raise max.incremental.fetch.session.cache.slots
-    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` on all brokers with the next planned restart
+    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
+    when: slots_new > slots
     compute:
       - name: slots_new
         expr: 'max(1000, has(demand_consumers) && has(demand_followers) ? slots_for(sessions_planned(demand_consumers, demand_followers) * skew_for(sessions_planned(demand_consumers, demand_followers))) : 0)'
@@ -29,8 +30,7 @@ steps:
         round: up 8
         show: "Kafka's default of 1,000, or what the clients here need if that is more: {slots_new}"
     text: >-
-      Take a multiple of 8, since each of 8 shards gets an eighth. The setting is read at start: plan it for the next
-      rolling restart.
+      Consumers then name only changed partitions in a fetch. Set it on all brokers that have fewer; it is read at startup.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
       text: Don't set a value between 1 and 7.

@@ -11,7 +11,7 @@ symptoms:
 steps:
   - id: look-at-the-leader
     remedy: dump-threads
-    title: Take {stack_dump} of `{who}`
+    title: Take {stack_dump} of `{who}`{on_host}
     tells: Look for a blocked assignor.
     safety: look
     when: not has(host)

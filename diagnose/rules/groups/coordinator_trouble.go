@@ -129,7 +129,7 @@ func troubleFacts(l *loss, lost lossScope, groups []string) []diagnose.Fact {
 	v.Time("dropped_at", l.by)
 	if l.session() > 0 {
 		v.Seconds("session_timeout_seconds", l.session())
-		v.Seconds("session_max_seconds", l.s.longestSession())
+		v.Seconds("session_max_seconds", l.longestSession())
 	}
 	v.Text("protocol", protocolOf(lost))
 	v.Count("returned_members", lost.countRejoined())

@@ -216,7 +216,7 @@ func (p loop) restartsBatch() bool {
 func (p loop) findBacklog() diagnose.Answer {
 	answer := diagnose.Unknown
 	for _, l := range p.losses {
-		if a := l.hadBacklog(); a != diagnose.Unknown && answer != diagnose.No {
+		if _, a := l.measureBacklog(); a != diagnose.Unknown && answer != diagnose.No {
 			answer = a
 		}
 	}

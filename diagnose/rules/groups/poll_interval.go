@@ -45,6 +45,8 @@ func batchSpecs() []diagnose.FactSpec {
 			Meaning: "full where it was behind at its last poll, small where it had kept up, finishing where restarted consumers work off the backlog"},
 		diagnose.FactSpec{Name: "slowest_batch_seconds", Unit: diagnose.UnitSeconds, Optional: true,
 			Meaning: "the longest time from an evicted member's last poll to its return; while none is back from a full batch, a quarter more than the limit"},
+		diagnose.FactSpec{Name: "backlog_records", Unit: diagnose.UnitCount, Optional: true, Meaning: "about how many records were unread at its last poll, where batches is full"},
+		diagnose.FactSpec{Name: "polled_at", Unit: diagnose.UnitTime, Optional: true, Meaning: "about when it last polled"},
 	)
 }
 
@@ -61,7 +63,10 @@ func (p loop) batchFacts() []diagnose.Fact {
 		v.Text("batches", "small")
 	}
 	var slowest time.Duration
+	var most float64
 	for _, l := range p.losses {
+		unread, _ := l.measureBacklog()
+		most = max(most, unread)
 		if l.back != nil && (l.sil.known || l.commitsVisible()) {
 			slowest = max(slowest, l.back.at.Sub(l.lastActive()))
 		}
@@ -72,20 +77,31 @@ func (p loop) batchFacts() []diagnose.Fact {
 	if slowest > 0 {
 		v.Seconds("slowest_batch_seconds", slowest)
 	}
+	if backlog == diagnose.Yes {
+		v.Count("backlog_records", int(most))
+	}
+	if len(p.losses) > 0 && p.last().pollLimit() > 0 {
+		v.Time("polled_at", p.last().polledAt())
+	}
 	return v
 }
 
 // smallBatch is the number of records that no max.poll.records would cut in time.
 const smallBatch = 20
 
-// hadBacklog says whether more was unread at its last poll than arrives between two commits. The
-// end offsets of that moment are worked out from later ones, so a burst in between counts as unread.
-func (l *loss) hadBacklog() diagnose.Answer {
-	polled := l.by.Add(-l.pollLimit())
+// polledAt is one poll limit before it fell silent.
+func (l *loss) polledAt() time.Time {
 	if l.static() {
-		polled = polled.Add(-l.session())
+		return l.by.Add(-l.pollLimit() - l.session())
 	}
-	unread, usual, seen := 0.0, float64(smallBatch), 0
+	return l.by.Add(-l.pollLimit())
+}
+
+// measureBacklog says how much was unread at its last poll, and whether that is more than arrives between two
+// commits. The end offsets of that moment are worked out from later ones, so a burst in between counts as unread.
+func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
+	polled := l.polledAt()
+	usual, seen := float64(smallBatch), 0
 	for _, p := range l.s.g.Progress.Partitions {
 		if !l.had(p.TopicPartition) {
 			continue
@@ -109,13 +125,13 @@ func (l *loss) hadBacklog() diagnose.Answer {
 	}
 	switch {
 	case l.pollLimit() == 0 || seen == 0:
-		return diagnose.Unknown
+		return 0, diagnose.Unknown
 	case unread > 2*usual:
-		return diagnose.Yes
+		return unread, diagnose.Yes
 	case unread <= usual && seen == len(l.m.Partitions):
-		return diagnose.No
+		return unread, diagnose.No
 	}
-	return diagnose.Unknown
+	return unread, diagnose.Unknown
 }
 
 // committedBy is a partition's offset at a moment.

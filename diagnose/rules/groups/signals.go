@@ -184,6 +184,9 @@ func (lost lossScope) facts() []diagnose.Fact {
 	v.Time("dropped_at", l.by)
 	l.timing(&v)
 	l.returning(&v)
+	if d := longestSilence(lost); d > 0 {
+		v.Seconds("longest_silence_seconds", d)
+	}
 	l.podFacts(&v)
 	v.Count("lost_members", len(lost))
 	v.Count("members", max(0, l.s.current()))
@@ -198,7 +201,7 @@ func (l *loss) timing(v *facts.Values) {
 	if l.session() > 0 {
 		v.Seconds("session_timeout_seconds", l.session())
 	}
-	v.Seconds("session_max_seconds", l.s.longestSession())
+	v.Seconds("session_max_seconds", l.longestSession())
 	if l.session() > 0 {
 		beat, by := l.longestHeartbeat()
 		v.Seconds("heartbeat_interval_seconds", beat)
@@ -226,6 +229,24 @@ func (l *loss) timing(v *facts.Values) {
 		v.Seconds("per_record_at_most_seconds", p.atMost)
 	}
 	v.Text("per_record_missing", p.missing)
+}
+
+// longestSession is what broker and client accept: librdkafka doesn't start with a session above its poll limit.
+func (l *loss) longestSession() time.Duration {
+	if lib, _ := l.library(); lib == diagnose.LibraryLibrdkafka && l.s.classic() && l.rebalance() > 0 {
+		return min(l.s.longestSession(), l.rebalance())
+	}
+	return l.s.longestSession()
+}
+
+// longestSilence is the longest time without heartbeats of those who came back; 0 if none did.
+func longestSilence(losses []*loss) (longest time.Duration) {
+	for _, l := range losses {
+		if l.back != nil && l.session() > 0 {
+			longest = max(longest, l.session()+max(0, l.back.at.Sub(l.by)))
+		}
+	}
+	return longest
 }
 
 func (l *loss) returning(v *facts.Values) {
