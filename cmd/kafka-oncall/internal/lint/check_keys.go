@@ -265,6 +265,14 @@ func (c *checker) value(s *setting, k key) {
 		return
 	}
 	v := strings.TrimSpace(s.Value)
+	if len(v) >= 2 && (v[0] == '"' || v[0] == '\'') && v[len(v)-1] == v[0] && !c.doc.yaml && !secret.MatchString(s.name) {
+		severity := Error
+		if k.kind == "string" && k.bounds == "" {
+			severity = Warning // any text is valid, but hardly the one that was meant
+		}
+		c.add(severity, s, note{check: "bad-value", message: "quotes are part of the value here: remove them", source: "java.util.Properties"})
+		return
+	}
 	switch k.kind {
 	case "int", "long", "short", "integer":
 		c.wholeNumber(s, k, v)

@@ -24,7 +24,11 @@ func ParseAll(name string, data []byte, kind Kind) ([]*Doc, error) {
 		return nil, fmt.Errorf("the kind %q is not known", kind)
 	}
 	if isYAML(name, textfile.Decode(data)) {
-		return parseYAML(name, data, kind, 0)
+		docs, err := parseYAML(name, data, kind, 0)
+		if err != nil {
+			return nil, err
+		}
+		return docs, refuseEmpty(docs)
 	}
 	d, err := Parse(name, data, kind)
 	if err != nil {
@@ -94,17 +98,20 @@ func parseYAML(name string, data []byte, kind Kind, nested int) ([]*Doc, error) 
 		}
 	}
 	slices.SortStableFunc(f.docs, func(a, b *Doc) int { return cmp.Compare(a.Line, b.Line) })
-	return f.docs, f.nothing()
+	return f.docs, nil
 }
 
-// nothing is the error for a file without a single place that is read.
-func (f *yamlFile) nothing() error {
+// noSettings is why a document without anything of Kafka's is skipped.
+const noSettings = "no Kafka settings in it"
+
+// refuseEmpty is the error for a file without a single place that is read.
+func refuseEmpty(docs []*Doc) error {
 	var why []string
-	for _, d := range f.docs {
+	for _, d := range docs {
 		if d.Skipped == "" || d.connector {
 			return nil
 		}
-		if len(why) < 3 {
+		if len(why) < 3 && d.Skipped != noSettings {
 			why = append(why, d.Part+": "+d.Skipped)
 		}
 	}

@@ -44,7 +44,7 @@ func (f *yamlFile) object(t *tree, n ast.Node, depth int) {
 		o.readApplication()
 	}
 	if len(f.docs) == o.before && t.err == nil {
-		o.skip(o.name, "no Kafka settings in it")
+		o.skip(o.name, noSettings)
 	}
 }
 
@@ -394,10 +394,11 @@ func (o *object) block(p pair, label, s string) {
 			return
 		}
 		docs, err := parseYAML(o.f.name, []byte(s), o.f.kind, o.f.nested+1)
-		if err != nil {
+		// A dashboard or another program's file is no more worth a word than any other value.
+		if err != nil && (strings.Contains(strings.ToLower(s), "kafka") || settingsText(s)) {
 			o.skip(o.name+" "+label, problem(err))
-			return
 		}
+		docs = slices.DeleteFunc(docs, func(d *Doc) bool { return d.Skipped == noSettings })
 		for _, d := range docs {
 			d.Part = o.name + " " + label + ", " + d.Part
 			inner.move(d)

@@ -150,8 +150,8 @@ func TestYAMLThatCannotBeRead(t *testing.T) {
 		name, text, want string
 		line, col        int
 	}{
-		{"nothing of Kafka's", "name: x\nlist: [1, 2]\n", "holds no Kafka settings that are read (document in line 1: no Kafka settings in it). Read are spring.kafka.…", 0, 0},
-		{"another resource", "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: d}\n", "(Deployment d: no Kafka settings in it)", 0, 0},
+		{"nothing of Kafka's", "name: x\nlist: [1, 2]\n", "holds no Kafka settings that are read. Read are spring.kafka.…", 0, 0},
+		{"another resource", "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: d}\n", "holds no Kafka settings that are read. Read", 0, 0},
 		{"empty", "", "holds no Kafka settings that are read", 0, 0},
 		{"Strimzi without config", strimzi + "Kafka\nmetadata: {name: k}\n", "nothing in spec.kafka.config, spec.configOverrides.server", 0, 0},
 		{"no YAML", "a: b\n c: d\n", "cannot be read as YAML", 1, 4},
