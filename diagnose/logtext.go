@@ -82,8 +82,10 @@ type LogFinding struct {
 	// line before.
 	First time.Time `json:"first,omitzero"`
 	Last  time.Time `json:"last,omitzero"`
-	Count int       `json:"count"`
-	Level string    `json:"level,omitempty"`
+	// Resumed is the first stamp after the lines' last long pause, zero without one.
+	Resumed time.Time `json:"resumed,omitzero"`
+	Count   int       `json:"count"`
+	Level   string    `json:"level,omitempty"`
 
 	Group    string `json:"group,omitempty"`
 	Member   string `json:"member,omitempty"`
@@ -175,6 +177,7 @@ const (
 	LogLeaderDisconnect  LogKind = "sync-disconnect"
 	LogJoined            LogKind = "joined"
 	LogSynced            LogKind = "synced"
+	LogClientReady       LogKind = "client-ready" // it has started, and reached the cluster
 	LogNotCoordinator    LogKind = "not-coordinator"
 	LogCoordinatorLost   LogKind = "coordinator-lost"
 	LogCoordinatorFound  LogKind = "coordinator-found"

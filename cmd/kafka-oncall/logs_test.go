@@ -239,3 +239,10 @@ func TestLogProgress(t *testing.T) {
 		}
 	}
 }
+
+func TestFailedFetchIsNoQuietExit(t *testing.T) {
+	const line = "INFO Error sending fetch request (sessionId=INVALID, epoch=INITIAL) to node 4: org.apache.kafka.common.errors.DisconnectException."
+	if r := cliStdin(t, line, "diagnose", "--logs", "-"); r.code != exitUndecided {
+		t.Errorf("exit code %d: %s", r.code, r.stdout)
+	}
+}

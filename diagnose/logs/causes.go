@@ -3,6 +3,7 @@ package logs
 import (
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -61,7 +62,27 @@ func spellCode(code, message string) []pattern {
 }
 
 // aboutKafka tells Kafka's errors from those of other libraries with the same name.
-var aboutKafka = regexp.MustCompile(`(?i)kafka|broker|topic|partition|consumer|producer|coordinator|controller|sarama|offset|replica|group|leader|epoch|txn|transaction|sasl|fetch|correlation|\[Error -?\d+\]`)
+var aboutKafka = regexp.MustCompile(`(?i)kafka|broker|topic|partition|consumer|producer|coordinator|controller|sarama|offset|replica|group|leader|epoch|txn|transaction|sasl|fetch|heartbeat|member.?id|correlation|\[Error -?\d+\]`)
+
+// numericCode is an error code in a field. Kafka Streams' "error code 1" is none of the protocol's.
+var numericCode = regexp.MustCompile(`(?i)\berr(?:or)?(?:[_.-]?code\\?["']?\s*[=:]? ?| code = )\\?["']?(-?\d{1,3})\b`)
+
+// otherCodes are systems that number their errors, too.
+var otherCodes = regexp.MustCompile(`(?i)sql|jdbc|mongo|grpc|http|zookeeper`)
+
+// nameCodes writes Kafka's name behind each error code that a line about Kafka gives as a number.
+func nameCodes(text string) string {
+	if !strings.Contains(text, "ode") && !strings.Contains(text, "CODE") || !numericCode.MatchString(text) || !aboutKafka.MatchString(text) || otherCodes.MatchString(text) {
+		return text
+	}
+	return numericCode.ReplaceAllStringFunc(text, func(field string) string {
+		code, _ := strconv.ParseInt(numericCode.FindStringSubmatch(field)[1], 10, 16)
+		if e := kerr.TypedErrorForCode(int16(code)); e != nil && int64(e.Code) == code && !strings.Contains(text, e.Message) {
+			return field + " (" + e.Message + ")"
+		}
+		return field
+	})
+}
 
 // hasToken says that a name ends at a position, and isn't part of a longer one.
 func hasToken(text, token string, end int) bool {

@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -167,6 +168,9 @@ func word(o map[string]any, key string) string {
 	case map[string]any:
 		if m, ok := v["message"].(string); ok {
 			return cleaned([]byte(strings.ReplaceAll(m, "\n", " ")))
+		}
+		if code := cmp.Or(word(v, "errorCode"), word(v, "error_code")); code != "" {
+			return "errorCode=" + code
 		}
 		return word(v, "epochSecond") // log4j2's instant
 	}

@@ -225,13 +225,37 @@ func (r *Reader) several() {
 		for to < len(all) && r.goesOn(all, from, to) {
 			to++
 		}
-		if to-from == 1 || !r.oneRecord(all[from:to]) {
+		if to-from > 1 && !r.oneRecord(all[from:to]) {
+			to = from + 1
+		}
+		if to = max(to, r.findKnownEnd(all, from)); to-from == 1 {
 			each(from, to)
 		} else {
 			r.whole([]byte(joined(all[from:to])), h.first+int64(from))
 		}
 		from = to
 	}
+}
+
+// findKnownEnd finds a record that somebody broke by hand, at any width: it ends with the last
+// line that completes a known text. Without one it returns from.
+func (r *Reader) findKnownEnd(all []string, from int) int {
+	const mostParts = 6
+	end := from
+	known, _ := r.match(all[from])
+	for to := from + 2; to <= min(len(all), from+mostParts); to++ {
+		before := strings.TrimSpace(all[to-2])
+		part, _ := r.match(all[to-1])
+		if part.pattern != nil && known.pattern != nil && (part.pattern == known.pattern || strings.HasSuffix(before, ".")) {
+			break // another record
+		}
+		whole, _ := r.match(strings.Join(all[from:to], " "))
+		if whole.pattern != known.pattern && (whole.pattern != part.pattern || first(clientForms, all[from]) != "") {
+			end = to
+		}
+		known = whole
+	}
+	return end
 }
 
 // withoutMargin drops the indentation and the quote marks that all lines share, and the
@@ -274,7 +298,7 @@ func (r *Reader) goesOn(all []string, from, next int) bool {
 	if c := all[next][:1]; len(all[next-1]) >= minWidth && c >= "a" && c <= "z" && !strings.ContainsAny(all[next-1][len(all[next-1])-1:], ".:)]}") {
 		return true
 	}
-	if before := strings.TrimSpace(all[next-1]); strings.HasSuffix(before, ":") && !strings.HasSuffix(before, "):") {
+	if before := strings.TrimSpace(all[next-1]); strings.HasSuffix(before, ",") || strings.HasSuffix(before, ":") && !openMember.MatchString(before) {
 		return true // the reason follows
 	}
 	widest := 0

@@ -80,6 +80,9 @@ func (k *keeper) add(f diagnose.LogFinding) *diagnose.LogFinding {
 	if x.First.IsZero() || f.First.Before(x.First) {
 		x.First = f.First
 	}
+	if !x.Last.IsZero() && f.First.Sub(x.Last) > logcause.Pause {
+		x.Resumed = f.First
+	}
 	if f.Last.After(x.Last) {
 		x.Last = f.Last
 	}

@@ -2,6 +2,7 @@ package logs
 
 import (
 	"regexp"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
@@ -72,7 +73,7 @@ func (p *pattern) fits(text string, end int) bool {
 // brod; Kafka's were checked against recorded runs.
 func table() []pattern {
 	var out []pattern
-	for _, part := range [][]pattern{fetchPatterns(), brokerPatterns(), frameworkPatterns(), javaPatterns(), javaRoutinePatterns(), clientPatterns(), errorPatterns(), troublePatterns(), connectionPatterns(), appPatterns()} {
+	for _, part := range [][]pattern{fetchPatterns(), brokerPatterns(), frameworkPatterns(), rejectionPatterns(), javaPatterns(), javaRoutinePatterns(), clientPatterns(), readyPatterns(), errorPatterns(), troublePatterns(), connectionPatterns(), appPatterns()} {
 		out = append(out, part...)
 	}
 	return out
@@ -87,7 +88,7 @@ func fetchPatterns() []pattern {
 		p(diagnose.LogFetchTransport, java, "error sending fetch request", `sessionId=(?P<member>\w+), epoch=(?P<detail>\w+)\) to node (?P<node>\d+)`),
 		p(diagnose.LogFetchNoHandler, java, "unable to find fetchsessionhandler for node", ""),
 		p(diagnose.LogRebootstrap, java, "rebootstrap requested by server", ""),
-		p(diagnose.LogFetchUnknown, python, "fetchsessionidnotfound", ""),
+		p(diagnose.LogFetchUnknown, python, "fetchsessionidnotfound", `epoch=(?P<n>\d+)|$`),
 		p(diagnose.LogFetchRefused, franz, "broker likely maxed on sessions", ""),
 		p(diagnose.LogFetchUnknown, franz, "received sessionidnotfound from our in use session", ""),
 		p(diagnose.LogFetchEpoch, franz, "invalidfetchsessionepoch", ""),
@@ -212,6 +213,40 @@ func frameworkPatterns() []pattern {
 	}
 }
 
+// unknownMember is UNKNOWN_MEMBER_ID as any client spells it.
+const unknownMember = `(?i:unknown.?member|not aware of this member|member is not known)`
+
+// rejectionPatterns are rejections whose line also says what state the client was in.
+func rejectionPatterns() []pattern {
+	const rejected = `(?:` + unknownMember + `|ILLEGAL_GENERATION|generation id is not valid)`
+	out := []pattern{
+		p(diagnose.LogHeartbeatUnknown, franz, "heartbeat errored again", `(?P<detail>`+logcause.WhileRevoking+`).*`+rejected),
+		p(diagnose.LogHeartbeatUnknown, rdkafka, "heartbeat error response", unknownMember),
+		p(diagnose.LogHeartbeatUnknown, "", "heartbeatresponse", `HeartbeatResponse.*`+unknownMember),
+	}
+	for _, state := range logcause.NotJoined {
+		is := `(?P<detail>` + regexp.QuoteMeta(state) + `)\b`
+		out = append(out, p(diagnose.LogMemberUnknown, "", strings.ToLower(state), `(?i:commit).*`+is+`.*`+rejected))
+	}
+	return out
+}
+
+// readyPatterns are the lines with which a start ends, where they aren't those of a join.
+func readyPatterns() []pattern {
+	return []pattern{
+		p(diagnose.LogClientReady, sarama, "successfully initialized new client", ""),
+		p(diagnose.LogClientReady, sarama, "added subscription to", `consumer/broker/`),
+		p(diagnose.LogClientReady, kafkago, "subscribed to topics and partitions: map[{", ""),
+		p(diagnose.LogClientReady, rdkafka, "): assigned:", `Group (?P<group>\S+) rebalanced .*assigned: \S`),
+		p(diagnose.LogClientReady, rdkafka, "new assignment of", `Group "[^"]+": new assignment of [1-9]`),
+		p(diagnose.LogClientReady, rdkafka, "delegating assign of", `Group "[^"]+": delegating assign of [1-9]`),
+		p(diagnose.LogClientReady, java, "partitions assigned: [", `assigned: \[\S+-\d`),
+		p(diagnose.LogClientReady, java, "state transition from rebalancing to running", ""),
+		p(diagnose.LogClientReady, java, "finished starting connectors and tasks", ""),
+		p(diagnose.LogClientReady, java, "producerid set to", `set to \d+ with epoch 0`),
+	}
+}
+
 func javaPatterns() []pattern {
 	return []pattern{
 		p(diagnose.LogPollOvershoot, java, "exceeded approximately by", `by (?P<n>\d+) ?ms`),
@@ -244,7 +279,6 @@ func javaPatterns() []pattern {
 		p(diagnose.LogSessionTimedOut, java, "session timed out without receiving a heartbeat response", ""),
 		p(diagnose.LogHeartbeatCut, java, "cancelled in-flight heartbeat", ""),
 		p(diagnose.LogSyncUnknown, java, "syncgroup failed", `not aware of this member|UNKNOWN_MEMBER_ID`),
-		p(diagnose.LogSyncUnknown, java, "unknown_member_id from sync_group", ""),
 		p(diagnose.LogSyncUnknown, java, "unknown_member_id from sync_group", ""),
 		p(diagnose.LogAlreadyRebalance, java, "syncgroup failed: the group began another rebalance", ""),
 		p(diagnose.LogLeaderDisconnect, java, "rebalance failed due to", `Disconnect`),
@@ -324,6 +358,8 @@ func clientPatterns() []pattern {
 		p(diagnose.LogSyncUnknown, python, "syncgroup for group", `SyncGroup for group (?P<group>\S+) failed due to .*(?:UnknownMemberId|IllegalGeneration)`),
 		p(diagnose.LogHeartbeatRebal, python, "heartbeat failed for group", `Heartbeat failed for group (?P<group>\S+) because it is rebalancing`),
 		p(diagnose.LogHeartbeatRebal, python, "rebalanceinprogresserror", ""),
+		p(diagnose.LogHeartbeatRebal, python, "is rebalancing; rejoining", `Group (?P<group>\S+) is`),
+		p(diagnose.LogCoordinatorLost, python, "-- marking coordinator dead", ""),
 		p(diagnose.LogCoordinatorLost, python, "marking the coordinator dead", `for ?group (?P<group>[^\s:]+?)[.:]?(?: |$)`),
 		p(diagnose.LogFenced, python, "fencedinstanceid", ""),
 		p(diagnose.LogFenced, python, "due to fenced id error", `for group (?P<group>\S+)`),
@@ -336,7 +372,7 @@ func clientPatterns() []pattern {
 		p(diagnose.LogPartitionsLost, franz, "were we kicked from the group", ""),
 		p(diagnose.LogCommitFailed, franz, "offset commit returned a fatal group member error", ""),
 		p(diagnose.LogJoined, python, "successfully joined group", `group (?P<group>\S+) with generation`),
-		p(diagnose.LogJoined, kafkago, "joined group", `joined group (?P<group>\S+) as member (?P<member>\S+) in generation`),
+		p(diagnose.LogJoined, kafkago, "joined group", `joined group (?P<group>\S+) as member (?P<member>.+?) in generation`),
 		p(diagnose.LogCommitFailed, python, "offsetcommit failed for group", `for group (?P<group>\S+) due to group error \((?P<detail>.*?)\)`),
 		p(diagnose.LogCoordinatorFound, python, "discovered coordinator", `for group (?P<group>\S+)`),
 		p(diagnose.LogCoordinatorFound, sarama, "client/coordinator coordinator for", `for (?:consumergroup |consumer group )?(?P<group>\S+) is #`),
@@ -348,7 +384,9 @@ func clientPatterns() []pattern {
 		p(diagnose.LogHeartbeatRebal, kafkajs, "response heartbeat(key: 12", `rebalancing`),
 		p(diagnose.LogHeartbeatUnknown, franz, "heartbeat errored", `UNKNOWN_MEMBER_ID`),
 		p(diagnose.LogHeartbeatRebal, franz, "heartbeat errored", `REBALANCE_IN_PROGRESS`),
-		p(diagnose.LogSyncUnknown, franz, "sync", `(?i)sync.*(?:failed|errored).*UNKNOWN_MEMBER_ID`),
+		p(diagnose.LogSyncUnknown, franz, "sync", `(?i)\bsync.*(?:failed|errored).*UNKNOWN_MEMBER_ID`),
+		p(diagnose.LogSyncUnknown, "", "syncgroup", `(?i)\bsync ?group.*`+unknownMember),
+		p(diagnose.LogSyncUnknown, "", "sync_group", `(?i)\bsync_group.*`+unknownMember),
 		p(diagnose.LogHeartbeatUnknown, franz, "rejoining without a member id", ""),
 		p(diagnose.LogJoined, franz, "new group session begun", ""),
 		p(diagnose.LogRejoin, franz, "rejoining the group", ""),
@@ -396,7 +434,6 @@ func troublePatterns() []pattern {
 		p(diagnose.LogNotLoggedIn, java, "an authentication error occurred in the heartbeat thread", ""),
 		p(diagnose.LogNotLoggedIn, python, "saslauthenticate error", ""),
 		p(diagnose.LogNotLoggedIn, sarama, "auth error", `SASL v\d auth error`),
-		p(diagnose.LogNotLoggedIn, franz, "is sasl missing", ""),
 		p(diagnose.LogTLSFailed, franz, "is tls misconfigured", ""),
 		p(diagnose.LogTLSFailed, "", "ssl handshake failed", ""),
 		p(diagnose.LogTLSFailed, "", "sslhandshakeexception", ""),

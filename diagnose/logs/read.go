@@ -247,6 +247,7 @@ func (r *Reader) record(rec record, shown string) {
 	if isFrame(rec.text) {
 		return
 	}
+	rec.text = nameCodes(rec.text)
 	best, ended := r.match(rec.text)
 	exception := isThrown(rec.text) || r.pythonThrower != "" && strings.Contains(rec.text, "Error: ")
 	level := normalizeLevel(cmp.Or(rec.level, levelOf(rec.text)))
@@ -255,7 +256,7 @@ func (r *Reader) record(rec record, shown string) {
 	if level == "" && !exception && unlogged.MatchString(rec.text) {
 		level = levelError
 	}
-	unknown := best.pattern == nil && (exception || weighLevel(level) > 0 || reportsFailure(rec.text, level))
+	unknown := best.pattern == nil && (exception || weighLevel(level) > 0 && !isRoutine(rec.text) || reportsFailure(rec.text, level))
 	// Below an error, a line without a level is the rest of its message.
 	if !goesOn && (best.pattern != nil || exception || level != "" || unknown && weighLevel(r.trace.level) == 0) {
 		r.closeTrace()

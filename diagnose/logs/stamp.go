@@ -100,7 +100,8 @@ func (c *clockOf) at(text string, end int) time.Time {
 			break
 		}
 		next = to + len(":00")
-		if from > end && !laterColumn.MatchString(text[max(0, from-maxDate):from]) {
+		before := text[max(0, from-maxDate):from]
+		if from > end && !laterColumn.MatchString(before) || !full.IsZero() && inSentence.MatchString(before) {
 			continue
 		}
 		if t, dated := c.parse(text, from, to); dated {
@@ -122,6 +123,9 @@ func (c *clockOf) at(text string, end int) time.Time {
 
 // maxDate is the length of the longest date with its separators.
 const maxDate = 28
+
+// inSentence stands before a time that the message speaks of, such as a token's expiry.
+var inSentence = regexp.MustCompile(` (?:at|on|until|since|after|before):? [\d/-]{10}[T ]$`)
 
 var laterColumn = regexp.MustCompile(`(?:[,;]"?|\| |(?:time|timestamp|ts)"?[=:] ?"?)(?:[\d/.-]{8,10}[T ]|\w{3} \d+, \d{4} @ )$`)
 

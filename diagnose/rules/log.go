@@ -23,7 +23,12 @@ const (
 // named, and where they differ in what to do the answer is undecided.
 func classifyLogs(e diagnose.Evidence) diagnose.Diagnosis {
 	s := text.Read(&e)
-	all := s.Order(rank(findings(s)))
+	all := rank(findings(s))
+	if start := s.NormalStart(); len(all) == 0 && start != nil {
+		all = start
+	} else {
+		all = s.Order(all)
+	}
 	if len(all) == 0 {
 		all = []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, diagnose.Outcome{
 			Answer: diagnose.Unknown, Subject: "log", Missing: []string{text.OnlyText}, Decides: "what the client and the group's coordinator wrote when the trouble began",
@@ -122,7 +127,7 @@ func findings(s *text.Log) []diagnose.Finding {
 		c := s.Group(id)
 		found := c.AboutGroup()
 		if found == nil && !c.Ended() {
-			found = judgeLoggedLosses(s, id, c.Subject)
+			found = c.RaiseLossLoop(judgeLoggedLosses(s, id, c.Subject))
 		}
 		out = append(out, found...)
 	}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -24,6 +25,10 @@ type Cause struct {
 	Transient bool
 	// Weak errors accompany many causes, and are the answer only where nothing else is.
 	Weak bool
+	// Stalls marks errors that keep a client from working for as long as they go on.
+	Stalls bool
+	// AtStart marks lines that a healthy start writes too.
+	AtStart bool
 	// Ends marks lines that say that something stopped, and leave the reason to the stack trace.
 	Ends bool
 	// Headline may hold {topic}. Without one, the error's own words are the headline.
@@ -51,9 +56,19 @@ type Cause struct {
 // FactName is the fact that marks a finding whose first step is its row's Check.
 const FactName = "logged_error"
 
+// Pause is the longest time between two lines of trouble that goes on: a little more than
+// the default max.poll.interval.ms.
+const Pause = 6 * time.Minute
+
+// WhileRevoking is how franz-go says that its revoke callback is still running.
+const WhileRevoking = "waiting for user revoke"
+
+// NotJoined is how clients say that they have no membership.
+var NotJoined = []string{"join-state init", "join state init", "generationId=-1", "generation_id=-1", "generation=-1", "generation: -1", "generation -1"}
+
 var load = sync.OnceValues(func() ([]*Cause, map[string]*Cause) {
 	// A cause stands before its effects, a special case before the general one.
-	table := slices.Concat(setupRows, requestRows, symptomRows)
+	table := slices.Concat(setupRows, loginRows, clientRows, requestRows, symptomRows)
 	byName := map[string]*Cause{}
 	for i, c := range table {
 		c.Rank, c.Kind = i, cmp.Or(c.Kind, diagnose.LogKnownError)

@@ -10,6 +10,7 @@ var requestRows = []*Cause{
 		Headline: "A record is larger than the consumer's fetch size",
 		Means:    "One record is larger than the consumer's fetch size, and it can't get past it.",
 		Check:    "the size of the record at that offset",
+		Lines:    []string{"might be too large to fetch", "batch decompresses larger than maxdecompressbatchbytes"},
 	}, {
 		ID: "request-too-large", Class: diagnose.WritesRejected, Urgency: diagnose.ActNow,
 		Headline: "A record is larger than the producer's limit",
@@ -28,7 +29,7 @@ var requestRows = []*Cause{
 			"dropping too large message",
 		},
 	}, {
-		ID: "record-timestamp", Class: diagnose.WritesRejected, Urgency: diagnose.Today,
+		ID: "record-timestamp", Class: diagnose.WritesRejected, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A record's timestamp is rejected",
 		Means:    "It is negative, or too far from the broker's clock.",
 		Check:    "the producer's clock and timestamp unit (milliseconds), and the topic's message.timestamp settings",
@@ -55,7 +56,7 @@ var requestRows = []*Cause{
 		Codes:        []string{"OFFSET_OUT_OF_RANGE"},
 		Lines: []string{
 			"requested offset is outside the range of offsets", "offsets out of range with no configured reset", "some data may have been lost because",
-			"some data may have been missed", "ran out of messages before reaching ending offset",
+			"some data may have been missed", "ran out of messages before reaching ending offset", "is reading before the first offset",
 		},
 	}, {
 		ID: "unclean-election", Class: diagnose.UncleanElection, Urgency: diagnose.Today,
@@ -70,7 +71,7 @@ var requestRows = []*Cause{
 		Check:    "the controller's log for an unclean leader election",
 		Lines: []string{
 			"logtruncationexception", "truncation detected for partition", "is after the ending offset", "numrecords must not be negative",
-			"partition log truncation detected", "logtruncationerror",
+			"partition log truncation detected", "logtruncationerror", "is reading passed the last offset",
 		},
 	}, {
 		ID: "truncation-refused", Class: diagnose.BrokerError, Urgency: diagnose.ActNow,
@@ -88,7 +89,7 @@ var requestRows = []*Cause{
 			"no offset to automatically reset to", "nooffsetforpartitionerror",
 		},
 	}, {
-		ID: "producer-epoch", Class: diagnose.RequestFailed, Urgency: diagnose.Today,
+		ID: "producer-epoch", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A transactional producer is fenced: its epoch is old",
 		Means:    "Its transaction outlasted transaction.timeout.ms and was aborted, or another producer took its transactional.id.",
 		Check:    "how long its transactions or checkpoints take against transaction.timeout.ms, and that no two processes share the id",
@@ -118,7 +119,7 @@ var requestRows = []*Cause{
 			"gap-less ordering would not be guaranteed",
 		},
 	}, {
-		ID: "transaction-state", Class: diagnose.RequestFailed, Urgency: diagnose.Today,
+		ID: "transaction-state", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A transaction can't go on",
 		Means:    "It has timed out or failed earlier, or its calls came in the wrong order. The producer must abort it.",
 		Check:    "the producer's first error, transaction.timeout.ms, and whether threads share the producer",
@@ -129,14 +130,14 @@ var requestRows = []*Cause{
 			"errors.transactionabortederror",
 		},
 	}, {
-		ID: "topic-name", Class: diagnose.RequestFailed, Urgency: diagnose.Today,
+		ID: "topic-name", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A topic name is invalid",
 		Means:    "Names have up to 249 letters, digits, dots, underscores and hyphens. Clients can't write to internal topics.",
 		Check:    "the name for blanks, quotes, commas or an unfilled variable",
 		Codes:    []string{"INVALID_TOPIC_EXCEPTION"},
 		Lines:    []string{"broker: invalid topic"},
 	}, {
-		ID: "topic-recreated", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Transient: true,
+		ID: "topic-recreated", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Transient: true, Stalls: true,
 		Headline: "A topic's id doesn't match",
 		Means:    "The topic was deleted or created again, and a client or replica still has the old id.",
 		Check:    "the id in kafka-topics --describe against partition.metadata on that broker; a client gets the new one with a restart",
@@ -149,7 +150,7 @@ var requestRows = []*Cause{
 		Check:    "whether that topic was just created or deleted, and its ISR",
 		Lines:    []string{"replicafetcher ~ UNKNOWN_TOPIC_OR_PARTITION|UnknownTopicOrPartition"},
 	}, {
-		Kind: diagnose.LogNoTopic, Class: diagnose.TopicMissing, Urgency: diagnose.Today, Transient: true, Playbook: true,
+		Kind: diagnose.LogNoTopic, Class: diagnose.TopicMissing, Urgency: diagnose.Today, Transient: true, Playbook: true, Stalls: true,
 		Headline: "{topic} doesn't exist, or is hidden from the client",
 		Means:    "The name is misspelled, the topic wasn't created on this cluster, or the client lacks a Describe ACL.",
 		Check:    "the topic's name, and kafka-topics --list with the client's user",
@@ -159,7 +160,16 @@ var requestRows = []*Cause{
 			"missingtopicsfatal is true",
 		},
 	}, {
-		ID: "partition-unknown", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Transient: true,
+		ID: "no-topic-matched", Kind: diagnose.LogNoTopic, Class: diagnose.TopicMissing, Urgency: diagnose.Today, Transient: true, Stalls: true,
+		Headline: "A consumer finds no topic for its subscription",
+		Means:    "The topic doesn't exist, the pattern matches none, or the client lacks a Describe ACL. It gets no partitions of it.",
+		Check:    "the subscription against kafka-topics --list with the client's user",
+		Lines: []string{
+			"no topics in metadata matched", "subscribed topics are not assigned to any members", "skipping assignment for topic ~ no metadata is available",
+			"no partition metadata for topic", "offsetfetchrequest -- unknown topic", "is not available during auto-create initialization",
+		},
+	}, {
+		ID: "partition-unknown", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Transient: true, Stalls: true,
 		Headline: "A client finds no such partition, or no leader for it",
 		Means:    "Its broker is down, the topic is missing, or it has fewer partitions than the client expects.",
 		Check:    "the topic's partitions and their leaders, in kafka-topics --describe",
@@ -178,7 +188,7 @@ var requestRows = []*Cause{
 			"local: isr count insufficient",
 		},
 	}, {
-		ID: "listener-missing", Class: diagnose.AdvertisedAddress, Urgency: diagnose.Today, Transient: true,
+		ID: "listener-missing", Class: diagnose.AdvertisedAddress, Urgency: diagnose.Today, Transient: true, Stalls: true,
 		Headline: "A partition's leader lacks the client's listener",
 		Means:    "That broker is offline, or the brokers don't all have the same listener names.",
 		Check:    "that all brokers are up, and advertised.listeners of each",
@@ -273,7 +283,7 @@ var requestRows = []*Cause{
 		Check:    "whether records still flow; if not, that the brokers are up and this host reaches them",
 		Lines:    []string{`brokers are down ~ \d/\d+ brokers`},
 	}, {
-		ID: "coordinator-refuses", Class: diagnose.CoordinatorTrouble, Urgency: diagnose.Today,
+		ID: "coordinator-refuses", Class: diagnose.CoordinatorTrouble, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A consumer's session expired while its coordinator moved or failed",
 		Means:    "A broker answered its heartbeats with an error, so the process ran and the network worked.",
 		Check:    "which broker leads the group's partition of __consumer_offsets, and its server.log at that time",
@@ -310,7 +320,7 @@ var requestRows = []*Cause{
 			"timeoutexception: call(callname=", "nobrokersavailable", "unable to bootstrap from", "failed to acquire metadata", "failed to get metadata: local",
 			"failed to connect to and describe kafka cluster", "brokers but found only", "fetching topic metadata for topics ~ failed", "kafkaunavailableerror",
 			"failed to fetch metadata ~ (?i)kafka|broker", "no brokers available", "nokafkaconnectionserror",
-			"metadataemptybrokerlist", "kafkajsnobrokeravailable",
+			"metadataemptybrokerlist", "kafkajsnobrokeravailable", "no available broker to send ~ metadata request",
 		},
 	}, {
 		ID: "records-expired", Class: diagnose.WritesRejected, Urgency: diagnose.ActNow,
@@ -323,7 +333,7 @@ var requestRows = []*Cause{
 			"message(s) timed out",
 		},
 	}, {
-		ID: "buffer-full", Class: diagnose.LimitReached, Urgency: diagnose.Today,
+		ID: "buffer-full", Class: diagnose.LimitReached, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A producer's buffer is full",
 		Means:    "The application sends faster than the brokers take records. With librdkafka it also fills when poll() isn't called.",
 		Check:    "whether records are delivered at all; then buffer.memory or queue.buffering.max.messages",
@@ -344,13 +354,13 @@ var requestRows = []*Cause{
 		Check:    "whether that partition has lag",
 		Lines:    []string{"no messages received from kafka within the allocated time"},
 	}, {
-		ID: "no-position", Kind: diagnose.LogNoAnswer, Class: diagnose.RequestFailed, Urgency: diagnose.Today,
+		ID: "no-position", Kind: diagnose.LogNoAnswer, Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A consumer timed out looking up its offset",
 		Means:    "It needs the partition's leader and the group's coordinator for that. One is offline or out of its reach.",
 		Check:    "that the partition has a leader, and that the client reaches every broker's advertised address",
 		Lines:    []string{"expired before the position for partition", "expired before the last committed offset for partition"},
 	}, {
-		Kind: diagnose.LogNoAnswer, Class: diagnose.BrokerUnresponsive, Urgency: diagnose.Today, Transient: true,
+		Kind: diagnose.LogNoAnswer, Class: diagnose.BrokerUnresponsive, Urgency: diagnose.Today, Transient: true, Stalls: true,
 		Headline:     "Requests to a broker time out",
 		Means:        "No answer came in time: the broker is overloaded, or the network loses packets.",
 		Check:        "whether other clients time out there too: if so, that broker's load and log; else this client's network and timeouts",
@@ -362,12 +372,12 @@ var requestRows = []*Cause{
 			"kafkajsrequesttimeouterror",
 		},
 	}, {
-		Kind: diagnose.LogReadTimeout, Class: diagnose.LimitReached, Urgency: diagnose.Today, Transient: true, Playbook: true,
+		Kind: diagnose.LogReadTimeout, Class: diagnose.LimitReached, Urgency: diagnose.Today, Transient: true, Playbook: true, Stalls: true,
 		Headline: "A client's read from a broker times out",
 		Means:    "The broker is slow, or the connection was dropped. A join is answered only when the rebalance ends, so Sarama's Net.ReadTimeout has to be longer than that.",
 		Check:    "Net.ReadTimeout and Consumer.Group.Rebalance.Timeout of the client",
 	}, {
-		ID: "socket-timeout", Class: diagnose.BrokerUnresponsive, Urgency: diagnose.Today, Transient: true,
+		ID: "socket-timeout", Class: diagnose.BrokerUnresponsive, Urgency: diagnose.Today, Transient: true, Stalls: true,
 		Headline: "A broker doesn't answer on an open connection",
 		Means:    "It is down or slow, something in between dropped the connection, or the client's deadline is too short.",
 		Check:    "that broker's log at that time, and the client's read and write timeouts",
@@ -399,13 +409,13 @@ var requestRows = []*Cause{
 		Check:    "GC pauses, disk and network of the broker that is missing from the new ISR; if all followers left, of the leader",
 		Lines:    []string{"shrinking isr"},
 	}, {
-		ID: "unacknowledged", Class: diagnose.ApplicationError, Urgency: diagnose.Today,
+		ID: "unacknowledged", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Stalls: true,
 		Headline: "The application doesn't acknowledge a record in time",
 		Means:    "SmallRye can't commit past it, and reports the channel as unhealthy.",
 		Check:    "that every path acks or nacks, and the time per record against throttled.unprocessed-record-max-age.ms",
 		Lines:    []string{"toomanymessageswithoutackexception", "srmsg18231"},
 	}, {
-		ID: "spark-fetch", Class: diagnose.RequestFailed, Urgency: diagnose.Today,
+		ID: "spark-fetch", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A Spark task gets no records in time",
 		Means:    "The partition's leader is slow or unreachable from that executor, or the poll timeout is too short.",
 		Check:    "the leader from that executor, and spark.streaming.kafka.consumer.poll.ms or kafkaConsumer.pollTimeoutMs",
@@ -432,6 +442,12 @@ var requestRows = []*Cause{
 		Check:    "the quotas of that user and client id",
 		Codes:    []string{"THROTTLING_QUOTA_EXCEEDED"},
 	}, {
+		ID: "client-quota", Class: diagnose.ThrottledClient, Urgency: diagnose.CanWait,
+		Headline: "A quota throttles a client",
+		Means:    "The broker delays its answers, so the client is slower. Nothing is lost.",
+		Check:    "the quotas of that user and client id, and whether its lag grows",
+		Lines:    []string{"broker is throttling us", `throttled ~ broker/\d+ (?:\S+ )?throttled`},
+	}, {
 		ID: "policy", Class: diagnose.RequestFailed, Urgency: diagnose.Today,
 		Headline: "A policy of the cluster rejects a request",
 		Means:    "Managed services restrict replication factors, partition counts, topic settings and rates.",
@@ -448,7 +464,7 @@ var requestRows = []*Cause{
 			"invalidreplicationassignmenterror",
 		},
 	}, {
-		ID: "commit-size", Class: diagnose.LimitReached, Urgency: diagnose.Today,
+		ID: "commit-size", Class: diagnose.LimitReached, Urgency: diagnose.Today, Stalls: true,
 		Headline: "An offset commit is too large",
 		Means:    "Its metadata or its batch exceeds the brokers' limit, so the offsets aren't stored.",
 		Check:    "offset.metadata.max.bytes, and max.message.bytes of __consumer_offsets",
@@ -505,7 +521,7 @@ var requestRows = []*Cause{
 		Codes:    []string{"INVALID_UPDATE_VERSION", "FEATURE_UPDATE_FAILED"},
 		Lines:    []string{"unable to update finalized features"},
 	}, {
-		ID: "wrong-endpoint", Class: diagnose.ClientMisconfigured, Urgency: diagnose.Today,
+		ID: "wrong-endpoint", Class: diagnose.ClientMisconfigured, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A client mistakes a controller for a broker, or the reverse",
 		Means:    "Brokers belong in bootstrap.servers, controllers in bootstrap.controllers.",
 		Check:    "the port that the client connects to",
@@ -517,19 +533,19 @@ var requestRows = []*Cause{
 		Check:    "the time per batch against share.record.lock.duration.ms",
 		Codes:    []string{"INVALID_RECORD_STATE"},
 	}, {
-		ID: "share-sessions", Class: diagnose.LimitReached, Urgency: diagnose.Today,
+		ID: "share-sessions", Class: diagnose.LimitReached, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A broker has no share session left",
 		Means:    "Further share consumers can't fetch from it.",
 		Check:    "group.share.max.share.sessions against the number of share consumers",
 		Codes:    []string{"SHARE_SESSION_LIMIT_REACHED"},
 	}, {
-		ID: "invalid-request", Class: diagnose.RequestFailed, Urgency: diagnose.Today,
+		ID: "invalid-request", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A broker rejects a request as malformed",
 		Means:    "The client is too new or too old for it, sent an invalid value, or isn't a Kafka client.",
 		Check:    "the broker's server.log at that time, and the client's version",
 		Codes:    []string{"INVALID_REQUEST"},
 	}, {
-		ID: "server-error", Class: diagnose.RequestFailed, Urgency: diagnose.Today,
+		ID: "server-error", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A broker failed at a request (UNKNOWN_SERVER_ERROR)",
 		Means:    "The client isn't told why; the broker logs the exception.",
 		Check:    "the broker's server.log at that time",

@@ -197,140 +197,32 @@ var setupRows = []*Cause{
 			"error opening zip file or jar manifest missing", "classpath is empty. please build",
 		},
 	}, {
+		ID: "codec-missing", Class: diagnose.ClientMisconfigured, Urgency: diagnose.ActNow,
+		Headline: "A client lacks a compression codec",
+		Means:    "This build can't decompress such a batch, so a consumer is stuck at it. Codec 1 is gzip, 2 snappy, 3 lz4, 4 zstd.",
+		Check:    "that the client is built or installed with that codec (librdkafka: builtin.features)",
+		Lines: []string{
+			"decompression (codec ~ Not implemented|[Uu]nsupported", "unsupportedcodecerror", "compression codec not found", "compression not implemented",
+			"invalid compression specified (", "unsupported compression codec", "unknown compression codec", "the codec is invalid", "decompression unsupported",
+			"snappy codec is not available",
+		},
+	}, {
 		ID: "native-library", Class: diagnose.ClientMisconfigured, Urgency: diagnose.ActNow,
 		Headline: "A native library or codec can't be loaded",
 		Means:    "Compression, RocksDB, TLS or SASL support is missing from this build or image, or the temporary directory is mounted noexec.",
 		Check:    "that the library in the line is installed for this platform (Alpine lacks glibc)",
 		Lines: []string{
-			"unsatisfiedlinkerror", "could not initialize class org.xerial", "could not initialize class org.rocksdb", "unsupportedcodecerror",
-			"compression codec not found", "compression not implemented", "no provider for sasl mechanism", "not available at build time", "no worthy mechs found",
+			"unsatisfiedlinkerror", "could not initialize class org.xerial", "could not initialize class org.rocksdb",
+			"no provider for sasl mechanism", "not available at build time", "no worthy mechs found",
 			"failed to load the librdkafka native", `librdkafka ~ cannot open shared object|rdkafka\.h.*(?:No such file|not found)`,
 			"failed_to_load_native_library",
 		},
-	}, {
-		ID: "keystore", Kind: diagnose.LogTLSFailed, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow,
-		Headline: "A keystore, truststore or certificate file can't be loaded",
-		Means:    "Its path, password or type (JKS, PKCS12, PEM) is wrong.",
-		Check:    "that the process can read that file, and that keytool -list or openssl opens it with the configured password",
-		Lines: []string{
-			"failed to load ssl keystore", "failed to load pem", "keystore password was incorrect", "keystore was tampered with", "invalid keystore format",
-			"unrecoverablekeyexception", "invalid pem", "trustanchors parameter must be non-empty", `.location failed: ~ ssl\.`,
-		},
-	}, {
-		ID: "certificate-name", Kind: diagnose.LogTLSFailed, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow,
-		Headline: "TLS fails: the certificate is for another host name",
-		Means:    "The name that the client connects to isn't among the certificate's subject alternative names.",
-		Check:    "the certificate's SANs against the bootstrap address and advertised.listeners",
-		Lines: []string{
-			"no subject alternative", "no name matching ~ found", "x509: certificate is valid for", "doesn't contain any ip sans",
-			"does not match certificate's altnames", "hostname mismatch",
-		},
-	}, {
-		ID: "certificate-expired", Kind: diagnose.LogTLSFailed, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow,
-		Headline: "TLS fails: a certificate has expired",
-		Means:    "New connections fail. A renewed certificate is used once the keystore is reloaded.",
-		Check:    "the dates of the broker's, the client's and the CA's certificates, and this host's clock",
-		Lines:    []string{"certificate has expired", "certificateexpiredexception", "certificate_expired", "alert certificate expired", "validity check failed"},
-	}, {
-		ID: "certificate-untrusted", Kind: diagnose.LogTLSFailed, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow,
-		Headline: "TLS fails: the certificate isn't trusted",
-		Means:    "The CA that signed the other side's certificate isn't in this side's truststore, or an intermediate is missing.",
-		Check:    "the chain that openssl s_client -showcerts prints against ssl.truststore.location or ssl.ca.location",
-		Lines: []string{
-			"unable to find valid certification path", "pkix path building failed", "certificate verify failed", "signed by unknown authority",
-			"self signed certificate", "self-signed certificate in", "unable to verify the first certificate", "unable to get local issuer",
-			"does not chain with any of the trust anchors",
-		},
-	}, {
-		ID: "certificate-rejected", Kind: diagnose.LogTLSFailed, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow,
-		Headline: "TLS fails: a certificate is missing or was rejected",
-		Means:    "With ssl.client.auth=required, a client needs a certificate from a CA that the broker trusts, and must trust the broker's.",
-		Check:    "each side's keystore against the other side's truststore",
-		Lines: []string{
-			"bad_certificate", "bad certificate", "certificate_required", "alert certificate required", "certificate_unknown", "alert unknown ca",
-			"empty client certificate chain", "null cert chain",
-		},
-	}, {
-		ID: "wrong-protocol", Class: diagnose.ClientMisconfigured, Urgency: diagnose.Today,
-		Headline: "A client and a listener speak different protocols",
-		Means:    "One side expects TLS or SASL and the other doesn't, or something that isn't a Kafka client uses the port.",
-		Check:    "security.protocol and the port of the client against the broker's listener.security.protocol.map",
-		Codes:    []string{"ILLEGAL_SASL_STATE"},
-		Lines: []string{
-			"during sasl handshake ~ Unexpected Kafka request", "invalid receive (size =", "unrecognized ssl message",
-			"first record does not look like a tls handshake", "wrong version number", "might be caused by incorrect security.protocol",
-			"connecting to a plaintext broker listener", "broker might require ssl", "broker might require sasl", "invalid response size",
-			"before secure tls connection was established", "enabled mechanisms are []", "is tls missing", "request not valid in current sasl state",
-			"invalidreceiveerror", "kafka::invalidsaslstate",
-		},
-	}, {
-		Kind: diagnose.LogTLSFailed, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow, Playbook: true,
-		Headline: "The TLS handshake fails",
-		Means:    "One side doesn't trust the other's certificate, the certificate has expired, or one side doesn't speak TLS on that port.",
-		Check:    "the date and issuer of the certificate that the broker serves; a renewed one is used once the keystore is reloaded",
-		Lines:    []string{"handshake_failure", "tls: handshake failure", "no cipher suites in common", "ssl.sslerror", "local: ssl error", "sslauthenticationexception"},
-	}, {
-		ID: "jaas-config", Kind: diagnose.LogNotLoggedIn, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow,
-		Headline: "The JAAS configuration is missing or malformed",
-		Means:    "SASL is on, and the process finds no valid login entry.",
-		Check:    "sasl.jaas.config (quotes, final semicolon) or java.security.auth.login.config, and sasl.mechanism, whose default is GSSAPI",
-		Lines: []string{
-			"entry in the jaas configuration", "jaas config entry not terminated", "in jaas config ~ not specified|[Ii]nvalid",
-			"no servicename defined in either jaas", "jaas configuration not found",
-		},
-	}, {
-		ID: "kerberos", Kind: diagnose.LogNotLoggedIn, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow,
-		Headline: "The Kerberos login fails",
-		Means:    "The keytab, principal or service name is wrong, the ticket has expired, or the KDC can't be reached.",
-		Check:    "kinit -kt with that keytab and principal on this host, and that the broker's principal has its advertised host name",
-		Lines: []string{
-			"krbexception", "gssexception", "gss initiate failed", "gssapi error", "not found in kerberos database", "the client is being asked for a password",
-			"unable to obtain password from user", "kerberos ticket refresh failed",
-		},
-	}, {
-		ID: "sasl-mechanism", Kind: diagnose.LogNotLoggedIn, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow,
-		Headline: "The listener doesn't offer the client's SASL mechanism",
-		Means:    "The login fails before the credentials are checked.",
-		Check:    "sasl.mechanism of the client against sasl.enabled.mechanisms of that listener",
-		Codes:    []string{"UNSUPPORTED_SASL_MECHANISM"},
-		Lines:    []string{"not enabled in the server, enabled mechanisms", "unsupported sasl mechanism"},
-	}, {
-		ID: "login-token", Kind: diagnose.LogNotLoggedIn, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow,
-		Headline: "The OAuth or IAM login fails",
-		Means:    "The client gets no token, or the broker rejects it: it has expired, or its role or audience is wrong.",
-		Check:    "which identity the process really has, its policy or scope, and whether its token is refreshed",
-		Lines: []string{
-			"failed to acquire sasl oauthbearer token", "invalid_token", "]: access denied", "access denied: sasl_authentication_failed", "failed to find aws iam credentials",
-			"cannot change principals during re-authentication", "session too short", "oauthbearer ~ (?i)token.*(?:expired|could not be|failed)",
-		},
-	}, {
-		Kind: diagnose.LogNotLoggedIn, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow, Playbook: true,
-		Headline: "The login to Kafka fails",
-		Means:    "Usually a wrong password, an expired token, or a wrong security.protocol.",
-		Check:    "whether the same credentials work with kafka-topics on that host",
-		Codes:    []string{"SASL_AUTHENTICATION_FAILED"},
-		Lines: []string{
-			"failed authentication with", "authentication failed ~ (?i)sasl|scram|Invalid username", "authenticationfailederror", "errors.authenticationexception",
-			"login.loginexception", "local: authentication failure", "sasl authentication error",
-			"kafka::saslscramerror", "kafka::failedscramauthentication",
-		},
-	}, {
-		ID: "login-cut", Kind: diagnose.LogNotLoggedIn, Class: diagnose.LoginFailed, Urgency: diagnose.ActNow, Transient: true,
-		Headline: "A connection is closed during the login",
-		Means:    "No credentials were rejected. That broker is restarting, something in between cuts TLS, or security.protocol doesn't fit the listener.",
-		Check:    "whether that broker is up and others work; if none does, security.protocol and the port, with openssl s_client",
-		Lines:    []string{`terminated during authentication ~ (?:[Nn]ode (?P<node>\d+) .*)?terminated`},
-	}, {
-		Kind: diagnose.LogNotAllowed, Class: diagnose.AccessDenied, Urgency: diagnose.ActNow, Playbook: true,
-		Headline: "An ACL denies a client's requests",
-		Means:    "The client lacks an ACL, or logs in as another user.",
-		Check:    "the ACLs of its user for this group and topic",
-		Codes: []string{
-			"TOPIC_AUTHORIZATION_FAILED", "GROUP_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED", "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
-			"DELEGATION_TOKEN_AUTHORIZATION_FAILED",
-		},
-		Lines: []string{"is denied operation"},
-	}, {
+	},
+}
+
+// clientRows are errors in what clients and frameworks are told to do.
+var clientRows = []*Cause{
+	{
 		ID: "bad-address", Class: diagnose.ClientMisconfigured, Urgency: diagnose.ActNow,
 		Headline: "A broker address is malformed",
 		Means:    "Each address is host:port. Go and Node.js clients take a list, not one string with commas.",
@@ -402,11 +294,12 @@ var setupRows = []*Cause{
 			"no group.id found in consumer config", "local: unknown group", "local: invalid argument or configuration", "number of required acks is invalid",
 			"provided group id was empty", "to guarantee consistency and durability of", "must be set to at most 5 to use the idempotent",
 			"in order to use the idempotent producer", `environment variable ~ (?:KAFKA|CONNECT)_\w+.* (?:is required|not set|must be set)`,
-			"broker: invalid group.id",
+			"broker: invalid group.id", "must be lower than sessiontimeout", "heartbeat must be set lower than the session timeout", "`session.timeout.ms` ~ must be >=",
+			"no `bootstrap.servers` configured",
 			"unknown scram mechanism provided", "local: functionality not configured", "errors.invalidconfigurationerror", "] invalid configuration: the configuration",
 		},
 	}, {
-		ID: "version-mismatch", Class: diagnose.ClientMisconfigured, Urgency: diagnose.Today,
+		ID: "version-mismatch", Class: diagnose.ClientMisconfigured, Urgency: diagnose.Today, Stalls: true,
 		Headline: "The client's and the broker's versions don't fit",
 		Means:    "One side uses a request version, record format or codec that the other lacks. Kafka 4 has dropped clients older than 2.1.",
 		Check:    "both versions, any protocol version that is pinned in the client, and the topic's message format",
@@ -427,14 +320,14 @@ var setupRows = []*Cause{
 		Check:    "offsets.topic.replication.factor and transaction.state.log.replication.factor against the number of live brokers",
 		Lines:    []string{"does not meet the required replication factor", "__consumer_offsets ~ INVALID_REPLICATION_FACTOR|InvalidReplicationFactor"},
 	}, {
-		ID: "replication-factor", Class: diagnose.RequestFailed, Urgency: diagnose.Today,
+		ID: "replication-factor", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A topic can't be created with that replication factor",
 		Means:    "It asks for more replicas than there are live brokers, or for a number that the service forbids.",
 		Check:    "the requested replication factor (often 3 by default for internal topics) against the number of live brokers",
 		Codes:    []string{"INVALID_REPLICATION_FACTOR"},
 		Lines:    []string{"larger than available brokers", "the target replication factor of", "replication-factor is invalid"},
 	}, {
-		ID: "client-misuse", Class: diagnose.ApplicationError, Urgency: diagnose.Today,
+		ID: "client-misuse", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Stalls: true,
 		Headline: "The application calls its client in the wrong state",
 		Means:    "A subscription, transaction or acknowledgement mode that the call needs is missing, or conflicts with it.",
 		Check:    "the calling code in that stack trace against the condition in the line",
@@ -471,6 +364,12 @@ var setupRows = []*Cause{
 		Check:    "who else uses this group.id or application.id",
 		Lines:    []string{"for non-subscribed topic", "is unknown to the topology"},
 	}, {
+		ID: "unsubscribed-topic", Class: diagnose.ClientMisconfigured, Urgency: diagnose.Today, Stalls: true,
+		Headline: "Members of one group subscribe to different topics",
+		Means:    "A consumer ignores partitions that it didn't ask for, so nobody reads them. During a deploy that changes the topics, that passes.",
+		Check:    "who else uses this group.id, and each member's topics",
+		Lines:    []string{"consumer group received unsubscribed topics", "member was assigned topic that we did not ask for"},
+	}, {
 		ID: "streams-topology", Class: diagnose.StreamsNotReady, Urgency: diagnose.ActNow,
 		Headline: "A Kafka Streams topology is rejected",
 		Means:    "It is invalid, or differs from the one that the group's other instances run.",
@@ -478,13 +377,13 @@ var setupRows = []*Cause{
 		Codes:    []string{"STREAMS_INVALID_TOPOLOGY", "STREAMS_INVALID_TOPOLOGY_EPOCH", "STREAMS_TOPOLOGY_FENCED", "STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED"},
 		Lines:    []string{"invalid topology:"},
 	}, {
-		Kind: diagnose.LogStateLocked, Class: diagnose.ClientMisconfigured, Urgency: diagnose.Today, Playbook: true,
+		Kind: diagnose.LogStateLocked, Class: diagnose.ClientMisconfigured, Urgency: diagnose.Today, Playbook: true, Stalls: true,
 		Headline: "A Kafka Streams state directory is locked",
 		Means:    "Two processes of that application use one state directory on this host. The second one can't start.",
 		Check:    "which processes have that state.dir",
 		Lines:    []string{"unable to obtain lock on state directory", "running in the same state directory"},
 	}, {
-		ID: "task-locked", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Transient: true,
+		ID: "task-locked", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Transient: true, Stalls: true,
 		Headline: "A Kafka Streams task can't lock its state directory",
 		Means:    "The thread that had the task before a rebalance hasn't released it. Streams retries; if it lasts, that thread is stuck or two instances share a state.dir.",
 		Check:    "a thread dump for the task's previous thread, and that each instance has its own state.dir",
@@ -568,7 +467,7 @@ var setupRows = []*Cause{
 			"may no longer be in the oplog",
 		},
 	}, {
-		ID: "database", Class: diagnose.ApplicationError, Urgency: diagnose.Today,
+		ID: "database", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A database fails the application or connector",
 		Means:    "The error comes from the database or its driver, not from Kafka.",
 		Check:    "the database's message in that line: its address, login, table or column",
@@ -579,7 +478,7 @@ var setupRows = []*Cause{
 			"access denied; you need", "with the same server_uuid",
 		},
 	}, {
-		ID: "sink-system", Class: diagnose.ApplicationError, Urgency: diagnose.Today,
+		ID: "sink-system", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Stalls: true,
 		Headline: "An external system fails the connector",
 		Means:    "The error comes from the store that it writes to, not from Kafka.",
 		Check:    "that system's answer in the line: credentials, permissions, mapping or load",
@@ -597,14 +496,15 @@ var setupRows = []*Cause{
 			"timed out waiting for join group to complete",
 		},
 	}, {
-		ID: "connect-workers", Class: diagnose.ClientMisconfigured, Urgency: diagnose.Today,
+		ID: "connect-workers", Class: diagnose.ClientMisconfigured, Urgency: diagnose.Today, Stalls: true,
 		Headline: "Connect workers can't agree or reach each other",
 		Means:    "Workers forward requests to their leader, and must all read the same config topic.",
 		Check:    "rest.advertised.host.name of each worker, and that group.id and the three storage topics belong to this Connect cluster alone",
 		Lines: []string{
 			"error forwarding rest request", "error trying to forward rest request", "request to leader to reconfigure connector tasks failed",
 			"didn't reach end of config log quickly enough", "because of a conflicting operation", "momentarily due to stale configuration",
-			"is behind group assignment", "join group completed, but ~ assignment failed",
+			"is behind group assignment", "does not match group assignment ~ config state offset", "catching up to assignment's config offset",
+			"do not have latest config found in sync request", "join group completed, but ~ assignment failed",
 		},
 	},
 }

@@ -21,7 +21,7 @@ var symptomRows = []*Cause{
 			"failed to start bean ~ (?i)kafka", "kafkastreams is not running ~ State is ERROR", "state transition from ~ stream-client.* to (?:PENDING_)?ERROR",
 		},
 	}, {
-		Kind: diagnose.LogRecordFailed, Class: diagnose.ApplicationError, Urgency: diagnose.Today, Playbook: true,
+		Kind: diagnose.LogRecordFailed, Class: diagnose.ApplicationError, Urgency: diagnose.Today, Playbook: true, Stalls: true,
 		Means: "The application's own code throws this error at a record. Spring retries it, by default nine times, and then skips the record; kafkajs keeps retrying.",
 		Check: "the last error below that line, and the record at that offset",
 		Lines: []string{"listenerexecutionfailedexception", "error when calling eachmessage", "error when calling eachbatch"},
@@ -46,7 +46,7 @@ var symptomRows = []*Cause{
 		Means:    "The kernel or Kubernetes ends a process that exceeds its memory limit.",
 		Check:    "the container's memory limit against its heap and native memory",
 	}, {
-		Kind: diagnose.LogDownstreamTrouble, Class: diagnose.ApplicationError, Urgency: diagnose.Today, Weak: true,
+		Kind: diagnose.LogDownstreamTrouble, Class: diagnose.ApplicationError, Urgency: diagnose.Today, Weak: true, Stalls: true,
 		Headline: "A system that the consumer writes to fails",
 		Means:    "While the consumer waits for it, lag grows.",
 		Check:    "that system's health",
@@ -72,13 +72,13 @@ var symptomRows = []*Cause{
 		Check:    "the name's spelling, and getent hosts for it on this host",
 		Lines:    []string{"unknownhostexception", "unresolvedaddressexception", "no such host", "getaddrinfo e"},
 	}, {
-		ID: "no-quorum-leader", Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
+		ID: "no-quorum-leader", Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true, Stalls: true,
 		Headline: "A KRaft node is waiting for a quorum leader",
 		Means:    "For a few seconds at start that is normal. If it lasts, no majority of the controllers is reachable, or the node knows no voters.",
 		Check:    "controller.quorum.voters (or controller.quorum.bootstrap.servers and how the nodes were formatted), and that the controllers reach each other",
 		Lines:    []string{"still don't know the high water mark", "election has timed out, backing off"},
 	}, {
-		ID: "send-failed", Class: diagnose.WritesRejected, Urgency: diagnose.Today, Weak: true,
+		ID: "send-failed", Class: diagnose.WritesRejected, Urgency: diagnose.Today, Weak: true, Stalls: true,
 		Headline: "A producer's sends keep failing",
 		Means:    "It gave up after earlier errors: usually a leader that it can't reach, a missing topic or ACL, or an oversized record.",
 		Check:    "the first error in the client's debug log, and the leader's advertised address from that host",
@@ -94,7 +94,7 @@ var symptomRows = []*Cause{
 		Check:    "the records' timestamps and keys, and the window's grace period",
 		Lines:    []string{"skipping record for expired", "skipping record due to"},
 	}, {
-		Kind: diagnose.LogNotLeader, Class: diagnose.RequestFailed, Urgency: diagnose.CanWait, Weak: true,
+		Kind: diagnose.LogNotLeader, Class: diagnose.RequestFailed, Urgency: diagnose.CanWait, Weak: true, Stalls: true,
 		Headline: "Requests go to a broker that isn't the partition's leader",
 		Means:    "Clients refresh their metadata and retry; after a restart or reassignment that takes seconds. If it lasts, metadata is stale or brokers share one address.",
 		Check:    "whether a broker restarted then, and that each has its own advertised.listeners",
@@ -132,11 +132,20 @@ var symptomRows = []*Cause{
 		Codes:    []string{"CONCURRENT_TRANSACTIONS", "UNSTABLE_OFFSET_COMMIT", "TRANSACTION_COORDINATOR_FENCED"},
 		Lines:    []string{"still have unstable offsets"},
 	}, {
-		ID: "coordinator-unknown", Class: diagnose.CoordinatorTrouble, Urgency: diagnose.CanWait, Weak: true,
+		ID: "coordinator-unknown", Class: diagnose.CoordinatorTrouble, Urgency: diagnose.CanWait, Weak: true, Stalls: true,
 		Headline: "A consumer has to look for its coordinator again",
 		Means:    "The connection to it closed, or it moved. If heartbeats don't resume in seconds, that broker is down or unreachable.",
 		Check:    "whether the consumer went on, and that this host reaches the coordinator's advertised address",
 		Lines:    []string{"coordinator unknown during heartbeat", "group coordinator lookup ~ failed", "group coordinator request failed"},
+	}, {
+		ID: "fetch-failed", Class: diagnose.RequestFailed, Urgency: diagnose.CanWait, Weak: true, Stalls: true,
+		Headline: "Fetches from a broker fail",
+		Means:    "The connection broke, or no answer came. The client retries; while that fails, those partitions aren't read.",
+		Check:    "whether that broker was restarted, its log at that time, and proxies or firewalls on the way to it",
+		Lines: []string{
+			"disconnecting due to error processing fetchrequest", "failed fetch messages from", `fetch to node ~ Fetch to node \S+ failed`,
+			"kafka reader got an unknown error reading", "error initializing the kafka reader", "still retrying after ~ consumer/",
+		},
 	}, {
 		ID: "connection-lost", Class: diagnose.RequestFailed, Urgency: diagnose.CanWait, Weak: true,
 		Headline: "Connections to a broker break",
@@ -146,15 +155,15 @@ var symptomRows = []*Cause{
 		Lines: []string{
 			"errors.disconnectexception", "connection reset by peer", "broken pipe", "econnreset", "forcibly closed by the remote host",
 			`disconnected (after !~ after (?:299|30\d|599|60\d)\d{3}ms in state UP`, "receive failed: disconnected", "cancelled in-flight",
-			`connection error: ~ (?i)kafkajs|\[Connection\]`, "closed connection ~ (?i)kafkajs", "socket disconnected", "kafka: broker not connected",
-			"for which there is no open connection", "disconnecting due to error processing fetchrequest", "kafkaconnectionerror ~ (?i)disconnected|reset|closed",
+			`connection error: ~ (?i)kafkajs|\[Connection\]`, `closed connection ~ (?i)kafkajs|\[(?:Connection|BrokerPool)\]`, "socket disconnected", "kafka: broker not connected",
+			"for which there is no open connection", "kafkaconnectionerror ~ (?i)disconnected|reset|closed",
 			"unable to initialize sasl ~ EOF", "eofexception ~ EOFException(?:: null)?$", "closedchannelexception", "use of closed network connection",
 			"state change to [closing] because", "read from broker errored", "disconnected before response received", "kafkajsconnectionerror",
 			"kafkajsconnectionclosederror", "nodenotreadyerror", "unexpected eof ~ (?i)kafka|broker|sarama", "write after end ~ (?i)kafka", "write epipe",
 			"local: communication failure with broker", "networkexceptionerror", "correlationiderror",
 		},
 	}, {
-		ID: "timeout", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Weak: true,
+		ID: "timeout", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Weak: true, Stalls: true,
 		Headline: "A call to Kafka timed out",
 		Means:    "A broker is slow or can't be reached at its advertised address, or a partition has no leader.",
 		Check:    "the client's warnings before it, and kafka-topics --describe from that host",
@@ -163,7 +172,7 @@ var symptomRows = []*Cause{
 			"kafkajslocktimeout", "timeout while acquiring lock",
 		},
 	}, {
-		ID: "client-closed", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Weak: true,
+		ID: "client-closed", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Weak: true, Stalls: true,
 		Headline: "The application uses a client that is closed or interrupted",
 		Means:    "During a shutdown that is harmless. Otherwise an earlier error or another thread closed it.",
 		Check:    "what closed it, in the lines before",
@@ -180,13 +189,13 @@ var symptomRows = []*Cause{
 		Check:    "that seeks happen in the rebalance listener, and whether another application has this group.id",
 		Lines:    []string{"no current assignment for partition", "local: erroneous state !~ Produce"},
 	}, {
-		ID: "checkpoint", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Weak: true,
+		ID: "checkpoint", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Weak: true, Stalls: true,
 		Headline: "Flink's checkpoints fail",
 		Means:    "Offsets and transactions are committed only with a checkpoint. Back pressure or slow state storage is the usual cause.",
 		Check:    "the slowest subtask of that checkpoint, in Flink's web UI",
 		Lines:    []string{"expired before completing ~ Checkpoint", "exceeded checkpoint tolerable failure"},
 	}, {
-		ID: "sink-commit", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Weak: true,
+		ID: "sink-commit", Class: diagnose.ApplicationError, Urgency: diagnose.Today, Weak: true, Stalls: true,
 		Headline: "A sink task can't commit its offsets",
 		Means:    "Its flush to the external system failed, or outlasted offset.flush.timeout.ms. Records may be delivered again.",
 		Check:    "that system's errors and speed, and max.poll.records of the connector",
@@ -382,7 +391,7 @@ var symptomRows = []*Cause{
 		Check:    "only whether sends or commits fail as well; log.connection.close=false silences the line",
 		Lines:    []string{"disconnected (after ~ in state UP"},
 	}, {
-		ID: "node-disconnected", Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
+		ID: "node-disconnected", Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true, AtStart: true,
 		Headline: "A connection to a broker was closed",
 		Means:    "Every few minutes, with no other error, that is an idle connection and harmless. Many times a minute, the address or security.protocol is wrong.",
 		Check:    "whether records still flow, and the interval against connections.max.idle.ms",
@@ -415,7 +424,7 @@ var symptomRows = []*Cause{
 		Check:    "the group's lag; with enable.auto.offset.store=false, that the application stores offsets",
 		Lines:    []string{"local: no offset stored"},
 	}, {
-		ID: "routine", Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
+		ID: "routine", Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true, AtStart: true,
 		Headline: "A broker's answer is a routine part of the protocol",
 		Means:    "The client joins, retries or goes on by itself. It explains no outage.",
 		Check:    "whether the client went on afterwards, and its other errors",
@@ -443,13 +452,13 @@ var symptomRows = []*Cause{
 		Check:    "that each has its own client.id, and that old clients are closed",
 		Lines:    []string{"instancealreadyexistsexception: kafka", "error registering appinfo mbean"},
 	}, {
-		ID: "unused-setting", Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
+		ID: "unused-setting", Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true, AtStart: true,
 		Headline: "A client ignores a setting",
 		Means:    "It is misspelled, or meant for a serializer or another kind of client, which is harmless.",
 		Check:    "the setting's spelling",
 		Lines:    []string{"was supplied but isn't a known config", "were supplied but are not used yet", "property and will be ignored by this"},
 	}, {
-		Kind: diagnose.LogNoOffset, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true, Playbook: true,
+		Kind: diagnose.LogNoOffset, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true, Playbook: true, AtStart: true,
 		Means: "The group has no committed offset there. It is new, or it was empty for longer than offsets.retention.minutes.",
 		Check: "when the group last had members, and its auto.offset.reset",
 	},

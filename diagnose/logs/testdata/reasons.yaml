@@ -341,3 +341,91 @@
   want: [broker-error]
   says: no such stamp
   log: "Mar  1 13:00:00 host kafka[7]: [2026-03-01 10:00:00,100] ERROR Encountered fatal fault: cannot load\nMar  1 13:00:00 host kafka[7]: java.lang.IllegalStateException: no such stamp"
+- id: commit-before-any-join
+  want: [undecided]
+  says: "It may never have been one"
+  log: "%4|1931277909.100|COMMITFAIL|m#consumer-2| [thrd:main]: Offset commit (manual) failed for 2/2 partition(s) in join-state init: Broker: Unknown member: out[1]@7(Broker: Unknown member)"
+- id: commit-without-a-generation
+  want: [undecided]
+  says: "It may never have been one"
+  log: "INFO [Consumer clientId=a, groupId=mail] OffsetCommit failed with Generation{generationId=-1, memberId='', protocol='null'}: The coordinator is not aware of this member."
+- id: code-as-a-number
+  want: [undecided]
+  says: is out of its group
+  log: level=WARN msg="commit rejected" group=mail error_code=22
+- id: code-as-a-number-in-json
+  want: [access-denied]
+  log: '{"level":"error","msg":"fetch rejected","topic":"out","errorCode":29}'
+- id: code-of-another-system
+  want: [undecided]
+  never: ACL
+  log: ERROR printer is out of paper errorCode=29
+- id: codec-not-built-in
+  want: [client-misconfigured]
+  says: lacks a compression codec (act-now)
+  log: "%3|1931277909.100|ERROR|m#consumer-2| [thrd:app]: Decompression (codec 0x4) of message at 7 of 99 bytes failed: Local: Not implemented"
+- id: codec-not-installed
+  want: [client-misconfigured]
+  says: lacks a compression codec
+  log: "kafka.errors.UnsupportedCodecError: UnsupportedCodecError: Libraries for lz4 compression codec not found"
+- id: pattern-matches-no-topic
+  want: [topic-missing]
+  says: finds no topic for its subscription
+  log: '%7|1931277909.100|SUBSCRIPTION|m#consumer-2| [thrd:main]: Group "mail": no topics in metadata matched subscription'
+- id: sarama-starts-at-error-level
+  want: [quiet]
+  says: normal start (nothing-to-do)
+  log: |
+    ERROR Initializing new client
+    ERROR client/metadata fetching metadata for all topics from broker k:9092
+    ERROR Successfully initialized new client
+- id: sarama-does-not-get-through
+  want: [undecided]
+  never: most serious error
+  log: WARN Initializing new client
+- id: iam-connection-rate
+  want: [limit-reached]
+  says: limits the rate of new IAM connections
+  log: "[ERROR] unable to initialize sasl; broker: 1, err: [0a1b]: Too many connects: SASL_AUTHENTICATION_FAILED: SASL Authentication failed"
+- id: principal-changes
+  want: [login-failed]
+  says: identity changed between two logins
+  log: "%3|1931277909.100|FAIL|m#consumer-2| [thrd:k]: k:9098/1: SASL authentication error: Cannot change principals during re-authentication from IAM.a: IAM.b"
+- id: closed-before-any-login
+  want: [kafka-unreachable]
+  says: No login was tried
+  log: "unable to request metadata: broker closed the connection immediately after a request was issued, which happens when SASL is required but not provided: is SASL missing?"
+- id: closed-during-the-login
+  want: [login-failed]
+  says: No credentials were rejected
+  log: "Error while performing SASL handshake k:9092: EOF"
+- id: sync-rejected-in-kafka-go
+  want: [join-sync-race]
+  log: "Failed to sync group mail: [25] Unknown Member ID: the member id is not in the current generation"
+- id: sync-rejected-in-kafkajs
+  want: [join-sync-race]
+  log: '{"level":"ERROR","message":"[Connection] Response SyncGroup(key: 14, version: 3)","clientId":"mail","error":"The coordinator is not aware of this member"}'
+- id: code-in-a-nested-object
+  want: [access-denied]
+  log: '{"level":"warn","msg":"fetch failed","response":{"error_code":29}}'
+- id: kafka-go-starts-at-error-level
+  want: [quiet]
+  says: normal start
+  log: |
+    ERROR entering loop for consumer group, mail
+    ERROR joined group mail as member app@h (github.com/segmentio/kafka-go)-4be0 in generation 2
+    ERROR Joined group mail as member app@h (github.com/segmentio/kafka-go)-4be0 in generation 2
+- id: time-in-the-message
+  want: [login-failed]
+  never: "09:12"
+  log: |
+    2031-03-01T10:00:00Z ERROR token expired at 2031-03-01T09:12:00Z: SASL authentication failed
+    2031-03-01T10:00:09Z ERROR token expired at 2031-03-01T09:12:00Z: SASL authentication failed
+- id: connect-leader-lacks-the-config
+  want: [client-misconfigured]
+  says: Connect workers can't agree
+  log: "INFO [Worker clientId=c, groupId=etl] Was selected to perform assignments, but do not have latest config found in sync request."
+- id: commit-rejected-names-assign
+  want: [undecided]
+  says: never joined
+  log: "WARNING OffsetCommit for group mail failed: [Error 25] UnknownMemberIdError: mail"

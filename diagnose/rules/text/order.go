@@ -142,6 +142,8 @@ func (l *errorLines) belongsTo(f logged) bool {
 	outlasts := !f.last.IsZero() && l.last.Sub(f.last) > sameEvent
 	harmful := f.Urgency.Exceeds(diagnose.CanWait)
 	switch {
+	case l.stalled && f.Urgency != diagnose.ActNow:
+		return false
 	case l.severe && l.Class != diagnose.Quiet && f.Urgency == diagnose.NothingToDo && !l.over && (l.last.IsZero() || !l.last.Before(f.last)) && l.Kind.Trouble():
 		return false // a log that ends in an error isn't harmless
 	case l.Kind == diagnose.LogOtherError && !harmful && (l.fatal || l.severe && outlasts):

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -21,6 +22,8 @@ type rule struct {
 	of, beside, without []diagnose.LogKind
 	// when holds besides; nil = always.
 	when func(c Scope) bool
+	// stalls says that a client can't work while these lines go on.
+	stalls bool
 	// says is the answer. Numbers of the lines and facts go into its braces.
 	says string
 	// headline and urgency replace those of the class.
@@ -33,6 +36,7 @@ type rule struct {
 
 const (
 	whoHoldsSessions = "whether the broker's sessions reach its slots, and how many clients need one"
+	fetchPath        = "the broker's log at that time, and proxies, firewalls and request.timeout.ms on the way to it"
 	pathOrClient     = "whether a consumer that reaches the brokers without a proxy has these errors, too"
 )
 
@@ -44,6 +48,15 @@ var notTheCache = []diagnose.Alternative{
 // fetchRules are the rules about fetch sessions. They concern brokers; the lines rarely
 // name a group.
 var fetchRules = []rule{
+	{
+		class: diagnose.RequestFailed, of: []diagnose.LogKind{diagnose.LogFetchTransport}, without: []diagnose.LogKind{diagnose.LogWrongAddress},
+		when: func(c Scope) bool {
+			return c.fetchesFail() && c.ofKinds(diagnose.LogNoConnection).standstill(retryWithin) == 0
+		},
+		headline: "Fetches from {where} keep failing", urgency: diagnose.ActNow,
+		says:    "{n} fetches got no answer in {time}, so those partitions are probably not being read. The session cache has no part in it.",
+		decides: fetchPath, facts: ownStep,
+	},
 	{
 		class: diagnose.LeakingClient, of: []diagnose.LogKind{diagnose.LogFetchNew}, beside: []diagnose.LogKind{diagnose.LogFetchUnknown},
 		when: func(c Scope) bool {
@@ -93,7 +106,7 @@ var fetchRules = []rule{
 	},
 	{
 		class: diagnose.RestartBurst, of: []diagnose.LogKind{diagnose.LogFetchUnknown}, beside: []diagnose.LogKind{diagnose.LogBrokerStopped, diagnose.LogBrokerStarted, diagnose.LogFetchTransport},
-		when:     Scope.forgotten,
+		when:     Scope.followsRestart,
 		headline: "Clients are reconnecting after a restart of {where}",
 		says:     "{clients} got one harmless FETCH_SESSION_ID_NOT_FOUND. No records are lost, and it ends by itself.",
 		decides:  "whether the broker restarted just before, and whether the errors end within minutes",
@@ -103,12 +116,27 @@ var fetchRules = []rule{
 		},
 	},
 	{
+		class: diagnose.RestartBurst, of: []diagnose.LogKind{diagnose.LogFetchUnknown},
+		when:     Scope.lostSessionsTogether,
+		headline: "Clients of {where} lost their fetch sessions together, harmless so far", urgency: diagnose.CanWait,
+		says:    "{clients} got one FETCH_SESSION_ID_NOT_FOUND each, as after a restart, but no line shows one. No records are lost; after a restart it ends by itself.",
+		decides: "whether the broker restarted just before, or its session cache is full", facts: ownStep,
+		rest: []diagnose.Alternative{{Class: diagnose.CacheThrash, Because: "a full cache can evict several clients at once, too"}},
+	},
+	{
 		class: diagnose.CacheThrash, of: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown}, beside: []diagnose.LogKind{diagnose.LogFetchRefused, diagnose.LogCacheSessions, diagnose.LogCacheEvictions, diagnose.LogSoftwareVersion},
 		when:     Scope.evicted,
 		headline: "The fetch session cache of {where} is thrashing",
 		says:     "Its clients got {n} FETCH_SESSION_ID_NOT_FOUND in {time}. They still consume; their full fetches cost broker CPU and network.",
 		decides:  whoHoldsSessions, rest: notTheCache,
 		facts: Scope.oldBroker,
+	},
+	{
+		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogFetchTransport}, without: append([]diagnose.LogKind{diagnose.LogNoConnection, diagnose.LogWrongAddress}, LossKinds...),
+		when:     Scope.fetchesKeepBreaking,
+		headline: "Fetches from {where} break again and again", urgency: diagnose.Today,
+		says:    "{n} fetches got no answer in {time}. Those in between may have worked. The session cache has no part in it.",
+		decides: "whether the group's lag grows; then " + fetchPath,
 	},
 	{
 		class: diagnose.CacheSaturated, of: []diagnose.LogKind{diagnose.LogFetchRefused}, beside: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogCacheSessions, diagnose.LogCacheEvictions},
@@ -186,7 +214,7 @@ var groupRules = []rule{
 		decides: "whether __consumer_offsets has more in-sync replicas than min.insync.replicas asks for",
 	},
 	{
-		class: diagnose.ClientMisconfigured, of: []diagnose.LogKind{diagnose.LogProtocolMismatch}, facts: withReason(diagnose.LogProtocolMismatch),
+		class: diagnose.ClientMisconfigured, of: []diagnose.LogKind{diagnose.LogProtocolMismatch}, facts: withReason(diagnose.LogProtocolMismatch), stalls: true,
 		headline: "A consumer can't join: it shares no assignor with the group", urgency: diagnose.Today,
 		says:    "Either two applications use the same group id, or the assignment strategy was changed while old members still ran.",
 		decides: "which applications use this group.id, and their partition.assignment.strategy",
@@ -203,7 +231,24 @@ var groupRules = []rule{
 		rest:    []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "if the rejected consumer does subscribe, it lost its membership"}},
 	},
 	{
-		class: diagnose.CoordinatorTrouble, of: []diagnose.LogKind{diagnose.LogNotCoordinator}, beside: []diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogCoordinatorLost}, without: reasons,
+		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogMemberUnknown}, without: slices.Concat(silences, reasons, []diagnose.LogKind{diagnose.LogHeartbeatUnknown, diagnose.LogJoined, diagnose.LogSynced}),
+		when: Scope.committedWithoutJoining, stalls: true,
+		headline: "A consumer commits without being a member of its group", urgency: diagnose.Today,
+		says:    "It may never have been one: it uses assign(), or hasn't joined yet. Or it had left before. While the group has members, such commits are rejected.",
+		decides: "whether it calls assign() or subscribe(), and who else uses its group.id",
+		rest: []diagnose.Alternative{
+			{Class: diagnose.StrayCommits, Because: "a consumer that uses assign() never joins"}, {Class: diagnose.PollInterval, Because: "one that exceeded max.poll.interval.ms has left, and logs that"},
+		},
+	},
+	{
+		class: diagnose.RebalanceTimeout, of: rejections, beside: []diagnose.LogKind{diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance}, without: slices.Concat(silences, reasons, []diagnose.LogKind{diagnose.LogProcessStop}),
+		when:     Scope.heartbeatedUntilLost,
+		headline: "A consumer didn't rejoin within the rebalance timeout",
+		says:     "It wasn't silent: its heartbeats were answered with REBALANCE_IN_PROGRESS until it was evicted. A handler or revoke callback kept it from rejoining.",
+		decides:  "what its handler was doing then, and the time per batch against its rebalance timeout (in Java and librdkafka, max.poll.interval.ms)", facts: ownStep,
+	},
+	{
+		class: diagnose.CoordinatorTrouble, of: []diagnose.LogKind{diagnose.LogNotCoordinator}, beside: []diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogCoordinatorLost}, without: reasons, stalls: true,
 		when:    func(c Scope) bool { return c.count(diagnose.LogNotCoordinator) >= 2 },
 		says:    "A client got NOT_COORDINATOR {n} times: another broker coordinates its group.",
 		decides: "which broker leads the group's partition of __consumer_offsets",
@@ -212,7 +257,7 @@ var groupRules = []rule{
 	{
 		class: diagnose.RebalanceStorm, of: []diagnose.LogKind{diagnose.LogRebalanceBegan, diagnose.LogJoined, diagnose.LogSynced}, beside: []diagnose.LogKind{diagnose.LogStabilized, diagnose.LogRejoin, diagnose.LogMemberUnknown},
 		without: append([]diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogMemberExpired, diagnose.LogSessionTimedOut, diagnose.LogHeartbeatUnknown, diagnose.LogProcessStop}, reasons...),
-		when:    Scope.storms,
+		when:    Scope.storms, stalls: true,
 		says:    "The group rebalanced again and again within {time}, and no member timed out.",
 		decides: "the reasons in \"Preparing to rebalance\", in the coordinator's log",
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "members of a deploy that join one after the other do this for a while"}},
@@ -222,6 +267,7 @@ var groupRules = []rule{
 		when: func(c Scope) bool {
 			return c.lasting(diagnose.LogAlreadyRebalance, diagnose.LogHeartbeatRebal) >= 5*time.Minute
 		},
+		stalls:  true,
 		says:    "One rebalance hasn't ended for {time}. Which member the group waits for isn't in these lines; it may be this one.",
 		decides: "the group's members, and a thread dump of this client",
 		rest: []diagnose.Alternative{
@@ -255,7 +301,7 @@ var groupRules = []rule{
 	},
 	{
 		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogCoordinatorLost}, beside: []diagnose.LogKind{diagnose.LogCoordinatorFound}, without: append([]diagnose.LogKind{diagnose.LogNoConnection, diagnose.LogNoCoordinator}, LossKinds...),
-		when:     Scope.keepsLosingCoordinator,
+		when: Scope.keepsLosingCoordinator, stalls: true,
 		headline: "A client keeps losing its coordinator", urgency: diagnose.Today,
 		says:    "It lost it {n} times within {time}, and didn't join afterwards.",
 		decides: "that the coordinator in the line is up, and that the client's host reaches its advertised address",
@@ -270,10 +316,18 @@ var groupRules = []rule{
 	},
 }
 
+// ownStep makes what decides the first step, in place of the playbook's.
+func ownStep(Scope) []diagnose.Fact {
+	return []diagnose.Fact{diagnose.FactText(logcause.FactName, string(diagnose.LogKnownError))}
+}
+
 // withReason selects the playbook's step for a kind of line.
 func withReason(kind diagnose.LogKind) func(Scope) []diagnose.Fact {
 	return func(Scope) []diagnose.Fact { return []diagnose.Fact{diagnose.FactText("reason", string(kind))} }
 }
+
+// silences are the lines that say that heartbeats didn't arrive.
+var silences = []diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogMemberExpired, diagnose.LogSessionTimedOut}
 
 var movedKinds = []diagnose.LogKind{diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance, diagnose.LogRebalanceBegan, diagnose.LogProcessStop}
 
@@ -317,6 +371,11 @@ func (r rule) outcome(c Scope) diagnose.Outcome {
 		"{n}", say.Count(n), "{clients}", say.Plural(n, "client", "clients"), "{time}", say.Span(max(c.lasting(r.of...), time.Second)), "{where}", cmp.Or(brokers, "a broker"),
 	)...)
 	o.Subject, o.Headline, o.Summary = cmp.Or(c.Subject, brokers, "fetch sessions"), say.Upper(fill.Replace(r.headline)), fill.Replace(r.says)
+	if lasted := c.ofKinds(r.of...).standstill(retryWithin); r.stalls && lasted > 0 {
+		if o.Urgency = diagnose.ActNow; !strings.Contains(r.says, "{time}") {
+			o.Summary += describeStandstill(lasted)
+		}
+	}
 	return o
 }
 
@@ -348,28 +407,9 @@ func (c Scope) names(kinds ...diagnose.LogKind) []diagnose.Fact {
 // diesAtOnce: both session errors come from the same broker, within a few fetches of a new
 // session.
 func (c Scope) diesAtOnce() bool {
-	const few = 10
 	kinds := []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogFetchEpoch}
-	old := c.Where(func(f diagnose.LogFinding) bool { return f.High > few || f.By != "java" })
+	old := c.Where(func(f diagnose.LogFinding) bool { return f.High > fewFetches || f.By != "java" })
 	return c.Has(diagnose.LogFetchUnknown) && c.Has(diagnose.LogFetchEpoch) && c.count(kinds...) >= 3 && !old.Has(kinds...)
-}
-
-// forgotten: no client got the error twice, and its broker had restarted. Where the log
-// doesn't show that, several clients of each broker got it within two minutes.
-func (c Scope) forgotten() bool {
-	nodes := c.nodes(diagnose.LogFetchUnknown)
-	at := func(nodes ...int32) Scope {
-		return c.Where(func(f diagnose.LogFinding) bool { return f.Node != nil && slices.Contains(nodes, *f.Node) })
-	}
-	switch {
-	case c.Where(func(f diagnose.LogFinding) bool { return f.Client != "" && f.Count > 1 }).Has(diagnose.LogFetchUnknown):
-		return false
-	case at(nodes...).Has(diagnose.LogBrokerStopped, diagnose.LogBrokerStarted, diagnose.LogFetchTransport):
-		return c.lasting(diagnose.LogFetchUnknown) < 15*time.Minute
-	default:
-		slow := func(n int32) bool { return at(n).lasting(diagnose.LogFetchUnknown) > 2*time.Minute }
-		return len(nodes) > 0 && len(c.Only(diagnose.LogFetchUnknown)) > len(nodes) && !slices.ContainsFunc(nodes, slow)
-	}
 }
 
 // evicted: a client got the error again after more than a minute, or more often than a

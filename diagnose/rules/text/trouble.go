@@ -23,6 +23,8 @@ type errorLines struct {
 	over bool
 	// severe says that they were logged as errors, fatal that they stopped something.
 	severe, fatal bool
+	// stalled says that they have long kept a client from working.
+	stalled bool
 	// warns says that they were warnings, or had no level.
 	warns bool
 	// weight orders unknown errors.
@@ -89,6 +91,7 @@ func (s *Log) listTroubles() []*errorLines {
 	for _, l := range all {
 		l.first, l.last = Scope{S: s, at: l.at}.span(l.Kind)
 		s.weighTrouble(l)
+		s.raiseStandstill(l)
 	}
 	slices.SortStableFunc(all, func(a, b *errorLines) int {
 		return cmp.Or(cmp.Compare(a.tier(), b.tier()), cmp.Compare(a.Rank, b.Rank), cmp.Compare(b.weight, a.weight), cmp.Compare(b.count, a.count))
@@ -138,7 +141,7 @@ func (s *Log) weighTrouble(l *errorLines) {
 // tier is lower for lines that say more.
 func (l *errorLines) tier() int {
 	switch unknown := l.Kind == diagnose.LogOtherError; {
-	case !l.Weak:
+	case !l.Weak, l.stalled:
 		return 0
 	case l.severe && l.Class != diagnose.Quiet, l.Urgency.Exceeds(diagnose.CanWait):
 		return 1
@@ -213,7 +216,7 @@ func (l *errorLines) hides(other *errorLines) bool {
 	if other.crashed() {
 		return l.Urgency.Exceeds(diagnose.CanWait) && l.meets(other)
 	}
-	return other.Weak || l.covers(other)
+	return other.Weak && (!other.stalled || l.Urgency == diagnose.ActNow) || l.covers(other)
 }
 
 // covers says that other lines, at the same time, only say less exactly what these say.
@@ -273,6 +276,8 @@ func (l *errorLines) fitQuote(line string) string {
 	const cardWords, least = 52, 6
 	words, room := strings.Fields(line), cardWords-len(strings.Fields(l.Means+" "+l.Check))
 	switch {
+	case len(say.Moments(line)) > 0: // a card would rewrite them
+		return ""
 	case len(words) <= room:
 		return line
 	case room < least:

@@ -1,0 +1,104 @@
+package text
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+const (
+	// standstillAfter is how long an error may keep a client from working before somebody is
+	// woken. Restarts and deploys are over by then.
+	standstillAfter = 10 * time.Minute
+	// retryWithin is the mean distance of the lines of a request that keeps failing. Idle
+	// connections break too, but only after four minutes or more.
+	retryWithin = 3 * time.Minute
+)
+
+// standstill is for how long the scope's lines have come without a pause, if that is long and
+// they haven't ended; else 0. every is the most that they may be apart on average.
+func (c Scope) standstill(every time.Duration) time.Duration {
+	at := slices.Clone(c.at)
+	slices.SortFunc(at, func(a, b int) int { return c.S.All[b].Last.Compare(c.S.All[a].Last) })
+	var from, to time.Time
+	count := 0
+	for _, i := range at {
+		f := c.S.All[i]
+		if f.Last.IsZero() || count > 0 && from.Sub(f.Last) > logcause.Pause {
+			break
+		}
+		if since := cmp.Or(f.Resumed, f.First); count == 0 || since.Before(from) {
+			from = since
+		}
+		to, count = cmp.Or(to, f.Last), count+f.Count
+	}
+	lasted := to.Sub(from)
+	if lasted < standstillAfter || lasted > time.Duration(count)*every || c.S.E.LogText.To.Sub(to) > staleAfter {
+		return 0
+	}
+	return lasted
+}
+
+// ofKinds narrows a scope to some kinds.
+func (c Scope) ofKinds(kinds ...diagnose.LogKind) Scope {
+	c.at = c.Only(kinds...)
+	return c
+}
+
+func describeStandstill(lasted time.Duration) string {
+	return " It has gone on for " + say.Span(lasted) + "."
+}
+
+// raiseStandstill makes an error urgent that has long kept a client from working, in any of its wordings.
+func (s *Log) raiseStandstill(l *errorLines) {
+	if l.over || l.Urgency == diagnose.ActNow || !l.Stalls && !l.fatal {
+		return
+	}
+	every := logcause.Pause
+	if (l.Transient || l.Weak) && !l.fatal {
+		every = retryWithin
+	}
+	c := Scope{S: s, at: l.at}
+	if l.Kind != diagnose.LogOtherError {
+		c = s.brokers().Where(func(f diagnose.LogFinding) bool { return f.Kind == l.Kind && f.Cause == l.ID })
+	}
+	if lasted := c.standstill(every); lasted > 0 {
+		l.Urgency, l.Transient, l.stalled = diagnose.ActNow, false, true
+		l.Means += describeStandstill(lasted)
+	}
+}
+
+// RaiseLossLoop makes findings about lost members urgent where one client's commits have long
+// been rejected, or it keeps exceeding its poll limit: it works on the same records each time.
+func (c Scope) RaiseLossLoop(found []diagnose.Finding) []diagnose.Finding {
+	var lasted time.Duration
+	for _, i := range c.Only(diagnose.LogPollTimeout, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogCommitNotSent, diagnose.LogMemberUnknown) {
+		own := c.Where(func(f diagnose.LogFinding) bool {
+			return f.Kind == c.S.All[i].Kind && f.Client == c.S.All[i].Client && f.By != "broker"
+		})
+		lasted = max(lasted, own.standstill(logcause.Pause))
+	}
+	for i, f := range found {
+		if lasted > 0 && f.Class != diagnose.RollingDeploy {
+			found[i].Urgency, found[i].Summary = diagnose.ActNow, f.Summary+describeStandstill(lasted)
+		}
+	}
+	return found
+}
+
+// fetchesFail says that not even the first fetch of a new session has worked for a long time.
+// A later epoch shows that the fetches before it did.
+func (c Scope) fetchesFail() bool {
+	first := c.Where(func(f diagnose.LogFinding) bool { return f.Detail == "INITIAL" || f.Detail == "" })
+	return first.ofKinds(diagnose.LogFetchTransport).standstill(retryWithin) > 0
+}
+
+// fetchesKeepBreaking says that fetches failed for longer than a restart takes.
+func (c Scope) fetchesKeepBreaking() bool {
+	n, lasted := c.count(diagnose.LogFetchTransport), c.lasting(diagnose.LogFetchTransport)
+	return n >= persistentCount/2 && lasted >= standstillAfter/2 && lasted <= time.Duration(n)*retryWithin
+}

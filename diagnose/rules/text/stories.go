@@ -1,0 +1,127 @@
+package text
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+)
+
+// Conditions of the rules that go by the order of a log's lines.
+
+// fewFetches is the highest epoch of a fetch session that died young.
+const fewFetches = 10
+
+// lostSessionsOnce says that no client lost its fetch session twice, as none does by a restart.
+func (c Scope) lostSessionsOnce() bool {
+	return !c.Where(func(f diagnose.LogFinding) bool { return f.Client != "" && f.Count > 1 }).Has(diagnose.LogFetchUnknown)
+}
+
+// diedYoung says that most lost sessions had only just been opened. A restart ends old ones.
+func (c Scope) diedYoung() bool {
+	young := c.Where(func(f diagnose.LogFinding) bool { return f.High > 0 && f.High <= fewFetches })
+	return 2*young.count(diagnose.LogFetchUnknown) >= c.count(diagnose.LogFetchUnknown)
+}
+
+// followsRestart says that each lost session comes shortly after a sign that its broker
+// restarted: the broker's own lines, or a connection to it that broke or was refused.
+func (c Scope) followsRestart() bool {
+	const within = 15 * time.Minute
+	signs := []diagnose.LogKind{diagnose.LogBrokerStopped, diagnose.LogBrokerStarted}
+	if !c.diedYoung() {
+		signs = append(signs, diagnose.LogFetchTransport, diagnose.LogNoConnection)
+	}
+	return c.lostSessionsOnce() && !slices.ContainsFunc(c.Only(diagnose.LogFetchUnknown), func(i int) bool {
+		lost := c.S.All[i]
+		return !c.Where(func(f diagnose.LogFinding) bool {
+			same := f.Node != nil && lost.Node != nil && *f.Node == *lost.Node || f.Node == nil && f.By == "broker"
+			return same && !f.First.After(lost.Last) && lost.Last.Sub(f.Last) < within
+		}).Has(signs...)
+	})
+}
+
+// lostSessionsTogether says that several clients of each broker lost their sessions within seconds.
+func (c Scope) lostSessionsTogether() bool {
+	const burst, least = 30 * time.Second, 3
+	nodes := c.nodes(diagnose.LogFetchUnknown)
+	slow := func(n int32) bool {
+		from, to := c.Where(func(f diagnose.LogFinding) bool { return f.Node != nil && *f.Node == n }).span(diagnose.LogFetchUnknown)
+		return from.IsZero() || to.Sub(from) > burst
+	}
+	return len(nodes) > 0 && len(c.Only(diagnose.LogFetchUnknown)) >= max(least, 2*len(nodes)) && c.lostSessionsOnce() && !c.diedYoung() && !slices.ContainsFunc(nodes, slow)
+}
+
+// rejections are how a client learns that it is no member any more.
+var rejections = []diagnose.LogKind{diagnose.LogHeartbeatUnknown, diagnose.LogHeartbeatOld, diagnose.LogMemberUnknown, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed}
+
+// heartbeatedUntilLost says that a client's heartbeats were answered with REBALANCE_IN_PROGRESS
+// for a while and right up to its rejection, and that it didn't join in between.
+func (c Scope) heartbeatedUntilLost() bool {
+	const least, beat = 15 * time.Second, 20 * time.Second
+	return slices.ContainsFunc(c.Only(rejections...), func(i int) bool {
+		lost := c.S.All[i]
+		own := c.Where(func(f diagnose.LogFinding) bool {
+			return (f.Client == lost.Client || f.Client == "" || lost.Client == "") && f.First.Before(lost.First)
+		})
+		beats := own.ofKinds(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance)
+		var from, to time.Time
+		for _, j := range beats.at {
+			if f := c.S.All[j]; f.Count >= 3 {
+				from, to = facts.Latest(f.First, f.Resumed), f.Last
+			}
+		}
+		between := func(t time.Time) bool { return t.After(from) && t.Before(lost.First) }
+		joined := own.Where(func(f diagnose.LogFinding) bool { return between(f.First) || between(f.Last) }).Has(diagnose.LogJoined, diagnose.LogSynced)
+		steady := to.Sub(from) <= time.Duration(beats.count(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance))*beat
+		return lost.Detail == logcause.WhileRevoking || !from.IsZero() && lost.First.Sub(from) >= least && lost.First.Sub(to) <= beat && steady && !joined
+	})
+}
+
+// committedWithoutJoining says that a rejected commit came from a client that had no membership.
+func (c Scope) committedWithoutJoining() bool {
+	return c.Where(func(f diagnose.LogFinding) bool { return slices.Contains(logcause.NotJoined, f.Detail) }).Has(diagnose.LogMemberUnknown)
+}
+
+// starting are the lines of a client that starts, and ready those that say that it has.
+var (
+	ready    = []diagnose.LogKind{diagnose.LogJoined, diagnose.LogSynced, diagnose.LogClientReady}
+	starting = append([]diagnose.LogKind{diagnose.LogRejoin, diagnose.LogCoordinatorFound, diagnose.LogSoftwareVersion, diagnose.LogHeartbeatOK, diagnose.LogNewMember, diagnose.LogManualAssign}, ready...)
+)
+
+var normalStart = rule{
+	class: diagnose.Quiet, of: ready, headline: "These lines show a normal start", urgency: diagnose.NothingToDo,
+	says:    "The client got through, and none of its lines is an error, whatever its level.",
+	decides: "the group's lag, if records still seem to be missing",
+}
+
+// NormalStart is the answer for a log with nothing but the lines of a start, each join of which succeeded soon.
+func (s *Log) NormalStart() []diagnose.Finding {
+	c, r := s.brokers(), normalStart
+	c.Subject = "log"
+	unusual := c.Where(func(f diagnose.LogFinding) bool {
+		if cause := logcause.Find(f); cause != nil && cause.AtStart && f.By != "broker" {
+			return f.Last.Sub(f.First) > sameEvent
+		}
+		return !slices.Contains(starting, f.Kind) || f.Kind == diagnose.LogRejoin && !c.joinedAfter(f)
+	})
+	// Starts that are minutes apart may be those of a crash loop.
+	if len(unusual.at) > 0 || c.lasting(ready...) > 2*sameEvent {
+		return nil
+	}
+	if c.Has(diagnose.LogNoOffset) {
+		r.urgency, r.beside = diagnose.CanWait, []diagnose.LogKind{diagnose.LogNoOffset}
+		r.says += " The group had no committed offset: it is new, or its offsets have expired."
+		r.decides = "whether the group is new; if not, where auto.offset.reset has put it"
+	}
+	return c.answer([]rule{r})
+}
+
+// joinedAfter says that the client of a line that began to join succeeded soon after its last attempt.
+func (c Scope) joinedAfter(join diagnose.LogFinding) bool {
+	return join.Last.Sub(join.First) <= sameEvent && c.Where(func(f diagnose.LogFinding) bool {
+		later := f.Last.After(join.Last) || f.Last.Equal(join.Last) && (f.Line > join.Line || f.Count > 1)
+		return later && f.Last.Sub(join.Last) <= sameEvent && (f.Client == join.Client || f.Client == "")
+	}).Has(diagnose.LogJoined, diagnose.LogSynced)
+}
