@@ -45,6 +45,10 @@ func (b *playbook) names() map[string]bool {
 	}
 	for _, st := range b.steps {
 		add(identifiers(st.def.When))
+		for _, figure := range findHazard(b.Class, st.def.Command).figures {
+			t, _ := parseTemplate(figure)
+			add(t.names())
+		}
 		if st.def.Verify != nil {
 			add(identifiers(st.def.Verify.Condition))
 		}

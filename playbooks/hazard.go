@@ -18,6 +18,8 @@ type hazard struct {
 	classes []diagnose.Class
 	// justified says that the evidence excludes the harmless look-alikes; nil means always.
 	justified func(values) bool
+	// figures are templates of the present value and the effect. Each is left out where a number is unknown.
+	figures []string
 	// undo is a template that says how to go back.
 	undo string
 }
@@ -28,7 +30,10 @@ const (
 	restoreSetting = "To go back, set the value that `--describe` shows now."
 )
 
-var wholeTopicRewind = regexp.MustCompile(`(?s)--topic [^:]*--to-earliest`)
+var (
+	wholeTopicRewind = regexp.MustCompile(`(?s)--topic [^:]*--to-earliest`)
+	aclGrant         = regexp.MustCompile(`(?s)kafka-acls.*--add`)
+)
 
 // isLogUnread says that the group has read none of the records that are there now.
 func isLogUnread(v values) bool {
@@ -52,12 +57,14 @@ var hazards = []hazard{
 			_, mayReturn := v["expected_by"]
 			return known && subscribers.number == 0 && !mayReturn
 		},
-		undo: restoreOffsets,
+		figures: []string{"The group gives up {unread} unread records.", "Its offsets are {offsets}."},
+		undo:    restoreOffsets,
 	},
 	{
 		command:   regexp.MustCompile(`(?s)kafka-transactions.*\sabort\s`),
 		classes:   []diagnose.Class{diagnose.OpenTransaction},
 		justified: func(v values) bool { return v["hangs"].text == "yes" },
+		figures:   []string{"It releases up to {held} records."},
 		undo:      "An abort can't be undone: the producer has to send these records again.",
 	},
 	{command: regexp.MustCompile(`--delete-(all-)?internal-topic`), undo: "That can't be undone."},
@@ -65,9 +72,10 @@ var hazards = []hazard{
 		// --execute alone deletes no topic, and the tool refuses the other option in a dry run.
 		command: regexp.MustCompile(`(?s)kafka-streams-groups.*--reset-offsets.*--dry-run`),
 		classes: []diagnose.Class{diagnose.StreamsNotReady},
+		figures: []string{"The application then reads {to_read} records from the start."},
 		undo:    "To delete them for good, replace `--dry-run` with `--execute --delete-all-internal-topics`.",
 	},
-	{command: regexp.MustCompile(`(?s)kafka-acls.*--add`), undo: "Where `allow.everyone.if.no.acl.found=true`, a resource's first ACL locks everybody else out. To go back, use `--remove`."},
+	{command: aclGrant, undo: "Where `allow.everyone.if.no.acl.found=true`, a resource's first ACL locks everybody else out. To go back, use `--remove`."},
 	{command: wholeTopicRewind, classes: []diagnose.Class{diagnose.OffsetOutOfRange}, justified: isLogUnread, undo: restoreTopic},
 	{command: wholeTopicRewind, undo: restoreTopic},
 	// These move from an offset that doesn't exist, and the tool resets to none outside the log.
@@ -90,6 +98,7 @@ var hazards = []hazard{
 		undo:      restoreSetting,
 	},
 	{command: regexp.MustCompile(`--add-config`), undo: restoreSetting},
+	{command: regexp.MustCompile(`(?s)kafka-topics.*--create`), undo: "Partitions can't be removed later. To go back, delete the topic."},
 }
 
 var (
@@ -152,8 +161,20 @@ func findHazard(class diagnose.Class, command string) hazard {
 // It is empty for other steps.
 func (p Playbook) Undo(s StepDef) string { return findHazard(p.Class, s.Command).undo }
 
-func (h hazard) fillUndo(v values) (Rich, error) {
-	t, err := parseTemplate(h.undo)
+// fillNote words the effect and the way back.
+func (h hazard) fillNote(v values) (Rich, error) {
+	var note Rich
+	for _, text := range h.figures {
+		if figure, err := fillText(text, v); err == nil {
+			note = joinSentences(note, figure)
+		}
+	}
+	undo, err := fillText(h.undo, v)
+	return joinSentences(note, undo), err
+}
+
+func fillText(text string, v values) (Rich, error) {
+	t, err := parseTemplate(text)
 	if err != nil {
 		return nil, err
 	}

@@ -73,6 +73,34 @@ func TestOffsetsAreKeptForAConsumerThatMayReturn(t *testing.T) {
 	expectStep(t, diag(diagnose.UnownedPartition, diagnose.Likely, "group g", facts...), "delete-its-offsets", "")
 }
 
+func TestChangingStepsShowTheirFigures(t *testing.T) {
+	count := diagnose.FactCount
+	partition := []diagnose.Fact{txt("topic", "t"), txt("partition", "t-0"), count("number", 0)}
+	for _, c := range []struct {
+		class      diagnose.Class
+		facts      []diagnose.Fact
+		step, says string
+	}{
+		{diagnose.UnownedPartition, []diagnose.Fact{count("subscribers", 0), count("unread", 1200), txt("offsets", "0=5, 1=7")}, "delete-its-offsets", "gives up 1,200 unread records. Its offsets are 0=5, 1=7. To go back"},
+		{diagnose.OpenTransaction, []diagnose.Fact{txt("hangs", "yes"), count("first", 10), count("held", 300)}, "abort-it", "releases up to 300 records"},
+		{diagnose.StreamsNotReady, []diagnose.Fact{txt("internal", "g-log"), count("partitions", 2), count("to_read", 90)}, "reset-the-internal-topics", "reads 90 records"},
+		{diagnose.StreamsNotReady, []diagnose.Fact{txt("absent", "t")}, "create-the-topic", "To go back, delete the topic"},
+		{diagnose.ShareLockShort, []diagnose.Fact{count("records", 10), count("late_records", 20)}, "smaller-batches", ""},
+	} {
+		expectStep(t, diag(c.class, diagnose.Likely, "group g", slices.Concat(partition, c.facts)...), c.step, c.says)
+	}
+}
+
+func TestOnlyABrokerThatHangsIsRestarted(t *testing.T) {
+	for recording, says := range map[string]string{"frozen": "It leads 14 partitions", "starved-coordinator": ""} {
+		e, err := readEvidence(path.Join(corpusDir, "broker-unresponsive", recording, "evidence.json.gz"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		expectStep(t, rules.Classify(e, diagnose.DefaultLimits()), "restart-it", says)
+	}
+}
+
 // expectStep checks the built-in playbook, and an overlay of it that has no conditions.
 func expectStep(t *testing.T, d diagnose.Diagnosis, id, says string) {
 	t.Helper()

@@ -155,7 +155,7 @@ func (l *linter) lintVariant(at string, v Variant) {
 	if v.Avoid != nil {
 		l.length(at+".avoid", v.Avoid.Text+v.Avoid.Why, maxAvoid)
 	}
-	l.lintAdvice(at, adviceTexts{v.Title, v.Text, v.Command, v.Avoid})
+	l.lintAdvice(at, adviceTexts{v.Title, v.Text, v.Command, v.Avoid, cmp.Or(v.Safety, l.step.def.Safety)})
 }
 
 func (l *linter) lintVerify(at string, st step) {
@@ -184,8 +184,25 @@ func (l *linter) length(field, s string, most int) {
 	}
 }
 
-// lintChange checks a command that resets offsets or changes a setting.
-func (l *linter) lintChange(at, command string) {
+var (
+	changingCommand = regexp.MustCompile(`\bkafka-(?:(?:delete-records|leader-election)\b|[a-z-]+(?:\.sh)?\s(?s:.*)(?:--(?:alter|create|delete|add|remove|execute)\b|\sabort\s))`)
+	wayBack         = regexp.MustCompile(`(?i)go back|\bundo`)
+)
+
+// lintChange checks a command that changes something.
+func (l *linter) lintChange(at string, t adviceTexts) {
+	command := t.command
+	if changingCommand.MatchString(command) {
+		if t.safety == Look {
+			l.warn(at, "changes something, so its safety can't be look")
+		}
+		if findHazard(l.playbook.Class, command).command == nil && !wayBack.MatchString(t.text) {
+			l.warn(at, `changes something: say in the text how to "go back", or that it "can't be undone"`)
+		}
+	}
+	if aclGrant.MatchString(command) {
+		l.warn(at, "no fact tells the principal or its present ACLs: print --list, and describe the grant in the text")
+	}
 	if strings.Contains(command, "--reset-offsets") && strings.Contains(command, "--execute") {
 		l.warn(at, "a reset is a dry run first: write --dry-run, and the step says how to apply it")
 	}
@@ -198,7 +215,7 @@ func (l *linter) lintChange(at, command string) {
 
 // lintAdvice checks names and numbers of settings.
 func (l *linter) lintAdvice(at string, t adviceTexts) {
-	l.lintChange(at+".command", t.command)
+	l.lintChange(at+".command", t)
 	for _, x := range []struct {
 		field, text string
 		warns       bool
@@ -225,9 +242,12 @@ func (l *linter) lintAdvice(at string, t adviceTexts) {
 type adviceTexts struct {
 	title, text, command string
 	avoid                *Avoid
+	safety               Safety
 }
 
-func textsOf(d *StepDef) adviceTexts { return adviceTexts{d.Title, d.Text, d.Command, d.Avoid} }
+func textsOf(d *StepDef) adviceTexts {
+	return adviceTexts{d.Title, d.Text, d.Command, d.Avoid, d.Safety}
+}
 
 func avoidText(a *Avoid) string {
 	if a == nil {

@@ -133,7 +133,7 @@ func (st step) fillCommand(view *StepView, v values, conn diagnose.Connection, h
 		}
 	}
 	view.Command = command
-	view.Note, err = h.fillUndo(v)
+	view.Note, err = h.fillNote(v)
 	if withheld != "" {
 		view.Note = joinSentences(T(withheld), view.Note)
 	}

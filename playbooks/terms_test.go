@@ -87,10 +87,13 @@ func TestFirstStepFitsTheConsumer(t *testing.T) {
 	hung := diag(diagnose.PollInterval, diagnose.Likely, "group mail", txt("who", "rdkafka"), txt("host", "10.0.0.7"),
 		txt("member", "rdkafka-1a2b3c4d-5e6f-4a7b-8c9d-0e1f2a3b4c5d"), diagnose.FactCount("members", 0), num("away_seconds", diagnose.UnitSeconds, 90))
 	hung.Findings[0].Urgency = diagnose.ActNow
+	several := diag(diagnose.PollInterval, diagnose.Likely, "group mail", hung.Findings[0].Facts...)
+	several.Findings[0].Urgency, several.Findings[0].Scope.Members = diagnose.ActNow, make([]diagnose.ScopeMember, 3)
 	for want, d := range map[string]diagnose.Diagnosis{
-		"rdkafka on 10.0.0.7 (member rdkafka-1a2b3c4d…), then restart it": hung,
-		"Kafka Connect":               diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group connect-s3"),
-		"the service behind group s3": diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group s3"),
+		"rdkafka on 10.0.0.7 (member id …-1a2b3c4d…), then restart it": hung,
+		"(member id …-1a2b3c4d…, one of 3)":                            several,
+		"Kafka Connect":                                                diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group connect-s3"),
+		"the service behind group s3":                                  diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group s3"),
 	} {
 		if s, ok := defaultSet(t).Next(d, nil); !ok || !strings.Contains(s.Title, want) {
 			t.Errorf("%+v, want %q", s, want)

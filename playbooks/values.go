@@ -93,19 +93,30 @@ func factsOf(d diagnose.Diagnosis) values {
 		v[x.Name] = value{unit: unit(x.Unit), number: x.Number, exact: x.Number, text: Clean(x.Text, most), original: x.Text}
 	}
 	v.addLibrary()
-	v["on_host"] = literal(v.locateClient())
+	v["on_host"] = literal(v.locateClient(len(f.Scope.Members)))
 	return v
 }
 
 // locateClient tells a consumer from the others. Outside Java a default client id is the same
-// in every process, so the start of the member id is added.
-func (v values) locateClient() string {
+// in every process, so the start of the member id's own part is added. members are those of the finding.
+func (v values) locateClient(members int) string {
 	where, client := "", v["who"].text
 	if host := v["host"].text; host != "" {
 		where = " on " + host
 	}
+	var notes []string
 	if lib := diagnose.ClientIDLibrary(client, v["group"].text); lib != "" && lib != diagnose.LibraryJava && v["member"].text != "" {
-		where += " (member " + Clean(v["member"].text, len(client)+len("-1a2b3c4d-")) + ")"
+		own, prefixed := strings.CutPrefix(v["member"].original, v["who"].original+"-")
+		if own = Clean(own, len("1a2b3c4d-")); prefixed {
+			own = "…-" + own
+		}
+		notes = append(notes, "member id "+own)
+	}
+	if members > 1 {
+		notes = append(notes, "one of "+strconv.Itoa(members))
+	}
+	if len(notes) > 0 {
+		where += " (" + strings.Join(notes, ", ") + ")"
 	}
 	return where
 }

@@ -31,18 +31,18 @@ steps:
       wait: 10m
   - id: add-handlers
     remedy: raise num.io.threads
-    title: Double `num.io.threads` of broker {broker}
+    title: Double `num.io.threads` of broker {broker} (now {threads})
     safety: change-broker
     when: waits_for == "request handlers"
-    text: It is {threads} now. The change works without a restart, and helps only with CPU to spare.
+    text: The change works without a restart, and helps only with CPU to spare.
     command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type brokers --entity-name {broker} --add-config num.io.threads={more_threads}
     verify: *fast
   - id: add-network-threads
     remedy: raise num.network.threads
-    title: Double `num.network.threads` of broker {broker}
+    title: Double `num.network.threads` of broker {broker} (now {threads})
     safety: change-broker
     when: waits_for == "network threads"
-    text: It is {threads} now. More threads help only with CPU to spare.
+    text: More threads help only with CPU to spare. To go back, set {threads}.
     verify: *fast
   - id: check-the-disk
     title: Check the disk latency of broker {broker}
@@ -71,7 +71,7 @@ steps:
     remedy: raise linger.ms
     title: Raise `linger.ms` of the producers of {topic}
     safety: change-client
-    text: Fewer, larger requests cost less. A `producer_byte_rate` quota caps them meanwhile.
+    text: Fewer, larger requests cost less, and each record waits that much longer. A Java producer logs the present value as it starts. A `producer_byte_rate` quota caps them meanwhile.
     verify: *fast
   - id: check-the-cpu
     title: Check the CPU use and limit of broker {broker}

@@ -9,9 +9,9 @@ steps:
   - id: dump-threads
     remedy: dump-threads
     title: Take a thread dump on that broker
-    tells: If it still hangs, restart it.
+    tells: See what its request handler threads wait for.
     safety: look
-    text: See what its request handler threads wait for. Check its GC log and disk latency too.
+    text: Check its GC log and disk latency too.
     command: jcmd kafka.Kafka Thread.print
     avoid: &dont
       remedy: restart-other-brokers
@@ -25,7 +25,7 @@ steps:
     remedy: restart-broker
     title: Restart broker {broker} if it still hangs
     safety: restart
-    when: has(broker)
-    text: In-sync replicas on other brokers take over. Partitions without one are offline until it is back.
+    when: has(leads)
+    text: It leads {leads} partitions. In-sync replicas on other brokers take over; partitions without one are offline until it is back.
     avoid: *dont
     verify: *fixed

@@ -52,6 +52,7 @@ steps:
   - id: skip-the-record
     remedy: skip-record
     title: Skip the record if the log shows that it fails
+    tells: The group never gets that one record.
     safety: restart
     when: skippable == "yes"
     compute:

@@ -34,7 +34,8 @@ steps:
     title: Enlarge the disk, or lower `retention.ms` of {topic}
     safety: change-broker
     when: state == "filling"
-    text: That deletes unread records too.
+    tells: That deletes unread records too.
+    text: It is {retention} now, and the topic takes {stored} there. What is deleted can't be restored.
     avoid: *files
     verify: *room
   - id: make-room

@@ -26,6 +26,6 @@ steps:
     remedy: stop-consumers
     title: Stop the consumers if duplicates would do harm
     safety: restart
-    text: Up to {records} records are processed again. Mails and payments are such cases. Where processing is idempotent, let the group catch up.
+    text: Up to {records} records are processed again. Mails and payments are such cases. Where processing is idempotent, let the group catch up. Started again, they go on where they stopped.
     avoid: *latest
     verify: *level

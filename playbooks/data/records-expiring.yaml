@@ -17,7 +17,7 @@ steps:
         expr: longer / 2
         unit: ms
         show: "{today} × 2 = {longer} ms"
-    text: That buys time to catch up, and takes more disk space.
+    text: That buys {today} to catch up. The topic takes up to twice the disk space.
     command: >-
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {topic}
       --add-config retention.ms={longer}
@@ -38,7 +38,7 @@ steps:
         expr: more / 2
         unit: bytes
         show: "{size} × 2"
-    text: That buys time to catch up, and takes more disk space.
+    text: That buys time to catch up. Each replica of each partition takes up to {size} more.
     command: >-
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {topic}
       --add-config retention.bytes={more}
@@ -71,7 +71,7 @@ steps:
     title: Restore the retention of `{topic}` once group `{group}` has caught up
     safety: change-broker
     when: ends_soon
-    text: Use the same command with the old value, or the disks may fill up.
+    text: Use the same command with the old value, or the disks may fill up. What that deletes can't be restored.
     avoid:
       text: Don't restore it while the group lags.
       why: Kafka would delete the unread records at once.

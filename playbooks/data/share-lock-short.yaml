@@ -8,14 +8,26 @@ symptoms:
   alerts: [AcquisitionLockTimeoutPerSec]
 conditions:
   lock_can_grow: has(lock_ms)
-  lock_cannot_grow: not has(lock_ms)
+  lock_cannot_grow: has(lock_seconds) and not has(lock_ms)
 steps:
+  - id: read-the-lock
+    title: Read `share.record.lock.duration.ms` of group `{group}`
+    tells: It must be longer than a batch takes.
+    safety: look
+    when: not has(lock_seconds)
+    text: I couldn't read it. If it can't be raised, take smaller batches.
+    command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --all --entity-type groups --entity-name {group}
+    verify:
+      read: The group's settings.
+      shows: You know its lock duration.
+      wait: 1m
   - id: longer-lock
     remedy: raise share.record.lock.duration.ms
     title: Set `share.record.lock.duration.ms={lock_ms}` (now {lock_seconds})
     safety: change-broker
     when: lock_can_grow
-    text: It works without a restart.
+    tells: It works without a restart.
+    text: The records of a consumer that hangs then wait that long.
     command: >-
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name {group}
       --add-config share.record.lock.duration.ms={lock_ms}
@@ -32,7 +44,9 @@ steps:
     title: Set `max.poll.records={records}` and `share.acquire.mode=record_limit`
     safety: change-client
     when: lock_cannot_grow
-    text: Without the second, a consumer still gets whole producer batches.
+    text: >-
+      Batches of up to {late_records} records outlast the lock of {lock_seconds}. Without the second setting, a consumer still gets whole producer batches.
+      To go back, restore both.
     avoid: *more
     verify: *ends
   - id: dead-letter-topic

@@ -70,17 +70,10 @@ steps:
     verify: *moves
   - id: smaller-batches
     remedy: lower max.poll.records
-    title: Take smaller batches if nothing hangs
+    title: Halve the batch size if nothing hangs
     safety: change-client
-    compute:
-      - name: half
-        expr: batch_default / 2
-        unit: count
-        round: down 1
-        show: "half of {batch_default}, the default = {half}"
     text: >-
-      In Java, `max.poll.records` is {batch_default} unless you have set it; try half of that. librdkafka has no such
-      setting: take fewer messages before you poll again.
-    command: max.poll.records={half}
+      Brokers don't see it. A Java consumer logs its `max.poll.records` as it starts; the default is {batch_default}. Note it,
+      to go back. librdkafka has no such setting: take fewer messages before you poll again.
     avoid: *longer
     verify: *moves

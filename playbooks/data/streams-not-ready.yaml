@@ -85,7 +85,7 @@ steps:
     title: Set `replication.factor` of `{group}` to {brokers} or less
     safety: change-client
     when: has(copies)
-    text: It is {copies} now. Or start the missing brokers.
+    text: It is {copies} now. Or start the missing brokers. Its topics keep the lower factor until somebody reassigns them.
     avoid: &by-hand
       remedy: create-topic
       text: Don't create the internal topics by hand.
@@ -107,10 +107,8 @@ steps:
     safety: change-broker
     when: no_right_to_create
     text: >-
-      The ACL covers every topic whose name begins with `{group}-`. Put the application's user in place of NAME.
-    command: >-
-      kafka-acls.sh --bootstrap-server "$BOOTSTRAP" --add --allow-principal User:NAME --operation Create --topic {group}-
-      --resource-pattern-type prefixed
+      Allow its principal the operation Create on the topic prefix `{group}-`. I can't see its principal or the ACLs, so
+      no command is shown. To go back, remove that ACL.
     avoid:
       text: Don't add it if `allow.everyone.if.no.acl.found=true` keeps these topics open.
       why: Their first ACL locks everybody else out.

@@ -106,6 +106,7 @@ steps:
   - id: skip-the-record
     remedy: skip-record
     title: Skip the record if the log shows that offset {offset} fails
+    tells: The group never gets that one record.
     safety: restart
     when: skippable == "yes"
     compute:

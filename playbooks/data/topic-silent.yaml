@@ -12,7 +12,9 @@ steps:
     title: Raise `max.message.bytes` of {topic}, or send smaller records
     safety: change-broker
     when: records_too_large
-    text: Producers don't retry these records; they must be sent again.
+    tells: This shows the present limit.
+    text: Note it, to go back. Producers don't retry these records; they must be sent again.
+    command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --all --entity-type topics --entity-name {topic} | grep ' max.message.bytes='
     verify: &written
       read: The topic's newest record.
       shows: Writes arrive again.

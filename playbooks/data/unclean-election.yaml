@@ -40,5 +40,5 @@ steps:
   - id: forbid-it
     title: Set `unclean.leader.election.enable=false` for {topic}, unless it may lose records
     safety: change-broker
-    text: Its partitions then stay offline until an in-sync replica returns.
+    text: It is `true` now. Its partitions then stay offline until an in-sync replica returns. To go back, set `true`.
     verify: *none

@@ -32,6 +32,8 @@ func diskFullRule() facts.Rule {
 			{Name: "broker", Unit: diagnose.UnitText, Meaning: "the broker's id"},
 			{Name: "dir", Unit: diagnose.UnitText, Meaning: "the log directory"},
 			{Name: "topic", Unit: diagnose.UnitText, Meaning: "its largest topic, if a lower retention would free much", Optional: true},
+			{Name: "stored", Unit: diagnose.UnitBytes, Meaning: "what that topic takes of the disk", Optional: true},
+			{Name: "retention", Unit: diagnose.UnitText, Meaning: "its retention.ms, as in 7 days, or unlimited", Optional: true},
 			{Name: "state", Unit: diagnose.UnitText, Meaning: "given up (the directory, by its broker), stopped its broker, or filling"},
 		},
 	}, Judge: judgeDiskFull, Covers: diskCovers, Spares: spareWhileFilling, Signs: []diagnose.SignKind{diagnose.SignDisk, diagnose.SignUnreachable, diagnose.SignLeaderless, diagnose.SignUnderReplicated, diagnose.SignNoCoordinator}}
@@ -127,11 +129,27 @@ func nameLargestTopics(f *facts.Facts, d diagnose.Disk, o *diagnose.Outcome) {
 		if first && t.Bytes >= (d.Total-d.Usable)/10 {
 			o.Summary += " " + say.Upper(words) + "."
 			if !t.Compacted {
-				o.Facts = append(o.Facts, diagnose.FactText("topic", t.Topic))
+				o.Facts = append(o.Facts, describeRetentionFacts(t)...)
 			}
 		}
 		first = false
 	}
+}
+
+func describeRetentionFacts(t diagnose.StoredTopic) []diagnose.Fact {
+	v := facts.Values{diagnose.FactText("topic", t.Topic), {Name: "stored", Unit: diagnose.UnitBytes, Number: float64(t.Bytes)}}
+	if t.RetentionMS != 0 {
+		v.Text("retention", cmp.Or(describeRetentionTime(t), "unlimited"))
+	}
+	return v
+}
+
+// describeRetentionTime is empty where there is no limit, or it is unknown.
+func describeRetentionTime(t diagnose.StoredTopic) string {
+	if t.RetentionMS <= 0 || t.RetentionMS >= math.MaxInt64/int64(time.Millisecond) {
+		return ""
+	}
+	return say.Ago(time.Duration(t.RetentionMS) * time.Millisecond)
 }
 
 // DescribeStoredTopic says how much of a disk a topic takes, and what limits it.
@@ -141,8 +159,8 @@ func DescribeStoredTopic(t diagnose.StoredTopic) string {
 
 func describeRetention(t diagnose.StoredTopic) string {
 	var limits []string
-	if t.RetentionMS > 0 && t.RetentionMS < math.MaxInt64/int64(time.Millisecond) {
-		limits = append(limits, say.Ago(time.Duration(t.RetentionMS)*time.Millisecond))
+	if age := describeRetentionTime(t); age != "" {
+		limits = append(limits, age)
 	}
 	if t.RetentionBytes > 0 {
 		limits = append(limits, say.Bytes(float64(t.RetentionBytes))+" a partition")

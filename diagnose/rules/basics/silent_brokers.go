@@ -39,7 +39,7 @@ func brokerUnresponsiveRule() facts.Rule {
 			"or Metadata and DescribeLogDirs each take 500 ms, and another request times out",
 		},
 		Source:   "measured on 3.9.2 with SIGSTOP; once the controller fences the broker it is broker-down",
-		Provides: []diagnose.FactSpec{brokerFact},
+		Provides: []diagnose.FactSpec{brokerFact, {Name: "leads", Unit: diagnose.UnitCount, Meaning: "the partitions that it leads, if it doesn't answer at all", Optional: true}},
 	}, Judge: judgeBrokerUnresponsive, Signs: []diagnose.SignKind{diagnose.SignUnreachable}}
 }
 
@@ -63,13 +63,17 @@ func judgeBrokerUnresponsive(f *facts.Facts) []diagnose.Outcome {
 	return judgeSilentBrokers(f, diagnose.StatusTimeout, func(s diagnose.SilentBroker, o *diagnose.Outcome) {
 		o.Headline, o.Past = fmt.Sprintf("Broker %d doesn't answer requests", s.ID), fmt.Sprintf("Broker %d didn't answer requests", s.ID)
 		o.Summary = fmt.Sprintf("Requests to %s time out. The cluster still lists it, so no other broker takes over its partitions.", formatAddress(s))
-		if b := f.Broker(s.ID); b != nil && !b.Counter(diagnose.SignalProduceRequests).Known {
+		b := f.Broker(s.ID)
+		if b != nil && b.Leading != nil {
+			o.Facts = append(o.Facts, diagnose.FactCount("leads", float64(*b.Leading)))
+		}
+		if b != nil && !b.Counter(diagnose.SignalProduceRequests).Known {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.BrokerOverloaded, Because: "I can't see whether it completes other requests"}}
 		}
 	})
 }
 
-// describeSlowAnswers gives no broker fact, and so no advice to restart: the broker still works.
+// describeSlowAnswers gives no leads fact, and so no advice to restart: the broker still works.
 func describeSlowAnswers(f *facts.Facts, subject string) diagnose.Outcome {
 	e := f.Evidence
 	took := fmt.Sprintf("%.1f s", float64(e.Cluster.DurationMS)/1000)

@@ -31,14 +31,16 @@ func shareLockShortRule() diagnose.Rule {
 		Conditions: []string{
 			"the group is a share group",
 			"locks of a partition's records ran out in 3 batches or more, each at least one lock duration after the one before",
+			"they still do: the last one ran out within three usual pauses between such batches",
 		},
 		Explains: []diagnose.Class{diagnose.LagStableGroup},
 		Source:   "KIP-932, KIP-1191; the brokers' AcquisitionLockTimeoutPerSec; measured on 4.4.0: with batches of 8 s and a lock of 4 s records were handled several times, and the consumer wrote no line about it; with a lock of 20 s no lock ran out",
 		Provides: []diagnose.FactSpec{
 			{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
-			{Name: "lock_seconds", Unit: diagnose.UnitSeconds, Meaning: "how long Kafka waits for a consumer to finish a record"},
+			{Name: "lock_seconds", Unit: diagnose.UnitSeconds, Meaning: "how long Kafka waits for a consumer to finish a record, if the group's settings were read", Optional: true},
 			{Name: "lock_ms", Unit: diagnose.UnitCount, Meaning: "the lock duration to set, where the brokers' default limit allows one that is long enough", Optional: true},
 			{Name: "records", Unit: diagnose.UnitCount, Meaning: "how many records a batch may have to be done in half the lock duration"},
+			{Name: "late_records", Unit: diagnose.UnitCount, Meaning: "the most records of one batch whose locks ran out"},
 			{Name: "tries", Unit: diagnose.UnitCount, Meaning: "how often a record is handed out before Kafka gives it up"},
 			{Name: "dead_letters", Unit: diagnose.UnitText, Meaning: "a dead-letter topic to create, where the group could have one and has none", Optional: true},
 		},
@@ -88,10 +90,14 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "how often locks ran out was not read")
 	}
 	lock := time.Duration(shareSetting(g, "share.record.lock.duration.ms", int(shareLock/time.Millisecond))) * time.Millisecond
-	worst, most := 0, []lateBatch(nil)
+	worst, most, latest := 0, []lateBatch(nil), time.Time{}
 	for i, p := range g.Locks.Partitions {
-		if late := lateIn(p.RanOut, f.From(), lock); len(late) > len(most) {
+		late := lateIn(p.RanOut, f.From(), lock)
+		if len(late) > len(most) {
 			worst, most = i, late
+		}
+		if len(late) > 0 {
+			latest = facts.Latest(latest, late[len(late)-1].at)
 		}
 	}
 	switch n := len(most); {
@@ -101,6 +107,8 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Excluded("its consumers finish their records in time")
 	case n < lateBatches:
 		return diagnose.Excluded("its consumers finish their records in time, but for %s", say.Plural(n, "batch", "batches"))
+	case f.At().Sub(latest) > lateBatches*usualGap(most): // or a lock that was just raised would be raised again
+		return diagnose.Excluded("its consumers have finished their records in time since %s", say.Clock(latest))
 	}
 	last := most[len(most)-1]
 	records := slices.MaxFunc(most, func(a, b lateBatch) int { return int(a.records - b.records) }).records
@@ -108,11 +116,14 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, At: last.at, Scope: diagnose.Scope{Partitions: []diagnose.TopicPartition{g.Locks.Partitions[worst].TopicPartition}},
 		Headline: "Share group " + g.ID + " handles the same records again and again", Past: "Share group " + g.ID + " handled records more than once",
-		Facts: []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactSeconds("lock_seconds", lock), diagnose.FactCount("tries", float64(tries))},
+		Facts: []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactCount("late_records", records), diagnose.FactCount("tries", float64(tries))},
 		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("locks.partitions[%d]", worst)),
 			fmt.Sprintf("%s-%d: locks ran out in %d batches, the last time at %s", g.Locks.Partitions[worst].Topic, g.Locks.Partitions[worst].Partition, len(most), say.Clock(last.at)), g.Locks.Reading)},
 	}
-	if s := g.Settings["share.record.lock.duration.ms"]; !s.Usable() || s.Value == "" {
+	known := shareSetting(g, "share.record.lock.duration.ms", 0) > 0
+	if known {
+		o.Facts = append(o.Facts, diagnose.FactSeconds("lock_seconds", lock))
+	} else {
 		o.Missing = []string{"the group's lock duration: I assume Kafka's default"}
 	}
 	// How long a batch takes is seen of a consumer that has the partition to itself. Otherwise
@@ -126,7 +137,7 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		takes = fmt.Sprintf("Its consumer needs about %s for a batch, but the acquisition lock expires after %s.", say.Span(batch), say.Span(lock))
 	}
 	o.Summary = fmt.Sprintf("%s Records are redelivered, and dropped after %d deliveries.", takes, tries)
-	if need > lock && need <= mostShareLock {
+	if known && need > lock && need <= mostShareLock {
 		o.Facts = append(o.Facts, diagnose.FactCount("lock_ms", float64(need/time.Millisecond)))
 	}
 	o.Facts = append(o.Facts, diagnose.FactCount("records", max(1, float64(int(records*sizing.PollShare*lock.Seconds()/batch.Seconds())))))

@@ -22,10 +22,12 @@ func TestShareLockShort(t *testing.T) {
 		// lockMS and records are the values to set, 0 = none.
 		lockMS, records float64
 	}{
-		{"one consumer, a lock is long enough for twice its batch", 25 * time.Second, 10, 1, "20000", 50000, 40},
-		{"no lock that brokers allow would do", 45 * time.Second, 8, 1, "30000", 0, 33},
-		{"several consumers: how long a batch takes isn't seen", 45 * time.Second, 8, 2, "30000", 60000, 50},
-		{"and the lock is as long as it can be", 70 * time.Second, 5, 2, "60000", 0, 50},
+		{"one consumer, a lock is long enough for twice its batch", 25 * time.Second, 21, 1, "20000", 50000, 40},
+		{"no lock that brokers allow would do", 45 * time.Second, 12, 1, "30000", 0, 33},
+		{"several consumers: how long a batch takes isn't seen", 45 * time.Second, 12, 2, "30000", 60000, 50},
+		{"and the lock is as long as it can be", 70 * time.Second, 7, 2, "60000", 0, 50},
+		{"the lock wasn't read, so none is advised", 45 * time.Second, 12, 2, "", 0, 50},
+		{"locks no longer run out", 25 * time.Second, 10, 1, "20000", -1, 0},
 		{"a consumer that died leaves its locks behind", 20 * time.Second, 2, 1, "30000", -1, 0},
 		{"all is done in time", time.Minute, 0, 1, "30000", -1, 0},
 	} {

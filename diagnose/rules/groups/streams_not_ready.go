@@ -28,6 +28,7 @@ func streamsNotReadyRule() diagnose.Rule {
 			{Name: "internal", Unit: diagnose.UnitText, Meaning: "an internal topic with the wrong number of partitions", Optional: true},
 			{Name: "outgrown", Unit: diagnose.UnitText, Meaning: "the same under the classic group protocol", Optional: true},
 			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "how many that one must have", Optional: true},
+			{Name: "to_read", Unit: diagnose.UnitCount, Meaning: "the records in its source topics, which it reads after a reset", Optional: true},
 			{Name: "uncreated", Unit: diagnose.UnitText, Meaning: "an internal topic that the brokers did not create", Optional: true},
 			{Name: "copies", Unit: diagnose.UnitCount, Meaning: "the copies that it asks for, where the cluster has fewer brokers", Optional: true},
 			{Name: "brokers", Unit: diagnose.UnitCount, Meaning: "the brokers of the cluster"},
@@ -81,6 +82,7 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		o.Citations = append(o.Citations, absent.cite(g, "doesn't exist"))
 	case len(wrong) > 0:
 		t := wrong[0]
+		o.Facts = append(o.Facts, countInputs(g, topics)...)
 		o.Headline = fmt.Sprintf("Group %s can't start: its topics' partition counts disagree", g.ID)
 		o.Summary = fmt.Sprintf("%s has %s and needs %s. Most often somebody added partitions to a topic that it reads.", t.Topic, say.Plural(t.Partitions, "partition", "partitions"), say.Count(t.Needs))
 		fact := "internal"
@@ -103,6 +105,23 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		o.Provisional, o.Decides = true, "whether it has started in a minute"
 	}
 	return o
+}
+
+// countInputs gives no fact unless the size of every source partition is known.
+func countInputs(g *diagnose.Group, ts streamsTopics) []diagnose.Fact {
+	var records int64
+	for _, t := range ts.where(func(t diagnose.StreamsTopic) bool { return t.Role == diagnose.StreamsSource }) {
+		seen := 0
+		for _, p := range g.Progress.Partitions {
+			if p.Topic == t.Topic && p.Start >= 0 && p.End >= p.Start {
+				seen, records = seen+1, records+p.End-p.Start
+			}
+		}
+		if seen < t.Partitions {
+			return nil
+		}
+	}
+	return []diagnose.Fact{diagnose.FactCount("to_read", float64(records))}
 }
 
 // uncreatedTopics speaks of topics that the brokers create while an application starts.
