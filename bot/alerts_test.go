@@ -26,7 +26,7 @@ func TestEachAlertCanBeRead(t *testing.T) {
 		}
 		r.post(webhook(members...))
 		pass(2 * time.Second)
-		r.click("k1", playbooks.ActionMore, r.slack.roots()[0].post.Message.Buttons[0].Value)
+		r.click("k1", playbooks.ActionMore, r.slack.roots()[0].post.Message.Buttons[0].Value+everything)
 		pass(time.Second)
 		more := text1(&message{post: slack.Post{Message: r.slack.answers[0].message}})
 		for _, a := range members {

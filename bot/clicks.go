@@ -119,17 +119,26 @@ func (b *batch) known(ctx context.Context, id string) bool {
 	return ok || err != nil
 }
 
-// more tells everything about an incident, or about an answer, to whoever asks.
+// everything ends the value of a More button that asks for all that is known.
+const everything = ".all"
+
+// more tells more about an incident, or about an answer, to whoever asks.
 func (b *batch) more(ctx context.Context, c pressed, st incident.State, open bool) string {
-	var m playbooks.Message
-	if a, ok := b.ask(ctx, c.Value); open {
-		m = playbooks.Full(b.s.view(st))
-		m.Buttons = b.s.personalButtons(st, c.May)
+	id, all := strings.CutSuffix(c.Value, everything)
+	var v playbooks.View
+	var buttons []playbooks.Button
+	if a, ok := b.ask(ctx, id); open {
+		v, buttons = b.s.view(st), b.s.personalButtons(st, c.May)
 	} else if ok && a.Done {
-		m = playbooks.Full(b.answerView(*a))
+		v = b.answerView(*a)
 	} else {
 		b.tell(c.ID, c.ResponseURL, "That is not kept any more. Please ask again.")
 		return "unknown"
+	}
+	m := playbooks.Full(v)
+	if !all {
+		m = playbooks.More(v)
+		m.Buttons = append(buttons, playbooks.Button{Action: playbooks.ActionMore, Label: "Show everything", Value: id + everything, Describe: "Show me all evidence, all steps and all that was ruled out"})
 	}
 	b.answer(c.ID, outgoing{URL: c.ResponseURL, Message: m})
 	return "ok"

@@ -309,8 +309,8 @@ func TestButtons(t *testing.T) {
 	})
 }
 
-// What the first reply leaves out is told to whoever presses More, below an incident and
-// below an answer, also after that was shared.
+// What the first reply leaves out is told to whoever presses More and then Show everything,
+// below an incident and below an answer, also after that was shared.
 func TestMoreTellsEverything(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)
@@ -323,8 +323,16 @@ func TestMoreTellsEverything(t *testing.T) {
 		pass(time.Second)
 		value := r.slack.answers[0].message.Buttons[0].Value
 		r.click("k1", playbooks.ActionShare, value)
-		r.click("k2", playbooks.ActionMore, value)
-		r.click("k3", playbooks.ActionMore, r.slack.roots()[0].post.Message.Buttons[0].Value)
+		for id, from := range map[string]string{"k2": value, "k3": r.slack.roots()[0].post.Message.Buttons[0].Value} {
+			r.click("first-"+id, playbooks.ActionMore, from)
+			pass(2 * time.Second)
+			more := r.slack.answers[len(r.slack.answers)-1].message
+			if !more.ButtonsFirst || len(more.Buttons) == 0 {
+				t.Fatalf("More: %+v", more)
+			}
+			r.click(id, playbooks.ActionMore, more.Buttons[len(more.Buttons)-1].Value)
+			pass(2 * time.Second)
+		}
 		r.click("k4", playbooks.ActionMore, "nothing")
 		pass(time.Second)
 		told := 0

@@ -36,7 +36,10 @@ func describeCourse(st incident.State) playbooks.Course {
 	}
 	c.Fix.Mended, c.Fix.Confirmed = st.Fix.Mended, !st.Fix.At.IsZero()
 	for _, x := range common {
-		c.Groups = append(c.Groups, playbooks.StoppedGroup{Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent(), Trigger: triggerClasses[x.Course.Trigger]})
+		c.Groups = append(c.Groups, playbooks.StoppedGroup{
+			Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent(),
+			Unsettled: x.State != diagnose.Well && !x.HasStopped(), Class: x.Class, Trigger: triggerClasses[x.Course.Trigger],
+		})
 	}
 	if len(common) > 0 {
 		c.Shared = playbooks.Shared{

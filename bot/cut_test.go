@@ -36,7 +36,7 @@ func (r *rig) deliver(body string) {
 const storyThread = `
 	🟢 Fetch session cache thrashing — Over
 	  Why I think so
-	  ! Now: fetch session cache thrashing
+	  ! Update: Fetch session cache thrashing — Can wait
 	  Over
 `
 

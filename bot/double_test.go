@@ -186,7 +186,7 @@ func TestEndToEnd(t *testing.T) {
 		r.wantShown(`
 			Duplicate group.instance.id. Over
 			  Why I think so, duplicate group.instance.id
-			  Now
+			  Update
 			  Over
 		`)
 	})

@@ -12,7 +12,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -46,7 +45,7 @@ func (b *batch) messages(ctx context.Context, tx *store.Tx, t *touched) error {
 		return err
 	}
 	for _, s := range t.says {
-		if s.late && waiting {
+		if s.late && waiting || s.message.Text == "" {
 			continue
 		}
 		body, err := encode(outgoing{Message: s.message, Broadcast: s.broadcast})
@@ -203,9 +202,6 @@ func (s *Server) rootMessage(st incident.State) playbooks.Message {
 	for i := range m.Buttons {
 		m.Buttons[i].Value = st.ID + "." + strconv.Itoa(len(st.DoneSteps()))
 	}
-	if names := joinedNames(st); names != "" {
-		m.Footer = append(m.Footer, playbooks.T("also: "+names))
-	}
 	return m
 }
 
@@ -296,22 +292,6 @@ func history(st incident.State) []playbooks.Rich {
 	return out
 }
 
-// joinedNames lists the alerts about anything else than the incident began with:
-// whoever waits for one of them finds it here.
-func joinedNames(st incident.State) string {
-	var names []string
-	for _, a := range st.Alerts {
-		if n := a.Name + " (" + a.Subject.String() + ")"; a.Subject != st.Alerts[0].Subject && !a.IsOwn() && a.Occurrence == st.Occurrence && !slices.Contains(names, n) {
-			names = append(names, n)
-		}
-	}
-	const most = 5
-	if more := len(names) - most; more > 0 {
-		names = append(names[:most], fmt.Sprintf("%d more in the thread", more))
-	}
-	return strings.Join(names, ", ")
-}
-
 // alertsShown bounds the alerts that a card is given; it counts the others.
 const alertsShown = 50
 
@@ -380,7 +360,8 @@ func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
 		return playbooks.ChangeReply(s.view(st), *f.Was, *f.Now)
 	case incident.LineResolved, incident.LineUnknown:
 		return playbooks.EndReply(s.view(st))
-	case incident.LineGone, incident.LineStill: // no longer said
+	case incident.LineGone, incident.LineStill, incident.LineSkipped:
+		return playbooks.Message{} // the card shows it
 	case incident.LineFixed:
 		return playbooks.FixedReply(s.view(st))
 	case incident.LineRetired:
@@ -397,8 +378,6 @@ func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
 		return playbooks.Note(s.view(st), "Still firing", "Alertmanager reports it again.")
 	case incident.LineStep:
 		return playbooks.VerifiedReply(s.view(st), f.Step.Title, f.Step.Worked, f.Step.Before, f.Step.After)
-	case incident.LineSkipped:
-		return playbooks.Remark(s.view(st), "Not needed any more: "+say.Lower(f.Step.Title)+".")
 	case incident.LineCall:
 		m := playbooks.CallReply(s.view(st))
 		m.Calls = s.cfg.listCalled(st)
@@ -413,9 +392,9 @@ func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
 	return playbooks.Note(s.view(st), string(f.Line), "")
 }
 
-// short is a message without evidence, step and buttons.
+// short is a message without evidence and buttons.
 func short(m playbooks.Message) playbooks.Message {
-	return playbooks.Message{Text: m.Text, Title: m.Title, Subject: m.Subject, Summary: m.Summary, Also: m.Also}
+	return playbooks.Message{Text: m.Text, Title: m.Title, Subject: m.Subject, Summary: m.Summary, Also: m.Also, Next: m.Next, Command: m.Command, Avoid: m.Avoid}
 }
 
 // decorate adds what only the outbox knows: why it is in this channel, that it

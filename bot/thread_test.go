@@ -120,7 +120,7 @@ func TestUpgradeIsBroadcast(t *testing.T) {
 		r.wantThread(`
 			🟡 Fetch session cache thrashing — Can wait
 			  Why I think so
-			  ! Now: fetch session cache thrashing
+			  ! Update: Fetch session cache thrashing — Can wait
 		`)
 	})
 }
@@ -238,7 +238,7 @@ func TestRefiredInTheSameThread(t *testing.T) {
 		r.wantThread(`
 			🟢 A broker's restart — Nothing to do
 			  Why I think so
-			  It is back: A broker's restart
+			  It is back: A broker's restart — Nothing to do
 		`)
 		if got := text1(r.slack.roots()[0]); !strings.Contains(got, "fired 2 times") {
 			t.Error(got)
@@ -262,7 +262,7 @@ func TestExplainedAlertsJoin(t *testing.T) {
 		if n := len(r.slack.roots()); n != 3 {
 			t.Fatalf("%d roots, want 3 (the full disk, and the group that the restart did not touch):\n%s", n, r.slack.thread())
 		}
-		if got := text1(r.slack.roots()[0]); !strings.Contains(got, "also: UnderReplicatedPartitions (broker 1), KafkaGroupRebalanceStorm (group orders)") {
+		if got := text1(r.slack.roots()[0]); !strings.Contains(got, "KafkaGroupRebalanceStorm (warning) and 2 more alerts") {
 			t.Error(got)
 		}
 		for _, q := range r.oracle.requests() {
@@ -303,7 +303,7 @@ func TestSymptomsOfTheSameSecondShareAThread(t *testing.T) {
 				}
 				pass(40 * time.Second)
 				r.wantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
-				if got := text1(r.slack.roots()[0]); !strings.Contains(got, "UnderReplicatedPartitions (broker 1)") {
+				if got := text1(r.slack.roots()[0]); !strings.Contains(got, "and 1 more alert.") {
 					t.Error(got)
 				}
 				r.post(webhook(burst("3").over()))

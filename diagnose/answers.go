@@ -111,8 +111,8 @@ type Finding struct {
 	Basis string `json:"basis,omitempty"`
 	// Unrelated says that it is true, and can't explain the alert that fires.
 	Unrelated bool `json:"unrelated,omitempty"`
-	// Rivals is the summary's sentence on the alternatives, where a card may leave that to its
-	// first reply because the headline voices the doubt.
+	// Rivals is a sentence on the alternatives, where the summary leaves them out because the
+	// headline voices the doubt.
 	Rivals string `json:"rivals,omitempty"`
 	// Aside says that it does not touch what was asked: it is true, and stands
 	// behind what does.
@@ -466,7 +466,7 @@ func NewFinding(c Class, o Outcome, explains []Class) Finding {
 		Scope: o.Scope.truncate(), Members: listed(o.Members), Impact: new(o.Impact),
 	}
 	if o.Hedged {
-		f.Rivals = strings.TrimSpace(beside(c, o))
+		f.Summary, f.Rivals = o.Summary, strings.TrimSpace(beside(c, o))
 	}
 	return f
 }

@@ -54,13 +54,10 @@ func (l *Layout) Lay(m Message, v View) Message {
 		"context": m.Subject, "meaning": m.Summary, "also": m.Also, "next": m.Next, "avoid": m.Avoid,
 		"cluster": T(Clean(v.Target.Cluster, maxName)), "severity": T(severity(v)),
 	}
-	if n := len(m.Title); n > 1 { // symbol, headline, and mostly the urgency
-		words, urgent := strings.CutPrefix(m.Title[n-1].Text, " — ")
-		if !urgent {
-			words, n = "", n+1
-		}
-		has["urgency"] = T(strings.TrimSpace(m.Title[0].Text + words))
-		for _, s := range m.Title[1 : n-1] {
+	if len(m.Title) > 1 {
+		headline, urgency := splitTitle(m.Title)
+		has["urgency"] = T(strings.TrimSpace(urgency.symbol + " " + urgency.words))
+		for _, s := range headline {
 			s.Style = Plain // the layout says how
 			has["headline"] = append(has["headline"], s)
 		}

@@ -83,6 +83,8 @@ type Message struct {
 	Footer []Rich `json:"footer,omitempty"`
 	// Buttons follow the incident's state.
 	Buttons []Button `json:"buttons,omitempty"`
+	// ButtonsFirst puts them under the title, where the details are long.
+	ButtonsFirst bool `json:"buttons_first,omitempty"`
 }
 
 // StepView is a playbook step ready to be shown.
@@ -152,7 +154,7 @@ const (
 	ActionLookAgain   Action = "look_again"
 	ActionAcknowledge Action = "acknowledge"
 	ActionRelease     Action = "release"
-	// ActionMore tells one person everything that is known.
+	// ActionMore tells one person more, and on request everything that is known.
 	ActionMore Action = "more"
 	// ActionShare posts a private answer into the channel.
 	ActionShare Action = "share"

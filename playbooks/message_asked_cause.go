@@ -79,7 +79,7 @@ func (a asking) answerSuspect() reply {
 	if len(excluded) == 0 || !a.f.Class.Decides() || a.f.Family == diagnose.FamilyBasics {
 		return saying("I don't know: nothing that I read shows that, or rules it out.", a.describeCause())
 	}
-	return saying("I see no sign of that. What I found:", a.describeCause()).and(titleWhyNot, ruledOut(diagnose.Diagnosis{RuledOut: first(maxWhyNot, excluded)}))
+	return saying("I see no sign of that. What I found:", a.describeCause()).and(titleWhyNot, ruledOut(first(maxWhyNot, excluded)))
 }
 
 // side is whose part a cause lies in.

@@ -2,42 +2,65 @@ package playbooks
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// ChangeReply is the reply in the thread when the verdict changed: what is true now,
-// and which observations made the difference. Slack does not notify on edits, so
-// this is what people see.
+// repeatCard is a later reply: what the card says now, behind a word on why it is said again. Slack
+// doesn't notify on edits, so a reply is what people see, and it has to stand alone.
+func repeatCard(v View, why string) Message {
+	card := root(v)
+	headline, urgency := splitTitle(card.Title)
+	return Message{
+		Title: urgency.follow(why + ": " + headline.String()), Subject: card.Subject, Summary: card.Summary,
+		Next: card.Next, Command: card.Command, Avoid: card.Avoid,
+	}
+}
+
+// ChangeReply is the reply in the thread when the verdict changed: what is true now, what to do,
+// and which observations made the difference.
 func ChangeReply(v View, was, now diagnose.Diagnosis) Message {
 	a, b := was.Primary(), now.Primary()
+	if primary(v).Class != b.Class {
+		v.Step = nil // it is another verdict's
+	}
 	v.Diagnosis = &now
-	m := Message{Title: bold(changeWords(a, b)), Subject: context(v, b), Summary: summary(b)}
-	if lines := difference(a, b); len(lines) > 0 && !apart(a, b) {
-		m.Details = []Detail{{Title: "What changed in the evidence", Lines: lines}}
+	m := repeatCard(v, describeVerdictChange(a, b))
+	if !apart(a, b) {
+		var out details
+		out.list("What is new", listNewCitations(a, b))
+		m.Details = out
 	}
 	return replied(m, v)
 }
 
-func changeWords(was, now diagnose.Finding) string {
-	switch _, measured := now.Fact("sign"); {
-	case now.Class == diagnose.Undecided && !measured:
-		return "Unclear again"
-	case was.Class == now.Class && !apart(was, now) && was.Confidence != now.Confidence:
-		return say.Upper(sure(now)) + ": " + inSentence(now)
-	case !now.Class.Decides():
-		return Clean(now.Headline, maxHeadline)
-	default:
-		return "Now: " + inSentence(now)
+func describeVerdictChange(was, now diagnose.Finding) string {
+	if was.Class == now.Class && !apart(was, now) && was.Confidence != now.Confidence && was.Urgency == now.Urgency {
+		return say.Upper(sure(now))
 	}
+	return "Update"
 }
+
+// CallReply is the mention of those who have to act now.
+func CallReply(v View) Message {
+	m := repeatCard(v, marks[diagnose.ActNow].words)
+	m.Title, m.Footer = m.Title[:1], []Rich{T("Press Acknowledge on the card above if you are on it.")}
+	return replied(m, v)
+}
+
+// BackReply says that the trouble is back, and as what.
+func BackReply(v View) Message { return replied(repeatCard(v, "It is back"), v) }
 
 // Note is a short reply about an incident.
 func Note(v View, title, sentence string) Message {
-	return replied(Message{Title: bold(title), Subject: context(v, primary(v)), Summary: T(sentence)}, v)
+	return replied(Message{Title: bold(title), Subject: nameSubject(v), Summary: T(sentence)}, v)
 }
+
+// nameSubject is the small line of a reply whose title doesn't say what it is about.
+func nameSubject(v View) Rich { return context(v, diagnose.Finding{Subject: primary(v).Subject}) }
 
 // Remark is one sentence in a thread, without a heading.
 func Remark(v View, sentence string) Message {
@@ -46,7 +69,11 @@ func Remark(v View, sentence string) Message {
 
 // replied gives a reply its one line of text and its moments.
 func replied(m Message, v View) Message {
-	m.Text = Clean(fmt.Sprintf("%s: %s. %s", m.Title, commas(context(View{Target: v.Target, Alerts: v.Alerts}, primary(v))), m.Summary), maxOneLine)
+	text := fmt.Sprintf("%s: %s. %s", m.Title, commas(context(View{Target: v.Target, Alerts: v.Alerts}, primary(v))), m.Summary)
+	if len(m.Next) > 0 {
+		text += " Next: " + m.Next.String()
+	}
+	m.Text = Clean(text, maxOneLine)
 	return m.at(v.now())
 }
 
@@ -57,38 +84,14 @@ func apart(a, b diagnose.Finding) bool {
 }
 
 // changesShown bounds a reply that is meant to be short.
-const changesShown = 4
+const changesShown = 2
 
-// difference lists observations that are new or read differently now, and what
-// is no longer seen.
-func difference(a, b diagnose.Finding) []Rich {
-	before := map[string]string{}
-	for _, c := range a.Citations {
-		before[c.Path] = c.Value
-	}
-	var out []Rich
-	now := map[string]bool{}
-	for _, c := range b.Citations {
-		now[c.Path] = true
-		old, seen := before[c.Path]
-		if seen && old == c.Value {
-			continue
-		}
-		line := citation(c)
-		if seen {
-			line = append(line, Span{Text: " (was: " + Clean(old, maxLine) + ")"})
-		}
-		out = append(out, line)
-	}
-	for _, c := range a.Citations {
-		if a.Class != b.Class && !now[c.Path] {
-			out = append(out, T("before: "+Clean(c.Value, maxLine)))
-		}
-	}
-	if len(out) > changesShown {
-		out = append(out[:changesShown:changesShown], T(fmt.Sprintf("+%d more", len(out)-changesShown)))
-	}
-	return out
+// listNewCitations lists the strongest observations that the verdict before didn't rest on.
+func listNewCitations(was, now diagnose.Finding) []Rich {
+	fresh := slices.DeleteFunc(slices.Clone(now.Citations), func(c diagnose.Citation) bool {
+		return slices.ContainsFunc(was.Citations, func(old diagnose.Citation) bool { return old.Path == c.Path })
+	})
+	return evidence(first(changesShown, fresh))
 }
 
 // EndReply is the one short reply when an incident ends, or when nobody can
@@ -98,8 +101,11 @@ func EndReply(v View) Message {
 		return Note(v, "No news", "Alertmanager hasn't said anything about this alert for longer than usual. I can't tell whether it is over.")
 	}
 	if v.Course.Ailed {
-		card := root(v)
-		return replied(Message{Title: append(bold("Over: "), card.Title[1])}, v)
+		m := repeatCard(v, "Over")
+		if m.Title = m.Title[:1]; len(m.Next) > 0 {
+			m.Next = append(T("in working hours, "), m.Next...)
+		}
+		return replied(m, v)
 	}
 	return Note(v, "Over", endSentence(v, primary(v)))
 }
@@ -137,15 +143,18 @@ func endSentence(v View, f diagnose.Finding) string {
 // VerifiedReply says whether a step that somebody did was seen to work. before and now are
 // observations; now is empty when nothing is left of the trouble.
 func VerifiedReply(v View, title string, worked bool, before, now string) Message {
-	words := sentence(title)
+	words := "The step was: " + sentence(say.Lower(title))
 	switch {
 	case worked && now == "":
 		words += " I don't see the problem any more."
 	case before != "" && now != "":
 		words += " Before: " + sentence(before) + " Now: " + sentence(now)
 	}
-	if worked {
-		return Note(v, "Fixed", words)
+	m := Message{Title: bold("Fixed"), Subject: nameSubject(v), Summary: T(words)}
+	if !worked {
+		card := root(v)
+		_, urgency := splitTitle(card.Title)
+		m.Title, m.Next, m.Command = urgency.follow("No change so far"), card.Next, card.Command
 	}
-	return Note(v, "No change so far", words)
+	return replied(m, v)
 }

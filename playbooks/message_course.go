@@ -3,7 +3,6 @@ package playbooks
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -41,6 +40,10 @@ type StoppedGroup struct {
 	Name         string
 	Since        time.Time
 	Well, Urgent bool
+	// Unsettled says that it is not measured to be stopped any more, nor yet to be well.
+	Unsettled bool
+	// Class is that of its own verdict.
+	Class diagnose.Class
 	// Trigger stands for the timer that evicted its members, if one did.
 	Trigger diagnose.Class
 }
@@ -64,12 +67,8 @@ const grey = "⚫"
 
 // tellCourse rewrites the headline and summary of a card where its course says more than its diagnosis.
 func tellCourse(m *Message, v View, f diagnose.Finding) {
-	c, who := v.Course, say.Upper(Clean(f.Subject, maxName))
+	c, who := v.Course, say.Upper(Clean(cmp.Or(about(v, f), "it"), maxName))
 	urgency, over := urgencyOf(v, f), !c.Recovered.IsZero()
-	cause := sentence(Clean(cmp.Or(f.Past, f.Headline), maxHeadline))
-	if !over && !c.Kept {
-		cause = sentence(Clean(f.Headline, maxHeadline))
-	}
 	switch {
 	case c.Fix.Confirmed:
 		m.Title, m.Summary = headed(mark{urgency.symbol, ""}, "Fixed: "+describeFixed(c, f)), describeFix(c.Fix)
@@ -77,18 +76,18 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	case c.Retired:
 		m.Title, m.Summary = headed(urgency, who+" is no longer in use"), T("It was deleted or replaced, or nobody has read it for days. Nothing was fixed.")
 	case len(c.Groups) > 0:
-		tellCommon(m, v, urgency, cause)
+		tellCommon(m, v, urgency)
 	case c.Brokers > 0 && Urgency(f) != diagnose.ActNow:
 		tellRollingRestart(m, v)
 	case over && !c.Stopped.IsZero():
 		m.Title = headed(urgency, who+" is reading again, after "+say.Ago(c.Recovered.Sub(c.Stopped)))
-		m.Summary = joinSentences(markTerms(describePast(f)), HarmOf(f).worst())
-	case over && f.Past == "":
-		m.Title, m.Summary = headed(urgency, who+" has recovered"), markTerms(describePast(f))
+		m.Summary = describeAftermath(v, describePast(f))
+	case over && (f.Past == "" || subjects.Parse(f.Subject).Kind == subjects.Group):
+		m.Title, m.Summary = headed(urgency, who+" has recovered"), describeAftermath(v, describePast(f))
 	case over:
-		m.Summary = joinSentences(T("It has recovered."), HarmOf(f).worst())
+		m.Summary = describeAftermath(v, "It has recovered.")
 	case c.Kept:
-		m.Title, m.Summary = headed(urgency, Clean(cmp.Or(f.Past, f.Headline), maxHeadline)), describePresent(v)
+		tellKeptCause(m, v, urgency, who)
 	}
 	switch {
 	case c.Blind:
@@ -105,33 +104,73 @@ func describePast(f diagnose.Finding) string {
 	if !f.Class.Decides() {
 		return "I never saw the cause."
 	}
-	return "Before: " + sentence(say.Lower(Clean(cmp.Or(f.Past, f.Headline), maxHeadline)))
+	return "Earlier, " + sentence(namePast(f))
+}
+
+// namePast is the headline in the past tense, for the middle of a sentence.
+func namePast(f diagnose.Finding) string {
+	f.Headline = cmp.Or(f.Past, f.Headline)
+	return inSentence(f)
+}
+
+// describeAftermath follows what happened with what it cost, and with whether anything is left to do.
+func describeAftermath(v View, happened string) Rich {
+	harm := HarmOf(primary(v))
+	words := joinSentences(markTerms(happened), harm.worst())
+	if v.Phase != PhaseResolved && v.Firing > 0 && len(v.Alerts) > 0 {
+		words = joinSentences(words, T(alertOutlives))
+	}
+	if shownStep(v) == nil && harm.Lost == "" {
+		words = joinSentences(words, T("Nothing to do now."))
+	}
+	return words
+}
+
+// tellKeptCause writes the card of a cause that an earlier diagnosis found. Its headline is in the past
+// tense only once all looks well, or where it tells of an event: trouble that lasts leads with the present.
+func tellKeptCause(m *Message, v View, urgency mark, who string) {
+	c, f := v.Course, primary(v)
+	head, words := cmp.Or(f.Past, f.Headline), describePresent(v)
+	if !c.Well && head != f.Headline && f.Family != diagnose.FamilyEvictionTrigger {
+		head = f.Headline
+		if state := describeSign(c.Sign); state != "" && !c.Fix.wasMade() {
+			head, words = who+" "+state, markTerms("Lag is "+say.Count(c.Sign.Lag())+". "+describePast(f))
+		}
+	}
+	m.Title, m.Summary = headed(urgency, Clean(head, maxHeadline)), words
+}
+
+// describeSign continues a group's name with how it is doing; it is empty for other signs than those of lag.
+func describeSign(s diagnose.Sign) string {
+	return map[diagnose.SignKind]string{
+		diagnose.SignUnread:  "is not consuming",
+		diagnose.SignStalled: "has made no progress since " + say.Clock(s.Since),
+		diagnose.SignBehind:  "commits again, but is still behind",
+	}[s.Kind]
 }
 
 // describePresent says how it stands under a cause that an earlier diagnosis found.
 func describePresent(v View) Rich {
-	c := v.Course
-	switch lag := "lag is " + say.Count(c.Sign.Lag()) + "."; {
+	switch c := v.Course; {
 	case c.Fix.wasMade():
 		return markTerms(describeChange(c.Fix) + " I'm checking whether the problem stays away.")
 	case c.Well:
-		return T("It looks healthy now. I'm checking that it stays so.")
-	case c.Sign.Kind == diagnose.SignUnread:
-		return T("Nothing is being consumed; " + lag)
-	case c.Sign.Kind == diagnose.SignStalled:
-		return T("It has made no progress since " + say.Clock(c.Sign.Since) + "; " + lag)
-	case c.Sign.Kind == diagnose.SignBehind:
-		return T("It commits again; " + lag + " I'm checking that it catches up.")
+		return T("It looks healthy now. I'm checking that it stays so, and will update this card.")
+	case describeSign(c.Sign) != "":
+		return T("It " + describeSign(c.Sign) + "; lag is " + say.Count(c.Sign.Lag()) + ".")
 	}
-	return T("It is too early to tell whether it has recovered.")
+	return T("I can't confirm yet that it has recovered.")
 }
 
 func describeFixed(c Course, f diagnose.Finding) string {
 	if len(c.Groups) > 0 {
-		return listNames(c.listGroupNames(), groupsInHeadline) + " keep their consumers"
+		return listNames(c.listGroupNames(), groupsInHeadline) + " no longer lose consumers"
 	}
 	if subjects.Parse(f.Subject).Kind == subjects.Group {
-		return Clean(f.Subject, maxName) + " keeps its consumers"
+		return Clean(f.Subject, maxName) + " no longer loses consumers"
+	}
+	if f.Class == diagnose.CacheThrash {
+		return "the fetch session cache no longer thrashes"
 	}
 	return "the fetch session cache has room for its clients"
 }
@@ -151,7 +190,7 @@ func describeFix(f Fix) Rich {
 	if f.After != "" {
 		words += " Now: " + sentence(f.After)
 	}
-	return markTerms(Clean(words, maxSummary))
+	return markTerms(Clean(words, maxSummary) + " Nothing more to do.")
 }
 
 // FixedReply says that the advised change has worked.
@@ -169,122 +208,10 @@ func tellRollingRestart(m *Message, v View) {
 		head = fmt.Sprintf("Rolling restart: all %d brokers are back", c.Brokers)
 	}
 	m.Title, m.Also, m.Next, m.Command = headed(calm, head), nil, nil, ""
-	m.Summary = markTerms("Each consumer may get one harmless FETCH_SESSION_ID_NOT_FOUND from it. I'll say so if a broker stays away or a partition goes offline.")
+	m.Summary = markTerms("Any FETCH_SESSION_ID_NOT_FOUND errors come from it, and are harmless. I'll say so if a broker stays away or a partition goes offline.")
 	if v.Phase == PhaseResolved {
 		m.Summary = markTerms("The FETCH_SESSION_ID_NOT_FOUND errors came from it, and were harmless.")
 	}
-}
-
-// How many groups of a common outage the headline names, and how many the card.
-const groupsInHeadline, groupsOnCard = 3, 40
-
-func tellCommon(m *Message, v View, urgency mark, cause string) {
-	c := v.Course
-	var well, stopped []string
-	all, since := c.listGroupNames(), c.Groups[0].Since
-	for _, g := range c.Groups {
-		name := Clean(g.Name, maxName)
-		if g.Well {
-			well = append(well, name)
-		} else {
-			stopped = append(stopped, name)
-		}
-		if g.Since.Before(since) {
-			since = g.Since
-		}
-		if g.Urgent && c.Recovered.IsZero() && v.quiet() == "" {
-			urgency = marks[diagnose.ActNow]
-		}
-	}
-	head, words := say.Count(len(all))+" groups stopped committing at "+say.Clock(since)+c.describeTrigger(), describeShared(c.Shared, v.Diagnosis)+" "+cause
-	switch {
-	case !c.Recovered.IsZero():
-		head, words = say.Count(len(all))+" groups are reading again, after "+say.Ago(c.Recovered.Sub(since)), "They had stopped together. "+cause
-	case len(stopped) == 0:
-		words = "They look healthy now. I'm checking that they stay so."
-	case len(well) > 0:
-		words += " Still stopped: " + listNames(stopped, groupsInHeadline) + "."
-	}
-	m.Title, m.Summary, m.Also = headed(urgency, head+": "+listNames(all, groupsInHeadline)), markTerms(Clean(words, maxSummary)), nil
-	listGroups(m, c)
-}
-
-func (c Course) listGroupNames() (names []string) {
-	for _, g := range c.Groups {
-		names = append(names, Clean(g.Name, maxName))
-	}
-	slices.Sort(names)
-	return names
-}
-
-// listGroups adds the groups of a common outage where the headline has no room for them.
-func listGroups(m *Message, c Course) {
-	if len(c.Groups) > groupsInHeadline {
-		m.Details = []Detail{{Title: "Groups:", Text: T(listNames(c.listGroupNames(), groupsOnCard))}}
-	}
-}
-
-var triggerWords = map[diagnose.Class]string{
-	diagnose.PollInterval:   "exceeded max.poll.interval.ms",
-	diagnose.SessionTimeout: "ran into the session timeout",
-	diagnose.JoinSyncRace:   "stalled before SyncGroup",
-}
-
-// describeTrigger continues a common headline with the timer that evicted most of its groups.
-func (c Course) describeTrigger() string {
-	var most diagnose.Class
-	counts := map[diagnose.Class]int{}
-	for _, g := range c.Groups {
-		if g.Trigger != "" {
-			if counts[g.Trigger]++; counts[g.Trigger] > counts[most] {
-				most = g.Trigger
-			}
-		}
-	}
-	switch counts[most] {
-	case 0:
-		return ""
-	case len(c.Groups):
-		return " and " + triggerWords[most]
-	}
-	return ", and " + say.Count(counts[most]) + " " + triggerWords[most]
-}
-
-func listNames(names []string, most int) string {
-	if len(names) > most {
-		names = append(names[:most:most], say.Count(len(names)-most)+" more")
-	}
-	return say.List(names)
-}
-
-func describeShared(s Shared, d *diagnose.Diagnosis) string {
-	var shared []string
-	for _, x := range [][2]string{{"topic", s.Topic}, {"host", s.Host}, {"client id", s.Client}, {"coordinator", s.Coordinator}} {
-		if x[1] != "" {
-			shared = append(shared, x[0]+" "+Clean(x[1], maxName))
-		}
-	}
-	words := "They share no topic or host."
-	if len(shared) > 0 {
-		words = "They share " + say.List(shared) + "."
-	}
-	unwell := slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return subjects.Parse(h.Subject).Kind != subjects.Group && !h.Healthy() })
-	if !unwell && s.Topic == "" && s.Host == "" {
-		words += " Kafka is healthy, so look for something that they all depend on."
-	}
-	return words
-}
-
-// CallReply is the mention of those who have to act now.
-func CallReply(v View) Message {
-	card := root(v)
-	return replied(Message{Title: append(bold("Act now: "), card.Title[1]), Summary: T("Press Acknowledge above if you are on it.")}, v)
-}
-
-// BackReply says that the trouble is back, and as what.
-func BackReply(v View) Message {
-	card := root(v)
-	return replied(Message{Title: append(bold("It is back: "), card.Title[1]), Summary: card.Summary}, v)
 }
 
 // Marked is a headline with its urgency.

@@ -16,24 +16,26 @@ func TestCardTellsItsCourse(t *testing.T) {
 		course         Course
 		title, summary string
 	}{
-		"a kept cause": {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}, "🔴 Group a hung — Act now", "lag is 1,200"},
-		"blind":        {Course{Blind: true}, "🔴 Group a hangs — Act now", "I can't see"},
-		"well once":    {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better, checking", "I'm checking"},
-		"flapping":     {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — Fix in working hours", "It is flapping"},
-		"recovered":    {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again, after 12 minutes — Over", "Before: group a hung."},
-		"deleted":      {Course{Recovered: over, Retired: true}, "⚫ Group a is no longer in use — Closed", "Nothing was fixed"},
+		"a kept cause":         {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}, "🔴 Group a is not consuming — Act now", "Lag is 1,200. Earlier, group a hung."},
+		"kept, and stuck":      {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped}}, "🔴 Group a has made no progress since 02:00 UTC — Act now", "Earlier"},
+		"kept, without a sign": {Course{Kept: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
+		"blind":                {Course{Blind: true}, "🔴 Group a hangs — Act now", "I can't see"},
+		"well once":            {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better; nothing to do now", "I'm checking"},
+		"flapping":             {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — Fix in working hours", "It is flapping"},
+		"recovered":            {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again, after 12 minutes — Over", "Earlier, group a hung. Nothing to do now."},
+		"deleted":              {Course{Recovered: over, Retired: true}, "⚫ Group a is no longer in use — Closed", "Nothing was fixed"},
 		"one trigger": {
 			Course{Groups: []StoppedGroup{{Name: "a", Since: stopped, Trigger: diagnose.PollInterval}, {Name: "b", Since: stopped}}},
-			"🔴 2 groups stopped committing at 02:00 UTC, and 1 exceeded max.poll.interval.ms: a and b — Act now", "They share no topic",
+			"🔴 2 groups stopped committing at 02:00 UTC (1 exceeded max.poll.interval.ms): a and b — Act now", "They share no topic",
 		},
 		"a loop has ended": {
 			Course{Recovered: over, Fix: Fix{Mended: stopped, Confirmed: true}},
-			"🟢 Fixed: group a keeps its consumers", "No consumer has been evicted since 02:00 UTC.",
+			"🟢 Fixed: group a no longer loses consumers", "No consumer has been evicted since 02:00 UTC.",
 		},
-		"common": {Course{Groups: both, Shared: Shared{Host: "10.0.0.1"}}, "🔴 2 groups stopped committing at 02:00 UTC: a and b — Act now", "They share host 10.0.0.1. Group a hangs. Still stopped: b."},
+		"common": {Course{Groups: both, Shared: Shared{Host: "10.0.0.1"}}, "🔴 2 groups stopped committing at 02:00 UTC: a and b — Act now", "They share host 10.0.0.1. Still stopped: b."},
 		"fixed": {
 			Course{Recovered: over, Fix: Fix{Setting: "session.timeout.ms", Was: "10000", Now: "45000", Confirmed: true}},
-			"🟢 Fixed: group a keeps its consumers", "is now 45000 (was 10000)",
+			"🟢 Fixed: group a no longer loses consumers", "is now 45000 (was 10000)",
 		},
 	} {
 		c.course.Ailed = true
@@ -54,5 +56,53 @@ func TestOpenIncidentKeepsAHeadlineWithATime(t *testing.T) {
 	x := NewOpenIncident(View{Phase: PhaseFiring, Diagnosis: &d, Course: Course{Groups: []StoppedGroup{{Name: "a", Since: since}, {Name: "b", Since: since}}}})
 	if x.Headline != "2 groups stopped committing at 02:00 UTC: a and b" || x.mark.words != "Act now" {
 		t.Errorf("%+v", x)
+	}
+}
+
+// viewOfGroups is a common outage that group a leads.
+func viewOfGroups(groups ...StoppedGroup) View {
+	v := sentences(diagnose.SlowBatch, "group a", "Group a hangs", "Lag is 9.", StepView{Do: T("Take a thread dump")})
+	v.Diagnosis.Findings[0].Urgency, v.Course = diagnose.ActNow, Course{Ailed: true, Groups: groups}
+	return v
+}
+
+func TestCommonCardHasAStepForEveryGroup(t *testing.T) {
+	hangs := func(name string) StoppedGroup { return StoppedGroup{Name: name, Class: diagnose.SlowBatch} }
+	empty, well := StoppedGroup{Name: "c", Class: diagnose.GroupWithoutMembers}, StoppedGroup{Name: "a", Well: true}
+	for want, groups := range map[string][]StoppedGroup{
+		"for group a, take a thread dump. Do the same for b.":                                                         {hangs("a"), hangs("b")},
+		"for group a, take a thread dump. Do the same for b. Then ask /kafka-diagnose group c for that group's step.": {hangs("a"), hangs("b"), empty},
+		"ask /kafka-diagnose group b for that group's step, and likewise for c.":                                      {well, hangs("b"), empty},
+	} {
+		if got := Root(viewOfGroups(groups...)).Next.String(); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestLaterRepliesStandAlone(t *testing.T) {
+	v := viewOfGroups()
+	for name, m := range map[string]Message{"call": CallReply(v), "back": BackReply(v), "change": ChangeReply(v, diag(diagnose.Undecided, diagnose.Open, "group a"), *v.Diagnosis)} {
+		if title := m.Title.String(); !strings.Contains(title, "Group a hangs") || strings.Count(title, "Act now") != 1 || !strings.HasSuffix(m.Text, "Next: take a thread dump.") {
+			t.Errorf("%s:\n%s", name, show(m))
+		}
+	}
+}
+
+func TestAStepAfterTheEndSaysWhenToDoIt(t *testing.T) {
+	v := sentences(diagnose.PollInterval, "group a", "Group a lost a consumer", "", StepView{Do: T("Lower max.poll.records")})
+	v.Phase, v.Course = PhaseResolved, Course{Ailed: true, Recovered: at}
+	if got := Root(v).Title.String(); got != "🟢 Group a has recovered — Over. Follow up in working hours" {
+		t.Errorf("card: %q", got)
+	}
+	if got := EndReply(v); got.Title.String() != "Over: Group a has recovered" || got.Next.String() != "in working hours, lower max.poll.records." {
+		t.Errorf("reply:\n%s", show(got))
+	}
+}
+
+func TestALongHeadlineLeavesRoomForTheUrgency(t *testing.T) {
+	title := headed(marks[diagnose.Today], "Group a — b "+strings.Repeat("x", 200))
+	if headline, m := splitTitle(title); m != marks[diagnose.Today] || !strings.HasPrefix(headline.String(), "Group a — b") || len([]rune(title.String())) > 150 {
+		t.Errorf("%q", title)
 	}
 }

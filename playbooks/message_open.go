@@ -25,24 +25,8 @@ type OpenIncident struct {
 
 // NewOpenIncident reads an incident off its card, so that the two can't disagree.
 func NewOpenIncident(v View) OpenIncident {
-	headline, m, urgency := splitTitle(Root(v).Title)
-	return OpenIncident{ID: v.IncidentID, Headline: headline, Urgency: urgency, mark: m}
-}
-
-// splitTitle takes apart what headed has made. A time in the headline may have become a span of its own.
-func splitTitle(title Rich) (headline string, m mark, urgency diagnose.Urgency) {
-	end := 2
-	for end < len(title) && !strings.HasPrefix(title[end].Text, " — ") {
-		end++
-	}
-	m = mark{strings.TrimSpace(title[0].Text), strings.TrimPrefix(title[end:].String(), " — ")}
-	urgency = diagnose.UrgencyUnknown
-	for u, known := range marks {
-		if known.symbol == m.symbol {
-			urgency = u
-		}
-	}
-	return title[1:end].String(), m, urgency
+	headline, m := splitTitle(Root(v).Title)
+	return OpenIncident{ID: v.IncidentID, Headline: headline.String(), Urgency: m.urgency(), mark: m}
 }
 
 // addOpenIncidents names the target's open incidents. If one is more urgent than the
@@ -64,11 +48,11 @@ func addOpenIncidents(m *Message, v View) {
 		list = append(list, Span{Text: "; and " + say.Count(more) + " more (/kafka-diagnose list)"})
 	}
 	list = append(list, Span{Text: "."})
-	headline, _, urgency := splitTitle(m.Title)
-	if worst := open[0]; worst.Urgency.Exceeds(urgency) {
+	headline, own := splitTitle(m.Title)
+	if worst := open[0]; worst.Urgency.Exceeds(own.urgency()) {
 		target := Clean(say.Upper(cmp.Or(about(v, diagnose.Finding{}), "cluster "+v.Target.Cluster)), maxName)
 		m.Title, m.Subject = headed(cmp.Or(worst.mark, marks[worst.Urgency]), target+" has "+count), nil
-		m.Summary = slices.Concat(list[1:], T(" This diagnosis alone: "+sentence(strings.TrimPrefix(headline, target+": "))))
+		m.Summary = slices.Concat(list[1:], T(" This diagnosis alone: "+sentence(strings.TrimPrefix(headline.String(), target+": "))))
 		m.Next, m.Command, m.Avoid = T("read "+say.Fitting(len(open), "its thread.", "their threads, worst first.")), "", nil
 	} else {
 		m.Summary = append(append(m.Summary, Span{Text: " "}), list...)

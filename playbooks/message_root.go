@@ -1,7 +1,6 @@
 package playbooks
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,7 +27,7 @@ func root(v View) Message {
 	}
 	switch {
 	case v.Gone && v.Phase != PhaseResolved && !v.Course.Ailed:
-		m.Summary, m.Also = T("I don't see the problem any more. The alert still fires; most end some minutes later."), nil
+		m.Summary, m.Also = T("I don't see the problem any more. "+alertOutlives), nil
 	case past(v, f):
 		m.Summary = HarmOf(f).worst()
 	}
@@ -40,6 +39,8 @@ func root(v View) Message {
 	m.Text = oneLine(v, m)
 	return m
 }
+
+const alertOutlives = "The alert still fires; most end some minutes later."
 
 // Looking is the card before the first verdict, or when there can be none.
 func Looking(v View) Message { return looking(v).at(v.now()) }
@@ -64,120 +65,6 @@ func looking(v View) Message {
 }
 
 func bold(s string) Rich { return Rich{{Text: s, Style: Bold}} }
-
-// mark is an urgency as people see it: never by its colour alone.
-type mark struct{ symbol, words string }
-
-var marks = map[diagnose.Urgency]mark{
-	diagnose.ActNow:         {"🔴", "Act now"},
-	diagnose.Today:          {"🟠", "Fix in working hours"},
-	diagnose.CanWait:        {"🟡", "Can wait"},
-	diagnose.NothingToDo:    {"🟢", "Nothing to do"},
-	diagnose.UrgencyUnknown: {"⚪", ""},
-}
-
-// Urgency is what the finding asks of the reader. Diagnoses that were kept by an
-// older version have only that of their class.
-func Urgency(f diagnose.Finding) diagnose.Urgency {
-	if f.Urgency != "" {
-		return f.Urgency
-	}
-	if e, ok := diagnose.Lookup(f.Class); ok && e.Urgency != "" {
-		return e.Urgency
-	}
-	return diagnose.UrgencyUnknown
-}
-
-func urgencyOf(v View, f diagnose.Finding) mark {
-	u := Urgency(f)
-	if c := v.Course; c.Ailed && c.Recovered.IsZero() && !u.Exceeds(diagnose.UrgencyUnknown) || c.Flapping && c.Well {
-		u = diagnose.Today // trouble that isn't known to be over is never green
-	}
-	switch m := marks[u]; {
-	case v.Course.Retired:
-		return mark{grey, "Closed"}
-	case v.Course.Well && v.Course.Kept && !v.Course.Flapping:
-		return mark{marks[diagnose.CanWait].symbol, "Looks better, checking"}
-	case v.Course.RetiredBy != "":
-		return mark{grey, "Silenced until it has members again"}
-	case v.Phase == PhaseResolved && (shownStep(v) == nil || v.Course.Ailed):
-		return mark{marks[diagnose.NothingToDo].symbol, "Over"}
-	case v.Phase == PhaseResolved && u == diagnose.ActNow:
-		return marks[diagnose.Today] // the harm is over, its cause is not
-	case v.Gone && v.Phase != PhaseResolved:
-		return mark{marks[diagnose.NothingToDo].symbol, "Seems over"}
-	case v.quiet() != "":
-		return mark{m.symbol, v.quiet()}
-	case m.words == "" && f.Class != "":
-		return mark{m.symbol, describeUnknownUrgency(v, f)}
-	case m.words == "" && v.Trouble != "":
-		return mark{m.symbol, urgencyUnknown}
-	case u == diagnose.Today && v.Phase != PhaseResolved:
-		return mark{m.symbol, cmp.Or(describeDeadline(f), m.words)}
-	default:
-		return m
-	}
-}
-
-// describeDeadline words an urgency that may not hold until working hours, else it is empty.
-func describeDeadline(f diagnose.Finding) string {
-	const night = 8 * 60 * 60
-	switch {
-	case f.Class == diagnose.OffsetRewound:
-		return "Urgent if duplicates do harm"
-	case f.Impact != nil && f.Impact.UrgentInSeconds > 0 && f.Impact.UrgentInSeconds < night:
-		return "Act within " + say.Ago(time.Duration(f.Impact.UrgentInSeconds)*time.Second)
-	}
-	return ""
-}
-
-const urgencyUnknown = "Urgency unknown"
-
-// describeUnknownUrgency says whether time will tell.
-func describeUnknownUrgency(v View, f diagnose.Finding) string {
-	for _, h := range v.Diagnosis.Health {
-		if h.Subject == f.Subject && h.State == diagnose.HealthUnknown && len(h.Signs) > 0 && !h.Signs[0].Due.IsZero() {
-			return "Too early to tell"
-		}
-	}
-	return urgencyUnknown
-}
-
-// quiet says that the sender tells nobody about the alerts: they neither fire for anybody
-// nor have they ended.
-func (v View) quiet() string {
-	switch {
-	case v.Phase == PhaseResolved:
-		return ""
-	case !v.SilencedUntil.IsZero():
-		return "Silenced"
-	case v.Inhibited:
-		return "Inhibited by another alert"
-	}
-	return ""
-}
-
-func title(v View, f diagnose.Finding) Rich {
-	head := f.Headline
-	if past(v, f) {
-		head = f.Past
-	}
-	return headed(urgencyOf(v, f), Clean(head, maxHeadline))
-}
-
-// past says that the card speaks of something that is over: what it did then is no
-// longer true.
-func past(v View, f diagnose.Finding) bool {
-	return f.Past != "" && (v.Phase == PhaseResolved || v.Gone) && (shownStep(v) == nil || v.Course.Ailed)
-}
-
-func headed(m mark, headline string) Rich {
-	r := Rich{{Text: m.symbol + " "}, {Text: headline, Style: Bold}}
-	if m.words != "" {
-		r = append(r, Span{Text: " — " + m.words})
-	}
-	return r
-}
 
 // severity is that of the alert which the card names, or which was asked about.
 func severity(v View) string {
@@ -253,10 +140,10 @@ func alertWords(v View) string {
 		words += " (" + s + ")"
 	}
 	if more := v.Firing + v.Truncated - 1; more > 0 {
-		words += " and " + say.Count(more) + " more"
+		words += " and " + Count(more, "more alert")
 	}
 	if v.Phase == PhasePartly && v.Resolved > 0 {
-		words += ", " + say.Count(v.Resolved) + " over"
+		words += ", " + say.Count(v.Resolved) + " resolved"
 	}
 	return words
 }
@@ -266,11 +153,10 @@ func commas(r Rich) string { return strings.ReplaceAll(r.String(), " · ", ", ")
 
 // summary is what the finding means.
 func summary(f diagnose.Finding) Rich {
-	means := strings.TrimSpace(strings.Replace(f.Summary, f.Rivals, "", 1))
-	if means == "" {
+	if f.Summary == "" {
 		return nil
 	}
-	return markTerms(Clean(means, maxSummary))
+	return markTerms(Clean(f.Summary, maxSummary))
 }
 
 func alternativesLabel(f diagnose.Finding) string {
@@ -569,10 +455,10 @@ func buttons(v View) []Button {
 // oneLine is the message for notifications and screen readers: what is true and
 // how urgent it is, where, what it means, what to do.
 func oneLine(v View, m Message) string {
-	head, urgency, _ := strings.Cut(m.Title[1:].String(), " — ")
-	parts := []string{sentence(head)}
-	if urgency != "" {
-		parts = append(parts, say.Upper(sentence(urgency)))
+	head, urgency := splitTitle(m.Title)
+	parts := []string{sentence(head.String())}
+	if urgency.words != "" {
+		parts = append(parts, sentence(urgency.words))
 	}
 	for _, r := range []Rich{context(View{Target: v.Target, Alerts: v.Alerts, Firing: v.Firing, Truncated: v.Truncated}, primary(v)), m.Summary} {
 		if s := commas(r); s != "" {

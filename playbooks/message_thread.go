@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,13 +21,15 @@ const (
 	maxUnseen  = 2
 	maxFiring  = 3
 	maxOthers  = 2
+	// maxRuledOut is how many causes More rules out.
+	maxRuledOut = 3
 )
 
 // Thread builds the first reply under a root: why the verdict is what it is, why it
 // isn't what looks most like it, and what couldn't be seen. [Full] has the rest.
 func Thread(v View) Message {
-	m := Message{Details: append(why(v), firing(v)...)}
 	f := primary(v)
+	m := Message{Subject: pointToCard(v, f), Details: append(why(v), firing(v)...)}
 	m.Text = TitleWhy
 	if f.Headline != "" {
 		m.Text += ", " + inSentence(f)
@@ -38,13 +41,13 @@ func Thread(v View) Message {
 	return m.at(v.now())
 }
 
-// Full is everything that is known of an incident or an answer, for whoever asks for
-// more: all that was read and ruled out, and all steps with their sums.
-func Full(v View) Message {
-	m := answer(v)
-	m.Details = append(everything(v), alertDetails(v)...)
-	m.Buttons = nil
-	return m.timed(v.now(), false)
+// pointToCard says whose evidence a first reply holds. It names no urgency, which would go stale.
+func pointToCard(v View, f diagnose.Finding) Rich {
+	who := cmp.Or(about(v, f), "the card above")
+	if len(v.Course.Groups) > 0 {
+		who += ", one of " + Count(len(v.Course.Groups), "group")
+	}
+	return T("Evidence on " + Clean(who, maxName) + ". The card above says what to do, and how soon.")
 }
 
 func primary(v View) diagnose.Finding {
@@ -77,7 +80,7 @@ func answer(v View) Message {
 	return m
 }
 
-const describeMore = "Show me all evidence and all steps"
+const describeMore = "Show me the steps and what was ruled out"
 
 // asked adds to the small print of an answer as of when it holds, and when asking
 // again would tell more.
@@ -118,11 +121,11 @@ func why(v View) []Detail {
 	out = append(out, partitionDetail(d)...)
 	excluded := first(maxWhyNot, ruleOutSuspects(d, f))
 	out.list(TitleWhy, evidence(pickReasons(f, excluded)))
-	for _, line := range excluded {
-		out.line("Not", line)
+	for _, x := range excluded {
+		out.line("Not", T(x.name+": "+x.because))
 	}
-	if label, names, found := strings.Cut(f.Rivals, ": "); found {
-		out.line(label+":", T(Clean(strings.TrimSuffix(names, "."), maxLine)))
+	if f.Rivals != "" {
+		out.line(alternativesLabel(f)+":", nameAlternatives(f))
 	}
 	out.line(titleUnseen, unseen(d, f))
 	out.line("Also found:", nameRemaining(d))
@@ -131,10 +134,9 @@ func why(v View) []Detail {
 
 // pickReasons returns the strongest citations, without those that a reason against another
 // cause or the summary says already. One always remains.
-func pickReasons(f diagnose.Finding, excluded []Rich) []diagnose.Citation {
+func pickReasons(f diagnose.Finding, excluded []exclusion) []diagnose.Citation {
 	out := slices.DeleteFunc(slices.Clone(f.Citations), func(c diagnose.Citation) bool {
-		claim, _, _ := strings.Cut(c.Value, ": ")
-		return slices.ContainsFunc(excluded, func(r Rich) bool { return strings.HasSuffix(r.String(), ": "+claim) })
+		return slices.ContainsFunc(excluded, func(x exclusion) bool { return strings.HasPrefix(c.Value, x.because) })
 	})
 	out = slices.DeleteFunc(first(maxReasons, out), func(c diagnose.Citation) bool {
 		return strings.Contains(" "+strings.ToLower(f.Summary), " "+strings.ToLower(c.Value)+".")
@@ -143,6 +145,16 @@ func pickReasons(f diagnose.Finding, excluded []Rich) []diagnose.Citation {
 		return first(1, f.Citations)
 	}
 	return out
+}
+
+func nameAlternatives(f diagnose.Finding) Rich {
+	var names []string
+	for _, a := range f.Alternatives {
+		if a.Class.Decides() {
+			names = append(names, say.Lower(headline(a.Class)))
+		}
+	}
+	return T(strings.Join(first(maxReasons, names), ", "))
 }
 
 // nameRemaining names the findings that the card has no room for. An answer about all groups
@@ -214,31 +226,6 @@ func bearsOn(b diagnose.BlindSpot, f diagnose.Finding) bool {
 		slices.ContainsFunc(f.Alternatives, func(a diagnose.Alternative) bool { return slices.Contains(b.LeavesOpen, a.Class) })
 }
 
-// everything lists all that a diagnosis holds beyond the root.
-func everything(v View) []Detail {
-	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
-		return nil
-	}
-	d, f := *v.Diagnosis, v.Diagnosis.Primary()
-	out := details(surveyDetail(d, len(d.Health)))
-	out.list(titleSteps, stepLines(v))
-	out.list(TitleWhy, sourced(f.Citations))
-	out.list(titleWhyNot, ruledOut(d))
-	out.list(titleUnseen, append(texts(f.Missing), blindSpots(d)...))
-	out.list("What it means", meaning(v, f))
-	out.list("Also found", otherFindings(d))
-	out.list(alternativesLabel(f), alternativeLines(f))
-	out.list(decidesLabel(f), texts(some(f.Decides)))
-	out.list("Also affected", blast(d.Blast))
-	out = append(out, memberDetail(f.Members, len(f.Members))...)
-	if len(d.Partitions) > 0 {
-		out = append(out, Detail{Title: TitlePartitions, Lines: PartitionLines(d.Partitions), Table: partitionTable(d.Partitions)})
-	}
-	return out
-}
-
-const titleSteps = "All steps"
-
 func first[T any](n int, of []T) []T { return of[:min(n, len(of))] }
 
 // decidesLabel says whether an observation or time has to tell.
@@ -259,6 +246,10 @@ func evidence(cs []diagnose.Citation) []Rich {
 }
 
 func citation(c diagnose.Citation) Rich {
+	// A log line stands as it was written, times included, so that it can be searched for.
+	if what, line, ok := strings.Cut(Clean(c.Value, maxLine), ": "); ok && strings.HasPrefix(c.Path, "logs.") {
+		return append(Rich{{Text: what + ": "}, {Text: line, Style: Code}}, link(c.Link, " ▸")...)
+	}
 	r := T(Clean(c.Value, maxLine))
 	return append(r, link(c.Link, " ▸")...)
 }
@@ -330,9 +321,9 @@ func texts(in []string) []Rich {
 	return out
 }
 
-func ruledOut(d diagnose.Diagnosis) []Rich {
+func ruledOut(all []diagnose.RuledOut) []Rich {
 	var out []Rich
-	for _, r := range d.RuledOut {
+	for _, r := range all {
 		out = append(out, Rich{{Text: headline(r.Class), Style: Bold}, {Text: ": " + Clean(sentence(r.Because), maxLine)}})
 	}
 	return out
@@ -390,43 +381,6 @@ func names(in []string) string {
 		out = append(out, Clean(s, maxName))
 	}
 	return strings.Join(out, ", ")
-}
-
-func stepLines(v View) []Rich {
-	var out []Rich
-	for _, s := range v.Steps {
-		r := append(Rich{{Text: fmt.Sprintf("%d. ", s.View.Number)}}, s.View.do()...)
-		next := v.Step != nil && v.Step.ID == s.ID
-		if next {
-			r = append(r, Span{Text: " "}, Span{Text: "(next)", Style: Bold})
-		}
-		r = append(r, Span{Text: " — " + s.Safety.Words() + ". "})
-		out = append(out, append(r, s.View.Text...))
-		if s.View.Command != "" {
-			out = append(out, Rich{{Text: s.View.Command, Style: Code}})
-		}
-		if next {
-			out = append(out, behind(s.View)...)
-		}
-	}
-	return append(out, v.StepsDone...)
-}
-
-// behind is what the card leaves out of a step: how its value came about, why not
-// the popular fix, and how one sees that it worked.
-func behind(s StepView) []Rich {
-	var out []Rich
-	add := func(label string, r Rich) {
-		if len(r) > 0 {
-			out = append(out, append(T(label), r...))
-		}
-	}
-	add("Calculation: ", s.Arithmetic)
-	if len(s.Why) > 0 {
-		add("", append(append(slices.Clone(s.Avoid), Span{Text: " "}), s.Why...))
-	}
-	add("Check: ", s.Verify)
-	return out
 }
 
 // firing names the alerts behind an incident with what they say and where they lead.

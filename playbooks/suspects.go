@@ -9,7 +9,7 @@ import (
 )
 
 // suspects are the causes that people think of first, and the verdicts at which they do.
-// The first reply rules out only these; More lists everything that was ruled out.
+// The first reply rules out only these; [Full] lists everything that was ruled out.
 var suspects = []struct {
 	class diagnose.Class
 	name  string
@@ -24,14 +24,17 @@ var suspects = []struct {
 	{diagnose.HotPartition, "a hot partition", []diagnose.Class{diagnose.LagStableGroup}},
 }
 
-func ruleOutSuspects(d diagnose.Diagnosis, f diagnose.Finding) []Rich {
+// exclusion is a suspect, and the observation that rules it out.
+type exclusion struct{ name, because string }
+
+func ruleOutSuspects(d diagnose.Diagnosis, f diagnose.Finding) []exclusion {
 	if d.Survey.Groups > 0 && subjects.Parse(f.Subject).Kind == subjects.Group {
 		return nil // the first reason may be another group's
 	}
-	var out []Rich
+	var out []exclusion
 	for _, s := range suspects {
 		if because, ok := findExclusion(d, s.class); ok && slices.Contains(s.at, f.Class) {
-			out = append(out, T(s.name+": "+because))
+			out = append(out, exclusion{s.name, because})
 		}
 	}
 	return out

@@ -19,6 +19,7 @@ const (
 	maxLink    = 2000
 	// maxHeadline leaves room for the urgency in one heading.
 	maxHeadline = 120
+	maxHeader   = 145
 	maxLabel    = 20
 	maxInline   = 60
 	// maxCopied is what a phone can show of a command.

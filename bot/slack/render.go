@@ -32,6 +32,10 @@ func render(m playbooks.Message) rendered {
 	l := newLayout(m, MaxTotal-omissions-size(text))
 	l.own(m.Own)
 	l.header(m.Title)
+	if m.ButtonsFirst {
+		l.actions(m.Buttons)
+		m.Buttons = nil
+	}
 	l.small(rich(m.Subject, maxSubject))
 	l.section(joinLines(joinLines(calls(m.Calls), rich(m.Summary, maxSummary)), rich(m.Also, maxSubject)))
 	for _, text := range nextTexts(m) {

@@ -1,0 +1,154 @@
+package playbooks
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+)
+
+// How many groups of a common outage the headline names, and how many the card.
+const groupsInHeadline, groupsOnCard = 3, 40
+
+// tellCommon writes the card of groups that stopped together. The diagnosis is that of one of them.
+func tellCommon(m *Message, v View, urgency mark) {
+	c, f := v.Course, primary(v)
+	since := slices.MinFunc(c.Groups, func(a, b StoppedGroup) int { return a.Since.Compare(b.Since) }).Since
+	count, when := say.Count(len(c.Groups))+" groups", " committing at "+say.Clock(since)+c.describeTrigger()
+	unwell := c.selectGroups(func(g StoppedGroup) bool { return !g.Well })
+	var head string
+	switch {
+	case !c.Recovered.IsZero():
+		head = count + " are reading again, after " + say.Ago(c.Recovered.Sub(since))
+		m.Summary = describeAftermath(v, "They had stopped together; for example, "+sentence(namePast(f)))
+	case len(unwell) == 0:
+		head, m.Summary = count+" had stopped"+when, T("They look healthy now. I'm checking that they stay so, and will update this card.")
+	default:
+		head, m.Summary = count+" stopped"+when, markTerms(Clean(describeShared(c.Shared, v.Diagnosis)+c.describeGroups(), maxSummary))
+		if slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return g.Urgent }) && v.quiet() == "" {
+			urgency = marks[diagnose.ActNow]
+		}
+		extendStep(m, v, unwell)
+	}
+	m.Title, m.Also = headed(urgency, head+": "+listNames(c.listGroupNames(), groupsInHeadline)), nil
+	listGroups(m, c)
+}
+
+// describeGroups says which groups are still stopped, once that isn't all of them.
+func (c Course) describeGroups() string {
+	stopped := c.selectGroups(func(g StoppedGroup) bool { return !g.Well && !g.Unsettled })
+	unsettled := c.selectGroups(func(g StoppedGroup) bool { return g.Unsettled })
+	words := ""
+	if len(stopped) > 0 && len(stopped) < len(c.Groups) {
+		words = " Still stopped: " + listNames(stopped, groupsInHeadline) + "."
+	}
+	if len(unsettled) > 0 {
+		words += " Not confirmed healthy yet: " + listNames(unsettled, groupsInHeadline) + "."
+	}
+	return words
+}
+
+// extendStep says which group the step is for, and what to do about the others that are unwell.
+func extendStep(m *Message, v View, unwell []string) {
+	c, f := v.Course, primary(v)
+	lead := Clean(subjects.Parse(f.Subject).Name, maxName)
+	if !slices.Contains(unwell, lead) || len(m.Next) == 0 {
+		m.Next, m.Command, m.Avoid = askAbout(unwell), "", nil
+		return
+	}
+	if !c.Kept {
+		m.Summary = joinSentences(m.Summary, markTerms("For example, "+sentence(inSentence(f))))
+	}
+	m.Next = append(T("for group "+lead+", "), m.Next...)
+	isOther := func(g StoppedGroup) bool { return !g.Well && Clean(g.Name, maxName) != lead }
+	if alike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && g.Class == f.Class }); len(alike) > 0 {
+		m.Next = append(m.Next, Span{Text: " Do the same for " + listNames(alike, groupsInHeadline) + "."})
+	}
+	if unlike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && g.Class != f.Class }); len(unlike) > 0 {
+		m.Next = slices.Concat(m.Next, T(" Then "), askAbout(unlike))
+	}
+}
+
+// askAbout is the step for groups whose own diagnosis the card doesn't have.
+func askAbout(groups []string) Rich {
+	rest := " for that group's step."
+	if len(groups) > 1 {
+		rest = " for that group's step, and likewise for " + listNames(groups[1:], groupsInHeadline) + "."
+	}
+	return Rich{{Text: "ask "}, {Text: "/kafka-diagnose group " + groups[0], Style: Code}, {Text: rest}}
+}
+
+func (c Course) listGroupNames() []string {
+	return c.selectGroups(func(StoppedGroup) bool { return true })
+}
+
+// selectGroups returns names, sorted.
+func (c Course) selectGroups(keep func(StoppedGroup) bool) (names []string) {
+	for _, g := range c.Groups {
+		if keep(g) {
+			names = append(names, Clean(g.Name, maxName))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// listGroups adds the groups of a common outage where the headline has no room for them.
+func listGroups(m *Message, c Course) {
+	if len(c.Groups) > groupsInHeadline+1 {
+		m.Details = []Detail{{Title: "Groups:", Text: T(listNames(c.listGroupNames(), groupsOnCard))}}
+	}
+}
+
+var triggerWords = map[diagnose.Class]string{
+	diagnose.PollInterval:   "exceeded max.poll.interval.ms",
+	diagnose.SessionTimeout: "ran into the session timeout",
+	diagnose.JoinSyncRace:   "stalled before SyncGroup",
+}
+
+// describeTrigger continues a common headline with the timer that evicted most of its groups.
+func (c Course) describeTrigger() string {
+	var most diagnose.Class
+	counts := map[diagnose.Class]int{}
+	for _, g := range c.Groups {
+		if g.Trigger != "" {
+			if counts[g.Trigger]++; counts[g.Trigger] > counts[most] {
+				most = g.Trigger
+			}
+		}
+	}
+	switch counts[most] {
+	case 0:
+		return ""
+	case len(c.Groups):
+		return " and " + triggerWords[most]
+	}
+	return " (" + say.Count(counts[most]) + " " + triggerWords[most] + ")"
+}
+
+// listNames counts those beyond most, unless that is only one.
+func listNames(names []string, most int) string {
+	if len(names) > most+1 {
+		names = append(names[:most:most], say.Count(len(names)-most)+" more")
+	}
+	return say.List(names)
+}
+
+func describeShared(s Shared, d *diagnose.Diagnosis) string {
+	var shared []string
+	for _, x := range [][2]string{{"topic", s.Topic}, {"host", s.Host}, {"client id", s.Client}, {"coordinator", s.Coordinator}} {
+		if x[1] != "" {
+			shared = append(shared, x[0]+" "+Clean(x[1], maxName))
+		}
+	}
+	words := "They share no topic or host."
+	if len(shared) > 0 {
+		words = "They share " + say.List(shared) + "."
+	}
+	unwell := slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return subjects.Parse(h.Subject).Kind != subjects.Group && !h.Healthy() })
+	if !unwell && s.Topic == "" && s.Host == "" {
+		words += " Kafka is healthy, so look for something that they all depend on."
+	}
+	return words
+}

@@ -1,0 +1,116 @@
+package playbooks
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// More is what the button of that name shows: the buttons, the next step in full, the later ones by
+// their titles, and the causes that were ruled out nearest to the verdict. [Full] has the rest.
+func More(v View) Message {
+	card := answer(v)
+	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
+		return card.at(v.now())
+	}
+	d, f := *v.Diagnosis, v.Diagnosis.Primary()
+	out := details(surveyDetail(d, len(d.Health)))
+	out.list(titleSteps, stepLines(v, false))
+	out.list(titleWhyNot, first(maxRuledOut, ruledOut(sortNearestFirst(d.RuledOut, f.Class))))
+	out.line(decidesLabel(f)+":", slices.Concat(texts(some(f.Decides))...))
+	out.list("Also found", first(maxOthers, otherFindings(d)))
+	return Message{Text: card.Text, Title: card.Title, Details: out, ButtonsFirst: true}.at(v.now())
+}
+
+// sortNearestFirst puts first what looks like a class, then the rest of its family.
+func sortNearestFirst(all []diagnose.RuledOut, c diagnose.Class) []diagnose.RuledOut {
+	own, _ := diagnose.Lookup(c)
+	alike := diagnose.LookAlikes(c)
+	distance := func(r diagnose.RuledOut) int {
+		if i := slices.IndexFunc(alike, func(a diagnose.Alike) bool { return a.Class == r.Class }); i >= 0 {
+			return i
+		}
+		if e, _ := diagnose.Lookup(r.Class); e.Family == own.Family {
+			return len(alike)
+		}
+		return len(alike) + 1
+	}
+	return slices.SortedStableFunc(slices.Values(all), func(a, b diagnose.RuledOut) int { return distance(a) - distance(b) })
+}
+
+// Full is everything that is known of an incident or an answer, for whoever asks for
+// more: all that was read and ruled out, and all steps with their sums.
+func Full(v View) Message {
+	m := answer(v)
+	m.Details = append(everything(v), alertDetails(v)...)
+	m.Buttons = nil
+	return m.timed(v.now(), false)
+}
+
+// everything lists all that a diagnosis holds beyond the root.
+func everything(v View) []Detail {
+	if v.Diagnosis == nil || len(v.Diagnosis.Findings) == 0 {
+		return nil
+	}
+	d, f := *v.Diagnosis, v.Diagnosis.Primary()
+	out := details(surveyDetail(d, len(d.Health)))
+	out.list(titleSteps, stepLines(v, true))
+	out.list(TitleWhy, sourced(f.Citations))
+	out.list(titleWhyNot, ruledOut(d.RuledOut))
+	out.list(titleUnseen, append(texts(f.Missing), blindSpots(d)...))
+	out.list("What it means", meaning(v, f))
+	out.list("Also found", otherFindings(d))
+	out.list(alternativesLabel(f), alternativeLines(f))
+	out.list(decidesLabel(f), texts(some(f.Decides)))
+	out.list("Also affected", blast(d.Blast))
+	out = append(out, memberDetail(f.Members, len(f.Members))...)
+	if len(d.Partitions) > 0 {
+		out = append(out, Detail{Title: TitlePartitions, Lines: PartitionLines(d.Partitions), Table: partitionTable(d.Partitions)})
+	}
+	return out
+}
+
+const titleSteps = "All steps"
+
+// stepLines lists the steps. A command never stands without its step's text, which has its conditions.
+func stepLines(v View, allInFull bool) []Rich {
+	var out []Rich
+	for _, s := range v.Steps {
+		r := append(Rich{{Text: fmt.Sprintf("%d. ", s.View.Number)}}, s.View.do()...)
+		next := v.Step != nil && v.Step.ID == s.ID
+		if next {
+			r = append(r, Span{Text: " "}, Span{Text: "(next)", Style: Bold})
+		}
+		if !next && !allInFull {
+			out = append(out, append(r, Span{Text: " — " + s.Safety.Words() + "."}))
+			continue
+		}
+		r = append(r, Span{Text: " — " + s.Safety.Words() + ". "})
+		out = append(out, append(r, s.View.Text...))
+		if s.View.Command != "" {
+			out = append(out, Rich{{Text: s.View.Command, Style: Code}})
+		}
+		if next {
+			out = append(out, behind(s.View)...)
+		}
+	}
+	return append(out, v.StepsDone...)
+}
+
+// behind is what the card leaves out of a step: how its value came about, why not
+// the popular fix, and how one sees that it worked.
+func behind(s StepView) []Rich {
+	var out []Rich
+	add := func(label string, r Rich) {
+		if len(r) > 0 {
+			out = append(out, append(T(label), r...))
+		}
+	}
+	add("Calculation: ", s.Arithmetic)
+	if len(s.Why) > 0 {
+		add("", append(append(slices.Clone(s.Avoid), Span{Text: " "}), s.Why...))
+	}
+	add("Check: ", s.Verify)
+	return out
+}

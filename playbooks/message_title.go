@@ -1,0 +1,163 @@
+package playbooks
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// mark is an urgency as people see it: never by its colour alone.
+type mark struct{ symbol, words string }
+
+var marks = map[diagnose.Urgency]mark{
+	diagnose.ActNow:         {"🔴", "Act now"},
+	diagnose.Today:          {"🟠", "Fix in working hours"},
+	diagnose.CanWait:        {"🟡", "Can wait"},
+	diagnose.NothingToDo:    {"🟢", "Nothing to do"},
+	diagnose.UrgencyUnknown: {"⚪", ""},
+}
+
+// Urgency is what the finding asks of the reader. Diagnoses that were kept by an
+// older version have only that of their class.
+func Urgency(f diagnose.Finding) diagnose.Urgency {
+	if f.Urgency != "" {
+		return f.Urgency
+	}
+	if e, ok := diagnose.Lookup(f.Class); ok && e.Urgency != "" {
+		return e.Urgency
+	}
+	return diagnose.UrgencyUnknown
+}
+
+func urgencyOf(v View, f diagnose.Finding) mark {
+	u := Urgency(f)
+	if c := v.Course; c.Ailed && c.Recovered.IsZero() && !u.Exceeds(diagnose.UrgencyUnknown) || c.Flapping && c.Well {
+		u = diagnose.Today // trouble that isn't known to be over is never green
+	}
+	switch m := marks[u]; {
+	case v.Course.Retired:
+		return mark{grey, "Closed"}
+	case v.Course.Well && v.Course.Kept && !v.Course.Flapping:
+		return mark{marks[diagnose.CanWait].symbol, "Looks better; nothing to do now"}
+	case v.Course.RetiredBy != "":
+		return mark{grey, "Silenced until it has members again"}
+	case v.Phase == PhaseResolved && (shownStep(v) == nil || v.Course.Ailed):
+		return markEnded(v, "Over")
+	case v.Phase == PhaseResolved && u == diagnose.ActNow:
+		return marks[diagnose.Today] // the harm is over, its cause is not
+	case v.Gone && v.Phase != PhaseResolved:
+		return markEnded(v, "Seems over")
+	case v.quiet() != "":
+		return mark{m.symbol, v.quiet()}
+	case m.words == "" && f.Class != "":
+		return mark{m.symbol, describeUnknownUrgency(v, f)}
+	case m.words == "" && v.Trouble != "":
+		return mark{m.symbol, urgencyUnknown}
+	case u == diagnose.Today && v.Phase != PhaseResolved:
+		return mark{m.symbol, cmp.Or(describeDeadline(f), m.words)}
+	default:
+		return m
+	}
+}
+
+// markEnded is green, and says when to do the step that is left.
+func markEnded(v View, words string) mark {
+	if shownStep(v) != nil {
+		words += ". Follow up in working hours"
+	}
+	return mark{marks[diagnose.NothingToDo].symbol, words}
+}
+
+// describeDeadline words an urgency that may not hold until working hours, else it is empty.
+func describeDeadline(f diagnose.Finding) string {
+	const night = 8 * 60 * 60
+	switch {
+	case f.Class == diagnose.OffsetRewound:
+		return "Urgent if duplicates do harm"
+	case f.Impact != nil && f.Impact.UrgentInSeconds > 0 && f.Impact.UrgentInSeconds < night:
+		return "Act within " + say.Ago(time.Duration(f.Impact.UrgentInSeconds)*time.Second)
+	}
+	return ""
+}
+
+const urgencyUnknown = "Urgency unknown"
+
+// describeUnknownUrgency says whether time will tell.
+func describeUnknownUrgency(v View, f diagnose.Finding) string {
+	for _, h := range v.Diagnosis.Health {
+		if h.Subject == f.Subject && h.State == diagnose.HealthUnknown && len(h.Signs) > 0 && !h.Signs[0].Due.IsZero() {
+			if due := h.Signs[0].Due; v.Watched && due.After(v.now()) {
+				return "Too early to tell; I'll know by " + say.Clock(due)
+			}
+			return "Too early to tell"
+		}
+	}
+	return urgencyUnknown
+}
+
+// quiet says that the sender tells nobody about the alerts: they neither fire for anybody
+// nor have they ended.
+func (v View) quiet() string {
+	switch {
+	case v.Phase == PhaseResolved:
+		return ""
+	case !v.SilencedUntil.IsZero():
+		return "Silenced"
+	case v.Inhibited:
+		return "Inhibited by another alert"
+	}
+	return ""
+}
+
+func title(v View, f diagnose.Finding) Rich {
+	head := f.Headline
+	if past(v, f) {
+		head = f.Past
+	}
+	return headed(urgencyOf(v, f), Clean(head, maxHeadline))
+}
+
+// past says that the card speaks of something that is over: what it did then is no
+// longer true.
+func past(v View, f diagnose.Finding) bool {
+	return f.Past != "" && (v.Phase == PhaseResolved || v.Gone) && (shownStep(v) == nil || v.Course.Ailed)
+}
+
+// dash parts a title's headline from its urgency.
+var dash = Span{Text: " — "}
+
+// headed makes a title. The headline gives way to the urgency where Slack's header has no room for both.
+func headed(m mark, headline string) Rich {
+	return append(T(m.symbol+" "), m.follow(Clean(headline, maxHeader-len(m.words)))...)
+}
+
+// follow puts the urgency's words behind a headline.
+func (m mark) follow(headline string) Rich {
+	if m.words == "" {
+		return bold(headline)
+	}
+	return append(bold(headline), dash, Span{Text: m.words})
+}
+
+// splitTitle returns the parts that headed was given. Each time in them may have become a span of its own.
+func splitTitle(title Rich) (headline Rich, m mark) {
+	m.symbol, headline = strings.TrimSpace(title[0].Text), title[1:]
+	if i := slices.Index(headline, dash); i >= 0 {
+		headline, m.words = headline[:i], headline[i+1:].String()
+	}
+	return headline, m
+}
+
+// urgency is the one that the symbol stands for.
+func (m mark) urgency() diagnose.Urgency {
+	for u, known := range marks {
+		if known.symbol == m.symbol {
+			return u
+		}
+	}
+	return diagnose.UrgencyUnknown
+}
