@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
@@ -24,6 +26,21 @@ const (
 
 func differ(a, b float64) bool {
 	return math.Abs(a-b) > (standsOut-1)*min(math.Abs(a), math.Abs(b))
+}
+
+// readsAlertSeries says that the rules have seen for themselves what the alert measures.
+func readsAlertSeries(a diagnose.Alert) bool {
+	_, foreign := a.Unwatched()
+	return len(a.Metrics) > 0 && !foreign
+}
+
+// failureTerms are how series, labels and alerts spell a rejected request.
+var failureTerms = regexp.MustCompile(`(?i)error|exception|fail|reject|fenced|unknown.?member|illegal.?generation`)
+
+// countsUnreadErrors says that the alert is on errors which the rules didn't see. A clean deploy causes none.
+func countsUnreadErrors(e *diagnose.Evidence) bool {
+	t := e.Trigger
+	return !readsAlertSeries(e.Alert) && failureTerms.MatchString(cmp.Or(e.Alert.Expression, t.Expression, t.AlertName)+" "+t.Labels["error"])
 }
 
 // comparePeers names the broker, topic or group that is furthest from the others on the alert's side.
@@ -89,6 +106,9 @@ func citeOwnReading(f *facts.Facts, m measure.Measure) []diagnose.Citation {
 			}
 			least, out = free, []diagnose.Citation{facts.Cite(fmt.Sprintf("basics.disks[%d]", i), words, d.Reading)}
 		}
+	}
+	if m == measure.FetchSessions {
+		out = sessions.CiteFullCaches(f)
 	}
 	for _, g := range f.GroupsAsked() {
 		if n := len(g.Lag); (m == measure.Lag || g.ID == f.Evidence.Target.Group) && n > 0 && g.LagReading.Usable() && g.Lag[n-1].Total >= most {

@@ -50,6 +50,8 @@ func checkAllClear(e *diagnose.Evidence, m measure.Measure, c diagnose.Finding, 
 		return o.Urgency == diagnose.ActNow && subjects.Parse(o.Subject).Kind != subjects.Group
 	})
 	switch p := e.Basics.Partitions; {
+	case subjects.Parse(c.Subject).Kind == subjects.Group && e.Target.Group == "" && !readsAlertSeries(e.Alert):
+		c.Urgency, c.Summary = diagnose.UrgencyUnknown, c.Summary+" The alert names no group, so it may be about another."
 	case !outage && (m == measure.FetchSessions || m == measure.Membership):
 	case !outage && m.Has(measure.Replication) && p.OK() && p.Total > 0 && p.UnderReplicated+p.Leaderless == 0:
 		c.Summary = "All replicas are in sync again. " + c.Summary
@@ -69,7 +71,7 @@ func explainsAlert(f *facts.Facts, m measure.Measure, c diagnose.Finding) bool {
 		return own && kind != subjects.Cluster && c.Urgency != diagnose.NothingToDo || !ofClient && !c.Aside && c.Urgency == diagnose.ActNow
 	case kind == subjects.Group && m.Has(measure.Connect):
 		return (own || c.Class == diagnose.ConnectTaskFailed || belongsToConnector(f, c.Subject)) && listMeasures(c).Has(measure.Lag|measure.Connect)
-	case !listMeasures(c).Has(m):
+	case !listMeasures(c).Has(m), c.Class == diagnose.RollingDeploy && countsUnreadErrors(f.Evidence):
 		return false
 	case own:
 		return true

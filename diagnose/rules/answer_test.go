@@ -56,7 +56,7 @@ func TestAlertWithoutCauseShowsValueAndPeers(t *testing.T) {
 	} {
 		e.Alert.Peers = peers
 		d := Classify(e, diagnose.DefaultLimits())
-		if got := d.Primary().Summary; !strings.HasPrefix(got, "Its value is 90, and was 10 before ") || !strings.Contains(got, want) {
+		if got := d.Primary().Summary; !strings.HasPrefix(got, "The alert's value is 90, and was 10 before ") || !strings.Contains(got, want) {
 			t.Errorf("%s\nwant %s", got, want)
 		}
 		if c := Chart(e, d, diagnose.DefaultLimits()); c == nil || !slices.Equal(c.Values, []float64{10, 10, 49, 70, 80, 90}) || *c.Limit != 50 {

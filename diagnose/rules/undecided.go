@@ -113,7 +113,7 @@ func noSubject(f *groups.Membership) (diagnose.Outcome, bool) {
 		Facts: append(undecidedFacts(false), diagnose.FactYes("absent", true)),
 	}
 	o.Decides = "the name as the cluster has it"
-	if f.Evidence.Target.Group != "" && r.Status == diagnose.StatusEmpty && !f.NotApacheKafka() {
+	if f.Evidence.Target.Group != "" && r.Status == diagnose.StatusEmpty && !f.NotApacheKafka() && (len(f.Evidence.Near) == 0 || f.Evidence.Trigger != nil) {
 		o.Alternatives = groups.CausesOfAbsence()
 		o.NamesOpen = true
 		o.Summary += " If its consumers run, they haven't joined or committed yet. If the group was there before, Kafka has lost its offsets."

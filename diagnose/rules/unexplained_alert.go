@@ -52,7 +52,8 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 	}
 	onset := cmp.Or(a.ActiveAt, trigger.StartsAt, f.At())
 	outlier, peers := comparePeers(f.Facts)
-	seen, changes := slices.Concat(peers, citeOwnReading(f.Facts, m)), listChanges(f.Facts, onset, others)
+	own := citeOwnReading(f.Facts, m)
+	seen, changes := slices.Concat(own, peers), listChanges(f.Facts, onset, others)
 	o := diagnose.Outcome{
 		Answer: diagnose.Unknown, Subject: f.TargetSubject(), Headline: "I can't explain this alert: " + trigger.AlertName,
 		Citations: slices.Concat(measured(a, trigger), changes, seen), Facts: alertFacts(a, *trigger),
@@ -63,7 +64,10 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 	if m == measure.Connect && !f.Evidence.Connect.Usable() {
 		o.Facts = append(o.Facts, diagnose.FactYes("connect_unread", true))
 	}
-	said := append([]string{describeValue(a, onset)}, listValues(seen)...)
+	said := slices.Concat(listValues(own), []string{describeValue(a, onset)}, listValues(peers))
+	if len(own) > 0 && a.Threshold != nil && *a.Threshold == 0 {
+		said = listValues(own) // of an alert on any event at all, a value without a unit says no more
+	}
 	if len(changes) > 0 {
 		said = append(said, "just before: "+strings.Join(listValues(changes[:min(len(changes), changesOnCard)]), "; "))
 	}
@@ -105,25 +109,25 @@ func alertFacts(a diagnose.Alert, t diagnose.Trigger) []diagnose.Fact {
 	return out
 }
 
-// measured cites the alert's expression with its value.
+// measured cites the alert's value. Its expression is the source, which only those who ask for everything see.
 func measured(a diagnose.Alert, t *diagnose.Trigger) []diagnose.Citation {
+	c := diagnose.Citation{Path: "alert.expression", Value: "the alert's rule fires; I couldn't read its value", Source: a.Expression, Link: a.Link}
 	switch {
 	case a.Expression == "" && t.Expression == "":
 		return nil
 	case a.Expression == "":
-		return []diagnose.Citation{{Path: "trigger.expression", Value: "fires on " + t.Expression, Source: "the alert's link"}}
-	case a.Value == nil:
-		return []diagnose.Citation{facts.Cite("alert.expression", "fires on "+a.Expression, a.Reading)}
-	default:
-		return []diagnose.Citation{facts.Cite("alert.value", "fires on "+a.Expression+", now at "+figure(*a.Value), a.Reading)}
+		c.Path, c.Source = "trigger.expression", t.Expression
+	case a.Value != nil:
+		c.Path, c.Value = "alert.value", "the alert's value is "+figure(*a.Value)
 	}
+	return []diagnose.Citation{c}
 }
 
 // describeValue says where the value is and was, and from where the alert fires.
 func describeValue(a diagnose.Alert, onset time.Time) string {
 	var parts []string
 	if a.Value != nil {
-		words := "its value is " + figure(*a.Value)
+		words := "the alert's value is " + figure(*a.Value)
 		// The median: the last sample before the onset is nearly at the threshold.
 		before := slices.DeleteFunc(slices.Clone(a.History), func(s diagnose.Sample) bool { return !s.T.Before(onset) })
 		slices.SortFunc(before, func(x, y diagnose.Sample) int { return cmp.Compare(x.V, y.V) })

@@ -209,6 +209,23 @@ func sessionsWords(b *facts.Broker, n float64) string {
 	return fmt.Sprintf("%s of %s session slots in use", say.Count(n), say.Count(b.SlotCount))
 }
 
+// CiteFullCaches says in one citation which brokers' caches are full, for an alert that no rule explains yet.
+func CiteFullCaches(f *facts.Facts) []diagnose.Citation {
+	full := slices.DeleteFunc(slices.Clone(f.Brokers), func(b *facts.Broker) bool { return !cacheOf(b).full(f.Limits) })
+	if len(full) == 0 {
+		return nil
+	}
+	b := slices.MaxFunc(full, func(a, b *facts.Broker) int { return demand(a).low - demand(b).low })
+	where, load := b.Subject(), sessionsWords(b, cacheOf(b).sessions)
+	if len(full) > 1 {
+		where = say.Count(len(full)) + " brokers"
+	}
+	if clients := demand(b).low; clients > b.Capacity {
+		load = fmt.Sprintf("about %s clients for %s slots", say.Count(clients), say.Count(b.Capacity))
+	}
+	return []diagnose.Citation{b.Cite(diagnose.SignalSessions, "the fetch session cache is full on "+where+": "+load)}
+}
+
 // citeSlots cites the setting.
 func citeSlots(b *facts.Broker) diagnose.Citation {
 	return facts.Cite(b.Path("slots"), "max.incremental.fetch.session.cache.slots = "+b.Slots.Value, b.Slots.Reading)

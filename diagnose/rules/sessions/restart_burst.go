@@ -174,7 +174,7 @@ func judgeBurst(b *facts.Broker) diagnose.Outcome {
 		return diagnose.Excluded("%s of %s errors came at other times than its restart", say.Count(x.out), say.Count(x.total))
 	}
 	if n, many := tooMany(b); many {
-		return diagnose.Excluded("%s errors since the start, more than one for each of %s", say.Count(x.total), say.Plural(n, "client", "clients"))
+		return diagnose.Excluded("%s errors since the restart, more than one for each of %s", say.Count(x.total), say.Plural(n, "client", "clients"))
 	}
 	return burstSeen(b, x, age)
 }
@@ -255,9 +255,12 @@ func burstMissing(b *facts.Broker, x burst) []string {
 
 func burstCitations(b *facts.Broker, x burst) []diagnose.Citation {
 	e := b.Counter(diagnose.SignalErrors70)
-	words := "no FETCH_SESSION_ID_NOT_FOUND since the start"
+	words := "no FETCH_SESSION_ID_NOT_FOUND since the restart"
 	if x.total > 0 {
-		words = fmt.Sprintf("%s FETCH_SESSION_ID_NOT_FOUND since the start, none in the last %s", say.Count(x.total), say.Span(e.Silent()))
+		words = say.Count(x.total) + " FETCH_SESSION_ID_NOT_FOUND since the restart"
+	}
+	if x.total > 0 && e.Silent() >= time.Minute {
+		words += ", none in the last " + say.Span(e.Silent())
 	}
 	out := []diagnose.Citation{b.Cite(diagnose.SignalErrors70, words)}
 	if !b.Estimated {
@@ -274,7 +277,7 @@ func burstCitations(b *facts.Broker, x burst) []diagnose.Citation {
 		out = append(out, b.Cite(diagnose.SignalLeaders, words))
 	}
 	if ev := b.Counter(diagnose.SignalEvictions); ev.Known {
-		out = append(out, b.Cite(diagnose.SignalEvictions, say.Plural(ev.Raw, "eviction", "evictions")+" since the start"))
+		out = append(out, b.Cite(diagnose.SignalEvictions, say.Plural(ev.Raw, "eviction", "evictions")+" since the restart"))
 	}
 	if n, ok := b.Now(diagnose.SignalSessions); ok {
 		out = append(out, b.Cite(diagnose.SignalSessions, sessionsWords(b, n)))
