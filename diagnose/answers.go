@@ -102,6 +102,8 @@ type Finding struct {
 	Scope Scope `json:"scope,omitzero"`
 	// Members are the consumers it is about, where there are several.
 	Members []MemberLine `json:"members,omitempty"`
+	// Timeline tells an eviction in the order of time.
+	Timeline []Event `json:"timeline,omitempty"`
 	// Facts are the numbers that playbooks compute with, by name. Each rule
 	// declares the names it provides (Rule.Provides).
 	Facts []Fact `json:"facts,omitempty"`
@@ -146,6 +148,13 @@ type Citation struct {
 	Value  string `json:"value"`
 	Source string `json:"source"`
 	Link   string `json:"link,omitempty"`
+}
+
+// Event is one point of a timeline.
+type Event struct {
+	Text string `json:"text"`
+	// Replaces is the path of the citation that says the same, if one does.
+	Replaces string `json:"replaces,omitempty"`
 }
 
 // Alternative is a class that could explain the same evidence.
@@ -385,6 +394,8 @@ type Outcome struct {
 	Scope Scope
 	// Members are the consumers it is about; one alone is told by the citations.
 	Members []MemberLine
+	// Timeline tells an eviction in the order of time.
+	Timeline []Event
 }
 
 // Confidence derives the confidence of a Yes.
@@ -463,7 +474,7 @@ func NewFinding(c Class, o Outcome, explains []Class) Finding {
 		Citations:    append([]Citation{}, o.Citations...),
 		Alternatives: append([]Alternative{}, o.Alternatives...),
 		Missing:      o.Missing, Explains: slices.Clone(explains), Touched: o.Touched, Facts: o.Facts,
-		Scope: o.Scope.truncate(), Members: listed(o.Members), Impact: new(o.Impact),
+		Scope: o.Scope.truncate(), Members: listed(o.Members), Impact: new(o.Impact), Timeline: o.Timeline,
 	}
 	if o.Hedged {
 		f.Summary, f.Rivals = o.Summary, strings.TrimSpace(beside(c, o))

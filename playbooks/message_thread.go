@@ -21,6 +21,8 @@ const (
 	maxUnseen  = 2
 	maxFiring  = 3
 	maxOthers  = 2
+	// longTimeline is from how many words a timeline leaves no room for another reason.
+	longTimeline = 38
 	// maxRuledOut is how many causes More rules out.
 	maxRuledOut = 3
 )
@@ -120,7 +122,7 @@ func why(v View) []Detail {
 	out = append(append(out, chartDetail(d)...), memberDetail(f.Members, maxMembers)...)
 	out = append(out, partitionDetail(d)...)
 	excluded := first(maxWhyNot, ruleOutSuspects(d, f))
-	out.list(TitleWhy, evidence(pickReasons(f, excluded)))
+	out.list(TitleWhy, listReasons(f, excluded))
 	for _, x := range excluded {
 		out.line("Not", T(x.name+": "+x.because))
 	}
@@ -130,6 +132,27 @@ func why(v View) []Detail {
 	out.line(titleUnseen, unseen(d, f))
 	out.line("Also found:", nameRemaining(d))
 	return out
+}
+
+// listReasons leads with the timeline, which stands for the citations that it tells, and adds the
+// strongest of the others.
+func listReasons(f diagnose.Finding, excluded []exclusion) []Rich {
+	if len(f.Timeline) == 0 {
+		return evidence(pickReasons(f, excluded))
+	}
+	var events []string
+	f.Citations = slices.Clone(f.Citations)
+	for _, e := range f.Timeline {
+		events = append(events, Clean(e.Text, maxLine))
+		if i := slices.IndexFunc(f.Citations, func(c diagnose.Citation) bool { return c.Path == e.Replaces }); i >= 0 {
+			f.Citations = slices.Delete(f.Citations, i, i+1)
+		}
+	}
+	line := strings.Join(events, " → ")
+	if len(strings.Fields(line)) > longTimeline {
+		return []Rich{T(line)}
+	}
+	return append([]Rich{T(line)}, evidence(first(1, pickReasons(f, excluded)))...)
 }
 
 // pickReasons returns the strongest citations, without those that a reason against another

@@ -27,8 +27,8 @@ func TestADeployIsGreenOnlyUnderAnAlertThatItExplains(t *testing.T) {
 	} {
 		e := fireAlert(evidencetest.CaseNamed(t, "rolling-deploy/second-run-4.4.0"), "Alert", c.expression)
 		e.Alert.Metrics = []diagnose.AlertMetric{{Name: "site", Watched: c.watched}}
-		if !c.namesGroup {
-			e.Target.Group = ""
+		if e.Target.Group = ""; c.namesGroup {
+			e.Target.Group = "g-rolling-440-java-1255"
 		}
 		if got := Classify(e, diagnose.DefaultLimits()).Primary(); got.Class != c.class || got.Urgency != c.urgency {
 			t.Errorf("%s: %s, %s: %s", name, got.Class, got.Urgency, got.Headline)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -53,7 +52,7 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 	onset := cmp.Or(a.ActiveAt, trigger.StartsAt, f.At())
 	outlier, peers := comparePeers(f.Facts)
 	own := citeOwnReading(f.Facts, m)
-	seen, changes := slices.Concat(own, peers), listChanges(f.Facts, onset, others)
+	seen, changes := slices.Concat(peers, own), listChanges(f.Facts, onset, others)
 	o := diagnose.Outcome{
 		Answer: diagnose.Unknown, Subject: f.TargetSubject(), Headline: "I can't explain this alert: " + trigger.AlertName,
 		Citations: slices.Concat(measured(a, trigger), changes, seen), Facts: alertFacts(a, *trigger),
@@ -64,7 +63,7 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 	if m == measure.Connect && !f.Evidence.Connect.Usable() {
 		o.Facts = append(o.Facts, diagnose.FactYes("connect_unread", true))
 	}
-	said := slices.Concat(listValues(own), []string{describeValue(a, onset)}, listValues(peers))
+	said := append([]string{describeValue(a, onset)}, listValues(seen)...)
 	if len(own) > 0 && a.Threshold != nil && *a.Threshold == 0 {
 		said = listValues(own) // of an alert on any event at all, a value without a unit says no more
 	}

@@ -15,7 +15,7 @@ var clientUnreachable = lossCause{
 		Source:        "measured: from the broker a silent network and a stalled process look the same; time-between-poll-max is at most 1.1 s in the first and as long as the stall (10.0 to 20.0 s) in the second",
 	},
 	returns: true, recurs: true, otherwise: "a silent network looks the same from the broker",
-	cause: says("its network failed", "their network failed"),
+	cause: says("its network", "their network", "failed"),
 	describeCheck: func(l *loss) string {
 		return fmt.Sprintf("“Session timed out” in the log of client %s while it was away: its network failed.", l.m.ClientID)
 	},

@@ -35,7 +35,7 @@ var coordinatorTrouble = lossCause{
 	judge:     judgeCoordinators,
 	covers:    troubleCovers,
 	otherwise: "nothing shows whether its coordinator was well",
-	cause:     says("its coordinator was in trouble", "their coordinator was in trouble"),
+	cause:     says("its coordinator", "their coordinator", "was in trouble"),
 	describeCheck: func(l *loss) string {
 		return fmt.Sprintf("Whether other groups of broker %d lost members in the same second.", l.s.g.Coordinator)
 	},

@@ -108,6 +108,7 @@ func (w *lossCause) found(lost lossScope) diagnose.Outcome {
 	}
 	w.writeCard(&o, lost)
 	p.rewriteCard(&o, l)
+	o.Timeline = l.buildTimeline(w, o)
 	if w.byBatch && len(o.Alternatives) == 0 && p.findBacklog() == diagnose.No {
 		o.Summary += " It had no backlog then."
 	}
@@ -135,19 +136,21 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 	what := l.s.title() + " lost " + lost.formatCount()
 	if n == 1 && !l.logged() && l.back == nil && l.s.current() == 0 {
 		what = l.s.title() + " lost its last consumer"
+	} else if n > 1 && l.s.findLoop(w).period > 0 { // a count would be of evictions, and fall as the window moves
+		what = l.s.title() + " lost consumers repeatedly"
 	}
-	causes := []string{w.cause(l, n)}
+	causes := []clause{w.cause(l, n)}
 	for _, a := range o.Alternatives {
 		causes = append(causes, l.decision.view(a.Class).cause(l, n))
 	}
 	state, cost := w.describeEffects(o, lost)
 	switch {
 	case len(causes) == 1:
-		o.Past = what + ": " + causes[0]
+		o.Past = what + ": " + causes[0].String()
 		o.Headline, o.Summary = o.Past, strings.TrimSpace(state+" "+cost)
 		return
 	case l.hasClearFavourite():
-		o.Past = what + ": " + probably(causes[0])
+		o.Past = what + ": " + causes[0].hedge().String()
 		o.Headline, o.Summary, o.Hedged = o.Past, state, true
 		return
 	}
@@ -161,7 +164,7 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 			state = "The group has recovered: lag is " + lag + "."
 		}
 	}
-	o.Summary = strings.TrimSpace(state + " " + oneOf(causes))
+	o.Summary = strings.TrimSpace(state + " " + listEither(causes))
 }
 
 // describeEffects returns a sentence on the group's state now, and one on records that may be processed twice.
@@ -175,10 +178,14 @@ func (w *lossCause) describeEffects(o *diagnose.Outcome, lost lossScope) (state,
 	}
 	state = l.s.describeState(o, lost, who)
 	if w.describeWait != nil && o.Urgency != diagnose.ActNow {
-		if l.back == nil {
-			return l.waited(w.describeWait(l)), ""
+		wait, takeover := w.describeWait(l)
+		if l.back != nil {
+			return state + " " + wait + ".", ""
 		}
-		return state + " " + w.describeWait(l) + ".", ""
+		if l.s.current() > 0 {
+			wait += takeover
+		}
+		return wait + ".", ""
 	}
 	held := lost.namePartitions()
 	if held == "" {
@@ -203,38 +210,6 @@ func (l *loss) surelyMissedHeartbeats() bool {
 	pollFit := l.decision.view(diagnose.PollInterval).fit
 	polledInTime := pollFit == excluded || pollFit < fits && l.polledUntilSilent()
 	return polledInTime && l.wasSilentForSession() && slices.Contains(noHeartbeats, l.decision.class())
-}
-
-// probably hedges a cause, as in "it probably exceeded max.poll.interval.ms".
-func probably(cause string) string {
-	if subject, rest, _ := strings.Cut(cause, " "); subject == "it" || subject == "they" {
-		return subject + " probably " + rest
-	}
-	return "probably " + cause
-}
-
-// oneOf names the causes that are left, likelier ones first, as in "Either its network failed,
-// or its process froze or died".
-func oneOf(causes []string) string {
-	words := "Either "
-	if len(causes) > 3 {
-		words, causes = "Most likely ", causes[:3]
-	}
-	var out []string
-	for _, c := range causes {
-		subject, verb, _ := strings.Cut(c, "process ")
-		i := slices.IndexFunc(out, func(o string) bool { return verb != "" && strings.HasPrefix(o, subject+"process ") })
-		if i < 0 {
-			out = append(out, c)
-			continue
-		}
-		out[i] += " or " + verb
-	}
-	last := len(out) - 1
-	if last == 0 {
-		return strings.TrimSuffix(say.Upper(out[0]), ".") + "."
-	}
-	return words + strings.Join(out[:last], ", ") + ", or " + out[last] + "."
 }
 
 // describeState says whether the lost members are back, and who reads their partitions. It is
@@ -308,21 +283,6 @@ func (s *groupHistory) idle(lost lossScope) bool {
 	n := len(s.g.Lag)
 	return s.g.LagReading.Usable() && (n == 0 || s.g.Lag[n-1].Total == 0) &&
 		len(lost.listPartitions()) == 0
-}
-
-// waited says how long the others had to wait for it, and who has its partitions.
-func (l *loss) waited(who string) string {
-	then := "took over its partitions."
-	if strings.Contains(who, "its partitions") {
-		then = "took them over."
-	}
-	switch {
-	case l.s.current() > 0 && strings.HasPrefix(who, "The others"):
-		return who + ", then " + then
-	case l.s.current() > 0:
-		return who + ". Then the others " + then
-	}
-	return who + "."
 }
 
 // nextLook is when time will have told whether a member that is away is gone.

@@ -30,7 +30,7 @@ var groupMetadataLost = lossCause{
 	},
 	judge: judgeMetadataLost,
 	rare:  true, otherwise: "the group's state was not reset",
-	cause:         says("Kafka lost the group's state", "Kafka lost the group's state"),
+	cause:         says("Kafka", "Kafka", "lost the group's state"),
 	describeCheck: func(*loss) string { return "Whether the group's generation is back at 1: then its state was lost." },
 }
 

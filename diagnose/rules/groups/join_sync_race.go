@@ -23,10 +23,10 @@ var joinSyncRace = lossCause{
 	},
 	missing: leaveUnseen,
 	rare:    true, recurs: true, otherwise: "it had been a member for longer than joining takes",
-	describeWait: func(l *loss) string {
-		return "Nobody read its partitions for " + say.Ago(min(l.rebalance(), l.pendingHigh()))
+	describeWait: func(l *loss) (wait, takeover string) {
+		return "Nobody read its partitions for " + say.Ago(min(l.rebalance(), l.pendingHigh())), ". Then the others took them over"
 	},
-	cause: says("it stalled between JoinGroup and SyncGroup", "they stalled between JoinGroup and SyncGroup"),
+	cause: says("it", "they", "stalled between JoinGroup and SyncGroup"),
 	describeCheck: func(*loss) string {
 		return "“Pending sync request expiration” in the broker's log: it never finished joining."
 	},

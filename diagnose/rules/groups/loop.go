@@ -238,9 +238,9 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 	case p.lasts && p.period > 0:
 		cause := p.cause.cause(l, len(p.losses))
 		if hedged {
-			cause = probably(cause)
+			cause = cause.hedge()
 		}
-		o.Headline, o.Summary = l.s.title()+" keeps losing consumers: "+cause, p.describeCount()+"."
+		o.Headline, o.Summary = l.s.title()+" keeps losing consumers: "+cause.String(), p.describeCount()+"."
 		p.addProgress(o)
 	case p.batchesFinish():
 		behind, _ := l.s.f.HealthOf(facts.OfGroup(l.s.g.ID)).Sign(diagnose.SignBehind)
@@ -272,14 +272,12 @@ func (p loop) batchesFinish() bool {
 }
 
 func (p loop) describeCount() string {
-	switch n, first := len(p.losses), say.Clock(p.losses[0].by); n {
-	case 1:
-		return "A consumer was evicted at " + first
-	case 2:
-		return "Consumers were evicted twice since " + first
-	default:
-		return "Consumers were evicted " + say.Count(n) + " times since " + first
+	n, first := len(p.losses), p.losses[0]
+	if n == 1 {
+		return "A consumer was evicted at " + say.Clock(first.by)
 	}
+	// Earlier ones leave the history as it moves on, so a count "since" a time would seem to fall.
+	return "Consumers were evicted " + say.Fitting(n-1, "twice", say.Count(n)+" times") + " in the last " + say.Ago(first.away())
 }
 
 // addProgress adds a sentence on whether anything is still committed, if offsets were read. A

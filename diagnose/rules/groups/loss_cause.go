@@ -5,7 +5,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // lossCause is a class of lost members: one way to lose one. Each stands in its own file.
@@ -25,9 +24,10 @@ type lossCause struct {
 	// otherwise says why it is possible, or out if it is rare, where no clue speaks.
 	otherwise string
 	// cause ends the sentence "orders lost a consumer: …"; n is how many were lost alike.
-	cause func(l *loss, n int) string
+	cause func(l *loss, n int) clause
 	// describeWait says who had to wait for it, and for how long, where somebody had to.
-	describeWait func(l *loss) string
+	// takeover continues that sentence where others have its partitions now.
+	describeWait func(l *loss) (wait, takeover string)
 	// describeCheck says where one can read that it was this and nothing else.
 	describeCheck func(l *loss) string
 	// own are the facts that only this class provides, cites what it rests on besides
@@ -58,11 +58,6 @@ func (w *lossCause) rule() diagnose.Rule {
 	}
 	r.Corroboration = append(slices.Clone(r.Corroboration), "membership before the window is known")
 	return r
-}
-
-// says is a cause that needs no numbers.
-func says(one, many string) func(*loss, int) string {
-	return func(_ *loss, n int) string { return say.Fitting(n, one, many) }
 }
 
 // fit says how well a class explains one loss.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A client that does not poll in time leaves the group by itself.
@@ -147,8 +146,8 @@ func (s *groupHistory) committedBy(p diagnose.PartitionProgress, at time.Time) (
 	return offset, known
 }
 
-func slowBatch(l *loss, n int) string {
-	return l.fill(say.Fitting(n, "it", "they") + " exceeded max.poll.interval.ms ({poll})")
+func slowBatch(l *loss, n int) clause {
+	return clause{itOrThey(n), l.fill("exceeded max.poll.interval.ms ({poll})")}
 }
 
 func describePollCheck(l *loss) string {

@@ -2,7 +2,6 @@ package groups
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // A process that is killed sends nothing; the session timeout only discovers it.
@@ -13,11 +12,11 @@ var processGone = lossCause{
 		Source:        "Kafka GroupCoordinator heartbeat expiry; measured: kill -9 leaves UNKNOWN_MEMBER_ID errors at 0 for ever",
 	},
 	otherwise: "a process that died leaves nothing else behind",
-	cause: func(l *loss, n int) string {
+	cause: func(l *loss, n int) clause {
 		if l.pod.cause == "OOMKilled" {
-			return say.Fitting(n, "its process ran out of memory", "their processes ran out of memory")
+			return clause{nameProcesses(n), "ran out of memory"}
 		}
-		return say.Fitting(n, "its process died", "their processes died")
+		return clause{nameProcesses(n), "died"}
 	},
 	describeCheck: func(*loss) string { return "Whether its pod or host was restarted, killed or replaced." },
 	missing:       whyEnded,

@@ -19,7 +19,7 @@ var processReplaced = lossCause{
 		Source:        "measured: kill -9 and start again, and a Kafka Streams restart (no LeaveGroup on close): old and new member listed together for one session timeout, UNKNOWN_MEMBER_ID errors and LeaveGroup 0",
 	},
 	rare: true, otherwise: "no successor was listed beside it",
-	cause:         says("it restarted without a LeaveGroup", "they restarted without a LeaveGroup"),
+	cause:         says("it", "they", "restarted without a LeaveGroup"),
 	describeCheck: func(*loss) string { return "Whether its pod was killed, crashes again and again, or was redeployed." },
 	cites: func(l *loss) []diagnose.Citation {
 		for _, x := range l.s.seen {

@@ -23,18 +23,18 @@ var rebalanceTimeout = lossCause{
 		),
 	},
 	recurs: true, otherwise: "whether the group waited for it isn't visible",
-	describeWait: func(l *loss) string {
-		who := "The others"
+	describeWait: func(l *loss) (wait, takeover string) {
+		waited := " waited up to " + say.Ago(l.rebalance()) + " for it"
 		if !l.s.classic() || strings.Contains(l.s.assignor(), "cooperative") {
-			who = "The partitions that had to move"
+			return "The partitions that had to move" + waited, ". Then the others took over its partitions"
 		}
-		return who + " waited up to " + say.Ago(l.rebalance()) + " for it"
+		return "The others" + waited, ", then took over its partitions"
 	},
-	cause: func(l *loss, n int) string {
+	cause: func(l *loss, n int) clause {
 		if l.s.classic() {
-			return say.Fitting(n, "it didn't rejoin within the rebalance timeout", "they didn't rejoin within the rebalance timeout")
+			return clause{itOrThey(n), "didn't rejoin within the rebalance timeout"}
 		}
-		return say.Fitting(n, "it didn't revoke its partitions in time", "they didn't revoke their partitions in time")
+		return clause{itOrThey(n), "didn't revoke " + say.Fitting(n, "its", "their") + " partitions in time"}
 	},
 	describeCheck: func(*loss) string {
 		return "“Removed dynamic members who haven't joined” in the broker's log: it rejoined too late."

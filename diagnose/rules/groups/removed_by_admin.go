@@ -22,7 +22,7 @@ var removedByAdmin = lossCause{
 		Explains: []diagnose.Class{diagnose.RebalanceStorm},
 	},
 	rare: true, otherwise: "nothing points to a removal through the admin API",
-	cause:         says("somebody removed it", "somebody removed them"),
+	cause:         func(_ *loss, n int) clause { return clause{"somebody", "removed " + say.Fitting(n, "it", "them")} },
 	describeCheck: leaveReason,
 	missing: func(l *loss) []string {
 		if l.leave.n > 0 {

@@ -34,7 +34,7 @@ var rollingDeploy = lossCause{
 	judge:         judgeDeploys,
 	otherwise:     "whether it left by itself isn't visible",
 	finish:        finishDeploy,
-	cause:         says("it was restarted", "they were restarted"),
+	cause:         func(_ *loss, n int) clause { return clause{itOrThey(n), say.Fitting(n, "was", "were") + " restarted"} },
 	describeCheck: leaveReason,
 	missing:       leaveUnseen,
 }

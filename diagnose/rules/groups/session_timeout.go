@@ -23,14 +23,14 @@ var sessionTimeout = lossCause{
 	},
 	// A long silence alone proves no poll breach, since slow survivors stretch any silence.
 	usual: true, returns: true, recurs: true, otherwise: "a frozen process leaves nothing else behind",
-	cause: func(l *loss, n int) string {
+	cause: func(l *loss, n int) clause {
 		switch {
 		case l.gc.known && l.silentAtLeast() > 0 && l.gc.spent >= l.silentAtLeast():
-			return "garbage collection took too long"
+			return clause{"garbage collection", "took too long"}
 		case l.pod.throttled >= throttledTotal:
-			return "the CPU limit is too low"
+			return clause{"the CPU limit", "is too low"}
 		default:
-			return say.Fitting(n, "its process froze", "their processes froze")
+			return clause{nameProcesses(n), "froze"}
 		}
 	},
 	describeCheck: func(l *loss) string {

@@ -21,14 +21,14 @@ var sickLeader = lossCause{
 		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup, diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
 	rare: true, recurs: true, otherwise: "no rebalance was seen waiting for its leader",
-	describeWait: func(l *loss) string {
+	describeWait: func(l *loss) (string, string) {
 		wait := l.leaderWait().length
 		if wait == 0 {
 			wait = max(l.session(), l.sil.hi)
 		}
-		return "The others waited " + say.Ago(wait) + " for it"
+		return "The others waited " + say.Ago(wait) + " for it", ", then took over its partitions"
 	},
-	cause: says("it sent no assignment as group leader", "they sent no assignment as group leader"),
+	cause: says("it", "they", "sent no assignment as group leader"),
 	describeCheck: func(l *loss) string {
 		return fmt.Sprintf("“Removed dynamic members who haven't joined” in the broker's log around %s names who held up the others.", say.Clock(l.by))
 	},

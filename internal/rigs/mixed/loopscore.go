@@ -17,7 +17,7 @@ const (
 // triggerWords are what a headline says of each trigger.
 var triggerWords = map[Trigger]*regexp.Regexp{
 	pollInterval:   regexp.MustCompile(`max\.poll\.interval\.ms`),
-	sessionTimeout: regexp.MustCompile(`session timeout|froze|network failed|garbage collection`),
+	sessionTimeout: regexp.MustCompile(`session timeout|froze|network (probably )?failed|garbage collection`),
 	joinSync:       regexp.MustCompile(`SyncGroup|no assignment`),
 }
 

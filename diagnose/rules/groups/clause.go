@@ -1,0 +1,49 @@
+package groups
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// clause words a cause, as in "its process" "froze". The parts let a sentence hedge it or join it with others.
+type clause struct{ subject, predicate string }
+
+func (c clause) String() string { return c.subject + " " + c.predicate }
+
+func (c clause) hedge() clause { return clause{c.subject, "probably " + c.predicate} }
+
+// says is a cause whose subject alone depends on how many members were lost.
+func says(one, many, predicate string) func(*loss, int) clause {
+	return func(_ *loss, n int) clause { return clause{say.Fitting(n, one, many), predicate} }
+}
+
+func itOrThey(n int) string { return say.Fitting(n, "it", "they") }
+
+func nameProcesses(n int) string { return say.Fitting(n, "its process", "their processes") }
+
+// maxCauses is how many a sentence names.
+const maxCauses = 3
+
+// listEither names the causes that are left, likelier ones first, as in "Either its network failed,
+// or its process froze or died".
+func listEither(causes []clause) string {
+	start := "Either "
+	if len(causes) > maxCauses {
+		start, causes = "Most likely ", causes[:maxCauses]
+	}
+	var subjects, parts []string
+	for _, c := range causes {
+		if i := slices.Index(subjects, c.subject); i >= 0 {
+			parts[i] += " or " + c.predicate
+		} else {
+			subjects, parts = append(subjects, c.subject), append(parts, c.String())
+		}
+	}
+	last := len(parts) - 1
+	if last == 0 {
+		return say.Upper(parts[0]) + "."
+	}
+	return start + strings.Join(parts[:last], ", ") + ", or " + parts[last] + "."
+}

@@ -1,0 +1,42 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// buildTimeline orders an eviction in time: last commit, limit, leave and return. It is empty where
+// the commits don't show the limit running out, as with a client that commits while it hangs.
+func (l *loss) buildTimeline(w *lossCause, o diagnose.Outcome) []diagnose.Event {
+	var setting string
+	var limit time.Duration
+	switch {
+	case w.byBatch:
+		setting, limit = "max.poll.interval.ms", l.pollLimit()
+	case slices.Contains(noHeartbeats, w.Class):
+		setting, limit = "session.timeout.ms", l.session()
+	}
+	if !l.sil.known || limit <= 0 || l.sil.hi < limit/2 {
+		return nil
+	}
+	drop := o.Citations[0]
+	if len(o.Members) > 1 { // their table names them
+		drop.Value = "one of them dropped out at " + say.Clock(l.by)
+	}
+	end := diagnose.Event{Text: "it hasn't rejoined"}
+	if l.back != nil {
+		back := l.returnCitation()
+		end = diagnose.Event{Text: back.Value, Replaces: back.Path}
+	} else if l.replaced() {
+		end.Text = "a new process took its place"
+	}
+	return []diagnose.Event{
+		{Text: "last commit at " + say.Clock(l.sil.last)},
+		{Text: "no commit for " + l.sil.words() + " (" + setting + " is " + say.Seconds(limit) + ")", Replaces: l.silenceCitation().Path},
+		{Text: drop.Value, Replaces: drop.Path},
+		end,
+	}
+}
