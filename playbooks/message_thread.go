@@ -22,7 +22,7 @@ const (
 	maxFiring  = 3
 	maxOthers  = 2
 	// longTimeline is from how many words a timeline leaves no room for another reason.
-	longTimeline = 38
+	longTimeline = 33
 	// maxRuledOut is how many causes More rules out.
 	maxRuledOut = 3
 )

@@ -55,7 +55,7 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 		return mark{m.symbol, v.quiet()}
 	case m.words == "" && f.Class != "":
 		return mark{m.symbol, describeUnknownUrgency(v, f)}
-	case m.words == "" && v.Trouble != "":
+	case m.words == "" && v.Trouble != "" && len(v.Alerts) > 0:
 		return mark{m.symbol, urgencyUnknown}
 	case u == diagnose.Today && v.Phase != PhaseResolved:
 		return mark{m.symbol, cmp.Or(describeDeadline(f), m.words)}

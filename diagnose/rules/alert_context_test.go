@@ -25,10 +25,10 @@ func TestADeployIsGreenOnlyUnderAnAlertThatItExplains(t *testing.T) {
 		"the group's errors":             {rejected, true, false, diagnose.UnexplainedAlert, diagnose.UrgencyUnknown},
 		"failed rebalances":              {"rate(site_failed_rebalance_total[5m]) > 0", true, false, diagnose.UnexplainedAlert, diagnose.UrgencyUnknown},
 	} {
-		e := fireAlert(evidencetest.CaseNamed(t, "rolling-deploy/second-run-4.4.0"), "Alert", c.expression)
+		e := fireAlert(evidencetest.CaseNamed(t, "rolling-deploy/done"), "Alert", c.expression)
 		e.Alert.Metrics = []diagnose.AlertMetric{{Name: "site", Watched: c.watched}}
 		if e.Target.Group = ""; c.namesGroup {
-			e.Target.Group = "g-rolling-440-java-1255"
+			e.Target.Group = "orders"
 		}
 		if got := Classify(e, diagnose.DefaultLimits()).Primary(); got.Class != c.class || got.Urgency != c.urgency {
 			t.Errorf("%s: %s, %s: %s", name, got.Class, got.Urgency, got.Headline)
