@@ -108,7 +108,11 @@ var answerers = map[question.Kind]struct {
 	question.Avoid:    {"Avoid", asking.answerAvoid, false},
 	question.Verify:   {"Check", asking.answerVerify, false},
 	question.Rights:   {"Access", asking.answerRights, false},
-	question.Should:   {"", asking.answerShould, false},
+	question.Risk:     {"Risk", asking.answerRisk, false},
+	question.DoIt: {"Doing it", func(asking) reply {
+		return saying("I can't: I only read, and never change or restart anything.").andNext()
+	}, true},
+	question.Should: {"Your idea", asking.answerShould, false},
 }
 
 const examples = "can I sleep? · is data lost? · who else? · since when? · why? · what now? · should I restart it? · is it fixed?"
@@ -157,12 +161,17 @@ func Replies(v View, b Background, questions []question.Question) Message {
 func (a asking) answer() (label string, r reply) {
 	// What is known of this incident doesn't hold for another group or topic.
 	if a.About.Kind != subjects.Broker && a.About.Name != "" && !a.isOwn(a.About) && a.Kind != question.Subject {
-		r = a.answerSubject()
+		if r = a.answerSubject(); a.Kind == question.Should { // its status would read as advice
+			r = askByName(a.About)
+		}
 		r.lead = slices.Concat(T("This thread is about "+Clean(a.subject(), maxName)+", not "+Clean(a.About.Name, maxName)+". "), r.lead)
 		return Clean(a.About.Name, maxName), r
 	}
 	how, known := answerers[a.Kind]
-	switch label = cmp.Or(say.Upper(a.Remedy.Words()), how.label); {
+	if label = how.label; a.Kind == question.Should {
+		label = cmp.Or(say.Upper(a.Remedy.Words()), label)
+	}
+	switch {
 	case !known:
 		return label, reply{}
 	case a.f.Class == "" && !how.blind:

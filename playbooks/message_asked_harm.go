@@ -189,7 +189,7 @@ func linkIncident(x OpenIncident) Rich {
 }
 
 func (a asking) answerSubject() reply {
-	name := Clean(string(cmp.Or(a.About.Kind, subjects.Group))+" "+a.About.Name, maxName)
+	name := nameSubject(a.About)
 	h, measured := a.findHealth(name)
 	other, open := a.Others[name]
 	stopped := slices.IndexFunc(a.v.Course.Groups, func(g StoppedGroup) bool { return "group "+g.Name == name })
@@ -209,7 +209,16 @@ func (a asking) answerSubject() reply {
 	case measured && h.Healthy():
 		return saying(say.Upper(name), "was healthy when I measured it at", say.Clock(a.v.Diagnosis.At)+".")
 	}
-	return reply{lead: Rich{
-		{Text: "I don't know: I haven't measured " + Clean(a.About.Name, maxName) + " for this incident. Mention me with "}, {Text: name, Style: Code}, {Text: " and I'll diagnose it."},
-	}}
+	r := askByName(a.About)
+	r.lead = joinSentences(T("I don't know: I haven't measured "+Clean(a.About.Name, maxName)+", and this incident is about "+Clean(a.subject(), maxName)+"."), r.lead)
+	return r
+}
+
+// nameSubject takes a name of unknown kind for a group's.
+func nameSubject(s subjects.Subject) string {
+	return Clean(string(cmp.Or(s.Kind, subjects.Group))+" "+s.Name, maxName)
+}
+
+func askByName(s subjects.Subject) reply {
+	return reply{lead: Rich{{Text: "Mention me with "}, {Text: nameSubject(s), Style: Code}, {Text: " and I'll diagnose it."}}}
 }

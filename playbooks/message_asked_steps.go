@@ -90,6 +90,18 @@ func (a asking) answerRights() reply {
 	return saying(needs[s.Safety], "If you can't do it, pass this thread on.", a.describeOwner()).andNext()
 }
 
+func (a asking) answerRisk() reply {
+	s := a.step()
+	if s == nil {
+		return a.answerNext()
+	}
+	risks := map[Safety]string{
+		Look: "The next step only reads.", ChangeClient: "The next step changes the application: deploying it restarts consumers, and rebalances the group.",
+		ChangeBroker: "The next step changes the cluster, so it isn't without risk.", Restart: "The next step starts or restarts a process, so it isn't without risk.",
+	}
+	return reply{lead: joinSentences(T(risks[s.Safety]), s.Text), withNext: true, avoid: avoid(a.v, a.f)}
+}
+
 func (a asking) answerDid() reply {
 	r := saying("I'm checking again.")
 	if steps := a.listRemaining(); a.step() != nil {
@@ -118,6 +130,11 @@ func (s Step) listWarned() []remedy.Remedy { return s.warnsOf }
 // yes only to the card's own step.
 func (a asking) answerShould() reply {
 	steps, asked := a.listRemaining(), a.Remedy
+	if asked.Action == "" {
+		r := a.answerNext()
+		r.lead = joinSentences(T("I don't know: I can't match that to a step or a Don't."), r.lead)
+		return r
+	}
 	step, advised := findStep(steps, Step.listDone, asked.Includes)
 	warning, warned := findStep(steps, Step.listWarned, asked.Includes)
 	if !advised {

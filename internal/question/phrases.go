@@ -53,6 +53,10 @@ var clearPhrases = []phrase{
 	{Avoid, Open, compile("(what|anything|something) ~ (not do|not to do|not touch|avoid|shouldnt|mustnt)|should WE not do|make (it|this|things) worse|donts|pitfalls|gotchas")},
 	{Verify, Open, compile("how (do|will|can|would|should) WE (know|tell|see|verify|confirm|check (if|that|whether|it))( .*)?|how to (verify|confirm|tell)( .*)?|what should WE (see|watch|monitor)")},
 	{Rights, Open, compile("(dont have|have no|no|not an?|without|lack|need|require) (\\S+ )?(admin|access|rights|permissions?|ssh|root)( .*)?|cant (ssh|access|deploy|log in)")},
+	{DoIt, Open, compile("^(can|could|will|would) you (just |please )?(do|fix|handle|take care|restart|scale|skip|reset|roll|run|apply)( .*)?|(do|fix) it (for me|yourself)")},
+	{Risk, Open, compile("(safe|dangerous|risky) to (do|run|apply|change) (that|this|it)|(that|the) (step|change|command|fix) (safe|risky|dangerous|reversible)|is that (safe|risky|dangerous|reversible)|side.effects?|downsides?",
+		"(that|this|it) (cause|mean|need|require) ~ (downtime|outage)|(that|this) break anything|can (i|we|that) (be )?(undo|undone)")},
+	{Why, Open, compile("why ~ (keep|keeps) ~ \\S+|(whats|what is) the (actual|real|underlying) (problem|issue|cause)")},
 	{Before, Open, compile("(happen|happened|seen|see|had|have|occurred|done) ~ (before|previously|earlier|last (week|night|month)|yesterday|a lot|often)|(first|last) time|how (often|many times)",
 		"recurring|known (issue|problem)|history|same as (last|yesterday)|(keep|keeps) happening|every (night|day|week)")},
 	{Recurs, Direct, compile("(will|would|could|can|might|gonna|going to|likely to) (THIS )?(just )?(happen again|recur|reoccur|repeat|break again|fire again|page me again)", "(will|could|might) (it|this) come back|(it|this) (gonna|going to) come back")},
@@ -60,35 +64,37 @@ var clearPhrases = []phrase{
 	{Silence, Open, compile("(silence|mute|snooze) ~ (until|till|til|for) \\S+( morning)?|silence|silencing|mute|muting|snooze|suppress|shut (it |this )?up|stop ~ (paging|pinging|alerting|alerts?|pages|noise|spamming)|(disable|turn off) ~ alerts?")},
 	{Owner, Open, compile("(who|whos|ANYONE) (is |else |already )*(on (it|this|call)|looking|working|handling|investigating|acked|acknowledged|owns|has this|responsible)",
 		"(who|whom|which team|what team) ~ (call|page|ping|wake|contact|escalate|ask|talk|tell|owns)( up)?|owner|whose (service|group|app|consumer)")},
+	{Status, Open, compile("what ~ (tell|say to) (my|the|our|them|customers|management|support)( .*)?")},
 	{Sleep, Direct, compile("sleep|sleeping|bed|nap|zzz+|(can|could) (THIS )?wait( (until|till|til|for) .*)?|(until|till|til|in the|for the) (morning|monday|tomorrow|am|standup)|tomorrow|(business|working|office) hours",
-		"ignore (it|this|that|the alert)|to ignore|ignorable|leave (it|this)|false (alarm|positive)|harmless|benign|just noise|(this|it) noise|stand down|log off|relax|deal with ~ later|(this|that|it) (normal|expected)|(can|may) i (go|leave|rest)$|call it a night|(im|am i) (good|ok|safe|free) to go|needed$")},
-	{Sleep, Open, compile("how (bad|serious|urgent|severe|critical|worried|screwed)|severity|urgency|priority|what sev")},
+		"ignore (it|this|that|the alert)|to ignore|ignorable|leave (it|this)|false (alarm|positive)|harmless|benign|just noise|(this|it) noise|stand down|log off|relax|deal with ~ later|(this|that|it) (normal|expected)|(can|may) i (go|leave|rest)$|call it a night|(im|am i) (good|ok|safe|free) to go|needed$|(monday|morning|later) (is )?(fine|ok|okay)|(ok|okay|fine|safe) to (ack|acknowledge|go)")},
+	{Sleep, Open, compile("how (bad|serious|urgent|severe|critical|worried|screwed)|how \\S+ are we|severity|urgency|priority|what sev")},
 	{Sleep, Inverse, compile("urgent|serious|critical|emergency|severe|worry|worried|panic|concerned|big deal|on fire|screwed|actionable|(sev|p) ?[012]|(get|getting|stay) (up|awake)|waking|escalate|attention|(do|should) WE care|(all )?hands on deck|(declare|open) an incident",
-		"(wake|page|call|ping) (up )?(ANYONE|the|my|our|people)|(is|its) (it |this |that )?(really |that )?(bad|real|a (real )?(problem|outage|incident))$",
-		"(need|have) to (do (anything|something)|act|care|deal|look at (it|this)|fix (it|this) (now|tonight))|action (needed|required)|should WE (care|act|do (anything|something))|need me")},
-	{Lost, Inverse, compile("RECORDS (is |are |still |all )*(safe|intact|ok|okay|fine|still there|still be there)|RECORDS still (be )?there")},
-	{Lost, Open, compile("(how long|when|how much time) ~ (retention|expire|expires|lose|losing|deleted)( RECORDS)?")},
+		"(wake|page|call|ping|tell|inform|notify|involve) (up )?(ANYONE|the \\S+ team|the team|my|our|people|oncall|the (devs|owners?|on.call))|(is|its) (it |this |that )?(really |that )?(bad|real|a (real )?(problem|outage|incident))$",
+		"(anything|something) ~ (need|have) to do|(need|have) to (do (anything|something)$|do (anything|something) (now|right|tonight|here|about (it|this))|act|care|deal|look at (it|this)|fix (it|this) (now|tonight))|action (needed|required)|should WE (care|act|do (anything|something))|need me")},
+	{Lost, Inverse, compile("RECORDS (is |are |still |all )*(safe|intact|ok|okay|fine|still there|still be there)|RECORDS still (be )?there|(processed|consumed|delivered|picked up) (eventually|later|afterwards|in the end)|(pile|piling|queue|queued|queuing|queueing) up")},
+	{Lost, Open, compile("(how long|when|how much time) ~ (retention|expire|expires|lose|losing|deleted)( RECORDS)?|(hit|reach|past|exceed|outrun) (the )?retention|retention (risk|a (risk|problem|concern))")},
 	{Where, Open, compile("(lost|lose|losing) (a |any |the )?(consumers?|members?|pods?|brokers?)")},
-	{Lost, Direct, compile("lost|lose|losing|loosing|loose|loss|dataloss|(missing|miss|dropped|dropping|skipped|deleted) (any )?RECORDS|(did|do|will) we drop|anything (missing|dropped|gone)",
+	{Lost, Direct, compile("lost|lose|losing|loosing|loose|loss|dataloss|(missing|miss|dropped|dropping|skipped|deleted) (any )?RECORDS|(did|do|will) we drop|missing any|anything (missing|dropped|gone)|they gone|gone (forever|for good)|(miss|drop|dropping|skipping) anything",
 		"RECORDS ~ (missing|dropped|gone|skipped|deleted|expire|expired|expiring|vanish|corrupted|at risk)")},
 	{Twice, Direct, compile("duplicates?|duplicated|duplication|dupes?|dups?|duped|twice|doubled|doubles|double.?(process|processed|processing|charge|charged|charging|send|sent|sending|bill\\S*|counted|delivery)",
-		"reprocessed|reprocessing|redelivered|redelivery|replayed|(process|processed|read|consume|consumed|send|sent|charge|charged) ~ again|same (message|record|batch)|more than once|exactly.once|idempotent")},
-	{Else, Open, compile("(who|whos|what|whats|ANYONE|anything) else (is |are |was |got |being )*(HIT|broken|down|lagging|stuck|failing|wrong|seeing|having)|(who|whos|ANYONE) else|blast.radius|widespread|spreading|isolated|cluster.wide|scope",
+		"reprocessed|reprocessing|redelivered|redelivery|replayed|(process|processed|read|consume|consumed|send|sent|charge|charged) ~ again|same (message|record|batch)|more than once|(get|getting|got|receive|send|sending) (two|multiple) \\S+|exactly.once|idempotent")},
+	{Else, Open, compile("(who|whos|what|whats|ANYONE|anything) else (is |are |was |got |being )*(HIT|broken|down|lagging|stuck|failing|wrong|seeing|having)|(who|whos|ANYONE) else|blast.radius|widespread|related to|(other|another) (alerts?|incidents?|threads?)|spreading|isolated|cluster.wide|scope",
 		"(other|more|which|what|how many|all) (consumer )?(groups|services|teams|topics|apps|clients)( ~ (HIT|HEALTHY))?|others|other consumers|(just|only) (us|this|one|named_group|our)( one| group)?$|(who|whos|what|whats) (is |are |all )*HIT")},
-	{Impact, Open, compile("impact|(customers?|users?|business|downstream|clients|people) ~ (HIT|see|seeing|notice|noticing|feel|facing)|(customer|user).facing|(affect|affecting|hurt|hurting|impacting) (the |our )?(customers?|users?|prod|production)",
+	{Impact, Open, compile("impact|(will|would|does|did|is) ANYONE ~ notice|(customers?|users?|business|downstream|clients|people) ~ (HIT|see|seeing|notice|noticing|feel|facing)|(customer|user).facing|(affect|affecting|hurt|hurting|impacting) (the |our )?(customers?|users?|prod|production)",
 		"consequences?|damage|producers? ~ (HIT|HEALTHY|write|blocked|failing)|(can|still) ~ (produce|write|producing|publish)")},
 	{Since, Open, compile("since when|when did ~ (start|begin|happen|break|stop|fire|go|die|crash|get|first)( .*)?|(what|start) time|when (it|this) (started|began)|started when|how long (has|have|was|did|ago|already|(its|it|this) been)( .*)?|how longs( .*)?|just (start|started|begin|begun)|been ~ long",
 		"how long (is|are) ~ (going|down|stuck|broken|been)( .*)?|(since|for) how long|how old|when was( .*)?")},
+	{Sleep, Open, compile("how (much time|long) (do|have) WE( .*)?|deadline")},
 	{Until, Open, compile("eta|how (long|soon|much longer)( .*)?|when (will|does|is|do|should|can|would)( .*)?|(by|on) (itself|its own|their own|themselves)|(fix|heal|resolve|recover|sort|clear|correct) (itself|themselves)",
 		"self.?(heal|healing|resolve|recover)|auto.?(recover|resolve|heal)|(will|gonna|going to) (THIS )?(ever |just )?(recover|catch up|go away|clear|drain|pass|resolve)|time to (recover|recovery|catch up|drain)")},
 	{Lag, Open, compile("(how|whats|what|hows) ~ (lag|backlog|behind)|how many RECORDS|(current|total) lag|catching up|draining|trend|trending|(getting|got|any|it) (better|worse)|improving|worsening",
 		"(lag|backlog|it) (is |still )*(growing|rising|increasing|climbing|shrinking|dropping|falling|decreasing|(going|coming) (up|down))|making progress|recovering")},
-	{Did, Open, compile("(didnt|did not|doesnt|hasnt) (work|help|fix|worked|helped)|^(WE |ive |weve |just |have |already )*(restarted|bounced|rebooted|killed|rolled|reverted|deployed (a|the) (fix|change)|redeployed|scaled|raised|bumped|increased|lowered|reduced|applied|pushed|tried)( .*)?",
+	{Did, Open, compile("(didnt|did not|doesnt|hasnt) (work|help|fix|worked|helped)|no (luck|dice|change|joy)|(nothing|no errors?) in ~ logs?|(found|see) nothing|logs? (is |are |look |looks )?(clean|empty)|^(WE |ive |weve |just |have |already )*(restarted|bounced|rebooted|killed|rolled|reverted|deployed (a|the) (fix|change)|redeployed|scaled|raised|bumped|increased|lowered|reduced|applied|pushed|tried)( .*)?",
 		"(i|we|ive|weve) (just |have |already )*(restarted|bounced|rebooted|reverted|redeployed|rolled|scaled|bumped|raised|lowered|applied)( .*)?|^(i |ive )?(did (it|that)|done( that| it)?)$")},
 	{Fixed, Direct, compile("fixed|resolved|solved|recovered|mitigated|caught up|all clear|back (to normal|up|online)|(is|its) (it |this |that )?(all )?(over|gone|back|done)|over (yet|now)|out of the woods|in the clear",
-		"(did|has) ~ (work|worked|help|helped|fix it|recover|clear)|(is|are) THIS (all |back )?HEALTHY|^(we|all|everything) (good|ok|okay|fine) (now|again|yet)|(working|consuming|running|better|HEALTHY) (again|now|yet)|(can|should) WE (close|resolve)")},
+		"(is|are|did) ~ (back|alive|rejoin|rejoined|come back|running|up again)$|(did|has) ~ (work|worked|help|helped|fix it|recover|clear)|(is|are) THIS (all |back )?HEALTHY|^(we|all|everything) (good|ok|okay|fine) (now|again|yet)|(working|consuming|running|better|HEALTHY) (again|now|yet)|(can|should) WE (close|resolve)")},
 	{Fixed, Inverse, compile("still (happening|going|broken|down|firing|stuck|lagging|failing|bad|behind|active|rebalancing|an? (issue|problem)|there|on)|ongoing")},
-	{Changed, Open, compile("changed|changes|any change|(did|has) ~ change|whats (new|different)|what is (new|different)|anything new|what triggered")},
+	{Changed, Open, compile("changed|changes|any change|(did|has) ~ change|ANYONE ~ (touch|touched|mess|messed|do (anything|something))|whats (new|different)|what is (new|different)|anything new|what triggered")},
 	{Happened, Open, compile("what (has |just |the hell |exactly )?happened|timeline|catch me up|fill me in|recap|what did i miss|so far|(been|was|we) (done|tried)|post.?mortem")},
 	{Sure, Open, compile("(you|how) (\\S+ )?(sure|certain|confident)|confidence|be (wrong|something else)|youre wrong|(dont|do not) (believe|think so|buy)|trust|what else could|ruled? out|other (causes?|explanations?)|guessing|(cant|couldnt) you see|^(really|sure about)")},
 	{Why, Open, compile("root.cause|rca|(the|whats) (cause|reason)|(what|whats) ~ (caused|causes|causing|behind (it|this))|how (do|did) you know|how come|evidence|proof|what makes you")},
@@ -96,10 +102,10 @@ var clearPhrases = []phrase{
 		"(is|be|its) (it |this |that |the (problem|issue) )?(on |with |in )?(us|me|(the |our |my )?(KAFKA|app|application|code|service|client|consumer|infra))$")},
 	{Brokers, Direct, compile("(kafka|brokers?|cluster) (itself |is |are |all |still |look |looks )*(HEALTHY|up|alive)|(cluster|broker|kafka) health|(how is|hows|how are) (the )?(kafka|brokers|cluster)")},
 	{Brokers, Inverse, compile("(is|are) (the |a |any )?(kafka|brokers?|cluster) (down|dead|broken|offline|unhealthy|HIT)|wrong with (the )?(kafka|brokers|cluster)")},
-	{Where, Open, compile("(which|what|how many) (CONSUMERS|hosts?|nodes?|machines?|partitions?|brokers?|topic|group|cluster|client|service|offset|record|message|one|ip|box)( .*)?|where is (it|the (problem|lag))|culprit")},
+	{Where, Open, compile("(which|what|how many) (CONSUMERS|hosts?|nodes?|machines?|partitions?|brokers?|topic|group|cluster|client|service|offset|record|message|one|ip|box)( .*)?|where is (it|the (problem|lag))|culprit|last commit|(whats|what is|what are) (stuck|lagging)")},
 	{Steps, Open, compile("runbook|playbook|(all|the|other|remaining) (steps|options)|options|alternatives?|what else (can|should|to)( .*)?|plan b|after that|then what|step by step|prevent|(permanent|long.term|proper) (fix|solution)")},
 	{Status, Open, compile("status|summary|summarize|summarise|tl.?dr|sitrep|(what|whats) ~ (going on|happening|wrong|broken|broke|up|the (problem|issue|situation|deal))|where (are we|do we stand)",
-		"what ~ (tell|say to) (my|the|our|them|customers|management|support)( .*)?|why ~ (paged|woken|awake|pinged|wake me|page me|ping me)")},
+		"sum (it |this )?up|short version|in short|gist|overview|what do (we|you) know|why ~ (paged|woken|awake|pinged|wake me|page me|ping me)")},
 	{Help, Open, compile("^help$|what can (you|i ask)|how do i use|who are you|^commands")},
 }
 
@@ -108,7 +114,7 @@ var suspects = []struct {
 	pattern *regexp.Regexp
 	classes []diagnose.Class
 }{
-	{compile("deploy|deploys|deployed|deployment|release|released|rollout|shipped|ship|new version"), []diagnose.Class{diagnose.RollingDeploy, diagnose.ProcessReplaced}},
+	{compile("deploy|deploys|deployed|deployment|release|released|rollout|shipped|ship|push|pushed|merged|new version"), []diagnose.Class{diagnose.RollingDeploy, diagnose.ProcessReplaced}},
 	{compile("network|networking|dns|firewall|connectivity"), []diagnose.Class{diagnose.ClientUnreachable, diagnose.KafkaUnreachable, diagnose.AdvertisedAddress}},
 	{compile("KAFKA ~ (restart|restarted|reboot|rebooted)|(restart|restarted) ~ KAFKA|rolling restart|maintenance"), []diagnose.Class{diagnose.RestartBurst, diagnose.BrokerDown}},
 	{compile("gc|garbage|pauses?|frozen|freeze|cpu"), []diagnose.Class{diagnose.SessionTimeout, diagnose.BrokerOverloaded}},
@@ -131,23 +137,23 @@ var suspects = []struct {
 var (
 	firstVague = []phrase{
 		{Meaning, Open, compile("mean|means|meaning|eli5|like im|(plain|simple) (english|words|terms)|dont (understand|get it)|(what is|whats|what are) (an? \\S+|\\S+_\\S+|isr|fetch sessions?|thrashing|rebalancing)|huh|confused")},
-		{Next, Open, compile("next|(what|and|so) now|now what|(what|whats|wtf) ~ (do|should|can) WE|what ~ to do|what do|how ~ (fix|solve|resolve|mitigate|stop|recover|do (that|it|this))|(the|a|quick|quickest|any) (fix|solution|workaround)",
-			"command|where ~ (start|look|begin)|(first|which) step|recommend|recommendation|suggest|suggestions?|advice|advise|ideas?|help|fix (it|this)|what would you|which logs?|what ~ (check|grep|look for|run)|what value|to what|how much")},
+		{Next, Open, compile("next|(what|and|so) now|now what|(what|whats|wtf) ~ (do|should|can) WE|what ~ to do|what do|how (do|can|should) WE|how to|plan|unstick|unblock|how ~ (fix|solve|resolve|mitigate|stop|recover)|(the|a|quick|quickest|any) (fix|solution|workaround)",
+			"command|where ~ (start|look|begin)|(first|which) step|recommend|recommendation|suggest|suggestions?|advice|advise|any ideas?|^help|help (me|us|please)|where ~ logs?|fix (it|this)|what would you|which logs?|what ~ (check|grep|look for|run)|what value|to what|how much")},
 		{Why, Open, compile("why")},
 	}
 	lastVague = []phrase{
-		{Why, Open, compile("cause|caused|reasons?|because|explain|details?")},
-		{Lag, Open, compile("lag|lagging|backlog|behind|worse|better|progress|moving|consuming|processing|committing|stuck|flowing")},
+		{Why, Open, compile("cause|caused|who (broke|did)|problem|issue|reasons?|because|explain|details?")},
+		{Lag, Open, compile("lag|lagging|backlog|behind|worse|better|progress|moving|consuming|consumed|processing|processed|reading|waiting|committing|stuck|flowing")},
 		{Else, Open, compile("else|HIT")},
 		{Impact, Open, compile("customers?|users?|outage|prod|production|sla|slo|risk|producers?")},
 		{Sleep, Direct, compile("wait|later|morning|noise|safe|expected|normal")},
-		{Sleep, Inverse, compile("bad|important|matter|real|tonight")},
-		{Fixed, Direct, compile("over|HEALTHY|working|stopped")},
+		{Sleep, Inverse, compile("bad|important|matter|real|tonight|something|anything|dangerous|trouble")},
+		{Fixed, Direct, compile("over|HEALTHY|working|stopped|back|running|cleared|flapping")},
 		{Fixed, Inverse, compile("still|down|broken")},
 		{Side, Open, compile("KAFKA|app|application|us|code")},
 		{Since, Open, compile("since|when|started|began")},
 		{Where, Open, compile("where|which|hosts?|partitions?|CONSUMERS")},
-		{Status, Open, compile("state|update|updates|news|wtf|(what|whats) (is )?(this|that|it)|(how is|hows|how are) THIS|now|^(what|so|and|hello|hi|hey)$")},
+		{Status, Open, compile("state|happening|situation|info|update|updates|news|wtf|(what|whats) (is )?(this|that|it)|(how is|hows|how are) THIS|now|^(what|so|and|hello|hi|hey)$")},
 	}
 )
 
@@ -161,7 +167,7 @@ var remedies = []struct {
 	{remedy.DumpThreads, compile("(thread|stack).?dump|jstack")},
 	{remedy.ResetToLatest, compile("(to|to.the).(latest|end|head|newest)|(reset|resetting|seek) ~ latest|(skip|skipping|drop|dump|discard|clear|flush) ~ (backlog|lag|everything|ahead|all)|fast.forward")},
 	{remedy.ResetToEarliest, compile("earliest|(to|from) the (beginning|start)|rewind|rewinding|replay|reprocess")},
-	{remedy.SkipRecord, compile("skip|skipping|(jump|move|seek|get) ~ (past|over)|dlq|dead.letter|(DELETE|discard) ~ (message|record|pill)|(bump|advance) ~ offset")},
+	{remedy.SkipRecord, compile("skip|skipping|(jump|move|seek|get) ~ (past|over)|dlq|dead.letter|(DELETE|discard) ~ (message|record|pill)|(bump|advance|commit) ~ offset|offset ~ (forward|ahead|by one)")},
 	{remedy.ResetOffsets, compile("reset|resetting|(move|change) ~ offsets?|seek")},
 	{remedy.AbortTransaction, compile("abort|aborting|kill ~ (transaction|txn)")},
 	{remedy.RestartConsumer, compile("(DELETE|evict) ~ pod")},
@@ -177,7 +183,7 @@ var remedies = []struct {
 	{remedy.AddCPU, compile("ADD ~ (cpus?|cores)")},
 	{remedy.AddACL, compile("(add|adding|grant|give) ~ (acls?|permissions?|access)")},
 	{remedy.AddBrokers, compile("ADD ~ (brokers?|cluster|kafka|nodes)")},
-	{remedy.AddConsumers, compile("ADD ~ (CONSUMERS|threads|concurrency|capacity)|scale|scaling|upscale|autoscale|(spin|spinning) up")},
+	{remedy.AddConsumers, compile("ADD ~ (CONSUMERS|threads|concurrency|capacity)|scale|scaling|upscale|autoscale|(spin|spinning) up|hardware")},
 	{remedy.MoveLeaders, compile("(move|moving|rebalance|elect) ~ (leaders?|leadership|partitions|cluster)|reassign|reassignment|leader election|fail.?over")},
 	{remedy.RestartOtherBrokers, compile("RESTART ~ (brokers|cluster|kafka|(other|another) broker)|rolling restart$")},
 	{remedy.RestartBroker, compile("RESTART ~ (broker|named_broker)|broker (restart|reboot|bounce)|bring ~ (broker|named_broker)")},
@@ -188,7 +194,7 @@ var remedies = []struct {
 	{remedy.RestartGroup, compile("RESTART ~ (consumers|pods|instances|workers|group|named_group|app|application|service|deployment|everything|all|them|em)")},
 	{remedy.RestartConsumer, compile("RESTART ~ (CONSUMERS|client|process|named_instance)|(consumer|pod) restart")},
 	{"", compile("restart|restarting|reboot|rebooting|bounce|bouncing|redeploy|redeploying|recycle|(kill|kick|start) (it|that|this)|(turn|turning) it off")},
-	{remedy.StopConsumers, compile("(stop|stopping|pause|pausing|shut down|halt) ~ (CONSUMERS|group|named_group|app|service|consuming|consumption|client)")},
+	{remedy.StopConsumers, compile("(stop|stopping|pause|pausing|shut down|halt) (it|them)$|(stop|stopping|pause|pausing|shut down|halt) ~ (CONSUMERS|group|named_group|app|service|consuming|consumption|client)")},
 	{remedy.Upgrade, compile("upgrade|upgrading|update ~ (client|library|brokers?|kafka|version)")},
 	{remedy.Wait, compile("(WE|just) wait|wait it out|do nothing|let it (be|run|catch up|ride)|ride it out|sit tight")},
 }
@@ -216,10 +222,12 @@ var settings = []struct {
 }
 
 var (
-	raises   = compile("raise|raising|increase|increasing|bump|bumping|up|upping|double|doubling|extend|extending|enlarge|grow|crank|higher|longer|bigger|larger|more|add|too (low|small|short)")
-	lowers   = compile("lower|lowering|reduce|reducing|decrease|decreasing|cut|shrink|drop|dropping|halve|down|smaller|shorter|shorten|fewer|less|too (high|big|large)")
-	changes  = compile("change|changing|set|setting|tune|tuning|tweak|adjust|touch|enable|disable|turn|force|switch|use|try|should|do an?")
-	asksWhat = compile("(what is|whats|what are|how (big|many|long|high)|current|currently|set to$|value of)")
+	raises  = compile("raise|raising|increase|increasing|bump|bumping|up|upping|double|doubling|extend|extending|enlarge|grow|crank|higher|longer|bigger|larger|more|add|too (low|small|short)")
+	lowers  = compile("lower|lowering|reduce|reducing|decrease|decreasing|cut|shrink|drop|dropping|halve|down|smaller|shorter|shorten|fewer|less|too (high|big|large)")
+	changes = compile("change|changing|set|setting|tune|tuning|tweak|adjust|touch|enable|disable|turn|force|switch|use|try|should|do an?")
+	// proposesAny opens a proposal that no remedy fits.
+	proposesAny = compile("^(should|shall) WE|(would|will|does) \\S+ing ~ help|^(can|could) WE (just|try)|^(what if|how about) WE|^do WE (need|have) to")
+	asksWhat    = compile("(what is|whats|what are|how (big|many|long|high)|current|currently|set to$|value of)")
 	// asksOfPast begins a clause whose verbs are no proposals: "did somebody restart it?".
 	asksOfPast = compile("^(did|was|were|has|had|(why|when|who) (did|was|has|is|does|are)|who|(is|could) (it|this|that) (be )?(because|from|due|caused|related|the|a|an|just)|because|any recent)")
 	proposes   = compile("safe|ok|okay|good idea|bad idea|worth|should|fix|solution|option")
@@ -232,10 +240,13 @@ var (
 	// acknowledges is a whole clause that needs no answer.
 	acknowledges = compile("^(( ?)(thanks|thank|you|thx|thnx|ty|tyvm|ta|cheers|ok|okay|k|kk|cool|great|nice|good|perfect|awesome|alright|fine|sure|yes|yep|yeah|yup|no|nope|np|ack|acked|roger|copy|noted|understood|gotcha|" +
 		"got it|will do|on it|on this|i see|im|ill|i am|i will|we are|were|let me|lemme|looking|checking|investigating|into|at|it|this|that|now|take|taking|from|here|over|can|handle|handling|going|to|try|dig|digging|in|have|a|look|check|makes sense|sounds|lol|haha|phew|wow|ugh|oh|ah|hmm|damn|" +
-		"very|so|much|lot|many|for|the|your|help|helps|helped|helpful|info|bot|mate|buddy|man|job|work|night|goodnight|gn|bye|brb|one|sec|moment|never mind|nevermind|nvm|appreciate|appreciated|all|right|thats|youre|best|legend|1)\\b)+$")
+		"very|so|much|lot|many|for|the|your|help|helps|helped|helpful|info|bot|mate|buddy|man|job|work|night|goodnight|gn|bye|brb|one|sec|moment|never mind|nevermind|nvm|appreciate|appreciated|all|right|thats|youre|best|legend|1|idea|thoughts|nah|correct|up|awake)\\b)+$")
 	// namesOther finds a name that the incident doesn't know.
-	namesOther = compile(`(?:what|how) about (?:the )?(?:group |topic )?(?P<name>\S+)`, `(?:affect|affecting|hitting|hurting) (?:the )?(?:group |topic )?(?P<name>\S+)`,
-		`^(?:is |are |was |does |did )?(?:the |our |my )?(?:group |topic )?(?P<name>\S+) (?:group |topic |service |consumers? )?(?:also |being |get )*(?:HIT|HEALTHY|too|as well|lagging|behind|stuck)`)
+	namesOther = compile(`(?:what|how) about (?:the )?(?:group |topic )?(?P<name>\S+)`, `(?:affect|affecting|hitting|hurting|does (?:it|this) (?:touch|hit)) (?:the )?(?:group |topic )?(?P<name>\S+)`,
+		`^(?:is |are |was |does |did )?(?:the |our |my )?(?:group |topic )?(?P<name>\S+) (?:group |topic |service |consumers? )?(?:also |being |get )*(?:HIT|HEALTHY|too|as well|lagging|behind|stuck)`,
+		`(?:restart|bounce|scale|scale up|reset|stop) (?:the )?(?:group )?(?P<name>\S+)(?: service| group| consumers?| pods?)?$`)
+	// noNames stand where a name could. Being in the vocabulary is all that they are for.
+	_ = compile("stuff|thing|maybe|already|anyway|instead|first|tho|though|out|manually|quickly|once|yet|then|here|ordering|latency|throughput|anything|everyone|whole|those|these|both|mine|ours|horizontally|vertically")
 )
 
 // slang is replaced before any phrase is matched.

@@ -41,6 +41,8 @@ const (
 	Avoid     Kind = "avoid"
 	Verify    Kind = "verify"
 	Rights    Kind = "rights"
+	Risk      Kind = "risk"  // is the step safe?
+	DoIt      Kind = "do_it" // can you do it for me?
 	Should    Kind = "should"
 	Silence   Kind = "silence"
 	Owner     Kind = "owner"
@@ -67,7 +69,7 @@ type Question struct {
 	Form Form
 	// About is the subject that it names. Its kind is empty where the name is only guessed.
 	About subjects.Subject
-	// Remedy is what Should asks about; Value has its setting.
+	// Remedy is what Should asks about, zero for one without a name; Value has its setting.
 	Remedy remedy.Remedy
 	// Classes are the causes that Suspect asks about.
 	Classes []diagnose.Class

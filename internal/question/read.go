@@ -42,7 +42,7 @@ func Read(text string, in Thread) []Question {
 	var unread bool
 	for _, c := range splitClauses(text) {
 		c = c.replaceNames(in.Names)
-		if !c.asked && acknowledges.MatchString(c.spell(false)) && !slices.Equal(c.words, []string{"help"}) {
+		if (!c.asked || len(found) > 0) && acknowledges.MatchString(c.spell(false)) && !slices.Equal(c.words, []string{"help"}) {
 			continue
 		}
 		qs, vague := c.read(c.spell(false), in, found)
@@ -169,7 +169,10 @@ func sortLetters(w string) string { return string(slices.Sorted(slices.Values([]
 // read finds the questions of a clause. vague says that a single word had to do.
 func (c clause) read(text string, in Thread, before []Question) (qs []Question, vague bool) {
 	if name := guessName(text); name != "" && c.about.Name == "" {
-		return []Question{{Kind: Subject, About: subjects.Subject{Name: name}}}, false
+		if !strings.Contains(strings.ToLower(in.About.Name), name) {
+			return []Question{{Kind: Subject, About: subjects.Subject{Name: name}}}, false
+		}
+		text, c.about = strings.Replace(text, name, "named_"+string(in.About.Kind), 1), in.About // its short name
 	}
 	qs, rest := readClear(text)
 	if q, ok := readRemedy(text, rest, c.about, in, before); ok {
@@ -192,7 +195,7 @@ func (c clause) read(text string, in Thread, before []Question) (qs []Question, 
 func guessName(text string) string {
 	m := namesOther.FindStringSubmatch(text)
 	for i := range m {
-		if namesOther.SubexpNames()[i] == "name" && m[i] != "" && !vocabulary[m[i]] && !strings.HasPrefix(m[i], "named_") && !strings.Contains(m[i], ".") {
+		if namesOther.SubexpNames()[i] == "name" && m[i] != "" && !vocabulary[m[i]] && !strings.HasPrefix(m[i], "named_") && !strings.Contains(m[i], ".") && letters.MatchString(m[i]) {
 			return m[i]
 		}
 	}
@@ -221,6 +224,9 @@ func readVague(text string, about subjects.Subject) []Question {
 	}
 	if qs := find(firstVague); qs != nil {
 		return qs
+	}
+	if proposesAny.MatchString(text) {
+		return []Question{{Kind: Should}}
 	}
 	for _, s := range suspects {
 		if s.pattern.MatchString(text) {

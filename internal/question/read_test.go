@@ -1,6 +1,7 @@
 package question
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
@@ -17,7 +18,7 @@ func describe(qs []Question) string {
 	for _, q := range qs {
 		switch q.Kind {
 		case Should:
-			out = append(out, strings.TrimSpace(string(q.Remedy.Action)+" "+q.Remedy.Setting))
+			out = append(out, cmp.Or(strings.TrimSpace(string(q.Remedy.Action)+" "+q.Remedy.Setting), "should"))
 		case Subject:
 			out = append(out, "subject "+q.About.Name)
 		case Suspect:
@@ -37,9 +38,9 @@ var asked = map[string]string{
 	"sleep": "can I go back to sleep? | can i sleep | may I sleep | can this wait till morning | is it urgent | do i need to get up for this | how bad is it | is this serious | should i be worried | " +
 		"can i ignore this | safe to ignore? | cna i go bakc to slep | do I need to wake anyone up | should i page the team | is this a real problem or just noise | false alarm? | going back to bed | " +
 		"do i need to do anything | can it wait | is it bad | urgnet? | can I deal with this tomorrow | should we escalate | is this a sev1 | its 3am can this wait | do i have to fix this now | " +
-		"how screwed are we | is this worth waking up for | ok to leave it until 9? | does this need attention right now | anything I need to do tonight? | is this a big deal | do i care | is this normal?",
+		"how screwed are we | is this worth waking up for | ok to leave it until 9? | does this need attention right now | anything I need to do tonight? | is this a big deal | do i care | how much time do i have | is there anything i need to do | do I need to tell anyone | is this normal?",
 	"lost": "is data lost? | are we losing messages | any data loss | did we lose anything | r we loosing data | dataloss? | is the data safe | are messages being dropped | no data lost right? | " +
-		"will we lose orders | did any records get skipped | are we dropping events | is anything lost | dat lsot? | how long until retention deletes them | are msgs gone | will the messages still be there",
+		"will we lose orders | did any records get skipped | are we dropping events | is anything lost | will those messages get processed eventually | are we going to hit retention | dat lsot? | how long until retention deletes them | are msgs gone | will the messages still be there",
 	"twice":                           "any duplicates? | will records be processed twice | dupes? | are we double processing | did customers get charged twice | is anything being reprocessed | duplicats? | could we have double charged anyone | will it send the same email again",
 	"lost, twice":                     "is data lost or doubled? | any loss or dupes | did we lose or duplicate anything | are messages lost/duplicated",
 	"lost, sleep":                     "is data lost? can I sleep? | is data lost can i sleep",
@@ -49,7 +50,7 @@ var asked = map[string]string{
 	"since":                           "since when? | when did this start | how long has this been going on | what time did it begin | how long has it been down | when did it break | wen did it start | how longs it been like this | did this just start",
 	"until":                           "eta? | how long until it catches up | will it fix itself | will it recover on its own | when will it be fixed | is it going to self heal | how long will this take | does it go away by itself",
 	"lag":                             "how big is the lag | how far behind are we | is it getting worse | lag? | is it catching up | is the lag going down | how many messages are waiting | any better? | whats the backlog now | is it getting better or worse | is orders still consuming",
-	"fixed":                           "is it fixed? | fixed? | is it over | are we good now | still happening? | is it still broken | did that work | did the restart help | all good? | has it recovered | is it back to normal | resolved yet | is it fixd | still firing? | are we ok | can I close this | is orders ok now",
+	"fixed":                           "is it fixed? | fixed? | is it over | are we good now | still happening? | is it still broken | did that work | did the restart help | all good? | has it recovered | is it back to normal | resolved yet | is it fixd | is the broker back | is the consumer alive | still firing? | are we ok | can I close this | is orders ok now",
 	"changed":                         "what changed? | did anything change | What's changed since 3? | what’s new | any recent changes | wat chnaged | did someone change the config",
 	"happened":                        "what happened | timeline please | catch me up | what has been tried",
 	"before":                          "has this happened before | is this the first time | how often does this happen | seen this before? | is this a known issue | didn't we have this last week",
@@ -61,16 +62,20 @@ var asked = map[string]string{
 	"where":                           "which consumer | which partition is stuck | what host | which pod is it? | what topic is this | which broker | who's the culprit | what offset is it stuck on",
 	"meaning":                         "what does that mean | eli5 | what is a rebalance | what's UNKNOWN_MEMBER_ID | i dont understand | explain like I'm five",
 	"value":                           "what is max.poll.interval.ms set to | whats the session timeout",
-	"status":                          "status | tldr | whats going on | wtf | what's wrong | summary pls | ? | any update | what do I tell my manager | why was I paged | wtf is happening | what is this",
-	"next":                            "what now? | next | ok -- so what do we do | What should I do now?! | how do i fix it | whats the fix | give me the command | now what | wat do | where do I start | what should i check first | any ideas | just tell me what to do | how do we make it stop",
+	"status":                          "status | tldr | whats going on | wtf | what's wrong | summary pls | sum it up | ? | any update | what do I tell my manager | why was I paged | wtf is happening | what is this",
+	"next":                            "what now? | next | ok -- so what do we do | What should I do now?! | how do i fix it | whats the fix | give me the command | now what | wat do | where do I start | what should i check first | any ideas | just tell me what to do | how do we make it stop | how do i get it moving again | whats the plan",
 	"steps":                           "is there a runbook | show all steps | what else can I try | any other options | how do we prevent this",
+	"risk":                            "is it safe to do that | will that cause downtime | is that change risky | any side effects?",
+	"do_it":                           "can you restart it for me | can you fix it",
+	"subject checkout":                "does this touch checkout | should I restart the checkout service | should i restart checkout",
+	"should":                          "should I acknowledge | should i pause the producer | would turning the knob help",
 	"avoid":                           "what should I not do | anything I should avoid | what would make it worse",
 	"verify":                          "how do I know it worked | how will i know when it's fixed",
 	"rights":                          "I don't have admin rights | no access to the brokers | do I need admin for that",
 	"silence":                         "can I silence this | mute it | how do i snooze the alert | stop paging me | shut up | can I silence it until morning",
 	"owner":                           "who is on it | who should I call | is anyone looking at this | who owns this service | which team do I page",
 	"notify":                          "wake me if it gets worse | will you tell me when it's over | keep an eye on it | ping me when its fixed",
-	"did":                             "I restarted it | done | just bounced the pods | rolled back | that didn't work | we scaled to 6 | ok i lowered max.poll.records",
+	"did":                             "I restarted it | done | just bounced the pods | rolled back | that didn't work | no luck | nothing in the logs | we scaled to 6 | ok i lowered max.poll.records",
 	"look_again":                      "check again | refresh | can you look again",
 	"help":                            "help | what can you do",
 	"subject payments":                "is payments affected too? | what about payments | is payments ok | payments too? | does this affect payments | is the payments group also lagging | and payments?",
@@ -84,7 +89,7 @@ var asked = map[string]string{
 	"suspect crash-loop":              "is it a poison pill | bad message?",
 	"suspect slow-batch":              "is it the database | maybe the db is slow",
 	"restart-consumer":                "should I restart it | restart? | shoud i restrat | would a restart help | can i just bounce the pod | kill the pod? | should I restart orders-1 | is it safe to restart | will I lose data if I restart it | have you tried turning it off and on again | gonna kick it",
-	"restart-group":                   "should I restart orders? | restart the consumers? | should we bounce the app | im going to restart all the pods | rolling restart of the consumers? | would restarting the service fix it",
+	"restart-group":                   "should I restart orders? | restart the consumers? | should we bounce the app | should i restart order | im going to restart all the pods | rolling restart of the consumers? | would restarting the service fix it",
 	"restart-broker":                  "should i restart the broker | reboot broker 3? | can I bring broker 3 back",
 	"restart-other-brokers":           "should we restart kafka | rolling restart? | restart the other brokers",
 	"add-consumers":                   "should I scale up | add more consumers? | would more pods help | scale out? | can we throw more consumers at it | bump replicas to 10? | should i scale orders",
@@ -103,7 +108,7 @@ var asked = map[string]string{
 	"raise session.timeout.ms":        "should I raise session.timeout.ms? | bump the session timeout | would increasing `session.timeout.ms` help | can we up the sesion timeout",
 	"raise max.poll.interval.ms":      "increase max.poll.interval.ms? | should i bump max poll interval | longer poll timeout? | what if I raise max.poll.interval.ms to 10 min",
 	"lower max.poll.records":          "lower max.poll.records? | should we reduce the batch size | would smaller batches help",
-	"change max.poll.records":         "what should I set max.poll.records to | set max.poll.records=100?",
+	"change max.poll.records":         "what should I set max.poll.records to | max.poll.records to 100, good idea? | set max.poll.records=100?",
 	"raise timeouts":                  "should i just raise the timeout | increase timeouts?",
 	"raise fetch.max.bytes":           "should I raise fetch.max.bytes",
 	"raise retention.ms":              "should we extend retention",
