@@ -8,7 +8,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // The answers on how an incident stands: urgency, recovery, lag and time.
@@ -91,7 +90,7 @@ func (a asking) answerSleep() reply {
 	case a.f.Class == diagnose.OffsetRewound:
 		return saying("It can wait only if processing records twice does no harm.").andNext()
 	case describeDeadline(a.f) != "":
-		return saying("It can't wait until morning: it becomes urgent in about", say.Ago(time.Duration(a.f.Impact.UrgentInSeconds)*time.Second)+".").andNext()
+		return saying("It can wait about", say.Ago(time.Duration(a.f.Impact.UrgentInSeconds)*time.Second), "at most: then it becomes urgent.").andNext()
 	}
 	return saying(a.confirm(true, "it can wait until working hours."), a.headline(), a.describeDoubt(), a.describeWatch())
 }
@@ -155,8 +154,10 @@ func (a asking) answerFixed() reply {
 		return saying("I don't know:", unseenNow)
 	case a.stage == stageFlapping:
 		return saying(a.confirm(false, fmt.Sprintf("it keeps coming back: %d times so far.", a.v.Occurrence))).andNext()
-	case a.stage == stageBetter:
+	case a.stage == stageBetter && c.Kept:
 		return saying("Too early to tell:", looksBetter)
+	case a.stage == stageBetter:
+		return saying("Too early to tell: I measure no harm now, and I saw no fix.", a.headline())
 	case a.f.Class == "":
 		return a.answerWithoutDiagnosis()
 	case a.isHarmless():
@@ -202,12 +203,12 @@ func (a asking) describeLag() string {
 	if !ok {
 		return ""
 	}
+	if d := a.v.Diagnosis; d != nil && !a.v.Course.Kept && len(d.Blast.Groups) == 1 && d.Blast.LagRecords > 0 {
+		s.Records = d.Blast.LagRecords // the whole group's, as on the card
+	}
 	words := "Lag is " + say.Count(s.Records)
 	if len(a.v.Course.Groups) > 0 {
 		words = "Lag of " + a.subject() + " is " + say.Count(s.Records)
-	}
-	if s.BehindSeconds >= 60 {
-		words += " (" + say.Ago(time.Duration(s.BehindSeconds)*time.Second) + ")"
 	}
 	switch {
 	case s.PerMinute >= 1:
@@ -216,7 +217,7 @@ func (a asking) describeLag() string {
 		words += " and shrinks by " + say.Count(-s.PerMinute) + " a minute"
 	}
 	if s.Kind != diagnose.SignBehind && !s.Since.IsZero() {
-		words += ", on " + Count(max(1, s.Count), "partition") + " with no progress since " + say.Clock(s.Since)
+		words += "; " + say.Plural(max(1, s.Count), "partition has", "partitions have") + " made no progress since " + say.Clock(s.Since)
 	}
 	return words + "."
 }
@@ -229,8 +230,10 @@ func (a asking) answerLag() reply {
 		return saying(lag)
 	case d.Blast.LagRecords >= 0 && len(d.Blast.Groups) > 0 && !a.v.Course.Kept && a.stage != stageRetired:
 		r := saying("Lag of", listNames(d.Blast.Groups, groupsInHeadline), "was", say.Plural(d.Blast.LagRecords, "record", "records"), "at", say.Clock(d.At)+".")
-		r.lead = joinSentences(r.lead, a.opened().answerFixed().lead)
-		return r
+		if a.stage == stageOngoing {
+			return reply{lead: joinSentences(r.lead, T("I have no trend for it."))}
+		}
+		return reply{lead: joinSentences(r.lead, a.opened().answerFixed().lead)}
 	case a.stage != stageOngoing || a.v.Course.Kept:
 		return a.opened().answerFixed()
 	}
@@ -319,7 +322,7 @@ func (a asking) withTimeline(r reply) reply {
 }
 
 func (a asking) answerChanged() reply {
-	words := "I saw no deploy, restart or changed setting behind it. I don't see your pipeline, so check that too."
+	words := "I don't know what changed: I saw no deploy and no changed setting behind it, and I can't see your pipeline."
 	switch deployed := a.readTime("deployed_at"); {
 	case a.f.Class == "":
 		return a.withTimeline(a.answerWithoutDiagnosis())
@@ -327,16 +330,16 @@ func (a asking) answerChanged() reply {
 		words = describeChange(a.v.Course.Fix)
 	case !deployed.IsZero():
 		words = say.Upper(a.subject()) + " was deployed at " + say.Clock(deployed) + "."
-	case slices.Contains(changeClasses, a.f.Class) || subjects.Parse(a.f.Subject).Kind != subjects.Group && a.f.Class.Decides():
+	case slices.Contains(changeClasses, a.f.Class):
 		words = "This is the only change that I saw: " + sentence(inSentence(a.f))
 	}
 	return a.withTimeline(saying(words))
 }
 
-// changeClasses are the causes in a group that are themselves a change.
+// changeClasses are the causes that are themselves a change.
 var changeClasses = []diagnose.Class{
 	diagnose.RollingDeploy, diagnose.ProcessReplaced, diagnose.ProcessGone, diagnose.RemovedByAdmin, diagnose.OffsetRewound, diagnose.GroupWithoutMembers,
-	diagnose.CrashLoop, diagnose.DuplicateStaticID, diagnose.RebalanceStorm,
+	diagnose.RestartBurst, diagnose.BrokerDown, diagnose.UncleanElection,
 }
 
 func (a asking) answerOwner() reply {

@@ -99,7 +99,7 @@ func (a asking) answerRisk() reply {
 		Look: "The next step only reads.", ChangeClient: "The next step changes the application: deploying it restarts consumers, and rebalances the group.",
 		ChangeBroker: "The next step changes the cluster, so it isn't without risk.", Restart: "The next step starts or restarts a process, so it isn't without risk.",
 	}
-	return reply{lead: joinSentences(T(risks[s.Safety]), s.Text), withNext: true, avoid: avoid(a.v, a.f)}
+	return reply{lead: T(risks[s.Safety]), withNext: true, avoid: avoid(a.v, a.f)}
 }
 
 func (a asking) answerDid() reply {
