@@ -76,14 +76,15 @@ func TestComputedSlots(t *testing.T) {
 		{4000, 0, 1000, "raise-slots", slots + "6256"},  // 6250 → a multiple of 8
 		{6400, 0, 1000, "raise-slots", slots + "10000"},
 		{10000, 30, 1000, "ask-the-platform raise-slots", slots + "15704"},
-		{0, 0, 64, "raise-slots", slots + "1000"},
+		{0, 0, 64, "biggest-group", ""},                                          // they weren't all counted
 		{1e12, 1e12, 1000, "ask-the-platform raise-slots", slots + "2147483640"}, // no more than Kafka's int
-		{-5, -5, 64, "raise-slots", slots + "1000"},
+		{-5, -5, 64, "biggest-group", ""},
 	} {
 		d := thrash()
 		set(&d, "demand_consumers", diagnose.UnitCount, c.consumers)
 		set(&d, "demand_followers", diagnose.UnitCount, c.followers)
 		set(&d, "slots", diagnose.UnitCount, c.have)
+		set(&d, "capacity", diagnose.UnitCount, c.have)
 		var ids []string
 		command := ""
 		for _, s := range defaultSet(t).Steps(d) {

@@ -45,7 +45,7 @@ func (m *mute) Respond(context.Context, string, playbooks.Message, slack.Respons
 	return nil
 }
 
-// night plays an incident on the real server: it fires, ana takes it and does a step, it
+// night plays an incident on the real server: it fires, ana takes it and does two steps, it
 // ends. during is called while the server runs.
 func night(t *testing.T, db string, during func()) {
 	t.Helper()
@@ -86,8 +86,8 @@ func night(t *testing.T, db string, during func()) {
 	wait := func(d time.Duration) { time.Sleep(d); synctest.Wait() }
 	alert("firing", time.Time{})
 	wait(2 * time.Minute)
-	for i, a := range []playbooks.Action{playbooks.ActionAcknowledge, playbooks.ActionDone} {
-		s.OnClick(t.Context(), slack.Click{ID: fmt.Sprint(i), Action: a, Value: "k3m2q5f35z.0", UserID: "U1", UserName: "ana"})
+	for i, a := range []playbooks.Action{playbooks.ActionAcknowledge, playbooks.ActionDone, playbooks.ActionDone} {
+		s.OnClick(t.Context(), slack.Click{ID: fmt.Sprint(i), Action: a, Value: fmt.Sprintf("k3m2q5f35z.%d", max(0, i-1)), UserID: "U1", UserName: "ana"})
 		wait(time.Minute)
 	}
 	during()

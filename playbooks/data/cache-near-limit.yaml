@@ -14,6 +14,10 @@ conditions:
   sessions_outgrow_slots: >-
     not has(demand_consumers) and overflow_visible == "yes"
     and slots_wanted(sessions_planned(sessions, 0.0), has(new_connections_per_second) ? new_connections_per_second : 0.0) > slots
+  # Groups that are hidden, or consumers without one, leave the count too low to size the cache by.
+  demand_outgrows_slots: >-
+    demand_consumers + demand_followers >= 0.8 * capacity
+    and slots_wanted(sessions_planned(demand_consumers, demand_followers), has(new_connections_per_second) ? new_connections_per_second : 0.0) > slots
 steps:
   - id: count-who-fetches
     title: Run `kafka-oncall check`, and grant me only the ACLs that it prints
@@ -48,7 +52,7 @@ steps:
     remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
-    when: slots_new > slots
+    when: demand_outgrows_slots
     uses: slots-for-demand
     text: >-
       Clients need {used_percent} of the cache's {capacity} slots. Some get no session before 100 %, since its 8 shards

@@ -12,8 +12,12 @@ conditions:
     slots_wanted(sessions_planned(demand_consumers, demand_followers), has(new_connections_per_second) ? new_connections_per_second : 0.0) > 10000
   demand_unknown: not has(demand_consumers) and basis != "logs"
   connections_outgrow_slots: >-
-    not has(demand_consumers)
+    (not has(demand_consumers) or demand_consumers + demand_followers < 0.8 * capacity)
     and slots_wanted(sessions_planned(connections, 0.0), has(new_connections_per_second) ? new_connections_per_second : 0.0) > slots
+  # Groups that are hidden, or consumers without one, leave the count too low to size the cache by.
+  demand_outgrows_slots: >-
+    demand_consumers + demand_followers >= 0.8 * capacity
+    and slots_wanted(sessions_planned(demand_consumers, demand_followers), has(new_connections_per_second) ? new_connections_per_second : 0.0) > slots
 steps:
   - id: ask-the-platform
     title: Check whether your platform allows more than 10,000 cache slots
@@ -31,7 +35,7 @@ steps:
     remedy: raise max.incremental.fetch.session.cache.slots
     title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
-    when: slots_new > slots
+    when: demand_outgrows_slots
     uses: slots-for-demand
     text: >-
       {demand_consumers} consumers and {demand_followers} replica fetchers need a session. Set it on all brokers that have fewer; it takes
