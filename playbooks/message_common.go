@@ -54,7 +54,7 @@ func extendStep(m *Message, v View, unwell []string) {
 	c, f := v.Course, primary(v)
 	lead := Clean(subjects.Parse(f.Subject).Name, maxName)
 	if !slices.Contains(unwell, lead) || len(m.Next) == 0 {
-		m.Next, m.Command, m.Avoid = askAbout(unwell), "", nil
+		m.Next, m.Command, m.Avoid = referToCommand(unwell), "", nil
 		return
 	}
 	if !c.Kept {
@@ -66,12 +66,12 @@ func extendStep(m *Message, v View, unwell []string) {
 		m.Next = append(m.Next, Span{Text: " Do the same for " + listNames(alike, groupsInHeadline) + "."})
 	}
 	if unlike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && g.Class != f.Class }); len(unlike) > 0 {
-		m.Next = slices.Concat(m.Next, T(" Then "), askAbout(unlike))
+		m.Next = slices.Concat(m.Next, T(" Then "), referToCommand(unlike))
 	}
 }
 
-// askAbout is the step for groups whose own diagnosis the card doesn't have.
-func askAbout(groups []string) Rich {
+// referToCommand is the step for groups whose own diagnosis the card doesn't have.
+func referToCommand(groups []string) Rich {
 	rest := " for that group's step."
 	if len(groups) > 1 {
 		rest = " for that group's step, and likewise for " + listNames(groups[1:], groupsInHeadline) + "."
