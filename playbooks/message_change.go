@@ -56,11 +56,11 @@ func BackReply(v View) Message { return replied(repeatCard(v, "It is back"), v) 
 
 // Note is a short reply about an incident.
 func Note(v View, title, sentence string) Message {
-	return replied(Message{Title: bold(title), Subject: nameSubject(v), Summary: T(sentence)}, v)
+	return replied(Message{Title: bold(title), Subject: describeReplySubject(v), Summary: T(sentence)}, v)
 }
 
-// nameSubject is the small line of a reply whose title doesn't say what it is about.
-func nameSubject(v View) Rich { return context(v, diagnose.Finding{Subject: primary(v).Subject}) }
+// describeReplySubject is the small line of a reply whose title doesn't say what it is about.
+func describeReplySubject(v View) Rich { return context(v, diagnose.Finding{Subject: primary(v).Subject}) }
 
 // Remark is one sentence in a thread, without a heading.
 func Remark(v View, sentence string) Message {
@@ -150,7 +150,7 @@ func VerifiedReply(v View, title string, worked bool, before, now string) Messag
 	case before != "" && now != "":
 		words += " Before: " + sentence(before) + " Now: " + sentence(now)
 	}
-	m := Message{Title: bold("Fixed"), Subject: nameSubject(v), Summary: T(words)}
+	m := Message{Title: bold("Fixed"), Subject: describeReplySubject(v), Summary: T(words)}
 	if !worked {
 		card := root(v)
 		_, urgency := splitTitle(card.Title)
