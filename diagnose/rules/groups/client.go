@@ -114,16 +114,9 @@ func longestGap(c *diagnose.Client, from, to time.Time) time.Duration {
 	}
 	var times []time.Time
 	for _, ch := range facts.Chains(m) {
-		for _, x := range ch {
-			times = append(times, x.T)
-		}
+		times = append(times, sampleTimes(ch)...)
 	}
-	var longest time.Duration
-	for i := 1; i < len(times); i++ {
-		if times[i].After(from) && times[i-1].Before(to) {
-			longest = max(longest, times[i].Sub(times[i-1]))
-		}
-	}
+	longest := longestOverlappingGap(times, from, to)
 	if 2*longest <= 5*facts.MedianGap(times) {
 		return 0
 	}

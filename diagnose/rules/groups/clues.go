@@ -8,7 +8,7 @@ import (
 // A member can be lost in a dozen ways, and most of them look alike from the broker.
 // This table tells them apart. A row is one observation about one loss, with what it
 // says of the classes; the rows have no order. To see why a verdict is what it is, read
-// the rows that spoke (`kafka-oncall replay -v`). To change it, change a row.
+// the rows that matched (`kafka-oncall replay -v`). To change it, change a row.
 
 // clue is one observation about a lost member.
 type clue struct {
@@ -16,15 +16,15 @@ type clue struct {
 	// always in brackets, which are left out where it is not known.
 	says string
 	seen func(l *loss) bool
-	// excludes: these classes do not leave this behind.
+	// excludes: these classes never cause this.
 	excludes []diagnose.Class
-	// only: nothing else leaves this behind.
+	// only: no other class causes this, so it proves them.
 	only []diagnose.Class
-	// fits: these leave it behind, and others may as well.
+	// fits: these classes cause this, and others may too.
 	fits []diagnose.Class
 	// doubts: these are no more than possible, whatever else fits them.
 	doubts []diagnose.Class
-	// opens: these are rare, and thought of only where something points to them.
+	// opens: these rare classes become possible; without such a clue they are excluded.
 	opens []diagnose.Class
 }
 

@@ -36,11 +36,13 @@ func (s *groupHistory) spared() diagnose.Outcome {
 			continue
 		}
 		w, silent := s.wokenIn(x), s.commitHole(x.from, x.to)
+		evicted, stoppedCommitting := len(w.cites) > 0, silent >= need
+		commitsUnknown, evictionsUnknown := len(s.commitTimes) < minRhythm, !s.f.Evidence.Watcher.Usable()
 		switch {
-		case len(w.cites) > 0 && silent >= need:
+		case evicted && stoppedCommitting:
 			out = s.foundSpared(x, w, silent)
 		case out.Answer == diagnose.Yes:
-		case len(w.cites) > 0 && len(s.commitTimes) < minRhythm, len(w.cites) == 0 && !s.f.Evidence.Watcher.Usable() && silent >= need:
+		case evicted && commitsUnknown, stoppedCommitting && evictionsUnknown:
 			out = diagnose.Outcome{Answer: diagnose.Unknown, Because: x.words(b) + ", and whether it froze is not visible", Blind: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher}}
 		}
 	}
@@ -71,7 +73,8 @@ func (s *groupHistory) wokenIn(x hole) woken {
 	b, lost := s.coordinator(), s.f.Evidence.Watcher
 	var w woken
 	for i, v := range lost.Losses {
-		if lost.Usable() && v.Group != s.g.ID && !s.f.isRestless(v.Group) && v.Coordinator == b.ID && v.By.After(x.from.Add(s.shortestSilence()-b.Scrapes.Every)) && v.After.Before(x.to.Add(b.Scrapes.Every)) {
+		isCalmNeighbour := v.Group != s.g.ID && v.Coordinator == b.ID && !s.f.isRestless(v.Group)
+		if lost.Usable() && isCalmNeighbour && v.By.After(x.from.Add(s.shortestSilence()-b.Scrapes.Every)) && v.After.Before(x.to.Add(b.Scrapes.Every)) {
 			w.groups = append(w.groups, v.Group)
 			w.cites = []diagnose.Citation{facts.Cite(fmt.Sprintf("watcher.losses[%d]", i), fmt.Sprintf("group %s lost a member between %s and %s", v.Group, say.Clock(v.After), say.Clock(v.By)), lost.Reading)}
 		}
@@ -108,12 +111,7 @@ func (s *groupHistory) shortestSilence() time.Duration {
 // commitHole is the longest time without a commit of the group that touches a
 // span, 0 when that is nothing unusual for it.
 func (s *groupHistory) commitHole(from, to time.Time) time.Duration {
-	var longest time.Duration
-	for i := 1; i < len(s.commitTimes); i++ {
-		if s.commitTimes[i].After(from) && s.commitTimes[i-1].Before(to) {
-			longest = max(longest, s.commitTimes[i].Sub(s.commitTimes[i-1]))
-		}
-	}
+	longest := longestOverlappingGap(s.commitTimes, from, to)
 	if s.usualCommit == 0 || longest <= 3*s.usualCommit {
 		return 0
 	}
@@ -219,6 +217,16 @@ func (l *loss) sawBrokerRunning(b *facts.Broker) bool {
 	return b.Counter(diagnose.SignalHeartbeat25).Known && longestPause(b.Scrapes.Times, l.after.Add(-freeze), l.by) < freeze
 }
 
+// longestOverlappingGap is the longest whole gap between two of the sorted times that overlaps a span.
+func longestOverlappingGap(times []time.Time, from, to time.Time) (longest time.Duration) {
+	for i := 1; i < len(times); i++ {
+		if times[i].After(from) && times[i-1].Before(to) {
+			longest = max(longest, times[i].Sub(times[i-1]))
+		}
+	}
+	return longest
+}
+
 // longestPause is the longest part of a span without any of the sorted times.
 func longestPause(times []time.Time, from, to time.Time) (longest time.Duration) {
 	for _, t := range times {
@@ -255,10 +263,9 @@ func (l *loss) coordHole(b *facts.Broker) (coordView, bool) {
 		if !x.to.After(from) || !x.from.Before(l.by) {
 			continue
 		}
-		waking := !l.by.Before(x.from.Add(need-b.Scrapes.Every)) && !l.by.After(x.to.Add(b.Scrapes.Every))
-		waking = waking || l.reloaded(x.to)
-		served := l.s.commitHole(x.from, x.to) < need
-		return coordView{well: diagnose.No, sure: waking && (l.survivors == 0 || len(l.peers.exact) > 0 || !served), kind: coordFrozen, why: x.words(b), cite: x.cite(b)}, true
+		lostAtItsEnd := !l.by.Before(x.from.Add(need-b.Scrapes.Every)) && !l.by.After(x.to.Add(b.Scrapes.Every)) || l.reloaded(x.to)
+		hitOthers := l.survivors == 0 || len(l.peers.exact) > 0 || l.s.commitHole(x.from, x.to) >= need
+		return coordView{well: diagnose.No, sure: lostAtItsEnd && hitOthers, kind: coordFrozen, why: x.words(b), cite: x.cite(b)}, true
 	}
 	return coordView{}, false
 }

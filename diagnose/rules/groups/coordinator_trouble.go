@@ -51,14 +51,14 @@ func (f *Membership) notApplicable() string {
 // were lost by one cause. Groups that lost nobody with it answer for themselves.
 func judgeCoordinators(f *Membership) []diagnose.Outcome {
 	var brokers, rest []diagnose.Outcome
-	mine := map[int32][]*loss{}
+	decided := map[int32][]*loss{}
 	for _, g := range f.GroupsAsked() {
 		if hit := f.History(g).decidedFor(diagnose.CoordinatorTrouble); len(hit) > 0 {
-			mine[g.Coordinator] = append(mine[g.Coordinator], hit...)
+			decided[g.Coordinator] = append(decided[g.Coordinator], hit...)
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(mine)) {
-		brokers = append(brokers, troubleOutcome(f, id, mine[id]))
+	for _, id := range slices.Sorted(maps.Keys(decided)) {
+		brokers = append(brokers, troubleOutcome(f, id, decided[id]))
 	}
 	for _, g := range f.GroupsAsked() {
 		s := f.History(g)
@@ -80,17 +80,17 @@ func judgeCoordinators(f *Membership) []diagnose.Outcome {
 	return append(rest, brokers...)
 }
 
-func troubleOutcome(f *Membership, id int32, mine []*loss) diagnose.Outcome {
-	slices.SortStableFunc(mine, func(a, b *loss) int { return a.by.Compare(b.by) })
-	l := mine[len(mine)-1]
+func troubleOutcome(f *Membership, id int32, decided []*loss) diagnose.Outcome {
+	slices.SortStableFunc(decided, func(a, b *loss) int { return a.by.Compare(b.by) })
+	l := decided[len(decided)-1]
 	var groups []string
-	for _, x := range mine {
+	for _, x := range decided {
 		groups = facts.Unique(slices.Concat(groups, x.peers.exact, []string{x.s.g.ID}))
 		if x.coord.sure && !l.coord.sure {
 			l = x
 		}
 	}
-	lost := newLossScope(mine)
+	lost := newLossScope(decided)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfBroker(id), At: l.by, Scope: lost.export(), Citations: []diagnose.Citation{l.coord.cite, lost.citeMembers()},
 		Alternatives: l.alternatives(), Facts: troubleFacts(l, lost, groups), Touched: touchedGroups(groups, l.by),
@@ -110,8 +110,8 @@ func troubleOutcome(f *Membership, id int32, mine []*loss) diagnose.Outcome {
 	}
 	o.Headline = troubleWords(l, id, lost, groups)
 	o.Past = o.Headline
-	if i := slices.IndexFunc(mine, func(x *loss) bool { return x.back == nil && x.s.current() == 0 }); i >= 0 {
-		l = mine[i]
+	if i := slices.IndexFunc(decided, func(x *loss) bool { return x.back == nil && x.s.current() == 0 }); i >= 0 {
+		l = decided[i]
 	}
 	o.Summary = l.s.describeState(&o, lost, "it") + say.Fitting(len(lost), " It wasn't its fault.", " It wasn't their fault.")
 	if lost.countRejoined() == len(lost) { // of other groups only the number is known

@@ -48,17 +48,10 @@ func crashLoopRule() diagnose.Rule {
 	}
 }
 
+// judgeCrashLoops leaves out groups whose partitions the collector didn't try to read.
 func judgeCrashLoops(f *Membership) []diagnose.Outcome {
-	var out []diagnose.Outcome
-	for _, g := range f.GroupsAsked() {
-		if g.Progress.Known() == diagnose.StatusSkipped {
-			continue // nobody asked about its partitions
-		}
-		o := f.History(g).judgeCrashLoop()
-		o.Subject = facts.OfGroup(g.ID)
-		out = append(out, o)
-	}
-	return out
+	hasProgress := func(g *diagnose.Group) bool { return g.Progress.Known() != diagnose.StatusSkipped }
+	return f.judgeGroupsWhere(hasProgress, func(g *diagnose.Group) diagnose.Outcome { return f.History(g).judgeCrashLoop() })
 }
 
 // crashSite is a stuck partition with the consumers that were lost on it, oldest first.

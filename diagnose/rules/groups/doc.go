@@ -7,7 +7,8 @@
 //
 // groups.go is where it begins. What is known of a group and of each lost member stands in
 // history.go; the other files fill that in from their source (timeline.go, signals.go,
-// client.go, coordinator.go, pods.go, log.go) or make findings of it (finding.go).
+// client.go, coordinator.go, pods.go, log.go) or make findings of it (finding.go),
+// whose members and partitions all come from one scope (scope.go).
 //
 // A class is one value in a file of its own (poll_interval.go): what it needs, the words
 // of its card, and where one can read that it was this and nothing else.

@@ -29,8 +29,8 @@ func (s *groupHistory) judge(c diagnose.Class) diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "who left the group is not visible", Blind: blind}
 	}
-	if mine := s.decidedFor(c); len(mine) > 0 {
-		return mine[0].decision.lossCause.found(newLossScope(mine))
+	if decided := s.decidedFor(c); len(decided) > 0 {
+		return decided[0].decision.lossCause.found(newLossScope(decided))
 	}
 	if len(s.losses) == 0 {
 		return s.nobodyLost()
@@ -97,8 +97,8 @@ func (w *lossCause) found(lost lossScope) diagnose.Outcome {
 	if p.lasts && p.period > 0 || p.restartsBatch() {
 		o.Facts = append(o.Facts, diagnose.Fact{Name: "loop_seconds", Unit: diagnose.UnitSeconds, Number: cmp.Or(p.period, l.pollLimit()).Round(time.Second).Seconds()})
 	}
-	if at := l.findLaterDeploy(); !at.IsZero() {
-		o.Facts = append(o.Facts, diagnose.FactTime("deployed_at", at))
+	if l.endedInDeploy() {
+		o.Facts = append(o.Facts, diagnose.FactTime("deployed_at", l.findLaterDeploy().by))
 	}
 	if w.returns && l.back == nil && p.period == 0 {
 		o.Provisional, o.NextLookSeconds = true, l.nextLook()
@@ -224,7 +224,7 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 		return "Recovered: " + state + ", and lag is " + lag + "."
 	case away == 0:
 		return gone + "."
-	case now == 0 && !lost[0].findLaterDeploy().IsZero():
+	case now == 0 && lost[0].endedInDeploy():
 		return gone + "; the others were closed later, as in a deploy."
 	case now == 0 && s.idle(lost):
 		o.Urgency = diagnose.Today

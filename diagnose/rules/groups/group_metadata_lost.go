@@ -178,8 +178,9 @@ func (s *groupHistory) fallInEpochs() *rebirth {
 	refused := s.refusals(s.f.From()).n > 0
 	for i := 1; i < len(s.g.Snapshots); i++ {
 		a, b := s.g.Snapshots[i-1], s.g.Snapshots[i]
-		gone := b.Epoch < 0 && len(b.Members) == 0 && refused
-		if a.Epoch <= 0 || len(a.Members) == 0 || b.Epoch >= a.Epoch || b.Epoch < 0 && !gone || b.Epoch >= 0 && 2*b.Epoch > a.Epoch && !refused {
+		vanished := b.Epoch < 0 && len(b.Members) == 0 && refused
+		fell := b.Epoch >= 0 && b.Epoch < a.Epoch && (2*b.Epoch <= a.Epoch || refused)
+		if a.Epoch <= 0 || len(a.Members) == 0 || !vanished && !fell {
 			continue
 		}
 		words := fmt.Sprintf("epoch %d at %s after epoch %d with %s", b.Epoch, say.Clock(b.At), a.Epoch, say.Plural(len(a.Members), "member", "members"))
@@ -211,7 +212,8 @@ func (l *loss) mayBeReborn() bool {
 		return l.s.refusals(l.after).n > 0 || l.s.classic() && !well
 	}
 	first := l.s.g.History.Records[0]
-	return !well && !l.s.refusals(l.after).known && !first.Tombstone && first.Generation <= firstGenerations && first.At.After(l.after) && !first.At.After(l.by.Add(skew))
+	beganAtLoss := !first.Tombstone && first.Generation <= firstGenerations && first.At.After(l.after) && !first.At.After(l.by.Add(skew))
+	return beganAtLoss && !well && !l.s.refusals(l.after).known
 }
 
 func judgeMetadataLost(f *Membership) []diagnose.Outcome {
@@ -253,7 +255,8 @@ func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 		records = records[1:]
 	}
 	first := records[0]
-	if first.Tombstone || len(first.Members) == 0 && first.Generation > 0 || first.Generation > firstGenerations || !first.At.After(s.f.From()) || first.At.After(s.f.At()) {
+	isBirth := !first.Tombstone && first.Generation <= firstGenerations && (len(first.Members) > 0 || first.Generation <= 0)
+	if !isBirth || !first.At.After(s.f.From()) || first.At.After(s.f.At()) {
 		return time.Time{}, false
 	}
 	w := s.f.Evidence.Watcher

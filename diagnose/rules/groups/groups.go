@@ -58,7 +58,7 @@ func NewMembership(f *facts.Facts) *Membership {
 func newHistory(f *Membership, g *diagnose.Group) *groupHistory {
 	s := &groupHistory{f: f, g: g, changes: map[int]memberChange{}, stayed: map[[2]int]int{}, relisted: map[string]time.Time{}}
 	s.seen = listings(f, g)
-	s.first, s.fresh = firstSeen(s.seen)
+	s.fresh = firstSeen(s.seen)
 	s.owners = commitOwners(g)
 	s.owned = map[string][]int{}
 	for i, id := range s.owners {
@@ -116,12 +116,7 @@ func (s *groupHistory) keptThrough(t time.Time) bool {
 			before = l.ids
 		}
 	}
-	for _, id := range before {
-		if !s.seen[len(s.seen)-1].has(id) {
-			return false
-		}
-	}
-	return len(before) > 0
+	return len(before) > 0 && s.stillHasAll(before)
 }
 
 // Rules are the rules about consumer groups. They judge by what is known of
@@ -193,8 +188,8 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 	var out []diagnose.Finding
 	for k := range lossCauses {
 		w := &lossCauses[k]
-		if mine := slices.DeleteFunc(slices.Clone(losses), func(l *loss) bool { return !l.decision.is(w.Class) }); len(mine) > 0 {
-			o := w.foundInLog(mine)
+		if decided := slices.DeleteFunc(slices.Clone(losses), func(l *loss) bool { return !l.decision.is(w.Class) }); len(decided) > 0 {
+			o := w.foundInLog(decided)
 			o.Subject = subject
 			out = append(out, diagnose.NewFinding(w.Class, o, nil))
 		}

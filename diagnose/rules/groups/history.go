@@ -32,14 +32,23 @@ func (f *Membership) History(g *diagnose.Group) *groupHistory {
 // eachGroup asks a judge about every group in scope. Share groups lose nothing with a
 // member: the others get its records.
 func (f *Membership) eachGroup(judge func(s *groupHistory) diagnose.Outcome) []diagnose.Outcome {
+	return f.judgeGroupsWhere(func(*diagnose.Group) bool { return true }, func(g *diagnose.Group) diagnose.Outcome {
+		if g.Protocol == "share" {
+			return diagnose.Excluded("the consumers of a share group share all records")
+		}
+		return judge(f.History(g))
+	})
+}
+
+// judgeGroupsWhere returns one answer for each group that was asked about and to which the rule applies.
+func (f *Membership) judgeGroupsWhere(applies func(*diagnose.Group) bool, judge func(*diagnose.Group) diagnose.Outcome) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for _, g := range f.GroupsAsked() {
-		o := diagnose.Excluded("the consumers of a share group share all records")
-		if g.Protocol != "share" {
-			o = judge(f.History(g))
+		if applies(g) {
+			o := judge(g)
+			o.Subject = facts.OfGroup(g.ID)
+			out = append(out, o)
 		}
-		o.Subject = facts.OfGroup(g.ID)
-		out = append(out, o)
 	}
 	return out
 }
@@ -62,7 +71,6 @@ type groupHistory struct {
 	replaced []*loss
 	// first is the listing that showed a member first, fresh the members that
 	// each listing showed first.
-	first map[string]int
 	fresh [][]string
 	// owners holds the owner of each commit of the history, "" when unknown;
 	// owned the indexes of each member's commits.
@@ -145,6 +153,11 @@ func (s *groupHistory) current() int {
 		}
 	}
 	return n
+}
+
+// stillHasAll reports whether the last listing has all of these members.
+func (s *groupHistory) stillHasAll(ids []string) bool {
+	return !slices.ContainsFunc(ids, func(id string) bool { return !s.seen[len(s.seen)-1].has(id) })
 }
 
 // baseline is the number of members before the first loss, -1 when unknown.
@@ -299,16 +312,16 @@ type signalView struct {
 	blind bool
 }
 
-// silence is the time between a member's last commit and its drop.
+// silence is the time between a member's last commit and its drop: at least shortest, at most longest.
 //
 // It is an interval: a record shows the drop when the survivors have rejoined,
 // which takes up to their longest gap between polls and a heartbeat (measured:
 // a session timeout of 6 s beside a slow survivor showed 12.4 s). Snapshots and
 // the survivors' own commits narrow it.
 type silence struct {
-	// known says that the member committed while it was one.
+	// known says that a commit of the member was seen.
 	known bool
-	// last is its last commit; commit is the index into History.Commits.
+	// last is when it last committed; commit is the index into History.Commits.
 	last   time.Time
 	commit int
 	lo, hi time.Duration
@@ -353,7 +366,7 @@ type waiting struct {
 // timeout on top (measured: 10.1 and 10.6 s of 12 s, 18.1 s of 6 and 12 s). Slow
 // survivors alone can look like that, so it is never proof.
 type standstill struct {
-	// known says that the others had a rhythm and broke it: they were not idle.
+	// known says that the others missed their usual commits, and so were not idle.
 	known bool
 	// since is the last commit of a member that stayed, length from there to the
 	// end of the join phase.
@@ -472,7 +485,7 @@ func (s *groupHistory) restsByHabit() bool {
 // peers is how the coordinator's other groups fared at the moment of a loss. Groups that lose
 // members all the time are left out.
 type peers struct {
-	// hit lost members too; exact are those of them whose moment is known to seconds.
+	// hit lost members too; hitAtOnce are those of them whose moment is known to seconds.
 	hit, exact []string
 	// spared is how many did not, as far as the watcher counted.
 	spared int
@@ -496,21 +509,28 @@ func (f *Membership) HistoryFrom() (from time.Time) {
 
 func (l *loss) had(p diagnose.TopicPartition) bool { return slices.Contains(l.m.Partitions, p) }
 
+// rejoinedAs reports whether the member's client came back as the member of another loss.
+func (l *loss) rejoinedAs(next *loss) bool { return l.back != nil && l.back.id == next.m.ID }
+
 // findPrevious is the loss after which this member joined as the same client, nil without one.
 func (l *loss) findPrevious() *loss {
-	for _, before := range l.s.losses {
-		if before != l && before.back != nil && before.back.id == l.m.ID {
-			return before
-		}
+	if i := slices.IndexFunc(l.s.losses, func(before *loss) bool { return before != l && before.rejoinedAs(l) }); i >= 0 {
+		return l.s.losses[i]
 	}
 	return nil
 }
 
-// findLaterDeploy is when the group's last loss was closed normally, if that came after this one.
-// Then an empty group is that deploy's, and has its patience.
-func (l *loss) findLaterDeploy() time.Time {
-	if n := len(l.s.losses); n > 0 && l.s.losses[n-1].decision.is(diagnose.RollingDeploy) && l.s.losses[n-1].by.After(l.by) {
-		return l.s.losses[n-1].by
+// findLaterDeploy returns the last member that was closed normally after this one was lost, nil without one.
+func (l *loss) findLaterDeploy() *loss {
+	if deploys := l.s.decidedFor(diagnose.RollingDeploy); len(deploys) > 0 && deploys[len(deploys)-1].by.After(l.by) {
+		return deploys[len(deploys)-1]
 	}
-	return time.Time{}
+	return nil
+}
+
+// endedInDeploy reports whether the group's last member to go was closed normally, after this one
+// was lost. If the group is empty now, that deploy emptied it.
+func (l *loss) endedInDeploy() bool {
+	deploy := l.findLaterDeploy()
+	return deploy != nil && deploy == l.s.losses[len(l.s.losses)-1]
 }

@@ -82,9 +82,8 @@ func (l *loss) sentNoHeartbeat() bool {
 // triesAgain says that its client joined anew. A member without partitions has nothing to commit, so a
 // deploy that closes it at that moment looks the same, but not twice in a row.
 func (l *loss) triesAgain() bool {
-	return l.back != nil && !l.back.sameRecord && len(l.m.Partitions) > 0 || slices.ContainsFunc(l.s.losses, func(other *loss) bool {
-		return (other.back != nil && other.back.id == l.m.ID || l.back != nil && l.back.id == other.m.ID) && other.sentNoHeartbeat()
-	})
+	failedTwice := func(other *loss) bool { return (other.rejoinedAs(l) || l.rejoinedAs(other)) && other.sentNoHeartbeat() }
+	return l.back != nil && !l.back.sameRecord && len(l.m.Partitions) > 0 || slices.ContainsFunc(l.s.losses, failedTwice)
 }
 
 // syncedAsLeader says that it never committed, and that the generation which it led got its assignment.

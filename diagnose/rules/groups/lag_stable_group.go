@@ -83,7 +83,8 @@ type lagTrend struct {
 	// before, 0 for fewer than three: what is no saw-tooth between two commits. A level
 	// stretch before it (the fault began later than the watch) takes nothing from it.
 	climb int64
-	// figure is the lag now, as every card writes it.
+	// total is the lag now as every card gives it, figure the same with its age.
+	total  int64
 	figure string
 }
 
@@ -110,8 +111,10 @@ func (f *Membership) lagTrend(g *diagnose.Group) (lagTrend, bool) {
 		t.climb = t.last.Total - foot
 	}
 	t.span, t.growth = t.last.At.Sub(t.first.At), t.last.Total-t.first.Total
-	if t.figure, _ = health.FormatLag(g, f.At()); !g.Progress.Usable() {
-		t.figure = say.Count(t.last.Total)
+	t.total, t.figure = t.last.Total, say.Count(t.last.Total)
+	if total, known := health.TotalLag(g, f.At()); known && g.Progress.Usable() {
+		t.total = total
+		t.figure, _ = health.FormatLag(g, f.At())
 	}
 	return t, seen && f.At().Sub(t.last.At) <= lagFresh
 }
@@ -123,6 +126,8 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	h := f.HealthOf(facts.OfGroup(g.ID))
 	behind, _ := h.Sign(diagnose.SignBehind)
 	stalled, _ := h.Sign(diagnose.SignStalled)
+	lately := f.stableSince(g, f.At().Add(-minLagSpan))
+	fallsBehind := behind.State == diagnose.Unwell && behind.PerMinute > 0 && g.Progress.Usable()
 	switch {
 	case !g.Usable() || !described:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedAdmin}, Because: "the group could not be described"}
@@ -130,8 +135,8 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: "the lag is not known"}
 	case stalled.State == diagnose.Unwell && 2*stalled.Records > t.last.Total && t.last.CommittedTotal > t.first.CommittedTotal:
 		return diagnose.Excluded("most of its lag is on partitions that have stopped rather than slowed")
-	case behind.State == diagnose.Unwell && behind.PerMinute > 0 && g.Progress.Usable() && len(st.Members) > 0 && facts.Consuming(st.State) && !f.stableSince(g, f.At().Add(-minLagSpan)).Changed:
-		o := lagHolds(f, g, t, f.stableSince(g, f.At().Add(-minLagSpan)))
+	case fallsBehind && len(st.Members) > 0 && facts.Consuming(st.State) && !lately.Changed:
+		o := lagHolds(f, g, t, lately)
 		o.Headline, o.Past, o.Urgency = say.Upper(h.Subject)+" is falling behind: its consumers are too slow", say.Upper(h.Subject)+" fell behind", behind.Urgency
 		o.Summary = "Lag is " + t.figure + " and grows by " + say.Count(behind.PerMinute) + " a minute." + health.DescribeGrowth(g, h)
 		if health.MayLackMembers(f.Facts, g) {
@@ -142,15 +147,15 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	case stalled.State == diagnose.Unwell && t.last.Total < limit:
 		return diagnose.Excluded("its offsets have stopped rather than slowed")
 	case f.lagExcused(g):
-		return diagnose.Excluded("lag is %s, which the group works off", say.Plural(t.last.Total, "record", "records"))
+		return diagnose.Excluded("lag is %s, which the group works off", say.Plural(t.total, "record", "records"))
 	case t.last.Total < limit && t.growth < limit && t.hidden == 0:
-		return diagnose.Excluded("lag is %s", say.Plural(t.last.Total, "record", "records"))
+		return diagnose.Excluded("lag is %s", say.Plural(t.total, "record", "records"))
 	case t.span < minLagSpan && t.growth < limit:
-		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: fmt.Sprintf("lag is %s, seen for %s only: whether it grows is not known", say.Plural(t.last.Total, "record", "records"), say.Span(t.span))}
+		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: fmt.Sprintf("lag is %s, seen for %s only: whether it grows is not known", say.Plural(t.total, "record", "records"), say.Span(t.span))}
 	case t.growth < limit:
-		return diagnose.Excluded("lag is %s and grew by %s in %s", say.Plural(t.last.Total, "record", "records"), say.Count(max(0, t.growth)), say.Span(t.span))
+		return diagnose.Excluded("lag is %s and grew by %s in %s", say.Plural(t.total, "record", "records"), say.Count(max(0, t.growth)), say.Span(t.span))
 	case float64(t.last.Total) < lagFalling*float64(t.peak):
-		return diagnose.Excluded("lag peaked at %s and is falling: %s", say.Plural(t.peak, "record", "records"), say.Count(t.last.Total))
+		return diagnose.Excluded("lag peaked at %s and is falling: %s", say.Plural(t.peak, "record", "records"), say.Count(t.total))
 	case len(st.Members) == 0:
 		return diagnose.Excluded("the group has no members: nobody consumes")
 	}
@@ -260,7 +265,7 @@ func lagHolds(f *Membership, g *diagnose.Group, t lagTrend, s stability) diagnos
 			facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), fmt.Sprintf("%s, %s", st.State, say.Plural(len(st.Members), "member", "members")), g.Reading),
 		},
 		Facts: []diagnose.Fact{
-			diagnose.FactCount("lag_records", float64(t.last.Total)), diagnose.FactCount("lag_growth", float64(t.growth)),
+			diagnose.FactCount("lag_records", float64(t.total)), diagnose.FactCount("lag_growth", float64(t.growth)),
 			diagnose.FactSeconds("span_seconds", t.span), diagnose.FactCount("members", float64(len(st.Members))),
 			diagnose.FactYes("committing", t.span == 0 || t.last.CommittedTotal != t.first.CommittedTotal), diagnose.FactYes("by_partition", g.Progress.OK()),
 		},

@@ -63,7 +63,7 @@ func (l *loss) takeCause(other *loss) {
 
 // repeats says that it is the same client as one lost earlier, or had one of its partitions.
 func (l *loss) repeats(before *loss) bool {
-	related := before.back != nil && before.back.id == l.m.ID || slices.ContainsFunc(before.m.Partitions, l.had)
+	related := before.rejoinedAs(l) || slices.ContainsFunc(before.m.Partitions, l.had)
 	return related && l.by.Sub(before.by) > exactWithin && !l.mayBeSurge() && !before.mayBeSurge()
 }
 
@@ -109,11 +109,11 @@ func (s *groupHistory) dropGhosts() {
 
 // findLoop is empty unless members were lost for that cause in the window.
 func (s *groupHistory) findLoop(w *lossCause) loop {
-	mine := s.decidedFor(w.Class)
-	if !w.recurs || len(mine) == 0 || mine[0].logged() {
+	decided := s.decidedFor(w.Class)
+	if !w.recurs || len(decided) == 0 || decided[0].logged() {
 		return loop{}
 	}
-	p := loop{cause: w, losses: mine}
+	p := loop{cause: w, losses: decided}
 	for _, l := range slices.Backward(s.earlier) {
 		if l.decision.is(w.Class) && slices.ContainsFunc(p.losses, func(later *loss) bool { return later.repeats(l) }) {
 			p.losses = slices.Insert(p.losses, 0, l)
@@ -129,7 +129,8 @@ func (s *groupHistory) findLoop(w *lossCause) loop {
 			p.stuck = append(p.stuck, x.PartitionProgress)
 		}
 	}
-	p.lasts = p.period > 0 && p.last().away() <= p.period*3/2+takeOver && !p.wasMended() || p.isNextDue()
+	withinPeriod := p.period > 0 && p.last().away() <= p.period*3/2+takeOver
+	p.lasts = withinPeriod && !p.wasMended() || p.isNextDue()
 	return p
 }
 
@@ -146,8 +147,7 @@ func (p loop) last() *loss { return p.losses[len(p.losses)-1] }
 // its last owner is through. A restart within a rebalance leaves no record.
 func (p loop) wasMended() bool {
 	l := p.last()
-	deploys := l.s.decidedFor(diagnose.RollingDeploy)
-	restarted := len(deploys) > 0 && deploys[len(deploys)-1].by.After(l.by)
+	restarted := l.findLaterDeploy() != nil
 	inherited := p.cause.byBatch && p.period > 0 && l.pendingFits()
 	return len(p.stuck) == 0 && (restarted || inherited && l.s.commitsSince(l.by.Add(takeOver)) >= 2)
 }
@@ -324,7 +324,13 @@ func compareStill(a, b diagnose.PartitionProgress) int { return a.Still.Compare(
 // declarePhases lets a cause explain the group's lag, and the findings about it, while its loop lasts.
 func (f *Membership) declarePhases(r *facts.Rule, w *lossCause) {
 	phases := []diagnose.Class{diagnose.SlowBatch, diagnose.StuckPartition, diagnose.HotPartition, diagnose.OffsetRewound}
-	find := func(c diagnose.Finding) loop { return f.History(f.SubjectGroup(c.Subject)).findLoop(w) }
+	loops := map[string]loop{} // ranking asks for every sign and every other finding
+	find := func(c diagnose.Finding) loop {
+		if _, known := loops[c.Subject]; !known {
+			loops[c.Subject] = f.History(f.SubjectGroup(c.Subject)).findLoop(w)
+		}
+		return loops[c.Subject]
+	}
 	r.Explains = slices.Concat(r.Explains, phases)
 	r.Covers = func(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 		return cause.Subject == symptom.Subject && (!slices.Contains(phases, symptom.Class) || find(cause).hasPhase(symptom.Class))

@@ -41,7 +41,7 @@ type lossCause struct {
 	// byBatch: the member's work does it, so that whoever inherits its records is next.
 	recurs, byBatch bool
 	// finish completes a finding about losses that only mean something together.
-	finish func(o diagnose.Outcome, mine []*loss) diagnose.Outcome
+	finish func(o diagnose.Outcome, decided []*loss) diagnose.Outcome
 }
 
 // rule completes the class's rule with what most of them share.

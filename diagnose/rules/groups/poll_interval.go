@@ -241,9 +241,7 @@ func (l *loss) repeatedOnATimer() bool {
 		return false
 	}
 	stall := l.repeatedOffsets()
-	follows := func(first, next *loss) bool {
-		return first.back != nil && first.back.id == next.m.ID && first.back.at.Sub(first.by) < stall
-	}
+	follows := func(first, next *loss) bool { return first.rejoinedAs(next) && first.back.at.Sub(first.by) < stall }
 	return stall > 2*l.session() && slices.ContainsFunc(l.s.losses, func(other *loss) bool {
 		return (follows(l, other) || follows(other, l)) && (other.repeatedOffsets()-stall).Abs() <= l.sil.rhythm+skew
 	})

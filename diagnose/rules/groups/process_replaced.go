@@ -37,13 +37,14 @@ var processReplaced = lossCause{
 // replaced without leaving. Clients that gave up on a coordinator that stood still
 // come back with a new member id beside the old one as well.
 func (l *loss) tookOver() bool {
-	unrefuted := l.called.answer == diagnose.No || l.s.busyErrors && l.sil.known && l.beside != "" && !l.sharedClient()
-	if !unrefuted || l.left() || l.staticOverslept() || l.coord.kind == coordFrozen {
+	hasOwnSuccessor := l.sil.known && l.beside != "" && !l.sharedClient()
+	oldIDUnused := l.called.answer == diagnose.No || l.s.busyErrors && hasOwnSuccessor // noisy errors can't show it
+	if !oldIDUnused || l.left() || l.staticOverslept() || l.coord.kind == coordFrozen {
 		return false
 	}
-	swapped := l.back != nil && l.back.sameRecord && !l.back.sameID && l.stayed() &&
-		l.sil.known && !l.sil.idle && l.sil.hi >= l.silentAtLeast() && l.session() > 0
-	return l.beside != "" || swapped
+	swappedInOneRecord := l.back != nil && l.back.sameRecord && !l.back.sameID
+	sessionExpired := l.stayed() && l.sil.known && !l.sil.idle && l.session() > 0 && l.sil.hi >= l.silentAtLeast()
+	return l.beside != "" || swappedInOneRecord && sessionExpired
 }
 
 // replaced says that its successor was seen in the group, and that this explains the loss.
@@ -52,7 +53,8 @@ func (l *loss) replaced() bool { return l.beside != "" && l.decision.is(diagnose
 // likeOthers says that it is one of several that were replaced without leaving:
 // its successor took longer to start than its session lasted.
 func (l *loss) likeOthers() bool {
-	if l.back == nil || l.back.sameID || l.calledBack() || l.left() || l.leftAtOnce() || l.back.at.Sub(l.by) > max(l.session(), time.Minute) {
+	restartedSoon := l.back != nil && !l.back.sameID && !l.calledBack() && l.back.at.Sub(l.by) <= max(l.session(), time.Minute)
+	if !restartedSoon || l.left() || l.leftAtOnce() {
 		return false
 	}
 	return slices.ContainsFunc(l.s.takenOver, func(x *loss) bool {

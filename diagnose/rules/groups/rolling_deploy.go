@@ -100,22 +100,19 @@ func judgeDeploys(f *Membership) []diagnose.Outcome {
 // finishDeploy looks at all members that left by themselves. That is benign only while
 // the count is back at its baseline, or will soon be: after that it ends as undecided
 // (missingAfterLeave).
-func finishDeploy(o diagnose.Outcome, mine []*loss) diagnose.Outcome {
-	last := mine[len(mine)-1]
+func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
+	last := decided[len(decided)-1]
 	s := last.s
 	missing := max(0, s.baseline()-s.current())
-	// A deploy replaces the members that were there; scaling only adds to them for a while.
-	first := slices.IndexFunc(s.seen, func(x listing) bool { return len(x.ids) > 0 })
-	scaled := first >= 0 && s.seen[first].from.Before(s.f.From()) && s.current() == len(s.seen[first].ids) &&
-		!slices.ContainsFunc(s.seen[first].ids, func(id string) bool { return !s.seen[len(s.seen)-1].has(id) })
+	scaled := s.hasItsFormerMembers() // a deploy replaces members; scaling only adds some for a while
 	if scaled {
 		missing = 0
 	}
 	grace := time.Duration(s.f.Limits.DeployBaselineSeconds) * time.Second
 	if missing > 0 && last.away() > grace {
-		return diagnose.Outcome{Answer: diagnose.Unknown, Because: fmt.Sprintf("%s left and %s still missing %s later", say.Plural(len(mine), "member", "members"), say.Plural(missing, "is", "are"), say.Span(last.away()))}
+		return diagnose.Outcome{Answer: diagnose.Unknown, Because: fmt.Sprintf("%s left and %s still missing %s later", say.Plural(len(decided), "member", "members"), say.Plural(missing, "is", "are"), say.Span(last.away()))}
 	}
-	o.Facts = append(o.Facts, deployFacts(mine, missing)...)
+	o.Facts = append(o.Facts, deployFacts(decided, missing)...)
 	there := s.current()
 	o.Past = s.title() + " was redeployed"
 	o.Headline = o.Past + "; " + allBack(there)
@@ -128,14 +125,14 @@ func finishDeploy(o diagnose.Outcome, mine []*loss) diagnose.Outcome {
 		o.Past = s.title() + " was scaled out and back in"
 		o.Headline = o.Past
 	}
-	if health.IsJob(s.g, s.f.At()) && len(mine) == len(s.losses) && len(last.decision.rest) == 0 {
+	if health.IsJob(s.g, s.f.At()) && len(decided) == len(s.losses) && len(last.decision.rest) == 0 {
 		o.Past = s.title() + " is a job whose consumers leave after each run"
 		o.Headline, o.Summary = o.Past, "No record is lost."
 	}
-	if len(mine) == 1 && last.stalledBeforeLeaving() && !health.IsJob(s.g, s.f.At()) {
+	if len(decided) == 1 && last.stalledBeforeLeaving() && !health.IsJob(s.g, s.f.At()) {
 		o.Past = s.title() + ": a consumer stalled, then left"
 		o.Headline, o.Urgency = o.Past, diagnose.Today
-		o.Summary = "It committed nothing for " + say.Ago(last.sil.lo) + " before it was closed, as after a failed liveness probe. " + s.describeState(&o, mine, "it")
+		o.Summary = "It committed nothing for " + say.Ago(last.sil.lo) + " before it was closed, as after a failed liveness probe. " + s.describeState(&o, decided, "it")
 		o.Facts = append(o.Facts, diagnose.FactTime("stalled_at", last.sil.last))
 		o.Missing = append(o.Missing, "why it stalled, and who stopped it")
 	}
@@ -154,6 +151,12 @@ func finishDeploy(o diagnose.Outcome, mine []*loss) diagnose.Outcome {
 		o.Missing = append(o.Missing, fmt.Sprintf("falling lag: it has grown by %s since %s, which a deploy alone does not explain once it is over", say.Plural(grown, "record", "records"), say.Clock(last.by)))
 	}
 	return o
+}
+
+// hasItsFormerMembers reports whether the group has exactly the members that it had before the window.
+func (s *groupHistory) hasItsFormerMembers() bool {
+	first := slices.IndexFunc(s.seen, func(x listing) bool { return len(x.ids) > 0 })
+	return first >= 0 && s.seen[first].from.Before(s.f.From()) && s.current() == len(s.seen[first].ids) && s.stillHasAll(s.seen[first].ids)
 }
 
 // lagUnseen is what is missing where nobody knows whether lag keeps rising.
@@ -175,9 +178,9 @@ func allBack(n int) string {
 	}
 }
 
-func deployFacts(mine []*loss, missing int) []diagnose.Fact {
+func deployFacts(decided []*loss, missing int) []diagnose.Fact {
 	var v facts.Values
-	v.Time("first_leave_at", mine[0].by)
+	v.Time("first_leave_at", decided[0].by)
 	v.Count("missing_members", missing)
 	return v
 }

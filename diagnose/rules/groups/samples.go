@@ -15,7 +15,8 @@ import (
 func (l *loss) sampledStall() time.Duration {
 	lag := l.s.g.Lag
 	i := slices.IndexFunc(lag, func(p diagnose.LagPoint) bool { return p.At.After(l.after.Add(2 * skew)) })
-	if l.s.g.History.Usable() || l.s.current() <= 0 || i < 2 || len(l.m.Partitions) == 0 || !l.s.g.LagReading.Usable() || lag[i-1].EndTotal <= lag[i-2].EndTotal {
+	wasProducedTo := l.s.g.LagReading.Usable() && i >= 2 && lag[i-1].EndTotal > lag[i-2].EndTotal
+	if l.s.g.History.Usable() || l.s.current() <= 0 || len(l.m.Partitions) == 0 || !wasProducedTo {
 		return 0
 	}
 	a, b := lag[i-2], lag[i-1]

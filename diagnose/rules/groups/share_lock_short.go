@@ -48,15 +48,8 @@ func shareLockShortRule() diagnose.Rule {
 }
 
 func judgeShareLocks(f *Membership) []diagnose.Outcome {
-	var out []diagnose.Outcome
-	for _, g := range f.GroupsAsked() {
-		if g.Protocol == "share" {
-			o := judgeShareLock(f, g)
-			o.Subject = facts.OfGroup(g.ID)
-			out = append(out, o)
-		}
-	}
-	return out
+	isShareGroup := func(g *diagnose.Group) bool { return g.Protocol == "share" }
+	return f.judgeGroupsWhere(isShareGroup, func(g *diagnose.Group) diagnose.Outcome { return judgeShareLock(f, g) })
 }
 
 // lateBatch is one time at which locks ran out, with how many.

@@ -42,6 +42,8 @@ func (l *loss) leaves() signalView {
 	_, scraped := l.s.countLosses(widenToSteps(c.Steps, from, to))
 	rivals := all - neighbours + scraped
 	v.rivals = rivals
+	strayFitsBetter := l.onlySessionFits() && l.s.hasStrayLeaves(c)
+	unseenNeighbours := !l.s.f.watched(from) && (int(v.n) > rivals || l.matchesSession() && !l.s.f.Evidence.Departures.OK())
 	switch {
 	case v.n == 0:
 		v.answer = diagnose.No
@@ -49,7 +51,7 @@ func (l *loss) leaves() signalView {
 	case l.by.Sub(l.after) > leaveWithin:
 		v.why = fmt.Sprintf("%s at broker %d between %s and %s, too long a time to say whose", say.Plural(v.n, "LeaveGroup request", "LeaveGroup requests"), b.ID, say.Clock(l.after), at)
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, v.why)
-	case l.s.busyLeaves, l.onlySessionFits() && l.s.hasStrayLeaves(c), !l.s.f.watched(from) && (int(v.n) > rivals || l.matchesSession() && !l.s.f.Evidence.Departures.OK()):
+	case l.s.busyLeaves, strayFitsBetter, unseenNeighbours:
 		v.why = fmt.Sprintf("%s at broker %d around %s, which members of other groups may have sent", say.Plural(v.n, "LeaveGroup request", "LeaveGroup requests"), b.ID, at)
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, v.why)
 	case int(v.n) >= rivals:

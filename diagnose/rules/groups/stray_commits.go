@@ -183,10 +183,7 @@ func (s *groupHistory) accountedFrom() time.Time {
 	for _, m := range s.g.History.Records[0].Members {
 		longest = max(longest, ms(m.SessionTimeoutMS))
 	}
-	if longest == 0 {
-		longest = defaultSession
-	}
-	return s.g.History.Records[0].At.Add(longest)
+	return s.g.History.Records[0].At.Add(cmp.Or(longest, defaultSession))
 }
 
 // goOn says that refusals go on: more of them than a member that returns makes, which
@@ -243,7 +240,7 @@ func (f *Membership) foundStray(b *facts.Broker, steps []facts.Step) diagnose.Ou
 	if kept+hurt != 1 {
 		o.Missing = append(o.Missing, "which group the commits were for: the counter is the broker's, and the offsets topic keeps no rejected commit")
 	}
-	if w := f.Evidence.Watcher; !w.Usable() || w.Since.IsZero() || w.Since.After(f.From()) {
+	if !f.watched(f.From()) {
 		o.Blind = append(o.Blind, diagnose.NeedWatcher)
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "a member of a group that was not looked at may be losing its membership again and again"}}
 		o.Decides = "Whether any group of broker " + fmt.Sprint(b.ID) + " loses members: the bot has to run for the whole window."

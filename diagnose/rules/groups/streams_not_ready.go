@@ -37,18 +37,10 @@ func streamsNotReadyRule() diagnose.Rule {
 	}
 }
 
-// judgeStreams only speaks of groups whose Streams topics are known.
+// judgeStreams only answers for Kafka Streams applications.
 func judgeStreams(f *Membership) []diagnose.Outcome {
-	var out []diagnose.Outcome
-	for _, g := range f.GroupsAsked() {
-		if g.Protocol != "streams" && len(g.Streams) == 0 {
-			continue
-		}
-		o := judgeNotReady(f, g)
-		o.Subject = facts.OfGroup(g.ID)
-		out = append(out, o)
-	}
-	return out
+	isStreams := func(g *diagnose.Group) bool { return g.Protocol == "streams" || len(g.Streams) > 0 }
+	return f.judgeGroupsWhere(isStreams, func(g *diagnose.Group) diagnose.Outcome { return judgeNotReady(f, g) })
 }
 
 func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {

@@ -142,11 +142,11 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 func ExportedSymptoms(f *Membership) []facts.Symptom {
 	var out []facts.Symptom
 	for _, g := range f.Evidence.Exported.Groups {
-		id, t := g.ID, f.Evidence.Target.Group
-		if t != id && (t != "" || f.Group(id) == nil) || f.exported(id) == nil || f.membershipKnown(id) {
+		id, target, x := g.ID, f.Evidence.Target.Group, f.exported(g.ID)
+		asked := target == id || target == "" && f.Group(id) != nil
+		if !asked || x == nil || f.membershipKnown(id) {
 			continue
 		}
-		x := f.exported(id)
 		m := x.members()
 		if m.at.IsZero() {
 			continue
@@ -229,7 +229,7 @@ func (f *Membership) stableSince(g *diagnose.Group, from time.Time) stability {
 		}
 	}
 	switch {
-	case w.Usable() && !w.Since.IsZero() && !w.Since.After(from):
+	case f.watched(from):
 		return stability{Known: true, By: facts.Cite("watcher.since", "watched since "+say.Clock(w.Since)+", nobody lost", w.Reading)}
 	case g.History.Usable() && g.History.Baseline:
 		return stability{Known: true, By: facts.Cite(diagnose.PathOfGroup(g.ID, "history"), "no member joined or left in the last "+say.Ago(f.At().Sub(from)), g.History.Reading)}
@@ -257,12 +257,12 @@ func GroupSymptoms(f *Membership) []facts.Symptom {
 // undecidedLosses are the members whose loss has causes of different families
 // left; the last one stands for all.
 func (s *groupHistory) undecidedLosses() []facts.Symptom {
-	mine := slices.DeleteFunc(slices.Clone(s.losses), func(x *loss) bool { return x.decision.lossCause != nil })
-	if len(mine) == 0 {
+	undecided := slices.DeleteFunc(slices.Clone(s.losses), func(x *loss) bool { return x.decision.lossCause != nil })
+	if len(undecided) == 0 {
 		return nil
 	}
-	slices.Reverse(mine)
-	lost, l := lossScope(mine), mine[0]
+	slices.Reverse(undecided)
+	lost, l := lossScope(undecided), undecided[0]
 	o := diagnose.Outcome{Urgency: diagnose.Today}
 	text := s.describeState(&o, lost, l.name())
 	if len(lost) > 1 {
@@ -277,11 +277,11 @@ func (s *groupHistory) undecidedLosses() []facts.Symptom {
 // missingAfterLeave: members left cleanly and were not replaced in time. That
 // is no deploy any more, or one that went wrong.
 func (s *groupHistory) missingAfterLeave() []facts.Symptom {
-	mine := s.decidedFor(diagnose.RollingDeploy)
-	if len(mine) == 0 {
+	decided := s.decidedFor(diagnose.RollingDeploy)
+	if len(decided) == 0 {
 		return nil
 	}
-	l, lost := mine[len(mine)-1], newLossScope(mine)
+	l, lost := decided[len(decided)-1], newLossScope(decided)
 	if o := rollingDeploy.found(lost); o.Answer == diagnose.Yes {
 		return nil
 	}
@@ -289,7 +289,7 @@ func (s *groupHistory) missingAfterLeave() []facts.Symptom {
 		Subject:   facts.OfGroup(s.g.ID),
 		Odd:       fmt.Sprintf("%s has only %s of its %s consumers", s.title(), say.Count(s.current()), say.Count(s.baseline())),
 		Urgency:   diagnose.Today,
-		Text:      fmt.Sprintf("%s closed normally, the last at %s, and not all came back", say.Fitting(len(mine), "One", say.Count(len(mine))), say.Clock(l.by)),
+		Text:      fmt.Sprintf("%s closed normally, the last at %s, and not all came back", say.Fitting(len(decided), "One", say.Count(len(decided))), say.Clock(l.by)),
 		Scope:     lost.export(),
 		Citations: lost.citations(&rollingDeploy),
 		Candidates: []diagnose.Alternative{
@@ -340,7 +340,8 @@ func (f *Membership) callsWithoutLoss() (out []facts.Symptom) {
 		n, where := calls25(b, f)
 		// A group that lost nobody while members left there has neighbours to whom the errors may belong.
 		shared := f.SubjectGroup(subject) != nil && b.Counter(diagnose.SignalLeaveRequests).Increase(f.From(), f.At()) > 0
-		if !ok || n == 0 || f.lossAt(b.ID, f.At()) || f.MeasuredWhole(subject) || f.sparesTopic(b.ID) || shared && f.hidden(b.ID) == nil {
+		areNeighbours := f.MeasuredWhole(subject) || f.sparesTopic(b.ID) || shared && f.hidden(b.ID) == nil
+		if !ok || n == 0 || f.lossAt(b.ID, f.At()) || areNeighbours {
 			continue
 		}
 		if g := f.SubjectGroup(subject); g != nil && g.LagReading.Status == diagnose.StatusEmpty && f.hidden(b.ID) == nil {

@@ -147,18 +147,16 @@ func snapshotListing(g *diagnose.Group, i int, s diagnose.GroupSnapshot) listing
 	return l
 }
 
-// firstSeen indexes the first sight of each member.
-func firstSeen(seen []listing) (first map[string]int, fresh [][]string) {
-	first, fresh = map[string]int{}, make([][]string, len(seen))
+func firstSeen(seen []listing) [][]string {
+	known, fresh := map[string]bool{}, make([][]string, len(seen))
 	for i, l := range seen {
 		for _, id := range l.ids {
-			if _, known := first[id]; !known {
-				first[id] = i
-				fresh[i] = append(fresh[i], id)
+			if !known[id] {
+				known[id], fresh[i] = true, append(fresh[i], id)
 			}
 		}
 	}
-	return first, fresh
+	return fresh
 }
 
 // follow walks through the listings and notes who is no longer listed.

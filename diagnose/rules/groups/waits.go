@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -41,10 +42,12 @@ func (l *loss) lastWords() time.Duration {
 // they stood still for its rebalance timeout, longer than its session lasts.
 func (l *loss) heldByRecords() bool {
 	x, reb := l.still, l.rebalance()
-	return x.known && reb > 0 && l.session() > 0 && l.sil.known &&
-		x.since.Sub(l.sil.last) <= l.lastWords() &&
-		x.length >= reb-l.lastWords() && x.length <= reb+x.rhythm+syncSlack &&
-		x.length > l.session()+l.lastWords()
+	if !x.known || !l.sil.known || reb == 0 || l.session() == 0 {
+		return false
+	}
+	stoppedWithOthers := x.since.Sub(l.sil.last) <= l.lastWords()
+	lastedRebalanceTimeout := x.length >= reb-l.lastWords() && x.length <= reb+x.rhythm+syncSlack
+	return stoppedWithOthers && lastedRebalanceTimeout && x.length > l.session()+l.lastWords()
 }
 
 // rebalanceFirst says that the rebalance began before the member's session can
@@ -64,10 +67,7 @@ func (l *loss) rebalanceFirst() bool {
 	if b == nil || l.s.busyErrors {
 		return false
 	}
-	for _, s := range b.Counter(diagnose.SignalHeartbeat27).Steps {
-		if !s.From.Before(l.sil.last) && !s.At.After(l.sil.last.Add(l.silentAtLeast())) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(b.Counter(diagnose.SignalHeartbeat27).Steps, func(s facts.Step) bool {
+		return !s.From.Before(l.sil.last) && !s.At.After(l.sil.last.Add(l.silentAtLeast()))
+	})
 }
