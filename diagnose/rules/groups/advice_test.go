@@ -15,7 +15,7 @@ import (
 func TestKIP848AsksForTheClientsLog(t *testing.T) {
 	for protocol, want := range map[string]string{"classic": "broker's log", "consumer": "log of client"} {
 		l := historyOf(synthetic.Stalled().Evidence()).losses[0]
-		l.s.g.Protocol = protocol
+		l.history.group.Protocol = protocol
 		if got := rollingDeploy.describeCheck(l); !strings.Contains(got, want) {
 			t.Errorf("%s: %s", protocol, got)
 		}
@@ -33,7 +33,7 @@ func TestLongestSession(t *testing.T) {
 		{"consumer", "group.consumer.max.session.timeout.ms", "4000", "4s"},
 	} {
 		s := historyOf(synthetic.Stalled().Evidence())
-		s.g.Protocol = tc.protocol
+		s.group.Protocol = tc.protocol
 		s.coordinator().Settings = map[string]diagnose.Setting{tc.setting: {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.value}}
 		if got := s.longestSession(); got.String() != tc.want {
 			t.Errorf("%+v: %v", tc, got)
@@ -54,11 +54,11 @@ func TestStoodStillFrom(t *testing.T) {
 		{"classic", "", 3 * time.Second, 2 * time.Second},
 	} {
 		l := historyOf(synthetic.Stalled().Evidence()).losses[0]
-		l.s.g.Protocol, l.m.SessionTimeoutMS = tc.protocol, int32(tc.session.Milliseconds())
+		l.history.group.Protocol, l.member.SessionTimeoutMS = tc.protocol, int32(tc.session.Milliseconds())
 		if tc.beat != "" {
-			l.s.g.Settings = map[string]diagnose.Setting{"consumer.heartbeat.interval.ms": {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.beat}}
+			l.history.group.Settings = map[string]diagnose.Setting{"consumer.heartbeat.interval.ms": {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.beat}}
 		}
-		if got := l.surelySilent(); got != tc.want {
+		if got := l.silenceSureToExpire(); got != tc.want {
 			t.Errorf("%+v: %s", tc, got)
 		}
 	}
@@ -82,9 +82,9 @@ func TestLongestHeartbeat(t *testing.T) {
 		{"consumer", "60000", 45 * time.Second, "15 s", "a third"}, // cannot be: longer than the session
 	} {
 		l := historyOf(synthetic.Stalled().Evidence()).losses[0]
-		l.s.g.Protocol, l.m.SessionTimeoutMS = tc.protocol, int32(tc.session.Milliseconds())
+		l.history.group.Protocol, l.member.SessionTimeoutMS = tc.protocol, int32(tc.session.Milliseconds())
 		if tc.beat != "" {
-			l.s.g.Settings = map[string]diagnose.Setting{"consumer.heartbeat.interval.ms": {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.beat}}
+			l.history.group.Settings = map[string]diagnose.Setting{"consumer.heartbeat.interval.ms": {Reading: synthetic.Ok("kafka: DescribeConfigs"), Value: tc.beat}}
 		}
 		if got, by := l.longestHeartbeat(); say.Seconds(got) != tc.want || !strings.Contains(by, tc.by) {
 			t.Errorf("%+v: %s (%s)", tc, say.Seconds(got), by)

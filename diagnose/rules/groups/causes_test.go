@@ -26,12 +26,12 @@ func TestProvenStandsAlone(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			l := historyOf(tc.tale.Evidence()).losses[0]
 			d := l.decision
-			if !d.is(tc.want) || len(d.rest) != 0 {
-				t.Errorf("%s with alternatives %v, want %s alone", d.class(), d.rest, tc.want)
+			if !d.is(tc.want) || len(d.alternatives) != 0 {
+				t.Errorf("%s with alternatives %v, want %s alone", d.class(), d.alternatives, tc.want)
 			}
-			for _, v := range d.views {
-				if v.Class != tc.want && (v.fit != excluded || l.because(v) == "") {
-					t.Errorf("%s is left (%v): %q", v.Class, v.fit, l.because(v))
+			for _, v := range d.assessments {
+				if v.Class != tc.want && (v.fit != excluded || l.explainAssessment(v) == "") {
+					t.Errorf("%s is left (%v): %q", v.Class, v.fit, l.explainAssessment(v))
 				}
 			}
 		})
@@ -41,10 +41,10 @@ func TestProvenStandsAlone(t *testing.T) {
 // Two proofs of different families contradict each other: no answer is better
 // than one of them.
 func TestTwoProofsAreUndecided(t *testing.T) {
-	d := decision{views: []view{{&rebalanceTimeout, proven, ""}, {&coordinatorTrouble, proven, ""}, {&sessionTimeout, fits, ""}}}
-	d.leaveProven()
-	if d.views[2].fit != excluded || d.views[0].fit != proven || d.views[1].fit != proven || families(d.views[:2]) != 2 {
-		t.Errorf("%+v", d.views)
+	d := decision{assessments: []assessment{{&rebalanceTimeout, proven, ""}, {&coordinatorTrouble, proven, ""}, {&sessionTimeout, fits, ""}}}
+	d.excludeUnproven()
+	if d.assessments[2].fit != excluded || d.assessments[0].fit != proven || d.assessments[1].fit != proven || countFamilies(d.assessments[:2]) != 2 {
+		t.Errorf("%+v", d.assessments)
 	}
 }
 
@@ -68,10 +68,10 @@ func TestHeldUpNeedsMoreThanASession(t *testing.T) {
 		{45, 300, 290, true, 295, 299.2, false}, // sooner than the rebalance timeout
 	} {
 		l := &loss{
-			m:    diagnose.RecordMember{SessionTimeoutMS: int32(tc.session * 1000), RebalanceTimeoutMS: int32(tc.reb * 1000)},
-			wait: waiting{seen: true, begun: tc.Lower, held: synthetic.Lasting(tc.held), least: synthetic.Lasting(tc.least), most: synthetic.Lasting(tc.most)},
+			member: diagnose.RecordMember{SessionTimeoutMS: int32(tc.session * 1000), RebalanceTimeoutMS: int32(tc.reb * 1000)},
+			wait:   rebalanceWait{seen: true, begun: tc.Lower, listedFor: synthetic.Lasting(tc.held), least: synthetic.Lasting(tc.least), most: synthetic.Lasting(tc.most)},
 		}
-		if got := l.heldUp(); got != tc.want {
+		if got := l.blockedRebalance(); got != tc.want {
 			t.Errorf("%+v: %v", tc, got)
 		}
 	}
@@ -80,9 +80,9 @@ func TestHeldUpNeedsMoreThanASession(t *testing.T) {
 func TestStaticOversleptIsAnInterval(t *testing.T) {
 	l := func(lo, hi float64) *loss {
 		return &loss{
-			s:   &groupHistory{g: &diagnose.Group{}},
-			m:   diagnose.RecordMember{InstanceID: "a", SessionTimeoutMS: 45_000, RebalanceTimeoutMS: 300_000},
-			sil: silence{known: true, lo: synthetic.Lasting(lo), hi: synthetic.Lasting(hi), rhythm: 5 * time.Second},
+			history: &groupHistory{group: &diagnose.Group{}},
+			member:  diagnose.RecordMember{InstanceID: "a", SessionTimeoutMS: 45_000, RebalanceTimeoutMS: 300_000},
+			silence: silence{known: true, shortest: synthetic.Lasting(lo), longest: synthetic.Lasting(hi), commitInterval: 5 * time.Second},
 		}
 	}
 	for _, tc := range []struct {
@@ -94,7 +94,7 @@ func TestStaticOversleptIsAnInterval(t *testing.T) {
 		{366, 370, false},   // later than both, a heartbeat and a commit
 		{10, 350, false},    // a slow survivor may explain all of it
 	} {
-		if got := l(tc.lo, tc.hi).staticOverslept(); got != tc.want {
+		if got := l(tc.lo, tc.hi).staticExceededPollLimit(); got != tc.want {
 			t.Errorf("silent %v to %v s: %v", tc.lo, tc.hi, got)
 		}
 	}
@@ -121,7 +121,7 @@ func TestSteadyRefusals(t *testing.T) {
 		{"three in 90 s", at(150, 100, 60), 0, false},
 		{"one burst and two stragglers", append([]facts.Step{{From: synthetic.Ago(synthetic.Lasting(315)), At: synthetic.Ago(synthetic.Lasting(300)), N: 100}}, at(180, 60)...), 0, false},
 	} {
-		if got := goOn(tc.steps, tc.held); got != tc.want {
+		if got := rejectionsPersist(tc.steps, tc.held); got != tc.want {
 			t.Errorf("%s: %v", tc.name, got)
 		}
 	}
@@ -134,7 +134,7 @@ func TestStormSources(t *testing.T) {
 		}
 		e := c.Ev.Sorted()
 		s := NewMembership(facts.New(&e, diagnose.DefaultLimits())).histories[0]
-		if x := s.storm(); x.n < 3 || x.cite.Path == "" || !x.from.Before(x.to) {
+		if x := s.countRebalances(); x.n < 3 || x.cite.Path == "" || !x.from.Before(x.to) {
 			t.Errorf("%s: %+v", c.Name, x)
 		}
 	}
@@ -142,7 +142,7 @@ func TestStormSources(t *testing.T) {
 	x := synthetic.Restless(3)
 	x.Started = synthetic.Ago(synthetic.Lasting(485))
 	s := historyOf(x.Evidence())
-	if !s.afterCoordinatorStart(s.storm()) {
+	if !s.afterCoordinatorStart(s.countRebalances()) {
 		t.Error("rebalances right after the coordinator's start are taken for a storm")
 	}
 }
@@ -155,9 +155,9 @@ func TestTroubleCovers(t *testing.T) {
 	e.Groups = append(e.Groups, other)
 	e = e.Sorted()
 	f := NewMembership(facts.New(&e, diagnose.DefaultLimits()))
-	i := slices.IndexFunc(f.histories, func(s *groupHistory) bool { return s.g.ID == "orders" })
-	mine := f.histories[i].decidedFor(diagnose.CoordinatorTrouble)
-	cause := diagnose.NewFinding(diagnose.CoordinatorTrouble, troubleOutcome(f, 2, mine), nil)
+	i := slices.IndexFunc(f.histories, func(s *groupHistory) bool { return s.group.ID == "orders" })
+	mine := f.histories[i].lossesDecidedFor(diagnose.CoordinatorTrouble)
+	cause := diagnose.NewFinding(diagnose.CoordinatorTrouble, buildCoordinatorOutcome(f, 2, mine), nil)
 	loss := func(group string, at time.Time) diagnose.Finding {
 		return diagnose.Finding{Class: diagnose.SessionTimeout, Subject: facts.OfGroup(group), At: at}
 	}
@@ -171,7 +171,7 @@ func TestTroubleCovers(t *testing.T) {
 		{"another coordinator", loss("elsewhere", synthetic.Ago(synthetic.Lasting(133))), false},
 		{"rebalances", diagnose.Finding{Class: diagnose.RebalanceStorm, Subject: facts.OfGroup("orders")}, true},
 	} {
-		if got := troubleCovers(f.Facts, cause, tc.s); got != tc.want {
+		if got := coordinatorCovers(f.Facts, cause, tc.s); got != tc.want {
 			t.Errorf("%s: %v", tc.name, got)
 		}
 	}

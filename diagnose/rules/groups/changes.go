@@ -10,30 +10,31 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// changes is what a storm's rebalances are about: what changed in half of them or more. A
-// member that joined once, when the group was started, is not what the seven after it were
-// about; one that joins a group with a cooperative assignor makes two.
-type changes struct {
+// stormChanges is what changed in at least half of a storm's rebalances. One member that joined once doesn't
+// explain seven later rebalances.
+type stormChanges struct {
 	// kind is scaling, metadata, assignor or unknown, as the fact "changed" has it.
 	kind, words string
 	joined      int
 	cites       []diagnose.Citation
 }
 
-func (s *groupHistory) changedIn() changes {
-	rounds := s.rounds()
+// findChanges says what changed in at least half of the window's rebalances: members, partitions or the
+// assignor.
+func (s *groupHistory) findChanges() stormChanges {
+	rounds := s.listGenerations()
 	if len(rounds) == 0 {
-		return s.joinedBySnapshots()
+		return s.findJoinsInSnapshots()
 	}
-	var c changes
+	var c stormChanges
 	topics, sizes, last := []string{}, map[string]int{}, rounds[len(rounds)-1]
-	resize(sizes, rounds[0])
+	updatePartitionCounts(sizes, rounds[0])
 	joins, resizes, assignors := 0, 0, 0
 	for i, r := range rounds[1:] {
-		if n := newcomers(rounds[i], r); n > 0 {
+		if n := countNewMembers(rounds[i], r); n > 0 {
 			joins, c.joined = joins+1, c.joined+n
 		}
-		if changed := resize(sizes, r); len(changed) > 0 {
+		if changed := updatePartitionCounts(sizes, r); len(changed) > 0 {
 			resizes, topics = resizes+1, append(topics, changed...)
 		}
 		if r.Assignor != rounds[i].Assignor {
@@ -44,52 +45,51 @@ func (s *groupHistory) changedIn() changes {
 	case joins > 0 && joins >= max(half, resizes):
 		c.kind, c.words = "scaling", say.Plural(c.joined, "member joined", "members joined")
 	case resizes > 0 && resizes >= half:
-		c.kind, c.words = "metadata", "the number of assigned partitions of "+firstNames(facts.Unique(topics))+" changed"
+		c.kind, c.words = "metadata", "the number of assigned partitions of "+joinFirstNames(facts.Unique(topics))+" changed"
 	case assignors > 0 && assignors >= half:
 		c.kind, c.words = "assignor", "the assignor changed, to "+last.Assignor+" at last"
 	default:
-		return changes{kind: "unknown", words: s.nothingChanged(), joined: c.joined}
+		return stormChanges{kind: "unknown", words: s.describeNoChange(), joined: c.joined}
 	}
-	c.cites = []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(s.g.ID, "history.records"), c.words+" by "+say.Clock(last.At), s.g.History.Reading)}
+	c.cites = []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(s.group.ID, "history.records"), c.words+" by "+say.Clock(last.At), s.group.History.Reading)}
 	return c
 }
 
-func (s *groupHistory) nothingChanged() string {
+// describeNoChange words a storm in which no change was seen.
+func (s *groupHistory) describeNoChange() string {
 	if !s.baselineKnown() {
 		return "no change of members, topics or partitions is visible, so a client may ask for them (a changing subscription, enforceRebalance, or a topic pattern)"
 	}
 	return "the members, topics and partitions stayed the same, so a client asks for them (a changing subscription, enforceRebalance, or a topic pattern)"
 }
 
-// joinedBySnapshots is all that looks show where there is no record of a rebalance: members
-// that are listed for the first time.
-func (s *groupHistory) joinedBySnapshots() changes {
-	c := changes{kind: "unknown", words: s.nothingChanged()}
-	for i, x := range s.seen {
-		if i > 0 && x.from.After(s.f.From()) && len(s.fresh[i]) > 0 {
-			c.joined += len(s.fresh[i])
+// findJoinsInSnapshots stands in for findChanges without records: snapshots only show members that are new.
+func (s *groupHistory) findJoinsInSnapshots() stormChanges {
+	c := stormChanges{kind: "unknown", words: s.describeNoChange()}
+	for i, x := range s.listings {
+		if i > 0 && x.from.After(s.facts.From()) && len(s.newMembers[i]) > 0 {
+			c.joined += len(s.newMembers[i])
 			c.cites = []diagnose.Citation{facts.Cite(x.path, say.Plural(c.joined, "member", "members")+" more by "+say.Clock(x.from), x.reading)}
 		}
 	}
-	if 2*c.joined >= s.storm().n {
+	if 2*c.joined >= s.countRebalances().n {
 		c.kind, c.words = "scaling", say.Plural(c.joined, "member joined", "members joined")
 	}
 	return c
 }
 
-// rounds are the memberships in the window, one a generation, with the one before it: the
-// last record of each, since those of a KIP-848 group show step by step how its members
-// take up their partitions.
-func (s *groupHistory) rounds() []diagnose.GroupRecord {
+// listGenerations returns the last record of each generation in the window, and the one before the window. A
+// KIP-848 group writes several records an epoch.
+func (s *groupHistory) listGenerations() []diagnose.GroupRecord {
 	var out []diagnose.GroupRecord
-	if !s.g.History.Usable() {
+	if !s.group.History.Usable() {
 		return nil
 	}
-	for _, r := range s.g.History.Records {
-		if len(r.Members) == 0 || r.At.After(s.f.At()) {
+	for _, r := range s.group.History.Records {
+		if len(r.Members) == 0 || r.At.After(s.facts.At()) {
 			continue
 		}
-		if n := len(out); n > 0 && (out[n-1].Generation == r.Generation || n == 1 && r.At.Before(s.f.From())) {
+		if n := len(out); n > 0 && (out[n-1].Generation == r.Generation || n == 1 && r.At.Before(s.facts.From())) {
 			out = out[:n-1]
 		}
 		out = append(out, r)
@@ -97,15 +97,16 @@ func (s *groupHistory) rounds() []diagnose.GroupRecord {
 	return out
 }
 
-func newcomers(a, b diagnose.GroupRecord) int {
+// countNewMembers counts the members of record b that record a doesn't have.
+func countNewMembers(a, b diagnose.GroupRecord) int {
 	had := idSet(a.Members)
 	return len(slices.DeleteFunc(slices.Clone(b.Members), func(m diagnose.RecordMember) bool { return had[m.ID] }))
 }
 
-// resize takes over how many partitions of each topic are assigned, and returns the topics
-// with a change. With a cooperative assignor, and in a KIP-848 group, fewer are no change:
-// a partition is nobody's between two steps of a rebalance.
-func resize(sizes map[string]int, r diagnose.GroupRecord) []string {
+// updatePartitionCounts updates sizes, the number of assigned partitions by topic, from a record, and returns
+// the topics that changed. Under a cooperative assignor or KIP-848 a lower count is no change: a partition has
+// no owner between two steps of a rebalance.
+func updatePartitionCounts(sizes map[string]int, r diagnose.GroupRecord) []string {
 	now := map[string]int{}
 	for topic := range sizes {
 		now[topic] = 0

@@ -16,39 +16,40 @@ import (
 // samples of 30 s.
 const pollMemory = 60 * time.Second
 
+// newClientView reads the lost member's own poll metrics around its loss.
 func newClientView(l *loss) clientView {
-	if !l.s.f.Evidence.ClientsReading.Usable() {
+	if !l.history.facts.Evidence.ClientsReading.Usable() {
 		return clientView{why: "client metrics are not in Prometheus"}
 	}
 	c, why := l.pickClient()
 	if c == nil {
 		return clientView{why: why}
 	}
-	from, to := l.clientSpan()
-	v := clientView{known: true, gap: longestGap(c, from, to), covered: l.scrapedThrough(c)}
-	v.poll, v.cite = peak(c, diagnose.SignalPollMax, from, to, time.Millisecond, "longest time between two polls %s")
-	waiting, cite := peak(c, diagnose.SignalLastPoll, from, to, time.Second, "last poll %s ago")
-	if v.waiting = waiting; waiting > v.poll {
+	from, to := l.clientMetricsSpan()
+	v := clientView{known: true, scrapeGap: longestScrapeGap(c, from, to), scrapedWhileSilent: l.wasScrapedWhileSilent(c)}
+	v.longestPoll, v.cite = findPeak(c, diagnose.SignalPollMax, from, to, time.Millisecond, "longest time between two polls %s")
+	waiting, cite := findPeak(c, diagnose.SignalLastPoll, from, to, time.Second, "last poll %s ago")
+	if v.sinceLastPoll = waiting; waiting > v.longestPoll {
 		v.cite = cite
 	}
-	v.waited = len(within(c, diagnose.SignalLastPoll, from, l.by)) > 0
-	v.after = l.back != nil && len(within(c, diagnose.SignalPollMax, l.back.at, to)) > 0
-	v.lived = v.covered && v.gap == 0 && moved(c, l.by, to)
-	if v.cite.Path == "" && v.gap == 0 {
+	v.hasLastPollAge = len(clientSamples(c, diagnose.SignalLastPoll, from, l.droppedBy)) > 0
+	v.scrapedAfterRejoin = l.rejoin != nil && len(clientSamples(c, diagnose.SignalPollMax, l.rejoin.at, to)) > 0
+	v.ranOn = v.scrapedWhileSilent && v.scrapeGap == 0 && anyMetricChanged(c, l.droppedBy, to)
+	if v.cite.Path == "" && v.scrapeGap == 0 {
 		return clientView{why: "the client's poll metrics have no samples around the eviction"}
 	}
 	return v
 }
 
-// clientSpan is the time in which the cause shows in client metrics.
-func (l *loss) clientSpan() (from, to time.Time) {
-	from = l.quietSince()
-	if !l.sil.known {
-		from = facts.Earliest(from, l.after.Add(-max(l.rebalance(), l.session(), time.Minute)))
+// clientMetricsSpan is the time in which the client's metrics can show why it was lost.
+func (l *loss) clientMetricsSpan() (from, to time.Time) {
+	from = l.silentSince()
+	if !l.silence.known {
+		from = facts.Earliest(from, l.droppedAfter.Add(-max(l.rebalanceTimeout(), l.sessionTimeout(), time.Minute)))
 	}
-	to = l.s.f.At()
-	if l.back != nil {
-		to = facts.Earliest(to, l.back.at.Add(pollMemory))
+	to = l.history.facts.At()
+	if l.rejoin != nil {
+		to = facts.Earliest(to, l.rejoin.at.Add(pollMemory))
 	}
 	return from, to
 }
@@ -57,31 +58,30 @@ func (l *loss) clientSpan() (from, to time.Time) {
 // where several share it.
 func (l *loss) pickClient() (*diagnose.Client, string) {
 	var named, here []*diagnose.Client
-	for i := range l.s.f.Evidence.Clients {
-		c := &l.s.f.Evidence.Clients[i]
-		if c.ClientID != l.m.ClientID {
+	for i := range l.history.facts.Evidence.Clients {
+		c := &l.history.facts.Evidence.Clients[i]
+		if c.ClientID != l.member.ClientID {
 			continue
 		}
 		named = append(named, c)
-		if host := strings.TrimPrefix(l.m.Host, "/"); host != "" && strings.HasPrefix(c.Instance, host) {
+		if host := strings.TrimPrefix(l.member.Host, "/"); host != "" && strings.HasPrefix(c.Instance, host) {
 			here = append(here, c)
 		}
 	}
 	switch {
 	case len(named) == 0:
-		return nil, "no client metrics of " + l.m.ClientID
+		return nil, "no client metrics of " + l.member.ClientID
 	case len(named) == 1:
 		return named[0], ""
 	case len(here) == 1:
 		return here[0], ""
 	default:
-		return nil, fmt.Sprintf("%d clients share the id %s", len(named), l.m.ClientID)
+		return nil, fmt.Sprintf("%d clients share the id %s", len(named), l.member.ClientID)
 	}
 }
 
-// within are the samples of a signal in a span, those of all its series in the order of
-// time.
-func within(c *diagnose.Client, s diagnose.Signal, from, to time.Time) []diagnose.Sample {
+// clientSamples returns the samples of all series of a client's signal in a span, in the order of time.
+func clientSamples(c *diagnose.Client, s diagnose.Signal, from, to time.Time) []diagnose.Sample {
 	var out []diagnose.Sample
 	for _, ch := range facts.Chains(c.Signals[s]) {
 		for _, x := range ch {
@@ -94,9 +94,9 @@ func within(c *diagnose.Client, s diagnose.Signal, from, to time.Time) []diagnos
 	return out
 }
 
-// peak is the highest value of a gauge in a span, as a time, and what it means in words.
-func peak(c *diagnose.Client, s diagnose.Signal, from, to time.Time, unit time.Duration, words string) (time.Duration, diagnose.Citation) {
-	all := within(c, s, from, to)
+// findPeak returns the highest value of a client's gauge in a span as a duration, and its citation.
+func findPeak(c *diagnose.Client, s diagnose.Signal, from, to time.Time, unit time.Duration, words string) (time.Duration, diagnose.Citation) {
+	all := clientSamples(c, s, from, to)
 	if len(all) == 0 {
 		return 0, diagnose.Citation{}
 	}
@@ -105,9 +105,9 @@ func peak(c *diagnose.Client, s diagnose.Signal, from, to time.Time, unit time.D
 	return d, facts.Cite("clients["+c.ClientID+"]."+string(s), fmt.Sprintf(words, say.Seconds(d)), c.Signals[s].Reading)
 }
 
-// longestGap is the longest time without a scrape that touches a span, 0 where it is
-// nothing unusual.
-func longestGap(c *diagnose.Client, from, to time.Time) time.Duration {
+// longestScrapeGap is the longest time between two scrapes of a client that overlaps a span; 0 up to 2.5 scrape
+// intervals.
+func longestScrapeGap(c *diagnose.Client, from, to time.Time) time.Duration {
 	m := c.Signals[diagnose.SignalPollMax]
 	if len(m.Series) == 0 {
 		m = c.Signals[diagnose.SignalLastHeartbeat]
@@ -123,19 +123,18 @@ func longestGap(c *diagnose.Client, from, to time.Time) time.Duration {
 	return longest
 }
 
-// scrapedThrough says that no part of the silence as long as a session timeout
-// less a heartbeat is without a scrape of the client.
-func (l *loss) scrapedThrough(c *diagnose.Client) bool {
-	need, from := l.silentAtLeast(), l.quietSince()
+// wasScrapedWhileSilent reports whether the client's scrapes leave no room for a freeze that would end its
+// session.
+func (l *loss) wasScrapedWhileSilent(c *diagnose.Client) bool {
+	need, from := l.minSilenceToExpire(), l.silentSince()
 	return need > 0 && slices.ContainsFunc([]diagnose.Signal{diagnose.SignalLastPoll, diagnose.SignalPollMax}, func(s diagnose.Signal) bool {
-		scrapes := sampleTimes(within(c, s, from, l.by))
-		return len(scrapes) > 0 && longestPause(scrapes, from, l.by) < need
+		scrapes := sampleTimes(clientSamples(c, s, from, l.droppedBy))
+		return len(scrapes) > 0 && longestPause(scrapes, from, l.droppedBy) < need
 	})
 }
 
-// moved says that a value of the client was scraped in a span and differs from the
-// one before.
-func moved(c *diagnose.Client, from, to time.Time) bool {
+// anyMetricChanged reports whether one of the client's metrics changed its value in a span.
+func anyMetricChanged(c *diagnose.Client, from, to time.Time) bool {
 	for _, m := range c.Signals {
 		for _, ch := range facts.Chains(m) {
 			for i := 1; i < len(ch); i++ {
@@ -148,54 +147,56 @@ func moved(c *diagnose.Client, from, to time.Time) bool {
 	return false
 }
 
-// longest is the longest stall that the client's metrics show.
-func (v clientView) longest() time.Duration { return max(v.poll, v.waiting, v.gap) }
+// longestStall is the longest stall that the client's metrics show.
+func (v clientView) longestStall() time.Duration {
+	return max(v.longestPoll, v.sinceLastPoll, v.scrapeGap)
+}
 
-// stoodStill says whether the process stood still for the member's session
-// timeout: its polls or its scrapes have a hole that long. One that is long enough
-// only with an unusual heartbeat interval leaves it open.
-func (l *loss) stoodStill() diagnose.Answer {
-	need := l.silentAtLeast()
+// processFroze tells from the client's metrics whether its process froze for a session timeout: its polls or its
+// scrapes then have a gap that long. A gap that is only long enough with an unusual heartbeat interval leaves it
+// unknown.
+func (l *loss) processFroze() diagnose.Answer {
+	need := l.minSilenceToExpire()
 	switch {
 	case !l.client.known || need <= 0:
 		return diagnose.Unknown
-	case l.busyAlive():
+	case l.ranWithoutPolling():
 		return diagnose.Unknown
-	case l.client.longest() >= l.surelySilent():
+	case l.client.longestStall() >= l.silenceSureToExpire():
 		return diagnose.Yes
-	case l.client.longest() >= need:
+	case l.client.longestStall() >= need:
 		return diagnose.Unknown
-	case l.client.covered && l.client.waited:
+	case l.client.scrapedWhileSilent && l.client.hasLastPollAge:
 		return diagnose.No
-	case l.back != nil && l.client.after && l.client.poll > 0:
+	case l.rejoin != nil && l.client.scrapedAfterRejoin && l.client.longestPoll > 0:
 		return diagnose.No
 	default:
 		return diagnose.Unknown
 	}
 }
 
-// coversDrop says that the client's own metrics show what its process did while the
-// member was silent: they were scraped all through it, or after its return, when the
-// longest poll is still remembered.
-func (l *loss) coversDrop() bool {
-	return l.client.known && (l.client.covered && l.client.gap < l.silentAtLeast() || l.client.after)
+// metricsCoverSilence reports whether the client's metrics show what its process did while the member was
+// silent: they were scraped all through, or so soon after its return that they still hold the longest poll.
+func (l *loss) metricsCoverSilence() bool {
+	return l.client.known && (l.client.scrapedWhileSilent && l.client.scrapeGap < l.minSilenceToExpire() || l.client.scrapedAfterRejoin)
 }
 
-// busyAlive says that the process was scraped all through the silence and did not
-// poll in that time: it was neither frozen nor gone, its polling thread was held.
-func (l *loss) busyAlive() bool {
-	need := l.silentAtLeast()
-	return l.client.known && l.client.covered && l.client.waited && need > 0 && l.client.waiting >= need
+// ranWithoutPolling reports whether the process answered scrapes while the member was silent, but didn't poll:
+// only its polling thread was blocked.
+func (l *loss) ranWithoutPolling() bool {
+	need := l.minSilenceToExpire()
+	return l.client.known && l.client.scrapedWhileSilent && l.client.hasLastPollAge && need > 0 && l.client.sinceLastPoll >= need
 }
 
-// overslept says whether the time between two polls reached the poll limit.
-func (l *loss) overslept() diagnose.Answer {
+// exceededPollLimit tells from the client's metrics whether the time between two polls reached
+// max.poll.interval.ms.
+func (l *loss) exceededPollLimit() diagnose.Answer {
 	switch {
-	case !l.client.known || l.rebalance() == 0:
+	case !l.client.known || l.rebalanceTimeout() == 0:
 		return diagnose.Unknown
-	case max(l.client.poll, l.client.waiting) >= l.rebalance():
+	case max(l.client.longestPoll, l.client.sinceLastPoll) >= l.rebalanceTimeout():
 		return diagnose.Yes
-	case l.back != nil && l.client.after && l.client.poll > 0:
+	case l.rejoin != nil && l.client.scrapedAfterRejoin && l.client.longestPoll > 0:
 		return diagnose.No
 	default:
 		return diagnose.Unknown
@@ -210,36 +211,35 @@ type pace struct {
 	missing           string
 }
 
-// timePerRecord takes the pace from the member's last commits before it fell silent. They
-// show it only while the next record was waiting, else they show the producers' pace.
-func (l *loss) timePerRecord() pace {
-	if !l.sil.known {
+// measureTimePerRecord derives the processing time from the member's last commits. That needs a backlog: without
+// one, commits show the producers' pace.
+func (l *loss) measureTimePerRecord() pace {
+	if !l.silence.known {
 		return pace{missing: "its commits are not known"}
 	}
-	own := l.s.requests(l.m.ID, time.Time{}, l.sil.last)
-	own = own[max(0, len(own)-minRhythm-1):]
-	from, to := l.commitAt(own[0]), l.sil.last
-	records := l.s.movedOn(l.m.ID, from, to)
-	if len(own) < minRhythm || records == 0 {
-		return pace{missing: fmt.Sprintf("it did not commit new records %d times before it fell silent", minRhythm)}
+	own := l.history.listCommitRequests(l.member.ID, time.Time{}, l.silence.lastCommit)
+	own = own[max(0, len(own)-minCommitRequests-1):]
+	from, to := l.commitAt(own[0]), l.silence.lastCommit
+	records := l.history.countCommittedRecords(l.member.ID, from, to)
+	if len(own) < minCommitRequests || records == 0 {
+		return pace{missing: fmt.Sprintf("it did not commit new records %d times before it fell silent", minCommitRequests)}
 	}
 	each := to.Sub(from) / time.Duration(records)
 	switch {
-	case !l.s.g.LagReading.Usable():
+	case !l.history.group.LagReading.Usable():
 		return pace{atMost: each, missing: "the group's lag at that time was not read, so its commits may show the producers' pace"}
-	case !l.s.backlog(from, to, to.Sub(from)/time.Duration(len(own)-1)):
+	case !l.history.hadBacklogIn(from, to, to.Sub(from)/time.Duration(len(own)-1)):
 		return pace{atMost: each, missing: "the group had no backlog that was seen twice, so its commits may show the producers' pace"}
 	default:
 		return pace{perRecord: each}
 	}
 }
 
-// movedOn is how many records a member got done in a span by its commits, or the whole
-// group where none is named.
-func (s *groupHistory) movedOn(id string, from, to time.Time) int64 {
+// countCommittedRecords is how far a member's commits advanced in a span; with an empty id, the whole group's.
+func (s *groupHistory) countCommittedRecords(id string, from, to time.Time) int64 {
 	var n int64
 	last := map[diagnose.TopicPartition]int64{}
-	for i, c := range s.g.History.Commits {
+	for i, c := range s.group.History.Commits {
 		if c.At.Before(from.Add(-sameRequest)) || c.At.After(to) || id != "" && s.owners[i] != id {
 			continue
 		}
@@ -251,13 +251,12 @@ func (s *groupHistory) movedOn(id string, from, to time.Time) int64 {
 	return n
 }
 
-// backlog says that two looks before the end of a span saw more to do than a group leaves
-// that keeps up: what comes in 10 s, or between a few commits. Later looks do not count,
-// since the stall makes a lag of its own.
-func (s *groupHistory) backlog(from, to time.Time, every time.Duration) bool {
-	usual := float64(s.movedOn("", from, to)) / to.Sub(from).Seconds() * max(3*every, 10*time.Second).Seconds()
+// hadBacklogIn reports whether the group was behind in a span: at least two lag samples, each above what it
+// reads in 10 s or in three commit intervals. Later samples don't count, since the stall itself makes lag.
+func (s *groupHistory) hadBacklogIn(from, to time.Time, every time.Duration) bool {
+	usual := float64(s.countCommittedRecords("", from, to)) / to.Sub(from).Seconds() * max(3*every, 10*time.Second).Seconds()
 	looks := 0
-	for _, x := range s.g.Lag {
+	for _, x := range s.group.Lag {
 		if x.At.Before(from.Add(-time.Minute)) || x.At.After(to) {
 			continue
 		}

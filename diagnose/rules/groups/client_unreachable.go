@@ -14,13 +14,13 @@ var clientUnreachable = lossCause{
 		Corroboration: []string{"the old member id was used after the eviction"},
 		Source:        "measured: from the broker a silent network and a stalled process look the same; time-between-poll-max is at most 1.1 s in the first and as long as the stall (10.0 to 20.0 s) in the second",
 	},
-	returns: true, recurs: true, otherwise: "a silent network looks the same from the broker",
+	returns: true, recurs: true, defaultReason: "a silent network looks the same from the broker",
 	cause: says("its network", "their network", "failed"),
 	describeCheck: func(l *loss) string {
-		return fmt.Sprintf("“Session timed out” in the log of client %s while it was away: its network failed.", l.m.ClientID)
+		return fmt.Sprintf("“Session timed out” in the log of client %s while it was away: its network failed.", l.member.ClientID)
 	},
 	missing: func(l *loss) []string {
-		if l.sil.known {
+		if l.silence.known {
 			return nil
 		}
 		return []string{"how long it was silent: its commits were not read"}

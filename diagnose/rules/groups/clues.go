@@ -28,22 +28,22 @@ type clue struct {
 	opens []diagnose.Class
 }
 
-var table = [...]clue{
+var clueTable = [...]clue{
 	// It left, or it did not.
 	{
-		says: "it left by itself ({leaves})", seen: (*loss).left,
+		says: "it left by itself ({leaves})", seen: (*loss).sentLeave,
 		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.JoinSyncRace},
 	},
 	{
-		says: "it left by itself, and its member id wasn't used again", seen: func(l *loss) bool { return l.left() && !l.calledBack() },
+		says: "it left by itself, and its member id wasn't used again", seen: func(l *loss) bool { return l.sentLeave() && !l.usedOldID() },
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.CoordinatorTrouble},
 	},
 	{
-		says: "it didn't leave by itself", seen: (*loss).stayed,
+		says: "it didn't leave by itself", seen: (*loss).sentNoLeave,
 		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.RollingDeploy, diagnose.RemovedByAdmin},
 	},
 	{
-		says: "several members left at once, with fewer requests than members ({leaves})", seen: (*loss).batch,
+		says: "several members left at once, with fewer requests than members ({leaves})", seen: (*loss).leftInOneRequest,
 		fits: []diagnose.Class{diagnose.RemovedByAdmin}, doubts: []diagnose.Class{diagnose.RollingDeploy},
 	},
 	{
@@ -51,60 +51,60 @@ var table = [...]clue{
 		opens: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
-		says: "a clean shutdown would have committed first", seen: (*loss).silentBeforeLeaving,
+		says: "a clean shutdown would have committed first", seen: (*loss).wasSilentBeforeLeaving,
 		excludes: []diagnose.Class{diagnose.RollingDeploy},
 	},
 
 	{
-		says: "it went right after a commit ({silence}) and sent nothing more, as a closed client does", seen: func(l *loss) bool { return l.leftAtOnce() && !l.sil.idle && !l.calledBack() },
+		says: "it went right after a commit ({silence}) and sent nothing more, as a closed client does", seen: func(l *loss) bool { return l.leftRightAfterCommit() && !l.silence.idle && !l.usedOldID() },
 		fits: []diagnose.Class{diagnose.RollingDeploy},
 	},
 
 	// Its process lived, or it did not.
 	{
-		says: "it sent requests after the eviction, so its process lived", seen: (*loss).calledBack,
+		says: "it sent requests after the eviction, so its process lived", seen: (*loss).usedOldID,
 		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.RollingDeploy},
 	},
 	{
-		says: "it used its old member id again, which a client that leaves forgets", seen: func(l *loss) bool { return l.calledBack() && l.s.classic() },
+		says: "it used its old member id again, which a client that leaves forgets", seen: func(l *loss) bool { return l.usedOldID() && l.history.isClassic() },
 		excludes: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
 		says: "it came back as a new process: its old member id wasn't used again", seen: func(l *loss) bool {
-			return l.back != nil && l.called.answer == diagnose.No && !l.mayHaveLeftAtPollLimit()
+			return l.rejoin != nil && l.oldIDUse.answer == diagnose.No && !l.mayHaveLeftAtPollLimit()
 		},
 		excludes: []diagnose.Class{diagnose.ClientUnreachable}, fits: []diagnose.Class{diagnose.ProcessGone}, doubts: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
-		says: "it came back with its old member id, so it's the same process", seen: func(l *loss) bool { return l.back != nil && l.back.sameID },
+		says: "it came back with its old member id, so it's the same process", seen: func(l *loss) bool { return l.rejoin != nil && l.rejoin.sameID },
 		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.RollingDeploy}, fits: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
-		says: "it came back with its old member id and wasn't rejected, so it had left by itself", seen: func(l *loss) bool { return l.back != nil && l.back.sameID && l.called.answer == diagnose.No },
+		says: "it came back with its old member id and wasn't rejected, so it had left by itself", seen: func(l *loss) bool { return l.rejoin != nil && l.rejoin.sameID && l.oldIDUse.answer == diagnose.No },
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable}, fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it has stayed away for longer than a pause takes ({away})", seen: func(l *loss) bool { return l.longGone() && !l.calledBack() && !l.mayHaveBeenClosed() },
+		says: "it has stayed away for longer than a pause takes ({away})", seen: func(l *loss) bool { return l.isLongGone() && !l.usedOldID() && !l.mayHaveBeenClosed() },
 		fits: []diagnose.Class{diagnose.ProcessGone}, doubts: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
 	{
-		says: "what it did before it was evicted isn't visible", seen: func(l *loss) bool { return !l.stayed() && (!l.sil.known || l.sil.idle) },
+		says: "what it did before it was evicted isn't visible", seen: func(l *loss) bool { return !l.sentNoLeave() && (!l.silence.known || l.silence.idle) },
 		doubts: []diagnose.Class{diagnose.ProcessGone},
 	},
 	{
-		says: "a new process of the same client took its place", seen: func(l *loss) bool { return l.tookOver() || l.likeOthers() },
+		says: "a new process of the same client took its place", seen: func(l *loss) bool { return l.wasTakenOver() || l.wasReplacedLikeOthers() },
 		fits: []diagnose.Class{diagnose.ProcessReplaced}, doubts: []diagnose.Class{diagnose.ProcessGone, diagnose.SessionTimeout},
 	},
 	{
-		says: "its successor was there before it was evicted", seen: func(l *loss) bool { return l.tookOver() && !l.sharedClient() },
+		says: "its successor was there before it was evicted", seen: func(l *loss) bool { return l.wasTakenOver() && !l.sharesClientID() },
 		excludes: []diagnose.Class{diagnose.ProcessGone},
 	},
 	{
-		says: "a new member of the same client was listed beside it", seen: func(l *loss) bool { return l.beside != "" },
+		says: "a new member of the same client was listed beside it", seen: func(l *loss) bool { return l.successor != "" },
 		opens: []diagnose.Class{diagnose.ProcessReplaced},
 	},
 	{
-		says: "its pod ended ({pod})", seen: func(l *loss) bool { return l.pod.ended == diagnose.Yes && !l.calledBack() },
+		says: "its pod ended ({pod})", seen: func(l *loss) bool { return l.pod.ended == diagnose.Yes && !l.usedOldID() },
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.PollInterval, diagnose.PollIntervalStatic}, fits: []diagnose.Class{diagnose.ProcessGone},
 	},
 	{
@@ -114,107 +114,111 @@ var table = [...]clue{
 
 	// How long it had been silent, against its timeouts.
 	{
-		says: "it had committed within session.timeout.ms ({session})", seen: (*loss).leftAtOnce,
+		says: "it had committed within session.timeout.ms ({session})", seen: (*loss).leftRightAfterCommit,
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.PollIntervalStatic, diagnose.SickLeader},
 	},
 	{
-		says: "it went right after a commit ({silence}), and so does a member that somebody removes", seen: func(l *loss) bool { return l.leftAtOnce() && l.called.answer != diagnose.No },
+		says: "it went right after a commit ({silence}), and so does a member that somebody removes", seen: func(l *loss) bool { return l.leftRightAfterCommit() && l.oldIDUse.answer != diagnose.No },
 		opens: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
-		says: "a LeaveGroup request took it out ({leaves}), and it used its old member id afterwards", seen: func(l *loss) bool { return l.left() && l.calledBack() && l.stoodStill() != diagnose.Yes },
+		says: "a LeaveGroup request took it out ({leaves}), and it used its old member id afterwards", seen: func(l *loss) bool { return l.sentLeave() && l.usedOldID() && l.processFroze() != diagnose.Yes },
 		fits: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
-		says: "it used its old member id and was back at once, as a removed member is", seen: func(l *loss) bool { return !l.sil.known && !l.stayed() && l.calledBack() && l.backAtOnce() },
+		says: "it used its old member id and was back at once, as a removed member is", seen: func(l *loss) bool { return !l.silence.known && !l.sentNoLeave() && l.usedOldID() && l.rejoinedAtOnce() },
 		opens: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
-		says: "it had committed within max.poll.interval.ms ({limit})", seen: func(l *loss) bool { return l.tooSoonForPoll() && !l.noPollLimit() },
+		says: "it had committed within max.poll.interval.ms ({limit})", seen: func(l *loss) bool { return l.tooSoonForPollLimit() && !l.lacksPollLimit() },
 		excludes: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
 		says: "it was silent for its session timeout ({silence}), and its max.poll.interval.ms hadn't run out", seen: func(l *loss) bool {
-			return (l.tooSoonForPoll() || l.polledUntilSilent() || l.noPollLimit() && l.matchesSession()) && !l.leftAtOnce() && !l.mayHaveBeenClosed() && (l.back == nil || !l.back.sameRecord)
+			return (l.tooSoonForPollLimit() || l.polledUntilSilent() || l.lacksPollLimit() && l.matchesSession()) && !l.leftRightAfterCommit() && !l.mayHaveBeenClosed() && (l.rejoin == nil || !l.rejoin.sameRecord)
 		},
 		fits: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
-		says: "it was silent for far longer than its session timeout ({silence}), so its heartbeats went on", seen: func(l *loss) bool { return l.pastSession() && (!l.s.busyLeaves || !l.heldUp()) },
+		says: "it was silent for far longer than its session timeout ({silence}), so its heartbeats went on", seen: func(l *loss) bool { return l.outlivedSession() && (!l.history.noisyLeaves || !l.blockedRebalance()) },
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it was out one max.poll.interval.ms ({limit}) after its last commit ({silence})", seen: func(l *loss) bool { return l.matchesPollLimit() && !l.stayed() && !l.heldUp() },
+		says: "it was out one max.poll.interval.ms ({limit}) after its last commit ({silence})", seen: func(l *loss) bool { return l.matchesPollLimit() && !l.sentNoLeave() && !l.blockedRebalance() },
 		fits: []diagnose.Class{diagnose.PollInterval}, doubts: noHeartbeats,
 	},
 	{
-		says: "it repeated the same offsets for a max.poll.interval.ms ({poll}) before it went, as aiokafka does", seen: func(l *loss) bool { return l.repeatedForPollLimit() || l.repeatedOnATimer() },
+		says: "it repeated the same offsets for a max.poll.interval.ms ({poll}) before it went, as aiokafka does", seen: func(l *loss) bool { return l.stalledForDefaultPollLimit() || l.stalledEquallyTwice() },
 		fits: []diagnose.Class{diagnose.PollInterval}, doubts: []diagnose.Class{diagnose.RollingDeploy},
 	},
 	{
-		says: "its partitions' lag grew for longer than a usual session timeout while it was a member", seen: func(l *loss) bool { return l.sampledStall() > max(l.session(), defaultSession)+defaultGroupBeat },
+		says: "its partitions' lag grew for longer than a usual session timeout while it was a member", seen: func(l *loss) bool {
+			return l.estimateStallFromLag() > max(l.sessionTimeout(), defaultSession)+defaultGroupBeat
+		},
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it was evicted one session timeout after its max.poll.interval.ms ({silence})", seen: (*loss).staticOverslept,
+		says: "it was evicted one session timeout after its max.poll.interval.ms ({silence})", seen: (*loss).staticExceededPollLimit,
 		excludes: []diagnose.Class{diagnose.ProcessReplaced}, fits: []diagnose.Class{diagnose.PollIntervalStatic}, doubts: []diagnose.Class{diagnose.SessionTimeout, diagnose.ProcessGone, diagnose.ClientUnreachable},
 	},
 	{
 		says: "its last commit was too recent ({silence}) for max.poll.interval.ms and session timeout together", seen: func(l *loss) bool {
-			return l.sil.known && l.rebalance() > 0 && l.session() > 0 && l.sil.hi < l.bothLimits()
+			return l.silence.known && l.rebalanceTimeout() > 0 && l.sessionTimeout() > 0 && l.silence.longest < l.pollLimitPlusSession()
 		},
 		excludes: []diagnose.Class{diagnose.PollIntervalStatic},
 	},
 	{
-		says: "it's a static member, and those don't leave at their max.poll.interval.ms", seen: (*loss).static,
+		says: "it's a static member, and those don't leave at their max.poll.interval.ms", seen: (*loss).isStatic,
 		excludes: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it's no static member", seen: func(l *loss) bool { return !l.static() },
+		says: "it's no static member", seen: func(l *loss) bool { return !l.isStatic() },
 		excludes: []diagnose.Class{diagnose.PollIntervalStatic},
 	},
 	{
-		says: "its client library has no max.poll.interval.ms ({library})", seen: (*loss).noPollLimit,
+		says: "its client library has no max.poll.interval.ms ({library})", seen: (*loss).lacksPollLimit,
 		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
 	},
 
 	// What its own metrics say.
 	{
-		says: "its own metrics show that it went on polling (at most {polls} apart)", seen: func(l *loss) bool { return l.stoodStill() == diagnose.No },
+		says: "its own metrics show that it went on polling (at most {polls} apart)", seen: func(l *loss) bool { return l.processFroze() == diagnose.No },
 		excludes: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
-		says: "it went on polling while its session ran out", seen: func(l *loss) bool { return l.stoodStill() == diagnose.No && l.matchesSession() && l.s.busyErrors },
+		says: "it went on polling while its session ran out", seen: func(l *loss) bool {
+			return l.processFroze() == diagnose.No && l.matchesSession() && l.history.noisyErrors
+		},
 		fits: []diagnose.Class{diagnose.ClientUnreachable},
 	},
 	{
-		says: "its own metrics show that it froze ({polls})", seen: func(l *loss) bool { return l.stoodStill() == diagnose.Yes },
+		says: "its own metrics show that it froze ({polls})", seen: func(l *loss) bool { return l.processFroze() == diagnose.Yes },
 		excludes: []diagnose.Class{diagnose.ClientUnreachable},
 	},
 	{
-		says: "its own metrics show that it didn't poll in time ({polls}; its limit is {limit})", seen: func(l *loss) bool { return l.overslept() == diagnose.Yes },
+		says: "its own metrics show that it didn't poll in time ({polls}; its limit is {limit})", seen: func(l *loss) bool { return l.exceededPollLimit() == diagnose.Yes },
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "its own metrics show that it didn't poll in time ({polls}; its limit is {limit}), and it's a static member", seen: func(l *loss) bool { return l.overslept() == diagnose.Yes && l.static() },
+		says: "its own metrics show that it didn't poll in time ({polls}; its limit is {limit}), and it's a static member", seen: func(l *loss) bool { return l.exceededPollLimit() == diagnose.Yes && l.isStatic() },
 		only: []diagnose.Class{diagnose.PollIntervalStatic},
 	},
 	{
-		says: "its own metrics show that its process ran on", seen: func(l *loss) bool { return l.busyAlive() || l.client.lived },
+		says: "its own metrics show that its process ran on", seen: func(l *loss) bool { return l.ranWithoutPolling() || l.client.ranOn },
 		excludes: []diagnose.Class{diagnose.ProcessGone},
 	},
 	{
-		says: "its own metrics show that its process ran and didn't poll ({polls}), and it didn't leave", seen: func(l *loss) bool { return l.busyAlive() && l.stayed() },
+		says: "its own metrics show that its process ran and didn't poll ({polls}), and it didn't leave", seen: func(l *loss) bool { return l.ranWithoutPolling() && l.sentNoLeave() },
 		fits: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 
 	// Joining.
 	{
-		says: "it never committed and was evicted one rebalance timeout after it joined ({joined})", seen: func(l *loss) bool { return l.pendingFits() && l.pollLimit() > 0 },
+		says: "it never committed and was evicted one rebalance timeout after it joined ({joined})", seen: func(l *loss) bool { return l.expiredAtRebalanceTimeout() && l.pollLimit() > 0 },
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it never committed, didn't leave, and was evicted one rebalance timeout after it joined ({joined})", seen: func(l *loss) bool { return l.pendingFits() && !l.left() },
+		says: "it never committed, didn't leave, and was evicted one rebalance timeout after it joined ({joined})", seen: func(l *loss) bool { return l.expiredAtRebalanceTimeout() && !l.sentLeave() },
 		fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
@@ -234,21 +238,21 @@ var table = [...]clue{
 		opens: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
-		says: "it tried to finish joining after it had been evicted", seen: (*loss).neverSynced,
+		says: "it tried to finish joining after it had been evicted", seen: (*loss).syncedAfterEviction,
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone},
 	},
 
 	// A rebalance that waited for it.
 	{
-		says: "it kept heartbeating while the group waited for it ({listed})", seen: (*loss).heldUp,
+		says: "it kept heartbeating while the group waited for it ({listed})", seen: (*loss).blockedRebalance,
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.PollIntervalStatic}, fits: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
-		says: "nobody of the group committed for its rebalance timeout ({still})", seen: (*loss).heldByRecords,
+		says: "nobody of the group committed for its rebalance timeout ({still})", seen: (*loss).commitsShowBlockedRebalance,
 		fits: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
-		says: "nobody of the group committed for longer than one silent member explains ({still})", seen: (*loss).outwaited,
+		says: "nobody of the group committed for longer than one silent member explains ({still})", seen: (*loss).blockedOthersRebalance,
 		doubts: []diagnose.Class{diagnose.SessionTimeout, diagnose.ProcessGone, diagnose.ClientUnreachable},
 	},
 	{
@@ -256,66 +260,66 @@ var table = [...]clue{
 		fits: []diagnose.Class{diagnose.RebalanceTimeout}, doubts: append([]diagnose.Class{diagnose.SickLeader, diagnose.ProcessReplaced}, noHeartbeats...),
 	},
 	{
-		says: "the group had waited for it, and it left right after that ({leaves})", seen: (*loss).leftLate,
+		says: "the group had waited for it, and it left right after that ({leaves})", seen: (*loss).leftAfterRebalanceTimeout,
 		fits: []diagnose.Class{diagnose.RebalanceTimeout}, doubts: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
 		says: "it committed less than its rebalance timeout ({limit}) before it was evicted, so nobody had waited for it", seen: func(l *loss) bool {
-			return l.s.classic() && !l.heldUp() && !l.heldByRecords() && !l.workedThroughRebalance() && l.committedLate()
+			return l.history.isClassic() && !l.blockedRebalance() && !l.commitsShowBlockedRebalance() && !l.workedThroughRebalance() && l.committedWithinRebalanceTimeout()
 		},
 		excludes: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
-		says: "the rebalance took less than its rebalance timeout ({limit})", seen: func(l *loss) bool { return l.shortRebalance() && !l.workedThroughRebalance() },
+		says: "the rebalance took less than its rebalance timeout ({limit})", seen: func(l *loss) bool { return l.rebalanceWasShort() && !l.workedThroughRebalance() },
 		excludes: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
-		says: "it still held partitions one rebalance timeout ({limit}) after it was asked to give them up", seen: (*loss).revokeOverdue,
+		says: "it still held partitions one rebalance timeout ({limit}) after it was asked to give them up", seen: (*loss).missedRevokeDeadline,
 		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.SessionTimeout, diagnose.ClientUnreachable}, fits: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
-		says: "it had no partitions to give up, or was only just asked to", seen: (*loss).owedNothing,
+		says: "it had no partitions to give up, or was only just asked to", seen: (*loss).hadNothingToRevoke,
 		excludes: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
-		says: "the group waited for it, its leader, to assign the partitions", seen: (*loss).leaderWaited,
+		says: "the group waited for it, its leader, to assign the partitions", seen: (*loss).groupWaitedForAssignment,
 		excludes: []diagnose.Class{diagnose.RebalanceTimeout}, fits: []diagnose.Class{diagnose.SickLeader}, doubts: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it led a rebalance that never ended, and nobody of the group committed meanwhile", seen: (*loss).leaderByRecords,
+		says: "it led a rebalance that never ended, and nobody of the group committed meanwhile", seen: (*loss).ledUnfinishedRebalance,
 		fits: []diagnose.Class{diagnose.SickLeader}, doubts: append([]diagnose.Class{diagnose.PollInterval, diagnose.RebalanceTimeout, diagnose.ProcessReplaced}, noHeartbeats...),
 	},
 
 	{
 		says: "a rebalance before it was evicted never ended", seen: func(l *loss) bool {
-			return l.generationGap() && (!l.s.change(l.rec).fresh || l.led() && !l.heldUp()) && !l.left()
+			return l.skippedGeneration() && (!l.history.compareRecords(l.record).hasNewMember || l.wasGroupLeader() && !l.blockedRebalance()) && !l.sentLeave()
 		},
 		opens: []diagnose.Class{diagnose.SickLeader},
 	},
 
 	// The coordinator.
 	{
-		says: "its coordinator was in trouble ({coordinator})", seen: func(l *loss) bool { return l.coord.well == diagnose.No },
+		says: "its coordinator was in trouble ({coordinator})", seen: func(l *loss) bool { return l.coordinator.healthy == diagnose.No },
 		fits: []diagnose.Class{diagnose.CoordinatorTrouble},
 	},
 	{
-		says: "its coordinator was in trouble that no client makes ({coordinator})", seen: func(l *loss) bool { return l.coord.well == diagnose.No && l.coord.sure },
+		says: "its coordinator was in trouble that no client makes ({coordinator})", seen: func(l *loss) bool { return l.coordinator.healthy == diagnose.No && l.coordinator.sure },
 		only: []diagnose.Class{diagnose.CoordinatorTrouble},
 	},
 	{
-		says: "its coordinator was healthy ({coordinator})", seen: func(l *loss) bool { return l.coord.well == diagnose.Yes },
+		says: "its coordinator was healthy ({coordinator})", seen: func(l *loss) bool { return l.coordinator.healthy == diagnose.Yes },
 		excludes: []diagnose.Class{diagnose.CoordinatorTrouble},
 	},
 	{
-		says: "this cluster's coordinator isn't Apache Kafka's", seen: func(l *loss) bool { return l.s.f.NotApacheKafka() },
+		says: "this cluster's coordinator isn't Apache Kafka's", seen: func(l *loss) bool { return l.history.facts.NotApacheKafka() },
 		excludes: []diagnose.Class{diagnose.CoordinatorTrouble, diagnose.GroupMetadataLost},
 	},
 	{
-		says: "the group's state was reset as it was evicted ({rebirth})", seen: (*loss).wentWithState,
+		says: "the group's state was reset as it was evicted ({rebirth})", seen: (*loss).droppedAtStateLoss,
 		only: []diagnose.Class{diagnose.GroupMetadataLost},
 	},
 	{
-		says: "all members went at once, and whether the group's state was lost isn't visible", seen: (*loss).mayBeReborn,
+		says: "all members went at once, and whether the group's state was lost isn't visible", seen: (*loss).mayBeStateLoss,
 		opens: []diagnose.Class{diagnose.GroupMetadataLost},
 	},
 
@@ -342,16 +346,16 @@ var table = [...]clue{
 	},
 	{
 		says: "the broker's log says that its session ran out", seen: func(l *loss) bool {
-			return l.s.classic() && l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired)
+			return l.history.isClassic() && l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired)
 		},
 		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.RollingDeploy, diagnose.RemovedByAdmin, diagnose.JoinSyncRace},
 	},
 	{
-		says: "its own log counts far more than its session timeout without an answer: it noticed late, so it had frozen", seen: func(l *loss) bool { return l.logsRunning() == diagnose.No },
+		says: "its own log counts far more than its session timeout without an answer: it noticed late, so it had frozen", seen: func(l *loss) bool { return l.logShowsProcessRan() == diagnose.No },
 		only: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
-		says: "its own log shows that it ran, and that nothing answered", seen: func(l *loss) bool { return l.logsRunning() == diagnose.Yes },
+		says: "its own log shows that it ran, and that nothing answered", seen: func(l *loss) bool { return l.logShowsProcessRan() == diagnose.Yes },
 		only: []diagnose.Class{diagnose.ClientUnreachable},
 	},
 
@@ -362,7 +366,7 @@ var table = [...]clue{
 	},
 	{
 		says: "the coordinator didn't know it any more, and that doesn't say why", seen: func(l *loss) bool {
-			return l.logged() && l.hasLogLine(diagnose.LogHeartbeatUnknown, diagnose.LogMemberUnknown, diagnose.LogCommitFailed)
+			return l.isFromLogOnly() && l.hasLogLine(diagnose.LogHeartbeatUnknown, diagnose.LogMemberUnknown, diagnose.LogCommitFailed)
 		},
 		opens: []diagnose.Class{diagnose.JoinSyncRace, diagnose.RemovedByAdmin, diagnose.GroupMetadataLost},
 	},
@@ -384,15 +388,15 @@ var table = [...]clue{
 		fits:     []diagnose.Class{diagnose.GroupMetadataLost}, opens: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
-		says: "the rejected commit is the one that a client sends as it polls again, and no heartbeat was rejected", seen: (*loss).refusedAtPoll,
+		says: "the rejected commit is the one that a client sends as it polls again, and no heartbeat was rejected", seen: (*loss).onlyAutoCommitFailed,
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it still committed a minute after a rebalance had begun, longer than a rebalance waits for this client", seen: (*loss).workedOn,
+		says: "it still committed a minute after a rebalance had begun, longer than a rebalance waits for this client", seen: (*loss).committedPastRebalance,
 		fits: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
-		says: "what it writes to had been in trouble for minutes when its commit was rejected", seen: (*loss).blocked,
+		says: "what it writes to had been in trouble for minutes when its commit was rejected", seen: (*loss).downstreamWasFailing,
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
@@ -404,7 +408,7 @@ var table = [...]clue{
 		only: []diagnose.Class{diagnose.ProcessGone},
 	},
 	{
-		says: "a new member of the same client had joined before it was evicted", seen: func(l *loss) bool { return l.logged() && l.beside != "" },
+		says: "a new member of the same client had joined before it was evicted", seen: func(l *loss) bool { return l.isFromLogOnly() && l.successor != "" },
 		fits: []diagnose.Class{diagnose.ProcessReplaced}, doubts: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
 }

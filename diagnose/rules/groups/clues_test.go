@@ -96,7 +96,7 @@ func logEvidence(text []diagnose.LogFinding) diagnose.Evidence {
 
 // same says that two decisions name the same classes.
 func (d decision) same(o decision) bool {
-	return d.class() == o.class() && slices.EqualFunc(d.rest, o.rest, func(a, b view) bool { return a.Class == b.Class })
+	return d.class() == o.class() && slices.EqualFunc(d.alternatives, o.alternatives, func(a, b assessment) bool { return a.Class == b.Class })
 }
 
 // The table is held against every loss there is, worked out once.
@@ -111,13 +111,13 @@ func TestClues(t *testing.T) {
 func everyClueCounts(t *testing.T, all []*loss) {
 	t.Helper()
 	idle := map[int]bool{}
-	for i := range table {
+	for i := range clueTable {
 		idle[i] = true
 	}
 	count := func(losses []*loss) {
 		for _, l := range losses {
 			for k, i := range l.decision.matched {
-				if idle[i] && !weigh(slices.Delete(slices.Clone(l.decision.matched), k, k+1)).same(weigh(l.decision.matched)) {
+				if idle[i] && !weighClues(slices.Delete(slices.Clone(l.decision.matched), k, k+1)).same(weighClues(l.decision.matched)) {
 					delete(idle, i)
 				}
 			}
@@ -136,7 +136,7 @@ func everyClueCounts(t *testing.T, all []*loss) {
 		}
 	}
 	for i := range idle {
-		t.Errorf("no verdict needs %q", table[i].says)
+		t.Errorf("no verdict needs %q", clueTable[i].says)
 	}
 }
 
@@ -146,8 +146,8 @@ func cluesHaveNoOrder(t *testing.T, all []*loss) {
 	for _, l := range all {
 		back := slices.Clone(l.decision.matched)
 		slices.Reverse(back)
-		if got := weigh(back); !got.same(weigh(l.decision.matched)) {
-			t.Errorf("%s at %s: %s backwards, %s forwards", l.name(), l.by, got.class(), l.decision.class())
+		if got := weighClues(back); !got.same(weighClues(l.decision.matched)) {
+			t.Errorf("%s at %s: %s backwards, %s forwards", l.name(), l.droppedBy, got.class(), l.decision.class())
 		}
 	}
 }
@@ -157,13 +157,13 @@ func cluesAreSentences(t *testing.T, all []*loss) {
 	t.Helper()
 	for _, l := range all {
 		for _, i := range l.decision.matched {
-			if s := l.fill(table[i].says); s == "" || strings.ContainsAny(s, "{}") || strings.Contains(s, "()") {
-				t.Fatalf("%q becomes %q", table[i].says, s)
+			if s := l.fillPlaceholders(clueTable[i].says); s == "" || strings.ContainsAny(s, "{}") || strings.Contains(s, "()") {
+				t.Fatalf("%q becomes %q", clueTable[i].says, s)
 			}
 		}
 	}
 	for _, w := range lossCauses {
-		if w.otherwise == "" || w.describeCheck == nil {
+		if w.defaultReason == "" || w.describeCheck == nil {
 			t.Errorf("%s does not say what holds where no clue speaks, or where to read it", w.Class)
 		}
 	}

@@ -32,42 +32,42 @@ var coordinatorTrouble = lossCause{
 			{Name: "returned_members", Unit: diagnose.UnitCount, Meaning: "how many of them are back"},
 		},
 	},
-	judge:     judgeCoordinators,
-	covers:    troubleCovers,
-	otherwise: "nothing shows whether its coordinator was well",
-	cause:     says("its coordinator", "their coordinator", "was in trouble"),
+	judge:         judgeCoordinators,
+	covers:        coordinatorCovers,
+	defaultReason: "nothing shows whether its coordinator was well",
+	cause:         says("its coordinator", "their coordinator", "was in trouble"),
 	describeCheck: func(l *loss) string {
-		return fmt.Sprintf("Whether other groups of broker %d lost members in the same second.", l.s.g.Coordinator)
+		return fmt.Sprintf("Whether other groups of broker %d lost members in the same second.", l.history.group.Coordinator)
 	},
 }
 
-// notApplicable words why a class about Apache Kafka's own coordinator says
-// nothing about a Kafka-like system.
-func (f *Membership) notApplicable() string {
+// describeOtherCoordinator says why a class about Apache Kafka's coordinator doesn't apply to a compatible
+// system.
+func (f *Membership) describeOtherCoordinator() string {
 	return "not applicable: this cluster is " + f.Evidence.Cluster.Flavour + ", whose group coordinator is not Apache Kafka's"
 }
 
-// judgeCoordinators answers about the brokers: the members of several groups
-// were lost by one cause. Groups that lost nobody with it answer for themselves.
+// judgeCoordinators gives one finding for each broker that evicted members, however many groups it hit. A group
+// that lost nobody to its coordinator gets an answer of its own.
 func judgeCoordinators(f *Membership) []diagnose.Outcome {
 	var brokers, rest []diagnose.Outcome
 	decided := map[int32][]*loss{}
 	for _, g := range f.GroupsAsked() {
-		if hit := f.History(g).decidedFor(diagnose.CoordinatorTrouble); len(hit) > 0 {
+		if hit := f.History(g).lossesDecidedFor(diagnose.CoordinatorTrouble); len(hit) > 0 {
 			decided[g.Coordinator] = append(decided[g.Coordinator], hit...)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(decided)) {
-		brokers = append(brokers, troubleOutcome(f, id, decided[id]))
+		brokers = append(brokers, buildCoordinatorOutcome(f, id, decided[id]))
 	}
 	for _, g := range f.GroupsAsked() {
 		s := f.History(g)
-		if len(s.decidedFor(diagnose.CoordinatorTrouble)) > 0 || g.Protocol == "share" {
+		if len(s.lossesDecidedFor(diagnose.CoordinatorTrouble)) > 0 || g.Protocol == "share" {
 			continue
 		}
-		o := s.judge(diagnose.CoordinatorTrouble)
+		o := s.judgeCause(diagnose.CoordinatorTrouble)
 		o.Subject = facts.OfGroup(g.ID)
-		switch x := s.spared(); {
+		switch x := s.judgeFreezeWithoutLoss(); {
 		case x.Answer == diagnose.Yes:
 			o = x
 		case x.Answer == diagnose.Unknown && o.Answer == diagnose.No && len(s.losses) == 0:
@@ -80,74 +80,77 @@ func judgeCoordinators(f *Membership) []diagnose.Outcome {
 	return append(rest, brokers...)
 }
 
-func troubleOutcome(f *Membership, id int32, decided []*loss) diagnose.Outcome {
-	slices.SortStableFunc(decided, func(a, b *loss) int { return a.by.Compare(b.by) })
+// buildCoordinatorOutcome builds the finding about a broker from the losses that were decided for it.
+func buildCoordinatorOutcome(f *Membership, id int32, decided []*loss) diagnose.Outcome {
+	slices.SortStableFunc(decided, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
 	l := decided[len(decided)-1]
 	var groups []string
 	for _, x := range decided {
-		groups = facts.Unique(slices.Concat(groups, x.peers.exact, []string{x.s.g.ID}))
-		if x.coord.sure && !l.coord.sure {
+		groups = facts.Unique(slices.Concat(groups, x.peers.hitAtOnce, []string{x.history.group.ID}))
+		if x.coordinator.sure && !l.coordinator.sure {
 			l = x
 		}
 	}
 	lost := newLossScope(decided)
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: facts.OfBroker(id), At: l.by, Scope: lost.export(), Citations: []diagnose.Citation{l.coord.cite, lost.citeMembers()},
-		Alternatives: l.alternatives(), Facts: troubleFacts(l, lost, groups), Touched: touchedGroups(groups, l.by),
+		Answer: diagnose.Yes, Subject: facts.OfBroker(id), At: l.droppedBy, Scope: lost.toScope(), Citations: []diagnose.Citation{l.coordinator.cite, lost.citeMembers()},
+		Alternatives: l.listAlternatives(), Facts: listCoordinatorFacts(l, lost, groups), Touched: touchedGroups(groups, l.droppedBy),
 	}
-	if l.called.cite.Path != "" && l.called.n > 0 {
-		o.Citations = append(o.Citations, l.called.cite)
+	if l.oldIDUse.cite.Path != "" && l.oldIDUse.n > 0 {
+		o.Citations = append(o.Citations, l.oldIDUse.cite)
 	}
 	if len(groups) < 2 {
 		o.Missing = append(o.Missing, "whether other groups of broker "+fmt.Sprint(id)+" were hit too")
 	}
-	if !l.s.baselineKnown() {
+	if !l.history.baselineKnown() {
 		o.Missing = append(o.Missing, "earlier members")
 	}
-	o.Missing = append(o.Missing, f.kafkaMissing()...)
+	o.Missing = append(o.Missing, f.listUnreadMetadata()...)
 	if len(o.Alternatives) > 0 {
 		o.Decides = fmt.Sprintf("Whether other groups of broker %d lost members in the same second.", id)
 	}
-	o.Headline = troubleWords(l, id, lost, groups)
+	o.Headline = writeCoordinatorHeadline(l, id, lost, groups)
 	o.Past = o.Headline
-	if i := slices.IndexFunc(decided, func(x *loss) bool { return x.back == nil && x.s.current() == 0 }); i >= 0 {
+	if i := slices.IndexFunc(decided, func(x *loss) bool { return x.rejoin == nil && x.history.countMembers() == 0 }); i >= 0 {
 		l = decided[i]
 	}
-	o.Summary = l.s.describeState(&o, lost, "it") + say.Fitting(len(lost), " It wasn't its fault.", " It wasn't their fault.")
+	o.Summary = l.history.describeState(&o, lost, "it") + say.Fitting(len(lost), " It wasn't its fault.", " It wasn't their fault.")
 	if lost.countRejoined() == len(lost) { // of other groups only the number is known
 		o.Summary = "Recovered: the broker is back, and the consumers have rejoined."
 	}
 	return o
 }
 
-func troubleFacts(l *loss, lost lossScope, groups []string) []diagnose.Fact {
+// listCoordinatorFacts returns the facts that coordinatorTrouble provides; l is the loss with the best evidence.
+func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.Fact {
 	var v facts.Values
-	v.Text("kind", l.coord.kind)
+	v.Text("kind", l.coordinator.kind)
 	v.Count("lost_members", len(lost))
 	v.Count("hurt_groups", len(groups))
-	v.Text("groups", firstNames(groups))
-	v.Time("dropped_at", l.by)
-	if l.session() > 0 {
-		v.Seconds("session_timeout_seconds", l.session())
+	v.Text("groups", joinFirstNames(groups))
+	v.Time("dropped_at", l.droppedBy)
+	if l.sessionTimeout() > 0 {
+		v.Seconds("session_timeout_seconds", l.sessionTimeout())
 		v.Seconds("session_max_seconds", l.longestSession())
 	}
-	v.Text("protocol", protocolOf(lost))
+	v.Text("protocol", commonProtocol(lost))
 	v.Count("returned_members", lost.countRejoined())
 	return v
 }
 
-func troubleWords(l *loss, id int32, lost lossScope, groups []string) string {
-	did := map[string]string{coordFrozen: "froze and ", coordStarted: "restarted and ", coordOverloaded: "is overloaded and "}[l.coord.kind]
-	whom := lost.formatCount() + " of group " + l.s.g.ID
+// writeCoordinatorHeadline says what the broker did and whom it evicted.
+func writeCoordinatorHeadline(l *loss, id int32, lost lossScope, groups []string) string {
+	did := map[string]string{coordFrozen: "froze and ", coordStarted: "restarted and ", coordOverloaded: "is overloaded and "}[l.coordinator.kind]
+	whom := lost.formatCount() + " of group " + l.history.group.ID
 	if len(groups) > 1 {
 		whom = "consumers of " + say.Count(len(groups)) + " groups"
 	}
 	return fmt.Sprintf("Broker %d %sevicted %s", id, did, whom)
 }
 
-// troubleCovers: a coordinator in trouble accounts for losses of its groups in
-// the same minute, and for what follows in the groups that it touched.
-func troubleCovers(f *facts.Facts, cause, symptom diagnose.Finding) bool {
+// coordinatorCovers reports whether the broker's trouble explains a finding about one of its groups: a loss
+// within a minute, or rebalances and lag in a group that it hit.
+func coordinatorCovers(f *facts.Facts, cause, symptom diagnose.Finding) bool {
 	g := f.SubjectGroup(symptom.Subject)
 	if g == nil || facts.OfBroker(g.Coordinator) != cause.Subject {
 		return false

@@ -12,9 +12,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// crashes is how many consumers have to be lost at the same offset. One is an accident, and a
+// minCrashes is how many consumers have to be lost at the same offset. One is an accident, and a
 // deploy replaces each consumer once.
-const crashes = 2
+const minCrashes = 2
 
 func crashLoopRule() diagnose.Rule {
 	return diagnose.Rule{
@@ -66,11 +66,11 @@ type crashSite struct {
 func (c crashSite) offset() int64 { return max(c.Committed, c.Start) }
 
 func (s *groupHistory) judgeCrashLoop() diagnose.Outcome {
-	if !s.g.Progress.Usable() {
+	if !s.group.Progress.Usable() {
 		return diagnose.Blind(diagnose.NeedLag, "the group's partitions could not be read")
 	}
 	if sites := s.findCrashSites(); len(sites) > 0 {
-		return s.foundCrashLoop(sites)
+		return s.buildCrashLoopOutcome(sites)
 	}
 	return diagnose.Excluded("no partition is stuck that lost its consumer again and again")
 }
@@ -78,14 +78,14 @@ func (s *groupHistory) judgeCrashLoop() diagnose.Outcome {
 // findCrashSites returns the partitions on which consumers die: most deaths first, then the one where they
 // began. It leaves out a partition that only stopped later, when its owners inherited such a one.
 func (s *groupHistory) findCrashSites() []crashSite {
-	if len(s.losses) < crashes {
+	if len(s.losses) < minCrashes {
 		return nil
 	}
 	var all []crashSite
-	for _, p := range health.Partitions(s.g, s.f.At()) {
-		if lost := s.lostAt(p); len(lost) >= crashes {
-			first := slices.IndexFunc(s.losses, func(l *loss) bool { return l.by.After(p.Still) && l.had(p.TopicPartition) })
-			all = append(all, crashSite{p.PartitionProgress, lost, s.losses[first].by})
+	for _, p := range health.Partitions(s.group, s.facts.At()) {
+		if lost := s.findCrashesOn(p); len(lost) >= minCrashes {
+			first := slices.IndexFunc(s.losses, func(l *loss) bool { return l.droppedBy.After(p.Still) && l.heldPartition(p.TopicPartition) })
+			all = append(all, crashSite{p.PartitionProgress, lost, s.losses[first].droppedBy})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b crashSite) int { return cmp.Or(len(b.lost)-len(a.lost), a.began.Compare(b.began)) })
@@ -98,11 +98,11 @@ func (s *groupHistory) findCrashSites() []crashSite {
 	return sites
 }
 
-// lostAt returns the owners of a stuck partition that were lost while its first unread record was there.
+// findCrashesOn returns the owners of a stuck partition that were lost while its first unread record was there.
 // Those that sent LeaveGroup count too, since a consumer that closes on an exception does. Unlike
 // health's Stalled it counts a lag of one record: the last record may be the bad one.
-func (s *groupHistory) lostAt(p health.Partition) []*loss {
-	stuck := p.Committed < 0 || !p.OffsetDeleted() && !p.Still.IsZero() && s.f.At().Sub(p.Still) >= p.Patience()
+func (s *groupHistory) findCrashesOn(p health.Partition) []*loss {
+	stuck := p.Committed < 0 || !p.OffsetDeleted() && !p.Still.IsZero() && s.facts.At().Sub(p.Still) >= p.Patience()
 	if p.Waiting() == 0 || !stuck {
 		return nil
 	}
@@ -112,39 +112,39 @@ func (s *groupHistory) lostAt(p health.Partition) []*loss {
 	}
 	var out []*loss
 	for _, l := range s.losses {
-		ownedRecord := l.had(p.TopicPartition) && l.by.After(since)
-		if ownedRecord && !l.livedOn() && !l.heldForPollLimit(p.PartitionProgress) && !slices.ContainsFunc(out, l.wentWith) {
+		ownedRecord := l.heldPartition(p.TopicPartition) && l.droppedBy.After(since)
+		if ownedRecord && !l.processSurvived() && !l.heldForPollLimit(p.PartitionProgress) && !slices.ContainsFunc(out, l.stoppedTogetherWith) {
 			out = append(out, l)
 		}
 	}
 	return out
 }
 
-// heldForPollLimit says that it may have left by itself after it had the resting partition for
-// its max.poll.interval.ms. That needs none of its commits.
+// heldForPollLimit reports whether the member may have left at max.poll.interval.ms: a LeaveGroup was counted,
+// and it had held the stuck partition for that long.
 func (l *loss) heldForPollLimit(p diagnose.PartitionProgress) bool {
-	return l.leave.n > 0 && l.pollLimit() > 0 && !l.noPollLimit() && l.by.Sub(facts.Latest(facts.Latest(p.Still, l.assignedAt()), l.sil.last)) >= l.pollLimit()-pollSlack
+	return l.leave.n > 0 && l.pollLimit() > 0 && !l.lacksPollLimit() && l.droppedBy.Sub(facts.Latest(facts.Latest(p.Still, l.assignedAt()), l.silence.lastCommit)) >= l.pollLimit()-pollSlack
 }
 
-// wentWith says that both were members together and went within seconds, as when a service is
-// stopped. The later one holds the other's partitions for that moment.
-func (l *loss) wentWith(other *loss) bool {
-	return l.by.Sub(other.by) <= exactWithin && l.joined.Before(other.by)
+// stoppedTogetherWith reports whether both were members together and went within seconds, as when a service is
+// stopped. The later one briefly inherits the other's partitions, which is no second crash.
+func (l *loss) stoppedTogetherWith(other *loss) bool {
+	return l.droppedBy.Sub(other.droppedBy) <= exactWithin && l.joined.Before(other.droppedBy)
 }
 
-// livedOn says that the member was lost, and its process wasn't: it called again, or what took
-// it out leaves processes alone. A batch that takes too long repeats as well, and has its own class.
-func (l *loss) livedOn() bool {
+// processSurvived reports whether the member's process outlived the loss: it sent requests afterwards, or the
+// cause is one that kills no process.
+func (l *loss) processSurvived() bool {
 	spares := []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.CoordinatorTrouble, diagnose.RemovedByAdmin, diagnose.GroupMetadataLost}
-	heartbeated := l.decision.is(diagnose.JoinSyncRace) && l.pendingFits() && l.rebalance() > l.session()+l.heartbeat()
-	return heartbeated || l.calledBack() || l.mayHaveLeftAtPollLimit() || l.back != nil && l.back.sameID || slices.Contains(spares, l.decision.class())
+	heartbeated := l.decision.is(diagnose.JoinSyncRace) && l.expiredAtRebalanceTimeout() && l.rebalanceTimeout() > l.sessionTimeout()+l.heartbeatInterval()
+	return heartbeated || l.usedOldID() || l.mayHaveLeftAtPollLimit() || l.rejoin != nil && l.rejoin.sameID || slices.Contains(spares, l.decision.class())
 }
 
 // maxCitedSites bounds the partitions that a crash loop cites.
 const maxCitedSites = 3
 
-// foundCrashLoop builds the finding. The sites are its scope, worst first; the facts are those of the first.
-func (s *groupHistory) foundCrashLoop(sites []crashSite) diagnose.Outcome {
+// buildCrashLoopOutcome builds the finding. The sites are its scope, worst first; the facts are those of the first.
+func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome {
 	worst := sites[0]
 	last := worst.lost[len(worst.lost)-1]
 	lost := lossScope{last}
@@ -154,11 +154,11 @@ func (s *groupHistory) foundCrashLoop(sites []crashSite) diagnose.Outcome {
 		}
 	}
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, At: last.by, Scope: diagnose.Scope{Members: lost.export().Members},
-		Decides: "the last lines of " + last.m.ClientID + " before " + say.Clock(last.by),
+		Answer: diagnose.Yes, At: last.droppedBy, Scope: diagnose.Scope{Members: lost.toScope().Members},
+		Decides: "the last lines of " + last.member.ClientID + " before " + say.Clock(last.droppedBy),
 	}
 	// If nothing was committed since the first crash, the program may fail at its start.
-	othersMoved := slices.ContainsFunc(s.g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Still.After(worst.began) })
+	othersMoved := slices.ContainsFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Still.After(worst.began) })
 	for i, c := range sites {
 		if o.Scope.Partitions = append(o.Scope.Partitions, c.TopicPartition); i == 0 || othersMoved && i < maxCitedSites {
 			o.Citations = append(o.Citations, s.citePartition(c.TopicPartition)...)
@@ -167,24 +167,24 @@ func (s *groupHistory) foundCrashLoop(sites []crashSite) diagnose.Outcome {
 	o.Citations = slices.Insert(o.Citations, 1, lost.citeMembers())
 	s.writeCrashCard(&o, sites, lost, othersMoved)
 	// Without the coordinator's UNKNOWN_MEMBER_ID counts, an evicted member that rejoins looks like a restarted process.
-	died := len(slices.DeleteFunc(slices.Clone(worst.lost), func(l *loss) bool { return l.called.answer != diagnose.No })) >= crashes
+	died := len(slices.DeleteFunc(slices.Clone(worst.lost), func(l *loss) bool { return l.oldIDUse.answer != diagnose.No })) >= minCrashes
 	if !died {
 		o.Missing = append(o.Missing, "whether its processes died")
-		if s.current() == 0 {
+		if s.countMembers() == 0 {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.GroupWithoutMembers, Because: "somebody may have stopped them"}}
 			o.Summary, o.NamesOpen = o.Summary+" Less likely: somebody stopped them.", true
 		}
 	}
 	var v facts.Values
-	v.Text("group", s.g.ID)
+	v.Text("group", s.group.ID)
 	v.Text("partition", worst.Name())
 	v.Text("topic", worst.Topic)
 	v.Count("number", int(worst.Partition))
 	v.Count("partitions", len(sites))
 	v.Count("lost_members", len(lost))
-	v.Text("host", hostOf(last.m))
-	v.Time("last", last.by)
-	o.Facts = append(v, diagnose.FactCount("offset", float64(worst.offset())), diagnose.FactText("client", last.m.ClientID),
+	v.Text("host", hostOf(last.member))
+	v.Time("last", last.droppedBy)
+	o.Facts = append(v, diagnose.FactCount("offset", float64(worst.offset())), diagnose.FactText("client", last.member.ClientID),
 		diagnose.FactYes("skippable", died && othersMoved && s.isOnlySuspectRecord(sites)))
 	return o
 }
@@ -192,7 +192,7 @@ func (s *groupHistory) foundCrashLoop(sites []crashSite) diagnose.Outcome {
 // isOnlySuspectRecord reports whether nothing but the record at the first site's offset explains its crashes.
 func (s *groupHistory) isOnlySuspectRecord(sites []crashSite) bool {
 	// With auto.offset.reset=none, one offset out of range ends a consumer of many partitions.
-	outOfRange := slices.ContainsFunc(s.g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.OffsetDeleted() || p.Committed > p.End })
+	outOfRange := slices.ContainsFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.OffsetDeleted() || p.Committed > p.End })
 	worst := sites[0]
 	rewound := worst.Jump.To < worst.Jump.From
 	return worst.OffsetInLog() && !outOfRange && !rewound && !slices.ContainsFunc(sites[1:], worst.sharesCrashesWith)
@@ -204,10 +204,11 @@ func (c crashSite) sharesCrashesWith(other crashSite) bool {
 	return !slices.ContainsFunc(c.lost, func(l *loss) bool { return !slices.Contains(other.lost, l) })
 }
 
+// writeCrashCard names the partitions only if others moved on; otherwise no record may be to blame.
 func (s *groupHistory) writeCrashCard(o *diagnose.Outcome, sites []crashSite, lost lossScope, othersMoved bool) {
-	lag, _ := health.FormatLag(s.g, s.f.At())
-	first := slices.MinFunc(lost, func(a, b *loss) int { return a.by.Compare(b.by) })
-	died := say.Count(len(lost)) + " consumers have crashed in the last " + say.Ago(s.f.At().Sub(first.by))
+	lag, _ := health.FormatLag(s.group, s.facts.At())
+	first := slices.MinFunc(lost, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
+	died := say.Count(len(lost)) + " consumers have crashed in the last " + say.Ago(s.facts.At().Sub(first.droppedBy))
 	if !othersMoved {
 		o.Headline, o.Past = s.title()+": all consumers are in a crash loop", s.title()+": all consumers were in a crash loop"
 		o.Summary = fmt.Sprintf("%s. Nothing is read; lag is %s. Either a bad record crashes them, or they can't start.", died, lag)

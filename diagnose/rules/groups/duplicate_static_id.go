@@ -37,28 +37,29 @@ func duplicateStaticIDRule() diagnose.Rule {
 }
 
 func judgeDuplicateIDs(f *Membership) []diagnose.Outcome {
-	return f.eachGroup((*groupHistory).judgeDuplicate)
+	return f.judgeEachGroup((*groupHistory).judgeDuplicateID)
 }
 
-func (s *groupHistory) judgeDuplicate() diagnose.Outcome {
+// judgeDuplicateID answers whether two processes share a group.instance.id.
+func (s *groupHistory) judgeDuplicateID() diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "the group's members are not visible", Blind: blind}
 	}
-	if s.classic() {
+	if s.isClassic() {
 		return s.judgeFenced()
 	}
 	return s.judgeUnreleased()
 }
 
-// judgeFenced is the classic kind: the newcomer takes the id over, and the old
-// holder is fenced at its next commit.
+// judgeFenced judges a classic group: the newcomer takes the id over, and the old holder gets
+// FENCED_INSTANCE_ID.
 func (s *groupHistory) judgeFenced() diagnose.Outcome {
 	fenced := s.measureFencing()
 	n := fenced.own
 	switch {
 	case len(s.replaced) == 0 && s.baselineKnown():
-		return diagnose.Excluded("no member id was replaced under its group.instance.id since %s", say.Clock(s.f.From()))
-	case len(s.replaced) == 0 && !s.hasStatics():
+		return diagnose.Excluded("no member id was replaced under its group.instance.id since %s", say.Clock(s.facts.From()))
+	case len(s.replaced) == 0 && !s.hasStaticMembers():
 		return diagnose.Excluded("the group has no static member")
 	case len(s.replaced) == 0:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether an instance id changed hands is not visible", Blind: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher}}
@@ -74,14 +75,14 @@ func (s *groupHistory) judgeFenced() diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
-			b.Cite(fenced.signal, fmt.Sprintf("%s rejected with FENCED_INSTANCE_ID at broker %d since %s", say.Plural(n, "request", "requests"), b.ID, say.Clock(s.f.From()))),
+			b.Cite(fenced.signal, fmt.Sprintf("%s rejected with FENCED_INSTANCE_ID at broker %d since %s", say.Plural(n, "request", "requests"), b.ID, say.Clock(s.facts.From()))),
 			l.citeTakeover(),
 		},
-		Scope:   l.exportInstance(),
-		Facts:   s.duplicateFacts(l, n),
+		Scope:   l.toInstanceScope(),
+		Facts:   s.listDuplicateFacts(l, n),
 		Summary: "The newer one is reading; the older one was fenced.",
 	}
-	o.Headline, o.Past = s.sharedID(l)
+	o.Headline, o.Past = s.writeSharedIDHeadline(l)
 	if !s.baselineKnown() {
 		o.Missing = append(o.Missing, "earlier members")
 	}
@@ -91,81 +92,80 @@ func (s *groupHistory) judgeFenced() diagnose.Outcome {
 	return o
 }
 
-// judgeUnreleased is the KIP-848 kind: the newcomer is refused, the holder does
-// not notice. A static process that was killed and comes back is refused as
-// well, until the session of its former life runs out: then the holder goes.
+// judgeUnreleased judges a KIP-848 group: the newcomer gets UNRELEASED_INSTANCE_ID, and the holder stays. A
+// killed process that restarts gets the same error, but only until its old session expires.
 func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 	b := s.coordinator()
-	if !s.hasStatics() {
+	if !s.hasStaticMembers() {
 		return diagnose.Excluded("the group has no static member")
 	}
 	if b == nil || !b.Counter(diagnose.SignalUnreleased).Known {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether anybody was refused its instance id is not visible", Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}}
 	}
-	steps := b.Counter(diagnose.SignalUnreleased).Within(s.f.From(), s.f.At())
+	steps := b.Counter(diagnose.SignalUnreleased).Within(s.facts.From(), s.facts.At())
 	if len(steps) == 0 {
 		return diagnose.Excluded("nobody was refused its instance id at broker %d", b.ID)
 	}
-	session := cmp.Or(ms(s.serverSession()), defaultSession)
+	session := cmp.Or(millis(s.serverSession()), defaultSession)
 	first := steps[0].From
 	if len(s.replaced) > 0 {
 		return diagnose.Excluded("the instance id changed hands, so its holder was let go: a killed process came back and waited for that")
 	}
 	if slices.ContainsFunc(s.losses, func(l *loss) bool {
-		return l.static() && l.by.After(first.Add(-session)) && l.after.Before(first.Add(session+sampling))
+		return l.isStatic() && l.droppedBy.After(first.Add(-session)) && l.droppedAfter.Before(first.Add(session+watcherInterval))
 	}) {
 		return diagnose.Excluded("a static member was evicted around the rejections: a killed process came back and waited for its former self's session to run out")
 	}
-	n, holder := facts.Total(steps), s.onlyStatic()
+	n, holder := facts.Total(steps), s.findOnlyStaticMember()
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
 			b.Cite(diagnose.SignalUnreleased, fmt.Sprintf("%s with UNRELEASED_INSTANCE_ID at broker %d since %s", say.Plural(n, "heartbeat rejected", "heartbeats rejected"), b.ID, say.Clock(first))),
-			facts.Cite(s.seen[len(s.seen)-1].path, "the holders of the instance ids are still members", s.seen[len(s.seen)-1].reading),
+			facts.Cite(s.listings[len(s.listings)-1].path, "the holders of the instance ids are still members", s.listings[len(s.listings)-1].reading),
 		},
-		Facts:   s.duplicateFacts(holder, n),
+		Facts:   s.listDuplicateFacts(holder, n),
 		Summary: "The newer one gets UNRELEASED_INSTANCE_ID and stops. The other one reads on.",
 	}
-	o.Headline, o.Past = s.sharedID(holder)
+	o.Headline, o.Past = s.writeSharedIDHeadline(holder)
 	if holder != nil {
-		o.Scope, o.Citations[1].Value = holder.exportInstance(), holder.name()+" still holds group.instance.id="+holder.m.InstanceID
+		o.Scope, o.Citations[1].Value = holder.toInstanceScope(), holder.name()+" still holds group.instance.id="+holder.member.InstanceID
 	}
-	if s.f.At().Sub(steps[0].At) < session+sampling {
+	if s.facts.At().Sub(steps[0].At) < session+watcherInterval {
 		o.Provisional = true
 		o.NextLookSeconds = int(session.Seconds()) + 15
 		o.Summary = "Or one was killed, and came back before its old session ran out. Then it gets the id back soon."
 		o.Decides = fmt.Sprintf("Whether the holder is still a member %s after the first rejection: a killed process that came back waits for that.", say.Seconds(session))
 	}
-	if kept, hurt, known := groupsAt(s.f.Facts, b.ID); !known || kept+hurt > 1 {
+	if kept, hurt, known := countGroupsAt(s.facts.Facts, b.ID); !known || kept+hurt > 1 {
 		o.Missing = append(o.Missing, "which group it was: the counter is the broker's")
 	}
 	return o
 }
 
-// exportInstance is the scope of a finding about the member's group.instance.id.
-func (l *loss) exportInstance() diagnose.Scope {
-	return diagnose.Scope{Partitions: l.m.Partitions, Members: []diagnose.ScopeMember{{ID: l.m.ID, Name: l.m.InstanceID, Host: hostOf(l.m)}}}
+// toInstanceScope is the scope of a finding about the member's group.instance.id.
+func (l *loss) toInstanceScope() diagnose.Scope {
+	return diagnose.Scope{Partitions: l.member.Partitions, Members: []diagnose.ScopeMember{{ID: l.member.ID, Name: l.member.InstanceID, Host: hostOf(l.member)}}}
 }
 
 // citeTakeover cites the moment at which another process took the member's group.instance.id.
 func (l *loss) citeTakeover() diagnose.Citation {
-	c := l.dropCitation()
-	c.Value += "; a new member took over group.instance.id=" + l.m.InstanceID
+	c := l.citeDrop()
+	c.Value += "; a new member took over group.instance.id=" + l.member.InstanceID
 	return c
 }
 
-// sharedID says that two processes use one id, now and once it is over.
-func (s *groupHistory) sharedID(holder *loss) (now, past string) {
+// writeSharedIDHeadline returns the headline in the present and in the past tense.
+func (s *groupHistory) writeSharedIDHeadline(holder *loss) (now, past string) {
 	who, id := s.title()+": two processes", " the same group.instance.id"
 	if holder != nil {
-		id = " group.instance.id=" + holder.m.InstanceID
+		id = " group.instance.id=" + holder.member.InstanceID
 	}
 	return who + " use" + id, who + " used" + id
 }
 
-// hasStatics says that the group has, or had, a member with an instance id.
-func (s *groupHistory) hasStatics() bool {
-	return slices.ContainsFunc(s.seen, func(x listing) bool {
+// hasStaticMembers says that the group has, or had, a member with an instance id.
+func (s *groupHistory) hasStaticMembers() bool {
+	return slices.ContainsFunc(s.listings, func(x listing) bool {
 		for _, m := range x.members {
 			if m.InstanceID != "" {
 				return true
@@ -175,45 +175,47 @@ func (s *groupHistory) hasStatics() bool {
 	})
 }
 
-// onlyStatic is the group's static member if there is but one, as the holder of
-// its id.
-func (s *groupHistory) onlyStatic() *loss {
+// findOnlyStaticMember returns the group's static member, nil unless there is exactly one. Only its member field
+// is set.
+func (s *groupHistory) findOnlyStaticMember() *loss {
 	var out *loss
-	for _, id := range s.seen[len(s.seen)-1].ids {
-		if m := s.member(id, len(s.seen)-1); m.InstanceID != "" {
+	for _, id := range s.listings[len(s.listings)-1].ids {
+		if m := s.mergeMember(id, len(s.listings)-1); m.InstanceID != "" {
 			if out != nil {
 				return nil
 			}
-			out = &loss{s: s, m: m}
+			out = &loss{history: s, member: m}
 		}
 	}
 	return out
 }
 
-func (s *groupHistory) duplicateFacts(l *loss, n float64) []diagnose.Fact {
+// listDuplicateFacts returns the facts of duplicate-static-id; l is the old holder or nil, n the number of
+// rejections.
+func (s *groupHistory) listDuplicateFacts(l *loss, n float64) []diagnose.Fact {
 	var v facts.Values
-	v.Text("group", s.g.ID)
+	v.Text("group", s.group.ID)
 	if l != nil {
-		v.Text("instance_id", l.m.InstanceID)
-		v.Text("host", hostOf(l.m))
-		v.Time("taken_over_at", l.by)
-		if m, ok := s.holder(l); ok {
+		v.Text("instance_id", l.member.InstanceID)
+		v.Text("host", hostOf(l.member))
+		v.Time("taken_over_at", l.droppedBy)
+		if m, ok := s.findNewHolder(l); ok {
 			v.Text("new_host", hostOf(m))
 		}
 	}
 	v.Count("takeovers", len(s.replaced))
 	v.Count("refused", int(n))
-	v.Text("coordinator", facts.OfBroker(s.g.Coordinator))
+	v.Text("coordinator", facts.OfBroker(s.group.Coordinator))
 	return v
 }
 
-// holder is the member that took an instance id over.
-func (s *groupHistory) holder(l *loss) (diagnose.RecordMember, bool) {
-	if l.by.IsZero() || l.drop < 0 {
+// findNewHolder is the member that took an instance id over.
+func (s *groupHistory) findNewHolder(l *loss) (diagnose.RecordMember, bool) {
+	if l.droppedBy.IsZero() || l.dropListing < 0 {
 		return diagnose.RecordMember{}, false
 	}
-	for _, m := range s.seen[l.drop].members {
-		if m.InstanceID == l.m.InstanceID && m.ID != l.m.ID {
+	for _, m := range s.listings[l.dropListing].members {
+		if m.InstanceID == l.member.InstanceID && m.ID != l.member.ID {
 			return m, true
 		}
 	}

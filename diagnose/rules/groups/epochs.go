@@ -15,8 +15,8 @@ import (
 // member had taken up its assignment. And they do not say why a member went: a
 // leave and a fence look alike, but for a static member that leaves for now.
 
-// epochs says that record rec is one of a KIP-848 group.
-func epochs(h diagnose.GroupHistory, rec int) bool {
+// isKIP848Record reports whether the record at an index was written for a KIP-848 group.
+func isKIP848Record(h diagnose.GroupHistory, rec int) bool {
 	return rec >= 0 && rec < len(h.Records) && h.Records[rec].Protocol == "consumer"
 }
 
@@ -24,21 +24,21 @@ func epochs(h diagnose.GroupHistory, rec int) bool {
 // one by one (measured: all of a group within 1–2 ms).
 const sameFence = 100 * time.Millisecond
 
-// joinMoments counts members that were fenced one by one at one moment as lost
-// together.
-func (s *groupHistory) joinMoments() {
+// mergeSimultaneousLosses recounts together and survivors for a KIP-848 group, which writes one record for each
+// member that it fences at the same moment.
+func (s *groupHistory) mergeSimultaneousLosses() {
 	for _, x := range s.losses {
-		if !epochs(s.g.History, x.rec) {
+		if !isKIP848Record(s.group.History, x.record) {
 			continue
 		}
 		gone := map[string]bool{}
 		for _, y := range s.losses {
-			if y.rec >= 0 && y.by.Sub(x.by).Abs() <= sameFence {
-				gone[y.m.ID] = true
+			if y.record >= 0 && y.droppedBy.Sub(x.droppedBy).Abs() <= sameFence {
+				gone[y.member.ID] = true
 			}
 		}
 		x.together, x.survivors = len(gone), 0
-		for _, id := range s.seen[x.last].ids {
+		for _, id := range s.listings[x.lastListing].ids {
 			if !gone[id] {
 				x.survivors++
 			}
@@ -46,16 +46,16 @@ func (s *groupHistory) joinMoments() {
 	}
 }
 
-// lastStand is the member as the last record before its drop shows it, and that
+// findLastKIP848State is the member as the last record before its drop shows it, and that
 // record's index; -1 where the drop is in no record of a KIP-848 group.
-func (l *loss) lastStand() (diagnose.RecordMember, int) {
-	h := l.s.g.History
-	if !epochs(h, l.rec) {
+func (l *loss) findLastKIP848State() (diagnose.RecordMember, int) {
+	h := l.history.group.History
+	if !isKIP848Record(h, l.record) {
 		return diagnose.RecordMember{}, -1
 	}
-	for i := l.rec - 1; i >= 0; i-- {
+	for i := l.record - 1; i >= 0; i-- {
 		for _, m := range h.Records[i].Members {
-			if m.ID == l.m.ID {
+			if m.ID == l.member.ID {
 				return m, i
 			}
 		}
@@ -63,13 +63,13 @@ func (l *loss) lastStand() (diagnose.RecordMember, int) {
 	return diagnose.RecordMember{}, -1
 }
 
-// leftForNow is what the records say of a static member that left and was
-// waited for in vain until its session ran out.
-func (l *loss) leftForNow() (signalView, bool) {
-	m, i := l.lastStand()
+// findStaticLeave reads from a KIP-848 group's records that a static member left (member epoch -2) and didn't
+// return within its session timeout.
+func (l *loss) findStaticLeave() (signalView, bool) {
+	m, i := l.findLastKIP848State()
 	if i < 0 || m.Epoch != diagnose.EpochLeftForNow {
 		return signalView{}, false
 	}
-	return signalView{answer: diagnose.Yes, n: 1, cite: facts.Cite(diagnose.PathOfGroup(l.s.g.ID, fmt.Sprintf("history.records[%d]", i)),
-		fmt.Sprintf("%s left for now at %s (member epoch %d)", l.name(), say.Clock(m.StateAt), diagnose.EpochLeftForNow), l.s.g.History.Reading)}, true
+	return signalView{answer: diagnose.Yes, n: 1, cite: facts.Cite(diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.records[%d]", i)),
+		fmt.Sprintf("%s left for now at %s (member epoch %d)", l.name(), say.Clock(m.StateAt), diagnose.EpochLeftForNow), l.history.group.History.Reading)}, true
 }

@@ -133,18 +133,18 @@ func TestEpochStories(t *testing.T) {
 			}
 			l := s.losses[0]
 			for c, want := range tc.want {
-				if v := l.decision.view(c); v.fit != want {
-					t.Errorf("%s: %d (%s), want %d", c, v.fit, l.because(v), want)
+				if v := l.decision.assessmentOf(c); v.fit != want {
+					t.Errorf("%s: %d (%s), want %d", c, v.fit, l.explainAssessment(v), want)
 				}
 			}
 			if tc.primary != "" && !l.decision.is(tc.primary) {
 				t.Errorf("primary %q, want %q", l.decision.class(), tc.primary)
 			}
-			if l.sil.lo != l.sil.hi || !l.sil.known {
-				t.Errorf("the silence is %v to %v, want one number: nobody has to rejoin first", l.sil.lo, l.sil.hi)
+			if l.silence.shortest != l.silence.longest || !l.silence.known {
+				t.Errorf("the silence is %v to %v, want one number: nobody has to rejoin first", l.silence.shortest, l.silence.longest)
 			}
-			if !slices.Equal(l.m.Partitions, []diagnose.TopicPartition{{Topic: "orders", Partition: 0}}) {
-				t.Errorf("it held %v before the eviction, want %v", l.m.Partitions, "orders-0")
+			if !slices.Equal(l.member.Partitions, []diagnose.TopicPartition{{Topic: "orders", Partition: 0}}) {
+				t.Errorf("it held %v before the eviction, want %v", l.member.Partitions, "orders-0")
 			}
 		})
 	}
@@ -160,7 +160,7 @@ func TestMembersFencedAtOneMomentAreLostTogether(t *testing.T) {
 	s := historyOf(epochTale{after: []diagnose.GroupRecord{epochRecord(at, 8, b, c), epochRecord(at.Add(time.Millisecond), 9, c), epochRecord(at.Add(2*time.Millisecond), 10)}, quiet: synthetic.Ago(time.Minute)}.evidence())
 	for _, l := range s.losses {
 		if l.together != 3 || l.survivors != 0 {
-			t.Errorf("%s: lost with %d, %d stayed; want 3 and none", l.m.ID, l.together, l.survivors)
+			t.Errorf("%s: lost with %d, %d stayed; want 3 and none", l.member.ID, l.together, l.survivors)
 		}
 	}
 	if len(s.losses) != 3 {
@@ -174,7 +174,7 @@ func TestBackAtOnceIsALoss(t *testing.T) {
 	b, c := inEpoch("b", 7, 1), inEpoch("c", 7, 2)
 	x := epochTale{after: []diagnose.GroupRecord{epochRecord(synthetic.Ago(54*time.Second), 8, b, c), epochRecord(synthetic.Ago(synthetic.Lasting(53.6)), 9, inEpoch("a", 9, 0), b, c)}, quiet: synthetic.Ago(54 * time.Second)}
 	s := historyOf(x.evidence())
-	if len(s.losses) != 1 || s.losses[0].back == nil || !s.losses[0].back.sameID || s.losses[0].back.at.Sub(s.losses[0].by) != 400*time.Millisecond {
+	if len(s.losses) != 1 || s.losses[0].rejoin == nil || !s.losses[0].rejoin.sameID || s.losses[0].rejoin.at.Sub(s.losses[0].droppedBy) != 400*time.Millisecond {
 		t.Errorf("losses %+v", s.losses)
 	}
 }
@@ -193,7 +193,7 @@ func TestTheGroupsOwnSessionTimeoutCounts(t *testing.T) {
 		{diagnose.Setting{Reading: synthetic.Ok("kafka: DescribeConfigs of the group"), Value: "-1"}, 45 * time.Second},
 	} {
 		e.Groups[0].Settings = map[string]diagnose.Setting{"consumer.session.timeout.ms": tc.own}
-		if got := historyOf(e).losses[0].session(); got != tc.want {
+		if got := historyOf(e).losses[0].sessionTimeout(); got != tc.want {
 			t.Errorf("%+v: %v, want %v", tc.own, got, tc.want)
 		}
 	}
@@ -210,7 +210,7 @@ func TestALookAfterTheReturnForgetsNoLoss(t *testing.T) {
 		look.Members = append(look.Members, diagnose.Member{ID: m.ID, ClientID: m.ClientID, Host: m.Host})
 	}
 	e.Groups[0].Snapshots = []diagnose.GroupSnapshot{look}
-	if s := historyOf(e); len(s.losses) != 1 || s.losses[0].back == nil {
+	if s := historyOf(e); len(s.losses) != 1 || s.losses[0].rejoin == nil {
 		t.Errorf("losses %+v", s.losses)
 	}
 }

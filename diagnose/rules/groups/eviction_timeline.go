@@ -17,25 +17,25 @@ func (l *loss) buildTimeline(w *lossCause, o diagnose.Outcome) []diagnose.Event 
 	case w.byBatch:
 		setting, limit = "max.poll.interval.ms", l.pollLimit()
 	case slices.Contains(noHeartbeats, w.Class):
-		setting, limit = "session.timeout.ms", l.session()
+		setting, limit = "session.timeout.ms", l.sessionTimeout()
 	}
-	if !l.sil.known || limit <= 0 || l.sil.hi < limit/2 {
+	if !l.silence.known || limit <= 0 || l.silence.longest < limit/2 {
 		return nil
 	}
 	drop := o.Citations[0]
 	if len(o.Members) > 1 { // their table names them
-		drop.Value = "one of them dropped out at " + say.Clock(l.by)
+		drop.Value = "one of them dropped out at " + say.Clock(l.droppedBy)
 	}
 	end := diagnose.Event{Text: "it hasn't rejoined"}
-	if l.back != nil {
-		back := l.returnCitation()
+	if l.rejoin != nil {
+		back := l.citeRejoin()
 		end = diagnose.Event{Text: back.Value, Replaces: back.Path}
-	} else if l.replaced() {
+	} else if l.wasReplaced() {
 		end.Text = "a new process took its place"
 	}
 	return []diagnose.Event{
-		{Text: "last commit at " + say.Clock(l.sil.last)},
-		{Text: "no commit for " + l.sil.words() + " (" + setting + " is " + say.Seconds(limit) + ")", Replaces: l.silenceCitation().Path},
+		{Text: "last commit at " + say.Clock(l.silence.lastCommit)},
+		{Text: "no commit for " + l.silence.format() + " (" + setting + " is " + say.Seconds(limit) + ")", Replaces: l.citeLastCommit().Path},
 		{Text: drop.Value, Replaces: drop.Path},
 		end,
 	}

@@ -27,17 +27,18 @@ func Explain(e diagnose.Evidence, l diagnose.Limits) []Weighed {
 	}
 	var out []Weighed
 	for _, x := range losses {
-		out = append(out, x.weighed())
+		out = append(out, x.explainDecision())
 	}
 	return out
 }
 
-func (l *loss) weighed() Weighed {
-	w := Weighed{Group: l.s.g.ID, Member: l.name(), MemberID: l.m.ID, ClientID: l.m.ClientID, At: l.by, Class: l.decision.class()}
+// explainDecision lists the clues that matched, for people.
+func (l *loss) explainDecision() Weighed {
+	w := Weighed{Group: l.history.group.ID, Member: l.name(), MemberID: l.member.ID, ClientID: l.member.ClientID, At: l.droppedBy, Class: l.decision.class()}
 	for _, i := range l.decision.matched {
-		s := Spoken{Says: l.fill(table[i].says)}
+		s := Spoken{Says: l.fillPlaceholders(clueTable[i].says)}
 		for _, kind := range clueKinds {
-			if of := kind.classes(&table[i]); len(of) > 0 {
+			if of := kind.classes(&clueTable[i]); len(of) > 0 {
 				s.Of = append(s.Of, ClassesOf{Means: kind.means, Classes: of})
 			}
 		}
@@ -75,9 +76,9 @@ type ClassesOf struct {
 func Clues(c diagnose.Class) []Clue {
 	var out []Clue
 	for _, kind := range clueKinds {
-		for i := range table {
-			if slices.Contains(kind.classes(&table[i]), c) {
-				out = append(out, Clue{Says: bracket.ReplaceAllString(table[i].says, ""), Means: kind.means})
+		for i := range clueTable {
+			if slices.Contains(kind.classes(&clueTable[i]), c) {
+				out = append(out, Clue{Says: bracket.ReplaceAllString(clueTable[i].says, ""), Means: kind.means})
 			}
 		}
 	}

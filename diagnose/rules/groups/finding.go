@@ -15,43 +15,42 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-func (w *lossCause) answers(f *Membership) []diagnose.Outcome {
+// judgeGroups answers for this cause about every group that was asked about.
+func (w *lossCause) judgeGroups(f *Membership) []diagnose.Outcome {
 	if w.judge != nil {
 		return w.judge(f)
 	}
-	return f.eachGroup(func(s *groupHistory) diagnose.Outcome { return s.judge(w.Class) })
+	return f.judgeEachGroup(func(s *groupHistory) diagnose.Outcome { return s.judgeCause(w.Class) })
 }
 
-// judge answers for a loss cause: Yes where a loss was decided for it, No where
+// judgeCause answers for a loss cause: Yes where a loss was decided for it, No where
 // a clue excludes it for every loss, Unknown where it is one of several candidates or
 // where losses are not visible.
-func (s *groupHistory) judge(c diagnose.Class) diagnose.Outcome {
+func (s *groupHistory) judgeCause(c diagnose.Class) diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "who left the group is not visible", Blind: blind}
 	}
-	if decided := s.decidedFor(c); len(decided) > 0 {
-		return decided[0].decision.lossCause.found(newLossScope(decided))
+	if decided := s.lossesDecidedFor(c); len(decided) > 0 {
+		return decided[0].decision.lossCause.buildOutcome(newLossScope(decided))
 	}
 	if len(s.losses) == 0 {
-		return s.nobodyLost()
+		return s.judgeWithoutLosses()
 	}
 	for _, l := range s.losses {
-		if v := l.decision.view(c); v.fit != excluded {
-			return diagnose.Outcome{Answer: diagnose.Unknown, Because: l.because(v), Blind: s.blindFor(l)}
+		if v := l.decision.assessmentOf(c); v.fit != excluded {
+			return diagnose.Outcome{Answer: diagnose.Unknown, Because: l.explainAssessment(v), Blind: s.listUnreadSources(l)}
 		}
 	}
-	l, mixed := s.gravest()
-	because := l.because(l.decision.view(c))
+	l, mixed := s.findGravestLoss()
+	because := l.explainAssessment(l.decision.assessmentOf(c))
 	if mixed {
-		because += ", for the loss at " + say.Clock(l.by)
+		because += ", for the loss at " + say.Clock(l.droppedBy)
 	}
 	return diagnose.Outcome{Answer: diagnose.No, Because: because}
 }
 
-// gravest is the last loss of the gravest kind, which the first finding is about;
-// mixed says that there are losses of other kinds, so that a reason has to say
-// which it means.
-func (s *groupHistory) gravest() (worst *loss, mixed bool) {
+// findGravestLoss returns the last loss of the most severe class, and whether there are losses of other classes.
+func (s *groupHistory) findGravestLoss() (worst *loss, mixed bool) {
 	most := -1
 	for _, l := range s.losses {
 		mixed = mixed || !l.decision.is(s.losses[0].decision.class())
@@ -62,11 +61,10 @@ func (s *groupHistory) gravest() (worst *loss, mixed bool) {
 	return worst, mixed
 }
 
-// nobodyLost: no loss was seen. That only excludes anything if it would have
-// been seen.
-func (s *groupHistory) nobodyLost() diagnose.Outcome {
+// judgeWithoutLosses excludes a cause only if a loss would have been seen.
+func (s *groupHistory) judgeWithoutLosses() diagnose.Outcome {
 	if s.baselineKnown() {
-		return diagnose.Outcome{Answer: diagnose.No, Because: "no member was lost since " + say.Clock(s.f.From())}
+		return diagnose.Outcome{Answer: diagnose.No, Because: "no member was lost since " + say.Clock(s.facts.From())}
 	}
 	return diagnose.Outcome{
 		Answer: diagnose.Unknown, Because: "who was a member before the window is not visible",
@@ -74,37 +72,37 @@ func (s *groupHistory) nobodyLost() diagnose.Outcome {
 	}
 }
 
-// found builds the finding about members that were lost for this cause.
-func (w *lossCause) found(lost lossScope) diagnose.Outcome {
+// buildOutcome builds the finding about members that were lost for this cause.
+func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	l := lost[0]
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, At: l.by, Scope: lost.export(), Citations: lost.citations(w), Facts: lost.facts(),
-		Missing: l.missing(w), Alternatives: lost.listAlternatives(),
+		Answer: diagnose.Yes, At: l.droppedBy, Scope: lost.toScope(), Citations: lost.listCitations(w), Facts: lost.listFacts(),
+		Missing: l.listMissingEvidence(w), Alternatives: lost.listAlternatives(),
 	}
 	switch {
 	case len(o.Alternatives) > 0:
-		o.Blind, o.Decides = l.s.blindFor(l), w.describeCheck(l)
-	case l.back == nil:
+		o.Blind, o.Decides = l.history.listUnreadSources(l), w.describeCheck(l)
+	case l.rejoin == nil:
 		o.Decides = "Whether it comes back."
 	}
-	if w.own != nil {
-		o.Facts = append(o.Facts, w.own(l)...)
+	if w.ownFacts != nil {
+		o.Facts = append(o.Facts, w.ownFacts(l)...)
 	}
-	p := l.s.findLoop(w)
+	p := l.history.findLoop(w)
 	if w.byBatch {
 		o.Facts = append(o.Facts, p.batchFacts()...)
 	}
-	if p.lasts && p.period > 0 || p.restartsBatch() {
+	if p.ongoing && p.period > 0 || p.restartsBatch() {
 		o.Facts = append(o.Facts, diagnose.Fact{Name: "loop_seconds", Unit: diagnose.UnitSeconds, Number: cmp.Or(p.period, l.pollLimit()).Round(time.Second).Seconds()})
 	}
 	if l.endedInDeploy() {
-		o.Facts = append(o.Facts, diagnose.FactTime("deployed_at", l.findLaterDeploy().by))
+		o.Facts = append(o.Facts, diagnose.FactTime("deployed_at", l.findLaterDeploy().droppedBy))
 	}
-	if w.returns && l.back == nil && p.period == 0 {
-		o.Provisional, o.NextLookSeconds = true, l.nextLook()
+	if w.returns && l.rejoin == nil && p.period == 0 {
+		o.Provisional, o.NextLookSeconds = true, l.secondsToNextLook()
 	}
 	if w.finish != nil {
-		return w.finish(o, l.s.decidedFor(w.Class))
+		return w.finish(o, l.history.lossesDecidedFor(w.Class))
 	}
 	w.writeCard(&o, lost)
 	p.rewriteCard(&o, l)
@@ -119,7 +117,7 @@ func (w *lossCause) found(lost lossScope) diagnose.Outcome {
 func (lost lossScope) listAlternatives() []diagnose.Alternative {
 	var out []diagnose.Alternative
 	for _, l := range lost {
-		for _, a := range l.alternatives() {
+		for _, a := range l.listAlternatives() {
 			if !slices.ContainsFunc(out, func(b diagnose.Alternative) bool { return a.Class == b.Class }) {
 				out = append(out, a)
 			}
@@ -133,15 +131,15 @@ func (lost lossScope) listAlternatives() []diagnose.Alternative {
 func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 	o.Members, o.Impact.Reprocessed = lost.listMemberLines(), true
 	l, n := lost[0], len(lost)
-	what := l.s.title() + " lost " + lost.formatCount()
-	if n == 1 && !l.logged() && l.back == nil && l.s.current() == 0 {
-		what = l.s.title() + " lost its last consumer"
-	} else if n > 1 && l.s.findLoop(w).period > 0 { // a count would be of evictions, and fall as the window moves
-		what = l.s.title() + " lost consumers repeatedly"
+	what := l.history.title() + " lost " + lost.formatCount()
+	if n == 1 && !l.isFromLogOnly() && l.rejoin == nil && l.history.countMembers() == 0 {
+		what = l.history.title() + " lost its last consumer"
+	} else if n > 1 && l.history.findLoop(w).period > 0 { // a count would be of evictions, and fall as the window moves
+		what = l.history.title() + " lost consumers repeatedly"
 	}
 	causes := []clause{w.cause(l, n)}
 	for _, a := range o.Alternatives {
-		causes = append(causes, l.decision.view(a.Class).cause(l, n))
+		causes = append(causes, l.decision.assessmentOf(a.Class).cause(l, n))
 	}
 	state, cost := w.describeEffects(o, lost)
 	switch {
@@ -156,11 +154,11 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 	}
 	o.Past, o.Headline, o.NamesOpen = what, what, true
 	if l.surelyMissedHeartbeats() {
-		o.Past += l.fill(": no heartbeat within the session timeout ({session})")
+		o.Past += l.fillPlaceholders(": no heartbeat within the session timeout ({session})")
 		o.Headline = o.Past
-	} else if n == 1 && l.back != nil && l.back.at.Sub(l.by) >= time.Second {
-		o.Headline, state = what+"; it rejoined "+say.Ago(l.back.at.Sub(l.by))+" later", cost
-		if lag := l.s.formatHarmlessLag(); lag != "" {
+	} else if n == 1 && l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) >= time.Second {
+		o.Headline, state = what+"; it rejoined "+say.Ago(l.rejoin.at.Sub(l.droppedBy))+" later", cost
+		if lag := l.history.formatHarmlessLag(); lag != "" {
 			state = "The group has recovered: lag is " + lag + "."
 		}
 	}
@@ -170,19 +168,19 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 // describeEffects returns a sentence on the group's state now, and one on records that may be processed twice.
 func (w *lossCause) describeEffects(o *diagnose.Outcome, lost lossScope) (state, cost string) {
 	l, who := lost[0], "it"
-	if l.logged() { // no line tells what came of it
-		return say.Upper(l.because(l.decision.view(w.Class))) + ".", ""
+	if l.isFromLogOnly() { // no line tells what came of it
+		return say.Upper(l.explainAssessment(l.decision.assessmentOf(w.Class))) + ".", ""
 	}
 	if len(o.Alternatives) == 0 && w.describeWait == nil {
 		who = l.name() // the step is then a fix, which names nobody
 	}
-	state = l.s.describeState(o, lost, who)
+	state = l.history.describeState(o, lost, who)
 	if w.describeWait != nil && o.Urgency != diagnose.ActNow {
 		wait, takeover := w.describeWait(l)
-		if l.back != nil {
+		if l.rejoin != nil {
 			return state + " " + wait + ".", ""
 		}
-		if l.s.current() > 0 {
+		if l.history.countMembers() > 0 {
 			wait += takeover
 		}
 		return wait + ".", ""
@@ -201,41 +199,41 @@ func (w *lossCause) describeEffects(o *diagnose.Outcome, lost lossScope) (state,
 // of missed heartbeats never does: from the broker these look the same.
 func (l *loss) hasClearFavourite() bool {
 	d := l.decision
-	fitsBest := len(d.rest) > 0 && d.rest[0].fit < d.view(d.class()).fit
-	return fitsBest && !d.contested && !l.logged() && !slices.Contains(noHeartbeats, d.class())
+	fitsBest := len(d.alternatives) > 0 && d.alternatives[0].fit < d.assessmentOf(d.class()).fit
+	return fitsBest && !d.contested && !l.isFromLogOnly() && !slices.Contains(noHeartbeats, d.class())
 }
 
 // surelyMissedHeartbeats reports whether the member's session expired, and max.poll.interval.ms had no part in it.
 func (l *loss) surelyMissedHeartbeats() bool {
-	pollFit := l.decision.view(diagnose.PollInterval).fit
+	pollFit := l.decision.assessmentOf(diagnose.PollInterval).fit
 	polledInTime := pollFit == excluded || pollFit < fits && l.polledUntilSilent()
 	return polledInTime && l.wasSilentForSession() && slices.Contains(noHeartbeats, l.decision.class())
 }
 
-// describeState says whether the lost members are back, and who reads their partitions. It is
-// urgent where nobody does. who is what to call a single one.
+// describeState says whether the lost members are back and who reads their partitions, and sets the urgency if
+// nobody does. who is what to call a single member.
 func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who string) string {
 	n, away := len(lost), len(lost)-lost.countRejoined()
 	state := lost.describeReturn(who)
 	gone := say.Upper(state)
 	lag := s.formatHarmlessLag()
-	switch now := s.current(); {
+	switch now := s.countMembers(); {
 	case away == 0 && lag != "":
 		return "Recovered: " + state + ", and lag is " + lag + "."
 	case away == 0:
 		return gone + "."
 	case now == 0 && lost[0].endedInDeploy():
 		return gone + "; the others were closed later, as in a deploy."
-	case now == 0 && s.idle(lost):
+	case now == 0 && s.hadNothingToRead(lost):
 		o.Urgency = diagnose.Today
 		return "The group has no members now, and no lag."
 	case now == 0:
 		o.Urgency = diagnose.ActNow
-		if total, known := health.FormatLag(s.g, s.f.At()); known && s.g.Progress.Usable() {
+		if total, known := health.FormatLag(s.group, s.facts.At()); known && s.group.Progress.Usable() {
 			return "Nothing is being consumed; lag is " + total + "."
 		}
 		return "The group has no members now, so its lag grows."
-	case now > 0 && !slices.ContainsFunc(lost, func(x *loss) bool { return x.back == nil && !x.replaced() }):
+	case now > 0 && !slices.ContainsFunc(lost, func(x *loss) bool { return x.rejoin == nil && !x.wasReplaced() }):
 		words := say.Fitting(n, "A new process joined in its place", "New processes joined in their place")
 		if lag != "" {
 			words += ", and lag is " + lag
@@ -255,9 +253,9 @@ func (lost lossScope) describeReturn(who string) string {
 	n, away := len(lost), len(lost)-lost.countRejoined()
 	switch {
 	case n == 1 && away == 0:
-		return who + " rejoined at " + say.Clock(lost[0].back.at)
+		return who + " rejoined at " + say.Clock(lost[0].rejoin.at)
 	case n == 1:
-		return who + " has been gone since " + say.Clock(lost[0].by)
+		return who + " has been gone since " + say.Clock(lost[0].droppedBy)
 	case away == 0:
 		return say.Fitting(n-1, "both", "all") + " have rejoined"
 	case away == n:
@@ -266,90 +264,93 @@ func (lost lossScope) describeReturn(who string) string {
 	return say.Count(away) + " of " + say.Count(n) + say.Fitting(away, " hasn't", " haven't") + " rejoined"
 }
 
-// formatHarmlessLag is empty unless the lag was measured and membership is the group's only trouble.
+// formatHarmlessLag returns the group's lag if it was measured and lost members are its only trouble, else
+// nothing.
 func (s *groupHistory) formatHarmlessLag() string {
-	h := s.f.HealthOf(facts.OfGroup(s.g.ID))
-	if !s.g.Progress.Usable() || h.State == diagnose.HealthUnknown || slices.ContainsFunc(h.Signs, func(x diagnose.Sign) bool {
+	h := s.facts.HealthOf(facts.OfGroup(s.group.ID))
+	if !s.group.Progress.Usable() || h.State == diagnose.HealthUnknown || slices.ContainsFunc(h.Signs, func(x diagnose.Sign) bool {
 		return x.Kind != diagnose.SignMembersLost && (x.Kind != diagnose.SignChurn || x.Records > 0)
 	}) {
 		return ""
 	}
-	lag, _ := health.FormatLag(s.g, s.f.At())
+	lag, _ := health.FormatLag(s.group, s.facts.At())
 	return lag
 }
 
-// idle says that the lost members had nothing to read, and that no record waits.
-func (s *groupHistory) idle(lost lossScope) bool {
-	n := len(s.g.Lag)
-	return s.g.LagReading.Usable() && (n == 0 || s.g.Lag[n-1].Total == 0) &&
+// hadNothingToRead reports whether the lost members held no partitions, and the group has no lag.
+func (s *groupHistory) hadNothingToRead(lost lossScope) bool {
+	n := len(s.group.Lag)
+	return s.group.LagReading.Usable() && (n == 0 || s.group.Lag[n-1].Total == 0) &&
 		len(lost.listPartitions()) == 0
 }
 
-// nextLook is when time will have told whether a member that is away is gone.
-func (l *loss) nextLook() int {
-	left := 2*l.session() - l.away()
+// secondsToNextLook is the time until the member has been gone for two session timeouts, between 15 s and 2 min.
+func (l *loss) secondsToNextLook() int {
+	left := 2*l.sessionTimeout() - l.timeSinceDrop()
 	return int(min(max(left.Seconds()+1, 15), 120))
 }
 
-// citations are the observations behind a finding, strongest first. Without a class
-// they are what every loss has.
-func (lost lossScope) citations(w *lossCause) []diagnose.Citation {
+// listCitations returns the observations behind a finding, strongest first. w adds those of a class, and may be
+// nil.
+func (lost lossScope) listCitations(w *lossCause) []diagnose.Citation {
 	l, out := lost[0], []diagnose.Citation{lost.citeMembers()}
 	if w != nil && w.cites != nil {
 		out = append(out, w.cites(l)...)
 	}
 	out = append(out, l.pod.cites...)
-	if l.sil.known {
-		out = append(out, l.silenceCitation())
+	if l.silence.known {
+		out = append(out, l.citeLastCommit())
 	}
-	for _, v := range [...]signalView{l.leave, l.called} {
-		if v.answer != diagnose.Unknown || !l.s.busyErrors {
+	for _, v := range [...]signalView{l.leave, l.oldIDUse} {
+		if v.answer != diagnose.Unknown || !l.history.noisyErrors {
 			out = append(out, v.cite)
 		}
 	}
-	if l.back != nil {
-		out = append(out, l.returnCitation())
+	if l.rejoin != nil {
+		out = append(out, l.citeRejoin())
 	}
-	out = append(out, l.client.cite, l.coord.cite, l.gc.cite)
-	out = append(out, l.logCitations()...)
+	out = append(out, l.client.cite, l.coordinator.cite, l.gc.cite)
+	out = append(out, l.citeOwnLogLines()...)
 	return slices.DeleteFunc(out, func(c diagnose.Citation) bool { return c.Path == "" })
 }
 
-func (l *loss) silenceCitation() diagnose.Citation {
-	v := "its last commit was " + l.sil.before()
-	if l.session() > 0 {
-		v += "; session.timeout.ms " + say.Seconds(l.session())
+// citeLastCommit cites the member's last commit, with the timeouts that it ran against.
+func (l *loss) citeLastCommit() diagnose.Citation {
+	v := "its last commit was " + l.silence.describeLastCommit()
+	if l.sessionTimeout() > 0 {
+		v += "; session.timeout.ms " + say.Seconds(l.sessionTimeout())
 	}
-	if l.pollLimit() > 0 && !l.noPollLimit() {
+	if l.pollLimit() > 0 && !l.lacksPollLimit() {
 		v += ", max.poll.interval.ms " + say.Seconds(l.pollLimit())
 	}
-	return facts.Cite(diagnose.PathOfGroup(l.s.g.ID, fmt.Sprintf("history.commits[%d]", l.sil.commit)), v, l.s.g.History.Reading)
+	return facts.Cite(diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.commits[%d]", l.silence.commit)), v, l.history.group.History.Reading)
 }
 
-func (l *loss) returnCitation() diagnose.Citation {
-	v := "it rejoined after " + say.Seconds(l.back.at.Sub(l.by))
-	if l.back.elsewhere {
+// citeRejoin cites the member's return, which must exist.
+func (l *loss) citeRejoin() diagnose.Citation {
+	v := "it rejoined after " + say.Seconds(l.rejoin.at.Sub(l.droppedBy))
+	if l.rejoin.elsewhere {
 		v += ", on another host"
 	}
-	return facts.Cite(l.back.path, v, l.back.reading)
+	return facts.Cite(l.rejoin.path, v, l.rejoin.reading)
 }
 
-// logUnseen begins what a counter left open: the log is where a person can settle it.
+// logUnseen begins an entry of Outcome.Missing about something that the consumer's log would settle.
 const logUnseen = "the consumer's log, which would confirm this: "
 
-// missing names corroboration that was not seen.
-func (l *loss) missing(w *lossCause) []string {
+// listMissingEvidence names what would confirm the cause and wasn't seen.
+func (l *loss) listMissingEvidence(w *lossCause) []string {
 	var out []string
-	if !l.s.baselineKnown() {
+	if !l.history.baselineKnown() {
 		out = append(out, "earlier members: no record from before the window, and I had not watched all of it")
 	}
 	if w.Class == diagnose.PollInterval && l.logsPollLimit() { // its own word needs no counter
-		return append(out, returnUnseen(l)...)
+		return append(out, noteRejoinUnknown(l)...)
 	}
-	if l.called.answer == diagnose.Unknown && l.called.why != "" && !w.silent && l.logsRunning() == diagnose.Unknown {
-		out = append(out, logUnseen+"whether its process outlived the eviction is open, as "+l.called.why)
+	if l.oldIDUse.answer == diagnose.Unknown && l.oldIDUse.why != "" && !w.silent && l.logShowsProcessRan() == diagnose.Unknown {
+		out = append(out, logUnseen+"whether its process outlived the eviction is open, as "+l.oldIDUse.why)
 	}
-	if l.left() && !l.s.f.Evidence.Watcher.Usable() {
+	if l.sentLeave() && !l.history.facts.Evidence.Watcher.Usable() {
 		out = append(out, "who sent the LeaveGroup request: I wasn't watching the other groups")
 	}
 	if w.missing != nil {
@@ -358,49 +359,49 @@ func (l *loss) missing(w *lossCause) []string {
 	return out
 }
 
-// blindFor lists the sections whose absence keeps alternatives of a loss open.
-func (s *groupHistory) blindFor(l *loss) []diagnose.Need {
+// listUnreadSources returns the sources that weren't read and could have told the causes of a loss apart.
+func (s *groupHistory) listUnreadSources(l *loss) []diagnose.Need {
 	var out []diagnose.Need
-	if l.leave.blind && s.classic() || l.called.blind {
+	if l.leave.unreadable && s.isClassic() || l.oldIDUse.unreadable {
 		out = append(out, diagnose.NeedBrokerMetrics)
 	}
 	if !s.hasRecords() {
 		out = append(out, diagnose.NeedOffsets)
 	}
-	if l.stoodStill() == diagnose.Unknown && l.overslept() == diagnose.Unknown {
+	if l.processFroze() == diagnose.Unknown && l.exceededPollLimit() == diagnose.Unknown {
 		out = append(out, diagnose.NeedClientMetrics)
 	}
 	out = append(out, diagnose.NeedWatcher)
 	return slices.DeleteFunc(out, func(n diagnose.Need) bool {
-		return s.f.NeedReading(n, facts.OfGroup(s.g.ID)).Usable()
+		return s.facts.NeedReading(n, facts.OfGroup(s.group.ID)).Usable()
 	})
 }
 
-// foundInLog builds the finding about losses of this class that only a log tells of. It
-// says what settled it and nothing that no line shows.
-func (w *lossCause) foundInLog(lost lossScope) diagnose.Outcome {
+// buildLogOutcome builds the finding about members whose loss only a log shows. It claims nothing that no line
+// says.
+func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	l := lost[0]
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Scope: lost.export(), Citations: lost.citeLogLines(), Alternatives: l.alternatives(), Missing: []string{text.OnlyText}, Decides: "whether it comes back",
+		Answer: diagnose.Yes, Scope: lost.toScope(), Citations: lost.citeLogLines(), Alternatives: l.listAlternatives(), Missing: []string{text.OnlyText}, Decides: "whether it comes back",
 	}
 	if len(o.Alternatives) > 0 {
-		o.Decides = l.otherSide()
+		o.Decides = l.nameMissingLog()
 	}
 	w.writeCard(&o, lost)
 	var v facts.Values
-	v.Text("member", cmp.Or(l.m.ID, l.m.ClientID))
+	v.Text("member", cmp.Or(l.member.ID, l.member.ClientID))
 	v.Text("who", l.shortName())
-	v.Text("client_id", l.m.ClientID)
-	v.Text("instance_id", l.m.InstanceID)
-	v.Library(l.library())
-	v.Time("dropped_at", l.by)
+	v.Text("client_id", l.member.ClientID)
+	v.Text("instance_id", l.member.InstanceID)
+	v.Library(l.findLibrary())
+	v.Time("dropped_at", l.droppedBy)
 	v.Count("lost_members", len(lost))
 	o.Facts = v
 	return o
 }
 
-// firstNames lists at most six names.
-func firstNames(names []string) string {
+// joinFirstNames lists at most six names.
+func joinFirstNames(names []string) string {
 	const most = 6
 	if len(names) <= most {
 		return strings.Join(names, ", ")
@@ -408,45 +409,46 @@ func firstNames(names []string) string {
 	return strings.Join(names[:most], ", ") + fmt.Sprintf(", %d more", len(names)-most)
 }
 
-// because says what settles a view.
-func (l *loss) because(v view) string { return l.fill(v.because) }
+// explainAssessment returns the deciding clue's sentence with this loss's numbers.
+func (l *loss) explainAssessment(v assessment) string { return l.fillPlaceholders(v.because) }
 
-// alternatives are the other classes that the clues leave.
-func (l *loss) alternatives() []diagnose.Alternative {
+// listAlternatives returns the other classes that the clues leave open, each with its reason.
+func (l *loss) listAlternatives() []diagnose.Alternative {
 	out := []diagnose.Alternative{}
-	for _, v := range l.decision.rest {
-		out = append(out, diagnose.Alternative{Class: v.Class, Because: l.because(v)})
+	for _, v := range l.decision.alternatives {
+		out = append(out, diagnose.Alternative{Class: v.Class, Because: l.explainAssessment(v)})
 	}
 	return out
 }
 
-// describeCheck names what would settle an undecided loss: where to read whether it was the first
-// candidate of another family than the likeliest one's.
+// describeCheck says where to look to settle an undecided loss: the check of the first candidate from another
+// family than the likeliest one's.
 func (d decision) describeCheck(l *loss) string {
-	if len(d.rest) == 0 {
-		return "the broker's log around " + say.Clock(l.by)
+	if len(d.alternatives) == 0 {
+		return "the broker's log around " + say.Clock(l.droppedBy)
 	}
-	for _, v := range d.rest {
-		if v.family() != d.rest[0].family() {
+	for _, v := range d.alternatives {
+		if v.family() != d.alternatives[0].family() {
 			return v.lossCause.describeCheck(l)
 		}
 	}
-	return d.rest[0].lossCause.describeCheck(l)
+	return d.alternatives[0].lossCause.describeCheck(l)
 }
 
 // number is a name in braces, bracket the words in brackets around some.
 var (
-	number  = regexp.MustCompile(`\{(\w+)\}`)
-	bracket = regexp.MustCompile(` \([^()]*\{[^()]*\)`)
+	// placeholder matches a name in braces, bracket the parentheses around such names.
+	placeholder = regexp.MustCompile(`\{(\w+)\}`)
+	bracket     = regexp.MustCompile(` \([^()]*\{[^()]*\)`)
 )
 
-// fill writes an observation with the numbers of a loss. Brackets go where one of theirs
-// is not known.
-func (l *loss) fill(says string) string {
+// fillPlaceholders replaces each {name} in a sentence with this loss's value. It drops the parentheses around a
+// value that is unknown.
+func (l *loss) fillPlaceholders(says string) string {
 	return bracket.ReplaceAllStringFunc(says, func(s string) string {
 		known := true
-		s = number.ReplaceAllStringFunc(s, func(name string) string {
-			v := l.number(name[1 : len(name)-1])
+		s = placeholder.ReplaceAllStringFunc(s, func(name string) string {
+			v := l.formatPlaceholder(name[1 : len(name)-1])
 			known = known && v != ""
 			return v
 		})
@@ -457,45 +459,45 @@ func (l *loss) fill(says string) string {
 	})
 }
 
-// number is a value that observations name; empty where it is not known.
-func (l *loss) number(name string) string {
+// formatPlaceholder returns the value of a placeholder, empty if it is unknown.
+func (l *loss) formatPlaceholder(name string) string {
 	switch name {
 	case "leaves":
 		return l.leave.cite.Value
 	case "silence":
-		if l.sil.known {
-			return l.sil.words()
+		if l.silence.known {
+			return l.silence.format()
 		}
 	case "session":
-		if l.session() > 0 {
-			return say.Seconds(l.session())
+		if l.sessionTimeout() > 0 {
+			return say.Seconds(l.sessionTimeout())
 		}
 	case "limit":
-		if l.rebalance() > 0 {
-			return say.Seconds(l.rebalance())
+		if l.rebalanceTimeout() > 0 {
+			return say.Seconds(l.rebalanceTimeout())
 		}
 	case "poll":
 		if l.pollLimit() > 0 {
 			return say.Seconds(l.pollLimit())
 		}
 	case "listed":
-		return say.Seconds(l.wait.held)
+		return say.Seconds(l.wait.listedFor)
 	case "still":
-		return say.Seconds(l.still.length)
+		return say.Seconds(l.standstill.length)
 	case "polls":
-		return say.Seconds(l.client.longest())
+		return say.Seconds(l.client.longestStall())
 	case "away":
-		return say.Span(l.away())
+		return say.Span(l.timeSinceDrop())
 	case "joined":
-		return say.Seconds(l.pendingHigh())
+		return say.Seconds(l.timeAsMember())
 	case "library":
-		return l.libraryWords()
+		return l.describeLibrary()
 	case "pod":
 		return l.pod.words
 	case "coordinator":
-		return l.coord.why
+		return l.coordinator.why
 	case "rebirth":
-		return l.s.Rebirth.cite.Value
+		return l.history.Rebirth.cite.Value
 	}
 	return ""
 }

@@ -29,59 +29,60 @@ var groupMetadataLost = lossCause{
 		},
 	},
 	judge: judgeMetadataLost,
-	rare:  true, otherwise: "the group's state was not reset",
+	rare:  true, defaultReason: "the group's state was not reset",
 	cause:         says("Kafka", "Kafka", "lost the group's state"),
 	describeCheck: func(*loss) string { return "Whether the group's generation is back at 1: then its state was lost." },
 }
 
-// reborn finds the last moment in the window at which the group began anew.
-func (s *groupHistory) reborn() *rebirth {
-	var out *rebirth
-	for _, r := range []*rebirth{s.fallInRecords(), s.bornAgain(), s.fallInEpochs(), s.vanished(), s.missedByItsMembers()} {
-		if r != nil && r.by.After(s.f.From()) && !r.by.After(s.f.At()) && (out == nil || r.by.After(out.by)) {
+// findStateLoss returns the last moment in the window at which the coordinator lost the group's state, or nil.
+func (s *groupHistory) findStateLoss() *stateLoss {
+	var out *stateLoss
+	for _, r := range []*stateLoss{s.findGenerationReset(), s.findRecreatedGroup(), s.findEpochReset(), s.findVanishedGroup(), s.findGroupNotFoundErrors()} {
+		if r != nil && r.by.After(s.facts.From()) && !r.by.After(s.facts.At()) && (out == nil || r.by.After(out.by)) {
 			out = r
 		}
 	}
 	return out
 }
 
-// fallInRecords: a record of a lower generation follows one with members.
-func (s *groupHistory) fallInRecords() *rebirth {
-	h := s.g.History
+// findGenerationReset finds a record whose generation is lower than that of the record before, which had
+// members.
+func (s *groupHistory) findGenerationReset() *stateLoss {
+	h := s.group.History
 	if !h.Usable() {
 		return nil
 	}
-	var out *rebirth
+	var out *stateLoss
 	for i := 1; i < len(h.Records); i++ {
 		a, b := h.Records[i-1], h.Records[i]
-		if len(a.Members) == 0 || a.Tombstone || b.Tombstone || !s.beganAnew(a.Generation, b.Generation) {
+		if len(a.Members) == 0 || a.Tombstone || b.Tombstone || !s.isGenerationReset(a.Generation, b.Generation) {
 			continue
 		}
-		out = &rebirth{after: a.At, by: b.At, members: len(a.Members), cite: facts.Cite(
-			diagnose.PathOfGroup(s.g.ID, fmt.Sprintf("history.records[%d]", i)),
+		out = &stateLoss{after: a.At, by: b.At, members: len(a.Members), cite: facts.Cite(
+			diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("history.records[%d]", i)),
 			fmt.Sprintf("generation %d at %s after generation %d with %s", b.Generation, say.Clock(b.At), a.Generation, say.Plural(len(a.Members), "member", "members")), h.Reading)}
 	}
 	return out
 }
 
-// beganAnew tells a group that began again from two records in the wrong order:
-// the clocks of two coordinators may differ. A fall by one has to be backed by
-// refused calls.
-func (s *groupHistory) beganAnew(before, now int32) bool {
-	return now < before && now <= firstGenerations && (before-now > 1 || s.refusals(s.f.From()).n > 0)
+// isGenerationReset tells a reset from two records in the wrong order, as the clocks of two coordinators may
+// differ: a fall by one counts only with rejected requests.
+func (s *groupHistory) isGenerationReset(before, now int32) bool {
+	return now < before && now <= firstGenerations && (before-now > 1 || s.countLostStateErrors(s.facts.From()).n > 0)
 }
 
-// refusals are the calls that the coordinator refused because it did not have the state of
+// lostStateErrors are the calls that the coordinator refused because it did not have the state of
 // a group: ILLEGAL_GENERATION up to 3.9, GROUP_ID_NOT_FOUND from 4.0 on.
-type refusals struct {
+type lostStateErrors struct {
 	n float64
 	// known says that they would have been seen, cite is one of them.
 	known bool
 	cite  diagnose.Citation
 }
 
-func (s *groupHistory) refusals(since time.Time) refusals {
-	var r refusals
+// countLostStateErrors counts the coordinator's lostStateErrors since a moment.
+func (s *groupHistory) countLostStateErrors(since time.Time) lostStateErrors {
+	var r lostStateErrors
 	b := s.coordinator()
 	if b == nil {
 		return r
@@ -97,10 +98,10 @@ func (s *groupHistory) refusals(since time.Time) refusals {
 	return r
 }
 
-// vanished: the coordinator does not hold a group that was Stable a moment ago. Only
-// an empty group is deleted, and that leaves a tombstone in the log.
-func (s *groupHistory) vanished() *rebirth {
-	g := s.g
+// findVanishedGroup finds a group that no broker lists, although it just had members. A deleted group would have
+// been empty, and have left a tombstone.
+func (s *groupHistory) findVanishedGroup() *stateLoss {
+	g := s.group
 	if !facts.Unlisted(g) || g.History.Status != diagnose.StatusEmpty {
 		return nil
 	}
@@ -108,25 +109,23 @@ func (s *groupHistory) vanished() *rebirth {
 	if x.State == "Empty" || len(x.Members) == 0 {
 		return nil
 	}
-	return &rebirth{after: facts.Until(x), by: g.AsOf, members: len(x.Members), unlisted: true, cite: facts.Cite(
+	return &stateLoss{after: facts.Until(x), by: g.AsOf, members: len(x.Members), unlisted: true, cite: facts.Cite(
 		diagnose.PathOfGroup(g.ID, "status"),
 		fmt.Sprintf("no broker lists the group at %s, and it was %s with %s at %s", say.Clock(g.AsOf), x.State, say.Plural(len(x.Members), "member", "members"), say.Clock(facts.Until(x))), g.Reading)}
 }
 
-// bornAgain: the oldest record there is says that the group was just made, and
-// it was seen Stable with members before that. Its first record is of generation 2
-// where nobody synced in the first; as a group could have reached that by itself,
-// all members have to be others and calls refused for want of the group's state.
-func (s *groupHistory) bornAgain() *rebirth {
-	h := s.g.History
+// findRecreatedGroup finds a group whose oldest record is of its first generation, although an earlier snapshot
+// shows it Stable with members. Generation 2 also counts, but only with all new members and rejected requests.
+func (s *groupHistory) findRecreatedGroup() *stateLoss {
+	h := s.group.History
 	if !h.Usable() || len(h.Records) == 0 || h.Records[0].Generation > firstGenerations || h.Records[0].Tombstone {
 		return nil
 	}
 	first := h.Records[0]
-	for i := len(s.g.Snapshots) - 1; i >= 0; i-- {
-		x := s.g.Snapshots[i]
+	for i := len(s.group.Snapshots) - 1; i >= 0; i-- {
+		x := s.group.Snapshots[i]
 		until := facts.Until(x)
-		if until.After(first.At.Add(-2 * skew)) {
+		if until.After(first.At.Add(-2 * clockSkew)) {
 			continue
 		}
 		if x.State == "Empty" {
@@ -135,49 +134,49 @@ func (s *groupHistory) bornAgain() *rebirth {
 		if x.State != "Stable" || len(x.Members) == 0 {
 			continue
 		}
-		if first.Generation > 1 && (s.refusals(until).n == 0 || listsAnyOf(first, x.Members)) {
+		if first.Generation > 1 && (s.countLostStateErrors(until).n == 0 || listsAnyOf(first, x.Members)) {
 			return nil
 		}
-		return &rebirth{after: until, by: first.At, members: len(x.Members), cite: facts.Cite(
-			diagnose.PathOfGroup(s.g.ID, "history.records[0]"),
+		return &stateLoss{after: until, by: first.At, members: len(x.Members), cite: facts.Cite(
+			diagnose.PathOfGroup(s.group.ID, "history.records[0]"),
 			fmt.Sprintf("its history starts over with generation %d at %s; before, it was Stable with %s", first.Generation, say.Clock(first.At), say.Plural(len(x.Members), "member", "members")), h.Reading)}
 	}
 	return nil
 }
 
-// missedByItsMembers: nobody looked before the group's first record, and members called
-// right before it with GROUP_ID_NOT_FOUND for an answer. A broker from 4.0 on says so to
-// members of a group that it does not hold, and only an empty group can be deleted.
-func (s *groupHistory) missedByItsMembers() *rebirth {
+// findGroupNotFoundErrors finds GROUP_ID_NOT_FOUND errors right before the first record of a group that nobody
+// watched. From 4.0 on, members get that error when their group's state is gone.
+func (s *groupHistory) findGroupNotFoundErrors() *stateLoss {
 	at, unseen := s.UnseenBirth()
 	b := s.coordinator()
 	if !unseen || b == nil {
 		return nil
 	}
-	from := at.Add(-loading)
+	from := at.Add(-groupLoadTime)
 	for _, sig := range [...]diagnose.Signal{diagnose.SignalCommit69, diagnose.SignalGroupBeat69} {
 		if n := b.Counter(sig).Increase(from, at.Add(2*b.Scrapes.Every)); n > 0 {
-			now := s.g.History.Records[len(s.g.History.Records)-1]
-			return &rebirth{after: from, by: at, members: len(now.Members), called: true, cite: b.Cite(sig,
+			now := s.group.History.Records[len(s.group.History.Records)-1]
+			return &stateLoss{after: from, by: at, members: len(now.Members), byErrorsOnly: true, cite: b.Cite(sig,
 				fmt.Sprintf("%s with GROUP_ID_NOT_FOUND right before the group's first record, of %s", say.Plural(n, "request was rejected", "requests were rejected"), say.Clock(at)))}
 		}
 	}
 	return nil
 }
 
+// listsAnyOf reports whether a record has one of the members.
 func listsAnyOf(r diagnose.GroupRecord, members []diagnose.Member) bool {
 	return slices.ContainsFunc(r.Members, func(a diagnose.RecordMember) bool {
 		return slices.ContainsFunc(members, func(b diagnose.Member) bool { return a.ID == b.ID })
 	})
 }
 
-// fallInEpochs: the epoch of a KIP-848 group fell, by half or with refused
-// heartbeats, or the group is none any more.
-func (s *groupHistory) fallInEpochs() *rebirth {
-	var out *rebirth
-	refused := s.refusals(s.f.From()).n > 0
-	for i := 1; i < len(s.g.Snapshots); i++ {
-		a, b := s.g.Snapshots[i-1], s.g.Snapshots[i]
+// findEpochReset finds a KIP-848 group whose epoch fell by half, or fell or vanished while requests were
+// rejected.
+func (s *groupHistory) findEpochReset() *stateLoss {
+	var out *stateLoss
+	refused := s.countLostStateErrors(s.facts.From()).n > 0
+	for i := 1; i < len(s.group.Snapshots); i++ {
+		a, b := s.group.Snapshots[i-1], s.group.Snapshots[i]
 		vanished := b.Epoch < 0 && len(b.Members) == 0 && refused
 		fell := b.Epoch >= 0 && b.Epoch < a.Epoch && (2*b.Epoch <= a.Epoch || refused)
 		if a.Epoch <= 0 || len(a.Members) == 0 || !vanished && !fell {
@@ -187,45 +186,44 @@ func (s *groupHistory) fallInEpochs() *rebirth {
 		if b.Epoch < 0 {
 			words = fmt.Sprintf("%s without members at %s after epoch %d with %s", b.State, say.Clock(b.At), a.Epoch, say.Plural(len(a.Members), "member", "members"))
 		}
-		out = &rebirth{after: facts.Until(a), by: b.At, members: len(a.Members),
-			cite: facts.Cite(diagnose.PathOfGroup(s.g.ID, fmt.Sprintf("snapshots[%d]", i)), words, s.g.Reading)}
+		out = &stateLoss{after: facts.Until(a), by: b.At, members: len(a.Members),
+			cite: facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("snapshots[%d]", i)), words, s.group.Reading)}
 	}
 	return out
 }
 
-// wentWithState says that the member was dropped as its group's state began anew.
-func (l *loss) wentWithState() bool {
-	r := l.s.Rebirth
-	return r != nil && !l.by.Before(r.after.Add(-skew)) && !l.after.After(r.by.Add(skew))
+// droppedAtStateLoss reports whether the member was dropped when the coordinator lost the group's state.
+func (l *loss) droppedAtStateLoss() bool {
+	r := l.history.Rebirth
+	return r != nil && !l.droppedBy.Before(r.after.Add(-clockSkew)) && !l.droppedAfter.After(r.by.Add(clockSkew))
 }
 
-// mayBeReborn says that everybody was gone at once, and that what is there of the
-// group's records does not tell whether it began again: there are none, or they begin
-// then and nobody read the counters of refused calls. A coordinator that has started
-// drops members, and it is the one that may have lost the group.
-func (l *loss) mayBeReborn() bool {
-	records, well := l.s.hasRecords(), l.coord.well == diagnose.Yes || l.left()
+// mayBeStateLoss reports whether all members went at once and a loss of the group's state can't be excluded:
+// there are no records, or they begin at that moment and the error counters weren't read.
+func (l *loss) mayBeStateLoss() bool {
+	records, well := l.history.hasRecords(), l.coordinator.healthy == diagnose.Yes || l.sentLeave()
 	switch {
 	case l.survivors != 0:
 		return false
 	case !records:
-		return l.s.refusals(l.after).n > 0 || l.s.classic() && !well
+		return l.history.countLostStateErrors(l.droppedAfter).n > 0 || l.history.isClassic() && !well
 	}
-	first := l.s.g.History.Records[0]
-	beganAtLoss := !first.Tombstone && first.Generation <= firstGenerations && first.At.After(l.after) && !first.At.After(l.by.Add(skew))
-	return beganAtLoss && !well && !l.s.refusals(l.after).known
+	first := l.history.group.History.Records[0]
+	beganAtLoss := !first.Tombstone && first.Generation <= firstGenerations && first.At.After(l.droppedAfter) && !first.At.After(l.droppedBy.Add(clockSkew))
+	return beganAtLoss && !well && !l.history.countLostStateErrors(l.droppedAfter).known
 }
 
 func judgeMetadataLost(f *Membership) []diagnose.Outcome {
-	return f.eachGroup((*groupHistory).judgeRebirth)
+	return f.judgeEachGroup((*groupHistory).judgeStateLoss)
 }
 
-func (s *groupHistory) judgeRebirth() diagnose.Outcome {
-	if s.f.NotApacheKafka() {
-		return diagnose.Excluded("%s", s.f.notApplicable())
+// judgeStateLoss answers whether the coordinator lost the group's state.
+func (s *groupHistory) judgeStateLoss() diagnose.Outcome {
+	if s.facts.NotApacheKafka() {
+		return diagnose.Excluded("%s", s.facts.describeOtherCoordinator())
 	}
 	if r := s.Rebirth; r != nil {
-		return s.foundRebirth(r)
+		return s.buildStateLossOutcome(r)
 	}
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "whether the group's state was reset is not visible", Blind: blind}
@@ -233,7 +231,7 @@ func (s *groupHistory) judgeRebirth() diagnose.Outcome {
 	if at, ok := s.UnseenBirth(); ok {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: fmt.Sprintf("whether it had members before %s, when its history begins", say.Clock(at)), Blind: []diagnose.Need{diagnose.NeedWatcher}}
 	}
-	if s.hasRecords() || !s.classic() || s.baselineKnown() {
+	if s.hasRecords() || !s.isClassic() || s.baselineKnown() {
 		return diagnose.Excluded("the group's %s did not fall back", s.generationWord())
 	}
 	if len(s.losses) == 0 {
@@ -242,13 +240,13 @@ func (s *groupHistory) judgeRebirth() diagnose.Outcome {
 	return diagnose.Excluded("nothing points to a loss of the group's state")
 }
 
-// UnseenBirth says that a group began within the window and that nobody had looked
-// before: it is new, or its state was lost.
+// UnseenBirth returns the time of the group's first record, and whether that lies in the window with nobody
+// watching before. Such a group is new, or has lost its state.
 func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 	if !s.hasRecords() || s.startedAtZero() {
 		return time.Time{}, false
 	}
-	records := s.g.History.Records
+	records := s.group.History.Records
 	// From 4.0 on a group's first record is one without members, of generation 0; the
 	// next comes when they have joined.
 	for len(records) > 1 && records[0].Generation == 0 && len(records[0].Members) == 0 && !records[0].Tombstone {
@@ -256,19 +254,19 @@ func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 	}
 	first := records[0]
 	isBirth := !first.Tombstone && first.Generation <= firstGenerations && (len(first.Members) > 0 || first.Generation <= 0)
-	if !isBirth || !first.At.After(s.f.From()) || first.At.After(s.f.At()) {
+	if !isBirth || !first.At.After(s.facts.From()) || first.At.After(s.facts.At()) {
 		return time.Time{}, false
 	}
-	w := s.f.Evidence.Watcher
-	watched := w.Usable() && !w.Since.IsZero() && w.Since.Before(first.At) || len(s.seen) > 0 && s.seen[0].until.Before(first.At.Add(-2*skew))
+	w := s.facts.Evidence.Watcher
+	watched := w.Usable() && !w.Since.IsZero() && w.Since.Before(first.At) || len(s.listings) > 0 && s.listings[0].until.Before(first.At.Add(-2*clockSkew))
 	return first.At, !watched
 }
 
-// startedAtZero says that the group began at the first record of each partition that
-// it commits, before there was one to read: then it had nothing to lose.
+// startedAtZero reports whether the first commit of every partition is offset 0, so that the group had no
+// offsets to lose.
 func (s *groupHistory) startedAtZero() bool {
 	begun := map[diagnose.TopicPartition]bool{}
-	for _, c := range s.g.History.Commits {
+	for _, c := range s.group.History.Commits {
 		if !begun[c.TopicPartition] && c.Offset != 0 {
 			return false
 		}
@@ -277,9 +275,10 @@ func (s *groupHistory) startedAtZero() bool {
 	return len(begun) > 0
 }
 
-func (s *groupHistory) foundRebirth(r *rebirth) diagnose.Outcome {
-	calls := s.refusals(r.after)
-	o := diagnose.Outcome{Answer: diagnose.Yes, Citations: []diagnose.Citation{r.cite}, Facts: s.rebirthFacts(r)}
+// buildStateLossOutcome builds the finding about a group whose state the coordinator lost.
+func (s *groupHistory) buildStateLossOutcome(r *stateLoss) diagnose.Outcome {
+	calls := s.countLostStateErrors(r.after)
+	o := diagnose.Outcome{Answer: diagnose.Yes, Citations: []diagnose.Citation{r.cite}, Facts: s.listStateLossFacts(r)}
 	switch {
 	case calls.n > 0:
 		o.Citations = append(o.Citations, calls.cite)
@@ -288,31 +287,31 @@ func (s *groupHistory) foundRebirth(r *rebirth) diagnose.Outcome {
 	default:
 		o.Missing = append(o.Missing, "commits rejected with ILLEGAL_GENERATION or GROUP_ID_NOT_FOUND: none were counted")
 	}
-	o.Missing = append(o.Missing, s.f.kafkaMissing()...)
+	o.Missing = append(o.Missing, s.facts.listUnreadMetadata()...)
 	if r.unlisted {
 		o.Missing = append(o.Missing, "its members joining again")
 	}
-	if kept, hurt, known := groupsAt(s.f.Facts, s.g.Coordinator); r.called && (!known || kept+hurt > 1) {
+	if kept, hurt, known := countGroupsAt(s.facts.Facts, s.group.Coordinator); r.byErrorsOnly && (!known || kept+hurt > 1) {
 		o.Missing = append(o.Missing, "whose requests were rejected: the counter is the broker's")
 	}
-	o.Headline = "The committed offsets of group " + s.g.ID + " may be gone"
-	o.Past = "The coordinator lost the state of group " + s.g.ID
+	o.Headline = "The committed offsets of group " + s.group.ID + " may be gone"
+	o.Past = "The coordinator lost the state of group " + s.group.ID
 	o.Summary = "Without them, its consumers skip records or reprocess everything, depending on auto.offset.reset."
 	switch {
 	case r.unlisted:
 		o.Summary += " Nobody has joined again yet."
-	case !s.classic() && s.current() == 0:
+	case !s.isClassic() && s.countMembers() == 0:
 		o.Summary += " Its Java consumers have stopped for good."
 	}
 	return o
 }
 
-func (s *groupHistory) rebirthFacts(r *rebirth) []diagnose.Fact {
+func (s *groupHistory) listStateLossFacts(r *stateLoss) []diagnose.Fact {
 	var v facts.Values
-	v.Text("group", s.g.ID)
+	v.Text("group", s.group.ID)
 	v.Time("lost_at", r.by)
-	v.Count("members", max(0, s.current()))
+	v.Count("members", max(0, s.countMembers()))
 	v.Count("baseline_members", r.members)
-	v.Text("protocol", map[bool]string{true: "classic", false: "consumer"}[s.classic()])
+	v.Text("protocol", map[bool]string{true: "classic", false: "consumer"}[s.isClassic()])
 	return v
 }

@@ -28,37 +28,38 @@ func NewMembership(f *facts.Facts) *Membership {
 	m.losses = m.listLosses()
 	m.moments = m.listMoments()
 	for _, s := range m.histories {
-		s.Rebirth = s.reborn()
+		s.Rebirth = s.findStateLoss()
 		s.measureBackground()
 		for _, l := range s.losses {
-			l.observe()
+			l.readSources()
 		}
 	}
 	for _, s := range m.histories {
 		for _, l := range s.losses {
-			if l.tookOver() && !l.sharedClient() && !l.leftAtOnce() {
+			if l.wasTakenOver() && !l.sharesClientID() && !l.leftRightAfterCommit() {
 				s.takenOver = append(s.takenOver, l)
 			}
 		}
 		for _, l := range s.losses {
-			l.decision = weigh(l.matchClues())
-			l.markRival()
-			l.keepHiddenClose()
+			l.decision = weighClues(l.matchClues())
+			l.promoteHiddenRival()
+			l.keepDeployAsAlternative()
 		}
-		s.dropGhosts()
-		s.weighEarlier()
-		s.alignRepeats()
+		s.dropTransientMembers()
+		s.weighEarlierLosses()
+		s.alignRepeatedLosses()
 	}
-	f.Past = m.pasts()
+	f.Past = m.summarizePasts()
 	f.Health = health.Measure(f)
 	f.GroupErrors = health.FindGroupErrors(f)
 	return m
 }
 
+// newHistory works out from records, snapshots and the watcher who left a group and who came back.
 func newHistory(f *Membership, g *diagnose.Group) *groupHistory {
-	s := &groupHistory{f: f, g: g, changes: map[int]memberChange{}, stayed: map[[2]int]int{}, relisted: map[string]time.Time{}}
-	s.seen = listings(f, g)
-	s.fresh = firstSeen(s.seen)
+	s := &groupHistory{facts: f, group: g, changes: map[int]memberChange{}, survivorCounts: map[[2]int]int{}, relisted: map[string]time.Time{}}
+	s.listings = mergeListings(f, g)
+	s.newMembers = listNewMembers(s.listings)
 	s.owners = commitOwners(g)
 	s.owned = map[string][]int{}
 	for i, id := range s.owners {
@@ -69,34 +70,35 @@ func newHistory(f *Membership, g *diagnose.Group) *groupHistory {
 		}
 	}
 	s.usualCommit = facts.MedianGap(s.commitTimes)
-	s.follow()
-	s.addWatched()
+	s.findLosses()
+	s.addWatcherLosses()
 	s.earlier = s.earlier[max(0, len(s.earlier)-maxEarlier):]
-	s.findComebacks()
-	slices.SortStableFunc(s.losses, func(a, b *loss) int { return a.by.Compare(b.by) })
+	s.findRejoins()
+	slices.SortStableFunc(s.losses, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
 	return s
 }
 
-// pasts are the groups' pasts, in the order of the evidence.
-func (f *Membership) pasts() []facts.GroupPast {
+// summarizePasts gives health and the other families what they need of each group's losses, in the order of the
+// evidence.
+func (f *Membership) summarizePasts() []facts.GroupPast {
 	var out []facts.GroupPast
 	for _, s := range f.histories {
-		p := facts.GroupPast{Group: s.g.ID, Coordinator: s.g.Coordinator}
-		if b := s.coordinator(); b != nil && s.keptThrough(b.Start) {
-			p.Kept, p.Stormed = true, s.afterCoordinatorStart(s.storm())
+		p := facts.GroupPast{Group: s.group.ID, Coordinator: s.group.Coordinator}
+		if b := s.coordinator(); b != nil && s.keptMembersSince(b.Start) {
+			p.Kept, p.Stormed = true, s.afterCoordinatorStart(s.countRebalances())
 		}
 		if n := len(s.losses); n > 0 {
 			l := s.losses[n-1]
-			p.Last = &facts.LastMember{Host: l.m.Host, Client: l.m.ClientID, How: "left", At: l.by}
-			if l.left() {
+			p.Last = &facts.LastMember{Host: l.member.Host, Client: l.member.ClientID, How: "left", At: l.droppedBy}
+			if l.sentLeave() {
 				p.Last.How = "left by itself"
-			} else if l.stayed() {
+			} else if l.sentNoLeave() {
 				p.Last.How = "was evicted"
 			}
 		}
 		for _, l := range s.losses {
 			if l.fellSilent() {
-				p.Silent, p.SilentAt = p.Silent+1, l.by
+				p.Silent, p.SilentAt = p.Silent+1, l.droppedBy
 			}
 		}
 		out = append(out, p)
@@ -104,14 +106,13 @@ func (f *Membership) pasts() []facts.GroupPast {
 	return out
 }
 
-// keptThrough says that the group had members before that moment and has them all
-// still. Whoever is missing was lost for a reason of its own.
-func (s *groupHistory) keptThrough(t time.Time) bool {
+// keptMembersSince reports whether the group had members before a moment, and has lost none.
+func (s *groupHistory) keptMembersSince(t time.Time) bool {
 	if t.IsZero() || len(s.losses)+len(s.replaced) > 0 || s.Rebirth != nil {
 		return false
 	}
 	var before []string
-	for _, l := range s.seen {
+	for _, l := range s.listings {
 		if l.from.Before(t) {
 			before = l.ids
 		}
@@ -137,47 +138,47 @@ func Rules(m *Membership) []facts.Rule {
 		{Rule: lagStableGroupRule(), Judge: by(judgeLagStableGroup), Signs: lagging},
 	}
 	for i := range lossCauses {
-		r := facts.Rule{Rule: lossCauses[i].rule(), Judge: by(lossCauses[i].answers), Covers: lossCauses[i].covers}
+		r := facts.Rule{Rule: lossCauses[i].completeRule(), Judge: by(lossCauses[i].judgeGroups), Covers: lossCauses[i].covers}
 		if entry, _ := diagnose.Lookup(r.Class); entry.Urgency != diagnose.NothingToDo {
 			r.Signs = lost
 		}
 		if lossCauses[i].recurs {
-			m.declarePhases(&r, &lossCauses[i])
+			m.declareLoopEffects(&r, &lossCauses[i])
 		}
 		out = append(out, r)
 	}
 	return declarePrecedence(m, out)
 }
 
-// observe works out what the sources saw around a loss. All losses must have been dated.
-func (l *loss) observe() {
-	l.leave = l.leaves()
-	l.called = l.calls()
+// readSources fills in what each source saw around the loss. All losses must have been dated before.
+func (l *loss) readSources() {
+	l.leave = l.checkLeaveRequests()
+	l.oldIDUse = l.checkOldIDUse()
 	l.client, l.peers = newClientView(l), l.findPeers()
-	l.coord = newCoordView(l)
-	l.pod, l.gc, l.log = newPodView(l), newGCView(l), l.logsOf()
+	l.coordinator = newCoordinatorView(l)
+	l.pod, l.gc, l.logLines = newPodView(l), newGCView(l), l.findLogLines()
 }
 
 // Losses are the members that a group's lines tell of, each with its lines.
 func Losses(s *text.Log, id string) []*loss {
 	c := s.Group(id)
-	g := &groupHistory{f: &Membership{Facts: &facts.Facts{Evidence: s.E}}, g: &diagnose.Group{ID: id, Coordinator: -1}}
+	g := &groupHistory{facts: &Membership{Facts: &facts.Facts{Evidence: s.E}}, group: &diagnose.Group{ID: id, Coordinator: -1}}
 	var out []*loss
 	for _, i := range c.Only(text.LossKinds...) {
 		k := slices.IndexFunc(out, func(l *loss) bool {
-			return !slices.ContainsFunc(l.log, func(j int) bool { return apart(s.All[i], s.All[j]) })
+			return !slices.ContainsFunc(l.logLines, func(j int) bool { return nameDifferentMembers(s.All[i], s.All[j]) })
 		})
 		if k < 0 {
 			k, out = len(out), append(out, &loss{
-				s: g, last: -1, drop: -1, rec: -1, watched: -1, together: 1, survivors: -1,
-				sil: silence{commit: -1, served: -1, join: -1}, wait: waiting{at: -1, most: -1}, text: c,
+				history: g, lastListing: -1, dropListing: -1, record: -1, watcherLoss: -1, together: 1, survivors: -1,
+				silence: silence{commit: -1, survivorCommit: -1, rejoinTime: -1}, wait: rebalanceWait{at: -1, most: -1}, text: c,
 			})
 		}
-		out[k].log = append(out[k].log, i)
+		out[k].logLines = append(out[k].logLines, i)
 	}
 	for _, l := range out {
-		l.read()
-		l.decision = weigh(l.matchClues())
+		l.readLogLines()
+		l.decision = weighClues(l.matchClues())
 	}
 	return out
 }
@@ -189,7 +190,7 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 	for k := range lossCauses {
 		w := &lossCauses[k]
 		if decided := slices.DeleteFunc(slices.Clone(losses), func(l *loss) bool { return !l.decision.is(w.Class) }); len(decided) > 0 {
-			o := w.foundInLog(decided)
+			o := w.buildLogOutcome(decided)
 			o.Subject = subject
 			out = append(out, diagnose.NewFinding(w.Class, o, nil))
 		}
@@ -197,16 +198,16 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 	if len(out) == 0 {
 		l := losses[0]
 		out = append(out, diagnose.NewFinding(diagnose.Undecided, diagnose.Outcome{
-			Answer: diagnose.Unknown, Subject: subject, Alternatives: l.alternatives(), Citations: l.logCitations(), Missing: []string{text.OnlyText}, Decides: l.otherSide(),
-			Summary: say.Upper(l.name()) + " is out of its group, and these lines don't say why." + l.refusal(), NamesOpen: l.hasLogLine(diagnose.LogHeartbeatUnknown, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogMemberUnknown),
+			Answer: diagnose.Unknown, Subject: subject, Alternatives: l.listAlternatives(), Citations: l.citeOwnLogLines(), Missing: []string{text.OnlyText}, Decides: l.nameMissingLog(),
+			Summary: say.Upper(l.name()) + " is out of its group, and these lines don't say why." + l.explainRejection(), NamesOpen: l.hasLogLine(diagnose.LogHeartbeatUnknown, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogMemberUnknown),
 		}, nil))
 	}
 	return out
 }
 
-// fellSilent says that it broke its rhythm for as long as a session takes to run out,
-// and was not seen to close at the end of a long batch.
+// fellSilent reports whether the member stopped committing for about a session timeout before it went, and
+// wasn't seen to close normally.
 func (l *loss) fellSilent() bool {
-	closed := l.logsClose() || l.left() && !l.silentBeforeLeaving()
-	return !closed && l.brokeRhythm() && l.session() > 0 && l.sil.hi >= l.surelySilent() && l.sil.lo >= l.session()/3
+	closed := l.logsClose() || l.sentLeave() && !l.wasSilentBeforeLeaving()
+	return !closed && l.missedCommits() && l.sessionTimeout() > 0 && l.silence.longest >= l.silenceSureToExpire() && l.silence.shortest >= l.sessionTimeout()/3
 }

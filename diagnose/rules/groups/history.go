@@ -22,16 +22,16 @@ type Membership struct {
 
 // History returns the membership history of a group in scope.
 func (f *Membership) History(g *diagnose.Group) *groupHistory {
-	i := slices.IndexFunc(f.histories, func(s *groupHistory) bool { return s.g.ID == g.ID })
+	i := slices.IndexFunc(f.histories, func(s *groupHistory) bool { return s.group.ID == g.ID })
 	if i < 0 {
 		return nil
 	}
 	return f.histories[i]
 }
 
-// eachGroup asks a judge about every group in scope. Share groups lose nothing with a
-// member: the others get its records.
-func (f *Membership) eachGroup(judge func(s *groupHistory) diagnose.Outcome) []diagnose.Outcome {
+// judgeEachGroup runs a judge on every group that was asked about. Share groups are excluded: their other
+// members get a lost one's records.
+func (f *Membership) judgeEachGroup(judge func(s *groupHistory) diagnose.Outcome) []diagnose.Outcome {
 	return f.judgeGroupsWhere(func(*diagnose.Group) bool { return true }, func(g *diagnose.Group) diagnose.Outcome {
 		if g.Protocol == "share" {
 			return diagnose.Excluded("the consumers of a share group share all records")
@@ -55,13 +55,13 @@ func (f *Membership) judgeGroupsWhere(applies func(*diagnose.Group) bool, judge 
 
 // groupHistory is one group's membership over time.
 type groupHistory struct {
-	// busyLeaves and busyErrors say that neighbours can account for LeaveGroup requests and
-	// for UNKNOWN_MEMBER_ID at its coordinator.
-	busyLeaves, busyErrors bool
-	f                      *Membership
-	g                      *diagnose.Group
-	// seen is every sight of the member list, in the order of time.
-	seen []listing
+	// noisyLeaves and noisyErrors say that other groups of the coordinator can account for its LeaveGroup requests
+	// and its UNKNOWN_MEMBER_ID errors, so that these prove nothing about this group.
+	noisyLeaves, noisyErrors bool
+	facts                    *Membership
+	group                    *diagnose.Group
+	// listings are the member lists of all records and snapshots, in the order of time.
+	listings []listing
 	// losses are the members dropped in the window, oldest first.
 	losses []*loss
 	// earlier are those dropped before it, as far as the records reach.
@@ -69,9 +69,8 @@ type groupHistory struct {
 	// replaced are static members whose member id changed under the same
 	// instance id: a restart within the session, or two processes with one id.
 	replaced []*loss
-	// first is the listing that showed a member first, fresh the members that
-	// each listing showed first.
-	fresh [][]string
+	// newMembers holds, for each listing, the member ids that no earlier one has.
+	newMembers [][]string
 	// owners holds the owner of each commit of the history, "" when unknown;
 	// owned the indexes of each member's commits.
 	owners []string
@@ -84,71 +83,67 @@ type groupHistory struct {
 	// between two of them.
 	commitTimes []time.Time
 	usualCommit time.Duration
-	// changes remembers the answers of change, by record.
+	// changes caches compareRecords, by record.
 	changes map[int]memberChange
-	// stayed remembers how many members of one listing another still has, by both:
-	// every loss between them asks.
-	stayed map[[2]int]int
-	// takenOver are the losses that have a successor of their own (tookOver).
+	// survivorCounts caches, for a pair of listings, how many members both have.
+	survivorCounts map[[2]int]int
+	// takenOver are the losses for which wasTakenOver holds.
 	takenOver []*loss
-	// Rebirth is the moment at which the group's state began anew, nil if it did
-	// not.
-	Rebirth *rebirth
+	// Rebirth is set if the coordinator lost the group's state in the window.
+	Rebirth *stateLoss
 }
 
 // coordinator returns the facts of the group's coordinator, nil if unknown.
-func (s *groupHistory) coordinator() *facts.Broker { return s.f.Broker(s.g.Coordinator) }
+func (s *groupHistory) coordinator() *facts.Broker { return s.facts.Broker(s.group.Coordinator) }
 
 // title is how a headline begins. A log may not name the group.
 func (s *groupHistory) title() string {
-	if s.g.ID == "" {
+	if s.group.ID == "" {
 		return "A group"
 	}
-	return "Group " + s.g.ID
+	return "Group " + s.group.ID
 }
 
-// classic says that members come and go by the classic protocol.
-func (s *groupHistory) classic() bool { return s.g.Protocol != "consumer" }
+// isClassic reports whether the group uses the classic protocol, not KIP-848.
+func (s *groupHistory) isClassic() bool { return s.group.Protocol != "consumer" }
 
 // hasRecords says that the group's log was read and holds its membership.
 func (s *groupHistory) hasRecords() bool {
-	return s.g.History.Usable() && len(s.g.History.Records) > 0
+	return s.group.History.Usable() && len(s.group.History.Records) > 0
 }
 
-// watchedWhole says that the watcher has seen the whole window.
-func (s *groupHistory) watchedWhole() bool { return s.f.watched(s.f.From()) }
+// watchedWholeWindow says that the watcher has seen the whole window.
+func (s *groupHistory) watchedWholeWindow() bool { return s.facts.watchedSince(s.facts.From()) }
 
-// sighted says that the member list was seen at all.
-func (s *groupHistory) sighted() bool { return len(s.seen) > 0 || len(s.losses) > 0 }
+// hasSeenMembers says that the member list was seen at all.
+func (s *groupHistory) hasSeenMembers() bool { return len(s.listings) > 0 || len(s.losses) > 0 }
 
-// Invisible lists the sections without which nothing is known of the group's
-// membership.
+// Invisible returns the sources that are needed if nothing is known of the group's members, else nil.
 func (s *groupHistory) Invisible() []diagnose.Need {
-	if s.sighted() {
+	if s.hasSeenMembers() {
 		return nil
 	}
-	if s.g.History.Usable() && s.f.Evidence.GroupsReading.Usable() && s.g.Usable() {
+	if s.group.History.Usable() && s.facts.Evidence.GroupsReading.Usable() && s.group.Usable() {
 		return nil // read, and empty: the group has no members
 	}
 	return []diagnose.Need{diagnose.NeedAdmin, diagnose.NeedOffsets, diagnose.NeedWatcher}
 }
 
-// lostBy says that a member may have been lost by then. Who left later explains
-// nothing that was before.
-func (s *groupHistory) lostBy(t time.Time) bool {
-	return slices.ContainsFunc(s.losses, func(l *loss) bool { return l.after.Before(t) })
+// mayHaveLostMemberBy reports whether one of the losses can lie before a moment.
+func (s *groupHistory) mayHaveLostMemberBy(t time.Time) bool {
+	return slices.ContainsFunc(s.losses, func(l *loss) bool { return l.droppedAfter.Before(t) })
 }
 
-// current is the number of members now, -1 when it is not known: those of the last
+// countMembers is the number of members now, -1 when it is not known: those of the last
 // listing without those that the watcher saw go since.
-func (s *groupHistory) current() int {
-	if len(s.seen) == 0 {
+func (s *groupHistory) countMembers() int {
+	if len(s.listings) == 0 {
 		return -1
 	}
-	last := s.seen[len(s.seen)-1]
+	last := s.listings[len(s.listings)-1]
 	n := len(last.ids)
 	for _, l := range s.losses {
-		if l.drop < 0 && l.back == nil && last.has(l.m.ID) {
+		if l.dropListing < 0 && l.rejoin == nil && last.has(l.member.ID) {
 			n--
 		}
 	}
@@ -157,28 +152,28 @@ func (s *groupHistory) current() int {
 
 // stillHasAll reports whether the last listing has all of these members.
 func (s *groupHistory) stillHasAll(ids []string) bool {
-	return !slices.ContainsFunc(ids, func(id string) bool { return !s.seen[len(s.seen)-1].has(id) })
+	return !slices.ContainsFunc(ids, func(id string) bool { return !s.listings[len(s.listings)-1].has(id) })
 }
 
-// baseline is the number of members before the first loss, -1 when unknown.
-func (s *groupHistory) baseline() int {
+// countMembersBefore is the number of members before the first loss, -1 when unknown.
+func (s *groupHistory) countMembersBefore() int {
 	if len(s.losses) == 0 {
-		return s.current()
+		return s.countMembers()
 	}
 	first := s.losses[0]
-	for i := first.last; i >= 0; i-- {
-		if l := s.seen[i]; l.settled() && l.has(first.m.ID) {
+	for i := first.lastListing; i >= 0; i-- {
+		if l := s.listings[i]; l.isSettled() && l.has(first.member.ID) {
 			return len(l.ids)
 		}
 	}
-	if first.last >= 0 {
-		return len(s.seen[first.last].ids)
+	if first.lastListing >= 0 {
+		return len(s.listings[first.lastListing].ids)
 	}
 	return -1
 }
 
-// decidedFor are the losses that were decided for a class, latest last.
-func (s *groupHistory) decidedFor(c diagnose.Class) []*loss {
+// lossesDecidedFor are the losses that were decided for a class, latest last.
+func (s *groupHistory) lossesDecidedFor(c diagnose.Class) []*loss {
 	return slices.DeleteFunc(slices.Clone(s.losses), func(l *loss) bool { return !l.decision.is(c) })
 }
 
@@ -190,80 +185,85 @@ type listing struct {
 	members     map[string]diagnose.RecordMember
 	path        string
 	reading     diagnose.Reading
-	// rec is the index into History.Records, -1 for a snapshot.
-	rec   int
-	state string
+	// record is the index into History.Records, -1 for a snapshot.
+	record int
+	state  string
 }
 
 func (l listing) has(id string) bool { _, ok := l.members[id]; return ok }
 
-// settled says that no rebalance was going on: every record is written at the
+// isSettled says that no rebalance was going on: every record is written at the
 // end of one.
-func (l listing) settled() bool {
-	return l.rec >= 0 || l.state == "Stable" || l.state == "Empty"
+func (l listing) isSettled() bool {
+	return l.record >= 0 || l.state == "Stable" || l.state == "Empty"
 }
 
 // loss is one member that was dropped from its group.
 type loss struct {
-	s *groupHistory
-	// m is what is known of the member, from records where there are any.
-	m diagnose.RecordMember
-	// after and by bound the true moment of the drop.
-	after, by time.Time
-	// last and drop are the listings that show it last and no longer.
-	last, drop int
-	// rec is the record that no longer lists it, -1 when there is none yet.
-	rec int
-	// watched is the index into Watcher.Losses, -1 when the watcher has none.
-	watched int
+	history *groupHistory
+	// member is what is known of the member, from records where there are any.
+	member diagnose.RecordMember
+	// droppedAfter and droppedBy are the earliest and the latest moment at which it can have been dropped.
+	droppedAfter, droppedBy time.Time
+	// lastListing is the last listing that has the member, dropListing the first without it; -1 without listings.
+	lastListing, dropListing int
+	// record is the record that no longer lists it, -1 when there is none yet.
+	record int
+	// watcherLoss is the index into Watcher.Losses, -1 when the watcher has none.
+	watcherLoss int
 	// joined is the end of the join phase that made it a member; zero when it
 	// was a member as far back as is visible.
 	joined time.Time
 	// together is the number of members dropped at the same moment, itself
 	// included; survivors is the number of members that stayed.
 	together, survivors int
-	back                *comeback
-	// beside is a new member of the same client id that was listed together
-	// with this one while it was silent, or took its place in one record.
-	beside string
+	// rejoin is its return to the group, nil while it is gone.
+	rejoin *rejoin
+	// successor is the id of a new member of the same client that joined before this one was dropped.
+	successor string
 	// wait is what was seen of the rebalance that ended without it.
-	wait waiting
-	// still is what the records say of the time in which nobody of the group
+	wait rebalanceWait
+	// standstill is what the records say of the time in which nobody of the group
 	// committed before it was dropped.
-	still standstill
+	standstill standstill
 
-	sil    silence
-	leave  signalView
-	called signalView
-	client clientView
-	peers  peers
-	coord  coordView
-	pod    podView
-	gc     gcView
-	// log are the log findings about it, as indexes.
-	log []int
+	silence silence
+	// leave is what the coordinator's LeaveGroup requests say: whether it left by itself.
+	leave signalView
+	// oldIDUse is what the coordinator's UNKNOWN_MEMBER_ID errors say: whether its member id was used after the
+	// drop.
+	oldIDUse    signalView
+	client      clientView
+	peers       peers
+	coordinator coordinatorView
+	pod         podView
+	gc          gcView
+	// logLines are the log findings about it, as indexes.
+	logLines []int
 	// text are the lines of its group where log text is all there is.
 	text text.Scope
 	// decision is which cause it was, as far as that can be told.
 	decision decision
 }
 
-// static says that the member has a group.instance.id.
-func (l *loss) static() bool { return l.m.InstanceID != "" }
+// isStatic says that the member has a group.instance.id.
+func (l *loss) isStatic() bool { return l.member.InstanceID != "" }
 
-// left and stayed say whether it left by itself, calledBack that somebody called with
-// its old member id afterwards. None of them = not known.
-func (l *loss) left() bool { return l.leave.answer == diagnose.Yes }
+// sentLeave reports whether the member is known to have left by itself.
+func (l *loss) sentLeave() bool { return l.leave.answer == diagnose.Yes }
 
-func (l *loss) stayed() bool { return l.leave.answer == diagnose.No }
+// sentNoLeave reports whether the member is known not to have left by itself. With sentLeave false too, it is
+// unknown.
+func (l *loss) sentNoLeave() bool { return l.leave.answer == diagnose.No }
 
-func (l *loss) calledBack() bool { return l.called.answer == diagnose.Yes }
+// usedOldID reports whether its member id was used after the drop, so that its process lived.
+func (l *loss) usedOldID() bool { return l.oldIDUse.answer == diagnose.Yes }
 
-// logged says that log text is all there is about it.
-func (l *loss) logged() bool { return l.drop < 0 && l.watched < 0 }
+// isFromLogOnly says that log text is all there is about it.
+func (l *loss) isFromLogOnly() bool { return l.dropListing < 0 && l.watcherLoss < 0 }
 
-// away is how long the member has been gone.
-func (l *loss) away() time.Duration { return max(0, l.s.f.At().Sub(l.by)) }
+// timeSinceDrop is the time from the drop to now.
+func (l *loss) timeSinceDrop() time.Duration { return max(0, l.history.facts.At().Sub(l.droppedBy)) }
 
 // name is how people know the member: its client id, and the host.
 func (l *loss) name() string {
@@ -271,7 +271,7 @@ func (l *loss) name() string {
 	if who == "" {
 		return "a member"
 	}
-	if h := hostOf(l.m); h != "" {
+	if h := hostOf(l.member); h != "" {
 		return "member " + who + " on " + h
 	}
 	return "member " + who
@@ -280,8 +280,8 @@ func (l *loss) name() string {
 // hostOf is a member's host as people write it: Kafka puts a slash before it.
 func hostOf(m diagnose.RecordMember) string { return strings.TrimPrefix(m.Host, "/") }
 
-// comeback is the return of a lost member under a new or the same id.
-type comeback struct {
+// rejoin is the return of a lost member under a new or the same id.
+type rejoin struct {
 	at      time.Time
 	id      string
 	path    string
@@ -293,9 +293,9 @@ type comeback struct {
 	sameRecord bool
 }
 
-// skew is how far the clocks of the bot (snapshots) and of a broker (records,
+// clockSkew is how far the clocks of the bot (snapshots) and of a broker (records,
 // commits) may be apart before their order means something.
-const skew = time.Second
+const clockSkew = time.Second
 
 // signalView is what a broker counter says about one loss.
 type signalView struct {
@@ -308,8 +308,8 @@ type signalView struct {
 	why string
 	// cite is the observation; its Path is empty when nothing was read.
 	cite diagnose.Citation
-	// blind is true when the counter could not be read at all.
-	blind bool
+	// unreadable is true when the counter could not be read at all.
+	unreadable bool
 }
 
 // silence is the time between a member's last commit and its drop: at least shortest, at most longest.
@@ -321,38 +321,35 @@ type signalView struct {
 type silence struct {
 	// known says that a commit of the member was seen.
 	known bool
-	// last is when it last committed; commit is the index into History.Commits.
-	last   time.Time
-	commit int
-	lo, hi time.Duration
-	// rhythm is its longest gap between commits before; 0 = too few to tell.
-	rhythm time.Duration
+	// lastCommit is when it last committed; commit is the index into History.Commits.
+	lastCommit        time.Time
+	commit            int
+	shortest, longest time.Duration
+	// commitInterval is the member's longest time between two commits before it fell silent; 0 with too few commits.
+	commitInterval time.Duration
 	// idle says that nothing was left to commit on its partitions: the next
 	// owner committed the same offsets, so the silence means nothing.
 	idle bool
-	// join bounds the time the survivors took to rejoin; negative = unknown.
-	join time.Duration
-	// served is the index of a survivor's commit that was accepted meanwhile,
+	// rejoinTime bounds the time the survivors took to rejoin; negative = unknown.
+	rejoinTime time.Duration
+	// survivorCommit is the index of a survivor's commit that was accepted meanwhile,
 	// -1 if there is none.
-	served int
-	// steady says that the survivors' commits were accepted all the time, with
+	survivorCommit int
+	// survivorsCommitted says that the survivors' commits were accepted all the time, with
 	// no gap near a session timeout: the coordinator was well.
-	steady bool
+	survivorsCommitted bool
 }
 
-// waiting is what looks at the group say of the rebalance at whose end a member
-// was dropped.
-type waiting struct {
-	// seen says that a look fell into it, begun that its beginning was sampled.
+// rebalanceWait is what snapshots show of the rebalance at whose end a member was dropped.
+type rebalanceWait struct {
+	// seen says that a snapshot fell into the rebalance, begun that one before it exists too.
 	seen, begun bool
-	// held is how long the member was listed in it at least: between the first and
-	// the last look that shows both. Its heartbeats went on for that long, less one
-	// session timeout: a member whose session runs out is listed no longer.
-	held time.Duration
-	// least and most bound its length, from its beginning to the drop; most is
-	// negative when the look before is unknown.
+	// listedFor is how long snapshots list the member in that rebalance. It sent heartbeats for that long, less one
+	// session timeout.
+	listedFor time.Duration
+	// least and most bound the rebalance's length up to the drop; most is negative without a snapshot before it.
 	least, most time.Duration
-	// at is the first look that lists the member in it, -1 for none.
+	// at is the first listing that has the member in that rebalance, -1 for none.
 	at int
 }
 
@@ -372,8 +369,8 @@ type standstill struct {
 	// end of the join phase.
 	since  time.Time
 	length time.Duration
-	// rhythm is the others' longest time between commits before.
-	rhythm time.Duration
+	// commitInterval is the others' longest time between commits before.
+	commitInterval time.Duration
 }
 
 // clientView is what the lost member's own metrics say.
@@ -381,36 +378,34 @@ type clientView struct {
 	known bool
 	// why says in words why nothing is known.
 	why string
-	// poll is the longest time between two polls around the drop, 0 = not seen;
+	// longestPoll is the longest time between two polls around the drop, 0 = not seen;
 	// it is recorded when the next poll begins.
-	poll time.Duration
-	// waiting is the longest last-poll-seconds-ago around the drop.
-	waiting time.Duration
-	// gap is the longest time without a scrape of the client around the drop: a
+	longestPoll time.Duration
+	// sinceLastPoll is the longest last-poll-seconds-ago around the drop.
+	sinceLastPoll time.Duration
+	// scrapeGap is the longest time without a scrape of the client around the drop: a
 	// frozen process cannot be scraped.
-	gap time.Duration
-	// covered says that it was scraped all through the silence, never a session
+	scrapeGap time.Duration
+	// scrapedWhileSilent says that it was scraped all through the silence, never a session
 	// timeout apart: a frozen process cannot be scraped.
-	covered bool
-	// waited says that last-poll-seconds-ago was among that, which unlike the time
-	// between two polls is known before the next poll begins.
-	waited bool
-	// after says that the client was scraped after the member's return and while
-	// that is remembered, so that poll covers the whole stall.
-	after bool
-	// lived says that it was scraped on after the drop as it was all through the
-	// silence, without a hole in which another process could have taken its place, and
-	// not with the values of before: what a gateway serves for a dead process.
-	lived bool
+	scrapedWhileSilent bool
+	// hasLastPollAge says that last-poll-seconds-ago was scraped, which shows a stall before it ends.
+	hasLastPollAge bool
+	// scrapedAfterRejoin says that the client was scraped soon enough after its return for longestPoll to cover the
+	// stall.
+	scrapedAfterRejoin bool
+	// ranOn says that its scrapes went on without a gap past the drop, and their values changed. A gateway serves a
+	// dead process's last values for ever.
+	ranOn bool
 	cite  diagnose.Citation
 }
 
-// coordView says how the coordinator was while a member was lost. A coordinator
+// coordinatorView says how the coordinator was while a member was lost. A coordinator
 // that froze, was overloaded or just loaded drops members of healthy clients.
-type coordView struct {
-	// well is yes when it served others all the time, no when something points
+type coordinatorView struct {
+	// healthy is yes when it served others all the time, no when something points
 	// to it.
-	well diagnose.Answer
+	healthy diagnose.Answer
 	// sure says that what points to it leaves no room for a client's fault.
 	sure bool
 	// kind is "frozen", "started", "overloaded" or "several groups"; empty
@@ -449,50 +444,50 @@ type gcView struct {
 	cite  diagnose.Citation
 }
 
-// rebirth is a group whose state began anew although it had members.
-type rebirth struct {
+// stateLoss is the moment at which a group with members began again at its first generation.
+type stateLoss struct {
 	// after and by bound the moment.
 	after, by time.Time
 	members   int
 	// unlisted says that the group has not begun again yet: its coordinator does not
 	// hold it.
 	unlisted bool
-	// called says that only the refused calls of its members tell of it.
-	called bool
-	cite   diagnose.Citation
+	// byErrorsOnly says that only the refused calls of its members tell of it.
+	byErrorsOnly bool
+	cite         diagnose.Citation
 }
 
 // memberChange compares a record's member list with that of the record before.
 type memberChange struct {
 	// stayed are the members of the record before that this one still lists.
 	stayed []diagnose.RecordMember
-	// fresh says that it lists one which the record before did not.
-	fresh bool
+	// hasNewMember says that it lists one which the record before did not.
+	hasNewMember bool
 }
 
-// sign returns a sign of the group's ill health.
-func (s *groupHistory) sign(kind diagnose.SignKind) (diagnose.Sign, bool) {
-	sign, found := s.f.HealthOf(facts.OfGroup(s.g.ID)).Sign(kind)
+// findSign returns a sign of the group's health, and whether it shows the group to be unwell.
+func (s *groupHistory) findSign(kind diagnose.SignKind) (diagnose.Sign, bool) {
+	sign, found := s.facts.HealthOf(facts.OfGroup(s.group.ID)).Sign(kind)
 	return sign, found && sign.State == diagnose.Unwell
 }
 
-// restsByHabit says that the group is expected to be empty now.
-func (s *groupHistory) restsByHabit() bool {
-	h := s.f.HealthOf(facts.OfGroup(s.g.ID))
-	return s.current() == 0 && h.State == diagnose.Well && len(h.Signs) > 0
+// isBetweenRuns reports whether the group is empty and health expects that, as of a job between its runs.
+func (s *groupHistory) isBetweenRuns() bool {
+	h := s.facts.HealthOf(facts.OfGroup(s.group.ID))
+	return s.countMembers() == 0 && h.State == diagnose.Well && len(h.Signs) > 0
 }
 
 // peers is how the coordinator's other groups fared at the moment of a loss. Groups that lose
 // members all the time are left out.
 type peers struct {
 	// hit lost members too; hitAtOnce are those of them whose moment is known to seconds.
-	hit, exact []string
+	hit, hitAtOnce []string
 	// spared is how many did not, as far as the watcher counted.
 	spared int
 }
 
-// watched says that the watcher knows whom the other groups have lost since a moment.
-func (f *Membership) watched(from time.Time) bool {
+// watchedSince reports whether the watcher has run since a moment, and so knows the other groups' losses.
+func (f *Membership) watchedSince(from time.Time) bool {
 	w := f.Evidence.Watcher
 	return w.Usable() && !w.Since.IsZero() && !w.Since.After(from)
 }
@@ -507,22 +502,25 @@ func (f *Membership) HistoryFrom() (from time.Time) {
 	return from
 }
 
-func (l *loss) had(p diagnose.TopicPartition) bool { return slices.Contains(l.m.Partitions, p) }
+// heldPartition reports whether the partition was assigned to the member.
+func (l *loss) heldPartition(p diagnose.TopicPartition) bool {
+	return slices.Contains(l.member.Partitions, p)
+}
 
 // rejoinedAs reports whether the member's client came back as the member of another loss.
-func (l *loss) rejoinedAs(next *loss) bool { return l.back != nil && l.back.id == next.m.ID }
+func (l *loss) rejoinedAs(next *loss) bool { return l.rejoin != nil && l.rejoin.id == next.member.ID }
 
-// findPrevious is the loss after which this member joined as the same client, nil without one.
-func (l *loss) findPrevious() *loss {
-	if i := slices.IndexFunc(l.s.losses, func(before *loss) bool { return before != l && before.rejoinedAs(l) }); i >= 0 {
-		return l.s.losses[i]
+// findPreviousLoss is the loss after which this member joined as the same client, nil without one.
+func (l *loss) findPreviousLoss() *loss {
+	if i := slices.IndexFunc(l.history.losses, func(before *loss) bool { return before != l && before.rejoinedAs(l) }); i >= 0 {
+		return l.history.losses[i]
 	}
 	return nil
 }
 
 // findLaterDeploy returns the last member that was closed normally after this one was lost, nil without one.
 func (l *loss) findLaterDeploy() *loss {
-	if deploys := l.s.decidedFor(diagnose.RollingDeploy); len(deploys) > 0 && deploys[len(deploys)-1].by.After(l.by) {
+	if deploys := l.history.lossesDecidedFor(diagnose.RollingDeploy); len(deploys) > 0 && deploys[len(deploys)-1].droppedBy.After(l.droppedBy) {
 		return deploys[len(deploys)-1]
 	}
 	return nil
@@ -532,5 +530,5 @@ func (l *loss) findLaterDeploy() *loss {
 // was lost. If the group is empty now, that deploy emptied it.
 func (l *loss) endedInDeploy() bool {
 	deploy := l.findLaterDeploy()
-	return deploy != nil && deploy == l.s.losses[len(l.s.losses)-1]
+	return deploy != nil && deploy == l.history.losses[len(l.history.losses)-1]
 }

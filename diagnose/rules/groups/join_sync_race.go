@@ -21,29 +21,29 @@ var joinSyncRace = lossCause{
 			diagnose.FactSpec{Name: "pending_seconds", Unit: diagnose.UnitSeconds, Meaning: "join to drop"},
 		),
 	},
-	missing: leaveUnseen,
-	rare:    true, recurs: true, otherwise: "it had been a member for longer than joining takes",
+	missing: noteLeaveUnknown,
+	rare:    true, recurs: true, defaultReason: "it had been a member for longer than joining takes",
 	describeWait: func(l *loss) (wait, takeover string) {
-		return "Nobody read its partitions for " + say.Ago(min(l.rebalance(), l.pendingHigh())), ". Then the others took them over"
+		return "Nobody read its partitions for " + say.Ago(min(l.rebalanceTimeout(), l.timeAsMember())), ". Then the others took them over"
 	},
 	cause: says("it", "they", "stalled between JoinGroup and SyncGroup"),
 	describeCheck: func(*loss) string {
 		return "“Pending sync request expiration” in the broker's log: it never finished joining."
 	},
-	own: func(l *loss) []diagnose.Fact {
+	ownFacts: func(l *loss) []diagnose.Fact {
 		var v facts.Values
 		v.Time("joined_at", l.joined)
-		v.Seconds("pending_seconds", l.pendingHigh())
+		v.Seconds("pending_seconds", l.timeAsMember())
 		return v
 	},
 	cites: func(l *loss) []diagnose.Citation {
 		var out []diagnose.Citation
-		if c := l.dropCitation(); !l.joined.IsZero() && !l.sil.known && l.commitsVisible() {
-			c.Value = "it had joined " + say.Seconds(l.pendingHigh()) + " before, and never committed"
+		if c := l.citeDrop(); !l.joined.IsZero() && !l.silence.known && l.commitsVisible() {
+			c.Value = "it had joined " + say.Seconds(l.timeAsMember()) + " before, and never committed"
 			out = append(out, c)
 		}
-		if n, c := l.pendingSync(); n > 0 {
-			if l.s.busyErrors {
+		if n, c := l.countRejectedSyncs(); n > 0 {
+			if l.history.noisyErrors {
 				c.Value += " (a broker-wide count)"
 			}
 			out = append(out, c)
@@ -55,77 +55,82 @@ var joinSyncRace = lossCause{
 // expiredAfterJoin says that a member of a classic group which never committed was evicted
 // exactly one timeout after it joined.
 func (l *loss) expiredAfterJoin(timeout time.Duration) bool {
-	return l.s.classic() && !l.joined.IsZero() && !l.sil.known && l.commitsVisible() && timeout > 0 &&
-		max(0, l.after.Sub(l.joined)) <= timeout+syncSlack && l.pendingHigh() >= timeout-pollSlack
+	return l.history.isClassic() && !l.joined.IsZero() && !l.silence.known && l.commitsVisible() && timeout > 0 &&
+		max(0, l.droppedAfter.Sub(l.joined)) <= timeout+syncSlack && l.timeAsMember() >= timeout-pollSlack
 }
 
-func (l *loss) pendingFits() bool { return l.expiredAfterJoin(l.rebalance()) }
+// expiredAtRebalanceTimeout reports whether the member never committed, and was evicted one rebalance timeout
+// after it joined.
+func (l *loss) expiredAtRebalanceTimeout() bool { return l.expiredAfterJoin(l.rebalanceTimeout()) }
 
-// syncedTooLate is for clients that send no heartbeat before SyncGroup, so that their session runs
-// out first. A process that crashes at its start is out at the same moment, and sends no late SyncGroup;
-// where those aren't counted, or it had no record to crash on, members that stay alive beside it have to do.
+// syncedTooLate reports whether the member's session expired before its SyncGroup, again and again; some clients
+// send no heartbeat until then. A crash at start has the same timing, so a late SyncGroup must have been
+// counted. Where none can be, other members that stay alive are enough.
 func (l *loss) syncedTooLate() bool {
-	if l.left() || !l.sentNoHeartbeat() || !l.triesAgain() {
+	if l.sentLeave() || !l.sentNoHeartbeat() || !l.keepsRejoining() {
 		return false
 	}
-	b := l.s.coordinator()
-	uncounted := b == nil || b.Counter(diagnose.SignalSyncGroup25).Last.Before(l.by.Add(l.session()))
-	n, _ := l.pendingSync()
-	return n > 0 || l.survivors > 0 && (uncounted || len(l.m.Partitions) == 0)
+	b := l.history.coordinator()
+	uncounted := b == nil || b.Counter(diagnose.SignalSyncGroup25).Last.Before(l.droppedBy.Add(l.sessionTimeout()))
+	n, _ := l.countRejectedSyncs()
+	return n > 0 || l.survivors > 0 && (uncounted || len(l.member.Partitions) == 0)
 }
 
-// sentNoHeartbeat says that its session ran from the end of the join phase, as nearly as the others' rejoin shows it.
+// sentNoHeartbeat reports whether the member never committed, and was evicted one session timeout after it
+// joined.
 func (l *loss) sentNoHeartbeat() bool {
-	return l.expiredAfterJoin(l.session()) && l.pendingHigh() <= l.session()+max(l.heartbeat(), 2*defaultHeartbeat)
+	return l.expiredAfterJoin(l.sessionTimeout()) && l.timeAsMember() <= l.sessionTimeout()+max(l.heartbeatInterval(), 2*defaultHeartbeat)
 }
 
-// triesAgain says that its client joined anew. A member without partitions has nothing to commit, so a
-// deploy that closes it at that moment looks the same, but not twice in a row.
-func (l *loss) triesAgain() bool {
+// keepsRejoining reports whether the same client joined again. A member without partitions looks like one that a
+// deploy closed, so it must have failed twice in a row.
+func (l *loss) keepsRejoining() bool {
 	failedTwice := func(other *loss) bool { return (other.rejoinedAs(l) || l.rejoinedAs(other)) && other.sentNoHeartbeat() }
-	return l.back != nil && !l.back.sameRecord && len(l.m.Partitions) > 0 || slices.ContainsFunc(l.s.losses, failedTwice)
+	return l.rejoin != nil && !l.rejoin.sameRecord && len(l.member.Partitions) > 0 || slices.ContainsFunc(l.history.losses, failedTwice)
 }
 
-// syncedAsLeader says that it never committed, and that the generation which it led got its assignment.
+// syncedAsLeader reports whether the member never committed but led a generation that has a record. The record
+// is written at the leader's SyncGroup, so it did sync.
 func (l *loss) syncedAsLeader() bool {
-	return l.pendingFits() && slices.ContainsFunc(l.s.g.History.Records, func(r diagnose.GroupRecord) bool { return r.Leader == l.m.ID })
+	return l.expiredAtRebalanceTimeout() && slices.ContainsFunc(l.history.group.History.Records, func(r diagnose.GroupRecord) bool { return r.Leader == l.member.ID })
 }
 
-// mayHaveJustJoined says that it was not listed for longer than joining takes.
+// mayHaveJustJoined reports whether the member may have been lost while joining: one session timeout after its
+// join by the records, or within a rebalance timeout of its first snapshot.
 func (l *loss) mayHaveJustJoined() bool {
-	if !l.s.classic() || l.s.hasRecords() || l.logged() {
-		return l.expiredAfterJoin(l.session()) && l.back == nil && !l.longGone()
+	if !l.history.isClassic() || l.history.hasRecords() || l.isFromLogOnly() {
+		return l.expiredAfterJoin(l.sessionTimeout()) && l.rejoin == nil && !l.isLongGone()
 	}
-	i := slices.IndexFunc(l.s.seen, func(x listing) bool { return x.has(l.m.ID) })
-	return i < 0 || l.by.Sub(l.s.seen[i].from) <= max(l.rebalance(), 5*time.Minute)
+	i := slices.IndexFunc(l.history.listings, func(x listing) bool { return x.has(l.member.ID) })
+	return i < 0 || l.droppedBy.Sub(l.history.listings[i].from) <= max(l.rebalanceTimeout(), 5*time.Minute)
 }
 
-// commitsVisible says that commits were read for the time it was a member: that
-// there are none of its own only means something then. In a loop nobody commits for long, so
-// a whole log of a group that has offsets counts as well.
+// commitsVisible reports whether commits of the member would have been seen: others were read for that time, or
+// the log is complete and its partitions have offsets.
 func (l *loss) commitsVisible() bool {
-	whole := !l.s.g.History.CompleteFrom.IsZero() && !l.s.g.History.CompleteFrom.After(l.joined)
-	if whole && slices.ContainsFunc(l.s.g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 && l.had(p.TopicPartition) }) {
+	whole := !l.history.group.History.CompleteFrom.IsZero() && !l.history.group.History.CompleteFrom.After(l.joined)
+	if whole && slices.ContainsFunc(l.history.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 && l.heldPartition(p.TopicPartition) }) {
 		return true
 	}
-	return slices.ContainsFunc(l.s.g.History.Commits, func(c diagnose.Commit) bool {
-		return !c.At.Before(l.joined.Add(-l.session())) && c.At.Before(l.by)
+	return slices.ContainsFunc(l.history.group.History.Commits, func(c diagnose.Commit) bool {
+		return !c.At.Before(l.joined.Add(-l.sessionTimeout())) && c.At.Before(l.droppedBy)
 	})
 }
 
-// neverSynced says that its SyncGroup came, too late.
-func (l *loss) neverSynced() bool {
-	n, _ := l.pendingSync()
-	return l.pendingFits() && n > 0 && !l.s.busyErrors
+// syncedAfterEviction reports whether the member was evicted at its rebalance timeout, and its SyncGroup was
+// rejected afterwards.
+func (l *loss) syncedAfterEviction() bool {
+	n, _ := l.countRejectedSyncs()
+	return l.expiredAtRebalanceTimeout() && n > 0 && !l.history.noisyErrors
 }
 
-// pendingSync counts UNKNOWN_MEMBER_ID on SyncGroup after the drop; 0 when it
+// countRejectedSyncs counts UNKNOWN_MEMBER_ID on SyncGroup after the drop; 0 when it
 // is not known.
-func (l *loss) pendingSync() (float64, diagnose.Citation) {
-	b := l.s.coordinator()
+func (l *loss) countRejectedSyncs() (float64, diagnose.Citation) {
+	b := l.history.coordinator()
 	if b == nil || !b.Counter(diagnose.SignalSyncGroup25).Known {
 		return 0, diagnose.Citation{}
 	}
-	n := l.countCalls(b.Counter(diagnose.SignalSyncGroup25).Steps...)
-	return n, b.Cite(diagnose.SignalSyncGroup25, fmt.Sprintf("%s on SyncGroup at broker %d since %s", say.Plural(n, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID"), b.ID, say.Clock(l.after)))
+	n := l.countOwnErrors(b.Counter(diagnose.SignalSyncGroup25).Steps...)
+	return n, b.Cite(diagnose.SignalSyncGroup25, fmt.Sprintf("%s on SyncGroup at broker %d since %s", say.Plural(n, "UNKNOWN_MEMBER_ID", "UNKNOWN_MEMBER_ID"), b.ID, say.Clock(l.droppedAfter)))
 }

@@ -54,6 +54,7 @@ const (
 	lagFalling = 0.9
 )
 
+// judgeLagStableGroup judges each group's lag by Kafka, or else by a group exporter.
 func judgeLagStableGroup(f *Membership) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for _, g := range f.GroupsAsked() {
@@ -79,16 +80,16 @@ type lagTrend struct {
 	hidden      int
 	span        time.Duration
 	growth      int64
-	// climb is the growth over the newest looks that were each higher than the one
-	// before, 0 for fewer than three: what is no saw-tooth between two commits. A level
-	// stretch before it (the fault began later than the watch) takes nothing from it.
+	// climb is the growth over the newest samples that each rose, 0 for fewer than three. It tells real growth from
+	// the saw-tooth between two commits.
 	climb int64
 	// total is the lag now as every card gives it, figure the same with its age.
 	total  int64
 	figure string
 }
 
-func (f *Membership) lagTrend(g *diagnose.Group) (lagTrend, bool) {
+// measureLagTrend sums up the lag samples of the window, and reports whether the last one is recent.
+func (f *Membership) measureLagTrend(g *diagnose.Group) (lagTrend, bool) {
 	var t lagTrend
 	seen, rising, foot := false, 0, int64(0)
 	for _, p := range g.Lag {
@@ -119,14 +120,15 @@ func (f *Membership) lagTrend(g *diagnose.Group) (lagTrend, bool) {
 	return t, seen && f.At().Sub(t.last.At) <= lagFresh
 }
 
+// judgeLag answers whether a group with stable membership falls behind. The first case that applies decides.
 func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
-	t, seen := f.lagTrend(g)
+	t, seen := f.measureLagTrend(g)
 	st, described := facts.State(g)
-	limit := max(f.Limits.LagGrowthRecords, t.untilCommit(g))
+	limit := max(f.Limits.LagGrowthRecords, t.recordsBetweenCommits(g))
 	h := f.HealthOf(facts.OfGroup(g.ID))
 	behind, _ := h.Sign(diagnose.SignBehind)
 	stalled, _ := h.Sign(diagnose.SignStalled)
-	lately := f.stableSince(g, f.At().Add(-minLagSpan))
+	lately := f.checkStabilitySince(g, f.At().Add(-minLagSpan))
 	fallsBehind := behind.State == diagnose.Unwell && behind.PerMinute > 0 && g.Progress.Usable()
 	switch {
 	case !g.Usable() || !described:
@@ -136,7 +138,7 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	case stalled.State == diagnose.Unwell && 2*stalled.Records > t.last.Total && t.last.CommittedTotal > t.first.CommittedTotal:
 		return diagnose.Excluded("most of its lag is on partitions that have stopped rather than slowed")
 	case fallsBehind && len(st.Members) > 0 && facts.Consuming(st.State) && !lately.Changed:
-		o := lagHolds(f, g, t, lately)
+		o := buildLagOutcome(f, g, t, lately)
 		o.Headline, o.Past, o.Urgency = say.Upper(h.Subject)+" is falling behind: its consumers are too slow", say.Upper(h.Subject)+" fell behind", behind.Urgency
 		o.Summary = "Lag is " + t.figure + " and grows by " + say.Count(behind.PerMinute) + " a minute." + health.DescribeGrowth(g, h)
 		if health.MayLackMembers(f.Facts, g) {
@@ -146,7 +148,7 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		return o
 	case stalled.State == diagnose.Unwell && t.last.Total < limit:
 		return diagnose.Excluded("its offsets have stopped rather than slowed")
-	case f.lagExcused(g):
+	case f.isLagHarmless(g):
 		return diagnose.Excluded("lag is %s, which the group works off", say.Plural(t.total, "record", "records"))
 	case t.last.Total < limit && t.growth < limit && t.hidden == 0:
 		return diagnose.Excluded("lag is %s", say.Plural(t.total, "record", "records"))
@@ -160,9 +162,9 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Excluded("the group has no members: nobody consumes")
 	}
 	s := f.Stability(g)
-	if s.Changed && f.onlyGrew(g) {
+	if s.Changed && f.onlyGainedMembers(g) {
 		// Members that came before the lag was seen to grow do not explain it.
-		s = f.stableSince(g, t.first.At)
+		s = f.checkStabilitySince(g, t.first.At)
 	}
 	if s.Changed {
 		return diagnose.Excluded("membership is not stable: %s", s.How)
@@ -173,12 +175,12 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	if !facts.Consuming(st.State) {
 		return diagnose.Excluded("the group is %s: membership, not throughput", st.State)
 	}
-	return lagHolds(f, g, t, s)
+	return buildLagOutcome(f, g, t, s)
 }
 
-// lagExcused says that the group's commits were measured by partition and show its lag to
-// be no harm, however many records it has.
-func (f *Membership) lagExcused(g *diagnose.Group) bool {
+// isLagHarmless reports whether the partitions' offsets show that the group keeps up, however large its total
+// lag is.
+func (f *Membership) isLagHarmless(g *diagnose.Group) bool {
 	h, parts := f.HealthOf(facts.OfGroup(g.ID)), health.Partitions(g, f.At())
 	// A few samples of bursts can look like a steady rise, but the lag is then too young for its size.
 	if h.Healthy() && slices.ContainsFunc(parts, func(p health.Partition) bool {
@@ -201,20 +203,19 @@ func risesSteadily(lag []diagnose.LagPoint) bool {
 	return before > 0 && after > 0 && 3*before > after
 }
 
-// untilCommit is how many records come in until the group commits again: sinks commit with
+// recordsBetweenCommits is how many records come in until the group commits again: sinks commit with
 // each file or checkpoint, and until then their lag only seems to grow.
-func (t lagTrend) untilCommit(g *diagnose.Group) int64 {
+func (t lagTrend) recordsBetweenCommits(g *diagnose.Group) int64 {
 	pause := 0
 	for _, p := range g.Progress.Partitions {
 		pause = max(pause, p.PauseSeconds)
 	}
-	produced, _, _ := t.rates()
+	produced, _, _ := t.measureRates()
 	return int64(produced * float64(pause))
 }
 
-// onlyGrew says that nobody is known to have left the group in the window: what
-// changed are members that came.
-func (f *Membership) onlyGrew(g *diagnose.Group) bool {
+// onlyGainedMembers reports whether the group is known to have lost no member in the window.
+func (f *Membership) onlyGainedMembers(g *diagnose.Group) bool {
 	s := f.History(g)
 	return s != nil && s.baselineKnown() && len(s.losses)+len(s.replaced) == 0
 }
@@ -224,9 +225,9 @@ func (f *Membership) onlyGrew(g *diagnose.Group) bool {
 func LagSymptoms(f *Membership) []facts.Symptom {
 	var out []facts.Symptom
 	for _, g := range f.GroupsAsked() {
-		t, seen := f.lagTrend(g)
+		t, seen := f.measureLagTrend(g)
 		falling := float64(t.last.Total) < lagFalling*float64(t.peak)
-		if !seen || !g.LagReading.Usable() || t.growth < max(f.Limits.LagGrowthRecords, t.untilCommit(g)) || falling || f.lagExcused(g) {
+		if !seen || !g.LagReading.Usable() || t.growth < max(f.Limits.LagGrowthRecords, t.recordsBetweenCommits(g)) || falling || f.isLagHarmless(g) {
 			continue
 		}
 		wait := fmt.Sprintf("lag is %s, %s more than %s ago", t.figure, say.Count(t.growth), say.Ago(t.span))
@@ -255,9 +256,10 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 	return out
 }
 
-func lagHolds(f *Membership, g *diagnose.Group, t lagTrend, s stability) diagnose.Outcome {
+// buildLagOutcome builds the finding about a stable group that falls behind.
+func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability) diagnose.Outcome {
 	st, _ := facts.State(g)
-	produced, consumed, rated := t.rates()
+	produced, consumed, rated := t.measureRates()
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
@@ -296,15 +298,15 @@ func lagHolds(f *Membership, g *diagnose.Group, t lagTrend, s stability) diagnos
 	if rated {
 		o.Facts = append(o.Facts, factRate("produce_per_second", produced), factRate("consume_per_second", consumed))
 	}
-	if n := assigned(st); n > 0 {
+	if n := countAssignedPartitions(st); n > 0 {
 		o.Facts = append(o.Facts, diagnose.FactCount("partitions", float64(n)))
 	}
 	return o
 }
 
-// rates are records produced and committed per second; ok is false when an
+// measureRates are records produced and committed per second; ok is false when an
 // offset went back (a reset) or no time passed.
-func (t lagTrend) rates() (produced, consumed float64, ok bool) {
+func (t lagTrend) measureRates() (produced, consumed float64, ok bool) {
 	end, committed := t.last.EndTotal-t.first.EndTotal, t.last.CommittedTotal-t.first.CommittedTotal
 	if t.span <= 0 || end < 0 || committed < 0 || t.last.EndTotal == 0 {
 		return 0, 0, false
@@ -312,11 +314,12 @@ func (t lagTrend) rates() (produced, consumed float64, ok bool) {
 	return float64(end) / t.span.Seconds(), float64(committed) / t.span.Seconds(), true
 }
 
+// factRate is a fact of records a second, rounded to one decimal.
 func factRate(name string, perSecond float64) diagnose.Fact {
 	return diagnose.Fact{Name: name, Unit: diagnose.UnitCount, Number: float64(int64(perSecond*10+0.5)) / 10}
 }
 
-func assigned(s diagnose.GroupSnapshot) int {
+func countAssignedPartitions(s diagnose.GroupSnapshot) int {
 	n := 0
 	for _, m := range s.Members {
 		n += len(m.Partitions)
@@ -331,13 +334,13 @@ func (t lagTrend) describeGrowth() string {
 	return fmt.Sprintf("lag grew by %s in %s, to %s", say.Count(t.growth), say.Span(t.span), t.figure)
 }
 
-// describe words the lag of a group that keeps its consumers.
+// describe sets headline and summary for a stable group whose lag grows.
 func (t lagTrend) describe(o *diagnose.Outcome, group string) {
 	group, lag := "Group "+group, "Lag is "+t.figure+"."
 	pace := " by " + say.Plural(float64(t.growth)/t.span.Minutes(), "record", "records") + " a minute"
 	o.Headline, o.Past = group+" falls behind"+pace, group+" fell behind"+pace
 	o.Summary = "The group is stable, but its consumers are too slow. " + lag
-	if _, consumed, known := t.rates(); known && consumed == 0 {
+	if _, consumed, known := t.measureRates(); known && consumed == 0 {
 		o.Headline, o.Past = group+" commits nothing, and its lag grows", group+" committed nothing for "+say.Ago(t.span)
 		o.Summary = "The group is stable, but no consumer makes progress. " + lag
 	}

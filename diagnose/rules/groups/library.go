@@ -8,49 +8,49 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// library is the client library of the lost member, empty when no source shows it or
+// findLibrary is the client library of the lost member, empty when no source shows it or
 // two contradict each other.
-func (l *loss) library() (diagnose.Library, string) {
-	witnesses := append(l.libraryByClient(), l.s.f.LibraryShown(l.s.g, l.m.ID, l.m.ClientID)...)
+func (l *loss) findLibrary() (diagnose.Library, string) {
+	witnesses := append(l.listLibraryWitnesses(), l.history.facts.LibraryShown(l.history.group, l.member.ID, l.member.ClientID)...)
 	return diagnose.Agreed(witnesses)
 }
 
-// libraryWords names the library and what shows it: franz-go, by its client id.
-func (l *loss) libraryWords() string {
-	lib, by := l.library()
+// describeLibrary names the library and what shows it: franz-go, by its client id.
+func (l *loss) describeLibrary() string {
+	lib, by := l.findLibrary()
 	return string(lib) + ", by " + by
 }
 
-// libraryByClient is what the client itself says: its log, and metrics that only Java's
+// listLibraryWitnesses returns what the client itself shows of its library: its log, and metrics that only Java
 // clients have.
-func (l *loss) libraryByClient() []diagnose.Witness {
+func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 	var out []diagnose.Witness
 	if l.client.known {
 		out = append(out, diagnose.Witness{Library: diagnose.LibraryJava, By: "its metrics"})
 	}
-	e := l.s.f.Evidence
+	e := l.history.facts.Evidence
 	if !e.Logs.Usable() {
 		return out
 	}
 	for _, f := range e.LogText.Findings {
-		if lib := f.Library(l.m.ClientID); lib != "" && f.Client+f.Member != "" && l.concerns(f) { // clients that log no id copy Java's words
+		if lib := f.Library(l.member.ClientID); lib != "" && f.Client+f.Member != "" && l.matchesLogLine(f) { // clients that log no id copy Java's words
 			return append(out, diagnose.Witness{Library: lib, By: "its log"})
 		}
 	}
 	return out
 }
 
-// library is the one library of all members listed now, empty when one of them is of
+// findLibrary is the one library of all members listed now, empty when one of them is of
 // another or not known.
-func (s *groupHistory) library() (diagnose.Library, string) {
-	if len(s.seen) == 0 {
+func (s *groupHistory) findLibrary() (diagnose.Library, string) {
+	if len(s.listings) == 0 {
 		return "", ""
 	}
-	last := s.seen[len(s.seen)-1]
+	last := s.listings[len(s.listings)-1]
 	var only diagnose.Library
 	var how string
 	for _, id := range last.ids {
-		lib, by := diagnose.Agreed(s.f.LibraryShown(s.g, id, last.members[id].ClientID))
+		lib, by := diagnose.Agreed(s.facts.LibraryShown(s.group, id, last.members[id].ClientID))
 		if lib == "" || only != "" && lib != only {
 			return "", ""
 		}
@@ -59,38 +59,41 @@ func (s *groupHistory) library() (diagnose.Library, string) {
 	return only, how
 }
 
-// concerns says that a finding is about this loss: by member id, by group and client id
-// around the time of the drop, or by that moment alone in a log of this group.
-func (l *loss) concerns(f diagnose.LogFinding) bool {
+// matchesLogLine reports whether a log line is about this loss: by member id, by group and client id around the
+// drop, or by time alone in a log of this group.
+func (l *loss) matchesLogLine(f diagnose.LogFinding) bool {
 	if f.Member != "" && f.Member != "INVALID" {
-		return f.Member == l.m.ID
+		return f.Member == l.member.ID
 	}
-	if f.First.IsZero() || f.Group != "" && f.Group != l.s.g.ID {
+	if f.First.IsZero() || f.Group != "" && f.Group != l.history.group.ID {
 		return false
 	}
 	if f.Client == "" { // Python's clients don't log their id
-		atDrop := func(t time.Time) bool { return t.After(l.after.Add(-exactWithin)) && t.Before(l.by.Add(exactWithin)) }
-		return f.By != "broker" && (atDrop(f.First) || atDrop(f.Last)) && l.s.ownsLog()
+		atDrop := func(t time.Time) bool {
+			return t.After(l.droppedAfter.Add(-exactWithin)) && t.Before(l.droppedBy.Add(exactWithin))
+		}
+		return f.By != "broker" && (atDrop(f.First) || atDrop(f.Last)) && l.history.ownsLog()
 	}
 	client, _, _ := strings.Cut(f.Client, "#")
-	if client != l.m.ClientID {
+	if client != l.member.ClientID {
 		return false
 	}
-	from := l.after.Add(-l.session() - l.rebalance() - time.Minute)
-	return !f.Last.Before(from) && !f.First.After(l.by.Add(l.rebalance()+time.Minute))
+	from := l.droppedAfter.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
+	return !f.Last.Before(from) && !f.First.After(l.droppedBy.Add(l.rebalanceTimeout()+time.Minute))
 }
 
 // ownsLog says that the log names this group and no other.
 func (s *groupHistory) ownsLog() bool {
-	log := s.f.Evidence.LogText
-	return log.Groups == 1 && slices.ContainsFunc(log.Findings, func(f diagnose.LogFinding) bool { return f.Group == s.g.ID })
+	log := s.facts.Evidence.LogText
+	return log.Groups == 1 && slices.ContainsFunc(log.Findings, func(f diagnose.LogFinding) bool { return f.Group == s.group.ID })
 }
 
-// mayCommitByTimer goes by the coordinator's connections where nothing names the library.
+// mayCommitByTimer reports whether the client may be librdkafka, which commits in the background. If its library
+// is unknown, the coordinator's connections decide.
 func (l *loss) mayCommitByTimer() bool {
-	lib, _ := l.library()
-	if b := l.s.coordinator(); lib == "" {
-		return b == nil || !l.s.f.Evidence.Metrics.Usable() || slices.ContainsFunc(slices.Concat(b.Software, b.SoftwareGone), func(s diagnose.Software) bool {
+	lib, _ := l.findLibrary()
+	if b := l.history.coordinator(); lib == "" {
+		return b == nil || !l.history.facts.Evidence.Metrics.Usable() || slices.ContainsFunc(slices.Concat(b.Software, b.SoftwareGone), func(s diagnose.Software) bool {
 			return s.Library() == diagnose.LibraryLibrdkafka
 		})
 	}

@@ -29,16 +29,16 @@ func TestLibraryOfALoss(t *testing.T) {
 		for i := range e.Brokers {
 			e.Brokers[i].Software = nil
 		}
-		id := historyOf(e).losses[0].m.ID
+		id := historyOf(e).losses[0].member.ID
 		rename(&e, id, tc.client)
 		l := historyOf(e).losses[0]
 		e.Logs = synthetic.Ok("file")
-		e.LogText.Findings = []diagnose.LogFinding{{Kind: diagnose.LogHeartbeatUnknown, Client: tc.client, First: l.by, Last: l.by, Count: 1}}
+		e.LogText.Findings = []diagnose.LogFinding{{Kind: diagnose.LogHeartbeatUnknown, Client: tc.client, First: l.droppedBy, Last: l.droppedBy, Count: 1}}
 		tc.change(&e)
 		l = historyOf(e).losses[0]
-		lib, by := l.library()
-		if without := lib == diagnose.LibraryFranzGo; l.noPollLimit() != without {
-			t.Errorf("%s: no max.poll.interval.ms: %v", tc.name, l.noPollLimit())
+		lib, by := l.findLibrary()
+		if without := lib == diagnose.LibraryFranzGo; l.lacksPollLimit() != without {
+			t.Errorf("%s: no max.poll.interval.ms: %v", tc.name, l.lacksPollLimit())
 		}
 		got := ""
 		if lib != "" {

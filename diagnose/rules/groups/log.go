@@ -13,9 +13,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 )
 
-// apart says that two lines name different members. The ids of the classic protocol
-// begin with the client's; one that a client draws itself (KIP-848) has 22 characters.
-func apart(a, b diagnose.LogFinding) bool {
+// nameDifferentMembers reports whether two log lines are about different members. A classic member id begins
+// with the client id; a KIP-848 id has 22 characters and doesn't.
+func nameDifferentMembers(a, b diagnose.LogFinding) bool {
 	if a.Member != "" && b.Member != "" {
 		return a.Member != b.Member
 	}
@@ -26,51 +26,51 @@ func apart(a, b diagnose.LogFinding) bool {
 	return client != "" && len(member) > 22 && !strings.HasPrefix(member, client)
 }
 
-// uuid is the length of the random end of a member id, with its dash.
-const uuid = 37
+// uuidLength is the length of the random end of a member id, with its dash.
+const uuidLength = 37
 
-// stem is a member id without its random end, a UUID with most clients: the client id, or
+// trimMemberID is a member id without its random end, a UUID with most clients: the client id, or
 // that of a static member.
-func stem(member string) string {
-	if i := len(member) - uuid; i > 0 && strings.Count(member[i:], "-") == 5 {
+func trimMemberID(member string) string {
+	if i := len(member) - uuidLength; i > 0 && strings.Count(member[i:], "-") == 5 {
 		return member[:i]
 	}
 	return member[:max(0, strings.LastIndexByte(member, '-'))]
 }
 
-// read takes from the lines who it was, when, and what other sources would have seen.
-func (l *loss) read() {
-	for _, i := range l.log {
+// readLogLines fills in the member, the time and the signals of a loss that only a log shows.
+func (l *loss) readLogLines() {
+	for _, i := range l.logLines {
 		f := l.text.S.All[i]
-		l.m.ID, l.m.ClientID, l.m.InstanceID = cmp.Or(l.m.ID, f.Member), cmp.Or(l.m.ClientID, f.Client), cmp.Or(l.m.InstanceID, f.Instance)
-		if !f.First.IsZero() && (l.by.IsZero() || f.First.Before(l.by)) {
-			l.after, l.by = f.First, f.First
+		l.member.ID, l.member.ClientID, l.member.InstanceID = cmp.Or(l.member.ID, f.Member), cmp.Or(l.member.ClientID, f.Client), cmp.Or(l.member.InstanceID, f.Instance)
+		if !f.First.IsZero() && (l.droppedBy.IsZero() || f.First.Before(l.droppedBy)) {
+			l.droppedAfter, l.droppedBy = f.First, f.First
 		}
 	}
-	own := stem(l.m.ID)
-	if len(l.m.ID)-len(own) == uuid {
-		l.m.ClientID = cmp.Or(l.m.ClientID, own)
+	own := trimMemberID(l.member.ID)
+	if len(l.member.ID)-len(own) == uuidLength {
+		l.member.ClientID = cmp.Or(l.member.ClientID, own)
 	}
 	if l.hasLogLine(diagnose.LogLeaderDisconnect) {
-		l.m = diagnose.RecordMember{} // who complains is healthy; the leader isn't named
+		l.member = diagnose.RecordMember{} // who complains is healthy; the leader isn't named
 	}
 	if l.hasLogLine(diagnose.LogLeaveSent, diagnose.LogMemberLeft, diagnose.LogMemberClosed) {
 		l.leave.answer = diagnose.Yes
 	}
 	if l.hasLogLine(diagnose.LogHeartbeatUnknown) && !l.text.Stopped(text.LossKinds...) {
-		l.called.answer = diagnose.Yes // one that is being stopped calls until it is gone
+		l.oldIDUse.answer = diagnose.Yes // one that is being stopped calls until it is gone
 	}
-	if !l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired) || l.by.IsZero() {
+	if !l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired) || l.droppedBy.IsZero() {
 		return
 	}
 	joined := l.text.Where(func(f diagnose.LogFinding) bool {
-		return f.Member != l.m.ID && stem(f.Member) == own && f.First.Before(l.by)
+		return f.Member != l.member.ID && trimMemberID(f.Member) == own && f.First.Before(l.droppedBy)
 	})
 	if own != "" && !slices.Contains(commonNames, own) && joined.Has(diagnose.LogRebalanceBegan, diagnose.LogNewMember) {
-		l.beside = own
+		l.successor = own
 	}
-	if n := hurtAt(l.text.S, l.by); n >= togetherGroups {
-		l.coord = coordView{well: diagnose.No, sure: true, why: fmt.Sprintf("%d groups lost members at the same time", n)}
+	if n := countGroupsHitAt(l.text.S, l.droppedBy); n >= togetherGroups {
+		l.coordinator = coordinatorView{healthy: diagnose.No, sure: true, why: fmt.Sprintf("%d groups lost members at the same time", n)}
 	}
 }
 
@@ -78,8 +78,8 @@ func (l *loss) read() {
 // single client or host is to blame.
 const togetherGroups = 3
 
-// hurtAt is how many groups lost members within a second of a moment.
-func hurtAt(s *text.Log, at time.Time) int {
+// countGroupsHitAt is how many groups lost members within a second of a moment.
+func countGroupsHitAt(s *text.Log, at time.Time) int {
 	var hurt []string
 	for i, f := range s.All {
 		if (f.Kind == diagnose.LogMemberFailed || f.Kind == diagnose.LogMemberExpired) && f.First.Sub(at).Abs() <= time.Second && s.Of[i] != "" {
@@ -89,15 +89,13 @@ func hurtAt(s *text.Log, at time.Time) int {
 	return len(facts.Unique(hurt))
 }
 
-// logsKill says that a log tells of a killed process that explains the drop: a little
-// more than one session timeout before it at most, and of somebody who shares a name with
-// the member. A line that names nobody can only mean the group of a log that tells of one
-// alone.
+// logsKill reports whether a log shows a killed process at most one session timeout and 30 s before the member
+// expired. The line must share a name with the member, unless it names nobody and the log has only one group.
 func (l *loss) logsKill() bool {
 	const slack = 30 * time.Second
-	own := nameParts(l.m.ID + " " + l.m.ClientID + " " + l.m.InstanceID + " " + l.s.g.ID)
+	own := nameParts(l.member.ID + " " + l.member.ClientID + " " + l.member.InstanceID + " " + l.history.group.ID)
 	before := func(at time.Time) bool {
-		return !at.IsZero() && !l.by.Before(at) && l.by.Sub(at) <= defaultSession+slack
+		return !at.IsZero() && !l.droppedBy.Before(at) && l.droppedBy.Sub(at) <= defaultSession+slack
 	}
 	kills := l.text.Where(func(f diagnose.LogFinding) bool {
 		names := nameParts(f.Member + " " + f.Client + " " + f.Instance)
@@ -118,45 +116,45 @@ func nameParts(s string) []string {
 
 var commonNames = []string{"consumer", "group", "kafka", "client", "service", "worker", "rdkafka", "sarama", "app", "pod", "prod"}
 
-// logsSilence says that a log tells of heartbeats that did not get through.
+// logsSilence reports whether the loss is known only from a log, which says that the member's session expired.
 func (l *loss) logsSilence() bool {
-	return l.logged() && l.hasLogLine(diagnose.LogSessionTimedOut, diagnose.LogMemberFailed, diagnose.LogMemberExpired)
+	return l.isFromLogOnly() && l.hasLogLine(diagnose.LogSessionTimedOut, diagnose.LogMemberFailed, diagnose.LogMemberExpired)
 }
 
-// hasClientLog says that its client wrote of the loss.
+// hasClientLog reports whether the loss is known only from a log, and the client wrote a line of it.
 func (l *loss) hasClientLog() bool {
-	return l.logged() && l.wrote(func(f diagnose.LogFinding) bool { return f.By != "broker" })
+	return l.isFromLogOnly() && l.anyLogLine(func(f diagnose.LogFinding) bool { return f.By != "broker" })
 }
 
-// refusedAtPoll: a client commits by itself inside its next poll. Where that is refused
-// and no heartbeat was, the poll came too late.
-func (l *loss) refusedAtPoll() bool {
+// onlyAutoCommitFailed reports whether the log shows a failed auto-commit and a rejoin, but no other rejected
+// commit or heartbeat. Auto-commit runs inside poll, so that poll came too late.
+func (l *loss) onlyAutoCommitFailed() bool {
 	return l.text.Has(diagnose.LogAutoCommitFailed) && l.text.Has(diagnose.LogRejoin) && !l.text.Has(diagnose.LogCommitFailed, diagnose.LogMemberUnknown, diagnose.LogHeartbeatUnknown)
 }
 
-// blocked says that what the consumer writes to had been in trouble for as long as the
-// default poll limit.
-func (l *loss) blocked() bool {
+// downstreamWasFailing reports whether the log shows errors of a downstream system from 5 minutes, the default
+// max.poll.interval.ms, before a rejected commit.
+func (l *loss) downstreamWasFailing() bool {
 	return l.text.After(diagnose.LogDownstreamTrouble, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogMemberUnknown) >= 5*time.Minute
 }
 
-// workedOn says that a Sarama client still commits in a generation that a rebalance ended:
-// its handler went on for longer than a rebalance waits, a minute unless it is set.
-func (l *loss) workedOn() bool {
+// committedPastRebalance reports whether a Sarama client's commit was rejected a minute or more after a
+// rebalance began: its handler ran past the default rebalance timeout.
+func (l *loss) committedPastRebalance() bool {
 	refused := func(f diagnose.LogFinding) bool { return f.By == "sarama" && f.Kind == diagnose.LogMemberUnknown }
 	late := l.text.Where(func(f diagnose.LogFinding) bool {
-		d := l.by.Sub(f.Last)
+		d := l.droppedBy.Sub(f.Last)
 		return d >= defaultRebalance-defaultHeartbeat && d <= 10*time.Minute
 	})
-	return l.logged() && l.wrote(refused) && late.Has(diagnose.LogRejoin, diagnose.LogHeartbeatRebal, diagnose.LogRebalanceBegan)
+	return l.isFromLogOnly() && l.anyLogLine(refused) && late.Has(diagnose.LogRejoin, diagnose.LogHeartbeatRebal, diagnose.LogRebalanceBegan)
 }
 
-// refusal explains a refused commit or heartbeat, whichever the log has.
-func (l *loss) refusal() string {
+// explainRejection returns sentences on what can lie behind the rejected heartbeat or commit in the log.
+func (l *loss) explainRejection() string {
 	switch {
 	case l.hasLogLine(diagnose.LogHeartbeatUnknown):
 		words := " Either it was silent for longer than its session timeout, it didn't rejoin in time, or somebody removed it from the group."
-		if l.wrote(func(f diagnose.LogFinding) bool { return f.By == "kafkajs" }) {
+		if l.anyLogLine(func(f diagnose.LogFinding) bool { return f.By == "kafkajs" }) {
 			words += " While kafkajs handles a record it sends no heartbeat, so one slow record is enough."
 		}
 		return words
@@ -171,8 +169,8 @@ func (l *loss) refusal() string {
 	}
 }
 
-// otherSide is what decides where one side's log leaves several causes.
-func (l *loss) otherSide() string {
+// nameMissingLog names the log that would decide: the broker's if the client's was given, else the client's.
+func (l *loss) nameMissingLog() string {
 	if l.hasClientLog() {
 		return "the coordinator's reason for dropping that member, in its broker's log"
 	}
@@ -182,25 +180,25 @@ func (l *loss) otherSide() string {
 // Beside live evidence log text is one more witness. What a log says about a loss is a
 // clue like all others; it cannot bring back what another one excludes.
 
-// logsOf are the log findings about this loss, as indexes.
-func (l *loss) logsOf() []int {
+// findLogLines returns the indexes of the log lines about this loss.
+func (l *loss) findLogLines() []int {
 	var out []int
-	for i, f := range l.s.f.Evidence.LogText.Findings {
-		if l.s.f.Evidence.Logs.Usable() && l.concerns(f) {
+	for i, f := range l.history.facts.Evidence.LogText.Findings {
+		if l.history.facts.Evidence.Logs.Usable() && l.matchesLogLine(f) {
 			out = append(out, i)
 		}
 	}
 	return out
 }
 
-// wrote says that a line about this loss is like that.
-func (l *loss) wrote(like func(f diagnose.LogFinding) bool) bool {
-	return slices.ContainsFunc(l.log, func(i int) bool { return like(l.s.f.Evidence.LogText.Findings[i]) })
+// anyLogLine reports whether one of the log lines about this loss matches.
+func (l *loss) anyLogLine(like func(f diagnose.LogFinding) bool) bool {
+	return slices.ContainsFunc(l.logLines, func(i int) bool { return like(l.history.facts.Evidence.LogText.Findings[i]) })
 }
 
 // hasLogLine says that a log has a line of one of the kinds about this loss.
 func (l *loss) hasLogLine(kinds ...diagnose.LogKind) bool {
-	return l.wrote(func(f diagnose.LogFinding) bool { return slices.Contains(kinds, f.Kind) })
+	return l.anyLogLine(func(f diagnose.LogFinding) bool { return slices.Contains(kinds, f.Kind) })
 }
 
 // logsPollLimit says that a log tells of a poll limit that ran out.
@@ -212,15 +210,13 @@ func (l *loss) logsPollLimit() bool {
 // gives none.
 func (l *loss) logsClose() bool { return l.hasLogLine(diagnose.LogMemberClosed) }
 
-// logsRunning says whether its own log shows that it ran while nothing answered.
-// librdkafka counts from the last answer, so a stall shows as a longer time than the
-// session, a silent network as the session itself (measured: 11.0 s and 6.0 s for 6 s).
-// Java cancels heartbeats in flight only when its network was silent (2 lines against
-// none).
-func (l *loss) logsRunning() diagnose.Answer {
-	session := l.session().Milliseconds()
-	for _, i := range l.log {
-		switch f := l.s.f.Evidence.LogText.Findings[i]; {
+// logShowsProcessRan tells a network failure (Yes) from a frozen process (No) by the client's log. librdkafka
+// logs the time since the last answer: the session timeout if it ran, more if it froze (measured: 6.0 s and 11.0
+// s for 6 s). Java cancels heartbeats in flight only when the network fails.
+func (l *loss) logShowsProcessRan() diagnose.Answer {
+	session := l.sessionTimeout().Milliseconds()
+	for _, i := range l.logLines {
+		switch f := l.history.facts.Evidence.LogText.Findings[i]; {
 		case f.Kind == diagnose.LogHeartbeatCut && f.Count >= 2:
 			return diagnose.Yes
 		case f.Kind != diagnose.LogSessionTimedOut || f.By != "librdkafka":
@@ -238,11 +234,11 @@ func (l *loss) logsRunning() diagnose.Answer {
 	return diagnose.Unknown
 }
 
-// logCitations are the first lines about it.
-func (l *loss) logCitations() []diagnose.Citation {
+// citeOwnLogLines cites the first two log lines about the member.
+func (l *loss) citeOwnLogLines() []diagnose.Citation {
 	var out []diagnose.Citation
-	for _, i := range l.log[:min(2, len(l.log))] {
-		out = append(out, text.Cite(l.s.f.Evidence, i))
+	for _, i := range l.logLines[:min(2, len(l.logLines))] {
+		out = append(out, text.Cite(l.history.facts.Evidence, i))
 	}
 	return out
 }

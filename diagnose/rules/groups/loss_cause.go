@@ -15,14 +15,14 @@ type lossCause struct {
 	judge func(f *Membership) []diagnose.Outcome
 	// covers is that of [facts.Rule].
 	covers func(f *facts.Facts, cause, symptom diagnose.Finding) bool
-	// silent: nobody calls with the old member id after it, so that nothing is missing.
+	// silent says that the old member id is never used after this cause, so an unread error counter is no gap.
 	silent bool
-	// rare: it is thought of only where a clue points to it.
+	// rare says that the cause is excluded unless a clue points to it.
 	rare bool
-	// usual: it comes first where nothing fits.
+	// usual says that the cause comes first when no clue fits any.
 	usual bool
-	// otherwise says why it is possible, or out if it is rare, where no clue speaks.
-	otherwise string
+	// defaultReason says why the cause is possible, or excluded if it is rare, when no clue is about it.
+	defaultReason string
 	// cause ends the sentence "orders lost a consumer: …"; n is how many were lost alike.
 	cause func(l *loss, n int) clause
 	// describeWait says who had to wait for it, and for how long, where somebody had to.
@@ -30,22 +30,22 @@ type lossCause struct {
 	describeWait func(l *loss) (wait, takeover string)
 	// describeCheck says where one can read that it was this and nothing else.
 	describeCheck func(l *loss) string
-	// own are the facts that only this class provides, cites what it rests on besides
+	// ownFacts are the facts that only this class provides, cites what it rests on besides
 	// what every loss cites, and missing what would make it certain.
-	own     func(l *loss) []diagnose.Fact
-	cites   func(l *loss) []diagnose.Citation
-	missing func(l *loss) []string
-	// returns: the member usually comes back by itself, and time will tell.
+	ownFacts func(l *loss) []diagnose.Fact
+	cites    func(l *loss) []diagnose.Citation
+	missing  func(l *loss) []string
+	// returns says that the member usually rejoins by itself, so the finding is provisional while it is gone.
 	returns bool
-	// recurs: the process lives on, so that it can happen again and again (see loop).
-	// byBatch: the member's work does it, so that whoever inherits its records is next.
+	// recurs says that the process survives, so that it can be evicted again (see loop). byBatch says that the
+	// records cause it, so their next owner is evicted too.
 	recurs, byBatch bool
-	// finish completes a finding about losses that only mean something together.
+	// finish replaces writeCard for a cause whose losses only mean something together.
 	finish func(o diagnose.Outcome, decided []*loss) diagnose.Outcome
 }
 
-// rule completes the class's rule with what most of them share.
-func (w *lossCause) rule() diagnose.Rule {
+// completeRule returns the class's rule, with the defaults that most causes share.
+func (w *lossCause) completeRule() diagnose.Rule {
 	r := w.Rule
 	if r.Needs == nil {
 		r.Needs = []diagnose.Need{diagnose.NeedOffsets}
@@ -74,9 +74,8 @@ const (
 	proven
 )
 
-// view is what the clues make of one class. Because is the sentence that settles it, whose
-// numbers are those of the loss.
-type view struct {
+// assessment is how well one class explains a loss. because is the deciding clue's sentence, with placeholders.
+type assessment struct {
 	*lossCause
 	fit     fit
 	because string
@@ -87,19 +86,20 @@ type view struct {
 type decision struct {
 	// lossCause is that class, nil when it is undecided.
 	lossCause *lossCause
-	// rest are the other views that are not excluded, better ones first.
-	rest []view
-	// contested says that only a counter which neighbours hide could tell it from the first of rest.
+	// alternatives are the other classes that are not excluded, better ones first.
+	alternatives []assessment
+	// contested says that the first alternative might win, if other groups didn't hide what a counter says.
 	contested bool
-	// views holds every view, in the order of lossCauses.
-	views []view
+	// assessments holds one for each of lossCauses, in that order.
+	assessments []assessment
 	// matched are the clues that were seen, as indexes into the table.
 	matched []int
 }
 
-// is says that the loss was decided so; the empty class stands for undecided.
+// is reports whether the loss was decided for that class; the empty class stands for undecided.
 func (d decision) is(c diagnose.Class) bool { return d.class() == c }
 
+// class is the class that was decided, empty if none was.
 func (d decision) class() diagnose.Class {
 	if d.lossCause == nil {
 		return ""
@@ -107,12 +107,14 @@ func (d decision) class() diagnose.Class {
 	return d.lossCause.Class
 }
 
-func (d decision) view(c diagnose.Class) view {
-	i := slices.IndexFunc(d.views, func(v view) bool { return v.Class == c })
-	return d.views[i]
+// assessmentOf returns how well a class explains the loss.
+func (d decision) assessmentOf(c diagnose.Class) assessment {
+	i := slices.IndexFunc(d.assessments, func(v assessment) bool { return v.Class == c })
+	return d.assessments[i]
 }
 
-func (v view) family() diagnose.Family {
+// family is the family of the class in the catalogue.
+func (v assessment) family() diagnose.Family {
 	e, _ := diagnose.Lookup(v.Class)
 	return e.Family
 }
@@ -168,6 +170,7 @@ func protocolSpec() diagnose.FactSpec {
 // noHeartbeats are the causes for which a session runs out.
 var noHeartbeats = []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone}
 
-func (l *loss) leavesOpen(c diagnose.Class) bool {
-	return l.decision.is(c) || slices.ContainsFunc(l.decision.rest, func(v view) bool { return v.Class == c })
+// mayBeCausedBy reports whether a class is the decided cause or one of its alternatives.
+func (l *loss) mayBeCausedBy(c diagnose.Class) bool {
+	return l.decision.is(c) || slices.ContainsFunc(l.decision.alternatives, func(v assessment) bool { return v.Class == c })
 }

@@ -44,8 +44,8 @@ func TestSilenceIsAnInterval(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			tc.tale.Change = tc.change
 			l := historyOf(tc.tale.Evidence()).losses[0]
-			if !l.sil.known || l.sil.lo != tc.lo || l.sil.hi != tc.hi {
-				t.Errorf("silence %v to %v (known %v), want %v to %v", l.sil.lo, l.sil.hi, l.sil.known, tc.lo, tc.hi)
+			if !l.silence.known || l.silence.shortest != tc.lo || l.silence.longest != tc.hi {
+				t.Errorf("silence %v to %v (known %v), want %v to %v", l.silence.shortest, l.silence.longest, l.silence.known, tc.lo, tc.hi)
 			}
 		})
 	}
@@ -65,9 +65,9 @@ func TestNobodyIsMissedWhereNothingWaits(t *testing.T) {
 		{nil, 7, diagnose.ActNow, "so its lag grows."},
 		{[]diagnose.TopicPartition{{Topic: "t"}}, 0, diagnose.ActNow, "so its lag grows."},
 	} {
-		l.m.Partitions, l.s.g.LagReading, l.s.g.Lag = tc.partitions, ok, []diagnose.LagPoint{{Total: tc.waiting}}
+		l.member.Partitions, l.history.group.LagReading, l.history.group.Lag = tc.partitions, ok, []diagnose.LagPoint{{Total: tc.waiting}}
 		var o diagnose.Outcome
-		if got := l.s.describeState(&o, lossScope{l}, "it"); !strings.HasSuffix(got, tc.want) || o.Urgency != tc.urgency {
+		if got := l.history.describeState(&o, lossScope{l}, "it"); !strings.HasSuffix(got, tc.want) || o.Urgency != tc.urgency {
 			t.Errorf("%+v: %q, %v", tc, got, o.Urgency)
 		}
 	}
@@ -122,14 +122,14 @@ func TestComebacks(t *testing.T) {
 }
 
 func returnOf(l *loss) string {
-	if l.back == nil {
-		return l.m.ID + " away"
+	if l.rejoin == nil {
+		return l.member.ID + " away"
 	}
-	s := l.m.ID + " by " + l.back.id
-	if l.back.elsewhere {
+	s := l.member.ID + " by " + l.rejoin.id
+	if l.rejoin.elsewhere {
 		s += " elsewhere"
 	}
-	if l.back.sameRecord {
+	if l.rejoin.sameRecord {
 		s += " same record"
 	}
 	return s
@@ -147,7 +147,7 @@ func TestAnEmptyAnswerIsNoLoss(t *testing.T) {
 		e.Watcher.Losses = []diagnose.Loss{{Group: "orders", Coordinator: 2, MemberID: synthetic.Alice.Id, After: synthetic.Ago(synthetic.Lasting(200)), By: synthetic.Ago(synthetic.Lasting(190))}}
 	}}
 	if s := historyOf(x.Evidence()); len(s.losses) != 0 {
-		t.Errorf("%d losses, first %s at %v", len(s.losses), s.losses[0].m.ID, s.losses[0].by)
+		t.Errorf("%d losses, first %s at %v", len(s.losses), s.losses[0].member.ID, s.losses[0].droppedBy)
 	}
 }
 
@@ -215,10 +215,10 @@ func TestCoordinatorCountersAreAttributed(t *testing.T) {
 			x := synthetic.Stalled()
 			tc.change(&x)
 			l := historyOf(x.Evidence()).losses[0]
-			if l.leave.answer != tc.leave || l.called.answer != tc.called {
-				t.Errorf("leave %v (%s), called %v (%s); want %v, %v", l.leave.answer, l.leave.why, l.called.answer, l.called.why, tc.leave, tc.called)
+			if l.leave.answer != tc.leave || l.oldIDUse.answer != tc.called {
+				t.Errorf("leave %v (%s), called %v (%s); want %v, %v", l.leave.answer, l.leave.why, l.oldIDUse.answer, l.oldIDUse.why, tc.leave, tc.called)
 			}
-			if l.leave.answer == diagnose.Unknown && l.leave.why == "" || l.called.answer == diagnose.Unknown && l.called.why == "" {
+			if l.leave.answer == diagnose.Unknown && l.leave.why == "" || l.oldIDUse.answer == diagnose.Unknown && l.oldIDUse.why == "" {
 				t.Error("an unknown answer has no reason")
 			}
 		})
@@ -287,9 +287,9 @@ func TestCoordinatorHealth(t *testing.T) {
 		}, diagnose.No, "could not be scraped"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			c := historyOf(tc.tale().Evidence()).losses[0].coord
-			if c.well != tc.want || !strings.Contains(c.why, tc.reason) {
-				t.Errorf("well %v: %s; want %v: %s", c.well, c.why, tc.want, tc.reason)
+			c := historyOf(tc.tale().Evidence()).losses[0].coordinator
+			if c.healthy != tc.want || !strings.Contains(c.why, tc.reason) {
+				t.Errorf("well %v: %s; want %v: %s", c.healthy, c.why, tc.want, tc.reason)
 			}
 		})
 	}
@@ -316,10 +316,10 @@ func TestClientMetricsTellWhoStoodStill(t *testing.T) {
 			x := synthetic.Stalled()
 			x.Polls = tc.polls
 			l := historyOf(x.Evidence()).losses[0]
-			if got := l.stoodStill(); got != tc.still {
+			if got := l.processFroze(); got != tc.still {
 				t.Errorf("stood still: %v, want %v (%+v)", got, tc.still, l.client)
 			}
-			if got := l.overslept(); got != tc.slept {
+			if got := l.exceededPollLimit(); got != tc.slept {
 				t.Errorf("overslept: %v, want %v (%+v)", got, tc.slept, l.client)
 			}
 		})
@@ -344,21 +344,21 @@ func TestBusyAlive(t *testing.T) {
 			x := synthetic.Stalled()
 			x.Change = func(e *diagnose.Evidence) { synthetic.LastPolls(e, tc.last, tc.next, tc.hole) }
 			l := historyOf(x.Evidence()).losses[0]
-			if l.busyAlive() != tc.busy || l.stoodStill() != tc.still {
-				t.Errorf("busy %v, stood still %v: %+v", l.busyAlive(), l.stoodStill(), l.client)
+			if l.ranWithoutPolling() != tc.busy || l.processFroze() != tc.still {
+				t.Errorf("busy %v, stood still %v: %+v", l.ranWithoutPolling(), l.processFroze(), l.client)
 			}
 		})
 	}
 }
 
 func TestPickClientByHost(t *testing.T) {
-	l := &loss{m: diagnose.RecordMember{ClientID: "orders", Host: "/10.0.0.2"}, s: &groupHistory{f: &Membership{Facts: &facts.Facts{Evidence: &diagnose.Evidence{Clients: []diagnose.Client{
+	l := &loss{member: diagnose.RecordMember{ClientID: "orders", Host: "/10.0.0.2"}, history: &groupHistory{facts: &Membership{Facts: &facts.Facts{Evidence: &diagnose.Evidence{Clients: []diagnose.Client{
 		{ClientID: "orders", Instance: "10.0.0.1:9404"}, {ClientID: "orders", Instance: "10.0.0.2:9404"}, {ClientID: "billing", Instance: "10.0.0.2:9405"},
 	}}}}}}
 	if c, why := l.pickClient(); c == nil || c.Instance != "10.0.0.2:9404" {
 		t.Errorf("picked %+v (%s), want the one on the member's host", c, why)
 	}
-	l.m.Host = "/10.0.0.3"
+	l.member.Host = "/10.0.0.3"
 	if c, why := l.pickClient(); c != nil || !strings.Contains(why, "2 clients share the id orders") {
 		t.Errorf("picked %+v (%q), want none: the id is shared", c, why)
 	}
@@ -395,7 +395,7 @@ func TestTimePerRecord(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			x := synthetic.Overslept()
 			c.change(&x)
-			p := historyOf(x.Evidence()).losses[0].timePerRecord()
+			p := historyOf(x.Evidence()).losses[0].measureTimePerRecord()
 			if p.perRecord != c.each || p.atMost != c.atMost || !strings.Contains(p.missing, c.says) {
 				t.Errorf("%+v, want %v, at most %v, %q", p, c.each, c.atMost, c.says)
 			}
@@ -404,10 +404,10 @@ func TestTimePerRecord(t *testing.T) {
 }
 
 func TestBetterPrefersWhatFitsAndTheCommoner(t *testing.T) {
-	vs := []view{
+	vs := []assessment{
 		{&pollInterval, possible, ""}, {&sessionTimeout, possible, ""}, {&processGone, fits, ""}, {&coordinatorTrouble, excluded, ""}, {&joinSyncRace, fits, ""},
 	}
-	slices.SortStableFunc(vs, better)
+	slices.SortStableFunc(vs, compareAssessments)
 	var got []diagnose.Class
 	for _, v := range vs {
 		got = append(got, v.Class)
@@ -430,12 +430,12 @@ func TestDurationsInWords(t *testing.T) {
 		x    silence
 		want string
 	}{
-		{silence{lo: synthetic.Lasting(44), hi: synthetic.Lasting(45)}, "45 s"},
-		{silence{lo: synthetic.Lasting(4), hi: synthetic.Lasting(8)}, "4 s to 8 s"},
-		{silence{lo: synthetic.Lasting(10), hi: synthetic.Lasting(310)}, "10 s to 310 s"},
+		{silence{shortest: synthetic.Lasting(44), longest: synthetic.Lasting(45)}, "45 s"},
+		{silence{shortest: synthetic.Lasting(4), longest: synthetic.Lasting(8)}, "4 s to 8 s"},
+		{silence{shortest: synthetic.Lasting(10), longest: synthetic.Lasting(310)}, "10 s to 310 s"},
 	} {
-		if got := tc.x.words(); got != tc.want {
-			t.Errorf("%v to %v: %q, want %q", tc.x.lo, tc.x.hi, got, tc.want)
+		if got := tc.x.format(); got != tc.want {
+			t.Errorf("%v to %v: %q, want %q", tc.x.shortest, tc.x.longest, got, tc.want)
 		}
 	}
 }
@@ -443,7 +443,7 @@ func TestDurationsInWords(t *testing.T) {
 func TestPartitionNames(t *testing.T) {
 	var l loss
 	for p, want := range []string{"orders-0", "orders-0 and orders-1", "3 partitions"} {
-		l.m.Partitions = append(l.m.Partitions, diagnose.TopicPartition{Topic: "orders", Partition: int32(p)})
+		l.member.Partitions = append(l.member.Partitions, diagnose.TopicPartition{Topic: "orders", Partition: int32(p)})
 		if got := (lossScope{&l}).namePartitions(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -491,7 +491,7 @@ func TestPaceNeedsABacklogBefore(t *testing.T) {
 	} {
 		e := synthetic.Overslept().Evidence()
 		e.Groups[0].LagReading, e.Groups[0].Lag = synthetic.Ok("kafka: lag"), c.lag
-		if got := historyOf(e).backlog(synthetic.Ago(synthetic.Lasting(500)), synthetic.Ago(synthetic.Lasting(480)), 5*time.Second); got != c.want {
+		if got := historyOf(e).hadBacklogIn(synthetic.Ago(synthetic.Lasting(500)), synthetic.Ago(synthetic.Lasting(480)), 5*time.Second); got != c.want {
 			t.Errorf("%s: backlog %v, want %v", name, got, c.want)
 		}
 	}

@@ -12,8 +12,8 @@ import (
 // A coordinator's counters are shared by all its groups. One that stays at zero speaks of each
 // of them. One that rises speaks of a group only if no neighbour accounts for it.
 
-// habit is the number of separate moments from which events are background.
-const habit = 3
+// backgroundMoments is the number of separate moments from which a counter's rise counts as background noise.
+const backgroundMoments = 3
 
 // listLosses gives the window's losses by coordinator: from its history for a group in the
 // evidence, else as the watcher saw them.
@@ -21,7 +21,7 @@ func (f *Membership) listLosses() map[int32][]diagnose.Loss {
 	all := map[int32][]diagnose.Loss{}
 	for _, s := range f.histories {
 		for _, l := range s.losses {
-			all[s.g.Coordinator] = append(all[s.g.Coordinator], diagnose.Loss{Group: s.g.ID, After: l.after, By: l.by})
+			all[s.group.Coordinator] = append(all[s.group.Coordinator], diagnose.Loss{Group: s.group.ID, After: l.droppedAfter, By: l.droppedBy})
 		}
 	}
 	for _, v := range f.Evidence.Watcher.Losses {
@@ -45,22 +45,27 @@ func (f *Membership) listMoments() map[string][]time.Time {
 	return moments
 }
 
-func (f *Membership) isRestless(group string) bool { return len(f.moments[group]) >= habit }
+// losesMembersOften reports whether a group lost members at so many moments that one more says nothing about its
+// coordinator.
+func (f *Membership) losesMembersOften(group string) bool {
+	return len(f.moments[group]) >= backgroundMoments
+}
 
-// countLosses counts those at the group's coordinator that can lie in a span, and the other groups' among them.
-func (s *groupHistory) countLosses(from, to time.Time) (all, neighbours int) {
-	for _, v := range s.f.losses[s.g.Coordinator] {
+// countCoordinatorLosses counts the losses at the group's coordinator that can lie in a span: all, and those of
+// other groups.
+func (s *groupHistory) countCoordinatorLosses(from, to time.Time) (all, neighbours int) {
+	for _, v := range s.facts.losses[s.group.Coordinator] {
 		if v.By.After(from) && v.After.Before(to) {
 			all++
-			if v.Group != s.g.ID {
+			if v.Group != s.group.ID {
 				neighbours++
 			}
 		}
 	}
 	departed := 0 // the offsets topic lists the same members as the watcher, so they aren't added up
-	if d := s.f.Evidence.Departures; d.Usable() {
+	if d := s.facts.Evidence.Departures; d.Usable() {
 		for _, v := range d.Losses {
-			if v.Coordinator == s.g.Coordinator && v.Group != s.g.ID && v.By.After(from) && v.After.Before(to) {
+			if v.Coordinator == s.group.Coordinator && v.Group != s.group.ID && v.By.After(from) && v.After.Before(to) {
 				departed++
 			}
 		}
@@ -68,15 +73,15 @@ func (s *groupHistory) countLosses(from, to time.Time) (all, neighbours int) {
 	return all + max(0, departed-neighbours), max(neighbours, departed)
 }
 
-// hasBackground says that a counter of the coordinator keeps rising beyond what the group's
-// own losses explain; explains says how much of a step one loss does.
+// hasBackground reports whether a counter of the coordinator keeps rising by more than this group's losses
+// explain. explains returns one loss's share of a step.
 func (s *groupHistory) hasBackground(signal diagnose.Signal, explains func(*loss, facts.Step) float64) bool {
 	b := s.coordinator()
 	if b == nil {
 		return false
 	}
 	foreign := 0
-	for _, step := range b.Counter(signal).Within(s.f.From(), s.f.At()) {
+	for _, step := range b.Counter(signal).Within(s.facts.From(), s.facts.At()) {
 		own := 0.0
 		for _, l := range s.losses {
 			own += explains(l, step)
@@ -85,46 +90,48 @@ func (s *groupHistory) hasBackground(signal diagnose.Signal, explains func(*loss
 			foreign++
 		}
 	}
-	return foreign >= habit
+	return foreign >= backgroundMoments
 }
 
 // hasStrayLeaves says that the coordinator got LeaveGroup requests that no known loss accounts for,
 // as from members that were gone before their first record or the watcher's next sweep.
 func (s *groupHistory) hasStrayLeaves(leaves facts.Counter) bool {
-	return slices.ContainsFunc(leaves.Within(s.f.From(), s.f.At()), func(step facts.Step) bool {
-		known, _ := s.countLosses(step.From.Add(-skew), step.At.Add(skew))
+	return slices.ContainsFunc(leaves.Within(s.facts.From(), s.facts.At()), func(step facts.Step) bool {
+		known, _ := s.countCoordinatorLosses(step.From.Add(-clockSkew), step.At.Add(clockSkew))
 		return int(step.N) > known
 	})
 }
 
-// measureBackground notes which of the coordinator's counters say nothing of this group when they rise.
+// measureBackground sets noisyLeaves and noisyErrors.
 func (s *groupHistory) measureBackground() {
-	s.busyLeaves = s.hasBackground(diagnose.SignalLeaveRequests, func(l *loss, step facts.Step) float64 {
-		return min(1, overlapping([]facts.Step{step}, l.after.Add(-skew), l.by.Add(skew)))
+	s.noisyLeaves = s.hasBackground(diagnose.SignalLeaveRequests, func(l *loss, step facts.Step) float64 {
+		return min(1, sumOverlappingSteps([]facts.Step{step}, l.droppedAfter.Add(-clockSkew), l.droppedBy.Add(clockSkew)))
 	})
-	_, neighbours := s.countLosses(s.f.From(), s.f.At())
-	s.busyErrors = s.busyLeaves || neighbours > 0 || slices.ContainsFunc(beat25[:], func(signal diagnose.Signal) bool {
-		return s.hasBackground(signal, func(l *loss, step facts.Step) float64 { return l.countCalls(step) })
+	_, neighbours := s.countCoordinatorLosses(s.facts.From(), s.facts.At())
+	s.noisyErrors = s.noisyLeaves || neighbours > 0 || slices.ContainsFunc(unknownMemberSignals[:], func(signal diagnose.Signal) bool {
+		return s.hasBackground(signal, func(l *loss, step facts.Step) float64 { return l.countOwnErrors(step) })
 	})
 }
 
+// findPeers finds the coordinator's other groups that lost members at the same moment, and counts those that
+// didn't.
 func (l *loss) findPeers() (p peers) {
-	moment := time.Duration(l.s.f.Limits.SameMomentMS) * time.Millisecond
+	moment := time.Duration(l.history.facts.Limits.SameMomentMS) * time.Millisecond
 	others := map[string]bool{}
-	for _, v := range l.s.f.losses[l.s.g.Coordinator] {
-		if v.Group == l.s.g.ID || l.s.f.isRestless(v.Group) {
+	for _, v := range l.history.facts.losses[l.history.group.Coordinator] {
+		if v.Group == l.history.group.ID || l.history.facts.losesMembersOften(v.Group) {
 			continue
 		}
 		others[v.Group] = true
-		if v.After.After(l.by.Add(moment)) || v.By.Before(l.after.Add(-moment)) {
+		if v.After.After(l.droppedBy.Add(moment)) || v.By.Before(l.droppedAfter.Add(-moment)) {
 			continue
 		}
-		if p.hit = append(p.hit, v.Group); max(v.By.Sub(v.After), l.by.Sub(l.after)) <= exactWithin {
-			p.exact = append(p.exact, v.Group)
+		if p.hit = append(p.hit, v.Group); max(v.By.Sub(v.After), l.droppedBy.Sub(l.droppedAfter)) <= exactWithin {
+			p.hitAtOnce = append(p.hitAtOnce, v.Group)
 		}
 	}
-	kept, _, _ := groupsAt(l.s.f.Facts, l.s.g.Coordinator)
-	p.hit, p.exact = facts.Unique(p.hit), facts.Unique(p.exact)
+	kept, _, _ := countGroupsAt(l.history.facts.Facts, l.history.group.Coordinator)
+	p.hit, p.hitAtOnce = facts.Unique(p.hit), facts.Unique(p.hitAtOnce)
 	p.spared = kept + len(others) - len(p.hit)
 	return p
 }

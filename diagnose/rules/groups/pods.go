@@ -21,8 +21,9 @@ import (
 // that hangs is restarted too, by its liveness probe, after it was dropped.
 const restartDelay = 2 * time.Minute
 
+// newPodView tells from the member's pod whether its process ended, and how much CPU it was denied.
 func newPodView(l *loss) podView {
-	e := l.s.f.Evidence
+	e := l.history.facts.Evidence
 	v := podView{throttled: -1}
 	if !e.Pods.Usable() {
 		v.why = "no pod or node evidence"
@@ -39,14 +40,14 @@ func newPodView(l *loss) podView {
 		v.label += " (known by the name that the member carries)"
 	}
 	path := fmt.Sprintf("pods[%d]", i)
-	v.restarts(l, p, path)
+	v.noteRestart(l, p, path)
 	if v.ended != diagnose.Yes {
-		v.killed(l, p, path)
+		v.noteOOMKill(l, p, path)
 	}
 	if v.ended != diagnose.Yes {
-		v.vanished(l, p, path)
+		v.noteDeletion(l, p, path)
 	}
-	v.throttle(l, p, path)
+	v.noteThrottling(l, p, path)
 	if v.ended == diagnose.Unknown && v.why == "" {
 		v.why = "what the containers of pod " + v.label + " did is not known"
 	}
@@ -63,14 +64,14 @@ func podName(p *diagnose.Pod) string {
 // pickPod finds the pod that had the member's address while the member was
 // silent, or whose name the member carries: -1 if there is none, or more than one.
 func (l *loss) pickPod() (index int, byName bool) {
-	if i, n := l.onePod(func(p *diagnose.Pod) bool {
-		host := diagnose.MemberAddress(l.m.Host)
+	if i, n := l.findSinglePod(func(p *diagnose.Pod) bool {
+		host := diagnose.MemberAddress(l.member.Host)
 		return host != "" && p.IP != "" && diagnose.MemberAddress(p.IP) == host
 	}); n > 0 {
 		return i, false
 	}
-	for _, name := range diagnose.PodNames(l.m.InstanceID, l.m.ClientID, l.m.Host) {
-		i, n := l.onePod(func(p *diagnose.Pod) bool { return p.Name == name && l.carries(p) })
+	for _, name := range diagnose.PodNames(l.member.InstanceID, l.member.ClientID, l.member.Host) {
+		i, n := l.findSinglePod(func(p *diagnose.Pod) bool { return p.Name == name && l.isNamedAfterPod(p) })
 		if n > 0 {
 			return i, true
 		}
@@ -78,12 +79,13 @@ func (l *loss) pickPod() (index int, byName bool) {
 	return -1, false
 }
 
-// onePod is the one pod of the time that fits, -1 when several do.
-func (l *loss) onePod(fits func(p *diagnose.Pod) bool) (index, n int) {
+// findSinglePod returns the matching pod that existed when the member fell silent, and the number of matches.
+// The index is -1 unless that is one.
+func (l *loss) findSinglePod(fits func(p *diagnose.Pod) bool) (index, n int) {
 	index = -1
-	for i := range l.s.f.Evidence.PodList {
-		p := &l.s.f.Evidence.PodList[i]
-		if p.FirstSeen.After(l.quietSince().Add(time.Minute)) || p.LastSeen.Before(l.quietSince().Add(-2*time.Minute)) || !fits(p) {
+	for i := range l.history.facts.Evidence.PodList {
+		p := &l.history.facts.Evidence.PodList[i]
+		if p.FirstSeen.After(l.silentSince().Add(time.Minute)) || p.LastSeen.Before(l.silentSince().Add(-2*time.Minute)) || !fits(p) {
 			continue
 		}
 		index, n = i, n+1
@@ -94,16 +96,15 @@ func (l *loss) onePod(fits func(p *diagnose.Pod) bool) (index, n int) {
 	return index, n
 }
 
-// carries says that the name in the member's texts is the pod's and no accident.
-// "orders-0" may be the first consumer of a process as well as the first pod of a
-// set: it counts as a group.instance.id, or when the broker saw the pod's node.
-func (l *loss) carries(p *diagnose.Pod) bool {
-	return diagnose.PodHash.MatchString(p.Name) || slices.Contains(diagnose.PodNames(l.m.InstanceID), p.Name) ||
-		p.HostIP != "" && diagnose.MemberAddress(p.HostIP) == diagnose.MemberAddress(l.m.Host)
+// isNamedAfterPod reports whether the member's name is the pod's by design. "orders-0" may as well be a
+// process's first consumer, so it counts only as a group.instance.id, or if the broker saw the pod's node.
+func (l *loss) isNamedAfterPod(p *diagnose.Pod) bool {
+	return diagnose.PodHash.MatchString(p.Name) || slices.Contains(diagnose.PodNames(l.member.InstanceID), p.Name) ||
+		p.HostIP != "" && diagnose.MemberAddress(p.HostIP) == diagnose.MemberAddress(l.member.Host)
 }
 
-// step is the first growth of a counter after a moment.
-func step(c facts.Chain, from, to time.Time) (at time.Time, grew, known bool) {
+// findFirstIncrease returns when a counter first rose in a span; known says that it was sampled there.
+func findFirstIncrease(c facts.Chain, from, to time.Time) (at time.Time, grew, known bool) {
 	for i := 1; i < len(c); i++ {
 		if !c[i].T.After(from) || c[i].T.After(to) {
 			continue
@@ -116,41 +117,41 @@ func step(c facts.Chain, from, to time.Time) (at time.Time, grew, known bool) {
 	return time.Time{}, false, known
 }
 
-// restarts looks for a container that was restarted.
-func (v *podView) restarts(l *loss, p *diagnose.Pod, path string) {
+// noteRestart records whether a container was restarted while the member was silent.
+func (v *podView) noteRestart(l *loss, p *diagnose.Pod, path string) {
 	m := p.Signals[diagnose.SignalPodRestarts]
-	to := facts.Earliest(l.by.Add(restartDelay), l.s.f.At())
+	to := facts.Earliest(l.droppedBy.Add(restartDelay), l.history.facts.At())
 	quiet := len(m.Series) > 0
 	for _, s := range m.Series {
-		at, grew, known := step(facts.Finite(s.Samples), l.quietSince(), to)
+		at, grew, known := findFirstIncrease(facts.Finite(s.Samples), l.silentSince(), to)
 		quiet = quiet && known
 		if !grew {
 			continue
 		}
-		if at.After(l.by.Add(facts.MedianGap(sampleTimes(s.Samples)))) {
+		if at.After(l.droppedBy.Add(facts.MedianGap(sampleTimes(s.Samples)))) {
 			v.why = fmt.Sprintf("container %s of pod %s was restarted at %s, after the eviction; it may have hung before that", s.Labels["container"], v.label, say.Clock(at))
 			return
 		}
 		v.ended = diagnose.Yes
 		v.words = fmt.Sprintf("container %s of pod %s was restarted by %s", s.Labels["container"], v.label, say.Clock(at))
-		if v.cause = reason(p, s.Labels["container"], at); v.cause != "" {
+		if v.cause = findTerminationReason(p, s.Labels["container"], at); v.cause != "" {
 			v.words += " (" + v.cause + ")"
 		}
 		v.cites = append(v.cites, facts.Cite(path+"."+string(diagnose.SignalPodRestarts), v.words, m.Reading))
 		return
 	}
-	if quiet && m.Usable() && l.s.f.At().Sub(p.LastSeen) < podFresh {
+	if quiet && m.Usable() && l.history.facts.At().Sub(p.LastSeen) < podFresh {
 		v.ended = diagnose.No
 		v.words = "pod " + v.label + " runs on, without a restart"
-		v.cites = append(v.cites, facts.Cite(path+"."+string(diagnose.SignalPodRestarts), v.words+" since "+say.Clock(l.quietSince()), m.Reading))
+		v.cites = append(v.cites, facts.Cite(path+"."+string(diagnose.SignalPodRestarts), v.words+" since "+say.Clock(l.silentSince()), m.Reading))
 	}
 }
 
 // podFresh is how old the last sight of a pod may be.
 const podFresh = 2 * time.Minute
 
-// reason is why the container ended last, as scraped with its restart.
-func reason(p *diagnose.Pod, container string, at time.Time) string {
+// findTerminationReason is why the container ended last, as scraped with its restart.
+func findTerminationReason(p *diagnose.Pod, container string, at time.Time) string {
 	for _, s := range p.Signals[diagnose.SignalPodTerminated].Series {
 		if s.Labels["container"] != container || s.Labels["reason"] == "" {
 			continue
@@ -162,11 +163,11 @@ func reason(p *diagnose.Pod, container string, at time.Time) string {
 	return ""
 }
 
-// killed looks for a process that the kernel killed for memory.
-func (v *podView) killed(l *loss, p *diagnose.Pod, path string) {
+// noteOOMKill records a process that the kernel killed for memory while the member was silent.
+func (v *podView) noteOOMKill(l *loss, p *diagnose.Pod, path string) {
 	m := p.Signals[diagnose.SignalPodOOM]
 	for _, s := range m.Series {
-		if at, grew, _ := step(facts.Finite(s.Samples), l.quietSince(), l.by); grew {
+		if at, grew, _ := findFirstIncrease(facts.Finite(s.Samples), l.silentSince(), l.droppedBy); grew {
 			v.ended, v.cause = diagnose.Yes, "OOMKilled"
 			v.words = fmt.Sprintf("a process in container %s of pod %s was killed for memory by %s", s.Labels["container"], v.label, say.Clock(at))
 			v.cites = []diagnose.Citation{facts.Cite(path+"."+string(diagnose.SignalPodOOM), v.words, m.Reading)}
@@ -175,15 +176,15 @@ func (v *podView) killed(l *loss, p *diagnose.Pod, path string) {
 	}
 }
 
-// vanished: the pod itself went away while its member was silent.
-func (v *podView) vanished(l *loss, p *diagnose.Pod, path string) {
-	asOf := l.s.f.At()
-	if p.LastSeen.IsZero() || asOf.Sub(p.LastSeen) < podFresh || p.LastSeen.After(l.by.Add(restartDelay)) {
+// noteDeletion records that the pod itself went away around the loss.
+func (v *podView) noteDeletion(l *loss, p *diagnose.Pod, path string) {
+	asOf := l.history.facts.At()
+	if p.LastSeen.IsZero() || asOf.Sub(p.LastSeen) < podFresh || p.LastSeen.After(l.droppedBy.Add(restartDelay)) {
 		return
 	}
 	v.ended = diagnose.Yes
 	v.words = fmt.Sprintf("pod %s is gone, last seen at %s", v.label, say.Clock(p.LastSeen))
-	v.cites = []diagnose.Citation{facts.Cite(path, v.words, l.s.f.Evidence.Pods)}
+	v.cites = []diagnose.Citation{facts.Cite(path, v.words, l.history.facts.Evidence.Pods)}
 }
 
 // spanGrowth is how far a counter grew between the last sample not after `from`
@@ -210,17 +211,17 @@ func spanGrowth(c facts.Chain, from, to time.Time) (grew float64, known bool) {
 	return c[end].V - c[base].V, true
 }
 
-// throttle works out the share of throttled CPU periods of the container that
+// noteThrottling works out the share of throttled CPU periods of the container that
 // had most of them.
-func (v *podView) throttle(l *loss, p *diagnose.Pod, path string) {
+func (v *podView) noteThrottling(l *loss, p *diagnose.Pod, path string) {
 	m := p.Signals[diagnose.SignalPodThrottled]
 	for _, s := range m.Series {
-		slow, ok := spanGrowth(facts.Finite(s.Samples), l.quietSince(), l.by)
+		slow, ok := spanGrowth(facts.Finite(s.Samples), l.silentSince(), l.droppedBy)
 		if !ok {
 			continue
 		}
 		for _, q := range p.Signals[diagnose.SignalPodPeriods].Series {
-			all, known := spanGrowth(facts.Finite(q.Samples), l.quietSince(), l.by)
+			all, known := spanGrowth(facts.Finite(q.Samples), l.silentSince(), l.droppedBy)
 			if q.Labels["container"] != s.Labels["container"] || !known || all <= 0 || slow/all <= v.throttled {
 				continue
 			}
@@ -232,8 +233,8 @@ func (v *podView) throttle(l *loss, p *diagnose.Pod, path string) {
 	}
 }
 
-// podFacts are what playbooks may say of the member's pod and JVM.
-func (l *loss) podFacts(v *facts.Values) {
+// addPodFacts adds what is known of the member's pod and JVM.
+func (l *loss) addPodFacts(v *facts.Values) {
 	if l.gc.known {
 		v.Seconds("gc_seconds", l.gc.spent)
 	}

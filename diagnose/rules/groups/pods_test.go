@@ -67,7 +67,7 @@ func TestPickPod(t *testing.T) {
 		{"two with the address", diagnose.RecordMember{Host: "/10.9.0.2", InstanceID: "orders-0"}, []diagnose.Pod{ordinal, seen(diagnose.Pod{Namespace: "test", Name: "x-0", IP: "10.9.0.2"})}, ""},
 		{"gone before", diagnose.RecordMember{Host: "/10.9.0.1"}, []diagnose.Pod{{Name: "old", IP: "10.9.0.1", FirstSeen: synthetic.Ago(2 * time.Hour), LastSeen: synthetic.Ago(time.Hour)}}, ""},
 	} {
-		l := &loss{m: c.m, by: synthetic.Ago(time.Minute), after: synthetic.Ago(2 * time.Minute), s: &groupHistory{f: &Membership{Facts: &facts.Facts{Evidence: &diagnose.Evidence{PodList: c.pods}}}}}
+		l := &loss{member: c.m, droppedBy: synthetic.Ago(time.Minute), droppedAfter: synthetic.Ago(2 * time.Minute), history: &groupHistory{facts: &Membership{Facts: &facts.Facts{Evidence: &diagnose.Evidence{PodList: c.pods}}}}}
 		got := ""
 		if i, byName := l.pickPod(); i >= 0 {
 			if got = c.pods[i].Name; byName {

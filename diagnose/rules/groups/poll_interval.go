@@ -23,18 +23,18 @@ var pollInterval = lossCause{
 		Provides: batchSpecs(),
 		Source:   "KIP-62; Java ConsumerCoordinator.maybeLeaveGroup; measured: drop 14.0 s after the last commit for 12 s (2.0 s of it the others' rejoin), no error 25 on classic groups",
 	},
-	returns: true, recurs: true, byBatch: true, otherwise: "how long it hadn't polled isn't visible",
-	cause:         slowBatch,
+	returns: true, recurs: true, byBatch: true, defaultReason: "how long it hadn't polled isn't visible",
+	cause:         describeSlowBatch,
 	describeCheck: describePollCheck,
 	missing: func(l *loss) []string {
-		out := leaveUnseen(l)
-		if lib, _ := l.library(); lib == "" && l.rebalance() == defaultRebalance && l.overslept() != diagnose.Yes {
+		out := noteLeaveUnknown(l)
+		if lib, _ := l.findLibrary(); lib == "" && l.rebalanceTimeout() == defaultRebalance && l.exceededPollLimit() != diagnose.Yes {
 			out = append(out, "whether its client has a max.poll.interval.ms at all: 60 s is also the fixed rebalance timeout of franz-go, Sarama and Connect")
 		}
-		if lib, _ := l.library(); lib == "" && l.sil.known && l.sil.hi < l.rebalance()-pollSlack {
+		if lib, _ := l.findLibrary(); lib == "" && l.silence.known && l.silence.longest < l.rebalanceTimeout()-pollSlack {
 			out = append(out, "its client library: only librdkafka commits after its last poll")
 		}
-		return append(out, returnUnseen(l)...)
+		return append(out, noteRejoinUnknown(l)...)
 	},
 }
 
@@ -66,12 +66,12 @@ func (p loop) batchFacts() []diagnose.Fact {
 	for _, l := range p.losses {
 		unread, _ := l.measureBacklog()
 		most = max(most, unread)
-		if l.back != nil && (l.sil.known || l.commitsVisible()) {
-			slowest = max(slowest, l.back.at.Sub(l.lastActive()))
+		if l.rejoin != nil && (l.silence.known || l.commitsVisible()) {
+			slowest = max(slowest, l.rejoin.at.Sub(l.lastActive()))
 		}
 	}
 	if slowest == 0 && (backlog == diagnose.Yes || p.restartsBatch()) {
-		slowest = p.last().pollLimit() * 5 / 4
+		slowest = p.lastLoss().pollLimit() * 5 / 4
 	}
 	if slowest > 0 {
 		v.Seconds("slowest_batch_seconds", slowest)
@@ -79,8 +79,8 @@ func (p loop) batchFacts() []diagnose.Fact {
 	if backlog == diagnose.Yes {
 		v.Count("backlog_records", int(most))
 	}
-	if len(p.losses) > 0 && p.last().pollLimit() > 0 {
-		v.Time("polled_at", p.last().polledAt())
+	if len(p.losses) > 0 && p.lastLoss().pollLimit() > 0 {
+		v.Time("polled_at", p.lastLoss().polledAt())
 	}
 	return v
 }
@@ -90,10 +90,10 @@ const smallBatch = 20
 
 // polledAt is one poll limit before it fell silent.
 func (l *loss) polledAt() time.Time {
-	if l.static() {
-		return l.by.Add(-l.pollLimit() - l.session())
+	if l.isStatic() {
+		return l.droppedBy.Add(-l.pollLimit() - l.sessionTimeout())
 	}
-	return l.by.Add(-l.pollLimit())
+	return l.droppedBy.Add(-l.pollLimit())
 }
 
 // measureBacklog says how much was unread at its last poll, and whether that is more than arrives between two
@@ -101,18 +101,18 @@ func (l *loss) polledAt() time.Time {
 func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 	polled := l.polledAt()
 	usual, seen := float64(smallBatch), 0
-	for _, p := range l.s.g.Progress.Partitions {
-		if !l.had(p.TopicPartition) {
+	for _, p := range l.history.group.Progress.Partitions {
+		if !l.heldPartition(p.TopicPartition) {
 			continue
 		}
-		ends := slices.DeleteFunc(append(slices.Clone(p.Ends), diagnose.Sample{T: l.s.f.At(), V: float64(p.End)}), func(e diagnose.Sample) bool { return e.T.Before(polled) })
-		committed, known := l.s.committedBy(p, l.by)
+		ends := slices.DeleteFunc(append(slices.Clone(p.Ends), diagnose.Sample{T: l.history.facts.At(), V: float64(p.End)}), func(e diagnose.Sample) bool { return e.T.Before(polled) })
+		committed, known := l.history.findOffsetAt(p, l.droppedBy)
 		if len(ends) < 2 || !known || p.Misdated && !p.EndsObserved {
 			continue
 		}
 		perSecond := math.Inf(1)
 		for i, e := range ends[1:] {
-			if span := e.T.Sub(ends[i].T); span >= takeOver {
+			if span := e.T.Sub(ends[i].T); span >= firstCommitDelay {
 				perSecond = min(perSecond, (e.V-ends[i].V)/span.Seconds())
 			}
 		}
@@ -120,25 +120,25 @@ func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
 			continue
 		}
 		since := perSecond * ends[0].T.Sub(polled).Seconds()
-		unread, usual, seen = unread+max(0, ends[0].V-since-float64(committed)), usual+since/10+perSecond*l.sil.rhythm.Seconds(), seen+1
+		unread, usual, seen = unread+max(0, ends[0].V-since-float64(committed)), usual+since/10+perSecond*l.silence.commitInterval.Seconds(), seen+1
 	}
 	switch {
 	case l.pollLimit() == 0 || seen == 0:
 		return 0, diagnose.Unknown
 	case unread > 2*usual:
 		return unread, diagnose.Yes
-	case unread <= usual && seen == len(l.m.Partitions):
+	case unread <= usual && seen == len(l.member.Partitions):
 		return unread, diagnose.No
 	}
 	return unread, diagnose.Unknown
 }
 
-// committedBy is a partition's offset at a moment.
-func (s *groupHistory) committedBy(p diagnose.PartitionProgress, at time.Time) (offset int64, known bool) {
+// findOffsetAt returns a partition's committed offset at a moment.
+func (s *groupHistory) findOffsetAt(p diagnose.PartitionProgress, at time.Time) (offset int64, known bool) {
 	if p.Committed >= 0 && !p.Still.IsZero() && p.Still.Before(at) {
 		return p.Committed, true
 	}
-	for _, c := range s.g.History.Commits {
+	for _, c := range s.group.History.Commits {
 		if c.TopicPartition == p.TopicPartition && c.At.Before(at) {
 			offset, known = c.Offset, true
 		}
@@ -146,45 +146,49 @@ func (s *groupHistory) committedBy(p diagnose.PartitionProgress, at time.Time) (
 	return offset, known
 }
 
-func slowBatch(l *loss, n int) clause {
-	return clause{itOrThey(n), l.fill("exceeded max.poll.interval.ms ({poll})")}
+func describeSlowBatch(l *loss, n int) clause {
+	return clause{itOrThey(n), l.fillPlaceholders("exceeded max.poll.interval.ms ({poll})")}
 }
 
+// describePollCheck names the log line with which the member's library reports an exceeded max.poll.interval.ms.
 func describePollCheck(l *loss) string {
 	line := "Consumer poll timeout has expired"
-	if lib, _ := l.library(); lib == diagnose.LibraryLibrdkafka {
+	if lib, _ := l.findLibrary(); lib == diagnose.LibraryLibrdkafka {
 		line = "Application maximum poll interval"
 	}
-	return fmt.Sprintf("Whether client %s logs “%s”.", l.m.ClientID, line)
+	return fmt.Sprintf("Whether client %s logs “%s”.", l.member.ClientID, line)
 }
 
-func leaveUnseen(l *loss) []string {
+// noteLeaveUnknown returns an entry for Outcome.Missing if it is unknown whether the member sent LeaveGroup.
+func noteLeaveUnknown(l *loss) []string {
 	if l.leave.answer != diagnose.Unknown || l.leave.why == "" {
 		return nil
 	}
 	return []string{logUnseen + "whether it sent LeaveGroup is open (" + l.leave.why + ")"}
 }
 
-func returnUnseen(l *loss) []string {
-	if l.back != nil {
+// noteRejoinUnknown returns an entry for Outcome.Missing while the member is gone.
+func noteRejoinUnknown(l *loss) []string {
+	if l.rejoin != nil {
 		return nil
 	}
 	return []string{"whether it will rejoin"}
 }
 
-// tooSoonForPoll says that it was dropped sooner than its poll limit allows.
-func (l *loss) tooSoonForPoll() bool {
-	return l.sil.known && l.rebalance() > 0 && l.sil.hi < l.rebalance()-l.commitAfterPoll()
+// tooSoonForPollLimit reports whether the member was dropped sooner after its last commit than
+// max.poll.interval.ms allows.
+func (l *loss) tooSoonForPollLimit() bool {
+	return l.silence.known && l.rebalanceTimeout() > 0 && l.silence.longest < l.rebalanceTimeout()-l.commitAfterPoll()
 }
 
 // matchesPollLimit says that a steady committer was out one max.poll.interval.ms after its last
 // commit. Under KIP-848 librdkafka doesn't leave then, and its session runs out on top.
 func (l *loss) matchesPollLimit() bool {
-	most := l.rebalance() + l.noticedWithin()
-	if !l.s.classic() && l.mayCommitByTimer() {
-		most += l.session()
+	most := l.rebalanceTimeout() + l.detectionDelay()
+	if !l.history.isClassic() && l.mayCommitByTimer() {
+		most += l.sessionTimeout()
 	}
-	return l.stoppedCommitting() && !l.noPollLimit() && !l.static() && !l.tooSoonForPoll() && l.sil.hi > l.session()+l.noticedWithin() && l.sil.lo <= most
+	return l.hasReliableSilence() && !l.lacksPollLimit() && !l.isStatic() && !l.tooSoonForPollLimit() && l.silence.longest > l.sessionTimeout()+l.detectionDelay() && l.silence.shortest <= most
 }
 
 // commitAfterPoll is how long after its last poll a member may still have committed. Java
@@ -192,9 +196,9 @@ func (l *loss) matchesPollLimit() bool {
 func (l *loss) commitAfterPoll() time.Duration {
 	switch {
 	case l.mayBeAiokafka():
-		return l.rebalance() // it repeats unchanged offsets until it leaves
+		return l.rebalanceTimeout() // it repeats unchanged offsets until it leaves
 	case l.mayCommitByTimer():
-		return pollSlack + cmp.Or(l.sil.rhythm, 5*time.Second)
+		return pollSlack + cmp.Or(l.silence.commitInterval, 5*time.Second)
 	}
 	return pollSlack
 }
@@ -205,68 +209,72 @@ const defaultPollLimit = 5 * time.Minute
 // mayBeAiokafka goes by its timeouts where nothing names the library: aiokafka sends its
 // session timeout as its rebalance timeout.
 func (l *loss) mayBeAiokafka() bool {
-	lib, _ := l.library()
-	return lib == diagnose.LibraryAiokafka || lib == "" && l.session() > 0 && l.rebalance() == l.session() && l.repeatedOffsets() > l.session()
+	lib, _ := l.findLibrary()
+	return lib == diagnose.LibraryAiokafka || lib == "" && l.sessionTimeout() > 0 && l.rebalanceTimeout() == l.sessionTimeout() && l.timeWithoutProgress() > l.sessionTimeout()
 }
 
-// repeatedOffsets is for how long before the drop it committed without moving an offset.
-func (l *loss) repeatedOffsets() time.Duration {
+// timeWithoutProgress is how long the member kept committing the same offsets before it was dropped.
+func (l *loss) timeWithoutProgress() time.Duration {
 	var moved time.Time
 	last := map[diagnose.TopicPartition]int64{}
-	for _, i := range l.s.owned[l.m.ID] {
-		c := l.s.g.History.Commits[i]
+	for _, i := range l.history.owned[l.member.ID] {
+		c := l.history.group.History.Commits[i]
 		// Of older requests only one partition is kept, so another may first be seen late.
-		if was, seen := last[c.TopicPartition]; !c.At.After(l.by) && (moved.IsZero() || seen && was != c.Offset) {
+		if was, seen := last[c.TopicPartition]; !c.At.After(l.droppedBy) && (moved.IsZero() || seen && was != c.Offset) {
 			moved = c.At
 		}
 		last[c.TopicPartition] = c.Offset
 	}
-	return max(0, l.sil.last.Sub(moved))
+	return max(0, l.silence.lastCommit.Sub(moved))
 }
 
-// polledUntilSilent says that aiokafka's last commit before a session timeout of silence still moved an offset.
+// polledUntilSilent reports whether an aiokafka member still made progress right before its session timeout of
+// silence.
 func (l *loss) polledUntilSilent() bool {
-	return l.wasSilentForSession() && l.mayBeAiokafka() && l.repeatedOffsets() <= l.sil.rhythm
+	return l.wasSilentForSession() && l.mayBeAiokafka() && l.timeWithoutProgress() <= l.silence.commitInterval
 }
 
-// repeatedForPollLimit says that a client whose limit is in no record went after the default one.
-func (l *loss) repeatedForPollLimit() bool {
-	return l.mayBeAiokafka() && !l.stayed() && (l.repeatedOffsets()-defaultPollLimit).Abs() <= l.sil.rhythm+l.noticedWithin()
+// stalledForDefaultPollLimit reports whether an aiokafka member, whose max.poll.interval.ms is in no record,
+// made no progress for the default one and then went.
+func (l *loss) stalledForDefaultPollLimit() bool {
+	return l.mayBeAiokafka() && !l.sentNoLeave() && (l.timeWithoutProgress()-defaultPollLimit).Abs() <= l.silence.commitInterval+l.detectionDelay()
 }
 
-// repeatedOnATimer says that a client whose limit is in no record stood still for as long twice in a row, and
-// was back sooner than that. Neither a deploy nor a job does so.
-func (l *loss) repeatedOnATimer() bool {
-	if !l.mayBeAiokafka() || l.stayed() {
+// stalledEquallyTwice reports whether an aiokafka client made no progress for equally long before two losses in
+// a row, and rejoined quickly in between. That is a timer, not a deploy or a job.
+func (l *loss) stalledEquallyTwice() bool {
+	if !l.mayBeAiokafka() || l.sentNoLeave() {
 		return false
 	}
-	stall := l.repeatedOffsets()
-	follows := func(first, next *loss) bool { return first.rejoinedAs(next) && first.back.at.Sub(first.by) < stall }
-	return stall > 2*l.session() && slices.ContainsFunc(l.s.losses, func(other *loss) bool {
-		return (follows(l, other) || follows(other, l)) && (other.repeatedOffsets()-stall).Abs() <= l.sil.rhythm+skew
+	stall := l.timeWithoutProgress()
+	follows := func(first, next *loss) bool {
+		return first.rejoinedAs(next) && first.rejoin.at.Sub(first.droppedBy) < stall
+	}
+	return stall > 2*l.sessionTimeout() && slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+		return (follows(l, other) || follows(other, l)) && (other.timeWithoutProgress()-stall).Abs() <= l.silence.commitInterval+clockSkew
 	})
 }
 
 // pollLimit is its max.poll.interval.ms, 0 when that isn't known.
 func (l *loss) pollLimit() time.Duration {
 	switch {
-	case l.repeatedForPollLimit():
+	case l.stalledForDefaultPollLimit():
 		return defaultPollLimit
 	case l.mayBeAiokafka():
 		return 0
 	}
-	return l.rebalance()
+	return l.rebalanceTimeout()
 }
 
-// noPollLimit recognises clients that never leave because of slow processing. The
-// 60 s rebalance timeout that they share does not tell: it may be a Java client's.
-func (l *loss) noPollLimit() bool {
-	lib, _ := l.library()
-	return !lib.HasPollLimit() || l.s.g.ProtocolType == "connect" // workers consume nothing in their own group
+// lacksPollLimit reports whether the client has no max.poll.interval.ms, and so never leaves over slow
+// processing.
+func (l *loss) lacksPollLimit() bool {
+	lib, _ := l.findLibrary()
+	return !lib.HasPollLimit() || l.history.group.ProtocolType == "connect" // workers consume nothing in their own group
 }
 
 // mayHaveLeftAtPollLimit says that its poll limit had run out and that it may have sent LeaveGroup.
 // Such a client forgets its member id, so it comes back just as a new process does.
 func (l *loss) mayHaveLeftAtPollLimit() bool {
-	return l.s.classic() && l.leave.n > 0 && l.sil.known && l.rebalance() > 0 && !l.tooSoonForPoll() && !l.noPollLimit() && !l.static()
+	return l.history.isClassic() && l.leave.n > 0 && l.silence.known && l.rebalanceTimeout() > 0 && !l.tooSoonForPollLimit() && !l.lacksPollLimit() && !l.isStatic()
 }

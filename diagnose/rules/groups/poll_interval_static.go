@@ -18,28 +18,25 @@ var pollIntervalStatic = lossCause{
 		Provides: batchSpecs(),
 		Source:   "KIP-345: a static member sends no LeaveGroup; measured: dropped 17.3 to 19 s after the last commit with a max.poll.interval.ms of 12 s and a session timeout of 6 s, no error 25",
 	},
-	returns: true, recurs: true, byBatch: true, otherwise: "a static member past its max.poll.interval.ms is evicted without leaving",
-	cause:         slowBatch,
+	returns: true, recurs: true, byBatch: true, defaultReason: "a static member past its max.poll.interval.ms is evicted without leaving",
+	cause:         describeSlowBatch,
 	describeCheck: describePollCheck,
-	missing:       returnUnseen,
+	missing:       noteRejoinUnknown,
 }
 
-// bothLimits is the shortest silence that poll limit and session timeout make one
-// after the other: the session counts from the last heartbeat, and a client that
-// commits in the background does so once more after its last poll (measured with
-// librdkafka: 16.2 s for 12 s and 6 s).
-func (l *loss) bothLimits() time.Duration {
-	return l.rebalance() + l.silentAtLeast() - min(l.sil.rhythm, l.heartbeat())
+// pollLimitPlusSession is the shortest silence of a static member that stops polling: max.poll.interval.ms, then
+// its session timeout. A background commit after the last poll shortens it (measured with librdkafka: 16.2 s for
+// 12 s and 6 s).
+func (l *loss) pollLimitPlusSession() time.Duration {
+	return l.rebalanceTimeout() + l.minSilenceToExpire() - min(l.silence.commitInterval, l.heartbeatInterval())
 }
 
-// staticOverslept says that a static member was silent for its poll limit and
-// one session timeout, one after the other. Its session alone would have run out
-// long before, so its heartbeats went on until the poll limit; or its own metrics
-// show that its process ran all the time.
-func (l *loss) staticOverslept() bool {
-	if !l.static() || l.rebalance() == 0 || !l.sil.known || !l.pastSession() && !l.busyAlive() {
+// staticExceededPollLimit reports whether a static member was silent for max.poll.interval.ms plus its session
+// timeout, while its heartbeats or its metrics show that the process ran.
+func (l *loss) staticExceededPollLimit() bool {
+	if !l.isStatic() || l.rebalanceTimeout() == 0 || !l.silence.known || !l.outlivedSession() && !l.ranWithoutPolling() {
 		return false
 	}
-	most := l.rebalance() + l.session() + l.heartbeat() + l.sil.rhythm
-	return l.sil.hi >= l.bothLimits() && l.sil.lo <= most
+	most := l.rebalanceTimeout() + l.sessionTimeout() + l.heartbeatInterval() + l.silence.commitInterval
+	return l.silence.longest >= l.pollLimitPlusSession() && l.silence.shortest <= most
 }

@@ -11,7 +11,7 @@ var processGone = lossCause{
 		Corroboration: []string{"pod evidence: a container restarted (OOMKilled, Error), a process killed for memory, or the pod gone"},
 		Source:        "Kafka GroupCoordinator heartbeat expiry; measured: kill -9 leaves UNKNOWN_MEMBER_ID errors at 0 for ever",
 	},
-	otherwise: "a process that died leaves nothing else behind",
+	defaultReason: "a process that died leaves nothing else behind",
 	cause: func(l *loss, n int) clause {
 		if l.pod.cause == "OOMKilled" {
 			return clause{nameProcesses(n), "ran out of memory"}
@@ -19,11 +19,11 @@ var processGone = lossCause{
 		return clause{nameProcesses(n), "died"}
 	},
 	describeCheck: func(*loss) string { return "Whether its pod or host was restarted, killed or replaced." },
-	missing:       whyEnded,
+	missing:       noteProcessEndUnknown,
 }
 
-// whyEnded is what is missing where the end of the process was not seen.
-func whyEnded(l *loss) []string {
+// noteProcessEndUnknown returns an entry for Outcome.Missing unless the pod shows how the process ended.
+func noteProcessEndUnknown(l *loss) []string {
 	switch l.pod.ended {
 	case diagnose.Yes:
 		return nil

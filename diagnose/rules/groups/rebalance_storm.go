@@ -44,7 +44,9 @@ func rebalanceStormRule() diagnose.Rule {
 	}
 }
 
-func judgeStorms(f *Membership) []diagnose.Outcome { return f.eachGroup((*groupHistory).judgeStorm) }
+func judgeStorms(f *Membership) []diagnose.Outcome {
+	return f.judgeEachGroup((*groupHistory).judgeStorm)
+}
 
 // storm is a run of rebalances as one source shows it.
 type storm struct {
@@ -53,54 +55,56 @@ type storm struct {
 	cite     diagnose.Citation
 }
 
+// judgeStorm answers whether the group keeps rebalancing for no reason that another class names: members that
+// come and go within seconds, or rebalances without a loss.
 func (s *groupHistory) judgeStorm() diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "rebalances of the group are not visible", Blind: blind}
 	}
-	x := s.storm()
-	if churn, ok := s.sign(diagnose.SignChurn); ok && x.n > 0 {
-		w := health.Describe(facts.OfGroup(s.g.ID), churn, s.f.At())
-		o := s.foundStorm(x)
+	x := s.countRebalances()
+	if churn, ok := s.findSign(diagnose.SignChurn); ok && x.n > 0 {
+		w := health.Describe(facts.OfGroup(s.group.ID), churn, s.facts.At())
+		o := s.buildStormOutcome(x)
 		o.Headline, o.Summary = w.Headline, w.Detail
 		if lag := s.formatHarmlessLag(); lag != "" && churn.Records == 0 {
 			o.Summary += " It still keeps up: lag is " + lag + "."
 		}
-		if !s.hasRecords() && slices.ContainsFunc(s.losses, func(l *loss) bool { return l.leavesOpen(diagnose.JoinSyncRace) }) {
+		if !s.hasRecords() && slices.ContainsFunc(s.losses, func(l *loss) bool { return l.mayBeCausedBy(diagnose.JoinSyncRace) }) {
 			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.JoinSyncRace, Because: "a consumer whose SyncGroup keeps coming late is out as soon"})
 		}
 		o.Facts = append(o.Facts, diagnose.FactCount("short_lived", float64(churn.Count)))
 		return o
 	}
 	switch {
-	case !s.hasRecords() && s.joins() >= s.f.Limits.StormRebalances && (x.n < s.f.Limits.StormRebalances || s.started()):
+	case !s.hasRecords() && s.countJoins() >= s.facts.Limits.StormRebalances && (x.n < s.facts.Limits.StormRebalances || s.startedInWindow()):
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "members came one after the other, and each of them may have made a rebalance between two of my checks", Blind: []diagnose.Need{diagnose.NeedOffsets}}
-	case x.n < s.f.Limits.StormRebalances && s.rebalancesVisible():
-		return diagnose.Excluded("%s completed since %s", say.Plural(x.n, "rebalance", "rebalances"), say.Clock(s.f.From()))
-	case x.n < s.f.Limits.StormRebalances:
+	case x.n < s.facts.Limits.StormRebalances && s.rebalancesVisible():
+		return diagnose.Excluded("%s completed since %s", say.Plural(x.n, "rebalance", "rebalances"), say.Clock(s.facts.From()))
+	case x.n < s.facts.Limits.StormRebalances:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "how often the group rebalanced", Blind: []diagnose.Need{diagnose.NeedOffsets, diagnose.NeedWatcher}}
 	case len(s.losses) > 0:
 		return diagnose.Excluded("members were lost, which explains the rebalances")
 	case len(s.replaced) > 0:
 		return diagnose.Excluded("a static member was replaced")
-	case (s.started() || s.afterCoordinatorStart(x)) && s.sinceBurst() >= s.f.Limits.StormRebalances && s.f.At().Sub(x.to) <= time.Minute:
-		o := s.foundStorm(x)
+	case (s.startedInWindow() || s.afterCoordinatorStart(x)) && s.countRebalancesAfterStart() >= s.facts.Limits.StormRebalances && s.facts.At().Sub(x.to) <= time.Minute:
+		o := s.buildStormOutcome(x)
 		o.Provisional = true
 		o.Decides = "Whether the group still rebalances in a minute: it or its coordinator was started in the window, and a start ends when all members have come."
 		return o
-	case s.started():
+	case s.startedInWindow():
 		return diagnose.Excluded("the group was started in the window")
 	case s.afterCoordinatorStart(x):
-		return diagnose.Excluded("broker %d, the coordinator, started at %s, right before them", s.g.Coordinator, say.Clock(s.coordinator().Start))
+		return diagnose.Excluded("broker %d, the coordinator, started at %s, right before them", s.group.Coordinator, say.Clock(s.coordinator().Start))
 	default:
-		return s.foundStorm(x)
+		return s.buildStormOutcome(x)
 	}
 }
 
-// joins counts the looks in the window that show a member first.
-func (s *groupHistory) joins() int {
+// countJoins counts the listings in the window that have a new member.
+func (s *groupHistory) countJoins() int {
 	n := 0
-	for i, x := range s.seen {
-		if i > 0 && len(s.fresh[i]) > 0 && x.from.After(s.f.From()) {
+	for i, x := range s.listings {
+		if i > 0 && len(s.newMembers[i]) > 0 && x.from.After(s.facts.From()) {
 			n++
 		}
 	}
@@ -109,14 +113,14 @@ func (s *groupHistory) joins() int {
 
 // rebalancesVisible says that rebalances of the whole window would be seen.
 func (s *groupHistory) rebalancesVisible() bool {
-	h := s.g.History
-	return h.Usable() && h.Baseline || s.birthRead() || s.watchedWhole() && len(s.g.Snapshots) > 0
+	h := s.group.History
+	return h.Usable() && h.Baseline || s.hasFirstRecord() || s.watchedWholeWindow() && len(s.group.Snapshots) > 0
 }
 
-// storm takes the source that shows most rebalances; records come first.
-func (s *groupHistory) storm() storm {
-	out := s.byRecords()
-	for _, x := range []storm{s.bySnapshots(), s.byClients()} {
+// countRebalances returns the window's rebalances from the source that shows most of them; records win a tie.
+func (s *groupHistory) countRebalances() storm {
+	out := s.countRebalancesInRecords()
+	for _, x := range []storm{s.countRebalancesInSnapshots(), s.countRebalancesInClientMetrics()} {
 		if x.n > out.n {
 			out = x
 		}
@@ -124,9 +128,9 @@ func (s *groupHistory) storm() storm {
 	return out
 }
 
-// byRecords counts the records of a higher generation or epoch.
-func (s *groupHistory) byRecords() storm {
-	h := s.g.History
+// countRebalancesInRecords counts the records of a higher generation or epoch.
+func (s *groupHistory) countRebalancesInRecords() storm {
+	h := s.group.History
 	var x storm
 	if !h.Usable() {
 		return x
@@ -134,65 +138,66 @@ func (s *groupHistory) byRecords() storm {
 	var first, last int32
 	for i := 1; i < len(h.Records); i++ {
 		a, b := h.Records[i-1], h.Records[i]
-		if b.Generation <= a.Generation || b.Tombstone || b.At.Before(s.f.From()) || b.At.After(s.f.At()) {
+		if b.Generation <= a.Generation || b.Tombstone || b.At.Before(s.facts.From()) || b.At.After(s.facts.At()) {
 			continue
 		}
 		if x.n == 0 {
 			x.from, first = b.At, a.Generation
 		}
 		x.n, x.to, last = x.n+1, b.At, b.Generation
-		x.cite = facts.Cite(diagnose.PathOfGroup(s.g.ID, fmt.Sprintf("history.records[%d]", i)), fmt.Sprintf("%s %d to %d in %s", s.generationWord(), first, last, say.Span(b.At.Sub(x.from))), h.Reading)
+		x.cite = facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("history.records[%d]", i)), fmt.Sprintf("%s %d to %d in %s", s.generationWord(), first, last, say.Span(b.At.Sub(x.from))), h.Reading)
 	}
 	return x
 }
 
+// generationWord is what the group's protocol calls a generation.
 func (s *groupHistory) generationWord() string {
-	if s.classic() {
+	if s.isClassic() {
 		return "generation"
 	}
 	return "epoch"
 }
 
-// bySnapshots counts the times at which the group was seen out of Stable, or at a
-// higher epoch.
-func (s *groupHistory) bySnapshots() storm {
+// countRebalancesInSnapshots counts how often snapshots show the group leaving Stable, or a higher epoch.
+func (s *groupHistory) countRebalancesInSnapshots() storm {
 	var x storm
-	for i := 1; i < len(s.g.Snapshots); i++ {
-		a, b := s.g.Snapshots[i-1], s.g.Snapshots[i]
+	for i := 1; i < len(s.group.Snapshots); i++ {
+		a, b := s.group.Snapshots[i-1], s.group.Snapshots[i]
 		began := a.State == "Stable" && (b.State == "PreparingRebalance" || b.State == "CompletingRebalance") || a.Epoch > 0 && b.Epoch > a.Epoch
-		if !began || b.At.Before(s.f.From()) || b.At.After(s.f.At()) {
+		if !began || b.At.Before(s.facts.From()) || b.At.After(s.facts.At()) {
 			continue
 		}
 		if x.n == 0 {
 			x.from = b.At
 		}
 		x.n, x.to = x.n+1, b.At
-		x.cite = facts.Cite(diagnose.PathOfGroup(s.g.ID, fmt.Sprintf("snapshots[%d]", i)), fmt.Sprintf("seen rebalancing %s since %s", say.Plural(x.n, "time", "times"), say.Clock(x.from)), s.g.Reading)
+		x.cite = facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("snapshots[%d]", i)), fmt.Sprintf("seen rebalancing %s since %s", say.Plural(x.n, "time", "times"), say.Clock(x.from)), s.group.Reading)
 	}
 	return x
 }
 
-// byClients counts rebalance-total of the member that counts most.
-func (s *groupHistory) byClients() storm {
+// countRebalancesInClientMetrics takes the highest increase of rebalance-total among the group's members.
+func (s *groupHistory) countRebalancesInClientMetrics() storm {
 	var out storm
-	if !s.f.Evidence.ClientsReading.Usable() || len(s.seen) == 0 {
+	if !s.facts.Evidence.ClientsReading.Usable() || len(s.listings) == 0 {
 		return out
 	}
 	here := map[string]bool{}
-	for _, m := range s.seen[len(s.seen)-1].members {
+	for _, m := range s.listings[len(s.listings)-1].members {
 		here[m.ClientID] = true
 	}
-	for _, c := range s.f.Evidence.Clients {
+	for _, c := range s.facts.Evidence.Clients {
 		if !here[c.ClientID] {
 			continue
 		}
-		if x := clientRebalances(c, s.f); x.n > out.n {
+		if x := clientRebalances(c, s.facts); x.n > out.n {
 			out = x
 		}
 	}
 	return out
 }
 
+// clientRebalances is the increase of one client's rebalance-total in the window.
 func clientRebalances(c diagnose.Client, f *Membership) storm {
 	var x storm
 	m := c.Signals[diagnose.SignalRebalances]
@@ -213,19 +218,19 @@ func clientRebalances(c diagnose.Client, f *Membership) storm {
 	return x
 }
 
-// started says that the group was made, or was empty, in the window: a group
+// startedInWindow says that the group was made, or was empty, in the window: a group
 // that starts up rebalances as its members come.
-func (s *groupHistory) started() bool {
+func (s *groupHistory) startedInWindow() bool {
 	// Membership is known and nothing was written before the window: the group began in it.
 	// Its number doesn't tell, as KIP-848 groups begin at epoch 2 (measured on 4.4.0).
-	if h := s.g.History; h.Usable() && h.Baseline && len(h.Records) > 0 && h.Records[0].At.After(s.f.From()) {
+	if h := s.group.History; h.Usable() && h.Baseline && len(h.Records) > 0 && h.Records[0].At.After(s.facts.From()) {
 		return true
 	}
-	for _, x := range s.seen {
-		if x.until.Before(s.f.From()) {
+	for _, x := range s.listings {
+		if x.until.Before(s.facts.From()) {
 			continue
 		}
-		if len(x.ids) == 0 || x.rec >= 0 && x.from.After(s.f.From()) && s.g.History.Records[x.rec].Generation <= 1 {
+		if len(x.ids) == 0 || x.record >= 0 && x.from.After(s.facts.From()) && s.group.History.Records[x.record].Generation <= 1 {
 			return true
 		}
 	}
@@ -238,15 +243,14 @@ func (s *groupHistory) started() bool {
 // come within seconds.
 const startBurst = 5 * time.Second
 
-// sinceBurst counts the rebalances after the processes that were started together
-// had come: later ones are started one by one.
-func (s *groupHistory) sinceBurst() int {
-	h := s.g.History
+// countRebalancesAfterStart counts the rebalances after the members that started together had joined.
+func (s *groupHistory) countRebalancesAfterStart() int {
+	h := s.group.History
 	if !h.Usable() {
 		return 0
 	}
 	n := 0
-	for i := s.burstEnd() + 1; i < len(h.Records); i++ {
+	for i := s.findEndOfStart() + 1; i < len(h.Records); i++ {
 		if h.Records[i].Generation > h.Records[i-1].Generation {
 			n++
 		}
@@ -254,10 +258,10 @@ func (s *groupHistory) sinceBurst() int {
 	return n
 }
 
-// burstEnd is the record at which the processes that were started together had
-// come, the first one where there was no such start.
-func (s *groupHistory) burstEnd() int {
-	h := s.g.History
+// findEndOfStart returns the index of the record by which the members that started together had joined; 0
+// without such a start.
+func (s *groupHistory) findEndOfStart() int {
+	h := s.group.History
 	end := 0
 	for i := 1; i < len(h.Records); i++ {
 		a, b := h.Records[i-1], h.Records[i]
@@ -268,17 +272,20 @@ func (s *groupHistory) burstEnd() int {
 	return end
 }
 
+// afterCoordinatorStart reports whether all the rebalances came shortly after the coordinator started.
 func (s *groupHistory) afterCoordinatorStart(x storm) bool {
 	b := s.coordinator()
 	return b != nil && !b.Start.IsZero() && !x.from.Before(b.Start) && x.to.Sub(b.Start) <= facts.AfterStart
 }
 
-func (s *groupHistory) foundStorm(x storm) diagnose.Outcome {
-	ch := s.changedIn()
+// buildStormOutcome builds the finding about a run of rebalances, with what changed in them and what couldn't be
+// seen.
+func (s *groupHistory) buildStormOutcome(x storm) diagnose.Outcome {
+	ch := s.findChanges()
 	o := diagnose.Outcome{Answer: diagnose.Yes, Citations: append([]diagnose.Citation{x.cite}, ch.cites...)}
 	if ch.kind == "unknown" {
 		o.Missing = append(o.Missing, "what triggers the rebalances: members, topics and partitions are the same as far as is visible")
-		o.Decides = "The reasons in the broker's log: “Preparing to rebalance group " + s.g.ID + " … (reason: …)”."
+		o.Decides = "The reasons in the broker's log: “Preparing to rebalance group " + s.group.ID + " … (reason: …)”."
 	}
 	if b := s.coordinator(); b == nil || b.Start.IsZero() || b.Estimated {
 		o.Missing = append(o.Missing, "whether its coordinator started right before")
@@ -294,23 +301,23 @@ func (s *groupHistory) foundStorm(x storm) diagnose.Outcome {
 		o.Decides = "Who was a member before: a longer read of the offsets topic, or the bot running for longer."
 	}
 	var v facts.Values
-	v.Text("group", s.g.ID)
-	v.Text("protocol", s.g.Protocol)
+	v.Text("group", s.group.ID)
+	v.Text("protocol", s.group.Protocol)
 	v.Count("rebalances", x.n)
 	v.Seconds("span_seconds", x.to.Sub(x.from))
 	v.Text("changed", ch.kind)
 	v.Text("what", ch.words)
 	v.Count("joined_members", ch.joined)
-	v.Count("members", max(0, s.current()))
-	v.Library(s.library())
-	v.Text("assignor", s.assignor())
+	v.Count("members", max(0, s.countMembers()))
+	v.Library(s.findLibrary())
+	v.Text("assignor", s.lastAssignor())
 	o.Facts = v
 	o.Past = s.title() + " rebalanced " + say.Plural(x.n, "time", "times") + " in " + say.Ago(max(time.Second, x.to.Sub(x.from)))
 	o.Headline = s.title() + " keeps rebalancing" + map[string]string{
 		"scaling": ": consumers join one by one", "metadata": ": its topics change", "assignor": ": its assignor changes", "unknown": "; I can't see why",
 	}[ch.kind]
 	o.Summary = "All its consumers stop reading for a moment each time."
-	if !s.classic() || strings.Contains(s.assignor(), "cooperative") {
+	if !s.isClassic() || strings.Contains(s.lastAssignor(), "cooperative") {
 		o.Summary = "Only the partitions that move pause for a moment each time."
 	}
 	if ch.kind == "unknown" && len(o.Alternatives) > 1 {
@@ -320,15 +327,15 @@ func (s *groupHistory) foundStorm(x storm) diagnose.Outcome {
 	return o
 }
 
-// assignor is the group's assignor as last seen.
-func (s *groupHistory) assignor() string {
-	for i := len(s.g.Snapshots) - 1; i >= 0; i-- {
-		if a := s.g.Snapshots[i].Assignor; a != "" {
+// lastAssignor is the group's assignor as last seen.
+func (s *groupHistory) lastAssignor() string {
+	for i := len(s.group.Snapshots) - 1; i >= 0; i-- {
+		if a := s.group.Snapshots[i].Assignor; a != "" {
 			return a
 		}
 	}
-	if n := len(s.g.History.Records); n > 0 && s.g.History.Usable() {
-		return s.g.History.Records[n-1].Assignor
+	if n := len(s.group.History.Records); n > 0 && s.group.History.Usable() {
+		return s.group.History.Records[n-1].Assignor
 	}
 	return ""
 }

@@ -59,7 +59,7 @@ func TestWhatAStormIsAbout(t *testing.T) {
 		"a topic leaves": {"range", []string{"a=0,u0", "a=0", "a=0,u0", "a=0"},
 			"metadata", "the number of assigned partitions of u changed", 0},
 	} {
-		ch := stormOf(c.assignor, c.memberships...).changedIn()
+		ch := stormOf(c.assignor, c.memberships...).findChanges()
 		if ch.kind != c.kind || !strings.HasPrefix(ch.words, c.words) || ch.joined != c.joined {
 			t.Errorf("%s: %s, %q, %d joined; want %s, %q, %d", name, ch.kind, ch.words, ch.joined, c.kind, c.words, c.joined)
 		}

@@ -22,16 +22,16 @@ var rebalanceTimeout = lossCause{
 			diagnose.FactSpec{Name: "assignor", Unit: diagnose.UnitText, Meaning: "the group's assignor, as it was last seen", Optional: true},
 		),
 	},
-	recurs: true, otherwise: "whether the group waited for it isn't visible",
+	recurs: true, defaultReason: "whether the group waited for it isn't visible",
 	describeWait: func(l *loss) (wait, takeover string) {
-		waited := " waited up to " + say.Ago(l.rebalance()) + " for it"
-		if !l.s.classic() || strings.Contains(l.s.assignor(), "cooperative") {
+		waited := " waited up to " + say.Ago(l.rebalanceTimeout()) + " for it"
+		if !l.history.isClassic() || strings.Contains(l.history.lastAssignor(), "cooperative") {
 			return "The partitions that had to move" + waited, ". Then the others took over its partitions"
 		}
 		return "The others" + waited, ", then took over its partitions"
 	},
 	cause: func(l *loss, n int) clause {
-		if l.s.classic() {
+		if l.history.isClassic() {
 			return clause{itOrThey(n), "didn't rejoin within the rebalance timeout"}
 		}
 		return clause{itOrThey(n), "didn't revoke " + say.Fitting(n, "its", "their") + " partitions in time"}
@@ -39,27 +39,25 @@ var rebalanceTimeout = lossCause{
 	describeCheck: func(*loss) string {
 		return "“Removed dynamic members who haven't joined” in the broker's log: it rejoined too late."
 	},
-	own: func(l *loss) []diagnose.Fact {
+	ownFacts: func(l *loss) []diagnose.Fact {
 		var v facts.Values
-		v.Text("assignor", l.s.assignor())
+		v.Text("assignor", l.history.lastAssignor())
 		return v
 	},
 	cites: func(l *loss) []diagnose.Citation {
 		if l.wait.at < 0 {
 			return nil
 		}
-		x := l.s.seen[l.wait.at]
-		return []diagnose.Citation{facts.Cite(x.path, fmt.Sprintf("the group waited for %s in PreparingRebalance from %s", l.m.ClientID, say.Clock(x.from)), x.reading)}
+		x := l.history.listings[l.wait.at]
+		return []diagnose.Citation{facts.Cite(x.path, fmt.Sprintf("the group waited for %s in PreparingRebalance from %s", l.member.ClientID, say.Clock(x.from)), x.reading)}
 	},
 }
 
-// heldUp says that it was still listed while the group waited for it, for longer
-// than its session lasts, and that the wait can have been its rebalance timeout:
-// it went on with its heartbeats and did not rejoin. A member whose session ran
-// out is listed for one session timeout at most.
-func (l *loss) heldUp() bool {
-	w, reb := l.wait, l.rebalance()
-	if reb <= 0 || w.held <= l.session()+skew {
+// blockedRebalance reports whether the member kept sending heartbeats but didn't rejoin: snapshots list it in a
+// rebalance for longer than its session timeout, and that rebalance can have lasted its rebalance timeout.
+func (l *loss) blockedRebalance() bool {
+	w, reb := l.wait, l.rebalanceTimeout()
+	if reb <= 0 || w.listedFor <= l.sessionTimeout()+clockSkew {
 		return false
 	}
 	if !w.begun { // nearly all of it must have been seen
@@ -68,92 +66,86 @@ func (l *loss) heldUp() bool {
 	return w.most >= reb-pollSlack
 }
 
-// committedLate says that its last commit is nearer to the drop than a rebalance that
-// waited for it allows.
-func (l *loss) committedLate() bool {
-	return l.sil.known && l.rebalance() > 0 && l.sil.hi < l.rebalance()-l.lastWords()
+// committedWithinRebalanceTimeout reports whether the member's last commit is too recent for a rebalance to have
+// waited its whole timeout for it.
+func (l *loss) committedWithinRebalanceTimeout() bool {
+	return l.silence.known && l.rebalanceTimeout() > 0 && l.silence.longest < l.rebalanceTimeout()-l.lastCommitDelay()
 }
 
-// shortRebalance says that the others rejoined in less than its rebalance timeout, as
-// far as their commits tell, and that nobody saw it last longer; or that it was seen to begin too late.
-func (l *loss) shortRebalance() bool {
-	if l.wait.begun && l.wait.most < l.rebalance()-sampling {
+// rebalanceWasShort reports whether snapshots or the survivors' commits show that the rebalance took less than
+// the member's rebalance timeout.
+func (l *loss) rebalanceWasShort() bool {
+	if l.wait.begun && l.wait.most < l.rebalanceTimeout()-watcherInterval {
 		return true
 	}
-	most := l.rebalance() * 8 / 10
-	return l.s.classic() && most > 0 && l.sil.join >= 0 && l.sil.join < most && (l.wait.at < 0 || l.wait.least < most)
+	most := l.rebalanceTimeout() * 8 / 10
+	return l.history.isClassic() && most > 0 && l.silence.rejoinTime >= 0 && l.silence.rejoinTime < most && (l.wait.at < 0 || l.wait.least < most)
 }
 
-// workedThroughRebalance says that it committed until a rebalance ended without it, and that the
-// record came a session later. Sarama gives up on a JoinGroup after 30 s (Net.ReadTimeout) and
-// sends another; the generation with the abandoned member gets no assignment, and isn't written.
-// Survivors show the wait; without any, the library has to fit.
+// workedThroughRebalance reports whether the member kept committing while a rebalance timed out without it. That
+// generation has no record, since Sarama's other members give up on JoinGroup after 30 s (Net.ReadTimeout); the
+// next comes a session timeout later. Without survivors to show the wait, the library must be Sarama.
 func (l *loss) workedThroughRebalance() bool {
-	if !l.generationGap() || l.left() || !l.sil.known || l.sil.rhythm == 0 || l.rebalance() <= l.session() {
+	if !l.skippedGeneration() || l.sentLeave() || !l.silence.known || l.silence.commitInterval == 0 || l.rebalanceTimeout() <= l.sessionTimeout() {
 		return false
 	}
-	silent := settledAt(l.s.g.History, l.rec).Sub(l.sil.last)
-	if silent < l.silentAtLeast() || silent > l.session()+l.noticedWithin() {
+	silent := settledAt(l.history.group.History, l.record).Sub(l.silence.lastCommit)
+	if silent < l.minSilenceToExpire() || silent > l.sessionTimeout()+l.detectionDelay() {
 		return false
 	}
-	if l.still.known {
-		return l.sil.last.Sub(l.still.since) >= l.rebalance()-l.lastWords()
+	if l.standstill.known {
+		return l.silence.lastCommit.Sub(l.standstill.since) >= l.rebalanceTimeout()-l.lastCommitDelay()
 	}
-	lib, _ := l.library()
-	return l.survivors == 0 && l.s.change(l.rec).fresh && (lib == diagnose.LibrarySarama || lib == "" && l.rebalance() == defaultRebalance)
+	lib, _ := l.findLibrary()
+	return l.survivors == 0 && l.history.compareRecords(l.record).hasNewMember && (lib == diagnose.LibrarySarama || lib == "" && l.rebalanceTimeout() == defaultRebalance)
 }
 
-// outwaited says that the group's records show a wait for this member that no
-// silence of its own explains (see standstill).
-func (l *loss) outwaited() bool {
-	return l.heldByRecords() && l.rebalanceFirst()
+// blockedOthersRebalance reports whether the commits show the group waiting for this member, in a rebalance that
+// its loss didn't cause.
+func (l *loss) blockedOthersRebalance() bool {
+	return l.commitsShowBlockedRebalance() && l.rebalanceBeganBeforeLoss()
 }
 
-// leftLate says that the group had waited for it for its rebalance timeout and
-// that the LeaveGroup request around the drop is not what took it out. A Java
-// client whose revoke callback blocks counts its poll limit from the poll that the
-// callback is part of, which is a heartbeat after the rebalance began: it leaves
-// right after it was dropped (measured: 0.3 to 1.9 s). Its poll limit seems to fit
-// as well where its last commit came within half a second of that poll (measured:
-// 16.6 s of 17 s); a rebalance that somebody else began, and that was seen to last for
-// nearly the whole rebalance timeout, decides.
-func (l *loss) leftLate() bool {
-	if !l.left() {
+// leftAfterRebalanceTimeout reports whether the member's LeaveGroup came only after the group had waited out its
+// rebalance timeout. A Java client whose revoke callback blocks does so: its max.poll.interval.ms starts a
+// heartbeat after the rebalance (measured: it leaves 0.3 to 1.9 s after the drop). Where both timers fit, a long
+// rebalance that another member began decides.
+func (l *loss) leftAfterRebalanceTimeout() bool {
+	if !l.sentLeave() {
 		return false
 	}
-	first := l.rebalanceFirst()
-	if l.tooSoonForPoll() {
-		return l.heldUp() || l.heldByRecords() && first
+	first := l.rebalanceBeganBeforeLoss()
+	if l.tooSoonForPollLimit() {
+		return l.blockedRebalance() || l.commitsShowBlockedRebalance() && first
 	}
-	return l.heldUp() && first && l.sil.known && l.sil.hi < l.rebalance() && l.wait.least >= l.rebalance()*8/10
+	return l.blockedRebalance() && first && l.silence.known && l.silence.longest < l.rebalanceTimeout() && l.wait.least >= l.rebalanceTimeout()*8/10
 }
 
-// unrevoked is how long a KIP-848 member had been asked to give up partitions when it
+// timeSinceRevokeRequest is how long a KIP-848 member had been asked to give up partitions when it
 // was dropped; 0 when it was not, ok is false when that is not known.
-func (l *loss) unrevoked() (d time.Duration, ok bool) {
-	m, i := l.lastStand()
+func (l *loss) timeSinceRevokeRequest() (d time.Duration, ok bool) {
+	m, i := l.findLastKIP848State()
 	switch {
 	case i < 0 || m.State == "":
 		return 0, false
 	case m.State != diagnose.MemberUnrevoked:
 		return 0, true
 	default:
-		return l.by.Sub(m.StateAt), true
+		return l.droppedBy.Sub(m.StateAt), true
 	}
 }
 
-// revokeOverdue says that it was fenced for not giving up partitions: exactly
+// missedRevokeDeadline says that it was fenced for not giving up partitions: exactly
 // its rebalance timeout after it was asked to. A client that left at its poll
 // limit goes before that, since it stopped polling before it was asked.
-func (l *loss) revokeOverdue() bool {
-	d, ok := l.unrevoked()
-	return ok && l.rebalance() > 0 && (d-l.rebalance()).Abs() <= syncSlack
+func (l *loss) missedRevokeDeadline() bool {
+	d, ok := l.timeSinceRevokeRequest()
+	return ok && l.rebalanceTimeout() > 0 && (d-l.rebalanceTimeout()).Abs() <= syncSlack
 }
 
-// owedNothing says that it had no partitions to give up, or for less than a session
-// timeout. A client whose callback stops its heartbeats, as franz-go's does, loses its
-// session over one that it owes for longer.
-func (l *loss) owedNothing() bool {
-	d, ok := l.unrevoked()
-	return ok && (d == 0 || l.session() == 0 || d < l.silentAtLeast()) && !l.revokeOverdue()
+// hadNothingToRevoke reports whether a KIP-848 member had no partitions to revoke, or only for less than a
+// session timeout. Longer than that, a callback that blocks heartbeats (franz-go) may have cost it its session.
+func (l *loss) hadNothingToRevoke() bool {
+	d, ok := l.timeSinceRevokeRequest()
+	return ok && (d == 0 || l.sessionTimeout() == 0 || d < l.minSilenceToExpire()) && !l.missedRevokeDeadline()
 }

@@ -21,9 +21,9 @@ var removedByAdmin = lossCause{
 		Source:   "KIP-571 removeMembersFromConsumerGroup: one LeaveGroup request for all members; measured: victims get error 25 on heartbeat or commit and are back within a second, on classic and KIP-848 groups",
 		Explains: []diagnose.Class{diagnose.RebalanceStorm},
 	},
-	rare: true, otherwise: "nothing points to a removal through the admin API",
+	rare: true, defaultReason: "nothing points to a removal through the admin API",
 	cause:         func(_ *loss, n int) clause { return clause{"somebody", "removed " + say.Fitting(n, "it", "them")} },
-	describeCheck: leaveReason,
+	describeCheck: describeLeaveReasonCheck,
 	missing: func(l *loss) []string {
 		if l.leave.n > 0 {
 			return nil
@@ -32,22 +32,22 @@ var removedByAdmin = lossCause{
 	},
 }
 
-// leaveReason is where one reads why a member left.
-func leaveReason(l *loss) string {
-	if !l.s.classic() {
-		return fmt.Sprintf("The log of client %s around %s, or its pod's record: the broker logs no reason.", l.m.ClientID, say.Clock(l.by))
+// describeLeaveReasonCheck says where to read why a member left.
+func describeLeaveReasonCheck(l *loss) string {
+	if !l.history.isClassic() {
+		return fmt.Sprintf("The log of client %s around %s, or its pod's record: the broker logs no reason.", l.member.ClientID, say.Clock(l.droppedBy))
 	}
 	return "The leave reason in the broker's log."
 }
 
-// backAtOnce says that it was back on the same host sooner than most processes
+// rejoinedAtOnce says that it was back on the same host sooner than most processes
 // start (measured: a removed member is back within a second).
-func (l *loss) backAtOnce() bool {
-	return l.back != nil && !l.back.elsewhere && l.back.at.Sub(l.by) <= 5*time.Second
+func (l *loss) rejoinedAtOnce() bool {
+	return l.rejoin != nil && !l.rejoin.elsewhere && l.rejoin.at.Sub(l.droppedBy) <= 5*time.Second
 }
 
-// batch says that fewer LeaveGroup requests came than members were taken out in
+// leftInOneRequest says that fewer LeaveGroup requests came than members were taken out in
 // the same moment: clients that close send one each.
-func (l *loss) batch() bool {
-	return l.leave.n > 0 && l.together > 1 && int(l.leave.n) < l.together && l.leave.rivals == l.together && l.by.Sub(l.after) <= leaveWithin
+func (l *loss) leftInOneRequest() bool {
+	return l.leave.n > 0 && l.together > 1 && int(l.leave.n) < l.together && l.leave.rivals == l.together && l.droppedBy.Sub(l.droppedAfter) <= leaveWithin
 }

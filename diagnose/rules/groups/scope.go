@@ -20,7 +20,7 @@ type lossScope []*loss
 func newLossScope(losses []*loss) lossScope {
 	var gone, rejoined lossScope
 	for _, l := range slices.Backward(losses) {
-		if l.back == nil {
+		if l.rejoin == nil {
 			gone = append(gone, l)
 		} else {
 			rejoined = append(rejoined, l)
@@ -29,12 +29,12 @@ func newLossScope(losses []*loss) lossScope {
 	return append(gone, rejoined...)
 }
 
-// export returns the members, and the partitions that they held.
-func (lost lossScope) export() diagnose.Scope {
+// toScope returns the members, and the partitions that they held.
+func (lost lossScope) toScope() diagnose.Scope {
 	var out diagnose.Scope
 	for _, l := range lost {
 		if name := l.shortName(); name != "" {
-			out.Members = append(out.Members, diagnose.ScopeMember{ID: l.m.ID, Name: name, Host: hostOf(l.m)})
+			out.Members = append(out.Members, diagnose.ScopeMember{ID: l.member.ID, Name: name, Host: hostOf(l.member)})
 		}
 	}
 	out.Partitions = lost.listPartitions()
@@ -45,7 +45,7 @@ func (lost lossScope) listPartitions() []diagnose.TopicPartition {
 	var out []diagnose.TopicPartition
 	listed := map[diagnose.TopicPartition]bool{}
 	for _, l := range lost {
-		for _, p := range l.m.Partitions {
+		for _, p := range l.member.Partitions {
 			if !listed[p] {
 				out, listed[p] = append(out, p), true
 			}
@@ -74,11 +74,11 @@ const maxCitedMembers = 12
 
 // nameMembers lists each client once, with its host unless all share one.
 func (lost lossScope) nameMembers() []string {
-	hostsDiffer := slices.ContainsFunc(lost, func(l *loss) bool { return l.m.Host != lost[0].m.Host })
+	hostsDiffer := slices.ContainsFunc(lost, func(l *loss) bool { return l.member.Host != lost[0].member.Host })
 	var names []string
 	for _, l := range lost {
 		name := l.shortName()
-		if host := hostOf(l.m); host != "" && hostsDiffer {
+		if host := hostOf(l.member); host != "" && hostsDiffer {
 			name += " on " + host
 		}
 		if name != "" && !slices.Contains(names, name) {
@@ -93,7 +93,7 @@ func (lost lossScope) nameMembers() []string {
 
 // citeMembers cites the loss of the first member, and names all.
 func (lost lossScope) citeMembers() diagnose.Citation {
-	c := lost[0].dropCitation()
+	c := lost[0].citeDrop()
 	if names := lost.nameMembers(); len(names) > 1 {
 		c.Value += fmt.Sprintf(", one of %d, with %s", len(lost), say.List(names[1:]))
 	} else if len(lost) > 1 {
@@ -106,14 +106,14 @@ func (lost lossScope) citeMembers() diagnose.Citation {
 func (lost lossScope) listMemberLines() []diagnose.MemberLine {
 	var out []diagnose.MemberLine
 	for _, l := range lost {
-		m := diagnose.MemberLine{Consumer: l.shortName(), Host: hostOf(l.m)}
+		m := diagnose.MemberLine{Consumer: l.shortName(), Host: hostOf(l.member)}
 		switch {
-		case l.back == nil && l.replaced():
+		case l.rejoin == nil && l.wasReplaced():
 			m.State = "replaced"
-		case l.back == nil:
+		case l.rejoin == nil:
 			m.State = "still gone"
-		case l.back.at.Sub(l.by) >= time.Second:
-			m.State = "back after " + say.Ago(l.back.at.Sub(l.by))
+		case l.rejoin.at.Sub(l.droppedBy) >= time.Second:
+			m.State = "back after " + say.Ago(l.rejoin.at.Sub(l.droppedBy))
 		default:
 			m.State = "back"
 		}
@@ -125,7 +125,7 @@ func (lost lossScope) listMemberLines() []diagnose.MemberLine {
 func (lost lossScope) countRejoined() int {
 	n := 0
 	for _, l := range lost {
-		if l.back != nil {
+		if l.rejoin != nil {
 			n++
 		}
 	}
@@ -138,43 +138,43 @@ func (lost lossScope) formatCount() string {
 }
 
 // shortName is the member's client id, or else its member id.
-func (l *loss) shortName() string { return cmp.Or(l.m.ClientID, l.m.ID) }
+func (l *loss) shortName() string { return cmp.Or(l.member.ClientID, l.member.ID) }
 
-// dropCitation cites the first record or snapshot that no longer lists the member.
-func (l *loss) dropCitation() diagnose.Citation {
-	if l.drop < 0 {
-		w := l.s.f.Evidence.Watcher
-		return facts.Cite(fmt.Sprintf("watcher.losses[%d]", l.watched),
-			fmt.Sprintf("%s was lost between %s and %s", l.name(), say.Clock(l.after), say.Clock(l.by)), w.Reading)
+// citeDrop cites the first record or snapshot that no longer lists the member.
+func (l *loss) citeDrop() diagnose.Citation {
+	if l.dropListing < 0 {
+		w := l.history.facts.Evidence.Watcher
+		return facts.Cite(fmt.Sprintf("watcher.losses[%d]", l.watcherLoss),
+			fmt.Sprintf("%s was lost between %s and %s", l.name(), say.Clock(l.droppedAfter), say.Clock(l.droppedBy)), w.Reading)
 	}
-	if l.rec >= 0 {
-		r := l.s.g.History.Records[l.rec]
-		return facts.Cite(diagnose.PathOfGroup(l.s.g.ID, fmt.Sprintf("history.records[%d]", l.rec)),
-			fmt.Sprintf("%s dropped out at %s", l.name(), say.Clock(r.At)), l.s.g.History.Reading)
+	if l.record >= 0 {
+		r := l.history.group.History.Records[l.record]
+		return facts.Cite(diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.records[%d]", l.record)),
+			fmt.Sprintf("%s dropped out at %s", l.name(), say.Clock(r.At)), l.history.group.History.Reading)
 	}
-	x := l.s.seen[l.drop]
+	x := l.history.listings[l.dropListing]
 	return facts.Cite(x.path, fmt.Sprintf("%s dropped out at %s", l.name(), say.Clock(x.from)), x.reading)
 }
 
 // citePartition cites since when a partition's committed offset has stood; nothing if its offsets weren't read.
 func (s *groupHistory) citePartition(of diagnose.TopicPartition) []diagnose.Citation {
-	i := slices.IndexFunc(s.g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.TopicPartition == of })
+	i := slices.IndexFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.TopicPartition == of })
 	if i < 0 {
 		return nil
 	}
-	p := s.g.Progress.Partitions[i]
+	p := s.group.Progress.Partitions[i]
 	words := "offset " + say.Count(p.Committed)
 	if p.Committed < 0 {
 		words = "no committed offset"
 	} else if !p.Still.IsZero() {
 		words += " since " + say.Clock(p.Still)
 	}
-	return []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(s.g.ID, fmt.Sprintf("progress.partitions[%d]", i)), of.Name()+": "+words, s.g.Progress.Reading)}
+	return []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("progress.partitions[%d]", i)), of.Name()+": "+words, s.group.Progress.Reading)}
 }
 
 // citeLogLines cites the first member's lines, and names all members where there are several.
 func (lost lossScope) citeLogLines() []diagnose.Citation {
-	out := lost[0].logCitations()
+	out := lost[0].citeOwnLogLines()
 	if names := lost.nameMembers(); len(names) > 1 {
 		out[0].Value += fmt.Sprintf("; %d members in all (%s)", len(lost), say.List(names))
 	}

@@ -8,7 +8,7 @@ import (
 
 // A consumer that dies with two stuck partitions may have died of either's record.
 func TestNoRecordIsSkippedWhileAnotherIsSuspect(t *testing.T) {
-	s := &groupHistory{g: &diagnose.Group{}}
+	s := &groupHistory{group: &diagnose.Group{}}
 	a, b, c, d := &loss{}, &loss{}, &loss{}, &loss{}
 	p := diagnose.PartitionProgress{Committed: 5, End: 9}
 	if s.isOnlySuspectRecord([]crashSite{{PartitionProgress: p, lost: []*loss{a, b}}, {PartitionProgress: p, lost: []*loss{a, b}}}) {

@@ -22,10 +22,10 @@ var sessionTimeout = lossCause{
 		Source: "Kafka GroupCoordinator heartbeat expiry; measured: silence 6.0 s of 6 s in 5 runs, error 25 on either heartbeat or commit (a race)",
 	},
 	// A long silence alone proves no poll breach, since slow survivors stretch any silence.
-	usual: true, returns: true, recurs: true, otherwise: "a frozen process leaves nothing else behind",
+	usual: true, returns: true, recurs: true, defaultReason: "a frozen process leaves nothing else behind",
 	cause: func(l *loss, n int) clause {
 		switch {
-		case l.gc.known && l.silentAtLeast() > 0 && l.gc.spent >= l.silentAtLeast():
+		case l.gc.known && l.minSilenceToExpire() > 0 && l.gc.spent >= l.minSilenceToExpire():
 			return clause{"garbage collection", "took too long"}
 		case l.pod.throttled >= throttledTotal:
 			return clause{"the CPU limit", "is too low"}
@@ -34,10 +34,10 @@ var sessionTimeout = lossCause{
 		}
 	},
 	describeCheck: func(l *loss) string {
-		if l.back == nil {
+		if l.rejoin == nil {
 			return "Whether its process still runs."
 		}
-		return fmt.Sprintf("“Session timed out” in the log of client %s. Written while it was away: the network failed. Just after: the process froze.", l.m.ClientID)
+		return fmt.Sprintf("“Session timed out” in the log of client %s. Written while it was away: the network failed. Just after: the process froze.", l.member.ClientID)
 	},
 }
 
@@ -59,7 +59,7 @@ func newGCView(l *loss) gcView {
 		if n := strings.ToLower(s.Labels["gc"]); strings.Contains(n, "cycle") || strings.Contains(n, "concurrent") {
 			continue
 		}
-		n, ok := spanGrowth(facts.Finite(s.Samples), l.quietSince(), l.by)
+		n, ok := spanGrowth(facts.Finite(s.Samples), l.silentSince(), l.droppedBy)
 		if !ok {
 			return gcView{}
 		}
@@ -73,9 +73,10 @@ func newGCView(l *loss) gcView {
 }
 
 // matchesSession says that a steady committer was out one session timeout after its last commit.
-func (l *loss) matchesSession() bool { return l.stoppedCommitting() && l.wasSilentForSession() }
+func (l *loss) matchesSession() bool { return l.hasReliableSilence() && l.wasSilentForSession() }
 
-// onlySessionFits says that it was out as its session expired, and that no timer of its own would make it leave then.
+// onlySessionFits reports whether the member was dropped as its session expired, and max.poll.interval.ms can't
+// have made it leave then.
 func (l *loss) onlySessionFits() bool {
-	return l.matchesSession() && (l.tooSoonForPoll() || l.noPollLimit())
+	return l.matchesSession() && (l.tooSoonForPollLimit() || l.lacksPollLimit())
 }

@@ -58,9 +58,9 @@ type lateBatch struct {
 	records float64
 }
 
-// lateIn are the batches of a partition that were not done in time. What runs out within a
-// lock duration was handed out together.
-func lateIn(samples []diagnose.Sample, from time.Time, lock time.Duration) []lateBatch {
+// findLateBatches returns a partition's batches whose locks expired. Expiries within one lock duration are one
+// batch.
+func findLateBatches(samples []diagnose.Sample, from time.Time, lock time.Duration) []lateBatch {
 	var out []lateBatch
 	for i := 1; i < len(samples); i++ {
 		n := samples[i].V - samples[i-1].V
@@ -78,6 +78,8 @@ func lateIn(samples []diagnose.Sample, from time.Time, lock time.Duration) []lat
 	return out
 }
 
+// judgeShareLock answers whether a share group's acquisition locks keep expiring, and works out a lock duration
+// and a batch size that would do.
 func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	if g.Locks == nil || !g.Locks.Usable() {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "how often locks ran out was not read")
@@ -85,7 +87,7 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	lock := time.Duration(shareSetting(g, "share.record.lock.duration.ms", int(shareLock/time.Millisecond))) * time.Millisecond
 	worst, most, latest := 0, []lateBatch(nil), time.Time{}
 	for i, p := range g.Locks.Partitions {
-		late := lateIn(p.RanOut, f.From(), lock)
+		late := findLateBatches(p.RanOut, f.From(), lock)
 		if len(late) > len(most) {
 			worst, most = i, late
 		}
@@ -125,7 +127,7 @@ func judgeShareLock(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	batch, need := lock, mostShareLock
 	seen := g.Locks.Partitions[worst].RanOut
 	scrape := seen[len(seen)-1].T.Sub(seen[0].T) / time.Duration(len(seen)-1)
-	if every := usualGap(most); every >= 2*scrape && aloneOn(g, g.Locks.Partitions[worst].TopicPartition) {
+	if every := usualGap(most); every >= 2*scrape && hasSingleConsumer(g, g.Locks.Partitions[worst].TopicPartition) {
 		batch, need = every, time.Duration(float64(every)/sizing.PollShare).Round(time.Second)
 		takes = fmt.Sprintf("Its consumer needs about %s for a batch, but the acquisition lock expires after %s.", say.Span(batch), say.Span(lock))
 	}
@@ -159,8 +161,8 @@ func shareSetting(g *diagnose.Group, name string, otherwise int) int {
 	return otherwise
 }
 
-// aloneOn says that one consumer has the partition to itself.
-func aloneOn(g *diagnose.Group, p diagnose.TopicPartition) bool {
+// hasSingleConsumer says that one consumer has the partition to itself.
+func hasSingleConsumer(g *diagnose.Group, p diagnose.TopicPartition) bool {
 	st, _ := facts.State(g)
 	n := 0
 	for _, m := range st.Members {

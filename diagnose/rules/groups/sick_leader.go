@@ -20,136 +20,135 @@ var sickLeader = lossCause{
 		Source:        "Kafka SocketServer mutes a connection while a request of it is answered; measured: Heartbeat 27 rose by 11, error 25 stayed 0, the leader ended as “haven't joined”",
 		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup, diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
-	rare: true, recurs: true, otherwise: "no rebalance was seen waiting for its leader",
+	rare: true, recurs: true, defaultReason: "no rebalance was seen waiting for its leader",
 	describeWait: func(l *loss) (string, string) {
-		wait := l.leaderWait().length
+		wait := l.findAssignmentWait().length
 		if wait == 0 {
-			wait = max(l.session(), l.sil.hi)
+			wait = max(l.sessionTimeout(), l.silence.longest)
 		}
 		return "The others waited " + say.Ago(wait) + " for it", ", then took over its partitions"
 	},
 	cause: says("it", "they", "sent no assignment as group leader"),
 	describeCheck: func(l *loss) string {
-		return fmt.Sprintf("“Removed dynamic members who haven't joined” in the broker's log around %s names who held up the others.", say.Clock(l.by))
+		return fmt.Sprintf("“Removed dynamic members who haven't joined” in the broker's log around %s names who held up the others.", say.Clock(l.droppedBy))
 	},
 	cites: func(l *loss) []diagnose.Citation {
 		var out []diagnose.Citation
-		if w := l.leaderWait(); w.at >= 0 {
-			x := l.s.seen[w.at]
+		if w := l.findAssignmentWait(); w.at >= 0 {
+			x := l.history.listings[w.at]
 			out = append(out, facts.Cite(x.path, fmt.Sprintf("CompletingRebalance for %s from %s", say.Span(w.length), say.Clock(x.from)), x.reading))
-		} else if l.generationGap() {
-			out = append(out, facts.Cite(diagnose.PathOfGroup(l.s.g.ID, "history.records"), "it led a rebalance that ended without an assignment", l.s.g.History.Reading))
+		} else if l.skippedGeneration() {
+			out = append(out, facts.Cite(diagnose.PathOfGroup(l.history.group.ID, "history.records"), "it led a rebalance that ended without an assignment", l.history.group.History.Reading))
 		}
-		if n, c := l.beats27(); n > 0 {
+		if n, c := l.countRebalanceInProgress(); n > 0 {
 			out = append(out, c)
 		}
 		return out
 	},
 	missing: func(l *loss) []string {
-		if n, _ := l.beats27(); n > 0 {
+		if n, _ := l.countRebalanceInProgress(); n > 0 {
 			return nil
 		}
 		return []string{logUnseen + "no REBALANCE_IN_PROGRESS at the coordinator can be told to be this group's"}
 	},
 }
 
-// led says that it led the group before the drop, by the group's last record
-// that names a leader. A leader that stays a member stays the leader.
-func (l *loss) led() bool {
-	h := l.s.g.History
+// wasGroupLeader reports whether the member was the leader in the last record before its drop that names one.
+func (l *loss) wasGroupLeader() bool {
+	h := l.history.group.History
 	for i := len(h.Records) - 1; i >= 0 && h.Usable(); i-- {
-		if r := h.Records[i]; i != l.rec && !r.At.After(l.by) && r.Leader != "" {
-			return r.Leader == l.m.ID
+		if r := h.Records[i]; i != l.record && !r.At.After(l.droppedBy) && r.Leader != "" {
+			return r.Leader == l.member.ID
 		}
 	}
 	return false
 }
 
-// leaderWaited says that the group waited for its leader to sync for about a session
-// timeout: its followers give up after their own. Looks bound the time in
-// CompletingRebalance from both sides.
-func (l *loss) leaderWaited() bool {
-	least := sampling
-	if l.session() > 0 {
-		least = max(l.silentAtLeast(), time.Second)
+// groupWaitedForAssignment reports whether snapshots show the group in CompletingRebalance for about a session
+// timeout, after which followers give up on their leader.
+func (l *loss) groupWaitedForAssignment() bool {
+	least := watcherInterval
+	if l.sessionTimeout() > 0 {
+		least = max(l.minSilenceToExpire(), time.Second)
 	}
-	w := l.leaderWait()
-	return l.s.classic() && w.at >= 0 && w.most >= least && w.length >= least/2
+	w := l.findAssignmentWait()
+	return l.history.isClassic() && w.at >= 0 && w.most >= least && w.length >= least/2
 }
 
-// completing is a time in CompletingRebalance: length is from the first look to
-// the last one that shows it, most from the look before to the look after.
-type completing struct {
+// assignmentWait is a time in CompletingRebalance: length from the first snapshot that shows it to the last,
+// most from the snapshot before to the one after.
+type assignmentWait struct {
 	length, most time.Duration
 	at           int
 }
 
-// leaderWait is the longest time for which the group was seen in
+// findAssignmentWait is the longest time for which the group was seen in
 // CompletingRebalance before the drop while this member was in it.
-func (l *loss) leaderWait() completing {
-	longest := completing{at: -1}
-	since := l.waitSince()
-	for i, x := range l.s.seen {
-		if x.state != "CompletingRebalance" || x.from.After(l.by) || x.until.Before(since) || !x.has(l.m.ID) {
+func (l *loss) findAssignmentWait() assignmentWait {
+	longest := assignmentWait{at: -1}
+	since := l.earliestWaitStart()
+	for i, x := range l.history.listings {
+		if x.state != "CompletingRebalance" || x.from.After(l.droppedBy) || x.until.Before(since) || !x.has(l.member.ID) {
 			continue
 		}
 		if d := x.until.Sub(x.from); longest.at < 0 || d > longest.length {
-			longest = completing{length: d, most: l.s.between(i), at: i}
+			longest = assignmentWait{length: d, most: l.history.spanAroundSnapshot(i), at: i}
 		}
 	}
 	return longest
 }
 
-// between is the time from the look before a snapshot to the look after it.
-func (s *groupHistory) between(i int) time.Duration {
-	from, to := s.seen[i].from, s.seen[i].until
+// spanAroundSnapshot is the time from the snapshot before listing i to the snapshot after it.
+func (s *groupHistory) spanAroundSnapshot(i int) time.Duration {
+	from, to := s.listings[i].from, s.listings[i].until
 	for k := i - 1; k >= 0; k-- {
-		if s.seen[k].rec < 0 {
-			from = s.seen[k].until
+		if s.listings[k].record < 0 {
+			from = s.listings[k].until
 			break
 		}
 	}
-	for k := i + 1; k < len(s.seen); k++ {
-		if s.seen[k].rec < 0 {
-			to = s.seen[k].from
+	for k := i + 1; k < len(s.listings); k++ {
+		if s.listings[k].record < 0 {
+			to = s.listings[k].from
 			break
 		}
 	}
 	return to.Sub(from)
 }
 
-// waitSince is how far back the wait for a leader can have begun.
-func (l *loss) waitSince() time.Time {
-	if l.rebalance() == 0 {
-		return facts.Earliest(l.by, l.s.f.From())
+// earliestWaitStart is how far back the wait for a leader can have begun.
+func (l *loss) earliestWaitStart() time.Time {
+	if l.rebalanceTimeout() == 0 {
+		return facts.Earliest(l.droppedBy, l.history.facts.From())
 	}
-	return l.by.Add(-l.session() - l.rebalance() - time.Minute)
+	return l.droppedBy.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
 }
 
-// beats27 counts REBALANCE_IN_PROGRESS on heartbeats since the group waited.
-func (l *loss) beats27() (float64, diagnose.Citation) {
-	b := l.s.coordinator()
-	if b == nil || l.s.busyErrors {
+// countRebalanceInProgress counts REBALANCE_IN_PROGRESS on heartbeats since the group waited.
+func (l *loss) countRebalanceInProgress() (float64, diagnose.Citation) {
+	b := l.history.coordinator()
+	if b == nil || l.history.noisyErrors {
 		return 0, diagnose.Citation{}
 	}
-	n := b.Counter(diagnose.SignalHeartbeat27).Increase(l.waitSince(), l.by.Add(time.Minute))
+	n := b.Counter(diagnose.SignalHeartbeat27).Increase(l.earliestWaitStart(), l.droppedBy.Add(time.Minute))
 	return n, b.Cite(diagnose.SignalHeartbeat27, fmt.Sprintf("%s REBALANCE_IN_PROGRESS on Heartbeat at broker %d: followers were alive and waiting", say.Count(n), b.ID))
 }
 
-// leaderByRecords says that it led a generation that was never written down, which takes the leader's
-// SyncGroup, while nobody committed. One that stays away may have died instead, unless the group
-// waited for both timeouts in turn: then its heartbeats went on.
-func (l *loss) leaderByRecords() bool {
-	if !l.generationGap() || !l.led() || l.session() == 0 {
+// ledUnfinishedRebalance reports whether the member led a generation that has no record, so it never sent the
+// assignment, and nobody committed meanwhile. If it stays away it may have died instead, unless the group waited
+// for both of its timeouts.
+func (l *loss) ledUnfinishedRebalance() bool {
+	if !l.skippedGeneration() || !l.wasGroupLeader() || l.sessionTimeout() == 0 {
 		return false
 	}
-	if l.longGone() {
-		return l.still.known && !l.s.change(l.rec).fresh && l.still.length >= l.rebalance()+l.silentAtLeast()
+	if l.isLongGone() {
+		return l.standstill.known && !l.history.compareRecords(l.record).hasNewMember && l.standstill.length >= l.rebalanceTimeout()+l.minSilenceToExpire()
 	}
-	return l.survivors > 0 && l.sil.known && longestPause(l.s.commitTimes, l.sil.last, l.by) >= max(l.silentAtLeast(), 3*l.s.usualCommit)
+	return l.survivors > 0 && l.silence.known && longestPause(l.history.commitTimes, l.silence.lastCommit, l.droppedBy) >= max(l.minSilenceToExpire(), 3*l.history.usualCommit)
 }
 
-// generationGap says that a rebalance never ended. Two members that join at once make a gap as well.
-func (l *loss) generationGap() bool {
-	return l.rec > 0 && l.s.classic() && l.s.g.History.Records[l.rec].Generation-l.s.g.History.Records[l.rec-1].Generation > 1
+// skippedGeneration reports whether the record that drops the member skips a generation: a rebalance never
+// ended, or two members joined at once.
+func (l *loss) skippedGeneration() bool {
+	return l.record > 0 && l.history.isClassic() && l.history.group.History.Records[l.record].Generation-l.history.group.History.Records[l.record-1].Generation > 1
 }

@@ -14,9 +14,9 @@ import (
 // sameRequest joins the commits of one request.
 const sameRequest = 100 * time.Millisecond
 
-// handOver is how long after a rebalance a commit may still be the former owner's: Kafka accepts one for
+// lateCommitSpan is how long after a rebalance a commit may still be the former owner's: Kafka accepts one for
 // any partition, and kafka-go sends the last ones of an assignment in the next generation.
-const handOver = 2 * time.Second
+const lateCommitSpan = 2 * time.Second
 
 // commitOwners tells for each commit which member held its partition then.
 func commitOwners(g *diagnose.Group) []string {
@@ -56,16 +56,16 @@ func inOneRequest(earlier, later time.Time) bool {
 	return later.Equal(earlier) || later.Sub(earlier) <= sameRequest
 }
 
-// requests are the distinct commit requests of a member in (from, to], by the
+// listCommitRequests are the distinct commit requests of a member in (from, to], by the
 // index of one commit each.
-func (s *groupHistory) requests(id string, from, to time.Time) []int {
+func (s *groupHistory) listCommitRequests(id string, from, to time.Time) []int {
 	var out []int
 	for _, i := range s.owned[id] {
-		c := &s.g.History.Commits[i]
+		c := &s.group.History.Commits[i]
 		if !c.At.After(from) || c.At.After(to) {
 			continue
 		}
-		if n := len(out); n > 0 && inOneRequest(s.g.History.Commits[out[n-1]].At, c.At) {
+		if n := len(out); n > 0 && inOneRequest(s.group.History.Commits[out[n-1]].At, c.At) {
 			out[n-1] = i
 			continue
 		}
@@ -76,51 +76,51 @@ func (s *groupHistory) requests(id string, from, to time.Time) []int {
 
 // measureSilence measures the member's silence and narrows the moment of its drop.
 func (l *loss) measureSilence() {
-	l.sil = silence{commit: -1, served: -1, join: -1}
-	if !l.s.hasRecords() {
+	l.silence = silence{commit: -1, survivorCommit: -1, rejoinTime: -1}
+	if !l.history.hasRecords() {
 		return
 	}
-	own := l.s.requests(l.m.ID, time.Time{}, l.by)
-	if len(own) > 0 && (l.survivors <= 0 || l.commitAt(own[len(own)-1]).Sub(l.joined) >= handOver) {
-		l.sil.known = true
-		l.sil.commit = own[len(own)-1]
-		l.sil.last = l.s.g.History.Commits[l.sil.commit].At
-		l.sil.rhythm = l.longestGap(own, time.Time{})
+	own := l.history.listCommitRequests(l.member.ID, time.Time{}, l.droppedBy)
+	if len(own) > 0 && (l.survivors <= 0 || l.commitAt(own[len(own)-1]).Sub(l.joined) >= lateCommitSpan) {
+		l.silence.known = true
+		l.silence.commit = own[len(own)-1]
+		l.silence.lastCommit = l.history.group.History.Commits[l.silence.commit].At
+		l.silence.commitInterval = l.longestCommitInterval(own, time.Time{})
 	}
-	if l.unread() {
-		l.sil.known = false
+	if l.droppedAfterLogWasRead() {
+		l.silence.known = false
 		return
 	}
-	l.boundJoin()
-	l.sil.idle = l.nothingToDo()
-	if l.sil.known {
-		l.sil.lo, l.sil.hi = max(0, l.after.Sub(l.sil.last)), max(0, l.by.Sub(l.sil.last))
+	l.narrowDropTime()
+	l.silence.idle = l.hadNoRecordsToCommit()
+	if l.silence.known {
+		l.silence.shortest, l.silence.longest = max(0, l.droppedAfter.Sub(l.silence.lastCommit)), max(0, l.droppedBy.Sub(l.silence.lastCommit))
 	}
 	l.findSurvivorCommits()
-	l.still = l.stillness()
+	l.standstill = l.measureStandstill()
 }
 
-// unread says that the drop was seen after the log had been read: the member may
-// have committed, and left, in between. One that had been silent for far longer than
-// usual by then did not do both in the moment between the two reads of one look.
-func (l *loss) unread() bool {
-	asOf := l.s.g.History.AsOf
-	if l.rec >= 0 || asOf.IsZero() || !asOf.Before(l.by) {
+// droppedAfterLogWasRead reports whether the member may have committed between the read of __consumer_offsets
+// and its drop, so that its silence is unknown. That is unlikely if it had long been silent and the drop came
+// within a second.
+func (l *loss) droppedAfterLogWasRead() bool {
+	asOf := l.history.group.History.AsOf
+	if l.record >= 0 || asOf.IsZero() || !asOf.Before(l.droppedBy) {
 		return false
 	}
-	silent := l.sil.known && l.sil.rhythm > 0 && asOf.Sub(l.sil.last) > 3*l.sil.rhythm
-	return !silent || l.by.Sub(asOf) > skew
+	silent := l.silence.known && l.silence.commitInterval > 0 && asOf.Sub(l.silence.lastCommit) > 3*l.silence.commitInterval
+	return !silent || l.droppedBy.Sub(asOf) > clockSkew
 }
 
-// longestGap is the longest time between requests, the last dozen only; with
-// an end, the time from the last one to it counts too.
-func (l *loss) longestGap(reqs []int, end time.Time) time.Duration {
-	reqs = reqs[max(0, len(reqs)-rhythmRequests):]
+// longestCommitInterval is the longest time between the last dozen commit requests. If end is set, the time from
+// the last request to it counts too.
+func (l *loss) longestCommitInterval(reqs []int, end time.Time) time.Duration {
+	reqs = reqs[max(0, len(reqs)-intervalRequests):]
 	var gap time.Duration
 	for i := 1; i < len(reqs); i++ {
 		gap = max(gap, l.commitAt(reqs[i]).Sub(l.commitAt(reqs[i-1])))
 	}
-	if len(reqs) < minRhythm && end.IsZero() {
+	if len(reqs) < minCommitRequests && end.IsZero() {
 		return 0
 	}
 	if !end.IsZero() && len(reqs) > 0 {
@@ -130,42 +130,40 @@ func (l *loss) longestGap(reqs []int, end time.Time) time.Duration {
 }
 
 const (
-	// rhythmRequests is how far back a member's rhythm is looked for.
-	rhythmRequests = 12
-	// minRhythm is the number of requests below which there is no rhythm.
-	minRhythm = 3
+	// intervalRequests is how many of a member's last commit requests give its commit interval.
+	intervalRequests = 12
+	// minCommitRequests is the number of requests below which the interval is unknown.
+	minCommitRequests = 3
 )
 
-func (l *loss) commitAt(i int) time.Time { return l.s.g.History.Commits[i].At }
+func (l *loss) commitAt(i int) time.Time { return l.history.group.History.Commits[i].At }
 
-// boundJoin bounds the others' time to rejoin, and with it the moment of the
-// drop from below: it lies at most that long before the end of the join phase.
-func (l *loss) boundJoin() {
-	if l.rec < 0 {
+// narrowDropTime narrows when the member was dropped. Its record is written once the survivors have rejoined, so
+// the drop lies at most their rejoin time before that.
+func (l *loss) narrowDropTime() {
+	if l.record < 0 {
 		return
 	}
-	end := settledAt(l.s.g.History, l.rec)
-	l.by = facts.Earliest(l.by, end)
-	l.sil.join = l.joinBound(end)
-	if l.sil.join >= 0 {
-		l.after = facts.Latest(l.after, end.Add(-l.sil.join))
+	end := settledAt(l.history.group.History, l.record)
+	l.droppedBy = facts.Earliest(l.droppedBy, end)
+	l.silence.rejoinTime = l.estimateRejoinTime(end)
+	if l.silence.rejoinTime >= 0 {
+		l.droppedAfter = facts.Latest(l.droppedAfter, end.Add(-l.silence.rejoinTime))
 	}
-	l.after = facts.Earliest(l.after, l.by)
+	l.droppedAfter = facts.Earliest(l.droppedAfter, l.droppedBy)
 }
 
-// joinBound is the survivors' longest gap between commits around the drop plus
-// a heartbeat: a survivor hears of the rebalance at its next heartbeat and
-// rejoins at its next poll. It is never above the rebalance timeout. A KIP-848
-// group waits for nobody.
-func (l *loss) joinBound(end time.Time) time.Duration {
-	if epochs(l.s.g.History, l.rec) {
+// estimateRejoinTime is the longest that the survivors can have taken to rejoin: their commit interval plus a
+// heartbeat, at most the rebalance timeout. It is 0 under KIP-848, and negative if unknown.
+func (l *loss) estimateRejoinTime(end time.Time) time.Duration {
+	if isKIP848Record(l.history.group.History, l.record) {
 		return 0
 	}
 	limit := time.Duration(-1)
-	if l.rebalance() > 0 {
-		limit = l.rebalance()
+	if l.rebalanceTimeout() > 0 {
+		limit = l.rebalanceTimeout()
 	}
-	stayed := l.s.change(l.rec).stayed
+	stayed := l.history.compareRecords(l.record).stayed
 	if len(stayed) == 0 {
 		return 0 // an empty group is written down at once
 	}
@@ -174,34 +172,34 @@ func (l *loss) joinBound(end time.Time) time.Duration {
 		if len(m.Partitions) == 0 {
 			continue // nothing to process: it polls all the time
 		}
-		from := l.sil.last
+		from := l.silence.lastCommit
 		if from.IsZero() {
-			from = end.Add(-2 * max(l.rebalance(), l.session()))
+			from = end.Add(-2 * max(l.rebalanceTimeout(), l.sessionTimeout()))
 		}
-		reqs := l.s.requests(m.ID, from.Add(-max(l.session(), 10*time.Second)), end)
+		reqs := l.history.listCommitRequests(m.ID, from.Add(-max(l.sessionTimeout(), 10*time.Second)), end)
 		if len(reqs) == 0 {
 			return limit
 		}
-		gap = max(gap, l.longestGap(reqs, end))
+		gap = max(gap, l.longestCommitInterval(reqs, end))
 	}
-	gap += l.heartbeat()
+	gap += l.heartbeatInterval()
 	if limit >= 0 {
 		return min(gap, limit)
 	}
 	return gap
 }
 
-// nothingToDo says that the next owner found the offsets where the member had
-// left them.
-func (l *loss) nothingToDo() bool {
+// hadNoRecordsToCommit reports whether the next owners of its partitions first committed the same offsets as the
+// member had.
+func (l *loss) hadNoRecordsToCommit() bool {
 	before, done := map[diagnose.TopicPartition]int64{}, map[diagnose.TopicPartition]bool{}
-	for i, c := range l.s.g.History.Commits {
-		if l.s.owners[i] == l.m.ID {
+	for i, c := range l.history.group.History.Commits {
+		if l.history.owners[i] == l.member.ID {
 			before[c.TopicPartition] = c.Offset
 			continue
 		}
 		was, held := before[c.TopicPartition]
-		if !held || done[c.TopicPartition] || !c.At.After(l.after) {
+		if !held || done[c.TopicPartition] || !c.At.After(l.droppedAfter) {
 			continue
 		}
 		done[c.TopicPartition] = true
@@ -212,34 +210,34 @@ func (l *loss) nothingToDo() bool {
 	return len(done) > 0
 }
 
-// quietSince is the last sign of life of the member: its last commit, or its
+// silentSince is the last sign of life of the member: its last commit, or its
 // join if it never committed. Where neither is known, the drop less a session
 // timeout stands for it.
-func (l *loss) quietSince() time.Time {
+func (l *loss) silentSince() time.Time {
 	switch {
-	case l.sil.known:
-		return l.sil.last
+	case l.silence.known:
+		return l.silence.lastCommit
 	case !l.joined.IsZero():
 		return l.joined
 	default:
-		return l.after.Add(-max(l.session(), 10*time.Second))
+		return l.droppedAfter.Add(-max(l.sessionTimeout(), 10*time.Second))
 	}
 }
 
-// lastActive is quietSince, or the later rebalance that a classic member took part in.
+// lastActive is silentSince, or the last rebalance that a classic member took part in if that is later.
 func (l *loss) lastActive() time.Time {
-	if at := l.assignedAt(); l.s.classic() && !at.IsZero() {
-		return facts.Latest(at, l.sil.last)
+	if at := l.assignedAt(); l.history.isClassic() && !at.IsZero() {
+		return facts.Latest(at, l.silence.lastCommit)
 	}
-	return l.quietSince()
+	return l.silentSince()
 }
 
-// findSurvivorCommits looks for commits of others that were accepted while the member
-// was silent.
+// findSurvivorCommits records whether another member committed all through this one's silence, which shows that
+// the coordinator was healthy.
 func (l *loss) findSurvivorCommits() {
-	from := l.quietSince()
-	for _, m := range l.others() {
-		reqs := l.s.requests(m, from, l.by)
+	from := l.silentSince()
+	for _, m := range l.listOtherMembers() {
+		reqs := l.history.listCommitRequests(m, from, l.droppedBy)
 		if len(reqs) == 0 {
 			continue
 		}
@@ -247,102 +245,100 @@ func (l *loss) findSurvivorCommits() {
 		for i := 1; i < len(reqs); i++ {
 			gap = max(gap, l.commitAt(reqs[i]).Sub(l.commitAt(reqs[i-1])))
 		}
-		gap = max(gap, l.after.Sub(l.commitAt(reqs[len(reqs)-1])))
-		if l.session() > 0 && gap < l.silentAtLeast() {
-			l.sil.served, l.sil.steady = reqs[len(reqs)-1], true
+		gap = max(gap, l.droppedAfter.Sub(l.commitAt(reqs[len(reqs)-1])))
+		if l.sessionTimeout() > 0 && gap < l.minSilenceToExpire() {
+			l.silence.survivorCommit, l.silence.survivorsCommitted = reqs[len(reqs)-1], true
 			return
 		}
 	}
 }
 
-// others are the ids of the members beside this one in the last listing.
-func (l *loss) others() []string {
-	if l.last < 0 {
+// listOtherMembers are the ids of the members beside this one in the last listing.
+func (l *loss) listOtherMembers() []string {
+	if l.lastListing < 0 {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(l.s.seen[l.last].ids), func(id string) bool { return id == l.m.ID })
+	return slices.DeleteFunc(slices.Clone(l.history.listings[l.lastListing].ids), func(id string) bool { return id == l.member.ID })
 }
 
 // leftAfterJoining says that it never committed, and was out sooner after a rebalance than its session can expire.
 func (l *loss) leftAfterJoining() bool {
 	at := l.assignedAt()
-	return l.s.classic() && l.sil.commit < 0 && !at.IsZero() && l.by.Sub(at) < min(l.silentAtLeast(), l.rebalance()-pollSlack)
+	return l.history.isClassic() && l.silence.commit < 0 && !at.IsZero() && l.droppedBy.Sub(at) < min(l.minSilenceToExpire(), l.rebalanceTimeout()-pollSlack)
 }
 
-// leftAtOnce says that the member was dropped sooner after its last commit than
+// leftRightAfterCommit says that the member was dropped sooner after its last commit than
 // any timeout allows, so that it must have left or been removed.
-func (l *loss) leftAtOnce() bool {
-	return l.sil.known && l.session() > 0 && l.sil.hi < l.silentAtLeast()
+func (l *loss) leftRightAfterCommit() bool {
+	return l.silence.known && l.sessionTimeout() > 0 && l.silence.longest < l.minSilenceToExpire()
 }
 
-// brokeRhythm says that the silence was far longer than its usual time between
-// commits: a client that closes commits first and would not be silent.
-func (l *loss) brokeRhythm() bool {
-	return l.sil.known && !l.sil.idle && l.sil.rhythm > 0 && l.sil.lo > 3*l.sil.rhythm
+// missedCommits reports whether the member was silent for more than three of its commit intervals while it had
+// records to commit.
+func (l *loss) missedCommits() bool {
+	return l.silence.known && !l.silence.idle && l.silence.commitInterval > 0 && l.silence.shortest > 3*l.silence.commitInterval
 }
 
-// stoppedCommitting says that its silence can be held against its timers as it is: it broke
-// the member's rhythm, and no slow survivor stretched it.
-func (l *loss) stoppedCommitting() bool {
-	return l.session() > 0 && l.brokeRhythm() && (l.sil.join == 0 || l.sil.steady)
+// hasReliableSilence reports whether the member's silence can be compared with its timeouts: it missed commits,
+// and no slow survivor delayed the record of its drop.
+func (l *loss) hasReliableSilence() bool {
+	return l.sessionTimeout() > 0 && l.missedCommits() && (l.silence.rejoinTime == 0 || l.silence.survivorsCommitted)
 }
 
-// noticedWithin is how much longer than the timer a silence usually is: the last commit is up to an
+// detectionDelay is how much longer than the timer a silence usually is: the last commit is up to an
 // interval old, and the survivors learn of the rebalance at their next heartbeat.
-func (l *loss) noticedWithin() time.Duration {
-	return l.sil.rhythm + min(l.heartbeat(), defaultHeartbeat) + skew
+func (l *loss) detectionDelay() time.Duration {
+	return l.silence.commitInterval + min(l.heartbeatInterval(), defaultHeartbeat) + clockSkew
 }
 
-// pastSession says that its session would have run out long before, had the
-// whole process been silent. Where it committed too rarely to have a rhythm, a second
-// session stands for that.
-func (l *loss) pastSession() bool {
-	if l.session() == 0 || !l.sil.known || l.sil.idle {
+// outlivedSession reports whether the member was silent for so much longer than its session timeout that its
+// heartbeats must have gone on. Without a known commit interval that takes two session timeouts.
+func (l *loss) outlivedSession() bool {
+	if l.sessionTimeout() == 0 || !l.silence.known || l.silence.idle {
 		return false
 	}
-	if l.sil.rhythm == 0 {
-		return l.sil.lo > 2*l.session()+l.heartbeat()
+	if l.silence.commitInterval == 0 {
+		return l.silence.shortest > 2*l.sessionTimeout()+l.heartbeatInterval()
 	}
-	return l.brokeRhythm() && l.sil.lo > l.session()+l.sil.rhythm+l.heartbeat()
+	return l.missedCommits() && l.silence.shortest > l.sessionTimeout()+l.silence.commitInterval+l.heartbeatInterval()
 }
 
-// longGone says that it has been away for longer than a pause explains: twice
-// the session timeout after the drop, so three since it fell silent, and longer than last time.
-func (l *loss) longGone() bool {
-	if l.back != nil || l.logged() {
+// isLongGone reports whether the member has been gone for longer than a pause explains: two session timeouts,
+// and half as long again as its last absence.
+func (l *loss) isLongGone() bool {
+	if l.rejoin != nil || l.isFromLogOnly() {
 		return false
 	}
-	pause := 2 * cmp.Or(l.session(), defaultSession)
-	if before := l.findPrevious(); before != nil && !before.leftAtOnce() {
-		pause = max(pause, before.back.at.Sub(before.by)*3/2)
+	pause := 2 * cmp.Or(l.sessionTimeout(), defaultSession)
+	if before := l.findPreviousLoss(); before != nil && !before.leftRightAfterCommit() {
+		pause = max(pause, before.rejoin.at.Sub(before.droppedBy)*3/2)
 	}
-	return l.away() > pause
+	return l.timeSinceDrop() > pause
 }
 
-// sampling is how far apart two looks at a group may be: the watcher lists
-// groups every 10 s.
-const sampling = 10 * time.Second
+// watcherInterval is how often the watcher lists the groups.
+const watcherInterval = 10 * time.Second
 
 // exactWithin allows for the watcher's 10 s, and for records that follow the survivors' rejoin.
 const exactWithin = 12 * time.Second
 
-// words writes the silence as an interval, or as one number where it is one.
-func (x silence) words() string {
-	if x.hi-x.lo < 1500*time.Millisecond || say.Seconds(x.lo) == say.Seconds(x.hi) {
-		return say.Seconds(x.hi)
+// format writes the silence as an interval, or as one number where it is one.
+func (x silence) format() string {
+	if x.longest-x.shortest < 1500*time.Millisecond || say.Seconds(x.shortest) == say.Seconds(x.longest) {
+		return say.Seconds(x.longest)
 	}
-	if x.lo < time.Second {
-		return "at most " + say.Seconds(x.hi)
+	if x.shortest < time.Second {
+		return "at most " + say.Seconds(x.longest)
 	}
-	return fmt.Sprintf("%s to %s", say.Seconds(x.lo), say.Seconds(x.hi))
+	return fmt.Sprintf("%s to %s", say.Seconds(x.shortest), say.Seconds(x.longest))
 }
 
-// before says how long before the drop the last commit was.
-func (x silence) before() string {
-	if x.hi < 50*time.Millisecond {
+// describeLastCommit says how long before the drop the last commit was.
+func (x silence) describeLastCommit() string {
+	if x.longest < 50*time.Millisecond {
 		return "right before it dropped out"
 	}
-	return x.words() + " before it dropped out"
+	return x.format() + " before it dropped out"
 }
 
 // A member's timeouts, as far as a source shows them. 0 = not known.
@@ -358,73 +354,70 @@ const (
 	defaultGroupBeat = 5 * time.Second
 )
 
-func ms(n int32) time.Duration { return time.Duration(max(0, n)) * time.Millisecond }
+func millis(n int32) time.Duration { return time.Duration(max(0, n)) * time.Millisecond }
 
-// session is how long the coordinator waits for a heartbeat.
-func (l *loss) session() time.Duration { return ms(l.m.SessionTimeoutMS) }
+// sessionTimeout is how long the coordinator waits for a heartbeat.
+func (l *loss) sessionTimeout() time.Duration { return millis(l.member.SessionTimeoutMS) }
 
-// rebalance is how long it waits for the member to rejoin: max.poll.interval.ms of Java
-// and librdkafka.
-func (l *loss) rebalance() time.Duration { return ms(l.m.RebalanceTimeoutMS) }
+// rebalanceTimeout is how long the coordinator waits for the member to rejoin. Java and librdkafka set it to
+// max.poll.interval.ms.
+func (l *loss) rebalanceTimeout() time.Duration { return millis(l.member.RebalanceTimeoutMS) }
 
-// heartbeat is the heartbeat interval that the rules reckon with: what a KIP-848
+// heartbeatInterval is the heartbeat interval that the rules reckon with: what a KIP-848
 // group is set to, else a third of the session timeout, which clients are told not to
 // go above (KIP-62).
-func (l *loss) heartbeat() time.Duration {
-	if n := l.setHeartbeat(); n > 0 {
+func (l *loss) heartbeatInterval() time.Duration {
+	if n := l.configuredHeartbeat(); n > 0 {
 		return n
 	}
-	return l.session() / 3
+	return l.sessionTimeout() / 3
 }
 
-// setHeartbeat is the heartbeat interval where a source shows it: that of a KIP-848
+// configuredHeartbeat is the heartbeat interval where a source shows it: that of a KIP-848
 // group is a setting, a classic client's is in no record.
-func (l *loss) setHeartbeat() time.Duration {
-	if l.s.classic() {
+func (l *loss) configuredHeartbeat() time.Duration {
+	if l.history.isClassic() {
 		return 0
 	}
-	if n := ms(l.s.serverSetting("consumer.heartbeat.interval.ms")); n < l.session() {
+	if n := millis(l.history.serverSetting("consumer.heartbeat.interval.ms")); n < l.sessionTimeout() {
 		return n
 	}
 	return 0
 }
 
-// usualHeartbeat is the interval of whoever does not set it.
-func (l *loss) usualHeartbeat() time.Duration {
-	if l.s.classic() {
+// defaultHeartbeatInterval is the default of the group's protocol.
+func (l *loss) defaultHeartbeatInterval() time.Duration {
+	if l.history.isClassic() {
 		return defaultHeartbeat
 	}
 	return defaultGroupBeat
 }
 
-// longestHeartbeat is the interval that bounds the pause which ends a session, and where
-// it is from. Where no source shows it, it is the longest that is likely: a third of the
-// session (KIP-62), and not below the default, which many leave alone when they shorten
-// the session.
+// longestHeartbeat returns the longest heartbeat interval to reckon with, and where that is from: the setting if
+// one shows it, else a third of the session timeout (KIP-62) but at least the clients' default.
 func (l *loss) longestHeartbeat() (time.Duration, string) {
-	third := l.session() / 3
-	switch n := l.setHeartbeat(); {
+	third := l.sessionTimeout() / 3
+	switch n := l.configuredHeartbeat(); {
 	case n > 0:
 		return n, "the setting of the group or its broker"
-	case l.s.classic() && third < defaultHeartbeat && l.session() > defaultHeartbeat:
+	case l.history.isClassic() && third < defaultHeartbeat && l.sessionTimeout() > defaultHeartbeat:
 		return defaultHeartbeat, "not in any record; this is the clients' default"
 	default:
-		return third, "not in any record; a third of the session at most, as Kafka asks, " + say.Seconds(l.usualHeartbeat()) + " by default"
+		return third, "not in any record; a third of the session at most, as Kafka asks, " + say.Seconds(l.defaultHeartbeatInterval()) + " by default"
 	}
 }
 
-// silentAtLeast is the shortest silence that lets a session run out: the
+// minSilenceToExpire is the shortest silence that lets a session run out: the
 // session timeout less one heartbeat interval.
-func (l *loss) silentAtLeast() time.Duration { return l.session() - l.heartbeat() }
+func (l *loss) minSilenceToExpire() time.Duration { return l.sessionTimeout() - l.heartbeatInterval() }
 
-// surelySilent is the shortest standstill that ends a session with the heartbeat
-// interval that is set, or else the default one: 42 s of 45 s. With a longer interval,
-// which no record shows, less is enough; then it is not sure.
-func (l *loss) surelySilent() time.Duration {
-	if n := l.setHeartbeat(); n > 0 {
-		return l.session() - n
+// silenceSureToExpire is the pause that surely expires the session, with the configured or the default heartbeat
+// interval: 42 s of 45 s.
+func (l *loss) silenceSureToExpire() time.Duration {
+	if n := l.configuredHeartbeat(); n > 0 {
+		return l.sessionTimeout() - n
 	}
-	return l.session() - min(l.heartbeat(), l.usualHeartbeat())
+	return l.sessionTimeout() - min(l.heartbeatInterval(), l.defaultHeartbeatInterval())
 }
 
 // syncSlack is how much later than its rebalance timeout a pending member can
@@ -437,8 +430,9 @@ const pollSlack = 500 * time.Millisecond
 // defaultRebalance is the rebalance timeout of franz-go, Sarama and Connect.
 const defaultRebalance = 60 * time.Second
 
-// wasSilentForSession also holds where the session is too short to break a rhythm: 10 s, with a commit every 5 s.
+// wasSilentForSession reports whether the member was dropped about one session timeout after its last commit.
+// Unlike matchesSession it also holds for a session of only two commit intervals.
 func (l *loss) wasSilentForSession() bool {
-	return l.session() > 0 && l.sil.known && !l.sil.idle && l.sil.rhythm > 0 && l.sil.rhythm < l.session() &&
-		l.sil.hi >= l.surelySilent()-skew && l.sil.hi <= l.session()+l.noticedWithin()
+	return l.sessionTimeout() > 0 && l.silence.known && !l.silence.idle && l.silence.commitInterval > 0 && l.silence.commitInterval < l.sessionTimeout() &&
+		l.silence.longest >= l.silenceSureToExpire()-clockSkew && l.silence.longest <= l.sessionTimeout()+l.detectionDelay()
 }

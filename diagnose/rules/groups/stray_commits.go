@@ -49,6 +49,8 @@ const (
 	strayLeast   = 2 * time.Minute
 )
 
+// judgeStrayCommits looks for commits from outside a group: first for groups whose reader is locked out, then at
+// each other broker in scope.
 func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	named := map[int32]bool{}
@@ -58,15 +60,15 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 		}
 	}
 	for _, b := range f.Brokers {
-		subject, ok := f.scopeOf(b)
+		subject, ok := f.findErrorSubject(b)
 		if !ok || named[b.ID] || f.Evidence.Target.Topic != "" {
 			continue
 		}
-		o := f.judgeStray(b)
+		o := f.judgeRejectedCommits(b)
 		if s, _ := f.HealthOf(subject).Sign(diagnose.SignUnread); o.Answer == diagnose.Yes && s.State == diagnose.Unwell {
 			o = diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: "the rejected commits didn't begin with the group's trouble"}
 		}
-		if g := f.SubjectGroup(subject); o.Answer == diagnose.Yes && g != nil && g.Progress.Usable() && !f.isAloneAt(b.ID) && !f.Evidence.AlertMeasure().Has(measure.RequestErrors) {
+		if g := f.SubjectGroup(subject); o.Answer == diagnose.Yes && g != nil && g.Progress.Usable() && !f.hasSingleGroup(b.ID) && !f.Evidence.AlertMeasure().Has(measure.RequestErrors) {
 			o = diagnose.Excluded("broker %d rejects commits of some group, and nothing in this one's offsets points to it", b.ID)
 		}
 		// Who asks about a broker's fetch sessions asks about no group.
@@ -87,15 +89,15 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 	return out
 }
 
-// isAloneAt says that a coordinator is known to have a single group.
-func (f *Membership) isAloneAt(broker int32) bool {
-	kept, hurt, _ := groupsAt(f.Facts, broker)
+// hasSingleGroup says that a coordinator is known to have a single group.
+func (f *Membership) hasSingleGroup(broker int32) bool {
+	kept, hurt, _ := countGroupsAt(f.Facts, broker)
 	return kept+hurt == 1
 }
 
 // describeLockout reports a reader that committed without joining until the group got members.
 func (f *Membership) describeLockout(g *diagnose.Group, e facts.GroupError) diagnose.Outcome {
-	n, first, last := facts.Total(e.Steps), e.Steps[0].At, lastStep(e.Steps)
+	n, first, last := facts.Total(e.Steps), e.Steps[0].At, lastStepTime(e.Steps)
 	lag, _ := health.FormatLag(g, f.At())
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID),
@@ -126,7 +128,8 @@ func (f *Membership) describeLockout(g *diagnose.Group, e facts.GroupError) diag
 	return o
 }
 
-// strayCommitsCover lets only a reader that is locked out account for lag.
+// strayCommitsCover reports whether stray commits explain a finding: only a locked-out reader does, in its own
+// group.
 func strayCommitsCover(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 	_, lockedOut := cause.Fact("topic")
 	return lockedOut && cause.Subject == symptom.Subject
@@ -138,34 +141,36 @@ func StrayUnseen(broker string) diagnose.Outcome {
 	return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedBrokerMetrics}, Because: "commits that " + broker + " refuses show in its error counters only, which could not be read"}
 }
 
-func (f *Membership) judgeStray(b *facts.Broker) diagnose.Outcome {
+// judgeRejectedCommits answers whether a broker's UNKNOWN_MEMBER_ID errors on commits come from a client that is
+// no member.
+func (f *Membership) judgeRejectedCommits(b *facts.Broker) diagnose.Outcome {
 	c := b.Counter(diagnose.SignalOffsetCommit25)
 	if !f.Evidence.Metrics.Usable() || !c.Known || !b.Fresh() {
 		if f.NotApacheKafka() {
-			return diagnose.Excluded("%s", f.notApplicable())
+			return diagnose.Excluded("%s", f.describeOtherCoordinator())
 		}
 		return StrayUnseen(b.Subject())
 	}
 	steps := c.Within(f.From(), f.At())
-	n, last := facts.Total(steps), lastStep(steps)
-	held := f.heldAt(b.ID)
-	hidden := f.hidden(b.ID)
+	n, last := facts.Total(steps), lastStepTime(steps)
+	held := f.countHeldPartitions(b.ID)
+	hidden := f.findGroupWithUnknownPast(b.ID)
 	if hidden != nil {
 		// A member that was lost before the first record calls, and rejoins, within a
 		// session of it. What is refused later is nobody's who was in the group.
-		steps = c.Within(facts.Latest(f.From(), hidden.accountedFrom()), f.At())
+		steps = c.Within(facts.Latest(f.From(), hidden.endOfUnseenMembers()), f.At())
 	}
 	switch {
 	case n == 0:
 		return diagnose.Excluded("no commit was rejected with UNKNOWN_MEMBER_ID at broker %d", b.ID)
-	case f.lossAt(b.ID, last), !goOn(steps, held) && f.lossAt(b.ID, f.At()):
+	case f.coordinatorLostMemberBy(b.ID, last), !rejectionsPersist(steps, held) && f.coordinatorLostMemberBy(b.ID, f.At()):
 		return diagnose.Excluded("a group of broker %d lost a member, whose own requests get that error", b.ID)
 	case b.Counter(diagnose.SignalHeartbeat25).Increase(f.From(), f.At())+b.Counter(diagnose.SignalGroupBeat25).Increase(f.From(), f.At()) > 0:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: "heartbeats are rejected as well, so somebody may have lost its membership"}
-	case !goOn(steps, held):
+	case !rejectionsPersist(steps, held):
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: fmt.Sprintf("%s came at once: a member that returns, or somebody outside", say.Plural(n, "rejection", "rejections"))}
 	default:
-		o := f.foundStray(b, steps)
+		o := f.buildStrayOutcome(b, steps)
 		if hidden != nil {
 			o.Missing = append(o.Missing, "who was a member before "+say.Clock(hidden.firstRecordAt()))
 		}
@@ -173,23 +178,22 @@ func (f *Membership) judgeStray(b *facts.Broker) diagnose.Outcome {
 	}
 }
 
-// accountedFrom is the moment from which nobody who left the group unseen calls any
-// more: a session after its first record. Without one nobody is accounted for.
-func (s *groupHistory) accountedFrom() time.Time {
+// endOfUnseenMembers is when members that left before the first record have stopped sending requests: one
+// session timeout after it. Without records it is now.
+func (s *groupHistory) endOfUnseenMembers() time.Time {
 	if !s.hasRecords() {
-		return s.f.At()
+		return s.facts.At()
 	}
 	var longest time.Duration
-	for _, m := range s.g.History.Records[0].Members {
-		longest = max(longest, ms(m.SessionTimeoutMS))
+	for _, m := range s.group.History.Records[0].Members {
+		longest = max(longest, millis(m.SessionTimeoutMS))
 	}
-	return s.g.History.Records[0].At.Add(cmp.Or(longest, defaultSession))
+	return s.group.History.Records[0].At.Add(cmp.Or(longest, defaultSession))
 }
 
-// goOn says that refusals go on: more of them than a member that returns makes, which
-// gives up its id with the first one; or in several scrapes, over some minutes, no one
-// of them holding nearly all.
-func goOn(steps []facts.Step, held int) bool {
+// rejectionsPersist reports whether there are more rejections than one evicted member causes: many for each held
+// partition, or spread over several scrapes and minutes.
+func rejectionsPersist(steps []facts.Step, held int) bool {
 	if held > 0 && facts.Total(steps) > float64(strayOver*held) {
 		return true
 	}
@@ -203,22 +207,24 @@ func goOn(steps []facts.Step, held int) bool {
 	return most <= 0.8*facts.Total(steps)
 }
 
-// heldAt is the number of partitions that members of a coordinator's groups hold, as far
+// countHeldPartitions is the number of partitions that members of a coordinator's groups hold, as far
 // as these were looked at: a commit is refused once for each.
-func (f *Membership) heldAt(broker int32) int {
+func (f *Membership) countHeldPartitions(broker int32) int {
 	n := 0
 	for _, s := range f.histories {
-		if len(s.seen) == 0 || s.g.Coordinator != broker {
+		if len(s.listings) == 0 || s.group.Coordinator != broker {
 			continue
 		}
-		for _, x := range s.seen[len(s.seen)-1].members {
+		for _, x := range s.listings[len(s.listings)-1].members {
 			n += len(x.Partitions)
 		}
 	}
 	return n
 }
 
-func (f *Membership) foundStray(b *facts.Broker, steps []facts.Step) diagnose.Outcome {
+// buildStrayOutcome builds the finding about commits that a broker keeps rejecting; steps are the rises of its
+// counter.
+func (f *Membership) buildStrayOutcome(b *facts.Broker, steps []facts.Step) diagnose.Outcome {
 	n, first, last := facts.Total(steps), steps[0].At, steps[len(steps)-1].At
 	words := fmt.Sprintf("%s rejected with UNKNOWN_MEMBER_ID from %s to %s", say.Plural(n, "commit was", "commits were"), say.Clock(first), say.Clock(last))
 	o := diagnose.Outcome{
@@ -230,7 +236,7 @@ func (f *Membership) foundStray(b *facts.Broker, steps []facts.Step) diagnose.Ou
 			diagnose.FactCount("refused", n), diagnose.FactTime("first_at", first), diagnose.FactTime("last_at", last), diagnose.FactText("coordinator", b.Subject()),
 		},
 	}
-	kept, hurt, known := groupsAt(f.Facts, b.ID)
+	kept, hurt, known := countGroupsAt(f.Facts, b.ID)
 	if known {
 		o.Citations = append(o.Citations, facts.Cite("watcher.stable_groups", fmt.Sprintf("no group of broker %d lost a member", b.ID), f.Evidence.Watcher.Reading))
 	}
@@ -240,7 +246,7 @@ func (f *Membership) foundStray(b *facts.Broker, steps []facts.Step) diagnose.Ou
 	if kept+hurt != 1 {
 		o.Missing = append(o.Missing, "which group the commits were for: the counter is the broker's, and the offsets topic keeps no rejected commit")
 	}
-	if !f.watched(f.From()) {
+	if !f.watchedSince(f.From()) {
 		o.Blind = append(o.Blind, diagnose.NeedWatcher)
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "a member of a group that was not looked at may be losing its membership again and again"}}
 		o.Decides = "Whether any group of broker " + fmt.Sprint(b.ID) + " loses members: the bot has to run for the whole window."

@@ -43,6 +43,7 @@ func judgeStreams(f *Membership) []diagnose.Outcome {
 	return f.judgeGroupsWhere(isStreams, func(g *diagnose.Group) diagnose.Outcome { return judgeNotReady(f, g) })
 }
 
+// judgeNotReady answers whether a missing or mismatched topic keeps a Streams application from starting.
 func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	st, described := facts.State(g)
 	switch {
@@ -57,18 +58,18 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), "state "+st.State+", "+say.Plural(len(st.Members), "member", "members"), g.Reading)},
 		Facts:     []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactCount("brokers", float64(len(f.Brokers)))},
 	}
-	absent := topics.where(func(t diagnose.StreamsTopic) bool { return t.Role == diagnose.StreamsSource && t.Partitions == 0 })
-	wrong := topics.where(func(t diagnose.StreamsTopic) bool { return t.Partitions > 0 && t.Needs > 0 && t.Partitions != t.Needs })
-	uneven := topics.uneven()
+	absent := topics.filter(func(t diagnose.StreamsTopic) bool { return t.Role == diagnose.StreamsSource && t.Partitions == 0 })
+	wrong := topics.filter(func(t diagnose.StreamsTopic) bool { return t.Partitions > 0 && t.Needs > 0 && t.Partitions != t.Needs })
+	uneven := topics.findUnevenSources()
 	// An instance that meets such a topic ends itself by default, and leaves the group empty.
 	// Of one that ran before, topics that merely differ say nothing.
 	if ran := g.LagReading.Known() != diagnose.StatusEmpty; st.State == "Empty" && len(absent)+len(wrong) == 0 && (ran || len(uneven) == 0) {
 		return diagnose.Excluded("no instance runs, and nothing is seen to keep one from starting")
 	}
-	uncreated := topics.where(func(t diagnose.StreamsTopic) bool { return t.Role != diagnose.StreamsSource && t.Partitions == 0 })
+	uncreated := topics.filter(func(t diagnose.StreamsTopic) bool { return t.Role != diagnose.StreamsSource && t.Partitions == 0 })
 	switch { // in the order in which the coordinator checks them
 	case len(absent) > 0:
-		o.Headline = fmt.Sprintf("Group %s can't start: %s", g.ID, say.Fitting(len(absent), "topic "+absent.names()+" doesn't exist", "topics "+absent.names()+" don't exist"))
+		o.Headline = fmt.Sprintf("Group %s can't start: %s", g.ID, say.Fitting(len(absent), "topic "+absent.joinNames()+" doesn't exist", "topics "+absent.joinNames()+" don't exist"))
 		o.Summary = "It reads nothing until somebody creates " + say.Fitting(len(absent), "it", "them") + ". Kafka won't do that by itself."
 		o.Facts = append(o.Facts, diagnose.FactText("absent", absent[0].Topic))
 		o.Citations = append(o.Citations, absent.cite(g, "doesn't exist"))
@@ -85,12 +86,12 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		o.Citations = append(o.Citations, wrong.cite(g, fmt.Sprintf("%s, needs %d", say.Plural(t.Partitions, "partition", "partitions"), t.Needs)))
 	case len(uneven) > 0:
 		o.Headline = fmt.Sprintf("Group %s can't start: two topics have different numbers of partitions", g.ID)
-		o.Summary = fmt.Sprintf("%s. It joins them, so they need the same number.", uneven.counts())
-		o.Facts = append(o.Facts, diagnose.FactText("joined", uneven.counts()))
+		o.Summary = fmt.Sprintf("%s. It joins them, so they need the same number.", uneven.describePartitionCounts())
+		o.Facts = append(o.Facts, diagnose.FactText("joined", uneven.describePartitionCounts()))
 		o.Citations = append(o.Citations, uneven.cite(g, say.Plural(uneven[0].Partitions, "partition", "partitions")))
 		o.Missing = []string{"whether the application joins them"}
 	case len(uncreated) > 0:
-		uncreatedTopics(f, g, uncreated, &o)
+		describeUncreatedTopics(f, g, uncreated, &o)
 	default:
 		o.Headline = "Group " + g.ID + " isn't ready yet"
 		o.Summary = "Its topics are there. It may be starting."
@@ -102,7 +103,7 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 // countInputs gives no fact unless the size of every source partition is known.
 func countInputs(g *diagnose.Group, ts streamsTopics) []diagnose.Fact {
 	var records int64
-	for _, t := range ts.where(func(t diagnose.StreamsTopic) bool { return t.Role == diagnose.StreamsSource }) {
+	for _, t := range ts.filter(func(t diagnose.StreamsTopic) bool { return t.Role == diagnose.StreamsSource }) {
 		seen := 0
 		for _, p := range g.Progress.Partitions {
 			if p.Topic == t.Topic && p.Start >= 0 && p.End >= p.Start {
@@ -116,8 +117,8 @@ func countInputs(g *diagnose.Group, ts streamsTopics) []diagnose.Fact {
 	return []diagnose.Fact{diagnose.FactCount("to_read", float64(records))}
 }
 
-// uncreatedTopics speaks of topics that the brokers create while an application starts.
-func uncreatedTopics(f *Membership, g *diagnose.Group, ts streamsTopics, o *diagnose.Outcome) {
+// describeUncreatedTopics completes the card for internal topics that the brokers should have created.
+func describeUncreatedTopics(f *Membership, g *diagnose.Group, ts streamsTopics, o *diagnose.Outcome) {
 	t := ts[0]
 	o.Headline = fmt.Sprintf("Group %s can't start: Kafka has not created its internal topics", g.ID)
 	o.Facts = append(o.Facts, diagnose.FactText("uncreated", t.Topic))
@@ -127,13 +128,13 @@ func uncreatedTopics(f *Membership, g *diagnose.Group, ts streamsTopics, o *diag
 		o.Facts = append(o.Facts, diagnose.FactCount("copies", float64(t.Copies)))
 		return
 	}
-	o.Summary = fmt.Sprintf("%s missing. The application may lack the Create ACL.", say.Fitting(len(ts), ts.names()+" is", ts.names()+" are"))
+	o.Summary = fmt.Sprintf("%s missing. The application may lack the Create ACL.", say.Fitting(len(ts), ts.joinNames()+" is", ts.joinNames()+" are"))
 	o.Provisional, o.Decides = true, "whether they are there in a minute"
 }
 
 type streamsTopics []diagnose.StreamsTopic
 
-func (ts streamsTopics) where(fits func(diagnose.StreamsTopic) bool) streamsTopics {
+func (ts streamsTopics) filter(fits func(diagnose.StreamsTopic) bool) streamsTopics {
 	var out streamsTopics
 	for _, t := range ts {
 		if fits(t) {
@@ -143,10 +144,10 @@ func (ts streamsTopics) where(fits func(diagnose.StreamsTopic) bool) streamsTopi
 	return out
 }
 
-// uneven are topics that one part of the application reads, where they differ in partitions.
-func (ts streamsTopics) uneven() streamsTopics {
+// findUnevenSources returns the source topics of the first subtopology in which their partition counts differ.
+func (ts streamsTopics) findUnevenSources() streamsTopics {
 	for _, first := range ts {
-		same := ts.where(func(t diagnose.StreamsTopic) bool { return t.Part == first.Part && t.Role == diagnose.StreamsSource })
+		same := ts.filter(func(t diagnose.StreamsTopic) bool { return t.Part == first.Part && t.Role == diagnose.StreamsSource })
 		if slices.ContainsFunc(same, func(t diagnose.StreamsTopic) bool { return t.Partitions != same[0].Partitions }) {
 			return same
 		}
@@ -154,7 +155,7 @@ func (ts streamsTopics) uneven() streamsTopics {
 	return nil
 }
 
-func (ts streamsTopics) names() string {
+func (ts streamsTopics) joinNames() string {
 	var out []string
 	for _, t := range ts {
 		out = append(out, t.Topic)
@@ -162,7 +163,7 @@ func (ts streamsTopics) names() string {
 	return say.Some(out, len(out))
 }
 
-func (ts streamsTopics) counts() string {
+func (ts streamsTopics) describePartitionCounts() string {
 	const most = 3
 	var out []string
 	for _, t := range ts[:min(most, len(ts))] {

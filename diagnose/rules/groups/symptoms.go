@@ -12,14 +12,14 @@ import (
 
 // exportedFacts is what follows from one group's exported series.
 type exportedFacts struct {
-	f *Membership
-	g *diagnose.ExportedGroup
+	facts *Membership
+	group *diagnose.ExportedGroup
 	// path leads to it.
 	path string
 }
 
-// exported returns a group's exported series, nil where there are none.
-func (f *Membership) exported(id string) *exportedFacts {
+// findExported returns a group's exported series, nil where there are none.
+func (f *Membership) findExported(id string) *exportedFacts {
 	if !f.Evidence.Exported.Usable() {
 		return nil
 	}
@@ -27,34 +27,34 @@ func (f *Membership) exported(id string) *exportedFacts {
 	if i < 0 {
 		return nil
 	}
-	return &exportedFacts{f: f, g: &f.Evidence.Exported.Groups[i], path: fmt.Sprintf("exported_groups.groups[%d]", i)}
+	return &exportedFacts{facts: f, group: &f.Evidence.Exported.Groups[i], path: fmt.Sprintf("exported_groups.groups[%d]", i)}
 }
 
 func (x *exportedFacts) cite(field, value string) diagnose.Citation {
-	return facts.Cite(x.path+"."+field, value, x.f.Evidence.Exported.Reading)
+	return facts.Cite(x.path+"."+field, value, x.facts.Evidence.Exported.Reading)
 }
 
-// within are the samples of the window.
-func (x *exportedFacts) within(in []diagnose.Sample) []diagnose.Sample {
+// samplesInWindow are the samples of the window.
+func (x *exportedFacts) samplesInWindow(in []diagnose.Sample) []diagnose.Sample {
 	var out []diagnose.Sample
 	for _, s := range in {
-		if !s.T.Before(x.f.From()) && !s.T.After(x.f.At()) {
+		if !s.T.Before(x.facts.From()) && !s.T.After(x.facts.At()) {
 			out = append(out, s)
 		}
 	}
 	return out
 }
 
-// lag is the trend of the exported lag, by the measure of lagTrend.
-func (x *exportedFacts) lag() (lagTrend, bool) {
+// measureLagTrend is the trend of the exporter's lag series.
+func (x *exportedFacts) measureLagTrend() (lagTrend, bool) {
 	var g diagnose.Group
-	for _, s := range x.g.Lag {
+	for _, s := range x.group.Lag {
 		g.Lag = append(g.Lag, diagnose.LagPoint{At: s.T, Total: int64(s.V)})
 	}
-	return x.f.lagTrend(&g)
+	return x.facts.measureLagTrend(&g)
 }
 
-// members is the count over the window.
+// memberCount is an exporter's count of a group's members over the window.
 type memberCount struct {
 	known           bool
 	first, last, lo float64
@@ -66,8 +66,9 @@ type memberCount struct {
 	whole bool
 }
 
-func (x *exportedFacts) members() memberCount {
-	in := x.within(x.g.Members)
+// countMembers sums up the exporter's member count over the window.
+func (x *exportedFacts) countMembers() memberCount {
+	in := x.samplesInWindow(x.group.Members)
 	if len(in) < 2 {
 		return memberCount{}
 	}
@@ -81,14 +82,14 @@ func (x *exportedFacts) members() memberCount {
 		c.lo = min(c.lo, s.V)
 	}
 	slack := 3 * facts.MedianGap(sampleTimes(in))
-	c.whole = in[0].T.Sub(x.f.From()) <= slack && x.f.At().Sub(in[len(in)-1].T) <= max(slack, lagFresh)
+	c.whole = in[0].T.Sub(x.facts.From()) <= slack && x.facts.At().Sub(in[len(in)-1].T) <= max(slack, lagFresh)
 	return c
 }
 
-// restless is a state of the window in which the group did not consume, or empty.
-func (x *exportedFacts) restless() string {
-	for _, s := range x.g.States {
-		if !s.Until.Before(x.f.From()) && !s.From.After(x.f.At()) && !facts.Consuming(s.State) {
+// findUnstableState returns a state of the window in which the group didn't consume, empty if there was none.
+func (x *exportedFacts) findUnstableState() string {
+	for _, s := range x.group.States {
+		if !s.Until.Before(x.facts.From()) && !s.From.After(x.facts.At()) && !facts.Consuming(s.State) {
 			return s.State
 		}
 	}
@@ -99,14 +100,14 @@ func (x *exportedFacts) restless() string {
 // asked. It is never certain: an exporter counts members, and one that is
 // replaced between two scrapes does not show.
 func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diagnose.Outcome {
-	x := f.exported(id)
+	x := f.findExported(id)
 	if x == nil {
 		return otherwise
 	}
-	t, seen := x.lag()
-	m := x.members()
+	t, seen := x.measureLagTrend()
+	m := x.countMembers()
 	limit := f.Limits.LagGrowthRecords
-	by := x.g.Exporter
+	by := x.group.Exporter
 	switch {
 	case !seen || t.span < minLagSpan || !m.known || !m.whole:
 		return otherwise
@@ -116,8 +117,8 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 		return diagnose.Excluded("lag peaked at %s and is falling: %s (%s)", say.Plural(t.peak, "record", "records"), say.Count(t.last.Total), by)
 	case m.changed || m.last == 0:
 		return diagnose.Excluded("membership, not throughput: %s counts %s to %s members", by, say.Count(m.lo), say.Count(max(m.first, m.last)))
-	case x.restless() != "":
-		return diagnose.Excluded("the group was %s: membership, not throughput (%s)", x.restless(), by)
+	case x.findUnstableState() != "":
+		return diagnose.Excluded("the group was %s: membership, not throughput (%s)", x.findUnstableState(), by)
 	}
 	members := int(m.last)
 	o := diagnose.Outcome{
@@ -142,16 +143,16 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 func ExportedSymptoms(f *Membership) []facts.Symptom {
 	var out []facts.Symptom
 	for _, g := range f.Evidence.Exported.Groups {
-		id, target, x := g.ID, f.Evidence.Target.Group, f.exported(g.ID)
+		id, target, x := g.ID, f.Evidence.Target.Group, f.findExported(g.ID)
 		asked := target == id || target == "" && f.Group(id) != nil
 		if !asked || x == nil || f.membershipKnown(id) {
 			continue
 		}
-		m := x.members()
+		m := x.countMembers()
 		if m.at.IsZero() {
 			continue
 		}
-		words := fmt.Sprintf("%s counts %s → %s members between %s and %s", x.g.Exporter, say.Count(m.first), say.Count(m.lo), say.Clock(m.before), say.Clock(m.at))
+		words := fmt.Sprintf("%s counts %s → %s members between %s and %s", x.group.Exporter, say.Count(m.first), say.Count(m.lo), say.Clock(m.before), say.Clock(m.at))
 		if m.last > m.lo {
 			words += ", " + say.Count(m.last) + " now"
 		}
@@ -164,7 +165,7 @@ func ExportedSymptoms(f *Membership) []facts.Symptom {
 				{Class: diagnose.PollInterval, Because: "a member may have left because its processing took too long"},
 				{Class: diagnose.RollingDeploy, Because: "it may be a deploy: members that close and come back"},
 			},
-			Decides: "why I can't read " + f.whyNoMembership(id),
+			Decides: "why I can't read " + f.describeUnreadMembership(id),
 		})
 	}
 	return out
@@ -177,11 +178,11 @@ func (f *Membership) membershipKnown(id string) bool {
 		return false
 	}
 	s := f.History(g)
-	return s != nil && (len(s.losses) > 0 || s.sighted() && s.baselineKnown() || g.Usable() && f.Stability(g).Changed)
+	return s != nil && (len(s.losses) > 0 || s.hasSeenMembers() && s.baselineKnown() || g.Usable() && f.Stability(g).Changed)
 }
 
-// whyNoMembership says what stood in the way.
-func (f *Membership) whyNoMembership(id string) string {
+// describeUnreadMembership names the sources of membership, and why they couldn't be read.
+func (f *Membership) describeUnreadMembership(id string) string {
 	readings := []diagnose.Reading{f.Evidence.Cluster.Reading, f.Evidence.GroupsReading}
 	if g := f.Group(id); g != nil {
 		readings = append(readings, g.Reading, g.History.Reading)
@@ -207,10 +208,12 @@ type stability struct {
 }
 
 // Stability looks at who came or went in the window.
-func (f *Membership) Stability(g *diagnose.Group) stability { return f.stableSince(g, f.From()) }
+func (f *Membership) Stability(g *diagnose.Group) stability {
+	return f.checkStabilitySince(g, f.From())
+}
 
-// stableSince is stability from a moment on.
-func (f *Membership) stableSince(g *diagnose.Group, from time.Time) stability {
+// checkStabilitySince tells whether members came or went since a moment.
+func (f *Membership) checkStabilitySince(g *diagnose.Group, from time.Time) stability {
 	s, w := f.History(g), f.Evidence.Watcher
 	changed := func(by diagnose.Citation) stability {
 		return stability{Changed: true, Known: true, How: by.Value, By: by}
@@ -219,22 +222,22 @@ func (f *Membership) stableSince(g *diagnose.Group, from time.Time) stability {
 		return changed(facts.Cite(diagnose.PathOfGroup(g.ID, "status"), "no broker lists the group at "+say.Clock(g.AsOf), g.Reading))
 	}
 	for _, l := range slices.Concat(s.losses, s.replaced) {
-		if l.by.After(from) {
-			return changed(l.dropCitation())
+		if l.droppedBy.After(from) {
+			return changed(l.citeDrop())
 		}
 	}
-	for i, x := range s.seen {
-		if x.from.After(from) && len(s.fresh[i]) > 0 && (i > 0 || x.rec >= 0) {
-			return changed(facts.Cite(x.path, say.Plural(len(s.fresh[i]), "member", "members")+" more at "+say.Clock(x.from), x.reading))
+	for i, x := range s.listings {
+		if x.from.After(from) && len(s.newMembers[i]) > 0 && (i > 0 || x.record >= 0) {
+			return changed(facts.Cite(x.path, say.Plural(len(s.newMembers[i]), "member", "members")+" more at "+say.Clock(x.from), x.reading))
 		}
 	}
 	switch {
-	case f.watched(from):
+	case f.watchedSince(from):
 		return stability{Known: true, By: facts.Cite("watcher.since", "watched since "+say.Clock(w.Since)+", nobody lost", w.Reading)}
 	case g.History.Usable() && g.History.Baseline:
 		return stability{Known: true, By: facts.Cite(diagnose.PathOfGroup(g.ID, "history"), "no member joined or left in the last "+say.Ago(f.At().Sub(from)), g.History.Reading)}
-	case len(s.seen) > 0 && !s.seen[0].from.After(from):
-		return stability{Known: true, By: facts.Cite(s.seen[0].path, "the same members since "+say.Clock(from), s.seen[0].reading)}
+	case len(s.listings) > 0 && !s.listings[0].from.After(from):
+		return stability{Known: true, By: facts.Cite(s.listings[0].path, "the same members since "+say.Clock(from), s.listings[0].reading)}
 	default:
 		return stability{How: "whether members came or went is not visible"}
 	}
@@ -246,17 +249,16 @@ func GroupSymptoms(f *Membership) []facts.Symptom {
 	var out []facts.Symptom
 	for _, g := range f.GroupsAsked() {
 		s := f.History(g)
-		if s == nil || s.restsByHabit() {
+		if s == nil || s.isBetweenRuns() {
 			continue
 		}
-		out = slices.Concat(out, s.undecidedLosses(), s.missingAfterLeave(), s.replacedStatics(), s.findEpochJump())
+		out = slices.Concat(out, s.findUndecidedLosses(), s.findMissingMembers(), s.findUnexplainedTakeovers(), s.findEpochJump())
 	}
-	return append(out, f.callsWithoutLoss()...)
+	return append(out, f.findErrorsWithoutLoss()...)
 }
 
-// undecidedLosses are the members whose loss has causes of different families
-// left; the last one stands for all.
-func (s *groupHistory) undecidedLosses() []facts.Symptom {
+// findUndecidedLosses returns one symptom for the members whose possible causes are of different families.
+func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	undecided := slices.DeleteFunc(slices.Clone(s.losses), func(x *loss) bool { return x.decision.lossCause != nil })
 	if len(undecided) == 0 {
 		return nil
@@ -266,32 +268,32 @@ func (s *groupHistory) undecidedLosses() []facts.Symptom {
 	o := diagnose.Outcome{Urgency: diagnose.Today}
 	text := s.describeState(&o, lost, l.name())
 	if len(lost) > 1 {
-		text = fmt.Sprintf("The last one, %s, dropped out at %s. %s", l.name(), say.Clock(l.by), text)
+		text = fmt.Sprintf("The last one, %s, dropped out at %s. %s", l.name(), say.Clock(l.droppedBy), text)
 	}
 	return []facts.Symptom{{
-		Subject: facts.OfGroup(s.g.ID), Odd: s.title() + " lost " + lost.formatCount() + "; I can't tell why", Urgency: o.Urgency,
-		Text: text, Scope: lost.export(), Citations: lost.citations(nil), Candidates: l.alternatives(), Decides: l.decision.describeCheck(l),
+		Subject: facts.OfGroup(s.group.ID), Odd: s.title() + " lost " + lost.formatCount() + "; I can't tell why", Urgency: o.Urgency,
+		Text: text, Scope: lost.toScope(), Citations: lost.listCitations(nil), Candidates: l.listAlternatives(), Decides: l.decision.describeCheck(l),
 	}}
 }
 
-// missingAfterLeave: members left cleanly and were not replaced in time. That
-// is no deploy any more, or one that went wrong.
-func (s *groupHistory) missingAfterLeave() []facts.Symptom {
-	decided := s.decidedFor(diagnose.RollingDeploy)
+// findMissingMembers returns a symptom if members left normally and weren't replaced in time: a failed deploy,
+// or a scale-in.
+func (s *groupHistory) findMissingMembers() []facts.Symptom {
+	decided := s.lossesDecidedFor(diagnose.RollingDeploy)
 	if len(decided) == 0 {
 		return nil
 	}
 	l, lost := decided[len(decided)-1], newLossScope(decided)
-	if o := rollingDeploy.found(lost); o.Answer == diagnose.Yes {
+	if o := rollingDeploy.buildOutcome(lost); o.Answer == diagnose.Yes {
 		return nil
 	}
 	return []facts.Symptom{{
-		Subject:   facts.OfGroup(s.g.ID),
-		Odd:       fmt.Sprintf("%s has only %s of its %s consumers", s.title(), say.Count(s.current()), say.Count(s.baseline())),
+		Subject:   facts.OfGroup(s.group.ID),
+		Odd:       fmt.Sprintf("%s has only %s of its %s consumers", s.title(), say.Count(s.countMembers()), say.Count(s.countMembersBefore())),
 		Urgency:   diagnose.Today,
-		Text:      fmt.Sprintf("%s closed normally, the last at %s, and not all came back", say.Fitting(len(decided), "One", say.Count(len(decided))), say.Clock(l.by)),
-		Scope:     lost.export(),
-		Citations: lost.citations(&rollingDeploy),
+		Text:      fmt.Sprintf("%s closed normally, the last at %s, and not all came back", say.Fitting(len(decided), "One", say.Count(len(decided))), say.Clock(l.droppedBy)),
+		Scope:     lost.toScope(),
+		Citations: lost.listCitations(&rollingDeploy),
 		Candidates: []diagnose.Alternative{
 			{Class: diagnose.RollingDeploy, Because: "a deploy or restart that did not come back, or the group was scaled in on purpose"},
 			{Class: diagnose.RemovedByAdmin, Because: "the members may have been removed through the admin API"},
@@ -300,10 +302,9 @@ func (s *groupHistory) missingAfterLeave() []facts.Symptom {
 	}}
 }
 
-// replacedStatics: a static member's id changed under the same instance id. A
-// restart within the session looks like that, and so do two processes with one
-// instance id; only the fenced one's error tells.
-func (s *groupHistory) replacedStatics() []facts.Symptom {
+// findUnexplainedTakeovers returns a symptom if a static member's id changed, unless it is known that nobody was
+// fenced. A restart and a duplicate instance id look the same otherwise.
+func (s *groupHistory) findUnexplainedTakeovers() []facts.Symptom {
 	if len(s.replaced) == 0 {
 		return nil
 	}
@@ -321,11 +322,11 @@ func (s *groupHistory) replacedStatics() []facts.Symptom {
 		c = []diagnose.Alternative{{Class: diagnose.DuplicateStaticID, Because: fmt.Sprintf("%s with FENCED_INSTANCE_ID: the old holder is still running", say.Plural(fenced, "commit was rejected", "commits were rejected"))}, c[0]}
 	}
 	return []facts.Symptom{{
-		Subject:    facts.OfGroup(s.g.ID),
+		Subject:    facts.OfGroup(s.group.ID),
 		Odd:        s.title() + ": a new process took over a group.instance.id",
 		Urgency:    diagnose.Today,
-		Text:       fmt.Sprintf("It has used group.instance.id=%s since %s", l.m.InstanceID, say.Clock(l.by)),
-		Scope:      l.exportInstance(),
+		Text:       fmt.Sprintf("It has used group.instance.id=%s since %s", l.member.InstanceID, say.Clock(l.droppedBy)),
+		Scope:      l.toInstanceScope(),
 		Citations:  []diagnose.Citation{l.citeTakeover()},
 		Candidates: c,
 		By:         []diagnose.Class{diagnose.RollingDeploy, diagnose.DuplicateStaticID},
@@ -333,18 +334,19 @@ func (s *groupHistory) replacedStatics() []facts.Symptom {
 	}}
 }
 
-// callsWithoutLoss is UNKNOWN_MEMBER_ID at a broker where nobody is seen to have lost a member.
-func (f *Membership) callsWithoutLoss() (out []facts.Symptom) {
+// findErrorsWithoutLoss returns a symptom for each broker in scope that answers UNKNOWN_MEMBER_ID although no
+// loss was seen there.
+func (f *Membership) findErrorsWithoutLoss() (out []facts.Symptom) {
 	for _, b := range f.Brokers {
-		subject, ok := f.scopeOf(b)
-		n, where := calls25(b, f)
+		subject, ok := f.findErrorSubject(b)
+		n, where := countUnknownMemberErrors(b, f)
 		// A group that lost nobody while members left there has neighbours to whom the errors may belong.
 		shared := f.SubjectGroup(subject) != nil && b.Counter(diagnose.SignalLeaveRequests).Increase(f.From(), f.At()) > 0
-		areNeighbours := f.MeasuredWhole(subject) || f.sparesTopic(b.ID) || shared && f.hidden(b.ID) == nil
-		if !ok || n == 0 || f.lossAt(b.ID, f.At()) || areNeighbours {
+		areNeighbours := f.MeasuredWhole(subject) || f.topicReadersAreKnown(b.ID) || shared && f.findGroupWithUnknownPast(b.ID) == nil
+		if !ok || n == 0 || f.coordinatorLostMemberBy(b.ID, f.At()) || areNeighbours {
 			continue
 		}
-		if g := f.SubjectGroup(subject); g != nil && g.LagReading.Status == diagnose.StatusEmpty && f.hidden(b.ID) == nil {
+		if g := f.SubjectGroup(subject); g != nil && g.LagReading.Status == diagnose.StatusEmpty && f.findGroupWithUnknownPast(b.ID) == nil {
 			continue // it lost nobody, and has never committed
 		}
 		count := say.Plural(n, "request", "requests") + " with UNKNOWN_MEMBER_ID"
@@ -359,7 +361,7 @@ func (f *Membership) callsWithoutLoss() (out []facts.Symptom) {
 			Decides: "which client logs UNKNOWN_MEMBER_ID",
 			By:      []diagnose.Class{diagnose.StrayCommits, diagnose.GroupMetadataLost, diagnose.CoordinatorTrouble, diagnose.RemovedByAdmin},
 		}
-		if s := f.hidden(b.ID); s != nil {
+		if s := f.findGroupWithUnknownPast(b.ID); s != nil {
 			x.Odd, x.Text, x.Under = s.title()+" may have lost a consumer", x.Odd+", and I can't see the group's earlier members", b.Subject()
 		}
 		if shared {
@@ -370,27 +372,30 @@ func (f *Membership) callsWithoutLoss() (out []facts.Symptom) {
 	return out
 }
 
-// sparesTopic says that a topic was asked about, and that none of its groups at this
-// coordinator can have lost a member unseen. The coordinator's errors are then a neighbour's.
-func (f *Membership) sparesTopic(broker int32) bool {
+// topicReadersAreKnown reports whether the question is about a topic, and none of its groups at this coordinator
+// can have lost a member unseen. The broker's errors are then another group's.
+func (f *Membership) topicReadersAreKnown(broker int32) bool {
 	t := f.Evidence.Target
 	return t.Topic != "" && t.Group == "" && t.Broker == nil && f.Evidence.GroupsReading.Usable() &&
-		!slices.ContainsFunc(f.histories, func(s *groupHistory) bool { return s.g.Coordinator == broker && !s.baselineKnown() && !s.birthRead() })
+		!slices.ContainsFunc(f.histories, func(s *groupHistory) bool {
+			return s.group.Coordinator == broker && !s.baselineKnown() && !s.hasFirstRecord()
+		})
 }
 
-// hidden is the group asked about, if whoever left it is not visible.
-func (f *Membership) hidden(broker int32) *groupHistory {
+// findGroupWithUnknownPast returns the group that was asked about, if this broker coordinates it and its earlier
+// members are unknown.
+func (f *Membership) findGroupWithUnknownPast(broker int32) *groupHistory {
 	for _, s := range f.histories {
-		if s.g.ID == f.Evidence.Target.Group && s.g.Coordinator == broker && !s.baselineKnown() {
+		if s.group.ID == f.Evidence.Target.Group && s.group.Coordinator == broker && !s.baselineKnown() {
 			return s
 		}
 	}
 	return nil
 }
 
-// scopeOf is the subject under which a broker's group errors are in scope: the
-// group asked about, at its coordinator, or the broker asked about.
-func (f *Membership) scopeOf(b *facts.Broker) (string, bool) {
+// findErrorSubject returns the subject to which a broker's group errors are reported, and whether the question
+// includes that broker.
+func (f *Membership) findErrorSubject(b *facts.Broker) (string, bool) {
 	t := f.Evidence.Target
 	switch {
 	case t.Group != "":
@@ -404,17 +409,17 @@ func (f *Membership) scopeOf(b *facts.Broker) (string, bool) {
 	}
 }
 
-// lossAt says that a group of the coordinator lost or replaced a member by a moment.
-func (f *Membership) lossAt(broker int32, by time.Time) bool {
+// coordinatorLostMemberBy says that a group of the coordinator lost or replaced a member by a moment.
+func (f *Membership) coordinatorLostMemberBy(broker int32, by time.Time) bool {
 	return slices.ContainsFunc(f.losses[broker], func(v diagnose.Loss) bool { return v.After.Before(by) }) ||
-		slices.ContainsFunc(f.histories, func(s *groupHistory) bool { return s.g.Coordinator == broker && len(s.replaced) > 0 })
+		slices.ContainsFunc(f.histories, func(s *groupHistory) bool { return s.group.Coordinator == broker && len(s.replaced) > 0 })
 }
 
-// calls25 counts UNKNOWN_MEMBER_ID on heartbeats and commits in the window, and
+// countUnknownMemberErrors counts UNKNOWN_MEMBER_ID on heartbeats and commits in the window, and
 // says which signal has most of them.
-func calls25(b *facts.Broker, f *Membership) (float64, diagnose.Signal) {
+func countUnknownMemberErrors(b *facts.Broker, f *Membership) (float64, diagnose.Signal) {
 	sum, most, where := 0.0, 0.0, diagnose.SignalOffsetCommit25
-	for _, s := range beat25 {
+	for _, s := range unknownMemberSignals {
 		n := b.Counter(s).Increase(f.From(), f.At())
 		sum += n
 		if n > most {

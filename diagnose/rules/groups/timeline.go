@@ -13,50 +13,50 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
-// findComebacks matches each lost member with the new member that is the same
-// client again, and notes a successor that was listed beside it.
-func (s *groupHistory) findComebacks() {
+// findRejoins sets each lost member's rejoin and successor.
+func (s *groupHistory) findRejoins() {
 	taken := map[string]bool{}
 	for _, x := range slices.Concat(s.losses, s.earlier) {
-		if x.beside == "" {
-			x.beside = s.besides(x)
+		if x.successor == "" {
+			x.successor = s.findSuccessor(x)
 		}
-		if x.back != nil {
+		if x.rejoin != nil {
 			continue
 		}
-		x.back = s.comeback(x, taken)
-		if x.back != nil {
-			taken[x.back.id] = true
+		x.rejoin = s.findRejoin(x, taken)
+		if x.rejoin != nil {
+			taken[x.rejoin.id] = true
 		}
 	}
 }
 
-// comeback finds the first new member after the drop that is the same client:
+// findRejoin finds the first new member after the drop that is the same client:
 // the same instance id, or else the same client id. Where all members share a client
 // id, each new one counts once.
-func (s *groupHistory) comeback(x *loss, taken map[string]bool) *comeback {
-	from := x.drop
+func (s *groupHistory) findRejoin(x *loss, taken map[string]bool) *rejoin {
+	from := x.dropListing
 	if from < 0 { // the watcher's loss: by time
-		from = slices.IndexFunc(s.seen, func(l listing) bool { return !l.from.Before(x.after) })
+		from = slices.IndexFunc(s.listings, func(l listing) bool { return !l.from.Before(x.droppedAfter) })
 	}
 	if from < 0 {
 		return nil
 	}
-	for i := from; i < len(s.seen); i++ {
-		l := s.seen[i]
-		for _, id := range s.fresh[i] {
-			if taken[id] || id == x.m.ID || !sameClient(x.m, l.members[id]) {
+	for i := from; i < len(s.listings); i++ {
+		l := s.listings[i]
+		for _, id := range s.newMembers[i] {
+			if taken[id] || id == x.member.ID || !sameClient(x.member, l.members[id]) {
 				continue
 			}
-			return &comeback{
-				at: facts.Latest(l.from, x.by), id: id, path: l.path, reading: l.reading, elsewhere: l.members[id].Host != x.m.Host,
-				sameRecord: l.rec >= 0 && l.rec == x.rec,
+			return &rejoin{
+				at: facts.Latest(l.from, x.droppedBy), id: id, path: l.path, reading: l.reading, elsewhere: l.members[id].Host != x.member.Host,
+				sameRecord: l.record >= 0 && l.record == x.record,
 			}
 		}
 	}
 	return nil
 }
 
+// sameClient reports whether two members have the same instance id or, without one, the same client id.
 func sameClient(a, b diagnose.RecordMember) bool {
 	if a.InstanceID != "" || b.InstanceID != "" {
 		return a.InstanceID == b.InstanceID
@@ -64,20 +64,19 @@ func sameClient(a, b diagnose.RecordMember) bool {
 	return a.ClientID == b.ClientID
 }
 
-// besides finds a successor: a member of the same client id that came while
-// this one was silent and was listed together with it. Siblings that have
-// always been there are no successors.
-func (s *groupHistory) besides(x *loss) string {
-	if x.last < 0 {
+// findSuccessor returns the id of a new member of the same client that was listed together with this one shortly
+// before its drop.
+func (s *groupHistory) findSuccessor(x *loss) string {
+	if x.lastListing < 0 {
 		return ""
 	}
-	for i := 1; i <= x.last; i++ {
-		l := s.seen[i]
-		if !l.has(x.m.ID) || l.from.Before(x.by.Add(-besideSpan(x))) {
+	for i := 1; i <= x.lastListing; i++ {
+		l := s.listings[i]
+		if !l.has(x.member.ID) || l.from.Before(x.droppedBy.Add(-successorSpan(x))) {
 			continue
 		}
-		for _, id := range s.fresh[i] {
-			if id != x.m.ID && sameClient(x.m, l.members[id]) {
+		for _, id := range s.newMembers[i] {
+			if id != x.member.ID && sameClient(x.member, l.members[id]) {
 				return id
 			}
 		}
@@ -85,17 +84,17 @@ func (s *groupHistory) besides(x *loss) string {
 	return ""
 }
 
-// besideSpan is how long before the drop a successor can have come: the session
+// successorSpan is how long before the drop a successor can have come: the session
 // timeout that had to run out, and the others' rejoin.
-func besideSpan(x *loss) time.Duration {
-	if x.session() == 0 {
+func successorSpan(x *loss) time.Duration {
+	if x.sessionTimeout() == 0 {
 		return time.Minute
 	}
-	return 2 * x.session()
+	return 2 * x.sessionTimeout()
 }
 
-// listings puts records and snapshots of a group into one order of time.
-func listings(f *Membership, g *diagnose.Group) []listing {
+// mergeListings puts records and snapshots of a group into one order of time.
+func mergeListings(f *Membership, g *diagnose.Group) []listing {
 	var out []listing
 	if g.History.Usable() {
 		for i, r := range g.History.Records {
@@ -107,16 +106,17 @@ func listings(f *Membership, g *diagnose.Group) []listing {
 			out = append(out, snapshotListing(g, i, s))
 		}
 		if facts.Unlisted(g) {
-			out = append(out, listing{from: g.AsOf, until: g.AsOf, rec: -1, state: facts.StateDead, path: diagnose.PathOfGroup(g.ID, "status"), reading: g.Reading})
+			out = append(out, listing{from: g.AsOf, until: g.AsOf, record: -1, state: facts.StateDead, path: diagnose.PathOfGroup(g.ID, "status"), reading: g.Reading})
 		}
 	}
 	slices.SortStableFunc(out, func(a, b listing) int { return a.from.Compare(b.from) })
 	return out
 }
 
+// recordListing is the member list of record i.
 func recordListing(g *diagnose.Group, i int, r diagnose.GroupRecord) listing {
 	l := listing{
-		from: r.At, until: r.At, rec: i, members: map[string]diagnose.RecordMember{},
+		from: r.At, until: r.At, record: i, members: map[string]diagnose.RecordMember{},
 		path: diagnose.PathOfGroup(g.ID, fmt.Sprintf("history.records[%d]", i)), reading: g.History.Reading,
 	}
 	// The members are settled at the end of the join phase; the record is
@@ -132,9 +132,10 @@ func recordListing(g *diagnose.Group, i int, r diagnose.GroupRecord) listing {
 	return l
 }
 
+// snapshotListing is the member list of snapshot i.
 func snapshotListing(g *diagnose.Group, i int, s diagnose.GroupSnapshot) listing {
 	l := listing{
-		from: s.At, until: s.Until, rec: -1, state: s.State, members: map[string]diagnose.RecordMember{},
+		from: s.At, until: s.Until, record: -1, state: s.State, members: map[string]diagnose.RecordMember{},
 		path: diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", i)), reading: g.Reading,
 	}
 	if l.until.Before(l.from) {
@@ -147,7 +148,8 @@ func snapshotListing(g *diagnose.Group, i int, s diagnose.GroupSnapshot) listing
 	return l
 }
 
-func firstSeen(seen []listing) [][]string {
+// listNewMembers returns, for each listing, the member ids that no earlier one has.
+func listNewMembers(seen []listing) [][]string {
 	known, fresh := map[string]bool{}, make([][]string, len(seen))
 	for i, l := range seen {
 		for _, id := range l.ids {
@@ -159,83 +161,81 @@ func firstSeen(seen []listing) [][]string {
 	return fresh
 }
 
-// follow walks through the listings and notes who is no longer listed.
-func (s *groupHistory) follow() {
+// findLosses walks through the listings, and records a loss for each member that the next one lacks.
+func (s *groupHistory) findLosses() {
 	last := map[string]int{} // present members, by the listing that showed them last
 	gone := map[string]*loss{}
-	for i, l := range s.seen {
+	for i, l := range s.listings {
 		for _, id := range slices.Sorted(maps.Keys(last)) {
 			if !l.has(id) {
-				gone[id] = s.drop(id, last[id], i)
+				gone[id] = s.addLoss(id, last[id], i)
 				delete(last, id)
 			}
 		}
 		for _, id := range l.ids {
 			if x := gone[id]; x != nil {
-				s.recover(x, l)
+				s.handleRelisted(x, l)
 				delete(gone, id)
 			}
 			last[id] = i
 		}
 	}
-	s.joinMoments()
-	s.keepInWindow()
+	s.mergeSimultaneousLosses()
+	s.partitionLosses()
 }
 
-// recover handles an id that is listed again. A classic member never gets its
-// id back, so nothing was lost: the clocks of two sources differ, or an answer
-// came from a coordinator that did not hold the group; such a loss is forgotten.
-// A KIP-848 member keeps its id for life and has come back, at once where its own
-// records say so.
-func (s *groupHistory) recover(x *loss, l listing) {
-	written := l.rec > x.rec && epochs(s.g.History, x.rec) && s.seen[x.drop].rec == x.rec
-	if s.classic() || l.from.Sub(x.by) <= 2*skew && !written {
-		if s.classic() && l.from.Sub(x.by) > 2*skew {
-			s.relisted[x.m.ID] = l.from
+// handleRelisted handles a lost member id that is listed again. A classic member never gets its id back, so the
+// loss was an artefact of two clocks or of a coordinator's reload, and is cancelled. A KIP-848 member keeps its
+// id, and has rejoined.
+func (s *groupHistory) handleRelisted(x *loss, l listing) {
+	written := l.record > x.record && isKIP848Record(s.group.History, x.record) && s.listings[x.dropListing].record == x.record
+	if s.isClassic() || l.from.Sub(x.droppedBy) <= 2*clockSkew && !written {
+		if s.isClassic() && l.from.Sub(x.droppedBy) > 2*clockSkew {
+			s.relisted[x.member.ID] = l.from
 		}
-		x.by = time.Time{}
+		x.droppedBy = time.Time{}
 		return
 	}
-	if x.back == nil {
-		x.back = &comeback{at: l.from, id: x.m.ID, path: l.path, reading: l.reading, sameID: true}
+	if x.rejoin == nil {
+		x.rejoin = &rejoin{at: l.from, id: x.member.ID, path: l.path, reading: l.reading, sameID: true}
 	}
 }
 
-func (s *groupHistory) drop(id string, last, drop int) *loss {
-	x := &loss{s: s, m: s.member(id, last), last: last, drop: drop, rec: -1, watched: -1}
-	from, to := s.seen[last], s.seen[drop]
-	x.after, x.by = from.until, to.from
-	if x.by.Before(x.after) {
-		x.after, x.by = x.by, x.after
+// addLoss records that a member is in listing last and not in listing drop.
+func (s *groupHistory) addLoss(id string, last, drop int) *loss {
+	x := &loss{history: s, member: s.mergeMember(id, last), lastListing: last, dropListing: drop, record: -1, watcherLoss: -1}
+	from, to := s.listings[last], s.listings[drop]
+	x.droppedAfter, x.droppedBy = from.until, to.from
+	if x.droppedBy.Before(x.droppedAfter) {
+		x.droppedAfter, x.droppedBy = x.droppedBy, x.droppedAfter
 	}
-	for i := drop; i < len(s.seen); i++ {
-		if l := s.seen[i]; l.rec >= 0 && !l.has(id) {
-			x.rec = l.rec
+	for i := drop; i < len(s.listings); i++ {
+		if l := s.listings[i]; l.record >= 0 && !l.has(id) {
+			x.record = l.record
 			break
 		}
 	}
-	stayed, known := s.stayed[[2]int{last, drop}]
+	stayed, known := s.survivorCounts[[2]int{last, drop}]
 	if !known {
 		for _, other := range from.ids {
 			if to.has(other) {
 				stayed++
 			}
 		}
-		s.stayed[[2]int{last, drop}] = stayed
+		s.survivorCounts[[2]int{last, drop}] = stayed
 	}
 	x.survivors, x.together = stayed, len(from.ids)-stayed
-	x.joined = s.joined(id)
-	x.notePreparing()
+	x.joined = s.findJoinTime(id)
+	x.measureRebalanceWait()
 	s.losses = append(s.losses, x)
 	return x
 }
 
-// member joins what the listings know of a member: the timeouts are in records
-// only, the partitions are those it held in listing last or before. (A KIP-848
-// member may be back under its id, with others.)
-func (s *groupHistory) member(id string, last int) diagnose.RecordMember {
+// mergeMember merges what all listings know of a member: its timeouts are only in records. Its partitions are
+// the last it held up to listing last.
+func (s *groupHistory) mergeMember(id string, last int) diagnose.RecordMember {
 	out := diagnose.RecordMember{ID: id}
-	for i, l := range s.seen {
+	for i, l := range s.listings {
 		m, ok := l.members[id]
 		if !ok {
 			continue
@@ -251,7 +251,7 @@ func (s *groupHistory) member(id string, last int) diagnose.RecordMember {
 		}
 		out = m
 	}
-	if !s.classic() && out.SessionTimeoutMS == 0 {
+	if !s.isClassic() && out.SessionTimeoutMS == 0 {
 		out.SessionTimeoutMS = s.serverSession()
 	}
 	return out
@@ -264,7 +264,7 @@ func (s *groupHistory) serverSession() int32 { return s.serverSetting("consumer.
 // serverSetting is a setting of KIP-848 groups in milliseconds: the group's own, or
 // else its coordinator's, whose name begins with "group."; 0 when neither was read.
 func (s *groupHistory) serverSetting(name string) int32 {
-	if n := timeoutSetting(s.g.Settings[name]); n > 0 {
+	if n := timeoutSetting(s.group.Settings[name]); n > 0 {
 		return n
 	}
 	b := s.coordinator()
@@ -279,12 +279,12 @@ func (s *groupHistory) serverSetting(name string) int32 {
 // for classic ones, else their defaults (60 s, 30 min). Rounded down to 5 s.
 func (s *groupHistory) longestSession() time.Duration {
 	name, most := "group.max.session.timeout.ms", 30*time.Minute
-	if !s.classic() {
+	if !s.isClassic() {
 		name, most = "group.consumer.max.session.timeout.ms", time.Minute
 	}
 	if b := s.coordinator(); b != nil {
 		if n := timeoutSetting(b.Settings[name]); n > 0 {
-			most = ms(n)
+			most = millis(n)
 		}
 	}
 	return max(most.Truncate(5*time.Second), min(most, 5*time.Second))
@@ -299,11 +299,11 @@ func timeoutSetting(v diagnose.Setting) int32 {
 	return int32(n)
 }
 
-// joined is the end of the join phase that made it a member, from records.
-func (s *groupHistory) joined(id string) time.Time {
+// findJoinTime is the time of the first record that lists a member, zero if no earlier record exists.
+func (s *groupHistory) findJoinTime(id string) time.Time {
 	seen := false
-	for _, l := range s.seen {
-		if l.rec < 0 {
+	for _, l := range s.listings {
+		if l.record < 0 {
 			continue
 		}
 		if l.has(id) {
@@ -319,49 +319,49 @@ func (s *groupHistory) joined(id string) time.Time {
 
 // assignedAt is the end of the last rebalance that it took part in, zero where no record lists it.
 func (l *loss) assignedAt() time.Time {
-	for _, x := range slices.Backward(l.s.seen[:l.last+1]) {
-		if x.rec >= 0 && x.has(l.m.ID) {
+	for _, x := range slices.Backward(l.history.listings[:l.lastListing+1]) {
+		if x.record >= 0 && x.has(l.member.ID) {
 			return x.from
 		}
 	}
 	return time.Time{}
 }
 
-// notePreparing measures the rebalance before the drop: a member that is only
-// slow to rejoin stays listed all through it, a lost one does not.
-func (l *loss) notePreparing() {
-	w := waiting{at: -1, most: -1}
+// measureRebalanceWait measures the rebalance before the drop. A member that is only slow to rejoin stays listed
+// all through it; one whose session expires doesn't.
+func (l *loss) measureRebalanceWait() {
+	w := rebalanceWait{at: -1, most: -1}
 	var last time.Time
-	for i := l.drop; i >= 0; i-- {
-		x := l.s.seen[i]
-		if x.rec >= 0 || i == l.drop && x.settled() {
+	for i := l.dropListing; i >= 0; i-- {
+		x := l.history.listings[i]
+		if x.record >= 0 || i == l.dropListing && x.isSettled() {
 			continue // written, or seen, when the rebalance was over
 		}
 		if x.state != "PreparingRebalance" {
-			w.begun, w.most = w.seen, l.by.Sub(x.until)
+			w.begun, w.most = w.seen, l.droppedBy.Sub(x.until)
 			break
 		}
-		w.seen, w.least = true, l.by.Sub(x.from)
-		if x.has(l.m.ID) {
+		w.seen, w.least = true, l.droppedBy.Sub(x.from)
+		if x.has(l.member.ID) {
 			if last.IsZero() {
 				last = x.until
 			}
-			w.held, w.at = last.Sub(x.from), i
+			w.listedFor, w.at = last.Sub(x.from), i
 		}
 	}
 	l.wait = w
 }
 
-// change compares record rec with the one before; the first record has none.
+// compareRecords compares record rec with the one before; the first record has none.
 // Every loss of a record asks, so the answer is worked out once.
-func (s *groupHistory) change(rec int) memberChange {
+func (s *groupHistory) compareRecords(rec int) memberChange {
 	if rec < 1 {
 		return memberChange{}
 	}
 	if c, known := s.changes[rec]; known {
 		return c
 	}
-	before, now := s.g.History.Records[rec-1].Members, s.g.History.Records[rec].Members
+	before, now := s.group.History.Records[rec-1].Members, s.group.History.Records[rec].Members
 	had, has := idSet(before), idSet(now)
 	var c memberChange
 	for _, m := range before {
@@ -370,7 +370,7 @@ func (s *groupHistory) change(rec int) memberChange {
 		}
 	}
 	for _, m := range now {
-		c.fresh = c.fresh || !had[m.ID]
+		c.hasNewMember = c.hasNewMember || !had[m.ID]
 	}
 	s.changes[rec] = c
 	return c
@@ -384,18 +384,18 @@ func idSet(ms []diagnose.RecordMember) map[string]bool {
 	return ids
 }
 
-// keepInWindow drops what was cancelled, and sets apart what lies before the window
-// and static members whose id was replaced.
-func (s *groupHistory) keepInWindow() {
+// partitionLosses sorts the losses into those of the window, earlier ones and replaced static members, and drops
+// cancelled ones.
+func (s *groupHistory) partitionLosses() {
 	var kept []*loss
 	for _, x := range s.losses {
 		switch {
-		case x.by.IsZero(), x.after.After(s.f.At()):
-		case x.by.Before(s.f.From()):
-			if !s.inPlace(x) {
+		case x.droppedBy.IsZero(), x.droppedAfter.After(s.facts.At()):
+		case x.droppedBy.Before(s.facts.From()):
+			if !s.wasReplacedInPlace(x) {
 				s.earlier = append(s.earlier, x)
 			}
-		case s.inPlace(x):
+		case s.wasReplacedInPlace(x):
 			s.replaced = append(s.replaced, x)
 		default:
 			kept = append(kept, x)
@@ -404,114 +404,116 @@ func (s *groupHistory) keepInWindow() {
 	s.losses = kept
 }
 
-// inPlace says that a new member id took over the instance id in the very
+// wasReplacedInPlace says that a new member id took over the instance id in the very
 // listing that dropped the old one, without a rebalance.
-func (s *groupHistory) inPlace(x *loss) bool {
-	if x.m.InstanceID == "" {
+func (s *groupHistory) wasReplacedInPlace(x *loss) bool {
+	if x.member.InstanceID == "" {
 		return false
 	}
-	from, to := s.seen[x.last], s.seen[x.drop]
-	if to.rec >= 0 && from.rec >= 0 && s.g.History.Records[to.rec].Generation != s.g.History.Records[from.rec].Generation {
+	from, to := s.listings[x.lastListing], s.listings[x.dropListing]
+	if to.record >= 0 && from.record >= 0 && s.group.History.Records[to.record].Generation != s.group.History.Records[from.record].Generation {
 		return false
 	}
 	for _, id := range to.ids {
-		if !from.has(id) && to.members[id].InstanceID == x.m.InstanceID {
+		if !from.has(id) && to.members[id].InstanceID == x.member.InstanceID {
 			return true
 		}
 	}
 	return false
 }
 
-// addWatched joins the watcher's losses: they narrow the moment of a known one,
-// and are all there is where nothing else was read.
-func (s *groupHistory) addWatched() {
-	w := s.f.Evidence.Watcher
+// addWatcherLosses merges in the watcher's losses: each narrows the time of a known loss, or is added as a new
+// one.
+func (s *groupHistory) addWatcherLosses() {
+	w := s.facts.Evidence.Watcher
 	if !w.Usable() {
 		return
 	}
 	for i, v := range w.Losses {
-		if v.Group != s.g.ID || v.By.Before(s.f.From()) || v.After.After(s.f.At()) {
+		if v.Group != s.group.ID || v.By.Before(s.facts.From()) || v.After.After(s.facts.At()) {
 			continue
 		}
-		if s.replacedOf(v.MemberID) || s.classic() && s.listedAfter(v.MemberID, v.By) {
+		if s.isReplacedStatic(v.MemberID) || s.isClassic() && s.listedAfter(v.MemberID, v.By) {
 			continue
 		}
-		if x := s.lossOf(v.MemberID, v.By); x != nil {
-			x.narrow(i, v)
+		if x := s.findLossOf(v.MemberID, v.By); x != nil {
+			x.narrowByWatcher(i, v)
 			continue
 		}
-		if h := s.g.History; h.OK() && h.Baseline && v.After.Before(s.f.From()) && !s.listedAfter(v.MemberID, s.f.From()) {
+		if h := s.group.History; h.OK() && h.Baseline && v.After.Before(s.facts.From()) && !s.listedAfter(v.MemberID, s.facts.From()) {
 			continue // the records show no such loss in the window, so it was just before
 		}
-		m := s.member(v.MemberID, len(s.seen))
+		m := s.mergeMember(v.MemberID, len(s.listings))
 		if m.ClientID == "" {
 			m.ClientID, m.Host = v.ClientID, v.Host
 		}
 		s.losses = append(s.losses, &loss{
-			s: s, m: m, after: v.After, by: v.By, last: -1, drop: -1, rec: -1, watched: i, together: 1, survivors: -1,
+			history: s, member: m, droppedAfter: v.After, droppedBy: v.By, lastListing: -1, dropListing: -1, record: -1, watcherLoss: i, together: 1, survivors: -1,
 		})
 	}
 }
 
-// narrow takes over the watcher's bounds where they are about the same moment.
-func (l *loss) narrow(i int, v diagnose.Loss) {
-	after, by := v.After.Add(-skew), v.By.Add(skew)
-	if by.Before(l.after) || after.After(l.by) {
+// narrowByWatcher narrows the time of the drop to the watcher's loss i, if the two overlap.
+func (l *loss) narrowByWatcher(i int, v diagnose.Loss) {
+	after, by := v.After.Add(-clockSkew), v.By.Add(clockSkew)
+	if by.Before(l.droppedAfter) || after.After(l.droppedBy) {
 		return
 	}
-	l.watched = i
-	l.after, l.by = facts.Latest(l.after, after), facts.Earliest(l.by, by)
+	l.watcherLoss = i
+	l.droppedAfter, l.droppedBy = facts.Latest(l.droppedAfter, after), facts.Earliest(l.droppedBy, by)
 }
 
-func (s *groupHistory) lossOf(id string, near time.Time) *loss {
+// findLossOf returns the loss of a member id, nil without one.
+func (s *groupHistory) findLossOf(id string, near time.Time) *loss {
 	for _, x := range s.losses {
 		// A KIP-848 member may be lost twice under one id.
-		if x.m.ID == id && (s.classic() || near.Sub(x.by).Abs() < time.Minute) {
+		if x.member.ID == id && (s.isClassic() || near.Sub(x.droppedBy).Abs() < time.Minute) {
 			return x
 		}
 	}
 	return nil
 }
 
+// listedAfter reports whether a listing after a moment has the member.
 func (s *groupHistory) listedAfter(id string, t time.Time) bool {
-	return slices.ContainsFunc(s.seen, func(l listing) bool { return l.from.After(t) && l.has(id) })
+	return slices.ContainsFunc(s.listings, func(l listing) bool { return l.from.After(t) && l.has(id) })
 }
 
-func (s *groupHistory) replacedOf(id string) bool {
-	return slices.ContainsFunc(s.replaced, func(x *loss) bool { return x.m.ID == id })
+// isReplacedStatic reports whether the id is that of a static member that was replaced in place.
+func (s *groupHistory) isReplacedStatic(id string) bool {
+	return slices.ContainsFunc(s.replaced, func(x *loss) bool { return x.member.ID == id })
 }
 
 // firstRecordAt is the oldest record of the group that was read.
 func (s *groupHistory) firstRecordAt() time.Time {
-	if len(s.g.History.Records) == 0 {
-		return s.f.From()
+	if len(s.group.History.Records) == 0 {
+		return s.facts.From()
 	}
-	return s.g.History.Records[0].At
+	return s.group.History.Records[0].At
 }
 
 // baselineKnown says that the membership at the beginning of the window is
 // known, so that whoever left is visible.
 func (s *groupHistory) baselineKnown() bool {
-	h := s.g.History
-	if h.Usable() && (h.Baseline || s.birthRead() && !epochs(h, 0)) {
+	h := s.group.History
+	if h.Usable() && (h.Baseline || s.hasFirstRecord() && !isKIP848Record(h, 0)) {
 		return true
 	}
-	return s.watchedWhole() && len(s.seen) > 0
+	return s.watchedWholeWindow() && len(s.listings) > 0
 }
 
-// birthRead says that the oldest record which was read is the group's first.
-func (s *groupHistory) birthRead() bool {
-	return s.hasRecords() && (s.g.History.Records[0].Generation <= 1 || s.watchedFirst())
+// hasFirstRecord says that the oldest record which was read is the group's first.
+func (s *groupHistory) hasFirstRecord() bool {
+	return s.hasRecords() && (s.group.History.Records[0].Generation <= 1 || s.watchedBeforeFirstRecord())
 }
 
-// watchedFirst says that the watcher was there before a classic group's first record
-// and had not seen the group: nobody left before. Two members that join at once make
-// that the second generation, since nobody has synced in the first (measured).
-func (s *groupHistory) watchedFirst() bool {
-	first, w := s.g.History.Records[0], s.f.Evidence.Watcher
-	looked := w.Usable() && !w.Since.IsZero() && s.f.Evidence.GroupsReading.Usable() && s.g.Usable()
-	return looked && first.Generation <= firstGenerations && w.Since.Before(first.At.Add(-2*skew)) &&
-		!s.seen[0].from.Before(settledAt(s.g.History, 0))
+// watchedBeforeFirstRecord reports whether the watcher ran before the oldest record and hadn't seen the group,
+// so that this record is its first even at generation 2.
+func (s *groupHistory) watchedBeforeFirstRecord() bool {
+	first, w := s.group.History.Records[0], s.facts.Evidence.Watcher
+	looked := w.Usable() && !w.Since.IsZero() && s.facts.Evidence.GroupsReading.Usable() && s.group.Usable()
+	return looked && first.Generation <= firstGenerations && w.Since.Before(first.At.Add(-2*clockSkew)) &&
+		!s.listings[0].from.Before(settledAt(s.group.History, 0))
 }
 
 // firstGenerations is the highest generation of a group's first record: two
@@ -527,8 +529,9 @@ type fencing struct {
 	known bool
 }
 
-// measureFencing looks at commits and heartbeats: whichever the old holder sends first is refused. So
-// that nobody was fenced is known only where both were scraped since its next heartbeat.
+// measureFencing counts the coordinator's FENCED_INSTANCE_ID errors on heartbeats and commits, split by whether
+// they began with this group's takeovers. That nobody was fenced is known only once both were scraped after the
+// old holder's next heartbeat.
 func (s *groupHistory) measureFencing() fencing {
 	b := s.coordinator()
 	if b == nil {
@@ -536,28 +539,27 @@ func (s *groupHistory) measureFencing() fencing {
 	}
 	var takeovers []health.Span
 	for _, l := range s.replaced {
-		from := l.after
-		if l.rec >= 0 { // the record is the takeover itself
-			from = l.by
+		from := l.droppedAfter
+		if l.record >= 0 { // the record is the takeover itself
+			from = l.droppedBy
 		}
-		takeovers = append(takeovers, health.Span{From: from.Add(-skew), To: l.by.Add(cmp.Or(l.heartbeat(), defaultSession/3) + skew)})
+		takeovers = append(takeovers, health.Span{From: from.Add(-clockSkew), To: l.droppedBy.Add(cmp.Or(l.heartbeatInterval(), defaultSession/3) + clockSkew)})
 	}
 	var x fencing
 	for _, signal := range []diagnose.Signal{diagnose.SignalBeatFenced, diagnose.SignalCommitFenced} {
 		c := b.Counter(signal)
-		if onset, began := health.FindOnset(s.f.Facts, c, takeovers...); began {
-			x.own, x.signal = x.own+c.Increase(onset.From, s.f.At()), signal
-			x.foreign += c.Increase(s.f.From(), onset.From)
+		if onset, began := health.FindOnset(s.facts.Facts, c, takeovers...); began {
+			x.own, x.signal = x.own+c.Increase(onset.From, s.facts.At()), signal
+			x.foreign += c.Increase(s.facts.From(), onset.From)
 		} else {
-			x.foreign += c.Increase(s.f.From(), s.f.At())
+			x.foreign += c.Increase(s.facts.From(), s.facts.At())
 		}
 	}
 	commits := b.Counter(diagnose.SignalCommitFenced)
-	scraped := !slices.ContainsFunc(s.replaced, func(l *loss) bool { return commits.Last.Before(l.by.Add(l.heartbeat())) })
-	x.known = x.own > 0 || commits.Known && (b.Counter(diagnose.SignalBeatFenced).Known || !s.classic()) && scraped
+	scraped := !slices.ContainsFunc(s.replaced, func(l *loss) bool { return commits.Last.Before(l.droppedBy.Add(l.heartbeatInterval())) })
+	x.known = x.own > 0 || commits.Known && (b.Counter(diagnose.SignalBeatFenced).Known || !s.isClassic()) && scraped
 	return x
 }
 
-// pendingHigh is the time from the end of the join phase that made it a member to its
-// drop, at most.
-func (l *loss) pendingHigh() time.Duration { return l.by.Sub(l.joined) }
+// timeAsMember is the longest possible time from the member's join to its drop.
+func (l *loss) timeAsMember() time.Duration { return l.droppedBy.Sub(l.joined) }

@@ -8,66 +8,66 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
-// stillness measures the standstill before the record that dropped the member.
-func (l *loss) stillness() standstill {
-	if l.rec < 1 || !l.s.classic() {
+// measureStandstill measures the standstill before the record that dropped the member.
+func (l *loss) measureStandstill() standstill {
+	if l.record < 1 || !l.history.isClassic() {
 		return standstill{}
 	}
-	end := settledAt(l.s.g.History, l.rec)
+	end := settledAt(l.history.group.History, l.record)
 	x := standstill{}
-	for _, m := range l.s.change(l.rec).stayed {
+	for _, m := range l.history.compareRecords(l.record).stayed {
 		if len(m.Partitions) == 0 {
 			continue // it commits nothing
 		}
 		// A slow survivor commits right before it rejoins, so every instant counts.
-		reqs := l.s.requests(m.ID, time.Time{}, end.Add(-time.Nanosecond))
-		if len(reqs) < minRhythm {
+		reqs := l.history.listCommitRequests(m.ID, time.Time{}, end.Add(-time.Nanosecond))
+		if len(reqs) < minCommitRequests {
 			return standstill{}
 		}
-		x.rhythm = max(x.rhythm, l.longestGap(reqs, time.Time{}))
+		x.commitInterval = max(x.commitInterval, l.longestCommitInterval(reqs, time.Time{}))
 		x.since = facts.Latest(x.since, l.commitAt(reqs[len(reqs)-1]))
 	}
 	x.length = end.Sub(x.since)
-	x.known = !x.since.IsZero() && x.length > 3*x.rhythm
+	x.known = !x.since.IsZero() && x.length > 3*x.commitInterval
 	return x
 }
 
-// lastWords is how long after a rebalance began its members may commit: up to the
+// lastCommitDelay is how long after a rebalance began its members may commit: up to the
 // next heartbeat, which tells them, and the poll and commit after it.
-func (l *loss) lastWords() time.Duration {
-	return l.heartbeat() + max(l.still.rhythm, l.sil.rhythm) + pollSlack
+func (l *loss) lastCommitDelay() time.Duration {
+	return l.heartbeatInterval() + max(l.standstill.commitInterval, l.silence.commitInterval) + pollSlack
 }
 
-// heldByRecords says that the member worked until the others stopped, and that
-// they stood still for its rebalance timeout, longer than its session lasts.
-func (l *loss) heldByRecords() bool {
-	x, reb := l.still, l.rebalance()
-	if !x.known || !l.sil.known || reb == 0 || l.session() == 0 {
+// commitsShowBlockedRebalance reports whether the member committed until the others stopped, and they then
+// committed nothing for its rebalance timeout, which is longer than its session timeout.
+func (l *loss) commitsShowBlockedRebalance() bool {
+	x, reb := l.standstill, l.rebalanceTimeout()
+	if !x.known || !l.silence.known || reb == 0 || l.sessionTimeout() == 0 {
 		return false
 	}
-	stoppedWithOthers := x.since.Sub(l.sil.last) <= l.lastWords()
-	lastedRebalanceTimeout := x.length >= reb-l.lastWords() && x.length <= reb+x.rhythm+syncSlack
-	return stoppedWithOthers && lastedRebalanceTimeout && x.length > l.session()+l.lastWords()
+	stoppedWithOthers := x.since.Sub(l.silence.lastCommit) <= l.lastCommitDelay()
+	lastedRebalanceTimeout := x.length >= reb-l.lastCommitDelay() && x.length <= reb+x.commitInterval+syncSlack
+	return stoppedWithOthers && lastedRebalanceTimeout && x.length > l.sessionTimeout()+l.lastCommitDelay()
 }
 
-// rebalanceFirst says that the rebalance began before the member's session can
+// rebalanceBeganBeforeLoss says that the rebalance began before the member's session can
 // have run out: somebody else joined with it, or heartbeats were answered with
 // REBALANCE_IN_PROGRESS by then. A rebalance that its own loss began is later.
-func (l *loss) rebalanceFirst() bool {
-	if l.rec < 1 {
+func (l *loss) rebalanceBeganBeforeLoss() bool {
+	if l.record < 1 {
 		return false
 	}
-	before := idSet(l.s.g.History.Records[l.rec-1].Members)
-	for _, m := range l.s.g.History.Records[l.rec].Members {
-		if !before[m.ID] && !sameClient(l.m, m) {
+	before := idSet(l.history.group.History.Records[l.record-1].Members)
+	for _, m := range l.history.group.History.Records[l.record].Members {
+		if !before[m.ID] && !sameClient(l.member, m) {
 			return true
 		}
 	}
-	b := l.s.coordinator()
-	if b == nil || l.s.busyErrors {
+	b := l.history.coordinator()
+	if b == nil || l.history.noisyErrors {
 		return false
 	}
 	return slices.ContainsFunc(b.Counter(diagnose.SignalHeartbeat27).Steps, func(s facts.Step) bool {
-		return !s.From.Before(l.sil.last) && !s.At.After(l.sil.last.Add(l.silentAtLeast()))
+		return !s.From.Before(l.silence.lastCommit) && !s.At.After(l.silence.lastCommit.Add(l.minSilenceToExpire()))
 	})
 }

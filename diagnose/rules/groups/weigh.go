@@ -13,55 +13,54 @@ var lossCauses = [...]lossCause{
 	processReplaced, rebalanceTimeout, sickLeader, coordinatorTrouble, removedByAdmin, groupMetadataLost,
 }
 
-// matchClues are the clues that were seen of a loss, as places in the table.
+// matchClues returns the indexes of the rows of clueTable that hold for this loss.
 func (l *loss) matchClues() []int {
 	out := make([]int, 0, 12)
-	for i := range table {
-		if table[i].seen(l) {
+	for i := range clueTable {
+		if clueTable[i].seen(l) {
 			out = append(out, i)
 		}
 	}
 	return out
 }
 
-// weigh joins the clues that spoke about one loss.
+// weighClues joins the clues that spoke about one loss.
 //
 // A class that is proven stands alone. Else a class that fits wins over one that is
 // merely possible. Among equals of one family the commoner one is the primary and the
 // others are its alternatives; equals of different families stay undecided, since a
 // wrong action would follow from a guess.
-func weigh(matched []int) decision {
-	d := decision{matched: matched, views: make([]view, 0, len(lossCauses))}
-	var all [len(lossCauses)]said
+func weighClues(matched []int) decision {
+	d := decision{matched: matched, assessments: make([]assessment, 0, len(lossCauses))}
+	var all [len(lossCauses)]clueSummary
 	for _, i := range matched {
 		for k := range lossCauses {
-			all[k].addClue(&table[i], lossCauses[k].Class)
+			all[k].addClue(&clueTable[i], lossCauses[k].Class)
 		}
 	}
 	for k := range lossCauses {
-		d.views = append(d.views, lossCauses[k].view(all[k]))
+		d.assessments = append(d.assessments, lossCauses[k].assess(all[k]))
 	}
-	d.leaveProven()
-	left := slices.DeleteFunc(slices.Clone(d.views), func(v view) bool { return v.fit == excluded })
-	slices.SortStableFunc(left, better)
-	d.rest = left
+	d.excludeUnproven()
+	left := slices.DeleteFunc(slices.Clone(d.assessments), func(v assessment) bool { return v.fit == excluded })
+	slices.SortStableFunc(left, compareAssessments)
+	d.alternatives = left
 	if len(left) == 0 {
 		return d
 	}
-	best := slices.DeleteFunc(slices.Clone(left), func(v view) bool { return v.fit < left[0].fit })
-	if families(best) > 1 {
+	best := slices.DeleteFunc(slices.Clone(left), func(v assessment) bool { return v.fit < left[0].fit })
+	if countFamilies(best) > 1 {
 		return d
 	}
-	d.lossCause, d.rest = left[0].lossCause, left[1:]
+	d.lossCause, d.alternatives = left[0].lossCause, left[1:]
 	return d
 }
 
-// said is what all clues together say of one class: for each kind of word the sentence
-// of the first clue that has it.
-type said struct{ excludes, only, fits, doubts, opens string }
+// clueSummary holds, for one class, the first matching clue of each kind.
+type clueSummary struct{ excludes, only, fits, doubts, opens string }
 
 // addClue notes what a clue says of a class.
-func (s *said) addClue(c *clue, class diagnose.Class) {
+func (s *clueSummary) addClue(c *clue, class diagnose.Class) {
 	for _, x := range [...]struct {
 		classes []diagnose.Class
 		first   *string
@@ -72,39 +71,38 @@ func (s *said) addClue(c *clue, class diagnose.Class) {
 	}
 }
 
-// view judges the class by what was said of it.
-func (w *lossCause) view(s said) view {
+// assess turns the clues about this class into its fit: exclusion beats proof, and proof beats a mere fit.
+func (w *lossCause) assess(s clueSummary) assessment {
 	switch {
 	case s.excludes != "":
-		return view{w, excluded, s.excludes}
+		return assessment{w, excluded, s.excludes}
 	case s.only != "":
-		return view{w, proven, s.only}
+		return assessment{w, proven, s.only}
 	case s.fits != "" && s.doubts == "":
-		return view{w, fits, s.fits}
+		return assessment{w, fits, s.fits}
 	case w.rare && s.fits == "" && s.opens == "":
-		return view{w, excluded, w.otherwise}
+		return assessment{w, excluded, w.defaultReason}
 	default:
-		return view{w, possible, cmp.Or(s.fits, s.doubts, s.opens, w.otherwise)}
+		return assessment{w, possible, cmp.Or(s.fits, s.doubts, s.opens, w.defaultReason)}
 	}
 }
 
-// leaveProven excludes what a proven class leaves no room for.
-func (d decision) leaveProven() {
-	i := slices.IndexFunc(d.views, func(v view) bool { return v.fit == proven })
+// excludeUnproven excludes all other classes once one is proven.
+func (d decision) excludeUnproven() {
+	i := slices.IndexFunc(d.assessments, func(v assessment) bool { return v.fit == proven })
 	if i < 0 {
 		return
 	}
-	p := d.views[i]
-	for k, v := range d.views {
+	p := d.assessments[i]
+	for k, v := range d.assessments {
 		if v.fit != excluded && v.fit != proven {
-			d.views[k] = view{v.lossCause, excluded, p.because}
+			d.assessments[k] = assessment{v.lossCause, excluded, p.because}
 		}
 	}
 }
 
-// better orders views: what fits before what is possible, and where nothing fits the
-// usual class first.
-func better(a, b view) int {
+// compareAssessments puts a better fit first, and among merely possible causes the usual one.
+func compareAssessments(a, b assessment) int {
 	if d := cmp.Compare(b.fit, a.fit); d != 0 || a.fit != possible || a.usual == b.usual {
 		return d
 	}
@@ -114,7 +112,7 @@ func better(a, b view) int {
 	return 1
 }
 
-func families(vs []view) int {
+func countFamilies(vs []assessment) int {
 	seen := map[diagnose.Family]bool{}
 	for _, v := range vs {
 		seen[v.family()] = true
@@ -122,38 +120,38 @@ func families(vs []view) int {
 	return len(seen)
 }
 
-// markRival tries both answers of each counter that neighbours hide. A class that would then fit
-// better becomes the first alternative, and the card names both.
-func (l *loss) markRival() {
+// promoteHiddenRival covers counters that other groups make unreadable. It weighs the loss with each answer that
+// they could give; a class that would then win becomes the first alternative.
+func (l *loss) promoteHiddenRival() {
 	d := &l.decision
-	if !l.s.busyErrors || d.lossCause == nil || d.is(diagnose.RollingDeploy) || l.matchesPollLimit() && !l.heldUp() {
+	if !l.history.noisyErrors || d.lossCause == nil || d.is(diagnose.RollingDeploy) || l.matchesPollLimit() && !l.blockedRebalance() {
 		return // its own timer decides
 	}
-	defer func(leaves bool) { l.s.busyLeaves, l.s.busyErrors = leaves, true }(l.s.busyLeaves)
-	l.s.busyLeaves, l.s.busyErrors = false, false
-	for _, counter := range [...]*signalView{&l.leave, &l.called} {
-		if counter.answer != diagnose.Unknown || counter.blind {
+	defer func(leaves bool) { l.history.noisyLeaves, l.history.noisyErrors = leaves, true }(l.history.noisyLeaves)
+	l.history.noisyLeaves, l.history.noisyErrors = false, false
+	for _, counter := range [...]*signalView{&l.leave, &l.oldIDUse} {
+		if counter.answer != diagnose.Unknown || counter.unreadable {
 			continue
 		}
 		for _, counter.answer = range [...]diagnose.Answer{diagnose.Yes, diagnose.No} {
-			then := weigh(l.matchClues())
-			if i := slices.IndexFunc(d.rest, func(v view) bool { return then.is(v.Class) && then.view(v.Class).fit >= fits }); i >= 0 {
-				d.rest, d.contested = slices.Concat(d.rest[i:i+1], d.rest[:i], d.rest[i+1:]), true
+			then := weighClues(l.matchClues())
+			if i := slices.IndexFunc(d.alternatives, func(v assessment) bool { return then.is(v.Class) && then.assessmentOf(v.Class).fit >= fits }); i >= 0 {
+				d.alternatives, d.contested = slices.Concat(d.alternatives[i:i+1], d.alternatives[:i], d.alternatives[i+1:]), true
 			}
 		}
 		counter.answer = diagnose.Unknown
 	}
 }
 
-// weighEarlier weighs the losses from before the window by their timing alone: the
+// weighEarlierLosses weighs the losses from before the window by their timing alone: the
 // coordinator's counters are only attributed within it.
-func (s *groupHistory) weighEarlier() {
+func (s *groupHistory) weighEarlierLosses() {
 	if !slices.ContainsFunc(s.losses, func(l *loss) bool { return !l.decision.is(diagnose.RollingDeploy) }) {
 		s.earlier = nil
 	}
 	for _, l := range s.earlier {
 		l.measureSilence()
-		l.leave.blind, l.called.blind = true, true
-		l.decision = weigh(l.matchClues())
+		l.leave.unreadable, l.oldIDUse.unreadable = true, true
+		l.decision = weighClues(l.matchClues())
 	}
 }
