@@ -15,9 +15,11 @@ func (st step) noteOthersInScope(x *Step, scope diagnose.Scope, v values) {
 	case partitions > 1 && x.View.Command != "" && slices.Contains(st.command.names(), "number"):
 		note = T("This is for " + v["partition"].text + " only, one of " + say.Count(max(partitions, int(v["partitions"].number))) + " affected partitions.")
 		x.View.Note = joinSentences(x.View.Note, note)
-	case members > 1 && (st.safety == Look || st.safety == Restart) && slices.Contains(st.title.names(), "client"):
+	case members > 1 && (st.safety == Look || st.safety == Restart) && slices.ContainsFunc(st.title.names(), namesConsumer):
 		note = T("It is one of " + say.Count(members) + " affected consumers.")
 	}
 	x.View.Text = joinSentences(x.View.Text, note)
 	x.Text = x.View.Text.String()
 }
+
+func namesConsumer(fact string) bool { return fact == "client" || fact == "who" || fact == "pod" }

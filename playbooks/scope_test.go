@@ -141,3 +141,11 @@ func checkCommand(st Step, f diagnose.Finding, g diagnose.Group) (problems []str
 	}
 	return problems
 }
+
+// Topic in loses records now, and other will in a few minutes.
+func TestRetentionIsRaisedWhereRecordsGoFirst(t *testing.T) {
+	step, _ := defaultSet(t).Next(corpus(t)["records-expiring/mixed-3101-024-wide-retention"], nil)
+	if want := "--entity-name stock-024.in --add-config retention.ms=360000"; step == nil || !strings.Contains(step.View.Command, want) {
+		t.Errorf("want %q in %+v", want, step)
+	}
+}

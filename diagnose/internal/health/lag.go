@@ -171,7 +171,9 @@ func (p Partition) Deleted(t diagnose.TopicProgress, now time.Time) int64 {
 // within a day, half of the retention is used up, and the group isn't catching up.
 // Retention goes by the records' own timestamps, right or wrong.
 func (p Partition) ExpiresAt(t diagnose.TopicProgress, now time.Time) time.Time {
-	if t.Compacted || p.Lag == 0 || p.untracked || p.In.Known() && p.Out.PerMinute > p.In.PerMinute || p.Out.Known() && !p.hasBacklog(now) {
+	// Skipping deleted records moves the offset too, and is no catching up.
+	catchesUp := p.In.Known() && p.Out.PerMinute > p.In.PerMinute && !p.OffsetDeleted()
+	if t.Compacted || p.Lag == 0 || p.untracked || catchesUp || p.Out.Known() && !p.hasBacklog(now) {
 		return time.Time{}
 	}
 	horizon := now.Add(24 * time.Hour)

@@ -41,7 +41,7 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 		}
 		if gains := math.Round(r.in - r.out); r.rated {
 			l.Gains = &gains
-			if minutes := float64(l.Waiting) / -gains; gains < 0 && l.BehindSeconds > 60 && minutes < 24*60 {
+			if minutes := float64(l.Waiting) / -gains; gains < 0 && !r.OffsetDeleted() && l.BehindSeconds > 60 && minutes < 24*60 {
 				l.LevelAt = f.At().Add(time.Duration(minutes * float64(time.Minute))).Truncate(time.Minute)
 			}
 		}

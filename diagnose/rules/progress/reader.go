@@ -58,7 +58,9 @@ func (t *table) readers() []reader {
 		c.limit, c.library = t.pollLimit(c.Member)
 		c.joined = t.joinedAt(c.ID)
 		c.polled = facts.Latest(c.committed, c.joined)
-		out = append(out, *c)
+		if len(c.moves) > 0 || !t.isStarvedByQuota(c.ClientID) {
+			out = append(out, *c)
+		}
 	}
 	slices.SortFunc(out, func(a, b reader) int {
 		return cmp.Or(a.stands[0].stands.Compare(b.stands[0].stands), a.stands[0].index-b.stands[0].index)

@@ -41,7 +41,7 @@ func judgeStuck(t *table) diagnose.Outcome {
 	case !t.settled:
 		return diagnose.Excluded("the group has no consumer, or it is rebalancing")
 	case len(stuck) == 0:
-		return diagnose.Excluded("every partition with new records has moved, or its consumer is late or has stopped as a whole")
+		return diagnose.Excluded("every partition with new records has moved, or its consumer is late, throttled or has stopped as a whole")
 	}
 	rows := listStuck(stuck)
 	r, c := rows[0], stuck[0]
@@ -59,9 +59,6 @@ func judgeStuck(t *table) diagnose.Outcome {
 		o.Summary = fmt.Sprintf("They started at %s, and they do poll. Most likely this version doesn't commit, so a restart would reprocess everything since then.", say.Clock(at))
 		o.Decides = "whether this version commits: enable.auto.commit, or a call to commit"
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
-	}
-	if t.mayBeMuted(r) {
-		o.Alternatives = []diagnose.Alternative{{Class: diagnose.ThrottledClient, Because: "after one large fetch, a small quota mutes a consumer for minutes"}}
 	}
 	t.capUrgency(&o)
 	o.Facts = append(o.Facts, diagnose.FactYes("skippable", r.Jump.To >= r.Jump.From && r.OffsetInLog() && c.fetchesBeside(r)))

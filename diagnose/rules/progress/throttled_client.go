@@ -58,18 +58,7 @@ func judgeThrottled(t *table) diagnose.Outcome {
 	}
 	reads := t.measureReads()
 	for _, client := range slices.Sorted(maps.Keys(reads)) {
-		own := findBusiest(reads[client])
-		var fits []quotaUse
-		for _, i := range listQuotasOf(client, t.g.Progress.Quotas) {
-			q, used := t.g.Progress.Quotas[i], own
-			if q.ClientID == "" { // all client ids of a user share it
-				used = findBusiest(slices.Collect(maps.Values(reads))...)
-			}
-			if used.bytes >= atQuota*q.Value && own.bytes < pastQuota*q.Value {
-				fits = append(fits, quotaUse{q, i, used})
-			}
-		}
-		if len(fits) > 0 {
+		if fits := t.findQuotasInUse(client, reads); len(fits) > 0 {
 			return t.describeThrottling(client, fits)
 		}
 	}
@@ -79,14 +68,29 @@ func judgeThrottled(t *table) diagnose.Outcome {
 	return diagnose.Excluded("no quota fits the rate at which its consumers read")
 }
 
-// mayBeMuted says that a quota of its consumer is too small to have paid for a stalled
-// partition's lag during the stall.
-func (t *table) mayBeMuted(r row) bool {
-	i := slices.IndexFunc(t.g.Progress.Topics, func(x diagnose.TopicProgress) bool { return x.Topic == r.Topic })
-	return i >= 0 && slices.ContainsFunc(listQuotasOf(t.member(r.Owner).ClientID, t.g.Progress.Quotas), func(index int) bool {
-		q := t.g.Progress.Quotas[index]
-		return !q.OfNamedUser() && float64(r.waiting)*t.g.Progress.Topics[i].RecordBytes >= atQuota*q.Value*t.f.At().Sub(r.stands).Seconds()
-	})
+// findQuotasInUse returns the quotas that a client's reads come close to.
+func (t *table) findQuotasInUse(client string, reads map[string]map[int32]float64) (fits []quotaUse) {
+	own := findBusiest(reads[client])
+	for _, i := range listQuotasOf(client, t.g.Progress.Quotas) {
+		q, used := t.g.Progress.Quotas[i], own
+		if q.ClientID == "" { // all client ids of a user share it
+			used = findBusiest(slices.Collect(maps.Values(reads))...)
+		}
+		if used.bytes >= atQuota*q.Value && own.bytes < pastQuota*q.Value {
+			fits = append(fits, quotaUse{q, i, used})
+		}
+	}
+	return fits
+}
+
+// isStarvedByQuota says that other consumers with this client id use up their common quota, and
+// fall behind all the same. Brokers don't share a quota out evenly: one consumer may get nothing.
+func (t *table) isStarvedByQuota(client string) bool {
+	isThrottled := func(r row) bool {
+		return r.stands.IsZero() && r.late(t.lateFrom()) && t.member(r.Owner).ClientID == client
+	}
+	return len(t.g.Progress.Quotas) > 0 && slices.ContainsFunc(t.rows, isThrottled) &&
+		slices.ContainsFunc(t.findQuotasInUse(client, t.measureReads()), func(q quotaUse) bool { return !q.OfNamedUser() })
 }
 
 // brokerRead is the bytes a second that are read from a broker.
@@ -102,13 +106,13 @@ type quotaUse struct {
 	brokerRead
 }
 
-// measureReads gives the bytes a second by client id and broker.
+// measureReads gives the bytes a second by client id and broker. A stalled partition's rate is from before its stall.
 func (t *table) measureReads() map[string]map[int32]float64 {
 	sizes, reads := map[string]float64{}, map[string]map[int32]float64{}
 	for _, x := range t.g.Progress.Topics {
 		sizes[x.Topic] = x.RecordBytes
 	}
-	for _, r := range t.where(func(r row) bool { return r.Owner != "" && r.rated }) {
+	for _, r := range t.where(func(r row) bool { return r.Owner != "" && r.rated && r.stands.IsZero() }) {
 		client := t.member(r.Owner).ClientID
 		if reads[client] == nil {
 			reads[client] = map[int32]float64{}
@@ -175,7 +179,7 @@ func (t *table) describeThrottling(client string, fits []quotaUse) diagnose.Outc
 	holder := nameHolder(q.ClientQuota)
 	rows := t.where(func(r row) bool { return r.Owner != "" && r.rated && t.member(r.Owner).ClientID == client })
 	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(b.Waiting(), a.Waiting()) })
-	o := t.newOutcome(rows, describeRates)
+	o := t.newOutcome(rows, func(r row) string { return say.Plural(r.Waiting(), "unread record", "unread records") })
 	o.Headline = fmt.Sprintf("Group %s is throttled by a quota", t.g.ID)
 	o.Past = fmt.Sprintf("Group %s was throttled by a quota", t.g.ID)
 	o.Summary = fmt.Sprintf("`consumer_byte_rate` limits %s to %s a second per broker. %s", holder, say.Bytes(q.Value), t.describeLag()+health.DescribeGrowth(t.g, t.health))
@@ -185,6 +189,9 @@ func (t *table) describeThrottling(client string, fits []quotaUse) diagnose.Outc
 		diagnose.FactYes("own_quota", last.User == "" && q.ClientID != "*" && reading.OK()))
 	o.Missing = []string{"the brokers' throttle-time metrics"}
 	o.Alternatives = []diagnose.Alternative{{Class: diagnose.LagStableGroup, Because: "consumers that are slow by themselves may read as much"}}
+	if slices.ContainsFunc(rows, func(r row) bool { return !r.stands.IsZero() }) {
+		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.SlowBatch, Because: "a consumer that gets nothing of the quota looks like one that hangs"})
+	}
 	o.Decides = "fetch-throttle-time-avg in the consumers' own metrics: above 0 while the quota holds them back"
 	if last.User != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("user", last.User))
