@@ -35,7 +35,7 @@ func TestCardsAgreeWithThemselves(t *testing.T) {
 			t.Errorf("%s (%s): %s", name, f.Class, p)
 		}
 	}
-	if scoped < 10 || commands < 30 {
+	if scoped < 30 || commands < 30 {
 		t.Errorf("only %d findings about several partitions, and %d commands about a topic", scoped, commands)
 	}
 }

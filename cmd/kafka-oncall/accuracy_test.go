@@ -37,7 +37,7 @@ var scored = sync.OnceValues(func() (score.Report, error) {
 	degraded := map[string]diagnose.Diagnosis{} // of the case that is being scored
 	s.Less = func(row string, c score.Case, d diagnose.Diagnosis, j score.Judgement) {
 		degraded[row] = d
-		if why := wrongWay(set, d, j); why != "" && !(j.Recorded && j.HeldOut) && !slices.Contains(c.Also, j.Found) {
+		if why := wrongWay(set, d, j); why != "" && !(j.Recorded && j.HeldOut) && !j.AlsoTrue {
 			misled = append(misled, fmt.Sprintf("%s of %s: %s (%s) for %s, %s", row, c.Name, j.Found, j.Confidence, j.Truth, why))
 		}
 	}
@@ -346,7 +346,7 @@ rules and count as tuned on; %d were held out. %s
 - **Grounded**: right, and the finding cites something that the fault itself moved. In the group runs of
   the lab that is a record, commit or sample from the fault on, a counter that the lab saw rise, or the client
   that was hit; in other cases what the case lists, else the signs of its class on its subject.
-- **Wrong and confirmed**: another class, said without a doubt.
+- **Wrong and confirmed**: a class that is not true of the case, and is *confirmed*.
 - **Deciding source missing**: cases that were made to lack what would decide. Doubt is the right
   answer there and counts as wrong unless the pair is listed below; they are in no other figure.
 - **Undecided** counts only verdicts that are wrong.
@@ -412,8 +412,7 @@ more than the third column says, a wrong first finding is wrong.
 
 - A perfect figure on cases that rules were tuned on is no forecast; the held-out, recorded ones are the
   nearest there is to one, on clusters of the lab.
-- Three classes scored below 0.9 on their first held-out runs (sick-leader 5/6, stray-commits 14/16, and process-replaced 16/18
-  through a fault of the lab). Those runs count as tuned on; new ones are held out.
+- A held-out run that was opened to fix a rule counts as tuned on from then on, so the held-out figures are too good.
 - Played cases cover fetch sessions only, with steady clients; real ones also rebalance, pause and
   fall behind.
 - Some recorded runs are judged at several moments, or with a source missing; these cases are not

@@ -134,7 +134,11 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 		Missing: []string{"Kafka's own word: " + by + " counts members and does not tell whether one was replaced, nor whether the group commits"},
 		Blind:   otherwise.Blind,
 	}
+	for _, c := range []diagnose.Class{diagnose.StuckPartition, diagnose.SlowBatch, diagnose.HotPartition, diagnose.ThrottledClient, diagnose.RecordsExpiring} {
+		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: c, Because: "a total lag shows neither partitions nor commits"})
+	}
 	t.describe(&o, id)
+	o.Summary, o.NamesOpen = "It keeps its members, which are too slow or stuck. Lag is "+t.figure+".", true
 	return o
 }
 

@@ -25,6 +25,8 @@ type Judgement struct {
 	ForNow bool
 	// Named: the finding names the truth among its alternatives, right or not.
 	Named bool
+	// AlsoTrue: the finding is another fault that the case lists as true.
+	AlsoTrue bool
 	// Grounded: right, and the finding cites what the fault moved.
 	Grounded bool
 
@@ -38,7 +40,9 @@ type Judgement struct {
 
 // WrongConfirmed reports a verdict that is wrong and said without doubt. The one mistake that sends
 // somebody the wrong way at night.
-func (j Judgement) WrongConfirmed() bool { return !j.Right && j.Confidence == diagnose.Confirmed }
+func (j Judgement) WrongConfirmed() bool {
+	return !j.Right && !j.AlsoTrue && j.Confidence == diagnose.Confirmed
+}
 
 // Counted is the class under which the verdict is counted.
 func (j Judgement) Counted() diagnose.Class {
@@ -71,7 +75,7 @@ func answer(c Case, d diagnose.Diagnosis) diagnose.Finding {
 func JudgeFinding(c Case, f diagnose.Finding) Judgement {
 	j := c.judgement(f.Class)
 	j.Confidence = f.Confidence
-	j.Named = names(f, j.Truth)
+	j.Named, j.AlsoTrue = names(f, j.Truth), slices.Contains(c.Also, f.Class)
 	switch {
 	case j.Right:
 	case excused(c, f):
