@@ -59,8 +59,8 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 	if !isRecreated(rows) {
 		// A commit follows the read, so the log may have been cut a little earlier.
 		resumeAt = slices.MinFunc(rows, func(a, b row) int { return a.Still.Compare(b.Still) }).Still.Add(-resets)
-		o.Headline = fmt.Sprintf("Group %s has committed past the end of %s", t.g.ID, names(rows))
-		o.Past = fmt.Sprintf("Group %s had committed past the end of %s", t.g.ID, names(rows))
+		o.Headline = fmt.Sprintf("Group %s has committed past the end of %s", t.g.ID, nameBriefly(rows))
+		o.Past = fmt.Sprintf("Group %s had committed past the end of %s", t.g.ID, nameBriefly(rows))
 		o.Summary = "The log was truncated, or the topic recreated. Its consumers have stopped, or read on without committing."
 		o.Missing = []string{"OFFSET_OUT_OF_RANGE in a consumer's log"}
 		o.Facts = append(o.Facts, diagnose.FactTime("resume_at", resumeAt))
@@ -86,8 +86,8 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 	// The card names the partitions that its command resets.
 	rows = putFirst(r.TopicPartition, t.where(func(x row) bool { return x.Topic == r.Topic && x.OffsetDeleted() }))
 	o := t.newOutcome(rows, describeLogStart)
-	o.Headline = fmt.Sprintf("Group %s is stuck on %s: %s out of range", t.g.ID, names(rows), say.Fitting(len(rows), "its offset is", "its offsets are"))
-	o.Past = fmt.Sprintf("Group %s was stuck on %s: %s out of range", t.g.ID, names(rows), say.Fitting(len(rows), "its offset was", "its offsets were"))
+	o.Headline = fmt.Sprintf("Group %s is stuck on %s: %s out of range", t.g.ID, nameBriefly(rows), say.Fitting(len(rows), "its offset is", "its offsets are"))
+	o.Past = fmt.Sprintf("Group %s was stuck on %s: %s out of range", t.g.ID, nameBriefly(rows), say.Fitting(len(rows), "its offset was", "its offsets were"))
 	o.Summary = fmt.Sprintf("The %s records that it would read next were deleted. %s", say.Count(countDeleted(rows)), t.describeLag())
 	o.Missing = []string{"OFFSET_OUT_OF_RANGE in a consumer's log"}
 	o.Facts = append(o.Facts, diagnose.FactCount("gone", float64(countDeleted(rows))), diagnose.FactCount("log_start", float64(r.Start)))

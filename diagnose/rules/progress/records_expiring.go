@@ -78,7 +78,7 @@ func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lost
 	if !from.Equal(r.Oldest.Add(retention)) {
 		kept, doubled = say.Bytes(float64(limits.RetentionBytes))+" per partition", diagnose.FactCount("more", float64(2*limits.RetentionBytes))
 	}
-	o.Summary = fmt.Sprintf("%s Topic %s keeps only %s, so %s can be deleted %s.", t.describeLag(), r.Topic, kept, which, when)
+	o.Summary = fmt.Sprintf("%s Topic %s keeps only %s, so %s can go %s.", t.describeLag(), r.Topic, kept, which, when)
 	o.Facts = append(o.Facts, doubled)
 	if from.Sub(now) > time.Hour {
 		o.Urgency = diagnose.Today
@@ -90,9 +90,9 @@ func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lost
 // latter, since only its topic's retention is worth raising.
 func (t *table) addLoss(expiring diagnose.Outcome, lost, soon []row) diagnose.Outcome {
 	o, gone := t.newOutcome(lost, describeLogStart), countDeleted(lost)
-	o.Headline = fmt.Sprintf("Group %s has lost unread records of %s", t.g.ID, names(lost))
+	o.Headline = fmt.Sprintf("Group %s has lost unread records on %s", t.g.ID, nameBriefly(lost))
 	o.Past = o.Headline
-	o.Summary = say.Plural(gone, "record was", "records were") + " deleted, and Kafka can't restore " + say.Fitting(int(min(gone, 2)), "it", "them") + "."
+	o.Summary = say.Plural(gone, "record was", "records were") + " deleted for good."
 	o.Missing = []string{"whether somebody deleted them on purpose"}
 	if len(soon) > 0 {
 		o.Scope, o.Facts, o.Urgency = t.newScope(slices.Concat(lost, soon)), expiring.Facts, expiring.Urgency

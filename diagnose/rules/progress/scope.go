@@ -81,6 +81,14 @@ func names(rows []row) string {
 	return say.Some(out, len(out))
 }
 
+// nameBriefly writes "3 partitions of pay" where names would be longer.
+func nameBriefly(rows []row) string {
+	if len(rows) < 3 || slices.ContainsFunc(rows, func(r row) bool { return r.Topic != rows[0].Topic }) {
+		return names(rows)
+	}
+	return say.Count(len(rows)) + " partitions of " + rows[0].Topic
+}
+
 // sortByStall puts the row that has been stuck longest first.
 func sortByStall(rows []row) []row {
 	slices.SortStableFunc(rows, func(a, b row) int { return a.stands.Compare(b.stands) })
