@@ -121,7 +121,7 @@ clusters:
       # Open a thread for trouble that the watcher finds, without waiting for an alert.
       # Kafka and Slack are then all that the bot needs. See docs/channel.md.
       open_threads: false
-    # What is read of __consumer_offsets. See docs/history.md.
+    # What is read of __consumer_offsets. See docs/consumer-offsets.md.
     history:
       # The most that one diagnosis fetches.
       max_mb: 1000
