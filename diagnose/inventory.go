@@ -19,3 +19,12 @@ type Inventory struct {
 
 // Selector tells, by label name, whether a value is selected.
 type Selector map[string]func(value string) bool
+
+// Names are what a cluster holds, to match against what people type.
+type Names struct {
+	Groups []string
+	// Topics has each topic's number of partitions. It is nil where Kafka wasn't read.
+	Topics map[string]int
+	// Brokers are each broker's addresses, pods and scrape targets, by id.
+	Brokers map[int32][]string
+}

@@ -1,0 +1,53 @@
+package collect
+
+import (
+	"context"
+	"maps"
+	"net"
+	"slices"
+	"strconv"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Names lists the cluster's groups, topics and brokers: the watcher's once it has seen all
+// of them, else Kafka's. It returns none where Kafka doesn't answer before the context ends.
+func (r *Runner) Names(ctx context.Context) diagnose.Names {
+	if groups, topo := r.cfg.Watcher.listNames(); topo != nil {
+		return newNames(groups, topo)
+	}
+	return begin(r, "names", func(failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
+		s, err := r.cfg.Kafka.sweepAll(ctx, nil, sweepWant{describe: func(listedGroup) bool { return false }}, r.cfg.Now)
+		if err != nil {
+			return diagnose.Names{}
+		}
+		return newNames(slices.Collect(maps.Keys(s.groups)), s.topo)
+	}).wait(ctx)
+}
+
+// listNames returns no topology unless the watcher holds every group.
+func (w *Watcher) listNames() ([]string, *topology) {
+	if w == nil {
+		return nil, nil
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.began.IsZero() || w.overflow > 0 {
+		return nil, nil
+	}
+	return slices.Collect(maps.Keys(w.groups)), w.lastTopo
+}
+
+func newNames(groups []string, t *topology) diagnose.Names {
+	names := diagnose.Names{Groups: groups, Topics: map[string]int{}, Brokers: map[int32][]string{}}
+	for name, topic := range t.topics {
+		names.Topics[name] = len(topic.parts)
+	}
+	for id := range t.absent {
+		names.Brokers[id] = nil
+	}
+	for _, b := range t.brokers {
+		names.Brokers[b.ID] = []string{net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))}
+	}
+	return names
+}

@@ -1,0 +1,136 @@
+package intent
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// Bounds of a name and of a notification.
+const (
+	maxShown = 120
+	maxText  = 600
+)
+
+// Label names a target with its kind: "group orders".
+func Label(t diagnose.Target) string {
+	name := cmp.Or(t.Group, t.Topic, t.Cluster)
+	if t.Broker != nil {
+		name = fmt.Sprint(*t.Broker)
+	}
+	return strings.TrimSpace(string(kindOf(t)) + " " + name)
+}
+
+// Window is the span to judge, within what a diagnosis can; 0 if none was said.
+func (in Intent) Window() time.Duration {
+	if in.Since == 0 {
+		return 0
+	}
+	return min(max(in.Since, diagnose.MinWindow), diagnose.MaxWindow)
+}
+
+// Understood says how the words were read.
+func (in Intent) Understood() string {
+	what := "log lines"
+	if len(in.Fits) == 1 {
+		what = playbooks.Clean(Label(in.Fits[0]), maxShown)
+	}
+	switch {
+	case in.Pasted && in.Named():
+		what = "log lines, and " + what + " as it is now"
+	case in.Pasted:
+	case !in.Named() && in.Term != "" && in.Unknown == "":
+		what = playbooks.Clean(in.Term, maxShown) + ", and the whole " + what
+	case !in.Named():
+		what = "the whole " + what
+	case in.Typed != "" && !strings.HasSuffix(Label(in.Fits[0]), " "+in.Typed):
+		what += " (you typed " + quote(in.Typed) + ")"
+	}
+	if in.Since > 0 && in.Verb == History {
+		what += ", last " + say.Span(in.Since)
+	} else if in.Since > 0 {
+		what += ", last " + say.Span(in.Window())
+		if in.Since > diagnose.MaxWindow {
+			what += " (I can't look further back)"
+		}
+	}
+	return strings.Join(append([]string{"Understood as " + what + "."}, in.Notes...), " ")
+}
+
+// NotFound says that a name fits nothing.
+func (in Intent) NotFound() string {
+	return "I know no group, topic or broker " + quote(in.Unknown)
+}
+
+func quote(typed string) string { return "“" + playbooks.Clean(typed, maxShown) + "”" }
+
+// Choice asks which of several fits is meant.
+func (in Intent) Choice(set *playbooks.Set) playbooks.Message {
+	var labels []string
+	for _, t := range in.Fits {
+		label := Label(t)
+		if slices.ContainsFunc(in.Fits, func(o diagnose.Target) bool { return o.Cluster != t.Cluster }) {
+			label += " in " + t.Cluster
+		}
+		labels = append(labels, playbooks.Clean(label, maxShown))
+	}
+	title, summary := "Which cluster?", ""
+	switch {
+	case in.Unknown != "":
+		title = "⚪ " + in.NotFound()
+	case in.Named():
+		title, summary = "Which one do you mean?", "Several fit: "+say.Some(labels, len(in.Fits))+"."
+	case in.Term != "":
+		return Explain(in.Term, set)
+	}
+	return playbooks.Message{Text: playbooks.Clean(title+" "+summary, maxText), Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}, Summary: playbooks.T(summary)}
+}
+
+// Frame adds to an answer how its question was understood. An unknown name takes the headline,
+// and so does a term that was asked about alone: a healthy cluster answers neither.
+func (in Intent) Frame(m playbooks.Message, set *playbooks.Set) playbooks.Message {
+	line := playbooks.T(in.Understood())
+	if len(m.Subject) == 0 && in.Named() && in.Fits[0].Cluster != "" {
+		m.Subject = playbooks.T("cluster " + in.Fits[0].Cluster)
+	}
+	if len(m.Subject) > 0 {
+		line = slices.Concat(playbooks.T(strings.TrimSuffix(line.String(), ".")+" · "), m.Subject)
+	}
+	m.Subject = line
+	var term playbooks.Message
+	if in.Term != "" {
+		term = Explain(in.Term, set)
+	}
+	switch {
+	case in.Unknown != "":
+		m = demote(m, in.NotFound(), nil)
+	case in.Term != "" && !in.Named():
+		m = demote(m, term.Title.String(), term.Summary)
+		m.Details = append(term.Details, m.Details...)
+	case in.Term != "":
+		m.Details = slices.Insert(m.Details, 0, playbooks.Detail{Title: term.Title.String() + ":", Text: term.Summary})
+	}
+	return m
+}
+
+// demote gives a message another headline, and tells the old one after lead.
+func demote(m playbooks.Message, headline string, lead playbooks.Rich) playbooks.Message {
+	old := cmp.Or(m.Title.String(), strings.TrimSuffix(m.Summary.String(), "."))
+	if calm, isGreen := strings.CutPrefix(old, "🟢 "); isGreen || len(m.Title) == 0 {
+		old, _, _ = strings.Cut(calm, " — ")
+		m.Summary, m.Next, m.Command, m.Avoid, m.Details = nil, nil, "", nil, nil
+	}
+	m.Title = playbooks.Rich{{Text: "⚪ "}, {Text: headline, Style: playbooks.Bold}}
+	m.Also = slices.Concat(playbooks.T("Meanwhile: "+say.Sentence(old)+" "), m.Summary, playbooks.T(" "), m.Also)
+	if m.Summary = lead; len(lead) == 0 {
+		m.Summary, m.Also = m.Also, nil
+	}
+	m.Text = playbooks.Clean(say.Sentence(headline)+" "+m.Summary.String()+" "+m.Also.String(), maxText)
+	return m
+}

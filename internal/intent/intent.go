@@ -1,0 +1,178 @@
+// Package intent reads what a person asks for: it matches typed words against the names of
+// clusters, spans of time and Kafka's terms. It is pure. Slack and the command line share it.
+package intent
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Verb is what is asked for. The values are those of the slash command's grammar.
+type Verb string
+
+// The verbs.
+const (
+	Diagnose Verb = "diagnose"
+	Help     Verb = "help"
+	List     Verb = "list"
+	History  Verb = "history"
+	Status   Verb = "status"
+	Playbook Verb = "playbook"
+	// Thanks asks for nothing.
+	Thanks Verb = "thanks"
+)
+
+// Cluster is a cluster that may be asked about.
+type Cluster struct {
+	Name string
+	diagnose.Names
+}
+
+// Known is what words are matched against.
+type Known struct {
+	Clusters []Cluster
+	// Home is the cluster that is meant where none is named; it may be empty.
+	Home string
+	// Closed names the clusters that may not be asked about.
+	Closed []string
+	// Terms are exceptions and alert names that can be explained, beside Kafka's error codes and settings.
+	Terms []string
+	// Now dates times of day, which are read in its zone.
+	Now time.Time
+}
+
+// Intent is what was understood.
+type Intent struct {
+	Verb Verb `json:"verb"`
+	// Fits are what may be meant: one is answered, of several the person chooses. Without a
+	// name they are whole clusters.
+	Fits []diagnose.Target `json:"fits,omitempty"`
+	// Others were named besides, or resemble an unknown name.
+	Others []diagnose.Target `json:"others,omitempty"`
+	// Typed is how the name was written. Loose says that it is only a part of the name, or an
+	// everyday word. Guessed says that there were no names to match it against.
+	Typed   string `json:"typed,omitempty"`
+	Loose   bool   `json:"loose,omitempty"`
+	Guessed bool   `json:"guessed,omitempty"`
+	// Unknown is a name that fits nothing.
+	Unknown string `json:"unknown,omitempty"`
+	// Refused is a cluster that was named and isn't among the known ones.
+	Refused string        `json:"refused,omitempty"`
+	Since   time.Duration `json:"since,omitempty"`
+	// Term is an error code, exception, setting, alert or class.
+	Term  string         `json:"term,omitempty"`
+	Class diagnose.Class `json:"class,omitempty"`
+	// Pasted says that the text is log lines.
+	Pasted bool `json:"pasted,omitempty"`
+	// Notes are sentences on what was assumed.
+	Notes []string `json:"notes,omitempty"`
+}
+
+// Named reports whether a group, a topic or a broker was found.
+func (in Intent) Named() bool { return len(in.Fits) > 0 && !in.Fits[0].IsCluster() }
+
+// reader holds one text while its words are taken, the least ambiguous first.
+type reader struct {
+	Known
+	Intent
+	words    []word
+	names    []name
+	mentions []mention
+}
+
+// Read understands a text. It never fails: what says nothing is about the cluster.
+func Read(text string, k Known) Intent {
+	r := &reader{Known: k, Intent: Intent{Verb: Diagnose}, words: splitWords(text)}
+	if r.readPasted(text) {
+		return r.Intent
+	}
+	r.indexNames()
+	r.takeClusters()
+	r.takeWholeNames(1)
+	r.takeSpan()
+	for n := maxNameWords; n > 1; n-- {
+		r.takeWholeNames(n)
+	}
+	r.takeTerms()
+	r.correctKeywords()
+	r.takeBrokers()
+	if r.takeClass() {
+		return r.Intent
+	}
+	r.takeNames()
+	r.settle()
+	r.Verb = r.findVerb()
+	return r.Intent
+}
+
+// said joins the words that are left, to match phrases against.
+func (r *reader) said() string {
+	var left []string
+	for _, w := range r.words {
+		if w.role == free && !slices.Contains(courtesies, w.low) {
+			left = append(left, w.low)
+		}
+	}
+	return strings.Join(left, " ")
+}
+
+var (
+	asksHistory = regexp.MustCompile(`\b(history|(past|previous|earlier|recent|old|last|prior|closed) (incidents?|outages?|problems|issues)|` +
+		`(happen\w*|seen|had|broken?|failed|been|done) .*before$|last time|how often|incidents (of|for|on|with)$)`)
+	asksHelp = regexp.MustCompile(`^(help( me)?|h|usage|commands|man|examples?|options|syntax|docs)$|\b(what (can|do) you (do|understand)|what can i (ask|type|say)|` +
+		`how (do i|to|can i) (use|ask)|how (do you|does (this|it)( bot| thing)?) work|who are you|(what|which|your|show|list|available) commands)\b`)
+	asksList   = regexp.MustCompile(`^(list|ls|open)( all)?$|\bincidents?\b|\b(whats|what is|anything) (still |currently )?(open|firing)\b|\b(open|active|firing|current|list|any) alerts\b`)
+	asksStatus = regexp.MustCompile(`^(status|ping|version|uptime)$|\b(your|bot) (own )?(status|health)\b|\b(you|u|bot) (still )?(up|alive|there|ok|awake|working|running|connected)$`)
+	thanks     = regexp.MustCompile(`^((ok|okay|great|cool|nice|many) )*(thanks?|thx|ty|cheers)( you| a lot| bot| mate)*$`)
+)
+
+func (r *reader) findVerb() Verb {
+	switch said := r.said(); {
+	case asksHistory.MatchString(said):
+		return History
+	case r.Named() || r.Term != "":
+		return Diagnose
+	case asksHelp.MatchString(said):
+		return Help
+	case r.Unknown != "":
+		return Diagnose
+	case asksStatus.MatchString(said) && !r.has(clusterWord):
+		return Status
+	case asksList.MatchString(said) && r.Since > 0:
+		return History
+	case asksList.MatchString(said):
+		return List
+	case thanks.MatchString(said):
+		return Thanks
+	}
+	return Diagnose
+}
+
+// has reports whether a word was taken in a role.
+func (r *reader) has(as role) bool {
+	return slices.ContainsFunc(r.words, func(w word) bool { return w.role == as })
+}
+
+// listClusters are the clusters that a question without a name can be about.
+func (r *reader) listClusters() (all []diagnose.Target) {
+	for _, c := range r.Clusters {
+		all = append(all, diagnose.Target{Cluster: c.Name})
+	}
+	return r.preferHome(all)
+}
+
+func (r *reader) preferHome(all []diagnose.Target) []diagnose.Target {
+	return prefer(all, func(t diagnose.Target) bool { return t.Cluster == r.Home })
+}
+
+// prefer keeps the elements that are good, or all if none is.
+func prefer[T any](all []T, good func(T) bool) []T {
+	if !slices.ContainsFunc(all, good) {
+		return all
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(x T) bool { return !good(x) })
+}

@@ -1,0 +1,91 @@
+package intent
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+)
+
+var (
+	// logShape is what only programs write: a stamp, a level, a client's prefix, an exception with its message.
+	logShape = regexp.MustCompile(`\d\d[-/]\d\d[ T]\d\d:\d\d:\d\d|\d\d:\d\d:\d\d[.,]\d{3}|\b(WARN|ERROR|INFO|FATAL|DEBUG)\b[\]:]? +\S+ \S+ \S|\blevel"?[=:]|%\d\||` +
+		`\[(Consumer|Producer|GroupCoordinator|ReplicaFetcher)\b|\w(Exception|Error): \w+ \w`)
+	sinceStamp  = regexp.MustCompile(`\b(since|from)[ =]\d{4}-\d\d-\d\d`)
+	groupInLine = regexp.MustCompile(`(?i)\b(?:group[._ ]?id|consumer_?group|group)["']?(?:[=:] ?| )["']?([^\s,;:"'\])]+)`)
+	// question is how a sentence of a person begins or ends.
+	question = regexp.MustCompile(`(?i)^(why|what|how|is|are|does|can|should|we|i|getting|seeing|any)\b|\?$`)
+)
+
+// ReadLog recognises pasted log lines.
+func ReadLog(text string, o logs.Options) diagnose.LogText {
+	found, _ := logs.Read(strings.NewReader(strings.ReplaceAll(text, "```", "\n")), o) // a string can't fail to be read
+	return found
+}
+
+// readPasted reports whether the text is log lines, and finds what they are about: their
+// group, else their topic, else their broker. Only whole names count in them.
+func (r *reader) readPasted(text string) bool {
+	const sentence = 6 // words: fewer are a term with a name
+	log := ReadLog(text, logs.Options{Now: r.Now})
+	if !logShape.MatchString(sinceStamp.ReplaceAllString(text, "")) && (log.Recognised == 0 || len(r.words) < sentence || question.MatchString(text) || r.namesTerm() && !strings.Contains(text, ":")) {
+		return false
+	}
+	r.Pasted = true
+	var groups, topics []string
+	var brokers []diagnose.Target
+	for _, f := range log.Findings {
+		groups, topics = append(groups, f.Group), append(topics, f.Topic, partitionName.ReplaceAllString(f.Topic, "$1"))
+		if f.Node != nil {
+			brokers = append(brokers, r.findBroker(*f.Node)...)
+		}
+	}
+	logged := slices.DeleteFunc(slices.Clone(groups), func(g string) bool { return g == "" })
+	for _, m := range groupInLine.FindAllStringSubmatch(text, maxWords) {
+		groups = append(groups, strings.TrimSuffix(m[1], "."))
+	}
+	var around []string
+	for _, w := range r.words {
+		if !isCommon(w.low) {
+			around = append(around, w.text, partitionName.ReplaceAllString(w.text, "$1"))
+		}
+	}
+	fits := r.findExactly(groups, nil)
+	if clusters := r.listClusters(); fits == nil && len(logged) > 0 && len(clusters) == 1 {
+		fits = []diagnose.Target{{Cluster: clusters[0].Cluster, Group: logged[0]}} // the diagnosis says that it isn't there
+	}
+	for _, next := range [][]diagnose.Target{r.findExactly(nil, topics), r.findExactly(around, nil), r.findExactly(nil, around), brokers} {
+		if fits == nil && len(logged) == 0 {
+			fits = next
+		}
+	}
+	if r.Fits = distinct(r.preferHome(fits)); len(r.Fits) > 1 {
+		r.Fits, r.Others = nil, r.Fits
+	}
+	return true
+}
+
+// namesTerm reports whether the words hold an error code or a setting, which the reader of logs recognises too.
+func (r *reader) namesTerm() bool {
+	trial := reader{Known: r.Known, words: slices.Clone(r.words)}
+	trial.takeTerms()
+	return trial.Term != "" && len(r.words) < 12
+}
+
+func (r *reader) findExactly(groups, topics []string) (fits []diagnose.Target) {
+	for _, c := range r.Clusters {
+		for _, g := range groups {
+			if slices.Contains(c.Groups, g) {
+				fits = append(fits, diagnose.Target{Cluster: c.Name, Group: g})
+			}
+		}
+		for _, t := range topics {
+			if _, has := c.Topics[t]; has {
+				fits = append(fits, diagnose.Target{Cluster: c.Name, Topic: t})
+			}
+		}
+	}
+	return fits
+}

@@ -1,0 +1,139 @@
+package intent
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	day = 24 * time.Hour
+	// maxSpanWords is the length of "for the last quarter of an hour".
+	maxSpanWords = 7
+	// leadUp is looked at before a moment at which something happened.
+	leadUp = 5 * time.Minute
+)
+
+var (
+	spanLead = regexp.MustCompile(`^(?:(?:since|for|in|over|during|within|from|at|around|about|like|roughly|after|the|last|past|previous|window) )*`)
+	amount   = regexp.MustCompile(`^(?:(.*?) ?)??(s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?|months?)( and a half)?(?: ago| back)?$`)
+	clock    = regexp.MustCompile(`^(yesterday |\d{4} \d\d \d\d[ t])?(?:at )?(\d{1,2})(?:[:.h](\d\d)(?::\d\d)?)? ?(am|pm|a\.m|p\.m|oclock)? ?([a-z]{1,4})?( yesterday| last night| today| this morning| tonight)?$`)
+
+	units   = map[string]time.Duration{"s": time.Second, "m": time.Minute, "h": time.Hour, "d": day, "w": 7 * day, "month": 30 * day}
+	amounts = map[string]float64{
+		"a": 1, "an": 1, "half": .5, "half a": .5, "half an": .5, "a half": .5, "quarter": .25, "quarter of an": .25, "a quarter of an": .25,
+		"couple": 2, "couple of": 2, "a couple": 2, "a couple of": 2, "few": 5, "a few": 5, "several": 5, "one and a half": 1.5,
+		"fifteen": 15, "twenty": 20, "thirty": 30, "forty": 40, "forty five": 45, "fifty": 50, "sixty": 60, "ninety": 90,
+	}
+	// daytimes begin at an hour of the day.
+	daytimes = map[string]int{
+		"midnight": 0, "today": 0, "this morning": 0, "noon": 12, "lunch": 12, "this afternoon": 12, "this evening": 18, "tonight": 18, "overnight": 18, "night": 18, "all night": 18,
+	}
+	// zones are hours east of UTC.
+	zones = map[string]float64{
+		"utc": 0, "gmt": 0, "z": 0, "bst": 1, "cet": 1, "cest": 2, "eet": 2, "eest": 3, "ist": 5.5, "sgt": 8, "jst": 9, "aest": 10,
+		"edt": -4, "est": -5, "cdt": -5, "cst": -6, "mdt": -6, "mst": -7, "pdt": -7, "pst": -8,
+	}
+)
+
+// takeSpan takes the longest phrase that is a span of time.
+func (r *reader) takeSpan() {
+	for n := maxSpanWords; n > 0; n-- {
+		for i := range r.words {
+			typed, ok := r.phrase(i, n)
+			isBrokerID := strings.HasPrefix(r.at(i-1).low, "broker") && digits(r.at(i).low) == r.at(i).low
+			if !ok || isBrokerID {
+				continue
+			}
+			said := strings.NewReplacer("-", " ", "'", "", "’", "").Replace(strings.ToLower(typed))
+			lead := spanLead.FindString(said)
+			if r.Since = cmp.Or(parseAmount(lead, said[len(lead):]), r.parseMoment(lead, said[len(lead):])); r.Since > 0 {
+				r.take(i, n, spanWord)
+				return
+			}
+		}
+	}
+	if i := slices.IndexFunc(r.words, func(w word) bool { return w.low == "since" }); i >= 0 && r.at(i+1).low != "" && r.at(i+1).low != "when" {
+		r.Notes = append(r.Notes, "I can't tell since when; say “since 2h” or “since 02:15”.")
+	}
+}
+
+// parseAmount reads "30m", "1h30m", "2 hrs", "half an hour", and "hour" after "last".
+func parseAmount(lead, said string) time.Duration {
+	if d, err := time.ParseDuration(strings.ReplaceAll(said, "h ", "h")); err == nil && !strings.HasSuffix(said, "ms") {
+		return d
+	}
+	if said == digits(said) && (strings.HasSuffix(lead, "last ") || strings.HasSuffix(lead, "past ")) && len(said) == 2 {
+		said += "m" // "last 15"
+	}
+	m := amount.FindStringSubmatch(said)
+	if m == nil {
+		return 0
+	}
+	n, err := strconv.ParseFloat(m[1], 64)
+	spelled := len(m[2]) > 1 && (m[1] == "" || strings.HasPrefix(said, m[1]+" "))
+	switch k := slices.Index(numberWords, m[1]); {
+	case err == nil && digits(m[1]) != "" && n < 1e4:
+	case !spelled || m[2][0] == 's': // "one sec"
+		return 0
+	case m[1] == "" && (strings.Contains(lead, "last") || strings.Contains(lead, "past")):
+		n = 1
+	case k >= 0:
+		n = float64(k)
+	default:
+		n = amounts[m[1]]
+	}
+	if m[3] != "" && n > 0 {
+		n += .5
+	}
+	return time.Duration(n * float64(cmp.Or(units[strings.TrimSuffix(m[2], "s")], units[m[2][:1]])))
+}
+
+// parseMoment reads a time of day as the span since it last was.
+func (r *reader) parseMoment(lead, said string) time.Duration {
+	if said == "yesterday" {
+		return day
+	}
+	hour, named := daytimes[said]
+	minute, zone, period := 0, r.Now.Location(), day
+	m := clock.FindStringSubmatch(said)
+	if !named {
+		if m == nil || m[4] == "" && !strings.Contains(said, ":") && !strings.HasPrefix(lead, "since") && (lead == "" || m[5] == "") {
+			return 0
+		}
+		hour, _ = strconv.Atoi(m[2])
+		minute, _ = strconv.Atoi(m[3])
+		east, known := zones[m[5]]
+		if hour > 23 || minute > 59 || m[5] != "" && !known {
+			return 0
+		}
+		if known {
+			zone = time.FixedZone(strings.ToUpper(m[5]), int(east*3600))
+		}
+		switch {
+		case strings.HasPrefix(m[4], "a"):
+			hour %= 12
+		case strings.HasPrefix(m[4], "p"):
+			hour = hour%12 + 12
+		case hour <= 12 && m[2][0] != '0' && m[3] == "":
+			period = day / 2 // "since 2" is the last two o'clock
+		}
+	}
+	now := r.Now.In(zone)
+	from := time.Date(now.Year(), now.Month(), now.Day(), hour, minute, 0, 0, zone)
+	span := (now.Sub(from) + 2*day) % period
+	r.Notes = append(r.Notes, "I read the time as "+now.Add(-span).Format("15:04 MST")+".")
+	if strings.Contains(said, "yesterday") && now.Add(-span).Day() == now.Day() {
+		span += day
+	}
+	if date, err := time.ParseInLocation("2006 01 02", said[:min(len(said), len("2006 01 02"))], zone); err == nil {
+		span = now.Sub(date.Add(time.Duration(hour*60+minute) * time.Minute))
+	}
+	if strings.HasPrefix(lead, "at ") || strings.HasPrefix(lead, "around ") {
+		span += leadUp
+	}
+	return max(time.Minute, (span + time.Minute - 1).Truncate(time.Minute))
+}
