@@ -1,7 +1,10 @@
 package playbooks
 
 import (
+	"cmp"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -11,12 +14,12 @@ import (
 // maxListedGroups is what an answer lists before More.
 const maxListedGroups = 10
 
-// survey is the answer about all groups of a cluster.
+// survey is the answer about all groups of a cluster, or all that read a topic.
 type survey struct {
 	// troubled has the worst finding of each group that needs attention, worst first.
 	troubled []diagnose.Finding
-	// recovering and unknown are names of groups.
-	recovering, unknown []string
+	// recovering, unknown and well are names of groups.
+	recovering, unknown, well []string
 }
 
 func newSurvey(d diagnose.Diagnosis) survey {
@@ -38,42 +41,96 @@ func newSurvey(d diagnose.Diagnosis) survey {
 			s.recovering = append(s.recovering, Clean(name, maxName))
 		case h.State == diagnose.HealthUnknown:
 			s.unknown = append(s.unknown, Clean(name, maxName))
+		default:
+			s.well = append(s.well, Clean(name, maxName))
 		}
 	}
 	return s
 }
 
 // count says how many groups need attention, or else how many are healthy.
-func (s survey) count(of diagnose.Survey) string {
+func (s survey) count(of diagnose.Survey, noun string) string {
 	n, state := of.Groups-of.Unjudged-len(s.unknown), [...]string{" is healthy", " are healthy"}
 	if len(s.troubled) > 0 {
 		n, state = len(s.troubled), [...]string{" needs attention", " need attention"}
 	}
 	if n == 1 && of.Groups == 1 {
-		return "the only group" + state[0]
+		return "the only " + noun + state[0]
 	}
-	return say.Count(n) + " of " + say.Plural(of.Groups, "group", "groups") + say.Fitting(n, state[0], state[1])
+	return say.Count(n) + " of " + say.Plural(of.Groups, noun, noun+"s") + say.Fitting(n, state[0], state[1])
 }
 
 // addSurvey adds what an answer knows beyond its finding.
 func addSurvey(m *Message, v View) {
-	addGroupCount(m, v)
+	switch d := v.Diagnosis; {
+	case d.Target.Broker != nil:
+		headByBroker(m, v)
+	case d.Target.Topic != "":
+		headByReaders(m, v)
+	default:
+		addGroupCount(m, v)
+	}
 	addOpenIncidents(m, v)
 }
 
-// addGroupCount counts the cluster's groups. Trouble of brokers keeps the headline.
+var leadingBroker = regexp.MustCompile(`^Broker \d+`)
+
+// headByBroker begins with the broker that was asked about, where it is well and the finding is another's.
+func headByBroker(m *Message, v View) {
+	f, asked := v.Diagnosis.Primary(), about(View{Target: v.Diagnosis.Target}, diagnose.Finding{})
+	leads := cmp.Or(strings.ToLower(leadingBroker.FindString(f.Headline)), f.Subject)
+	well := slices.ContainsFunc(v.Diagnosis.Health, func(h diagnose.Health) bool { return h.Subject == asked && h.Healthy() })
+	if well && leads != asked {
+		headBy(m, v, say.Upper(asked)+" is up")
+	}
+}
+
+// headByReaders counts a topic's readers. Trouble of the topic itself keeps the headline.
+func headByReaders(m *Message, v View) {
+	d, f := *v.Diagnosis, v.Diagnosis.Primary()
+	topic, kind := "Topic "+Clean(d.Target.Topic, maxName), subjects.Parse(f.Subject).Kind
+	hasReader := slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return subjects.Parse(h.Subject).Kind == subjects.Group })
+	switch {
+	case d.Survey.Groups > 0 && (kind == subjects.Broker || kind == subjects.Cluster) && f.Class != diagnose.Quiet:
+		headBy(m, v, topic+": "+newSurvey(d).count(d.Survey, "reader"))
+	case d.Survey.Groups > 0:
+		addGroupCount(m, v)
+	case !hasReader && Urgency(f) == diagnose.NothingToDo && f.Basis != diagnose.BasisLogs:
+		headBy(m, v, topic+": I see no group that reads it")
+	}
+}
+
+// headBy gives the headline to the state of what was asked about. A finding that needs
+// somebody stays in it, so that the urgency is understood.
+func headBy(m *Message, v View, state string) {
+	f := v.Diagnosis.Primary()
+	switch {
+	case Urgency(f) != diagnose.NothingToDo:
+		state += "; " + inSentence(f)
+	case f.Class != diagnose.Quiet:
+		m.Summary = append(T(sentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
+	}
+	m.Title, m.Subject = headed(urgencyOf(v, f), state), context(View{Target: diagnose.Target{Cluster: v.Target.Cluster}}, diagnose.Finding{})
+	m.Text = oneLine(v, *m)
+}
+
+// addGroupCount counts the surveyed groups. Trouble of brokers keeps the headline.
 func addGroupCount(m *Message, v View) {
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
 	if d.Survey.Groups == 0 {
 		return
 	}
-	count := newSurvey(d).count(d.Survey)
+	whose, noun := "Cluster "+d.Target.Cluster, "group"
+	if d.Target.Topic != "" {
+		whose, noun = "Topic "+d.Target.Topic, "reader"
+	}
+	count := newSurvey(d).count(d.Survey, noun)
 	_, aboutGroup := subjects.GroupName(f.Subject)
 	if !aboutGroup && f.Class != diagnose.Quiet {
 		m.Summary = append(m.Summary, Span{Text: " " + say.Upper(count) + "."})
 		return
 	}
-	m.Title, m.Subject = headed(urgencyOf(v, f), Clean("Cluster "+d.Target.Cluster, maxName)+": "+count), nil
+	m.Title, m.Subject = headed(urgencyOf(v, f), Clean(whose, maxName)+": "+count), nil
 	if aboutGroup {
 		m.Summary = append(T(sentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
 	}
@@ -112,9 +169,23 @@ func surveyDetail(d diagnose.Diagnosis, most int) []Detail {
 	if n := d.Survey.Unjudged; n > 0 {
 		lines = append(lines, T("Not judged: "+say.Plural(n, "group", "groups")+". Ask about one by name."))
 	}
+	title := "Groups"
+	if d.Target.Topic != "" {
+		title = "Readers"
+		if len(s.well) > 0 {
+			lines = append(lines, T("Healthy: "+joinNames(s.well, 3*most)))
+		}
+	}
 	var out details
-	out.list("Groups", lines)
+	out.list(title, lines)
 	return out
+}
+
+func joinNames(names []string, most int) string {
+	if more := len(names) - most; more > 0 {
+		return strings.Join(names[:most], ", ") + " and " + say.Count(more) + " more"
+	}
+	return strings.Join(names, ", ")
 }
 
 // keepsUpAfterLoss reports whether lost members are all that is wrong with a finding's group.

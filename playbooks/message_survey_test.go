@@ -2,6 +2,7 @@ package playbooks
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -30,5 +31,33 @@ func TestClusterAnswerListsGroupsWorstFirst(t *testing.T) {
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
+	}
+}
+// Another broker's trouble doesn't take the headline from what was asked about.
+func TestAnswerBeginsWithItsSubject(t *testing.T) {
+	restart := diagnose.Finding{Class: diagnose.RestartBurst, Subject: "broker 1", Headline: "Broker 1 restarted", Urgency: diagnose.NothingToDo}
+	down := diagnose.Finding{Class: diagnose.BrokerDown, Subject: "broker 1", Headline: "Broker 1 is offline", Urgency: diagnose.ActNow}
+	well := func(subject string) diagnose.Health { return diagnose.Health{Subject: subject, State: diagnose.Well} }
+	topic, readers := diagnose.Target{Topic: "payments"}, []diagnose.Health{well("group a"), well("group b")}
+	for _, c := range []struct {
+		target diagnose.Target
+		health []diagnose.Health
+		found  diagnose.Finding
+		want   string
+	}{
+		{diagnose.Target{Broker: new(int32(2))}, []diagnose.Health{well("broker 2")}, restart, "🟢 Broker 2 is up — "},
+		{diagnose.Target{Broker: new(int32(2))}, []diagnose.Health{well("broker 2")}, down, "🔴 Broker 2 is up; broker 1 is offline — "},
+		{diagnose.Target{Broker: new(int32(1))}, []diagnose.Health{well("broker 1")}, restart, "🟢 Broker 1 restarted — "},
+		{topic, readers, restart, "🟢 Topic payments: 2 of 2 readers are healthy — "},
+		{topic, readers, down, "🔴 Topic payments: 2 of 2 readers are healthy; broker 1 is offline — "},
+		{topic, nil, restart, "🟢 Topic payments: I see no group that reads it — "},
+	} {
+		d := diagnose.Diagnosis{Target: c.target, Health: c.health, Findings: []diagnose.Finding{c.found}}
+		if c.target.Topic != "" {
+			d.Survey.Groups = len(c.health)
+		}
+		if m := Answer(View{Target: c.target, Diagnosis: &d}); !strings.HasPrefix(m.Title.String(), c.want) || !strings.Contains(m.Text, "roker 1") {
+			t.Errorf("got %q, want %q", m.Text, c.want)
+		}
 	}
 }

@@ -38,8 +38,11 @@ func (c *collection) choose() choice {
 	case c.sweep.sweep == nil:
 		return choice{}
 	case t.Topic != "":
-		ids := consumersOf(c.sweep.groups, t.Topic)
-		ids = ids[:min(maxByGroup, len(ids))]
+		ids, most := consumersOf(c.sweep.groups, t.Topic), maxByGroup
+		if c.q.Trigger == nil && !c.q.past { // a person asks about all of them
+			most, c.survey = maxReported, diagnose.Survey{Groups: len(ids), Unjudged: max(0, len(ids)-maxReported)}
+		}
+		ids = ids[:min(most, len(ids))]
 		return choice{ids: ids, withHistory: ids}
 	case t.Broker != nil:
 		members := membersByBroker(demandInput{topo: c.topo, groups: c.sweep.groups})
