@@ -4,13 +4,17 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"sort"
+	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -42,6 +46,22 @@ type ask struct {
 	// Near are the names to choose from, where nothing has the one that was asked about.
 	Near  []string      `json:"near,omitempty"`
 	Since time.Duration `json:"since,omitempty"`
+	// Intent and Logged are those of [typed].
+	Intent *intent.Intent      `json:"intent,omitempty"`
+	Logged *diagnose.Diagnosis `json:"logged,omitempty"`
+}
+
+func (b *batch) newAsk(c typed) *ask {
+	return &ask{
+		ID: b.s.deps.NewID(), Key: c.ID, User: c.UserID, Channel: c.ChannelID, Thread: c.ThreadTS, URL: c.ResponseURL, Created: b.now, Intent: c.Intent, Logged: c.Logged,
+	}
+}
+
+// logLeads reports whether pasted lines have the headline: they do unless harm was measured,
+// since brokers don't see every client's trouble.
+func (a ask) logLeads() bool {
+	return a.Logged != nil && (a.Diagnosis == nil ||
+		!playbooks.Urgency(a.Diagnosis.Primary()).Exceeds(diagnose.UrgencyUnknown) && playbooks.Urgency(a.Logged.Primary()) != diagnose.NothingToDo)
 }
 
 // waiting holds the questions without an answer, by id.
@@ -148,6 +168,9 @@ func (b *batch) answerView(a ask) playbooks.View {
 		target = a.Diagnosis.Target
 	}
 	v := playbooks.View{Target: target, Diagnosis: a.Diagnosis, Trouble: a.Trouble, LastLook: b.now, AnswerID: a.ID}
+	if a.logLeads() {
+		v.Diagnosis, v.Trouble = a.Logged, ""
+	}
 	if !a.Logs && a.Look != "" {
 		v.OpenIncidents = b.s.listOpenIncidents(context.Background(), b.s.index.All(), target)
 	}
@@ -157,12 +180,30 @@ func (b *batch) answerView(a ask) playbooks.View {
 // answerMessage is the private answer, with its buttons.
 func (b *batch) answerMessage(a ask) playbooks.Message {
 	v := b.answerView(a)
-	m := a.choices(playbooks.Answer(v))
+	m := playbooks.Answer(v)
+	if a.Logged != nil && a.Look != "" {
+		m.Details = slices.Insert(m.Details, 0, a.secondOpinion())
+	}
+	if a.Intent != nil {
+		m = a.Intent.Frame(m, b.s.deps.Playbooks)
+	}
+	m = a.addChoices(m)
 	linked := a.Diagnosis != nil && len(v.OpenIncidents) > 0
 	if line := b.openIncident(a); line != nil && !linked {
 		m.Footer = append(m.Footer, line)
 	}
 	return m
+}
+
+// secondOpinion tells the one of log and cluster that doesn't have the headline.
+func (a ask) secondOpinion() playbooks.Detail {
+	title, v := "The lines alone:", playbooks.View{Diagnosis: a.Logged}
+	if a.logLeads() {
+		title, v = say.Upper(targetName(a.Target))+" now:", playbooks.View{Target: a.Target, Diagnosis: a.Diagnosis, Trouble: a.Trouble}
+	}
+	m := playbooks.Answer(v)
+	headline, _, _ := strings.Cut(m.Title[1:].String(), " — ")
+	return playbooks.Detail{Title: title, Text: append(playbooks.T(say.Sentence(headline)+" "), m.Summary...)}
 }
 
 // openIncident is the line that leads to the incident's thread, for those who did

@@ -3,33 +3,72 @@ package bot
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/intent"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // maxChoices is how many names a person is asked to choose from.
 const maxChoices = diagnose.MaxNear - 1
 
-// choices adds a button for each name that may have been meant.
-func (a ask) choices(m playbooks.Message) playbooks.Message {
-	if len(a.Near) == 0 {
-		return m
+// listChoices lists what else a question may have meant.
+func (a ask) listChoices() (all []diagnose.Target) {
+	for _, name := range a.Near {
+		t := diagnose.Target{Cluster: a.Target.Cluster, Topic: name}
+		if a.Target.Group != "" {
+			t.Group, t.Topic = name, ""
+		}
+		all = append(all, t)
 	}
-	if len(a.Near) > maxChoices {
+	switch in := a.Intent; {
+	case in == nil:
+		return all
+	case len(in.Fits) > 1 && (in.Named() || len(in.Others) == 0):
+		return in.Fits
+	default:
+		return append(all, slices.DeleteFunc(slices.Clone(in.Others), func(t diagnose.Target) bool { return slices.Contains(all, t) })...)
+	}
+}
+
+// addChoices adds a button for each of them.
+func (a ask) addChoices(m playbooks.Message) playbooks.Message {
+	all := a.listChoices()
+	if len(all) > maxChoices {
 		m.Next = playbooks.T(fmt.Sprintf("type more of the name: over %d fit.", maxChoices))
 		return m
 	}
-	m.Next, m.Command, m.Avoid, m.Buttons = playbooks.T("choose the one that you meant."), "", nil, nil
-	for i, name := range a.Near {
-		m.Buttons = append(m.Buttons, playbooks.Button{
-			Action: playbooks.ActionChoose, Label: name, Value: a.ID + "." + strconv.Itoa(i), Describe: "Look into " + name,
-		})
+	if len(a.Near) > 0 && !a.logLeads() || a.Intent != nil && len(a.Intent.Fits) > 1 {
+		m.Next, m.Command, m.Avoid, m.Buttons = playbooks.T("choose the one that you meant."), "", nil, nil
+	}
+	severalClusters := slices.ContainsFunc(all, func(t diagnose.Target) bool { return t.Cluster != all[0].Cluster })
+	for i, t := range all {
+		label := intent.Label(t)
+		if i < len(a.Near) {
+			label = a.Near[i]
+		} else if severalClusters && !t.IsCluster() {
+			label += " in " + t.Cluster
+		}
+		m.Buttons = append(m.Buttons, playbooks.Button{Action: playbooks.ActionChoose, Label: label, Value: a.ID + "." + strconv.Itoa(i), Describe: "Look into " + label})
 	}
 	return m
+}
+
+// answerAtOnce answers what needs no look at a cluster: log lines that name nothing in it, and
+// words that fit several names.
+func (b *batch) answerAtOnce(c typed) string {
+	a, in := b.newAsk(c), c.Intent
+	a.Done, b.asks[a.ID] = true, a
+	if in.Pasted {
+		b.reply(c.Command, b.answerMessage(*a))
+		return "logs"
+	}
+	b.reply(c.Command, a.addChoices(in.Choice(b.s.deps.Playbooks)))
+	return "choice"
 }
 
 // choose asks again about a name that stood to choose.
@@ -37,19 +76,20 @@ func (b *batch) choose(ctx context.Context, c slack.Click) string {
 	id, number, _ := strings.Cut(c.Value, ".")
 	a, ok := b.ask(ctx, id)
 	i, err := strconv.Atoi(number)
-	if !ok || err != nil || i < 0 || i >= len(a.Near) {
+	if !ok || err != nil || i < 0 || i >= len(a.listChoices()) {
 		b.tell(c.ID, c.ResponseURL, "That is not kept any more. Please ask again.")
 		return "unknown"
 	}
-	again := slack.Command{ID: c.ID, ChannelID: a.Channel, ThreadTS: a.Thread, UserID: c.UserID, UserName: c.UserName}
+	again := typed{
+		Command: slack.Command{ID: c.ID, ChannelID: a.Channel, ThreadTS: a.Thread, UserID: c.UserID, UserName: c.UserName},
+		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: a.listChoices()[i : i+1], Since: a.Since}, Logged: a.Logged,
+	}
+	if in := a.Intent; in != nil {
+		again.Intent.Verb, again.Intent.Since, again.Intent.Term, again.Intent.Pasted = in.Verb, in.Since, in.Term, in.Pasted
+	}
 	if a.URL != "" {
 		again.ResponseURL = c.ResponseURL
 	}
-	q := slack.Query{Verb: slack.VerbDiagnose, Cluster: a.Target.Cluster, Since: a.Since}
-	if a.Target.Group != "" {
-		q.Group = a.Near[i]
-	} else {
-		q.Topic = a.Near[i]
-	}
-	return b.question(ctx, again, q)
+	q, _ := again.query() // an intent has no error
+	return b.obey(ctx, again, q)
 }

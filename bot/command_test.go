@@ -231,7 +231,7 @@ func TestClusters(t *testing.T) {
 	s := &Server{cfg: Config{Clusters: []Cluster{{Name: "a", Channels: []string{"C1"}}, {Name: "b"}}}}
 	for _, c := range []struct{ named, channel, want, problem string }{
 		{"", "C1", "a", ""},
-		{"", "C2", "", "Which cluster?"},
+		{"", "C2", "b", ""}, // the only one that it may ask about
 		{"b", "C1", "b", ""},
 		{"a", "C2", "", "own channel only"},
 		{"x", "C1", "", "I do not know"},

@@ -11,15 +11,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/intent"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // The server is the Slack handler.
 var _ slack.Handler = (*Server)(nil)
 
-// OnCommand stores a command. When it cannot, the person is told at once.
+// OnCommand stores a command with what it was understood as. When it cannot, the person is told at once.
 func (s *Server) OnCommand(ctx context.Context, c slack.Command) {
-	if err := s.append(ctx, itemCommand, c); err != nil {
+	if err := s.append(ctx, itemCommand, s.understand(ctx, c)); err != nil {
 		s.deps.Log.Error("command not kept", "command_id", c.ID, "error", err)
 		s.metrics.commands.WithLabelValues("unknown", "not_kept").Inc()
 		s.apologize(ctx, c.ID, replyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, sentence(notStored)))
@@ -27,41 +28,58 @@ func (s *Server) OnCommand(ctx context.Context, c slack.Command) {
 }
 
 // command works a slash command or a mention, once.
-func (b *batch) command(ctx context.Context, c slack.Command) {
+func (b *batch) command(ctx context.Context, c typed) {
 	if !b.once(ctx, "command "+c.ID) {
 		return
 	}
-	q, err := slack.ParseCommand(c.Text)
-	here, inThread := b.threadOf(ctx, c, slack.Query{})
-	result := "ok"
+	q, err := c.query()
+	here, inThread := b.threadOf(ctx, c.Command, slack.Query{})
+	verb, result := string(q.Verb), "usage"
 	switch {
-	case inThread && (err != nil || q.Verb == slack.VerbStatus || q.Verb == slack.VerbHelp):
-		q.Verb, result = "question", string(b.inThread(ctx, c, here))
+	case inThread && c.followsUp(here):
+		verb, result = "question", string(b.inThread(ctx, c.Command, here, c.listNamed()...))
 	case err != nil:
-		q.Verb, result = "unknown", "usage"
-		b.reply(c, sentence(err.Error()))
-	case q.Verb == slack.VerbHelp:
-		b.reply(c, helpMessage())
-	case q.Verb == slack.VerbList:
-		b.reply(c, b.listMessage(c.ChannelID))
-	case q.Verb == slack.VerbHistory:
-		result = b.history(ctx, c, q)
-	case q.Verb == slack.VerbStatus:
-		b.reply(c, b.statusMessage())
-	case q.Verb == slack.VerbPlaybook:
-		result = b.playbook(c, q)
+		verb = "unknown"
+		b.reply(c.Command, sentence(err.Error()))
 	default:
-		result = b.question(ctx, c, q)
+		result = b.obey(ctx, c, q)
 	}
-	verb := string(q.Verb)
 	b.after = append(b.after, func() {
 		b.s.metrics.commands.WithLabelValues(verb, result).Inc()
 		b.s.deps.Log.Info("command taken", "command_id", c.ID, "verb", verb, "result", result)
 	})
 }
 
-// question starts a diagnosis. A bare mention in an open thread waits for that incident's.
+// obey does what a command asks for, and returns the result for the metric.
+func (b *batch) obey(ctx context.Context, c typed, q slack.Query) string {
+	switch in := c.Intent; {
+	case q.Verb == slack.VerbHelp:
+		b.reply(c.Command, helpMessage())
+	case q.Verb == slack.VerbList:
+		b.reply(c.Command, b.listMessage(c.ChannelID))
+	case q.Verb == slack.VerbStatus:
+		b.reply(c.Command, b.statusMessage())
+	case q.Verb == slack.VerbPlaybook:
+		return b.playbook(c.Command, q)
+	case in != nil && in.Verb == intent.Thanks:
+	case in != nil && len(in.Fits) != 1 && in.Refused == "":
+		return b.answerAtOnce(c)
+	case q.Verb == slack.VerbHistory:
+		return b.listHistory(ctx, c, q)
+	default:
+		return b.startDiagnosis(ctx, c, q)
+	}
+	return "ok"
+}
+
+// question starts a diagnosis that needs no word on how it was understood.
 func (b *batch) question(ctx context.Context, c slack.Command, q slack.Query) string {
+	return b.startDiagnosis(ctx, typed{Command: c}, q)
+}
+
+// startDiagnosis has a subject looked into. A bare mention in an open thread waits for that incident's diagnosis.
+func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) string {
+	c := asked.Command
 	here, inThread := b.threadOf(ctx, c, q)
 	if inThread {
 		q.Cluster = here.Cluster
@@ -71,14 +89,15 @@ func (b *batch) question(ctx context.Context, c slack.Command, q slack.Query) st
 		b.reply(c, sentence(problem))
 		return "cluster"
 	}
-	a := &ask{
-		ID: b.s.deps.NewID(), User: c.UserID, Channel: c.ChannelID, Thread: c.ThreadTS, URL: c.ResponseURL, Created: b.now, Since: q.Since,
-		Target: diagnose.Target{Cluster: cluster, Group: q.Group, Topic: q.Topic, Broker: broker32(q.Broker)},
-	}
+	a := b.newAsk(asked)
+	a.Since, a.Target = q.Since, diagnose.Target{Cluster: cluster, Group: q.Group, Topic: q.Topic, Broker: broker32(q.Broker)}
 	if inThread {
 		a.Target, _ = here.Target()
 	}
 	a.Key = strings.Join([]string{c.UserID, c.ChannelID, c.ThreadTS, cluster, targetName(a.Target), q.Since.String()}, "|")
+	if in := a.Intent; in != nil && (in.Pasted || in.Term != "" || in.Unknown != "") { // their answers differ for one target
+		a.Key += "|" + c.ID
+	}
 	if old, ok := b.recent(ctx, a.Key); ok {
 		b.rejoin(c, *old)
 		return "joined"
@@ -177,7 +196,9 @@ func (s *Server) clusterFor(named, channel string) (cluster, problem string) {
 	}
 	var names, here []string
 	for _, c := range s.cfg.Clusters {
-		names = append(names, c.Name)
+		if s.cfg.spokenOf(c.Name, channel) {
+			names = append(names, c.Name)
+		}
 		if slices.Contains(c.Channels, channel) {
 			here = append(here, c.Name)
 		}
@@ -186,18 +207,17 @@ func (s *Server) clusterFor(named, channel string) (cluster, problem string) {
 	case named == "" && len(here) == 1:
 		return here[0], ""
 	case named == "" && len(names) == 1:
-		named = names[0]
+		return names[0], ""
+	case slices.Contains(names, named):
+		return named, ""
+	case !s.cfg.spokenOf(named, channel):
+		return "", fmt.Sprintf("Questions about cluster “%s” are answered in its own channel only.", named)
+	case len(names) == 0:
+		return "", "Questions about a cluster are answered in its own channel only."
 	case named == "":
 		return "", "Which cluster? Add: cluster " + strings.Join(names, " | ")
 	}
-	i := slices.Index(names, named)
-	if i < 0 {
-		return "", fmt.Sprintf("I do not know cluster “%s”. I know: %s.", named, strings.Join(names, ", "))
-	}
-	if !s.cfg.spokenOf(named, channel) {
-		return "", fmt.Sprintf("Questions about cluster “%s” are answered in its own channel only.", named)
-	}
-	return named, ""
+	return "", fmt.Sprintf("I do not know cluster “%s”. I know: %s.", playbooks.Clean(named, nameShown), strings.Join(names, ", "))
 }
 
 // spokenOf reports whether a channel may hear of a cluster.
@@ -209,21 +229,22 @@ func (c Config) spokenOf(cluster, channel string) bool {
 func helpMessage() playbooks.Message {
 	lines := [][2]string{
 		{"/kafka-diagnose", "what is wrong in the cluster"},
-		{"/kafka-diagnose group orders", "why this group is behind, or loses consumers"},
-		{"/kafka-diagnose broker 3", "what is wrong with this broker"},
-		{"/kafka-diagnose topic payments", "who reads this topic, and their lag"},
-		{"… cluster kafka-prod since 30m", "behind any of these: another cluster, a longer window"},
+		{"/kafka-diagnose why is orders lagging?", "a group, a topic or a broker, by its name or a part of it"},
+		{"/kafka-diagnose topic payments", "who reads this topic, and how each is doing"},
+		{"/kafka-diagnose broker 3", "what is wrong with this broker; its host name works too"},
+		{"… in staging since 2am", "with any of these: another cluster, a longer window"},
+		{"/kafka-diagnose UNKNOWN_MEMBER_ID", "what an error or a setting means; or paste a log line"},
 		{"/kafka-diagnose list", "what is wrong now"},
-		{"/kafka-diagnose history group orders", "what was wrong before, and how it ended"},
+		{"/kafka-diagnose history orders", "what was wrong before, and how it ended"},
 		{"/kafka-diagnose playbook cache-thrash", "what to do about a cause"},
 		{"/kafka-diagnose status", "my own health"},
-		{"@kafka-oncall why?", "in an incident's thread; also: what changed? who else? what now? status"},
+		{"@kafka-oncall can I sleep?", "in an incident's thread; also: is data lost? who else? should I restart?"},
 	}
 	d := playbooks.Detail{Title: "Commands"}
 	for _, l := range lines {
 		d.Lines = append(d.Lines, playbooks.Rich{{Text: l[0], Style: playbooks.Code}, {Text: " — " + l[1]}})
 	}
-	const sentence = "I look at Kafka and its metrics, and say what is wrong and what to do next. Only you see the answer until you share it."
+	const sentence = "Ask in your own words. I look at Kafka and its metrics, and say what is wrong and what to do next. Only you see the answer until you share it."
 	return playbooks.Message{
 		Text: "What I can do: diagnose a group, a broker or a topic; list, playbook, status.", Title: playbooks.Rich{{Text: "What I can do", Style: playbooks.Bold}},
 		Summary: playbooks.T(sentence), Details: []playbooks.Detail{d},
@@ -306,7 +327,11 @@ func (b *batch) playbook(c slack.Command, q slack.Query) string {
 		for _, p := range b.s.deps.Playbooks.List() {
 			names = append(names, string(p.Class))
 		}
-		b.reply(c, sentence("There is no playbook of that name. There are: "+strings.Join(names, ", ")+"."))
+		problem := "There is no playbook of that name."
+		if q.Class == "" {
+			problem = "Which playbook?"
+		}
+		b.reply(c, sentence(problem+" There are: "+strings.Join(names, ", ")+"."))
 		return "unknown_class"
 	}
 	entry, _ := diagnose.Lookup(p.Class)

@@ -236,7 +236,8 @@ func TestEndToEndMention(t *testing.T) {
 		for _, c := range []struct{ name, text, thread, want string }{
 			{"state", "status", "", "I am up"},
 			{"help", "help", "", "What I can do"},
-			{"mistake", "orders", "", "I do not know what “orders” is"},
+			{"mistake", "group", "", "“group” needs a value"},
+			{"bare name", "orders", "", "A broker's restart"},
 			{"group", "group orders", "", "A broker's restart"},
 			{"this incident", "", root.TS, "A broker's restart"},
 			{"this incident, longer", "since 30m", root.TS, "A broker's restart"},

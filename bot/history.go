@@ -17,9 +17,15 @@ import (
 // historyMost bounds the answer: somebody reads it on a phone.
 const historyMost = 10
 
-// history lists the incidents that something has had, newest first. In an incident's
-// thread that is what the incident is about.
+// history is listHistory without a word on how it was understood.
 func (b *batch) history(ctx context.Context, c slack.Command, q slack.Query) string {
+	return b.listHistory(ctx, typed{Command: c}, q)
+}
+
+// listHistory lists the incidents that something has had, newest first. In an incident's
+// thread that is what the incident is about.
+func (b *batch) listHistory(ctx context.Context, asked typed, q slack.Query) string {
+	c := asked.Command
 	t := diagnose.Target{Cluster: q.Cluster, Group: q.Group, Topic: q.Topic, Broker: broker32(q.Broker)}
 	if here, ok := b.threadOf(ctx, c, q); ok {
 		t, _ = here.Target()
@@ -48,14 +54,16 @@ func (b *batch) history(ctx context.Context, c slack.Command, q slack.Query) str
 	}
 	name := aloud(t)
 	if len(found)+len(episodes) == 0 {
-		b.reply(c, sentence(fmt.Sprintf("I know of no incident about %s. I keep them for %s.", name, say.Ago(b.s.cfg.Retention))))
+		m := sentence(fmt.Sprintf("I know of no incident about %s. I keep them for %s.", name, say.Ago(b.s.cfg.Retention)))
+		m.Subject = asked.understood()
+		b.reply(c, m)
 		return "ok"
 	}
 	title := say.Upper(name) + ": " + playbooks.Count(len(found), "incident")
 	if len(found) == historyMost {
 		title = fmt.Sprintf("%s: the last %d incidents", say.Upper(name), historyMost)
 	}
-	m := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}}
+	m := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}, Subject: asked.understood()}
 	if h, ok := past.Habit(episodes, b.now); ok && t.Group != "" {
 		m.Summary = playbooks.Parted(playbooks.Clean(h.String(), nameShown))
 	}

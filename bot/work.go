@@ -229,7 +229,7 @@ func (b *batch) dispatch(ctx context.Context, it store.Item) error {
 	case itemAsked:
 		return decode(it.Body, b.asked)
 	case itemCommand:
-		return decode(it.Body, func(c slack.Command) { b.command(ctx, c) })
+		return decode(it.Body, func(c typed) { b.command(ctx, c) })
 	case itemClick:
 		return decode(it.Body, func(c pressed) { b.click(ctx, c) })
 	case itemForm:

@@ -1,7 +1,6 @@
 package slack
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,17 +14,20 @@ var (
 )
 
 // extractCommand returns what a message says to the bot, wherever in it the bot is
-// mentioned: the whole message if that is a command, else what follows the mention, else
-// what stands before it.
+// mentioned: the whole message, unless what follows the mention is a command with a subject.
 func extractCommand(text, botUser string) string {
 	before, after := splitAtMention(text, botUser)
+	all := trimCourtesy(before + " " + after)
+	if _, err := ParseCommand(all); err == nil && all != "" {
+		return all
+	}
 	// The last is for a group that is called "thanks".
-	for _, candidate := range []string{trimCourtesy(before + " " + after), trimCourtesy(after), after} {
-		if _, err := ParseCommand(candidate); err == nil && candidate != "" {
+	for _, candidate := range []string{trimCourtesy(after), after} {
+		if q, err := ParseCommand(candidate); err == nil && (len(subjects(q)) > 0 || q.Verb == VerbList || q.Verb == VerbPlaybook) {
 			return candidate
 		}
 	}
-	return cmp.Or(trimCourtesy(after), trimCourtesy(before))
+	return all
 }
 
 // splitAtMention cuts at the mention of a user, or at the first one if none has that id.

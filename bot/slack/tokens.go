@@ -24,6 +24,11 @@ func unescape(text string) string {
 	return strings.NewReplacer("&lt;", "<", "&gt;", ">", "&amp;", "&").Replace(text)
 }
 
+// Plain is the text as it was typed, without the channels and people that it points to.
+func (c Command) Plain() string { return unescape(reference.ReplaceAllString(c.Text, " ")) }
+
+var reference = regexp.MustCompile(`<[#@!][^<>]*>`)
+
 // closers are quotes and what ends them; phones and Macs type curly ones, and
 // people put names in backticks.
 var closers = map[rune]string{

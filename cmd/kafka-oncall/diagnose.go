@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -36,18 +35,24 @@ type diagnoseFlags struct {
 	historyMB                       uint32
 	budget, watch                   time.Duration
 	verbose                         bool
+	// words are the arguments that are no files.
+	words string
 }
 
 func (a *app) diagnoseCommand() *cobra.Command {
 	var f diagnoseFlags
 	c := &cobra.Command{
-		Use:   "diagnose",
+		Use:   "diagnose [NAME | FILE...]",
 		Short: "Diagnose a cluster, a group, a broker or a topic now",
 		Long: `Read metrics and group state, name the cause and the next step. Nothing is
 written to Kafka.
 
+NAME is a group, a topic, a partition, a broker or a cluster: whole, a part of it,
+or within a sentence, also with a span of time, an error code or a setting. A FILE
+that exists is read as with --logs.
+
 Every answer begins with the basics: brokers, partitions, disks, controllers, and
-groups without consumers. Without --group, --broker or --topic the whole cluster is
+groups without consumers. Without a name the whole cluster is
 checked: the fetch sessions of all brokers, and every consumer group.
 
 With --logs alone the text of a log is judged, with no configuration and no
@@ -61,16 +66,15 @@ Exit code: 0 no problem found, 10 a cause was named, 20 cannot tell yet,
 		Example: `  kafka-oncall diagnose --bootstrap-server localhost:9092 --prometheus http://localhost:9090
   kafka-oncall diagnose --bootstrap-server kafka:9093 --command-config client.properties
   kafka-oncall diagnose --config config.yaml --cluster kafka-prod --group orders --since 30m
+  kafka-oncall diagnose --config config.yaml why is orders lagging since 2am
+  kafka-oncall diagnose app.log
   kafka-oncall diagnose --config config.yaml --broker 3 -o json --record evidence.json
   kubectl logs deploy/orders --since 1h | kafka-oncall diagnose --logs -`,
-		Args: func(c *cobra.Command, args []string) error {
-			if len(f.logs) > 0 { // the shell turns --logs *.log into one value and arguments
-				args = slices.DeleteFunc(slices.Clone(args), isFile)
-			}
-			return noArgs("group")(c, args)
-		},
+		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
-			f.logs = expandPatterns(append(f.logs, args...))
+			if err := f.takeArguments(args, c.Flags().Changed("broker")); err != nil {
+				return err
+			}
 			return a.diagnose(c.Context(), f, c.Flags().Changed("broker"))
 		},
 	}
@@ -127,6 +131,14 @@ func (a *app) diagnose(ctx context.Context, f diagnoseFlags, hasBroker bool) err
 	if err != nil {
 		return err
 	}
+	if f.words == "" {
+		return a.answer(ctx, f, request)
+	}
+	return a.answerWords(ctx, f, request)
+}
+
+// answer diagnoses what a request names.
+func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Request) error {
 	if len(f.logs) > 0 && f.offline() {
 		return a.diagnoseLogs(f, request)
 	}

@@ -77,7 +77,7 @@ func TestLogsFlagTakesSeveralFiles(t *testing.T) {
 			t.Errorf("%s: %+v", args, r)
 		}
 	}
-	if r := cliStdin(t, "", "diagnose", "--logs", "a.log", "fraud"); !strings.Contains(r.stderr, "--group fraud?") {
+	if r := cliStdin(t, "", "diagnose", "--logs", "a.log", "fraud"); !strings.Contains(r.stderr, "Understood as group fraud") {
 		t.Errorf("%+v", r)
 	}
 }

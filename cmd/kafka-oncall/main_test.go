@@ -126,7 +126,7 @@ func TestUsageErrorsExitTwoAndSayWhat(t *testing.T) {
 		{"diagnose --bootstrap a:1 --at yesterday", "--at yesterday: wants RFC 3339"},
 		{"diagnose --bootstrap a:1 --at 2027-01-01T00:00:00Z", "lies in the future"},
 		{"diagnose --bootstrap a:1 -o yaml", "wants text, json or markdown"},
-		{"diagnose payments", "did you mean --group payments?"},
+		{"diagnose payments", `"payments" is no file. To ask about a name, say where Kafka is`},
 		{"diagnose --nope", "unknown flag: --nope"},
 		{"demo --page 0.0.0.0:8080", "the demo is for this machine only"},
 		{"diagnose --grup payments", `did you mean "--group"?`},

@@ -186,6 +186,24 @@ func (s *Clusters) Collect(ctx context.Context, r diagnose.Request) (diagnose.Ev
 	return e, nil
 }
 
+// Names lists a cluster's groups, topics and brokers, these also by their pods and scrape targets.
+func (s *Clusters) Names(ctx context.Context, cluster string) diagnose.Names {
+	one, ok := s.byName[cluster]
+	if !ok {
+		return diagnose.Names{}
+	}
+	names := one.runner.Names(ctx)
+	if names.Brokers == nil {
+		names.Brokers = map[int32][]string{}
+	}
+	one.mu.Lock()
+	defer one.mu.Unlock()
+	for id, aliases := range one.inventory.Brokers {
+		names.Brokers[id] = append(names.Brokers[id], aliases...)
+	}
+	return names
+}
+
 // Spells hands over what has unsettled consumer groups since the last call.
 func (s *Clusters) Spells() (all []ledger.Episode) {
 	for _, name := range s.names {

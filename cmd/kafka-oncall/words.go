@@ -1,0 +1,168 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// fileName is an argument that is meant as a file although there is none, unless a cluster may have that name.
+var fileName = regexp.MustCompile(`^(\.{0,2}/\S*|\S+\.(log|txt|out|json|gz))$`)
+
+// namesWait bounds the wait for a cluster's names. Without them a word is taken as it was typed.
+const namesWait = 3 * time.Second
+
+// takeArguments sorts the arguments into files and words. A folder is a word: a service's
+// source often lies in one with the name of its group.
+func (f *diagnoseFlags) takeArguments(args []string, hasBroker bool) error {
+	var words []string
+	for _, arg := range args {
+		matches := expandPatterns([]string{arg})
+		info, err := os.Stat(matches[0])
+		if arg == "-" || err == nil && !info.IsDir() && !strings.HasSuffix(arg, "?") || fileName.MatchString(arg) && (f.offline() || strings.Contains(arg, "/")) {
+			f.logs = append(f.logs, arg)
+		} else {
+			words = append(words, arg)
+		}
+	}
+	f.logs, f.words = expandPatterns(f.logs), strings.Join(words, " ")
+	switch {
+	case f.words != "" && (hasBroker || f.group+f.topic != ""):
+		return usage("%q is no file, and a flag names the subject already: ask about one of them", playbooks.Clean(f.words, 200))
+	case len(f.logs) > 0 && f.watch > 0:
+		return usage("--watch and a log file exclude each other")
+	}
+	return nil
+}
+
+// answerWords matches words against the clusters' names, and answers what fits.
+func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Request) error {
+	nowhere := f.offline() && (len(f.logs) > 0 || a.getenv(config.EnvConfig) == "")
+	known, set, err := a.listKnown(ctx, f, nowhere)
+	if err != nil {
+		return err
+	}
+	in := intent.Read(f.words, known)
+	switch {
+	case in.Pasted:
+		a.stdin, f.logs = strings.NewReader(f.words), append(f.logs, "-")
+		if nowhere || !in.Named() {
+			return a.diagnoseLogs(f, r)
+		}
+	case in.Verb == intent.Playbook && in.Class != "":
+		return a.explain(string(in.Class))
+	case in.Term != "" && len(f.logs) == 0 && (nowhere || !in.Named() && len(in.Fits) > 1):
+		return a.writeCard(diagnose.Diagnosis{}, intent.Explain(in.Term, set), false)
+	case nowhere && len(f.logs) == 0:
+		return usage("%q is no file. To ask about a name, say where Kafka is: --config FILE, or --bootstrap-server HOST:PORT", playbooks.Clean(f.words, 200))
+	}
+	if err := checkIntent(in, known); err != nil {
+		return err
+	}
+	_, _ = fmt.Fprintln(a.stderr, in.Understood())
+	if in.Term != "" {
+		_, _ = fmt.Fprintln(a.stderr, intent.Explain(in.Term, set).Text)
+	}
+	_, _ = fmt.Fprintln(a.stderr)
+	t, at := in.Fits[0], r.At
+	r = diagnose.NewRequest(t, cmp.Or(r.Window, in.Window()))
+	r.At, f.group, f.topic = at, t.Group, t.Topic
+	if f.cluster = t.Cluster; !nowhere && f.offline() {
+		f.config = a.getenv(config.EnvConfig)
+	}
+	return a.answer(ctx, f, r)
+}
+
+// checkIntent refuses words that don't lead to one diagnosis: a script must not get another's exit code.
+func checkIntent(in intent.Intent, known intent.Known) error {
+	switch {
+	case in.Refused != "":
+		var names []string
+		for _, c := range known.Clusters {
+			names = append(names, c.Name)
+		}
+		return usage("there is no cluster %q; there are: %s", playbooks.Clean(in.Refused, 200), strings.Join(names, ", "))
+	case in.Unknown != "" && len(in.Others) > 0:
+		return usage("%s; did you mean %s?", in.NotFound(), asFlags(in.Others, len(known.Clusters) > 1))
+	case in.Unknown != "":
+		return usage("%s", strings.Join(append([]string{in.NotFound() + "."}, in.Notes...), " "))
+	case len(in.Fits) > 1:
+		return usage("several fit; ask with %s", asFlags(in.Fits, len(known.Clusters) > 1))
+	case in.Verb != intent.Diagnose:
+		return usage("that is no question for diagnose; 'kafka-oncall --help' lists the commands")
+	}
+	return nil
+}
+
+// asFlags writes targets as the flags that ask about them.
+func asFlags(targets []diagnose.Target, withCluster bool) string {
+	const most = 10
+	var flags []string
+	for _, t := range targets[:min(len(targets), most)] {
+		flag := "--" + playbooks.Clean(intent.Label(t), 300)
+		if withCluster && !t.IsCluster() {
+			flag += " --cluster " + t.Cluster
+		}
+		flags = append(flags, flag)
+	}
+	if more := len(targets) - most; more > 0 {
+		flags = append(flags, say.Plural(more, "other", "others"))
+	}
+	return strings.Join(flags, " or ")
+}
+
+// listKnown reads the names of the clusters that the flags lead to. Where they lead nowhere
+// there is one cluster without names, in which a word is taken as it was typed.
+func (a *app) listKnown(ctx context.Context, f diagnoseFlags, nowhere bool) (known intent.Known, set *playbooks.Set, err error) {
+	var cfg config.Config
+	if nowhere {
+		known.Clusters = []intent.Cluster{{}}
+	} else if cfg, err = a.asked(f); err != nil {
+		return known, nil, err
+	}
+	if set, err = config.LoadPlaybooks(cfg.PlaybooksDir); err != nil {
+		return known, nil, asUsage(err)
+	}
+	clusters := cfg.Clusters
+	if f.cluster != "" {
+		c, err := cfg.Cluster(f.cluster)
+		if err != nil {
+			return known, nil, usage("%w", err)
+		}
+		clusters = []config.Cluster{c}
+	}
+	known.Terms, known.Now, known.Clusters = intent.ListTerms(set), a.now(), append(known.Clusters, make([]intent.Cluster, len(clusters))...)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	for i, c := range clusters {
+		known.Clusters[i].Name = c.Name
+		silent := *a
+		silent.stderr = io.Discard // the diagnosis warns of the same
+		col, err := a.newCollector(c, &silent)
+		if err != nil {
+			return known, nil, &exitError{exitUsage, err}
+		}
+		if lister, ok := col.(interface {
+			Names(context.Context) diagnose.Names
+		}); ok {
+			wg.Go(func() {
+				ctx, cancel := context.WithTimeout(ctx, namesWait)
+				defer cancel()
+				known.Clusters[i].Names = lister.Names(ctx)
+			})
+		}
+	}
+	return known, set, nil
+}

@@ -1,0 +1,83 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+)
+
+// addReaders has groups commit to the first partition of a topic.
+func (s *compatSite) addReaders(topic string, groups ...string) {
+	cfg, err := config.Load(s.config, (&app{}).getenv)
+	noError(s.t, err)
+	client, err := kgo.NewClient(kgo.SeedBrokers(cfg.Clusters[0].Kafka.BootstrapServers...))
+	noError(s.t, err)
+	defer client.Close()
+	var offsets kadm.Offsets
+	offsets.Add(kadm.Offset{Topic: topic, At: 1, LeaderEpoch: -1})
+	for _, g := range groups {
+		noError(s.t, kadm.NewClient(client).CommitAllOffsets(s.t.Context(), g, offsets))
+	}
+}
+
+// The command line has no watcher, so its names come from Kafka.
+func TestOwnWordsInSlackAndOnTheCommandLine(t *testing.T) {
+	t.Parallel()
+	site := newCompatSite(t, time.Now())
+	site.configure(site.sqlite(), "", socketEnv)
+	site.joinGroup()
+	var readers []string
+	for i := range 11 {
+		readers = append(readers, fmt.Sprintf("audit-%c", 'a'+i))
+	}
+	site.addReaders("orders", readers...)
+	site.serveToday(time.Now)
+	for words, want := range map[string][]string{
+		"who reads Orders?":     {"Understood as topic orders", "Topic orders: ", " of 12 readers", "audit-k"},
+		"is b0 ok, last 20 min": {"Understood as broker 0", "last 20 min"},
+		"why is ordrs lagging":  {"Understood as group orders"},
+		"is checkout stuck":     {"I know no group, topic or broker “checkout”"},
+		"orders":                {"group orders", "topic orders"},
+	} {
+		var out bytes.Buffer
+		run(t.Context(), append([]string{"diagnose", "--config", site.config}, strings.Fields(words)...), strings.NewReader(""), &out, &out, site.env)
+		for way, answer := range map[string]string{"the command line": out.String(), "the slash command": site.askByCommand(words)} {
+			for _, part := range want {
+				if !strings.Contains(keepWords(answer), keepWords(part)) {
+					t.Errorf("%q: %s lacks %q:\n%s", words, way, part, answer)
+				}
+			}
+		}
+	}
+}
+
+func TestArgumentsWithoutACluster(t *testing.T) {
+	t.Parallel()
+	const line = "WARN [Consumer clientId=c1, groupId=billing] consumer poll timeout has expired."
+	file := newWorld(t).write("app.log", line+"\n")
+	for _, c := range []struct {
+		args []string
+		code int
+		want string
+	}{
+		{[]string{file}, exitFound, "max.poll.interval.ms"},
+		{[]string{file, "billing"}, exitFound, "Understood as group billing"},
+		{[]string{line}, exitFound, "max.poll.interval.ms"},
+		{[]string{"missing.log"}, exitFailed, "missing.log"},
+		{[]string{"error", "70"}, exitQuiet, "FETCH_SESSION_ID_NOT_FOUND"},
+		{[]string{"--group", "a", "b"}, exitUsage, "a flag names the subject already"},
+	} {
+		var out bytes.Buffer
+		code := run(t.Context(), append([]string{"diagnose"}, c.args...), strings.NewReader(""), &out, &out, nil)
+		if code != c.code || !strings.Contains(out.String(), c.want) {
+			t.Errorf("%q: exit code %d:\n%s", c.args, code, &out)
+		}
+	}
+}
