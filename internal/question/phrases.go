@@ -3,6 +3,7 @@ package question
 import (
 	"regexp"
 	"strings"
+	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
@@ -30,18 +31,21 @@ var vocabulary = map[string]bool{}
 
 var letters = regexp.MustCompile(`[a-z]{2,}`)
 
-func compile(alternatives ...string) *regexp.Regexp {
+// pattern is compiled when it is first used: most runs of the program read no question.
+type pattern func() *regexp.Regexp
+
+func compile(alternatives ...string) pattern {
 	src := wordSets.Replace(strings.Join(alternatives, "|"))
 	for _, w := range letters.FindAllString(src, -1) {
 		vocabulary[w] = true
 	}
-	return regexp.MustCompile(`\b(?:` + src + `)\b`)
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\b(?:` + src + `)\b`) })
 }
 
 type phrase struct {
 	kind    Kind
 	form    Form
-	pattern *regexp.Regexp
+	pattern pattern
 }
 
 // clearPhrases each say what is asked, wherever they stand. An earlier one takes its words
@@ -111,7 +115,7 @@ var clearPhrases = []phrase{
 
 // suspects are the causes that people guess at.
 var suspects = []struct {
-	pattern *regexp.Regexp
+	pattern pattern
 	classes []diagnose.Class
 }{
 	{compile("deploy|deploys|deployed|deployment|release|released|rollout|shipped|ship|push|pushed|merged|new version"), []diagnose.Class{diagnose.RollingDeploy, diagnose.ProcessReplaced}},
@@ -161,7 +165,7 @@ var (
 // restart of whatever the incident is about.
 var remedies = []struct {
 	action  remedy.Action
-	pattern *regexp.Regexp
+	pattern pattern
 }{
 	{remedy.RollBack, compile("roll.?backs?|rolling back|roll ~ back|revert|reverting|undo|downgrade|(previous|old|last good) version")},
 	{remedy.DumpThreads, compile("(thread|stack).?dump|jstack")},
@@ -202,7 +206,7 @@ var remedies = []struct {
 // settings are those that people name loosely; a dot also matches a space. Any other is known by its dots.
 var settings = []struct {
 	name    string
-	pattern *regexp.Regexp
+	pattern pattern
 }{
 	{"max.poll.records", compile(`(max.)?poll.rec\S*|batch.sizes?|batch|batches|records (per|a) poll`)},
 	{"max.poll.interval.ms", compile(`(max.)?poll.(interval|timeout|time)\S*|max.poll|rebalance.timeout`)},
@@ -210,7 +214,7 @@ var settings = []struct {
 	{"heartbeat.interval.ms", compile(`heartbeats?(.interval\S*)?`)},
 	{"max.incremental.fetch.session.cache.slots", compile(`(max.incremental\S*)|slots?|cache`)},
 	{"unclean.leader.election.enable", compile(`unclean(.leader)?(.election\S*)?`)},
-	{"", regexp.MustCompile(`\b[a-z]+(?:\.[a-z]+)+\b`)},
+	{"", compile(`[a-z]+(?:\.[a-z]+)+`)},
 	{"retention.ms", compile("retention")},
 	{"consumer_byte_rate", compile("quotas?|consumer_byte_rate")},
 	{"min.insync.replicas", compile("min.?isr|min.insync")},

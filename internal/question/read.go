@@ -42,7 +42,7 @@ func Read(text string, in Thread) []Question {
 	var unread bool
 	for _, c := range splitClauses(text) {
 		c = c.replaceNames(in.Names)
-		if (!c.asked || len(found) > 0) && acknowledges.MatchString(c.spell(false)) && !slices.Equal(c.words, []string{"help"}) {
+		if (!c.asked || len(found) > 0) && acknowledges().MatchString(c.spell(false)) && !slices.Equal(c.words, []string{"help"}) {
 			continue
 		}
 		qs, vague := c.read(c.spell(false), in, found)
@@ -52,7 +52,7 @@ func Read(text string, in Thread) []Question {
 			}
 		}
 		unread = unread || len(qs) == 0
-		if vague && !c.asked && !asks.MatchString(c.spell(false)) {
+		if vague && !c.asked && !asks().MatchString(c.spell(false)) {
 			guessed = append(guessed, qs...) // a remark before a question needs no answer of its own
 		} else {
 			found = append(found, qs...)
@@ -126,7 +126,7 @@ func (c clause) spell(boldly bool) string {
 			words[i] = correct(w, boldly)
 		}
 	}
-	return fillers.ReplaceAllString(strings.Join(words, " "), "")
+	return fillers().ReplaceAllString(strings.Join(words, " "), "")
 }
 
 // Typos, the likeliest first.
@@ -176,7 +176,7 @@ func (c clause) read(text string, in Thread, before []Question) (qs []Question, 
 	}
 	qs, rest := readClear(text)
 	if q, ok := readRemedy(text, rest, c.about, in, before); ok {
-		if supposes.MatchString(text) { // "do I lose data if I skip it?" is about the remedy
+		if supposes().MatchString(text) { // "do I lose data if I skip it?" is about the remedy
 			qs = slices.DeleteFunc(qs, func(x Question) bool { return x.Kind == Lost || x.Kind == Twice || x.Kind == Impact })
 		}
 		qs = append(qs, q)
@@ -185,7 +185,7 @@ func (c clause) read(text string, in Thread, before []Question) (qs []Question, 
 		qs = readVague(text, c.about)
 	}
 	for i := range qs {
-		if qs[i].About = c.about; negates.MatchString(text) || asksOpenly.MatchString(text) {
+		if qs[i].About = c.about; negates().MatchString(text) || asksOpenly().MatchString(text) {
 			qs[i].Form = Open // "no data lost, right?" can't be answered with yes or no
 		}
 	}
@@ -193,9 +193,9 @@ func (c clause) read(text string, in Thread, before []Question) (qs []Question, 
 }
 
 func guessName(text string) string {
-	m := namesOther.FindStringSubmatch(text)
+	m := namesOther().FindStringSubmatch(text)
 	for i := range m {
-		if namesOther.SubexpNames()[i] == "name" && m[i] != "" && !vocabulary[m[i]] && !strings.HasPrefix(m[i], "named_") && !strings.Contains(m[i], ".") && letters.MatchString(m[i]) {
+		if namesOther().SubexpNames()[i] == "name" && m[i] != "" && !vocabulary[m[i]] && !strings.HasPrefix(m[i], "named_") && !strings.Contains(m[i], ".") && letters.MatchString(m[i]) {
 			return m[i]
 		}
 	}
@@ -206,7 +206,7 @@ func guessName(text string) string {
 func readClear(text string) (qs []Question, rest string) {
 	at := map[Kind]int{}
 	for _, p := range clearPhrases {
-		if m := p.pattern.FindStringIndex(text); m != nil {
+		if m := p.pattern().FindStringIndex(text); m != nil {
 			qs, at[p.kind] = append(qs, Question{Kind: p.kind, Form: p.form}), m[0]
 			text = text[:m[0]] + strings.Repeat("#", m[1]-m[0]) + text[m[1]:]
 		}
@@ -217,7 +217,7 @@ func readClear(text string) (qs []Question, rest string) {
 
 func readVague(text string, about subjects.Subject) []Question {
 	find := func(phrases []phrase) []Question {
-		if i := slices.IndexFunc(phrases, func(p phrase) bool { return p.pattern.MatchString(text) }); i >= 0 {
+		if i := slices.IndexFunc(phrases, func(p phrase) bool { return p.pattern().MatchString(text) }); i >= 0 {
 			return []Question{{Kind: phrases[i].kind, Form: phrases[i].form}}
 		}
 		return nil
@@ -225,11 +225,11 @@ func readVague(text string, about subjects.Subject) []Question {
 	if qs := find(firstVague); qs != nil {
 		return qs
 	}
-	if proposesAny.MatchString(text) {
+	if proposesAny().MatchString(text) {
 		return []Question{{Kind: Should}}
 	}
 	for _, s := range suspects {
-		if s.pattern.MatchString(text) {
+		if s.pattern().MatchString(text) {
 			return []Question{{Kind: Suspect, Form: Direct, Classes: s.classes}}
 		}
 	}
@@ -242,14 +242,14 @@ func readVague(text string, about subjects.Subject) []Question {
 
 // readRemedy finds what somebody proposes in the rest of a clause.
 func readRemedy(text, rest string, about subjects.Subject, in Thread, before []Question) (Question, bool) {
-	if asksOfPast.MatchString(text) && !proposes.MatchString(text) {
+	if asksOfPast().MatchString(text) && !proposes().MatchString(text) {
 		return Question{}, false
 	}
 	if q, ok := readSetting(text, rest, before); ok {
 		return q, true
 	}
 	for _, r := range remedies {
-		if !r.pattern.MatchString(rest) {
+		if !r.pattern().MatchString(rest) {
 			continue
 		}
 		action := r.action
@@ -268,19 +268,19 @@ func readRemedy(text, rest string, about subjects.Subject, in Thread, before []Q
 
 func readSetting(text, rest string, before []Question) (Question, bool) {
 	for _, s := range settings {
-		said := s.pattern.FindString(rest)
+		said := s.pattern().FindString(rest)
 		if said == "" {
 			continue
 		}
 		q := Question{Kind: Should, Remedy: remedy.Remedy{Action: remedy.Change, Setting: cmp.Or(s.name, said)}}
 		switch others := strings.Replace(rest, said, "", 1); {
-		case lowers.MatchString(others):
+		case lowers().MatchString(others):
 			q.Remedy.Action = remedy.Lower
-		case raises.MatchString(others):
+		case raises().MatchString(others):
 			q.Remedy.Action = remedy.Raise
-		case asksWhat.MatchString(text) && !proposes.MatchString(text):
+		case asksWhat().MatchString(text) && !proposes().MatchString(text):
 			q.Kind = Value
-		case changes.MatchString(others):
+		case changes().MatchString(others):
 		case len(before) > 0 && before[len(before)-1].Remedy.Setting != "": // "raise this or that?"
 			q.Remedy.Action = before[len(before)-1].Remedy.Action
 		case len(strings.Fields(others)) > 2:
