@@ -14,8 +14,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 )
 
@@ -237,12 +235,4 @@ func (f *historyFollower) listRebalanced(topo *topology, since time.Time) map[st
 		}
 	}
 	return out
-}
-
-// findLastDrop is the time of the last record that lost a member, zero without one.
-func findLastDrop(records []diagnose.GroupRecord) time.Time {
-	if losses := findLosses("", 0, records, time.Time{}); len(losses) > 0 {
-		return losses[len(losses)-1].By
-	}
-	return time.Time{}
 }

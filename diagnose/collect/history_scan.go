@@ -111,22 +111,3 @@ func changedIn(records []diagnose.GroupRecord, sp span) bool {
 	}
 	return false
 }
-
-// findLosses lists the members that the records after a moment have lost.
-func findLosses(group string, coordinator int32, records []diagnose.GroupRecord, from time.Time) []diagnose.Loss {
-	var out []diagnose.Loss
-	for i := 1; i < len(records); i++ {
-		by := records[i].At
-		if !by.After(from) {
-			continue
-		}
-		for _, m := range listDeparted(records[i-1].Members, records[i].Members, func(m diagnose.RecordMember) (string, string) { return m.ID, m.InstanceID }) {
-			after := by
-			if records[i].Protocol == "" { // a classic group writes its record when the rebalance ends
-				after = latest(records[i-1].At, by.Add(-time.Duration(m.RebalanceTimeoutMS)*time.Millisecond))
-			}
-			out = append(out, diagnose.Loss{Group: group, Coordinator: coordinator, MemberID: m.ID, ClientID: m.ClientID, Host: m.Host, After: after, By: by})
-		}
-	}
-	return out
-}

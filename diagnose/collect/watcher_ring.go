@@ -89,23 +89,6 @@ func (r *groupRing) add(s diagnose.GroupSnapshot) []diagnose.Loss {
 	return losses
 }
 
-// listDeparted returns the members of one list that the next lacks. A static member whose instance id is
-// still there under another member id was restarted, not lost.
-func listDeparted[M any](before, now []M, identify func(M) (id, instance string)) []M {
-	ids, instances := map[string]bool{}, map[string]bool{}
-	for _, m := range now {
-		id, instance := identify(m)
-		ids[id], instances[instance] = true, instance != ""
-	}
-	var out []M
-	for _, m := range before {
-		if id, instance := identify(m); !ids[id] && !instances[instance] {
-			out = append(out, m)
-		}
-	}
-	return out
-}
-
 // lost lists the members that a group has lost between two samples.
 func lost(prev, now diagnose.GroupSnapshot, group string, coordinator int32) []diagnose.Loss {
 	var out []diagnose.Loss

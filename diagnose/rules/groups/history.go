@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -264,6 +265,9 @@ func (l *loss) isFromLogOnly() bool { return l.dropListing < 0 && l.watcherLoss 
 
 // timeSinceDrop is the time from the drop to now.
 func (l *loss) timeSinceDrop() time.Duration { return max(0, l.history.facts.At().Sub(l.droppedBy)) }
+
+// shortName is the member's client id, or else its member id.
+func (l *loss) shortName() string { return cmp.Or(l.member.ClientID, l.member.ID) }
 
 // name is how people know the member: its client id, and the host.
 func (l *loss) name() string {

@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -136,9 +135,6 @@ func (lost lossScope) countRejoined() int {
 func (lost lossScope) formatCount() string {
 	return say.Fitting(len(lost), "a consumer", say.Count(len(lost))+" consumers")
 }
-
-// shortName is the member's client id, or else its member id.
-func (l *loss) shortName() string { return cmp.Or(l.member.ClientID, l.member.ID) }
 
 // citeDrop cites the first record or snapshot that no longer lists the member.
 func (l *loss) citeDrop() diagnose.Citation {
