@@ -3,6 +3,8 @@ package bot
 import (
 	"bytes"
 	"compress/gzip"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -28,6 +30,8 @@ func zipped(t *testing.T, text string) []byte {
 
 func TestLogsOfAMessage(t *testing.T) {
 	const verdict = "Group payments lost a consumer: it exceeded"
+	elsewhere := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("a file outside Slack was fetched") }))
+	defer elsewhere.Close()
 	picture := []slackdouble.File{{Name: "shot.png", Content: []byte("\x89PNG\r\n\x1a\n\x00\x00")}}
 	for _, c := range []struct {
 		name, text, want string
@@ -39,7 +43,7 @@ func TestLogsOfAMessage(t *testing.T) {
 		{name: "a compressed file", files: []slackdouble.File{{Name: "a.log.gz", Content: zipped(t, pollLine)}}, want: verdict},
 		{name: "the bot isn't there", text: pollLine, absent: true, want: verdict},
 		{name: "the bot isn't there and a file", files: []slackdouble.File{{Name: "a.log", Content: []byte(pollLine)}}, absent: true, want: "I couldn't look into"},
-		{name: "a file elsewhere", files: []slackdouble.File{{Name: "a.log", URL: "http://169.254.169.254/latest"}}, want: "I couldn't look into"},
+		{name: "a file elsewhere", files: []slackdouble.File{{Name: "a.log", URL: elsewhere.URL + "/a.log"}}, want: "I couldn't look into"},
 		{name: "a picture", files: picture, want: "I couldn't look into this question. shot.png is no text."},
 		{name: "a picture beside the lines", text: pollLine, files: picture, want: verdict},
 		{name: "a large file", files: []slackdouble.File{{Name: "a.log", Content: make([]byte, maxLogBytes+1)}}, want: "I couldn't look into"},

@@ -15,7 +15,7 @@ features:
   slash_commands:
     - command: /kafka-diagnose
       description: Diagnose a consumer group, broker or topic now
-      usage_hint: "[group G | broker N | topic T] [cluster C] [since 30m] · help"
+      usage_hint: "why is orders lagging? · broker 3 last hour · help"
       should_escape: false
   shortcuts:
     - name: Diagnose these logs
