@@ -22,9 +22,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// cluster is one broker. Tools reach it with SASL; the test's own clients in plain text.
+// cluster is a lab. The test's own clients reach it in plain text, tools at bootstrap.
 type cluster struct {
 	version, plaintext, sasl string
+	bootstrap                string
 	tools                    lab.Tools
 	client                   *kgo.Client
 	admin                    *kadm.Client
@@ -84,7 +85,7 @@ func newFixture(t *testing.T, c *cluster, p proof) fixture {
 func (f fixture) try(line string) (string, error) {
 	ctx, cancel := context.WithTimeout(f.Context(), 3*time.Minute)
 	defer cancel()
-	cmd := f.tools.Command(ctx, line, "BOOTSTRAP="+f.sasl, "GROUP="+f.group)
+	cmd := f.tools.Command(ctx, line, "BOOTSTRAP="+f.bootstrap, "GROUP="+f.group)
 	cmd.Dir, cmd.WaitDelay = f.tools.Dir, time.Second
 	out, err := cmd.CombinedOutput()
 	f.Logf("$ %s\n%.2000s", line, out)
@@ -190,22 +191,27 @@ func (f fixture) expectConfig(kind kmsg.ConfigResourceType, name, key, want stri
 // hangTransaction writes a transactional record at offset 10 of partition 1 that no coordinator knows of.
 func (f fixture) hangTransaction() {
 	f.fillTopic()
+	f.writeUnregistered("lost", 424242, 0, time.Now().Add(-5*time.Minute))
+	f.expectStableOffset(10)
+}
+
+// writeUnregistered writes a transactional record to partition 1 without telling the coordinator.
+func (f fixture) writeUnregistered(transaction string, producer int64, epoch int16, written time.Time) {
 	record := kmsg.Record{Value: []byte("hangs")}
 	record.Length = int32(len(record.AppendTo(nil)) - 1)
 	const transactional = 0x10
-	at := time.Now().Add(-5 * time.Minute).UnixMilli()
-	batch := kmsg.RecordBatch{Magic: 2, Attributes: transactional, FirstTimestamp: at, MaxTimestamp: at, ProducerID: 424242, NumRecords: 1, Records: record.AppendTo(nil)}
+	at := written.UnixMilli()
+	batch := kmsg.RecordBatch{Magic: 2, Attributes: transactional, FirstTimestamp: at, MaxTimestamp: at, ProducerID: producer, ProducerEpoch: epoch, NumRecords: 1, Records: record.AppendTo(nil)}
 	raw := batch.AppendTo(nil)
 	binary.BigEndian.PutUint32(raw[8:], uint32(len(raw)-12))
 	binary.BigEndian.PutUint32(raw[17:], crc32.Checksum(raw[21:], crc32.MakeTable(crc32.Castagnoli)))
-	req := kmsg.ProduceRequest{TransactionID: new("lost"), Acks: -1, TimeoutMillis: 30000, Topics: []kmsg.ProduceRequestTopic{
+	req := kmsg.ProduceRequest{TransactionID: &transaction, Acks: -1, TimeoutMillis: 30000, Topics: []kmsg.ProduceRequestTopic{
 		{Topic: f.topic, Partitions: []kmsg.ProduceRequestTopicPartition{{Partition: 1, Records: raw}}},
 	}}
 	// Newer requests register the partition with the coordinator (KIP-890).
 	resp, err := req.RequestWith(f.Context(), f.connect(kgo.MaxVersions(kversion.V3_5_0())).Broker(1))
 	check(f.T, err)
 	check(f.T, kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode))
-	f.expectStableOffset(10)
 }
 
 func (f fixture) expectStableOffset(want int64) {
