@@ -11,6 +11,11 @@
 //   - progress: why a group's partitions stall, lag or lose records
 //   - text: what log lines say where there is nothing else
 //
-// To follow a verdict: the class's file in its family, then what it calls in package
-// facts and in internal/health, then classify.go and rank.go, which order the findings.
+// They share package facts, the signs that diagnose/internal/health has measured, and two
+// tables: internal/logcause (errors that mean something alone) and internal/measure (what an
+// alert measures). A finding's [diagnose.Scope] holds the partitions and members that its
+// words and facts are about.
+//
+// To follow a verdict: the class's file in its family, then what it calls in facts and health,
+// then classify.go, health.go and rank.go, which order the findings as docs/ranking.md says.
 package rules
