@@ -19,12 +19,12 @@ func (a *app) demoCommand() *cobra.Command {
 		Use:   "demo",
 		Short: "See the whole thing work: no Kafka, Prometheus or Slack needed",
 		Long: `Run the real bot in this process on incidents that were recorded on real
-brokers, with a local page in Slack's place: open the threads, press the buttons,
-type /kafka-diagnose. Nothing leaves this machine.
+brokers, with a local page in Slack's place: ask in the thread or with
+/kafka-diagnose, press Done, and see the fix being noticed. Nothing leaves this machine.
 
 With --once it plays one incident in the terminal, from the alert to its end, and
 exits 0 only if the right cause was named.`,
-		Example: "  kafka-oncall demo\n  kafka-oncall demo --scenario poll-interval --once",
+		Example: "  kafka-oncall demo\n  kafka-oncall demo --scenario cache-thrash --once",
 		Args:    noArgs("scenario"),
 		RunE: func(c *cobra.Command, _ []string) error {
 			if !config.IsLoopback(f.Page) {

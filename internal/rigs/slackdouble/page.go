@@ -20,6 +20,10 @@ type Front struct {
 	Menu []Link
 	// Intro stands above the first message.
 	Intro string
+	// OpensThread shows the first thread beside the channel at once, where there is room.
+	OpensThread bool
+	// Commands are offered below the channel, Mentions of the bot below the thread: a click sends one.
+	Commands, Mentions []string
 }
 
 // Link leads to another page.

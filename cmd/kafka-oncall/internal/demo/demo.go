@@ -124,7 +124,10 @@ func (d *demo) showPage(ctx context.Context, addr string, first Scenario) error 
 
 // pageHandler is the page of one incident, with a menu of them all.
 func (d *demo) pageHandler(p Scenario) http.Handler {
-	front := slackdouble.Front{Intro: p.intro}
+	front := slackdouble.Front{
+		Intro: p.intro, OpensThread: true, Commands: []string{"/kafka-diagnose " + p.question},
+		Mentions: []string{"can I go back to sleep?", "is data lost?", "is it fixed?"},
+	}
 	for _, other := range Scenarios() {
 		front.Menu = append(front.Menu, slackdouble.Link{Text: other.title, URL: "/" + other.Name + "/", Here: other.Name == p.Name})
 	}

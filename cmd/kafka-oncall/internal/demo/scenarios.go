@@ -22,13 +22,17 @@ type Scenario struct {
 	aliases []string
 	// title is in the page's menu, intro above its messages.
 	title, intro string
+	// question is offered as a command.
+	question string
 	// expect is the class that has to be named.
 	expect diagnose.Class
 	// Alert is the name of the alert that begins it.
 	Alert string
 	// passes says that it ends without anybody's help.
 	passes bool
-	// heals is how long the bot checks after the repair before it calls the trouble over.
+	// showsFix says that Kafka shows the repair, so that it ends as Fixed and not only as Over.
+	showsFix bool
+	// heals is how long it takes from the repair, or the alert if it passes, until the bot calls the trouble over.
 	heals time.Duration
 }
 
@@ -36,25 +40,31 @@ type Scenario struct {
 func Scenarios() []Scenario {
 	return []Scenario{
 		{
+			Name: "poll-interval", aliases: []string{"slow-batch"}, title: "Eviction trigger",
+			intro: "The consumers of group orders are being evicted, one after the other. Ask in the thread, or with /kafka-diagnose. " +
+				"Then press Done as if you had deployed the fix, and see the bot notice it.",
+			question: "why is orders lagging?",
+			expect:   diagnose.PollInterval, Alert: "KafkaGroupMemberLost", showsFix: true, heals: 11 * time.Minute,
+		},
+		{
 			Name: "restart-burst", title: "Restart burst", intro: "A broker was restarted while 20 consumers read from it. This one is over by itself, within seconds.",
-			expect: diagnose.RestartBurst, Alert: "KafkaFetchSessionErrors", passes: true,
+			question: "what happened to broker 3?",
+			expect:   diagnose.RestartBurst, Alert: "KafkaFetchSessionErrors", passes: true, heals: 7 * time.Minute,
 		},
 		{
 			Name: "cache-thrash", title: "Sustained thrashing", intro: "FETCH_SESSION_ID_NOT_FOUND as in a restart burst, but it keeps coming: clients evict each other from the fetch session cache.",
-			expect: diagnose.CacheThrash, Alert: "KafkaFetchSessionLiveEvictions", heals: 6 * time.Minute,
-		},
-		{
-			Name: "poll-interval", aliases: []string{"slow-batch"}, title: "Eviction trigger",
-			intro:  "A consumer took longer than max.poll.interval.ms over one batch, so it left the group, which rebalanced.",
-			expect: diagnose.PollInterval, Alert: "KafkaGroupMemberLost", heals: time.Minute,
+			question: "is broker 1 ok?",
+			expect:   diagnose.CacheThrash, Alert: "KafkaFetchSessionLiveEvictions", showsFix: true, heals: 6 * time.Minute,
 		},
 		{
 			Name: "broker-down", title: "Broker down", intro: "One of three brokers was killed. Press Done as if you had started it again.",
-			expect: diagnose.BrokerDown, Alert: "KafkaUnderReplicatedPartitions", heals: time.Minute,
+			question: "is broker 3 up?",
+			expect:   diagnose.BrokerDown, Alert: "KafkaUnderReplicatedPartitions", heals: time.Minute,
 		},
 		{
 			Name: "stuck-partition", title: "Stuck partition", intro: "A consumer is alive, and the committed offset of one partition is stuck. Press Done as if you had fixed it.",
-			expect: diagnose.StuckPartition, Alert: "KafkaConsumerGroupLagGrowing", heals: time.Minute,
+			question: "is payments stuck?",
+			expect:   diagnose.StuckPartition, Alert: "KafkaConsumerGroupLagGrowing", heals: time.Minute,
 		},
 	}
 }

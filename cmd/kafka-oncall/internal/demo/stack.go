@@ -36,22 +36,17 @@ type stack struct {
 	service  *service.Service
 }
 
-// catchUp says how long ago a scenario begins, and how soon it has caught up with the time of
-// day: the first replies, and what is over by itself, needn't be waited for.
-func (p Scenario) catchUp(r playback.Recording) (ago, took time.Duration) {
-	if p.passes {
-		return r.Takes(), 8 * time.Second
-	}
-	return 30 * time.Second, 2 * time.Second
-}
+// A scenario begins a little in the past and soon catches up, so that the first reply needn't be waited for.
+const beginsAgo, catchesUpWithin = 30 * time.Second, 2 * time.Second
 
 func newStack(p Scenario, listen, dir string, log *slog.Logger) (*stack, error) {
 	rec, err := playback.Load(p.Name)
 	if err != nil {
 		return nil, err
 	}
-	ago, took := p.catchUp(rec)
-	t := &stack{scenario: p, about: rec.Snapshots[0].Target, clock: playback.NewClock(ago, took, p.heals)}
+	// Moved to the moment of the repair, the evictions that later looks remember would pass for new ones.
+	rec.KeepsTimes = p.expect == diagnose.PollInterval
+	t := &stack{scenario: p, about: rec.Snapshots[0].Target, clock: playback.NewClock(beginsAgo, catchesUpWithin, p.heals)}
 	t.player = playback.NewPlayer(rec, t.clock.Now)
 	// Nobody else on this machine knows the tokens.
 	tokens := slack.Config{BotToken: slack.Secret("xoxb-" + rand.Text()), AppToken: slack.Secret("xapp-" + rand.Text())}
@@ -122,15 +117,15 @@ func (t *stack) playAlerts(ctx context.Context) error {
 	if err := t.sendAlert(ctx, started, time.Time{}); err != nil {
 		return fmt.Errorf("send the alert: %w", err)
 	}
-	wait := time.Since(started) + time.Second
+	wait := t.scenario.heals
 	if !t.scenario.passes {
 		if err := t.slack.Wait(ctx, "somebody to press Done", func() bool { return t.pressed("Done") }); err != nil {
 			return err
 		}
 		t.player.Fix()
-		t.clock.Spend(healsWithin)
 		wait = clearsAfter
 	}
+	t.clock.Spend(healsWithin)
 	select {
 	case <-time.After(t.clock.Real(wait)):
 	case <-ctx.Done():
@@ -167,7 +162,10 @@ func (t *stack) awaitReady(ctx context.Context) error {
 // label is the expected class as the card's last line has it.
 func (t *stack) label() string { return strings.ReplaceAll(string(t.scenario.expect), "-", " ") }
 
-func saysEnd(m *slackdouble.Message) bool {
+func (p Scenario) saysEnd(m *slackdouble.Message) bool {
+	if p.showsFix {
+		return strings.HasPrefix(m.Text, "Fixed")
+	}
 	return strings.HasPrefix(m.Text, "Over") || strings.HasPrefix(m.Text, "Fixed") || strings.Contains(m.Text, ". Over. ")
 }
 
@@ -196,8 +194,8 @@ func (t *stack) verifyThread(ctx context.Context) error {
 	}
 	err = t.slack.Wait(ctx, "the end", func() bool {
 		thread := t.slack.Thread(root.Channel, root.TS)
-		told := t.scenario.passes || slices.ContainsFunc(thread[1:], saysEnd) // only who has acted gets a reply
-		return told && saysEnd(thread[0])
+		told := t.scenario.passes || slices.ContainsFunc(thread[1:], t.scenario.saysEnd) // only who has acted gets a reply
+		return told && t.scenario.saysEnd(thread[0]) && !strings.Contains(thread[0].Terminal(), string(diagnose.Provisional))
 	})
 	if err != nil {
 		return fmt.Errorf("the thread should say that it's over: %w", err)

@@ -38,29 +38,37 @@ const button = (name) => page.getByRole("button", { name, exact: true }).first()
 const open = (scenario) => page.goto(`${at}${scenario}/`, { waitUntil: "domcontentloaded" });
 const focused = () => page.evaluate(() => document.activeElement.textContent || document.activeElement.ariaLabel);
 
-test("the verdict is there at once", async () => {
-  await card().locator("h3").waitFor({ timeout: 5000 });
-  assert.match(await card().locator("h3").textContent(), /Broker 3/);
-  assert.equal(page.url(), at + "restart-burst/");
-  const menu = await page.getByRole("navigation").getByRole("link").allTextContents();
-  assert.deepEqual(menu.slice(0, 3), ["Restart burst", "Sustained thrashing", "Eviction trigger"]);
-});
+const replies = () => page.locator("#replies .message");
 
-test("a thread is folded, and opens beside the channel", async () => {
-  await open("cache-thrash"); // a restart burst doesn't hold still for the picture
-  assert.equal(await page.locator("#thread").isVisible(), false);
-  await page.getByRole("button", { name: /^1 reply/ }).click();
+// ask types into the box below the channel or the thread, and returns the bot's answer.
+async function ask(box, list, text) {
+  const answers = page.locator(`${list} .message:has(.app)`);
+  const before = await answers.count();
+  await page.getByLabel(box, { exact: true }).fill(text);
+  await page.keyboard.press("Enter");
+  return answers.nth(before);
+}
+
+test("it opens on an eviction under way, with its thread", async () => {
+  await card().locator("h3").waitFor();
+  assert.match(await card().locator("h3").textContent(), /orders.*max\.poll\.interval\.ms.*Act now/);
+  assert.equal(page.url(), at + "poll-interval/");
   await page.locator("#replies").getByText("Why I think so").waitFor();
+  const menu = await page.getByRole("navigation").getByRole("link").allTextContents();
+  assert.deepEqual(menu.slice(0, 3), ["Eviction trigger", "Restart burst", "Sustained thrashing"]);
 });
 
 test("the README's pictures show this page", async () => {
+  await page.locator("#replies figure svg").waitFor();
   await page.mouse.move(0, 0);
   await page.evaluate(() => document.activeElement.blur());
   const digest = createHash("sha256");
   for (const name of ["index.html", "page.css", "icon.svg"]) digest.update(await readFile(new URL(name, files)));
-  const shown = (await page.locator("body").innerText()).replace(/\d\d:\d\d/g, "hh:mm").replaceAll(" (edited)", "");
+  const chart = await page.locator("#replies figure svg text").allTextContents(); // its points depend on the second
+  const shown = (await page.locator("body").innerText()).replace(chart.join("\n"), "[chart]").replace(/\d\d:\d\d(:\d\d)?/g, "hh:mm").replaceAll(" (edited)", "");
   const now = `${shown}\n\npage ${digest.digest("hex").slice(0, 16)}\n`;
   if (process.env.UPDATE) {
+    assert.ok(await page.evaluate(hasEmoji), "no font here has emoji: on Debian, install fonts-noto-color-emoji");
     for (const colorScheme of ["light", "dark"]) {
       await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
       const taken = await picture(page);
@@ -72,6 +80,14 @@ test("the README's pictures show this page", async () => {
   }
   assert.equal(now, await readFile(new URL("demo.txt", docs), "utf8"), "docs/demo-*.png are older than the page: internal/rigs/slackdouble/clients/run update");
 });
+
+// hasEmoji says whether an urgency's emoji comes in colour, not as an empty box. It runs in the page.
+function hasEmoji() {
+  const pen = new OffscreenCanvas(32, 32).getContext("2d");
+  pen.font = "24px system-ui";
+  pen.fillText("🔴", 0, 24);
+  return pen.getImageData(0, 0, 32, 32).data.some((value, i) => i % 4 === 0 && value > 128);
+}
 
 test("Escape closes the thread, and the keyboard is where it was", async () => {
   await page.locator("#thread .close").focus();
@@ -140,6 +156,24 @@ test("Done is taken up, the keyboard stays there, and the incident ends", async 
   await card().getByText("anna did: Read the end of").waitFor();
   assert.equal(await card().evaluate((e) => e.contains(document.activeElement)), true);
   await card().locator("h3", { hasText: "Over" }).waitFor();
+});
+
+test("it answers what is typed, and what it offers", async () => {
+  await open("poll-interval");
+  await replies().nth(1).waitFor();
+  const inThread = await ask("Reply", "#replies", "@kafka-oncall what should I do now?");
+  await inThread.getByText("max.poll.records").first().waitFor();
+  const inChannel = await ask("Message or command", "#messages", "/kafka-diagnose why is Orders lagging?");
+  await inChannel.locator("h3", { hasText: "max.poll.interval.ms" }).waitFor();
+  const before = await replies().count();
+  await button("is it fixed?").click();
+  await replies().nth(before + 1).locator(".app").waitFor();
+});
+
+test("the fix is noticed", async () => {
+  await button("Done → next").click();
+  await card().locator("h3", { hasText: "Fixed" }).waitFor({ timeout: 30000 });
+  assert.doesNotMatch(await card().textContent(), /provisional/);
 });
 
 test("the menu leads to the other incidents", async () => {

@@ -7,6 +7,8 @@ let open = ""; // the root of the thread at the side
 let answers = 0; // until when news are the answer to what the reader did
 let loading = false;
 let again = false;
+const narrow = matchMedia("(max-width: 800px)"); // there a thread covers the channel
+let opensThread = "opensThread" in document.body.dataset && !narrow.matches;
 
 // refresh fetches what there is and changes what differs.
 async function refresh() {
@@ -20,6 +22,8 @@ async function refresh() {
     $("#name").textContent = "# " + shown.dataset.name;
     update($("#messages"), shown);
     update($("#replies"), $("#side", news.content));
+    const folded = $("[data-thread]");
+    if (opensThread && folded) showThread(folded.dataset.thread);
     await refreshForm();
   } finally {
     loading = false;
@@ -99,12 +103,12 @@ async function act(body, where) {
 }
 
 async function showThread(ts) {
+  opensThread = false;
   open = ts;
   $("#replies").replaceChildren();
   thread.hidden = false;
-  for (const behind of document.querySelectorAll("nav, main")) behind.inert = matchMedia("(max-width: 800px)").matches;
+  for (const behind of document.querySelectorAll("nav, main")) behind.inert = narrow.matches;
   await refresh();
-  $(".close", thread).focus();
 }
 
 function closeThread() {
@@ -119,7 +123,8 @@ document.addEventListener("click", async (e) => {
   const b = e.target.closest("button");
   if (!b) return;
   const { action, shortcut, channel: Channel, ts: TS } = b.dataset;
-  if (b.dataset.thread) showThread(b.dataset.thread);
+  if (b.dataset.thread) showThread(b.dataset.thread).then(() => $(".close", thread).focus());
+  if (b.dataset.say) say(b.dataset.say, b.closest("main, aside"));
   if ("close" in b.dataset) closeThread();
   if ("dismiss" in b.dataset) dismiss();
   if (!action && !shortcut || b.ariaBusy) return;
@@ -150,9 +155,12 @@ document.addEventListener("submit", async (e) => {
   }
   const text = $("textarea", e.target);
   if (text.value.trim() === "") return;
-  const TS = thread.contains(e.target) ? open : "";
-  if (await act({ Kind: "say", Channel: channel, TS, Text: text.value.trim() }, e.target)) text.value = "";
+  if (await say(text.value.trim(), e.target)) text.value = "";
 });
+
+function say(Text, where) {
+  return act({ Kind: "say", Channel: channel, TS: thread.contains(where) ? open : "", Text }, where);
+}
 
 const here = $("nav [aria-current]");
 if (here) here.scrollIntoView({ inline: "center" });

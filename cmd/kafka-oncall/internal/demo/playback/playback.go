@@ -27,6 +27,8 @@ type Recording struct {
 	// Snapshots are those while it lasted, Fixed those after it was repaired. There is at
 	// least one look.
 	Snapshots, Fixed []diagnose.Evidence
+	// KeepsTimes leaves Fixed at its distance from Snapshots, however late the repair comes.
+	KeepsTimes bool
 }
 
 // Load reads one of the recordings in this package.
@@ -65,60 +67,88 @@ func load(name, pattern string) ([]diagnose.Evidence, error) {
 	return out, nil
 }
 
-// Takes is the time from the first look to the last.
-func (r Recording) Takes() time.Duration {
-	return r.Snapshots[len(r.Snapshots)-1].At.Sub(r.Snapshots[0].At)
-}
-
 // Player plays a recording to whoever collects evidence. Its first look is at once.
 type Player struct {
 	now func() time.Time
 
 	mu sync.Mutex
-	// left are the looks still to come, at the times at which they are due.
+	// left are the looks still to come. Each is due at its own time.
 	left  []diagnose.Evidence
 	shown diagnose.Evidence
-	// fixed are moved when their time has come.
-	fixed []diagnose.Evidence
+	// fixed follow a repair. by is how far the recording's times were moved.
+	fixed      []diagnose.Evidence
+	by         time.Duration
+	keepsTimes bool
 }
 
 // NewPlayer begins to play. It changes the recording.
 func NewPlayer(r Recording, now func() time.Time) *Player {
-	p := &Player{now: now, fixed: r.Fixed}
-	p.play(r.Snapshots)
+	p := &Player{now: now, fixed: r.Fixed, keepsTimes: r.KeepsTimes, by: now().Sub(r.Snapshots[0].At)}
+	p.enqueue(r.Snapshots)
+	p.showDue()
 	return p
 }
 
-func (p *Player) play(looks []diagnose.Evidence) {
-	by := p.now().Sub(looks[0].At)
+func (p *Player) enqueue(looks []diagnose.Evidence) {
 	for i := range looks {
-		evidencefile.Shift(&looks[i], by)
+		evidencefile.Shift(&looks[i], p.by)
 	}
-	p.shown, p.left = looks[0], looks[1:]
+	p.left = looks
 }
 
-// Fix goes on with what was seen after the repair, if that was recorded.
+// showDue goes on by one look at most, so that a bot that is late misses none.
+func (p *Player) showDue() {
+	if len(p.left) > 0 && !p.left[0].At.After(p.now()) {
+		p.shown, p.left = p.left[0], p.left[1:]
+	}
+}
+
+// Fix goes on with what was seen after the repair, if that was recorded. It is moved to the present,
+// unless the recording keeps its times.
 func (p *Player) Fix() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.fixed) > 0 {
-		p.play(p.fixed)
-		p.fixed = nil
+	if len(p.fixed) == 0 {
+		return
 	}
+	if !p.keepsTimes {
+		p.by = p.now().Sub(p.fixed[0].At)
+	}
+	p.enqueue(p.fixed)
+	p.fixed = nil
 }
 
-// Collect returns what was read last by now. Nothing else was recorded, and so other
+// Collect returns the look that is due. Nothing else was recorded, and so other
 // questions get an error that says what to ask about.
 func (p *Player) Collect(_ context.Context, r diagnose.Request) (diagnose.Evidence, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for len(p.left) > 0 && !p.left[0].At.After(p.now()) {
-		p.shown, p.left = p.left[0], p.left[1:]
-	}
+	p.showDue()
 	if !about(p.shown.Target, r.Target) {
 		return diagnose.Evidence{}, notRecorded{p.shown.Target}
 	}
 	return p.shown, nil
+}
+
+// Names lists what the recording holds, to match what people type against.
+func (p *Player) Names(context.Context, string) diagnose.Names {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	names := diagnose.Names{Topics: map[string]int{}, Brokers: map[int32][]string{}}
+	for _, b := range p.shown.Brokers {
+		names.Brokers[b.ID] = []string{b.Host}
+	}
+	for _, g := range p.shown.Groups {
+		names.Groups = append(names.Groups, g.ID)
+		for _, s := range g.Snapshots {
+			for _, m := range s.Members {
+				for _, tp := range m.Partitions {
+					names.Topics[tp.Topic] = max(names.Topics[tp.Topic], int(tp.Partition)+1)
+				}
+			}
+		}
+	}
+	return names
 }
 
 // about says whether a question can be answered by a recording of have: it names the same,

@@ -3,6 +3,7 @@ package playback
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -39,6 +40,41 @@ func TestPlayerShowsWhatWasSeenByNow(t *testing.T) {
 		p.Fix() // a second press changes nothing
 		see(3, 5*time.Minute)
 	})
+}
+
+// However long somebody waits with the repair, the bot sees each look of the run, with its own time.
+func TestPlayerKeepsTheTimesOfEvictions(t *testing.T) {
+	then := time.Date(2026, 11, 30, 9, 0, 0, 0, time.UTC)
+	look := func(after time.Duration) diagnose.Evidence { return diagnose.Evidence{At: then.Add(after)} }
+	for wait, want := range map[time.Duration][3]time.Duration{
+		0:             {0, 2 * time.Minute, 6 * time.Minute},
+		3 * time.Hour: {2 * time.Minute, 6 * time.Minute, 6 * time.Minute},
+	} {
+		begin := then.AddDate(0, 1, 0)
+		now := begin
+		p := NewPlayer(Recording{
+			Snapshots: []diagnose.Evidence{look(0)}, Fixed: []diagnose.Evidence{look(2 * time.Minute), look(6 * time.Minute)}, KeepsTimes: true,
+		}, func() time.Time { return now })
+		now = now.Add(wait)
+		p.Fix()
+		for i, at := range want {
+			if e, err := p.Collect(t.Context(), diagnose.Request{}); err != nil || e.At.Sub(begin) != at {
+				t.Errorf("repaired after %s, look %d is of %s (%v), want %s", wait, i, e.At.Sub(begin), err, at)
+			}
+			now = now.Add(3 * time.Minute)
+		}
+	}
+}
+
+func TestPlayerOffersTheRecordingsNames(t *testing.T) {
+	r, err := Load("poll-interval")
+	if err != nil {
+		t.Fatal(err)
+	}
+	names := NewPlayer(r, time.Now).Names(t.Context(), "")
+	if !slices.Equal(names.Groups, []string{"orders"}) || names.Topics["purchases"] != 2 || names.Brokers[3] == nil {
+		t.Errorf("%+v", names)
+	}
 }
 
 func TestPlayerSaysWhatItCanBeAsked(t *testing.T) {
