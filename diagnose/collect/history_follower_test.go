@@ -169,7 +169,7 @@ func TestMemberThatNoSampleListedMakesASuspect(t *testing.T) {
 	})
 }
 
-func TestARestartedStaticMemberIsNoDrop(t *testing.T) {
+func TestEveryReplacedMemberIDIsADrop(t *testing.T) {
 	at := time.Date(2026, 12, 18, 11, 40, 0, 0, time.UTC)
 	type members = []diagnose.RecordMember
 	static, dynamic := diagnose.RecordMember{ID: "a-1", InstanceID: "a"}, diagnose.RecordMember{ID: "b-1"}
@@ -177,7 +177,8 @@ func TestARestartedStaticMemberIsNoDrop(t *testing.T) {
 		next members
 		want time.Time
 	}{
-		"the static member has a new id":  {members{{ID: "a-2", InstanceID: "a"}, dynamic}, time.Time{}},
+		"the static member has a new id":  {members{{ID: "a-2", InstanceID: "a"}, dynamic}, at},
+		"nobody changed":                  {members{static, dynamic}, time.Time{}},
 		"the static member is gone":       {members{dynamic}, at},
 		"the dynamic member has a new id": {members{static, {ID: "b-2"}}, at},
 	} {

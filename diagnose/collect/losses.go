@@ -43,10 +43,14 @@ func findLosses(group string, coordinator int32, records []diagnose.GroupRecord,
 	return out
 }
 
-// findLastDrop is the time of the last record that lost a member, zero without one.
+// findLastDrop is the time of the last record that lacks a member id, zero without one. A static
+// member's new id counts: two processes that fence each other show in nothing else.
 func findLastDrop(records []diagnose.GroupRecord) time.Time {
-	if losses := findLosses("", 0, records, time.Time{}); len(losses) > 0 {
-		return losses[len(losses)-1].By
+	byID := func(m diagnose.RecordMember) (id, instance string) { return m.ID, "" }
+	for i := len(records) - 1; i > 0; i-- {
+		if len(listDeparted(records[i-1].Members, records[i].Members, byID)) > 0 {
+			return records[i].At
+		}
 	}
 	return time.Time{}
 }
