@@ -60,7 +60,9 @@ func Note(v View, title, sentence string) Message {
 }
 
 // describeReplySubject is the small line of a reply whose title doesn't say what it is about.
-func describeReplySubject(v View) Rich { return context(v, diagnose.Finding{Subject: primary(v).Subject}) }
+func describeReplySubject(v View) Rich {
+	return context(v, diagnose.Finding{Subject: primary(v).Subject})
+}
 
 // Remark is one sentence in a thread, without a heading.
 func Remark(v View, sentence string) Message {

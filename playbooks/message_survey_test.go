@@ -33,6 +33,7 @@ func TestClusterAnswerListsGroupsWorstFirst(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
 // Another broker's trouble doesn't take the headline from what was asked about.
 func TestAnswerBeginsWithItsSubject(t *testing.T) {
 	restart := diagnose.Finding{Class: diagnose.RestartBurst, Subject: "broker 1", Headline: "Broker 1 restarted", Urgency: diagnose.NothingToDo}

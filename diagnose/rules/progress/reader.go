@@ -58,7 +58,8 @@ func (t *table) readers() []reader {
 		c.limit, c.library = t.pollLimit(c.Member)
 		c.joined = t.joinedAt(c.ID)
 		c.polled = facts.Latest(c.committed, c.joined)
-		if len(c.moves) > 0 || !t.isStarvedByQuota(c.ClientID) {
+		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.late(t.lateFrom()) })
+		if keepsUpElsewhere || !t.isStarvedByQuota(c.ClientID) {
 			out = append(out, *c)
 		}
 	}
