@@ -120,7 +120,8 @@ const examples = "can I sleep? · is data lost? · who else? · since when? · w
 // Replies answers the questions of one message in a thread, each in a line of its own.
 func Replies(v View, b Background, questions []question.Question) Message {
 	a := asking{Background: b, v: v, f: primary(v), card: NewOpenIncident(v)}
-	a.stage, a.hasStep = a.findStage(), len(root(v).Next) > 0
+	card := root(v)
+	a.stage, a.hasStep = a.findStage(), len(card.Next) > 0
 	var m Message
 	var leads details
 	for _, a.Question = range questions {
@@ -129,8 +130,8 @@ func Replies(v View, b Background, questions []question.Question) Message {
 			leads.line(label+":", r.lead)
 			m.Details = append(m.Details, r.more...)
 		}
-		if s := a.step(); r.withNext && s != nil {
-			m.Next, m.Command = next(*s)
+		if r.withNext && a.step() != nil {
+			m.Next, m.Command = card.Next, card.Command
 		}
 		if len(r.avoid) > 0 {
 			m.Avoid = r.avoid

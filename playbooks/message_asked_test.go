@@ -49,7 +49,8 @@ func viewIn(set *Set, d diagnose.Diagnosis, phase string) View {
 // One case of each class and urgency, in each phase. All kinds are asked of one case a family.
 func TestAnswersNeverContradictTheCard(t *testing.T) {
 	set, seen := defaultSet(t), map[[2]string]bool{}
-	for name, d := range corpus(t) {
+	for _, name := range slices.Sorted(maps.Keys(corpus(t))) {
+		d := corpus(t)[name]
 		kind := [2]string{string(d.Primary().Class), string(d.Primary().Urgency)}
 		if seen[kind] {
 			continue

@@ -153,7 +153,7 @@ func TestWrongWay(t *testing.T) {
 	}
 	finding := func(c diagnose.Class, conf diagnose.Confidence) diagnose.Diagnosis {
 		return diagnose.Diagnosis{Findings: []diagnose.Finding{{Class: c, Confidence: conf, Subject: "broker 3", Facts: []diagnose.Fact{
-			{Name: "slots", Unit: diagnose.UnitCount, Number: 64}, {Name: "sessions", Unit: diagnose.UnitCount, Number: 64},
+			{Name: "slots", Unit: diagnose.UnitCount, Number: 64}, {Name: "capacity", Unit: diagnose.UnitCount, Number: 64}, {Name: "sessions", Unit: diagnose.UnitCount, Number: 64},
 			{Name: "demand_consumers", Unit: diagnose.UnitCount, Number: 81}, {Name: "demand_followers", Unit: diagnose.UnitCount, Number: 2},
 		}}}}
 	}

@@ -51,7 +51,7 @@ func judgeExpiring(t *table) diagnose.Outcome {
 	slices.SortStableFunc(soon, func(a, b row) int { return goes(a).Compare(goes(b)) })
 	var o diagnose.Outcome
 	if len(soon) > 0 {
-		o = t.describeExpiring(soon, limits[soon[0].Topic], len(lost) > 0)
+		o = t.describeExpiring(soon, limits[soon[0].Topic], lost)
 	}
 	if len(lost) > 0 {
 		o = t.addLoss(o, lost, soon)
@@ -61,24 +61,27 @@ func judgeExpiring(t *table) diagnose.Outcome {
 }
 
 // describeExpiring words the partitions whose unread records are about to go, by the limits of the first.
-func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lostSome bool) diagnose.Outcome {
+func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lost []row) diagnose.Outcome {
 	r, now := soon[0], t.f.At()
 	o := t.newOutcome(soon, func(r row) string { return "the oldest unread record is from " + say.Clock(r.Oldest) })
 	o.Headline = fmt.Sprintf("Group %s is about to lose unread records to retention", t.g.ID)
 	o.Past = fmt.Sprintf("Group %s was about to lose unread records to retention", t.g.ID)
 	from, retention := r.measured.ExpiresAt(limits, now), time.Duration(limits.RetentionMS)*time.Millisecond
-	when, which := "at "+say.Clock(from), "unread records"
+	who, which, when := "Topic "+r.Topic, "unread records", "at "+say.Clock(from)
 	if !from.After(now) {
-		when = "at any moment"
+		when = "any moment"
 	}
-	if lostSome {
+	if len(lost) > 0 {
 		which = "more"
+		if !slices.ContainsFunc(lost, func(x row) bool { return x.Topic != r.Topic }) { // the headline names it
+			who = "The topic"
+		}
 	}
-	kept, doubled := say.Ago(retention)+" of data", diagnose.FactCount("longer", float64(2*limits.RetentionMS))
+	kept, doubled := say.Ago(retention), diagnose.FactCount("longer", float64(2*limits.RetentionMS))
 	if !from.Equal(r.Oldest.Add(retention)) {
 		kept, doubled = say.Bytes(float64(limits.RetentionBytes))+" per partition", diagnose.FactCount("more", float64(2*limits.RetentionBytes))
 	}
-	o.Summary = fmt.Sprintf("%s Topic %s keeps only %s, so %s can go %s.", t.describeLag(), r.Topic, kept, which, when)
+	o.Summary = fmt.Sprintf("%s %s keeps only %s, so %s can go %s.", t.describeLag(), who, kept, which, when)
 	o.Facts = append(o.Facts, doubled)
 	if from.Sub(now) > time.Hour {
 		o.Urgency = diagnose.Today
@@ -90,9 +93,9 @@ func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lost
 // latter, since only its topic's retention is worth raising.
 func (t *table) addLoss(expiring diagnose.Outcome, lost, soon []row) diagnose.Outcome {
 	o, gone := t.newOutcome(lost, describeLogStart), countDeleted(lost)
-	o.Headline = fmt.Sprintf("Group %s has lost unread records on %s", t.g.ID, nameBriefly(lost))
+	o.Headline = fmt.Sprintf("Group %s lost unread records on %s", t.g.ID, nameBriefly(lost))
 	o.Past = o.Headline
-	o.Summary = say.Plural(gone, "record was", "records were") + " deleted for good."
+	o.Summary = say.Plural(gone, "record is", "records are") + " gone for good."
 	o.Missing = []string{"whether somebody deleted them on purpose"}
 	if len(soon) > 0 {
 		o.Scope, o.Facts, o.Urgency = t.newScope(slices.Concat(lost, soon)), expiring.Facts, expiring.Urgency
