@@ -1,19 +1,19 @@
 package main
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
-
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -22,17 +22,26 @@ const classDocs = "../../docs/classes"
 
 const classIndexIntro = `# Classes
 
-Every cause that kafka-oncall has a code for, with a rule that judges it. Codes never
-change their meaning. What the evidence cannot exclude is named as an alternative.
+Every cause that kafka-oncall can name. Codes never change their meaning.
 
-Written by a test from the rules and the playbooks (` + "`go test ./cmd/kafka-oncall -run ClassPages -update`" + `).
-The same pages in a terminal: ` + "`kafka-oncall playbooks show CLASS`" + `.
+The pages are generated from the rules and the playbooks (` + "`go test ./cmd/kafka-oncall -run ClassPages -update`" + `); edit those.
+In a terminal: ` + "`kafka-oncall playbooks show CLASS`" + `.
 
-| class | headline | family |
-|---|---|---|
+## Reading a page
+
+- A finding is *likely* if its conditions hold, and *confirmed* if what corroborates it does too. What the evidence can't exclude is named as an alternative.
+- Steps that apply are offered in their order. Values in braces are filled in from the evidence; a step that needs an unknown value is left out.
+- *Verify* gives the time to wait, what to read, and what it should show. "As in 2" refers to step 2 of the page.
+- A step's variant for a client library, or for KIP-848, shows only what differs.
+
+## All classes
 `
 
-const classPageNote = "*Generated from the rule and the playbook; edit those. [All classes](README.md).*"
+const counterCluesIntro = `# What speaks against a cause
+
+One table weighs why a group lost a member. A [class's page](README.md) lists the clues for it; these exclude it or cast doubt on it.
+"It" is the lost member. Generated from ` + "`diagnose/rules/groups/clues.go`" + `.
+`
 
 // families are the families as people on call speak of them.
 var families = map[diagnose.Family]string{
@@ -42,8 +51,8 @@ var families = map[diagnose.Family]string{
 
 // sources are the needs of rules in words.
 var sources = map[diagnose.Need]string{
-	diagnose.NeedBrokerMetrics: "broker metrics in Prometheus",
-	diagnose.NeedSlots:         "the session slots of the broker (DescribeConfigs)",
+	diagnose.NeedBrokerMetrics: "broker metrics",
+	diagnose.NeedSlots:         "the broker's session slots (DescribeConfigs)",
 	diagnose.NeedDemand:        "the number of clients that need a session (metadata and group members, or connections)",
 	diagnose.NeedAdmin:         "group state from the admin API",
 	diagnose.NeedOffsets:       "the group's records in `__consumer_offsets`",
@@ -60,7 +69,7 @@ func TestClassPages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pages := map[string]string{"README.md": classIndex()}
+	pages := map[string]string{"README.md": classIndex(), "clues.md": counterCluesPage()}
 	for _, r := range rules.Rules() {
 		pages[string(r.Class)+".md"] = classPage(t, r, set)
 	}
@@ -101,8 +110,49 @@ func samePage(t *testing.T, name, want string) {
 func classIndex() string {
 	var b strings.Builder
 	b.WriteString(classIndexIntro)
+	var order []diagnose.Family
+	lines := map[diagnose.Family][]string{}
 	for _, e := range diagnose.Catalogue() {
-		fmt.Fprintf(&b, "| [`%s`](%s.md) | %s | %s |\n", e.Class, e.Class, e.Headline, families[e.Family])
+		if lines[e.Family] == nil {
+			order = append(order, e.Family)
+		}
+		lines[e.Family] = append(lines[e.Family], fmt.Sprintf("[`%s`](%s.md): %s", e.Class, e.Class, e.Headline))
+	}
+	for _, f := range order {
+		writeList(&b, "### "+say.Upper(families[f]), lines[f])
+	}
+	return b.String()
+}
+
+// counterClues words the kinds of clue that speak against a class. Most hold for many classes, so they share a page.
+var counterClues = map[string]string{"against": "excludes", "doubt about": "casts doubt on"}
+
+func counterCluesPage() string {
+	var order []groups.Clue
+	classes := map[groups.Clue][]string{}
+	for _, r := range rules.Rules() {
+		for _, c := range groups.Clues(r.Class) {
+			if counterClues[c.Means] == "" {
+				continue
+			}
+			if classes[c] == nil {
+				order = append(order, c)
+			}
+			if !slices.Contains(classes[c], string(r.Class)) {
+				classes[c] = append(classes[c], string(r.Class))
+			}
+		}
+	}
+	var b strings.Builder
+	b.WriteString(counterCluesIntro)
+	for _, means := range slices.Sorted(maps.Keys(counterClues)) {
+		var lines []string
+		for _, c := range order {
+			if c.Means == means {
+				lines = append(lines, c.Says+": `"+strings.Join(classes[c], "`, `")+"`")
+			}
+		}
+		writeList(&b, "## What "+counterClues[means]+" a cause", lines)
 	}
 	return b.String()
 }
@@ -116,26 +166,27 @@ func classPage(t *testing.T, r diagnose.Rule, set *playbooks.Set) string {
 		t.Fatalf("%s has no playbook", r.Class)
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "# %s\n\n`%s` · %s\n", e.Headline, e.Class, families[e.Family])
+	fmt.Fprintf(&b, "# %s\n\n`%s` · %s · [Legend](README.md#reading-a-page)\n", e.Headline, e.Class, families[e.Family])
+	fmt.Fprintf(&b, "\n%s\n\n%s\n", oneLine(book.Meaning), oneLine(book.Impact))
 	writeSymptoms(&b, book.Symptoms)
-	fmt.Fprintf(&b, "\n%s\n\n%s\n\n%s\n", oneLine(book.Meaning), oneLine(book.Impact), classPageNote)
-	b.WriteString("\n## How it is detected\n")
+	b.WriteString("\n## Detection\n")
 	writeNeeds(t, &b, r)
-	writeList(&b, "All of this must hold:", r.Conditions)
+	writeItems(&b, "Conditions:", r.Conditions)
 	writeClues(&b, groups.Clues(r.Class))
-	writeList(&b, "It is confirmed, not just likely, if also:", r.Corroboration)
+	writeItems(&b, "Confirmed if also:", r.Corroboration)
 	fmt.Fprintf(&b, "\nSource: %s.\n", strings.Replace(r.Source, "docs/adr/0002:", "[decision 2](../adr/0002-unknown-is-a-status.md):", 1))
 	writeLookAlikes(t, &b, r.Class)
-	b.WriteString("\n## Steps\n\nValues in braces are filled in from the evidence. Steps that apply are offered in this order; one that needs an unknown value is left out.\n")
+	b.WriteString("\n## Steps\n")
+	steps := stepWriter{b: &b, conditions: book.Conditions, firstIn: map[string]int{}}
+	for _, s := range book.Steps {
+		s.Text += " " + book.Undo(s)
+		steps.writeStep(s)
+	}
 	var conditions []string
 	for _, name := range slices.Sorted(maps.Keys(book.Conditions)) {
 		conditions = append(conditions, fmt.Sprintf("`%s`: `%s`", name, oneLine(book.Conditions[name])))
 	}
-	writeList(&b, "Named conditions:", conditions)
-	for i, s := range book.Steps {
-		s.Text += " " + book.Undo(s)
-		writePageStep(&b, i+1, s)
-	}
+	writeList(&b, "## Named conditions", conditions)
 	return b.String()
 }
 
@@ -147,13 +198,14 @@ func writeSymptoms(b *strings.Builder, s playbooks.Symptoms) {
 		}
 	}
 	add("Errors", s.Errors)
-	add("Log lines", s.Logs)
+	add("Logs", s.Logs)
 	add("Alerts and metrics", s.Alerts)
-	writeList(b, "You may see:", lines)
+	writeList(b, "Symptoms:", lines)
 }
 
-// writeClues writes the class's column of the table that weighs lost members.
+// writeClues writes what speaks for a class in the table that weighs lost members, and links the rest.
 func writeClues(b *strings.Builder, clues []groups.Clue) {
+	countered := false
 	for len(clues) > 0 {
 		n := slices.IndexFunc(clues, func(c groups.Clue) bool { return c.Means != clues[0].Means })
 		if n < 0 {
@@ -163,8 +215,15 @@ func writeClues(b *strings.Builder, clues []groups.Clue) {
 		for _, c := range clues[:n] {
 			says = append(says, c.Says)
 		}
-		writeList(b, say.Upper(clues[0].Means)+" it:", says)
+		if counterClues[clues[0].Means] != "" {
+			countered = true
+		} else {
+			writeItems(b, say.Upper(clues[0].Means)+" it:", says)
+		}
 		clues = clues[n:]
+	}
+	if countered {
+		b.WriteString("\n[What speaks against it](clues.md).\n")
 	}
 }
 
@@ -177,51 +236,154 @@ func writeNeeds(t *testing.T, b *strings.Builder, r diagnose.Rule) {
 		}
 		needs = append(needs, sources[n])
 	}
-	writeList(b, "Evidence it needs:", needs)
+	if len(needs) > 0 {
+		fmt.Fprintf(b, "\nNeeds %s.\n", strings.Join(needs, "; "))
+	}
 }
 
 func writeLookAlikes(t *testing.T, b *strings.Builder, c diagnose.Class) {
 	t.Helper()
-	if len(diagnose.LookAlikes(c)) == 0 {
-		return
-	}
-	b.WriteString("\n## What looks alike\n\n")
+	var lines []string
 	for _, a := range diagnose.LookAlikes(c) {
-		e, known := diagnose.Lookup(a.Class)
-		if !known {
+		if _, known := diagnose.Lookup(a.Class); !known {
 			t.Errorf("%s: the look-alike %q is no class", c, a.Class)
 		}
-		fmt.Fprintf(b, "- **%s** (`%s`): %s\n", e.Headline, a.Class, a.Tell)
+		lines = append(lines, fmt.Sprintf("[`%[1]s`](%[1]s.md): %[2]s", a.Class, a.Tell))
+	}
+	writeList(b, "## Look-alikes", lines)
+}
+
+// A stepWriter writes the steps of one page, with values in braces as in the playbook. What steps
+// share stands with the first of them.
+type stepWriter struct {
+	b          *strings.Builder
+	conditions map[string]string
+	// number is that of the current step, firstIn that of the first one with a text.
+	number  int
+	firstIn map[string]int
+}
+
+// findEarlier returns the earlier step that has a text, or 0.
+func (w *stepWriter) findEarlier(text string) int {
+	if w.firstIn[text] == 0 {
+		w.firstIn[text] = w.number
+	}
+	if w.firstIn[text] == w.number {
+		return 0
+	}
+	return w.firstIn[text]
+}
+
+func (w *stepWriter) writeStep(s playbooks.StepDef) {
+	w.number++
+	fmt.Fprintf(w.b, "\n### %d. %s\n\n*%s*", w.number, s.Title, s.Safety.Words())
+	if s.When != "" {
+		fmt.Fprintf(w.b, ", if `%s`", oneLine(s.When))
+	}
+	words := oneLine(s.Words())
+	if s.Safety == playbooks.Look { // a step that changes something always has its warnings and its way back
+		words = w.cutRepeatedEnd("", words)
+	}
+	fmt.Fprintf(w.b, "\n\n%s\n", words)
+	w.writeValues(s)
+	w.writeCommand(s.Command)
+	// The warning itself stays with every step; only its reason is given once.
+	if s.Avoid != nil && w.findEarlier(s.Avoid.Text+s.Avoid.Why) > 0 {
+		fmt.Fprintf(w.b, "\n**%s**\n", oneLine(s.Avoid.Text))
+	} else if s.Avoid != nil {
+		fmt.Fprintf(w.b, "\n**%s** %s\n", oneLine(s.Avoid.Text), oneLine(s.Avoid.Why))
+	}
+	for _, v := range s.Variants() {
+		w.writeVariant(s, v)
+	}
+	if s.Verify == nil {
+		return
+	}
+	check := fmt.Sprintf("(%d min): %s %s", int(s.Verify.Wait.Minutes()), oneLine(s.Verify.Read), oneLine(s.Verify.Shows))
+	if n := w.findEarlier(check); n > 0 {
+		check = fmt.Sprintf("as in %d.", n)
+	}
+	fmt.Fprintf(w.b, "\n**Verify** %s\n", check)
+}
+
+// writeValues writes the formulas behind the values that a step shows or depends on.
+func (w *stepWriter) writeValues(s playbooks.StepDef) {
+	used := s.Title + s.Words() + s.Command
+	if s.Avoid != nil {
+		used += s.Avoid.Text + s.Avoid.Why
+	}
+	for _, v := range s.Variants() {
+		used += v.Words() + v.Command
+	}
+	formulas := s.When + " " + w.conditions[s.When] + " "
+	var lines []string
+	for _, c := range slices.Backward(s.Compute) {
+		if !strings.Contains(used, "{"+c.Name) && !regexp.MustCompile(`\b`+c.Name+`\b`).MatchString(formulas) {
+			continue
+		}
+		formulas += c.Expr + " " + c.When + " "
+		line := oneLine(fmt.Sprintf("`%s` = `%s` %s", c.Name, c.Expr, only(c.When)+round(c.Round)))
+		if n := w.findEarlier(line); n > 0 && len(strings.Fields(line)) > 4 {
+			line = fmt.Sprintf("`%s` as in %d", c.Name, n)
+		}
+		lines = slices.Insert(lines, 0, line)
+	}
+	if len(lines) > 0 {
+		fmt.Fprintf(w.b, "\n- %s\n", strings.Join(lines, "\n- "))
 	}
 }
 
-// writePageStep writes a step with values in braces as in the playbook.
-func writePageStep(b *strings.Builder, n int, s playbooks.StepDef) {
-	fmt.Fprintf(b, "\n### %d. %s\n\n*%s*\n\n%s\n", n, s.Title, s.Safety.Words(), oneLine(s.Words()))
-	if s.When != "" {
-		fmt.Fprintf(b, "\nOnly if `%s`.\n", oneLine(s.When))
-	}
-	if len(s.Compute) > 0 {
-		b.WriteString("\n")
-	}
-	for _, c := range s.Compute {
-		fmt.Fprintln(b, strings.TrimSpace(fmt.Sprintf("- `%s` = `%s` %s", c.Name, oneLine(c.Expr), only(c.When)+round(c.Round))))
-	}
-	if s.Command != "" {
-		fmt.Fprintf(b, "\n```\n%s\n```\n", strings.TrimSpace(s.Command))
-	}
-	if s.Avoid != nil {
-		fmt.Fprintf(b, "\n**%s** %s\n", oneLine(s.Avoid.Text), oneLine(s.Avoid.Why))
-	}
-	for _, v := range s.Variants() {
-		fmt.Fprintf(b, "\n**%s.** %s\n", say.Upper(v.Place()), oneLine(v.Words()))
-		if v.Command != "" {
-			fmt.Fprintf(b, "\n```\n%s\n```\n", strings.TrimSpace(v.Command))
+// minRepeated is the number of words from which a reference is better than reading them again.
+const minRepeated = 12
+
+// cutRepeatedEnd replaces the sentences that ended an earlier step's text for the same place by a reference.
+func (w *stepWriter) cutRepeatedEnd(place, text string) string {
+	sentences := strings.SplitAfter(text, ". ")
+	for i := range sentences {
+		end := strings.Join(sentences[i:], "")
+		switch n := w.findEarlier(place + end); {
+		case n == 0 || len(strings.Fields(end)) < minRepeated:
+		case i == 0:
+			return fmt.Sprintf("As in %d.", n)
+		default:
+			return fmt.Sprintf("%sThen as in %d.", strings.Join(sentences[:i], ""), n)
 		}
 	}
-	if s.Verify != nil {
-		fmt.Fprintf(b, "\n**Verify.** %s %s Give it %d min.\n", oneLine(s.Verify.Read), oneLine(s.Verify.Shows), int(s.Verify.Wait.Minutes()))
+	return text
+}
+
+func (w *stepWriter) writeCommand(command string) {
+	if command = strings.TrimSpace(command); command != "" {
+		fmt.Fprintf(w.b, "\n```\n%s\n```\n", command)
 	}
+}
+
+// writeVariant writes the sentences and the command in which a variant differs from its step.
+func (w *stepWriter) writeVariant(s playbooks.StepDef, v playbooks.Variant) {
+	shared := s.Title + ". " + oneLine(s.Words())
+	var own []string
+	for sentence := range strings.SplitAfterSeq(oneLine(v.Words()), ". ") {
+		if !strings.Contains(". "+shared, ". "+strings.TrimSpace(sentence)) {
+			own = append(own, sentence)
+		}
+	}
+	words := oneLine(strings.Join(own, ""))
+	if words == "" && v.Command == s.Command {
+		return
+	}
+	fmt.Fprintf(w.b, "\n%s\n", strings.TrimSpace(fmt.Sprintf("**%s.** %s", say.Upper(v.Place()), w.cutRepeatedEnd(v.Place(), words))))
+	if v.Command != s.Command && !strings.Contains(words, "`"+strings.TrimSpace(v.Command)+"`") {
+		w.writeCommand(v.Command)
+	}
+}
+
+// writeItems writes a list, or one line for a single item.
+func writeItems(b *strings.Builder, title string, items []string) {
+	if len(items) == 1 {
+		fmt.Fprintf(b, "\n%s %s.\n", title, strings.TrimSuffix(items[0], "."))
+		return
+	}
+	writeList(b, title, items)
 }
 
 func writeList(b *strings.Builder, title string, items []string) {
