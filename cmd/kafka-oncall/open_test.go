@@ -60,9 +60,9 @@ type openSet struct {
 
 func openSets() []openSet {
 	return []openSet{
-		{"questions_known", "questions, open to whoever writes rules", false, questions("known.yaml")},
+		{"questions_known", "questions, tuned on", false, questions("known.yaml")},
 		{"questions_sealed", "questions, sealed", true, questions("sealed.yaml")},
-		{"real_logs_known", "logs of real clients, open to whoever writes patterns", false, clientLogs("known")},
+		{"real_logs_known", "logs of real clients, tuned on", false, clientLogs("known")},
 		{"real_logs_sealed", "logs of real clients, sealed", true, clientLogs("sealed")},
 	}
 }
@@ -267,15 +267,35 @@ func TestOpenQuestionsCanBeJudged(t *testing.T) {
 	}
 }
 
-// openPage is the part of docs/maintainers/scores.md about cases that we did not choose.
-func openPage(figures map[string]openFigures) string {
-	table := score.Table{Head: []string{"cases", "number", "right", "of these a doubt", "of these by words", "harmful", "wrong and confirmed"}}
-	for _, set := range openSets() {
-		f := figures[set.name]
-		table.Rows = append(table.Rows, []string{
-			set.title, fmt.Sprint(f.Cases), fmt.Sprintf("%.0f %%", 100*float64(f.Right)/float64(max(1, f.Cases))),
-			fmt.Sprint(f.Doubts), fmt.Sprint(f.ByWords), fmt.Sprint(f.Harmful), fmt.Sprint(f.WrongConfirmed),
-		})
+// The rows of these sets in the accuracy page's table of logs are written from their scores (-update).
+func TestAccuracyPageHasLogScores(t *testing.T) {
+	const page = "../../docs/maintainers/accuracy.md"
+	figures := recordedOpen(t)
+	if *update {
+		figures = scoreOpen(t)
 	}
-	return table.Markdown() + "\n*By words*: the answer names a class that is newer than the label. It counts if its summary, or what it says\nwould decide, has the words that the label asks of a doubt.\n"
+	raw, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(string(raw), "\n")
+	for _, set := range openSets() {
+		start := "| " + set.title + " |"
+		i := slices.IndexFunc(lines, func(l string) bool { return strings.HasPrefix(l, start) })
+		if i < 0 {
+			t.Fatalf("%s has no row %q", page, start)
+		}
+		f := figures[set.name]
+		row := fmt.Sprintf("%s %d | %d (%.0f %%) | | %d undecided and %d by words among the right; %d harmful, %d wrong and confirmed |",
+			start, f.Cases, f.Right, 100*float64(f.Right)/float64(max(1, f.Cases)), f.Doubts, f.ByWords, f.Harmful, f.WrongConfirmed)
+		if !*update && lines[i] != row {
+			t.Errorf("%s is behind (go test ./cmd/kafka-oncall -run Accuracy -update); want\n%s", page, row)
+		}
+		lines[i] = row
+	}
+	if *update {
+		if err := os.WriteFile(page, []byte(strings.Join(lines, "\n")), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
 }

@@ -1,6 +1,6 @@
 //go:build lab
 
-// Package remedytest carries out the playbooks' changing steps on a real broker; see docs/maintainers/remedies.md.
+// Package remedytest carries out the playbooks' changing steps on a real broker; see docs/maintainers/accuracy.md.
 package remedytest
 
 import (
