@@ -93,9 +93,9 @@ func (t *table) describeExpiring(soon []row, limits diagnose.TopicProgress, lost
 // latter, since only its topic's retention is worth raising.
 func (t *table) addLoss(expiring diagnose.Outcome, lost, soon []row) diagnose.Outcome {
 	o, gone := t.newOutcome(lost, describeLogStart), countDeleted(lost)
-	o.Headline = fmt.Sprintf("Group %s lost unread records on %s", t.g.ID, nameBriefly(lost))
+	o.Headline = fmt.Sprintf("Group %s lost records on %s", t.g.ID, nameBriefly(lost))
 	o.Past = o.Headline
-	o.Summary = say.Plural(gone, "record is", "records are") + " gone for good."
+	o.Summary = say.Plural(gone, "unread record is", "unread records are") + " gone."
 	o.Missing = []string{"whether somebody deleted them on purpose"}
 	if len(soon) > 0 {
 		o.Scope, o.Facts, o.Urgency = t.newScope(slices.Concat(lost, soon)), expiring.Facts, expiring.Urgency
