@@ -22,7 +22,7 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 	}
 	if g := f.SubjectGroup(subject); g != nil {
 		o.Citations = citeGroup(g, f.At())
-		if lag, _ := health.TotalLag(g, f.At()); s.Lag() > lag { // it counts a topic that the group may have dropped
+		if lag, _, _ := health.MeasureLag(g, f.At()); s.Lag() > lag { // it counts a topic that the group may have dropped
 			o.Citations = o.Citations[:min(1, len(o.Citations))]
 		}
 		if i := slices.IndexFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.TopicPartition == s.Partition }); i >= 0 {

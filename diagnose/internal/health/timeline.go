@@ -89,6 +89,7 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 	var full int // the largest size that lasted: a deploy's extra member isn't missed
 	var before time.Time
 	joined, spare := map[string]time.Time{}, map[string]time.Time{}
+	t.runs = make([]run, 0, len(g.History.Records)/2) // a crash loop has a run for every two records
 	for i, s := range listMemberships(g) {
 		t.whole = t.whole || i == 0 && now.Sub(s.At) >= MinPatience
 		switch {

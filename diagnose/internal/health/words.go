@@ -70,12 +70,8 @@ func describeLag(s diagnose.Sign) string {
 	return lag + "."
 }
 
-// TotalLag is the one figure that cards give as a group's lag. It leaves out transaction
+// addLags is the one figure that cards give as a group's lag. It leaves out transaction
 // markers, and topics that the group no longer reads.
-func TotalLag(g *diagnose.Group, now time.Time) (records int64, known bool) {
-	return addLags(g, Partitions(g, now))
-}
-
 func addLags(g *diagnose.Group, parts []Partition) (records int64, known bool) {
 	if n := len(g.Lag); len(parts) == 0 && n > 0 && g.LagReading.Usable() {
 		return g.Lag[n-1].Total, true
@@ -86,16 +82,22 @@ func addLags(g *diagnose.Group, parts []Partition) (records int64, known bool) {
 	return records + g.Progress.Rest.Waiting, len(parts) > 0
 }
 
-// FormatLag gives a group's lag as records and as time, as in "1,918 (25 s)". The time is the age of
-// the oldest unread record, else how long that many records take to arrive.
+// FormatLag gives the words of [MeasureLag].
 func FormatLag(g *diagnose.Group, now time.Time) (words string, known bool) {
-	lag, known := TotalLag(g, now)
-	if !known {
-		return "", false
+	_, words, known = MeasureLag(g, now)
+	return words, known
+}
+
+// MeasureLag gives a group's lag, and words it as records and as time, as in "1,918 (25 s)". The time is
+// the age of the oldest unread record, else how long that many records take to arrive.
+func MeasureLag(g *diagnose.Group, now time.Time) (lag int64, words string, known bool) {
+	parts := Partitions(g, now)
+	if lag, known = addLags(g, parts); !known {
+		return 0, "", false
 	}
 	var in float64
 	var age time.Duration
-	for _, p := range Partitions(g, now) {
+	for _, p := range parts {
 		if in += p.In.PerMinute; p.Lag > 0 && !p.Arrived.IsZero() {
 			age = max(age, now.Sub(p.Arrived))
 		}
@@ -105,9 +107,9 @@ func FormatLag(g *diagnose.Group, now time.Time) (words string, known bool) {
 	}
 	backdated := in > 0 && age > farBehind+10*minutes(float64(lag)/in) // producers set the timestamps
 	if lag == 0 || age < time.Second || backdated {
-		return say.Count(lag), true
+		return lag, say.Count(lag), true
 	}
-	return say.Count(lag) + " (" + say.Span(age) + ")", true
+	return lag, say.Count(lag) + " (" + say.Span(age) + ")", true
 }
 
 // DescribeGrowth says where a growing lag leads. It begins with a space, and is empty where [UrgentIn] is 0.

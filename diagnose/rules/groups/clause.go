@@ -42,7 +42,10 @@ func listEither(causes []clause) string {
 		}
 	}
 	last := len(parts) - 1
-	if last == 0 {
+	switch isPronoun := subjects[0] == "it" || subjects[0] == "they"; {
+	case last == 0 && len(causes) > 1 && isPronoun:
+		return start + parts[0] + "."
+	case last == 0:
 		return say.Upper(parts[0]) + "."
 	}
 	return start + strings.Join(parts[:last], ", ") + ", or " + parts[last] + "."

@@ -113,9 +113,8 @@ func (f *Membership) measureLagTrend(g *diagnose.Group) (lagTrend, bool) {
 	}
 	t.span, t.growth = t.last.At.Sub(t.first.At), t.last.Total-t.first.Total
 	t.total, t.figure = t.last.Total, say.Count(t.last.Total)
-	if total, known := health.TotalLag(g, f.At()); known && g.Progress.Usable() {
-		t.total = total
-		t.figure, _ = health.FormatLag(g, f.At())
+	if g.Progress.Usable() && len(g.Progress.Partitions) > 0 {
+		t.total, t.figure, _ = health.MeasureLag(g, f.At())
 	}
 	return t, seen && f.At().Sub(t.last.At) <= lagFresh
 }

@@ -139,7 +139,7 @@ func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	}
 	if missing > 0 {
 		o.Headline = fmt.Sprintf("%s is being redeployed; %s of %s consumers are there", s.title(), say.Count(there), say.Count(s.countMembersBefore()))
-		o.Summary = "The others take over the partitions of their topics until then."
+		o.Summary, o.NamesOpen = "The others take over the partitions of their topics until then.", false
 		if there == 0 {
 			o.Headline, o.Summary = s.title()+" is being redeployed; it has no members yet", "Lag grows until a consumer is back."
 		}

@@ -138,7 +138,8 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: c, Because: "a total lag shows neither partitions nor commits"})
 	}
 	t.describe(&o, id)
-	o.Summary, o.NamesOpen = "It keeps its members, which are too slow or stuck. Lag is "+t.figure+".", true
+	o.Summary, o.NamesOpen = "Either its consumers are too slow, or they are stuck. Lag is "+t.figure+".", true
+	o.Decides = "the lag and the commits of each partition"
 	return o
 }
 

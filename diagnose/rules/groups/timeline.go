@@ -95,7 +95,7 @@ func successorSpan(x *loss) time.Duration {
 
 // mergeListings puts records and snapshots of a group into one order of time.
 func mergeListings(f *Membership, g *diagnose.Group) []listing {
-	var out []listing
+	out := make([]listing, 0, len(g.History.Records)+len(g.Snapshots)+1)
 	if g.History.Usable() {
 		for i, r := range g.History.Records {
 			out = append(out, recordListing(g, i, r))

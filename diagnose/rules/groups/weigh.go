@@ -42,7 +42,12 @@ func weighClues(matched []int) decision {
 		d.assessments = append(d.assessments, lossCauses[k].assess(all[k]))
 	}
 	d.excludeUnproven()
-	left := slices.DeleteFunc(slices.Clone(d.assessments), func(v assessment) bool { return v.fit == excluded })
+	var left []assessment
+	for _, v := range d.assessments {
+		if v.fit != excluded {
+			left = append(left, v)
+		}
+	}
 	slices.SortStableFunc(left, compareAssessments)
 	d.alternatives = left
 	if len(left) == 0 {

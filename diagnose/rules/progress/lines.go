@@ -22,7 +22,7 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 		return nil
 	}
 	// A lost member's partitions are in its scope, and may be fine.
-	ofPartitions := slices.ContainsFunc(Rules(), func(r facts.Rule) bool { return r.Class == about.Class })
+	ofPartitions := about.Family == diagnose.FamilyStandstill || about.Class == diagnose.OffsetRewound
 	var out []diagnose.PartitionLine
 	for _, r := range t.rows {
 		l := diagnose.PartitionLine{

@@ -86,8 +86,8 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 	// The card names the partitions that its command resets.
 	rows = putFirst(r.TopicPartition, t.where(func(x row) bool { return x.Topic == r.Topic && x.OffsetDeleted() }))
 	o := t.newOutcome(rows, describeLogStart)
-	o.Headline = fmt.Sprintf("Group %s is stuck on %s: %s out of range", t.g.ID, nameBriefly(rows), say.Fitting(len(rows), "its offset is", "its offsets are"))
-	o.Past = fmt.Sprintf("Group %s was stuck on %s: %s out of range", t.g.ID, nameBriefly(rows), say.Fitting(len(rows), "its offset was", "its offsets were"))
+	o.Headline = fmt.Sprintf("Group %s is stuck on %s: %s out of range", t.g.ID, nameBriefly(rows), say.Fitting(len(rows), "its offset is", "offsets"))
+	o.Past = fmt.Sprintf("Group %s was stuck on %s: %s out of range", t.g.ID, nameBriefly(rows), say.Fitting(len(rows), "its offset was", "offsets"))
 	o.Summary = fmt.Sprintf("The %s records that it would read next were deleted. %s", say.Count(countDeleted(rows)), t.describeLag())
 	o.Missing = []string{"OFFSET_OUT_OF_RANGE in a consumer's log"}
 	o.Facts = append(o.Facts, diagnose.FactCount("gone", float64(countDeleted(rows))), diagnose.FactCount("log_start", float64(r.Start)))
