@@ -8,10 +8,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-var triggerClasses = map[incident.Trigger]diagnose.Class{
-	incident.TriggerPoll: diagnose.PollInterval, incident.TriggerSession: diagnose.SessionTimeout, incident.TriggerJoin: diagnose.JoinSyncRace,
-}
-
 // describeCourse is what a card shows of an incident beyond its diagnosis.
 func describeCourse(st incident.State) playbooks.Course {
 	lead := st.LeadStanding()
@@ -38,7 +34,7 @@ func describeCourse(st incident.State) playbooks.Course {
 	for _, x := range common {
 		c.Groups = append(c.Groups, playbooks.StoppedGroup{
 			Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent(),
-			Unsettled: x.State != diagnose.Well && !x.HasStopped(), Class: x.Class, Trigger: triggerClasses[x.Course.Trigger],
+			Unsettled: x.State != diagnose.Well && !x.HasStopped(), Class: x.Class, Trigger: x.Course.Trigger,
 		})
 	}
 	if len(common) > 0 {

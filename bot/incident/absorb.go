@@ -29,8 +29,8 @@ func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects [
 	m := &move{p: p, s: s.clone(), now: now}
 	m.adoptStored()
 	c := changes{alerting: s.isAlerting(), text: true}
-	if i := slices.IndexFunc(o.Alerts, s.firesAnew); i >= 0 && s.over() {
-		m.wake(o.Alerts[i])
+	if i := slices.IndexFunc(o.Alerts, s.firesAnew); i >= 0 && s.isOver() {
+		m.wakeForAlert(o.Alerts[i])
 		c.reopened = true
 	}
 	common := s.beganWith(o)
@@ -39,29 +39,27 @@ func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects [
 		if common && a.Subject.Kind == SubjectGroup {
 			why = WhyNew
 		}
-		switch i := m.find(a.Fingerprint); {
+		switch i := m.findAlert(a.Fingerprint); {
 		case i >= 0:
-			m.known(i, a, &c)
+			m.updateAlert(i, a, &c)
 		case len(m.s.Alerts) < maxAlerts && a.Firing:
-			m.add(Placed{a, why}, &c)
+			m.addAlert(Placed{a, why}, &c)
 		}
 	}
 	for _, k := range o.GroupKeys {
-		if !slices.Contains(m.s.GroupKeys, k) && len(m.s.GroupKeys) < maxKeys {
-			m.s.GroupKeys = append(m.s.GroupKeys, k)
-		}
+		m.addGroupKey(k)
 	}
 	m.s.LastNews = later(m.s.LastNews, o.LastNews)
 	if common {
 		for _, x := range o.Standings {
-			m.record(x)
+			m.recordStanding(x)
 		}
-		m.call()
+		m.mentionIfDue()
 	}
 	if o.Diagnosis == nil || s.SharesCause(o) {
 		c.added, c.refired = 0, 0 // it is explained: no reason for another look
 	}
-	m.settle(c)
+	m.settlePhase(c)
 	o = o.clone()
 	o.Phase, o.ClosedAt, o.Into = Closed, now, s.ID
 	o.Timers = Timers{Last: o.Timers.Last}

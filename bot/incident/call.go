@@ -7,18 +7,17 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Most of what is posted can be read in the morning. People are called only where they have
-// to act now, and again only while nobody has said that they are on it.
+// People are mentioned only for Act now, and again only until somebody acknowledges it.
 
 // maxCalls bounds the mentions of one occurrence while no alert fires.
 const maxCalls = 3
 
-// call notifies people if it is time.
-func (m *move) call() {
-	at, wanted := m.callAt()
+// mentionIfDue mentions people if a mention is due, or if another subject has become urgent.
+func (m *move) mentionIfDue() {
+	at, wanted := m.findNextMention()
 	// Whoever acknowledged or silenced the card didn't know of a subject that joined it since.
-	unknown := m.newlyUrgent && m.p.Call && m.s.IsAiling() && (m.s.hasActed() || m.untold || m.now.Sub(m.s.Called) > 2*together)
-	if !unknown && (!wanted || at.After(m.now)) {
+	isNews := m.newlyUrgent && m.p.Call && m.s.IsAiling() && (m.s.hasActed() || m.untold || m.now.Sub(m.s.Called) > 2*together)
+	if !isNews && (!wanted || at.After(m.now)) {
 		return
 	}
 	m.s.Called = m.now
@@ -33,17 +32,19 @@ func (m *move) call() {
 		say.Broadcast = say.Broadcast || same && s.Broadcast
 		return same
 	})
-	m.do(say)
+	m.addEffect(say)
 }
 
-// callAt is when people are to be called; wanted is false when they aren't.
-func (m *move) callAt() (at time.Time, wanted bool) {
+// findNextMention returns when the next mention is due; wanted is false if there is to be none.
+func (m *move) findNextMention() (at time.Time, wanted bool) {
 	s := m.s
-	if !m.p.Call || !s.isUrgent() || s.Inhibited() || s.AckedBy != "" || s.RetiredBy != "" || s.Calls >= maxCalls && !s.isAlerting() {
+	muted := s.Inhibited() || s.AckedBy != "" || s.RetiredBy != ""
+	usedUp := s.Calls >= maxCalls && !s.isAlerting()
+	if !m.p.Call || !s.isUrgent() || muted || usedUp {
 		return time.Time{}, false
 	}
 	if s.Called.IsZero() { // whoever silenced it before doesn't know that it is urgent now
-		return m.now, s.isAlerting() || !s.stand(SenderSilences)
+		return m.now, s.isAlerting() || !s.areAllAlerts(SenderSilences)
 	}
 	at = s.Called.Add(m.p.CallAgain)
 	if s.Silence != nil {

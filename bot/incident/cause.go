@@ -25,11 +25,12 @@ func isRestart(f diagnose.Finding) bool {
 	return f.Class == diagnose.RestartBurst || away && f.Urgency == diagnose.CanWait
 }
 
-// isOfCache reports whether the fetch session cache is too small, which takes a restart to fix.
+// isOfCache reports whether a class says that the fetch session cache is too small. The fix takes a restart.
 func isOfCache(c diagnose.Class) bool {
 	return familyOf(c) == diagnose.FamilySustainedThrash || c == diagnose.CacheNearLimit
 }
 
+// isOutage reports whether a finding is a fault or a restart of brokers.
 func isOutage(f diagnose.Finding) bool {
 	return !isOfGroup(f) && (familyOf(f.Class) == diagnose.FamilyBasics || f.Class == diagnose.RestartBurst)
 }
@@ -53,8 +54,8 @@ func isHang(c diagnose.Class) bool {
 	return c == diagnose.Undecided || c == diagnose.SlowBatch || c == diagnose.StuckPartition
 }
 
-// isSameEviction reports whether the eviction that ended a stop is that stop's own. Any other
-// may come from the restart that mended it.
+// isSameEviction reports whether a later finding names the eviction that the earlier one led to. Any other eviction
+// may come from the restart that ended the outage.
 func isSameEviction(was, now diagnose.Class) bool {
 	return was == now || was == diagnose.SlowBatch && (now == diagnose.PollInterval || now == diagnose.PollIntervalStatic)
 }
@@ -82,7 +83,8 @@ func (s Standing) stoppedWith(o Standing) bool {
 	if !s.lacksOwnCause() || !o.lacksOwnCause() {
 		return s.Class == o.Class && s.Sign.Partition.Topic == o.Sign.Partition.Topic
 	}
-	return s.Sign.Kind == o.Sign.Kind && s.Evicted.Before(s.Course.Stopped.Add(-together)) == o.Evicted.Before(o.Sign.Since.Add(-together))
+	evicted, otherEvicted := !s.Evicted.Before(s.Course.Stopped.Add(-together)), !o.Evicted.Before(o.Sign.Since.Add(-together))
+	return s.Sign.Kind == o.Sign.Kind && evicted == otherEvicted
 }
 
 // lacksOwnCause reports whether something outside the group could have stopped it like this.
@@ -90,14 +92,15 @@ func (s Standing) lacksOwnCause() bool {
 	return isStop(s.Class) || s.Class == diagnose.StuckPartition && s.Whole
 }
 
-// focus puts first the finding that carries on what the card shows. A diagnosis of brokers
+// putShownCauseFirst puts first the finding that carries on what the card shows. A diagnosis of brokers
 // finds all that is wrong there, and the worst of it may be another incident's.
-func (s State) focus(d diagnose.Diagnosis) diagnose.Diagnosis {
+func (s State) putShownCauseFirst(d diagnose.Diagnosis) diagnose.Diagnosis {
 	if s.Diagnosis == nil || s.Lead.Kind == SubjectGroup {
 		return d
 	}
 	was, f := s.Diagnosis.Primary(), d.Primary()
-	if !was.Class.Decides() || isRestart(was) && !isOfGroup(f) && !f.Unrelated && f.Class.Decides() {
+	supersedesRestart := isRestart(was) && !isOfGroup(f) && !f.Unrelated && f.Class.Decides()
+	if !was.Class.Decides() || supersedesRestart {
 		return d
 	}
 	i := slices.IndexFunc(d.Findings, func(x diagnose.Finding) bool { return isSameTrouble(was, x) && !x.Aside })
@@ -127,12 +130,12 @@ func (s State) isIndependent(f diagnose.Finding) bool {
 		return false
 	}
 	_, _, rolling := s.RollingRestart()
-	followsUp := s.over() && !s.Ailed() // only to confirm or contradict a provisional verdict
+	followsUp := s.isOver() && !s.Ailed() // only to confirm or contradict a provisional verdict
 	return was.Confidence != diagnose.Provisional || rolling || s.hasRecovered() && !followsUp
 }
 
-// clearCause says how the shown cause stands by a diagnosis that doesn't find it: well only
-// where it could have been seen.
+// clearCause returns the standing of the card's cause after a diagnosis that no longer finds it: well if that
+// diagnosis could have seen it, else unknown.
 func (s State) clearCause(d diagnose.Diagnosis, x Standing) Standing {
 	was := s.Diagnosis.Primary().Class
 	blind := slices.ContainsFunc(d.BlindSpots, func(b diagnose.BlindSpot) bool { return slices.Contains(b.LeavesOpen, was) })

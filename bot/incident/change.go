@@ -9,9 +9,9 @@ import (
 // a retry; after it, a repeat.
 const resent = 30 * time.Second
 
-// known applies a member whose fingerprint is there. startsAt differs between
-// replicas and moves with repeats, so it only counts after an end.
-func (m *move) known(i int, a Alert, c *changes) (Decision, Reason) {
+// updateAlert updates an alert that the incident already holds. startsAt differs between Alertmanager's replicas and moves
+// with repeats, so it is compared only after an end.
+func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 	k := &m.s.Alerts[i]
 	if i >= maxShown {
 		a.Summary = ""
@@ -60,40 +60,41 @@ func (s State) firesAnew(a Alert) bool {
 	})
 }
 
-// severity says that an alert of a higher severity fires now.
-func (m *move) severity() {
-	top, name := m.peak()
+// announceHigherSeverity replies when an alert fires with a higher severity than any before.
+func (m *move) announceHigherSeverity() {
+	top, name := m.findPeakSeverity()
 	if m.s.Peak > 0 && top > m.s.Peak && !m.s.Waking {
-		m.do(Say{Line: LineSeverity, Severity: name, Broadcast: true})
+		m.addEffect(Say{Line: LineSeverity, Severity: name, Broadcast: true})
 	}
 	m.s.Peak = max(m.s.Peak, top)
 }
 
-func (m *move) movedOut(e MovedOut) {
-	if i := m.find(e.Fingerprint); i >= 0 {
+func (m *move) removeAlert(e MovedOut) {
+	if i := m.findAlert(e.Fingerprint); i >= 0 {
 		m.s.Alerts = slices.Delete(m.s.Alerts, i, i+1)
-		m.settle(changes{text: true, alerting: true})
+		m.settlePhase(changes{text: true, alerting: true})
 	}
 }
 
-func (m *move) acknowledged(e Acknowledged) {
+func (m *move) acknowledge(e Acknowledged) {
 	if m.s.AckedBy == "" {
 		m.s.AckedBy, m.s.AckedID = e.By, e.ByID
-		m.edit()
+		m.editCard()
 	}
 }
 
-// released lets people be called again, from now on.
-func (m *move) released() {
+// releaseAcknowledgement takes back the acknowledgement, so that mentions resume.
+func (m *move) releaseAcknowledgement() {
 	if m.s.AckedBy == "" {
 		return
 	}
 	m.s.AckedBy, m.s.AckedID = "", ""
-	m.call()
-	m.edit()
+	m.mentionIfDue()
+	m.editCard()
 }
 
-func (m *move) stepDone(e StepDone) {
+// recordStep records a step that somebody did, unless the button was for another verdict or was pressed twice.
+func (m *move) recordStep(e StepDone) {
 	d := m.s.Diagnosis
 	if d == nil || d.Primary().Class != e.Class || len(m.s.DoneSteps()) != e.Count || len(m.s.Done) >= maxDone {
 		return
@@ -101,17 +102,17 @@ func (m *move) stepDone(e StepDone) {
 	m.s.Done = append(m.s.Done, Done{
 		Class: e.Class, Step: e.Step, Title: e.Title, By: e.By, ByID: e.ByID, At: m.now, Wait: e.Wait, Before: verdictOf(*d, m.now).Observed,
 	})
-	if !m.s.over() || e.Wait > 0 {
+	if !m.s.isOver() || e.Wait > 0 {
 		m.lookBy(m.now.Add(time.Minute))
 	}
-	m.edit()
+	m.editCard()
 }
 
-// closed accounts for alerts that came after the end of everything.
-func (m *move) closed(e Event) {
+// ignoreAlerts records that alerts for a closed incident were ignored.
+func (m *move) ignoreAlerts(e Event) {
 	if d, ok := e.(Delivered); ok {
 		for _, a := range d.Alerts {
-			m.do(Decided{a.Fingerprint, a.Name, Ignored, WhyClosed})
+			m.addEffect(Decided{a.Fingerprint, a.Name, Ignored, WhyClosed})
 		}
 	}
 }

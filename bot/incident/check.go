@@ -7,8 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// A step that somebody did is looked after: it counts as worked once a diagnosis shows it,
-// and as having changed nothing when the time that its playbook gives it is over.
+// A step that somebody did counts as worked once a diagnosis shows its effect, and as failed
+// if none has by the end of the playbook's wait.
 
 // Done is a playbook step that somebody did.
 type Done struct {
@@ -36,8 +36,9 @@ func (d Done) Pending() bool { return d.Wait > 0 && d.Judged.IsZero() }
 func (m *move) checkSteps(d diagnose.Diagnosis, worked []string) {
 	for i := range m.s.Done {
 		x := &m.s.Done[i]
-		seen := slices.Contains(worked, x.Step) && d.At.After(x.At) && (lasts(x.Class) || !m.now.Before(x.At.Add(x.Wait)))
-		if !x.Pending() || !seen && m.now.Before(x.At.Add(x.Wait)) {
+		waitOver := !m.now.Before(x.At.Add(x.Wait))
+		seen := slices.Contains(worked, x.Step) && d.At.After(x.At) && (isContinuous(x.Class) || waitOver)
+		if !x.Pending() || !seen && !waitOver {
 			continue
 		}
 		x.Judged, x.Worked, x.After = m.now, seen, verdictOf(d, m.now).Observed
@@ -45,8 +46,8 @@ func (m *move) checkSteps(d diagnose.Diagnosis, worked []string) {
 			x.After = ""
 		}
 		done := *x
-		m.do(Say{Line: LineStep, Step: &done})
-		m.edit()
+		m.addEffect(Say{Line: LineStep, Step: &done})
+		m.editCard()
 	}
 }
 
@@ -61,9 +62,9 @@ func (s State) CheckBy() time.Time {
 	return at
 }
 
-// lasts says that trouble of this class is there until it is mended, so that one look can tell
-// that it has gone. What comes now and then has to stay away for as long as a step is checked.
-func lasts(c diagnose.Class) bool {
+// isContinuous reports whether a fault of this class is continuous, so that one diagnosis without it shows that it has gone.
+// An intermittent fault has to stay away for the step's whole wait.
+func isContinuous(c diagnose.Class) bool {
 	e, _ := diagnose.Lookup(c)
 	return e.Family == diagnose.FamilyBasics || e.Family == diagnose.FamilyStandstill
 }

@@ -20,12 +20,12 @@ type Correction struct {
 
 const maxCorrections = 20
 
-func (m *move) corrected(e Corrected) {
+func (m *move) recordCorrection(e Corrected) {
 	if len(m.s.Corrections) >= maxCorrections {
 		return
 	}
 	c := e.Correction
 	c.At = m.now
 	m.s.Corrections = append(m.s.Corrections, c)
-	m.do(Say{Line: LineCorrected, Correction: &c})
+	m.addEffect(Say{Line: LineCorrected, Correction: &c})
 }

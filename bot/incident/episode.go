@@ -22,7 +22,7 @@ const (
 )
 
 // hasRecovered reports whether the trouble is over, although alerts may still fire.
-func (s State) hasRecovered() bool { return s.over() || !s.Gone.IsZero() }
+func (s State) hasRecovered() bool { return s.isOver() || !s.Gone.IsZero() }
 
 // IsAiling reports whether trouble was measured and is not over: the card is not green then.
 func (s State) IsAiling() bool { return s.Ailed() && !s.hasRecovered() }
@@ -32,13 +32,14 @@ func (s State) isAlerting() bool {
 	return slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && !a.Watcher })
 }
 
-func (s State) isOnlyEchoed() bool {
+// hasOnlyOwnAlerts reports whether every firing alert only repeats the bot's own judgement.
+func (s State) hasOnlyOwnAlerts() bool {
 	return !slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && !a.IsOwn() })
 }
 
-// hasUnmeasuredEcho reports whether a shipped rule repeated the bot's own judgement of a group
+// hasOwnAlertOnUnmeasured reports whether a shipped rule repeated the bot's own judgement of a group
 // that can't be measured now. Something was wrong with it, so the alert's end is no recovery.
-func (s State) hasUnmeasuredEcho() bool {
+func (s State) hasOwnAlertOnUnmeasured() bool {
 	return !s.hasRecovered() && slices.ContainsFunc(s.Alerts, func(a Alert) bool {
 		return a.IsOwn() && a.Occurrence == s.Occurrence && s.standingOf(a.Cluster, a.Subject).State == diagnose.HealthUnknown
 	})
@@ -51,7 +52,7 @@ func (s State) hasActed() bool { return s.AckedBy != "" || len(s.Done) > 0 || s.
 func (m *move) mayEnd() bool {
 	s := m.s
 	switch {
-	case s.isAlerting(), s.Waking, s.Hidden, s.IsAiling(), s.hasUnmeasuredEcho():
+	case s.isAlerting(), s.Waking, s.Hidden, s.IsAiling(), s.hasOwnAlertOnUnmeasured():
 		return false
 	case s.Diagnosis == nil && s.Looking && m.now.Sub(s.Since) < firstLookWithin:
 		return false
@@ -61,11 +62,11 @@ func (m *move) mayEnd() bool {
 	return !s.hasUnchecked() && (s.hasRecovered() || !slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Pending }))
 }
 
-// reveal posts the root of what only the watcher reported, if a diagnosis bears it out. If none
-// does, the incident is closed unseen.
-func (m *move) reveal() bool {
+// postIfConfirmed posts the card of an incident that only the watcher reported, if a diagnosis confirms the trouble. Otherwise
+// it closes the incident without a message and returns false.
+func (m *move) postIfConfirmed() bool {
 	if !m.s.Ailed() {
-		m.close()
+		m.closeIncident()
 		m.out = slices.DeleteFunc(m.out, func(e Effect) bool { _, split := e.(Split); return !split })
 		return false
 	}
@@ -74,38 +75,40 @@ func (m *move) reveal() bool {
 	return true
 }
 
-// followHealth ends the trouble once every subject that ailed has recovered.
+// followHealth applies the latest measurements to the incident: it ends flapping, confirms a fix, and ends the
+// trouble once every subject that was unwell has recovered.
 func (m *move) followHealth(d diagnose.Diagnosis) {
-	if m.s.over() && m.s.Gone.IsZero() && m.s.Ailed() { // the first verdict came after the alert's end
-		m.resume()
+	if m.s.isOver() && m.s.Gone.IsZero() && m.s.Ailed() { // the first verdict came after the alert's end
+		m.resumeFiring()
 	}
 	if since := m.s.LeadStanding().Course.UnwellSince; m.s.Flapping && !since.IsZero() && m.now.Sub(since) >= flapsNoMore {
 		m.s.Flapping, m.s.Relapses, m.s.Calls, m.reworded = false, 0, 0, true
 		if m.s.AckedBy != "" { // no mention will come, so the channel has to see it
-			m.do(Say{Line: LineRefired, Occurrence: m.s.Occurrence, Now: m.s.Diagnosis, Broadcast: true})
+			m.addEffect(Say{Line: LineRefired, Occurrence: m.s.Occurrence, Now: m.s.Diagnosis, Broadcast: true})
 		}
 	}
-	if m.s.Phase == Unknown && m.s.IsAiling() { // health is news, whatever became of the alert
+	if m.s.Phase == Unknown && m.s.IsAiling() { // measured trouble counts, even without news of the alert
 		m.s.Phase, m.s.Timers.Close, m.reworded = Firing, 0, true
 	}
-	m.noteCause()
+	m.trackAdvisedSetting()
 	if m.s.LeadStanding().Sign.Kind != diagnose.SignUnread && m.s.LeadStanding().State != diagnose.HealthUnknown {
 		m.s.RetiredBy = "" // it has members again
 	}
 	fixed := m.confirmFix(d)
-	if m.s.IsAiling() && !slices.ContainsFunc(m.s.Standings, m.stillAils) && !m.s.hasUnchecked() {
+	if m.s.IsAiling() && !slices.ContainsFunc(m.s.Standings, m.isStillUnwell) && !m.s.hasUnchecked() {
 		m.s.Gone, m.s.Flapping, m.reworded = m.now, false, true
 		m.endWatcherAlerts()
 		if !fixed {
-			m.sayOver()
+			m.replyOverIfInvolved()
 		}
 	}
-	if !m.s.over() && m.mayEnd() {
-		m.resolve()
+	if !m.s.isOver() && m.mayEnd() {
+		m.resolveIncident()
 	}
 }
 
-func (m *move) stillAils(x Standing) bool {
+// isStillUnwell reports whether a subject was unwell and has not yet been well for long enough.
+func (m *move) isStillUnwell(x Standing) bool {
 	var calm time.Duration
 	switch {
 	case m.s.Flapping:
@@ -124,44 +127,45 @@ func (m *move) endWatcherAlerts() {
 	}
 }
 
-// sayOver replies once, and only to people who were mentioned or have acted.
-func (m *move) sayOver() {
+// replyOverIfInvolved replies once, and only to people who were mentioned or have acted.
+func (m *move) replyOverIfInvolved() {
 	if !m.s.Called.IsZero() || m.s.hasActed() || m.s.Gathers() && m.s.Kind != KindEarlier {
-		m.tellOver()
+		m.replyOverOnce()
 	}
 }
 
-func (m *move) tellOver() {
+func (m *move) replyOverOnce() {
 	if !m.s.ToldOver {
 		m.s.ToldOver = true
-		m.do(Say{Line: LineResolved, Lasted: m.now.Sub(m.s.Since), Occurrence: m.s.Occurrence, Now: m.s.Diagnosis})
+		m.addEffect(Say{Line: LineResolved, Lasted: m.now.Sub(m.s.Since), Occurrence: m.s.Occurrence, Now: m.s.Diagnosis})
 	}
 }
 
-func (m *move) resolve() {
+// resolveIncident ends the incident, and sets the timer that closes its thread for good.
+func (m *move) resolveIncident() {
 	m.s.Phase, m.s.Ended = Resolved, m.now
 	m.endWatcherAlerts()
-	m.sayOver()
+	m.replyOverIfInvolved()
 	m.s.Timers.News = 0
-	m.set(TimerClose, m.now.Add(m.p.Reopen))
+	m.setTimer(TimerClose, m.now.Add(m.p.Reopen))
 	switch {
 	case m.s.Looking:
-	case m.followUp():
+	case m.needsFollowUp():
 		m.lookBy(m.now.Add(time.Minute))
 	default:
 		m.s.Timers.Look, m.s.NextLook = 0, time.Time{}
 	}
-	m.edit()
+	m.editCard()
 	if m.s.Diagnosis != nil && !m.reworded {
-		m.do(ShowDetails{}) // they list what fires
+		m.addEffect(ShowDetails{}) // they list what fires
 	}
 }
 
-// wake takes an ended incident up again without a word: only a diagnosis tells a relapse
-// from a late alert or another cause.
-func (m *move) wake(by Alert) {
+// wakeForAlert makes an ended incident fire again without posting: only a diagnosis tells a relapse from a late alert or
+// another cause.
+func (m *move) wakeForAlert(by Alert) {
 	if m.s.Diagnosis == nil {
-		m.reopen()
+		m.reopenUndiagnosed()
 		return
 	}
 	if m.s.Gone.IsZero() {
@@ -173,32 +177,34 @@ func (m *move) wake(by Alert) {
 	m.s.Phase, m.s.Ended, m.s.Timers.Close, m.s.Waking = Firing, time.Time{}, 0, true
 }
 
-// resume takes back an end that only an alert had reported.
-func (m *move) resume() {
+// resumeFiring makes the incident fire again, in the same occurrence.
+func (m *move) resumeFiring() {
 	m.s.Phase, m.s.Ended, m.s.Gone, m.s.Timers.Close = Firing, time.Time{}, time.Time{}, 0
 	m.s.Over, m.s.ToldOver, m.reworded = false, false, true
 }
 
-// reopen begins a new occurrence that has no verdict yet.
-func (m *move) reopen() {
-	m.nextOccurrence()
+// reopenUndiagnosed begins a new occurrence that has no verdict yet.
+func (m *move) reopenUndiagnosed() {
+	m.beginOccurrence()
 	m.s.Diagnosis, m.s.Trouble = nil, ""
-	m.do(Say{Line: LineRefired, Occurrence: m.s.Occurrence, Broadcast: m.p.BroadcastRefired})
-	m.edit()
+	m.addEffect(Say{Line: LineRefired, Occurrence: m.s.Occurrence, Broadcast: m.p.BroadcastRefired})
+	m.editCard()
 }
 
-// relapse begins a new occurrence with its verdict.
-func (m *move) relapse(d diagnose.Diagnosis, x Standing) {
-	m.nextOccurrence()
-	m.record(x)
+// reopenWithVerdict begins a new occurrence with its verdict.
+func (m *move) reopenWithVerdict(d diagnose.Diagnosis, x Standing) {
+	m.beginOccurrence()
+	m.recordStanding(x)
 	m.countRestarts(x.Traits)
-	m.show(d)
+	m.showVerdict(d)
 	if d.Primary().Urgency != diagnose.NothingToDo {
-		m.do(Say{Line: LineRefired, Occurrence: m.s.Occurrence, Now: &d, Broadcast: m.p.BroadcastRefired})
+		m.addEffect(Say{Line: LineRefired, Occurrence: m.s.Occurrence, Now: &d, Broadcast: m.p.BroadcastRefired})
 	}
 }
 
-func (m *move) nextOccurrence() {
+// beginOccurrence counts a relapse and resets what belongs to one occurrence. An acknowledgement holds for a relapse
+// within the hour.
+func (m *move) beginOccurrence() {
 	if m.s.Ailed() && m.now.Sub(m.s.Gone) < relapseWithin {
 		m.s.Relapses++
 	} else {
@@ -207,14 +213,14 @@ func (m *move) nextOccurrence() {
 	if m.now.Sub(later(m.s.Gone, m.s.Ended)) >= relapseWithin {
 		m.s.AckedBy, m.s.AckedID = "", ""
 	}
-	m.resume()
+	m.resumeFiring()
 	m.s.Occurrence++
 	m.s.Since, m.s.Flapping, m.s.Waking = m.now, m.s.Relapses >= flapsFrom, false
 	m.s.Standings, m.s.Restarted, m.s.Fix = m.s.forgetCourses(), nil, Fix{}
 	if m.s.Was, m.s.Calls = nil, 0; m.s.Silence == nil {
 		m.s.Called = time.Time{}
 	}
-	m.s.Peak, _ = m.peak()
+	m.s.Peak, _ = m.findPeakSeverity()
 	for i, a := range m.s.Alerts {
 		if a.Firing {
 			m.s.Alerts[i].Occurrence = m.s.Occurrence
@@ -222,7 +228,7 @@ func (m *move) nextOccurrence() {
 	}
 }
 
-// forgetCourses keeps only the evictions that are known, so that none counts twice.
+// forgetCourses returns the standings with only their last evictions, so that none of those counts as new.
 func (s State) forgetCourses() (out []Standing) {
 	for _, x := range s.Standings {
 		if !x.Evicted.IsZero() {
@@ -232,7 +238,8 @@ func (s State) forgetCourses() (out []Standing) {
 	return out
 }
 
-// adoptStored measures an incident that an earlier release stored by the diagnosis it shows.
+// adoptStored gives an incident that an earlier release stored its lead and standing, from the diagnosis that it
+// shows.
 func (m *move) adoptStored() {
 	if m.s.Diagnosis == nil || len(m.s.Standings) > 0 {
 		return
@@ -241,6 +248,6 @@ func (m *move) adoptStored() {
 		m.s.Lead = Subject{SubjectGroup, name}
 	}
 	if !m.s.hasRecovered() {
-		m.s.Standings = []Standing{Assess(*m.s.Diagnosis, m.s.leadSubject(), Traits{}).following(Standing{}, m.s.LastLook)}
+		m.s.Standings = []Standing{Assess(*m.s.Diagnosis, m.s.leadSubject(), Traits{}).continueCourse(Standing{}, m.s.LastLook)}
 	}
 }

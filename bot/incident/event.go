@@ -210,7 +210,7 @@ const (
 // Line is the kind of a line in the thread.
 type Line string
 
-// The lines. Step says none of LineConfirmed, LineGone and LineStill: they ask nothing of a reader.
+// The lines. Step says none of LineConfirmed, LineGone, LineStill and LineSkipped: they ask nothing of a reader.
 const (
 	LineVerdict   Line = "verdict"
 	LineChanged   Line = "changed"

@@ -56,8 +56,8 @@ func findAdvisedSetting(c diagnose.Class) (setting string, period time.Duration)
 	return "", 0
 }
 
-// noteCause keeps the advised setting as it was during the trouble, and as it is now.
-func (m *move) noteCause() {
+// trackAdvisedSetting keeps the advised setting as it was during the trouble, and as it is now.
+func (m *move) trackAdvisedSetting() {
 	if m.s.Diagnosis == nil || !m.s.Ailed() || !m.s.Fix.At.IsZero() {
 		return
 	}
@@ -73,20 +73,12 @@ func (m *move) noteCause() {
 	}
 }
 
-// confirmFix says that a change has worked, once the fault has stayed away for its period.
+// confirmFix replies that a change has worked once the fault has stayed away, and reports whether it did.
 func (m *move) confirmFix(d diagnose.Diagnosis) bool {
-	if !m.s.Fix.isPending() || m.s.Diagnosis == nil || m.s.Flapping {
+	if !m.s.Fix.isPending() || m.s.Diagnosis == nil || m.s.Flapping || !m.s.hasFaultStayedAway(m.now) {
 		return false
 	}
-	class, x := m.s.Diagnosis.Primary().Class, m.s.LeadStanding()
-	_, period := findAdvisedSetting(class)
-	stayedAway := x.HasRecovered() && m.now.Sub(x.Course.WellSince) >= max(period, x.Course.Period*5/4) && len(m.s.Common()) == 0
-	if at := m.s.Fix.Mended; !at.IsZero() {
-		stayedAway = m.s.hasKeptMembers(at, m.now)
-	}
-	if !stayedAway {
-		return false
-	}
+	class := m.s.Diagnosis.Primary().Class
 	for _, r := range d.RuledOut {
 		if r.Class == class {
 			m.s.Fix.After = r.Because
@@ -98,6 +90,18 @@ func (m *move) confirmFix(d diagnose.Diagnosis) bool {
 		}
 	}
 	m.s.Fix.At, m.s.ToldOver, m.reworded = m.now, true, true
-	m.do(Say{Line: LineFixed})
+	m.addEffect(Say{Line: LineFixed})
 	return true
+}
+
+// hasFaultStayedAway reports whether the fault would have come again by now. A mended loop counts from
+// the redeploy, for every group of the card. A changed setting counts from the recovery, and proves
+// nothing for a card of several groups.
+func (s State) hasFaultStayedAway(now time.Time) bool {
+	if !s.Fix.Mended.IsZero() {
+		return s.hasKeptMembers(s.Fix.Mended, now)
+	}
+	_, period := findAdvisedSetting(s.Diagnosis.Primary().Class)
+	x := s.LeadStanding()
+	return x.HasRecovered() && now.Sub(x.Course.WellSince) >= x.Course.outlastLoop(period) && len(s.Common()) == 0
 }

@@ -38,7 +38,7 @@ func (s State) Gathers() bool {
 
 // Gathering finds the incident of a kind that gathers a channel's alerts now.
 func (b *Index) Gathering(channel string, kind Kind, now time.Time) (State, bool) {
-	return b.about("", Subject{SubjectChannel, channel}, func(s State) bool {
+	return b.findAbout("", Subject{SubjectChannel, channel}, func(s State) bool {
 		return s.Kind == kind && now.Sub(s.Opened) < gatherFor
 	})
 }
@@ -63,7 +63,7 @@ func (b *Index) Ended() (State, bool) {
 	var oldest State
 	for _, s := range b.byID {
 		older := oldest.ID == "" || s.Ended.Before(oldest.Ended) || s.Ended.Equal(oldest.Ended) && s.ID < oldest.ID
-		if s.over() && !s.Gathers() && older {
+		if s.isOver() && !s.Gathers() && older {
 			oldest = s
 		}
 	}

@@ -60,7 +60,7 @@ const maxListed = 10
 
 // Happened tells what an event changed. e is nil where one incident took in another.
 func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
-	out := alertsChanged(was, now, at)
+	out := listChangedAlerts(was, now, at)
 	add := func(x Entry) {
 		x.At = at
 		out = append(out, x)
@@ -90,7 +90,7 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 			add(Entry{What: StepChecked, By: d.By, Step: &d})
 		}
 	}
-	if v := now.last(); v != nil && (was.last() == nil || *was.last() != *v) {
+	if v := now.lastVerdict(); v != nil && (was.lastVerdict() == nil || *was.lastVerdict() != *v) {
 		add(Entry{What: VerdictGiven, Verdict: v})
 	}
 	if now.Trouble != "" && now.Trouble != was.Trouble {
@@ -123,15 +123,15 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 	return out
 }
 
-func (s State) last() *Verdict {
+func (s State) lastVerdict() *Verdict {
 	if len(s.History) == 0 {
 		return nil
 	}
 	return &s.History[len(s.History)-1]
 }
 
-// alertsChanged lists alerts that began or ended, each at its own time.
-func alertsChanged(was, now State, at time.Time) []Entry {
+// listChangedAlerts lists alerts that began or ended, each at its own time.
+func listChangedAlerts(was, now State, at time.Time) []Entry {
 	fired := map[string]bool{}
 	for _, a := range was.Alerts {
 		fired[a.Fingerprint] = a.Firing

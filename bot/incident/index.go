@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // Index holds the incidents that may still change, and finds the one an alert
@@ -32,28 +31,29 @@ func NewIndex(p Policy) *Index {
 
 // Put adds or replaces a state; a closed one is taken out.
 func (b *Index) Put(s State) {
-	b.remove(s.ID)
+	b.removeIncident(s.ID)
 	if s.Phase == Closed {
 		return
 	}
 	b.byID[s.ID] = s
 	for _, a := range s.Alerts {
 		// An alert may have moved on to another incident: it belongs where it fires.
-		if other, ok := b.byID[b.byFP[a.Fingerprint]]; !ok || a.Firing && !s.Gathers() || !other.Fires(a.Fingerprint) && !better(other, s) {
+		other, held := b.byID[b.byFP[a.Fingerprint]]
+		if !held || a.Firing && !s.Gathers() || !other.Fires(a.Fingerprint) && !isPreferred(other, s) {
 			b.byFP[a.Fingerprint] = s.ID
 		}
 	}
-	for _, sub := range s.all() {
+	for _, sub := range s.allSubjects() {
 		k := subjectKey{s.Cluster, sub}
 		b.bySubj[k] = append(b.bySubj[k], s.ID)
 	}
 }
 
-func (s State) all() []Subject {
+func (s State) allSubjects() []Subject {
 	return append(slices.Clone(s.Subjects), s.Joined...)
 }
 
-func (b *Index) remove(id string) {
+func (b *Index) removeIncident(id string) {
 	old, ok := b.byID[id]
 	if !ok {
 		return
@@ -64,7 +64,7 @@ func (b *Index) remove(id string) {
 			delete(b.byFP, a.Fingerprint)
 		}
 	}
-	for _, sub := range old.all() {
+	for _, sub := range old.allSubjects() {
 		k := subjectKey{old.Cluster, sub}
 		if rest := slices.DeleteFunc(b.bySubj[k], func(x string) bool { return x == id }); len(rest) > 0 {
 			b.bySubj[k] = rest
@@ -101,27 +101,27 @@ func (b *Index) Known(fingerprint string) (State, bool) { return b.Get(b.byFP[fi
 // About returns the incident about a subject: one that fires, or else the
 // newest.
 func (b *Index) About(cluster string, sub Subject) (State, bool) {
-	return b.about(cluster, sub, func(State) bool { return true })
+	return b.findAbout(cluster, sub, func(State) bool { return true })
 }
 
-func (b *Index) about(cluster string, sub Subject, fits func(State) bool) (State, bool) {
+func (b *Index) findAbout(cluster string, sub Subject, fits func(State) bool) (State, bool) {
 	var best State
 	for _, id := range b.bySubj[subjectKey{cluster, sub}] {
-		if s := b.byID[id]; fits(s) && (best.ID == "" || better(s, best)) {
+		if s := b.byID[id]; fits(s) && (best.ID == "" || isPreferred(s, best)) {
 			best = s
 		}
 	}
 	return best, best.ID != ""
 }
 
-// better prefers an incident of its own to one that only gathers alerts, then one
+// isPreferred prefers an incident of its own to one that only gathers alerts, then one
 // that fires, then the newer one.
-func better(a, b State) bool {
+func isPreferred(a, b State) bool {
 	if a.Gathers() != b.Gathers() {
 		return b.Gathers()
 	}
-	if a.over() != b.over() {
-		return !a.over()
+	if a.isOver() != b.isOver() {
+		return !a.isOver()
 	}
 	if !a.Opened.Equal(b.Opened) {
 		return a.Opened.After(b.Opened)
@@ -134,8 +134,8 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 	// A gathered alert that comes back may get a thread of its own this time.
 	if s, ok := b.Known(a.Fingerprint); ok && !(s.Gathers() && a.Firing && !s.Fires(a.Fingerprint)) {
 		// What a coordinator counts may come back for another group.
-		if s.over() && a.countsAtCoordinator() && s.firesAnew(a) {
-			if other, ok := b.explaining(cluster, a, now); ok {
+		if s.isOver() && a.countsAtCoordinator() && s.firesAnew(a) {
+			if other, ok := b.findExplaining(cluster, a, now); ok {
 				return other.ID, WhyExplained, true
 			}
 		}
@@ -147,21 +147,22 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 	// Brokers come back with an alert of the same kind only: a full disk
 	// hours after a restart burst is not the burst again.
 	fits := func(s State) bool {
-		return (!s.over() || s.Kind == a.Kind || a.Subject.Kind == SubjectGroup) && s.sharesChannel(a) && s.answers(a)
+		return (!s.isOver() || s.Kind == a.Kind || a.Subject.Kind == SubjectGroup) && s.sharesChannel(a) && s.answersAlert(a)
 	}
-	if s, ok := b.about(cluster, a.Subject, fits); ok {
+	if s, ok := b.findAbout(cluster, a.Subject, fits); ok {
 		return s.ID, WhySubject, true
 	}
-	if s, ok := b.explaining(cluster, a, now); ok {
+	if s, ok := b.findExplaining(cluster, a, now); ok {
 		return s.ID, WhyExplained, true
 	}
 	return "", "", false
 }
 
-// explaining finds the open incident whose diagnosis accounts for an alert on another subject.
-func (b *Index) explaining(cluster string, a Alert, now time.Time) (best State, found bool) {
+// findExplaining finds the open incident whose diagnosis accounts for an alert on another subject.
+func (b *Index) findExplaining(cluster string, a Alert, now time.Time) (best State, found bool) {
 	for _, s := range b.byID {
-		if s.Cluster == cluster && !s.hasRecovered() && s.sharesChannel(a) && !a.IsOwn() && s.Explains(a, b.p, now) && (best.ID == "" || better(s, best)) {
+		mayJoin := s.Cluster == cluster && !s.hasRecovered() && s.sharesChannel(a) && !a.IsOwn()
+		if mayJoin && s.Explains(a, b.p, now) && (best.ID == "" || isPreferred(s, best)) {
 			best = s
 		}
 	}
@@ -180,7 +181,7 @@ func (b *Index) FindHome(o State) (home State, found bool) {
 			return s, true
 		}
 		ofGroup := o.Lead.Kind == SubjectGroup && o.Alerts[0].Subject != o.Lead && s.About(o.Lead)
-		if (ofGroup || s.takesRestart(o)) && (!found || better(s, home)) {
+		if (ofGroup || s.takesRestart(o)) && (!found || isPreferred(s, home)) {
 			home, found = s, true
 		}
 	}
@@ -216,7 +217,7 @@ func (s State) Fires(fingerprint string) bool {
 // incident's start or of its latest change of verdict. What the evidence does not
 // show to be touched is an incident of its own: nobody sees it otherwise.
 func (s State) Explains(a Alert, p Policy, now time.Time) bool {
-	if s.Diagnosis == nil || now.Sub(s.lastTurn()) > p.Join {
+	if s.Diagnosis == nil || now.Sub(s.lastChangeAt()) > p.Join {
 		return false
 	}
 	if s.Diagnosis.Primary().Urgency == diagnose.NothingToDo && a.Rank() == WorstRank {
@@ -228,15 +229,15 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 		}
 		// A basic fault that the card names in passing has no thread yet.
 		own := i == 0 || f.Family != diagnose.FamilyBasics
-		if (own && f.Subject == a.Subject.String() || touched(f, a) || s.counted(f, a)) && canExplain(f, a) {
+		if (own && f.Subject == a.Subject.String() || affectsSubject(f, a) || s.citesCoordinator(f, a)) && canExplain(f, a) {
 			return true
 		}
 	}
 	return false
 }
 
-// lastTurn is when the incident last got something new to explain.
-func (s State) lastTurn() time.Time {
+// lastChangeAt returns when the occurrence began or, if later, when its verdict last changed.
+func (s State) lastChangeAt() time.Time {
 	at := s.Since
 	if n := len(s.History); n > 0 && s.History[n-1].At.After(at) {
 		at = s.History[n-1].At
@@ -244,10 +245,9 @@ func (s State) lastTurn() time.Time {
 	return at
 }
 
-// touched reports whether the cause was seen to reach what the alert is about, and
-// can have made it fire: copies and leaders of a broker, members of a group, and its
-// lag where the class explains that.
-func touched(f diagnose.Finding, a Alert) bool {
+// affectsSubject reports whether the finding's cause was seen to affect the alert's subject, in a way that fires such an
+// alert: a broker's replicas and leaders, a group's members, or its lag where the class explains that.
+func affectsSubject(f diagnose.Finding, a Alert) bool {
 	switch {
 	case a.Subject.Kind == SubjectBroker && a.Kind == KindBroker:
 	case a.Subject.Kind == SubjectGroup && a.Kind == KindMembership:
@@ -260,14 +260,14 @@ func touched(f diagnose.Finding, a Alert) bool {
 	})
 }
 
-// countedFor is how long after a look an alert may begin over what the look saw
-// counted: a scrape and the evaluation of its rule.
+// countedFor is how long after a diagnosis an alert may begin on errors that the diagnosis
+// already saw: a scrape and the evaluation of its rule.
 const countedFor = time.Minute
 
-// counted reports whether a finding about a group that lost a member cites series of
-// the alert's broker, its coordinator: those name no group.
-func (s State) counted(f diagnose.Finding, a Alert) bool {
-	if !a.countsAtCoordinator() || f.Family != diagnose.FamilyEvictionTrigger || subjects.Parse(f.Subject).Kind != subjects.Group {
+// citesCoordinator reports whether an alert on a coordinator's counters is about the eviction that a finding names. Those
+// counters name no group, so the link is that the finding cites that broker.
+func (s State) citesCoordinator(f diagnose.Finding, a Alert) bool {
+	if !a.countsAtCoordinator() || f.Family != diagnose.FamilyEvictionTrigger || !isOfGroup(f) {
 		return false
 	}
 	return !a.StartsAt.After(s.Diagnosis.At.Add(countedFor)) && slices.ContainsFunc(f.Citations, func(c diagnose.Citation) bool {

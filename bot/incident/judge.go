@@ -8,20 +8,21 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
-// examined takes in what a look has found.
-func (m *move) examined(e Examined) {
+// applyDiagnosis applies a finished diagnosis: to the card, the other subjects, the done steps and the mentions. It then
+// schedules the next one.
+func (m *move) applyDiagnosis(e Examined) {
 	if e.Seq <= m.s.SeenSeq || len(e.Diagnosis.Findings) == 0 && !m.s.Gathers() {
 		return
 	}
-	m.lookEnded(e.Seq)
+	m.endLook(e.Seq)
 	m.reworded = m.s.Trouble != ""
 	m.s.Trouble = ""
 	if !m.s.Gathers() && !m.s.isAboutFormerLead(e.Diagnosis) {
-		m.name(e.Diagnosis.Target.Broker)
-		m.judge(m.s.focus(e.Diagnosis), e.Traits)
+		m.addBrokerOfInstance(e.Diagnosis.Target.Broker)
+		m.judgeDiagnosis(m.s.putShownCauseFirst(e.Diagnosis), e.Traits)
 	}
-	m.sortOthers(e.Others)
-	if m.s.Hidden && !m.reveal() {
+	m.keepOrSplitOthers(e.Others)
+	if m.s.Hidden && !m.postIfConfirmed() {
 		return
 	}
 	m.followHealth(e.Diagnosis)
@@ -31,15 +32,14 @@ func (m *move) examined(e Examined) {
 		m.checkSteps(e.Diagnosis, e.Worked)
 	}
 	if e.Skipped != "" && !m.s.hasRecovered() && !m.s.Kept {
-		if m.reworded = true; m.s.hasActed() {
-			m.do(Say{Line: LineSkipped, Step: &Done{Title: e.Skipped}})
-		}
+		m.reworded = true // the card has another next step
 	}
-	m.call()
-	m.refresh()
-	m.after(e.Diagnosis.NextLookSeconds)
+	m.mentionIfDue()
+	m.refreshCard()
+	m.scheduleNextLook(e.Diagnosis.NextLookSeconds)
 }
 
+// isAboutFormerLead reports whether another group has become the lead while this diagnosis ran.
 func (s State) isAboutFormerLead(d diagnose.Diagnosis) bool {
 	return s.Diagnosis != nil && d.Target.Group != "" && s.Lead.Kind == SubjectGroup && d.Target.Group != s.Lead.Name
 }
@@ -47,34 +47,35 @@ func (s State) isAboutFormerLead(d diagnose.Diagnosis) bool {
 // figuresEvery is the least time between two edits that change only figures.
 const figuresEvery = time.Minute
 
-// refresh shows a look's result: at once if words changed.
-func (m *move) refresh() {
-	if !m.reworded && (m.s.over() || m.now.Sub(m.s.Edited) < figuresEvery) {
+// refreshCard edits the card after a diagnosis: at once if words changed, and once a minute for figures alone.
+func (m *move) refreshCard() {
+	if !m.reworded && (m.s.isOver() || m.now.Sub(m.s.Edited) < figuresEvery) {
 		return
 	}
 	if m.s.Diagnosis != nil {
-		m.do(ShowDetails{})
+		m.addEffect(ShowDetails{})
 	}
-	m.edit()
+	m.editCard()
 }
 
-// judge decides what a diagnosis does to the card.
-func (m *move) judge(d diagnose.Diagnosis, t Traits) {
+// judgeDiagnosis decides what a diagnosis does to the card.
+func (m *move) judgeDiagnosis(d diagnose.Diagnosis, t Traits) {
 	m.adoptGroup(d.Primary())
 	x, f := Assess(d, m.s.leadSubject(), t), d.Primary()
 	if m.s.Diagnosis == nil {
 		m.s.FirstAt = m.now
-		m.record(x)
+		m.recordStanding(x)
 		m.countRestarts(t)
-		m.show(d)
-		m.do(Say{Line: LineVerdict, Now: &d, Late: true})
+		m.showVerdict(d)
+		m.addEffect(Say{Line: LineVerdict, Now: &d, Late: true})
 		return
 	}
 	was, independent := m.s.Diagnosis.Primary(), m.s.isIndependent(f)
-	if m.s.Lead.Kind != SubjectGroup && was.Class.Decides() && (independent || !f.Class.Decides() && x.State != diagnose.Unwell) {
+	causeNotFound := was.Class.Decides() && (independent || !f.Class.Decides() && x.State != diagnose.Unwell)
+	if m.s.Lead.Kind != SubjectGroup && causeNotFound {
 		x = m.s.clearCause(d, x)
 	}
-	late := m.s.isLateWitness(f)
+	late := m.s.hasOnlyLateAlerts(f)
 	if independent && m.s.isNews(d, x, late) {
 		m.splitAlerts(f)
 	} else if m.s.Lead.Kind == SubjectGroup {
@@ -86,7 +87,7 @@ func (m *move) judge(d diagnose.Diagnosis, t Traits) {
 	case m.s.hasRecovered():
 		m.judgeAfterEnd(d, x, independent)
 	default:
-		m.record(x)
+		m.recordStanding(x)
 		m.countRestarts(t)
 		if independent {
 			m.s.Kept = m.s.Ailed()
@@ -117,7 +118,8 @@ func (s State) isNews(d diagnose.Diagnosis, x Standing, late bool) bool {
 func (m *move) adoptGroup(f diagnose.Finding) {
 	name, ok := subjects.GroupName(f.Subject)
 	open := m.s.Diagnosis == nil || !m.s.Diagnosis.Primary().Class.Decides() && !m.s.Ailed()
-	if !ok || !open || m.s.Lead.Kind == SubjectGroup || !f.Urgency.Exceeds(diagnose.UrgencyUnknown) || m.s.Kind != KindMembership && m.s.Kind != KindLag {
+	lacksGroup := m.s.Lead.Kind != SubjectGroup && (m.s.Kind == KindMembership || m.s.Kind == KindLag)
+	if !ok || !open || !lacksGroup || !f.Urgency.Exceeds(diagnose.UrgencyUnknown) {
 		return
 	}
 	m.s.Lead, m.s.Standings = Subject{SubjectGroup, name}, nil
@@ -126,7 +128,7 @@ func (m *move) adoptGroup(f diagnose.Finding) {
 	}
 }
 
-// catchUp is how long lag after a stop is still that stop: rates span it.
+// catchUp is how long after a stop lag is still put down to that stop: rates are measured over this span.
 const catchUp = 5 * time.Minute
 
 // judgeOpen keeps the cause on the card through its phases, its recovery and gaps in the evidence.
@@ -134,15 +136,16 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 	was, f := m.s.Diagnosis.Primary(), d.Primary()
 	sameGroup := isOfGroup(was) && was.Subject == f.Subject
 	lostCause := was.Class.Decides() && !isSymptom(was.Class) && (f.Class == diagnose.Undecided || was.Class.Empties() && isSymptom(f.Class))
-	if x.loops() && x.Course.Urgent && sameGroup { // the next eviction would make it urgent again, with a reply each time
+	if x.isLooping() && x.Course.Urgent && sameGroup { // the next eviction would make it urgent again, with a reply each time
 		d.Findings = slices.Clone(d.Findings)
 		d.Findings[0].Urgency = diagnose.ActNow
 	}
 	catchingUp := x.Sign.Kind == diagnose.SignBehind && m.now.Sub(x.Course.LastStopped) < catchUp
 	switch {
 	case x.Course.Ailed && x.State != diagnose.Unwell:
-		if x.State == diagnose.Well && sameGroup && f.Family == diagnose.FamilyEvictionTrigger && (x.Course.Stopped.IsZero() || isSameEviction(was.Class, f.Class)) {
-			m.revise(d) // it says that the member is back
+		ownEviction := sameGroup && f.Family == diagnose.FamilyEvictionTrigger && (x.Course.Stopped.IsZero() || isSameEviction(was.Class, f.Class))
+		if x.State == diagnose.Well && ownEviction {
+			m.reviseVerdict(d) // it says that the member is back
 			m.s.Kept = !x.Course.Stopped.IsZero()
 		} else {
 			m.s.Kept = true
@@ -151,12 +154,12 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 		kept := *m.s.Diagnosis
 		kept.Findings = slices.Clone(kept.Findings)
 		kept.Findings[0].Urgency = f.Urgency
-		m.revise(kept)
+		m.reviseVerdict(kept)
 		m.s.Kept = true
 	case was.Class.Decides() && isNormal(f):
 		m.s.Gone, m.reworded = m.now, true
 	default:
-		m.revise(d)
+		m.reviseVerdict(d)
 	}
 }
 
@@ -172,48 +175,50 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing, independent bool)
 	if m.s.Ailed() { // a loss from before the recovery may only now be taken for an eviction
 		known.Evicted = later(known.Evicted, m.s.Gone.Add(-time.Minute))
 	}
-	trouble, late := x.showsTrouble(known), m.s.isLateWitness(f)
-	trouble = trouble || x.State == "" && m.s.over() && was.Subject == f.Subject && worse(was, f)
+	trouble, late := x.showsTrouble(known), m.s.hasOnlyLateAlerts(f)
+	worseWithoutHealth := x.State == "" && m.s.isOver() && was.Subject == f.Subject && isMoreUrgent(was, f)
+	trouble = trouble || worseWithoutHealth
+	alertOutlivesCause := m.now.Sub(m.s.Gone) >= outlives && !m.s.hasOnlyOwnAlerts()
 	m.s.Waking = false
 	switch {
 	case independent:
-		m.record(x)
+		m.recordStanding(x)
 		m.s.Over = true
 	case trouble && !m.s.Ailed() && !waking: // the alert ended before the trouble was measured
-		m.resume()
-		m.record(x)
-		m.revise(d)
+		m.resumeFiring()
+		m.recordStanding(x)
+		m.reviseVerdict(d)
 	case trouble, waking && m.s.isAlerting() && !late:
-		m.relapse(d, x)
-	case !m.s.over() && (m.now.Sub(m.s.Gone) >= outlives && !m.s.isOnlyEchoed() || !m.s.Ailed() && !isNormal(f)):
+		m.reopenWithVerdict(d, x)
+	case !m.s.isOver() && (alertOutlivesCause || !m.s.Ailed() && !isNormal(f)):
 		m.s.Gone, m.s.Standings, m.reworded = time.Time{}, m.s.forgetCourses(), true
-		m.record(x)
-		m.revise(d)
+		m.recordStanding(x)
+		m.reviseVerdict(d)
 	case was.Class == f.Class && !m.s.Ailed():
-		m.record(x)
-		m.revise(d)
+		m.recordStanding(x)
+		m.reviseVerdict(d)
 	default:
-		m.record(x)
+		m.recordStanding(x)
 		m.s.Over = true
 		m.reworded = m.reworded || waking && m.s.isAlerting()
 	}
 }
 
-// isLateWitness reports whether what fires only tells of the trouble that has just ended, or of
-// the restart that fixed it.
-func (s State) isLateWitness(f diagnose.Finding) bool {
+// hasOnlyLateAlerts reports whether the firing alerts only report the trouble that has just ended, or the restart that
+// fixed it.
+func (s State) hasOnlyLateAlerts(f diagnose.Finding) bool {
 	was := s.Diagnosis.Primary()
 	if (isOfCache(was.Class) || isRestart(was) && len(s.Restarted) > 0) && isRestart(f) {
 		return !s.hasRecovered() || s.LastLook.Sub(s.Gone) < outlives
 	}
-	if s.Waking && s.isOnlyEchoed() && s.Lead.Kind == SubjectGroup {
+	if s.Waking && s.hasOnlyOwnAlerts() && s.Lead.Kind == SubjectGroup {
 		return true
 	}
-	if !s.Waking || !s.Ailed() || s.LastLook.Sub(s.Gone) >= outlives || f.Class.Decides() && !isSameTrouble(was, f) && f.Urgency != diagnose.NothingToDo {
-		return false
-	}
-	return (!isOfGroup(f) || s.About(Subject{SubjectGroup, subjects.Parse(f.Subject).Name})) &&
-		!slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && !a.IsOwn() && (!canExplain(was, a) || a.Rank() == WorstRank) })
+	justEnded := s.Waking && s.Ailed() && s.LastLook.Sub(s.Gone) < outlives
+	otherTrouble := f.Class.Decides() && !isSameTrouble(was, f) && f.Urgency != diagnose.NothingToDo
+	otherGroup := isOfGroup(f) && !s.About(Subject{SubjectGroup, subjects.Parse(f.Subject).Name})
+	needsOwnAnswer := func(a Alert) bool { return a.Firing && !a.IsOwn() && (!canExplain(was, a) || a.Rank() == WorstRank) }
+	return justEnded && !otherTrouble && !otherGroup && !slices.ContainsFunc(s.Alerts, needsOwnAnswer)
 }
 
 // isNormal says that a look found nothing wrong, whether or not an alert fires.
@@ -221,28 +226,30 @@ func isNormal(f diagnose.Finding) bool {
 	return f.Class == diagnose.Quiet || f.Class == diagnose.UnexplainedAlert
 }
 
-// revise puts a diagnosis on the card, and replies if its reader has to do something else.
-func (m *move) revise(d diagnose.Diagnosis) {
+// reviseVerdict puts a diagnosis on the card, and replies if its reader has to do something else.
+func (m *move) reviseVerdict(d diagnose.Diagnosis) {
 	before := m.s.Diagnosis
 	was, f := before.Primary(), d.Primary()
-	switch told := m.s.hasShown(f.Class); {
-	case m.s.over(), isOfGroup(was) && isOfGroup(f) && was.Subject != f.Subject: // another group of the card leads
-	case m.s.LeadStanding().loops() && was.Class == f.Class && !m.s.Called.IsZero(): // people know of it
-	case worse(was, f) && !m.s.Flapping:
-		m.do(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
+	newCause := !m.s.hasShown(f.Class) && f.Class.Decides() && f.Urgency != diagnose.NothingToDo
+	onlySymptom := isSymptom(f.Class) && isOfGroup(f) && !f.Urgency.Exceeds(was.Urgency)
+	switch {
+	case m.s.isOver(), isOfGroup(was) && isOfGroup(f) && was.Subject != f.Subject: // another group of the card leads
+	case m.s.LeadStanding().isLooping() && was.Class == f.Class && !m.s.Called.IsZero(): // the loop has had its mention
+	case isMoreUrgent(was, f) && !m.s.Flapping:
+		m.addEffect(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
 	case isRestart(was) && isRestart(f): // the next broker's turn
 	case isOfGroup(f) && was.Class.Decides() && mayBe(was, f.Class): // the card had named it as an alternative
-	case !told && f.Class.Decides() && f.Urgency != diagnose.NothingToDo && (!isSymptom(f.Class) || !isOfGroup(f) || f.Urgency.Exceeds(was.Urgency)):
-		m.do(Say{Line: LineChanged, Was: before, Now: &d})
+	case newCause && !onlySymptom:
+		m.addEffect(Say{Line: LineChanged, Was: before, Now: &d})
 	}
 	if was.Class != f.Class {
 		v := verdictOf(*before, m.s.LastLook)
-		if m.s.Was = &v; !v.about(verdictOf(d, m.now)) {
+		if m.s.Was = &v; !v.sharesSubject(verdictOf(d, m.now)) {
 			m.s.Was = nil
 		}
 	}
 	if was.Class != f.Class || was.Subject != f.Subject || was.Confidence != f.Confidence || was.Urgency != f.Urgency {
-		m.show(d)
+		m.showVerdict(d)
 	}
 	m.s.Diagnosis, m.s.Kept = &d, false
 }
@@ -251,7 +258,8 @@ func (s State) hasShown(c diagnose.Class) bool {
 	return slices.ContainsFunc(s.History, func(v Verdict) bool { return v.Class == c && !v.At.Before(s.Since) })
 }
 
-func (m *move) show(d diagnose.Diagnosis) {
+// showVerdict puts a diagnosis on the card and into the history, which always keeps the first verdict.
+func (m *move) showVerdict(d diagnose.Diagnosis) {
 	m.s.Diagnosis, m.s.Kept, m.reworded = &d, false, true
 	m.s.History = append(m.s.History, verdictOf(d, m.now))
 	if len(m.s.History) > maxHistory {
@@ -259,9 +267,9 @@ func (m *move) show(d diagnose.Diagnosis) {
 	}
 }
 
-// worse reports whether a verdict is graver than the one before. Deciding what
-// was undecided is not worse: nothing was known. Nor is another cause of the same urgency.
-func worse(was, now diagnose.Finding) bool {
+// isMoreUrgent reports whether a verdict is more urgent than the one before. After an unknown urgency only Act now is; a
+// broker's restart never is.
+func isMoreUrgent(was, now diagnose.Finding) bool {
 	switch {
 	case was.Urgency == "" || now.Urgency == "": // stored without one
 		a, _ := diagnose.Lookup(was.Class)
@@ -270,5 +278,6 @@ func worse(was, now diagnose.Finding) bool {
 	case isRestart(now):
 		return false
 	}
-	return now.Urgency.Exceeds(was.Urgency) && now.Urgency != diagnose.UrgencyUnknown && (was.Urgency != diagnose.UrgencyUnknown || now.Urgency == diagnose.ActNow)
+	bothKnown := was.Urgency != diagnose.UrgencyUnknown && now.Urgency != diagnose.UrgencyUnknown
+	return now.Urgency.Exceeds(was.Urgency) && (bothKnown || now.Urgency == diagnose.ActNow)
 }

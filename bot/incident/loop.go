@@ -7,38 +7,35 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// Trigger is the timer that evicts a member.
-type Trigger string
-
-// The triggers.
-const (
-	TriggerPoll    Trigger = "poll"
-	TriggerSession Trigger = "session"
-	TriggerJoin    Trigger = "join"
-)
-
-// triggerOf is empty for a class that names none.
-func triggerOf(c diagnose.Class) Trigger {
+// triggerOf returns the class that stands for the timeout that evicted a member: the poll interval, the session or
+// the join. It is empty for a class that names no eviction.
+func triggerOf(c diagnose.Class) diagnose.Class {
 	switch {
 	case c == diagnose.PollInterval, c == diagnose.PollIntervalStatic:
-		return TriggerPoll
+		return diagnose.PollInterval
 	case c == diagnose.SessionTimeout, c == diagnose.ClientUnreachable, c == diagnose.ProcessGone:
-		return TriggerSession
+		return diagnose.SessionTimeout
 	case c == diagnose.JoinSyncRace, c == diagnose.SickLeader:
-		return TriggerJoin
+		return diagnose.JoinSyncRace
 	}
 	return ""
 }
 
-func (s Standing) loops() bool { return s.Period > 0 }
+// isLooping reports whether the group is in a loop of evictions, so that another one is expected.
+func (s Standing) isLooping() bool { return s.Period > 0 }
+
+// outlastLoop returns how long a group must keep its members to show that a fix worked: a quarter
+// more than the period of its loop, and at least the given time.
+func (c Course) outlastLoop(atLeast time.Duration) time.Duration { return max(atLeast, c.Period*5/4) }
 
 // differsInEvictions reports whether another group's evictions need another first step than this one's:
 // another timer, full batches against a blocked call, or a process that returns against one that died.
 func (s Standing) differsInEvictions(o Standing) bool {
 	c := s.Course
-	return c.Trigger != "" && triggerOf(o.Class) != "" && c.Trigger != triggerOf(o.Class) ||
-		c.Backlog != diagnose.Unknown && o.Backlog != diagnose.Unknown && c.Backlog != o.Backlog ||
-		s.Class == diagnose.ProcessGone && c.Period == 0 && o.loops()
+	otherTimeout := c.Trigger != "" && triggerOf(o.Class) != "" && c.Trigger != triggerOf(o.Class)
+	otherBacklog := c.Backlog != diagnose.Unknown && o.Backlog != diagnose.Unknown && c.Backlog != o.Backlog
+	onlyOtherReturns := s.Class == diagnose.ProcessGone && c.Period == 0 && o.isLooping()
+	return otherTimeout || otherBacklog || onlyOtherReturns
 }
 
 // readDroppedAt is zero for a finding that is about no lost member.
@@ -48,6 +45,8 @@ func readDroppedAt(f diagnose.Finding) time.Time {
 	return at
 }
 
+// readLoop takes from the group's findings the period of its evictions, whether its batches are full, and when it was
+// last redeployed or began to finish its batches.
 func (s *Standing) readLoop(d diagnose.Diagnosis) {
 	for _, f := range d.Findings {
 		if f.Subject != s.Subject.String() {
@@ -67,7 +66,8 @@ func (s *Standing) readLoop(d diagnose.Diagnosis) {
 	}
 }
 
-// findMending is when the last of the groups that looped was mended, zero while one wasn't.
+// findMending returns when the last of the groups in a loop of evictions was redeployed or began to finish its
+// batches. It is zero while one of them has done neither.
 func (s State) findMending() (at time.Time) {
 	for _, x := range s.Standings {
 		if x.Course.Period == 0 {
@@ -75,10 +75,10 @@ func (s State) findMending() (at time.Time) {
 		}
 		// The old consumers may be evicted after the deploy: at the end of their session, or of their batch.
 		lingering := 90 * time.Second
-		if x.Course.Trigger == TriggerPoll {
+		if x.Course.Trigger == diagnose.PollInterval {
 			lingering = max(lingering, x.Course.Period)
 		}
-		if x.loops() || !x.Mended.After(later(s.Since, x.Evicted.Add(-lingering))) {
+		if x.isLooping() || !x.Mended.After(later(s.Since, x.Evicted.Add(-lingering))) {
 			return time.Time{}
 		}
 		at = later(at, later(x.Mended, x.Evicted))
@@ -86,9 +86,10 @@ func (s State) findMending() (at time.Time) {
 	return at
 }
 
-// hasKeptMembers reports whether all that ailed has recovered, and lost nobody since a moment for longer than its loop took.
+// hasKeptMembers reports whether every group that was unwell has recovered and, since a moment, has gone without an
+// eviction for longer than its loop took.
 func (s State) hasKeptMembers(since, now time.Time) bool {
 	return !slices.ContainsFunc(s.Standings, func(x Standing) bool {
-		return x.Course.Ailed && (!x.HasRecovered() || now.Sub(later(since, x.Evicted)) < max(evictionPeriod, x.Course.Period*5/4))
+		return x.Course.Ailed && (!x.HasRecovered() || now.Sub(later(since, x.Evicted)) < x.Course.outlastLoop(evictionPeriod))
 	})
 }

@@ -29,7 +29,8 @@ func (s State) Others() []Other {
 	listed := map[Other]bool{{Subject: s.Lead}: true}
 	for _, a := range s.Alerts {
 		o := Other{a.Cluster, a.Subject}
-		if !listed[o] && (s.Gathers() || a.Subject.Kind == SubjectGroup) && (a.Firing || !s.over() && (measured[o].Course.Ailed || measured[o].State == diagnose.HealthUnknown)) {
+		unsettled := !s.isOver() && (measured[o].Course.Ailed || measured[o].State == diagnose.HealthUnknown)
+		if !listed[o] && (s.Gathers() || a.Subject.Kind == SubjectGroup) && (a.Firing || unsettled) {
 			out, listed[o] = append(out, o), true
 		}
 	}
@@ -45,43 +46,45 @@ func (s State) hasUnchecked() bool {
 	})
 }
 
-// sortOthers keeps the subjects that share the lead's trouble, and splits off the rest.
-func (m *move) sortOthers(others []Standing) {
+// keepOrSplitOthers keeps the subjects that share the lead's trouble, and splits off the rest.
+func (m *move) keepOrSplitOthers(others []Standing) {
 	lead := m.s.LeadStanding()
 	var apart []Subject
 	for _, x := range others {
 		before := m.s.standingOf(x.Cluster, x.Subject)
+		newOutage := m.s.IsAiling() && before.hasLongRecovered(m.now) && x.showsTrouble(before)
 		switch {
 		case x.Subject == m.s.Lead, !slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Subject == x.Subject }):
-		case !m.s.Gathers() && (!m.s.keeps(lead, before, x) || m.s.IsAiling() && before.hasLongRecovered(m.now) && x.showsTrouble(before)):
+		case !m.s.Gathers() && (!m.s.belongsOnCard(lead, before, x) || newOutage):
 			apart = append(apart, x.Subject)
 		case m.s.hasRecovered() && x.showsTrouble(before) && m.s.Gathers():
-			m.nextOccurrence()
+			m.beginOccurrence()
 			m.s.Flapping = false // these are different subjects
-			m.record(x)
+			m.recordStanding(x)
 		case m.s.hasRecovered() && x.showsTrouble(before):
 			m.s.Lead, m.s.Again = x.Subject, true // its own diagnosis makes it a relapse
 		default:
-			m.record(x)
+			m.recordStanding(x)
 		}
 	}
 	m.splitSubjects(apart)
 	m.passLead()
 }
 
-// keeps reports whether another subject belongs on the card.
-func (s State) keeps(lead, before, x Standing) bool {
+// belongsOnCard reports whether another subject, measured as x and earlier as before, shares the lead's trouble and so stays
+// on the card.
+func (s State) belongsOnCard(lead, before, x Standing) bool {
 	switch {
 	case x.State == "", x.Class == lead.Class && x.Cause == lead.Cause:
 		return true
-	case (x.loops() || x.Backlog != diagnose.Unknown) && lead.differsInEvictions(x):
+	case (x.isLooping() || x.Backlog != diagnose.Unknown) && lead.differsInEvictions(x):
 		return false
 	case before.Course.Ailed && s.Lead.Kind == SubjectGroup:
 		return x.State != diagnose.Unwell || x.Class == before.Class || x.lacksOwnCause() || isSymptom(x.Class)
 	case x.showsTrouble(before):
 		return !s.hasRecovered() && lead.stoppedWith(x)
 	}
-	return !lead.Course.Ailed || slices.Contains(s.Joined, x.Subject) || s.isOnlyEchoed() && !s.Hidden
+	return !lead.Course.Ailed || slices.Contains(s.Joined, x.Subject) || s.hasOnlyOwnAlerts() && !s.Hidden
 }
 
 // passLead lets a group lead that is still unwell, once the lead no longer is.
@@ -94,15 +97,15 @@ func (m *move) passLead() {
 	}
 }
 
-// splitSubjects moves groups to another incident. One whose alerts have ended goes as the
-// watcher's, since its trouble has not.
+// splitSubjects moves groups to another incident. A group whose alerts have ended is still unwell, so it moves with
+// an alert of the watcher.
 func (m *move) splitSubjects(apart []Subject) {
 	var moved []Alert
 	for _, sub := range apart {
 		own := slices.DeleteFunc(slices.Clone(m.s.Alerts), func(a Alert) bool { return a.Subject != sub })
 		firing := slices.DeleteFunc(slices.Clone(own), func(a Alert) bool { return !a.Firing })
 		if len(firing) == 0 {
-			firing = []Alert{m.s.watchInstead(own[0], sub)}
+			firing = []Alert{m.s.makeWatcherAlert(own[0], sub)}
 		}
 		moved = append(moved, firing...)
 	}
@@ -114,12 +117,11 @@ func (m *move) splitSubjects(apart []Subject) {
 	m.s.Standings = slices.DeleteFunc(m.s.Standings, func(x Standing) bool { return leaves(x.Subject) })
 	m.s.Subjects, m.s.Joined = slices.DeleteFunc(m.s.Subjects, leaves), slices.DeleteFunc(m.s.Joined, leaves)
 	m.reworded = true
-	m.do(Split{moved})
+	m.addEffect(Split{moved})
 }
 
-// watchInstead is the watcher's report of a group, routed like an alert that has ended or
-// doesn't name it.
-func (s State) watchInstead(a Alert, group Subject) Alert {
+// makeWatcherAlert returns a watcher's alert on a group, routed like an alert that has ended or doesn't name the group.
+func (s State) makeWatcherAlert(a Alert, group Subject) Alert {
 	a.Fingerprint, a.Subject, a.Firing, a.Watcher = WatcherFingerprint(s.Cluster, a.Channel, group), group, true, true
 	return a
 }
@@ -144,10 +146,10 @@ func (m *move) splitAlerts(f diagnose.Finding) {
 		return
 	}
 	if ofLead && isOfGroup(f) && !slices.ContainsFunc(moved, func(a Alert) bool { return a.Subject == m.s.Lead }) {
-		moved = slices.Insert(moved, 0, m.s.watchInstead(moved[0], m.s.Lead))
+		moved = slices.Insert(moved, 0, m.s.makeWatcherAlert(moved[0], m.s.Lead))
 	}
 	m.reworded = m.reworded || !m.s.Waking
-	m.do(Split{moved})
+	m.addEffect(Split{moved})
 }
 
 // splitFailedRestart gives back the alerts of a restart that was taken for the fix of a full
@@ -166,7 +168,7 @@ func (m *move) splitFailedRestart(d diagnose.Diagnosis) {
 	}
 	if len(moved) > 0 {
 		m.reworded = true
-		m.do(Split{moved})
+		m.addEffect(Split{moved})
 	}
 }
 

@@ -21,9 +21,9 @@ func (s State) sharesChannel(a Alert) bool {
 	return len(s.Alerts) == 0 || s.Alerts[0].SharesChannel(a)
 }
 
-// answers reports whether the incident's card answers another alert on its subject. An alert
+// answersAlert reports whether the incident's card answers another alert on its subject. An alert
 // that it doesn't answer is diagnosed apart, and merged if the cause is the same.
-func (s State) answers(a Alert) bool {
+func (s State) answersAlert(a Alert) bool {
 	if slices.ContainsFunc(s.Alerts, a.Resembles) || a.IsOwn() {
 		return true
 	}
@@ -53,8 +53,9 @@ func (s State) SharesCause(o State) bool {
 		return false
 	}
 	a, b := s.Diagnosis.Primary(), o.Diagnosis.Primary()
-	same := a.Class == b.Class && a.Subject == b.Subject && a.Urgency == b.Urgency || isOfCache(a.Class) && isOfCache(b.Class)
-	return a.Class.Decides() && a.Confidence != diagnose.Open && same
+	same := a.Class == b.Class && a.Subject == b.Subject && a.Urgency == b.Urgency
+	bothCaches := isOfCache(a.Class) && isOfCache(b.Class)
+	return a.Class.Decides() && a.Confidence != diagnose.Open && (same || bothCaches)
 }
 
 // beganWith reports whether the other incident's group stopped together with this one's.
@@ -65,7 +66,8 @@ func (s State) beganWith(o State) bool {
 // takesRestart reports whether the other incident is a broker's restart that goes on with this
 // one's rolling restart, or may carry out its fix.
 func (s State) takesRestart(o State) bool {
-	if s.Diagnosis == nil || o.Diagnosis == nil || !isRestart(o.Diagnosis.Primary()) || s.hasRecovered() && o.Opened.Sub(later(s.Gone, s.Ended)) > recentRestart {
+	longOver := s.hasRecovered() && o.Opened.Sub(later(s.Gone, s.Ended)) > recentRestart
+	if s.Diagnosis == nil || o.Diagnosis == nil || !isRestart(o.Diagnosis.Primary()) || longOver {
 		return false
 	}
 	f := s.Diagnosis.Primary()
@@ -77,15 +79,17 @@ func (a Alert) countsAtCoordinator() bool {
 	return a.Kind == KindMembership && a.Subject.Kind == SubjectBroker
 }
 
-func (s State) canMerge(o State) bool { return !s.over() && o.canMoveTo(s) }
+func (s State) canMerge(o State) bool { return !s.isOver() && o.canMoveTo(s) }
 
+// canMoveTo reports whether this incident may be merged into another of its cluster and channel: only during its
+// first occurrence.
 func (s State) canMoveTo(into State) bool {
-	return s.ID != into.ID && s.Cluster == into.Cluster && !s.Gathers() && !s.over() && s.Occurrence <= 1 &&
+	return s.ID != into.ID && s.Cluster == into.Cluster && !s.Gathers() && !s.isOver() && s.Occurrence <= 1 &&
 		len(s.Alerts) > 0 && into.sharesChannel(s.Alerts[0])
 }
 
-// adoptJoined turns to the alerts that outlive the outage that they joined, and its own alerts:
-// they have another cause.
+// adoptJoined makes joined alerts the incident's own, and asks for their diagnosis, if they still fire after the
+// outage and its own alerts have ended: they have another cause.
 func (m *move) adoptJoined() {
 	own := m.s.IsAiling() || slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing && !a.Joined })
 	if f := m.s.Diagnosis.Primary(); own || f.Class.Decides() && (m.s.Gone.IsZero() || f.Family != diagnose.FamilyBasics) {

@@ -32,8 +32,8 @@ const (
 // after its own restart it knows none for a minute.
 const askTwice = 2 * time.Minute
 
-// nextNews sets when the sender is asked.
-func (m *move) nextNews() {
+// scheduleSenderCheck sets when the sender is asked.
+func (m *move) scheduleSenderCheck() {
 	if !m.s.isAlerting() {
 		return
 	}
@@ -41,24 +41,26 @@ func (m *move) nextNews() {
 	if m.p.Ask > 0 {
 		wait = min(m.p.Ask, wait)
 	}
-	m.set(TimerNews, m.now.Add(wait))
+	m.setTimer(TimerNews, m.now.Add(wait))
 }
 
-// overdue says that the sender has been quiet for too long.
-func (m *move) overdue() bool { return m.p.Ask == 0 || !m.now.Before(m.s.LastNews.Add(m.p.News)) }
+// isRepeatOverdue reports whether Alertmanager should have repeated the alert by now.
+func (m *move) isRepeatOverdue() bool {
+	return m.p.Ask == 0 || !m.now.Before(m.s.LastNews.Add(m.p.News))
+}
 
-// leftOver asks about alerts that go on although all that the sender told of have ended:
-// it may be keeping quiet about them.
-func (m *move) leftOver(e Delivered) {
+// askAboutRemainingAlerts asks Alertmanager about alerts that still fire after a delivery held only ends: it sends nothing about
+// those that are silenced or inhibited.
+func (m *move) askAboutRemainingAlerts(e Delivered) {
 	ended := !slices.ContainsFunc(e.Alerts, func(a Placed) bool { return a.Firing })
 	if m.p.Ask > 0 && ended && m.s.isAlerting() && !m.s.Gathers() {
-		m.do(AskSender{m.firing()})
+		m.addEffect(AskSender{m.listFiringFingerprints()})
 	}
 }
 
-// compare takes in how the firing alerts stand. Those that are gone have ended: at once if
-// it was time to ask or a silence is over, else when they are still gone at the next question.
-func (m *move) compare(e Asked, atOnce bool) (ended int, known, again bool) {
+// syncAlertsWithSender updates the firing alerts from Alertmanager's answer. One that it no longer lists ends at once, or else
+// when it is missing twice. It returns how many ended, whether any still fires, and whether to ask again soon.
+func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (ended int, known, again bool) {
 	for i := range m.s.Alerts {
 		a := &m.s.Alerts[i]
 		at := slices.IndexFunc(e.Muted, func(x Muted) bool { return x.Fingerprint == a.Fingerprint })
@@ -74,7 +76,7 @@ func (m *move) compare(e Asked, atOnce bool) (ended int, known, again bool) {
 				}
 			}
 			if a.AtSender != was && (at >= 0 || was == SenderSilences || was == SenderInhibits) {
-				m.edit()
+				m.editCard()
 			}
 		case atOnce || a.AtSender == SenderForgot:
 			a.Firing, a.EndsAt = false, m.now
@@ -86,8 +88,8 @@ func (m *move) compare(e Asked, atOnce bool) (ended int, known, again bool) {
 	return ended, known, again
 }
 
-// hush takes in a silence that somebody made, changed or took away in Alertmanager itself.
-func (m *move) hush(muted []Muted) {
+// syncSilence follows a silence that somebody created, changed or expired in Alertmanager itself.
+func (m *move) syncSilence(muted []Muted) {
 	var last Muted
 	for _, x := range muted {
 		if x.Until.After(last.Until) {
@@ -95,23 +97,24 @@ func (m *move) hush(muted []Muted) {
 		}
 	}
 	s := m.s.Silence
+	unmuted := last.Until.IsZero() && slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing && a.AtSender == SenderTells })
 	switch {
-	case m.s.stand(SenderSilences) && s == nil:
-		m.silenced(Silenced{By: last.By, Until: last.Until}, false)
-	case m.s.stand(SenderSilences) && last.Until.Sub(s.Until).Abs() > time.Second && last.Until.After(m.now):
+	case m.s.areAllAlerts(SenderSilences) && s == nil:
+		m.beginSilence(Silenced{By: last.By, Until: last.Until}, false)
+	case m.s.areAllAlerts(SenderSilences) && last.Until.Sub(s.Until).Abs() > time.Second && last.Until.After(m.now):
 		m.s.Silence = &Silence{By: last.By, Until: last.Until}
-		m.set(TimerSilence, last.Until)
-		m.edit()
-	case s != nil && !s.Over && !s.Local && last.Until.IsZero() && slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing && a.AtSender == SenderTells }):
+		m.setTimer(TimerSilence, last.Until)
+		m.editCard()
+	case s != nil && !s.Over && !s.Local && unmuted:
 		m.s.Silence, m.s.Timers.Silence = nil, 0
-		m.do(Say{Line: LineLoud, Silence: s})
-		m.edit()
+		m.addEffect(Say{Line: LineLoud, Silence: s})
+		m.editCard()
 	}
 }
 
-// watcherMuted lets a silence in Alertmanager hold for what only the watcher reports.
-func (m *move) watcherMuted(e Muted) {
-	at, i := SenderSilences, m.find(e.Fingerprint)
+// syncWatcherSilence lets a silence in Alertmanager hold for what only the watcher reports.
+func (m *move) syncWatcherSilence(e Muted) {
+	at, i := SenderSilences, m.findAlert(e.Fingerprint)
 	if e.Until.IsZero() {
 		at = SenderTells
 	}
@@ -119,11 +122,12 @@ func (m *move) watcherMuted(e Muted) {
 		return
 	}
 	m.s.Alerts[i].AtSender = at
-	m.hush([]Muted{e})
+	m.syncSilence([]Muted{e})
 }
 
-// stand says that every firing alert stands like this. The watcher's count only without others.
-func (s State) stand(at AtSender) bool {
+// areAllAlerts reports whether alerts fire and all have this status in Alertmanager. The watcher's alerts count only if no
+// others fire.
+func (s State) areAllAlerts(at AtSender) bool {
 	n, alerting := 0, s.isAlerting()
 	for _, a := range s.Alerts {
 		if !a.Firing || a.Watcher && alerting {
@@ -138,4 +142,4 @@ func (s State) stand(at AtSender) bool {
 }
 
 // Inhibited says that the sender keeps quiet because of another alert.
-func (s State) Inhibited() bool { return s.stand(SenderInhibits) }
+func (s State) Inhibited() bool { return s.areAllAlerts(SenderInhibits) }

@@ -17,50 +17,50 @@ type Silence struct {
 	Local bool `json:"local,omitempty"`
 }
 
-func (m *move) silenced(e Silenced, local bool) {
-	if m.s.over() || !e.Until.After(m.now) {
+func (m *move) beginSilence(e Silenced, local bool) {
+	if m.s.isOver() || !e.Until.After(m.now) {
 		return
 	}
 	m.s.Silence = &Silence{By: e.By, Until: e.Until, Local: local}
-	m.do(Say{Line: LineSilenced, Silence: m.s.Silence})
-	m.set(TimerSilence, e.Until)
-	m.edit()
+	m.addEffect(Say{Line: LineSilenced, Silence: m.s.Silence})
+	m.setTimer(TimerSilence, e.Until)
+	m.editCard()
 }
 
-// silenceDue asks whether there is anything left to be told about.
-func (m *move) silenceDue() {
+// checkAfterSilence handles the end of a silence. If alerts fired, Alertmanager is asked whether they still do.
+func (m *move) checkAfterSilence() {
 	if m.s.Silence == nil {
 		return
 	}
 	if !m.s.isAlerting() {
-		if m.s.Silence = nil; !m.s.over() {
-			m.call()
-			m.edit()
+		if m.s.Silence = nil; !m.s.isOver() {
+			m.mentionIfDue()
+			m.editCard()
 		}
 		return
 	}
 	s := *m.s.Silence
 	s.Over = true
 	m.s.Silence = &s
-	m.do(AskSender{m.firing()})
+	m.addEffect(AskSender{m.listFiringFingerprints()})
 }
 
-// silenceEnded takes away a silence whose time is up, and returns it.
-func (m *move) silenceEnded() *Silence {
+// takeExpiredSilence takes away a silence whose time is up, and returns it.
+func (m *move) takeExpiredSilence() *Silence {
 	s := m.s.Silence
 	if s == nil || !s.Over {
 		return nil
 	}
 	m.s.Silence = nil
-	m.edit()
+	m.editCard()
 	return s
 }
 
-func (m *move) retired(e Retired) {
+func (m *move) retireGroup(e Retired) {
 	if m.s.MayRetire() && m.s.RetiredBy == "" {
 		m.s.RetiredBy = e.By
-		m.do(Say{Line: LineRetired})
-		m.edit()
+		m.addEffect(Say{Line: LineRetired})
+		m.editCard()
 	}
 }
 

@@ -39,4 +39,4 @@ func (s State) Span() (from, to time.Time) {
 }
 
 // About says that the incident is about a subject, or has taken in alerts on it.
-func (s State) About(sub Subject) bool { return slices.Contains(s.all(), sub) }
+func (s State) About(sub Subject) bool { return slices.Contains(s.allSubjects(), sub) }

@@ -51,7 +51,7 @@ type Course struct {
 	// cause tells the subject.
 	UrgentFor []string `json:"urgent_for,omitempty"`
 	// Trigger and Backlog are those of its last eviction. Period is the longest of its loop, 0 without one.
-	Trigger Trigger         `json:"trigger,omitempty"`
+	Trigger diagnose.Class  `json:"trigger,omitempty"`
 	Backlog diagnose.Answer `json:"backlog,omitzero"`
 	Period  time.Duration   `json:"period,omitempty"`
 	// Stopped is when it stopped consuming, LastStopped when it was last seen so.
@@ -87,6 +87,8 @@ func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
 	return s
 }
 
+// assessGroup sets the state from the group's measured health, and from the leading finding where offsets don't show
+// the harm.
 func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 	s.State = diagnose.HealthUnknown
 	i := slices.IndexFunc(d.Health, func(h diagnose.Health) bool { return h.Subject == s.Subject.String() })
@@ -101,17 +103,18 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 		s.Whole = 2*s.Sign.Count > len(d.Partitions)
 	}
 	own := f.Subject == h.Subject && f.Class.Decides()
+	urgent := own && f.Urgency == diagnose.ActNow
+	// Harm that offsets don't show, such as a failed Connect task.
+	hiddenHarm := own && h.State != diagnose.Recovering && !f.Class.Empties() && f.Urgency.Exceeds(diagnose.UrgencyUnknown)
 	switch {
-	case s.Sign.State == diagnose.Unwell, s.loops():
+	case s.Sign.State == diagnose.Unwell, s.isLooping():
 		s.State = diagnose.Unwell
-	case s.Sign.State == diagnose.HealthUnknown && own && f.Urgency == diagnose.ActNow && !s.Evicted.IsZero():
-		s.State = diagnose.Unwell // its last consumer was evicted: no deploy, so no patience
+	case s.Sign.State == diagnose.HealthUnknown && urgent && !s.Evicted.IsZero():
+		s.State = diagnose.Unwell // its last consumer was evicted: that is no deploy to wait for
 	case s.Sign.State == diagnose.HealthUnknown, h.State == diagnose.HealthUnknown:
 		s.Pending = !s.Sign.Due.IsZero()
-	case own && f.Urgency == diagnose.ActNow && f.Class != diagnose.RollingDeploy: // never green beside a red answer
+	case (urgent || hiddenHarm) && f.Class != diagnose.RollingDeploy: // the card must not be green while its finding isn't
 		s.State = diagnose.Unwell
-	case own && h.State != diagnose.Recovering && !f.Class.Empties() && f.Class != diagnose.RollingDeploy && f.Urgency.Exceeds(diagnose.UrgencyUnknown):
-		s.State = diagnose.Unwell // harm that offsets don't show, such as a failed Connect task
 	default:
 		s.State, s.Retired = diagnose.Well, s.Sign.Kind == diagnose.SignAbandoned
 	}
@@ -123,8 +126,9 @@ func findEviction(d diagnose.Diagnosis, h diagnose.Health, t Traits) (at time.Ti
 	silent, _ := h.Sign(diagnose.SignMembersLost)
 	for _, f := range d.Findings {
 		gone := mayBe(f, diagnose.ProcessReplaced) || mayBe(f, diagnose.ProcessGone)
+		spareLeftInDeploy := t.Spare && silent.Since.IsZero() && mayBe(f, diagnose.RollingDeploy)
 		switch {
-		case f.Subject != h.Subject, t.Streams && gone, t.Spare && silent.Since.IsZero() && mayBe(f, diagnose.RollingDeploy):
+		case f.Subject != h.Subject, t.Streams && gone, spareLeftInDeploy:
 		case f.Class == diagnose.ProcessReplaced && d.HistoryFrom.IsZero(): // in samples alone, any deploy whose pods overlap looks so
 		case f.Family == diagnose.FamilyEvictionTrigger:
 			at = later(at, later(readDroppedAt(f), silent.Since))
@@ -135,6 +139,7 @@ func findEviction(d diagnose.Diagnosis, h diagnose.Health, t Traits) (at time.Ti
 	return at
 }
 
+// mayBe reports whether a finding has a class, or names it as an alternative.
 func mayBe(f diagnose.Finding, c diagnose.Class) bool {
 	return f.Class == c || slices.ContainsFunc(f.Alternatives, func(a diagnose.Alternative) bool { return a.Class == c })
 }
@@ -167,9 +172,9 @@ func (s Standing) isExcusedLater(before Standing) bool {
 // stall takes that long to show.
 const afterEviction = 2 * time.Minute
 
-// following is the standing with the course that led to it. What couldn't be measured keeps
-// the last known cause and urgency.
-func (s Standing) following(before Standing, now time.Time) Standing {
+// continueCourse adds a new measurement to the course of the one before. What couldn't be measured keeps the last known
+// cause and urgency.
+func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	c := before.Course
 	if s.isExcusedLater(before) {
 		s.State, s.Pending = diagnose.HealthUnknown, true
@@ -246,17 +251,18 @@ func (s State) Ailed() bool {
 	return slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed })
 }
 
-// record keeps a measurement, and notes what it changes for a reader.
-func (m *move) record(x Standing) {
+// recordStanding stores a subject's measurement, and notes whether it changes the card's words or needs a new mention.
+func (m *move) recordStanding(x Standing) {
 	before := m.s.standingOf(x.Cluster, x.Subject)
 	another := m.s.Gathers() || x.Subject != m.s.leadSubject()
 	if another && before.HasRecovered() && (!m.s.hasActed() || before.hasLongRecovered(m.now)) {
 		before.Course.Urgent = false // its next outage is news
 	}
-	x = x.following(before, m.now)
+	x = x.continueCourse(before, m.now)
 	m.reworded = m.reworded || x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind)
-	elsewhere := before.Course.Ailed && x.Cause != before.Cause && len(x.Course.UrgentFor) > len(before.Course.UrgentFor)
-	if another && x.Course.Urgent && !before.Course.Urgent || elsewhere {
+	anotherTurnedUrgent := another && x.Course.Urgent && !before.Course.Urgent
+	newUrgentCause := before.Course.Ailed && x.Cause != before.Cause && len(x.Course.UrgentFor) > len(before.Course.UrgentFor)
+	if anotherTurnedUrgent || newUrgentCause {
 		m.newlyUrgent = true
 		m.untold = m.untold || m.s.Gathers() || x.Course.Stopped.After(m.s.Called) && m.now.Sub(m.s.Called) > sameEviction
 	}

@@ -133,7 +133,7 @@ func (a Alert) IsOwn() bool { return a.Watcher || strings.Contains(a.Expression,
 const WorstRank = 3
 
 // Rank orders alerts by severity; the highest is the worst.
-func (a Alert) Rank() int { return rank(a.Severity) }
+func (a Alert) Rank() int { return rankSeverity(a.Severity) }
 
 // LostMembers says that the alert is about a group that lost members.
 func (a Alert) LostMembers() bool {
@@ -160,9 +160,9 @@ func verdictOf(d diagnose.Diagnosis, now time.Time) Verdict {
 	return v
 }
 
-// about reports whether two verdicts are about one subject, so that the second
+// sharesSubject reports whether two verdicts are about one subject, so that the second
 // replaces the first. One that decided nothing has no subject of its own.
-func (v Verdict) about(now Verdict) bool {
+func (v Verdict) sharesSubject(now Verdict) bool {
 	return v.Subject == now.Subject || !v.Class.Decides() || !now.Class.Decides()
 }
 
@@ -259,7 +259,7 @@ type Timers struct {
 	Last    int64 `json:"last,omitempty"`
 }
 
-// Over bounds: what an incident keeps.
+// Bounds on what an incident keeps.
 const (
 	maxAlerts  = 2000
 	maxHistory = 50
@@ -274,7 +274,7 @@ const (
 //
 // Deprecated: an incident stays open while its trouble lasts; see [State.IsAiling].
 func (s State) Still() bool {
-	return s.over() && !s.Over && s.Diagnosis != nil && s.Diagnosis.Primary().Class.Decides() && s.Diagnosis.At.After(s.Ended)
+	return s.isOver() && !s.Over && s.Diagnosis != nil && s.Diagnosis.Primary().Class.Decides() && s.Diagnosis.At.After(s.Ended)
 }
 
 func (s State) clone() State {
@@ -289,8 +289,8 @@ func (s State) clone() State {
 	return s
 }
 
-// Over reports whether the incident is not firing any more as far as is known.
-func (s State) over() bool { return s.Phase == Resolved || s.Phase == Closed }
+// isOver reports whether the incident is resolved or closed.
+func (s State) isOver() bool { return s.Phase == Resolved || s.Phase == Closed }
 
 // Counts returns how many alerts of the current occurrence fire and how many
 // were resolved.
@@ -326,7 +326,7 @@ func (s State) DoneSteps() []string {
 // lost members, because no alert names one.
 func (s State) Target() (t diagnose.Target, scan bool) {
 	t.Cluster = s.Cluster
-	subjects, topics := s.subjects()
+	subjects, topics := s.listAlertSubjects()
 	if s.Lead.Kind == SubjectGroup && !s.asksCoordinatorAgain() {
 		if t.Group = s.Lead.Name; len(topics) == 1 && subjects[0] == s.Lead {
 			t.Topic = topics[0]
@@ -362,8 +362,8 @@ func (s State) Target() (t diagnose.Target, scan bool) {
 // asksCoordinatorAgain reports whether only alerts that name no group outlive the group's
 // trouble: by now they may be about another one.
 func (s State) asksCoordinatorAgain() bool {
-	subjects, _ := s.subjects()
-	return s.hasRecovered() && !s.isOnlyEchoed() && !slices.ContainsFunc(subjects, func(x Subject) bool { return x.Kind == SubjectGroup })
+	subjects, _ := s.listAlertSubjects()
+	return s.hasRecovered() && !s.hasOnlyOwnAlerts() && !slices.ContainsFunc(subjects, func(x Subject) bool { return x.Kind == SubjectGroup })
 }
 
 // spansBrokers reports whether a restart or a full cache was found on several brokers.
@@ -381,9 +381,9 @@ func brokerID(name string) *int32 {
 	return &id
 }
 
-// subjects lists those of the firing alerts that opened the incident, in the
+// listAlertSubjects lists those of the firing alerts that opened the incident, in the
 // order in which they came, or all when none fires; and the first's topics.
-func (s State) subjects() (out []Subject, topics []string) {
+func (s State) listAlertSubjects() (out []Subject, topics []string) {
 	for _, a := range s.Alerts {
 		if !a.Firing || a.Joined && (a.Subject.Kind == SubjectGroup || s.Lead.Kind != SubjectGroup) {
 			continue
@@ -399,37 +399,37 @@ func (s State) subjects() (out []Subject, topics []string) {
 		return s.Subjects, nil
 	}
 	for i, sub := range out {
-		if id := s.resolved(sub); id != nil {
+		if id := s.findBrokerOfInstance(sub); id != nil {
 			out[i] = Broker(*id)
 		}
 	}
 	return out, topics
 }
 
-// resolved returns the broker id of an instance that a diagnosis has named.
-func (s State) resolved(sub Subject) *int32 {
+// findBrokerOfInstance returns the broker id of an instance that a diagnosis has named.
+func (s State) findBrokerOfInstance(sub Subject) *int32 {
 	if sub.Kind != SubjectInstance || s.Diagnosis == nil || len(s.Subjects) > 2 {
 		return nil
 	}
 	return s.Diagnosis.Target.Broker
 }
 
-// unresolved is the instance that the incident is about, "" when it is about
+// findUnresolvedInstance is the instance that the incident is about, "" when it is about
 // something else or the instance is known to be a broker.
-func (s State) unresolved() string {
+func (s State) findUnresolvedInstance() string {
 	target, _ := s.Target()
-	if subjects, _ := s.subjects(); len(subjects) > 0 && subjects[0].Kind == SubjectInstance && target.Group == "" {
+	if subjects, _ := s.listAlertSubjects(); len(subjects) > 0 && subjects[0].Kind == SubjectInstance && target.Group == "" {
 		return subjects[0].Name
 	}
 	return ""
 }
 
-// trigger is the alert that a diagnosis is told about: one that fires before those that
-// have ended, and the incident's own before those that joined it, then the most severe.
-func (s State) trigger() *diagnose.Trigger {
+// pickTriggerAlert returns the alert that a diagnosis is told about. A firing alert goes before an ended one, the incident's
+// own before one that joined, and then the most severe.
+func (s State) pickTriggerAlert() *diagnose.Trigger {
 	alerts := slices.Clone(s.Alerts)
 	slices.SortStableFunc(alerts, func(a, b Alert) int { return b.Rank() - a.Rank() })
-	subjects, _ := s.subjects()
+	subjects, _ := s.listAlertSubjects()
 	target, _ := s.Target()
 	for _, want := range []struct{ firing, joined bool }{{true, false}, {true, true}, {false, false}} {
 		for _, a := range alerts {
@@ -449,8 +449,8 @@ func (s State) trigger() *diagnose.Trigger {
 	return nil
 }
 
-// rank orders the severities that rules use.
-func rank(severity string) int {
+// rankSeverity orders the severities that rules use.
+func rankSeverity(severity string) int {
 	switch severity {
 	case "critical", "crit", "page", "pager", "paging", "emergency", "disaster", "fatal", "alert", "urgent", "blocker", "severe", "major", "high", "error",
 		"p0", "p1", "s0", "s1", "sev0", "sev1", "sev-0", "sev-1":

@@ -17,48 +17,48 @@ func New(id, cluster string, kind Kind) State {
 func (p Policy) Step(s State, e Event, now time.Time) (State, []Effect) {
 	m := &move{p: p, s: s.clone(), now: now}
 	if s.Phase == Closed {
-		m.closed(e)
+		m.ignoreAlerts(e)
 		return m.s, m.out
 	}
 	m.adoptStored()
 	switch e := e.(type) {
 	case Delivered:
-		m.delivered(e)
+		m.applyDelivery(e)
 	case MovedOut:
-		m.movedOut(e)
+		m.removeAlert(e)
 	case Diagnosed:
-		m.examined(Examined{Diagnosed: e})
+		m.applyDiagnosis(Examined{Diagnosed: e})
 	case Examined:
-		m.examined(e)
+		m.applyDiagnosis(e)
 	case Retired:
-		m.retired(e)
+		m.retireGroup(e)
 	case WatcherMuted:
-		m.watcherMuted(e.Muted)
+		m.syncWatcherSilence(e.Muted)
 	case LookFailed:
-		m.lookFailed(e)
+		m.applyFailedLook(e)
 	case TimerDue:
-		m.timer(e)
+		m.fireTimer(e)
 	case Asked:
-		m.asked(e)
+		m.applySenderAnswer(e)
 	case Acknowledged:
-		m.acknowledged(e)
+		m.acknowledge(e)
 	case Released:
-		m.released()
+		m.releaseAcknowledgement()
 	case Silenced:
-		m.silenced(e, !m.s.isAlerting())
+		m.beginSilence(e, !m.s.isAlerting())
 	case Corrected:
-		m.corrected(e)
+		m.recordCorrection(e)
 	case LookAsked:
 		if m.s.Edited = (time.Time{}); !m.s.Looking {
 			m.requestDiagnosis()
 		}
 	case StepDone:
-		m.stepDone(e)
+		m.recordStep(e)
 	}
 	return m.s, m.out
 }
 
-// move is one step in the making.
+// move holds the state and the effects while one event is applied.
 type move struct {
 	p   Policy
 	s   State
@@ -69,13 +69,13 @@ type move struct {
 	reworded, newlyUrgent, untold bool
 }
 
-func (m *move) do(e Effect) { m.out = append(m.out, e) }
+func (m *move) addEffect(e Effect) { m.out = append(m.out, e) }
 
-// edit asks for one edit however many things changed.
-func (m *move) edit() {
+// editCard asks for one edit of the card, however many things changed.
+func (m *move) editCard() {
 	m.s.Edited = m.now
 	if !slices.Contains(m.out, Effect(EditRoot{})) && !slices.Contains(m.out, Effect(OpenRoot{})) {
-		m.do(EditRoot{})
+		m.addEffect(EditRoot{})
 	}
 }
 
@@ -90,37 +90,41 @@ type changes struct {
 	repeat bool
 }
 
-func (m *move) delivered(e Delivered) {
+func (m *move) applyDelivery(e Delivered) {
 	c := changes{repeat: e.Repeat, alerting: m.s.isAlerting()}
 	if m.s.Phase == "" {
 		c.opened = 1
 		m.s.Opened, m.s.Since, m.s.Occurrence = m.now, m.now, 1
-	} else if i := slices.IndexFunc(e.Alerts, func(a Placed) bool { return m.s.firesAnew(a.Alert) }); i >= 0 && m.s.over() {
-		m.wake(e.Alerts[i].Alert)
+	} else if i := slices.IndexFunc(e.Alerts, func(a Placed) bool { return m.s.firesAnew(a.Alert) }); i >= 0 && m.s.isOver() {
+		m.wakeForAlert(e.Alerts[i].Alert)
 		c.reopened = true
 	}
 	for _, a := range e.Alerts {
-		m.alert(a, &c)
+		m.applyAlert(a, &c)
 	}
-	if e.GroupKey != "" && !slices.Contains(m.s.GroupKeys, e.GroupKey) && len(m.s.GroupKeys) < maxKeys {
-		m.s.GroupKeys = append(m.s.GroupKeys, e.GroupKey)
-	}
+	m.addGroupKey(e.GroupKey)
 	if e.Truncated != m.s.Truncated && e.Truncated > 0 {
 		m.s.Truncated, c.text = e.Truncated, true
 	}
 	m.s.LastNews = m.now
 	c.news = true
-	m.settle(c)
-	m.leftOver(e)
+	m.settlePhase(c)
+	m.askAboutRemainingAlerts(e)
 }
 
-func (m *move) find(fingerprint string) int {
+func (m *move) addGroupKey(key string) {
+	if key != "" && !slices.Contains(m.s.GroupKeys, key) && len(m.s.GroupKeys) < maxKeys {
+		m.s.GroupKeys = append(m.s.GroupKeys, key)
+	}
+}
+
+func (m *move) findAlert(fingerprint string) int {
 	return slices.IndexFunc(m.s.Alerts, func(a Alert) bool { return a.Fingerprint == fingerprint })
 }
 
-func (m *move) alert(a Placed, c *changes) {
-	i := m.find(a.Fingerprint)
-	decide := func(d Decision, r Reason) { m.do(Decided{a.Fingerprint, a.Name, d, r}) }
+func (m *move) applyAlert(a Placed, c *changes) {
+	i := m.findAlert(a.Fingerprint)
+	decide := func(d Decision, r Reason) { m.addEffect(Decided{a.Fingerprint, a.Name, d, r}) }
 	switch {
 	case i < 0 && !a.Firing:
 		decide(Ignored, WhyNeverFired)
@@ -128,18 +132,18 @@ func (m *move) alert(a Placed, c *changes) {
 		m.s.Truncated++
 		decide(Dropped, WhyOverLimit)
 	case i < 0:
-		m.add(a, c)
+		m.addAlert(a, c)
 		if c.opened > 0 {
 			decide(Opened, a.Why)
 		} else {
 			decide(JoinedIt, a.Why)
 		}
 	default:
-		decide(m.known(i, a.Alert, c))
+		decide(m.updateAlert(i, a.Alert, c))
 	}
 }
 
-func (m *move) add(a Placed, c *changes) {
+func (m *move) addAlert(a Placed, c *changes) {
 	c.added++
 	in := a.Alert
 	in.First, in.LastSeen, in.Occurrence, in.EndsAt = in.Summary, m.now, m.s.Occurrence, time.Time{}
@@ -161,22 +165,22 @@ func (m *move) add(a Placed, c *changes) {
 	}
 }
 
-// settle works out the phase after a change, and what to say about it.
-func (m *move) settle(c changes) {
+// settlePhase sets the phase after alerts have changed, and asks for the edit and the diagnosis that follow from it.
+func (m *move) settlePhase(c changes) {
 	switch {
 	case c.opened > 0:
-		m.open()
+		m.openIncident()
 		return
-	case m.s.over():
+	case m.s.isOver():
 		return
 	case m.mayEnd():
-		m.resolve()
+		m.resolveIncident()
 		return
 	}
 	if m.s.Phase == Unknown && c.news {
 		m.s.Timers.Close = 0
-		m.do(Say{Line: LineNewsAgain})
-		m.edit()
+		m.addEffect(Say{Line: LineNewsAgain})
+		m.editCard()
 	}
 	m.s.Phase = Firing
 	if firing, done := m.s.Counts(); firing > 0 && done > 0 {
@@ -184,9 +188,9 @@ func (m *move) settle(c changes) {
 	}
 	if m.s.Hidden && m.s.isAlerting() {
 		m.s.Hidden = false
-		m.do(OpenRoot{})
+		m.addEffect(OpenRoot{})
 	}
-	m.severity()
+	m.announceHigherSeverity()
 	switch {
 	case c.reopened:
 		m.requestDiagnosis()
@@ -194,29 +198,29 @@ func (m *move) settle(c changes) {
 		m.lookBy(m.now)
 	}
 	if c.added+c.refired > 0 && !c.alerting || c.reopened {
-		m.nextNews()
+		m.scheduleSenderCheck()
 	}
 	if (c.added+c.refired+c.resolved > 0 || c.text) && !m.s.Waking {
-		m.edit()
+		m.editCard()
 	}
 }
 
-func (m *move) open() {
+func (m *move) openIncident() {
 	if !slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing }) {
 		return
 	}
 	m.s.Phase = Firing
-	m.s.Peak, _ = m.peak()
+	m.s.Peak, _ = m.findPeakSeverity()
 	if m.s.Hidden = !m.s.isAlerting() && !m.s.Gathers(); !m.s.Hidden {
-		m.do(OpenRoot{})
+		m.addEffect(OpenRoot{})
 	}
 	m.requestDiagnosis()
-	m.nextNews()
+	m.scheduleSenderCheck()
 }
 
-func (m *move) peak() (top int, severity string) {
+func (m *move) findPeakSeverity() (top int, severity string) {
 	for _, a := range m.s.Alerts {
-		if r := rank(a.Severity); a.Firing && !a.Watcher && r > top {
+		if r := rankSeverity(a.Severity); a.Firing && !a.Watcher && r > top {
 			top, severity = r, a.Severity
 		}
 	}
@@ -239,9 +243,9 @@ func (m *move) requestDiagnosis() {
 	if t.Group != "" && !m.s.Gathers() {
 		m.s.Lead = Subject{SubjectGroup, t.Group}
 	}
-	m.do(Look{
+	m.addEffect(Look{
 		Seq:     m.s.LookSeq,
-		Request: diagnose.Request{Target: t, Trigger: m.s.trigger(), Scan: scan, Unresolved: m.s.unresolved()},
+		Request: diagnose.Request{Target: t, Trigger: m.s.pickTriggerAlert(), Scan: scan, Unresolved: m.s.findUnresolvedInstance()},
 		First:   m.s.Diagnosis == nil && !m.s.Gathers() || m.s.Waking,
 	})
 }
@@ -260,7 +264,7 @@ func (m *move) lookBy(at time.Time) {
 		return
 	}
 	if m.s.NextLook.IsZero() || at.Before(m.s.NextLook) {
-		m.set(TimerLook, at)
+		m.setTimer(TimerLook, at)
 	}
 }
 
@@ -271,7 +275,7 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
-func (m *move) set(k TimerKind, at time.Time) {
+func (m *move) setTimer(k TimerKind, at time.Time) {
 	m.s.Timers.Last++
 	n := m.s.Timers.Last
 	switch k {
@@ -284,19 +288,19 @@ func (m *move) set(k TimerKind, at time.Time) {
 	case TimerSilence:
 		m.s.Timers.Silence = n
 	}
-	m.do(SetTimer{k, n, at})
+	m.addEffect(SetTimer{k, n, at})
 }
 
-func (m *move) lookFailed(e LookFailed) {
+func (m *move) applyFailedLook(e LookFailed) {
 	if e.Seq <= m.s.SeenSeq {
 		return
 	}
-	m.lookEnded(e.Seq)
+	m.endLook(e.Seq)
 	if m.s.Waking && m.s.isAlerting() {
-		m.reopen()
+		m.reopenUndiagnosed()
 	}
 	if m.s.Diagnosis == nil && m.s.Trouble == "" && !m.s.Gathers() {
-		m.do(Say{Line: LineTrouble, Trouble: e.Trouble, Late: true})
+		m.addEffect(Say{Line: LineTrouble, Trouble: e.Trouble, Late: true})
 	}
 	m.s.Trouble, m.s.Waking = e.Trouble, false
 	measured := m.s.Since
@@ -304,17 +308,17 @@ func (m *move) lookFailed(e LookFailed) {
 		m.s.Standings[i].Course.Wells, m.s.Standings[i].Pending, measured = 0, false, later(measured, x.At)
 	}
 	if !m.s.isAlerting() && m.now.Sub(measured) > m.p.Reopen { // such as a cluster that is no longer configured
-		m.close()
+		m.closeIncident()
 		return
 	}
-	m.edit()
-	if !m.s.over() && m.mayEnd() {
-		m.resolve()
+	m.editCard()
+	if !m.s.isOver() && m.mayEnd() {
+		m.resolveIncident()
 	}
-	m.after(0)
+	m.scheduleNextLook(0)
 }
 
-func (m *move) lookEnded(seq int64) {
+func (m *move) endLook(seq int64) {
 	m.s.SeenSeq = seq
 	if seq == m.s.LookSeq {
 		m.s.Looking = false
@@ -322,8 +326,8 @@ func (m *move) lookEnded(seq int64) {
 	m.s.LastLook = m.now
 }
 
-// name keeps the broker id that a diagnosis found for an instance.
-func (m *move) name(id *int32) {
+// addBrokerOfInstance keeps the broker id that a diagnosis found for an instance.
+func (m *move) addBrokerOfInstance(id *int32) {
 	if id == nil || len(m.s.Subjects) != 1 || m.s.Subjects[0].Kind != SubjectInstance {
 		return
 	}
@@ -332,8 +336,8 @@ func (m *move) name(id *int32) {
 	}
 }
 
-// after looks again at once when something happened meanwhile.
-func (m *move) after(soon int) {
+// scheduleNextLook schedules the next diagnosis: at once if one was asked for while the last ran.
+func (m *move) scheduleNextLook(soon int) {
 	switch {
 	case m.s.Looking:
 	case m.s.Again:
@@ -344,11 +348,11 @@ func (m *move) after(soon int) {
 	}
 }
 
-// planLook sets the next look after one that ended. soon is the diagnosis's
-// own wish in seconds, 0 = none.
+// planLook sets the timer for the next diagnosis to the earliest of the schedule, a step's check, a mention, the next
+// health check, and soon: the seconds that the last diagnosis asked for, 0 = none.
 func (m *move) planLook(soon int) {
 	check := m.s.CheckBy()
-	if m.s.over() && !m.followUp() && check.IsZero() {
+	if m.s.isOver() && !m.needsFollowUp() && check.IsZero() {
 		m.s.Timers.Look, m.s.NextLook = 0, time.Time{}
 		return
 	}
@@ -356,7 +360,7 @@ func (m *move) planLook(soon int) {
 	if !check.IsZero() && check.Before(at) {
 		at = later(check, m.now.Add(m.p.MinGap))
 	}
-	if again, wanted := m.callAt(); wanted && again.Before(at) {
+	if again, wanted := m.findNextMention(); wanted && again.Before(at) {
 		at = later(again, m.now.Add(m.p.MinGap))
 	}
 	for _, wait := range []time.Duration{time.Duration(soon) * time.Second, m.s.healthDue()} {
@@ -364,7 +368,7 @@ func (m *move) planLook(soon int) {
 			at = wish
 		}
 	}
-	m.set(TimerLook, at)
+	m.setTimer(TimerLook, at)
 }
 
 // healthDue is how soon health has to be measured again, 0 where nothing depends on it.
@@ -375,7 +379,7 @@ func (s State) healthDue() time.Duration {
 		return time.Second
 	case s.IsAiling() && slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed && x.State == diagnose.Well && !x.HasRecovered() }):
 		return confirming
-	case s.Ailed() && !s.over(), s.Fix.isPending(), s.LeadStanding().Pending, s.hasUnmeasuredEcho():
+	case s.Ailed() && !s.isOver(), s.Fix.isPending(), s.LeadStanding().Pending, s.hasOwnAlertOnUnmeasured():
 		return ailing
 	}
 	return 0

@@ -425,7 +425,7 @@ func TestTriggerSaysWhetherTheAlertHasEnded(t *testing.T) {
 		{[]Alert{ended, joined}, diagnose.Trigger{AlertName: "Joined"}},
 		{[]Alert{ended}, diagnose.Trigger{AlertName: "Ended", EndsAt: end, Expression: "a > 1"}},
 	} {
-		if got := (State{Alerts: tc.alerts}).trigger(); !reflect.DeepEqual(*got, tc.want) {
+		if got := (State{Alerts: tc.alerts}).pickTriggerAlert(); !reflect.DeepEqual(*got, tc.want) {
 			t.Errorf("got %+v, want %+v", *got, tc.want)
 		}
 	}

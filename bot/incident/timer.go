@@ -7,24 +7,25 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-func (m *move) timer(e TimerDue) {
+func (m *move) fireTimer(e TimerDue) {
 	switch {
 	case e.Timer == TimerLook && e.Seq == m.s.Timers.Look:
 		m.s.Timers.Look, m.s.NextLook = 0, time.Time{}
 		m.requestDiagnosis()
 	case e.Timer == TimerNews && e.Seq == m.s.Timers.News:
 		m.s.Timers.News = 0
-		m.newsDue()
+		m.askSenderIfDue()
 	case e.Timer == TimerClose && e.Seq == m.s.Timers.Close:
-		m.close()
+		m.closeIncident()
 	case e.Timer == TimerSilence && e.Seq == m.s.Timers.Silence:
 		m.s.Timers.Silence = 0
-		m.silenceDue()
+		m.checkAfterSilence()
 	}
 }
 
-// followUp reports whether an ended incident still has something to learn.
-func (m *move) followUp() bool {
+// needsFollowUp reports whether a resolved incident needs another diagnosis: to confirm a fix or a provisional verdict, or
+// to see whether its cause has gone.
+func (m *move) needsFollowUp() bool {
 	if m.s.Phase == Resolved && m.s.Fix.isPending() && m.now.Sub(m.s.Ended) < m.p.Confirm {
 		return true
 	}
@@ -35,18 +36,18 @@ func (m *move) followUp() bool {
 	return !m.s.LastLook.After(m.s.Ended) || m.s.Diagnosis.Primary().Confidence == diagnose.Provisional
 }
 
-func (m *move) newsDue() {
+func (m *move) askSenderIfDue() {
 	if !m.s.isAlerting() {
 		return
 	}
 	if due := m.s.LastNews.Add(m.p.News); m.now.Before(due) && m.p.Ask == 0 {
-		m.set(TimerNews, due)
+		m.setTimer(TimerNews, due)
 		return
 	}
-	m.do(AskSender{m.firing()})
+	m.addEffect(AskSender{m.listFiringFingerprints()})
 }
 
-func (m *move) firing() []string {
+func (m *move) listFiringFingerprints() []string {
 	var fps []string
 	for _, a := range m.s.Alerts {
 		if a.Firing && !a.Watcher {
@@ -56,60 +57,62 @@ func (m *move) firing() []string {
 	return fps
 }
 
-func (m *move) asked(e Asked) {
-	silence := m.silenceEnded()
+// applySenderAnswer applies Alertmanager's answer to whether the alerts still fire.
+func (m *move) applySenderAnswer(e Asked) {
+	silence := m.takeExpiredSilence()
 	e.Known = e.Known && slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing && !a.Grafana })
 	switch {
 	case !m.s.isAlerting():
 		return
 	case !e.Known && silence != nil:
-		m.do(Say{Line: LineBlind, Silence: silence})
-		m.nextNews()
+		m.addEffect(Say{Line: LineBlind, Silence: silence})
+		m.scheduleSenderCheck()
 		return
-	case !e.Known && (!m.overdue() || m.s.IsAiling()):
-		m.nextNews()
+	case !e.Known && (!m.isRepeatOverdue() || m.s.IsAiling()):
+		m.scheduleSenderCheck()
 		return
 	case !e.Known:
-		m.unknown()
+		m.markUnknown()
 		return
 	}
-	atOnce := silence != nil || m.overdue()
-	ended, known, again := m.compare(e, atOnce)
+	atOnce := silence != nil || m.isRepeatOverdue()
+	ended, known, again := m.syncAlertsWithSender(e, atOnce)
 	if known || atOnce {
 		m.s.LastNews = m.now
 	}
-	m.settle(changes{resolved: ended, news: known, alerting: true})
-	if m.s.over() {
+	m.settlePhase(changes{resolved: ended, news: known, alerting: true})
+	if m.s.isOver() {
 		if silence != nil { // whoever made it has acted
-			m.tellOver()
+			m.replyOverOnce()
 		}
 		return
 	}
-	m.nextNews()
+	m.scheduleSenderCheck()
 	if again {
-		m.set(TimerNews, m.now.Add(askTwice))
+		m.setTimer(TimerNews, m.now.Add(askTwice))
 	}
-	m.hush(e.Muted)
+	m.syncSilence(e.Muted)
 	if silence != nil && m.s.Silence == nil {
-		m.do(Say{Line: LineLoud, Silence: silence})
+		m.addEffect(Say{Line: LineLoud, Silence: silence})
 	}
 }
 
-// unknown: it is not green, and it is not known to be red either.
-func (m *move) unknown() {
+// markUnknown marks an incident whose alerts were neither repeated nor resolved, and about which Alertmanager can't be
+// asked.
+func (m *move) markUnknown() {
 	if m.s.Phase != Unknown {
 		m.s.Phase = Unknown
-		m.do(Say{Line: LineUnknown, Lasted: m.now.Sub(m.s.LastNews)})
-		m.set(TimerClose, m.now.Add(m.p.Reopen))
-		m.edit()
+		m.addEffect(Say{Line: LineUnknown, Lasted: m.now.Sub(m.s.LastNews)})
+		m.setTimer(TimerClose, m.now.Add(m.p.Reopen))
+		m.editCard()
 	}
-	m.nextNews()
+	m.scheduleSenderCheck()
 }
 
-func (m *move) close() {
+func (m *move) closeIncident() {
 	m.s.Phase, m.s.ClosedAt = Closed, m.now
 	m.s.Looking, m.s.Again = false, false
 	m.s.Timers = Timers{Last: m.s.Timers.Last}
 	m.s.NextLook = time.Time{}
-	m.edit()
+	m.editCard()
 }

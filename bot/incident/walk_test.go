@@ -160,10 +160,10 @@ func (w *walker) check(seed uint64) {
 	if w.s.Phase != Closed && w.s.Looking != (len(w.looks) > 0) {
 		t.Fatalf("seed %d: looking %v with %d looks under way", seed, w.s.Looking, len(w.looks))
 	}
-	if w.s.Phase != Closed && !w.s.over() && !w.s.Looking && w.s.Timers.Look == 0 {
+	if w.s.Phase != Closed && !w.s.isOver() && !w.s.Looking && w.s.Timers.Look == 0 {
 		t.Fatalf("seed %d: phase %s and nobody will look again", seed, w.s.Phase)
 	}
-	if firing > 0 && !w.s.over() && w.asking == nil && w.s.Timers.News == 0 {
+	if firing > 0 && !w.s.isOver() && w.asking == nil && w.s.Timers.News == 0 {
 		t.Fatalf("seed %d: phase %s and nobody will miss news", seed, w.s.Phase)
 	}
 	if (w.s.Phase == Resolved || w.s.Phase == Unknown) && w.s.Timers.Close == 0 {
