@@ -315,10 +315,10 @@ func TestStories(t *testing.T) {
 			{3 * m, TimerDue{TimerLook, 4}, "look#3", Resolved},
 			{3*m + s, Diagnosed{3, madeAt(diagnose.Quiet, 3*m), []string{"restart"}, ""}, "say:step edit", Resolved},
 		},
-		"a step that doesn't apply any more is skipped, and whoever is on it is told": {
+		"a step that doesn't apply any more leaves the card without a reply": {
 			opening, verdict,
 			{3 * s, Acknowledged{By: "ana"}, "edit", Firing},
-			{1 * m, Diagnosed{2, burst(diagnose.Provisional), nil, "Take a thread dump"}, "say:skipped details edit look@3m0s", Firing},
+			{1 * m, Diagnosed{2, burst(diagnose.Provisional), nil, "Take a thread dump"}, "details edit look@3m0s", Firing},
 		},
 		"a step that changed nothing in its time is said to": {
 			opening, verdict,
