@@ -14,7 +14,6 @@ import (
 // series is one time series with its raw samples.
 type series struct {
 	name   string // as PromQL writes it
-	metric model.Metric
 	points []model.SamplePair
 }
 
@@ -39,7 +38,7 @@ func (c *Cluster) raw(ctx context.Context, selector string, from, to time.Time) 
 	}
 	var out []series
 	for _, s := range m {
-		out = append(out, series{name: s.Metric.String(), metric: s.Metric, points: s.Values})
+		out = append(out, series{name: s.Metric.String(), points: s.Values})
 	}
 	sort.Slice(out, func(i, j int) bool { return out[i].name < out[j].name })
 	return out, nil

@@ -44,7 +44,6 @@ type ResponseOptions struct {
 type Responder struct {
 	client  *http.Client
 	host    string
-	log     *slog.Logger
 	metrics *Metrics
 	natives natives
 
@@ -60,11 +59,11 @@ type responseURL struct {
 }
 
 // NewResponder makes a responder; metrics may be nil.
-func NewResponder(cfg Config, log *slog.Logger, metrics *Metrics) *Responder {
+func NewResponder(cfg Config, _ *slog.Logger, metrics *Metrics) *Responder {
 	if metrics == nil {
 		metrics = NewMetrics(nil)
 	}
-	return &Responder{client: cfg.httpClient(), host: ownHost(cfg), log: log, metrics: metrics, urls: map[string]*responseURL{}}
+	return &Responder{client: cfg.httpClient(), host: ownHost(cfg), metrics: metrics, urls: map[string]*responseURL{}}
 }
 
 // Respond sends m to the URL. ErrGone says that the URL is used up (five uses,

@@ -16,8 +16,6 @@ type Trail map[diagnose.TopicPartition][]Step
 
 // Step is one commit.
 type Step struct {
-	// record is the commit's own place in the offsets topic.
-	record int64
 	At     time.Time
 	Offset int64
 }
@@ -67,7 +65,7 @@ func (d *Decoder) Trail(group string) Trail {
 	for p, commits := range kept {
 		steps := make([]Step, 0, len(commits))
 		for _, c := range slices.Backward(commits) {
-			steps = append(steps, Step{c.record, c.at(), c.offset})
+			steps = append(steps, Step{c.at(), c.offset})
 		}
 		out[g.commits.partitions[p].TopicPartition] = steps
 	}

@@ -82,11 +82,10 @@ const (
 
 // Double is the server. Make one with [New] or [Start].
 type Double struct {
-	opts  Options
-	lim   Limits
-	app   app
-	mux   *http.ServeMux
-	start time.Time
+	opts Options
+	lim  Limits
+	app  app
+	mux  *http.ServeMux
 
 	mu       sync.Mutex
 	channels map[string]*channel
@@ -125,8 +124,8 @@ func New(o Options) (*Double, error) {
 		uploads: map[string]*upload{}, channels: map[string]*channel{}, users: map[string]User{},
 		calls: map[string][]time.Time{}, posts: map[string]time.Time{}, paused: map[string]time.Time{},
 		links: map[string]*responseLink{}, triggers: map[string]*trigger{}, modals: map[string]*Modal{}, audit: map[string]bool{}, serial: map[string]int{},
-		changed: make(chan struct{}), start: time.Now(),
-		sock: sockets{tickets: map[string]bool{}, pending: map[string]*Delivery{}},
+		changed: make(chan struct{}),
+		sock:    sockets{tickets: map[string]bool{}, pending: map[string]*Delivery{}},
 	}
 	if o.Limits != nil {
 		d.lim = *o.Limits

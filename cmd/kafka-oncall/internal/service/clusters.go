@@ -23,7 +23,6 @@ import (
 type Clusters struct {
 	byName map[string]*cluster
 	names  []string
-	log    *slog.Logger
 }
 
 // cluster is one cluster with its clients.
@@ -48,7 +47,7 @@ const firstRead = 10 * time.Second
 
 // OpenClusters builds the clients; nothing connects yet.
 func OpenClusters(cfg config.Config, registry prometheus.Registerer, log *slog.Logger, now func() time.Time) (*Clusters, error) {
-	s := &Clusters{byName: map[string]*cluster{}, log: log}
+	s := &Clusters{byName: map[string]*cluster{}}
 	for _, c := range cfg.Clusters {
 		one, err := openCluster(c, registry, log, now)
 		if err != nil {

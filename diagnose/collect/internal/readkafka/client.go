@@ -32,7 +32,6 @@ type Client struct {
 	// dialTimeout bounds one connection attempt.
 	dialTimeout time.Duration
 	dialer      func(ctx context.Context, network, host string) (net.Conn, error)
-	log         *slog.Logger
 	// stranger makes a client of one server that does not log in, see Hello.
 	stranger func(server string, other bool) (*kgo.Client, error)
 
@@ -115,7 +114,7 @@ func New(cfg Config, log *slog.Logger, o Options) (*Client, error) {
 		}
 		return kgo.NewClient(opts...)
 	}
-	return &Client{cl: cl, aside: aside, timeout: cfg.RequestTimeout, dialTimeout: cfg.DialTimeout, dialer: o.Dialer, log: log, stranger: stranger, versions: map[int32]brokerVersions{}}, nil
+	return &Client{cl: cl, aside: aside, timeout: cfg.RequestTimeout, dialTimeout: cfg.DialTimeout, dialer: o.Dialer, stranger: stranger, versions: map[int32]brokerVersions{}}, nil
 }
 
 func options(cfg Config, log *slog.Logger, o Options) ([]kgo.Opt, error) {

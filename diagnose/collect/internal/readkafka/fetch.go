@@ -24,15 +24,14 @@ type FetchSpec struct {
 
 // Fetched is what a fetch brought for one partition.
 type Fetched struct {
-	Partition int32
 	// batches are the whole record batches of the answer, as sent.
 	batches [][]byte
 	// Next is the offset to continue at.
 	Next int64
-	// End is the high watermark, Start the first offset in the log.
-	End, Start int64
-	Bytes      int
-	Err        error
+	// Start is the first offset in the log.
+	Start int64
+	Bytes int
+	Err   error
 }
 
 // Fetch reads records once. It waits for nothing: an empty answer means the
@@ -73,7 +72,7 @@ func (s FetchSpec) request() *kmsg.FetchRequest {
 
 func (s FetchSpec) decode(p *kmsg.FetchResponseTopicPartition) Fetched {
 	f := Fetched{
-		Partition: p.Partition, Next: s.Offsets[p.Partition], End: p.HighWatermark, Start: p.LogStartOffset,
+		Next: s.Offsets[p.Partition], Start: p.LogStartOffset,
 		Bytes: len(p.RecordBatches),
 	}
 	if err := codeErr(p.ErrorCode); err != nil {
