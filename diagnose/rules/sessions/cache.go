@@ -12,8 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// cache is what the window says about a broker's fetch session cache: how full it is,
-// who needs it, and what it threw out.
+// cache describes a broker's fetch session cache over the window: how full it is,
+// how many clients need it, and what it evicted.
 type cache struct {
 	// capacity and sessions are -1 when unknown. sessions is the highest number of the
 	// window: a session that was just evicted is replaced at once.
@@ -28,8 +28,9 @@ type cache struct {
 // bound is a range that a number lies in; -1 = unknown on that side.
 type bound struct{ low, high int }
 
-func cacheOf(b *facts.Broker) cache {
-	c := cache{capacity: float64(b.Capacity), sessions: -1, demand: demand(b), share: fullShare(b), errors: sustained(b)}
+// measureCache measures a broker's fetch session cache over the window.
+func measureCache(b *facts.Broker) cache {
+	c := cache{capacity: float64(b.Capacity), sessions: -1, demand: boundDemand(b), share: estimateFullFetchShare(b), errors: listSustainedErrors(b)}
 	c.evictions = b.Counter(diagnose.SignalEvictions).Within(b.Facts.CacheFrom(), b.Facts.At())
 	if n, ok := b.Peak(diagnose.SignalSessions, facts.Latest(b.Facts.CacheFrom(), b.Start)); ok {
 		c.sessions = n
@@ -37,32 +38,30 @@ func cacheOf(b *facts.Broker) cache {
 	return c
 }
 
-// full reports whether the cache counts as full.
-func (c cache) full(l diagnose.Limits) bool {
+// isFull reports whether the cache counts as full.
+func (c cache) isFull(l diagnose.Limits) bool {
 	return c.capacity > 0 && c.sessions >= l.FullShare*c.capacity
 }
 
-// near reports whether as many clients were counted as come near the capacity.
-func (c cache) near(l diagnose.Limits) bool {
+// isDemandNearCapacity reports whether the clients that were counted need nearly all of the capacity.
+func (c cache) isDemandNearCapacity(l diagnose.Limits) bool {
 	return c.capacity > 0 && float64(c.demand.low) >= l.NearShare*c.capacity
 }
 
-// above reports whether demand is known to exceed a share of the capacity, and
-// below whether it is known not to.
-func (c cache) above(share float64) bool {
+// isDemandAbove reports whether the lower bound of the demand exceeds a share of the capacity.
+func (c cache) isDemandAbove(share float64) bool {
 	return c.demand.low >= 0 && float64(c.demand.low) > share*c.capacity
 }
 
-func (c cache) below(share float64) bool {
+// isDemandWithin reports whether the upper bound of the demand is within a share of the capacity.
+func (c cache) isDemandWithin(share float64) bool {
 	return c.demand.high >= 0 && float64(c.demand.high) <= share*c.capacity
 }
 
-// demand bounds the number of fetch sessions the broker has to hold. Topology
-// counts group members and follower fetchers and misses clients outside groups:
-// a lower bound. Connections are an upper bound, since one client holds at most
-// one session per broker: the most that there were, as those who had an error may
-// have left since.
-func demand(b *facts.Broker) bound {
+// boundDemand bounds the number of fetch sessions that the broker has to hold. Group members and replica fetchers are the
+// lower bound, as they miss clients outside groups. The peak of connections is the upper bound, as a client holds at
+// most one session per broker.
+func boundDemand(b *facts.Broker) bound {
 	d := bound{-1, -1}
 	if b.Demand.Status == diagnose.StatusOK || b.Demand.Status == diagnose.StatusPartial {
 		d.low = b.Demand.Consumers + b.Demand.Followers
@@ -73,12 +72,12 @@ func demand(b *facts.Broker) bound {
 	return d
 }
 
-// fullShare estimates the share of full fetches among consumer fetches from the
+// estimateFullFetchShare estimates the share of full fetches among consumer fetches from the
 // sizes of the requests: s ≈ (mean − p50) / (p99 − p50). A full fetch names
 // every partition, an incremental one hardly any (measured 23.0 % against
 // 22.9 % computed). It holds while p50 is still the small form (below 50 %) and
 // p99 the big one; otherwise it is -1.
-func fullShare(b *facts.Broker) float64 {
+func estimateFullFetchShare(b *facts.Broker) float64 {
 	mean, _ := b.Now(diagnose.SignalFetchBytesMean)
 	p50, _ := b.Now(diagnose.SignalFetchBytesP50)
 	p99, _ := b.Now(diagnose.SignalFetchBytesP99)
@@ -94,23 +93,21 @@ const (
 	// those of brokers, exporters and admin tools.
 	connectionsPerClient = 3
 	connectionsBeside    = 10
-	// shares of full fetches, by request size: overflowOnly shows an overflow by
-	// itself, below overflowSeen there is none (measured with room: 2 to 3 %).
+	// Shares of full fetches. overflowOnly is proof enough that clients get no session;
+	// below overflowSeen all have one (measured with free slots: 2 to 3 %).
 	overflowOnly = 0.10
 	overflowSeen = 0.05
 )
 
-// countedLow says that topology counts too few clients to fill the cache, and that
-// nothing tells of others: no more connections than those clients may have, and
-// hardly a fetch that is a full one, as far as that is visible. A client that was
-// refused sends nothing else.
-func countedLow(b *facts.Broker, c cache) bool {
-	return b.Demand.OK() && !c.near(b.Facts.Limits) && c.share < overflowSeen &&
+// hasTooFewClients reports whether too few clients were counted to fill the cache, and nothing hints at uncounted ones.
+// Those would show as extra connections, or as full fetches: a client without a session sends no others.
+func hasTooFewClients(b *facts.Broker, c cache) bool {
+	return b.Demand.OK() && !c.isDemandNearCapacity(b.Facts.Limits) && c.share < overflowSeen &&
 		c.demand.high <= connectionsPerClient*c.demand.low+connectionsBeside
 }
 
-// cacheClue is one observation about a broker's session cache: the classes that it
-// excludes. With a need it says what could not be seen, and leaves them open.
+// cacheClue is an observation about a broker's session cache that, if seen, excludes some
+// classes. One with blind set names a source that was not read, and leaves them open instead.
 type cacheClue struct {
 	seen    bool
 	words   string
@@ -118,14 +115,14 @@ type cacheClue struct {
 	blind   diagnose.Need
 }
 
-// clues are all observations that the classes of the session cache are judged by.
-// Their order says only which of them is named first.
-func clues(b *facts.Broker, c cache) []cacheClue {
+// listCacheClues lists the observations that exclude classes of the session cache or leave them open. Of those that apply to a
+// class, the first is given as the reason.
+func listCacheClues(b *facts.Broker, c cache) []cacheClue {
 	l, from := b.Facts.Limits, b.Facts.CacheFrom()
 	all := []diagnose.Class{diagnose.CacheThrash, diagnose.CacheSaturated, diagnose.CacheNearLimit, diagnose.DeadSessionTurnover, diagnose.FollowerChurn, diagnose.LeakingClient}
 	thrown := []diagnose.Class{diagnose.CacheThrash, diagnose.DeadSessionTurnover, diagnose.FollowerChurn}
 	silent := []diagnose.Class{diagnose.CacheSaturated, diagnose.CacheNearLimit}
-	full := c.full(l)
+	full := c.isFull(l)
 	if full {
 		thrown = append(thrown, diagnose.LeakingClient) // with room, a leak evicts nobody
 	}
@@ -135,8 +132,8 @@ func clues(b *facts.Broker, c cache) []cacheClue {
 	inUse := errors >= l.LiveRatio*evictions
 	sized := c.capacity > 0 && c.sessions >= 0
 	room := fmt.Sprintf("the cache has room: at most %s of %s sessions", say.Count(c.sessions), say.Count(c.capacity))
-	need := fmt.Sprintf("%s, the cache holds %s", demandWords(b), say.Count(c.capacity))
-	low := c.demand.high < 0 && !c.above(l.DemandShare)
+	need := fmt.Sprintf("%s, the cache holds %s", describeDemand(b), say.Count(c.capacity))
+	low := c.demand.high < 0 && !c.isDemandAbove(l.DemandShare)
 	// Sessions are evicted in waves, so a full cache may be between two of them.
 	brief := full && b.Watched(ev) < time.Duration(l.MinWindowSeconds)*time.Second
 	return []cacheClue{
@@ -147,30 +144,30 @@ func clues(b *facts.Broker, c cache) []cacheClue {
 		{evictions > 0 && e70.Known && !inUse, ratio + ": the evicted sessions were not in use", []diagnose.Class{diagnose.CacheThrash}, ""},
 		{evictions > 0 && inUse, ratio + ": sessions in use are evicted", []diagnose.Class{diagnose.DeadSessionTurnover, diagnose.LeakingClient}, ""},
 		{sized && !full, room, []diagnose.Class{diagnose.CacheThrash, diagnose.CacheSaturated, diagnose.DeadSessionTurnover}, ""},
-		{sized && !full && (c.sessions < l.NearShare*c.capacity || !c.near(l)), room, []diagnose.Class{diagnose.CacheNearLimit}, ""},
-		{sized && c.below(l.DemandShare), need, []diagnose.Class{diagnose.CacheThrash}, ""},
-		{sized && (c.below(1) || countedLow(b, c)), need, []diagnose.Class{diagnose.CacheSaturated}, ""},
-		{sized && !brief && (c.below(l.NearShare) || countedLow(b, c)), need, []diagnose.Class{diagnose.CacheNearLimit}, ""},
-		{c.near(l), need, []diagnose.Class{diagnose.DeadSessionTurnover}, ""},
+		{sized && !full && (c.sessions < l.NearShare*c.capacity || !c.isDemandNearCapacity(l)), room, []diagnose.Class{diagnose.CacheNearLimit}, ""},
+		{sized && c.isDemandWithin(l.DemandShare), need, []diagnose.Class{diagnose.CacheThrash}, ""},
+		{sized && (c.isDemandWithin(1) || hasTooFewClients(b, c)), need, []diagnose.Class{diagnose.CacheSaturated}, ""},
+		{sized && !brief && (c.isDemandWithin(l.NearShare) || hasTooFewClients(b, c)), need, []diagnose.Class{diagnose.CacheNearLimit}, ""},
+		{c.isDemandNearCapacity(l), need, []diagnose.Class{diagnose.DeadSessionTurnover}, ""},
 
 		{!ev.Known || !e70.Known, "evictions or fetch session errors are not visible", append(thrown, diagnose.CacheSaturated), diagnose.NeedBrokerMetrics},
 		{evictions == 0 && !ev.Covers(from), "evictions are not visible for " + say.Span(b.Facts.CacheWindow()), thrown, diagnose.NeedBrokerMetrics},
 		{b.SlotCount < 0, "the number of session slots is not known", all, diagnose.NeedSlots},
 		{b.Capacity < 0, "whether the cache is sharded (Kafka 3.8 and newer) is not known, so neither is its capacity", all, diagnose.NeedAdmin},
 		{c.sessions < 0, "the number of sessions is not visible", all, diagnose.NeedBrokerMetrics},
-		{c.demand == bound{-1, -1} && !full && grownSessions(b) >= leastLeft, "sessions climb, and the number of clients that need one is not known", []diagnose.Class{diagnose.LeakingClient}, diagnose.NeedDemand},
+		{c.demand == bound{-1, -1} && !full && measureSessionGrowth(b) >= leastLeft, "sessions climb, and the number of clients that need one is not known", []diagnose.Class{diagnose.LeakingClient}, diagnose.NeedDemand},
 		{low, "the number of clients that need a session is not known: a routing fault looks the same", []diagnose.Class{diagnose.CacheThrash}, diagnose.NeedDemand},
-		{!c.above(1) && c.share < overflowOnly, "the cache is full and the number of clients that need a session is not known", []diagnose.Class{diagnose.CacheSaturated}, diagnose.NeedDemand},
+		{!c.isDemandAbove(1) && c.share < overflowOnly, "the cache is full and the number of clients that need a session is not known", []diagnose.Class{diagnose.CacheSaturated}, diagnose.NeedDemand},
 	}
 }
 
-// ofCache judges a class of the session cache by the clues. One that excludes it
-// counts before one that leaves it open; what no clue speaks of is for the class.
-func ofCache(class diagnose.Class, judge func(b *facts.Broker, c cache) diagnose.Outcome) func(f *facts.Facts) []diagnose.Outcome {
+// judgeByCacheClues returns the judge of a class of the session cache. For each broker the first clue that applies excludes the
+// class or leaves it open; if none applies, judge decides.
+func judgeByCacheClues(class diagnose.Class, judge func(b *facts.Broker, c cache) diagnose.Outcome) func(f *facts.Facts) []diagnose.Outcome {
 	return func(f *facts.Facts) []diagnose.Outcome {
 		return f.EachBroker(func(b *facts.Broker) diagnose.Outcome {
-			c := cacheOf(b)
-			spoke := slices.DeleteFunc(clues(b, c), func(k cacheClue) bool { return !k.seen || !slices.Contains(k.classes, class) })
+			c := measureCache(b)
+			spoke := slices.DeleteFunc(listCacheClues(b, c), func(k cacheClue) bool { return !k.seen || !slices.Contains(k.classes, class) })
 			if len(spoke) == 0 {
 				return judge(b, c)
 			}
@@ -182,10 +179,10 @@ func ofCache(class diagnose.Class, judge func(b *facts.Broker, c cache) diagnose
 	}
 }
 
-// demandWords cites the demand: "1,310 clients need a session (1,284 consumers
+// describeDemand cites the demand: "1,310 clients need a session (1,284 consumers
 // + 26 replica fetchers)".
-func demandWords(b *facts.Broker) string {
-	d := demand(b)
+func describeDemand(b *facts.Broker) string {
+	d := boundDemand(b)
 	if d.low < 0 {
 		return "demand not known"
 	}
@@ -198,8 +195,8 @@ func demandWords(b *facts.Broker) string {
 	return s
 }
 
-// sessionsWords cites the cache's fill: "22 of 1,000 session slots in use".
-func sessionsWords(b *facts.Broker, n float64) string {
+// describeSlotsInUse cites the cache's fill: "22 of 1,000 session slots in use".
+func describeSlotsInUse(b *facts.Broker, n float64) string {
 	if b.SlotCount < 0 {
 		return say.Plural(n, "session", "sessions") + " in the cache"
 	}
@@ -211,16 +208,16 @@ func sessionsWords(b *facts.Broker, n float64) string {
 
 // CiteFullCaches says in one citation which brokers' caches are full, for an alert that no rule explains yet.
 func CiteFullCaches(f *facts.Facts) []diagnose.Citation {
-	full := slices.DeleteFunc(slices.Clone(f.Brokers), func(b *facts.Broker) bool { return !cacheOf(b).full(f.Limits) })
+	full := slices.DeleteFunc(slices.Clone(f.Brokers), func(b *facts.Broker) bool { return !measureCache(b).isFull(f.Limits) })
 	if len(full) == 0 {
 		return nil
 	}
-	b := slices.MaxFunc(full, func(a, b *facts.Broker) int { return demand(a).low - demand(b).low })
-	where, load := b.Subject(), sessionsWords(b, cacheOf(b).sessions)
+	b := slices.MaxFunc(full, func(a, b *facts.Broker) int { return boundDemand(a).low - boundDemand(b).low })
+	where, load := b.Subject(), describeSlotsInUse(b, measureCache(b).sessions)
 	if len(full) > 1 {
 		where = say.Count(len(full)) + " brokers"
 	}
-	if clients := demand(b).low; clients > b.Capacity {
+	if clients := boundDemand(b).low; clients > b.Capacity {
 		load = fmt.Sprintf("about %s clients for %s slots", say.Count(clients), say.Count(b.Capacity))
 	}
 	return []diagnose.Citation{b.Cite(diagnose.SignalSessions, "the fetch session cache is full on "+where+": "+load)}
@@ -231,15 +228,15 @@ func citeSlots(b *facts.Broker) diagnose.Citation {
 	return facts.Cite(b.Path("slots"), "max.incremental.fetch.session.cache.slots = "+b.Slots.Value, b.Slots.Reading)
 }
 
-// cacheCitations are the observations that the classes of a small cache share:
+// citeCache are the observations that the classes of a small cache share:
 // fill, slots, demand, full fetches.
-func cacheCitations(b *facts.Broker, c cache) []diagnose.Citation {
-	out := []diagnose.Citation{b.Cite(diagnose.SignalSessions, sessionsWords(b, c.sessions)), citeSlots(b)}
+func citeCache(b *facts.Broker, c cache) []diagnose.Citation {
+	out := []diagnose.Citation{b.Cite(diagnose.SignalSessions, describeSlotsInUse(b, c.sessions)), citeSlots(b)}
 	if c.demand.low >= 0 {
-		out = append(out, facts.Cite(b.Path("demand"), demandWords(b), b.Demand.Reading))
+		out = append(out, facts.Cite(b.Path("demand"), describeDemand(b), b.Demand.Reading))
 	}
 	if who := b.Demand.ByClient; len(who) > 0 {
-		out = append(out, facts.Cite(b.Path("demand.by_client"), "most consumers by client id: "+mostNamed(who), b.Demand.Reading))
+		out = append(out, facts.Cite(b.Path("demand.by_client"), "most consumers by client id: "+nameTopClients(who), b.Demand.Reading))
 	}
 	if c.share >= 0 {
 		out = append(out, b.Cite(diagnose.SignalFetchBytesMean, "about "+say.Percent(c.share)+" of consumer fetches are full, by request size"))
@@ -247,11 +244,11 @@ func cacheCitations(b *facts.Broker, c cache) []diagnose.Citation {
 	return out
 }
 
-// mostNamed writes the first names of a list: notifier-* (40), billing (12).
-func mostNamed(all []diagnose.NamedDemand) string {
+// nameTopClients writes the first names of a list: notifier-* (40), billing (12).
+func nameTopClients(all []diagnose.NamedDemand) string {
 	var names []string
 	for _, x := range all[:min(namedMost, len(all))] {
-		names = append(names, fmt.Sprintf("%s (%s)", shortName(x.Name), say.Count(x.Members)))
+		names = append(names, fmt.Sprintf("%s (%s)", shortenName(x.Name), say.Count(x.Members)))
 	}
 	return strings.Join(names, ", ")
 }
@@ -287,25 +284,23 @@ func cacheFactValues(b *facts.Broker, c cache) []diagnose.Fact {
 	if g := b.Demand.ByGroup; len(g) > 0 {
 		out = append(out, diagnose.FactText("biggest_group", g[0].Group), diagnose.FactCount("biggest_group_members", float64(g[0].Members)))
 	}
-	return append(out, newConnections(b)...)
+	return append(out, measureConnectionRate(b)...)
 }
 
-// newConnections is how many client connections were opened in a second of the
-// window, rounded up to hundredths so that a sum shown with it is the sum that is
-// done. It bounds the arrivals of short-lived clients from above: each makes at
-// least one connection, and so do producers, probes and clients that reconnect.
-// After a restart everybody connects again, which says nothing about arrivals.
-func newConnections(b *facts.Broker) []diagnose.Fact {
+// measureConnectionRate returns the fact of how many client connections were opened per second, rounded up to hundredths as
+// a card shows it. That is an upper bound on the arrival of short-lived clients. There is no fact after a restart,
+// when all clients reconnect.
+func measureConnectionRate(b *facts.Broker) []diagnose.Fact {
 	made, from := b.Counter(diagnose.SignalConnectionsMade), b.Facts.CacheFrom()
-	if anyRestart(b.Facts) || !made.Covers(from) {
+	if hasRecentRestart(b.Facts) || !made.Covers(from) {
 		return nil
 	}
 	n := made.Increase(from, b.Facts.At())
 	return []diagnose.Fact{diagnose.FactCount("new_connections_per_second", math.Ceil(100*n/b.Facts.CacheWindow().Seconds()-1e-9)/100)}
 }
 
-// unseen lists the counters among these that are not visible.
-func unseen(b *facts.Broker, signals ...diagnose.Signal) []string {
+// listMissingCounters lists those of the counters that the broker's metrics lack.
+func listMissingCounters(b *facts.Broker, signals ...diagnose.Signal) []string {
 	var out []string
 	for _, s := range signals {
 		if !b.Counter(s).Known {
@@ -315,8 +310,9 @@ func unseen(b *facts.Broker, signals ...diagnose.Signal) []string {
 	return out
 }
 
-// periods sums steps by 120 s period from the first step on, without the empty ones.
-func periods(b *facts.Broker, steps []facts.Step) map[time.Duration]float64 {
+// sumByWave sums a counter's increases by 120 s period, counted from the first increase. Periods without one are left
+// out.
+func sumByWave(b *facts.Broker, steps []facts.Step) map[time.Duration]float64 {
 	out := map[time.Duration]float64{}
 	for _, s := range steps {
 		out[s.At.Sub(steps[0].At)/b.Facts.Wave()] += s.N
@@ -324,16 +320,16 @@ func periods(b *facts.Broker, steps []facts.Step) map[time.Duration]float64 {
 	return out
 }
 
-// anyRestart says that some broker's process started in the cache window or
+// hasRecentRestart says that some broker's process started in the cache window or
 // shortly before: within the grace of a restart.
-func anyRestart(f *facts.Facts) bool {
+func hasRecentRestart(f *facts.Facts) bool {
 	return slices.ContainsFunc(f.Brokers, func(b *facts.Broker) bool {
 		age, ok := b.Age()
 		return ok && age <= f.Grace()+f.CacheWindow()
 	})
 }
 
-// turnover is what the window says about sessions that nobody uses any more.
+// turnover describes who opens the sessions that are then left unused: short-lived clients, or one that leaks.
 type turnover struct {
 	// ceiling: in two 120 s periods or more, as many sessions were evicted as
 	// there are slots without a live one. Newcomers are refused then (measured:
@@ -347,9 +343,8 @@ type turnover struct {
 	// opens both, one that leaks only sessions; many connections at another time
 	// (a deploy) prove nothing.
 	unconnected float64
-	// mostly says that most sessions were opened without a new connection, stayed
-	// that there were more than clients can have waited for: some opened sessions
-	// over and over while they stayed connected.
+	// mostly says that most sessions were opened without a new connection. stayed says that
+	// these also outnumber the clients, so a connected client opened sessions repeatedly.
 	mostly, stayed bool
 	// crowded: so many connections were opened for each session that most belong to
 	// others, and don't tell who opened the sessions.
@@ -369,23 +364,23 @@ const (
 	connectionsEach = 3
 )
 
-func turnoverOf(b *facts.Broker, c cache) turnover {
-	t := turnover{connected: -1, ceiling: atCeiling(b, c)}
+// measureTurnover compares the sessions that were opened in the window with the connections that were.
+func measureTurnover(b *facts.Broker, c cache) turnover {
+	t := turnover{connected: -1, ceiling: evictsAtMaxRate(b, c)}
 	if made := b.Counter(diagnose.SignalConnectionsMade); made.Known {
 		t.connected = made.Increase(b.Facts.CacheFrom(), b.Facts.At())
 		var opened float64
-		t.unconnected, opened = unconnected(b, made)
+		t.unconnected, opened = countSessionsBeyondConnections(b, made)
 		t.mostly = t.unconnected > 0 && t.unconnected >= openedShare*opened
-		t.stayed = t.mostly && t.unconnected > waiting(b, c)
+		t.stayed = t.mostly && t.unconnected > countWaitingClients(b, c)
 		t.crowded = t.connected > connectionsEach*opened
 	}
 	return t
 }
 
-// unconnected is the largest rise of sessions opened minus connections opened,
-// and how many sessions were opened, at least: those evicted, and the growth of
-// the cache.
-func unconnected(b *facts.Broker, made facts.Counter) (most, opened float64) {
+// countSessionsBeyondConnections returns by how much new sessions outnumbered new connections, in the span of the window where they did
+// most. opened is the number of new sessions in the whole window: the evictions plus the growth of the cache.
+func countSessionsBeyondConnections(b *facts.Broker, made facts.Counter) (most, opened float64) {
 	ev := b.Counter(diagnose.SignalEvictions)
 	from := facts.Latest(facts.Latest(b.Facts.CacheFrom(), b.Start), made.Since)
 	last := from
@@ -409,17 +404,17 @@ func unconnected(b *facts.Broker, made facts.Counter) (most, opened float64) {
 	return most, opened
 }
 
-// waiting bounds the clients that may take a session without a new connection,
-// once each: those that were refused one, or that lost theirs in a restart.
-func waiting(b *facts.Broker, c cache) float64 {
+// countWaitingClients returns how many clients may each open one session on an existing connection, because they had been refused
+// one or lost theirs in a restart.
+func countWaitingClients(b *facts.Broker, c cache) float64 {
 	if c.demand.low >= 0 {
 		return float64(c.demand.low)
 	}
 	return float64(max(0, b.ConnectionsPeak))
 }
 
-// grownSessions is by how much the sessions rose over the window.
-func grownSessions(b *facts.Broker) float64 {
+// measureSessionGrowth is by how much the sessions rose over the window.
+func measureSessionGrowth(b *facts.Broker) float64 {
 	ch := b.Gauge(diagnose.SignalSessions)
 	i := slices.IndexFunc(ch, func(s diagnose.Sample) bool { return !s.T.Before(b.Facts.CacheFrom()) })
 	if i < 0 {
@@ -428,9 +423,11 @@ func grownSessions(b *facts.Broker) float64 {
 	return ch[len(ch)-1].V - ch[i].V
 }
 
-func atCeiling(b *facts.Broker, c cache) bool {
+// evictsAtMaxRate reports whether, in two 120 s periods or more, about as many sessions were evicted as there are slots
+// without a live session. The cache then can't free slots any faster.
+func evictsAtMaxRate(b *facts.Broker, c cache) bool {
 	free, hit := c.capacity-float64(max(0, c.demand.low)), 0
-	for _, n := range periods(b, c.evictions) {
+	for _, n := range sumByWave(b, c.evictions) {
 		if n >= ceilingShare*free {
 			hit++
 		}
@@ -441,10 +438,10 @@ func atCeiling(b *facts.Broker, c cache) bool {
 // deadRatio is errors ÷ evictions under which evicted sessions count as dead.
 const deadRatio = 0.1
 
-// someLive doubts a verdict about dead sessions where a part of the evicted ones
-// was in use: a client with more partitions than others may take theirs once they
-// are 120 s old (KIP-227; measured: 7 of 64 beside four Java consumers).
-func someLive(b *facts.Broker, c cache, o *diagnose.Outcome) {
+// addThrashAlternative adds thrashing as an alternative to a verdict about unused sessions, if some evicted sessions were in use.
+// A client with more partitions may evict a session that is 120 s old (KIP-227; measured: 7 of 64 beside four Java
+// consumers).
+func addThrashAlternative(b *facts.Broker, c cache, o *diagnose.Outcome) {
 	e, ev := facts.Total(c.errors), facts.Total(c.evictions)
 	if ev == 0 || e < deadRatio*ev {
 		return
@@ -455,13 +452,13 @@ func someLive(b *facts.Broker, c cache, o *diagnose.Outcome) {
 	}
 }
 
-// deadCitations are the observations that the classes of dead sessions share.
-func deadCitations(b *facts.Broker, c cache, t turnover) []diagnose.Citation {
+// citeUnusedSessions are the observations that the classes of dead sessions share.
+func citeUnusedSessions(b *facts.Broker, c cache, t turnover) []diagnose.Citation {
 	w := say.Span(b.Facts.CacheWindow())
 	out := append([]diagnose.Citation{
 		b.Cite(diagnose.SignalEvictions, say.Plural(facts.Total(c.evictions), "eviction", "evictions")+" in "+w),
 		b.Cite(diagnose.SignalErrors70, say.Plural(facts.Total(c.errors), notFound, notFound)+" in "+w),
-	}, cacheCitations(b, c)...)
+	}, citeCache(b, c)...)
 	if t.connected >= 0 {
 		out = append(out, b.Cite(diagnose.SignalConnectionsMade, fmt.Sprintf("%s opened in %s", say.Plural(t.connected, "connection", "connections"), w)))
 	}

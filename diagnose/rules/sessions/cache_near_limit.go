@@ -23,20 +23,21 @@ func cacheNearLimitRule() facts.Rule {
 			diagnose.FactSpec{Name: "used_percent", Unit: diagnose.UnitPercent, Meaning: "demand (or, unknown, sessions) ÷ capacity"},
 			diagnose.FactSpec{Name: "overflow_visible", Unit: diagnose.UnitText, Meaning: "no when the cache is full and the demand unknown, else yes"},
 		),
-	}, Judge: ofCache(diagnose.CacheNearLimit, nearLimit)}
+	}, Judge: judgeByCacheClues(diagnose.CacheNearLimit, describeNearLimit)}
 }
 
-func nearLimit(b *facts.Broker, c cache) diagnose.Outcome {
+// describeNearLimit words a cache that is nearly or just full and has evicted nothing yet.
+func describeNearLimit(b *facts.Broker, c cache) diagnose.Outcome {
 	used := float64(c.demand.low)
-	counted := c.near(b.Facts.Limits)
+	counted := c.isDemandNearCapacity(b.Facts.Limits)
 	if !counted {
 		used = c.sessions
 	}
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Citations: cacheCitations(b, c), Past: fmt.Sprintf("Broker %d had few fetch session slots left", b.ID),
-		Facts: append(cacheFactValues(b, c), diagnose.FactPercent("used_percent", used/c.capacity), diagnose.FactYes("overflow_visible", counted && !c.above(1))),
+		Answer: diagnose.Yes, Citations: citeCache(b, c), Past: fmt.Sprintf("Broker %d had few fetch session slots left", b.ID),
+		Facts: append(cacheFactValues(b, c), diagnose.FactPercent("used_percent", used/c.capacity), diagnose.FactYes("overflow_visible", counted && !c.isDemandAbove(1))),
 	}
-	if len(unseen(b, diagnose.SignalEvictions, diagnose.SignalErrors70)) > 0 {
+	if len(listMissingCounters(b, diagnose.SignalEvictions, diagnose.SignalErrors70)) > 0 {
 		o.Missing = append(o.Missing, "evictions or fetch session errors")
 		o.Blind = append(o.Blind, diagnose.NeedBrokerMetrics)
 	}
@@ -49,7 +50,7 @@ func nearLimit(b *facts.Broker, c cache) diagnose.Outcome {
 		o.Blind = append(o.Blind, diagnose.NeedDemand)
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.CacheSaturated, Because: "if more than " + say.Count(c.capacity) + " clients need a session, some have none"}}
 		o.Decides = "the number of clients that need a session here: group members and connections"
-	case c.above(1):
+	case c.isDemandAbove(1):
 		o.Headline = fmt.Sprintf("Broker %d has more clients than fetch session slots", b.ID)
 		o.Summary = fmt.Sprintf("%s clients need one of %s slots. Those without one can read, but only with full fetches.", say.Count(used), say.Count(c.capacity))
 		o.Missing = append(o.Missing, "what happens once all clients have come")

@@ -25,19 +25,20 @@ func cacheSaturatedRule() facts.Rule {
 		Source:   "KIP-227; measured: 83 clients on 64 slots gave 0 evictions, 0 errors and 23 % full fetches (22.9 % by request size)",
 		Explains: []diagnose.Class{diagnose.CacheNearLimit},
 		Provides: cacheFacts(),
-	}, Judge: ofCache(diagnose.CacheSaturated, saturates)}
+	}, Judge: judgeByCacheClues(diagnose.CacheSaturated, describeSaturation)}
 }
 
-func saturates(b *facts.Broker, c cache) diagnose.Outcome {
+// describeSaturation words a full cache that evicts nobody and so refuses new clients a session.
+func describeSaturation(b *facts.Broker, c cache) diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Headline: fmt.Sprintf("Broker %d's fetch session cache is full", b.ID),
 		Past:    fmt.Sprintf("Broker %d's fetch session cache was full", b.ID),
 		Summary: "New clients get no session. They read without errors, but their full fetches cost CPU and network.",
-		Citations: append(cacheCitations(b, c),
+		Citations: append(citeCache(b, c),
 			b.Cite(diagnose.SignalEvictions, "0 evictions in "+b.SeenFor(diagnose.SignalEvictions)), b.Cite(diagnose.SignalErrors70, "no fetch session error in "+b.SeenFor(diagnose.SignalErrors70))),
 		Facts: cacheFactValues(b, c),
 	}
-	if !c.above(1) {
+	if !c.isDemandAbove(1) {
 		o.Missing = append(o.Missing, "how many clients need a session: the verdict rests on the share of full fetches")
 		o.Blind = append(o.Blind, diagnose.NeedDemand)
 	}

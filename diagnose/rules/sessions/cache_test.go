@@ -26,7 +26,7 @@ func TestFullShare(t *testing.T) {
 		b := facts.NewBroker(f, &diagnose.Broker{Signals: map[diagnose.Signal]diagnose.Metric{
 			diagnose.SignalFetchBytesMean: synthetic.OkMetric(synthetic.Series("", 0, tt.mean)), diagnose.SignalFetchBytesP50: synthetic.OkMetric(synthetic.Series("", 0, tt.p50)), diagnose.SignalFetchBytesP99: synthetic.OkMetric(synthetic.Series("", 0, tt.p99)),
 		}})
-		if got := fullShare(b); math.Abs(got-tt.want) > 0.001 {
+		if got := estimateFullFetchShare(b); math.Abs(got-tt.want) > 0.001 {
 			t.Errorf("%v: %v, want %v", tt, got, tt.want)
 		}
 	}
@@ -42,7 +42,7 @@ func TestClientsThatFillTheCacheAreNamed(t *testing.T) {
 		}},
 	})
 	const want = "most consumers by client id: notifier-* (40), billing (12), orders (4)"
-	if got := cacheCitations(b, cache{}); !slices.ContainsFunc(got, func(c diagnose.Citation) bool { return c.Value == want }) {
+	if got := citeCache(b, cache{}); !slices.ContainsFunc(got, func(c diagnose.Citation) bool { return c.Value == want }) {
 		t.Errorf("%+v", got)
 	}
 }

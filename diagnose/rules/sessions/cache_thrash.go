@@ -38,7 +38,7 @@ func cacheThrashRule() facts.Rule {
 			diagnose.FactSpec{Name: "waves", Unit: diagnose.UnitCount, Meaning: "120 s periods with evictions"},
 			diagnose.FactSpec{Name: "broker_version", Unit: diagnose.UnitText, Meaning: "the broker's version, where a log names one that evicts sessions in use by mistake", Optional: true},
 		),
-	}, Judge: ofCache(diagnose.CacheThrash, thrashes)}
+	}, Judge: judgeByCacheClues(diagnose.CacheThrash, describeThrashing)}
 }
 
 const (
@@ -48,8 +48,9 @@ const (
 
 const harder = " Consumers keep reading; full fetches cost CPU and network."
 
-func thrashes(b *facts.Broker, c cache) diagnose.Outcome {
-	waves := len(periods(b, c.evictions))
+// describeThrashing words a cache that evicts sessions in use. It is provisional until the second wave of evictions.
+func describeThrashing(b *facts.Broker, c cache) diagnose.Outcome {
+	waves := len(sumByWave(b, c.evictions))
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Provisional: waves < 2,
 		Headline: fmt.Sprintf("Broker %d's fetch session cache is thrashing", b.ID),
@@ -58,7 +59,7 @@ func thrashes(b *facts.Broker, c cache) diagnose.Outcome {
 		Citations: append([]diagnose.Citation{
 			b.Cite(diagnose.SignalErrors70, fmt.Sprintf("%s in %s, none of them from a restart", say.Plural(facts.Total(c.errors), notFound, notFound), say.Span(b.Facts.CacheWindow()))),
 			b.Cite(diagnose.SignalEvictions, fmt.Sprintf("%s in %s, in %s", say.Plural(facts.Total(c.evictions), "eviction", "evictions"), say.Span(b.Facts.CacheWindow()), say.Plural(waves, "wave", "waves"))),
-		}, cacheCitations(b, c)...),
+		}, citeCache(b, c)...),
 		Facts: append(cacheFactValues(b, c), diagnose.FactCount("errors", facts.Total(c.errors)), diagnose.FactCount("evictions", facts.Total(c.evictions)),
 			diagnose.FactCount("waves", float64(waves))),
 	}
@@ -66,7 +67,7 @@ func thrashes(b *facts.Broker, c cache) diagnose.Outcome {
 		o.Decides = fmt.Sprintf("a second wave of evictions, due within %d s", b.Facts.Limits.WaveSeconds)
 		o.NextLookSeconds = max(15, int((c.evictions[0].At.Add(b.Facts.Wave()+2*b.Scrapes.Every).Sub(b.Facts.At()))/time.Second))
 	}
-	if c.above(1) {
+	if c.isDemandAbove(1) {
 		o.Summary = fmt.Sprintf("%s clients share %s slots and keep evicting each other.", say.Count(c.demand.low), say.Count(c.capacity)) + harder
 	}
 	if weakenThrash(b, c, &o); len(o.Alternatives) > 0 {
@@ -75,27 +76,27 @@ func thrashes(b *facts.Broker, c cache) diagnose.Outcome {
 	return o
 }
 
-// weakenThrash names what keeps the verdict from being confirmed.
+// weakenThrash adds the missing evidence and the alternatives that keep thrashing from being confirmed.
 func weakenThrash(b *facts.Broker, c cache, o *diagnose.Outcome) {
-	counted := c.above(b.Facts.Limits.DemandShare)
+	counted := c.isDemandAbove(b.Facts.Limits.DemandShare)
 	if !counted {
 		o.Missing = append(o.Missing, "how many clients need a session: only connections were counted")
 		o.Blind = append(o.Blind, diagnose.NeedDemand)
 	}
-	if unseen := unseen(b, routingSignals()...); len(unseen) > 0 {
+	if unseen := listMissingCounters(b, routingSignals()...); len(unseen) > 0 {
 		o.Missing = append(o.Missing, "signs of a routing fault: "+strings.Join(unseen, ", "))
 	}
 	because := ""
-	if n := topicErrors(b); n > 0 {
+	if n := countTopicIDErrors(b); n > 0 {
 		because = say.Plural(n, "topic id error", "topic id errors") + " (106)"
-	} else if !counted && !alone(b) {
+	} else if !counted && !isOnlyBrokerWithErrors(b) {
 		because = "other brokers have fetch session errors as well, and a routing fault with a full cache looks the same"
 	}
 	if because != "" {
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.MisroutedSessions, Because: because})
 		o.Decides = cmp.Or(o.Decides, "the number of clients that need a session here: far below the capacity means a routing fault")
 	}
-	if most := slices.Max(slices.Collect(maps.Values(periods(b, c.evictions)))); most <= perRestart(b) {
+	if most := slices.Max(slices.Collect(maps.Values(sumByWave(b, c.evictions)))); most <= maxEvictionsPerRestart(b) {
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.FollowerChurn, Because: "there were so few evictions that a restart of another broker, if it is not visible, gives as many"})
 		o.Decides = cmp.Or(o.Decides, "whether other brokers were restarted at the time of the evictions")
 	}

@@ -25,13 +25,14 @@ func deadSessionTurnoverRule() facts.Rule {
 		Source:   "KIP-227: dead sessions stay until a slot is needed; measured: 64 evictions, 0 errors, in waves of capacity − live sessions",
 		Explains: []diagnose.Class{diagnose.CacheNearLimit},
 		Provides: turnoverFacts(),
-	}, Judge: ofCache(diagnose.DeadSessionTurnover, turnsOver)}
+	}, Judge: judgeByCacheClues(diagnose.DeadSessionTurnover, describeTurnover)}
 }
 
-func turnsOver(b *facts.Broker, c cache) diagnose.Outcome {
-	t := turnoverOf(b, c)
+// describeTurnover words the eviction of unused sessions, which is harmless unless they keep new clients from getting one.
+func describeTurnover(b *facts.Broker, c cache) diagnose.Outcome {
+	t := measureTurnover(b, c)
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Citations: deadCitations(b, c, t), Facts: turnoverValues(b, c, t),
+		Answer: diagnose.Yes, Citations: citeUnusedSessions(b, c, t), Facts: turnoverValues(b, c, t),
 		Headline: fmt.Sprintf("Broker %d evicts unused fetch sessions", b.ID), Past: fmt.Sprintf("Broker %d evicted unused fetch sessions", b.ID),
 		Summary: "That is normal cleanup; clients notice nothing.",
 	}
@@ -43,7 +44,7 @@ func turnsOver(b *facts.Broker, c cache) diagnose.Outcome {
 		o.Headline = fmt.Sprintf("Short-lived clients fill broker %d's fetch session cache", b.ID)
 		o.Summary = "They leave fetch sessions behind, so new clients get none. Those read without errors, but with full fetches."
 	}
-	if !c.below(b.Facts.Limits.NearShare) {
+	if !c.isDemandWithin(b.Facts.Limits.NearShare) {
 		o.Missing = append(o.Missing, "how many clients outside groups need a session")
 	}
 	if t.connected < 0 {
@@ -56,6 +57,6 @@ func turnsOver(b *facts.Broker, c cache) diagnose.Outcome {
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.LeakingClient, Because: becauseLeak})
 		o.Decides = "new connections on this broker: about one for each evicted session means short-lived clients, hardly any means a client that leaks"
 	}
-	someLive(b, c, &o)
+	addThrashAlternative(b, c, &o)
 	return o
 }

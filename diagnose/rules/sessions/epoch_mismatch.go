@@ -35,9 +35,9 @@ func epochMismatchRule() facts.Rule {
 }
 
 const (
-	// epochPeriod is what a transport fault or a rolling upgrade fills with errors 71,
-	// once. To be named they must come again and again in the last one: in three scrapes,
-	// over epochRecurs at least.
+	// A network fault or a rolling upgrade gives INVALID_FETCH_SESSION_EPOCH once, for up to
+	// epochPeriod. The errors count only if three scrapes of the last epochPeriod show them,
+	// at least epochRecurs apart.
 	epochPeriod = 5 * time.Minute
 	epochRecurs = time.Minute
 	// epochNoise is the number of epoch errors in a window that means nothing, epochFloor
@@ -56,13 +56,14 @@ func judgeEpochs(b *facts.Broker) diagnose.Outcome {
 	case n <= epochNoise && e.Covers(from), n < epochFloor*fetches:
 		return diagnose.Excluded("%s (71) in %s", few, b.SeenFor(diagnose.SignalErrors71))
 	case len(steps) >= 3 && steps[len(steps)-1].At.Sub(steps[0].From) >= epochRecurs:
-		return epochsOff(b, n, fetches)
+		return describeEpochErrors(b, n, fetches)
 	default:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: few + " in " + b.SeenFor(diagnose.SignalErrors71) + ": whether they go on is not known yet"}
 	}
 }
 
-func epochsOff(b *facts.Broker, n, fetches float64) diagnose.Outcome {
+// describeEpochErrors words n recurring INVALID_FETCH_SESSION_EPOCH errors among a number of consumer fetches.
+func describeEpochErrors(b *facts.Broker, n, fetches float64) diagnose.Outcome {
 	w := b.Facts.CacheWindow()
 	first := b.Counter(diagnose.SignalErrors71).Within(b.Facts.CacheFrom(), b.Facts.At())[0]
 	o := diagnose.Outcome{
@@ -90,8 +91,8 @@ func epochsOff(b *facts.Broker, n, fetches float64) diagnose.Outcome {
 		o.Missing = append(o.Missing, "the cause of "+say.Count(n)+" FETCH_SESSION_TOPIC_ID_ERROR beside them: versions may be changing")
 	}
 	// The Apache Kafka client was fixed in 2.3 (KAFKA-8052).
-	if strange := connected(b, ownSessions); len(strange) > 0 {
-		suspect(b, strange[0], &o)
+	if strange := listLibraries(b, isThirdPartyWithSessions); len(strange) > 0 {
+		citeSuspectLibrary(b, strange[0], &o)
 	}
 	return o
 }

@@ -34,14 +34,14 @@ func followerChurnRule() facts.Rule {
 			diagnose.FactSpec{Name: "follower", Unit: diagnose.UnitText, Meaning: "the broker that was restarted", Optional: true},
 			diagnose.FactSpec{Name: "window_seconds", Unit: diagnose.UnitSeconds, Meaning: "the span that was judged"},
 		),
-	}, Judge: ofCache(diagnose.FollowerChurn, churns)}
+	}, Judge: judgeByCacheClues(diagnose.FollowerChurn, judgeFollowerChurn)}
 }
 
-// churns: evictions that consumers cannot have caused, or restarts of other brokers
-// that account for all of them.
-func churns(b *facts.Broker, c cache) diagnose.Outcome {
-	over, proven := overrunOf(b)
-	visits := followerVisits(b, c)
+// judgeFollowerChurn blames replica fetchers for evictions if there were more than consumers can cause, or if restarts of other
+// brokers account for all of them.
+func judgeFollowerChurn(b *facts.Broker, c cache) diagnose.Outcome {
+	over, proven := findOverrun(b)
+	visits := findExplainingRestarts(b, c)
 	w, n, e := b.Facts.CacheWindow(), facts.Total(c.evictions), facts.Total(c.errors)
 	seen := say.Plural(n, "eviction", "evictions") + " in " + say.Span(w)
 	if !proven && visits == nil {
@@ -59,7 +59,7 @@ func churns(b *facts.Broker, c cache) diagnose.Outcome {
 	}
 	o.Citations = append([]diagnose.Citation{
 		b.Cite(diagnose.SignalEvictions, seen), b.Cite(diagnose.SignalErrors70, say.Plural(e, notFound, notFound)+" in "+say.Span(w)),
-	}, cacheCitations(b, c)...)
+	}, citeCache(b, c)...)
 	switch {
 	case len(visits) == 1:
 		o.Urgency = diagnose.NothingToDo
@@ -74,7 +74,7 @@ func churns(b *facts.Broker, c cache) diagnose.Outcome {
 		o.Headline = fmt.Sprintf("Replica fetchers keep reconnecting to broker %d", b.ID)
 		o.Past = fmt.Sprintf("Replica fetchers kept reconnecting to broker %d", b.ID)
 		o.Summary = "Consumers keep reading, with harmless FETCH_SESSION_ID_NOT_FOUND errors. But the followers may fall out of the ISR."
-		citeLosses(b, c, &o)
+		citeUnderReplication(b, c, &o)
 	}
 	citeFollowers(b, &o)
 	if left := c.evictions[0].At.Add(b.Facts.Wave() + 2*b.Scrapes.Every).Sub(b.Facts.At()); !proven && len(visits) == 1 && left > 0 {
@@ -85,17 +85,18 @@ func churns(b *facts.Broker, c cache) diagnose.Outcome {
 	return o
 }
 
-// citeLosses says how often a follower went, where evictions came with that.
-func citeLosses(b *facts.Broker, c cache, o *diagnose.Outcome) {
-	if n := len(losses(b, c)); n > 0 {
+// citeUnderReplication cites how often the broker's partitions became under-replicated, if all evictions coincide with that.
+func citeUnderReplication(b *facts.Broker, c cache, o *diagnose.Outcome) {
+	if n := len(findExplainingUnderReplication(b, c)); n > 0 {
 		o.Facts = append(o.Facts, diagnose.FactCount("losses", float64(n)))
 		o.Citations = append(o.Citations, b.Cite(diagnose.SignalUnderReplicated, "its partitions lost a follower "+say.Plural(n, "time", "times")+" then"))
 	}
 }
 
-// citeFollowers adds what is known of the followers.
+// citeFollowers cites the last restart of another broker and this one's under-replicated partitions, or says that
+// neither was seen.
 func citeFollowers(b *facts.Broker, o *diagnose.Outcome) {
-	returns := returns(b)
+	returns := listPeerRestarts(b)
 	if len(returns) > 0 {
 		back := returns[len(returns)-1].peer
 		o.Facts = append(o.Facts, diagnose.FactText("follower", back.Subject()))

@@ -39,9 +39,9 @@ const (
 	overrunShare = 0.05
 )
 
-// overrunOf finds the span of the window in which evictions exceed most what
-// consumers can cause; ok is false when they never do.
-func overrunOf(b *facts.Broker) (worst overrun, ok bool) {
+// findOverrun finds the span of up to 120 s in which evictions most exceed what consumers can cause; ok is false if
+// they never do.
+func findOverrun(b *facts.Broker) (worst overrun, ok bool) {
 	steps := b.Counter(diagnose.SignalEvictions).Within(b.Facts.CacheFrom(), b.Facts.At())
 	if b.Capacity <= 0 {
 		return worst, false
@@ -60,7 +60,7 @@ func overrunOf(b *facts.Broker) (worst overrun, ok bool) {
 		if start := b.Scrapes.StartBy(s.At); s.At.Sub(start) < b.Facts.Wave() && !b.Scrapes.Before(start).IsZero() {
 			continue // after its own restart every follower opens new sessions, as leadership returns
 		}
-		x := overrun{n: sum, most: oldSessions(b, sessions, steps[first].From, s.At), from: steps[first].From, at: s.At}
+		x := overrun{n: sum, most: countEvictableSessions(b, sessions, steps[first].From, s.At), from: steps[first].From, at: s.At}
 		if x.n > x.most+max(1, overrunShare*x.most) && x.n-x.most > worst.n-worst.most {
 			worst, ok = x, true
 		}
@@ -68,9 +68,9 @@ func overrunOf(b *facts.Broker) (worst overrun, ok bool) {
 	return worst, ok
 }
 
-// oldSessions is the most sessions that consumers can evict in (from, at]: those
-// that were there from 120 s before its end to its begin.
-func oldSessions(b *facts.Broker, sessions facts.Chain, from, at time.Time) float64 {
+// countEvictableSessions returns the most sessions that consumers can evict in (from, at]. They evict only sessions that are 120
+// s old, so it is the lowest session count between 120 s before at and from.
+func countEvictableSessions(b *facts.Broker, sessions facts.Chain, from, at time.Time) float64 {
 	since := at.Add(-b.Facts.Wave())
 	if !b.Estimated && b.Scrapes.StartBy(at).After(since) {
 		return 0 // the cache is younger than that
@@ -83,32 +83,31 @@ func oldSessions(b *facts.Broker, sessions facts.Chain, from, at time.Time) floa
 	return most
 }
 
-// visit is a restart of another broker, with which replica fetchers open new
+// peerRestart is a restart of another broker, with which replica fetchers open new
 // sessions here.
-type visit struct {
+type peerRestart struct {
 	peer *facts.Broker
-	// from and to bound what comes with it. When a broker stops, others follow its
+	// from and to bound its evictions. When a broker stops, others follow its
 	// partitions from this one and open sessions; when it starts, it does. Its old
 	// sessions hold slots until they were unused for 120 s; then refused consumers
 	// take them.
 	from, to time.Time
-	// slots is how many more can have changed hands with it, taken how many did.
+	// slots is how many more evictions it can account for, taken how many it does.
 	slots, taken float64
 }
 
-// with says that a step can have come with the visit, up to so long after its end.
-func (v visit) with(s facts.Step, slack time.Duration) bool {
+// covers reports whether a counter's increase falls within the restart's span, whose end is moved by slack.
+func (v peerRestart) covers(s facts.Step, slack time.Duration) bool {
 	return !s.At.Before(v.from) && !s.From.After(v.to.Add(slack))
 }
 
-// followerVisits are the returns of other brokers that account for all evictions
-// of the window, none when some are left. A restart evicts up to as many consumers
-// as there are replica fetchers (measured: +4 and +3 at each start, on 3.9.2 up to
-// 4 more at a stop, one error each), and their old sessions go after it.
-func followerVisits(b *facts.Broker, c cache) []visit {
-	all := returns(b)
+// findExplainingRestarts returns the restarts of other brokers that together account for all evictions of the window, or nil
+// if they don't. A restart evicts up to as many consumers as there are replica fetchers (measured: +4 and +3 at each
+// start, on 3.9.2 up to 4 more at a stop, one error each), and the fetchers' old sessions are evicted afterwards.
+func findExplainingRestarts(b *facts.Broker, c cache) []peerRestart {
+	all := listPeerRestarts(b)
 	early := func(s facts.Step) bool {
-		return slices.ContainsFunc(all, func(v visit) bool { return v.with(s, b.Scrapes.Every-b.Facts.Wave()) })
+		return slices.ContainsFunc(all, func(v peerRestart) bool { return v.covers(s, b.Scrapes.Every-b.Facts.Wave()) })
 	}
 	if len(c.errors) == 0 || slices.ContainsFunc(c.errors, func(s facts.Step) bool { return !early(s) }) {
 		return nil // sessions in use go when the new ones are opened, or not at all
@@ -116,7 +115,7 @@ func followerVisits(b *facts.Broker, c cache) []visit {
 	for _, s := range c.evictions {
 		left := s.N
 		for i := len(all) - 1; i >= 0; i-- {
-			if v := &all[i]; v.with(s, b.Scrapes.Every) {
+			if v := &all[i]; v.covers(s, b.Scrapes.Every) {
 				n := min(left, v.slots)
 				left, v.slots, v.taken = left-n, v.slots-n, v.taken+n
 			}
@@ -125,48 +124,48 @@ func followerVisits(b *facts.Broker, c cache) []visit {
 			return nil
 		}
 	}
-	return slices.DeleteFunc(all, func(v visit) bool { return v.taken == 0 })
+	return slices.DeleteFunc(all, func(v peerRestart) bool { return v.taken == 0 })
 }
 
 // unreadThreads stands for the replica fetchers where the topology was not read:
 // num.replica.fetchers is 1 by default, and a few in larger clusters.
 const unreadThreads = 4
 
-// perRestart is the most slots that can change hands with the restart of a follower:
-// two for each replica fetcher that has a session here, by topology.
-func perRestart(b *facts.Broker) float64 {
-	if demand(b).low < 0 {
+// maxEvictionsPerRestart returns the most evictions that one restart of a follower can cause: two for each replica fetcher of
+// this broker.
+func maxEvictionsPerRestart(b *facts.Broker) float64 {
+	if boundDemand(b).low < 0 {
 		return 2 * unreadThreads
 	}
 	return float64(2 * b.Demand.Followers)
 }
 
-// returns are the starts of other brokers that can have to do with evictions of
-// the window, in the order of time.
-func returns(b *facts.Broker) []visit {
-	var out []visit
+// listPeerRestarts lists the restarts of other brokers that may have caused evictions in the window, oldest first.
+func listPeerRestarts(b *facts.Broker) []peerRestart {
+	var out []peerRestart
 	for _, other := range b.Facts.Brokers {
 		for _, s := range other.Scrapes.Starts {
-			if other == b || s.Before(b.Facts.CacheFrom().Add(-2*b.Facts.Wave())) || s.After(b.Facts.At()) || s.Before(b.Start.Add(startedTogether)) {
+			inWindow := !s.Before(b.Facts.CacheFrom().Add(-2*b.Facts.Wave())) && !s.After(b.Facts.At())
+			if other == b || !inWindow || s.Before(b.Start.Add(startedTogether)) {
 				continue
 			}
 			down := s
 			if t := other.Scrapes.Before(s); !t.IsZero() && s.Sub(t) < b.Facts.Grace() {
 				down = t
 			}
-			out = append(out, visit{peer: other, from: down.Add(-stopping), to: s.Add(2 * b.Facts.Wave()), slots: perRestart(b)})
+			out = append(out, peerRestart{peer: other, from: down.Add(-stopping), to: s.Add(2 * b.Facts.Wave()), slots: maxEvictionsPerRestart(b)})
 		}
 	}
-	slices.SortStableFunc(out, func(x, y visit) int { return x.to.Compare(y.to) })
+	slices.SortStableFunc(out, func(x, y peerRestart) int { return x.to.Compare(y.to) })
 	return out
 }
 
-// lossSpan is from the first scrape to the last that shows a loss.
+// lossSpan is from the first scrape to the last that shows under-replicated partitions.
 type lossSpan struct{ from, to time.Time }
 
-// lacking are the spans in which this broker's partitions lacked a follower
-// (under-replicated partitions), as far as their begin was seen.
-func lacking(b *facts.Broker) []lossSpan {
+// listUnderReplicatedSpans lists the spans in which the broker had under-replicated partitions, except one that began before the
+// samples.
+func listUnderReplicatedSpans(b *facts.Broker) []lossSpan {
 	var out []lossSpan
 	was := math.Inf(1)
 	for _, s := range b.Gauge(diagnose.SignalUnderReplicated) {
@@ -181,11 +180,10 @@ func lacking(b *facts.Broker) []lossSpan {
 	return out
 }
 
-// losses are those spans, as far as all evictions of the window came with one:
-// within two of a session's 120 s of its begin or end. A broker that is down while
-// one looks is in no list, and its restarts are not seen.
-func losses(b *facts.Broker, c cache) []lossSpan {
-	out := slices.DeleteFunc(lacking(b), func(x lossSpan) bool { return x.to.Before(b.Facts.CacheFrom()) })
+// findExplainingUnderReplication returns the window's spans of under-replication if every eviction came during one or up to 240 s after it,
+// else nil. They stand in for the restarts of a broker that is down now, whose metrics aren't read.
+func findExplainingUnderReplication(b *facts.Broker, c cache) []lossSpan {
+	out := slices.DeleteFunc(listUnderReplicatedSpans(b), func(x lossSpan) bool { return x.to.Before(b.Facts.CacheFrom()) })
 	for _, s := range c.evictions {
 		if !slices.ContainsFunc(out, func(x lossSpan) bool {
 			return !s.At.Before(x.from.Add(-stopping)) && !s.From.After(x.to.Add(2*b.Facts.Wave()))
@@ -196,10 +194,10 @@ func losses(b *facts.Broker, c cache) []lossSpan {
 	return out
 }
 
-// evictedErrors are, by scrape, the errors 70 that follow from an eviction: a client
-// that loses a session in use gets its error with the next fetch, after a poll gap at
-// the latest. The earliest eviction goes with the earliest error.
-func evictedErrors(b *facts.Broker) map[time.Time]float64 {
+// countErrorsFromEvictions counts, by scrape, the FETCH_SESSION_ID_NOT_FOUND errors that an eviction explains. An evicted client
+// gets the error with its next fetch, a poll gap later at most, so errors are matched to evictions in order. The
+// result is cached on the broker.
+func countErrorsFromEvictions(b *facts.Broker) map[time.Time]float64 {
 	if b.Evicted != nil {
 		return b.Evicted
 	}

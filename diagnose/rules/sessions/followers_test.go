@@ -66,7 +66,7 @@ func TestOverrun(t *testing.T) {
 			signals[diagnose.SignalProcessStart] = every(0, start, start, start)
 			last := tt.evictions.Series[0].Samples
 			b := scraped(int(last[len(last)-1].T.Sub(synthetic.AtSecond(0)).Seconds()), 64, signals)
-			x, ok := overrunOf(b)
+			x, ok := findOverrun(b)
 			if ok != tt.ok || x.n != tt.n || x.most != tt.most {
 				t.Errorf("%v of %v (%v), want %v of %v (%v)", x.n, x.most, ok, tt.n, tt.most, tt.ok)
 			}
@@ -93,7 +93,7 @@ func TestPairs(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			b := scraped(40, 64, map[diagnose.Signal]diagnose.Metric{diagnose.SignalEvictions: tt.evictions, diagnose.SignalErrors70: tt.errors})
 			got := 0.0
-			for _, n := range evictedErrors(b) {
+			for _, n := range countErrorsFromEvictions(b) {
 				got += n
 			}
 			if got != tt.want {
@@ -150,7 +150,7 @@ func TestUnconnected(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			b := scraped(40, 64, map[diagnose.Signal]diagnose.Metric{diagnose.SignalSessions: tt.sessions, diagnose.SignalEvictions: tt.evictions, diagnose.SignalConnectionsMade: tt.made})
-			if got, _ := unconnected(b, b.Counter(diagnose.SignalConnectionsMade)); got != tt.want {
+			if got, _ := countSessionsBeyondConnections(b, b.Counter(diagnose.SignalConnectionsMade)); got != tt.want {
 				t.Errorf("%v, want %v", got, tt.want)
 			}
 		})
@@ -174,7 +174,7 @@ func TestNotLeaderGoesOn(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			b := scraped(70, 64, map[diagnose.Signal]diagnose.Metric{diagnose.SignalNotLeaderList: tt.errors, diagnose.SignalLeaders: tt.leaders})
-			if _, on := notLeader(b, diagnose.SignalNotLeaderList); on != tt.want {
+			if _, on := listNotLeaderErrors(b, diagnose.SignalNotLeaderList); on != tt.want {
 				t.Errorf("%v, want %v", on, tt.want)
 			}
 		})
@@ -188,7 +188,7 @@ func TestStartedTogether(t *testing.T) {
 		want  int
 	}{{9 * time.Second, 0}, {10 * time.Second, 1}} {
 		e := synthetic.World(synthetic.Burstless(2, synthetic.Ago(3*time.Minute-tt.after)), synthetic.Burstless(3, synthetic.Ago(3*time.Minute))).Evidence()
-		if got := returns(facts.New(&e, diagnose.DefaultLimits()).Brokers[1]); len(got) != tt.want {
+		if got := listPeerRestarts(facts.New(&e, diagnose.DefaultLimits()).Brokers[1]); len(got) != tt.want {
 			t.Errorf("started %v later: %d returns, want %d", tt.after, len(got), tt.want)
 		}
 	}

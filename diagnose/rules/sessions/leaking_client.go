@@ -32,20 +32,20 @@ func leakingClientRule() facts.Rule {
 			diagnose.FactSpec{Name: "likely_clients", Unit: diagnose.UnitText, Meaning: "the connected library that is likeliest behind it", Optional: true},
 			diagnose.FactSpec{Name: "client_id", Unit: diagnose.UnitText, Meaning: "the client id that a log names", Optional: true},
 		),
-	}, Judge: ofCache(diagnose.LeakingClient, judgeLeak)}
+	}, Judge: judgeByCacheClues(diagnose.LeakingClient, judgeLeak)}
 }
 
 func judgeLeak(b *facts.Broker, c cache) diagnose.Outcome {
-	t := turnoverOf(b, c)
-	opened := leftBehind(b, c, t)
-	known := connected(b, diagnose.Software.OpensForEachFetch)
+	t := measureTurnover(b, c)
+	opened := countAbandonedSessions(b, c, t)
+	known := listLibraries(b, diagnose.Software.OpensForEachFetch)
 	switch {
 	case opened == 0:
 		return diagnose.Excluded("sessions do not pile up: %s in the cache", say.Plural(c.sessions, "session", "sessions"))
 	case facts.Total(c.errors) >= b.Facts.Limits.LiveRatio*opened:
 		return diagnose.Excluded("%s beside them: sessions in use are lost", say.Plural(facts.Total(c.errors), notFound, notFound))
 	case len(known) > 0 || t.stayed:
-		return leaks(b, c, t, opened, known)
+		return describeLeak(b, c, t, opened, known)
 	case t.connected < 0:
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "whether clients that stay connected open the sessions is not visible: new connections are not exported")
 	case t.connected < opened:
@@ -55,16 +55,16 @@ func judgeLeak(b *facts.Broker, c cache) diagnose.Outcome {
 	}
 }
 
-// leftBehind is how many sessions were opened and left: evicted from a full cache, or
-// more than there are clients while it fills.
-func leftBehind(b *facts.Broker, c cache, t turnover) float64 {
-	grown := grownSessions(b)
+// countAbandonedSessions counts the sessions that were opened and abandoned: evicted from a full cache or, while it still fills,
+// piled up beyond the number of clients.
+func countAbandonedSessions(b *facts.Broker, c cache, t turnover) float64 {
+	grown := measureSessionGrowth(b)
 	switch {
-	case c.full(b.Facts.Limits) && t.stayed:
+	case c.isFull(b.Facts.Limits) && t.stayed:
 		return t.unconnected
-	case c.full(b.Facts.Limits) && t.ceiling:
+	case c.isFull(b.Facts.Limits) && t.ceiling:
 		return facts.Total(c.evictions)
-	case !c.full(b.Facts.Limits) && grown >= leastLeft && c.sessions > float64(max(c.demand.low, c.demand.high)):
+	case !c.isFull(b.Facts.Limits) && grown >= leastLeft && c.sessions > float64(max(c.demand.low, c.demand.high)):
 		return grown
 	default:
 		return 0
@@ -75,27 +75,28 @@ func leftBehind(b *facts.Broker, c cache, t turnover) float64 {
 // left by whoever ends without closing.
 const leastLeft = 10
 
-func leaks(b *facts.Broker, c cache, t turnover, opened float64, known []diagnose.Software) diagnose.Outcome {
+// describeLeak words a client that leaks sessions. known are the connected libraries that are known for it.
+func describeLeak(b *facts.Broker, c cache, t turnover, opened float64, known []diagnose.Software) diagnose.Outcome {
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Citations: deadCitations(b, c, t),
+		Answer: diagnose.Yes, Citations: citeUnusedSessions(b, c, t),
 		Headline: fmt.Sprintf("A client leaks fetch sessions on broker %d", b.ID), Past: fmt.Sprintf("A client leaked fetch sessions on broker %d", b.ID),
 		Summary: "It takes up all fetch sessions. Other clients still read without errors, but with full fetches.",
 		Facts:   append(turnoverValues(b, c, t), diagnose.FactCount("opened", opened)),
 	}
-	if !c.full(b.Facts.Limits) {
+	if !c.isFull(b.Facts.Limits) {
 		left := (c.capacity - c.sessions) / opened * float64(b.Facts.CacheWindow())
 		o.Summary = "It opens new fetch sessions all the time. At this rate there is no slot left for others in " + say.Ago(time.Duration(left)) + "."
 	}
 	if len(known) > 0 {
-		suspect(b, known[0], &o)
+		citeSuspectLibrary(b, known[0], &o)
 	} else {
 		o.Missing = append(o.Missing, "which client leaks them")
 		o.Decides = "which client opens one session after the other (session id 0, epoch 0) in the broker's request log"
-		likelyLeak(b, &o)
+		citeLikelyLeakers(b, &o)
 	}
 	if t.connected < 0 {
 		o.Missing = append(o.Missing, "the rate of new connections: it is not exported")
 	}
-	someLive(b, c, &o)
+	addThrashAlternative(b, c, &o)
 	return o
 }

@@ -51,61 +51,62 @@ const (
 )
 
 func judgeMisrouted(b *facts.Broker) diagnose.Outcome {
-	if signs := misroutingSigns(b); len(signs) > 0 {
-		return misrouted(b, signs)
+	if signs := citeMisrouting(b); len(signs) > 0 {
+		return describeMisrouting(b, signs)
 	}
-	if unseen := unseen(b, diagnose.SignalRebootstrap, diagnose.SignalNotLeaderFetch, diagnose.SignalNotLeaderList, diagnose.SignalErrors70); len(unseen) > 0 {
+	if unseen := listMissingCounters(b, diagnose.SignalRebootstrap, diagnose.SignalNotLeaderFetch, diagnose.SignalNotLeaderList, diagnose.SignalErrors70); len(unseen) > 0 {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "signs of a routing fault are not visible: "+strings.Join(unseen, ", "))
 	}
-	if c := cacheOf(b); len(c.errors) > 0 && c.full(b.Facts.Limits) && !c.above(b.Facts.Limits.DemandShare) && (c.demand.high < 0 || !alone(b)) {
+	c := measureCache(b)
+	mayThrash := len(c.errors) > 0 && c.isFull(b.Facts.Limits)
+	if mayThrash && !c.isDemandAbove(b.Facts.Limits.DemandShare) && (c.demand.high < 0 || !isOnlyBrokerWithErrors(b)) {
 		return diagnose.Blind(diagnose.NeedDemand, "with a full cache a routing fault looks like thrashing, and the number of clients that need a session does not tell them apart")
 	}
 	return diagnose.Excluded("no client keeps asking the wrong broker")
 }
 
-// misroutingSigns are the observations that show a routing fault.
-func misroutingSigns(b *facts.Broker) []diagnose.Citation {
+// citeMisrouting are the observations that show a routing fault.
+func citeMisrouting(b *facts.Broker) []diagnose.Citation {
 	var out []diagnose.Citation
 	sign := func(s diagnose.Signal, words string) { out = append(out, b.Cite(s, words)) }
-	if n := facts.Total(rebootstraps(b)); n > 0 {
+	if n := facts.Total(listRebootstraps(b)); n > 0 {
 		// A client that goes on asking gets an answer each time.
 		sign(diagnose.SignalRebootstrap, say.Plural(n, "response told a client", "responses told clients")+" to bootstrap again (REBOOTSTRAP_REQUIRED)")
 	}
 	for _, s := range []diagnose.Signal{diagnose.SignalNotLeaderFetch, diagnose.SignalNotLeaderList} {
-		if steps, on := notLeader(b, s); on || s == diagnose.SignalNotLeaderList && astray(b) {
+		if steps, on := listNotLeaderErrors(b, s); on || s == diagnose.SignalNotLeaderList && hasNotLeaderOnSeveralBrokers(b) {
 			sign(s, say.Plural(facts.Total(steps), "NOT_LEADER_OR_FOLLOWER", "NOT_LEADER_OR_FOLLOWER")+" while leaders were constant")
 			break
 		}
 	}
-	errors := sustained(b)
-	if len(errors) == 0 || alone(b) {
+	errors := listSustainedErrors(b)
+	if len(errors) == 0 || isOnlyBrokerWithErrors(b) {
 		return out
 	}
-	c, n, evicted := cacheOf(b), facts.Total(errors), 0.0
+	c, n, evicted := measureCache(b), facts.Total(errors), 0.0
 	for _, s := range errors {
-		evicted += evictedErrors(b)[s.At]
+		evicted += countErrorsFromEvictions(b)[s.At]
 	}
 	words := say.Plural(n, notFound, notFound) + " on several brokers"
 	switch {
 	case n-evicted >= unexplainedErrors && b.Counter(diagnose.SignalEvictions).Known:
 		sign(diagnose.SignalErrors70, words+", and no eviction explains them")
-	case c.full(b.Facts.Limits) && evicted > 0 && c.below(misroutedDemand):
+	case c.isFull(b.Facts.Limits) && evicted > 0 && c.isDemandWithin(misroutedDemand):
 		sign(diagnose.SignalErrors70, fmt.Sprintf("%s, while at most %s a session and the cache holds %s", words, say.Plural(c.demand.high, "client needs", "clients need"), say.Count(c.capacity)))
 	}
 	return out
 }
 
-// rebootstraps are the answers that told clients that they had reached another broker
-// than they meant.
-func rebootstraps(b *facts.Broker) []facts.Step {
+// listRebootstraps returns the window's REBOOTSTRAP_REQUIRED responses, which tell a client that it reached the wrong
+// broker.
+func listRebootstraps(b *facts.Broker) []facts.Step {
 	return b.Counter(diagnose.SignalRebootstrap).Within(b.Facts.CacheFrom(), b.Facts.At())
 }
 
-// notLeader are the NOT_LEADER errors since the number of leaders last changed; on
-// says that they go on, in three 120 s periods or as a storm: clients ask again and
-// again for what this broker does not lead.
-func notLeader(b *facts.Broker, s diagnose.Signal) (steps []facts.Step, on bool) {
-	since := leadersMoved(b)
+// listNotLeaderErrors returns the NOT_LEADER_OR_FOLLOWER errors since the broker's leader count last changed. on says that they
+// persist, in three 120 s periods or at a high rate, which no election explains.
+func listNotLeaderErrors(b *facts.Broker, s diagnose.Signal) (steps []facts.Step, on bool) {
+	since := findLastLeaderChange(b)
 	for _, x := range b.Counter(s).Within(b.Facts.CacheFrom(), b.Facts.At()) {
 		if !x.From.Before(since) {
 			steps = append(steps, x)
@@ -114,20 +115,19 @@ func notLeader(b *facts.Broker, s diagnose.Signal) (steps []facts.Step, on bool)
 	if len(steps) == 0 {
 		return nil, false
 	}
-	// Surely so long: the first may have come at the end of its step, the last at
-	// the begin.
+	// A lower bound: the first error may have come just before its scrape, and the last
+	// just after the scrape before.
 	lasted := steps[len(steps)-1].From.Sub(steps[0].At)
 	storm := lasted >= stormLasts && facts.Total(steps) >= stormRate*lasted.Seconds()
-	return steps, storm || len(periods(b, steps)) >= sustainedPeriods
+	return steps, storm || len(sumByWave(b, steps)) >= sustainedPeriods
 }
 
-// astray says that this broker and another are asked for what they do not lead, each as
-// often as in the shortest storm. After an election only the former leader is; where one
-// address stands for several brokers, each of them is, and at once.
-func astray(b *facts.Broker) bool {
+// hasNotLeaderOnSeveralBrokers reports whether this broker and at least one other answer many ListOffsets requests with
+// NOT_LEADER_OR_FOLLOWER. After an election only the former leader does; behind a shared address all do.
+func hasNotLeaderOnSeveralBrokers(b *facts.Broker) bool {
 	n := 0
 	for _, other := range b.Facts.Brokers {
-		if steps, _ := notLeader(other, diagnose.SignalNotLeaderList); facts.Total(steps) >= stormRate*stormLasts.Seconds() {
+		if steps, _ := listNotLeaderErrors(other, diagnose.SignalNotLeaderList); facts.Total(steps) >= stormRate*stormLasts.Seconds() {
 			n++
 		} else if other == b {
 			return false
@@ -136,10 +136,9 @@ func astray(b *facts.Broker) bool {
 	return n > 1
 }
 
-// leadersMoved is the scrape of the window that showed a change in the number of
-// leaders last; zero when none did. It only raises doubt, so that an unknown number
-// counts as constant.
-func leadersMoved(b *facts.Broker) time.Time {
+// findLastLeaderChange returns the window's last scrape at which the broker's leader count changed. It is zero if there is
+// none, or if the count isn't exported.
+func findLastLeaderChange(b *facts.Broker) time.Time {
 	var moved time.Time
 	for i, ch := 1, b.Gauge(diagnose.SignalLeaders); i < len(ch); i++ {
 		if ch[i].V != ch[i-1].V && !ch[i].T.Before(b.Facts.CacheFrom()) {
@@ -149,19 +148,21 @@ func leadersMoved(b *facts.Broker) time.Time {
 	return moved
 }
 
-// alone says that no other broker has sustained session errors: a routing
+// isOnlyBrokerWithErrors says that no other broker has sustained session errors: a routing
 // fault shows on several brokers at once.
-func alone(b *facts.Broker) bool {
-	return !slices.ContainsFunc(b.Facts.Brokers, func(other *facts.Broker) bool { return other != b && len(sustained(other)) > 0 })
+func isOnlyBrokerWithErrors(b *facts.Broker) bool {
+	return !slices.ContainsFunc(b.Facts.Brokers, func(other *facts.Broker) bool { return other != b && len(listSustainedErrors(other)) > 0 })
 }
 
-func misrouted(b *facts.Broker, signs []diagnose.Citation) diagnose.Outcome {
+// describeMisrouting words a routing fault. It stays provisional while its only sign was seen once, or the broker has just
+// started.
+func describeMisrouting(b *facts.Broker, signs []diagnose.Citation) diagnose.Outcome {
 	var said, brokers []string
 	for _, s := range signs {
 		said = append(said, s.Value)
 	}
 	for _, other := range b.Facts.Brokers {
-		if _, stop := other.Unreadable(); !stop && len(misroutingSigns(other)) > 0 {
+		if _, stop := other.Unreadable(); !stop && len(citeMisrouting(other)) > 0 {
 			brokers = append(brokers, say.Count(other.ID))
 		}
 	}
@@ -172,7 +173,7 @@ func misrouted(b *facts.Broker, signs []diagnose.Citation) diagnose.Outcome {
 		Summary:  "Several brokers share one address, which slows reading down.",
 		Facts:    []diagnose.Fact{diagnose.FactText("signs", strings.Join(said, "; ")), diagnose.FactText("brokers", strings.Join(brokers, ", "))},
 	}
-	told := len(periods(b, rebootstraps(b)))
+	told := len(sumByWave(b, listRebootstraps(b)))
 	if len(signs) < 2 && len(brokers) < 2 && told < 2 {
 		o.Missing = append(o.Missing, "a second sign, or a second broker that shows it")
 		o.Decides = "whether other brokers show it, and what the advertised listeners resolve to"
@@ -180,9 +181,9 @@ func misrouted(b *facts.Broker, signs []diagnose.Citation) diagnose.Outcome {
 	if _, dated := b.Age(); !dated {
 		o.Missing = append(o.Missing, "the broker's start time")
 	}
-	_, fetches := notLeader(b, diagnose.SignalNotLeaderFetch)
-	_, lists := notLeader(b, diagnose.SignalNotLeaderList)
-	if once := len(signs) == 1 && (told == 1 || astray(b) && !fetches && !lists); once || b.Young() {
+	_, fetches := listNotLeaderErrors(b, diagnose.SignalNotLeaderFetch)
+	_, lists := listNotLeaderErrors(b, diagnose.SignalNotLeaderList)
+	if once := len(signs) == 1 && (told == 1 || hasNotLeaderOnSeveralBrokers(b) && !fetches && !lists); once || b.Young() {
 		o.Provisional = true
 		o.Decides = "whether it goes on: a restart moves leaders, and an address that changes its owner gives this once"
 		o.NextLookSeconds = int(2 * b.Facts.Wave() / time.Second)
@@ -195,10 +196,10 @@ func routingSignals() []diagnose.Signal {
 	return []diagnose.Signal{diagnose.SignalRebootstrap, diagnose.SignalErrors106, diagnose.SignalNotLeaderFetch, diagnose.SignalNotLeaderList}
 }
 
-// topicErrors counts topic id errors (106) while no broker restarts: they are the noise
+// countTopicIDErrors counts topic id errors (106) while no broker restarts: they are the noise
 // of an upgrade then.
-func topicErrors(b *facts.Broker) float64 {
-	if anyRestart(b.Facts) {
+func countTopicIDErrors(b *facts.Broker) float64 {
+	if hasRecentRestart(b.Facts) {
 		return 0
 	}
 	return b.Counter(diagnose.SignalErrors106).Increase(b.Facts.CacheFrom(), b.Facts.At())

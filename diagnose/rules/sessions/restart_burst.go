@@ -13,27 +13,25 @@ import (
 // burst is how the session errors since the broker's start relate to the
 // return of leadership.
 type burst struct {
-	// total is the raw number of errors since the start, without those that came
-	// with an eviction: the raw value, since increase() misses the value a series
-	// is born with. A cache that was just restarted is empty and evicts nothing;
-	// who loses a session by eviction gets its error for that.
+	// total is the number of errors since the start, less those that evictions explain.
+	// It is the counter's raw value, since increase() misses the first value of a series.
 	total float64
 	// in came with a return of leadership, out apart from it; undated is the
 	// part that happened before the first sample.
 	in, out, undated float64
 }
 
-// burstOf splits the errors 70 since the start. Where leaders are not exported,
+// measureBurst splits the errors 70 since the start. Where leaders are not exported,
 // the first step stands for the return of leadership.
-func burstOf(b *facts.Broker) burst {
+func measureBurst(b *facts.Broker) burst {
 	e := b.Counter(diagnose.SignalErrors70)
 	x := burst{total: e.Raw, undated: e.Older}
-	evicted := evictedErrors(b)
+	evicted := countErrorsFromEvictions(b)
 	for _, s := range e.Steps {
 		if !s.At.After(b.Start) {
 			continue
 		}
-		if ofRestart(b, s) {
+		if belongsToRestart(b, s) {
 			x.total -= evicted[s.At]
 			x.in += s.N - evicted[s.At]
 		} else {
@@ -43,9 +41,9 @@ func burstOf(b *facts.Broker) burst {
 	return x
 }
 
-// ofRestart reports whether a step of error 70 belongs to a restart: this
+// belongsToRestart reports whether a step of error 70 belongs to a restart: this
 // process's, or an earlier one's in a series of restarts.
-func ofRestart(b *facts.Broker, s facts.Step) bool {
+func belongsToRestart(b *facts.Broker, s facts.Step) bool {
 	slack := 2*b.Scrapes.Every + b.Facts.PollGap()
 	start := b.Scrapes.StartBy(s.At)
 	if start.IsZero() || s.At.After(start.Add(b.Facts.Grace()+slack)) {
@@ -54,11 +52,11 @@ func ofRestart(b *facts.Broker, s facts.Step) bool {
 	if b.Leaders.Known {
 		return b.Leaders.Explains(s, b.Scrapes.Every, b.Facts.PollGap())
 	}
-	return !s.At.After(firstError(b, start).Add(slack))
+	return !s.At.After(findFirstError(b, start).Add(slack))
 }
 
-// firstError is when the first error 70 after a start was seen.
-func firstError(b *facts.Broker, start time.Time) time.Time {
+// findFirstError is when the first error 70 after a start was seen.
+func findFirstError(b *facts.Broker, start time.Time) time.Time {
 	for _, s := range b.Counter(diagnose.SignalErrors70).Steps {
 		if s.At.After(start) {
 			return s.At
@@ -67,17 +65,16 @@ func firstError(b *facts.Broker, start time.Time) time.Time {
 	return time.Time{}
 }
 
-// sustained returns the errors 70 of the cache window that do not belong to a
-// restart: those that came apart from it, or with an eviction. When there are
-// more than one for each client, none belongs to it.
-func sustained(b *facts.Broker) []facts.Step {
-	if _, many := tooMany(b); many {
+// listSustainedErrors returns the window's FETCH_SESSION_ID_NOT_FOUND errors that no restart explains. A restart gives a client
+// one error at most, so if there are more it explains none.
+func listSustainedErrors(b *facts.Broker) []facts.Step {
+	if _, many := hasMoreErrorsThanClients(b); many {
 		return b.Counter(diagnose.SignalErrors70).Within(b.Facts.CacheFrom(), b.Facts.At())
 	}
 	var out []facts.Step
-	evicted := evictedErrors(b)
+	evicted := countErrorsFromEvictions(b)
 	for _, s := range b.Counter(diagnose.SignalErrors70).Within(b.Facts.CacheFrom(), b.Facts.At()) {
-		if ofRestart(b, s) {
+		if belongsToRestart(b, s) {
 			s.N = evicted[s.At]
 		}
 		if s.N > 0 {
@@ -87,13 +84,10 @@ func sustained(b *facts.Broker) []facts.Step {
 	return out
 }
 
-// clientsAtMost bounds the number of clients that a restart can have hit with one
-// error each: consumers counted by topology, or the sessions in the cache,
-// since each of them opened a new one; the larger, as neither sees all. It is the
-// most sessions since shortly before the start: clients may have ended since. ok is
-// false when neither is known.
-func clientsAtMost(b *facts.Broker) (n float64, ok bool) {
-	if demand(b).low >= 0 {
+// boundRestartedClients bounds the clients that a restart can have given one error each: the consumers in groups, or the peak
+// of sessions since shortly before the start, whichever is larger. ok is false if neither is known.
+func boundRestartedClients(b *facts.Broker) (n float64, ok bool) {
+	if boundDemand(b).low >= 0 {
 		n, ok = float64(b.Demand.Consumers), true
 	}
 	if s, known := b.Peak(diagnose.SignalSessions, b.Start.Add(-b.Facts.Wave())); known {
@@ -102,12 +96,12 @@ func clientsAtMost(b *facts.Broker) (n float64, ok bool) {
 	return n, ok
 }
 
-// tooMany reports whether the errors that came with the return of leadership
+// hasMoreErrorsThanClients reports whether the errors that came with the return of leadership
 // are more than one for each client, with some allowance for clients that were
 // not counted.
-func tooMany(b *facts.Broker) (clients float64, many bool) {
-	n, known := clientsAtMost(b)
-	return n, known && burstOf(b).in > 1.1*n+2
+func hasMoreErrorsThanClients(b *facts.Broker) (clients float64, many bool) {
+	n, known := boundRestartedClients(b)
+	return n, known && measureBurst(b).in > 1.1*n+2
 }
 
 func restartBurstRule() facts.Rule {
@@ -163,29 +157,29 @@ func judgeBurst(b *facts.Broker) diagnose.Outcome {
 		}
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "the broker's start time")
 	}
-	x := burstOf(b)
+	x := measureBurst(b)
 	if age > b.Facts.Grace()+b.Facts.CacheWindow() || age > b.Facts.Grace() && x.in+x.undated == 0 {
 		return diagnose.Excluded("up for %s: no fetch session error of the last %s is from a restart", say.Span(age), say.Span(b.Facts.CacheWindow()))
 	}
 	if !b.LeadersBack() || x.total == 0 {
-		return burstToCome(b, x, age)
+		return judgeExpectedBurst(b, x, age)
 	}
 	if x.out > (1-burstShare)*x.total {
 		return diagnose.Excluded("%s of %s errors came at other times than its restart", say.Count(x.out), say.Count(x.total))
 	}
-	if n, many := tooMany(b); many {
+	if n, many := hasMoreErrorsThanClients(b); many {
 		return diagnose.Excluded("%s errors since the restart, more than one for each of %s", say.Count(x.total), say.Plural(n, "client", "clients"))
 	}
-	return burstSeen(b, x, age)
+	return describeBurst(b, x, age)
 }
 
 // leadsByTopology says that Kafka names the broker as the leader of partitions.
 // Metrics are older by up to a scrape: leadership came back in between.
 func leadsByTopology(b *facts.Broker) bool { return b.Leading != nil && *b.Leading > 0 }
 
-// burstToCome judges a restart without errors, or with the few that come
+// judgeExpectedBurst judges a restart without errors, or with the few that come
 // before leadership is back (measured: one client with stale metadata).
-func burstToCome(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
+func judgeExpectedBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
 	back := b.LeadersBack()
 	switch {
 	case !back && len(b.Leaders.Rises) > 0:
@@ -202,7 +196,7 @@ func burstToCome(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
 		Headline:  fmt.Sprintf("Broker %d restarted and leads no partition yet", b.ID),
 		Summary:   "When its partitions return, each consumer may get one harmless FETCH_SESSION_ID_NOT_FOUND. No records are lost.",
 		Decides:   "the return of leadership (preferred leader election), and silence after it",
-		Citations: burstCitations(b, x), Facts: burstFacts(b, x, false), Touched: touchedByStart(b),
+		Citations: citeBurst(b, x), Facts: burstFacts(b, x, false), Touched: touchedByStart(b),
 		Alternatives: []diagnose.Alternative{{Class: diagnose.Quiet, Because: "there may be no error at all: after a kill hardly any client gets one, nor do clients without fetch sessions"}},
 	}
 	if back || leadsByTopology(b) {
@@ -213,15 +207,15 @@ func burstToCome(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
 	return o
 }
 
-// burstSeen judges errors that fit a restart: going on, or over.
-func burstSeen(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
+// describeBurst judges errors that fit a restart: going on, or over.
+func describeBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
 	e := b.Counter(diagnose.SignalErrors70)
 	settled := b.Leaders.Known && b.Leaders.Plateau() || age >= b.Facts.Grace()
 	need := 2*b.Facts.Wave() + b.Scrapes.Every
 	over := settled && e.Silent() >= need
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Provisional: !over, Missing: burstMissing(b, x),
-		Citations: burstCitations(b, x), Facts: burstFacts(b, x, over), Touched: touchedByStart(b),
+		Answer: diagnose.Yes, Provisional: !over, Missing: listBurstGaps(b, x),
+		Citations: citeBurst(b, x), Facts: burstFacts(b, x, over), Touched: touchedByStart(b),
 		Headline: fmt.Sprintf("Broker %d restarted; its fetch session errors are harmless", b.ID), Past: fmt.Sprintf("Broker %d restarted; all clients are back", b.ID),
 		Summary: say.Plural(x.total, "consumer got one FETCH_SESSION_ID_NOT_FOUND.", "consumers got one FETCH_SESSION_ID_NOT_FOUND each.") + " No records are lost, nobody stopped.",
 	}
@@ -239,7 +233,7 @@ func burstSeen(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
 	return o
 }
 
-func burstMissing(b *facts.Broker, x burst) []string {
+func listBurstGaps(b *facts.Broker, x burst) []string {
 	var out []string
 	if len(b.Leaders.Rises) == 0 {
 		out = append(out, "the return of leadership is not in the samples")
@@ -253,7 +247,7 @@ func burstMissing(b *facts.Broker, x burst) []string {
 	return out
 }
 
-func burstCitations(b *facts.Broker, x burst) []diagnose.Citation {
+func citeBurst(b *facts.Broker, x burst) []diagnose.Citation {
 	e := b.Counter(diagnose.SignalErrors70)
 	words := "no FETCH_SESSION_ID_NOT_FOUND since the restart"
 	if x.total > 0 {
@@ -280,7 +274,7 @@ func burstCitations(b *facts.Broker, x burst) []diagnose.Citation {
 		out = append(out, b.Cite(diagnose.SignalEvictions, say.Plural(ev.Raw, "eviction", "evictions")+" since the restart"))
 	}
 	if n, ok := b.Now(diagnose.SignalSessions); ok {
-		out = append(out, b.Cite(diagnose.SignalSessions, sessionsWords(b, n)))
+		out = append(out, b.Cite(diagnose.SignalSessions, describeSlotsInUse(b, n)))
 	}
 	return out
 }
@@ -305,21 +299,20 @@ func touchedByStart(b *facts.Broker) []diagnose.Touched {
 		if other == b {
 			continue
 		}
-		if x, ok := missed(other, b); ok {
+		if x, ok := findUnderReplicationByRestart(other, b); ok {
 			out = append(out, diagnose.Touched{Subject: other.Subject(), Until: x.to.Add(facts.AlertDelay)})
 		}
 	}
 	return out
 }
 
-// missed finds the span in which this broker's partitions lacked a copy since
-// another broker stopped.
-func missed(b *facts.Broker, other *facts.Broker) (lossSpan, bool) {
+// findUnderReplicationByRestart finds the span of under-replication on broker b that began with the last restart of the other.
+func findUnderReplicationByRestart(b *facts.Broker, other *facts.Broker) (lossSpan, bool) {
 	down := other.Start
 	if t := other.Scrapes.Before(down); !t.IsZero() {
 		down = t
 	}
-	for _, x := range lacking(b) {
+	for _, x := range listUnderReplicatedSpans(b) {
 		if !x.from.Before(down.Add(-stopping)) && !x.from.After(other.Start.Add(stopping+b.Scrapes.Every)) {
 			return x, true
 		}

@@ -9,8 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// CallsVisible says that errors of members with an old id are counted at the
-// broker and read.
+// CallsVisible reports whether the broker's count of UNKNOWN_MEMBER_ID on OffsetCommit was read.
 func CallsVisible(b *facts.Broker) bool {
 	if b == nil {
 		return false
@@ -19,14 +18,14 @@ func CallsVisible(b *facts.Broker) bool {
 	return !stop && b.Counter(diagnose.SignalOffsetCommit25).Known
 }
 
-// QuietMissing names what was not visible although something could show there.
+// QuietMissing lists what a quiet answer could not check of a broker's fetch sessions.
 func QuietMissing(b *facts.Broker) []string {
 	if _, stop := b.Unreadable(); stop {
 		return nil
 	}
 	var out []string
 	watched := append(routingSignals(), diagnose.SignalErrors71, diagnose.SignalEvictions)
-	if unseen := unseen(b, watched...); len(unseen) > 0 {
+	if unseen := listMissingCounters(b, watched...); len(unseen) > 0 {
 		out = append(out, b.Subject()+": not visible: "+strings.Join(unseen, ", "))
 	}
 	if e := b.Counter(diagnose.SignalErrors70); !e.Covers(b.Facts.CacheFrom()) {
@@ -39,8 +38,8 @@ func QuietMissing(b *facts.Broker) []string {
 	if !b.Leaders.Known && known && age <= b.Facts.Grace() {
 		out = append(out, b.Subject()+": it restarted, and whether it leads its partitions again is not visible")
 	}
-	c := cacheOf(b)
-	if c.full(b.Facts.Limits) && !c.below(b.Facts.Limits.NearShare) {
+	c := measureCache(b)
+	if c.isFull(b.Facts.Limits) && !c.isDemandWithin(b.Facts.Limits.NearShare) {
 		words := ": clients outside groups are not counted"
 		if c.demand.high >= 0 {
 			words += ", only its " + say.Plural(c.demand.high, "connection", "connections")
@@ -53,7 +52,7 @@ func QuietMissing(b *facts.Broker) []string {
 	return out
 }
 
-// Normal cites what is normal about a broker, in one line.
+// Normal cites in one line that a broker's fetch sessions are normal.
 func Normal(b *facts.Broker) []diagnose.Citation {
 	w := b.SeenFor(diagnose.SignalErrors70)
 	words := b.Subject() + ": no fetch session error in " + w
@@ -64,7 +63,7 @@ func Normal(b *facts.Broker) []diagnose.Citation {
 		words += ", no eviction"
 	}
 	if n, ok := b.Now(diagnose.SignalSessions); ok {
-		words += ", " + sessionsWords(b, n)
+		words += ", " + describeSlotsInUse(b, n)
 	}
 	return []diagnose.Citation{b.Cite(diagnose.SignalErrors70, words)}
 }
@@ -98,7 +97,7 @@ func BrokerSymptoms(f *facts.Facts) []facts.Symptom {
 		if _, stop := b.Unreadable(); stop {
 			continue
 		}
-		c := cacheOf(b)
+		c := measureCache(b)
 		odd := func(s diagnose.Signal, n float64, headline, one, many, decides string, candidates []diagnose.Alternative, by ...diagnose.Class) {
 			if n == 0 {
 				return
@@ -121,7 +120,7 @@ func BrokerSymptoms(f *facts.Facts) []facts.Symptom {
 			odd(diagnose.SignalErrors71, b.Counter(diagnose.SignalErrors71).Increase(f.CacheFrom(), f.At()), unclearErrors, wrongEpoch, wrongEpoch,
 				"whether the errors go on, and the client library behind them", []diagnose.Alternative{{Class: diagnose.EpochMismatch, Because: becauseEpochs}})
 		}
-		odd(diagnose.SignalErrors106, topicErrors(b), unclearErrors, "FETCH_SESSION_TOPIC_ID_ERROR", "FETCH_SESSION_TOPIC_ID_ERROR",
+		odd(diagnose.SignalErrors106, countTopicIDErrors(b), unclearErrors, "FETCH_SESSION_TOPIC_ID_ERROR", "FETCH_SESSION_TOPIC_ID_ERROR",
 			"whether several brokers advertise one address", []diagnose.Alternative{{Class: diagnose.MisroutedSessions, Because: becauseRouting}}, diagnose.CacheThrash)
 	}
 	return out

@@ -57,11 +57,11 @@ func judgeDisabled(b *facts.Broker) diagnose.Outcome {
 	case b.Capacity < 0 && !seen:
 		return diagnose.Blind(diagnose.NeedAdmin, "whether the cache is sharded (Kafka 3.8 and newer) is not known, so neither is its capacity")
 	default:
-		return disabled(b, seen)
+		return describeDisabledSessions(b, seen)
 	}
 }
 
-func disabled(b *facts.Broker, seen bool) diagnose.Outcome {
+func describeDisabledSessions(b *facts.Broker, seen bool) diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Headline: fmt.Sprintf("Broker %d has fetch sessions turned off", b.ID), Past: fmt.Sprintf("Broker %d had fetch sessions turned off", b.ID),
 		Summary:   "Every fetch is a full one, which costs CPU and network. Nothing is lost.",
@@ -81,7 +81,7 @@ func disabled(b *facts.Broker, seen bool) diagnose.Outcome {
 		o.Missing = append(o.Missing, "whether the cache is sharded (Kafka 3.8 and newer)")
 		o.Blind = append(o.Blind, diagnose.NeedAdmin)
 	}
-	if demand(b).low >= 0 {
+	if boundDemand(b).low >= 0 {
 		o.Facts = append(o.Facts, diagnose.FactCount("demand_consumers", float64(b.Demand.Consumers)), diagnose.FactCount("demand_followers", float64(b.Demand.Followers)))
 	}
 	return o
