@@ -12,8 +12,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// Rules are the rules about what any answer rests on. They run for every
-// question, and what they find is said whatever was asked.
+// Rules are the rules about the cluster's basic health: brokers, partitions, disks and rejected requests. They run
+// for every question, and what they find is always reported.
 func Rules() []facts.Rule {
 	return []facts.Rule{
 		kafkaUnreachableRule(), brokerDownRule(), diskFullRule(), controllerTroubleRule(),
@@ -36,14 +36,14 @@ func SubjectCluster(f *facts.Facts) string {
 	return strings.TrimSpace("cluster " + f.Evidence.Target.Cluster)
 }
 
-// touches says whether one of the partitions belongs to what was asked: all do where
-// nothing was named. Those who read a group notice only that a leader is missing.
-func touches(f *facts.Facts, parts []diagnose.FaultyPartition) bool {
+// concernsQuestion reports whether one of the partitions concerns the question's broker, topic or group; for a question about
+// the cluster all do. A group is affected only by a partition without a leader.
+func concernsQuestion(f *facts.Facts, parts []diagnose.FaultyPartition) bool {
 	t := f.Evidence.Target
 	if t.Broker == nil && t.Group == "" && t.Topic == "" {
 		return true
 	}
-	topics := askedTopics(f)
+	topics := listAskedTopics(f)
 	return slices.ContainsFunc(parts, func(p diagnose.FaultyPartition) bool {
 		return topics[p.Topic] && (t.Group == "" || health.IsLeaderless(p)) || t.Broker != nil && slices.Contains(p.Replicas, *t.Broker)
 	})
@@ -59,8 +59,8 @@ func asksForBroker(f *facts.Facts, id int32) bool {
 	return t.Broker != nil && *t.Broker == id || t == diagnose.Target{Cluster: t.Cluster}
 }
 
-// askedTopics are the topic of the question, or those that its group reads.
-func askedTopics(f *facts.Facts) map[string]bool {
+// listAskedTopics are the topic of the question, or those that its group reads.
+func listAskedTopics(f *facts.Facts) map[string]bool {
 	out := map[string]bool{f.Evidence.Target.Topic: true}
 	if f.Evidence.Target.Group == "" {
 		return out
@@ -80,9 +80,9 @@ func askedTopics(f *facts.Facts) map[string]bool {
 	return out
 }
 
-// faultyNames writes "payments-2, payments-5 and 2 more". all counts those that
+// namePartitions writes "payments-2, payments-5 and 2 more". all counts those that
 // are not in the list as well. Users' topics come before Kafka's internal ones.
-func faultyNames(parts []diagnose.FaultyPartition, all int) string {
+func namePartitions(parts []diagnose.FaultyPartition, all int) string {
 	var own, internal []string
 	for _, p := range parts {
 		if name := fmt.Sprintf("%s-%d", p.Topic, p.Partition); strings.HasPrefix(name, "__") {
@@ -104,9 +104,9 @@ func citeFaulty(f *facts.Facts, parts []diagnose.FaultyPartition, words string) 
 	return facts.Cite(path, words, f.Evidence.Basics.Partitions.Reading)
 }
 
-// oneBasic wraps the answer of a rule that looks at the cluster as a whole. The
-// zero reading says that nobody looked, as in evidence from before the basics.
-func oneBasic(f *facts.Facts, what string, r diagnose.Reading, judge func() diagnose.Outcome) []diagnose.Outcome {
+// judgeCluster returns the one outcome of a rule about the whole cluster: judge's if its source was read, else that it is
+// blind. There is none if the source was skipped, as in older evidence, or Kafka is unreachable.
+func judgeCluster(f *facts.Facts, what string, r diagnose.Reading, judge func() diagnose.Outcome) []diagnose.Outcome {
 	var o diagnose.Outcome
 	switch {
 	case r.Known() == diagnose.StatusSkipped || Unreachable(f.Evidence):

@@ -37,7 +37,7 @@ func judgeBrokerDown(f *facts.Facts) []diagnose.Outcome {
 	if offline := health.OfflineBrokers(f); len(offline) > 0 && !Unreachable(f.Evidence) {
 		return []diagnose.Outcome{describeOfflineBrokers(f, offline)}
 	}
-	return oneBasic(f, "the brokers", f.Evidence.Basics.Partitions.Reading, func() diagnose.Outcome { return diagnose.Excluded("all brokers are online") })
+	return judgeCluster(f, "the brokers", f.Evidence.Basics.Partitions.Reading, func() diagnose.Outcome { return diagnose.Excluded("all brokers are online") })
 }
 
 func describeOfflineBrokers(f *facts.Facts, offline []diagnose.AbsentBroker) diagnose.Outcome {
@@ -53,7 +53,7 @@ func describeOfflineBrokers(f *facts.Facts, offline []diagnose.AbsentBroker) dia
 	who, affected := say.Fitting(n, "Broker ", "Brokers ")+say.List(ids), listAffected(f, func(diagnose.FaultyPartition) bool { return true })
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: say.Fitting(n, facts.OfBroker(offline[0].ID), SubjectCluster(f)), Provisional: restarting,
-		Aside:    !touches(f, affected) && !slices.ContainsFunc(offline, func(a diagnose.AbsentBroker) bool { return asksForBroker(f, a.ID) }),
+		Aside:    !concernsQuestion(f, affected) && !slices.ContainsFunc(offline, func(a diagnose.AbsentBroker) bool { return asksForBroker(f, a.ID) }),
 		Headline: who + say.Fitting(n, " is", " are") + " offline", Past: who + say.Fitting(n, " was", " were") + " offline",
 		Urgency: health.OfflineUrgency(f, offline), Facts: append(v, diagnose.FactYes("restarting", restarting)), Citations: citeOffline(f, offline, affected),
 	}
@@ -75,7 +75,7 @@ func describeOfflineBrokers(f *facts.Facts, offline []diagnose.AbsentBroker) dia
 	return o
 }
 
-// listAffected picks among the partitions that have a replica on an offline broker.
+// listAffected lists the partitions with a replica on an offline broker that also fit a condition.
 func listAffected(f *facts.Facts, fits func(diagnose.FaultyPartition) bool) []diagnose.FaultyPartition {
 	return health.FaultyPartitions(f, func(p diagnose.FaultyPartition) bool { return fits(p) && health.HasOfflineReplica(f, p) })
 }
@@ -85,14 +85,14 @@ func describeOfflineImpact(f *facts.Facts) (string, diagnose.Impact) {
 	p := health.CountOfflineCost(f)
 	var out []string
 	if p.Leaderless > 0 {
-		out = append(out, faultyNames(listAffected(f, health.IsLeaderless), p.Leaderless)+" can't be read or written.")
+		out = append(out, namePartitions(listAffected(f, health.IsLeaderless), p.Leaderless)+" can't be read or written.")
 	}
 	if below := listAffected(f, health.IsUnderMinISR); p.BelowMin > 0 {
 		why := "the ISR is below min.insync.replicas."
 		if len(below) > 0 && !slices.ContainsFunc(below, func(p diagnose.FaultyPartition) bool { return p.MinInSync < len(p.Replicas) }) {
 			why = "min.insync.replicas requires every replica." // so each restart stops them
 		}
-		out = append(out, "Producers with acks=all can't write to "+faultyNames(below, p.BelowMin)+": "+why)
+		out = append(out, "Producers with acks=all can't write to "+namePartitions(below, p.BelowMin)+": "+why)
 	}
 	switch under := say.Plural(p.UnderReplicated, "partition is", "partitions are") + " under-replicated."; {
 	case len(out) == 1 && p.UnderReplicated > p.BelowMin:
@@ -123,7 +123,7 @@ func citeOffline(f *facts.Facts, offline []diagnose.AbsentBroker, affected []dia
 		out = append(out, facts.Cite(fmt.Sprintf("basics.absent[%d]", i), words, f.Evidence.Basics.Partitions.Reading))
 	}
 	if len(affected) > 0 {
-		out = append(out, citeFaulty(f, affected, "affected: "+faultyNames(affected, 0)))
+		out = append(out, citeFaulty(f, affected, "affected: "+namePartitions(affected, 0)))
 	}
 	return out
 }

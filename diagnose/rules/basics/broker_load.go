@@ -61,14 +61,15 @@ type load struct {
 	from time.Time
 }
 
-// measureLoad is not ok for a broker that isn't scraped, or still warms up.
+// measureLoad returns the broker's load over the last minute. It reports false for a broker that isn't scraped, or
+// has only just started.
 func measureLoad(b *facts.Broker) (load, bool) {
 	from := b.Scrapes.Before(b.Scrapes.Last().Add(b.Scrapes.Every/2 - max(time.Minute, 2*b.Scrapes.Every)))
 	age, known := b.Age()
 	return load{b, from}, b.Fresh() && !from.IsZero() && from.After(b.Start) && (!known || age >= health.RestartTime)
 }
 
-// listStrains returns causes before their effects, and mild strains last.
+// listStrains lists the bottlenecks that the broker's metrics show: causes before their effects, and mild ones last.
 func (l load) listStrains() []strain {
 	var found, mild []strain
 	add := func(s strain, ok bool) {
@@ -93,7 +94,7 @@ func (l load) listStrains() []strain {
 	return append(found, mild...)
 }
 
-// listSlowness words what health has measured.
+// listSlowness turns the fencings and the slow p99 that health measured into strains.
 func listSlowness(slow health.Slowness) []strain {
 	var out []strain
 	if n := len(slow.Fencings); n > 0 {
@@ -114,7 +115,8 @@ func (l load) countWrites() float64 {
 	return l.Counter(diagnose.SignalProduceRequests).Increase(l.from, l.Scrapes.Last())
 }
 
-// findSlowStage says where Produce requests spend their time, if they are slow.
+// findSlowStage returns the stage in which Produce requests wait longest, by the median or with tail by the p99, and
+// whether all stages together are slow. A slow disk wins, since it makes the others queue.
 func (l load) findSlowStage(tail bool) (strain, bool) {
 	var worst strain
 	var longest, sustained float64
@@ -176,8 +178,8 @@ func (l load) measureHandlers() (float64, bool) {
 	return min(1, max(0, 1-idle)), true
 }
 
-// measurePauses returns the share of the time that collectors stopped the broker. Cycles
-// of ZGC and Shenandoah, and CMS, run beside it.
+// measurePauses returns the share of the time that garbage collection paused the broker. The concurrent cycles of
+// ZGC, Shenandoah and CMS don't pause it.
 func (l load) measurePauses() float64 {
 	c := l.CounterWhere(diagnose.SignalBrokerGC, func(s diagnose.Series) bool {
 		gc := s.Labels["gc"]

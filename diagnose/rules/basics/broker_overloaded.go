@@ -37,6 +37,7 @@ func brokerOverloadedRule() facts.Rule {
 	}, Judge: judgeBrokerOverloaded, Covers: overloadCovers, Spares: spareOtherBottlenecks, Signs: []diagnose.SignKind{diagnose.SignUnreachable, diagnose.SignSlow}}
 }
 
+// overloadCovers lets an urgent overload explain that the same broker doesn't answer.
 func overloadCovers(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 	return cause.Subject == symptom.Subject && cause.Urgency == diagnose.ActNow
 }
@@ -146,7 +147,8 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 	return o
 }
 
-// findStrainedBroker finds one with a bottleneck of its own: every leader that it follows waits for it.
+// findStrainedBroker finds a broker that is slow for another reason than its followers. The leaders that it follows
+// wait for it.
 func findStrainedBroker(f *facts.Facts) *facts.Broker {
 	for _, b := range f.Brokers {
 		if len(health.MeasureSlowness(b).Fencings) > 0 {
@@ -161,6 +163,8 @@ func findStrainedBroker(f *facts.Facts) *facts.Broker {
 	return nil
 }
 
+// compareLeaders words how many partitions the broker leads against its peers' average; skewed says that it leads far
+// more.
 func compareLeaders(f *facts.Facts, b *facts.Broker) (words string, skewed bool) {
 	peers, led := 0, 0
 	for _, p := range f.Brokers {

@@ -35,7 +35,8 @@ func connectTaskFailedRule() facts.Rule {
 		Signs: []diagnose.SignKind{diagnose.SignUnread, diagnose.SignBehind, diagnose.SignMembersLost, diagnose.SignChurn}}
 }
 
-// spareWithoutGroup keeps a failed source from answering an alert on consumers.
+// spareWithoutGroup returns the measures that a failed connector can't move: a source has no consumers, and a sink
+// writes to no topic.
 func spareWithoutGroup(c diagnose.Finding) diagnose.Measure {
 	if _, sink := subjects.GroupName(c.Subject); sink {
 		return measure.Silence
@@ -114,7 +115,8 @@ func escapePath(name string) string {
 	return reserved.ReplaceAllStringFunc(name, func(s string) string { return strings.ReplaceAll(fmt.Sprintf(" % X", s), " ", "%") })
 }
 
-// describeConnectorHarm knows that a sink's group rebalances, while nobody takes over a source task's work.
+// describeConnectorHarm words what a failure stops, with its urgency. A sink's running tasks take over a failed one's
+// partitions; a source's don't.
 func describeConnectorHarm(c diagnose.FailedConnector) (string, diagnose.Urgency) {
 	switch {
 	case c.RunningTasks == 0:

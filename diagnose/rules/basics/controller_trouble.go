@@ -28,23 +28,23 @@ func controllerTroubleRule() facts.Rule {
 
 func judgeControllerTrouble(f *facts.Facts) []diagnose.Outcome {
 	c := f.Evidence.Basics.Controllers
-	// A broker that is away can swallow the question as well: then nobody knows.
+	// DescribeQuorum also times out if it was sent to an offline broker, so then it proves nothing.
 	if health.QuorumSilent(f) && len(f.Evidence.Basics.Absent) == 0 {
-		return []diagnose.Outcome{missingController(f, "all brokers answer, but DescribeQuorum times out")}
+		return []diagnose.Outcome{describeMissingController(f, "all brokers answer, but DescribeQuorum times out")}
 	}
-	return oneBasic(f, "the controllers", c.Reading, func() diagnose.Outcome {
+	return judgeCluster(f, "the controllers", c.Reading, func() diagnose.Outcome {
 		if c.Leader < 0 {
-			return missingController(f, "no controller is named as the leader")
+			return describeMissingController(f, "no controller is named as the leader")
 		}
 		late := slices.DeleteFunc(slices.Clone(c.Voters), func(v diagnose.Voter) bool { return !v.Late(f.At()) || health.IsOffline(f, v.ID) })
 		if len(late) == 0 {
 			return diagnose.Excluded("controller %d leads", c.Leader)
 		}
-		return lateVoter(f, late[0], len(late))
+		return describeLateVoter(f, late[0], len(late))
 	})
 }
 
-func missingController(f *facts.Facts, seen string) diagnose.Outcome {
+func describeMissingController(f *facts.Facts, seen string) diagnose.Outcome {
 	c, missing := f.Evidence.Basics.Controllers, "ZooKeeper"
 	if c.Quorum {
 		missing = "quorum"
@@ -57,7 +57,8 @@ func missingController(f *facts.Facts, seen string) diagnose.Outcome {
 	}
 }
 
-func lateVoter(f *facts.Facts, v diagnose.Voter, more int) diagnose.Outcome {
+// describeLateVoter words a controller that lags behind the metadata log; more is the number of all that do.
+func describeLateVoter(f *facts.Facts, v diagnose.Voter, more int) diagnose.Outcome {
 	c := f.Evidence.Basics.Controllers
 	since := "has been behind for " + say.Ago(f.At().Sub(v.CaughtUp))
 	last := "last caught up at " + say.Clock(v.CaughtUp)

@@ -46,7 +46,7 @@ func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for i, d := range f.Evidence.Basics.Disks {
 		if s, ok := health.MeasureDisk(d); ok || isAlertedDisk(f, d) {
-			o := diskOutcome(f, d, max(0, s.Due.Sub(d.AsOf)), false, fmt.Sprintf("basics.disks[%d]", i))
+			o := describeDisk(f, d, max(0, s.Due.Sub(d.AsOf)), false, fmt.Sprintf("basics.disks[%d]", i))
 			o.Urgency = s.Urgency
 			nameLargestTopics(f, d, &o)
 			out = append(out, o)
@@ -54,13 +54,13 @@ func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
 	}
 	for i, a := range f.Evidence.Basics.Absent {
 		if j := slices.IndexFunc(a.Disks, func(a0 diagnose.Disk) bool { return health.RanOutOfDisk(a, a0) }); j >= 0 {
-			out = append(out, diskOutcome(f, a.Disks[j], 0, true, fmt.Sprintf("basics.absent[%d].disks[%d]", i, j)))
+			out = append(out, describeDisk(f, a.Disks[j], 0, true, fmt.Sprintf("basics.absent[%d].disks[%d]", i, j)))
 		}
 	}
 	if len(out) > 0 {
 		return out
 	}
-	return oneBasic(f, "the brokers' disks", f.Evidence.Basics.DisksReading, func() diagnose.Outcome {
+	return judgeCluster(f, "the brokers' disks", f.Evidence.Basics.DisksReading, func() diagnose.Outcome {
 		if slices.ContainsFunc(f.Evidence.Basics.Disks, func(d diagnose.Disk) bool { return d.Total < 0 }) {
 			return diagnose.Outcome{Answer: diagnose.No, Because: "no log directory is offline; how full the disks are is not visible before Kafka 3.3"}
 		}
@@ -71,7 +71,9 @@ func judgeDiskFull(f *facts.Facts) []diagnose.Outcome {
 	})
 }
 
-func diskOutcome(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool, path string) diagnose.Outcome {
+// describeDisk words a disk that has failed, is full or fills. left is the time until it is full, 0 if unknown; down
+// says that its broker is offline.
+func describeDisk(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool, path string) diagnose.Outcome {
 	who, state, seen := fmt.Sprintf("Broker %d", d.Broker), "filling", d.Dir+" is offline"
 	if !d.Failed {
 		seen = fmt.Sprintf("%s has %s of %s free", d.Dir, say.Bytes(float64(d.Usable)), say.Bytes(float64(d.Total)))
@@ -100,7 +102,8 @@ func diskOutcome(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool,
 	return o
 }
 
-// isAlertedDisk lets the site's own threshold count. With more room, the alert is about another file system.
+// isAlertedDisk reports whether an alert on disk space fires and this disk has less than 30 % free. With more room,
+// the alert is about another file system.
 func isAlertedDisk(f *facts.Facts, d diagnose.Disk) bool {
 	return d.Usable >= 0 && float64(d.Usable) < 0.3*float64(d.Total) && asksForBroker(f, d.Broker) && f.Evidence.AlertMeasure().Has(measure.DiskSpace)
 }

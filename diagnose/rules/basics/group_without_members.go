@@ -52,10 +52,10 @@ func judgeGroupWithoutMembers(f *facts.Facts) []diagnose.Outcome {
 		return out
 	}
 	for i, u := range f.Evidence.Basics.Unread {
-		if f.Group(u.Group) != nil || !stoppedService(u, f.At()) {
+		if f.Group(u.Group) != nil || !isStoppedService(u, f.At()) {
 			continue
 		}
-		o := unreadOutcome(f, u, "left", fmt.Sprintf("basics.unread[%d]", i), f.Evidence.Basics.UnreadReading)
+		o := describeUnreadGroup(f, u, "left", fmt.Sprintf("basics.unread[%d]", i), f.Evidence.Basics.UnreadReading)
 		o.Aside = f.Evidence.Target.Broker != nil && *f.Evidence.Target.Broker != u.Coordinator || f.Evidence.Target.Topic != ""
 		if o.Provisional { // as health has it for a group that was read whole
 			o.Urgency = diagnose.UrgencyUnknown
@@ -65,9 +65,9 @@ func judgeGroupWithoutMembers(f *facts.Facts) []diagnose.Outcome {
 	return out
 }
 
-// stoppedService says that a group that nobody asked about was in use until lately, and
+// isStoppedService says that a group that nobody asked about was in use until lately, and
 // is no job that comes and goes.
-func stoppedService(u diagnose.UnreadGroup, now time.Time) bool {
+func isStoppedService(u diagnose.UnreadGroup, now time.Time) bool {
 	stopped := cmp.Or(u.Left.UTC(), u.LastCommit.UTC(), u.Oldest) // the oldest unread record was written soon after the stop
 	if u.Assigns || stopped.IsZero() || now.Sub(stopped) > emptyFresh {
 		return false
@@ -76,7 +76,7 @@ func stoppedService(u diagnose.UnreadGroup, now time.Time) bool {
 	return pause < jobPause || pause < stopped.Sub(u.Joined)
 }
 
-// judgeUnread judges a group that was read whole.
+// judgeUnread judges a group whose members, lag and history were read.
 func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	st, described := facts.State(g)
 	switch {
@@ -91,18 +91,20 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	if waiting == 0 {
 		return diagnose.Excluded("the group is empty and has no lag")
 	}
-	u, path, how := unread(f, g, waiting)
+	u, path, how := gatherUnreadGroup(f, g, waiting)
 	h := f.HealthOf(facts.OfGroup(g.ID))
 	sign, _ := h.Sign(diagnose.SignUnread)
 	excused := len(h.Signs) > 0 && h.Signs[0].State == diagnose.Well // even where a partition could not be read
+	skipped := f.Evidence.Target.Group == "" && !isStoppedService(u, f.At())
 	switch {
 	case u.Assigns:
 		return diagnose.Excluded("its consumers use assign(): they commit without joining")
-	case sign.Kind == "" && (excused || h.State != diagnose.HealthUnknown || f.Evidence.Target.Group == "" && !stoppedService(u, f.At())):
+	case sign.Kind == "" && (excused || h.State != diagnose.HealthUnknown || skipped):
 		return diagnose.Excluded("it is read at times only, or has nothing to read")
 	}
-	o := unreadOutcome(f, u, how, path, g.Reading)
-	if !g.History.OK() && g.Habit.RunPauseSeconds == 0 && u.EmptyBeforeSeconds == 0 && len(o.Missing) == 0 && !o.Provisional {
+	o := describeUnreadGroup(f, u, how, path, g.Reading)
+	earlierRunsUnknown := !g.History.OK() && g.Habit.RunPauseSeconds == 0 && u.EmptyBeforeSeconds == 0
+	if earlierRunsUnknown && len(o.Missing) == 0 && !o.Provisional {
 		o.Missing = append(o.Missing, "whether it is a job between two runs: its earlier runs couldn't be read")
 	}
 	if o.Urgency = sign.Urgency; sign.State == diagnose.HealthUnknown && sign.Due.IsZero() {
@@ -115,9 +117,9 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	return o
 }
 
-// unread puts together what is known of a group that nobody reads, from the basics
-// and from its own history, and how the last member went.
-func unread(f *facts.Facts, g *diagnose.Group, waiting int64) (u diagnose.UnreadGroup, path, how string) {
+// gatherUnreadGroup gathers what is known of a group without members, from the cluster's survey and its own history. It also
+// returns the path to cite, and how the last member went.
+func gatherUnreadGroup(f *facts.Facts, g *diagnose.Group, waiting int64) (u diagnose.UnreadGroup, path, how string) {
 	path, how = diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), "left"
 	u = diagnose.UnreadGroup{Group: g.ID, Coordinator: g.Coordinator, Waiting: waiting}
 	if i := slices.IndexFunc(f.Evidence.Basics.Unread, func(u diagnose.UnreadGroup) bool { return u.Group == g.ID }); i >= 0 {
@@ -147,7 +149,8 @@ func unread(f *facts.Facts, g *diagnose.Group, waiting int64) (u diagnose.Unread
 	return u, path, how
 }
 
-func unreadOutcome(f *facts.Facts, u diagnose.UnreadGroup, how, path string, r diagnose.Reading) diagnose.Outcome {
+// describeUnreadGroup words a group that has lag and no members. It is provisional while a restart could explain that.
+func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path string, r diagnose.Reading) diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfGroup(u.Group), NextLookSeconds: diagnose.DefaultNextLook,
 		Headline:  "Group " + u.Group + " has no consumers",
@@ -158,7 +161,7 @@ func unreadOutcome(f *facts.Facts, u diagnose.UnreadGroup, how, path string, r d
 	}
 	switch {
 	case !u.Left.IsZero():
-		o.Summary = "Its last consumer" + onHost(u.LastHost) + " " + how + " at " + say.Clock(u.Left) + "."
+		o.Summary = "Its last consumer" + describeHost(u.LastHost) + " " + how + " at " + say.Clock(u.Left) + "."
 	case !u.LastCommit.IsZero():
 		o.Summary = "Its last commit was at " + say.Clock(u.LastCommit) + "."
 		o.Missing = append(o.Missing, "who read it last")
@@ -179,8 +182,8 @@ func unreadOutcome(f *facts.Facts, u diagnose.UnreadGroup, how, path string, r d
 	return o
 }
 
-// onHost says where a consumer ran, if that is known.
-func onHost(host string) string {
+// describeHost says where a consumer ran, if that is known.
+func describeHost(host string) string {
 	if host == "" {
 		return ""
 	}

@@ -34,7 +34,7 @@ func isrFlappingRule() facts.Rule {
 	}, Judge: judgeISRFlapping, Covers: flappingCovers, Signs: []diagnose.SignKind{diagnose.SignUnderReplicated}}
 }
 
-// flappingCovers leaves alone rejected writes, and replicas that stay out of sync.
+// flappingCovers lets flapping of the last 2 minutes explain under-replication, unless writes are rejected.
 func flappingCovers(f *facts.Facts, cause, symptom diagnose.Finding) bool {
 	return symptom.Urgency != diagnose.ActNow && f.At().Sub(cause.At) < health.RestartTime
 }
@@ -81,7 +81,10 @@ func listFlaps(f *facts.Facts, b *facts.Broker) []facts.Step {
 			continue
 		}
 		wasWhole := slices.ContainsFunc(under, func(u diagnose.Sample) bool { return u.T.Equal(s.From) && u.V == 0 })
-		if n := len(out); n == 0 || s.At.After(out[n-1].At) && expands.Increase(out[n-1].From, s.At) > 0 && (wasWhole || expands.Increase(out[n-1].At, s.At) > 0) {
+		expandedSince := func(last facts.Step) bool {
+			return s.At.After(last.At) && expands.Increase(last.From, s.At) > 0 && (wasWhole || expands.Increase(last.At, s.At) > 0)
+		}
+		if len(out) == 0 || expandedSince(out[len(out)-1]) {
 			out = append(out, s)
 		}
 	}
@@ -97,6 +100,8 @@ func isDuringRestart(f *facts.Facts, at time.Time) bool {
 	})
 }
 
+// describeFlapping words the flaps of each leader, and names the follower or leader that they have in common, if
+// there is one.
 func describeFlapping(f *facts.Facts, flaps map[int32][]facts.Step) diagnose.Outcome {
 	// The latest flaps decide who is to blame: earlier ones may have had another cause.
 	var latest []facts.Step

@@ -41,7 +41,7 @@ func judgeKafkaUnreachable(f *facts.Facts) []diagnose.Outcome {
 		NextLookSeconds: diagnose.DefaultNextLook,
 		Facts: []diagnose.Fact{
 			diagnose.FactText("host", host), diagnose.FactText("port", port),
-			diagnose.FactText("look_at", lookAt(first, host)),
+			diagnose.FactText("look_at", locateAddressFault(first, host)),
 		},
 	}
 	if first.Open && first.Hint != "" { // something answered, so the settings are the suspect
@@ -59,8 +59,9 @@ func judgeKafkaUnreachable(f *facts.Facts) []diagnose.Outcome {
 	return []diagnose.Outcome{o}
 }
 
-// lookAt says where the trouble with an address is.
-func lookAt(a diagnose.Address, host string) string {
+// locateAddressFault says where to look for the reason why an address doesn't answer: its name, the client's settings, this
+// machine or the network.
+func locateAddressFault(a diagnose.Address, host string) string {
 	switch {
 	case a.Said == "no such host":
 		return "name"

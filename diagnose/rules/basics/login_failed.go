@@ -17,11 +17,11 @@ func loginFailedRule() facts.Rule {
 		Source:   "failed-authentication-total of socket-server-metrics; measured on 3.9.2 with a wrong SASL/PLAIN password",
 		Explains: stopLookAlikes,
 		Provides: []diagnose.FactSpec{groupFact, reasonFact},
-	}, Judge: judgeLoginFailed, Covers: groupErrorCovers, Errors: isLogin, Signs: append([]diagnose.SignKind{diagnose.SignRequestErrors}, stopSigns...)}
+	}, Judge: judgeLoginFailed, Covers: groupErrorCovers, Errors: isLoginRequest, Signs: append([]diagnose.SignKind{diagnose.SignRequestErrors}, stopSigns...)}
 }
 
-func isLogin(request, _ string) bool { return request == health.LoginRequest }
+func isLoginRequest(request, _ string) bool { return request == health.LoginRequest }
 
 func judgeLoginFailed(f *facts.Facts) []diagnose.Outcome {
-	return append(judgeGroupErrors(f, diagnose.LoginFailed), judgeFailingRequests(f, "A client's password, token or certificate is wrong.", isLogin)...)
+	return append(judgeGroupErrors(f, diagnose.LoginFailed), judgeFailingRequests(f, "A client's password, token or certificate is wrong.", isLoginRequest)...)
 }

@@ -24,7 +24,7 @@ func partitionsOfflineRule() facts.Rule {
 
 func judgePartitionsOffline(f *facts.Facts) []diagnose.Outcome {
 	p := f.Evidence.Basics.Partitions
-	return oneBasic(f, "the partitions", p.Reading, func() diagnose.Outcome {
+	return judgeCluster(f, "the partitions", p.Reading, func() diagnose.Outcome {
 		all := health.FaultyPartitions(f, health.IsLeaderless)
 		own := slices.DeleteFunc(slices.Clone(all), func(a0 diagnose.FaultyPartition) bool { return health.HasOfflineReplica(f, a0) })
 		switch {
@@ -35,12 +35,12 @@ func judgePartitionsOffline(f *facts.Facts) []diagnose.Outcome {
 		}
 		n := max(len(own), p.Leaderless-(len(all)-len(own)))
 		o := diagnose.Outcome{
-			Answer: diagnose.Yes, Aside: !touches(f, own),
+			Answer: diagnose.Yes, Aside: !concernsQuestion(f, own),
 			Headline:  say.Plural(n, "partition has", "partitions have") + " no leader",
 			Past:      say.Plural(n, "partition", "partitions") + " had no leader",
-			Summary:   faultyNames(own, n) + " can't be read or written, although the brokers are online.",
+			Summary:   namePartitions(own, n) + " can't be read or written, although the brokers are online.",
 			Impact:    diagnose.Impact{Offline: n},
-			Citations: []diagnose.Citation{citeFaulty(f, own, "no leader: "+faultyNames(own, n))},
+			Citations: []diagnose.Citation{citeFaulty(f, own, "no leader: "+namePartitions(own, n))},
 		}
 		if len(own) > 0 && len(own[0].InSync) > 0 {
 			o.Facts = append(o.Facts, diagnose.FactText("broker", fmt.Sprint(own[0].InSync[0])))

@@ -17,7 +17,8 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 			_, rejoined := c.Fact("return_seconds")
 			_, deployed := c.Fact("deployed_at")
 			emptiedLater := rejoined || deployed && all[i].Urgency != diagnose.ActNow
-			return c.Subject == all[i].Subject && (c.Class.Empties() && !emptiedLater || groupErrorHeadlines[c.Class] != "") && !c.Aside
+			emptiedIt := c.Class.Empties() && !emptiedLater || groupErrorHeadlines[c.Class] != ""
+			return c.Subject == all[i].Subject && emptiedIt && !c.Aside
 		})
 		if j >= 0 {
 			all[i].Aside, all[j].Urgency = true, diagnose.ActNow
@@ -28,7 +29,8 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 	return all
 }
 
-// doubtMetricsAlone leaves out what only holds for now, and makes nothing else certain.
+// doubtMetricsAlone adjusts the other findings when Kafka is unreachable. They rest on metrics alone, so provisional
+// and undecided ones are dropped, and the rest stand aside, likely at most.
 func doubtMetricsAlone(all []diagnose.Finding) []diagnose.Finding {
 	var out []diagnose.Finding
 	for _, f := range all {

@@ -17,7 +17,7 @@ const unnamedClient = "which client was rejected: the broker's counter doesn't s
 // errorFilter picks the error counters that a class is about.
 type errorFilter func(request, code string) bool
 
-// stopSigns are those of a group whose consumers Kafka turns away.
+// stopSigns are the signs of a group whose requests Kafka rejects.
 var stopSigns = []diagnose.SignKind{diagnose.SignUnread, diagnose.SignStalled, diagnose.SignBehind, diagnose.SignMembersLost, diagnose.SignChurn}
 
 // groupErrorCondition is what every class asks of an error that it gives to a group.
@@ -152,7 +152,7 @@ func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, r
 	return o
 }
 
-// groupErrorCovers leaves other causes standing beside an error that may be another group's.
+// groupErrorCovers lets an error explain another finding on its group only if it can't be another group's.
 func groupErrorCovers(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 	return cause.Subject == symptom.Subject && !cause.Aside
 }

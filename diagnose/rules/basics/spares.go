@@ -5,7 +5,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 )
 
-// spareWhileFilling: a disk stops nothing until a write fails.
+// spareWhileFilling returns the measures that a disk can't move while it only fills: nothing stops until a write
+// fails.
 func spareWhileFilling(c diagnose.Finding) diagnose.Measure {
 	switch state, _ := c.Fact("state"); {
 	case state.Text != "filling":
@@ -16,7 +17,8 @@ func spareWhileFilling(c diagnose.Finding) diagnose.Measure {
 	return measure.Outage | measure.LogDir
 }
 
-// spareWhileWritable: clients notice nothing above min.insync.replicas, and only a reassignment brings load.
+// spareWhileWritable returns the measures that under-replication can't move. Clients notice nothing above
+// min.insync.replicas, and only a reassignment adds load.
 func spareWhileWritable(c diagnose.Finding) (spared diagnose.Measure) {
 	if c.Urgency != diagnose.ActNow {
 		spared = measure.Clients
@@ -27,7 +29,8 @@ func spareWhileWritable(c diagnose.Finding) (spared diagnose.Measure) {
 	return spared
 }
 
-// spareAfterFailover: while every partition is served, clients only reconnect.
+// spareAfterFailover returns the measures that an offline broker can't move while every partition is served: clients
+// only reconnect.
 func spareAfterFailover(c diagnose.Finding) diagnose.Measure {
 	if c.Urgency == diagnose.ActNow || c.Impact.Offline+c.Impact.UnderMinISR > 0 {
 		return 0
@@ -35,7 +38,8 @@ func spareAfterFailover(c diagnose.Finding) diagnose.Measure {
 	return measure.Lag | measure.Silence | measure.Connect
 }
 
-// spareOtherBottlenecks: a slow disk explains no alert on the heap, on skew or on a topic's traffic.
+// spareOtherBottlenecks returns the measures that this bottleneck can't move. A slow disk, say, explains no alert on
+// the heap, on skew or on a topic's traffic.
 func spareOtherBottlenecks(c diagnose.Finding) (spared diagnose.Measure) {
 	at, _ := c.Fact("waits_for")
 	if bottleneck(at.Text) != atGC {
@@ -50,7 +54,7 @@ func spareOtherBottlenecks(c diagnose.Finding) (spared diagnose.Measure) {
 	return spared
 }
 
-// spareUnlessRejected: producers that send nothing get no errors.
+// spareUnlessRejected returns the measures that a silent topic can't move: producers that send nothing get no errors.
 func spareUnlessRejected(c diagnose.Finding) diagnose.Measure {
 	if rejected, _ := c.Fact("rejected"); rejected.Text == "yes" {
 		return 0

@@ -6,7 +6,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
-// findInTopicMeters says whether a topic's own meters count such an error, and whether they just have.
+// findInTopicMeters reports whether a topic's own metrics count errors with this code at all, and whether they have
+// counted one lately.
 func findInTopicMeters(w diagnose.TopicWrites, code string) (metered, counted bool) {
 	switch code {
 	case "MESSAGE_TOO_LARGE":
@@ -17,7 +18,8 @@ func findInTopicMeters(w diagnose.TopicWrites, code string) (metered, counted bo
 	return false, false
 }
 
-// isOtherTopicsError says that an error goes on which the meters of the topic in question would count, and don't.
+// isOtherTopicsError reports whether a broker's ongoing Produce error belongs to another topic than the question's,
+// whose metrics would count it and don't.
 func isOtherTopicsError(f *facts.Facts, x health.RequestFailure) bool {
 	w := f.Evidence.Basics.Activity.Writes
 	metered, counted := findInTopicMeters(w, x.Error)

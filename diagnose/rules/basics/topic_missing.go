@@ -21,7 +21,8 @@ func topicMissingRule() facts.Rule {
 	}, Judge: judgeTopicMissing, Covers: deletionCovers, Signs: []diagnose.SignKind{diagnose.SignUnread, diagnose.SignMembersLost}}
 }
 
-// deletionCovers takes consumers that end without their topic, as those of Streams do, for its effect.
+// deletionCovers lets a deleted topic explain that its group lost members: Kafka Streams shuts down without its
+// source topic.
 func deletionCovers(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 	_, deleted := cause.Fact("deleted_topic")
 	return deleted && cause.Subject == symptom.Subject

@@ -39,6 +39,7 @@ func topicSilentRule() facts.Rule {
 	}, Judge: judgeTopicSilent, Covers: silenceCovers, Spares: spareUnlessRejected, Errors: isRejectedWrite, Signs: []diagnose.SignKind{diagnose.SignRequestErrors}}
 }
 
+// silenceCovers lets a silent topic explain a broker's rejected writes if the topic's own metrics count them.
 func silenceCovers(f *facts.Facts, _, _ diagnose.Finding) bool {
 	return f.Evidence.Basics.Activity.Writes.Rejected
 }

@@ -31,8 +31,8 @@ func uncleanElectionRule() facts.Rule {
 	}, Judge: judgeUncleanElection, Settle: settleElection}
 }
 
-// settleElection lets a group's own fault lead, unless the lost records can still be saved.
-// Then the offline broker's card must not advise starting it, whichever alert it answers.
+// settleElection puts an unclean election behind a group's own fault, unless the lost records can still be saved. It
+// also marks the offline broker that may have them, so that no card advises starting it.
 func settleElection(all []diagnose.Finding) []diagnose.Finding {
 	hurt := slices.ContainsFunc(all, func(c diagnose.Finding) bool {
 		return subjects.Parse(c.Subject).Kind == subjects.Group && !c.Aside && !diagnose.Today.Exceeds(c.Urgency)
@@ -73,7 +73,8 @@ func judgeUncleanElection(f *facts.Facts) []diagnose.Outcome {
 	return []diagnose.Outcome{o}
 }
 
-// isDisallowed says that only the counter speaks of an unclean election.
+// isDisallowed reports whether no topic allows an unclean election and no ISR was seen replaced, so that the counter
+// is the only evidence.
 func isDisallowed(u diagnose.UncleanElections) bool {
 	return len(u.Changes)+len(u.Topics) == 0 && u.TopicsReading.OK()
 }
@@ -88,7 +89,7 @@ func describeElections(f *facts.Facts, n int, last time.Time) diagnose.Outcome {
 	}
 	parts, topics := listElected(b), u.Topics
 	if len(parts) > 0 {
-		o.Headline, topics = "Unclean election: "+faultyNames(parts, 0)+" may have lost records", nil
+		o.Headline, topics = "Unclean election: "+namePartitions(parts, 0)+" may have lost records", nil
 		for _, p := range parts {
 			topics = append(topics, p.Topic)
 		}
@@ -118,7 +119,7 @@ func describeElections(f *facts.Facts, n int, last time.Time) diagnose.Outcome {
 			break
 		}
 	}
-	if t, asked := f.Evidence.Target, askedTopics(f); t.Group != "" || t.Topic != "" {
+	if t, asked := f.Evidence.Target, listAskedTopics(f); t.Group != "" || t.Topic != "" {
 		o.Aside = !slices.ContainsFunc(topics, func(topic string) bool { return asked[topic] })
 	}
 	o.Past = o.Headline

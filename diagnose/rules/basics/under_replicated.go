@@ -30,7 +30,7 @@ func underReplicatedRule() facts.Rule {
 
 func judgeUnderReplicated(f *facts.Facts) []diagnose.Outcome {
 	p := f.Evidence.Basics.Partitions
-	return oneBasic(f, "the partitions", p.Reading, func() diagnose.Outcome {
+	return judgeCluster(f, "the partitions", p.Reading, func() diagnose.Outcome {
 		own := health.LaggingPartitions(f)
 		if len(own) == 0 {
 			if p.UnderReplicated > 0 {
@@ -51,28 +51,28 @@ func describeLagging(f *facts.Facts, lagging []diagnose.FaultyPartition) diagnos
 		lagging = unmoved // a reassignment lags by design
 	}
 	worst, last := slices.Concat(below, lagging), pick(health.HasOneReplicaLeft)
-	p, are, names := worst[0], say.Plural(len(lagging), "partition is", "partitions are"), faultyNames(lagging, 0)
+	p, are, names := worst[0], say.Plural(len(lagging), "partition is", "partitions are"), namePartitions(lagging, 0)
 	isr := fmt.Sprintf("%s-%d has %d of %d replicas in sync, and needs %d", p.Topic, p.Partition, len(p.InSync), len(p.Replicas), max(1, min(p.MinInSync, len(p.Replicas))))
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Urgency: health.LaggingUrgency(lagging), Aside: !touches(f, lagging), Impact: diagnose.Impact{UnderMinISR: len(below)},
+		Answer: diagnose.Yes, Urgency: health.LaggingUrgency(lagging), Aside: !concernsQuestion(f, lagging), Impact: diagnose.Impact{UnderMinISR: len(below)},
 		Headline: are + " under-replicated", Past: say.Plural(len(lagging), "partition was", "partitions were") + " under-replicated",
 		Summary:   "Replicas of " + names + " have left the ISR. Reads and writes still work.",
 		Citations: []diagnose.Citation{citeFaulty(f, worst, isr)}, Facts: []diagnose.Fact{diagnose.FactYes("moving", p.Moving)},
 	}
-	if id, ok := laggard(lagging); ok {
+	if id, ok := findLaggingBroker(lagging); ok {
 		o.Headline += fmt.Sprintf(": broker %d is lagging", id)
 		o.Facts = append(o.Facts, diagnose.FactText("broker", fmt.Sprint(id)))
 	}
 	switch {
 	case len(below) > 0:
-		o.Headline, o.Past = "Producers can't write to "+faultyNames(below, 0), "Producers couldn't write to "+faultyNames(below, 0)
+		o.Headline, o.Past = "Producers can't write to "+namePartitions(below, 0), "Producers couldn't write to "+namePartitions(below, 0)
 		o.Summary = isr + " (min.insync.replicas). Writes with acks=all fail with NOT_ENOUGH_REPLICAS; reads still work."
 		return o
 	case p.Moving:
 		o.Headline, o.Summary = are+" being reassigned", "New replicas of "+names+" are catching up. Reads and writes still work."
 	case len(last) > 0:
 		o.Headline = say.Plural(len(last), "partition has", "partitions have") + " only one in-sync replica left"
-		o.Summary = "Reads and writes still work, but " + faultyNames(last, 0) + " would go offline with that replica's broker."
+		o.Summary = "Reads and writes still work, but " + namePartitions(last, 0) + " would go offline with that replica's broker."
 	}
 	if since := f.Evidence.Basics.Partitions.Since; since.IsZero() || f.At().Sub(since) < health.RestartTime {
 		o.Provisional, o.Decides = true, "whether they catch up in the next minutes"
@@ -80,9 +80,8 @@ func describeLagging(f *facts.Facts, lagging []diagnose.FaultyPartition) diagnos
 	return o
 }
 
-// laggard is the broker whose replicas are missing in most of the partitions, if one
-// has more than half.
-func laggard(parts []diagnose.FaultyPartition) (int32, bool) {
+// findLaggingBroker returns the broker that is out of sync in the most partitions, and whether that is more than half of them.
+func findLaggingBroker(parts []diagnose.FaultyPartition) (int32, bool) {
 	n := map[int32]int{}
 	for _, p := range parts {
 		for _, id := range health.OutOfSync(p) {
