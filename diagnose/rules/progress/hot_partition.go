@@ -16,7 +16,7 @@ import (
 const hotter = 3
 
 func hotPartitionRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judged(judgeHot), Signs: []diagnose.SignKind{diagnose.SignBehind}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(judgeHot), Signs: []diagnose.SignKind{diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.HotPartition,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
@@ -36,16 +36,16 @@ func hotPartitionRule(all *tables) facts.Rule {
 }
 
 func judgeHot(t *table) diagnose.Outcome {
-	if o, blind := t.unseen(); blind {
+	if o, blind := t.checkCommitHistory(); blind {
 		return o
 	}
 	var hot []row
 	for _, r := range t.rows {
 		rests := !r.Still.IsZero() && t.f.At().Sub(r.Still) >= r.measured.Patience()
-		if r.Owner == "" || r.out == 0 || rests || !r.late(t.lateFrom()) {
+		if r.Owner == "" || r.out == 0 || rests || !r.isFallingBehind(t.lagThreshold()) {
 			continue
 		}
-		peers := t.where(func(x row) bool { return x.Topic == r.Topic && x.Partition != r.Partition && x.rated })
+		peers := t.filterRows(func(x row) bool { return x.Topic == r.Topic && x.Partition != r.Partition && x.rated })
 		late, reads := 0, 0.0
 		for _, x := range t.rows {
 			if x.Owner == r.Owner {
@@ -53,11 +53,11 @@ func judgeHot(t *table) diagnose.Outcome {
 			}
 		}
 		for _, x := range peers {
-			if x.late(t.lateFrom()) {
+			if x.isFallingBehind(t.lagThreshold()) {
 				late++
 			}
 		}
-		if len(peers) > 0 && r.in >= hotter*median(peers) && (2*late < len(peers) || r.in > reads) {
+		if len(peers) > 0 && r.in >= hotter*medianWriteRate(peers) && (2*late < len(peers) || r.in > reads) {
 			hot = append(hot, r)
 		}
 	}
@@ -86,8 +86,8 @@ func describeRates(r row) string {
 	return fmt.Sprintf("%s records a minute written, %s read", say.Count(r.in), say.Count(r.out))
 }
 
-// median is the usual number of records written to a partition a minute.
-func median(rows []row) float64 {
+// medianWriteRate returns the median of the partitions' write rates, in records a minute.
+func medianWriteRate(rows []row) float64 {
 	var in []float64
 	for _, r := range rows {
 		in = append(in, r.in)

@@ -69,7 +69,7 @@ func judgeLeaps(t *table) diagnose.Outcome {
 		b := t.f.Broker(l.Leader)
 		if b == nil || !b.Signals[diagnose.SignalRequestErrors].Usable() {
 			o = diagnose.Blind(diagnose.NeedBrokerMetrics, "a commit passed over records that are deleted now, and whether they were read can't be seen")
-			o.Citations = []diagnose.Citation{t.cite(l.row, l.describe())}
+			o.Citations = []diagnose.Citation{t.citeRow(l.row, l.describe())}
 			continue
 		}
 		outOfRange := b.CounterWhere(diagnose.SignalRequestErrors, func(s diagnose.Series) bool {

@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 )
 
-// Lines say how far the group that was asked about is in each partition: the finding's
-// scope first, then what stands out, then by how late it is.
+// Lines lists the progress of the question's group in each partition: the finding's scope first, then the partitions
+// that stand out, then the rest by their time behind.
 func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 	g := f.Group(f.Evidence.Target.Group)
 	if g == nil || !g.Progress.Usable() {
@@ -27,11 +27,11 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 	for _, r := range t.rows {
 		l := diagnose.PartitionLine{
 			Partition: r.Name(), Waiting: r.Waiting(), StillSince: r.stands,
-			StandsOut: !r.stands.IsZero() || r.measured.Lag > 0 && t.settled && r.Owner == "" || r.late(t.lateFrom()),
+			StandsOut: !r.stands.IsZero() || r.measured.Lag > 0 && t.settled && r.Owner == "" || r.isFallingBehind(t.lagThreshold()),
 		}
 		l.StandsOut = l.StandsOut || ofPartitions && r.Waiting() > 0 && slices.Contains(about.Scope.Partitions, r.TopicPartition)
 		if r.Owner != "" {
-			l.Consumer = t.member(r.Owner).ClientID
+			l.Consumer = t.findMember(r.Owner).ClientID
 		}
 		if at := r.measured.Arrived; !at.IsZero() {
 			l.BehindSeconds = int(f.At().Sub(at).Seconds())

@@ -11,12 +11,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// resets is how long consumers may take to notice and to commit an offset that exists: those
-// that start anew by themselves do so within one pause between commits.
+// resets is how long a consumer with auto.offset.reset may take to notice that its offset is out
+// of range, and to commit a valid one.
 const resets = time.Minute
 
 func offsetOutOfRangeRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judged(judgeOutOfRange), Signs: []diagnose.SignKind{diagnose.SignDeleted, diagnose.SignStalled, diagnose.SignUnread, diagnose.SignChurn}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(judgeOutOfRange), Signs: []diagnose.SignKind{diagnose.SignDeleted, diagnose.SignStalled, diagnose.SignUnread, diagnose.SignChurn}, Rule: diagnose.Rule{
 		Class: diagnose.OffsetOutOfRange,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
@@ -40,7 +40,7 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 	if o, below := judgeBelowStart(t); below {
 		return o
 	}
-	rows := t.where(func(r row) bool {
+	rows := t.filterRows(func(r row) bool {
 		return r.End >= 0 && r.Committed > r.End && !r.Still.IsZero() && t.f.At().Sub(r.Still) >= max(resets, pauses*time.Duration(r.PauseSeconds)*time.Second)
 	})
 	if len(rows) == 0 || !t.settled {
@@ -73,7 +73,7 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 // offset by itself moves on within a commit.
 func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 	deleted, _ := t.health.Sign(diagnose.SignDeleted)
-	rows := t.where(func(r row) bool {
+	rows := t.filterRows(func(r row) bool {
 		tried := len(t.st.Members) > 0 || slices.ContainsFunc(t.g.History.Records, func(x diagnose.GroupRecord) bool {
 			return x.At.Sub(r.Still) > together && len(x.Members) > 0
 		})
@@ -84,7 +84,7 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 	}
 	r := rows[0]
 	// The card names the partitions that its command resets.
-	rows = putFirst(r.TopicPartition, t.where(func(x row) bool { return x.Topic == r.Topic && x.OffsetDeleted() }))
+	rows = putFirst(r.TopicPartition, t.filterRows(func(x row) bool { return x.Topic == r.Topic && x.OffsetDeleted() }))
 	o := t.newOutcome(rows, describeLogStart)
 	o.Headline = fmt.Sprintf("Group %s is stuck on %s: %s out of range", t.g.ID, nameBriefly(rows), say.Fitting(len(rows), "its offset is", "offsets"))
 	o.Past = fmt.Sprintf("Group %s was stuck on %s: %s out of range", t.g.ID, nameBriefly(rows), say.Fitting(len(rows), "its offset was", "offsets"))

@@ -10,7 +10,7 @@ import (
 )
 
 func offsetRewoundRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judged(judgeRewound), Signs: []diagnose.SignKind{diagnose.SignRewound, diagnose.SignBehind}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(judgeRewound), Signs: []diagnose.SignKind{diagnose.SignRewound, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.OffsetRewound,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
@@ -30,12 +30,12 @@ func offsetRewoundRule(all *tables) facts.Rule {
 func judgeRewound(t *table) diagnose.Outcome {
 	s, rewound := t.health.Sign(diagnose.SignRewound)
 	if !rewound {
-		if o, blind := t.unseen(); blind {
+		if o, blind := t.checkCommitHistory(); blind {
 			return o
 		}
 		return diagnose.Excluded("no committed offset went back")
 	}
-	rows := putFirst(s.Partition, t.where(func(r row) bool {
+	rows := putFirst(s.Partition, t.filterRows(func(r row) bool {
 		j := r.measured.LastJump()
 		return j.To < j.From || r.TopicPartition == s.Partition
 	}))

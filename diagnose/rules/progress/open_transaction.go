@@ -15,7 +15,7 @@ import (
 const cleanup = time.Minute
 
 func openTransactionRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judged(judgeOpenTransaction), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(judgeOpenTransaction), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.OpenTransaction,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
@@ -36,9 +36,9 @@ func openTransactionRule(all *tables) facts.Rule {
 	}}
 }
 
-// stoppedWithTransaction says that the offset stopped when the last stable offset did: by the
-// transaction's start, or as no more lies between them than arrives in a moment. Readers skip
-// aborted records and don't commit them, so the two offsets need not meet.
+// stoppedWithTransaction reports whether the committed offset stopped when the last stable offset did: at the
+// transaction's start or, if that is unknown, only a few seconds' worth of records before it. Consumers skip aborted
+// records without committing them, so the two offsets need not be equal.
 func (t *table) stoppedWithTransaction(r row) bool {
 	moment := max(together, 2*r.measured.Pause)
 	if x, ok := t.findTransaction(r); ok && !t.g.Progress.Transactions[x].Started.IsZero() && !isOrphaned(t.g.Progress.Transactions[x], r) {
@@ -65,8 +65,8 @@ func (t *table) findTransaction(r row) (int, bool) {
 }
 
 func judgeOpenTransaction(t *table) diagnose.Outcome {
-	held := t.where(func(r row) bool { return r.held && !r.stands.IsZero() })
-	if o, blind := t.unseen(); blind && len(held) == 0 {
+	held := t.filterRows(func(r row) bool { return r.held && !r.stands.IsZero() })
+	if o, blind := t.checkCommitHistory(); blind && len(held) == 0 {
 		return o
 	}
 	if len(held) == 0 {
@@ -76,8 +76,8 @@ func judgeOpenTransaction(t *table) diagnose.Outcome {
 	o := t.newOutcome(held, func(r row) string {
 		return fmt.Sprintf("the last stable offset is %s, the log ends at %s", say.Count(r.Stable), say.Count(r.End))
 	})
-	o.Headline = fmt.Sprintf("Group %s is blocked by an open transaction on %s", t.g.ID, names(held))
-	o.Past = fmt.Sprintf("Group %s was blocked by an open transaction on %s", t.g.ID, names(held))
+	o.Headline = fmt.Sprintf("Group %s is blocked by an open transaction on %s", t.g.ID, namePartitions(held))
+	o.Past = fmt.Sprintf("Group %s was blocked by an open transaction on %s", t.g.ID, namePartitions(held))
 	o.Summary = fmt.Sprintf("It has been at the last stable offset since %s. %s", say.Clock(r.stands), t.describeLag())
 	o.Facts = append(o.Facts, diagnose.FactCount("first", float64(r.Stable)), diagnose.FactCount("held", float64(r.End-r.Stable)), diagnose.FactTime("since", r.stands))
 	if r.waiting > markers {

@@ -30,15 +30,16 @@ type reader struct {
 	library diagnose.Library
 }
 
-// readers are the consumers with a partition that is stuck, the longest stuck first.
-func (t *table) readers() []reader {
+// listStuckReaders lists the consumers that have a stuck partition, the longest stuck first. Those that a quota starves are
+// left out.
+func (t *table) listStuckReaders() []reader {
 	by := map[string]*reader{}
 	for _, r := range t.rows {
 		if r.Owner == "" || r.stands.IsZero() || r.held || r.Leader < 0 {
 			continue
 		}
 		if by[r.Owner] == nil {
-			by[r.Owner] = &reader{Member: t.member(r.Owner)}
+			by[r.Owner] = &reader{Member: t.findMember(r.Owner)}
 		}
 		by[r.Owner].stands = append(by[r.Owner].stands, r)
 	}
@@ -55,10 +56,10 @@ func (t *table) readers() []reader {
 			}
 			c.repeats = c.repeats || !r.stands.IsZero() && r.CommitAt.Sub(r.stands) > together
 		}
-		c.limit, c.library = t.pollLimit(c.Member)
+		c.limit, c.library = t.findPollLimit(c.Member)
 		c.joined = t.joinedAt(c.ID)
 		c.polled = facts.Latest(c.committed, c.joined)
-		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.late(t.lateFrom()) })
+		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.isFallingBehind(t.lagThreshold()) })
 		if keepsUpElsewhere || !t.isStarvedByQuota(c.ClientID) {
 			out = append(out, *c)
 		}
@@ -91,9 +92,9 @@ func (t *table) joinedAt(id string) time.Time {
 	return time.Time{}
 }
 
-// silentSince is when these consumers joined, if none of them has committed anything since:
-// they may read all the same, and never say so. It is zero if one has.
-func silentSince(all []reader) time.Time {
+// findJoinWithoutCommit returns when the first of these consumers joined, if none has committed since joining; else zero. They
+// may be reading all the same.
+func findJoinWithoutCommit(all []reader) time.Time {
 	var first time.Time
 	for _, c := range all {
 		if c.joined.IsZero() || c.committed.After(c.joined) || len(c.moves) > 0 {
@@ -106,9 +107,9 @@ func silentSince(all []reader) time.Time {
 	return first
 }
 
-// pollLimit is max.poll.interval.ms of clients that have one: they send it as their
-// rebalance timeout. The others send 60 s or 30 s, and aiokafka its session timeout.
-func (t *table) pollLimit(m diagnose.Member) (time.Duration, diagnose.Library) {
+// findPollLimit returns a member's max.poll.interval.ms, 0 if it has none or that is unknown, and its library. Clients
+// with the setting send it as their rebalance timeout; others send 60 s or 30 s, and aiokafka its session timeout.
+func (t *table) findPollLimit(m diagnose.Member) (time.Duration, diagnose.Library) {
 	lib, _ := diagnose.Agreed(t.f.LibraryShown(t.g, m.ID, m.ClientID))
 	n := len(t.g.History.Records)
 	if n == 0 || lib != "" && !lib.HasPollLimit() || lib == diagnose.LibraryAiokafka {
@@ -124,14 +125,14 @@ func (t *table) pollLimit(m diagnose.Member) (time.Duration, diagnose.Library) {
 	return 0, lib
 }
 
-// polls says that it still asks for records: something of it moves, it repeats a commit, or
-// it is still a member long after its limit. aiokafka repeats commits without polling.
-func (c reader) polls(now time.Time) bool {
-	return len(c.moves) > 0 || c.repeats && c.library != diagnose.LibraryAiokafka || c.limit > 0 && now.Sub(c.polled) > c.limit+together
+// isPolling reports whether the consumer still polls: another of its partitions moves, it repeats a commit, or it is
+// still a member after max.poll.interval.ms. aiokafka repeats commits without polling.
+func (c reader) isPolling(now time.Time) bool {
+	outlivedLimit := c.limit > 0 && now.Sub(c.polled) > c.limit+together
+	return len(c.moves) > 0 || c.repeats && c.library != diagnose.LibraryAiokafka || outlivedLimit
 }
 
-// leavesAt is when it will be out of the group unless it polls before; zero when it has no
-// limit.
+// leavesAt returns when the consumer's max.poll.interval.ms expires; zero if that is unknown.
 func (c reader) leavesAt() time.Time {
 	if c.limit == 0 || c.polled.IsZero() {
 		return time.Time{}
@@ -139,12 +140,11 @@ func (c reader) leavesAt() time.Time {
 	return c.polled.Add(c.limit)
 }
 
-// busy are the consumers that hang in one batch, stuck those that poll and leave partitions
-// behind.
-func (t *table) busy() (busy, stuck []reader) {
-	for _, c := range t.readers() {
+// splitStuckReaders divides the consumers with a stuck partition into those that hang in one batch, and those that still poll.
+func (t *table) splitStuckReaders() (busy, stuck []reader) {
+	for _, c := range t.listStuckReaders() {
 		switch {
-		case c.polls(t.f.At()):
+		case c.isPolling(t.f.At()):
 			stuck = append(stuck, c)
 		default:
 			busy = append(busy, c)

@@ -20,8 +20,8 @@ type stop struct {
 	unread row
 }
 
-// stops lists the consumers by their last sign of progress, the earliest first.
-func (t *table) stops() []stop {
+// listStops lists the consumers by their last sign of progress, the earliest first.
+func (t *table) listStops() []stop {
 	var out []stop
 	for _, r := range t.rows {
 		i := slices.IndexFunc(out, func(s stop) bool { return s.id == r.Owner })
@@ -40,10 +40,10 @@ func (t *table) stops() []stop {
 	return out
 }
 
-// judgeWait finds out for whom a rebalance waits. All consumers of a classic group stop and
-// join again; one that hangs in its batch can't, and the others wait for it.
-func (t *table) judgeWait() diagnose.Outcome {
-	all, now := t.stops(), t.f.At()
+// judgeRebalanceWait finds the consumer that a rebalance waits for. All members of a classic group stop to rejoin, so the one
+// that hangs in its batch is the one that stopped committing well before the others.
+func (t *table) judgeRebalanceWait() diagnose.Outcome {
+	all, now := t.listStops(), t.f.At()
 	if len(all) == 0 {
 		return diagnose.Excluded("the group is rebalancing")
 	}
@@ -60,7 +60,7 @@ func (t *table) judgeWait() diagnose.Outcome {
 			Because: "the group has been rebalancing since " + say.Clock(began) + ", and no sign tells which consumer it waits for",
 		}
 	}
-	m := t.member(first.id)
+	m := t.findMember(first.id)
 	o := t.newOutcome([]row{first.unread}, t.describeStall)
 	o.Urgency = diagnose.ActNow
 	o.Headline = fmt.Sprintf("Group %s: a rebalance waits for one hanging consumer", t.g.ID)
@@ -69,7 +69,7 @@ func (t *table) judgeWait() diagnose.Outcome {
 	o.Citations = slices.Insert(o.Citations, 0, facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("snapshots[%d]", len(t.g.Snapshots)-1)), "the group is "+t.st.State, t.g.Reading))
 	o.Facts = append(o.Facts, diagnose.FactTime("since", first.at), diagnose.FactCount("consumers", 1), diagnose.FactYes("all", false))
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
-	if now.Sub(first.at) < t.session(first.id)+together { // longer than that, a dead one isn't waited for
+	if now.Sub(first.at) < t.findSessionTimeout(first.id)+together { // longer than that, a dead one isn't waited for
 		o.Provisional = true
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.ProcessGone, Because: "the group also waits for a dead consumer, until its session timeout"}}
 	}
@@ -79,15 +79,14 @@ func (t *table) judgeWait() diagnose.Outcome {
 	if slices.ContainsFunc(t.f.Past, lostSince) {
 		o.Missing = append(o.Missing, "whether it hangs, or has inherited a batch that was too slow for the member that was lost")
 	}
-	if limit, _ := t.pollLimit(m); limit > 0 && began.Add(limit).After(now) {
+	if limit, _ := t.findPollLimit(m); limit > 0 && began.Add(limit).After(now) {
 		o.Summary += " At " + say.Clock(began.Add(limit)) + " the coordinator evicts it."
 	}
 	return o
 }
 
-// session is a consumer's session timeout by the group's last record; Kafka's default where
-// none tells.
-func (t *table) session(id string) time.Duration {
+// findSessionTimeout returns a member's session timeout from the group's last record, else Kafka's default.
+func (t *table) findSessionTimeout(id string) time.Duration {
 	if n := len(t.g.History.Records); n > 0 {
 		for _, m := range t.g.History.Records[n-1].Members {
 			if m.ID == id && m.SessionTimeoutMS > 0 {

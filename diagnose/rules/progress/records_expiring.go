@@ -13,7 +13,7 @@ import (
 )
 
 func recordsExpiringRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judged(judgeExpiring), Signs: []diagnose.SignKind{diagnose.SignDeleted, diagnose.SignExpiring, diagnose.SignBehind}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(judgeExpiring), Signs: []diagnose.SignKind{diagnose.SignDeleted, diagnose.SignExpiring, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.RecordsExpiring,
 		Needs: []diagnose.Need{diagnose.NeedLag},
 		Conditions: []string{
@@ -42,8 +42,8 @@ func judgeExpiring(t *table) diagnose.Outcome {
 		limits[x.Topic] = x
 	}
 	goes := func(r row) time.Time { return r.measured.ExpiresAt(limits[r.Topic], now) }
-	lost := t.where(func(r row) bool { return r.measured.Deleted(limits[r.Topic], now) > 0 })
-	soon := t.where(func(r row) bool { return !goes(r).IsZero() })
+	lost := t.filterRows(func(r row) bool { return r.measured.Deleted(limits[r.Topic], now) > 0 })
+	soon := t.filterRows(func(r row) bool { return !goes(r).IsZero() })
 	if len(lost)+len(soon) == 0 {
 		return judgeLeaps(t)
 	}

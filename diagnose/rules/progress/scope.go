@@ -43,14 +43,14 @@ func (t *table) newOutcome(rows []row, describe func(row) string) diagnose.Outco
 		diagnose.FactCount("partitions", float64(len(rows))),
 	}}
 	if worst.Owner != "" {
-		m := t.member(worst.Owner)
+		m := t.findMember(worst.Owner)
 		o.Facts = append(o.Facts, diagnose.FactText("client", m.ClientID))
-		if host(m) != "" {
-			o.Facts = append(o.Facts, diagnose.FactText("host", host(m)))
+		if hostOf(m) != "" {
+			o.Facts = append(o.Facts, diagnose.FactText("host", hostOf(m)))
 		}
 	}
 	for _, r := range rows[:min(len(rows), maxCited)] {
-		o.Citations = append(o.Citations, t.cite(r, describe(r)))
+		o.Citations = append(o.Citations, t.citeRow(r, describe(r)))
 	}
 	return o
 }
@@ -62,15 +62,15 @@ func (t *table) newScope(rows []row) (s diagnose.Scope) {
 			s.Partitions = append(s.Partitions, r.TopicPartition)
 		}
 		if r.Owner != "" && !slices.ContainsFunc(s.Members, func(m diagnose.ScopeMember) bool { return m.ID == r.Owner }) {
-			m := t.member(r.Owner)
-			s.Members = append(s.Members, diagnose.ScopeMember{ID: m.ID, Name: t.nameMember(m), Host: host(m)})
+			m := t.findMember(r.Owner)
+			s.Members = append(s.Members, diagnose.ScopeMember{ID: m.ID, Name: t.nameMember(m), Host: hostOf(m)})
 		}
 	}
 	return s
 }
 
-// names writes "pay-0, pay-3 and 2 more".
-func names(rows []row) string {
+// namePartitions writes "pay-0, pay-3 and 2 more".
+func namePartitions(rows []row) string {
 	if len(rows) <= maxCited { // all are named, and read better in their own order
 		rows = slices.SortedFunc(slices.Values(rows), func(a, b row) int { return a.index - b.index })
 	}
@@ -84,7 +84,7 @@ func names(rows []row) string {
 // nameBriefly writes "3 partitions of pay" where names would be longer.
 func nameBriefly(rows []row) string {
 	if len(rows) < 3 || slices.ContainsFunc(rows, func(r row) bool { return r.Topic != rows[0].Topic }) {
-		return names(rows)
+		return namePartitions(rows)
 	}
 	return say.Count(len(rows)) + " partitions of " + rows[0].Topic
 }
@@ -101,8 +101,8 @@ func putFirst(tp diagnose.TopicPartition, rows []row) []row {
 	return slices.Concat(rows[i:i+1], rows[:i], rows[i+1:])
 }
 
-// cite says what a row shows.
-func (t *table) cite(r row, words string) diagnose.Citation {
+// citeRow says what a row shows.
+func (t *table) citeRow(r row, words string) diagnose.Citation {
 	return facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("progress.partitions[%d]", r.index)), r.Name()+": "+words, t.g.Progress.Reading)
 }
 
@@ -114,7 +114,7 @@ func (t *table) describeStall(r row) string {
 	} else if r.StillLonger {
 		words += " or longer"
 	}
-	return words + ", consumer " + t.nameMember(t.member(r.Owner))
+	return words + ", consumer " + t.nameMember(t.findMember(r.Owner))
 }
 
 func describeLogStart(r row) string {

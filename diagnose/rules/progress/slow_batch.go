@@ -9,7 +9,7 @@ import (
 )
 
 func slowBatchRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judged(judgeSlowBatch), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(judgeSlowBatch), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.SlowBatch,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
@@ -30,13 +30,13 @@ func slowBatchRule(all *tables) facts.Rule {
 }
 
 func judgeSlowBatch(t *table) diagnose.Outcome {
-	if o, blind := t.unseen(); blind {
+	if o, blind := t.checkCommitHistory(); blind {
 		return o
 	}
 	if t.waits {
-		return t.judgeWait()
+		return t.judgeRebalanceWait()
 	}
-	busy, _ := t.busy()
+	busy, _ := t.splitStuckReaders()
 	switch {
 	case !t.settled:
 		return diagnose.Excluded("the group has no consumer, or it is rebalancing")
@@ -45,27 +45,27 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	}
 	c, now, rows := busy[0], t.f.At(), listStuck(busy)
 	since := rows[0].stands
-	all := len(busy) > 1 && len(t.where(func(r row) bool { return r.waiting > 0 && r.stands.IsZero() })) == 0
+	all := len(busy) > 1 && len(t.filterRows(func(r row) bool { return r.waiting > 0 && r.stands.IsZero() })) == 0
 	o := t.newOutcome(rows, t.describeStall)
 	o.Headline = fmt.Sprintf("Group %s: a consumer has made no progress for %s", t.g.ID, say.Ago(now.Sub(since)))
 	o.Past = fmt.Sprintf("Group %s: a consumer hung in a batch", t.g.ID)
-	o.Summary = fmt.Sprintf("Consumer %s heartbeats, but commits nothing for %s. %s", t.describeMember(c.Member), names(rows), t.describeLag())
+	o.Summary = fmt.Sprintf("Consumer %s heartbeats, but commits nothing for %s. %s", t.describeMember(c.Member), namePartitions(rows), t.describeLag())
 	o.Facts = append(o.Facts, diagnose.FactTime("since", since), diagnose.FactCount("consumers", float64(len(busy))), diagnose.FactYes("all", all))
 	o.Alternatives = []diagnose.Alternative{{Class: diagnose.StuckPartition, Because: "a consumer that polls and fails on the same record each time, or has paused, looks alike until max.poll.interval.ms expires"}}
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
 	for _, b := range busy {
-		o.Members = append(o.Members, diagnose.MemberLine{Consumer: t.nameMember(b.Member), Host: host(b.Member), State: "stuck for " + say.Ago(now.Sub(b.stands[0].stands))})
+		o.Members = append(o.Members, diagnose.MemberLine{Consumer: t.nameMember(b.Member), Host: hostOf(b.Member), State: "stuck for " + say.Ago(now.Sub(b.stands[0].stands))})
 	}
 	if len(busy) > 1 {
 		o.Headline = fmt.Sprintf("Group %s: %d consumers have made no progress for %s", t.g.ID, len(busy), say.Ago(now.Sub(since)))
 		o.Past = fmt.Sprintf("Group %s: %d consumers hung in a batch", t.g.ID, len(busy))
-		o.Summary = fmt.Sprintf("They heartbeat, but commit nothing for %s. %s", names(rows), t.describeLag())
+		o.Summary = fmt.Sprintf("They heartbeat, but commit nothing for %s. %s", namePartitions(rows), t.describeLag())
 	}
 	if all {
 		o.Headline = fmt.Sprintf("Group %s: no consumer has made progress for %s", t.g.ID, say.Ago(now.Sub(since)))
 		o.Summary = "They heartbeat, and may all wait for one thing, such as a database. " + t.describeLag()
 	}
-	if at := silentSince(busy); !at.IsZero() {
+	if at := findJoinWithoutCommit(busy); !at.IsZero() {
 		o.Headline = t.describeSilent(len(busy))
 		o.Summary = fmt.Sprintf("They started at %s. Either they hang in their first batch, or this version doesn't commit. %s", say.Clock(at), t.describeLag())
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
@@ -74,7 +74,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	o.Summary, o.NamesOpen = o.Summary+" It may be retrying one record.", true
 	if at := c.leavesAt(); !at.IsZero() {
 		o.Provisional = true
-		if !silentSince(busy).IsZero() {
+		if !findJoinWithoutCommit(busy).IsZero() {
 			return o // it may poll all the time
 		}
 		o.Summary += fmt.Sprintf(" `max.poll.interval.ms` expires at %s.", say.Clock(at))

@@ -10,7 +10,7 @@ import (
 )
 
 func stuckPartitionRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judged(judgeStuck), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(judgeStuck), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.StuckPartition,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
@@ -33,10 +33,10 @@ func stuckPartitionRule(all *tables) facts.Rule {
 }
 
 func judgeStuck(t *table) diagnose.Outcome {
-	if o, blind := t.unseen(); blind {
+	if o, blind := t.checkCommitHistory(); blind {
 		return o
 	}
-	_, stuck := t.busy()
+	_, stuck := t.splitStuckReaders()
 	switch {
 	case !t.settled:
 		return diagnose.Excluded("the group has no consumer, or it is rebalancing")
@@ -46,28 +46,28 @@ func judgeStuck(t *table) diagnose.Outcome {
 	rows := listStuck(stuck)
 	r, c := rows[0], stuck[0]
 	o := t.newOutcome(rows, t.describeStall)
-	o.Headline = fmt.Sprintf("Group %s has been stuck on %s for %s", t.g.ID, names(rows), say.Ago(t.f.At().Sub(r.stands)))
-	o.Past = fmt.Sprintf("Group %s was stuck on %s", t.g.ID, names(rows))
+	o.Headline = fmt.Sprintf("Group %s has been stuck on %s for %s", t.g.ID, namePartitions(rows), say.Ago(t.f.At().Sub(r.stands)))
+	o.Past = fmt.Sprintf("Group %s was stuck on %s", t.g.ID, namePartitions(rows))
 	o.Summary = fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s of %s. Either that record keeps failing, or the partition is paused. %s",
 		t.describeMember(c.Member), say.Count(r.Committed), r.Name(), t.describeLag())
 	o.Facts = append(o.Facts, diagnose.FactTime("since", r.stands))
 	// Brokers can't see why a client asks for nothing: retries with a delay pause on purpose.
 	o.Missing = []string{"whether it is paused on purpose"}
 	o.Decides = "the log of " + c.ClientID + " since " + say.Clock(r.stands) + ": an error that repeats is one record, no error a pause"
-	if at := silentSince(stuck); !at.IsZero() {
+	if at := findJoinWithoutCommit(stuck); !at.IsZero() {
 		o.Headline = t.describeSilent(len(stuck))
 		o.Summary = fmt.Sprintf("They started at %s, and they do poll. Most likely this version doesn't commit, so a restart would reprocess everything since then.", say.Clock(at))
 		o.Decides = "whether this version commits: enable.auto.commit, or a call to commit"
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
 	t.capUrgency(&o)
-	o.Facts = append(o.Facts, diagnose.FactYes("skippable", r.Jump.To >= r.Jump.From && r.OffsetInLog() && c.fetchesBeside(r)))
+	o.Facts = append(o.Facts, diagnose.FactYes("skippable", r.Jump.To >= r.Jump.From && r.OffsetInLog() && c.fetchesFromSameLeader(r)))
 	if r.OffsetDeleted() {
 		o.Facts = append(o.Facts, diagnose.FactCount("log_start", float64(r.Start)), diagnose.FactCount("to_read", float64(r.Waiting())))
 	}
 	o.Citations = append(o.Citations, t.citeRepeatedError(r)...)
 	if len(c.moves) > 0 {
-		o.Citations = append(o.Citations, t.cite(c.moves[0], t.nameMember(c.Member)+" committed a new offset at "+say.Clock(c.moves[0].Still)))
+		o.Citations = append(o.Citations, t.citeRow(c.moves[0], t.nameMember(c.Member)+" committed a new offset at "+say.Clock(c.moves[0].Still)))
 	} else {
 		o.Missing = append(o.Missing, "another partition of the same consumer that moves")
 	}
@@ -88,10 +88,10 @@ func (t *table) citeRepeatedError(r row) []diagnose.Citation {
 	return []diagnose.Citation{facts.Cite(fmt.Sprintf("logs.findings[%d]", i), "logged "+say.Count(line.Count)+" times: "+line.Sample, e.Logs)}
 }
 
-// fetchesBeside reports whether the leader of a stuck partition still answers this consumer.
+// fetchesFromSameLeader reports whether the leader of a stuck partition still answers this consumer.
 // fetch.min.bytes holds back a broker's whole response, never one partition of it. A commit
 // soon after the stop may be for records that were fetched before.
-func (c reader) fetchesBeside(stuck row) bool {
+func (c reader) fetchesFromSameLeader(stuck row) bool {
 	return slices.ContainsFunc(c.moves, func(r row) bool {
 		return r.Leader == stuck.Leader && r.Still.Sub(stuck.stands) > standsAfter/2
 	})

@@ -19,7 +19,7 @@ const (
 	// markers is how many offsets the ends of earlier transactions may take before an open
 	// one: readers pass them and don't commit them.
 	markers = 10
-	// moments apart: changes within it belong to one poll.
+	// together is how far apart two commits may be and still belong to one poll.
 	together = 10 * time.Second
 )
 
@@ -31,8 +31,7 @@ type table struct {
 	health diagnose.Health
 	// rows are in the order of the evidence.
 	rows []row
-	// settled says that the group has consumers and that they read; waits that none does,
-	// since a rebalance isn't over.
+	// settled says that the group has members and isn't rebalancing; waits that it has members and is.
 	settled, waits bool
 }
 
@@ -51,8 +50,8 @@ type row struct {
 	rated   bool
 }
 
-// newTable is nil where nobody asked about the partitions: in questions that are not about
-// this group, and in evidence from before there was a table.
+// newTable measures each partition of a group. It is nil if they weren't read: in a question about something else, or
+// in older evidence.
 func newTable(f *facts.Facts, g *diagnose.Group) *table {
 	if g.Progress.Known() == diagnose.StatusSkipped {
 		return nil
@@ -75,7 +74,7 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 		}
 		r.in, r.out, r.rated = p.In.PerMinute, p.Out.PerMinute, p.In.Known() && p.Out.Known()
 		if r.held && p.Rests.IsZero() {
-			p.Rests = p.Arrived // whoever reads committed records has waited since then, seen or not
+			p.Rests = p.Arrived // a read_committed consumer has been blocked since then
 		}
 		// A consumer is not to blame for the time before it got the partition.
 		if !p.Rests.IsZero() && !t.health.Healthy() && (!r.held || p.Lag > markers) {
@@ -103,14 +102,14 @@ func (t *table) assignedAt(r row) time.Time {
 		return at
 	}
 	at = time.Time{}
-	for i := len(all) - 1; i >= 0 && holder(all[i], r.TopicPartition) == r.Owner; i-- {
+	for i := len(all) - 1; i >= 0 && findAssignee(all[i], r.TopicPartition) == r.Owner; i-- {
 		at = all[i].At
 	}
 	return at
 }
 
-// holder is the member that has a partition by a record, empty for nobody.
-func holder(r diagnose.GroupRecord, p diagnose.TopicPartition) string {
+// findAssignee returns the member that a group record assigns a partition to, empty for none.
+func findAssignee(r diagnose.GroupRecord, p diagnose.TopicPartition) string {
 	for _, m := range r.Members {
 		if slices.Contains(m.Partitions, p) {
 			return m.ID
@@ -119,24 +118,24 @@ func holder(r diagnose.GroupRecord, p diagnose.TopicPartition) string {
 	return ""
 }
 
-// late says that more comes in than is read, and that more waits than comes in until the
-// next commit: sinks commit with each file or checkpoint.
-func (r row) late(limit int64) bool {
+// isFallingBehind reports whether the partition is written faster than it is read, and its lag is at least limit and twice what
+// arrives between two commits. Sinks commit only with each file or checkpoint.
+func (r row) isFallingBehind(limit int64) bool {
 	untilCommit := int64(r.in * float64(r.PauseSeconds) / 60)
 	return r.rated && r.in > r.out && r.Waiting() >= max(limit, 2*untilCommit)
 }
 
-// lateFrom is the lag from which a partition is late. In a group that is minutes behind, a
-// few records can be that much.
-func (t *table) lateFrom() int64 {
+// lagThreshold returns the lag from which a partition counts as falling behind. It is lower than the configured limit if
+// health finds the group behind with few records.
+func (t *table) lagThreshold() int64 {
 	if s, _ := t.health.Sign(diagnose.SignBehind); s.State == diagnose.Unwell {
 		return min(t.f.Limits.LagGrowthRecords, s.Records/int64(2*s.Count))
 	}
 	return t.f.Limits.LagGrowthRecords
 }
 
-// where picks rows.
-func (t *table) where(fits func(row) bool) []row {
+// filterRows returns the rows that fit a condition.
+func (t *table) filterRows(fits func(row) bool) []row {
 	var out []row
 	for _, r := range t.rows {
 		if fits(r) {
@@ -146,8 +145,8 @@ func (t *table) where(fits func(row) bool) []row {
 	return out
 }
 
-// member is the consumer that has a partition.
-func (t *table) member(id string) diagnose.Member {
+// findMember returns the member with an id; one that has left has nothing but the id.
+func (t *table) findMember(id string) diagnose.Member {
 	i := slices.IndexFunc(t.st.Members, func(m diagnose.Member) bool { return m.ID == id })
 	if i < 0 {
 		return diagnose.Member{ID: id}
@@ -155,15 +154,15 @@ func (t *table) member(id string) diagnose.Member {
 	return t.st.Members[i]
 }
 
-func host(m diagnose.Member) string { return strings.TrimPrefix(m.Host, "/") }
+func hostOf(m diagnose.Member) string { return strings.TrimPrefix(m.Host, "/") }
 
 // describeMember names a consumer so that it can be found: by the start of its member id where
 // another has the same client id and host.
 func (t *table) describeMember(m diagnose.Member) string {
-	if host(m) == "" {
+	if hostOf(m) == "" {
 		return t.nameMember(m)
 	}
-	return t.nameMember(m) + " on " + host(m)
+	return t.nameMember(m) + " on " + hostOf(m)
 }
 
 func (t *table) nameMember(m diagnose.Member) string {
@@ -191,7 +190,7 @@ type tables struct {
 	byGroup map[string]*table
 }
 
-func (all *tables) of(f *facts.Facts, g *diagnose.Group) *table {
+func (all *tables) tableOf(f *facts.Facts, g *diagnose.Group) *table {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	if all.f != f {
@@ -203,12 +202,12 @@ func (all *tables) of(f *facts.Facts, g *diagnose.Group) *table {
 	return all.byGroup[g.ID]
 }
 
-// judged runs a rule over the groups that were asked about and whose partitions were read.
-func (all *tables) judged(judge func(t *table) diagnose.Outcome) func(f *facts.Facts) []diagnose.Outcome {
+// judgeEachGroup returns a rule's Judge: it calls judge with the table of each group of the question.
+func (all *tables) judgeEachGroup(judge func(t *table) diagnose.Outcome) func(f *facts.Facts) []diagnose.Outcome {
 	return func(f *facts.Facts) []diagnose.Outcome {
 		var out []diagnose.Outcome
 		for _, g := range f.GroupsAsked() {
-			t := all.of(f, g)
+			t := all.tableOf(f, g)
 			if t == nil {
 				continue
 			}
@@ -223,16 +222,16 @@ func (all *tables) judged(judge func(t *table) diagnose.Outcome) func(f *facts.F
 	}
 }
 
-// capUrgency keeps a cause of a stall from calling anybody where health can't tell that it is one.
+// capUrgency makes the urgency of a stall's cause unknown where health can't tell whether the group is stalled.
 func (t *table) capUrgency(o *diagnose.Outcome) {
 	if s, _ := t.health.Sign(diagnose.SignStalled); s.State == diagnose.HealthUnknown && s.Due.IsZero() {
 		o.Urgency = diagnose.UrgencyUnknown
 	}
 }
 
-// unseen is the answer where commits have no past.
-func (t *table) unseen() (diagnose.Outcome, bool) {
-	if len(t.where(func(r row) bool { return r.waiting > 0 && r.Committed >= 0 && r.Still.IsZero() })) == 0 {
+// checkCommitHistory returns a blind outcome, and true, if a partition has lag and it is unknown when its offset last moved.
+func (t *table) checkCommitHistory() (diagnose.Outcome, bool) {
+	if len(t.filterRows(func(r row) bool { return r.waiting > 0 && r.Committed >= 0 && r.Still.IsZero() })) == 0 {
 		return diagnose.Outcome{}, false
 	}
 	return diagnose.Blind(diagnose.NeedOffsets, "when its offsets last moved can't be seen"), true

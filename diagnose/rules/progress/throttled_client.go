@@ -24,7 +24,7 @@ const atQuota = 0.4
 const pastQuota = 2
 
 func throttledClientRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judged(judgeThrottled), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(judgeThrottled), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.ThrottledClient,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
@@ -44,10 +44,10 @@ func throttledClientRule(all *tables) facts.Rule {
 }
 
 func judgeThrottled(t *table) diagnose.Outcome {
-	if o, blind := t.unseen(); blind {
+	if o, blind := t.checkCommitHistory(); blind {
 		return o
 	}
-	late := slices.ContainsFunc(t.rows, func(r row) bool { return r.late(t.lateFrom()) })
+	late := slices.ContainsFunc(t.rows, func(r row) bool { return r.isFallingBehind(t.lagThreshold()) })
 	switch {
 	case !late:
 		return diagnose.Excluded("no partition is read too slowly")
@@ -87,7 +87,7 @@ func (t *table) findQuotasInUse(client string, reads map[string]map[int32]float6
 // fall behind all the same. Brokers don't share a quota out evenly: one consumer may get nothing.
 func (t *table) isStarvedByQuota(client string) bool {
 	isThrottled := func(r row) bool {
-		return r.stands.IsZero() && r.late(t.lateFrom()) && t.member(r.Owner).ClientID == client
+		return r.stands.IsZero() && r.isFallingBehind(t.lagThreshold()) && t.findMember(r.Owner).ClientID == client
 	}
 	return len(t.g.Progress.Quotas) > 0 && slices.ContainsFunc(t.rows, isThrottled) &&
 		slices.ContainsFunc(t.findQuotasInUse(client, t.measureReads()), func(q quotaUse) bool { return !q.OfNamedUser() })
@@ -112,8 +112,8 @@ func (t *table) measureReads() map[string]map[int32]float64 {
 	for _, x := range t.g.Progress.Topics {
 		sizes[x.Topic] = x.RecordBytes
 	}
-	for _, r := range t.where(func(r row) bool { return r.Owner != "" && r.rated && r.stands.IsZero() }) {
-		client := t.member(r.Owner).ClientID
+	for _, r := range t.filterRows(func(r row) bool { return r.Owner != "" && r.rated && r.stands.IsZero() }) {
+		client := t.findMember(r.Owner).ClientID
 		if reads[client] == nil {
 			reads[client] = map[int32]float64{}
 		}
@@ -177,7 +177,7 @@ func nameHolder(q diagnose.ClientQuota) string {
 func (t *table) describeThrottling(client string, fits []quotaUse) diagnose.Outcome {
 	q, last, reading := fits[0], fits[len(fits)-1], t.g.Progress.QuotasReading
 	holder := nameHolder(q.ClientQuota)
-	rows := t.where(func(r row) bool { return r.Owner != "" && r.rated && t.member(r.Owner).ClientID == client })
+	rows := t.filterRows(func(r row) bool { return r.Owner != "" && r.rated && t.findMember(r.Owner).ClientID == client })
 	slices.SortStableFunc(rows, func(a, b row) int { return cmp.Compare(b.Waiting(), a.Waiting()) })
 	o := t.newOutcome(rows, func(r row) string { return say.Plural(r.Waiting(), "unread record", "unread records") })
 	o.Headline = fmt.Sprintf("Group %s is throttled by a quota", t.g.ID)

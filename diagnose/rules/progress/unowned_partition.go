@@ -16,7 +16,7 @@ import (
 const noticed = 5 * time.Minute
 
 func unownedPartitionRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judged(judgeUnowned), Signs: []diagnose.SignKind{diagnose.SignUnread}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(judgeUnowned), Signs: []diagnose.SignKind{diagnose.SignUnread}, Rule: diagnose.Rule{
 		Class: diagnose.UnownedPartition,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedAdmin},
 		Conditions: []string{
@@ -38,25 +38,25 @@ func unownedPartitionRule(all *tables) facts.Rule {
 }
 
 func judgeUnowned(t *table) diagnose.Outcome {
-	if !t.settled || !slices.ContainsFunc(t.rows, func(r row) bool { return r.Owner != "" || len(t.st.Members) > 0 && t.subscribers(r.Topic) != 0 }) {
+	if !t.settled || !slices.ContainsFunc(t.rows, func(r row) bool { return r.Owner != "" || len(t.st.Members) > 0 && t.countSubscribers(r.Topic) != 0 }) {
 		return diagnose.Excluded("the group has no consumer with partitions, or it is rebalancing")
 	}
-	rows := t.where(func(r row) bool { return t.unowned(r) && !t.expectedBy(r).After(t.f.At()) })
+	rows := t.filterRows(func(r row) bool { return t.isUnowned(r) && !t.expectedBy(r).After(t.f.At()) })
 	early := len(rows) == 0
 	if early {
-		rows = t.where(t.unowned)
+		rows = t.filterRows(t.isUnowned)
 	}
 	if len(rows) == 0 {
 		return diagnose.Excluded("every partition with new records has a consumer")
 	}
 	r := rows[0]
 	o := t.newOutcome(rows, func(r row) string { return "unassigned, " + say.Plural(r.Waiting(), "unread record", "unread records") })
-	o.Headline = fmt.Sprintf("Group %s has no consumer for %s", t.g.ID, names(rows))
-	o.Past = fmt.Sprintf("Group %s had no consumer for %s", t.g.ID, names(rows))
+	o.Headline = fmt.Sprintf("Group %s has no consumer for %s", t.g.ID, namePartitions(rows))
+	o.Past = fmt.Sprintf("Group %s had no consumer for %s", t.g.ID, namePartitions(rows))
 	o.Summary = fmt.Sprintf("The group has %s, and none is assigned %s. %s",
 		say.Plural(len(t.st.Members), "member", "members"), say.Fitting(len(rows), "this partition", "these partitions"), t.describeLag())
 	o.Facts = append(append(o.Facts, diagnose.FactCount("members", float64(len(t.st.Members)))), t.describeTopicOffsets(r.Topic)...)
-	switch n := t.subscribers(r.Topic); {
+	switch n := t.countSubscribers(r.Topic); {
 	case n < 0:
 		o.Missing = append(o.Missing, "which topics its consumers subscribe to")
 	case n == 0:
@@ -72,7 +72,7 @@ func judgeUnowned(t *table) diagnose.Outcome {
 		o.Facts = append(o.Facts, diagnose.FactCount("subscribers", float64(n)))
 	}
 	if early {
-		t.mayCome(&o, rows)
+		t.markAwaitingConsumer(&o, rows)
 	} else if t.health.State == diagnose.HealthUnknown {
 		o.Urgency = diagnose.UrgencyUnknown
 	}
@@ -84,7 +84,7 @@ func (t *table) describeTopicOffsets(topic string) []diagnose.Fact {
 	const listed = 8
 	var offsets []string
 	var unread int64
-	for _, r := range t.where(func(r row) bool { return r.Topic == topic }) {
+	for _, r := range t.filterRows(func(r row) bool { return r.Topic == topic }) {
 		if unread += r.Waiting(); r.Committed >= 0 {
 			offsets = append(offsets, fmt.Sprintf("%d=%d", r.Partition, r.Committed))
 		}
@@ -97,17 +97,17 @@ func (t *table) describeTopicOffsets(topic string) []diagnose.Fact {
 	return out
 }
 
-// unowned says that there is lag in a partition that the group reads and no consumer has.
-func (t *table) unowned(r row) bool {
+// isUnowned reports whether a partition that the group should read has lag and is assigned to no member.
+func (t *table) isUnowned(r row) bool {
 	if r.Owner != "" || r.Leader < 0 || r.measured.Lag == 0 {
 		return false
 	}
 	if r.Committed < 0 {
 		return true
 	}
-	// Who commits though nobody in the group has the partition is outside of it.
+	// A recent commit to an unassigned partition comes from a consumer that uses assign().
 	outside := !r.StillLonger && t.f.At().Sub(r.Still) < standsAfter && r.Still.After(t.assignedAt(r))
-	return !outside && (t.subscribers(r.Topic) > 0 || r.Oldest.IsZero() || t.f.At().Sub(r.Oldest) < 24*time.Hour)
+	return !outside && (t.countSubscribers(r.Topic) > 0 || r.Oldest.IsZero() || t.f.At().Sub(r.Oldest) < 24*time.Hour)
 }
 
 // expectedBy is until when a consumer may still come by itself: after a deploy, or once it
@@ -120,16 +120,16 @@ func (t *table) expectedBy(r row) time.Time {
 	return since.Add(standsAfter)
 }
 
-// mayBeNew says that consumers may not know the partition yet. Where only some of them subscribe
-// to its topic, it rather came with them.
+// mayBeNew reports whether the partition may be too new for the consumers' metadata. It isn't if only some members
+// subscribe to its topic: then a deploy brought the topic.
 func (t *table) mayBeNew(r row) bool {
-	n := t.subscribers(r.Topic)
+	n := t.countSubscribers(r.Topic)
 	return r.Committed < 0 && (n <= 0 || n >= len(t.st.Members))
 }
 
-// mayCome words what is true before that.
-func (t *table) mayCome(o *diagnose.Outcome, rows []row) {
-	by, what := t.expectedBy(rows[0]), names(rows)
+// markAwaitingConsumer makes the outcome provisional while a deploy or a metadata refresh may still assign the partitions.
+func (t *table) markAwaitingConsumer(o *diagnose.Outcome, rows []row) {
+	by, what := t.expectedBy(rows[0]), namePartitions(rows)
 	for _, r := range rows {
 		by = facts.Latest(by, t.expectedBy(r))
 	}
@@ -150,8 +150,8 @@ func (t *table) mayCome(o *diagnose.Outcome, rows []row) {
 	o.Facts = append(o.Facts, diagnose.FactTime("expected_by", by))
 }
 
-// subscribers is the number of consumers that subscribe to a topic, -1 when unknown.
-func (t *table) subscribers(topic string) int {
+// countSubscribers is the number of consumers that subscribe to a topic, -1 when unknown.
+func (t *table) countSubscribers(topic string) int {
 	i := slices.IndexFunc(t.g.Progress.Topics, func(x diagnose.TopicProgress) bool { return x.Topic == topic })
 	if i < 0 {
 		return -1
