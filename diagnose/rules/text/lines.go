@@ -12,16 +12,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// A log alone is evidence with one source. Its lines about a lost membership become a
-// loss like all others, of which nothing else is known, and the same table weighs it.
+// Package groups weighs a log's lines about a lost member with the same clue table as a loss
+// that was seen in the cluster.
 
-// reasons are the lines that say why a member is none any more.
+// reasons are the kinds of lines that say why a member left its group or was removed.
 var reasons = []diagnose.LogKind{
 	diagnose.LogPollTimeout, diagnose.LogPollOvershoot, diagnose.LogLeaveSent, diagnose.LogMemberLeft, diagnose.LogMemberClosed, diagnose.LogAdminRemoved,
 	diagnose.LogPendingSync, diagnose.LogPendingMember, diagnose.LogSyncUnknown, diagnose.LogNotJoined, diagnose.LogRevokeSlow, diagnose.LogLeaderDisconnect,
 }
 
-// LossKinds are all that say that it is none.
+// LossKinds are all kinds of lines that show a lost membership, with or without a reason.
 var LossKinds = slices.Concat(reasons, []diagnose.LogKind{
 	diagnose.LogMemberFailed, diagnose.LogMemberExpired, diagnose.LogSessionTimedOut, diagnose.LogHeartbeatUnknown, diagnose.LogHeartbeatOld, diagnose.LogGroupGone,
 	diagnose.LogPartitionsLost, diagnose.LogCommitNotSent, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogMemberUnknown,
@@ -76,7 +76,8 @@ type Log struct {
 	Groups []string
 }
 
-// Read sorts the lines of a log by what they are about.
+// Read finds the group of each line: the one that it names, else that of its member or client id, else the log's only
+// group.
 func Read(e *diagnose.Evidence) *Log {
 	s, groups := &Log{E: e, All: slices.Clone(e.LogText.Findings)}, map[string]string{}
 	for i, f := range s.All {
@@ -106,8 +107,8 @@ func Read(e *diagnose.Evidence) *Log {
 	return s
 }
 
-// Asked are the groups that the question is about, "" for the one that no line names. A
-// line about membership names no broker.
+// Asked lists the log's groups that the question covers, with "" for lines that name none. It is nil for a question
+// about a broker.
 func (s *Log) Asked() []string {
 	if s.E.Target.Broker != nil {
 		return nil
@@ -126,8 +127,8 @@ type Scope struct {
 	at      []int
 }
 
-// scope are the findings that are kept.
-func (s *Log) scope(subject string, keep func(i int, f diagnose.LogFinding) bool) Scope {
+// selectLines returns the lines that keep accepts.
+func (s *Log) selectLines(subject string, keep func(i int, f diagnose.LogFinding) bool) Scope {
 	c := Scope{S: s, Subject: subject}
 	for i, f := range s.All {
 		if keep(i, f) {
@@ -137,24 +138,24 @@ func (s *Log) scope(subject string, keep func(i int, f diagnose.LogFinding) bool
 	return c
 }
 
-// brokers is what the question's broker is named in, or what belongs to its group and to
-// no group in particular.
-func (s *Log) brokers() Scope {
+// selectAskedLines returns the lines that concern the question: those that name its broker, if it has one, and that belong to
+// its group or to none.
+func (s *Log) selectAskedLines() Scope {
 	node, group := s.E.Target.Broker, s.E.Target.Group
-	return s.scope("", func(i int, f diagnose.LogFinding) bool {
+	return s.selectLines("", func(i int, f diagnose.LogFinding) bool {
 		return (node == nil || f.Node != nil && *f.Node == *node) && (group == "" || s.Of[i] == "" || s.Of[i] == group)
 	})
 }
 
-// Group is what belongs to a group, and what names none by nature: stops and downstream
-// trouble of the application.
+// Group returns a group's lines, and those about the application that never name a group: its stops and downstream
+// errors.
 func (s *Log) Group(id string) Scope {
 	surroundings := []diagnose.LogKind{diagnose.LogProcessStop, diagnose.LogProcessKilled, diagnose.LogDownstreamTrouble}
 	subject := facts.OfGroup(id)
 	if id == "" {
 		subject = UnnamedGroup
 	}
-	return s.scope(subject, func(i int, f diagnose.LogFinding) bool {
+	return s.selectLines(subject, func(i int, f diagnose.LogFinding) bool {
 		return s.Of[i] == id || s.Of[i] == "" && slices.Contains(surroundings, f.Kind)
 	})
 }
@@ -173,8 +174,8 @@ func (c Scope) Only(kinds ...diagnose.LogKind) []int {
 // Has says that one of these lines is there.
 func (c Scope) Has(kinds ...diagnose.LogKind) bool { return len(c.Only(kinds...)) > 0 }
 
-// count is the number of lines of some kinds.
-func (c Scope) count(kinds ...diagnose.LogKind) int {
+// countLines is the number of lines of some kinds.
+func (c Scope) countLines(kinds ...diagnose.LogKind) int {
 	n := 0
 	for _, i := range c.Only(kinds...) {
 		n += c.S.All[i].Count
@@ -182,8 +183,8 @@ func (c Scope) count(kinds ...diagnose.LogKind) int {
 	return n
 }
 
-// nodes are the brokers that lines of some kinds name.
-func (c Scope) nodes(kinds ...diagnose.LogKind) []int32 {
+// listBrokerIDs are the brokers that lines of some kinds name.
+func (c Scope) listBrokerIDs(kinds ...diagnose.LogKind) []int32 {
 	var out []int32
 	for _, i := range c.Only(kinds...) {
 		if n := c.S.All[i].Node; n != nil {
@@ -194,8 +195,8 @@ func (c Scope) nodes(kinds ...diagnose.LogKind) []int32 {
 	return slices.Compact(out)
 }
 
-// span bounds the stamps of some kinds; zero when none has one.
-func (c Scope) span(kinds ...diagnose.LogKind) (from, to time.Time) {
+// findTimeSpan returns the times of the first and the last line of some kinds; zero if none has a timestamp.
+func (c Scope) findTimeSpan(kinds ...diagnose.LogKind) (from, to time.Time) {
 	for _, i := range c.Only(kinds...) {
 		f := c.S.All[i]
 		if f.First.IsZero() {
@@ -209,16 +210,16 @@ func (c Scope) span(kinds ...diagnose.LogKind) (from, to time.Time) {
 	return from, to
 }
 
-// lasting is the time between the first and the last line of some kinds.
-func (c Scope) lasting(kinds ...diagnose.LogKind) time.Duration {
-	from, to := c.span(kinds...)
+// measureDuration is the time between the first and the last line of some kinds.
+func (c Scope) measureDuration(kinds ...diagnose.LogKind) time.Duration {
+	from, to := c.findTimeSpan(kinds...)
 	return to.Sub(from)
 }
 
 // After is the time from the first line of one kind to the first of others.
 func (c Scope) After(kind diagnose.LogKind, others ...diagnose.LogKind) time.Duration {
-	a, _ := c.span(kind)
-	b, _ := c.span(others...)
+	a, _ := c.findTimeSpan(kind)
+	b, _ := c.findTimeSpan(others...)
 	if a.IsZero() || b.IsZero() {
 		return 0
 	}
@@ -231,8 +232,8 @@ func (c Scope) Stopped(kinds ...diagnose.LogKind) bool {
 	return d > 0 && d < 10*time.Minute
 }
 
-// cite shows the first of some findings.
-func (c Scope) cite(at []int) []diagnose.Citation {
+// citeLines cites the first few of the lines at these indexes.
+func (c Scope) citeLines(at []int) []diagnose.Citation {
 	var out []diagnose.Citation
 	for _, i := range at[:min(len(at), maxLogCites)] {
 		out = append(out, Cite(c.S.E, i))

@@ -47,7 +47,7 @@ func (s *Log) Order(found []diagnose.Finding) []diagnose.Finding {
 			newest = facts.Latest(newest, f.last)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b logged) int { return cmp.Compare(a.place(newest), b.place(newest)) })
+	slices.SortStableFunc(all, func(a, b logged) int { return cmp.Compare(a.rankByUrgency(newest), b.rankByUrgency(newest)) })
 	var out []diagnose.Finding
 	for _, f := range all {
 		out = append(out, s.doubtDeploy(f.Finding))
@@ -55,17 +55,17 @@ func (s *Log) Order(found []diagnose.Finding) []diagnose.Finding {
 	return out
 }
 
-// precedesStop says that an unknown error came before a stop that no return follows, and so may be its reason.
+// precedesStop reports whether an unknown error came before a consumer stopped for good, and so may be the reason.
 func (s *Log) precedesStop(l *errorLines) bool {
-	c := s.brokers()
+	c := s.selectAskedLines()
 	stops := c.Only(append([]diagnose.LogKind{diagnose.LogProcessStop}, closing...)...)
 	return l.severe && l.Kind == diagnose.LogOtherError && l.ID != logcause.WhileStopping && len(stops) > 0 && l.at[0] < stops[0] && !c.Has(returning...)
 }
 
-// doubtDeploy keeps "nothing to do" for a log that shows both a stop and a return. A few lines of
-// an endless rebalance, or of a consumer that closed for good, look like half a deploy.
+// doubtDeploy raises a deploy from Nothing to do to Can wait unless the log shows both a stop and a return. A few
+// lines of an endless rebalance, or of a consumer that closed for good, look like half a deploy.
 func (s *Log) doubtDeploy(f diagnose.Finding) diagnose.Finding {
-	switch c := s.brokers(); {
+	switch c := s.selectAskedLines(); {
 	case f.Class != diagnose.RollingDeploy || f.Urgency != diagnose.NothingToDo || !LogsOnly(s.E) || c.Has(diagnose.LogStaticReplaced):
 	case !c.Has(closing...) && !c.Has(diagnose.LogProcessStop):
 		f.Urgency, f.Headline = diagnose.CanWait, "The group rebalanced; harmless unless it keeps doing so"
@@ -79,8 +79,9 @@ func (s *Log) doubtDeploy(f diagnose.Finding) diagnose.Finding {
 	return f
 }
 
-// place is lower for what has to be read first.
-func (f logged) place(newest time.Time) int {
+// rankByUrgency ranks a finding, lowest first: by urgency, with all that is harmless or much older than the newest trouble
+// behind the rest.
+func (f logged) rankByUrgency(newest time.Time) int {
 	order := []diagnose.Urgency{diagnose.ActNow, diagnose.Today, diagnose.CanWait, diagnose.UrgencyUnknown, diagnose.NothingToDo}
 	n := slices.Index(order, f.Urgency)
 	if !f.Urgency.Exceeds(diagnose.CanWait) || !f.last.IsZero() && newest.Sub(f.last) > staleAfter {
@@ -126,7 +127,7 @@ func (s *Log) WithoutUnrelatedCloses(group string) *Log {
 	c, out := s.Group(group), *s
 	out.All = slices.Clone(s.All)
 	others := c.Where(func(f diagnose.LogFinding) bool { return !slices.Contains(closing, f.Kind) })
-	from, to := others.span(LossKinds...)
+	from, to := others.findTimeSpan(LossKinds...)
 	for _, i := range c.Only(closing...) {
 		f := s.All[i]
 		far := !from.IsZero() && !f.First.IsZero() && (from.Sub(f.Last) > staleAfter || f.First.Sub(to) > staleAfter)
@@ -141,14 +142,16 @@ func (s *Log) WithoutUnrelatedCloses(group string) *Log {
 func (l *errorLines) belongsTo(f logged) bool {
 	outlasts := !f.last.IsZero() && l.last.Sub(f.last) > sameEvent
 	harmful := f.Urgency.Exceeds(diagnose.CanWait)
+	isLast := l.last.IsZero() || !l.last.Before(f.last)
+	endsInError := l.severe && l.Class != diagnose.Quiet && !l.over && isLast && l.Kind.Trouble()
 	switch {
 	case l.stalled && f.Urgency != diagnose.ActNow:
 		return false
-	case l.severe && l.Class != diagnose.Quiet && f.Urgency == diagnose.NothingToDo && !l.over && (l.last.IsZero() || !l.last.Before(f.last)) && l.Kind.Trouble():
+	case endsInError && f.Urgency == diagnose.NothingToDo:
 		return false // a log that ends in an error isn't harmless
 	case l.Kind == diagnose.LogOtherError && !harmful && (l.fatal || l.severe && outlasts):
 		return false // what is harmless explains no crash, and no later error
-	case l.crashed():
+	case l.isCrash():
 		return !outlasts
 	case l.Weak && l.Class == diagnose.Undecided && !l.Kind.Trouble():
 		return true // the rules have weighed these events
@@ -159,7 +162,7 @@ func (l *errorLines) belongsTo(f logged) bool {
 	case l.Transient:
 		// A retry or two come with any deploy or restart; more only with real trouble.
 		explained := harmful || f.Class == diagnose.Undecided && f.Urgency == diagnose.UrgencyUnknown
-		return l.over || !outlasts && (explained || l.brief())
+		return l.over || !outlasts && (explained || l.isBrief())
 	}
 	return false
 }

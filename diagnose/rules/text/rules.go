@@ -17,10 +17,10 @@ import (
 // rules in a list the first that holds is the answer.
 type rule struct {
 	class diagnose.Class
-	// of are the lines that it is about, beside others that it cites, without those that
-	// speak against it.
+	// The rule needs a line of a kind in of, and none of a kind in without. Lines of the
+	// kinds in beside are only cited.
 	of, beside, without []diagnose.LogKind
-	// when holds besides; nil = always.
+	// when is a further condition, nil for none.
 	when func(c Scope) bool
 	// stalls says that a client can't work while these lines go on.
 	stalls bool
@@ -51,11 +51,11 @@ var fetchRules = []rule{
 	{
 		class: diagnose.RequestFailed, of: []diagnose.LogKind{diagnose.LogFetchTransport}, without: []diagnose.LogKind{diagnose.LogWrongAddress},
 		when: func(c Scope) bool {
-			return c.fetchesFail() && c.ofKinds(diagnose.LogNoConnection).standstill(retryWithin) == 0
+			return c.fetchesFail() && c.ofKinds(diagnose.LogNoConnection).measureStandstill(retryWithin) == 0
 		},
 		headline: "Fetches from {where} keep failing", urgency: diagnose.ActNow,
 		says:    "{n} fetches got no answer in {time}, so those partitions are probably not being read. The session cache has no part in it.",
-		decides: fetchPath, facts: ownStep,
+		decides: fetchPath, facts: useOwnStep,
 	},
 	{
 		class: diagnose.LeakingClient, of: []diagnose.LogKind{diagnose.LogFetchNew}, beside: []diagnose.LogKind{diagnose.LogFetchUnknown},
@@ -65,7 +65,7 @@ var fetchRules = []rule{
 		headline: "A client leaks fetch sessions on {where}",
 		says:     "The client {client_id} opens a new session with every fetch. Other clients get none; their full fetches cost broker CPU and network.",
 		decides:  "the library and version behind that client id",
-		facts:    func(c Scope) []diagnose.Fact { return c.names(diagnose.LogFetchNew) },
+		facts:    func(c Scope) []diagnose.Fact { return c.findClientFacts(diagnose.LogFetchNew) },
 	},
 	{
 		class: diagnose.MisroutedSessions, of: []diagnose.LogKind{diagnose.LogRebootstrap}, beside: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogFetchEpoch, diagnose.LogNotLeader},
@@ -75,7 +75,7 @@ var fetchRules = []rule{
 	},
 	{
 		class: diagnose.MisroutedSessions, of: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogFetchEpoch}, beside: []diagnose.LogKind{diagnose.LogNotLeader},
-		when:     Scope.diesAtOnce,
+		when:     Scope.losesNewSessions,
 		headline: "Requests are misrouted between {where} and other brokers",
 		says:     "One address seems to lead to several brokers. Consumers are slow until that is fixed.",
 		decides:  pathOrClient,
@@ -93,8 +93,8 @@ var fetchRules = []rule{
 		decides:  "the client's version, and " + pathOrClient,
 		rest:     []diagnose.Alternative{{Class: diagnose.MisroutedSessions, Because: "a proxy that repeats or spreads requests gives the same error"}},
 		facts: func(c Scope) []diagnose.Fact {
-			n, minutes := c.count(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch), c.lasting(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch).Minutes()
-			return append(c.names(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch), diagnose.FactCount("per_minute", max(1, float64(int(float64(n)/max(1, minutes))))))
+			n, minutes := c.countLines(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch), c.measureDuration(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch).Minutes()
+			return append(c.findClientFacts(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch), diagnose.FactCount("per_minute", max(1, float64(int(float64(n)/max(1, minutes))))))
 		},
 	},
 	{
@@ -112,7 +112,7 @@ var fetchRules = []rule{
 		decides:  "whether the broker restarted just before, and whether the errors end within minutes",
 		rest:     []diagnose.Alternative{{Class: diagnose.CacheThrash, Because: "a full cache can evict several clients at once, too"}},
 		facts: func(c Scope) []diagnose.Fact {
-			return []diagnose.Fact{diagnose.FactCount("errors", float64(c.count(diagnose.LogFetchUnknown))), diagnose.FactYes("leadership_back", true), diagnose.FactYes("over", false)}
+			return []diagnose.Fact{diagnose.FactCount("errors", float64(c.countLines(diagnose.LogFetchUnknown))), diagnose.FactYes("leadership_back", true), diagnose.FactYes("over", false)}
 		},
 	},
 	{
@@ -120,16 +120,16 @@ var fetchRules = []rule{
 		when:     Scope.lostSessionsTogether,
 		headline: "Clients of {where} lost their fetch sessions together, harmless so far", urgency: diagnose.CanWait,
 		says:    "{clients} got one FETCH_SESSION_ID_NOT_FOUND each, as after a restart, but no line shows one. No records are lost; after a restart it ends by itself.",
-		decides: "whether the broker restarted just before, or its session cache is full", facts: ownStep,
+		decides: "whether the broker restarted just before, or its session cache is full", facts: useOwnStep,
 		rest: []diagnose.Alternative{{Class: diagnose.CacheThrash, Because: "a full cache can evict several clients at once, too"}},
 	},
 	{
 		class: diagnose.CacheThrash, of: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown}, beside: []diagnose.LogKind{diagnose.LogFetchRefused, diagnose.LogCacheSessions, diagnose.LogCacheEvictions, diagnose.LogSoftwareVersion},
-		when:     Scope.evicted,
+		when:     Scope.keepsLosingSessions,
 		headline: "The fetch session cache of {where} is thrashing",
 		says:     "Its clients got {n} FETCH_SESSION_ID_NOT_FOUND in {time}. They still consume; their full fetches cost broker CPU and network.",
 		decides:  whoHoldsSessions, rest: notTheCache,
-		facts: Scope.oldBroker,
+		facts: Scope.findOldBrokerFact,
 	},
 	{
 		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogFetchTransport}, without: append([]diagnose.LogKind{diagnose.LogNoConnection, diagnose.LogWrongAddress}, LossKinds...),
@@ -194,11 +194,11 @@ var groupRules = []rule{
 		class: diagnose.DuplicateStaticID, of: []diagnose.LogKind{diagnose.LogFenced}, beside: []diagnose.LogKind{diagnose.LogStaticReplaced},
 		says:    "Two processes use the same group.instance.id {instance_id}, and the coordinator fenced one of them. That client stops for good.",
 		decides: "which two processes have that id in their configuration",
-		facts:   func(c Scope) []diagnose.Fact { return c.names(diagnose.LogFenced) },
+		facts:   func(c Scope) []diagnose.Fact { return c.findClientFacts(diagnose.LogFenced) },
 	},
 	{
 		class: diagnose.DuplicateStaticID, of: []diagnose.LogKind{diagnose.LogHeartbeatUnknown}, beside: []diagnose.LogKind{diagnose.LogJoined},
-		when:    Scope.replaced,
+		when:    Scope.rejoinedInSameGeneration,
 		says:    "A consumer gets UNKNOWN_MEMBER_ID and rejoins, and the group doesn't rebalance. Only a static member does that, when another process takes its group.instance.id.",
 		decides: "which two processes have the same group.instance.id in their configuration",
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "if it happened once: a new process took the place of one that was about to end"}},
@@ -245,11 +245,11 @@ var groupRules = []rule{
 		when:     Scope.heartbeatedUntilLost,
 		headline: "A consumer didn't rejoin within the rebalance timeout",
 		says:     "It wasn't silent: its heartbeats were answered with REBALANCE_IN_PROGRESS until it was evicted. A handler or revoke callback kept it from rejoining.",
-		decides:  "what its handler was doing then, and the time per batch against its rebalance timeout (in Java and librdkafka, max.poll.interval.ms)", facts: ownStep,
+		decides:  "what its handler was doing then, and the time per batch against its rebalance timeout (in Java and librdkafka, max.poll.interval.ms)", facts: useOwnStep,
 	},
 	{
 		class: diagnose.CoordinatorTrouble, of: []diagnose.LogKind{diagnose.LogNotCoordinator}, beside: []diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogCoordinatorLost}, without: reasons, stalls: true,
-		when:    func(c Scope) bool { return c.count(diagnose.LogNotCoordinator) >= 2 },
+		when:    func(c Scope) bool { return c.countLines(diagnose.LogNotCoordinator) >= 2 },
 		says:    "A client got NOT_COORDINATOR {n} times: another broker coordinates its group.",
 		decides: "which broker leads the group's partition of __consumer_offsets",
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "after a roll of the brokers this is normal for a few seconds"}},
@@ -257,7 +257,7 @@ var groupRules = []rule{
 	{
 		class: diagnose.RebalanceStorm, of: []diagnose.LogKind{diagnose.LogRebalanceBegan, diagnose.LogJoined, diagnose.LogSynced}, beside: []diagnose.LogKind{diagnose.LogStabilized, diagnose.LogRejoin, diagnose.LogMemberUnknown},
 		without: append([]diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogMemberExpired, diagnose.LogSessionTimedOut, diagnose.LogHeartbeatUnknown, diagnose.LogProcessStop}, reasons...),
-		when:    Scope.storms, stalls: true,
+		when:    Scope.keepsRebalancing, stalls: true,
 		says:    "The group rebalanced again and again within {time}, and no member timed out.",
 		decides: "the reasons in \"Preparing to rebalance\", in the coordinator's log",
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "members of a deploy that join one after the other do this for a while"}},
@@ -265,7 +265,7 @@ var groupRules = []rule{
 	{
 		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogAlreadyRebalance, diagnose.LogHeartbeatRebal}, without: append([]diagnose.LogKind{diagnose.LogJoined, diagnose.LogSynced}, LossKinds...),
 		when: func(c Scope) bool {
-			return c.lasting(diagnose.LogAlreadyRebalance, diagnose.LogHeartbeatRebal) >= 5*time.Minute
+			return c.measureDuration(diagnose.LogAlreadyRebalance, diagnose.LogHeartbeatRebal) >= 5*time.Minute
 		},
 		stalls:  true,
 		says:    "One rebalance hasn't ended for {time}. Which member the group waits for isn't in these lines; it may be this one.",
@@ -316,8 +316,8 @@ var groupRules = []rule{
 	},
 }
 
-// ownStep makes what decides the first step, in place of the playbook's.
-func ownStep(Scope) []diagnose.Fact {
+// useOwnStep gives the fact that makes the rule's decides text the first step, in place of the playbook's.
+func useOwnStep(Scope) []diagnose.Fact {
 	return []diagnose.Fact{diagnose.FactText(logcause.FactName, string(diagnose.LogKnownError))}
 }
 
@@ -332,26 +332,29 @@ var silences = []diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogMemberEx
 var movedKinds = []diagnose.LogKind{diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance, diagnose.LogRebalanceBegan, diagnose.LogProcessStop}
 
 // AboutSessions is what the lines about fetch sessions say.
-func (s *Log) AboutSessions() []diagnose.Finding { return s.brokers().answer(fetchRules) }
+func (s *Log) AboutSessions() []diagnose.Finding {
+	return s.selectAskedLines().applyFirstRule(fetchRules)
+}
 
 // AboutGroup is what the lines about a group say where the loss of a member doesn't
 // explain them.
-func (c Scope) AboutGroup() []diagnose.Finding { return c.answer(groupRules) }
+func (c Scope) AboutGroup() []diagnose.Finding { return c.applyFirstRule(groupRules) }
 
-// answer is that of the first rule that holds for these lines.
-func (c Scope) answer(rules []rule) []diagnose.Finding {
+// applyFirstRule returns the finding of the first rule that holds for these lines.
+func (c Scope) applyFirstRule(rules []rule) []diagnose.Finding {
 	for _, r := range rules {
 		if c.Has(r.of...) && !c.Has(r.without...) && (r.when == nil || r.when(c)) {
-			return []diagnose.Finding{diagnose.NewFinding(r.class, r.outcome(c), nil)}
+			return []diagnose.Finding{diagnose.NewFinding(r.class, r.describeOutcome(c), nil)}
 		}
 	}
 	return nil
 }
 
-func (r rule) outcome(c Scope) diagnose.Outcome {
+// describeOutcome words a rule that holds, and fills in the placeholders of its texts from the lines.
+func (r rule) describeOutcome(c Scope) diagnose.Outcome {
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Urgency: r.urgency, Decides: r.decides, Alternatives: r.rest, Missing: []string{OnlyText},
-		Citations: c.cite(c.Only(append(slices.Clone(r.of), r.beside...)...)),
+		Citations: c.citeLines(c.Only(append(slices.Clone(r.of), r.beside...)...)),
 	}
 	if r.class == diagnose.Undecided {
 		o.Answer, o.Aside = diagnose.Unknown, true // it stands behind what is decided
@@ -363,15 +366,15 @@ func (r rule) outcome(c Scope) diagnose.Outcome {
 	for _, f := range o.Facts {
 		names = append(names, " {"+f.Name+"}", " "+f.Text)
 	}
-	if first, _ := c.span(r.of...); first.IsZero() {
+	if first, _ := c.findTimeSpan(r.of...); first.IsZero() {
 		names = append(names, " in {time}", "", " within {time}", "")
 	}
-	n, brokers := c.count(r.of...), cmp.Or(c.brokers(r.of...), c.brokers(r.beside...))
+	n, brokers := c.countLines(r.of...), cmp.Or(c.nameBrokers(r.of...), c.nameBrokers(r.beside...))
 	fill := strings.NewReplacer(append(names, " {client_id}", "", " {instance_id}", "",
-		"{n}", say.Count(n), "{clients}", say.Plural(n, "client", "clients"), "{time}", say.Span(max(c.lasting(r.of...), time.Second)), "{where}", cmp.Or(brokers, "a broker"),
+		"{n}", say.Count(n), "{clients}", say.Plural(n, "client", "clients"), "{time}", say.Span(max(c.measureDuration(r.of...), time.Second)), "{where}", cmp.Or(brokers, "a broker"),
 	)...)
 	o.Subject, o.Headline, o.Summary = cmp.Or(c.Subject, brokers, "fetch sessions"), say.Upper(fill.Replace(r.headline)), fill.Replace(r.says)
-	if lasted := c.ofKinds(r.of...).standstill(retryWithin); r.stalls && lasted > 0 {
+	if lasted := c.ofKinds(r.of...).measureStandstill(retryWithin); r.stalls && lasted > 0 {
 		if o.Urgency = diagnose.ActNow; !strings.Contains(r.says, "{time}") {
 			o.Summary += describeStandstill(lasted)
 		}
@@ -379,10 +382,10 @@ func (r rule) outcome(c Scope) diagnose.Outcome {
 	return o
 }
 
-// brokers names those that lines of some kinds are about; empty where there are none.
-func (c Scope) brokers(kinds ...diagnose.LogKind) string {
+// nameBrokers writes "broker 3" or "brokers 1, 2" for those that lines of some kinds name; empty if they name none.
+func (c Scope) nameBrokers(kinds ...diagnose.LogKind) string {
 	var ids []string
-	for _, n := range c.nodes(kinds...) {
+	for _, n := range c.listBrokerIDs(kinds...) {
 		ids = append(ids, fmt.Sprint(n))
 	}
 	switch len(ids) {
@@ -395,8 +398,8 @@ func (c Scope) brokers(kinds ...diagnose.LogKind) string {
 	}
 }
 
-// names are the client and the static member that most of the lines are about.
-func (c Scope) names(kinds ...diagnose.LogKind) []diagnose.Fact {
+// findClientFacts returns as facts the client id and group.instance.id of the most frequent line of some kinds.
+func (c Scope) findClientFacts(kinds ...diagnose.LogKind) []diagnose.Fact {
 	most := slices.MaxFunc(c.Only(kinds...), func(a, b int) int { return c.S.All[a].Count - c.S.All[b].Count })
 	var v facts.Values
 	v.Text("client_id", c.S.All[most].Client)
@@ -404,27 +407,27 @@ func (c Scope) names(kinds ...diagnose.LogKind) []diagnose.Fact {
 	return v
 }
 
-// diesAtOnce: both session errors come from the same broker, within a few fetches of a new
-// session.
-func (c Scope) diesAtOnce() bool {
+// losesNewSessions reports whether Java clients get both FETCH_SESSION_ID_NOT_FOUND and INVALID_FETCH_SESSION_EPOCH, and
+// only within the first fetches of their sessions.
+func (c Scope) losesNewSessions() bool {
 	kinds := []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogFetchEpoch}
 	old := c.Where(func(f diagnose.LogFinding) bool { return f.High > fewFetches || f.By != "java" })
-	return c.Has(diagnose.LogFetchUnknown) && c.Has(diagnose.LogFetchEpoch) && c.count(kinds...) >= 3 && !old.Has(kinds...)
+	return c.Has(diagnose.LogFetchUnknown) && c.Has(diagnose.LogFetchEpoch) && c.countLines(kinds...) >= 3 && !old.Has(kinds...)
 }
 
-// evicted: a client got the error again after more than a minute, or more often than a
-// restart explains; or the errors go on for longer than a wave of evictions.
-func (c Scope) evicted() bool {
+// keepsLosingSessions reports whether FETCH_SESSION_ID_NOT_FOUND recurs more than a restart explains: for one client after a
+// minute or four times, or for any clients over more than 4 minutes.
+func (c Scope) keepsLosingSessions() bool {
 	again := c.Where(func(f diagnose.LogFinding) bool {
 		return f.Count > 1 && f.Last.Sub(f.First) > time.Minute || f.Count >= 4
 	})
 	kinds := []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown}
-	return again.Has(diagnose.LogFetchUnknown) || c.count(kinds...) >= 5 && c.lasting(kinds...) > 4*time.Minute
+	return again.Has(diagnose.LogFetchUnknown) || c.countLines(kinds...) >= 5 && c.measureDuration(kinds...) > 4*time.Minute
 }
 
-// oldBroker is the version of a broker that throws out sessions in use by mistake: one
-// before 2.5 (KAFKA-9137).
-func (c Scope) oldBroker() []diagnose.Fact {
+// findOldBrokerFact returns as a fact the logged version of a broker before 2.5, which evicts sessions in use by mistake
+// (KAFKA-9137).
+func (c Scope) findOldBrokerFact() []diagnose.Fact {
 	var v facts.Values
 	for _, i := range c.Only(diagnose.LogSoftwareVersion) {
 		f := c.S.All[i]
@@ -437,12 +440,11 @@ func (c Scope) oldBroker() []diagnose.Fact {
 	return v
 }
 
-// replaced: a client that the coordinator didn't know joined again under a new member id, and
-// the group's generation is the one from before. A static member's join takes the place of the
-// member that had its id, and nobody has to rebalance. aiokafka never says "fenced": its
-// heartbeats don't name the instance id.
-func (c Scope) replaced() bool {
-	forgotten, _ := c.span(diagnose.LogHeartbeatUnknown)
+// rejoinedInSameGeneration reports whether a client got UNKNOWN_MEMBER_ID and rejoined under a new member id in the same generation.
+// Only a static member joins without a rebalance, so another process had taken its id. aiokafka never logs "fenced":
+// its heartbeats don't name the instance id.
+func (c Scope) rejoinedInSameGeneration() bool {
+	forgotten, _ := c.findTimeSpan(diagnose.LogHeartbeatUnknown)
 	joins := c.Where(func(f diagnose.LogFinding) bool { return f.Kind == diagnose.LogJoined && f.Member != "" && f.High > 0 })
 	return slices.ContainsFunc(joins.at, func(i int) bool {
 		before := c.S.All[i]
@@ -454,15 +456,15 @@ func (c Scope) replaced() bool {
 
 // keepsLosingCoordinator: one client lost it more often than a restart explains, and never joined after that.
 func (c Scope) keepsLosingCoordinator() bool {
-	_, joined := c.span(diagnose.LogJoined, diagnose.LogSynced)
+	_, joined := c.findTimeSpan(diagnose.LogJoined, diagnose.LogSynced)
 	return c.Where(func(f diagnose.LogFinding) bool {
 		return f.Count >= 3 && f.Last.Sub(f.First) <= time.Duration(f.Count)*time.Minute && !joined.After(f.Last)
 	}).Has(diagnose.LogCoordinatorLost)
 }
 
-// storms: more rounds, or joins of one client, than a deploy makes; or a member is thrown
-// out by each.
-func (c Scope) storms() bool {
-	rounds := c.count(diagnose.LogRebalanceBegan)
+// keepsRebalancing reports whether the group rebalanced, or one client joined, more often than in a deploy; or rebalanced twice
+// with a member rejected.
+func (c Scope) keepsRebalancing() bool {
+	rounds := c.countLines(diagnose.LogRebalanceBegan)
 	return rounds >= 4 || rounds >= 2 && c.Has(diagnose.LogMemberUnknown) || c.Where(func(f diagnose.LogFinding) bool { return f.Count >= 5 }).Has(diagnose.LogJoined, diagnose.LogSynced)
 }

@@ -19,9 +19,9 @@ const (
 	retryWithin = 3 * time.Minute
 )
 
-// standstill is for how long the scope's lines have come without a pause, if that is long and
-// they haven't ended; else 0. every is the most that they may be apart on average.
-func (c Scope) standstill(every time.Duration) time.Duration {
+// measureStandstill returns for how long the scope's lines have repeated without a pause. It is 0 if that is under 10
+// minutes, if they ended long before the log does, or if on average they are further apart than every.
+func (c Scope) measureStandstill(every time.Duration) time.Duration {
 	at := slices.Clone(c.at)
 	slices.SortFunc(at, func(a, b int) int { return c.S.All[b].Last.Compare(c.S.All[a].Last) })
 	var from, to time.Time
@@ -64,9 +64,9 @@ func (s *Log) raiseStandstill(l *errorLines) {
 	}
 	c := Scope{S: s, at: l.at}
 	if l.Kind != diagnose.LogOtherError {
-		c = s.brokers().Where(func(f diagnose.LogFinding) bool { return f.Kind == l.Kind && f.Cause == l.ID })
+		c = s.selectAskedLines().Where(func(f diagnose.LogFinding) bool { return f.Kind == l.Kind && f.Cause == l.ID })
 	}
-	if lasted := c.standstill(every); lasted > 0 {
+	if lasted := c.measureStandstill(every); lasted > 0 {
 		l.Urgency, l.Transient, l.stalled = diagnose.ActNow, false, true
 		l.Means += describeStandstill(lasted)
 	}
@@ -80,7 +80,7 @@ func (c Scope) RaiseLossLoop(found []diagnose.Finding) []diagnose.Finding {
 		own := c.Where(func(f diagnose.LogFinding) bool {
 			return f.Kind == c.S.All[i].Kind && f.Client == c.S.All[i].Client && f.By != "broker"
 		})
-		lasted = max(lasted, own.standstill(logcause.Pause))
+		lasted = max(lasted, own.measureStandstill(logcause.Pause))
 	}
 	for i, f := range found {
 		if lasted > 0 && f.Class != diagnose.RollingDeploy {
@@ -94,11 +94,11 @@ func (c Scope) RaiseLossLoop(found []diagnose.Finding) []diagnose.Finding {
 // A later epoch shows that the fetches before it did.
 func (c Scope) fetchesFail() bool {
 	first := c.Where(func(f diagnose.LogFinding) bool { return f.Detail == "INITIAL" || f.Detail == "" })
-	return first.ofKinds(diagnose.LogFetchTransport).standstill(retryWithin) > 0
+	return first.ofKinds(diagnose.LogFetchTransport).measureStandstill(retryWithin) > 0
 }
 
 // fetchesKeepBreaking says that fetches failed for longer than a restart takes.
 func (c Scope) fetchesKeepBreaking() bool {
-	n, lasted := c.count(diagnose.LogFetchTransport), c.lasting(diagnose.LogFetchTransport)
+	n, lasted := c.countLines(diagnose.LogFetchTransport), c.measureDuration(diagnose.LogFetchTransport)
 	return n >= persistentCount/2 && lasted >= standstillAfter/2 && lasted <= time.Duration(n)*retryWithin
 }

@@ -19,10 +19,10 @@ func (c Scope) lostSessionsOnce() bool {
 	return !c.Where(func(f diagnose.LogFinding) bool { return f.Client != "" && f.Count > 1 }).Has(diagnose.LogFetchUnknown)
 }
 
-// diedYoung says that most lost sessions had only just been opened. A restart ends old ones.
-func (c Scope) diedYoung() bool {
+// lostMostlyNewSessions says that most lost sessions had only just been opened. A restart ends old ones.
+func (c Scope) lostMostlyNewSessions() bool {
 	young := c.Where(func(f diagnose.LogFinding) bool { return f.High > 0 && f.High <= fewFetches })
-	return 2*young.count(diagnose.LogFetchUnknown) >= c.count(diagnose.LogFetchUnknown)
+	return 2*young.countLines(diagnose.LogFetchUnknown) >= c.countLines(diagnose.LogFetchUnknown)
 }
 
 // followsRestart says that each lost session comes shortly after a sign that its broker
@@ -30,7 +30,7 @@ func (c Scope) diedYoung() bool {
 func (c Scope) followsRestart() bool {
 	const within = 15 * time.Minute
 	signs := []diagnose.LogKind{diagnose.LogBrokerStopped, diagnose.LogBrokerStarted}
-	if !c.diedYoung() {
+	if !c.lostMostlyNewSessions() {
 		signs = append(signs, diagnose.LogFetchTransport, diagnose.LogNoConnection)
 	}
 	return c.lostSessionsOnce() && !slices.ContainsFunc(c.Only(diagnose.LogFetchUnknown), func(i int) bool {
@@ -45,12 +45,12 @@ func (c Scope) followsRestart() bool {
 // lostSessionsTogether says that several clients of each broker lost their sessions within seconds.
 func (c Scope) lostSessionsTogether() bool {
 	const burst, least = 30 * time.Second, 3
-	nodes := c.nodes(diagnose.LogFetchUnknown)
+	nodes := c.listBrokerIDs(diagnose.LogFetchUnknown)
 	slow := func(n int32) bool {
-		from, to := c.Where(func(f diagnose.LogFinding) bool { return f.Node != nil && *f.Node == n }).span(diagnose.LogFetchUnknown)
+		from, to := c.Where(func(f diagnose.LogFinding) bool { return f.Node != nil && *f.Node == n }).findTimeSpan(diagnose.LogFetchUnknown)
 		return from.IsZero() || to.Sub(from) > burst
 	}
-	return len(nodes) > 0 && len(c.Only(diagnose.LogFetchUnknown)) >= max(least, 2*len(nodes)) && c.lostSessionsOnce() && !c.diedYoung() && !slices.ContainsFunc(nodes, slow)
+	return len(nodes) > 0 && len(c.Only(diagnose.LogFetchUnknown)) >= max(least, 2*len(nodes)) && c.lostSessionsOnce() && !c.lostMostlyNewSessions() && !slices.ContainsFunc(nodes, slow)
 }
 
 // rejections are how a client learns that it is no member any more.
@@ -74,7 +74,7 @@ func (c Scope) heartbeatedUntilLost() bool {
 		}
 		between := func(t time.Time) bool { return t.After(from) && t.Before(lost.First) }
 		joined := own.Where(func(f diagnose.LogFinding) bool { return between(f.First) || between(f.Last) }).Has(diagnose.LogJoined, diagnose.LogSynced)
-		steady := to.Sub(from) <= time.Duration(beats.count(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance))*beat
+		steady := to.Sub(from) <= time.Duration(beats.countLines(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance))*beat
 		return lost.Detail == logcause.WhileRevoking || !from.IsZero() && lost.First.Sub(from) >= least && lost.First.Sub(to) <= beat && steady && !joined
 	})
 }
@@ -98,7 +98,7 @@ var normalStart = rule{
 
 // NormalStart is the answer for a log with nothing but the lines of a start, each join of which succeeded soon.
 func (s *Log) NormalStart() []diagnose.Finding {
-	c, r := s.brokers(), normalStart
+	c, r := s.selectAskedLines(), normalStart
 	c.Subject = "log"
 	unusual := c.Where(func(f diagnose.LogFinding) bool {
 		if cause := logcause.Find(f); cause != nil && cause.AtStart && f.By != "broker" {
@@ -107,7 +107,7 @@ func (s *Log) NormalStart() []diagnose.Finding {
 		return !slices.Contains(starting, f.Kind) || f.Kind == diagnose.LogRejoin && !c.joinedAfter(f)
 	})
 	// Starts that are minutes apart may be those of a crash loop.
-	if len(unusual.at) > 0 || c.lasting(ready...) > 2*sameEvent {
+	if len(unusual.at) > 0 || c.measureDuration(ready...) > 2*sameEvent {
 		return nil
 	}
 	if c.Has(diagnose.LogNoOffset) {
@@ -115,7 +115,7 @@ func (s *Log) NormalStart() []diagnose.Finding {
 		r.says += " The group had no committed offset: it is new, or its offsets have expired."
 		r.decides = "whether the group is new; if not, where auto.offset.reset has put it"
 	}
-	return c.answer([]rule{r})
+	return c.applyFirstRule([]rule{r})
 }
 
 // joinedAfter says that the client of a line that began to join succeeded soon after its last attempt.

@@ -34,10 +34,10 @@ type errorLines struct {
 // Outage says that the brokers refused connections before anybody lost a member. A client
 // that reaches no broker loses its membership as well, and that is no cause.
 func (s *Log) Outage() bool {
-	c := s.brokers()
-	from, until := c.span(diagnose.LogNoConnection)
-	lost, lastLost := c.span(LossKinds...)
-	return c.count(diagnose.LogNoConnection) >= 2 && !from.IsZero() && !lost.IsZero() && from.Before(lost) && lastLost.Sub(until) < staleAfter &&
+	c := s.selectAskedLines()
+	from, until := c.findTimeSpan(diagnose.LogNoConnection)
+	lost, lastLost := c.findTimeSpan(LossKinds...)
+	return c.countLines(diagnose.LogNoConnection) >= 2 && !from.IsZero() && !lost.IsZero() && from.Before(lost) && lastLost.Sub(until) < staleAfter &&
 		!c.Has(diagnose.LogFenced, diagnose.LogAdminRemoved, diagnose.LogGroupNotStored, diagnose.LogOffsetsDeleted, diagnose.LogProcessStop)
 }
 
@@ -47,18 +47,19 @@ func (c Scope) Ended() bool {
 	return c.Has(diagnose.LogEnded) && !c.Where(func(f diagnose.LogFinding) bool { return !slices.Contains(closing, f.Kind) }).Has(LossKinds...)
 }
 
-// again says that a client got through after a moment. A fetch from another broker doesn't show that,
-// nor does finding a coordinator that it can't keep: any broker answers that look-up.
-func (s *Log) again(since time.Time, node *int32) bool {
+// reconnectedAfter reports whether a client got through to Kafka after a connection error at since. A fetch from another broker
+// than node doesn't show that, nor does finding a coordinator that it keeps losing: any broker answers
+// FindCoordinator.
+func (s *Log) reconnectedAfter(since time.Time, node *int32) bool {
 	const firstCoordinatorID = 1 << 30 // Java clients count them down from the largest int
-	futile := s.brokers().keepsLosingCoordinator() || node != nil && *node >= firstCoordinatorID && !s.brokers().Has(diagnose.LogNoCoordinator)
-	c := s.brokers().Where(func(f diagnose.LogFinding) bool {
+	futile := s.selectAskedLines().keepsLosingCoordinator() || node != nil && *node >= firstCoordinatorID && !s.selectAskedLines().Has(diagnose.LogNoCoordinator)
+	c := s.selectAskedLines().Where(func(f diagnose.LogFinding) bool {
 		if f.Kind == diagnose.LogCoordinatorFound {
 			return !futile
 		}
 		return f.Kind != diagnose.LogFetchUnknown || node == nil || f.Node == nil || *f.Node == *node
 	})
-	_, last := c.span(diagnose.LogCoordinatorFound, diagnose.LogJoined, diagnose.LogSynced, diagnose.LogNotCoordinator, diagnose.LogFetchUnknown)
+	_, last := c.findTimeSpan(diagnose.LogCoordinatorFound, diagnose.LogJoined, diagnose.LogSynced, diagnose.LogNotCoordinator, diagnose.LogFetchUnknown)
 	return !since.IsZero() && last.After(since)
 }
 
@@ -89,12 +90,12 @@ func (s *Log) listTroubles() []*errorLines {
 		l.warns = l.warns || f.Level == "WARN" || f.Level == ""
 	}
 	for _, l := range all {
-		l.first, l.last = Scope{S: s, at: l.at}.span(l.Kind)
+		l.first, l.last = Scope{S: s, at: l.at}.findTimeSpan(l.Kind)
 		s.weighTrouble(l)
 		s.raiseStandstill(l)
 	}
 	slices.SortStableFunc(all, func(a, b *errorLines) int {
-		return cmp.Or(cmp.Compare(a.tier(), b.tier()), cmp.Compare(a.Rank, b.Rank), cmp.Compare(b.weight, a.weight), cmp.Compare(b.count, a.count))
+		return cmp.Or(cmp.Compare(a.rankByDetail(), b.rankByDetail()), cmp.Compare(a.Rank, b.Rank), cmp.Compare(b.weight, a.weight), cmp.Compare(b.count, a.count))
 	})
 	return all
 }
@@ -102,19 +103,21 @@ func (s *Log) listTroubles() []*errorLines {
 // persistentCount is the number of lines from which an error is more than a retry or two.
 const persistentCount = 10
 
-func (l *errorLines) brief() bool {
+// isBrief reports whether the error came only a few times, within a minute.
+func (l *errorLines) isBrief() bool {
 	return l.count < persistentCount && l.last.Sub(l.first) < sameEvent
 }
 
-// crashed says that an unknown error ended a thread or a process.
-func (l *errorLines) crashed() bool { return l.fatal && l.Kind == diagnose.LogOtherError }
+// isCrash says that an unknown error ended a thread or a process.
+func (l *errorLines) isCrash() bool { return l.fatal && l.Kind == diagnose.LogOtherError }
 
-// weighTrouble adjusts what the table says to what the lines bear out.
+// weighTrouble adjusts an error's urgency and words, which come from the table of causes, by whether it was fatal,
+// persisted or ended.
 func (s *Log) weighTrouble(l *errorLines) {
 	line := s.All[l.at[0]]
 	connects := slices.Contains([]diagnose.LogKind{diagnose.LogNoConnection, diagnose.LogWrongAddress, diagnose.LogNoCoordinator}, l.Kind)
 	switch {
-	case l.crashed():
+	case l.isCrash():
 		l.Urgency = diagnose.Today
 		if !l.IsTheme() {
 			l.Means, l.Check = "I don't know this exact error.", "whether it runs again, the lines just before this one, and what was changed last"
@@ -126,20 +129,21 @@ func (s *Log) weighTrouble(l *errorLines) {
 		l.Weak, l.Urgency = true, diagnose.Today
 	case l.Weak && l.Urgency == diagnose.CanWait && l.count >= persistentCount && l.last.Sub(l.first) > sameEvent:
 		l.Urgency = diagnose.Today // retries don't help
-	case connects && l.Class != diagnose.BrokerDown && s.again(l.last, line.Node):
+	case connects && l.Class != diagnose.BrokerDown && s.reconnectedAfter(l.last, line.Node):
 		l.over, l.Urgency = true, diagnose.CanWait
 		l.Means = "It was reached again afterwards, so that broker was restarted, or the network to it failed for a while."
 		if l.Kind != diagnose.LogNoCoordinator {
 			l.Headline = "A broker couldn't be reached for a while"
 			l.Class, l.Alternatives, l.Check = diagnose.BrokerDown, nil, "whether that broker was restarted on purpose"
 		}
-	case l.Transient && l.Urgency == diagnose.ActNow && l.brief():
+	case l.Transient && l.Urgency == diagnose.ActNow && l.isBrief():
 		l.Urgency = diagnose.Today
 	}
 }
 
-// tier is lower for lines that say more.
-func (l *errorLines) tier() int {
+// rankByDetail ranks errors, lowest first: those that name a cause or stall a client, then severe or urgent ones, then the
+// less and less telling.
+func (l *errorLines) rankByDetail() int {
 	switch unknown := l.Kind == diagnose.LogOtherError; {
 	case !l.Weak, l.stalled:
 		return 0
@@ -157,13 +161,12 @@ func (l *errorLines) tier() int {
 // maxWordings bounds the wordings of one error that are cited.
 const maxWordings = 3
 
-// describeTroubles makes one finding of each kind of error. Lines that name no cause speak
-// only where no others do.
+// describeTroubles makes one finding of each kind of error, except those that a higher-ranked error makes redundant.
 func (s *Log) describeTroubles(all []*errorLines) []logged {
 	var out []logged
 	for i, l := range all {
 		same := func(x *errorLines) bool { return x.Rank == l.Rank && x.Urgency == l.Urgency }
-		if slices.ContainsFunc(all[:i], func(x *errorLines) bool { return same(x) || x.hides(l) }) {
+		if slices.ContainsFunc(all[:i], func(x *errorLines) bool { return same(x) || x.makesRedundant(l) }) {
 			continue
 		}
 		var at []int
@@ -173,14 +176,14 @@ func (s *Log) describeTroubles(all []*errorLines) []logged {
 				at, last = append(at, x.at[0]), facts.Latest(last, x.last)
 			}
 		}
-		if l.Class == diagnose.ClientMisconfigured && slices.ContainsFunc(all, func(x *errorLines) bool { return x.Class == diagnose.BrokerError && l.covers(x) }) {
+		if l.Class == diagnose.ClientMisconfigured && slices.ContainsFunc(all, func(x *errorLines) bool { return x.Class == diagnose.BrokerError && l.isMoreExactThan(x) }) {
 			l.Class = diagnose.BrokerError // the setting is a broker's
 		}
 		if l.Ends {
 			at = s.explainEnd(l, all, at)
 		}
 		f := s.describeTrouble(l, at[:min(len(at), maxWordings)])
-		if slices.ContainsFunc(all[i+1:], l.caused) {
+		if slices.ContainsFunc(all[i+1:], l.causedUrgentEffect) {
 			f.Urgency = diagnose.ActNow
 		}
 		out = append(out, logged{f, last})
@@ -188,12 +191,12 @@ func (s *Log) describeTroubles(all []*errorLines) []logged {
 	return out
 }
 
-// explainEnd gives lines that only say that something stopped the words and the step of the error
-// in their stack trace, else of the one before them. It returns the lines to cite.
+// explainEnd adds the reason to lines that only say that something stopped: the error in their stack trace, else the
+// one logged before them. It returns the lines to cite.
 func (s *Log) explainEnd(end *errorLines, all []*errorLines, cited []int) []int {
-	i := slices.IndexFunc(all, func(x *errorLines) bool { return x.Weak && x.fatal && end.meets(x) })
+	i := slices.IndexFunc(all, func(x *errorLines) bool { return x.Weak && x.fatal && end.endsWith(x) })
 	if i < 0 {
-		i = slices.IndexFunc(all, func(x *errorLines) bool { return x.Weak && x.severe && end.meets(x) && x.at[0] < end.at[0] })
+		i = slices.IndexFunc(all, func(x *errorLines) bool { return x.Weak && x.severe && end.endsWith(x) && x.at[0] < end.at[0] })
 	}
 	if i < 0 {
 		return cited
@@ -211,44 +214,46 @@ func (s *Log) explainEnd(end *errorLines, all []*errorLines, cited []int) []int 
 	return append(cited[:1], why.at[0])
 }
 
-// hides says that other lines add nothing to these. Only harm at its time explains a crash.
-func (l *errorLines) hides(other *errorLines) bool {
-	if other.crashed() {
-		return l.Urgency.Exceeds(diagnose.CanWait) && l.meets(other)
+// makesRedundant reports whether another error needs no finding beside this one. A crash is explained only by a harmful error
+// at the same time.
+func (l *errorLines) makesRedundant(other *errorLines) bool {
+	if other.isCrash() {
+		return l.Urgency.Exceeds(diagnose.CanWait) && l.endsWith(other)
 	}
-	return other.Weak && (!other.stalled || l.Urgency == diagnose.ActNow) || l.covers(other)
+	return other.Weak && (!other.stalled || l.Urgency == diagnose.ActNow) || l.isMoreExactThan(other)
 }
 
-// covers says that other lines, at the same time, only say less exactly what these say.
-func (l *errorLines) covers(other *errorLines) bool {
-	aftermath := l.over && other.Transient && other.brief() && other.Kind != diagnose.LogNoConnection // of a restart
-	return l.meets(other) && (aftermath || l.fatal && other.Ends || l.Kind == other.Kind && l.Kind != diagnose.LogKnownError && !l.over)
+// isMoreExactThan reports whether another error at the same time is only a vaguer form of this one, or its aftermath.
+func (l *errorLines) isMoreExactThan(other *errorLines) bool {
+	aftermath := l.over && other.Transient && other.isBrief() && other.Kind != diagnose.LogNoConnection // of a restart
+	sameKind := l.Kind == other.Kind && l.Kind != diagnose.LogKnownError && !l.over
+	return l.endsWith(other) && (aftermath || l.fatal && other.Ends || sameKind)
 }
 
-// meets says that two errors ended together, as far as their lines have times.
-func (l *errorLines) meets(other *errorLines) bool {
+// endsWith says that two errors ended together, as far as their lines have times.
+func (l *errorLines) endsWith(other *errorLines) bool {
 	return l.last.IsZero() || other.last.IsZero() || other.last.Sub(l.last).Abs() < sameEvent
 }
 
-// caused says that an urgent effect came with this error, which makes it as urgent.
+// causedUrgentEffect says that an urgent effect came with this error, which makes it as urgent.
 // Of the transient errors only a missing topic ends a consumer: Kafka Streams.
-func (l *errorLines) caused(effect *errorLines) bool {
+func (l *errorLines) causedUrgentEffect(effect *errorLines) bool {
 	lasting := !l.Transient && l.Urgency.Exceeds(diagnose.CanWait)
-	follows := l.covers(effect) || effect.Ends && (lasting || l.Kind == diagnose.LogNoTopic) || effect.Transient && lasting && l.Class == diagnose.ClientMisconfigured
-	return follows && effect.Urgency == diagnose.ActNow && l.meets(effect)
+	follows := l.isMoreExactThan(effect) || effect.Ends && (lasting || l.Kind == diagnose.LogNoTopic) || effect.Transient && lasting && l.Class == diagnose.ClientMisconfigured
+	return follows && effect.Urgency == diagnose.ActNow && l.endsWith(effect)
 }
 
 func (s *Log) describeTrouble(l *errorLines, at []int) diagnose.Finding {
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: "log", Headline: s.times(l, s.All[l.at[0]].Detail), Summary: l.Means, Urgency: l.Urgency, Decides: l.Check,
-		Alternatives: l.Alternatives, NamesOpen: true, Missing: []string{OnlyText}, Citations: Scope{S: s}.cite(at),
+		Answer: diagnose.Yes, Subject: "log", Headline: s.addCountAndTime(l, s.All[l.at[0]].Detail), Summary: l.Means, Urgency: l.Urgency, Decides: l.Check,
+		Alternatives: l.Alternatives, NamesOpen: true, Missing: []string{OnlyText}, Citations: Scope{S: s}.citeLines(at),
 	}
 	if line := s.All[l.at[0]]; l.Headline != "" {
 		o.Headline = nameTopic(l.Headline, line.Topic)
 		if quote := l.fitQuote(line.Detail); quote != "" {
-			o.Summary += " Logged: " + s.times(l, `"`+quote+`"`) + "."
+			o.Summary += " Logged: " + s.addCountAndTime(l, `"`+quote+`"`) + "."
 		} else if l.count > 1 {
-			o.Summary += " Logged: " + s.times(l, "this error") + "."
+			o.Summary += " Logged: " + s.addCountAndTime(l, "this error") + "."
 		}
 	}
 	if l.IsTheme() {
@@ -293,8 +298,8 @@ func nameTopic(headline, topic string) string {
 	return say.Upper(strings.Replace(headline, "{topic}", cmp.Or(topic, "a topic"), 1))
 }
 
-// times says how often a line came, and since when.
-func (s *Log) times(l *errorLines, words string) string {
+// addCountAndTime writes words with their count and first time: "3 × words, since 02:14".
+func (s *Log) addCountAndTime(l *errorLines, words string) string {
 	if l.count > 1 {
 		words = say.Count(l.count) + " × " + words
 	}
