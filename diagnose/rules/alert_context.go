@@ -24,11 +24,12 @@ const (
 	justBefore = 15 * time.Minute
 )
 
-func differ(a, b float64) bool {
+// differClearly reports whether the larger of two values is more than 1.5 times the smaller.
+func differClearly(a, b float64) bool {
 	return math.Abs(a-b) > (standsOut-1)*min(math.Abs(a), math.Abs(b))
 }
 
-// readsAlertSeries says that the rules have seen for themselves what the alert measures.
+// readsAlertSeries reports whether the alert's expression uses only metrics that the rules read themselves.
 func readsAlertSeries(a diagnose.Alert) bool {
 	_, foreign := a.Unwatched()
 	return len(a.Metrics) > 0 && !foreign
@@ -43,7 +44,8 @@ func countsUnreadErrors(e *diagnose.Evidence) bool {
 	return !readsAlertSeries(e.Alert) && failureTerms.MatchString(cmp.Or(e.Alert.Expression, t.Expression, t.AlertName)+" "+t.Labels["error"])
 }
 
-// comparePeers names the broker, topic or group that is furthest from the others on the alert's side.
+// comparePeers compares the alert's broker, topic or group with its peers; without one, the peer furthest in the
+// direction in which the alert fires. outlier names it if it differs from their median.
 func comparePeers(f *facts.Facts) (outlier string, seen []diagnose.Citation) {
 	a := f.Evidence.Alert
 	if len(a.Peers) < 2 {
@@ -63,8 +65,8 @@ func comparePeers(f *facts.Facts) (outlier string, seen []diagnose.Citation) {
 	}
 	who := namePeer(f, worst)
 	words := fmt.Sprintf("%s is like the other %ss (%s)", who, subjects.Parse(who).Kind, describeRange(rest))
-	if differ(worst.Value, rest[len(rest)/2].Value) {
-		outlier, words = who, fmt.Sprintf("%s stands out: %s, against %s elsewhere", who, figure(worst.Value), describeRange(rest))
+	if differClearly(worst.Value, rest[len(rest)/2].Value) {
+		outlier, words = who, fmt.Sprintf("%s stands out: %s, against %s elsewhere", who, formatValue(worst.Value), describeRange(rest))
 	} else if !worst.Alerted {
 		words = fmt.Sprintf("no %s stands out (%s each)", subjects.Parse(who).Kind, describeRange(peers))
 	}
@@ -73,10 +75,10 @@ func comparePeers(f *facts.Facts) (outlier string, seen []diagnose.Citation) {
 
 func describeRange(sorted []diagnose.AlertPeer) string {
 	a, b := sorted[0].Value, sorted[len(sorted)-1].Value
-	if figure(a) == figure(b) {
-		return figure(a)
+	if formatValue(a) == formatValue(b) {
+		return formatValue(a)
 	}
-	return figure(min(a, b)) + " to " + figure(max(a, b))
+	return formatValue(min(a, b)) + " to " + formatValue(max(a, b))
 }
 
 // namePeer calls a scrape target by its broker's id where that is known.
@@ -141,7 +143,7 @@ func listChanges(f *facts.Facts, onset time.Time, others []diagnose.Finding) []d
 // citeTraffic leaves out a change of less than a tenth of all writes, or 1 kB a second.
 func citeTraffic(a diagnose.Alert) []diagnose.Citation {
 	t := a.Traffic
-	if !differ(t.Before, t.After) || math.Abs(t.After-t.Before) < max(t.Total/10, 1000) {
+	if !differClearly(t.Before, t.After) || math.Abs(t.After-t.Before) < max(t.Total/10, 1000) {
 		return nil
 	}
 	words := fmt.Sprintf("writes to topic %s went from %s/s to %s/s", t.Topic, say.Bytes(t.Before), say.Bytes(t.After))

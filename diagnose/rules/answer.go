@@ -11,8 +11,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
-// answerAlert puts first what can explain a firing alert, or else that nothing does. The
-// other findings follow as unrelated, the most urgent first.
+// answerAlert puts first the findings that can explain a firing alert, or else one that says that none does. The
+// others follow as unrelated, the most urgent first.
 func answerAlert(f *groups.Membership, t tally, all []diagnose.Finding) []diagnose.Finding {
 	if !f.Evidence.Trigger.Fires() {
 		return all
@@ -85,7 +85,8 @@ func explainsAlert(f *facts.Facts, m measure.Measure, c diagnose.Finding) bool {
 	return !c.Aside
 }
 
-// listMeasures returns what a finding can move. One without a cause moves what its candidates do.
+// listMeasures returns the kinds of metrics that a finding can move. An undecided one moves those of its alternatives
+// and of its sign.
 func listMeasures(c diagnose.Finding) measure.Measure {
 	entry, _ := diagnose.Lookup(c.Class)
 	m := entry.Measures

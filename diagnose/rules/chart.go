@@ -17,13 +17,13 @@ import (
 func Chart(e diagnose.Evidence, d diagnose.Diagnosis, l diagnose.Limits) *diagnose.Chart {
 	e = e.Sorted()
 	if d.Primary().Class == diagnose.UnexplainedAlert {
-		return alertChart(e)
+		return chartAlert(e)
 	}
-	return causeChart(facts.New(&e, l), d.Primary())
+	return chartCause(facts.New(&e, l), d.Primary())
 }
 
-// alertChart shows the alert's value since the last gap in its history.
-func alertChart(e diagnose.Evidence) *diagnose.Chart {
+// chartAlert shows the alert's value since the last gap in its history.
+func chartAlert(e diagnose.Evidence) *diagnose.Chart {
 	a, n := e.Alert, len(e.Alert.History)
 	if n < 2 || a.Value == nil || e.Trigger == nil {
 		return nil
@@ -37,11 +37,11 @@ func alertChart(e diagnose.Evidence) *diagnose.Chart {
 		c.Values = append(c.Values, s.V)
 	}
 	c.Values = append(c.Values, *a.Value)
-	c.Words = fmt.Sprintf("It was %s at %s, and is %s now.", figure(c.Values[0]), say.Clock(a.History[from].T), figure(*a.Value))
+	c.Words = fmt.Sprintf("It was %s at %s, and is %s now.", formatValue(c.Values[0]), say.Clock(a.History[from].T), formatValue(*a.Value))
 	return &c
 }
 
-func causeChart(f *facts.Facts, about diagnose.Finding) *diagnose.Chart {
+func chartCause(f *facts.Facts, about diagnose.Finding) *diagnose.Chart {
 	if !about.Class.Decides() {
 		return nil
 	}
@@ -54,16 +54,16 @@ func causeChart(f *facts.Facts, about diagnose.Finding) *diagnose.Chart {
 		if about.Family == diagnose.FamilySustainedThrash {
 			step = f.Limits.WaveSeconds / 60 // evictions come in waves, which would look like many bursts
 		}
-		return errorChart(f, b, max(1, step))
+		return chartSessionErrors(f, b, max(1, step))
 	}
 	if g := f.SubjectGroup(about.Subject); g != nil {
-		return lagChart(f, g)
+		return chartLag(f, g)
 	}
 	return nil
 }
 
-// errorChart counts session errors a minute; evictions where there are no errors.
-func errorChart(f *facts.Facts, b *facts.Broker, minutes int) *diagnose.Chart {
+// chartSessionErrors counts session errors a minute; evictions where there are no errors.
+func chartSessionErrors(f *facts.Facts, b *facts.Broker, minutes int) *diagnose.Chart {
 	steps, length := diagnose.MaxChart/minutes, time.Duration(minutes)*time.Minute
 	for _, x := range []struct {
 		title, unit string
@@ -91,7 +91,7 @@ func errorChart(f *facts.Facts, b *facts.Broker, minutes int) *diagnose.Chart {
 		if len(c.Values) < minChart || slices.Max(c.Values) == 0 {
 			continue
 		}
-		c.Limit = limit(f, c)
+		c.Limit = findChartThreshold(f, c)
 		c.Words = describeErrors(c, f.At())
 		if back := f.At().Sub(b.Start); !b.Start.IsZero() && back >= 0 && back < c.Span() {
 			c.Restart = new(len(c.Values) - 1 - int(back/length))
@@ -114,16 +114,16 @@ func describeErrors(c diagnose.Chart, end time.Time) string {
 		return fmt.Sprintf("About %s a minute since %s.", say.Count(math.Ceil(sum/float64(len(c.Values)-first))), at(first-1))
 	}
 	if peak := slices.Index(c.Values, most); peak < last {
-		return fmt.Sprintf("The peak was %s a minute at %s; %s in the last minute.", say.Count(most), at(peak), orNone(c.Values[last]))
+		return fmt.Sprintf("The peak was %s a minute at %s; %s in the last minute.", say.Count(most), at(peak), countOrNone(c.Values[last]))
 	}
 	return say.Count(most) + " in the last minute."
 }
 
-// minChart is how many steps tell a course.
+// minChart is the fewest values that make a chart.
 const minChart = 5
 
-// lagChart shows a group that falls behind, none that keeps up or catches up.
-func lagChart(f *facts.Facts, g *diagnose.Group) *diagnose.Chart {
+// chartLag shows a group that falls behind, none that keeps up or catches up.
+func chartLag(f *facts.Facts, g *diagnose.Group) *diagnose.Chart {
 	n := len(g.Lag)
 	if n < minChart || g.Lag[n-1].Total-g.Lag[0].Total < f.Limits.LagGrowthRecords {
 		return nil
@@ -143,7 +143,7 @@ func lagChart(f *facts.Facts, g *diagnose.Group) *diagnose.Chart {
 	if len(c.Values) < minChart {
 		return nil
 	}
-	c.Limit = limit(f, c)
+	c.Limit = findChartThreshold(f, c)
 	c.Words = describeLag(c, end)
 	return &c
 }
@@ -159,9 +159,9 @@ func describeLag(c diagnose.Chart, end time.Time) string {
 	return fmt.Sprintf("Lag rose from %s to %s since %s.", say.Count(c.Values[from]), say.Count(now), say.Clock(end.Add(-time.Duration(c.MinutesAgo(from))*time.Minute)))
 }
 
-// limit is the alert's threshold where the alert measures what the chart shows: its value
-// is then about the last one.
-func limit(f *facts.Facts, c diagnose.Chart) *float64 {
+// findChartThreshold returns the alert's threshold if the alert seems to measure what the chart shows, that is, if its value is
+// near the chart's last.
+func findChartThreshold(f *facts.Facts, c diagnose.Chart) *float64 {
 	a, last := f.Evidence.Alert, c.Values[len(c.Values)-1]
 	if a.Threshold == nil || a.Value == nil || *a.Threshold <= 0 || last <= 0 || math.Abs(*a.Value-last) > last/4 {
 		return nil
@@ -169,7 +169,7 @@ func limit(f *facts.Facts, c diagnose.Chart) *float64 {
 	return a.Threshold
 }
 
-func orNone(n float64) string {
+func countOrNone(n float64) string {
 	if n == 0 {
 		return "none"
 	}

@@ -35,24 +35,24 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 // classifyWith runs the rules and orders their findings.
 func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	e := f.Evidence
-	if o, absent := noSubject(f); absent {
+	if o, absent := describeUnknownSubject(f); absent {
 		return diagnose.Diagnosis{
-			Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: besideNoSubject(f, diagnose.NewFinding(diagnose.Undecided, o, nil)),
+			Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: addBasicsToUnknownSubject(f, diagnose.NewFinding(diagnose.Undecided, o, nil)),
 			RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{}, NextLookSeconds: diagnose.DefaultNextLook,
 			Connection: e.Cluster.Connection(),
 		}
 	}
 	t := judgeAll(f, rules)
 	// The numbers are the steps of docs/ranking.md.
-	findings := rank(dropExplained(f, rules, t.listFindings())) // 1; sorted, so that a sign goes to the first cause that can produce it
-	findings = append(findings, undecidedFindings(f, unexplained(symptoms(f), findings), t)...)
+	findings := rankFindings(dropExplained(f, rules, t.listFindings())) // 1; sorted, so that a sign goes to the first cause that can produce it
+	findings = append(findings, describeUnexplained(f, keepUnexplained(listSymptoms(f), findings), t)...)
 	findings = raiseCauses(explainSigns(f.Facts, rules, findings)) // 2
 	wait, nothing := 0, len(findings) == 0
 	if nothing && !e.Trigger.Fires() {
 		findings, wait = judgeWithoutFindings(f, t)
 	}
 	if len(findings) > 0 {
-		findings = rank(applySettleRules(findings)) // 3 to 5
+		findings = rankFindings(applySettleRules(findings)) // 3 to 5
 		noteHealthyTarget(f, t, findings)
 		findings = leadByHealth(f.Facts, findings)       // 6
 		findings = doubtRivals(f.Facts, rules, findings) // 7
@@ -126,7 +126,7 @@ func explainsFinding(f *groups.Membership, rules []facts.Rule, cause, symptom di
 // judgeWithoutFindings answers quiet or undecided when no rule found anything, and returns the seconds until the
 // next look.
 func judgeWithoutFindings(f *groups.Membership, t tally) ([]diagnose.Finding, int) {
-	o := quiet(f, t)
+	o := judgeQuiet(f, t)
 	for _, h := range f.Health {
 		if len(h.Signs) == 0 || h.Signs[0].State != diagnose.HealthUnknown {
 			continue
@@ -140,7 +140,7 @@ func judgeWithoutFindings(f *groups.Membership, t tally) ([]diagnose.Finding, in
 	if o.Answer == diagnose.Yes {
 		return []diagnose.Finding{diagnose.NewFinding(diagnose.Quiet, o, nil)}, o.NextLookSeconds
 	}
-	return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, blindUndecided(f, t, o), nil)}, 0
+	return []diagnose.Finding{diagnose.NewFinding(diagnose.Undecided, describeBlindAnswer(f, t, o), nil)}, 0
 }
 
 // secondsToNextLook is when the leading finding's rule wants to look again, by default in a minute; 0 for quiet.
@@ -170,8 +170,8 @@ func applySettleRules(all []diagnose.Finding) []diagnose.Finding {
 // noteHealthyTarget adds to a leading finding about something else that the question's own subject is fine.
 func noteHealthyTarget(f *groups.Membership, t tally, all []diagnose.Finding) {
 	anyOpen := slices.ContainsFunc(all, func(f diagnose.Finding) bool { return !f.Class.Decides() })
-	if all[0].Aside && !anyOpen && !f.Evidence.Trigger.Fires() && quiet(f, t).Answer == diagnose.Yes {
-		all[0].Summary += " I found no problem" + inWhat(f) + " itself."
+	if all[0].Aside && !anyOpen && !f.Evidence.Trigger.Fires() && judgeQuiet(f, t).Answer == diagnose.Yes {
+		all[0].Summary += " I found no problem" + describeTarget(f) + " itself."
 	}
 }
 
@@ -272,7 +272,7 @@ func measureBlast(f *groups.Membership, primary diagnose.Finding) diagnose.Blast
 		if g == nil {
 			continue
 		}
-		b.Topics = append(b.Topics, groupTopics(g)...)
+		b.Topics = append(b.Topics, listAssignedTopics(g)...)
 		if n := len(g.Lag); n > 0 && g.LagReading.Usable() {
 			b.LagRecords = max(0, b.LagRecords) + g.Lag[n-1].Total
 		}
@@ -309,8 +309,8 @@ func listAffectedGroups(f *groups.Membership, primary diagnose.Finding) []string
 	return out
 }
 
-// groupTopics are the topics assigned in the group's latest state.
-func groupTopics(g *diagnose.Group) []string {
+// listAssignedTopics are the topics assigned in the group's latest state.
+func listAssignedTopics(g *diagnose.Group) []string {
 	var out []string
 	if n := len(g.Snapshots); n > 0 {
 		for _, m := range g.Snapshots[n-1].Members {
@@ -351,7 +351,7 @@ func (t tally) listBlindSpots(f *groups.Membership, found []diagnose.Finding) []
 			continue
 		}
 		for _, n := range v.Blind {
-			out = addBlind(out, n, blindReading(f, n, v.Outcome), open)
+			out = addBlindSpot(out, n, findBlindReading(f, n, v.Outcome), open)
 		}
 	}
 	for i := range out {
@@ -382,8 +382,8 @@ func (v verdict) listOpenClasses() []diagnose.Class {
 	}
 }
 
-// addBlind adds classes to the blind spot of a source and status, which it creates if need be.
-func addBlind(out []diagnose.BlindSpot, n diagnose.Need, r diagnose.Reading, open []diagnose.Class) []diagnose.BlindSpot {
+// addBlindSpot adds classes to the blind spot of a source and status, which it creates if need be.
+func addBlindSpot(out []diagnose.BlindSpot, n diagnose.Need, r diagnose.Reading, open []diagnose.Class) []diagnose.BlindSpot {
 	i := slices.IndexFunc(out, func(b diagnose.BlindSpot) bool { return b.Reading == string(n) && b.Status == r.Known() })
 	if i < 0 {
 		i = len(out)
@@ -405,9 +405,9 @@ func joinErrorAndHint(r diagnose.Reading) string {
 	return strings.Join(parts, "; ")
 }
 
-// blindReading returns the reading of a source that an answer lacked. If the source was read but didn't hold
+// findBlindReading returns the reading of a source that an answer lacked. If the source was read but didn't hold
 // what was needed, the error says what that was.
-func blindReading(f *groups.Membership, n diagnose.Need, o diagnose.Outcome) diagnose.Reading {
+func findBlindReading(f *groups.Membership, n diagnose.Need, o diagnose.Outcome) diagnose.Reading {
 	r := f.NeedReading(n, o.Subject)
 	if r.Usable() && r.Error == "" {
 		r.Error = o.Because

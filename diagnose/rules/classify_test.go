@@ -35,7 +35,7 @@ func TestRank(t *testing.T) {
 		}
 		return x
 	}
-	got := rank([]diagnose.Finding{
+	got := rankFindings([]diagnose.Finding{
 		f(diagnose.CacheNearLimit, "broker 1", "a", "b", "c"), f(diagnose.RestartBurst, "broker 2", "a", "a"), f(diagnose.RestartBurst, "broker 1", "a", "a"),
 		f(diagnose.RestartBurst, "broker 3", "a", "b"), f(diagnose.CacheThrash, "broker 9"),
 	})
@@ -61,7 +61,7 @@ func TestRankOnOneSubject(t *testing.T) {
 		{f(diagnose.SessionTimeout, "group billing", diagnose.Provisional), f(diagnose.RollingDeploy, "group orders", diagnose.Confirmed)},
 	} {
 		for _, in := range [][]diagnose.Finding{{x.first, x.second}, {x.second, x.first}} {
-			if got := rank(in); got[0].Class != x.first.Class {
+			if got := rankFindings(in); got[0].Class != x.first.Class {
 				t.Errorf("%s (%s) came before %s (%s)", got[0].Class, got[0].Confidence, got[1].Class, got[1].Confidence)
 			}
 		}

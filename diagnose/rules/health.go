@@ -40,8 +40,9 @@ func canProduce(f *facts.Facts, rules []facts.Rule, c diagnose.Finding, subject 
 		if r.Class == c.Class && r.LoopSigns != nil && c.Subject == subject && slices.Contains(r.LoopSigns(c), s.Kind) {
 			return true
 		}
-		return (r.Class == c.Class || !c.Class.Decides() && mayBe(c, r.Class)) && slices.Contains(r.Signs, s.Kind) &&
-			(s.Kind != diagnose.SignRequestErrors || r.Errors != nil && r.Errors(s.Request, s.Error))
+		isCandidate := r.Class == c.Class || !c.Class.Decides() && mayBe(c, r.Class)
+		fitsError := s.Kind != diagnose.SignRequestErrors || r.Errors != nil && r.Errors(s.Request, s.Error)
+		return isCandidate && slices.Contains(r.Signs, s.Kind) && fitsError
 	})
 }
 
@@ -80,7 +81,8 @@ func doubtRivals(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) [
 // shareSign says that two causes can produce the same sign of c's subject. Lost members don't
 // count, since each is weighed by itself, nor does a finding that has yielded to its cause.
 func shareSign(f *facts.Facts, rules []facts.Rule, c, other diagnose.Finding) bool {
-	if c.Class == other.Class || c.Aside || other.Aside || !other.Class.Decides() || other.Subject != c.Subject && !other.Reaches(c.Subject) {
+	isRival := c.Class != other.Class && other.Class.Decides() && (other.Subject == c.Subject || other.Reaches(c.Subject))
+	if !isRival || c.Aside || other.Aside {
 		return false
 	}
 	return slices.ContainsFunc(f.HealthOf(c.Subject).Signs, func(s diagnose.Sign) bool {

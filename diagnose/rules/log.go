@@ -23,7 +23,7 @@ const (
 // named, and where they differ in what to do the answer is undecided.
 func classifyLogs(e diagnose.Evidence) diagnose.Diagnosis {
 	s := text.Read(&e)
-	all := rank(findings(s))
+	all := rankFindings(listLogFindings(s))
 	if start := s.NormalStart(); len(all) == 0 && start != nil {
 		all = start
 	} else {
@@ -36,7 +36,7 @@ func classifyLogs(e diagnose.Evidence) diagnose.Diagnosis {
 		}, nil)}
 	}
 	d := diagnose.Diagnosis{
-		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: shortened(all, e.LogText), RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{},
+		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: limitLogFindings(all, e.LogText), RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{},
 		Blast: diagnose.Blast{LagRecords: -1, Groups: slices.Clone(s.Groups[:min(len(s.Groups), maxLogGroups)])},
 	}
 	if want := e.Target.Group; slices.Contains(s.Groups, want) {
@@ -45,21 +45,21 @@ func classifyLogs(e diagnose.Evidence) diagnose.Diagnosis {
 	for i, f := range d.Findings {
 		d.Findings[i].Basis = diagnose.BasisLogs
 		for _, a := range f.Alternatives {
-			d.BlindSpots = addBlind(d.BlindSpots, diagnose.NeedAdmin, e.Cluster.Reading, []diagnose.Class{a.Class})
-			d.BlindSpots = addBlind(d.BlindSpots, diagnose.NeedBrokerMetrics, e.Metrics.Reading, []diagnose.Class{a.Class})
+			d.BlindSpots = addBlindSpot(d.BlindSpots, diagnose.NeedAdmin, e.Cluster.Reading, []diagnose.Class{a.Class})
+			d.BlindSpots = addBlindSpot(d.BlindSpots, diagnose.NeedBrokerMetrics, e.Metrics.Reading, []diagnose.Class{a.Class})
 		}
 	}
 	return d
 }
 
-// findLoggedTrouble reads a log that was given beside a cluster in which no harm shows. Brokers
+// findLoggedTrouble returns the findings of a log that was given along with a cluster in which no harm shows. Brokers
 // don't see a client that can't join, or one that can't read a record.
 func findLoggedTrouble(e *diagnose.Evidence, harmlessToo bool) []diagnose.Finding {
 	if e.LogText.Lines == 0 {
 		return nil
 	}
 	s := text.Read(e)
-	out := slices.DeleteFunc(s.Order(rank(findings(s))), func(f diagnose.Finding) bool {
+	out := slices.DeleteFunc(s.Order(rankFindings(listLogFindings(s))), func(f diagnose.Finding) bool {
 		// On fetch sessions the brokers know better than one client.
 		return !harmlessToo && (!f.Urgency.Exceeds(diagnose.CanWait) || !f.Class.Decides() || f.Family == diagnose.FamilySustainedThrash)
 	})
@@ -101,8 +101,8 @@ func explainAbsence(e *diagnose.Evidence) []diagnose.Finding {
 	return logged
 }
 
-// shortened bounds the findings and says of how many groups they are.
-func shortened(all []diagnose.Finding, t diagnose.LogText) []diagnose.Finding {
+// limitLogFindings keeps the first findings, and adds to the leading one what was left out of them and of the log.
+func limitLogFindings(all []diagnose.Finding, t diagnose.LogText) []diagnose.Finding {
 	named := say.Plural(t.Groups, "group", "groups")
 	if n := len(all) - maxLogFound; n > 0 {
 		all = all[:maxLogFound]
@@ -117,8 +117,8 @@ func shortened(all []diagnose.Finding, t diagnose.LogText) []diagnose.Finding {
 	return all
 }
 
-// findings are about the fetch side and each group that was asked about.
-func findings(s *text.Log) []diagnose.Finding {
+// listLogFindings returns what the log shows of fetch sessions and of each group of the question.
+func listLogFindings(s *text.Log) []diagnose.Finding {
 	out := s.AboutSessions()
 	if s.Outage() {
 		return out
@@ -134,7 +134,8 @@ func findings(s *text.Log) []diagnose.Finding {
 	return out
 }
 
-// judgeLoggedLosses keeps a deploy from hiding a loss that it didn't cause.
+// judgeLoggedLosses weighs a group's logged losses of members. If they look harmless it weighs them again without
+// unrelated closes, so that a deploy hides no eviction.
 func judgeLoggedLosses(s *text.Log, group, subject string) []diagnose.Finding {
 	losses := groups.Losses(s, group)
 	if len(losses) == 0 {

@@ -34,10 +34,10 @@ func quietRule() diagnose.Rule {
 	}
 }
 
-// quiet answers Yes when what was asked about was read, and no rule has a doubt that
-// health doesn't settle. It is never the answer to sources that were blind.
-func quiet(f *groups.Membership, t tally) diagnose.Outcome {
-	o := diagnose.Outcome{Answer: diagnose.Yes, Subject: f.TargetSubject(), Headline: "No problem found" + inWhat(f), Facts: []diagnose.Fact{diagnose.FactSeconds("window_seconds", f.Window())}}
+// judgeQuiet answers Yes if the question's subject was read and is normal, and no rule is left undecided. It answers
+// Unknown if a source that this needs was not read.
+func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
+	o := diagnose.Outcome{Answer: diagnose.Yes, Subject: f.TargetSubject(), Headline: "No problem found" + describeTarget(f), Facts: []diagnose.Fact{diagnose.FactSeconds("window_seconds", f.Window())}}
 	caveats, settled := collectDoubts(f, t, &o)
 	if !settled {
 		return diagnose.Outcome{Answer: diagnose.Unknown}
@@ -58,17 +58,17 @@ func quiet(f *groups.Membership, t tally) diagnose.Outcome {
 	switch {
 	case watched >= 0:
 		notes = append(notes, "fetch sessions were normal for "+say.Ago(max(time.Minute, min(watched, f.Window()).Round(time.Minute))))
-		waitFor(&o, f, f.CacheWindow()-watched)
+		markUnderObservation(&o, f, f.CacheWindow()-watched)
 	case restsOnKafkaAlone(f):
 		notes = append(notes, "without broker metrics, fetch sessions and request errors weren't checked")
 		o.Missing = append(o.Missing, "broker metrics")
 	case len(listJudgedGroups(f)) == 0 || f.Evidence.Survey.Groups > 0:
 		return diagnose.Outcome{Answer: diagnose.Unknown}
 	}
-	if onlyBrokers(f) {
+	if examinedOnlyBrokers(f) {
 		o.Urgency, notes = diagnose.UrgencyUnknown, append(notes, "ask about a group by name")
 	}
-	o.Summary, o.Citations = joined(notes), append(o.Citations, citeGroups(f)...)
+	o.Summary, o.Citations = joinSentences(notes), append(o.Citations, citeGroups(f)...)
 	if h := f.HealthOf(o.Subject); h.Healthy() && len(h.Signs) > 0 {
 		w := health.Describe(h.Subject, h.Signs[0], f.At())
 		o.Headline, o.Summary = w.Headline, w.Detail
@@ -87,8 +87,8 @@ func quiet(f *groups.Membership, t tally) diagnose.Outcome {
 	return o
 }
 
-// collectDoubts notes in o what the rules don't know. They are settled if each is a caveat,
-// or is about an optional source, or about a group that was measured healthy.
+// collectDoubts adds to o.Missing what undecided rules could not see. settled says that a quiet answer may stand:
+// each of them has a caveat, lacks only an optional source, or is about a subject that was measured healthy.
 func collectDoubts(f *groups.Membership, t tally, o *diagnose.Outcome) (caveats []verdict, settled bool) {
 	for _, v := range t {
 		ofGroup := f.SubjectGroup(v.Subject) != nil
@@ -119,12 +119,13 @@ func collectDoubts(f *groups.Membership, t tally, o *diagnose.Outcome) (caveats 
 	return caveats, len(t) > 0
 }
 
-// restsOnKafkaAlone is false where Prometheus failed: that is a gap, not a choice.
+// restsOnKafkaAlone reports whether the cluster was read and runs without broker metrics on purpose. It is false if
+// Prometheus failed.
 func restsOnKafkaAlone(f *groups.Membership) bool {
-	return f.Evidence.RunsWithoutBrokerMetrics() && len(basicsLooked(f)) > 0
+	return f.Evidence.RunsWithoutBrokerMetrics() && len(listCheckedBasics(f)) > 0
 }
 
-// findBlindSource names a source without which nothing is quiet.
+// findBlindSource returns an Unknown outcome, and true, if a source that a quiet answer needs was not read.
 func findBlindSource(f *groups.Membership) (diagnose.Outcome, bool) {
 	for _, g := range listJudgedGroups(f) {
 		subject := facts.OfGroup(g.ID)
@@ -140,7 +141,7 @@ func findBlindSource(f *groups.Membership) (diagnose.Outcome, bool) {
 	}
 	o := diagnose.Blind(diagnose.NeedAdmin, "brokers and partitions could not be read")
 	o.Subject = basics.SubjectCluster(f.Facts)
-	return o, f.Evidence.Basics.Partitions.Known() != diagnose.StatusSkipped && len(basicsLooked(f)) == 0
+	return o, f.Evidence.Basics.Partitions.Known() != diagnose.StatusSkipped && len(listCheckedBasics(f)) == 0
 }
 
 // listUnread lists what no rule asked for and a quiet answer still lacks.
@@ -152,7 +153,7 @@ func listUnread(f *groups.Membership) (missing []string) {
 	if r := f.Evidence.Basics.UnreadReading; r.Known() != diagnose.StatusSkipped && !r.Usable() {
 		missing = append(missing, "whether every group has consumers")
 	}
-	if len(basicsLooked(f)) == 0 {
+	if len(listCheckedBasics(f)) == 0 {
 		missing = append(missing, "brokers, partitions and disks: they were not checked")
 	}
 	return missing
@@ -196,7 +197,7 @@ func describeGroup(f *groups.Membership) string {
 }
 
 func describeBasics(f *groups.Membership) string {
-	if looked := basicsLooked(f); len(looked) > 0 {
+	if looked := listCheckedBasics(f); len(looked) > 0 {
 		return say.List(looked) + " look normal"
 	}
 	return ""
@@ -214,9 +215,8 @@ func citeGroups(f *groups.Membership) (out []diagnose.Citation) {
 	return out
 }
 
-// waitFor makes a claim of health provisional until it has been watched for long
-// enough.
-func waitFor(o *diagnose.Outcome, f *groups.Membership, left time.Duration) {
+// markUnderObservation makes a quiet answer provisional until the time that is left of the window has been watched too.
+func markUnderObservation(o *diagnose.Outcome, f *groups.Membership, left time.Duration) {
 	if left < time.Minute { // the samples' edges
 		return
 	}
@@ -225,8 +225,8 @@ func waitFor(o *diagnose.Outcome, f *groups.Membership, left time.Duration) {
 	o.Decides = "whether it stays so until " + say.Clock(f.At().Add(time.Duration(o.NextLookSeconds)*time.Second))
 }
 
-// basicsLooked names the basics that were read for this answer.
-func basicsLooked(f *groups.Membership) []string {
+// listCheckedBasics names the basics that were read for this answer.
+func listCheckedBasics(f *groups.Membership) []string {
 	var out []string
 	// Topics that the bot may not see are left out without a word.
 	if p := f.Evidence.Basics.Partitions; p.Known() != diagnose.StatusSkipped && p.Usable() && p.Total > 0 {
@@ -239,8 +239,8 @@ func basicsLooked(f *groups.Membership) []string {
 	return out
 }
 
-// inWhat ends a headline with what was asked about.
-func inWhat(f *groups.Membership) string {
+// describeTarget ends a headline with what was asked about.
+func describeTarget(f *groups.Membership) string {
 	switch t := f.Evidence.Target; {
 	case t.Group != "":
 		return " in group " + t.Group
@@ -248,16 +248,16 @@ func inWhat(f *groups.Membership) string {
 		return fmt.Sprintf(" on broker %d", *t.Broker)
 	case t.Topic != "":
 		return " in topic " + t.Topic
-	case onlyBrokers(f):
+	case examinedOnlyBrokers(f):
 		return " in the brokers"
 	default:
 		return ""
 	}
 }
 
-// onlyBrokers says that the question is about the whole cluster and that no group stood
-// out: then none was looked into, and one that reads nothing can be among them.
-func onlyBrokers(f *groups.Membership) bool {
+// examinedOnlyBrokers reports whether the question is about the whole cluster and no group was examined, so that a stopped
+// one may have gone unnoticed.
+func examinedOnlyBrokers(f *groups.Membership) bool {
 	t := f.Evidence.Target
 	return t.Group == "" && t.Topic == "" && t.Broker == nil && len(f.GroupsAsked()) == 0 && f.Evidence.Survey.Groups == 0
 }

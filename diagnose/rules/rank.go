@@ -7,9 +7,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// rank sorts findings by the table in docs/ranking.md. Then those on one subject trade places, while
+// rankFindings sorts findings by the table in docs/ranking.md. Then those on one subject trade places, while
 // all others keep theirs.
-func rank(all []diagnose.Finding) []diagnose.Finding {
+func rankFindings(all []diagnose.Finding) []diagnose.Finding {
 	slices.SortStableFunc(all, func(a, b diagnose.Finding) int {
 		return cmp.Or(
 			cmp.Compare(relevanceOf(a), relevanceOf(b)),

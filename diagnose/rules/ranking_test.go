@@ -74,7 +74,7 @@ func TestFindingsRankAsDocumented(t *testing.T) {
 	}
 	got := slices.Clone(want)
 	slices.Reverse(got)
-	for i, f := range rank(got) {
+	for i, f := range rankFindings(got) {
 		if f.Subject != want[i].Subject {
 			t.Errorf("place %d: %s of %s, want %s of %s", i+1, f.Class, f.Subject, want[i].Class, want[i].Subject)
 		}
@@ -85,7 +85,7 @@ func TestLossesThatAgreeOutrankAnOddOne(t *testing.T) {
 	odd := finding(diagnose.ProcessGone, "group a", diagnose.Today, diagnose.FactCount("lost_members", 1))
 	agreeing := finding(diagnose.SessionTimeout, "group a", diagnose.Today, diagnose.FactCount("lost_members", 3))
 	agreeing.Confidence = diagnose.Likely
-	if got := rank([]diagnose.Finding{odd, agreeing}); got[0].Class != agreeing.Class {
+	if got := rankFindings([]diagnose.Finding{odd, agreeing}); got[0].Class != agreeing.Class {
 		t.Errorf("%s leads", got[0].Class)
 	}
 }
@@ -100,7 +100,7 @@ func TestOnlyAHarmfulCauseStandsAboveAnUnexplainedSign(t *testing.T) {
 		{finding(diagnose.SessionTimeout, "group b", diagnose.Today), diagnose.Undecided},
 		{finding(diagnose.RollingDeploy, "group a", diagnose.NothingToDo), diagnose.Undecided},
 	} {
-		if got := rank(raiseCauses([]diagnose.Finding{stall, tc.other}))[0]; got.Class != tc.want || got.Urgency != diagnose.ActNow {
+		if got := rankFindings(raiseCauses([]diagnose.Finding{stall, tc.other}))[0]; got.Class != tc.want || got.Urgency != diagnose.ActNow {
 			t.Errorf("beside %s of %s: %s (%s) leads", tc.other.Class, tc.other.Subject, got.Class, got.Urgency)
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
 )
 
-// symptoms lists all symptoms of the subjects in scope.
-func symptoms(f *groups.Membership) []facts.Symptom {
+// listSymptoms lists all symptoms of the subjects in scope.
+func listSymptoms(f *groups.Membership) []facts.Symptom {
 	out := append(sessions.BrokerSymptoms(f.Facts), groups.GroupSymptoms(f)...)
 	out = append(out, groups.ExportedSymptoms(f)...)
 	for _, s := range groups.LagSymptoms(f) {
@@ -22,8 +22,8 @@ func symptoms(f *groups.Membership) []facts.Symptom {
 	return out
 }
 
-// unexplained leaves the symptoms that no finding accounts for.
-func unexplained(all []facts.Symptom, findings []diagnose.Finding) []facts.Symptom {
+// keepUnexplained leaves the symptoms that no finding accounts for.
+func keepUnexplained(all []facts.Symptom, findings []diagnose.Finding) []facts.Symptom {
 	return slices.DeleteFunc(all, func(s facts.Symptom) bool {
 		return slices.ContainsFunc(findings, func(f diagnose.Finding) bool {
 			absorbs := findRule(f.Class).Absorbs

@@ -33,10 +33,10 @@ func undecidedRule() diagnose.Rule {
 	}
 }
 
-// undecidedFindings turns what no finding accounts for into findings, one a
-// subject. A candidate that a rule has excluded is not offered. What is true of the subject
-// now has a headline and speaks alone; other oddities are cited beside it.
-func undecidedFindings(f *groups.Membership, odd []facts.Symptom, t tally) []diagnose.Finding {
+// describeUnexplained makes one undecided finding for each subject with symptoms that no finding explains. If a symptom
+// has a headline, it alone words the finding and the others are only cited. Causes that a rule has excluded are not
+// offered.
+func describeUnexplained(f *groups.Membership, odd []facts.Symptom, t tally) []diagnose.Finding {
 	var out []diagnose.Finding
 	slices.SortStableFunc(odd, func(a, b facts.Symptom) int {
 		switch {
@@ -79,7 +79,7 @@ func undecidedFindings(f *groups.Membership, odd []facts.Symptom, t tally) []dia
 func addCandidates(to []diagnose.Alternative, s facts.Symptom, t tally) []diagnose.Alternative {
 	for _, c := range s.Candidates {
 		known := slices.ContainsFunc(to, func(a diagnose.Alternative) bool { return a.Class == c.Class })
-		if known || t.says(c.Class, s.Subject, diagnose.No) {
+		if known || t.hasAnswer(c.Class, s.Subject, diagnose.No) {
 			continue
 		}
 		to = append(to, c)
@@ -87,8 +87,8 @@ func addCandidates(to []diagnose.Alternative, s facts.Symptom, t tally) []diagno
 	return to
 }
 
-// says reports whether a class was answered so for a subject.
-func (t tally) says(c diagnose.Class, subject string, a diagnose.Answer) bool {
+// hasAnswer reports whether a class's rule gave this answer for a subject.
+func (t tally) hasAnswer(c diagnose.Class, subject string, a diagnose.Answer) bool {
 	return slices.ContainsFunc(t, func(v verdict) bool {
 		return v.rule.Class == c && v.Subject == subject && v.Answer == a
 	})
@@ -98,9 +98,9 @@ func undecidedFacts(blind bool) []diagnose.Fact {
 	return []diagnose.Fact{diagnose.FactYes("blind", blind)}
 }
 
-// noSubject answers a question about something that is not there. No rule runs:
-// nothing wrong with a name nobody uses is no good news.
-func noSubject(f *groups.Membership) (diagnose.Outcome, bool) {
+// describeUnknownSubject answers a question about a group, topic or broker that the cluster lacks or hides. No rule runs then,
+// since finding nothing would read as health.
+func describeUnknownSubject(f *groups.Membership) (diagnose.Outcome, bool) {
 	r := f.Evidence.TargetReading
 	if r.Status != diagnose.StatusEmpty && r.Status != diagnose.StatusForbidden {
 		return diagnose.Outcome{}, false
@@ -124,9 +124,9 @@ func noSubject(f *groups.Membership) (diagnose.Outcome, bool) {
 	return o, true
 }
 
-// besideNoSubject adds the basics to the answer about a name that is not there. An alert
-// may name what is gone because of them, so those that can explain it come first.
-func besideNoSubject(f *groups.Membership, absent diagnose.Finding) []diagnose.Finding {
+// addBasicsToUnknownSubject adds the cluster's basic faults to the answer about an unknown name. One of them may be why an
+// alert's subject is gone, so those that can explain the alert come first.
+func addBasicsToUnknownSubject(f *groups.Membership, absent diagnose.Finding) []diagnose.Finding {
 	broken := judgeAll(f, basics.Rules()).listFindings()
 	for i := range broken {
 		broken[i].Aside = true
@@ -136,14 +136,14 @@ func besideNoSubject(f *groups.Membership, absent diagnose.Finding) []diagnose.F
 	if i := slices.IndexFunc(broken, func(c diagnose.Finding) bool { return c.Class == diagnose.TopicMissing && c.Subject == absent.Subject }); i >= 0 {
 		cause := broken[i]
 		cause.Aside, absent.Aside = false, true
-		return slices.Concat([]diagnose.Finding{cause, absent}, rank(slices.Delete(broken, i, i+1)))
+		return slices.Concat([]diagnose.Finding{cause, absent}, rankFindings(slices.Delete(broken, i, i+1)))
 	}
 	if f.Evidence.Trigger == nil {
-		return slices.Concat(explainAbsence(f.Evidence), []diagnose.Finding{absent}, rank(broken))
+		return slices.Concat(explainAbsence(f.Evidence), []diagnose.Finding{absent}, rankFindings(broken))
 	}
 	causes := 0
 	m := f.Evidence.AlertMeasure()
-	for i, c := range rank(broken) {
+	for i, c := range rankFindings(broken) {
 		if broken[i].Unrelated = m != measure.Unknown && (!listMeasures(c).Has(m) || subjects.Parse(c.Subject).Kind == subjects.Group); !broken[i].Unrelated {
 			broken[causes], broken[i] = broken[i], broken[causes]
 			causes++
@@ -156,36 +156,36 @@ func besideNoSubject(f *groups.Membership, absent diagnose.Finding) []diagnose.F
 // maxOpen bounds the open classes that a blind answer names.
 const maxOpen = 6
 
-// blindUndecided is the answer when nothing was found and too little could be
+// describeBlindAnswer is the answer when nothing was found and too little could be
 // read to call it quiet. It says what is fine as far as that was seen.
-func blindUndecided(f *groups.Membership, t tally, notQuiet diagnose.Outcome) diagnose.Outcome {
+func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcome) diagnose.Outcome {
 	o := diagnose.Outcome{Answer: diagnose.Unknown, Subject: f.TargetSubject(), NamesOpen: true}
 	if fl := f.Evidence.Cluster.Flavour; f.NotApacheKafka() && len(f.GroupsAsked()) == 0 {
 		o.Headline, o.Summary = "I don't know the fetch sessions of "+fl, "I know those of Apache Kafka. Ask me about a group instead."
 		o.Facts = undecidedFacts(false)
 		return o
 	}
-	blind := t.unread(f, notQuiet)
+	blind := t.listGaps(f, notQuiet)
 	for _, v := range t {
 		if v.Answer == diagnose.Unknown && len(o.Alternatives) < maxOpen && !slices.ContainsFunc(o.Alternatives, func(a diagnose.Alternative) bool { return a.Class == v.rule.Class }) {
 			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: v.rule.Class, Because: v.Because})
 		}
 	}
-	o.Facts = append(undecidedFacts(true), lacking(f, blind)...)
+	o.Facts = append(undecidedFacts(true), listGapFacts(f, blind)...)
 	if len(blind) == 0 {
 		o.Headline, o.Summary = "I found nothing to look at", "I could read no broker and no group of this question."
 		o.Decides = "a question that names a group or a broker, and sources that answer"
 		return o
 	}
-	o.Citations, o.Decides = citeGroups(f), "what could not be read: "+strings.Join(wordsOf(blind), "; ")
-	o.Headline, o.Summary = "I can't see how "+o.Subject+" is doing", joined([]string{describeBasics(f)})
+	o.Citations, o.Decides = citeGroups(f), "what could not be read: "+strings.Join(nameGaps(blind), "; ")
+	o.Headline, o.Summary = "I can't see how "+o.Subject+" is doing", joinSentences([]string{describeBasics(f)})
 	switch g, target := f.Group(f.Evidence.Target.Group), f.Evidence.Target; {
 	case g != nil && f.HealthOf(o.Subject).Healthy():
-		o.Headline, o.Summary = say.Upper(o.Subject)+" looks fine as far as I can see", joined([]string{describeGroup(f)})
+		o.Headline, o.Summary = say.Upper(o.Subject)+" looks fine as far as I can see", joinSentences([]string{describeGroup(f)})
 	case target == diagnose.Target{Cluster: target.Cluster} && o.Summary != "":
 		o.Headline, o.Summary = say.Upper(describeBasics(f)), ""
 	}
-	o.Summary = strings.TrimSpace(o.Summary + " " + cannotSee(blind))
+	o.Summary = strings.TrimSpace(o.Summary + " " + describeGaps(blind))
 	return o
 }
 
@@ -199,22 +199,22 @@ type gap struct {
 	sentence bool
 }
 
-// unread is what was not read and leaves a class open.
-func (t tally) unread(f *groups.Membership, looked diagnose.Outcome) []gap {
-	out := gapsOf(f, looked)
+// listGaps lists the sources that the quiet check and the undecided rules lacked.
+func (t tally) listGaps(f *groups.Membership, looked diagnose.Outcome) []gap {
+	out := listGapsOf(f, looked)
 	for _, v := range t {
 		if v.Answer == diagnose.Unknown {
-			out = append(out, gapsOf(f, v.Outcome)...)
+			out = append(out, listGapsOf(f, v.Outcome)...)
 		}
 	}
 	return out
 }
 
-func gapsOf(f *groups.Membership, o diagnose.Outcome) []gap {
+func listGapsOf(f *groups.Membership, o diagnose.Outcome) []gap {
 	var out []gap
 	for _, n := range o.Blind {
 		if n == diagnose.NeedOffsets && f.NeedReading(n, o.Subject).Known() == diagnose.StatusEmpty {
-			n = diagnose.NeedWatcher // only who watches knows the past of a group without records
+			n = diagnose.NeedWatcher // without records, only the watcher knows a group's past
 		}
 		g := gap{need: n, reading: f.NeedReading(n, o.Subject)}
 		switch {
@@ -230,7 +230,7 @@ func gapsOf(f *groups.Membership, o diagnose.Outcome) []gap {
 	return out
 }
 
-func wordsOf(gaps []gap) []string {
+func nameGaps(gaps []gap) []string {
 	var out []string
 	for _, g := range gaps {
 		out = append(out, g.words)
@@ -241,7 +241,8 @@ func wordsOf(gaps []gap) []string {
 // maxGaps bounds those that a sentence names.
 const maxGaps = 2
 
-func cannotSee(gaps []gap) string {
+// describeGaps names the first missing sources in one sentence.
+func describeGaps(gaps []gap) string {
 	var names, said []string
 	for _, g := range gaps {
 		if g.sentence {
@@ -256,8 +257,8 @@ func cannotSee(gaps []gap) string {
 	return "I can't see " + strings.Join(names[:min(len(names), maxGaps)], " or ") + "."
 }
 
-// lacking says what would help most, and where that is known, how.
-func lacking(f *groups.Membership, gaps []gap) []diagnose.Fact {
+// listGapFacts returns the facts that name the most useful missing source and, if known, how to make it readable.
+func listGapFacts(f *groups.Membership, gaps []gap) []diagnose.Fact {
 	if f.Evidence.Metrics.Known() == diagnose.StatusSkipped {
 		return []diagnose.Fact{diagnose.FactText("lacks", "prometheus")}
 	}

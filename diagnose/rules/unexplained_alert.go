@@ -42,7 +42,7 @@ var grafanaFailures = map[string]string{"DatasourceError": "Its query failed.", 
 // describeAlert is the answer to an alert that no finding explains: how its value stands,
 // who stands out, and what changed before.
 func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []diagnose.Finding) diagnose.Outcome {
-	a, trigger, looked := f.Evidence.Alert, f.Evidence.Trigger, quiet(f, t)
+	a, trigger, looked := f.Evidence.Alert, f.Evidence.Trigger, judgeQuiet(f, t)
 	if reason, rule := grafanaFailures[trigger.AlertName], trigger.Labels["rulename"]; reason != "" && rule != "" {
 		return diagnose.Outcome{
 			Answer: diagnose.Unknown, Subject: f.TargetSubject(), Headline: "Grafana couldn't evaluate rule " + rule,
@@ -55,7 +55,7 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 	seen, changes := slices.Concat(peers, own), listChanges(f.Facts, onset, others)
 	o := diagnose.Outcome{
 		Answer: diagnose.Unknown, Subject: f.TargetSubject(), Headline: "I can't explain this alert: " + trigger.AlertName,
-		Citations: slices.Concat(measured(a, trigger), changes, seen), Facts: alertFacts(a, *trigger),
+		Citations: slices.Concat(citeAlertValue(a, trigger), changes, seen), Facts: alertFacts(a, *trigger),
 	}
 	if outlier != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("outlier", outlier))
@@ -72,18 +72,18 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 	}
 	blind := looked.Answer != diagnose.Yes && (m.Has(measure.OfGroup) || !f.Evidence.Metrics.Usable() || !f.Evidence.Cluster.Usable())
 	if blind {
-		o.Missing = wordsOf(t.unread(f, looked))
+		o.Missing = nameGaps(t.listGaps(f, looked))
 	}
 	switch {
 	case blind && len(others)+len(seen)+len(changes) == 0:
-		said = append(said, unreadWords(o.Missing))
+		said = append(said, describeUnread(o.Missing))
 	case len(seen) == 0 || len(changes) == 0:
 		said = append(said, describeMeasure(a, m))
 	}
 	if a.Expression == "" {
 		o.Missing = slices.Insert(o.Missing, 0, "the alert's rule, for its value and history")
 	}
-	o.Summary = joined(said)
+	o.Summary = joinSentences(said)
 	return o
 }
 
@@ -108,8 +108,8 @@ func alertFacts(a diagnose.Alert, t diagnose.Trigger) []diagnose.Fact {
 	return out
 }
 
-// measured cites the alert's value. Its expression is the source, which only those who ask for everything see.
-func measured(a diagnose.Alert, t *diagnose.Trigger) []diagnose.Citation {
+// citeAlertValue cites the alert's value, with its expression as the source.
+func citeAlertValue(a diagnose.Alert, t *diagnose.Trigger) []diagnose.Citation {
 	c := diagnose.Citation{Path: "alert.expression", Value: "the alert's rule fires; I couldn't read its value", Source: a.Expression, Link: a.Link}
 	switch {
 	case a.Expression == "" && t.Expression == "":
@@ -117,7 +117,7 @@ func measured(a diagnose.Alert, t *diagnose.Trigger) []diagnose.Citation {
 	case a.Expression == "":
 		c.Path, c.Source = "trigger.expression", t.Expression
 	case a.Value != nil:
-		c.Path, c.Value = "alert.value", "the alert's value is "+figure(*a.Value)
+		c.Path, c.Value = "alert.value", "the alert's value is "+formatValue(*a.Value)
 	}
 	return []diagnose.Citation{c}
 }
@@ -126,17 +126,17 @@ func measured(a diagnose.Alert, t *diagnose.Trigger) []diagnose.Citation {
 func describeValue(a diagnose.Alert, onset time.Time) string {
 	var parts []string
 	if a.Value != nil {
-		words := "the alert's value is " + figure(*a.Value)
+		words := "the alert's value is " + formatValue(*a.Value)
 		// The median: the last sample before the onset is nearly at the threshold.
 		before := slices.DeleteFunc(slices.Clone(a.History), func(s diagnose.Sample) bool { return !s.T.Before(onset) })
 		slices.SortFunc(before, func(x, y diagnose.Sample) int { return cmp.Compare(x.V, y.V) })
 		if n := len(before); n > 0 && before[(n-1)/2].V != *a.Value {
-			words += ", and was " + figure(before[(n-1)/2].V) + " before " + say.Clock(onset)
+			words += ", and was " + formatValue(before[(n-1)/2].V) + " before " + say.Clock(onset)
 		}
 		parts = append(parts, words)
 	}
 	if a.Threshold != nil {
-		parts = append(parts, "it fires "+comparisonWords(a.Comparison)+" "+figure(*a.Threshold))
+		parts = append(parts, "it fires "+comparisonWords(a.Comparison)+" "+formatValue(*a.Threshold))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -175,7 +175,7 @@ func describeMeasure(a diagnose.Alert, m measure.Measure) string {
 // unreadNamed is how many of them a sentence names.
 const unreadNamed = 2
 
-func unreadWords(missing []string) string {
+func describeUnread(missing []string) string {
 	if len(missing) == 0 {
 		return "I found no broker and no group to look at"
 	}
@@ -186,8 +186,8 @@ func unreadWords(missing []string) string {
 	return "I found no cause, but I couldn't read everything: " + say.List(named)
 }
 
-// joined makes sentences of parts; empty ones are left out.
-func joined(parts []string) string {
+// joinSentences makes sentences of parts; empty ones are left out.
+func joinSentences(parts []string) string {
 	var out []string
 	for _, p := range parts {
 		if p != "" {
@@ -197,8 +197,8 @@ func joined(parts []string) string {
 	return strings.Join(out, " ")
 }
 
-// figure writes a value of unknown unit: 18,400 or 0.931.
-func figure(v float64) string {
+// formatValue writes a value of unknown unit: 18,400 or 0.931.
+func formatValue(v float64) string {
 	const whole = 1e15 // beyond it a float has no ones any more
 	if a := math.Abs(v); a < whole && (a >= 1000 || v == math.Trunc(v)) {
 		return say.Count(math.Round(v))
