@@ -9,7 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// maxCited covers every partition that [names] spells out.
+// maxCited covers every partition that [namePartitions] spells out.
 const maxCited = 3
 
 // withScopeFacts declares the facts that [table.newOutcome] gives, and a rule's own. A rule's
@@ -81,7 +81,7 @@ func namePartitions(rows []row) string {
 	return say.Some(out, len(out))
 }
 
-// nameBriefly writes "3 partitions of pay" where names would be longer.
+// nameBriefly writes "3 partitions of pay" where namePartitions would be longer.
 func nameBriefly(rows []row) string {
 	if len(rows) < 3 || slices.ContainsFunc(rows, func(r row) bool { return r.Topic != rows[0].Topic }) {
 		return namePartitions(rows)
