@@ -163,6 +163,19 @@ func TestGroupThatItsMembersMissed(t *testing.T) {
 	}
 }
 
+// The coordinator may list a KIP-848 group that it has forgotten as an empty classic one.
+func TestLostGroupKeepsItsProtocol(t *testing.T) {
+	e := evidencetest.CaseNamed(t, "group-metadata-lost/kip848-gone")
+	g := &e.Groups[0]
+	g.Protocol = "classic"
+	last := &g.Snapshots[len(g.Snapshots)-1]
+	last.State, last.Epoch, last.Members = "Empty", -1, nil
+	p := Classify(e, diagnose.DefaultLimits()).Primary()
+	if protocol, _ := p.Fact("protocol"); p.Class != diagnose.GroupMetadataLost || protocol.Text != "consumer" || !strings.Contains(p.Summary, "stopped for good") {
+		t.Errorf("%s, protocol %q: %s", p.Class, protocol.Text, p.Summary)
+	}
+}
+
 // A group of a thousand members that is restarted whole is no quiet group.
 func TestALargeGroupIsJudged(t *testing.T) {
 	if Classify(synthetic.LargeGroup(), diagnose.DefaultLimits()).Primary().Class == diagnose.Quiet {

@@ -109,7 +109,7 @@ func (s *groupHistory) findVanishedGroup() *stateLoss {
 	if x.State == "Empty" || len(x.Members) == 0 {
 		return nil
 	}
-	return &stateLoss{after: facts.Until(x), by: g.AsOf, members: len(x.Members), unlisted: true, cite: facts.Cite(
+	return &stateLoss{after: facts.Until(x), by: g.AsOf, members: len(x.Members), hadEpoch: x.Epoch > 0, unlisted: true, cite: facts.Cite(
 		diagnose.PathOfGroup(g.ID, "status"),
 		fmt.Sprintf("no broker lists the group at %s, and it was %s with %s at %s", say.Clock(g.AsOf), x.State, say.Plural(len(x.Members), "member", "members"), say.Clock(facts.Until(x))), g.Reading)}
 }
@@ -186,7 +186,7 @@ func (s *groupHistory) findEpochReset() *stateLoss {
 		if b.Epoch < 0 {
 			words = fmt.Sprintf("%s without members at %s after epoch %d with %s", b.State, say.Clock(b.At), a.Epoch, say.Plural(len(a.Members), "member", "members"))
 		}
-		out = &stateLoss{after: facts.Until(a), by: b.At, members: len(a.Members),
+		out = &stateLoss{after: facts.Until(a), by: b.At, members: len(a.Members), hadEpoch: true,
 			cite: facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("snapshots[%d]", i)), words, s.group.Reading)}
 	}
 	return out
@@ -300,7 +300,7 @@ func (s *groupHistory) buildStateLossOutcome(r *stateLoss) diagnose.Outcome {
 	switch {
 	case r.unlisted:
 		o.Summary += " Nobody has joined again yet."
-	case !s.isClassic() && s.countMembers() == 0:
+	case !s.wasClassic(r) && s.countMembers() == 0:
 		o.Summary += " Its Java consumers have stopped for good."
 	}
 	return o
@@ -312,6 +312,10 @@ func (s *groupHistory) listStateLossFacts(r *stateLoss) []diagnose.Fact {
 	v.Time("lost_at", r.by)
 	v.Count("members", max(0, s.countMembers()))
 	v.Count("baseline_members", r.members)
-	v.Text("protocol", map[bool]string{true: "classic", false: "consumer"}[s.isClassic()])
+	v.Text("protocol", map[bool]string{true: "classic", false: "consumer"}[s.wasClassic(r)])
 	return v
 }
+
+// wasClassic tells the group's protocol before the loss: the coordinator may list a KIP-848 group that it has
+// forgotten as an empty classic one (measured on 4.4.0).
+func (s *groupHistory) wasClassic(r *stateLoss) bool { return s.isClassic() && !r.hadEpoch }

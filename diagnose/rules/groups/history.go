@@ -459,6 +459,8 @@ type stateLoss struct {
 	// byErrorsOnly says that only the refused calls of its members tell of it.
 	byErrorsOnly bool
 	cite         diagnose.Citation
+	// hadEpoch says that it was a KIP-848 group.
+	hadEpoch bool
 }
 
 // memberChange compares a record's member list with that of the record before.
