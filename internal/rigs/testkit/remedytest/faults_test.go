@@ -65,6 +65,7 @@ var (
 		}),
 	}
 	blockedCall = fault{name: "blocked-call", members: 2, round: func(a *app, _ int) { a.tell(1, "stall", "34000") }}
+	hungForGood = fault{name: "hung", members: 1, round: once(func(a *app) { a.tell(1, "stall", "3600000") })}
 	pauses      = fault{name: "pauses", members: 2, config: settings{"max.poll.interval.ms": "60000"}, prepare: pauseFor("16")}
 	longPauses  = fault{
 		name: "long-pauses", members: 2, config: settings{"session.timeout.ms": "30000", "max.poll.interval.ms": "90000"}, prepare: pauseFor("36"),
