@@ -185,6 +185,8 @@ type PartitionLine struct {
 	// Partition is written topic-number, Consumer is the client id of its reader.
 	Partition string `json:"partition"`
 	Consumer  string `json:"consumer,omitempty"`
+	// Member is the start of its member id, where another member has that client id and host.
+	Member string `json:"member,omitempty"`
 	// StandsOut says that it stands still, falls behind or has no reader.
 	StandsOut bool `json:"stands_out"`
 	// Waiting are the unread records, BehindSeconds the age of the oldest of them.

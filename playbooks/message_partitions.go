@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -46,7 +47,7 @@ func partitionTable(ls []diagnose.PartitionLine) *Table {
 		if known {
 			pace = formatGrowth(gains)
 		}
-		reader := Clean(l.Consumer, maxName)
+		reader := Clean(cmp.Or(l.Member, l.Consumer), maxName)
 		if reader == "" {
 			reader = "unassigned"
 		}
@@ -86,7 +87,7 @@ func PartitionLines(ls []diagnose.PartitionLine) []Rich {
 		if l.Consumer == "" {
 			line.text("unassigned")
 		} else {
-			line.text("consumer " + Clean(l.Consumer, maxName))
+			line.text("consumer " + Clean(cmp.Or(l.Member, l.Consumer), maxName))
 		}
 		out = append(out, append(Rich{{Text: l.Partition + ": "}}, line.r...))
 	}

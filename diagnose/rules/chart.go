@@ -88,7 +88,7 @@ func chartSessionErrors(f *facts.Facts, b *facts.Broker, minutes int) *diagnose.
 			}
 		}
 		c.Values = c.Values[steps-min(known, steps):]
-		if len(c.Values) < minChart || slices.Max(c.Values) == 0 {
+		if len(c.Values) < minErrorChart || slices.Max(c.Values) == 0 {
 			continue
 		}
 		c.Limit = findChartThreshold(f, c)
@@ -121,6 +121,9 @@ func describeErrors(c diagnose.Chart, end time.Time) string {
 
 // minChart is the fewest values that make a chart.
 const minChart = 5
+
+// minErrorChart is less, since a restart and its burst show in two.
+const minErrorChart = 2
 
 // chartLag shows a group that falls behind, none that keeps up or catches up.
 func chartLag(f *facts.Facts, g *diagnose.Group) *diagnose.Chart {

@@ -33,6 +33,9 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 			o.Decides = fmt.Sprintf("the log and a thread dump of %s on %s", owner.ClientID, diagnose.MemberAddress(owner.Host))
 		}
 	}
+	if health.MayBeMarkers(s) {
+		o.Summary, o.Decides = w.Detail, w.Check
+	}
 	if s.State == diagnose.HealthUnknown && !s.Due.IsZero() {
 		o.Summary = w.Detail + " I'll know by " + say.Clock(s.Due.Add(time.Minute-1).Truncate(time.Minute)) + " whether that is a problem."
 		o.NextLookSeconds = max(15, int(s.Due.Sub(f.At())/time.Second)+1)

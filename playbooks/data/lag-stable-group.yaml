@@ -132,13 +132,13 @@ steps:
       wait: 10m
   - id: cheaper-records
     remedy: dump-threads
-    title: Take {stack_dump} of a consumer to find its slowest call
+    title: Take {stack_dump} of a consumer, and speed up its slowest call
     tells: More consumers won't help without more partitions.
     safety: change-client
     when: every_partition_has_its_consumer
     text: >-
-      {produce_per_second} records/s are produced and {consume_per_second} consumed, and each of the {partitions}
-      partitions has its own consumer. The usual cause is one remote call per record: batch or parallelise those. Adding
+      {produce_per_second} records/s are produced and {consume_per_second} consumed, and each partition
+      ({partitions} in all) has its own consumer. The usual cause is one remote call per record: batch or parallelise those. Adding
       partitions changes which partition a key goes to.
     avoid: *lagwrong
     verify:

@@ -245,7 +245,7 @@ func (g *group) newStallSign(kind diagnose.SignKind, parts []Partition) diagnose
 	if first.untracked && kind == diagnose.SignStalled && g.limit == 0 && !g.alerted() {
 		return g.newSign(kind, diagnose.UrgencyUnknown, parts) // some readers never commit, and no wait would tell
 	}
-	if kind == diagnose.SignStalled && !slices.ContainsFunc(parts, func(p Partition) bool { return !p.lagMayBeMarkers() }) {
+	if kind == diagnose.SignStalled && !slices.ContainsFunc(parts, func(p Partition) bool { return !p.LagMayBeMarkers() }) {
 		return g.newSign(kind, diagnose.UrgencyUnknown, parts) // only the next record would tell
 	}
 	return g.deferSign(g.newSign(kind, diagnose.ActNow, parts), g.stallsAt(first))

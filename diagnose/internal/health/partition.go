@@ -152,8 +152,8 @@ func (p Partition) lagIsMarkers() bool {
 	return p.TransactionalProducers != nil && p.Waiting() <= int64(*p.TransactionalProducers) && p.endedAtLastCommit()
 }
 
-// lagMayBeMarkers holds unless the partition is known to have no transactional producer.
-func (p Partition) lagMayBeMarkers() bool {
+// LagMayBeMarkers holds unless the partition is known to have no transactional producer.
+func (p Partition) LagMayBeMarkers() bool {
 	return p.Lag <= fewMarkers && (p.TransactionalProducers == nil || *p.TransactionalProducers > 0) && p.endedAtLastCommit()
 }
 

@@ -28,6 +28,9 @@ func Describe(subject string, s diagnose.Sign, now time.Time) Words {
 	const logs = "its consumers' logs"
 	switch s.Kind {
 	case diagnose.SignStalled:
+		if MayBeMarkers(s) {
+			return Words{who + " has a small lag that may be only transaction markers", lag + " Consumers never commit past markers, and nothing was written since.", "whether its offset moves with the next record"}
+		}
 		return Words{who + " has made no progress on " + where + " for " + span, habit("commits every") + lag, logs + " since " + since}
 	case diagnose.SignUnread:
 		return Words{who + " has no consumer for " + where, lag, "whether its consumers run, and how their logs end"}
@@ -57,6 +60,11 @@ func Describe(subject string, s diagnose.Sign, now time.Time) Words {
 	default:
 		return describeBrokerSign(who, s)
 	}
+}
+
+// MayBeMarkers says that a stall is unknown since its lag is small and doesn't grow.
+func MayBeMarkers(s diagnose.Sign) bool {
+	return s.Kind == diagnose.SignStalled && s.State == diagnose.HealthUnknown && s.Due.IsZero() && s.PerMinute == 0 && s.Records <= int64(fewMarkers*s.Count)
 }
 
 func describeLag(s diagnose.Sign) string {

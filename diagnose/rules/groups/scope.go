@@ -94,7 +94,7 @@ func (lost lossScope) nameMembers() []string {
 func (lost lossScope) citeMembers() diagnose.Citation {
 	c := lost[0].citeDrop()
 	if names := lost.nameMembers(); len(names) > 1 {
-		c.Value += fmt.Sprintf(", one of %d, with %s", len(lost), say.List(names[1:]))
+		c.Value += fmt.Sprintf("; %d were lost in all, also %s", len(lost), say.List(names[1:]))
 	} else if len(lost) > 1 {
 		c.Value += fmt.Sprintf(", one of %d with that client id", len(lost))
 	}

@@ -31,7 +31,10 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 		}
 		l.StandsOut = l.StandsOut || ofPartitions && r.Waiting() > 0 && slices.Contains(about.Scope.Partitions, r.TopicPartition)
 		if r.Owner != "" {
-			l.Consumer = t.findMember(r.Owner).ClientID
+			m := t.findMember(r.Owner)
+			if l.Consumer = m.ClientID; t.nameMember(m) != m.ClientID {
+				l.Member = t.nameMember(m)
+			}
 		}
 		if at := r.measured.Arrived; !at.IsZero() {
 			l.BehindSeconds = int(f.At().Sub(at).Seconds())
