@@ -225,18 +225,18 @@ steps:
     safety: look
     when: pace_unknown
     text: >-
-      Not known yet: {per_record_missing}. Time a batch in the consumer from one poll to the next (Java has it in
+      Its exact pace is unknown: {per_record_missing}. Time a batch in the consumer from one poll to the next (Java has it in
       `time-between-poll-max` and `poll-idle-ratio-avg`), and divide by the records in it (at most 500 in Java, unless
       `max.poll.records` says otherwise): that tells how many fit into the limit.
     libraries:
       - for: [java]
         text: >-
-          Not known yet: {per_record_missing}. Time a batch in the consumer from one poll() to the next, or read
+          Its exact pace is unknown: {per_record_missing}. Time a batch in the consumer from one poll() to the next, or read
           `time-between-poll-max` and `poll-idle-ratio-avg` in its metrics, and divide by the records in it
           (`max.poll.records`, 500 unless it is set): that tells how many fit into the limit.
       - for: [librdkafka, kafka-python, aiokafka]
         text: >-
-          Not known yet: {per_record_missing}. Time your code from one poll to the next and divide by the messages it
+          Its exact pace is unknown: {per_record_missing}. Time your code from one poll to the next and divide by the messages it
           took in between: that tells how many fit into the limit.
     avoid: *heartbeats
     verify:

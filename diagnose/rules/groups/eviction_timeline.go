@@ -25,6 +25,8 @@ func (l *loss) buildTimeline(w *lossCause, o diagnose.Outcome) []diagnose.Event 
 	drop := o.Citations[0]
 	if len(o.Members) > 1 { // their table names them
 		drop.Value = "one of them dropped out at " + say.Clock(l.droppedBy)
+	} else if len(o.Scope.Members) > 1 { // the line follows one member
+		drop.Value = l.citeDrop().Value
 	}
 	end := diagnose.Event{Text: "it hasn't rejoined"}
 	if l.rejoin != nil {
