@@ -77,8 +77,10 @@ func fullIn(d diagnose.Disk) (time.Duration, bool) {
 }
 
 // RanOutOfDisk says that a broker that went away had no room left. Disks are looked at once a
-// minute or less, so the last look may be from shortly before.
+// minute or less, so the last look may be from shortly before. An older look says nothing of
+// a broker that outlived the pace: somebody has made room.
 func RanOutOfDisk(a diagnose.AbsentBroker, d diagnose.Disk) bool {
 	left, filling := fullIn(d)
-	return IsDiskFull(d) || filling && !a.LastSeen.IsZero() && d.AsOf.Add(left).Before(a.LastSeen.Add(RestartTime))
+	outlived := a.LastSeen.Sub(d.AsOf) > max(left, RestartTime)
+	return IsDiskFull(d) || filling && !outlived && !a.LastSeen.IsZero() && d.AsOf.Add(left).Before(a.LastSeen.Add(RestartTime))
 }
