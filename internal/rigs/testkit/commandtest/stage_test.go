@@ -33,6 +33,8 @@ type stage struct {
 	asking, pasting chan struct{}
 
 	target diagnose.Target
+	// readLog, if set, is all that a diagnosis gets, as with `diagnose --logs`.
+	readLog func() []byte
 	// worker is the address of Kafka Connect.
 	worker string
 	step   *playbooks.Step

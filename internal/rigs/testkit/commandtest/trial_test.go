@@ -3,6 +3,7 @@
 package commandtest
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -173,6 +175,7 @@ func (x trial) name(role string) string { return strings.ReplaceAll(x.step, "/",
 type verdict struct {
 	diagnose.Diagnosis
 	steps []playbooks.Step
+	ofLog bool
 }
 
 func (v verdict) find(step string) *playbooks.Step {
@@ -190,7 +193,7 @@ func (v verdict) isHealthy() bool { return len(v.Health) > 0 && v.Health[0].Heal
 func (v verdict) isConclusive() bool {
 	class := v.Primary().Class
 	starved := v.Target.Broker == nil && (class == diagnose.BrokerUnresponsive || class == diagnose.BrokerOverloaded || class == diagnose.CoordinatorTrouble)
-	return v.isHealthy() || !starved && class != diagnose.Undecided
+	return v.ofLog || v.isHealthy() || !starved && class != diagnose.Undecided
 }
 
 func (v verdict) String() string {
@@ -200,16 +203,25 @@ func (v verdict) String() string {
 	return fmt.Sprintf("%s (%s)", v.Primary().Class, v.Health[0].State)
 }
 
+func (s *stage) collect() diagnose.Evidence {
+	if s.readLog == nil {
+		return collect.NewRunner(s.config, slog.New(slog.DiscardHandler)).Collect(s.Context(), diagnose.NewRequest(s.target, 0))
+	}
+	text, err := logs.Read(bytes.NewReader(s.readLog()), logs.Options{Now: time.Now()})
+	check(s.T, err)
+	return logs.Evidence(text, time.Now())
+}
+
 // diagnose keeps the evidence as an artifact, for `kafka-oncall replay`.
 func (s *stage) diagnose() verdict {
 	s.asking <- struct{}{}
 	defer func() { <-s.asking }()
-	e := collect.NewRunner(s.config, slog.New(slog.DiscardHandler)).Collect(s.Context(), diagnose.NewRequest(s.target, 0))
+	e := s.collect()
 	data, err := diagnose.Encode(e)
 	check(s.T, err)
 	check(s.T, os.WriteFile(filepath.Join(s.ArtifactDir(), e.At.Format("150405")+".json"), data, 0o600))
 	d := rules.Classify(e, diagnose.DefaultLimits())
-	v := verdict{d, s.books.Steps(d)}
+	v := verdict{d, s.books.Steps(d), s.readLog != nil}
 	var ids []string
 	for _, step := range v.steps {
 		ids = append(ids, step.ID)
