@@ -336,7 +336,7 @@ func (s *stage) secondTopic() string { return s.topic + "-second" }
 
 // startSecondService reads another topic.
 func (s *stage) startSecondService(opts ...kgo.Opt) {
-	s.app.opts = append(opts, kgo.ConsumeTopics(s.secondTopic()), kgo.ClientID("second"))
+	s.app.opts = slices.Concat(opts, []kgo.Opt{kgo.ConsumeTopics(s.secondTopic()), kgo.ClientID("second")})
 	s.start(1)
 }
 
