@@ -213,8 +213,8 @@ func (s *Server) detailsMessage(st incident.State) playbooks.Message {
 			lines = append(lines, playbooks.Parted(playbooks.Clean(x.Headline, textShown)))
 		}
 		m.Details = append(m.Details, playbooks.Detail{Title: "Group by group", Lines: lines})
-	} else if len(st.History) > 1 {
-		m.Details = append(m.Details, playbooks.Detail{Title: "Verdicts so far", Lines: history(st)})
+	} else if lines := listVerdicts(st); len(lines) > 1 {
+		m.Details = append(m.Details, playbooks.Detail{Title: "Verdicts so far", Lines: lines})
 	}
 	return m
 }
@@ -279,17 +279,17 @@ func phase(st incident.State) playbooks.Phase {
 // historyShown bounds the list of earlier verdicts in the thread.
 const historyShown = 10
 
-func history(st incident.State) []playbooks.Rich {
-	from := max(0, len(st.History)-historyShown)
+// listVerdicts has a line for each change of cause, with the last words for it.
+func listVerdicts(st incident.State) []playbooks.Rich {
 	var out []playbooks.Rich
-	for _, v := range st.History[from:] {
-		line := fmt.Sprintf(" %s, %s", v.Headline, v.Confidence)
-		if v.Observed != "" {
-			line += ": " + v.Observed
+	for i, v := range st.History {
+		if i+1 < len(st.History) && st.History[i+1].Class == v.Class && st.History[i+1].Subject == v.Subject {
+			continue
 		}
-		out = append(out, append(playbooks.Rich{{Text: v.At.UTC().Format("15:04:05 UTC"), Time: v.At}}, playbooks.Parted(line)...))
+		line := playbooks.Parted(fmt.Sprintf(" %s (%s)", v.Headline, v.Confidence))
+		out = append(out, append(playbooks.Rich{{Text: v.At.UTC().Format("15:04:05 UTC"), Time: v.At}}, line...))
 	}
-	return out
+	return out[max(0, len(out)-historyShown):]
 }
 
 // alertsShown bounds the alerts that a card is given; it counts the others.

@@ -151,9 +151,12 @@ func describeSign(s diagnose.Sign) string {
 
 // describePresent says how it stands under a cause that an earlier diagnosis found.
 func describePresent(v View) Rich {
+	_, wasAway := primary(v).Fact("away_seconds")
 	switch c := v.Course; {
 	case c.Fix.wasMade():
 		return markTerms(describeChange(c.Fix) + " I'm checking whether the problem stays away.")
+	case c.Well && wasAway:
+		return T("The group keeps up, but the lost consumer may still be down or hung. I'm checking that the group stays healthy.")
 	case c.Well:
 		return T("It looks healthy now. I'm checking that it stays so, and will update this card.")
 	case describeSign(c.Sign) != "":

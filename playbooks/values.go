@@ -113,7 +113,7 @@ func (v values) locateClient(members int) string {
 		notes = append(notes, "member id "+own)
 	}
 	if members > 1 {
-		notes = append(notes, "one of "+strconv.Itoa(members))
+		notes = append(notes, "one of "+strconv.Itoa(members)+" lost")
 	}
 	if len(notes) > 0 {
 		where += " (" + strings.Join(notes, ", ") + ")"

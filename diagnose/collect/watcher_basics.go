@@ -51,7 +51,7 @@ func (w *Watcher) lookAtBasics(ctx context.Context, s *sweep) {
 	w.basicsAt, w.basicsOf = s.topo.at, ids
 	found := watchedBasics{asked: true, reachable: true}
 	found.partitions = w.k.readPartitions(ctx, s.topo, w.cfg.Now)
-	kraft, known := w.k.knowsQuorum(ctx, s, w.cfg.Now)
+	kraft, known := w.k.detectKRaft(ctx, s, w.cfg.Now)
 	q := noQuorum(skipped("no broker answered"))
 	if known {
 		q = w.k.readControllers(ctx, s.topo, kraft, w.cfg.Now)
@@ -82,8 +82,8 @@ func (s *sweep) answered() []int32 {
 	return out
 }
 
-// knowsQuorum asks one broker that has just answered; the client remembers it.
-func (k *Kafka) knowsQuorum(ctx context.Context, s *sweep, now func() time.Time) (kraft, known bool) {
+// detectKRaft asks one broker that has just answered; the client remembers it.
+func (k *Kafka) detectKRaft(ctx context.Context, s *sweep, now func() time.Time) (kraft, known bool) {
 	for _, id := range s.answered() {
 		if v, err := k.c.MaxVersions(ctx, id, now()); err == nil {
 			return isKRaft(map[int32]map[int16]int16{id: v}), true

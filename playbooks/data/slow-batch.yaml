@@ -41,7 +41,7 @@ steps:
       it is blocked in a call.
     avoid: &dumpfirst
       remedy: restart-consumer, restart-group
-      text: Don't restart it first.
+      text: Don't restart it before the dump.
       why: You'd lose the evidence.
     verify: *moves
   - id: dump-threads

@@ -24,7 +24,7 @@ type stormChanges struct {
 func (s *groupHistory) findChanges() stormChanges {
 	rounds := s.listGenerations()
 	if len(rounds) == 0 {
-		return s.findJoinsInSnapshots()
+		return s.inferScalingFromSnapshots()
 	}
 	var c stormChanges
 	topics, sizes, last := []string{}, map[string]int{}, rounds[len(rounds)-1]
@@ -63,8 +63,9 @@ func (s *groupHistory) describeNoChange() string {
 	return "the members, topics and partitions stayed the same, so a client asks for them (a changing subscription, enforceRebalance, or a topic pattern)"
 }
 
-// findJoinsInSnapshots stands in for findChanges without records: snapshots only show members that are new.
-func (s *groupHistory) findJoinsInSnapshots() stormChanges {
+// inferScalingFromSnapshots stands in for findChanges without records: snapshots only show members that are new.
+// It is scaling if they number at least half of the rebalances.
+func (s *groupHistory) inferScalingFromSnapshots() stormChanges {
 	c := stormChanges{kind: "unknown", words: s.describeNoChange()}
 	for i, x := range s.listings {
 		if i > 0 && x.from.After(s.facts.From()) && len(s.newMembers[i]) > 0 {

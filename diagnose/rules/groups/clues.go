@@ -144,7 +144,7 @@ var clueTable = [...]clue{
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it was out one max.poll.interval.ms ({limit}) after its last commit ({silence})", seen: func(l *loss) bool { return l.matchesPollLimit() && !l.sentNoLeave() && !l.blockedRebalance() },
+		says: "it dropped out {silence} after its last commit, which fits max.poll.interval.ms ({limit})", seen: func(l *loss) bool { return l.matchesPollLimit() && !l.sentNoLeave() && !l.blockedRebalance() },
 		fits: []diagnose.Class{diagnose.PollInterval}, doubts: noHeartbeats,
 	},
 	{

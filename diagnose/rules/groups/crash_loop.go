@@ -169,7 +169,7 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	// Without the coordinator's UNKNOWN_MEMBER_ID counts, an evicted member that rejoins looks like a restarted process.
 	died := len(slices.DeleteFunc(slices.Clone(worst.lost), func(l *loss) bool { return l.oldIDUse.answer != diagnose.No })) >= minCrashes
 	if !died {
-		o.Missing = append(o.Missing, "whether its processes died")
+		o.Missing = append(o.Missing, "the consumers' logs, which would confirm the crashes")
 		if s.countMembers() == 0 {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.GroupWithoutMembers, Because: "somebody may have stopped them"}}
 			o.Summary, o.NamesOpen = o.Summary+" Less likely: somebody stopped them.", true
@@ -184,8 +184,9 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	v.Count("lost_members", len(lost))
 	v.Text("host", hostOf(last.member))
 	v.Time("last", last.droppedBy)
-	o.Facts = append(v, diagnose.FactCount("offset", float64(worst.offset())), diagnose.FactText("client", last.member.ClientID),
+	v = append(v, diagnose.FactCount("offset", float64(worst.offset())), diagnose.FactText("client", last.member.ClientID),
 		diagnose.FactYes("skippable", died && othersMoved && s.isOnlySuspectRecord(sites)))
+	o.Facts = v
 	return o
 }
 
@@ -208,7 +209,7 @@ func (c crashSite) sharesCrashesWith(other crashSite) bool {
 func (s *groupHistory) writeCrashCard(o *diagnose.Outcome, sites []crashSite, lost lossScope, othersMoved bool) {
 	lag, _ := health.FormatLag(s.group, s.facts.At())
 	first := slices.MinFunc(lost, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
-	died := say.Count(len(lost)) + " consumers have crashed in the last " + say.Ago(s.facts.At().Sub(first.droppedBy))
+	died := "Consumers crashed " + say.Count(len(lost)) + " times in the last " + say.Ago(s.facts.At().Sub(first.droppedBy))
 	if !othersMoved {
 		o.Headline, o.Past = s.title()+": all consumers are in a crash loop", s.title()+": all consumers were in a crash loop"
 		o.Summary = fmt.Sprintf("%s. Nothing is read; lag is %s. Either a bad record crashes them, or they can't start.", died, lag)

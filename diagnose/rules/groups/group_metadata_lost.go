@@ -201,16 +201,16 @@ func (l *loss) droppedAtStateLoss() bool {
 // mayBeStateLoss reports whether all members went at once and a loss of the group's state can't be excluded:
 // there are no records, or they begin at that moment and the error counters weren't read.
 func (l *loss) mayBeStateLoss() bool {
-	records, well := l.history.hasRecords(), l.coordinator.healthy == diagnose.Yes || l.sentLeave()
+	otherwiseExplained := l.coordinator.healthy == diagnose.Yes || l.sentLeave()
 	switch {
 	case l.survivors != 0:
 		return false
-	case !records:
-		return l.history.countLostStateErrors(l.droppedAfter).n > 0 || l.history.isClassic() && !well
+	case !l.history.hasRecords(): // then only the errors, or the lack of another explanation, speak for it
+		return l.history.countLostStateErrors(l.droppedAfter).n > 0 || l.history.isClassic() && !otherwiseExplained
 	}
 	first := l.history.group.History.Records[0]
 	beganAtLoss := !first.Tombstone && first.Generation <= firstGenerations && first.At.After(l.droppedAfter) && !first.At.After(l.droppedBy.Add(clockSkew))
-	return beganAtLoss && !well && !l.history.countLostStateErrors(l.droppedAfter).known
+	return beganAtLoss && !otherwiseExplained && !l.history.countLostStateErrors(l.droppedAfter).known
 }
 
 func judgeMetadataLost(f *Membership) []diagnose.Outcome {

@@ -24,7 +24,7 @@ var processReplaced = lossCause{
 	cites: func(l *loss) []diagnose.Citation {
 		for _, x := range l.history.listings {
 			if l.successor != "" && x.has(l.member.ID) && x.has(l.successor) {
-				return []diagnose.Citation{facts.Cite(x.path, "its successor had joined by "+say.Clock(x.from)+", while it was still a member", x.reading)}
+				return []diagnose.Citation{facts.Cite(x.path, "a new consumer joined by "+say.Clock(x.from)+", before the old one timed out", x.reading)}
 			}
 		}
 		return nil

@@ -96,7 +96,7 @@ func (lost lossScope) citeMembers() diagnose.Citation {
 	if names := lost.nameMembers(); len(names) > 1 {
 		c.Value += fmt.Sprintf("; %d were lost in all, also %s", len(lost), say.List(names[1:]))
 	} else if len(lost) > 1 {
-		c.Value += fmt.Sprintf(", one of %d with that client id", len(lost))
+		c.Value += fmt.Sprintf("; that client id dropped out %d times", len(lost))
 	}
 	return c
 }
@@ -159,7 +159,7 @@ func (s *groupHistory) citePartition(of diagnose.TopicPartition) []diagnose.Cita
 		return nil
 	}
 	p := s.group.Progress.Partitions[i]
-	words := "offset " + say.Count(p.Committed)
+	words := "committed offset " + say.Count(p.Committed)
 	if p.Committed < 0 {
 		words = "no committed offset"
 	} else if !p.Still.IsZero() {

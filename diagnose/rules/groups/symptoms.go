@@ -238,7 +238,7 @@ func (f *Membership) checkStabilitySince(g *diagnose.Group, from time.Time) stab
 	}
 	switch {
 	case f.watchedSince(from):
-		return stability{Known: true, By: facts.Cite("watcher.since", "watched since "+say.Clock(w.Since)+", nobody lost", w.Reading)}
+		return stability{Known: true, By: facts.Cite("watcher.since", "no consumer has left since "+say.Clock(w.Since), w.Reading)}
 	case g.History.Usable() && g.History.Baseline:
 		return stability{Known: true, By: facts.Cite(diagnose.PathOfGroup(g.ID, "history"), "no member joined or left in the last "+say.Ago(f.At().Sub(from)), g.History.Reading)}
 	case len(s.listings) > 0 && !s.listings[0].from.After(from):
