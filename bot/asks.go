@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/intent"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -46,6 +47,8 @@ type ask struct {
 	// Near are the names to choose from, where nothing has the one that was asked about.
 	Near  []string      `json:"near,omitempty"`
 	Since time.Duration `json:"since,omitempty"`
+	// Started is that of [verdictEvent].
+	Started time.Time `json:"started,omitzero"`
 	// Intent and Logged are those of [typed].
 	Intent *intent.Intent      `json:"intent,omitempty"`
 	Logged *diagnose.Diagnosis `json:"logged,omitempty"`
@@ -148,7 +151,7 @@ func (b *batch) answerAsks(v verdictEvent) {
 	sort.Strings(ids)
 	for _, id := range ids {
 		a := *b.s.asking[id]
-		a.Done, a.Diagnosis, a.Trouble, a.Near = true, v.Diagnosis, v.Trouble, v.Near
+		a.Done, a.Diagnosis, a.Trouble, a.Near, a.Started = true, v.Diagnosis, v.Trouble, v.Near, v.Started
 		delete(b.s.asking, id)
 		b.asks[id] = &a
 		b.cancelProgressNote(a)
@@ -186,6 +189,9 @@ func (b *batch) answerMessage(a ask) playbooks.Message {
 	}
 	if a.Intent != nil {
 		m = a.Intent.Frame(m, b.s.deps.Playbooks)
+		if a.Intent.Restart && a.Diagnosis != nil {
+			m.Summary = slices.Concat(playbooks.T(a.Intent.DescribeRestart(a.Started, a.Created)+" "), m.Summary)
+		}
 	}
 	m = a.addChoices(m)
 	linked := a.Diagnosis != nil && len(v.OpenIncidents) > 0
@@ -193,6 +199,20 @@ func (b *batch) answerMessage(a ask) playbooks.Message {
 		m.Footer = append(m.Footer, line)
 	}
 	return m
+}
+
+// findBrokerStart is zero unless the target is a broker whose current metrics tell its start.
+func findBrokerStart(e diagnose.Evidence, l diagnose.Limits) time.Time {
+	const stale = 5 * time.Minute
+	if e.Target.Broker == nil {
+		return time.Time{}
+	}
+	e = e.Sorted()
+	b := facts.New(&e, l).Broker(*e.Target.Broker)
+	if b == nil || b.Start.IsZero() || b.Estimated || e.At.Sub(b.Scrapes.Last()) > stale {
+		return time.Time{}
+	}
+	return b.Start
 }
 
 // secondOpinion tells the one of log and cluster that doesn't have the headline.

@@ -54,7 +54,7 @@ func (b *batch) command(ctx context.Context, c typed) {
 func (b *batch) obey(ctx context.Context, c typed, q slack.Query) string {
 	switch in := c.Intent; {
 	case q.Verb == slack.VerbHelp:
-		b.reply(c.Command, helpMessage())
+		b.reply(c.Command, helpMessage(c.ResponseURL != ""))
 	case q.Verb == slack.VerbList:
 		b.reply(c.Command, b.listMessage(c.ChannelID))
 	case q.Verb == slack.VerbStatus:
@@ -95,7 +95,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) 
 		a.Target, _ = here.Target()
 	}
 	a.Key = strings.Join([]string{c.UserID, c.ChannelID, c.ThreadTS, cluster, targetName(a.Target), q.Since.String()}, "|")
-	if in := a.Intent; in != nil && (in.Pasted || in.Term != "" || in.Unknown != "") { // their answers differ for one target
+	if in := a.Intent; in != nil && (in.Pasted || in.Restart || in.Term != "" || in.Unknown != "") { // their answers differ for one target
 		a.Key += "|" + c.ID
 	}
 	if old, ok := b.recent(ctx, a.Key); ok {
@@ -226,14 +226,15 @@ func (c Config) spokenOf(cluster, channel string) bool {
 	return i < 0 || len(c.Clusters[i].Channels) == 0 || slices.Contains(c.Clusters[i].Channels, channel)
 }
 
-func helpMessage() playbooks.Message {
+// helpMessage is private for the slash command, and not for a mention.
+func helpMessage(private bool) playbooks.Message {
 	lines := [][2]string{
 		{"/kafka-diagnose", "what is wrong in the cluster"},
 		{"/kafka-diagnose why is orders lagging?", "a group, a topic or a broker, by its name or a part of it"},
 		{"/kafka-diagnose topic payments", "who reads this topic, and how each is doing"},
 		{"/kafka-diagnose broker 3", "what is wrong with this broker; its host name works too"},
 		{"… in staging since 2am", "with any of these: another cluster, a longer window"},
-		{"/kafka-diagnose UNKNOWN_MEMBER_ID", "what an error or a setting means; or paste a log line"},
+		{"/kafka-diagnose UNKNOWN_MEMBER_ID", "what an error or a common setting means; or paste a log line"},
 		{"/kafka-diagnose list", "what is wrong now"},
 		{"/kafka-diagnose history orders", "what was wrong before, and how it ended"},
 		{"/kafka-diagnose playbook cache-thrash", "what to do about a cause"},
@@ -244,7 +245,11 @@ func helpMessage() playbooks.Message {
 	for _, l := range lines {
 		d.Lines = append(d.Lines, playbooks.Rich{{Text: l[0], Style: playbooks.Code}, {Text: " — " + l[1]}})
 	}
-	const sentence = "Ask in your own words. I look at Kafka and its metrics, and say what is wrong and what to do next. Only you see the answer until you share it."
+	seenBy := "I answer a mention in its thread, for all to see."
+	if private {
+		seenBy = "Only you see the answer until you share it."
+	}
+	sentence := "Ask in your own words. I look at Kafka and its metrics, and say what is wrong and what to do next. " + seenBy
 	return playbooks.Message{
 		Text: "What I can do: diagnose a group, a broker or a topic; list, playbook, status.", Title: playbooks.Rich{{Text: "What I can do", Style: playbooks.Bold}},
 		Summary: playbooks.T(sentence), Details: []playbooks.Detail{d},

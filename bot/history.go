@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -17,25 +18,23 @@ import (
 // historyMost bounds the answer: somebody reads it on a phone.
 const historyMost = 10
 
-// history is listHistory without a word on how it was understood.
-func (b *batch) history(ctx context.Context, c slack.Command, q slack.Query) string {
-	return b.listHistory(ctx, typed{Command: c}, q)
-}
-
 // listHistory lists the incidents that something has had, newest first. In an incident's
-// thread that is what the incident is about.
+// thread that is what the incident is about, and the incident itself is left out.
 func (b *batch) listHistory(ctx context.Context, asked typed, q slack.Query) string {
 	c := asked.Command
 	t := diagnose.Target{Cluster: q.Cluster, Group: q.Group, Topic: q.Topic, Broker: broker32(q.Broker)}
-	if here, ok := b.threadOf(ctx, c, q); ok {
+	here, inThread := b.threadOf(ctx, c, q)
+	noun := "incident"
+	if inThread {
 		t, _ = here.Target()
+		noun = "other incident"
 	}
 	cluster, problem := b.s.clusterFor(t.Cluster, c.ChannelID)
 	if problem != "" {
 		b.reply(c, sentence(problem))
 		return "cluster"
 	}
-	ask := past.Query{Cluster: cluster, Subject: subjectOf(t), Most: historyMost}
+	ask := past.Query{Cluster: cluster, Subject: subjectOf(t), Most: historyMost + 1}
 	if q.Since > 0 {
 		ask.Since = b.now.Add(-q.Since)
 	}
@@ -52,14 +51,20 @@ func (b *batch) listHistory(ctx context.Context, asked typed, q slack.Query) str
 	if err != nil {
 		b.s.deps.Log.Error("what groups did could not be read", "command_id", c.ID, "error", err)
 	}
+	if inThread {
+		found = slices.DeleteFunc(found, func(x past.Summary) bool { return x.ID == here.ID })
+		// An alert fires a while after what it is about.
+		episodes = slices.DeleteFunc(episodes, func(x ledger.Episode) bool { return x.To.After(here.Since.Add(-diagnose.MinWindow)) })
+	}
+	found = found[:min(len(found), historyMost)]
 	name := aloud(t)
 	if len(found)+len(episodes) == 0 {
-		m := sentence(fmt.Sprintf("I know of no incident about %s. I keep them for %s.", name, say.Ago(b.s.cfg.Retention)))
+		m := sentence(fmt.Sprintf("I know of no %s about %s. I keep them for %s.", noun, name, say.Ago(b.s.cfg.Retention)))
 		m.Subject = asked.understood()
 		b.reply(c, m)
 		return "ok"
 	}
-	title := say.Upper(name) + ": " + playbooks.Count(len(found), "incident")
+	title := say.Upper(name) + ": " + playbooks.Count(len(found), noun)
 	if len(found) == historyMost {
 		title = fmt.Sprintf("%s: the last %d incidents", say.Upper(name), historyMost)
 	}

@@ -71,6 +71,8 @@ type verdictEvent struct {
 	Others    []incident.Standing `json:"others,omitempty"`
 	// Near are the names that a question may have meant, where there is none such.
 	Near []string `json:"near,omitempty"`
+	// Started is when the broker that a question is about last started.
+	Started time.Time `json:"started,omitzero"`
 }
 
 type askedEvent struct {
@@ -181,6 +183,9 @@ func (s *Server) diagnose(ctx context.Context, j lookJob) {
 		s.note(d)
 		if evidence.Mistyped() {
 			v.Near = evidence.Near
+		}
+		if j.Purpose == purposeCommand {
+			v.Started = findBrokerStart(evidence, s.deps.Limits)
 		}
 	}
 	s.looked(j, start, d, err)

@@ -31,10 +31,10 @@ func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State
 		b.reply(c, m)
 	}
 	if has(question.Before) {
-		b.history(ctx, c, slack.Query{})
+		b.listHistory(ctx, typed{Command: c}, slack.Query{})
 	}
 	if has(question.LookAgain) || has(question.Did) {
-		b.question(ctx, c, slack.Query{})
+		b.startDiagnosis(ctx, typed{Command: c}, slack.Query{})
 	}
 	return asked[0].Kind
 }

@@ -123,7 +123,7 @@ func TestAConversationInAThread(t *testing.T) {
 			{"can i go back to slep", []string{"No, this needs somebody now.", "Next: "}},
 			{"are we losing data, and should I add pods?", []string{"Data loss: I see no sign of loss", "Adding consumers: No. Don't add consumers."}},
 			{"thanks :pray:", nil},
-			{"has this happened before?", []string{"1 incident"}},
+			{"has this happened before?", []string{"I know of no other incident"}},
 			{"restarted it", []string{"I'm checking again.", "Act now"}},
 		} {
 			got := thread.ask(c.text)

@@ -178,7 +178,7 @@ func (c typed) followsUp(here incident.State) bool {
 		return q.Verb == slack.VerbStatus || q.Verb == slack.VerbHelp
 	case in == nil:
 		return true
-	case in.Pasted || in.Verb == intent.Playbook && strings.Contains(strings.ToLower(c.Text), "book"):
+	case in.Pasted || in.Restart || in.Verb == intent.Playbook && strings.Contains(strings.ToLower(c.Text), "book"):
 		return false
 	}
 	isOwn := func(t diagnose.Target) bool {

@@ -79,6 +79,10 @@ func TestOwnWordsAreAnswered(t *testing.T) {
 			{"max.poll.records", "⚪ max.poll.records", "consumer (default 500)"},
 			{"WARN [Consumer clientId=c1, groupId=billing] consumer poll timeout has expired.", "", "Group billing now:\nNo problem found."},
 			{"ERROR [main] java.io.IOException: No space left on device", "🔴", "Understood as log lines"},
+			{"did broker #1 bounce overnight?", "", "I can't tell whether broker 1 restarted"},
+			{"min.insync.replicas", "⚪ min.insync.replicas", "rejects writes with acks=all"},
+			{"fetch.min.bytes", "⚪ fetch.min.bytes", "I don't know what it does"},
+			{"help", "What I can do", "Only you see"},
 			{"billing history", "", "Understood as group billing"},
 			{"runbook for cache thrash", "Fetch session cache thrashing", ""},
 			{"orders in kafka-hr", "", "answered in its own channel only"},
@@ -157,4 +161,27 @@ func TestAnotherSubjectInAThread(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestHelpByMentionIsNotCalledPrivate(t *testing.T) {
+	in(t, func(t *testing.T) {
+		r := newNamingRig(t)
+		defer r.stop()
+		if got := r.ask("c1", "1.5", "help"); !strings.Contains(got, "for all to see") || strings.Contains(got, "Only you") {
+			t.Error(got)
+		}
+	})
+}
+
+func TestFindBrokerStart(t *testing.T) {
+	now := time.Unix(1_800_000_000, 0)
+	started := now.Add(-3 * time.Hour)
+	for scraped, want := range map[time.Duration]time.Time{time.Minute: started, time.Hour: {}} {
+		e := diagnose.Evidence{At: now, Target: diagnose.Target{Broker: new(int32(1))}, Brokers: []diagnose.Broker{{ID: 1, Signals: map[diagnose.Signal]diagnose.Metric{
+			diagnose.SignalProcessStart: {Reading: diagnose.Reading{Status: diagnose.StatusOK}, Series: []diagnose.Series{{Samples: []diagnose.Sample{{T: now.Add(-scraped), V: float64(started.Unix())}}}}},
+		}}}}
+		if got := findBrokerStart(e, diagnose.DefaultLimits()); !got.Equal(want) {
+			t.Errorf("scraped %s ago: %s, want %s", scraped, got, want)
+		}
+	}
 }

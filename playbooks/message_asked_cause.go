@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/kafkakeys"
 	"github.com/kafka-oncall/kafka-oncall/internal/question"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
@@ -187,8 +188,9 @@ var settingFacts = map[string]string{
 }
 
 func (a asking) answerValue() reply {
+	meaning := cmp.Or(kafkakeys.Meaning(a.Remedy.Setting), "I don't know what it does.")
 	if v, ok := factsOf(*a.v.Diagnosis)[settingFacts[a.Remedy.Setting]]; ok {
-		return saying(a.Remedy.Setting, "was", v.human(false), "when I read it at", say.Clock(a.v.Diagnosis.At)+".")
+		return saying(a.Remedy.Setting, "was", v.human(false), "when I read it at", say.Clock(a.v.Diagnosis.At)+".", meaning)
 	}
-	return saying("I don't know the value of", a.Remedy.Setting, "here.")
+	return saying(a.Remedy.Setting+":", meaning, "I can't see its value here.")
 }

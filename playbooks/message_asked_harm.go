@@ -168,18 +168,17 @@ func (a asking) answerElse() reply {
 		r = a.answerWithoutDiagnosis()
 	case a.f.Family == diagnose.FamilyBasics && subjects.Parse(a.subject()).Kind != subjects.Group:
 		r = saying("I don't know which clients it hits.", a.v.Impact, "/kafka-diagnose checks all groups.")
+	case len(a.Others) > 0 || a.v.Diagnosis.Blast.OtherGroups != "":
+		r = saying("I don't know whether it hits others: I have only diagnosed", a.subject()+"; /kafka-diagnose checks all groups.")
 	}
 	if a.v.Diagnosis != nil {
-		r.more.line("Same coordinator:", markTerms(Clean(a.v.Diagnosis.Blast.OtherGroups, maxLine)))
+		r.more.line("Its coordinator's groups, this one included:", markTerms(Clean(a.v.Diagnosis.Blast.OtherGroups, maxLine)))
 	}
 	var open []Rich
 	for _, subject := range slices.Sorted(maps.Keys(a.Others)) {
 		if line := linkIncident(a.Others[subject]); !slices.ContainsFunc(open, func(x Rich) bool { return x.String() == line.String() }) {
 			open = append(open, line)
 		}
-	}
-	if len(open) > 0 && len(reached) == 0 {
-		r.lead = T("I saw this cause reach nobody else, but the cluster has " + Count(len(open), "other open incident") + ".")
 	}
 	return r.and("Other open incidents", more(open, maxAnswered, len(open)))
 }

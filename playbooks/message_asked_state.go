@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/question"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -167,7 +168,11 @@ func (a asking) answerFixed() reply {
 	case !a.f.Class.Decides() && !c.Ailed:
 		return saying("I don't know: the alert still fires, and I haven't found its cause.")
 	}
-	return saying(a.confirm(false, "it isn't over"+a.describeLastCheck()+"."), cmp.Or(a.describeLag(), a.headline()))
+	state := "it isn't over"
+	if a.Form == question.Inverse {
+		state = "it is still going on"
+	}
+	return saying(a.confirm(false, state+a.describeLastCheck()+"."), cmp.Or(a.describeLag(), a.headline()))
 }
 
 func (a asking) describeLastCheck() string {

@@ -156,7 +156,7 @@ func (a asking) answerShould() reply {
 	case warned:
 		r = reply{lead: joinSentences(T(describeRefusal(warning, advised)), describeDont(warning)), withNext: true}
 	case advised && a.step() != nil:
-		r = reply{lead: slices.Concat(T(fmt.Sprintf("Not yet. It is step %d, after the one below: ", step.View.Number)), closed(step.View.do())), withNext: true}
+		r = reply{lead: slices.Concat(T(fmt.Sprintf("Try the step below first. What you ask is step %d: “", step.View.Number)), step.View.do(), T("”.")), withNext: true}
 	case isNext && a.step() != nil && (asked.Setting == "" || !slices.ContainsFunc(step.does, asked.Opposes)):
 		r = saying("Only in this way:").andNext()
 	default:
@@ -164,8 +164,8 @@ func (a asking) answerShould() reply {
 	}
 	if step.ID != "" && step.ID != steps[0].ID && a.step() != nil {
 		text := step.View.Text
-		if warned || !advised {
-			text = joinSentences(closed(step.View.do()), text)
+		if warned || !advised { // its text explains a command that isn't shown
+			text = closed(step.View.do())
 		}
 		r.more.line(fmt.Sprintf("Later, at step %d:", step.View.Number), text)
 		if step.View.Command != "" && advised && !warned {

@@ -95,6 +95,10 @@ func TestAnswers(t *testing.T) {
 	const stuck, down, burst = "stuck-partition/live-poison", "broker-down/no-leader", "restart-burst/during"
 	for _, c := range []struct{ name, phase, text, want, not string }{
 		{stuck, "ailing", "is it urgent?", "Yes, this needs somebody now", ""},
+		{stuck, "ailing", "still broken?", "Yes, it is still going on", "isn't over"},
+		{stuck, "ailing", "anything different before it broke?", "what changed", "Yes"},
+		{stuck, "ailing", "reset to latest?", "No. Don't use", "dry run"},
+		{stuck, "ailing", "what does max.poll.records do", "one poll returns", "Next"},
 		{stuck, "ailing", "should I scale up?", "No. Don't add consumers", ""},
 		{stuck, "ailing", "can I skip it?", "--dry-run", "Yes"},
 		{stuck, "ailing", "reset to latest?", "No. Don't use", "--dry-run"},
@@ -119,6 +123,14 @@ func TestAnswers(t *testing.T) {
 		if !strings.Contains(got, c.want) || c.not != "" && strings.Contains(got, c.not) {
 			t.Errorf("%s, %s: %q is answered with\n%s\nwant %q and not %q", c.name, c.phase, c.text, got, c.want, c.not)
 		}
+	}
+}
+
+func TestNobodyElseIsNotFollowedByOthers(t *testing.T) {
+	d := corpus(t)["stuck-partition/live-poison"]
+	d.Blast.OtherGroups = "2 groups on broker 3 kept their members, 1 lost some"
+	if got := show(askAbout(viewIn(defaultSet(t), d, "ailing"), "who else?")); strings.Contains(got, "nobody else") || !strings.Contains(got, "this one included") {
+		t.Error(got)
 	}
 }
 

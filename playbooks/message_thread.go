@@ -96,7 +96,7 @@ func asked(d diagnose.Diagnosis, footer []Rich) []Rich {
 		line.r = append(line.r, Span{Text: "as of "}, Span{Text: d.At.UTC().Format(dated), Time: d.At})
 	}
 	if !d.HistoryFrom.IsZero() {
-		line.text("covers the last " + say.Span(d.At.Sub(d.HistoryFrom).Round(time.Second)))
+		line.text("covers the last " + say.WholeSpan(d.At.Sub(d.HistoryFrom).Round(time.Second)))
 	}
 	if f := d.Primary(); d.NextLookSeconds > 0 && (f.Confidence == diagnose.Provisional || !f.Class.Decides()) {
 		line.moment("ask again at ", d.At.Add(time.Duration(d.NextLookSeconds)*time.Second))

@@ -32,7 +32,7 @@ func (in Intent) Window() time.Duration {
 	if in.Since == 0 {
 		return 0
 	}
-	return min(max(in.Since, diagnose.MinWindow), diagnose.MaxWindow)
+	return min(max(in.Since+time.Minute-1, diagnose.MinWindow), diagnose.MaxWindow).Truncate(time.Minute)
 }
 
 // Understood says how the words were read.
@@ -53,14 +53,29 @@ func (in Intent) Understood() string {
 		what += " (you typed " + quote(in.Typed) + ")"
 	}
 	if in.Since > 0 && in.Verb == History {
-		what += ", last " + say.Span(in.Since)
+		what += ", last " + say.WholeSpan(in.Since)
 	} else if in.Since > 0 {
-		what += ", last " + say.Span(in.Window())
+		what += ", last " + say.WholeSpan(in.Window())
 		if in.Since > diagnose.MaxWindow {
 			what += " (I can't look further back)"
 		}
 	}
 	return strings.Join(append([]string{"Understood as " + what + "."}, in.Notes...), " ")
+}
+
+// DescribeRestart answers whether the broker restarted. started is zero where its start is unknown.
+func (in Intent) DescribeRestart(started, now time.Time) string {
+	broker, age := Label(in.Fits[0]), max(0, now.Sub(started))
+	last := "last started " + say.Ago(age) + " ago."
+	switch {
+	case started.IsZero():
+		return "I can't tell whether " + broker + " restarted: I have no current metric of its start time."
+	case in.Since == 0:
+		return say.Upper(broker) + " " + last
+	case age <= in.Since:
+		return say.Upper(broker) + " restarted in that span: it " + last
+	}
+	return say.Upper(broker) + " didn't restart in that span: it " + last
 }
 
 // NotFound says that a name fits nothing.

@@ -89,7 +89,7 @@ func describeError(term string) string {
 	return strings.Join(said, " ")
 }
 
-// describeSetting says whose setting it is, with the defaults.
+// describeSetting says what a setting does and whose it is, with the defaults.
 func describeSetting(key string) string {
 	var roles []string
 	for line := range strings.Lines(kafkakeys.TSV) {
@@ -101,5 +101,5 @@ func describeSetting(key string) string {
 			roles = append(roles, role)
 		}
 	}
-	return "A setting of " + say.List(roles) + "."
+	return cmp.Or(kafkakeys.Meaning(key), "I don't know what it does; see Kafka's documentation.") + " A setting of " + say.List(roles) + "."
 }

@@ -68,6 +68,8 @@ type Intent struct {
 	Class diagnose.Class `json:"class,omitempty"`
 	// Pasted says that the text is log lines.
 	Pasted bool `json:"pasted,omitempty"`
+	// Restart says that it asks whether a broker restarted.
+	Restart bool `json:"restart,omitempty"`
 	// Notes are sentences on what was assumed.
 	Notes []string `json:"notes,omitempty"`
 }
@@ -106,6 +108,7 @@ func Read(text string, k Known) Intent {
 	r.takeNames()
 	r.settle()
 	r.Verb = r.findVerb()
+	r.Restart = len(r.Fits) == 1 && r.Fits[0].Broker != nil && asksRestart.MatchString(r.said()) && !weighsRestart.MatchString(r.said())
 	return r.Intent
 }
 
@@ -128,6 +131,10 @@ var (
 	asksList   = regexp.MustCompile(`^(list|ls|open)( all)?$|\bincidents?\b|\b(whats|what is|anything) (still |currently )?(open|firing)\b|\b(open|active|firing|current|list|any) alerts\b`)
 	asksStatus = regexp.MustCompile(`^(status|ping|version|uptime)$|\b(your|bot) (own )?(status|health)\b|\b(you|u|bot) (still )?(up|alive|there|ok|awake|working|running|connected)$`)
 	thanks     = regexp.MustCompile(`^((ok|okay|great|cool|nice|many) )*(thanks?|thx|ty|cheers)( you| a lot| bot| mate)*$`)
+
+	asksRestart = regexp.MustCompile(`\b(did|has|was|when|any)\b.*\b(restart|bounc|reboot|recycl|crash|start|go down)|\b(restarted|bounced|rebooted|uptime)\b`)
+	// weighsRestart is about a restart that somebody has made or plans.
+	weighsRestart = regexp.MustCompile(`^(i|we|ive|weve|restarted|bounced|rebooted)\b|\b(should|safe|help|fix|work|because|cause)`)
 )
 
 func (r *reader) findVerb() Verb {

@@ -88,11 +88,48 @@ func TestUnderstood(t *testing.T) {
 		"kafka-1":                   "Understood as broker 2 (you typed “kafka-1”).",
 		"orders-3":                  "Understood as topic orders (you typed “orders-3”). Partition 3 is judged with the whole topic.",
 		"anything wrong since 2am?": "Understood as the whole cluster kafka-prod, last 70 min. I read the time as 02:00 UTC.",
+		"p4 of user-events":         "Understood as topic user-events. The topic has 3 partitions.",
+		"p4 of payments":            "Understood as topic payments. Partition 4 is judged with the whole topic.",
+		"billing since 00:45":       "Understood as group billing, last 2 h 25 min. I read the time as 00:45 UTC.",
+		"billing before 2am":        "Understood as group billing, last 2 h 10 min. I read the time as 02:00 UTC. I begin an hour before that.",
 		"billing last week":         "Understood as group billing, last 24 h (I can't look further back).",
 		"billing since the deploy":  "Understood as group billing. I can't tell since when; say “since 2h” or “since 02:15”.",
 	} {
 		if got := Read(typed, Known{Clusters: []Cluster{prod}, Now: night}).Understood(); got != want {
 			t.Errorf("%q: %s", typed, got)
+		}
+	}
+}
+
+func TestASpanCoversItsStart(t *testing.T) {
+	evening := time.Date(2026, 3, 4, 19, 0, 0, 0, time.UTC)
+	for typed, hours := range map[string]float64{
+		"between 8 and 9am": 11, "from 2 to 3": 5, "8-9am": 11, "8–9 am": 11, "08:00-09:30": 11, "from 2:30 to 3pm": 4.5, "between 11 and 1pm": 8,
+		"between 11 and 1am": 20, "between 8 and 9 am CET": 12, "yesterday from 5 to 6pm": 26, "from 8am until now": 11, "between 8am and noon": 11,
+		"between 3 and 2 hours ago": 3, "from 2 hours ago to 30 min ago": 2, "last 2-3 hours": 3, "last 1h 30m": 1.5, "last night": 25, "overnight": 25,
+		"yesterday": 43, "went from 3 to 2": 0,
+	} {
+		in := Read("billing "+typed, Known{Clusters: []Cluster{prod}, Now: evening})
+		if in.Since.Hours() != hours || in.Unknown != "" || in.Fits[0].Group != "billing" {
+			t.Errorf("%q: %+v, want %v h", typed, in, hours)
+		}
+	}
+}
+
+func TestWhetherABrokerRestarted(t *testing.T) {
+	for typed, want := range map[string]string{
+		"did broker #1 bounce overnight?":       "Broker 1 restarted in that span: it last started 3 hours ago.",
+		"has broker 1 restarted in the last 2h": "Broker 1 didn't restart in that span: it last started 3 hours ago.",
+		"when did b1 reboot":                    "Broker 1 last started 3 hours ago.",
+		"should I restart broker 1":             "",
+		"did billing restart":                   "",
+	} {
+		in, got := Read(typed, Known{Clusters: []Cluster{prod}, Now: night}), ""
+		if in.Restart {
+			got = in.DescribeRestart(night.Add(-3*time.Hour), night)
+		}
+		if got != want {
+			t.Errorf("%q: %q", typed, got)
 		}
 	}
 }

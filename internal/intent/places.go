@@ -168,7 +168,7 @@ func (r *reader) findHosts(typed string) (fits []diagnose.Target) {
 var (
 	partitionName = regexp.MustCompile(`^(.+)-(\d{1,6})$`)
 	// partitionNumber finds "partition 3" and "p3" among the words that are left.
-	partitionNumber = regexp.MustCompile(`\b(?:partition |part |p ?)(\d{1,6})\b`)
+	partitionNumber = regexp.MustCompile(`\b(?:partition|part|p)[ _-]?(\d{1,6})\b`)
 )
 
 // takePartition takes orders-3 as the topic orders.

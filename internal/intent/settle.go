@@ -122,7 +122,7 @@ func (r *reader) findUnknown() int {
 		last := w.parts[len(w.parts)-1]
 		padded := len(w.parts) > 1 && (slices.Contains(applicationWords, last) || r.keywordBefore(i) != "" && !hasCue(last, slices.Concat(groupCues, storageCues)))
 		switch mentioned := slices.ContainsFunc(r.mentions, func(m mention) bool { return m.at == i }); {
-		case w.role != free || mentioned:
+		case w.role != free || mentioned, len(r.mentions) > 0 && partitionNumber.FindString(w.low) == w.low:
 		case w.quoted, hasCue(w.low, likelyNames) && r.couldBeName(i) && hasCue(r.at(i+1).low, slices.Concat(groupCues, applicationWords)):
 			found = append(found, i)
 		case isCommon(w.low), english && !padded, unicode.IsDigit(rune(w.flat[0])) && r.keywordBefore(i) == "":

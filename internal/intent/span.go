@@ -11,8 +11,8 @@ import (
 
 const (
 	day = 24 * time.Hour
-	// maxSpanWords is the length of "for the last quarter of an hour".
-	maxSpanWords = 7
+	// maxSpanWords is the length of "last night between 11 pm and 1 am UTC".
+	maxSpanWords = 9
 	// leadUp is looked at before a moment at which something happened.
 	leadUp = 5 * time.Minute
 )
@@ -21,6 +21,13 @@ var (
 	spanLead = regexp.MustCompile(`^(?:(?:since|for|in|over|during|within|from|at|around|about|like|roughly|after|the|last|past|previous|window) )*`)
 	amount   = regexp.MustCompile(`^(?:(.*?) ?)??(s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?|w|weeks?|months?)( and a half)?(?: ago| back)?$`)
 	clock    = regexp.MustCompile(`^(yesterday |\d{4} \d\d \d\d[ t])?(?:at )?(\d{1,2})(?:[:.h](\d\d)(?::\d\d)?)? ?(am|pm|a\.m|p\.m|oclock)? ?([a-z]{1,4})?( yesterday| last night| today| this morning| tonight)?$`)
+	// clockRange and amountRange have lost their hyphens: "8-9am" is "8 9am".
+	clockRange = regexp.MustCompile(`^(?:(yesterday|last night|today|this morning) )?(between |from |since )?(\d{1,2})([:.h]\d\d)? ?([ap]\.?m)?` +
+		` (?:(?:and|to|until|till|til|through) )?(\d{1,2})([:.h]\d\d)? ?([ap]\.?m|oclock)?( [a-z]{3,4})?( yesterday| last night| today| this morning| tonight)?$`)
+	amountRange = regexp.MustCompile(`^(?:between )?(\d+)( ?[a-z]+)?(?: ago)? (?:(?:and|to|or|until) )?(\d+)( ?[a-z]+)(?: ago)?$`)
+	rangeWord   = regexp.MustCompile(`\b(and|to|or|until)\b`)
+	// countCues begin the words after which "from 2 to 3" is no time.
+	countCues = strings.Fields("partition broker member consumer replica pod scal went drop fell grew rais")
 
 	units   = map[string]time.Duration{"s": time.Second, "m": time.Minute, "h": time.Hour, "d": day, "w": 7 * day, "month": 30 * day}
 	amounts = map[string]float64{
@@ -50,7 +57,13 @@ func (r *reader) takeSpan() {
 			}
 			said := strings.NewReplacer("-", " ", "'", "", "’", "").Replace(strings.ToLower(typed))
 			lead := spanLead.FindString(said)
+			if start := findRangeStart(said, hasCue(r.at(i-1).low, countCues)); start != "" {
+				lead, said = "since ", "since "+start
+			}
 			if r.Since = cmp.Or(parseAmount(lead, said[len(lead):]), r.parseMoment(lead, said[len(lead):])); r.Since > 0 {
+				if slices.Contains([]string{"before", "until", "till"}, r.at(i-1).low) {
+					r.Since, r.Notes = r.Since+time.Hour, append(r.Notes, "I begin an hour before that.")
+				}
 				r.take(i, n, spanWord)
 				return
 			}
@@ -61,8 +74,39 @@ func (r *reader) takeSpan() {
 	}
 }
 
-// parseAmount reads "30m", "1h30m", "2 hrs", "half an hour", and "hour" after "last".
+// findRangeStart returns "8am" for "between 8 and 9am": a diagnosis runs from there until now.
+// It is empty for what is no range of time. counts says that bare numbers are none.
+func findRangeStart(said string, counts bool) string {
+	m := clockRange.FindStringSubmatch(said)
+	if m == nil {
+		return ""
+	}
+	lead, hour, minute, half, endHour, endMinute, endHalf, zone := m[2], m[3], m[4], m[5], m[6], m[7], m[8], m[9]
+	_, zoned := zones[strings.TrimSpace(zone)]
+	if bare := minute+half+endMinute+endHalf+zone == ""; bare && (lead == "" || counts) || zone != "" && !zoned {
+		return ""
+	}
+	from, _ := strconv.Atoi(hour)
+	to, _ := strconv.Atoi(endHour)
+	if half == "" && from <= 12 && strings.HasSuffix(endHalf, "m") {
+		if half = "pm"; strings.HasPrefix(endHalf, "a") != (from%12 > to%12) { // "11 to 1am" begins at 11pm
+			half = "am"
+		}
+	}
+	return strings.TrimSpace(hour + minute + half + zone + cmp.Or(m[10], " "+m[1]))
+}
+
+// parseAmount reads "30m", "1h30m", "2 hrs", "half an hour", "hour" after "last", and the longer of "2 to 3 hours".
 func parseAmount(lead, said string) time.Duration {
+	if m := amountRange.FindStringSubmatch(said); m != nil && (m[2] == "" && lead != "" || rangeWord.MatchString(said)) {
+		unit := m[2]
+		if unit == "" || rangeWord.MatchString(unit) {
+			unit = m[4]
+		}
+		if a, b := parseAmount("", m[1]+unit), parseAmount("", m[3]+m[4]); a > 0 && b > 0 {
+			return max(a, b)
+		}
+	}
 	if d, err := time.ParseDuration(strings.ReplaceAll(said, "h ", "h")); err == nil && !strings.HasSuffix(said, "ms") {
 		return d
 	}
@@ -95,7 +139,7 @@ func parseAmount(lead, said string) time.Duration {
 // parseMoment reads a time of day as the span since it last was.
 func (r *reader) parseMoment(lead, said string) time.Duration {
 	if said == "yesterday" {
-		return day
+		return day + time.Duration(r.Now.Hour()*60+r.Now.Minute())*time.Minute
 	}
 	hour, named := daytimes[said]
 	minute, zone, period := 0, r.Now.Location(), day
@@ -118,7 +162,7 @@ func (r *reader) parseMoment(lead, said string) time.Duration {
 			hour %= 12
 		case strings.HasPrefix(m[4], "p"):
 			hour = hour%12 + 12
-		case hour <= 12 && m[2][0] != '0' && m[3] == "":
+		case hour <= 12 && m[2][0] != '0' && m[3] == "" && !strings.Contains(said, "yesterday"):
 			period = day / 2 // "since 2" is the last two o'clock
 		}
 	}
@@ -126,7 +170,8 @@ func (r *reader) parseMoment(lead, said string) time.Duration {
 	from := time.Date(now.Year(), now.Month(), now.Day(), hour, minute, 0, 0, zone)
 	span := (now.Sub(from) + 2*day) % period
 	r.Notes = append(r.Notes, "I read the time as "+now.Add(-span).Format("15:04 MST")+".")
-	if strings.Contains(said, "yesterday") && now.Add(-span).Day() == now.Day() {
+	lastEvening := hour >= 12 && (said == "overnight" || strings.HasSuffix(lead+said, "last night"))
+	if (lastEvening || strings.Contains(said, "yesterday")) && now.Add(-span).Day() == now.Day() {
 		span += day
 	}
 	if date, err := time.ParseInLocation("2006 01 02", said[:min(len(said), len("2006 01 02"))], zone); err == nil {

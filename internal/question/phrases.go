@@ -61,6 +61,9 @@ var clearPhrases = []phrase{
 	{Risk, Open, compile("(safe|dangerous|risky) to (do|run|apply|change) (that|this|it)|(that|the) (step|change|command|fix) (safe|risky|dangerous|reversible)|is that (safe|risky|dangerous|reversible)|side.effects?|downsides?",
 		"(that|this|it) (cause|mean|need|require) ~ (downtime|outage)|(that|this) break anything|can (i|we|that) (be )?(undo|undone)")},
 	{Why, Open, compile("why ~ (keep|keeps) ~ \\S+|(whats|what is) the (actual|real|underlying) (problem|issue|cause)")},
+	{Changed, Open, compile("^((is|was|did) )?(there )?(anything|something) (\\S+ )?(different|unusual)( .*)?",
+		"(what|anything|something) ~ ((right|just) before|before (it|this) (broke|started|began)|led up to)( .*)?")},
+	{Unknown, Open, compile("((lose|losing|lost) )?(money|revenue)|costing|cost us")},
 	{Before, Open, compile("(happen|happened|seen|see|had|have|occurred|done) ~ (before|previously|earlier|last (week|night|month)|yesterday|a lot|often)|(first|last) time|how (often|many times)",
 		"recurring|known (issue|problem)|history|same as (last|yesterday)|(keep|keeps) happening|every (night|day|week)")},
 	{Recurs, Direct, compile("(will|would|could|can|might|gonna|going to|likely to) (THIS )?(just )?(happen again|recur|reoccur|repeat|break again|fire again|page me again)", "(will|could|might) (it|this) come back|(it|this) (gonna|going to) come back")},
@@ -142,7 +145,7 @@ var (
 	firstVague = []phrase{
 		{Meaning, Open, compile("mean|means|meaning|eli5|like im|(plain|simple) (english|words|terms)|dont (understand|get it)|(what is|whats|what are) (an? \\S+|\\S+_\\S+|isr|fetch sessions?|thrashing|rebalancing)|huh|confused")},
 		{Next, Open, compile("next|(what|and|so) now|now what|(what|whats|wtf) ~ (do|should|can) WE|what ~ to do|what do|how (do|can|should) WE|how to|plan|unstick|unblock|how ~ (fix|solve|resolve|mitigate|stop|recover)|(the|a|quick|quickest|any) (fix|solution|workaround)",
-			"command|where ~ (start|look|begin)|(first|which) step|recommend|recommendation|suggest|suggestions?|advice|advise|any ideas?|^help|help (me|us|please)|where ~ logs?|fix (it|this)|what would you|which logs?|what ~ (check|grep|look for|run)|what value|to what|how much")},
+			"command|where ~ (start|look|begin)|(first|which) step|recommend|recommendation|suggest|suggestions?|advice|advise|any ideas?|^help|help (me|us|please)|where ~ logs?|fix (it|this)|what would you|which logs?|what ~ (check|grep|look for|run)|what value|to what|how much$|(by|to) how much")},
 		{Why, Open, compile("why")},
 	}
 	lastVague = []phrase{
@@ -151,7 +154,8 @@ var (
 		{Else, Open, compile("else|HIT")},
 		{Impact, Open, compile("customers?|users?|outage|prod|production|sla|slo|risk|producers?")},
 		{Sleep, Direct, compile("wait|later|morning|noise|safe|expected|normal")},
-		{Sleep, Inverse, compile("bad|important|matter|real|tonight|something|anything|dangerous|trouble")},
+		{Sleep, Inverse, compile("bad|important|matter|real|tonight|dangerous|trouble")},
+		{Sleep, Open, compile("something|anything")},
 		{Fixed, Direct, compile("over|HEALTHY|working|stopped|back|running|cleared|flapping")},
 		{Fixed, Inverse, compile("still|down|broken")},
 		{Side, Open, compile("KAFKA|app|application|us|code")},
@@ -231,7 +235,7 @@ var (
 	changes = compile("change|changing|set|setting|tune|tuning|tweak|adjust|touch|enable|disable|turn|force|switch|use|try|should|do an?")
 	// proposesAny opens a proposal that no remedy fits.
 	proposesAny = compile("^(should|shall) WE|(would|will|does) \\S+ing ~ help|^(can|could) WE (just|try)|^(what if|how about) WE|^do WE (need|have) to")
-	asksWhat    = compile("(what is|whats|what are|how (big|many|long|high)|current|currently|set to$|value of)")
+	asksWhat    = compile("(what is|whats|what are|what does ~ (do|mean|control)|explain|how (big|many|long|high)|current|currently|set to$|value of)")
 	// asksOfPast begins a clause whose verbs are no proposals: "did somebody restart it?".
 	asksOfPast = compile("^(did|was|were|has|had|(why|when|who) (did|was|has|is|does|are)|who|(is|could) (it|this|that) (be )?(because|from|due|caused|related|the|a|an|just)|because|any recent)")
 	proposes   = compile("safe|ok|okay|good idea|bad idea|worth|should|fix|solution|option")

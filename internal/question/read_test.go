@@ -34,7 +34,7 @@ func describe(qs []Question) string {
 var asked = map[string]string{
 	"": "thanks | thx! | ok | on it | :thumbsup: | 👍 | ty bot | ok thanks, looking now | got it, will do | thanks for the help | cool cool | ack | I'm on it | :+1: | great, thank you so much | k | " +
 		"<!channel> thanks | ok im taking a look | good bot | nvm | thanks, that helps | thansk | cheers mate :pray: | okay makes sense | thanks, I'll take it from here | alright, looking into it",
-	"unknown": "what's the weather in Berlin | the nextgen whystle | <!channel> `rm -rf` | order me a pizza | tell me a joke",
+	"unknown": "what's the weather in Berlin | the nextgen whystle | <!channel> `rm -rf` | order me a pizza | tell me a joke | how much is this costing us | are we losing money",
 	"sleep": "can I go back to sleep? | can i sleep | may I sleep | can this wait till morning | is it urgent | do i need to get up for this | how bad is it | is this serious | should i be worried | " +
 		"can i ignore this | safe to ignore? | cna i go bakc to slep | do I need to wake anyone up | should i page the team | is this a real problem or just noise | false alarm? | going back to bed | " +
 		"do i need to do anything | can it wait | is it bad | urgnet? | can I deal with this tomorrow | should we escalate | is this a sev1 | its 3am can this wait | do i have to fix this now | " +
@@ -51,7 +51,7 @@ var asked = map[string]string{
 	"until":                           "eta? | how long until it catches up | will it fix itself | will it recover on its own | when will it be fixed | is it going to self heal | how long will this take | does it go away by itself",
 	"lag":                             "how big is the lag | how far behind are we | is it getting worse | lag? | is it catching up | is the lag going down | how many messages are waiting | any better? | whats the backlog now | is it getting better or worse | is orders still consuming",
 	"fixed":                           "is it fixed? | fixed? | is it over | are we good now | still happening? | is it still broken | did that work | did the restart help | all good? | has it recovered | is it back to normal | resolved yet | is it fixd | is the broker back | is the consumer alive | still firing? | are we ok | can I close this | is orders ok now",
-	"changed":                         "what changed? | did anything change | What's changed since 3? | what’s new | any recent changes | wat chnaged | did someone change the config",
+	"changed":                         "what changed? | anything different right before it broke? | was there something unusual today | what happened just before this | did anything change | What's changed since 3? | what’s new | any recent changes | wat chnaged | did someone change the config",
 	"happened":                        "what happened | timeline please | catch me up | what has been tried",
 	"before":                          "has this happened before | is this the first time | how often does this happen | seen this before? | is this a known issue | didn't we have this last week",
 	"recurs":                          "will it happen again | is it going to come back | could this recur",

@@ -121,6 +121,18 @@ func Span(d time.Duration) string {
 	}
 }
 
+// WholeSpan is Span with the hours and minutes that it drops: "2 h 25 min".
+func WholeSpan(d time.Duration) string {
+	words := Span(d)
+	if hours := int(d.Hours()) % 24; d >= 48*time.Hour && hours > 0 {
+		words += fmt.Sprintf(" %d h", hours)
+	}
+	if minutes := int(d.Minutes()) % 60; d >= 2*time.Hour && minutes > 0 {
+		words += fmt.Sprintf(" %d min", minutes)
+	}
+	return words
+}
+
 // Ago writes how long ago something was: "40 seconds", "9 minutes", "3 hours".
 func Ago(d time.Duration) string {
 	switch {
