@@ -53,8 +53,8 @@ func (b *batch) listHistory(ctx context.Context, asked typed, q slack.Query) str
 	}
 	if inThread {
 		found = slices.DeleteFunc(found, func(x past.Summary) bool { return x.ID == here.ID })
-		// An alert fires a while after what it is about.
-		episodes = slices.DeleteFunc(episodes, func(x ledger.Episode) bool { return x.To.After(here.Since.Add(-diagnose.MinWindow)) })
+		const alertDelay = 10 * time.Minute // an alert fires a while after what it is about
+		episodes = slices.DeleteFunc(episodes, func(x ledger.Episode) bool { return x.To.After(here.Since.Add(-alertDelay)) })
 	}
 	found = found[:min(len(found), historyMost)]
 	name := aloud(t)

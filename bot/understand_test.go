@@ -167,7 +167,9 @@ func TestHelpByMentionIsNotCalledPrivate(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newNamingRig(t)
 		defer r.stop()
-		if got := r.ask("c1", "1.5", "help"); !strings.Contains(got, "for all to see") || strings.Contains(got, "Only you") {
+		r.server.OnCommand(t.Context(), slack.Command{ID: "c1", ChannelID: "C-kafka", ThreadTS: "1.5", UserID: "U1", Text: "help"})
+		pass(2 * time.Second)
+		if got := inWords(r.slack.roots()[0].post.Message); !strings.Contains(got, "for all to see") || strings.Contains(got, "Only you") {
 			t.Error(got)
 		}
 	})

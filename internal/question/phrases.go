@@ -260,7 +260,7 @@ var (
 // slang is replaced before any phrase is matched.
 var slang = map[string]string{
 	"u": "you", "r": "are", "y": "why", "ur": "your", "rn": "now", "atm": "now", "pls": "please", "plz": "please", "b4": "before", "any1": "anyone",
-	"shud": "should", "shld": "should", "shd": "should", "wat": "what", "wut": "what", "wht": "what", "wats": "whats", "hw": "how", "cn": "can", "teh": "the",
+	"shud": "should", "shld": "should", "shd": "should", "wat": "what", "wut": "what", "wht": "what", "wats": "whats", "hw": "how", "cn": "can", "teh": "the", //nolint:misspell // it is a typo to correct
 	"msg": "message", "msgs": "messages", "smth": "something", "sth": "something", "tmrw": "tomorrow", "tmr": "tomorrow", "nxt": "next", "cmd": "command",
 	"n": "and", "2x": "twice", "b": "be", "bc": "because", "cuz": "because", "svc": "service", "wanna": "want to", "gotta": "have to", "abt": "about",
 }

@@ -78,7 +78,7 @@ func splitClauses(text string) []clause {
 	var words []string
 	for _, w := range append(token.FindAllString(text, -1), ".") {
 		w = cmp.Or(slang[w], w)
-		if !strings.Contains("?!.,;\n", w) && !slices.Contains(conjunction, w) {
+		if strings.Trim(w, "?!.,;\n") != "" && !slices.Contains(conjunction, w) {
 			words = append(words, w)
 			continue
 		}

@@ -36,12 +36,12 @@ var asked = map[string]string{
 		"<!channel> thanks | ok im taking a look | good bot | nvm | thanks, that helps | thansk | cheers mate :pray: | okay makes sense | thanks, I'll take it from here | alright, looking into it",
 	"unknown": "what's the weather in Berlin | the nextgen whystle | <!channel> `rm -rf` | order me a pizza | tell me a joke | how much is this costing us | are we losing money",
 	"sleep": "can I go back to sleep? | can i sleep | may I sleep | can this wait till morning | is it urgent | do i need to get up for this | how bad is it | is this serious | should i be worried | " +
-		"can i ignore this | safe to ignore? | cna i go bakc to slep | do I need to wake anyone up | should i page the team | is this a real problem or just noise | false alarm? | going back to bed | " +
+		"can i ignore this | safe to ignore? | cna i go bcak to slep | do I need to wake anyone up | should i page the team | is this a real problem or just noise | false alarm? | going back to bed | " +
 		"do i need to do anything | can it wait | is it bad | urgnet? | can I deal with this tomorrow | should we escalate | is this a sev1 | its 3am can this wait | do i have to fix this now | " +
 		"how screwed are we | is this worth waking up for | ok to leave it until 9? | does this need attention right now | anything I need to do tonight? | is this a big deal | do i care | how much time do i have | is there anything i need to do | do I need to tell anyone | is this normal?",
 	"lost": "is data lost? | are we losing messages | any data loss | did we lose anything | r we loosing data | dataloss? | is the data safe | are messages being dropped | no data lost right? | " +
 		"will we lose orders | did any records get skipped | are we dropping events | is anything lost | will those messages get processed eventually | are we going to hit retention | dat lsot? | how long until retention deletes them | are msgs gone | will the messages still be there",
-	"twice":                           "any duplicates? | will records be processed twice | dupes? | are we double processing | did customers get charged twice | is anything being reprocessed | duplicats? | could we have double charged anyone | will it send the same email again",
+	"twice":                           "any duplicates? | will records be processed twice | dupes? | are we double processing | did customers get charged twice | is anything being reprocessed | duplicatse? | could we have double charged anyone | will it send the same email again",
 	"lost, twice":                     "is data lost or doubled? | any loss or dupes | did we lose or duplicate anything | are messages lost/duplicated",
 	"lost, sleep":                     "is data lost? can I sleep? | is data lost can i sleep",
 	"since, else":                     "since when, and who else? | when did it start and is anyone else affected",
