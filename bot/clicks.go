@@ -138,7 +138,8 @@ func (b *batch) more(ctx context.Context, c pressed, st incident.State, open boo
 	m := playbooks.Full(v)
 	if !all {
 		m = playbooks.More(v)
-		m.Buttons = append(buttons, playbooks.Button{Action: playbooks.ActionMore, Label: "Show everything", Value: id + everything, Describe: "Show me all evidence, all steps and all that was ruled out"})
+		buttons = append(buttons, playbooks.Button{Action: playbooks.ActionMore, Label: "Show everything", Value: id + everything, Describe: "Show me all evidence, all steps and all that was ruled out"})
+		m.Buttons = buttons
 	}
 	b.answer(c.ID, outgoing{URL: c.ResponseURL, Message: m})
 	return "ok"

@@ -72,11 +72,6 @@ func (b *batch) obey(ctx context.Context, c typed, q slack.Query) string {
 	return "ok"
 }
 
-// question starts a diagnosis that needs no word on how it was understood.
-func (b *batch) question(ctx context.Context, c slack.Command, q slack.Query) string {
-	return b.startDiagnosis(ctx, typed{Command: c}, q)
-}
-
 // startDiagnosis has a subject looked into. A bare mention in an open thread waits for that incident's diagnosis.
 func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) string {
 	c := asked.Command

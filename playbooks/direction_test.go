@@ -107,7 +107,7 @@ func TestASessionIsRaisedOnlyWhereItOutlastsThePause(t *testing.T) {
 		"beyond the poll limit":      {[]diagnose.Fact{secs("longest_silence_seconds", 130), secs("rebalance_timeout_seconds", 120), txt("library", "java")}, ""},
 		"it may be dead, not paused": {[]diagnose.Fact{secs("away_seconds", 20)}, ""},
 	} {
-		facts := append(c.facts, secs("session_timeout_seconds", 45), secs("heartbeat_interval_seconds", 15))
+		facts := append([]diagnose.Fact{secs("session_timeout_seconds", 45), secs("heartbeat_interval_seconds", 15)}, c.facts...)
 		got := ""
 		for _, st := range defaultSet(t).Steps(diag(diagnose.SessionTimeout, diagnose.Likely, "group g", facts...)) {
 			got += advisedValue.FindString(st.Title)

@@ -59,6 +59,12 @@ const (
 	notInUse    = "the group is no longer in use. Nothing was fixed."
 )
 
+// mayMissMember says that the group is well, though its lost member was not seen to return.
+func (a asking) mayMissMember() bool {
+	_, away := a.f.Fact("away_seconds")
+	return away && (a.isOver() || a.stage == stageBetter) && !a.v.Course.Fix.wasMade()
+}
+
 func (a asking) answerSleep() reply {
 	urgent := a.findUrgentOther()
 	switch {
@@ -145,6 +151,8 @@ func (a asking) answerFixed() reply {
 		return reply{lead: joinSentences(T(a.confirm(true, "it is fixed.")), describeFix(c.Fix))}
 	case a.stage == stageRetired:
 		return saying("It has ended because", notInUse)
+	case a.stage == stageRecovered && a.mayMissMember():
+		return saying("Partly: the group has kept up since " + say.Clock(c.Recovered) + ", but I didn't see the lost consumer rejoin.").andNext()
 	case a.stage == stageRecovered:
 		return saying(a.confirm(true, "it is over: it has been healthy since "+say.Clock(c.Recovered)+"."), "I saw no fix, so it may come back.").andNext()
 	case a.stage == stageEnded && a.v.Phase == PhaseResolved:

@@ -76,7 +76,7 @@ func TestAnswersNeverContradictTheCard(t *testing.T) {
 			for fault, holds := range map[string]bool{
 				"red, and no need to get up":   urgency == diagnose.ActNow != says(question.Sleep, "No, this needs"),
 				"sleep without knowing":        says(question.Sleep, "Yes") && (unseen || phase == "better" || urgency == diagnose.UrgencyUnknown),
-				"over without a measurement":   says(question.Fixed, "Yes") != (phase == "over" || phase == "fixed"),
+				"over without a measurement":   (says(question.Fixed, "Yes") || says(question.Fixed, "Partly")) != (phase == "over" || phase == "fixed"),
 				"fixed without a fix":          says(question.Fixed, "Yes, it is fixed") != (phase == "fixed"),
 				"no loss, without a doubt":     says(question.Lost, "No,") || says(question.Twice, "No,"),
 				"no loss, and nothing is seen": unseen && says(question.Lost, "I see no sign"),
@@ -105,6 +105,8 @@ func TestAnswers(t *testing.T) {
 		{stuck, "ailing", "should I restart payouts?", "not payouts", "Next"},
 		{stuck, "over", "can I skip it?", "isn't needed now", "--dry-run"},
 		{stuck, "better", "should I restart it?", "I'm checking", "Yes"},
+		{"process-gone/near-88s", "over", "should I restart the consumer?", "didn't see it rejoin", "isn't needed"},
+		{"process-gone/near-88s", "over", "is it fixed?", "didn't see the lost consumer rejoin", "Yes"},
 		{stuck, "pending", "should I restart it?", "I don't know yet", ""},
 		{stuck, "common", "is payouts affected?", "Group payouts is affected", ""},
 		{stuck, "common", "who else?", "payouts and group refunds", ""},

@@ -172,6 +172,16 @@ func TestOutageOutlastsItsAlert(t *testing.T) {
 	}
 }
 
+func TestCrashLoopStaysTheCauseOfItsLosses(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.CrashLoop, diagnose.SignStalled)
+	w.step(delivery(w.alert("a")))
+	w.pass(3 * m)
+	w.set("a", diagnose.JoinSyncRace, diagnose.SignChurn) // offsets move again, and the losses are still in the window
+	w.pass(3 * m)
+	w.want(diagnose.CrashLoop, true, LineCall)
+}
+
 func TestWatcherIsHeardOnlyOfRealTrouble(t *testing.T) {
 	w := newWorld(t, KindLag)
 	w.set("a", diagnose.RollingDeploy, "")

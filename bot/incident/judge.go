@@ -136,6 +136,8 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 	was, f := m.s.Diagnosis.Primary(), d.Primary()
 	sameGroup := isOfGroup(was) && was.Subject == f.Subject
 	lostCause := was.Class.Decides() && !isSymptom(was.Class) && (f.Class == diagnose.Undecided || was.Class.Empties() && isSymptom(f.Class))
+	// Once offsets move again, a crash loop's losses are all that is left of it, and look like evictions.
+	lostCause = lostCause || was.Class == diagnose.CrashLoop && f.Family == diagnose.FamilyEvictionTrigger && f.Confidence != diagnose.Confirmed
 	if x.isLooping() && x.Course.Urgent && sameGroup { // the next eviction would make it urgent again, with a reply each time
 		d.Findings = slices.Clone(d.Findings)
 		d.Findings[0].Urgency = diagnose.ActNow

@@ -43,7 +43,10 @@ func (w *Watcher) Suspects() Suspicion {
 	out := Suspicion{Since: w.began, Cluster: w.suspectsCluster()}
 	for id, r := range w.groups {
 		late := r.health != nil && !r.health.Healthy() && len(r.health.Signs) > 0
-		if !late && !w.hasPaused(r) && now.Sub(r.upset) >= suspectFor || r.missed > 0 || r.last() == nil || r.wasBrief() || w.habits[id].hasEnded() || w.cfg.Groups.match(id).Ignore {
+		lostMember := now.Sub(r.upset) < suspectFor
+		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
+		ended := w.habits[id].evidence().Replaced || !lostMember && (r.wasBrief() || w.habits[id].hasEnded())
+		if !late && !w.hasPaused(r) && !lostMember || r.missed > 0 || r.last() == nil || ended || w.cfg.Groups.match(id).Ignore {
 			continue
 		}
 		s := Suspect{Group: id, Changed: latest(r.last().At, r.upset)}

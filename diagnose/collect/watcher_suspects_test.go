@@ -67,3 +67,21 @@ func TestEndedGroupsAndRestingJobsAreEmptyOnPurpose(t *testing.T) {
 		}
 	}
 }
+
+func TestAYoungGroupIsASuspectUntilItsLossIsJudged(t *testing.T) {
+	now := time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
+	emptied := func(ago time.Duration) *groupRing {
+		return &groupRing{
+			snaps: []ringSnapshot{{}}, born: now.Add(-ago - 4*time.Minute), read: now.Add(-ago), upset: now.Add(-ago), mostMembers: 1, memberless: 1,
+			health: &diagnose.Health{State: diagnose.HealthUnknown, Signs: []diagnose.Sign{{Kind: diagnose.SignUnread}}},
+		}
+	}
+	w := &Watcher{
+		groups: map[string]*groupRing{"just-now": emptied(time.Minute), "long-ago": emptied(time.Hour), "pod": emptied(time.Minute)},
+		habits: map[string]*habitLearner{"just-now": {Habit: ledger.Habit{Brief: true}}, "pod": {Habit: ledger.Habit{Replaced: true}}},
+	}
+	w.cfg.Now = func() time.Time { return now }
+	if got := w.Suspects().Groups; len(got) != 1 || got[0].Group != "just-now" {
+		t.Errorf("suspects: %+v", got)
+	}
+}

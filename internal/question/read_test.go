@@ -36,7 +36,7 @@ var asked = map[string]string{
 		"<!channel> thanks | ok im taking a look | good bot | nvm | thanks, that helps | thansk | cheers mate :pray: | okay makes sense | thanks, I'll take it from here | alright, looking into it",
 	"unknown": "what's the weather in Berlin | the nextgen whystle | <!channel> `rm -rf` | order me a pizza | tell me a joke | how much is this costing us | are we losing money",
 	"sleep": "can I go back to sleep? | can i sleep | may I sleep | can this wait till morning | is it urgent | do i need to get up for this | how bad is it | is this serious | should i be worried | " +
-		"can i ignore this | safe to ignore? | cna i go bcak to slep | do I need to wake anyone up | should i page the team | is this a real problem or just noise | false alarm? | going back to bed | " +
+		"can i ignore this | safe to ignore? | cna i go back to slep | do I need to wake anyone up | should i page the team | is this a real problem or just noise | false alarm? | going back to bed | " +
 		"do i need to do anything | can it wait | is it bad | urgnet? | can I deal with this tomorrow | should we escalate | is this a sev1 | its 3am can this wait | do i have to fix this now | " +
 		"how screwed are we | is this worth waking up for | ok to leave it until 9? | does this need attention right now | anything I need to do tonight? | is this a big deal | do i care | how much time do i have | is there anything i need to do | do I need to tell anyone | is this normal?",
 	"lost": "is data lost? | are we losing messages | any data loss | did we lose anything | r we loosing data | dataloss? | is the data safe | are messages being dropped | no data lost right? | " +

@@ -144,7 +144,7 @@ var clueTable = [...]clue{
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it dropped out {silence} after its last commit, which fits max.poll.interval.ms ({limit})", seen: func(l *loss) bool { return l.matchesPollLimit() && !l.sentNoLeave() && !l.blockedRebalance() },
+		says: "its time without a commit ({silence}) fits max.poll.interval.ms ({limit})", seen: func(l *loss) bool { return l.matchesPollLimit() && !l.sentNoLeave() && !l.blockedRebalance() },
 		fits: []diagnose.Class{diagnose.PollInterval}, doubts: noHeartbeats,
 	},
 	{

@@ -131,11 +131,11 @@ func TestCrashLoopTakesAllValuesFromOnePartition(t *testing.T) {
 			}
 			cited := fmt.Sprint(f.Citations)
 			for _, p := range tc.scope {
-				if !strings.Contains(cited, p.Name()+": offset") {
+				if !strings.Contains(cited, p.Name()+": committed offset") {
 					t.Errorf("%s is not cited: %s", p.Name(), cited)
 				}
 			}
-			if tc.aCrashes > 0 && !strings.Contains(cited, "one of 5, with a on host-a") {
+			if tc.aCrashes > 0 && !strings.Contains(cited, "5 were lost in all, also a on host-a") {
 				t.Errorf("no citation names all members: %s", cited)
 			}
 		})
