@@ -142,7 +142,7 @@ func (a asking) answerShould() reply {
 	}
 	var r reply
 	switch isNext := step.ID != "" && step.ID == steps[0].ID; {
-	case a.step() == nil && a.mayMissMember() && (asked.Action == remedy.RestartConsumer || asked.Action == remedy.RestartGroup):
+	case a.mayMissMember() && (asked.Action == remedy.RestartConsumer || asked.Action == remedy.RestartGroup):
 		return saying("Only the lost consumer, if it still hangs or is down: I didn't see it rejoin. The group itself keeps up.")
 	case a.step() == nil && (a.isOver() || a.stage == stageBetter || a.v.Course.Fix.wasMade()):
 		r = a.answerNext()
