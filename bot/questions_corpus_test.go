@@ -3,8 +3,6 @@ package bot
 import (
 	"context"
 	"encoding/json"
-	"flag"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,11 +15,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/casefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
-)
-
-var (
-	askedCases    = flag.String("cases", "", "corpus cases for TestAskInThread, as CLASS/CASE with commas between")
-	questionsFile = flag.String("questions", "", "a file of questions for TestAskInThread, one a line")
 )
 
 // diagnoseCase classifies a case of the corpus.
@@ -87,28 +80,6 @@ func (c caseThread) ask(text string) string {
 		}
 	}
 	return strings.Join(replies, "\n")
-}
-
-// TestAskInThread prints the answers to any questions, for reading them.
-func TestAskInThread(t *testing.T) {
-	if *askedCases == "" {
-		t.Skip("needs -cases and -questions")
-	}
-	text, err := os.ReadFile(*questionsFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name := range strings.SplitSeq(*askedCases, ",") {
-		d := diagnoseCase(t, name)
-		in(t, func(t *testing.T) {
-			thread := openCaseThread(t, d)
-			defer thread.close()
-			fmt.Printf("===== %s\n%s\n", name, thread.root.Terminal())
-			for question := range strings.SplitSeq(strings.TrimSpace(string(text)), "\n") {
-				fmt.Printf("> %s\n%s\n", question, thread.ask(question))
-			}
-		})
-	}
 }
 
 func TestAConversationInAThread(t *testing.T) {
