@@ -61,8 +61,7 @@ const (
 
 // mayMissMember says that the group is well, though its lost member was not seen to return.
 func (a asking) mayMissMember() bool {
-	_, away := a.f.Fact("away_seconds")
-	return away && (a.isOver() || a.stage == stageBetter) && !a.v.Course.Fix.wasMade()
+	return wentOnWithoutMember(a.f) && (a.isOver() || a.stage == stageBetter) && !a.v.Course.Fix.wasMade()
 }
 
 func (a asking) answerSleep() reply {

@@ -107,6 +107,7 @@ func TestAnswers(t *testing.T) {
 		{stuck, "better", "should I restart it?", "I'm checking", "Yes"},
 		{"process-gone/near-88s", "over", "should I restart the consumer?", "didn't see it rejoin", "isn't needed"},
 		{"process-gone/near-88s", "over", "is it fixed?", "didn't see the lost consumer rejoin", "Yes"},
+		{"process-gone/killed-twice", "over", "is it fixed?", "Yes, it is over", "rejoin"},
 		{stuck, "pending", "should I restart it?", "I don't know yet", ""},
 		{stuck, "common", "is payouts affected?", "Group payouts is affected", ""},
 		{stuck, "common", "who else?", "payouts and group refunds", ""},

@@ -149,13 +149,20 @@ func describeSign(s diagnose.Sign) string {
 	}[s.Kind]
 }
 
+// wentOnWithoutMember says that others took over from a member that hadn't returned. A group
+// that lost its last member is only well again once one is back.
+func wentOnWithoutMember(f diagnose.Finding) bool {
+	_, away := f.Fact("away_seconds")
+	others, _ := f.Fact("members")
+	return away && others.Number > 0
+}
+
 // describePresent says how it stands under a cause that an earlier diagnosis found.
 func describePresent(v View) Rich {
-	_, wasAway := primary(v).Fact("away_seconds")
 	switch c := v.Course; {
 	case c.Fix.wasMade():
 		return markTerms(describeChange(c.Fix) + " I'm checking whether the problem stays away.")
-	case c.Well && wasAway:
+	case c.Well && wentOnWithoutMember(primary(v)):
 		return T("The group keeps up, but the lost consumer may still be down or hung. I'm checking that the group stays healthy.")
 	case c.Well:
 		return T("It looks healthy now. I'm checking that it stays so, and will update this card.")
