@@ -6,7 +6,20 @@ builds:
   - main: ./cmd/kafka-oncall
     env: [CGO_ENABLED=0]
     flags: [-trimpath]
-    gcflags: [github.com/aws/...=-l, github.com/expr-lang/...=-l, github.com/goccy/...=-l, github.com/modelcontextprotocol/...=-l]
+    gcflags:
+      - github.com/aws/...=-l
+      - github.com/expr-lang/...=-l
+      - github.com/goccy/...=-l
+      - github.com/modelcontextprotocol/...=-l
+      - github.com/jackc/...=-l
+      - github.com/slack-go/...=-l
+      - github.com/spf13/...=-l
+      - github.com/pandatix/...=-l
+      - github.com/google/...=-l
+      - github.com/prometheus/prometheus/...=-l
+      - github.com/kafka-oncall/kafka-oncall/cmd/...=-l
+      - github.com/kafka-oncall/kafka-oncall/playbooks/...=-l
+      - github.com/kafka-oncall/kafka-oncall/internal/rigs/...=-l
     ldflags: ["-s -w -funcalign=16 -X main.version={{ .Version }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
     # One line: .ci/package builds the first only, as each of the others takes minutes.
