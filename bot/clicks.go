@@ -3,7 +3,6 @@ package bot
 import (
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -21,7 +20,7 @@ func (s *Server) OnClick(ctx context.Context, c slack.Click) {
 		s.apologize(ctx, c.ID, outgoing{URL: c.ResponseURL, Message: sentence(refusal)})
 	} else if slices.Contains(personal(), c.Action) && s.deps.Forms != nil {
 		result = s.openForm(ctx, c)
-	} else if c.Action == playbooks.ActionFiles {
+	} else if c.Action == playbooks.ActionFiles || c.Action == playbooks.ActionPostmortem {
 		result = s.upload(ctx, c)
 	}
 	if result != "" {
@@ -145,31 +144,11 @@ func (b *batch) more(ctx context.Context, c pressed, st incident.State, open boo
 	return "ok"
 }
 
-// stepDone marks the step that the button was made for.
-func (b *batch) stepDone(st incident.State, c slack.Click, made, by string) string {
-	count, err := strconv.Atoi(made)
-	if err != nil || count != len(st.DoneSteps()) || st.Diagnosis == nil {
-		b.tell(c.ID, c.ResponseURL, "That step was marked already; the card shows the next one.")
-		return "repeated"
-	}
-	next, ok := b.s.deps.Playbooks.Next(*st.Diagnosis, st.DoneSteps())
-	if !ok {
-		b.tell(c.ID, c.ResponseURL, "All steps are done.")
-		return "repeated"
-	}
-	done := incident.StepDone{Step: next.ID, Title: next.Title, By: by, ByID: c.UserID, Class: st.Diagnosis.Primary().Class, Count: count}
-	if next.Safety != playbooks.Look { // what only looks fixes nothing
-		done.Wait = next.Wait
-	}
-	b.step(st, done)
-	return "ok"
-}
-
 // closedAction keeps outside words out of metric labels.
 func closedAction(a playbooks.Action) string {
 	switch a {
 	case playbooks.ActionDone, playbooks.ActionLookAgain, playbooks.ActionAcknowledge, playbooks.ActionRelease, playbooks.ActionMore, playbooks.ActionShare, playbooks.ActionChoose,
-		playbooks.ActionSilence, playbooks.ActionWrongVerdict, playbooks.ActionFiles:
+		playbooks.ActionSilence, playbooks.ActionWrongVerdict, playbooks.ActionFiles, playbooks.ActionPostmortem, playbooks.ActionJob, playbooks.ActionOrder:
 		return string(a)
 	}
 	return "unknown"

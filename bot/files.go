@@ -20,6 +20,14 @@ type Uploader interface {
 	Upload(ctx context.Context, channel, thread string, files []slack.Upload) error
 }
 
+// listFileButtons returns the buttons that put files into the thread.
+func (s *Server) listFileButtons(st incident.State) (out []playbooks.Button) {
+	if _, can := s.deps.Poster.(Uploader); can && st.Diagnosis != nil {
+		out = append(out, playbooks.Button{Action: playbooks.ActionFiles, Label: "Full lists", Value: st.ID, Describe: "Put all lists and the evidence into the thread, as files"})
+	}
+	return out
+}
+
 // upload answers a click with files in the incident's thread: what a message has no room for.
 func (s *Server) upload(ctx context.Context, c slack.Click) string {
 	tell := func(text string) { s.apologize(ctx, c.ID, outgoing{URL: c.ResponseURL, Message: sentence(text)}) }

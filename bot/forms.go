@@ -55,10 +55,7 @@ func (s *Server) personalButtons(st incident.State, may []playbooks.Action) []pl
 	if slices.Contains(may, playbooks.ActionWrongVerdict) && st.Diagnosis != nil {
 		out = append(out, playbooks.Button{Action: playbooks.ActionWrongVerdict, Label: "Wrong verdict…", Value: st.ID, Describe: "Say what it really was"})
 	}
-	if _, can := s.deps.Poster.(Uploader); can && st.Diagnosis != nil {
-		out = append(out, playbooks.Button{Action: playbooks.ActionFiles, Label: "Full lists", Value: st.ID, Describe: "Put all lists and the evidence into the thread, as files"})
-	}
-	return out
+	return append(out, s.listFileButtons(st)...)
 }
 
 // formState goes out with a form and comes back with its answer.

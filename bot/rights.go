@@ -44,11 +44,11 @@ func (r Rights) of(a playbooks.Action) right {
 		return right{groups: r.Done, does: "mark steps as done"}
 	case playbooks.ActionLookAgain:
 		return right{groups: r.Look, does: "ask for a new diagnosis"}
-	case playbooks.ActionSilence:
+	case playbooks.ActionSilence, playbooks.ActionJob, playbooks.ActionOrder:
 		return right{groups: r.Silence, does: "silence alerts", risky: true}
 	case playbooks.ActionWrongVerdict:
 		return right{groups: r.WrongVerdict, does: "correct a verdict"}
-	case playbooks.ActionMore, playbooks.ActionFiles, playbooks.ActionShare, playbooks.ActionChoose:
+	case playbooks.ActionMore, playbooks.ActionFiles, playbooks.ActionPostmortem, playbooks.ActionShare, playbooks.ActionChoose:
 	}
 	return right{}
 }

@@ -165,6 +165,12 @@ const (
 	// ActionSilence and ActionWrongVerdict open a form. They are behind More.
 	ActionSilence      Action = "silence"
 	ActionWrongVerdict Action = "wrong_verdict"
+	// ActionPostmortem puts the postmortem into the thread. It is behind More.
+	ActionPostmortem Action = "postmortem"
+	// ActionJob asks how often the card's group runs. It is behind More, and on the card of a group that may be a job.
+	ActionJob Action = "job"
+	// ActionOrder proposes, confirms or undoes an order. It may stand there several times.
+	ActionOrder Action = "order"
 )
 
 // Button is one button. Value is an opaque id; state stays on the server.

@@ -245,6 +245,8 @@ type State struct {
 	Calls int `json:"calls,omitempty"`
 	// RetiredBy silenced it until its group has members again.
 	RetiredBy string `json:"retired_by,omitempty"`
+	// Dismissal is why somebody closed the card.
+	Dismissal *Dismissal `json:"dismissal,omitempty"`
 	// Silence is the newest one that was made here, until it ends.
 	Silence     *Silence     `json:"silence,omitempty"`
 	Corrections []Correction `json:"corrections,omitempty"`

@@ -1,0 +1,120 @@
+package bot
+
+import (
+	"context"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/intent"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// obey does what a command asks for, and returns the result for the metric.
+func (b *batch) obey(ctx context.Context, c typed, q slack.Query) string {
+	switch in := c.Intent; {
+	case q.Verb == slack.VerbHelp:
+		b.reply(c.Command, helpMessage(c.ResponseURL != ""))
+	case q.Verb == slack.VerbList:
+		b.reply(c.Command, b.listMessage(c.ChannelID))
+	case q.Verb == slack.VerbStatus:
+		b.reply(c.Command, b.statusMessage())
+	case q.Verb == slack.VerbPlaybook:
+		return b.playbook(c.Command, q)
+	case in != nil && in.Verb == intent.Thanks:
+	case in != nil && len(in.Fits) != 1 && in.Refused == "":
+		return b.answerAtOnce(c)
+	case q.Verb == slack.VerbHistory:
+		return b.listHistory(ctx, c, q)
+	default:
+		return b.startDiagnosis(ctx, c, q)
+	}
+	return "ok"
+}
+
+// startDiagnosis has a subject looked into. A bare mention in an open thread waits for that incident's diagnosis.
+func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) string {
+	c := asked.Command
+	here, inThread := b.threadOf(ctx, c, q)
+	if inThread {
+		q.Cluster = here.Cluster
+	}
+	cluster, problem := b.s.clusterFor(q.Cluster, c.ChannelID)
+	if problem != "" {
+		b.reply(c, sentence(problem))
+		return "cluster"
+	}
+	a := b.newAsk(asked)
+	a.Since, a.Target = q.Since, diagnose.Target{Cluster: cluster, Group: q.Group, Topic: q.Topic, Broker: broker32(q.Broker)}
+	if inThread {
+		a.Target, _ = here.Target()
+	}
+	a.Key = strings.Join([]string{c.UserID, c.ChannelID, c.ThreadTS, cluster, targetName(a.Target), q.Since.String()}, "|")
+	if in := a.Intent; in != nil && (in.Pasted || in.Restart || in.Term != "" || in.Unknown != "") { // their answers differ for one target
+		a.Key += "|" + c.ID
+	}
+	if old, ok := b.recent(ctx, a.Key); ok {
+		b.rejoin(c, *old)
+		return "joined"
+	}
+	b.asks[a.ID], b.s.asking[a.ID] = a, a
+	b.lookingInto(*a)
+	st, open := b.about(a.Target)
+	inOpenThread := inThread && here.Phase != incident.Resolved && here.Phase != incident.Closed
+	if inOpenThread {
+		st, open = here, true
+	}
+	if open {
+		a.Incident = st.ID
+	}
+	if open && q.Since == 0 { // so that the card doesn't lag behind the answer
+		b.step(st, incident.LookAsked{By: who(c.UserName, c.UserID)})
+	}
+	// An incident's diagnosis answers its alert, so it only stands in for "look again".
+	if inOpenThread && q.Since == 0 {
+		return "joined_incident"
+	}
+	a.Look = "ask " + a.ID
+	b.addLook(lookJob{ID: a.Look, Purpose: purposeCommand, Request: diagnose.NewRequest(a.Target, q.Since)})
+	return "ok"
+}
+
+// rejoin: somebody typed the same command again within seconds.
+func (b *batch) rejoin(c slack.Command, old ask) {
+	if old.Done {
+		b.reply(c, b.answerMessage(old))
+		return
+	}
+	b.reply(c, sentence("I am already looking at that; the answer comes in a moment."))
+}
+
+// helpMessage is private for the slash command, and not for a mention.
+func helpMessage(private bool) playbooks.Message {
+	lines := [][2]string{
+		{"/kafka-diagnose", "what is wrong in the cluster"},
+		{"/kafka-diagnose why is orders lagging?", "a group, a topic or a broker, by its name or a part of it"},
+		{"/kafka-diagnose topic payments", "who reads this topic, and how each is doing"},
+		{"/kafka-diagnose broker 3", "what is wrong with this broker; its host name works too"},
+		{"… in staging since 2am", "with any of these: another cluster, a longer window"},
+		{"/kafka-diagnose UNKNOWN_MEMBER_ID", "what an error or a common setting means; or paste a log line"},
+		{"/kafka-diagnose list", "what is wrong now"},
+		{"/kafka-diagnose history orders", "what was wrong before, and how it ended"},
+		{"/kafka-diagnose playbook cache-thrash", "what to do about a cause"},
+		{"/kafka-diagnose status", "my own health"},
+		{"@kafka-oncall can I sleep?", "in an incident's thread; also: is data lost? who else? should I restart?"},
+	}
+	d := playbooks.Detail{Title: "Commands"}
+	for _, l := range lines {
+		d.Lines = append(d.Lines, playbooks.Rich{{Text: l[0], Style: playbooks.Code}, {Text: " — " + l[1]}})
+	}
+	seenBy := "I answer a mention in its thread, for all to see."
+	if private {
+		seenBy = "Only you see the answer until you share it."
+	}
+	sentence := "Ask in your own words. I look at Kafka and its metrics, and say what is wrong and what to do next. " + seenBy
+	return playbooks.Message{
+		Text: "What I can do: diagnose a group, a broker or a topic; list, playbook, status.", Title: playbooks.Rich{{Text: "What I can do", Style: playbooks.Bold}},
+		Summary: playbooks.T(sentence), Details: []playbooks.Detail{d},
+	}
+}

@@ -1,0 +1,103 @@
+package bot
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// step applies an event to an incident.
+func (b *batch) step(st incident.State, e incident.Event) *touched {
+	policy := b.s.cfg.Incident
+	policy.Call = len(b.s.cfg.listCalled(st)) > 0
+	next, effects := policy.Step(st, e, b.now)
+	t := b.touch(next)
+	t.happened = append(t.happened, incident.Happened(st, next, e, effects, b.now)...)
+	b.s.index.Put(next)
+	for _, f := range effects {
+		b.effect(t, f)
+	}
+	return t
+}
+
+func (b *batch) touch(st incident.State) *touched {
+	t, ok := b.state[st.ID]
+	if !ok {
+		t = &touched{}
+		b.state[st.ID] = t
+		b.order = append(b.order, st.ID)
+	}
+	t.st = st
+	return t
+}
+
+// incident returns an incident as the batch left it.
+func (b *batch) incident(id string) (incident.State, bool) {
+	if t, ok := b.state[id]; ok {
+		return t.st, true
+	}
+	return b.s.index.Get(id)
+}
+
+func (b *batch) effect(t *touched, f incident.Effect) {
+	switch f := f.(type) {
+	case incident.OpenRoot:
+		t.open = true
+	case incident.EditRoot:
+		t.edit = true
+	case incident.ShowDetails:
+		t.details = true
+	case incident.Say:
+		t.says = append(t.says, b.s.line(t.st, f))
+	case incident.Look:
+		b.addLook(lookJob{
+			ID: fmt.Sprintf("%s/%d", t.st.ID, f.Seq), Incident: t.st.ID, Seq: f.Seq, Request: f.Request, Purpose: purpose(f.First),
+			Others: t.st.Others(), OnlyOthers: t.st.Gathers(),
+		})
+	case incident.Split:
+		b.split(t.st.Cluster, f.Alerts)
+	case incident.AskSender:
+		b.addLook(lookJob{ID: fmt.Sprintf("%s/ask/%d", t.st.ID, b.now.UnixMilli()), Incident: t.st.ID, Ask: f.Fingerprints, Purpose: purposeAsk})
+	case incident.SetTimer:
+		b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+			return tx.SetTimer(ctx, store.Timer{Incident: t.st.ID, Kind: string(f.Timer), Seq: f.Seq, Due: f.At})
+		})
+	case incident.Decided:
+		b.decided(t.st, f)
+	}
+}
+
+// decided is the one line that says what became of an alert.
+func (b *batch) decided(st incident.State, d incident.Decided) {
+	cluster, id := st.Cluster, st.ID
+	b.after = append(b.after, func() {
+		b.s.metrics.alerts.WithLabelValues(string(d.Decision), string(d.Reason)).Inc()
+		b.s.deps.Log.Info("alert decided", "decision", string(d.Decision), "reason", string(d.Reason),
+			"alert", d.Name, "fingerprint", d.Fingerprint, "cluster", cluster, "incident_id", id)
+	})
+}
+
+// stepDone marks the step that the button was made for.
+func (b *batch) stepDone(st incident.State, c slack.Click, made, by string) string {
+	count, err := strconv.Atoi(made)
+	if err != nil || count != len(st.DoneSteps()) || st.Diagnosis == nil {
+		b.tell(c.ID, c.ResponseURL, "That step was marked already; the card shows the next one.")
+		return "repeated"
+	}
+	next, ok := b.s.deps.Playbooks.Next(*st.Diagnosis, st.DoneSteps())
+	if !ok {
+		b.tell(c.ID, c.ResponseURL, "All steps are done.")
+		return "repeated"
+	}
+	done := incident.StepDone{Step: next.ID, Title: next.Title, By: by, ByID: c.UserID, Class: st.Diagnosis.Primary().Class, Count: count}
+	if next.Safety != playbooks.Look { // what only looks fixes nothing
+		done.Wait = next.Wait
+	}
+	b.step(st, done)
+	return "ok"
+}
