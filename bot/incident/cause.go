@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -14,6 +15,16 @@ func isGroup(subject string) bool { return subjects.Parse(subject).Kind == subje
 
 func isOfGroup(f diagnose.Finding) bool { return isGroup(f.Subject) }
 
+// isOfOtherGroup reports whether a group leads, and a finding is about another.
+func (s *State) isOfOtherGroup(f diagnose.Finding) bool {
+	return s.Lead.isGroup() && isOfGroup(f) && groupOf(f) != s.Lead
+}
+
+// isOfUnknownGroup reports whether a finding is about a group that the incident isn't.
+func (s *State) isOfUnknownGroup(f diagnose.Finding) bool {
+	return isOfGroup(f) && !s.About(groupOf(f))
+}
+
 func familyOf(c diagnose.Class) diagnose.Family {
 	e, _ := diagnose.Lookup(c)
 	return e.Family
@@ -21,13 +32,11 @@ func familyOf(c diagnose.Class) diagnose.Family {
 
 // isRestart reports whether a finding is what any restart of a broker brings.
 func isRestart(f diagnose.Finding) bool {
-	away := f.Class == diagnose.BrokerDown || f.Class == diagnose.UnderReplicated || f.Class == diagnose.NoCoordinator
-	return f.Class == diagnose.RestartBurst || away && f.Urgency == diagnose.CanWait
+	return f.Class == diagnose.RestartBurst || f.Class.Is(diagnose.BrokerAway) && f.Urgency == diagnose.CanWait
 }
 
-// isOfCache reports whether a class says that the fetch session cache is too small. The fix takes a restart.
-func isOfCache(c diagnose.Class) bool {
-	return familyOf(c) == diagnose.FamilySustainedThrash || c == diagnose.CacheNearLimit
+func isRestartOrFullCache(f diagnose.Finding) bool {
+	return isRestart(f) || f.Class.Is(diagnose.FullCache)
 }
 
 // isOutage reports whether a finding is a fault or a restart of brokers.
@@ -35,29 +44,20 @@ func isOutage(f diagnose.Finding) bool {
 	return !isOfGroup(f) && (familyOf(f.Class) == diagnose.FamilyBasics || f.Class == diagnose.RestartBurst)
 }
 
-// isSymptom reports whether a class says how a group suffers rather than why.
-func isSymptom(c diagnose.Class) bool {
-	return !c.Decides() || slices.Contains([]diagnose.Class{
-		diagnose.SlowBatch, diagnose.GroupWithoutMembers, diagnose.LagStableGroup, diagnose.HotPartition, diagnose.RebalanceStorm, diagnose.RollingDeploy,
-	}, c)
+// areBoth reports whether two classes have a nature in common.
+func areBoth(a, b diagnose.Class, n diagnose.Nature) bool { return a.Is(n) && b.Is(n) }
+
+// timeoutOf returns the timeout that ends, or has ended, a consumer with this trouble.
+func timeoutOf(c diagnose.Class) diagnose.Class {
+	if c == diagnose.SlowBatch {
+		return diagnose.PollInterval
+	}
+	return cmp.Or(c.Trigger(), c)
 }
 
-// isStop reports whether a class is a phase of consumers that hang or die: a hang ends in an
-// eviction, and that in an empty group.
-func isStop(c diagnose.Class) bool {
-	return c == diagnose.Undecided || c == diagnose.SlowBatch || c == diagnose.GroupWithoutMembers || familyOf(c) == diagnose.FamilyEvictionTrigger
-}
-
-// isHang reports whether a class is a phase of consumers that stay members and commit nothing: a
-// slow batch is a stuck partition once it outlasts max.poll.interval.ms.
-func isHang(c diagnose.Class) bool {
-	return c == diagnose.Undecided || c == diagnose.SlowBatch || c == diagnose.StuckPartition
-}
-
-// isSameEviction reports whether a later finding names the eviction that the earlier one led to. Any other eviction
-// may come from the restart that ended the outage.
-func isSameEviction(was, now diagnose.Class) bool {
-	return was == now || was == diagnose.SlowBatch && (now == diagnose.PollInterval || now == diagnose.PollIntervalStatic)
+// isSameCause reports whether two classes name one cause, at different times or in more or less detail.
+func isSameCause(a, b diagnose.Class) bool {
+	return timeoutOf(a) == timeoutOf(b) || areBoth(a, b, diagnose.Hangs) && a.Decides() == b.Decides()
 }
 
 // isSameTrouble reports whether two findings can be one fault, seen at different times.
@@ -65,10 +65,12 @@ func isSameTrouble(a, b diagnose.Finding) bool {
 	switch {
 	case isOfGroup(a) != isOfGroup(b):
 		return false
+	case a.Class == b.Class:
+		return true
 	case isOfGroup(a):
-		return a.Class == b.Class || isStop(a.Class) && isStop(b.Class) || isHang(a.Class) && isHang(b.Class)
+		return areBoth(a.Class, b.Class, diagnose.StopsGroup) || areBoth(a.Class, b.Class, diagnose.Hangs)
 	}
-	return a.Class == b.Class || isOfCache(a.Class) && isOfCache(b.Class) || isOutage(a) && isOutage(b)
+	return areBoth(a.Class, b.Class, diagnose.FullCache) || isOutage(a) && isOutage(b)
 }
 
 // together is how far apart groups may stop and still have one origin.
@@ -89,18 +91,15 @@ func (s Standing) stoppedWith(o Standing) bool {
 
 // lacksOwnCause reports whether something outside the group could have stopped it like this.
 func (s Standing) lacksOwnCause() bool {
-	return isStop(s.Class) || s.Class == diagnose.StuckPartition && s.Whole
+	return s.Class.Is(diagnose.StopsGroup) || s.Class == diagnose.StuckPartition && s.Whole
 }
 
 // putShownCauseFirst puts first the finding that carries on what the card shows. A diagnosis of brokers
 // finds all that is wrong there, and the worst of it may be another incident's.
-func (s State) putShownCauseFirst(d diagnose.Diagnosis) diagnose.Diagnosis {
-	if s.Diagnosis == nil || s.Lead.Kind == SubjectGroup {
-		return d
-	}
-	was, f := s.Diagnosis.Primary(), d.Primary()
+func (s *State) putShownCauseFirst(d diagnose.Diagnosis) diagnose.Diagnosis {
+	was, f := s.cause(), d.Primary()
 	supersedesRestart := isRestart(was) && !isOfGroup(f) && !f.Unrelated && f.Class.Decides()
-	if !was.Class.Decides() || supersedesRestart {
+	if s.Lead.isGroup() || !was.Class.Decides() || supersedesRestart {
 		return d
 	}
 	i := slices.IndexFunc(d.Findings, func(x diagnose.Finding) bool { return isSameTrouble(was, x) && !x.Aside })
@@ -113,20 +112,18 @@ func (s State) putShownCauseFirst(d diagnose.Diagnosis) diagnose.Diagnosis {
 
 // isIndependent reports whether a diagnosis leads with something that neither confirms,
 // sharpens nor contradicts what the card shows.
-func (s State) isIndependent(f diagnose.Finding) bool {
-	was := s.Diagnosis.Primary()
+func (s *State) isIndependent(f diagnose.Finding) bool {
+	was := s.cause()
 	switch {
-	case s.Lead.Kind == SubjectGroup && isOfGroup(f) && f.Subject != s.Lead.String():
+	case s.isOfOtherGroup(f):
 		return true
 	case !was.Class.Decides():
-		return isOfGroup(f) && !s.About(Subject{SubjectGroup, subjects.Parse(f.Subject).Name}) && s.Ailed()
-	case isOfGroup(f) && s.Lead.Kind != SubjectGroup && !isOfGroup(was):
+		return s.isOfUnknownGroup(f) && s.Ailed()
+	case s.Lead.isGroup() && !s.hasRecovered(): // one group's trouble, until it ends
+		return false
+	case isOfGroup(f) && !s.Lead.isGroup() && !isOfGroup(was), was.Class.Is(diagnose.FullCache) && isRestart(f):
 		return true
 	case !f.Class.Decides(), isSameTrouble(was, f):
-		return false
-	case isOfCache(was.Class) && isRestart(f):
-		return true
-	case s.Lead.Kind == SubjectGroup && !s.hasRecovered(): // one group's trouble, until it ends
 		return false
 	}
 	_, _, rolling := s.RollingRestart()
@@ -136,12 +133,12 @@ func (s State) isIndependent(f diagnose.Finding) bool {
 
 // clearCause returns the standing of the card's cause after a diagnosis that no longer finds it: well if that
 // diagnosis could have seen it, else unknown.
-func (s State) clearCause(d diagnose.Diagnosis, x Standing) Standing {
-	was := s.Diagnosis.Primary().Class
+func (s *State) clearCause(d diagnose.Diagnosis, x Standing) Standing {
+	was := s.cause().Class
 	blind := slices.ContainsFunc(d.BlindSpots, func(b diagnose.BlindSpot) bool { return slices.Contains(b.LeavesOpen, was) })
 	switch {
 	case x.State == "":
-	case isOfCache(was) && len(x.Traits.Offline) > 0:
+	case was.Is(diagnose.FullCache) && len(x.Traits.Offline) > 0:
 		x.State, x.Pending = diagnose.HealthUnknown, true
 	case blind, d.Primary().Class == diagnose.KafkaUnreachable:
 		x.State = diagnose.HealthUnknown
@@ -155,7 +152,7 @@ func (s State) clearCause(d diagnose.Diagnosis, x Standing) Standing {
 // restart and more than one broker has had one.
 func (s State) RollingRestart() (back, all int, ok bool) {
 	t := s.LeadStanding().Traits
-	ok = s.Diagnosis != nil && isRestart(s.Diagnosis.Primary()) && len(s.Restarted)+len(t.Offline) > 1
+	ok = isRestart(s.cause()) && len(s.Restarted)+len(t.Offline) > 1
 	return len(s.Restarted), t.Brokers, ok
 }
 
@@ -164,6 +161,6 @@ func (m *move) countRestarts(t Traits) {
 	all := slices.DeleteFunc(slices.Concat(m.s.Restarted, t.Restarted), func(id int32) bool { return slices.Contains(t.Offline, id) })
 	slices.Sort(all)
 	all = slices.Compact(all)
-	m.reworded = m.reworded || len(all) != len(m.s.Restarted)
+	m.rewordIf(len(all) != len(m.s.Restarted))
 	m.s.Restarted = all
 }

@@ -1,14 +1,16 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
-// A step that somebody did counts as worked once a diagnosis shows its effect, and as failed
-// if none has by the end of the playbook's wait.
+// A step that somebody did has worked once its own check passes and its subject is measured to be
+// better. It has failed if that isn't so by the end of the playbook's wait.
 
 // Done is a playbook step that somebody did.
 type Done struct {
@@ -19,52 +21,100 @@ type Done struct {
 	// ByID is the same person's id in Slack.
 	ByID string    `json:"by_id,omitempty"`
 	At   time.Time `json:"at"`
+	// Occurrence, Subject and Urgency are, with Class, the trouble that it was for.
+	Occurrence int              `json:"occurrence,omitempty"`
+	Subject    Subject          `json:"subject,omitzero"`
+	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
 	// Wait is how long it may take to show, 0 when nothing tells.
 	Wait time.Duration `json:"wait,omitempty"`
-	// Before and After are the strongest observation then and when it was judged.
+	// Before and After are the measure that it should move, then and when it was judged.
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
 	// Judged is when that was, and Worked what came out.
 	Judged time.Time `json:"judged,omitzero"`
 	Worked bool      `json:"worked,omitempty"`
+	// Passed says that its own check passed although the trouble stands, and Saw what that check saw.
+	Passed bool   `json:"passed,omitempty"`
+	Saw    string `json:"saw,omitempty"`
 }
 
 // Pending says that it is not known yet whether the step has worked.
 func (d Done) Pending() bool { return d.Wait > 0 && d.Judged.IsZero() }
 
-// checkSteps judges the steps whose time has come. worked are those that the diagnosis shows.
-func (m *move) checkSteps(d diagnose.Diagnosis, worked []string) {
-	for i := range m.s.Done {
-		x := &m.s.Done[i]
-		waitOver := !m.now.Before(x.At.Add(x.Wait))
-		seen := slices.Contains(worked, x.Step) && d.At.After(x.At) && (isContinuous(x.Class) || waitOver)
-		if !x.Pending() || !seen && !waitOver {
-			continue
+func (s *State) isOfOccurrence(d Done) bool { return d.Occurrence == s.Occurrence }
+
+// DoneSteps returns the ids of the steps that were done in this occurrence, of the playbook that the card shows.
+func (s State) DoneSteps() []string {
+	var out []string
+	for _, d := range s.Done {
+		if s.isOfOccurrence(d) && d.Class == s.advisedClass() {
+			out = append(out, d.Step)
 		}
-		x.Judged, x.Worked, x.After = m.now, seen, verdictOf(d, m.now).Observed
-		if !slices.ContainsFunc(d.Findings, func(f diagnose.Finding) bool { return f.Class == x.Class }) {
-			x.After = ""
-		}
-		done := *x
-		m.addEffect(Say{Line: LineStep, Step: &done})
-		m.editCard()
 	}
+	return out
+}
+
+// apply records the step, unless the button was for another verdict or was pressed twice.
+func (e StepDone) apply(m *move) {
+	s, x := &m.s, m.s.LeadStanding()
+	if s.Diagnosis == nil || s.advisedClass() != e.Class || len(s.DoneSteps()) != e.Count || len(s.Done) >= maxDone {
+		return
+	}
+	s.Done = append(s.Done, Done{
+		Class: e.Class, Step: e.Step, Title: e.Title, By: e.By, ByID: e.ByID, At: m.now, Wait: e.Wait,
+		Occurrence: s.Occurrence, Subject: s.leadSubject(), Urgency: s.urgency(), Before: x.describeMeasure(*s.Advised(), e.Class),
+	})
+	m.edit = true
+	m.lookWithin(time.Minute)
+}
+
+// describeMeasure words what a step should move: the lag where that is the trouble, else the strongest
+// observation of the class. It is empty where the diagnosis no longer has either.
+func (s Standing) describeMeasure(d diagnose.Diagnosis, c diagnose.Class) string {
+	if lag := max(s.Traits.Lag, s.Sign.Lag()); !s.Course.Stopped.IsZero() || s.Sign.Kind == diagnose.SignBehind {
+		return "lag " + say.Count(lag)
+	}
+	if i := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool { return f.Class == c }); i >= 0 {
+		return verdictOf(d.Findings[i], s.At).Observed
+	}
+	return ""
+}
+
+// checkSteps judges the steps whose time has come. passed are those whose own check the diagnosis passes.
+func (m *move) checkSteps(d diagnose.Diagnosis, passed []string) {
+	s := &m.s
+	for i := range s.Done {
+		step := &s.Done[i]
+		x, waitOver := s.standingOf("", step.Subject), !m.now.Before(step.At.Add(step.Wait))
+		// An intermittent fault has to stay away for the whole wait.
+		passes := slices.Contains(passed, step.Step) && d.At.After(step.At) && (waitOver || step.Class.Is(diagnose.Continuous))
+		worked := x.isBetterSince(step.At) && (passes || waitOver && s.Ailed() && s.hasRecovered())
+		switch {
+		case !step.Pending():
+		case !s.isOfOccurrence(*step), x.At.IsZero(): // its trouble is no longer the card's
+			step.Wait = 0
+		case worked, waitOver && !(x.Course.Ailed && x.State == diagnose.HealthUnknown):
+			step.Judged, step.Worked, step.After = m.now, worked, x.describeMeasure(d, step.Class)
+			if step.Passed = passes && !worked; step.Passed {
+				step.Saw = cmp.Or(findRuledOut(d, step.Class), verdictOf(d.Primary(), m.now).Observed)
+			}
+			m.say(Say{Line: LineStep, Step: new(*step)})
+		}
+	}
+}
+
+// isBetterSince reports whether it is measured well, or has read again since a moment. Where no health
+// was ever measured to be wrong, nothing speaks against it.
+func (s Standing) isBetterSince(at time.Time) bool {
+	return !s.Course.Ailed || !s.Course.Halt.stands() && (s.State == diagnose.Well || s.Course.Resumed.After(at) && !s.IsUrgent())
 }
 
 // CheckBy is when the next step has to be judged, zero without one.
-func (s State) CheckBy() time.Time {
-	var at time.Time
+func (s State) CheckBy() (at time.Time) {
 	for _, x := range s.Done {
-		if due := x.At.Add(x.Wait); x.Pending() && (at.IsZero() || due.Before(at)) {
-			at = due
+		if x.Pending() {
+			at = earliest(at, x.At.Add(x.Wait))
 		}
 	}
 	return at
-}
-
-// isContinuous reports whether a fault of this class is continuous, so that one diagnosis without it shows that it has gone.
-// An intermittent fault has to stay away for the step's whole wait.
-func isContinuous(c diagnose.Class) bool {
-	e, _ := diagnose.Lookup(c)
-	return e.Family == diagnose.FamilyBasics || e.Family == diagnose.FamilyStandstill
 }

@@ -20,7 +20,7 @@ type Correction struct {
 
 const maxCorrections = 20
 
-func (m *move) recordCorrection(e Corrected) {
+func (e Corrected) apply(m *move) {
 	if len(m.s.Corrections) >= maxCorrections {
 		return
 	}

@@ -9,3 +9,10 @@ type Book = Index
 //
 // Deprecated: use [NewIndex].
 func NewBook(p Policy) *Index { return NewIndex(p) }
+
+// Still says that a look after the end has found the cause again.
+//
+// Deprecated: an incident stays open while its trouble lasts; see [State.IsAiling].
+func (s State) Still() bool {
+	return s.isOver() && !s.Over && s.Diagnosis != nil && s.cause().Class.Decides() && s.Diagnosis.At.After(s.Ended)
+}

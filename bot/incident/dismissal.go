@@ -1,6 +1,12 @@
 package incident
 
-import "time"
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
 
 // DismissReason is why somebody closed a card. The set is closed.
 type DismissReason string
@@ -36,5 +42,50 @@ type Dismissed struct{ Dismissal }
 // Unmuted says that somebody took back the card's dismissal, and any silence that only the bot keeps.
 type Unmuted struct{ By string }
 
-func (Dismissed) event() {}
-func (Unmuted) event()   {}
+func (e Dismissed) apply(m *move) {
+	d, group := e.Dismissal, Subject{SubjectGroup, e.Group}
+	d.At, d.Until = m.now, cmp.Or(d.Until, m.now.Add(DismissalHolds))
+	othersAil := slices.ContainsFunc(m.s.Standings, func(x Standing) bool { return x.Course.Ailed && x.Subject != group })
+	switch {
+	case m.s.isOver():
+		return
+	case d.Group != "" && (othersAil || m.s.Lead != group):
+		m.removeSubjects(group)
+	default:
+		m.s.Dismissal = &d
+		m.learnTrouble()
+	}
+	m.say(Say{Line: LineDismissed, Dismissal: &d})
+}
+
+// reinstateIfWorse opens a closed card again: if its trouble has got worse, unless its group is
+// ignored, or if it is Act now when the order's time is up.
+func (m *move) reinstateIfWorse() {
+	s, d := &m.s, m.s.Dismissal
+	worse := s.hasNewOutage() || s.urgency().Exceeds(s.Known.Urgency) && s.urgency().Exceeds(diagnose.UrgencyUnknown)
+	if worse && d.Reason != AsIgnored || m.checked && !m.now.Before(d.Until) && len(s.listOutages()) > 0 {
+		m.liftDismissal()
+		m.say(Say{Line: LineReinstated, Dismissal: d})
+	}
+}
+
+// liftDismissal makes a mention due, whoever had acknowledged the card before it was closed.
+func (m *move) liftDismissal() {
+	m.s.Dismissal, m.s.AckedBy, m.s.AckedID, m.s.Called, m.s.Calls = nil, "", "", time.Time{}, 0
+	m.reword()
+}
+
+func (e Unmuted) apply(m *move) {
+	s, d := &m.s, m.s.Dismissal
+	local := s.Silence != nil && s.Silence.Local
+	if local {
+		s.Silence, s.Timers.Silence = nil, 0
+	}
+	if d != nil {
+		m.liftDismissal()
+	}
+	if local || d != nil || s.RetiredBy != "" {
+		s.RetiredBy, s.Again = "", true
+		m.say(Say{Line: LineUnmuted, By: e.By, Dismissal: d})
+	}
+}

@@ -7,7 +7,7 @@ import (
 )
 
 // Event is something that happened to an incident.
-type Event interface{ event() }
+type Event interface{ apply(*move) }
 
 // Delivered are the members of one delivery that belong to the incident. The
 // first one opens it.
@@ -42,6 +42,8 @@ type Examined struct {
 	Diagnosed
 	Traits Traits
 	Others []Standing
+	// Outage is that of the brokers' own thread: see [Index.FindOutage].
+	Outage Outage
 }
 
 // Retired says that somebody silenced it until its group has members again.
@@ -103,21 +105,6 @@ type StepDone struct {
 
 // MovedOut says that a gathered alert gets a thread of its own.
 type MovedOut struct{ Fingerprint string }
-
-func (Delivered) event()    {}
-func (MovedOut) event()     {}
-func (Diagnosed) event()    {}
-func (LookFailed) event()   {}
-func (TimerDue) event()     {}
-func (Asked) event()        {}
-func (Acknowledged) event() {}
-func (Released) event()     {}
-func (Silenced) event()     {}
-func (Corrected) event()    {}
-func (LookAsked) event()    {}
-func (StepDone) event()     {}
-func (Retired) event()      {}
-func (WatcherMuted) event() {}
 
 // Effect is something to do.
 type Effect interface{ effect() }
@@ -183,6 +170,12 @@ type Say struct {
 	// Silence and Correction are for the lines about them.
 	Silence    *Silence
 	Correction *Correction
+	// Reason is that of a mention.
+	Reason MentionReason
+	// Dismissal is the order that was given, outgrown or taken back. By took it back, or had acknowledged
+	// less than a mention is for.
+	Dismissal *Dismissal
+	By        string
 }
 
 func (OpenRoot) effect()    {}
@@ -228,12 +221,16 @@ const (
 	LineSkipped   Line = "skipped"
 	LineCall      Line = "call"
 	LineSilenced  Line = "silenced"
-	// LineLoud: a silence has ended and the alert still fires; LineBlind: nobody could say.
+	// LineLoud: a silence has ended and the trouble or its alert goes on; LineBlind: nobody could say.
 	LineLoud      Line = "silence_over"
 	LineBlind     Line = "silence_over_unknown"
 	LineCorrected Line = "corrected"
 	LineFixed     Line = "fixed"
 	LineRetired   Line = "retired"
+	// LineDismissed: somebody closed the card. LineReinstated: its trouble opened it again. LineUnmuted: somebody did.
+	LineDismissed  Line = "dismissed"
+	LineReinstated Line = "reinstated"
+	LineUnmuted    Line = "unmuted"
 )
 
 // Decision is what became of an alert. The set is closed.

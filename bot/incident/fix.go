@@ -2,24 +2,11 @@ package incident
 
 import (
 	"cmp"
+	"slices"
+	"strconv"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-)
-
-// The settings that playbooks advise to change and that Kafka lets the bot read.
-const (
-	settingSlots   = "max.incremental.fetch.session.cache.slots"
-	settingSession = "session.timeout.ms"
-	settingPoll    = "max.poll.interval.ms"
-)
-
-const (
-	// cachePeriod is two waves of evictions: a broker evicts no session younger than 120 s,
-	// so the first wave after a restart shows nothing.
-	cachePeriod = 4 * time.Minute
-	// evictionPeriod outlasts the default max.poll.interval.ms.
-	evictionPeriod = 6 * time.Minute
 )
 
 // Fix follows the change that the playbook of the shown cause advises.
@@ -39,69 +26,60 @@ type Fix struct {
 	At time.Time `json:"at,omitzero"`
 }
 
-// ChangesSetting reports whether the advised setting was read to have a new value.
-func (f Fix) ChangesSetting() bool { return f.Was != "" && f.Now != "" && f.Now != f.Was }
+// ChangesSetting reports whether the advised setting was read to have been raised.
+func (f Fix) ChangesSetting() bool {
+	was, _ := strconv.Atoi(f.Was)
+	now, _ := strconv.Atoi(f.Now)
+	return f.Was != "" && now > was
+}
 
 func (f Fix) isPending() bool { return (f.ChangesSetting() || !f.Mended.IsZero()) && f.At.IsZero() }
 
-func findAdvisedSetting(c diagnose.Class) (setting string, period time.Duration) {
-	switch {
-	case isOfCache(c):
-		return settingSlots, cachePeriod
-	case c == diagnose.PollInterval, c == diagnose.PollIntervalStatic:
-		return settingPoll, evictionPeriod
-	case c == diagnose.SessionTimeout, c == diagnose.ClientUnreachable:
-		return settingSession, evictionPeriod
-	}
-	return "", 0
-}
-
-// trackAdvisedSetting keeps the advised setting as it was during the trouble, and as it is now.
-func (m *move) trackAdvisedSetting() {
-	if m.s.Diagnosis == nil || !m.s.Ailed() || !m.s.Fix.At.IsZero() {
+// followFix keeps the advised setting as it was during the trouble and as it is now, and replies that a
+// change has worked once the fault has stayed away.
+func (m *move) followFix(d diagnose.Diagnosis) {
+	s, f, traits := &m.s, m.s.cause(), m.s.LeadStanding().Traits
+	if !s.Ailed() || !s.Fix.At.IsZero() {
 		return
 	}
-	f, traits := m.s.Diagnosis.Primary(), m.s.LeadStanding().Traits
-	if setting, _ := findAdvisedSetting(f.Class); m.s.Fix.Setting != setting || m.s.Fix.Was == "" {
-		m.s.Fix = Fix{Setting: setting, Of: f.Subject, Was: traits.findSetting(f.Subject, setting)}
+	if setting := f.Class.Raise().Setting; s.Fix.Setting != setting || s.Fix.Was == "" {
+		s.Fix = Fix{Setting: setting, Of: f.Subject, Was: traits.findSetting(f.Subject, setting)}
 	}
-	m.s.Fix.Mended = m.s.findMending()
-	now := cmp.Or(traits.findSetting(m.s.Fix.Of, m.s.Fix.Setting), m.s.Fix.Now) // a broker may be away
-	m.reworded = m.reworded || now != m.s.Fix.Now && now != m.s.Fix.Was
-	if m.s.Fix.Now = now; now == m.s.Fix.Was && !m.s.Kept {
-		m.s.Fix.Before = verdictOf(*m.s.Diagnosis, m.now).Observed
+	raised := s.Fix.ChangesSetting()
+	s.Fix.Mended, s.Fix.Now = s.findMending(), cmp.Or(traits.findSetting(s.Fix.Of, s.Fix.Setting), s.Fix.Now) // a broker may be away
+	if m.rewordIf(raised != s.Fix.ChangesSetting()); s.Fix.Now == s.Fix.Was && m.shown {
+		s.Fix.Before = verdictOf(f, m.now).Observed
 	}
+	if !s.Fix.isPending() || !s.hasRecovered() || !s.hasFaultStayedAway(m.now) {
+		return
+	}
+	for i, step := range s.Done {
+		if step.Pending() && s.isOfOccurrence(step) { // one reply says it for the steps too
+			s.Done[i].Judged, s.Done[i].Worked = m.now, true
+		}
+	}
+	s.Fix.At, s.Fix.After, s.ToldOver = m.now, findRuledOut(d, f.Class), true
+	m.reword()
+	m.say(Say{Line: LineFixed})
 }
 
-// confirmFix replies that a change has worked once the fault has stayed away, and reports whether it did.
-func (m *move) confirmFix(d diagnose.Diagnosis) bool {
-	if !m.s.Fix.isPending() || m.s.Diagnosis == nil || m.s.Flapping || !m.s.hasFaultStayedAway(m.now) {
-		return false
+// findRuledOut returns the observation by which a diagnosis rules a class out, if it does.
+func findRuledOut(d diagnose.Diagnosis, c diagnose.Class) string {
+	if i := slices.IndexFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == c }); i >= 0 {
+		return d.RuledOut[i].Because
 	}
-	class := m.s.Diagnosis.Primary().Class
-	for _, r := range d.RuledOut {
-		if r.Class == class {
-			m.s.Fix.After = r.Because
-		}
-	}
-	for i, step := range m.s.Done {
-		if step.Pending() && step.Class == class { // one reply says it for the step too
-			m.s.Done[i].Judged, m.s.Done[i].Worked = m.now, true
-		}
-	}
-	m.s.Fix.At, m.s.ToldOver, m.reworded = m.now, true, true
-	m.addEffect(Say{Line: LineFixed})
-	return true
+	return ""
 }
 
 // hasFaultStayedAway reports whether the fault would have come again by now. A mended loop counts from
 // the redeploy, for every group of the card. A changed setting counts from the recovery, and proves
 // nothing for a card of several groups.
-func (s State) hasFaultStayedAway(now time.Time) bool {
-	if !s.Fix.Mended.IsZero() {
-		return s.hasKeptMembers(s.Fix.Mended, now)
-	}
-	_, period := findAdvisedSetting(s.Diagnosis.Primary().Class)
-	x := s.LeadStanding()
-	return x.HasRecovered() && now.Sub(x.Course.WellSince) >= x.Course.outlastLoop(period) && len(s.Common()) == 0
+func (s *State) hasFaultStayedAway(now time.Time) bool {
+	return !slices.ContainsFunc(s.Standings, func(x Standing) bool {
+		stayedAway := x.hasBeenWellFor(x.Course.outlastLoop(s.cause().Class.Raise().Period), now) && len(s.Common()) == 0
+		if !s.Fix.Mended.IsZero() {
+			stayedAway = x.HasRecovered() && now.Sub(later(s.Fix.Mended, x.Evicted)) >= x.Course.outlastLoop(diagnose.EvictionPeriod)
+		}
+		return x.Course.Ailed && (x.Retired || !stayedAway)
+	})
 }

@@ -1,6 +1,10 @@
 package incident
 
-import "time"
+import (
+	"cmp"
+	"slices"
+	"time"
+)
 
 // Some incidents only gather alerts that get no thread of their own. They list
 // and count them. Only those beyond the bounds on threads are diagnosed, to find what is urgent.
@@ -33,7 +37,7 @@ func NewGathering(id, channel string, kind Kind) State {
 
 // Gathers reports whether the incident only gathers alerts.
 func (s State) Gathers() bool {
-	return s.Kind == KindUnknownCluster || s.Kind == KindRest || s.Kind == KindEarlier || s.Kind == KindSelf || s.Kind == KindTest
+	return slices.Contains([]Kind{KindUnknownCluster, KindRest, KindEarlier, KindSelf, KindTest}, s.Kind)
 }
 
 // Gathering finds the incident of a kind that gathers a channel's alerts now.
@@ -60,12 +64,9 @@ func (b *Index) Threads(after time.Time) (open, young int) {
 
 // Ended returns the incident that has been over for longest.
 func (b *Index) Ended() (State, bool) {
-	var oldest State
-	for _, s := range b.byID {
-		older := oldest.ID == "" || s.Ended.Before(oldest.Ended) || s.Ended.Equal(oldest.Ended) && s.ID < oldest.ID
-		if s.isOver() && !s.Gathers() && older {
-			oldest = s
-		}
+	over := slices.DeleteFunc(b.All(), func(s State) bool { return !s.isOver() || s.Gathers() })
+	if len(over) == 0 {
+		return State{}, false
 	}
-	return oldest, oldest.ID != ""
+	return slices.MinFunc(over, func(x, y State) int { return cmp.Or(x.Ended.Compare(y.Ended), cmp.Compare(x.ID, y.ID)) }), true
 }

@@ -31,6 +31,9 @@ const (
 	MadeSilent   Happening = "silenced"
 	LoudAgain    Happening = "silence_over"
 	Disagreed    Happening = "wrong_verdict"
+	WasDismissed Happening = "dismissed"
+	Reinstated   Happening = "reinstated"
+	WasUnmuted   Happening = "unmuted"
 )
 
 // Entry is one thing that happened to an incident.
@@ -51,7 +54,8 @@ type Entry struct {
 	// Silence and Correction are what somebody did about the alerts or the verdict.
 	Silence    *Silence    `json:"silence,omitempty"`
 	Correction *Correction `json:"correction,omitempty"`
-	// Text is why a look failed, or what the channel was told.
+	Dismissal  *Dismissal  `json:"dismissal,omitempty"`
+	// Text is why a look failed or people were mentioned, or what the channel was told.
 	Text string `json:"text,omitempty"`
 }
 
@@ -68,19 +72,11 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 	if was.Phase != "" && now.Occurrence > was.Occurrence {
 		add(Entry{What: CameBack, More: now.Occurrence})
 	}
-	switch e := e.(type) {
-	case Acknowledged:
-		if was.AckedBy == "" && now.AckedBy != "" {
-			add(Entry{What: Taken, By: e.By})
-		}
-	case Retired:
-		if was.RetiredBy == "" && now.RetiredBy != "" {
-			add(Entry{What: Taken, By: e.By})
-		}
-	case Released:
-		if was.AckedBy != "" && now.AckedBy == "" {
-			add(Entry{What: GivenBack, By: cmp.Or(e.By, was.AckedBy)})
-		}
+	if taken, ok := e.(Acknowledged); ok && was.AckedBy == "" {
+		add(Entry{What: Taken, By: taken.By})
+	}
+	if released, ok := e.(Released); ok && was.AckedBy != "" {
+		add(Entry{What: GivenBack, By: cmp.Or(released.By, was.AckedBy)})
 	}
 	for i, d := range now.Done {
 		switch {
@@ -90,24 +86,17 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 			add(Entry{What: StepChecked, By: d.By, Step: &d})
 		}
 	}
-	if v := now.lastVerdict(); v != nil && (was.lastVerdict() == nil || *was.lastVerdict() != *v) {
-		add(Entry{What: VerdictGiven, Verdict: v})
+	if v := now.lastVerdict(); v != was.lastVerdict() {
+		add(Entry{What: VerdictGiven, Verdict: &v})
 	}
 	if now.Trouble != "" && now.Trouble != was.Trouble {
 		add(Entry{What: LookMissed, Text: now.Trouble})
 	}
 	for _, f := range effects {
-		s, ok := f.(Say)
-		switch {
-		case ok && s.Line == LineCall:
-			add(Entry{What: PeopleCalled})
-		case ok && s.Line == LineSilenced:
-			add(Entry{What: MadeSilent, By: s.Silence.By, Silence: s.Silence})
-		case ok && (s.Line == LineLoud || s.Line == LineBlind):
-			add(Entry{What: LoudAgain, Text: string(s.Line)})
-		case ok && s.Line == LineCorrected:
-			add(Entry{What: Disagreed, By: s.Correction.By, Correction: s.Correction})
-		case ok && s.Broadcast:
+		s, _ := f.(Say)
+		if entry, told := entryOfLine[s.Line]; told {
+			add(entry(s))
+		} else if s.Broadcast {
 			add(Entry{What: ChannelTold, Text: string(s.Line)})
 		}
 	}
@@ -123,11 +112,17 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 	return out
 }
 
-func (s State) lastVerdict() *Verdict {
-	if len(s.History) == 0 {
-		return nil
-	}
-	return &s.History[len(s.History)-1]
+// entryOfLine has the replies that the timeline tells.
+var entryOfLine = map[Line]func(Say) Entry{
+	LineCall:       func(s Say) Entry { return Entry{What: PeopleCalled, Text: string(s.Reason)} },
+	LineSilenced:   func(s Say) Entry { return Entry{What: MadeSilent, By: s.Silence.By, Silence: s.Silence} },
+	LineRetired:    func(s Say) Entry { return Entry{What: Taken, By: s.By} },
+	LineLoud:       func(s Say) Entry { return Entry{What: LoudAgain, Text: string(s.Line)} },
+	LineBlind:      func(s Say) Entry { return Entry{What: LoudAgain, Text: string(s.Line)} },
+	LineCorrected:  func(s Say) Entry { return Entry{What: Disagreed, By: s.Correction.By, Correction: s.Correction} },
+	LineDismissed:  func(s Say) Entry { return Entry{What: WasDismissed, By: s.Dismissal.By, Dismissal: s.Dismissal} },
+	LineReinstated: func(s Say) Entry { return Entry{What: Reinstated, Dismissal: s.Dismissal} },
+	LineUnmuted:    func(s Say) Entry { return Entry{What: WasUnmuted, By: s.By} },
 }
 
 // listChangedAlerts lists alerts that began or ended, each at its own time.
@@ -154,11 +149,7 @@ func listAlertEntries(what Happening, alerts []Alert, when func(Alert) time.Time
 	slices.SortStableFunc(alerts, func(a, b Alert) int { return b.Rank() - a.Rank() })
 	var out []Entry
 	for _, a := range alerts[:min(len(alerts), maxListed)] {
-		e := Entry{At: when(a), What: what, Alert: a.Name, Severity: a.Severity, Subject: a.Subject.String()}
-		if e.At.IsZero() {
-			e.At = at
-		}
-		out = append(out, e)
+		out = append(out, Entry{At: cmp.Or(when(a), at), What: what, Alert: a.Name, Severity: a.Severity, Subject: a.Subject.String()})
 	}
 	if more := len(alerts) - maxListed; more > 0 {
 		out[maxListed-1].More = more

@@ -2,8 +2,9 @@ package incident
 
 import (
 	"cmp"
+	"iter"
+	"maps"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -82,17 +83,7 @@ func (b *Index) Get(id string) (State, bool) {
 
 // All returns the states, oldest first.
 func (b *Index) All() []State {
-	out := make([]State, 0, len(b.byID))
-	for _, s := range b.byID {
-		out = append(out, s)
-	}
-	sort.Slice(out, func(i, j int) bool {
-		if !out[i].Opened.Equal(out[j].Opened) {
-			return out[i].Opened.Before(out[j].Opened)
-		}
-		return out[i].ID < out[j].ID
-	})
-	return out
+	return slices.SortedFunc(maps.Values(b.byID), func(x, y State) int { return cmp.Or(x.Opened.Compare(y.Opened), cmp.Compare(x.ID, y.ID)) })
 }
 
 // Known returns the incident that holds a fingerprint.
@@ -105,28 +96,23 @@ func (b *Index) About(cluster string, sub Subject) (State, bool) {
 }
 
 func (b *Index) findAbout(cluster string, sub Subject, fits func(State) bool) (State, bool) {
-	var best State
-	for _, id := range b.bySubj[subjectKey{cluster, sub}] {
-		if s := b.byID[id]; fits(s) && (best.ID == "" || isPreferred(s, best)) {
-			best = s
+	return b.findBest(slices.Values(b.bySubj[subjectKey{cluster, sub}]), fits)
+}
+
+// findBest returns the preferred one of the incidents that fit.
+func (b *Index) findBest(ids iter.Seq[string], fits func(State) bool) (best State, found bool) {
+	for id := range ids {
+		if s := b.byID[id]; fits(s) && (!found || isPreferred(s, best)) {
+			best, found = s, true
 		}
 	}
-	return best, best.ID != ""
+	return best, found
 }
 
 // isPreferred prefers an incident of its own to one that only gathers alerts, then one
 // that fires, then the newer one.
 func isPreferred(a, b State) bool {
-	if a.Gathers() != b.Gathers() {
-		return b.Gathers()
-	}
-	if a.isOver() != b.isOver() {
-		return !a.isOver()
-	}
-	if !a.Opened.Equal(b.Opened) {
-		return a.Opened.After(b.Opened)
-	}
-	return a.ID > b.ID
+	return cmp.Or(countTrue(b.Gathers())-countTrue(a.Gathers()), countTrue(b.isOver())-countTrue(a.isOver()), a.Opened.Compare(b.Opened), cmp.Compare(a.ID, b.ID)) > 0
 }
 
 // Place finds the incident for an alert, and why. The sender's group key is no reason.
@@ -159,57 +145,43 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 }
 
 // findExplaining finds the open incident whose diagnosis accounts for an alert on another subject.
-func (b *Index) findExplaining(cluster string, a Alert, now time.Time) (best State, found bool) {
-	for _, s := range b.byID {
-		mayJoin := s.Cluster == cluster && !s.hasRecovered() && s.sharesChannel(a) && !a.IsOwn()
-		if mayJoin && s.Explains(a, b.p, now) && (best.ID == "" || isPreferred(s, best)) {
-			best = s
-		}
-	}
-	return best, best.ID != ""
+func (b *Index) findExplaining(cluster string, a Alert, now time.Time) (State, bool) {
+	return b.findBest(maps.Keys(b.byID), func(s State) bool {
+		return s.Cluster == cluster && !s.hasRecovered() && s.sharesChannel(a) && !a.IsOwn() && s.Explains(a, b.p, now)
+	})
 }
 
-// FindHome returns the incident that a newly diagnosed one belongs to: the oldest that has
-// its cause or began with it, else the best that takes its restart or is about the group that
-// its verdict found.
+// FindHome returns the incident that a newly diagnosed one belongs to: the oldest that has its cause, began
+// with it or is the outage behind it, else the best that takes its restart or is about the group that its
+// verdict found.
 func (b *Index) FindHome(o State) (home State, found bool) {
+	mayTake := func(s State) bool {
+		return !s.Hidden && !s.Gathers() && s.Dismissal == nil && o.AckedBy == "" && o.canMoveTo(s)
+	}
 	for _, s := range b.All() {
-		if s.Hidden || s.Gathers() || o.AckedBy != "" || !o.canMoveTo(s) {
-			continue
-		}
-		if s.SharesCause(o) || s.beganWith(o) {
+		if mayTake(s) && (s.SharesCause(o) || s.beganWith(o) || o.LeadStanding().ByBroker && s.isBrokerOutage() && !s.isOver()) {
 			return s, true
 		}
-		ofGroup := o.Lead.Kind == SubjectGroup && o.Alerts[0].Subject != o.Lead && s.About(o.Lead)
-		if (ofGroup || s.takesRestart(o)) && (!found || isPreferred(s, home)) {
-			home, found = s, true
-		}
 	}
-	return home, found
+	return b.findBest(maps.Keys(b.byID), func(s State) bool {
+		ofGroup := o.Lead.isGroup() && o.firstAlert().Subject != o.Lead && s.About(o.Lead)
+		return mayTake(s) && (ofGroup || s.takesRestart(o))
+	})
 }
 
 // Covers reports whether an incident has, or had, the trouble that the watcher saw at a moment.
 // A thread in another channel counts unless the trouble is urgent.
 func (b *Index) Covers(cluster string, a Alert, seen time.Time) bool {
-	for _, s := range b.byID {
-		fires := slices.ContainsFunc(s.Alerts, func(k Alert) bool {
-			return k.Firing && cmp.Or(k.Cluster, s.Cluster) == cluster && k.Subject == a.Subject
-		})
+	_, found := b.findBest(maps.Keys(b.byID), func(s State) bool {
+		fires := s.hasFiring(func(k Alert) bool { return cmp.Or(k.Cluster, s.Cluster) == cluster && k.Subject == a.Subject })
 		about := fires || s.Cluster == cluster && (s.Lead == a.Subject || s.standingOf("", a.Subject).Course.Ailed)
 		if a.Subject.Kind == SubjectCluster {
-			about = s.Cluster == cluster && s.Ailed() && s.Diagnosis != nil && isOutage(s.Diagnosis.Primary())
+			about = s.Cluster == cluster && s.Ailed() && isOutage(s.cause())
 		}
 		known := !s.hasRecovered() && (s.Ailed() || s.Looking) || s.Ailed() && seen.Before(s.Gone)
-		if about && known && (s.sharesChannel(a) || a.Rank() < WorstRank) {
-			return true
-		}
-	}
-	return false
-}
-
-// Fires reports whether an alert fires in this incident.
-func (s State) Fires(fingerprint string) bool {
-	return slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && a.Fingerprint == fingerprint })
+		return about && known && (s.sharesChannel(a) || a.Rank() < WorstRank)
+	})
+	return found
 }
 
 // Explains reports whether an alert on another subject belongs to this
@@ -217,10 +189,7 @@ func (s State) Fires(fingerprint string) bool {
 // incident's start or of its latest change of verdict. What the evidence does not
 // show to be touched is an incident of its own: nobody sees it otherwise.
 func (s State) Explains(a Alert, p Policy, now time.Time) bool {
-	if s.Diagnosis == nil || now.Sub(s.lastChangeAt()) > p.Join {
-		return false
-	}
-	if s.Diagnosis.Primary().Urgency == diagnose.NothingToDo && a.Rank() == WorstRank {
+	if s.Diagnosis == nil || now.Sub(later(s.Since, s.lastVerdict().At)) > p.Join || dismissesCritical(s.cause(), a) {
 		return false
 	}
 	for i, f := range s.Diagnosis.Findings {
@@ -234,15 +203,6 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 		}
 	}
 	return false
-}
-
-// lastChangeAt returns when the occurrence began or, if later, when its verdict last changed.
-func (s State) lastChangeAt() time.Time {
-	at := s.Since
-	if n := len(s.History); n > 0 && s.History[n-1].At.After(at) {
-		at = s.History[n-1].At
-	}
-	return at
 }
 
 // affectsSubject reports whether the finding's cause was seen to affect the alert's subject, in a way that fires such an

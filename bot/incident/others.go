@@ -18,7 +18,7 @@ type Other struct {
 
 // Others lists what a look has to measure besides its request, the longest unmeasured first.
 func (s State) Others() []Other {
-	if s.Gathers() && s.Kind != KindRest {
+	if !s.isDiagnosed() {
 		return nil
 	}
 	measured := map[Other]Standing{}
@@ -30,7 +30,7 @@ func (s State) Others() []Other {
 	for _, a := range s.Alerts {
 		o := Other{a.Cluster, a.Subject}
 		unsettled := !s.isOver() && (measured[o].Course.Ailed || measured[o].State == diagnose.HealthUnknown)
-		if !listed[o] && (s.Gathers() || a.Subject.Kind == SubjectGroup) && (a.Firing || unsettled) {
+		if !listed[o] && (s.Gathers() || a.Subject.isGroup()) && (a.Firing || unsettled) {
 			out, listed[o] = append(out, o), true
 		}
 	}
@@ -39,32 +39,31 @@ func (s State) Others() []Other {
 }
 
 // hasUnchecked reports whether the watcher has reported a subject that no look has measured yet.
-func (s State) hasUnchecked() bool {
-	return slices.ContainsFunc(s.Alerts, func(a Alert) bool {
-		other := s.Kind == KindRest || a.Subject.Kind == SubjectGroup && !s.Gathers()
-		return other && a.Firing && a.Watcher && s.standingOf(a.Cluster, a.Subject).At.IsZero()
+func (s *State) hasUnchecked() bool {
+	return s.hasFiring(func(a Alert) bool {
+		other := s.Kind == KindRest || a.Subject.isGroup() && !s.Gathers()
+		return other && a.Watcher && s.standingOf(a.Cluster, a.Subject).At.IsZero()
 	})
 }
 
 // keepOrSplitOthers keeps the subjects that share the lead's trouble, and splits off the rest.
 func (m *move) keepOrSplitOthers(others []Standing) {
-	lead := m.s.LeadStanding()
+	s, lead := &m.s, m.s.LeadStanding()
 	var apart []Subject
 	for _, x := range others {
-		before := m.s.standingOf(x.Cluster, x.Subject)
-		newOutage := m.s.IsAiling() && before.hasLongRecovered(m.now) && x.showsTrouble(before)
-		switch {
-		case x.Subject == m.s.Lead, !slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Subject == x.Subject }):
-		case !m.s.Gathers() && (!m.s.belongsOnCard(lead, before, x) || newOutage):
+		before := s.standingOf(x.Cluster, x.Subject)
+		x = m.attribute(x)
+		switch relapses := s.hasRecovered() && x.showsTrouble(before); {
+		case x.Subject == s.Lead, !slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Subject == x.Subject }):
+		case !s.Gathers() && !m.belongsOnCard(lead, before, x):
 			apart = append(apart, x.Subject)
-		case m.s.hasRecovered() && x.showsTrouble(before) && m.s.Gathers():
-			m.beginOccurrence()
-			m.s.Flapping = false // these are different subjects
+		case !relapses:
 			m.recordStanding(x)
-		case m.s.hasRecovered() && x.showsTrouble(before):
-			m.s.Lead, m.s.Again = x.Subject, true // its own diagnosis makes it a relapse
+		case s.Gathers():
+			m.reopen(true)
+			m.recordStanding(x)
 		default:
-			m.recordStanding(x)
+			s.Lead, s.Again = x.Subject, true // its own diagnosis makes it a relapse
 		}
 	}
 	m.splitSubjects(apart)
@@ -73,27 +72,31 @@ func (m *move) keepOrSplitOthers(others []Standing) {
 
 // belongsOnCard reports whether another subject, measured as x and earlier as before, shares the lead's trouble and so stays
 // on the card.
-func (s State) belongsOnCard(lead, before, x Standing) bool {
-	switch {
-	case x.State == "", x.Class == lead.Class && x.Cause == lead.Cause:
+func (m *move) belongsOnCard(lead, before, x Standing) bool {
+	switch s := &m.s; {
+	case s.IsAiling() && before.hasLongRecovered(m.now) && x.showsTrouble(before): // a new outage
+		return false
+	case x.State == "", x.ByBroker, x.Class == lead.Class && x.Cause == lead.Cause:
 		return true
 	case (x.isLooping() || x.Backlog != diagnose.Unknown) && lead.differsInEvictions(x):
 		return false
-	case before.Course.Ailed && s.Lead.Kind == SubjectGroup:
-		return x.State != diagnose.Unwell || x.Class == before.Class || x.lacksOwnCause() || isSymptom(x.Class)
+	case before.Course.Ailed && s.Lead.isGroup():
+		return x.State != diagnose.Unwell || x.Class == before.Class || x.lacksOwnCause() || x.Class.Is(diagnose.Symptom|diagnose.CutsOffClients)
 	case x.showsTrouble(before):
 		return !s.hasRecovered() && lead.stoppedWith(x)
+	default:
+		return !lead.Course.Ailed || slices.Contains(s.Joined, x.Subject) || s.hasOnlyOwnAlerts() && !s.Hidden
 	}
-	return !lead.Course.Ailed || slices.Contains(s.Joined, x.Subject) || s.hasOnlyOwnAlerts() && !s.Hidden
 }
 
-// passLead lets a group lead that is still unwell, once the lead no longer is.
+// passLead lets a group lead that is still unwell, once the lead is well or has left the card.
 func (m *move) passLead() {
-	if m.s.Lead.Kind != SubjectGroup || m.s.LeadStanding().State != diagnose.Well {
-		return
-	}
-	if i := slices.IndexFunc(m.s.Standings, func(x Standing) bool { return x.State == diagnose.Unwell && x.Course.Ailed }); i >= 0 {
-		m.s.Lead, m.s.Again = m.s.Standings[i].Subject, true
+	s, lead := &m.s, m.s.LeadStanding()
+	i := slices.IndexFunc(s.Standings, func(x Standing) bool {
+		return x.Course.Ailed && (lead.At.IsZero() || lead.State == diagnose.Well && x.State == diagnose.Unwell)
+	})
+	if i >= 0 && s.Lead.isGroup() && s.Standings[i].Subject.isGroup() {
+		s.Lead, s.Again = s.Standings[i].Subject, true
 	}
 }
 
@@ -109,73 +112,81 @@ func (m *move) splitSubjects(apart []Subject) {
 		}
 		moved = append(moved, firing...)
 	}
-	if len(moved) == 0 {
-		return
+	if len(moved) > 0 {
+		m.removeSubjects(apart...)
+		m.addEffect(Split{moved})
 	}
-	leaves := func(sub Subject) bool { return slices.Contains(apart, sub) }
-	m.s.Alerts = slices.DeleteFunc(m.s.Alerts, func(a Alert) bool { return leaves(a.Subject) })
-	m.s.Standings = slices.DeleteFunc(m.s.Standings, func(x Standing) bool { return leaves(x.Subject) })
-	m.s.Subjects, m.s.Joined = slices.DeleteFunc(m.s.Subjects, leaves), slices.DeleteFunc(m.s.Joined, leaves)
-	m.reworded = true
-	m.addEffect(Split{moved})
+}
+
+// removeSubjects takes groups off the card.
+func (m *move) removeSubjects(gone ...Subject) {
+	s, leaves := &m.s, func(sub Subject) bool { return slices.Contains(gone, sub) }
+	s.Alerts = slices.DeleteFunc(s.Alerts, func(a Alert) bool { return leaves(a.Subject) })
+	s.Standings = slices.DeleteFunc(s.Standings, func(x Standing) bool { return leaves(x.Subject) })
+	s.Subjects, s.Joined = slices.DeleteFunc(s.Subjects, leaves), slices.DeleteFunc(s.Joined, leaves)
+	m.passLead()
+	m.reword()
 }
 
 // makeWatcherAlert returns a watcher's alert on a group, routed like an alert that has ended or doesn't name the group.
-func (s State) makeWatcherAlert(a Alert, group Subject) Alert {
+func (s *State) makeWatcherAlert(a Alert, group Subject) Alert {
 	a.Fingerprint, a.Subject, a.Firing, a.Watcher = WatcherFingerprint(s.Cluster, a.Channel, group), group, true, true
 	return a
 }
 
-// splitAlerts gives the firing alerts that an independent cause explains to another incident.
-// A new trouble of the lead takes all of them: this card must not stay green beside it.
-func (m *move) splitAlerts(f diagnose.Finding) {
+// moveAlerts ends the firing alerts that fit, and gives them to another incident. With groups, that is about those too.
+func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 	var moved []Alert
-	ofLead := m.s.Lead.Kind == SubjectGroup && (!isOfGroup(f) || f.Subject == m.s.Lead.String())
-	for i, a := range m.s.Alerts {
-		elsewhere := a.Subject.Kind == SubjectGroup && isOfGroup(f) && a.Subject.String() != f.Subject
-		explained := !f.Unrelated && canExplain(f, a) && (f.Urgency != diagnose.NothingToDo || m.s.hasRecovered())
-		if a.Firing && !elsewhere && (explained || m.s.Waking || ofLead) {
-			if !m.s.Waking {
-				a.StartsAt = m.now // until now it was about the other cause
+	for a := range m.s.firing() {
+		if fits(*a) {
+			if moved = append(moved, *a); !m.s.Waking {
+				moved[len(moved)-1].StartsAt = m.now // until now it was about the other cause
 			}
-			moved = append(moved, a)
-			m.s.Alerts[i].Firing, m.s.Alerts[i].EndsAt, m.s.Alerts[i].Occurrence = false, m.now, 0
+			a.Firing, a.EndsAt, a.Occurrence = false, m.now, 0
 		}
 	}
 	if len(moved) == 0 {
 		return
 	}
-	if ofLead && isOfGroup(f) && !slices.ContainsFunc(moved, func(a Alert) bool { return a.Subject == m.s.Lead }) {
-		moved = slices.Insert(moved, 0, m.s.makeWatcherAlert(moved[0], m.s.Lead))
+	for _, group := range groups {
+		if !slices.ContainsFunc(moved, func(a Alert) bool { return a.Subject == group }) {
+			moved = slices.Insert(moved, 0, m.s.makeWatcherAlert(moved[0], group))
+		}
 	}
-	m.reworded = m.reworded || !m.s.Waking
+	m.rewordIf(!m.s.Waking)
 	m.addEffect(Split{moved})
+}
+
+// splitAlerts gives the firing alerts that an independent cause explains to another incident.
+// A new trouble of the lead takes all of them: this card must not stay green beside it.
+func (m *move) splitAlerts(f diagnose.Finding) {
+	s := &m.s
+	all := s.Waking || s.Lead.isGroup() && !s.isOfOtherGroup(f)
+	fits := func(a Alert) bool {
+		elsewhere := a.Subject.isGroup() && isOfGroup(f) && a.Subject != groupOf(f)
+		explained := !f.Unrelated && canExplain(f, a) && (f.Urgency != diagnose.NothingToDo || s.hasRecovered())
+		return !elsewhere && (explained || all)
+	}
+	if f.Subject == s.Lead.String() {
+		m.moveAlerts(fits, s.Lead)
+	} else {
+		m.moveAlerts(fits)
+	}
 }
 
 // splitFailedRestart gives back the alerts of a restart that was taken for the fix of a full
 // cache, once it has become an outage.
 func (m *move) splitFailedRestart(d diagnose.Diagnosis) {
 	failed := func(f diagnose.Finding) bool { return isOutage(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown) }
-	if !isOfCache(m.s.Diagnosis.Primary().Class) || !slices.ContainsFunc(d.Findings, failed) {
-		return
-	}
-	var moved []Alert
-	for i, a := range m.s.Alerts {
-		if a.Firing && a.Kind == KindBroker && i > 0 {
-			moved = append(moved, a)
-			m.s.Alerts[i].Firing, m.s.Alerts[i].EndsAt, m.s.Alerts[i].Occurrence = false, m.now, 0
-		}
-	}
-	if len(moved) > 0 {
-		m.reworded = true
-		m.addEffect(Split{moved})
+	if m.s.cause().Class.Is(diagnose.FullCache) && slices.ContainsFunc(d.Findings, failed) {
+		m.moveAlerts(func(a Alert) bool { return a.Kind == KindBroker && a.Fingerprint != m.s.firstAlert().Fingerprint })
 	}
 }
 
 // Common returns the groups of a common outage, and nil where fewer than two have stopped.
 func (s State) Common() []Standing {
 	all := slices.DeleteFunc(slices.Clone(s.Standings), func(x Standing) bool { return x.Course.Stopped.IsZero() })
-	if len(all) < 2 || s.Lead.Kind != SubjectGroup {
+	if len(all) < 2 || !s.Lead.isGroup() {
 		return nil
 	}
 	return all

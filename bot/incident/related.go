@@ -17,9 +17,15 @@ func (a Alert) Resembles(o Alert) bool {
 	return a.Name == o.Name || a.Measure != "" && a.Measure == o.Measure
 }
 
-func (s State) sharesChannel(a Alert) bool {
-	return len(s.Alerts) == 0 || s.Alerts[0].SharesChannel(a)
+// firstAlert is the one that chose the channel.
+func (s *State) firstAlert() Alert {
+	if len(s.Alerts) == 0 {
+		return Alert{}
+	}
+	return s.Alerts[0]
 }
+
+func (s *State) sharesChannel(a Alert) bool { return s.firstAlert().SharesChannel(a) }
 
 // answersAlert reports whether the incident's card answers another alert on its subject. An alert
 // that it doesn't answer is diagnosed apart, and merged if the cause is the same.
@@ -28,7 +34,7 @@ func (s State) answersAlert(a Alert) bool {
 		return true
 	}
 	// A group is diagnosed as a whole, so only a green card may have missed the point.
-	whole := a.Subject.Kind == SubjectGroup || a.Measure == ""
+	whole := a.Subject.isGroup() || a.Measure == ""
 	if s.Diagnosis == nil {
 		return whole && a.Rank() < WorstRank
 	}
@@ -39,39 +45,33 @@ func (s State) answersAlert(a Alert) bool {
 // canExplain reports whether a finding's class can move what an alert measures. A critical
 // alert is called harmless only by a diagnosis of its own.
 func canExplain(f diagnose.Finding, a Alert) bool {
-	if f.Urgency == diagnose.NothingToDo && a.Rank() == WorstRank {
-		return false
-	}
 	m := measure.Of(a.Expression, a.Labels, a.Name)
-	return f.Class.CanExplain(m) || m == measure.Unknown && a.Kind != KindOther
+	return !dismissesCritical(f, a) && (f.Class.CanExplain(m) || m == measure.Unknown && a.Kind != KindOther)
+}
+
+func dismissesCritical(f diagnose.Finding, a Alert) bool {
+	return f.Urgency == diagnose.NothingToDo && a.Rank() == WorstRank
 }
 
 // SharesCause reports whether two open incidents of one channel were diagnosed with the same
 // cause on the same subject, or with a full cache on any brokers.
 func (s State) SharesCause(o State) bool {
-	if !s.canMerge(o) || s.Diagnosis == nil || o.Diagnosis == nil || !s.Gone.IsZero() || o.AckedBy != "" {
-		return false
-	}
-	a, b := s.Diagnosis.Primary(), o.Diagnosis.Primary()
-	same := a.Class == b.Class && a.Subject == b.Subject && a.Urgency == b.Urgency
-	bothCaches := isOfCache(a.Class) && isOfCache(b.Class)
-	return a.Class.Decides() && a.Confidence != diagnose.Open && (same || bothCaches)
+	a, b := s.cause(), o.cause()
+	same := a.Class == b.Class && a.Subject == b.Subject && a.Urgency == b.Urgency || areBoth(a.Class, b.Class, diagnose.FullCache)
+	return s.canMerge(o) && s.Gone.IsZero() && o.AckedBy == "" && s.Diagnosis != nil && a.Class.Decides() && a.Confidence != diagnose.Open && same
 }
 
 // beganWith reports whether the other incident's group stopped together with this one's.
 func (s State) beganWith(o State) bool {
-	return s.IsAiling() && s.Lead.Kind == SubjectGroup && s.Lead != o.Lead && s.LeadStanding().stoppedWith(o.LeadStanding())
+	return s.IsAiling() && s.Lead.isGroup() && s.Lead != o.Lead && s.LeadStanding().stoppedWith(o.LeadStanding())
 }
 
 // takesRestart reports whether the other incident is a broker's restart that goes on with this
 // one's rolling restart, or may carry out its fix.
 func (s State) takesRestart(o State) bool {
 	longOver := s.hasRecovered() && o.Opened.Sub(later(s.Gone, s.Ended)) > recentRestart
-	if s.Diagnosis == nil || o.Diagnosis == nil || !isRestart(o.Diagnosis.Primary()) || longOver {
-		return false
-	}
-	f := s.Diagnosis.Primary()
-	return isRestart(f) && len(s.Restarted)+len(s.LeadStanding().Traits.Offline) > 0 || isOfCache(f.Class) && s.Ailed()
+	rolls := isRestart(s.cause()) && len(s.Restarted)+len(s.LeadStanding().Traits.Offline) > 0
+	return isRestart(o.cause()) && !longOver && (rolls || s.cause().Class.Is(diagnose.FullCache) && s.Ailed())
 }
 
 // countsAtCoordinator reports whether the alert is about lost members, and names only their coordinator.
@@ -84,20 +84,18 @@ func (s State) canMerge(o State) bool { return !s.isOver() && o.canMoveTo(s) }
 // canMoveTo reports whether this incident may be merged into another of its cluster and channel: only during its
 // first occurrence.
 func (s State) canMoveTo(into State) bool {
-	return s.ID != into.ID && s.Cluster == into.Cluster && !s.Gathers() && !s.isOver() && s.Occurrence <= 1 &&
-		len(s.Alerts) > 0 && into.sharesChannel(s.Alerts[0])
+	return s.ID != into.ID && s.Cluster == into.Cluster && !s.Gathers() && !s.isOver() && s.Occurrence <= 1 && into.sharesChannel(s.firstAlert())
 }
 
 // adoptJoined makes joined alerts the incident's own, and asks for their diagnosis, if they still fire after the
 // outage and its own alerts have ended: they have another cause.
 func (m *move) adoptJoined() {
-	own := m.s.IsAiling() || slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing && !a.Joined })
-	if f := m.s.Diagnosis.Primary(); own || f.Class.Decides() && (m.s.Gone.IsZero() || f.Family != diagnose.FamilyBasics) {
+	s, f := &m.s, m.s.cause()
+	own := s.IsAiling() || s.hasFiring(func(a Alert) bool { return !a.Joined })
+	if own || f.Class.Decides() && (s.Gone.IsZero() || f.Family != diagnose.FamilyBasics) {
 		return
 	}
-	for i, a := range m.s.Alerts {
-		if a.Firing {
-			m.s.Alerts[i].Joined, m.s.Again = false, true
-		}
+	for a := range s.firing() {
+		a.Joined, s.Again = false, true
 	}
 }

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -49,96 +50,122 @@ func (m *move) isRepeatOverdue() bool {
 	return m.p.Ask == 0 || !m.now.Before(m.s.LastNews.Add(m.p.News))
 }
 
+func (m *move) askSender() {
+	var fingerprints []string
+	for a := range m.s.firing() {
+		if !a.Watcher {
+			fingerprints = append(fingerprints, a.Fingerprint)
+		}
+	}
+	m.addEffect(AskSender{fingerprints})
+}
+
+func (m *move) askSenderIfDue() {
+	switch due := m.s.LastNews.Add(m.p.News); {
+	case !m.s.isAlerting():
+	case m.p.Ask == 0 && m.now.Before(due):
+		m.setTimer(TimerNews, due)
+	default:
+		m.askSender()
+	}
+}
+
 // askAboutRemainingAlerts asks Alertmanager about alerts that still fire after a delivery held only ends: it sends nothing about
 // those that are silenced or inhibited.
 func (m *move) askAboutRemainingAlerts(e Delivered) {
 	ended := !slices.ContainsFunc(e.Alerts, func(a Placed) bool { return a.Firing })
 	if m.p.Ask > 0 && ended && m.s.isAlerting() && !m.s.Gathers() {
-		m.addEffect(AskSender{m.listFiringFingerprints()})
+		m.askSender()
 	}
 }
 
+// apply takes in Alertmanager's answer to whether the alerts still fire.
+func (e Asked) apply(m *move) {
+	s, line, again := &m.s, LineLoud, false
+	silenceOver := func() bool { return s.Silence != nil && s.Silence.Over }
+	switch {
+	case !s.isAlerting():
+	case e.Known && s.hasFiring(Alert.isAtAlertmanager):
+		again = m.syncAlertsWithSender(e, silenceOver() || m.isRepeatOverdue())
+		m.syncSilence(e.Muted)
+	case s.IsAiling():
+	case silenceOver():
+		line = LineBlind
+	case m.isRepeatOverdue():
+		m.markUnknown()
+	}
+	if silenceOver() {
+		m.endSilence(line)
+	}
+	if m.scheduleSenderCheck(); again {
+		m.setTimer(TimerNews, m.now.Add(askTwice))
+	}
+}
+
+func (a Alert) isAtAlertmanager() bool { return !a.Grafana && !a.Watcher }
+
 // syncAlertsWithSender updates the firing alerts from Alertmanager's answer. One that it no longer lists ends at once, or else
-// when it is missing twice. It returns how many ended, whether any still fires, and whether to ask again soon.
-func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (ended int, known, again bool) {
-	for i := range m.s.Alerts {
-		a := &m.s.Alerts[i]
-		at := slices.IndexFunc(e.Muted, func(x Muted) bool { return x.Fingerprint == a.Fingerprint })
-		switch {
-		case !a.Firing || a.Grafana || a.Watcher:
+// when it is missing twice. It reports whether to ask again soon.
+func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (again bool) {
+	c := changes{alerting: true}
+	for a := range m.s.firing() {
+		switch was := a.AtSender; {
+		case !a.isAtAlertmanager():
 		case slices.Contains(e.Firing, a.Fingerprint):
-			was := a.AtSender
-			known, a.AtSender = true, SenderTells
-			if at >= 0 {
-				a.AtSender = SenderSilences
-				if e.Muted[at].Until.IsZero() {
-					a.AtSender = SenderInhibits
-				}
+			c.news, a.AtSender = true, SenderTells
+			if i := slices.IndexFunc(e.Muted, func(x Muted) bool { return x.Fingerprint == a.Fingerprint }); i >= 0 {
+				a.AtSender = e.Muted[i].standing(SenderInhibits)
 			}
-			if a.AtSender != was && (at >= 0 || was == SenderSilences || was == SenderInhibits) {
-				m.editCard()
-			}
-		case atOnce || a.AtSender == SenderForgot:
-			a.Firing, a.EndsAt = false, m.now
-			ended++
-		case a.AtSender != "":
+			c.text = c.text || a.AtSender != cmp.Or(was, SenderTells)
+		case atOnce, was == SenderForgot:
+			a.Firing, a.EndsAt, c.ended = false, m.now, true
+		case was != "":
 			a.AtSender, again = SenderForgot, true
 		}
 	}
-	return ended, known, again
+	if c.news || atOnce {
+		m.s.LastNews = m.now
+	}
+	m.followAlerts(c)
+	return again
+}
+
+// standing is SenderSilences where a silence mutes the alert.
+func (x Muted) standing(otherwise AtSender) AtSender {
+	if x.Until.IsZero() {
+		return otherwise
+	}
+	return SenderSilences
 }
 
 // syncSilence follows a silence that somebody created, changed or expired in Alertmanager itself.
 func (m *move) syncSilence(muted []Muted) {
-	var last Muted
-	for _, x := range muted {
-		if x.Until.After(last.Until) {
-			last = x
-		}
-	}
-	s := m.s.Silence
-	unmuted := last.Until.IsZero() && slices.ContainsFunc(m.s.Alerts, func(a Alert) bool { return a.Firing && a.AtSender == SenderTells })
-	switch {
-	case m.s.areAllAlerts(SenderSilences) && s == nil:
-		m.beginSilence(Silenced{By: last.By, Until: last.Until}, false)
-	case m.s.areAllAlerts(SenderSilences) && last.Until.Sub(s.Until).Abs() > time.Second && last.Until.After(m.now):
-		m.s.Silence = &Silence{By: last.By, Until: last.Until}
+	last, s := slices.MaxFunc(append([]Muted{{}}, muted...), func(a, b Muted) int { return a.Until.Compare(b.Until) }), m.s.Silence
+	switch silenced := m.s.areAllAlerts(SenderSilences); {
+	case silenced && s == nil:
+		m.beginSilence(Silence{By: last.By, Until: last.Until})
+	case s == nil:
+	case silenced && last.Until.Sub(s.Until).Abs() > time.Second && last.Until.After(m.now):
+		m.s.Silence, m.edit = &Silence{By: last.By, Until: last.Until}, true
 		m.setTimer(TimerSilence, last.Until)
-		m.editCard()
-	case s != nil && !s.Over && !s.Local && unmuted:
-		m.s.Silence, m.s.Timers.Silence = nil, 0
-		m.addEffect(Say{Line: LineLoud, Silence: s})
-		m.editCard()
+	case !s.Local && last.Until.IsZero() && m.s.hasFiring(func(a Alert) bool { return a.AtSender == SenderTells }):
+		m.endSilence(LineLoud)
 	}
 }
 
-// syncWatcherSilence lets a silence in Alertmanager hold for what only the watcher reports.
-func (m *move) syncWatcherSilence(e Muted) {
-	at, i := SenderSilences, m.findAlert(e.Fingerprint)
-	if e.Until.IsZero() {
-		at = SenderTells
+// apply lets a silence in Alertmanager hold for what only the watcher reports.
+func (e WatcherMuted) apply(m *move) {
+	if i := m.findAlert(e.Fingerprint); i >= 0 && !m.s.isAlerting() {
+		m.s.Alerts[i].AtSender = e.standing(SenderTells)
+		m.syncSilence([]Muted{e.Muted})
 	}
-	if i < 0 || m.s.isAlerting() || at == SenderTells && m.s.Alerts[i].AtSender != SenderSilences {
-		return
-	}
-	m.s.Alerts[i].AtSender = at
-	m.syncSilence([]Muted{e})
 }
 
 // areAllAlerts reports whether alerts fire and all have this status in Alertmanager. The watcher's alerts count only if no
 // others fire.
-func (s State) areAllAlerts(at AtSender) bool {
-	n, alerting := 0, s.isAlerting()
-	for _, a := range s.Alerts {
-		if !a.Firing || a.Watcher && alerting {
-			continue
-		}
-		if a.AtSender != at {
-			return false
-		}
-		n++
-	}
-	return n > 0
+func (s *State) areAllAlerts(at AtSender) bool {
+	alerting := s.isAlerting()
+	return s.hasFiring(func(a Alert) bool { return a.AtSender == at }) && !s.hasFiring(func(a Alert) bool { return a.AtSender != at && a.Watcher != alerting })
 }
 
 // Inhibited says that the sender keeps quiet because of another alert.

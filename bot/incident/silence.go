@@ -17,50 +17,45 @@ type Silence struct {
 	Local bool `json:"local,omitempty"`
 }
 
-func (m *move) beginSilence(e Silenced, local bool) {
-	if m.s.isOver() || !e.Until.After(m.now) {
-		return
+func (e Silenced) apply(m *move) {
+	m.beginSilence(Silence{By: e.By, Until: e.Until, Local: !m.s.isAlerting()})
+}
+
+func (m *move) beginSilence(s Silence) {
+	if !m.s.isOver() && s.Until.After(m.now) {
+		m.s.Silence = &s
+		m.learnTrouble()
+		m.say(Say{Line: LineSilenced, Silence: &s})
+		m.setTimer(TimerSilence, s.Until)
 	}
-	m.s.Silence = &Silence{By: e.By, Until: e.Until, Local: local}
-	m.addEffect(Say{Line: LineSilenced, Silence: m.s.Silence})
-	m.setTimer(TimerSilence, e.Until)
-	m.editCard()
 }
 
 // checkAfterSilence handles the end of a silence. If alerts fired, Alertmanager is asked whether they still do.
 func (m *move) checkAfterSilence() {
-	if m.s.Silence == nil {
-		return
+	switch {
+	case m.s.Silence == nil:
+	case m.s.isAlerting():
+		m.s.Silence = new(*m.s.Silence)
+		m.s.Silence.Over = true
+		m.askSender()
+	default:
+		m.endSilence(LineLoud)
 	}
-	if !m.s.isAlerting() {
-		if m.s.Silence = nil; !m.s.isOver() {
-			m.mentionIfDue()
-			m.editCard()
-		}
-		return
-	}
-	s := *m.s.Silence
-	s.Over = true
-	m.s.Silence = &s
-	m.addEffect(AskSender{m.listFiringFingerprints()})
 }
 
-// takeExpiredSilence takes away a silence whose time is up, and returns it.
-func (m *move) takeExpiredSilence() *Silence {
+// endSilence says so if the trouble or its alerts go on.
+func (m *move) endSilence(line Line) {
 	s := m.s.Silence
-	if s == nil || !s.Over {
-		return nil
+	if m.s.Silence, m.s.Timers.Silence, m.edit = nil, 0, true; m.s.isAlerting() || m.s.IsAiling() {
+		m.say(Say{Line: line, Silence: s})
 	}
-	m.s.Silence = nil
-	m.editCard()
-	return s
 }
 
-func (m *move) retireGroup(e Retired) {
+func (e Retired) apply(m *move) {
 	if m.s.MayRetire() && m.s.RetiredBy == "" {
 		m.s.RetiredBy = e.By
-		m.addEffect(Say{Line: LineRetired})
-		m.editCard()
+		m.learnTrouble()
+		m.say(Say{Line: LineRetired, By: e.By})
 	}
 }
 

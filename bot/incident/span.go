@@ -14,26 +14,20 @@ func (s State) Span() (from, to time.Time) {
 		if a.Occurrence != s.Occurrence || a.Joined {
 			continue
 		}
-		if !a.StartsAt.IsZero() && a.StartsAt.Before(from) {
-			from = a.StartsAt
-		}
-		if a.EndsAt.After(to) && !a.EndsAt.After(s.Ended) {
-			to = a.EndsAt
+		if from = earliest(from, a.StartsAt); !a.EndsAt.After(s.Ended) {
+			to = later(to, a.EndsAt)
 		}
 	}
 	for _, x := range s.Standings {
-		if stopped := x.Course.Stopped; !stopped.IsZero() && stopped.Before(from) {
-			from = stopped
-		}
+		from = earliest(from, x.Course.Stopped)
 	}
-	if s.Ended.IsZero() {
+	switch {
+	case s.Ended.IsZero():
 		return from, time.Time{}
-	}
-	if to.Before(from) {
-		to = s.Ended
-	}
-	if s.Ailed() && !s.Gone.IsZero() {
-		to = s.Gone
+	case s.Ailed() && !s.Gone.IsZero():
+		return from, s.Gone
+	case to.Before(from):
+		return from, s.Ended
 	}
 	return from, to
 }

@@ -18,7 +18,7 @@ type Standing struct {
 	State diagnose.HealthState `json:"state,omitempty"`
 	// Pending says that it is unknown, and that time will tell.
 	Pending bool `json:"pending,omitempty"`
-	// Retired says that the group needs nobody because it is abandoned or deleted.
+	// Retired says that the group needs nobody although it doesn't read: it is abandoned, deleted or excused.
 	Retired bool `json:"retired,omitempty"`
 	// Class, Cause, Headline and Urgency are those of the leading finding; Cause is its subject.
 	Class    diagnose.Class   `json:"class,omitempty"`
@@ -31,6 +31,13 @@ type Standing struct {
 	Whole bool `json:"whole,omitempty"`
 	// Evicted is when the group last lost a member that did not close normally.
 	Evicted time.Time `json:"evicted,omitzero"`
+	// Lost is when the member that the leading finding is about went, however it did.
+	Lost time.Time `json:"lost,omitzero"`
+	// BrokersDown says that the diagnosis found an outage of brokers, whether or not that touches the group.
+	BrokersDown bool `json:"brokers_down,omitempty"`
+	// Remedy and ByBroker say that the leading finding follows from a restart, or from an outage with a thread of its own.
+	Remedy   bool `json:"remedy,omitempty"`
+	ByBroker bool `json:"by_broker,omitempty"`
 	// Period is the time between two evictions, while the next one is to be expected.
 	Period time.Duration `json:"period,omitempty"`
 	// Backlog says whether a member that exceeded its poll limit had one.
@@ -40,28 +47,6 @@ type Standing struct {
 	Traits Traits    `json:"traits,omitzero"`
 	// Course is kept by the incident.
 	Course Course `json:"course,omitzero"`
-}
-
-// Course is what an incident has seen of a subject in the current occurrence.
-type Course struct {
-	// Ailed says that it was unwell, or had a member evicted. Urgent says that it was Act now.
-	Ailed  bool `json:"ailed,omitempty"`
-	Urgent bool `json:"urgent,omitempty"`
-	// UrgentFor are the causes for which it was. All brokers share one standing, so there the
-	// cause tells the subject.
-	UrgentFor []string `json:"urgent_for,omitempty"`
-	// Trigger and Backlog are those of its last eviction. Period is the longest of its loop, 0 without one.
-	Trigger diagnose.Class  `json:"trigger,omitempty"`
-	Backlog diagnose.Answer `json:"backlog,omitzero"`
-	Period  time.Duration   `json:"period,omitempty"`
-	// Stopped is when it stopped consuming, LastStopped when it was last seen so.
-	Stopped     time.Time `json:"stopped,omitzero"`
-	LastStopped time.Time `json:"last_stopped,omitzero"`
-	// UnwellSince is since when it has not been measured healthy.
-	UnwellSince time.Time `json:"unwell_since,omitzero"`
-	// WellSince and Wells are the first and the number of the healthy measurements in a row.
-	WellSince time.Time `json:"well_since,omitzero"`
-	Wells     int       `json:"wells,omitempty"`
 }
 
 // Assess reads from a diagnosis how a subject is doing. Any subject but a group stands for
@@ -97,6 +82,8 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 	}
 	h, f := d.Health[i], d.Primary()
 	s.Evicted = findEviction(d, h, s.Traits)
+	s.Lost = cmp.Or(f.Dropout().At, s.Evicted)
+	s.BrokersDown = slices.ContainsFunc(d.Findings, func(f diagnose.Finding) bool { return f.Class.Is(diagnose.CutsOffClients) })
 	s.readLoop(d)
 	if i := slices.IndexFunc(h.Signs, func(x diagnose.Sign) bool { return x.Kind != diagnose.SignMembersLost }); i >= 0 {
 		s.Sign = h.Signs[i]
@@ -131,7 +118,7 @@ func findEviction(d diagnose.Diagnosis, h diagnose.Health, t Traits) (at time.Ti
 		case f.Subject != h.Subject, t.Streams && gone, spareLeftInDeploy:
 		case f.Class == diagnose.ProcessReplaced && d.HistoryFrom.IsZero(): // in samples alone, any deploy whose pods overlap looks so
 		case f.Family == diagnose.FamilyEvictionTrigger:
-			at = later(at, later(readDroppedAt(f), silent.Since))
+			at = later(at, later(f.Dropout().At, silent.Since))
 		case f.Class.Empties(), f.Class == diagnose.Undecided && len(f.Alternatives) > 0:
 			at = later(at, silent.Since)
 		}
@@ -146,7 +133,12 @@ func mayBe(f diagnose.Finding, c diagnose.Class) bool {
 
 // HasStopped reports whether the group was measured not to consume.
 func (s Standing) HasStopped() bool {
-	return s.State == diagnose.Unwell && (s.Sign.Kind == diagnose.SignStalled || s.Sign.Kind == diagnose.SignUnread)
+	return s.State == diagnose.Unwell && s.mayHaveStopped()
+}
+
+// mayHaveStopped includes the time in which it is too early to tell.
+func (s Standing) mayHaveStopped() bool {
+	return s.Sign.Kind == diagnose.SignStalled || s.Sign.Kind == diagnose.SignUnread
 }
 
 // IsUrgent reports whether somebody has to act now, as far as was last measured.
@@ -155,83 +147,35 @@ func (s Standing) IsUrgent() bool { return s.Urgency == diagnose.ActNow && s.Sta
 // sameEviction is how far two datings of one eviction differ: the watcher's is by a sample.
 const sameEviction = 30 * time.Second
 
-// showsTrouble reports whether it is unwell, or has an eviction that was not known before.
+// showsTrouble reports whether it is unwell, or has an eviction of its own that was not known before.
 func (s Standing) showsTrouble(before Standing) bool {
-	return s.State == diagnose.Unwell || !s.Evicted.IsZero() && s.Evicted.Sub(before.Evicted) > sameEviction
-}
-
-// isExcusedLater reports whether a group that has not run since its outage began now passes
-// for a job. Only older runs leaving the window can have caused that.
-func (s Standing) isExcusedLater(before Standing) bool {
-	empty := before.Sign.Kind == diagnose.SignUnread || before.Sign.Kind == diagnose.SignBetweenRuns
-	return s.Sign.Kind == diagnose.SignBetweenRuns && s.Sign.HabitSeconds > 0 && empty && !before.Course.UnwellSince.IsZero() &&
-		s.Sign.Since.Before(before.Course.UnwellSince)
-}
-
-// afterEviction is how long a group must keep its members before it counts as well. A new
-// stall takes that long to show.
-const afterEviction = 2 * time.Minute
-
-// continueCourse adds a new measurement to the course of the one before. What couldn't be measured keeps the last known
-// cause and urgency.
-func (s Standing) continueCourse(before Standing, now time.Time) Standing {
-	c := before.Course
-	if s.isExcusedLater(before) {
-		s.State, s.Pending = diagnose.HealthUnknown, true
-	}
-	c.Ailed = c.Ailed || s.showsTrouble(before)
-	if s.State == diagnose.Unwell && s.IsUrgent() {
-		if c.Urgent = true; s.Subject.Kind == SubjectCluster && !slices.Contains(c.UrgentFor, s.Cause) {
-			c.UrgentFor = slices.Concat(c.UrgentFor, []string{s.Cause})
-		}
-	}
-	s.Evicted, s.Mended = later(s.Evicted, before.Evicted), later(s.Mended, before.Mended)
-	if was, is := before.Traits.Settings, s.Traits.Settings; len(was) > 0 && len(was) == len(is) && !slices.Equal(was, is) {
-		s.Mended = now // a new timeout needs a new process, however the old one ended
-	}
-	c.Trigger, c.Backlog, c.Period = cmp.Or(triggerOf(s.Class), c.Trigger), cmp.Or(s.Backlog, c.Backlog), max(s.Period, c.Period)
-	if s.HasStopped() {
-		if c.LastStopped = now; c.Stopped.IsZero() {
-			c.Stopped = s.Sign.Since
-		}
-	}
-	if s.State == diagnose.HealthUnknown && c.Ailed && before.Class != "" {
-		s.Class, s.Cause, s.Headline, s.Urgency = before.Class, before.Cause, before.Headline, before.Urgency
-	}
-	if s.State == diagnose.Well {
-		c.UnwellSince = time.Time{}
-	} else if s.State == diagnose.Unwell && c.UnwellSince.IsZero() {
-		c.UnwellSince = now
-	}
-	switch {
-	case s.State != diagnose.Well || now.Sub(s.Evicted) < afterEviction:
-		c.WellSince, c.Wells = time.Time{}, 0
-	case c.Wells == 0, s.showsTrouble(before): // an eviction between two checks
-		c.WellSince, c.Wells = now, 1
-	default:
-		c.Wells++
-	}
-	s.At, s.Course = now, c
-	return s
+	return s.State == diagnose.Unwell || s.Evicted.After(before.Evicted.Add(sameEviction)) && !s.Remedy && !s.ByBroker
 }
 
 // HasRecovered reports whether it was measured healthy twice in a row.
 func (s Standing) HasRecovered() bool { return s.Course.Wells >= 2 }
 
+func (s Standing) hasBeenWellFor(d time.Duration, now time.Time) bool {
+	return s.HasRecovered() && now.Sub(s.Course.WellSince) >= d
+}
+
 // hasLongRecovered reports whether new trouble would be no relapse.
-func (s Standing) hasLongRecovered(now time.Time) bool {
-	return s.HasRecovered() && now.Sub(s.Course.WellSince) >= relapseWithin
+func (s Standing) hasLongRecovered(now time.Time) bool { return s.hasBeenWellFor(relapseWithin, now) }
+
+// mayBeRecovering reports whether a check soon may show progress, or confirm it.
+func (s Standing) mayBeRecovering() bool {
+	return s.Course.Ailed && s.State == diagnose.Well && !s.HasRecovered() || s.Course.Halt.Moves > 0
 }
 
 // standingOf returns the zero Standing for a subject that was not measured yet.
-func (s State) standingOf(cluster string, sub Subject) Standing {
+func (s *State) standingOf(cluster string, sub Subject) Standing {
 	if i := s.findStanding(cluster, sub); i >= 0 {
 		return s.Standings[i]
 	}
 	return Standing{}
 }
 
-func (s State) findStanding(cluster string, sub Subject) int {
+func (s *State) findStanding(cluster string, sub Subject) int {
 	return slices.IndexFunc(s.Standings, func(x Standing) bool { return x.Subject == sub && x.Cluster == cluster })
 }
 
@@ -239,8 +183,8 @@ func (s State) findStanding(cluster string, sub Subject) int {
 func (s State) LeadStanding() Standing { return s.standingOf("", s.leadSubject()) }
 
 // leadSubject is the leading group. Brokers and topics are diagnosed together, as the cluster.
-func (s State) leadSubject() Subject {
-	if s.Lead.Kind == SubjectGroup {
+func (s *State) leadSubject() Subject {
+	if s.Lead.isGroup() {
 		return s.Lead
 	}
 	return Subject{Kind: SubjectCluster}
@@ -249,26 +193,4 @@ func (s State) leadSubject() Subject {
 // Ailed reports whether anything that the bot measures was wrong in this occurrence.
 func (s State) Ailed() bool {
 	return slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed })
-}
-
-// recordStanding stores a subject's measurement, and notes whether it changes the card's words or needs a new mention.
-func (m *move) recordStanding(x Standing) {
-	before := m.s.standingOf(x.Cluster, x.Subject)
-	another := m.s.Gathers() || x.Subject != m.s.leadSubject()
-	if another && before.HasRecovered() && (!m.s.hasActed() || before.hasLongRecovered(m.now)) {
-		before.Course.Urgent = false // its next outage is news
-	}
-	x = x.continueCourse(before, m.now)
-	m.reworded = m.reworded || x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind)
-	anotherTurnedUrgent := another && x.Course.Urgent && !before.Course.Urgent
-	newUrgentCause := before.Course.Ailed && x.Cause != before.Cause && len(x.Course.UrgentFor) > len(before.Course.UrgentFor)
-	if anotherTurnedUrgent || newUrgentCause {
-		m.newlyUrgent = true
-		m.untold = m.untold || m.s.Gathers() || x.Course.Stopped.After(m.s.Called) && m.now.Sub(m.s.Called) > sameEviction
-	}
-	if i := m.s.findStanding(x.Cluster, x.Subject); i >= 0 {
-		m.s.Standings[i] = x
-	} else {
-		m.s.Standings = append(m.s.Standings, x)
-	}
 }

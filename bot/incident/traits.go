@@ -23,6 +23,13 @@ type Traits struct {
 	Deleted bool `json:"deleted,omitempty"`
 	// Spare says that a member without partitions has gone: it had nothing to commit, so it seems to have fallen silent.
 	Spare bool `json:"spare,omitempty"`
+	// Lag is the group's, and Offsets are where it stands in its partitions.
+	Lag     int64    `json:"lag,omitempty"`
+	Offsets []Offset `json:"offsets,omitempty"`
+	// Excused says that somebody has allowed its pauses. ClosedNormally says that it is empty, that its last consumer
+	// committed until it left, and that it has no habit as a job.
+	Excused        bool `json:"excused,omitempty"`
+	ClosedNormally bool `json:"closed_normally,omitempty"`
 	// Brokers counts them all. Restarted are back from a recent restart, Offline are away.
 	Brokers   int     `json:"brokers,omitempty"`
 	Restarted []int32 `json:"restarted,omitempty"`
@@ -32,6 +39,30 @@ type Traits struct {
 	// Settings are those that playbooks advise to change, where they were read: a broker's own,
 	// and a group's if all its members agree.
 	Settings []Setting `json:"settings,omitempty"`
+}
+
+// Offset is a group's committed offset in a partition, and that log's end.
+type Offset struct {
+	diagnose.TopicPartition
+	Committed int64 `json:"committed"`
+	End       int64 `json:"end"`
+}
+
+func (t Traits) findOffset(p diagnose.TopicPartition) (Offset, bool) {
+	if i := slices.IndexFunc(t.Offsets, func(o Offset) bool { return o.TopicPartition == p }); i >= 0 {
+		return t.Offsets[i], true
+	}
+	return Offset{}, false
+}
+
+// sessionTimeout is the group's, or else Kafka's default.
+func (t Traits) sessionTimeout() time.Duration {
+	for _, s := range t.Settings {
+		if ms, _ := strconv.Atoi(s.Value); s.Name == diagnose.SettingSessionTimeout {
+			return time.Duration(ms) * time.Millisecond
+		}
+	}
+	return 45 * time.Second
 }
 
 // Setting is a value that was read of a subject, such as "broker 3".
@@ -73,6 +104,11 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 		if len(e.Brokers) > 1 && g.Coordinator >= 0 {
 			t.Coordinator = strconv.Itoa(int(g.Coordinator))
 		}
+		t.ClosedNormally = g.Habit.RunPauseSeconds == 0 && slices.ContainsFunc(e.Basics.Unread, func(u diagnose.UnreadGroup) bool {
+			pausedBefore := time.Duration(u.EmptyBeforeSeconds)*time.Second >= u.Left.Sub(u.Joined)
+			// An eviction comes a session timeout after the last commit, at the earliest.
+			return u.Group == g.ID && !u.Left.IsZero() && u.Left.Sub(u.LastCommit) < t.sessionTimeout()*2/3 && !pausedBefore
+		})
 	}
 	return t
 }
@@ -90,15 +126,17 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 		if f.At().Sub(b.Start) < recentRestart && !b.Scrapes.Before(b.Start).IsZero() {
 			t.Restarted, t.LastStart = append(t.Restarted, b.ID), later(t.LastStart, b.Start)
 		}
-		t.addSetting(b.Subject(), settingSlots, b.Slots.Value)
+		t.addSetting(b.Subject(), diagnose.SettingCacheSlots, b.Slots.Value)
 	}
 }
 
 func (t *Traits) readGroup(g diagnose.Group) {
 	t.Streams = g.Protocol == "streams"
-	t.Spare = lostSpareMember(g.History.Records)
+	t.Spare, t.Excused, t.Lag = lostSpareMember(g.History.Records), g.MaxLagSeconds > 0, g.Progress.Rest.Waiting
 	for _, p := range g.Progress.Partitions {
-		t.Topics = addTrait(t.Topics, p.Topic)
+		if t.Topics, t.Lag = addTrait(t.Topics, p.Topic), t.Lag+p.Waiting(); p.End >= 0 {
+			t.Offsets = append(t.Offsets, Offset{p.TopicPartition, p.Committed, p.End})
+		}
 	}
 	for _, s := range slices.Backward(g.Snapshots) {
 		for _, m := range s.Members {
@@ -122,8 +160,8 @@ func (t *Traits) readGroup(g diagnose.Group) {
 			session, poll = append(session, strconv.Itoa(int(m.SessionTimeoutMS))), append(poll, strconv.Itoa(int(m.RebalanceTimeoutMS)))
 		}
 		if len(r.Members) > 0 {
-			t.addSetting(facts.OfGroup(g.ID), settingSession, session...)
-			t.addSetting(facts.OfGroup(g.ID), settingPoll, poll...)
+			t.addSetting(facts.OfGroup(g.ID), diagnose.SettingSessionTimeout, session...)
+			t.addSetting(facts.OfGroup(g.ID), diagnose.SettingPollInterval, poll...)
 			break
 		}
 	}
@@ -136,10 +174,10 @@ func (t *Traits) addSetting(of, name string, values ...string) {
 }
 
 func addTrait(to []string, x string) []string {
-	if x == "" || len(to) == maxTraits || slices.Contains(to, x) {
+	if x == "" || len(to) == maxTraits {
 		return to
 	}
-	return append(to, x)
+	return appendNew(to, x)
 }
 
 // lostSpareMember reports whether a member held no partitions in the last record that has it.

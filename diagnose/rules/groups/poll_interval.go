@@ -55,11 +55,11 @@ func (p loop) batchFacts() []diagnose.Fact {
 	backlog := p.findBacklog()
 	switch {
 	case p.batchesFinish():
-		v.Text("batches", "finishing")
+		v.Text("batches", string(diagnose.BatchesFinishing))
 	case backlog == diagnose.Yes:
-		v.Text("batches", "full")
+		v.Text("batches", string(diagnose.BatchesFull))
 	case backlog == diagnose.No:
-		v.Text("batches", "small")
+		v.Text("batches", string(diagnose.BatchesSmall))
 	}
 	var slowest time.Duration
 	var most float64

@@ -1,0 +1,184 @@
+package incident
+
+import (
+	"iter"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Kind is what an alert is about: "fetch", "membership", "lag", "broker" or
+// "other".
+type Kind string
+
+// The kinds.
+const (
+	// KindFetch: fetch sessions, their cache and their errors.
+	KindFetch Kind = "fetch"
+	// KindMembership: members, rebalances, heartbeats.
+	KindMembership Kind = "membership"
+	// KindLag: consumer lag.
+	KindLag Kind = "lag"
+	// KindBroker: brokers, replicas, leaders, controllers, disks.
+	KindBroker Kind = "broker"
+	// KindOther: everything else.
+	KindOther Kind = "other"
+)
+
+// SubjectKind is the kind of thing an incident is about.
+type SubjectKind string
+
+// The kinds of subjects. A cluster is the subject when labels name nothing
+// smaller; an instance is a broker whose id is not known yet.
+const (
+	SubjectBroker   SubjectKind = "broker"
+	SubjectInstance SubjectKind = "instance"
+	SubjectGroup    SubjectKind = "group"
+	SubjectTopic    SubjectKind = "topic"
+	SubjectCluster  SubjectKind = "cluster"
+)
+
+// Subject is the thing an incident is about, within its cluster.
+type Subject struct {
+	Kind SubjectKind `json:"kind"`
+	Name string      `json:"name,omitempty"`
+}
+
+// Broker is the subject of a broker id.
+func Broker(id int32) Subject {
+	return Subject{SubjectBroker, strconv.FormatInt(int64(id), 10)}
+}
+
+// String is the form that findings use: "broker 3", "group orders".
+func (s Subject) String() string {
+	if s.Kind == SubjectCluster {
+		return "cluster"
+	}
+	return string(s.Kind) + " " + s.Name
+}
+
+// Wide says that several such subjects are looked at together, as the whole
+// cluster. The cause of a group or a topic is in its own history.
+func (s Subject) Wide() bool { return s.Kind != SubjectGroup && s.Kind != SubjectTopic }
+
+// Alert is one alert of an incident, and one member of a delivery.
+type Alert struct {
+	Fingerprint string    `json:"fingerprint"`
+	Name        string    `json:"name"`
+	Kind        Kind      `json:"kind"`
+	Firing      bool      `json:"firing"`
+	StartsAt    time.Time `json:"starts_at"`
+	// EndsAt is set when resolved.
+	EndsAt   time.Time `json:"ends_at,omitzero"`
+	Severity string    `json:"severity,omitempty"`
+	Subject  Subject   `json:"subject"`
+	// Cluster is set where the incident gathers alerts of several.
+	Cluster string `json:"cluster,omitempty"`
+	// Topic narrows a group subject.
+	Topic string `json:"topic,omitempty"`
+	// Summary is the newest text, First the one it fired with.
+	Summary    string            `json:"summary,omitempty"`
+	First      string            `json:"first,omitempty"`
+	Labels     map[string]string `json:"labels,omitempty"`
+	RunbookURL string            `json:"runbook_url,omitempty"`
+	SourceURL  string            `json:"source_url,omitempty"`
+	// Expression is what the alert's link says that it measures.
+	Expression string    `json:"expression,omitempty"`
+	LastSeen   time.Time `json:"last_seen,omitzero"`
+	// AtSender is how it stood when the sender was asked.
+	AtSender AtSender `json:"at_sender,omitempty"`
+	// Occurrence is the incident's occurrence in which it last fired.
+	Occurrence int `json:"occurrence,omitempty"`
+	// Joined is true for an alert on another subject that the incident explains.
+	Joined bool `json:"joined,omitempty"`
+	// Measure is what its series measure, "" if that is unknown.
+	Measure string `json:"measure,omitempty"`
+	// Channel is where its route leads, "" in what an earlier release stored.
+	Channel string `json:"channel,omitempty"`
+	// ClusterAdvice says why its cluster wasn't found, and what to set.
+	ClusterAdvice string `json:"cluster_advice,omitempty"`
+	// Grafana sent it, so Alertmanager can neither silence it nor tell whether it fires.
+	Grafana bool `json:"grafana,omitempty"`
+	// Watcher says that no sender knows it: the bot's watcher reported the trouble, and health ends it.
+	Watcher bool `json:"watcher,omitempty"`
+}
+
+// WatcherFingerprint identifies what the watcher reports of a subject to a channel.
+func WatcherFingerprint(cluster, channel string, sub Subject) string {
+	return "watcher " + strconv.Quote(cluster) + " " + channel + " " + sub.String()
+}
+
+// TroubleSeries is the metric by which the bot publishes its own judgement of groups.
+const TroubleSeries = "kafka_oncall_group_trouble"
+
+// IsOwn reports whether the alert only repeats what the bot has judged, so that it is no
+// evidence for a diagnosis.
+func (a Alert) IsOwn() bool { return a.Watcher || strings.Contains(a.Expression, TroubleSeries) }
+
+// WorstRank is the rank of a critical alert.
+const WorstRank = 3
+
+// Rank orders alerts by severity; the highest is the worst.
+func (a Alert) Rank() int { return rankSeverity(a.Severity) }
+
+// LostMembers says that the alert is about a group that lost members.
+func (a Alert) LostMembers() bool {
+	return a.Kind == KindMembership && a.Subject.Kind == SubjectGroup
+}
+
+// rankSeverity orders the severities that rules use.
+func rankSeverity(severity string) int {
+	switch severity {
+	case "critical", "crit", "page", "pager", "paging", "emergency", "disaster", "fatal", "alert", "urgent", "blocker", "severe", "major", "high", "error",
+		"p0", "p1", "s0", "s1", "sev0", "sev1", "sev-0", "sev-1":
+		return WorstRank
+	case "info", "information", "informational", "none", "notice", "low", "task", "ticket", "debug", "p4", "p5", "s4", "s5", "sev4", "sev5", "sev-4", "sev-5":
+		return 1
+	}
+	return 2
+}
+
+// firing yields the alerts that fire. They may be changed.
+func (s *State) firing() iter.Seq[*Alert] {
+	return func(yield func(*Alert) bool) {
+		for i := range s.Alerts {
+			if a := &s.Alerts[i]; a.Firing && !yield(a) {
+				return
+			}
+		}
+	}
+}
+
+// hasFiring reports whether an alert fires that fits.
+func (s *State) hasFiring(fits func(Alert) bool) bool {
+	return slices.ContainsFunc(s.Alerts, func(a Alert) bool { return a.Firing && fits(a) })
+}
+
+// Fires reports whether an alert fires in this incident.
+func (s State) Fires(fingerprint string) bool {
+	return s.hasFiring(func(a Alert) bool { return a.Fingerprint == fingerprint })
+}
+
+// isAlerting reports whether Alertmanager or Grafana says that an alert fires.
+func (s *State) isAlerting() bool { return s.hasFiring(func(a Alert) bool { return !a.Watcher }) }
+
+// hasOnlyOwnAlerts reports whether every firing alert only repeats the bot's own judgement.
+func (s *State) hasOnlyOwnAlerts() bool {
+	return !s.hasFiring(func(a Alert) bool { return !a.IsOwn() })
+}
+
+// Counts returns how many alerts of the current occurrence fire and how many
+// were resolved.
+func (s State) Counts() (firing, resolved int) {
+	for _, a := range s.Alerts {
+		switch {
+		case a.Watcher && !s.Gathers():
+		case a.Firing:
+			firing++
+		case a.Occurrence == s.Occurrence:
+			resolved++
+		}
+	}
+	return firing, resolved
+}

@@ -1,0 +1,140 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Course is what an incident has seen of a subject in the current occurrence.
+type Course struct {
+	// Ailed says that it was unwell, or had a member evicted. Urgent says that it was Act now.
+	Ailed  bool `json:"ailed,omitempty"`
+	Urgent bool `json:"urgent,omitempty"`
+	// UrgentAt is when it was last measured so.
+	UrgentAt time.Time `json:"urgent_at,omitzero"`
+	// UrgentFor is no longer set.
+	//
+	// Deprecated: see [State.Known].
+	UrgentFor []string `json:"urgent_for,omitempty"`
+	// Began is when its trouble did: its latest outage, if it has had one.
+	Began time.Time `json:"began,omitzero"`
+	// Halt stands from an outage until progress is measured, which was at Resumed.
+	Halt    Halt      `json:"halt,omitzero"`
+	Resumed time.Time `json:"resumed,omitzero"`
+	// Restarted says that its consumers are no longer those with which the trouble began.
+	Restarted bool `json:"restarted,omitempty"`
+	// Trigger and Backlog are those of its last eviction. Period is the longest of its loop, 0 without one.
+	Trigger diagnose.Class  `json:"trigger,omitempty"`
+	Backlog diagnose.Answer `json:"backlog,omitzero"`
+	Period  time.Duration   `json:"period,omitempty"`
+	// Stopped is when it stopped consuming, LastStopped when it was last seen so.
+	Stopped     time.Time `json:"stopped,omitzero"`
+	LastStopped time.Time `json:"last_stopped,omitzero"`
+	// UnwellSince is since when it has not been measured healthy.
+	UnwellSince time.Time `json:"unwell_since,omitzero"`
+	// WellSince and Wells are the first and the number of the healthy measurements in a row.
+	WellSince time.Time `json:"well_since,omitzero"`
+	Wells     int       `json:"wells,omitempty"`
+}
+
+// recordStanding stores a subject's measurement and returns it with its course.
+func (m *move) recordStanding(x Standing) Standing {
+	before := m.s.standingOf(x.Cluster, x.Subject)
+	x = x.continueCourse(before, m.now)
+	m.rewordIf(x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind))
+	if x.Subject == m.s.leadSubject() && !m.s.hasRecovered() {
+		m.countRestarts(x.Traits)
+	}
+	if i := m.s.findStanding(x.Cluster, x.Subject); i >= 0 {
+		m.s.Standings[i] = x
+	} else {
+		m.s.Standings = append(m.s.Standings, x)
+	}
+	return x
+}
+
+// continueCourse adds a new measurement to the course of the one before.
+func (s Standing) continueCourse(before Standing, now time.Time) Standing {
+	s.At, s.Course = now, before.Course
+	s.followHalt(before)
+	s.holdUrgency(before)
+	c := &s.Course
+	if !c.Ailed && s.showsTrouble(before) {
+		c.Ailed, c.Began = true, cmp.Or(c.Began, earliest(s.Sign.Since, cmp.Or(s.Evicted, now).Add(-s.Traits.sessionTimeout())))
+	}
+	if s.State == diagnose.Unwell && s.IsUrgent() {
+		c.Urgent, c.UrgentAt = true, now
+	}
+	s.countWells(before)
+	s.Evicted, s.Mended = later(s.Evicted, before.Evicted), later(s.Mended, before.Mended)
+	if was, is := before.Traits.Settings, s.Traits.Settings; len(was) == len(is) && !slices.Equal(was, is) {
+		s.Mended = now // a new timeout needs a new process, however the old one ended
+	}
+	if s.Remedy {
+		c.Restarted, s.Mended = true, later(s.Mended, s.Lost)
+	} else {
+		c.Trigger = cmp.Or(s.Class.Trigger(), c.Trigger)
+	}
+	c.Backlog, c.Period = cmp.Or(s.Backlog, c.Backlog), max(s.Period, c.Period)
+	s.Traits.Offsets = nil // the halt has the one that counts
+	return s
+}
+
+// followHalt begins or ends a halt. While one stands, a group that passes for well or behind is unknown.
+func (s *Standing) followHalt(before Standing) {
+	c, was := &s.Course, before.Course.Halt
+	switch c.Halt = was.follow(*s); {
+	case s.HasStopped():
+		if !was.stands() {
+			c.Began = s.Sign.Since
+		}
+		c.Restarted = c.Restarted || was.Kind == diagnose.SignUnread && s.Sign.Kind == diagnose.SignStalled
+		c.Stopped, c.LastStopped = cmp.Or(c.Stopped, s.Sign.Since), s.At
+	case !was.stands(), s.Retired:
+	case !c.Halt.stands():
+		c.Resumed = s.At
+	case s.Sign.Kind == diagnose.SignBetweenRuns && (s.Traits.Excused || s.Sign.HabitSeconds == 0):
+		s.Retired = true
+	case s.State == diagnose.Well, s.Sign.Kind == diagnose.SignBehind:
+		s.State, s.Pending, s.Sign = diagnose.HealthUnknown, true, diagnose.Sign{}
+	}
+}
+
+// holdUrgency keeps Act now while a halt stands or a loop goes on. What couldn't be measured keeps
+// its last cause and urgency, unless it has just made progress.
+func (s *Standing) holdUrgency(before Standing) {
+	c := s.Course
+	if s.State == diagnose.HealthUnknown && c.Ailed {
+		s.Class, s.Cause, s.Headline, s.Urgency = before.Class, before.Cause, before.Headline, before.Urgency
+		if c.Resumed.Equal(s.At) || before.Urgency == diagnose.NothingToDo {
+			s.Urgency = diagnose.Today
+		}
+	}
+	if c.Halt.stands() && !s.Retired && before.IsUrgent() || s.isLooping() && c.Urgent {
+		s.Urgency = diagnose.ActNow
+	}
+}
+
+// afterEviction is how long a group must keep its members before it counts as well. A new
+// stall takes that long to show.
+const afterEviction = 2 * time.Minute
+
+func (s *Standing) countWells(before Standing) {
+	c := &s.Course
+	if s.State == diagnose.Unwell {
+		c.UnwellSince = cmp.Or(c.UnwellSince, s.At)
+	} else if s.State == diagnose.Well {
+		c.UnwellSince = time.Time{}
+	}
+	switch {
+	case s.State != diagnose.Well, s.At.Sub(later(s.Evicted, before.Evicted)) < afterEviction:
+		c.WellSince, c.Wells = time.Time{}, 0
+	case c.Wells == 0, s.showsTrouble(before): // an eviction between two checks
+		c.WellSince, c.Wells = s.At, 1
+	default:
+		c.Wells++
+	}
+}

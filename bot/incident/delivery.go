@@ -1,0 +1,177 @@
+package incident
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// What alerts do to an incident.
+
+// changes is what a delivery changed.
+type changes struct {
+	// began: an alert is new or fires again. ended: one was resolved. text: a summary changed.
+	began, ended, text bool
+	// alerting: one fired before. news: somebody said that it still fires. repeat: the sender only reminds.
+	alerting, news, repeat bool
+}
+
+func (e Delivered) apply(m *move) {
+	c, added := changes{repeat: e.Repeat, alerting: m.s.isAlerting(), news: true}, JoinedIt
+	if m.s.Phase == "" {
+		m.s.Opened, m.s.Since, m.s.Occurrence, m.s.Hidden, added = m.now, m.now, 1, true, Opened
+	}
+	for _, a := range e.Alerts {
+		m.wakeForAlert(a.Alert)
+	}
+	for _, a := range e.Alerts {
+		decision, why := m.applyAlert(a, added, &c)
+		m.addEffect(Decided{a.Fingerprint, a.Name, decision, why})
+	}
+	m.addGroupKey(e.GroupKey)
+	if cut := cmp.Or(e.Truncated, m.s.Truncated); cut != m.s.Truncated {
+		m.s.Truncated, c.text = cut, true
+	}
+	m.s.LastNews = m.now
+	m.followAlerts(c)
+	m.askAboutRemainingAlerts(e)
+}
+
+func (m *move) addGroupKey(key string) {
+	if key != "" && len(m.s.GroupKeys) < maxKeys {
+		m.s.GroupKeys = appendNew(m.s.GroupKeys, key)
+	}
+}
+
+func (m *move) findAlert(fingerprint string) int {
+	return slices.IndexFunc(m.s.Alerts, func(a Alert) bool { return a.Fingerprint == fingerprint })
+}
+
+// applyAlert returns what became of an alert. added is the decision for a new one.
+func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reason) {
+	switch i := m.findAlert(a.Fingerprint); {
+	case i >= 0:
+		return m.updateAlert(i, a.Alert, c)
+	case !a.Firing:
+		return Ignored, WhyNeverFired
+	case len(m.s.Alerts) >= maxAlerts:
+		m.s.Truncated++
+		return Dropped, WhyOverLimit
+	}
+	in := a.Alert
+	in.First, in.LastSeen, in.Occurrence, in.EndsAt = in.Summary, m.now, m.s.Occurrence, time.Time{}
+	if in.Joined = a.Why == WhyExplained; len(m.s.Alerts) >= maxShown && !in.IsOwn() {
+		in.Labels, in.Summary, in.First, in.RunbookURL, in.SourceURL, in.Expression = nil, "", "", "", "", ""
+		in.ClusterAdvice = ""
+	}
+	switch m.s.Alerts, c.began = append(m.s.Alerts, in), true; {
+	case m.s.Gathers():
+	case in.Joined:
+		m.s.Joined = appendNew(m.s.Joined, in.Subject)
+	default:
+		m.s.Subjects = appendNew(m.s.Subjects, in.Subject)
+	}
+	return added, a.Why
+}
+
+// resent: the same alert within this time is another replica, another route or
+// a retry; after it, a repeat.
+const resent = 30 * time.Second
+
+// updateAlert updates an alert that the incident already holds. startsAt differs between Alertmanager's replicas and moves
+// with repeats, so it is compared only after an end.
+func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
+	k := &m.s.Alerts[i]
+	if i >= maxShown {
+		a.Summary = ""
+	}
+	switch {
+	case a.Firing && k.Firing:
+		again := !c.repeat && m.now.Sub(k.LastSeen) < resent
+		if k.LastSeen = m.now; k.Watcher {
+			k.Labels, k.Severity = a.Labels, a.Severity // routes go by them
+		}
+		if a.Summary != k.Summary {
+			k.Summary, c.text = a.Summary, true
+		}
+		if again {
+			return Duplicate, WhyResent
+		}
+		return Repeated, WhyKnown
+	case a.Firing && !a.StartsAt.After(k.EndsAt):
+		return Ignored, WhyStaleFiring
+	case a.Firing:
+		k.Firing, k.StartsAt, k.EndsAt = true, a.StartsAt, time.Time{}
+		k.Summary, k.First, k.LastSeen, k.Occurrence = a.Summary, a.Summary, m.now, m.s.Occurrence
+		k.Severity, k.AtSender, k.Labels = a.Severity, "", a.Labels
+		if i >= maxShown && !k.IsOwn() {
+			k.Labels = nil
+		}
+		c.began = true
+		return Refired, WhyLater
+	case !k.Firing:
+		return Duplicate, WhyResent
+	case !a.EndsAt.IsZero() && a.EndsAt.Before(k.StartsAt):
+		return Ignored, WhyStaleResolved
+	}
+	k.Firing, k.EndsAt, k.LastSeen = false, a.EndsAt, m.now
+	if k.EndsAt.IsZero() {
+		k.EndsAt = m.now
+	}
+	c.ended = true
+	return Ended, WhyKnown
+}
+
+// firesAnew reports whether an alert fires that is unknown here, or began after its last end.
+func (s State) firesAnew(a Alert) bool {
+	return a.Firing && !slices.ContainsFunc(s.Alerts, func(k Alert) bool {
+		return k.Fingerprint == a.Fingerprint && (k.Firing || !a.StartsAt.After(k.EndsAt))
+	})
+}
+
+// followAlerts asks for the replies, the edit and the diagnosis that follow from changed alerts.
+func (m *move) followAlerts(c changes) {
+	s := &m.s
+	switch {
+	case s.Phase == "" && c.began:
+		m.enter(Firing)
+	case s.Phase == Unknown && c.news && s.isAlerting():
+		m.enter(Firing)
+		m.say(Say{Line: LineNewsAgain})
+	case s.isOver():
+		return
+	}
+	top, severity := s.findPeakSeverity()
+	if s.Peak > 0 && top > s.Peak && !s.Waking {
+		m.say(Say{Line: LineSeverity, Severity: severity, Broadcast: true})
+	}
+	s.Peak = max(s.Peak, top)
+	s.Again = s.Again || c.began || c.ended && !s.isAlerting() && s.IsAiling()
+	if c.began && !c.alerting {
+		m.scheduleSenderCheck()
+	}
+	m.edit = m.edit || (c.began || c.ended || c.text) && !s.Waking
+}
+
+func (s *State) findPeakSeverity() (top int, severity string) {
+	for a := range s.firing() {
+		if !a.Watcher && a.Rank() > top {
+			top, severity = a.Rank(), a.Severity
+		}
+	}
+	return top, severity
+}
+
+func (e MovedOut) apply(m *move) {
+	m.s.Alerts = slices.DeleteFunc(m.s.Alerts, func(a Alert) bool { return a.Fingerprint == e.Fingerprint })
+	m.edit = true
+}
+
+// ignoreAlerts records that alerts for a closed incident were ignored.
+func (m *move) ignoreAlerts(e Event) {
+	if d, ok := e.(Delivered); ok {
+		for _, a := range d.Alerts {
+			m.addEffect(Decided{a.Fingerprint, a.Name, Ignored, WhyClosed})
+		}
+	}
+}

@@ -1,0 +1,128 @@
+package incident
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// The cause is what explains the beginning. This file tells what merely follows: from the cause, from
+// the restart that is to fix it, or from an outage of the brokers.
+
+// Outage is the time in which the brokers' thread was Act now. The zero value holds none.
+type Outage struct{ From, To time.Time }
+
+const (
+	// outageSeenWithin is how much earlier than its thread an outage may have begun.
+	outageSeenWithin = 5 * time.Minute
+	// reconnectWithin is how long groups may take to read again after it.
+	reconnectWithin = 3 * time.Minute
+)
+
+// FindOutage returns the latest outage of brokers that has a thread in an incident's channel. That
+// may be the incident itself, for the groups that have joined it.
+func (b *Index) FindOutage(of State) (last Outage) {
+	for _, s := range b.byID {
+		hasThread := s.Cluster == of.Cluster && s.isBrokerOutage() && s.sharesChannel(of.firstAlert()) && (s.ID != of.ID || !s.Lead.isGroup())
+		if to := s.LeadStanding().Course.UrgentAt; hasThread && to.After(last.To) {
+			last.From, _ = s.Span()
+			last.To = to
+		}
+	}
+	return last
+}
+
+func (s *State) isBrokerOutage() bool {
+	return s.cause().Class.Is(diagnose.CutsOffClients) && !s.Hidden
+}
+
+// explains reports whether the outage accounts for how a group stands: its diagnosis says so, or the
+// brokers are back, and it stopped or lost members meanwhile for no cause of its own.
+func (o Outage) explains(x Standing, now time.Time) bool {
+	recent, began := now.Sub(o.To) < reconnectWithin, later(x.Sign.Since, x.Evicted)
+	meanwhile := began.After(o.From.Add(-outageSeenWithin)) && began.Before(o.To.Add(together))
+	afterwards := meanwhile && !x.BrokersDown && x.lacksOwnCause() && (recent || x.State == diagnose.Well)
+	return x.Subject.isGroup() && (recent && x.Class.Is(diagnose.CutsOffClients) || afterwards)
+}
+
+// restartAfter is how soon after its trouble began somebody may restart a consumer.
+const restartAfter = time.Minute
+
+// isRemedy reports whether a group's diagnosis leads with a loss that a restart brings, of a consumer
+// that still ran when the trouble began. One that begins a new outage is a cause. After the recovery
+// it takes a successor, or somebody who has answered the card.
+func (m *move) isRemedy(x Standing, c Course) bool {
+	fits := x.Class.Is(diagnose.FollowsRestart) && !(x.Class.Is(diagnose.Recurs) && x.isLooping()) && x.Class != m.s.cause().Class
+	afterBeginning := c.Ailed && x.Lost.Sub(c.Began) > x.Traits.sessionTimeout()+restartAfter
+	expected := !m.s.hasRecovered() || m.now.Sub(m.s.Gone) < relapseWithin && (m.s.isInvolved() || x.Class == diagnose.ProcessReplaced)
+	return fits && afterBeginning && expected && (!x.HasStopped() || c.Halt.stands())
+}
+
+// attribute marks a measurement whose leading finding is no trouble of the group's own, and leaves
+// its state to measured health. So it does for a lost member once an outage has ended.
+func (m *move) attribute(x Standing) Standing {
+	c := m.s.standingOf(x.Cluster, x.Subject).Course
+	x.Traits.Excused = x.Traits.Excused || m.s.Dismissal != nil && m.s.Dismissal.Reason == AsJob
+	x.ByBroker, x.Remedy = m.outage.explains(x, m.now), m.isRemedy(x, c)
+	pastLoss := familyOf(x.Class) == diagnose.FamilyEvictionTrigger && !c.Stopped.IsZero() && x.Sign.Kind != diagnose.SignUnread
+	switch {
+	case x.ByBroker && x.State != diagnose.Well:
+		x.State, x.Pending, x.Urgency, x.Sign = diagnose.HealthUnknown, true, diagnose.UrgencyUnknown, diagnose.Sign{}
+	case x.State != diagnose.Unwell, x.Sign.State == diagnose.Unwell, x.isLooping(), !x.Remedy && !pastLoss:
+	case x.Sign.State == diagnose.HealthUnknown:
+		x.State, x.Pending = diagnose.HealthUnknown, true
+	default:
+		x.State, x.Urgency = diagnose.Well, diagnose.Today
+	}
+	return x
+}
+
+// explainsAsEffect reports whether the card's cause stays, although the diagnosis of its unwell group leads with f.
+func (s *State) explainsAsEffect(f diagnose.Finding, before, x Standing) bool {
+	was := s.cause()
+	switch {
+	case x.Remedy:
+		return true
+	case !s.Lead.isGroup(), !was.Class.Decides(), was.Class == f.Class, s.isOfOtherGroup(was):
+		return false
+	case f.Class.Is(diagnose.CutsOffClients):
+		return isOfGroup(was)
+	case f.Class.Is(diagnose.Symptom):
+		return was.Class.Empties() || !before.Course.Stopped.IsZero() || !f.Class.Decides() && !was.Class.Is(diagnose.Symptom)
+	}
+	return f.Family == diagnose.FamilyEvictionTrigger && f.Confidence != diagnose.Confirmed && was.Class.Is(diagnose.KillsMembers|diagnose.CutsOffClients)
+}
+
+// isOwnEviction reports whether the diagnosis of a group that is well names the eviction that its card is about, or
+// that its hang led to.
+func isOwnEviction(was, f diagnose.Finding, x Standing) bool {
+	same := x.Course.Stopped.IsZero() || was.Class == f.Class || was.Class == diagnose.SlowBatch && isSameCause(was.Class, f.Class)
+	return f.Family == diagnose.FamilyEvictionTrigger && was.Subject == f.Subject && same && !x.Remedy && !x.ByBroker
+}
+
+// catchUp is how long after a stop lag is still put down to that stop: rates are measured over this span.
+const catchUp = 5 * time.Minute
+
+// needsOwnSteps reports whether an effect has become trouble that the cause's steps don't fix.
+func needsOwnSteps(was, f diagnose.Finding, x Standing) bool {
+	lasts := x.State == diagnose.Unwell && !x.isLooping() && (x.HasStopped() || x.At.Sub(x.Course.LastStopped) >= catchUp)
+	outdated := x.Course.Restarted || !was.Class.Empties() || f.Class.Is(diagnose.CutsOffClients)
+	return lasts && outdated && f.Class.Decides() && !isSameCause(was.Class, f.Class) && (!x.Remedy || x.Sign.Kind == diagnose.SignUnread)
+}
+
+// Advised is the diagnosis whose steps the card shows, nil before the first verdict.
+func (s State) Advised() *diagnose.Diagnosis { return cmp.Or(s.Present, s.Diagnosis) }
+
+func (s *State) advisedClass() diagnose.Class {
+	return cmp.Or(s.Advised(), &diagnose.Diagnosis{}).Primary().Class
+}
+
+// Knows reports whether a diagnosis of one of the incident's groups finds it well, with no lost member
+// that the card hasn't accounted for.
+func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
+	m, group := move{s: s, now: now}, Subject{SubjectGroup, d.Target.Group}
+	known := s.standingOf("", group)
+	x := m.attribute(Assess(d, group, known.Traits))
+	return known.Course.Ailed && x.State == diagnose.Well && !x.showsTrouble(known)
+}

@@ -1,0 +1,112 @@
+package incident
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// When the next diagnosis is made.
+
+func (LookAsked) apply(m *move) { m.s.Edited, m.lookNow = time.Time{}, !m.s.Looking }
+
+func (m *move) lookWithin(d time.Duration) { m.lookBy = append(m.lookBy, m.now.Add(d)) }
+
+// isDiagnosed reports whether the incident gets diagnoses at all.
+func (s *State) isDiagnosed() bool { return s.Phase != Closed && (!s.Gathers() || s.Kind == KindRest) }
+
+// startLook asks for a diagnosis if one is due. One that is under way goes first.
+func (m *move) startLook() {
+	s := &m.s
+	s.Again = (s.Again || m.lookNow) && s.isDiagnosed()
+	if !s.Again || s.Looking || !m.lookNow && m.now.Sub(s.LastLook) < m.p.MinGap {
+		return
+	}
+	s.Looking, s.Again, s.Timers.Look, s.NextLook = true, false, 0, time.Time{}
+	s.LookSeq++
+	t, scan := s.Target()
+	if t.Group != "" && !s.Gathers() {
+		s.Lead = Subject{SubjectGroup, t.Group}
+	}
+	m.addEffect(Look{
+		Seq:     s.LookSeq,
+		Request: diagnose.Request{Target: t, Trigger: s.pickTriggerAlert(), Scan: scan, Unresolved: s.findUnresolvedInstance()},
+		First:   s.Diagnosis == nil && !s.Gathers() || s.Waking,
+	})
+}
+
+// endLook reports whether the result of a diagnosis is new.
+func (m *move) endLook(seq int64) bool {
+	if seq <= m.s.SeenSeq {
+		return false
+	}
+	m.s.Looking = m.s.Looking && seq != m.s.LookSeq
+	m.s.SeenSeq, m.s.LastLook, m.s.NextLook = seq, m.now, time.Time{}
+	return true
+}
+
+// planLook moves the timer for the next diagnosis forward to the earliest of the schedule, a step's
+// check, a mention, the next health check, and what the event wished for.
+func (m *move) planLook() {
+	s := &m.s
+	if s.Looking || !s.isDiagnosed() {
+		return
+	}
+	if s.isOver() && !s.Again && !m.needsFollowUp() {
+		s.Timers.Look, s.NextLook = 0, time.Time{}
+		return
+	}
+	wishes := append(m.lookBy, s.CheckBy(), s.Mention.At, s.LastLook.Add(s.healthDue()))
+	wishes = slices.DeleteFunc(wishes, func(at time.Time) bool { return !at.After(s.LastLook) })
+	at := later(earliest(append(wishes, m.p.nextLook(s.Since, m.now))...), m.now.Add(m.p.MinGap))
+	if s.Again {
+		at, s.Again = later(m.now, s.LastLook.Add(m.p.MinGap)), false
+	}
+	if s.NextLook.IsZero() || at.Before(s.NextLook) {
+		s.NextLook = at
+		m.setTimer(TimerLook, at)
+	}
+}
+
+// healthDue is how soon health has to be measured again, 0 where nothing depends on it.
+func (s *State) healthDue() time.Duration {
+	const ailing, confirming = time.Minute, 20 * time.Second
+	switch {
+	case s.hasUnchecked():
+		return time.Second
+	case s.IsAiling() && slices.ContainsFunc(s.Standings, Standing.mayBeRecovering):
+		return confirming
+	case s.Ailed() && !s.isOver(), s.Fix.isPending(), s.LeadStanding().Pending, s.hasOwnAlertOnUnmeasured():
+		return ailing
+	}
+	return 0
+}
+
+// needsFollowUp reports whether a resolved incident needs another diagnosis: to judge a step, to confirm
+// a fix or a provisional verdict, or to see whether the cause of its alert has gone too.
+func (m *move) needsFollowUp() bool {
+	s := &m.s
+	unseen := !s.Ailed() && !s.Over && s.Diagnosis != nil && (!s.LastLook.After(s.Ended) || s.cause().Confidence == diagnose.Provisional)
+	return !s.CheckBy().IsZero() || m.now.Sub(s.Ended) < m.p.Confirm && (s.Fix.isPending() || unseen)
+}
+
+func (e LookFailed) apply(m *move) {
+	if !m.endLook(e.Seq) {
+		return
+	}
+	if m.s.Waking && m.s.isAlerting() {
+		m.reopenUndiagnosed()
+	}
+	if m.s.Diagnosis == nil && m.s.Trouble == "" && !m.s.Gathers() {
+		m.say(Say{Line: LineTrouble, Trouble: e.Trouble, Late: true})
+	}
+	m.s.Trouble, m.s.Waking, m.edit = e.Trouble, false, true
+	measured := m.s.Since
+	for i, x := range m.s.Standings {
+		m.s.Standings[i].Course.Wells, m.s.Standings[i].Pending, measured = 0, false, later(measured, x.At)
+	}
+	if !m.s.isAlerting() && m.now.Sub(measured) > m.p.Reopen { // such as a cluster that is no longer configured
+		m.closeIncident()
+	}
+}

@@ -1,0 +1,219 @@
+package incident
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// MentionReason is why people are mentioned, or aren't. The set is closed.
+type MentionReason string
+
+// The reasons to mention people.
+const (
+	// MentionNew: nobody knows of this outage.
+	MentionNew MentionReason = "new_outage"
+	// MentionRepeat: nobody has acknowledged it.
+	MentionRepeat MentionReason = "not_acknowledged"
+)
+
+// The reasons not to.
+const (
+	QuietNotUrgent    MentionReason = "not_urgent"
+	QuietNobody       MentionReason = "nobody_configured"
+	QuietDismissed    MentionReason = "closed_by_order"
+	QuietMayBeJob     MentionReason = "may_be_a_job"
+	QuietInhibited    MentionReason = "inhibited"
+	QuietSilenced     MentionReason = "silenced"
+	QuietAcknowledged MentionReason = "acknowledged"
+	QuietUsedUp       MentionReason = "no_more_repeats"
+)
+
+// Mention is the decision on an incident's next mention.
+type Mention struct {
+	Reason MentionReason `json:"reason,omitempty"`
+	// At is when it is due, or when what mutes it ends; zero where time changes nothing.
+	At time.Time `json:"at,omitzero"`
+}
+
+// Known is the trouble that people know of, from a mention or because they answered the card.
+// An acknowledgement, a silence and a dismissal hold for that, and for nothing else.
+type Known struct {
+	Occurrence int              `json:"occurrence,omitempty"`
+	Class      diagnose.Class   `json:"class,omitempty"`
+	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
+	// Outages are the subjects that were Act now.
+	Outages []string `json:"outages,omitempty"`
+}
+
+// maxCalls bounds the mentions of one outage while no alert fires.
+const maxCalls = 3
+
+// decideMention is the only place that says whether people are mentioned. The first reason that holds decides.
+func (m *move) decideMention() Mention {
+	s := &m.s
+	switch {
+	case len(s.listOutages()) == 0:
+		return Mention{Reason: QuietNotUrgent}
+	case s.Dismissal != nil:
+		return Mention{QuietDismissed, s.Dismissal.Until}
+	case m.mayAllBeJobs():
+		return Mention{Reason: QuietMayBeJob}
+	case !m.p.Call:
+		return Mention{Reason: QuietNobody}
+	case s.Inhibited() && (len(s.Known.Outages) == 0 || !s.hasNewOutage()):
+		return Mention{Reason: QuietInhibited}
+	case s.areAllAlerts(SenderSilences) && !s.isAlerting(): // the silence names the watcher's severity too
+		return Mention{Reason: QuietSilenced}
+	case s.hasNewOutage():
+		return Mention{MentionNew, m.now}
+	case s.AckedBy != "":
+		return Mention{Reason: QuietAcknowledged}
+	case s.RetiredBy != "":
+		return Mention{Reason: QuietSilenced}
+	case s.Silence != nil && s.Silence.Until.After(m.now):
+		return Mention{QuietSilenced, s.Silence.Until}
+	case s.Called.IsZero():
+		return Mention{MentionNew, m.now}
+	case m.p.CallAgain == 0, s.Calls >= maxCalls && !s.isAlerting():
+		return Mention{Reason: QuietUsedUp}
+	}
+	return Mention{MentionRepeat, s.Called.Add(m.p.CallAgain)}
+}
+
+// mentionIfDue carries the decision out, unless a diagnosis is under way that may change it.
+func (m *move) mentionIfDue() {
+	s := &m.s
+	m.reviewKnown()
+	switch s.Mention = m.decideMention(); s.Mention.Reason {
+	case MentionNew, MentionRepeat:
+		if !s.Looking && !s.Mention.At.After(m.now) {
+			m.mentionPeople()
+		}
+	case QuietInhibited:
+		s.Known.Outages = s.listOutages() // a further one is news
+	case QuietUsedUp:
+	default: // whenever they resume, they do so in full
+		if !s.Flapping {
+			s.Calls = 0
+		}
+	}
+}
+
+// mentionPeople mentions them in a reply, which stands for the others that would repeat the card.
+// An acknowledgement was for lesser trouble, and ends.
+func (m *move) mentionPeople() {
+	s := &m.s
+	say := Say{Line: LineCall, Now: s.Diagnosis, Reason: s.Mention.Reason, By: s.AckedBy}
+	m.out = slices.DeleteFunc(m.out, func(e Effect) bool {
+		other, _ := e.(Say)
+		repeats := slices.Contains([]Line{LineWorse, LineChanged, LineRefired}, other.Line)
+		say.Broadcast = say.Broadcast || repeats && other.Broadcast
+		return repeats
+	})
+	m.say(say)
+	m.learnTrouble()
+	s.Called, s.Calls, s.AckedBy, s.AckedID = m.now, s.Calls+countTrue(!s.isAlerting()), "", ""
+	s.Mention = m.decideMention()
+}
+
+// listOutages names what is Act now, as far as was last measured.
+func (s *State) listOutages() (names []string) {
+	switch {
+	case s.hasRecovered(), s.Hidden:
+	case s.Ailed():
+		for _, x := range s.Standings {
+			if x.Course.Ailed && x.IsUrgent() {
+				names = append(names, x.outageName())
+			}
+		}
+	case s.cause().Urgency == diagnose.ActNow:
+		names = append(names, s.cause().Subject)
+	}
+	return names
+}
+
+// outageName tells outages apart. All brokers share one standing, so there the cause names the subject.
+func (s Standing) outageName() string {
+	if s.Subject.Kind == SubjectCluster {
+		return s.Cluster + s.Cause
+	}
+	return s.Cluster + s.Subject.String()
+}
+
+func (s *State) hasNewOutage() bool {
+	return slices.ContainsFunc(s.listOutages(), func(name string) bool { return !slices.Contains(s.Known.Outages, name) })
+}
+
+// urgency is the highest of the card's subjects.
+func (s *State) urgency() diagnose.Urgency {
+	all := []diagnose.Urgency{}
+	for _, x := range s.Standings {
+		if x.Course.Ailed {
+			all = append(all, x.Urgency)
+		}
+	}
+	if len(all) == 0 {
+		return s.cause().Urgency
+	}
+	return slices.MinFunc(all, diagnose.ByUrgency)
+}
+
+// mayAllBeJobs reports whether every outage is that of an empty group which closed normally before
+// the bot's first start, and on which no alert of the user's own fires.
+func (m *move) mayAllBeJobs() bool {
+	return m.s.Ailed() && m.s.hasOnlyOwnAlerts() && !slices.ContainsFunc(m.s.Standings, func(x Standing) bool {
+		mayBeJob := x.Traits.ClosedNormally && x.Sign.Kind == diagnose.SignUnread && x.Sign.Since.Before(m.p.FirstStart) && x.Evicted.IsZero()
+		return x.IsUrgent() && !mayBeJob
+	})
+}
+
+// learnTrouble notes that people know the card as it is now.
+func (m *move) learnTrouble() {
+	m.s.Known = Known{m.s.Occurrence, m.s.cause().Class, m.s.urgency(), m.s.listOutages()}
+}
+
+// isTakenOn reports whether somebody has said that they know.
+func (s *State) isTakenOn() bool { return s.AckedBy != "" || s.Silence != nil }
+
+// isInvolved reports whether somebody was mentioned for this occurrence, or has answered it.
+func (s *State) isInvolved() bool {
+	return s.Known.Occurrence == s.Occurrence || slices.ContainsFunc(s.Done, s.isOfOccurrence)
+}
+
+// reviewKnown carries what people know over to a relapse, once its cause is known to be the same and its
+// urgency no higher. Within an occurrence it follows the cause, and takes in the groups that had stopped
+// when the last mention came.
+func (m *move) reviewKnown() {
+	s, f := &m.s, m.s.cause()
+	switch {
+	case s.Known.Occurrence == 0, s.Known.Occurrence < s.Occurrence && !f.Class.Decides() && f.Urgency != diagnose.ActNow:
+	case s.Known.Occurrence == s.Occurrence, s.Silence != nil, isSameCause(s.Known.Class, f.Class) && !f.Urgency.Exceeds(s.Known.Urgency):
+		s.Known.Occurrence, s.Known.Class = s.Occurrence, f.Class
+	default:
+		m.forgetKnown()
+	}
+	for _, x := range s.Standings {
+		name := x.outageName()
+		switch {
+		case x.hasLongRecovered(m.now), x.HasRecovered() && !s.isTakenOn() && !s.Flapping: // its next outage is news
+			s.Known.Outages = slices.DeleteFunc(s.Known.Outages, func(known string) bool { return known == name })
+		case x.HasStopped() && x.Sign.Since.Before(s.Called) && m.now.Sub(s.Called) <= 2*together && !s.isTakenOn() && !s.Gathers():
+			s.Known.Outages = appendNew(s.Known.Outages, name)
+		}
+	}
+}
+
+func (m *move) forgetKnown() {
+	m.s.Known, m.s.AckedBy, m.s.AckedID, m.s.Called, m.s.Calls, m.edit = Known{}, "", "", time.Time{}, 0, true
+}
+
+func (e Acknowledged) apply(m *move) {
+	if m.s.AckedBy == "" {
+		m.s.AckedBy, m.s.AckedID, m.edit = e.By, e.ByID, true
+		m.learnTrouble()
+	}
+}
+
+func (Released) apply(m *move) { m.s.AckedBy, m.s.AckedID, m.edit = "", "", m.s.AckedBy != "" }

@@ -1,0 +1,155 @@
+package incident
+
+import (
+	"slices"
+	"time"
+)
+
+// Phase is where an incident stands, as it is stored and counted. The zero value has had no event yet.
+type Phase string
+
+// The phases.
+const (
+	Firing   Phase = "firing"
+	Partly   Phase = "partly_resolved"
+	Resolved Phase = "resolved"
+	Unknown  Phase = "unknown"
+	Closed   Phase = "closed"
+)
+
+// Stage is a state of the picture in docs/channel.md. It is derived, and never stored.
+type Stage string
+
+// The stages.
+const (
+	// StageChecking: only the watcher has reported it, and nothing is posted.
+	StageChecking Stage = "checking"
+	// StageOpen: the card has its urgency.
+	StageOpen Stage = "open"
+	// StageDismissed: somebody closed the card, and the trouble isn't known to be over.
+	StageDismissed Stage = "dismissed"
+	// StageSeemsOver: the trouble is over, and an alert still fires.
+	StageSeemsOver Stage = "seems_over"
+	StageOver      Stage = "over"
+	// StageNoNews: nobody can say whether its alerts still fire.
+	StageNoNews Stage = "no_news"
+	// StageClosed is final.
+	StageClosed Stage = "closed"
+)
+
+var stageOfPhase = map[Phase]Stage{Resolved: StageOver, Unknown: StageNoNews, Closed: StageClosed}
+
+// Stage returns where the incident stands.
+func (s State) Stage() Stage {
+	switch stage, decided := stageOfPhase[s.Phase]; {
+	case decided:
+		return stage
+	case s.Hidden:
+		return StageChecking
+	case !s.Gone.IsZero():
+		return StageSeemsOver
+	case s.Dismissal != nil:
+		return StageDismissed
+	}
+	return StageOpen
+}
+
+// isOver reports whether the incident is resolved or closed.
+func (s *State) isOver() bool { return s.Phase == Resolved || s.Phase == Closed }
+
+// hasRecovered reports whether the trouble is over, although alerts may still fire.
+func (s *State) hasRecovered() bool { return s.isOver() || !s.Gone.IsZero() }
+
+// IsAiling reports whether trouble was measured and is not over: the card is not green then.
+func (s State) IsAiling() bool { return s.Ailed() && !s.hasRecovered() }
+
+// enter sets the phase, and the timer that closes a thread which nothing keeps open.
+func (m *move) enter(p Phase) {
+	m.s.Phase, m.s.Timers.Close = p, 0
+	if p == Resolved || p == Unknown {
+		m.setTimer(TimerClose, m.now.Add(m.p.Reopen))
+	}
+}
+
+// settle follows every event: it takes the edge that leads out of the stage, if one is due.
+func (m *move) settle() {
+	switch m.s.Stage() {
+	case StageChecking:
+		m.postIfConfirmed()
+	case StageDismissed:
+		m.reinstateIfWorse()
+	case StageNoNews:
+		if m.s.IsAiling() { // measured trouble counts, even without news of the alert
+			m.enter(Firing)
+			m.reword()
+		}
+	case StageOver, StageClosed:
+		return
+	case StageOpen, StageSeemsOver:
+	}
+	switch firing, ended := m.s.Counts(); {
+	case m.mayEnd():
+		m.resolveIncident()
+	case m.s.Phase == Unknown, m.s.Phase == Closed:
+	case min(firing, ended) > 0:
+		m.enter(Partly)
+	default:
+		m.enter(Firing)
+	}
+}
+
+// postIfConfirmed posts the card once an alert fires or a diagnosis confirms the trouble. If a
+// diagnosis doesn't, the incident closes without a message.
+func (m *move) postIfConfirmed() {
+	switch {
+	case m.s.Ailed(), m.s.isAlerting(), m.s.Gathers():
+		m.s.Hidden = false
+		m.out = slices.Insert(m.out, 0, Effect(OpenRoot{}))
+	case m.checked:
+		m.closeIncident()
+		m.edit, m.checked = false, false
+		m.out = slices.DeleteFunc(m.out, func(e Effect) bool { _, split := e.(Split); return !split })
+	}
+}
+
+// firstLookWithin is how long an alert's end waits for the first verdict.
+const firstLookWithin = time.Minute
+
+// mayEnd reports whether nothing keeps the incident open: no alert, no trouble, no open question.
+func (m *move) mayEnd() bool {
+	s := &m.s
+	switch {
+	case s.isAlerting(), s.Waking, s.Hidden, s.IsAiling(), s.hasUnchecked(), s.hasOwnAlertOnUnmeasured():
+		return false
+	case s.Kind == KindEarlier:
+		return !s.hasFiring(func(Alert) bool { return true })
+	case s.Diagnosis == nil && s.Looking && m.now.Sub(s.Since) < firstLookWithin:
+		return false
+	}
+	return s.hasRecovered() || !slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Pending })
+}
+
+// resolveIncident ends the incident. It may come back until its thread closes.
+func (m *move) resolveIncident() {
+	m.s.Ended, m.s.Timers.News = m.now, 0
+	m.endWatcherAlerts()
+	m.replyOverIfInvolved()
+	m.enter(Resolved)
+	m.lookWithin(time.Minute)
+	m.reword() // the details list what fires
+}
+
+// markUnknown marks an incident whose alerts were neither repeated nor resolved, and about which
+// Alertmanager can't be asked.
+func (m *move) markUnknown() {
+	if m.s.Phase != Unknown {
+		m.say(Say{Line: LineUnknown, Lasted: m.now.Sub(m.s.LastNews)})
+		m.enter(Unknown)
+	}
+}
+
+func (m *move) closeIncident() {
+	m.enter(Closed)
+	m.s.ClosedAt, m.s.Looking, m.s.Again, m.s.NextLook = m.now, false, false, time.Time{}
+	m.s.Timers, m.edit = Timers{Last: m.s.Timers.Last}, true
+}

@@ -1,0 +1,162 @@
+package channelsim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Card is the root of a thread, as a person reads it.
+type Card struct {
+	ID string
+	// Groups are those that it names as its subjects; none for a card about brokers.
+	Groups []string
+	// Urgency is its colour. Closed says that it is grey.
+	Urgency diagnose.Urgency
+	Closed  bool
+	// Better says that it claims progress: fixed, over, reading or committing again, looks better.
+	Better       bool
+	Fixed, Flaps bool
+	// Cause is the class in its small print.
+	Cause   diagnose.Class
+	AckedBy string
+	// CutOff says that its header lacks its urgency or its first subject.
+	CutOff bool
+	Text   string
+}
+
+// ReplyKind is what a reply says.
+type ReplyKind string
+
+// The replies that promises are about.
+const (
+	Mention     ReplyKind = "mention"
+	Worked      ReplyKind = "worked"
+	SilenceOver ReplyKind = "silence over"
+	OtherReply  ReplyKind = "other"
+)
+
+// card is a Card with what people did to it, and what its thread has told them.
+type card struct {
+	Card
+	// red are the outages that it has shown as Act now.
+	red []*outage
+	// opened is when it last turned from green or grey, or was posted.
+	opened time.Time
+	// acked are the outages that it showed when somebody acknowledged it, nil without an acknowledgement.
+	acked           []*outage
+	silence, closed span
+	mutedBy         string
+	silenceEndTold  bool
+	// mentioned is the last mention, and mentions counts them since anything changed.
+	mentioned time.Time
+	mentions  int
+	told      []*outage
+	// stirred says that a person has asked for mentions again since the last one.
+	stirred bool
+	// replies counts those besides mentions since the cluster last changed, less one for each press.
+	replies int
+	flapped bool
+}
+
+func (c *card) isOpen() bool { return !c.Closed && c.Urgency != diagnose.NothingToDo }
+
+// knows reports whether the card was open during the group's present trouble.
+func (c *card) knows(g *group) bool { return g.outage == nil || c.wasRedFor(g.outage) }
+
+func (c *card) wasRedFor(o *outage) bool { return slices.Contains(c.red, o) }
+
+// findCard returns the card that names a group: the most urgent, then the newest.
+func (w *World) findCard(group string) (found *card) {
+	for _, c := range w.cards {
+		if slices.Contains(c.Groups, group) && (found == nil || !found.Urgency.Exceeds(c.Urgency)) {
+			found = c
+		}
+	}
+	return found
+}
+
+func (w *World) findThread(id string) *card {
+	i := slices.IndexFunc(w.cards, func(c *card) bool { return c.ID == id })
+	if i < 0 {
+		i, w.cards = len(w.cards), append(w.cards, &card{Card: Card{ID: id, Urgency: diagnose.NothingToDo}})
+	}
+	return w.cards[i]
+}
+
+// listOutages returns the latest outage of each group on a card.
+func (w *World) listOutages(c *card) []*outage {
+	all := []*outage{}
+	for _, name := range c.Groups {
+		if o := w.outages[slices.Index(Groups, name)]; o != nil {
+			all = append(all, o)
+		}
+	}
+	return all
+}
+
+// Show takes in a card that was posted or edited.
+func (w *World) Show(now Card) {
+	c := w.findThread(now.ID)
+	was := c.Card
+	if was.Text != now.Text {
+		w.note(func() string { return "  [" + now.ID + "] " + now.Text })
+	}
+	wasOpen := c.isOpen()
+	if c.Card = now; c.isOpen() && !wasOpen {
+		c.opened = w.Now
+	}
+	c.flapped = c.flapped || c.Flaps
+	w.judgeCard(c, was)
+}
+
+// Reply takes in a reply in a card's thread.
+func (w *World) Reply(id string, kind ReplyKind, text string) {
+	w.note(func() string { return "    [" + id + "] ↳ " + text })
+	w.judgeReply(w.findThread(id), kind)
+}
+
+// allowReplies starts the count of replies anew.
+func (w *World) allowReplies() {
+	for _, c := range w.cards {
+		c.replies = min(c.replies, 0)
+	}
+}
+
+// press has somebody answer the bot, and keeps what they may now expect.
+func (w *World) press(g *group, a Act) {
+	c := w.findCard(g.name)
+	if c == nil && len(w.cards) > 0 && a.Kind != Job && a.Kind != Ignore && a.Kind != Ask {
+		c = w.cards[len(w.cards)-1]
+	}
+	if c == nil {
+		return
+	}
+	if a.Kind == Ask {
+		w.judgeSurfaces(c, g)
+		return
+	}
+	was, red := *c, c.Urgency == diagnose.ActNow
+	switch c.replies--; a.Kind {
+	case Acknowledge:
+		if red {
+			c.acked = w.listOutages(c)
+		}
+	case Release:
+		c.acked, c.stirred = nil, true
+	case Silence:
+		c.silence, c.mutedBy, c.silenceEndTold = span{w.Now, w.Now.Add(a.For)}, a.By, false
+	case Undo:
+		c.silence, c.closed, c.acked, c.stirred, c.mentions, g.lesson = span{}, span{}, nil, true, 0, ""
+	case Resolve, NothingWrong, Job, Ignore:
+		c.closed, c.mutedBy, c.acked, c.stirred, c.mentions = span{w.Now, w.Now.Add(time.Hour)}, a.By, nil, true, 0
+	default:
+	}
+	if a.Kind == Job || a.Kind == Ignore {
+		g.lesson = a.Kind
+	}
+	if !w.bot.Press(c.ID, a) {
+		c.acked, c.silence, c.closed, c.mutedBy, c.silenceEndTold = was.acked, was.silence, was.closed, was.mutedBy, was.silenceEndTold
+	}
+}

@@ -1,0 +1,152 @@
+package channelsim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+const (
+	// Tick is the step of time.
+	Tick = 10 * time.Second
+	// Records that arrive in a tick, and that a group reads in one when it is healthy or slow.
+	arriving, fast, slow = 100, 500, 30
+
+	patience       = 2 * time.Minute
+	sessionTimeout = 40 * time.Second
+	pollLimit      = 5 * time.Minute
+	loopPeriod     = 150 * time.Second
+	// window is how long a diagnosis knows of a lost member.
+	window = 10 * time.Minute
+	// reconnect is how long consumers take to notice that their broker is back.
+	reconnect = 50 * time.Second
+)
+
+// loss is a member that was evicted, or will be.
+type loss struct {
+	at    time.Time
+	class diagnose.Class
+	loops bool
+}
+
+// group is the truth about one group.
+type group struct {
+	name     string
+	onBroker bool
+	// fault is empty while there is none, and since is when that last changed.
+	fault          Kind
+	since          time.Time
+	committed, end int64
+	// moved is the last commit that changed the offset; read the last that wasn't a single record.
+	moved, read time.Time
+	// resumes is when new consumers get their partitions.
+	resumes time.Time
+	losses  []loss
+	// outage is nil unless its own fault keeps it from consuming.
+	outage *outage
+	// causes are the classes that a card may blame.
+	causes []diagnose.Class
+	// began is when its last fault did, troubled when it last had one, caughtUp since when it has had no lag.
+	began, troubled, caughtUp time.Time
+	lesson                    Kind
+}
+
+// outage is one unbroken time in which a group consumes nothing, or single records.
+type outage struct {
+	fault    Kind
+	from, to time.Time
+	// inSight is for how long it has been measurable without a break.
+	inSight time.Duration
+	before  *outage
+}
+
+var causesOf = map[Kind][]diagnose.Class{
+	Hang:        {diagnose.SlowBatch},
+	HangEvicted: {diagnose.SlowBatch, diagnose.PollInterval, diagnose.GroupWithoutMembers},
+	Stuck:       {diagnose.StuckPartition},
+	Stopped:     {diagnose.GroupWithoutMembers},
+	Killed:      {diagnose.ProcessGone, diagnose.GroupWithoutMembers},
+	Eviction:    {diagnose.SessionTimeout},
+	Loop:        {diagnose.PollInterval},
+	Slow:        {diagnose.LagStableGroup},
+}
+
+func stops(fault Kind) bool { return slices.Contains(faults[:6], fault) }
+
+func (g *group) lag() int64 { return g.end - g.committed }
+
+func (g *group) isEmpty(now time.Time) bool {
+	age := now.Sub(g.since)
+	return g.fault == Stopped || g.fault == Killed && age >= sessionTimeout || g.fault == HangEvicted && age >= pollLimit
+}
+
+// begin gives a group a fault, unless it has one that stops it.
+func (g *group) begin(fault Kind, now time.Time) {
+	if g.outage != nil {
+		return
+	}
+	g.fault, g.since, g.began, g.troubled, g.causes = fault, now, now, now, append(g.causes, causesOf[fault]...)
+	if fault == Eviction {
+		g.fault, g.losses = "", append(g.losses, loss{at: now, class: diagnose.SessionTimeout})
+	}
+}
+
+// kill ends consumers without a LeaveGroup, so that their successors wait for the session timeout.
+func (g *group) kill(now time.Time) diagnose.Class {
+	class := diagnose.ProcessReplaced
+	if g.outage != nil {
+		class = diagnose.ProcessGone
+	}
+	g.resumes = now.Add(sessionTimeout)
+	g.losses = append(g.losses, loss{at: g.resumes, class: class})
+	return class
+}
+
+// advance lets one tick pass. last is its latest outage, which it returns or replaces.
+func (g *group) advance(now time.Time, cutOff bool, last *outage) *outage {
+	age := now.Sub(g.since)
+	switch {
+	case g.fault == Killed && age == sessionTimeout:
+		g.losses = append(g.losses, loss{at: now, class: diagnose.ProcessGone})
+	case g.fault == HangEvicted && age == pollLimit:
+		g.losses = append(g.losses, loss{at: now, class: diagnose.PollInterval})
+	case g.fault == Loop && age%loopPeriod == Tick:
+		g.losses = append(g.losses, loss{at: now, class: diagnose.PollInterval, loops: age > Tick})
+	}
+	if g.end += arriving; g.fault != "" {
+		g.troubled = now
+	}
+	switch {
+	case stops(g.fault) && g.outage == nil:
+		g.outage = &outage{fault: g.fault, from: g.read, before: last}
+		return g.outage
+	case stops(g.fault), cutOff, now.Before(g.resumes):
+		return last
+	}
+	pace := int64(fast)
+	if g.fault == Slow {
+		pace = slow
+	}
+	if g.committed, g.moved, g.read = min(g.end, g.committed+pace), now, now; g.outage != nil {
+		g.outage.to, g.outage, g.troubled = now, nil, now
+	}
+	return last
+}
+
+// findLoss returns the newest loss that a diagnosis knows of.
+func (g *group) findLoss(now time.Time) (loss, bool) {
+	for _, l := range slices.Backward(g.losses) {
+		if !l.at.After(now) {
+			return l, now.Sub(l.at) < window
+		}
+	}
+	return loss{}, false
+}
+
+// span is a stretch of time; the zero value holds none.
+type span struct{ from, to time.Time }
+
+func (s span) holds(t time.Time, after time.Duration) bool {
+	return !t.Before(s.from) && t.Before(s.to.Add(after))
+}

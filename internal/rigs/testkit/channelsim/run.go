@@ -1,0 +1,47 @@
+package channelsim
+
+import (
+	"flag"
+	"maps"
+	"slices"
+	"testing"
+)
+
+var (
+	histories = flag.Int("histories", 0, "how many histories TestPromises plays; 0 = its default")
+	firstSeed = flag.Uint64("first-seed", 1, "the seed of the first history")
+)
+
+// Run plays histories, by default n. For each broken promise it prints the shortest of a few transcripts.
+func Run(t *testing.T, n int, start func(*World) Bot) {
+	const shrunkPerPromise = 3
+	if *histories > 0 {
+		n = *histories
+	}
+	broken, shortest := map[Promise]int{}, map[Promise]*Breach{}
+	for seed := *firstSeed; seed < *firstSeed+uint64(n); seed++ {
+		b := Play(Draw(seed), false, start)
+		if b == nil {
+			continue
+		}
+		if broken[b.Promise]++; broken[b.Promise] <= shrunkPerPromise {
+			if b = shorten(Draw(seed), b.Promise, start); shortest[b.Promise] == nil || len(b.Transcript) < len(shortest[b.Promise].Transcript) {
+				shortest[b.Promise] = b
+			}
+		}
+	}
+	for _, p := range slices.Sorted(maps.Keys(broken)) {
+		t.Errorf("%d of %d histories break %v", broken[p], n, shortest[p])
+	}
+}
+
+// shorten leaves out acts for as long as the history breaks the same promise, and returns that breach.
+func shorten(h History, promise Promise, start func(*World) Bot) *Breach {
+	for i := len(h.Acts) - 1; i >= 0; i-- {
+		shorter := History{h.Seed, h.Setup, slices.Delete(slices.Clone(h.Acts), i, i+1)}
+		if b := Play(shorter, false, start); b != nil && b.Promise == promise {
+			h, i = shorter, len(shorter.Acts)
+		}
+	}
+	return Play(h, true, start)
+}
