@@ -44,8 +44,8 @@ const (
 	maxAdvice     = 400
 	maxFooter     = 250
 	maxFooters    = 5 // a root's two lines, and three remarks on its delivery
-	maxButtons    = 22
-	maxButtonText = 2400
+	maxButtons    = MaxActionElements
+	maxButtonText = 3200
 	maxDetail     = 120
 	maxLine       = 900
 	// chartRoom is put aside for the labels of a chart.

@@ -280,7 +280,7 @@ var opaque = regexp.MustCompile(`^[A-Za-z0-9._:=+/@-]*$`)
 // numbered parts an action that stands there several times from its number.
 const numbered = ":"
 
-// buttons sets the buttons that Slack can hold: each action once, but for choices, at most one
+// buttons sets the buttons that Slack can hold: each action once, but for choices and orders, at most one
 // primary, and none whose name or value would have to be cut or escaped,
 // because a changed id names something else.
 func buttons(list []playbooks.Button) []*slackapi.ButtonBlockElement {
@@ -289,7 +289,7 @@ func buttons(list []playbooks.Button) []*slackapi.ButtonBlockElement {
 	primary, total := false, 0
 	for _, b := range list {
 		id := string(b.Action)
-		if b.Action == playbooks.ActionChoose {
+		if b.Action == playbooks.ActionChoose || b.Action == playbooks.ActionOrder {
 			id += numbered + strconv.Itoa(len(out))
 		}
 		if id == "" || seen[id] || len(id) > MaxActionID || len(b.Value) > MaxButtonValue || !opaque.MatchString(id) || !opaque.MatchString(b.Value) {
