@@ -16,9 +16,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
-	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/postmortem"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -63,10 +63,7 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 	if err != nil {
 		return err
 	}
-	text, err := render.Postmortem(r, set, evidence, a.now().Location())
-	if err != nil {
-		return err
-	}
+	text := postmortem.Draft(r, set, a.now().Location())
 	timeline, err := json.MarshalIndent(r.Told(), "", "  ")
 	if err != nil {
 		return fmt.Errorf("encode the timeline: %w", err)
@@ -78,7 +75,7 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 		}
 		text, timeline = []byte(names.Text(string(text))), []byte(names.Text(string(timeline)))
 	}
-	files := []render.File{{Name: "postmortem.md", Data: append(text, '\n')}, {Name: "timeline.json", Data: append(timeline, '\n')}}
+	files := []exportFile{{Name: "postmortem.md", Data: text}, {Name: "timeline.json", Data: append(timeline, '\n')}}
 	files = append(files, evidence...)
 	switch {
 	case to == "-":
@@ -105,39 +102,22 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 	return nil
 }
 
-// exportEvidence picks the looks that changed the verdict. The one behind the verdict
-// that stands comes last, and has the name that replay looks for in a folder.
-func exportEvidence(r past.Record, names *evidencefile.Names) ([]render.File, error) {
-	stands := -1
-	for i, l := range r.Looks {
-		if f := l.Diagnosis.Primary(); f.Class == r.Class && f.Confidence == r.Confidence {
-			stands = i
-		}
-	}
-	if stands < 0 {
-		stands = len(r.Looks) - 1
-	}
-	var out []render.File
-	for i, l := range r.Looks[:stands+1] {
-		if i != stands && (i > 0 && sameVerdict(l, r.Looks[i-1]) || sameVerdict(l, r.Looks[stands])) {
-			continue
-		}
-		name := "evidence.json.gz"
-		if i != stands {
-			name = fmt.Sprintf("evidence-%s.json.gz", l.At.UTC().Format("20060102T150405Z"))
-		}
-		data, err := hidden(l.Evidence, names)
-		if err != nil {
-			return nil, fmt.Errorf("evidence of %s: %w", l.At.Format("2006-01-02 15:04:05 MST"), err)
-		}
-		out = append(out, render.File{Name: name, Look: l, Data: data})
-	}
-	return out, nil
+// exportFile is one file of an export.
+type exportFile struct {
+	Name string
+	Data []byte
 }
 
-func sameVerdict(a, b past.Look) bool {
-	x, y := a.Diagnosis.Primary(), b.Diagnosis.Primary()
-	return x.Class == y.Class && x.Confidence == y.Confidence && x.Subject == y.Subject
+func exportEvidence(r past.Record, names *evidencefile.Names) ([]exportFile, error) {
+	var out []exportFile
+	for _, e := range postmortem.ListEvidence(r) {
+		data, err := hidden(e.Look.Evidence, names)
+		if err != nil {
+			return nil, fmt.Errorf("evidence of %s: %w", e.Look.At.Format("2006-01-02 15:04:05 MST"), err)
+		}
+		out = append(out, exportFile{Name: e.Name, Data: data})
+	}
+	return out, nil
 }
 
 func hidden(evidence []byte, names *evidencefile.Names) ([]byte, error) {
@@ -156,7 +136,7 @@ func hidden(evidence []byte, names *evidencefile.Names) ([]byte, error) {
 }
 
 // writeFolder never writes over a postmortem that somebody may have worked on.
-func writeFolder(dir string, files []render.File) error {
+func writeFolder(dir string, files []exportFile) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
@@ -168,7 +148,7 @@ func writeFolder(dir string, files []render.File) error {
 	return nil
 }
 
-func writeZip(to io.Writer, files []render.File) error {
+func writeZip(to io.Writer, files []exportFile) error {
 	z := zip.NewWriter(to)
 	for _, f := range files {
 		w, err := z.Create(f.Name)

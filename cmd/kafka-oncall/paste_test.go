@@ -25,6 +25,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/postmortem"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -114,8 +115,7 @@ func renderSurfaces(t *testing.T, set *playbooks.Set, name string) map[string]st
 		failOn(t, write(&app{stdout: &out, now: func() time.Time { return now }}))
 		return out.String()
 	}
-	draft, err := render.Postmortem(past.Record{Incident: incident.State{Diagnosis: &d}}, set, nil, time.UTC)
-	failOn(t, err)
+	draft := postmortem.Draft(past.Record{Incident: incident.State{Diagnosis: &d}}, set, time.UTC)
 	surfaces := map[string]string{
 		"Slack card": postToSlack(t, cardOf(d, set, false)),
 		"Slack More": postToSlack(t, playbooks.Message{Text: "More", Details: card.Details}),

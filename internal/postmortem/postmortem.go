@@ -1,4 +1,5 @@
-package render
+// Package postmortem writes the draft of an incident's postmortem, for the export and for Slack.
+package postmortem
 
 import (
 	"bytes"
@@ -7,30 +8,33 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/internal/markdown"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// Postmortem begins one in Markdown: what the bot knows, and headings for what only
+// Draft begins one in Markdown: what the bot knows, and headings for what only
 // people know. What isn't known is said, never guessed.
-func Postmortem(r past.Record, set *playbooks.Set, files []File, zone *time.Location) ([]byte, error) {
+func Draft(r past.Record, set *playbooks.Set, zone *time.Location) []byte {
 	var b bytes.Buffer
-	d := draft{Printer: &Printer{Out: &b}, r: r, zone: zone}
+	d := draft{out: &b, r: r, zone: zone}
 	d.happened()
 	d.timeline()
 	d.steps(set)
-	d.evidence(files)
+	d.evidence(ListEvidence(r))
 	for _, heading := range []string{"What went well", "What went badly", "Follow-ups"} {
-		d.Line("\n## %s\n", heading)
+		d.line("\n## %s\n", heading)
 	}
-	return bytes.TrimRight(b.Bytes(), "\n"), d.Err
+	return append(bytes.TrimRight(b.Bytes(), "\n"), '\n')
 }
 
 type draft struct {
-	*Printer
+	out  *bytes.Buffer
 	r    past.Record
 	zone *time.Location
 }
+
+func (d draft) line(format string, args ...any) { fmt.Fprintf(d.out, format+"\n", args...) }
 
 // md escapes a text from outside, and writes its times by one clock.
 func (d draft) md(s string) string {
@@ -40,7 +44,7 @@ func (d draft) md(s string) string {
 			r[i].Text = r[i].In(d.zone)
 		}
 	}
-	return markdown(r)
+	return markdown.Inline(r)
 }
 
 func (d draft) clock(t time.Time) string { return t.In(d.zone).Format("2006-01-02 15:04 MST") }
@@ -58,85 +62,78 @@ func (d draft) happened() {
 	if r.Times > 1 {
 		lasted += fmt.Sprintf(" in all; it fired %d times", r.Times)
 	}
-	d.Line("# %s\n\n| | |\n|---|---|", d.md(r.Headline))
+	d.line("# %s\n\n| | |\n|---|---|", d.md(r.Headline))
 	for _, row := range [][2]string{
 		{"Cluster", d.md(r.Cluster)}, {"About", d.md(r.Subject)}, {"Alert", d.md(r.Alert)},
 		{"Began", d.clock(r.Began)}, {"Ended", ended}, {"Lasted", lasted},
 	} {
-		d.Line("| %s | %s |", row[0], row[1])
+		d.line("| %s | %s |", row[0], row[1])
 	}
 
-	d.Line("\n## What happened\n")
+	d.line("\n## What happened\n")
 	if x := r.Incident.Diagnosis; x != nil && x.Primary().Summary != "" {
-		d.Line("As of %s: %s\n", d.clock(x.At), d.md(x.Primary().Summary))
+		d.line("As of %s: %s\n", d.clock(x.At), d.md(x.Primary().Summary))
 	}
 	cause := past.NotKnown
 	if r.Class.Decides() && r.Class != "" {
 		cause = strings.ReplaceAll(string(r.Class), "-", " ") + " (" + string(r.Confidence) + ")"
 	}
-	d.Line("Cause: %s.", cause)
+	d.line("Cause: %s.", cause)
 	for _, c := range r.Incident.Corrections {
-		d.Line("\n%s: %s", d.md(c.By), d.md(past.Correction(c)))
+		d.line("\n%s: %s", d.md(c.By), d.md(past.Correction(c)))
 	}
 
 	cost := r.Cost()
-	d.Line("\n## What it cost\n")
-	d.Line("- Records late: %s\n- Records read twice: %s\n- Records lost: %s", d.md(cost.Late), d.md(cost.Twice), d.md(cost.Lost))
+	d.line("\n## What it cost\n")
+	d.line("- Records late: %s\n- Records read twice: %s\n- Records lost: %s", d.md(cost.Late), d.md(cost.Twice), d.md(cost.Lost))
 }
 
 func (d draft) timeline() {
-	d.Line("\n## Timeline\n\n| %s | who | what |\n|---|---|---|", d.r.Began.In(d.zone).Format("MST"))
+	d.line("\n## Timeline\n\n| %s | who | what |\n|---|---|---|", d.r.Began.In(d.zone).Format("MST"))
 	for _, l := range d.r.Lines() {
-		d.Line("| %s | %s | %s |", l.At.In(d.zone).Format("2006-01-02 15:04:05"), d.md(l.Who), d.md(l.Words))
+		d.line("| %s | %s | %s |", l.At.In(d.zone).Format("2006-01-02 15:04:05"), d.md(l.Who), d.md(l.Words))
 	}
 }
 
 func (d draft) steps(set *playbooks.Set) {
-	d.Line("\n## Steps\n")
+	d.line("\n## Steps\n")
 	for i, x := range d.r.Steps() {
-		d.Line("%d. **%s** %s, %s. %s", i+1, d.md(say.Sentence(x.Title)), d.md(x.By), d.clock(x.At), past.Outcome(x))
+		d.line("%d. **%s** %s, %s. %s", i+1, d.md(say.Sentence(x.Title)), d.md(x.By), d.clock(x.At), past.Outcome(x))
 		if x.Before != "" {
-			d.Line("   - Before: %s", d.md(x.Before))
+			d.line("   - Before: %s", d.md(x.Before))
 		}
 		if after := past.After(x); after != "" {
-			d.Line("   - After: %s", d.md(after))
+			d.line("   - After: %s", d.md(after))
 		}
 	}
 	if len(d.r.Steps()) == 0 {
-		d.Line("Nobody marked a step as done.")
+		d.line("Nobody marked a step as done.")
 	}
 	st := d.r.Incident
 	if st.Diagnosis == nil {
 		return
 	}
 	if next, ok := set.Next(*st.Diagnosis, st.DoneSteps()); ok && next.Safety != playbooks.Look {
-		d.Line("\nNot done yet: %s", d.md(say.Sentence(next.Title)))
+		d.line("\nNot done yet: %s", d.md(say.Sentence(next.Title)))
 	}
 }
 
-func (d draft) evidence(files []File) {
-	d.Line("\n## What couldn't be seen\n")
+func (d draft) evidence(files []Evidence) {
+	d.line("\n## What couldn't be seen\n")
 	unseen := d.r.Unseen()
 	for _, s := range unseen {
-		d.Line("- %s", d.md(s))
+		d.line("- %s", d.md(s))
 	}
 	if len(unseen) == 0 {
-		d.Line("Nothing that the verdict needed.")
+		d.line("Nothing that the verdict needed.")
 	}
-	d.Line("\n## Evidence\n")
+	d.line("\n## Evidence\n")
 	if len(files) == 0 {
-		d.Line("None was kept.")
+		d.line("None was kept.")
 		return
 	}
 	for _, f := range files {
-		d.Line("- `%s`: %s, %s", f.Name, d.clock(f.Look.At), d.md(f.Look.Diagnosis.Primary().Headline))
+		d.line("- `%s`: %s, %s", f.Name, d.clock(f.Look.At), d.md(f.Look.Diagnosis.Primary().Headline))
 	}
-	d.Line("\n`kafka-oncall replay %s` gives the verdict again. Names in these files are made up, so that they can be shared.", files[len(files)-1].Name)
-}
-
-// File is one evidence file.
-type File struct {
-	Name string
-	Look past.Look
-	Data []byte
+	d.line("\n`kafka-oncall replay %s` gives the verdict again. Names in these files are made up, so that they can be shared.", files[len(files)-1].Name)
 }
