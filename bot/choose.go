@@ -71,24 +71,36 @@ func (b *batch) answerAtOnce(c typed) string {
 	return "choice"
 }
 
+const notKept = "That is not kept any more. Please ask again."
+
+// repeatBy is a command by whoever pressed a button, which is answered where the ask was.
+func (a ask) repeatBy(c slack.Click) slack.Command {
+	again := slack.Command{ID: c.ID, ChannelID: a.Channel, ThreadTS: a.Thread, UserID: c.UserID, UserName: c.UserName}
+	if a.URL != "" {
+		again.ResponseURL = c.ResponseURL
+	}
+	return again
+}
+
 // choose asks again about a name that stood to choose.
 func (b *batch) choose(ctx context.Context, c slack.Click) string {
 	id, number, _ := strings.Cut(c.Value, ".")
+	if number, ok := strings.CutPrefix(number, offerMark); ok {
+		return b.takeOffer(ctx, c, id, number)
+	}
 	a, ok := b.ask(ctx, id)
 	i, err := strconv.Atoi(number)
 	if !ok || err != nil || i < 0 || i >= len(a.listChoices()) {
-		b.tell(c.ID, c.ResponseURL, "That is not kept any more. Please ask again.")
+		b.tell(c.ID, c.ResponseURL, notKept)
 		return "unknown"
 	}
 	again := typed{
-		Command: slack.Command{ID: c.ID, ChannelID: a.Channel, ThreadTS: a.Thread, UserID: c.UserID, UserName: c.UserName},
+		Command: a.repeatBy(c),
 		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: a.listChoices()[i : i+1], Since: a.Since}, Logged: a.Logged,
 	}
 	if in := a.Intent; in != nil {
 		again.Intent.Verb, again.Intent.Since, again.Intent.Term, again.Intent.Pasted = in.Verb, in.Since, in.Term, in.Pasted
-	}
-	if a.URL != "" {
-		again.ResponseURL = c.ResponseURL
+		again.Intent.Past = in.Past
 	}
 	q, _ := again.query() // an intent has no error
 	return b.obey(ctx, again, q)

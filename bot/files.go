@@ -23,37 +23,65 @@ type Uploader interface {
 // listFileButtons returns the buttons that put files into the thread.
 func (s *Server) listFileButtons(st incident.State) (out []playbooks.Button) {
 	if _, can := s.deps.Poster.(Uploader); can && st.Diagnosis != nil {
-		out = append(out, playbooks.Button{Action: playbooks.ActionFiles, Label: "Full lists", Value: st.ID, Describe: "Put all lists and the evidence into the thread, as files"})
+		out = append(out, playbooks.Button{Action: playbooks.ActionFiles, Label: "Full lists", Value: st.ID, Describe: "Put all lists and the evidence into the thread, as files"},
+			playbooks.Button{Action: playbooks.ActionPostmortem, Label: "Postmortem", Value: st.ID, Describe: "Put the draft of a postmortem into the thread, as a file"})
 	}
 	return out
 }
 
 // upload answers a click with files in the incident's thread: what a message has no room for.
 func (s *Server) upload(ctx context.Context, c slack.Click) string {
-	tell := func(text string) { s.apologize(ctx, c.ID, outgoing{URL: c.ResponseURL, Message: sentence(text)}) }
-	up, can := s.deps.Poster.(Uploader)
-	st, ok := s.stored(ctx, c.Value)
-	th, posted, err := s.store.Thread(ctx, c.Value)
-	if !can || !ok || !posted || err != nil || th.RootTS == "" {
-		tell("That incident isn't kept any more.")
-		return "unknown"
+	problem, result := s.sendFiles(ctx, fileRequest{action: c.Action, incident: c.Value, user: c.UserID, channel: c.ChannelID})
+	if problem != "" {
+		s.apologize(ctx, c.ID, outgoing{URL: c.ResponseURL, Message: sentence(problem)})
 	}
-	files, err := s.files(ctx, st)
+	return result
+}
+
+// fileRequest is somebody's wish for an incident's lists, or for its postmortem.
+type fileRequest struct {
+	action                  playbooks.Action
+	incident, user, channel string
+	// thread is where in the channel the files go; "" = into the incident's own thread.
+	thread string
+}
+
+// sendFiles returns what to tell the person where it fails, and the result for the metric.
+func (s *Server) sendFiles(ctx context.Context, r fileRequest) (problem, result string) {
+	up, can := s.deps.Poster.(Uploader)
+	st, ok := s.stored(ctx, r.incident)
+	th, posted, err := s.store.Thread(ctx, r.incident)
+	if r.thread != "" {
+		th.Channel, th.RootTS, posted = r.channel, r.thread, true
+	}
+	var files []slack.Upload
+	instead := ""
+	switch {
+	case !can:
+		return "I can't upload files here.", "unknown"
+	case !ok || !posted || err != nil || th.RootTS == "":
+		return "That incident isn't kept any more.", "unknown"
+	case r.action != playbooks.ActionPostmortem:
+		files, err = s.files(ctx, st)
+	case !s.cfg.spokenOf(st.Cluster, r.channel):
+		_, problem = s.clusterFor(st.Cluster, r.channel)
+		return problem, "not_allowed"
+	default:
+		files, err = s.draftPostmortem(ctx, st.ID, r.user)
+		instead = " Until then, kafka-oncall incident export " + st.ID + " DIR writes the postmortem."
+	}
 	if err == nil {
 		call, cancel := context.WithTimeout(ctx, sendTimeout)
 		defer cancel()
-		err = up.Upload(call, th.Channel, th.RootTS, files)
-	}
-	switch {
-	case err == nil:
-		return "ok"
-	case errors.Is(err, slack.ErrAuth):
-		tell("Slack doesn't let me upload files. Whoever runs me can add the scope files:write to the app and install it again.")
-	default:
-		tell("I couldn't upload the files. Please try again in a minute.")
+		if err = up.Upload(call, th.Channel, th.RootTS, files); err == nil {
+			return "", "ok"
+		}
 	}
 	s.deps.Log.Warn("files could not be uploaded", "incident_id", st.ID, "error", err)
-	return "refused"
+	if errors.Is(err, slack.ErrAuth) {
+		return "Slack doesn't let me upload files. Whoever runs me can add the scope files:write to the app and install it again." + instead, "refused"
+	}
+	return "I couldn't upload the files. Please try again in a minute.", "refused"
 }
 
 // files are all lists as text, and the newest evidence as replay reads it.

@@ -237,7 +237,7 @@ func TestWrongVerdict(t *testing.T) {
 		pass(4 * time.Second)
 		root := r.double.Messages(slackdouble.DefaultChannel)[0]
 		r.press(slackdouble.DefaultUser, root, "More")
-		if labels := buttonsOf(r.private(slackdouble.DefaultUser)); !slices.Equal(labels, []string{"Wrong verdict…", "Full lists", "Show everything"}) {
+		if labels := buttonsOf(r.private(slackdouble.DefaultUser)); !slices.Equal(labels, []string{"Wrong verdict…", "Full lists", "Postmortem", "Show everything"}) {
 			t.Errorf("without an Alertmanager More offers %q", labels)
 		}
 		for _, c := range []struct{ really, words, want string }{
@@ -294,9 +294,9 @@ func TestRights(t *testing.T) {
 		done       string // what pressing Done says, "" = it works
 		silence    string
 	}{
-		{"in the group", slackdouble.DefaultUser, false, []string{"Silence…", "Wrong verdict…", "Full lists", "Show everything"}, "", ""},
-		{"not in the group", bob, false, []string{"Wrong verdict…", "Full lists", "Show everything"}, "Only @kafka-admins can mark steps as done here.", ""},
-		{"Slack can't say", bob, true, []string{"Silence…", "Wrong verdict…", "Full lists", "Show everything"}, "",
+		{"in the group", slackdouble.DefaultUser, false, []string{"Silence…", "Wrong verdict…", "Full lists", "Postmortem", "Show everything"}, "", ""},
+		{"not in the group", bob, false, []string{"Wrong verdict…", "Full lists", "Postmortem", "Show everything"}, "Only @kafka-admins can mark steps as done here.", ""},
+		{"Slack can't say", bob, true, []string{"Silence…", "Wrong verdict…", "Full lists", "Postmortem", "Show everything"}, "",
 			"Only the user group S0ADMINS1 can silence alerts, and Slack doesn't tell me who that is. Please try again in a minute."},
 	} {
 		t.Run(c.name, func(t *testing.T) {

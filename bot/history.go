@@ -43,9 +43,7 @@ func (b *batch) listHistory(ctx context.Context, asked typed, q slack.Query) str
 	}
 	found, err := past.List(ctx, b.s.store, ask, b.now)
 	if err != nil {
-		b.s.deps.Log.Error("past incidents could not be read", "command_id", c.ID, "error", err)
-		b.reply(c, sentence("I couldn't read my past incidents; my log has the reason."))
-		return "failed"
+		return b.failHistory(c, err)
 	}
 	episodes, err := b.s.unsettled(ctx, cluster, t, ask.Since)
 	if err != nil {
@@ -72,18 +70,33 @@ func (b *batch) listHistory(ctx context.Context, asked typed, q slack.Query) str
 	if h, ok := past.Habit(episodes, b.now); ok && t.Group != "" {
 		m.Summary = playbooks.Parted(playbooks.Clean(h.String(), nameShown))
 	}
-	if len(found) > 0 {
-		d := playbooks.Detail{Title: "Newest first"}
-		for _, x := range found {
-			d.Lines = append(d.Lines, b.pastLine(ctx, x))
-		}
-		m.Details = append(m.Details, d)
-	}
-	if len(episodes) > 0 {
-		m.Details = append(m.Details, episodeDetail(past.Moments(episodes), t.Group == ""))
-	}
+	m.Details = b.listDetails(ctx, t, found, episodes)
 	b.reply(c, m)
 	return "ok"
+}
+
+func (b *batch) failHistory(c slack.Command, err error) string {
+	b.s.deps.Log.Error("past incidents could not be read", "command_id", c.ID, "error", err)
+	b.reply(c, sentence("I couldn't read my past incidents; my log has the reason."))
+	return "failed"
+}
+
+// listDetails lists a target's incidents, and what its groups went through.
+func (b *batch) listDetails(ctx context.Context, t diagnose.Target, found []past.Summary, episodes []ledger.Episode) (out []playbooks.Detail) {
+	if len(found) > 0 {
+		d := playbooks.Detail{Title: "Newest first"}
+		for _, x := range found[:min(len(found), historyMost)] {
+			d.Lines = append(d.Lines, b.pastLine(ctx, x))
+		}
+		if more := len(found) - historyMost; more > 0 {
+			d.Lines = append(d.Lines, playbooks.T(fmt.Sprintf("+%d more", more)))
+		}
+		out = append(out, d)
+	}
+	if len(episodes) > 0 {
+		out = append(out, episodeDetail(past.Moments(episodes), t.Group == ""))
+	}
+	return out
 }
 
 // episodeDetail lists when groups were unsettled, with their names where they are several.

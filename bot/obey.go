@@ -14,6 +14,8 @@ import (
 // obey does what a command asks for, and returns the result for the metric.
 func (b *batch) obey(ctx context.Context, c typed, q slack.Query) string {
 	switch in := c.Intent; {
+	case in != nil && in.Doubted && in.Refused == "":
+		return b.offerVerbs(c)
 	case q.Verb == slack.VerbHelp:
 		b.reply(c.Command, helpMessage(c.ResponseURL != ""))
 	case q.Verb == slack.VerbList:
@@ -23,8 +25,12 @@ func (b *batch) obey(ctx context.Context, c typed, q slack.Query) string {
 	case q.Verb == slack.VerbPlaybook:
 		return b.playbook(c.Command, q)
 	case in != nil && in.Verb == intent.Thanks:
+	case q.Verb == slack.VerbPostmortem:
+		return b.choosePostmortem(ctx, c, q)
 	case in != nil && len(in.Fits) != 1 && in.Refused == "":
 		return b.answerAtOnce(c)
+	case in != nil && in.Past != nil:
+		return b.tellPeriod(ctx, c, q)
 	case q.Verb == slack.VerbHistory:
 		return b.listHistory(ctx, c, q)
 	default:
@@ -98,15 +104,20 @@ func helpMessage(private bool) playbooks.Message {
 		{"/kafka-diagnose broker 3", "what is wrong with this broker; its host name works too"},
 		{"… in staging since 2am", "with any of these: another cluster, a longer window"},
 		{"/kafka-diagnose UNKNOWN_MEMBER_ID", "what an error or a common setting means; or paste a log line"},
-		{"/kafka-diagnose list", "what is wrong now"},
+		{"/kafka-diagnose list", "what is open, who is on it, and what is muted"},
 		{"/kafka-diagnose history orders", "what was wrong before, and how it ended"},
+		{"/kafka-diagnose what happened last night?", "the incidents of that time"},
+		{"/kafka-diagnose postmortem orders", "the draft for its newest incident, as a file"},
 		{"/kafka-diagnose playbook cache-thrash", "what to do about a cause"},
 		{"/kafka-diagnose status", "my own health"},
 		{"@kafka-oncall can I sleep?", "in an incident's thread; also: is data lost? who else? should I restart?"},
 	}
-	d := playbooks.Detail{Title: "Commands"}
-	for _, l := range lines {
-		d.Lines = append(d.Lines, playbooks.Rich{{Text: l[0], Style: playbooks.Code}, {Text: " — " + l[1]}})
+	orders := [][2]string{
+		{"ack", "you are on it"},
+		{"silence orders 1h", "no mentions for that long"},
+		{"ignore orders", "no incidents about this group for a while"},
+		{"orders is a daily job", "its pauses are normal"},
+		{"resolve orders", "close its incident"},
 	}
 	seenBy := "I answer a mention in its thread, for all to see."
 	if private {
@@ -115,6 +126,14 @@ func helpMessage(private bool) playbooks.Message {
 	sentence := "Ask in your own words. I look at Kafka and its metrics, and say what is wrong and what to do next. " + seenBy
 	return playbooks.Message{
 		Text: "What I can do: diagnose a group, a broker or a topic; list, playbook, status.", Title: playbooks.Rich{{Text: "What I can do", Style: playbooks.Bold}},
-		Summary: playbooks.T(sentence), Details: []playbooks.Detail{d},
+		Summary: playbooks.T(sentence), Details: []playbooks.Detail{listExamples("Commands", lines), listExamples("Orders (in a thread without the name)", orders)},
 	}
+}
+
+func listExamples(title string, lines [][2]string) playbooks.Detail {
+	d := playbooks.Detail{Title: title}
+	for _, l := range lines {
+		d.Lines = append(d.Lines, playbooks.Rich{{Text: l[0], Style: playbooks.Code}, {Text: " — " + l[1]}})
+	}
+	return d
 }

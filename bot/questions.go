@@ -19,15 +19,26 @@ const lineShown = 300
 // inThread answers the questions about the incident in whose thread they stand, and returns
 // the kind of the first. named are subjects that the text is known to name.
 func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State, named ...incident.Subject) question.Kind {
-	v, known := b.s.view(st), b.readBackground(ctx, st)
-	asked := question.Read(c.Text, describeThread(v, known, named))
-	if len(asked) == 0 {
-		return "none"
+	known := b.readBackground(ctx, st)
+	read := question.Read(c.Text, describeThread(b.s.view(st), known, named))
+	kind := question.Kind("none")
+	if len(read.Sure) > 0 {
+		kind = read.Sure[0].Kind
+		b.answerInThread(ctx, c, st, known, read.Sure)
+	} else if len(read.Nearest) > 0 {
+		kind = question.Unknown
 	}
+	if len(read.Nearest) > 0 {
+		b.offerQuestions(c, read.Nearest)
+	}
+	return kind
+}
+
+func (b *batch) answerInThread(ctx context.Context, c slack.Command, st incident.State, known playbooks.Background, asked []question.Question) {
 	has := func(k question.Kind) bool {
 		return slices.ContainsFunc(asked, func(q question.Question) bool { return q.Kind == k })
 	}
-	if m := playbooks.Replies(v, known, asked); m.Text != "" {
+	if m := playbooks.Replies(b.s.view(st), known, asked); m.Text != "" {
 		b.reply(c, m)
 	}
 	if has(question.Before) {
@@ -36,7 +47,6 @@ func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State
 	if has(question.LookAgain) || has(question.Did) {
 		b.startDiagnosis(ctx, typed{Command: c}, slack.Query{})
 	}
-	return asked[0].Kind
 }
 
 // readBackground gathers what an incident holds beyond its card.

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/internal/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/question"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -55,6 +56,10 @@ func (s *Server) understand(ctx context.Context, c slack.Command) typed {
 		return typed{Command: c, Intent: &intent.Intent{Verb: intent.Diagnose, Refused: known.Closed[0]}}
 	}
 	in := intent.Read(c.Plain(), known)
+	if in.Since > 0 && err != nil { // only then is Slack asked for the zone
+		known.Now = known.Now.In(s.findZone(ctx, c.UserID))
+		in = intent.Read(c.Plain(), known)
+	}
 	if err == nil && (in.Verb == intent.Playbook && in.Class == "" || hasName && problem == "" && keepsName(q, cluster, known, &in)) {
 		return typed{Command: c}
 	}
@@ -69,13 +74,30 @@ func (s *Server) understand(ctx context.Context, c slack.Command) typed {
 	return out
 }
 
+// findZone is somebody's time zone, or UTC where Slack doesn't tell it.
+func (s *Server) findZone(ctx context.Context, user string) *time.Location {
+	z, ok := s.deps.People.(Zoned)
+	if !ok {
+		return time.UTC
+	}
+	zone, err := z.Zone(ctx, user)
+	if err != nil {
+		return time.UTC
+	}
+	now := s.deps.Now().In(zone)
+	if name, offset := now.Zone(); name == "" { // Slack tells only the offset
+		return time.FixedZone("UTC"+strings.TrimSuffix(now.Format("Z07:00"), "Z"), offset)
+	}
+	return zone
+}
+
 // keepsName reports whether "group G" or "topic T" is answered as it stands. A fit of another
 // kind is only offered: a group that is gone must not be answered with its topic.
 func keepsName(q slack.Query, cluster string, known intent.Known, in *intent.Intent) bool {
 	names := known.Clusters[slices.IndexFunc(known.Clusters, func(c intent.Cluster) bool { return c.Name == cluster })]
 	asked := diagnose.Target{Cluster: cluster, Group: q.Group, Topic: q.Topic}
 	if _, hasTopic := names.Topics[q.Topic]; names.Topics == nil || hasTopic || slices.Contains(names.Groups, q.Group) ||
-		!in.Named() || in.Pasted || in.Fits[0] == asked || q.Verb == slack.VerbHistory && in.Loose {
+		!in.Named() || in.Pasted || in.Fits[0] == asked || q.Verb != slack.VerbDiagnose && in.Loose {
 		return true
 	}
 	if fit := in.Fits[0]; q.Group != "" && fit.Group == "" || q.Topic != "" && fit.Topic == "" {
@@ -133,7 +155,7 @@ func (c typed) query() (slack.Query, error) {
 			q.Broker = new(int(*t.Broker))
 		}
 	}
-	if in.Verb == intent.History {
+	if in.Verb == intent.History || in.Verb == intent.Postmortem || in.Past != nil {
 		q.Since = in.Since
 		if !in.Named() {
 			q.Group = in.Unknown // it may be gone
@@ -168,6 +190,13 @@ var (
 	turnsTo = regexp.MustCompile(`(?i)^\W*(and|(what|how) about|diagnose|check|look at|why is|how is|how.?s|what.?s (wrong|up) with|\S+\W*$)`)
 )
 
+// asksMoreThanWhatHappened reports whether a text with a past span is surely a question of
+// its own: "did we lose data at 2am?".
+func asksMoreThanWhatHappened(text string) bool {
+	told := []question.Kind{question.Happened, question.Before, question.Status, question.Fixed, question.Else, question.Subject, question.Unknown}
+	return slices.ContainsFunc(question.Read(text, question.Thread{}).Sure, func(q question.Question) bool { return !slices.Contains(told, q.Kind) })
+}
+
 // followsUp reports whether a mention in an incident's thread asks about that incident, and
 // not for a diagnosis of something else.
 func (c typed) followsUp(here incident.State) bool {
@@ -178,6 +207,8 @@ func (c typed) followsUp(here incident.State) bool {
 		return q.Verb == slack.VerbStatus || q.Verb == slack.VerbHelp
 	case in == nil:
 		return true
+	case in.Past != nil && !in.Doubted && !asksMoreThanWhatHappened(c.Text), in.Verb == intent.Postmortem:
+		return false
 	case in.Pasted || in.Restart || in.Verb == intent.Playbook && strings.Contains(strings.ToLower(c.Text), "book"):
 		return false
 	}

@@ -87,7 +87,7 @@ var answerers = map[question.Kind]struct {
 	question.Owner:    {"Who", asking.answerOwner, true},
 	question.Notify:   {"Watching", asking.answerNotify, true},
 	question.Did:      {"Done", asking.answerDid, true},
-	question.Help:     {"Help", func(asking) reply { return saying("Ask me about this incident:", examples) }, true},
+	question.Help:     {"Help", func(asking) reply { return saying("Ask me about this incident:", examples, orderExamples) }, true},
 	question.Unknown:  {"", func(asking) reply { return saying("I don't know how to answer that. Try:", examples) }, true},
 	question.Lost:     {"Data loss", asking.answerLost, false},
 	question.Twice:    {"Processed twice", asking.answerTwice, false},
@@ -115,7 +115,10 @@ var answerers = map[question.Kind]struct {
 	question.Should: {"Your idea", asking.answerShould, false},
 }
 
-const examples = "can I sleep? · is data lost? · who else? · since when? · why? · what now? · should I restart it? · is it fixed?"
+const (
+	examples      = "can I sleep? · is data lost? · who else? · since when? · why? · what now? · should I restart it? · is it fixed?"
+	orderExamples = "Or tell me: ack · silence 1h · ignore · resolve · postmortem."
+)
 
 // Replies answers the questions of one message in a thread, each in a line of its own.
 func Replies(v View, b Background, questions []question.Question) Message {
@@ -200,6 +203,14 @@ func (a asking) confirm(holds bool, sentence string) string {
 		return "Yes, " + sentence
 	}
 	return "No, " + sentence
+}
+
+// choose gives the words with a yes or no where the question was put so, else those without.
+func (a asking) choose(direct, open string) string {
+	if a.Form == question.Direct {
+		return direct
+	}
+	return open
 }
 
 // step is the card's step, if it has one.

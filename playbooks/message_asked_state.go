@@ -368,7 +368,7 @@ func (a asking) answerSilence() reply {
 	}
 	switch {
 	case a.v.Phase == PhaseResolved:
-		return saying("No need: it has ended.")
+		return saying("It has ended, and needs no silence.")
 	case !a.v.SilencedUntil.IsZero():
 		return saying("It is silenced already, until", say.Clock(a.v.SilencedUntil)+".")
 	case a.card.Urgency == diagnose.ActNow:
@@ -378,5 +378,5 @@ func (a asking) answerSilence() reply {
 	case a.stage == stageOngoing && describeDeadline(a.f) != "":
 		return saying("Only briefly: it may not wait until morning.", how)
 	}
-	return saying("Yes, you can silence it: it isn't urgent now.", how)
+	return saying(a.confirm(true, "you can silence it: it isn't urgent now."), how)
 }

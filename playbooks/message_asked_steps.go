@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/question"
 	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -152,11 +153,14 @@ func (a asking) answerShould() reply {
 		}
 		return r
 	case advised && isNext && a.step() != nil:
-		r = saying("Yes, in this way:").andNext()
+		r = saying(a.choose("Yes, in this way:", "That is the next step:")).andNext()
 	case asked.Action == remedy.Wait:
 		return a.opened().answerSleep()
 	case warned:
-		r = reply{lead: joinSentences(T(describeRefusal(warning, advised)), describeDont(warning)), withNext: true}
+		r = reply{lead: describeDont(warning), withNext: true}
+		if a.Form == question.Direct {
+			r.lead = joinSentences(T(describeRefusal(warning, advised)), r.lead)
+		}
 	case advised && a.step() != nil:
 		r = reply{lead: slices.Concat(T(fmt.Sprintf("Try the step below first. What you ask is step %d: “", step.View.Number)), step.View.do(), T("”.")), withNext: true}
 	case isNext && a.step() != nil && (asked.Setting == "" || !slices.ContainsFunc(step.does, asked.Opposes)):
@@ -198,7 +202,7 @@ func (a asking) answerUnadvised() reply {
 	case done:
 		return saying("That step is marked as done.").andNext()
 	case a.isHarmless() && a.f.Class != diagnose.Quiet:
-		return saying("No,", asked.Words(), "isn't needed: there is nothing to do.", a.headline())
+		return saying(a.confirm(false, asked.Words()+" isn't needed: there is nothing to do."), a.headline())
 	case asked.Action == remedy.DumpThreads:
 		return saying("You can: a thread dump only reads, though it isn't among the steps for this cause.").andNext()
 	case !a.f.Class.Decides():

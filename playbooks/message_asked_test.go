@@ -15,7 +15,7 @@ import (
 
 func askAbout(v View, text string) Message {
 	about := subjects.Parse(primary(v).Subject)
-	return Replies(v, Background{}, question.Read(text, question.Thread{About: about, Names: []subjects.Subject{about, subjects.Parse("group payouts")}}))
+	return Replies(v, Background{}, question.Read(text, question.Thread{About: about, Names: []subjects.Subject{about, subjects.Parse("group payouts")}}).Sure)
 }
 
 // inPhases changes a firing view into each of the others.
@@ -113,6 +113,9 @@ func TestAnswers(t *testing.T) {
 		{stuck, "common", "who else?", "payouts and group refunds", ""},
 		{stuck, "ailing", "is checkout ok?", "I haven't measured checkout", ""},
 		{down, "ailing", "should I restart it?", "Yes", ""},
+		{down, "ailing", "is it bad to restart it?", "That is the next step", "Yes"},
+		{stuck, "ailing", "is it bad to scale up?", "Don't add consumers", "No."},
+		{stuck, "ailing", "is it dangerous to sleep on this?", "This needs somebody now", "No,"},
 		{down, "ailing", "should I restart broker 2?", "No. Don't restart other brokers", "Yes"},
 		{down, "ailing", "is data lost?", "may be lost", ""},
 		{burst, "firing", "more slots?", "No. Don't enlarge", ""},

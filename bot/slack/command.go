@@ -16,12 +16,13 @@ type Verb string
 
 // The verbs. A command that names none is a diagnosis.
 const (
-	VerbDiagnose Verb = "diagnose"
-	VerbHelp     Verb = "help"
-	VerbList     Verb = "list"
-	VerbHistory  Verb = "history"
-	VerbStatus   Verb = "status"
-	VerbPlaybook Verb = "playbook"
+	VerbDiagnose   Verb = "diagnose"
+	VerbHelp       Verb = "help"
+	VerbList       Verb = "list"
+	VerbHistory    Verb = "history"
+	VerbStatus     Verb = "status"
+	VerbPlaybook   Verb = "playbook"
+	VerbPostmortem Verb = "postmortem"
 )
 
 // Query is a parsed command. At most one of Group, Broker and Topic is set.
@@ -63,6 +64,7 @@ const exampleGroup = "/kafka-diagnose group orders since 30m"
 //
 //	[group G | broker N | topic T] [cluster C] [since 30m]
 //	history [the same]
+//	postmortem [the same]
 //	help | list | status | playbook CLASS
 //
 // Names with blanks go in quotes. Errors are *UsageError.
@@ -82,7 +84,7 @@ func ParseCommand(text string) (Query, error) {
 		return alone(verb, words)
 	case VerbPlaybook:
 		return playbook(words)
-	case VerbDiagnose, VerbHistory:
+	case VerbDiagnose, VerbHistory, VerbPostmortem:
 		q, err := diagnosis(words[1:])
 		q.Verb = verb
 		return q, err

@@ -71,6 +71,10 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 	if err := checkIntent(in, known); err != nil {
 		return err
 	}
+	if in.Past != nil {
+		_, _ = fmt.Fprintln(a.stderr, "This is a diagnosis up to now. 'kafka-oncall incident list' tells past incidents.")
+		in.Past = nil
+	}
 	_, _ = fmt.Fprintln(a.stderr, in.Understood())
 	if in.Term != "" {
 		_, _ = fmt.Fprintln(a.stderr, intent.Explain(in.Term, set).Text)
@@ -100,6 +104,8 @@ func checkIntent(in intent.Intent, known intent.Known) error {
 		return usage("%s", strings.Join(append([]string{in.NotFound() + "."}, in.Notes...), " "))
 	case len(in.Fits) > 1:
 		return usage("several fit; ask with %s", asFlags(in.Fits, len(known.Clusters) > 1))
+	case in.Verb == intent.Postmortem:
+		return usage("'kafka-oncall incident export ID DIR' writes a postmortem")
 	case in.Verb != intent.Diagnose:
 		return usage("that is no question for diagnose; 'kafka-oncall --help' lists the commands")
 	}

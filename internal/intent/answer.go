@@ -52,15 +52,34 @@ func (in Intent) Understood() string {
 	case in.Typed != "" && !strings.HasSuffix(Label(in.Fits[0]), " "+in.Typed):
 		what += " (you typed " + quote(in.Typed) + ")"
 	}
-	if in.Since > 0 && in.Verb == History {
-		what += ", last " + say.WholeSpan(in.Since)
-	} else if in.Since > 0 {
+	if in.Past != nil {
+		return "Understood as " + what + ", " + in.Past.Words + "."
+	}
+	if in.Since > 0 {
 		what += ", last " + say.WholeSpan(in.Window())
 		if in.Since > diagnose.MaxWindow {
 			what += " (I can't look further back)"
 		}
 	}
 	return strings.Join(append([]string{"Understood as " + what + "."}, in.Notes...), " ")
+}
+
+// Caption says what is asked in a few words, for a button.
+func (in Intent) Caption() string {
+	what := cmp.Or(in.Unknown, in.Typed, "the cluster")
+	if in.Named() && len(in.Fits) == 1 {
+		what = Label(in.Fits[0])
+	}
+	if in.Past != nil && in.Verb != Postmortem {
+		return "Incidents of " + what
+	}
+	if in.Since > 0 && in.Verb == Diagnose {
+		what += ", last " + say.WholeSpan(in.Window())
+	}
+	return map[Verb]string{
+		Diagnose: "Diagnose " + what, History: "History of " + what, Postmortem: "Postmortem of " + what, Playbook: "Playbook " + string(in.Class),
+		List: "Open incidents", Status: "Are you up?", Help: "What can I ask?", Thanks: "Just thanks",
+	}[in.Verb]
 }
 
 // DescribeRestart answers whether the broker restarted. started is zero where its start is unknown.

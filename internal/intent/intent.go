@@ -16,12 +16,13 @@ type Verb string
 
 // The verbs.
 const (
-	Diagnose Verb = "diagnose"
-	Help     Verb = "help"
-	List     Verb = "list"
-	History  Verb = "history"
-	Status   Verb = "status"
-	Playbook Verb = "playbook"
+	Diagnose   Verb = "diagnose"
+	Help       Verb = "help"
+	List       Verb = "list"
+	History    Verb = "history"
+	Status     Verb = "status"
+	Playbook   Verb = "playbook"
+	Postmortem Verb = "postmortem"
 	// Thanks asks for nothing.
 	Thanks Verb = "thanks"
 )
@@ -63,6 +64,11 @@ type Intent struct {
 	// Refused is a cluster that was named and isn't among the known ones.
 	Refused string        `json:"refused,omitempty"`
 	Since   time.Duration `json:"since,omitempty"`
+	// Past is the span whose incidents are asked for; nil where the question is about now.
+	Past *Period `json:"past,omitempty"`
+	// Doubted says that the words may ask for something else. Unread is one that couldn't be placed.
+	Doubted bool   `json:"doubted,omitempty"`
+	Unread  string `json:"unread,omitempty"`
 	// Term is an error code, exception, setting, alert or class.
 	Term  string         `json:"term,omitempty"`
 	Class diagnose.Class `json:"class,omitempty"`
@@ -84,6 +90,11 @@ type reader struct {
 	words    []word
 	names    []name
 	mentions []mention
+	// calendar says that the span is named by days or has two ends; length is 0 where it has no end.
+	calendar bool
+	length   time.Duration
+	// mended is a word that was taken for a keyword's typo.
+	mended string
 }
 
 // Read understands a text. It never fails: what says nothing is about the cluster.
@@ -92,6 +103,7 @@ func Read(text string, k Known) Intent {
 	if r.readPasted(text) {
 		return r.Intent
 	}
+	r.takePostmortem()
 	r.indexNames()
 	r.takeClusters()
 	r.takeWholeNames(1)
@@ -103,13 +115,27 @@ func Read(text string, k Known) Intent {
 	r.correctKeywords()
 	r.takeBrokers()
 	if r.takeClass() {
+		r.Doubted, r.Unread = r.findDoubt()
 		return r.Intent
 	}
 	r.takeNames()
 	r.settle()
 	r.Verb = r.findVerb()
 	r.Restart = len(r.Fits) == 1 && r.Fits[0].Broker != nil && asksRestart.MatchString(r.said()) && !weighsRestart.MatchString(r.said())
+	r.Past = r.findPast()
+	r.Doubted, r.Unread = r.findDoubt()
 	return r.Intent
+}
+
+// takePostmortem takes the word that asks for one, unless it is said to be a name.
+func (r *reader) takePostmortem() {
+	for n := 1; n <= 2; n++ {
+		for i := range r.words {
+			if typed, ok := r.phrase(i, n); ok && spell(typed).flat == string(Postmortem) && !r.words[i].quoted && r.keywordBefore(i) == "" {
+				r.take(i, n, verbWord)
+			}
+		}
+	}
 }
 
 // said joins the words that are left, to match phrases against.
@@ -139,6 +165,8 @@ var (
 
 func (r *reader) findVerb() Verb {
 	switch said := r.said(); {
+	case r.has(verbWord):
+		return Postmortem
 	case asksHistory.MatchString(said):
 		return History
 	case r.Named() || r.Term != "":

@@ -65,6 +65,8 @@ func TestWhatPeopleType(t *testing.T) {
 		t.Fatal(err)
 	}
 	var known Known
+	var all int
+	var doubted, past []string
 	want := ""
 	for line := range strings.Lines(string(table)) {
 		switch line = strings.TrimRight(line, "\n"); {
@@ -72,11 +74,68 @@ func TestWhatPeopleType(t *testing.T) {
 			known = sites[line[2:]]
 			known.Now = night
 		case strings.HasPrefix(line, "\t"):
-			if got := summarize(Read(line[1:], known), len(known.Clusters) > 1); got != want {
+			in := Read(line[1:], known)
+			if got := summarize(in, len(known.Clusters) > 1); got != want {
 				t.Errorf("%q: %s, want %s", line[1:], got, want)
+			}
+			if all++; in.Doubted {
+				doubted = append(doubted, line[1:])
+			} else if in.Past != nil && in.Verb == Diagnose {
+				past = append(past, line[1:])
 			}
 		default:
 			want = line
+		}
+	}
+	t.Logf("of %d, %d get their reading as a button: %q\n%d get incidents, and the diagnosis as a button: %q", all, len(doubted), doubted, len(past), past)
+	if len(doubted)+len(past) > all/10 {
+		t.Error("that is over a tenth")
+	}
+}
+
+func TestAPastSpan(t *testing.T) {
+	wednesday := time.Date(2026, 3, 4, 14, 30, 20, 0, time.FixedZone("CET", 3600))
+	for typed, want := range map[string]string{
+		"what happened last night?":                   "from Tue 3 Mar 18:00 to Wed 4 Mar 09:00 CET",
+		"can you tell me what happened overnight":     "from Tue 3 Mar 18:00 to Wed 4 Mar 09:00 CET",
+		"why was billing lagging last night":          "from Tue 3 Mar 18:00 to Wed 4 Mar 09:00 CET",
+		"yesterday":                                   "from Tue 3 Mar 00:00 to Wed 4 Mar 00:00 CET",
+		"billing yesterday evening":                   "from Tue 3 Mar 18:00 to Wed 4 Mar 00:00 CET",
+		"anything over the weekend?":                  "from Fri 27 Feb 18:00 to Mon 2 Mar 09:00 CET",
+		"this morning":                                "from Wed 4 Mar 00:00 to Wed 4 Mar 12:00 CET",
+		"billing since Friday":                        "from Fri 27 Feb 00:00 CET until now",
+		"what happened last Wednesday":                "from Wed 25 Feb 00:00 to Thu 26 Feb 00:00 CET",
+		"what happened on 2026-02-20":                 "from Fri 20 Feb 00:00 to Sat 21 Feb 00:00 CET",
+		"incidents this week":                         "from Mon 2 Mar 00:00 CET until now",
+		"between 2 and 4am":                           "from Wed 4 Mar 02:00 to Wed 4 Mar 04:00 CET",
+		"billing between 11pm and 1:30am UTC":         "from Wed 4 Mar 00:00 to Wed 4 Mar 02:30 CET",
+		"what happened on Monday between 2 and 4am":   "from Mon 2 Mar 02:00 to Mon 2 Mar 04:00 CET",
+		"what happened since 2am":                     "from Wed 4 Mar 02:00 CET until now",
+		"why is orders lagging since 2am":             "",
+		"billing is stuck since Friday":               "",
+		"billing lagging today":                       "",
+		"billing was fine this morning, now it hangs": "",
+		"why did billing stop 10 minutes ago":         "",
+		"can it wait over the weekend":                "",
+		"did broker 2 restart overnight?":             "",
+	} {
+		in, got := Read(typed, Known{Clusters: []Cluster{prod}, Now: wednesday}), ""
+		if in.Past != nil {
+			got = in.Past.Words
+		}
+		if got != want || in.Unknown != "" {
+			t.Errorf("%q: %q, want %q; unknown: %q", typed, got, want, in.Unknown)
+		}
+	}
+}
+
+func TestWhatAsksForSomethingElseIsDoubted(t *testing.T) {
+	for _, typed := range []string{
+		"restart billing", "please mute billing", "how do I delete the consumer group billing", "reset the offsets of billing", "who is on it?", "should I silence it?", "leave billing over the weekend",
+		"statue", "is billing in stock", // one typo from status and stuck
+	} {
+		if in := Read(typed, Known{Clusters: []Cluster{prod}, Now: night}); !in.Doubted {
+			t.Errorf("%q: %+v", typed, in)
 		}
 	}
 }

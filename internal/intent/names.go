@@ -314,6 +314,6 @@ func (r *reader) expectsName(i, n int) bool {
 // opensClause reports whether no subject stands before a position.
 func (r *reader) opensClause(i int) bool {
 	before := r.at(i - 1)
-	return i <= 0 || before.ends || before.role == spanWord || before.role == clusterWord || before.role == termWord ||
+	return i <= 0 || before.ends || before.role == spanWord || before.role == clusterWord || before.role == termWord || before.role == verbWord ||
 		slices.Contains(questions, before.low) || slices.Contains(courtesies, before.low)
 }

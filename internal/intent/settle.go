@@ -22,6 +22,8 @@ func (r *reader) settle() {
 			meant = nil
 		case r.keywordBefore(unknown) == "" && (unknown > first.at || r.at(unknown).ends || r.at(unknown+1).role == nameWord):
 			unknown = -1 // a remark beside the name
+		case r.keywordBefore(unknown) == "" && !r.at(unknown).isDistinctive() && !slices.ContainsFunc(r.words[unknown+1:max(unknown+1, first.at)], word.endsVerbPhrase):
+			unknown = -1 // a verb: "delete the group orders"
 		}
 	}
 	r.Fits = r.listClusters()
@@ -31,6 +33,11 @@ func (r *reader) settle() {
 	if unknown >= 0 {
 		r.settleUnknown(unknown)
 	}
+}
+
+// endsVerbPhrase reports whether a word can't stand between a verb and the name that is its object.
+func (w word) endsVerbPhrase() bool {
+	return !slices.Contains(articles, w.low) && keywordKinds[w.flat] == "" && !slices.Contains(applicationWords, w.low)
 }
 
 // weighMentions drops the mentions that are probably just words of the sentence.

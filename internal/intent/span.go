@@ -35,9 +35,10 @@ var (
 		"couple": 2, "couple of": 2, "a couple": 2, "a couple of": 2, "few": 5, "a few": 5, "several": 5, "one and a half": 1.5,
 		"fifteen": 15, "twenty": 20, "thirty": 30, "forty": 40, "forty five": 45, "fifty": 50, "sixty": 60, "ninety": 90,
 	}
-	// daytimes begin at an hour of the day.
-	daytimes = map[string]int{
-		"midnight": 0, "today": 0, "this morning": 0, "noon": 12, "lunch": 12, "this afternoon": 12, "this evening": 18, "tonight": 18, "overnight": 18, "night": 18, "all night": 18,
+	// daytimes are moments and parts of a day.
+	daytimes = map[string]hours{
+		"midnight": {0, 0}, "noon": {12, 12}, "lunch": {12, 12}, "this morning": dayParts["morning"], "this afternoon": dayParts["afternoon"], "this evening": dayParts["evening"],
+		"tonight": dayParts["night"], "overnight": dayParts["night"], "night": dayParts["night"], "all night": dayParts["night"],
 	}
 	// zones are hours east of UTC.
 	zones = map[string]float64{
@@ -56,15 +57,12 @@ func (r *reader) takeSpan() {
 				continue
 			}
 			said := strings.NewReplacer("-", " ", "'", "", "’", "").Replace(strings.ToLower(typed))
-			lead := spanLead.FindString(said)
-			if start := findRangeStart(said, hasCue(r.at(i-1).low, countCues)); start != "" {
-				lead, said = "since ", "since "+start
-			}
-			if r.Since = cmp.Or(parseAmount(lead, said[len(lead):]), r.parseMoment(lead, said[len(lead):])); r.Since > 0 {
+			if r.parseSpan(said, hasCue(r.at(i-1).low, countCues)); r.Since > 0 {
 				if slices.Contains([]string{"before", "until", "till"}, r.at(i-1).low) {
-					r.Since, r.Notes = r.Since+time.Hour, append(r.Notes, "I begin an hour before that.")
+					r.Since, r.length, r.Notes = r.Since+time.Hour, 0, append(r.Notes, "I begin an hour before that.")
 				}
 				r.take(i, n, spanWord)
+				r.moveToWeekday()
 				return
 			}
 		}
@@ -74,17 +72,35 @@ func (r *reader) takeSpan() {
 	}
 }
 
-// findRangeStart returns "8am" for "between 8 and 9am": a diagnosis runs from there until now.
-// It is empty for what is no range of time. counts says that bare numbers are none.
-func findRangeStart(said string, counts bool) string {
+// parseSpan sets Since, to 0 for what is no span. counts says that bare numbers are none.
+func (r *reader) parseSpan(said string, counts bool) {
+	lead := spanLead.FindString(said)
+	rest := said[len(lead):]
+	if start, length := findRange(said, counts); start != "" {
+		r.Since, r.length, r.calendar = r.parseMoment("since ", start), length, true
+		return
+	}
+	r.Since, r.length = r.parseDay(lead, rest)
+	r.Since = (r.Since + time.Minute - 1).Truncate(time.Minute)
+	if r.calendar = r.Since > 0; !r.calendar {
+		r.Since, r.length = cmp.Or(parseAmount(lead, rest), r.parseMoment(lead, rest)), time.Duration(daytimes[rest].to-daytimes[rest].from)*time.Hour
+		r.calendar = r.length > 0
+	}
+	if strings.HasPrefix(lead, "since") || strings.HasPrefix(lead, "after") {
+		r.length = 0
+	}
+}
+
+// findRange returns "8am" and an hour for "between 8 and 9am", and no start for what is no range of time.
+func findRange(said string, counts bool) (start string, length time.Duration) {
 	m := clockRange.FindStringSubmatch(said)
 	if m == nil {
-		return ""
+		return "", 0
 	}
 	lead, hour, minute, half, endHour, endMinute, endHalf, zone := m[2], m[3], m[4], m[5], m[6], m[7], m[8], m[9]
 	_, zoned := zones[strings.TrimSpace(zone)]
 	if bare := minute+half+endMinute+endHalf+zone == ""; bare && (lead == "" || counts) || zone != "" && !zoned {
-		return ""
+		return "", 0
 	}
 	from, _ := strconv.Atoi(hour)
 	to, _ := strconv.Atoi(endHour)
@@ -93,7 +109,23 @@ func findRangeStart(said string, counts bool) string {
 			half = "am"
 		}
 	}
-	return strings.TrimSpace(hour + minute + half + zone + cmp.Or(m[10], " "+m[1]))
+	period := day / 2
+	if from > 12 || to > 12 || half != "" && strings.HasSuffix(endHalf, "m") {
+		period = day
+	}
+	length = (parseClock(to, endMinute, endHalf) - parseClock(from, minute, half) + day) % period
+	return strings.TrimSpace(hour + minute + half + zone + cmp.Or(m[10], " "+m[1])), length
+}
+
+// parseClock counts from midnight. minute has its separator.
+func parseClock(hour int, minute, half string) time.Duration {
+	if strings.HasSuffix(half, "m") {
+		if hour %= 12; half[0] == 'p' {
+			hour += 12
+		}
+	}
+	n, _ := strconv.Atoi(digits(minute))
+	return time.Duration(hour*60+n) * time.Minute
 }
 
 // parseAmount reads "30m", "1h30m", "2 hrs", "half an hour", "hour" after "last", and the longer of "2 to 3 hours".
@@ -138,11 +170,8 @@ func parseAmount(lead, said string) time.Duration {
 
 // parseMoment reads a time of day as the span since it last was.
 func (r *reader) parseMoment(lead, said string) time.Duration {
-	if said == "yesterday" {
-		return day + time.Duration(r.Now.Hour()*60+r.Now.Minute())*time.Minute
-	}
-	hour, named := daytimes[said]
-	minute, zone, period := 0, r.Now.Location(), day
+	part, named := daytimes[said]
+	hour, minute, zone, period := part.from, 0, r.Now.Location(), day
 	m := clock.FindStringSubmatch(said)
 	if !named {
 		if m == nil || m[4] == "" && !strings.Contains(said, ":") && !strings.HasPrefix(lead, "since") && (lead == "" || m[5] == "") {

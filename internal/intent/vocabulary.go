@@ -1,6 +1,7 @@
 package intent
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -14,7 +15,7 @@ var keywordKinds = map[string]subjects.Kind{
 }
 
 var (
-	// keywords are worth correcting.
+	// keywords are worth offering for a typo.
 	keywords = strings.Fields(`group topic broker brokers cluster partition consumer consumers history status help list playbook runbook since kafka
 		lagging behind stuck rebalancing wrong incidents diagnose check what whats everything anything healthy happening please broken`)
 
@@ -37,6 +38,13 @@ var (
 	questions    = strings.Fields(`why how what where when so and but or`)
 	courtesies   = strings.Fields(`hey hi hello yo morning please pls plz just`)
 
+	// troubleCues begin the words for what an incident is.
+	troubleCues = strings.Fields(`problem issue trouble alert page error fail wrong bad down ok health kafka cluster group topic broker histor`)
+	// copulas stand before a word that says how something is.
+	copulas = strings.Fields(`is are was were been seems looks keeps`)
+	// actions are everyday words that ask for more than a diagnosis.
+	actions = strings.Fields(`restart reboot bounce kill stop reset rewind skip scale upgrade roll change raise lower increase decrease set resolve close`)
+
 	// environments name a cluster by its stage.
 	environments = map[string]string{
 		"prod": "prod", "production": "prod", "prd": "prod", "live": "prod", "staging": "staging", "stage": "staging", "stg": "staging",
@@ -44,22 +52,22 @@ var (
 	}
 )
 
-// everyday are the stems of words that say nothing about a name. A group or topic that is
-// called like one of them counts only where a name is expected.
-const everyday = `
+// The stems of everyday words, which say nothing about a name. A group or topic that is called
+// like one of them counts only where a name is expected.
+const (
+	// grammarWords ask for nothing.
+	grammarWords = `
 	i im ive id me mine we weve us you youre your u ur he she it its they them their theyre there theres here heres these those thats who whos whose which whom wheres
 	am be been being do dont done had havent wasnt werent can cannot could couldnt will would should shouldnt shall may might must let lets get got gotten go goes gone went
 	no not nope yes yeah yep ok okay oh ah uh um umm hm hmm ugh argh wtf omg lol ffs damn hell heck fuck shit crap yikes oops sorry thank thanks thx ty cheers bot mate guy folk team
 	all any some none each every both either other another else more most much many few less least lot bit too very quite really pretty super kinda sort such same only even also
 	anything everything something nothing anyone anybody everyone someone somebody nobody anywhere everywhere somewhere thing stuff one ones whole entire overall general total
-	to as by if then than because cause cuz due out up down off over under between through across around after before during until while without within via per like way
-	now right current again still already yet ever never always often sometimes sudden constant recent late later latest early earlier soon ago anymore today tonight yesterday night
-	asap urgent quick fast moment atm rn time sec second minute min hour day week last past previous prior next first new old long short high low big huge large small massive far
+	to as by if then than because cause cuz due out up down off over under between through across around after before during until while without within via per like way`
+	// stateWords are about Kafka, or about how something is doing: they ask for a diagnosis.
+	stateWords = `
 	good fine great well alright nice cool bad worse worst better best normal usual unusual weird strange odd funny wrong sick happy unhappy sad angry mad crazy nuts safe sure stable unstable
 	health unhealthy alive awake asleep sleep woke woken wake dead die dying death break broke borked bust hose toast fire burn melt mess haywire wonky flaky sluggish degrade
-	see saw seen look seem tell told say said know think thought want need give gave take took make made try help find found figure ask mean explain understand wonder guess
-	happen work run ran start begin began stop end keep kept come came move act behave misbehave struggle suffer complain worry care bother affect impact hit hurt involve
-	fail failure error err exception problem issue trouble incident outage alert alarm page pager oncall call warn warning critical fault bug matter deal story situation reason root
+	fail failure error err exception problem issue trouble incident outage alert alarm page pager warn warning critical fault bug matter deal story situation reason root
 	state summary overview report detail info information update news diagnosis analyze analyse examine verify test scan triage troubleshoot fix solve resolve recover back
 	lag lagged laggy behind ahead slow stall hang hung freeze froze frozen block jam wedge idle silent quiet empty full fill delay latency wait pending backlog pile build grow grew
 	rise rising climb spike jump increase decrease drop fall fell shrink catch caught drain progress flow throughput traffic rate load overload busy hot skew throttle quota pressure
@@ -68,18 +76,29 @@ const everyday = `
 	consume consumption produce producer read reader write writer wrote written publish send sent receive arrive deliver process handle fetch subscribe subscriber listen
 	message msg record data log line client instance host node server machine box brk controller coordinator leader leaderless follower replica replicate replication isr urp sync
 	disk space cpu memory gc network connect connection disconnect reach unreachable available unavailable offline online respond response request cache slot retention
+	happen going doing sup look`
+	otherWords = `
+	now right current again still already yet ever never always often sometimes sudden constant recent late later latest early earlier soon ago anymore today tonight yesterday night
+	asap urgent quick fast moment atm rn time sec second minute min hour day week last past previous prior next first new old long short high low big huge large small massive far
+	see saw seen seem tell told say said know think thought want need give gave take took make made try help find found figure ask mean explain understand wonder guess
+	work run ran start begin began stop end keep kept come came move act behave misbehave struggle suffer complain worry care bother affect impact hit hurt involve
 	zookeeper zk kraft msk system platform infra env environment open close active inactive use usage command example option syntax doc man h ls ping version uptime
 	number count size level percent million thousand hundred half couple two three four five six seven eight nine ten part side case point idea clue chance possible maybe probably
-	actual basic exact apparent especial specific main real true false max limit set setting config value default raise lower code top guide step sup doing going
-	tldr sitrep fyi btw imo tbh idk gimme gonna wanna anyway literal certain definite serious severe major minor heavy insane crap extra further several various random`
+	actual basic exact apparent especial specific main real true false max limit set setting config value default raise lower code top guide step
+	tldr sitrep fyi btw imo tbh idk gimme gonna wanna anyway literal certain definite serious severe major minor heavy insane crap extra further several various random oncall call`
+)
 
-var vocabulary = func() map[string]bool {
+var (
+	grammarVocabulary = makeSet(strings.Fields(grammarWords), leadIns, verbsOfState, articles, questions, courtesies)
+	stateVocabulary   = makeSet(strings.Fields(stateWords), keywords, applicationWords)
+	vocabulary        = makeSet(strings.Fields(grammarWords+stateWords+otherWords), keywords, applicationWords, leadIns, verbsOfState, articles, questions, courtesies,
+		slices.Collect(maps.Keys(keywordKinds)))
+)
+
+func makeSet(lists ...[]string) map[string]bool {
 	set := map[string]bool{}
-	for _, w := range slices.Concat(strings.Fields(everyday), keywords, applicationWords, leadIns, verbsOfState, articles, questions, courtesies) {
-		set[w] = true
-	}
-	for w := range keywordKinds {
+	for _, w := range slices.Concat(lists...) {
 		set[w] = true
 	}
 	return set
-}()
+}

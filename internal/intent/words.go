@@ -18,6 +18,7 @@ const (
 	clusterWord
 	spanWord
 	termWord
+	verbWord
 )
 
 // spelling is a text without its case and separators: "Order-Service" has the parts order and
@@ -131,16 +132,18 @@ func (r *reader) take(i, n int, as role) {
 
 // isCommon reports whether a word in lower case is everyday English or Kafka's own, in any inflection.
 func isCommon(low string) bool {
-	if vocabulary[low] || strings.Trim(low, "0123456789.,:%km") == "" || adjective.MatchString(low) {
-		return true
-	}
+	return isInflected(low, vocabulary) || strings.Trim(low, "0123456789.,:%km") == "" || adjective.MatchString(low)
+}
+
+// isInflected reports whether a word is one of some stems, in any inflection.
+func isInflected(low string, stems map[string]bool) bool {
 	for _, suffix := range []string{"s", "es", "ed", "d", "ing", "ly", "y"} {
 		stem, ok := strings.CutSuffix(low, suffix)
-		if n := len(stem); ok && n > 2 && (vocabulary[stem] || suffix == "ing" && vocabulary[stem+"e"] || stem[n-1] == stem[n-2] && vocabulary[stem[:n-1]]) {
+		if n := len(stem); ok && n > 2 && (stems[stem] || suffix == "ing" && stems[stem+"e"] || stem[n-1] == stem[n-2] && stems[stem[:n-1]]) {
 			return true
 		}
 	}
-	return false
+	return stems[low]
 }
 
 // isDistinctive reports whether a word looks like an identifier, not like English.
@@ -170,7 +173,8 @@ func digits(s string) string {
 	}, s)
 }
 
-// correctKeywords mends "brokr" and "laging", unless a name is as near.
+// correctKeywords mends "brokr" and "laging", unless a name is as near. Without a dictionary that
+// may replace a real word, so the reading is doubted.
 func (r *reader) correctKeywords() {
 	for i, w := range r.words {
 		if w.role != free || w.isDistinctive() || isCommon(w.low) {
@@ -185,7 +189,7 @@ func (r *reader) correctKeywords() {
 			return strings.HasPrefix(part, w.low) || !isCommon(part) && isMisspelt(w.low, part) && nearest.Distance(w.low, part) <= far
 		}
 		if far == 1 && !slices.ContainsFunc(r.names, func(n name) bool { return n.flat == w.flat || slices.ContainsFunc(n.parts, isAsNear) }) {
-			r.words[i].low, r.words[i].spelling = right, spell(right)
+			r.words[i].low, r.words[i].spelling, r.mended = right, spell(right), w.text
 		}
 	}
 }

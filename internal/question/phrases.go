@@ -26,7 +26,7 @@ var wordSets = strings.NewReplacer(
 	"DELETE", "(delete|deleting|remove|removing|drop|purge|purging|wipe|nuke|truncate|recreate|rm|clear|clean)",
 )
 
-// vocabulary has every word of a phrase. Typos are corrected to these, and none is taken for a name.
+// vocabulary has every word of a phrase. Typos are mended to these, and none is taken for a name.
 var vocabulary = map[string]bool{}
 
 var letters = regexp.MustCompile(`[a-z]{2,}`)
@@ -68,7 +68,7 @@ var clearPhrases = []phrase{
 		"recurring|known (issue|problem)|history|same as (last|yesterday)|(keep|keeps) happening|every (night|day|week)")},
 	{Recurs, Direct, compile("(will|would|could|can|might|gonna|going to|likely to) (THIS )?(just )?(happen again|recur|reoccur|repeat|break again|fire again|page me again)", "(will|could|might) (it|this) come back|(it|this) (gonna|going to) come back")},
 	{Impact, Open, compile("(if|when) WE (just )?(do nothing|dont do anything|dont (act|fix)|ignore|leave|wait)( .*)?|worst (case|that)")},
-	{Silence, Open, compile("(silence|mute|snooze) ~ (until|till|til|for) \\S+( morning)?|silence|silencing|mute|muting|snooze|suppress|shut (it |this )?up|stop ~ (paging|pinging|alerting|alerts?|pages|noise|spamming)|(disable|turn off) ~ alerts?")},
+	{Silence, Direct, compile("(silence|mute|snooze) ~ (until|till|til|for) \\S+( morning)?|silence|silencing|mute|muting|snooze|suppress|shut (it |this )?up|stop ~ (paging|pinging|alerting|alerts?|pages|noise|spamming)|(disable|turn off) ~ alerts?")},
 	{Owner, Open, compile("(who|whos|ANYONE) (is |else |already )*(on (it|this|call)|looking|working|handling|investigating|acked|acknowledged|owns|has this|responsible)",
 		"(who|whom|which team|what team) ~ (call|page|ping|wake|contact|escalate|ask|talk|tell|owns)( up)?|owner|whose (service|group|app|consumer)")},
 	{Status, Open, compile("what ~ (tell|say to) (my|the|our|them|customers|management|support)( .*)?")},
@@ -102,7 +102,7 @@ var clearPhrases = []phrase{
 		"(is|are|did) ~ (back|alive|rejoin|rejoined|come back|running|up again)$|(did|has) ~ (work|worked|help|helped|fix it|recover|clear)|(is|are) THIS (all |back )?HEALTHY|^(we|all|everything) (good|ok|okay|fine) (now|again|yet)|(working|consuming|running|better|HEALTHY) (again|now|yet)|(can|should) WE (close|resolve)")},
 	{Fixed, Inverse, compile("still (happening|going|broken|down|firing|stuck|lagging|failing|bad|behind|active|rebalancing|an? (issue|problem)|there|on)|ongoing")},
 	{Changed, Open, compile("changed|changes|any change|(did|has) ~ change|ANYONE ~ (touch|touched|mess|messed|do (anything|something))|whats (new|different)|what is (new|different)|anything new|what triggered")},
-	{Happened, Open, compile("what (has |just |the hell |exactly )?happened|timeline|catch me up|fill me in|recap|what did i miss|so far|(been|was|we) (done|tried)|post.?mortem")},
+	{Happened, Open, compile("what (has |just |the hell |exactly )?happened|timeline|catch me up|fill me in|recap|what did i miss|so far|(been|was|we) (done|tried)")},
 	{Sure, Open, compile("(you|how) (\\S+ )?(sure|certain|confident)|confidence|be (wrong|something else)|youre wrong|(dont|do not) (believe|think so|buy)|trust|what else could|ruled? out|other (causes?|explanations?)|guessing|(cant|couldnt) you see|^(really|sure about)")},
 	{Why, Open, compile("root.cause|rca|(the|whats) (cause|reason)|(what|whats) ~ (caused|causes|causing|behind (it|this))|how (do|did) you know|how come|evidence|proof|what makes you")},
 	{Side, Open, compile("(whose|our|my|their|kafkas) (fault|side|end|problem|bug)|(KAFKA|client|consumer|app|application|server|infra|platform).(side|issue|problem|fault|bug)|to blame",
@@ -240,8 +240,6 @@ var (
 	asksOfPast = compile("^(did|was|were|has|had|(why|when|who) (did|was|has|is|does|are)|who|(is|could) (it|this|that) (be )?(because|from|due|caused|related|the|a|an|just)|because|any recent)")
 	proposes   = compile("safe|ok|okay|good idea|bad idea|worth|should|fix|solution|option")
 	supposes   = compile("(if|when|after) WE|by \\S+ing|^(would|will|does)")
-	negates    = compile("no|not|nothing|none|never|dont|doesnt|didnt|isnt|arent|wont|cant|nobody")
-	asksOpenly = compile("^(how|what|whats|when|why|which|who)")
 	asks       = compile("^(how|what|whats|when|why|which|who|where|is|are|was|were|do|does|did|can|could|should|will|would|any|has|have)")
 	// fillers open a clause and add nothing to it.
 	fillers = compile("^((ok|okay|so|hey|hi|well|um|uh|ugh|hmm|yo|bot|please|then|sorry|quick question|thanks|can you tell me|tell me|do you know|i wonder) )+")
@@ -254,7 +252,7 @@ var (
 		`^(?:is |are |was |does |did )?(?:the |our |my )?(?:group |topic )?(?P<name>\S+) (?:group |topic |service |consumers? )?(?:also |being |get )*(?:HIT|HEALTHY|too|as well|lagging|behind|stuck)`,
 		`(?:restart|bounce|scale|scale up|reset|stop) (?:the )?(?:group )?(?P<name>\S+)(?: service| group| consumers?| pods?)?$`)
 	// noNames stand where a name could. Being in the vocabulary is all that they are for.
-	_ = compile("stuff|thing|maybe|already|anyway|instead|first|tho|though|out|manually|quickly|once|yet|then|here|ordering|latency|throughput|anything|everyone|whole|those|these|both|mine|ours|horizontally|vertically")
+	_ = compile("ordering|latency|throughput|everyone|horizontally|vertically")
 )
 
 // slang is replaced before any phrase is matched.

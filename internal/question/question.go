@@ -1,5 +1,5 @@
-// Package question reads what people ask in an incident's thread. It matches phrases, forgives
-// typos, and knows nothing of the answers.
+// Package question reads what people ask in an incident's thread. It matches phrases, says
+// where it isn't sure, and knows nothing of the answers.
 package question
 
 import (
@@ -53,7 +53,8 @@ const (
 	Unknown   Kind = "unknown"
 )
 
-// Form says what "yes" would mean: "can it wait?" and "is it urgent?" ask the same.
+// Form says what "yes" would mean: "can it wait?" and "is it urgent?" ask the same. It is Open
+// where that isn't certain.
 type Form int
 
 // The forms.
@@ -71,8 +72,17 @@ type Question struct {
 	About subjects.Subject
 	// Remedy is what Should asks about, zero for one without a name; Value has its setting.
 	Remedy remedy.Remedy
-	// Classes are the causes that Suspect asks about.
+	// Classes are the causes that Suspect asks about, and Cause is the word for them.
 	Classes []diagnose.Class
+	Cause   string
+}
+
+// Reading is what a message asks.
+type Reading struct {
+	// Sure are the questions that account for all its words, in their order.
+	Sure []Question
+	// Nearest are what the rest may mean. They are offered, never answered.
+	Nearest []Question
 }
 
 // Thread is what is known of the place where a question stands.

@@ -2,6 +2,7 @@ package question
 
 import (
 	"cmp"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -34,41 +35,64 @@ type clause struct {
 	about subjects.Subject
 }
 
-// Read returns the questions in a message, in their order. It returns none for "thanks", and
-// Unknown for what it can't read.
-func Read(text string, in Thread) []Question {
+// Read finds the questions in a message. It finds none in "thanks".
+func Read(text string, in Thread) Reading {
 	text = leadingAnd.ReplaceAllString(text, "what about $1?")
-	var found, guessed []Question
+	var asked, remarked Reading
 	var unread bool
 	for _, c := range splitClauses(text) {
 		c = c.replaceNames(in.Names)
-		if (!c.asked || len(found) > 0) && acknowledges().MatchString(c.spell(false)) && !slices.Equal(c.words, []string{"help"}) {
+		said, mended := c.spell(), c.mendTypos().spell()
+		if (!c.asked || len(asked.Sure) > 0) && acknowledges().MatchString(mended) && !slices.Equal(c.words, []string{"help"}) {
 			continue
 		}
-		qs, vague := c.read(c.spell(false), in, found)
-		if len(qs) == 0 || vague {
-			if again, still := c.read(c.spell(true), in, found); len(qs) == 0 || !still {
-				qs, vague = again, still
-			}
+		qs, vague := c.read(said, in, asked.Sure)
+		sure := len(qs) > 0 && (qs[0].admitsIgnorance() || accountFor(qs, said))
+		to := &asked
+		if (vague || !sure) && !c.asked && !asks().MatchString(said) {
+			to = &remarked // a remark before a question needs no answer of its own
 		}
-		unread = unread || len(qs) == 0
-		if vague && !c.asked && !asks().MatchString(c.spell(false)) {
-			guessed = append(guessed, qs...) // a remark before a question needs no answer of its own
-		} else {
-			found = append(found, qs...)
+		if unread = unread || !sure; sure {
+			to.Sure = append(to.Sure, qs...)
+			continue
 		}
+		meant, _ := c.read(mended, in, asked.Sure)
+		to.Nearest = slices.Concat(to.Nearest, meant, qs, c.readVague(said), c.listAkin())
 	}
 	switch {
-	case len(found) > 0:
-		return merge(found)
-	case len(guessed) > 0:
-		return merge(guessed)
+	case len(asked.Sure) > 0:
+		return asked.settle(!unread && len(remarked.Sure) == 0)
 	case unread:
-		return []Question{{Kind: Unknown}}
-	case strings.Contains(text, "?"):
-		return []Question{{Kind: Status}}
+		return Reading{Nearest: slices.Concat(asked.Nearest, remarked.Sure, remarked.Nearest, usual)}.settle(false)
+	case len(remarked.Sure) == 0 && strings.Contains(text, "?"):
+		return Reading{Sure: []Question{{Kind: Status}}}
 	}
-	return nil
+	return remarked.settle(false)
+}
+
+// usual fill up the buttons where nothing is nearer.
+var usual = []Question{{Kind: Sleep}, {Kind: Next}, {Kind: Why}, {Kind: Help}}
+
+// admitsIgnorance reports whether the answer says that the question's object isn't known, which holds whatever else was said.
+func (q Question) admitsIgnorance() bool {
+	return q.Kind == Unknown || q.Kind == Subject && q.About.Kind == "" || q.Kind == Should && q.Remedy.Action == ""
+}
+
+// settle leaves each question once, and its yes or no only where all of the message was read.
+func (r Reading) settle(allRead bool) Reading {
+	r.Sure = merge(r.Sure)
+	r.Nearest = merge(slices.DeleteFunc(r.Nearest, func(q Question) bool {
+		return q.admitsIgnorance() || slices.ContainsFunc(r.Sure, q.isSame)
+	}))
+	for i := range r.Sure {
+		if !allRead {
+			r.Sure[i].Form = Open
+		}
+	}
+	for i := range r.Nearest {
+		r.Nearest[i].Form = Open
+	}
+	return r
 }
 
 func splitClauses(text string) []clause {
@@ -118,50 +142,32 @@ func (c clause) replaceNames(names []subjects.Subject) clause {
 	return c
 }
 
-// spell joins the words with their typos corrected, and without the fillers that open them.
-func (c clause) spell(boldly bool) string {
-	words := slices.Clone(c.words)
-	for i, w := range words {
-		if !vocabulary[w] && len(w) >= 3 && !strings.ContainsAny(w, "._-0123456789") {
-			words[i] = correct(w, boldly)
-		}
-	}
-	return fillers().ReplaceAllString(strings.Join(words, " "), "")
-}
+// spell joins the words without the fillers that open them.
+func (c clause) spell() string { return fillers().ReplaceAllString(strings.Join(c.words, " "), "") }
 
-// Typos, the likeliest first.
-const (
-	swappedLetters = iota
-	missingLetter
-	wrongLetter
-	twoLetters
-	noTypo
-)
-
-// correct returns the word of the vocabulary that w is a typo of, else w. A short word is often
-// one letter from another real one, so it is corrected only boldly, where nothing else makes sense.
-func correct(w string, boldly bool) string {
-	best, likeliest := w, noTypo
-	for known := range vocabulary {
-		if known[0] != w[0] {
+// mendTypos puts for each unknown word a known one that is one typo away. Without a dictionary
+// that may replace a real word, so what is read from it is only offered.
+func (c clause) mendTypos() clause {
+	c.words = slices.Clone(c.words)
+	known := slices.Sorted(maps.Keys(vocabulary))
+	for i, w := range c.words {
+		if vocabulary[w] || len(w) < 3 || strings.ContainsAny(w, "._-0123456789") {
 			continue
 		}
-		typo := noTypo
-		switch far := nearest.Distance(known, w); {
-		case far == 1 && sortLetters(known) == sortLetters(w):
-			typo = swappedLetters
-		case far == 1 && len(known) > len(w) && (boldly || len(w) >= 6):
-			typo = missingLetter
-		case far == 1 && (boldly && len(w) >= 4 || len(w) >= 7):
-			typo = wrongLetter
-		case far == 2 && boldly && len(w) >= 8:
-			typo = twoLetters
-		}
-		if typo < likeliest || typo == likeliest && typo != noTypo && known < best {
-			best, likeliest = known, typo
+		near := slices.DeleteFunc(slices.Clone(known), func(k string) bool { return k[0] != w[0] || nearest.Distance(k, w) != 1 })
+		if len(near) > 0 {
+			c.words[i] = slices.MaxFunc(near, func(a, b string) int { return rateTypo(w, a) - rateTypo(w, b) })
 		}
 	}
-	return best
+	return c
+}
+
+// rateTypo is highest for swapped letters, then for a missing one.
+func rateTypo(typed, known string) int {
+	if sortLetters(typed) == sortLetters(known) {
+		return 2
+	}
+	return len(known) - len(typed)
 }
 
 func sortLetters(w string) string { return string(slices.Sorted(slices.Values([]byte(w)))) }
@@ -174,22 +180,44 @@ func (c clause) read(text string, in Thread, before []Question) (qs []Question, 
 		}
 		text, c.about = strings.Replace(text, name, "named_"+string(in.About.Kind), 1), in.About // its short name
 	}
-	qs, rest := readClear(text)
+	qs, rest := c.readClear(text)
 	if q, ok := readRemedy(text, rest, c.about, in, before); ok {
 		if supposes().MatchString(text) { // "do I lose data if I skip it?" is about the remedy
 			qs = slices.DeleteFunc(qs, func(x Question) bool { return x.Kind == Lost || x.Kind == Twice || x.Kind == Impact })
 		}
+		if c.isWhole(text, listProposing(text)) {
+			q.Form = Direct
+		}
 		qs = append(qs, q)
 	}
-	if vague = len(qs) == 0; vague {
-		qs = readVague(text, c.about)
+	if len(qs) == 0 {
+		return c.readVague(text), true
 	}
 	for i := range qs {
-		if qs[i].About = c.about; negates().MatchString(text) || asksOpenly().MatchString(text) {
-			qs[i].Form = Open // "no data lost, right?" can't be answered with yes or no
-		}
+		qs[i].About = c.about
 	}
-	return qs, vague
+	return qs, false
+}
+
+// listProposing lists the words of a text that propose a remedy.
+func listProposing(text string) []string {
+	words := slices.Concat([]string{"help", "up"}, raises.listMatched(text), lowers.listMatched(text))
+	for _, r := range remedies {
+		words = append(words, r.pattern.listMatched(text)...)
+	}
+	for _, s := range settings {
+		words = append(words, s.pattern.listMatched(text)...)
+	}
+	return words
+}
+
+// ask is the question of a phrase that matches.
+func (c clause) ask(p phrase, text string) Question {
+	q := Question{Kind: p.kind, About: c.about}
+	if c.isWhole(text, p.pattern.listMatched(text)) {
+		q.Form = p.form
+	}
+	return q
 }
 
 func guessName(text string) string {
@@ -203,22 +231,22 @@ func guessName(text string) string {
 }
 
 // readClear also returns the text with the words that it took blanked.
-func readClear(text string) (qs []Question, rest string) {
-	at := map[Kind]int{}
+func (c clause) readClear(text string) (qs []Question, rest string) {
+	at, rest := map[Kind]int{}, text
 	for _, p := range clearPhrases {
-		if m := p.pattern().FindStringIndex(text); m != nil {
-			qs, at[p.kind] = append(qs, Question{Kind: p.kind, Form: p.form}), m[0]
-			text = text[:m[0]] + strings.Repeat("#", m[1]-m[0]) + text[m[1]:]
+		if m := p.pattern().FindStringIndex(rest); m != nil {
+			qs, at[p.kind] = append(qs, c.ask(p, text)), m[0]
+			rest = rest[:m[0]] + strings.Repeat("#", m[1]-m[0]) + rest[m[1]:]
 		}
 	}
 	slices.SortStableFunc(qs, func(a, b Question) int { return at[a.Kind] - at[b.Kind] })
-	return qs, text
+	return qs, rest
 }
 
-func readVague(text string, about subjects.Subject) []Question {
+func (c clause) readVague(text string) []Question {
 	find := func(phrases []phrase) []Question {
 		if i := slices.IndexFunc(phrases, func(p phrase) bool { return p.pattern().MatchString(text) }); i >= 0 {
-			return []Question{{Kind: phrases[i].kind, Form: phrases[i].form}}
+			return []Question{c.ask(phrases[i], text)}
 		}
 		return nil
 	}
@@ -226,16 +254,16 @@ func readVague(text string, about subjects.Subject) []Question {
 		return qs
 	}
 	if proposesAny().MatchString(text) {
-		return []Question{{Kind: Should}}
+		return []Question{{Kind: Should, About: c.about}}
 	}
 	for _, s := range suspects {
 		if s.pattern().MatchString(text) {
-			return []Question{{Kind: Suspect, Form: Direct, Classes: s.classes}}
+			return []Question{{Kind: Suspect, About: c.about, Cause: s.pattern().FindString(text), Classes: s.classes}}
 		}
 	}
 	qs := find(lastVague)
-	if about.Name != "" && (qs == nil || qs[0].Kind == Else || qs[0].Kind == Side || qs[0].Kind == Status || about.Kind == subjects.Broker) {
-		return []Question{{Kind: Subject}}
+	if c.about.Name != "" && (qs == nil || qs[0].Kind == Else || qs[0].Kind == Side || qs[0].Kind == Status || c.about.Kind == subjects.Broker) {
+		return []Question{{Kind: Subject, About: c.about}}
 	}
 	return qs
 }
@@ -295,14 +323,15 @@ func readSetting(text, rest string, before []Question) (Question, bool) {
 func merge(all []Question) []Question {
 	var out []Question
 	for _, q := range all {
-		i := slices.IndexFunc(out, func(x Question) bool {
-			return x.Kind == q.Kind && x.Remedy == q.Remedy && slices.Equal(x.Classes, q.Classes) && (x.About == q.About || q.Kind != Subject)
-		})
-		if i < 0 {
+		if i := slices.IndexFunc(out, q.isSame); i < 0 {
 			out = append(out, q)
 		} else if out[i].Form != q.Form {
 			out[i].Form = Open
 		}
 	}
 	return out[:min(len(out), maxQuestions)]
+}
+
+func (q Question) isSame(x Question) bool {
+	return x.Kind == q.Kind && x.Remedy == q.Remedy && slices.Equal(x.Classes, q.Classes) && (x.About == q.About || q.Kind != Subject)
 }

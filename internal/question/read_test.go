@@ -2,6 +2,7 @@ package question
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -118,12 +119,42 @@ var asked = map[string]string{
 	"restart-group, lost":                                  "lag is huge, should I restart the consumers? and are we losing data",
 }
 
+// A message is answered as it was meant, or what it means is among the buttons.
 func TestRead(t *testing.T) {
+	var all int
+	var offered []string
 	for want, texts := range asked {
 		for text := range strings.SplitSeq(texts, " | ") {
-			if got := describe(Read(text, ordersThread)); got != want {
-				t.Errorf("%q is read as %q, want %q", text, got, want)
+			all++
+			r := Read(text, ordersThread)
+			sure, both := strings.Split(describe(r.Sure), ", "), strings.Split(describe(slices.Concat(r.Sure, r.Nearest)), ", ")
+			wanted := strings.Split(want, ", ")
+			switch {
+			case describe(r.Sure) == want && len(r.Nearest) == 0, want == "unknown" && len(r.Sure) == 0 && len(r.Nearest) > 0:
+			case (len(r.Sure) == 0 || holdsAll(wanted, sure)) && holdsAll(both, wanted):
+				offered = append(offered, text)
+			default:
+				t.Errorf("%q is read as %q, or else %q; want %q", text, describe(r.Sure), describe(r.Nearest), want)
 			}
+		}
+	}
+	if t.Logf("%d of %d get buttons: %q", len(offered), all, offered); len(offered) > all/10 {
+		t.Error("that is over a tenth")
+	}
+}
+
+func holdsAll(list, wanted []string) bool {
+	return !slices.ContainsFunc(wanted, func(w string) bool { return !slices.Contains(list, w) })
+}
+
+func TestAnotherQuestionIsNotAnswered(t *testing.T) {
+	for _, text := range []string{
+		"those are the old pods, we replaced them", "how do I tell you to ignore this group?", "this is a nightly batch job, it's supposed to be off",
+		"should I restart the database?", "what is the status of my pull request", "I lost my badge", "who owns the coffee machine?",
+		"were they replaced?", "are there lots?", "is it foxed?", "is it a sheep?", // one typo from replayed, lost, fixed and sleep
+	} {
+		if r := Read(text, ordersThread); len(r.Nearest) == 0 || len(r.Sure) > 0 {
+			t.Errorf("%q is read as %q, or else %q", text, describe(r.Sure), describe(r.Nearest))
 		}
 	}
 }
@@ -132,8 +163,11 @@ func TestYesAndNoFollowTheQuestion(t *testing.T) {
 	for text, want := range map[string]Form{
 		"can it wait?": Direct, "is it urgent?": Inverse, "how urgent is it": Open, "is it urgent or can it wait": Open, "not urgent, right?": Open,
 		"is data lost": Direct, "is the data safe": Inverse, "no data lost?": Open, "is it fixed": Direct, "is it still broken": Inverse,
+		"is it dangerous to sleep on this?": Open, "is it bad to escalate?": Open, "are messages not being dropped?": Open, "will it be fixed?": Open,
+		"should I restart it?": Direct, "is it bad to restart it?": Open, "why not restart it?": Open, "how do I skip it?": Open,
+		"should I silence it?": Direct, "is it bad to silence it?": Open, "can I go back to sleep?": Direct, "that would be reckless, to sleep?": Open,
 	} {
-		if got := Read(text, ordersThread); len(got) != 1 || got[0].Form != want {
+		if got := Read(text, ordersThread).Sure; len(got) != 1 || got[0].Form != want {
 			t.Errorf("%q is read as %+v, want form %d", text, got, want)
 		}
 	}
@@ -142,7 +176,7 @@ func TestYesAndNoFollowTheQuestion(t *testing.T) {
 func TestRestartFollowsTheSubject(t *testing.T) {
 	broker := Thread{About: subjects.Parse("broker 3")}
 	for text, want := range map[string]string{"restart it?": "restart-broker", "restart kafka-3?": "restart-broker", "should I restart broker 2": "restart-other-brokers"} {
-		if got := describe(Read(text, broker)); got != want {
+		if got := describe(Read(text, broker).Sure); got != want {
 			t.Errorf("%q is read as %q, want %q", text, got, want)
 		}
 	}
@@ -153,8 +187,8 @@ func FuzzRead(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if n := len(Read(text, ordersThread)); n > maxQuestions {
-			t.Errorf("%d questions", n)
+		if r := Read(text, ordersThread); max(len(r.Sure), len(r.Nearest)) > maxQuestions {
+			t.Errorf("%+v", r)
 		}
 	})
 }

@@ -1,0 +1,94 @@
+package bot
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// tellPeriod tells the incidents of a past span, and what groups went through in it.
+func (b *batch) tellPeriod(ctx context.Context, asked typed, q slack.Query) string {
+	c, in := asked.Command, *asked.Intent
+	cluster, problem := b.s.clusterFor(q.Cluster, c.ChannelID)
+	if problem != "" {
+		b.reply(c, sentence(problem))
+		return "cluster"
+	}
+	t := diagnose.Target{Cluster: cluster, Group: q.Group, Topic: q.Topic, Broker: broker32(q.Broker)}
+	found, err := b.listIncidents(ctx, t, in.Past)
+	if err != nil {
+		return b.failHistory(c, err)
+	}
+	episodes, err := b.s.unsettled(ctx, cluster, t, in.Past.From)
+	if err != nil {
+		b.s.deps.Log.Error("what groups did could not be read", "command_id", c.ID, "error", err)
+	}
+	episodes = slices.DeleteFunc(episodes, func(x ledger.Episode) bool { return x.From.After(in.Past.To) })
+	title := say.Upper(aloud(t)) + ": " + playbooks.Count(len(found), "incident")
+	var offers []offer
+	switch {
+	case in.Unknown != "" && len(found)+len(episodes) == 0:
+		title = in.NotFound()
+		for _, other := range slices.Concat(in.Others, in.Fits) {
+			offers = append(offers, offerIntent(intent.Intent{Verb: intent.History, Fits: []diagnose.Target{other}, Past: in.Past}))
+		}
+	case len(found) == 0:
+		title = say.Upper(aloud(t)) + ": no incident on record"
+	}
+	if in.Unknown != "" {
+		in.Fits = []diagnose.Target{t}
+	} else if in.Since > 0 && in.Since <= diagnose.MaxWindow {
+		offers = append(offers, offerIntent(intent.Intent{Verb: intent.Diagnose, Fits: in.Fits, Since: in.Since}))
+	}
+	m := playbooks.Message{
+		Text: playbooks.Clean(title, nameShown) + ", " + in.Past.Words, Title: playbooks.Rich{{Text: playbooks.Clean(title, nameShown), Style: playbooks.Bold}},
+		Subject: playbooks.T(in.Understood()), Summary: b.describeGap(*in.Past), Details: b.listDetails(ctx, t, found, episodes),
+	}
+	b.reply(c, b.addOffers(m, c, offers...))
+	return "ok"
+}
+
+// listIncidents lists those of a target, newest first: all, or those that reach into a period.
+func (b *batch) listIncidents(ctx context.Context, t diagnose.Target, p *intent.Period) ([]past.Summary, error) {
+	q := past.Query{Cluster: t.Cluster}
+	if !t.IsCluster() {
+		q.Subject = subjectOf(t)
+	}
+	if p == nil {
+		q.Most = historyMost
+		return past.List(ctx, b.s.store, q, b.now)
+	}
+	q.Since = p.From
+	for _, st := range b.s.index.All() { // the store finds by the last change, and an open incident may have had none since
+		if st.Phase != incident.Resolved && st.Since.Before(q.Since) {
+			q.Since = st.Since
+		}
+	}
+	found, err := past.List(ctx, b.s.store, q, b.now)
+	return slices.DeleteFunc(found, func(x past.Summary) bool { return x.Began.After(p.To) || !x.Ended.IsZero() && x.Ended.Before(p.From) }), err
+}
+
+// describeGap says for which part of a period the record may be incomplete.
+func (b *batch) describeGap(p intent.Period) playbooks.Rich {
+	moment := func(t time.Time) playbooks.Span {
+		return playbooks.Span{Text: t.UTC().Format("2006-01-02 15:04 UTC"), Time: t}
+	}
+	var r playbooks.Rich
+	if oldest := b.now.Add(-b.s.cfg.Retention); p.From.Before(oldest) {
+		r = playbooks.Rich{{Text: fmt.Sprintf("I keep incidents for %s, so I can't say what happened before ", say.Ago(b.s.cfg.Retention))}, moment(oldest), {Text: ". "}}
+	}
+	if p.From.Before(b.s.started) {
+		r = append(r, playbooks.Span{Text: "I was last started at "}, moment(b.s.started), playbooks.Span{Text: ", and know nothing of times when I wasn't running."})
+	}
+	return r
+}
