@@ -187,6 +187,10 @@ func (d *Double) thread(ch *channel, m *Message, c *call) object {
 	switch {
 	case !tsForm.MatchString(ts):
 		return fail("invalid_thread_ts")
+	case ch.NoThreads:
+		return fail("restricted_action_non_threadable_channel")
+	case slices.Contains(ch.locked, ts):
+		return fail("restricted_action_thread_locked")
 	case ch.deleted[ts]:
 		return nil
 	case root == nil:
@@ -231,6 +235,9 @@ func (d *Double) update(c *call) object {
 	ch, m, refused := d.own(c)
 	if refused != nil {
 		return refused
+	}
+	if d.opts.EditWindow > 0 && d.opts.Stamp().Sub(m.at()) > d.opts.EditWindow {
+		return fail("edit_window_closed")
 	}
 	if len(c.args["text"]) > d.lim.UpdateBytes {
 		return fail("msg_too_long")

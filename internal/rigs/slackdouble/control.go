@@ -1,6 +1,7 @@
 package slackdouble
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,6 +54,16 @@ func (d *Double) who(user, channel string) (User, *channel, error) {
 // Click presses a button that the message shows now, named by its action or its
 // label. A button that is not there cannot be pressed.
 func (d *Double) Click(user, channel, ts, button string) (*Delivery, error) {
+	return d.click(user, channel, ts, button, false)
+}
+
+// ClickInThread presses a button of a root so that the payload's container names the root's own
+// thread. Slack was seen to send that; whether only from the opened thread is unknown.
+func (d *Double) ClickInThread(user, channel, ts, button string) (*Delivery, error) {
+	return d.click(user, channel, ts, button, true)
+}
+
+func (d *Double) click(user, channel, ts, button string, inThread bool) (*Delivery, error) {
 	d.mu.Lock()
 	if !d.app.clicks {
 		d.mu.Unlock()
@@ -73,7 +84,7 @@ func (d *Double) Click(user, channel, ts, button string) (*Delivery, error) {
 		return nil, fmt.Errorf("slackdouble: message %s: %w", ts, err)
 	}
 	d.note(Entry{Kind: Clicked, User: u.ID, Detail: b.Label, Message: m})
-	payload := d.clickPayload(u, ch, m.clone(), b)
+	payload := d.clickPayload(u, ch, m.clone(), b, inThread)
 	d.mu.Unlock()
 	v := newDelivery("interactive", "click on "+b.Label, payload)
 	d.dispatch(v)
@@ -96,12 +107,12 @@ func shown(m *Message, button string) (Button, error) {
 
 // clickPayload makes a block_actions payload; d.mu is held now, and when the
 // payload is made.
-func (d *Double) clickPayload(u User, ch *channel, m *Message, b Button) func(*link) object {
+func (d *Double) clickPayload(u User, ch *channel, m *Message, b Button, inThread bool) func(*link) object {
 	trigger, action := d.trigger(u.ID), d.clock.next(d.opts.Stamp())
 	return func(l *link) object {
 		container := object{"type": "message", "message_ts": m.TS, "channel_id": ch.ID, "is_ephemeral": m.OnlyFor != ""}
-		if m.ThreadTS != "" {
-			container["thread_ts"] = m.ThreadTS
+		if m.ThreadTS != "" || inThread {
+			container["thread_ts"] = cmp.Or(m.ThreadTS, m.TS)
 		}
 		o := object{
 			"type": "block_actions", "team": object{"id": teamID, "domain": "double"}, "api_app_id": appID, "token": "fixed",
@@ -114,7 +125,7 @@ func (d *Double) clickPayload(u User, ch *channel, m *Message, b Button) func(*l
 			}),
 		}
 		if m.OnlyFor == "" {
-			o["message"] = m.wire(true)
+			o["message"] = ch.rooted(m, m.wire(true))
 		}
 		return o
 	}
@@ -154,6 +165,27 @@ func (d *Double) Mention(user, channel, threadTS, text string) (*Delivery, error
 	return v, nil
 }
 
+// EditMention changes what somebody wrote to the bot. Slack sends the mention again, as a
+// new event.
+func (d *Double) EditMention(channel, ts, text string) (*Delivery, error) {
+	d.mu.Lock()
+	var m *Message
+	if ch := d.channels[channel]; ch != nil {
+		m = ch.visible(ts, "")
+	}
+	if m == nil || m.Bot {
+		d.mu.Unlock()
+		return nil, fmt.Errorf("slackdouble: nobody wrote a message %s in %s", ts, channel)
+	}
+	m.Text = "<@" + botUser + "> " + escapeTyped(text)
+	m.Edits++
+	event := d.mentionEvent(m)
+	d.mu.Unlock()
+	v := newDelivery("events_api", "edited mention "+text, func(*link) object { return event })
+	d.dispatch(v)
+	return v, nil
+}
+
 func (d *Double) mentionEvent(m *Message) object {
 	inner := object{
 		"type": "app_mention", "user": m.User, "text": m.Text, "ts": m.TS, "channel": m.Channel, "event_ts": m.TS, "team": d.users[m.User].team(),
@@ -161,6 +193,9 @@ func (d *Double) mentionEvent(m *Message) object {
 	}
 	if m.ThreadTS != "" {
 		inner["thread_ts"] = m.ThreadTS
+	}
+	if m.Edits > 0 {
+		inner["edited"] = object{"user": m.User, "ts": fmt.Sprintf("%010d.000000", d.opts.Stamp().Unix())}
 	}
 	return d.event(inner)
 }
@@ -252,6 +287,20 @@ func (d *Double) Kick(channel string) {
 // Invite brings the bot into a channel.
 func (d *Double) Invite(channel string) {
 	d.change(channel, func(c *Channel) { c.BotAbsent = false })
+}
+
+// Welcome brings all people into a channel.
+func (d *Double) Welcome(channel string) {
+	d.change(channel, func(c *Channel) { c.Absent = nil })
+}
+
+// LockThread has a root take no more replies.
+func (d *Double) LockThread(channel, rootTS string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if ch := d.channels[channel]; ch != nil {
+		ch.locked = append(ch.locked, rootTS)
+	}
 }
 
 func (d *Double) change(channel string, f func(*Channel)) {

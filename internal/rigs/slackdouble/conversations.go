@@ -151,6 +151,34 @@ func (d *Double) info(c *call) object {
 	return object{"ok": true, "channel": ch.wire()}
 }
 
+// membersPage is small, as Slack may give fewer than were asked for.
+const membersPage = 200
+
+func (d *Double) members(c *call) object {
+	ch := d.channels[c.args["channel"]]
+	if ch == nil || (ch.Private && ch.BotAbsent) {
+		return fail("channel_not_found")
+	}
+	ids := []string{}
+	if !ch.BotAbsent {
+		ids = append(ids, botUser)
+	}
+	for _, u := range d.opts.Users {
+		if !slices.Contains(ch.Absent, u.ID) {
+			ids = append(ids, u.ID)
+		}
+	}
+	start, ok := cursorAt(c.args["cursor"])
+	if !ok || start > len(ids) {
+		return fail("invalid_cursor")
+	}
+	end, next := min(start+membersPage, len(ids)), ""
+	if end < len(ids) {
+		next = base64.StdEncoding.EncodeToString([]byte("at:" + strconv.Itoa(end)))
+	}
+	return object{"ok": true, "members": ids[start:end], "response_metadata": object{"next_cursor": next}}
+}
+
 func (ch *channel) wire() object {
 	return object{
 		"id": ch.ID, "name": ch.Name, "name_normalized": ch.Name, "is_channel": !ch.Private, "is_group": ch.Private,

@@ -40,7 +40,7 @@ func (d *Double) pageView(thread string) pageView {
 	v := pageView{Channel: ch.ID, Name: ch.Name}
 	replies := map[string][]*Message{}
 	for _, m := range ch.messages {
-		if m.ThreadTS != "" {
+		if m.ThreadTS != "" && m.OnlyFor == "" {
 			replies[m.ThreadTS] = append(replies[m.ThreadTS], m)
 		}
 	}

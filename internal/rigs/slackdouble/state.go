@@ -29,6 +29,10 @@ type Options struct {
 	Channels           []Channel
 	Users              []User
 	Groups             []Group
+	// FreePlan is a workspace that has no user groups.
+	FreePlan bool
+	// EditWindow is how long a message can be edited; 0 is for ever.
+	EditWindow time.Duration
 	// Enterprise is the id of the workspace's Enterprise Grid organisation, if it has one.
 	Enterprise string
 	// Limits are Slack's if nil.
@@ -51,17 +55,25 @@ type Channel struct {
 	Archived bool
 	// BotAbsent says that the bot is not in it.
 	BotAbsent bool
+	// Absent are the people who are not in it; all others are.
+	Absent []string
+	// NoThreads says that it takes no replies.
+	NoThreads bool
 }
 
 // User is a person who sees the channels. Team is set for people of another
 // workspace, with whom channels are shared. Zone is a time zone's name, UTC if empty.
 // Enterprise is their Enterprise Grid organisation, if they have one.
-type User struct{ ID, Name, Team, Zone, Enterprise string }
+type User struct {
+	ID, Name, Team, Zone, Enterprise string
+	Deactivated                      bool
+}
 
 // Group is a user group: @handle.
 type Group struct {
 	ID, Handle string
 	Users      []string
+	Disabled   bool
 }
 
 func (u User) team() string { return cmp.Or(u.Team, teamID) }
@@ -111,6 +123,8 @@ type channel struct {
 	messages []*Message
 	// deleted are roots that are gone; a reply to one lands in the channel.
 	deleted map[string]bool
+	// locked are roots that take no more replies.
+	locked []string
 }
 
 // New makes a double.

@@ -81,6 +81,7 @@ func methods() map[string]method {
 		"conversations.history":        {args: "channel cursor inclusive latest limit oldest include_all_metadata", scope: historyScope, tier: Tier3, handle: (*Double).history},
 		"conversations.replies":        {args: "channel ts cursor inclusive latest limit oldest include_all_metadata", scope: historyScope, tier: Tier3, handle: (*Double).replies},
 		"conversations.join":           {args: "channel", scope: scope("channels:join"), tier: Tier3, handle: (*Double).join},
+		"conversations.members":        {args: "channel cursor limit", scope: infoScope, tier: Tier4, handle: (*Double).members},
 		"views.open":                   {args: "trigger_id view", scope: noScope, tier: Tier4, handle: (*Double).openView},
 		"usergroups.list":              {args: "include_count include_disabled include_users team_id", scope: scope("usergroups:read"), tier: Tier2, handle: (*Double).listGroups},
 		"usergroups.users.list":        {args: "usergroup include_disabled team_id", scope: scope("usergroups:read"), tier: Tier2, handle: (*Double).groupUsers},
