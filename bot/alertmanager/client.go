@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -37,6 +38,8 @@ type Active struct {
 	//
 	// Deprecated: use SilencedBy.
 	Silenced bool
+	// tellsIntervals says that this Alertmanager knows mutedBy: 0.28 and later.
+	tellsIntervals bool
 }
 
 // alertsBytes bounds the answer: 20,000 alerts of about 800 bytes.
@@ -50,6 +53,7 @@ func (c *Client) Alerts(ctx context.Context) ([]Active, error) {
 		Status      struct {
 			SilencedBy  []string `json:"silencedBy"`
 			InhibitedBy []string `json:"inhibitedBy"`
+			MutedBy     []string `json:"mutedBy"`
 		} `json:"status"`
 	}
 	if err := c.list(ctx, "alerts", &wire); err != nil {
@@ -57,7 +61,10 @@ func (c *Client) Alerts(ctx context.Context) ([]Active, error) {
 	}
 	out := make([]Active, 0, len(wire))
 	for _, w := range wire {
-		out = append(out, Active{Fingerprint: w.Fingerprint, SilencedBy: w.Status.SilencedBy, Inhibited: len(w.Status.InhibitedBy) > 0, Silenced: len(w.Status.SilencedBy) > 0})
+		out = append(out, Active{
+			Fingerprint: w.Fingerprint, SilencedBy: w.Status.SilencedBy, Inhibited: len(w.Status.InhibitedBy) > 0, Silenced: len(w.Status.SilencedBy) > 0,
+			tellsIntervals: w.Status.MutedBy != nil,
+		})
 	}
 	return out, nil
 }
@@ -105,7 +112,7 @@ func plain(err error) error {
 }
 
 // StillFiring tells which of the fingerprints Alertmanager still holds, and which of them
-// it keeps quiet about: until when, and who wanted that.
+// it keeps quiet about: until when and who wanted that, or in which time interval.
 func (c *Client) StillFiring(ctx context.Context, fingerprints []string) (incident.Asked, error) {
 	active, err := c.Alerts(ctx)
 	if err != nil {
@@ -113,6 +120,13 @@ func (c *Client) StillFiring(ctx context.Context, fingerprints []string) (incide
 	}
 	out := incident.Asked{Known: true}
 	var silences []made
+	// Groups that can't be read mute nothing: better a mention too many, and silences still count.
+	listGroups := sync.OnceValue(func() (groups []alertGroup) {
+		if c.list(ctx, "alerts/groups", &groups) != nil {
+			return nil
+		}
+		return groups
+	})
 	for _, a := range active {
 		if !slices.Contains(fingerprints, a.Fingerprint) {
 			continue
@@ -129,12 +143,15 @@ func (c *Client) StillFiring(ctx context.Context, fingerprints []string) (incide
 				m.By, m.Until = playbooks.Clean(s.By, maxBy), s.Ends
 			}
 		}
-		if a.Inhibited || !m.Until.IsZero() {
+		if a.tellsIntervals && !a.Inhibited && m.Until.IsZero() {
+			m.Interval = playbooks.Clean(findMutingInterval(listGroups(), a.Fingerprint), maxBy)
+		}
+		if a.Inhibited || !m.Until.IsZero() || m.Interval != "" {
 			out.Muted = append(out.Muted, m)
 		}
 	}
 	return out, nil
 }
 
-// maxBy bounds the name of whoever made a silence.
+// maxBy bounds the name of whoever made a silence, and of a time interval.
 const maxBy = 80

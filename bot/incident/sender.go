@@ -14,6 +14,8 @@ type Muted struct {
 	// By and Until are those of the silence; empty where another alert inhibits this one.
 	By    string    `json:"by,omitempty"`
 	Until time.Time `json:"until,omitzero"`
+	// Interval names the time interval that mutes the alert's route, if nothing else mutes the alert.
+	Interval string `json:"interval,omitempty"`
 }
 
 // AtSender is how an alert stood when its sender was asked. The zero value was never

@@ -3,10 +3,10 @@ package preflight
 import (
 	"fmt"
 	"net/url"
-	"path"
 	"slices"
 	"strings"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/receivername"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -16,12 +16,6 @@ type botWebhook struct {
 	receiver string
 	// hidden says that Alertmanager doesn't show the URL, so that only the name tells.
 	hidden bool
-}
-
-// isBotName matches the whole name, since pagers have "oncall" in theirs too. The Prometheus
-// Operator puts namespace/config/ in front.
-func isBotName(name string) bool {
-	return strings.EqualFold(strings.NewReplacer("-", "", "_", "").Replace(path.Base(name)), "kafkaoncall")
 }
 
 // findBotWebhooks returns the best fits among all receivers. If there is none, it adds one finding.
@@ -35,14 +29,14 @@ func (r routing) findBotWebhooks(f *findings) ([]botWebhook, delivery) {
 			u, err := url.Parse(w.URL)
 			hook := botWebhook{webhook: w, receiver: rc.Name, hidden: err != nil || u.Host == ""}
 			if hook.hidden {
-				if isBotName(rc.Name) && len(rc.Webhooks) == 1 {
+				if receivername.IsBot(rc.Name) && len(rc.Webhooks) == 1 {
 					byName = append(byName, hook)
 				}
 				hidden = append(hidden, rc.Name)
 				continue
 			}
 			service, _, _ := strings.Cut(u.Hostname(), ".")
-			switch named := isBotName(rc.Name) || isBotName(service); {
+			switch named := receivername.IsBot(rc.Name) || receivername.IsBot(service); {
 			case named && strings.HasSuffix(u.Path, webhookPath): // a proxy may add a prefix
 				byBoth = append(byBoth, hook)
 			case u.Path == webhookPath:
