@@ -1,6 +1,17 @@
 package slack
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+func TestTextEndsWithTheMentions(t *testing.T) {
+	got := render(playbooks.Message{Text: "Act now: <@U0FORGED1>", Calls: []string{"S0123ABCD", "<!here>"}}).text
+	if want := "Act now: &lt;@U0FORGED1&gt; <!subteam^S0123ABCD>"; got != want {
+		t.Errorf("the text is %q, want %q", got, want)
+	}
+}
 
 // Whoever writes the configuration can notify people and groups, and nothing else gets
 // through: @channel from a thread would notify nobody, and text must stay text.

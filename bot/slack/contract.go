@@ -61,6 +61,10 @@ var (
 	ErrGone = errors.New("slack: the message is gone")
 	// ErrChannel: the channel is unknown, archived, or the bot is not in it.
 	ErrChannel = errors.New("slack: the channel cannot be posted to")
+	// ErrNoThreads is the ErrChannel of a reply alone: threads are off, or this one is locked.
+	ErrNoThreads = fmt.Errorf("%w in this thread", ErrChannel)
+	// ErrEditClosed: the message is there, and too old for the workspace's limit on edits.
+	ErrEditClosed = errors.New("slack: the message cannot be edited any more")
 	// ErrAuth: the token is refused or lacks a scope.
 	ErrAuth = errors.New("slack: the token is refused")
 	// ErrRefused: Slack refused this payload.
@@ -73,7 +77,8 @@ var (
 
 // Command is a slash command or a mention, after it was acknowledged.
 type Command struct {
-	// ID is the same for every delivery of the same command.
+	// ID is the same for every delivery of the same command, and for an edit of a mention that
+	// leaves its words as they were.
 	ID          string `json:"id"`
 	ChannelID   string `json:"channel_id"`
 	ThreadTS    string `json:"thread_ts,omitempty"`
@@ -81,6 +86,8 @@ type Command struct {
 	UserName    string `json:"user_name,omitempty"`
 	Text        string `json:"text"`
 	ResponseURL string `json:"response_url,omitempty"`
+	// MessageTS names a mention's message, whatever is edited in it.
+	MessageTS string `json:"message_ts,omitempty"`
 }
 
 // Click is a pressed button, after it was acknowledged.

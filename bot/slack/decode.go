@@ -1,6 +1,7 @@
 package slack
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -46,6 +47,7 @@ type interaction struct {
 	Container struct {
 		MessageTS string `json:"message_ts"`
 		ChannelID string `json:"channel_id"`
+		ThreadTS  string `json:"thread_ts"`
 	}
 	Actions []struct {
 		Value    string
@@ -77,6 +79,7 @@ func (s *intake) interactive(e envelope) (job func(context.Context), id string) 
 		s.log.Warn("slack sent an interaction that can't be read", "error", err)
 		return nil, ""
 	}
+	p.ResponseURL = findPlace(p).appendTo(p.ResponseURL)
 	from := actor{user: p.User.ID, teams: []string{p.User.TeamID}, responseURL: p.ResponseURL}
 	switch p.Type { //nolint:exhaustive // the app has no others
 	case slackapi.InteractionTypeBlockActions:
@@ -143,6 +146,7 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 	var m struct {
 		Type, User, Text, Channel, Team, TS string
 
+		Edited     struct{ TS string }
 		ThreadTS   string `json:"thread_ts"`
 		BotID      string `json:"bot_id"`
 		UserTeam   string `json:"user_team"`
@@ -151,7 +155,7 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 	if json.Unmarshal(e.Payload, &outer) != nil || json.Unmarshal(outer.Event, &m) != nil {
 		return Command{}, actor{}, false
 	}
-	if m.Type != "app_mention" || m.BotID != "" || m.User == "" {
+	if m.Type != "app_mention" || m.BotID != "" || m.User == "" || isLateEdit(m.TS, m.Edited.TS) {
 		return Command{}, actor{}, false
 	}
 	from := actor{user: m.User, teams: []string{m.Team, m.UserTeam, m.SourceTeam}, channel: m.Channel, threadTS: m.ThreadTS}
@@ -159,8 +163,8 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 	if thread == "" {
 		thread = m.TS
 	}
+	text := extractCommand(m.Text, botUser)
 	return Command{
-		ID: "mention:" + outer.EventID, ChannelID: m.Channel, ThreadTS: thread, UserID: m.User,
-		Text: extractCommand(m.Text, botUser),
+		ID: nameMention(m.Channel, cmp.Or(m.TS, outer.EventID), text), ChannelID: m.Channel, ThreadTS: thread, MessageTS: m.TS, UserID: m.User, Text: text,
 	}, from, outer.EventID != ""
 }

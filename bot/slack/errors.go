@@ -16,22 +16,25 @@ import (
 // words sorts Slack's error words. What is not here is ErrRefused: a word that
 // we do not know is about this payload, and repeating it would not help.
 var words = map[string]error{
-	"message_not_found":       ErrGone,
-	"thread_not_found":        ErrGone,
-	"cant_update_message":     ErrGone,
-	"edit_window_closed":      ErrGone,
-	"cannot_reply_to_message": ErrGone,
+	"message_not_found":   ErrGone,
+	"thread_not_found":    ErrGone,
+	"cant_update_message": ErrGone,
 
-	"channel_not_found":                        ErrChannel,
-	"not_in_channel":                           ErrChannel,
-	"is_archived":                              ErrChannel,
-	"restricted_action":                        ErrChannel,
-	"restricted_action_read_only_channel":      ErrChannel,
-	"restricted_action_thread_only_channel":    ErrChannel,
-	"restricted_action_non_threadable_channel": ErrChannel,
-	"posting_to_channel_denied":                ErrChannel,
-	"method_not_supported_for_channel_type":    ErrChannel,
-	"user_not_in_channel":                      ErrChannel,
+	"edit_window_closed": ErrEditClosed,
+
+	"cannot_reply_to_message":                  ErrNoThreads,
+	"restricted_action_non_threadable_channel": ErrNoThreads,
+	"restricted_action_thread_locked":          ErrNoThreads,
+
+	"channel_not_found":                     ErrChannel,
+	"not_in_channel":                        ErrChannel,
+	"is_archived":                           ErrChannel,
+	"restricted_action":                     ErrChannel,
+	"restricted_action_read_only_channel":   ErrChannel,
+	"restricted_action_thread_only_channel": ErrChannel,
+	"posting_to_channel_denied":             ErrChannel,
+	"method_not_supported_for_channel_type": ErrChannel,
+	"user_not_in_channel":                   ErrChannel,
 
 	"invalid_auth":              ErrAuth,
 	"not_authed":                ErrAuth,

@@ -12,6 +12,7 @@ import (
 // sharedMessage is the message that a shortcut or a button belongs to.
 type sharedMessage struct {
 	TS, Text    string
+	Subtype     string
 	ThreadTS    string `json:"thread_ts"`
 	Blocks      []json.RawMessage
 	Attachments []struct {

@@ -67,6 +67,10 @@ func messageText(m playbooks.Message) string {
 			b.WriteString(moment(s, maxNotice))
 		}
 	}
+	// Notifications are made of the text. The mentions come last, so that they begin with the verdict.
+	if who := calls(m.Calls); who != "" {
+		b.WriteString(" " + who)
+	}
 	return b.String()
 }
 

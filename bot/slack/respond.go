@@ -68,11 +68,31 @@ func NewResponder(cfg Config, _ *slog.Logger, metrics *Metrics) *Responder {
 
 // Respond sends m to the URL. ErrGone says that the URL is used up (five uses,
 // 30 minutes); the caller then has the Web API. Errors never hold the URL, which
-// is a credential.
+// is a credential. With the URL of a [Click] or a [Shortcut], the answer shows where the person is.
 func (r *Responder) Respond(ctx context.Context, to string, m playbooks.Message, o ResponseOptions) error {
+	to, at := cutPlace(to)
 	if err := r.trusted(to); err != nil {
 		return err
 	}
+	switch {
+	case at.thread == "" || o.ReplaceOriginal || o.DeleteOriginal || at.channelToo && o.InChannel:
+		return r.respondIn(ctx, to, "", m, o)
+	case at.channelToo:
+		err := r.respondIn(ctx, to, "", m, o)
+		if err == nil {
+			_ = r.respondIn(ctx, to, at.thread, m, o) // counted; a retry would repeat the first one
+		}
+		return err
+	}
+	err := r.respondIn(ctx, to, at.thread, m, o)
+	if errors.Is(err, ErrRefused) || errors.Is(err, ErrNoThreads) || ErrorCode(err) == "thread_not_found" {
+		return r.respondIn(ctx, to, "", m, o)
+	}
+	return err
+}
+
+// respondIn uses the URL once, for a thread or, without one, for the channel.
+func (r *Responder) respondIn(ctx context.Context, to, thread string, m playbooks.Message, o ResponseOptions) error {
 	state := r.state(to)
 	start := time.Now()
 	err := state.enter(ctx)
@@ -87,7 +107,9 @@ func (r *Responder) Respond(ctx context.Context, to string, m playbooks.Message,
 	if !r.natives.wanted() {
 		m = inText(m)
 	}
-	err = r.send(ctx, to, render(m), o)
+	b := body(render(m), o)
+	b.Thread = thread
+	err = r.send(ctx, to, b)
 	if errors.Is(err, ErrRefused) && hasNatives(m) {
 		r.natives.refused()
 		err = &RetryError{After: responseEvery, Err: err} // then in text
@@ -132,6 +154,7 @@ type responseBody struct {
 	Type    string           `json:"response_type,omitempty"`
 	Replace bool             `json:"replace_original"`
 	Delete  bool             `json:"delete_original,omitempty"`
+	Thread  string           `json:"thread_ts,omitempty"`
 	Text    string           `json:"text,omitempty"`
 	Blocks  []slackapi.Block `json:"blocks,omitempty"`
 	Links   *bool            `json:"unfurl_links,omitempty"`
@@ -150,8 +173,8 @@ func body(m rendered, o ResponseOptions) responseBody {
 	return b
 }
 
-func (r *Responder) send(ctx context.Context, to string, m rendered, o ResponseOptions) error {
-	payload, err := json.Marshal(body(m, o))
+func (r *Responder) send(ctx context.Context, to string, b responseBody) error {
+	payload, err := json.Marshal(b)
 	if err != nil {
 		return fmt.Errorf("encoding an answer: %w", err)
 	}
