@@ -165,11 +165,14 @@ func (s *Server) sendAnswer(ctx context.Context, id string, seq int64, out outgo
 	if out.URL != "" || out.ThreadTS == "" {
 		return s.deps.Responder.Respond(ctx, out.URL, out.Message, out.Options)
 	}
-	_, err := s.deps.Poster.Send(ctx, slack.Post{
-		Channel: out.Channel, ThreadTS: out.ThreadTS, Message: out.Message, IncidentID: id, Seq: seq, Outside: out.Instead != "",
-	})
+	p := slack.Post{Channel: out.Channel, ThreadTS: out.ThreadTS, Message: out.Message, IncidentID: id, Seq: seq, Outside: out.Instead != ""}
+	_, err := s.deps.Poster.Send(ctx, p)
 	if out.Instead != "" && errors.Is(err, slack.ErrChannel) {
 		return s.deps.Responder.Respond(ctx, out.Instead, out.Message, out.Options)
+	}
+	if errors.Is(err, slack.ErrNoThreads) {
+		p.ThreadTS = ""
+		_, err = s.deps.Poster.Send(ctx, p)
 	}
 	return err
 }

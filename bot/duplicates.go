@@ -33,6 +33,8 @@ type duplicateSearch struct {
 	Seq     int64     `json:"seq"`
 	Kind    string    `json:"kind"`
 	Since   time.Time `json:"since"`
+	// InChannel says that a reply is not in its thread.
+	InChannel bool `json:"in_channel,omitempty"`
 }
 
 // expectDuplicate notes, before a message is sent again, that there may be two of it.
@@ -52,7 +54,7 @@ func (s *Server) expectDuplicate(ctx context.Context, o store.Out) error {
 
 // newDuplicateSearch says what copies of a message look like.
 func newDuplicateSearch(o store.Out, th store.Thread) duplicateSearch {
-	return duplicateSearch{Channel: cmp.Or(th.Channel, th.Lane), Seq: o.Seq, Kind: o.Kind, Since: o.Intent.Add(-searchBack)}
+	return duplicateSearch{Channel: cmp.Or(th.Channel, th.Lane), Seq: o.Seq, Kind: o.Kind, Since: o.Intent.Add(-searchBack), InChannel: o.Kind == store.KindReply && !isThreaded(o)}
 }
 
 // scheduleDuplicateSearch has copies looked for after a while.
@@ -83,7 +85,7 @@ func (s *Server) removeDuplicates(ctx context.Context, o store.Out) error {
 		})
 	}
 	p := slack.Post{Channel: w.Channel, IncidentID: o.Thread, Seq: w.Seq}
-	if w.Kind != store.KindRoot {
+	if w.Kind != store.KindRoot && !w.InChannel {
 		p.ThreadTS = th.RootTS
 	}
 	call, cancel := context.WithTimeout(ctx, sendTimeout)

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -70,6 +71,8 @@ type readiness struct {
 	at time.Time
 	// bad makes the server unready; warnings don't.
 	bad, warnings []string
+	// unreached says whom a mention would not notify. watchSlack writes it, without mu.
+	unreached atomic.Pointer[[]string]
 }
 
 // ready: alerts can be stored and messages can go out.
@@ -88,6 +91,9 @@ func (s *Server) ready(w http.ResponseWriter, r *http.Request) {
 	// or later.
 	for _, what := range warnings {
 		_, _ = fmt.Fprintln(w, "but: "+what)
+	}
+	for _, what := range s.listUnreached() {
+		_, _ = fmt.Fprintln(w, "mentions: "+what)
 	}
 }
 

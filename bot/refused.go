@@ -36,6 +36,12 @@ func (s *Server) refused(ctx context.Context, o store.Out, th store.Thread, err 
 	case errors.Is(err, slack.ErrGone):
 		s.count(o, "gone")
 		return s.gone(ctx, o, th)
+	case errors.Is(err, slack.ErrEditClosed):
+		s.count(o, "edit_closed")
+		return s.replyInsteadOfEditing(ctx, o, th)
+	case errors.Is(err, slack.ErrNoThreads) && isThreaded(o):
+		s.count(o, "no_threads")
+		return s.unthread(ctx, o, th)
 	case errors.Is(err, slack.ErrChannel):
 		s.count(o, "channel")
 		return s.reroute(ctx, o, th, err)

@@ -29,6 +29,8 @@ const (
 type outgoing struct {
 	Message   playbooks.Message `json:"message"`
 	Broadcast bool              `json:"broadcast,omitempty"`
+	// Unthreaded is a reply that goes into the channel, since its thread takes none.
+	Unthreaded bool `json:"unthreaded,omitempty"`
 	// URL and Options are for answers. The URL is a credential for 30 minutes.
 	URL     string                `json:"url,omitempty"`
 	Options slack.ResponseOptions `json:"options,omitzero"`
@@ -201,6 +203,7 @@ func (s *Server) sendMessage(ctx context.Context, o store.Out) error {
 		s.authBad.Store(false)
 		s.count(o, "ok")
 		s.shown.put(p)
+		s.rememberGist(ctx, o, posted, p.Message)
 		s.metrics.postDelay.WithLabelValues(o.Kind).Observe(max(0, s.deps.Now().Sub(o.Wanted).Seconds()))
 		return s.sent(ctx, o, th, posted)
 	}
@@ -229,7 +232,9 @@ func (s *Server) compose(ctx context.Context, o store.Out) (p slack.Post, th sto
 	}
 	switch o.Kind {
 	case store.KindReply, store.KindDetails:
-		p.ThreadTS = th.RootTS
+		if !body.Unthreaded {
+			p.ThreadTS = th.RootTS
+		}
 	case store.KindEdit:
 		p.UpdateTS = th.RootTS
 	case store.KindEditDetails:
@@ -251,8 +256,7 @@ func (s *Server) late(o store.Out) time.Duration {
 
 // sent books a message that arrived.
 func (s *Server) sent(ctx context.Context, o store.Out, th store.Thread, posted slack.Posted) error {
-	reply := o.Kind == store.KindReply || o.Kind == store.KindDetails
-	if reply && !posted.Threaded {
+	if !posted.Threaded && isThreaded(o) {
 		return s.stray(ctx, o, th, posted)
 	}
 	return s.store.Update(ctx, "booking a message", func(tx *store.Tx) error {
@@ -318,9 +322,13 @@ func (s *Server) count(o store.Out, result string) {
 type shown struct {
 	mu   sync.Mutex
 	last map[string][sha256.Size]byte
+	// gists are those of cards, by nameCard.
+	gists map[string]gist
 }
 
-func newShown() *shown { return &shown{last: map[string][sha256.Size]byte{}} }
+func newShown() *shown {
+	return &shown{last: map[string][sha256.Size]byte{}, gists: map[string]gist{}}
+}
 
 // same reports whether an edit would change nothing.
 func (m *shown) same(p slack.Post) bool {
@@ -348,6 +356,7 @@ func (m *shown) forget() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	clear(m.last)
+	clear(m.gists)
 }
 
 func hashed(m playbooks.Message) [sha256.Size]byte {

@@ -27,7 +27,8 @@ type sendFailures struct {
 func (s *Server) noteAttempt(channel string, err error) {
 	s.failures.mu.Lock()
 	defer s.failures.mu.Unlock()
-	if err == nil {
+	// A limit on edits or replies keeps nothing waiting.
+	if err == nil || errors.Is(err, slack.ErrEditClosed) || errors.Is(err, slack.ErrNoThreads) {
 		delete(s.failures.why, channel)
 		return
 	}

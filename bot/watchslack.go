@@ -18,14 +18,16 @@ type Identified interface {
 // slackEvery is how often Slack is asked about the token and the channels.
 const slackEvery = 5 * time.Minute
 
-// watchSlack finds out before an alert does that the token is refused or a channel closed,
-// and where links to messages lead.
+// watchSlack finds out before an alert does that the token is refused, a channel closed or
+// on-call not in it, and where links to messages lead.
 func (s *Server) watchSlack(ctx context.Context) {
 	who, can := s.deps.Poster.(Identified)
 	known := map[string]error{}
+	unchecked := ""
 	for can && !s.stopping(ctx) {
 		if s.checkToken(ctx, who) {
 			s.checkChannels(ctx, who, known)
+			unchecked = s.checkAudiences(ctx, unchecked)
 		}
 		s.sleep(ctx, slackEvery, nil)
 	}

@@ -35,6 +35,7 @@ func (s Setup) running(ctx context.Context) *running {
 	}
 	r := &running{}
 	r.ready, _ = s.ask(ctx, "/-/ready")
+	r.ready, _, _ = strings.Cut(r.ready, "\nmentions: ") // checkAudiences asks Slack itself
 	page, _ = s.ask(ctx, "/metrics")
 	r.metrics = parseScrape(page)
 	return r

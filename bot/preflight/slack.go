@@ -37,6 +37,7 @@ func (s Setup) checkSlack(ctx context.Context) []Result {
 	for _, channel := range s.Bot.Channels() {
 		f.channel(ctx, sender, channel)
 	}
+	f.checkAudiences(ctx, sender, s.Bot.Audiences())
 	s.checkClicks(ctx, f)
 	return f.all
 }
@@ -94,17 +95,7 @@ func (f *findings) channel(ctx context.Context, sender *slack.Sender, channel st
 		f.add(Fault, e.Problem, e.Fix+".")
 		return
 	}
-	const trial = "Trying whether I can post here. I delete this at once."
-	post := slack.Post{Channel: channel, IncidentID: "check", Message: playbooks.Message{Text: trial, Title: playbooks.T(trial)}}
-	posted, err := sender.Send(ctx, post)
-	for range 3 { // the running bot may have posted in this very second
-		var retry *slack.RetryError
-		if !errors.As(err, &retry) || retry.Ambiguous || retry.After > 2*time.Second {
-			break
-		}
-		time.Sleep(retry.After)
-		posted, err = sender.Send(ctx, post)
-	}
+	posted, err := postTrial(ctx, sender, channel, "")
 	switch {
 	case errors.Is(err, slack.ErrChannel):
 		f.add(Fault, "I can't post in "+channel, "Check the channel's id, type /invite @kafka-oncall there, and look who may post.")
@@ -115,11 +106,62 @@ func (f *findings) channel(ctx context.Context, sender *slack.Sender, channel st
 		f.add(Fault, fmt.Sprintf("I can't post in %s: %s", channel, err), "Run this again; if it stays so, look at the app's settings in "+settings+".")
 		return
 	}
-	if err := sender.Delete(ctx, posted.Channel, posted.TS); err != nil {
-		f.add(Warning, "I posted a test message in "+channel+" and couldn't delete it", "Delete it by hand.")
-		return
+	reply, replyErr := postTrial(ctx, sender, channel, posted.TS)
+	if replyErr == nil { // first, or the root would leave a stub behind
+		err = sender.Delete(ctx, reply.Channel, reply.TS)
 	}
-	f.fine("posted in " + channel + " and deleted it")
+	if err = errors.Join(err, sender.Delete(ctx, posted.Channel, posted.TS)); err != nil {
+		f.add(Warning, "I posted a test message in "+channel+" and couldn't delete it", "Delete it by hand.")
+	}
+	switch {
+	case errors.Is(replyErr, slack.ErrNoThreads):
+		f.add(Warning, "Threads are off in "+channel+": mentions go into the channel, and evidence and other replies are left out",
+			"Allow replies under the channel's Settings, Posting permissions, or configure another channel.")
+	case f.limited(replyErr, "try to reply in "+channel):
+	case replyErr != nil:
+		f.add(Fault, fmt.Sprintf("I can't reply in %s, and mentions are replies: %s", channel, replyErr), "Look who may reply under the channel's Settings, Posting permissions, and run this again.")
+	case err == nil:
+		f.fine("posted in " + channel + ", replied, and deleted both")
+	}
+}
+
+// postTrial posts a test message, into a thread if one is named.
+func postTrial(ctx context.Context, sender *slack.Sender, channel, thread string) (slack.Posted, error) {
+	const trial = "Trying whether I can post here. I delete this at once."
+	post := slack.Post{Channel: channel, ThreadTS: thread, IncidentID: "check", Message: playbooks.Message{Text: trial, Title: playbooks.T(trial)}}
+	posted, err := sender.Send(ctx, post)
+	for range 3 { // the running bot may have posted in this very second
+		var retry *slack.RetryError
+		if !errors.As(err, &retry) || retry.Ambiguous || retry.After > 2*time.Second {
+			break
+		}
+		time.Sleep(retry.After)
+		posted, err = sender.Send(ctx, post)
+	}
+	return posted, err
+}
+
+// checkAudiences proves that a mention would notify those whom it names.
+func (f *findings) checkAudiences(ctx context.Context, sender *slack.Sender, audiences []slack.Audience) {
+	if len(audiences) == 0 {
+		return // checkThreads says so
+	}
+	unreached, err := sender.FindUnreached(ctx, audiences)
+	for _, u := range unreached {
+		state := Warning
+		if u.Nobody {
+			state = Fault
+		}
+		f.add(state, u.Problem, u.Fix+".")
+	}
+	switch {
+	case f.limited(err, "see whether mentions reach anybody"):
+	case errors.Is(err, slack.ErrChannel): // the channel's own check says so
+	case err != nil:
+		f.add(Warning, "I couldn't see whether mentions reach anybody: "+err.Error(), "Run this again, or look yourself that on-call is in the channel.")
+	case len(unreached) == 0:
+		f.fine("all whom I mention are in their channels")
+	}
 }
 
 const socketOpens = "the socket for commands and buttons opens"

@@ -107,7 +107,10 @@ kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_count_total 0
 kafka_group_lag{group="orders"} 5`
 
 func newWorld(t *testing.T) *world {
-	return &world{t: t, dir: t.TempDir(), rules: worldRules, routing: worldRouting, pages: map[string]string{}}
+	return &world{t: t, dir: t.TempDir(), rules: worldRules, routing: worldRouting, pages: map[string]string{}, slack: slackdouble.Options{
+		Users:  []slackdouble.User{{ID: slackdouble.DefaultUser, Name: "anna"}, {ID: "U0BEN00001", Name: "ben"}},
+		Groups: []slackdouble.Group{{ID: "S0ONCALL1", Handle: "oncall", Users: []string{slackdouble.DefaultUser, "U0BEN00001"}}},
+	}}
 }
 
 func (w *world) edit(pairs ...string) { w.edits = append(w.edits, pairs...) }
@@ -308,6 +311,8 @@ func TestCheckFindsNoFault(t *testing.T) {
 			w.edit("call: {who: [S0ONCALL1]}\n", "")
 			w.route("match: {cluster: prod}, call: [S0ONCALL1]")
 		}, "routes alerts to receiver"},
+		{"mentions reach everybody", func(*world) {}, "replied, and deleted both"},
+		{"on-call has joined since the bot last asked", func(w *world) { w.bot("ready\nmentions: The person @ben is not in channel C0ALERTS1\n", "") }, "all whom I mention are in their channels"},
 		{"a replica stands by", func(w *world) { w.bot("ready, standing by: another replica works\n", "") }, "standing by: another replica works"},
 		{"the bot runs elsewhere", func(w *world) {
 			w.after = func(s *slackdouble.Server) {
@@ -505,6 +510,11 @@ func TestCheckFindsTheFault(t *testing.T) {
 		}, "lacks 1 scope: files:write", "install the app again"},
 		{"Slack: not in the channel", func(w *world) { w.channel(slackdouble.Channel{Private: true, BotAbsent: true}) }, "Slack doesn't show me channel C0ALERTS1", "/invite @kafka-oncall"},
 		{"Slack: archived", func(w *world) { w.channel(slackdouble.Channel{Archived: true}) }, "is archived", "Unarchive it"},
+		{"Slack: threads are off", func(w *world) { w.channel(slackdouble.Channel{NoThreads: true}) }, "Threads are off in C0ALERTS1: mentions go into the channel", "Posting permissions"},
+		{"Slack: a made-up user group", func(w *world) { w.edit("S0ONCALL1", "S0123ABCD") }, "Mentioning S0123ABCD of call.who notifies nobody", "Copy the group ID"},
+		{"Slack: a route's person is made up", func(w *world) { w.route("match: {cluster: prod}, call: [U0123ABCD]") }, "U0123ABCD of routes[0].call notifies nobody", "Copy the member ID"},
+		{"Slack: one of on-call is outside", func(w *world) { w.channel(slackdouble.Channel{Absent: []string{"U0BEN00001"}}) }, "U0BEN00001 is not in channel C0ALERTS1", "Add them to the channel"},
+		{"Slack: members can't be read", func(w *world) { w.after = refuses("conversations.members", "fetch_members_failed") }, "I couldn't see whether mentions reach anybody", "Run this again"},
 		{"Slack: a name for an id", func(w *world) { w.edit("channel: C0ALERTS1", `channel: "#kafka-alerts"`) }, "is not a channel id", "the id is at the bottom"},
 		{"Slack: Socket Mode is off", func(w *world) { w.after = refuses("apps.connections.open", "socket_mode_not_enabled") }, "Socket Mode is off", "Turn it on"},
 		{"Slack: unknown app token", func(w *world) { w.write("app.token", "xapp-other") }, "Slack refuses the app token", "connections:write"},
@@ -560,6 +570,23 @@ func TestCheckFindsTheFault(t *testing.T) {
 				t.Log("\n" + out)
 			}
 		})
+	}
+}
+
+// A mention that reaches nobody fails the check; one that reaches somebody doesn't.
+func TestCheckFailsOnlyIfNobodyIsReached(t *testing.T) {
+	t.Parallel()
+	for want, absent := range [][]string{{"U0BEN00001"}, {"U0BEN00001", slackdouble.DefaultUser}} {
+		w := newWorld(t)
+		w.channel(slackdouble.Channel{Absent: absent})
+		var double *slackdouble.Server
+		w.after = func(s *slackdouble.Server) { double = s }
+		if out, code := w.check(); code != want {
+			t.Errorf("without %v the exit code is %d, want %d:\n%s", absent, code, want, out)
+		}
+		if left := double.Messages(slackdouble.DefaultChannel); len(left) > 0 {
+			t.Errorf("check left %q in the channel", left[0].Text)
+		}
 	}
 }
 
