@@ -51,6 +51,14 @@ clusters:
 	check(t, os.WriteFile(file, []byte(text), 0o600))
 	cfg, err := config.Load(file, func(string) string { return "" })
 	check(t, err)
+	ch := &channel{}
+	serveInMemory(t, cfg, kafka, func(d *bot.Deps) { d.Poster = ch })
+	return ch
+}
+
+// serveInMemory runs the cluster and a server that reads it, until the test ends.
+func serveInMemory(t *testing.T, cfg config.Config, kafka *scriptedkafka.Cluster, with ...func(*bot.Deps)) *Service {
+	t.Helper()
 	registry, log := prometheus.NewRegistry(), slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	clusters, err := OpenClusters(cfg, registry, log, time.Now)
 	check(t, err)
@@ -64,8 +72,7 @@ clusters:
 
 	words, err := config.LoadPlaybooks("")
 	check(t, err)
-	ch := &channel{}
-	s, err := New(cfg, clusters, words, registry, log, func(d *bot.Deps) { d.Poster = ch })
+	s, err := New(cfg, clusters, words, registry, log, with...)
 	check(t, err)
 	var running sync.WaitGroup
 	running.Go(func() { kafka.Run(t.Context()) })
@@ -75,7 +82,7 @@ clusters:
 		}
 	})
 	t.Cleanup(running.Wait)
-	return ch
+	return s
 }
 
 func check(t *testing.T, err error) {

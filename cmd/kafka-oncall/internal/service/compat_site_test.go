@@ -1,0 +1,151 @@
+package service
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
+)
+
+const (
+	releasesDir  = "../../testdata/releases"
+	onCall       = "U0ONCALL01"
+	webhookToken = "0123456789abcdef0123456789abcdef"
+)
+
+// outageKind is how a recorded outage got its thread. It begins the names of its fixtures.
+type outageKind string
+
+const (
+	// acknowledgedOutage came by an alert, and somebody has pressed Acknowledge.
+	acknowledgedOutage outageKind = "acknowledged"
+	// watcherOutage has no alert, and nobody has answered its mention.
+	watcherOutage outageKind = "watcher"
+)
+
+// recordedOutage is what Slack held when a release's database was copied.
+type recordedOutage struct {
+	// Began is when the group lost its members, Stopped when the release had exited.
+	Began, Stopped time.Time
+	Messages       []*slackdouble.Message
+}
+
+// outageSite is a Kafka whose only group has lost all members, and a Slack, for any version of the bot.
+type outageSite struct {
+	t     *testing.T
+	kind  outageKind
+	began time.Time
+	kafka *scriptedkafka.Cluster
+	group *scriptedkafka.Group
+	slack *slackdouble.Server
+}
+
+// beginOutage stops the group now. Recorded databases hold its offsets, so the script never changes.
+func beginOutage(t *testing.T, kind outageKind, kafkaPort int, startSlack func(slackdouble.Options) (*slackdouble.Server, error)) *outageSite {
+	s := &outageSite{t: t, kind: kind, began: time.Now().UTC(), kafka: scriptedkafka.New("127.0.0.1", kafkaPort, 4)}
+	s.kafka.CreateTopic("orders", 2, 50)
+	s.group = s.kafka.AddGroup("billing", "orders", 2, 100, s.began.Add(-2*time.Hour))
+	s.group.Hang(2)
+	s.group.Leave(2)
+
+	limits := slackdouble.DefaultLimits()
+	limits.PostEvery = 0
+	var err error
+	// With a clock that stands still, messages that are posted again get their old timestamps.
+	s.slack, err = startSlack(slackdouble.Options{Limits: &limits, Stamp: func() time.Time { return s.began }})
+	check(t, err)
+	t.Cleanup(s.slack.Close)
+	return s
+}
+
+// writeConfig returns the path of a configuration that every release since dae5f34f accepts.
+func (s *outageSite) writeConfig(store database, listen string, kafkaPort int) string {
+	dir := s.t.TempDir()
+	text := fmt.Sprintf(`listen: %q
+store: %q
+channel: %s
+call: {who: [%s]}
+webhook: {bearer_token_files: [token]}
+slack: {api_url: %q, connections: 1}
+clusters: [{name: prod, kafka: {bootstrap_servers: ["127.0.0.1:%d"]}, watch: {open_threads: %t}}]
+`, listen, store.address, slackdouble.DefaultChannel, onCall, s.slack.APIURL(), kafkaPort, s.kind == watcherOutage)
+	if store.password != "" {
+		text += "store_password_file: password\n"
+	}
+	for name, content := range map[string]string{"config.yaml": text, "token": webhookToken, "password": store.password} {
+		check(s.t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600))
+	}
+	return filepath.Join(dir, "config.yaml")
+}
+
+// database is a SQLite file, or PostgreSQL with its password.
+type database struct {
+	address, password string
+	// keepTime makes a database with a clock of its own follow the caller's, until the test ends.
+	keepTime func(*testing.T)
+}
+
+// newAlertRequest is Alertmanager's webhook for the group's lag; ended is zero while it fires.
+func (s *outageSite) newAlertRequest(addr string, ended time.Time) *http.Request {
+	status := "firing"
+	if !ended.IsZero() {
+		status = "resolved"
+	}
+	body := fmt.Sprintf(`{"version": "4", "groupKey": "lag", "status": %[1]q, "receiver": "kafka-oncall", "alerts": [{
+		"status": %[1]q, "startsAt": %q, "endsAt": %q, "fingerprint": "0123456789abcdef",
+		"labels": {"alertname": "KafkaConsumerGroupLag", "severity": "critical", "cluster": "prod", "consumergroup": "billing"}}]}`,
+		status, s.began.Format(time.RFC3339Nano), ended.Format(time.RFC3339Nano))
+	return s.newPost("http://"+addr+"/webhook/alertmanager", webhookToken, body)
+}
+
+func (s *outageSite) newPost(url, token, body string) *http.Request {
+	req, err := http.NewRequestWithContext(s.t.Context(), http.MethodPost, url, strings.NewReader(body))
+	check(s.t, err)
+	req.Header.Set("Authorization", "Bearer "+token)
+	req.Header.Set("Content-Type", "application/json; charset=utf-8")
+	return req
+}
+
+// listMessages returns the channel's first root and its replies.
+func (s *outageSite) listMessages() []*slackdouble.Message {
+	all := s.slack.Messages(slackdouble.DefaultChannel)
+	if len(all) == 0 {
+		return nil
+	}
+	return s.slack.Thread(all[0].Channel, all[0].TS)
+}
+
+func (s *outageSite) cardOffers(action string) bool {
+	all := s.listMessages()
+	return len(all) > 0 && slices.ContainsFunc(all[0].Buttons(), func(b slackdouble.Button) bool { return b.ActionID == action })
+}
+
+func (s *outageSite) press(action string) {
+	s.t.Helper()
+	_, err := s.slack.Click(slackdouble.DefaultUser, slackdouble.DefaultChannel, s.listMessages()[0].TS, action)
+	check(s.t, err)
+}
+
+// countMentions counts the thread's messages that name whoever is on call.
+func (s *outageSite) countMentions() (n int) {
+	for _, m := range s.listMessages() {
+		if s.names(m, onCall) {
+			n++
+		}
+	}
+	return n
+}
+
+func (s *outageSite) names(m *slackdouble.Message, user string) bool {
+	blocks, err := json.Marshal(m.Blocks)
+	check(s.t, err)
+	return strings.Contains(m.Text+string(blocks), user)
+}

@@ -1,0 +1,205 @@
+package service
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+)
+
+func TestCompatSQLiteOutages(t *testing.T) {
+	continueOutages(t, "sqlite", ".db.gz", func(t *testing.T, data []byte) database {
+		file := filepath.Join(t.TempDir(), "bot.db")
+		check(t, os.WriteFile(file, data, 0o600))
+		return database{address: file}
+	})
+}
+
+// continueOutages upgrades each release in the middle of its recorded outages, in fake time.
+func continueOutages(t *testing.T, engine, extension string, restore func(*testing.T, []byte) database) {
+	for kind, goOn := range map[outageKind]func(*upgrade){
+		acknowledgedOutage: (*upgrade).continueAcknowledged, watcherOutage: (*upgrade).continueWatched,
+	} {
+		files, err := filepath.Glob(filepath.Join(releasesDir, "*", string(kind)+"."+engine+extension))
+		if err != nil || len(files) == 0 {
+			t.Fatalf("no release has the outage %s on %s: %v", kind, engine, err)
+		}
+		for _, file := range files {
+			t.Run(filepath.Base(filepath.Dir(file))+"/"+string(kind), func(t *testing.T) {
+				var recorded recordedOutage
+				check(t, json.Unmarshal(readFixture(t, strings.TrimSuffix(file, extension)+".thread.json"), &recorded))
+				store := restore(t, readFixture(t, file))
+				synctest.Test(t, func(t *testing.T) { goOn(startUpgrade(t, kind, recorded, store)) })
+			})
+		}
+	}
+}
+
+func readFixture(t *testing.T, file string) []byte {
+	t.Helper()
+	data, err := os.ReadFile(file)
+	check(t, err)
+	data, err = evidencefile.Unpack(data)
+	check(t, err)
+	return data
+}
+
+// upgrade is today's server on a release's database.
+type upgrade struct {
+	*outageSite
+	service *Service
+	// mentions is how many the release had sent.
+	mentions int
+}
+
+// startUpgrade plays the outage again at its recorded time, and starts a minute after the release stopped.
+func startUpgrade(t *testing.T, kind outageKind, recorded recordedOutage, store database) *upgrade {
+	const kafkaPort = 9092
+	time.Sleep(time.Until(recorded.Began))
+	u := &upgrade{outageSite: beginOutage(t, kind, kafkaPort, slackdouble.StartInMemory)}
+	u.restoreMessages(recorded.Messages)
+	u.mentions = u.countMentions()
+	time.Sleep(time.Until(recorded.Stopped.Add(time.Minute)))
+	if store.keepTime != nil {
+		store.keepTime(t)
+	}
+
+	cfg, err := config.Load(u.writeConfig(store, "", kafkaPort), func(string) string { return "" })
+	check(t, err)
+	cfg.Slack.BotToken, cfg.Slack.AppToken, cfg.Slack.Dial = slackdouble.DefaultBotToken, slackdouble.DefaultAppToken, u.slack.Dial()
+	cfg.Server.WebhookTokens, err = config.ReadTokens(cfg.Webhook.BearerTokenFiles)
+	check(t, err)
+	cfg.Server.StorePassword, err = cfg.StorePassword()
+	check(t, err)
+	u.service = serveInMemory(t, cfg, u.kafka)
+	return u
+}
+
+func (u *upgrade) restoreMessages(messages []*slackdouble.Message) {
+	transport := &http.Transport{DialContext: u.slack.Dial(), DisableKeepAlives: true}
+	for i, m := range messages {
+		blocks, err := json.Marshal(m.Blocks)
+		check(u.t, err)
+		metadata, err := json.Marshal(m.Metadata)
+		check(u.t, err)
+		text, err := json.Marshal(m.Text)
+		check(u.t, err)
+		body := fmt.Sprintf(`{"channel": %q, "thread_ts": %q, "text": %s, "blocks": %s, "metadata": %s}`, m.Channel, m.ThreadTS, text, blocks, metadata)
+		for {
+			resp, err := transport.RoundTrip(u.newPost(u.slack.APIURL()+"chat.postMessage", slackdouble.DefaultBotToken, body))
+			check(u.t, err)
+			check(u.t, resp.Body.Close())
+			all := u.listMessages()
+			if len(all) != i+1 || all[i].TS > m.TS {
+				u.t.Fatalf("message %s could not be restored", m.TS)
+			}
+			if all[i].TS == m.TS {
+				break
+			}
+			check(u.t, u.slack.DeleteMessage(m.Channel, all[i].TS)) // a click had taken this timestamp
+		}
+	}
+}
+
+// twoRepeats outlasts two repeats of a mention, and the watcher's first rounds.
+const twoRepeats = 35 * time.Minute
+
+// continueAcknowledged shows that the acknowledgement is what keeps the bot from mentioning.
+func (u *upgrade) continueAcknowledged() {
+	time.Sleep(5 * time.Minute)
+	u.sendAlert(time.Time{})
+	time.Sleep(twoRepeats)
+	u.expectOpen()
+	u.expect(u.countMentions() == u.mentions, "no mention of acknowledged trouble")
+	u.expect(u.cardOffers("release") && u.names(u.listMessages()[0], slackdouble.DefaultUser), "the card to say who is on it")
+
+	u.press("release")
+	time.Sleep(twoRepeats / 2)
+	u.expect(u.countMentions() > u.mentions, "a mention after Release")
+	u.acknowledge()
+
+	before := len(u.listMessages())
+	u.group.Join(2)
+	time.Sleep(2 * time.Minute)
+	u.sendAlert(time.Now())
+	u.expectEnd(before)
+}
+
+// continueWatched shows that the watcher, which finds the group anew, knows its thread.
+func (u *upgrade) continueWatched() {
+	time.Sleep(twoRepeats / 2)
+	u.expectOpen()
+	u.expect(u.countMentions() == u.mentions+1, "one repeat of the mention that nobody answered")
+	u.acknowledge()
+	time.Sleep(twoRepeats)
+	u.expectOpen()
+	u.expect(u.countMentions() == u.mentions+1, "no mention of acknowledged trouble")
+
+	before := len(u.listMessages())
+	u.group.Join(2)
+	u.expectEnd(before)
+}
+
+func (u *upgrade) acknowledge() {
+	u.t.Helper()
+	u.press("acknowledge")
+	time.Sleep(time.Minute)
+	u.expect(u.cardOffers("release") && u.names(u.listMessages()[0], slackdouble.DefaultUser), "Acknowledge to work on the old card")
+}
+
+func (u *upgrade) sendAlert(ended time.Time) {
+	u.t.Helper()
+	answer := httptest.NewRecorder()
+	u.service.Server.Handler().ServeHTTP(answer, u.newAlertRequest("bot.test", ended))
+	u.expect(answer.Code == http.StatusOK, "the webhook to be accepted")
+}
+
+func (u *upgrade) expectOpen() {
+	u.t.Helper()
+	u.expect(u.cardShows("🔴"), "a red card while the group is stopped")
+	u.expectOneThread()
+}
+
+// expectEnd is given the thread's length before the group recovered.
+func (u *upgrade) expectEnd(before int) {
+	u.t.Helper()
+	time.Sleep(10 * time.Minute)
+	u.expect(u.cardShows("🟢") && !u.cardOffers("release"), "a green card that nobody is on")
+	u.expect(len(u.listMessages()) > before, "a reply in the old thread")
+	u.expectOneThread()
+}
+
+func (u *upgrade) cardShows(symbol string) bool {
+	header, _, _ := strings.Cut(u.listMessages()[0].Terminal(), "\n")
+	return strings.Contains(header, symbol)
+}
+
+func (u *upgrade) expectOneThread() {
+	u.t.Helper()
+	root := u.listMessages()[0]
+	for _, m := range u.slack.Messages(root.Channel) {
+		u.expect(m.TS == root.TS || m.ThreadTS == root.TS, "no second thread, as is: "+m.Text)
+	}
+}
+
+// expect ends the test with the thread as it stands.
+func (u *upgrade) expect(holds bool, what string) {
+	u.t.Helper()
+	if holds {
+		return
+	}
+	for _, m := range u.listMessages() {
+		u.t.Logf("%s\n%s", m.TS, m.Terminal())
+	}
+	u.t.Fatalf("%v into the outage, want %s", time.Since(u.began).Round(time.Second), what)
+}
