@@ -148,6 +148,8 @@ type Citation struct {
 	Value  string `json:"value"`
 	Source string `json:"source"`
 	Link   string `json:"link,omitempty"`
+	// Restated says that the finding's headline and summary tell the same in other words.
+	Restated bool `json:"restated,omitempty"`
 }
 
 // Event is one point of a timeline.

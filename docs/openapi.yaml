@@ -271,6 +271,7 @@ components:
             additionalProperties: false
             properties:
               path: {type: string, description: Where it stands in the evidence.}
+              restated: {type: boolean, description: The headline and summary tell the same in other words.}
               value: {type: string}
               source: {type: string}
               link: {type: string}

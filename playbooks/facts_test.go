@@ -10,8 +10,9 @@ import (
 var readElsewhere = map[string]string{
 	"severity": "the card",
 	"held":     "the abort step", "unread": "the step that deletes offsets", "offsets": "its way back",
-	"certain":  "the order of findings",
-	"protocol": "the words of a step (see [step.in])",
+	"lost_consumers": "on_host",
+	"certain":        "the order of findings",
+	"protocol":       "the words of a step (see [step.in])",
 }
 
 // A fact is there for a step to say or to ask about. One that no playbook reads, of all

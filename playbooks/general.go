@@ -13,7 +13,7 @@ var inGeneral = map[string]string{
 	"partition": "the partition", "dir": "the disk", "suspect": "the client", "client_id": "the client", "brokers": "the number of brokers",
 	"decides": "what tells the causes apart", "unread": "the missing evidence", "dropped_at": "that time", "gc_seconds": "that time",
 	"stall_seconds": "that time", "since": "then", "back_by": "then", "ends_at": "its end", "next_look_seconds": "a few minutes", "records_new": "a few",
-	"polled_at": "its last poll", "share": "a fraction", "members_new": "more",
+	"polled_at": "its last poll", "share": "a fraction", "slow_batch": "slow", "members_new": "more",
 	"stack_dump": "a thread dump", "poll_timeout_line": "a poll timeout", "session_timeout_line": "a session timeout",
 	"last": "it crashed", "joined_at": "its join", "follower": "the follower", "expected_by": "the end of a deploy",
 	"replicas": "more", "setting": "the limit", "rewound_at": "that time", "stalled_at": "its last commit",

@@ -39,9 +39,9 @@ func describeImpact(i diagnose.Impact) Harm {
 	case i.UnderMinISR > 0:
 		h.Late = Count(i.UnderMinISR, "partition") + " rejected writes with acks=all."
 	case i.Lag > 0:
-		h.Late = "At least " + say.Plural(i.Lag, "record", "records") + " came late."
+		h.Late = "Lag reached " + say.Count(i.Lag) + "."
 	case i.DelaySeconds > 0:
-		h.Late = "Records came up to " + say.Ago(time.Duration(i.DelaySeconds)*time.Second) + " late."
+		h.Late = "Records were delayed by up to " + say.Ago(time.Duration(i.DelaySeconds)*time.Second) + "."
 	}
 	return h
 }

@@ -36,8 +36,8 @@ var storedHarms = []struct {
 	{regexp.MustCompile(`skips records, or reads all of them again`), "Records may have been skipped, or all read again.", (*Harm).twice},
 	{regexp.MustCompile(`^Nobody can (read or write .*[^.])`), "Nobody could $1.", (*Harm).late},
 	{regexp.MustCompile(`^(Producers.*) can't write to ([^:]*[^:.])`), "$1 couldn't write to $2.", (*Harm).late},
-	{regexp.MustCompile(`\b([\d,]+) records wait`), "At least $1 records came late.", (*Harm).late},
-	{regexp.MustCompile(`waited (?:up to )?([^,.]+) for it`), "Records came up to $1 late.", (*Harm).late},
-	{regexp.MustCompile(`was late for ([^,.]+)`), "Records came up to $1 late.", (*Harm).late},
-	{regexp.MustCompile(`new records wait`), "New records came late.", (*Harm).late},
+	{regexp.MustCompile(`\b([\d,]+) records wait`), "Lag reached $1.", (*Harm).late},
+	{regexp.MustCompile(`waited (?:up to )?([^,.]+) for it`), "Records were delayed by up to $1.", (*Harm).late},
+	{regexp.MustCompile(`was late for ([^,.]+)`), "Records were delayed by up to $1.", (*Harm).late},
+	{regexp.MustCompile(`new records wait`), "New records were delayed.", (*Harm).late},
 }

@@ -25,8 +25,8 @@ func TestFirstStepsDoNoHarm(t *testing.T) {
 // Whoever reads a card in the morning learns what became of records, whatever its words were.
 func TestAnEndedCardTellsTheHarm(t *testing.T) {
 	want := map[diagnose.Class]string{
-		diagnose.PartitionsOffline: "couldn't be read or written", diagnose.GroupWithoutMembers: "came late",
-		diagnose.StuckPartition: "came late", diagnose.SessionTimeout: "processed twice",
+		diagnose.PartitionsOffline: "couldn't be read or written", diagnose.GroupWithoutMembers: "Lag reached",
+		diagnose.StuckPartition: "Lag reached", diagnose.SessionTimeout: "processed twice",
 	}
 	for name, d := range corpus(t) {
 		f := d.Primary()
@@ -41,11 +41,11 @@ func TestAnEndedCardTellsTheHarm(t *testing.T) {
 
 func TestOnlyStoredFindingsAreParsed(t *testing.T) {
 	f := diagnose.Finding{Headline: "Nobody reads billing; 5,411 records wait"}
-	if got := HarmOf(f).Late; got != "At least 5,411 records came late." {
+	if got := HarmOf(f).Late; got != "Lag reached 5,411." {
 		t.Errorf("stored: %q", got)
 	}
 	f.Impact = &diagnose.Impact{Lag: 1}
-	if got := HarmOf(f).Late; got != "At least 1 record came late." {
+	if got := HarmOf(f).Late; got != "Lag reached 1." {
 		t.Errorf("with an impact: %q", got)
 	}
 }

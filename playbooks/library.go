@@ -222,6 +222,15 @@ var libraryFacts = map[string]map[diagnose.Library]string{
 	},
 }
 
+// fencedLines are what a KIP-848 client logs after its session has expired: only the coordinator
+// times the session, and the client learns of its end as being fenced.
+var fencedLines = map[diagnose.Library]struct{ words, needs string }{
+	"":                         {words: "FENCED"},
+	diagnose.LibraryJava:       {words: "to FENCED"},
+	diagnose.LibraryLibrdkafka: {words: "member fenced", needs: " (needs debug=cgrp)"},
+	diagnose.LibraryFranzGo:    {words: "abandoning assignment"},
+}
+
 // rebalanceSettings are what sets the rebalance timeout of a member, the longest that
 // a rebalance waits for it.
 var rebalanceSettings = map[diagnose.Library]string{
@@ -241,6 +250,11 @@ func (v values) addLibrary() {
 	lib := libraryOf(v)
 	for name, by := range libraryFacts {
 		v[name] = literal(cmp.Or(by[lib], by[""]))
+	}
+	v["session_log_needs"] = literal("")
+	if v.kip848() {
+		line := cmp.Or(fencedLines[lib], fencedLines[""])
+		v["session_timeout_line"], v["session_log_needs"] = literal(line.words), literal(line.needs)
 	}
 	if batchOf500[lib] {
 		v["batch_default"] = number(diagnose.UnitCount, 500)

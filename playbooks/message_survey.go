@@ -54,8 +54,13 @@ func (s survey) count(of diagnose.Survey, noun string) string {
 	if len(s.troubled) > 0 {
 		n, state = len(s.troubled), [...]string{" needs attention", " need attention"}
 	}
-	if n == 1 && of.Groups == 1 {
+	switch {
+	case n == 1 && of.Groups == 1:
 		return "the only " + noun + state[0]
+	case of.Groups == 1:
+		return "I can't tell whether the only " + noun + state[0]
+	case n == 0:
+		return "I can't tell whether its " + say.Plural(of.Groups, noun, noun+"s") + state[1]
 	}
 	return say.Count(n) + " of " + say.Plural(of.Groups, noun, noun+"s") + say.Fitting(n, state[0], state[1])
 }
@@ -88,7 +93,7 @@ func headByBroker(m *Message, v View) {
 // headByReaders counts a topic's readers. Trouble of the topic itself keeps the headline.
 func headByReaders(m *Message, v View) {
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
-	topic, kind := "Topic "+Clean(d.Target.Topic, maxName), subjects.Parse(f.Subject).Kind
+	topic, kind := "Topic "+Clean(d.Target.Topic, maxLine), subjects.Parse(f.Subject).Kind
 	hasReader := slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return subjects.Parse(h.Subject).Kind == subjects.Group })
 	switch {
 	case d.Survey.Groups > 0 && (kind == subjects.Broker || kind == subjects.Cluster) && f.Class != diagnose.Quiet:
@@ -130,7 +135,7 @@ func addGroupCount(m *Message, v View) {
 		m.Summary = append(m.Summary, Span{Text: " " + say.Upper(count) + "."})
 		return
 	}
-	m.Title, m.Subject = headed(urgencyOf(v, f), Clean(whose, maxName)+": "+count), nil
+	m.Title, m.Subject = headed(urgencyOf(v, f), Clean(whose, maxLine)+": "+count), nil
 	if aboutGroup {
 		m.Summary = append(T(sentence(Clean(f.Headline, maxHeadline))+" "), m.Summary...)
 	}

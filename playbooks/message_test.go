@@ -2,6 +2,7 @@ package playbooks
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"sync"
 	"testing"
@@ -124,7 +125,7 @@ func TestEveryMessageHasOneLineOfText(t *testing.T) {
 	for _, d := range []diagnose.Diagnosis{hostile(), thrash(), {}} {
 		v := view(t, d)
 		for _, m := range []Message{Root(v), Thread(v), Answer(v), Looking(v), EndReply(v), changed(d, thrash()), changed(thrash(), d)} {
-			if m.Text == "" || strings.ContainsAny(m.Text, "\n\r\t") || len([]rune(m.Text)) > maxOneLine {
+			if m.Text == "" && !reflect.DeepEqual(m, Message{}) || strings.ContainsAny(m.Text, "\n\r\t") || len([]rune(m.Text)) > maxOneLine {
 				t.Errorf("text is not one short line: %q", m.Text)
 			}
 		}

@@ -1,7 +1,6 @@
 package playbooks
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,9 +28,17 @@ const (
 
 // Thread builds the first reply under a root: why the verdict is what it is, why it
 // isn't what looks most like it, and what couldn't be seen. [Full] has the rest.
+// Where that would only repeat the card, it returns the zero Message, which is not to be sent.
 func Thread(v View) Message {
 	f := primary(v)
-	m := Message{Subject: pointToCard(v, f), Details: append(why(v), firing(v)...)}
+	m := Message{Subject: nameExample(v, f), Details: why(v)}
+	if len(m.Details) == 1 && m.Details[0].Title == TitleWhy && cardTellsReasons(f) {
+		m.Details = nil
+	}
+	if len(m.Details) == 0 && cardTellsAlerts(v) {
+		return Message{}
+	}
+	m.Details = append(m.Details, firing(v)...)
 	m.Text = TitleWhy
 	if f.Headline != "" {
 		m.Text += ", " + inSentence(f)
@@ -43,13 +50,36 @@ func Thread(v View) Message {
 	return m.at(v.now())
 }
 
-// pointToCard says whose evidence a first reply holds. It names no urgency, which would go stale.
-func pointToCard(v View, f diagnose.Finding) Rich {
-	who := cmp.Or(about(v, f), "the card above")
-	if len(v.Course.Groups) > 0 {
-		who += ", one of " + Count(len(v.Course.Groups), "group")
+// nameExample says whose evidence it is, under a card of several groups.
+func nameExample(v View, f diagnose.Finding) Rich {
+	who := about(v, f)
+	if len(v.Course.Groups) < 2 || who == "" {
+		return nil
 	}
-	return T("Evidence on " + Clean(who, maxName) + ". The card above says what to do, and how soon.")
+	return T(Clean(who, maxName) + ", one of " + Count(len(v.Course.Groups), "group"))
+}
+
+// cardTellsReasons reports whether no citation adds anything to the card, not even a link.
+func cardTellsReasons(f diagnose.Finding) bool {
+	return len(f.Timeline) == 0 && !slices.ContainsFunc(f.Citations, func(c diagnose.Citation) bool {
+		return c.Link != "" || !c.Restated && !summaryQuotes(f, c)
+	})
+}
+
+// summaryQuotes reports whether a citation stands in the summary word for word.
+func summaryQuotes(f diagnose.Finding, c diagnose.Citation) bool {
+	summary, quoted := " "+strings.ToLower(f.Summary), " "+strings.ToLower(c.Value)
+	return strings.Contains(summary, quoted+".") || strings.Contains(summary, quoted+";")
+}
+
+// cardTellsAlerts reports whether the firing alerts have no more to them than the card's line under the headline.
+func cardTellsAlerts(v View) bool {
+	for i, a := range v.Alerts {
+		if a.Firing && (i > 0 || a.Summary+a.Quiet+a.SourceURL+a.RunbookURL != "") {
+			return false
+		}
+	}
+	return true
 }
 
 func primary(v View) diagnose.Finding {
@@ -161,9 +191,7 @@ func pickReasons(f diagnose.Finding, excluded []exclusion) []diagnose.Citation {
 	out := slices.DeleteFunc(slices.Clone(f.Citations), func(c diagnose.Citation) bool {
 		return slices.ContainsFunc(excluded, func(x exclusion) bool { return strings.HasPrefix(c.Value, x.because) })
 	})
-	out = slices.DeleteFunc(first(maxReasons, out), func(c diagnose.Citation) bool {
-		return strings.Contains(" "+strings.ToLower(f.Summary), " "+strings.ToLower(c.Value)+".")
-	})
+	out = slices.DeleteFunc(first(maxReasons, out), func(c diagnose.Citation) bool { return summaryQuotes(f, c) })
 	if len(out) == 0 {
 		return first(1, f.Citations)
 	}
@@ -385,7 +413,7 @@ func blast(b diagnose.Blast) []Rich {
 		out = append(out, T(Count(len(b.Topics), "topic")+": "+names(b.Topics)))
 	}
 	if len(b.Groups) > 0 && b.LagRecords >= 0 {
-		out = append(out, T("lag of these groups: "+say.Count(b.LagRecords)+" records"))
+		out = append(out, T("lag of these groups: "+say.Plural(b.LagRecords, "record", "records")))
 	}
 	if b.OtherGroups != "" {
 		out = append(out, T(Clean(b.OtherGroups, maxLine)))

@@ -128,20 +128,31 @@ func (t template) fill(v values) (Rich, error) {
 			span.Text = strings.ToUpper(s.name)
 		}
 		one = x.unit == unit(diagnose.UnitCount) && span.Text == "1"
+		if n := len(r) - 1; one && n >= 0 && allOf.MatchString(r[n].Text) {
+			r[n].Text = allOf.ReplaceAllStringFunc(r[n].Text, func(all string) string { return singular[all] })
+			continue
+		}
 		r = r.with(span)
 	}
 	return r, nil
 }
 
 // countedNoun is what playbooks count, right behind the number.
-var countedNoun = regexp.MustCompile(`^ (member|rebalance|partition|client|consumer|session|record|error|eviction|group|connection|slot|request)s\b`)
+var countedNoun = regexp.MustCompile(`^ (member|rebalance|partition|client|consumer|session|record|error|eviction|group|connection|slot|request)s\b( (?:are|were|have|send)\b)?`)
 
-// afterCount is the text behind a number: 1 member, 2 members.
+// allOf stands right before a number.
+var allOf = regexp.MustCompile(`\b[Aa]ll $`)
+
+// singular has the words around a count, as they read for one.
+var singular = map[string]string{"all ": "the", "All ": "The", " are": " is", " were": " was", " have": " has", " send": " sends"}
+
+// afterCount is the text behind a number: 1 member is, 2 members are.
 func afterCount(text string, one bool) string {
-	if !one {
+	m := countedNoun.FindStringSubmatch(text)
+	if !one || m == nil {
 		return text
 	}
-	return countedNoun.ReplaceAllString(text, " $1")
+	return " " + m[1] + singular[m[2]] + text[len(m[0]):]
 }
 
 // with appends a span, and joins it to the last one of the same style: two code

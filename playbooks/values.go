@@ -52,6 +52,7 @@ func CommonFacts() []diagnose.FactSpec {
 		{Name: "poll_timeout_line", Unit: diagnose.UnitText, Meaning: "what the client's library logs when it exceeds max.poll.interval.ms"},
 		{Name: "poll_timeout_fix", Unit: diagnose.UnitText, Meaning: "what shortens the time between polls in that library"},
 		{Name: "session_timeout_line", Unit: diagnose.UnitText, Meaning: "what it logs after a session timeout"},
+		{Name: "session_log_needs", Unit: diagnose.UnitText, Meaning: "a space and, in brackets, the setting without which that line isn't logged; may be empty"},
 		{Name: "stack_dump", Unit: diagnose.UnitText, Meaning: "what shows where it blocks, as in: a thread dump"},
 		{Name: "on_host", Unit: diagnose.UnitText, Meaning: "a space and “on HOST”, with the member id if the client id is a default; may be empty"},
 		{Name: "batch_default", Unit: diagnose.UnitCount, Meaning: "records that a poll returns at most in the client's library, unless it is set; Java's where the library is not known", Optional: true},
@@ -112,8 +113,11 @@ func (v values) locateClient(members int) string {
 		}
 		notes = append(notes, "member id "+own)
 	}
-	if members > 1 {
-		notes = append(notes, "one of "+strconv.Itoa(members)+" lost")
+	switch consumers := cmp.Or(int(v["lost_consumers"].number), members); {
+	case consumers > 1:
+		notes = append(notes, "one of "+strconv.Itoa(consumers)+" lost")
+	case members > 1:
+		notes = append(notes, "lost "+strconv.Itoa(members)+" times")
 	}
 	if len(notes) > 0 {
 		where += " (" + strings.Join(notes, ", ") + ")"

@@ -178,6 +178,12 @@ func Cite(path, value string, r diagnose.Reading) diagnose.Citation {
 	return diagnose.Citation{Path: path, Value: value, Source: r.Source, Link: r.Link}
 }
 
+// Restated marks a citation that the headline and summary tell in other words.
+func Restated(c diagnose.Citation) diagnose.Citation {
+	c.Restated = true
+	return c
+}
+
 // StateDead is what DescribeGroups says of a group that its coordinator does not
 // hold.
 const StateDead = "Dead"

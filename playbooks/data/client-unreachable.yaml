@@ -37,6 +37,11 @@ steps:
     title: Search the client's log for `{session_timeout_line}` before {dropped_at}
     safety: look
     text: Heartbeat timeouts logged **during** the outage confirm it. A paused process logs them only when it resumes.
+    kip848:
+      title: Search the client's log for `{session_timeout_line}`{session_log_needs} after {dropped_at}
+      text: >-
+        It is logged when the coordinator answers again. Timeouts and disconnects before it confirm the network. A paused
+        process logs nothing until it resumes.
     avoid:
       text: Don't trust the text of CommitFailedException.
       why: It blames slow processing for every eviction.

@@ -11,7 +11,9 @@ conditions:
   smaller_batches_help: >-
     fit_records(rebalance_timeout_seconds, per_record_seconds) >= 1
     and fit_records(rebalance_timeout_seconds, per_record_seconds) < 500
-  batch_was_full: not has(per_record_seconds) and batches == "full"
+  batch_was_full: not has(per_record_seconds) and batches == "full" and not (has(library) and library == "librdkafka")
+  # librdkafka has no setting for a batch, and its poll() returns one message.
+  only_the_limit_can_be_set: not has(per_record_seconds) and batches == "full" and library == "librdkafka"
   pace_unknown: not has(per_record_seconds) and not (has(batches) and batches == "small")
   # The restart may have brought the remedy.
   restarted_since: has(deployed_at) and not has(loop_seconds) and batches == "full" and members > 0
@@ -141,9 +143,32 @@ steps:
           It was behind, so it took a large batch; {share} of that stays within half of the limit. If `max.poll.records`
           is already below {batch}, take {share} of your value instead.
         command: max.poll.records={records_default}
-      - for: [librdkafka, aiokafka]
-        title: Shrink each batch to {share} of its size, so that it polls in time
-        text: It was behind. {share} of what your code takes between two polls stays within half of the limit.
+      - for: [aiokafka]
+        title: Set `max.poll.records={records_default}`, {share} of a batch of {batch}, to stay within half of the limit
+        text: >-
+          It was behind, and getmany() returns all it has unless `max.poll.records` bounds it. If your code takes one
+          message at a time, that changes nothing: look for a slow call.
+        command: max.poll.records={records_default}
+    avoid: *notsession
+    verify: *better
+  - id: more-time
+    remedy: raise max.poll.interval.ms
+    title: Set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds}), 1.5 × a {slow_batch} poll
+    safety: change-client
+    when: only_the_limit_can_be_set
+    compute:
+      - name: slow_batch
+        expr: 'max(rebalance_timeout_seconds, has(stall_seconds) ? stall_seconds : slowest_batch_seconds)'
+        unit: s
+      - name: poll_ms
+        expr: slow_batch * 1.5 * 1000
+        unit: ms
+        round: up 10000
+        show: "{slow_batch} × 1.5 = {poll_ms.exact} → `{poll_ms}` ms"
+    text: >-
+      Until an evicted consumer is back, that time is an estimate. librdkafka has no setting for a batch: if your code takes
+      many messages between two polls, take fewer instead. A consumer that hangs keeps its partitions for {poll_ms}.
+    command: max.poll.interval.ms={poll_ms}
     avoid: *notsession
     verify: *better
   - id: time-a-batch

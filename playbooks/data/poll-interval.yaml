@@ -17,10 +17,13 @@ conditions:
     not (has(batches) and batches == "small") and (
     has(per_record_seconds) ? per_record_seconds > 0 and fit_records(rebalance_timeout_seconds, per_record_seconds) >= 500
     : per_record_at_most_seconds > 0 and fit_records(rebalance_timeout_seconds, per_record_at_most_seconds) >= 500)
+  # librdkafka has no setting for a batch, and its poll() returns one message: it gets more time instead.
   batch_was_full: >-
-    not has(per_record_seconds) and batches == "full"
+    not has(per_record_seconds) and batches == "full" and not (has(library) and library == "librdkafka")
     and (not has(per_record_at_most_seconds) or fit_records(rebalance_timeout_seconds, per_record_at_most_seconds) < 500)
-  pace_unknown: not has(per_record_seconds) and not (has(batches) and batches == "small")
+  pace_unknown: >-
+    not has(per_record_seconds) and not (has(batches) and batches == "small")
+    and not (has(library) and library == "librdkafka" and has(batches) and batches == "full")
   # The restart may have brought the remedy.
   restarted_since: has(deployed_at) and not has(loop_seconds) and batches == "full" and members > 0
   seen_between_polls: has(stall_seconds) and stall_seconds >= rebalance_timeout_seconds
@@ -214,9 +217,12 @@ steps:
           It was behind, so it took a large batch; {share} of that stays within half of the limit. If `max.poll.records`
           is already below {batch}, take {share} of your value instead.
         command: max.poll.records={records_default}
-      - for: [librdkafka, aiokafka]
-        title: Shrink each batch to {share} of its size, so that it polls in time
-        text: It was behind. {share} of what your code takes between two polls stays within half of the limit.
+      - for: [aiokafka]
+        title: Set `max.poll.records={records_default}`, {share} of a batch of {batch}, to stay within half of the limit
+        text: >-
+          It was behind, and getmany() returns all it has unless `max.poll.records` bounds it. If your code takes one
+          message at a time, that changes nothing: look for a slow call.
+        command: max.poll.records={records_default}
     avoid: *heartbeats
     verify: *noleave
   - id: time-a-batch
@@ -260,6 +266,10 @@ steps:
       If processing can't be made faster, the limit has to cover the slowest batch. By the client's own metrics it took
       {stall_seconds}, against a limit of {rebalance_timeout_seconds}. A consumer that hangs then keeps its partitions for {poll_ms}.
     command: max.poll.interval.ms={poll_ms}
+    libraries:
+      - for: [librdkafka]
+        title: Set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds}), 1.5 × a {stall_seconds} poll
+        command: max.poll.interval.ms={poll_ms}
     avoid: &hours
       text: Don't set it to hours to be safe.
       why: A stuck consumer would block its partitions, and rebalances, that long.
@@ -275,9 +285,11 @@ steps:
     compute:
       - name: slow_batch
         when: not seen_between_polls
-        expr: max(delta_seconds, rebalance_timeout_seconds) + return_seconds
+        expr: >-
+          has(library) and library == "librdkafka" and has(slowest_batch_seconds) ? max(slowest_batch_seconds, rebalance_timeout_seconds)
+          : max(delta_seconds, rebalance_timeout_seconds) + return_seconds
         unit: s
-        show: "from its last poll until it was back, about {slow_batch}"
+        show: "from its last poll to the next, about {slow_batch}"
       - name: poll_ms
         expr: slow_batch * 1.5 * 1000
         unit: ms
@@ -287,6 +299,13 @@ steps:
       If processing can't be made faster, the limit has to cover the slowest batch, here about {slow_batch}. A consumer that
       hangs then keeps its partitions for {poll_ms}.
     command: max.poll.interval.ms={poll_ms}
+    libraries:
+      - for: [librdkafka]
+        title: Set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds}), 1.5 × a {slow_batch} poll
+        text: >-
+          Until an evicted consumer is back, that time is an estimate. librdkafka has no setting for a batch: if your code
+          takes many messages between two polls, take fewer instead. A consumer that hangs keeps its partitions for {poll_ms}.
+        command: max.poll.interval.ms={poll_ms}
     avoid: *hours
     verify:
       read: The group's membership.

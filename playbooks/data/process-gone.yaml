@@ -72,7 +72,7 @@ steps:
     title: Bring all {baseline_members} consumers back
     safety: restart
     when: members < baseline_members
-    text: "{members} of {baseline_members} members carry the whole load. Start only the missing ones."
+    text: "It has {members} of {baseline_members} members. Start only what is missing."
     avoid:
       remedy: restart-group
       text: Don't restart the whole group.

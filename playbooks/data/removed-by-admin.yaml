@@ -9,7 +9,7 @@ symptoms:
   alerts: [KafkaGroupMemberLost]
 steps:
   - id: bring-them-back
-    title: Check why only {members} of {baseline_members} consumers are back
+    title: Check why the group has {members} of {baseline_members} consumers
     safety: look
     when: members < baseline_members
     text: >-

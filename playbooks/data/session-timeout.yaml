@@ -44,7 +44,7 @@ steps:
       condition: holds("process-gone")
       wait: 5m
   - id: read-the-client-log
-    title: Search the consumer's log{on_host} for `{session_timeout_line}` around {dropped_at}
+    title: Search the consumer's log{on_host} for `{session_timeout_line}`{session_log_needs} around {dropped_at}
     tells: A gap before that line suggests a freeze; no gap, the network.
     safety: look
     when: nobody_saw_it_poll
@@ -56,6 +56,10 @@ steps:
         text: >-
           It says "after N ms". With N close to the session timeout, the process ran and got no answer. With N well above
           it, the process had paused.
+    kip848:
+      text: >-
+        It is logged when the coordinator answers again. If the application went on logging until then, the network to the
+        coordinator failed. If it logged nothing, the process had paused.
     avoid: *notpoll
     verify:
       read: The log of this client.

@@ -156,7 +156,7 @@ func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path strin
 		Headline:  "Group " + u.Group + " has no consumers",
 		Impact:    diagnose.Impact{Lag: u.Waiting},
 		Past:      "Group " + u.Group + " had no consumers",
-		Citations: []diagnose.Citation{facts.Cite(path, "the group is Empty, with lag "+say.Count(u.Waiting), r)},
+		Citations: []diagnose.Citation{facts.Restated(facts.Cite(path, "the group is Empty, with lag "+say.Count(u.Waiting), r))},
 		Facts:     []diagnose.Fact{diagnose.FactText("group", u.Group)},
 	}
 	switch {

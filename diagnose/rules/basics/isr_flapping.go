@@ -144,6 +144,7 @@ func describeFlapping(f *facts.Facts, flaps map[int32][]facts.Step) diagnose.Out
 		o.Citations = slices.Insert(o.Citations, 0, facts.Cite("basics.activity.isr_drops", fmt.Sprintf("Metadata showed follower %d leaving the ISR", follower), f.Evidence.Basics.Partitions.Reading))
 	case len(leaders) == 1 && (several || len(calm) == len(flaps)-1):
 		blame(leaders[0], "leader", "losing followers from its ISRs")
+		o.Citations[0].Restated = true
 	case len(calm) == 1 && len(leaders) == len(flaps)-1: // a broker doesn't follow itself
 		blame(calm[0], "follower", dropping)
 	}

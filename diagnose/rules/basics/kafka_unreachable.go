@@ -54,7 +54,7 @@ func judgeKafkaUnreachable(f *facts.Facts) []diagnose.Outcome {
 		o.Headline = fmt.Sprintf("I can't reach Kafka: none of %d addresses answers", len(all))
 	}
 	for i, a := range all {
-		o.Citations = append(o.Citations, diagnose.Citation{Path: fmt.Sprintf("basics.addresses[%d]", i), Value: a.Address + ": " + a.Said, Source: "kafka: connection"})
+		o.Citations = append(o.Citations, diagnose.Citation{Path: fmt.Sprintf("basics.addresses[%d]", i), Value: a.Address + ": " + a.Said, Source: "kafka: connection", Restated: len(all) == 1})
 	}
 	return []diagnose.Outcome{o}
 }

@@ -40,7 +40,7 @@ func judgePartitionsOffline(f *facts.Facts) []diagnose.Outcome {
 			Past:      say.Plural(n, "partition", "partitions") + " had no leader",
 			Summary:   namePartitions(own, n) + " can't be read or written, although the brokers are online.",
 			Impact:    diagnose.Impact{Offline: n},
-			Citations: []diagnose.Citation{citeFaulty(f, own, "no leader: "+namePartitions(own, n))},
+			Citations: []diagnose.Citation{facts.Restated(citeFaulty(f, own, "no leader: "+namePartitions(own, n)))},
 		}
 		if len(own) > 0 && len(own[0].InSync) > 0 {
 			o.Facts = append(o.Facts, diagnose.FactText("broker", fmt.Sprint(own[0].InSync[0])))

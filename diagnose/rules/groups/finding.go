@@ -129,13 +129,18 @@ func (lost lossScope) listAlternatives() []diagnose.Alternative {
 // writeCard sets headline and summary: whom the group lost, why, and what that costs. The headline
 // names the cause if it is the only or clearly the likeliest one; else the summary lists the candidates.
 func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
+	times := len(lost)
+	lost = lost.keepLatest()
 	o.Members, o.Impact.Reprocessed = lost.listMemberLines(), true
 	l, n := lost[0], len(lost)
 	what := l.history.title() + " lost " + lost.formatCount()
-	if n == 1 && !l.isFromLogOnly() && l.rejoin == nil && l.history.countMembers() == 0 {
+	switch {
+	case times == 1 && !l.isFromLogOnly() && l.rejoin == nil && l.history.countMembers() == 0:
 		what = l.history.title() + " lost its last consumer"
-	} else if n > 1 && l.history.findLoop(w).period > 0 { // a count would be of evictions, and fall as the window moves
-		what = l.history.title() + " lost consumers repeatedly"
+	case times > 1 && l.history.findLoop(w).period > 0: // a count would be of evictions, and fall as the window moves
+		what = l.history.title() + " lost " + say.Fitting(n, "a consumer", "consumers") + " repeatedly"
+	case times > 1 && n == 1:
+		what += " " + say.Count(times) + " times"
 	}
 	causes := []clause{w.cause(l, n)}
 	for _, a := range o.Alternatives {

@@ -138,7 +138,7 @@ func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
 		o.Missing = append(o.Missing, "why it stalled, and who stopped it")
 	}
 	if missing > 0 {
-		o.Headline = fmt.Sprintf("%s is being redeployed; %s of %s consumers are there", s.title(), say.Count(there), say.Count(s.countMembersBefore()))
+		o.Headline = fmt.Sprintf("%s is being redeployed; %s of %s there", s.title(), say.Count(there), say.Plural(s.countMembersBefore(), "consumer is", "consumers are"))
 		o.Summary, o.NamesOpen = "The others take over the partitions of their topics until then.", false
 		if there == 0 {
 			o.Headline, o.Summary = s.title()+" is being redeployed; it has no members yet", "Lag grows until a consumer is back."
@@ -233,6 +233,9 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 			{Class: diagnose.SessionTimeout, Because: "a member that froze comes back with a new id as well"},
 		}
 		o.Decides = "the client's log: “consumer poll timeout has expired” or “session timed out” = it was evicted"
+		if l.protocol() == "consumer" {
+			o.Decides = "the client's log: “consumer poll timeout has expired” or “to FENCED” = it was evicted"
+		}
 	}
 	return o
 }

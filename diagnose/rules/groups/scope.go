@@ -133,7 +133,17 @@ func (lost lossScope) countRejoined() int {
 
 // formatCount is "a consumer" or "3 consumers".
 func (lost lossScope) formatCount() string {
-	return say.Fitting(len(lost), "a consumer", say.Count(len(lost))+" consumers")
+	n := len(lost.keepLatest())
+	return say.Fitting(n, "a consumer", say.Count(n)+" consumers")
+}
+
+// keepLatest leaves one loss of each consumer: one that rejoined may have been lost again.
+func (lost lossScope) keepLatest() lossScope {
+	return slices.DeleteFunc(slices.Clone(lost), func(l *loss) bool {
+		return l.rejoin != nil && slices.ContainsFunc(lost, func(later *loss) bool {
+			return later.member.ID == l.rejoin.id && later.droppedBy.After(l.droppedBy)
+		})
+	})
 }
 
 // citeDrop cites the first record or snapshot that no longer lists the member.

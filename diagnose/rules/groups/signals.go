@@ -186,6 +186,9 @@ func (lost lossScope) listFacts() []diagnose.Fact {
 	}
 	l.addPodFacts(&v)
 	v.Count("lost_members", len(lost))
+	if n := len(lost.keepLatest()); n < len(lost) {
+		v.Count("lost_consumers", n)
+	}
 	v.Count("members", max(0, l.history.countMembers()))
 	v.Count("baseline_members", max(0, l.history.countMembersBefore()))
 	return v

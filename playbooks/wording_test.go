@@ -1,0 +1,147 @@
+package playbooks
+
+import (
+	"reflect"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestCountsOfOneReadAsOne(t *testing.T) {
+	for text, want := range map[string][2]string{
+		"Bring all {n} consumers back":    {"Bring the consumer back", "Bring all 2 consumers back"},
+		"All {n} members send heartbeats": {"The member sends heartbeats", "All 2 members send heartbeats"},
+		"{n} records were deleted":        {"1 record was deleted", "2 records were deleted"},
+		"install {n} clients":             {"install 1 client", "install 2 clients"},
+	} {
+		tpl, err := parseTemplate(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, want := range want {
+			if got, err := tpl.fill(values{"n": number(diagnose.UnitCount, float64(i+1))}); err != nil || got.String() != want {
+				t.Errorf("%q, want %q: %v", got, want, err)
+			}
+		}
+	}
+}
+
+func TestUnjudgedReadersAreNotCountedAsUnhealthy(t *testing.T) {
+	for groups, want := range map[int]string{1: "I can't tell whether the only reader is healthy", 3: "I can't tell whether its 3 readers are healthy"} {
+		if got := (survey{}).count(diagnose.Survey{Groups: groups, Unjudged: groups}, "reader"); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+func TestNoCaseMiscountsOne(t *testing.T) {
+	miscounted := regexp.MustCompile(`\b[Aa]ll 1 |(^|[^f] )1 (consumer|member|reader|group|record|partition|session|task)(s| are| were| have)\b|of 1 [a-z]+s? are\b`)
+	set := defaultSet(t)
+	for name, d := range corpus(t) {
+		v := set.Fill(View{Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+		if found := miscounted.FindString(show(Full(v))); found != "" {
+			t.Errorf("%s: %q", name, found)
+		}
+	}
+}
+
+func TestAConsumerThatWasLostAgainIsCountedOnce(t *testing.T) {
+	for consumers, want := range map[float64]string{0: " (one of 3 lost)", 1: " (lost 3 times)", 2: " (one of 2 lost)"} {
+		if got := (values{"lost_consumers": number(diagnose.UnitCount, consumers)}).locateClient(3); got != want {
+			t.Errorf("%v consumers: %q, want %q", consumers, got, want)
+		}
+	}
+	repeats, several := 0, regexp.MustCompile(`\d consumers`)
+	for name, d := range corpus(t) {
+		f := d.Primary()
+		if n, ok := f.Fact("lost_consumers"); ok && n.Number == 1 {
+			if repeats++; len(f.Members) > 1 || several.MatchString(f.Headline) {
+				t.Errorf("%s: %q, with %d rows", name, f.Headline, len(f.Members))
+			}
+		}
+	}
+	if repeats == 0 {
+		t.Error("no case loses one consumer several times")
+	}
+}
+
+func TestNoReplyOnlyRepeatsItsCard(t *testing.T) {
+	restated := diagnose.Citation{Value: "the group is Empty, with lag 608", Restated: true}
+	bare := AlertLine{Name: "Lag", Severity: "critical", Firing: true}
+	for name, c := range map[string]struct {
+		citations []diagnose.Citation
+		alerts    []AlertLine
+		replies   bool
+	}{
+		"restated":             {[]diagnose.Citation{restated}, nil, false},
+		"quoted":               {[]diagnose.Citation{{Value: "lag is 608"}}, nil, false},
+		"the card's alert":     {[]diagnose.Citation{restated}, []AlertLine{bare}, false},
+		"a second alert":       {[]diagnose.Citation{restated}, []AlertLine{bare, bare}, true},
+		"an alert's runbook":   {[]diagnose.Citation{restated}, []AlertLine{{Name: "Lag", Firing: true, RunbookURL: "https://example.org"}}, true},
+		"another observation":  {[]diagnose.Citation{restated, {Value: "it ran daily"}}, nil, true},
+		"a link to its source": {[]diagnose.Citation{{Value: "lag is 608", Link: "https://example.org"}}, nil, true},
+	} {
+		d := diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group mail")
+		d.Findings[0].Summary, d.Findings[0].Citations = "Lag is 608.", c.citations
+		m := Thread(View{Diagnosis: &d, Alerts: c.alerts})
+		if c.replies && (m.Text == "" || len(m.Details) == 0) || !c.replies && !reflect.DeepEqual(m, Message{}) {
+			t.Errorf("%s: %+v", name, m)
+		}
+	}
+	for name, d := range corpus(t) {
+		m := Thread(View{Diagnosis: &d})
+		if len(m.Subject) > 0 {
+			t.Errorf("%s: the reply begins with %q", name, m.Subject)
+		}
+		if d.Primary().Class == diagnose.GroupWithoutMembers && len(m.Details) == 1 && m.Details[0].Title == TitleWhy && len(m.Details[0].Lines) == 1 {
+			t.Errorf("%s: the reply only says %q", name, m.Details[0].Lines[0])
+		}
+	}
+}
+
+func TestReplyUnderACommonCardSaysWhoseEvidenceItIs(t *testing.T) {
+	d := diag(diagnose.StuckPartition, diagnose.Confirmed, "group mail")
+	d.Findings[0].Citations = []diagnose.Citation{{Value: "offset 7 has stood for 5 min"}}
+	if got := Thread(View{Diagnosis: &d, Course: Course{Groups: make([]StoppedGroup, 3)}}).Subject.String(); got != "group mail, one of 3 groups" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestAFullBatchGetsASettingThatTheLibraryHas(t *testing.T) {
+	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic} {
+		full := diag(class, diagnose.Confirmed, "group mail", txt("batches", "full"), txt("who", "mail-0"), txt("per_record_missing", "no commits"),
+			num("rebalance_timeout_seconds", diagnose.UnitSeconds, 300), num("slowest_batch_seconds", diagnose.UnitSeconds, 600), diagnose.FactCount("members", 1))
+		for lib, want := range map[diagnose.Library]string{
+			diagnose.LibraryLibrdkafka: "Set max.poll.interval.ms=900000 (now 5 min), 1.5 × a 10 min poll",
+			diagnose.LibraryAiokafka:   "Set max_poll_records=125, 25 % of a batch of 500, to stay within half of the limit",
+			diagnose.LibraryJava:       "Set max.poll.records=125 (assuming it is the default 500 now)",
+		} {
+			if s, ok := defaultSet(t).Next(withLibrary(full, lib), nil); !ok || s.Title != want {
+				t.Errorf("%s, %s: %q, want %q", class, lib, s.Title, want)
+			}
+		}
+	}
+}
+
+func TestKIP848ClientsAreSearchedForTheirOwnWords(t *testing.T) {
+	for _, class := range []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable} {
+		for lib, want := range map[diagnose.Library]string{
+			"": "FENCED", diagnose.LibraryJava: "to FENCED", diagnose.LibraryLibrdkafka: "member fenced (needs debug=cgrp)", diagnose.LibraryFranzGo: "abandoning assignment",
+		} {
+			d := withLibrary(sessionDoubt(), lib)
+			d.Findings[0].Class = class
+			d.Findings[0].Facts = append(d.Findings[0].Facts, txt("protocol", "consumer"))
+			title := ""
+			for _, s := range defaultSet(t).Fill(View{Diagnosis: &d}, nil).Steps {
+				if s.ID == "read-the-client-log" {
+					title = s.Title
+				}
+			}
+			if !strings.Contains(title, "for "+want) {
+				t.Errorf("%s, %s: %q, want %q", class, lib, title, want)
+			}
+		}
+	}
+}
