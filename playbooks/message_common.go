@@ -15,24 +15,51 @@ const groupsInHeadline, groupsOnCard = 3, 40
 func tellCommon(m *Message, v View, urgency mark) {
 	c, f := v.Course, primary(v)
 	since := slices.MinFunc(c.Groups, func(a, b StoppedGroup) int { return a.Since.Compare(b.Since) }).Since
-	count, when := say.Count(len(c.Groups))+" groups", " committing at "+say.Clock(since)+c.describeTrigger()
+	count, trigger := say.Count(len(c.Groups))+" groups", c.describeTrigger()
+	sayStopped := func(verb string) []string {
+		stopped := count + verb + " committing"
+		return []string{stopped + " at " + say.Clock(since) + trigger, stopped + trigger, stopped}
+	}
 	unwell := c.selectGroups(func(g StoppedGroup) bool { return !g.Well })
-	var head string
+	var heads []string
 	switch {
 	case !c.Recovered.IsZero():
-		head = count + " are reading again, after " + say.Ago(c.Recovered.Sub(since))
+		heads = []string{count + " are reading again, after " + say.Ago(c.Recovered.Sub(since)), count + " are reading again"}
 		m.Summary = describeAftermath(v, "They had stopped together; for example, "+sentence(namePast(f)))
 	case len(unwell) == 0:
-		head, m.Summary = count+" had stopped"+when, T("They look healthy now. I'm checking that they stay so, and will update this card.")
+		heads, m.Summary = sayStopped(" had stopped"), T("They look healthy now. I'm checking that they stay so, and will update this card.")
 	default:
-		head, m.Summary = count+" stopped"+when, markTerms(Clean(describeShared(c.Shared, v.Diagnosis)+c.describeGroups(), maxSummary))
+		heads, m.Summary = sayStopped(" stopped"), markTerms(Clean(describeShared(c.Shared, v.Diagnosis)+c.describeGroups(), maxSummary))
 		if slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return g.Urgent }) && v.quiet() == "" {
 			urgency = marks[diagnose.ActNow]
 		}
 		extendStep(m, v, unwell)
 	}
-	m.Title, m.Also = headed(urgency, head+": "+listNames(c.listGroupNames(), groupsInHeadline)), nil
-	listGroups(m, c)
+	headline, named := fitGroups(heads, c.listGroupNames(), urgency.measureRoom()-replyReason)
+	m.Title, m.Also = headed(urgency, headline), nil
+	if named < len(c.Groups) {
+		m.Details = describeGroupList(c)
+	}
+}
+
+// replyReason is the width that a reply may put before the card's headline, as in "It is back: ".
+const replyReason = 14
+
+// fitGroups returns the first of heads that has room for a name, with as many names as fit, and how
+// many of them stand there whole. The others are counted.
+func fitGroups(heads, names []string, room int) (headline string, named int) {
+	most := groupsInHeadline
+	if len(names) <= most+1 {
+		most = len(names)
+	}
+	for _, head := range heads {
+		for named = most; named > 0; named-- {
+			if headline = head + ": " + countRest(names, named); measureWidth(headline) <= room {
+				return headline, named
+			}
+		}
+	}
+	return headline, 0
 }
 
 // describeGroups says which groups are still stopped, once that isn't all of them.
@@ -52,7 +79,7 @@ func (c Course) describeGroups() string {
 // extendStep says which group the step is for, and what to do about the others that are unwell.
 func extendStep(m *Message, v View, unwell []string) {
 	c, f := v.Course, primary(v)
-	lead := Clean(subjects.Parse(f.Subject).Name, maxName)
+	lead := Clean(subjects.Parse(f.Subject).Name, maxLine)
 	if !slices.Contains(unwell, lead) || len(m.Next) == 0 {
 		m.Next, m.Command, m.Avoid = referToCommand(unwell), "", nil
 		return
@@ -61,7 +88,7 @@ func extendStep(m *Message, v View, unwell []string) {
 		m.Summary = joinSentences(m.Summary, markTerms("For example, "+sentence(inSentence(f))))
 	}
 	m.Next = append(T("for group "+lead+", "), m.Next...)
-	isOther := func(g StoppedGroup) bool { return !g.Well && Clean(g.Name, maxName) != lead }
+	isOther := func(g StoppedGroup) bool { return !g.Well && Clean(g.Name, maxLine) != lead }
 	if alike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && g.Class == f.Class }); len(alike) > 0 {
 		m.Next = append(m.Next, Span{Text: " Do the same for " + listNames(alike, groupsInHeadline) + "."})
 	}
@@ -87,7 +114,7 @@ func (c Course) listGroupNames() []string {
 func (c Course) selectGroups(keep func(StoppedGroup) bool) (names []string) {
 	for _, g := range c.Groups {
 		if keep(g) {
-			names = append(names, Clean(g.Name, maxName))
+			names = append(names, Clean(g.Name, maxLine))
 		}
 	}
 	slices.Sort(names)
@@ -96,9 +123,14 @@ func (c Course) selectGroups(keep func(StoppedGroup) bool) (names []string) {
 
 // listGroups adds the groups of a common outage where the headline has no room for them.
 func listGroups(m *Message, c Course) {
-	if len(c.Groups) > groupsInHeadline+1 {
-		m.Details = []Detail{{Title: "Groups:", Text: T(listNames(c.listGroupNames(), groupsOnCard))}}
+	names := c.listGroupNames()
+	if len(names) > groupsInHeadline+1 || len(names) > 0 && measureWidth(say.List(names)) > maxHeader/2 {
+		m.Details = describeGroupList(c)
 	}
+}
+
+func describeGroupList(c Course) []Detail {
+	return []Detail{{Title: "Groups:", Text: T(listNames(c.listGroupNames(), groupsOnCard))}}
 }
 
 var triggerWords = map[diagnose.Class]string{
@@ -130,7 +162,15 @@ func (c Course) describeTrigger() string {
 // listNames counts those beyond most, unless that is only one.
 func listNames(names []string, most int) string {
 	if len(names) > most+1 {
-		names = append(names[:most:most], say.Count(len(names)-most)+" more")
+		return countRest(names, most)
+	}
+	return say.List(names)
+}
+
+// countRest lists the first n names and counts the others.
+func countRest(names []string, n int) string {
+	if len(names) > n {
+		names = append(names[:n:n], say.Count(len(names)-n)+" more")
 	}
 	return say.List(names)
 }

@@ -17,9 +17,8 @@ const (
 	maxName    = 120
 	maxOneLine = 600
 	maxLink    = 2000
-	// maxHeadline leaves room for the urgency in one heading.
+	// maxHeadline bounds a headline that a sentence quotes; [headed] fits that of a title.
 	maxHeadline = 120
-	maxHeader   = 145
 	maxLabel    = 20
 	maxInline   = 60
 	// maxCopied is what a phone can show of a command.
