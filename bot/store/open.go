@@ -115,8 +115,10 @@ func (s *Store) migrate(ctx context.Context) error {
 		if err := s.alone(ctx, tx); err != nil {
 			return err
 		}
-		_, err := tx.ExecContext(ctx, s.script(table))
-		return err
+		if _, err := tx.ExecContext(ctx, s.script(table)); err != nil {
+			return err
+		}
+		return s.markIfNew(ctx, tx)
 	})
 	if err != nil {
 		return err
