@@ -1,0 +1,178 @@
+// Package order reads the orders that people type: "ack", "silence orders 1h", "this is a nightly job".
+// A clause is an order only if all of it fits a pattern, and no typo is corrected: whatever else is
+// typed is a question. It is pure.
+package order
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Kind is what an order asks for. The set is closed.
+type Kind string
+
+// The kinds.
+const (
+	Acknowledge  Kind = "acknowledge"
+	Release      Kind = "release"
+	Silence      Kind = "silence"
+	Job          Kind = "job"
+	Ignore       Kind = "ignore"
+	Resolve      Kind = "resolve"
+	NothingWrong Kind = "nothing_wrong"
+)
+
+// Mutes reports whether the order keeps the bot quiet about trouble that nobody has taken on.
+func (k Kind) Mutes() bool { return k != Acknowledge && k != Release }
+
+// IsLesson reports whether the order is about a group, with or without an incident.
+func (k Kind) IsLesson() bool { return k == Job || k == Ignore }
+
+// The periods of a job.
+const (
+	Daily  = 24 * time.Hour
+	Weekly = 7 * Daily
+)
+
+// Order is one order as it was typed.
+type Order struct {
+	Kind Kind `json:"kind"`
+	// Name is a group, a topic or "broker 3"; empty for "this". Cluster is empty unless it was named.
+	Name    string `json:"name,omitempty"`
+	Cluster string `json:"cluster,omitempty"`
+	// For is how long to silence or ignore, Period how often a job runs; 0 if that wasn't said.
+	For    time.Duration `json:"for,omitempty"`
+	Period time.Duration `json:"period,omitempty"`
+	// UnreadTime is a time that was given and isn't understood, such as "until Monday".
+	UnreadTime string `json:"unread_time,omitempty"`
+	// Asked says that somebody only asked how to give the order.
+	Asked bool `json:"asked,omitempty"`
+}
+
+// maxText keeps pasted logs out.
+const maxText = 500
+
+const (
+	name = `(?P<name>"[^"]+"|broker \d+|[^\s"]+)`
+	// subject prefers a pronoun to a name.
+	subject = `(?:(?:this|that|the|these)(?: (?:one|(?:consumer )?group|consumer|alerts?|incident|card))?|it|` +
+		`(?:the )?(?:(?:consumer )?group |topic )?` + name + `(?: group)?)(?: (?:in|on) (?:cluster )?(?P<cluster>\S+)| cluster (?P<cluster>\S+))?`
+	object = `(?: ` + subject + `)?`
+	// timed prefers a time to a name: "silence 1h".
+	timed = `(?: ` + subject + `)??(?: (?P<time>(?:for|until|till) .+|forever|permanently|` + span + `))?`
+)
+
+func whole(pattern string) *regexp.Regexp { return regexp.MustCompile(`(?i)^(?:` + pattern + `)$`) }
+
+var patterns = []struct {
+	kind Kind
+	*regexp.Regexp
+}{
+	{Acknowledge, whole(`(?:ack|acknowledge)` + object + `|(?:i'?m |i am )?on it`)},
+	{Release, whole(`(?:release|unack)` + object)},
+	{Silence, whole(`(?:silence|mute|snooze)` + timed)},
+	{Ignore, whole(`ignore` + timed)},
+	{Resolve, whole(`resolve` + object + `|close ` + subject + `|mark ` + subject + ` (?:as )?resolved`)},
+	{NothingWrong, whole(`(?:nothing(?: is|'?s)|there(?: is|'?s) nothing) wrong(?: here| with ` + subject + `)?|(?:` + subject + `(?: is|'s) a )?false (?:alarm|positive)`)},
+	{Job, whole(`(?:its|` + subject + `(?: is|'s)) (?:just |only )?an? (?:(?:nightly|daily|weekly|batch|cron|scheduled) )*(?:cron)?job(?: (?:that|which) runs .+)?`)},
+}
+
+var (
+	quotes   = strings.NewReplacer("’", "'", "‘", "'", "“", `"`, "”", `"`, "`", `"`)
+	sentence = regexp.MustCompile(`(?s).+?(?:[.!?;]+(?:\s+|$)|\n|$)`)
+	comma    = regexp.MustCompile(`(?i)[,:](?: |$)| [-–—] | (?:but|so|because) `)
+	and      = regexp.MustCompile(`(?i) and `)
+	courtesy = regexp.MustCompile(`(?i)^(?:(?:ok|okay|yes|please|pls|just) )+|(?: (?:please|pls|thanks|(?:for )?now))+$`)
+	// request and howTo are questions in form only. "How do I resolve this?" asks for the fix.
+	request = regexp.MustCompile(`(?i)^(?:can|could|would) you `)
+	howTo   = regexp.MustCompile(`(?i)^how (?:(?:do|can) (?:i|we)|to) (?:(?:tell|get|make) you (?:to |that )?|(?P<verb>(?:ack|acknowledge|silence|mute|ignore)\b))`)
+	// doubt begins a question or a condition. A mention comes without its question mark.
+	doubt    = regexp.MustCompile(`(?i)^(?:who|what|which|why|how|when|where|is|are|was|did|does|do (?:i|we|you)|has|have|should|shall|can|could|may|would|will|if|unless|once|maybe)\b(?: |'s)`)
+	negation = regexp.MustCompile(`(?i)\b(?:not|never|dont|nobody)\b|n't\b`)
+	daily    = regexp.MustCompile(`(?i)(?:^| )(?:nightly|daily|(?:every|each|once a) (?:day|night))(?:$|[ ,.!])`)
+	weekly   = regexp.MustCompile(`(?i)(?:^| )(?:weekly|(?:every|each|once a) week)(?:$|[ ,.!])`)
+)
+
+// Read returns the orders in a text: the first that acknowledges or releases, and the first that mutes.
+func Read(text string) (orders []Order) {
+	if len(text) > maxText {
+		return nil
+	}
+	text = quotes.Replace(text)
+	for _, s := range sentence.FindAllString(text, -1) {
+		for _, o := range readSentence(strings.Join(strings.Fields(s), " ")) {
+			if o.Kind == Job {
+				o.Period = readPeriod(text)
+			}
+			if !slices.ContainsFunc(orders, func(x Order) bool { return x.Kind.Mutes() == o.Kind.Mutes() }) {
+				orders = append(orders, o)
+			}
+		}
+	}
+	if len(orders) == 2 { // "ack orders and silence it"
+		a, b := &orders[0], &orders[1]
+		a.Name, b.Name = cmp.Or(a.Name, b.Name), cmp.Or(b.Name, a.Name)
+		a.Cluster, b.Cluster = cmp.Or(a.Cluster, b.Cluster), cmp.Or(b.Cluster, a.Cluster)
+	}
+	return orders
+}
+
+func readSentence(s string) (orders []Order) {
+	body := strings.TrimRight(s, ".!?; ")
+	clauses := comma.Split(body, -1)
+	for i, clause := range clauses {
+		clause = courtesy.ReplaceAllString(clause, "")
+		asked, question := howTo.MatchString(clause), i == len(clauses)-1 && strings.Contains(s[len(body):], "?")
+		switch {
+		case asked:
+			clause = howTo.ReplaceAllString(clause, "$verb")
+		case request.MatchString(clause):
+			clause = request.ReplaceAllString(clause, "")
+		case question || doubt.MatchString(clause):
+			return orders
+		}
+		for _, part := range and.Split(clause, -1) {
+			if o, ok := readClause(courtesy.ReplaceAllString(part, "")); ok {
+				o.Asked = asked
+				orders = append(orders, o)
+			} else if negation.MatchString(part) { // "don't ack and resolve it"
+				break
+			}
+		}
+	}
+	return orders
+}
+
+func readClause(clause string) (Order, bool) {
+	for _, p := range patterns {
+		found := p.FindStringSubmatch(clause)
+		if found == nil {
+			continue
+		}
+		parts := map[string]string{}
+		for i, key := range p.SubexpNames() {
+			parts[key] += found[i]
+		}
+		o := Order{Kind: p.kind, Name: strings.Trim(parts["name"], `"`), Cluster: strings.Trim(parts["cluster"], `"`)}
+		if given := parts["time"]; given != "" {
+			if o.For = readSpan(given); o.For == 0 {
+				o.UnreadTime = given
+			}
+		}
+		return o, true
+	}
+	return Order{}, false
+}
+
+func readPeriod(text string) time.Duration {
+	switch isDaily, isWeekly := daily.MatchString(text), weekly.MatchString(text); {
+	case isDaily == isWeekly:
+		return 0
+	case isDaily:
+		return Daily
+	}
+	return Weekly
+}

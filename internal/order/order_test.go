@@ -1,0 +1,62 @@
+package order
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestOrders(t *testing.T) {
+	for text, want := range map[string][]Order{
+		"ack, I'm on it":                                       {{Kind: Acknowledge}},
+		"don't worry, I’m on it":                               {{Kind: Acknowledge}},
+		"Ack. Who else is affected?":                           {{Kind: Acknowledge}},
+		"ack Orders":                                           {{Kind: Acknowledge, Name: "Orders"}},
+		"ack broker 3 in staging":                              {{Kind: Acknowledge, Name: "broker 3", Cluster: "staging"}},
+		"ack ack":                                              {{Kind: Acknowledge, Name: "ack"}},
+		"how do I ack this?":                                   {{Kind: Acknowledge, Asked: true}},
+		"release":                                              {{Kind: Release}},
+		"silence email-dispatcher 1h":                          {{Kind: Silence, Name: "email-dispatcher", For: time.Hour}},
+		"silence 1h30m":                                        {{Kind: Silence, For: 90 * time.Minute}},
+		"silence for 2 hours":                                  {{Kind: Silence, For: 2 * time.Hour}},
+		"can you mute this for half an hour?":                  {{Kind: Silence, For: 30 * time.Minute}},
+		"silence it for now":                                   {{Kind: Silence}},
+		"silence a.b.v2 until Monday":                          {{Kind: Silence, Name: "a.b.v2", UnreadTime: "until Monday"}},
+		"silence this for 0m":                                  {{Kind: Silence, UnreadTime: "for 0m"}},
+		"ack orders and silence it for 4h":                     {{Kind: Acknowledge, Name: "orders"}, {Kind: Silence, Name: "orders", For: 4 * time.Hour}},
+		"ignore X for 2 days":                                  {{Kind: Ignore, Name: "X", For: 2 * Daily}},
+		"ignore group “my group” for a week":                   {{Kind: Ignore, Name: "my group", For: Weekly}},
+		"ignore `it` cluster prod":                             {{Kind: Ignore, Name: "it", Cluster: "prod"}},
+		"ignore this group forever":                            {{Kind: Ignore, UnreadTime: "forever"}},
+		"how do I tell you to ignore this group?":              {{Kind: Ignore, Asked: true}},
+		"X is a nightly job":                                   {{Kind: Job, Name: "X", Period: Daily}},
+		"it's a job":                                           {{Kind: Job}},
+		"daily-report is a job":                                {{Kind: Job, Name: "daily-report"}},
+		"it's a cron job, it runs once a week":                 {{Kind: Job, Period: Weekly}},
+		"this is a nightly batch job, it's supposed to be off": {{Kind: Job, Period: Daily}},
+		"those are the old pods, we replaced them. please resolve this": {{Kind: Resolve}},
+		"mark orders as resolved":               {{Kind: Resolve, Name: "orders"}},
+		"nothing is wrong":                      {{Kind: NothingWrong}},
+		"nothing's wrong with orders, close it": {{Kind: NothingWrong, Name: "orders"}},
+		"that's a false alarm":                  {{Kind: NothingWrong}},
+	} {
+		if got := Read(text); !slices.Equal(got, want) {
+			t.Errorf("%q is read as %+v, want %+v", text, got, want)
+		}
+	}
+}
+
+func TestNoOrders(t *testing.T) {
+	for _, text := range []string{
+		"", "don't ack", "do not silence this", "don't ack and resolve it", "never ignore orders", "I'm not on it", "this is not a job", "it isn't a nightly job",
+		"who acked?", "who is on it", "is it resolved?", "resolved", "should I silence it?", "should I wait, ack and sleep", "is this a job?", "what is a job", "ack?",
+		"nothing is wrong?", "if nobody answers, ack", "how do I resolve this?", "how to resolve UNKNOWN_MEMBER_ID", "can I ignore this", "can we close it",
+		"group ack", "why is ignore lagging?", "ack is stuck", "ack since 2h", "job-runner", "job", "is job-runner ok", "history ignore", "acks", "ack-service",
+		"akc", "silnce orders 1h", "ignroe this", "we replaced them", "the release broke it", "good job", "ack " + strings.Repeat("x", maxText),
+	} {
+		if got := Read(text); got != nil {
+			t.Errorf("%q is read as %+v", text, got)
+		}
+	}
+}
