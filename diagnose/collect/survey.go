@@ -30,11 +30,11 @@ func asksAnyGroup(r diagnose.Request) bool {
 	return t.Fires() && r.Target == diagnose.Target{Cluster: r.Target.Cluster} && measure.Of(t.Expression, t.Labels, t.AlertName).Has(measure.Lag|measure.Rewind)
 }
 
-// listSurveyed lists the groups that the configuration doesn't ignore.
+// listSurveyed lists the groups that neither the configuration nor a lesson ignores.
 func (c *collection) listSurveyed() []string {
 	var ids []string
 	for id := range c.sweep.groups {
-		if !c.r.cfg.Groups.match(id).Ignore {
+		if !c.r.cfg.Groups.match(id).Ignore && !c.r.cfg.Watcher.Lesson(id).Ignores(c.now()) {
 			ids = append(ids, id)
 		}
 	}

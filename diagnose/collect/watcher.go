@@ -128,6 +128,8 @@ type Watcher struct {
 	began  time.Time
 	groups map[string]*groupRing
 	habits map[string]*habitLearner
+	// lessons are by group, and only about those that the configuration doesn't match.
+	lessons map[string]ledger.Lesson
 	// populated counts the groups with members, by coordinator.
 	populated map[int32]int
 	losses    []diagnose.Loss

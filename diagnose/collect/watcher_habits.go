@@ -66,13 +66,16 @@ func (r *groupRing) wasBrief() bool {
 	return !r.born.IsZero() && !r.succeeds && !r.hasMembers() && r.read.Sub(r.born) < briefLife && r.mostMembers <= 1 && r.memberless <= 1
 }
 
-// isEmptyOnPurpose reports whether a group has ended, or is a job between its runs.
+// isEmptyOnPurpose reports whether a group has ended, is a job between its runs, or is excused by a lesson.
 func (w *Watcher) isEmptyOnPurpose(id string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	r := w.groups[id]
 	if r == nil || r.health == nil {
 		return w.habits[id].hasEnded()
+	}
+	if _, taught := w.lessons[id]; taught {
+		return r.excused()
 	}
 	_, rests := r.health.Sign(diagnose.SignBetweenRuns)
 	return rests || w.habits[id].hasEnded()

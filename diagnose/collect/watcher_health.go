@@ -19,7 +19,7 @@ func (w *Watcher) measureHealth(r *groupRing, swept *sweptGroup, before ringLag)
 	now, policy := swept.lag.At, w.cfg.Groups.match(r.id)
 	resting := slices.ContainsFunc(r.rests, func(x rest) bool { return x.since().Before(now) })
 	switch last := r.last(); {
-	case policy.Ignore:
+	case w.isIgnored(r.id, now):
 		return &diagnose.Health{State: diagnose.Well}
 	case last == nil, swept.lag.Total == 0, len(last.Members) > 0 && !resting && swept.lag.CommittedTotal >= before.end:
 		return nil
@@ -27,7 +27,7 @@ func (w *Watcher) measureHealth(r *groupRing, swept *sweptGroup, before ringLag)
 	g := diagnose.Group{
 		Reading: r.reading, ID: r.id, Protocol: r.protocol, ProtocolType: r.protocolType, MaxLagSeconds: int(policy.MaxLag.Seconds()),
 		Snapshots: r.snapshots(time.Time{}, now), LagReading: r.lagRead, Lag: r.lagPoints(time.Time{}, now),
-		Progress: diagnose.Progress{Reading: r.lagRead}, Habit: w.habits[r.id].evidence(),
+		Progress: diagnose.Progress{Reading: r.lagRead}, Habit: w.habitOf(r.id),
 	}
 	owners := findOwners(*r.last())
 	for _, c := range swept.commits {

@@ -120,7 +120,7 @@ func (w *Watcher) group(id string, from, to time.Time) (remembered, bool) {
 	}
 	return remembered{
 		coordinator: r.coordinator, protocol: r.protocol, protocolType: r.protocolType, committed: r.committed,
-		snapshots: r.snapshots(from, to), lag: w.addDensePoints(r, r.lagPoints(from, to), to), habit: w.habits[id].evidence(),
+		snapshots: r.snapshots(from, to), lag: w.addDensePoints(r, r.lagPoints(from, to), to), habit: w.habitOf(id),
 	}, true
 }
 

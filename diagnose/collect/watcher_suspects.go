@@ -45,8 +45,8 @@ func (w *Watcher) Suspects() Suspicion {
 		late := r.health != nil && !r.health.Healthy() && len(r.health.Signs) > 0
 		lostMember := now.Sub(r.upset) < suspectFor
 		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
-		ended := w.habits[id].evidence().Replaced || !lostMember && (r.wasBrief() || w.habits[id].hasEnded())
-		if !late && !w.hasPaused(r) && !lostMember || r.missed > 0 || r.last() == nil || ended || w.cfg.Groups.match(id).Ignore {
+		ended := w.habits[id].evidence().Replaced || !lostMember && !w.lessons[id].IsJob() && (r.wasBrief() || w.habits[id].hasEnded())
+		if !late && !w.hasPaused(r) && !lostMember || r.missed > 0 || r.last() == nil || ended || w.isIgnored(id, now) {
 			continue
 		}
 		s := Suspect{Group: id, Changed: latest(r.last().At, r.upset)}

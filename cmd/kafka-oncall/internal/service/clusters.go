@@ -234,6 +234,19 @@ func (s *Clusters) RestoreHabits(habits []ledger.Habit) {
 	}
 }
 
+// SetLessons gives the watchers what people have said of groups.
+func (s *Clusters) SetLessons(all []ledger.Lesson) {
+	for _, one := range s.byName {
+		one.lookout.forget(one.watcher.SetLessons(all))
+	}
+}
+
+// IsConfigured reports whether clusters[].groups has a rule for a group.
+func (s *Clusters) IsConfigured(cluster, group string) bool {
+	one, ok := s.byName[cluster]
+	return ok && one.watcher.IsConfigured(group)
+}
+
 // brokerOf resolves the scrape target of an alert.
 func (s *Clusters) brokerOf(cluster, instance string) (int32, bool) {
 	one, ok := s.byName[cluster]

@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 )
 
@@ -42,6 +43,7 @@ const (
 type lookout struct {
 	cluster  string
 	suspects func() collect.Suspicion
+	lesson   func(group string) ledger.Lesson
 	collect  func(context.Context, diagnose.Request) diagnose.Evidence
 	limits   diagnose.Limits
 	now      func() time.Time
@@ -69,7 +71,7 @@ func newLookout(c *cluster, limits diagnose.Limits, log *slog.Logger, now func()
 		now = time.Now
 	}
 	return &lookout{
-		cluster: c.name, suspects: c.watcher.Suspects, collect: c.runner.Collect, limits: limits, now: now, log: log,
+		cluster: c.name, suspects: c.watcher.Suspects, lesson: c.watcher.Lesson, collect: c.runner.Collect, limits: limits, now: now, log: log,
 		cases: map[incident.Subject]*suspectCase{},
 		desc: prometheus.NewDesc(incident.TroubleSeries,
 			"1 for each sign of a group that a diagnosis has found unwell; members-lost for 3 minutes after an eviction. Never for a deploy or a job. The 1,000 most urgent.",
@@ -179,6 +181,10 @@ func (l *lookout) keep(x incident.Standing, signs []diagnose.SignKind) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.cases[x.Subject]
+	if c == nil || l.lesson(x.Subject.Name).Ignores(now) { // a lesson came during the diagnosis
+		delete(l.cases, x.Subject)
+		return
+	}
 	if x.State == diagnose.Unwell && c.unwell.IsZero() {
 		c.changed = now
 	}
@@ -196,6 +202,15 @@ func (l *lookout) keep(x incident.Standing, signs []diagnose.SignKind) {
 		c.standing, c.signs, c.unwell = x, signs, cmp.Or(c.unwell, now)
 	case x.State == diagnose.Well || c.unwell.IsZero():
 		c.standing, c.unwell = x, time.Time{}
+	}
+}
+
+// forget drops what was found of groups before their lessons changed.
+func (l *lookout) forget(groups []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, id := range groups {
+		delete(l.cases, incident.Subject{Kind: incident.SubjectGroup, Name: id})
 	}
 }
 
@@ -237,7 +252,8 @@ func (l *lookout) Collect(ch chan<- prometheus.Metric) {
 	served := map[string]bool{}
 	for _, t := range l.report().Troubles {
 		name := strings.ToValidUTF8(t.Subject.Name, "\uFFFD") // a client chooses it
-		retired := t.Sign.Kind == diagnose.SignUnread && l.now().Sub(t.Sign.Since) >= seriesAge
+		// A job is overdue only after one and a half periods.
+		retired := t.Sign.Kind == diagnose.SignUnread && l.now().Sub(t.Sign.Since) >= seriesAge+l.lesson(t.Subject.Name).Period*3/2
 		if t.Subject.Kind != incident.SubjectGroup || retired || served[name] || len(served) == maxSeries {
 			continue
 		}

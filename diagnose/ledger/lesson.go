@@ -1,0 +1,23 @@
+package ledger
+
+import "time"
+
+// Lesson is what somebody has said of a group: that it is a job, or that it is to be ignored.
+type Lesson struct {
+	Cluster string `json:"cluster"`
+	Group   string `json:"group"`
+	// Period is how often the job runs; 0 for a group that is ignored.
+	Period time.Duration `json:"period,omitempty"`
+	// By is who said so, and ByID their id in Slack.
+	By   string    `json:"by"`
+	ByID string    `json:"by_id,omitempty"`
+	At   time.Time `json:"at"`
+	// Until is when the group is watched again; zero for a job.
+	Until time.Time `json:"until,omitzero"`
+}
+
+// IsJob reports whether the group was said to be a job.
+func (l Lesson) IsJob() bool { return l.Period > 0 }
+
+// Ignores reports whether the group is ignored at a moment.
+func (l Lesson) Ignores(now time.Time) bool { return now.Before(l.Until) }
