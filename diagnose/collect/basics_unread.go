@@ -46,6 +46,9 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	if w := c.r.cfg.Watcher; w != nil && c.q.Target.Group == "" && !c.surveys() { // their health won't be in the evidence
 		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool { return w.isEmptyOnPurpose(l.id) })
 	}
+	if c.q.Target.Group == "" && c.q.Target.Topic == "" {
+		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool { return c.ignores(l.id) })
+	}
 	if topic := c.q.Target.Topic; topic != "" {
 		waiting = slices.DeleteFunc(waiting, func(l *sweptGroup) bool {
 			return !slices.ContainsFunc(l.commits, func(x committed) bool { return x.Topic == topic })

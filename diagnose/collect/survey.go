@@ -34,12 +34,16 @@ func asksAnyGroup(r diagnose.Request) bool {
 func (c *collection) listSurveyed() []string {
 	var ids []string
 	for id := range c.sweep.groups {
-		if !c.r.cfg.Groups.match(id).Ignore && !c.r.cfg.Watcher.Lesson(id).Ignores(c.now()) {
+		if !c.ignores(id) {
 			ids = append(ids, id)
 		}
 	}
 	slices.Sort(ids)
 	return ids
+}
+
+func (c *collection) ignores(id string) bool {
+	return c.r.cfg.Groups.match(id).Ignore || c.r.cfg.Watcher.Lesson(id).Ignores(c.now())
 }
 
 func (c *collection) lostMembers(id string) bool {

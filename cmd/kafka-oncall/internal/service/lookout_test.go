@@ -4,9 +4,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
 func TestStandingSuspicionDoesNotDelayAnOutageOfBrokers(t *testing.T) {
@@ -26,5 +29,19 @@ func TestStandingSuspicionDoesNotDelayAnOutageOfBrokers(t *testing.T) {
 	}
 	if took := now.Sub(outage); took > 3*time.Minute {
 		t.Errorf("offline partitions were reported after %s", took)
+	}
+}
+
+func TestOverdueJobHasASeriesAlthoughItHasLongBeenEmpty(t *testing.T) {
+	now := time.Unix(1e9, 0)
+	for period, want := range map[time.Duration]int{0: 0, day: 1} {
+		l := newLookout(&cluster{name: "prod"}, diagnose.Limits{}, nil, func() time.Time { return now })
+		l.lesson = func(string) ledger.Lesson { return ledger.Lesson{Period: period} }
+		sub := l.listDue(collect.Suspicion{Groups: []collect.Suspect{{Group: "export"}}}, now)[0]
+		l.keep(incident.Standing{Subject: sub, State: diagnose.Unwell, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Since: now.Add(-37 * time.Hour)}}, nil)
+		series := make(chan prometheus.Metric, 1)
+		if l.Collect(series); len(series) != want {
+			t.Errorf("with a period of %s there are %d series, want %d", period, len(series), want)
+		}
 	}
 }

@@ -38,6 +38,13 @@ func TestMain(m *testing.M) {
 // serveScripted runs the cluster and a server with Kafka and Slack only, until the test ends.
 func serveScripted(t *testing.T, kafka *scriptedkafka.Cluster, watchInterval time.Duration) *channel {
 	t.Helper()
+	ch, _, _ := startScripted(t, kafka, watchInterval)
+	return ch
+}
+
+// startScripted is serveScripted for tests that reach into the service.
+func startScripted(t *testing.T, kafka *scriptedkafka.Cluster, watchInterval time.Duration, with ...func(*bot.Deps)) (*channel, *Service, *prometheus.Registry) {
+	t.Helper()
 	file := filepath.Join(t.TempDir(), "config.yaml")
 	text := fmt.Sprintf(`listen: ""
 store: %q
@@ -65,7 +72,7 @@ clusters:
 	words, err := config.LoadPlaybooks("")
 	check(t, err)
 	ch := &channel{}
-	s, err := New(cfg, clusters, words, registry, log, func(d *bot.Deps) { d.Poster = ch })
+	s, err := New(cfg, clusters, words, registry, log, append(with, func(d *bot.Deps) { d.Poster = ch })...)
 	check(t, err)
 	var running sync.WaitGroup
 	running.Go(func() { kafka.Run(t.Context()) })
@@ -75,7 +82,7 @@ clusters:
 		}
 	})
 	t.Cleanup(running.Wait)
-	return ch
+	return ch, s, registry
 }
 
 func check(t *testing.T, err error) {
