@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/internal/order"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -15,7 +16,7 @@ import (
 // once.
 func (s *Server) OnClick(ctx context.Context, c slack.Click) {
 	result := ""
-	if refusal := s.refusal(ctx, c.UserID, c.Action); refusal != "" {
+	if refusal := s.refusal(ctx, c.UserID, findGuardingAction(c)); refusal != "" {
 		result = "not_allowed"
 		s.apologize(ctx, c.ID, outgoing{URL: c.ResponseURL, Message: sentence(refusal)})
 	} else if slices.Contains(personal(), c.Action) && s.deps.Forms != nil {
@@ -52,7 +53,7 @@ func (b *batch) click(ctx context.Context, c pressed) {
 
 func incidentOf(c slack.Click) string {
 	id, _, _ := strings.Cut(c.Value, ".")
-	if c.Action == playbooks.ActionShare || c.Action == playbooks.ActionChoose || len(id) > 64 {
+	if c.Action == playbooks.ActionShare || c.Action == playbooks.ActionChoose || c.Action == playbooks.ActionOrder || len(id) > 64 {
 		return ""
 	}
 	return id
@@ -64,6 +65,9 @@ func (b *batch) press(ctx context.Context, c pressed) string {
 	}
 	if c.Action == playbooks.ActionChoose {
 		return b.choose(ctx, c.Click)
+	}
+	if c.Action == playbooks.ActionOrder {
+		return b.pressOrder(ctx, c.Click)
 	}
 	id, made, _ := strings.Cut(c.Value, ".")
 	st, ok := b.incident(id)
@@ -80,20 +84,18 @@ func (b *batch) press(ctx context.Context, c pressed) string {
 	}
 	by := who(c.UserName, c.UserID)
 	switch c.Action {
-	case playbooks.ActionAcknowledge:
-		if st.AckedBy != "" {
-			m := sentence("Already acknowledged by " + st.AckedBy + ".")
-			m.Summary = playbooks.Rich{{Text: "Already acknowledged by "}, playbooks.Somebody(st.AckedBy, st.AckedID), {Text: "."}}
-			b.answer(c.ID, outgoing{URL: c.ResponseURL, Message: m})
-			return "repeated"
+	case playbooks.ActionAcknowledge, playbooks.ActionRelease:
+		kind := order.Acknowledge
+		if c.Action == playbooks.ActionRelease {
+			kind = order.Release
 		}
-		b.step(st, incident.Acknowledged{By: by, ByID: c.UserID})
-	case playbooks.ActionRelease:
-		if st.AckedBy == "" {
-			b.tell(c.ID, c.ResponseURL, "Nobody was on it any more.")
-			return "repeated"
+		m, result := b.setOwner(st, kind, person{c.UserName, c.UserID})
+		if result != "ok" && c.ResponseURL != "" { // else the card shows it
+			b.send(privately(c.ID, c.ResponseURL), m)
 		}
-		b.step(st, incident.Released{By: by})
+		return result
+	case playbooks.ActionJob:
+		return b.offerOnCard(privately(c.ID, c.ResponseURL), id, order.Job)
 	case playbooks.ActionLookAgain:
 		if st.Looking {
 			b.tell(c.ID, c.ResponseURL, "I am looking already.")
@@ -127,7 +129,7 @@ func (b *batch) more(ctx context.Context, c pressed, st incident.State, open boo
 	var v playbooks.View
 	var buttons []playbooks.Button
 	if a, ok := b.ask(ctx, id); open {
-		v, buttons = b.s.view(st), b.s.personalButtons(st, c.May)
+		v, buttons = b.s.view(st), append(b.s.listOrderButtons(st, c.May), b.s.personalButtons(st, c.May)...)
 	} else if ok && a.Done {
 		v = b.answerView(*a)
 	} else {

@@ -19,7 +19,13 @@ var _ slack.Handler = (*Server)(nil)
 
 // OnCommand stores a command with what it was understood as. When it cannot, the person is told at once.
 func (s *Server) OnCommand(ctx context.Context, c slack.Command) {
-	if err := s.append(ctx, itemCommand, s.understand(ctx, c)); err != nil {
+	var err error
+	if orders, ok := s.readOrders(ctx, c); ok {
+		err = s.append(ctx, itemOrders, orders)
+	} else {
+		err = s.append(ctx, itemCommand, s.understand(ctx, c))
+	}
+	if err != nil {
 		s.deps.Log.Error("command not kept", "command_id", c.ID, "error", err)
 		s.metrics.commands.WithLabelValues("unknown", "not_kept").Inc()
 		s.apologize(ctx, c.ID, replyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, sentence(notStored)))
@@ -43,9 +49,13 @@ func (b *batch) command(ctx context.Context, c typed) {
 	default:
 		result = b.obey(ctx, c, q)
 	}
+	b.countCommand(c.ID, verb, result)
+}
+
+func (b *batch) countCommand(id, verb, result string) {
 	b.after = append(b.after, func() {
 		b.s.metrics.commands.WithLabelValues(verb, result).Inc()
-		b.s.deps.Log.Info("command taken", "command_id", c.ID, "verb", verb, "result", result)
+		b.s.deps.Log.Info("command taken", "command_id", id, "verb", verb, "result", result)
 	})
 }
 

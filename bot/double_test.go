@@ -25,6 +25,8 @@ type real struct {
 	socket context.CancelFunc
 	// am may be nil: no Alertmanager is configured.
 	am *keeper
+	// collector may be nil: then it is the oracle.
+	collector Collector
 }
 
 func newReal(t *testing.T) *real {
@@ -69,6 +71,9 @@ func (r *real) up() {
 	}
 	if r.am != nil {
 		deps.Silencer, deps.Asker = r.am, r.am
+	}
+	if r.collector != nil {
+		deps.Collector = r.collector
 	}
 	r.server, err = New(r.cfg, deps)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/order"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -160,6 +161,7 @@ const (
 	fieldWords  = "words"
 	// somethingElse is the choice for what no class says.
 	somethingElse = "else"
+	nothingWrong  = "nothing"
 	maxWords      = 500
 )
 
@@ -168,7 +170,7 @@ const maxReally = 10
 
 // correctionForm asks what it really was. What looks most like the verdict comes first.
 func correctionForm(shown diagnose.Finding, all []diagnose.Finding) slack.Form {
-	options := []slack.Option{{Value: somethingElse, Label: "Something else"}}
+	options := []slack.Option{{Value: somethingElse, Label: "Something else"}, {Value: nothingWrong, Label: "Nothing is wrong"}}
 	add := func(c diagnose.Class) {
 		e, ok := diagnose.Lookup(c)
 		if !ok || len(options) > maxReally || c == shown.Class || !c.Decides() || slices.ContainsFunc(options, func(o slack.Option) bool { return o.Value == string(c) }) {
@@ -205,7 +207,14 @@ func (b *batch) correct(st incident.State, f slack.Submission, state formState) 
 	if e, ok := diagnose.Lookup(diagnose.Class(f.Values[fieldReally])); ok {
 		c.Really = e.Class
 	}
+	if f.Values[fieldReally] == nothingWrong {
+		c.Really = diagnose.Quiet
+	}
 	b.step(st, incident.Corrected{Correction: c})
+	if c.Really == diagnose.Quiet && isOpen(st) { // closing the card takes another right, and a button of its own
+		b.offerOnCard(privately(f.ID, state.URL), st.ID, order.NothingWrong)
+		return
+	}
 	b.tell(f.ID, state.URL, "Thank you. I keep that with the incident's evidence.")
 }
 

@@ -237,7 +237,7 @@ func TestWrongVerdict(t *testing.T) {
 		pass(4 * time.Second)
 		root := r.double.Messages(slackdouble.DefaultChannel)[0]
 		r.press(slackdouble.DefaultUser, root, "More")
-		if labels := buttonsOf(r.private(slackdouble.DefaultUser)); !slices.Equal(labels, []string{"Wrong verdict…", "Full lists", "Show everything"}) {
+		if labels := buttonsOf(r.private(slackdouble.DefaultUser)); !slices.Equal(labels, []string{"Resolve…", "Nothing is wrong…", "Wrong verdict…", "Full lists", "Show everything"}) {
 			t.Errorf("without an Alertmanager More offers %q", labels)
 		}
 		for _, c := range []struct{ really, words, want string }{
@@ -287,6 +287,7 @@ func TestRights(t *testing.T) {
 		Users:  []slackdouble.User{{ID: slackdouble.DefaultUser, Name: "anna"}, {ID: bob, Name: "bob"}},
 		Groups: []slackdouble.Group{{ID: admins, Handle: "kafka-admins", Users: []string{slackdouble.DefaultUser}}},
 	}
+	all := []string{"It's a job…", "Ignore this group…", "Resolve…", "Nothing is wrong…", "Silence…", "Wrong verdict…", "Full lists", "Show everything"}
 	for _, c := range []struct {
 		name, user string
 		blind      bool
@@ -294,9 +295,9 @@ func TestRights(t *testing.T) {
 		done       string // what pressing Done says, "" = it works
 		silence    string
 	}{
-		{"in the group", slackdouble.DefaultUser, false, []string{"Silence…", "Wrong verdict…", "Full lists", "Show everything"}, "", ""},
+		{"in the group", slackdouble.DefaultUser, false, all, "", ""},
 		{"not in the group", bob, false, []string{"Wrong verdict…", "Full lists", "Show everything"}, "Only @kafka-admins can mark steps as done here.", ""},
-		{"Slack can't say", bob, true, []string{"Silence…", "Wrong verdict…", "Full lists", "Show everything"}, "",
+		{"Slack can't say", bob, true, all, "",
 			"Only the user group S0ADMINS1 can silence alerts, and Slack doesn't tell me who that is. Please try again in a minute."},
 	} {
 		t.Run(c.name, func(t *testing.T) {

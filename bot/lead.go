@@ -97,6 +97,8 @@ func (s *Server) leadOnce(ctx context.Context) {
 		// Another one may have worked since, and changed what we remember.
 		s.dirty = true
 		s.shown.forget()
+		clear(s.silencedTroubles)
+		s.applyLessons(ctx)
 		loops.Go(func() { s.giveWay(ctx, leave) })
 	}
 	for _, do := range []func(context.Context){s.work, s.runDiagnoses, s.send, s.watchRoots, s.tidy, s.remember, s.relayReports} {

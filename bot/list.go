@@ -3,56 +3,151 @@ package bot
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// listed bounds the list of incidents.
-const listed = 20
+// A page holds this many incidents, and as many of what is muted: with long names, Slack has no room for more.
+const listed = 8
 
-// listMessage lists the incidents that may be asked about in a channel.
+// listMessage is the handover: the incidents that may be asked about in a channel, and what is muted there.
 func (b *batch) listMessage(channel string) playbooks.Message {
-	var lines []playbooks.Rich
-	n := 0
-	for _, st := range b.s.index.All() {
-		if st.Phase == incident.Resolved || st.Hidden || !b.s.cfg.spokenOf(st.Cluster, channel) {
+	return b.listPage(b.s.ops, channel, 0, verbPage)
+}
+
+// listPage is one page of the list, counted from 0. Its buttons lead to the others by turn.
+func (b *batch) listPage(ctx context.Context, channel string, page int, turn orderVerb) playbooks.Message {
+	open := b.listByUrgency(channel)
+	mutes, err := b.listMutes(ctx, channel)
+	title := fmt.Sprintf("Open incidents: %d", len(open))
+	if len(open) == 0 {
+		title = "No open incident."
+	}
+	if len(mutes) > 0 {
+		title = fmt.Sprintf("%s. Muted: %d", strings.TrimSuffix(title, "."), len(mutes))
+	}
+	m := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}}
+	if err != nil {
+		m.Summary = playbooks.T("I couldn't read the jobs and ignored groups from my database, so they are missing here.")
+	} else if len(open)+len(mutes) == 0 {
+		return sentence(title)
+	}
+	last := max(0, len(open)-1, len(mutes)-1) / listed
+	page = min(max(page, 0), last)
+	incidents, muted := playbooks.Detail{Title: "Most urgent first"}, playbooks.Detail{Title: "Muted"}
+	for i := page * listed; i < (page+1)*listed; i++ {
+		if i < len(open) {
+			incidents.Lines = append(incidents.Lines, b.listLine(ctx, open[i]))
+		}
+		if i >= len(mutes) {
 			continue
 		}
-		if n++; n <= listed {
-			lines = append(lines, b.listLine(st))
+		x, number := mutes[i], strconv.Itoa(i+1)
+		muted.Lines = append(muted.Lines, slices.Concat(playbooks.Rich{{Text: number + ". " + say.Upper(x.name) + ":", Style: playbooks.Bold}}, x.how, b.linkThread(ctx, x.incident)))
+		if x.undo != nil {
+			m.Buttons = append(m.Buttons, newOrderButton("Undo "+number+": "+playbooks.Clean(x.name, labelName), verbUndo, x.id()))
 		}
 	}
-	if n == 0 {
-		return playbooks.Message{Text: "No open incident.", Summary: playbooks.T("No open incident.")}
+	m.Details = slices.DeleteFunc([]playbooks.Detail{incidents, muted}, func(d playbooks.Detail) bool { return len(d.Lines) == 0 })
+	if last > 0 {
+		m.Footer = []playbooks.Rich{playbooks.T(fmt.Sprintf("Page %d of %d. Jobs and ignored groups are sorted by name.", page+1, last+1))}
+		m.Buttons = append(m.Buttons, listPageButtons(page, last, turn)...)
 	}
-	title := fmt.Sprintf("Open incidents: %d", n)
-	if n > listed {
-		lines = append(lines, playbooks.T(fmt.Sprintf("+%d more", n-listed)))
-	}
-	return playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}, Details: []playbooks.Detail{{Title: "Oldest first", Lines: lines}}}
+	return m
 }
 
-func (b *batch) listLine(st incident.State) playbooks.Rich {
-	what := "looking"
-	if st.Diagnosis != nil {
-		what = st.Diagnosis.Primary().Headline + ", " + string(st.Diagnosis.Primary().Confidence)
+// listPageButtons reach any of a hundred pages in a few presses.
+func listPageButtons(page, last int, turn orderVerb) (out []playbooks.Button) {
+	for _, to := range slices.Compact(slices.Sorted(slices.Values([]int{0, page - 20, page - 5, page - 1, page + 1, page + 5, page + 20, last}))) {
+		if to != page && to >= 0 && to <= last {
+			out = append(out, newOrderButton("Page "+strconv.Itoa(to+1), turn, strconv.Itoa(to)))
+		}
 	}
-	target, _ := st.Target()
-	where := st.Cluster + " · " + targetName(target)
+	return out
+}
+
+// listByUrgency lists the open incidents, the most urgent first, and of those the oldest.
+func (b *batch) listByUrgency(channel string) []incident.State {
+	open := slices.DeleteFunc(b.s.index.All(), func(st incident.State) bool { return !isOpen(st) || st.Hidden || !b.s.isSpokenOf(st, channel) })
+	urgency := map[string]diagnose.Urgency{}
+	for _, st := range open {
+		urgency[st.ID] = b.s.readUrgency(st)
+	}
+	slices.SortStableFunc(open, func(x, y incident.State) int { return diagnose.ByUrgency(urgency[x.ID], urgency[y.ID]) })
+	return open
+}
+
+// readUrgency returns the urgency that an incident's card shows.
+func (s *Server) readUrgency(st incident.State) diagnose.Urgency {
+	if !st.Gathers() {
+		return playbooks.NewOpenIncident(s.view(st)).Urgency
+	}
+	worst := diagnose.UrgencyUnknown
+	for _, x := range st.Standings {
+		if x.State == diagnose.Unwell && x.Urgency.Exceeds(worst) {
+			worst = x.Urgency
+		}
+	}
+	return worst
+}
+
+// describeIncident is the card's title, and what it is about.
+func (s *Server) describeIncident(st incident.State) playbooks.Rich {
+	var card playbooks.Message
 	if st.Gathers() {
-		what, where = b.s.gathered(st).Title.String(), "no threads of their own"
+		card = s.gathered(st)
+	} else {
+		card = playbooks.Root(s.view(st))
 	}
-	r := playbooks.Rich{{Text: what, Style: playbooks.Bold}, {Text: fmt.Sprintf(" · %s · %s since ", where, phaseWords(st.Phase))},
-		{Text: st.Since.UTC().Format("15:04 UTC"), Time: st.Since}}
-	th, ok, err := b.s.store.Thread(context.Background(), st.ID)
-	if err == nil && ok {
-		if link := b.s.permalink(th.Channel, th.RootTS); link != "" {
-			r = append(r, playbooks.Span{Text: " "}, playbooks.Span{Text: "thread", URL: link})
-		}
-	}
-	return r
+	return playbooks.Rich{{Text: card.Title.String(), Style: playbooks.Bold}, {Text: " · " + s.nameSubjects(st)}}
 }
 
-func phaseWords(p incident.Phase) string { return strings.ReplaceAll(string(p), "_", " ") }
+// nameSubjects is "group orders and 2 more".
+func (s *Server) nameSubjects(st incident.State) string {
+	subjects := listOwnSubjects(st)
+	if st.Gathers() || len(subjects) == 0 {
+		return "alerts without threads of their own"
+	}
+	name := s.nameInCluster(subjects[0].String(), s.refIn(st, "").Cluster)
+	if len(subjects) > 1 {
+		name += fmt.Sprintf(" and %d more", len(subjects)-1)
+	}
+	return name
+}
+
+// nameInCluster adds the cluster to a subject where there are several.
+func (s *Server) nameInCluster(subject, cluster string) string {
+	name := playbooks.Clean(subject, nameShown)
+	if len(s.cfg.Clusters) > 1 {
+		name += " in " + playbooks.Clean(cluster, nameShown)
+	}
+	return name
+}
+
+func (b *batch) listLine(ctx context.Context, st incident.State) playbooks.Rich {
+	owner := playbooks.Span{Text: "nobody"}
+	if st.AckedBy != "" {
+		owner = playbooks.Somebody(st.AckedBy, st.AckedID)
+	}
+	began, _ := st.Span()
+	since := dated(began)
+	if b.now.Sub(began).Hours() < 12 {
+		since.Text = began.UTC().Format("15:04 UTC")
+	}
+	return slices.Concat(b.s.describeIncident(st), playbooks.Rich{{Text: " · "}, owner, {Text: " is on it · since "}, since}, b.linkThread(ctx, st.ID))
+}
+
+// linkThread is empty where there is no thread to lead to.
+func (b *batch) linkThread(ctx context.Context, id string) playbooks.Rich {
+	th, _, _ := b.s.store.Thread(ctx, id) // the line is right without its link
+	if link := b.s.permalink(th.Channel, th.RootTS); link != "" {
+		return playbooks.Rich{{Text: " "}, {Text: "thread", URL: link}}
+	}
+	return nil
+}

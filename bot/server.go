@@ -30,11 +30,15 @@ type Server struct {
 	metrics *metrics
 	handler http.Handler
 
-	// index, asking and dirty belong to the worker. dirty says that memory is
+	// index, asking, silencedTroubles and dirty belong to the worker. dirty says that memory is
 	// ahead of the file, because a commit failed.
 	index  *incident.Index
 	asking waiting
 	dirty  bool
+
+	silencedTroubles map[silencedTrouble]incident.Muted
+	// applying is held while lessons are handed to the Collector.
+	applying sync.Mutex
 
 	quit      chan struct{}
 	wakeSend  chan struct{}
@@ -77,6 +81,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		cfg: cfg, deps: deps, quit: make(chan struct{}), started: deps.Now(),
 		wakeSend: make(chan struct{}, 1), wakeLook: make(chan struct{}, 1),
 		cleanups: &cleanups{log: deps.Log}, shown: newShown(), failures: sendFailures{why: map[string]string{}},
+		silencedTroubles: map[silencedTrouble]incident.Muted{},
 	}
 	var err error
 	if s.mapping, err = cfg.Labels.Compile(deps.BrokerOf); err != nil {
@@ -106,8 +111,12 @@ func (s *Server) open() error {
 	local := s.deps.Now
 	s.deps.Now = func() time.Time { return s.store.Time(local()) }
 	s.cleanups.add("store", func(context.Context) error { return s.store.Close() })
+	if s.cfg.Incident.FirstStart, err = s.store.RecordStart(ctx, s.deps.Now()); err != nil {
+		return fmt.Errorf("opening the store %s: %w", s.cfg.Store, err)
+	}
 	s.metrics = newMetrics(s.deps.Registry, s)
 	s.handler = s.routes()
+	s.applyLessons(ctx)
 	return s.load(ctx)
 }
 
@@ -153,6 +162,7 @@ func (s *Server) start(ctx context.Context) error {
 	s.loop(s.lead)
 	s.loop(s.watchSlack)
 	s.loop(s.hear)
+	s.loop(s.followLessons)
 	if ln != nil {
 		s.serve(ln)
 	}
@@ -217,6 +227,10 @@ func (s *Server) tidy(ctx context.Context) {
 		if err := s.store.Clean(ctx, string(incident.Closed), s.deps.Now().Add(-s.cfg.Retention)); err != nil {
 			s.metrics.storeError(err)
 			s.deps.Log.Error("what is old was not removed, trying again in an hour", "reason", storeReason(err), "error", err)
+		}
+		if err := s.tidyLessons(ctx); err != nil {
+			s.metrics.storeError(err)
+			s.deps.Log.Error("lessons about groups were not renewed or removed, trying again in an hour", "reason", storeReason(err), "error", err)
 		}
 		if err := s.condenseLedger(ctx); err != nil {
 			s.metrics.storeError(err)

@@ -1,6 +1,7 @@
 package bot
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -84,13 +85,31 @@ func (s *Server) silenceForm(ctx context.Context, st incident.State, user string
 		periods = append(periods, slack.Option{Value: untilMembers, Label: "Until the group has members again (only my mentions)"})
 	}
 	period := slack.Field{Name: fieldPeriod, Label: "For how long?", Options: periods}
-	if s.silencesLocally(st) {
-		text := []playbooks.Rich{playbooks.T("I will mention nobody about this incident, unless another group joins it. The card stays up to date.")}
+	text, sets := s.planSilence(st)
+	switch {
+	case len(text) == 0:
+		return slack.Form{}, nil
+	case len(sets) == 0:
 		return slack.Form{Title: "Silence", Submit: "Silence", Text: text, Fields: []slack.Field{period}}, nil
+	}
+	return slack.Form{
+		Title: "Silence alerts", Submit: "Silence", Text: text,
+		Fields: []slack.Field{
+			period,
+			{Name: fieldComment, Label: "Why?", Optional: true, Most: maxComment, Hint: "Shown as the silence's comment in Alertmanager."},
+		},
+	}, sets
+}
+
+// planSilence words what a silence of an incident would do, and returns its matchers, none if only the bot keeps it.
+// There are no words where there is nothing to silence.
+func (s *Server) planSilence(st incident.State) ([]playbooks.Rich, []matchers) {
+	if s.silencesLocally(st) {
+		return []playbooks.Rich{playbooks.T("I will mention nobody about this incident, unless another group joins it. The card stays up to date.")}, nil
 	}
 	sets, left := s.matchers(st)
 	if len(sets) == 0 || s.deps.Silencer == nil {
-		return slack.Form{}, nil
+		return nil, nil
 	}
 	text := []playbooks.Rich{playbooks.T("Alertmanager will keep quiet about alerts with these labels, and about no others:")}
 	for _, set := range sets {
@@ -106,13 +125,7 @@ func (s *Server) silenceForm(ctx context.Context, st incident.State, user string
 	if left > 0 {
 		text = append(text, playbooks.T(fmt.Sprintf("%s of this incident won't be silenced.", playbooks.Count(left, "more alert"))))
 	}
-	return slack.Form{
-		Title: "Silence alerts", Submit: "Silence", Text: text,
-		Fields: []slack.Field{
-			period,
-			{Name: fieldComment, Label: "Why?", Optional: true, Most: maxComment, Hint: "Shown as the silence's comment in Alertmanager."},
-		},
-	}, sets
+	return text, sets
 }
 
 // morning is when a silence for the night ends.
@@ -140,6 +153,9 @@ func (s *Server) periods(ctx context.Context, user string) []slack.Option {
 // longest is the longest choice that isn't a time of day.
 const longest = 4 * time.Hour
 
+// maxSilence is the longest silence that the bot makes.
+const maxSilence = 48 * time.Hour
+
 // silenceEnd reads a choice.
 func silenceEnd(choice string, now time.Time) (time.Time, error) {
 	end := now
@@ -148,7 +164,7 @@ func silenceEnd(choice string, now time.Time) (time.Time, error) {
 	} else if at, err := strconv.ParseInt(choice, 10, 64); err == nil {
 		end = time.Unix(at, 0).UTC()
 	}
-	if d := end.Sub(now); d <= 0 || d > 48*time.Hour {
+	if d := end.Sub(now); d <= 0 || d > maxSilence {
 		return end, errors.New("a silence has to end within two days from now")
 	}
 	return end, nil
@@ -177,6 +193,7 @@ func (b *batch) silence(st incident.State, f slack.Submission, state formState) 
 	}
 	if f.Values[fieldPeriod] == untilMembers {
 		b.step(st, incident.Retired{By: who(f.UserName, f.UserID)})
+		b.logMute(st, "silence until it has members", who(f.UserName, f.UserID), time.Time{})
 		return nil
 	}
 	end, err := silenceEnd(f.Values[fieldPeriod], b.now)
@@ -184,22 +201,36 @@ func (b *batch) silence(st incident.State, f slack.Submission, state formState) 
 		b.tell(f.ID, state.URL, "That time is over. Please press Silence again.")
 		return nil
 	}
-	if len(state.Silences) == 0 {
-		b.step(st, incident.Silenced{By: who(f.UserName, f.UserID), Until: end})
-		return nil
+	b.orderSilence(st, silenceRequest{
+		id: f.ID, url: state.URL, by: who(f.UserName, f.UserID), comment: playbooks.Clean(f.Values[fieldComment], maxComment), end: end, sets: state.Silences,
+	})
+	return nil
+}
+
+// silenceRequest is a silence that somebody has confirmed, by a form or a button.
+type silenceRequest struct {
+	// id is that of the form or click, and url answers it.
+	id, url     string
+	by, comment string
+	end         time.Time
+	// sets is empty where only the bot keeps the silence.
+	sets []matchers
+}
+
+// orderSilence begins a silence of the bot's own, or has Alertmanager asked for one.
+func (b *batch) orderSilence(st incident.State, r silenceRequest) {
+	if len(r.sets) == 0 {
+		b.step(st, incident.Silenced{By: r.by, Until: r.end})
+		b.logMute(st, "silence", r.by, r.end)
+		return
 	}
-	comment := playbooks.Clean(f.Values[fieldComment], maxComment)
-	if comment == "" {
-		comment = "Silenced from Slack"
-	}
-	order := silenceOrder{Form: f.ID, URL: state.URL}
-	for _, set := range state.Silences {
+	order := silenceOrder{Form: r.id, URL: r.url}
+	for _, set := range r.sets {
 		order.Silences = append(order.Silences, alertmanager.Silence{
-			Matchers: set, Ends: end, By: who(f.UserName, f.UserID), Comment: comment + " (kafka-oncall, incident " + st.ID + ")",
+			Matchers: set, Ends: r.end, By: r.by, Comment: cmp.Or(r.comment, "Silenced from Slack") + " (kafka-oncall, incident " + st.ID + ")",
 		})
 	}
-	b.addLook(lookJob{ID: "silence " + f.ID, Purpose: purposeSilence, Incident: st.ID, Silence: &order})
-	return nil
+	b.addLook(lookJob{ID: "silence " + r.id, Purpose: purposeSilence, Incident: st.ID, Silence: &order})
 }
 
 // makeSilences talks to Alertmanager. Where a crash comes between its answer and the
@@ -244,6 +275,7 @@ func (b *batch) silenced(e silencedEvent) {
 	st, ok := b.incident(e.Incident)
 	if ok && e.Made > 0 {
 		b.step(st, incident.Silenced{By: all[0].By, Until: all[0].Ends})
+		b.logMute(st, "silence in Alertmanager", all[0].By, all[0].Ends)
 	}
 	if e.Trouble == "" {
 		return

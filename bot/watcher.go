@@ -200,6 +200,11 @@ func (b *batch) notices(e noticeEvent) {
 			b.step(holder, incident.MovedOut{Fingerprint: a.Fingerprint})
 			held = false
 		}
+		if t := (silencedTrouble{e.Cluster, a.Subject}); muted && !held {
+			b.s.silencedTroubles[t] = n.Muted
+		} else {
+			delete(b.s.silencedTroubles, t)
+		}
 		switch {
 		case held && !holder.Gathers():
 			b.updateNotice(holder, n)
@@ -212,6 +217,9 @@ func (b *batch) notices(e noticeEvent) {
 	}
 	for _, g := range groups {
 		b.deliver(g, alertmanager.Delivery{})
+	}
+	for _, sub := range e.Ended {
+		delete(b.s.silencedTroubles, silencedTrouble{e.Cluster, sub})
 	}
 	b.endEarlier(e)
 }

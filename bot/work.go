@@ -31,6 +31,8 @@ const (
 	itemRefresh   = "refresh"
 	// itemNotice is trouble that the watcher found.
 	itemNotice = "notice"
+	// itemOrders is a command that holds orders.
+	itemOrders = "orders"
 )
 
 // batchRows bounds what one transaction works: enough for a storm, short enough
@@ -157,6 +159,8 @@ type batch struct {
 	after []func()
 	seen  map[string]bool
 	asks  map[string]*ask
+	// lessons are those that the batch changed; zero where one was undone.
+	lessons map[groupRef]lesson
 }
 
 // touched is an incident that the batch changed.
@@ -175,7 +179,7 @@ type touched struct {
 }
 
 func newBatch(s *Server) *batch {
-	return &batch{s: s, state: map[string]*touched{}, seen: map[string]bool{}, asks: map[string]*ask{}}
+	return &batch{s: s, state: map[string]*touched{}, seen: map[string]bool{}, asks: map[string]*ask{}, lessons: map[groupRef]lesson{}}
 }
 
 // take works one event. One that cannot be worked is logged and dropped: it
@@ -230,6 +234,8 @@ func (b *batch) dispatch(ctx context.Context, it store.Item) error {
 		return decode(it.Body, b.asked)
 	case itemCommand:
 		return decode(it.Body, func(c typed) { b.command(ctx, c) })
+	case itemOrders:
+		return decode(it.Body, func(c ordered) { b.takeOrders(ctx, c) })
 	case itemClick:
 		return decode(it.Body, func(c pressed) { b.click(ctx, c) })
 	case itemForm:

@@ -1,0 +1,168 @@
+package bot
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// mute is one entry of the list of what is muted.
+type mute struct {
+	// name is what is muted, how says by whom and until when.
+	name string
+	how  playbooks.Rich
+	// incident is its thread's id, if it has one.
+	incident string
+	// undo is nil for what only Alertmanager can end.
+	undo func(by string)
+}
+
+// id changes with whatever the entry says, so that an old button can't undo a newer order.
+func (m mute) id() string {
+	text := m.incident + "\n" + m.name
+	for _, s := range m.how {
+		text += fmt.Sprintf("\n%s %d", s.Text, s.Time.UnixMilli())
+	}
+	return digest(text)
+}
+
+// silencedTrouble is what the watcher found and a silence in Alertmanager keeps from getting a thread.
+type silencedTrouble struct {
+	cluster string
+	subject incident.Subject
+}
+
+const expireThere = " It is in Alertmanager: expire it there."
+
+// dated is a moment with its day: what is muted outlasts a shift.
+func dated(t time.Time) playbooks.Span {
+	return playbooks.Span{Text: t.UTC().Format("2006-01-02 15:04 UTC"), Time: t}
+}
+
+// listMutes lists all that is muted in the clusters that a channel may ask about: incidents, and then lessons by name.
+func (b *batch) listMutes(ctx context.Context, channel string) (all []mute, err error) {
+	lessons, err := b.readLessons(ctx)
+	for _, st := range b.s.index.All() {
+		if st.Hidden || st.Phase == incident.Closed || !b.s.isSpokenOf(st, channel) {
+			continue
+		}
+		name := b.s.nameSubjects(st)
+		if how := b.s.describeOwnMutes(st, lessons); len(how) > 0 {
+			all = append(all, mute{name: name, how: how, incident: st.ID, undo: func(by string) { b.unmute(st, by) }})
+		}
+		if how := b.s.describeSendersMutes(st); len(how) > 0 {
+			all = append(all, mute{name: name, how: how, incident: st.ID})
+		}
+	}
+	var rest []mute
+	for t, m := range b.s.silencedTroubles {
+		if m.Until.After(b.now) && b.s.cfg.spokenOf(t.cluster, channel) {
+			how := append(describeSilencer(m.By, m.Until), playbooks.Span{Text: " It is in trouble, and has no thread." + expireThere})
+			rest = append(rest, mute{name: b.s.nameInCluster(t.subject.String(), t.cluster), how: how})
+		}
+	}
+	for _, l := range lessons {
+		if b.s.cfg.spokenOf(l.Cluster, channel) {
+			rest = append(rest, mute{name: b.s.nameGroup(l.ref()), how: b.s.describeTaught(l), undo: func(by string) { b.undoLesson(l, by) }})
+		}
+	}
+	slices.SortFunc(rest, func(x, y mute) int { return cmp.Or(cmp.Compare(x.name, y.name), cmp.Compare(x.id(), y.id())) })
+	return append(all, rest...), err
+}
+
+func describeSilencer(by string, until time.Time) playbooks.Rich {
+	return playbooks.Rich{{Text: " Silenced by " + playbooks.Clean(by, nameShown) + " until "}, dated(until), {Text: "."}}
+}
+
+// keepsSilence reports whether an incident has a silence that Alertmanager doesn't know.
+func (s *Server) keepsSilence(st incident.State) bool {
+	return st.Silence != nil && (st.Silence.Local || s.deps.Silencer == nil && s.deps.Asker == nil)
+}
+
+// describeOwnMutes words all that [incident.Unmuted] would take back. A card that a lesson closed is listed with that.
+func (s *Server) describeOwnMutes(st incident.State, lessons map[groupRef]lesson) (how playbooks.Rich) {
+	if d := st.Dismissal; isDismissed(st) && lessons[s.refIn(st, d.Group)].At.IsZero() {
+		reason := map[incident.DismissReason]string{
+			incident.AsResolved: "as resolved", incident.AsNothingWrong: "as “nothing is wrong”", incident.AsJob: "as a job", incident.AsIgnored: "as ignored",
+		}[d.Reason]
+		how = playbooks.Rich{{Text: " Closed " + reason + " by "}, playbooks.Somebody(d.By, d.ByID), {Text: ", though it goes on. Quiet until "},
+			dated(d.Until), {Text: ", unless it gets worse."}}
+	}
+	if isOpen(st) && s.keepsSilence(st) {
+		how = append(how, describeSilencer(st.Silence.By, st.Silence.Until)...)
+	}
+	if isOpen(st) && st.RetiredBy != "" {
+		how = append(how, playbooks.Span{Text: " Silenced by " + playbooks.Clean(st.RetiredBy, nameShown) + " until the group has members again."})
+	}
+	return how
+}
+
+// describeSendersMutes words how Alertmanager keeps an incident's alerts quiet.
+func (s *Server) describeSendersMutes(st incident.State) (how playbooks.Rich) {
+	count := map[incident.AtSender]int{}
+	for _, a := range st.Alerts {
+		if a.Firing {
+			count[a.AtSender]++
+		}
+	}
+	switch n := count[incident.SenderSilences]; {
+	case st.Silence != nil && !st.Silence.Over && !s.keepsSilence(st):
+		how = append(describeSilencer(st.Silence.By, st.Silence.Until), playbooks.Span{Text: expireThere})
+	case n > 0:
+		how = playbooks.T(" A silence covers " + playbooks.Count(n, "alert") + " of it." + expireThere)
+	}
+	if n := count[incident.SenderInhibits]; n > 0 {
+		how = append(how, playbooks.Span{Text: " Alertmanager inhibits " + playbooks.Count(n, "alert") + " of it until the inhibiting alert ends."})
+	}
+	return how
+}
+
+// describeTaught words a lesson, with who taught it and when.
+func (s *Server) describeTaught(l lesson) playbooks.Rich {
+	how := playbooks.Rich{{Text: " Ignored until "}, dated(l.Until)}
+	if l.IsJob() {
+		how = playbooks.T(" A " + wordPeriod(l.Period) + " job until that is undone")
+	}
+	how = append(how, playbooks.Span{Text: ", said "}, playbooks.Somebody(l.By, l.ByID), playbooks.Span{Text: " at "}, dated(l.At), playbooks.Span{Text: "."})
+	if s.isConfigured(l.ref()) {
+		how = append(how, playbooks.Span{Text: " That has no effect: clusters[].groups has a rule for it."})
+	}
+	return how
+}
+
+// undo takes back an entry of the list, if it still is what the list showed.
+func (b *batch) undo(ctx context.Context, c slack.Click, id string) string {
+	all, err := b.listMutes(ctx, c.ChannelID)
+	if err != nil {
+		b.tell(c.ID, c.ResponseURL, "I couldn't read my database, so I undid nothing. Please try again in a minute.")
+		return "not_kept"
+	}
+	i := slices.IndexFunc(all, func(m mute) bool { return m.undo != nil && m.id() == id })
+	if i < 0 {
+		b.tell(c.ID, c.ResponseURL, "That has ended or changed since, so I undid nothing. Ask for the list again.")
+		return "repeated"
+	}
+	all[i].undo(who(c.UserName, c.UserID))
+	b.tell(c.ID, c.ResponseURL, "Undone for "+all[i].name+".")
+	return "ok"
+}
+
+func (b *batch) unmute(st incident.State, by string) {
+	b.step(st, incident.Unmuted{By: by})
+	b.after = append(b.after, func() { b.s.deps.Log.Info("incident unmuted", "incident_id", st.ID, "by", by) })
+}
+
+// logMute leaves the trace of an order that mutes an incident. until is zero where no time ends it.
+func (b *batch) logMute(st incident.State, how, by string, until time.Time) {
+	attrs := []any{"incident_id", st.ID, "how", how, "by", by}
+	if !until.IsZero() {
+		attrs = append(attrs, "until", until)
+	}
+	b.after = append(b.after, func() { b.s.deps.Log.Info("incident muted", attrs...) })
+}

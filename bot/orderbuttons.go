@@ -1,0 +1,181 @@
+package bot
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// orderVerb says what a button of [playbooks.ActionOrder] does. Its value is VERB.ID.DETAIL.
+type orderVerb string
+
+const (
+	// verbOffer proposes an order: an incident and the order's kind follow.
+	verbOffer orderVerb = "offer"
+	// A proposal and the number of a choice follow these. verbPick proposes it, verbConfirm carries it out, and verbTake
+	// does so if it mutes nothing.
+	verbPick    orderVerb = "pick"
+	verbConfirm orderVerb = "confirm"
+	verbTake    orderVerb = "take"
+	// verbUndo takes back what the list showed as muted: that entry's id follows.
+	verbUndo orderVerb = "undo"
+	// verbPage shows a page of the list in private, and verbTurn in place of a private one: its number follows.
+	verbPage orderVerb = "page"
+	verbTurn orderVerb = "turn"
+)
+
+func newOrderButton(label string, verb orderVerb, args ...string) playbooks.Button {
+	return playbooks.Button{Action: playbooks.ActionOrder, Label: label, Value: string(verb) + "." + strings.Join(args, ".")}
+}
+
+func splitOrderValue(value string) (verb orderVerb, id, detail string) {
+	first, rest, _ := strings.Cut(value, ".")
+	id, detail, _ = strings.Cut(rest, ".")
+	return orderVerb(first), id, detail
+}
+
+// findGuardingAction returns the action whose right a click needs.
+func findGuardingAction(c slack.Click) playbooks.Action {
+	switch verb, _, _ := splitOrderValue(c.Value); {
+	case c.Action != playbooks.ActionOrder:
+	case verb == verbTake:
+		return playbooks.ActionAcknowledge
+	case verb == verbPage || verb == verbTurn:
+		return playbooks.ActionMore
+	}
+	return c.Action
+}
+
+// listOrderButtons returns the orders behind More. Each answers with what it would do.
+func (s *Server) listOrderButtons(st incident.State, may []playbooks.Action) (out []playbooks.Button) {
+	if !slices.Contains(may, playbooks.ActionSilence) || !isOpen(st) || st.Gathers() {
+		return nil
+	}
+	if len(s.listGroups(st)) > 0 {
+		out = append(out, playbooks.Button{Action: playbooks.ActionJob, Label: "It's a job…", Value: st.ID},
+			newOrderButton("Ignore this group…", verbOffer, st.ID, string(order.Ignore)))
+	}
+	return append(out, newOrderButton("Resolve…", verbOffer, st.ID, string(order.Resolve)),
+		newOrderButton("Nothing is wrong…", verbOffer, st.ID, string(order.NothingWrong)))
+}
+
+func privately(id, url string) addressee { return addressee{id, outgoing{URL: url}} }
+
+// pressOrder works a button of [playbooks.ActionOrder].
+func (b *batch) pressOrder(ctx context.Context, c slack.Click) string {
+	switch verb, id, detail := splitOrderValue(c.Value); verb {
+	case verbOffer:
+		if kind := order.Kind(detail); slices.Contains([]order.Kind{order.Ignore, order.Resolve, order.NothingWrong}, kind) {
+			return b.offerOnCard(privately(c.ID, c.ResponseURL), id, kind)
+		}
+	case verbPick, verbConfirm, verbTake:
+		return b.pressProposal(ctx, c)
+	case verbUndo:
+		return b.undo(ctx, c, id)
+	case verbPage, verbTurn:
+		page, _ := strconv.Atoi(id) // else the first
+		m := b.listPage(ctx, c.ChannelID, page, verbTurn)
+		b.answer(c.ID, outgoing{URL: c.ResponseURL, Message: m, Options: slack.ResponseOptions{ReplaceOriginal: verb == verbTurn}})
+		return "ok"
+	}
+	return "unknown"
+}
+
+// offerOnCard proposes an order for an incident, or for one of its groups.
+func (b *batch) offerOnCard(to addressee, id string, kind order.Kind) string {
+	o := order.Order{Kind: kind}
+	st, ok := b.incident(id)
+	if ok && kind.IsLesson() {
+		return b.offer(to, o, b.s.aimAtGroups(typedOrder{Order: o}, []incident.State{st}))
+	}
+	if !ok {
+		b.send(to, sentence("That incident is closed."))
+		return "closed"
+	}
+	return b.propose(to, directive{Order: o, Incident: id})
+}
+
+// pressProposal works a button of a proposal, whose message then gives way to what followed.
+func (b *batch) pressProposal(ctx context.Context, c slack.Click) string {
+	verb, id, number := splitOrderValue(c.Value)
+	body, ok, err := b.s.store.Proposal(ctx, id, b.now.Add(-proposalLife))
+	var p proposal
+	if ok {
+		err = json.Unmarshal(body, &p)
+	}
+	if err != nil {
+		b.s.deps.Log.Error("a proposed order could not be read", "click_id", c.ID, "error", err)
+	}
+	i, err := strconv.Atoi(number)
+	if err != nil || i < 0 || i >= len(p.Choices) || verb == verbTake && p.Choices[i].Kind.Mutes() {
+		b.tell(c.ID, c.ResponseURL, "That button has expired, so I did nothing. Please give the order again.")
+		return "expired"
+	}
+	if !b.once(ctx, "proposal "+id) {
+		b.tell(c.ID, c.ResponseURL, "That was pressed already, so I did nothing more.")
+		return "repeated"
+	}
+	to := addressee{c.ID, outgoing{URL: c.ResponseURL, Options: slack.ResponseOptions{ReplaceOriginal: true, InChannel: p.Public}}}
+	if verb == verbPick {
+		return b.propose(to, p.Choices[i])
+	}
+	m, result := b.carryOut(c, p.Choices[i])
+	b.send(to, m)
+	return result
+}
+
+// carryOut does what a button said, unless that has come to mean something else.
+func (b *batch) carryOut(c slack.Click, d directive) (playbooks.Message, string) {
+	by := person{c.UserName, c.UserID}
+	if d.Kind.IsLesson() {
+		return b.carryOutLesson(d, by)
+	}
+	st, ok := b.incident(d.Incident)
+	switch {
+	case !ok || !isOpen(st) || d.Kind == order.Silence && len(d.Silences) == 0 && !st.IsAiling():
+		return sentence("That incident is over or closed by now, so I did nothing."), "closed"
+	case !d.Seen.covers(b.s.readScene(st)):
+		return sentence("The incident has got worse or come back since, so I did nothing. Read its card, and give the order again if it still holds."), "stale"
+	case !d.Kind.Mutes():
+		return b.setOwner(st, d.Kind, by)
+	case d.Kind == order.Silence:
+		end := b.now.Add(d.For)
+		b.orderSilence(st, silenceRequest{id: c.ID, url: c.ResponseURL, by: by.String(), end: end, sets: d.Silences})
+		if len(d.Silences) > 0 {
+			return by.says("asked Alertmanager for a silence until " + say.Clock(end) + ". The incident's thread says when it holds."), "ok"
+		}
+		return by.says("silenced " + b.s.nameIncident(st) + " for " + wordSpan(d.For) + "."), "ok"
+	}
+	reason := incident.AsResolved
+	if d.Kind == order.NothingWrong {
+		reason = incident.AsNothingWrong
+	}
+	b.step(st, incident.Dismissed{Dismissal: incident.Dismissal{Reason: reason, By: by.String(), ByID: by.id}})
+	b.logMute(st, string(reason), by.String(), b.now.Add(incident.DismissalHolds))
+	return by.says("closed " + b.s.nameIncident(st) + "."), "ok"
+}
+
+func (b *batch) carryOutLesson(d directive, by person) (playbooks.Message, string) {
+	if _, problem := b.s.describeLesson(&d); problem != "" { // the configuration may be another by now
+		return sentence(problem), "refused"
+	}
+	l := ledger.Lesson{Cluster: d.Group.Cluster, Group: d.Group.Group, Period: d.Period, By: by.String(), ByID: by.id, At: b.now}
+	done := "marked " + b.s.nameGroup(d.Group) + " as a " + wordPeriod(d.Period) + " job."
+	if d.Kind == order.Ignore {
+		l.Until, done = b.now.Add(d.For), "has me ignore "+b.s.nameGroup(d.Group)+" for "+wordSpan(d.For)+"."
+	}
+	if err := b.teach(l); err != nil {
+		b.s.deps.Log.Error("a lesson was not kept", "error", err)
+		return sentence(notStored), "not_kept"
+	}
+	return by.says(done + " /kafka-diagnose list can undo that."), "ok"
+}

@@ -1,0 +1,233 @@
+package bot
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/internal/order"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// ordered is a command that holds orders, as it waits in the inbox.
+type ordered struct {
+	slack.Command
+	Orders []typedOrder `json:"orders"`
+}
+
+// typedOrder is an order with what Slack and Kafka had to be asked for it: the worker asks neither.
+type typedOrder struct {
+	order.Order
+	// Refusal is why this person may not give it.
+	Refusal string `json:"refusal,omitempty"`
+	// Groups are those in Kafka that its name fits.
+	Groups []groupRef `json:"groups,omitempty"`
+}
+
+// readOrders finds the orders in a command; ok is false for a question.
+func (s *Server) readOrders(ctx context.Context, c slack.Command) (out ordered, ok bool) {
+	orders := order.Read(c.Plain())
+	if len(orders) == 0 {
+		return out, false
+	}
+	var groups []groupRef
+	for _, k := range s.listKnown(ctx, c.ChannelID).Clusters {
+		for _, id := range k.Groups {
+			groups = append(groups, groupRef{k.Name, id})
+		}
+	}
+	out.Command = c
+	for _, o := range orders {
+		needs := playbooks.ActionAcknowledge
+		if o.Kind.Mutes() {
+			needs = playbooks.ActionOrder
+		}
+		fits := findNamed(groups, o, func(g groupRef) (string, []string) { return g.Cluster, []string{g.Group} })
+		out.Orders = append(out.Orders, typedOrder{Order: o, Refusal: s.refusal(ctx, c.UserID, needs), Groups: fits[:min(len(fits), maxOffered+1)]})
+	}
+	// "ack" and "ignore lag" ask about a group of that name, unless they have something else to act on.
+	words, first := strings.Fields(c.Plain()), out.Orders[0]
+	if len(words) <= 2 && slices.ContainsFunc(groups, func(g groupRef) bool { return g.Group == words[0] }) {
+		return out, first.Name == "" && s.threadCluster(ctx, c) != "" || first.Name != "" && len(first.Groups) > 0
+	}
+	return out, true
+}
+
+// findNamed returns what has the order's name, or else what has it as a part. Without a name, everything in the
+// order's cluster fits.
+func findNamed[T any](all []T, o order.Order, describe func(T) (cluster string, names []string)) []T {
+	var whole, part []T
+	wanted := strings.ToLower(o.Name)
+	for _, x := range all {
+		switch cluster, names := describe(x); {
+		case o.Cluster != "" && !strings.EqualFold(o.Cluster, cluster):
+		case o.Name == "" || slices.Contains(names, o.Name):
+			whole = append(whole, x)
+		case slices.ContainsFunc(names, func(n string) bool { return strings.Contains(strings.ToLower(n), wanted) }):
+			part = append(part, x)
+		}
+	}
+	if len(whole) > 0 {
+		return whole
+	}
+	return part
+}
+
+// takeOrders works the orders of a command, once.
+func (b *batch) takeOrders(ctx context.Context, c ordered) {
+	if !b.once(ctx, "command "+c.ID) {
+		return
+	}
+	for _, o := range c.Orders {
+		to := addressee{id: c.ID + " " + string(o.Kind), envelope: replyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})}
+		b.countCommand(c.ID, string(o.Kind), b.takeOrder(ctx, c.Command, o, to))
+	}
+}
+
+// takeOrder acknowledges or releases at once where no doubt is left, and proposes all else.
+func (b *batch) takeOrder(ctx context.Context, c slack.Command, o typedOrder, to addressee) string {
+	if o.Refusal != "" {
+		b.send(to, sentence(o.Refusal))
+		return "not_allowed"
+	}
+	incidents := b.listAddressed(ctx, c, o.Order)
+	if o.Kind.IsLesson() {
+		return b.offer(to, o.Order, b.s.aimAtGroups(o, incidents))
+	}
+	incidents = findNamed(incidents, o.Order, func(st incident.State) (string, []string) { return b.s.refIn(st, "").Cluster, listNames(st) })
+	if len(incidents) == 1 && !o.Kind.Mutes() && !o.Asked && (o.Name == "" || slices.Contains(listNames(incidents[0]), o.Name)) {
+		m, result := b.setOwner(incidents[0], o.Kind, person{c.UserName, c.UserID})
+		b.send(to, m)
+		return result
+	}
+	var choices []directive
+	for _, st := range incidents {
+		choices = append(choices, directive{Order: o.Order, Incident: st.ID})
+	}
+	return b.offer(to, o.Order, choices)
+}
+
+// listAddressed lists the incidents that an order may be meant for: the thread's, unless it names something else.
+func (b *batch) listAddressed(ctx context.Context, c slack.Command, o order.Order) []incident.State {
+	id, inThread, err := b.s.store.ThreadAt(ctx, c.ChannelID, c.ThreadTS)
+	if err != nil {
+		b.s.deps.Log.Error("it could not be seen whose thread an order stands in", "command_id", c.ID, "error", err)
+		return nil
+	}
+	if inThread && c.ThreadTS != "" {
+		here, ok := b.incident(id)
+		if !ok {
+			here, ok = b.kept(ctx, id)
+		}
+		if ok && (o.Name == "" || slices.Contains(listNames(here), o.Name)) {
+			return []incident.State{here}
+		}
+	}
+	return slices.DeleteFunc(b.s.index.All(), func(st incident.State) bool {
+		return !isOpen(st) || st.Hidden || st.Gathers() || !b.s.isSpokenOf(st, c.ChannelID)
+	})
+}
+
+// aimAtGroups lists the groups that a lesson may be meant for.
+func (s *Server) aimAtGroups(o typedOrder, incidents []incident.State) (choices []directive) {
+	var groups []groupRef
+	for _, st := range incidents {
+		groups = append(groups, s.listGroups(st)...)
+	}
+	if o.Name != "" {
+		groups = append(groups, o.Groups...)
+	}
+	for _, g := range findNamed(groups, o.Order, func(g groupRef) (string, []string) { return g.Cluster, []string{g.Group} }) {
+		if d := (directive{Order: o.Order, Group: g}); !slices.ContainsFunc(choices, func(x directive) bool { return x.Group == g }) {
+			choices = append(choices, d)
+		}
+	}
+	return choices
+}
+
+// listNames lists the names by which an order may address an incident.
+func listNames(st incident.State) (names []string) {
+	for _, sub := range listOwnSubjects(st) {
+		if sub.Kind == incident.SubjectBroker {
+			names = append(names, sub.String())
+		} else {
+			names = append(names, sub.Name)
+		}
+	}
+	return names
+}
+
+// explainNoFit says why an order has nothing to act on.
+func explainNoFit(o order.Order) string {
+	what := "open incident"
+	if o.Kind.IsLesson() {
+		what = "consumer group"
+	}
+	switch {
+	case o.Name != "":
+		named := playbooks.Clean(o.Name, nameShown)
+		if o.Cluster != "" {
+			named += "” in “" + playbooks.Clean(o.Cluster, nameShown)
+		}
+		return fmt.Sprintf("I know no %s that fits “%s”, so I did nothing. /kafka-diagnose list shows what is open.", what, named)
+	case o.Kind.IsLesson():
+		return "Which group? Name it, for example: ignore orders for 2 days, or: orders is a nightly job."
+	}
+	return "There is no open incident, so I did nothing."
+}
+
+// person is somebody in Slack. A mention doesn't tell their name.
+type person struct{ name, id string }
+
+func (p person) String() string { return who(p.name, p.id) }
+
+// says is a sentence that begins with the person.
+func (p person) says(rest string) playbooks.Message {
+	line := append(playbooks.Rich{playbooks.Somebody(p.String(), p.id)}, playbooks.Parted(" "+rest)...)
+	return playbooks.Message{Text: cmp.Or(p.name, "Somebody") + " " + rest, Summary: line}
+}
+
+// setOwner acknowledges or releases an incident, and returns the answer with the result for the metric.
+func (b *batch) setOwner(st incident.State, kind order.Kind, p person) (playbooks.Message, string) {
+	switch {
+	case st.Phase == incident.Closed:
+		return sentence("That incident is closed."), "closed"
+	case kind == order.Release && st.AckedBy == "":
+		return sentence("Nobody was on it any more."), "repeated"
+	case kind == order.Release:
+		b.step(st, incident.Released{By: p.String()})
+		return p.says("released " + b.s.nameIncident(st) + "."), "ok"
+	case st.AckedBy != "":
+		m := sentence("Already acknowledged by " + st.AckedBy + ".")
+		m.Summary = playbooks.Rich{{Text: "Already acknowledged by "}, playbooks.Somebody(st.AckedBy, st.AckedID), {Text: "."}}
+		return m, "repeated"
+	}
+	if b.step(st, incident.Acknowledged{By: p.String(), ByID: p.id}).st.AckedBy == "" {
+		return sentence("That incident is over, so there is nothing to acknowledge."), "closed"
+	}
+	return p.says("acknowledged " + b.s.nameIncident(st) + "."), "ok"
+}
+
+func (s *Server) nameIncident(st incident.State) string {
+	return "the incident of " + s.nameSubjects(st)
+}
+
+// isOpen reports whether an incident has neither ended nor been closed by somebody.
+func isOpen(st incident.State) bool {
+	return st.Phase != incident.Resolved && st.Phase != incident.Closed && !isDismissed(st)
+}
+
+// isDismissed reports whether somebody has closed a card whose trouble or alerts go on.
+func isDismissed(st incident.State) bool {
+	firing, _ := st.Counts()
+	return st.Dismissal != nil && (st.IsAiling() || firing > 0)
+}
+
+// isSpokenOf reports whether a channel may hear of an incident.
+func (s *Server) isSpokenOf(st incident.State, channel string) bool {
+	return s.cfg.spokenOf(s.refIn(st, "").Cluster, channel)
+}

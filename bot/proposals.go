@@ -1,0 +1,271 @@
+package bot
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// An order that mutes is first put into words and stored, and its button carries out only what was stored.
+
+const (
+	// proposalLife is how long a proposal's button works.
+	proposalLife = time.Hour
+	// maxOffered is how many incidents or groups stand to choose from.
+	maxOffered = 10
+	// labelName leaves room in a button's 75 characters for what it does.
+	labelName = 36
+
+	usualSilence = time.Hour
+	usualIgnore  = 7 * order.Daily
+	maxIgnore    = 90 * order.Daily
+)
+
+// directive is an order with what it acts on: an incident, or for a lesson a group.
+type directive struct {
+	order.Order
+	Incident string   `json:"incident,omitempty"`
+	Group    groupRef `json:"group,omitzero"`
+	// Seen is the incident, and Silences are the matchers, as the proposal showed them.
+	Seen     scene      `json:"seen,omitzero"`
+	Silences []matchers `json:"silences,omitempty"`
+}
+
+// scene is what somebody could know of an incident when they gave an order.
+type scene struct {
+	Occurrence int                `json:"occurrence"`
+	Urgency    diagnose.Urgency   `json:"urgency"`
+	Subjects   []incident.Subject `json:"subjects"`
+}
+
+func (s *Server) readScene(st incident.State) scene {
+	return scene{st.Occurrence, s.readUrgency(st), listOwnSubjects(st)}
+}
+
+// covers reports whether an order given for this scene is still good for another.
+func (was scene) covers(now scene) bool {
+	isNew := func(sub incident.Subject) bool { return !slices.Contains(was.Subjects, sub) }
+	return was.Occurrence == now.Occurrence && !now.Urgency.Exceeds(was.Urgency) && !slices.ContainsFunc(now.Subjects, isNew)
+}
+
+// proposal is what the buttons of one message stand for. One of them can be carried out, once.
+type proposal struct {
+	Choices []directive `json:"choices"`
+	// Public says that everybody sees the message.
+	Public bool `json:"public,omitempty"`
+}
+
+// addressee is where an answer goes.
+type addressee struct {
+	id       string
+	envelope outgoing
+}
+
+func (b *batch) send(to addressee, m playbooks.Message) {
+	to.envelope.Message = m
+	b.answer(to.id, to.envelope)
+}
+
+// digest makes an id that a button can carry.
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:8])
+}
+
+// offer answers an order with the button that carries it out, or with what it may be meant for.
+func (b *batch) offer(to addressee, o order.Order, choices []directive) string {
+	switch {
+	case len(choices) == 0:
+		b.send(to, sentence(explainNoFit(o)))
+		return "no_fit"
+	case len(choices) == 1:
+		return b.propose(to, choices[0])
+	}
+	m := sentence("Which one?")
+	if len(choices) > maxOffered {
+		m, choices = sentence("Which one? More fit than these: type its name if it isn't here."), choices[:maxOffered]
+	}
+	verb, list := verbPick, playbooks.Detail{Title: "To choose from"}
+	if !o.Kind.Mutes() {
+		verb = verbTake
+	}
+	for i, d := range choices {
+		name, line := d.Group.Group, playbooks.T(b.s.nameGroup(d.Group))
+		if st, ok := b.incident(d.Incident); ok {
+			name, line, choices[i].Seen = strings.Join(listNames(st), ", "), b.s.describeIncident(st), b.s.readScene(st)
+		}
+		number := strconv.Itoa(i+1) + ". "
+		list.Lines = append(list.Lines, append(playbooks.T(number), line...))
+		if verb == verbTake {
+			number += say.Upper(string(o.Kind)) + " "
+		}
+		m.Buttons = append(m.Buttons, newOrderButton(number+playbooks.Clean(cmp.Or(name, "the cluster"), labelName), verb, digest(to.id), strconv.Itoa(i)))
+	}
+	m.Details = []playbooks.Detail{list}
+	b.sendProposal(to, m, choices)
+	return "choice"
+}
+
+// propose says what an order would do, above its button. A job whose period wasn't said gets one for each.
+func (b *batch) propose(to addressee, d directive) string {
+	m, problem := b.describeDirective(&d)
+	if problem != "" {
+		b.send(to, sentence(problem))
+		return "refused"
+	}
+	verb, choices := verbConfirm, []directive{d}
+	if !d.Kind.Mutes() {
+		verb = verbTake
+	}
+	if d.Kind == order.Job && d.Period == 0 {
+		choices = []directive{d, d}
+		choices[0].Period, choices[1].Period = order.Daily, order.Weekly
+	}
+	for i, x := range choices {
+		m.Buttons = append(m.Buttons, newOrderButton(b.labelDirective(x), verb, digest(to.id), strconv.Itoa(i)))
+	}
+	b.sendProposal(to, m, choices)
+	return "proposed"
+}
+
+func (b *batch) sendProposal(to addressee, m playbooks.Message, choices []directive) {
+	p, now := proposal{Choices: choices, Public: to.envelope.URL == "" || to.envelope.Options.InChannel}, b.now
+	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+		body, err := json.Marshal(p)
+		if err != nil {
+			return fmt.Errorf("encoding a proposed order: %w", err)
+		}
+		return tx.SaveProposal(ctx, digest(to.id), now, body)
+	})
+	b.send(to, m)
+}
+
+// describeDirective completes a directive and words what it would do, or says why it can't be done.
+func (b *batch) describeDirective(d *directive) (m playbooks.Message, problem string) {
+	if d.Kind.IsLesson() {
+		return b.s.describeLesson(d)
+	}
+	st, ok := b.incident(d.Incident)
+	if !ok || !isOpen(st) {
+		return m, "That incident is over or closed, so I did nothing."
+	}
+	if st.Gathers() && d.Kind.Mutes() {
+		return m, "This thread only counts alerts. Silence them in Alertmanager, or name a group to ignore."
+	}
+	d.Seen = b.s.readScene(st)
+	switch d.Kind {
+	case order.Silence:
+		return b.s.describeSilence(d, st)
+	case order.Resolve, order.NothingWrong:
+		text := "This closes " + b.s.nameIncident(st) + " in your name."
+		if st.IsAiling() {
+			text += " I still measure trouble there."
+		}
+		return sentence(text + " If it gets worse, or is still Act now in an hour, the card opens again."), ""
+	case order.Acknowledge:
+		return sentence("This puts your name on " + b.s.nameIncident(st) + ", and stops its repeated mentions."), ""
+	case order.Release, order.Job, order.Ignore:
+	}
+	return sentence("This leaves " + b.s.nameIncident(st) + " to whoever is on call."), ""
+}
+
+func (s *Server) describeLesson(d *directive) (m playbooks.Message, problem string) {
+	group := s.nameGroup(d.Group)
+	if s.isConfigured(d.Group) {
+		return m, "The configuration has a rule for " + group + ", and that wins over what I am told here. Change it in clusters[].groups."
+	}
+	if d.Kind == order.Job {
+		text := "This makes the pauses of " + group + " normal, and closes its card. It is an outage again when a run hangs, or is half a period overdue."
+		if d.Period == 0 {
+			text += " How often does it run?"
+		}
+		return sentence(text), ""
+	}
+	note := d.boundTime(usualIgnore, maxIgnore)
+	if note != "" {
+		note += "Only clusters[].groups in the configuration ignores a group for good. "
+	}
+	return sentence(note + "This ignores " + group + " for " + wordSpan(d.For) + ", even if it stops: its card closes, and it is left out of " +
+		"the watcher, the shipped rules and answers about the cluster. You can still ask about it by name."), ""
+}
+
+func (s *Server) describeSilence(d *directive, st incident.State) (m playbooks.Message, problem string) {
+	lines, sets := s.planSilence(st)
+	switch {
+	case len(lines) > 0:
+	case s.deps.Silencer == nil:
+		return m, "I can't silence its alerts without alertmanager.url in my configuration. Silence them where they come from."
+	default:
+		return m, "None of its alerts can be silenced in Alertmanager."
+	}
+	d.Silences = sets
+	note := d.boundTime(usualSilence, maxSilence)
+	m = sentence(note + "This silences " + s.nameIncident(st) + " for " + wordSpan(d.For) + ".")
+	m.Details = []playbooks.Detail{{Title: "Meanwhile:", Text: lines[0], Lines: lines[1:]}}
+	return m, ""
+}
+
+// boundTime sets how long the directive holds, and returns a sentence if that isn't what was asked for.
+func (d *directive) boundTime(usual, most time.Duration) (note string) {
+	switch {
+	case d.UnreadTime != "":
+		note = "I can't do “" + playbooks.Clean(d.UnreadTime, labelName) + "”: give a length of time, such as 4h or 2 days. "
+	case d.For > most:
+		note = wordSpan(most) + " is the longest. "
+	}
+	d.For = min(cmp.Or(d.For, usual), most)
+	return note
+}
+
+// labelDirective is the text of the button that carries a directive out.
+func (b *batch) labelDirective(d directive) string {
+	name := d.Group.Group
+	if st, ok := b.incident(d.Incident); ok {
+		name = cmp.Or(strings.Join(listNames(st), ", "), "the cluster")
+	}
+	name = playbooks.Clean(name, labelName)
+	switch d.Kind {
+	case order.Job:
+		return name + " is a " + wordPeriod(d.Period) + " job"
+	case order.NothingWrong:
+		return "Close: nothing is wrong with " + name
+	case order.Silence, order.Ignore:
+		name += " for " + wordSpan(d.For)
+	case order.Acknowledge, order.Release, order.Resolve:
+	}
+	return say.Upper(string(d.Kind)) + " " + name
+}
+
+func (s *Server) nameGroup(g groupRef) string { return s.nameInCluster("group "+g.Group, g.Cluster) }
+
+func wordPeriod(period time.Duration) string {
+	if period == order.Weekly {
+		return "weekly"
+	}
+	return "daily"
+}
+
+// wordSpan writes a time in the largest unit that needs no rounding.
+func wordSpan(d time.Duration) string {
+	switch {
+	case d%order.Daily == 0:
+		return say.Plural(int(d/order.Daily), "day", "days")
+	case d%time.Hour == 0:
+		return say.Plural(int(d/time.Hour), "hour", "hours")
+	}
+	return say.Plural(int(d/time.Minute), "minute", "minutes")
+}
