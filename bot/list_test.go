@@ -28,7 +28,7 @@ func TestListIsAHandover(t *testing.T) {
 		d.confirm(d.slash(deskAnna, "silence slow"), "Silence slow for 1 hour")
 		list := d.slash(deskAnna, "list")
 		d.wantText(list, "Act now", "group orders", deskBob+" is on it", "🟠", "group slow", "nobody is on it", "Muted", "Silenced by anna until")
-		d.press(deskBob, list, "Undo 1: group slow")
+		d.press(deskBob, d.slash(deskBob, "list"), "Undo 1: group slow")
 		d.wantText(d.private(deskBob), "Only @admins")
 		if d.confirm(list, "Undo 1: group slow"); d.state().Silence != nil {
 			t.Error("the silence still holds")

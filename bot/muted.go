@@ -118,7 +118,7 @@ func (s *Server) describeSendersMutes(st incident.State) (how playbooks.Rich) {
 		how = playbooks.T(" A silence covers " + playbooks.Count(n, "alert") + " of it." + expireThere)
 	}
 	if n := count[incident.SenderInhibits]; n > 0 {
-		how = append(how, playbooks.Span{Text: " Alertmanager inhibits " + playbooks.Count(n, "alert") + " of it until the inhibiting alert ends."})
+		how = append(how, playbooks.Span{Text: " Alertmanager mutes " + playbooks.Count(n, "alert") + " of it while an inhibiting alert fires or a time interval lasts."})
 	}
 	return how
 }

@@ -28,6 +28,11 @@ type typedOrder struct {
 	Groups []groupRef `json:"groups,omitempty"`
 }
 
+// userNamer is what People may also be: it knows somebody's name, which a mention doesn't tell. That is empty where Slack can't say.
+type userNamer interface {
+	UserName(ctx context.Context, user string) string
+}
+
 // readOrders finds the orders in a command; ok is false for a question.
 func (s *Server) readOrders(ctx context.Context, c slack.Command) (out ordered, ok bool) {
 	orders := order.Read(c.Plain())
@@ -41,6 +46,9 @@ func (s *Server) readOrders(ctx context.Context, c slack.Command) (out ordered, 
 		}
 	}
 	out.Command = c
+	if people, can := s.deps.People.(userNamer); can && c.UserName == "" {
+		out.UserName = people.UserName(ctx, c.UserID)
+	}
 	for _, o := range orders {
 		needs := playbooks.ActionAcknowledge
 		if o.Kind.Mutes() {
@@ -180,7 +188,7 @@ func explainNoFit(o order.Order) string {
 	return "There is no open incident, so I did nothing."
 }
 
-// person is somebody in Slack. A mention doesn't tell their name.
+// person is somebody in Slack. Their name may be unknown.
 type person struct{ name, id string }
 
 func (p person) String() string { return who(p.name, p.id) }
