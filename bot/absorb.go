@@ -63,13 +63,8 @@ func (b *batch) swallow(st, o incident.State) incident.State {
 	policy, called, calledToo := b.s.cfg.Incident, b.s.cfg.listCalled(st), b.s.cfg.listCalled(o)
 	policy.Call = len(called)+len(calledToo) > 0
 	into, closed, effects := policy.Absorb(b.s.cfg.callAnew(st, o), o, b.now)
-	t := b.touch(into)
-	t.happened = append(t.happened, incident.Happened(st, into, nil, effects, b.now)...)
 	b.s.index.Put(closed)
-	b.s.index.Put(into)
-	for _, f := range effects {
-		b.effect(t, f)
-	}
+	b.takeStep(st, into, nil, effects)
 	gone := b.touch(closed)
 	gone.open, gone.edit, gone.details, gone.says, gone.absorbed = false, false, false, nil, true
 	b.after = append(b.after, func() {

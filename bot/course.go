@@ -12,12 +12,18 @@ import (
 func describeCourse(st incident.State) playbooks.Course {
 	lead := st.LeadStanding()
 	c := playbooks.Course{Ailed: st.Ailed(), Flapping: st.Flapping && st.IsAiling(), RetiredBy: st.RetiredBy, Stopped: lead.Course.Stopped}
+	c.Empty, c.MayBeJob = lead.Sign.Kind == diagnose.SignUnread, st.Mention.Reason == incident.QuietMayBeJob
+	c.Retired = c.Ailed && !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && !x.Retired })
+	c.Excused = c.Retired && lead.Sign.Kind == diagnose.SignBetweenRuns
 	if c.Ailed && !st.IsAiling() {
 		c.Recovered = st.Gone
-		c.Retired = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && !x.Retired })
+	}
+	if st.Dismissal != nil {
+		c.Closure = describeClosure(*st.Dismissal)
 	}
 	if st.IsAiling() {
 		c.Blind = st.Trouble != "" || lead.State == diagnose.HealthUnknown && !lead.Pending
+		c.BehindBrokers = lead.ByBroker && lead.Pending
 		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
 		if st.Kept {
 			c.Kept, c.Sign = true, lead.Sign
@@ -46,6 +52,10 @@ func describeCourse(st incident.State) playbooks.Course {
 		}
 	}
 	return c
+}
+
+func describeClosure(d incident.Dismissal) playbooks.Closure {
+	return playbooks.Closure{As: playbooks.ClosedAs(d.Reason), By: d.By, Group: d.Group, Period: d.Period, Until: d.Until}
 }
 
 // findShared returns a value that all groups have, "" without one.

@@ -329,7 +329,7 @@ func (b *batch) verdict(ctx context.Context, v verdictEvent) {
 		switch {
 		case v.Diagnosis != nil:
 			found := incident.Diagnosed{Seq: v.Job.Seq, Diagnosis: *v.Diagnosis, Worked: b.s.worked(st, *v.Diagnosis), Skipped: b.s.skipped(st, *v.Diagnosis)}
-			e = incident.Examined{Diagnosed: found, Traits: v.Traits, Others: v.Others}
+			e = incident.Examined{Diagnosed: found, Traits: v.Traits, Others: v.Others, Outage: b.s.index.FindOutage(st)}
 		case v.Job.OnlyOthers:
 			e = incident.Examined{Diagnosed: incident.Diagnosed{Seq: v.Job.Seq}, Others: v.Others}
 		}
@@ -367,10 +367,10 @@ func (s *Server) worked(st incident.State, fresh diagnose.Diagnosis) []string {
 // skipped is the title of the step that was shown, if it doesn't apply any more although the
 // cause is the same. It is empty for the others.
 func (s *Server) skipped(st incident.State, fresh diagnose.Diagnosis) string {
-	if st.Diagnosis == nil || st.Diagnosis.Primary().Class != fresh.Primary().Class {
+	if st.Diagnosis == nil || st.Advised().Primary().Class != fresh.Primary().Class {
 		return ""
 	}
-	shown, ok := s.deps.Playbooks.Next(*st.Diagnosis, st.DoneSteps())
+	shown, ok := s.deps.Playbooks.Next(*st.Advised(), st.DoneSteps())
 	if !ok || slices.ContainsFunc(s.deps.Playbooks.Steps(fresh), func(x playbooks.Step) bool { return x.ID == shown.ID }) {
 		return ""
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -235,15 +236,27 @@ func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View
 		Firing: firing, Resolved: resolved, Truncated: st.Truncated, Alerts: alertLines(st), AckedBy: st.AckedBy, AckedID: st.AckedID,
 	}
 	v.Checking = !st.CheckBy().IsZero()
-	v.Inhibited = st.Inhibited()
+	v.Inhibited, v.NextMention = st.Inhibited(), describeMention(st)
+	for _, a := range st.Alerts {
+		if a.Firing && a.Interval != "" {
+			v.MuteInterval = a.Interval
+		}
+	}
 	v.Gone, v.Course = !st.Gone.IsZero(), describeCourse(st)
 	if st.Silence != nil {
 		v.SilencedUntil = st.Silence.Until
 	}
 	for _, d := range st.Done {
-		v.StepsDone = append(v.StepsDone, stepWords(d))
+		if d.Occurrence == st.Occurrence {
+			v.StepsDone = append(v.StepsDone, stepWords(d))
+		}
 	}
-	return words.Fill(v, st.DoneSteps())
+	v.Diagnosis = st.Advised()
+	v = words.Fill(v, st.DoneSteps())
+	if v.Diagnosis = st.Diagnosis; st.IsCatchingUp() {
+		v.Step = nil
+	}
+	return v
 }
 
 // stepWords: a tick means that it was seen to work, not that somebody pressed a button.
@@ -256,6 +269,8 @@ func stepWords(d incident.Done) playbooks.Rich {
 		// A time that stays as it is: a count of minutes would be an edit a minute.
 		until := d.At.Add(d.Wait).UTC()
 		return append(r, playbooks.Span{Text: " (checking until "}, playbooks.Span{Text: until.Format("15:04 UTC"), Time: until}, playbooks.Span{Text: ")"})
+	case d.Passed:
+		return append(r, playbooks.Span{Text: " (not fixed yet)"})
 	case !d.Judged.IsZero():
 		return append(r, playbooks.Span{Text: " (no change seen)"})
 	}
@@ -318,6 +333,8 @@ func quiet(a incident.Alert) string {
 	switch {
 	case a.Firing && a.AtSender == incident.SenderSilences:
 		return "silenced"
+	case a.Firing && a.Interval != "":
+		return "muted by the time interval " + playbooks.Clean(a.Interval, nameShown)
 	case a.Firing && a.AtSender == incident.SenderInhibits:
 		return "inhibited by another alert"
 	}
@@ -350,7 +367,7 @@ func (s *Server) line(st incident.State, f incident.Say) saying {
 }
 
 func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
-	if st.Gathers() {
+	if st.Gathers() && !slices.Contains([]incident.Line{incident.LineDismissed, incident.LineUnmuted, incident.LineSilenced, incident.LineLoud}, f.Line) {
 		return s.gatheredLine(st, f)
 	}
 	switch f.Line {
@@ -377,12 +394,24 @@ func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
 	case incident.LineNewsAgain:
 		return playbooks.Note(s.view(st), "Still firing", "Alertmanager reports it again.")
 	case incident.LineStep:
-		return playbooks.VerifiedReply(s.view(st), f.Step.Title, f.Step.Worked, f.Step.Before, f.Step.After)
+		d := f.Step
+		return playbooks.StepReply(s.view(st), playbooks.StepResult{Title: d.Title, Worked: d.Worked, Passed: d.Passed, Saw: d.Saw, Before: d.Before, After: d.After})
 	case incident.LineCall:
 		m := playbooks.CallReply(s.view(st))
-		m.Calls = s.cfg.listCalled(st)
+		if m.Calls = s.cfg.listCalled(st); f.By != "" {
+			m.Footer = slices.Insert(m.Footer, 0, playbooks.T("This is more than "+playbooks.Clean(f.By, nameShown)+" had acknowledged."))
+		}
 		return m
+	case incident.LineDismissed:
+		return playbooks.ClosedReply(s.view(st), describeClosure(*f.Dismissal))
+	case incident.LineReinstated:
+		return playbooks.Remark(s.view(st), reinstatedWords(*f.Dismissal, st.LastLook))
+	case incident.LineUnmuted:
+		return playbooks.Remark(s.view(st), playbooks.Clean(f.By, nameShown)+" undid what muted this. I treat it as any other incident again.")
 	case incident.LineSilenced, incident.LineLoud, incident.LineBlind:
+		if f.Line == incident.LineLoud && st.IsAiling() {
+			return playbooks.Remark(s.view(st), strings.TrimSpace(f.Silence.By)+"'s silence is over, and the trouble isn't.")
+		}
 		return playbooks.Remark(s.view(st), silenceWords(f.Line, *f.Silence))
 	case incident.LineCorrected:
 		return playbooks.Remark(s.view(st), correctionWords(*f.Correction))
@@ -390,6 +419,14 @@ func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
 		return playbooks.Note(s.view(st), "No diagnosis", f.Trouble+" I'll retry at the next check.")
 	}
 	return playbooks.Note(s.view(st), string(f.Line), "")
+}
+
+func reinstatedWords(d incident.Dismissal, now time.Time) string {
+	why := "it has got worse"
+	if !now.Before(d.Until) {
+		why = "it is still Act now"
+	}
+	return "I opened this again: " + playbooks.Clean(d.By, nameShown) + " closed it at " + say.Clock(d.At) + ", and " + why + "."
 }
 
 // short is a message without evidence and buttons.

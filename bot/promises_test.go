@@ -19,7 +19,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	sim "github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/channelsim"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -173,10 +172,14 @@ func (b *simulated) click(button playbooks.Button, by string) []playbooks.Messag
 	return b.answers
 }
 
-// command types the slash command, and returns its last answer.
-func (b *simulated) command(text, by string) playbooks.Message {
+// command types the slash command, or mentions the bot in a thread, and returns the last answer.
+func (b *simulated) command(text, by, thread string) playbooks.Message {
 	b.answers, b.busy = nil, true
-	b.s.OnCommand(b.t.Context(), slack.Command{ID: b.nextID(), ChannelID: "C0KAFKA", UserID: "U" + by, UserName: by, Text: text, ResponseURL: "url"})
+	c := slack.Command{ID: b.nextID(), ChannelID: "C0KAFKA", UserID: "U" + by, UserName: by, Text: text, ThreadTS: thread}
+	if thread == "" {
+		c.ResponseURL = "url"
+	}
+	b.s.OnCommand(b.t.Context(), c)
 	if b.Work(false); len(b.answers) == 0 {
 		b.t.Fatalf("no answer to %q", text)
 	}
@@ -198,22 +201,36 @@ func (b *simulated) Press(card string, a sim.Act) bool {
 	return i >= 0
 }
 
+// order types an order into a card's thread, and presses the one button that it is answered with.
 func (b *simulated) order(card string, a sim.Act) bool {
-	st, open := b.s.index.Get(card)
-	if !open || !st.IsAiling() || a.Kind != sim.Silence {
+	group := sim.Groups[a.Group]
+	if a.Kind == sim.Undo {
+		for _, button := range b.command("list", a.By, "").Buttons {
+			if strings.Contains(button.Label, group[:min(len(group), 12)]) {
+				b.click(button, a.By)
+			}
+		}
+		return true
+	}
+	text := map[sim.Kind]string{
+		sim.Silence: fmt.Sprintf("silence %.0fm", a.For.Minutes()), sim.Resolve: "resolve", sim.NothingWrong: "nothing is wrong",
+		sim.Job: group + " is a daily job", sim.Ignore: "ignore " + group,
+	}[a.Kind]
+	offer := b.command(text, a.By, card)
+	if len(offer.Buttons) != 1 {
 		return false
 	}
-	batch := newBatch(b.s)
-	batch.now, b.busy = b.w.Now, true
-	batch.step(st, incident.Silenced{By: a.By, Until: b.w.Now.Add(a.For)})
-	b.must(b.s.store.Update(b.t.Context(), "an order", func(tx *store.Tx) error { return batch.write(b.t.Context(), tx) }))
-	batch.committed()
-	return true
+	answers := b.click(offer.Buttons[0], a.By)
+	return strings.HasPrefix(answers[len(answers)-1].Text, a.By)
+}
+
+func (b *simulated) Names(context.Context, string) diagnose.Names {
+	return diagnose.Names{Groups: sim.Groups}
 }
 
 func (b *simulated) Survey(card, group string) sim.Survey {
-	answer := b.command("group "+group, "ana")
-	s := sim.Survey{Answer: readUrgency(answer), Listed: read(b.command("list", "ana"))}
+	answer := b.command("group "+group, "ana", "")
+	s := sim.Survey{Answer: readUrgency(answer), Listed: read(b.command("list", "ana", ""))}
 	for line := range strings.Lines(b.log.String()) {
 		if strings.Contains(line, "incident_id="+card) {
 			s.Logged += line
@@ -267,6 +284,8 @@ func (b *simulated) Send(_ context.Context, p slack.Post) (slack.Posted, error) 
 	switch title := m.Title.String(); {
 	case p.UpdateTS != "":
 		return slack.Posted{Channel: p.Channel, TS: p.UpdateTS, Threaded: true}, nil
+	case strings.HasPrefix(p.IncidentID, "answer "):
+		b.answers = append(b.answers, m)
 	case len(m.Calls) > 0:
 		kind = sim.Mention
 	case strings.HasPrefix(title, "Fixed"), strings.HasPrefix(title, "That worked"):
@@ -274,7 +293,7 @@ func (b *simulated) Send(_ context.Context, p slack.Post) (slack.Posted, error) 
 	case strings.Contains(m.Text, "silence is over"):
 		kind = sim.SilenceOver
 	}
-	b.w.Reply(p.IncidentID, kind, m.Text)
+	b.w.Reply(p.ThreadTS, kind, m.Text)
 	return slack.Posted{Channel: p.Channel, TS: b.nextID(), Threaded: true}, nil
 }
 

@@ -1,6 +1,7 @@
 package bot
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -16,13 +17,32 @@ func (b *batch) step(st incident.State, e incident.Event) *touched {
 	policy := b.s.cfg.Incident
 	policy.Call = len(b.s.cfg.listCalled(st)) > 0
 	next, effects := policy.Step(st, e, b.now)
-	t := b.touch(next)
-	t.happened = append(t.happened, incident.Happened(st, next, e, effects, b.now)...)
+	return b.takeStep(st, next, e, effects)
+}
+
+// takeStep keeps an incident's new state and does what its step asks for.
+func (b *batch) takeStep(st, next incident.State, e incident.Event, effects []incident.Effect) *touched {
+	t, happened := b.touch(next), incident.Happened(st, next, e, effects, b.now)
+	t.happened = append(t.happened, happened...)
+	b.logMentions(st, next, happened)
+	if next.Occurrence > st.Occurrence && st.Occurrence > 0 {
+		b.endOccurrence(st)
+	}
 	b.s.index.Put(next)
 	for _, f := range effects {
 		b.effect(t, f)
 	}
 	return t
+}
+
+// endOccurrence stores the end of an occurrence that a relapse follows, as its alerts may never have ended.
+func (b *batch) endOccurrence(st incident.State) {
+	o := store.Occurrence{Incident: st.ID, Number: st.Occurrence}
+	st.Ended = cmp.Or(st.Ended, st.Gone, st.LeadStanding().Course.WellSince, b.now)
+	if o.Started, o.Ended = st.Span(); st.Diagnosis != nil {
+		o.Class = string(st.Diagnosis.Primary().Class)
+	}
+	b.ended = append(b.ended, o)
 }
 
 func (b *batch) touch(st incident.State) *touched {
@@ -89,12 +109,12 @@ func (b *batch) stepDone(st incident.State, c slack.Click, made, by string) stri
 		b.tell(c.ID, c.ResponseURL, "That step was marked already; the card shows the next one.")
 		return "repeated"
 	}
-	next, ok := b.s.deps.Playbooks.Next(*st.Diagnosis, st.DoneSteps())
+	next, ok := b.s.deps.Playbooks.Next(*st.Advised(), st.DoneSteps())
 	if !ok {
 		b.tell(c.ID, c.ResponseURL, "All steps are done.")
 		return "repeated"
 	}
-	done := incident.StepDone{Step: next.ID, Title: next.Title, By: by, ByID: c.UserID, Class: st.Diagnosis.Primary().Class, Count: count}
+	done := incident.StepDone{Step: next.ID, Title: next.Title, By: by, ByID: c.UserID, Class: st.Advised().Primary().Class, Count: count}
 	if next.Safety != playbooks.Look { // what only looks fixes nothing
 		done.Wait = next.Wait
 	}

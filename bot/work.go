@@ -31,6 +31,8 @@ const (
 	itemRefresh   = "refresh"
 	// itemNotice is trouble that the watcher found.
 	itemNotice = "notice"
+	// itemOrders is a command that holds orders.
+	itemOrders = "orders"
 )
 
 // batchRows bounds what one transaction works: enough for a storm, short enough
@@ -152,11 +154,15 @@ type batch struct {
 	rang  []store.Timer
 	state map[string]*touched
 	order []string
+	// ended are the occurrences that a relapse has followed.
+	ended []store.Occurrence
 	// first are writes that do not depend on incidents' messages.
 	first []func(context.Context, *store.Tx) error
 	after []func()
 	seen  map[string]bool
 	asks  map[string]*ask
+	// lessons are those that the batch changed; zero where one was undone.
+	lessons map[groupRef]lesson
 }
 
 // touched is an incident that the batch changed.
@@ -175,7 +181,7 @@ type touched struct {
 }
 
 func newBatch(s *Server) *batch {
-	return &batch{s: s, state: map[string]*touched{}, seen: map[string]bool{}, asks: map[string]*ask{}}
+	return &batch{s: s, state: map[string]*touched{}, seen: map[string]bool{}, asks: map[string]*ask{}, lessons: map[groupRef]lesson{}}
 }
 
 // take works one event. One that cannot be worked is logged and dropped: it
@@ -230,6 +236,8 @@ func (b *batch) dispatch(ctx context.Context, it store.Item) error {
 		return decode(it.Body, b.asked)
 	case itemCommand:
 		return decode(it.Body, func(c typed) { b.command(ctx, c) })
+	case itemOrders:
+		return decode(it.Body, func(c ordered) { b.takeOrders(ctx, c) })
 	case itemClick:
 		return decode(it.Body, func(c pressed) { b.click(ctx, c) })
 	case itemForm:
@@ -278,6 +286,11 @@ func (b *batch) write(ctx context.Context, tx *store.Tx) error {
 	for _, id := range b.order {
 		if err := b.save(ctx, tx, b.state[id]); err != nil {
 			return fmt.Errorf("incident %s: %w", id, err)
+		}
+	}
+	for _, o := range b.ended {
+		if err := tx.SaveOccurrence(ctx, o); err != nil {
+			return err
 		}
 	}
 	return b.saveAsks(ctx, tx)

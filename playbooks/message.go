@@ -274,6 +274,10 @@ type View struct {
 	SilencedUntil time.Time
 	// Inhibited says that their sender keeps quiet because of another alert.
 	Inhibited bool
+	// MuteInterval names the sender's time interval, where that is the reason instead.
+	MuteInterval string
+	// NextMention says when people are mentioned next, or why they aren't.
+	NextMention string
 	// Checking says that it isn't known yet whether a done step has worked.
 	Checking bool
 	// StepsDone names who did which step, oldest first, in words.

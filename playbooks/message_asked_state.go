@@ -56,8 +56,13 @@ func (a asking) isHarmless() bool { return !a.isOver() && a.card.Urgency == diag
 const (
 	unseenNow   = "I can't see how it is doing now."
 	looksBetter = "it looks healthy now, and I'm checking that it stays so."
-	notInUse    = "the group is no longer in use. Nothing was fixed."
 )
+
+// describeUnread says why the group needs nobody although it doesn't read.
+func (a asking) describeUnread() string {
+	headline, _ := describeUnread(a.v.Course, "the group")
+	return headline + ". Nothing was fixed."
+}
 
 // mayMissMember says that the group is well, though its lost member was not seen to return.
 func (a asking) mayMissMember() bool {
@@ -67,6 +72,8 @@ func (a asking) mayMissMember() bool {
 func (a asking) answerSleep() reply {
 	urgent := a.findUrgentOther()
 	switch {
+	case a.v.Course.Closure.As != "":
+		return saying(Clean(a.v.Course.Closure.By, maxName), a.v.Course.Closure.Words()+".", describeGuard(a.v))
 	case a.card.Urgency == diagnose.ActNow:
 		return saying(a.confirm(false, "this needs somebody now."), a.headline()).andNext()
 	case a.f.Class == "":
@@ -76,7 +83,7 @@ func (a asking) answerSleep() reply {
 	case a.stage == stageUnseen:
 		return saying("I don't know:", unseenNow, a.describeSeverity())
 	case a.stage == stageRetired:
-		return saying("It can wait if that was meant:", notInUse)
+		return saying("It can wait if that was meant:", a.describeUnread())
 	case a.stage == stageEnded && !a.f.Class.Decides():
 		return saying("I don't know: the alert has ended, but I never found its cause.")
 	case a.isOver() && a.step() != nil:
@@ -130,7 +137,7 @@ func (a asking) describeWatch() string {
 	switch {
 	case !a.v.Watched:
 		return ""
-	case a.Mentions && a.v.AckedBy == "" && a.v.quiet() == "":
+	case a.Mentions && !a.v.Inhibited && a.v.Course.Closure.As != ClosedIgnored:
 		return "If it becomes urgent, I'll mention who is on call."
 	}
 	return "I keep checking and update the card, but I won't page anybody."
@@ -149,7 +156,7 @@ func (a asking) answerFixed() reply {
 	case a.stage == stageFixed:
 		return reply{lead: joinSentences(T(a.confirm(true, "it is fixed.")), describeFix(c.Fix))}
 	case a.stage == stageRetired:
-		return saying("It has ended because", notInUse)
+		return saying("It has ended because", a.describeUnread())
 	case a.stage == stageRecovered && a.mayMissMember():
 		return saying("Partly: the group has kept up since " + say.Clock(c.Recovered) + ", but I didn't see the lost consumer rejoin.").andNext()
 	case a.stage == stageRecovered:

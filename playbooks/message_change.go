@@ -141,22 +141,3 @@ func endSentence(v View, f diagnose.Finding) string {
 	}
 	return b.String()
 }
-
-// VerifiedReply says whether a step that somebody did was seen to work. before and now are
-// observations; now is empty when nothing is left of the trouble.
-func VerifiedReply(v View, title string, worked bool, before, now string) Message {
-	words := "The step was: " + sentence(say.Lower(title))
-	switch {
-	case worked && now == "":
-		words += " I don't see the problem any more."
-	case before != "" && now != "":
-		words += " Before: " + sentence(before) + " Now: " + sentence(now)
-	}
-	m := Message{Title: bold("Fixed"), Subject: describeReplySubject(v), Summary: T(words)}
-	if !worked {
-		card := root(v)
-		_, urgency := splitTitle(card.Title)
-		m.Title, m.Next, m.Command = urgency.follow("No change so far"), card.Next, card.Command
-	}
-	return replied(m, v)
-}

@@ -27,6 +27,14 @@ type Course struct {
 	// it until the group has members again.
 	Retired   bool
 	RetiredBy string
+	// Excused says that it ended because the group's pauses are allowed.
+	Excused bool
+	// Closure is set where somebody closed the card.
+	Closure Closure
+	// Empty says that the group has no members, MayBeJob that nobody is mentioned because it may be a job.
+	Empty, MayBeJob bool
+	// BehindBrokers says that an outage of brokers, which has its own thread, hides how the group is doing.
+	BehindBrokers bool
 	// BrokersBack of Brokers have been restarted in a rolling restart.
 	BrokersBack, Brokers int
 	// Groups stopped together, and have Shared in common.
@@ -62,19 +70,28 @@ type Fix struct {
 
 func (f Fix) wasMade() bool { return f.Setting != "" || !f.Mended.IsZero() }
 
+// isStopped reports whether the latest check found that the group consumes nothing.
+func (c Course) isStopped() bool {
+	return c.Sign.State == diagnose.Unwell && (c.Sign.Kind == diagnose.SignStalled || c.Sign.Kind == diagnose.SignUnread)
+}
+
 // grey marks what is neither a problem nor known to be healthy.
 const grey = "⚫"
 
 // tellCourse rewrites the headline and summary of a card where its course says more than its diagnosis.
 func tellCourse(m *Message, v View, f diagnose.Finding) {
-	c, who := v.Course, say.Upper(Clean(cmp.Or(about(v, f), "it"), maxName))
+	c, who := v.Course, nameWho(v, f)
 	urgency, over := urgencyOf(v, f), !c.Recovered.IsZero()
 	switch {
+	case c.Closure.As != "":
+		tellClosure(m, v, who)
+		return
 	case c.Fix.Confirmed:
 		m.Title, m.Summary = headed(mark{urgency.symbol, ""}, "Fixed: "+describeFixed(c, f)), describeFix(c.Fix)
 		listGroups(m, c)
 	case c.Retired:
-		m.Title, m.Summary = headed(urgency, who+" is no longer in use"), T("It was deleted or replaced, or nobody has read it for days. Nothing was fixed.")
+		head, words := describeUnread(c, who)
+		m.Title, m.Summary = headed(urgency, head), T(words)
 	case len(c.Groups) > 0:
 		tellCommon(m, v, urgency)
 	case c.Brokers > 0 && Urgency(f) != diagnose.ActNow:
@@ -92,6 +109,10 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	switch {
 	case c.Blind:
 		m.Summary = T("I can't see how it is doing now, so this is what I saw last.")
+	case c.BehindBrokers:
+		m.Summary = T("The brokers' outage hides how it is doing by itself. That has a thread of its own.")
+	case c.MayBeJob:
+		m.Summary = joinSentences(m.Summary, T(mayBeJob))
 	case c.Flapping:
 		m.Summary = joinSentences(T(fmt.Sprintf("It is flapping: %d times so far. This stays open until it has been well for an hour.", v.Occurrence)), m.Summary)
 	}
@@ -131,9 +152,9 @@ func describeAftermath(v View, happened string) Rich {
 func tellKeptCause(m *Message, v View, urgency mark, who string) {
 	c, f := v.Course, primary(v)
 	head, words := cmp.Or(f.Past, f.Headline), describePresent(v)
-	if !c.Well && head != f.Headline && f.Family != diagnose.FamilyEvictionTrigger {
+	if !c.Well && f.Family != diagnose.FamilyEvictionTrigger {
 		head = f.Headline
-		if state := describeSign(c.Sign); state != "" && !c.Fix.wasMade() {
+		if state := describeSign(c.Sign); state != "" && (!c.Fix.wasMade() || c.isStopped()) {
 			head, words = who+" "+state, markTerms("Lag is "+say.Count(c.Sign.Lag())+". "+describePast(f))
 		}
 	}
@@ -160,7 +181,7 @@ func wentOnWithoutMember(f diagnose.Finding) bool {
 // describePresent says how it stands under a cause that an earlier diagnosis found.
 func describePresent(v View) Rich {
 	switch c := v.Course; {
-	case c.Fix.wasMade():
+	case c.Fix.wasMade() && !c.isStopped():
 		return markTerms(describeChange(c.Fix) + " I'm checking whether the problem stays away.")
 	case c.Well && wentOnWithoutMember(primary(v)):
 		return T("The group keeps up, but the lost consumer may still be down or hung. I'm checking that the group stays healthy.")

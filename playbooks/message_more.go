@@ -20,6 +20,9 @@ func More(v View) Message {
 	out.list(titleWhyNot, first(maxRuledOut, ruledOut(sortNearestFirst(d.RuledOut, f.Class))))
 	out.line(decidesLabel(f)+":", slices.Concat(texts(some(f.Decides))...))
 	out.list("Also found", first(maxOthers, otherFindings(d)))
+	if v.NextMention != "" {
+		out.line("Mentions:", T(v.NextMention))
+	}
 	return Message{Text: card.Text, Title: card.Title, Details: out, ButtonsFirst: true}.at(v.now())
 }
 

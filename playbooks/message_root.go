@@ -59,7 +59,9 @@ func looking(v View) Message {
 	case v.Trouble != "":
 		head, m.Summary = "I couldn't look into "+what, T(Clean(v.Trouble, maxSummary))
 	}
-	m.Title = headed(urgencyOf(v, diagnose.Finding{}), head)
+	if m.Title = headed(urgencyOf(v, diagnose.Finding{}), head); v.Course.Closure.As != "" {
+		tellClosure(&m, v, what)
+	}
 	m.Text = oneLine(v, m)
 	return m
 }
@@ -243,10 +245,13 @@ func sentence(s string) string {
 // somebody fixes it.
 func shownStep(v View) *StepView {
 	f, c := primary(v), v.Course
-	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Retired && !c.Fix.wasMade() && len(c.Groups) == 0 {
+	if c.Closure.As != "" || c.Retired {
+		return nil
+	}
+	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Fix.wasMade() && len(c.Groups) == 0 {
 		return &v.Step.View
 	}
-	if c.Kept && (c.Fix.wasMade() || c.Well) || c.RetiredBy != "" {
+	if c.Kept && (c.Fix.wasMade() && !c.isStopped() || c.Well) || c.RetiredBy != "" {
 		return nil
 	}
 	if v.Step == nil || v.Gone || f.Class == "" || Urgency(f) == diagnose.NothingToDo {
@@ -439,8 +444,11 @@ func buttons(v View) []Button {
 		}
 		out = append(out, look)
 	}
+	if v.Course.MayBeJob && len(v.Course.Groups) == 0 {
+		out = append(out, Button{Action: ActionJob, Label: "It's a job", Value: v.IncidentID, Describe: "Say how often this group runs"})
+	}
 	switch {
-	case v.Phase == PhaseResolved:
+	case v.Phase == PhaseResolved, v.Course.Closure.As != "":
 	case v.AckedBy == "":
 		out = append(out, Button{Action: ActionAcknowledge, Label: "Acknowledge", Value: v.IncidentID, Describe: "Say that you are on it"})
 	default:

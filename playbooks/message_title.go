@@ -106,6 +106,9 @@ func (v View) quiet() string {
 	case !v.SilencedUntil.IsZero():
 		return "Silenced"
 	case v.Inhibited:
+		if v.MuteInterval != "" {
+			return "Muted by a time interval"
+		}
 		return "Inhibited by another alert"
 	}
 	return ""

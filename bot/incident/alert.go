@@ -88,6 +88,8 @@ type Alert struct {
 	LastSeen   time.Time `json:"last_seen,omitzero"`
 	// AtSender is how it stood when the sender was asked.
 	AtSender AtSender `json:"at_sender,omitempty"`
+	// Interval names the time interval in which the sender mutes it.
+	Interval string `json:"interval,omitempty"`
 	// Occurrence is the incident's occurrence in which it last fired.
 	Occurrence int `json:"occurrence,omitempty"`
 	// Joined is true for an alert on another subject that the incident explains.

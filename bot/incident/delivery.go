@@ -103,7 +103,7 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 	case a.Firing:
 		k.Firing, k.StartsAt, k.EndsAt = true, a.StartsAt, time.Time{}
 		k.Summary, k.First, k.LastSeen, k.Occurrence = a.Summary, a.Summary, m.now, m.s.Occurrence
-		k.Severity, k.AtSender, k.Labels = a.Severity, "", a.Labels
+		k.Severity, k.AtSender, k.Interval, k.Labels = a.Severity, "", "", a.Labels
 		if i >= maxShown && !k.IsOwn() {
 			k.Labels = nil
 		}

@@ -52,7 +52,7 @@ func (e Dismissed) apply(m *move) {
 	case d.Group != "" && (othersAil || m.s.Lead != group):
 		m.removeSubjects(group)
 	default:
-		m.s.Dismissal = &d
+		m.s.Dismissal, m.s.Again = &d, true
 		m.learnTrouble()
 	}
 	m.say(Say{Line: LineDismissed, Dismissal: &d})

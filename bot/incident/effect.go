@@ -118,11 +118,18 @@ func (s *State) advisedClass() diagnose.Class {
 	return cmp.Or(s.Advised(), &diagnose.Diagnosis{}).Primary().Class
 }
 
-// Knows reports whether a diagnosis of one of the incident's groups finds it well, with no lost member
-// that the card hasn't accounted for.
+// IsCatchingUp reports whether the group reads again after an outage, so that the steps to end that are
+// done with. Those against an eviction keep it from coming back.
+func (s State) IsCatchingUp() bool {
+	c := s.LeadStanding().Course
+	return s.Kept && s.Present == nil && !c.Resumed.IsZero() && !c.Halt.stands() && s.cause().Family != diagnose.FamilyEvictionTrigger
+}
+
+// Knows reports whether the card has accounted for what a diagnosis of one of its groups leads with: the
+// remedy of its trouble, or a member that was lost before it was well again.
 func (s State) Knows(d diagnose.Diagnosis, now time.Time) bool {
 	m, group := move{s: s, now: now}, Subject{SubjectGroup, d.Target.Group}
 	known := s.standingOf("", group)
 	x := m.attribute(Assess(d, group, known.Traits))
-	return known.Course.Ailed && x.State == diagnose.Well && !x.showsTrouble(known)
+	return known.Course.Ailed && (x.State == diagnose.Well && !x.showsTrouble(known) || x.Remedy && s.IsAiling())
 }

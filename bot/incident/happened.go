@@ -116,7 +116,7 @@ func Happened(was, now State, e Event, effects []Effect, at time.Time) []Entry {
 var entryOfLine = map[Line]func(Say) Entry{
 	LineCall:       func(s Say) Entry { return Entry{What: PeopleCalled, Text: string(s.Reason)} },
 	LineSilenced:   func(s Say) Entry { return Entry{What: MadeSilent, By: s.Silence.By, Silence: s.Silence} },
-	LineRetired:    func(s Say) Entry { return Entry{What: Taken, By: s.By} },
+	LineRetired:    func(s Say) Entry { return Entry{What: MadeSilent, By: s.By, Silence: &Silence{By: s.By}} },
 	LineLoud:       func(s Say) Entry { return Entry{What: LoudAgain, Text: string(s.Line)} },
 	LineBlind:      func(s Say) Entry { return Entry{What: LoudAgain, Text: string(s.Line)} },
 	LineCorrected:  func(s Say) Entry { return Entry{What: Disagreed, By: s.Correction.By, Correction: s.Correction} },

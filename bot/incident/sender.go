@@ -114,9 +114,9 @@ func (m *move) syncAlertsWithSender(e Asked, atOnce bool) (again bool) {
 		switch was := a.AtSender; {
 		case !a.isAtAlertmanager():
 		case slices.Contains(e.Firing, a.Fingerprint):
-			c.news, a.AtSender = true, SenderTells
+			c.news, a.AtSender, a.Interval = true, SenderTells, ""
 			if i := slices.IndexFunc(e.Muted, func(x Muted) bool { return x.Fingerprint == a.Fingerprint }); i >= 0 {
-				a.AtSender = e.Muted[i].standing(SenderInhibits)
+				a.AtSender, a.Interval = e.Muted[i].standing(SenderInhibits), e.Muted[i].Interval
 			}
 			c.text = c.text || a.AtSender != cmp.Or(was, SenderTells)
 		case atOnce, was == SenderForgot:

@@ -18,7 +18,7 @@ type Silence struct {
 }
 
 func (e Silenced) apply(m *move) {
-	m.beginSilence(Silence{By: e.By, Until: e.Until, Local: !m.s.isAlerting()})
+	m.beginSilence(Silence{By: e.By, Until: e.Until, Local: m.p.Ask == 0 || !m.s.isAlerting()})
 }
 
 func (m *move) beginSilence(s Silence) {

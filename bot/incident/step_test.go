@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -70,6 +71,9 @@ func words(effects []Effect) string {
 	return strings.Join(out, " ")
 }
 
+// sortWords drops the order of effects, which are carried out in one transaction.
+func sortWords(effects string) []string { return slices.Sorted(slices.Values(strings.Fields(effects))) }
+
 // happening is one line of a story.
 type happening struct {
 	at    time.Duration
@@ -87,7 +91,7 @@ func tell(t *testing.T, p Policy, story []happening) State {
 		if after := mustJSON(t, s); after != before {
 			t.Fatalf("line %d: the state that went in was changed", i)
 		}
-		if got := words(effects); got != h.want {
+		if got := words(effects); !slices.Equal(sortWords(got), sortWords(h.want)) {
 			t.Errorf("line %d (%T):\n got %s\nwant %s", i, h.event, got, h.want)
 		}
 		if next.Phase != h.phase {

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // Standing is how an incident stands, in words that people read.
@@ -22,6 +23,8 @@ const (
 	Over       Standing = "over"
 	NoNews     Standing = "no news"
 	EndUnknown Standing = "end unknown"
+	// Dismissed: somebody closed its card, and it isn't known to be over.
+	Dismissed Standing = "closed by order"
 )
 
 func standing(st incident.State) Standing {
@@ -32,6 +35,8 @@ func standing(st incident.State) Standing {
 		return EndUnknown
 	case st.Phase == incident.Unknown:
 		return NoNews
+	case st.Dismissal != nil:
+		return Dismissed
 	case st.Silence != nil:
 		return Silenced
 	case st.Phase == incident.Partly:
@@ -93,6 +98,9 @@ func words(e incident.Entry, before *incident.Verdict) string {
 		if e.Step.Worked {
 			return "That worked: " + say.Sentence(say.Lower(e.Step.Title))
 		}
+		if e.Step.Passed {
+			return "Not fixed, although its own check passed: " + say.Sentence(say.Lower(e.Step.Title))
+		}
 		return "No change seen after: " + say.Sentence(say.Lower(e.Step.Title))
 	case incident.Taken:
 		return "Acknowledged."
@@ -111,14 +119,24 @@ func words(e incident.Entry, before *incident.Verdict) string {
 	case incident.CameBack:
 		return fmt.Sprintf("It came back, and has fired %d times now.", e.More)
 	case incident.MadeSilent:
+		if e.Silence.Until.IsZero() {
+			return "Silenced it until the group has members again."
+		}
 		return "Silenced the alerts until " + say.Clock(e.Silence.Until) + "."
 	case incident.LoudAgain:
 		if e.Text == string(incident.LineBlind) {
 			return "The silence was over. Nobody could say whether it still fired."
 		}
-		return "The silence was over, and it still fired."
+		return "The silence was over, and the incident wasn't."
 	case incident.Disagreed:
 		return Correction(*e.Correction)
+	case incident.WasDismissed:
+		d := e.Dismissal
+		return say.Sentence(say.Upper(playbooks.Closure{As: playbooks.ClosedAs(d.Reason), Group: d.Group, Period: d.Period, Until: d.Until}.Words()))
+	case incident.Reinstated:
+		return "The card opened again: the trouble had got worse, or was still Act now."
+	case incident.WasUnmuted:
+		return "Undid what muted it."
 	case incident.WasOver:
 		return "Over."
 	}
@@ -187,6 +205,8 @@ func Outcome(d incident.Done) string {
 	switch {
 	case d.Worked:
 		return "It worked."
+	case d.Passed:
+		return "Its own check passed, but the trouble went on."
 	case !d.Judged.IsZero():
 		return "No change seen."
 	case d.Pending():

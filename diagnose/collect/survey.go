@@ -30,16 +30,20 @@ func asksAnyGroup(r diagnose.Request) bool {
 	return t.Fires() && r.Target == diagnose.Target{Cluster: r.Target.Cluster} && measure.Of(t.Expression, t.Labels, t.AlertName).Has(measure.Lag|measure.Rewind)
 }
 
-// listSurveyed lists the groups that the configuration doesn't ignore.
+// listSurveyed lists the groups that neither the configuration nor a lesson ignores.
 func (c *collection) listSurveyed() []string {
 	var ids []string
 	for id := range c.sweep.groups {
-		if !c.r.cfg.Groups.match(id).Ignore {
+		if !c.ignores(id) {
 			ids = append(ids, id)
 		}
 	}
 	slices.Sort(ids)
 	return ids
+}
+
+func (c *collection) ignores(id string) bool {
+	return c.r.cfg.Groups.match(id).Ignore || c.r.cfg.Watcher.Lesson(id).Ignores(c.now())
 }
 
 func (c *collection) lostMembers(id string) bool {

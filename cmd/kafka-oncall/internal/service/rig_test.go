@@ -38,6 +38,13 @@ func TestMain(m *testing.M) {
 // serveScripted runs the cluster and a server with Kafka and Slack only, until the test ends.
 func serveScripted(t *testing.T, kafka *scriptedkafka.Cluster, watchInterval time.Duration) *channel {
 	t.Helper()
+	ch, _, _ := startScripted(t, kafka, watchInterval)
+	return ch
+}
+
+// startScripted is serveScripted for tests that reach into the service.
+func startScripted(t *testing.T, kafka *scriptedkafka.Cluster, watchInterval time.Duration, with ...func(*bot.Deps)) (*channel, *Service, *prometheus.Registry) {
+	t.Helper()
 	file := filepath.Join(t.TempDir(), "config.yaml")
 	text := fmt.Sprintf(`listen: ""
 store: %q
@@ -52,12 +59,12 @@ clusters:
 	cfg, err := config.Load(file, func(string) string { return "" })
 	check(t, err)
 	ch := &channel{}
-	serveInMemory(t, cfg, kafka, func(d *bot.Deps) { d.Poster = ch })
-	return ch
+	s, registry := serveInMemory(t, cfg, kafka, append(with, func(d *bot.Deps) { d.Poster = ch })...)
+	return ch, s, registry
 }
 
 // serveInMemory runs the cluster and a server that reads it, until the test ends.
-func serveInMemory(t *testing.T, cfg config.Config, kafka *scriptedkafka.Cluster, with ...func(*bot.Deps)) *Service {
+func serveInMemory(t *testing.T, cfg config.Config, kafka *scriptedkafka.Cluster, with ...func(*bot.Deps)) (*Service, *prometheus.Registry) {
 	t.Helper()
 	registry, log := prometheus.NewRegistry(), slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	clusters, err := OpenClusters(cfg, registry, log, time.Now)
@@ -82,7 +89,7 @@ func serveInMemory(t *testing.T, cfg config.Config, kafka *scriptedkafka.Cluster
 		}
 	})
 	t.Cleanup(running.Wait)
-	return s
+	return s, registry
 }
 
 func check(t *testing.T, err error) {

@@ -127,7 +127,7 @@ func (w *World) allowReplies() {
 // press has somebody answer the bot, and keeps what they may now expect.
 func (w *World) press(g *group, a Act) {
 	c := w.findCard(g.name)
-	if c == nil && len(w.cards) > 0 && a.Kind != Job && a.Kind != Ignore && a.Kind != Ask {
+	if c == nil && len(w.cards) > 0 && !slices.Contains([]Kind{Job, Ignore, Undo, Ask}, a.Kind) {
 		c = w.cards[len(w.cards)-1]
 	}
 	if c == nil {
@@ -137,26 +137,40 @@ func (w *World) press(g *group, a Act) {
 		w.judgeSurfaces(c, g)
 		return
 	}
-	was, red := *c, c.Urgency == diagnose.ActNow
+	// The bot's answer is judged against what the person may now expect, unless it refuses the press.
+	was, lesson := *c, g.lesson
 	switch c.replies--; a.Kind {
 	case Acknowledge:
-		if red {
+		if c.Urgency == diagnose.ActNow {
 			c.acked = w.listOutages(c)
 		}
 	case Release:
-		c.acked, c.stirred = nil, true
+		c.acked, c.stirred, c.mentions = nil, true, 0
 	case Silence:
-		c.silence, c.mutedBy, c.silenceEndTold = span{w.Now, w.Now.Add(a.For)}, a.By, false
+		c.silence, c.mutedBy, c.silenceEndTold, c.mentions = span{w.Now, w.Now.Add(a.For)}, a.By, false, 0
 	case Undo:
-		c.silence, c.closed, c.acked, c.stirred, c.mentions, g.lesson = span{}, span{}, nil, true, 0, ""
-	case Resolve, NothingWrong, Job, Ignore:
-		c.closed, c.mutedBy, c.acked, c.stirred, c.mentions = span{w.Now, w.Now.Add(time.Hour)}, a.By, nil, true, 0
+		g.lesson = ""
+		for _, c := range w.cards {
+			if slices.Contains(c.Groups, g.name) {
+				c.silence, c.closed, c.stirred, c.mentions = span{}, span{}, true, 0
+			}
+		}
+	case Job, Ignore:
+		g.lesson = a.Kind
+		for _, c := range w.cards {
+			if slices.Contains(c.Groups, g.name) {
+				c.dismiss(w.Now, a)
+			}
+		}
+	case Resolve, NothingWrong:
+		c.dismiss(w.Now, a)
 	default:
 	}
-	if a.Kind == Job || a.Kind == Ignore {
-		g.lesson = a.Kind
+	if !w.bot.Press(c.ID, a) && a.Kind != Undo {
+		c.acked, c.silence, c.closed, c.mutedBy, c.silenceEndTold, g.lesson = was.acked, was.silence, was.closed, was.mutedBy, was.silenceEndTold, lesson
 	}
-	if !w.bot.Press(c.ID, a) {
-		c.acked, c.silence, c.closed, c.mutedBy, c.silenceEndTold = was.acked, was.silence, was.closed, was.mutedBy, was.silenceEndTold
-	}
+}
+
+func (c *card) dismiss(now time.Time, a Act) {
+	c.closed, c.mutedBy, c.stirred, c.mentions = span{now, now.Add(time.Hour)}, a.By, true, 0
 }

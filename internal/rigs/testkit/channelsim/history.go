@@ -137,7 +137,7 @@ func (d *drawer) between(least, most time.Duration) time.Duration {
 }
 
 func (d *drawer) add(at time.Duration, kind Kind, group int) {
-	d.acts = append(d.acts, Act{At: at, Kind: kind, Group: group, For: d.between(2*time.Minute, 9*time.Minute), By: pick(*d, []string{"ana", "ben"})})
+	d.acts = append(d.acts, Act{At: at, Kind: kind, Group: group, For: d.between(2*time.Minute, 10*time.Minute).Truncate(time.Minute), By: pick(*d, []string{"ana", "ben"})})
 }
 
 // drawTrouble adds a fault and what follows, and returns when it is fixed.

@@ -220,7 +220,7 @@ func (w *World) judgeSurfaces(c *card, g *group) {
 	nothingNew := g.fault == "" && !w.isHidden(g) && g.measure(w.Now).Kind == "" && c.opened.After(g.began) && w.Now.Sub(l.at) > patience && w.Now.Sub(g.troubled) > patience
 	muted := c.Urgency == diagnose.ActNow && c.silence.holds(w.Now, 0) || c.Closed && c.closed.holds(w.Now, 0) && g.outage != nil && c.wasRedFor(g.outage)
 	switch {
-	case c.Urgency == diagnose.ActNow && s.Answer != diagnose.ActNow:
+	case c.Urgency == diagnose.ActNow && s.Answer != diagnose.ActNow && s.Answer != "":
 		w.fail(OneStory, fmt.Sprintf("card %s is Act now, and the answer about %s is %s", c.ID, g.name, s.Answer))
 	case c.Urgency == diagnose.NothingToDo && c.Cause.Decides() && nothingNew && s.Answer.Exceeds(diagnose.UrgencyUnknown):
 		w.fail(OneStory, fmt.Sprintf("card %s is green, and the answer about %s is %s", c.ID, g.name, s.Answer))

@@ -37,8 +37,10 @@ func (w *World) Diagnose(t diagnose.Target) (e diagnose.Evidence, d diagnose.Dia
 		p := diagnose.PartitionProgress{TopicPartition: g.partition(), Committed: g.committed, End: g.end}
 		e.Groups = []diagnose.Group{{ID: g.name, Progress: diagnose.Progress{Partitions: []diagnose.PartitionProgress{p}}}}
 	}
-	if w.isBrokerSeenDown() && (g == nil || g.onBroker) {
-		f = newFinding(diagnose.BrokerDown, "broker 1", diagnose.ActNow)
+	if down := newFinding(diagnose.BrokerDown, "broker 1", diagnose.ActNow); w.isBrokerSeenDown() && (g == nil || g.onBroker) {
+		f = down
+	} else if w.isBrokerSeenDown() {
+		d.Findings = append(d.Findings, down)
 	}
 	d.Health, d.Findings = []diagnose.Health{h}, slices.Insert(d.Findings, 0, f)
 	return e, d, !w.failing.holds(w.Now, 0)

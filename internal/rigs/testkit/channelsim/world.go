@@ -24,7 +24,7 @@ type Bot interface {
 
 // Survey is what the surfaces besides the card say.
 type Survey struct {
-	// Answer is the urgency of the answer to a question about the group.
+	// Answer is the urgency of the answer to a question about the group, empty for a bot that takes none.
 	Answer diagnose.Urgency
 	// Causes are those of history and the postmortem.
 	Causes []diagnose.Class

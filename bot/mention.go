@@ -1,0 +1,71 @@
+package bot
+
+import (
+	"cmp"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// describeMention says why people are mentioned next, or aren't.
+func describeMention(st incident.State) string {
+	switch m := st.Mention; m.Reason {
+	case incident.MentionNew:
+		return "due now: nobody knows of this outage."
+	case incident.MentionRepeat:
+		return "again at " + say.Clock(m.At) + ", unless somebody acknowledges it."
+	case incident.QuietNotUrgent:
+		return "none: it isn't Act now."
+	case incident.QuietNobody:
+		return "none: my configuration names nobody (call.who)."
+	case incident.QuietDismissed:
+		return "none until " + say.Clock(m.At) + ": " + findMuter(st) + " closed it."
+	case incident.QuietMayBeJob:
+		return "none: it closed normally before I first started, so it may be a job."
+	case incident.QuietInhibited:
+		return "none while Alertmanager mutes or inhibits its alerts."
+	case incident.QuietSilenced:
+		return "none while " + cmp.Or(findMuter(st), "somebody") + "'s silence lasts, unless there is a new outage."
+	case incident.QuietAcknowledged:
+		return "none: " + findMuter(st) + " has acknowledged this outage. A new one would mention."
+	case incident.QuietUsedUp:
+		return "no more: the last was at " + say.Clock(st.Called) + ", and nobody has acknowledged it."
+	}
+	return ""
+}
+
+// findMuter names who keeps an incident from mentioning people, if anybody does.
+func findMuter(st incident.State) string {
+	by := cmp.Or(st.AckedBy, st.RetiredBy)
+	if st.Silence != nil && st.Mention.Reason == incident.QuietSilenced {
+		by = st.Silence.By
+	}
+	if st.Dismissal != nil {
+		by = st.Dismissal.By
+	}
+	return playbooks.Clean(by, nameShown)
+}
+
+// logMentions logs each mention, each change of the reason for or against one, and each order that mutes.
+func (b *batch) logMentions(was, st incident.State, happened []incident.Entry) {
+	log, m, by := b.s.deps.Log.With("incident_id", st.ID), st.Mention, findMuter(st)
+	if m.Reason != was.Mention.Reason && (m.Reason != incident.QuietNotUrgent || was.Mention.Reason != "") {
+		b.after = append(b.after, func() { log.Info("next mention decided", "reason", string(m.Reason), "by", by, "at", m.At) })
+	}
+	for _, e := range happened {
+		b.after = append(b.after, func() {
+			switch e.What {
+			case incident.PeopleCalled:
+				log.Info("people mentioned", "reason", e.Text)
+			case incident.MadeSilent:
+				log.Info("incident muted", "reason", string(e.What), "by", e.By, "until", e.Silence.Until)
+			case incident.WasDismissed:
+				log.Info("incident muted", "reason", string(e.Dismissal.Reason), "by", e.By, "until", e.Dismissal.Until)
+			case incident.WasUnmuted:
+				log.Info("incident unmuted", "by", e.By)
+			default:
+			}
+		})
+	}
+}

@@ -1,0 +1,107 @@
+package playbooks
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// ClosedAs is the order by which somebody closed a card.
+type ClosedAs string
+
+// The orders.
+const (
+	ClosedResolved     ClosedAs = "resolved"
+	ClosedNothingWrong ClosedAs = "nothing_wrong"
+	ClosedJob          ClosedAs = "job"
+	ClosedIgnored      ClosedAs = "ignored"
+)
+
+// Closure is such an order; zero for a card that nobody has closed.
+type Closure struct {
+	As ClosedAs
+	By string
+	// Group is the one that is a job or is ignored, and Period how often a job runs.
+	Group  string
+	Period time.Duration
+	// Until is when trouble that is Act now opens the card again.
+	Until time.Time
+}
+
+// Words says what was ordered, after the name of who did.
+func (c Closure) Words() string {
+	group := "group " + Clean(c.Group, maxName)
+	switch c.As {
+	case ClosedJob:
+		if c.Period > 24*time.Hour {
+			return "marked " + group + " as a weekly job"
+		}
+		return "marked " + group + " as a daily job"
+	case ClosedIgnored:
+		return "set " + group + " to be ignored until " + say.Clock(c.Until)
+	case ClosedNothingWrong:
+		return "closed this: nothing is wrong"
+	default:
+		return "closed this as resolved"
+	}
+}
+
+// tellClosure writes the card that somebody has closed. It claims no recovery.
+func tellClosure(m *Message, v View, who string) {
+	c := v.Course.Closure
+	if n := len(v.Course.Groups); n > 0 {
+		who = Count(n, "group") + " (" + listNames(v.Course.listGroupNames(), groupsInHeadline) + ")"
+	}
+	state := map[ClosedAs]string{ClosedJob: " is a job", ClosedIgnored: " is ignored", ClosedNothingWrong: ": nothing is wrong", ClosedResolved: ": resolved"}[c.As]
+	m.Title, m.Summary = headed(mark{grey, "Closed by " + Clean(c.By, maxLabel)}, who+state), markTerms(describeGuard(v))
+	m.Also, m.Next, m.Command, m.Avoid = nil, nil, "", nil
+}
+
+// describeGuard says what is still measured under a closed card, and what would open it again.
+func describeGuard(v View) string {
+	c, f := v.Course, primary(v)
+	measured := c.Ailed && c.Recovered.IsZero() && !c.Well
+	still := "I still measure trouble: " + sentence(inSentence(f))
+	if c.Blind {
+		still = "I can't see how it is doing now."
+	}
+	switch {
+	case c.Closure.As == ClosedIgnored:
+		return "I mention nobody about it until " + say.Clock(c.Closure.Until) + ", and still answer if you ask about it by name."
+	case c.Closure.As == ClosedJob && (!measured || c.Empty):
+		return "Its pauses are normal from now on. If a run is overdue, that is an outage again."
+	case measured && Urgency(f) == diagnose.ActNow:
+		return still + " I'll open this again if it gets worse, or is still Act now at " + say.Clock(c.Closure.Until) + "."
+	case measured:
+		return still + " I'll open this again if it gets worse."
+	case c.Ailed:
+		return describePast(f) + " I'll open this again if it comes back."
+	}
+	return "I'll open this again if I measure trouble."
+}
+
+// ClosedReply says who closed the card, or took one group off it, and what would open it again.
+func ClosedReply(v View, c Closure) Message {
+	words := Clean(c.By, maxName) + " " + c.Words() + "."
+	if v.Course.Closure.As == "" {
+		return Remark(v, words+" It is off this card, which stays open for the rest.")
+	}
+	return Remark(v, words+" "+describeGuard(v))
+}
+
+// describeUnread is the headline and summary of a group that needs nobody although it doesn't read.
+func describeUnread(c Course, who string) (headline, summary string) {
+	if c.Excused {
+		return who + " is between runs", "Nobody reads it now, and that is allowed for this group. Nothing was fixed."
+	}
+	return who + " is no longer in use", "It was deleted or replaced, or nobody has read it for days. Nothing was fixed."
+}
+
+const mayBeJob = "It closed normally before I first started, so it may be a job. I mention nobody about it."
+
+// nameWho is what a card is about, to begin a sentence.
+func nameWho(v View, f diagnose.Finding) string {
+	return say.Upper(Clean(cmp.Or(about(v, f), "it"), maxName))
+}

@@ -1,0 +1,47 @@
+package playbooks
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// StepResult is what was seen after a step that somebody did.
+type StepResult struct {
+	Title string
+	// Worked says that health was measured to be better. Passed says that only the step's own check
+	// did, and Saw what that saw.
+	Worked, Passed bool
+	Saw            string
+	// Before and After are the measure that the step should move. After is empty where nothing is left of it.
+	Before, After string
+}
+
+// StepReply says what a step has changed, and what is next if the trouble stands.
+func StepReply(v View, r StepResult) Message {
+	words, verdict := "The step was: "+sentence(say.Lower(r.Title)), "No change so far"
+	if r.Passed {
+		verdict, words = "Not fixed yet", words+" Its own check passed, but I measure no recovery."
+		if r.Saw != "" && r.Saw != r.After {
+			words += " It saw: " + sentence(r.Saw)
+		}
+	}
+	switch {
+	case r.Worked && r.After == "":
+		words += " I don't see the problem any more."
+	case r.Before != "" && r.Before == r.After:
+		words += " Still: " + sentence(r.After)
+	case r.Before != "" && r.After != "":
+		words += " Before: " + sentence(r.Before) + " Now: " + sentence(r.After)
+	}
+	m := Message{Title: bold("That worked"), Subject: describeReplySubject(v), Summary: T(words)}
+	if !r.Worked {
+		card := root(v)
+		_, urgency := splitTitle(card.Title)
+		m.Title, m.Next, m.Command = urgency.follow(verdict), card.Next, card.Command
+	}
+	return replied(m, v)
+}
+
+// VerifiedReply is [StepReply] for a step that has worked or changed nothing.
+func VerifiedReply(v View, title string, worked bool, before, now string) Message {
+	return StepReply(v, StepResult{Title: title, Worked: worked, Before: before, After: now})
+}
