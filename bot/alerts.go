@@ -70,14 +70,17 @@ func (b *batch) place(groups []*group, cluster string, in incident.Alert) []*gro
 }
 
 // split opens an incident for alerts that have another cause than the one they were in.
-func (b *batch) split(cluster string, alerts []incident.Alert) {
+func (b *batch) split(cluster string, f incident.Split) {
 	var groups []*group
-	for _, a := range alerts {
+	for _, a := range f.Alerts {
 		groups = b.open(groups, cluster, a)
 	}
 	for _, g := range groups {
 		b.deliver(g, alertmanager.Delivery{})
-		b.state[g.st.ID].split = true
+		t := b.state[g.st.ID]
+		if t.split = true; f.Dismissal != nil {
+			b.step(t.st, incident.Dismissed{Dismissal: *f.Dismissal})
+		}
 	}
 }
 

@@ -69,7 +69,7 @@ func TestLogsOfAMessage(t *testing.T) {
 				if c.absent {
 					answers = r.double.PrivateTo(slackdouble.DefaultUser, slackdouble.DefaultChannel)
 				}
-				if len(answers) == 0 || !strings.HasPrefix(answers[len(answers)-1].Text, c.want) {
+				if len(answers) == 0 || !strings.Contains(answers[len(answers)-1].Text, c.want) {
 					t.Fatalf("%d answers: %+v; log:\n%s", len(answers), answers, r.log)
 				}
 				if joined := r.double.Calls("conversations.join", ""); joined > 0 {

@@ -80,7 +80,7 @@ func (b *batch) effect(t *touched, f incident.Effect) {
 			Others: t.st.Others(), OnlyOthers: t.st.Gathers(),
 		})
 	case incident.Split:
-		b.split(t.st.Cluster, f.Alerts)
+		b.split(t.st.Cluster, f)
 	case incident.AskSender:
 		b.addLook(lookJob{ID: fmt.Sprintf("%s/ask/%d", t.st.ID, b.now.UnixMilli()), Incident: t.st.ID, Ask: f.Fingerprints, Purpose: purposeAsk})
 	case incident.SetTimer:

@@ -16,6 +16,8 @@ const (
 	Hangs
 	// FollowsRestart is how a consumer that somebody restarts may look.
 	FollowsRestart
+	// ProcessDied says that a consumer's process ended without closing.
+	ProcessDied
 	// Recurs can evict a consumer again and again.
 	Recurs
 	// KillsMembers makes consumers drop out, so that their losses look like evictions.
@@ -50,8 +52,8 @@ var classNatures = map[Class]Nature{
 	CacheNearLimit:      FullCache,
 	SessionTimeout:      Recurs | FollowsRestart,
 	ClientUnreachable:   Recurs | FollowsRestart,
-	ProcessGone:         FollowsRestart,
-	ProcessReplaced:     FollowsRestart,
+	ProcessGone:         FollowsRestart | ProcessDied,
+	ProcessReplaced:     FollowsRestart | ProcessDied,
 	PollInterval:        Recurs,
 	PollIntervalStatic:  Recurs,
 	JoinSyncRace:        Recurs,

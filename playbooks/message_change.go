@@ -71,7 +71,7 @@ func Remark(v View, sentence string) Message {
 
 // replied gives a reply its one line of text and its moments.
 func replied(m Message, v View) Message {
-	text := fmt.Sprintf("%s: %s. %s", m.Title, commas(context(View{Target: v.Target, Alerts: v.Alerts}, primary(v))), m.Summary)
+	text := fmt.Sprintf("%s: %s. %s", openNotification(v, m.Title, m.Title.String()), commas(context(View{Target: v.Target, Alerts: v.Alerts}, primary(v))), m.Summary)
 	if len(m.Next) > 0 {
 		text += " Next: " + m.Next.String()
 	}

@@ -103,5 +103,5 @@ const mayBeJob = "It closed normally before I first started, so it may be a job.
 
 // nameWho is what a card is about, to begin a sentence.
 func nameWho(v View, f diagnose.Finding) string {
-	return say.Upper(Clean(cmp.Or(about(v, f), "it"), maxName))
+	return say.Upper(Clean(cmp.Or(about(v, f), "it"), maxLine))
 }

@@ -158,7 +158,7 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 			head, words = who+" "+state, markTerms("Lag is "+say.Count(c.Sign.Lag())+". "+describePast(f))
 		}
 	}
-	m.Title, m.Summary = headed(urgency, Clean(head, maxHeadline)), words
+	m.Title, m.Summary = headed(urgency, head), words
 }
 
 // describeSign continues a group's name with how it is doing; it is empty for other signs than those of lag.
@@ -198,7 +198,7 @@ func describeFixed(c Course, f diagnose.Finding) string {
 		return listNames(c.listGroupNames(), groupsInHeadline) + " no longer lose consumers"
 	}
 	if subjects.Parse(f.Subject).Kind == subjects.Group {
-		return Clean(f.Subject, maxName) + " no longer loses consumers"
+		return Clean(f.Subject, maxLine) + " no longer loses consumers"
 	}
 	if f.Class == diagnose.CacheThrash {
 		return "the fetch session cache no longer thrashes"
@@ -247,5 +247,5 @@ func tellRollingRestart(m *Message, v View) {
 
 // Marked is a headline with its urgency.
 func Marked(u diagnose.Urgency, headline string) Rich {
-	return headed(cmp.Or(marks[u], marks[diagnose.UrgencyUnknown]), Clean(headline, maxHeadline))
+	return headed(cmp.Or(marks[u], marks[diagnose.UrgencyUnknown]), headline)
 }

@@ -50,7 +50,7 @@ func addOpenIncidents(m *Message, v View) {
 	list = append(list, Span{Text: "."})
 	headline, own := splitTitle(m.Title)
 	if worst := open[0]; worst.Urgency.Exceeds(own.urgency()) {
-		target := Clean(say.Upper(cmp.Or(about(v, diagnose.Finding{}), "cluster "+v.Target.Cluster)), maxName)
+		target := Clean(say.Upper(cmp.Or(about(v, diagnose.Finding{}), "cluster "+v.Target.Cluster)), maxLine)
 		m.Title, m.Subject = headed(cmp.Or(worst.mark, marks[worst.Urgency]), target+" has "+count), nil
 		m.Summary = slices.Concat(list[1:], T(" This diagnosis alone: "+sentence(strings.TrimPrefix(headline.String(), target+": "))))
 		m.Next, m.Command, m.Avoid = T("read "+say.Fitting(len(open), "its thread.", "their threads, worst first.")), "", nil

@@ -464,10 +464,7 @@ func buttons(v View) []Button {
 // how urgent it is, where, what it means, what to do.
 func oneLine(v View, m Message) string {
 	head, urgency := splitTitle(m.Title)
-	parts := []string{sentence(head.String())}
-	if urgency.words != "" {
-		parts = append(parts, sentence(urgency.words))
-	}
+	parts := []string{openNotification(v, m.Title[1:], strings.TrimSpace(sentence(head.String())+" "+sentence(urgency.words)))}
 	for _, r := range []Rich{context(View{Target: v.Target, Alerts: v.Alerts, Firing: v.Firing, Truncated: v.Truncated}, primary(v)), m.Summary} {
 		if s := commas(r); s != "" {
 			parts = append(parts, sentence(s))

@@ -119,7 +119,7 @@ func title(v View, f diagnose.Finding) Rich {
 	if past(v, f) {
 		head = f.Past
 	}
-	return headed(urgencyOf(v, f), Clean(head, maxHeadline))
+	return headed(urgencyOf(v, f), head)
 }
 
 // past says that the card speaks of something that is over: what it did then is no

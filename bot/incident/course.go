@@ -24,6 +24,8 @@ type Course struct {
 	// Halt stands from an outage until progress is measured, which was at Resumed.
 	Halt    Halt      `json:"halt,omitzero"`
 	Resumed time.Time `json:"resumed,omitzero"`
+	// StoppedBy is the class with which it was last seen stopped.
+	StoppedBy diagnose.Class `json:"stopped_by,omitempty"`
 	// Restarted says that its consumers are no longer those with which the trouble began.
 	Restarted bool `json:"restarted,omitempty"`
 	// Trigger and Backlog are those of its last eviction. Period is the longest of its loop, 0 without one.
@@ -45,6 +47,9 @@ func (m *move) recordStanding(x Standing) Standing {
 	before := m.s.standingOf(x.Cluster, x.Subject)
 	x = x.continueCourse(before, m.now)
 	m.rewordIf(x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind))
+	if x.stopsAnew(before.Course) {
+		m.s.Known.forget(x)
+	}
 	if x.Subject == m.s.leadSubject() && !m.s.hasRecovered() {
 		m.countRestarts(x.Traits)
 	}
@@ -56,6 +61,11 @@ func (m *move) recordStanding(x Standing) Standing {
 	return x
 }
 
+// stopsAnew reports whether a group that had read again has stopped for another cause. The phases of a loop are none.
+func (s Standing) stopsAnew(before Course) bool {
+	return s.HasStopped() && !before.Halt.stands() && !isSameCause(cmp.Or(before.StoppedBy, s.Class), s.Class) && s.Course.Period == 0
+}
+
 // continueCourse adds a new measurement to the course of the one before.
 func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	s.At, s.Course = now, before.Course
@@ -63,7 +73,7 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	s.holdUrgency(before)
 	c := &s.Course
 	if !c.Ailed && s.showsTrouble(before) {
-		c.Ailed, c.Began = true, cmp.Or(c.Began, earliest(s.Sign.Since, cmp.Or(s.Evicted, now).Add(-s.Traits.sessionTimeout())))
+		c.Ailed, c.Began = true, cmp.Or(c.Began, s.findBeginning())
 	}
 	if s.State == diagnose.Unwell && s.IsUrgent() {
 		c.Urgent, c.UrgentAt = true, now
@@ -83,6 +93,14 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	return s
 }
 
+// findBeginning dates trouble that is no outage. Lag that grows has no date, and takes minutes to show.
+func (s *Standing) findBeginning() time.Time {
+	if s.Evicted.IsZero() {
+		return cmp.Or(s.Sign.Since, s.At.Add(-catchUp))
+	}
+	return s.Evicted.Add(-s.Traits.sessionTimeout())
+}
+
 // followHalt begins or ends a halt. While one stands, a group that passes for well or behind is unknown.
 func (s *Standing) followHalt(before Standing) {
 	c, was := &s.Course, before.Course.Halt
@@ -92,7 +110,7 @@ func (s *Standing) followHalt(before Standing) {
 			c.Began = s.Sign.Since
 		}
 		c.Restarted = c.Restarted || was.Kind == diagnose.SignUnread && s.Sign.Kind == diagnose.SignStalled
-		c.Stopped, c.LastStopped = cmp.Or(c.Stopped, s.Sign.Since), s.At
+		c.Stopped, c.LastStopped, c.StoppedBy = cmp.Or(c.Stopped, s.Sign.Since), s.At, s.Class
 	case !was.stands(), s.Retired:
 	case !c.Halt.stands():
 		c.Resumed = s.At
@@ -103,7 +121,7 @@ func (s *Standing) followHalt(before Standing) {
 	}
 }
 
-// holdUrgency keeps Act now while a halt stands or a loop goes on. What couldn't be measured keeps
+// holdUrgency keeps Act now while a halt stands, or a loop goes on without a restart. What couldn't be measured keeps
 // its last cause and urgency, unless it has just made progress.
 func (s *Standing) holdUrgency(before Standing) {
 	c := s.Course
@@ -113,7 +131,7 @@ func (s *Standing) holdUrgency(before Standing) {
 			s.Urgency = diagnose.Today
 		}
 	}
-	if c.Halt.stands() && !s.Retired && before.IsUrgent() || s.isLooping() && c.Urgent {
+	if c.Halt.stands() && !s.Retired && before.IsUrgent() || s.isLooping() && c.Urgent && !s.Remedy {
 		s.Urgency = diagnose.ActNow
 	}
 }

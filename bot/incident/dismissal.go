@@ -36,7 +36,7 @@ type Dismissal struct {
 	Until time.Time `json:"until"`
 }
 
-// Dismissed says that somebody closed the card. On a card of several groups, one that names a group only takes that off it.
+// Dismissed says that somebody closed the card. On a card of several groups, one that names a group moves that to a closed card of its own.
 type Dismissed struct{ Dismissal }
 
 // Unmuted says that somebody took back the card's dismissal, and any silence that only the bot keeps.
@@ -49,8 +49,10 @@ func (e Dismissed) apply(m *move) {
 	switch {
 	case m.s.isOver():
 		return
-	case d.Group != "" && (othersAil || m.s.Lead != group):
+	case d.Group != "" && m.s.Gathers():
 		m.removeSubjects(group)
+	case d.Group != "" && (othersAil || m.s.Lead != group):
+		m.splitSubjects([]Subject{group}, &d)
 	default:
 		m.s.Dismissal, m.s.Again = &d, true
 		m.learnTrouble()

@@ -49,27 +49,33 @@ func (o Outage) explains(x Standing, now time.Time) bool {
 // restartAfter is how soon after its trouble began somebody may restart a consumer.
 const restartAfter = time.Minute
 
-// isRemedy reports whether a group's diagnosis leads with a loss that a restart brings, of a consumer
-// that still ran when the trouble began. One that begins a new outage is a cause. After the recovery
-// it takes a successor, or somebody who has answered the card.
+// isRemedy reports whether a group's diagnosis leads with a loss that a restart brings, of a consumer that
+// still ran when the trouble began. One that begins a new outage is a cause, and one like the cause is more of it.
 func (m *move) isRemedy(x Standing, c Course) bool {
-	fits := x.Class.Is(diagnose.FollowsRestart) && !(x.Class.Is(diagnose.Recurs) && x.isLooping()) && x.Class != m.s.cause().Class
+	cause := m.s.cause().Class
+	fits := x.Class.Is(diagnose.FollowsRestart) && !(x.Class.Is(diagnose.Recurs) && x.isLooping())
+	likeCause := x.Class == cause || areBoth(x.Class, cause, diagnose.ProcessDied)
 	afterBeginning := c.Ailed && x.Lost.Sub(c.Began) > x.Traits.sessionTimeout()+restartAfter
-	expected := !m.s.hasRecovered() || m.now.Sub(m.s.Gone) < relapseWithin && (m.s.isInvolved() || x.Class == diagnose.ProcessReplaced)
-	return fits && afterBeginning && expected && (!x.HasStopped() || c.Halt.stands())
+	return fits && !likeCause && afterBeginning && m.expectsRestart(x) && (!x.HasStopped() || c.Halt.stands())
+}
+
+// expectsRestart reports whether somebody may still be deploying the fix. After the recovery that takes
+// somebody who has answered the card, or a successor for the lost consumer.
+func (m *move) expectsRestart(x Standing) bool {
+	since := m.now.Sub(cmp.Or(m.s.Gone, m.now))
+	return !m.s.hasRecovered() || m.s.isInvolved() && since < relapseWithin || x.Class == diagnose.ProcessReplaced && since < outlives
 }
 
 // attribute marks a measurement whose leading finding is no trouble of the group's own, and leaves
-// its state to measured health. So it does for a lost member once an outage has ended.
+// its state to measured health.
 func (m *move) attribute(x Standing) Standing {
 	c := m.s.standingOf(x.Cluster, x.Subject).Course
 	x.Traits.Excused = x.Traits.Excused || m.s.Dismissal != nil && m.s.Dismissal.Reason == AsJob
 	x.ByBroker, x.Remedy = m.outage.explains(x, m.now), m.isRemedy(x, c)
-	pastLoss := familyOf(x.Class) == diagnose.FamilyEvictionTrigger && !c.Stopped.IsZero() && x.Sign.Kind != diagnose.SignUnread
 	switch {
 	case x.ByBroker && x.State != diagnose.Well:
 		x.State, x.Pending, x.Urgency, x.Sign = diagnose.HealthUnknown, true, diagnose.UrgencyUnknown, diagnose.Sign{}
-	case x.State != diagnose.Unwell, x.Sign.State == diagnose.Unwell, x.isLooping(), !x.Remedy && !pastLoss:
+	case !x.Remedy, x.State != diagnose.Unwell, x.Sign.State == diagnose.Unwell, x.isLooping():
 	case x.Sign.State == diagnose.HealthUnknown:
 		x.State, x.Pending = diagnose.HealthUnknown, true
 	default:

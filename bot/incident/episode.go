@@ -120,7 +120,7 @@ func (m *move) reopen(anew bool) {
 		m.forgetKnown()
 	}
 	if !anew {
-		s.Ended, s.Gone, s.Over, s.ToldOver, s.Known.Outages = time.Time{}, time.Time{}, false, false, nil
+		s.Ended, s.Gone, s.Over, s.ToldOver, s.Known.Outages = time.Time{}, time.Time{}, false, was.ToldOver && !was.isOver(), nil
 		return
 	}
 	s.forget(oneOccurrence)

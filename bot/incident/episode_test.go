@@ -301,7 +301,9 @@ func TestRetiredGroupStaysQuietUntilItHasMembers(t *testing.T) {
 	w.want(diagnose.GroupWithoutMembers, true, LineCall, LineRetired)
 	w.set("a", diagnose.SlowBatch, diagnose.SignStalled)
 	w.pass(m)
-	w.want(diagnose.SlowBatch, true, LineCall, LineRetired, LineCall)
+	if w.want(diagnose.GroupWithoutMembers, true, LineCall, LineRetired, LineCall); w.s.advisedClass() != diagnose.SlowBatch {
+		t.Errorf("its new consumers hang, and the card has the steps of %s", w.s.advisedClass())
+	}
 }
 
 func TestFiguresAreEditedOnceAMinute(t *testing.T) {

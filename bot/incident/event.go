@@ -138,7 +138,11 @@ type SetTimer struct {
 type AskSender struct{ Fingerprints []string }
 
 // Split opens another incident for alerts that turned out to have another cause.
-type Split struct{ Alerts []Alert }
+type Split struct {
+	Alerts []Alert
+	// Dismissal closes that incident's card, where an order on one group took it off this one.
+	Dismissal *Dismissal
+}
 
 // Decided is what became of one alert of a delivery.
 type Decided struct {

@@ -44,7 +44,7 @@ func TestAcknowledgedFlappingDoesNotSwallowAnOutage(t *testing.T) {
 	w.said = nil
 	w.set("a", diagnose.SessionTimeout, diagnose.SignUnread)
 	w.pass(3 * h)
-	if !slices.Equal(w.said, []Line{LineRefired}) {
+	if len(w.said) < maxCalls || w.said[0] != LineCall || w.s.AckedBy != "" {
 		t.Errorf("3 h of Act now: said %v, flapping %v, acked by %q", w.said, w.s.Flapping, w.s.AckedBy)
 	}
 }
@@ -74,7 +74,7 @@ func TestSecondUrgentBrokerMentionsAgain(t *testing.T) {
 	w.said = nil
 	w.setFindings(newFinding(diagnose.BrokerDown, "broker 2", diagnose.ActNow), disk)
 	w.pass(h)
-	if !slices.Equal(w.said, []Line{LineCall}) {
+	if !slices.Equal(w.said, []Line{LineCall, LineCall, LineCall}) {
 		t.Errorf("broker 2 is down: said %v; the card shows %s", w.said, w.s.Diagnosis.Primary().Class)
 	}
 }

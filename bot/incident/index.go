@@ -156,7 +156,7 @@ func (b *Index) findExplaining(cluster string, a Alert, now time.Time) (State, b
 // verdict found.
 func (b *Index) FindHome(o State) (home State, found bool) {
 	mayTake := func(s State) bool {
-		return !s.Hidden && !s.Gathers() && s.Dismissal == nil && o.AckedBy == "" && o.canMoveTo(s)
+		return !s.Hidden && !s.Gathers() && (s.Dismissal == nil || o.LeadStanding().ByBroker) && o.AckedBy == "" && o.canMoveTo(s)
 	}
 	for _, s := range b.All() {
 		if mayTake(s) && (s.SharesCause(o) || s.beganWith(o) || o.LeadStanding().ByBroker && s.isBrokerOutage() && !s.isOver()) {

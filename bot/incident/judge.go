@@ -166,14 +166,14 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 	unanswered := waking && s.isAlerting() && !s.hasOnlyLateAlerts(f)
 	outlived := !s.hasOnlyOwnAlerts() && !flapping && m.now.Sub(s.Gone) >= outlives
 	switch s.Waking = false; {
-	case trouble && (s.Ailed() || waking), unanswered:
+	case trouble && (s.Ailed() || waking), unanswered && !(s.Ailed() && isNormal(f)):
 		m.reopen(true)
 		if m.showFirstVerdict(d, x); f.Urgency != diagnose.NothingToDo && !flapping {
 			m.say(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: m.p.BroadcastRefired})
 		}
 	case s.Ailed():
 		m.recordStanding(x)
-		if s.Over = !flapping; outlived { // this card keeps its cause, and the alert gets its own
+		if s.Over = !flapping; outlived || unanswered { // this card keeps its cause, and the alert gets its own
 			m.moveAlerts(func(a Alert) bool { return !a.IsOwn() })
 		}
 		m.rewordIf(waking && s.isAlerting())
@@ -220,6 +220,7 @@ func (m *move) reviseVerdict(d diagnose.Diagnosis) {
 	onlySymptom := f.Class.Is(diagnose.Symptom) && !f.Urgency.Exceeds(was.Urgency)
 	switch {
 	case s.isOver(), isOfGroup(was) && s.isOfOtherGroup(was): // another group of the card leads
+	case s.LeadStanding().isLooping() && was.Class == f.Class && !s.Called.IsZero(): // the loop has had its mention
 	case isMoreUrgent(was, f) && !s.Flapping:
 		m.say(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
 	case isRestart(was) && isRestart(f): // the next broker's turn

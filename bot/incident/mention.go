@@ -47,6 +47,11 @@ type Known struct {
 	Outages []string `json:"outages,omitempty"`
 }
 
+// forget makes a subject's next outage news.
+func (k *Known) forget(x Standing) {
+	k.Outages = slices.DeleteFunc(k.Outages, func(name string) bool { return name == x.outageName() })
+}
+
 // maxCalls bounds the mentions of one outage while no alert fires.
 const maxCalls = 3
 
@@ -195,12 +200,11 @@ func (m *move) reviewKnown() {
 		m.forgetKnown()
 	}
 	for _, x := range s.Standings {
-		name := x.outageName()
 		switch {
-		case x.hasLongRecovered(m.now), x.HasRecovered() && !s.isTakenOn() && !s.Flapping: // its next outage is news
-			s.Known.Outages = slices.DeleteFunc(s.Known.Outages, func(known string) bool { return known == name })
+		case x.hasLongRecovered(m.now), x.HasRecovered() && !s.isTakenOn() && !s.Flapping:
+			s.Known.forget(x)
 		case x.HasStopped() && x.Sign.Since.Before(s.Called) && m.now.Sub(s.Called) <= 2*together && !s.isTakenOn() && !s.Gathers():
-			s.Known.Outages = appendNew(s.Known.Outages, name)
+			s.Known.Outages = appendNew(s.Known.Outages, x.outageName())
 		}
 	}
 }

@@ -66,7 +66,7 @@ func (m *move) keepOrSplitOthers(others []Standing) {
 			s.Lead, s.Again = x.Subject, true // its own diagnosis makes it a relapse
 		}
 	}
-	m.splitSubjects(apart)
+	m.splitSubjects(apart, nil)
 	m.passLead()
 }
 
@@ -102,19 +102,19 @@ func (m *move) passLead() {
 
 // splitSubjects moves groups to another incident. A group whose alerts have ended is still unwell, so it moves with
 // an alert of the watcher.
-func (m *move) splitSubjects(apart []Subject) {
+func (m *move) splitSubjects(apart []Subject, d *Dismissal) {
 	var moved []Alert
 	for _, sub := range apart {
 		own := slices.DeleteFunc(slices.Clone(m.s.Alerts), func(a Alert) bool { return a.Subject != sub })
 		firing := slices.DeleteFunc(slices.Clone(own), func(a Alert) bool { return !a.Firing })
 		if len(firing) == 0 {
-			firing = []Alert{m.s.makeWatcherAlert(own[0], sub)}
+			firing = []Alert{m.s.makeWatcherAlert(append(own, m.s.firstAlert())[0], sub)}
 		}
 		moved = append(moved, firing...)
 	}
 	if len(moved) > 0 {
 		m.removeSubjects(apart...)
-		m.addEffect(Split{moved})
+		m.addEffect(Split{moved, d})
 	}
 }
 
@@ -154,7 +154,7 @@ func (m *move) moveAlerts(fits func(Alert) bool, groups ...Subject) {
 		}
 	}
 	m.rewordIf(!m.s.Waking)
-	m.addEffect(Split{moved})
+	m.addEffect(Split{Alerts: moved})
 }
 
 // splitAlerts gives the firing alerts that an independent cause explains to another incident.

@@ -70,16 +70,18 @@ func (b *shell) take(was, s State, e Event, effects []Effect) {
 			defer b.step(s, Asked{})
 		case Split:
 			for _, a := range f.Alerts {
-				b.open(a)
+				if s := b.open(a); f.Dismissal != nil {
+					b.step(s, Dismissed{*f.Dismissal})
+				}
 			}
 		}
 	}
 }
 
-func (b *shell) open(a Alert) {
+func (b *shell) open(a Alert) State {
 	id := "i" + strconv.Itoa(len(b.threads)+1)
 	b.threads[id] = &thread{}
-	b.step(New(id, sim.Cluster, a.Kind), Delivered{Alerts: []Placed{{a, WhyNew}}})
+	return b.step(New(id, sim.Cluster, a.Kind), Delivered{Alerts: []Placed{{a, WhyNew}}})
 }
 
 func (b *shell) place(a Alert) {

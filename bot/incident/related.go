@@ -84,7 +84,7 @@ func (s State) canMerge(o State) bool { return !s.isOver() && o.canMoveTo(s) }
 // canMoveTo reports whether this incident may be merged into another of its cluster and channel: only during its
 // first occurrence.
 func (s State) canMoveTo(into State) bool {
-	return s.ID != into.ID && s.Cluster == into.Cluster && !s.Gathers() && !s.isOver() && s.Occurrence <= 1 && into.sharesChannel(s.firstAlert())
+	return s.ID != into.ID && s.Cluster == into.Cluster && !s.Gathers() && !s.isOver() && s.Occurrence <= 1 && s.Dismissal == nil && into.sharesChannel(s.firstAlert())
 }
 
 // adoptJoined makes joined alerts the incident's own, and asks for their diagnosis, if they still fire after the
@@ -96,6 +96,8 @@ func (m *move) adoptJoined() {
 		return
 	}
 	for a := range s.firing() {
-		a.Joined, s.Again = false, true
+		if !a.Subject.isGroup() || !s.Ailed() { // the groups of an outage are measured anyway
+			a.Joined, s.Again = false, true
+		}
 	}
 }

@@ -9,7 +9,7 @@ func held(fps ...string) Asked { return Asked{Known: true, Firing: fps} }
 
 func (a Asked) quiet(by string, until time.Time, fps ...string) Asked {
 	for _, fp := range fps {
-		a.Muted = append(a.Muted, Muted{fp, by, until})
+		a.Muted = append(a.Muted, Muted{Fingerprint: fp, By: by, Until: until})
 	}
 	return a
 }
@@ -28,7 +28,7 @@ func TestWhatTheSenderKeepsQuietAbout(t *testing.T) {
 		"silenced in Alertmanager, and over without a word": {
 			open, due(10*m, 1),
 			{10 * m, held("a", "b").quiet("ben", at(2*h), "a", "b"), "edit news@20m0s say:silenced silence@2h0m0s", Firing},
-			due(20*m, 2),
+			due(20*m, 3),
 			{20 * m, held(), "news@30m0s news@22m0s", Firing}, // perhaps it was restarted
 			due(22*m, 5),
 			{22 * m, held(), "say:resolved close@12h22m0s edit", Resolved},
@@ -36,7 +36,7 @@ func TestWhatTheSenderKeepsQuietAbout(t *testing.T) {
 		"the silence is taken away": {
 			open, due(10*m, 1),
 			{10 * m, held("a", "b").quiet("ben", at(2*h), "a", "b"), "edit news@20m0s say:silenced silence@2h0m0s", Firing},
-			due(20*m, 2),
+			due(20*m, 3),
 			{20 * m, held("a", "b"), "edit news@30m0s say:silence_over", Firing},
 		},
 		"another alert holds one back": {

@@ -26,7 +26,7 @@ func TestASilenceKeepsPeopleFromBeingCalledAgain(t *testing.T) {
 		{5 * m, Diagnosed{Seq: 2, Diagnosis: urgent}, true},
 		{20 * m, Diagnosed{Seq: 3, Diagnosis: urgent}, false},
 		{59 * m, Diagnosed{Seq: 4, Diagnosis: urgent}, false},
-		{60 * m, TimerDue{Timer: TimerSilence, Seq: 0}, false}, // of another silence
+		{59 * m, TimerDue{Timer: TimerSilence, Seq: 0}, false}, // of another silence
 		{61 * m, Diagnosed{Seq: 5, Diagnosis: urgent}, true},
 	} {
 		next, effects := p.Step(s, x.event, at(x.at))

@@ -268,7 +268,7 @@ func TestStories(t *testing.T) {
 		"after the end only a graver verdict replaces what fired": {
 			opening, verdict,
 			{40 * s, delivery(resolved(a, at(40*s))), "a:resolved/known_fingerprint close@12h0m40s edit details", Resolved},
-			{m, Diagnosed{2, diagnosis(diagnose.CacheThrash, diagnose.Likely, 0), nil, ""}, "say:worse! close@12h1m0s edit details look@3m0s", Resolved},
+			{m, Diagnosed{2, diagnosis(diagnose.CacheThrash, diagnose.Likely, 0), nil, ""}, "say:worse! close@12h1m0s edit details look@2m0s", Resolved},
 		},
 		"after the end a fault elsewhere is another incident's": {
 			opening, verdict,
@@ -307,7 +307,7 @@ func TestStories(t *testing.T) {
 			{m, TimerDue{TimerLook, 2}, "look#2", Firing},
 			{m + s, Diagnosed{2, madeAt(diagnose.RestartBurst, m), []string{"wait"}, ""}, "look@3m0s", Firing},
 			{3*m + 4*s, TimerDue{TimerLook, 3}, "look#3", Firing},
-			{3*m + 5*s, Diagnosed{3, madeAt(diagnose.RestartBurst, 3*m+4*s), []string{"wait"}, ""}, "say:step edit look@5m0s", Firing},
+			{3*m + 5*s, Diagnosed{3, madeAt(diagnose.RestartBurst, 3*m+4*s), []string{"wait"}, ""}, "say:step details edit look@5m0s", Firing},
 		},
 		"a step is checked after the alert's end, too": {
 			opening,
@@ -330,7 +330,7 @@ func TestStories(t *testing.T) {
 			{m, TimerDue{TimerLook, 2}, "look#2", Firing},
 			{m + s, Diagnosed{2, madeAt(diagnose.RestartBurst, m), nil, ""}, "look@1m11s", Firing},
 			{m + 11*s, TimerDue{TimerLook, 3}, "look#3", Firing},
-			{m + 12*s, Diagnosed{3, madeAt(diagnose.RestartBurst, m), nil, ""}, "say:step edit look@3m0s", Firing},
+			{m + 12*s, Diagnosed{3, madeAt(diagnose.RestartBurst, m), nil, ""}, "say:step details edit look@3m0s", Firing},
 		},
 	} {
 		t.Run(name, func(t *testing.T) { tell(t, DefaultPolicy(), story) })

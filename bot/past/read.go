@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -186,8 +187,15 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 	return out, nil
 }
 
-// setCause names the cause by the verdict that stands, or the last one that stood.
+// setCause names the cause by the verdict that stands, or the last one that stood. An alert that came
+// back for no trouble doesn't erase it.
 func (s *Summary) setCause(st incident.State) {
+	for _, v := range slices.Backward(st.History) {
+		if v.Class.Decides() && v.At.Before(st.Since) && !st.Ailed() && st.Diagnosis != nil && !st.Diagnosis.Primary().Class.Decides() {
+			s.Headline, s.Class, s.Confidence = v.Headline, v.Class, v.Confidence
+			return
+		}
+	}
 	if st.Diagnosis != nil {
 		f := st.Diagnosis.Primary()
 		s.Headline, s.Class, s.Confidence = f.Headline, f.Class, f.Confidence

@@ -26,6 +26,8 @@ type Card struct {
 	Text   string
 }
 
+func (c Card) hasCause() bool { return c.Cause != "" && c.Cause.Decides() }
+
 // ReplyKind is what a reply says.
 type ReplyKind string
 
@@ -44,6 +46,8 @@ type card struct {
 	red []*outage
 	// opened is when it last turned from green or grey, or was posted.
 	opened time.Time
+	// reinstated is when it last turned from grey.
+	reinstated time.Time
 	// acked are the outages that it showed when somebody acknowledged it, nil without an acknowledgement.
 	acked           []*outage
 	silence, closed span
@@ -107,6 +111,13 @@ func (w *World) Show(now Card) {
 	if c.Card = now; c.isOpen() && !wasOpen {
 		c.opened = w.Now
 	}
+	if len(now.Groups) == 1 && now.Closed && c.closed.to.IsZero() { // a lesson has moved the group here
+		g := w.findGroup(now.Groups[0])
+		c.dismiss(g.taught, Act{By: g.taughtBy})
+	}
+	if was.Closed && !now.Closed {
+		c.reinstated = w.Now
+	}
 	c.flapped = c.flapped || c.Flaps
 	w.judgeCard(c, was)
 }
@@ -157,6 +168,7 @@ func (w *World) press(g *group, a Act) {
 		}
 	case Job, Ignore:
 		g.lesson = a.Kind
+		g.taught, g.taughtBy = w.Now, a.By
 		for _, c := range w.cards {
 			if slices.Contains(c.Groups, g.name) {
 				c.dismiss(w.Now, a)

@@ -27,7 +27,8 @@ const (
 type loss struct {
 	at    time.Time
 	class diagnose.Class
-	loops bool
+	// loops says that the next one is to be expected, alarms that a diagnosis calls it Act now.
+	loops, alarms bool
 }
 
 // group is the truth about one group.
@@ -49,7 +50,10 @@ type group struct {
 	causes []diagnose.Class
 	// began is when its last fault did, troubled when it last had one, caughtUp since when it has had no lag.
 	began, troubled, caughtUp time.Time
-	lesson                    Kind
+	// lesson is what somebody has taught the bot about it, and when.
+	taught   time.Time
+	taughtBy string
+	lesson   Kind
 }
 
 // outage is one unbroken time in which a group consumes nothing, or single records.

@@ -105,9 +105,9 @@ func (w *World) judgeOutage(g *group, c *card) {
 		w.fail(ReachesSomebody, g.name+" consumes nothing, and no card says Act now")
 	case !c.silence.to.IsZero() && c.silence.to.After(o.from.Add(patience+noticedWithin)) && w.Now.Sub(c.silence.to) > seenWithin && !c.silenceEndTold && c.opened.Before(c.silence.to):
 		w.fail(ReachesSomebody, "the silence has ended during the outage of "+g.name+", and that wasn't said")
-	case c.silence.holds(w.Now, repeat+seenWithin), c.mentioned.After(o.from) && c.mentioned.After(c.closed.from):
+	case c.silence.holds(w.Now, repeat+seenWithin), c.mentioned.After(o.from) && !c.mentioned.Before(c.reinstated):
 	case c.AckedBy != "" && slices.ContainsFunc(c.acked, func(acked *outage) bool { return o.mayRepeat(acked, c.opened) }):
-	case c.AckedBy == "" && w.Now.Sub(c.mentioned) < repeat+seenWithin && c.mentioned.After(c.opened) && c.mentioned.After(c.closed.from):
+	case c.AckedBy == "" && w.Now.Sub(c.mentioned) < repeat+seenWithin && !c.mentioned.Before(c.opened) && !c.mentioned.Before(c.reinstated):
 	case c.Flaps && !c.mentioned.IsZero() && o.inSight < 2*repeat+seenWithin:
 	default:
 		w.fail(ReachesSomebody, "nobody was mentioned for the outage of "+g.name)
@@ -154,16 +154,16 @@ func (w *World) judgeCause(c *card, was Card, g *group) {
 	hasBrokerCard := slices.ContainsFunc(w.cards, func(o *card) bool {
 		return o != c && o.Cause == diagnose.BrokerDown && o.opened.After(w.brokerDown.from)
 	})
-	sameTrouble := was.Cause.Decides() && slices.Equal(was.Groups, c.Groups) && c.opened.Before(w.Now) && c.opened.After(g.began)
+	sameTrouble := was.hasCause() && slices.Equal(was.Groups, c.Groups) && c.opened.Before(w.Now) && c.opened.After(g.began)
 	switch {
-	case c.Cause == diagnose.BrokerDown && was.Cause.Decides() && hasBrokerCard:
+	case c.Cause == diagnose.BrokerDown && was.hasCause() && hasBrokerCard:
 		w.fail(CauseStays, "card "+c.ID+" was about its group, and now tells what the broker's thread does")
 	case c.Cause == diagnose.BrokerDown:
-	case c.Cause.Decides() && !slices.Contains(g.causes, c.Cause):
+	case c.hasCause() && !slices.Contains(g.causes, c.Cause):
 		w.fail(CauseStays, fmt.Sprintf("card %s blames %s, which is none of %v", c.ID, c.Cause, g.causes))
-	case !c.Cause.Decides() && sameTrouble && !byBroker:
+	case !c.hasCause() && sameTrouble && !byBroker:
 		w.fail(CauseStays, "card "+c.ID+" has lost its cause")
-	case !c.Cause.Decides() && c.Urgency == diagnose.ActNow && byBroker && hasBrokerCard && w.Now.Sub(g.troubled) > window:
+	case !c.hasCause() && c.Urgency == diagnose.ActNow && byBroker && hasBrokerCard && w.Now.Sub(g.troubled) > window:
 		w.fail(CauseStays, "card "+c.ID+" sees no cause for what the broker's outage did")
 	}
 }
@@ -222,9 +222,9 @@ func (w *World) judgeSurfaces(c *card, g *group) {
 	switch {
 	case c.Urgency == diagnose.ActNow && s.Answer != diagnose.ActNow && s.Answer != "":
 		w.fail(OneStory, fmt.Sprintf("card %s is Act now, and the answer about %s is %s", c.ID, g.name, s.Answer))
-	case c.Urgency == diagnose.NothingToDo && c.Cause.Decides() && nothingNew && s.Answer.Exceeds(diagnose.UrgencyUnknown):
+	case c.Urgency == diagnose.NothingToDo && c.hasCause() && nothingNew && s.Answer.Exceeds(diagnose.UrgencyUnknown):
 		w.fail(OneStory, fmt.Sprintf("card %s is green, and the answer about %s is %s", c.ID, g.name, s.Answer))
-	case c.Cause.Decides() && slices.ContainsFunc(s.Causes, func(cause diagnose.Class) bool { return cause != c.Cause }):
+	case c.hasCause() && slices.ContainsFunc(s.Causes, func(cause diagnose.Class) bool { return cause != c.Cause }):
 		w.fail(OneStory, fmt.Sprintf("card %s blames %s, and its history and postmortem %v", c.ID, c.Cause, s.Causes))
 	case muted && (!strings.Contains(s.Listed, c.mutedBy) || !strings.Contains(s.Logged, c.mutedBy)):
 		w.fail(LeavesATrace, fmt.Sprintf("%s muted card %s; the list says %q and the log %q", c.mutedBy, c.ID, s.Listed, s.Logged))

@@ -108,7 +108,7 @@ func (g *group) explain(h diagnose.Health, now time.Time) []diagnose.Finding {
 		lost.Facts = append(lost.Facts, diagnose.Fact{Name: "loop_seconds", Number: loopPeriod.Seconds()})
 	}
 	emptied := g.isEmpty(now) && g.fault != Stopped && l.at.After(g.since)
-	if emptied || l.class == diagnose.ProcessGone && !g.isEmpty(now) && l.at.Sub(g.since) <= sessionTimeout && g.fault == "" {
+	if emptied || l.alarms && g.fault == "" {
 		lost.Urgency = diagnose.ActNow
 	}
 	if h.Urgency == diagnose.ActNow && !emptied {

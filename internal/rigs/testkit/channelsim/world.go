@@ -162,9 +162,11 @@ func (w *World) applyRemedy(g *group, remedy Kind) {
 	c, hasMembers := w.findCard(g.name), !g.isEmpty(w.Now) && g.fault != Killed
 	if (remedy == MendByKill || remedy == KillInVain) && hasMembers {
 		// Unless a card tells of the trouble, nobody can know the kill for its remedy.
-		answers := c != nil && c.isOpen() && c.Cause.Decides() && c.Cause != diagnose.BrokerDown && len(c.Groups) == 1 && c.knows(g)
-		if class := g.kill(w.Now); !answers || w.Now.Sub(g.since) <= patience {
+		answers := c != nil && c.isOpen() && c.hasCause() && c.Cause != diagnose.BrokerDown && len(c.Groups) == 1 && c.knows(g)
+		if class := g.kill(w.Now); !answers || slices.Contains(g.causes, diagnose.ProcessGone) || slices.Contains(g.causes, diagnose.ProcessReplaced) || w.Now.Sub(g.since) <= patience {
 			g.causes, g.began, g.troubled = append(g.causes, class), g.resumes, g.resumes
+		} else {
+			g.losses[len(g.losses)-1].alarms = g.outage != nil
 		}
 	}
 	switch {
