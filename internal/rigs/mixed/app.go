@@ -66,7 +66,7 @@ func (a *app) startConsumer(topic string) consumer {
 		return nil
 	}
 	s := a.form.settings
-	s.ownProcess = s.ownProcess && (len(a.members) == 0 || a.form.wide)
+	s.ownProcess = s.pods || s.ownProcess && (len(a.members) == 0 || a.form.wide)
 	if s.proxied && a.proxy == nil {
 		var err error
 		if a.proxy, err = a.stage.cluster.OpenProxy(0); err != nil {

@@ -6,6 +6,8 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // Both are defaults: the least patience of docs/health.md, and session.timeout.ms.
@@ -21,6 +23,14 @@ func (s Scenario) ReadsChannel() bool {
 
 // mostlyFranz keeps a hundred groups within two cores.
 var mostlyFranz = []Library{franz, franz, franz, franz, spring, librdkafka}
+
+// The causes that explain how a fault began. Only a client's metrics tell a frozen process from a silent network.
+var (
+	hangCauses   = []diagnose.Class{diagnose.SlowBatch, diagnose.PollInterval}
+	stopCauses   = []diagnose.Class{diagnose.GroupWithoutMembers}
+	killCauses   = []diagnose.Class{diagnose.ProcessGone, diagnose.GroupWithoutMembers}
+	freezeCauses = []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable}
+)
 
 func channelHealthyForms() []form {
 	level := []proof{keepsUp}
@@ -39,26 +49,26 @@ func channelFaults() []form {
 	own := settings{ownProcess: true}
 	blockers := []Library{spring, librdkafka}
 	return []form{
-		{name: "stuck-partition", libraries: mostlyFranz, outage: true, deadline: leastPatience, lasts: 330, play: pauseUntilRestart},
-		{name: "stopped-service", libraries: mostlyFranz, outage: true, deadline: leastPatience, lasts: 330, play: stopUntilMended},
-		{name: "failed-deploy", libraries: mostlyFranz, members: 2, outage: true, deadline: deployStep + leastPatience, lasts: 360, play: failDeploy},
-		{name: "blocked-call", libraries: blockers, members: 1, outage: true, deadline: leastPatience, lasts: 360, play: blockUntilMended},
-		{name: "killed-service", libraries: []Library{librdkafka}, members: 1, settings: own, outage: true, deadline: defaultSession, lasts: 330, play: killUntilMended},
-		{name: "poison-record", libraries: []Library{franz}, members: 1, outage: true, deadline: leastPatience, play: crashForever},
+		{name: "stuck-partition", libraries: mostlyFranz, outage: true, deadline: leastPatience, lasts: 330, play: pauseUntilRestart, accepted: []diagnose.Class{diagnose.StuckPartition}},
+		{name: "stopped-service", libraries: mostlyFranz, outage: true, deadline: leastPatience, lasts: 330, play: stopUntilMended, accepted: stopCauses},
+		{name: "failed-deploy", libraries: mostlyFranz, members: 2, outage: true, deadline: deployStep + leastPatience, lasts: 360, play: failDeploy, accepted: stopCauses},
+		{name: "blocked-call", libraries: blockers, members: 1, outage: true, deadline: leastPatience, lasts: 360, play: blockUntilMended, accepted: hangCauses},
+		{name: "killed-service", libraries: []Library{librdkafka}, members: 1, settings: own, outage: true, deadline: defaultSession, lasts: 330, play: killUntilMended, accepted: killCauses},
+		{name: "poison-record", libraries: []Library{franz}, members: 1, outage: true, deadline: leastPatience, play: crashForever, accepted: []diagnose.Class{diagnose.CrashLoop}},
 		shortFreeze(),
 	}
 }
 
 func shortFreeze() form {
-	return form{name: "short-freeze", libraries: []Library{librdkafka}, members: 2, settings: settings{ownProcess: true}, deadline: defaultSession, lasts: 70, play: freezeFirst}
+	return form{name: "short-freeze", libraries: []Library{librdkafka}, members: 2, settings: settings{ownProcess: true}, deadline: defaultSession, lasts: 70, play: freezeFirst, accepted: freezeCauses}
 }
 
 func databaseHang() form {
-	return form{name: "database", libraries: []Library{franz, spring, librdkafka}, outage: true, deadline: leastPatience, lasts: 330, play: blockUntilMended}
+	return form{name: "database", libraries: []Library{franz, spring, librdkafka}, outage: true, deadline: leastPatience, lasts: 330, play: blockUntilMended, accepted: hangCauses}
 }
 
 func channelFormNames() (names []string) {
-	for _, f := range slices.Concat(channelHealthyForms(), channelFaults(), []form{databaseHang()}) {
+	for _, f := range slices.Concat(channelHealthyForms(), channelFaults(), []form{databaseHang()}, listAnsweredForms()) {
 		names = append(names, f.name)
 	}
 	return names
@@ -88,7 +98,12 @@ func (p *Plan) drawCast(r *rand.Rand, s Spec, numbers []int) error {
 	if p.roomForFaults() < 2*leastPatience {
 		return fmt.Errorf("no outage fits into %s after a warm-up of %s: allow more time", s.Length, s.WarmUp)
 	}
-	if f := databaseHang(); s.Sick > databaseGroups && !unwanted(f) {
+	if s.Responder {
+		if err := p.drawAnswered(r, s, unwanted, add); err != nil {
+			return err
+		}
+	}
+	if f := databaseHang(); s.Sick-len(p.Groups) > databaseGroups && !unwanted(f) {
 		at, lasts := p.drawSpan(r, f)
 		for range databaseGroups {
 			g := add(f)
@@ -118,7 +133,17 @@ func (p *Plan) drawCast(r *rand.Rand, s Spec, numbers []int) error {
 // roomForFaults leaves time at the end for the last card to turn green.
 func (p Plan) roomForFaults() Seconds { return p.Length - p.WarmUp - min(resetBar+45, p.Length/3) }
 
+// drawSpan avoids the cards of answered faults, where the plan has room for that.
 func (p Plan) drawSpan(r *rand.Rand, f form) (at, lasts Seconds) {
+	for range 100 {
+		if at, lasts = p.drawAnySpan(r, f); !p.crowdsAnswered(f, at) {
+			break
+		}
+	}
+	return at, lasts
+}
+
+func (p Plan) drawAnySpan(r *rand.Rand, f form) (at, lasts Seconds) {
 	room := p.roomForFaults()
 	if f.lasts == 0 {
 		return between(r, p.WarmUp, p.WarmUp+room/2), 0

@@ -39,6 +39,11 @@ type ChannelRun struct {
 	Channels map[SetupName][]version `json:"channels"`
 	// Losses are the moments at which the broker logged that a group lost a member.
 	Losses map[string][]Seconds `json:"losses,omitempty"`
+	// Deeds are what the responder did in Slack, and Private what only the responder saw there.
+	Deeds   map[SetupName][]deed    `json:"deeds,omitempty"`
+	Private map[SetupName][]version `json:"private,omitempty"`
+	// Postmortems are read when a run with a responder is over.
+	Postmortems map[SetupName][]postmortem `json:"postmortems,omitempty"`
 }
 
 // PlayChannel plays the plan before all set-ups at once, and records it every half minute.
@@ -57,13 +62,7 @@ func (s *stage) runChannel(ctx context.Context, o Options) (run ChannelRun, err 
 		return run, err
 	}
 	servers := map[SetupName]*server{}
-	defer func() {
-		for _, srv := range servers {
-			srv.close()
-		}
-		_, logErr := keepLogs(s.cluster.Info().Dir, filepath.Join(o.Record, "logs"))
-		err = errors.Join(err, logErr)
-	}()
+	defer func() { err = errors.Join(err, s.closeAndKeep(ctx, servers, o.Record)) }()
 	for _, u := range o.Setups {
 		srv, err := s.startSetup(ctx, u)
 		if err != nil {
@@ -73,7 +72,8 @@ func (s *stage) runChannel(ctx context.Context, o Options) (run ChannelRun, err 
 	}
 	s.startScripts(apps, &background)
 	run = ChannelRun{Plan: s.plan, Kafka: o.Lab.Version, Start: s.start, Offsets: map[string][]sample{}, Channels: map[SetupName][]version{}}
-	run.Groups = slices.Clone(run.Groups)
+	run.Groups, run.Deeds, run.Private = slices.Clone(run.Groups), map[SetupName][]deed{}, map[SetupName][]version{}
+	responders := s.startResponders(ctx, servers, &background)
 
 	var fixedAt atomic.Int64
 	scripts, playing := errgroup.WithContext(ctx)
@@ -84,7 +84,8 @@ func (s *stage) runChannel(ctx context.Context, o Options) (run ChannelRun, err 
 		return s.sampleAndSave(playing, run.Offsets, func() error {
 			run.Until, run.FixedAt = s.now(), Seconds(fixedAt.Load())
 			for name, srv := range servers {
-				run.Channels[name] = srv.listVersions(s.start)
+				run.Deeds[name] = responders[name].listDeeds()
+				run.Channels[name], run.Private[name] = srv.listVersions(s.start)
 			}
 			for i, a := range apps {
 				if doubt := context.Cause(a.ctx); doubt != nil {
@@ -96,8 +97,44 @@ func (s *stage) runChannel(ctx context.Context, o Options) (run ChannelRun, err 
 			return errors.Join(err, run.save(o.Record))
 		})
 	})
-	err = scripts.Wait()
-	return run, err
+	if err := scripts.Wait(); err != nil || !s.plan.hasResponder() {
+		return run, err
+	}
+	run.Postmortems = map[SetupName][]postmortem{}
+	for _, u := range o.Setups {
+		all, exportErr := s.exportPostmortems(ctx, u, o.Record)
+		run.Postmortems[u.Name], err = all, errors.Join(err, exportErr)
+	}
+	return run, errors.Join(err, run.save(o.Record))
+}
+
+func (s *stage) startResponders(ctx context.Context, servers map[SetupName]*server, background *sync.WaitGroup) map[SetupName]*responder {
+	responders := map[SetupName]*responder{}
+	for name, srv := range servers {
+		r := &responder{stage: s, server: srv}
+		responders[name] = r
+		for _, g := range s.plan.Groups {
+			background.Go(func() { r.answerGroup(ctx, g) })
+		}
+	}
+	return responders
+}
+
+// closeAndKeep ends the servers, and copies their databases and all logs to dir.
+func (s *stage) closeAndKeep(ctx context.Context, servers map[SetupName]*server, dir string) (err error) {
+	for _, srv := range servers {
+		srv.close()
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
+	defer cancel()
+	for name, srv := range servers {
+		for running := srv.proc.Alive(); running; {
+			running = sleep(ctx, 100*time.Millisecond) && srv.proc.Alive()
+		}
+		err = errors.Join(err, s.keepDatabase(name, dir))
+	}
+	_, logErr := keepLogs(s.cluster.Info().Dir, filepath.Join(dir, "logs"))
+	return errors.Join(err, logErr)
 }
 
 // sampleAndSave reads the offsets as often as clients commit, until the plan's end.

@@ -46,12 +46,15 @@ type reading struct {
 	ChannelRun
 	threads []*thread
 	// faults have taken, and are due by now.
-	faults []Group
+	faults      []Group
+	deeds       []deed
+	private     []version
+	postmortems []postmortem
 }
 
 // Score holds what a set-up's Slack showed against the lab's truth.
 func (r ChannelRun) Score(name SetupName) []*Bar {
-	c := reading{ChannelRun: r, threads: splitThreads(r.Channels[name])}
+	c := reading{ChannelRun: r, threads: splitThreads(r.Channels[name]), deeds: r.Deeds[name], private: r.Private[name], postmortems: r.Postmortems[name]}
 	for _, g := range r.Groups {
 		if g.Sick && g.ScoredFrom <= r.Until && r.findDoubt(g) == "" {
 			c.faults = append(c.faults, g)
@@ -67,7 +70,11 @@ func (r ChannelRun) Score(name SetupName) []*Bar {
 	if r.Scenario == ChannelBrokers {
 		return append(c.scoreBrokers(), c.scoreDetection(detection), c.scoreReset(), c.scoreMessages())
 	}
-	return slices.Concat(c.scoreOutages(), c.scoreNoise(), []*Bar{c.scoreDetection(detection), c.scoreReset(), c.scoreMessages(), c.scoreThreadsPerFault()})
+	bars := slices.Concat(c.scoreOutages(), c.scoreNoise(), []*Bar{c.scoreDetection(detection), c.scoreReset(), c.scoreMessages(), c.scoreThreadsPerFault()})
+	if r.hasResponder() {
+		bars = append(bars, c.scoreResponder()...)
+	}
+	return bars
 }
 
 func (r ChannelRun) observe(g Group) observed {
@@ -96,7 +103,11 @@ func (r ChannelRun) findDoubt(g Group) string {
 		return fmt.Sprintf("no loop: the broker logged lost members at %v s", e)
 	}
 	from, to := o.at(g.FaultAt+leastPatience/2), o.at(r.endOfFault(g)-1)
-	if g.Outage && to.At > from.At && to.Partitions[0].Committed != from.Partitions[0].Committed {
+	read := to.Partitions[0].Committed - from.Partitions[0].Committed
+	if read == 1 && slices.ContainsFunc(g.Acts, func(a Act) bool { return a.Action == restartForOne }) {
+		return ""
+	}
+	if g.Outage && to.At > from.At && read != 0 {
 		return "partition 0 was read during the outage"
 	}
 	return ""
@@ -148,15 +159,19 @@ func (c reading) scoreOutages() []*Bar {
 		first, found := c.firstCardAt(g)
 		threads := c.threadsAbout(g)
 		card.judge(found, g.label())
-		mention.judge(slices.ContainsFunc(threads, func(t *thread) bool {
-			mentions, _ := t.listPosts()
-			return slices.ContainsFunc(mentions, func(v version) bool { return v.At >= g.FaultAt && v.At <= c.endOfFault(g) })
-		}), g.label())
+		mention.judge(c.isMentioned(g), g.label())
 		if found {
 			green.limit(countHiddenSeconds(threads, g, first, c.endOfFault(g)), 0, g.label())
 		}
 	}
 	return []*Bar{card, mention, green}
+}
+
+func (c reading) isMentioned(g Group) bool {
+	return slices.ContainsFunc(c.threadsAbout(g), func(t *thread) bool {
+		mentions, _ := t.listPosts()
+		return slices.ContainsFunc(mentions, func(v version) bool { return v.At >= g.FaultAt && v.At <= c.endOfFault(g) })
+	})
 }
 
 func countHiddenSeconds(threads []*thread, g Group, from, to Seconds) (hidden int) {
@@ -174,13 +189,14 @@ func countHiddenSeconds(threads []*thread, g Group, from, to Seconds) (hidden in
 func (c reading) scoreNoise() []*Bar {
 	precision := &Bar{Demand: "precision: 90 % of threads are about a fault", Tolerated: 10}
 	deserved := &Bar{Demand: "a mention is for a fault"}
+	groups := c.listTroubles()
 	for _, t := range c.threads {
-		precision.judge(slices.ContainsFunc(c.Groups, t.isAbout), t.describe())
+		precision.judge(slices.ContainsFunc(groups, t.isAbout), t.describe())
 		mentions, _ := t.listPosts()
 		for _, m := range mentions {
 			before, _ := t.cardAt(m.At)
 			after, _ := t.cardAt(m.At + editLag)
-			deserved.judge(slices.ContainsFunc(c.Groups, func(g Group) bool { return m.namesFault(g) || before.namesFault(g) || after.namesFault(g) }),
+			deserved.judge(slices.ContainsFunc(groups, func(g Group) bool { return m.namesFault(g) || before.namesFault(g) || after.namesFault(g) }),
 				fmt.Sprintf("at %d s in the %s", m.At, t.describe()))
 		}
 	}
@@ -224,11 +240,14 @@ func (b *Bar) limitReset(t *thread, recovered, most Seconds) {
 	}
 }
 
+// scoreMessages leaves out the threads of answered faults, where steps get replies.
 func (c reading) scoreMessages() *Bar {
 	b := &Bar{Demand: fmt.Sprintf("messages in a thread, mentions aside: %d", mostMessages)}
 	for _, t := range c.threads {
-		_, others := t.listPosts()
-		b.limit(len(others), mostMessages, t.describe())
+		if !slices.ContainsFunc(c.listTroubles(), func(g Group) bool { return g.isAnswered() && t.isAbout(g) }) {
+			_, others := t.listPosts()
+			b.limit(len(others), mostMessages, t.describe())
+		}
 	}
 	return b
 }

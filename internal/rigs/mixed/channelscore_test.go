@@ -54,12 +54,7 @@ func TestScoreChannel(t *testing.T) {
 		"two threads":    {[]version{red, call, post(550, "2", "🟢 mail-001"), green}, []string{"threads about"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var missed []string
-			for _, b := range oneOutage(c.versions...).Score(Watcher) {
-				if !b.Met() {
-					missed = append(missed, b.Demand)
-				}
-			}
+			missed := listMissed(oneOutage(c.versions...).Score(Watcher))
 			if !slices.EqualFunc(missed, c.missed, strings.HasPrefix) {
 				t.Errorf("missed %q, want %q", missed, c.missed)
 			}

@@ -52,6 +52,7 @@ type form struct {
 // settings are the departures from a library's defaults that make a form.
 type settings struct {
 	ownProcess  bool          // for the first member and its successors, which crash or get signals
+	pods        bool          // every member has a process of its own
 	proxied     bool          // the first member connects through a proxy; not kafkajs
 	bootstrap   string        // of that proxy
 	properties  string        // further KEY=VALUE, separated by spaces; Java, Spring and librdkafka
@@ -78,7 +79,7 @@ func FormNames() []string {
 }
 
 func findForm(name string) form {
-	all := slices.Concat(allForms(), triggerForms(), loopForms(), reportForms(), secondReportForms(), channelHealthyForms(), channelFaults(), []form{databaseHang()})
+	all := slices.Concat(allForms(), triggerForms(), loopForms(), reportForms(), secondReportForms(), channelHealthyForms(), channelFaults(), []form{databaseHang()}, listAnsweredForms())
 	return all[slices.IndexFunc(all, func(f form) bool { return f.name == name })]
 }
 

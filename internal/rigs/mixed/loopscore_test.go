@@ -27,7 +27,7 @@ func TestScoreLoops(t *testing.T) {
 			r.Until, r.Groups[0].Trigger, r.Groups[0].ScoredFrom = 1200, sessionTimeout, 101
 			r.Losses = map[string][]Seconds{"mail-001": {150, 260, 370}}
 			var missed []string
-			for _, b := range (reading{r, splitThreads(c.versions), r.Groups[:1]}).scoreLoops() {
+			for _, b := range (reading{ChannelRun: r, threads: splitThreads(c.versions), faults: r.Groups[:1]}).scoreLoops() {
 				if !b.Met() || b.Cases != 1 {
 					missed = append(missed, b.Demand)
 				}

@@ -66,6 +66,9 @@ type Group struct {
 	Lasts     Seconds `json:"lasts,omitempty"`  // from the fault until it is mended, or the evicted member can return
 	Origin    string  `json:"origin,omitempty"` // shared by groups that have one fault
 
+	Acts     []Act   `json:"acts,omitempty"`      // of the responder, in order
+	FrozenAt Seconds `json:"frozen_at,omitempty"` // of one member, for an eviction before the fault
+
 	Sick     bool             `json:"sick"`
 	Outage   bool             `json:"outage,omitempty"` // the harm goes on, so Act now is right
 	Accepted []diagnose.Class `json:"accepted,omitempty"`
@@ -115,6 +118,8 @@ type Spec struct {
 	WarmUp, Length time.Duration
 	// Forms limits the draw to these; empty is every form that fits into Length.
 	Forms []string
+	// Responder adds outages that somebody answers to the scenario Channel.
+	Responder bool
 }
 
 const (
@@ -186,7 +191,7 @@ func DefaultSpec(s Scenario) (Spec, error) {
 	case Restart:
 		return Spec{Scenario: s, Groups: 20, WarmUp: 2 * time.Minute, Length: 8 * time.Minute, CommitRate: 1000}, nil
 	case Channel:
-		return Spec{Scenario: s, Groups: 100, Sick: 25, WarmUp: 6 * time.Minute, Length: 23 * time.Minute}, nil
+		return Spec{Scenario: s, Groups: 100, Sick: 25, WarmUp: 6 * time.Minute, Length: 23 * time.Minute, Responder: true}, nil
 	case ChannelBrokers:
 		return Spec{Scenario: s, Groups: 6, Sick: 1, WarmUp: time.Minute, Length: 25 * time.Minute}, nil
 	case ChannelLoops:
@@ -203,6 +208,8 @@ func (s Spec) check() error {
 		return fmt.Errorf("commit rate %d: want 0 to 100000 records a second", s.CommitRate)
 	case (s.Scenario == Triggers || s.Scenario == ChannelLoops) && len(s.Forms) > 0:
 		return fmt.Errorf("scenario %s has its own forms: leave --forms out", s.Scenario)
+	case s.Responder && s.Scenario != Channel:
+		return fmt.Errorf("scenario %s has no responder: leave --responder out", s.Scenario)
 	case s.Groups < 1 || s.Groups > 999:
 		return fmt.Errorf("groups %d: want 1 to 999", s.Groups)
 	case s.Sick < 0 || s.Sick > s.Groups:

@@ -29,6 +29,7 @@ func SetupNames() []SetupName {
 	return []SetupName{Alerts, Watcher, AlertsNoOffsets, WatcherNoOffsets, Baseline}
 }
 
+func (n SetupName) via() Via           { return ViaServe + Via("-"+n) }
 func (n SetupName) watches() bool      { return n == Watcher || n == WatcherNoOffsets }
 func (n SetupName) isRestricted() bool { return n == AlertsNoOffsets || n == WatcherNoOffsets }
 
@@ -77,7 +78,7 @@ alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}
 `
 
 func (s *stage) startSetup(ctx context.Context, u Setup) (*server, error) {
-	srv, err := s.newServer(ViaServe+Via("-"+u.Name), u.Name.isRestricted())
+	srv, err := s.newServer(u.Name.via(), u.Name.isRestricted())
 	if err != nil {
 		return nil, err
 	}

@@ -25,19 +25,45 @@ type version struct {
 
 const smallPrint = "· "
 
-func (s *server) listVersions(start time.Time) (all []version) {
+// listVersions tells what everybody sees from what only the responder does.
+func (s *server) listVersions(start time.Time) (public, private []version) {
 	for _, e := range s.slack.Journal(0) {
-		if e.Kind != slackdouble.Posted && e.Kind != slackdouble.Edited && e.Kind != slackdouble.Deleted {
+		if !slices.Contains([]slackdouble.Kind{slackdouble.Posted, slackdouble.Private, slackdouble.Edited, slackdouble.Deleted}, e.Kind) {
 			continue
 		}
 		m := e.Message
-		all = append(all, version{
-			At: toSeconds(e.At.Sub(start)), TS: m.TS, ThreadTS: m.ThreadTS, Edit: e.Kind != slackdouble.Posted, Deleted: m.Deleted,
+		v := version{
+			At: toSeconds(e.At.Sub(start)), TS: m.TS, ThreadTS: m.ThreadTS, Edit: e.Kind == slackdouble.Edited || e.Kind == slackdouble.Deleted, Deleted: m.Deleted,
 			Mentions: e.Kind == slackdouble.Posted && strings.Contains(fmt.Sprint(m.Text, m.Blocks), onCall),
 			Lines:    slices.DeleteFunc(strings.Split(m.Terminal(), "\n"), func(line string) bool { return strings.HasPrefix(line, "═") }),
-		})
+		}
+		if m.OnlyFor == "" {
+			public = append(public, v)
+		} else {
+			private = append(private, v)
+		}
 	}
-	return all
+	return public, private
+}
+
+// urgency orders the marks of headlines.
+type urgency int
+
+const (
+	unmarked urgency = iota
+	ended
+	minor
+	workingHours
+	actNow
+)
+
+func (v version) urgency() urgency {
+	for u, marks := range map[urgency]string{ended: "🟢⚫", minor: "🟡⚪", workingHours: "🟠", actNow: "🔴"} {
+		if strings.IndexAny(v.Lines[0], marks) == 0 && !v.Deleted {
+			return u
+		}
+	}
+	return unmarked
 }
 
 func (v version) isGreen() bool { return strings.Contains(v.Lines[0], "🟢") }
@@ -85,6 +111,16 @@ func (t *thread) cardAt(at Seconds) (version, bool) {
 		}
 	}
 	return version{}, false
+}
+
+// findWorstCard gives the most urgent card that names a group at a moment, and the newest of equals.
+func findWorstCard(threads []*thread, g Group, at Seconds) (worst version, found bool) {
+	for _, t := range threads {
+		if v, posted := t.cardAt(at); posted && !v.Deleted && v.names(g) && (!found || v.urgency() >= worst.urgency()) {
+			worst, found = v, true
+		}
+	}
+	return worst, found
 }
 
 func (t *thread) isAbout(g Group) bool {

@@ -20,6 +20,11 @@ func (r ChannelRun) Report() string {
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Channels)) {
 		fmt.Fprintf(&out, "\n== %s: %s\n", name, summarize(splitThreads(r.Channels[name])))
+		for _, d := range r.Deeds[name] {
+			if d.Skipped != "" {
+				fmt.Fprintf(&out, "skipped at %d s, %s: %s: %s\n", d.At, d.Group, d.Action, d.Skipped)
+			}
+		}
 		bars := r.Score(name)
 		w := tabwriter.NewWriter(&out, 0, 0, 3, ' ', 0)
 		_, _ = fmt.Fprintln(w, "bar\tcases within it\tmedian, 90 %, most\t")
@@ -67,7 +72,7 @@ func formatSpread(values []int) string {
 // Transcript is a set-up's channel for a person to read, below the truth.
 func (r ChannelRun) Transcript(name SetupName) string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "# %s, in seconds since %s, up to %d. A card stands here whenever its headline changed.\n\n", name, r.Start.UTC().Format("15:04:05 UTC"), r.Until)
+	fmt.Fprintf(&out, "# %s, in seconds since %s, up to %d. A card stands here whenever its headline, claim or step changed.\n\n", name, r.Start.UTC().Format("15:04:05 UTC"), r.Until)
 	if r.Scenario == ChannelBrokers {
 		fmt.Fprintf(&out, "rolling restart from %d; too many fetch sessions from %d; rolling restart with %d slots from %d, done at %d\n", r.WarmUp+15, thrashAt, fixedSlots, fixAt, r.FixedAt)
 	}
@@ -76,18 +81,68 @@ func (r ChannelRun) Transcript(name SetupName) string {
 	}
 	for _, t := range splitThreads(r.Channels[name]) {
 		out.WriteString("\n============================== thread\n")
-		for i, v := range t.cards {
-			if i == 0 || v.Lines[0] != t.cards[i-1].Lines[0] {
-				fmt.Fprintf(&out, "\n%s\n%s\n", v.caption("card"), strings.Join(v.Lines, "\n"))
-			}
-		}
-		for _, v := range t.replies {
-			if !v.Edit {
-				fmt.Fprintf(&out, "\n    %s\n    %s\n", v.caption("reply"), strings.Join(v.Lines, "\n    "))
-			}
+		passages := slices.Concat(r.tellActs(name, t), t.tellMessages())
+		slices.SortStableFunc(passages, func(a, b passage) int { return cmp.Compare(a.at, b.at) })
+		for _, p := range passages {
+			fmt.Fprintf(&out, "\n%s%s\n", p.indent, strings.Join(p.lines, "\n"+p.indent))
 		}
 	}
 	return out.String()
+}
+
+// passage is a message or an act in a transcript.
+type passage struct {
+	at     Seconds
+	indent string
+	lines  []string
+}
+
+func (v version) tell(kind, indent string) passage {
+	return passage{v.At, indent, append([]string{v.caption(kind)}, v.Lines...)}
+}
+
+func (t *thread) tellMessages() (all []passage) {
+	for i, v := range t.cards {
+		if i == 0 || v.digest() != t.cards[i-1].digest() {
+			all = append(all, v.tell("card", ""))
+		}
+	}
+	for _, v := range t.replies {
+		if !v.Edit {
+			all = append(all, v.tell("reply", "    "))
+		}
+	}
+	return all
+}
+
+// digest leaves out what changes with the figures alone.
+func (v version) digest() string {
+	said, _ := v.findClaim()
+	return v.Lines[0] + said.clause + v.findStep()
+}
+
+// tellActs gives what the responder did to the groups that a thread names, and on its card.
+func (r ChannelRun) tellActs(name SetupName, t *thread) (all []passage) {
+	tell := func(a Act, group string) {
+		all = append(all, passage{a.At, ">>> ", []string{fmt.Sprintf("at %d s, %s: the responder %s", a.At, group, a.Action.describe())}})
+	}
+	for _, g := range r.Groups {
+		for _, a := range g.Acts {
+			if !a.Action.isInSlack() && a.At <= r.Until && t.isAbout(g) {
+				tell(a, g.Name)
+			}
+		}
+	}
+	for _, d := range r.Deeds[name] {
+		if d.TS != t.cards[0].TS || d.Skipped != "" {
+			continue
+		}
+		tell(d.Act, d.Group)
+		if v, found := findAnswer(r.Private[name], d.Group, d.At); found && d.Action.asks() {
+			all = append(all, v.tell("private answer", "    "))
+		}
+	}
+	return all
 }
 
 func (v version) caption(kind string) string {
@@ -107,6 +162,9 @@ func (r ChannelRun) describeTruth(g Group) string {
 		return fmt.Sprintf("fault at %d, due at %d, never mended", g.FaultAt, g.ScoredFrom)
 	}
 	text := fmt.Sprintf("fault at %d, due at %d, mended at %d", g.FaultAt, g.ScoredFrom, g.mendedAt())
+	if g.FrozenAt > 0 {
+		text = fmt.Sprintf("a member frozen at %d, %s", g.FrozenAt, text)
+	}
 	if g.Trigger != "" {
 		text += fmt.Sprintf(", members lost at %v", r.Losses[g.Name])
 	}

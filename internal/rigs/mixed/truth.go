@@ -1,6 +1,7 @@
 package mixed
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -73,7 +74,7 @@ func keepsUp(o observed) error {
 	}
 	patience := slack + o.Period + o.form.commits
 	for _, s := range o.samples {
-		if s.At < patience || o.Sick && s.At >= o.FaultAt {
+		if s.At < patience || o.Sick && s.At >= cmp.Or(o.FrozenAt, o.FaultAt) {
 			continue
 		}
 		for p, before := range o.at(s.At - patience).Partitions {
