@@ -71,12 +71,16 @@ type answeredForm struct {
 
 func answeredForms() []answeredForm {
 	pods := form{libraries: []Library{librdkafka}, members: 2, settings: settings{pods: true}, outage: true}
-	hung := func(name string, after Seconds, restart Action) answeredForm {
+	hung := func(name string, lasts Seconds) form {
 		f := pods
-		f.name, f.deadline, f.lasts, f.accepted, f.play = name, leastPatience, 2*defaultPollLimit, hangCauses, answerAfter(hang)
+		f.name, f.deadline, f.lasts, f.accepted, f.play = name, leastPatience, lasts, hangCauses, answerAfter(hang)
+		return f
+	}
+	take := Act{leastPatience + 30, acknowledge}
+	try := func(restart Action) []Act {
 		// By then the card has had time to tell of the evictions, and to advise a restart.
 		const at = defaultPollLimit + 80
-		return answeredForm{f, after, []Act{{leastPatience + 30, acknowledge}, {at, restart}, {at + jitter + doneAfter, pressDone}, {at + 90, askNow}}, deployFix}
+		return []Act{take, {at, restart}, {at + jitter + doneAfter, pressDone}, {at + 90, askNow}}
 	}
 	down := pods
 	down.name, down.deadline, down.lasts, down.accepted = "evicted-then-down", defaultSession, 300, killCauses
@@ -84,10 +88,12 @@ func answeredForms() []answeredForm {
 	stuck := form{name: "clean-restart", libraries: mostlyFranz, outage: true, deadline: leastPatience, lasts: 330, accepted: []diagnose.Class{diagnose.StuckPartition}}
 	stuck.play = answerAfter(func(a *app) { a.tellAll(pause, 0) })
 	return []answeredForm{
-		hung("vain-restart", 0, restartHung),
-		hung("one-record", apart, restartForOne),
+		{hung("vain-restart", 2*defaultPollLimit), 0, try(restartHung), deployFix},
+		{hung("one-record", 2*defaultPollLimit), apart, try(restartForOne), deployFix},
+		// They are still members when the fix kills them, so the broker sees only dead processes.
+		{hung("killed-by-fix", defaultPollLimit-20), 2 * apart, []Act{take}, deployFix},
 		{down, evictionLead, []Act{{defaultSession - evictionLead, acknowledge}}, startService},
-		{stuck, 2 * apart, []Act{{leastPatience + 30, acknowledge}}, restartCleanly},
+		{stuck, 2 * apart, []Act{take}, restartCleanly},
 	}
 }
 

@@ -135,7 +135,7 @@ func (p Plan) roomForFaults() Seconds { return p.Length - p.WarmUp - min(resetBa
 
 // drawSpan avoids the cards of answered faults, where the plan has room for that.
 func (p Plan) drawSpan(r *rand.Rand, f form) (at, lasts Seconds) {
-	for range 100 {
+	for range 1000 {
 		if at, lasts = p.drawAnySpan(r, f); !p.crowdsAnswered(f, at) {
 			break
 		}

@@ -156,7 +156,7 @@ func TestTranscriptHasActsBetweenMessages(t *testing.T) {
 
 func TestSmallCastHasEveryActAndUnansweredFaults(t *testing.T) {
 	for seed := range uint64(200) {
-		p, err := NewPlan(Spec{Scenario: Channel, Responder: true, Seed: seed, Groups: 30, Sick: 11, WarmUp: 3 * time.Minute, Length: 20 * time.Minute})
+		p, err := NewPlan(Spec{Scenario: Channel, Responder: true, Seed: seed, Groups: 30, Sick: 15, WarmUp: 3 * time.Minute, Length: 20 * time.Minute})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -175,7 +175,7 @@ func TestSmallCastHasEveryActAndUnansweredFaults(t *testing.T) {
 				}
 			}
 		}
-		if len(actions) != 9 || unanswered != 7 {
+		if len(actions) != 9 || unanswered != 10 {
 			t.Errorf("seed %d: actions %v, and %d faults without an answer", seed, actions, unanswered)
 		}
 	}
