@@ -185,7 +185,7 @@ func (b *batch) teach(taught ledger.Lesson) error {
 	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error { return tx.SaveLesson(ctx, l.row) })
 	b.announceLesson("lesson taught", l.logAttrs())
 	for _, st := range b.s.index.All() {
-		if (isOpen(st) || isDismissed(st)) && slices.Contains(b.s.listGroups(st), l.ref()) {
+		if !hasEnded(st) && slices.Contains(b.s.listGroups(st), l.ref()) {
 			b.step(st, incident.Dismissed{Dismissal: d})
 		}
 	}

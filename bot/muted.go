@@ -87,17 +87,17 @@ func (s *Server) keepsSilence(st incident.State) bool {
 
 // describeOwnMutes words all that [incident.Unmuted] would take back. A card that a lesson closed is listed with that.
 func (s *Server) describeOwnMutes(st incident.State, lessons map[groupRef]lesson) (how playbooks.Rich) {
-	if d := st.Dismissal; isDismissed(st) && lessons[s.refIn(st, d.Group)].At.IsZero() {
+	if d := st.Dismissal; d != nil && !hasEnded(st) && lessons[s.refIn(st, d.Group)].At.IsZero() {
 		reason := map[incident.DismissReason]string{
 			incident.AsResolved: "as resolved", incident.AsNothingWrong: "as “nothing is wrong”", incident.AsJob: "as a job", incident.AsIgnored: "as ignored",
 		}[d.Reason]
-		how = playbooks.Rich{{Text: " Closed " + reason + " by "}, playbooks.Somebody(d.By, d.ByID), {Text: ", though it goes on. Quiet until "},
-			dated(d.Until), {Text: ", unless it gets worse."}}
+		how = playbooks.Rich{{Text: " Closed " + reason + " by "}, playbooks.Somebody(d.By, d.ByID),
+			{Text: ", until it gets worse or is Act now after "}, dated(d.Until), {Text: "."}}
 	}
-	if isOpen(st) && s.keepsSilence(st) {
+	if !hasEnded(st) && s.keepsSilence(st) {
 		how = append(how, describeSilencer(st.Silence.By, st.Silence.Until)...)
 	}
-	if isOpen(st) && st.RetiredBy != "" {
+	if !hasEnded(st) && st.RetiredBy != "" {
 		how = append(how, playbooks.Span{Text: " Silenced by " + playbooks.Clean(st.RetiredBy, nameShown) + " until the group has members again."})
 	}
 	return how

@@ -143,8 +143,8 @@ func (b *batch) carryOut(c slack.Click, d directive) (playbooks.Message, string)
 	switch {
 	case !ok || !isOpen(st) || d.Kind == order.Silence && len(d.Silences) == 0 && !st.IsAiling():
 		return sentence("That incident is over or closed by now, so I did nothing."), "closed"
-	case !d.Seen.covers(b.s.readScene(st)):
-		return sentence("The incident has got worse or come back since, so I did nothing. Read its card, and give the order again if it still holds."), "stale"
+	case !d.Seen.covers(b.s.readScene(st)), d.Kind == order.Silence && len(d.Silences) == 0 && !b.s.silencesLocally(st):
+		return sentence("The incident has changed since, so I did nothing. Read its card, and give the order again if it still holds."), "stale"
 	case !d.Kind.Mutes():
 		return b.setOwner(st, d.Kind, by)
 	case d.Kind == order.Silence:

@@ -224,16 +224,12 @@ func (s *Server) nameIncident(st incident.State) string {
 	return "the incident of " + s.nameSubjects(st)
 }
 
-// isOpen reports whether an incident has neither ended nor been closed by somebody.
-func isOpen(st incident.State) bool {
-	return st.Phase != incident.Resolved && st.Phase != incident.Closed && !isDismissed(st)
+func hasEnded(st incident.State) bool {
+	return st.Stage() == incident.StageOver || st.Stage() == incident.StageClosed
 }
 
-// isDismissed reports whether somebody has closed a card whose trouble or alerts go on.
-func isDismissed(st incident.State) bool {
-	firing, _ := st.Counts()
-	return st.Dismissal != nil && (st.IsAiling() || firing > 0)
-}
+// isOpen reports whether an incident has neither ended nor been closed by somebody.
+func isOpen(st incident.State) bool { return !hasEnded(st) && st.Dismissal == nil }
 
 // isSpokenOf reports whether a channel may hear of an incident.
 func (s *Server) isSpokenOf(st incident.State, channel string) bool {

@@ -50,6 +50,9 @@ type classroom struct {
 	service  *Service
 	registry *prometheus.Registry
 	answer   lastAnswer
+	channel  *channel
+	// mentions are those that were counted already.
+	mentions int
 }
 
 func newClassroom(t *testing.T) *classroom {
@@ -57,7 +60,7 @@ func newClassroom(t *testing.T) *classroom {
 	kafka := scriptedkafka.New("127.0.0.1", 9092, 1)
 	kafka.CreateTopic("events", 1, 10)
 	c := &classroom{t: t, group: kafka.AddGroup("nightly-x", "events", 1, 100_000, time.Now())}
-	_, c.service, c.registry = startScripted(t, kafka, time.Minute, func(d *bot.Deps) {
+	c.channel, c.service, c.registry = startScripted(t, kafka, time.Minute, func(d *bot.Deps) {
 		d.Responder, d.Collector = &c.answer, shortDays{d.Collector.(*Clusters)}
 	})
 	time.Sleep(10 * time.Minute)
@@ -78,9 +81,17 @@ func (c *classroom) order(text string) {
 	time.Sleep(time.Second)
 }
 
-// wantTrouble holds the shipped rules' metric and the answer about the cluster to one story.
+// wantTrouble holds the mentions since its last call, the shipped rules' metric and the answer about the cluster to one story.
 func (c *classroom) wantTrouble(when string, want bool) {
 	c.t.Helper()
+	mentions := 0
+	for _, th := range c.channel.listThreads() {
+		mentions += th.mentions
+	}
+	if (mentions > c.mentions) != want {
+		c.t.Errorf("%s there are %d new mentions", when, mentions-c.mentions)
+	}
+	c.mentions = mentions
 	families, err := c.registry.Gather()
 	check(c.t, err)
 	var series []string
