@@ -50,7 +50,7 @@ type classroom struct {
 	service  *Service
 	registry *prometheus.Registry
 	answer   lastAnswer
-	channel  *channel
+	channel  channel
 	// mentions are those that were counted already.
 	mentions int
 }
@@ -60,8 +60,8 @@ func newClassroom(t *testing.T) *classroom {
 	kafka := scriptedkafka.New("127.0.0.1", 9092, 1)
 	kafka.CreateTopic("events", 1, 10)
 	c := &classroom{t: t, group: kafka.AddGroup("nightly-x", "events", 1, 100_000, time.Now())}
-	c.channel, c.service, c.registry = startScripted(t, kafka, time.Minute, func(d *bot.Deps) {
-		d.Responder, d.Collector = &c.answer, shortDays{d.Collector.(*Clusters)}
+	c.service = serveInMemory(t, loadScriptedConfig(t, time.Minute), kafka, func(d *bot.Deps) {
+		c.registry, d.Poster, d.Responder, d.Collector = d.Registry, &c.channel, &c.answer, shortDays{d.Collector.(*Clusters)}
 	})
 	time.Sleep(10 * time.Minute)
 	c.group.Leave(1)
