@@ -24,8 +24,9 @@ type Course struct {
 	// Halt stands from an outage until progress is measured, which was at Resumed.
 	Halt    Halt      `json:"halt,omitzero"`
 	Resumed time.Time `json:"resumed,omitzero"`
-	// StoppedBy is the class with which it was last seen stopped.
+	// StoppedBy is the class with which it was last seen stopped, and Rested since when it had then.
 	StoppedBy diagnose.Class `json:"stopped_by,omitempty"`
+	Rested    time.Time      `json:"rested,omitzero"`
 	// Restarted says that its consumers are no longer those with which the trouble began.
 	Restarted bool `json:"restarted,omitempty"`
 	// Trigger and Backlog are those of its last eviction. Period is the longest of its loop, 0 without one.
@@ -110,7 +111,7 @@ func (s *Standing) followHalt(before Standing) {
 			c.Began = s.Sign.Since
 		}
 		c.Restarted = c.Restarted || was.Kind == diagnose.SignUnread && s.Sign.Kind == diagnose.SignStalled
-		c.Stopped, c.LastStopped, c.StoppedBy = cmp.Or(c.Stopped, s.Sign.Since), s.At, s.Class
+		c.Stopped, c.LastStopped, c.StoppedBy, c.Rested = cmp.Or(c.Stopped, s.Sign.Since), s.At, s.Class, s.Sign.Since
 	case !was.stands(), s.Retired:
 	case !c.Halt.stands():
 		c.Resumed = s.At

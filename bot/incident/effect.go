@@ -66,12 +66,22 @@ func (m *move) expectsRestart(x Standing) bool {
 	return !m.s.hasRecovered() || m.s.isInvolved() && since < relapseWithin || x.Class == diagnose.ProcessReplaced && since < outlives
 }
 
+// accountsForLoop reports whether what looks like a loop is only an outage and its remedy: Kafka shows the kill of a hung
+// consumer as one more eviction. A loop is real once the group has read between two evictions and a process survived.
+func (c Course) accountsForLoop(x Standing) bool {
+	duringOutage := c.Halt.stands() || !x.Evicted.After(c.Resumed)
+	return x.isLooping() && duringOutage && !x.mayHaveStopped() && (x.Evicted.Sub(c.Rested) >= x.Period || c.StoppedBy.Is(diagnose.ProcessDied))
+}
+
 // attribute marks a measurement whose leading finding is no trouble of the group's own, and leaves
 // its state to measured health.
 func (m *move) attribute(x Standing) Standing {
 	c := m.s.standingOf(x.Cluster, x.Subject).Course
 	x.Traits.Excused = x.Traits.Excused || m.s.Dismissal != nil && m.s.Dismissal.Reason == AsJob
 	x.ByBroker, x.Remedy = m.outage.explains(x, m.now), m.isRemedy(x, c)
+	if c.accountsForLoop(x) {
+		x.Remedy, x.Period = true, 0
+	}
 	switch {
 	case x.ByBroker && x.State != diagnose.Well:
 		x.State, x.Pending, x.Urgency, x.Sign = diagnose.HealthUnknown, true, diagnose.UrgencyUnknown, diagnose.Sign{}

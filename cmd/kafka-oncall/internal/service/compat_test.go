@@ -81,7 +81,7 @@ func startUpgrade(t *testing.T, kind outageKind, recorded recordedOutage, store 
 	check(t, err)
 	cfg.Server.StorePassword, err = cfg.StorePassword()
 	check(t, err)
-	u.service, _ = serveInMemory(t, cfg, u.kafka)
+	u.service = serveInMemory(t, cfg, u.kafka)
 	return u
 }
 

@@ -38,12 +38,12 @@ func TestMain(m *testing.M) {
 // serveScripted runs the cluster and a server with Kafka and Slack only, until the test ends.
 func serveScripted(t *testing.T, kafka *scriptedkafka.Cluster, watchInterval time.Duration) *channel {
 	t.Helper()
-	ch, _, _ := startScripted(t, kafka, watchInterval)
+	ch := &channel{}
+	serveInMemory(t, loadScriptedConfig(t, watchInterval), kafka, func(d *bot.Deps) { d.Poster = ch })
 	return ch
 }
 
-// startScripted is serveScripted for tests that reach into the service.
-func startScripted(t *testing.T, kafka *scriptedkafka.Cluster, watchInterval time.Duration, with ...func(*bot.Deps)) (*channel, *Service, *prometheus.Registry) {
+func loadScriptedConfig(t *testing.T, watchInterval time.Duration) config.Config {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "config.yaml")
 	text := fmt.Sprintf(`listen: ""
@@ -58,13 +58,11 @@ clusters:
 	check(t, os.WriteFile(file, []byte(text), 0o600))
 	cfg, err := config.Load(file, func(string) string { return "" })
 	check(t, err)
-	ch := &channel{}
-	s, registry := serveInMemory(t, cfg, kafka, append(with, func(d *bot.Deps) { d.Poster = ch })...)
-	return ch, s, registry
+	return cfg
 }
 
 // serveInMemory runs the cluster and a server that reads it, until the test ends.
-func serveInMemory(t *testing.T, cfg config.Config, kafka *scriptedkafka.Cluster, with ...func(*bot.Deps)) (*Service, *prometheus.Registry) {
+func serveInMemory(t *testing.T, cfg config.Config, kafka *scriptedkafka.Cluster, with ...func(*bot.Deps)) *Service {
 	t.Helper()
 	registry, log := prometheus.NewRegistry(), slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	clusters, err := OpenClusters(cfg, registry, log, time.Now)
@@ -89,7 +87,7 @@ func serveInMemory(t *testing.T, cfg config.Config, kafka *scriptedkafka.Cluster
 		}
 	})
 	t.Cleanup(running.Wait)
-	return s, registry
+	return s
 }
 
 func check(t *testing.T, err error) {

@@ -27,8 +27,9 @@ const (
 type loss struct {
 	at    time.Time
 	class diagnose.Class
-	// loops says that the next one is to be expected, alarms that a diagnosis calls it Act now.
-	loops, alarms bool
+	// period is the time since the one that it seems to repeat. alarms says that a diagnosis calls it Act now.
+	period time.Duration
+	alarms bool
 }
 
 // group is the truth about one group.
@@ -91,21 +92,30 @@ func (g *group) begin(fault Kind, now time.Time) {
 		return
 	}
 	g.fault, g.since, g.began, g.troubled, g.causes = fault, now, now, now, append(g.causes, causesOf[fault]...)
+	if l, known := g.findLoss(now.Add(sessionTimeout)); known { // it still leads the diagnosis
+		g.causes = append(g.causes, l.class)
+	}
 	if fault == Eviction {
 		g.fault, g.losses = "", append(g.losses, loss{at: now, class: diagnose.SessionTimeout})
 	}
 }
 
-// kill ends consumers without a LeaveGroup, so that their successors wait for the session timeout.
+// kill ends consumers without a LeaveGroup, so that their successors wait for the session timeout. After
+// a poll timeout that looks like the next one of a loop.
 func (g *group) kill(now time.Time) diagnose.Class {
-	class := diagnose.ProcessReplaced
-	if g.outage != nil {
-		class = diagnose.ProcessGone
-	}
 	g.resumes = now.Add(sessionTimeout)
-	g.losses = append(g.losses, loss{at: g.resumes, class: class})
-	return class
+	l := loss{at: g.resumes, class: diagnose.ProcessReplaced}
+	if evicted := g.since.Add(pollLimit); g.fault == HangEvicted && now.After(evicted) {
+		l.class, l.period = diagnose.PollInterval, l.at.Sub(evicted)
+	} else if g.outage != nil {
+		l.class = diagnose.ProcessGone
+	}
+	g.losses = append(g.losses, l)
+	return l.class
 }
+
+// isLooping reports whether a diagnosis expects the next eviction.
+func (l loss) isLooping(now time.Time) bool { return l.period > 0 && now.Sub(l.at) < l.period*3/2 }
 
 // advance lets one tick pass. last is its latest outage, which it returns or replaces.
 func (g *group) advance(now time.Time, cutOff bool, last *outage) *outage {
@@ -116,7 +126,7 @@ func (g *group) advance(now time.Time, cutOff bool, last *outage) *outage {
 	case g.fault == HangEvicted && age == pollLimit:
 		g.losses = append(g.losses, loss{at: now, class: diagnose.PollInterval})
 	case g.fault == Loop && age%loopPeriod == Tick:
-		g.losses = append(g.losses, loss{at: now, class: diagnose.PollInterval, loops: age > Tick})
+		g.losses = append(g.losses, loss{at: now, class: diagnose.PollInterval, period: min(age-Tick, loopPeriod)})
 	}
 	if g.end += arriving; g.fault != "" {
 		g.troubled = now

@@ -85,7 +85,7 @@ func (w *World) judgeTick() {
 // judgeHealthy requires that Act now ends two minutes after a group has caught up.
 func (w *World) judgeHealthy(g *group, c *card) {
 	l, _ := g.findLoss(w.Now)
-	if g.lag() > 0 || g.fault != "" || w.isHidden(g) || l.loops && w.Now.Sub(l.at) < loopPeriod*3/2 {
+	if g.lag() > 0 || g.fault != "" || w.isHidden(g) || l.isLooping(w.Now) && !l.alarms {
 		g.caughtUp = w.Now
 	}
 	if c != nil && len(c.Groups) == 1 && c.Urgency == diagnose.ActNow && w.Now.Sub(g.caughtUp) > patience {

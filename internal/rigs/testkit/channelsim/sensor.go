@@ -104,8 +104,8 @@ func (g *group) explain(h diagnose.Health, now time.Time) []diagnose.Finding {
 	}
 	lost := newFinding(l.class, h.Subject, diagnose.Today)
 	lost.Facts = []diagnose.Fact{diagnose.FactTime("dropped_at", l.at)}
-	if l.loops && now.Sub(l.at) < loopPeriod*3/2 {
-		lost.Facts = append(lost.Facts, diagnose.Fact{Name: "loop_seconds", Number: loopPeriod.Seconds()})
+	if l.isLooping(now) {
+		lost.Facts = append(lost.Facts, diagnose.Fact{Name: "loop_seconds", Number: l.period.Seconds()})
 	}
 	emptied := g.isEmpty(now) && g.fault != Stopped && l.at.After(g.since)
 	if emptied || l.alarms && g.fault == "" {

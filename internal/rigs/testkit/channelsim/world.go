@@ -160,7 +160,7 @@ func (w *World) act(a Act) {
 
 func (w *World) applyRemedy(g *group, remedy Kind) {
 	c, hasMembers := w.findCard(g.name), !g.isEmpty(w.Now) && g.fault != Killed
-	if (remedy == MendByKill || remedy == KillInVain) && hasMembers {
+	if (remedy == MendByKill || remedy == KillInVain) && (hasMembers || g.fault == HangEvicted) {
 		// Unless a card tells of the trouble, nobody can know the kill for its remedy.
 		answers := c != nil && c.isOpen() && c.hasCause() && c.Cause != diagnose.BrokerDown && len(c.Groups) == 1 && c.knows(g)
 		if class := g.kill(w.Now); !answers || slices.Contains(g.causes, diagnose.ProcessGone) || slices.Contains(g.causes, diagnose.ProcessReplaced) || w.Now.Sub(g.since) <= patience {
