@@ -69,7 +69,7 @@ func describeGuard(v View) string {
 	}
 	switch {
 	case c.Closure.As == ClosedIgnored:
-		return "I mention nobody about it until " + say.Clock(c.Closure.Until) + ", and still answer if you ask about it by name."
+		return "I report nothing about it until " + say.Clock(c.Closure.Until) + ". I still answer if you ask by name, or if a new alert of your own fires."
 	case c.Closure.As == ClosedJob && (!measured || c.Empty):
 		return "Its pauses are normal from now on. If a run is overdue, that is an outage again."
 	case measured && Urgency(f) == diagnose.ActNow:

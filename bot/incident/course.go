@@ -99,7 +99,7 @@ func (s *Standing) findBeginning() time.Time {
 	if s.Evicted.IsZero() {
 		return cmp.Or(s.Sign.Since, s.At.Add(-catchUp))
 	}
-	return s.Evicted.Add(-s.Traits.sessionTimeout())
+	return s.Evicted.Add(-s.Period - s.Traits.sessionTimeout())
 }
 
 // followHalt begins or ends a halt. While one stands, a group that passes for well or behind is unknown.
@@ -132,7 +132,7 @@ func (s *Standing) holdUrgency(before Standing) {
 			s.Urgency = diagnose.Today
 		}
 	}
-	if c.Halt.stands() && !s.Retired && before.IsUrgent() || s.isLooping() && c.Urgent && !s.Remedy {
+	if before.IsUrgent() && (c.Halt.stands() && !s.Retired || s.isLooping() && !s.Remedy) {
 		s.Urgency = diagnose.ActNow
 	}
 }

@@ -54,7 +54,7 @@ func (e Dismissed) apply(m *move) {
 	case d.Group != "" && (othersAil || m.s.Lead != group):
 		m.splitSubjects([]Subject{group}, &d)
 	default:
-		m.s.Dismissal, m.s.Again = &d, true
+		m.s.Dismissal, m.s.Again, m.s.Flapping = &d, true, false
 		m.learnTrouble()
 	}
 	m.say(Say{Line: LineDismissed, Dismissal: &d})
@@ -64,6 +64,9 @@ func (e Dismissed) apply(m *move) {
 // ignored, or if it is Act now when the order's time is up.
 func (m *move) reinstateIfWorse() {
 	s, d := &m.s, m.s.Dismissal
+	if d.Group != "" && s.Known.Urgency == "" { // it came from another card, where the order was for this trouble
+		m.learnTrouble()
+	}
 	worse := s.hasNewOutage() || s.urgency().Exceeds(s.Known.Urgency) && s.urgency().Exceeds(diagnose.UrgencyUnknown)
 	if worse && d.Reason != AsIgnored || m.checked && !m.now.Before(d.Until) && len(s.listOutages()) > 0 {
 		m.liftDismissal()

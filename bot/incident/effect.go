@@ -50,13 +50,13 @@ func (o Outage) explains(x Standing, now time.Time) bool {
 const restartAfter = time.Minute
 
 // isRemedy reports whether a group's diagnosis leads with a loss that a restart brings, of a consumer that
-// still ran when the trouble began. One that begins a new outage is a cause, and one like the cause is more of it.
+// didn't fall silent as the trouble began. One that begins a new outage is a cause, and one like the cause is more of it.
 func (m *move) isRemedy(x Standing, c Course) bool {
 	cause := m.s.cause().Class
 	fits := x.Class.Is(diagnose.FollowsRestart) && !(x.Class.Is(diagnose.Recurs) && x.isLooping())
 	likeCause := x.Class == cause || areBoth(x.Class, cause, diagnose.ProcessDied)
-	afterBeginning := c.Ailed && x.Lost.Sub(c.Began) > x.Traits.sessionTimeout()+restartAfter
-	return fits && !likeCause && afterBeginning && m.expectsRestart(x) && (!x.HasStopped() || c.Halt.stands())
+	apart := c.Ailed && !x.Lost.IsZero() && (x.Lost.Sub(c.Began)-x.Traits.sessionTimeout()).Abs() > restartAfter
+	return fits && !likeCause && apart && m.expectsRestart(x) && (!x.HasStopped() || c.Halt.stands())
 }
 
 // expectsRestart reports whether somebody may still be deploying the fix. After the recovery that takes
@@ -70,7 +70,8 @@ func (m *move) expectsRestart(x Standing) bool {
 // consumer as one more eviction. A loop is real once the group has read between two evictions and a process survived.
 func (c Course) accountsForLoop(x Standing) bool {
 	duringOutage := c.Halt.stands() || !x.Evicted.After(c.Resumed)
-	return x.isLooping() && duringOutage && !x.mayHaveStopped() && (x.Evicted.Sub(c.Rested) >= x.Period || c.StoppedBy.Is(diagnose.ProcessDied))
+	return x.isLooping() && duringOutage && !x.mayHaveStopped() && c.Trigger == x.Class.Trigger() &&
+		(x.Evicted.Sub(c.Rested) >= x.Period || c.StoppedBy.Is(diagnose.ProcessDied))
 }
 
 // attribute marks a measurement whose leading finding is no trouble of the group's own, and leaves

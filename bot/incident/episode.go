@@ -130,9 +130,6 @@ func (m *move) reopen(anew bool) {
 		s.Relapses = was.Relapses + 1
 	}
 	s.Flapping = s.Relapses >= flapsFrom
-	if d := was.Dismissal; d != nil && d.Reason == AsIgnored && m.now.Before(d.Until) {
-		s.Dismissal = d
-	}
 	for _, x := range was.Standings {
 		if !x.Evicted.IsZero() { // none of these counts as new
 			s.Standings = append(s.Standings, Standing{Cluster: x.Cluster, Subject: x.Subject, Evicted: x.Evicted})

@@ -80,6 +80,6 @@ func (s *State) hasFaultStayedAway(now time.Time) bool {
 		if !s.Fix.Mended.IsZero() {
 			stayedAway = x.HasRecovered() && now.Sub(later(s.Fix.Mended, x.Evicted)) >= x.Course.outlastLoop(diagnose.EvictionPeriod)
 		}
-		return x.Course.Ailed && (x.Retired || !stayedAway)
+		return x.Course.Ailed && (x.Retired || x.Sign.Kind == diagnose.SignBetweenRuns || !stayedAway)
 	})
 }

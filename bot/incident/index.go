@@ -119,10 +119,9 @@ func isPreferred(a, b State) bool {
 func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id string, why Reason, ok bool) {
 	// A gathered alert that comes back may get a thread of its own this time.
 	if s, ok := b.Known(a.Fingerprint); ok && !(s.Gathers() && a.Firing && !s.Fires(a.Fingerprint)) {
-		// What a coordinator counts may come back for another group.
-		if s.isOver() && a.countsAtCoordinator() && s.firesAnew(a) {
-			if other, ok := b.findExplaining(cluster, a, now); ok {
-				return other.ID, WhyExplained, true
+		if s.isOver() && s.firesAnew(a) {
+			if other, why, ok := b.findNewHome(cluster, a, now); ok {
+				return other.ID, why, true
 			}
 		}
 		return s.ID, WhyKnown, true
@@ -142,6 +141,17 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 		return s.ID, WhyExplained, true
 	}
 	return "", "", false
+}
+
+// findNewHome finds the open incident for an alert whose own has ended: a group has one card at a
+// time, and what a coordinator counts may come back for another group.
+func (b *Index) findNewHome(cluster string, a Alert, now time.Time) (State, Reason, bool) {
+	if a.countsAtCoordinator() {
+		s, ok := b.findExplaining(cluster, a, now)
+		return s, WhyExplained, ok
+	}
+	s, ok := b.findAbout(cluster, a.Subject, func(s State) bool { return s.Lead == a.Subject && !s.isOver() && s.sharesChannel(a) })
+	return s, WhySubject, ok
 }
 
 // findExplaining finds the open incident whose diagnosis accounts for an alert on another subject.

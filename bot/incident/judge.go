@@ -166,7 +166,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 	unanswered := waking && s.isAlerting() && !s.hasOnlyLateAlerts(f)
 	outlived := !s.hasOnlyOwnAlerts() && !flapping && m.now.Sub(s.Gone) >= outlives
 	switch s.Waking = false; {
-	case trouble && (s.Ailed() || waking), unanswered && !(s.Ailed() && isNormal(f)):
+	case trouble && (s.Ailed() || waking), unanswered && !(s.Ailed() && x.State == diagnose.Well):
 		m.reopen(true)
 		if m.showFirstVerdict(d, x); f.Urgency != diagnose.NothingToDo && !flapping {
 			m.say(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: m.p.BroadcastRefired})

@@ -95,8 +95,8 @@ func (m *move) passLead() {
 	i := slices.IndexFunc(s.Standings, func(x Standing) bool {
 		return x.Course.Ailed && (lead.At.IsZero() || lead.State == diagnose.Well && x.State == diagnose.Unwell)
 	})
-	if i >= 0 && s.Lead.isGroup() && s.Standings[i].Subject.isGroup() {
-		s.Lead, s.Again = s.Standings[i].Subject, true
+	if i >= 0 && s.Lead.isGroup() && s.Standings[i].Subject.isGroup() && s.Diagnosis != nil {
+		s.Lead, s.Again, s.Diagnosis = s.Standings[i].Subject, true, new(withUrgency(*s.Diagnosis, s.Standings[i].Urgency))
 	}
 }
 

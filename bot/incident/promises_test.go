@@ -69,19 +69,21 @@ func (b *shell) take(was, s State, e Event, effects []Effect) {
 		case AskSender:
 			defer b.step(s, Asked{})
 		case Split:
-			for _, a := range f.Alerts {
-				if s := b.open(a); f.Dismissal != nil {
-					b.step(s, Dismissed{*f.Dismissal})
-				}
+			if s := b.open(f.Alerts...); f.Dismissal != nil {
+				b.step(s, Dismissed{*f.Dismissal})
 			}
 		}
 	}
 }
 
-func (b *shell) open(a Alert) State {
+func (b *shell) open(alerts ...Alert) State {
+	var e Delivered
+	for _, a := range alerts {
+		e.Alerts = append(e.Alerts, Placed{a, WhyNew})
+	}
 	id := "i" + strconv.Itoa(len(b.threads)+1)
 	b.threads[id] = &thread{}
-	return b.step(New(id, sim.Cluster, a.Kind), Delivered{Alerts: []Placed{{a, WhyNew}}})
+	return b.step(New(id, sim.Cluster, alerts[0].Kind), e)
 }
 
 func (b *shell) place(a Alert) {

@@ -58,7 +58,7 @@ func dismissesCritical(f diagnose.Finding, a Alert) bool {
 func (s State) SharesCause(o State) bool {
 	a, b := s.cause(), o.cause()
 	same := a.Class == b.Class && a.Subject == b.Subject && a.Urgency == b.Urgency || areBoth(a.Class, b.Class, diagnose.FullCache)
-	return s.canMerge(o) && s.Gone.IsZero() && o.AckedBy == "" && s.Diagnosis != nil && a.Class.Decides() && a.Confidence != diagnose.Open && same
+	return s.canMerge(o) && s.Gone.IsZero() && o.AckedBy == "" && s.Diagnosis != nil && !s.isOfOtherGroup(a) && a.Class.Decides() && a.Confidence != diagnose.Open && same
 }
 
 // beganWith reports whether the other incident's group stopped together with this one's.

@@ -134,6 +134,7 @@ func (m *move) resolveIncident() {
 	m.s.Ended, m.s.Timers.News = m.now, 0
 	m.endWatcherAlerts()
 	m.replyOverIfInvolved()
+	m.s.ToldOver = true // an alert that comes late ends it again
 	m.enter(Resolved)
 	m.lookWithin(time.Minute)
 	m.reword() // the details list what fires

@@ -44,6 +44,8 @@ type card struct {
 	Card
 	// red are the outages that it has shown as Act now.
 	red []*outage
+	// answered are the losses of members that the remedies of its trouble have caused.
+	answered []time.Time
 	// opened is when it last turned from green or grey, or was posted.
 	opened time.Time
 	// reinstated is when it last turned from grey.
@@ -152,7 +154,7 @@ func (w *World) press(g *group, a Act) {
 	was, lesson := *c, g.lesson
 	switch c.replies--; a.Kind {
 	case Acknowledge:
-		if c.Urgency == diagnose.ActNow {
+		if c.Urgency == diagnose.ActNow || c.Closed {
 			c.acked = w.listOutages(c)
 		}
 	case Release:

@@ -150,15 +150,16 @@ func (w *World) judgeCard(c *card, was Card) {
 
 // judgeCause judges a card's new cause.
 func (w *World) judgeCause(c *card, was Card, g *group) {
+	last, _ := g.findLoss(w.Now)
 	byBroker := g.onBroker && w.brokerDown.holds(w.Now, patience)
 	hasBrokerCard := slices.ContainsFunc(w.cards, func(o *card) bool {
 		return o != c && o.Cause == diagnose.BrokerDown && o.opened.After(w.brokerDown.from)
 	})
-	sameTrouble := was.hasCause() && slices.Equal(was.Groups, c.Groups) && c.opened.Before(w.Now) && c.opened.After(g.began)
+	sameTrouble := was.hasCause() && was.Urgency != diagnose.NothingToDo && slices.Equal(was.Groups, c.Groups) && c.opened.Before(w.Now) && c.opened.After(g.began)
 	switch {
 	case c.Cause == diagnose.BrokerDown && was.hasCause() && hasBrokerCard:
 		w.fail(CauseStays, "card "+c.ID+" was about its group, and now tells what the broker's thread does")
-	case c.Cause == diagnose.BrokerDown:
+	case c.Cause == diagnose.BrokerDown, c.Cause == last.class && !slices.Contains(c.answered, last.at): // a card knows only its own remedies
 	case c.hasCause() && !slices.Contains(g.causes, c.Cause):
 		w.fail(CauseStays, fmt.Sprintf("card %s blames %s, which is none of %v", c.ID, c.Cause, g.causes))
 	case !c.hasCause() && sameTrouble && !byBroker:

@@ -166,7 +166,7 @@ func (w *World) applyRemedy(g *group, remedy Kind) {
 		if class := g.kill(w.Now); !answers || slices.Contains(g.causes, diagnose.ProcessGone) || slices.Contains(g.causes, diagnose.ProcessReplaced) || w.Now.Sub(g.since) <= patience {
 			g.causes, g.began, g.troubled = append(g.causes, class), g.resumes, g.resumes
 		} else {
-			g.losses[len(g.losses)-1].alarms = g.outage != nil
+			g.losses[len(g.losses)-1].alarms, c.answered = g.outage != nil, append(c.answered, g.resumes)
 		}
 	}
 	switch {
