@@ -24,6 +24,7 @@ func TestListIsAHandover(t *testing.T) {
 		pass(5 * time.Minute)
 		d.ward.stop("orders", diagnose.GroupWithoutMembers, 3*time.Minute)
 		pass(5 * time.Minute)
+		d.post(webhook(lagging("slow"))) // there is no Alertmanager to silence it in
 		d.slash(deskBob, "ack orders")
 		d.confirm(d.slash(deskAnna, "silence slow"), "Silence slow for 1 hour")
 		list := d.slash(deskAnna, "list")

@@ -56,7 +56,7 @@ func (b *batch) listMutes(ctx context.Context, channel string) (all []mute, err 
 		if how := b.s.describeOwnMutes(st, lessons); len(how) > 0 {
 			all = append(all, mute{name: name, how: how, incident: st.ID, undo: func(by string) { b.unmute(st, by) }})
 		}
-		if how := b.s.describeSendersMutes(st); len(how) > 0 {
+		if how := describeSendersMutes(st); len(how) > 0 {
 			all = append(all, mute{name: name, how: how, incident: st.ID})
 		}
 	}
@@ -80,11 +80,6 @@ func describeSilencer(by string, until time.Time) playbooks.Rich {
 	return playbooks.Rich{{Text: " Silenced by " + playbooks.Clean(by, nameShown) + " until "}, dated(until), {Text: "."}}
 }
 
-// keepsSilence reports whether an incident has a silence that Alertmanager doesn't know.
-func (s *Server) keepsSilence(st incident.State) bool {
-	return st.Silence != nil && (st.Silence.Local || s.deps.Silencer == nil && s.deps.Asker == nil)
-}
-
 // describeOwnMutes words all that [incident.Unmuted] would take back. A card that a lesson closed is listed with that.
 func (s *Server) describeOwnMutes(st incident.State, lessons map[groupRef]lesson) (how playbooks.Rich) {
 	if d := st.Dismissal; d != nil && !hasEnded(st) && lessons[s.refIn(st, d.Group)].At.IsZero() {
@@ -94,7 +89,7 @@ func (s *Server) describeOwnMutes(st incident.State, lessons map[groupRef]lesson
 		how = playbooks.Rich{{Text: " Closed " + reason + " by "}, playbooks.Somebody(d.By, d.ByID),
 			{Text: ", until it gets worse or is Act now after "}, dated(d.Until), {Text: "."}}
 	}
-	if !hasEnded(st) && s.keepsSilence(st) {
+	if !hasEnded(st) && st.Silence != nil && st.Silence.Local {
 		how = append(how, describeSilencer(st.Silence.By, st.Silence.Until)...)
 	}
 	if !hasEnded(st) && st.RetiredBy != "" {
@@ -104,7 +99,7 @@ func (s *Server) describeOwnMutes(st incident.State, lessons map[groupRef]lesson
 }
 
 // describeSendersMutes words how Alertmanager keeps an incident's alerts quiet.
-func (s *Server) describeSendersMutes(st incident.State) (how playbooks.Rich) {
+func describeSendersMutes(st incident.State) (how playbooks.Rich) {
 	count := map[incident.AtSender]int{}
 	for _, a := range st.Alerts {
 		if a.Firing {
@@ -112,7 +107,7 @@ func (s *Server) describeSendersMutes(st incident.State) (how playbooks.Rich) {
 		}
 	}
 	switch n := count[incident.SenderSilences]; {
-	case st.Silence != nil && !st.Silence.Over && !s.keepsSilence(st):
+	case st.Silence != nil && !st.Silence.Over && !st.Silence.Local:
 		how = append(describeSilencer(st.Silence.By, st.Silence.Until), playbooks.Span{Text: expireThere})
 	case n > 0:
 		how = playbooks.T(" A silence covers " + playbooks.Count(n, "alert") + " of it." + expireThere)

@@ -270,7 +270,7 @@ func TestOrdersCloseTheCardUntilUndone(t *testing.T) {
 				if got := d.state().Dismissal; got == nil || got.Reason != c.reason || got.By != "anna" {
 					t.Fatalf("dismissed by %+v", got)
 				}
-				d.wantText(d.card(), "⚪")
+				d.wantText(d.card(), "Closed by anna")
 				list := d.slash(deskAnna, "list")
 				d.wantText(list, "No open incident. Muted: 1", "Group orders", c.listed, "anna")
 				d.confirm(list, "Undo 1: group orders")
