@@ -272,7 +272,7 @@ func TestOrdersCloseTheCardUntilUndone(t *testing.T) {
 				}
 				d.wantText(d.card(), "Closed by anna")
 				list := d.slash(deskAnna, "list")
-				d.wantText(list, "No open incident. Muted: 1", "Group orders", c.listed, "anna")
+				d.wantText(list, "No open incident. Muted: 1", "Group orders", c.listed, deskAnna)
 				d.confirm(list, "Undo 1: group orders")
 				pass(time.Minute)
 				if d.wantText(d.slash(deskAnna, "list"), "Open incidents: 1", "Act now"); d.state().Dismissal != nil || d.pupil.taught() != nil {
