@@ -211,6 +211,10 @@ func (b *batch) answerMessage(a ask) playbooks.Message {
 		}
 	}
 	m = a.addChoices(m)
+	lessons, _ := b.readLessons(b.s.ops) // the answer is right without them
+	if l, ok := lessons[groupRef{v.Target.Cluster, v.Target.Group}]; ok {
+		m.Footer = append(m.Footer, append(playbooks.T("This group:"), b.s.describeTaught(l)...))
+	}
 	linked := a.Diagnosis != nil && len(v.OpenIncidents) > 0
 	if line := b.openIncident(a); line != nil && !linked {
 		m.Footer = append(m.Footer, line)

@@ -435,7 +435,7 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 			pass(2 * time.Second)
 		}
 		check("k2")
-		if got := r.answers(); !strings.HasPrefix(got, "url-k2: I'm checking.") || strings.Contains(r.slack.thread(), "  Fixed\n") {
+		if got := r.answers(); !strings.HasPrefix(got, "url-k2: I'm checking.") || strings.Contains(r.slack.thread(), "  That worked\n") {
 			t.Errorf("told %q", got)
 		}
 		r.oracle.mu.Lock()
@@ -446,7 +446,7 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 		}
 		r.oracle.mu.Unlock()
 		check("k3")
-		if got := r.slack.thread(); strings.Contains(got, "  Fixed\n") {
+		if got := r.slack.thread(); strings.Contains(got, "  That worked\n") {
 			t.Errorf("it may come again within its 10 minutes:\n%s", got)
 		}
 		pass(12 * time.Minute)

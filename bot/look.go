@@ -329,7 +329,7 @@ func (b *batch) verdict(ctx context.Context, v verdictEvent) {
 		switch {
 		case v.Diagnosis != nil:
 			found := incident.Diagnosed{Seq: v.Job.Seq, Diagnosis: *v.Diagnosis, Worked: b.s.worked(st, *v.Diagnosis), Skipped: b.s.skipped(st, *v.Diagnosis)}
-			e = incident.Examined{Diagnosed: found, Traits: v.Traits, Others: v.Others, Outage: b.s.index.FindOutage(st)}
+			e = incident.Examined{Diagnosed: found, Traits: v.Traits, Others: v.Others, OutageAt: b.s.index.FindOutage(st)}
 		case v.Job.OnlyOthers:
 			e = incident.Examined{Diagnosed: incident.Diagnosed{Seq: v.Job.Seq}, Others: v.Others}
 		}

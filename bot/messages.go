@@ -150,7 +150,11 @@ func (b *batch) rootDue(t *touched, th store.Thread) time.Time {
 // details posts the evidence once and edits it from then on: a line nobody
 // asked for must not notify everybody in the thread.
 func (b *batch) details(ctx context.Context, tx *store.Tx, t *touched, th store.Thread) error {
-	body, err := encode(outgoing{Message: b.s.detailsMessage(t.st)})
+	m := b.s.detailsMessage(t.st)
+	if m.Text == "" {
+		return nil // it would only repeat the card
+	}
+	body, err := encode(outgoing{Message: m})
 	if err != nil {
 		return err
 	}
@@ -216,6 +220,9 @@ func (s *Server) detailsMessage(st incident.State) playbooks.Message {
 		m.Details = append(m.Details, playbooks.Detail{Title: "Group by group", Lines: lines})
 	} else if lines := listVerdicts(st); len(lines) > 1 {
 		m.Details = append(m.Details, playbooks.Detail{Title: "Verdicts so far", Lines: lines})
+	}
+	if m.Text == "" && len(m.Details) > 0 {
+		m.Text = m.Details[0].Title + ": " + m.Details[0].Lines[len(m.Details[0].Lines)-1].String()
 	}
 	return m
 }

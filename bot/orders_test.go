@@ -155,7 +155,9 @@ func TestTypedAcknowledgementActsAtOnce(t *testing.T) {
 			}
 		}
 		d.wantText(d.mention(deskBob, "ack, I'm on it"), "acknowledged the incident of group orders")
-		d.wantText(d.card(), "is on it")
+		if d.wantText(d.card(), "is on it"); d.state().AckedBy != "bob" {
+			t.Errorf("acknowledged by %q", d.state().AckedBy)
+		}
 		d.wantText(d.slash(deskAnna, "ack orders"), "Already acknowledged by")
 		if d.slash(deskBob, "release"); d.state().AckedBy != "" {
 			t.Error("it is not released")
@@ -288,6 +290,7 @@ func TestLessonsOutliveARestartAndExpire(t *testing.T) {
 		d.wantText(d.slash(deskAnna, "ignore configured"), "configuration has a rule for group configured")
 		d.wantText(d.slash(deskAnna, "ignore reports forever"), "ignores a group for good", "for 7 days")
 		d.confirm(d.slash(deskAnna, "ignore reports for 2 days"), "Ignore reports for 2 days")
+		d.wantText(d.slash(deskBob, "reports"), "Ignored until", deskAnna)
 		old := d.slash(deskAnna, "list")
 		d.confirm(d.slash(deskAnna, "ignore reports for 3 hours"), "Ignore reports for 3 hours")
 		d.confirm(old, "Undo 1: group reports")

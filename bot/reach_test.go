@@ -276,7 +276,7 @@ func TestNobodyIsMentionedInAMuteTimeInterval(t *testing.T) {
 			t.Fatalf("%d mentions, want only the one before the interval:\n%s", n, r.shown())
 		}
 		am.muted.Store(false)
-		pass(askEvery + 15*time.Minute)
+		pass(askEvery + time.Minute)
 		if n := len(keepMentions(r.double.Thread(root.Channel, root.TS))); n != 2 {
 			t.Errorf("%d mentions, want a second one after the interval:\n%s", n, r.shown())
 		}

@@ -56,6 +56,9 @@ func tellClosure(m *Message, v View, who string) {
 	}
 	state := map[ClosedAs]string{ClosedJob: " is a job", ClosedIgnored: " is ignored", ClosedNothingWrong: ": nothing is wrong", ClosedResolved: ": resolved"}[c.As]
 	m.Title, m.Summary = headed(mark{grey, "Closed by " + Clean(c.By, maxLabel)}, who+state), markTerms(describeGuard(v))
+	if c.As == ClosedIgnored {
+		m.Summary = joinSentences(T("That lasts until "+say.Clock(c.Until)+"."), m.Summary)
+	}
 	m.Also, m.Next, m.Command, m.Avoid = nil, nil, "", nil
 }
 
@@ -69,7 +72,7 @@ func describeGuard(v View) string {
 	}
 	switch {
 	case c.Closure.As == ClosedIgnored:
-		return "I report nothing about it until " + say.Clock(c.Closure.Until) + ". I still answer if you ask by name, or if a new alert of your own fires."
+		return "Until then I report nothing about it. I still answer if you ask by name, or if a new alert of your own fires."
 	case c.Closure.As == ClosedJob && (!measured || c.Empty):
 		return "Its pauses are normal from now on. If a run is overdue, that is an outage again."
 	case measured && Urgency(f) == diagnose.ActNow:

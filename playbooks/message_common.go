@@ -30,8 +30,8 @@ func tellCommon(m *Message, v View, urgency mark) {
 		heads, m.Summary = sayStopped(" had stopped"), T("They look healthy now. I'm checking that they stay so, and will update this card.")
 	default:
 		heads, m.Summary = sayStopped(" stopped"), markTerms(Clean(describeShared(c.Shared, v.Diagnosis)+c.describeGroups(), maxSummary))
-		if slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return g.Urgent }) && v.quiet() == "" {
-			urgency = marks[diagnose.ActNow]
+		if slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return g.Urgent }) {
+			urgency = v.mute(marks[diagnose.ActNow])
 		}
 		extendStep(m, v, unwell)
 	}

@@ -50,7 +50,7 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 	case v.Gone && v.Phase != PhaseResolved:
 		return markEnded(v, "Seems over")
 	case v.quiet() != "":
-		return mark{m.symbol, v.quiet()}
+		return v.mute(m)
 	case m.words == "" && f.Class != "":
 		return mark{m.symbol, describeUnknownUrgency(v, f)}
 	case m.words == "" && v.Trouble != "" && len(v.Alerts) > 0:
@@ -60,6 +60,14 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 	default:
 		return m
 	}
+}
+
+// mute says in a mark that nobody is notified. An outage keeps its urgency's words.
+func (v View) mute(m mark) mark {
+	if m == marks[diagnose.ActNow] && v.Course.Ailed && v.quiet() != "" {
+		return mark{m.symbol, v.quiet() + " (" + m.words + ")"}
+	}
+	return mark{m.symbol, cmp.Or(v.quiet(), m.words)}
 }
 
 // markEnded is green, and says when to do the step that is left.

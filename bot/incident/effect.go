@@ -10,24 +10,15 @@ import (
 // The cause is what explains the beginning. This file tells what merely follows: from the cause, from
 // the restart that is to fix it, or from an outage of the brokers.
 
-// Outage is the time in which the brokers' thread was Act now. The zero value holds none.
-type Outage struct{ From, To time.Time }
+// reconnectWithin is how long groups may take to read again after an outage of brokers.
+const reconnectWithin = 3 * time.Minute
 
-const (
-	// outageSeenWithin is how much earlier than its thread an outage may have begun.
-	outageSeenWithin = 5 * time.Minute
-	// reconnectWithin is how long groups may take to read again after it.
-	reconnectWithin = 3 * time.Minute
-)
-
-// FindOutage returns the latest outage of brokers that has a thread in an incident's channel. That
-// may be the incident itself, for the groups that have joined it.
-func (b *Index) FindOutage(of State) (last Outage) {
+// FindOutage returns when an outage of brokers that has a thread in an incident's channel was last measured
+// to be Act now. That thread may be the incident's own, for the groups that have joined it.
+func (b *Index) FindOutage(of State) (last time.Time) {
 	for _, s := range b.byID {
-		hasThread := s.Cluster == of.Cluster && s.isBrokerOutage() && s.sharesChannel(of.firstAlert()) && (s.ID != of.ID || !s.Lead.isGroup())
-		if to := s.LeadStanding().Course.UrgentAt; hasThread && to.After(last.To) {
-			last.From, _ = s.Span()
-			last.To = to
+		if s.Cluster == of.Cluster && s.isBrokerOutage() && s.sharesChannel(of.firstAlert()) && (s.ID != of.ID || !s.Lead.isGroup()) {
+			last = later(last, s.LeadStanding().Course.UrgentAt)
 		}
 	}
 	return last
@@ -37,11 +28,11 @@ func (s *State) isBrokerOutage() bool {
 	return s.cause().Class.Is(diagnose.CutsOffClients) && !s.Hidden
 }
 
-// explains reports whether the outage accounts for how a group stands: its diagnosis says so, or the
-// brokers are back, and it stopped or lost members meanwhile for no cause of its own.
-func (o Outage) explains(x Standing, now time.Time) bool {
-	recent, began := now.Sub(o.To) < reconnectWithin, later(x.Sign.Since, x.Evicted)
-	meanwhile := began.After(o.From.Add(-outageSeenWithin)) && began.Before(o.To.Add(together))
+// followsOutage reports whether the brokers' outage accounts for how a group stands: its diagnosis says so, or
+// the brokers are back, and it had stopped or lost members by then for no cause of its own.
+func (m *move) followsOutage(x Standing) bool {
+	recent, began := m.now.Sub(m.outageAt) < reconnectWithin, later(x.Sign.Since, x.Evicted)
+	meanwhile := !began.IsZero() && began.Before(m.outageAt.Add(together))
 	afterwards := meanwhile && !x.BrokersDown && x.lacksOwnCause() && (recent || x.State == diagnose.Well)
 	return x.Subject.isGroup() && (recent && x.Class.Is(diagnose.CutsOffClients) || afterwards)
 }
@@ -79,7 +70,7 @@ func (c Course) accountsForLoop(x Standing) bool {
 func (m *move) attribute(x Standing) Standing {
 	c := m.s.standingOf(x.Cluster, x.Subject).Course
 	x.Traits.Excused = x.Traits.Excused || m.s.Dismissal != nil && m.s.Dismissal.Reason == AsJob
-	x.ByBroker, x.Remedy = m.outage.explains(x, m.now), m.isRemedy(x, c)
+	x.ByBroker, x.Remedy = m.followsOutage(x), m.isRemedy(x, c)
 	if c.accountsForLoop(x) {
 		x.Remedy, x.Period = true, 0
 	}

@@ -118,6 +118,8 @@ func (m *move) reopen(anew bool) {
 	soon := m.now.Sub(cmp.Or(was.Gone, was.Ended, m.now)) < relapseWithin
 	if was.Silence == nil && (!soon || was.AckedBy == "" && !was.Flapping) {
 		m.forgetKnown()
+	} else if !was.Flapping {
+		s.Called, s.Calls = time.Time{}, 0
 	}
 	if !anew {
 		s.Ended, s.Gone, s.Over, s.ToldOver, s.Known.Outages = time.Time{}, time.Time{}, false, was.ToldOver && !was.isOver(), nil

@@ -42,8 +42,8 @@ type Examined struct {
 	Diagnosed
 	Traits Traits
 	Others []Standing
-	// Outage is that of the brokers' own thread: see [Index.FindOutage].
-	Outage Outage
+	// OutageAt is when the brokers' own thread was last Act now: see [Index.FindOutage].
+	OutageAt time.Time
 }
 
 // Retired says that somebody silenced it until its group has members again.

@@ -20,7 +20,7 @@ func (e Examined) apply(m *move) {
 	advised := s.advisedClass()
 	m.rewordIf(s.Trouble != "")
 	s.forget(oneCheck)
-	m.checked, m.outage = true, e.Outage
+	m.checked, m.outageAt = true, e.OutageAt
 	m.lookWithin(time.Duration(d.NextLookSeconds) * time.Second)
 	if !s.Gathers() && !s.isAboutFormerLead(d) {
 		m.addBrokerOfInstance(d.Target.Broker)

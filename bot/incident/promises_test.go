@@ -153,7 +153,7 @@ func (b *shell) answerLooks() {
 			continue
 		}
 		// Every step's own check passes, so that only health keeps one from having worked.
-		e := Examined{Diagnosed: Diagnosed{Seq: l.effect.Seq, Diagnosis: d, Worked: s.DoneSteps()}, Traits: ReadTraits(evidence, diagnose.Limits{}), Outage: b.index.FindOutage(s)}
+		e := Examined{Diagnosed: Diagnosed{Seq: l.effect.Seq, Diagnosis: d, Worked: s.DoneSteps()}, Traits: ReadTraits(evidence, diagnose.Limits{}), OutageAt: b.index.FindOutage(s)}
 		for _, o := range l.others {
 			evidence, d, _ := b.w.Diagnose(diagnose.Target{Group: o.Subject.Name})
 			e.Others = append(e.Others, Assess(d, o.Subject, ReadTraits(evidence, diagnose.Limits{})))

@@ -31,8 +31,8 @@ type move struct {
 	out []Effect
 	// checked says that a diagnosis came in, shown that it is all on the card.
 	checked, shown bool
-	// outage is that of the brokers' thread, as the diagnosis came.
-	outage Outage
+	// outageAt is that of [Examined].
+	outageAt time.Time
 	// edit says that the card has changed, details that its first reply has too.
 	edit, details bool
 	// lookNow asks for a diagnosis without the usual gap, and lookBy holds the wishes for a later one.

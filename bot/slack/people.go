@@ -129,6 +129,18 @@ func (p *People) findOrganisation(ctx context.Context, user string) (string, err
 	return "", err
 }
 
+// UserName returns somebody's name as clicks and commands tell it, "" where Slack can't say.
+func (p *People) UserName(ctx context.Context, user string) string {
+	ctx, cancel := context.WithTimeout(ctx, peopleWait)
+	defer cancel()
+	u, err := p.api.GetUserInfoContext(ctx, user)
+	p.metrics.call(methodUser, classify("asking Slack for somebody's name", err))
+	if err != nil {
+		return ""
+	}
+	return clip(sanitize(u.Name), 80)
+}
+
 // Zone is where somebody lives, as far as clocks go.
 func (p *People) Zone(ctx context.Context, user string) (*time.Location, error) {
 	ctx, cancel := context.WithTimeout(ctx, peopleWait)

@@ -321,14 +321,14 @@ func (g *group) findUnread() []diagnose.Sign {
 	case g.limit > 0, pause > 0 && !failed && idle < pause*3/2+time.Minute:
 		s.Kind, s.HabitSeconds = diagnose.SignBetweenRuns, int(pause.Seconds())
 		s = withUrgency(s, diagnose.NothingToDo)
-	case idle >= abandonedAfter && !failed, g.Habit.Replaced:
+	case idle >= max(abandonedAfter, 3*time.Duration(g.Habit.RunPauseSeconds)*time.Second) && !failed, g.Habit.Replaced: // a weekly job is overdue first
 		s.Kind = diagnose.SignAbandoned
 		s = withUrgency(s, diagnose.NothingToDo)
 	case g.assignsItself() && s.HabitSeconds == 0:
 		s = withUrgency(s, diagnose.UrgencyUnknown) // offsets set by a tool, or a reader whose earlier commits were compacted
 	case g.assignsItself():
 		s = withUrgency(s, diagnose.Today) // without a membership, a finished job looks the same
-	case g.Habit.Brief, len(runs) == 1 && (g.fromBirth || g.emptiedOnce()) && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
+	case g.Habit.Brief, g.Habit.RunPauseSeconds == 0 && len(runs) == 1 && (g.fromBirth || g.emptiedOnce()) && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
 		s = withUrgency(s, diagnose.UrgencyUnknown) // a console consumer, or a new service that failed
 		if !slices.ContainsFunc(parts, func(p Partition) bool { return !p.retired() }) {
 			s.Kind = diagnose.SignAbandoned

@@ -62,7 +62,6 @@ func newClassroom(t *testing.T) *classroom {
 	c := &classroom{t: t, group: kafka.AddGroup("nightly-x", "events", 1, 100_000, time.Now())}
 	c.service = serveInMemory(t, loadScriptedConfig(t, time.Minute), kafka, func(d *bot.Deps) {
 		c.registry, d.Poster, d.Responder, d.Collector = d.Registry, &c.channel, &c.answer, shortDays{d.Collector.(*Clusters)}
-		d.People, d.Forms, d.Files = nil, nil, nil // they would call Slack itself
 	})
 	time.Sleep(10 * time.Minute)
 	c.group.Leave(1)

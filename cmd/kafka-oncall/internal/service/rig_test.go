@@ -77,6 +77,9 @@ func serveInMemory(t *testing.T, cfg config.Config, kafka *scriptedkafka.Cluster
 
 	words, err := config.LoadPlaybooks("")
 	check(t, err)
+	if cfg.Slack.APIURL == "" { // without a double, these would call Slack itself
+		with = append(with, func(d *bot.Deps) { d.People, d.Forms, d.Files = nil, nil, nil })
+	}
 	s, err := New(cfg, clusters, words, registry, log, with...)
 	check(t, err)
 	var running sync.WaitGroup

@@ -108,7 +108,7 @@ func (g *group) explain(h diagnose.Health, now time.Time) []diagnose.Finding {
 		lost.Facts = append(lost.Facts, diagnose.Fact{Name: "loop_seconds", Number: l.period.Seconds()})
 	}
 	emptied := g.isEmpty(now) && g.fault != Stopped && l.at.After(g.since)
-	if emptied || l.alarms && l.class == diagnose.ProcessGone && g.fault == "" {
+	if emptied || l.alarms && l.class == diagnose.ProcessGone && g.fault == "" && now.Sub(l.at) < seenWithin {
 		lost.Urgency = diagnose.ActNow
 	}
 	if h.Urgency == diagnose.ActNow && !emptied {
