@@ -19,6 +19,10 @@ builds:
       - github.com/prometheus/prometheus/...=-l
       - github.com/kafka-oncall/kafka-oncall/cmd/...=-l
       - github.com/kafka-oncall/kafka-oncall/playbooks/...=-l
+      - github.com/kafka-oncall/kafka-oncall/internal/intent/...=-l
+      - github.com/kafka-oncall/kafka-oncall/internal/question/...=-l
+      - github.com/kafka-oncall/kafka-oncall/internal/postmortem/...=-l
+      - github.com/kafka-oncall/kafka-oncall/internal/order/...=-l
       - github.com/kafka-oncall/kafka-oncall/internal/rigs/...=-l
     ldflags: ["-s -w -funcalign=16 -X main.version={{ .Version }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"

@@ -230,7 +230,7 @@ func (b *simulated) Names(context.Context, string) diagnose.Names {
 
 func (b *simulated) Survey(card, group string) sim.Survey {
 	answer := b.command("group "+group, "ana", "")
-	s := sim.Survey{Answer: readUrgency(answer), Listed: read(b.command("list", "ana", ""))}
+	s := sim.Survey{Answer: readUrgency(answer), Listed: fmt.Sprint(b.command("list", "ana", "").Details)}
 	for line := range strings.Lines(b.log.String()) {
 		if strings.Contains(line, "incident_id="+card) {
 			s.Logged += line

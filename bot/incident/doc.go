@@ -7,19 +7,24 @@
 // the root, edit it, say a line in its thread, look again, set a timer. Nothing
 // here reads a clock, waits, or knows Slack, SQLite or Alertmanager.
 //
-// An incident is an episode of trouble; alerts and the watcher are its witnesses. It ends
-// when its subjects were measured healthy twice and no alert fires. Where nothing that the
-// bot measures was ever wrong, the alerts' end ends it. A resolved incident comes back in the
-// same thread within [Policy.Reopen] as a new occurrence. Closed is final.
+// An event only records what it says. Four things are then derived, each in one place and after
+// every event: the [Stage], the [Mention], the card's edit and the next diagnosis. Each field of
+// [State] declares how long it lives. docs/channel.md has the promises that follow from this, and
+// TestPromises holds them over random histories.
 //
-//	step.go      alerts come in, looks are planned
-//	standing.go  how a subject is doing, by one diagnosis
-//	cause.go     which findings are one trouble
-//	judge.go     what a diagnosis does to the card
-//	others.go    several groups on one card, and splitting them off
-//	episode.go   the end, a relapse, flapping
-//	fix.go       whether the advised change has worked
-//	call.go      mentions
+//	step.go       the order of it all
+//	stage.go      the stages, and the edges between them
+//	episode.go    the recovery, and the one way back from it
+//	mention.go    whether people are mentioned, and why
+//	look.go       when the next diagnosis is made
+//	delivery.go   what alerts do; sender.go and silence.go what Alertmanager says of them
+//	judge.go      what a diagnosis does to the card
+//	standing.go   how a subject is doing by one diagnosis; course.go and halt.go over time
+//	cause.go      which findings are one trouble; effect.go what only follows from it
+//	others.go     several groups on one card, and splitting them off
+//	check.go      whether a step has worked; fix.go whether the advised change has
+//	dismissal.go  cards that somebody closed
+//	upgrade.go    incidents that an earlier release stored
 //
 // A line is added to the thread only when its reader has to do something else, because Slack
 // notifies everybody in a thread of a reply and nobody of an edit.
