@@ -21,10 +21,13 @@ type world struct {
 	groups  map[string]func() diagnose.Diagnosis
 	brokers func() diagnose.Diagnosis
 	traits  Traits
-	said    []Line
-	split   []Alert
-	roots   int
-	edits   []time.Time
+	// passes are the steps whose own check passes.
+	passes   []string
+	outageAt time.Time
+	said     []Line
+	split    []Alert
+	roots    int
+	edits    []time.Time
 }
 
 func newWorld(t *testing.T, kind Kind) *world {
@@ -73,7 +76,7 @@ func (w *world) answer(l Look) {
 	if g := l.Request.Target.Group; g != "" {
 		diagnoseNow = w.groups[g]
 	}
-	e := Examined{Diagnosed: Diagnosed{Seq: l.Seq, Diagnosis: diagnoseNow()}, Traits: w.traits}
+	e := Examined{Diagnosed: Diagnosed{Seq: l.Seq, Diagnosis: diagnoseNow(), Worked: w.passes}, Traits: w.traits, OutageAt: w.outageAt}
 	for _, o := range w.s.Others() {
 		e.Others = append(e.Others, Assess(w.groups[o.Subject.Name](), o.Subject, Traits{}))
 	}

@@ -37,9 +37,9 @@ type group struct {
 	name     string
 	onBroker bool
 	// fault is empty while there is none, and since is when that last changed.
-	fault          Kind
-	since          time.Time
-	committed, end int64
+	fault, lastFault Kind
+	since            time.Time
+	committed, end   int64
 	// moved is the last commit that changed the offset; read the last that wasn't a single record.
 	moved, read time.Time
 	// resumes is when new consumers get their partitions.
@@ -91,6 +91,7 @@ func (g *group) begin(fault Kind, now time.Time) {
 	if g.outage != nil {
 		return
 	}
+	g.lastFault = fault
 	g.fault, g.since, g.began, g.troubled, g.causes = fault, now, now, now, append(g.causes, causesOf[fault]...)
 	if l, known := g.findLoss(now.Add(sessionTimeout)); known { // it still leads the diagnosis
 		g.causes = append(g.causes, l.class)

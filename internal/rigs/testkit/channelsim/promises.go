@@ -155,7 +155,7 @@ func (w *World) judgeCause(c *card, was Card, g *group) {
 	hasBrokerCard := slices.ContainsFunc(w.cards, func(o *card) bool {
 		return o != c && o.Cause == diagnose.BrokerDown && o.opened.After(w.brokerDown.from)
 	})
-	sameTrouble := was.hasCause() && was.Urgency != diagnose.NothingToDo && slices.Equal(was.Groups, c.Groups) && c.opened.Before(w.Now) && c.opened.After(g.began)
+	sameTrouble := slices.Contains(causesOf[g.lastFault], was.Cause) && was.Urgency != diagnose.NothingToDo && slices.Equal(was.Groups, c.Groups) && c.opened.Before(w.Now) && c.opened.After(g.began)
 	switch {
 	case c.Cause == diagnose.BrokerDown && was.hasCause() && hasBrokerCard:
 		w.fail(CauseStays, "card "+c.ID+" was about its group, and now tells what the broker's thread does")

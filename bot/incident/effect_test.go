@@ -1,0 +1,118 @@
+package incident
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestKillIsTheRemedyUnlessItExplainsTheBeginning(t *testing.T) {
+	// The group stopped 2 minutes before its card.
+	for lostAfter, want := range map[time.Duration]diagnose.Class{-75 * s: diagnose.ProcessGone, -20 * s: diagnose.ProcessGone, 0: diagnose.SlowBatch, 5 * m: diagnose.SlowBatch} {
+		w := newWorld(t, KindLag)
+		w.stop(diagnose.SlowBatch, diagnose.SignStalled)
+		began, lost := w.now.Add(-2*m), w.now.Add(lostAfter)
+		w.pass(5 * m)
+		w.set("a", diagnose.ProcessGone, diagnose.SignUnread, func(d *diagnose.Diagnosis) {
+			d.Findings[0].Facts, d.Health[0].Signs[0].Since = []diagnose.Fact{diagnose.FactTime("dropped_at", lost)}, began
+		})
+		if w.pass(m); w.s.cause().Class != want || w.s.advisedClass() != diagnose.ProcessGone {
+			t.Errorf("lost %v after the card: the cause is %s, the steps are those of %s", lostAfter, w.s.cause().Class, w.s.advisedClass())
+		}
+	}
+}
+
+func TestRestartAfterTheRecoveryIsNoRelapse(t *testing.T) {
+	for name, c := range map[string]struct {
+		class    diagnose.Class
+		answered bool
+		after    time.Duration
+		relapse  bool
+	}{
+		"somebody has answered":    {diagnose.ProcessGone, true, 55 * m, false},
+		"an hour later":            {diagnose.ProcessGone, true, 61 * m, true},
+		"nobody has":               {diagnose.ProcessGone, false, m, true},
+		"a successor has come":     {diagnose.ProcessReplaced, false, 14 * m, false},
+		"much later":               {diagnose.ProcessReplaced, false, 16 * m, true},
+		"the cause has come again": {diagnose.PollInterval, true, m, true},
+	} {
+		w := newWorld(t, KindLag)
+		if w.stop(diagnose.PollInterval, ""); c.answered {
+			w.step(Acknowledged{By: "ana"})
+		}
+		w.mend(c.after)
+		w.set("a", c.class, "", func(d *diagnose.Diagnosis) { d.HistoryFrom = start })
+		w.step(delivery(w.notice("a")))
+		if d := w.groups["a"](); w.s.IsAiling() != c.relapse || !c.relapse && (len(w.said) > 0 || !w.s.Knows(d, w.now)) {
+			t.Errorf("%s: ailing %v, said %v", name, w.s.IsAiling(), w.said)
+		}
+	}
+}
+
+func TestEvictionsWithinOneOutageAreNoLoop(t *testing.T) {
+	for period, loops := range map[float64]bool{300: false, 900: true} {
+		w := newWorld(t, KindLag)
+		w.stop(diagnose.PollInterval, diagnose.SignStalled)
+		w.pass(8 * m)
+		w.set("a", diagnose.PollInterval, "", func(d *diagnose.Diagnosis) {
+			d.Findings[0].Facts = append(d.Findings[0].Facts, diagnose.Fact{Name: "loop_seconds", Number: period})
+		})
+		if w.pass(4 * m); w.s.IsAiling() != loops || loops && w.s.cause().Urgency != diagnose.ActNow {
+			t.Errorf("an eviction %v s after the one before: ailing %v, %s", period, w.s.IsAiling(), w.s.cause().Urgency)
+		}
+	}
+}
+
+func TestBrokersOutageKeepsWhatItDoesToAGroup(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.stop(diagnose.SessionTimeout, "")
+	w.mend(h)
+	w.outageAt = w.now
+	w.stop(diagnose.Undecided, diagnose.SignStalled)
+	w.pass(2 * m)
+	w.step(delivery(w.notice("a")))
+	w.want(diagnose.SessionTimeout, false)
+	w.pass(70 * s)
+	w.step(delivery(w.notice("a")))
+	w.want(diagnose.Undecided, true, LineCall)
+}
+
+func TestAlertThatOutlivesARecoveryGetsItsOwnCard(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.SlowBatch, diagnose.SignStalled)
+	w.step(delivery(w.alert("a")))
+	if w.mend(14 * m); w.s.Stage() != StageSeemsOver || len(w.split) > 0 {
+		t.Fatalf("it is %s, split off %v", w.s.Stage(), w.split)
+	}
+	w.pass(2 * m)
+	if w.want(diagnose.SlowBatch, false); w.s.Stage() != StageOver || len(w.split) != 1 {
+		t.Errorf("it is %s, split off %v", w.s.Stage(), w.split)
+	}
+}
+
+func TestEveryFieldDeclaresItsLifetime(t *testing.T) {
+	declared := len(fieldsByLife[oneThread]) + len(fieldsByLife[oneOccurrence]) + len(fieldsByLife[oneCheck])
+	if all := reflect.TypeFor[State]().NumField(); declared != all {
+		t.Errorf("%d of %d fields have a lifetime: %v", declared, all, fieldsByLife)
+	}
+}
+
+// What an earlier release stored has no Mention, and doesn't say what an acknowledgement or a step was for.
+func TestStoredIncidentGoesOn(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.stop(diagnose.StuckPartition, diagnose.SignStalled)
+	w.step(Acknowledged{By: "ana"})
+	w.s.Mention, w.s.Known, w.s.Standings[0].Course.Halt = Mention{}, Known{}, Halt{}
+	w.s.Done = []Done{{Class: diagnose.StuckPartition, Step: "yesterday's", At: at(-24 * h)}, {Class: diagnose.StuckPartition, Step: "today's", At: w.now}}
+	w.s = roundTrip(t, w.s)
+	if got := w.s.DoneSteps(); len(got) != 1 || got[0] != "today's" {
+		t.Errorf("done: %v", got)
+	}
+	w.set("a", diagnose.LagStableGroup, diagnose.SignBehind, behind)
+	w.pass(4 * m)
+	w.wantMention(QuietAcknowledged, 1)
+	w.pass(2 * m)
+	w.wantMention(QuietNotUrgent, 1)
+}
