@@ -1,6 +1,8 @@
 package playbooks
 
 import (
+	"strings"
+
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -19,10 +21,11 @@ type StepResult struct {
 func StepReply(v View, r StepResult) Message {
 	words, verdict := "The step was: "+sentence(say.Lower(r.Title)), "No change so far"
 	if r.Passed {
-		verdict, words = "Not fixed yet", words+" Its own check passed, but I measure no recovery."
-		if r.Saw != "" && r.Saw != r.After {
-			words += " It saw: " + sentence(r.Saw)
+		verdict, words = "Not fixed yet", words+" Its own check passed"
+		if r.Saw != "" {
+			words += " (" + strings.TrimSuffix(r.Saw, ".") + ")"
 		}
+		words += ", but I measure no recovery."
 	}
 	switch {
 	case r.Worked && r.After == "":

@@ -80,6 +80,14 @@ func (s Standing) describeMeasure(d diagnose.Diagnosis, c diagnose.Class) string
 	return ""
 }
 
+// describeMembers words what most checks of a group's steps read.
+func (s Standing) describeMembers() string {
+	if s.Traits.Members == 0 {
+		return ""
+	}
+	return "the group has " + say.Plural(s.Traits.Members, "member", "members")
+}
+
 // checkSteps judges the steps whose time has come. passed are those whose own check the diagnosis passes.
 func (m *move) checkSteps(d diagnose.Diagnosis, passed []string) {
 	s := &m.s
@@ -96,7 +104,7 @@ func (m *move) checkSteps(d diagnose.Diagnosis, passed []string) {
 		case worked, waitOver && !(x.Course.Ailed && x.State == diagnose.HealthUnknown):
 			step.Judged, step.Worked, step.After = m.now, worked, x.describeMeasure(d, step.Class)
 			if step.Passed = passes && !worked; step.Passed {
-				step.Saw = cmp.Or(findRuledOut(d, step.Class), verdictOf(d.Primary(), m.now).Observed)
+				step.Saw = cmp.Or(findRuledOut(d, step.Class), x.describeMembers())
 			}
 			m.say(Say{Line: LineStep, Step: new(*step)})
 		}

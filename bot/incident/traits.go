@@ -23,7 +23,8 @@ type Traits struct {
 	Deleted bool `json:"deleted,omitempty"`
 	// Spare says that a member without partitions has gone: it had nothing to commit, so it seems to have fallen silent.
 	Spare bool `json:"spare,omitempty"`
-	// Lag is the group's, and Offsets are where it stands in its partitions.
+	// Members and Lag are the group's, and Offsets are where it stands in its partitions.
+	Members int      `json:"members,omitempty"`
 	Lag     int64    `json:"lag,omitempty"`
 	Offsets []Offset `json:"offsets,omitempty"`
 	// Excused says that somebody has allowed its pauses. ClosedNormally says that it is empty, that its last consumer
@@ -131,7 +132,8 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 }
 
 func (t *Traits) readGroup(g diagnose.Group) {
-	t.Streams = g.Protocol == "streams"
+	state, _ := facts.State(&g)
+	t.Streams, t.Members = g.Protocol == "streams", len(state.Members)
 	t.Spare, t.Excused, t.Lag = lostSpareMember(g.History.Records), g.MaxLagSeconds > 0, g.Progress.Rest.Waiting
 	for _, p := range g.Progress.Partitions {
 		if t.Topics, t.Lag = addTrait(t.Topics, p.Topic), t.Lag+p.Waiting(); p.End >= 0 {
