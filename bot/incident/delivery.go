@@ -146,7 +146,7 @@ func (m *move) followAlerts(c changes) {
 		m.say(Say{Line: LineSeverity, Severity: severity, Broadcast: true})
 	}
 	s.Peak = max(s.Peak, top)
-	s.Again = s.Again || c.began || c.ended && !s.isAlerting() && s.IsAiling()
+	s.Again = s.Again || c.began || c.ended && !s.isAlerting() && s.Ailed()
 	if c.began && !c.alerting {
 		m.scheduleSenderCheck()
 	}

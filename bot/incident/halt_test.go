@@ -156,3 +156,15 @@ func TestOnlyARaisedTimeoutIsTheFix(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAlertsEndIsOverOnlyAfterAnotherCheck(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.SlowBatch, diagnose.SignStalled)
+	a := w.alert("a")
+	w.step(delivery(a))
+	w.mend(40 * s)
+	w.set("a", diagnose.SlowBatch, diagnose.SignStalled)
+	if w.step(delivery(resolved(a, w.now))); w.s.Stage() != StageOpen || w.s.Occurrence != 2 {
+		t.Errorf("it is %s, in occurrence %d", w.s.Stage(), w.s.Occurrence)
+	}
+}

@@ -121,6 +121,8 @@ func (m *move) mayEnd() bool {
 	switch {
 	case s.isAlerting(), s.Waking, s.Hidden, s.IsAiling(), s.hasUnchecked(), s.hasOwnAlertOnUnmeasured():
 		return false
+	case s.Ailed() && (s.Again || s.Looking): // its health may be a minute old
+		return false
 	case s.Kind == KindEarlier:
 		return !s.hasFiring(func(Alert) bool { return true })
 	case s.Diagnosis == nil && s.Looking && m.now.Sub(s.Since) < firstLookWithin:
