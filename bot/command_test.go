@@ -450,7 +450,7 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 			t.Errorf("it may come again within its 10 minutes:\n%s", got)
 		}
 		pass(12 * time.Minute)
-		if got := r.slack.thread(); strings.Count(got, "  Fixed\n") != 1 {
+		if got := r.slack.thread(); strings.Count(got, "  That worked\n") != 1 {
 			t.Errorf("the thread is\n%s", got)
 		}
 		if got := smallPrint(root.post.Message); !strings.Contains(got, "✓ ana did: ") {

@@ -207,6 +207,8 @@ func (b *batch) setOwner(st incident.State, kind order.Kind, p person) (playbook
 	switch {
 	case st.Phase == incident.Closed:
 		return sentence("That incident is closed."), "closed"
+	case kind != order.Release && hasEnded(st):
+		return sentence("That incident is over, so there is nothing to acknowledge."), "closed"
 	case kind == order.Release && st.AckedBy == "":
 		return sentence("Nobody was on it any more."), "repeated"
 	case kind == order.Release:
@@ -217,9 +219,7 @@ func (b *batch) setOwner(st incident.State, kind order.Kind, p person) (playbook
 		m.Summary = playbooks.Rich{{Text: "Already acknowledged by "}, playbooks.Somebody(st.AckedBy, st.AckedID), {Text: "."}}
 		return m, "repeated"
 	}
-	if b.step(st, incident.Acknowledged{By: p.String(), ByID: p.id}).st.AckedBy == "" {
-		return sentence("That incident is over, so there is nothing to acknowledge."), "closed"
-	}
+	b.step(st, incident.Acknowledged{By: p.String(), ByID: p.id})
 	return p.says("acknowledged " + b.s.nameIncident(st) + "."), "ok"
 }
 

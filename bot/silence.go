@@ -105,7 +105,7 @@ func (s *Server) silenceForm(ctx context.Context, st incident.State, user string
 // There are no words where there is nothing to silence.
 func (s *Server) planSilence(st incident.State) ([]playbooks.Rich, []matchers) {
 	if s.silencesLocally(st) {
-		return []playbooks.Rich{playbooks.T("I will mention nobody about this incident, unless another group joins it. The card stays up to date.")}, nil
+		return []playbooks.Rich{playbooks.T("I will mention nobody about this incident, unless there is a new outage. The card stays up to date.")}, nil
 	}
 	sets, left := s.matchers(st)
 	if len(sets) == 0 || s.deps.Silencer == nil {

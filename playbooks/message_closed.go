@@ -51,7 +51,9 @@ func (c Closure) Words() string {
 // tellClosure writes the card that somebody has closed. It claims no recovery.
 func tellClosure(m *Message, v View, who string) {
 	c := v.Course.Closure
-	if n := len(v.Course.Groups); n > 0 {
+	if c.Group != "" {
+		who = "Group " + Clean(c.Group, maxName)
+	} else if n := len(v.Course.Groups); n > 0 {
 		who = Count(n, "group") + " (" + listNames(v.Course.listGroupNames(), groupsInHeadline) + ")"
 	}
 	state := map[ClosedAs]string{ClosedJob: " is a job", ClosedIgnored: " is ignored", ClosedNothingWrong: ": nothing is wrong", ClosedResolved: ": resolved"}[c.As]
@@ -72,7 +74,7 @@ func describeGuard(v View) string {
 	}
 	switch {
 	case c.Closure.As == ClosedIgnored:
-		return "Until then I report nothing about it. I still answer if you ask by name, or if a new alert of your own fires."
+		return "Until then I report nothing about it, and still answer if you ask by name."
 	case c.Closure.As == ClosedJob && (!measured || c.Empty):
 		return "Its pauses are normal from now on. If a run is overdue, that is an outage again."
 	case measured && Urgency(f) == diagnose.ActNow:

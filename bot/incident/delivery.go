@@ -60,7 +60,8 @@ func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reaso
 	}
 	in := a.Alert
 	in.First, in.LastSeen, in.Occurrence, in.EndsAt = in.Summary, m.now, m.s.Occurrence, time.Time{}
-	if in.Joined = a.Why == WhyExplained; len(m.s.Alerts) >= maxShown && !in.IsOwn() {
+	in.Joined = a.Why == WhyExplained || slices.Contains(m.s.Joined, in.Subject)
+	if len(m.s.Alerts) >= maxShown && !in.IsOwn() {
 		in.Labels, in.Summary, in.First, in.RunbookURL, in.SourceURL, in.Expression = nil, "", "", "", "", ""
 		in.ClusterAdvice = ""
 	}

@@ -45,14 +45,14 @@ type Unmuted struct{ By string }
 func (e Dismissed) apply(m *move) {
 	d, group := e.Dismissal, Subject{SubjectGroup, e.Group}
 	d.At, d.Until = m.now, cmp.Or(d.Until, m.now.Add(DismissalHolds))
-	othersAil := slices.ContainsFunc(m.s.Standings, func(x Standing) bool { return x.Course.Ailed && x.Subject != group })
 	switch {
 	case m.s.isOver():
 		return
 	case d.Group != "" && m.s.Gathers():
 		m.removeSubjects(group)
-	case d.Group != "" && (othersAil || m.s.Lead != group):
+	case d.Group != "" && (m.s.hasOthersAiling(d) || m.s.Lead != group):
 		m.splitSubjects([]Subject{group}, &d)
+	case m.s.goesBeyond(d): // the card stays, for the brokers
 	default:
 		m.s.Dismissal, m.s.Again, m.s.Flapping = &d, true, false
 		m.learnTrouble()
@@ -60,15 +60,26 @@ func (e Dismissed) apply(m *move) {
 	m.say(Say{Line: LineDismissed, Dismissal: &d})
 }
 
-// reinstateIfWorse opens a closed card again: if its trouble has got worse, unless its group is
-// ignored, or if it is Act now when the order's time is up.
+func (s *State) hasOthersAiling(d Dismissal) bool {
+	return slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed && x.Subject != Subject{SubjectGroup, d.Group} })
+}
+
+// goesBeyond reports whether an order names a group, and the card has trouble that isn't that group's: another
+// group's, or a brokers' outage that has no other thread.
+func (s *State) goesBeyond(d Dismissal) bool {
+	lead := s.LeadStanding()
+	return d.Group != "" && (s.hasOthersAiling(d) || s.isBrokerOutage() && lead.IsUrgent() && !lead.ByBroker)
+}
+
+// reinstateIfWorse opens a closed card again: if it goes beyond the order, if its trouble has got worse,
+// unless its group is ignored, or if it is Act now when the order's time is up.
 func (m *move) reinstateIfWorse() {
 	s, d := &m.s, m.s.Dismissal
 	if d.Group != "" && s.Known.Urgency == "" { // it came from another card, where the order was for this trouble
 		m.learnTrouble()
 	}
 	worse := s.hasNewOutage() || s.urgency().Exceeds(s.Known.Urgency) && s.urgency().Exceeds(diagnose.UrgencyUnknown)
-	if worse && d.Reason != AsIgnored || m.checked && !m.now.Before(d.Until) && len(s.listOutages()) > 0 {
+	if s.goesBeyond(*d) || worse && d.Reason != AsIgnored || m.checked && !m.now.Before(d.Until) && len(s.listOutages()) > 0 {
 		m.liftDismissal()
 		m.say(Say{Line: LineReinstated, Dismissal: d})
 	}
@@ -76,7 +87,8 @@ func (m *move) reinstateIfWorse() {
 
 // liftDismissal makes a mention due, whoever had acknowledged the card before it was closed.
 func (m *move) liftDismissal() {
-	m.s.Dismissal, m.s.AckedBy, m.s.AckedID, m.s.Called, m.s.Calls = nil, "", "", time.Time{}, 0
+	m.s.Dismissal = nil
+	m.resetMentions()
 	m.reword()
 }
 

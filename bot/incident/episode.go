@@ -116,7 +116,7 @@ func (m *move) reopen(anew bool) {
 	m.enter(Firing)
 	m.reword()
 	soon := m.now.Sub(cmp.Or(was.Gone, was.Ended, m.now)) < relapseWithin
-	if was.Silence == nil && (!soon || was.AckedBy == "" && !was.Flapping) {
+	if !soon || was.AckedBy == "" && !was.Flapping {
 		m.forgetKnown()
 	} else if !was.Flapping {
 		s.Called, s.Calls = time.Time{}, 0

@@ -97,6 +97,9 @@ func (m *move) mentionIfDue() {
 			m.mentionPeople()
 		}
 	case QuietInhibited:
+		if s.hasNewOutage() {
+			m.resetMentions()
+		}
 		s.Known.Outages = s.listOutages() // a further one is news
 	case QuietUsedUp:
 	default: // whenever they resume, they do so in full
@@ -194,7 +197,7 @@ func (m *move) reviewKnown() {
 	s, f := &m.s, m.s.cause()
 	switch {
 	case s.Known.Occurrence == 0, s.Known.Occurrence < s.Occurrence && !f.Class.Decides() && f.Urgency != diagnose.ActNow:
-	case s.Known.Occurrence == s.Occurrence, s.Silence != nil, isSameCause(s.Known.Class, f.Class) && !f.Urgency.Exceeds(s.Known.Urgency):
+	case s.Known.Occurrence == s.Occurrence, isSameCause(s.Known.Class, f.Class) && !f.Urgency.Exceeds(s.Known.Urgency):
 		s.Known.Occurrence, s.Known.Class = s.Occurrence, f.Class
 	default:
 		m.forgetKnown()
@@ -209,8 +212,17 @@ func (m *move) reviewKnown() {
 	}
 }
 
+// forgetKnown ends an acknowledgement. A silence holds for its outages until its own end.
 func (m *move) forgetKnown() {
-	m.s.Known, m.s.AckedBy, m.s.AckedID, m.s.Called, m.s.Calls, m.edit = Known{}, "", "", time.Time{}, 0, true
+	m.resetMentions()
+	if m.s.Known.Occurrence = m.s.Occurrence; m.s.Silence == nil {
+		m.s.Known = Known{}
+	}
+}
+
+// resetMentions makes a mention due as soon as nothing mutes it, whoever had acknowledged the card.
+func (m *move) resetMentions() {
+	m.s.AckedBy, m.s.AckedID, m.s.Called, m.s.Calls, m.edit = "", "", time.Time{}, 0, true
 }
 
 func (e Acknowledged) apply(m *move) {

@@ -237,3 +237,63 @@ func TestOrderOnOneGroupLeavesTheOthersOpen(t *testing.T) {
 		t.Errorf("%s, led by %s, about %v; split off %v", w.s.Stage(), w.s.Lead, w.s.Subjects, w.split)
 	}
 }
+
+func TestAcknowledgementDoesNotOutlastASilenceForAnotherOutage(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.stop(diagnose.SlowBatch, diagnose.SignStalled)
+	w.step(Acknowledged{By: "ana"})
+	w.step(Silenced{"ana", w.now.Add(h)})
+	w.mend(20 * m)
+	w.stop(diagnose.GroupWithoutMembers, diagnose.SignUnread)
+	w.wantMention(QuietSilenced, 0)
+	w.pass(45 * m)
+	w.wantMention(MentionRepeat, 1)
+}
+
+func TestOutageThatBeganInhibitedEndsAnEarlierAcknowledgement(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.SessionTimeout, "", looping)
+	a := w.alert("a")
+	w.step(delivery(a))
+	w.step(Acknowledged{By: "ana"})
+	w.step(held(a.Fingerprint).quiet("", time.Time{}, a.Fingerprint))
+	w.set("a", diagnose.SessionTimeout, diagnose.SignUnread)
+	w.pass(30 * m)
+	w.wantMention(QuietInhibited, 0)
+	w.step(held(a.Fingerprint))
+	w.wantMention(MentionRepeat, 1)
+}
+
+func TestStoredAcknowledgementWithoutAMentionHoldsForNoOutage(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.p.Call = false
+	w.stop(diagnose.SessionTimeout, diagnose.SignUnread)
+	w.p.Call, w.s.AckedBy, w.s.Mention = true, "ana", Mention{}
+	w.pass(2 * m)
+	w.wantMention(MentionRepeat, 1)
+}
+
+func TestIgnoringAGroupHoldsForThatGroupOnly(t *testing.T) {
+	ignore := Dismissed{Dismissal{Reason: AsIgnored, By: "ana", Group: "a", Until: start.Add(24 * h)}}
+	t.Run("another group", func(t *testing.T) {
+		w := newWorld(t, KindLag)
+		w.stop(diagnose.SlowBatch, diagnose.SignStalled)
+		w.step(ignore)
+		w.set("b", diagnose.SlowBatch, diagnose.SignStalled)
+		w.step(delivery(w.notice("b")))
+		w.pass(5 * m)
+		w.wantMention(MentionRepeat, 2)
+	})
+	t.Run("a broker", func(t *testing.T) {
+		w := newWorld(t, KindLag)
+		w.set("a", diagnose.Quiet, "")
+		w.step(delivery(w.alert("a")))
+		w.step(ignore)
+		w.set("a", diagnose.BrokerDown, diagnose.SignStalled, func(d *diagnose.Diagnosis) { d.Findings[0].Subject = "broker 1" })
+		w.pass(10 * m)
+		w.wantMention(MentionRepeat, 1)
+		if w.step(ignore); w.s.Stage() != StageOpen {
+			t.Errorf("the brokers' card is %s", w.s.Stage())
+		}
+	})
+}

@@ -32,8 +32,8 @@ func (s *State) upgrade() {
 	for i, step := range s.Done {
 		s.Done[i].Occurrence, s.Done[i].Subject = s.Occurrence-countTrue(step.At.Before(s.Since)), s.leadSubject()
 	}
-	// What an acknowledgement was for wasn't stored. It is taken for the card as it stands.
-	if !s.Called.IsZero() || s.isTakenOn() || s.RetiredBy != "" {
+	// What an acknowledgement was for wasn't stored. Without a mention before it, it may have been for less.
+	if !s.Called.IsZero() || s.Silence != nil || s.RetiredBy != "" {
 		s.Known = Known{s.Occurrence, s.cause().Class, s.urgency(), s.listOutages()}
 	}
 }

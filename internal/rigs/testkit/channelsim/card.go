@@ -55,6 +55,8 @@ type card struct {
 	silence, closed span
 	mutedBy         string
 	silenceEndTold  bool
+	// silencedRed says that it had been Act now by the time of its silence, byLesson that its closure named a group.
+	silencedRed, wasRed, byLesson bool
 	// mentioned is the last mention, and mentions counts them since anything changed.
 	mentioned time.Time
 	mentions  int
@@ -120,7 +122,7 @@ func (w *World) Show(now Card) {
 	if was.Closed && !now.Closed {
 		c.reinstated = w.Now
 	}
-	c.flapped = c.flapped || c.Flaps
+	c.flapped, c.wasRed = c.flapped || c.Flaps, c.wasRed || c.Urgency == diagnose.ActNow || c.Closed
 	w.judgeCard(c, was)
 }
 
@@ -160,6 +162,7 @@ func (w *World) press(g *group, a Act) {
 	case Release:
 		c.acked, c.stirred, c.mentions = nil, true, 0
 	case Silence:
+		c.silencedRed = c.wasRed
 		c.silence, c.mutedBy, c.silenceEndTold, c.mentions = span{w.Now, w.Now.Add(a.For)}, a.By, false, 0
 	case Undo:
 		g.lesson = ""
@@ -182,9 +185,11 @@ func (w *World) press(g *group, a Act) {
 	}
 	if !w.bot.Press(c.ID, a) && a.Kind != Undo {
 		c.acked, c.silence, c.closed, c.mutedBy, c.silenceEndTold, g.lesson = was.acked, was.silence, was.closed, was.mutedBy, was.silenceEndTold, lesson
+		c.byLesson = was.byLesson
 	}
 }
 
 func (c *card) dismiss(now time.Time, a Act) {
 	c.closed, c.mutedBy, c.stirred, c.mentions = span{now, now.Add(time.Hour)}, a.By, true, 0
+	c.byLesson = a.Kind != Resolve && a.Kind != NothingWrong
 }

@@ -137,7 +137,11 @@ func (d *drawer) between(least, most time.Duration) time.Duration {
 }
 
 func (d *drawer) add(at time.Duration, kind Kind, group int) {
-	d.acts = append(d.acts, Act{At: at, Kind: kind, Group: group, For: d.between(2*time.Minute, 10*time.Minute).Truncate(time.Minute), By: pick(*d, []string{"ana", "ben"})})
+	lasts := d.between(2*time.Minute, 10*time.Minute).Truncate(time.Minute)
+	if d.IntN(4) == 0 {
+		lasts *= 10
+	}
+	d.acts = append(d.acts, Act{At: at, Kind: kind, Group: group, For: lasts, By: pick(*d, []string{"ana", "ben"})})
 }
 
 // drawTrouble adds a fault and what follows, and returns when it is fixed.

@@ -58,6 +58,7 @@ func (w *World) isHidden(g *group) bool {
 
 // judgeTick holds the channel to what must be true of it by now.
 func (w *World) judgeTick() {
+	w.judgeBrokerOutage()
 	for i, g := range w.groups {
 		o, c := g.outage, w.findCard(g.name)
 		if o == nil {
@@ -79,6 +80,20 @@ func (w *World) judgeTick() {
 		if o.inSight >= deadline {
 			w.judgeOutage(g, c)
 		}
+	}
+}
+
+// judgeBrokerOutage requires a red card for a broker that is down, and a mention unless somebody has answered that card.
+func (w *World) judgeBrokerOutage() {
+	if !w.brokerDown.holds(w.Now, 0) || w.Now.Sub(w.brokerDown.from) < noticedWithin+seenWithin || w.isBlind(repeat) {
+		return
+	}
+	if !slices.ContainsFunc(w.cards, func(c *card) bool {
+		resolved := c.Closed && c.closed.holds(w.Now, seenWithin) && !c.byLesson
+		reached := !c.mentioned.IsZero() || c.AckedBy != "" || !c.silence.to.IsZero()
+		return c.Cause == diagnose.BrokerDown && (resolved || c.Urgency == diagnose.ActNow && reached)
+	}) {
+		w.fail(ReachesSomebody, "broker 1 is down, and no card has told anybody")
 	}
 }
 
@@ -105,13 +120,21 @@ func (w *World) judgeOutage(g *group, c *card) {
 		w.fail(ReachesSomebody, g.name+" consumes nothing, and no card says Act now")
 	case !c.silence.to.IsZero() && c.silence.to.After(o.from.Add(patience+noticedWithin)) && w.Now.Sub(c.silence.to) > seenWithin && !c.silenceEndTold && c.opened.Before(c.silence.to):
 		w.fail(ReachesSomebody, "the silence has ended during the outage of "+g.name+", and that wasn't said")
-	case c.silence.holds(w.Now, repeat+seenWithin), c.mentioned.After(o.from) && !c.mentioned.Before(c.reinstated):
+	case c.silence.holds(w.Now, repeat+seenWithin) && c.silencedRed, c.mentioned.After(o.findUnbrokenStart()) && !c.mentioned.Before(c.reinstated):
 	case c.AckedBy != "" && slices.ContainsFunc(c.acked, func(acked *outage) bool { return o.mayRepeat(acked, c.opened) }):
 	case c.AckedBy == "" && w.Now.Sub(c.mentioned) < repeat+seenWithin && !c.mentioned.Before(c.opened) && !c.mentioned.Before(c.reinstated):
 	case c.Flaps && !c.mentioned.IsZero() && o.inSight < 2*repeat+seenWithin:
 	default:
 		w.fail(ReachesSomebody, "nobody was mentioned for the outage of "+g.name)
 	}
+}
+
+// findUnbrokenStart returns when an outage began for somebody who can't see a break that falls between two checks.
+func (o *outage) findUnbrokenStart() time.Time {
+	for o.before != nil && o.from.Sub(o.before.to) < time.Minute {
+		o = o.before
+	}
+	return o.from
 }
 
 // mayRepeat reports whether an outage may pass for an earlier one: its card has stayed open, or it
