@@ -48,6 +48,8 @@ type Entry struct {
 	Severity string `json:"severity,omitempty"`
 	Subject  string `json:"subject,omitempty"`
 	More     int    `json:"more,omitempty"`
+	// Moved says that the alert has ended only here: it fires on in another incident.
+	Moved bool `json:"moved,omitempty"`
 	// Verdict is the new one, Step the one that was done or checked.
 	Verdict *Verdict `json:"verdict,omitempty"`
 	Step    *Done    `json:"step,omitempty"`
@@ -149,7 +151,7 @@ func listAlertEntries(what Happening, alerts []Alert, when func(Alert) time.Time
 	slices.SortStableFunc(alerts, func(a, b Alert) int { return b.Rank() - a.Rank() })
 	var out []Entry
 	for _, a := range alerts[:min(len(alerts), maxListed)] {
-		out = append(out, Entry{At: cmp.Or(when(a), at), What: what, Alert: a.Name, Severity: a.Severity, Subject: a.Subject.String()})
+		out = append(out, Entry{At: cmp.Or(when(a), at), What: what, Alert: a.Name, Severity: a.Severity, Subject: a.Subject.String(), Moved: a.Occurrence == 0})
 	}
 	if more := len(alerts) - maxListed; more > 0 {
 		out[maxListed-1].More = more

@@ -87,6 +87,9 @@ func words(e incident.Entry, before *incident.Verdict) string {
 	case incident.AlertBegan:
 		return alert(e) + " began to fire."
 	case incident.AlertEnded:
+		if e.Moved {
+			return alert(e) + " still fired, and moved to another card."
+		}
 		return alert(e) + " ended."
 	case incident.VerdictGiven:
 		return verdict(*e.Verdict, before)

@@ -59,11 +59,15 @@ func night(t *testing.T, db string, during func()) {
 		t.Fatal(err)
 	}
 	m := &mute{evidence: e}
-	cfg := bot.DefaultConfig()
+	cfg, next := bot.DefaultConfig(), "k3m2q5f35z"
 	cfg.Listen, cfg.Channel, cfg.Store = "", "#kafka", db
 	s, err := bot.New(cfg, bot.Deps{
 		Collector: m, Limits: diagnose.DefaultLimits(), Poster: m, Responder: m, Playbooks: words,
-		NewID: func() string { return "k3m2q5f35z" },
+		NewID: func() string {
+			id := next
+			next = "w7c4n8d21b" // the alert outlives the trouble, and gets a card of its own
+			return id
+		},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -1,8 +1,6 @@
 package collect
 
 import (
-	"time"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
@@ -40,33 +38,3 @@ func (w *Watcher) SetLessons(all []ledger.Lesson) (changed []string) {
 
 // IsConfigured reports whether one of the configuration's group policies matches a group.
 func (w *Watcher) IsConfigured(group string) bool { return w.cfg.Groups.match(group).Match != "" }
-
-// Lesson returns what people have said of a group, zero if nothing.
-func (w *Watcher) Lesson(group string) ledger.Lesson {
-	if w == nil {
-		return ledger.Lesson{}
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.lessons[group]
-}
-
-// isIgnored reports whether the configuration or a lesson ignores a group. The watcher is locked.
-func (w *Watcher) isIgnored(id string, now time.Time) bool {
-	return w.cfg.Groups.match(id).Ignore || w.lessons[id].Ignores(now)
-}
-
-// habitOf is a group's learned habit, with the period that somebody gave it. The watcher is locked.
-func (w *Watcher) habitOf(id string) diagnose.Habit {
-	learned, lesson := w.habits[id], w.lessons[id]
-	h := learned.evidence()
-	if !lesson.IsJob() {
-		return h
-	}
-	h.Brief = false
-	// Whoever called it a job has seen its last run, but not a later one that fell short.
-	if learned == nil || !learned.Failed || learned.IdleSince.Before(lesson.At) {
-		h.RunPauseSeconds = max(h.RunPauseSeconds, int(lesson.Period.Seconds())) // it may have learned a weekend
-	}
-	return h
-}
