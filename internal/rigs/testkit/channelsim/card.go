@@ -48,8 +48,8 @@ type card struct {
 	answered []time.Time
 	// opened is when it last turned from green or grey, or was posted.
 	opened time.Time
-	// reinstated is when it last turned from grey.
-	reinstated time.Time
+	// reinstated is when it last turned from grey, redSince when to Act now.
+	reinstated, redSince time.Time
 	// acked are the outages that it showed when somebody acknowledged it, nil without an acknowledgement.
 	acked           []*outage
 	silence, closed span
@@ -118,6 +118,9 @@ func (w *World) Show(now Card) {
 	if len(now.Groups) == 1 && now.Closed && c.closed.to.IsZero() { // a lesson has moved the group here
 		g := w.findGroup(now.Groups[0])
 		c.dismiss(g.taught, Act{By: g.taughtBy})
+	}
+	if was.Urgency != diagnose.ActNow && now.Urgency == diagnose.ActNow {
+		c.redSince = w.Now
 	}
 	if was.Closed && !now.Closed {
 		c.reinstated = w.Now

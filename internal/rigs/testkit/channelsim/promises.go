@@ -120,7 +120,7 @@ func (w *World) judgeOutage(g *group, c *card) {
 		w.fail(ReachesSomebody, g.name+" consumes nothing, and no card says Act now")
 	case !c.silence.to.IsZero() && c.silence.to.After(o.from.Add(patience+noticedWithin)) && w.Now.Sub(c.silence.to) > seenWithin && !c.silenceEndTold && c.opened.Before(c.silence.to):
 		w.fail(ReachesSomebody, "the silence has ended during the outage of "+g.name+", and that wasn't said")
-	case c.silence.holds(w.Now, repeat+seenWithin) && c.silencedRed, c.mentioned.After(o.findUnbrokenStart()) && !c.mentioned.Before(c.reinstated):
+	case c.silence.holds(w.Now, repeat+seenWithin) && c.silencedRed, c.mentioned.After(c.findUnbrokenStart(o)) && !c.mentioned.Before(c.reinstated):
 	case c.AckedBy != "" && slices.ContainsFunc(c.acked, func(acked *outage) bool { return o.mayRepeat(acked, c.opened) }):
 	case c.AckedBy == "" && w.Now.Sub(c.mentioned) < repeat+seenWithin && !c.mentioned.Before(c.opened) && !c.mentioned.Before(c.reinstated):
 	case c.Flaps && !c.mentioned.IsZero() && o.inSight < 2*repeat+seenWithin:
@@ -129,9 +129,9 @@ func (w *World) judgeOutage(g *group, c *card) {
 	}
 }
 
-// findUnbrokenStart returns when an outage began for somebody who can't see a break that falls between two checks.
-func (o *outage) findUnbrokenStart() time.Time {
-	for o.before != nil && o.from.Sub(o.before.to) < time.Minute {
+// findUnbrokenStart returns when an outage began as far as a card can tell: progress takes two checks, and it stayed red.
+func (c *card) findUnbrokenStart(o *outage) time.Time {
+	for o.before != nil && o.from.Sub(o.before.to) < time.Minute+seenWithin && c.redSince.Before(o.before.to) {
 		o = o.before
 	}
 	return o.from
@@ -183,6 +183,7 @@ func (w *World) judgeCause(c *card, was Card, g *group) {
 	case c.Cause == diagnose.BrokerDown && was.hasCause() && hasBrokerCard:
 		w.fail(CauseStays, "card "+c.ID+" was about its group, and now tells what the broker's thread does")
 	case c.Cause == diagnose.BrokerDown, c.Cause == last.class && !slices.Contains(c.answered, last.at): // a card knows only its own remedies
+	case c.Cause == last.class && !c.opened.Before(last.at) && c.mentioned.Before(g.began): // it was green by then, and had woken nobody
 	case c.hasCause() && !slices.Contains(g.causes, c.Cause):
 		w.fail(CauseStays, fmt.Sprintf("card %s blames %s, which is none of %v", c.ID, c.Cause, g.causes))
 	case !c.hasCause() && sameTrouble && !byBroker:

@@ -24,6 +24,7 @@ func Run(t *testing.T, n int, start func(*World) Bot) {
 		if b == nil {
 			continue
 		}
+		t.Logf("seed %d: %s", seed, b.What)
 		if broken[b.Promise]++; broken[b.Promise] <= shrunkPerPromise {
 			if b = shorten(Draw(seed), b.Promise, start); shortest[b.Promise] == nil || len(b.Transcript) < len(shortest[b.Promise].Transcript) {
 				shortest[b.Promise] = b
