@@ -188,7 +188,7 @@ func (w *World) judgeCause(c *card, was Card, g *group) {
 		w.fail(CauseStays, fmt.Sprintf("card %s blames %s, which is none of %v", c.ID, c.Cause, g.causes))
 	case !c.hasCause() && sameTrouble && !byBroker:
 		w.fail(CauseStays, "card "+c.ID+" has lost its cause")
-	case !c.hasCause() && c.Urgency == diagnose.ActNow && byBroker && hasBrokerCard && w.Now.Sub(g.troubled) > window:
+	case !c.hasCause() && c.Urgency == diagnose.ActNow && byBroker && hasBrokerCard && w.Now.Sub(g.troubled) > window && !w.isBlind(noticedWithin):
 		w.fail(CauseStays, "card "+c.ID+" sees no cause for what the broker's outage did")
 	}
 }
