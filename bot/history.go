@@ -128,6 +128,9 @@ func (b *batch) pastLine(ctx context.Context, x past.Summary) playbooks.Rich {
 	if x.Times > 1 {
 		ended += fmt.Sprintf(", fired %d times", x.Times)
 	}
+	if x.OtherGroups != "" {
+		ended += " · on the same card: " + playbooks.Clean(x.OtherGroups, nameShown)
+	}
 	r := playbooks.Rich{
 		{Text: x.Began.UTC().Format("2006-01-02 15:04 UTC"), Time: x.Began}, {Text: " "},
 		{Text: playbooks.Clean(x.Headline, nameShown), Style: playbooks.Bold}, {Text: " · " + ended},

@@ -105,6 +105,12 @@ func (b *batch) takeOrder(ctx context.Context, c slack.Command, o typedOrder, to
 		b.send(to, sentence(o.Refusal))
 		return "not_allowed"
 	}
+	if o.Kind == order.Undo {
+		m := b.listMessage(c.ChannelID)
+		m.Summary = playbooks.T("I undid nothing yet. Whatever I have muted stands below, with its Undo.")
+		b.send(to, m)
+		return "ok"
+	}
 	incidents := b.listAddressed(ctx, c, o.Order)
 	if o.Kind.IsLesson() {
 		return b.offer(to, o.Order, b.s.aimAtGroups(o, incidents))

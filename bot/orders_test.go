@@ -324,3 +324,23 @@ func TestLessonsOutliveARestartAndExpire(t *testing.T) {
 		}
 	})
 }
+
+func TestTypedUndoShowsWhatCanBeUndone(t *testing.T) {
+	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
+		d.confirm(d.mention(deskAnna, "ignore this"), "Ignore orders for 7 days")
+		if d.confirm(d.mention(deskAnna, "oops, undo that"), "Undo 1: group orders"); d.state().Dismissal != nil {
+			t.Error("the card is still closed")
+		}
+	})
+}
+
+func TestAcknowledgedCardPromisesNoMentionAndEndedOneTakesNoOwner(t *testing.T) {
+	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
+		d.mention(deskAnna, "ack")
+		d.ward.mend("orders")
+		pass(70 * time.Second)
+		d.wantText(d.mention(deskBob, "can I go back to sleep?"), "the same trouble within an hour mentions nobody")
+		pass(10 * time.Minute)
+		d.wantText(d.mention(deskBob, "ack"), "nothing to acknowledge")
+	})
+}

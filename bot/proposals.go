@@ -178,7 +178,7 @@ func (b *batch) describeDirective(d *directive) (m playbooks.Message, problem st
 		return sentence(text + " If it gets worse, or is still Act now in an hour, the card opens again."), ""
 	case order.Acknowledge:
 		return sentence("This puts your name on " + b.s.nameIncident(st) + ", and stops its repeated mentions."), ""
-	case order.Release, order.Job, order.Ignore:
+	case order.Release, order.Job, order.Ignore, order.Undo:
 	}
 	return sentence("This leaves " + b.s.nameIncident(st) + " to whoever is on call."), ""
 }
@@ -245,7 +245,7 @@ func (b *batch) labelDirective(d directive) string {
 		return "Close: nothing is wrong with " + name
 	case order.Silence, order.Ignore:
 		name += " for " + wordSpan(d.For)
-	case order.Acknowledge, order.Release, order.Resolve:
+	case order.Acknowledge, order.Release, order.Resolve, order.Undo:
 	}
 	return say.Upper(string(d.Kind)) + " " + name
 }

@@ -168,7 +168,9 @@ func (a asking) answer() (label string, r reply) {
 		if r = a.answerSubject(); a.Kind == question.Should { // its status would read as advice
 			r = askByName(a.About)
 		}
-		r.lead = slices.Concat(T("This thread is about "+Clean(a.subject(), maxName)+", not "+Clean(a.About.Name, maxName)+". "), r.lead)
+		if !slices.Contains(a.v.Course.listGroupNames(), Clean(a.About.Name, maxLine)) {
+			r.lead = slices.Concat(T("This thread is about "+Clean(a.subject(), maxName)+", not "+Clean(a.About.Name, maxName)+". "), r.lead)
+		}
 		return Clean(a.About.Name, maxName), r
 	}
 	how, known := answerers[a.Kind]

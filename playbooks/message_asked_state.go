@@ -137,6 +137,8 @@ func (a asking) describeWatch() string {
 	switch {
 	case !a.v.Watched:
 		return ""
+	case a.Mentions && a.v.AckedBy != "":
+		return Clean(a.v.AckedBy, maxName) + " is on it, so the same trouble within an hour mentions nobody. Press Release to change that."
 	case a.Mentions && !a.v.Inhibited && a.v.Course.Closure.As != ClosedIgnored:
 		return "If it becomes urgent, I'll mention who is on call."
 	}

@@ -113,12 +113,21 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 		m.Summary = T("The brokers' outage hides how it is doing by itself. That has a thread of its own.")
 	case c.MayBeJob:
 		m.Summary = joinSentences(m.Summary, T(mayBeJob))
+	case awaitsEviction(v, f):
+		loss := f.Dropout()
+		m.Summary = joinSentences(m.Summary, T("If no consumer is evicted by about "+say.Clock(loss.At.Add(loss.Period*3/2))+", that is over."))
 	case c.Flapping:
 		m.Summary = joinSentences(T(fmt.Sprintf("It is flapping: %d times so far. This stays open until it has been well for an hour.", v.Occurrence)), m.Summary)
 	}
 	if over || c.Kept {
 		m.Also = nil
 	}
+}
+
+// awaitsEviction reports whether somebody has done a step against a loop, and only time can show that it helped.
+func awaitsEviction(v View, f diagnose.Finding) bool {
+	c := v.Course
+	return len(v.StepsDone) > 0 && f.Dropout().Period > 0 && c.Ailed && c.Recovered.IsZero() && !c.Kept && !c.isStopped() && len(c.Groups) == 0
 }
 
 func describePast(f diagnose.Finding) string {

@@ -177,7 +177,8 @@ func listOthers(d diagnose.Diagnosis) []diagnose.Finding {
 		if f.Unrelated {
 			return !f.Urgency.Exceeds(diagnose.UrgencyUnknown) || !f.Class.Decides() && f.Urgency != diagnose.ActNow
 		}
-		return !f.Class.Decides() || said || harmless
+		repeats := f.Class == d.Primary().Class && f.Subject == d.Primary().Subject && f.Family == diagnose.FamilyEvictionTrigger
+		return !f.Class.Decides() || said || harmless || repeats
 	})
 	var urgent, rest []diagnose.Finding
 	for _, f := range others {

@@ -101,7 +101,7 @@ func (m *move) checkSteps(d diagnose.Diagnosis, passed []string) {
 		case !step.Pending():
 		case !s.isOfOccurrence(*step), x.At.IsZero(): // its trouble is no longer the card's
 			step.Wait = 0
-		case worked, waitOver && !(x.Course.Ailed && x.State == diagnose.HealthUnknown):
+		case worked, waitOver && !x.isUnsettledSince(step.At):
 			step.Judged, step.Worked, step.After = m.now, worked, x.describeMeasure(d, step.Class)
 			if step.Passed = passes && !worked; step.Passed {
 				step.Saw = cmp.Or(findRuledOut(d, step.Class), x.describeMembers())
@@ -115,6 +115,12 @@ func (m *move) checkSteps(d diagnose.Diagnosis, passed []string) {
 // was ever measured to be wrong, nothing speaks against it.
 func (s Standing) isBetterSince(at time.Time) bool {
 	return !s.Course.Ailed || !s.Course.Halt.stands() && (s.State == diagnose.Well || s.Course.Resumed.After(at) && !s.IsUrgent())
+}
+
+// isUnsettledSince reports whether it is too early to say that trouble stands: health can't be measured, or
+// the next eviction of a loop has yet to come.
+func (s Standing) isUnsettledSince(at time.Time) bool {
+	return s.Course.Ailed && s.State == diagnose.HealthUnknown || s.isLooping() && s.Evicted.Before(at)
 }
 
 // CheckBy is when the next step has to be judged, zero without one.

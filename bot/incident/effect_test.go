@@ -116,3 +116,18 @@ func TestStoredIncidentGoesOn(t *testing.T) {
 	w.pass(2 * m)
 	w.wantMention(QuietNotUrgent, 1)
 }
+
+func TestStepAgainstALoopWaitsForTheNextEviction(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.PollInterval, "", looping)
+	w.step(delivery(w.notice("a")))
+	w.pass(m)
+	w.step(StepDone{Step: "restart", Class: diagnose.PollInterval, Wait: 2 * m})
+	if w.pass(5 * m); !w.s.Done[0].Pending() {
+		t.Fatalf("it was judged before any eviction: %+v", w.s.Done[0])
+	}
+	w.set("a", diagnose.PollInterval, "", looping)
+	if w.pass(m); w.s.Done[0].Pending() || w.s.Done[0].Worked {
+		t.Errorf("after the next eviction: %+v", w.s.Done[0])
+	}
+}

@@ -171,7 +171,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 		if m.showFirstVerdict(d, x); f.Urgency != diagnose.NothingToDo && !flapping {
 			m.say(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: m.p.BroadcastRefired})
 		}
-	case s.Ailed():
+	case s.Ailed(), x.ByBroker:
 		m.recordStanding(x)
 		if s.Over = !flapping; outlived || unanswered { // this card keeps its cause, and the alert gets its own
 			m.moveAlerts(func(a Alert) bool { return !a.IsOwn() })

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Summary is an incident in one line. Its JSON form is that of `incident list -o json`.
@@ -19,6 +20,8 @@ type Summary struct {
 	Cluster string `json:"cluster"`
 	// Subject is what it is about: "group orders".
 	Subject string `json:"subject"`
+	// OtherGroups names, in words, the groups that shared its card.
+	OtherGroups string `json:"-"`
 	// Alert is the worst that fired.
 	Alert string `json:"alert"`
 	// Began and Ended are the first alert's begin and the last one's end; Ended is missing
@@ -184,7 +187,21 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 		out.Subject = st.Subjects[len(st.Subjects)-1].String()
 	}
 	out.setCause(st)
+	out.OtherGroups = nameOtherGroups(st, out.Subject)
 	return out, nil
+}
+
+func nameOtherGroups(st incident.State, lead string) string {
+	var names []string
+	for _, sub := range st.Subjects {
+		if sub.Kind == incident.SubjectGroup && sub.String() != lead && !st.Gathers() {
+			names = append(names, sub.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return say.Some(names, len(names))
 }
 
 // setCause names the cause by the verdict that stands, or the last one that stood. An alert that came

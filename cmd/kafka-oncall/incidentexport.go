@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
@@ -70,6 +71,11 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 	}
 	if hide {
 		names.Name(r.Cluster)
+		for _, sub := range r.Incident.Subjects {
+			if sub.Kind == incident.SubjectGroup { // the evidence may be of one of them only
+				names.Name(sub.Name)
+			}
+		}
 		for _, l := range r.Lines() {
 			names.Name(l.Who)
 		}

@@ -23,10 +23,12 @@ const (
 	Ignore       Kind = "ignore"
 	Resolve      Kind = "resolve"
 	NothingWrong Kind = "nothing_wrong"
+	// Undo asks to take back one of those that mute.
+	Undo Kind = "undo"
 )
 
 // Mutes reports whether the order keeps the bot quiet about trouble that nobody has taken on.
-func (k Kind) Mutes() bool { return k != Acknowledge && k != Release }
+func (k Kind) Mutes() bool { return k != Acknowledge && k != Release && k != Undo }
 
 // IsLesson reports whether the order is about a group, with or without an incident.
 func (k Kind) IsLesson() bool { return k == Job || k == Ignore }
@@ -73,6 +75,7 @@ var patterns = []struct {
 }{
 	{Acknowledge, whole(`(?:ack|acknowledge)` + object + `|(?:i'?m |i am )?on it`)},
 	{Release, whole(`(?:release|unack)` + object)},
+	{Undo, whole(`undo(?: this| that| it)?|(?:unmute|unsilence|stop ignoring)` + object)},
 	{Silence, whole(`(?:silence|mute|snooze)` + timed)},
 	{Ignore, whole(`ignore` + timed)},
 	{Resolve, whole(`resolve` + object + `|close ` + subject + `|mark ` + subject + ` (?:as )?resolved`)},

@@ -16,6 +16,8 @@ func TestOrders(t *testing.T) {
 		"ack broker 3 in staging":                              {{Kind: Acknowledge, Name: "broker 3", Cluster: "staging"}},
 		"ack ack":                                              {{Kind: Acknowledge, Name: "ack"}},
 		"how do I ack this?":                                   {{Kind: Acknowledge, Asked: true}},
+		"oops, undo that, export is not a job":                 {{Kind: Undo}},
+		"unsilence orders":                                     {{Kind: Undo, Name: "orders"}},
 		"release":                                              {{Kind: Release}},
 		"silence email-dispatcher 1h":                          {{Kind: Silence, Name: "email-dispatcher", For: time.Hour}},
 		"silence 1h30m":                                        {{Kind: Silence, For: 90 * time.Minute}},
@@ -53,7 +55,7 @@ func TestNoOrders(t *testing.T) {
 		"who acked?", "who is on it", "is it resolved?", "resolved", "should I silence it?", "should I wait, ack and sleep", "is this a job?", "what is a job", "ack?",
 		"nothing is wrong?", "if nobody answers, ack", "how do I resolve this?", "how to resolve UNKNOWN_MEMBER_ID", "can I ignore this", "can we close it",
 		"group ack", "why is ignore lagging?", "ack is stuck", "ack since 2h", "job-runner", "job", "is job-runner ok", "history ignore", "acks", "ack-service",
-		"akc", "silnce orders 1h", "ignroe this", "we replaced them", "the release broke it", "good job", "ack " + strings.Repeat("x", maxText),
+		"akc", "silnce orders 1h", "ignroe this", "we replaced them", "should I undo the deploy?", "undo the deploy to fix it", "the release broke it", "good job", "ack " + strings.Repeat("x", maxText),
 	} {
 		if got := Read(text); got != nil {
 			t.Errorf("%q is read as %+v", text, got)

@@ -62,9 +62,13 @@ func (d draft) happened() {
 	if r.Times > 1 {
 		lasted += fmt.Sprintf(" in all; it fired %d times", r.Times)
 	}
+	about := r.Subject
+	if r.OtherGroups != "" {
+		about += "; on the same card: " + r.OtherGroups
+	}
 	d.line("# %s\n\n| | |\n|---|---|", d.md(r.Headline))
 	for _, row := range [][2]string{
-		{"Cluster", d.md(r.Cluster)}, {"About", d.md(r.Subject)}, {"Alert", d.md(r.Alert)},
+		{"Cluster", d.md(r.Cluster)}, {"About", d.md(about)}, {"Alert", d.md(r.Alert)},
 		{"Began", d.clock(r.Began)}, {"Ended", ended}, {"Lasted", lasted},
 	} {
 		d.line("| %s | %s |", row[0], row[1])

@@ -120,7 +120,7 @@ func (w *World) judgeOutage(g *group, c *card) {
 		w.fail(ReachesSomebody, g.name+" consumes nothing, and no card says Act now")
 	case !c.silence.to.IsZero() && c.silence.to.After(o.from.Add(patience+noticedWithin)) && w.Now.Sub(c.silence.to) > seenWithin && !c.silenceEndTold && c.opened.Before(c.silence.to):
 		w.fail(ReachesSomebody, "the silence has ended during the outage of "+g.name+", and that wasn't said")
-	case c.silence.holds(w.Now, repeat+seenWithin) && c.silencedRed, c.mentioned.After(c.findUnbrokenStart(o)) && !c.mentioned.Before(c.reinstated):
+	case c.silence.holds(w.Now, repeat+seenWithin) && (c.silencedRed || c.mentioned.After(c.silence.from)), c.mentioned.After(c.findUnbrokenStart(o)) && !c.mentioned.Before(c.reinstated):
 	case c.AckedBy != "" && slices.ContainsFunc(c.acked, func(acked *outage) bool { return o.mayRepeat(acked, c.opened) }):
 	case c.AckedBy == "" && w.Now.Sub(c.mentioned) < repeat+seenWithin && !c.mentioned.Before(c.opened) && !c.mentioned.Before(c.reinstated):
 	case c.Flaps && !c.mentioned.IsZero() && o.inSight < 2*repeat+seenWithin:
@@ -165,6 +165,7 @@ func (w *World) judgeCard(c *card, was Card) {
 			w.fail(UrgencyHolds, "card "+c.ID+" is no longer Act now, and "+name+" consumes nothing")
 		case stands && c.Closed && !was.Closed && !c.closed.holds(w.Now, 0) && g.lesson == "":
 			w.fail(UrgencyHolds, "card "+c.ID+" has closed without an order")
+		case c.Closed && was.Text == "": // a lesson has moved the group here, without its past
 		case len(c.Groups) == 1 && c.Cause != was.Cause:
 			w.judgeCause(c, was, g)
 		}
