@@ -1,0 +1,113 @@
+package incident
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestDoneIsRecordedOnceForTheShownVerdict(t *testing.T) {
+	type in struct {
+		s State
+		e StepDone
+	}
+	want := []Done{{Class: diagnose.CacheThrash, Step: "raise", Title: "Raise", By: "ana", ByID: "U1", At: start, Wait: m, Occurrence: 2,
+		Subject: measuredGroup, Urgency: diagnose.Today, Before: "observation of " + string(diagnose.CacheThrash)}}
+	row := varyInput(t, func() in {
+		d := diagnosis(diagnose.CacheThrash, diagnose.Likely, 0)
+		d.Findings[0].Urgency = diagnose.Today
+		return in{State{Occurrence: 2, Lead: measuredGroup, Diagnosis: &d}, StepDone{Step: "raise", Title: "Raise", By: "ana", ByID: "U1", Class: diagnose.CacheThrash, Wait: m}}
+	}, func(c in) []Done {
+		mv := &move{s: c.s, now: start}
+		c.e.apply(mv)
+		added := append([]Done(nil), mv.s.Done[len(c.s.Done):]...)
+		if mv.edit != (added != nil) || earliest(mv.lookBy...).Equal(at(m)) != mv.edit {
+			t.Errorf("added %v: edit %v, next check %v", added, mv.edit, mv.lookBy)
+		}
+		return added
+	})
+	row("the first step", want, nil)
+	row("no verdict", nil, func(c *in) { c.s.Diagnosis, c.e.Class = nil, "" })
+	row("another verdict", nil, func(c *in) { c.e.Class = diagnose.CrashLoop })
+	row("pressed twice", nil, func(c *in) { c.s.Done = want })
+	row("a step too far", nil, func(c *in) { c.e.Count = 1 })
+	row("the second step", want, func(c *in) { c.s.Done, c.e.Count = want, 1 })
+	row("done in an earlier occurrence", want, func(c *in) { c.s.Done = []Done{{Class: diagnose.CacheThrash, Occurrence: 1}} })
+	row("done for another cause", want, func(c *in) { c.s.Done = []Done{{Class: diagnose.CrashLoop, Occurrence: 2}} })
+	row("the last that is kept", want, func(c *in) { c.s.Done = make([]Done, 49) })
+	row("too many", nil, func(c *in) { c.s.Done = make([]Done, 50) })
+}
+
+func TestStepIsMeasuredByLagOrByItsObservation(t *testing.T) {
+	row := varyInput(t, func() Standing { return Standing{Class: diagnose.CrashLoop, Traits: Traits{Lag: 5}} },
+		func(x Standing) string {
+			return x.describeMeasure(diagnosis(diagnose.CrashLoop, diagnose.Likely, 0), x.Class)
+		})
+	row("its observation", "observation of "+string(diagnose.CrashLoop), nil)
+	row("no longer found", "", func(x *Standing) { x.Class = diagnose.CacheThrash })
+	row("it had stopped", "lag 5", func(x *Standing) { x.Course.Stopped = start })
+	row("it is behind", "lag 9", func(x *Standing) { x.Sign = diagnose.Sign{Kind: diagnose.SignBehind, Records: 9} })
+}
+
+func TestStepIsJudgedByItsCheckAndByHealth(t *testing.T) {
+	type in struct {
+		s      State
+		x      Standing
+		step   Done
+		d      diagnose.Diagnosis
+		passed []string
+	}
+	row := varyInput(t, func() in {
+		return in{State{Occurrence: 1}, Standing{Subject: measuredGroup, At: start, State: diagnose.Well, Course: Course{Ailed: true, Stopped: at(-h)}},
+			Done{Class: diagnose.PollInterval, Step: "fix", At: at(-m), Wait: m, Occurrence: 1, Subject: measuredGroup}, diagnose.Diagnosis{At: start}, []string{"fix"}}
+	}, func(c in) string {
+		c.s.Standings, c.s.Done = []Standing{c.x}, []Done{c.step}
+		mv := &move{s: c.s, now: start}
+		mv.checkSteps(c.d, c.passed)
+		got := mv.s.Done[0]
+		switch {
+		case len(mv.out) == 0 && got == c.step:
+			return "untouched"
+		case len(mv.out) == 0 && got.Wait == 0:
+			return "dropped"
+		case words(mv.out) != "say:"+string(LineStep) || *mv.out[0].(Say).Step != got || got.Judged != start || got.After != "lag 0":
+			return "a wrong reply"
+		}
+		return map[[2]bool]string{{true, false}: "worked", {false, true}: "not fixed:", {}: "no change"}[[2]bool{got.Worked, got.Passed}] + got.Saw
+	})
+	row("passed and well", "worked", func(c *in) { c.x.Traits.Members = 2 })
+	row("judged before", "untouched", func(c *in) { c.step.Judged = at(-s) })
+	row("nothing tells", "untouched", func(c *in) { c.step.Wait = 0 })
+	row("an earlier occurrence", "dropped", func(c *in) { c.s.Occurrence = 2 })
+	row("its group left the card", "dropped", func(c *in) { c.x.Subject = measuredOther })
+	row("another step's check", "no change", func(c *in) { c.passed = []string{"other"} })
+	row("a diagnosis from before", "no change", func(c *in) { c.d.At = c.step.At })
+	row("an intermittent fault", "untouched", func(c *in) { c.step.Wait = m + s })
+	row("a continuous fault", "worked", func(c *in) { c.step.Wait, c.step.Class = h, diagnose.BrokerDown })
+	row("recovered since", "worked", func(c *in) { c.passed, c.s.Gone = nil, start })
+	row("recovered before", "no change", func(c *in) { c.passed, c.s.Gone = nil, c.step.At })
+	row("recovered within the wait", "untouched", func(c *in) { c.passed, c.s.Gone, c.step.Wait = nil, start, h })
+	row("over, and never unwell", "no change", func(c *in) { c.passed, c.s.Gone, c.x.Course.Ailed = nil, start, false })
+	row("unmeasured", "untouched", func(c *in) { c.x.State = diagnose.HealthUnknown })
+	row("unmeasured, never unwell", "worked", func(c *in) { c.x.State, c.x.Course.Ailed = diagnose.HealthUnknown, false })
+	row("the same without its check", "no change", func(c *in) { c.x.State, c.x.Course.Ailed, c.passed = diagnose.HealthUnknown, false, nil })
+	row("still halted", "not fixed:", func(c *in) { c.x.Course.Halt.Kind = diagnose.SignStalled })
+	row("a member joined", "not fixed:the group has 1 member", func(c *in) { c.x.State, c.x.Traits.Members = diagnose.Unwell, 1 })
+	row("its cause is ruled out", "not fixed:polls", func(c *in) {
+		c.x.State, c.x.Traits.Members, c.d.RuledOut = diagnose.Unwell, 1, []diagnose.RuledOut{{Class: diagnose.PollInterval, Because: "polls"}}
+	})
+	row("it reads again", "worked", func(c *in) { c.x.State, c.x.Course.Resumed = diagnose.Unwell, start })
+	row("it read before", "not fixed:", func(c *in) { c.x.State, c.x.Course.Resumed = diagnose.Unwell, c.step.At })
+	row("it reads, still Act now", "not fixed:", func(c *in) { c.x.State, c.x.Course.Resumed, c.x.Urgency = diagnose.Unwell, start, diagnose.ActNow })
+}
+
+func TestNextCheckIsThatOfTheFirstPendingStep(t *testing.T) {
+	st := State{Done: []Done{{At: start}, {At: start, Wait: s, Judged: start}}}
+	for _, wait := range []time.Duration{3 * m, 2 * m, 4 * m} {
+		st.Done = append(st.Done, Done{At: start, Wait: wait})
+	}
+	if got := st.CheckBy(); got != at(2*m) {
+		t.Errorf("due at %s", got)
+	}
+}

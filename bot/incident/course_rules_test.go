@@ -1,0 +1,237 @@
+package incident
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// varyInput returns a function that tests one row: a change to the base case, and its result.
+func varyInput[I, O any](t *testing.T, base func() I, run func(I) O) func(string, O, func(*I)) {
+	return func(name string, want O, change func(*I)) {
+		t.Helper()
+		in := base()
+		if change != nil {
+			change(&in)
+		}
+		if got := run(in); !reflect.DeepEqual(got, want) {
+			t.Errorf("%s:\n got %+v\nwant %+v", name, got, want)
+		}
+	}
+}
+
+// varyOutcome is varyInput for large results: a row changes the base case, and what differs in its result.
+func varyOutcome[I, O any](t *testing.T, base func() (I, O), run func(I) O) func(string, func(*I, *O)) {
+	return func(name string, change func(*I, *O)) {
+		t.Helper()
+		in, want := base()
+		if change != nil {
+			change(&in, &want)
+		}
+		varyInput(t, func() I { return in }, run)(name, want, nil)
+	}
+}
+
+var (
+	measuredGroup = Subject{SubjectGroup, "a"}
+	measuredOther = Subject{SubjectGroup, "b"}
+)
+
+// twoChecks are a measurement and the one before it.
+type twoChecks struct{ was, is Standing }
+
+func (c twoChecks) continued() Standing { return c.is.continueCourse(c.was, start) }
+
+func stalledStanding() Standing {
+	return Standing{Subject: measuredGroup, At: start, State: diagnose.Unwell, Class: diagnose.StuckPartition, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: at(-2 * m)}}
+}
+
+func TestRecordedMeasurementRewordsAndCountsRestarts(t *testing.T) {
+	type in struct {
+		s State
+		x Standing
+	}
+	type out struct {
+		reworded                     bool
+		standings, outages, restarts int
+	}
+	row := varyInput(t, func() in {
+		was := stalledStanding()
+		was.Course = Course{Ailed: true, StoppedBy: diagnose.StuckPartition}
+		return in{State{Lead: measuredGroup, Standings: []Standing{was}, Known: Known{Outages: []string{"group a"}}}, stalledStanding()}
+	}, func(c in) out {
+		mv := &move{s: c.s, now: at(m)}
+		if x := mv.recordStanding(c.x); x.At != at(m) || !reflect.DeepEqual(x, mv.s.standingOf(x.Cluster, x.Subject)) {
+			t.Errorf("not stored: %+v", x)
+		}
+		return out{mv.details, len(mv.s.Standings), len(mv.s.Known.Outages), len(mv.s.Restarted)}
+	})
+	row("the same again", out{false, 1, 1, 0}, nil)
+	row("another state", out{true, 1, 1, 0}, func(c *in) { c.x.State = diagnose.HealthUnknown })
+	row("another sign", out{true, 1, 1, 0}, func(c *in) { c.x.Sign.Kind = diagnose.SignUnread })
+	row("another cause is a new outage", out{false, 1, 0, 0}, func(c *in) { c.x.Class = diagnose.CrashLoop })
+	row("a healthy group elsewhere", out{false, 2, 1, 0}, func(c *in) { c.x = Standing{Cluster: "x", Subject: measuredGroup, State: diagnose.Well} })
+	row("a restart", out{true, 1, 1, 1}, func(c *in) { c.x.Traits.Restarted = []int32{1} })
+	row("a restart after the recovery", out{false, 1, 1, 0}, func(c *in) { c.x.Traits.Restarted, c.s.Gone = []int32{1}, start })
+	row("a restart that the lead didn't see", out{false, 1, 1, 0}, func(c *in) { c.x.Traits.Restarted, c.s.Lead = []int32{1}, measuredOther })
+}
+
+func TestGroupStopsAnewOnlyForAnotherCauseAfterReading(t *testing.T) {
+	type in = twoChecks
+	row := varyInput(t, func() in { return in{Standing{Course: Course{StoppedBy: diagnose.CrashLoop}}, stalledStanding()} },
+		func(c in) bool { return c.is.stopsAnew(c.was.Course) })
+	row("another cause", true, nil)
+	row("only behind", false, func(c *in) { c.is.Sign.Kind = diagnose.SignBehind })
+	row("it had not read again", false, func(c *in) { c.was.Course.Halt.Kind = diagnose.SignStalled })
+	row("the same cause", false, func(c *in) { c.is.Class = diagnose.CrashLoop })
+	row("its first stop", false, func(c *in) { c.was.Course.StoppedBy = "" })
+	row("a phase of a loop", false, func(c *in) { c.is.Course.Period = m })
+}
+
+func TestCourseRemembersTheTrouble(t *testing.T) {
+	type in = twoChecks
+	row := varyOutcome(t, func() (in, Course) {
+		return in{is: Standing{State: diagnose.Unwell}}, Course{Ailed: true, Began: at(-5 * m), UnwellSince: start}
+	}, func(c in) Course { return c.continued().Course })
+	row("growing lag began five minutes ago", nil)
+	row("a sign has its date", func(c *in, w *Course) { c.is.Sign.Since, w.Began = at(-m), at(-m) })
+	row("a session before the eviction", func(c *in, w *Course) { c.is.Evicted, w.Began = at(-m), at(-105*s) })
+	row("and a period before that", func(c *in, w *Course) { c.is.Evicted, c.is.Period, w.Period, w.Began = at(-m), m, m, at(-165*s) })
+	row("a known beginning stays", func(c *in, w *Course) { c.was.Course.Began, w.Began = at(-h), at(-h) })
+	row("only the first trouble is dated", func(c *in, w *Course) { c.was.Course.Ailed, w.Began = true, time.Time{} })
+	row("health is no trouble", func(c *in, w *Course) { c.is.State, *w = diagnose.Well, Course{WellSince: start, Wells: 1} })
+	row("Act now", func(c *in, w *Course) { c.is.Urgency, w.Urgent, w.UrgentAt = diagnose.ActNow, true, start })
+	row("Act now, unmeasured", func(c *in, w *Course) {
+		c.is.Urgency, c.is.State, *w = diagnose.ActNow, diagnose.HealthUnknown, Course{}
+	})
+	row("a restart is no trigger", func(c *in, w *Course) { c.is.Remedy, c.is.Class, w.Restarted = true, diagnose.ProcessGone, true })
+	row("the last trigger", func(c *in, w *Course) {
+		c.was.Course.Trigger, c.is.Class, w.Trigger = diagnose.PollInterval, diagnose.ProcessGone, diagnose.SessionTimeout
+	})
+	row("the trigger stays", func(c *in, w *Course) { c.was.Course.Trigger, w.Trigger = diagnose.PollInterval, diagnose.PollInterval })
+	row("the last backlog", func(c *in, w *Course) {
+		c.was.Course.Backlog, c.is.Backlog, w.Backlog = diagnose.Yes, diagnose.No, diagnose.No
+	})
+	row("the backlog stays", func(c *in, w *Course) { c.was.Course.Backlog, w.Backlog = diagnose.Yes, diagnose.Yes })
+	row("the longest period stays", func(c *in, w *Course) { c.was.Course.Period, c.is.Period, w.Period = 2*m, m, 2*m })
+	row("a longer period", func(c *in, w *Course) { c.was.Course.Period, c.is.Period, w.Period = m, 2*m, 2*m })
+}
+
+func TestCourseKeepsTheLastEvictionAndRedeploy(t *testing.T) {
+	type in = twoChecks
+	type out = [2]time.Time
+	row := varyInput(t, func() in {
+		x := Standing{Evicted: at(-9 * m), Mended: at(-8 * m), Lost: at(-m), Traits: Traits{Settings: []Setting{{Value: "1"}}, Offsets: []Offset{{}}}}
+		return in{x, x}
+	}, func(c in) out {
+		x := c.continued()
+		if x.Traits.Offsets != nil {
+			t.Error("offsets are kept")
+		}
+		return out{x.Evicted, x.Mended}
+	})
+	same := out{at(-9 * m), at(-8 * m)}
+	row("no change", same, nil)
+	row("older dates", same, func(c *in) { c.is.Evicted, c.is.Mended = at(-h), at(-h) })
+	row("newer dates", out{at(-3 * m), at(-2 * m)}, func(c *in) { c.is.Evicted, c.is.Mended = at(-3*m), at(-2*m) })
+	row("a new timeout", out{same[0], start}, func(c *in) { c.is.Traits.Settings = []Setting{{Value: "2"}} })
+	row("a timeout that wasn't read", same, func(c *in) { c.is.Traits.Settings = nil })
+	row("a timeout that is first read", same, func(c *in) { c.was.Traits.Settings = nil })
+	row("a restart", out{same[0], at(-m)}, func(c *in) { c.is.Remedy = true })
+	row("a restart before the redeploy", same, func(c *in) { c.is.Remedy, c.is.Lost = true, at(-h) })
+}
+
+func TestStopIsDatedAndItsRestartNoticed(t *testing.T) {
+	type in = twoChecks
+	row := varyOutcome(t, func() (in, Course) {
+		return in{is: stalledStanding()}, Course{Began: at(-2 * m), Halt: Halt{Kind: diagnose.SignStalled, At: start},
+			Stopped: at(-2 * m), LastStopped: start, StoppedBy: diagnose.StuckPartition, Rested: at(-2 * m)}
+	}, func(c in) Course { c.is.Course = c.was.Course; c.is.followHalt(c.was); return c.is.Course })
+	row("the first stop", nil)
+	row("a second stop", func(c *in, w *Course) {
+		c.was.Course = Course{Began: at(-h), Stopped: at(-h), LastStopped: at(-h), Rested: at(-h), StoppedBy: diagnose.CrashLoop, Restarted: true}
+		w.Stopped, w.Restarted = at(-h), true
+	})
+	row("it goes on", func(c *in, w *Course) {
+		c.was.Course.Halt.Kind, c.was.Course.Began, w.Began = diagnose.SignStalled, at(-h), at(-h)
+	})
+	row("new consumers hang", func(c *in, w *Course) {
+		c.was.Course.Halt.Kind, w.Began, w.Restarted = diagnose.SignUnread, time.Time{}, true
+	})
+	row("it stays empty", func(c *in, w *Course) {
+		c.was.Course.Halt.Kind, c.is.Sign.Kind, w.Halt.Kind, w.Began = diagnose.SignUnread, diagnose.SignUnread, diagnose.SignUnread, time.Time{}
+	})
+}
+
+func TestHaltedGroupDoesNotPassForWell(t *testing.T) {
+	type out struct {
+		state                     diagnose.HealthState
+		sign                      diagnose.SignKind
+		pending, retired, resumed bool
+	}
+	row := varyInput(t, func() Standing {
+		return Standing{At: start, State: diagnose.Well, Traits: Traits{Offsets: []Offset{{End: 100}}}, Course: Course{Halt: Halt{Kind: diagnose.SignStalled, Offset: Offset{End: 100}}}}
+	}, func(x Standing) out {
+		x.followHalt(x)
+		return out{x.State, x.Sign.Kind, x.Pending, x.Retired, x.Course.Resumed.Equal(start)}
+	})
+	unknown, job := out{state: diagnose.HealthUnknown, pending: true}, out{state: diagnose.Well, sign: diagnose.SignBetweenRuns, retired: true}
+	pause := diagnose.Sign{Kind: diagnose.SignBetweenRuns, HabitSeconds: 60}
+	row("well without progress", unknown, nil)
+	row("behind without progress", unknown, func(x *Standing) { x.State, x.Sign.Kind = diagnose.Unwell, diagnose.SignBehind })
+	row("unwell otherwise", out{state: diagnose.Unwell}, func(x *Standing) { x.State = diagnose.Unwell })
+	row("never halted", out{state: diagnose.Well}, func(x *Standing) { x.Course = Course{} })
+	row("retired", out{state: diagnose.Well, retired: true}, func(x *Standing) { x.Retired = true })
+	row("progress", out{state: diagnose.Well, resumed: true}, func(x *Standing) { x.Traits.Offsets[0].Committed = 100 })
+	row("a learned pause", unknown, func(x *Standing) { x.Sign = pause })
+	row("an allowed pause", job, func(x *Standing) { x.Sign, x.Traits.Excused = pause, true })
+	row("a pause without a habit", job, func(x *Standing) { x.Sign.Kind = diagnose.SignBetweenRuns })
+}
+
+func TestUrgencyHoldsThroughHaltsLoopsAndBlindness(t *testing.T) {
+	type in = twoChecks
+	type out struct {
+		class   diagnose.Class
+		words   string
+		urgency diagnose.Urgency
+	}
+	row := varyInput(t, func() in {
+		return in{Standing{Class: diagnose.CrashLoop, Cause: "a", Headline: "b", Urgency: diagnose.ActNow},
+			Standing{At: start, State: diagnose.Unwell, Class: diagnose.Quiet, Urgency: diagnose.CanWait, Course: Course{Ailed: true}}}
+	}, func(c in) out {
+		c.is.holdUrgency(c.was)
+		return out{c.is.Class, c.is.Cause + c.is.Headline, c.is.Urgency}
+	})
+	falls, holds := out{diagnose.Quiet, "", diagnose.CanWait}, out{diagnose.Quiet, "", diagnose.ActNow}
+	row("measured", falls, nil)
+	row("unmeasured", out{diagnose.CrashLoop, "ab", diagnose.ActNow}, func(c *in) { c.is.State = diagnose.HealthUnknown })
+	row("unmeasured, never unwell", falls, func(c *in) { c.is.State, c.is.Course.Ailed = diagnose.HealthUnknown, false })
+	row("unmeasured with progress", out{diagnose.CrashLoop, "ab", diagnose.Today}, func(c *in) { c.is.State, c.is.Course.Resumed = diagnose.HealthUnknown, start })
+	row("unmeasured after progress", out{diagnose.CrashLoop, "ab", diagnose.ActNow}, func(c *in) { c.is.State, c.is.Course.Resumed = diagnose.HealthUnknown, at(-m) })
+	row("unmeasured isn't green", out{diagnose.CrashLoop, "ab", diagnose.Today}, func(c *in) { c.is.State, c.was.Urgency = diagnose.HealthUnknown, diagnose.NothingToDo })
+	row("a halt", holds, func(c *in) { c.is.Course.Halt.Kind = diagnose.SignStalled })
+	row("a halt that wasn't urgent", falls, func(c *in) { c.is.Course.Halt.Kind, c.was.Urgency = diagnose.SignStalled, diagnose.Today })
+	row("a retired group", falls, func(c *in) { c.is.Course.Halt.Kind, c.is.Retired = diagnose.SignStalled, true })
+	row("a loop", holds, func(c *in) { c.is.Period = m })
+	row("a loop after health", falls, func(c *in) { c.is.Period, c.was.State = m, diagnose.Well })
+	row("a restarted loop", falls, func(c *in) { c.is.Period, c.is.Remedy = m, true })
+}
+
+func TestHealthyChecksAreCountedInARow(t *testing.T) {
+	type in = twoChecks
+	row := varyInput(t, func() in {
+		return in{is: Standing{At: start, State: diagnose.Well, Course: Course{UnwellSince: at(-h), WellSince: at(-m), Wells: 1}}}
+	}, func(c in) Course { c.is.countWells(c.was); return c.is.Course })
+	first, second := Course{WellSince: start, Wells: 1}, Course{WellSince: at(-m), Wells: 2}
+	row("the second", second, nil)
+	row("the first", first, func(c *in) { c.is.Course = Course{} })
+	row("still unwell", Course{UnwellSince: at(-h)}, func(c *in) { c.is.State = diagnose.Unwell })
+	row("newly unwell", Course{UnwellSince: start}, func(c *in) { c.is.State, c.is.Course.UnwellSince = diagnose.Unwell, time.Time{} })
+	row("unmeasured", Course{UnwellSince: at(-h)}, func(c *in) { c.is.State = diagnose.HealthUnknown })
+	row("just evicted", Course{}, func(c *in) { c.is.Evicted = at(-2*m + s) })
+	row("just evicted, by the check before", Course{}, func(c *in) { c.was.Evicted = at(-2*m + s) })
+	row("evicted two minutes ago", second, func(c *in) { c.was.Evicted = at(-2 * m) })
+	row("evicted between two checks", first, func(c *in) { c.is.Evicted = at(-2 * m) })
+}
