@@ -13,8 +13,8 @@ type Course struct {
 	// Ailed says that it was unwell, or had a member evicted. Urgent says that it was Act now.
 	Ailed  bool `json:"ailed,omitempty"`
 	Urgent bool `json:"urgent,omitempty"`
-	// UrgentAt is when it was last measured so.
-	UrgentAt time.Time `json:"urgent_at,omitzero"`
+	// OutageAt is when a diagnosis last put that down to an outage of brokers.
+	OutageAt time.Time `json:"outage_at,omitzero"`
 	// UrgentFor is no longer set.
 	//
 	// Deprecated: see [State.Known].
@@ -70,6 +70,9 @@ func (s Standing) stopsAnew(before Course) bool {
 // continueCourse adds a new measurement to the course of the one before.
 func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	s.At, s.Course = now, before.Course
+	if s.Class.Is(diagnose.CutsOffClients) && s.Urgency == diagnose.ActNow {
+		s.Course.OutageAt = now
+	}
 	s.followHalt(before)
 	s.holdUrgency(before)
 	c := &s.Course
@@ -77,7 +80,7 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 		c.Ailed, c.Began = true, cmp.Or(c.Began, s.findBeginning())
 	}
 	if s.State == diagnose.Unwell && s.IsUrgent() {
-		c.Urgent, c.UrgentAt = true, now
+		c.Urgent = true
 	}
 	s.countWells(before)
 	s.Evicted, s.Mended = later(s.Evicted, before.Evicted), later(s.Mended, before.Mended)

@@ -102,7 +102,10 @@ func TestCourseRemembersTheTrouble(t *testing.T) {
 	row("a known beginning stays", func(c *in, w *Course) { c.was.Course.Began, w.Began = at(-h), at(-h) })
 	row("only the first trouble is dated", func(c *in, w *Course) { c.was.Course.Ailed, w.Began = true, time.Time{} })
 	row("health is no trouble", func(c *in, w *Course) { c.is.State, *w = diagnose.Well, Course{WellSince: start, Wells: 1} })
-	row("Act now", func(c *in, w *Course) { c.is.Urgency, w.Urgent, w.UrgentAt = diagnose.ActNow, true, start })
+	row("Act now", func(c *in, w *Course) { c.is.Urgency, w.Urgent = diagnose.ActNow, true })
+	row("Act now for a broker", func(c *in, w *Course) {
+		c.is.Class, c.is.Urgency, w.Urgent, w.OutageAt = diagnose.BrokerDown, diagnose.ActNow, true, start
+	})
 	row("Act now, unmeasured", func(c *in, w *Course) {
 		c.is.Urgency, c.is.State, *w = diagnose.ActNow, diagnose.HealthUnknown, Course{}
 	})

@@ -115,10 +115,7 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 	case !a.EndsAt.IsZero() && a.EndsAt.Before(k.StartsAt):
 		return Ignored, WhyStaleResolved
 	}
-	k.Firing, k.EndsAt, k.LastSeen = false, a.EndsAt, m.now
-	if k.EndsAt.IsZero() {
-		k.EndsAt = m.now
-	}
+	k.Firing, k.EndsAt, k.LastSeen = false, cmp.Or(a.EndsAt, m.now), m.now
 	c.ended = true
 	return Ended, WhyKnown
 }

@@ -18,7 +18,7 @@ const reconnectWithin = 3 * time.Minute
 func (b *Index) FindOutage(of State) (last time.Time) {
 	for _, s := range b.byID {
 		if s.Cluster == of.Cluster && s.isBrokerOutage() && s.sharesChannel(of.firstAlert()) && (s.ID != of.ID || !s.Lead.isGroup()) {
-			last = later(last, s.LeadStanding().Course.UrgentAt)
+			last = later(last, s.LeadStanding().Course.OutageAt)
 		}
 	}
 	return last
@@ -92,10 +92,12 @@ func (s *State) explainsAsEffect(f diagnose.Finding, before, x Standing) bool {
 	switch {
 	case x.Remedy:
 		return true
-	case !s.Lead.isGroup(), !was.Class.Decides(), was.Class == f.Class, s.isOfOtherGroup(was):
+	case !s.Lead.isGroup(), !was.Class.Decides(), was.Class == f.Class:
 		return false
 	case f.Class.Is(diagnose.CutsOffClients):
 		return isOfGroup(was)
+	case s.isOfOtherGroup(was):
+		return false
 	case f.Class.Is(diagnose.Symptom):
 		return was.Class.Empties() || !before.Course.Stopped.IsZero() || !f.Class.Decides() && !was.Class.Is(diagnose.Symptom)
 	}

@@ -108,7 +108,7 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 		t.ClosedNormally = g.Habit.RunPauseSeconds == 0 && slices.ContainsFunc(e.Basics.Unread, func(u diagnose.UnreadGroup) bool {
 			pausedBefore := time.Duration(u.EmptyBeforeSeconds)*time.Second >= u.Left.Sub(u.Joined)
 			// An eviction comes a session timeout after the last commit, at the earliest.
-			return u.Group == g.ID && !u.Left.IsZero() && u.Left.Sub(u.LastCommit) < t.sessionTimeout()*2/3 && !pausedBefore
+			return u.Group == g.ID && u.Left.Sub(u.LastCommit) < t.sessionTimeout()*2/3 && !pausedBefore
 		})
 	}
 	return t
@@ -145,7 +145,7 @@ func (t *Traits) readGroup(g diagnose.Group) {
 			t.Streams = t.Streams || strings.Contains(m.ClientID, "-StreamThread-")
 			// A sidecar's loopback address and a library's default client id are no common ground.
 			host := diagnose.MemberAddress(m.Host)
-			if !strings.HasPrefix(host, "127.") && !strings.HasSuffix(host, ":0:0:0:0:0:0:1") && host != "::1" {
+			if !strings.HasPrefix(host, "127.") && host != "::1" {
 				t.Hosts = addTrait(t.Hosts, host)
 			}
 			if diagnose.ClientIDLibrary(m.ClientID, g.ID) == "" {

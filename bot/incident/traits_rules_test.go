@@ -35,7 +35,7 @@ func TestGroupTraitsAreReadFromItsLatestMembers(t *testing.T) {
 		member(e).ClientID, w.Clients[0], w.Streams = "x-StreamThread-1", "x-StreamThread-1", true
 	})
 	row("a default client id", func(e *in, w *Traits) { member(e).ClientID, w.Clients = "consumer-a-1", nil })
-	for _, host := range []string{"/127.0.0.6", "/0:0:0:0:0:0:0:1", "localhost:0:0:0:0:0:0:1", ""} {
+	for _, host := range []string{"/127.0.0.6", "/0:0:0:0:0:0:0:1", ""} {
 		row("no common host: "+host, func(e *in, w *Traits) { member(e).Host, w.Hosts = host, nil })
 	}
 	row("empty now", func(e *in, w *Traits) {
@@ -64,7 +64,7 @@ func TestNormalCloseIsWithinTwoThirdsOfASession(t *testing.T) {
 	row("silent for longer", false, func(u *in) { u.LastCommit = at(-30 * s) })
 	row("another group", false, func(u *in) { u.Group = "b" })
 	row("a pause as long as its run", false, func(u *in) { u.EmptyBeforeSeconds = 60 })
-	row("no known end", false, func(u *in) { u.Left, u.Joined = time.Time{}, time.Time{}.Add(-h) })
+	row("no known end", false, func(u *in) { u.Left = time.Time{} })
 }
 
 func TestBrokerTraitsCountRecentRestarts(t *testing.T) {

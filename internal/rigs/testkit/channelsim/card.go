@@ -194,5 +194,5 @@ func (w *World) press(g *group, a Act) {
 
 func (c *card) dismiss(now time.Time, a Act) {
 	c.closed, c.mutedBy, c.stirred, c.mentions = span{now, now.Add(time.Hour)}, a.By, true, 0
-	c.byLesson = a.Kind != Resolve && a.Kind != NothingWrong
+	c.byLesson = a.Kind != Resolve && a.Kind != NothingWrong && (c.byLesson || !c.Closed)
 }
