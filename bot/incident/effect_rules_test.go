@@ -12,14 +12,17 @@ func TestWhichBrokerOutageCountsForAGroup(t *testing.T) {
 	b := func() *verdictScene { return brokerVerdict(diagnose.BrokerDown, "").fires("critical") }
 	own := func(c *verdictScene) { c.s.ID = "asks" }
 	checkVerdictRows(t, func(c *verdictScene) any {
-		c.lead().Course.UrgentAt = start
+		c.lead().Course.OutageAt = start
+		if c.s.History == nil {
+			c.s.History = []Verdict{verdictOf(c.s.cause(), c.s.Since)}
+		}
 		index := Index{byID: map[string]State{c.s.ID: c.s}}
 		return index.FindOutage(State{ID: "asks", Cluster: "c", Alerts: []Alert{{Channel: "ops"}}}).Equal(start)
 	}, []verdictRow{
 		{"one with a thread", b(), true},
 		{"in another cluster", b().with(func(c *verdictScene) { c.s.Cluster = "d" }), false},
 		{"in another channel", b().with(func(c *verdictScene) { c.s.Alerts[0].Channel = "dev" }), false},
-		{"without a thread", b().with(func(c *verdictScene) { c.s.Hidden = true }), false},
+		{"told in an earlier occurrence", b().with(func(c *verdictScene) { c.s.History = []Verdict{verdictOf(c.s.cause(), c.s.Since.Add(-h))} }), false},
 		{"a fault that stops no client", brokerVerdict(diagnose.DiskFull, ""), false},
 		{"the card's own, for joined groups", b().with(own), true},
 		{"a group's own card", groupVerdict(diagnose.BrokerDown, "").with(own), false},

@@ -219,7 +219,7 @@ func (m *move) reviseVerdict(d diagnose.Diagnosis) {
 	newCause := f.Class.Decides() && f.Urgency != diagnose.NothingToDo && !s.hasShown(f.Class)
 	onlySymptom := f.Class.Is(diagnose.Symptom) && !f.Urgency.Exceeds(was.Urgency)
 	switch {
-	case s.isOver(), isOfGroup(was) && s.isOfOtherGroup(was): // another group of the card leads
+	case s.isOver(), s.isOfOtherGroup(was): // another group of the card leads
 	case s.LeadStanding().isLooping() && was.Class == f.Class && !s.Called.IsZero(): // the loop has had its mention
 	case isMoreUrgent(was, f) && !s.Flapping:
 		m.say(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})

@@ -51,10 +51,11 @@ type card struct {
 	// reinstated is when it last turned from grey, redSince when to Act now.
 	reinstated, redSince time.Time
 	// acked are the outages that it showed when somebody acknowledged it, nil without an acknowledgement.
-	acked           []*outage
-	silence, closed span
-	mutedBy         string
-	silenceEndTold  bool
+	acked               []*outage
+	ackedCause          diagnose.Class
+	silence, closed     span
+	mutedBy, silencedBy string
+	silenceEndTold      bool
 	// silencedRed says that it had been Act now by the time of its silence, byLesson that its closure named a group.
 	silencedRed, wasRed, byLesson bool
 	// mentioned is the last mention, and mentions counts them since anything changed.
@@ -160,13 +161,13 @@ func (w *World) press(g *group, a Act) {
 	switch c.replies--; a.Kind {
 	case Acknowledge:
 		if c.Urgency == diagnose.ActNow || c.Closed {
-			c.acked = w.listOutages(c)
+			c.acked, c.ackedCause = w.listOutages(c), c.Cause
 		}
 	case Release:
 		c.acked, c.stirred, c.mentions = nil, true, 0
 	case Silence:
 		c.silencedRed = c.wasRed
-		c.silence, c.mutedBy, c.silenceEndTold, c.mentions = span{w.Now, w.Now.Add(a.For)}, a.By, false, 0
+		c.silence, c.silencedBy, c.silenceEndTold, c.mentions = span{w.Now, w.Now.Add(a.For)}, a.By, false, 0
 	case Undo:
 		g.lesson = ""
 		for _, c := range w.cards {
@@ -188,7 +189,7 @@ func (w *World) press(g *group, a Act) {
 	}
 	if !w.bot.Press(c.ID, a) && a.Kind != Undo {
 		c.acked, c.silence, c.closed, c.mutedBy, c.silenceEndTold, g.lesson = was.acked, was.silence, was.closed, was.mutedBy, was.silenceEndTold, lesson
-		c.byLesson = was.byLesson
+		c.byLesson, c.silencedBy = was.byLesson, was.silencedBy
 	}
 }
 

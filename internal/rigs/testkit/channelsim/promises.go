@@ -121,7 +121,7 @@ func (w *World) judgeOutage(g *group, c *card) {
 	case !c.silence.to.IsZero() && c.silence.to.After(o.from.Add(patience+noticedWithin)) && w.Now.Sub(c.silence.to) > seenWithin && !c.silenceEndTold && c.opened.Before(c.silence.to):
 		w.fail(ReachesSomebody, "the silence has ended during the outage of "+g.name+", and that wasn't said")
 	case c.silence.holds(w.Now, repeat+seenWithin) && (c.silencedRed || c.mentioned.After(c.silence.from)), c.mentioned.After(c.findUnbrokenStart(o)) && !c.mentioned.Before(c.reinstated):
-	case c.AckedBy != "" && slices.ContainsFunc(c.acked, func(acked *outage) bool { return o.mayRepeat(acked, c.opened) }):
+	case c.AckedBy != "" && slices.ContainsFunc(c.acked, func(acked *outage) bool { return o.mayRepeat(acked, c) }):
 	case c.AckedBy == "" && w.Now.Sub(c.mentioned) < repeat+seenWithin && !c.mentioned.Before(c.opened) && !c.mentioned.Before(c.reinstated):
 	case c.Flaps && !c.mentioned.IsZero() && o.inSight < 2*repeat+seenWithin:
 	default:
@@ -139,11 +139,11 @@ func (c *card) findUnbrokenStart(o *outage) time.Time {
 
 // mayRepeat reports whether an outage may pass for an earlier one: its card has stayed open, or it
 // is a relapse within the hour that looks alike.
-func (o *outage) mayRepeat(earlier *outage, opened time.Time) bool {
+func (o *outage) mayRepeat(earlier *outage, c *card) bool {
 	looksAlike := map[Kind]Kind{Hang: Hang, HangEvicted: Hang, Stuck: Hang, Stopped: Stopped, Killed: Killed}
 	for ; o != earlier && o.before != nil; o = o.before {
-		relapse := o.from.Sub(o.before.to) < time.Hour+repeat && looksAlike[o.fault] == looksAlike[o.before.fault]
-		if !relapse && opened.After(o.before.to) {
+		relapse := o.from.Sub(o.before.to) < time.Hour+repeat && (looksAlike[o.fault] == looksAlike[o.before.fault] || c.hasCause() && c.Cause == c.ackedCause)
+		if !relapse && c.opened.After(o.before.to) {
 			return false
 		}
 	}
@@ -244,7 +244,12 @@ func (w *World) judgeSurfaces(c *card, g *group) {
 	s := w.bot.Survey(c.ID, g.name)
 	l, _ := g.findLoss(w.Now)
 	nothingNew := g.fault == "" && !w.isHidden(g) && g.measure(w.Now).Kind == "" && c.opened.After(g.began) && w.Now.Sub(l.at) > patience && w.Now.Sub(g.troubled) > patience
-	muted := c.Urgency == diagnose.ActNow && c.silence.holds(w.Now, 0) || c.Closed && c.closed.holds(w.Now, 0) && g.outage != nil && c.wasRedFor(g.outage)
+	var by string
+	if c.Closed && c.closed.holds(w.Now, 0) && g.outage != nil && c.wasRedFor(g.outage) {
+		by = c.mutedBy
+	} else if c.Urgency == diagnose.ActNow && c.silence.holds(w.Now, 0) {
+		by = c.silencedBy
+	}
 	switch {
 	case c.Urgency == diagnose.ActNow && s.Answer != diagnose.ActNow && s.Answer != "":
 		w.fail(OneStory, fmt.Sprintf("card %s is Act now, and the answer about %s is %s", c.ID, g.name, s.Answer))
@@ -252,7 +257,7 @@ func (w *World) judgeSurfaces(c *card, g *group) {
 		w.fail(OneStory, fmt.Sprintf("card %s is green, and the answer about %s is %s", c.ID, g.name, s.Answer))
 	case c.hasCause() && slices.ContainsFunc(s.Causes, func(cause diagnose.Class) bool { return cause != c.Cause }):
 		w.fail(OneStory, fmt.Sprintf("card %s blames %s, and its history and postmortem %v", c.ID, c.Cause, s.Causes))
-	case muted && (!strings.Contains(s.Listed, c.mutedBy) || !strings.Contains(s.Logged, c.mutedBy)):
-		w.fail(LeavesATrace, fmt.Sprintf("%s muted card %s; the list says %q and the log %q", c.mutedBy, c.ID, s.Listed, s.Logged))
+	case !strings.Contains(s.Listed, by) || !strings.Contains(s.Logged, by):
+		w.fail(LeavesATrace, fmt.Sprintf("%s muted card %s; the list says %q and the log %q", by, c.ID, s.Listed, s.Logged))
 	}
 }
