@@ -334,12 +334,9 @@ func TestTypedUndoShowsWhatCanBeUndone(t *testing.T) {
 	})
 }
 
-func TestAcknowledgedCardPromisesNoMentionAndEndedOneTakesNoOwner(t *testing.T) {
+func TestEndedCardTakesNoOwner(t *testing.T) {
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
-		d.mention(deskAnna, "ack")
 		d.ward.mend("orders")
-		pass(70 * time.Second)
-		d.wantText(d.mention(deskBob, "can I go back to sleep?"), "the same trouble within an hour mentions nobody")
 		pass(10 * time.Minute)
 		d.wantText(d.mention(deskBob, "ack"), "nothing to acknowledge")
 	})

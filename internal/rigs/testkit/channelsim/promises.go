@@ -120,7 +120,7 @@ func (w *World) judgeOutage(g *group, c *card) {
 		w.fail(ReachesSomebody, g.name+" consumes nothing, and no card says Act now")
 	case !c.silence.to.IsZero() && c.silence.to.After(o.from.Add(patience+noticedWithin)) && w.Now.Sub(c.silence.to) > seenWithin && !c.silenceEndTold && c.opened.Before(c.silence.to):
 		w.fail(ReachesSomebody, "the silence has ended during the outage of "+g.name+", and that wasn't said")
-	case c.silence.holds(w.Now, repeat+seenWithin) && (c.silencedRed || c.mentioned.After(c.silence.from)), c.mentioned.After(c.findUnbrokenStart(o)) && !c.mentioned.Before(c.reinstated):
+	case c.silence.holds(w.Now, repeat+seenWithin) && (c.silencedRed || c.mentioned.After(c.silence.from)), c.mentioned.After(w.findUnbrokenStart(c, o)) && !c.mentioned.Before(c.reinstated):
 	case c.AckedBy != "" && slices.ContainsFunc(c.acked, func(acked *outage) bool { return o.mayRepeat(acked, c) }):
 	case c.AckedBy == "" && w.Now.Sub(c.mentioned) < repeat+seenWithin && !c.mentioned.Before(c.opened) && !c.mentioned.Before(c.reinstated):
 	case c.Flaps && !c.mentioned.IsZero() && o.inSight < 2*repeat+seenWithin:
@@ -130,9 +130,12 @@ func (w *World) judgeOutage(g *group, c *card) {
 }
 
 // findUnbrokenStart returns when an outage began as far as a card can tell: progress takes two checks, and it stayed red.
-func (c *card) findUnbrokenStart(o *outage) time.Time {
-	for o.before != nil && o.from.Sub(o.before.to) < time.Minute+seenWithin && c.redSince.Before(o.before.to) {
-		o = o.before
+func (w *World) findUnbrokenStart(c *card, o *outage) time.Time {
+	const twoChecks = time.Minute + seenWithin
+	for ; o.before != nil && c.redSince.Before(o.before.to); o = o.before {
+		if o.from.Sub(o.before.to) >= twoChecks && !w.blind.holds(o.from, twoChecks) && !w.failing.holds(o.from, twoChecks) {
+			break
+		}
 	}
 	return o.from
 }

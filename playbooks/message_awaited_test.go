@@ -1,0 +1,40 @@
+package playbooks
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestAcknowledgedCardPromisesNoMention(t *testing.T) {
+	a := asking{Background: Background{Mentions: true}, v: View{Watched: true}}
+	if got := a.describeWatch(); !strings.Contains(got, "I'll mention") {
+		t.Errorf("with nobody on it: %s", got)
+	}
+	a.v.AckedBy = "anna"
+	if got := a.describeWatch(); strings.Contains(got, "I'll mention") || !strings.Contains(got, "anna is on it") {
+		t.Errorf("with anna on it: %s", got)
+	}
+}
+
+func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
+	evicted := time.Date(2026, 1, 1, 2, 0, 0, 0, time.UTC)
+	f := diagnose.Finding{
+		Class: diagnose.PollInterval, Subject: "group a", Urgency: diagnose.ActNow,
+		Facts: []diagnose.Fact{diagnose.FactTime("dropped_at", evicted), {Name: "loop_seconds", Number: 600}},
+	}
+	v := View{Diagnosis: &diagnose.Diagnosis{Findings: []diagnose.Finding{f}}, Course: Course{Ailed: true}, StepsDone: []Rich{T("anna did it")}}
+	var m Message
+	if tellCourse(&m, v, f); !strings.Contains(m.Summary.String(), "by about 02:15 UTC") {
+		t.Errorf("it says %q", m.Summary)
+	}
+}
+
+func TestAlsoLineDoesNotRepeatTheHeadline(t *testing.T) {
+	lost := diagnose.Finding{Class: diagnose.ProcessGone, Family: diagnose.FamilyEvictionTrigger, Subject: "group a", Urgency: diagnose.ActNow}
+	if got := also(diagnose.Diagnosis{Findings: []diagnose.Finding{lost, lost}}); got != nil {
+		t.Errorf("it says %q", got)
+	}
+}
