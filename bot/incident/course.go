@@ -93,7 +93,7 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 		c.Trigger = cmp.Or(s.Class.Trigger(), c.Trigger)
 	}
 	c.Backlog, c.Period = cmp.Or(s.Backlog, c.Backlog), max(s.Period, c.Period)
-	s.Traits.Offsets = nil // the halt has the one that counts
+	s.Traits.Offsets, s.Traits.Resting = nil, nil // the halt has those that count
 	return s
 }
 

@@ -52,6 +52,7 @@ func (e Dismissed) apply(m *move) {
 		m.removeSubjects(group)
 	case d.Group != "" && (m.s.hasOthersAiling(d) || m.s.Lead != group):
 		m.splitSubjects([]Subject{group}, &d)
+		m.lookNow = true // the card may show that group's diagnosis
 	case m.s.goesBeyond(d): // the card stays, for the brokers
 	default:
 		m.s.Dismissal, m.s.Again, m.s.Flapping = &d, true, false

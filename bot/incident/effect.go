@@ -63,7 +63,7 @@ func (m *move) expectsRestart(x Standing) bool {
 // consumer as one more eviction. A loop is real once the group has read between two evictions and a process survived.
 func (c Course) accountsForLoop(x Standing) bool {
 	duringOutage := c.Halt.stands() || !x.Evicted.After(c.Resumed)
-	return x.isLooping() && duringOutage && !x.mayHaveStopped() && c.Trigger == x.Class.Trigger() &&
+	return x.isLooping() && duringOutage && !x.mayHaveStopped() && timeoutOf(cmp.Or(c.Trigger, c.StoppedBy)) == x.Class.Trigger() &&
 		(x.Evicted.Sub(c.Rested) >= x.Period || c.StoppedBy.Is(diagnose.ProcessDied))
 }
 

@@ -10,10 +10,12 @@ import (
 // meanwhile: after a single record, health finds a group merely behind, or well.
 type Halt struct {
 	Kind diagnose.SignKind `json:"kind,omitempty"`
-	// At is when it was last seen stopped, and Offset where its worst partition was then.
-	At     time.Time `json:"at,omitzero"`
-	Offset Offset    `json:"offset,omitzero"`
-	// Moves counts the checks that found it more than one record on, the last of them at Reached.
+	// At is when it was last seen stopped, and Offset the sum of where its worst partition and the Resting ones
+	// were then: a consumer may work off one of them for long before it turns to the next.
+	At      time.Time                 `json:"at,omitzero"`
+	Offset  Offset                    `json:"offset,omitzero"`
+	Resting []diagnose.TopicPartition `json:"resting,omitempty"`
+	// Moves counts the checks that found it more than one record a partition on, the last of them at Reached.
 	Moves   int   `json:"moves,omitempty"`
 	Reached int64 `json:"reached,omitempty"`
 }
@@ -23,18 +25,19 @@ func (h Halt) stands() bool { return h.Kind != "" }
 // follow returns the halt after a measurement, and zero once the group has made progress.
 func (h Halt) follow(x Standing) Halt {
 	if x.HasStopped() {
-		o, _ := x.Traits.findOffset(x.Sign.Partition)
-		return Halt{Kind: x.Sign.Kind, At: x.At, Offset: o, Reached: o.Committed}
+		o, _ := x.Traits.sumOffsets(x.Sign.Partition, x.Traits.Resting)
+		return Halt{Kind: x.Sign.Kind, At: x.At, Offset: o, Resting: x.Traits.Resting, Reached: o.Committed}
 	}
-	o, read := x.Traits.findOffset(h.Offset.TopicPartition)
-	if read && max(o.Committed-h.Reached, h.Reached-o.Committed) > 1 {
-		h.Moves, h.Reached = h.Moves+1, o.Committed
-	}
-	// One batch may be all that a new consumer takes before it hangs. Half of what waited is more.
-	progress := o.Committed >= h.Offset.End || h.Moves > 1 || h.Moves == 1 && 2*o.Committed >= h.Offset.Committed+h.Offset.End
-	if !read { // a stall would show again within catchUp
+	var progress bool
+	if o, read := x.Traits.sumOffsets(h.Offset.TopicPartition, h.Resting); read == 0 { // a stall would show again within catchUp
 		hasNotRun := x.Sign.Kind == diagnose.SignBetweenRuns && x.Sign.Since.Before(h.At)
 		progress = x.State == diagnose.Well && !hasNotRun || x.Sign.Kind == diagnose.SignBehind && x.At.Sub(h.At) >= catchUp
+	} else {
+		if max(o.Committed-h.Reached, h.Reached-o.Committed) > read {
+			h.Moves, h.Reached = h.Moves+1, o.Committed
+		}
+		// One batch may be all that a new consumer takes before it hangs. Half of what waited is more.
+		progress = o.Committed >= h.Offset.End || h.Moves > 1 || h.Moves == 1 && 2*o.Committed >= h.Offset.Committed+h.Offset.End
 	}
 	if progress && !x.mayHaveStopped() && !x.Retired {
 		return Halt{}

@@ -2,6 +2,7 @@ package incident
 
 import (
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -23,6 +24,16 @@ func TestHaltEndsByOffsets(t *testing.T) {
 	row("a second move", func(x *Standing, w *Halt) { commit(x, 102); x.Course.Halt.Moves, *w = 1, Halt{} })
 	row("the last record", func(x *Standing, w *Halt) { commit(x, 101); x.Course.Halt.Offset.End, *w = 101, Halt{} })
 	row("one of two records", func(x *Standing, w *Halt) { commit(x, 101); x.Course.Halt.Offset.End, w.Offset.End = 102, 102 })
+	other := diagnose.TopicPartition{}
+	row("half, in another partition that had stopped", func(x *Standing, w *Halt) {
+		x.Course.Halt.Resting, x.Traits.Offsets[1].Committed, *w = []diagnose.TopicPartition{p, other}, 50, Halt{}
+	})
+	row("one record in each of them", func(x *Standing, w *Halt) {
+		commit(x, 101)
+		w.Resting = []diagnose.TopicPartition{other}
+		x.Course.Halt.Resting, x.Traits.Offsets[1].Committed = w.Resting, 1
+	})
+	row("half, in a partition that hadn't stopped", func(x *Standing, _ *Halt) { x.Traits.Offsets[1].Committed = 50 })
 	row("retired", func(x *Standing, w *Halt) { commit(x, 200); x.Retired, w.Moves, w.Reached = true, 1, 200 })
 	row("it may have stopped again", func(x *Standing, w *Halt) {
 		commit(x, 200)
@@ -45,4 +56,16 @@ func TestHaltEndsByHealthWithoutOffsets(t *testing.T) {
 	row("a job that has run", Halt{}, func(x *Standing) { x.Sign = diagnose.Sign{Kind: diagnose.SignBetweenRuns, Since: start} })
 	row("only behind for five minutes", Halt{}, func(x *Standing) { x.State, x.Sign.Kind = diagnose.Unwell, diagnose.SignBehind })
 	row("only behind for less", halt, func(x *Standing) { x.State, x.Sign.Kind, x.At = diagnose.Unwell, diagnose.SignBehind, at(5*m-s) })
+}
+
+func TestPartitionRestsWithRecordsWaitingForAMinute(t *testing.T) {
+	row := varyInput(t, func() diagnose.PartitionProgress {
+		return diagnose.PartitionProgress{End: 2, Stable: -1, Still: at(-m)}
+	}, func(p diagnose.PartitionProgress) int {
+		return len(listResting(diagnose.Group{Progress: diagnose.Progress{Partitions: []diagnose.PartitionProgress{p}}}, start))
+	})
+	row("it rests", 1, nil)
+	row("for less", 0, func(p *diagnose.PartitionProgress) { p.Still = at(-m + s) })
+	row("for an unknown time", 0, func(p *diagnose.PartitionProgress) { p.Still = time.Time{} })
+	row("nothing waits", 0, func(p *diagnose.PartitionProgress) { p.Committed = 2 })
 }

@@ -96,6 +96,7 @@ func TestWhichCardTakesABrokersRestart(t *testing.T) {
 		{"recovered 15 minutes before", func() { s.Gone = start }, true},
 		{"recovered earlier", func() { s.Gone = at(-1) }, false},
 		{"ended 15 minutes before", func() { s.Phase, s.Gone, s.Ended = Resolved, at(-time.Hour), start }, true},
+		{"ended earlier", func() { s.Phase, s.Gone, s.Ended = Resolved, at(-time.Hour), at(-1) }, false},
 		{"a full cache that did harm", func() { cache(); joinAil(&s) }, true},
 		{"not a harmless full cache", cache, false},
 	})

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,6 +28,8 @@ type Traits struct {
 	Members int      `json:"members,omitempty"`
 	Lag     int64    `json:"lag,omitempty"`
 	Offsets []Offset `json:"offsets,omitempty"`
+	// Resting are the partitions in which it stands still.
+	Resting []diagnose.TopicPartition `json:"resting,omitempty"`
 	// Excused says that somebody has allowed its pauses. ClosedNormally says that it is empty, that its last consumer
 	// committed until it left, and that it has no habit as a job.
 	Excused        bool `json:"excused,omitempty"`
@@ -49,11 +52,28 @@ type Offset struct {
 	End       int64 `json:"end"`
 }
 
-func (t Traits) findOffset(p diagnose.TopicPartition) (Offset, bool) {
-	if i := slices.IndexFunc(t.Offsets, func(o Offset) bool { return o.TopicPartition == p }); i >= 0 {
-		return t.Offsets[i], true
+// sumOffsets adds up the offsets of some partitions under the name of the first, and counts those that were read.
+func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.TopicPartition) (sum Offset, read int64) {
+	for _, o := range t.Offsets {
+		if slices.Contains(append([]diagnose.TopicPartition{first}, others...), o.TopicPartition) {
+			sum, read = Offset{first, sum.Committed + o.Committed, sum.End + o.End}, read+1
+		}
 	}
-	return Offset{}, false
+	return sum, read
+}
+
+// restsFrom is how long an offset must have stood still for its partition to be part of an outage.
+const restsFrom = time.Minute
+
+// listResting lists the partitions in which records wait, and the offset stands still.
+func listResting(g diagnose.Group, now time.Time) (out []diagnose.TopicPartition) {
+	moves := func(p diagnose.PartitionProgress) bool {
+		return now.Sub(cmp.Or(p.Still, now)) < restsFrom || p.Waiting() == 0
+	}
+	for _, p := range slices.DeleteFunc(slices.Clone(g.Progress.Partitions), moves) {
+		out = append(out, p.TopicPartition)
+	}
+	return out
 }
 
 // sessionTimeout is the group's, or else Kafka's default.
@@ -102,6 +122,7 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 			continue
 		}
 		t.readGroup(g)
+		t.Resting = listResting(g, e.At)
 		if len(e.Brokers) > 1 && g.Coordinator >= 0 {
 			t.Coordinator = strconv.Itoa(int(g.Coordinator))
 		}

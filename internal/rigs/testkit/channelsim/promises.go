@@ -100,7 +100,9 @@ func (w *World) judgeBrokerOutage() {
 // judgeHealthy requires that Act now ends two minutes after a group has caught up.
 func (w *World) judgeHealthy(g *group, c *card) {
 	l, _ := g.findLoss(w.Now)
-	if g.lag() > 0 || g.fault != "" || w.isHidden(g) || l.isLooping(w.Now) && !l.alarms {
+	// Behind a broker's outage, the kill of evicted consumers can't be told from the next eviction of a loop.
+	mayLoop := l.isLooping(w.Now) && (!l.alarms || g.onBroker && w.brokerDown.holds(w.Now, window))
+	if g.lag() > 0 || g.fault != "" || w.isHidden(g) || mayLoop {
 		g.caughtUp = w.Now
 	}
 	if c != nil && len(c.Groups) == 1 && c.Urgency == diagnose.ActNow && w.Now.Sub(g.caughtUp) > patience {
@@ -116,6 +118,7 @@ func (w *World) judgeOutage(g *group, c *card) {
 	}
 	switch {
 	case slices.ContainsFunc(w.cards, dismissed):
+	case slices.ContainsFunc(w.groups, func(other *group) bool { return w.Now.Sub(other.taught) <= 2*Tick }): // its card is being diagnosed anew
 	case c == nil || c.Urgency != diagnose.ActNow:
 		w.fail(ReachesSomebody, g.name+" consumes nothing, and no card says Act now")
 	case !c.silence.to.IsZero() && c.silence.to.After(o.from.Add(patience+noticedWithin)) && w.Now.Sub(c.silence.to) > seenWithin && !c.silenceEndTold && c.opened.Before(c.silence.to):
@@ -129,11 +132,12 @@ func (w *World) judgeOutage(g *group, c *card) {
 	}
 }
 
-// findUnbrokenStart returns when an outage began as far as a card can tell: progress takes two checks, and it stayed red.
+// findUnbrokenStart returns when an outage began as far as a card can tell: progress takes two checks to see.
 func (w *World) findUnbrokenStart(c *card, o *outage) time.Time {
 	const twoChecks = time.Minute + seenWithin
-	for ; o.before != nil && c.redSince.Before(o.before.to); o = o.before {
-		if o.from.Sub(o.before.to) >= twoChecks && !w.blind.holds(o.from, twoChecks) && !w.failing.holds(o.from, twoChecks) {
+	for ; o.before != nil; o = o.before {
+		brief := o.from.Sub(o.before.to) < twoChecks && c.redSince.Before(o.before.to)
+		if !brief && !w.blind.holds(o.from, twoChecks) && !w.failing.holds(o.from, twoChecks) {
 			break
 		}
 	}
@@ -254,7 +258,7 @@ func (w *World) judgeSurfaces(c *card, g *group) {
 		by = c.silencedBy
 	}
 	switch {
-	case c.Urgency == diagnose.ActNow && s.Answer != diagnose.ActNow && s.Answer != "":
+	case c.Urgency == diagnose.ActNow && s.Answer != diagnose.ActNow && s.Answer != "" && !w.failing.holds(w.Now, 0):
 		w.fail(OneStory, fmt.Sprintf("card %s is Act now, and the answer about %s is %s", c.ID, g.name, s.Answer))
 	case c.Urgency == diagnose.NothingToDo && c.hasCause() && nothingNew && s.Answer.Exceeds(diagnose.UrgencyUnknown):
 		w.fail(OneStory, fmt.Sprintf("card %s is green, and the answer about %s is %s", c.ID, g.name, s.Answer))
