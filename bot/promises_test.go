@@ -33,7 +33,7 @@ func TestPromises(t *testing.T) {
 	dir := t.TempDir()
 	var last *simulated
 	defer func() { last.close() }()
-	sim.Run(t, 40, func(w *sim.World) sim.Bot {
+	sim.Run(t, 60, func(w *sim.World) sim.Bot {
 		last.close()
 		last = &simulated{t: t, w: w, words: words, file: filepath.Join(dir, "bot.db"), cards: map[string]*playbooks.Message{}}
 		last.must(os.WriteFile(last.file, template, 0o600))

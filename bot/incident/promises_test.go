@@ -16,7 +16,7 @@ import (
 func TestPromises(t *testing.T) {
 	p := DefaultPolicy()
 	p.Call, p.CallAgain = true, 15*m
-	sim.Run(t, 2000, func(w *sim.World) sim.Bot {
+	sim.Run(t, 5000, func(w *sim.World) sim.Bot {
 		return &shell{t: t, w: w, p: p, index: NewIndex(p), threads: map[string]*thread{}}
 	})
 }
