@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 func TestAcknowledgedCardPromisesNoMention(t *testing.T) {
@@ -27,7 +28,7 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 	}
 	v := View{Diagnosis: &diagnose.Diagnosis{Findings: []diagnose.Finding{f}}, Course: Course{Ailed: true}, StepsDone: []Rich{T("anna did it")}}
 	var m Message
-	if tellCourse(&m, v, f); !strings.Contains(m.Summary.String(), "by about 02:15 UTC") {
+	if tellCourse(&m, v, f); !strings.Contains(m.Summary.String(), "by about "+say.Clock(evicted.Add(15*time.Minute))) {
 		t.Errorf("it says %q", m.Summary)
 	}
 }

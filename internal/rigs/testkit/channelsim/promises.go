@@ -248,7 +248,11 @@ func (w *World) judgeMention(c *card, outages []*outage) {
 
 // judgeSurfaces holds an answer, the history, the postmortem, the list and the log against a card.
 func (w *World) judgeSurfaces(c *card, g *group) {
+	asked := c.Urgency
 	s := w.bot.Survey(c.ID, g.name)
+	if c.Urgency != asked { // a check came in meanwhile, so the answer may be of either card
+		return
+	}
 	l, _ := g.findLoss(w.Now)
 	nothingNew := g.fault == "" && !w.isHidden(g) && g.measure(w.Now).Kind == "" && c.opened.After(g.began) && w.Now.Sub(l.at) > patience && w.Now.Sub(g.troubled) > patience
 	var by string
