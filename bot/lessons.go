@@ -183,7 +183,7 @@ func (b *batch) teach(taught ledger.Lesson) error {
 	}
 	b.lessons[l.ref()] = l
 	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error { return tx.SaveLesson(ctx, l.row) })
-	b.announceLesson("lesson taught", l.logAttrs())
+	b.announceLesson(func() { b.s.deps.Log.Info("lesson taught", l.logAttrs()...) })
 	for _, st := range b.s.index.All() {
 		if !hasEnded(st) && slices.Contains(b.s.listGroups(st), l.ref()) {
 			b.step(st, incident.Dismissed{Dismissal: d})
@@ -196,7 +196,7 @@ func (b *batch) teach(taught ledger.Lesson) error {
 func (b *batch) undoLesson(l lesson, by string) {
 	b.lessons[l.ref()] = lesson{}
 	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error { return tx.DropLesson(ctx, l.row) })
-	b.announceLesson("lesson undone", append(l.logAttrs(), "undone_by", by))
+	b.announceLesson(func() { b.s.deps.Log.Info("lesson undone", append(l.logAttrs(), "undone_by", by)...) })
 	for _, st := range b.s.index.All() {
 		if st.Dismissal != nil && b.s.refIn(st, st.Dismissal.Group) == l.ref() {
 			b.step(st, incident.Unmuted{By: by})
@@ -205,10 +205,10 @@ func (b *batch) undoLesson(l lesson, by string) {
 }
 
 // announceLesson tells the Collector and the log of a change, once it is committed.
-func (b *batch) announceLesson(event string, attrs []any) {
+func (b *batch) announceLesson(log func()) {
 	b.after = append(b.after, func() {
 		b.s.applyLessons(b.s.ops)
-		b.s.deps.Log.Info(event, attrs...)
+		log()
 	})
 }
 

@@ -78,7 +78,7 @@ func TestLessonsHoldOnBothReplicas(t *testing.T) {
 	first.server.OnCommand(t.Context(), slack.Command{ID: "leads", Text: "status", ResponseURL: "url"})
 	awaitValue(t, first.answers, func(playbooks.Message) bool { return true })
 	second := start()
-	defer second.server.Stop(t.Context()) //nolint:errcheck // the test is over
+	defer second.server.Stop(t.Context())
 	if a, b := first.server.cfg.Incident.FirstStart, second.server.cfg.Incident.FirstStart; a.IsZero() || !a.Equal(b) {
 		t.Errorf("the first starts are %v and %v", a, b)
 	}

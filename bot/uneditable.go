@@ -101,7 +101,7 @@ func (s *Server) replyInsteadOfEditing(ctx context.Context, o store.Out, th stor
 		default:
 			s.deps.Log.Info("slack doesn't let a card be edited any more; it is posted in its thread", "incident_id", th.ID)
 			// The channel would show only the old colour.
-			err = errors.Join(enqueueCard(ctx, tx, th, st, card, is.Colour != was.Colour, now), saveGist(ctx, tx, name, is, now))
+			err = errors.Join(enqueueCard(ctx, tx, th, st, outgoing{Message: card, Broadcast: is.Colour != was.Colour}, now), saveGist(ctx, tx, name, is, now))
 		}
 		return errors.Join(err, tx.Sent(ctx, o))
 	})
@@ -120,9 +120,9 @@ func scheduleRefresh(ctx context.Context, tx *store.Tx, th store.Thread, due tim
 	return scheduleDuplicateSearch(ctx, tx, th.ID, duplicateSearch{Channel: th.Channel, Kind: store.KindEdit}, due.Add(-duplicateSearchDelay))
 }
 
-func enqueueCard(ctx context.Context, tx *store.Tx, th store.Thread, st incident.State, card playbooks.Message, broadcast bool, now time.Time) error {
-	card.Footer = append(card.Footer, playbooks.T("Slack doesn't let me edit the first card any more. This one replaces it."))
-	body, err := encode(outgoing{Message: card, Broadcast: broadcast})
+func enqueueCard(ctx context.Context, tx *store.Tx, th store.Thread, st incident.State, card outgoing, now time.Time) error {
+	card.Message.Footer = append(card.Message.Footer, playbooks.T("Slack doesn't let me edit the first card any more. This one replaces it."))
+	body, err := encode(card)
 	if err != nil {
 		return err
 	}

@@ -82,14 +82,14 @@ func (m *move) askAboutRemainingAlerts(e Delivered) {
 }
 
 // apply takes in Alertmanager's answer to whether the alerts still fire.
-func (e Asked) apply(m *move) {
+func (a Asked) apply(m *move) {
 	s, line, again := &m.s, LineLoud, false
 	silenceOver := func() bool { return s.Silence != nil && s.Silence.Over }
 	switch {
 	case !s.isAlerting():
-	case e.Known && s.hasFiring(Alert.isAtAlertmanager):
-		again = m.syncAlertsWithSender(e, silenceOver() || m.isRepeatOverdue())
-		m.syncSilence(e.Muted)
+	case a.Known && s.hasFiring(Alert.isAtAlertmanager):
+		again = m.syncAlertsWithSender(a, silenceOver() || m.isRepeatOverdue())
+		m.syncSilence(a.Muted)
 	case s.IsAiling():
 	case silenceOver():
 		line = LineBlind
