@@ -238,7 +238,7 @@ func (p *pair) check(ctx context.Context, each int) {
 		}
 		err := p.slack.Wait(ctx, "the end of "+groupName(i), func() bool {
 			roots := p.threads(i)
-			return len(roots) == 1 && hasEnded(p.slack, roots[0]) && countEndReplies(p.slack, roots[0]) == replies
+			return len(roots) == 1 && hasEnded(roots[0]) && countEndReplies(p.slack, roots[0]) == replies
 		})
 		if err != nil {
 			p.t.Errorf("lost, or there twice: %v, %d threads", err, len(p.threads(i)))

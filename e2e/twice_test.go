@@ -134,7 +134,7 @@ func TestKilledWhilePosting(t *testing.T) {
 	}
 	for i := range kills {
 		err := slack.Wait(ctx, "the end of "+groupName(i), func() bool {
-			return slices.ContainsFunc(threads(i), func(root *slackdouble.Message) bool { return hasEnded(slack, root) })
+			return slices.ContainsFunc(threads(i), hasEnded)
 		})
 		if err != nil {
 			t.Errorf("lost: %v", err)
@@ -163,9 +163,9 @@ func TestKilledWhilePosting(t *testing.T) {
 	}
 }
 
-// hasEnded reports whether a card says that it is over, and has its evidence in the thread.
-func hasEnded(slack *slackdouble.Server, root *slackdouble.Message) bool {
-	return strings.Contains(root.Text, " Over. ") && len(slack.Thread(root.Channel, root.TS)) > 1
+// hasEnded reports whether a card says that it is over. These cards get no first reply, which would only repeat them.
+func hasEnded(root *slackdouble.Message) bool {
+	return strings.Contains(root.Text, " Over. ")
 }
 
 func countEndReplies(slack *slackdouble.Server, root *slackdouble.Message) (n int) {
