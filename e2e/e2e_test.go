@@ -385,7 +385,7 @@ func (w *world) ends(ctx context.Context, s scenario, truth lab.Truth) {
 	var roots []*slackdouble.Message
 	err := w.slack.Wait(ctx, "the end of "+s.title(), func() bool {
 		roots = w.roots(truth)
-		return len(roots) == 1 && hasEnded(w.slack, roots[0])
+		return len(roots) == 1 && hasEnded(roots[0])
 	})
 	if err != nil {
 		w.t.Errorf("%s: %v\nroots: %s", s.title(), err, texts(roots))
