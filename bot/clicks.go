@@ -135,7 +135,7 @@ func (b *batch) more(ctx context.Context, c pressed, st incident.State, open boo
 	} else if closed, kept := b.kept(ctx, id); kept && !closed.Gathers() {
 		v, buttons = b.s.view(closed), b.s.listFileButtons(closed)
 	} else {
-		b.tell(c.ID, c.ResponseURL, "That is not kept any more. Please ask again.")
+		b.tell(c.ID, c.ResponseURL, notKept)
 		return "unknown"
 	}
 	m := playbooks.Full(v)

@@ -103,7 +103,7 @@ func (b *batch) listDetails(ctx context.Context, t diagnose.Target, found []past
 func episodeDetail(moments []past.Moment, named bool) playbooks.Detail {
 	d := playbooks.Detail{Title: "Rebalances, lost consumers, stuck partitions"}
 	for _, x := range moments[:min(historyMost, len(moments))] {
-		r := playbooks.Rich{{Text: x.From.UTC().Format("2006-01-02 15:04 UTC"), Time: x.From}}
+		r := playbooks.Rich{dated(x.From)}
 		if x.To.Sub(x.From) >= time.Minute {
 			r = append(r, playbooks.Span{Text: " to "}, playbooks.Span{Text: x.To.UTC().Format("15:04 UTC"), Time: x.To})
 		}
@@ -132,7 +132,7 @@ func (b *batch) pastLine(ctx context.Context, x past.Summary) playbooks.Rich {
 		ended += " · on the same card: " + playbooks.Clean(x.OtherGroups, nameShown)
 	}
 	r := playbooks.Rich{
-		{Text: x.Began.UTC().Format("2006-01-02 15:04 UTC"), Time: x.Began}, {Text: " "},
+		dated(x.Began), {Text: " "},
 		{Text: playbooks.Clean(x.Headline, nameShown), Style: playbooks.Bold}, {Text: " · " + ended},
 	}
 	if link := b.linkTo(ctx, x.ID); link != "" {

@@ -145,8 +145,7 @@ func (b *batch) listLine(ctx context.Context, st incident.State) playbooks.Rich 
 
 // linkThread is empty where there is no thread to lead to.
 func (b *batch) linkThread(ctx context.Context, id string) playbooks.Rich {
-	th, _, _ := b.s.store.Thread(ctx, id) // the line is right without its link
-	if link := b.s.permalink(th.Channel, th.RootTS); link != "" {
+	if link := b.linkTo(ctx, id); link != "" {
 		return playbooks.Rich{{Text: " "}, {Text: "thread", URL: link}}
 	}
 	return nil

@@ -54,7 +54,7 @@ func (b *batch) listMutes(ctx context.Context, channel string) (all []mute, err 
 		}
 		name := b.s.nameSubjects(st)
 		if how := b.s.describeOwnMutes(st, lessons); len(how) > 0 {
-			all = append(all, mute{name: name, how: how, incident: st.ID, undo: func(by string) { b.unmute(st, by) }})
+			all = append(all, mute{name: name, how: how, incident: st.ID, undo: func(by string) { b.step(st, incident.Unmuted{By: by}) }})
 		}
 		if how := describeSendersMutes(st); len(how) > 0 {
 			all = append(all, mute{name: name, how: how, incident: st.ID})
@@ -146,9 +146,4 @@ func (b *batch) undo(ctx context.Context, c slack.Click, id string) string {
 	all[i].undo(who(c.UserName, c.UserID))
 	b.tell(c.ID, c.ResponseURL, "Undone for "+all[i].name+".")
 	return "ok"
-}
-
-func (b *batch) unmute(st incident.State, by string) {
-	b.step(st, incident.Unmuted{By: by})
-	b.after = append(b.after, func() { b.s.deps.Log.Info("incident unmuted", "incident_id", st.ID, "by", by) })
 }

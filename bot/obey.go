@@ -67,7 +67,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) 
 	b.asks[a.ID], b.s.asking[a.ID] = a, a
 	b.lookingInto(*a)
 	st, open := b.about(a.Target)
-	inOpenThread := inThread && here.Phase != incident.Resolved && here.Phase != incident.Closed
+	inOpenThread := inThread && !hasEnded(here)
 	if inOpenThread {
 		st, open = here, true
 	}

@@ -14,7 +14,7 @@ import (
 // listOpenIncidents returns the open incidents on a target whose cards aren't green, worst first.
 func (s *Server) listOpenIncidents(ctx context.Context, all []incident.State, t diagnose.Target) (open []playbooks.OpenIncident) {
 	for _, st := range all {
-		if !concerns(st, t) || st.Gathers() || st.Hidden || st.Dismissal != nil || st.Phase == incident.Resolved || st.Phase == incident.Closed {
+		if !concerns(st, t) || st.Gathers() || st.Hidden || !isOpen(st) {
 			continue
 		}
 		x := playbooks.NewOpenIncident(s.view(st))

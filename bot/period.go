@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
@@ -80,15 +79,12 @@ func (b *batch) listIncidents(ctx context.Context, t diagnose.Target, p *intent.
 
 // describeGap says for which part of a period the record may be incomplete.
 func (b *batch) describeGap(p intent.Period) playbooks.Rich {
-	moment := func(t time.Time) playbooks.Span {
-		return playbooks.Span{Text: t.UTC().Format("2006-01-02 15:04 UTC"), Time: t}
-	}
 	var r playbooks.Rich
 	if oldest := b.now.Add(-b.s.cfg.Retention); p.From.Before(oldest) {
-		r = playbooks.Rich{{Text: fmt.Sprintf("I keep incidents for %s, so I can't say what happened before ", say.Ago(b.s.cfg.Retention))}, moment(oldest), {Text: ". "}}
+		r = playbooks.Rich{{Text: fmt.Sprintf("I keep incidents for %s, so I can't say what happened before ", say.Ago(b.s.cfg.Retention))}, dated(oldest), {Text: ". "}}
 	}
 	if p.From.Before(b.s.started) {
-		r = append(r, playbooks.Span{Text: "I was last started at "}, moment(b.s.started), playbooks.Span{Text: ", and know nothing of times when I wasn't running."})
+		r = append(r, playbooks.Span{Text: "I was last started at "}, dated(b.s.started), playbooks.Span{Text: ", and know nothing of times when I wasn't running."})
 	}
 	return r
 }

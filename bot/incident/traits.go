@@ -54,8 +54,9 @@ type Offset struct {
 
 // sumOffsets adds up the offsets of some partitions under the name of the first, and counts those that were read.
 func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.TopicPartition) (sum Offset, read int64) {
+	wanted := append([]diagnose.TopicPartition{first}, others...)
 	for _, o := range t.Offsets {
-		if slices.Contains(append([]diagnose.TopicPartition{first}, others...), o.TopicPartition) {
+		if slices.Contains(wanted, o.TopicPartition) {
 			sum, read = Offset{first, sum.Committed + o.Committed, sum.End + o.End}, read+1
 		}
 	}
