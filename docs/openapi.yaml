@@ -335,7 +335,7 @@ components:
         headline: {type: string}
         class: {$ref: "#/components/schemas/Class"}
         confidence: {$ref: "#/components/schemas/Confidence"}
-        state: {enum: [firing, silenced, partly over, over, no news, end unknown]}
+        state: {enum: [firing, silenced, partly over, over, no news, end unknown, closed by order]}
     Told:
       $ref: "#/components/schemas/Incident"
       type: object
