@@ -96,6 +96,10 @@ var clueTable = [...]clue{
 		fits: []diagnose.Class{diagnose.ProcessReplaced}, doubts: []diagnose.Class{diagnose.ProcessGone, diagnose.SessionTimeout},
 	},
 	{
+		says: "it had hung ({silence}), and was evicted within a session timeout of its successor's start, when no timer of its own ran out", seen: (*loss).wasReplacedWhileHung,
+		fits: []diagnose.Class{diagnose.ProcessReplaced}, doubts: append([]diagnose.Class{diagnose.PollInterval}, noHeartbeats...),
+	},
+	{
 		says: "its successor was there before it was evicted", seen: func(l *loss) bool { return l.wasTakenOver() && !l.sharesClientID() },
 		excludes: []diagnose.Class{diagnose.ProcessGone},
 	},

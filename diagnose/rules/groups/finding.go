@@ -135,7 +135,7 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 	l, n := lost[0], len(lost)
 	what := l.history.title() + " lost " + lost.formatCount()
 	switch {
-	case times == 1 && !l.isFromLogOnly() && l.rejoin == nil && l.history.countMembers() == 0:
+	case times == 1 && !l.isFromLogOnly() && l.rejoin == nil && l.history.countMembers() == 0 && lost.wentLast():
 		what = l.history.title() + " lost its last consumer"
 	case times > 1 && l.history.findLoop(w).period > 0: // a count would be of evictions, and fall as the window moves
 		what = l.history.title() + " lost " + say.Fitting(n, "a consumer", "consumers") + " repeatedly"
@@ -229,6 +229,8 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 		return gone + "."
 	case now == 0 && lost[0].endedInDeploy():
 		return gone + "; the others were closed later, as in a deploy."
+	case now == 0 && !lost.wentLast():
+		return gone + "; the others were lost later."
 	case now == 0 && s.hadNothingToRead(lost):
 		o.Urgency = diagnose.Today
 		return "The group has no members now, and no lag."

@@ -61,11 +61,51 @@ func (l *loss) adoptCauseOf(other *loss) {
 	l.decision.contested = l.decision.contested && len(left) > 0
 }
 
-// repeatsLoss reports whether this is a later loss of the same client, or of an owner of one of the same
-// partitions.
+// repeatsLoss reports whether this is a later loss to which the earlier one's cause can have passed. Members whose
+// sessions expire at the same moment have a common cause, which one that went alone didn't have.
 func (l *loss) repeatsLoss(before *loss) bool {
-	related := before.rejoinedAs(l) || slices.ContainsFunc(before.member.Partitions, l.heldPartition)
-	return related && l.droppedBy.Sub(before.droppedBy) > exactWithin && !l.mayBeSpareInDeploy() && !before.mayBeSpareInDeploy()
+	if l.droppedBy.Sub(before.droppedBy) <= exactWithin || l.together > 1 && before.together == 1 && l.wasSilentForSession() {
+		return false
+	}
+	return before.passesOnTo(l.member, l.lastProgress(), l.droppedBy) && !l.mayBeSpareInDeploy() && !before.mayBeSpareInDeploy()
+}
+
+// passesOnTo reports whether the cause of this loss can be what stopped a member later: that is the same client, or
+// has one of the same partitions. If this one is still gone by then, its records must have stopped their next owner at once.
+func (l *loss) passesOnTo(next diagnose.RecordMember, stopped, by time.Time) bool {
+	if l.rejoin != nil && l.rejoin.id == next.ID {
+		return true
+	}
+	handedOver := l.droppedBy
+	if l.record >= 0 {
+		handedOver = l.history.group.History.Records[l.record].At
+	}
+	isBack := l.rejoin != nil && l.rejoin.at.Before(by)
+	return slices.ContainsFunc(next.Partitions, l.heldPartition) && (isBack || stopped.Sub(handedOver) <= firstCommitDelay)
+}
+
+// lastProgress is when the member last committed a new offset, zero if it never did.
+func (l *loss) lastProgress() time.Time {
+	if !l.silence.known {
+		return time.Time{}
+	}
+	return l.silence.lastCommit.Add(-l.timeWithoutProgress())
+}
+
+// passesOnToStall is passesOnTo for whoever owns a stalled partition now.
+func (l *loss) passesOnToStall(stall diagnose.Sign) bool {
+	if stall.Partition.Topic == "" {
+		return true
+	}
+	var owner diagnose.RecordMember
+	if all := l.history.listings; len(all) > 0 {
+		for _, m := range all[len(all)-1].members {
+			if slices.Contains(m.Partitions, stall.Partition) {
+				owner = m
+			}
+		}
+	}
+	return owner.ID == "" || l.passesOnTo(owner, stall.Since, l.history.facts.At())
 }
 
 // mayBeSpareInDeploy reports whether the member may be an extra one that a deploy closed: it had no partitions,
@@ -174,7 +214,8 @@ func (p loop) expectsNextEviction() bool {
 	if p.cause.byBatch {
 		takes = cmp.Or(l.pollLimit(), defaultPollLimit) + l.sessionTimeout()
 	}
-	return (len(p.stuck) > 0 || stalled && p.cause.byBatch) && l.history.facts.At().Sub(began) <= takes+exactWithin
+	stallsAgain := stalled && p.cause.byBatch && (p.period > 0 || l.passesOnToStall(stall))
+	return (len(p.stuck) > 0 || stallsAgain) && l.history.facts.At().Sub(began) <= takes+exactWithin
 }
 
 // explainsClass reports whether a finding of that class is an effect of the loop.

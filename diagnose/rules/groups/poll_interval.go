@@ -181,14 +181,20 @@ func (l *loss) tooSoonForPollLimit() bool {
 	return l.silence.known && l.rebalanceTimeout() > 0 && l.silence.longest < l.rebalanceTimeout()-l.commitAfterPoll()
 }
 
-// matchesPollLimit says that a steady committer was out one max.poll.interval.ms after its last
-// commit. Under KIP-848 librdkafka doesn't leave then, and its session runs out on top.
+// matchesPollLimit says that a steady committer was out one max.poll.interval.ms after its last commit.
 func (l *loss) matchesPollLimit() bool {
+	return l.hasReliableSilence() && !l.lacksPollLimit() && !l.isStatic() && !l.tooSoonForPollLimit() &&
+		l.silence.longest > l.sessionTimeout()+l.detectionDelay() && l.silence.shortest <= l.longestSilenceAtPollLimit()
+}
+
+// longestSilenceAtPollLimit is how long after its last commit a steady committer is out at the latest, if it stops
+// polling. Under KIP-848 librdkafka doesn't leave then, and its session runs out on top.
+func (l *loss) longestSilenceAtPollLimit() time.Duration {
 	most := l.rebalanceTimeout() + l.detectionDelay()
 	if !l.history.isClassic() && l.mayCommitByTimer() {
 		most += l.sessionTimeout()
 	}
-	return l.hasReliableSilence() && !l.lacksPollLimit() && !l.isStatic() && !l.tooSoonForPollLimit() && l.silence.longest > l.sessionTimeout()+l.detectionDelay() && l.silence.shortest <= most
+	return most
 }
 
 // commitAfterPoll is how long after its last poll a member may still have committed. Java

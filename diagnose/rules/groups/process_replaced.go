@@ -46,6 +46,15 @@ func (l *loss) wasTakenOver() bool {
 	return l.successor != "" || swappedInOneRecord && sessionExpired
 }
 
+// wasReplacedWhileHung reports whether a member that heartbeated without committing went soon after its successor
+// came, and not at its poll limit. Its long silence then tells of the hang, and nothing of how it ended.
+func (l *loss) wasReplacedWhileHung() bool {
+	succeeded := l.successor != "" || l.rejoin != nil && l.rejoin.sameRecord && !l.rejoin.sameID
+	missedPollLimit := l.lacksPollLimit() || l.tooSoonForPollLimit() || l.missedCommits() && l.silence.shortest > l.longestSilenceAtPollLimit()
+	endedByItself := l.sentLeave() || l.usedOldID() || l.staticExceededPollLimit() || l.blockedRebalance()
+	return succeeded && l.outlivedSession() && missedPollLimit && !endedByItself
+}
+
 // wasReplaced reports whether the loss was decided as a replaced process, and its successor was seen.
 func (l *loss) wasReplaced() bool {
 	return l.successor != "" && l.decision.is(diagnose.ProcessReplaced)

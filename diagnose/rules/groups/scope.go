@@ -121,6 +121,12 @@ func (lost lossScope) listMemberLines() []diagnose.MemberLine {
 	return out
 }
 
+// wentLast reports whether one of these members is among the last that the group lost.
+func (lost lossScope) wentLast() bool {
+	all := lost[0].history.losses
+	return len(all) == 0 || slices.ContainsFunc(lost, func(l *loss) bool { return all[len(all)-1].droppedBy.Sub(l.droppedBy) <= exactWithin })
+}
+
 func (lost lossScope) countRejoined() int {
 	n := 0
 	for _, l := range lost {

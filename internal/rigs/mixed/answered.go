@@ -85,13 +85,15 @@ func answeredForms() []answeredForm {
 	down := pods
 	down.name, down.deadline, down.lasts, down.accepted = "evicted-then-down", defaultSession, 300, killCauses
 	down.leadIn, down.play = freezeEarlier, answerAfter((*app).killMembers)
+	// They are still members when the fix kills them, so no poll limit ever runs out.
+	killed := hung("killed-by-fix", defaultPollLimit-20)
+	killed.accepted = []diagnose.Class{diagnose.SlowBatch}
 	stuck := form{name: "clean-restart", libraries: mostlyFranz, outage: true, deadline: leastPatience, lasts: 330, accepted: []diagnose.Class{diagnose.StuckPartition}}
 	stuck.play = answerAfter(func(a *app) { a.tellAll(pause, 0) })
 	return []answeredForm{
 		{hung("vain-restart", 2*defaultPollLimit), 0, try(restartHung), deployFix},
 		{hung("one-record", 2*defaultPollLimit), apart, try(restartForOne), deployFix},
-		// They are still members when the fix kills them, so the broker sees only dead processes.
-		{hung("killed-by-fix", defaultPollLimit-20), 2 * apart, []Act{take}, deployFix},
+		{killed, 2 * apart, []Act{take}, deployFix},
 		{down, evictionLead, []Act{{defaultSession - evictionLead, acknowledge}}, startService},
 		{stuck, 2 * apart, []Act{take}, restartCleanly},
 	}
