@@ -193,7 +193,10 @@ func listOthers(d diagnose.Diagnosis) []diagnose.Finding {
 
 // also names one more finding in a line, as in "Also: broker 3 is down".
 func also(d diagnose.Diagnosis) Rich {
-	others := listOthers(d)
+	others := slices.DeleteFunc(listOthers(d), func(f diagnose.Finding) bool {
+		// Beside what stops the group now, its lesser loss would read as a second cause.
+		return f.Subject == d.Primary().Subject && f.Family == diagnose.FamilyEvictionTrigger && d.Primary().Urgency.Exceeds(f.Urgency)
+	})
 	if len(others) == 0 {
 		return nil
 	}
