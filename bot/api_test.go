@@ -67,6 +67,11 @@ func TestAPIKeepsItsDocument(t *testing.T) {
 		pass(time.Minute)
 		r.post(webhook(burst("3").over()))
 		pass(time.Minute)
+		r.post(webhook(lagging("mail")))
+		pass(10 * time.Second)
+		resolve := r.answerTo("resolve mail").Buttons[0]
+		r.click("2", resolve.Action, resolve.Value)
+		pass(time.Second)
 		long := strings.Repeat("x", apiBody)
 		for _, x := range []struct {
 			method, path, id, query, body string
@@ -89,6 +94,7 @@ func TestAPIKeepsItsDocument(t *testing.T) {
 			{"GET", list, "", "?broker=x", "", 400, "wants a whole number"},
 			{"GET", list, "", "?cluster=x", "", 404, "There are: kafka-prod, kafka-test."},
 			{"GET", one, "inc1", "", "", 200, `"who":"ana"`},
+			{"GET", list, "", "?group=mail", "", 200, `"state":"firing","closed":{"by":"ana","order":"resolved"`},
 			{"GET", one, "inc7", "", "", 404, "GET /api/v1/incidents lists"},
 		} {
 			if code, got := c.ask(x.method, x.path, x.id, x.query, x.body); code != x.code || !strings.Contains(got, x.want) {

@@ -121,7 +121,7 @@ func episodeDetail(moments []past.Moment, named bool) playbooks.Detail {
 
 // pastLine says when it was, what it was, and how it ended.
 func (b *batch) pastLine(ctx context.Context, x past.Summary) playbooks.Rich {
-	ended := string(x.State)
+	ended := x.StateWords()
 	if x.State == past.Over {
 		ended = "over after " + say.Ago(x.Lasted())
 	}

@@ -3,6 +3,7 @@ package bot
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -339,5 +340,21 @@ func TestEndedCardTakesNoOwner(t *testing.T) {
 		d.ward.mend("orders")
 		pass(10 * time.Minute)
 		d.wantText(d.mention(deskBob, "ack"), "nothing to acknowledge")
+	})
+}
+
+func TestClosedCardKeepsAReleasedState(t *testing.T) {
+	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
+		d.confirm(d.mention(deskAnna, "please resolve this"), "Resolve orders")
+		api := newClient(t, d.rig)
+		d.down()
+		d.up()
+		pass(time.Second)
+		for _, path := range []string{"/api/v1/incidents", "/api/v1/incidents/{id}"} {
+			if _, body := api.ask(http.MethodGet, path, "inc1", "", ""); !strings.Contains(body, `"state":"firing","closed":{"by":"anna","order":"resolved","at":"2000-01-01T00:10:03Z"}`) {
+				t.Errorf("%s: %s", path, body)
+			}
+		}
+		d.wantText(d.slash(deskAnna, "history orders"), "closed by anna")
 	})
 }

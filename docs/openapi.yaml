@@ -335,7 +335,15 @@ components:
         headline: {type: string}
         class: {$ref: "#/components/schemas/Class"}
         confidence: {$ref: "#/components/schemas/Confidence"}
-        state: {enum: [firing, silenced, partly over, over, no news, end unknown, closed by order]}
+        state: {enum: [firing, silenced, partly over, over, no news, end unknown]}
+        closed:
+          type: object
+          description: Missing unless somebody closed its card. `state` then still tells whether the trouble goes on.
+          required: [by, order, at]
+          properties:
+            by: {type: string, description: Their name in Slack.}
+            order: {type: string, examples: [resolved, nothing_wrong, job, ignored]}
+            at: {type: string, format: date-time}
     Told:
       $ref: "#/components/schemas/Incident"
       type: object

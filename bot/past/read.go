@@ -35,6 +35,8 @@ type Summary struct {
 	Class      diagnose.Class      `json:"class,omitempty"`
 	Confidence diagnose.Confidence `json:"confidence,omitempty"`
 	State      Standing            `json:"state"`
+	// Closed is missing unless somebody closed its card. State then still tells whether the trouble goes on.
+	Closed Closure `json:"closed,omitzero"`
 }
 
 // Lasted is how long it fired in all.
@@ -162,6 +164,9 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 	}
 	out := Summary{ID: st.ID, Cluster: st.Cluster, Times: st.Occurrence, State: standing(st)}
 	out.Began, out.Ended = st.Span()
+	if d := st.Dismissal; d != nil {
+		out.Closed = Closure{By: d.By, Order: d.Reason, At: d.At}
+	}
 	lasted := time.Duration(0)
 	for i, o := range fired {
 		if i == 0 {

@@ -15,7 +15,7 @@ import (
 // Standing is how an incident stands, in words that people read.
 type Standing string
 
-// The standings.
+// The standings. Clients check `state` against this list, so it must not grow.
 const (
 	Firing     Standing = "firing"
 	Silenced   Standing = "silenced"
@@ -23,8 +23,6 @@ const (
 	Over       Standing = "over"
 	NoNews     Standing = "no news"
 	EndUnknown Standing = "end unknown"
-	// Dismissed: somebody closed its card, and it isn't known to be over.
-	Dismissed Standing = "closed by order"
 )
 
 func standing(st incident.State) Standing {
@@ -35,8 +33,6 @@ func standing(st incident.State) Standing {
 		return EndUnknown
 	case st.Phase == incident.Unknown:
 		return NoNews
-	case st.Dismissal != nil:
-		return Dismissed
 	case st.Silence != nil:
 		return Silenced
 	case st.Phase == incident.Partly:
@@ -44,6 +40,23 @@ func standing(st incident.State) Standing {
 	}
 	return Firing
 }
+
+// Closure is the order by which somebody closed an incident's card.
+type Closure struct {
+	By    string                 `json:"by"`
+	Order incident.DismissReason `json:"order"`
+	At    time.Time              `json:"at"`
+}
+
+// StateWords is State for people, who care more that somebody closed the card than whether alerts go on.
+func (s Summary) StateWords() string {
+	if s.Closed.Order == "" || s.State == Over {
+		return string(s.State)
+	}
+	return "closed by " + playbooks.Clean(s.Closed.By, nameShown)
+}
+
+const nameShown = 80
 
 // Line is one line of a timeline. Times in Words stand as [say.Moments] finds them.
 type Line struct {

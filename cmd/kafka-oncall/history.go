@@ -145,7 +145,7 @@ func (a *app) printHistory(h history) error {
 		p.Line("\nIncidents")
 	}
 	for _, x := range h.Incidents[:min(historyLines, len(h.Incidents))] {
-		ended := string(x.State)
+		ended := x.StateWords()
 		if x.State == past.Over {
 			ended = "over after " + say.Ago(x.Lasted())
 		}

@@ -210,7 +210,7 @@ func (a *app) listIncidents(all []past.Summary, output string) error {
 		if x.Times > 1 {
 			what += fmt.Sprintf(" (%d times)", x.Times)
 		}
-		p.Line("%s  %s  %-8s %-11s  %s", x.ID, x.Began.In(a.now().Location()).Format("2006-01-02 15:04"), say.Span(x.Lasted()), x.State, what)
+		p.Line("%s  %s  %-8s %-11s  %s", x.ID, x.Began.In(a.now().Location()).Format("2006-01-02 15:04"), say.Span(x.Lasted()), x.StateWords(), what)
 	}
 	return p.Err
 }

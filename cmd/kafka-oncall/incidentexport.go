@@ -71,6 +71,7 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 	}
 	if hide {
 		names.Name(r.Cluster)
+		names.Name(r.Closed.By)
 		for _, sub := range r.Incident.Subjects {
 			if sub.Kind == incident.SubjectGroup { // the evidence may be of one of them only
 				names.Name(sub.Name)

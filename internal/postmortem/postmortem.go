@@ -51,7 +51,7 @@ func (d draft) clock(t time.Time) string { return t.In(d.zone).Format("2006-01-0
 
 func (d draft) happened() {
 	r := d.r
-	ended := "not yet: " + string(r.State)
+	ended := "not yet: " + d.md(r.StateWords())
 	if r.State == past.EndUnknown {
 		ended = past.NotKnown
 	}
