@@ -169,7 +169,7 @@ func (b *batch) refresh(ctx context.Context, r repostEvent) {
 		if err != nil || !ok || th.RootTS == "" {
 			return err
 		}
-		root, err := encode(outgoing{Message: b.s.rootMessage(st)})
+		root, err := encode(b.s.renderCard(st))
 		if err != nil {
 			return err
 		}

@@ -75,7 +75,9 @@ func (b *batch) root(ctx context.Context, tx *store.Tx, t *touched, th store.Thr
 	if !fresh && !t.edit && th.RootTS != "" {
 		return false, nil // it is posted, and nothing in it has changed
 	}
-	body, err := encode(outgoing{Message: b.s.rootMessage(t.st), Received: t.st.Opened})
+	card := b.s.renderCard(t.st)
+	card.Received = t.st.Opened
+	body, err := encode(card)
 	if err != nil {
 		return false, err
 	}

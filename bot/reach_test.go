@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // sayUrgency has every diagnosis find one cause, with figures that grow each minute.
@@ -191,6 +192,25 @@ func TestCardThatCannotBeEditedGoesOnInItsThread(t *testing.T) {
 		r.listReplacements(root, 4, "closing")
 		if _, text := r.get("/-/ready"); text != "ready\n" {
 			t.Errorf("/-/ready says %q", text)
+		}
+	})
+}
+
+func TestRestartBeforeTheFirstRefusedEditRepeatsNoCard(t *testing.T) {
+	in(t, func(t *testing.T) {
+		r := newRealWith(t, slackdouble.Options{EditWindow: 2 * time.Minute})
+		root := r.openCard(diagnose.Today)
+		defer r.close()
+		r.press(slackdouble.DefaultUser, root, "Acknowledge")
+		r.down()
+		pass(5 * time.Minute)
+		r.up()
+		pass(10 * time.Minute)
+		r.listReplacements(root, 0, "new figures")
+		th, _, err := r.server.store.Thread(t.Context(), "inc1")
+		want := gist{Colour: "🟠 ", Phase: playbooks.PhaseFiring, Class: diagnose.ProcessGone, Subject: "group orders", AckedBy: "anna"}
+		if got := readGist(th); err != nil || got != want || r.double.Calls("chat.update", "edit_window_closed") == 0 {
+			t.Errorf("the thread has the gist %+v, want %+v after a refused edit; %v", got, want, err)
 		}
 	})
 }

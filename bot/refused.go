@@ -38,7 +38,7 @@ func (s *Server) refused(ctx context.Context, o store.Out, th store.Thread, err 
 		return s.gone(ctx, o, th)
 	case errors.Is(err, slack.ErrEditClosed):
 		s.count(o, "edit_closed")
-		return s.replyInsteadOfEditing(ctx, o, th)
+		return s.replyInsteadOfEditing(ctx, o)
 	case errors.Is(err, slack.ErrNoThreads) && isThreaded(o):
 		s.count(o, "no_threads")
 		return s.unthread(ctx, o, th)

@@ -44,6 +44,8 @@ type outgoing struct {
 	Over []string `json:"over,omitempty"`
 	// Received is when the webhook came, for the time to the root.
 	Received time.Time `json:"received,omitzero"`
+	// Gist is set for a card.
+	Gist gist `json:"gist,omitzero"`
 }
 
 func encode(out outgoing) ([]byte, error) {
@@ -203,7 +205,6 @@ func (s *Server) sendMessage(ctx context.Context, o store.Out) error {
 		s.authBad.Store(false)
 		s.count(o, "ok")
 		s.shown.put(p)
-		s.rememberGist(ctx, o, posted, p.Message)
 		s.metrics.postDelay.WithLabelValues(o.Kind).Observe(max(0, s.deps.Now().Sub(o.Wanted).Seconds()))
 		return s.sent(ctx, o, th, posted)
 	}
@@ -259,6 +260,10 @@ func (s *Server) sent(ctx context.Context, o store.Out, th store.Thread, posted 
 	if !posted.Threaded && isThreaded(o) {
 		return s.stray(ctx, o, th, posted)
 	}
+	var body outgoing
+	if o.Kind == store.KindRoot || o.Kind == store.KindEdit {
+		_ = json.Unmarshal(o.Body, &body) // what can't be read has no gist
+	}
 	return s.store.Update(ctx, "booking a message", func(tx *store.Tx) error {
 		now, ok, err := tx.Thread(ctx, th.ID)
 		if err != nil {
@@ -268,11 +273,16 @@ func (s *Server) sent(ctx context.Context, o store.Out, th store.Thread, posted 
 			switch o.Kind {
 			case store.KindRoot:
 				now.RootTS, now.Channel, now.Roots = posted.TS, posted.Channel, now.Roots+1
+				now.Gist, now.Replaced = body.Gist.encode(), time.Time{}
 				if late := s.late(o); late >= s.cfg.LateAfter {
 					now.Late = late
 				}
 				if now.Reason != "" && now.Previous == "" {
 					s.metrics.fallbacks.Inc()
+				}
+			case store.KindEdit:
+				if now.Replaced.IsZero() { // else the root isn't the newest card
+					now.Gist = body.Gist.encode()
 				}
 			case store.KindDetails:
 				now.DetailsTS = posted.TS
@@ -281,15 +291,14 @@ func (s *Server) sent(ctx context.Context, o store.Out, th store.Thread, posted 
 				return err
 			}
 		}
-		s.rooted(o)
+		s.rooted(o, body)
 		return tx.Sent(ctx, o)
 	})
 }
 
 // rooted measures webhook → root.
-func (s *Server) rooted(o store.Out) {
-	var body outgoing
-	if o.Kind == store.KindRoot && json.Unmarshal(o.Body, &body) == nil && !body.Received.IsZero() {
+func (s *Server) rooted(o store.Out, body outgoing) {
+	if o.Kind == store.KindRoot && !body.Received.IsZero() {
 		s.metrics.rootSeconds.Observe(s.deps.Now().Sub(body.Received).Seconds())
 		s.deps.Log.Info("root posted", "incident_id", o.Thread, "after_ms", s.deps.Now().Sub(body.Received).Milliseconds())
 	}
@@ -322,12 +331,10 @@ func (s *Server) count(o store.Out, result string) {
 type shown struct {
 	mu   sync.Mutex
 	last map[string][sha256.Size]byte
-	// gists are those of cards, by nameCard.
-	gists map[string]gist
 }
 
 func newShown() *shown {
-	return &shown{last: map[string][sha256.Size]byte{}, gists: map[string]gist{}}
+	return &shown{last: map[string][sha256.Size]byte{}}
 }
 
 // same reports whether an edit would change nothing.
@@ -356,7 +363,6 @@ func (m *shown) forget() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	clear(m.last)
-	clear(m.gists)
 }
 
 func hashed(m playbooks.Message) [sha256.Size]byte {

@@ -4,11 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -48,71 +46,52 @@ func findGist(st incident.State, card playbooks.Message) gist {
 	return g
 }
 
-func nameCard(channel, ts string) string { return "card " + channel + " " + ts }
-
-// rememberGist notes what a card that Slack has just taken says.
-func (s *Server) rememberGist(ctx context.Context, o store.Out, at slack.Posted, card playbooks.Message) {
-	if o.Kind != store.KindRoot && o.Kind != store.KindEdit {
-		return
+// readGist returns what a thread's newest card says. The zero gist is an unknown one, and equal to no card's.
+func readGist(th store.Thread) (g gist) {
+	if json.Unmarshal([]byte(th.Gist), &g) != nil {
+		return gist{}
 	}
-	var g gist // equal to no card's, for an incident that has moved on meanwhile
-	if st, ok := s.stored(ctx, o.Thread); ok {
-		if now := findGist(st, s.rootMessage(st)); now == findGist(st, card) {
-			g = now
-		}
-	}
-	s.shown.mu.Lock()
-	defer s.shown.mu.Unlock()
-	s.shown.gists[nameCard(at.Channel, at.TS)] = g
+	return g
 }
 
-// recallGist returns what the newest card of a thread says, and when that was posted as a reply.
-// The zero gist is an unknown one.
-func (s *Server) recallGist(ctx context.Context, name string) (g gist, replied time.Time, err error) {
-	remark, ok, err := s.store.Remark(ctx, name)
-	if err != nil || ok && json.Unmarshal([]byte(remark.Text), &g) == nil {
-		return g, remark.At, err
-	}
-	s.shown.mu.Lock()
-	defer s.shown.mu.Unlock()
-	return s.shown.gists[name], time.Time{}, nil
+func (g gist) encode() string {
+	text, _ := json.Marshal(g) // it has only texts, numbers and booleans
+	return string(text)
+}
+
+// renderCard returns an incident's card with its gist, which is booked once Slack has taken the card.
+func (s *Server) renderCard(st incident.State) outgoing {
+	m := s.rootMessage(st)
+	return outgoing{Message: m, Gist: findGist(st, m)}
 }
 
 // replyInsteadOfEditing deals with an edit that came too late. Evidence stays as it is: More has the newest.
-func (s *Server) replyInsteadOfEditing(ctx context.Context, o store.Out, th store.Thread) error {
+func (s *Server) replyInsteadOfEditing(ctx context.Context, o store.Out) error {
 	const doing = "replying instead of editing"
 	st, ok := s.stored(ctx, o.Thread)
 	if !ok || o.Kind != store.KindEdit {
 		return s.store.Update(ctx, doing, func(tx *store.Tx) error { return tx.Sent(ctx, o) })
 	}
-	name, card, now := nameCard(th.Channel, th.RootTS), s.rootMessage(st), s.deps.Now()
-	was, replied, err := s.recallGist(ctx, name)
-	if err != nil {
-		return err
-	}
-	is := findGist(st, card)
-	pressed := is.AckedBy != was.AckedBy || is.StepsDone != was.StepsDone
-	return s.store.Update(ctx, doing, func(tx *store.Tx) (err error) {
-		switch due := replied.Add(cardEvery); {
-		case is == was:
-			err = saveGist(ctx, tx, name, is, replied)
+	card, now := s.renderCard(st), s.deps.Now()
+	return s.store.Update(ctx, doing, func(tx *store.Tx) error {
+		th, ok, err := tx.Thread(ctx, o.Thread)
+		if err != nil {
+			return err
+		}
+		was, is := readGist(th), card.Gist
+		pressed := is.AckedBy != was.AckedBy || is.StepsDone != was.StepsDone
+		switch due := th.Replaced.Add(cardEvery); {
+		case !ok, is == was:
 		case due.After(now) && !pressed && st.Phase != incident.Closed:
 			err = scheduleRefresh(ctx, tx, th, due)
 		default:
 			s.deps.Log.Info("slack doesn't let a card be edited any more; it is posted in its thread", "incident_id", th.ID)
-			// The channel would show only the old colour.
-			err = errors.Join(enqueueCard(ctx, tx, th, st, outgoing{Message: card, Broadcast: is.Colour != was.Colour}, now), saveGist(ctx, tx, name, is, now))
+			card.Broadcast = is.Colour != was.Colour // the channel would show only the old colour
+			th.Gist, th.Replaced = is.encode(), now
+			err = errors.Join(enqueueCard(ctx, tx, th, st, card, now), tx.SaveThread(ctx, th))
 		}
 		return errors.Join(err, tx.Sent(ctx, o))
 	})
-}
-
-func saveGist(ctx context.Context, tx *store.Tx, name string, g gist, replied time.Time) error {
-	text, err := json.Marshal(g)
-	if err != nil {
-		return fmt.Errorf("encoding what a card says: %w", err)
-	}
-	return tx.SaveRemark(ctx, name, store.Remark{Text: string(text), At: replied})
 }
 
 // scheduleRefresh has the worker edit the card again. An edit that waited instead would hold up the next one.

@@ -24,24 +24,30 @@ type Thread struct {
 	Reason string
 	// Late is how long Slack did not take the root.
 	Late time.Duration
+	// Gist is what its newest card says, as JSON; "" if that isn't known.
+	Gist string
+	// Replaced is when that card was posted as a reply, since the root could not be edited.
+	Replaced time.Time
 }
 
 // SaveThread inserts or replaces.
 func (t *Tx) SaveThread(ctx context.Context, h Thread) error {
-	_, err := t.exec(ctx, `INSERT INTO thread (id, lane, channel, root_ts, details_ts, roots, previous, reason, late) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)
+	_, err := t.exec(ctx, `INSERT INTO thread (id, lane, channel, root_ts, details_ts, roots, previous, reason, late, gist, replaced)
+VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
 ON CONFLICT (id) DO UPDATE SET lane = excluded.lane, channel = excluded.channel, root_ts = excluded.root_ts,
-details_ts = excluded.details_ts, roots = excluded.roots, previous = excluded.previous, reason = excluded.reason, late = excluded.late`,
-		h.ID, h.Lane, h.Channel, h.RootTS, h.DetailsTS, h.Roots, h.Previous, h.Reason, h.Late.Milliseconds())
+details_ts = excluded.details_ts, roots = excluded.roots, previous = excluded.previous, reason = excluded.reason, late = excluded.late,
+gist = excluded.gist, replaced = excluded.replaced`,
+		h.ID, h.Lane, h.Channel, h.RootTS, h.DetailsTS, h.Roots, h.Previous, h.Reason, h.Late.Milliseconds(), h.Gist, toMilli(h.Replaced))
 	return err
 }
 
-const threadColumns = "SELECT id, lane, channel, root_ts, details_ts, roots, previous, reason, late FROM thread WHERE id = ?"
+const threadColumns = "SELECT id, lane, channel, root_ts, details_ts, roots, previous, reason, late, gist, replaced FROM thread WHERE id = ?"
 
 func scanThread(scan func(...any) error) (Thread, error) {
 	var h Thread
-	var late int64
-	err := scan(&h.ID, &h.Lane, &h.Channel, &h.RootTS, &h.DetailsTS, &h.Roots, &h.Previous, &h.Reason, &late)
-	h.Late = time.Duration(late) * time.Millisecond
+	var late, replaced int64
+	err := scan(&h.ID, &h.Lane, &h.Channel, &h.RootTS, &h.DetailsTS, &h.Roots, &h.Previous, &h.Reason, &late, &h.Gist, &replaced)
+	h.Late, h.Replaced = time.Duration(late)*time.Millisecond, fromMilli(replaced)
 	return h, err
 }
 
