@@ -2,6 +2,8 @@ package bot
 
 import (
 	"context"
+	"database/sql"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -332,6 +334,20 @@ func TestTypedUndoShowsWhatCanBeUndone(t *testing.T) {
 		if d.confirm(d.mention(deskAnna, "oops, undo that"), "Undo 1: group orders"); d.state().Dismissal != nil {
 			t.Error("the card is still closed")
 		}
+	})
+}
+
+func TestTypedUndoSaysWhatCouldNotBeRead(t *testing.T) {
+	atDesk(t, nil, nil, func(t *testing.T, d *desk) {
+		db, err := sql.Open("sqlite", d.cfg.Store)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = db.ExecContext(t.Context(), "DROP TABLE lesson")
+		if err := errors.Join(err, db.Close()); err != nil {
+			t.Fatal(err)
+		}
+		d.wantText(d.slash(deskAnna, "undo"), "I undid nothing yet", "I couldn't read the jobs and ignored groups from my database")
 	})
 }
 
