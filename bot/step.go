@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -35,6 +36,12 @@ func (b *batch) takeStep(st, next incident.State, e incident.Event, effects []in
 	return t
 }
 
+// endedOccurrence has the groups too, which the incident forgets with its relapse.
+type endedOccurrence struct {
+	store.Occurrence
+	groups []string
+}
+
 // endOccurrence stores the end of an occurrence that a relapse follows, as its alerts may never have ended.
 func (b *batch) endOccurrence(st incident.State) {
 	o := store.Occurrence{Incident: st.ID, Number: st.Occurrence}
@@ -42,7 +49,7 @@ func (b *batch) endOccurrence(st incident.State) {
 	if o.Started, o.Ended = st.Span(); st.Diagnosis != nil {
 		o.Class = string(st.Diagnosis.Primary().Class)
 	}
-	b.ended = append(b.ended, o)
+	b.ended = append(b.ended, endedOccurrence{o, past.ListAilingGroups(st)})
 }
 
 func (b *batch) touch(st incident.State) *touched {

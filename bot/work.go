@@ -155,7 +155,7 @@ type batch struct {
 	state map[string]*touched
 	order []string
 	// ended are the occurrences that a relapse has followed.
-	ended []store.Occurrence
+	ended []endedOccurrence
 	// first are writes that do not depend on incidents' messages.
 	first []func(context.Context, *store.Tx) error
 	after []func()
@@ -289,7 +289,10 @@ func (b *batch) write(ctx context.Context, tx *store.Tx) error {
 		}
 	}
 	for _, o := range b.ended {
-		if err := tx.SaveOccurrence(ctx, o); err != nil {
+		if err := tx.SaveOccurrence(ctx, o.Occurrence); err != nil {
+			return err
+		}
+		if err := tx.SetOccurrenceGroups(ctx, o.Occurrence, o.groups); err != nil {
 			return err
 		}
 	}

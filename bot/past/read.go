@@ -47,6 +47,8 @@ type Record struct {
 	Summary
 	Incident incident.State
 	Story    []incident.Entry
+	// Occurrences are oldest first.
+	Occurrences []Occurrence
 	// Looks are the kept diagnoses, oldest first.
 	Looks []Look
 }
@@ -124,6 +126,9 @@ func Read(ctx context.Context, s *store.Store, id string, now time.Time) (r Reco
 		return r, false, err
 	}
 	if r.Story, err = Timeline(ctx, s, id); err != nil {
+		return r, false, err
+	}
+	if r.Occurrences, err = readOccurrences(ctx, s, r); err != nil {
 		return r, false, err
 	}
 	kept, err := s.EvidenceOf(ctx, id)

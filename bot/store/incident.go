@@ -2,6 +2,8 @@ package store
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
 	"time"
 )
 
@@ -37,6 +39,16 @@ func (t *Tx) SaveOccurrence(ctx context.Context, o Occurrence) error {
 	_, err := t.exec(ctx, `INSERT INTO occurrence (incident, number, started, ended, class) VALUES (?, ?, ?, ?, ?)
 ON CONFLICT (incident, number) DO UPDATE SET ended = excluded.ended, class = excluded.class`,
 		o.Incident, o.Number, toMilli(o.Started), toMilli(o.Ended), o.Class)
+	return err
+}
+
+// SetOccurrenceGroups notes which groups a saved occurrence was about.
+func (t *Tx) SetOccurrenceGroups(ctx context.Context, o Occurrence, groups []string) error {
+	text, err := json.Marshal(groups)
+	if err != nil {
+		return fmt.Errorf("encoding the groups of an occurrence: %w", err)
+	}
+	_, err = t.exec(ctx, "UPDATE occurrence SET group_ids = ? WHERE incident = ? AND number = ?", string(text), o.Incident, o.Number)
 	return err
 }
 

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"io/fs"
 	"log/slog"
@@ -11,7 +12,7 @@ import (
 // OpenToRead opens a database that exists, for looking only, also while the bot runs. Of
 // the store's methods only those that read work.
 func OpenToRead(ctx context.Context, o Options) (*Store, error) {
-	const oldest = 5 // later schemas add only what the running bot reads
+	const oldest = 5 // what later schemas add is read only where it is there
 	return openToRead(ctx, o, oldest)
 }
 
@@ -78,4 +79,25 @@ func (s *Store) OccurrencesOf(ctx context.Context, incident string) ([]Occurrenc
 		o.Started, o.Ended = fromMilli(started), fromMilli(ended)
 		return o, err
 	}, "SELECT number, started, ended, class FROM occurrence WHERE incident = ? ORDER BY number", incident)
+}
+
+// GroupsByOccurrence returns what [Tx.SetOccurrenceGroups] has noted of an incident, by number.
+func (s *Store) GroupsByOccurrence(ctx context.Context, incident string) (map[int][]string, error) {
+	const since = 8 // OpenToRead takes older schemas too
+	if has, err := s.readSchemaVersion(ctx); err != nil || has < since {
+		return nil, err
+	}
+	found := map[int][]string{}
+	_, err := all(ctx, s, "reading the groups of occurrences", func(scan func(...any) error) (struct{}, error) {
+		var number int
+		var text []byte
+		var groups []string
+		err := scan(&number, &text)
+		if err == nil {
+			err = json.Unmarshal(text, &groups)
+		}
+		found[number] = groups
+		return struct{}{}, err
+	}, "SELECT number, group_ids FROM occurrence WHERE incident = ?", incident)
+	return found, err
 }

@@ -77,6 +77,11 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 				names.Name(sub.Name)
 			}
 		}
+		for _, o := range r.Occurrences {
+			for _, group := range o.Groups { // it may have left the card since
+				names.Name(group)
+			}
+		}
 		for _, l := range r.Lines() {
 			names.Name(l.Who)
 		}

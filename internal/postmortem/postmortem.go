@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/markdown"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -51,10 +52,7 @@ func (d draft) clock(t time.Time) string { return t.In(d.zone).Format("2006-01-0
 
 func (d draft) happened() {
 	r := d.r
-	ended := "not yet: " + d.md(r.StateWords())
-	if r.State == past.EndUnknown {
-		ended = past.NotKnown
-	}
+	ended := d.describeMissingEnd()
 	if !r.Ended.IsZero() {
 		ended = d.clock(r.Ended)
 	}
@@ -78,11 +76,11 @@ func (d draft) happened() {
 	if x := r.Incident.Diagnosis; x != nil && x.Primary().Summary != "" {
 		d.line("As of %s: %s\n", d.clock(x.At), d.md(x.Primary().Summary))
 	}
-	cause := past.NotKnown
-	if r.Class.Decides() && r.Class != "" {
-		cause = strings.ReplaceAll(string(r.Class), "-", " ") + " (" + string(r.Confidence) + ")"
+	if len(r.Occurrences) > 1 {
+		d.occurrences()
+	} else {
+		d.line("Cause: %s.", nameCause(r.Class, r.Confidence))
 	}
-	d.line("Cause: %s.", cause)
 	for _, c := range r.Incident.Corrections {
 		d.line("\n%s: %s", d.md(c.By), d.md(past.Correction(c)))
 	}
@@ -90,6 +88,36 @@ func (d draft) happened() {
 	cost := r.Cost()
 	d.line("\n## What it cost\n")
 	d.line("- Records late: %s\n- Records read twice: %s\n- Records lost: %s", d.md(cost.Late), d.md(cost.Twice), d.md(cost.Lost))
+}
+
+// occurrences tells each by itself: a relapse may be of other groups, and have another cause.
+func (d draft) occurrences() {
+	d.line("| occurrence | began | ended | groups | verdict | cause |\n|---|---|---|---|---|---|")
+	for i, o := range d.r.Occurrences {
+		ended := d.clock(o.Ended)
+		if o.Ended.IsZero() {
+			ended = d.describeMissingEnd()
+		}
+		d.line("| %d | %s | %s | %s | %s | %s |", i+1, d.clock(o.Began), ended, d.md(say.List(o.Groups)), d.md(o.Cause.Headline), nameCause(o.Cause.Class, o.Cause.Confidence))
+	}
+}
+
+func (d draft) describeMissingEnd() string {
+	if d.r.State == past.EndUnknown {
+		return past.NotKnown
+	}
+	return "not yet: " + d.md(d.r.StateWords())
+}
+
+func nameCause(class diagnose.Class, confidence diagnose.Confidence) string {
+	if class == "" || !class.Decides() {
+		return past.NotKnown
+	}
+	name := strings.ReplaceAll(string(class), "-", " ")
+	if confidence == "" {
+		return name
+	}
+	return name + " (" + string(confidence) + ")"
 }
 
 func (d draft) timeline() {
