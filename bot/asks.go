@@ -174,27 +174,20 @@ func (b *batch) answerView(a ask) playbooks.View {
 	if a.logLeads() {
 		v.Diagnosis, v.Trouble = a.Logged, ""
 	}
-	if card, ok := b.findCardThatKnows(a); ok {
-		return card
+	if d := a.Diagnosis; d != nil && a.Since == 0 && !a.logLeads() {
+		if st, ok := b.findCardThatKnows(a.Target, *d); ok {
+			card := b.s.viewOfGroup(st, subjectOf(a.Target), *d)
+			card.IncidentID, card.AnswerID = "", a.ID
+			return card
+		}
+		if d.Survey.Groups > 0 {
+			b.yieldToCards(&v)
+		}
 	}
 	if !a.Logs && a.Look != "" {
 		v.OpenIncidents = b.s.listOpenIncidents(context.Background(), b.s.index.All(), target)
 	}
 	return b.s.deps.Playbooks.Fill(v, nil)
-}
-
-// findCardThatKnows returns a group's card in place of an answer that would raise an alarm over what the
-// card has accounted for: one diagnosis can't tell a restart's effect, or an eviction that is over.
-func (b *batch) findCardThatKnows(a ask) (playbooks.View, bool) {
-	st, ok := b.s.index.About(a.Target.Cluster, subjectOf(a.Target))
-	d := a.Diagnosis
-	if !ok || d == nil || a.Since > 0 || a.logLeads() || st.Dismissal != nil || !d.Primary().Urgency.Exceeds(diagnose.UrgencyUnknown) || !st.Knows(*d, d.At) {
-		return playbooks.View{}, false
-	}
-	v, fresh := b.s.view(st), *d
-	fresh.Findings = st.Diagnosis.Findings
-	v.IncidentID, v.AnswerID, v.Diagnosis = "", a.ID, &fresh
-	return v, true
 }
 
 // answerMessage is the private answer, with its buttons.

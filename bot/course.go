@@ -40,7 +40,7 @@ func describeCourse(st incident.State) playbooks.Course {
 	for _, x := range common {
 		c.Groups = append(c.Groups, playbooks.StoppedGroup{
 			Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent(),
-			Unsettled: x.State != diagnose.Well && !x.HasStopped(), Class: x.Class, Trigger: x.Course.Trigger,
+			Unsettled: x.State != diagnose.Well && !x.HasStopped(), Class: x.Class, Trigger: x.Course.Trigger, FollowUp: needsFollowUp(x),
 		})
 	}
 	if len(common) > 0 {
@@ -52,6 +52,12 @@ func describeCourse(st incident.State) playbooks.Course {
 		}
 	}
 	return c
+}
+
+// needsFollowUp reports whether a card of this group alone would keep a step after its recovery.
+func needsFollowUp(x incident.Standing) bool {
+	entry, _ := diagnose.Lookup(x.Class)
+	return entry.Family == diagnose.FamilyEvictionTrigger && x.Cause == x.Subject.String() && x.Urgency != diagnose.ActNow && !x.Remedy && !x.ByBroker
 }
 
 func describeClosure(d incident.Dismissal) playbooks.Closure {

@@ -1,13 +1,17 @@
 package bot
 
 import (
+	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/postmortem"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // onSharedCard runs a test once orders and pay have hung together, and orders leads their card.
@@ -42,5 +46,119 @@ func TestPostmortemTellsEachOccurrence(t *testing.T) {
 		if got := string(postmortem.Draft(record, r.server.deps.Playbooks, time.UTC)); err != nil || !strings.Contains(got, want) {
 			t.Errorf("%v, want%sin\n%s", err, want, got)
 		}
+	})
+}
+
+// evict mends all groups, but has some go on without a member that exceeded its poll limit. A question about the cluster surveys them.
+func (r *rig) evict(w *ward, groups ...string) {
+	w.mend("orders")
+	w.mend("pay")
+	lost := diagnose.Sign{Kind: diagnose.SignMembersLost, State: diagnose.Unwell, Urgency: diagnose.Today, Since: time.Now()}
+	diagnoseGroup := func(group string) diagnose.Diagnosis {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		d := w.diagnose(group)
+		if _, stopped := w.unwell[group]; stopped || !slices.Contains(groups, group) {
+			return d
+		}
+		f := finding(diagnose.PollInterval, diagnose.Likely).Primary()
+		f.Subject, f.Headline, f.Urgency = "group "+group, "Group "+group+" lost a consumer", diagnose.Today
+		f.Citations[0].Value = "member " + group + "-1 dropped out"
+		d.Findings, d.Health = []diagnose.Finding{f}, []diagnose.Health{{Subject: f.Subject, State: lost.State, Urgency: lost.Urgency, Signs: []diagnose.Sign{lost}}}
+		return d
+	}
+	r.oracle.change(func(o *oracle) {
+		o.say = func(_ context.Context, q diagnose.Request) (diagnose.Diagnosis, error) {
+			if q.Target.Group != "" {
+				return diagnoseGroup(q.Target.Group), nil
+			}
+			survey := diagnose.Diagnosis{Schema: 1, At: time.Now(), Target: q.Target, Survey: diagnose.Survey{Groups: len(groups)}}
+			for _, group := range groups {
+				d := diagnoseGroup(group)
+				survey.Findings, survey.Health = append(survey.Findings, d.Findings...), append(survey.Health, d.Health...)
+			}
+			return survey, nil
+		}
+	})
+	pass(5 * time.Minute)
+}
+
+// wantWords checks what a message says in this order, and what it doesn't.
+func wantWords(t *testing.T, m playbooks.Message, not string, parts ...string) {
+	t.Helper()
+	got := strings.Join([]string{m.Title.String(), m.Summary.String(), m.Next.String()}, "\n")
+	for _, d := range m.Details {
+		got += "\n" + d.Title + " " + d.Text.String()
+		for _, line := range d.Lines {
+			got += "\n" + line.String()
+		}
+	}
+	rest, found := got, true
+	for _, part := range parts {
+		if _, rest, found = strings.Cut(rest, part); !found {
+			t.Errorf("%q is missing or out of order in\n%s", part, got)
+			return
+		}
+	}
+	if strings.Contains(got, not) {
+		t.Errorf("%q stands in\n%s", not, got)
+	}
+}
+
+func TestGreenSharedCardSaysWhichGroupToFollowUp(t *testing.T) {
+	const followUp = "— Over. Follow up in working hours"
+	for _, c := range []struct {
+		evicted   []string
+		not       string
+		title, do string
+	}{
+		{nil, "Follow up", "— Over", "Nothing to do now."},
+		{[]string{"pay"}, "Nothing to do", followUp, "ask /kafka-diagnose group pay for that group's step."},
+		{[]string{"orders"}, "Do the same", followUp, "for group orders, "},
+		{[]string{"orders", "pay"}, "Nothing to do", followUp, "Do the same for pay."},
+	} {
+		t.Run(strings.Join(c.evicted, "+"), func(t *testing.T) {
+			onSharedCard(t, func(t *testing.T, r *rig, w *ward) {
+				r.evict(w, c.evicted...)
+				card := r.slack.roots()[0]
+				wantWords(t, card.post.Message, c.not, "🟢 2 groups are reading again", c.title, c.do)
+				if got := r.ask("m1", card.ts, "what now?"); !strings.Contains(got, strings.TrimSuffix(c.do, ".")) {
+					t.Errorf("what now? %s", got)
+				}
+			})
+		})
+	}
+}
+
+func TestAnswerFromASharedCardHasTheGroupsOwnEvidence(t *testing.T) {
+	onSharedCard(t, func(t *testing.T, r *rig, w *ward) {
+		r.evict(w, "orders", "pay")
+		for group, other := range map[string]string{"orders": "pay", "pay": "orders"} {
+			wantWords(t, r.answerTo("group "+group), other+"-1",
+				"🟢 2 groups are reading again", "group "+group+" lost a consumer", "for group "+group+", ", "member "+group+"-1 dropped out")
+		}
+	})
+}
+
+func TestOwnCauseIsNotItsRemedy(t *testing.T) {
+	x := incident.Standing{Subject: incident.Subject{Kind: incident.SubjectGroup, Name: "pay"}, Course: incident.Course{StoppedBy: diagnose.SlowBatch}}
+	killed := finding(diagnose.ProcessGone, diagnose.Likely)
+	killed.Findings[0].Subject = "group pay"
+	if f := findOwnCause(x, killed); f.Class != diagnose.SlowBatch || f.Subject != "group pay" || len(f.Citations) > 0 {
+		t.Errorf("the cause is %+v", f)
+	}
+}
+
+func TestClusterAnswerAgreesWithGreenCards(t *testing.T) {
+	onSharedCard(t, func(t *testing.T, r *rig, w *ward) {
+		r.evict(w, "orders", "pay")
+		const card = "Recent incidents \n🟢 2 groups are reading again"
+		wantWords(t, r.answerTo("cluster kafka-prod"), "🟠", "🟢 Cluster kafka-prod: 2 of 2 groups are healthy", card, "— Over. Follow up in working hours")
+
+		r.cfg.Clusters[0].OpenThreads = false
+		r.stop()
+		r.start()
+		w.stop("pay", diagnose.SlowBatch, 2*time.Minute)
+		wantWords(t, r.answerTo("cluster kafka-prod"), "orders-1", "🔴 Cluster kafka-prod: 1 of 2 groups needs attention", "🔴 Group pay has stopped — Act now")
 	})
 }

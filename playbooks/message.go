@@ -253,6 +253,8 @@ type View struct {
 	Step    *Step
 	// OpenIncidents are those on an answer's target, worst first.
 	OpenIncidents []OpenIncident
+	// EndedIncidents are those whose green cards stand for what a survey found in their groups.
+	EndedIncidents []OpenIncident
 	// Steps are all steps that apply, for the thread; [Set.Fill] sets Step,
 	// Steps and Impact.
 	Steps []Step

@@ -133,7 +133,7 @@ func Replies(v View, b Background, questions []question.Question) Message {
 			leads.line(label+":", r.lead)
 			m.Details = append(m.Details, r.more...)
 		}
-		if r.withNext && a.step() != nil {
+		if r.withNext && a.hasStep {
 			m.Next, m.Command = card.Next, card.Command
 		}
 		if len(r.avoid) > 0 {

@@ -86,7 +86,7 @@ func (a asking) answerSleep() reply {
 		return saying("It can wait if that was meant:", a.describeUnread())
 	case a.stage == stageEnded && !a.f.Class.Decides():
 		return saying("I don't know: the alert has ended, but I never found its cause.")
-	case a.isOver() && a.step() != nil:
+	case a.isOver() && a.hasStep:
 		return saying(a.confirm(true, "it is over for now."), "Its cause remains: fix that in working hours.").andNext()
 	case a.isOver():
 		return saying(a.confirm(true, "it is over."), a.describeWatch())

@@ -27,6 +27,8 @@ func (a asking) answerNext() reply {
 		r := reply{withNext: true, avoid: avoid(a.v, a.f)}
 		r.more.line("To check it:", s.Verify)
 		return r
+	case a.isOver() && a.hasStep:
+		return saying("It is over. Follow up in working hours.").andNext()
 	case a.isOver():
 		return saying("Nothing to do now: it is over.")
 	case a.stage == stageBetter || a.v.Course.Fix.wasMade():

@@ -26,6 +26,9 @@ func tellCommon(m *Message, v View, urgency mark) {
 	case !c.Recovered.IsZero():
 		heads = []string{count + " are reading again, after " + say.Ago(c.Recovered.Sub(since)), count + " are reading again"}
 		m.Summary = describeAftermath(v, "They had stopped together; for example, "+sentence(namePast(f)))
+		if needsFollowUp(v) {
+			extendStep(m, v, v.isOtherToFollowUp)
+		}
 	case len(unwell) == 0:
 		heads, m.Summary = sayStopped(" had stopped"), T("They look healthy now. I'm checking that they stay so, and will update this card.")
 	default:
@@ -33,7 +36,13 @@ func tellCommon(m *Message, v View, urgency mark) {
 		if slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return g.Urgent }) {
 			urgency = v.mute(marks[diagnose.ActNow])
 		}
-		extendStep(m, v, unwell)
+		if !slices.Contains(unwell, nameLead(v)) {
+			m.Next = nil
+		}
+		if len(m.Next) > 0 && !c.Kept {
+			m.Summary = joinSentences(m.Summary, markTerms("For example, "+sentence(inSentence(f))))
+		}
+		extendStep(m, v, func(g StoppedGroup) bool { return !g.Well })
 	}
 	headline, named := fitGroups(heads, c.listGroupNames(), urgency.measureRoom()-replyReason)
 	m.Title, m.Also = headed(urgency, headline), nil
@@ -76,19 +85,29 @@ func (c Course) describeGroups() string {
 	return words
 }
 
-// extendStep says which group the step is for, and what to do about the others that are unwell.
-func extendStep(m *Message, v View, unwell []string) {
-	c, f := v.Course, primary(v)
-	lead := Clean(subjects.Parse(f.Subject).Name, maxLine)
-	if !slices.Contains(unwell, lead) || len(m.Next) == 0 {
-		m.Next, m.Command, m.Avoid = referToCommand(unwell), "", nil
+// nameLead names the group whose diagnosis the card has.
+func nameLead(v View) string { return Clean(subjects.Parse(primary(v).Subject).Name, maxLine) }
+
+func (v View) isOtherToFollowUp(g StoppedGroup) bool {
+	return g.FollowUp && Clean(g.Name, maxLine) != nameLead(v)
+}
+
+// needsFollowUp reports whether a card that has ended leaves a step, for any of its groups.
+func needsFollowUp(v View) bool {
+	c := v.Course
+	others := slices.ContainsFunc(c.Groups, v.isOtherToFollowUp)
+	return shownStep(v) != nil || others && !c.Recovered.IsZero() && c.Closure.As == "" && !c.Retired && !c.Fix.wasMade()
+}
+
+// extendStep says which group the step is for, and what to do about the others that need one.
+func extendStep(m *Message, v View, needsStep func(StoppedGroup) bool) {
+	c, f, lead := v.Course, primary(v), nameLead(v)
+	if len(m.Next) == 0 {
+		m.Next, m.Command, m.Avoid = referToCommand(c.selectGroups(needsStep)), "", nil
 		return
 	}
-	if !c.Kept {
-		m.Summary = joinSentences(m.Summary, markTerms("For example, "+sentence(inSentence(f))))
-	}
 	m.Next = append(T("for group "+lead+", "), m.Next...)
-	isOther := func(g StoppedGroup) bool { return !g.Well && Clean(g.Name, maxLine) != lead }
+	isOther := func(g StoppedGroup) bool { return needsStep(g) && Clean(g.Name, maxLine) != lead }
 	if alike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && g.Class == f.Class }); len(alike) > 0 {
 		m.Next = append(m.Next, Span{Text: " Do the same for " + listNames(alike, groupsInHeadline) + "."})
 	}

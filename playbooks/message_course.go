@@ -54,6 +54,8 @@ type StoppedGroup struct {
 	Class diagnose.Class
 	// Trigger stands for the timer that evicted its members, if one did.
 	Trigger diagnose.Class
+	// FollowUp says that it had an eviction whose cause outlasts the recovery.
+	FollowUp bool
 }
 
 // Shared is what all groups of a common outage have in common; "" where they don't.
@@ -150,7 +152,7 @@ func describeAftermath(v View, happened string) Rich {
 	if v.Phase != PhaseResolved && v.Firing > 0 && len(v.Alerts) > 0 {
 		words = joinSentences(words, T(alertOutlives))
 	}
-	if shownStep(v) == nil && harm.Lost == "" {
+	if !needsFollowUp(v) && harm.Lost == "" {
 		words = joinSentences(words, T("Nothing to do now."))
 	}
 	return words

@@ -59,3 +59,17 @@ func addOpenIncidents(m *Message, v View) {
 	}
 	m.Text = oneLine(v, *m)
 }
+
+// describeEnded lists incidents by the titles of their cards, which say whether to follow up.
+func describeEnded(ended []OpenIncident) []Detail {
+	var lines []Rich
+	for _, x := range first(maxListedIncidents, ended) {
+		lines = append(lines, Rich{{Text: x.mark.symbol + " "}, {Text: x.Headline, URL: x.URL}, {Text: " — " + x.mark.words}})
+	}
+	if more := len(ended) - maxListedIncidents; more > 0 {
+		lines = append(lines, T("and "+say.Count(more)+" more (/kafka-diagnose history)"))
+	}
+	var out details
+	out.list("Recent incidents", lines)
+	return out
+}

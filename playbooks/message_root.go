@@ -249,7 +249,7 @@ func shownStep(v View) *StepView {
 	if c.Closure.As != "" || c.Retired {
 		return nil
 	}
-	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Fix.wasMade() && len(c.Groups) == 0 {
+	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Fix.wasMade() {
 		return &v.Step.View
 	}
 	if c.Kept && (c.Fix.wasMade() && !c.isStopped() || c.Well) || c.RetiredBy != "" {

@@ -72,7 +72,7 @@ func (v View) mute(m mark) mark {
 
 // markEnded is green, and says when to do the step that is left.
 func markEnded(v View, words string) mark {
-	if shownStep(v) != nil {
+	if needsFollowUp(v) {
 		words += ". Follow up in working hours"
 	}
 	return mark{marks[diagnose.NothingToDo].symbol, words}

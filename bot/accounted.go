@@ -1,0 +1,111 @@
+package bot
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// One diagnosis can't tell a restart's effect, or an eviction that is over. So an answer raises
+// no alarm over what a card has accounted for.
+
+// findCardThatKnows returns the incident that has accounted for what a diagnosis of a group leads with.
+func (b *batch) findCardThatKnows(t diagnose.Target, d diagnose.Diagnosis) (incident.State, bool) {
+	st, ok := b.s.index.About(t.Cluster, subjectOf(t))
+	return st, ok && st.Dismissal == nil && d.Primary().Urgency.Exceeds(diagnose.UrgencyUnknown) && st.Knows(d, d.At)
+}
+
+// viewOfGroup is a card with the figures of a fresh diagnosis of one of its groups, and led by that group.
+func (s *Server) viewOfGroup(st incident.State, group incident.Subject, fresh diagnose.Diagnosis) playbooks.View {
+	shown := st.Diagnosis.Primary()
+	if _, isGroup := subjects.GroupName(shown.Subject); !isGroup || shown.Subject == group.String() {
+		v := s.view(st)
+		fresh.Findings = st.Diagnosis.Findings
+		v.Diagnosis = &fresh
+		return v
+	}
+	st.Lead = group
+	own := findOwnCause(st.LeadStanding(), fresh)
+	if st.IsAiling() {
+		own.Urgency = shown.Urgency
+	}
+	fresh.Findings = []diagnose.Finding{own}
+	st.Diagnosis, st.Kept, st.Present, st.Done = &fresh, true, nil, nil // the steps were the other group's
+	return s.view(st)
+}
+
+// findOwnCause returns a diagnosis' finding for what began a group's trouble. Where that shows only the
+// remedy any more, the cause has no evidence.
+func findOwnCause(x incident.Standing, d diagnose.Diagnosis) diagnose.Finding {
+	cause := cmp.Or(x.Course.Trigger, x.Course.StoppedBy, x.Class)
+	for _, f := range d.Findings {
+		if f.Subject == x.Subject.String() && (f.Class == cause || f.Class.Trigger() == cause) {
+			return f
+		}
+	}
+	entry, _ := diagnose.Lookup(cause)
+	return diagnose.Finding{
+		Class: cause, Family: entry.Family, Subject: x.Subject.String(), Confidence: diagnose.Provisional, Urgency: diagnose.ActNow,
+		Headline: say.Upper(x.Subject.String()) + ": " + say.Lower(entry.Headline),
+	}
+}
+
+// yieldToCards takes those groups out of a survey's trouble whose cards are green, or look better.
+func (b *batch) yieldToCards(v *playbooks.View) {
+	d := *v.Diagnosis
+	d.Findings, d.Health = slices.Clone(d.Findings), slices.Clone(d.Health)
+	for i, h := range d.Health {
+		st, ok := b.findCalmCard(*v.Diagnosis, h)
+		if !ok {
+			continue
+		}
+		card := playbooks.NewOpenIncident(b.s.view(st))
+		if card.Urgency == diagnose.NothingToDo && !slices.ContainsFunc(v.EndedIncidents, func(x playbooks.OpenIncident) bool { return x.ID == card.ID }) {
+			card.URL = b.linkTo(b.s.ops, st.ID)
+			v.EndedIncidents = append(v.EndedIncidents, card)
+		}
+		d.Health[i] = forgetLosses(h)
+		d.Findings = slices.DeleteFunc(d.Findings, func(f diagnose.Finding) bool { return f.Subject == h.Subject })
+		if len(d.Findings) == 0 {
+			d.Findings = []diagnose.Finding{{Class: diagnose.Quiet, Subject: h.Subject, Headline: card.Headline, Urgency: diagnose.NothingToDo}}
+		}
+	}
+	if d.Primary().Class != v.Diagnosis.Primary().Class || d.Primary().Subject != v.Diagnosis.Primary().Subject {
+		d.Chart, d.Partitions, d.RuledOut = nil, nil, nil // they were about the finding that led
+	}
+	v.Diagnosis = &d
+}
+
+// forgetLosses returns how a group is doing now: a loss of members is past.
+func forgetLosses(h diagnose.Health) diagnose.Health {
+	present := slices.DeleteFunc(slices.Clone(h.Signs), func(s diagnose.Sign) bool { return s.Kind == diagnose.SignMembersLost })
+	switch len(present) {
+	case len(h.Signs):
+		return h
+	case 0:
+		return diagnose.Health{Subject: h.Subject, State: diagnose.Well, Urgency: diagnose.NothingToDo}
+	}
+	return diagnose.Health{Subject: h.Subject, State: present[0].State, Urgency: present[0].Urgency, Signs: present}
+}
+
+// findCalmCard returns the incident that has accounted for what a survey found in a group, if its card asks for nobody.
+func (b *batch) findCalmCard(survey diagnose.Diagnosis, h diagnose.Health) (incident.State, bool) {
+	name, isGroup := subjects.GroupName(h.Subject)
+	if !isGroup || forgetLosses(h).State == diagnose.Unwell {
+		return incident.State{}, false
+	}
+	own := diagnose.Diagnosis{At: survey.At, HistoryFrom: survey.HistoryFrom, Health: []diagnose.Health{h}}
+	own.Target = diagnose.Target{Cluster: survey.Target.Cluster, Group: name}
+	for _, f := range survey.Findings {
+		if f.Subject == h.Subject {
+			own.Findings = append(own.Findings, f)
+		}
+	}
+	st, ok := b.findCardThatKnows(own.Target, own)
+	return st, ok && !b.s.readUrgency(st).Exceeds(diagnose.CanWait)
+}
