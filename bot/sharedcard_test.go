@@ -93,8 +93,9 @@ func wantWords(t *testing.T, m playbooks.Message, not string, parts ...string) {
 			got += "\n" + line.String()
 		}
 	}
-	rest, found := got, true
+	rest := got
 	for _, part := range parts {
+		var found bool
 		if _, rest, found = strings.Cut(rest, part); !found {
 			t.Errorf("%q is missing or out of order in\n%s", part, got)
 			return
