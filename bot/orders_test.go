@@ -2,7 +2,10 @@ package bot
 
 import (
 	"context"
+	"database/sql"
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -334,10 +337,40 @@ func TestTypedUndoShowsWhatCanBeUndone(t *testing.T) {
 	})
 }
 
+func TestTypedUndoSaysWhatCouldNotBeRead(t *testing.T) {
+	atDesk(t, nil, nil, func(t *testing.T, d *desk) {
+		db, err := sql.Open("sqlite", d.cfg.Store)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = db.ExecContext(t.Context(), "DROP TABLE lesson")
+		if err := errors.Join(err, db.Close()); err != nil {
+			t.Fatal(err)
+		}
+		d.wantText(d.slash(deskAnna, "undo"), "I undid nothing yet", "I couldn't read the jobs and ignored groups from my database")
+	})
+}
+
 func TestEndedCardTakesNoOwner(t *testing.T) {
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		d.ward.mend("orders")
 		pass(10 * time.Minute)
 		d.wantText(d.mention(deskBob, "ack"), "nothing to acknowledge")
+	})
+}
+
+func TestClosedCardKeepsAReleasedState(t *testing.T) {
+	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
+		d.confirm(d.mention(deskAnna, "please resolve this"), "Resolve orders")
+		api := newClient(t, d.rig)
+		d.down()
+		d.up()
+		pass(time.Second)
+		for _, path := range []string{"/api/v1/incidents", "/api/v1/incidents/{id}"} {
+			if _, body := api.ask(http.MethodGet, path, "inc1", "", ""); !strings.Contains(body, `"state":"firing","closed":{"by":"anna","order":"resolved","at":"2000-01-01T00:10:03Z"}`) {
+				t.Errorf("%s: %s", path, body)
+			}
+		}
+		d.wantText(d.slash(deskAnna, "history orders"), "closed by anna")
 	})
 }

@@ -35,6 +35,8 @@ type Summary struct {
 	Class      diagnose.Class      `json:"class,omitempty"`
 	Confidence diagnose.Confidence `json:"confidence,omitempty"`
 	State      Standing            `json:"state"`
+	// Closed is missing unless somebody closed its card. State then still tells whether the trouble goes on.
+	Closed Closure `json:"closed,omitzero"`
 }
 
 // Lasted is how long it fired in all.
@@ -45,6 +47,8 @@ type Record struct {
 	Summary
 	Incident incident.State
 	Story    []incident.Entry
+	// Occurrences are oldest first.
+	Occurrences []Occurrence
 	// Looks are the kept diagnoses, oldest first.
 	Looks []Look
 }
@@ -124,6 +128,9 @@ func Read(ctx context.Context, s *store.Store, id string, now time.Time) (r Reco
 	if r.Story, err = Timeline(ctx, s, id); err != nil {
 		return r, false, err
 	}
+	if r.Occurrences, err = readOccurrences(ctx, s, r); err != nil {
+		return r, false, err
+	}
 	kept, err := s.EvidenceOf(ctx, id)
 	if err != nil {
 		return r, false, err
@@ -162,6 +169,9 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 	}
 	out := Summary{ID: st.ID, Cluster: st.Cluster, Times: st.Occurrence, State: standing(st)}
 	out.Began, out.Ended = st.Span()
+	if d := st.Dismissal; d != nil {
+		out.Closed = Closure{By: d.By, Order: d.Reason, At: d.At}
+	}
 	lasted := time.Duration(0)
 	for i, o := range fired {
 		if i == 0 {

@@ -71,9 +71,15 @@ func (a *app) exportIncident(r past.Record, set *playbooks.Set, to string, hide 
 	}
 	if hide {
 		names.Name(r.Cluster)
+		names.Name(r.Closed.By)
 		for _, sub := range r.Incident.Subjects {
 			if sub.Kind == incident.SubjectGroup { // the evidence may be of one of them only
 				names.Name(sub.Name)
+			}
+		}
+		for _, o := range r.Occurrences {
+			for _, group := range o.Groups { // it may have left the card since
+				names.Name(group)
 			}
 		}
 		for _, l := range r.Lines() {
