@@ -37,11 +37,7 @@ func (e Delivered) apply(m *move) {
 	m.askAboutRemainingAlerts(e)
 }
 
-func (m *move) addGroupKey(key string) {
-	if key != "" && len(m.s.GroupKeys) < maxKeys {
-		m.s.GroupKeys = appendNew(m.s.GroupKeys, key)
-	}
-}
+func (m *move) addGroupKey(key string) { m.s.GroupKeys = appendName(m.s.GroupKeys, key, maxKeys) }
 
 func (m *move) findAlert(fingerprint string) int {
 	return slices.IndexFunc(m.s.Alerts, func(a Alert) bool { return a.Fingerprint == fingerprint })
@@ -58,13 +54,9 @@ func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reaso
 		m.s.Truncated++
 		return Dropped, WhyOverLimit
 	}
-	in := a.Alert
+	in := a.trimAt(len(m.s.Alerts))
 	in.First, in.LastSeen, in.Occurrence, in.EndsAt = in.Summary, m.now, m.s.Occurrence, time.Time{}
 	in.Joined = a.Why == WhyExplained || slices.Contains(m.s.Joined, in.Subject)
-	if len(m.s.Alerts) >= maxShown && !in.IsOwn() {
-		in.Labels, in.Summary, in.First, in.RunbookURL, in.SourceURL, in.Expression = nil, "", "", "", "", ""
-		in.ClusterAdvice = ""
-	}
 	switch m.s.Alerts, c.began = append(m.s.Alerts, in), true; {
 	case m.s.Gathers():
 	case in.Joined:
@@ -75,6 +67,15 @@ func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reaso
 	return added, a.Why
 }
 
+// trimAt drops the labels, texts and links of an alert whose place is beyond those that a card shows. The
+// bot's own alerts keep theirs, by which they are recognised and routed.
+func (a Alert) trimAt(place int) Alert {
+	if place >= maxShown && !a.IsOwn() {
+		a.Labels, a.Summary, a.RunbookURL, a.SourceURL, a.Expression, a.ClusterAdvice = nil, "", "", "", "", ""
+	}
+	return a
+}
+
 // resent: the same alert within this time is another replica, another route or
 // a retry; after it, a repeat.
 const resent = 30 * time.Second
@@ -82,10 +83,7 @@ const resent = 30 * time.Second
 // updateAlert updates an alert that the incident already holds. startsAt differs between Alertmanager's replicas and moves
 // with repeats, so it is compared only after an end.
 func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
-	k := &m.s.Alerts[i]
-	if i >= maxShown {
-		a.Summary = ""
-	}
+	k, a := &m.s.Alerts[i], a.trimAt(i)
 	switch {
 	case a.Firing && k.Firing:
 		again := !c.repeat && m.now.Sub(k.LastSeen) < resent
@@ -105,9 +103,6 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 		k.Firing, k.StartsAt, k.EndsAt = true, a.StartsAt, time.Time{}
 		k.Summary, k.First, k.LastSeen, k.Occurrence = a.Summary, a.Summary, m.now, m.s.Occurrence
 		k.Severity, k.AtSender, k.Interval, k.Labels = a.Severity, "", "", a.Labels
-		if i >= maxShown && !k.IsOwn() {
-			k.Labels = nil
-		}
 		c.began = true
 		return Refired, WhyLater
 	case !k.Firing:
@@ -120,9 +115,9 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 	return Ended, WhyKnown
 }
 
-// firesAnew reports whether an alert fires that is unknown here, or began after its last end.
-func (s State) firesAnew(a Alert) bool {
-	return a.Firing && !slices.ContainsFunc(s.Alerts, func(k Alert) bool {
+// isWokenBy reports whether the incident is over, and an alert fires that is unknown here or began after its last end.
+func (s State) isWokenBy(a Alert) bool {
+	return s.isOver() && a.Firing && !slices.ContainsFunc(s.Alerts, func(k Alert) bool {
 		return k.Fingerprint == a.Fingerprint && (k.Firing || !a.StartsAt.After(k.EndsAt))
 	})
 }

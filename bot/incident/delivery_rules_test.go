@@ -41,10 +41,14 @@ func TestKnownAlertIsUpdated(t *testing.T) {
 	}, run)
 	row("it fires again", strings.ReplaceAll(back+texts+labels, "A.", "Alerts49."), func(c sketch) { i = 49 })
 	row("beyond those shown", strings.ReplaceAll(back+"-A.Summary", "A.", "Alerts50."), func(c sketch) { i = 50 })
-	row("the bot's own keep their labels", strings.ReplaceAll(back+"-A.Summary "+labels, "A.", "Alerts50."), func(c sketch) { i, c.Alerts[50].Watcher = 50, true })
+	row("the bot's own keep their labels", strings.ReplaceAll(back+texts+labels, "A.", "Alerts50."), func(c sketch) { i, in.Watcher = 50, true })
 	row("it starts at its end", "ignored/starts_before_its_end", func(c sketch) { in.StartsAt = at(-m) })
 
-	row = sketchRows(t, func(c sketch) { in = *c.a(); c.a().Firing, c.a().EndsAt, in.StartsAt = false, at(-m), at(-s) }, func(c sketch) any { return c.firesAnew(in) })
+	row = sketchRows(t, func(c sketch) {
+		in = *c.a()
+		c.Phase, c.a().Firing, c.a().EndsAt, in.StartsAt = Resolved, false, at(-m), at(-s)
+	}, func(c sketch) any { return c.isWokenBy(in) })
+	row("not an open incident", "false", func(c sketch) { c.Phase = Firing })
 	row("anew after its end", "true", nil)
 	row("not at its end", "false", func(c sketch) { in.StartsAt = at(-m) })
 	row("not while it fires", "false", func(c sketch) { c.a().Firing = true })

@@ -62,7 +62,7 @@ func (e Dismissed) apply(m *move) {
 }
 
 func (s *State) hasOthersAiling(d Dismissal) bool {
-	return slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed && x.Subject != Subject{SubjectGroup, d.Group} })
+	return slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.Subject != Subject{SubjectGroup, d.Group} })
 }
 
 // goesBeyond reports whether an order names a group, and the card has trouble that isn't that group's: another

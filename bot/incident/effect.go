@@ -2,7 +2,6 @@ package incident
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -18,7 +17,7 @@ const reconnectWithin = 3 * time.Minute
 // to be Act now. That thread may be the incident's own, for the groups that have joined it.
 func (b *Index) FindOutage(of State) (last time.Time) {
 	for _, s := range b.byID {
-		told := slices.ContainsFunc(s.History, func(v Verdict) bool { return v.Class.Is(diagnose.CutsOffClients) && !v.At.Before(s.Since) })
+		told := s.hasShown(func(c diagnose.Class) bool { return c.Is(diagnose.CutsOffClients) })
 		if s.Cluster == of.Cluster && told && s.sharesChannel(of.firstAlert()) && (s.ID != of.ID || !s.Lead.isGroup()) {
 			last = later(last, s.LeadStanding().Course.OutageAt)
 		}

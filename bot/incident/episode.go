@@ -41,7 +41,7 @@ func (m *move) followHealth(d diagnose.Diagnosis) {
 	if lead.Sign.Kind != diagnose.SignUnread && lead.State != diagnose.HealthUnknown {
 		s.RetiredBy = "" // it has members again
 	}
-	recovers := s.IsAiling() && !slices.ContainsFunc(s.Standings, m.isStillUnwell) && !s.hasUnchecked()
+	recovers := s.IsAiling() && !slices.ContainsFunc(s.listAiled(), m.isStillUnwell) && !s.hasUnchecked()
 	if recovers {
 		s.Gone, s.Flapping = m.now, false
 		m.endWatcherAlerts()
@@ -52,7 +52,7 @@ func (m *move) followHealth(d diagnose.Diagnosis) {
 	}
 }
 
-// isStillUnwell reports whether a subject was unwell and has not yet been well for long enough.
+// isStillUnwell reports whether a subject that was unwell has not yet been well for long enough.
 func (m *move) isStillUnwell(x Standing) bool {
 	var calm time.Duration
 	switch {
@@ -61,12 +61,12 @@ func (m *move) isStillUnwell(x Standing) bool {
 	case m.s.cause().Class.Is(diagnose.FullCache) && (x.Traits.LastStart.After(m.s.Since) || m.s.Fix.isPending()):
 		calm = diagnose.CachePeriod // a restart empties the cache and its counters, and so looks like a fix
 	}
-	return x.Course.Ailed && !x.hasBeenWellFor(calm, m.now)
+	return !x.hasBeenWellFor(calm, m.now)
 }
 
 // isBetweenFlaps reports whether only its flapping keeps the card open.
 func (s *State) isBetweenFlaps() bool {
-	return s.Flapping && !slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed && !x.HasRecovered() })
+	return s.Flapping && !slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return !x.HasRecovered() })
 }
 
 func (m *move) endWatcherAlerts() {
@@ -89,7 +89,7 @@ func (m *move) replyOverIfInvolved() {
 // another cause.
 func (m *move) wakeForAlert(by Alert) {
 	s := &m.s
-	if !s.isOver() || !s.firesAnew(by) {
+	if !s.isWokenBy(by) {
 		return
 	}
 	if m.lookNow = true; s.Diagnosis == nil {

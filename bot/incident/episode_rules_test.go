@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -88,7 +89,7 @@ func TestSubjectHasToStayWellForLongEnough(t *testing.T) {
 		return in{State{Since: at(-h), Diagnosis: new(diagnosis(diagnose.CacheNearLimit, diagnose.Likely, 0))}, Standing{Course: Course{Ailed: true, Wells: 2, WellSince: start}}}
 	}, func(c in) out {
 		c.s.Standings = []Standing{c.x}
-		return out{(&move{s: c.s, now: start}).isStillUnwell(c.x), c.s.isBetweenFlaps()}
+		return out{slices.ContainsFunc(c.s.listAiled(), (&move{s: c.s, now: start}).isStillUnwell), c.s.isBetweenFlaps()}
 	})
 	row("well twice", out{}, nil)
 	row("well once", out{unwell: true}, func(c *in) { c.x.Course.Wells = 1 })

@@ -75,11 +75,11 @@ func findRuledOut(d diagnose.Diagnosis, c diagnose.Class) string {
 // the redeploy, for every group of the card. A changed setting counts from the recovery, and proves
 // nothing for a card of several groups.
 func (s *State) hasFaultStayedAway(now time.Time) bool {
-	return !slices.ContainsFunc(s.Standings, func(x Standing) bool {
+	return !slices.ContainsFunc(s.listAiled(), func(x Standing) bool {
 		stayedAway := x.hasBeenWellFor(x.Course.outlastLoop(s.cause().Class.Raise().Period), now) && len(s.Common()) == 0
 		if !s.Fix.Mended.IsZero() {
 			stayedAway = x.HasRecovered() && now.Sub(later(s.Fix.Mended, x.Evicted)) >= x.Course.outlastLoop(diagnose.EvictionPeriod)
 		}
-		return x.Course.Ailed && (x.Retired || x.Sign.Kind == diagnose.SignBetweenRuns || !stayedAway)
+		return x.Retired || x.Sign.Kind == diagnose.SignBetweenRuns || !stayedAway
 	})
 }

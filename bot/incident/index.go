@@ -55,10 +55,7 @@ func (s State) allSubjects() []Subject {
 }
 
 func (b *Index) removeIncident(id string) {
-	old, ok := b.byID[id]
-	if !ok {
-		return
-	}
+	old := b.byID[id]
 	delete(b.byID, id)
 	for _, a := range old.Alerts {
 		if b.byFP[a.Fingerprint] == id {
@@ -119,7 +116,7 @@ func isPreferred(a, b State) bool {
 func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id string, why Reason, ok bool) {
 	// A gathered alert that comes back may get a thread of its own this time.
 	if s, ok := b.Known(a.Fingerprint); ok && !(s.Gathers() && a.Firing && !s.Fires(a.Fingerprint)) {
-		if s.isOver() && s.firesAnew(a) {
+		if s.isWokenBy(a) {
 			if other, why, ok := b.findNewHome(cluster, a, now); ok {
 				return other.ID, why, true
 			}
@@ -220,7 +217,7 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 func affectsSubject(f diagnose.Finding, a Alert) bool {
 	switch {
 	case a.Subject.Kind == SubjectBroker && a.Kind == KindBroker:
-	case a.Subject.Kind == SubjectGroup && a.Kind == KindMembership:
+	case a.LostMembers():
 	case a.Subject.Kind == SubjectGroup && a.Kind == KindLag && slices.Contains(f.Explains, diagnose.LagStableGroup):
 	default:
 		return false

@@ -216,7 +216,7 @@ func isNormal(f diagnose.Finding) bool {
 func (m *move) reviseVerdict(d diagnose.Diagnosis) {
 	s, before := &m.s, m.s.Diagnosis
 	was, f := before.Primary(), d.Primary()
-	newCause := f.Class.Decides() && f.Urgency != diagnose.NothingToDo && !s.hasShown(f.Class)
+	newCause := f.Class.Decides() && f.Urgency != diagnose.NothingToDo && !s.hasShown(func(c diagnose.Class) bool { return c == f.Class })
 	onlySymptom := f.Class.Is(diagnose.Symptom) && !f.Urgency.Exceeds(was.Urgency)
 	switch {
 	case s.isOver(), s.isOfOtherGroup(was): // another group of the card leads
@@ -248,8 +248,9 @@ type gist struct {
 
 func gistOf(f diagnose.Finding) gist { return gist{f.Class, f.Subject, f.Confidence, f.Urgency} }
 
-func (s *State) hasShown(c diagnose.Class) bool {
-	return slices.ContainsFunc(s.History, func(v Verdict) bool { return v.Class == c && !v.At.Before(s.Since) })
+// hasShown reports whether a verdict of this occurrence had a class that fits.
+func (s *State) hasShown(fits func(diagnose.Class) bool) bool {
+	return slices.ContainsFunc(s.History, func(v Verdict) bool { return fits(v.Class) && !v.At.Before(s.Since) })
 }
 
 // showVerdict puts a diagnosis on the card and into the history, which always keeps the first verdict.

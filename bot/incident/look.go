@@ -63,7 +63,7 @@ func (m *move) planLook() {
 	if s.Again {
 		at, s.Again = later(m.now, s.LastLook.Add(m.p.MinGap)), false
 	}
-	if s.NextLook.IsZero() || at.Before(s.NextLook) {
+	if !earliest(s.NextLook, at).Equal(s.NextLook) {
 		s.NextLook = at
 		m.setTimer(TimerLook, at)
 	}
@@ -75,7 +75,7 @@ func (s *State) healthDue() time.Duration {
 	switch {
 	case s.hasUnchecked():
 		return time.Second
-	case s.IsAiling() && slices.ContainsFunc(s.Standings, Standing.mayBeRecovering):
+	case s.IsAiling() && slices.ContainsFunc(s.listAiled(), Standing.mayBeRecovering):
 		return confirming
 	case s.Ailed() && !s.isOver(), s.Fix.isPending(), s.LeadStanding().Pending, s.hasOwnAlertOnUnmeasured():
 		return ailing

@@ -131,8 +131,8 @@ func (s *State) listOutages() (names []string) {
 	switch {
 	case s.hasRecovered(), s.Hidden:
 	case s.Ailed():
-		for _, x := range s.Standings {
-			if x.Course.Ailed && x.IsUrgent() {
+		for _, x := range s.listAiled() {
+			if x.IsUrgent() {
 				names = append(names, x.outageName())
 			}
 		}
@@ -157,10 +157,8 @@ func (s *State) hasNewOutage() bool {
 // urgency is the highest of the card's subjects.
 func (s *State) urgency() diagnose.Urgency {
 	all := []diagnose.Urgency{}
-	for _, x := range s.Standings {
-		if x.Course.Ailed {
-			all = append(all, x.Urgency)
-		}
+	for _, x := range s.listAiled() {
+		all = append(all, x.Urgency)
 	}
 	if len(all) == 0 {
 		return s.cause().Urgency

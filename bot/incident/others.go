@@ -91,12 +91,12 @@ func (m *move) belongsOnCard(lead, before, x Standing) bool {
 
 // passLead lets a group lead that is still unwell, once the lead is well or has left the card.
 func (m *move) passLead() {
-	s, lead := &m.s, m.s.LeadStanding()
-	i := slices.IndexFunc(s.Standings, func(x Standing) bool {
-		return x.Course.Ailed && (lead.At.IsZero() || lead.State == diagnose.Well && x.State == diagnose.Unwell)
+	s, lead, ailed := &m.s, m.s.LeadStanding(), m.s.listAiled()
+	i := slices.IndexFunc(ailed, func(x Standing) bool {
+		return lead.At.IsZero() || lead.State == diagnose.Well && x.State == diagnose.Unwell
 	})
-	if i >= 0 && s.Lead.isGroup() && s.Standings[i].Subject.isGroup() && s.Diagnosis != nil {
-		s.Lead, s.Again, s.Diagnosis = s.Standings[i].Subject, true, new(withUrgency(*s.Diagnosis, s.Standings[i].Urgency))
+	if i >= 0 && s.Lead.isGroup() && ailed[i].Subject.isGroup() && s.Diagnosis != nil {
+		s.Lead, s.Again, s.Diagnosis = ailed[i].Subject, true, new(withUrgency(*s.Diagnosis, ailed[i].Urgency))
 	}
 }
 

@@ -164,7 +164,7 @@ func (s Standing) hasLongRecovered(now time.Time) bool { return s.hasBeenWellFor
 
 // mayBeRecovering reports whether a check soon may show progress, or confirm it.
 func (s Standing) mayBeRecovering() bool {
-	return s.Course.Ailed && s.State == diagnose.Well && !s.HasRecovered() || s.Course.Halt.Moves > 0
+	return s.State == diagnose.Well && !s.HasRecovered() || s.Course.Halt.Moves > 0
 }
 
 // standingOf returns the zero Standing for a subject that was not measured yet.
@@ -188,6 +188,11 @@ func (s *State) leadSubject() Subject {
 		return s.Lead
 	}
 	return Subject{Kind: SubjectCluster}
+}
+
+// listAiled returns the standings of the subjects that were unwell in this occurrence.
+func (s *State) listAiled() []Standing {
+	return slices.DeleteFunc(slices.Clone(s.Standings), func(x Standing) bool { return !x.Course.Ailed })
 }
 
 // Ailed reports whether anything that the bot measures was wrong in this occurrence.

@@ -160,7 +160,6 @@ func TestRecoveryIsAwaitedConfirmedAndLongAgo(t *testing.T) {
 	},
 		func(x Standing) out { return out{x.mayBeRecovering(), x.HasRecovered(), x.hasLongRecovered(start)} })
 	row("well once", out{awaited: true}, nil)
-	row("never unwell", out{}, func(x *Standing) { x.Course.Ailed = false })
 	row("unmeasured", out{}, func(x *Standing) { x.State = diagnose.HealthUnknown })
 	row("a first move", out{awaited: true}, func(x *Standing) { x.State, x.Course.Halt.Moves = diagnose.HealthUnknown, 1 })
 	row("well for an hour", out{false, true, true}, func(x *Standing) { x.Course.Wells = 2 })

@@ -86,6 +86,14 @@ func appendNew[T comparable](list []T, x T) []T {
 	return append(list, x)
 }
 
+// appendName appends a name that a list doesn't have yet, while it has room.
+func appendName(list []string, name string, room int) []string {
+	if name == "" || len(list) >= room {
+		return list
+	}
+	return appendNew(list, name)
+}
+
 // findUnresolvedInstance is the instance that the incident is about, "" when it is about
 // something else or the instance is known to be a broker.
 func (s *State) findUnresolvedInstance() string {

@@ -197,12 +197,7 @@ func (t *Traits) addSetting(of, name string, values ...string) {
 	}
 }
 
-func addTrait(to []string, x string) []string {
-	if x == "" || len(to) == maxTraits {
-		return to
-	}
-	return appendNew(to, x)
-}
+func addTrait(to []string, x string) []string { return appendName(to, x, maxTraits) }
 
 // lostSpareMember reports whether a member held no partitions in the last record that has it.
 func lostSpareMember(records []diagnose.GroupRecord) bool {
