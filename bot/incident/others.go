@@ -177,7 +177,9 @@ func (m *move) splitAlerts(f diagnose.Finding) {
 // splitFailedRestart gives back the alerts of a restart that was taken for the fix of a full
 // cache, once it has become an outage.
 func (m *move) splitFailedRestart(d diagnose.Diagnosis) {
-	failed := func(f diagnose.Finding) bool { return isOutage(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown) }
+	failed := func(f diagnose.Finding) bool {
+		return isOutage(f) && !isRestart(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown)
+	}
 	if m.s.cause().Class.Is(diagnose.FullCache) && slices.ContainsFunc(d.Findings, failed) {
 		m.moveAlerts(func(a Alert) bool { return a.Kind == KindBroker && a.Fingerprint != m.s.firstAlert().Fingerprint })
 	}

@@ -243,6 +243,7 @@ func TestFailedRestartLeavesTheFullCachesCard(t *testing.T) {
 	}, []joinRow{
 		{"with the later alerts about brokers", nil, "[x]"},
 		{"with any known harm", func() { f.Class, f.Urgency = diagnose.DiskFull, diagnose.CanWait }, "[x]"},
+		{"not while it is an ordinary restart", func() { f.Class, f.Urgency = diagnose.BrokerDown, diagnose.CanWait }, "[]"},
 		{"not while its urgency is unknown", func() { f.Urgency = diagnose.UrgencyUnknown }, "[]"},
 		{"not without an outage", func() { f.Class = diagnose.ISRFlapping }, "[]"},
 		{"not another card", func() { joinCause(s).Class = diagnose.DiskFull }, "[]"},
