@@ -30,7 +30,7 @@ func (p Policy) Absorb(s, o State, now time.Time) (into, closed State, effects [
 	for _, k := range o.GroupKeys {
 		m.addGroupKey(k)
 	}
-	m.s.LastNews = later(m.s.LastNews, o.LastNews)
+	m.s.LastNews, m.s.Truncated = later(m.s.LastNews, o.LastNews), m.s.Truncated+c.dropped
 	if common {
 		m.s.Standings = append(slices.DeleteFunc(m.s.Standings, func(x Standing) bool { return o.findStanding(x.Cluster, x.Subject) >= 0 }), o.Standings...)
 	}

@@ -14,6 +14,8 @@ type changes struct {
 	began, ended, text bool
 	// alerting: one fired before. news: somebody said that it still fires. repeat: the sender only reminds.
 	alerting, news, repeat bool
+	// dropped counts the alerts for which the incident has no room.
+	dropped int
 }
 
 func (e Delivered) apply(m *move) {
@@ -29,7 +31,7 @@ func (e Delivered) apply(m *move) {
 		m.addEffect(Decided{a.Fingerprint, a.Name, decision, why})
 	}
 	m.addGroupKey(e.GroupKey)
-	if cut := cmp.Or(e.Truncated, m.s.Truncated); cut != m.s.Truncated {
+	if cut := cmp.Or(e.Truncated+c.dropped, m.s.Truncated); cut != m.s.Truncated {
 		m.s.Truncated, c.text = cut, true
 	}
 	m.s.LastNews = m.now
@@ -51,7 +53,7 @@ func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reaso
 	case !a.Firing:
 		return Ignored, WhyNeverFired
 	case len(m.s.Alerts) >= maxAlerts:
-		m.s.Truncated++
+		c.dropped++
 		return Dropped, WhyOverLimit
 	}
 	in := a.trimAt(len(m.s.Alerts))

@@ -83,7 +83,19 @@ func TestNewAlertIsStored(t *testing.T) {
 	row("the 51st", "false 0 Alerts#51 Subjects#2", func(c sketch) { c.Alerts = slices.Repeat(c.Alerts, 50) })
 	row("the 51st is the bot's own", "false Alerts#51 Subjects#2"+whole, func(c sketch) { c.Alerts, in.Watcher = slices.Repeat(c.Alerts, 50), true })
 	row("the 2000th", "false 0 Alerts#2000 Subjects#2", func(c sketch) { c.Alerts = slices.Repeat(c.Alerts, 1999) })
-	row("over the limit", "dropped/over_limit Truncated=1", func(c sketch) { c.Alerts = slices.Repeat(c.Alerts, 2000) })
+	row("over the limit", "dropped/over_limit", func(c sketch) { c.Alerts = slices.Repeat(c.Alerts, 2000) })
+}
+
+func TestCutAlertsAreCountedOnce(t *testing.T) {
+	c := newSketch()
+	c.Alerts = slices.Repeat(c.Alerts, maxAlerts)
+	for range 3 {
+		e := delivery(fired("b", Broker(1), start), fired("c", Broker(2), start))
+		e.Truncated = 5
+		if e.apply(c.move); c.Truncated != 7 {
+			t.Fatalf("the sender cut 5 and the incident 2, counted as %d", c.Truncated)
+		}
+	}
 }
 
 func TestChangedAlertsReachTheCard(t *testing.T) {

@@ -33,7 +33,7 @@ type State struct {
 	Joined    []Subject `json:"joined,omitempty" life:"thread"`
 	GroupKeys []string  `json:"group_keys,omitempty" life:"thread"`
 	Alerts    []Alert   `json:"alerts" life:"thread"`
-	// Truncated counts members that the sender or the receiver cut.
+	// Truncated counts the alerts that the sender or the bot cut, of the last delivery that lost any.
 	Truncated int       `json:"truncated,omitempty" life:"thread"`
 	LastNews  time.Time `json:"last_news" life:"thread"`
 	// Lead is the group whose diagnosis is shown, zero where it is about brokers or topics.
