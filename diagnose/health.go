@@ -103,6 +103,8 @@ type Sign struct {
 	Due time.Time `json:"due,omitzero"`
 	// Count is the number of partitions, members or requests concerned.
 	Count int `json:"count,omitempty"`
+	// Partial says, of partitions that are stalled or unread, that the group still consumes others.
+	Partial bool `json:"partial,omitempty"`
 	// Partition is the worst of the partitions.
 	Partition TopicPartition `json:"partition,omitzero"`
 	// Records is their lag, or how many records were rewound, skipped or deleted.

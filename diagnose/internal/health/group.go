@@ -248,7 +248,22 @@ func (g *group) newStallSign(kind diagnose.SignKind, parts []Partition) diagnose
 	if kind == diagnose.SignStalled && !slices.ContainsFunc(parts, func(p Partition) bool { return !p.LagMayBeMarkers() }) {
 		return g.newSign(kind, diagnose.UrgencyUnknown, parts) // only the next record would tell
 	}
-	return g.deferSign(g.newSign(kind, diagnose.ActNow, parts), g.stallsAt(first))
+	s := g.newSign(kind, diagnose.ActNow, parts)
+	s.Partial = g.stillConsumes()
+	return g.deferSign(s, g.stallsAt(first))
+}
+
+// stillConsumes reports whether an offset moves, or a member has nothing that waits for it. An idle partition
+// says nothing for a member that lets another one wait.
+func (g *group) stillConsumes() bool {
+	stalls := map[string]bool{"": true}
+	for _, p := range g.filter(g.mayHaveStalled) {
+		stalls[p.Owner] = true
+	}
+	return slices.ContainsFunc(g.parts, func(p Partition) bool {
+		moves := g.now.Sub(p.Still) < p.Patience()/2 || p.Still.IsZero() && p.Out.PerMinute > 0
+		return !stalls[p.Owner] || moves && !g.mayHaveStalled(p)
+	})
 }
 
 // mayHaveStalled holds from half of a partition's patience: it is then no longer known to be well.

@@ -265,3 +265,26 @@ func TestAGroupThatMissesCommitsDoesNotKeepUp(t *testing.T) {
 		}
 	}
 }
+
+func TestStallIsPartialWhileTheGroupConsumesElsewhere(t *testing.T) {
+	ownedBy := func(owner string, p partition) partition { p.Owner = owner; return p }
+	idle := edited(flowing(0, 0, 0), func(p *partition) { p.Still, p.CommitAt = ago(900), ago(900) })
+	for name, c := range map[string]struct {
+		other partition
+		want  bool
+	}{
+		"another consumer reads":            {ownedBy("n", flowing(3, 1, 1)), true},
+		"another consumer has no records":   {ownedBy("n", idle), true},
+		"its consumer reads another":        {flowing(3, 1, 1), true},
+		"the same, known only from samples": {edited(flowing(3, 1, 1), func(p *partition) { p.Still = time.Time{} }), true},
+		"another consumer has hung since":   {ownedBy("n", stopped(70)), false},
+		"its consumer's other one is idle":  {idle, false},
+		"an idle one has no owner":          {ownedBy("", idle), false},
+	} {
+		g := groupOf([]int{86400}, stopped(300), c.other)
+		e := diagnose.Evidence{At: askedAt, Groups: []diagnose.Group{g}}
+		if s, _ := Group(facts.New(&e, diagnose.DefaultLimits()), &g).Sign(diagnose.SignStalled); s.State != diagnose.Unwell || s.Partial != c.want {
+			t.Errorf("%s: %+v", name, s)
+		}
+	}
+}
