@@ -24,6 +24,9 @@ type Course struct {
 	// Halt stands from an outage until progress is measured, which was at Resumed.
 	Halt    Halt      `json:"halt,omitzero"`
 	Resumed time.Time `json:"resumed,omitzero"`
+	// Extent is that of its latest outage, and ExtentChanging since when another has been measured.
+	Extent         Extent    `json:"extent,omitempty"`
+	ExtentChanging time.Time `json:"extent_changing,omitzero"`
 	// StoppedBy is the class with which it was last seen stopped, and Rested since when it had then.
 	StoppedBy diagnose.Class `json:"stopped_by,omitempty"`
 	Rested    time.Time      `json:"rested,omitzero"`
@@ -51,6 +54,7 @@ func (m *move) recordStanding(x Standing) Standing {
 	if x.stopsAnew(before.Course) {
 		m.s.Known.forget(x)
 	}
+	m.s.forgetOutgrown(before.Course, x)
 	if x.Subject == m.s.leadSubject() && !m.s.hasRecovered() {
 		m.countRestarts(x.Traits)
 	}
@@ -111,10 +115,11 @@ func (s *Standing) followHalt(before Standing) {
 	switch c.Halt = was.follow(*s); {
 	case s.HasStopped():
 		if !was.stands() {
-			c.Began = s.Sign.Since
+			c.Began, c.Extent = s.Sign.Since, 0
 		}
 		c.Restarted = c.Restarted || was.Kind == diagnose.SignUnread && s.Sign.Kind == diagnose.SignStalled
 		c.Stopped, c.LastStopped, c.StoppedBy, c.Rested = cmp.Or(c.Stopped, s.Sign.Since), s.At, s.Class, s.Sign.Since
+		c.followExtent(s.Sign, s.At)
 	case !was.stands(), s.Retired:
 	case !c.Halt.stands():
 		c.Resumed = s.At

@@ -150,11 +150,11 @@ func TestStopIsDatedAndItsRestartNoticed(t *testing.T) {
 	type in = twoChecks
 	row := varyOutcome(t, func() (in, Course) {
 		return in{is: stalledStanding()}, Course{Began: at(-2 * m), Halt: Halt{Kind: diagnose.SignStalled, At: start},
-			Stopped: at(-2 * m), LastStopped: start, StoppedBy: diagnose.StuckPartition, Rested: at(-2 * m)}
+			Stopped: at(-2 * m), LastStopped: start, StoppedBy: diagnose.StuckPartition, Rested: at(-2 * m), Extent: ExtentAll}
 	}, func(c in) Course { c.is.Course = c.was.Course; c.is.followHalt(c.was); return c.is.Course })
 	row("the first stop", nil)
 	row("a second stop", func(c *in, w *Course) {
-		c.was.Course = Course{Began: at(-h), Stopped: at(-h), LastStopped: at(-h), Rested: at(-h), StoppedBy: diagnose.CrashLoop, Restarted: true}
+		c.was.Course = Course{Began: at(-h), Stopped: at(-h), LastStopped: at(-h), Rested: at(-h), StoppedBy: diagnose.CrashLoop, Restarted: true, Extent: ExtentPart}
 		w.Stopped, w.Restarted = at(-h), true
 	})
 	row("it goes on", func(c *in, w *Course) {
@@ -165,6 +165,7 @@ func TestStopIsDatedAndItsRestartNoticed(t *testing.T) {
 	})
 	row("it stays empty", func(c *in, w *Course) {
 		c.was.Course.Halt.Kind, c.is.Sign.Kind, w.Halt.Kind, w.Began = diagnose.SignUnread, diagnose.SignUnread, diagnose.SignUnread, time.Time{}
+		w.Extent = ExtentEmpty
 	})
 }
 

@@ -16,6 +16,7 @@
 //	stage.go      the stages, and the edges between them
 //	episode.go    the recovery, and the one way back from it
 //	mention.go    whether people are mentioned, and why
+//	extent.go     how much of a group has stopped, and when that is news
 //	look.go       when the next diagnosis is made
 //	delivery.go   what alerts do; sender.go and silence.go what Alertmanager says of them
 //	judge.go      what a diagnosis does to the card

@@ -103,6 +103,9 @@ func (m *move) wakeForAlert(by Alert) {
 	m.enter(Firing)
 }
 
+// hasUndiagnosedAlert reports whether a sender's alert has woken the incident, and no diagnosis has answered it.
+func (s *State) hasUndiagnosedAlert() bool { return s.Waking && s.isAlerting() }
+
 // reopenUndiagnosed begins a new occurrence that has no verdict yet.
 func (m *move) reopenUndiagnosed() {
 	m.reopen(true)

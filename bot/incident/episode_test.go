@@ -468,3 +468,15 @@ func TestEvictionThatEndsAHangIsTold(t *testing.T) {
 	w.pass(3 * m)
 	w.want(diagnose.PollInterval, false, LineCall, LineChanged, LineResolved)
 }
+
+func TestAlertThatIsNoRelapseLeavesTheCardToItsGroup(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.stop(diagnose.SlowBatch, diagnose.SignStalled)
+	w.s.Subjects = append(w.s.Subjects, Subject{SubjectGroup, "b"}) // of an earlier occurrence
+	w.mend(m)
+	w.set("b", diagnose.Quiet, "")
+	w.step(delivery(w.notice("b")))
+	if w.want(diagnose.SlowBatch, false); w.s.Lead.Name != "a" {
+		t.Errorf("%s leads the card of a's hang", w.s.Lead)
+	}
+}

@@ -69,7 +69,7 @@ func (m *move) judgeDiagnosis(d diagnose.Diagnosis, t Traits) {
 	}
 	switch {
 	case s.Lead.isGroup() && (splits || s.isOfOtherGroup(f)):
-		m.rewordIf(s.Waking && s.isAlerting())
+		m.rewordIf(s.hasUndiagnosedAlert())
 		s.Waking = false
 	case independent && !s.Lead.isGroup():
 		m.recordStanding(x)
@@ -163,7 +163,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 	}
 	trouble := x.showsTrouble(known) || x.State == "" && was.Subject == f.Subject && isMoreUrgent(was, f)
 	waking, flapping := s.Waking, s.Flapping
-	unanswered := waking && s.isAlerting() && !s.hasOnlyLateAlerts(f)
+	unanswered := s.hasUndiagnosedAlert() && !s.hasOnlyLateAlerts(f)
 	outlived := !s.hasOnlyOwnAlerts() && !flapping && m.now.Sub(s.Gone) >= outlives
 	switch s.Waking = false; {
 	case trouble && (s.Ailed() || waking), unanswered && !(s.Ailed() && x.State == diagnose.Well):
@@ -172,7 +172,9 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 			m.say(Say{Line: LineRefired, Occurrence: s.Occurrence, Now: s.Diagnosis, Broadcast: m.p.BroadcastRefired})
 		}
 	case s.Ailed(), x.ByBroker:
-		m.recordStanding(x)
+		if former := s.standingOf("", groupOf(was)); !m.recordStanding(x).Course.Ailed && former.Course.Ailed {
+			s.Lead = former.Subject // this group led only to see whether it has relapsed
+		}
 		if s.Over = !flapping; outlived || unanswered { // this card keeps its cause, and the alert gets its own
 			m.moveAlerts(func(a Alert) bool { return !a.IsOwn() })
 		}
@@ -202,9 +204,14 @@ func (s *State) hasOnlyLateAlerts(f diagnose.Finding) bool {
 	case s.hasOnlyOwnAlerts() && s.Lead.isGroup():
 		return true
 	}
-	otherTrouble := f.Class.Decides() && !isSameTrouble(was, f) && f.Urgency != diagnose.NothingToDo
+	otherTrouble := namesTrouble(f) && !isSameTrouble(was, f)
 	needsOwnAnswer := func(a Alert) bool { return !a.IsOwn() && (!canExplain(was, a) || a.Rank() == WorstRank) }
 	return justEnded && s.Ailed() && !otherTrouble && !s.isOfUnknownGroup(f) && !s.hasFiring(needsOwnAnswer)
+}
+
+// namesTrouble reports whether a finding has a cause that isn't measured to be harmless.
+func namesTrouble(f diagnose.Finding) bool {
+	return f.Class.Decides() && f.Urgency != diagnose.NothingToDo
 }
 
 // isNormal says that a look found nothing wrong, whether or not an alert fires.
@@ -216,7 +223,7 @@ func isNormal(f diagnose.Finding) bool {
 func (m *move) reviseVerdict(d diagnose.Diagnosis) {
 	s, before := &m.s, m.s.Diagnosis
 	was, f := before.Primary(), d.Primary()
-	newCause := f.Class.Decides() && f.Urgency != diagnose.NothingToDo && !s.hasShown(func(c diagnose.Class) bool { return c == f.Class })
+	newCause := namesTrouble(f) && !s.hasShown(func(c diagnose.Class) bool { return c == f.Class })
 	onlySymptom := f.Class.Is(diagnose.Symptom) && !f.Urgency.Exceeds(was.Urgency)
 	switch {
 	case s.isOver(), s.isOfOtherGroup(was): // another group of the card leads

@@ -16,6 +16,9 @@ func (m *move) lookWithin(d time.Duration) { m.lookBy = append(m.lookBy, m.now.A
 // isDiagnosed reports whether the incident gets diagnoses at all.
 func (s *State) isDiagnosed() bool { return s.Phase != Closed && (!s.Gathers() || s.Kind == KindRest) }
 
+// awaitsVerdict reports whether the card is to show a diagnosis, and has none yet.
+func (s *State) awaitsVerdict() bool { return s.Diagnosis == nil && !s.Gathers() }
+
 // startLook asks for a diagnosis if one is due. One that is under way goes first.
 func (m *move) startLook() {
 	s := &m.s
@@ -32,7 +35,7 @@ func (m *move) startLook() {
 	m.addEffect(Look{
 		Seq:     s.LookSeq,
 		Request: diagnose.Request{Target: t, Trigger: s.pickTriggerAlert(), Scan: scan, Unresolved: s.findUnresolvedInstance()},
-		First:   s.Diagnosis == nil && !s.Gathers() || s.Waking,
+		First:   s.awaitsVerdict() || s.Waking,
 	})
 }
 
@@ -75,7 +78,7 @@ func (s *State) healthDue() time.Duration {
 	switch {
 	case s.hasUnchecked():
 		return time.Second
-	case s.IsAiling() && slices.ContainsFunc(s.listAiled(), Standing.mayBeRecovering):
+	case s.IsAiling() && slices.ContainsFunc(s.listAiled(), Standing.mayBeRecovering) || slices.ContainsFunc(s.Standings, Standing.isChangingExtent):
 		return confirming
 	case s.Ailed() && !s.isOver(), s.Fix.isPending(), s.LeadStanding().Pending, s.hasOwnAlertOnUnmeasured():
 		return ailing
@@ -95,10 +98,10 @@ func (e LookFailed) apply(m *move) {
 	if !m.endLook(e.Seq) {
 		return
 	}
-	if m.s.Waking && m.s.isAlerting() {
+	if m.s.hasUndiagnosedAlert() {
 		m.reopenUndiagnosed()
 	}
-	if m.s.Diagnosis == nil && m.s.Trouble == "" && !m.s.Gathers() {
+	if m.s.awaitsVerdict() && m.s.Trouble == "" {
 		m.say(Say{Line: LineTrouble, Trouble: e.Trouble, Late: true})
 	}
 	m.s.Trouble, m.s.Waking, m.edit = e.Trouble, false, true

@@ -45,6 +45,8 @@ type Known struct {
 	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
 	// Outages are the subjects that were Act now.
 	Outages []string `json:"outages,omitempty"`
+	// Extents are the greatest that groups have had since, by the same names. They outlast an occurrence.
+	Extents map[string]Extent `json:"extents,omitempty"`
 }
 
 // forget makes a subject's next outage news.
@@ -77,7 +79,7 @@ func (m *move) decideMention() Mention {
 		return Mention{Reason: QuietAcknowledged}
 	case s.RetiredBy != "":
 		return Mention{Reason: QuietSilenced}
-	case s.Silence != nil && s.Silence.Until.After(m.now):
+	case s.silence().Until.After(m.now):
 		return Mention{QuietSilenced, s.Silence.Until}
 	case s.Called.IsZero():
 		return Mention{MentionNew, m.now}
@@ -121,7 +123,7 @@ func (m *move) mentionPeople() {
 		return repeats
 	})
 	m.say(say)
-	m.learnTrouble()
+	m.s.learnTrouble()
 	s.Called, s.Calls, s.AckedBy, s.AckedID = m.now, s.Calls+countTrue(!s.isAlerting()), "", ""
 	s.Mention = m.decideMention()
 }
@@ -176,8 +178,8 @@ func (m *move) mayAllBeJobs() bool {
 }
 
 // learnTrouble notes that people know the card as it is now.
-func (m *move) learnTrouble() {
-	m.s.Known = Known{m.s.Occurrence, m.s.cause().Class, m.s.urgency(), m.s.listOutages()}
+func (s *State) learnTrouble() {
+	s.Known = Known{Occurrence: s.Occurrence, Class: s.cause().Class, Urgency: s.urgency(), Outages: s.listOutages()}
 }
 
 // isTakenOn reports whether somebody has said that they know.
@@ -226,7 +228,7 @@ func (m *move) resetMentions() {
 func (e Acknowledged) apply(m *move) {
 	if m.s.AckedBy == "" {
 		m.s.AckedBy, m.s.AckedID, m.edit = e.By, e.ByID, true
-		m.learnTrouble()
+		m.s.learnTrouble()
 	}
 }
 

@@ -176,7 +176,7 @@ func TestClosedCardOpensAgain(t *testing.T) {
 		w.stop(diagnose.SlowBatch, diagnose.SignStalled)
 		w.step(Acknowledged{By: "ana"})
 		w.step(resolve)
-		w.set("a", diagnose.PollInterval, diagnose.SignUnread)
+		w.set("a", diagnose.PollInterval, diagnose.SignStalled)
 		w.pass(59 * m)
 		w.want(diagnose.PollInterval, true, LineCall, LineDismissed)
 		w.pass(90 * s)

@@ -84,19 +84,18 @@ func (m *move) askAboutRemainingAlerts(e Delivered) {
 // apply takes in Alertmanager's answer to whether the alerts still fire.
 func (a Asked) apply(m *move) {
 	s, line, again := &m.s, LineLoud, false
-	silenceOver := func() bool { return s.Silence != nil && s.Silence.Over }
 	switch {
 	case !s.isAlerting():
 	case a.Known && s.hasFiring(Alert.isAtAlertmanager):
-		again = m.syncAlertsWithSender(a, silenceOver() || m.isRepeatOverdue())
+		again = m.syncAlertsWithSender(a, s.silence().Over || m.isRepeatOverdue())
 		m.syncSilence(a.Muted)
 	case s.IsAiling():
-	case silenceOver():
+	case s.silence().Over:
 		line = LineBlind
 	case m.isRepeatOverdue():
 		m.markUnknown()
 	}
-	if silenceOver() {
+	if s.silence().Over {
 		m.endSilence(line)
 	}
 	if m.scheduleSenderCheck(); again {

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -17,6 +18,9 @@ type Silence struct {
 	Local bool `json:"local,omitempty"`
 }
 
+// silence is zero without one.
+func (s *State) silence() Silence { return *cmp.Or(s.Silence, &Silence{}) }
+
 func (e Silenced) apply(m *move) {
 	m.beginSilence(Silence{By: e.By, Until: e.Until, Local: m.p.Ask == 0 || !m.s.isAlerting()})
 }
@@ -24,7 +28,7 @@ func (e Silenced) apply(m *move) {
 func (m *move) beginSilence(s Silence) {
 	if !m.s.isOver() && s.Until.After(m.now) {
 		m.s.Silence = &s
-		m.learnTrouble()
+		m.s.learnTrouble()
 		m.say(Say{Line: LineSilenced, Silence: &s})
 		m.setTimer(TimerSilence, s.Until)
 	}
@@ -54,7 +58,7 @@ func (m *move) endSilence(line Line) {
 func (e Retired) apply(m *move) {
 	if m.s.MayRetire() && m.s.RetiredBy == "" {
 		m.s.RetiredBy = e.By
-		m.learnTrouble()
+		m.s.learnTrouble()
 		m.say(Say{Line: LineRetired, By: e.By})
 	}
 }

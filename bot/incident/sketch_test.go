@@ -51,7 +51,7 @@ func (c sketch) f() *diagnose.Finding { return &c.Diagnosis.Findings[0] }
 
 // told has people mentioned five minutes ago.
 func (c sketch) told() {
-	c.Known, c.Called, c.Calls = Known{1, diagnose.SlowBatch, diagnose.ActNow, []string{"group a"}}, at(-5*m), 1
+	c.Known, c.Called, c.Calls = Known{1, diagnose.SlowBatch, diagnose.ActNow, []string{"group a"}, nil}, at(-5*m), 1
 }
 
 func (c sketch) acked() { c.AckedBy, c.AckedID = "ana", "U1" }
@@ -106,7 +106,10 @@ func sketchChanges(path string, was, now reflect.Value) (out string) {
 		return sketchChanges(path, reflect.Zero(now.Type().Elem()), now.Elem())
 	case kind == reflect.Pointer:
 		return sketchChanges(path, was.Elem(), now.Elem())
-	case kind == reflect.Struct && name != "Known":
+	case name == "Known":
+		k := now.Interface().(Known)
+		return " Known=" + strings.ReplaceAll(fmt.Sprintf("{%v %v %v %v}", k.Occurrence, k.Class, k.Urgency, k.Outages), " ", "_")
+	case kind == reflect.Struct:
 		for i := range now.NumField() {
 			out += sketchChanges(path+"."+now.Type().Field(i).Name, was.Field(i), now.Field(i))
 		}

@@ -62,11 +62,32 @@ type card struct {
 	mentioned time.Time
 	mentions  int
 	told      []*outage
+	// answers are the last one to each group's outage, until a mention follows or it is taken back.
+	answers map[*group]answer
+	// learnt is the last answer or mention, and toldTotal the last outage whose growth got one.
+	learnt    time.Time
+	toldTotal *outage
 	// stirred says that a person has asked for mentions again since the last one.
 	stirred bool
 	// replies counts those besides mentions since the cluster last changed, less one for each press.
 	replies int
 	flapped bool
+}
+
+// answer is what somebody knew of an outage when they acknowledged, silenced or closed its card.
+type answer struct {
+	kind   Kind
+	outage *outage
+	// partial says that the group consumed elsewhere, and members that it had any, for as long as a card takes to settle.
+	partial, members bool
+}
+
+// acknowledges reports whether somebody took on this very outage.
+func (a answer) acknowledges(o *outage) bool { return a.kind == Acknowledge && a.outage == o }
+
+// hasOutgrown reports whether an outage has become total, and no mention has been for that yet. A redeploy doesn't make it so.
+func (c *card) hasOutgrown(g *group, o *outage) bool {
+	return o.grew && c.toldTotal != o && c.learnt.Before(g.partial.Add(patience+settles))
 }
 
 func (c *card) isOpen() bool { return !c.Closed && c.Urgency != diagnose.NothingToDo }
@@ -190,6 +211,25 @@ func (w *World) press(g *group, a Act) {
 	if !w.bot.Press(c.ID, a) && a.Kind != Undo {
 		c.acked, c.silence, c.closed, c.mutedBy, c.silenceEndTold, g.lesson = was.acked, was.silence, was.closed, was.mutedBy, was.silenceEndTold, lesson
 		c.byLesson, c.silencedBy = was.byLesson, was.silencedBy
+	} else {
+		w.keepAnswer(c, &was, a.Kind)
+	}
+}
+
+// keepAnswer notes what a press on a card, which stood as was, has answered.
+func (w *World) keepAnswer(c, was *card, kind Kind) {
+	switch kind {
+	case Done, LookAgain:
+	case Acknowledge, Silence, Resolve, NothingWrong:
+		c.answers, c.learnt = map[*group]answer{}, w.Now
+		for _, name := range was.Groups {
+			g := w.findGroup(name)
+			if g.outage != nil && was.wasRedFor(g.outage) && !g.away.holds(w.Now, settles) && g.outage.inSight >= min(settles, w.Now.Sub(g.outage.from)-patience) && !g.outage.followsAny(settles) {
+				c.answers[g] = answer{kind, g.outage, g.partly && w.Now.Sub(g.resumes) > settles, !g.isEmpty(w.Now)}
+			}
+		}
+	default:
+		c.answers = nil
 	}
 }
 

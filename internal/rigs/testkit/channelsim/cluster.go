@@ -45,6 +45,11 @@ type group struct {
 	// resumes is when new consumers get their partitions.
 	resumes time.Time
 	losses  []loss
+	// partly says that its fault spares some partitions. Its offsets are those of one that it doesn't.
+	partly bool
+	// away is its last redeploy, and partial the last moment at which it was in an outage and consumed elsewhere.
+	away    span
+	partial time.Time
 	// outage is nil unless its own fault keeps it from consuming.
 	outage *outage
 	// causes are the classes that a card may blame.
@@ -57,13 +62,22 @@ type group struct {
 	lesson   Kind
 }
 
-// outage is one unbroken time in which a group consumes nothing, or single records.
+// outage is one unbroken time in which a group consumes nothing, or single records, in some partitions or all.
 type outage struct {
 	fault    Kind
 	from, to time.Time
 	// inSight is for how long it has been measurable without a break.
 	inSight time.Duration
 	before  *outage
+	// total is for how much of that no partition has been consumed, and empty no consumer left. A redeploy is neither.
+	total, empty time.Duration
+	// grew says that it began in part of the group, and has become total.
+	grew bool
+}
+
+// followsAny reports whether it began within a time of the end of another.
+func (o *outage) followsAny(within time.Duration) bool {
+	return o.before != nil && o.from.Sub(o.before.to) < within
 }
 
 var causesOf = map[Kind][]diagnose.Class{
@@ -83,21 +97,34 @@ func (g *group) lag() int64 { return g.end - g.committed }
 
 func (g *group) isEmpty(now time.Time) bool {
 	age := now.Sub(g.since)
-	return g.fault == Stopped || g.fault == Killed && age >= sessionTimeout || g.fault == HangEvicted && age >= pollLimit
+	return g.away.holds(now, 0) || g.fault == Stopped || g.fault == Killed && age >= sessionTimeout || g.fault == HangEvicted && age >= pollLimit
 }
 
 // begin gives a group a fault, unless it has one that stops it.
-func (g *group) begin(fault Kind, now time.Time) {
+func (g *group) begin(fault Kind, partly bool, now time.Time) {
 	if g.outage != nil {
 		return
 	}
-	g.lastFault = fault
+	g.lastFault, g.partly = fault, partly
 	g.fault, g.since, g.began, g.troubled, g.causes = fault, now, now, now, append(g.causes, causesOf[fault]...)
 	if l, known := g.findLoss(now.Add(sessionTimeout)); known { // it still leads the diagnosis
 		g.causes = append(g.causes, l.class)
 	}
 	if fault == Eviction {
 		g.fault, g.losses = "", append(g.losses, loss{at: now, class: diagnose.SessionTimeout})
+	}
+}
+
+// grow stops the rest of a group whose consumers hang.
+func (g *group) grow(how Kind, now time.Time) {
+	if g.fault != Hang && g.fault != Stuck {
+		return
+	}
+	if g.outage != nil {
+		g.outage.grew = g.outage.grew || g.partly
+	}
+	if g.partly = false; how == Deserted {
+		g.fault, g.since, g.causes = Stopped, now, append(g.causes, causesOf[Stopped]...)
 	}
 }
 
@@ -131,6 +158,9 @@ func (g *group) advance(now time.Time, cutOff bool, last *outage) *outage {
 	}
 	if g.end += arriving; g.fault != "" {
 		g.troubled = now
+	}
+	if g.partly && stops(g.fault) {
+		g.partial = now
 	}
 	switch {
 	case stops(g.fault) && g.outage == nil:

@@ -28,12 +28,19 @@ const (
 	Slow        Kind = "slows down"
 )
 
+// How an outage grows.
+const (
+	Spreads  Kind = "has its other consumers hang too"
+	Deserted Kind = "loses its last consumer"
+)
+
 // What somebody does to a group's consumers.
 const (
 	Mend        Kind = "is fixed, with a clean close"
 	MendByKill  Kind = "is fixed, and its old consumers are killed"
 	KillInVain  Kind = "has a consumer killed and restarted, in vain"
 	TakeARecord Kind = "is restarted, takes one record and hangs"
+	Redeploy    Kind = "is without consumers for a redeploy, in vain"
 )
 
 // What happens around the groups.
@@ -77,9 +84,11 @@ type Act struct {
 	Kind Kind
 	// Group is an index of [Groups]. A button is pressed on the newest card that names it, else on the newest of all.
 	Group int
-	// For is how long a silence, a gap or an outage of the broker lasts.
+	// For is how long a silence, a gap, a redeploy or an outage of the broker lasts.
 	For time.Duration
 	By  string
+	// Partly says that a hang or a stuck offset leaves the group's other partitions consumed.
+	Partly bool
 }
 
 // Setup is how the bot hears of trouble.
@@ -151,6 +160,12 @@ func (d *drawer) drawTrouble(at time.Duration, group int, fault Kind) time.Durat
 		end += d.between(10*time.Minute, 80*time.Minute)
 	}
 	d.add(at, fault, group)
+	if (fault == Hang || fault == Stuck) && d.IntN(2) == 0 {
+		d.acts[len(d.acts)-1].Partly = true
+	}
+	if (fault == Hang || fault == Stuck) && d.IntN(2) == 0 {
+		end = max(end, d.drawGrowth(at, group))
+	}
 	if other := (group + 1 + d.IntN(2)) % len(Groups); d.IntN(4) == 0 {
 		d.add(at+d.between(0, 3*time.Minute), pick(*d, []Kind{fault, fault, pick(*d, faults)}), other)
 		d.add(end+d.between(0, 6*time.Minute), pick(*d, remedies[:4]), other)
@@ -171,8 +186,26 @@ func (d *drawer) drawTrouble(at time.Duration, group int, fault Kind) time.Durat
 	return end
 }
 
+// drawGrowth adds an answer to an outage, then its growth or a redeploy that looks like it, and returns a later time.
+func (d *drawer) drawGrowth(at time.Duration, group int) time.Duration {
+	at += d.between(2*time.Minute, 7*time.Minute)
+	d.add(at, pick(*d, []Kind{Acknowledge, Acknowledge, Silence, Resolve, NothingWrong}), group)
+	for range 1 + d.IntN(2) {
+		at += d.between(0, 6*time.Minute)
+		kind := pick(*d, []Kind{Spreads, Deserted, Redeploy})
+		if d.add(at, kind, group); kind == Redeploy {
+			d.acts[len(d.acts)-1].For = d.between(Tick, patience+Tick)
+		}
+	}
+	return at + d.between(time.Minute, 12*time.Minute)
+}
+
 func (a Act) String() string {
 	switch {
+	case a.Partly:
+		return Groups[a.Group] + " " + string(a.Kind) + ", in part"
+	case a.Kind == Redeploy:
+		return fmt.Sprintf("%s %s, for %v", Groups[a.Group], a.Kind, a.For)
 	case slices.Contains(mishaps[:4], a.Kind):
 		return fmt.Sprintf("%s for %v", a.Kind, a.For)
 	case a.Kind == BotRestart:

@@ -41,6 +41,8 @@ const (
 	seenWithin, noticedWithin = 90 * time.Second, 4 * time.Minute
 	// repeat is the time between mentions, and between checks of a card without measured trouble.
 	repeat = 15 * time.Minute
+	// settles is how long a card may take to tell a change in an outage's extent from a redeploy.
+	settles = 4 * time.Minute
 	// repliesPerAct bounds the replies besides mentions that a fault or a person may cause.
 	repliesPerAct = 5
 )
@@ -71,6 +73,7 @@ func (w *World) judgeTick() {
 		if c != nil && c.Urgency == diagnose.ActNow && o.inSight >= seenWithin && !c.wasRedFor(o) {
 			c.red = append(c.red, o)
 		}
+		w.judgeGrowth(g, c)
 		deadline := noticedWithin
 		if lagAlert := w.rules[1+2*i]; !w.setup.Watcher && !w.setup.Shipped {
 			if deadline += repeat; !lagAlert.Firing || w.Now.Sub(lagAlert.StartsAt) < noticedWithin {
@@ -80,6 +83,28 @@ func (w *World) judgeTick() {
 		if o.inSight >= deadline {
 			w.judgeOutage(g, c)
 		}
+	}
+}
+
+// judgeGrowth requires that an answer to part of an outage doesn't mute all of it, in a relapse either, and that
+// a card which was closed while its group had consumers opens when they have gone.
+func (w *World) judgeGrowth(g *group, c *card) {
+	// Just after an outage of brokers, nothing tells the groups that it stopped from those that hang.
+	o, unclear := g.outage, g.outage.inSight == 0 || w.brokerDown.holds(w.Now, noticedWithin)
+	if o.total += Tick; g.partly || unclear {
+		o.total = 0
+	}
+	if o.empty += Tick; !g.isEmpty(w.Now) || g.away.holds(w.Now, 0) || unclear {
+		o.empty = 0
+	}
+	if c == nil || !c.isOpen() && !c.Closed || c.Closed && !c.wasRedFor(o) {
+		return
+	}
+	switch a := c.answers[g]; {
+	case a.partial && o.total > settles+seenWithin:
+		w.fail(ReachesSomebody, fmt.Sprintf("the answer %q was to a part of %s, and mutes its total outage", a.kind, g.name))
+	case a.members && (a.kind == Resolve || a.kind == NothingWrong) && o.empty > settles+seenWithin && c.Closed:
+		w.fail(ReachesSomebody, "card "+c.ID+" stays closed, and "+g.name+" has lost its last consumer")
 	}
 }
 
@@ -229,21 +254,29 @@ func (w *World) judgeMention(c *card, outages []*outage) {
 	}
 	sure := len(outages) == 1 && len(c.Groups) == 1 && !w.brokerDown.holds(w.Now, time.Hour) && !w.isBlind(time.Hour)
 	alerting := slices.ContainsFunc(w.rules, func(r *rule) bool { return r.Firing || r.EndsAt.After(c.opened) })
+	var excess string
 	switch {
 	case !sure || c.Flaps:
 		c.mentions = 0
-	case c.AckedBy != "" && isAcked(outages[0]):
-		w.fail(NoFlood, "a mention on card "+c.ID+" for an outage that was acknowledged")
+	case c.AckedBy != "" && isAcked(outages[0]), c.answers[w.findGroup(c.Groups[0])].acknowledges(outages[0]) && !c.stirred:
+		excess = "is for an outage that was acknowledged"
 	case isNew(outages[0]) || c.opened.After(c.mentioned):
 		c.mentions = 0
 	case c.silence.holds(w.Now, 0) && c.silence.from.After(c.mentioned) && c.wasRedFor(outages[0]):
-		w.fail(NoFlood, "a mention on card "+c.ID+" during its silence")
+		excess = "comes during its silence"
 	case !c.stirred && w.Now.Sub(c.mentioned) < repeat:
-		w.fail(NoFlood, "a mention on card "+c.ID+" repeats too soon")
+		excess = "repeats too soon"
 	case c.mentions >= 3 && !alerting && !c.flapped:
-		w.fail(NoFlood, "a fourth mention on card "+c.ID+" while no alert fires")
+		excess = "is the fourth while no alert fires"
+	}
+	if excess != "" {
+		if !c.hasOutgrown(w.findGroup(c.Groups[0]), outages[0]) {
+			w.fail(NoFlood, "a mention on card "+c.ID+" "+excess)
+		}
+		c.toldTotal, c.mentions = outages[0], 0
 	}
 	c.mentioned, c.mentions, c.told, c.stirred, c.acked = w.Now, c.mentions+1, outages, false, nil
+	c.answers, c.learnt = nil, w.Now
 }
 
 // judgeSurfaces holds an answer, the history, the postmortem, the list and the log against a card.

@@ -65,6 +65,8 @@ func (g *group) measure(now time.Time) diagnose.Sign {
 	s, rest := diagnose.Sign{Kind: diagnose.SignStalled, Since: g.moved, Partition: g.partition(), Records: g.lag(), Count: 1}, now.Sub(g.moved)
 	if g.isEmpty(now) {
 		s.Kind = diagnose.SignUnread
+	} else { // the others pass for consumed until they have rested for half their patience
+		s.Partial = now.Sub(g.partial) < patience/2 && !g.away.holds(now, Tick) && !now.Before(g.resumes)
 	}
 	switch {
 	case g.lesson == Job && g.fault == Stopped:

@@ -137,7 +137,16 @@ func (w *World) act(a Act) {
 	switch {
 	case slices.Contains(faults, a.Kind):
 		w.allowReplies()
-		g.begin(a.Kind, w.Now)
+		g.begin(a.Kind, a.Partly, w.Now)
+	case a.Kind == Spreads, a.Kind == Deserted:
+		w.allowReplies()
+		g.grow(a.Kind, w.Now)
+	case a.Kind == Redeploy:
+		// A responder redeploys what a card has shown, and waits to see what came of the last time.
+		if c := w.findCard(g.name); c != nil && c.wasRedFor(g.outage) && (g.fault == Hang || g.fault == Stuck) && !g.away.holds(w.Now, patience) {
+			w.allowReplies()
+			g.away, g.causes = lasts, append(g.causes, diagnose.GroupWithoutMembers)
+		}
 	case slices.Contains(remedies, a.Kind):
 		w.allowReplies()
 		w.applyRemedy(g, a.Kind)
@@ -172,7 +181,7 @@ func (w *World) applyRemedy(g *group, remedy Kind) {
 	switch {
 	case remedy == Mend, remedy == MendByKill:
 		if g.fault != "" {
-			g.fault, g.since = "", w.Now
+			g.fault, g.since, g.away.to = "", w.Now, time.Time{}
 		}
 	case remedy == TakeARecord && g.outage != nil && hasMembers:
 		g.committed, g.moved = g.committed+1, w.Now

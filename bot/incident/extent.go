@@ -1,0 +1,64 @@
+package incident
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Extent is how much of a group has stopped. A higher one is worse, and zero was not measured.
+type Extent int
+
+// The extents. Their numbers are stored.
+const (
+	// ExtentPart: some partitions stand still, and others are consumed.
+	ExtentPart Extent = iota + 1
+	// ExtentAll: no consumer makes progress.
+	ExtentAll
+	// ExtentEmpty: no consumer is left to make any.
+	ExtentEmpty
+)
+
+func extentOf(s diagnose.Sign) Extent {
+	switch {
+	case s.Partial:
+		return ExtentPart
+	case s.Kind == diagnose.SignUnread:
+		return ExtentEmpty
+	}
+	return ExtentAll
+}
+
+// restartWithin outlasts a restart of two minutes, which stops the consumers that still worked and lets one that
+// hangs take a record.
+const restartWithin = 150 * time.Second
+
+// followExtent takes in the sign of a group that has stopped. Another extent counts once it has outlasted a restart.
+func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
+	seen := extentOf(s)
+	c.Extent, c.ExtentChanging = cmp.Or(c.Extent, seen), cmp.Or(c.ExtentChanging, now)
+	if seen == c.Extent || now.Sub(c.ExtentChanging) >= restartWithin {
+		c.Extent, c.ExtentChanging = seen, time.Time{}
+	}
+}
+
+// isChangingExtent reports whether a check soon may tell a restart from an outage that grows or shrinks.
+func (s Standing) isChangingExtent() bool { return s.HasStopped() && !s.Course.ExtentChanging.IsZero() }
+
+// forgetOutgrown makes an outage news once it goes beyond what people have answered or were told. Who takes on
+// a group that consumes nothing expects its eviction; who closes its card doesn't.
+func (s *State) forgetOutgrown(before Course, x Standing) {
+	name, extent := x.outageName(), x.Course.Extent
+	known := cmp.Or(s.Known.Extents[name], before.Extent, extent)
+	if known == 0 {
+		return
+	}
+	if extent > known && (known == ExtentPart || s.Dismissal != nil) {
+		s.Known.forget(x)
+	}
+	if s.Known.Extents == nil {
+		s.Known.Extents = map[string]Extent{}
+	}
+	s.Known.Extents[name] = max(known, extent)
+}
