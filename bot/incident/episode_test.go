@@ -480,3 +480,12 @@ func TestAlertThatIsNoRelapseLeavesTheCardToItsGroup(t *testing.T) {
 		t.Errorf("%s leads the card of a's hang", w.s.Lead)
 	}
 }
+
+func TestGroupThatRelapsesKeepsTheLeadUntilItIsDiagnosed(t *testing.T) {
+	c := newSketch()
+	c.Gone, c.g().State = at(-m), diagnose.Well
+	b := c.addAlert("b").Subject
+	if c.keepOrSplitOthers([]Standing{{Subject: b, State: diagnose.Unwell}}); c.Lead != b || !c.Again {
+		t.Errorf("%s leads", c.Lead)
+	}
+}

@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -50,6 +51,7 @@ func (s *State) hasUnchecked() bool {
 func (m *move) keepOrSplitOthers(others []Standing) {
 	s, lead := &m.s, m.s.LeadStanding()
 	var apart []Subject
+	var relapsed Subject
 	for _, x := range others {
 		before := s.standingOf(x.Cluster, x.Subject)
 		x = m.attribute(x)
@@ -63,11 +65,12 @@ func (m *move) keepOrSplitOthers(others []Standing) {
 			m.reopen(true)
 			m.recordStanding(x)
 		default:
-			s.Lead, s.Again = x.Subject, true // its own diagnosis makes it a relapse
+			relapsed, s.Again = x.Subject, true
 		}
 	}
 	m.splitSubjects(apart, nil)
 	m.passLead()
+	s.Lead = cmp.Or(relapsed, s.Lead) // its own diagnosis makes it a relapse
 }
 
 // belongsOnCard reports whether another subject, measured as x and earlier as before, shares the lead's trouble and so stays
