@@ -54,7 +54,7 @@ func (m *move) recordStanding(x Standing) Standing {
 	if x.stopsAnew(before.Course) {
 		m.s.Known.forget(x)
 	}
-	m.s.forgetOutgrown(before.Course, x)
+	m.noteGrowth(before.Course, x)
 	if x.Subject == m.s.leadSubject() && !m.s.hasRecovered() {
 		m.countRestarts(x.Traits)
 	}
@@ -122,7 +122,7 @@ func (s *Standing) followHalt(before Standing) {
 		c.followExtent(s.Sign, s.At)
 	case !was.stands(), s.Retired:
 	case !c.Halt.stands():
-		c.Resumed = s.At
+		c.Resumed, c.ExtentChanging = s.At, time.Time{}
 	case s.Sign.Kind == diagnose.SignBetweenRuns && (s.Traits.Excused || s.Sign.HabitSeconds == 0):
 		s.Retired = true
 	case s.State == diagnose.Well, s.Sign.Kind == diagnose.SignBehind:

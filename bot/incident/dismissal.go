@@ -56,7 +56,7 @@ func (e Dismissed) apply(m *move) {
 	case m.s.goesBeyond(d): // the card stays, for the brokers
 	default:
 		m.s.Dismissal, m.s.Again, m.s.Flapping = &d, true, false
-		m.s.learnTrouble()
+		m.s.learnTrouble(m.now)
 	}
 	m.say(Say{Line: LineDismissed, Dismissal: &d})
 }
@@ -77,9 +77,9 @@ func (s *State) goesBeyond(d Dismissal) bool {
 func (m *move) reinstateIfWorse() {
 	s, d := &m.s, m.s.Dismissal
 	if d.Group != "" && s.Known.Urgency == "" { // it came from another card, where the order was for this trouble
-		m.s.learnTrouble()
+		m.s.learnTrouble(m.now)
 	}
-	worse := s.hasNewOutage() || s.urgency().Exceeds(s.Known.Urgency) && s.urgency().Exceeds(diagnose.UrgencyUnknown)
+	worse := m.grew || s.hasNewOutage() || s.urgency().Exceeds(s.Known.Urgency) && s.urgency().Exceeds(diagnose.UrgencyUnknown)
 	if s.goesBeyond(*d) || worse && d.Reason != AsIgnored || m.checked && !m.now.Before(d.Until) && len(s.listOutages()) > 0 {
 		m.liftDismissal()
 		m.say(Say{Line: LineReinstated, Dismissal: d})

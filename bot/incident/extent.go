@@ -46,19 +46,25 @@ func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
 // isChangingExtent reports whether a check soon may tell a restart from an outage that grows or shrinks.
 func (s Standing) isChangingExtent() bool { return s.HasStopped() && !s.Course.ExtentChanging.IsZero() }
 
-// forgetOutgrown makes an outage news once it goes beyond what people have answered or were told. Who takes on
-// a group that consumes nothing expects its eviction; who closes its card doesn't.
-func (s *State) forgetOutgrown(before Course, x Standing) {
-	name, extent := x.outageName(), x.Course.Extent
-	known := cmp.Or(s.Known.Extents[name], before.Extent, extent)
+// shownWithin is how long a card takes to name the partitions that health first finds at rest.
+const shownWithin = time.Minute
+
+// noteGrowth holds an outage against the extent that people have answered or were told, which includes a change that the
+// card showed then. Growth from a part is a new outage. Who takes on a group that consumes nothing expects its eviction, so
+// that only opens a closed card.
+func (m *move) noteGrowth(before Course, x Standing) {
+	k, name, extent := &m.s.Known, x.outageName(), x.Course.Extent
+	known := cmp.Or(k.Extents[name], before.Extent, extent)
 	if known == 0 {
 		return
 	}
-	if extent > known && (known == ExtentPart || s.Dismissal != nil) {
-		s.Known.forget(x)
+	if extent > known && k.At.Sub(cmp.Or(before.ExtentChanging, x.At)) < shownWithin {
+		if m.grew = true; known == ExtentPart {
+			k.forget(x)
+		}
 	}
-	if s.Known.Extents == nil {
-		s.Known.Extents = map[string]Extent{}
+	if k.Extents == nil {
+		k.Extents = map[string]Extent{}
 	}
-	s.Known.Extents[name] = max(known, extent)
+	k.Extents[name] = max(known, extent)
 }

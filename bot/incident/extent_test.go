@@ -127,3 +127,27 @@ func TestStoredAnswerHoldsForTheExtentThatIsMeasuredFirst(t *testing.T) {
 		w.wantMentions(mentions)
 	}
 }
+
+func TestAnswerCoversTheGrowthThatTheCardShows(t *testing.T) {
+	for name, answer := range answersToAnOutage {
+		for after, mentions := range map[time.Duration]int{m: 1, 2*m + 20*s: 0} {
+			t.Run(name, func(t *testing.T) {
+				w := newAnswered(t, ExtentPart, LookAsked{})
+				w.pass(5 * m)
+				w.stopTo(ExtentEmpty)
+				w.pass(after)
+				w.step(answer)
+				w.pass(10 * m)
+				w.wantMentions(mentions)
+			})
+		}
+	}
+}
+
+func TestSilenceHoldsWhenAnEvictionOpensItsClosedCard(t *testing.T) {
+	w := newAnswered(t, ExtentAll, answersToAnOutage["silenced"])
+	w.step(answersToAnOutage["closed"])
+	w.stopTo(ExtentEmpty)
+	w.pass(5 * m)
+	w.wantMention(QuietSilenced, 0)
+}

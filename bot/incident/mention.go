@@ -45,8 +45,10 @@ type Known struct {
 	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
 	// Outages are the subjects that were Act now.
 	Outages []string `json:"outages,omitempty"`
-	// Extents are the greatest that groups have had since, by the same names. They outlast an occurrence.
+	// Extents are the greatest that groups have had since At, by the same names. They outlast an occurrence.
 	Extents map[string]Extent `json:"extents,omitempty"`
+	// At is when they last learnt of it.
+	At time.Time `json:"at,omitzero"`
 }
 
 // forget makes a subject's next outage news.
@@ -123,7 +125,7 @@ func (m *move) mentionPeople() {
 		return repeats
 	})
 	m.say(say)
-	m.s.learnTrouble()
+	m.s.learnTrouble(m.now)
 	s.Called, s.Calls, s.AckedBy, s.AckedID = m.now, s.Calls+countTrue(!s.isAlerting()), "", ""
 	s.Mention = m.decideMention()
 }
@@ -178,8 +180,8 @@ func (m *move) mayAllBeJobs() bool {
 }
 
 // learnTrouble notes that people know the card as it is now.
-func (s *State) learnTrouble() {
-	s.Known = Known{Occurrence: s.Occurrence, Class: s.cause().Class, Urgency: s.urgency(), Outages: s.listOutages()}
+func (s *State) learnTrouble(now time.Time) {
+	s.Known = Known{At: now, Occurrence: s.Occurrence, Class: s.cause().Class, Urgency: s.urgency(), Outages: s.listOutages()}
 }
 
 // isTakenOn reports whether somebody has said that they know.
@@ -228,7 +230,7 @@ func (m *move) resetMentions() {
 func (e Acknowledged) apply(m *move) {
 	if m.s.AckedBy == "" {
 		m.s.AckedBy, m.s.AckedID, m.edit = e.By, e.ByID, true
-		m.s.learnTrouble()
+		m.s.learnTrouble(m.now)
 	}
 }
 

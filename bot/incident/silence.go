@@ -28,7 +28,7 @@ func (e Silenced) apply(m *move) {
 func (m *move) beginSilence(s Silence) {
 	if !m.s.isOver() && s.Until.After(m.now) {
 		m.s.Silence = &s
-		m.s.learnTrouble()
+		m.s.learnTrouble(m.now)
 		m.say(Say{Line: LineSilenced, Silence: &s})
 		m.setTimer(TimerSilence, s.Until)
 	}
@@ -58,7 +58,7 @@ func (m *move) endSilence(line Line) {
 func (e Retired) apply(m *move) {
 	if m.s.MayRetire() && m.s.RetiredBy == "" {
 		m.s.RetiredBy = e.By
-		m.s.learnTrouble()
+		m.s.learnTrouble(m.now)
 		m.say(Say{Line: LineRetired, By: e.By})
 	}
 }

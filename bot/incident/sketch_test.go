@@ -51,7 +51,7 @@ func (c sketch) f() *diagnose.Finding { return &c.Diagnosis.Findings[0] }
 
 // told has people mentioned five minutes ago.
 func (c sketch) told() {
-	c.Known, c.Called, c.Calls = Known{1, diagnose.SlowBatch, diagnose.ActNow, []string{"group a"}, nil}, at(-5*m), 1
+	c.Known, c.Called, c.Calls = Known{Occurrence: 1, Class: diagnose.SlowBatch, Urgency: diagnose.ActNow, Outages: []string{"group a"}}, at(-5*m), 1
 }
 
 func (c sketch) acked() { c.AckedBy, c.AckedID = "ana", "U1" }

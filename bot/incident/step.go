@@ -31,6 +31,8 @@ type move struct {
 	out []Effect
 	// checked says that a diagnosis came in, shown that it is all on the card.
 	checked, shown bool
+	// grew says that it found a group's outage greater than people know it.
+	grew bool
 	// outageAt is that of [Examined].
 	outageAt time.Time
 	// edit says that the card has changed, details that its first reply has too.

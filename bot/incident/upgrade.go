@@ -34,6 +34,6 @@ func (s *State) upgrade() {
 	}
 	// What an acknowledgement was for wasn't stored. Without a mention before it, it may have been for less.
 	if !s.Called.IsZero() || s.Silence != nil || s.RetiredBy != "" {
-		s.learnTrouble()
+		s.learnTrouble(s.LastLook)
 	}
 }
