@@ -41,10 +41,14 @@ func TestKnownAlertIsUpdated(t *testing.T) {
 	}, run)
 	row("it fires again", strings.ReplaceAll(back+texts+labels, "A.", "Alerts49."), func(c sketch) { i = 49 })
 	row("beyond those shown", strings.ReplaceAll(back+"-A.Summary", "A.", "Alerts50."), func(c sketch) { i = 50 })
-	row("the bot's own keep their labels", strings.ReplaceAll(back+"-A.Summary "+labels, "A.", "Alerts50."), func(c sketch) { i, c.Alerts[50].Watcher = 50, true })
+	row("the bot's own keep their labels", strings.ReplaceAll(back+texts+labels, "A.", "Alerts50."), func(c sketch) { i, in.Watcher = 50, true })
 	row("it starts at its end", "ignored/starts_before_its_end", func(c sketch) { in.StartsAt = at(-m) })
 
-	row = sketchRows(t, func(c sketch) { in = *c.a(); c.a().Firing, c.a().EndsAt, in.StartsAt = false, at(-m), at(-s) }, func(c sketch) any { return c.firesAnew(in) })
+	row = sketchRows(t, func(c sketch) {
+		in = *c.a()
+		c.Phase, c.a().Firing, c.a().EndsAt, in.StartsAt = Resolved, false, at(-m), at(-s)
+	}, func(c sketch) any { return c.isWokenBy(in) })
+	row("not an open incident", "false", func(c sketch) { c.Phase = Firing })
 	row("anew after its end", "true", nil)
 	row("not at its end", "false", func(c sketch) { in.StartsAt = at(-m) })
 	row("not while it fires", "false", func(c sketch) { c.a().Firing = true })
@@ -79,7 +83,19 @@ func TestNewAlertIsStored(t *testing.T) {
 	row("the 51st", "false 0 Alerts#51 Subjects#2", func(c sketch) { c.Alerts = slices.Repeat(c.Alerts, 50) })
 	row("the 51st is the bot's own", "false Alerts#51 Subjects#2"+whole, func(c sketch) { c.Alerts, in.Watcher = slices.Repeat(c.Alerts, 50), true })
 	row("the 2000th", "false 0 Alerts#2000 Subjects#2", func(c sketch) { c.Alerts = slices.Repeat(c.Alerts, 1999) })
-	row("over the limit", "dropped/over_limit Truncated=1", func(c sketch) { c.Alerts = slices.Repeat(c.Alerts, 2000) })
+	row("over the limit", "dropped/over_limit", func(c sketch) { c.Alerts = slices.Repeat(c.Alerts, 2000) })
+}
+
+func TestCutAlertsAreCountedOnce(t *testing.T) {
+	c := newSketch()
+	c.Alerts = slices.Repeat(c.Alerts, maxAlerts)
+	for range 3 {
+		e := delivery(fired("b", Broker(1), start), fired("c", Broker(2), start))
+		e.Truncated = 5
+		if e.apply(c.move); c.Truncated != 7 {
+			t.Fatalf("the sender cut 5 and the incident 2, counted as %d", c.Truncated)
+		}
+	}
 }
 
 func TestChangedAlertsReachTheCard(t *testing.T) {

@@ -468,3 +468,24 @@ func TestEvictionThatEndsAHangIsTold(t *testing.T) {
 	w.pass(3 * m)
 	w.want(diagnose.PollInterval, false, LineCall, LineChanged, LineResolved)
 }
+
+func TestAlertThatIsNoRelapseLeavesTheCardToItsGroup(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.stop(diagnose.SlowBatch, diagnose.SignStalled)
+	w.s.Subjects = append(w.s.Subjects, Subject{SubjectGroup, "b"}) // of an earlier occurrence
+	w.mend(m)
+	w.set("b", diagnose.Quiet, "")
+	w.step(delivery(w.notice("b")))
+	if w.want(diagnose.SlowBatch, false); w.s.Lead.Name != "a" {
+		t.Errorf("%s leads the card of a's hang", w.s.Lead)
+	}
+}
+
+func TestGroupThatRelapsesKeepsTheLeadUntilItIsDiagnosed(t *testing.T) {
+	c := newSketch()
+	c.Gone, c.g().State = at(-m), diagnose.Well
+	b := c.addAlert("b").Subject
+	if c.keepOrSplitOthers([]Standing{{Subject: b, State: diagnose.Unwell}}); c.Lead != b || !c.Again {
+		t.Errorf("%s leads", c.Lead)
+	}
+}

@@ -45,6 +45,10 @@ type Known struct {
 	Urgency    diagnose.Urgency `json:"urgency,omitempty"`
 	// Outages are the subjects that were Act now.
 	Outages []string `json:"outages,omitempty"`
+	// Extents are the greatest that groups have had since At, by the same names. They outlast an occurrence.
+	Extents map[string]Extent `json:"extents,omitempty"`
+	// At is when they last learnt of it.
+	At time.Time `json:"at,omitzero"`
 }
 
 // forget makes a subject's next outage news.
@@ -77,7 +81,7 @@ func (m *move) decideMention() Mention {
 		return Mention{Reason: QuietAcknowledged}
 	case s.RetiredBy != "":
 		return Mention{Reason: QuietSilenced}
-	case s.Silence != nil && s.Silence.Until.After(m.now):
+	case s.silence().Until.After(m.now):
 		return Mention{QuietSilenced, s.Silence.Until}
 	case s.Called.IsZero():
 		return Mention{MentionNew, m.now}
@@ -121,7 +125,7 @@ func (m *move) mentionPeople() {
 		return repeats
 	})
 	m.say(say)
-	m.learnTrouble()
+	m.s.learnTrouble(m.now)
 	s.Called, s.Calls, s.AckedBy, s.AckedID = m.now, s.Calls+countTrue(!s.isAlerting()), "", ""
 	s.Mention = m.decideMention()
 }
@@ -131,8 +135,8 @@ func (s *State) listOutages() (names []string) {
 	switch {
 	case s.hasRecovered(), s.Hidden:
 	case s.Ailed():
-		for _, x := range s.Standings {
-			if x.Course.Ailed && x.IsUrgent() {
+		for _, x := range s.listAiled() {
+			if x.IsUrgent() {
 				names = append(names, x.outageName())
 			}
 		}
@@ -157,10 +161,8 @@ func (s *State) hasNewOutage() bool {
 // urgency is the highest of the card's subjects.
 func (s *State) urgency() diagnose.Urgency {
 	all := []diagnose.Urgency{}
-	for _, x := range s.Standings {
-		if x.Course.Ailed {
-			all = append(all, x.Urgency)
-		}
+	for _, x := range s.listAiled() {
+		all = append(all, x.Urgency)
 	}
 	if len(all) == 0 {
 		return s.cause().Urgency
@@ -178,8 +180,8 @@ func (m *move) mayAllBeJobs() bool {
 }
 
 // learnTrouble notes that people know the card as it is now.
-func (m *move) learnTrouble() {
-	m.s.Known = Known{m.s.Occurrence, m.s.cause().Class, m.s.urgency(), m.s.listOutages()}
+func (s *State) learnTrouble(now time.Time) {
+	s.Known = Known{At: now, Occurrence: s.Occurrence, Class: s.cause().Class, Urgency: s.urgency(), Outages: s.listOutages()}
 }
 
 // isTakenOn reports whether somebody has said that they know.
@@ -228,7 +230,7 @@ func (m *move) resetMentions() {
 func (e Acknowledged) apply(m *move) {
 	if m.s.AckedBy == "" {
 		m.s.AckedBy, m.s.AckedID, m.edit = e.By, e.ByID, true
-		m.learnTrouble()
+		m.s.learnTrouble(m.now)
 	}
 }
 

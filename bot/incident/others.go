@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -50,6 +51,7 @@ func (s *State) hasUnchecked() bool {
 func (m *move) keepOrSplitOthers(others []Standing) {
 	s, lead := &m.s, m.s.LeadStanding()
 	var apart []Subject
+	var relapsed Subject
 	for _, x := range others {
 		before := s.standingOf(x.Cluster, x.Subject)
 		x = m.attribute(x)
@@ -63,11 +65,12 @@ func (m *move) keepOrSplitOthers(others []Standing) {
 			m.reopen(true)
 			m.recordStanding(x)
 		default:
-			s.Lead, s.Again = x.Subject, true // its own diagnosis makes it a relapse
+			relapsed, s.Again = x.Subject, true
 		}
 	}
 	m.splitSubjects(apart, nil)
 	m.passLead()
+	s.Lead = cmp.Or(relapsed, s.Lead) // its own diagnosis makes it a relapse
 }
 
 // belongsOnCard reports whether another subject, measured as x and earlier as before, shares the lead's trouble and so stays
@@ -91,12 +94,12 @@ func (m *move) belongsOnCard(lead, before, x Standing) bool {
 
 // passLead lets a group lead that is still unwell, once the lead is well or has left the card.
 func (m *move) passLead() {
-	s, lead := &m.s, m.s.LeadStanding()
-	i := slices.IndexFunc(s.Standings, func(x Standing) bool {
-		return x.Course.Ailed && (lead.At.IsZero() || lead.State == diagnose.Well && x.State == diagnose.Unwell)
+	s, lead, ailed := &m.s, m.s.LeadStanding(), m.s.listAiled()
+	i := slices.IndexFunc(ailed, func(x Standing) bool {
+		return lead.At.IsZero() || lead.State == diagnose.Well && x.State == diagnose.Unwell
 	})
-	if i >= 0 && s.Lead.isGroup() && s.Standings[i].Subject.isGroup() && s.Diagnosis != nil {
-		s.Lead, s.Again, s.Diagnosis = s.Standings[i].Subject, true, new(withUrgency(*s.Diagnosis, s.Standings[i].Urgency))
+	if i >= 0 && s.Lead.isGroup() && ailed[i].Subject.isGroup() && s.Diagnosis != nil {
+		s.Lead, s.Again, s.Diagnosis = ailed[i].Subject, true, new(withUrgency(*s.Diagnosis, ailed[i].Urgency))
 	}
 }
 
@@ -177,7 +180,9 @@ func (m *move) splitAlerts(f diagnose.Finding) {
 // splitFailedRestart gives back the alerts of a restart that was taken for the fix of a full
 // cache, once it has become an outage.
 func (m *move) splitFailedRestart(d diagnose.Diagnosis) {
-	failed := func(f diagnose.Finding) bool { return isOutage(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown) }
+	failed := func(f diagnose.Finding) bool {
+		return isOutage(f) && !isRestart(f) && f.Urgency.Exceeds(diagnose.UrgencyUnknown)
+	}
 	if m.s.cause().Class.Is(diagnose.FullCache) && slices.ContainsFunc(d.Findings, failed) {
 		m.moveAlerts(func(a Alert) bool { return a.Kind == KindBroker && a.Fingerprint != m.s.firstAlert().Fingerprint })
 	}

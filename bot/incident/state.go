@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 	"time"
@@ -33,7 +34,7 @@ type State struct {
 	Joined    []Subject `json:"joined,omitempty" life:"thread"`
 	GroupKeys []string  `json:"group_keys,omitempty" life:"thread"`
 	Alerts    []Alert   `json:"alerts" life:"thread"`
-	// Truncated counts members that the sender or the receiver cut.
+	// Truncated counts the alerts that the sender or the bot cut, of the last delivery that lost any.
 	Truncated int       `json:"truncated,omitempty" life:"thread"`
 	LastNews  time.Time `json:"last_news" life:"thread"`
 	// Lead is the group whose diagnosis is shown, zero where it is about brokers or topics.
@@ -162,7 +163,7 @@ func (s State) clone() State {
 	s.Standings = slices.Clone(s.Standings)
 	s.Done = slices.Clone(s.Done)
 	s.Corrections = slices.Clone(s.Corrections)
-	s.Known.Outages = slices.Clone(s.Known.Outages)
+	s.Known.Outages, s.Known.Extents = slices.Clone(s.Known.Outages), maps.Clone(s.Known.Extents)
 	return s
 }
 
