@@ -114,8 +114,7 @@ func isPreferred(a, b State) bool {
 
 // Place finds the incident for an alert, and why. The sender's group key is no reason.
 func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id string, why Reason, ok bool) {
-	// A gathered alert that comes back may get a thread of its own this time.
-	if s, ok := b.Known(a.Fingerprint); ok && !(s.Gathers() && a.Firing && !s.Fires(a.Fingerprint)) {
+	if s, ok := b.Known(a.Fingerprint); ok && s.keepsAlert(a) {
 		if s.isWokenBy(a) {
 			if other, why, ok := b.findNewHome(cluster, a, now); ok {
 				return other.ID, why, true
@@ -138,6 +137,13 @@ func (b *Index) Place(cluster string, a Alert, _ string, now time.Time) (id stri
 		return s.ID, WhyExplained, true
 	}
 	return "", "", false
+}
+
+// keepsAlert reports whether an incident takes an alert that it has had. One that comes back is placed anew if it
+// was only gathered, or if a relapse has given the card other trouble.
+func (s State) keepsAlert(a Alert) bool {
+	isBack := a.Firing && !s.Fires(a.Fingerprint)
+	return !isBack || !s.Gathers() && (s.isOver() || s.answersAlert(a))
 }
 
 // findNewHome finds the open incident for an alert whose own has ended: a group has one card at a

@@ -30,11 +30,12 @@ func (s *State) sharesChannel(a Alert) bool { return s.firstAlert().SharesChanne
 // answersAlert reports whether the incident's card answers another alert on its subject. An alert
 // that it doesn't answer is diagnosed apart, and merged if the cause is the same.
 func (s State) answersAlert(a Alert) bool {
-	if slices.ContainsFunc(s.Alerts, a.Resembles) || a.IsOwn() {
+	hasLike := slices.ContainsFunc(s.Alerts, func(k Alert) bool { return a.Resembles(k) && (k.Occurrence == s.Occurrence || s.isOver()) })
+	if hasLike || a.IsOwn() {
 		return true
 	}
 	// A group is diagnosed as a whole, so only a green card may have missed the point.
-	whole := a.Subject.isGroup() || a.Measure == ""
+	whole := a.Subject.isGroup() || a.Measure == "" && !s.Lead.isGroup()
 	if s.Diagnosis == nil {
 		return whole && a.Rank() < WorstRank
 	}

@@ -149,7 +149,7 @@ func (w *World) judgeOutage(g *group, c *card) {
 	case !c.silence.to.IsZero() && c.silence.to.After(o.from.Add(patience+noticedWithin)) && w.Now.Sub(c.silence.to) > seenWithin && !c.silenceEndTold && c.opened.Before(c.silence.to):
 		w.fail(ReachesSomebody, "the silence has ended during the outage of "+g.name+", and that wasn't said")
 	case c.silence.holds(w.Now, repeat+seenWithin) && (c.silencedRed || c.mentioned.After(c.silence.from)), c.mentioned.After(w.findUnbrokenStart(c, o)) && !c.mentioned.Before(c.reinstated):
-	case c.AckedBy != "" && slices.ContainsFunc(c.acked, func(acked *outage) bool { return o.mayRepeat(acked, c) }):
+	case c.AckedBy != "" && slices.ContainsFunc(c.acked, func(acked *outage) bool { return w.mayRepeat(o, acked, c) }):
 	case c.AckedBy == "" && w.Now.Sub(c.mentioned) < repeat+seenWithin && !c.mentioned.Before(c.opened) && !c.mentioned.Before(c.reinstated):
 	case c.Flaps && !c.mentioned.IsZero() && o.inSight < 2*repeat+seenWithin:
 	default:
@@ -171,10 +171,14 @@ func (w *World) findUnbrokenStart(c *card, o *outage) time.Time {
 
 // mayRepeat reports whether an outage may pass for an earlier one: its card has stayed open, or it
 // is a relapse within the hour that looks alike.
-func (o *outage) mayRepeat(earlier *outage, c *card) bool {
+func (w *World) mayRepeat(o, earlier *outage, c *card) bool {
 	looksAlike := map[Kind]Kind{Hang: Hang, HangEvicted: Hang, Stuck: Hang, Stopped: Stopped, Killed: Killed}
 	for ; o != earlier && o.before != nil; o = o.before {
-		relapse := o.from.Sub(o.before.to) < time.Hour+repeat && (looksAlike[o.fault] == looksAlike[o.before.fault] || c.hasCause() && c.Cause == c.ackedCause)
+		recovered := o.before.to
+		if w.brokerDown.from.Before(recovered.Add(seenWithin)) && w.brokerDown.to.After(recovered) { // it consumed nothing until then
+			recovered = w.brokerDown.to
+		}
+		relapse := o.from.Sub(recovered) < time.Hour+repeat && (looksAlike[o.fault] == looksAlike[o.before.fault] || c.hasCause() && c.Cause == c.ackedCause)
 		if !relapse && c.opened.After(o.before.to) {
 			return false
 		}
