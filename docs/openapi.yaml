@@ -189,7 +189,7 @@ components:
                     since: {type: string, format: date-time}
                     due: {type: string, format: date-time, description: "When it has caught up, loses records, or can be judged."}
                     count: {type: integer, description: "Partitions, members or requests."}
-                    partial: {type: boolean, description: "With `stalled` and `unread`: the group still consumes other partitions."}
+                    partial: {type: boolean, description: "With `stalled` and `unread`: another consumer of the group makes progress, or has nothing to read."}
                     partition: {type: object, properties: {topic: {type: string}, partition: {type: integer}}}
                     records: {type: integer, description: "Lag, or records rewound, skipped or deleted."}
                     group_lag: {type: integer, description: "The whole group's lag, where that is more than `records`."}

@@ -86,6 +86,9 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	if s.State == diagnose.Unwell && s.IsUrgent() {
 		c.Urgent = true
 	}
+	if s.Sign.Urgency == diagnose.ActNow && !s.mayHaveStopped() && c.Stopped.IsZero() { // urgent, but it still consumes
+		c.Extent = ExtentPart
+	}
 	s.countWells(before)
 	s.Evicted, s.Mended = later(s.Evicted, before.Evicted), later(s.Mended, before.Mended)
 	if was, is := before.Traits.Settings, s.Traits.Settings; len(was) == len(is) && !slices.Equal(was, is) {

@@ -12,7 +12,7 @@ type Extent int
 
 // The extents. Their numbers are stored.
 const (
-	// ExtentPart: some partitions stand still, and others are consumed.
+	// ExtentPart: it still consumes, though some partitions stand still or its lag is urgent.
 	ExtentPart Extent = iota + 1
 	// ExtentAll: no consumer makes progress.
 	ExtentAll

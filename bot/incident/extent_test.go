@@ -59,6 +59,25 @@ func TestOutageThatGrowsBeyondItsAnswerMentionsOnce(t *testing.T) {
 	}
 }
 
+func TestAnswerToUrgentLagDoesNotCoverAStop(t *testing.T) {
+	for name, answer := range answersToAnOutage {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, KindLag)
+			w.set("a", diagnose.RecordsExpiring, diagnose.SignBehind, func(d *diagnose.Diagnosis) {
+				d.Findings[0].Urgency, d.Health[0].Urgency, d.Health[0].Signs[0].Urgency = diagnose.ActNow, diagnose.ActNow, diagnose.ActNow
+			})
+			w.step(delivery(w.notice("a")))
+			w.step(answer)
+			w.said = nil
+			w.pass(10 * m)
+			w.wantMentions(0)
+			w.stopTo(ExtentAll)
+			w.pass(5 * m)
+			w.wantMentions(1)
+		})
+	}
+}
+
 func TestRestartIsNoGrowth(t *testing.T) {
 	for name, answer := range answersToAnOutage {
 		t.Run(name, func(t *testing.T) {

@@ -7,6 +7,21 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
+func TestAnAlertOfAnEarlierOccurrenceLeavesACardWithOtherTrouble(t *testing.T) {
+	down := alertOn(KindBroker, "KafkaBrokerDown", Broker(3))
+	for class, stays := range map[diagnose.Class]bool{diagnose.SlowBatch: false, diagnose.BrokerDown: true} {
+		s, earlier := opened("i", class), down
+		earlier.Firing, earlier.Occurrence = false, 1
+		s.Occurrence, s.Lead, s.Alerts = 2, Subject{SubjectGroup, "orders"}, []Alert{earlier}
+		s.Diagnosis.Findings[0].Urgency = diagnose.ActNow
+		b := NewIndex(DefaultPolicy())
+		b.Put(s)
+		if _, why, ok := b.Place("c", down, "", at(time.Hour)); ok != stays {
+			t.Errorf("a card about %s takes it: %v (%s), want %v", class, ok, why, stays)
+		}
+	}
+}
+
 // opened is an incident on broker 3 with a diagnosis two seconds later.
 func opened(id string, class diagnose.Class) State {
 	p := DefaultPolicy()

@@ -20,8 +20,8 @@ func (a *app) checkCommand() *cobra.Command {
 to fix it: Kafka's listeners and ACLs, each cluster's metrics, alert rules,
 Alertmanager's route, Slack, clocks and storage. It takes seconds.
 
-It only reads, but for one message in each Slack channel that alerts go to, which
-it deletes at once. Run it where the bot will run, as the same user.
+It only reads, but for a message and a reply in each Slack channel that alerts go
+to, which it deletes at once. Run it where the bot will run, as the same user.
 
 With --bootstrap-server and no --config, only Kafka and its metrics are checked.
 

@@ -96,7 +96,10 @@ func (d draft) occurrences() {
 	for i, o := range d.r.Occurrences {
 		ended := d.clock(o.Ended)
 		if o.Ended.IsZero() {
-			ended = d.describeMissingEnd()
+			ended = past.NotKnown // earlier releases stored no end while an alert fired on
+			if i == len(d.r.Occurrences)-1 {
+				ended = d.describeMissingEnd()
+			}
 		}
 		d.line("| %d | %s | %s | %s | %s | %s |", i+1, d.clock(o.Began), ended, d.md(say.List(o.Groups)), d.md(o.Cause.Headline), nameCause(o.Cause.Class, o.Cause.Confidence))
 	}
