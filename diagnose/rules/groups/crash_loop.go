@@ -23,6 +23,7 @@ func crashLoopRule() diagnose.Rule {
 		Conditions: []string{
 			"a partition has lag, and its committed offset hasn't moved for 2 min, or for 3 of its usual pauses if that is longer",
 			"since then, 2 or more consumers that had the partition were lost, and not because a batch took too long",
+			"one that went on sending heartbeats for those 2 min had hung, and doesn't count",
 			"consumers that were members together and went within 12 s count as one",
 			"none of these used its old member id again, and its coordinator wasn't in trouble: such a process lived",
 			"if another partition moved on after the first of them, a record is to blame; if none did, it may be the program's start",
@@ -113,11 +114,17 @@ func (s *groupHistory) findCrashesOn(p health.Partition) []*loss {
 	var out []*loss
 	for _, l := range s.losses {
 		ownedRecord := l.heldPartition(p.TopicPartition) && l.droppedBy.After(since)
-		if ownedRecord && !l.processSurvived() && !l.heldForPollLimit(p.PartitionProgress) && !slices.ContainsFunc(out, l.stoppedTogetherWith) {
+		if ownedRecord && !l.processSurvived() && !l.heldForPollLimit(p.PartitionProgress) && !l.outlivedRecord(since, p.Patience()) && !slices.ContainsFunc(out, l.stoppedTogetherWith) {
 			out = append(out, l)
 		}
 	}
 	return out
+}
+
+// outlivedRecord reports whether the member sent heartbeats for that long with the record before it. It hung, and
+// whatever ended it came later, such as somebody's restart.
+func (l *loss) outlivedRecord(since time.Time, patience time.Duration) bool {
+	return l.droppedAfter.Sub(facts.Latest(since, l.assignedAt())) >= patience+l.minSilenceToExpire()
 }
 
 // heldForPollLimit reports whether the member may have left at max.poll.interval.ms: a LeaveGroup was counted,

@@ -248,6 +248,8 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 		return words + "."
 	case now > 0 && lag != "":
 		return gone + "; the others keep up, with lag " + lag + "."
+	case now > 0 && s.hasStoppedAsWhole():
+		return gone + "; no other consumer makes progress."
 	case now > 0:
 		return gone + "; the others took over " + say.Fitting(n, "its", "their") + " partitions."
 	default:

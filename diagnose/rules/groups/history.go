@@ -477,6 +477,12 @@ func (s *groupHistory) findSign(kind diagnose.SignKind) (diagnose.Sign, bool) {
 	return sign, found && sign.State == diagnose.Unwell
 }
 
+// hasStoppedAsWhole reports whether the group is stalled, and none of its consumers works.
+func (s *groupHistory) hasStoppedAsWhole() bool {
+	sign, stalled := s.findSign(diagnose.SignStalled)
+	return stalled && !sign.Partial
+}
+
 // isBetweenRuns reports whether the group is empty and health expects that, as of a job between its runs.
 func (s *groupHistory) isBetweenRuns() bool {
 	h := s.facts.HealthOf(facts.OfGroup(s.group.ID))
