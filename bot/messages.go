@@ -208,6 +208,9 @@ func (s *Server) rootMessage(st incident.State) playbooks.Message {
 	}
 	for i := range m.Buttons {
 		m.Buttons[i].Value = st.ID + "." + strconv.Itoa(len(st.DoneSteps()))
+		if m.Buttons[i].Action == playbooks.ActionDone && v.Step != nil { // a card may be a minute behind its diagnosis
+			m.Buttons[i].Value += "." + v.Step.ID
+		}
 	}
 	return m
 }

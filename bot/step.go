@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
@@ -111,6 +113,7 @@ func (b *batch) decided(st incident.State, d incident.Decided) {
 
 // stepDone marks the step that the button was made for.
 func (b *batch) stepDone(st incident.State, c slack.Click, made, by string) string {
+	made, shown, _ := strings.Cut(made, ".") // cards of earlier releases name no step
 	count, err := strconv.Atoi(made)
 	if err != nil || count != len(st.DoneSteps()) || st.Diagnosis == nil {
 		b.tell(c.ID, c.ResponseURL, "That step was marked already; the card shows the next one.")
@@ -120,6 +123,16 @@ func (b *batch) stepDone(st incident.State, c slack.Click, made, by string) stri
 	if !ok {
 		b.tell(c.ID, c.ResponseURL, "All steps are done.")
 		return "repeated"
+	}
+	if shown != "" && shown != next.ID {
+		steps := b.s.deps.Playbooks.Steps(*st.Advised())
+		i := slices.IndexFunc(steps, func(x playbooks.Step) bool { return x.ID == shown })
+		if i < 0 {
+			b.tell(c.ID, c.ResponseURL, "That step no longer applies, so I marked nothing. I'm looking again, and the card will show the next one.")
+			b.step(st, incident.LookAsked{By: by})
+			return "repeated"
+		}
+		next = &steps[i]
 	}
 	done := incident.StepDone{Step: next.ID, Title: next.Title, By: by, ByID: c.UserID, Class: st.Advised().Primary().Class, Count: count}
 	if next.Safety != playbooks.Look { // what only looks fixes nothing
