@@ -206,7 +206,10 @@ func (b *simulated) order(card string, a sim.Act) bool {
 	group := sim.Groups[a.Group]
 	if a.Kind == sim.Undo {
 		for _, button := range b.command("list", a.By, "").Buttons {
-			if strings.Contains(button.Label, group[:min(len(group), 12)]) {
+			namesItsCard := func(st incident.State) bool {
+				return st.About(incident.Subject{Kind: incident.SubjectGroup, Name: group}) && strings.HasSuffix(button.Label, playbooks.Clean(b.s.nameSubjects(st), labelName))
+			}
+			if strings.Contains(button.Label, group[:min(len(group), 12)]) || slices.ContainsFunc(b.s.index.All(), namesItsCard) {
 				b.click(button, a.By)
 			}
 		}

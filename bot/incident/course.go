@@ -27,6 +27,9 @@ type Course struct {
 	// Extent is that of its latest outage, and ExtentChanging since when another has been measured.
 	Extent         Extent    `json:"extent,omitempty"`
 	ExtentChanging time.Time `json:"extent_changing,omitzero"`
+	// LastExtent is what has been measured since LastExtentSince, whether or not it counts yet.
+	LastExtent      Extent    `json:"last_extent,omitempty"`
+	LastExtentSince time.Time `json:"last_extent_since,omitzero"`
 	// StoppedBy is the class with which it was last seen stopped, and Rested since when it had then.
 	StoppedBy diagnose.Class `json:"stopped_by,omitempty"`
 	Rested    time.Time      `json:"rested,omitzero"`
@@ -86,7 +89,7 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	if s.State == diagnose.Unwell && s.IsUrgent() {
 		c.Urgent = true
 	}
-	if s.Sign.Urgency == diagnose.ActNow && !s.mayHaveStopped() && c.Stopped.IsZero() { // urgent, but it still consumes
+	if s.IsUrgent() && c.Stopped.IsZero() { // a stop of its own would be more
 		c.Extent = ExtentPart
 	}
 	s.countWells(before)
@@ -118,7 +121,7 @@ func (s *Standing) followHalt(before Standing) {
 	switch c.Halt = was.follow(*s); {
 	case s.HasStopped():
 		if !was.stands() {
-			c.Began, c.Extent = s.Sign.Since, 0
+			c.Began, c.Extent, c.LastExtent = s.Sign.Since, 0, 0
 		}
 		c.Restarted = c.Restarted || was.Kind == diagnose.SignUnread && s.Sign.Kind == diagnose.SignStalled
 		c.Stopped, c.LastStopped, c.StoppedBy, c.Rested = cmp.Or(c.Stopped, s.Sign.Since), s.At, s.Class, s.Sign.Since

@@ -102,12 +102,12 @@ func TestCourseRemembersTheTrouble(t *testing.T) {
 	row("a known beginning stays", func(c *in, w *Course) { c.was.Course.Began, w.Began = at(-h), at(-h) })
 	row("only the first trouble is dated", func(c *in, w *Course) { c.was.Course.Ailed, w.Began = true, time.Time{} })
 	row("health is no trouble", func(c *in, w *Course) { c.is.State, *w = diagnose.Well, Course{WellSince: start, Wells: 1} })
-	row("Act now", func(c *in, w *Course) { c.is.Urgency, w.Urgent = diagnose.ActNow, true })
+	row("Act now", func(c *in, w *Course) { c.is.Urgency, w.Urgent, w.Extent = diagnose.ActNow, true, ExtentPart })
 	row("Act now for a broker", func(c *in, w *Course) {
-		c.is.Class, c.is.Urgency, w.Urgent, w.OutageAt = diagnose.BrokerDown, diagnose.ActNow, true, start
+		c.is.Class, c.is.Urgency, w.Urgent, w.OutageAt, w.Extent = diagnose.BrokerDown, diagnose.ActNow, true, start, ExtentPart
 	})
 	row("Act now, unmeasured", func(c *in, w *Course) {
-		c.is.Urgency, c.is.State, *w = diagnose.ActNow, diagnose.HealthUnknown, Course{}
+		c.is.Urgency, c.is.State, *w = diagnose.ActNow, diagnose.HealthUnknown, Course{Extent: ExtentPart}
 	})
 	row("a restart is no trigger", func(c *in, w *Course) { c.is.Remedy, c.is.Class, w.Restarted = true, diagnose.ProcessGone, true })
 	row("the last trigger", func(c *in, w *Course) {
@@ -151,7 +151,11 @@ func TestStopIsDatedAndItsRestartNoticed(t *testing.T) {
 	row := varyOutcome(t, func() (in, Course) {
 		return in{is: stalledStanding()}, Course{Began: at(-2 * m), Halt: Halt{Kind: diagnose.SignStalled, At: start},
 			Stopped: at(-2 * m), LastStopped: start, StoppedBy: diagnose.StuckPartition, Rested: at(-2 * m), Extent: ExtentAll}
-	}, func(c in) Course { c.is.Course = c.was.Course; c.is.followHalt(c.was); return c.is.Course })
+	}, func(c in) Course {
+		c.is.Course = c.was.Course
+		c.is.followHalt(c.was)
+		return withoutLastExtent(c.is.Course)
+	})
 	row("the first stop", nil)
 	row("a second stop", func(c *in, w *Course) {
 		c.was.Course = Course{Began: at(-h), Stopped: at(-h), LastStopped: at(-h), Rested: at(-h), StoppedBy: diagnose.CrashLoop, Restarted: true, Extent: ExtentPart}

@@ -99,7 +99,7 @@ func (e Unmuted) apply(m *move) {
 	if local {
 		s.Silence, s.Timers.Silence = nil, 0
 	}
-	if d != nil {
+	if d != nil && !s.isOver() { // without the order, a card that ended by it would claim a recovery
 		m.liftDismissal()
 	}
 	if local || d != nil || s.RetiredBy != "" {

@@ -12,7 +12,7 @@ type Extent int
 
 // The extents. Their numbers are stored.
 const (
-	// ExtentPart: it still consumes, though some partitions stand still or its lag is urgent.
+	// ExtentPart: some partitions stand still and others are consumed, or it is urgent without having stopped.
 	ExtentPart Extent = iota + 1
 	// ExtentAll: no consumer makes progress.
 	ExtentAll
@@ -37,6 +37,9 @@ const restartWithin = 150 * time.Second
 // followExtent takes in the sign of a group that has stopped. Another extent counts once it has outlasted a restart.
 func (c *Course) followExtent(s diagnose.Sign, now time.Time) {
 	seen := extentOf(s)
+	if seen != c.LastExtent {
+		c.LastExtent, c.LastExtentSince = seen, now
+	}
 	c.Extent, c.ExtentChanging = cmp.Or(c.Extent, seen), cmp.Or(c.ExtentChanging, now)
 	if seen == c.Extent || now.Sub(c.ExtentChanging) >= restartWithin {
 		c.Extent, c.ExtentChanging = seen, time.Time{}
@@ -58,7 +61,7 @@ func (m *move) noteGrowth(before Course, x Standing) {
 	if known == 0 {
 		return
 	}
-	if extent > known && k.At.Sub(cmp.Or(before.ExtentChanging, x.At)) < shownWithin {
+	if extent > known && k.At.Sub(x.Course.LastExtentSince) < shownWithin {
 		if m.grew = true; known == ExtentPart {
 			k.forget(x)
 		}

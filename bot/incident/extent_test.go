@@ -78,6 +78,22 @@ func TestAnswerToUrgentLagDoesNotCoverAStop(t *testing.T) {
 	}
 }
 
+func withoutLastExtent(c Course) Course {
+	c.LastExtent, c.LastExtentSince = 0, time.Time{}
+	return c
+}
+
+func TestClosingACardCoversOnlyTheChangeThatItShowed(t *testing.T) {
+	w := newAnswered(t, ExtentPart, LookAsked{})
+	w.stopTo(ExtentAll)
+	w.pass(2*m + 20*s)
+	w.step(answersToAnOutage["closed"])
+	w.said = nil
+	w.stopTo(ExtentEmpty)
+	w.pass(4 * m)
+	w.wantMentions(1)
+}
+
 func TestRestartIsNoGrowth(t *testing.T) {
 	for name, answer := range answersToAnOutage {
 		t.Run(name, func(t *testing.T) {

@@ -50,7 +50,8 @@ func (m *move) followFix(d diagnose.Diagnosis) {
 	if m.rewordIf(raised != s.Fix.ChangesSetting()); s.Fix.Now == s.Fix.Was && m.shown {
 		s.Fix.Before = verdictOf(f, m.now).Observed
 	}
-	if !s.Fix.isPending() || !s.hasRecovered() || !s.hasFaultStayedAway(m.now) {
+	stoppedAnew := Assess(d, s.leadSubject(), traits).HasStopped() // for a cause that has another card
+	if !s.Fix.isPending() || !s.hasRecovered() || stoppedAnew || !s.hasFaultStayedAway(m.now) {
 		return
 	}
 	for i, step := range s.Done {

@@ -225,7 +225,7 @@ func (w *World) keepAnswer(c, was *card, kind Kind) {
 		for _, name := range was.Groups {
 			g := w.findGroup(name)
 			if g.outage != nil && was.wasRedFor(g.outage) && !g.away.holds(w.Now, settles) && g.outage.inSight >= min(settles, w.Now.Sub(g.outage.from)-patience) && !g.outage.followsAny(settles) {
-				c.answers[g] = answer{kind, g.outage, g.partly && w.Now.Sub(g.resumes) > settles, !g.isEmpty(w.Now)}
+				c.answers[g] = answer{kind, g.outage, g.partly && w.Now.Sub(g.resumes) > settles && !w.brokerDown.holds(w.Now, noticedWithin+settles), !g.isEmpty(w.Now)}
 			}
 		}
 	default:

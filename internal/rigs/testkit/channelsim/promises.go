@@ -175,8 +175,10 @@ func (w *World) mayRepeat(o, earlier *outage, c *card) bool {
 	looksAlike := map[Kind]Kind{Hang: Hang, HangEvicted: Hang, Stuck: Hang, Stopped: Stopped, Killed: Killed}
 	for ; o != earlier && o.before != nil; o = o.before {
 		recovered := o.before.to
-		if w.brokerDown.from.Before(recovered.Add(seenWithin)) && w.brokerDown.to.After(recovered) { // it consumed nothing until then
-			recovered = w.brokerDown.to
+		for _, gap := range []span{w.brokerDown, w.blind, w.failing} { // a recovery counts once it can be measured
+			if gap.from.Before(recovered.Add(patience)) && gap.to.After(recovered) {
+				recovered = gap.to
+			}
 		}
 		relapse := o.from.Sub(recovered) < time.Hour+repeat && (looksAlike[o.fault] == looksAlike[o.before.fault] || c.hasCause() && c.Cause == c.ackedCause)
 		if !relapse && c.opened.After(o.before.to) {

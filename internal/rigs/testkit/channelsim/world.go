@@ -170,6 +170,9 @@ func (w *World) act(a Act) {
 func (w *World) applyRemedy(g *group, remedy Kind) {
 	c, hasMembers := w.findCard(g.name), !g.isEmpty(w.Now) && g.fault != Killed
 	if (remedy == MendByKill || remedy == KillInVain) && (hasMembers || g.fault == HangEvicted) {
+		if g.partly && g.outage != nil && g.away.holds(w.Now, settles) { // no check need have seen it consume since the redeploy
+			g.outage.grew = true
+		}
 		// Unless a card tells of the trouble, nobody can know the kill for its remedy.
 		answers := c != nil && c.isOpen() && c.hasCause() && c.Cause != diagnose.BrokerDown && len(c.Groups) == 1 && c.knows(g)
 		if class := g.kill(w.Now); !answers || slices.Contains(g.causes, diagnose.ProcessGone) || slices.Contains(g.causes, diagnose.ProcessReplaced) || w.Now.Sub(g.since) <= patience {
