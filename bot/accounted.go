@@ -25,7 +25,7 @@ func (s *Server) viewOfGroup(st incident.State, group incident.Subject, fresh di
 	shown := st.Diagnosis.Primary()
 	if _, isGroup := subjects.GroupName(shown.Subject); !isGroup || shown.Subject == group.String() {
 		v := s.view(st)
-		fresh.Findings = st.Diagnosis.Findings
+		fresh.Findings = refreshMembers(st.Diagnosis.Findings, fresh.Findings)
 		v.Diagnosis = &fresh
 		return v
 	}
@@ -37,6 +37,20 @@ func (s *Server) viewOfGroup(st incident.State, group incident.Subject, fresh di
 	fresh.Findings = []diagnose.Finding{own}
 	st.Diagnosis, st.Kept, st.Present, st.Done = &fresh, true, nil, nil // the steps were the other group's
 	return s.view(st)
+}
+
+// refreshMembers returns a card's findings with what fresh ones say of the same consumers. The card's own
+// would still call them gone or stuck.
+func refreshMembers(kept, fresh []diagnose.Finding) []diagnose.Finding {
+	kept = slices.Clone(kept)
+	for i, f := range kept {
+		var now diagnose.Finding
+		if k := slices.IndexFunc(fresh, func(x diagnose.Finding) bool { return x.Class == f.Class && x.Subject == f.Subject }); k >= 0 {
+			now = fresh[k]
+		}
+		kept[i].Members, kept[i].Timeline = now.Members, now.Timeline
+	}
+	return kept
 }
 
 // findOwnCause returns a diagnosis' finding for what began a group's trouble. Where that shows only the
