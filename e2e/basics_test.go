@@ -31,6 +31,8 @@ type basic struct {
 	// established: the group has to be older than the bot's watch, and than a trial run. A lone
 	// consumer that came and went within minutes is nobody's outage.
 	established bool
+	// calm is the time to wait before the fault. A loss within 90 s of a broker's outage belongs to that thread.
+	calm time.Duration
 }
 
 func basics() []basic {
@@ -39,7 +41,7 @@ func basics() []basic {
 		{scenario: "broker-down", class: diagnose.BrokerDown, says: "Broker 3 is ", code: 10},
 		{scenario: "under-min-isr", class: diagnose.UnderReplicated, says: "Producers can't write to ", code: 10},
 		{scenario: "no-controller", class: diagnose.ControllerTrouble, says: "The cluster has no active controller", code: 10},
-		{scenario: "two-incidents", class: diagnose.ProcessGone, says: "lost a consumer", code: 10},
+		{scenario: "two-incidents", class: diagnose.ProcessGone, says: "lost a consumer", code: 10, calm: 100 * time.Second},
 		// How full the disk was only the watcher remembers.
 		{scenario: "disk-full", class: diagnose.DiskFull, says: "disk was full", code: 10, unseen: diagnose.BrokerDown},
 		{scenario: "kafka-down", class: diagnose.KafkaUnreachable, says: "I can't reach Kafka", code: 1},
@@ -105,6 +107,8 @@ func (s basic) play(ctx context.Context, t *testing.T, c *lab.Cluster, b *bot, s
 				case event == lab.EventReady && s.established:
 					close(ready)
 					<-watched
+				case event == lab.EventReady:
+					time.Sleep(s.calm)
 				case event == lab.EventEffect:
 					effect <- truth
 				}
