@@ -26,7 +26,7 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.BehindBrokers = lead.ByBroker && lead.Pending
 		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
 		if st.Kept {
-			c.Kept, c.Sign = true, lead.Sign
+			c.Kept, c.Sign, c.Lead = true, lead.Sign, lead.Subject.Name
 		}
 	}
 	if back, all, ok := st.RollingRestart(); ok {

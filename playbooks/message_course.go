@@ -37,6 +37,8 @@ type Course struct {
 	BehindBrokers bool
 	// BrokersBack of Brokers have been restarted in a rolling restart.
 	BrokersBack, Brokers int
+	// Lead is the group that Sign is about. The cause on its card may be a broker's.
+	Lead string
 	// Groups stopped together, and have Shared in common.
 	Groups []StoppedGroup
 	Shared Shared
@@ -166,6 +168,9 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 	if !c.Well && f.Family != diagnose.FamilyEvictionTrigger {
 		head = f.Headline
 		if state := describeSign(c.Sign); state != "" && (!c.Fix.wasMade() || c.isStopped()) {
+			if c.Lead != "" && f.Subject != "group "+c.Lead {
+				who = "Group " + Clean(c.Lead, maxName)
+			}
 			head, words = who+" "+state, markTerms("Lag is "+say.Count(c.Sign.Lag())+". "+describePast(f))
 		}
 	}
