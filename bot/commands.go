@@ -153,14 +153,9 @@ func (c Config) spokenOf(cluster, channel string) bool {
 }
 
 func (b *batch) statusMessage(channel string) playbooks.Message {
-	n := map[incident.Phase]int{}
-	for _, st := range b.s.index.All() {
-		n[st.Phase]++
-	}
 	lines := []playbooks.Rich{
 		playbooks.T(fmt.Sprintf("up for %s", b.now.Sub(b.s.started).Round(time.Second))),
-		playbooks.T(fmt.Sprintf("incidents: %d firing, %d partly resolved, %d unknown, %d resolved and not closed",
-			n[incident.Firing], n[incident.Partly], n[incident.Unknown], n[incident.Resolved])),
+		playbooks.T(fmt.Sprintf("open incidents: %d", len(b.listByUrgency(channel)))),
 		// This question is one of those that wait.
 		playbooks.T(fmt.Sprintf("events waiting: %d", max(0, b.s.store.Waiting()-1))),
 	}

@@ -17,7 +17,7 @@ func describeCourse(st incident.State) playbooks.Course {
 	c.Retired = c.Ailed && !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && !x.Retired })
 	c.Excused = c.Retired && lead.Sign.Kind == diagnose.SignBetweenRuns
 	if c.Ailed && !st.IsAiling() {
-		c.Recovered = st.Gone
+		c.Recovered, c.AckedUntil = st.Gone, st.AckedUntil()
 	}
 	if st.Dismissal != nil {
 		c.Closure = describeClosure(*st.Dismissal)
@@ -26,9 +26,12 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.Blind = st.Trouble != "" || lead.State == diagnose.HealthUnknown && !lead.Pending
 		c.BehindBrokers = lead.ByBroker && lead.Pending
 		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
+		if halt := lead.Course.Halt; halt.Kind != "" {
+			c.Halted, c.Moving = lead.Course.Began, halt.Moves > 0
+		}
 		if st.Kept {
 			c.Kept, c.Sign, c.Lead = true, lead.Sign, lead.Subject.Name
-			c.Restarted = lead.Course.Restarted && st.Present == nil
+			c.Restarted = lead.Course.Restarted && st.Present == nil || hasLeftSince(st.Advised().Primary(), lead.Traits)
 		}
 	}
 	if back, all, ok := st.RollingRestart(); ok {
@@ -54,6 +57,11 @@ func describeCourse(st incident.State) playbooks.Course {
 		}
 	}
 	return c
+}
+
+// hasLeftSince reports whether a consumer that a finding says hangs is no member any more.
+func hasLeftSince(f diagnose.Finding, t incident.Traits) bool {
+	return f.Class.Is(diagnose.Hangs) && f.Class.Decides() && slices.ContainsFunc(f.Scope.Members, func(m diagnose.ScopeMember) bool { return slices.Contains(t.Left, m.ID) })
 }
 
 // describeStanding is how one group of a card is doing. The headline of one that is well would still tell its trouble.

@@ -31,6 +31,10 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 	if tellCourse(&m, v, f); !strings.Contains(m.Summary.String(), "by about "+say.Clock(evicted.Add(15*time.Minute))) {
 		t.Errorf("it says %q", m.Summary)
 	}
+	m, v.Course.Halted = Message{}, evicted
+	if tellCourse(&m, v, f); strings.Contains(m.Summary.String(), "that is over") {
+		t.Errorf("while nothing is consumed it says %q", m.Summary)
+	}
 }
 
 func TestAlsoLineDoesNotRepeatTheHeadline(t *testing.T) {

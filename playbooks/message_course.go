@@ -16,6 +16,9 @@ type Course struct {
 	// Recovered when the trouble was over; each is zero otherwise.
 	Ailed              bool
 	Stopped, Recovered time.Time
+	// Halted is when its latest outage began, until progress is measured. Moving says that offsets have moved a little since.
+	Halted time.Time
+	Moving bool
 	// PeakLag is the highest lag that any check found. The finding has only that of its own.
 	PeakLag int64
 	// Well says that the latest check found all its subjects healthy, Blind that it could measure nothing.
@@ -25,6 +28,8 @@ type Course struct {
 	Sign diagnose.Sign
 	// Restarted says that the consumers are no longer those of that diagnosis.
 	Restarted bool
+	// AckedUntil is how long after the recovery a relapse keeps the acknowledgement; zero without one.
+	AckedUntil time.Time
 	// Flapping says that it keeps coming back.
 	Flapping bool
 	// Retired says that it ended because the group is abandoned or deleted. RetiredBy silenced
@@ -83,6 +88,9 @@ func (c Course) isStopped() bool {
 	return c.Sign.State == diagnose.Unwell && (c.Sign.Kind == diagnose.SignStalled || c.Sign.Kind == diagnose.SignUnread)
 }
 
+// restsSinceHalt reports whether the group has read no more than a record a partition since its outage began.
+func (c Course) restsSinceHalt() bool { return !c.Halted.IsZero() && !c.Moving }
+
 // grey marks what is neither a problem nor known to be healthy.
 const grey = "⚫"
 
@@ -135,7 +143,7 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 // awaitsEviction reports whether somebody has done a step against a loop, and only time can show that it helped.
 func awaitsEviction(v View, f diagnose.Finding) bool {
 	c := v.Course
-	return len(v.StepsDone) > 0 && f.Dropout().Period > 0 && c.Ailed && c.Recovered.IsZero() && !c.Kept && !c.isStopped() && len(c.Groups) == 0
+	return len(v.StepsDone) > 0 && f.Dropout().Period > 0 && c.Ailed && c.Recovered.IsZero() && !c.Kept && c.Halted.IsZero() && len(c.Groups) == 0
 }
 
 func describePast(f diagnose.Finding) string {
@@ -204,6 +212,8 @@ func wentOnWithoutMember(f diagnose.Finding) bool {
 // describePresent says how it stands under a cause that an earlier diagnosis found.
 func describePresent(v View) Rich {
 	switch c := v.Course; {
+	case c.restsSinceHalt() && describeSign(c.Sign) == "":
+		return T("I have seen no progress since it stopped at " + say.Clock(c.Halted) + ".")
 	case c.Fix.wasMade() && !c.isStopped():
 		return markTerms(describeChange(c.Fix) + " I'm checking whether the problem stays away.")
 	case c.Well && wentOnWithoutMember(primary(v)):

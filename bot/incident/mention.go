@@ -191,6 +191,14 @@ func (s *State) learnTrouble(now time.Time) {
 // isTakenOn reports whether somebody has said that they know.
 func (s *State) isTakenOn() bool { return s.AckedBy != "" || s.Silence != nil }
 
+// AckedUntil is how long a relapse keeps the acknowledgement of a card that has recovered; zero without one.
+func (s State) AckedUntil() time.Time {
+	if s.AckedBy == "" {
+		return time.Time{}
+	}
+	return s.Gone.Add(relapseWithin)
+}
+
 // isInvolved reports whether somebody was mentioned for this occurrence, or has answered it.
 func (s *State) isInvolved() bool {
 	return s.Known.Occurrence == s.Occurrence || slices.ContainsFunc(s.Done, s.isOfOccurrence)

@@ -24,6 +24,8 @@ type Traits struct {
 	Deleted bool `json:"deleted,omitempty"`
 	// Spare says that a member without partitions has gone: it had nothing to commit, so it seems to have fallen silent.
 	Spare bool `json:"spare,omitempty"`
+	// Left are the ids of the members that went last.
+	Left []string `json:"left,omitempty"`
 	// Members and Lag are the group's, and Offsets are where it stands in its partitions.
 	Members int      `json:"members,omitempty"`
 	Lag     int64    `json:"lag,omitempty"`
@@ -156,7 +158,10 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 func (t *Traits) readGroup(g diagnose.Group) {
 	state, _ := facts.State(&g)
 	t.Streams, t.Members = g.Protocol == "streams", len(state.Members)
-	t.Spare, t.Excused, t.Lag = lostSpareMember(g.History.Records), g.MaxLagSeconds > 0, g.Progress.Rest.Waiting
+	t.Excused, t.Lag = g.MaxLagSeconds > 0, g.Progress.Rest.Waiting
+	for _, m := range slices.Backward(listLostMembers(g.History.Records)) {
+		t.Left, t.Spare = addTrait(t.Left, m.ID), t.Spare || len(m.Partitions) == 0
+	}
 	for _, p := range g.Progress.Partitions {
 		if t.Topics, t.Lag = addTrait(t.Topics, p.Topic), t.Lag+p.Waiting(); p.End >= 0 {
 			t.Offsets = append(t.Offsets, Offset{p.TopicPartition, p.Committed, p.End})
@@ -199,14 +204,14 @@ func (t *Traits) addSetting(of, name string, values ...string) {
 
 func addTrait(to []string, x string) []string { return appendName(to, x, maxTraits) }
 
-// lostSpareMember reports whether a member held no partitions in the last record that has it.
-func lostSpareMember(records []diagnose.GroupRecord) bool {
+// listLostMembers returns each as the last record that has it does, in the order in which they went.
+func listLostMembers(records []diagnose.GroupRecord) (lost []diagnose.RecordMember) {
 	for i := 1; i < len(records); i++ {
 		for _, m := range records[i-1].Members {
-			if len(m.Partitions) == 0 && !slices.ContainsFunc(records[i].Members, func(x diagnose.RecordMember) bool { return x.ID == m.ID }) {
-				return true
+			if !slices.ContainsFunc(records[i].Members, func(x diagnose.RecordMember) bool { return x.ID == m.ID }) {
+				lost = append(lost, m)
 			}
 		}
 	}
-	return false
+	return lost
 }

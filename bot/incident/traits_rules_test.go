@@ -18,7 +18,7 @@ func TestGroupTraitsAreReadFromItsLatestMembers(t *testing.T) {
 		g.History.Records[0].Members[0].SessionTimeoutMS = 1
 		g.Progress.Rest.Waiting, g.Progress.Partitions = 5, []diagnose.PartitionProgress{{TopicPartition: p, Committed: 10, End: 30}}
 		return in{Target: diagnose.Target{Group: "a"}, Groups: []diagnose.Group{{ID: "b", Protocol: "streams", Coordinator: 7}, g}, Brokers: make([]diagnose.Broker, 2)},
-			Traits{Topics: []string{"t"}, Hosts: []string{"10.0.0.1"}, Clients: []string{"shop"}, Coordinator: "0", Members: 1, Lag: 25, Offsets: []Offset{{p, 10, 30}},
+			Traits{Topics: []string{"t"}, Hosts: []string{"10.0.0.1"}, Clients: []string{"shop"}, Coordinator: "0", Left: []string{"1"}, Members: 1, Lag: 25, Offsets: []Offset{{p, 10, 30}},
 				Settings: []Setting{{"group a", diagnose.SettingSessionTimeout, "9000"}, {"group a", diagnose.SettingPollInterval, "60000"}}}
 	}, func(e in) Traits { return ReadTraits(e, diagnose.Limits{}) })
 	member := func(e *in) *diagnose.Member { return &e.Groups[1].Snapshots[1].Members[0] }
@@ -49,7 +49,9 @@ func TestGroupTraitsAreReadFromItsLatestMembers(t *testing.T) {
 	})
 	row("one member", func(e *in, _ *Traits) { e.Groups[1].History.Records[1].Members = record(e, 1)[:1] })
 	row("a spare stays", func(e *in, _ *Traits) { record(e, 0)[0].Partitions = nil })
-	row("a spare goes first", func(e *in, w *Traits) { record(e, 0)[0], w.Spare = diagnose.RecordMember{ID: "2"}, true })
+	row("a spare goes first", func(e *in, w *Traits) {
+		record(e, 0)[0], w.Spare, w.Left = diagnose.RecordMember{ID: "2"}, true, []string{"1", "2"}
+	})
 	row("a spare goes last", func(e *in, w *Traits) { record(e, 1)[1].Partitions, w.Spare = nil, true })
 }
 

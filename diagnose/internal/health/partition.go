@@ -237,8 +237,9 @@ func (p *Partition) dateLag(started, now time.Time) {
 			}
 			absent = e.T
 		}
-		if p.Oldest.After(absent) {
-			p.Arrived = facts.Earliest(p.Arrived, p.Oldest)
+		// A single record that had only just come at that sample may be a marker, but is more likely the first of many.
+		if !p.Oldest.IsZero() && absent.Sub(p.Oldest) < smoothPause {
+			p.Arrived = facts.Earliest(p.Arrived, facts.Latest(absent, p.Oldest))
 		}
 	}
 	if !p.misdated() && len(p.Ends) == 0 {

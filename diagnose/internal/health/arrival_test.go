@@ -1,0 +1,29 @@
+package health
+
+import (
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestLagIsDatedByItsFirstRecordThatIsNoOldMarker(t *testing.T) {
+	for _, tc := range []struct {
+		name string
+		// waiting is the lag at a sample 120 s ago. oldest and want are seconds ago.
+		waiting      float64
+		oldest, want int
+	}{
+		{"nothing waited at the sample", 0, 118, 118},
+		{"its first record had just come", 1, 121, 120},
+		{"a marker had waited for long", 1, 170, 60},
+		{"several waited", 5, 125, 125},
+	} {
+		p := Partition{PartitionProgress: diagnose.PartitionProgress{
+			Committed: 100, End: 400, Still: ago(175), Oldest: ago(tc.oldest), EndsObserved: true,
+			Ends: []diagnose.Sample{{T: ago(180), V: 100}, {T: ago(120), V: 100 + tc.waiting}, {T: ago(60), V: 250}},
+		}}
+		if p.dateLag(ago(3600), ago(0)); !p.Rests.Equal(ago(tc.want)) {
+			t.Errorf("%s: it has rested for %v, want %d s", tc.name, ago(0).Sub(p.Rests), tc.want)
+		}
+	}
+}
