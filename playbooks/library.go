@@ -251,6 +251,9 @@ func (v values) addLibrary() {
 	for name, by := range libraryFacts {
 		v[name] = literal(cmp.Or(by[lib], by[""]))
 	}
+	if diagnose.Batches(v["batches"].text) == diagnose.BatchesSmall {
+		v["poll_timeout_fix"] = literal("look for the call that blocked")
+	}
 	v["session_log_needs"] = literal("")
 	if v.kip848() {
 		line := cmp.Or(fencedLines[lib], fencedLines[""])

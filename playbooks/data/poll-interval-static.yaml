@@ -15,6 +15,7 @@ conditions:
   # librdkafka has no setting for a batch, and its poll() returns one message.
   only_the_limit_can_be_set: not has(per_record_seconds) and batches == "full" and library == "librdkafka"
   pace_unknown: not has(per_record_seconds) and not (has(batches) and batches == "small")
+  may_be_blocked: not (has(batches) and batches == "full")
   # The restart may have brought the remedy.
   restarted_since: has(deployed_at) and not has(loop_seconds) and batches == "full" and members > 0
 steps:
@@ -39,6 +40,21 @@ steps:
       read: The group's membership and its lag.
       shows: Nobody is evicted, and lag shrinks.
       wait: 10m
+  - id: dump-the-next-owner
+    remedy: dump-threads
+    title: Take {stack_dump} of `{next_owner}` on {next_owner_host}
+    tells: It holds those records now. Check the database or service that it waits for.
+    safety: look
+    when: may_be_blocked
+    text: "Java: `jstack PID`. Python: `py-spy dump --pid PID`. Look at the thread that calls poll()."
+    avoid:
+      remedy: restart-consumer, restart-group
+      text: Don't restart it before the dump.
+      why: You'd lose the evidence.
+    verify:
+      read: The group's committed offsets.
+      shows: All of them move again.
+      wait: 5m
   - id: confirm-in-the-log
     title: Search the log of `{who}`{on_host} for `{poll_timeout_line}`
     tells: A poll timeout there means slow processing.
@@ -59,12 +75,12 @@ steps:
     safety: look
     when: batches == "small"
     text: >-
-      One poll took over {rebalance_timeout_seconds} with almost no records. Usual reasons: a call without a timeout, a
-      lock, a stalled database. A timeout on every outside call ends it.
+      A poll took over {rebalance_timeout_seconds}, and the group had kept up until it stopped. Usual reasons: a call
+      without a timeout, a lock, a stalled database. A timeout on every outside call ends it.
     avoid:
       remedy: lower max.poll.records
       text: Don't shrink its batches.
-      why: This one was nearly empty.
+      why: It had kept up until it stopped.
       happened: true
     verify:
       read: The group's membership.

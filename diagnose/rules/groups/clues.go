@@ -226,6 +226,10 @@ var clueTable = [...]clue{
 		fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
+		says: "it never committed, on records that the owner before it had hung on", seen: func(l *loss) bool { return l.expiredAtRebalanceTimeout() && l.pollLimit() > 0 && l.inheritedHang() },
+		doubts: []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
 		says: "it never committed, was out one session timeout after it joined ({joined}), and its client keeps trying", seen: (*loss).syncedTooLate,
 		excludes: []diagnose.Class{diagnose.RollingDeploy}, fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},

@@ -23,7 +23,7 @@ func crashLoopRule() diagnose.Rule {
 		Conditions: []string{
 			"a partition has lag, and its committed offset hasn't moved for 2 min, or for 3 of its usual pauses if that is longer",
 			"since then, 2 or more consumers that had the partition were lost, and not because a batch took too long",
-			"one that went on sending heartbeats for those 2 min had hung, and doesn't count",
+			"one that went on sending heartbeats for those 2 min had hung, and doesn't count; after that, nor does one that lived for 30 s",
 			"consumers that were members together and went within 12 s count as one",
 			"none of these used its old member id again, and its coordinator wasn't in trouble: such a process lived",
 			"if another partition moved on after the first of them, a record is to blame; if none did, it may be the program's start",
@@ -112,9 +112,14 @@ func (s *groupHistory) findCrashesOn(p health.Partition) []*loss {
 		since = facts.Latest(since, p.Oldest)
 	}
 	var out []*loss
-	for _, l := range s.losses {
-		ownedRecord := l.heldPartition(p.TopicPartition) && l.droppedBy.After(since)
-		if ownedRecord && !l.processSurvived() && !l.heldForPollLimit(p.PartitionProgress) && !l.outlivedRecord(since, p.Patience()) && !slices.ContainsFunc(out, l.stoppedTogetherWith) {
+	patience := p.Patience()
+	for _, l := range slices.Concat(s.earlier, s.losses) {
+		switch {
+		case !l.heldPartition(p.TopicPartition) || !l.droppedBy.After(since):
+		case l.outlivedRecord(since, patience): // the record makes its reader hang, and people restart the next ones sooner
+			patience = firstCommitDelay
+		case l.droppedBy.Before(s.facts.From()):
+		case !l.processSurvived() && !l.heldForPollLimit(p.PartitionProgress) && !slices.ContainsFunc(out, l.stoppedTogetherWith):
 			out = append(out, l)
 		}
 	}

@@ -257,28 +257,31 @@ func (p loop) restartsBatch() bool {
 		(p.period > 0 || p.lastLoss().timeSinceDrop() >= firstCommitDelay && p.lastLoss().history.countMembers() > 0 && p.findBacklog() == diagnose.Yes)
 }
 
-// findBacklog says whether the evicted members were behind at their last poll. An eviction
-// leaves a backlog itself, so one member that had kept up decides.
-func (p loop) findBacklog() diagnose.Answer {
-	answer := diagnose.Unknown
-	for _, l := range p.losses {
-		if _, a := l.measureBacklog(); a != diagnose.Unknown && answer != diagnose.No {
-			answer = a
+// findStuckOwner returns a member that holds a stuck partition, once it could have committed there.
+func (p loop) findStuckOwner() (diagnose.RecordMember, bool) {
+	for _, x := range p.stuck {
+		s := p.lastLoss().history
+		if n := len(s.listings); n > 0 && x.Owner != "" && (p.lastLoss().timeSinceDrop() >= firstCommitDelay || s.hasStoppedAsWhole()) {
+			owner, listed := s.listings[n-1].members[x.Owner]
+			return owner, listed && p.ongoing
 		}
 	}
-	return answer
+	return diagnose.RecordMember{}, false
 }
 
 // rewriteCard replaces the card of a single loss with that of the loop, if there is one.
 func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 	hedged := len(o.Alternatives) > 0
+	if p.restartsBatch() {
+		o.Urgency = diagnose.ActNow
+	}
 	switch {
-	case p.restartsBatch():
+	case p.restartsBatch() && p.findBacklog() == diagnose.Yes:
 		verb := " can't"
 		if hedged {
 			verb = " probably can't"
 		}
-		o.Headline, o.Urgency = l.history.title()+verb+l.fillPlaceholders(" finish a batch within max.poll.interval.ms ({poll})"), diagnose.ActNow
+		o.Headline = l.history.title() + verb + l.fillPlaceholders(" finish a batch within max.poll.interval.ms ({poll})")
 		o.Summary, o.Members = p.describeCount()+", and the next one starts the same batch again.", nil
 		p.addProgress(o)
 	case p.ongoing && p.period > 0:

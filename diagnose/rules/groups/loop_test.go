@@ -26,12 +26,14 @@ type phase struct {
 type loopStory struct {
 	name  string
 	class diagnose.Class
-	// burst records arrive in partition 0 as it begins; evicted is the first eviction.
+	// burst records arrive in the partitions that stop as it begins; evicted is the first eviction.
 	burst, evicted int
 	first          phase
 	round          func(n int) []phase
 	// batches is the fact of that name, says a part of the summary after half an hour.
 	batches, says string
+	// takesOne says that each new owner of the second partition commits a single record, as librdkafka does.
+	takesOne bool
 }
 
 func member(client string, n int) string { return fmt.Sprint(client, "-", n) }
@@ -45,23 +47,23 @@ func loopStories() []loopStory {
 	pair := phase{from: 1, owners: [2]string{"a-0", "b-0"}, silent: [2]bool{true}}
 	lone := phase{from: 1, owners: [2]string{"a-0", "a-0"}, silent: [2]bool{true, true}}
 	return []loopStory{
-		{"two consumers inherit a full batch", diagnose.PollInterval, 900, 300, pair, inheritedBatch, "full", "Nothing was committed for"},
-		{"two consumers inherit a call that blocks", diagnose.PollInterval, 0, 300, pair, inheritedBatch, "", "Nothing was committed for"},
+		{"two consumers inherit a full batch", diagnose.PollInterval, 900, 300, pair, inheritedBatch, "full", "Nothing was committed for", false},
+		{"two consumers inherit a call that blocks", diagnose.PollInterval, 0, 300, pair, inheritedBatch, "", "Nothing was committed for", false},
 		{"a lone consumer starts its batch again", diagnose.PollInterval, 900, 300, lone, func(n int) []phase {
 			again := member("a", n+1)
 			return []phase{{from: 300 + 350*n, signal: diagnose.SignalLeaveRequests}, {from: 350 + 350*n, owners: [2]string{again, again}, silent: [2]bool{true, true}}}
-		}, "full", "Nothing was committed for"},
+		}, "full", "Nothing was committed for", false},
 		{"a call blocks again and again", diagnose.PollInterval, 0, 300, pair, func(n int) []phase {
 			both := [2]string{member("a", n+1), "b-0"}
 			return []phase{{from: 300 + 400*n, owners: [2]string{"b-0", "b-0"}, signal: diagnose.SignalLeaveRequests}, {from: 330 + 400*n, owners: both}, {from: 400 + 400*n, owners: both, silent: [2]bool{true}}}
-		}, "small", ""},
+		}, "small", "", false},
 		{"a pause recurs", diagnose.SessionTimeout, 0, 45, pair, func(n int) []phase {
 			both := [2]string{member("a", n+1), "b-0"}
 			return []phase{{from: 45 + 150*n, owners: [2]string{"b-0", "b-0"}}, {from: 60 + 150*n, owners: both, signal: diagnose.SignalHeartbeat25}, {from: 150 + 150*n, owners: both, silent: [2]bool{true}}}
-		}, "", "The group still commits"},
+		}, "", "The group still commits", false},
 		{"a join keeps failing", diagnose.JoinSyncRace, 0, 305, phase{from: 1, owners: [2]string{"b-0", "b-0"}}, func(n int) []phase {
 			return []phase{{from: 5 + 310*n, owners: [2]string{member("a", n+1), "b-0"}, silent: [2]bool{true}}, {from: 305 + 310*n, owners: [2]string{"b-0", "b-0"}, silent: [2]bool{true}, signal: diagnose.SignalSyncGroup25}}
-		}, "", "Nothing was committed on pay-0"},
+		}, "", "Nothing was committed on pay-0", false},
 	}
 }
 
@@ -80,6 +82,7 @@ func (s loopStory) evidenceAt(now int) diagnose.Evidence {
 	b := synthetic.Stable(2)
 	b.Events = map[diagnose.Signal][]synthetic.Event{}
 	var current phase
+	var lastReader string
 	for t := start; t <= now; t++ {
 		if i := slices.IndexFunc(phases, func(p phase) bool { return p.from == t }); i >= 0 {
 			if phases[i].owners != current.owners {
@@ -88,23 +91,35 @@ func (s loopStory) evidenceAt(now int) diagnose.Evidence {
 				}
 				g.History.Records = append(g.History.Records, diagnose.GroupRecord{At: at(t), Generation: int32(10 + len(g.History.Records)), Leader: phases[i].owners[1], Members: phases[i].members()})
 			}
+			lost := max(1, len(current.members())-len(phases[i].members()))
 			if current = phases[i]; current.signal != "" && t > now-reach {
-				b.Events[current.signal] = append(b.Events[current.signal], synthetic.Event{At: at(t), N: 1})
+				b.Events[current.signal] = append(b.Events[current.signal], synthetic.Event{At: at(t), N: float64(lost)})
 			}
 		}
 		for i := range g.Progress.Partitions {
 			p := &g.Progress.Partitions[i]
 			p.TopicPartition, p.Leader, p.Owner, p.PauseSeconds, p.EndsObserved = diagnose.TopicPartition{Topic: "pay", Partition: int32(i)}, 2, current.owners[i], 5, true
-			if t == 1 && i == 0 {
+			if t == 1 && s.first.silent[i] {
 				p.End += int64(s.burst)
 			}
 			if t%5 == 0 {
-				if p.End++; p.Owner != "" && !current.silent[i] {
-					p.Committed, p.Still, p.CommitAt = p.End, at(t), at(t)
+				takes := s.takesOne && i == 1 && p.Owner != lastReader
+				if p.End++; p.Owner != "" && (!current.silent[i] || takes) {
+					if p.Committed, p.Still, p.CommitAt = p.Committed+1, at(t), at(t); !current.silent[i] {
+						p.Committed = p.End
+					}
+					if i == 1 {
+						lastReader = p.Owner
+					}
 					if t > now-reach {
-						g.History.Commits = append(g.History.Commits, diagnose.Commit{At: at(t), TopicPartition: p.TopicPartition, Offset: p.End})
+						g.History.Commits = append(g.History.Commits, diagnose.Commit{At: at(t), TopicPartition: p.TopicPartition, Offset: p.Committed})
 					}
 				}
+			}
+			if p.End == p.Committed {
+				p.Oldest = time.Time{}
+			} else if p.Oldest.IsZero() {
+				p.Oldest = at(t)
 			}
 			if p.Stable = p.End; t%60 == 30 && t > now-600 {
 				p.Ends, p.Commits = append(p.Ends, diagnose.Sample{T: at(t), V: float64(p.End)}), append(p.Commits, diagnose.Sample{T: at(t), V: float64(p.Committed)})

@@ -3,7 +3,6 @@ package groups
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -41,11 +40,13 @@ var pollInterval = lossCause{
 func batchSpecs() []diagnose.FactSpec {
 	return append(lossSpecs(),
 		diagnose.FactSpec{Name: "batches", Unit: diagnose.UnitText, Optional: true,
-			Meaning: "full where it was behind at its last poll, small where it had kept up, finishing where restarted consumers work off the backlog"},
+			Meaning: "full where it was behind when it stopped, small where it had kept up until then, finishing where restarted consumers work off the backlog"},
 		diagnose.FactSpec{Name: "slowest_batch_seconds", Unit: diagnose.UnitSeconds, Optional: true,
 			Meaning: "the longest time from an evicted member's last poll to its return; while none is back from a full batch, a quarter more than the limit"},
-		diagnose.FactSpec{Name: "backlog_records", Unit: diagnose.UnitCount, Optional: true, Meaning: "about how many records were unread at its last poll, where batches is full"},
+		diagnose.FactSpec{Name: "backlog_records", Unit: diagnose.UnitCount, Optional: true, Meaning: "about how many records were unread when it stopped, where batches is full"},
 		diagnose.FactSpec{Name: "polled_at", Unit: diagnose.UnitTime, Optional: true, Meaning: "about when it last polled"},
+		diagnose.FactSpec{Name: "next_owner", Unit: diagnose.UnitText, Optional: true, Meaning: "the client id of a member that holds its records now, and doesn't commit them either"},
+		diagnose.FactSpec{Name: "next_owner_host", Unit: diagnose.UnitText, Optional: true, Meaning: "the host of that member"},
 	)
 }
 
@@ -82,11 +83,12 @@ func (p loop) batchFacts() []diagnose.Fact {
 	if len(p.losses) > 0 && p.lastLoss().pollLimit() > 0 {
 		v.Time("polled_at", p.lastLoss().polledAt())
 	}
+	if owner, stuck := p.findStuckOwner(); stuck {
+		v.Text("next_owner", cmp.Or(owner.ClientID, owner.ID))
+		v.Text("next_owner_host", hostOf(owner))
+	}
 	return v
 }
-
-// smallBatch is the number of records that no max.poll.records would cut in time.
-const smallBatch = 20
 
 // polledAt is one poll limit before it fell silent.
 func (l *loss) polledAt() time.Time {
@@ -94,56 +96,6 @@ func (l *loss) polledAt() time.Time {
 		return l.droppedBy.Add(-l.pollLimit() - l.sessionTimeout())
 	}
 	return l.droppedBy.Add(-l.pollLimit())
-}
-
-// measureBacklog says how much was unread at its last poll, and whether that is more than arrives between two
-// commits. The end offsets of that moment are worked out from later ones, so a burst in between counts as unread.
-func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
-	polled := l.polledAt()
-	usual, seen := float64(smallBatch), 0
-	for _, p := range l.history.group.Progress.Partitions {
-		if !l.heldPartition(p.TopicPartition) {
-			continue
-		}
-		ends := slices.DeleteFunc(append(slices.Clone(p.Ends), diagnose.Sample{T: l.history.facts.At(), V: float64(p.End)}), func(e diagnose.Sample) bool { return e.T.Before(polled) })
-		committed, known := l.history.findOffsetAt(p, l.droppedBy)
-		if len(ends) < 2 || !known || p.Misdated && !p.EndsObserved {
-			continue
-		}
-		perSecond := math.Inf(1)
-		for i, e := range ends[1:] {
-			if span := e.T.Sub(ends[i].T); span >= firstCommitDelay {
-				perSecond = min(perSecond, (e.V-ends[i].V)/span.Seconds())
-			}
-		}
-		if math.IsInf(perSecond, 1) {
-			continue
-		}
-		since := perSecond * ends[0].T.Sub(polled).Seconds()
-		unread, usual, seen = unread+max(0, ends[0].V-since-float64(committed)), usual+since/10+perSecond*l.silence.commitInterval.Seconds(), seen+1
-	}
-	switch {
-	case l.pollLimit() == 0 || seen == 0:
-		return 0, diagnose.Unknown
-	case unread > 2*usual:
-		return unread, diagnose.Yes
-	case unread <= usual && seen == len(l.member.Partitions):
-		return unread, diagnose.No
-	}
-	return unread, diagnose.Unknown
-}
-
-// findOffsetAt returns a partition's committed offset at a moment.
-func (s *groupHistory) findOffsetAt(p diagnose.PartitionProgress, at time.Time) (offset int64, known bool) {
-	if p.Committed >= 0 && !p.Still.IsZero() && p.Still.Before(at) {
-		return p.Committed, true
-	}
-	for _, c := range s.group.History.Commits {
-		if c.TopicPartition == p.TopicPartition && c.At.Before(at) {
-			offset, known = c.Offset, true
-		}
-	}
-	return offset, known
 }
 
 func describeSlowBatch(l *loss, n int) clause {

@@ -1,0 +1,190 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+)
+
+// A poll that takes too long had a batch that is too large, or a call that blocked. The backlog tells which, but
+// only the one at the beginning: a standstill builds its own, and hands it on to whoever takes the partition next.
+
+// smallBatch is the number of records that no max.poll.records would cut in time.
+const smallBatch = 20
+
+// findBacklog says whether the evicted members were behind when they stopped. An eviction
+// leaves a backlog itself, so one member that had kept up decides.
+func (p loop) findBacklog() diagnose.Answer {
+	answer := diagnose.Unknown
+	for _, l := range p.losses {
+		if _, a := l.measureBacklog(); a != diagnose.Unknown && answer != diagnose.No {
+			answer = a
+		}
+	}
+	return answer
+}
+
+// measureBacklog says how much was unread when the member's partitions stopped, and whether that is more than arrives
+// between two commits.
+func (l *loss) measureBacklog() (unread float64, behind diagnose.Answer) {
+	usual, measured, dated := float64(smallBatch), 0, 0
+	for _, p := range l.history.group.Progress.Partitions {
+		committed, known := l.history.findOffsetAt(p, l.droppedBy)
+		if !l.heldPartition(p.TopicPartition) || !known || p.Misdated && !p.EndsObserved {
+			continue
+		}
+		stopped := l.findStop(p, committed)
+		end, known := estimateEnd(p, stopped.at, l.history.facts.At())
+		if !known {
+			continue
+		}
+		unread, usual, measured = unread+max(0, end.offset-float64(committed)), usual+end.margin+end.perSecond*l.silence.commitInterval.Seconds(), measured+1
+		if !stopped.unseen {
+			dated++
+		}
+	}
+	switch {
+	case l.pollLimit() == 0 || measured == 0:
+		return 0, diagnose.Unknown
+	case unread > 2*usual:
+		return unread, diagnose.Yes
+	case unread <= usual && dated == len(l.member.Partitions):
+		return unread, diagnose.No
+	}
+	return unread, diagnose.Unknown
+}
+
+// stop is how a partition came to stand still, as far as its owners and offsets show.
+type stop struct {
+	at time.Time
+	// midway says that an owner before the lost one hung there in the middle of its work.
+	midway bool
+	// unseen says that it was before the records begin, so that the partition may have had no owner.
+	unseen bool
+}
+
+// findStop dates the standstill in which the member was lost: by the first owner that hung in it, or else by
+// the member's own last poll.
+func (l *loss) findStop(p diagnose.PartitionProgress, committed int64) stop {
+	moved, exact := l.history.findLastProgress(p, l.droppedBy)
+	waiting := moved
+	if !p.Oldest.IsZero() && p.Oldest.Before(l.droppedBy) && !p.Misdated && (!exact || p.Oldest.Sub(moved) > firstCommitDelay) {
+		waiting = p.Oldest
+	}
+	for _, e := range append(slices.Clone(p.Ends), diagnose.Sample{T: l.history.facts.At(), V: float64(p.End)}) {
+		if e.V <= float64(committed) {
+			waiting = facts.Latest(waiting, e.T)
+		}
+	}
+	h := l.history.group.History
+	if len(h.Records) == 0 {
+		return stop{at: l.polledAt()}
+	}
+	deadFor := l.sessionTimeout() + firstCommitDelay // a dead process stays a member for its session timeout
+	if waiting.Before(facts.Earliest(h.CompleteFrom, h.Records[0].At.Add(-deadFor))) {
+		return stop{at: waiting, unseen: true}
+	}
+	tenures := listTenures(h.Records, p.TopicPartition, l.droppedBy)
+	if moved.After(h.CompleteFrom) { // whoever committed before the first record stayed until then
+		tenures = slices.Insert(tenures, 0, tenure{from: h.CompleteFrom, until: h.Records[0].At})
+	}
+	for _, t := range tenures {
+		if since := facts.Latest(waiting, t.from); t.owner != l.member.ID && t.until.Sub(since) > deadFor {
+			return stop{at: facts.Earliest(since, l.polledAt()), midway: moved.Sub(t.from) > firstCommitDelay}
+		}
+	}
+	return stop{at: l.polledAt()}
+}
+
+// inheritedHang reports whether an owner before it had stopped in the middle of its work, on records that it got next.
+func (l *loss) inheritedHang() bool {
+	return slices.ContainsFunc(l.history.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
+		committed, known := l.history.findOffsetAt(p, l.droppedBy)
+		return known && l.heldPartition(p.TopicPartition) && l.findStop(p, committed).midway
+	})
+}
+
+// findLastProgress returns when a partition's offset last moved before a moment; at the latest, unless it is exact. A new
+// owner's single record is no progress: with auto-commit, librdkafka commits what it has handed to the application.
+func (s *groupHistory) findLastProgress(p diagnose.PartitionProgress, before time.Time) (at time.Time, exact bool) {
+	commits, last := s.group.History.Commits, -1
+	for i, c := range slices.Backward(commits) {
+		if c.TopicPartition != p.TopicPartition || !c.At.Before(before) {
+			continue
+		}
+		if last >= 0 && c.Offset != commits[last].Offset && (commits[last].Offset != c.Offset+1 || s.owners[i] == s.owners[last]) {
+			exact = true
+			break
+		}
+		at, last = c.At, i
+	}
+	if !p.Still.IsZero() && (last < 0 || p.Still.Before(at)) { // it is dated by all commits, of which the history has a selection
+		return p.Still, !p.StillLonger
+	}
+	return at, exact
+}
+
+// tenure is the time for which one member held a partition. Its owner is a member id, where that is known.
+type tenure struct {
+	owner       string
+	from, until time.Time
+}
+
+// listTenures returns those of a partition up to a moment, oldest first.
+func listTenures(records []diagnose.GroupRecord, p diagnose.TopicPartition, until time.Time) []tenure {
+	var out []tenure
+	current := ""
+	for _, r := range records {
+		owner := ""
+		if i := slices.IndexFunc(r.Members, func(m diagnose.RecordMember) bool { return slices.Contains(m.Partitions, p) }); i >= 0 {
+			owner = r.Members[i].ID
+		}
+		if owner == current || !r.At.Before(until) {
+			continue
+		}
+		if current != "" {
+			out[len(out)-1].until = r.At
+		}
+		if current = owner; owner != "" {
+			out = append(out, tenure{owner, r.At, until})
+		}
+	}
+	return out
+}
+
+// estimatedEnd is where a log ended at some moment, give or take a margin, and how fast it usually grows.
+type estimatedEnd struct{ offset, margin, perSecond float64 }
+
+// estimateEnd works out from later end offsets where a log ended at a moment. A burst between that moment and the
+// next sample counts as there already.
+func estimateEnd(p diagnose.PartitionProgress, at, now time.Time) (estimatedEnd, bool) {
+	ends := slices.DeleteFunc(append(slices.Clone(p.Ends), diagnose.Sample{T: now, V: float64(p.End)}), func(e diagnose.Sample) bool { return !e.T.After(at) })
+	var rates []float64
+	for i := 1; i < len(ends); i++ {
+		if span := ends[i].T.Sub(ends[i-1].T); span >= firstCommitDelay {
+			rates = append(rates, (ends[i].V-ends[i-1].V)/span.Seconds())
+		}
+	}
+	if len(rates) == 0 {
+		return estimatedEnd{}, false
+	}
+	slices.Sort(rates)
+	perSecond := rates[(len(rates)-1)/2] // neither a later burst nor a slow minute is usual
+	since := perSecond * ends[0].T.Sub(at).Seconds()
+	return estimatedEnd{ends[0].V - since, since / 10, perSecond}, true
+}
+
+// findOffsetAt returns a partition's committed offset at a moment.
+func (s *groupHistory) findOffsetAt(p diagnose.PartitionProgress, at time.Time) (offset int64, known bool) {
+	if p.Committed >= 0 && !p.Still.IsZero() && p.Still.Before(at) {
+		return p.Committed, true
+	}
+	for _, c := range s.group.History.Commits {
+		if c.TopicPartition == p.TopicPartition && c.At.Before(at) {
+			offset, known = c.Offset, true
+		}
+	}
+	return offset, known
+}

@@ -1,0 +1,76 @@
+package groups_test
+
+import (
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+)
+
+// drawRestarts lets a standstill begin in one way, has its consumers restarted a few times, and then evicted in turn.
+func drawRestarts(r *rand.Rand, burst int, down bool) loopStory {
+	stuck := [2]bool{true, true}
+	s := loopStory{burst: burst, takesOne: r.IntN(2) == 0, first: phase{from: 1, owners: [2]string{"a-99", "b-99"}, silent: stuck}}
+	var phases []phase
+	at, restarts := 80, 1+r.IntN(3)
+	for n := range restarts {
+		at += 100 + 5*r.IntN(30)
+		phases = append(phases, phase{from: at - 5, signal: diagnose.SignalLeaveRequests}, phase{from: at, owners: [2]string{member("a", 100+n), member("b", 100+n)}, silent: stuck})
+	}
+	if down { // long enough for a backlog, and nobody holds it meanwhile
+		phases[0].from = 2
+		for i := range phases[1:] {
+			phases[1+i].from += 300
+		}
+		at += 300
+	}
+	leaderStays := r.IntN(2)
+	for n := range 8 {
+		heir := member([]string{"a", "b"}[(n+leaderStays)%2], 99+restarts+(n+1)/2)
+		phases = append(phases, phase{at + 300 + 300*n, [2]string{heir, heir}, stuck, diagnose.SignalLeaveRequests})
+	}
+	s.evicted, s.round = at+300, func(n int) []phase { return phases[min(n, len(phases)):min(n+1, len(phases))] }
+	return s
+}
+
+func TestRestartsDoNotChangeWhyBatchesTakeTooLong(t *testing.T) {
+	for name, c := range map[string]struct {
+		burst int
+		down  bool
+		want  diagnose.Batches
+	}{
+		"a call blocks":             {0, false, diagnose.BatchesSmall},
+		"a burst fills batches":     {900, false, diagnose.BatchesFull},
+		"an outage fills a backlog": {0, true, diagnose.BatchesFull},
+	} {
+		t.Run(name, func(t *testing.T) {
+			judged := 0
+			for seed := range uint64(30) {
+				s := drawRestarts(rand.New(rand.NewPCG(seed, 0)), c.burst, c.down)
+				for now := s.evicted + 40; now < 2400; now += 97 {
+					e := s.evidenceAt(now)
+					f := rules.Classify(e, diagnose.DefaultLimits()).Primary()
+					// Consumers that never committed at all may as well have failed to join.
+					got, inSight := f.Dropout().Batches, now < 940 && (!c.down || f.Class == diagnose.PollInterval)
+					if got != c.want && (inSight || got != "") || f.Class == diagnose.CrashLoop && now < 940 {
+						t.Errorf("seed %d after %d s: batches are %q: %s: %s", seed, now, got, f.Class, f.Headline)
+					}
+					if strings.Contains(f.Headline, "finish a batch") && got != diagnose.BatchesFull {
+						t.Errorf("seed %d after %d s: batches are %q: %s", seed, now, got, f.Headline)
+					}
+					if owner, _ := f.Fact("next_owner"); inSight && !s.takesOne && owner.Text == "" {
+						t.Errorf("seed %d after %d s: no next owner is named: %s", seed, now, f.Headline)
+					}
+					if inSight {
+						judged++
+					}
+				}
+			}
+			if judged == 0 {
+				t.Error("no history has its beginning in sight")
+			}
+		})
+	}
+}
