@@ -9,6 +9,7 @@ import (
 var inGeneral = map[string]string{
 	"group": "the group", "host": "its machine", "broker": "the broker", "client": "the consumer", "member": "the consumer", "who": "the consumer", "topic": "the topic", "lost_topics": "the topic",
 	"holder": "the entity that has the quota", "quota": "its value", "resume_at": "when they stopped",
+	"next_owner": "the consumer that has the records now", "next_owner_host": "its machine",
 	"outlier":   "the broker or topic that stands out",
 	"partition": "the partition", "dir": "the disk", "suspect": "the client", "client_id": "the client", "brokers": "the number of brokers",
 	"decides": "what tells the causes apart", "unread": "the missing evidence", "dropped_at": "that time", "gc_seconds": "that time",

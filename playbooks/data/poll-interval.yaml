@@ -102,7 +102,7 @@ steps:
     avoid:
       remedy: lower max.poll.records
       text: Don't shrink its batches.
-      why: It had kept up until it stopped.
+      why: It had kept up before.
       happened: true
     verify:
       read: The group's membership.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 )
 
 // drawRestarts lets a standstill begin in one way, has its consumers restarted a few times, and then evicted in turn.
@@ -72,5 +73,21 @@ func TestRestartsDoNotChangeWhyBatchesTakeTooLong(t *testing.T) {
 				t.Error("no history has its beginning in sight")
 			}
 		})
+	}
+}
+
+func TestRecordedRestartsKeepTheBacklogOfTheBeginning(t *testing.T) {
+	for name, want := range map[string]struct {
+		batches diagnose.Batches
+		owner   string
+	}{
+		"restarted-hang-inherited":   {diagnose.BatchesSmall, "orders-4"},
+		"restarted-hang-all-evicted": {diagnose.BatchesSmall, ""},
+		"restarted-on-backlog":       {diagnose.BatchesFull, "down-4"},
+	} {
+		f := rules.Classify(evidencetest.CaseNamed(t, "poll-interval/"+name), diagnose.DefaultLimits()).Primary()
+		if owner, _ := f.Fact("next_owner"); f.Dropout().Batches != want.batches || owner.Text != want.owner || f.Urgency != diagnose.ActNow {
+			t.Errorf("%s: batches are %q, the next owner is %q, and the urgency %s", name, f.Dropout().Batches, owner.Text, f.Urgency)
+		}
 	}
 }

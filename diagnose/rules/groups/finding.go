@@ -108,7 +108,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	p.rewriteCard(&o, l)
 	o.Timeline = l.buildTimeline(w, o)
 	if w.byBatch && len(o.Alternatives) == 0 && p.findBacklog() == diagnose.No {
-		o.Summary += " It had no backlog when it stopped."
+		o.Summary += " It stopped without a backlog."
 	}
 	return o
 }

@@ -2,6 +2,7 @@ package progress
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
@@ -9,7 +10,7 @@ import (
 )
 
 func slowBatchRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judgeEachGroup(judgeSlowBatch), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(allowForEvictions(judgeSlowBatch)), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.SlowBatch,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
@@ -81,4 +82,21 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		o.NextLookSeconds = max(15, int(at.Sub(now).Seconds())+15)
 	}
 	return o
+}
+
+// defaultPollLimit is max.poll.interval.ms in every library that has it.
+const defaultPollLimit = 5 * time.Minute
+
+// allowForEvictions adds to a stall that has outlasted the usual poll limit that its owners may be evicted in turn,
+// where nothing shows the group's earlier members.
+func allowForEvictions(judge func(*table) diagnose.Outcome) func(*table) diagnose.Outcome {
+	return func(t *table) diagnose.Outcome {
+		o := judge(t)
+		long := t.filterRows(func(r row) bool { return !r.stands.IsZero() && t.f.At().Sub(r.stands) > defaultPollLimit })
+		if o.Answer == diagnose.Yes && len(long) > 0 && !t.g.History.Usable() && !t.f.Evidence.Watcher.Usable() {
+			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.PollInterval, Because: "earlier owners may have been evicted on the same records"})
+			o.Missing = append(o.Missing, "the group's earlier members")
+		}
+		return o
+	}
 }

@@ -10,7 +10,7 @@ import (
 )
 
 func stuckPartitionRule(all *tables) facts.Rule {
-	return facts.Rule{Judge: all.judgeEachGroup(judgeStuck), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
+	return facts.Rule{Judge: all.judgeEachGroup(allowForEvictions(judgeStuck)), Signs: []diagnose.SignKind{diagnose.SignStalled, diagnose.SignBehind}, Rule: diagnose.Rule{
 		Class: diagnose.StuckPartition,
 		Needs: []diagnose.Need{diagnose.NeedLag, diagnose.NeedOffsets},
 		Conditions: []string{
