@@ -123,7 +123,9 @@ func episodeDetail(moments []past.Moment, named bool) playbooks.Detail {
 func (b *batch) pastLine(ctx context.Context, x past.Summary) playbooks.Rich {
 	ended := x.StateWords()
 	if x.State == past.Over {
-		ended = "over after " + say.Ago(x.Lasted())
+		if ended = "over after " + say.Ago(x.Lasted()); x.Closed.Order != "" {
+			ended = "closed by " + playbooks.Clean(x.Closed.By, nameShown) + ", " + ended
+		}
 	}
 	if x.Times > 1 {
 		ended += fmt.Sprintf(", fired %d times", x.Times)

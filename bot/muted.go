@@ -89,7 +89,7 @@ func (s *Server) describeOwnMutes(st incident.State, lessons map[groupRef]lesson
 		how = playbooks.Rich{{Text: " Closed " + reason + " by "}, playbooks.Somebody(d.By, d.ByID),
 			{Text: ", until it gets worse or is Act now after "}, dated(d.Until), {Text: "."}}
 	}
-	if !hasEnded(st) && st.Silence != nil && st.Silence.Local {
+	if st.Silence != nil && st.Silence.Local { // it holds for a relapse too
 		how = append(how, describeSilencer(st.Silence.By, st.Silence.Until)...)
 	}
 	if !hasEnded(st) && st.RetiredBy != "" {

@@ -50,6 +50,8 @@ func (s *Server) readOrders(ctx context.Context, c slack.Command) (out ordered, 
 		out.UserName = people.UserName(ctx, c.UserID)
 	}
 	for _, o := range orders {
+		// "Can you ack?" may be a request, to the bot or to a colleague.
+		o.Asked = o.Asked || c.ToOthers || c.Question && !slices.Contains(order.Read(c.Plain()+"?"), o)
 		needs := playbooks.ActionAcknowledge
 		if o.Kind.Mutes() {
 			needs = playbooks.ActionOrder
@@ -96,6 +98,18 @@ func (b *batch) takeOrders(ctx context.Context, c ordered) {
 		}
 		to := addressee{id: c.ID + " " + string(o.Kind), envelope: replyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})}
 		b.countCommand(c.ID, string(o.Kind), b.takeOrder(ctx, c.Command, o, to))
+	}
+	askedBesides := c.Question && !slices.ContainsFunc(c.Orders, func(o typedOrder) bool { return o.Asked || o.Kind.Mutes() })
+	if here, inThread := b.threadOf(ctx, c.Command, slack.Query{}); inThread && askedBesides {
+		b.inThread(ctx, c.Command, here)
+	}
+}
+
+// offerToAcknowledge answers a remark that asks nothing while mentions repeat: its author may think that it has stopped them.
+func (b *batch) offerToAcknowledge(c slack.Command, st incident.State) {
+	if st.Mention.Reason == incident.MentionRepeat {
+		to := addressee{id: c.ID, envelope: replyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})}
+		b.propose(to, directive{Order: order.Order{Kind: order.Acknowledge}, Incident: st.ID})
 	}
 }
 

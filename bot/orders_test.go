@@ -68,7 +68,7 @@ func atDesk(t *testing.T, am *keeper, stopped []string, do func(t *testing.T, d 
 		})
 		d := &desk{r, newWard(r.oracle), &pupil{oracle: r.oracle, groups: append([]string{"ack", "configured", "job-runner", "reports"}, stopped...)}}
 		r.am, r.collector, r.cfg.Rights.Silence = am, d.pupil, []string{"S0ADMINS1"}
-		r.cfg.Clusters = []Cluster{{Name: "kafka-prod", OpenThreads: true}}
+		r.cfg.Clusters, r.cfg.Call.Who = []Cluster{{Name: "kafka-prod", OpenThreads: true}}, []string{deskBob}
 		r.up()
 		defer r.close()
 		pass(5 * time.Minute)

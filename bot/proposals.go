@@ -114,7 +114,7 @@ func (b *batch) offer(to addressee, o order.Order, choices []directive) string {
 		if verb == verbTake {
 			number += say.Upper(string(o.Kind)) + " "
 		}
-		m.Buttons = append(m.Buttons, newOrderButton(number+playbooks.Clean(cmp.Or(name, "the cluster"), labelName), verb, digest(to.id), strconv.Itoa(i)))
+		m.Buttons = append(m.Buttons, newOrderButton(number+shortenForButton(cmp.Or(name, "the cluster")), verb, digest(to.id), strconv.Itoa(i)))
 	}
 	m.Details = []playbooks.Detail{list}
 	b.sendProposal(to, m, choices)
@@ -238,7 +238,7 @@ func (b *batch) labelDirective(d directive) string {
 	if st, ok := b.incident(d.Incident); ok {
 		name = cmp.Or(strings.Join(listNames(st), ", "), "the cluster")
 	}
-	name = playbooks.Clean(name, labelName)
+	name = shortenForButton(name)
 	switch d.Kind {
 	case order.Job:
 		return name + " is a " + wordPeriod(d.Period) + " job"
@@ -249,6 +249,16 @@ func (b *batch) labelDirective(d directive) string {
 	case order.Acknowledge, order.Release, order.Resolve, order.Undo:
 	}
 	return say.Upper(string(d.Kind)) + " " + name
+}
+
+// shortenForButton takes out the middle of a long name: names that belong together often differ only at their end.
+func shortenForButton(name string) string {
+	const longestName = 1000
+	r := []rune(playbooks.Clean(name, longestName))
+	if len(r) <= labelName {
+		return string(r)
+	}
+	return string(r[:labelName/2]) + "…" + string(r[len(r)-labelName/2+1:])
 }
 
 func (s *Server) nameGroup(g groupRef) string { return s.nameInCluster("group "+g.Group, g.Cluster) }

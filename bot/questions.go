@@ -27,6 +27,8 @@ func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State
 		b.answerInThread(ctx, c, st, known, read.Sure)
 	} else if len(read.Nearest) > 0 {
 		kind = question.Unknown
+	} else {
+		b.offerToAcknowledge(c, st)
 	}
 	if len(read.Nearest) > 0 {
 		b.offerQuestions(c, read.Nearest)

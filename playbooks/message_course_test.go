@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,6 +22,7 @@ func TestCardTellsItsCourse(t *testing.T) {
 		"kept, without a sign": {Course{Kept: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
 		"one record is none":   {Course{Kept: true, Halted: stopped, Fix: Fix{Mended: over}}, "🔴 Group a hangs — Act now", "I have seen no progress since it stopped at 02:00 UTC."},
 		"a first batch":        {Course{Kept: true, Halted: stopped, Moving: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
+		"it may be a job":      {Course{MayBeJob: true}, "🔴 Group a hangs — Act now", mayBeJob},
 		"blind":                {Course{Blind: true}, "🔴 Group a hangs — Act now", "I can't see"},
 		"well once":            {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better; nothing to do now", "I'm checking"},
 		"flapping":             {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — Fix in working hours", "It is flapping"},
@@ -106,5 +108,15 @@ func TestALongHeadlineLeavesRoomForTheUrgency(t *testing.T) {
 	title := headed(marks[diagnose.Today], "Group a — b "+strings.Repeat("x", 200))
 	if headline, m := splitTitle(title); m != marks[diagnose.Today] || !strings.HasPrefix(headline.String(), "Group a — b") || len([]rune(title.String())) > 150 {
 		t.Errorf("%q", title)
+	}
+}
+
+func TestACardThatMayBeAJobOffersToSaySo(t *testing.T) {
+	for _, mayBe := range []bool{true, false} {
+		v := viewOfGroups()
+		v.IncidentID, v.Course.MayBeJob = "inc1", mayBe
+		if got := slices.ContainsFunc(Root(v).Buttons, func(b Button) bool { return b.Action == ActionJob }); got != mayBe {
+			t.Errorf("it may be a job: %v; it has the button: %v", mayBe, got)
+		}
 	}
 }

@@ -384,7 +384,7 @@ func footer(v View, f diagnose.Finding) []Rich {
 	if v.AckedBy != "" && v.Phase != PhaseResolved {
 		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is on it"}})
 	} else if until := v.Course.AckedUntil; !until.IsZero() {
-		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is still on it if this comes back before "}, {Time: until.UTC()}})
+		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is still on it if the same comes back before "}, {Time: until.UTC()}})
 	}
 	d.addDeprecated(v, f)
 	if len(d.r) == 0 {

@@ -162,6 +162,9 @@ func (t *Traits) readGroup(g diagnose.Group) {
 	for _, m := range slices.Backward(listLostMembers(g.History.Records)) {
 		t.Left, t.Spare = addTrait(t.Left, m.ID), t.Spare || len(m.Partitions) == 0
 	}
+	for _, m := range state.Members { // a KIP-848 member keeps its id when it rejoins
+		t.Left = slices.DeleteFunc(t.Left, func(id string) bool { return id == m.ID })
+	}
 	for _, p := range g.Progress.Partitions {
 		if t.Topics, t.Lag = addTrait(t.Topics, p.Topic), t.Lag+p.Waiting(); p.End >= 0 {
 			t.Offsets = append(t.Offsets, Offset{p.TopicPartition, p.Committed, p.End})

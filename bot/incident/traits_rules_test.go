@@ -47,6 +47,7 @@ func TestGroupTraitsAreReadFromItsLatestMembers(t *testing.T) {
 	row("no session timeout", func(e *in, w *Traits) {
 		record(e, 1)[0].SessionTimeoutMS, record(e, 1)[1].SessionTimeoutMS, w.Settings = 0, 0, w.Settings[1:]
 	})
+	row("back under its id", func(e *in, w *Traits) { member(e).ID, w.Left = "1", []string{} })
 	row("one member", func(e *in, _ *Traits) { e.Groups[1].History.Records[1].Members = record(e, 1)[:1] })
 	row("a spare stays", func(e *in, _ *Traits) { record(e, 0)[0].Partitions = nil })
 	row("a spare goes first", func(e *in, w *Traits) {

@@ -88,6 +88,10 @@ type Command struct {
 	ResponseURL string `json:"response_url,omitempty"`
 	// MessageTS names a mention's message, whatever is edited in it.
 	MessageTS string `json:"message_ts,omitempty"`
+	// Question says that a mention ended with a question mark, which Text lacks. ToOthers says that it
+	// mentions other people too, so that it may be meant for them.
+	Question bool `json:"question,omitempty"`
+	ToOthers bool `json:"to_others,omitempty"`
 }
 
 // Click is a pressed button, after it was acknowledged.

@@ -166,5 +166,6 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 	text := extractCommand(m.Text, botUser)
 	return Command{
 		ID: nameMention(m.Channel, cmp.Or(m.TS, outer.EventID), text), ChannelID: m.Channel, ThreadTS: thread, MessageTS: m.TS, UserID: m.User, Text: text,
+		Question: strings.Contains(closing.FindString(m.Text), "?"), ToOthers: len(anyMention.FindAllString(m.Text, 2)) > 1,
 	}, from, outer.EventID != ""
 }

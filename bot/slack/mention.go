@@ -8,6 +8,8 @@ import (
 
 var (
 	userMention = regexp.MustCompile(`<@([A-Z0-9]+)(?:\|[^>]*)?>`)
+	// anyMention is a person, a user group, or everybody in the channel.
+	anyMention = regexp.MustCompile(`<(?:@|!subteam|!here|!channel|!everyone)`)
 	// opening and closing are what people put around a command when they write a sentence.
 	opening = regexp.MustCompile(`(?i)^[\s,:;.!?–—-]*((hey|hi|hello|please|pls|(can|could|would) you|check|((have|take) a )?look at)([\s,:.!?]+|$))*`)
 	closing = regexp.MustCompile(`(?i)([\s,?!]+(please|pls|thanks|thank you)\.?)*[\s,?!]*$`)

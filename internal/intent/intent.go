@@ -103,6 +103,9 @@ func Read(text string, k Known) Intent {
 	if r.readPasted(text) {
 		return r.Intent
 	}
+	if r.asksForHandover() {
+		return Intent{Verb: List}
+	}
 	r.takePostmortem()
 	r.indexNames()
 	r.takeClusters()
@@ -125,6 +128,26 @@ func Read(text string, k Known) Intent {
 	r.Past = r.findPast()
 	r.Doubted, r.Unread = r.findDoubt()
 	return r.Intent
+}
+
+var (
+	asksMuted = regexp.MustCompile(`^(handover|(whats|what is|is anything|anything) (still )?(muted|silenced|ignored))$`)
+	asksOwner = regexp.MustCompile(`^(whos|who is) (on|handling) \S+$`)
+)
+
+// asksForHandover reports whether all of the question is what is muted, or who is on a group's incident.
+func (r *reader) asksForHandover() bool {
+	var words []string
+	for _, w := range r.words {
+		words = append(words, w.low)
+	}
+	text := strings.Join(words, " ")
+	hasGroup := func(name string) bool {
+		return slices.ContainsFunc(r.Clusters, func(c Cluster) bool {
+			return slices.ContainsFunc(c.Groups, func(g string) bool { return strings.EqualFold(g, name) })
+		})
+	}
+	return asksMuted.MatchString(text) && !hasGroup(text) || asksOwner.MatchString(text) && hasGroup(r.words[len(r.words)-1].text)
 }
 
 // takePostmortem takes the word that asks for one, unless it is said to be a name.

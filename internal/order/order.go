@@ -50,7 +50,7 @@ type Order struct {
 	Period time.Duration `json:"period,omitempty"`
 	// UnreadTime is a time that was given and isn't understood, such as "until Monday".
 	UnreadTime string `json:"unread_time,omitempty"`
-	// Asked says that somebody only asked how to give the order.
+	// Asked says that it may not be meant as an order: somebody asked how to give it, or it ends a sentence about something else.
 	Asked bool `json:"asked,omitempty"`
 }
 
@@ -64,7 +64,9 @@ const (
 		`(?:the )?(?:(?:consumer )?group |topic )?` + name + `(?: group)?)(?: (?:in|on) (?:cluster )?(?P<cluster>\S+)| cluster (?P<cluster>\S+))?`
 	object = `(?: ` + subject + `)?`
 	// timed prefers a time to a name: "silence 1h".
-	timed = `(?: ` + subject + `)??(?: (?P<time>(?:for|until|till) .+|forever|permanently|` + span + `))?`
+	timed = `(?:(?: ` + subject + `)?? ` + length + ` in (?:cluster )?(?P<cluster>\S+)|` +
+		`(?: ` + subject + `)??(?: (?P<time>(?:for|until|till) .+|forever|permanently|` + span + `))?| ` + length + ` ` + subject + `)`
+	length = `(?P<time>(?:for (?:the next )?)?` + span + `)`
 )
 
 func whole(pattern string) *regexp.Regexp { return regexp.MustCompile(`(?i)^(?:` + pattern + `)$`) }
@@ -73,7 +75,7 @@ var patterns = []struct {
 	kind Kind
 	*regexp.Regexp
 }{
-	{Acknowledge, whole(`(?:ack|acknowledge)` + object + `|(?:i'?m |i am )?on it`)},
+	{Acknowledge, whole(`(?:ack|acknowledge)` + object + `|acked|acknowledged|(?:i'?m |i am )?on it`)},
 	{Release, whole(`(?:release|unack)` + object)},
 	{Undo, whole(`undo(?: this| that| it)?|(?:unmute|unsilence|stop ignoring)` + object)},
 	{Silence, whole(`(?:silence|mute|snooze)` + timed)},
@@ -88,7 +90,13 @@ var (
 	sentence = regexp.MustCompile(`(?s).+?(?:[.!?;]+(?:\s+|$)|\n|$)`)
 	comma    = regexp.MustCompile(`(?i)[,:](?: |$)| [-–—] | (?:but|so|because) `)
 	and      = regexp.MustCompile(`(?i) and `)
-	courtesy = regexp.MustCompile(`(?i)^(?:(?:ok|okay|yes|please|pls|just) )+|(?: (?:please|pls|thanks|(?:for )?now))+$`)
+	courtesy = regexp.MustCompile(`(?i)^(?:(?:ok|okay|yes|please|pls|just) )+|(?: (?:please|pls|thanks|thx|(?:for )?now))+$`)
+	// interjection says nothing, and speaker begins a part that can't continue what came before it.
+	interjection = regexp.MustCompile(`(?i)^(?:ok|okay|yes|yep|sure|thanks|got it|oops|please)?$`)
+	speaker      = regexp.MustCompile(`(?i)^i(?:'?m| am) `)
+	// emoji stand apart from words, since a name may have colons.
+	emoji    = regexp.MustCompile(`(?:^|\s)(?::[a-z0-9_+-]+:)+(?:\s|$)|[\p{So}\x{1F3FB}-\x{1F3FF}\x{FE0F}\x{200D}]`)
+	emphasis = regexp.MustCompile(`^\s*[*_]([^*]+?)[*_]([.!]*)\s*$`)
 	// request and howTo are questions in form only. "How do I resolve this?" asks for the fix.
 	request = regexp.MustCompile(`(?i)^(?:can|could|would) you `)
 	howTo   = regexp.MustCompile(`(?i)^how (?:(?:do|can) (?:i|we)|to) (?:(?:tell|get|make) you (?:to |that )?|(?P<verb>(?:ack|acknowledge|silence|mute|ignore)\b))`)
@@ -104,7 +112,10 @@ func Read(text string) (orders []Order) {
 	if len(text) > maxText {
 		return nil
 	}
-	text = quotes.Replace(text)
+	for emoji.MatchString(text) { // two may share the blank between them
+		text = emoji.ReplaceAllString(text, " ")
+	}
+	text = quotes.Replace(emphasis.ReplaceAllString(text, "$1$2"))
 	for _, s := range sentence.FindAllString(text, -1) {
 		for _, o := range readSentence(strings.Join(strings.Fields(s), " ")) {
 			if o.Kind == Job {
@@ -125,7 +136,7 @@ func Read(text string) (orders []Order) {
 
 func readSentence(s string) (orders []Order) {
 	body := strings.TrimRight(s, ".!?; ")
-	clauses := comma.Split(body, -1)
+	clauses, unread := comma.Split(body, -1), false
 	for i, clause := range clauses {
 		clause = courtesy.ReplaceAllString(clause, "")
 		asked, question := howTo.MatchString(clause), i == len(clauses)-1 && strings.Contains(s[len(body):], "?")
@@ -139,9 +150,9 @@ func readSentence(s string) (orders []Order) {
 		}
 		for _, part := range and.Split(clause, -1) {
 			if o, ok := readClause(courtesy.ReplaceAllString(part, "")); ok {
-				o.Asked = asked
+				o.Asked = asked || unread && !o.Kind.Mutes() && !speaker.MatchString(part) // "tell bob to look and ack"
 				orders = append(orders, o)
-			} else if negation.MatchString(part) { // "don't ack and resolve it"
+			} else if unread = unread || !interjection.MatchString(part); negation.MatchString(part) { // "don't ack and resolve it"
 				break
 			}
 		}

@@ -42,6 +42,19 @@ func escapeTyped(s string) string {
 	return strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace(s)
 }
 
+// encodeTyped is escapeTyped in a message, where Slack also turns "@name" into a mention of that user.
+func (d *Double) encodeTyped(text string) string {
+	words := strings.Split(escapeTyped(text), " ")
+	for _, u := range d.users {
+		for i, w := range words {
+			if w == "@"+u.Name {
+				words[i] = "<@" + u.ID + ">"
+			}
+		}
+	}
+	return strings.Join(words, " ")
+}
+
 func (d *Double) who(user, channel string) (User, *channel, error) {
 	u, known := d.users[user]
 	ch := d.channels[channel]
@@ -151,7 +164,7 @@ func (d *Double) Mention(user, channel, threadTS, text string) (*Delivery, error
 		d.mu.Unlock()
 		return nil, err
 	}
-	m := &Message{Channel: ch.ID, User: u.ID, Text: "<@" + botUser + "> " + escapeTyped(text), ThreadTS: threadTS}
+	m := &Message{Channel: ch.ID, User: u.ID, Text: "<@" + botUser + "> " + d.encodeTyped(text), ThreadTS: threadTS}
 	d.add(ch, m)
 	d.note(Entry{Kind: Mentioned, User: u.ID, Detail: text, Message: m})
 	heard := slices.Contains(d.app.events, "app_mention") && d.app.has("app_mentions:read") && !ch.BotAbsent
@@ -177,7 +190,7 @@ func (d *Double) EditMention(channel, ts, text string) (*Delivery, error) {
 		d.mu.Unlock()
 		return nil, fmt.Errorf("slackdouble: nobody wrote a message %s in %s", ts, channel)
 	}
-	m.Text = "<@" + botUser + "> " + escapeTyped(text)
+	m.Text = "<@" + botUser + "> " + d.encodeTyped(text)
 	m.Edits++
 	event := d.mentionEvent(m)
 	d.mu.Unlock()
