@@ -323,6 +323,7 @@ func TestMoreTellsEverything(t *testing.T) {
 		pass(time.Second)
 		value := r.slack.answers[0].message.Buttons[0].Value
 		r.click("k1", playbooks.ActionShare, value)
+		pass(2 * time.Second)
 		for id, from := range map[string]string{"k2": value, "k3": r.slack.roots()[0].post.Message.Buttons[1].Value} {
 			r.click("first-"+id, playbooks.ActionMore, from)
 			pass(2 * time.Second)

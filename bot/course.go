@@ -31,7 +31,7 @@ func describeCourse(st incident.State) playbooks.Course {
 		}
 		if st.Kept {
 			c.Kept, c.Sign, c.Lead = true, lead.Sign, lead.Subject.Name
-			c.Restarted = lead.Course.Restarted && st.Present == nil || hasLeftSince(st.Advised().Primary(), lead.Traits)
+			c.Restarted = lead.Course.Restarted && st.Present == nil || hasLeftSince(st.Advised(), lead.Traits)
 		}
 	}
 	if back, all, ok := st.RollingRestart(); ok {
@@ -59,8 +59,12 @@ func describeCourse(st incident.State) playbooks.Course {
 	return c
 }
 
-// hasLeftSince reports whether a consumer that a finding says hangs is no member any more.
-func hasLeftSince(f diagnose.Finding, t incident.Traits) bool {
+// hasLeftSince reports whether a consumer that a diagnosis says hangs is no member any more. A thread that gathers alerts has none.
+func hasLeftSince(d *diagnose.Diagnosis, t incident.Traits) bool {
+	if d == nil {
+		return false
+	}
+	f := d.Primary()
 	return f.Class.Is(diagnose.Hangs) && f.Class.Decides() && slices.ContainsFunc(f.Scope.Members, func(m diagnose.ScopeMember) bool { return slices.Contains(t.Left, m.ID) })
 }
 

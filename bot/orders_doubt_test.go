@@ -2,6 +2,7 @@ package bot
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -29,8 +30,11 @@ func TestWhatMayBeNoAcknowledgementGetsItsButton(t *testing.T) {
 
 func TestAQuestionAfterAnAcknowledgementIsAnswered(t *testing.T) {
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
-		if d.wantText(d.mention(deskAnna, "ack. what should I do?"), "Next"); d.state().AckedBy != "anna" {
-			t.Errorf("acknowledged by %q", d.state().AckedBy)
+		d.mention(deskAnna, "ack. what should I do?")
+		all := d.double.Thread(slackdouble.DefaultChannel, d.card().TS)
+		answers := all[len(all)-2].Terminal() + all[len(all)-1].Terminal()
+		if !strings.Contains(answers, "Next") || !strings.Contains(answers, "acknowledged") || d.state().AckedBy != "anna" {
+			t.Errorf("acknowledged by %q, and the answers are\n%s", d.state().AckedBy, answers)
 		}
 	})
 }

@@ -108,7 +108,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	p.rewriteCard(&o, l)
 	o.Timeline = l.buildTimeline(w, o)
 	if w.byBatch && len(o.Alternatives) == 0 && p.findBacklog() == diagnose.No {
-		o.Summary += " It stopped without a backlog."
+		o.Summary += " It had no backlog before."
 	}
 	return o
 }
