@@ -76,6 +76,9 @@ func (b *batch) split(cluster string, f incident.Split) {
 		groups = b.open(groups, cluster, a)
 	}
 	for _, g := range groups {
+		g.st.Carried = slices.DeleteFunc(slices.Clone(f.Carried), func(c incident.Carried) bool {
+			return !slices.ContainsFunc(g.placed, func(p incident.Placed) bool { return p.Subject == c.Subject })
+		})
 		b.deliver(g, alertmanager.Delivery{})
 		t := b.state[g.st.ID]
 		if t.split = true; f.Dismissal != nil {

@@ -1,6 +1,7 @@
 package bot
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -13,6 +14,9 @@ import (
 func describeCourse(st incident.State) playbooks.Course {
 	lead := st.LeadStanding()
 	c := playbooks.Course{Ailed: st.Ailed(), Flapping: st.Flapping && st.IsAiling(), RetiredBy: st.RetiredBy, Stopped: lead.Course.Stopped, PeakLag: lead.Course.PeakLag}
+	if was := st.CarriedBy(lead.Subject); !was.Stopped.IsZero() {
+		c.Stopped, c.PeakLag = earlier(was.Stopped, cmp.Or(c.Stopped, was.Stopped)), max(c.PeakLag, was.PeakLag)
+	}
 	c.Empty, c.MayBeJob = lead.Sign.Kind == diagnose.SignUnread, st.Mention.Reason == incident.QuietMayBeJob
 	c.Retired = c.Ailed && !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && !x.Retired })
 	c.Excused = c.Retired && lead.Sign.Kind == diagnose.SignBetweenRuns
@@ -27,7 +31,7 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.BehindBrokers = lead.ByBroker && lead.Pending
 		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
 		if halt := lead.Course.Halt; halt.Kind != "" {
-			c.Halted, c.Moving = lead.Course.Began, halt.Moves > 0
+			c.Halted, c.Moving = cmp.Or(lead.Course.Rested, lead.Course.Began), halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
 		}
 		if st.Kept {
 			c.Kept, c.Sign, c.Lead = true, lead.Sign, lead.Subject.Name

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 )
 
 func TestGreenCardSaysHowLongItsAcknowledgementHolds(t *testing.T) {
@@ -40,4 +41,29 @@ func TestCardWarnsOnceTheHungConsumerHasLeft(t *testing.T) {
 			t.Errorf("after %q has left: %v, want %v", left, got, want)
 		}
 	}
+}
+
+func TestAGroupTakesItsOutageAlongToItsOwnCard(t *testing.T) {
+	atDesk(t, nil, nil, func(t *testing.T, d *desk) {
+		stopped := time.Now().Add(-3 * time.Minute)
+		for _, group := range []string{"billing", "orders"} {
+			d.ward.stop(group, diagnose.SlowBatch, 3*time.Minute)
+		}
+		pass(10 * time.Minute)
+		d.wantText(d.card(), "2 groups stopped")
+		d.ward.stop("orders", diagnose.OpenTransaction, 0)
+		pass(3 * time.Minute)
+		d.ward.mend("orders")
+		pass(4 * time.Minute)
+		cards := d.double.Messages(slackdouble.DefaultChannel)
+		if len(cards) != 2 {
+			t.Fatalf("%d cards", len(cards))
+		}
+		d.wantText(cards[1], "orders is reading again", stopped.UTC().Format("15:04"))
+		d.slash(deskAnna, "postmortem orders")
+		thread := d.double.Thread(slackdouble.DefaultChannel, cards[1].TS)
+		if files := thread[len(thread)-1].Files; len(files) != 1 || !strings.Contains(string(files[0].Content), "it was on that of incident inc1") {
+			t.Errorf("the postmortem is %s", files)
+		}
+	})
 }

@@ -16,7 +16,7 @@ type Course struct {
 	// Recovered when the trouble was over; each is zero otherwise.
 	Ailed              bool
 	Stopped, Recovered time.Time
-	// Halted is when its latest outage began, until progress is measured. Moving says that offsets have moved a little since.
+	// Halted is when it last stopped, until progress is measured. Moving says that it has read a little since, or in other partitions.
 	Halted time.Time
 	Moving bool
 	// PeakLag is the highest lag that any check found. The finding has only that of its own.
@@ -88,7 +88,7 @@ func (c Course) isStopped() bool {
 	return c.Sign.State == diagnose.Unwell && (c.Sign.Kind == diagnose.SignStalled || c.Sign.Kind == diagnose.SignUnread)
 }
 
-// restsSinceHalt reports whether the group has read no more than a record a partition since its outage began.
+// restsSinceHalt reports whether the group has read no more than a record a partition since it stopped.
 func (c Course) restsSinceHalt() bool { return !c.Halted.IsZero() && !c.Moving }
 
 // grey marks what is neither a problem nor known to be healthy.
@@ -126,7 +126,7 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	case c.Blind:
 		m.Summary = T("I can't see how it is doing now, so this is what I saw last.")
 	case c.BehindBrokers:
-		m.Summary = T("The brokers' outage hides how it is doing by itself. That has a thread of its own.")
+		m.Summary = T("Trouble with the brokers, or with my way to them, hides how it is doing. That has a thread of its own.")
 	case c.MayBeJob:
 		m.Summary = joinSentences(m.Summary, T(mayBeJob))
 	case awaitsEviction(v, f):

@@ -143,6 +143,8 @@ type Split struct {
 	Alerts []Alert
 	// Dismissal closes that incident's card, where an order on one group took it off this one.
 	Dismissal *Dismissal
+	// Carried is for that incident's [State.Carried].
+	Carried []Carried
 }
 
 // Decided is what became of one alert of a delivery.

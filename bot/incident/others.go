@@ -120,8 +120,9 @@ func (m *move) splitSubjects(apart []Subject, d *Dismissal) {
 		moved = append(moved, firing...)
 	}
 	if len(moved) > 0 {
+		carried := m.s.listCarried(apart)
 		m.removeSubjects(apart...)
-		m.addEffect(Split{moved, d})
+		m.addEffect(Split{moved, d, carried})
 	}
 }
 

@@ -171,7 +171,7 @@ func TestGroupThatIsSplitOffTakesItsAlertsAlong(t *testing.T) {
 	}
 	split := func(group Subject, want Alert) *move {
 		m := &move{s: s.clone()}
-		if m.splitSubjects([]Subject{group}, d); !reflect.DeepEqual(m.out, []Effect{Split{[]Alert{want}, d}}) || !m.details {
+		if m.splitSubjects([]Subject{group}, d); !reflect.DeepEqual(m.out, []Effect{Split{Alerts: []Alert{want}, Dismissal: d}}) || !m.details {
 			t.Errorf("%s: effects %+v, reworded %t", group, m.out, m.details)
 		}
 		return m

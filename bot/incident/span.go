@@ -1,6 +1,7 @@
 package incident
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -19,7 +20,7 @@ func (s State) Span() (from, to time.Time) {
 		}
 	}
 	for _, x := range s.Standings {
-		from = earliest(from, x.Course.Stopped)
+		from = earliest(from, x.Course.Stopped, s.CarriedBy(x.Subject).Stopped)
 	}
 	switch {
 	case s.Ended.IsZero():
@@ -34,3 +35,28 @@ func (s State) Span() (from, to time.Time) {
 
 // About says that the incident is about a subject, or has taken in alerts on it.
 func (s State) About(sub Subject) bool { return slices.Contains(s.allSubjects(), sub) }
+
+// Carried is a group's outage as another card saw it, before the group got its own.
+type Carried struct {
+	Subject Subject `json:"subject"`
+	// From is the id of that incident.
+	From    string    `json:"from"`
+	Stopped time.Time `json:"stopped"`
+	PeakLag int64     `json:"peak_lag,omitempty"`
+}
+
+// CarriedBy is zero for a group that had not stopped on another card.
+func (s State) CarriedBy(sub Subject) Carried {
+	return append(slices.DeleteFunc(slices.Clone(s.Carried), func(c Carried) bool { return c.Subject != sub }), Carried{})[0]
+}
+
+// listCarried lists what groups take along that leave the card. They may have brought it from yet another.
+func (s *State) listCarried(leaving []Subject) (all []Carried) {
+	for _, sub := range leaving {
+		c, brought := s.standingOf("", sub).Course, s.CarriedBy(sub)
+		if !earliest(c.Stopped, brought.Stopped).IsZero() {
+			all = append(all, Carried{sub, cmp.Or(brought.From, s.ID), earliest(c.Began, brought.Stopped), max(c.PeakLag, brought.PeakLag)})
+		}
+	}
+	return all
+}

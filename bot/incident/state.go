@@ -92,6 +92,8 @@ type State struct {
 	Was       *Verdict            `json:"was,omitempty" life:"occurrence"`
 	// Standings are the latest measurements of its subjects.
 	Standings []Standing `json:"standings,omitempty" life:"occurrence"`
+	// Carried is what its groups went through on the card that they were split off.
+	Carried []Carried `json:"carried,omitempty" life:"occurrence"`
 	// Restarted are the brokers that are back from a restart.
 	Restarted []int32 `json:"restarted,omitempty" life:"occurrence"`
 	Fix       Fix     `json:"fix,omitzero" life:"occurrence"`

@@ -48,7 +48,9 @@ func (r Record) late() string {
 			most, at = waiting, l.At
 		}
 	}
-	switch {
+	switch was := r.Incident.CarriedBy(r.Incident.Lead); {
+	case was.PeakLag > most:
+		return fmt.Sprintf("Lag peaked at %s, while the group was on the card of incident %s.", say.Plural(was.PeakLag, "record", "records"), was.From)
 	case !known:
 		return NotKnown
 	case most == 0:

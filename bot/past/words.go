@@ -79,6 +79,10 @@ func (r Record) Told() Told { return Told{r.Summary, append([]Line{}, r.Lines().
 func (r Record) Lines() []Line {
 	var out []Line
 	var before *incident.Verdict
+	for _, c := range r.Incident.Carried {
+		out = append(out, Line{At: c.Stopped, Words: fmt.Sprintf("%s stopped. Until it got this card, it was on that of incident %s, which has the mentions and steps of that time.",
+			say.Upper(playbooks.Clean(c.Subject.String(), nameShown)), c.From)})
+	}
 	for _, e := range r.Story {
 		l := Line{At: e.At, Who: e.By, Words: words(e, before)}
 		if e.Verdict != nil {

@@ -103,6 +103,12 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 	out := make([]Partition, len(g.Progress.Partitions))
 	untracked := !slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 }) &&
 		!slices.ContainsFunc(g.Lag, func(p diagnose.LagPoint) bool { return p.CommittedTotal > 0 })
+	batches := map[string]time.Duration{} // a consumer commits none of its partitions before its batch is done
+	for _, x := range g.Progress.Partitions {
+		if x.Owner != "" && findOwnersCommit(g, x.Owner, now).Sub(x.Still) < time.Second && measureLastStep(g.History.Commits, x.TopicPartition) > 1 {
+			batches[x.Owner] = max(batches[x.Owner], measureLastBatch(g, x))
+		}
+	}
 	for i, x := range g.Progress.Partitions {
 		p := Partition{PartitionProgress: x, Pause: time.Duration(max(x.PauseSeconds, g.Habit.CommitPauseSeconds)) * time.Second}
 		p.untracked = untracked
@@ -112,7 +118,7 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 		if p.Pause == 0 && t.born && x.StillLonger && x.Still.After(t.started) {
 			p.Pause = x.Still.Sub(t.started) // its only commit so far
 		}
-		p.Pause = max(p.Pause, measureLastBatch(g, x))
+		p.Pause = max(p.Pause, measureLastBatch(g, x), batches[x.Owner])
 		subscribers := findTopic(g, x.Topic).Subscribers
 		if subscribers < 0 && p.Owner == "" && slices.ContainsFunc(g.Progress.Partitions, func(y diagnose.PartitionProgress) bool { return y.Topic == x.Topic && y.Owner != "" }) {
 			subscribers = 1
@@ -134,7 +140,7 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 		out[i] = p
 	}
 	dropTopicPauses(out, g.Habit)
-	markQueued(out, g.History.Commits, now)
+	markQueued(out, g.History, now)
 	return out
 }
 
@@ -266,6 +272,9 @@ func (p Partition) retired() bool {
 // hasBacklog says that its consumer gets full fetches from it: more is unread than
 // between two commits, or it is read far faster than it is written.
 func (p Partition) hasBacklog(now time.Time) bool {
+	if p.Pause > smoothPause && !p.Arrived.IsZero() && p.Still.Sub(p.Arrived) > p.Pause*3/2+smoothPause {
+		return true // its last batch left records behind that were there before that began
+	}
 	if !p.Out.Known() {
 		return p.Committed < p.Jump.From && p.Lag > 0 || !p.Arrived.IsZero() && now.Sub(p.Arrived) >= time.Minute ||
 			p.step > 0 && p.Lag > max(fewRecords, usualPauses*p.step)
@@ -289,7 +298,7 @@ func dropTopicPauses(all []Partition, habit diagnose.Habit) {
 // markQueued finds partitions that wait their turn. Clients work through what they fetched
 // from one partition, up to 1 MB, before the next. A consumer that keeps up anywhere
 // fetches from all of its partitions, so it has no such excuse.
-func markQueued(all []Partition, commits []diagnose.Commit, now time.Time) {
+func markQueued(all []Partition, h diagnose.GroupHistory, now time.Time) {
 	busy := map[string]bool{}
 	for _, p := range all {
 		recent := p.Patience() / 2
@@ -303,8 +312,21 @@ func markQueued(all []Partition, commits []diagnose.Commit, now time.Time) {
 		}
 	}
 	for i, p := range all {
-		all[i].Queued = busy[p.Owner] && !p.missedItsTurn(all, commits, now)
+		if !p.Rests.IsZero() { // its turn can't have come before its owner first fetched
+			p.Rests = facts.Latest(p.Rests, findFirstRecord(h.Records, p.Owner))
+		}
+		all[i].Queued = busy[p.Owner] && !p.missedItsTurn(all, h.Commits, now)
 	}
+}
+
+// findFirstRecord returns when the records first list a member, zero if they never do.
+func findFirstRecord(records []diagnose.GroupRecord, member string) time.Time {
+	for _, r := range records {
+		if slices.ContainsFunc(r.Members, func(m diagnose.RecordMember) bool { return m.ID == member }) {
+			return r.At
+		}
+	}
+	return time.Time{}
 }
 
 // missedItsTurn says that its owner has worked through a whole fetch from its leader without it: another

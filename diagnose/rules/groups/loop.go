@@ -168,7 +168,7 @@ func (s *groupHistory) findLoop(w *lossCause) loop {
 		}
 	}
 	for _, x := range health.Partitions(s.group, s.facts.At()) {
-		if !x.Rests.IsZero() && !p.isQueued(x.PartitionProgress) && slices.ContainsFunc(p.losses, func(l *loss) bool { return l.heldPartition(x.TopicPartition) && x.Rests.Before(l.droppedBy) }) {
+		if !x.Rests.IsZero() && !p.isQueued(x) && slices.ContainsFunc(p.losses, func(l *loss) bool { return l.heldPartition(x.TopicPartition) && x.Rests.Before(l.droppedBy) }) {
 			p.stuck = append(p.stuck, x.PartitionProgress)
 		}
 	}
@@ -177,11 +177,11 @@ func (s *groupHistory) findLoop(w *lossCause) loop {
 	return p
 }
 
-// isQueued reports whether the partition only waits because its owner has been working off a larger backlog
-// since the last eviction.
-func (p loop) isQueued(x diagnose.PartitionProgress) bool {
+// isQueued reports whether the partition only waits because its owner has been working off another backlog
+// since the last eviction: a larger one, or in batches that finish.
+func (p loop) isQueued(x health.Partition) bool {
 	return x.Owner != "" && slices.ContainsFunc(p.lastLoss().history.group.Progress.Partitions, func(o diagnose.PartitionProgress) bool {
-		return o.Owner == x.Owner && o.Still.After(p.lastLoss().droppedBy) && o.End-o.Committed > x.End-x.Committed
+		return o.Owner == x.Owner && o.Still.After(p.lastLoss().droppedBy) && (o.End-o.Committed > x.End-x.Committed || x.Queued && x.Pause > firstCommitDelay)
 	})
 }
 

@@ -133,8 +133,13 @@ func (l *loss) tooSoonForPollLimit() bool {
 	return l.silence.known && l.rebalanceTimeout() > 0 && l.silence.longest < l.rebalanceTimeout()-l.commitAfterPoll()
 }
 
-// matchesPollLimit says that a steady committer was out one max.poll.interval.ms after its last commit.
+// matchesPollLimit says that the member was out one max.poll.interval.ms after its last commit. Unless it committed
+// steadily, only a match to within seconds is no chance.
 func (l *loss) matchesPollLimit() bool {
+	exactly := l.silence.known && max((l.silence.shortest-l.rebalanceTimeout()).Abs(), (l.silence.longest-l.rebalanceTimeout()).Abs()) <= 2*clockSkew
+	if exactly && l.rebalanceTimeout() > l.sessionTimeout()+exactWithin && !l.lacksPollLimit() && !l.isStatic() {
+		return true
+	}
 	return l.hasReliableSilence() && !l.lacksPollLimit() && !l.isStatic() && !l.tooSoonForPollLimit() &&
 		l.silence.longest > l.sessionTimeout()+l.detectionDelay() && l.silence.shortest <= l.longestSilenceAtPollLimit()
 }

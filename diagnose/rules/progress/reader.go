@@ -22,7 +22,7 @@ type reader struct {
 	committed, polled time.Time
 	// joined is when it became a member, zero when that was before anybody looked.
 	joined time.Time
-	// repeats says that it went on to commit an offset that no longer changed.
+	// repeats says that it still commits an offset that no longer changes.
 	repeats bool
 	// limit is how long it may take between two polls before it leaves; 0 = it has no such
 	// limit, or none is known.
@@ -54,7 +54,7 @@ func (t *table) listStuckReaders() []reader {
 			if r.stands.IsZero() && r.Still.Sub(since) > together {
 				c.moves = append(c.moves, r)
 			}
-			c.repeats = c.repeats || !r.stands.IsZero() && r.CommitAt.Sub(r.stands) > together
+			c.repeats = c.repeats || !r.stands.IsZero() && r.CommitAt.Sub(r.stands) > together && t.f.At().Sub(r.CommitAt) < r.measured.Patience()
 		}
 		c.limit, c.library = t.findPollLimit(c.Member)
 		c.joined = t.joinedAt(c.ID)
