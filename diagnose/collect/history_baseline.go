@@ -57,15 +57,15 @@ func (c *cursor) readWindowOf(ctx context.Context, groups []string) error {
 	if err := c.readBackTo(ctx, from.Add(-paceMargin)); err != nil {
 		return err
 	}
-	if !c.covers(margin) && c.isBusy() && !slices.ContainsFunc(groups, isUndated) {
+	adoptsFirst := !c.covers(margin) && c.isBusy() && !slices.ContainsFunc(groups, isUndated)
+	if adoptsFirst {
 		if c.adoptBaselines(ctx, groups, from); !slices.ContainsFunc(groups, mayHaveChanged) {
 			return nil
 		}
-		return c.readBackTo(ctx, margin)
 	}
 	err := c.readBackTo(ctx, margin)
-	if err == nil {
-		c.adoptBaselines(ctx, slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return c.d.Baseline(id, from) || isUndated(id) }), from)
+	if err == nil && !adoptsFirst {
+		c.adoptBaselines(ctx, slices.DeleteFunc(slices.Clone(groups), isUndated), from)
 	}
 	return err
 }
