@@ -21,7 +21,7 @@ const (
 	unseenAlert = "KafkaOncallGroupsUnseen"
 	// unseenEvery is how often the card's text is renewed. That also lets its mention be repeated.
 	unseenEvery = time.Minute
-	// unseenConfirmed is how long a loss must stand. After a pause of the whole process, all is overdue until the next round.
+	// unseenConfirmed is how long a loss must have been in sight. After a pause of the whole process, all is overdue until the next round.
 	unseenConfirmed = 20 * time.Second
 	// unseenNamed is how many groups are named for one reason.
 	unseenNamed = 10
@@ -54,7 +54,9 @@ func (relay unseenRelay) diff(cfg Config, r Report) (*unseenNotice, unseenRelay)
 	lost := r.Coverage.ListLost()
 	// A new process doesn't know which groups its predecessor had judged.
 	ends := relay.firing || !relay.settled && r.Complete && !r.Coverage.HasPassingGaps()
-	if relay.next = cmp.Or(relay.next, r.Coverage.At.Add(unseenConfirmed)); len(lost) == 0 {
+	soon := r.Coverage
+	soon.At = soon.At.Add(unseenConfirmed)
+	if relay.next = cmp.Or(relay.next, soon.At); len(lost) == 0 && (ends || len(soon.ListLost()) == 0) {
 		relay.next = time.Time{}
 	}
 	if len(lost) == 0 && !ends || r.Coverage.At.Before(relay.next) {

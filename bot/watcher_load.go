@@ -11,17 +11,23 @@ import (
 // While diagnoses are slow, open incidents are checked fewer at a time, in the order in which they came due. First
 // diagnoses and people's questions never wait for that.
 
-// recaller is what a Collector may also be: where it would be late, it tells at once of a group that has stopped.
+// recaller is what a Collector may also be: where it would be late, it tells at once of a group that has stopped, or reads.
 type recaller interface {
 	Recall(r diagnose.Request) (diagnose.Evidence, bool)
+	RecallReading(r diagnose.Request) (diagnose.Evidence, bool)
 }
 
 // collect lets the symptom stand in for an incident's first diagnosis and for its further groups. The next check of
-// the incident brings the cause.
+// the incident brings the cause. Of further groups only their health is kept, so the samples tell their recovery too.
 func (s *Server) collect(ctx context.Context, j lookJob) (diagnose.Evidence, error) {
 	if from, ok := s.deps.Collector.(recaller); ok && j.Incident != "" && j.Purpose != purposeAgain {
 		if e, stopped := from.Recall(j.Request); stopped {
 			return e, nil
+		}
+		if isFurther := j.Purpose == ""; isFurther && s.pace.IsSlow() {
+			if e, reads := from.RecallReading(j.Request); reads {
+				return e, nil
+			}
 		}
 	}
 	if j.Incident != "" { // a question may be slow because it is large

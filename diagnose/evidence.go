@@ -469,6 +469,17 @@ type Watcher struct {
 	// StableGroups is the number of groups on each coordinator that kept their
 	// members through the window, by broker id.
 	StableGroups []CoordinatorGroups `json:"stable_groups,omitempty"`
+	// Gap is the last time that it reached no broker, if every broker has answered and every partition has had a
+	// leader in the 3 minutes before that and ever since.
+	Gap WatchGap `json:"gap,omitzero"`
+}
+
+// WatchGap is a span in which the watcher reached no broker.
+type WatchGap struct {
+	From time.Time `json:"from"`
+	To   time.Time `json:"to"`
+	// Commits says that __consumer_offsets got records throughout its last 3 minutes: only the watcher was cut off.
+	Commits bool `json:"commits,omitempty"`
 }
 
 // Departures is what the offsets topic says about all groups of some coordinators. It tells

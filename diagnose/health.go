@@ -107,6 +107,8 @@ type Sign struct {
 	Count int `json:"count,omitempty"`
 	// Partial says, of partitions that are stalled or unread, that the group still consumes others.
 	Partial bool `json:"partial,omitempty"`
+	// BrokersServed says that the brokers served other clients as it began, although the watcher has lately reached none.
+	BrokersServed bool `json:"brokers_served,omitempty"`
 	// Partition is the worst of the partitions.
 	Partition TopicPartition `json:"partition,omitzero"`
 	// Records is their lag, or how many records were rewound, skipped or deleted.

@@ -28,10 +28,10 @@ func (b *Index) FindOutage(of State) (last time.Time) {
 func (s *State) isBrokerOutage() bool { return s.cause().Class.Is(diagnose.CutsOffClients) }
 
 // followsOutage reports whether the brokers' outage accounts for how a group stands: its diagnosis says so, or
-// the brokers are back, and it had stopped or lost members by then for no cause of its own.
+// the brokers are back, and it had stopped or lost members by then for no cause of its own, and not while they are known to have served.
 func (m *move) followsOutage(x Standing) bool {
 	recent, began := m.now.Sub(m.outageAt) < reconnectWithin, later(x.Sign.Since, x.Evicted)
-	meanwhile := !began.IsZero() && began.Before(m.outageAt.Add(together))
+	meanwhile := !began.IsZero() && !x.Sign.BrokersServed && began.Before(m.outageAt.Add(together))
 	afterwards := meanwhile && !x.BrokersDown && x.lacksOwnCause() && (recent || x.State == diagnose.Well)
 	return x.Subject.isGroup() && (recent && x.Class.Is(diagnose.CutsOffClients) || afterwards)
 }

@@ -1,13 +1,43 @@
 package collect
 
 import (
+	"context"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
+
+// skipSilentBrokers spares the collection the wait for brokers that let the watcher's last round time out, and
+// don't answer on a new connection either. That wait would make every diagnosis slow while one broker is silent.
+func (c *collection) skipSilentBrokers(ctx context.Context) context.Context {
+	w := c.r.cfg.Watcher
+	if w == nil || c.kafkaDown() {
+		return ctx
+	}
+	c.silent = map[int32]diagnose.Reading{}
+	var mu sync.Mutex
+	var wg together
+	for _, b := range c.topo.brokers {
+		if r := w.recallFailure(b.ID); r.Status == diagnose.StatusTimeout {
+			wg.Go(func() {
+				if r = c.r.cfg.Kafka.confirmSilence(ctx, b, r); isSilence(r) {
+					mu.Lock()
+					defer mu.Unlock()
+					r.AsOf = c.now()
+					c.silent[b.ID] = r
+				}
+			})
+		}
+	}
+	wg.Wait()
+	return readkafka.WithSilent(ctx, slices.Collect(maps.Keys(c.silent)))
+}
 
 // listSilentBrokers returns the listed brokers that answered neither ListGroups nor
 // DescribeConfigs, also on a new connection. One slow request is not enough.

@@ -60,7 +60,7 @@ type brokerSettings struct {
 
 // readFacts asks every broker for its API versions and settings, and the
 // cluster for its controller.
-func (k *Kafka) readFacts(ctx context.Context, topo *topology, now func() time.Time) clusterFacts {
+func (k *Kafka) readFacts(ctx context.Context, topo *topology, silent map[int32]diagnose.Reading, now func() time.Time) clusterFacts {
 	f := clusterFacts{
 		versions: map[int32]map[int16]int16{}, failed: map[int32]failure{},
 		settings: map[int32]brokerSettings{},
@@ -81,7 +81,9 @@ func (k *Kafka) readFacts(ctx context.Context, topo *topology, now func() time.T
 		})
 		wg.Go(func() {
 			s := k.readSettings(ctx, id, now)
-			s.reach = k.confirmSilence(ctx, b, s.slots.Reading)
+			if s.reach = silent[id]; !isSilence(s.reach) {
+				s.reach = k.confirmSilence(ctx, b, s.slots.Reading)
+			}
 			mu.Lock()
 			defer mu.Unlock()
 			f.settings[id] = s

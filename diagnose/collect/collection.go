@@ -25,6 +25,8 @@ type collection struct {
 	// where they have to be asked.
 	heard  diagnose.Reading
 	sample *brokerSample
+	// silent are the brokers that aren't asked, with the failure of a new connection.
+	silent map[int32]diagnose.Reading
 
 	facts      clusterFacts
 	sweep      sweepResult
@@ -78,6 +80,7 @@ func (c *collection) run(outer context.Context) {
 	c.watcher = c.memory()
 	if !c.sweepOnSharedTopology(ctx) {
 		c.readTopology(ctx)
+		ctx = c.skipSilentBrokers(ctx)
 	}
 	c.history = c.newHistoryReader()
 
@@ -259,7 +262,7 @@ func (c *collection) beginFacts(ctx context.Context) section[clusterFacts] {
 	if c.sample != nil {
 		return never(c.sample.facts)
 	}
-	return begin(c.r, "facts", none, func() clusterFacts { return c.r.cfg.Kafka.readFacts(ctx, c.topo, c.now) })
+	return begin(c.r, "facts", none, func() clusterFacts { return c.r.cfg.Kafka.readFacts(ctx, c.topo, c.silent, c.now) })
 }
 
 func (c *collection) beginSweep(ctx context.Context) section[sweepResult] {

@@ -1,20 +1,30 @@
 package collect
 
 import (
+	"time"
+
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 )
 
 // Recall answers a request about one group from the watcher's samples, without a request to any source. It does so only
 // where they show the group stopped. Each source that Collect would have read is marked as failed, so that no rule
 // takes it for one that showed nothing.
 func (r *Runner) Recall(req diagnose.Request) (e diagnose.Evidence, stopped bool) {
+	return r.recall(req, (*Watcher).showsStopped)
+}
+
+// RecallReading does the same where the samples show that the group reads and keeps up.
+func (r *Runner) RecallReading(req diagnose.Request) (e diagnose.Evidence, reads bool) {
+	return r.recall(req, (*Watcher).showsReading)
+}
+
+func (r *Runner) recall(req diagnose.Request, shows func(*Watcher, *groupRing, time.Time) bool) (e diagnose.Evidence, shown bool) {
 	c, w := r.newCollection(req), r.cfg.Watcher
 	if w == nil || !c.asksOneGroup() || c.q.past {
 		return e, false
 	}
-	g, unread, stopped := w.recallStopped(req.Target.Group)
-	if !stopped {
+	g, unread, shown := w.recallGroup(req.Target.Group, shows)
+	if !shown {
 		return e, false
 	}
 	at, topo := g.Lag[len(g.Lag)-1].At, w.topology()
@@ -33,27 +43,21 @@ func (r *Runner) Recall(req diagnose.Request) (e diagnose.Evidence, stopped bool
 	}
 	g.Progress.Partitions, g.Progress.Rest = standOut(g.Progress.Partitions)
 
-	metadata, metrics := ok(srcMetadata, topo.at), lateIf(r.metrics != nil, "prometheus")
-	e = diagnose.Evidence{
-		Schema: diagnose.SchemaVersion, At: at, WindowSeconds: int(c.q.Window.Seconds()),
-		Trigger: req.Trigger, Alert: diagnose.Alert{Reading: lateIf(r.metrics != nil && req.Trigger != nil, "prometheus: rules")},
-		Target: c.q.Target, TargetReading: metadata,
-		Cluster: r.cfg.Kafka.fillCluster(topo, clusterFacts{quorum: noQuorum(late.reading(srcQuorum, at))}, metadata),
-		Basics: diagnose.Basics{
-			Partitions: noPartitions(late.reading(srcMetadata, at)), DisksReading: late.reading(srcDisks, at), UnreadReading: g.LagReading,
-		},
-		GroupsReading: g.Reading, Groups: []diagnose.Group{g}, Watcher: w.memory(c.q.Window, at),
-		Departures: diagnose.Departures{Reading: g.History.Reading},
-		Metrics:    diagnose.MetricsSource{Reading: metrics}, Exported: diagnose.ExportedGroups{Reading: metrics}, ClientsReading: metrics, Pods: metrics,
-		Logs:    lateIf(r.cfg.Loki != nil, "loki"),
-		Connect: diagnose.Connect{Reading: lateIf(r.cfg.Connect != nil && concernsConnect(req.Target, []diagnose.Group{g}), "connect")},
-	}
+	c.ended, c.groups, c.watcher = at, []diagnose.Group{g}, w.memory(c.q.Window, at)
+	c.topo, c.topoRead, c.exists = topo, ok(srcMetadata, topo.at), ok(srcMetadata, topo.at)
+	c.facts.quorum, c.sweep.failed = noQuorum(late.reading(srcQuorum, at)), late.reading(srcDescribe, at)
+	c.basics = basicsResult{partitions: noPartitions(late.reading(srcMetadata, at)), disks: disks{reading: late.reading(srcDisks, at)}}
+	c.unread.reading, c.departures.Reading = g.LagReading, g.History.Reading
 	if len(g.Snapshots[len(g.Snapshots)-1].Members) == 0 {
 		u := unreadGroup{UnreadGroup: unread}
 		u.take(w.lastStay(g.ID))
-		e.Basics.Unread = []diagnose.UnreadGroup{u.UnreadGroup}
+		c.unread.groups = []diagnose.UnreadGroup{u.UnreadGroup}
 	}
-	kafka := r.cfg.Kafka.cfg
-	e.Cluster.Secured, e.Cluster.CommandConfig = kafka.TLS.Enabled || kafka.SASL.Mechanism != "", readkafka.FindToolConfig(kafka)
+	metrics := lateIf(r.metrics != nil, "prometheus")
+	c.prom.Source.Reading, c.exported.Reading, c.clients.reading, c.pods.reading = metrics, metrics, metrics, metrics
+	c.alert.Reading, c.logs.Reading = lateIf(r.metrics != nil && req.Trigger != nil, "prometheus: rules"), lateIf(r.cfg.Loki != nil, "loki")
+	c.connect.Reading = lateIf(r.cfg.Connect != nil && concernsConnect(req.Target, c.groups), "connect")
+	e = c.evidence()
+	e.GroupsReading = g.Reading // the watcher's sweep stands for the collection's
 	return e, true
 }

@@ -121,11 +121,13 @@ type Watcher struct {
 	// basics, lastDisks is that at the disks.
 	basicsAt, lastDisks time.Time
 	basicsOf            []int32
+	gaps                gapTracker
 
 	mu sync.Mutex
 	// since is when the watch without a gap began; looked is the last time any
 	// broker answered.
 	since, looked time.Time
+	gap           diagnose.WatchGap
 	// began is when all brokers first listed their groups.
 	began time.Time
 	// stirred is when a round last found something amiss with the cluster itself.
@@ -203,6 +205,7 @@ func (w *Watcher) Look(ctx context.Context) {
 		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 	}
 	w.metrics.swept(s, err, w.cfg.Now().Sub(start))
+	w.followGap(ctx, s) // before the sweep makes suspects
 	if err != nil {
 		w.log.Warn("groups could not be listed", "error", err)
 		if !errors.Is(err, context.Canceled) {
@@ -251,7 +254,7 @@ func (w *Watcher) noKafka(err error) {
 	w.roundFailed = coverage.ReasonOf(kafkaFailure(err, "").status)
 }
 
-func (w *Watcher) sweep(ctx context.Context, now time.Time) (*sweep, error) {
+func (w *Watcher) sweep(ctx context.Context, now time.Time) (s *sweep, err error) {
 	full := now.Sub(w.lastFull) >= w.cfg.FullInterval
 	lag := now.Sub(w.lastLag) >= w.cfg.LagInterval
 	want := sweepWant{expected: w.listExpected(lag), describe: func(g listedGroup) bool {
@@ -264,14 +267,15 @@ func (w *Watcher) sweep(ctx context.Context, now time.Time) (*sweep, error) {
 	if (full || lag) && w.topo.isLarge() {
 		want.atOnce = largeAtOnce
 	}
-	if w.topo != nil && !full && !lag && !w.staleTopo {
-		if w.follower.isClosed(w.topo) && len(w.groups) <= maxDenseGroups {
-			return w.sampleDensely(ctx, want.expected), nil
-		}
-		return w.k.sweepGroups(ctx, w.topo, want, w.cfg.Now), nil
+	between := w.topo != nil && !full && !lag
+	dense := between && w.follower.isClosed(w.topo) && len(w.groups) <= maxDenseGroups
+	if dense {
+		inUse := func(g listedGroup) bool { return g.state != "Empty" || w.changed(g) }
+		want.describe, want.offsets = inUse, inUse
 	}
-	s, err := w.k.sweepAll(ctx, w.topo, want, w.cfg.Now)
-	if err != nil {
+	if between && !w.staleTopo {
+		s = w.k.sweepGroups(ctx, w.topo, want, w.cfg.Now)
+	} else if s, err = w.k.sweepAll(ctx, w.topo, want, w.cfg.Now); err != nil {
 		return nil, err
 	}
 	w.topo = s.topo
@@ -281,14 +285,15 @@ func (w *Watcher) sweep(ctx context.Context, now time.Time) (*sweep, error) {
 	if lag {
 		w.lastLag = now
 	}
+	if dense {
+		w.keepDensePoints(s)
+	}
 	return s, nil
 }
 
-// sampleDensely stands in for a closed offsets topic: it reads members and commits of the
-// groups in use at every interval. The extra points only time a stall and a lost member's silence.
-func (w *Watcher) sampleDensely(ctx context.Context, expected []listedGroup) *sweep {
-	inUse := func(g listedGroup) bool { return g.state != "Empty" || w.changed(g) }
-	s := w.k.sweepGroups(ctx, w.topo, sweepWant{describe: inUse, offsets: inUse, expected: expected}, w.cfg.Now)
+// keepDensePoints takes the commits out of a sweep between two of the lag. Those stand in for a closed
+// offsets topic, and only time a stall and a lost member's silence.
+func (w *Watcher) keepDensePoints(s *sweep) {
 	s.ends = nil
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -300,7 +305,6 @@ func (w *Watcher) sampleDensely(ctx context.Context, expected []listedGroup) *sw
 		}
 		g.lagReading = skipped("not asked for")
 	}
-	return s
 }
 
 // changed says whether a listed group has to be described.

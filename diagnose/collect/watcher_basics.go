@@ -228,7 +228,7 @@ func (w *Watcher) lastStay(group string) stay {
 	was := r.lag.first
 	for p := range r.lag.all() {
 		if p.committed > was.committed {
-			out.commit = p.at()
+			out.commit = r.dateCommit(was.at(), p.at())
 		}
 		was = p
 	}

@@ -35,7 +35,7 @@ func (w *Watcher) Coverage() coverage.Cluster {
 		case reason == "":
 			out.Groups.Judged++
 		default:
-			out.Groups.Unseen = append(out.Groups.Unseen, coverage.Gap{Name: id, Reason: reason, Since: r.seen})
+			out.Groups.Unseen = append(out.Groups.Unseen, coverage.Gap{Name: id, Reason: reason, Since: w.dateGap(r, reason)})
 		}
 	}
 	out.Groups.Unseen = append(out.Groups.Unseen, slices.Repeat([]coverage.Gap{{Reason: coverage.OverLimit}}, w.overflow)...)
@@ -49,6 +49,21 @@ func (w *Watcher) Coverage() coverage.Cluster {
 		}
 	}
 	return out
+}
+
+// dateGap returns since when a group is unseen. Two reasons show only with the next full round: a silent broker that hides
+// some partitions counts from its last answer, and an ACL from the group's last description.
+func (w *Watcher) dateGap(r *groupRing, reason coverage.Reason) time.Time {
+	since := r.seen
+	if last := r.last(); r.reading.Status == diagnose.StatusForbidden && last != nil && last.Until.Before(since) {
+		return last.Until
+	}
+	for id := range w.failed {
+		if b := w.brokers[id]; reason == coverage.Partitions && b != nil && b.seen.Before(since) && r.seen.Sub(b.seen) <= w.cfg.LagInterval+w.cfg.Interval {
+			since = b.seen
+		}
+	}
+	return since
 }
 
 // noteSeen dates the groups of which a sweep leaves nothing unknown. The watcher is locked.

@@ -1,9 +1,11 @@
 package collect
 
 import (
+	"context"
 	"slices"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 )
 
@@ -22,4 +24,65 @@ func (g *sweptGroup) fellBehindUnseen(before ringLag, interval time.Duration) bo
 		return g.lag.Total > usual
 	}
 	return slices.ContainsFunc(g.commits, func(c committed) bool { return c.end-c.offset > usual })
+}
+
+const (
+	// edgeRounds is how many rounds may find the cluster in part: a gap begins and ends in the middle of one.
+	edgeRounds = 2
+	// Commits went on if each of the last commitSpans before the end of a gap has one. Together they are the time that
+	// groups get to reconnect after an outage.
+	commitSpan, commitSpans = 30 * time.Second, 6
+)
+
+// gapTracker finds the gaps that come between two rounds with a sound cluster. Around any other, a fault of some
+// brokers may have stopped groups.
+type gapTracker struct {
+	// sound is the last such round, and mended the first after any trouble that may have been the brokers'.
+	sound, mended time.Time
+	// blind and partial count the rounds since sound in which no broker answered, and the others.
+	blind, partial int
+}
+
+// followGap takes in a round, whose sweep is nil if it got no metadata.
+func (w *Watcher) followGap(ctx context.Context, s *sweep) {
+	t := &w.gaps
+	var gap diagnose.WatchGap
+	switch {
+	case s == nil || len(s.answered()) == 0:
+		t.blind++
+	case len(s.answered()) < len(s.brokers) || slices.ContainsFunc(s.topo.faults, func(p diagnose.FaultyPartition) bool { return p.Leader < 0 }):
+		t.partial++
+	case t.blind+t.partial == 0:
+		t.sound = s.at
+		return
+	default:
+		if t.blind > 0 && t.partial <= edgeRounds && t.sound.Sub(t.mended) >= commitSpans*commitSpan {
+			gap = diagnose.WatchGap{From: t.sound, To: s.at, Commits: w.k.hadCommits(ctx, s.topo, s.at)}
+		}
+		if t.sound, t.blind, t.partial = s.at, 0, 0; !gap.Commits {
+			t.mended = s.at
+		}
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.gap = gap
+}
+
+// hadCommits reports whether the offsets topic got records without a pause until a moment. Its index tells, so the bot
+// needn't be allowed to read it.
+func (k *Kafka) hadCommits(ctx context.Context, topo *topology, until time.Time) bool {
+	ctx, cancel := halfOf(ctx)
+	defer cancel()
+	parts := byLeader(topo, topo.partitionsOf(offsetsTopic))
+	for range commitSpans {
+		found := false
+		for _, m := range k.marksAt(ctx, parts, until.Add(-commitSpan)) {
+			found = found || m.offset >= 0 && !m.at.After(until)
+		}
+		if !found {
+			return false
+		}
+		until = until.Add(-commitSpan)
+	}
+	return true
 }

@@ -23,6 +23,9 @@ func (w *Watcher) memory(window time.Duration, at time.Time) diagnose.Watcher {
 		return out
 	}
 	from := at.Add(-window)
+	if w.gap.To.After(from) && !w.gap.To.After(at) {
+		out.Gap = w.gap
+	}
 	hurt := map[string]bool{}
 	for _, l := range w.losses {
 		if l.By.After(at) {
@@ -180,6 +183,13 @@ func (w *Watcher) endHistory() endHistory {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.ends
+}
+
+// recallFailure returns how a broker failed the last round, zero if it didn't.
+func (w *Watcher) recallFailure(broker int32) diagnose.Reading {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.failed[broker]
 }
 
 func (w *Watcher) knows(group string) bool {

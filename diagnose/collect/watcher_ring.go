@@ -156,7 +156,7 @@ func (r *groupRing) addLag(p diagnose.LagPoint, committed int, reading diagnose.
 		return
 	}
 	if r.lag.n > 0 && p.CommittedTotal > r.lag.last.committed {
-		r.read = p.At
+		r.read = r.dateCommit(r.lag.last.at(), p.At)
 	}
 	if r.lag.n > 0 && reading.OK() && committed >= r.committed && p.CommittedTotal < r.lag.last.committed {
 		r.upset = p.At
@@ -169,6 +169,14 @@ func (r *groupRing) addLag(p diagnose.LagPoint, committed int, reading diagnose.
 		r.committed = committed
 	}
 	r.lag.add(packed(p))
+}
+
+// dateCommit returns the latest moment of a commit that came between two samples. Members that left meanwhile made it before.
+func (r *groupRing) dateCommit(after, by time.Time) time.Time {
+	if len(r.snaps) > 1 && !r.hasMembers() && r.last().At.After(after) {
+		return earliest(r.last().At, by)
+	}
+	return by
 }
 
 // forget drops what ended before the cut. The current snapshot always stays.

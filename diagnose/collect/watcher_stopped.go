@@ -86,15 +86,25 @@ func (r *groupRing) hasStoppedMember() bool {
 	return slices.ContainsFunc(r.last().Members, func(m diagnose.Member) bool { return stopped[m.ID] })
 }
 
-// recallStopped returns the last sample of a group that it shows stopped.
-func (w *Watcher) recallStopped(id string) (g diagnose.Group, unread diagnose.UnreadGroup, stopped bool) {
+// showsReading reports whether fresh samples show that a group commits wherever records wait, and isn't falling behind.
+// The watcher is locked.
+func (w *Watcher) showsReading(r *groupRing, now time.Time) bool {
+	return r.steady.run > 0 && (r.health == nil || r.health.Healthy()) && w.areSamplesCurrent(r, now)
+}
+
+// recallGroup returns the last sample of a group, if the samples show what is asked for.
+func (w *Watcher) recallGroup(id string, shows func(*Watcher, *groupRing, time.Time) bool) (g diagnose.Group, unread diagnose.UnreadGroup, shown bool) {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	r := w.groups[id]
-	if r == nil || !w.showsStopped(r, now) || w.isIgnored(id, now) {
+	if r == nil || !shows(w, r, now) || w.isIgnored(id, now) {
 		return g, unread, false
 	}
+	var commits []committed
+	if r.steady.commits != nil {
+		commits = *r.steady.commits
+	}
 	unread = diagnose.UnreadGroup{Group: id, Coordinator: r.coordinator, Waiting: r.lag.last.total(), LastCommit: r.read}
-	return w.assembleGroup(r, *r.steady.commits, r.lag.last.at()), unread, true
+	return w.assembleGroup(r, commits, r.lag.last.at()), unread, true
 }

@@ -50,7 +50,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	}
 	g := &group{Group: of, timeline: readTimeline(of, f.At()), f: f, now: f.At(), limit: time.Duration(of.MaxLagSeconds) * time.Second}
 	g.parts = measurePartitions(of, g.timeline, g.now)
-	total, summed := sumLag(of, g.now)
+	total, summed := sumLag(withComparableLag(of), g.now)
 	byOwner := g.parts
 	groupLag, _ := addLags(of, g.parts)
 	if of.Progress.Since.IsZero() && summed {
@@ -86,9 +86,24 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 		if groupLag > s.Lag() && slices.Contains(lagSigns, s.Kind) {
 			signs[i].GroupLag = groupLag
 		}
+		signs[i].BrokersServed = isApartFromGap(s, f.Evidence.Watcher.Gap)
 	}
 	whole := summed && of.LagReading.Status != diagnose.StatusPartial && of.Progress.Status != diagnose.StatusPartial
 	return FromSigns(facts.OfGroup(of.ID), signs, whole)
+}
+
+// withComparableLag leaves out the sums of lag that lack more or fewer partitions than the last: that difference is no progress.
+func withComparableLag(g *diagnose.Group) *diagnose.Group {
+	same := *g
+	same.Lag = slices.DeleteFunc(slices.Clone(g.Lag), func(p diagnose.LagPoint) bool { return p.Hidden != g.Lag[len(g.Lag)-1].Hidden })
+	return &same
+}
+
+// isApartFromGap reports whether no outage behind a gap in the watch can have caused a sign. A sign is dated by the last
+// commit, which precedes any outage by up to a usual pause, so it has to be older by half of its patience.
+func isApartFromGap(s diagnose.Sign, gap diagnose.WatchGap) bool {
+	patience := Partition{Pause: time.Duration(s.HabitSeconds) * time.Second}.Patience()
+	return !s.Since.IsZero() && (gap.Commits || s.Since.Add(patience/2).Before(gap.From))
 }
 
 // replaceUnreadSigns says that reads timed out, instead of what rests on them.

@@ -30,8 +30,8 @@ func (g *group) findBehind(parts []Partition) []diagnose.Sign {
 	byOwner := map[string][]Partition{}
 	for _, p := range parts {
 		// A consumer that kept up until its last commit has stopped; it has no pace to be slow at.
-		// Of a share group only samples are known, which don't show whether it kept up.
-		keptUp := p.Topic != "" && !p.Arrived.Before(p.Still.Add(-smoothPause)) || g.Protocol == "share"
+		// Samples of the whole group's lag don't show whether it kept up.
+		keptUp := p.Topic == "" || !p.Arrived.Before(p.Still.Add(-smoothPause))
 		stopped := g.members > 0 && g.mayHaveStalled(p) && keptUp
 		if !p.Dropped && !p.Stalled(g.now) && !stopped {
 			byOwner[p.Owner] = append(byOwner[p.Owner], p)
@@ -109,6 +109,9 @@ func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
 		}
 	case delay >= farBehind && age >= farBehind:
 		s = withUrgency(s, diagnose.ActNow)
+	case len(g.runs) == 1 && g.now.Sub(g.started) < MinPatience/2 && !g.alerted():
+		// Its consumers are just back, so the pace is still that of their predecessors.
+		return g.deferSign(s, g.started.Add(MinPatience/2)), true
 	default:
 		s = withUrgency(s, diagnose.Today)
 	}

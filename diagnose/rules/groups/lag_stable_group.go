@@ -179,8 +179,9 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	if !facts.Consuming(st.State) {
 		return diagnose.Excluded("the group is %s: membership, not throughput", st.State)
 	}
-	// An average over the window makes a stop look like slowness, and a share group has no commits that would tell.
-	if g.Protocol == "share" && t.last.CommittedTotal > t.first.CommittedTotal && (stalled.Kind != "" || !t.moves) {
+	// An average over the window makes a stop look like slowness, and without its commits nothing else would tell.
+	mayHaveStopped := g.Progress.Since.IsZero() && 2*stalled.Records > t.last.Total || g.Protocol == "share" && (stalled.Kind != "" || !t.moves)
+	if mayHaveStopped && t.last.CommittedTotal > t.first.CommittedTotal {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: "its newest samples show no progress: whether it is slow or has stopped is not known"}
 	}
 	return buildLagOutcome(f, g, t, s)

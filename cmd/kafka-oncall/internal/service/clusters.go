@@ -194,6 +194,15 @@ func (s *Clusters) Recall(r diagnose.Request) (diagnose.Evidence, bool) {
 	return one.lookout.recallIfLate(r)
 }
 
+// RecallReading answers from the watcher's samples for a group that they show to keep up.
+func (s *Clusters) RecallReading(r diagnose.Request) (diagnose.Evidence, bool) {
+	one, ok := s.byName[r.Target.Cluster]
+	if !ok {
+		return diagnose.Evidence{}, false
+	}
+	return one.runner.RecallReading(r)
+}
+
 // Names lists a cluster's groups, topics and brokers, these also by their pods and scrape targets.
 func (s *Clusters) Names(ctx context.Context, cluster string) diagnose.Names {
 	one, ok := s.byName[cluster]

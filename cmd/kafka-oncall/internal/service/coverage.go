@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
@@ -61,15 +62,22 @@ func (c *suspectCase) findGap(now time.Time) coverage.Gap {
 	return gap
 }
 
+// listExplained lists the reasons that a finding about brokers accounts for.
+func listExplained(x incident.Standing) []coverage.Reason {
+	switch {
+	case !x.Class.Is(diagnose.CutsOffClients) || x.Urgency != diagnose.ActNow:
+		return nil
+	case x.Class == diagnose.KafkaUnreachable || x.Class == diagnose.BrokerUnresponsive || x.Class == diagnose.AdvertisedAddress:
+		return []coverage.Reason{coverage.Failed, coverage.Partitions, coverage.Unreachable, coverage.Timeout}
+	}
+	return []coverage.Reason{coverage.Failed, coverage.Partitions}
+}
+
 // noteOutages dates the reasons that a reported outage accounts for. The lookout is locked.
 func (l *lookout) noteOutages(now time.Time) {
 	for _, t := range l.faults.troubles {
-		if !t.Class.Is(diagnose.CutsOffClients) || t.Urgency != diagnose.ActNow {
-			continue
-		}
-		l.explained[coverage.Failed], l.explained[coverage.Partitions] = now, now
-		if t.Class == diagnose.KafkaUnreachable || t.Class == diagnose.BrokerUnresponsive || t.Class == diagnose.AdvertisedAddress {
-			l.explained[coverage.Unreachable], l.explained[coverage.Timeout] = now, now
+		for _, reason := range listExplained(t.Standing) {
+			l.explained[reason] = now
 		}
 	}
 }
@@ -92,8 +100,13 @@ func (l *lookout) measureCoverage(now time.Time) coverage.Cluster {
 			out.Groups.Judged, out.Groups.Unseen = out.Groups.Judged-1, append(out.Groups.Unseen, gap)
 		}
 	}
+	var pending []coverage.Reason // of an outage that has yet to last long enough for its card
+	if c := l.cases[wholeCluster]; c != nil {
+		pending = listExplained(c.standing)
+	}
 	for i, g := range out.Groups.Unseen {
-		out.Groups.Unseen[i].Explained = now.Sub(l.explained[g.Reason]) < coverage.LostAfter // the samples need a while after it
+		// The samples need a while after an outage.
+		out.Groups.Unseen[i].Explained = now.Sub(l.explained[g.Reason]) < coverage.LostAfter || slices.Contains(pending, g.Reason)
 	}
 	slices.SortFunc(out.Groups.Unseen, func(a, b coverage.Gap) int { return cmp.Compare(a.Name, b.Name) })
 	return out

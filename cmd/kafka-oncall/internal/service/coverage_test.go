@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
@@ -42,7 +43,7 @@ func TestLostGroupsHaveOneCardThatMentionsOnlyForMost(t *testing.T) {
 		refuse(kerr.GroupAuthorizationFailed, apps[0])
 		time.Sleep(coverage.LostAfter - 15*time.Second)
 		ch.wantQuiet(t)
-		time.Sleep(time.Minute)
+		time.Sleep(15 * time.Second)
 		if th := ch.wantThread(t, 1, "I can't see 1 of 5 groups in prod", "Group app-0, since ", "not authorized", "Describe"); th.mentions > 0 {
 			t.Errorf("want no mention: %v", th)
 		}
@@ -173,6 +174,18 @@ func TestSuspectIsUnseenWhileItsDiagnosisFailsOrWaits(t *testing.T) {
 		}
 		if lost := l.report().Coverage.ListLost(); len(lost) != 1 || lost[0].Name != "orders" {
 			t.Errorf("%s: lost are %+v", reason, lost)
+		}
+	}
+}
+
+func TestOutageExplainsUnseenGroupsBeforeItHasACard(t *testing.T) {
+	l := newLookout(&cluster{name: "prod"}, diagnose.DefaultLimits(), slog.New(slog.DiscardHandler), nil)
+	l.sampled.Groups.Unseen = []coverage.Gap{{Name: "orders", Reason: coverage.Partitions, Since: time.Now().Add(-coverage.LostAfter)}}
+	l.cases[wholeCluster] = &suspectCase{due: time.Now()}
+	for urgency, want := range map[diagnose.Urgency]int{diagnose.ActNow: 0, diagnose.CanWait: 1} {
+		l.cases[wholeCluster].standing = incident.Standing{Class: diagnose.BrokerUnresponsive, Urgency: urgency}
+		if got := l.report().Coverage.CountUnexplained(); got != want {
+			t.Errorf("beside a silent broker that is %s, %d groups are lost", urgency, got)
 		}
 	}
 }

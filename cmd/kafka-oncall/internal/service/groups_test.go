@@ -96,6 +96,62 @@ func TestStallDuringAGapGetsItsCardWhenTheViewIsBack(t *testing.T) {
 	}
 }
 
+// Only an outage of Kafka gives a group time to reconnect.
+func TestStopBehindAGapWaitsOnlyIfKafkaMayHaveBeenOut(t *testing.T) {
+	for name, c := range map[string]struct {
+		// stopsAt counts from the beginning of the gap.
+		stopsAt            time.Duration
+		othersCommit, told bool
+	}{
+		"others commit":                   {30 * time.Second, true, true},
+		"nobody commits":                  {30 * time.Second, false, false},
+		"it stopped before":               {-80 * time.Second, false, true},
+		"its last commit was just before": {-20 * time.Second, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				kafka := newCluster()
+				g, other := kafka.AddGroup("app-faulty", "events", 2, 20, time.Now()), kafka.AddGroup("app-other", "events", 2, 20, time.Now())
+				ch := serveScripted(t, kafka, 10*time.Second)
+				time.AfterFunc(settled+c.stopsAt, func() { g.Hang(2) })
+				time.Sleep(settled)
+				if kafka.SetReachable(false); !c.othersCommit {
+					other.Hang(2)
+				}
+				time.Sleep(5 * time.Minute)
+				ch.wantThread(t, 1, "can't reach Kafka")
+				kafka.SetReachable(true)
+				other.Hang(0)
+				if time.Sleep(30 * time.Second); !c.told {
+					ch.wantThread(t, 1)
+					time.Sleep(4 * time.Minute)
+				}
+				if th := ch.wantThread(t, 2, g.ID, "Act now"); th.mentions != 1 {
+					t.Errorf("want one mention: %v", th)
+				}
+			})
+		})
+	}
+}
+
+// Groups that reconnect after an outage get no card because the bot loses sight of them once more.
+func TestGapSoonAfterAnOutageProvesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := newCluster()
+		g := kafka.AddGroup("app-slow", "events", 2, 20, time.Now())
+		ch := serveScripted(t, kafka, 10*time.Second)
+		time.Sleep(settled)
+		g.Hang(2)
+		for _, gap := range []time.Duration{5 * time.Minute, 20 * time.Second} {
+			kafka.SetReachable(false)
+			time.Sleep(gap)
+			kafka.SetReachable(true)
+			time.Sleep(40 * time.Second)
+		}
+		ch.wantThread(t, 1, "reach Kafka")
+	})
+}
+
 func TestUnlistedGroupIsDeletedOnlyOnceItsOffsetsAre(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		kafka := newCluster()

@@ -140,12 +140,12 @@ func TestDeploysWakeNobodyWhileTheBotIsSlow(t *testing.T) {
 
 func TestSamplesFollowALongOutageToItsEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		apps, ch := slowDown(t, &slowFetches{Cluster: newCluster()}, 6)
+		apps, ch := slowDown(t, &slowFetches{Cluster: newCluster()}, 12)
 		for _, g := range apps {
 			g.Hang(2)
 		}
 		time.Sleep(20 * time.Minute)
-		ch.wantThread(t, 1, "Act now", "6 groups stopped")
+		ch.wantThread(t, 1, "Act now", "12 groups stopped")
 		before := countMentions(ch)
 		for _, g := range apps {
 			g.Hang(0)
@@ -153,6 +153,8 @@ func TestSamplesFollowALongOutageToItsEnd(t *testing.T) {
 		time.Sleep(coverage.LostAfter)
 		if threads := ch.listThreads(); len(threads) != 1 || countMentions(ch) != before {
 			t.Errorf("the recovery brings a card or a mention: %v", threads)
+		} else if !threads[0].isOverAt(time.Now()) {
+			t.Errorf("they read again, and the card says: %s", threads[0].last)
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -182,10 +183,20 @@ const softwareName = "kafka-oncall"
 // anyBroker sends to whichever broker answers first.
 const anyBroker int32 = -1
 
+type silentKey struct{}
+
+// WithSilent returns a context in which requests to these brokers time out at once.
+func WithSilent(ctx context.Context, brokers []int32) context.Context {
+	return context.WithValue(ctx, silentKey{}, brokers)
+}
+
 // send asks one broker, or any, within the request timeout.
 func (c *Client) send(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {
 	if !readOnly[req.Key()] {
 		return nil, fmt.Errorf("%s: %w", kmsg.NameForKey(req.Key()), ErrNotAllowed)
+	}
+	if silent, _ := ctx.Value(silentKey{}).([]int32); slices.Contains(silent, broker) {
+		return nil, fmt.Errorf("%s: %w", kmsg.NameForKey(req.Key()), ErrTimeout)
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, c.timeout, ErrTimeout)
 	defer cancel()
