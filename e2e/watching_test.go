@@ -20,10 +20,12 @@ const (
 	actNow = "Act now"
 	// inTime is the patience of 2 minutes, and 90 s to name the trouble.
 	inTime = 210 * time.Second
-	// shareInTime adds the minute between two samples, which alone show a share group's progress.
-	shareInTime = inTime + time.Minute
-	// unseenInTime is 3 minutes without sight, and 90 s to say so.
-	unseenInTime = 270 * time.Second
+	// shareInTime adds the record locks' 30 s, for which a hung share group's offsets still move.
+	shareInTime = inTime + 30*time.Second
+	// unseenInTime is 3 minutes without sight, and two rounds of the watcher.
+	unseenInTime = 200 * time.Second
+	// atOnce is a round of the watcher, a first diagnosis, and one more that may have come before that round.
+	atOnce = 45 * time.Second
 	// settle lets a new bot take its first samples.
 	settle = 20 * time.Second
 )
@@ -120,17 +122,17 @@ func playGroups(t *testing.T, s *stage, aheadBinary, behindBinary string) {
 	denied.wantCard(t, impairedAt, unseenInTime, "I can't see 1 of", hidden, "not authorized")
 	for _, w := range []*watcher{cut, cutUnread} {
 		// A mention would come with the groups of which only some partitions are unseen.
-		w.wantCard(t, impairedAt, unseenInTime+time.Minute, "I can't see", "some partitions can't be read", restarts)
+		w.wantCard(t, impairedAt, unseenInTime, "I can't see", "I get no answer from broker 2", "some partitions can't be read", restarts)
 		w.wantAnswer(t, "broker 2", "I can't reach broker 2, others can")
 		cards, _ := w.read()
 		if i := slices.IndexFunc(cards, func(c card) bool { return c.thread == outages[w][0].thread && !strings.Contains(c.title, early) }); i >= 0 {
 			t.Errorf("%s: the card of %s has lost its cause:\n%s", w.name, early, cards[i].whole)
 		}
 	}
-	// Nothing tells this bot whether anybody else reaches Kafka, so groups get 3 minutes to reconnect.
-	outages[away] = []card{away.wantCard(t, awayAt, inTime, "I can't reach Kafka", actNow)}
-	for _, g := range append(broken, early) {
-		outages[away] = append(outages[away], away.wantCard(t, backAt, 3*time.Minute+90*time.Second, g, actNow))
+	// Other groups have committed all the time, so none gets time to reconnect. Samples date some stops only from the return.
+	outages[away] = []card{away.wantCard(t, awayAt, inTime, "I can't reach Kafka", actNow), away.wantCard(t, backAt, atOnce, early, actNow)}
+	for _, g := range broken {
+		outages[away] = append(outages[away], away.wantCard(t, backAt, inTime, g, actNow))
 	}
 	for _, w := range all {
 		w.wantMentionsOnly(t, outages[w]...)
