@@ -25,6 +25,7 @@ builds:
       - golang.org/x/text/...=-l
       - github.com/kafka-oncall/kafka-oncall/bot/...=-l
       - github.com/kafka-oncall/kafka-oncall/diagnose/rules/...=-l
+      - github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/prom/...=-l
       - github.com/kafka-oncall/kafka-oncall/cmd/...=-l
       - github.com/kafka-oncall/kafka-oncall/playbooks/...=-l
       - github.com/kafka-oncall/kafka-oncall/internal/intent/...=-l

@@ -4,7 +4,7 @@ BIN     ?= bin/kafka-oncall
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 LDFLAGS  = -s -w -funcalign=4 -X main.version=$(VERSION)
 # These packages are on no hot path, and 3 MB smaller without inlining. As in .goreleaser.yaml.
-GCFLAGS  = $(foreach path,aws expr-lang goccy modelcontextprotocol jackc slack-go spf13 pandatix google json-iterator segmentio prometheus/common prometheus/prometheus kafka-oncall/kafka-oncall/bot kafka-oncall/kafka-oncall/diagnose/rules kafka-oncall/kafka-oncall/cmd kafka-oncall/kafka-oncall/playbooks kafka-oncall/kafka-oncall/internal/rigs kafka-oncall/kafka-oncall/internal/intent kafka-oncall/kafka-oncall/internal/question kafka-oncall/kafka-oncall/internal/postmortem kafka-oncall/kafka-oncall/internal/order,-gcflags=github.com/$(path)/...=-l) \
+GCFLAGS  = $(foreach path,aws expr-lang goccy modelcontextprotocol jackc slack-go spf13 pandatix google json-iterator segmentio prometheus/common prometheus/prometheus kafka-oncall/kafka-oncall/bot kafka-oncall/kafka-oncall/diagnose/rules kafka-oncall/kafka-oncall/diagnose/collect/internal/prom kafka-oncall/kafka-oncall/cmd kafka-oncall/kafka-oncall/playbooks kafka-oncall/kafka-oncall/internal/rigs kafka-oncall/kafka-oncall/internal/intent kafka-oncall/kafka-oncall/internal/question kafka-oncall/kafka-oncall/internal/postmortem kafka-oncall/kafka-oncall/internal/order,-gcflags=github.com/$(path)/...=-l) \
            $(foreach path,google.golang.org go.yaml.in golang.org/x/text,-gcflags=$(path)/...=-l)
 LINT     = $(GO) tool -modfile=tools/golangci-lint/go.mod golangci-lint
 # Our build tags are read from the source, so that a new one is checked too. UNTAGGED are

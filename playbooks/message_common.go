@@ -108,10 +108,12 @@ func extendStep(m *Message, v View, needsStep func(StoppedGroup) bool) {
 	}
 	m.Next = append(T("for group "+lead+", "), m.Next...)
 	isOther := func(g StoppedGroup) bool { return needsStep(g) && Clean(g.Name, maxLine) != lead }
-	if alike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && g.Class == f.Class }); len(alike) > 0 {
+	leadsTogether := slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return Clean(g.Name, maxLine) == lead && g.Together })
+	isAlike := func(g StoppedGroup) bool { return g.Class == f.Class && g.Together == leadsTogether }
+	if alike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && isAlike(g) }); len(alike) > 0 {
 		m.Next = append(m.Next, Span{Text: " Do the same for " + listNames(alike, groupsInHeadline) + "."})
 	}
-	if unlike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && g.Class != f.Class }); len(unlike) > 0 {
+	if unlike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && !isAlike(g) }); len(unlike) > 0 {
 		m.Next = slices.Concat(m.Next, T(" Then "), referToCommand(unlike))
 	}
 }

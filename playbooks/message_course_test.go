@@ -76,6 +76,7 @@ func TestCommonCardHasAStepForEveryGroup(t *testing.T) {
 	for want, groups := range map[string][]StoppedGroup{
 		"for group a, take a thread dump. Do the same for b.":                                                         {hangs("a"), hangs("b")},
 		"for group a, take a thread dump. Do the same for b. Then ask /kafka-diagnose group c for that group's step.": {hangs("a"), hangs("b"), empty},
+		"for group a, take a thread dump. Then ask /kafka-diagnose group b for that group's step.":                    {hangs("a"), {Name: "b", Class: diagnose.SlowBatch, Together: true}},
 		"ask /kafka-diagnose group b for that group's step, and likewise for c.":                                      {well, hangs("b"), empty},
 	} {
 		if got := Root(viewOfGroups(groups...)).Next.String(); got != want {

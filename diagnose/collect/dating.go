@@ -26,6 +26,9 @@ const maxDated = 5000
 // datedReaders the groups of one partition that get theirs.
 const datingRounds, datedReaders = 2, 3
 
+// burstRounds more halve what is left, where those two were far off because records came in a burst.
+const burstRounds = 3
+
 // mark is the first record of a partition at or after a moment.
 type mark struct {
 	offset int64 // -1: none
@@ -65,6 +68,12 @@ func (u *unread) vague(now time.Time) bool {
 	return u.from.at.IsZero() || u.to.at.Sub(u.from.at) > u.doubt(now)
 }
 
+// wantsRound reports whether another request is worth it.
+func (u *unread) wantsRound(now time.Time) bool {
+	farOff := !u.from.at.IsZero() && u.to.at.Sub(u.from.at) > 3*u.doubt(now)
+	return u.rounds < datingRounds && u.vague(now) || u.rounds < datingRounds+burstRounds && farOff
+}
+
 // guess is the next moment to look at: where the record lies if they came at a steady pace,
 // a little later or earlier, so that two rounds close in on it from both sides.
 func (u *unread) guess(now time.Time, later bool) time.Time {
@@ -72,6 +81,9 @@ func (u *unread) guess(now time.Time, later bool) time.Time {
 		return u.to.at.Add(-9 * max(time.Minute, now.Sub(u.to.at)))
 	}
 	span := u.to.at.Sub(u.from.at)
+	if u.rounds >= datingRounds {
+		return u.from.at.Add(span / 2)
+	}
 	at := u.from.at.Add(time.Duration(float64(span) * float64(u.offset-u.from.offset) / float64(max(1, u.to.offset-u.from.offset))))
 	edge := u.doubt(now) / 3
 	if later {
@@ -115,7 +127,7 @@ func (k *Kafka) closeIn(ctx context.Context, topo *topology, open []*unread, now
 func pickUnread(open []*unread, now time.Time) map[diagnose.TopicPartition]*unread {
 	asks := map[diagnose.TopicPartition]*unread{}
 	for _, u := range open {
-		if other := asks[u.TopicPartition]; u.rounds < datingRounds && u.vague(now) && (other == nil || u.offset < other.offset) {
+		if other := asks[u.TopicPartition]; u.wantsRound(now) && (other == nil || u.offset < other.offset) {
 			asks[u.TopicPartition] = u
 		}
 	}

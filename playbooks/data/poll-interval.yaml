@@ -55,6 +55,7 @@ steps:
   - id: restart-the-last-consumer
     remedy: dump-threads, restart-consumer
     title: Take {stack_dump} of `{who}`{on_host}, then restart it
+    tells: If it waits for a database or service, check that first.
     safety: restart
     when: restart_helps
     text: The group has no other member. This one rejoins only when it polls again; the dump shows which call blocks it.

@@ -257,13 +257,19 @@ func (p loop) restartsBatch() bool {
 		(p.period > 0 || p.lastLoss().timeSinceDrop() >= firstCommitDelay && p.lastLoss().history.countMembers() > 0 && p.findBacklog() == diagnose.Yes)
 }
 
-// findStuckOwner returns a member that holds a stuck partition, once it could have committed there.
+// findStuckOwner returns a member that holds a partition which is stuck, or has stalled again, once it could have committed there.
 func (p loop) findStuckOwner() (diagnose.RecordMember, bool) {
-	for _, x := range p.stuck {
-		s := p.lastLoss().history
-		if n := len(s.listings); n > 0 && x.Owner != "" && (p.lastLoss().timeSinceDrop() >= firstCommitDelay || s.hasStoppedAsWhole()) {
+	if !p.ongoing {
+		return diagnose.RecordMember{}, false
+	}
+	s := p.lastLoss().history
+	stall, stalled := s.findSign(diagnose.SignStalled)
+	hadTime := p.lastLoss().timeSinceDrop() >= firstCommitDelay || s.hasStoppedAsWhole()
+	again := slices.DeleteFunc(slices.Clone(s.group.Progress.Partitions), func(x diagnose.PartitionProgress) bool { return !stalled || x.TopicPartition != stall.Partition })
+	for _, x := range slices.Concat(p.stuck, again) {
+		if n := len(s.listings); n > 0 && x.Owner != "" && hadTime {
 			owner, listed := s.listings[n-1].members[x.Owner]
-			return owner, listed && p.ongoing
+			return owner, listed
 		}
 	}
 	return diagnose.RecordMember{}, false

@@ -1,0 +1,30 @@
+package collect
+
+import (
+	"testing"
+	"time"
+)
+
+func TestARecordIsDatedInFewRoundsAndInABurstToo(t *testing.T) {
+	start := time.Date(2031, 3, 1, 10, 0, 0, 0, time.UTC)
+	now, written := start.Add(450*time.Second), start.Add(56*time.Second)
+	for burst, most := range map[int64]int{0: datingRounds, 400: datingRounds + burstRounds} {
+		// A record comes every 4 s, and the burst with the one at offset 14.
+		firstAfter := func(at time.Time) mark {
+			n := int64((at.Sub(start) + 4*time.Second - 1) / (4 * time.Second))
+			m := mark{n, start.Add(time.Duration(n) * 4 * time.Second)}
+			if m.at.After(written) {
+				m.offset += burst
+			}
+			return m
+		}
+		u := &unread{offset: 14, from: firstAfter(start), to: firstAfter(now.Add(-130 * time.Second))}
+		for ; u.wantsRound(now); u.rounds++ {
+			at := u.guess(now, u.rounds%2 == 0)
+			u.learn(firstAfter(at), at)
+		}
+		if late := u.to.at.Sub(written); late < 0 || late > time.Minute || u.rounds > most {
+			t.Errorf("with a burst of %d it is dated %v late, after %d rounds", burst, late, u.rounds)
+		}
+	}
+}
