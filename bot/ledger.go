@@ -3,7 +3,6 @@ package bot
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
@@ -34,9 +33,16 @@ const episodesRead = 1000
 
 // episodeBuffer holds what is not written yet.
 type episodeBuffer struct {
-	mu    sync.Mutex
+	mu    storeLock
 	fresh []ledger.Episode
 }
+
+// storeLock is a mutex that is held while the store may sleep for its file lock. Under synctest, time
+// would stand still for that sleep while anybody waits for a [sync.Mutex]. Its capacity is 1.
+type storeLock chan struct{}
+
+func (l storeLock) Lock()   { l <- struct{}{} }
+func (l storeLock) Unlock() { <-l }
 
 // remember writes down every minute what has unsettled the groups.
 func (s *Server) remember(ctx context.Context) {

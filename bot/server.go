@@ -81,7 +81,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	s := &Server{
 		cfg: cfg, deps: deps, quit: make(chan struct{}), started: deps.Now(),
-		wakeSend: make(chan struct{}, 1), wakeLook: make(chan struct{}, 1),
+		wakeSend: make(chan struct{}, 1), wakeLook: make(chan struct{}, 1), notes: episodeBuffer{mu: make(storeLock, 1)},
 		cleanups: &cleanups{log: deps.Log}, shown: newShown(), failures: sendFailures{why: map[string]string{}},
 		silencedTroubles: map[silencedTrouble]incident.Muted{}, pace: pace.New(cfg.Parallel, cfg.LookTimeout/3),
 	}

@@ -150,9 +150,13 @@ func why(v View) []Detail {
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
 	var out details
 	out = append(append(out, chartDetail(d)...), memberDetail(f.Members, maxMembers)...)
-	out = append(out, partitionDetail(d)...)
-	excluded := first(maxWhyNot, ruleOutSuspects(d, f))
-	out.list(TitleWhy, listReasons(f, excluded))
+	partitions, excluded := partitionDetail(d), first(maxWhyNot, ruleOutSuspects(d, f))
+	reasons := listReasons(f, excluded)
+	if len(f.Members) > 2 && len(partitions) > 0 { // two tables leave room for one
+		reasons = first(1, reasons)
+	}
+	out = append(out, partitions...)
+	out.list(TitleWhy, reasons)
 	for _, x := range excluded {
 		out.line("Not", T(x.name+": "+x.because))
 	}

@@ -165,13 +165,16 @@ func TestGroupThatIsSplitOffTakesItsAlertsAlong(t *testing.T) {
 	s.Alerts, s.Joined = append(s.Alerts, joinAlert("y", joinBilling)), []Subject{joinBilling, joinOrders}
 	s.Standings = append(s.Standings, joinStopped(joinBilling))
 	s.Alerts[1].Firing = false
+	for i := range s.Standings {
+		s.Standings[i].Course.Began, s.Standings[i].Course.PeakLag = start, 900
+	}
 	watcher := func(a Alert, group Subject) Alert {
 		a.Fingerprint, a.Subject, a.Firing, a.Watcher = WatcherFingerprint("prod", "ops", group), group, true, true
 		return a
 	}
 	split := func(group Subject, want Alert) *move {
 		m := &move{s: s.clone()}
-		if m.splitSubjects([]Subject{group}, d); !reflect.DeepEqual(m.out, []Effect{Split{Alerts: []Alert{want}, Dismissal: d}}) || !m.details {
+		if m.splitSubjects([]Subject{group}, d); !reflect.DeepEqual(m.out, []Effect{Split{[]Alert{want}, d, []Carried{{group, s.ID, start, 900}}}}) || !m.details {
 			t.Errorf("%s: effects %+v, reworded %t", group, m.out, m.details)
 		}
 		return m

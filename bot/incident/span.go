@@ -55,7 +55,7 @@ func (s *State) listCarried(leaving []Subject) (all []Carried) {
 	for _, sub := range leaving {
 		c, brought := s.standingOf("", sub).Course, s.CarriedBy(sub)
 		if !earliest(c.Stopped, brought.Stopped).IsZero() {
-			all = append(all, Carried{sub, cmp.Or(brought.From, s.ID), earliest(c.Began, brought.Stopped), max(c.PeakLag, brought.PeakLag)})
+			all = append(all, Carried{sub, cmp.Or(brought.From, s.ID), earliest(cmp.Or(c.Began, c.Stopped), brought.Stopped), max(c.PeakLag, brought.PeakLag)})
 		}
 	}
 	return all

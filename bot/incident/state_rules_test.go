@@ -12,7 +12,7 @@ import (
 
 func TestFieldsLiveAsLongAsTheirTrouble(t *testing.T) {
 	for life, want := range map[lifetime]string{
-		oneOccurrence: "Since Ended Gone Over ToldOver Waking Relapses Flapping Peak Diagnosis Was Standings Restarted Fix RetiredBy Dismissal",
+		oneOccurrence: "Since Ended Gone Over ToldOver Waking Relapses Flapping Peak Diagnosis Was Standings Carried Restarted Fix RetiredBy Dismissal",
 		oneCheck:      "Kept Present Trouble",
 	} {
 		var got []string

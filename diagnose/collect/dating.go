@@ -105,6 +105,9 @@ func (u *unread) guess(now time.Time, later bool) time.Time {
 func (k *Kafka) closeIn(ctx context.Context, topo *topology, open []*unread, now time.Time) {
 	for range datingRounds * datedReaders {
 		asks := pickUnread(open, now)
+		if len(asks) == 0 { // every group has had its turn
+			asks = pickFirst(open, func(u *unread) bool { return u.wantsRound(now) })
+		}
 		if len(asks) == 0 || ctx.Err() != nil {
 			break
 		}
@@ -125,9 +128,13 @@ func (k *Kafka) closeIn(ctx context.Context, topo *topology, open []*unread, now
 // pickUnread chooses what the next round looks for. A request names a partition once, so
 // of the groups that read it, the one that is furthest behind goes first.
 func pickUnread(open []*unread, now time.Time) map[diagnose.TopicPartition]*unread {
+	return pickFirst(open, func(u *unread) bool { return u.rounds < datingRounds && u.vague(now) })
+}
+
+func pickFirst(open []*unread, wanted func(*unread) bool) map[diagnose.TopicPartition]*unread {
 	asks := map[diagnose.TopicPartition]*unread{}
 	for _, u := range open {
-		if other := asks[u.TopicPartition]; u.wantsRound(now) && (other == nil || u.offset < other.offset) {
+		if other := asks[u.TopicPartition]; wanted(u) && (other == nil || u.offset < other.offset) {
 			asks[u.TopicPartition] = u
 		}
 	}

@@ -21,7 +21,9 @@ conditions:
   batch_was_full: >-
     not has(per_record_seconds) and batches == "full" and not (has(library) and library == "librdkafka")
     and (not has(per_record_at_most_seconds) or fit_records(rebalance_timeout_seconds, per_record_at_most_seconds) < 500)
-  pace_unknown: not has(per_record_seconds) and not (has(batches) and (batches == "small" or batches == "full"))
+  pace_unknown: >-
+    not has(per_record_seconds) and not (has(batches) and batches == "small")
+    and not (has(library) and library == "librdkafka" and has(batches) and batches == "full")
   may_be_blocked: not (has(batches) and batches == "full")
   # The restart may have brought the remedy.
   restarted_since: has(deployed_at) and not has(loop_seconds) and batches == "full" and members > 0
