@@ -22,12 +22,13 @@ func (b *batch) inThread(ctx context.Context, c slack.Command, st incident.State
 	known := b.readBackground(ctx, st)
 	read := question.Read(c.Text, describeThread(b.s.view(st), known, named))
 	kind := question.Kind("none")
-	if len(read.Sure) > 0 {
+	switch {
+	case len(read.Sure) > 0:
 		kind = read.Sure[0].Kind
 		b.answerInThread(ctx, c, st, known, read.Sure)
-	} else if len(read.Nearest) > 0 {
+	case len(read.Nearest) > 0:
 		kind = question.Unknown
-	} else {
+	default:
 		b.offerToAcknowledge(c, st)
 	}
 	if len(read.Nearest) > 0 {

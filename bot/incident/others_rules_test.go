@@ -174,7 +174,8 @@ func TestGroupThatIsSplitOffTakesItsAlertsAlong(t *testing.T) {
 	}
 	split := func(group Subject, want Alert) *move {
 		m := &move{s: s.clone()}
-		if m.splitSubjects([]Subject{group}, d); !reflect.DeepEqual(m.out, []Effect{Split{[]Alert{want}, d, []Carried{{group, s.ID, start, 900}}}}) || !m.details {
+		carried := map[Subject][]Carried{joinBilling: {{joinBilling, s.ID, start, 900}}, joinOrders: {{joinOrders, s.ID, start, 900}}}[group]
+		if m.splitSubjects([]Subject{group}, d); !reflect.DeepEqual(m.out, []Effect{Split{[]Alert{want}, d, carried}}) || !m.details {
 			t.Errorf("%s: effects %+v, reworded %t", group, m.out, m.details)
 		}
 		return m
