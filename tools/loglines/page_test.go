@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -15,63 +14,78 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 )
 
-var update = flag.Bool("update", false, "write docs/log-lines.md")
+var update = flag.Bool("update", false, "write docs/log-lines.md and the meanings in lines.tsv")
 
 //go:embed lines.tsv
 var lines string
 
 const page = "../../docs/log-lines.md"
 
-// The page says which lines are known and which are not; each known kind says what it means.
+// The table says what each line is taken for, and the page shows one line for each meaning.
 func TestPage(t *testing.T) {
-	kinds, missing := map[string][]printed{}, []printed(nil)
+	var table strings.Builder
+	var recognised []printed
 	all := 0
 	for line := range strings.Lines(lines) {
 		f := strings.Split(strings.TrimSpace(line), "\t")
-		if len(f) != 4 {
+		if len(f) < 4 {
 			t.Fatalf("lines.tsv: %q has no four columns", line)
 		}
 		all++
 		kind := known(f[0], f[3])
-		row := printed{program: f[0], versions: f[1], level: f[2], text: cutAdvice(f[0], f[3], kind)}
-		c := logcause.Find(diagnose.LogFinding{Cause: kind})
-		if kind == "-" || c != nil && c.Kind == diagnose.LogOtherError {
-			missing = append(missing, row)
-			continue
+		what := findMeaning(t, kind)
+		if what != unknown {
+			recognised = append(recognised, printed{program: f[0], text: cutAdvice(f[0], f[3], kind), meaning: what})
 		}
-		what := means[diagnose.LogKind(kind)]
-		if what == "" && c != nil {
-			what = strings.NewReplacer("{topic}", "a topic", "{broker}", "a broker").Replace(cmp.Or(c.Headline, c.Means))
-		}
-		if what == "" {
-			t.Errorf("%s has no meaning in means.go (%s)", kind, f[3])
-		}
-		kinds[what] = append(kinds[what], row)
+		fmt.Fprintf(&table, "%s\t%s\n", strings.Join(f[:4], "\t"), what)
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "# Log lines\n\nWhat `diagnose --logs` makes of the lines that Kafka's brokers and clients print about groups, coordinators, fetch\nsessions and connections. The texts and versions come from the programs' sources; … stands for what they fill in.\nA long message is cut after the sentence that identifies it, and its punctuation may differ by version. One without a level is the text of an error.\n%d of %d are known. `tools/loglines` finds new ones; `go test ./tools/loglines -update` writes this page.\n", all-len(missing), all)
-	var names []string
-	for what := range kinds {
-		names = append(names, what)
+	keepWritten(t, "lines.tsv", table.String())
+	keepWritten(t, page, fmt.Sprintf(intro, len(recognised), all)+listMeanings(recognised))
+}
+
+const unknown = "not known yet"
+
+const intro = `# Log lines
+
+What ` + "`diagnose --logs`" + ` makes of the lines that Kafka's brokers and clients print about groups, coordinators, fetch
+sessions and connections, with one example for each meaning; … stands for what the program fills in.
+
+[The full table](../tools/loglines/lines.tsv) has each line from the programs' sources, with its versions, level and meaning. %d of %d are known.
+The others are quoted as [unknown errors](logs.md#what-is-recognised) where nothing else explains a log.
+` + "`tools/loglines` finds new ones; `go test ./tools/loglines -update` writes the meanings and this page.\n\n"
+
+func findMeaning(t *testing.T, kind string) string {
+	t.Helper()
+	c := logcause.Find(diagnose.LogFinding{Cause: kind})
+	if kind == "-" || c != nil && c.Kind == diagnose.LogOtherError {
+		return unknown
 	}
-	slices.Sort(names)
-	for _, what := range names {
-		b.WriteString("\n## " + what + "\n\n" + listLines(kinds[what]))
+	what := means[diagnose.LogKind(kind)]
+	if what == "" && c != nil {
+		what = strings.NewReplacer("{topic}", "a topic", "{broker}", "a broker").Replace(cmp.Or(c.Headline, c.Means))
 	}
-	b.WriteString("\n## Not known yet\n\nThey are quoted as [unknown errors](logs.md#what-is-recognised) where nothing else explains a log.\n\n" + listLines(missing))
+	if what == "" {
+		t.Errorf("%s has no meaning in means.go", kind)
+	}
+	return what
+}
+
+// keepWritten writes a file with -update, and otherwise compares it.
+func keepWritten(t *testing.T, path, want string) {
+	t.Helper()
 	if *update {
-		if err := os.WriteFile(page, []byte(b.String()), 0o644); err != nil {
+		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		return
 	}
-	if raw, err := os.ReadFile(page); err != nil || string(raw) != b.String() {
-		t.Errorf("%s differs (go test ./tools/loglines -update): %v", page, err)
+	if raw, err := os.ReadFile(path); err != nil || string(raw) != want {
+		t.Errorf("%s differs (go test ./tools/loglines -update): %v", path, err)
 	}
 }
 
-// printed is a line as some versions of a program print it.
-type printed struct{ program, versions, level, text string }
+// printed is a line as a program prints it.
+type printed struct{ program, text, meaning string }
 
 // minWords is the least that a reader recognises a message by.
 const minWords = 4
@@ -88,46 +102,25 @@ func cutAdvice(program, text, kind string) string {
 	return strings.TrimSpace(start)
 }
 
-var notLetters = regexp.MustCompile(`[^a-z]+`)
-
-// listLines lists each message once, below those that print it. Texts that differ only in gaps and punctuation are one.
-func listLines(all []printed) string {
-	type message struct{ printers, text string }
-	var messages []message
-	for _, same := range groupBy(all, func(p printed) string { return notLetters.ReplaceAllString(strings.ToLower(p.text), "") }) {
-		messages = append(messages, message{namePrinters(same), "`" + strings.NewReplacer("`", "'", "{}", "…").Replace(same[0].text) + "`"})
+// listMeanings gives each meaning with its shortest line of at least minWords, Java's or the broker's if they have one.
+func listMeanings(all []printed) string {
+	rank := func(p printed) int {
+		n := len(p.text)
+		if p.program != "java" && p.program != "broker" {
+			n += 1_000
+		}
+		if len(strings.Fields(strings.ReplaceAll(p.text, "{}", ""))) < minWords {
+			n += 10_000
+		}
+		return n
 	}
-	var b strings.Builder
-	for _, by := range groupBy(messages, func(m message) string { return m.printers }) {
-		separator := " "
-		if len(by) > 1 {
-			separator = "\n  - "
-		}
-		b.WriteString("- " + by[0].printers + ":")
-		for _, m := range by {
-			b.WriteString(separator + m.text)
-		}
-		b.WriteString("\n")
+	var rows []string
+	for _, same := range groupBy(all, func(p printed) string { return p.meaning }) {
+		p := slices.MinFunc(same, func(a, b printed) int { return cmp.Compare(rank(a), rank(b)) })
+		rows = append(rows, fmt.Sprintf("- %s (%s): `%s`\n", p.meaning, p.program, strings.NewReplacer("`", "'", "{}", "…").Replace(p.text)))
 	}
-	return b.String()
-}
-
-// namePrinters names the programs that print a message, with their versions and its level.
-func namePrinters(same []printed) string {
-	var printers []string
-	for _, by := range groupBy(same, func(p printed) string { return p.program + " " + p.level }) {
-		var versions []string
-		for _, p := range by {
-			versions = append(versions, p.versions)
-		}
-		slices.Sort(versions)
-		who := by[0].program + " " + strings.Join(slices.Compact(versions), ", ")
-		if by[0].level != "error text" {
-			who += " " + strings.ToUpper(by[0].level)
-		}
-		printers = append(printers, who)
-	}
-	return strings.Join(printers, "; ")
+	slices.Sort(rows)
+	return strings.Join(rows, "")
 }
 
 // groupBy keeps the order in which the keys first appear.
