@@ -19,23 +19,37 @@ import (
 // worker is the REST address of a distributed Connect worker.
 type worker string
 
-// startWorker runs a worker with Kafka's file and mirror connectors.
-func (c *Cluster) startWorker(ctx context.Context, name string, w worker) (stop func(context.Context) error, err error) {
-	info := c.Info()
+// connectJava has Connect with Kafka's file and mirror connectors on its class path, and lacks the main class.
+func (c *Cluster) connectJava(ctx context.Context) (Program, error) {
 	deps, err := c.buildOnce(ctx, "pom.xml", static("connect-pom.xml"), func(dir string) error { return copyDependencies(ctx, dir) })
+	return Program{Path: "java", Args: slices.Concat(javaFlags, c.logging(), []string{"-Xmx384m", "-cp", jars{dir: deps}.classPath()})}, err
+}
+
+// workerProgram configures a worker.
+func (c *Cluster) workerProgram(ctx context.Context, name string, w worker) (Program, error) {
+	info := c.Info()
+	java, err := c.connectJava(ctx)
 	if err != nil {
-		return nil, err
+		return Program{}, err
 	}
 	properties, err := render("connect.properties.tmpl", struct{ Name, Bootstrap, URL string }{name, info.Bootstrap, string(w)})
 	if err != nil {
-		return nil, err
+		return Program{}, err
 	}
 	file := filepath.Join(info.Dir, name+".properties")
 	if err := os.WriteFile(file, properties, 0o644); err != nil {
-		return nil, fmt.Errorf("configuring Connect: %w", err)
+		return Program{}, fmt.Errorf("configuring Connect: %w", err)
 	}
-	args := slices.Concat(javaFlags, c.logging(), []string{"-Xmx384m", "-cp", jars{dir: deps}.classPath(), "org.apache.kafka.connect.cli.ConnectDistributed", file})
-	proc, stdin, err := c.StartProgram(name, Program{Path: "java", Args: args})
+	return java.With("org.apache.kafka.connect.cli.ConnectDistributed", file), nil
+}
+
+// startWorker runs a worker.
+func (c *Cluster) startWorker(ctx context.Context, name string, w worker) (stop func(context.Context) error, err error) {
+	program, err := c.workerProgram(ctx, name, w)
+	if err != nil {
+		return nil, err
+	}
+	proc, stdin, err := c.StartProgram(name, program)
 	if err != nil {
 		return nil, err
 	}
@@ -60,6 +74,18 @@ func (w worker) waitTasks(ctx context.Context, connector string, n int, state st
 		var status struct{ Tasks []task }
 		return json.Unmarshal(answer, &status) == nil && slices.Equal(status.Tasks, slices.Repeat([]task{{state}}, n))
 	})
+}
+
+// taskState waits until a connector has one task, and returns its state.
+func (w worker) taskState(ctx context.Context, connector string) (string, error) {
+	var status struct{ Tasks []struct{ State string } }
+	err := w.repeat(ctx, http.MethodGet, url.PathEscape(connector)+"/status", nil, func(answer []byte) bool {
+		return json.Unmarshal(answer, &status) == nil && len(status.Tasks) == 1
+	})
+	if err != nil {
+		return "", err
+	}
+	return status.Tasks[0].State, nil
 }
 
 // repeat sends a request until its answer is accepted: a worker refuses while it starts or rebalances.

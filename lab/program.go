@@ -61,7 +61,7 @@ func (c *Cluster) BuildPython(ctx context.Context, source []byte) (Program, erro
 // BuildPip prepares a script that can import the packages of a requirements.txt.
 func (c *Cluster) BuildPip(ctx context.Context, requirements, source []byte) (Program, error) {
 	dir, err := c.buildOnce(ctx, "requirements.txt", requirements, func(dir string) error {
-		return tool(ctx, dir, "python3", "-m", "pip", "install", "--quiet", "--target", "lib", "-r", "requirements.txt")
+		return tool(ctx, dir, "python3", "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--target", "lib", "-r", "requirements.txt")
 	})
 	return Program{Path: "python3", Args: []string{"-c", string(source)}, Env: []string{"PYTHONPATH=" + filepath.Join(dir, "lib")}}, err
 }
