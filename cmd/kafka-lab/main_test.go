@@ -40,6 +40,9 @@ func TestExitCodes(t *testing.T) {
 		"broker kill":                                 exitUsage,
 		"broker freeze 1":                             exitUsage,
 		"broker kill one":                             exitUsage,
+		"readers spark":                               exitUsage,
+		"readers --faults all":                        exitUsage,
+		"readers flink --dir " + plan + "/nowhere":    exitFailed,
 		"broker kill 1 --dir " + plan + "/nowhere":    exitFailed,
 	} {
 		cmd := root()
