@@ -129,6 +129,8 @@ type Finding struct {
 	//
 	// Deprecated: no rule sets it; use playbooks.Set.Next.
 	Advice *Advice `json:"advice,omitempty"`
+	// Reader is the software behind its group or connector.
+	Reader Reader `json:"reader,omitzero"`
 }
 
 // Fact looks a fact up by name.

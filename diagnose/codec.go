@@ -240,6 +240,7 @@ func (e Evidence) Sorted() Evidence {
 	e.Exported = sortedExported(e.Exported)
 	e.LogText = sortedLogText(e.LogText)
 	e.Changes, e.Silence = sortedChanges(e.Changes), sortedSilence(e.Silence)
+	e.Connect.Paused = Ordered(e.Connect.Paused, func(a, b PausedConnector) int { return cmp.Compare(a.Name, b.Name) })
 	e.Connect.Failed = Ordered(e.Connect.Failed, func(a, b FailedConnector) int { return cmp.Compare(a.Name, b.Name) })
 	return e
 }
@@ -331,6 +332,7 @@ func LabelKey(labels map[string]string, skip map[string]bool) string {
 }
 
 func sortedGroup(g Group) Group {
+	g.Diversions = Ordered(g.Diversions, func(a, b Diversion) int { return cmp.Compare(a.Topic, b.Topic) })
 	g.Snapshots = mapped(Ordered(g.Snapshots, func(a, b GroupSnapshot) int { return a.At.Compare(b.At) }), func(s GroupSnapshot) GroupSnapshot {
 		s.Members = mapped(Ordered(s.Members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) }), func(m Member) Member {
 			m.Partitions = Ordered(m.Partitions, comparePartitions)

@@ -7,6 +7,15 @@ type Connect struct {
 	Connectors int `json:"connectors,omitempty"`
 	// Failed are those that are FAILED or have a task that is, sorted by name.
 	Failed []FailedConnector `json:"failed,omitempty"`
+	// Paused are the sinks that are PAUSED or STOPPED, sorted by name.
+	Paused []PausedConnector `json:"paused,omitempty"`
+}
+
+// PausedConnector is a sink that somebody has told not to read.
+type PausedConnector struct {
+	Name string `json:"name"`
+	// Group is its consumer group, where the brokers know one.
+	Group string `json:"group,omitempty"`
 }
 
 // ConnectorType is the direction in which a connector moves records.

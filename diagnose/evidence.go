@@ -305,6 +305,11 @@ type Group struct {
 	Locks *ShareLocks `json:"locks,omitempty"`
 	// MaxLagSeconds is how far behind the configuration lets it be; 0 = its habit decides.
 	MaxLagSeconds int `json:"max_lag_seconds,omitempty"`
+	// Kind is what the configuration says that its software is.
+	Kind ReaderKind `json:"kind,omitempty"`
+	// Diversions are the retry and dead-letter topics of what it reads, sorted. They are only read of the target.
+	DiversionsReading Reading     `json:"diversions_reading,omitzero"`
+	Diversions        []Diversion `json:"diversions,omitempty"`
 	// Habit is what a server has learned of it, across restarts.
 	Habit Habit `json:"habit,omitzero"`
 }

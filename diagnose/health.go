@@ -44,6 +44,10 @@ const (
 	SignMembersLost SignKind = "members-lost"
 	// SignTimedOut: Kafka didn't answer in time whether its offsets move.
 	SignTimedOut SignKind = "timed-out"
+	// SignPaused: Kafka Connect says that its connector is paused or stopped, and records wait.
+	SignPaused SignKind = "paused"
+	// SignDiverted: its retry or dead-letter topics get about as many records as it reads.
+	SignDiverted SignKind = "diverted"
 	// SignBetweenRuns and SignAbandoned are lag that nobody is expected to read now.
 	SignBetweenRuns SignKind = "between-runs"
 	SignAbandoned   SignKind = "abandoned"

@@ -56,8 +56,9 @@ type PartitionProgress struct {
 	// CommitAt is the last commit that is known, Still since when Committed has not
 	// changed, or only in a loop. StillLonger says that it may be longer: commits are known from then on only.
 	CommitAt time.Time `json:"commit_at,omitzero"`
-	// CaughtUpAtCommit says that the group had read to the end of the log then. It is looked up
-	// for empty groups that ran only once.
+	// CaughtUpAtCommit says that the group had read to the end of the log then.
+	//
+	// Deprecated: it is no longer looked up, as it says nothing of the records that came later.
 	CaughtUpAtCommit bool      `json:"caught_up_at_commit,omitempty"`
 	Still            time.Time `json:"still,omitzero"`
 	StillLonger      bool      `json:"still_longer,omitempty"`
@@ -135,6 +136,8 @@ type TopicProgress struct {
 	// Compacted says that its cleanup.policy compacts: offsets have holes, and no record
 	// goes by age alone.
 	Compacted bool `json:"compacted,omitempty"`
+	// Mirrored says that MirrorMaker 2 has a checkpoints topic for the alias that its name begins with.
+	Mirrored bool `json:"mirrored,omitempty"`
 	// RecordBytes is the mean size of a record as it is stored and sent, 0 when unknown. It
 	// is only asked for where a quota or a retention counts bytes.
 	RecordBytes float64 `json:"record_bytes,omitempty"`

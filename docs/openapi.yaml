@@ -379,6 +379,16 @@ components:
               number: {type: number}
               text: {type: string}
         basis: {const: logs, description: It rests on log text alone.}
+        reader:
+          description: The software behind its group or connector, unless that is a plain consumer.
+          type: object
+          additionalProperties: false
+          required: [kind, sure]
+          properties:
+            kind: {type: string}
+            name: {type: string, description: A connector's name.}
+            sure: {type: boolean, description: False where only a convention suggests the kind.}
+            own_protocol: {const: true, description: Its group is a streams group (KIP-1071).}
         unrelated: {const: true, description: It can't explain the alert that fires.}
         scope:
           description: The partitions and consumers that it is about, worst first, up to 50 of each.

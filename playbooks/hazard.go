@@ -31,7 +31,7 @@ const (
 )
 
 var (
-	wholeTopicRewind = regexp.MustCompile(`(?s)--topic [^:]*--to-earliest`)
+	wholeTopicRewind = regexp.MustCompile(`(?s)--(?:input-)?topic [^:]*--to-earliest`)
 	aclGrant         = regexp.MustCompile(`(?s)kafka-acls.*--add`)
 )
 
@@ -102,7 +102,7 @@ var hazards = []hazard{
 }
 
 var (
-	offsetReset = regexp.MustCompile(`(?s)kafka-consumer-groups.*--reset-offsets`)
+	offsetReset = regexp.MustCompile(`(?s)kafka-(?:consumer-groups.*--reset-offsets|streams-groups.*--input-topic.*--reset-offsets)`)
 	addedConfig = regexp.MustCompile(`--add-config ([\w.]+)=(\S+)`)
 	raisingVerb = regexp.MustCompile(`(?i)\b(?:raise|double|increase)\b`)
 )

@@ -113,8 +113,10 @@ func extendStep(m *Message, v View, needsStep func(StoppedGroup) bool) {
 	m.Next = append(T("for group "+lead+", "), m.Next...)
 	isOther := func(g StoppedGroup) bool { return needsStep(g) && Clean(g.Name, maxLine) != lead }
 	leadsTogether := slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return Clean(g.Name, maxLine) == lead && g.Together })
-	isLeadsOwn := v.Step != nil && v.Step.ID == changeStepID
-	isAlike := func(g StoppedGroup) bool { return g.Class == f.Class && g.Together == leadsTogether && !isLeadsOwn }
+	isLeadsOwn := v.Step != nil && v.Step.ID == changeStepID || f.Reader.Kind != "" // whose software the others are, isn't known here
+	isAlike := func(g StoppedGroup) bool {
+		return g.Class == f.Class && g.Together == leadsTogether && g.Reader == "" && !isLeadsOwn
+	}
 	if alike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && isAlike(g) }); len(alike) > 0 {
 		m.Next = append(m.Next, Span{Text: " Do the same for " + listNames(alike, groupsInHeadline) + "."})
 	}
@@ -215,7 +217,7 @@ func describeShared(c Course, d *diagnose.Diagnosis) string {
 	}
 	unwell := slices.ContainsFunc(d.Health, func(h diagnose.Health) bool { return subjects.Parse(h.Subject).Kind != subjects.Group && !h.Healthy() })
 	if !unwell && !haveOwnChanges && s.Topic == "" && s.Host == "" {
-		words += " Kafka is healthy, so look for something that they all depend on."
+		words += " Kafka is healthy; they may share a dependency."
 	}
 	return words
 }

@@ -63,6 +63,8 @@ type StoppedGroup struct {
 	Unsettled bool
 	// Class is that of its own verdict.
 	Class diagnose.Class
+	// Reader is its software, where that is known to be no plain consumer.
+	Reader diagnose.ReaderKind
 	// Together says that it has several consumers and that all of them hang, which takes another first step than one that does.
 	Together bool
 	// Trigger stands for the timer that evicted its members, if one did.

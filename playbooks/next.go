@@ -39,6 +39,9 @@ func (s *Set) Steps(d diagnose.Diagnosis) []Step {
 		return nil
 	}
 	out := b.filled(d)
+	if st, ok := b.findReaderStep(d); ok {
+		out = slices.Insert(out, 0, st)
+	}
 	if undecided, ok := s.byClass[diagnose.Undecided]; ok && len(out) == 0 && d.Primary().Basis == diagnose.BasisLogs {
 		out = undecided.filled(d)
 	}
@@ -59,6 +62,10 @@ func (b *playbook) filled(d diagnose.Diagnosis) []Step {
 	var out []Step
 	for _, st := range b.steps {
 		st = b.markLost(st.in(lib, v.kip848()))
+		st, fits := b.fitToReader(st, d.Primary().Reader)
+		if !fits {
+			continue
+		}
 		if x, ok := st.fill(v, b, d.Connection); ok {
 			st.noteOthersInScope(&x, d.Primary().Scope, v)
 			out = append(out, x)
@@ -252,7 +259,7 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 	if !ok {
 		return false, fmt.Errorf("no playbook for %s", c)
 	}
-	if id == changeStepID {
+	if id == changeStepID || id == readerStepID {
 		return excluded(fresh, c), nil
 	}
 	i := slices.IndexFunc(b.steps, func(st step) bool { return st.def.ID == id })

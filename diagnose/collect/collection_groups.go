@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sort"
 	"time"
@@ -95,7 +94,8 @@ func (c *collection) buildGroups(ctx context.Context, ch choice, histories map[s
 	out := make([]diagnose.Group, 0, len(ch.ids))
 	for _, id := range ch.ids {
 		g := c.buildGroup(ctx, id)
-		g.MaxLagSeconds = int(c.r.cfg.Groups.match(id).MaxLag.Seconds())
+		policy := c.r.cfg.Groups.match(id)
+		g.MaxLagSeconds, g.Kind = int(policy.MaxLag.Seconds()), policy.Kind
 		why := skipped("the group's partitions were not asked about")
 		g.Progress = diagnose.Progress{Reading: why, TransactionsReading: why, QuotasReading: why}
 		h, read := histories[id]
@@ -352,30 +352,4 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep {
 		return nil
 	}
 	return s
-}
-
-// markCaughtUp looks up whether groups that ran only once had read everything when they left.
-func (c *collection) markCaughtUp(ctx context.Context, groups []diagnose.Group) []diagnose.Group {
-	// inFlight is how long a record may take from its timestamp to a consumer that keeps up.
-	const inFlight = 2 * time.Second
-	asked := map[diagnose.TopicPartition]*diagnose.PartitionProgress{}
-	for _, g := range groups {
-		records := g.History.Records
-		if n := len(records); n == 0 || len(records[n-1].Members) > 0 || records[n-1].Generation > 2 {
-			continue
-		}
-		for i, p := range g.Progress.Partitions {
-			if p.Waiting() > 0 && !p.CommitAt.IsZero() {
-				asked[p.TopicPartition] = &g.Progress.Partitions[i]
-			}
-		}
-	}
-	atCommit := c.r.cfg.Kafka.atMoments(func(tp diagnose.TopicPartition) time.Time { return asked[tp].CommitAt.Add(-inFlight) })
-	marks, _ := askLeaders(ctx, byLeader(c.topo, slices.Collect(maps.Keys(asked))), atCommit, pickMark)
-	for tp, m := range marks {
-		if p := asked[tp]; p != nil {
-			p.CaughtUpAtCommit = m.offset >= 0 && m.offset <= p.Committed
-		}
-	}
-	return groups
 }

@@ -2,12 +2,11 @@ package collect
 
 import (
 	"context"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/connect"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 // ConnectConfig says where a cluster's Kafka Connect is. The zero value means: nowhere.
@@ -33,44 +32,30 @@ func NewConnect(cfg ConnectConfig) (*Connect, error) {
 // read takes the groups that were read whole, and a test for any other that the brokers list.
 func (c *Connect) read(ctx context.Context, topic string, groups []diagnose.Group, listed func(group string) bool) diagnose.Connect {
 	out := c.client.Read(ctx, topic)
+	findGroup := func(sink string) string {
+		if k := slices.IndexFunc(groups, func(g diagnose.Group) bool { return findSink(g) == sink }); k >= 0 {
+			return groups[k].ID
+		}
+		if id := readers.NameSinkGroup(sink); listed(id) {
+			return id
+		}
+		return ""
+	}
 	for i, failed := range out.Failed {
-		if failed.Type != diagnose.SinkConnector {
-			continue
+		if failed.Type == diagnose.SinkConnector {
+			out.Failed[i].Group = findGroup(failed.Name)
 		}
-		if k := slices.IndexFunc(groups, func(g diagnose.Group) bool { return findSink(g) == failed.Name }); k >= 0 {
-			out.Failed[i].Group = groups[k].ID
-		} else if listed(sinkGroupPrefix + failed.Name) {
-			out.Failed[i].Group = sinkGroupPrefix + failed.Name
-		}
+	}
+	for i, paused := range out.Paused {
+		out.Paused[i].Group = findGroup(paused.Name)
 	}
 	return out
 }
 
-const sinkGroupPrefix = "connect-"
-
-var sinkClientID = regexp.MustCompile(`^connector-consumer-(.+)-\d+$`)
-
-// findSink names the connector that consumes as a group, or nothing. Client ids come first,
-// since consumer.override.group.id gives a group any name.
+// findSink names the connector that consumes as a group, or nothing.
 func findSink(g diagnose.Group) string {
-	var clients []string
-	for _, r := range g.History.Records {
-		for _, m := range r.Members {
-			clients = append(clients, m.ClientID)
-		}
-	}
-	for _, s := range g.Snapshots {
-		for _, m := range s.Members {
-			clients = append(clients, m.ClientID)
-		}
-	}
-	for _, id := range slices.Backward(clients) {
-		if m := sinkClientID.FindStringSubmatch(id); m != nil {
-			return m[1]
-		}
-	}
-	if name, ok := strings.CutPrefix(g.ID, sinkGroupPrefix); ok {
-		return name
+	if r := readers.Recognise(&g); r.Kind == diagnose.ReaderSink {
+		return r.Name
 	}
 	return ""
 }

@@ -2,9 +2,14 @@ package collect
 
 import (
 	"errors"
+	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 // GroupPolicy is what the operator says about some groups.
@@ -15,6 +20,8 @@ type GroupPolicy struct {
 	Ignore bool `yaml:"ignore"`
 	// MaxLag is how far behind they may be. It replaces their habit.
 	MaxLag time.Duration `yaml:"max_lag"`
+	// Kind is their software, where its signs are missing or mislead.
+	Kind diagnose.ReaderKind `yaml:"kind"`
 }
 
 // Validate says what is wrong with a policy, and what to write instead.
@@ -25,9 +32,11 @@ func (p GroupPolicy) Validate() error {
 		return errors.New(`match is missing: write a group id, or a pattern such as "console-consumer-*"`)
 	case err != nil:
 		return errors.New(`match is no pattern: close the [, or write \[ for a bracket`)
-	case p.Ignore == (p.MaxLag != 0):
-		return errors.New("write either ignore: true or a max_lag such as 30m")
-	case !p.Ignore && p.MaxLag < time.Minute:
+	case p.Kind != "" && !slices.Contains(readers.ListStatable(), p.Kind):
+		return fmt.Errorf("kind %q is not known: write one of %v", p.Kind, readers.ListStatable())
+	case p.Ignore && p.MaxLag != 0, !p.Ignore && p.MaxLag == 0 && p.Kind == "":
+		return errors.New("write either ignore: true or a max_lag such as 30m, or state a kind")
+	case p.MaxLag != 0 && p.MaxLag < time.Minute:
 		return errors.New("max_lag is too short: lag is measured by the minute, write 1m or more")
 	}
 	return nil

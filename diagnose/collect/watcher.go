@@ -43,6 +43,8 @@ type WatcherConfig struct {
 	// WatchTopics makes it look for topics that fall silent. Topics say which of them are ignored.
 	WatchTopics bool
 	Topics      TopicPolicies
+	// Connect is asked for failed connectors; nil = it isn't.
+	Connect *Connect
 	// Registerer takes the metrics; nil = none are exported.
 	Registerer prometheus.Registerer
 	// Now is the clock; default time.Now.
@@ -106,6 +108,8 @@ const (
 // interval it describes all of them, and every lag interval it reads the lag.
 // One failing broker costs only the groups it coordinates.
 type Watcher struct {
+	connectors connectorWatch
+
 	cfg      WatcherConfig
 	k        *Kafka
 	log      *slog.Logger
@@ -204,6 +208,9 @@ func (w *Watcher) Run(ctx context.Context) error {
 			}
 		}
 	})
+	if w.cfg.Connect != nil {
+		polls.Go(func() { w.followConnect(ctx) })
+	}
 	defer close(looked)
 	for {
 		w.Look(ctx)

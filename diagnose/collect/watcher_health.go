@@ -36,7 +36,7 @@ func (w *Watcher) assembleGroup(r *groupRing, commits []committed, now time.Time
 	g := diagnose.Group{
 		Reading: r.reading, ID: r.id, Coordinator: r.coordinator, Protocol: r.protocol, ProtocolType: r.protocolType, MaxLagSeconds: int(w.cfg.Groups.match(r.id).MaxLag.Seconds()),
 		Snapshots: r.snapshots(time.Time{}, now), LagReading: r.lagRead, Lag: r.lagPoints(time.Time{}, now),
-		Progress: diagnose.Progress{Reading: r.lagRead}, Habit: w.habitOf(r.id),
+		Progress: diagnose.Progress{Reading: r.lagRead}, Habit: w.habitOf(r.id), Kind: w.cfg.Groups.match(r.id).Kind,
 	}
 	owners := findOwners(*r.last())
 	for _, c := range commits {

@@ -42,7 +42,10 @@ func (w *Watcher) SetLessons(all []ledger.Lesson) (changed []string) {
 }
 
 // IsConfigured reports whether one of the configuration's group policies matches a group.
-func (w *Watcher) IsConfigured(group string) bool { return w.cfg.Groups.match(group).Match != "" }
+func (w *Watcher) IsConfigured(group string) bool {
+	p := w.cfg.Groups.match(group)
+	return p.Ignore || p.MaxLag != 0 // a kind alone leaves room for a lesson
+}
 
 // IsTopicConfigured reports whether one of the configuration's topic policies matches a topic.
 func (w *Watcher) IsTopicConfigured(topic string) bool { return w.cfg.Topics.match(topic).Match != "" }

@@ -27,7 +27,7 @@ type Suspicion struct {
 	// Since is when the watch began, zero before Kafka has answered.
 	Since  time.Time
 	Groups []Suspect
-	// Cluster says that brokers, partitions, controllers or disks stand out.
+	// Cluster says that brokers, partitions, controllers or disks stand out, or that a connector without a group has failed.
 	Cluster bool
 	// ClusterChanged is when a broker, or a partition's leader, last went or came back.
 	ClusterChanged time.Time
@@ -47,16 +47,17 @@ func (w *Watcher) Suspects() Suspicion {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := Suspicion{Since: w.began, Cluster: w.suspectsCluster(now), ClusterChanged: w.basicsChanged}
+	out := Suspicion{Since: w.began, Cluster: w.suspectsCluster(now) || w.connectors.lacksGroup, ClusterChanged: latest(w.basicsChanged, w.connectors.changed)}
 	for id, r := range w.groups {
 		late := r.health != nil && !r.health.Healthy() && len(r.health.Signs) > 0
 		lostMember := now.Sub(r.upset) < suspectFor
 		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
 		ended := w.habits[id].evidence().Replaced || !lostMember && !w.lessons[id].IsJob() && (r.wasBrief() || w.habits[id].hasEnded())
-		if !late && !w.hasPaused(r) && !r.fellBehind && !lostMember && !r.hasNewlyUnowned(now) || r.missed > 0 || r.last() == nil || ended || w.isIgnored(id, now) {
+		failedAt, failed := w.connectors.sinks[id]
+		if !late && !failed && !w.hasPaused(r) && !r.fellBehind && !lostMember && !r.hasNewlyUnowned(now) || r.missed > 0 || r.last() == nil || ended && !failed || w.isIgnored(id, now) {
 			continue
 		}
-		s := Suspect{Group: id, Changed: latest(r.last().At, r.upset)}
+		s := Suspect{Group: id, Changed: latest(latest(r.last().At, r.upset), failedAt)}
 		if late {
 			s.Sign, s.Urgency, s.Stopped = r.health.Signs[0].Kind, r.health.Urgency, w.showsStopped(r, now)
 		}

@@ -1,13 +1,14 @@
 package rules
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
@@ -123,10 +124,7 @@ var signMeasures = map[diagnose.SignKind]measure.Measure{
 // belongsToConnector says that a group is that of Connect's workers, or of the sink connector
 // that the alert names; of any sink where it names none.
 func belongsToConnector(f *facts.Facts, subject string) bool {
-	if g := f.SubjectGroup(subject); g != nil && g.ProtocolType == "connect" {
-		return true
-	}
-	name, sink := strings.CutPrefix(subjects.Parse(subject).Name, "connect-")
-	asked := f.Evidence.Trigger.Labels["connector"]
-	return sink && (asked == "" || asked == name)
+	g := cmp.Or(f.SubjectGroup(subject), &diagnose.Group{ID: subjects.Parse(subject).Name})
+	r, asked := readers.Recognise(g), f.Evidence.Trigger.Labels["connector"]
+	return g.ProtocolType == "connect" || r.Kind == diagnose.ReaderSink && (asked == "" || asked == r.Name)
 }

@@ -55,7 +55,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	// The numbers are the steps of docs/ranking.md.
 	findings := rankFindings(dropExplained(f, rules, t.listFindings())) // 1; sorted, so that a sign goes to the first cause that can produce it
 	findings = append(findings, describeUnexplained(f, keepUnexplained(listSymptoms(f), findings), t)...)
-	findings = raiseCauses(explainSigns(f.Facts, rules, findings)) // 2
+	findings = raiseCauses(explainSigns(f.Facts, rules, dropPaused(f.Facts, findings))) // 2
 	wait, nothing := 0, len(findings) == 0
 	if nothing && !e.Trigger.Fires() {
 		findings, wait = judgeWithoutFindings(f, t)
@@ -74,7 +74,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	findings = answerAlert(f, t, findings) // 9
 	return diagnose.Diagnosis{
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target,
-		HistoryFrom: f.HistoryFrom(), Health: f.Health, Survey: e.Survey, Findings: addImpact(f.Facts, findings), RuledOut: t.listRuledOut(findings), BlindSpots: t.listBlindSpots(f, findings),
+		HistoryFrom: f.HistoryFrom(), Health: f.Health, Survey: e.Survey, Findings: nameReaders(f.Facts, addImpact(f.Facts, findings)), RuledOut: t.listRuledOut(findings), BlindSpots: t.listBlindSpots(f, findings),
 		NotJudged: []diagnose.Class{}, Blast: measureBlast(f, findings[0]), Partitions: progress.Lines(f.Facts, findings[0]),
 		NextLookSeconds: cmp.Or(wait, secondsToNextLook(findings, t)), Connection: e.Cluster.Connection(),
 	}

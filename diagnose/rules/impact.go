@@ -15,7 +15,7 @@ func addImpact(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 		c.Impact.UrgentInSeconds = int(health.UrgentIn(f.SubjectGroup(c.Subject), f.HealthOf(c.Subject)).Seconds())
 		for _, s := range f.HealthOf(c.Subject).Signs {
 			switch s.Kind {
-			case diagnose.SignStalled, diagnose.SignUnread, diagnose.SignBehind:
+			case diagnose.SignStalled, diagnose.SignUnread, diagnose.SignBehind, diagnose.SignPaused:
 				c.Impact.Lag = max(c.Impact.Lag, s.Records)
 			case diagnose.SignExpiring:
 				if left := int(s.Due.Sub(f.At()).Truncate(10 * time.Minute).Seconds()); left > 0 {

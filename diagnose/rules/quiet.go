@@ -68,6 +68,10 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 	if examinedOnlyBrokers(f) {
 		o.Urgency, notes = diagnose.UrgencyUnknown, append(notes, "ask about a group by name")
 	}
+	if isUnreadTopic(f) {
+		o.Headline = "I see no group that reads topic " + f.Evidence.Target.Topic
+		o.Urgency, notes = diagnose.UrgencyUnknown, slices.Insert(notes, 0, "a reader without a group, such as Spark, can't be seen")
+	}
 	o.Summary, o.Citations = joinSentences(notes), append(o.Citations, citeGroups(f)...)
 	if h := f.HealthOf(o.Subject); h.Healthy() && len(h.Signs) > 0 {
 		w := health.Describe(h.Subject, h.Signs[0], f.At())
@@ -152,6 +156,9 @@ func listUnread(f *groups.Membership) (missing []string) {
 	}
 	if r := f.Evidence.Basics.UnreadReading; r.Known() != diagnose.StatusSkipped && !r.Usable() {
 		missing = append(missing, "whether every group has consumers")
+	}
+	if g := f.Group(f.Evidence.Target.Group); g != nil && g.DiversionsReading.Known() != diagnose.StatusSkipped && !g.DiversionsReading.OK() {
+		missing = append(missing, "how much goes to its retry and dead-letter topics")
 	}
 	if len(listCheckedBasics(f)) == 0 {
 		missing = append(missing, "brokers, partitions and disks: they were not checked")
@@ -253,6 +260,12 @@ func describeTarget(f *groups.Membership) string {
 	default:
 		return ""
 	}
+}
+
+// isUnreadTopic reports whether somebody asks about a topic that no group reads. An alert says by itself what is wrong.
+func isUnreadTopic(f *groups.Membership) bool {
+	e := f.Evidence
+	return e.Target.Topic != "" && e.Target.Group == "" && e.Trigger == nil && len(f.GroupsAsked()) == 0 && e.Survey.Groups == 0
 }
 
 // examinedOnlyBrokers reports whether the question is about the whole cluster and no group was examined, so that a stopped

@@ -49,6 +49,7 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		o.NextLookSeconds = max(15, int(s.Due.Sub(f.At())/time.Second)+1)
 		o.Facts = append(undecidedFacts(true), diagnose.FactText("lacks", "time"))
 	}
+	describeForReader(f, s, w, &o)
 	return o
 }
 

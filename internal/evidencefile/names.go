@@ -178,7 +178,8 @@ var (
 // own are words that Kafka's clients and tools put into names.
 var own = strings.Fields(`consumer producer client admin adminclient stream streams streamthread thread restore global
 changelog repartition connect connector cluster kafka rdkafka sarama console broker topic group perf localhost offsets
-transaction state share coordinator tcp http https kgo kafkajs aiokafka librdkafka python github com segmentio go confluent node`)
+transaction state share coordinator tcp http https kgo kafkajs aiokafka librdkafka python github com segmentio go confluent node
+retry dlt dlq`)
 
 // Name replaces every word of a name.
 func (n *Names) Name(s string) string {

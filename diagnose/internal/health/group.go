@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 const (
@@ -30,6 +31,7 @@ const (
 // lagSigns are the signs whose Records is a lag.
 var lagSigns = []diagnose.SignKind{
 	diagnose.SignStalled, diagnose.SignUnread, diagnose.SignBehind, diagnose.SignExpiring, diagnose.SignChurn, diagnose.SignBetweenRuns, diagnose.SignAbandoned,
+	diagnose.SignPaused,
 }
 
 // group is one group while it is measured.
@@ -41,6 +43,7 @@ type group struct {
 	parts []Partition
 	// limit is how far behind the configuration lets it be, 0 where it says nothing.
 	limit time.Duration
+	kind  readers.Kind
 }
 
 // Group measures a group from its own commits, end offsets and membership.
@@ -49,6 +52,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 		return FromSigns(facts.OfGroup(of.ID), nil, false)
 	}
 	g := &group{Group: of, timeline: readTimeline(of, f.At()), f: f, now: f.At(), limit: time.Duration(of.MaxLagSeconds) * time.Second}
+	g.kind = readers.KindOf(of)
 	g.parts = measurePartitions(of, g.timeline, g.now)
 	total, summed := sumLag(withComparableLag(of), g.now)
 	byOwner := g.parts
@@ -67,7 +71,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	}
 	signs := slices.Concat(g.findDeleted(), g.findStalls(), g.findJumps(), g.findChurn(), g.findLosses())
 	if g.members > 0 || g.assignsItself() {
-		signs = append(signs, g.findBehind(byOwner)...)
+		signs = append(signs, g.allowForDelay(g.findBehind(byOwner))...)
 	}
 	if i := slices.IndexFunc(signs, func(s diagnose.Sign) bool { return s.Kind == diagnose.SignAbandoned }); i >= 0 {
 		signs = signs[i : i+1]
@@ -78,7 +82,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 			signs[i] = g.deferSign(signs[i], g.now.Add(time.Minute))
 		}
 	}
-	signs = g.replaceUnreadSigns(signs)
+	signs = append(g.replacePausedSigns(g.replaceUnreadSigns(signs)), g.findDiverted()...)
 	if len(signs) == 0 {
 		signs = slices.Concat(g.findUnmeasuredLag(), g.findUnseenDrop())
 	}
@@ -173,7 +177,7 @@ func (g *group) findUnseenDrop() []diagnose.Sign {
 
 // assignsItself says that the group's readers commit without joining, as Flink's do.
 func (g *group) assignsItself() bool {
-	return g.members == 0 && (g.unreadEntry().Assigns || g.Protocol != "consumer" && g.ProtocolType == "" && len(g.runs) == 0 && g.Progress.Usable())
+	return g.members == 0 && (g.kind.NeverJoins || g.unreadEntry().Assigns || g.Protocol != "consumer" && g.ProtocolType == "" && len(g.runs) == 0 && g.Progress.Usable())
 }
 
 func (g *group) unreadEntry() diagnose.UnreadGroup {
@@ -284,7 +288,7 @@ func (g *group) stillConsumes() bool {
 // mayHaveStalled holds from half of a partition's patience: it is then no longer known to be well.
 // Only a consumer that was seen to let records wait earns more than the least patience for that.
 func (g *group) mayHaveStalled(p Partition) bool {
-	patience := p.Patience()
+	patience := Partition{Pause: p.Pause}.Patience() // a delay is known only by a name, which proves no health
 	if p.pausesForRecords() && g.Habit.CommitPauseSeconds == 0 {
 		patience = MinPatience
 	}
@@ -345,6 +349,7 @@ func (g *group) findUnread() []diagnose.Sign {
 	}
 	switch {
 	case g.limit > 0 && (s.Since.IsZero() || idle > g.limit):
+	case g.assignsItself() && !g.kind.Standby && g.limit == 0 && idle < abandonedAfter && slices.ContainsFunc(parts, g.brokeItsPace):
 	case g.alerted() && (pause > 0 && !failed || g.assignsItself()):
 		s = withUrgency(s, diagnose.Today)
 	case g.alerted(), s.Since.IsZero():
@@ -358,16 +363,15 @@ func (g *group) findUnread() []diagnose.Sign {
 		s = withUrgency(s, diagnose.UrgencyUnknown) // offsets set by a tool, or a reader whose earlier commits were compacted
 	case g.assignsItself():
 		s = withUrgency(s, diagnose.Today) // without a membership, a finished job looks the same
-	case g.Habit.Brief, g.Habit.RunPauseSeconds == 0 && len(runs) == 1 && (g.fromBirth || g.emptiedOnce()) && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
+	case g.kind.ByHand, g.Habit.Brief, g.Habit.RunPauseSeconds == 0 && len(runs) == 1 && (g.fromBirth || g.emptiedOnce()) && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
 		s = withUrgency(s, diagnose.UrgencyUnknown) // a console consumer, or a new service that failed
-		if !slices.ContainsFunc(parts, func(p Partition) bool { return !p.retired() }) {
-			s.Kind = diagnose.SignAbandoned
-			s = withUrgency(s, diagnose.NothingToDo)
-		}
 	case !failed && !slices.ContainsFunc(parts, Partition.mayGrow):
 		s = g.deferSign(withUrgency(s, diagnose.Today), s.Since.Add(MinPatience))
 	default:
 		s = g.deferSign(s, s.Since.Add(MinPatience))
+	}
+	if g.kind.Standby && s.Urgency == diagnose.ActNow {
+		s = withUrgency(s, diagnose.Today)
 	}
 	return []diagnose.Sign{s}
 }
@@ -378,7 +382,7 @@ func (g *group) emptiedOnce() bool {
 	return n > 0 && g.History.Records[n-1].Generation == 2
 }
 
-// failedIn says that a run left a partition where it was. Such a run teaches no habit.
+// failedIn says that a run left a partition stalled, or committed nothing of what waited for it. Such a run teaches no habit.
 func (g *group) failedIn(r run) bool {
 	if r.from.IsZero() {
 		return false
@@ -389,7 +393,10 @@ func (g *group) failedIn(r run) bool {
 			return p.At.Before(r.from) && last.At.After(r.to) && p.Total > int64(len(g.parts)) && p.CommittedTotal == last.CommittedTotal
 		})
 	}
-	return slices.ContainsFunc(g.parts, func(p Partition) bool { return p.Stalled(g.now) && p.Rests.Before(r.from) })
+	moved := slices.ContainsFunc(g.parts, func(p Partition) bool { return p.Still.After(r.from) })
+	return slices.ContainsFunc(g.parts, func(p Partition) bool {
+		return p.Rests.Before(r.from) && (p.Stalled(g.now) || !moved && !p.Rests.IsZero() && !p.LagMayBeMarkers())
+	})
 }
 
 // lastActive is the last sign of a reader. The oldest unread record stands in where there

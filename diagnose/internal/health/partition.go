@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 const (
@@ -42,6 +43,8 @@ type Partition struct {
 	Queued bool
 	// Pause is the usual time between two moves of the offset, 0 when unknown.
 	Pause time.Duration
+	// Delay is how long its owner seems to hold each record on purpose, as on a retry topic.
+	Delay time.Duration
 	// In and Out are what is written and what is committed.
 	In, Out Rate
 	// Held says that a member is known to have held a partition of its topic.
@@ -64,7 +67,7 @@ type Rate struct {
 func (r Rate) Known() bool { return r.Span > 0 }
 
 // Patience is how long the partition may rest before it has stalled.
-func (p Partition) Patience() time.Duration { return max(MinPatience, usualPauses*p.Pause) }
+func (p Partition) Patience() time.Duration { return max(p.Delay+MinPatience, usualPauses*p.Pause) }
 
 // pausesForRecords says that its pause may be the topic's rather than the consumer's: it had kept up,
 // and committed a single record.
@@ -123,13 +126,16 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 		if subscribers < 0 && p.Owner == "" && slices.ContainsFunc(g.Progress.Partitions, func(y diagnose.PartitionProgress) bool { return y.Topic == x.Topic && y.Owner != "" }) {
 			subscribers = 1
 		}
+		if p.Owner != "" && g.Kind != diagnose.ReaderConsumer {
+			p.Delay = readers.Delay(x.Topic)
+		}
 		unwanted := p.Owner == "" && subscribers <= 0
 		_, p.Held = t.readers[x.Topic]
 		p.lockedOut = unwanted && !p.Held && t.locksOut(x)
 		p.Dropped = unwanted && !p.lockedOut && t.droppedTopic(x.Topic)
 		p.measureRates(now)
 		// Whoever starts at the newest record has nothing to commit until another comes.
-		expected := x.Committed >= 0 || p.Owner != "" && p.In.PerMinute > 0 || p.Owner == "" && subscribers > 0
+		expected := x.Committed >= 0 || p.Owner != "" && p.In.PerMinute > 0 && !holdsState(g, x) || p.Owner == "" && subscribers > 0
 		if expected && !p.Dropped && x.Waiting() > markerLag && !p.lagIsMarkers() {
 			p.Lag = x.Waiting()
 			p.dateLag(t.started, now)
@@ -142,6 +148,15 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 	dropTopicPauses(out, g.Habit)
 	markQueued(out, g.History, now)
 	return out
+}
+
+// holdsState says that a partition's owner has it to restore from, as stream libraries have their changelogs: the
+// topic is compacted and has no offset at all, while that member commits others.
+func holdsState(g *diagnose.Group, x diagnose.PartitionProgress) bool {
+	all := g.Progress.Partitions
+	return findTopic(g, x.Topic).Compacted &&
+		!slices.ContainsFunc(all, func(y diagnose.PartitionProgress) bool { return y.Topic == x.Topic && y.Committed >= 0 }) &&
+		slices.ContainsFunc(all, func(y diagnose.PartitionProgress) bool { return y.Owner == x.Owner && y.Committed >= 0 })
 }
 
 // endedAtLastCommit says that nothing was written since about the last commit, which is so when
@@ -262,12 +277,6 @@ func (p *Partition) dateLag(started, now time.Time) {
 
 // mayGrow is false only where the ends themselves were seen to stand.
 func (p Partition) mayGrow() bool { return !p.EndsObserved || !p.In.Known() || p.In.PerMinute > 0 }
-
-// retired says that the group had read to the end when it last committed, and that nothing
-// is produced any more.
-func (p Partition) retired() bool {
-	return p.CaughtUpAtCommit && !p.misdated() && p.In.Known() && p.In.PerMinute == 0
-}
 
 // hasBacklog says that its consumer gets full fetches from it: more is unread than
 // between two commits, or it is read far faster than it is written.

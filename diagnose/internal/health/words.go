@@ -35,6 +35,10 @@ func Describe(subject string, s diagnose.Sign, now time.Time) Words {
 		return Words{who + " has made no progress on " + where + " for " + span, habit("It usually commits every") + lag, logs + " since " + since}
 	case diagnose.SignUnread:
 		return Words{who + " has no consumer for " + where, lag, "whether its consumers run, and how their logs end"}
+	case diagnose.SignPaused:
+		return Words{who + " is paused", "Kafka Connect reports it as paused or stopped. " + lag, "whether it is meant to be paused, and else resume it through Connect's API"}
+	case diagnose.SignDiverted:
+		return Words{who + " keeps up, but its records seem to fail", "In " + span + ", " + s.Partition.Topic + " got " + records + ", nearly as many as its source or more.", "the exception in its consumers' logs, or in those records' headers"}
 	case diagnose.SignBetweenRuns:
 		return Words{Headline: who + " is between runs", Detail: "Its last run ended at " + since + ". " + habit("I expect pauses of up to") + "Lag is " + say.Count(s.Lag()) + "."}
 	case diagnose.SignAbandoned:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -97,7 +98,7 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	excused := len(h.Signs) > 0 && h.Signs[0].State == diagnose.Well // even where a partition could not be read
 	skipped := f.Evidence.Target.Group == "" && !isStoppedService(u, f.At())
 	switch {
-	case u.Assigns:
+	case u.Assigns, readers.KindOf(g).NeverJoins:
 		return diagnose.Excluded("its consumers use assign(): they commit without joining")
 	case sign.Kind == "" && (excused || h.State != diagnose.HealthUnknown || skipped):
 		return diagnose.Excluded("it is read at times only, or has nothing to read")
@@ -108,7 +109,9 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 		o.Missing = append(o.Missing, "whether it is a job between two runs: its earlier runs couldn't be read")
 	}
 	if o.Urgency = sign.Urgency; sign.State == diagnose.HealthUnknown && sign.Due.IsZero() {
-		o.Summary += " It ran only once, and briefly."
+		if !readers.KindOf(g).ByHand {
+			o.Summary += " It ran only once, and briefly."
+		}
 		o.Missing = append(o.Missing, "whether anybody depends on it")
 	}
 	if _, job := h.Sign(diagnose.SignBetweenRuns); job && sign.Kind == "" { // the read of its habit timed out

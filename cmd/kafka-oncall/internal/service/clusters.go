@@ -79,7 +79,7 @@ func openCluster(c config.Cluster, registry prometheus.Registerer, log *slog.Log
 	}
 	r.Watcher, err = collect.NewWatcher(collect.WatcherConfig{
 		Cluster: c.Name, Interval: c.Watch.Interval, FullInterval: c.Watch.Full, Groups: c.Groups, Registerer: registry, Now: now,
-		FollowRate: c.History.FollowRate(), WatchTopics: c.Watch.OpenThreads, Topics: c.Topics,
+		FollowRate: c.History.FollowRate(), WatchTopics: c.Watch.OpenThreads, Topics: c.Topics, Connect: r.Connect,
 	}, r.Kafka, log)
 	if err != nil {
 		r.Kafka.Close()

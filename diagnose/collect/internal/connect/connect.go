@@ -52,6 +52,8 @@ type state string
 const (
 	running state = "RUNNING"
 	failed  state = "FAILED"
+	paused  state = "PAUSED"
+	stopped state = "STOPPED"
 )
 
 // instance is a connector or a task on its worker.
@@ -68,7 +70,7 @@ type status struct {
 	Tasks     []instance             `json:"tasks"`
 }
 
-// Read lists the failed connectors. With a topic it also asks each whether it uses that.
+// Read lists the failed connectors and the paused sinks. With a topic it also asks each failed one whether it uses that.
 func (c *Client) Read(ctx context.Context, topic string) diagnose.Connect {
 	var all map[string]struct {
 		Status status `json:"status"`
@@ -82,6 +84,9 @@ func (c *Client) Read(ctx context.Context, topic string) diagnose.Connect {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if all[name].Status.Connector.State == "" {
 			return diagnose.Connect{Reading: explainError(errNotConnect)}
+		}
+		if s := all[name].Status; s.Type == diagnose.SinkConnector && (s.Connector.State == paused || s.Connector.State == stopped) {
+			out.Paused = append(out.Paused, diagnose.PausedConnector{Name: name})
 		}
 		found, ok := all[name].Status.findFailure(name)
 		if !ok {

@@ -1,0 +1,84 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// nameReaders gives each finding about a group the software behind it, and calls it that where it is sure.
+func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
+	for i := range found {
+		c := &found[i]
+		g := f.SubjectGroup(c.Subject)
+		if g == nil {
+			if isSource := func(x diagnose.FailedConnector) bool {
+				return x.Type == diagnose.SourceConnector && c.Subject == "connector "+x.Name
+			}; slices.ContainsFunc(f.Evidence.Connect.Failed, isSource) {
+				c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: strings.TrimPrefix(c.Subject, "connector "), Sure: true}
+			}
+			continue
+		}
+		c.Reader = recogniseReader(f, g)
+		kind := readers.Of(c.Reader.Kind)
+		switch {
+		case kind.Noun == "":
+		case c.Reader.Sure && !kind.ByHand:
+			from, to := say.Upper(c.Subject), say.Upper(kind.Noun)+" "+cmp.Or(c.Reader.Name, g.ID)
+			c.Headline, c.Past = replacePrefix(c.Headline, from, to), replacePrefix(c.Past, from, to)
+		case c.Class != diagnose.Quiet && c.Class != diagnose.ConnectTaskFailed:
+			c.Summary += " It looks like " + kind.LooksLike + "."
+		}
+		if kind.LeavesSilently && (c.Class == diagnose.ProcessGone || c.Class == diagnose.ProcessReplaced) {
+			c.Summary += " Any shutdown of it looks so."
+		}
+	}
+	return found
+}
+
+// recogniseReader takes Connect's word for a group that is only named like a connector's.
+func recogniseReader(f *facts.Facts, g *diagnose.Group) diagnose.Reader {
+	r := readers.Recognise(g)
+	r.Sure = r.Sure || r.Kind != "" && slices.ContainsFunc(f.Evidence.Connect.Paused, func(c diagnose.PausedConnector) bool { return c.Group == g.ID })
+	return r
+}
+
+func replacePrefix(s, from, to string) string {
+	if rest, found := strings.CutPrefix(s, from); found {
+		return to + rest
+	}
+	return s
+}
+
+// dropPaused drops the causes that rules see in a paused connector's lag.
+func dropPaused(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
+	return slices.DeleteFunc(found, func(c diagnose.Finding) bool {
+		h := f.HealthOf(c.Subject)
+		if _, paused := h.Sign(diagnose.SignPaused); !paused || c.Class == diagnose.ConnectTaskFailed {
+			return false
+		}
+		signs := findRule(c.Class).Signs
+		remains := slices.ContainsFunc(h.Signs, func(s diagnose.Sign) bool { return slices.Contains(signs, s.Kind) })
+		return !remains && (!c.Class.Decides() || slices.ContainsFunc(signs, health.FollowsFromPause))
+	})
+}
+
+// describeForReader rewords a sign that means something else for the software behind its group.
+func describeForReader(f *facts.Facts, s diagnose.Sign, w health.Words, o *diagnose.Outcome) {
+	g := f.SubjectGroup(o.Subject)
+	if g == nil {
+		return
+	}
+	switch kind := readers.KindOf(g); {
+	case s.Kind == diagnose.SignPaused, s.Kind == diagnose.SignDiverted:
+		o.Summary, o.Scope, o.Citations = w.Detail, diagnose.Scope{}, citeGroup(g, f.At())
+	case s.Kind == diagnose.SignUnread && kind.NeverJoins && !s.Since.IsZero():
+		o.Headline, o.Summary = say.Upper(o.Subject)+" "+kind.Stopped, "Its last commit was at "+say.Clock(s.Since)+". "+w.Detail
+	}
+}

@@ -1,0 +1,133 @@
+package readers
+
+import (
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// sign is one way to recognise a kind, by one of client, group and shows. A pattern's capture is the reader's name.
+type sign struct {
+	// sure is false for a convention, which other software may follow too.
+	sure bool
+	// client must match every member: a console consumer that visits a service's group doesn't make it its own.
+	client, group *regexp.Regexp
+	shows         func(*diagnose.Group) bool
+}
+
+// Recognise tells the software behind a group. What the configuration states wins.
+func Recognise(g *diagnose.Group) diagnose.Reader {
+	if g.Kind == diagnose.ReaderConsumer || g.ProtocolType == "connect" { // workers read nothing in their own group
+		return diagnose.Reader{}
+	}
+	for _, sure := range [...]bool{true, false} {
+		for _, k := range table {
+			for _, s := range k.signs {
+				if s.sure != sure || g.Kind != "" && g.Kind != k.ID {
+					continue
+				}
+				if name, found := s.match(g); found {
+					return diagnose.Reader{Kind: k.ID, Name: name, Sure: sure || g.Kind != "", OwnProtocol: hasStreamsProtocol(g)}
+				}
+			}
+		}
+	}
+	return diagnose.Reader{Kind: g.Kind, Sure: g.Kind != ""}
+}
+
+// KindOf returns the row of the software behind a group.
+func KindOf(g *diagnose.Group) Kind { return Of(Recognise(g).Kind) }
+
+func (s sign) match(g *diagnose.Group) (name string, found bool) {
+	switch {
+	case s.shows != nil:
+		return "", s.shows(g)
+	case s.group != nil:
+		return capture(s.group, g.ID)
+	}
+	last := ""
+	for id := range listClients(g) {
+		if found && id == last {
+			continue
+		}
+		if name, found = capture(s.client, id); !found {
+			break
+		}
+		last = id
+	}
+	return name, found
+}
+
+func capture(pattern *regexp.Regexp, s string) (name string, found bool) {
+	m := pattern.FindStringSubmatch(s)
+	if len(m) > 1 {
+		name = m[1]
+	}
+	return name, m != nil
+}
+
+// listClients yields the client ids of past and present members.
+func listClients(g *diagnose.Group) func(func(string) bool) {
+	return func(yield func(string) bool) {
+		for _, r := range g.History.Records {
+			for _, m := range r.Members {
+				if !yield(m.ClientID) {
+					return
+				}
+			}
+		}
+		for _, s := range g.Snapshots {
+			for _, m := range s.Members {
+				if !yield(m.ClientID) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func hasStreamsProtocol(g *diagnose.Group) bool { return g.Protocol == "streams" }
+
+// hasStreamsAssignor looks for the name of StreamsPartitionAssignor.
+func hasStreamsAssignor(g *diagnose.Group) bool {
+	const name = "stream"
+	return slices.ContainsFunc(g.Snapshots, func(s diagnose.GroupSnapshot) bool { return s.Assignor == name }) ||
+		slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool { return r.Assignor == name })
+}
+
+// hasNeverJoined relies on the protocol type, which a group gets from its first member and keeps.
+func hasNeverJoined(g *diagnose.Group) bool {
+	for range listClients(g) {
+		return false
+	}
+	return g.ProtocolType == "" && (g.Protocol == "" || g.Protocol == "classic") && len(g.Progress.Partitions) > 0
+}
+
+// commitsWithoutJoining wants a pace: offsets that a tool has set have none.
+func commitsWithoutJoining(g *diagnose.Group) bool {
+	return hasNeverJoined(g) && (g.Habit.CommitPauseSeconds > 0 ||
+		slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.PauseSeconds > 0 }))
+}
+
+func commitsToMirroredTopics(g *diagnose.Group) bool {
+	topics := g.Progress.Topics
+	return hasNeverJoined(g) && len(topics) > 0 && !slices.ContainsFunc(topics, func(t diagnose.TopicProgress) bool { return !t.Mirrored })
+}
+
+// fellSilentWithRemoteTopics finds records that stopped coming when the commits did. A job's failure doesn't stop its input.
+func fellSilentWithRemoteTopics(g *diagnose.Group) bool {
+	return commitsWithoutJoining(g) && !slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
+		i := slices.IndexFunc(p.Ends, func(e diagnose.Sample) bool { return int64(e.V) == p.End })
+		if i < 0 || i == len(p.Ends)-1 || len(ListCheckpointTopics(p.Topic)) == 0 || p.Waiting() == 0 {
+			return true
+		}
+		return p.Ends[i].T.Sub(p.Still) > time.Minute+2*time.Duration(p.PauseSeconds)*time.Second
+	})
+}
+
+func readsRetryTopics(g *diagnose.Group) bool {
+	parts := g.Progress.Partitions
+	return len(parts) > 0 && !slices.ContainsFunc(parts, func(p diagnose.PartitionProgress) bool { return !retrySuffix.MatchString(p.Topic) })
+}

@@ -1,0 +1,139 @@
+// Package readers knows the kinds of software that read from Kafka: how each is recognised, what is
+// normal for it, and what its operator can do. Rules and playbooks ask it, and know no product. It is pure.
+package readers
+
+import (
+	"regexp"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
+)
+
+// Kind is one row of the table. Its zero value is a plain consumer.
+type Kind struct {
+	ID diagnose.ReaderKind
+	// Noun stands for "group" before its name. LooksLike ends "It looks like …".
+	Noun, LooksLike string
+	signs           []sign
+
+	// NeverJoins says that its group is empty while all is well.
+	NeverJoins bool
+	// Standby says that nobody is meant to read here, so that lag is no outage.
+	Standby bool
+	// ByHand says that a person runs it for a while.
+	ByHand bool
+	// LeavesSilently says that it closes without a LeaveGroup.
+	LeavesSilently bool
+	// Stopped continues its name in a headline, once its offsets stand and it has no members.
+	Stopped string
+
+	// First is where its operator looks when it stops.
+	First Look
+	// SettingPrefix stands before a consumer's settings.
+	SettingPrefix string
+	// Offsets says how its offsets are changed, where Kafka's tools are not the way.
+	Offsets string
+	// Never are the remedies that must not be advised.
+	Never []remedy.Action
+}
+
+// Look is a read-only step. Its texts are playbook templates, in which {connector_path} is the reader's name.
+type Look struct {
+	Title, Tells, Text, Command string
+	Avoid, Why                  string
+	// WarnsOf is what Avoid is about.
+	WarnsOf []remedy.Action
+}
+
+var (
+	restarts = []remedy.Action{remedy.RestartConsumer, remedy.RestartGroup, remedy.AddConsumers}
+	resets   = []remedy.Action{remedy.ResetOffsets, remedy.ResetToEarliest, remedy.ResetToLatest, remedy.SkipRecord}
+)
+
+// table is tried in order, sure signs before conventions. A comment on a sign says where its software makes it.
+var table = []Kind{
+	{ID: diagnose.ReaderConsumer},
+	{
+		ID: diagnose.ReaderSink, Noun: "connector", LooksLike: "a sink connector's group",
+		signs: []sign{
+			{sure: true, client: regexp.MustCompile(`^connector-consumer-(.+)-\d+$`)}, // Worker
+			{group: regexp.MustCompile("^" + NameSinkGroup("(.+)$"))},
+		},
+		First: Look{
+			Title: "Ask Kafka Connect for the connector's state", Tells: "Resume it if it is PAUSED; else read a FAILED task's `trace`.",
+			Text:    "A failed task stays down while its worker keeps running. Fix its error, then restart that task through Connect's API.",
+			Command: `curl -sS "$CONNECT"/connectors/{connector_path}/status`,
+			Avoid:   "Don't restart the worker.", Why: "That interrupts its other connectors.", WarnsOf: []remedy.Action{remedy.RestartWorker},
+		},
+		SettingPrefix: "consumer.override.",
+		Offsets:       "Use Connect's API (3.6 or newer): stop the connector, note its offsets, PATCH them, and resume it.",
+		Never:         []remedy.Action{remedy.RestartConsumer, remedy.RestartGroup},
+	},
+	{ID: diagnose.ReaderSource, Noun: "connector"},
+	{
+		ID: diagnose.ReaderStreams, Noun: "Streams application", LooksLike: "a Streams application",
+		signs: []sign{
+			{sure: true, shows: hasStreamsProtocol},
+			{sure: true, shows: hasStreamsAssignor},
+			{sure: true, client: regexp.MustCompile(`-StreamThread-\d+-consumer$`)}, // ClientUtils.consumerClientId
+		},
+		LeavesSilently: true, // StreamsConfig sets internal.leave.group.on.close=false
+		First: Look{
+			Title: "Read the application's last exception", Tells: "If there is none, check that it runs.",
+			Text:  "By default an exception in a stream thread shuts the whole instance down, while its process may live on.",
+			Avoid: "Don't just restart it.", Why: "It would meet the same record.", WarnsOf: restarts[:2],
+		},
+	},
+	{
+		ID: diagnose.ReaderConsole, Noun: "group", LooksLike: "somebody's console consumer",
+		signs:  []sign{{sure: true, client: regexp.MustCompile(`^console-consumer$`)}}, // ConsoleConsumerOptions
+		ByHand: true,
+	},
+	{
+		// MirrorCheckpointTask alters the offsets of idle groups, so only their topics tell them from a job's.
+		ID: diagnose.ReaderMirror, Noun: "standby group", LooksLike: "a standby whose offsets MirrorMaker syncs",
+		signs:      []sign{{shows: commitsToMirroredTopics}, {shows: fellSilentWithRemoteTopics}},
+		NeverJoins: true, Standby: true, Stopped: "gets no new offsets",
+		First: Look{
+			Title: "Check that MirrorMaker runs and reaches the source cluster", Tells: "If so, check the group there.",
+			Text:  "Its offsets are copied from the source cluster. They stand when the mirror stops, or the group there does.",
+			Avoid: "Don't start consumers here.", Why: "That would be a failover.", WarnsOf: restarts,
+		},
+		Never: slices.Concat(restarts, resets),
+	},
+	{
+		ID: diagnose.ReaderJob, Noun: "job", LooksLike: "a job that commits without joining, such as Flink",
+		signs:      []sign{{shows: commitsWithoutJoining}},
+		NeverJoins: true, Stopped: "has stopped committing",
+		First: Look{
+			Title: "Check the job's checkpoints and exceptions", Tells: "Look for restarts or back-pressure.",
+			Text:  "Flink commits when a checkpoint completes. For other software, read its log from the last commit on.",
+			Avoid: "Don't reset the group's offsets.", Why: "A job that restores state ignores them.", WarnsOf: resets,
+		},
+		Offsets: "A job that restores state takes its offsets from its checkpoint, not from the group: change them there.",
+		Never:   []remedy.Action{remedy.AddConsumers},
+	},
+	{
+		ID: diagnose.ReaderRetry, Noun: "retry group", LooksLike: "the reader of a retry topic",
+		signs: []sign{{shows: readsRetryTopics}},
+	},
+}
+
+// NameSinkGroup is the group of a sink connector that doesn't override it (SinkUtils.consumerGroupId).
+func NameSinkGroup(connector string) string { return "connect-" + connector }
+
+// Of returns a kind's row; a plain consumer's for one that the table lacks.
+func Of(id diagnose.ReaderKind) Kind {
+	return table[max(0, slices.IndexFunc(table, func(k Kind) bool { return k.ID == id }))]
+}
+
+// ListStatable returns the kinds that a group can be stated to be.
+func ListStatable() (ids []diagnose.ReaderKind) {
+	for _, k := range table {
+		if len(k.signs) > 0 || k.ID == diagnose.ReaderConsumer {
+			ids = append(ids, k.ID)
+		}
+	}
+	return ids
+}

@@ -1,0 +1,86 @@
+package playbooks
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/remedy"
+)
+
+// Playbooks are written for a plain consumer. The built-in ones are fitted to the software behind a group here; a user's
+// own stay as they are written.
+
+// readerStepID is the step that the kind of reader brings. No playbook holds it.
+const readerStepID = "look-at-the-reader"
+
+// stoppedClasses say that a reader has stopped, and leave why to its own software.
+var stoppedClasses = []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.ProcessGone, diagnose.SlowBatch, diagnose.StuckPartition}
+
+// findReaderStep returns where the operator of a stopped reader looks first.
+func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
+	f, v := d.Primary(), factsOf(d)
+	kind, sign := readers.Of(f.Reader.Kind), diagnose.SignKind(v["sign"].text)
+	_, isKilled := v["ended"] // Kubernetes knows more
+	stopped := slices.Contains(stoppedClasses, f.Class) && !isKilled || sign == diagnose.SignStalled || sign == diagnose.SignUnread
+	// Without members there is no consumer to look at, whatever its lag is called.
+	lags := kind.NeverJoins && (f.Class == diagnose.LagStableGroup || sign == diagnose.SignBehind)
+	if kind.First.Title == "" || b.overlay || !stopped && !lags {
+		return Step{}, false
+	}
+	look := kind.First
+	def := StepDef{
+		ID: readerStepID, Safety: Look, Title: look.Title, Tells: look.Tells, Text: look.Text, Avoid: &Avoid{Text: look.Avoid, Why: look.Why},
+		Verify: &Check{Read: "The group's committed offsets.", Shows: "They move again.", Wait: 2 * time.Minute},
+	}
+	if f.Reader.Name != "" {
+		def.Command, v["connector_path"] = look.Command, literal(url.PathEscape(f.Reader.Name))
+	}
+	compiles := true
+	st := compileStep(&def, func(string, error) { compiles = false })
+	for _, action := range look.WarnsOf {
+		st.warnsOf = append(st.warnsOf, remedy.Remedy{Action: action})
+	}
+	x, ok := st.fill(v, b, d.Connection)
+	return x, ok && compiles
+}
+
+// consumerSettings are those that playbooks advise, and that a kind's prefix applies to.
+var consumerSettings = []string{
+	"max.poll.interval.ms", "max.poll.records", "session.timeout.ms", "heartbeat.interval.ms", "partition.assignment.strategy",
+	"fetch.min.bytes", "fetch.max.wait.ms", "auto.offset.reset", "isolation.level",
+}
+
+// streamsTool turns a call of kafka-consumer-groups into one for a streams group (KIP-1071).
+var streamsTool = strings.NewReplacer("kafka-consumer-groups", "kafka-streams-groups", " --topic ", " --input-topic ")
+
+// fitToReader says a step in a reader's terms. fits is false for one that must not be advised there.
+func (b *playbook) fitToReader(st step, r diagnose.Reader) (_ step, fits bool) {
+	if r.Kind == "" || b.overlay {
+		return st, true
+	}
+	kind, command := readers.Of(r.Kind), st.command.skeleton()
+	if slices.ContainsFunc(st.does, func(x remedy.Remedy) bool { return slices.Contains(kind.Never, x.Action) }) {
+		return st, false
+	}
+	switch {
+	case kind.Offsets != "" && offsetReset.MatchString(command):
+		st.command, st.tells = nil, template{{text: kind.Offsets}}
+	case r.OwnProtocol && strings.HasPrefix(command, "kafka-consumer-groups"):
+		st.command = slices.Clone(st.command)
+		for i := range st.command {
+			st.command[i].text = streamsTool.Replace(st.command[i].text)
+		}
+	}
+	if kind.SettingPrefix != "" && r.Sure && st.safety == ChangeClient {
+		prefixed := wording{terms: map[string]string{}, always: true}
+		for _, name := range consumerSettings {
+			prefixed.terms[name] = kind.SettingPrefix + name
+		}
+		st = st.said(prefixed)
+	}
+	return st, true
+}
