@@ -114,6 +114,8 @@ clusters:
       - {match: "console-consumer-*", ignore: true}
       # How far behind it may be, in place of its own habit.
       - {match: "connect-s3-*", max_lag: 2h}
+      # The software behind it, where its signs are missing or mislead. See docs/readers.md.
+      - {match: "fraud-*", kind: job}
     # Topics by pattern whose silence gets no card. See docs/channel.md.
     topics:
       - {match: "*-retry", ignore: true}

@@ -77,6 +77,7 @@ func TestCommonCardHasAStepForEveryGroup(t *testing.T) {
 		"for group a, take a thread dump. Do the same for b.":                                                         {hangs("a"), hangs("b")},
 		"for group a, take a thread dump. Do the same for b. Then ask /kafka-diagnose group c for that group's step.": {hangs("a"), hangs("b"), empty},
 		"for group a, take a thread dump. Then ask /kafka-diagnose group b for that group's step.":                    {hangs("a"), {Name: "b", Class: diagnose.SlowBatch, Together: true}},
+		"for group a, take a thread dump. Then ask /kafka-diagnose group s for that group's step.":                    {hangs("a"), {Name: "s", Class: diagnose.SlowBatch, Reader: diagnose.ReaderSink}},
 		"ask /kafka-diagnose group b for that group's step, and likewise for c.":                                      {well, hangs("b"), empty},
 	} {
 		if got := Root(viewOfGroups(groups...)).Next.String(); got != want {

@@ -333,7 +333,10 @@ func withCode(r Rich, command string) Rich {
 
 // avoid is the popular wrong fix, with the first sentence of its reason.
 func avoid(v View, f diagnose.Finding) Rich {
-	if v.Step == nil || v.Gone || v.Course.Well && v.Course.Kept || v.Phase == PhaseResolved || !f.Class.Decides() || len(v.Step.View.Avoid) == 0 {
+	if v.Step == nil || v.Gone || v.Course.Well && v.Course.Kept || v.Phase == PhaseResolved || len(v.Step.View.Avoid) == 0 {
+		return nil
+	}
+	if !f.Class.Decides() && v.Step.ID != readerStepID { // what harms a kind of reader does so whatever the cause
 		return nil
 	}
 	r := closed(slices.Clone(v.Step.View.Avoid))

@@ -18,7 +18,7 @@ import (
 const readerStepID = "look-at-the-reader"
 
 // stoppedClasses say that a reader has stopped, and leave why to its own software.
-var stoppedClasses = []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.ProcessGone, diagnose.SlowBatch, diagnose.StuckPartition}
+var stoppedClasses = []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.ProcessGone, diagnose.SlowBatch, diagnose.StuckPartition, diagnose.TopicSilent}
 
 // findReaderStep returns where the operator of a stopped reader looks first.
 func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
@@ -29,52 +30,44 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 		for k, t := range g.Progress.Topics {
 			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
 		}
-		if !c.q.past && (g.ID == c.q.Target.Group || c.q.Target.Topic != "") {
+		if !c.q.past && g.ID == c.q.Target.Group {
 			c.countDiversions(ctx, g)
 		}
 	}
 	return groups
 }
 
-// listDiversions finds the retry and dead-letter topics of what a group reads, but for those of another group.
+// listDiversions finds the retry and dead-letter topics of what a group reads.
 func (c *collection) listDiversions(g *diagnose.Group) (all []diagnose.Diversion) {
 	for _, source := range g.Progress.Topics {
 		for topic := range c.topo.topics {
-			suffix, found := readers.CutFailureSuffix(topic, source.Topic)
-			if !found {
-				continue
-			}
-			if own, others := c.findSuffixedGroups(g.ID, source.Topic, suffix); own || !others {
-				all = append(all, diagnose.Diversion{Topic: topic, Source: source.Topic, Own: own, Seconds: int(diversionSpan.Seconds())})
+			if _, found := readers.CutFailureSuffix(topic, source.Topic); found {
+				all = append(all, diagnose.Diversion{Topic: topic, Source: source.Topic, Seconds: int(diversionSpan.Seconds())})
 			}
 		}
 	}
 	return all
 }
 
-// findSuffixedGroups reports whether a group has a companion with a suffix, and whether another reader of a topic has.
-func (c *collection) findSuffixedGroups(group, topic, suffix string) (own, others bool) {
-	for id := range c.listGroupIDs() {
-		stem, found := strings.CutSuffix(id, suffix)
-		own = own || found && stem == group
-		others = others || found && stem != group && c.r.cfg.Watcher.hasRead(id, topic+suffix)
-	}
-	return own, others
-}
-
-// listGroupIDs asks the watcher too, since the sweep for one group may have listed no other.
-func (c *collection) listGroupIDs() map[string]bool {
-	ids := map[string]bool{}
-	if c.sweep.sweep != nil {
-		for id := range c.sweep.groups {
-			ids[id] = true
+// attributeDiversions marks a group's own, and leaves out those that another group's companion reads.
+func (c *collection) attributeDiversions(group string, all []diagnose.Diversion, ids []string) (kept []diagnose.Diversion) {
+	for _, d := range all {
+		suffix, _ := readers.CutFailureSuffix(d.Topic, d.Source)
+		d.Own = slices.Contains(ids, group+suffix)
+		if d.Own || !slices.ContainsFunc(ids, func(id string) bool { return strings.HasSuffix(id, suffix) && c.r.cfg.Watcher.hasRead(id, d.Topic) }) {
+			kept = append(kept, d)
 		}
 	}
-	if w := c.r.cfg.Watcher; w != nil {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		for id := range w.groups {
-			ids[id] = true
+	return kept
+}
+
+// listGroupIDs asks every broker, since the sweep for one group lists no other. One that fails only leaves a doubt.
+func (c *collection) listGroupIDs(ctx context.Context) (ids []string) {
+	for _, broker := range c.topo.ids() {
+		if resp, err := c.r.cfg.Kafka.c.ListGroups(ctx, broker); err == nil {
+			for _, g := range resp.Groups {
+				ids = append(ids, g.Group)
+			}
 		}
 	}
 	return ids
@@ -123,6 +116,9 @@ func (c *collection) countDiversions(ctx context.Context, g *diagnose.Group) {
 	}
 	for i, d := range all {
 		all[i].Records, all[i].SourceRecords = written[d.Topic], written[d.Source]
+	}
+	if slices.ContainsFunc(all, func(d diagnose.Diversion) bool { return health.IsDiverted(d.Records, d.SourceRecords) }) {
+		all = c.attributeDiversions(g.ID, all, c.listGroupIDs(ctx))
 	}
 	g.Diversions = all
 }

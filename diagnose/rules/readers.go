@@ -18,11 +18,7 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 		c := &found[i]
 		g := f.SubjectGroup(c.Subject)
 		if g == nil {
-			if isSource := func(x diagnose.FailedConnector) bool {
-				return x.Type == diagnose.SourceConnector && c.Subject == "connector "+x.Name
-			}; slices.ContainsFunc(f.Evidence.Connect.Failed, isSource) {
-				c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: strings.TrimPrefix(c.Subject, "connector "), Sure: true}
-			}
+			nameWriter(f, c)
 			continue
 		}
 		c.Reader = recogniseReader(f, g)
@@ -36,10 +32,30 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 			c.Summary += " It looks like " + kind.LooksLike + "."
 		}
 		if kind.LeavesSilently && (c.Class == diagnose.ProcessGone || c.Class == diagnose.ProcessReplaced) {
-			c.Summary += " Any shutdown of it looks so."
+			c.Summary += " It closes without a LeaveGroup, so any shutdown looks the same."
 		}
 	}
 	return found
+}
+
+// nameWriter gives a finding the software that should be writing: a source connector, or the mirror behind a silent topic.
+func nameWriter(f *facts.Facts, c *diagnose.Finding) {
+	for _, x := range f.Evidence.Connect.Failed {
+		if x.Type == diagnose.SourceConnector && c.Subject == "connector "+x.Name {
+			c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: x.Name, Sure: true}
+		}
+	}
+	writes := f.Evidence.Basics.Activity.Writes
+	if c.Class != diagnose.TopicSilent || writes.Rejected || writes.Last.IsZero() {
+		return
+	}
+	for _, g := range f.GroupsAsked() {
+		if r := readers.Recognise(g); readers.Of(r.Kind).Standby {
+			c.Reader = r
+			c.Summary = "The last write was at " + say.Clock(writes.Last) + ". Group " + g.ID + " looks like " + readers.Of(r.Kind).LooksLike + ", so the mirror may have stopped."
+			return
+		}
+	}
 }
 
 // recogniseReader takes Connect's word for a group that is only named like a connector's.

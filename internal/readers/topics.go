@@ -17,7 +17,7 @@ var (
 )
 
 const (
-	// shortestDelay tells a delay from an index, and longestDelay from a date or an id.
+	// shortestDelay tells a delay from an index, and longestDelay from an id.
 	shortestDelay = time.Second
 	longestDelay  = 24 * time.Hour
 )
@@ -39,6 +39,15 @@ func Delay(topic string) time.Duration {
 func CutFailureSuffix(topic, source string) (suffix string, found bool) {
 	suffix, found = strings.CutPrefix(topic, source)
 	return suffix, found && failureSuffix.MatchString(suffix)
+}
+
+// CutRetryGroup returns the group that a retry topic's group is named after.
+func CutRetryGroup(id string) (stem string, found bool) {
+	i := strings.LastIndex(id, "-retry")
+	if i <= 0 {
+		return "", false
+	}
+	return id[:i], failureSuffix.MatchString(id[i:])
 }
 
 // ListCheckpointTopics names the topics of which one exists if MirrorMaker 2 copies a topic here and syncs its

@@ -1,7 +1,18 @@
 class: quiet
 meaning: The brokers or groups were observed for long enough, and are healthy.
 impact: None that shows in Kafka.
+conditions:
+  no_reader_is_seen: has(topic) and urgency == "unknown"
 steps:
+  - id: check-the-reader
+    title: If something should read `{topic}`, check its own status
+    safety: look
+    when: no_reader_is_seen
+    text: Brokers know the progress only of readers that commit to a group.
+    verify:
+      read: The reader's own status or log.
+      shows: It makes progress.
+      wait: 2m
   - id: ask-about-earlier
     title: Ask about an earlier time if the trouble is over
     safety: look

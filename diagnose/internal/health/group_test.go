@@ -72,8 +72,8 @@ func TestGroup(t *testing.T) {
 	const day = 86400
 	service, job := []int{30 * day}, []int{1420, 1400, 820, 800, 220, 200}
 	limited := func(g diagnose.Group, seconds int) diagnose.Group { g.MaxLagSeconds = seconds; return g }
-	ranOnce := func(in int64, caughtUp bool) diagnose.Group {
-		g := groupOf([]int{310, 300}, edited(flowing(300, in, 0), func(p *partition) { p.Still, p.CommitAt, p.CaughtUpAtCommit = ago(300), ago(300), caughtUp }))
+	ranOnce := func(in int64) diagnose.Group {
+		g := groupOf([]int{310, 300}, edited(flowing(300, in, 0), func(p *partition) { p.Still, p.CommitAt = ago(300), ago(300) }))
 		g.History.Records[0].Generation = 1
 		return g
 	}
@@ -84,6 +84,8 @@ func TestGroup(t *testing.T) {
 	}
 	visitor := groupOf([]int{390, 300}, stopped(300))
 	visitor.Habit.Brief = true
+	console := groupOf([]int{660, 300}, stopped(300))
+	console.History.Records[0].Members[0].ClientID = "console-consumer"
 	expiring := groupOf(job, stopped(200))
 	expiring.Progress.Topics = []diagnose.TopicProgress{{Topic: "t", RetentionMS: 300_000}}
 	timedOut := groupOf(job, stopped(200))
@@ -180,9 +182,9 @@ func TestGroup(t *testing.T) {
 		{"runs that read nothing", groupOf(job, stopped(900)), "", "unwell act-now unread"},
 		{"missed its run", groupOf([]int{2020, 2000, 1420, 1400}, stopped(1400)), "", "unwell act-now unread"},
 		{"has just left", groupOf([]int{day, 30}, stopped(30)), "", "unknown unknown unread"},
-		{"ran once, to the end of a topic that is idle now", ranOnce(0, true), "", "well nothing-to-do abandoned"},
-		{"ran once, and stopped halfway", ranOnce(0, false), "", "unknown unknown unread"},
-		{"ran once, and records keep coming", ranOnce(1, true), "", "unknown unknown unread"},
+		{"ran once, and records wait on a topic that is idle now", ranOnce(0), "", "unknown unknown unread"},
+		{"ran once, and records keep coming", ranOnce(1), "", "unknown unknown unread"},
+		{"a console consumer read for 6 minutes", console, "", "unknown unknown unread"},
 		{"somebody read for 90 s", visitor, "", "unknown unknown unread"},
 		{"a job's next run begins", groupOf(append(job, 2), stopped(200)), "", "well nothing-to-do"},
 		{"a job's next run begins after one that failed", groupOf(append(job, 2), stopped(900)), "", "unwell act-now stalled"},

@@ -66,9 +66,7 @@ func FollowsFromPause(kind diagnose.SignKind) bool {
 // findDiverted finds a retry or dead-letter topic that gets about every record. Unless it is known to be this
 // group's, another reader of the same topic may be the one that fails.
 func (g *group) findDiverted() []diagnose.Sign {
-	floods := slices.DeleteFunc(slices.Clone(g.Diversions), func(d diagnose.Diversion) bool {
-		return d.SourceRecords < fewRecords || float64(d.Records) < divertedShare*float64(d.SourceRecords)
-	})
+	floods := slices.DeleteFunc(slices.Clone(g.Diversions), func(d diagnose.Diversion) bool { return !IsDiverted(d.Records, d.SourceRecords) })
 	if len(floods) == 0 {
 		return nil
 	}
@@ -79,4 +77,9 @@ func (g *group) findDiverted() []diagnose.Sign {
 	return []diagnose.Sign{withUrgency(diagnose.Sign{
 		Kind: diagnose.SignDiverted, Partition: diagnose.TopicPartition{Topic: d.Topic}, Records: d.Records, Since: g.now.Add(-time.Duration(d.Seconds) * time.Second),
 	}, urgency)}
+}
+
+// IsDiverted says that a retry or dead-letter topic got about as many records as its source did in the same time.
+func IsDiverted(records, sourceRecords int64) bool {
+	return sourceRecords >= fewRecords && float64(records) >= divertedShare*float64(sourceRecords)
 }

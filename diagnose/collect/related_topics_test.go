@@ -1,0 +1,91 @@
+package collect
+
+import (
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestTopicsThatAreNamedAfterAGroupsOwnAreRead(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(1, "dc1.pay", "dc1.pay-retry-5000", "dc1.pay-dlt", "dc1.pay-archive", "dc1.checkpoints.internal"))
+		f.offsetsLog(4)
+		f.produce("dc1.pay", 1, 10)
+		f.produce("dc1.pay-retry-5000", 1, 3)
+		f.commit("billing", "dc1.pay", 1, 10)
+		f.commit("billing-retry-5000", "dc1.pay-retry-5000", 1, 3)
+		time.Sleep(10 * time.Minute)
+		f.produce("dc1.pay", 1, 30)
+		f.produce("dc1.pay-retry-5000", 1, 29)
+		g := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "billing"}}).Sorted().Groups[0]
+		want := []diagnose.Diversion{
+			{Topic: "dc1.pay-dlt", Source: "dc1.pay", SourceRecords: 30, Seconds: 120},
+			{Topic: "dc1.pay-retry-5000", Source: "dc1.pay", Records: 29, SourceRecords: 30, Seconds: 120, Own: true},
+		}
+		if !slices.Equal(g.Diversions, want) || !g.Progress.Topics[0].Mirrored {
+			t.Errorf("diversions %+v (%+v), topics %+v", g.Diversions, g.DiversionsReading, g.Progress.Topics)
+		}
+	})
+}
+
+func TestFailedConnectorsAreSuspectsUntilConnectSaysOtherwise(t *testing.T) {
+	var answer atomic.Pointer[string]
+	worker := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(*answer.Load())) }))
+	defer worker.Close()
+	c, err := NewConnect(ConnectConfig{URL: worker.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := &Watcher{groups: map[string]*groupRing{"connect-s3": {snaps: []ringSnapshot{{}}}}, cfg: WatcherConfig{Connect: c}.withDefaults(), log: slog.New(slog.DiscardHandler)}
+	for _, tc := range []struct {
+		answer        string
+		cluster, sink bool
+	}{
+		{`{"db":{"status":{"type":"source","connector":{"state":"RUNNING"},"tasks":[{"state":"FAILED"}]}}}`, true, false},
+		{`away`, true, false},
+		{`{"s3":{"status":{"type":"sink","connector":{"state":"FAILED"}}}}`, false, true},
+		{`{"s3":{"status":{"type":"sink","connector":{"state":"PAUSED"}}}}`, false, false},
+	} {
+		answer.Store(&tc.answer)
+		w.readConnectors(t.Context())
+		if got := w.Suspects(); got.Cluster != tc.cluster || (len(got.Groups) == 1) != tc.sink {
+			t.Errorf("%s: %+v", tc.answer, got)
+		}
+	}
+	if got := c.read(t.Context(), "", nil, func(string) bool { return true }).Paused; !slices.Equal(got, []diagnose.PausedConnector{{Name: "s3", Group: "connect-s3"}}) {
+		t.Errorf("paused: %+v", got)
+	}
+}
+
+func TestAStatedKindMustBeKnown(t *testing.T) {
+	for kind, valid := range map[diagnose.ReaderKind]bool{diagnose.ReaderJob: true, diagnose.ReaderConsumer: true, diagnose.ReaderSource: false, "flink": false} {
+		if err := (GroupPolicy{Match: "*", Kind: kind}).Validate(); (err == nil) != valid {
+			t.Errorf("%s: %v", kind, err)
+		}
+	}
+}
+
+func TestAGroupWhoseRetryTopicGrowsAsFastIsASuspect(t *testing.T) {
+	now := time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
+	written := func(records int64) *groupRing {
+		r := &groupRing{snaps: []ringSnapshot{{}}}
+		r.lag.add(packed(diagnose.LagPoint{At: now.Add(-2 * time.Minute)}))
+		r.lag.add(packed(diagnose.LagPoint{At: now, EndTotal: records, CommittedTotal: records}))
+		return r
+	}
+	w := &Watcher{
+		groups: map[string]*groupRing{"pay": written(240), "pay-retry-0": written(238), "mail": written(240), "mail-retry-0": written(3)},
+		cfg:    WatcherConfig{Now: func() time.Time { return now }}.withDefaults(),
+	}
+	if got := w.Suspects().Groups; len(got) != 1 || got[0].Group != "pay" {
+		t.Errorf("suspects: %+v", got)
+	}
+}

@@ -1,0 +1,52 @@
+package readers
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestRecognise(t *testing.T) {
+	joined := func(id string, clients ...string) diagnose.Group {
+		g := diagnose.Group{ID: id, ProtocolType: "consumer", Snapshots: make([]diagnose.GroupSnapshot, 1)}
+		for _, c := range clients {
+			g.Snapshots[0].Members = append(g.Snapshots[0].Members, diagnose.Member{ClientID: c})
+		}
+		return g
+	}
+	commits := func(pause int) diagnose.Group {
+		return diagnose.Group{Progress: diagnose.Progress{Partitions: []diagnose.PartitionProgress{{PauseSeconds: pause}}}}
+	}
+	stated := func(g diagnose.Group, k diagnose.ReaderKind) diagnose.Group { g.Kind = k; return g }
+	for name, tc := range map[string]struct {
+		group diagnose.Group
+		want  diagnose.Reader
+	}{
+		"plain":                    {joined("orders", "rdkafka"), diagnose.Reader{}},
+		"a sink by its clients":    {joined("any", "connector-consumer-s3-1-0"), diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3-1", Sure: true}},
+		"a sink by its name":       {joined("connect-s3"), diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3"}},
+		"a sure sign beats a name": {joined("connect-s3", "a-StreamThread-1-consumer"), diagnose.Reader{Kind: diagnose.ReaderStreams, Sure: true}},
+		"Connect's workers":        {diagnose.Group{ID: "connect-cluster", ProtocolType: "connect"}, diagnose.Reader{}},
+		"a streams group":          {diagnose.Group{Protocol: "streams"}, diagnose.Reader{Kind: diagnose.ReaderStreams, Sure: true, OwnProtocol: true}},
+		"a visitor in a service":   {joined("orders", "rdkafka", "console-consumer"), diagnose.Reader{}},
+		"commits without members":  {commits(30), diagnose.Reader{Kind: diagnose.ReaderJob}},
+		"offsets set by a tool":    {commits(0), diagnose.Reader{}},
+		"stated against its signs": {stated(commits(30), diagnose.ReaderMirror), diagnose.Reader{Kind: diagnose.ReaderMirror, Sure: true}},
+		"stated to be plain":       {stated(joined("connect-four"), diagnose.ReaderConsumer), diagnose.Reader{}},
+	} {
+		if got := Recognise(&tc.group); got != tc.want {
+			t.Errorf("%s: %+v, want %+v", name, got, tc.want)
+		}
+	}
+}
+
+func TestOnlyADelayIsADelay(t *testing.T) {
+	for topic, want := range map[string]time.Duration{
+		"t-retry-240000": 4 * time.Minute, "t-retry-2": 0, "t-retry": 0, "t-retry-99999999999": 0, "t-retry-5000-x": 0,
+	} {
+		if got := Delay(topic); got != want {
+			t.Errorf("%s: %s, want %s", topic, got, want)
+		}
+	}
+}

@@ -1,0 +1,161 @@
+package playbooks
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+)
+
+// readRecording loads evidence of real software on one broker.
+func readRecording(t *testing.T, name string) diagnose.Evidence {
+	t.Helper()
+	data, err := os.ReadFile("testdata/readers/" + name + ".json.gz")
+	if err == nil {
+		data, err = evidencefile.Unzip(data)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	e, err := diagnose.Decode(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return e
+}
+
+func renameClients(client string) func(*diagnose.Evidence) {
+	return func(e *diagnose.Evidence) {
+		for _, s := range e.Groups[0].Snapshots {
+			for i := range s.Members {
+				s.Members[i].ClientID = client
+			}
+		}
+		for _, r := range e.Groups[0].History.Records {
+			for i := range r.Members {
+				r.Members[i].ClientID = client
+			}
+		}
+	}
+}
+
+func TestRealSoftwareGetsItsOwnAnswer(t *testing.T) {
+	type edits = []func(*diagnose.Evidence)
+	later := func(d time.Duration) func(*diagnose.Evidence) {
+		return func(e *diagnose.Evidence) { e.At = e.At.Add(d) }
+	}
+	stated := func(k diagnose.ReaderKind) func(*diagnose.Evidence) {
+		return func(e *diagnose.Evidence) { e.Groups[0].Kind = k }
+	}
+	diverted := func(records int64, own bool) func(*diagnose.Evidence) {
+		return func(e *diagnose.Evidence) {
+			e.Groups[0].Diversions = []diagnose.Diversion{{Topic: "payments-retry-15000", Source: "payments", Records: records, SourceRecords: 240, Seconds: 120, Own: own}}
+		}
+	}
+	mirrored := func(e *diagnose.Evidence) { e.Groups[0].Progress.Topics[0].Mirrored = true }
+	ofGroup := func(e *diagnose.Evidence) {
+		e.Target.Topic, e.Target.Group, e.Survey = "", e.Groups[0].ID, diagnose.Survey{}
+	}
+	uncompacted := func(e *diagnose.Evidence) { e.Groups[0].Progress.Topics[0].Compacted = false }
+	paused := func(e *diagnose.Evidence) {
+		e.Connect = diagnose.Connect{Reading: diagnose.Reading{Status: diagnose.StatusOK}, Connectors: 1, Paused: []diagnose.PausedConnector{{Name: "s3", Group: e.Groups[0].ID}}}
+	}
+	// The retry topic's consumer, taken for a plain one, is a reader that holds records and commits nothing.
+	sink := func(e *diagnose.Evidence) {
+		renameClients("connector-consumer-s3-0")(e)
+		e.At = e.At.Add(4 * time.Minute)
+	}
+	for _, tc := range []struct {
+		name, recording string
+		edits           edits
+		urgency         diagnose.Urgency
+		kind            diagnose.ReaderKind
+		says, step      string
+	}{
+		{"Flink restarts for ever", "flink-restart-loop", nil, diagnose.ActNow, diagnose.ReaderJob, "such as Flink", "checkpoints"},
+		{"stated to be a job", "flink-restart-loop", edits{stated(diagnose.ReaderJob), mirrored}, diagnose.ActNow, diagnose.ReaderJob, "Job fraud-scoring has stopped", "checkpoints"},
+		{"the same commits by MirrorMaker", "flink-restart-loop", edits{mirrored}, diagnose.Today, diagnose.ReaderMirror, "MirrorMaker", "MirrorMaker"},
+		{"Flink stops after four commits", "flink-green", nil, diagnose.Today, diagnose.ReaderJob, "stopped committing", "checkpoints"},
+		{"a mirrored topic", "mirror-source-away", nil, diagnose.Today, diagnose.ReaderMirror, "the mirror may have stopped", "MirrorMaker"},
+		{"a mirrored group", "mirror-source-away", edits{ofGroup}, diagnose.Today, diagnose.ReaderMirror, "gets no new offsets", "MirrorMaker"},
+		{"Streams dies on a record", "streams-bad-record", nil, diagnose.ActNow, diagnose.ReaderStreams, "Streams application order-stats", "last exception"},
+		{"a changelog without commits", "quix-changelog", nil, diagnose.NothingToDo, "", "", ""},
+		{"an input without commits", "quix-changelog", edits{uncompacted}, diagnose.ActNow, "", "stuck", "log"},
+		{"a crash loop is no job", "quix-crash-loop", nil, diagnose.UrgencyUnknown, "", "no consumers", "crashing"},
+		{"a crash loop past its patience", "quix-crash-loop", edits{later(20 * time.Second)}, diagnose.ActNow, "", "", ""},
+		{"a topic without a group", "spark-dead", nil, diagnose.UrgencyUnknown, "", "can't be seen", "its own status"},
+		{"a retry topic holds records", "spring-retry-topic", nil, diagnose.UrgencyUnknown, diagnose.ReaderRetry, "retry topic", "Ask again"},
+		{"it holds them past its delay", "spring-retry-topic", edits{later(4 * time.Minute)}, diagnose.ActNow, diagnose.ReaderRetry, "", "log"},
+		{"it is stated to have no delay", "spring-retry-topic", edits{stated(diagnose.ReaderConsumer)}, diagnose.ActNow, "", "", "log"},
+		{"a sink stands", "spring-retry-topic", edits{sink}, diagnose.ActNow, diagnose.ReaderSink, "Connector s3", "Ask Kafka Connect"},
+		{"a sink is paused", "spring-retry-topic", edits{sink, paused}, diagnose.Today, diagnose.ReaderSink, "Connector s3 is paused", "resume it"},
+		{"every record fails", "spring-all-records-fail", edits{diverted(238, true)}, diagnose.Today, "", "payments-retry-15000 got 238", "exception"},
+		{"maybe another reader's fail", "spring-all-records-fail", edits{diverted(238, false)}, diagnose.UrgencyUnknown, "", "seem to fail", "exception"},
+		{"a few records fail", "spring-all-records-fail", edits{diverted(9, true)}, diagnose.NothingToDo, "", "keeps up", ""},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			e := readRecording(t, tc.recording)
+			for _, edit := range tc.edits {
+				edit(&e)
+			}
+			d := rules.Classify(e, diagnose.DefaultLimits())
+			f, steps := d.Primary(), defaultSet(t).Steps(d)
+			if words := f.Headline + ". " + f.Summary; f.Urgency != tc.urgency || f.Reader.Kind != tc.kind || !strings.Contains(words, tc.says) {
+				t.Errorf("%s, %s, kind %q: %s", f.Class, f.Urgency, f.Reader.Kind, words)
+			}
+			if tc.step != "" && (len(steps) == 0 || !strings.Contains(steps[0].Title, tc.step)) {
+				t.Errorf("the first step lacks %q: %+v", tc.step, steps)
+			}
+		})
+	}
+}
+
+func TestStepsAreFittedToTheReader(t *testing.T) {
+	stepsFor := func(r diagnose.Reader, class diagnose.Class, facts ...diagnose.Fact) []Step {
+		d := diag(class, diagnose.Confirmed, "group orders", facts...)
+		d.Findings[0].Reader = r
+		return defaultSet(t).Steps(d)
+	}
+	deleted := []diagnose.Fact{
+		diagnose.FactText("topic", "t"), diagnose.FactText("partition", "t-0"), diagnose.FactText("numbers", "0"), diagnose.FactCount("log_start", 7), diagnose.FactCount("to_read", 9),
+	}
+	for _, tc := range []struct {
+		reader        diagnose.Reader
+		command, text string
+	}{
+		{diagnose.Reader{}, "kafka-consumer-groups.sh", "dry run"},
+		{diagnose.Reader{Kind: diagnose.ReaderStreams}, "kafka-consumer-groups.sh", "dry run"},
+		{diagnose.Reader{Kind: diagnose.ReaderStreams, OwnProtocol: true}, `kafka-streams-groups.sh --bootstrap-server "$BOOTSTRAP" --group orders --input-topic t:0`, "dry run"},
+		{diagnose.Reader{Kind: diagnose.ReaderSink}, "", "Connect's API"},
+		{diagnose.Reader{Kind: diagnose.ReaderJob}, "", "checkpoint"},
+	} {
+		st := stepsFor(tc.reader, diagnose.OffsetOutOfRange, deleted...)[0]
+		if command := st.View.Command; !strings.HasPrefix(command, tc.command) || tc.command == "" && command != "" || !strings.Contains(st.Text, tc.text) {
+			t.Errorf("%+v: %q, %s", tc.reader, command, st.Text)
+		}
+	}
+	standby := stepsFor(diagnose.Reader{Kind: diagnose.ReaderMirror}, diagnose.GroupWithoutMembers)
+	if slices.ContainsFunc(standby, Step.MayFix) || len(standby) != 1 {
+		t.Errorf("a standby is told to start consumers: %+v", standby)
+	}
+	sink := stepsFor(diagnose.Reader{Kind: diagnose.ReaderSink, Name: "a->b"}, diagnose.GroupWithoutMembers)
+	if got := sink[0].View.Command; !strings.Contains(got, "a-%3Eb") {
+		t.Errorf("the connector's status is asked with %q", got)
+	}
+}
+
+func TestAConnectorsSettingsHaveTheirPrefix(t *testing.T) {
+	title, err := parseTemplate("Lower `max.poll.records`")
+	if err != nil {
+		t.Fatal(err)
+	}
+	st, _ := (&playbook{}).fitToReader(step{safety: ChangeClient, title: title}, diagnose.Reader{Kind: diagnose.ReaderSink, Sure: true})
+	if got := st.title.skeleton(); got != "Lower consumer.override.max.poll.records" {
+		t.Errorf("title %q", got)
+	}
+}
