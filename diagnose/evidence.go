@@ -307,8 +307,9 @@ type Group struct {
 	MaxLagSeconds int `json:"max_lag_seconds,omitempty"`
 	// Kind is what the configuration says that its software is.
 	Kind ReaderKind `json:"kind,omitempty"`
-	// Diversions are the retry and dead-letter topics of what it reads, sorted. They are only read of the target.
-	DiversionsReading Reading     `json:"diversions_reading,omitzero"`
+	// Diversions are the retry and dead-letter topics of what it reads, sorted. They are only read of the
+	// target, and the reading is nil where it has none.
+	DiversionsReading *Reading    `json:"diversions_reading,omitempty"`
 	Diversions        []Diversion `json:"diversions,omitempty"`
 	// Habit is what a server has learned of it, across restarts.
 	Habit Habit `json:"habit,omitzero"`

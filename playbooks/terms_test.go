@@ -89,10 +89,12 @@ func TestFirstStepFitsTheConsumer(t *testing.T) {
 	hung.Findings[0].Urgency = diagnose.ActNow
 	several := diag(diagnose.PollInterval, diagnose.Likely, "group mail", hung.Findings[0].Facts...)
 	several.Findings[0].Urgency, several.Findings[0].Scope.Members = diagnose.ActNow, make([]diagnose.ScopeMember, 3)
+	sink := diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group connect-s3")
+	sink.Findings[0].Reader = diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3"}
 	for want, d := range map[string]diagnose.Diagnosis{
 		"rdkafka on 10.0.0.7 (member id …-1a2b3c4d…), then restart it": hung,
 		"(member id …-1a2b3c4d…, one of 3 lost)":                       several,
-		"Kafka Connect":               diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group connect-s3"),
+		"Kafka Connect":               sink,
 		"the service behind group s3": diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group s3"),
 	} {
 		if s, ok := defaultSet(t).Next(d, nil); !ok || !strings.Contains(s.Title, want) {

@@ -101,7 +101,7 @@ func (c *collection) countDiversions(ctx context.Context, g *diagnose.Group) {
 	k, now, parts := c.r.cfg.Kafka, c.now(), byLeader(c.topo, slices.Collect(maps.Keys(asked)))
 	firsts := k.marksAt(ctx, parts, now.Add(-diversionSpan))
 	ends, _ := askLeaders(ctx, parts, k.atTimestamp(readkafka.AtEnd), pickOffset)
-	g.DiversionsReading = ok(srcDiversions, now)
+	g.DiversionsReading = new(ok(srcDiversions, now))
 	written := map[string]int64{}
 	for tp := range asked {
 		first, dated := firsts[tp]

@@ -157,7 +157,7 @@ func listUnread(f *groups.Membership) (missing []string) {
 	if r := f.Evidence.Basics.UnreadReading; r.Known() != diagnose.StatusSkipped && !r.Usable() {
 		missing = append(missing, "whether every group has consumers")
 	}
-	if g := f.Group(f.Evidence.Target.Group); g != nil && g.DiversionsReading.Known() != diagnose.StatusSkipped && !g.DiversionsReading.OK() {
+	if g := f.Group(f.Evidence.Target.Group); g != nil && g.DiversionsReading != nil && !g.DiversionsReading.OK() {
 		missing = append(missing, "how much goes to its retry and dead-letter topics")
 	}
 	if len(listCheckedBasics(f)) == 0 {

@@ -40,7 +40,7 @@ func TestRejectedWriteLeadsOnlyWhereItIsTheTopics(t *testing.T) {
 		"alert on its failed write": {code: large, alert: "rate(kafka_server_brokertopicmetrics_failedproducerequests_total[5m]) > 0", leads: diagnose.WritesRejected},
 	} {
 		e := evidencetest.Clone(evidencetest.CaseNamed(t, "writes-rejected/two-producers-fence"))
-		e.Groups = nil
+		e.Groups, e.Survey = nil, diagnose.Survey{Groups: 1}                                                   // a reader that its offsets have cleared
 		for _, signal := range []diagnose.Signal{diagnose.SignalWritesRefused, diagnose.SignalRequestErrors} { // without the recorded errors
 			e.Brokers[0].Signals[signal] = diagnose.Metric{Reading: read}
 		}

@@ -86,7 +86,7 @@ var table = []Kind{
 		},
 	},
 	{
-		ID: diagnose.ReaderConsole, Noun: "group", LooksLike: "somebody's console consumer",
+		ID:     diagnose.ReaderConsole,
 		signs:  []sign{{sure: true, client: regexp.MustCompile(`^console-consumer$`)}}, // ConsoleConsumerOptions
 		ByHand: true,
 	},

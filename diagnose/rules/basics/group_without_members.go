@@ -109,8 +109,11 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 		o.Missing = append(o.Missing, "whether it is a job between two runs: its earlier runs couldn't be read")
 	}
 	if o.Urgency = sign.Urgency; sign.State == diagnose.HealthUnknown && sign.Due.IsZero() {
-		if !readers.KindOf(g).ByHand {
+		switch {
+		case !readers.KindOf(g).ByHand:
 			o.Summary += " It ran only once, and briefly."
+		case !o.Provisional:
+			o.Summary += " It was a console consumer."
 		}
 		o.Missing = append(o.Missing, "whether anybody depends on it")
 	}
