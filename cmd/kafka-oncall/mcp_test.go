@@ -151,6 +151,7 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 	d.Partitions = []diagnose.PartitionLine{{Partition: "pay-0", LevelAt: now}}
 	d.Survey = diagnose.Survey{Groups: 3}
 	d.Findings[0].Unrelated = true
+	d.Findings[0].Reader = diagnose.Reader{Kind: diagnose.ReaderStreams, Name: "pay", Sure: true, OwnProtocol: true}
 	changes := []diagnose.Change{{
 		Aspect: diagnose.AspectACLs, Of: diagnose.Entity{Kind: diagnose.EntityTopic, Name: "pay", Prefixed: true, User: "u"}, Kind: diagnose.ChangeAllow,
 		Key: "Read", Item: "User:u", Host: "*", Before: "1", After: "2", Names: []string{"h"}, Joined: 1, Left: 1, From: now, To: now, Until: now,

@@ -363,7 +363,7 @@ func (g *group) findUnread() []diagnose.Sign {
 		s = withUrgency(s, diagnose.UrgencyUnknown) // offsets set by a tool, or a reader whose earlier commits were compacted
 	case g.assignsItself():
 		s = withUrgency(s, diagnose.Today) // without a membership, a finished job looks the same
-	case g.kind.ByHand, g.Habit.Brief, g.Habit.RunPauseSeconds == 0 && len(runs) == 1 && (g.fromBirth || g.emptiedOnce()) && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
+	case g.kind.ByHand && !failed, g.Habit.Brief, g.Habit.RunPauseSeconds == 0 && len(runs) == 1 && (g.fromBirth || g.emptiedOnce()) && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
 		s = withUrgency(s, diagnose.UrgencyUnknown) // a console consumer, or a new service that failed
 	case !failed && !slices.ContainsFunc(parts, Partition.mayGrow):
 		s = g.deferSign(withUrgency(s, diagnose.Today), s.Since.Add(MinPatience))
