@@ -114,6 +114,7 @@ func (s status) findFailure(name string) (diagnose.FailedConnector, bool) {
 		case failed:
 			out.FailedTasks++
 			first = task
+		case paused, stopped:
 		}
 	}
 	out.Task, out.Worker, out.InConverter = first.ID, first.Worker, failedInConverter(first.Trace)
