@@ -100,6 +100,7 @@ type findingJSON struct {
 	Urgency      diagnose.Urgency       `json:"urgency"`
 	Unrelated    bool                   `json:"unrelated,omitempty"`
 	Scope        diagnose.Scope         `json:"scope,omitzero"`
+	Reader       diagnose.Reader        `json:"reader,omitzero"`
 }
 
 type blindJSON struct {
@@ -114,7 +115,7 @@ func finding(f diagnose.Finding) findingJSON {
 		Class: f.Class, Family: f.Family, Headline: f.Headline, Confidence: f.Confidence, Subject: f.Subject,
 		Citations: orEmpty(f.Citations), Alternatives: orEmpty(f.Alternatives), Decides: f.Decides,
 		Summary: f.Summary, Missing: f.Missing, Explains: f.Explains, Facts: f.Facts, Basis: f.Basis, Urgency: Urgency(f), Unrelated: f.Unrelated,
-		Scope: f.Scope,
+		Scope: f.Scope, Reader: f.Reader,
 	}
 }
 
