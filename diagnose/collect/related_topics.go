@@ -1,0 +1,124 @@
+package collect
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+)
+
+const (
+	srcDiversions = "kafka: ListOffsets by time"
+	// diversionSpan is how far back writes are counted.
+	diversionSpan = 2 * time.Minute
+)
+
+// addRelatedTopics adds what other topics, which are named after a group's own, say about it.
+func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Group) []diagnose.Group {
+	if c.topo == nil || c.kafkaDown() {
+		return groups
+	}
+	exists := func(topic string) bool { return c.topo.topics[topic] != nil }
+	for i := range groups {
+		g := &groups[i]
+		for k, t := range g.Progress.Topics {
+			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
+		}
+		if !c.q.past && g.ID == c.q.Target.Group {
+			c.countDiversions(ctx, g)
+		}
+	}
+	return groups
+}
+
+// listDiversions finds the retry and dead-letter topics of what a group reads.
+func (c *collection) listDiversions(g *diagnose.Group) (all []diagnose.Diversion) {
+	for _, source := range g.Progress.Topics {
+		for topic := range c.topo.topics {
+			if _, found := readers.CutFailureSuffix(topic, source.Topic); found {
+				all = append(all, diagnose.Diversion{Topic: topic, Source: source.Topic, Seconds: int(diversionSpan.Seconds())})
+			}
+		}
+	}
+	return all
+}
+
+// attributeDiversions marks a group's own, and leaves out those that another group's companion reads.
+func (c *collection) attributeDiversions(group string, all []diagnose.Diversion, ids []string) (kept []diagnose.Diversion) {
+	for _, d := range all {
+		suffix, _ := readers.CutFailureSuffix(d.Topic, d.Source)
+		d.Own = slices.Contains(ids, group+suffix)
+		if d.Own || !slices.ContainsFunc(ids, func(id string) bool { return strings.HasSuffix(id, suffix) && c.r.cfg.Watcher.hasRead(id, d.Topic) }) {
+			kept = append(kept, d)
+		}
+	}
+	return kept
+}
+
+// listGroupIDs asks every broker, since the sweep for one group lists no other. One that fails only leaves a doubt.
+func (c *collection) listGroupIDs(ctx context.Context) (ids []string) {
+	for _, broker := range c.topo.ids() {
+		if resp, err := c.r.cfg.Kafka.c.ListGroups(ctx, broker); err == nil {
+			for _, g := range resp.Groups {
+				ids = append(ids, g.Group)
+			}
+		}
+	}
+	return ids
+}
+
+// hasRead reports whether a group's members were last seen to hold a topic.
+func (w *Watcher) hasRead(group, topic string) bool {
+	if w == nil {
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups[group] != nil && slices.Contains(w.groups[group].listLastTopics(), topic)
+}
+
+func (c *collection) countDiversions(ctx context.Context, g *diagnose.Group) {
+	all := c.listDiversions(g)
+	if len(all) == 0 {
+		return
+	}
+	asked := map[diagnose.TopicPartition]bool{}
+	for _, d := range all {
+		for _, topic := range []string{d.Topic, d.Source} {
+			if t := c.topo.topics[topic]; t != nil {
+				for number := range t.parts {
+					asked[diagnose.TopicPartition{Topic: topic, Partition: int32(number)}] = true //nolint:gosec // Kafka counts them in an int32
+				}
+			}
+		}
+	}
+	k, now, parts := c.r.cfg.Kafka, c.now(), byLeader(c.topo, slices.Collect(maps.Keys(asked)))
+	firsts := k.marksAt(ctx, parts, now.Add(-diversionSpan))
+	ends, _ := askLeaders(ctx, parts, k.atTimestamp(readkafka.AtEnd), pickOffset)
+	g.DiversionsReading = new(ok(srcDiversions, now))
+	written := map[string]int64{}
+	for tp := range asked {
+		first, dated := firsts[tp]
+		end, read := ends[tp]
+		if !dated || !read { // a sum that lacks a partition would distort the share
+			g.DiversionsReading.Status, g.DiversionsReading.Error = diagnose.StatusFailed, "the offsets of "+tp.Name()+" were not read"
+			return
+		}
+		if first.offset >= 0 {
+			written[tp.Topic] += max(0, end-first.offset)
+		}
+	}
+	for i, d := range all {
+		all[i].Records, all[i].SourceRecords = written[d.Topic], written[d.Source]
+	}
+	if slices.ContainsFunc(all, func(d diagnose.Diversion) bool { return health.IsDiverted(d.Records, d.SourceRecords) }) {
+		all = c.attributeDiversions(g.ID, all, c.listGroupIDs(ctx))
+	}
+	g.Diversions = all
+}

@@ -1,0 +1,100 @@
+package rules
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// nameReaders gives each finding about a group the software behind it, and calls it that where it is sure.
+func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
+	for i := range found {
+		c := &found[i]
+		g := f.SubjectGroup(c.Subject)
+		if g == nil {
+			nameWriter(f, c)
+			continue
+		}
+		c.Reader = recogniseReader(f, g)
+		kind := readers.Of(c.Reader.Kind)
+		switch {
+		case kind.Noun == "", c.Class == diagnose.StreamsNotReady: // that class says it already
+		case c.Reader.Sure:
+			from, to := say.Upper(c.Subject), say.Upper(kind.Noun)+" "+cmp.Or(c.Reader.Name, g.ID)
+			c.Headline, c.Past = replacePrefix(c.Headline, from, to), replacePrefix(c.Past, from, to)
+		case c.Class != diagnose.Quiet && c.Class != diagnose.ConnectTaskFailed:
+			c.Summary += " It looks like " + kind.LooksLike + "."
+		}
+		if kind.LeavesSilently && (c.Class == diagnose.ProcessGone || c.Class == diagnose.ProcessReplaced) {
+			c.Summary += " It closes without a LeaveGroup, so any shutdown looks the same."
+		}
+	}
+	return found
+}
+
+// nameWriter gives a finding the software that should be writing: a source connector, or the mirror behind a silent topic.
+func nameWriter(f *facts.Facts, c *diagnose.Finding) {
+	for _, x := range f.Evidence.Connect.Failed {
+		if x.Type == diagnose.SourceConnector && c.Subject == "connector "+x.Name {
+			c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: x.Name, Sure: true}
+		}
+	}
+	writes := f.Evidence.Basics.Activity.Writes
+	if c.Class != diagnose.TopicSilent || writes.Rejected || writes.Last.IsZero() {
+		return
+	}
+	for _, g := range f.GroupsAsked() {
+		if r := readers.Recognise(g); readers.Of(r.Kind).Standby {
+			c.Reader = r
+			c.Summary = "The last write was at " + say.Clock(writes.Last) + ". Group " + g.ID + " looks like " + readers.Of(r.Kind).LooksLike + ", so the mirror may have stopped."
+			return
+		}
+	}
+}
+
+// recogniseReader takes Connect's word for a group that is only named like a connector's.
+func recogniseReader(f *facts.Facts, g *diagnose.Group) diagnose.Reader {
+	r := readers.Recognise(g)
+	r.Sure = r.Sure || r.Kind != "" && slices.ContainsFunc(f.Evidence.Connect.Paused, func(c diagnose.PausedConnector) bool { return c.Group == g.ID })
+	return r
+}
+
+func replacePrefix(s, from, to string) string {
+	if rest, found := strings.CutPrefix(s, from); found {
+		return to + rest
+	}
+	return s
+}
+
+// dropPaused drops the causes that rules see in a paused connector's lag.
+func dropPaused(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
+	return slices.DeleteFunc(found, func(c diagnose.Finding) bool {
+		h := f.HealthOf(c.Subject)
+		if _, paused := h.Sign(diagnose.SignPaused); !paused || c.Class == diagnose.ConnectTaskFailed {
+			return false
+		}
+		signs := findRule(c.Class).Signs
+		remains := slices.ContainsFunc(h.Signs, func(s diagnose.Sign) bool { return slices.Contains(signs, s.Kind) })
+		return !remains && (!c.Class.Decides() || slices.ContainsFunc(signs, health.FollowsFromPause))
+	})
+}
+
+// describeForReader rewords a sign that means something else for the software behind its group.
+func describeForReader(f *facts.Facts, s diagnose.Sign, w health.Words, o *diagnose.Outcome) {
+	g := f.SubjectGroup(o.Subject)
+	if g == nil {
+		return
+	}
+	switch kind := readers.KindOf(g); {
+	case s.Kind == diagnose.SignPaused, s.Kind == diagnose.SignDiverted:
+		o.Summary, o.Scope, o.Citations = w.Detail, diagnose.Scope{}, citeGroup(g, f.At())
+	case s.Kind == diagnose.SignUnread && kind.NeverJoins && !s.Since.IsZero():
+		o.Headline, o.Summary = say.Upper(o.Subject)+" "+kind.Stopped, "Its last commit was at "+say.Clock(s.Since)+". "+w.Detail
+	}
+}
