@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
@@ -13,11 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
-const (
-	srcDiversions = "kafka: ListOffsets by time"
-	// diversionSpan is how far back writes are counted.
-	diversionSpan = 2 * time.Minute
-)
+const srcDiversions = "kafka: ListOffsets by time"
 
 // addRelatedTopics adds what other topics, which are named after a group's own, say about it.
 func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Group) []diagnose.Group {

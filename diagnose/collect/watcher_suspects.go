@@ -70,6 +70,9 @@ func (w *Watcher) Suspects() Suspicion {
 	return out
 }
 
+// diversionSpan is how far back the writes to retry and dead-letter topics are counted.
+const diversionSpan = 2 * time.Minute
+
 // findDiverting finds the groups whose retry topics, which have groups of their own, grow about as fast as what they read.
 func (w *Watcher) findDiverting(now time.Time) map[string]bool {
 	measureWrites := func(r *groupRing) int64 {
