@@ -65,7 +65,7 @@ func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
 	s := diagnose.Sign{Kind: diagnose.SignBehind, Partition: worst.TopicPartition, HabitSeconds: int(worst.Pause.Seconds())}
 	var in, out float64
 	rated := true
-	for _, p := range parts {
+	for _, p := range AlignRates(parts, g.now) {
 		s.Records, in, out = s.Records+p.Lag, in+p.In.PerMinute, out+p.Out.PerMinute
 		if p.Lag > 0 {
 			s.Count++
@@ -119,6 +119,24 @@ func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
 		s.Due = g.now.Add(minutes(float64(s.Records) / (out - in))).Truncate(time.Second)
 	}
 	return s, true
+}
+
+// AlignRates takes the rates of one client's partitions over one span, the shortest that any with a backlog needs. It
+// works them off in turn, so a partition that waits has a long span, and a sum would mix the times before and after a change.
+func AlignRates(parts []Partition, now time.Time) []Partition {
+	var span time.Duration
+	for _, p := range parts {
+		if p.Out.Known() && p.Out.PerMinute > 0 && p.hasBacklog(now) && (span == 0 || p.Out.Span < span) {
+			span = p.Out.Span
+		}
+	}
+	aligned := slices.Clone(parts)
+	for i, p := range parts {
+		if span > 0 && p.Out.Span > span {
+			aligned[i].In, aligned[i].Out = p.ArrivalOver(span, now), measureRate(p.Commits, p.Committed, now, span)
+		}
+	}
+	return aligned
 }
 
 // hadLessLag says that an earlier sample shows a quarter less, which is beyond the timing of commits.

@@ -212,11 +212,15 @@ func (p *Partition) measureRates(now time.Time) {
 }
 
 // RecentArrival is the newest rate of writes, which is how the lag of a stalled partition grows.
-func (p Partition) RecentArrival(now time.Time) Rate {
+func (p Partition) RecentArrival(now time.Time) Rate { return p.ArrivalOver(shortestRate, now) }
+
+// ArrivalOver is the rate of writes over a span. In follows each partition's own commits, so the
+// In of two partitions may be of different times.
+func (p Partition) ArrivalOver(span time.Duration, now time.Time) Rate {
 	if p.misdated() {
 		return p.In
 	}
-	return measureRate(p.Ends, p.End, now, shortestRate)
+	return measureRate(p.Ends, p.End, now, span)
 }
 
 // measureRate compares an offset with the newest sample that is at least span old, or

@@ -57,7 +57,7 @@ func judgeHot(t *table) diagnose.Outcome {
 				late++
 			}
 		}
-		if len(peers) > 0 && r.in >= hotter*medianWriteRate(peers) && (2*late < len(peers) || r.in > reads) {
+		if len(peers) > 0 && r.in >= hotter*median(t.measureWritesBeside(r, peers)) && (2*late < len(peers) || r.in > reads) {
 			hot = append(hot, r)
 		}
 	}
@@ -66,10 +66,8 @@ func judgeHot(t *table) diagnose.Outcome {
 	}
 	slices.SortStableFunc(hot, func(a, b row) int { return cmp.Compare(b.in, a.in) })
 	r, all := hot[0], 0.0
-	for _, x := range t.rows {
-		if x.Topic == r.Topic {
-			all += x.in
-		}
+	for _, in := range t.measureWritesBeside(r, t.filterRows(func(x row) bool { return x.Topic == r.Topic })) {
+		all += in
 	}
 	o := t.newOutcome(hot, describeRates)
 	o.Headline = fmt.Sprintf("Group %s lags on hot partition %s, which gets %s of the records", t.g.ID, r.Name(), say.Percent(r.in/all))
@@ -86,12 +84,14 @@ func describeRates(r row) string {
 	return fmt.Sprintf("%s records a minute written, %s read", say.Count(r.in), say.Count(r.out))
 }
 
-// medianWriteRate returns the median of the partitions' write rates, in records a minute.
-func medianWriteRate(rows []row) float64 {
-	var in []float64
-	for _, r := range rows {
-		in = append(in, r.in)
+// measureWritesBeside returns the records a minute that partitions got over the span of r's own rate. Over another
+// span, a surge of the whole topic would pass for one partition's.
+func (t *table) measureWritesBeside(r row, rows []row) []float64 {
+	in := make([]float64, len(rows))
+	for i, x := range rows {
+		in[i] = x.measured.ArrivalOver(r.measured.In.Span, t.f.At()).PerMinute
 	}
-	slices.Sort(in)
-	return in[len(in)/2]
+	return in
 }
+
+func median(rates []float64) float64 { return slices.Sorted(slices.Values(rates))[len(rates)/2] }

@@ -19,6 +19,10 @@ import (
 // to 5.6 were records that a held-back consumer got on with (measured on 4.4.0).
 const atQuota = 0.4
 
+// atTightQuota stands for atQuota where more is written than the quota lets through, so that no consumer could keep
+// up. It leaves room for a rate taken from a few records, or partly from before the quota was raised.
+const atTightQuota = 0.1
+
 // pastQuota is the multiple of a quota that rules it out. The rate is estimated from the mean
 // size of a record, so a little more proves nothing.
 const pastQuota = 2
@@ -30,6 +34,7 @@ func throttledClientRule(all *tables) facts.Rule {
 		Conditions: []string{
 			"a quota on bytes may hold for the group's consumers, and no more specific one overrides it",
 			"the records that they read from one broker are 40 % of it or more, but less than twice as much, and more is written than they read",
+			"10 % will do where more is written than the quota lets through, unless it is a named user's",
 		},
 		Source:   "KIP-13, KIP-124: a quota holds on each broker, for all clients with the same id together; the broker delays its answers instead of refusing them",
 		Explains: []diagnose.Class{diagnose.LagStableGroup},
@@ -56,9 +61,9 @@ func judgeThrottled(t *table) diagnose.Outcome {
 	case len(t.g.Progress.Quotas) == 0:
 		return diagnose.Excluded("no quota holds for its consumers")
 	}
-	reads := t.measureReads()
+	reads, writes := t.measureTraffic()
 	for _, client := range slices.Sorted(maps.Keys(reads)) {
-		if fits := t.findQuotasInUse(client, reads); len(fits) > 0 {
+		if fits := t.findQuotasInUse(client, reads, writes); len(fits) > 0 {
 			return t.describeThrottling(client, fits)
 		}
 	}
@@ -77,14 +82,18 @@ func (t *table) standsUnderQuota(r row) bool {
 }
 
 // findQuotasInUse returns the quotas that a client's reads come close to.
-func (t *table) findQuotasInUse(client string, reads map[string]map[int32]float64) (fits []quotaUse) {
+func (t *table) findQuotasInUse(client string, reads, writes traffic) (fits []quotaUse) {
 	own := findBusiest(reads[client])
 	for _, i := range listQuotasOf(client, t.g.Progress.Quotas) {
 		q, used := t.g.Progress.Quotas[i], own
 		if q.ClientID == "" { // all client ids of a user share it
 			used = findBusiest(slices.Collect(maps.Values(reads))...)
 		}
-		if used.bytes >= atQuota*q.Value && own.bytes < pastQuota*q.Value {
+		least := atQuota
+		if !q.OfNamedUser() && writes[client][own.broker] > q.Value {
+			least = atTightQuota
+		}
+		if used.bytes >= least*q.Value && own.bytes < pastQuota*q.Value {
 			fits = append(fits, quotaUse{q, i, used})
 		}
 	}
@@ -97,8 +106,11 @@ func (t *table) isStarvedByQuota(client string) bool {
 	isThrottled := func(r row) bool {
 		return r.stands.IsZero() && r.isFallingBehind(t.lagThreshold()) && t.findMember(r.Owner).ClientID == client
 	}
-	return len(t.g.Progress.Quotas) > 0 && slices.ContainsFunc(t.rows, isThrottled) &&
-		slices.ContainsFunc(t.findQuotasInUse(client, t.measureReads()), func(q quotaUse) bool { return !q.OfNamedUser() })
+	if len(t.g.Progress.Quotas) == 0 || !slices.ContainsFunc(t.rows, isThrottled) {
+		return false
+	}
+	reads, writes := t.measureTraffic()
+	return slices.ContainsFunc(t.findQuotasInUse(client, reads, writes), func(q quotaUse) bool { return !q.OfNamedUser() })
 }
 
 // brokerRead is the bytes a second that are read from a broker.
@@ -114,20 +126,30 @@ type quotaUse struct {
 	brokerRead
 }
 
-// measureReads gives the bytes a second by client id and broker. A stalled partition's rate is from before its stall.
-func (t *table) measureReads() map[string]map[int32]float64 {
-	sizes, reads := map[string]float64{}, map[string]map[int32]float64{}
+// traffic is bytes a second, by client id and broker.
+type traffic map[string]map[int32]float64
+
+// measureTraffic gives what each client reads, and what is written for it. It leaves out stalled partitions, whose
+// rate is from before their stall.
+func (t *table) measureTraffic() (reads, writes traffic) {
+	sizes := map[string]float64{}
+	reads, writes = traffic{}, traffic{}
 	for _, x := range t.g.Progress.Topics {
 		sizes[x.Topic] = x.RecordBytes
 	}
+	byClient := map[string][]health.Partition{}
 	for _, r := range t.filterRows(func(r row) bool { return r.Owner != "" && r.rated && r.stands.IsZero() }) {
 		client := t.findMember(r.Owner).ClientID
-		if reads[client] == nil {
-			reads[client] = map[int32]float64{}
-		}
-		reads[client][r.Leader] += r.out / 60 * sizes[r.Topic]
+		byClient[client] = append(byClient[client], r.measured)
 	}
-	return reads
+	for client, parts := range byClient {
+		reads[client], writes[client] = map[int32]float64{}, map[int32]float64{}
+		for _, p := range health.AlignRates(parts, t.f.At()) {
+			reads[client][p.Leader] += p.Out.PerMinute / 60 * sizes[p.Topic]
+			writes[client][p.Leader] += p.In.PerMinute / 60 * sizes[p.Topic]
+		}
+	}
+	return reads, writes
 }
 
 // findBusiest returns the broker from which the clients together read most.
