@@ -137,7 +137,7 @@ func (a *api) diagnose(w http.ResponseWriter, r *http.Request) (any, error) {
 		return nil, refused{http.StatusNotFound, playbooks.Clean(d.Primary().Summary, 500)}
 	}
 	report := playbooks.NewReport(d, a.s.deps.Playbooks, nil)
-	report.OpenIncidents, err = a.s.readOpenIncidents(r.Context(), ask.Target)
+	report.OpenIncidents, err = a.s.readOpenIncidents(r.Context(), ask.Target, &d)
 	return report, err
 }
 

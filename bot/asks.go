@@ -186,9 +186,7 @@ func (b *batch) answerView(a ask) playbooks.View {
 		v.EndedIncidents = append(v.EndedIncidents, b.listJustEnded(a.Target)...)
 	}
 	if !a.Logs && a.Look != "" {
-		v.OpenIncidents = b.s.listOpenIncidents(context.Background(), b.s.index.All(), target)
-		v.OpenIncidents = append(v.OpenIncidents, b.s.listOpenIncidents(context.Background(), listStarving(b.s.index.All(), a.Diagnosis), diagnose.Target{Cluster: target.Cluster})...)
-		slices.SortStableFunc(v.OpenIncidents, func(a, b playbooks.OpenIncident) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
+		v.OpenIncidents = b.s.listOpenIncidents(context.Background(), b.s.index.All(), target, a.Diagnosis)
 	}
 	return b.s.deps.Playbooks.Fill(v, nil)
 }

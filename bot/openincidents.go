@@ -11,10 +11,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// listOpenIncidents returns the open incidents on a target whose cards aren't green, worst first.
-func (s *Server) listOpenIncidents(ctx context.Context, all []incident.State, t diagnose.Target) (open []playbooks.OpenIncident) {
+// listOpenIncidents returns the open incidents on a target whose cards aren't green, worst first. With the
+// target's diagnosis, which may be nil, they include those on the topics that it reads.
+func (s *Server) listOpenIncidents(ctx context.Context, all []incident.State, t diagnose.Target, d *diagnose.Diagnosis) (open []playbooks.OpenIncident) {
 	for _, st := range all {
-		if !concerns(st, t) || st.Gathers() || st.Hidden || !isOpen(st) {
+		matters := concerns(st, t) || st.Cluster == t.Cluster && starves(st, d)
+		if !matters || st.Gathers() || st.Hidden || !isOpen(st) {
 			continue
 		}
 		x := playbooks.NewOpenIncident(s.view(st))
@@ -41,7 +43,7 @@ func concerns(st incident.State, t diagnose.Target) bool {
 }
 
 // readOpenIncidents is listOpenIncidents for callers outside the worker, which owns the index.
-func (s *Server) readOpenIncidents(ctx context.Context, t diagnose.Target) ([]playbooks.OpenIncident, error) {
+func (s *Server) readOpenIncidents(ctx context.Context, t diagnose.Target, d *diagnose.Diagnosis) ([]playbooks.OpenIncident, error) {
 	rows, err := s.store.Incidents(ctx, string(incident.Closed))
 	if err != nil {
 		return nil, err
@@ -52,5 +54,5 @@ func (s *Server) readOpenIncidents(ctx context.Context, t diagnose.Target) ([]pl
 			return nil, fmt.Errorf("reading incident %s: %w", row.ID, err)
 		}
 	}
-	return s.listOpenIncidents(ctx, all, t), nil
+	return s.listOpenIncidents(ctx, all, t, d), nil
 }

@@ -17,15 +17,10 @@ func listSilentTopics(st incident.State) []incident.Alert {
 	})
 }
 
-// listStarving returns the cards about silent topics that a diagnosis's group reads. It keeps up with them, and gets nothing.
-func listStarving(all []incident.State, d *diagnose.Diagnosis) []incident.State {
-	if d == nil || d.Target.Group == "" || d.Changes == nil {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(all), func(st incident.State) bool {
-		return concerns(st, d.Target) ||
-			!slices.ContainsFunc(listSilentTopics(st), func(a incident.Alert) bool { return slices.Contains(d.Changes.Around.Topics, a.Subject.Name) })
-	})
+// starves reports whether a card is about a silent topic that a diagnosis's group reads. It keeps up with it, and gets nothing.
+func starves(st incident.State, d *diagnose.Diagnosis) bool {
+	return d != nil && d.Target.Group != "" && d.Changes != nil &&
+		slices.ContainsFunc(listSilentTopics(st), func(a incident.Alert) bool { return slices.Contains(d.Changes.Around.Topics, a.Subject.Name) })
 }
 
 // askAboutSilence narrows an incident's request to its silent topics, unless a sender's alert wants a full diagnosis.
