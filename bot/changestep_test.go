@@ -2,6 +2,7 @@ package bot
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,7 +13,7 @@ import (
 )
 
 // hangAfterAQuota stops the group orders a minute after its client id got a quota.
-func (d *desk) hangAfterAQuota() {
+func (d *desk) hangAfterAQuota(later ...diagnose.Change) {
 	set := time.Now().Add(-4 * time.Minute)
 	quota := diagnose.Change{
 		Aspect: diagnose.AspectQuotas, Of: diagnose.Entity{Kind: diagnose.EntityClient, Name: "shop"}, Kind: diagnose.ChangeSetting,
@@ -29,13 +30,40 @@ func (d *desk) hangAfterAQuota() {
 			read := diagnose.Comparison{Aspect: quota.Aspect, Reading: diagnose.Reading{Status: diagnose.StatusOK, AsOf: found.At}, Since: set.Add(-time.Hour)}
 			found.Changes = journal.Report(&diagnose.Evidence{
 				At: found.At, Target: q.Target, Groups: []diagnose.Group{orders},
-				Changes: &diagnose.Changes{List: []diagnose.Change{quota}, Compared: []diagnose.Comparison{read}},
+				Changes: &diagnose.Changes{List: append([]diagnose.Change{quota}, listMadeBy(found.At, later)...), Compared: []diagnose.Comparison{read}},
 			}, found)
 			return found, err
 		}
 	})
 	d.ward.stop("orders", diagnose.SlowBatch, 3*time.Minute)
 	pass(5 * time.Minute)
+}
+
+func listMadeBy(at time.Time, all []diagnose.Change) []diagnose.Change {
+	return slices.DeleteFunc(slices.Clone(all), func(c diagnose.Change) bool { return c.To.After(at) })
+}
+
+func TestAStepSharesItsCreditWithALaterChange(t *testing.T) {
+	for after, named := range map[time.Duration]bool{-30 * time.Second: false, 30 * time.Second: true} {
+		atDesk(t, nil, nil, func(t *testing.T, d *desk) {
+			at := time.Now().Add(5*time.Minute + after)
+			d.hangAfterAQuota(diagnose.Change{
+				Aspect: diagnose.AspectQuotas, Of: diagnose.Entity{Kind: diagnose.EntityClient, Name: "shop"}, Kind: diagnose.ChangeSetting,
+				Key: "request_percentage", Before: "5", From: at, To: at,
+			})
+			d.press(deskAnna, d.card(), "Done → next")
+			pass(time.Minute)
+			d.ward.mend("orders")
+			pass(20 * time.Minute)
+			var thread string
+			for _, m := range d.double.Thread(slackdouble.DefaultChannel, d.card().TS) {
+				thread += " " + strings.Join(strings.Fields(m.Terminal()), " ")
+			}
+			if !strings.Contains(thread, "That worked") || strings.Contains(thread, "may be what helped") != named {
+				t.Errorf("a change %s after the step:\n%s", after, thread)
+			}
+		})
+	}
 }
 
 func TestDoneOnTheStepAboutAChange(t *testing.T) {

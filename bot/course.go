@@ -23,6 +23,9 @@ func describeCourse(st incident.State) playbooks.Course {
 	c.Excused = c.Retired && lead.Sign.Kind == diagnose.SignBetweenRuns
 	if c.Ailed && !st.IsAiling() {
 		c.Recovered, c.AckedUntil = st.Gone, st.AckedUntil()
+		if lead.Sign.Kind == diagnose.SignBehind && lead.Sign.State == diagnose.Recovering {
+			c.Backlog = lead.Sign.Records
+		}
 	}
 	if st.Dismissal != nil {
 		c.Closure = describeClosure(*st.Dismissal)

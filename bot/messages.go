@@ -407,7 +407,7 @@ func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
 		return playbooks.Note(s.view(st), "Still firing", "Alertmanager reports it again.")
 	case incident.LineStep:
 		d := f.Step
-		return playbooks.StepReply(s.view(st), playbooks.StepResult{Title: d.Title, Worked: d.Worked, Passed: d.Passed, Saw: d.Saw, Before: d.Before, After: d.After})
+		return playbooks.StepReply(s.view(st), playbooks.StepResult{Title: d.Title, Worked: d.Worked, Passed: d.Passed, Saw: d.Saw, Before: d.Before, After: d.After, Later: d.Later})
 	case incident.LineCall:
 		m := playbooks.CallReply(s.view(st))
 		if m.Calls = s.cfg.listCalled(st); f.By != "" {

@@ -21,6 +21,8 @@ type Course struct {
 	Moving bool
 	// PeakLag is the highest lag that any check found. The finding has only that of its own.
 	PeakLag int64
+	// Backlog is the lag that a group was still working off at the latest check.
+	Backlog int64
 	// Well says that the latest check found all its subjects healthy, Blind that it could measure nothing.
 	Well, Blind bool
 	// Kept says that of the diagnosis only the cause is current. Sign tells the present then.
@@ -169,6 +171,9 @@ func namePast(f diagnose.Finding) string {
 func describeAftermath(v View, happened string) Rich {
 	harm := v.Course.harmOf(primary(v))
 	words := joinSentences(markTerms(happened), harm.worst())
+	if n := v.Course.Backlog; n > 0 {
+		words = joinSentences(words, T("At my last check it was still catching up on "+say.Plural(n, "record", "records")+"."))
+	}
 	if v.Phase != PhaseResolved && v.Firing > 0 && len(v.Alerts) > 0 {
 		words = joinSentences(words, T(alertOutlives))
 	}
@@ -200,6 +205,9 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 
 // describeSign continues a group's name with how it is doing; it is empty for other signs than those of lag.
 func describeSign(s diagnose.Sign) string {
+	if s.Partial && s.Kind == diagnose.SignUnread {
+		return "has no consumer for " + say.Plural(s.Count, "partition", "partitions")
+	}
 	return map[diagnose.SignKind]string{
 		diagnose.SignUnread:  "is not consuming",
 		diagnose.SignStalled: "has made no progress since " + say.Clock(s.Since),

@@ -18,6 +18,7 @@ func TestCardTellsItsCourse(t *testing.T) {
 		title, summary string
 	}{
 		"a kept cause":         {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}, "🔴 Group a is not consuming — Act now", "Lag is 1,200. Earlier, group a hung."},
+		"kept, and in part":    {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Partial: true, Count: 2}}, "🔴 Group a has no consumer for 2 partitions — Act now", "Earlier"},
 		"kept, and stuck":      {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped}}, "🔴 Group a has made no progress since 02:00 UTC — Act now", "Earlier"},
 		"kept, without a sign": {Course{Kept: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
 		"one record is none":   {Course{Kept: true, Halted: stopped, Fix: Fix{Mended: over}}, "🔴 Group a hangs — Act now", "I have seen no progress since 02:00 UTC."},
@@ -27,6 +28,7 @@ func TestCardTellsItsCourse(t *testing.T) {
 		"well once":            {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better; nothing to do now", "I'm checking"},
 		"flapping":             {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — Fix in working hours", "It is flapping"},
 		"recovered":            {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again, after 12 minutes — Over", "Earlier, group a hung. Nothing to do now."},
+		"still catching up":    {Course{Recovered: over, Backlog: 26000}, "🟢 Group a has recovered — Over", "still catching up on 26,000 records."},
 		"deleted":              {Course{Recovered: over, Retired: true}, "⚫ Group a is no longer in use — Closed", "Nothing was fixed"},
 		"one trigger": {
 			Course{Groups: []StoppedGroup{{Name: "a", Since: stopped, Trigger: diagnose.PollInterval}, {Name: "b", Since: stopped}}},

@@ -1,8 +1,10 @@
 package playbooks
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -15,6 +17,8 @@ type StepResult struct {
 	Saw            string
 	// Before and After are the measure that the step should move. After is empty where nothing is left of it.
 	Before, After string
+	// Later is a change that came after the step, nil without one.
+	Later *diagnose.Change
 }
 
 // StepReply says what a step has changed, and what is next if the trouble stands.
@@ -36,6 +40,9 @@ func StepReply(v View, r StepResult) Message {
 		words += " Before: " + sentence(r.Before) + " Now: " + sentence(r.After)
 	}
 	m := Message{Title: bold("That worked"), Subject: describeReplySubject(v), Summary: T(words)}
+	if r.Worked && r.Later != nil {
+		m.Summary = joinSentences(m.Summary, slices.Concat(T("A later change may be what helped: "), closed(TellChange(*r.Later))))
+	}
 	if !r.Worked {
 		card := root(v)
 		_, urgency := splitTitle(card.Title)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -38,6 +39,8 @@ type Done struct {
 	// Passed says that its own check passed although the trouble stands, and Saw what that check saw.
 	Passed bool   `json:"passed,omitempty"`
 	Saw    string `json:"saw,omitempty"`
+	// Later is the last change between the step and its judgement: that may be what helped.
+	Later *diagnose.Change `json:"later,omitempty"`
 }
 
 // Pending says that it is not known yet whether the step has worked.
@@ -107,6 +110,7 @@ func (m *move) checkSteps(d diagnose.Diagnosis, passed []string) {
 			step.Wait = 0
 		case worked, waitOver && !x.isUnsettledSince(step.At):
 			step.Judged, step.Worked, step.After = m.now, worked, x.describeMeasure(d, step.Class)
+			step.Later = journal.FindLastChange(d, step.At)
 			if step.Passed = passes && !worked; step.Passed {
 				step.Saw = cmp.Or(findRuledOut(d, step.Class), x.describeMembers())
 			}

@@ -66,6 +66,20 @@ func FindSuspect(d diagnose.Diagnosis) (suspect diagnose.Change, found bool) {
 	return suspect, found && (suspect.Kind == diagnose.ChangeMembers || !slices.ContainsFunc(r.List, isLater))
 }
 
+// FindLastChange returns the newest change around a diagnosis's subject that was certainly made after a moment, nil without
+// one. Rates are left out: they follow from a recovery as well as they bring it.
+func FindLastChange(d diagnose.Diagnosis, after time.Time) (last *diagnose.Change) {
+	if d.Changes == nil {
+		return nil
+	}
+	for _, c := range d.Changes.List {
+		if c.From.After(after) && c.Kind != diagnose.ChangeRate && c.Of.Kind != diagnose.EntityBroker && (last == nil || c.Compare(*last) > 0) {
+			last = &c
+		}
+	}
+	return last
+}
+
 func isNear(c diagnose.Change, onset time.Time) bool { return onset.Sub(c.End()) <= nearOnset }
 
 // DigestLastChange stands for a change that came within minutes of a trouble and is likely to explain it; it is 0 without any.
