@@ -25,13 +25,23 @@ var update = flag.Bool("update", false, "write the thread in docs/channel.md")
 type reader struct {
 	channel
 	notes   sync.Mutex
-	lines   []string
+	lines   []pageLine
 	colour  string
 	buttons []playbooks.Button
 }
 
+type pageLine struct {
+	at        time.Time
+	who, text string
+}
+
+// note puts a card before the replies of its minute: edits and posts go out in separate lanes, in any order.
 func (r *reader) note(who, text string) {
-	r.lines = append(r.lines, fmt.Sprintf("%s  %-6s %s", time.Now().UTC().Format("15:04"), who, text))
+	at, i := time.Now().UTC().Truncate(time.Minute), len(r.lines)
+	for who == "card" && i > 0 && r.lines[i-1].who == "reply" && r.lines[i-1].at.Equal(at) {
+		i--
+	}
+	r.lines = slices.Insert(r.lines, i, pageLine{at, who, text})
 }
 
 // Send notes each reply and each new colour of the card, and the first card's step.
@@ -53,10 +63,11 @@ func (r *reader) Send(ctx context.Context, p slack.Post) (slack.Posted, error) {
 	case !posted.Threaded:
 		r.buttons = m.Buttons
 		if colour, _, _ := strings.Cut(m.Title.String(), " "); colour != r.colour {
-			r.note("card", m.Title.String())
+			text := m.Title.String()
 			if r.colour == "" {
-				r.lines = append(r.lines, "              Next: "+m.Next.String())
+				text += "\n              Next: " + m.Next.String()
 			}
+			r.note("card", text)
 			r.colour = colour
 		}
 	}
@@ -107,7 +118,11 @@ func playPageThread(t *testing.T) string {
 
 	r.notes.Lock()
 	defer r.notes.Unlock()
-	return strings.Join(r.lines, "\n")
+	var lines []string
+	for _, l := range r.lines {
+		lines = append(lines, fmt.Sprintf("%s  %-6s %s", l.at.Format("15:04"), l.who, l.text))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // The thread that opens docs/channel.md is the server's own. Figures aren't compared:
