@@ -72,6 +72,7 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 		"partitions":              {[]diagnose.Change{{Aspect: diagnose.AspectTopics, Of: journal.Topic("t"), Kind: diagnose.ChangePartitions, Before: "1", After: "2"}}, "can't be removed", ""},
 		"a deploy":                {[]diagnose.Change{members("3", "3", 3)}, "roll back", ""},
 		"a deploy's two marks":    {[]diagnose.Change{timeout, members("3", "3", 3)}, "session.timeout.ms=6000", ""},
+		"a deploy of one member":  {[]diagnose.Change{members("1", "1", 1)}, "roll back", ""},
 		"one member came back":    {[]diagnose.Change{members("3", "3", 1)}, "", ""},
 		"a higher quota":          {[]diagnose.Change{quota("*", "2048", "9000")}, "", ""},
 		"retention":               {[]diagnose.Change{setting("retention.ms", "2", "1")}, "", ""},

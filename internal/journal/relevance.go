@@ -34,12 +34,16 @@ func FindOnset(d diagnose.Diagnosis) (onset time.Time) {
 		}
 	}
 	for _, name := range onsetFacts {
-		x, _ := f.Fact(name)
-		if at, err := time.Parse(time.RFC3339, x.Text); err == nil {
-			onset = Earliest(onset, at)
-		}
+		onset = Earliest(onset, readTime(f, name))
 	}
 	return onset
+}
+
+// readTime returns a finding's fact as a moment, zero without it.
+func readTime(f diagnose.Finding, name string) time.Time {
+	x, _ := f.Fact(name)
+	at, _ := time.Parse(time.RFC3339, x.Text)
+	return at
 }
 
 // Earliest returns the earlier of two moments. A zero one is unknown.

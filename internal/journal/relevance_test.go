@@ -186,3 +186,46 @@ func TestAHostOnWhichAMemberComesBackIsNotNew(t *testing.T) {
 		}
 	}
 }
+
+func TestAChangeIsAskedAboutOnlyIfItMayTellWhatIsOpen(t *testing.T) {
+	replaced := func(at int, hosts ...string) diagnose.Change {
+		return diagnose.Change{
+			Aspect: diagnose.AspectGroups, Of: Group("g"), Kind: diagnose.ChangeMembers, Before: "2", After: "2", Left: 2, Joined: 2,
+			Names: hosts, From: minutes(at - 1), To: minutes(at),
+		}
+	}
+	setting := func(a diagnose.Aspect, of diagnose.Entity, key, after string) diagnose.Change {
+		return diagnose.Change{Aspect: a, Of: of, Kind: diagnose.ChangeSetting, Key: key, After: after, From: minutes(9), To: minutes(10)}
+	}
+	quota := setting(diagnose.AspectQuotas, diagnose.Entity{Kind: diagnose.EntityClient, Name: "app"}, "consumer_byte_rate", "100")
+	timeout := setting(diagnose.AspectTimeouts, Group("g"), "session.timeout.ms", "6000")
+	for name, c := range map[string]struct {
+		class      diagnose.Class
+		confidence diagnose.Confidence
+		change     diagnose.Change
+		want       bool
+	}{
+		"the quota that throttles":            {diagnose.ThrottledClient, diagnose.Confirmed, quota, true},
+		"a deploy before throttling":          {diagnose.ThrottledClient, diagnose.Confirmed, replaced(9), false},
+		"a deploy before crashes":             {diagnose.CrashLoop, diagnose.Confirmed, replaced(9), true},
+		"restarts after crashes":              {diagnose.CrashLoop, diagnose.Confirmed, replaced(10), false},
+		"new hosts as the crashes began":      {diagnose.CrashLoop, diagnose.Confirmed, replaced(10, "10.0.0.7"), true},
+		"a quota before crashes":              {diagnose.CrashLoop, diagnose.Likely, quota, false},
+		"a new timeout before evictions":      {diagnose.JoinSyncRace, diagnose.Likely, timeout, true},
+		"evicted members that came back":      {diagnose.SessionTimeout, diagnose.Likely, replaced(10), false},
+		"evictions whose cause is confirmed":  {diagnose.PollInterval, diagnose.Confirmed, replaced(9), false},
+		"a cause that is none of the clients": {diagnose.StuckPartition, diagnose.Likely, replaced(9), false},
+	} {
+		entry, _ := diagnose.Lookup(c.class)
+		f := diagnose.Finding{
+			Class: c.class, Family: entry.Family, Confidence: c.confidence, Subject: "group g",
+			At: minutes(14), Facts: []diagnose.Fact{diagnose.FactTime("first_at", minutes(10))},
+		}
+		r := diagnose.ChangeReport{Onset: minutes(10), To: minutes(15), Around: diagnose.Surroundings{Subject: Group("g"), Clients: []string{"app"}}}
+		r.List = []diagnose.Change{c.change}
+		d := diagnose.Diagnosis{Findings: []diagnose.Finding{f}, Changes: finish(r, f)}
+		if _, found := FindSuspect(d); found != c.want || len(d.Changes.JustBefore) != 1 {
+			t.Errorf("%s: asked about: %t, just before: %+v", name, found, d.Changes.JustBefore)
+		}
+	}
+}

@@ -34,17 +34,36 @@ func mayExplain(c diagnose.Change, f diagnose.Finding) bool {
 		return false
 	case f.Class == diagnose.TopicSilent:
 		return c.Of.Kind != diagnose.EntityGroup
-	case c.Kind == diagnose.ChangeMembers:
-		return IsDeploy(c)
+	case c.Kind == diagnose.ChangeMembers: // an only member that is new may have been evicted, but the rules would say so
+		return IsDeploy(c) || hasReplacedAll(c) && f.Class.Is(diagnose.Symptom)
 	}
 	return true
 }
 
-// FindSuspect returns the change to ask about first: the diagnosis names only a symptom, one change just before fits it
-// better or is much nearer than any other, and that change still stands. The several marks of one deploy are one change.
+// mayAnswer reports whether a change may tell what a finding leaves open: the cause of a symptom, who set the quota
+// that throttles, or why consumers have begun to crash or, for an unconfirmed reason, to be evicted.
+func mayAnswer(c diagnose.Change, f diagnose.Finding) bool {
+	switch {
+	case f.LeavesCauseOpen():
+		return true
+	case f.Class == diagnose.ThrottledClient:
+		return c.Aspect == diagnose.AspectQuotas
+	case f.Class == diagnose.CrashLoop, f.Family == diagnose.FamilyEvictionTrigger && f.Confidence != diagnose.Confirmed:
+		return IsDeploy(c) && !mayBeFromLosses(c, f)
+	}
+	return false
+}
+
+// mayBeFromLosses reports whether a change may only be the lost members' return: to the same hosts, after the first loss.
+func mayBeFromLosses(c diagnose.Change, f diagnose.Finding) bool {
+	return c.Kind == diagnose.ChangeMembers && len(c.Names) == 0 && !c.End().Before(Earliest(f.At, readTime(f, "first_at")))
+}
+
+// FindSuspect returns the change to ask about first: it may tell what the diagnosis leaves open, it fits better or is
+// much nearer than any other, and it still stands. The several marks of one deploy are one change.
 func FindSuspect(d diagnose.Diagnosis) (suspect diagnose.Change, found bool) {
 	r, f := d.Changes, d.Primary()
-	if r == nil || !IsAbout(*r, f) || !f.LeavesCauseOpen() || f.Class == diagnose.RollingDeploy || r.Around.Subject.Kind == diagnose.EntityCluster {
+	if r == nil || !IsAbout(*r, f) || f.Class == diagnose.RollingDeploy || r.Around.Subject.Kind == diagnose.EntityCluster {
 		return suspect, false
 	}
 	if rose, _ := f.Fact("writes_rose"); rose.Text == "yes" { // that is the change
@@ -52,11 +71,11 @@ func FindSuspect(d diagnose.Diagnosis) (suspect diagnose.Change, found bool) {
 	}
 	for _, c := range r.JustBefore {
 		switch {
-		case !mayExplain(c, f):
+		case !mayExplain(c, f) || !mayAnswer(c, f):
 		case !found:
 			suspect, found = c, true
 		case weigh(c, f) < weigh(suspect, f), isNear(suspect, r.Onset) && !isNear(c, r.Onset), IsSame(c, suspect):
-		case !IsDeploy(c) || !IsDeploy(suspect):
+		case !isMarkOfDeploy(c) || !isMarkOfDeploy(suspect):
 			return suspect, false
 		case suspect.Kind == diagnose.ChangeMembers: // a new setting says more than new members
 			suspect = c
@@ -80,6 +99,8 @@ func FindLastChange(d diagnose.Diagnosis, after time.Time) (last *diagnose.Chang
 	return last
 }
 
+func isMarkOfDeploy(c diagnose.Change) bool { return IsDeploy(c) || hasReplacedAll(c) }
+
 func isNear(c diagnose.Change, onset time.Time) bool { return onset.Sub(c.End()) <= nearOnset }
 
 // DigestLastChange stands for a change that came within minutes of a trouble and is likely to explain it; it is 0 without any.
@@ -93,7 +114,7 @@ func DigestLastChange(d diagnose.Diagnosis) uint32 {
 		switch {
 		case !mayExplain(c, f) || weigh(c, f) < likely || !isNear(c, r.Onset):
 		case c.Kind == diagnose.ChangeRate: // it is known only minutes later, and would part groups that stopped together
-		case IsDeploy(c):
+		case isMarkOfDeploy(c):
 			return Digest([]byte(diagnose.AspectGroups))
 		default:
 			return Digest(fmt.Append(nil, effectOf(c)))

@@ -43,6 +43,7 @@ func crashLoopRule() diagnose.Rule {
 			{Name: "lost_members", Unit: diagnose.UnitCount, Meaning: "how many consumers were lost on them"},
 			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of the last one that was lost on that partition"},
 			{Name: "host", Unit: diagnose.UnitText, Meaning: "where that ran", Optional: true},
+			{Name: "first_at", Unit: diagnose.UnitTime, Meaning: "when that partition first lost a consumer after its last commit"},
 			{Name: "last", Unit: diagnose.UnitTime, Meaning: "when that was lost"},
 			{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the processes died, other partitions moved on, they held no other stuck partition, and no offset of the group is out of range"},
 		},
@@ -195,6 +196,7 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	v.Count("partitions", len(sites))
 	v.Count("lost_members", len(lost))
 	v.Text("host", hostOf(last.member))
+	v.Time("first_at", worst.began)
 	v.Time("last", last.droppedBy)
 	v = append(v, diagnose.FactCount("offset", float64(worst.offset())), diagnose.FactText("client", last.member.ClientID),
 		diagnose.FactYes("skippable", died && othersMoved && s.isOnlySuspectRecord(sites)))

@@ -95,6 +95,9 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	if p.ongoing && p.period > 0 || p.restartsBatch() {
 		o.Facts = append(o.Facts, diagnose.Fact{Name: "loop_seconds", Unit: diagnose.UnitSeconds, Number: cmp.Or(p.period, l.pollLimit()).Round(time.Second).Seconds()})
 	}
+	if p.period > 0 {
+		o.Facts = append(o.Facts, diagnose.FactTime("first_at", p.losses[0].droppedBy))
+	}
 	if l.endedInDeploy() {
 		o.Facts = append(o.Facts, diagnose.FactTime("deployed_at", l.findLaterDeploy().droppedBy))
 	}
@@ -248,6 +251,8 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 		return words + "."
 	case now > 0 && lag != "" && !lost[0].hasSurvivors():
 		return gone + "; " + say.Fitting(now, "a new consumer has", "new consumers have") + " taken over, with lag " + lag + "."
+	case now > 0 && lag != "" && s.hasOldRecords():
+		return gone + "; the others have taken over, with lag " + lag + "."
 	case now > 0 && lag != "":
 		return gone + "; the others keep up, with lag " + lag + "."
 	case now > 0 && s.hasStoppedAsWhole():
@@ -288,6 +293,14 @@ func (s *groupHistory) formatHarmlessLag() string {
 	}
 	lag, _ := health.FormatLag(s.group, s.facts.At())
 	return lag
+}
+
+// hasOldRecords reports whether a record has waited for longer than a commit takes. Health calls that falling
+// behind only minutes later.
+func (s *groupHistory) hasOldRecords() bool {
+	return slices.ContainsFunc(health.Partitions(s.group, s.facts.At()), func(p health.Partition) bool {
+		return p.Lag > 0 && !p.Arrived.IsZero() && s.facts.At().Sub(p.Arrived) > firstCommitDelay
+	})
 }
 
 // hadNothingToRead reports whether the lost members held no partitions, and the group has no lag.

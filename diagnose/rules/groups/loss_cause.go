@@ -133,6 +133,7 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "library", Unit: diagnose.UnitText, Meaning: "its client library: java, librdkafka, franz-go, sarama, kafka-go, kafka-python, aiokafka or kafkajs", Optional: true},
 		{Name: "library_by", Unit: diagnose.UnitText, Meaning: "what shows the library, as in: its client id", Optional: true},
 		{Name: "dropped_at", Unit: diagnose.UnitTime, Meaning: "when it was evicted, at the latest"},
+		{Name: "first_at", Unit: diagnose.UnitTime, Meaning: "when the first member of a loop was evicted", Optional: true},
 		{Name: "delta_seconds", Unit: diagnose.UnitSeconds, Meaning: "last commit to drop, at most", Optional: true},
 		{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "its session timeout: session.timeout.ms from the group's own record; of a KIP-848 group consumer.session.timeout.ms of the group, else group.consumer.session.timeout.ms of the broker", Optional: true},
 		{Name: "heartbeat_interval_seconds", Unit: diagnose.UnitSeconds, Meaning: "its heartbeat interval where a setting shows it (KIP-848), else the longest to reckon with", Optional: true},
