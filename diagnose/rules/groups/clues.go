@@ -80,6 +80,10 @@ var clueTable = [...]clue{
 		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.RollingDeploy}, fits: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
+		says: "its client joined again just as its session ran out, as a running one does when a late heartbeat is rejected", seen: (*loss).rejoinedOnExpiry,
+		excludes: []diagnose.Class{diagnose.RollingDeploy}, fits: []diagnose.Class{diagnose.SessionTimeout}, doubts: []diagnose.Class{diagnose.JoinSyncRace, diagnose.ProcessGone},
+	},
+	{
 		says: "it came back with its old member id and wasn't rejected, so it had left by itself", seen: func(l *loss) bool { return l.rejoin != nil && l.rejoin.sameID && l.oldIDUse.answer == diagnose.No },
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable}, fits: []diagnose.Class{diagnose.PollInterval},
 	},
@@ -240,6 +244,10 @@ var clueTable = [...]clue{
 	{
 		says: "it led the group, whose record is written at its leader's SyncGroup", seen: (*loss).syncedAsLeader,
 		excludes: []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
+		says: "the group's leader, which did sync, was lost in the same way", seen: (*loss).wentLikeALeader,
+		doubts: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
 		says: "it had only just joined, and no commit of it was seen", seen: (*loss).mayHaveJustJoined,

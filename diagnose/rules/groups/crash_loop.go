@@ -26,6 +26,7 @@ func crashLoopRule() diagnose.Rule {
 			"one that went on sending heartbeats for those 2 min had hung, and doesn't count; after that, nor does one that lived for 30 s",
 			"consumers that were members together and went within 12 s count as one",
 			"none of these used its old member id again, and its coordinator wasn't in trouble: such a process lived",
+			"no more of its consumers rejoined just as their sessions ran out, as only a running one does",
 			"if another partition moved on after the first of them, a record is to blame; if none did, it may be the program's start",
 		},
 		Source: "whoever restarts after a crash reads again from the committed offset, and so the same record; measured on 4.4.0 with consumers that are started again 10 s, 20 s, 40 s … after they died",
@@ -113,16 +114,21 @@ func (s *groupHistory) findCrashesOn(p health.Partition) []*loss {
 		since = facts.Latest(since, p.Oldest)
 	}
 	var out []*loss
-	patience := p.Patience()
+	patience, rejoined := p.Patience(), 0
 	for _, l := range slices.Concat(s.earlier, s.losses) {
 		switch {
 		case !l.heldPartition(p.TopicPartition) || !l.droppedBy.After(since):
 		case l.outlivedRecord(since, patience): // the record makes its reader hang, and people restart the next ones sooner
 			patience = firstCommitDelay
 		case l.droppedBy.Before(s.facts.From()):
+		case l.rejoinedOnExpiry():
+			rejoined++
 		case !l.processSurvived() && !l.heldForPollLimit(p.PartitionProgress) && !slices.ContainsFunc(out, l.stoppedTogetherWith):
 			out = append(out, l)
 		}
+	}
+	if rejoined > len(out) { // most lived with the record before them, and not every return is seen so well
+		return nil
 	}
 	return out
 }

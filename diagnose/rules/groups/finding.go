@@ -215,7 +215,7 @@ func (l *loss) hasClearFavourite() bool {
 func (l *loss) surelyMissedHeartbeats() bool {
 	pollFit := l.decision.assessmentOf(diagnose.PollInterval).fit
 	polledInTime := pollFit == excluded || pollFit < fits && l.polledUntilSilent()
-	return polledInTime && l.wasSilentForSession() && slices.Contains(noHeartbeats, l.decision.class())
+	return (polledInTime && l.wasSilentForSession() || l.rejoinedOnExpiry()) && slices.Contains(noHeartbeats, l.decision.class())
 }
 
 // describeState says whether the lost members are back and who reads their partitions, and sets the urgency if

@@ -95,6 +95,11 @@ func (l *loss) syncedAsLeader() bool {
 	return l.expiredAtRebalanceTimeout() && slices.ContainsFunc(l.history.group.History.Records, func(r diagnose.GroupRecord) bool { return r.Leader == l.member.ID })
 }
 
+// wentLikeALeader reports whether another member that did sync was lost in the same way, as when a deploy makes all hang.
+func (l *loss) wentLikeALeader() bool {
+	return l.expiredAtRebalanceTimeout() && slices.ContainsFunc(l.history.losses, func(other *loss) bool { return other != l && other.syncedAsLeader() })
+}
+
 // mayHaveJustJoined reports whether the member may have been lost while joining: one session timeout after its
 // join by the records, or within a rebalance timeout of its first snapshot.
 func (l *loss) mayHaveJustJoined() bool {

@@ -360,7 +360,7 @@ func (p loop) describeCommits() (words string, named diagnose.TopicPartition) {
 	case latest.Still.IsZero():
 		return "I see no commits", named
 	case !stalled && s.facts.At().Sub(latest.Still) < firstCommitDelay && p.lastLoss().timeSinceDrop() < firstCommitDelay: // the next owner has had no time yet
-	case len(p.stuck) > 0 && !latest.Still.After(p.lastLoss().droppedBy) && p.period > 0:
+	case len(p.stuck) > 0 && !latest.Still.After(p.lastLoss().droppedBy) && p.period > 0 && s.facts.At().Sub(latest.Still) >= firstCommitDelay:
 		return "Nothing was committed for " + say.Ago(s.facts.At().Sub(latest.Still)), named
 	case len(p.stuck) > 0:
 		x := slices.MinFunc(p.stuck, compareLastMove)

@@ -496,3 +496,27 @@ func TestPaceNeedsABacklogBefore(t *testing.T) {
 		}
 	}
 }
+
+// A deploy brings two consumers that hang in their first batch. Only the leader's SyncGroup leaves a record.
+func TestAFollowerThatGoesLikeItsLeaderHasTheSameCause(t *testing.T) {
+	leader, follower := synthetic.Person("a", 2), synthetic.Person("b", 2)
+	joined, dropped := synthetic.Ago(synthetic.Lasting(420)), synthetic.Ago(synthetic.Lasting(120))
+	s := historyOf(synthetic.Tale{
+		Turns: []synthetic.Turn{
+			synthetic.Settled(synthetic.Alice, synthetic.Bob),
+			{Start: joined, At: joined, Members: []synthetic.Who{leader, follower}},
+			{Start: dropped, At: dropped},
+		},
+		Silent: map[string][]synthetic.Span2{leader.Id: {{From: joined, To: synthetic.T0}}, follower.Id: {{From: joined, To: synthetic.T0}}},
+		Change: func(e *diagnose.Evidence) {
+			e.Brokers = nil
+			e.Groups[0].History.Records[1].Leader = leader.Id
+		},
+	}.Evidence())
+	for _, who := range []synthetic.Who{leader, follower} {
+		i := slices.IndexFunc(s.losses, func(l *loss) bool { return l.member.ID == who.Id })
+		if got := s.losses[i].decision.class(); got != diagnose.PollInterval {
+			t.Errorf("%s: %q", who.Id, got)
+		}
+	}
+}

@@ -38,7 +38,7 @@ var processReplaced = lossCause{
 func (l *loss) wasTakenOver() bool {
 	hasOwnSuccessor := l.silence.known && l.successor != "" && !l.sharesClientID()
 	oldIDUnused := l.oldIDUse.answer == diagnose.No || l.history.noisyErrors && hasOwnSuccessor // noisy errors can't show it
-	if !oldIDUnused || l.sentLeave() || l.staticExceededPollLimit() || l.coordinator.kind == coordFrozen {
+	if !oldIDUnused || l.sentLeave() || l.staticExceededPollLimit() || l.coordinator.kind == coordFrozen || l.rejoinedOnExpiry() {
 		return false
 	}
 	swappedInOneRecord := l.rejoin != nil && l.rejoin.sameRecord && !l.rejoin.sameID
@@ -64,7 +64,7 @@ func (l *loss) wasReplaced() bool {
 // member was taken over within 5 minutes: the same deploy, with a slower start.
 func (l *loss) wasReplacedLikeOthers() bool {
 	restartedSoon := l.rejoin != nil && !l.rejoin.sameID && !l.usedOldID() && l.rejoin.at.Sub(l.droppedBy) <= max(l.sessionTimeout(), time.Minute)
-	if !restartedSoon || l.sentLeave() || l.leftRightAfterCommit() {
+	if !restartedSoon || l.rejoinedOnExpiry() || l.sentLeave() || l.leftRightAfterCommit() {
 		return false
 	}
 	return slices.ContainsFunc(l.history.takenOver, func(x *loss) bool {

@@ -2,6 +2,7 @@ package groups
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,6 +28,8 @@ var sessionTimeout = lossCause{
 		switch {
 		case l.gc.known && l.minSilenceToExpire() > 0 && l.gc.spent >= l.minSilenceToExpire():
 			return clause{"garbage collection", "took too long"}
+		case l.rejoinedOnExpiry():
+			return clause{"heartbeats", "come too late"}
 		case l.pod.throttled >= throttledTotal:
 			return clause{"the CPU limit", "is too low"}
 		default:
@@ -70,6 +73,26 @@ func newGCView(l *loss) gcView {
 		known: counted, spent: spent,
 		cite: facts.Cite("clients["+c.ClientID+"]."+string(diagnose.SignalGC), say.Seconds(spent)+" of garbage collection while it was silent", m.Reading),
 	}
+}
+
+// rejoinWithin is how soon a running client is back once its late heartbeat is rejected (measured: 0.2 to 0.6 s).
+const rejoinWithin = time.Second
+
+// rejoinedOnExpiry reports whether the member's session ran out, and its client joined again right after that
+// and not before. Only a running client learns of its eviction: a restart falls before it, or at any time.
+func (l *loss) rejoinedOnExpiry() bool {
+	records := l.history.group.History.Records
+	if !l.history.isClassic() || l.record < 1 || l.record+1 >= len(records) || l.sentLeave() || l.oldIDUse.answer == diagnose.No {
+		return false
+	}
+	before, without, next := records[l.record-1], records[l.record], records[l.record+1]
+	silent := without.At.Sub(facts.Latest(before.At, l.silence.lastCommit))
+	isBack := slices.ContainsFunc(next.Members, func(m diagnose.RecordMember) bool {
+		return sameClient(m, l.member) && m.Host == l.member.Host &&
+			!slices.ContainsFunc(without.Members, func(stayed diagnose.RecordMember) bool { return stayed.ID == m.ID })
+	})
+	lateSyncs, _ := l.countRejectedSyncs()
+	return isBack && next.At.Sub(without.At) <= rejoinWithin && (silent-l.sessionTimeout()).Abs() <= rejoinWithin && lateSyncs == 0
 }
 
 // matchesSession says that a steady committer was out one session timeout after its last commit.
