@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
@@ -336,7 +337,7 @@ func avoid(v View, f diagnose.Finding) Rich {
 	if v.Step == nil || v.Gone || v.Course.Well && v.Course.Kept || v.Phase == PhaseResolved || len(v.Step.View.Avoid) == 0 {
 		return nil
 	}
-	if !f.Class.Decides() && v.Step.ID != readerStepID { // what harms a kind of reader does so whatever the cause
+	if !f.Class.Decides() && !readers.IsFirstStep(v.Step.ID) { // what harms a kind of reader does so whatever the cause
 		return nil
 	}
 	r := closed(slices.Clone(v.Step.View.Avoid))

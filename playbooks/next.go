@@ -9,6 +9,7 @@ import (
 	"github.com/expr-lang/expr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -259,10 +260,10 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 	if !ok {
 		return false, fmt.Errorf("no playbook for %s", c)
 	}
-	if id == changeStepID || id == readerStepID {
+	i := slices.IndexFunc(b.steps, func(st step) bool { return st.def.ID == id })
+	if id == changeStepID || i < 0 && readers.IsFirstStep(id) { // a user's playbook may hold that step itself
 		return excluded(fresh, c), nil
 	}
-	i := slices.IndexFunc(b.steps, func(st step) bool { return st.def.ID == id })
 	if i < 0 {
 		return false, fmt.Errorf("the playbook of %s has no step %q", c, id)
 	}

@@ -14,9 +14,6 @@ import (
 // Playbooks are written for a plain consumer. The built-in ones are fitted to the software behind a group here; a user's
 // own stay as they are written.
 
-// readerStepID is the step that the kind of reader brings. No playbook holds it.
-const readerStepID = "look-at-the-reader"
-
 // stoppedClasses say that a reader has stopped, and leave why to its own software.
 var stoppedClasses = []diagnose.Class{diagnose.GroupWithoutMembers, diagnose.ProcessGone, diagnose.SlowBatch, diagnose.StuckPartition, diagnose.TopicSilent}
 
@@ -33,7 +30,7 @@ func (b *playbook) findReaderStep(d diagnose.Diagnosis) (Step, bool) {
 	}
 	look := kind.First
 	def := StepDef{
-		ID: readerStepID, Safety: Look, Title: look.Title, Tells: look.Tells, Text: look.Text, Avoid: &Avoid{Text: look.Avoid, Why: look.Why},
+		ID: look.ID, Safety: Look, Title: look.Title, Tells: look.Tells, Text: look.Text, Avoid: &Avoid{Text: look.Avoid, Why: look.Why},
 		Verify: &Check{Read: "The group's committed offsets.", Shows: "They move again.", Wait: 2 * time.Minute},
 	}
 	if f.Reader.Name != "" {

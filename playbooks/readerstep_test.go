@@ -147,6 +147,10 @@ func TestStepsAreFittedToTheReader(t *testing.T) {
 	if got := sink[0].View.Command; !strings.Contains(got, "a-%3Eb") {
 		t.Errorf("the connector's status is asked with %q", got)
 	}
+	const released = "check-the-connector"
+	if _, err := defaultSet(t).Worked(diagnose.GroupWithoutMembers, released, diagnose.Diagnosis{}); err != nil || sink[0].ID != released {
+		t.Errorf("the step's id is %q, and judging %q gives %v", sink[0].ID, released, err)
+	}
 }
 
 func TestAConnectorsSettingsHaveTheirPrefix(t *testing.T) {

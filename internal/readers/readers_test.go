@@ -25,6 +25,7 @@ func TestRecognise(t *testing.T) {
 	}{
 		"plain":                    {joined("orders", "rdkafka"), diagnose.Reader{}},
 		"a sink by its clients":    {joined("any", "connector-consumer-s3-1-0"), diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3-1", Sure: true}},
+		"a sink beside a visitor":  {joined("any", "rdkafka", "connector-consumer-s3-0", "console-consumer"), diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3", Sure: true}},
 		"a sink by its name":       {joined("connect-s3"), diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3"}},
 		"a sure sign beats a name": {joined("connect-s3", "a-StreamThread-1-consumer"), diagnose.Reader{Kind: diagnose.ReaderStreams, Sure: true}},
 		"Connect's workers":        {diagnose.Group{ID: "connect-cluster", ProtocolType: "connect"}, diagnose.Reader{}},

@@ -14,7 +14,9 @@ type sign struct {
 	sure bool
 	// client must match every member: a console consumer that visits a service's group doesn't make it its own.
 	client, group *regexp.Regexp
-	shows         func(*diagnose.Group) bool
+	// anyClient says that one member is enough, and that the newest gives the name.
+	anyClient bool
+	shows     func(*diagnose.Group) bool
 }
 
 // Recognise tells the software behind a group. What the configuration states wins.
@@ -52,10 +54,11 @@ func (s sign) match(g *diagnose.Group) (name string, found bool) {
 		if found && id == last {
 			continue
 		}
-		if name, found = capture(s.client, id); !found {
-			break
+		if own, matches := capture(s.client, id); matches {
+			name, found, last = own, true, id
+		} else if !s.anyClient {
+			return "", false
 		}
-		last = id
 	}
 	return name, found
 }

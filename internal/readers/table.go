@@ -40,6 +40,8 @@ type Kind struct {
 
 // Look is a read-only step. Its texts are playbook templates, in which {connector_path} is the reader's name.
 type Look struct {
+	// ID is the step's. Stored incidents and users' playbooks name it, so it never changes.
+	ID                          string
 	Title, Tells, Text, Command string
 	Avoid, Why                  string
 	// WarnsOf is what Avoid is about.
@@ -51,26 +53,31 @@ var (
 	resets   = []remedy.Action{remedy.ResetOffsets, remedy.ResetToEarliest, remedy.ResetToLatest, remedy.SkipRecord}
 )
 
+// lookID is the id of each first step that has had none of its own.
+const lookID = "look-at-the-reader"
+
+var askConnect = Look{
+	ID: "check-the-connector", Title: "Ask Kafka Connect for the connector's state", Tells: "Resume it if it is PAUSED; else read a FAILED task's `trace`.",
+	Text:    "A failed task stays down while its worker keeps running. Fix its error, then restart that task through Connect's API.",
+	Command: `curl -sS "$CONNECT"/connectors/{connector_path}/status`,
+	Avoid:   "Don't restart the worker.", Why: "That interrupts its other connectors.", WarnsOf: []remedy.Action{remedy.RestartWorker},
+}
+
 // table is tried in order, sure signs before conventions. A comment on a sign says where its software makes it.
 var table = []Kind{
 	{ID: diagnose.ReaderConsumer},
 	{
 		ID: diagnose.ReaderSink, Noun: "connector", LooksLike: "a sink connector's group",
 		signs: []sign{
-			{sure: true, client: regexp.MustCompile(`^connector-consumer-(.+)-\d+$`)}, // Worker
+			{sure: true, anyClient: true, client: regexp.MustCompile(`^connector-consumer-(.+)-\d+$`)}, // Worker
 			{group: regexp.MustCompile("^" + NameSinkGroup("(.+)$"))},
 		},
-		First: Look{
-			Title: "Ask Kafka Connect for the connector's state", Tells: "Resume it if it is PAUSED; else read a FAILED task's `trace`.",
-			Text:    "A failed task stays down while its worker keeps running. Fix its error, then restart that task through Connect's API.",
-			Command: `curl -sS "$CONNECT"/connectors/{connector_path}/status`,
-			Avoid:   "Don't restart the worker.", Why: "That interrupts its other connectors.", WarnsOf: []remedy.Action{remedy.RestartWorker},
-		},
+		First:         askConnect,
 		SettingPrefix: "consumer.override.",
 		Offsets:       "Use Connect's API (3.6 or newer): stop the connector, note its offsets, PATCH them, and resume it.",
 		Never:         []remedy.Action{remedy.RestartConsumer, remedy.RestartGroup},
 	},
-	{ID: diagnose.ReaderSource, Noun: "connector"},
+	{ID: diagnose.ReaderSource, Noun: "connector", First: askConnect},
 	{
 		ID: diagnose.ReaderStreams, Noun: "Streams application", LooksLike: "a Streams application",
 		signs: []sign{
@@ -80,7 +87,7 @@ var table = []Kind{
 		},
 		LeavesSilently: true, // StreamsConfig sets internal.leave.group.on.close=false
 		First: Look{
-			Title: "Read the application's last exception", Tells: "If there is none, check that it runs.",
+			ID: lookID, Title: "Read the application's last exception", Tells: "If there is none, check that it runs.",
 			Text:  "By default an exception in a stream thread shuts the whole instance down, while its process may live on.",
 			Avoid: "Don't just restart it.", Why: "It would meet the same record.", WarnsOf: restarts[:2],
 		},
@@ -96,7 +103,7 @@ var table = []Kind{
 		signs:      []sign{{shows: commitsToMirroredTopics}, {shows: fellSilentWithRemoteTopics}},
 		NeverJoins: true, Standby: true, Stopped: "gets no new offsets",
 		First: Look{
-			Title: "Check that MirrorMaker runs and reaches the source cluster", Tells: "If so, check the group there.",
+			ID: lookID, Title: "Check that MirrorMaker runs and reaches the source cluster", Tells: "If so, check the group there.",
 			Text:  "Its offsets are copied from the source cluster. They stand when the mirror stops, or the group there does.",
 			Avoid: "Don't start consumers here.", Why: "That would be a failover.", WarnsOf: restarts,
 		},
@@ -107,7 +114,7 @@ var table = []Kind{
 		signs:      []sign{{shows: commitsWithoutJoining}},
 		NeverJoins: true, Stopped: "has stopped committing",
 		First: Look{
-			Title: "Check the job's checkpoints and exceptions", Tells: "Look for restarts or back-pressure.",
+			ID: lookID, Title: "Check the job's checkpoints and exceptions", Tells: "Look for restarts or back-pressure.",
 			Text:  "Flink commits when a checkpoint completes. For other software, read its log from the last commit on.",
 			Avoid: "Don't reset the group's offsets.", Why: "A job that restores state ignores them.", WarnsOf: resets,
 		},
@@ -126,6 +133,11 @@ func NameSinkGroup(connector string) string { return "connect-" + connector }
 // Of returns a kind's row; a plain consumer's for one that the table lacks.
 func Of(id diagnose.ReaderKind) Kind {
 	return table[max(0, slices.IndexFunc(table, func(k Kind) bool { return k.ID == id }))]
+}
+
+// IsFirstStep reports whether a step's id is that of some kind's [Kind.First].
+func IsFirstStep(id string) bool {
+	return id != "" && slices.ContainsFunc(table, func(k Kind) bool { return k.First.ID == id })
 }
 
 // ListStatable returns the kinds that a group can be stated to be.
