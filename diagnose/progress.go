@@ -56,9 +56,8 @@ type PartitionProgress struct {
 	// CommitAt is the last commit that is known, Still since when Committed has not
 	// changed, or only in a loop. StillLonger says that it may be longer: commits are known from then on only.
 	CommitAt time.Time `json:"commit_at,omitzero"`
-	// CaughtUpAtCommit says that the group had read to the end of the log then.
-	//
-	// Deprecated: it is no longer looked up, as it says nothing of the records that came later.
+	// CaughtUpAtCommit says that the group had read to the end of the log then. It is looked up
+	// for a group that ran only once, and says nothing of the records that came later.
 	CaughtUpAtCommit bool      `json:"caught_up_at_commit,omitempty"`
 	Still            time.Time `json:"still,omitzero"`
 	StillLonger      bool      `json:"still_longer,omitempty"`

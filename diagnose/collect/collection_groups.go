@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sort"
 	"time"
@@ -352,4 +353,31 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep {
 		return nil
 	}
 	return s
+}
+
+// markCaughtUp looks up whether groups that ran only once had read everything when they left. No rule reads
+// that any more, but evidence files keep the key.
+func (c *collection) markCaughtUp(ctx context.Context, groups []diagnose.Group) []diagnose.Group {
+	// inFlight is how long a record may take from its timestamp to a consumer that keeps up.
+	const inFlight = 2 * time.Second
+	asked := map[diagnose.TopicPartition]*diagnose.PartitionProgress{}
+	for _, g := range groups {
+		records := g.History.Records
+		if n := len(records); n == 0 || len(records[n-1].Members) > 0 || records[n-1].Generation > 2 {
+			continue
+		}
+		for i, p := range g.Progress.Partitions {
+			if p.Waiting() > 0 && !p.CommitAt.IsZero() {
+				asked[p.TopicPartition] = &g.Progress.Partitions[i]
+			}
+		}
+	}
+	atCommit := c.r.cfg.Kafka.atMoments(func(tp diagnose.TopicPartition) time.Time { return asked[tp].CommitAt.Add(-inFlight) })
+	marks, _ := askLeaders(ctx, byLeader(c.topo, slices.Collect(maps.Keys(asked))), atCommit, pickMark)
+	for tp, m := range marks {
+		if p := asked[tp]; p != nil {
+			p.CaughtUpAtCommit = m.offset >= 0 && m.offset <= p.Committed
+		}
+	}
+	return groups
 }

@@ -72,6 +72,25 @@ func TestRecordSizesLeaveOutTieredStorage(t *testing.T) {
 	})
 }
 
+func TestCaughtUpAtTheLastCommit(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
+		f.produce("t", 1, 10)
+		time.Sleep(time.Minute)
+		left := time.Now()
+		f.produce("t", 1, 5)
+		c := &collection{r: f.runner(nil, nil), topo: f.topology()}
+		for committed, want := range map[int64]bool{10: true, 4: false} {
+			var g diagnose.Group
+			g.History.Records = []diagnose.GroupRecord{{Generation: 2}}
+			g.Progress.Partitions = []diagnose.PartitionProgress{{TopicPartition: diagnose.TopicPartition{Topic: "t"}, End: 15, Committed: committed, CommitAt: left}}
+			if got := c.markCaughtUp(f.ctx(), []diagnose.Group{g})[0].Progress.Partitions[0].CaughtUpAtCommit; got != want {
+				t.Errorf("committed %d of 10: caught up %t", committed, got)
+			}
+		}
+	})
+}
+
 func TestSubscriptionsOfAnyVersionAreRead(t *testing.T) {
 	sub := kmsg.ConsumerMemberMetadata{Topics: []string{"t"}}
 	short := sub.AppendTo(nil)
