@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -57,7 +56,7 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.Groups = append(c.Groups, playbooks.StoppedGroup{
 			Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent(),
 			Unsettled: x.State != diagnose.Well && !x.HasStopped(), Class: x.Class, Trigger: x.Course.Trigger, FollowUp: needsFollowUp(x),
-			Reader:   recogniseReader(x),
+			Reader:   x.Traits.Reader,
 			Together: x.Class == diagnose.SlowBatch && x.Traits.Members > 1 && !x.Sign.Partial, AfterLikeChange: x.After != 0 && x.After == st.LeadStanding().After,
 		})
 	}
@@ -107,12 +106,4 @@ func findShared(all []incident.Standing, values func(incident.Traits) []string) 
 		}
 	}
 	return ""
-}
-
-// recogniseReader tells a group's software as far as its standing shows it.
-func recogniseReader(x incident.Standing) diagnose.ReaderKind {
-	if x.Traits.Streams {
-		return diagnose.ReaderStreams
-	}
-	return readers.Recognise(&diagnose.Group{ID: x.Subject.Name}).Kind
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
@@ -113,9 +114,12 @@ func extendStep(m *Message, v View, needsStep func(StoppedGroup) bool) {
 	m.Next = append(T("for group "+lead+", "), m.Next...)
 	isOther := func(g StoppedGroup) bool { return needsStep(g) && Clean(g.Name, maxLine) != lead }
 	leadsTogether := slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return Clean(g.Name, maxLine) == lead && g.Together })
-	isLeadsOwn := v.Step != nil && v.Step.ID == changeStepID || f.Reader.Kind != "" // whose software the others are, isn't known here
+	isLeadsOwn := v.Step != nil && v.Step.ID == changeStepID
+	hasSameSteps := func(kind diagnose.ReaderKind) bool {
+		return kind == f.Reader.Kind || readers.Of(kind).TakesPlainSteps() && readers.Of(f.Reader.Kind).TakesPlainSteps()
+	}
 	isAlike := func(g StoppedGroup) bool {
-		return g.Class == f.Class && g.Together == leadsTogether && g.Reader == "" && !isLeadsOwn
+		return g.Class == f.Class && g.Together == leadsTogether && hasSameSteps(g.Reader) && !isLeadsOwn
 	}
 	if alike := c.selectGroups(func(g StoppedGroup) bool { return isOther(g) && isAlike(g) }); len(alike) > 0 {
 		m.Next = append(m.Next, Span{Text: " Do the same for " + listNames(alike, groupsInHeadline) + "."})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
@@ -79,7 +80,7 @@ const together = 90 * time.Second
 // stoppedWith reports whether two groups stopped at the same time, in the same way and after the same change, and
 // neither for a cause of its own.
 func (s Standing) stoppedWith(o Standing) bool {
-	if s.Course.Stopped.IsZero() || !o.HasStopped() || s.Course.Stopped.Sub(o.Sign.Since).Abs() > together || s.differsInEvictions(o) || s.After != o.After {
+	if s.Course.Stopped.IsZero() || !o.HasStopped() || s.Course.Stopped.Sub(o.Sign.Since).Abs() > together || s.differsInEvictions(o) || s.origin() != o.origin() {
 		return false
 	}
 	if !s.lacksOwnCause() || !o.lacksOwnCause() {
@@ -87,6 +88,18 @@ func (s Standing) stoppedWith(o Standing) bool {
 	}
 	evicted, otherEvicted := !s.Evicted.Before(s.Course.Stopped.Add(-together)), !o.Evicted.Before(o.Sign.Since.Add(-together))
 	return s.Sign.Kind == o.Sign.Kind && evicted == otherEvicted
+}
+
+// origin is what groups must agree in to have stopped alike. A reader that never joins stops otherwise than a member
+// does, and a standby has no consumer that could have stopped.
+type origin struct {
+	after               uint32
+	neverJoins, standby bool
+}
+
+func (s Standing) origin() origin {
+	kind := readers.Of(s.Traits.Reader)
+	return origin{s.After, kind.NeverJoins, kind.Standby}
 }
 
 // lacksOwnCause reports whether something outside the group could have stopped it like this.

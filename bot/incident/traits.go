@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 // Traits are what an incident needs of the evidence besides the diagnosis.
@@ -22,6 +23,8 @@ type Traits struct {
 	// Streams says that the group is a Kafka Streams application, Deleted that no broker lists it.
 	Streams bool `json:"streams,omitempty"`
 	Deleted bool `json:"deleted,omitempty"`
+	// Reader is the kind of software behind the group.
+	Reader diagnose.ReaderKind `json:"reader,omitempty"`
 	// Spare says that a member without partitions has gone: it had nothing to commit, so it seems to have fallen silent.
 	Spare bool `json:"spare,omitempty"`
 	// Left are the ids of the members that went last.
@@ -158,6 +161,7 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 func (t *Traits) readGroup(g diagnose.Group) {
 	state, _ := facts.State(&g)
 	t.Streams, t.Members = g.Protocol == "streams", len(state.Members)
+	t.Reader = readers.Recognise(&g).Kind
 	t.Excused, t.Lag = g.MaxLagSeconds > 0, g.Progress.Rest.Waiting
 	for _, m := range slices.Backward(listLostMembers(g.History.Records)) {
 		t.Left, t.Spare = addTrait(t.Left, m.ID), t.Spare || len(m.Partitions) == 0

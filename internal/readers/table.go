@@ -38,6 +38,11 @@ type Kind struct {
 	Never []remedy.Action
 }
 
+// TakesPlainSteps reports whether playbooks hold for it as they are written.
+func (k Kind) TakesPlainSteps() bool {
+	return k.First.ID+k.SettingPrefix+k.Offsets == "" && len(k.Never) == 0
+}
+
 // Look is a read-only step. Its texts are playbook templates, in which {connector_path} is the reader's name.
 type Look struct {
 	// ID is the step's. Stored incidents and users' playbooks name it, so it never changes.
