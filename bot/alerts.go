@@ -131,7 +131,7 @@ func sharing(groups []*group, cluster string, in incident.Alert) *group {
 				return g
 			}
 		}
-		if g.st.Kind == in.Kind && g.placed[0].Measure == in.Measure {
+		if g.st.Kind == in.Kind && g.placed[0].Measure == in.Measure && isOfConnector(g.placed[0].Alert) == isOfConnector(in) {
 			last = g
 		}
 	}

@@ -15,7 +15,7 @@ import (
 // target's diagnosis, which may be nil, they include those on the topics that it reads.
 func (s *Server) listOpenIncidents(ctx context.Context, all []incident.State, t diagnose.Target, d *diagnose.Diagnosis) (open []playbooks.OpenIncident) {
 	for _, st := range all {
-		matters := concerns(st, t) || st.Cluster == t.Cluster && starves(st, d)
+		matters := concerns(st, t) || st.Cluster == t.Cluster && (starves(st, d) || isFedBy(st, t))
 		if !matters || st.Gathers() || st.Hidden || !isOpen(st) {
 			continue
 		}

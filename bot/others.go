@@ -63,6 +63,8 @@ func requestOther(cluster string, o incident.Other) diagnose.Request {
 		if id, err := strconv.ParseInt(o.Subject.Name, 10, 32); err == nil {
 			t.Broker = new(int32(id))
 		}
+	case incident.SubjectConnector:
+		return diagnose.Request{Target: t, Connectors: &diagnose.Connectors{Names: []string{o.Subject.Name}}}
 	case incident.SubjectInstance, incident.SubjectCluster, incident.SubjectChannel:
 	}
 	return diagnose.Request{Target: t}

@@ -85,7 +85,7 @@ func (b *batch) effect(t *touched, f incident.Effect) {
 		t.says = append(t.says, b.s.line(t.st, f))
 	case incident.Look:
 		b.addLook(lookJob{
-			ID: fmt.Sprintf("%s/%d", t.st.ID, f.Seq), Incident: t.st.ID, Seq: f.Seq, Request: askAboutSilence(f.Request, t.st), Purpose: purpose(f.First),
+			ID: fmt.Sprintf("%s/%d", t.st.ID, f.Seq), Incident: t.st.ID, Seq: f.Seq, Request: askAboutConnectors(askAboutSilence(f.Request, t.st), t.st), Purpose: purpose(f.First),
 			Others: t.st.Others(), OnlyOthers: t.st.Gathers(),
 		})
 	case incident.Split:

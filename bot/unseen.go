@@ -19,6 +19,8 @@ import (
 const (
 	// unseenAlert is the alertname of that card, and of the shipped rule that says the same.
 	unseenAlert = "KafkaOncallGroupsUnseen"
+	// unseenConnectAlert is that of the card on Kafka Connect.
+	unseenConnectAlert = "KafkaOncallConnectUnseen"
 	// unseenEvery is how often the card's text is renewed. That also lets its mention be repeated.
 	unseenEvery = time.Minute
 	// unseenConfirmed is how long a loss must have been in sight. After a pause of the whole process, all is overdue until the next round.
@@ -29,7 +31,22 @@ const (
 	subjectUnseen incident.SubjectKind = "unseen"
 )
 
-var unseenGroups = incident.Subject{Kind: subjectUnseen, Name: "groups"}
+var (
+	unseenGroups  = incident.Subject{Kind: subjectUnseen, Name: "groups"}
+	unseenConnect = incident.Subject{Kind: subjectUnseen, Name: "Connect"}
+)
+
+// unseenWords are a card's texts while something is unseen, and afterwards. The cluster's name ends each headline.
+var unseenWords = map[incident.Subject]struct{ headline, summary, over, afterwards string }{
+	unseenGroups: {
+		"I can't see some groups in ", "They may be fine or not. I may notice their trouble late, or not at all.",
+		"I no longer miss any group in ", "If one has stopped meanwhile, it gets a card of its own.",
+	},
+	unseenConnect: {
+		"I can't see Kafka Connect in ", "Its connectors may run or not. I won't notice a failed source, and a failed sink only by its lag.",
+		"I no longer miss Kafka Connect in ", "If a connector has failed meanwhile, it gets a card of its own.",
+	},
+}
 
 // unseenNotice says which groups of a cluster are lost from view; none if its alert doesn't fire.
 type unseenNotice struct {
@@ -86,6 +103,31 @@ func (relay unseenRelay) diff(cfg Config, r Report) (*unseenNotice, unseenRelay)
 	a.Summary = strings.Join(lines, "\n")
 	n.Alert, n.Headline = a, "I can't see "+say.Count(len(lost))+" of "+say.Plural(r.Coverage.Groups.Judged+len(r.Coverage.Groups.Unseen), "group", "groups")+" in "+r.Cluster
 	return &n, relay
+}
+
+// connectRelay remembers what was passed on about a cluster's Connect.
+type connectRelay struct {
+	// settled says that any card of an earlier process has been ended or taken over.
+	settled bool
+	// next is when the next notice of its loss is due, zero without a loss.
+	next time.Time
+}
+
+// diff returns the notice that is due, if one is.
+func (relay connectRelay) diff(cfg Config, r Report) (*unseenNotice, connectRelay) {
+	gap, lost := r.Coverage.Connect, r.Coverage.HasLostConnect()
+	ends := gap.Reason == "" && (!relay.next.IsZero() || !relay.settled && r.Complete)
+	if !ends && (!lost || r.Coverage.At.Before(relay.next)) {
+		return nil, relay
+	}
+	a := incident.Alert{Name: unseenConnectAlert, Kind: incident.KindOther, Subject: unseenConnect, Cluster: r.Cluster, Firing: lost, Severity: "warning", Local: true}
+	a.Labels = map[string]string{"alertname": a.Name, "cluster": r.Cluster, "severity": a.Severity}
+	a.Channel, a.Fingerprint = cfg.channelFor(r.Cluster, a), incident.WatcherFingerprint(r.Cluster, "", a.Subject)
+	if relay = (connectRelay{settled: true}); lost {
+		relay.next = r.Coverage.At.Add(unseenEvery)
+		a.Summary = "Since " + say.Clock(gap.Since) + ": " + gap.Reason.WhyOfConnect() + ". Check that the worker at connect.url runs; kafka-oncall check says more."
+	}
+	return &unseenNotice{Alert: a, Headline: unseenWords[unseenConnect].headline + r.Cluster}, relay
 }
 
 // describeSilent names the brokers that don't answer the bot; "" if all do.
@@ -169,16 +211,19 @@ func (b *batch) followUnseen(cluster string, n unseenNotice) {
 	b.step(st, incident.Examined{Diagnosed: incident.Diagnosed{Seq: st.SeenSeq + 1}, Others: []incident.Standing{x}})
 }
 
-// wordUnseen makes the card of alerts about the bot tell of lost groups, unless other alerts outlast those.
+// wordUnseen makes the card of alerts about the bot tell of what is unseen, unless other alerts outlast that.
 func wordUnseen(m *playbooks.Message, st incident.State) {
-	i := slices.IndexFunc(st.Alerts, func(a incident.Alert) bool { return a.Subject == unseenGroups })
-	others := slices.DeleteFunc(slices.Clone(st.Alerts), func(a incident.Alert) bool { return !a.Firing || a.Name == unseenAlert })
+	i := slices.IndexFunc(st.Alerts, func(a incident.Alert) bool { return a.Subject == unseenGroups || a.Subject == unseenConnect })
+	others := slices.DeleteFunc(slices.Clone(st.Alerts), func(a incident.Alert) bool {
+		return !a.Firing || a.Name == unseenAlert || a.Name == unseenConnectAlert
+	})
 	if i < 0 || !st.Alerts[i].Firing && len(others) > 0 {
 		return
 	}
 	a := st.Alerts[i]
-	x := incident.Standing{Urgency: diagnose.Today, Headline: "I can't see some groups in " + a.Cluster}
-	if n := slices.IndexFunc(st.Standings, func(x incident.Standing) bool { return x.Subject == unseenGroups }); n >= 0 {
+	words := unseenWords[a.Subject]
+	x := incident.Standing{Urgency: diagnose.Today, Headline: words.headline + a.Cluster}
+	if n := slices.IndexFunc(st.Standings, func(x incident.Standing) bool { return x.Subject == a.Subject }); n >= 0 {
 		x = st.Standings[n]
 	}
 	lines := playbooks.Detail{Title: "Unseen"}
@@ -188,10 +233,10 @@ func wordUnseen(m *playbooks.Message, st incident.State) {
 	for _, o := range others {
 		lines.Lines = append(lines.Lines, playbooks.T(alertWords(o)+": "+selfAlerts[o.Name]))
 	}
-	m.Summary, m.Details = playbooks.T("They may be fine or not. I may notice their trouble late, or not at all."), []playbooks.Detail{lines}
+	m.Summary, m.Details = playbooks.T(words.summary), []playbooks.Detail{lines}
 	if !a.Firing {
-		x.Urgency, x.Headline = diagnose.NothingToDo, "I no longer miss any group in "+a.Cluster
-		m.Summary, m.Details = playbooks.T("If one has stopped meanwhile, it gets a card of its own."), nil
+		x.Urgency, x.Headline = diagnose.NothingToDo, words.over+a.Cluster
+		m.Summary, m.Details = playbooks.T(words.afterwards), nil
 	}
 	m.Title, m.Text = playbooks.Marked(cmp.Or(x.Urgency, diagnose.Today), x.Headline), x.Headline+"."
 }

@@ -67,9 +67,14 @@ type noticeEvent struct {
 	Cluster string   `json:"cluster"`
 	Notices []notice `json:"notices,omitempty"`
 	// Ended are the subjects that are no longer in trouble. With All set, only those in Notices are.
-	Ended  []incident.Subject `json:"ended,omitempty"`
-	All    bool               `json:"all,omitempty"`
-	Unseen *unseenNotice      `json:"unseen,omitempty"`
+	Ended         []incident.Subject `json:"ended,omitempty"`
+	All           bool               `json:"all,omitempty"`
+	Unseen        *unseenNotice      `json:"unseen,omitempty"`
+	UnseenConnect *unseenNotice      `json:"unseen_connect,omitempty"`
+}
+
+func (e noticeEvent) listUnseen() []*unseenNotice {
+	return slices.DeleteFunc([]*unseenNotice{e.Unseen, e.UnseenConnect}, func(n *unseenNotice) bool { return n == nil })
 }
 
 type notice struct {
@@ -88,6 +93,7 @@ type reportRelay struct {
 	sent     map[incident.Subject]time.Time
 	complete bool
 	unseen   unseenRelay
+	connect  connectRelay
 }
 
 // relayReports puts the watcher's troubles into the inbox, for clusters that ask for it.
@@ -110,10 +116,12 @@ func (s *Server) relayReports(ctx context.Context) {
 			for i, n := range e.Notices {
 				e.Notices[i].Muted = silences.find(ctx, n.Alert)
 			}
-			if n := e.Unseen; n != nil && n.Alert.Firing {
-				n.Muted = silences.find(ctx, n.Alert)
+			for _, n := range e.listUnseen() {
+				if n.Alert.Firing {
+					n.Muted = silences.find(ctx, n.Alert)
+				}
 			}
-			if len(e.Notices)+len(e.Ended) == 0 && !e.All && e.Unseen == nil || s.append(ctx, itemNotice, e) == nil {
+			if len(e.Notices)+len(e.Ended)+len(e.listUnseen()) == 0 && !e.All || s.append(ctx, itemNotice, e) == nil {
 				relays[r.Cluster] = next
 			}
 		}
@@ -143,6 +151,7 @@ func (relay reportRelay) diff(cfg Config, r Report) (noticeEvent, reportRelay) {
 		}
 	}
 	e.Unseen, next.unseen = relay.unseen.diff(cfg, r)
+	e.UnseenConnect, next.connect = relay.connect.diff(cfg, r)
 	for sub := range relay.sent {
 		if _, still := next.sent[sub]; !still {
 			e.Ended = append(e.Ended, sub)
@@ -191,6 +200,9 @@ func (t Trouble) asAlert(cfg Config, cluster string) incident.Alert {
 	}
 	if t.Subject.Kind == incident.SubjectTopic {
 		a.Kind, a.StartsAt, a.Topic, a.Labels["topic"] = incident.KindOther, t.Sign.Since, t.Subject.Name, t.Subject.Name
+	}
+	if t.Subject.Kind == incident.SubjectConnector {
+		a.Kind, a.Labels["connector"] = incident.KindOther, t.Subject.Name
 	}
 	a.Channel = cfg.channelFor(cluster, a)
 	a.Fingerprint = incident.WatcherFingerprint(cluster, a.Channel, a.Subject)
@@ -264,8 +276,8 @@ func (b *batch) notices(e noticeEvent) {
 		delete(b.s.silencedTroubles, silencedTrouble{e.Cluster, sub})
 	}
 	b.endEarlier(e)
-	if e.Unseen != nil {
-		b.followUnseen(e.Cluster, *e.Unseen)
+	for _, n := range e.listUnseen() {
+		b.followUnseen(e.Cluster, *n)
 	}
 }
 

@@ -241,6 +241,10 @@ func (e Evidence) Sorted() Evidence {
 	e.LogText = sortedLogText(e.LogText)
 	e.Changes, e.Silence = sortedChanges(e.Changes), sortedSilence(e.Silence)
 	e.Connect.Paused = Ordered(e.Connect.Paused, func(a, b PausedConnector) int { return cmp.Compare(a.Name, b.Name) })
+	e.Connect.Unsettled, e.Connect.Asked = Ordered(e.Connect.Unsettled, cmp.Compare[string]), Ordered(e.Connect.Asked, cmp.Compare[string])
+	e.Connect.Outputs = mapped(Ordered(e.Connect.Outputs, func(a, b ConnectorOutput) int { return cmp.Compare(a.Name, b.Name) }), func(o ConnectorOutput) ConnectorOutput {
+		return ConnectorOutput{o.Name, Ordered(o.Topics, cmp.Compare[string]), Ordered(o.Groups, cmp.Compare[string])}
+	})
 	e.Connect.Failed = Ordered(e.Connect.Failed, func(a, b FailedConnector) int { return cmp.Compare(a.Name, b.Name) })
 	return e
 }

@@ -7,15 +7,34 @@ type Connect struct {
 	Connectors int `json:"connectors,omitempty"`
 	// Failed are those that are FAILED or have a task that is, sorted by name.
 	Failed []FailedConnector `json:"failed,omitempty"`
-	// Paused are the sinks that are PAUSED or STOPPED, sorted by name.
+	// Paused are those that are PAUSED or STOPPED, sorted by name.
 	Paused []PausedConnector `json:"paused,omitempty"`
+	// Unsettled names the others that don't run whole, as while they are UNASSIGNED or RESTARTING.
+	Unsettled []string `json:"unsettled,omitempty"`
+	// Asked repeats [Request.Connectors], and Outputs are those of the stopped sources among them.
+	Asked   []string          `json:"asked,omitempty"`
+	Outputs []ConnectorOutput `json:"outputs,omitempty"`
 }
 
-// PausedConnector is a sink that somebody has told not to read.
-type PausedConnector struct {
+// Connectors names some connectors.
+type Connectors struct{ Names []string }
+
+// ConnectorOutput is what depends on a source connector.
+type ConnectorOutput struct {
 	Name string `json:"name"`
-	// Group is its consumer group, where the brokers know one.
+	// Topics are those that it has written, and Groups read one of them.
+	Topics []string `json:"topics"`
+	Groups []string `json:"groups,omitempty"`
+}
+
+// PausedConnector is one that somebody has told to move no records.
+type PausedConnector struct {
+	Name string        `json:"name"`
+	Type ConnectorType `json:"type,omitempty"`
+	// Group is a sink's consumer group, where the brokers know one.
 	Group string `json:"group,omitempty"`
+	// UsesTopic says that it is a source that has written the topic of the question.
+	UsesTopic bool `json:"uses_topic,omitempty"`
 }
 
 // ConnectorType is the direction in which a connector moves records.
@@ -46,4 +65,10 @@ type FailedConnector struct {
 	Message   string `json:"message,omitempty"`
 	// InConverter says that a converter or a transform failed, which errors.tolerance covers.
 	InConverter bool `json:"in_converter,omitempty"`
+}
+
+// Stops reports whether records are left where they are. A sink's running tasks take over a failed one's partitions; a
+// source's don't.
+func (c FailedConnector) Stops() bool {
+	return c.RunningTasks == 0 || c.FailedTasks > 0 && c.Type != SinkConnector
 }

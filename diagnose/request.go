@@ -20,6 +20,8 @@ type Request struct {
 	Unresolved string
 	// Silence asks only whether the topics that it lists as silent are written again. One of them becomes the target.
 	Silence *Silence `json:",omitempty"`
+	// Connectors asks only how these are doing.
+	Connectors *Connectors `json:",omitempty"`
 }
 
 // NewRequest is the request behind a question, however it was asked. One about the whole

@@ -128,7 +128,7 @@ func (m Mapping) Identify(a incident.Alert) []Matcher {
 				break
 			}
 		}
-	case incident.SubjectGroup, incident.SubjectCluster, incident.SubjectChannel:
+	case incident.SubjectGroup, incident.SubjectCluster, incident.SubjectChannel, incident.SubjectConnector:
 	}
 	var out []Matcher
 	for _, name := range about {

@@ -37,6 +37,8 @@ const (
 	SubjectGroup    SubjectKind = "group"
 	SubjectTopic    SubjectKind = "topic"
 	SubjectCluster  SubjectKind = "cluster"
+	// SubjectConnector is one without a group, which only the watcher reports.
+	SubjectConnector SubjectKind = "connector"
 )
 
 // Subject is the thing an incident is about, within its cluster.

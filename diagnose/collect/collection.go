@@ -252,6 +252,9 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/3)
 		defer cancel()
 		out := c.r.cfg.Connect.read(ctx, c.q.Target.Topic, groups, listed)
+		if asked := c.q.Connectors; asked != nil {
+			out.Outputs = c.r.cfg.Connect.listOutputs(ctx, out, asked.Names, c.r.cfg.Watcher.listReaders)
+		}
 		out.Source, out.AsOf = connect.Source, start
 		out.Reading = took(out.Reading, start, c.now())
 		return out

@@ -32,9 +32,18 @@ func NewConnect(cfg ConnectConfig) (*Connect, error) {
 // read takes the groups that were read whole, and a test for any other that the brokers list.
 func (c *Connect) read(ctx context.Context, topic string, groups []diagnose.Group, listed func(group string) bool) diagnose.Connect {
 	out := c.client.Read(ctx, topic)
+	matchSinks(&out, groups, listed)
+	return out
+}
+
+func matchSinks(out *diagnose.Connect, groups []diagnose.Group, listed func(group string) bool) {
+	sinks := map[string]string{}
+	for _, g := range slices.Backward(groups) {
+		sinks[findSink(g)] = g.ID
+	}
 	findGroup := func(sink string) string {
-		if k := slices.IndexFunc(groups, func(g diagnose.Group) bool { return findSink(g) == sink }); k >= 0 {
-			return groups[k].ID
+		if id, found := sinks[sink]; found {
+			return id
 		}
 		if id := readers.NameSinkGroup(sink); listed(id) {
 			return id
@@ -47,9 +56,38 @@ func (c *Connect) read(ctx context.Context, topic string, groups []diagnose.Grou
 		}
 	}
 	for i, paused := range out.Paused {
-		out.Paused[i].Group = findGroup(paused.Name)
+		if paused.Type == diagnose.SinkConnector {
+			out.Paused[i].Group = findGroup(paused.Name)
+		}
 	}
-	return out
+}
+
+// listStoppedSources names the sources that leave records uncopied.
+func listStoppedSources(c diagnose.Connect) (names []string) {
+	for _, x := range c.Failed {
+		if x.Type == diagnose.SourceConnector && x.Stops() {
+			names = append(names, x.Name)
+		}
+	}
+	for _, x := range c.Paused {
+		if x.Type == diagnose.SourceConnector && !slices.Contains(names, x.Name) {
+			names = append(names, x.Name)
+		}
+	}
+	return names
+}
+
+// listOutputs finds what the stopped sources among those asked about starve.
+func (c *Connect) listOutputs(ctx context.Context, read diagnose.Connect, asked []string, listReaders func(topics []string) []string) (all []diagnose.ConnectorOutput) {
+	for _, name := range listStoppedSources(read) {
+		if !slices.Contains(asked, name) {
+			continue
+		}
+		if topics, _ := c.client.ListTopics(ctx, name); len(topics) > 0 { // its state is worth telling without them
+			all = append(all, diagnose.ConnectorOutput{Name: name, Topics: topics, Groups: listReaders(topics)})
+		}
+	}
+	return all
 }
 
 // findSink names the connector that consumes as a group, or nothing.

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
 func TestTopicsThatAreNamedAfterAGroupsOwnAreRead(t *testing.T) {
@@ -44,24 +45,33 @@ func TestFailedConnectorsAreSuspectsUntilConnectSaysOtherwise(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &Watcher{groups: map[string]*groupRing{"connect-s3": {snaps: []ringSnapshot{{}}}}, cfg: WatcherConfig{Connect: c}.withDefaults(), log: slog.New(slog.DiscardHandler)}
+	tasks := diagnose.GroupSnapshot{Members: []diagnose.Member{{ClientID: "connector-consumer-jdbc-0"}, {ClientID: "console-consumer"}}}
+	w := &Watcher{groups: map[string]*groupRing{"connect-s3": {snaps: []ringSnapshot{{}}}, "own-id": {snaps: []ringSnapshot{{GroupSnapshot: tasks}, {}}}}, cfg: WatcherConfig{Connect: c}.withDefaults(), log: slog.New(slog.DiscardHandler)}
 	for _, tc := range []struct {
-		answer        string
-		cluster, sink bool
+		answer       string
+		source, sink bool
 	}{
 		{`{"db":{"status":{"type":"source","connector":{"state":"RUNNING"},"tasks":[{"state":"FAILED"}]}}}`, true, false},
 		{`away`, true, false},
 		{`{"s3":{"status":{"type":"sink","connector":{"state":"FAILED"}}}}`, false, true},
+		{`{"jdbc":{"status":{"type":"sink","connector":{"state":"FAILED"}}}}`, false, true},
 		{`{"s3":{"status":{"type":"sink","connector":{"state":"PAUSED"}}}}`, false, false},
 	} {
 		answer.Store(&tc.answer)
 		w.readConnectors(t.Context())
-		if got := w.Suspects(); got.Cluster != tc.cluster || (len(got.Groups) == 1) != tc.sink {
+		if got := w.Suspects(); got.Cluster || (len(w.connectors.stopped) == 1) != tc.source || (len(got.Groups) == 1) != tc.sink {
 			t.Errorf("%s: %+v", tc.answer, got)
 		}
 	}
-	if got := c.read(t.Context(), "", nil, func(string) bool { return true }).Paused; !slices.Equal(got, []diagnose.PausedConnector{{Name: "s3", Group: "connect-s3"}}) {
+	if got := c.read(t.Context(), "", nil, func(string) bool { return true }).Paused; !slices.Equal(got, []diagnose.PausedConnector{{Name: "s3", Type: diagnose.SinkConnector, Group: "connect-s3"}}) {
 		t.Errorf("paused: %+v", got)
+	}
+}
+
+func TestAPanicWhileReadingConnectIsAGap(t *testing.T) {
+	w := &Watcher{cfg: WatcherConfig{Connect: &Connect{}}.withDefaults(), log: slog.New(slog.DiscardHandler)} // it has no client
+	if w.readConnectors(t.Context()); w.Coverage().Connect.Reason != coverage.Failed {
+		t.Errorf("coverage %+v", w.Coverage())
 	}
 }
 

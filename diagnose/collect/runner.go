@@ -115,7 +115,9 @@ func (r *Runner) Collect(ctx context.Context, req diagnose.Request) diagnose.Evi
 	c := r.newCollection(req)
 	c.run(ctx)
 	e := c.evidence()
-	e.Silence = silence
+	if e.Silence = silence; req.Connectors != nil {
+		e.Connect.Asked = req.Connectors.Names
+	}
 	c.addChanges(&e)
 	return e
 }

@@ -1,25 +1,51 @@
 package collect
 
 import (
+	"cmp"
 	"context"
+	"maps"
+	"runtime/debug"
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 )
 
-// connectRounds is after how many of the watcher's rounds Connect is asked again.
-const connectRounds = 3
+const (
+	// connectRounds is after how many of the watcher's rounds Connect is asked again.
+	connectRounds = 3
+	// connectorPatience outlasts an operator's automatic restart, and a pause for a change of configuration.
+	connectorPatience = 2 * time.Minute
+	// starvedMargin is how far the samples of a topic may lag behind the state of its source.
+	starvedMargin = 3 * time.Minute
+)
 
-// connectorWatch is what Connect last said of failed connectors. The watcher's lock guards it.
+// StoppedConnector is a failed or paused connector that has no group, so that no lag would show it.
+type StoppedConnector struct {
+	Name string
+	// Paused says that it hasn't failed, Urgent that its failure leaves records where they are.
+	Paused, Urgent bool
+	// Since is when Connect first said so, At when it last did.
+	Since, At time.Time
+}
+
+// starvation is the time in which a source wrote nothing to its topics.
+type starvation struct {
+	topics   []string
+	from, to time.Time
+}
+
+// connectorWatch is what Connect last said. The watcher's lock guards it.
 type connectorWatch struct {
 	// sinks has, by group, when its connector was first seen failed.
 	sinks map[string]time.Time
-	// lacksGroup says that a source has failed, or a sink whose group isn't known. No lag would show that.
-	lacksGroup bool
-	// names are those connectors, and changed is when they last changed.
-	names   []string
-	changed time.Time
+	// stopped and starved are by connector.
+	stopped map[string]StoppedConnector
+	starved map[string]starvation
+	// answered is when Connect last did, or else was first asked. gap is why it hasn't since.
+	answered time.Time
+	gap      coverage.Reason
 }
 
 // followConnect runs beside the rounds, so that a worker that hangs delays none.
@@ -38,37 +64,151 @@ func (w *Watcher) followConnect(ctx context.Context) {
 
 // readConnectors keeps what it knew while Connect doesn't answer: that is no recovery.
 func (w *Watcher) readConnectors(ctx context.Context) {
+	defer func() {
+		if p := recover(); p != nil {
+			w.log.Error("reading the connectors panicked", "panic", p, "stack", string(debug.Stack()))
+			w.withConnectors(func(c *connectorWatch) { c.noteGap(coverage.Failed, w.cfg.Now()) })
+		}
+	}()
 	ctx, cancel := context.WithTimeout(ctx, connectRounds*w.cfg.Interval)
 	defer cancel()
-	read := w.cfg.Connect.read(ctx, "", nil, func(group string) bool {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		return w.groups[group] != nil
-	})
+	read := w.cfg.Connect.client.Read(ctx, "")
+	now := w.cfg.Now()
 	if !read.OK() {
 		w.log.Debug("connectors were not read", "error", read.Error)
+		w.withConnectors(func(c *connectorWatch) { c.noteGap(coverage.ReasonOf(read.Status), now) })
 		return
 	}
-	now := w.cfg.Now()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.connectors.note(read.Failed, now)
-}
-
-func (c *connectorWatch) note(failed []diagnose.FailedConnector, now time.Time) {
-	sinks, names := map[string]time.Time{}, []string(nil)
-	for _, x := range failed {
-		switch since, known := c.sinks[x.Group]; {
-		case x.Group == "":
-			names = append(names, x.Name)
-		case known:
-			sinks[x.Group] = since
-		default:
-			sinks[x.Group] = now
+	var unlisted []string
+	w.withConnectors(func(c *connectorWatch) {
+		if len(read.Failed) > 0 {
+			matchSinks(&read, w.listSinkGroups(), func(group string) bool { return w.groups[group] != nil })
+		}
+		c.note(read, now)
+		unlisted = c.noteStarved(listStoppedSources(read), now)
+	})
+	for _, name := range unlisted {
+		if topics, err := w.cfg.Connect.client.ListTopics(ctx, name); err == nil {
+			w.withConnectors(func(c *connectorWatch) { c.starved[name] = starvation{topics, c.stopped[name].Since, now} })
 		}
 	}
-	if !slices.Equal(names, c.names) {
-		c.changed = now
+}
+
+func (w *Watcher) withConnectors(do func(*connectorWatch)) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	do(&w.connectors)
+}
+
+// listSinkGroups returns those that were last seen with a connector's client. The watcher is locked.
+func (w *Watcher) listSinkGroups() (all []diagnose.Group) {
+	for id, r := range w.groups {
+		for _, s := range slices.Backward(r.snaps) {
+			if len(s.Members) == 0 {
+				continue
+			}
+			if g := (diagnose.Group{ID: id, ProtocolType: r.protocolType, Snapshots: []diagnose.GroupSnapshot{s.GroupSnapshot}}); findSink(g) != "" {
+				all = append(all, g)
+			}
+			break
+		}
 	}
-	c.sinks, c.names, c.lacksGroup = sinks, names, len(names) > 0
+	slices.SortFunc(all, func(a, b diagnose.Group) int { return cmp.Compare(a.ID, b.ID) })
+	return all
+}
+
+func (c *connectorWatch) noteGap(why coverage.Reason, now time.Time) {
+	c.gap, c.answered = why, cmp.Or(c.answered, now)
+}
+
+func (c *connectorWatch) note(read diagnose.Connect, now time.Time) {
+	sinks, stopped := map[string]time.Time{}, map[string]StoppedConnector{}
+	stop := func(x StoppedConnector) {
+		x.Since, x.At = cmp.Or(c.stopped[x.Name].Since, now), now
+		stopped[x.Name] = x
+	}
+	for _, x := range read.Paused {
+		if x.Type == diagnose.SourceConnector { // a sink's lag shows whether its pause matters
+			stop(StoppedConnector{Name: x.Name, Paused: true})
+		}
+	}
+	for _, x := range read.Failed {
+		if x.Group == "" {
+			stop(StoppedConnector{Name: x.Name, Urgent: x.Stops()})
+		} else {
+			sinks[x.Group] = cmp.Or(c.sinks[x.Group], now)
+		}
+	}
+	for _, name := range read.Unsettled { // it doesn't run yet
+		if x, stood := c.stopped[name]; stood {
+			stopped[name] = x
+		}
+	}
+	c.sinks, c.stopped, c.answered, c.gap = sinks, stopped, now, ""
+}
+
+// noteStarved returns the sources whose topics have yet to be listed. Those don't change while a source stands.
+func (c *connectorWatch) noteStarved(sources []string, now time.Time) (unlisted []string) {
+	if c.starved == nil {
+		c.starved = map[string]starvation{}
+	}
+	for _, name := range sources {
+		if s, listed := c.starved[name]; listed && s.from.Equal(c.stopped[name].Since) {
+			c.starved[name] = starvation{s.topics, s.from, now}
+		} else {
+			unlisted = append(unlisted, name)
+		}
+	}
+	for name, s := range c.starved {
+		if x := c.stopped[name]; x.Since.Equal(s.from) && x.At.Before(now) { // it is unassigned or restarting
+			c.starved[name] = starvation{s.topics, s.from, now}
+		} else if now.Sub(s.to) > starvedMargin {
+			delete(c.starved, name)
+		}
+	}
+	return unlisted
+}
+
+// StoppedConnectors returns those that have stood for a while, by name.
+func (w *Watcher) StoppedConnectors() (all []StoppedConnector) {
+	w.withConnectors(func(c *connectorWatch) {
+		for _, name := range slices.Sorted(maps.Keys(c.stopped)) {
+			if x := c.stopped[name]; x.At.Sub(x.Since) >= connectorPatience {
+				all = append(all, x)
+			}
+		}
+	})
+	return all
+}
+
+// IsStarved reports whether a stopped source connector explains that a topic has got nothing since a moment. One that
+// stopped long before doesn't: something else has written there since.
+func (w *Watcher) IsStarved(topic string, since time.Time) (starved bool) {
+	w.withConnectors(func(c *connectorWatch) {
+		for _, s := range c.starved {
+			starved = starved || since.Sub(s.from) <= starvedMargin && slices.Contains(s.topics, topic)
+		}
+	})
+	return starved
+}
+
+// listReaders returns the groups whose members hold one of the topics, and those that lag there and never join.
+func (w *Watcher) listReaders(topics []string) (ids []string) {
+	if w == nil {
+		return nil
+	}
+	wanted, now := map[string]bool{}, w.cfg.Now()
+	for _, topic := range topics {
+		wanted[topic] = true
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for id, r := range w.groups {
+		holds := r.hasMembers() && slices.ContainsFunc(r.listLastTopics(), func(topic string) bool { return wanted[topic] })
+		lags := r.protocolType == "" && r.health != nil && slices.ContainsFunc(r.health.Signs, func(s diagnose.Sign) bool { return wanted[s.Partition.Topic] })
+		if (holds || lags) && !w.isIgnored(id, now) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }

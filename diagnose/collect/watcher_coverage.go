@@ -15,7 +15,7 @@ func (w *Watcher) Coverage() coverage.Cluster {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := coverage.Cluster{At: now}
+	out := coverage.Cluster{At: now, Connect: coverage.Gap{Reason: w.connectors.gap, Since: w.connectors.answered}}
 	// A round that takes longer than this has not been given the time that it needs.
 	overdue := func(seen time.Time) coverage.Reason {
 		if now.Sub(seen) > max(gapFactor*w.cfg.Interval, time.Minute) {

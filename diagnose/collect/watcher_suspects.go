@@ -29,7 +29,7 @@ type Suspicion struct {
 	// Since is when the watch began, zero before Kafka has answered.
 	Since  time.Time
 	Groups []Suspect
-	// Cluster says that brokers, partitions, controllers or disks stand out, or that a connector without a group has failed.
+	// Cluster says that brokers, partitions, controllers or disks stand out.
 	Cluster bool
 	// ClusterChanged is when a broker, or a partition's leader, last went or came back.
 	ClusterChanged time.Time
@@ -49,7 +49,7 @@ func (w *Watcher) Suspects() Suspicion {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := Suspicion{Since: w.began, Cluster: w.suspectsCluster(now) || w.connectors.lacksGroup, ClusterChanged: latest(w.basicsChanged, w.connectors.changed)}
+	out := Suspicion{Since: w.began, Cluster: w.suspectsCluster(now), ClusterChanged: w.basicsChanged}
 	diverting := w.findDiverting(now)
 	for id, r := range w.groups {
 		late := r.health != nil && !r.health.Healthy() && len(r.health.Signs) > 0

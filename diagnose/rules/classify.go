@@ -44,6 +44,9 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	if e.Silence != nil {
 		return classifySilence(f.Facts)
 	}
+	if len(e.Connect.Asked) > 0 {
+		return classifyConnectors(f.Facts)
+	}
 	if o, absent := describeUnknownSubject(f); absent {
 		return diagnose.Diagnosis{
 			Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: addBasicsToUnknownSubject(f, diagnose.NewFinding(diagnose.Undecided, o, nil)),

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
 // nameReaders gives each finding about a group the software behind it, and calls it that where it is sure.
@@ -41,11 +42,21 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 // nameWriter gives a finding the software that should be writing: a source connector, or the mirror behind a silent topic.
 func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 	for _, x := range f.Evidence.Connect.Failed {
-		if x.Type == diagnose.SourceConnector && c.Subject == "connector "+x.Name {
+		if x.Type == diagnose.SourceConnector && c.Subject == subjects.OfConnector(x.Name) {
 			c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: x.Name, Sure: true}
 		}
 	}
 	writes := f.Evidence.Basics.Activity.Writes
+	for _, x := range f.Evidence.Connect.Paused {
+		silences := x.UsesTopic && c.Class == diagnose.TopicSilent && !writes.Rejected
+		if silences {
+			c.Summary = "Connector " + x.Name + ", which writes it, is paused."
+		}
+		if silences || x.Type == diagnose.SourceConnector && c.Subject == subjects.OfConnector(x.Name) {
+			c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: x.Name, Sure: true}
+			return
+		}
+	}
 	if c.Class != diagnose.TopicSilent || writes.Rejected || writes.Last.IsZero() {
 		return
 	}

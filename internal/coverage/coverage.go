@@ -89,11 +89,18 @@ func (c Census) Count(r Reason) (n int) {
 type Cluster struct {
 	At              time.Time
 	Groups, Brokers Census
+	// Connect has a reason while Kafka Connect is configured and doesn't answer.
+	Connect Gap
+}
+
+// HasLostConnect reports whether Connect has been unseen for [LostAfter].
+func (c Cluster) HasLostConnect() bool {
+	return c.Connect.Reason != "" && c.At.Sub(c.Connect.Since) >= LostAfter
 }
 
 // IsWhole reports whether the cluster has answered, and nothing in it is unseen.
 func (c Cluster) IsWhole() bool {
-	return c.Brokers.Judged > 0 && len(c.Brokers.Unseen)+len(c.Groups.Unseen) == 0
+	return c.Brokers.Judged > 0 && len(c.Brokers.Unseen)+len(c.Groups.Unseen) == 0 && c.Connect.Reason == ""
 }
 
 // HasPassingGaps reports whether something is unseen for a reason that may pass by itself.

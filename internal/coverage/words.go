@@ -30,7 +30,26 @@ func (c Cluster) Describe() string {
 		return "no broker has answered yet"
 	}
 	return "groups: " + say.Count(c.Groups.Judged) + " judged, " + say.Count(c.Groups.Ignored) + " ignored, " + c.Groups.describeUnseen() +
-		"; brokers: " + say.Count(c.Brokers.Judged) + " judged, " + c.Brokers.describeUnseen()
+		"; brokers: " + say.Count(c.Brokers.Judged) + " judged, " + c.Brokers.describeUnseen() + c.describeConnect()
+}
+
+func (c Cluster) describeConnect() string {
+	if c.Connect.Reason == "" {
+		return ""
+	}
+	return "; Connect: unseen (" + c.Connect.Reason.WhyOfConnect() + ")"
+}
+
+// WhyOfConnect is [Reason.Why] for Kafka Connect, which has neither brokers nor coordinators.
+func (r Reason) WhyOfConnect() string {
+	switch r { //nolint:exhaustive // the others fit as they are
+	case Unreachable:
+		return "no connection to the worker"
+	case Failed:
+		return "the worker answers with an error"
+	default:
+		return r.Why()
+	}
 }
 
 func (c Census) describeUnseen() string {

@@ -14,6 +14,8 @@ const (
 	Group    Kind = "group"
 	Topic    Kind = "topic"
 	Instance Kind = "instance"
+	// Connector is one without a group.
+	Connector Kind = "connector"
 )
 
 // Subject is a parsed subject. Its name may be empty or hold spaces.
@@ -33,3 +35,6 @@ func GroupName(subject string) (string, bool) {
 	s := Parse(subject)
 	return s.Name, s.Kind == Group && s.Name != ""
 }
+
+// OfConnector is the subject of a connector without a group.
+func OfConnector(name string) string { return string(Connector) + " " + name }

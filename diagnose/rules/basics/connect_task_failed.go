@@ -52,7 +52,7 @@ func judgeConnectors(f *facts.Facts) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for i, c := range connect.Failed {
 		if asksForConnector(f, c) {
-			out = append(out, describeFailedConnector(f, c, fmt.Sprintf("connect.failed[%d]", i)))
+			out = append(out, DescribeFailedConnector(f, i))
 		}
 	}
 	if len(out) > 0 {
@@ -78,8 +78,10 @@ func asksForConnector(f *facts.Facts, c diagnose.FailedConnector) bool {
 	return t.Broker == nil && (t.Topic == "" || c.UsesTopic)
 }
 
-func describeFailedConnector(f *facts.Facts, c diagnose.FailedConnector, path string) diagnose.Outcome {
-	o := diagnose.Outcome{Answer: diagnose.Yes, Subject: "connector " + c.Name, Headline: "Connector " + c.Name + " has failed", Past: "Connector " + c.Name + " had failed"}
+// DescribeFailedConnector words the i-th of the evidence's failed connectors.
+func DescribeFailedConnector(f *facts.Facts, i int) diagnose.Outcome {
+	c, path := f.Evidence.Connect.Failed[i], fmt.Sprintf("connect.failed[%d]", i)
+	o := diagnose.Outcome{Answer: diagnose.Yes, Subject: subjects.OfConnector(c.Name), Headline: "Connector " + c.Name + " has failed", Past: "Connector " + c.Name + " had failed"}
 	who := "the connector"
 	if c.FailedTasks > 0 {
 		who = fmt.Sprintf("task %d", c.Task)
@@ -90,9 +92,10 @@ func describeFailedConnector(f *facts.Facts, c diagnose.FailedConnector, path st
 	if c.Group != "" {
 		o.Subject = facts.OfGroup(c.Group)
 	}
-	var harm string
-	harm, o.Urgency = describeConnectorHarm(c)
-	o.Summary = fmt.Sprintf("%s on worker %s failed with %s. %s", say.Upper(who), c.Worker, cmp.Or(c.Exception, "an unknown error"), harm)
+	if o.Urgency = diagnose.Today; c.Stops() {
+		o.Urgency = diagnose.ActNow
+	}
+	o.Summary = fmt.Sprintf("%s on worker %s failed with %s. %s", say.Upper(who), c.Worker, cmp.Or(c.Exception, "an unknown error"), describeConnectorHarm(c))
 	if g := f.Group(c.Group); g != nil && g.LagReading.Usable() && len(g.Lag) > 0 {
 		o.Impact.Lag = g.Lag[len(g.Lag)-1].Total
 		o.Summary += " Lag is " + say.Count(o.Impact.Lag) + "."
@@ -115,17 +118,16 @@ func escapePath(name string) string {
 	return reserved.ReplaceAllStringFunc(name, func(s string) string { return strings.ReplaceAll(fmt.Sprintf(" % X", s), " ", "%") })
 }
 
-// describeConnectorHarm words what a failure stops, with its urgency. A sink's running tasks take over a failed one's
-// partitions; a source's don't.
-func describeConnectorHarm(c diagnose.FailedConnector) (string, diagnose.Urgency) {
+// describeConnectorHarm words what a failure stops.
+func describeConnectorHarm(c diagnose.FailedConnector) string {
 	switch {
 	case c.RunningTasks == 0:
-		return "The connector moves no records.", diagnose.ActNow
+		return "The connector moves no records."
 	case c.FailedTasks == 0:
-		return "Its tasks still run, but can't be reconfigured.", diagnose.Today
+		return "Its tasks still run, but can't be reconfigured."
 	case c.Type == diagnose.SinkConnector:
-		return "The running tasks take over its partitions.", diagnose.Today
+		return "The running tasks take over its partitions."
 	default:
-		return "Its share of the source isn't copied.", diagnose.ActNow
+		return "Its share of the source isn't copied."
 	}
 }

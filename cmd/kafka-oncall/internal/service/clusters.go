@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sort"
 	"strings"
 	"sync"
@@ -19,6 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 // Clusters are the clusters that the server looks after. It is the bot's Collector.
@@ -238,9 +240,18 @@ func (s *Clusters) Spells() (all []ledger.Episode) {
 // Reports tells what is in trouble in each cluster.
 func (s *Clusters) Reports() (all []bot.Report) {
 	for _, name := range s.names {
-		r := s.byName[name].lookout.report()
-		for _, t := range s.byName[name].watcher.SilentTopics() {
-			r.Troubles = append(r.Troubles, describeSilentTopic(t))
+		r, w := s.byName[name].lookout.report(), s.byName[name].watcher
+		// What a stopped source starves is on that connector's card. A standby's offsets come with its records.
+		r.Troubles = slices.DeleteFunc(r.Troubles, func(t bot.Trouble) bool {
+			return readers.Of(t.Traits.Reader).Standby && w.IsStarved(t.Sign.Partition.Topic, t.Sign.Since)
+		})
+		for _, t := range w.SilentTopics() {
+			if !w.IsStarved(t.Topic, t.Since) {
+				r.Troubles = append(r.Troubles, describeSilentTopic(t))
+			}
+		}
+		for _, c := range w.StoppedConnectors() {
+			r.Troubles = append(r.Troubles, describeStoppedConnector(c))
 		}
 		all = append(all, r)
 	}
@@ -253,6 +264,21 @@ func describeSilentTopic(t collect.SilentTopic) bot.Trouble {
 		Subject: incident.Subject{Kind: incident.SubjectTopic, Name: t.Topic}, At: t.At, State: diagnose.Unwell, Sign: diagnose.Sign{Since: t.Since},
 		Class: diagnose.TopicSilent, Urgency: diagnose.Today, Headline: "Topic " + t.Topic + " gets no writes",
 	}}
+}
+
+// describeStoppedConnector needs no diagnosis either.
+func describeStoppedConnector(c collect.StoppedConnector) bot.Trouble {
+	x := incident.Standing{
+		Subject: incident.Subject{Kind: incident.SubjectConnector, Name: c.Name}, At: c.At, State: diagnose.Unwell,
+		Class: diagnose.ConnectTaskFailed, Urgency: diagnose.Today, Headline: "Connector " + c.Name + " has failed",
+	}
+	switch {
+	case c.Paused:
+		x.Class, x.Headline = diagnose.Undecided, "Connector "+c.Name+" is paused"
+	case c.Urgent:
+		x.Urgency = diagnose.ActNow
+	}
+	return bot.Trouble{Found: c.Since, Standing: x}
 }
 
 // TakeHabits hands over the habits that changed since the last call.

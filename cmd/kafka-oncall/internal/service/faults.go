@@ -60,22 +60,25 @@ type brokerFinding struct {
 	leads bool
 }
 
-// assessCluster leaves aside what a diagnosis says of groups: they have cases of their own.
+// assessCluster leaves aside what a diagnosis says of groups and connectors: they are reported by themselves.
 func assessCluster(d diagnose.Diagnosis, b diagnose.Basics) assessment {
 	assess := func(findings ...diagnose.Finding) incident.Standing {
 		d := d
 		d.Findings = findings
 		return incident.Assess(d, wholeCluster, incident.Traits{})
 	}
-	isOfGroup := func(f diagnose.Finding) bool { return subjects.Parse(f.Subject).Kind == subjects.Group }
-	x := assessment{Standing: assess(slices.DeleteFunc(slices.Clone(d.Findings), isOfGroup)...)}
+	isOfClient := func(f diagnose.Finding) bool {
+		kind := subjects.Parse(f.Subject).Kind
+		return kind == subjects.Group || kind == subjects.Connector
+	}
+	x := assessment{Standing: assess(slices.DeleteFunc(slices.Clone(d.Findings), isOfClient)...)}
 	for _, s := range b.Silent {
 		if s.ServesOthers() {
 			x.cutOff = append(x.cutOff, incident.Broker(s.ID))
 		}
 	}
 	for i, f := range d.Findings {
-		if isOfGroup(f) || !f.Urgency.Exceeds(diagnose.UrgencyUnknown) {
+		if isOfClient(f) || !f.Urgency.Exceeds(diagnose.UrgencyUnknown) {
 			continue
 		}
 		// Another fault's signs may have raised what is only a restart so far.

@@ -277,7 +277,7 @@ func (l *lookout) keep(x assessment) {
 	if x.Pending && x.Sign.Due.After(now) && x.Sign.Due.Before(c.due) {
 		c.due = x.Sign.Due
 	}
-	x.At, x.Traits = now, incident.Traits{Topics: x.Traits.Topics}
+	x.At, x.Traits = now, incident.Traits{Topics: x.Traits.Topics, Reader: x.Traits.Reader}
 	if x.Subject == wholeCluster {
 		l.faults.observe(x)
 		l.cutOff = x.cutOff

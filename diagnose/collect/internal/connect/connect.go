@@ -70,7 +70,7 @@ type status struct {
 	Tasks     []instance             `json:"tasks"`
 }
 
-// Read lists the failed connectors and the paused sinks. With a topic it also asks each failed one whether it uses that.
+// Read lists the connectors that don't run. With a topic it also asks each failed one, and each paused source, whether it uses that.
 func (c *Client) Read(ctx context.Context, topic string) diagnose.Connect {
 	var all map[string]struct {
 		Status status `json:"status"`
@@ -85,23 +85,38 @@ func (c *Client) Read(ctx context.Context, topic string) diagnose.Connect {
 		if all[name].Status.Connector.State == "" {
 			return diagnose.Connect{Reading: explainError(errNotConnect)}
 		}
-		if s := all[name].Status; s.Type == diagnose.SinkConnector && (s.Connector.State == paused || s.Connector.State == stopped) {
-			out.Paused = append(out.Paused, diagnose.PausedConnector{Name: name})
+		s := all[name].Status
+		found, hasFailed := s.findFailure(name)
+		if hasFailed {
+			out.Failed = append(out.Failed, found)
 		}
-		found, ok := all[name].Status.findFailure(name)
-		if !ok {
-			continue
+		if s.Connector.State == paused || s.Connector.State == stopped {
+			out.Paused = append(out.Paused, diagnose.PausedConnector{Name: name, Type: s.Type})
+		} else if !hasFailed && (s.Connector.State != running || found.RunningTasks < found.Tasks) {
+			out.Unsettled = append(out.Unsettled, name)
 		}
-		if topic != "" {
-			topics, err := c.listTopics(ctx, name)
-			if err != nil {
-				out.Status, out.Error = diagnose.StatusPartial, "the topics of a failed connector are unknown: "+explainError(err).Error
-			}
-			found.UsesTopic = slices.Contains(topics, topic)
-		}
-		out.Failed = append(out.Failed, found)
+	}
+	if topic != "" {
+		c.markUsers(ctx, &out, topic)
 	}
 	return out
+}
+
+// markUsers asks the failed connectors first: there may be too many paused ones for the time that is left.
+func (c *Client) markUsers(ctx context.Context, out *diagnose.Connect, topic string) {
+	for i, x := range out.Failed {
+		topics, err := c.ListTopics(ctx, x.Name)
+		if err != nil {
+			out.Status, out.Error = diagnose.StatusPartial, "the topics of a failed connector are unknown: "+explainError(err).Error
+		}
+		out.Failed[i].UsesTopic = slices.Contains(topics, topic)
+	}
+	for i, x := range out.Paused {
+		if x.Type == diagnose.SourceConnector {
+			topics, _ := c.ListTopics(ctx, x.Name) // without them, its topic's silence only lacks a reason
+			out.Paused[i].UsesTopic = slices.Contains(topics, topic)
+		}
+	}
 }
 
 func (s status) findFailure(name string) (diagnose.FailedConnector, bool) {
@@ -122,8 +137,8 @@ func (s status) findFailure(name string) (diagnose.FailedConnector, bool) {
 	return out, first.State == failed
 }
 
-// listTopics needs topic tracking (KIP-558), which is on by default.
-func (c *Client) listTopics(ctx context.Context, name string) ([]string, error) {
+// ListTopics returns those that a connector has used. It needs topic tracking (KIP-558), which is on by default.
+func (c *Client) ListTopics(ctx context.Context, name string) ([]string, error) {
 	var answer map[string]struct {
 		Topics []string `json:"topics"`
 	}
