@@ -88,6 +88,22 @@ func TestCommonCardHasAStepForEveryGroup(t *testing.T) {
 	}
 }
 
+func TestOnlyGroupsOfTheLeadsKindDoTheSame(t *testing.T) {
+	for _, tc := range []struct {
+		lead, other diagnose.ReaderKind
+		same        bool
+	}{
+		{diagnose.ReaderStreams, diagnose.ReaderStreams, true}, {"", diagnose.ReaderRetry, true},
+		{diagnose.ReaderStreams, "", false}, {diagnose.ReaderStreams, diagnose.ReaderSink, false}, {"", diagnose.ReaderMirror, false},
+	} {
+		v := viewOfGroups(StoppedGroup{Name: "a", Class: diagnose.SlowBatch, Reader: tc.lead}, StoppedGroup{Name: "b", Class: diagnose.SlowBatch, Reader: tc.other})
+		v.Diagnosis.Findings[0].Reader.Kind = tc.lead
+		if next := Root(v).Next.String(); strings.Contains(next, "Do the same for b") != tc.same {
+			t.Errorf("%q beside %q: %s", tc.lead, tc.other, next)
+		}
+	}
+}
+
 func TestLaterRepliesStandAlone(t *testing.T) {
 	v := viewOfGroups()
 	for name, m := range map[string]Message{"call": CallReply(v), "back": BackReply(v), "change": ChangeReply(v, diag(diagnose.Undecided, diagnose.Open, "group a"), *v.Diagnosis)} {

@@ -337,6 +337,9 @@ func avoid(v View, f diagnose.Finding) Rich {
 	if v.Step == nil || v.Gone || v.Course.Well && v.Course.Kept || v.Phase == PhaseResolved || len(v.Step.View.Avoid) == 0 {
 		return nil
 	}
+	if f.Reader.Kind != "" && Urgency(f) == diagnose.NothingToDo { // normal for its kind, though its class is a fault
+		return nil
+	}
 	if !f.Class.Decides() && !readers.IsFirstStep(v.Step.ID) { // what harms a kind of reader does so whatever the cause
 		return nil
 	}

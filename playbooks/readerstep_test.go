@@ -15,7 +15,12 @@ import (
 // readRecording loads evidence of real software on one broker.
 func readRecording(t *testing.T, name string) diagnose.Evidence {
 	t.Helper()
-	data, err := os.ReadFile("testdata/readers/" + name + ".json.gz")
+	return readEvidenceFile(t, "testdata/readers/"+name+".json.gz")
+}
+
+func readEvidenceFile(t *testing.T, path string) diagnose.Evidence {
+	t.Helper()
+	data, err := os.ReadFile(path)
 	if err == nil {
 		data, err = evidencefile.Unzip(data)
 	}
@@ -112,6 +117,41 @@ func TestRealSoftwareGetsItsOwnAnswer(t *testing.T) {
 				t.Errorf("the first step lacks %q: %+v", tc.step, steps)
 			}
 		})
+	}
+}
+
+func TestARestartWithoutLeaveGroupIsNormalOnlyForItsKind(t *testing.T) {
+	type edits = []func(*diagnose.Evidence)
+	streams := func(e *diagnose.Evidence) { e.Groups[0].Kind = diagnose.ReaderStreams }
+	unmetered := func(e *diagnose.Evidence) {
+		for i := range e.Brokers {
+			e.Brokers[i].Signals = nil
+		}
+	}
+	oneMissing := func(e *diagnose.Evidence) {
+		last := &e.Groups[0].Snapshots[len(e.Groups[0].Snapshots)-1]
+		last.Members = last.Members[1:]
+	}
+	for name, tc := range map[string]struct {
+		edits  edits
+		normal bool
+	}{
+		"a plain consumer":       {nil, false},
+		"Streams":                {edits{streams}, true},
+		"without broker metrics": {edits{streams, unmetered}, true},
+		"one has not come back":  {edits{streams, oneMissing}, false},
+	} {
+		e := readEvidenceFile(t, "../diagnose/testdata/corpus/process-replaced/lab-streams-4.4.0-java-1/evidence.json.gz")
+		for _, edit := range tc.edits {
+			edit(&e)
+		}
+		d := rules.Classify(e, diagnose.DefaultLimits())
+		step, _ := defaultSet(t).Next(d, nil)
+		card := Root(View{Diagnosis: &d, Step: step})
+		isNormal := d.Primary().Urgency == diagnose.NothingToDo && strings.Contains(card.Text, "was restarted; all 3 consumers are back") && len(card.Next)+len(card.Avoid) == 0
+		if isNormal != tc.normal || !tc.normal && !d.Primary().Urgency.Exceeds(diagnose.CanWait) {
+			t.Errorf("%s:\n%s", name, show(card))
+		}
 	}
 }
 

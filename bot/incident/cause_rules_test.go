@@ -59,6 +59,11 @@ func TestWhichGroupsStoppedTogether(t *testing.T) {
 		{"the other is well", hung().well(), false},
 		{"by another timeout", b(diagnose.SlowBatch, diagnose.PollInterval, 0).with(func(c *verdictScene) { c.lead().Course.Trigger = diagnose.SessionTimeout }), false},
 		{"in another way", hung().sign(diagnose.SignUnread), false},
+		{"the other never joins", hung().with(func(c *verdictScene) { c.x.Traits.Reader = diagnose.ReaderJob }), false},
+		{"a job and a standby", hung().with(func(c *verdictScene) {
+			c.lead().Traits.Reader, c.x.Traits.Reader = diagnose.ReaderJob, diagnose.ReaderMirror
+		}), false},
+		{"the other reads a retry topic", hung().with(func(c *verdictScene) { c.x.Traits.Reader = diagnose.ReaderRetry }), true},
 		{"only the other lost a member", hung().evicted(h + 90*s), false},
 		{"long before", hung().evicted(h + 91*s), true},
 		{"only the lead lost one", hung().with(func(c *verdictScene) { c.lead().Evicted = at(-h - 90*s) }), false},

@@ -30,7 +30,9 @@ func TestGroupTraitsAreReadFromItsLatestMembers(t *testing.T) {
 	row("one broker", func(e *in, w *Traits) { e.Brokers, w.Coordinator = e.Brokers[:1], "" })
 	row("no coordinator", func(e *in, w *Traits) { e.Groups[1].Coordinator, w.Coordinator = -1, "" })
 	row("allowed pauses", func(e *in, w *Traits) { e.Groups[1].MaxLagSeconds, w.Excused = 1, true })
-	row("Streams by protocol", func(e *in, w *Traits) { e.Groups[1].Protocol, w.Streams = "streams", true })
+	row("Streams by protocol", func(e *in, w *Traits) {
+		e.Groups[1].Protocol, w.Streams, w.Reader = "streams", true, diagnose.ReaderStreams
+	})
 	row("Streams by name", func(e *in, w *Traits) {
 		member(e).ClientID, w.Clients[0], w.Streams = "x-StreamThread-1", "x-StreamThread-1", true
 	})

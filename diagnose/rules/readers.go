@@ -76,6 +76,11 @@ func recogniseReader(f *facts.Facts, g *diagnose.Group) diagnose.Reader {
 	return r
 }
 
+// isSilentRestart reports whether a finding is the deploy of software that sends no LeaveGroup.
+func isSilentRestart(c diagnose.Finding) bool {
+	return c.Class == diagnose.ProcessReplaced && c.Urgency == diagnose.NothingToDo
+}
+
 func replacePrefix(s, from, to string) string {
 	if rest, found := strings.CutPrefix(s, from); found {
 		return to + rest

@@ -104,6 +104,9 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	if w.finish != nil {
 		return w.finish(o, l.history.lossesDecidedFor(w.Class))
 	}
+	if l.history.excuseSilentRestart(&o) {
+		return o
+	}
 	w.writeCard(&o, lost)
 	p.rewriteCard(&o, l)
 	o.Timeline = l.buildTimeline(w, o)

@@ -48,6 +48,7 @@ func NewMembership(f *facts.Facts) *Membership {
 		s.dropTransientMembers()
 		s.weighEarlierLosses()
 		s.alignRepeatedLosses()
+		s.decideSilentRestart()
 	}
 	f.Past = m.summarizePasts()
 	f.Health = health.Measure(f)
@@ -97,7 +98,7 @@ func (f *Membership) summarizePasts() []facts.GroupPast {
 			}
 		}
 		for _, l := range s.losses {
-			if l.fellSilent() {
+			if l.fellSilent() && !s.restartedSilently {
 				p.Silent, p.SilentAt = p.Silent+1, l.droppedBy
 			}
 		}

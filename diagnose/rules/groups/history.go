@@ -90,6 +90,8 @@ type groupHistory struct {
 	survivorCounts map[[2]int]int
 	// takenOver are the losses for which wasTakenOver holds.
 	takenOver []*loss
+	// restartedSilently says that its losses are one deploy of software that sends no LeaveGroup.
+	restartedSilently bool
 	// Rebirth is set if the coordinator lost the group's state in the window.
 	Rebirth *stateLoss
 }
