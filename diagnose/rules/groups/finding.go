@@ -116,6 +116,28 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	return o
 }
 
+// excuseSilentRestart words such a deploy as one, and reports whether it is. A group that is unwell afterwards gets no excuse.
+func (s *groupHistory) excuseSilentRestart(o *diagnose.Outcome) bool {
+	if !s.restartedSilently || s.facts.HealthOf(facts.OfGroup(s.group.ID)).State == diagnose.Unwell {
+		return false
+	}
+	o.Past, o.Urgency = s.title()+" was restarted", diagnose.NothingToDo
+	o.Headline, o.Summary = o.Past+"; "+describeAllBack(s.countMembers()), "Its partitions may have waited for a session timeout."
+	o.Alternatives, o.Decides, o.Blind = nil, "", nil
+	return true
+}
+
+func describeAllBack(n int) string {
+	switch n {
+	case 1:
+		return "its consumer is back"
+	case 2:
+		return "both consumers are back"
+	default:
+		return "all " + say.Count(n) + " consumers are back"
+	}
+}
+
 // listAlternatives returns each other cause that is left open for one of the members.
 func (lost lossScope) listAlternatives() []diagnose.Alternative {
 	var out []diagnose.Alternative

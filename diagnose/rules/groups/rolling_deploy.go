@@ -168,17 +168,6 @@ func (s *groupHistory) noteLagUnknown() []string {
 	return []string{"whether lag keeps rising: it was not read"}
 }
 
-func describeAllBack(n int) string {
-	switch n {
-	case 1:
-		return "its consumer is back"
-	case 2:
-		return "both consumers are back"
-	default:
-		return "all " + say.Count(n) + " consumers are back"
-	}
-}
-
 func listDeployFacts(decided []*loss, missing int) []diagnose.Fact {
 	var v facts.Values
 	v.Time("first_leave_at", decided[0].droppedBy)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
@@ -37,15 +36,4 @@ func (l *loss) mayHaveBeenRestarted() bool {
 	}
 	awaited := l.successor != "" || l.record >= 0 && len(l.history.group.History.Records[l.record].Members) >= l.history.countMembersBefore()
 	return awaited && l.decision.assessmentOf(diagnose.ProcessGone).fit != excluded && (l.decision.lossCause == nil || l.decision.class().Trigger() == diagnose.SessionTimeout)
-}
-
-// excuseSilentRestart words such a deploy as one, and reports whether it is. A group that is unwell afterwards gets no excuse.
-func (s *groupHistory) excuseSilentRestart(o *diagnose.Outcome) bool {
-	if !s.restartedSilently || s.facts.HealthOf(facts.OfGroup(s.group.ID)).State == diagnose.Unwell {
-		return false
-	}
-	o.Past, o.Urgency = s.title()+" was restarted", diagnose.NothingToDo
-	o.Headline, o.Summary = o.Past+"; "+describeAllBack(s.countMembers()), "Its partitions may have waited for a session timeout."
-	o.Alternatives, o.Decides, o.Blind = nil, "", nil
-	return true
 }
