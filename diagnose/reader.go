@@ -36,7 +36,7 @@ type Diversion struct {
 	Records       int64 `json:"records"`
 	SourceRecords int64 `json:"source_records"`
 	Seconds       int   `json:"seconds"`
-	// Own says that a group named after this one reads it; otherwise any reader of Source may be writing there.
-	// It is looked up only where about every record goes there.
+	// Own says that a group named after this one reads it, or that the watcher knows no other reader of Source; otherwise
+	// any of them may be writing there. It is looked up only where about every record goes there.
 	Own bool `json:"own,omitempty"`
 }

@@ -48,7 +48,7 @@ func (c *collection) listDiversions(g *diagnose.Group) (all []diagnose.Diversion
 func (c *collection) attributeDiversions(group string, all []diagnose.Diversion, ids []string) (kept []diagnose.Diversion) {
 	for _, d := range all {
 		suffix, _ := readers.CutFailureSuffix(d.Topic, d.Source)
-		d.Own = slices.Contains(ids, group+suffix)
+		d.Own = slices.Contains(ids, group+suffix) || slices.Equal(c.r.cfg.Watcher.listReaders([]string{d.Source}), []string{group})
 		if d.Own || !slices.ContainsFunc(ids, func(id string) bool { return strings.HasSuffix(id, suffix) && c.r.cfg.Watcher.hasRead(id, d.Topic) }) {
 			kept = append(kept, d)
 		}

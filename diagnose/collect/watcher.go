@@ -109,6 +109,7 @@ const (
 // One failing broker costs only the groups it coordinates.
 type Watcher struct {
 	connectors connectorWatch
+	diversions diversionWatch
 
 	cfg      WatcherConfig
 	k        *Kafka
@@ -209,8 +210,9 @@ func (w *Watcher) Run(ctx context.Context) error {
 		}
 	})
 	if w.cfg.Connect != nil {
-		polls.Go(func() { w.followConnect(ctx) })
+		polls.Go(func() { repeatEvery(ctx, connectRounds*w.cfg.Tick, w.readConnectors) })
 	}
+	polls.Go(func() { repeatEvery(ctx, diversionSpan/2, w.readDiversions) })
 	defer close(looked)
 	for {
 		w.Look(ctx)
@@ -222,6 +224,20 @@ func (w *Watcher) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
+		}
+	}
+}
+
+// repeatEvery is for reads beside the rounds, so that one that hangs delays none.
+func repeatEvery(ctx context.Context, pause time.Duration, read func(context.Context)) {
+	tick := time.NewTicker(pause)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+			read(ctx)
 		}
 	}
 }

@@ -48,20 +48,6 @@ type connectorWatch struct {
 	gap      coverage.Reason
 }
 
-// followConnect runs beside the rounds, so that a worker that hangs delays none.
-func (w *Watcher) followConnect(ctx context.Context) {
-	tick := time.NewTicker(connectRounds * w.cfg.Tick)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			w.readConnectors(ctx)
-		}
-	}
-}
-
 // readConnectors keeps what it knew while Connect doesn't answer: that is no recovery.
 func (w *Watcher) readConnectors(ctx context.Context) {
 	defer func() {
@@ -194,7 +180,7 @@ func (w *Watcher) IsStarved(topic string, since time.Time) (starved bool) {
 
 // listReaders returns the groups whose members hold one of the topics, and those that lag there and never join.
 func (w *Watcher) listReaders(topics []string) (ids []string) {
-	if w == nil {
+	if w == nil || len(topics) == 0 {
 		return nil
 	}
 	wanted, now := map[string]bool{}, w.cfg.Now()

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
-	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 // Suspect is a group that the watcher's samples don't clear. Only a diagnosis tells whether it is
@@ -50,14 +48,13 @@ func (w *Watcher) Suspects() Suspicion {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	out := Suspicion{Since: w.began, Cluster: w.suspectsCluster(now), ClusterChanged: w.basicsChanged}
-	diverting := w.findDiverting(now)
 	for id, r := range w.groups {
 		late := r.health != nil && !r.health.Healthy() && len(r.health.Signs) > 0
 		lostMember := now.Sub(r.upset) < suspectFor
 		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
 		ended := w.habits[id].evidence().Replaced || !lostMember && !w.lessons[id].IsJob() && (r.wasBrief() || w.habits[id].hasEnded())
 		failedAt, failed := w.connectors.sinks[id]
-		if !late && !failed && !diverting[id] && !w.hasPaused(r) && !r.fellBehind && !lostMember && !r.hasNewlyUnowned(now) || r.missed > 0 || r.last() == nil || ended && !failed || w.isIgnored(id, now) {
+		if !late && !failed && !w.diversions.groups[id] && !w.hasPaused(r) && !r.fellBehind && !lostMember && !r.hasNewlyUnowned(now) || r.missed > 0 || r.last() == nil || ended && !failed || w.isIgnored(id, now) {
 			continue
 		}
 		s := Suspect{Group: id, Changed: latest(latest(r.last().At, r.upset), failedAt)}
@@ -68,27 +65,6 @@ func (w *Watcher) Suspects() Suspicion {
 	}
 	slices.SortFunc(out.Groups, func(a, b Suspect) int { return cmp.Compare(a.Group, b.Group) })
 	return out
-}
-
-// diversionSpan is how far back the writes to retry and dead-letter topics are counted.
-const diversionSpan = 2 * time.Minute
-
-// findDiverting finds the groups whose retry topics, which have groups of their own, grow about as fast as what they read.
-func (w *Watcher) findDiverting(now time.Time) map[string]bool {
-	measureWrites := func(r *groupRing) int64 {
-		points := r.lagPoints(now.Add(-diversionSpan-w.cfg.LagInterval), now)
-		if len(points) == 0 {
-			return 0
-		}
-		return points[len(points)-1].EndTotal - points[0].EndTotal
-	}
-	found := map[string]bool{}
-	for id, r := range w.groups {
-		if stem, isRetry := readers.CutRetryGroup(id); isRetry && w.groups[stem] != nil && health.IsDiverted(measureWrites(r), measureWrites(w.groups[stem])) {
-			found[stem] = true
-		}
-	}
-	return found
 }
 
 // noteUnowned looks for partitions that the samples of lag leave out, as no commit names them, and that no member holds either.

@@ -51,3 +51,13 @@ func TestOnlyADelayIsADelay(t *testing.T) {
 		}
 	}
 }
+
+func TestFindFailureSource(t *testing.T) {
+	for topic, want := range map[string]string{
+		"t-retry": "t", "t-retry-5000": "t", "t-dlt": "t", "t.DLT": "t", "t_dlq": "t", "t-retry-x-dlq": "t-retry-x", "t-retrying": "", "-dlt": "", "t": "",
+	} {
+		if got, found := FindFailureSource(topic); got != want || found != (want != "") {
+			t.Errorf("%s: %q, want %q", topic, got, want)
+		}
+	}
+}

@@ -41,13 +41,14 @@ func CutFailureSuffix(topic, source string) (suffix string, found bool) {
 	return suffix, found && failureSuffix.MatchString(suffix)
 }
 
-// CutRetryGroup returns the group that a retry topic's group is named after.
-func CutRetryGroup(id string) (stem string, found bool) {
-	i := strings.LastIndex(id, "-retry")
-	if i <= 0 {
-		return "", false
+// FindFailureSource returns the topic that a retry or dead-letter topic is named after.
+func FindFailureSource(topic string) (source string, found bool) {
+	for _, i := range [...]int{strings.LastIndex(topic, "-retry"), len(topic) - len("-dlt")} {
+		if i > 0 && failureSuffix.MatchString(topic[i:]) {
+			return topic[:i], true
+		}
 	}
-	return id[:i], failureSuffix.MatchString(id[i:])
+	return "", false
 }
 
 // ListCheckpointTopics names the topics of which one exists if MirrorMaker 2 copies a topic here and syncs its

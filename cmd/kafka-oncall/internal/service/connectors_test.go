@@ -2,6 +2,7 @@ package service
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -10,6 +11,9 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // connectWorker runs connectors of one task. NAME-source writes the topic NAME, and any other is a sink.
@@ -91,6 +95,14 @@ func (s *topicSite) wantThread(count int, mentions, over bool, words ...string) 
 	}
 }
 
+func (s *topicSite) askAbout(text string) playbooks.Message {
+	s.service.Server.OnCommand(s.t.Context(), slack.Command{ID: text, Text: text, ResponseURL: "url"})
+	time.Sleep(5 * time.Second)
+	s.answer.mu.Lock()
+	defer s.answer.mu.Unlock()
+	return s.answer.m
+}
+
 func TestFailedSourceHasOneThreadWithWhatItStarves(t *testing.T) {
 	withConnect(t, func(s *topicSite, w *connectWorker) {
 		s.serve()
@@ -98,6 +110,11 @@ func TestFailedSourceHasOneThreadWithWhatItStarves(t *testing.T) {
 		s.stop("orders", 25*time.Minute)
 		time.Sleep(3 * time.Minute)
 		s.wantThread(1, true, false, "Connector orders-source has failed", "Act now", "PSQLException", "topic orders, read by group app-of-orders")
+		for group, starved := range map[string]bool{"app-of-orders": true, "app-of-clicks": false} {
+			if m := s.askAbout("group " + group); strings.Contains(m.Title.String(), "🟢") == starved || strings.Contains(fmt.Sprint(m), "orders-source") != starved {
+				t.Errorf("%s: %+v", group, m)
+			}
+		}
 		time.Sleep(15 * time.Minute)
 		s.wantThread(1, true, false, "Connector orders-source has failed")
 		w.set("UNASSIGNED", "orders-source")

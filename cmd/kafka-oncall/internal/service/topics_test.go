@@ -276,3 +276,24 @@ func TestTheReaderOfASilentTopicIsNotGreen(t *testing.T) {
 		}
 	})
 }
+
+func TestFloodOfADeadLetterTopicGetsACardWhereItsWriterIsKnown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newTopicSite(t, "orders", "shared", "well")
+		s.kafka.AddGroup("app-second", "shared", 1, 1000, time.Now())
+		start := time.Now()
+		for topic, perSecond := range map[string]int64{"orders.DLT": 10, "shared-dlq": 10, "well-dlt": 1} {
+			s.kafka.CreateTopic(topic, 2, perSecond)
+			s.kafka.PauseWrites(topic, start.Add(-day), start.Add(10*time.Minute))
+			s.kafka.PauseWrites(topic, start.Add(20*time.Minute), start.Add(day))
+		}
+		s.serve()
+		time.Sleep(9 * time.Minute)
+		s.wantCard("all records fail", false, "Group app-of-orders keeps up, but its records seem to fail", "orders.DLT got")
+		if m := s.askAbout("group app-second"); !strings.Contains(m.Title.String(), "⚪") {
+			t.Errorf("one of two readers: %s", m.Title)
+		}
+		time.Sleep(12 * time.Minute)
+		s.wantCard("they no longer do", true)
+	})
+}
