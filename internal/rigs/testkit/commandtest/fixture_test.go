@@ -36,6 +36,8 @@ type fixture struct {
 	*testing.T
 	*cluster
 	command, topic, group string
+	// ofStreams makes its group a streams group (KIP-1071).
+	ofStreams bool
 }
 
 // resumeAt is later than the records of fillTopic, and within the hour that brokers accept.
@@ -147,6 +149,11 @@ func (f fixture) fillTopic() {
 	}
 	check(f.T, f.client.ProduceSync(f.Context(), records...).FirstErr())
 	f.commit(4)
+	if f.ofStreams {
+		f.createTopic(f.changelog(), 2)
+		f.sendStreamsHeartbeat(join)
+		f.sendStreamsHeartbeat(leave)
+	}
 }
 
 func (f fixture) commit(at int64) {

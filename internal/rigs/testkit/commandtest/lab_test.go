@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -36,6 +37,29 @@ func TestCommandsOnARealBroker(t *testing.T) {
 					}
 				})
 			}
+		})
+	}
+}
+
+// TestCommandsOnAStreamsGroup repeats the proofs about one group with the tool that a streams group is given instead.
+func TestCommandsOnAStreamsGroup(t *testing.T) {
+	c, tool := startCluster(t, "4.4.0"), strings.NewReplacer(groups, streams, " --topic ", " --input-topic ")
+	for _, p := range proofs {
+		if !strings.HasPrefix(p.command, groups) || !strings.Contains(p.command, "{group}") {
+			continue
+		}
+		t.Run(p.name, func(t *testing.T) {
+			p.command, p.plainGroup = tool.Replace(p.command), true
+			if p.name == "delete-offsets" { // its own proof has a consumer join
+				p.prove = func(f fixture) {
+					f.fillTopic()
+					f.run()
+					f.expectOffsets(-1, -1)
+				}
+			}
+			f := newFixture(t, c, p)
+			f.ofStreams = true
+			p.prove(f)
 		})
 	}
 }
