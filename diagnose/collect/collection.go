@@ -118,7 +118,9 @@ func (c *collection) run(outer context.Context) {
 	}
 	c.ends = ends.wait(outer)
 	noGroups := func(f failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
-	c.groups = begin(c.r, "chosen groups", noGroups, func() []diagnose.Group { return c.addRelatedTopics(ctx, c.buildGroups(ctx, chosen, histories)) }).wait(outer)
+	c.groups = begin(c.r, "chosen groups", noGroups, func() []diagnose.Group {
+		return c.addRelatedTopics(ctx, c.markCaughtUp(ctx, c.buildGroups(ctx, chosen, histories)))
+	}).wait(outer)
 	c.keepWorst()
 	departures := c.beginDepartures(ctx)
 	clients := c.beginClients(ctx)
@@ -250,6 +252,9 @@ func (c *collection) beginConnect(ctx context.Context) section[diagnose.Connect]
 		ctx, cancel := context.WithTimeout(ctx, c.r.cfg.Budget/3)
 		defer cancel()
 		out := c.r.cfg.Connect.read(ctx, c.q.Target.Topic, groups, listed)
+		if asked := c.q.Connectors; asked != nil {
+			out.Outputs = c.r.cfg.Connect.listOutputs(ctx, out, asked.Names, c.r.cfg.Watcher.listReaders)
+		}
 		out.Source, out.AsOf = connect.Source, start
 		out.Reading = took(out.Reading, start, c.now())
 		return out

@@ -32,7 +32,7 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	f := groups.NewMembership(facts.New(&e, l))
 	d := classifyWith(f, allRules(f))
 	d.Changes, d.Bearing = journal.Report(&e, d), listBearing(f.Facts, d)
-	if c, found := journal.FindSuspect(d); found && journal.IsDeploy(c) { // what is ruled out is that it was only a deploy
+	if c, found := journal.FindSuspect(d); found && journal.IsDeploy(c) || isSilentRestart(d.Primary()) { // what is ruled out is that it was only a deploy, or one with a LeaveGroup
 		d.RuledOut = slices.DeleteFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == diagnose.RollingDeploy })
 	}
 	return d
@@ -43,6 +43,9 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	e := f.Evidence
 	if e.Silence != nil {
 		return classifySilence(f.Facts)
+	}
+	if len(e.Connect.Asked) > 0 {
+		return classifyConnectors(f.Facts)
 	}
 	if o, absent := describeUnknownSubject(f); absent {
 		return diagnose.Diagnosis{
