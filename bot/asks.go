@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"sort"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -237,8 +236,7 @@ func (a ask) secondOpinion() playbooks.Detail {
 		title, v = say.Upper(targetName(a.Target))+" now:", playbooks.View{Target: a.Target, Diagnosis: a.Diagnosis, Trouble: a.Trouble}
 	}
 	m := playbooks.Answer(v)
-	headline, _, _ := strings.Cut(m.Title[1:].String(), " — ")
-	return playbooks.Detail{Title: title, Text: append(playbooks.T(say.Sentence(headline)+" "), m.Summary...)}
+	return playbooks.Detail{Title: title, Text: append(playbooks.T(say.Sentence(m.Headline().String())+" "), m.Summary...)}
 }
 
 // openIncident is the line that leads to the incident's thread, for those who did

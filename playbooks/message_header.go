@@ -7,6 +7,7 @@ import (
 	"unicode"
 	"unicode/utf16"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -52,6 +53,24 @@ func splitTitle(title Rich) (headline Rich, m mark) {
 	m.symbol = strings.TrimSpace(title[0].Text)
 	headline, m.words = splitUrgency(title[1:])
 	return headline, m
+}
+
+// Headline is the title of a card or an answer without its urgency. It is empty where there is no title.
+func (m Message) Headline() Rich {
+	if len(m.Title) == 0 {
+		return nil
+	}
+	headline, _ := splitTitle(m.Title)
+	return headline
+}
+
+// IsGreen reports whether a card or an answer bears the mark of [diagnose.NothingToDo].
+func (m Message) IsGreen() bool {
+	if len(m.Title) == 0 {
+		return false
+	}
+	_, urgency := splitTitle(m.Title)
+	return urgency.symbol == marks[diagnose.NothingToDo].symbol
 }
 
 // splitUrgency returns the parts that follow has joined.

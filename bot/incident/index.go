@@ -5,7 +5,6 @@ import (
 	"iter"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -246,7 +245,7 @@ func (s State) citesCoordinator(f diagnose.Finding, a Alert) bool {
 	if !a.countsAtCoordinator() || f.Family != diagnose.FamilyEvictionTrigger || !isOfGroup(f) {
 		return false
 	}
-	return !a.StartsAt.After(s.Diagnosis.At.Add(countedFor)) && slices.ContainsFunc(f.Citations, func(c diagnose.Citation) bool {
-		return strings.HasPrefix(c.Path, "brokers["+a.Subject.Name+"].")
+	return !a.StartsAt.After(s.Diagnosis.At.Add(countedFor)) && slices.ContainsFunc(f.CitedBrokers(), func(id int32) bool {
+		return Broker(id) == a.Subject
 	})
 }

@@ -157,9 +157,9 @@ func (in Intent) Frame(m playbooks.Message, set *playbooks.Set) playbooks.Messag
 
 // demote gives a message another headline, and tells the old one after lead.
 func demote(m playbooks.Message, headline string, lead playbooks.Rich) playbooks.Message {
-	old := cmp.Or(m.Title.String(), strings.TrimSuffix(m.Summary.String(), "."))
-	if calm, isGreen := strings.CutPrefix(old, "🟢 "); isGreen || len(m.Title) == 0 {
-		old, _, _ = strings.Cut(calm, " — ")
+	old := m.Title.String()
+	if m.IsGreen() || len(m.Title) == 0 {
+		old = cmp.Or(m.Headline().String(), m.Summary.String())
 		m.Summary, m.Next, m.Command, m.Avoid, m.Details = nil, nil, "", nil, nil
 	}
 	m.Title = playbooks.Rich{{Text: "⚪ "}, {Text: headline, Style: playbooks.Bold}}
