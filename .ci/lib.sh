@@ -2,7 +2,7 @@
 # Sourced by the scripts here, from the repository's root, with a scratch folder in $out.
 
 # run_tests NAME go-test-arguments…: runs, prints failures, counts, and fails on
-# a failed or skipped test. go vet has a stage of its own, with all its analyzers.
+# a failed or skipped test. The linters run go vet's analyzers.
 run_tests() {
   local name=$1 rc=0; shift
   go test -json -vet=off "$@" >"$out/$name.json" 2>"$out/$name.err" || rc=$?
