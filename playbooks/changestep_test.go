@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
@@ -32,6 +33,7 @@ func afterChanges(d diagnose.Diagnosis, changes ...diagnose.Change) diagnose.Dia
 }
 
 func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
+	sample.NeedsAll(t)
 	set, all := defaultSet(t), corpus(t)
 	var hang diagnose.Diagnosis
 	for name, d := range all {

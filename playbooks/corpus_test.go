@@ -2,9 +2,12 @@ package playbooks
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 
 	"fmt"
+	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -19,7 +22,7 @@ import (
 // corpusDir is the classifier's corpus: real and synthetic evidence by class.
 const corpusDir = "../diagnose/testdata/corpus"
 
-// corpus classifies every case of the corpus, once for all tests.
+// corpus classifies every case of the corpus, once for all tests; under -short, a sample.
 func corpus(t *testing.T) map[string]diagnose.Diagnosis {
 	t.Helper()
 	all, err := classified()
@@ -27,6 +30,34 @@ func corpus(t *testing.T) map[string]diagnose.Diagnosis {
 		t.Fatalf("no corpus: %v", err)
 	}
 	return all.diagnoses
+}
+
+// diagnosisOf classifies one case, in the sample or not.
+func diagnosisOf(t *testing.T, name string) diagnose.Diagnosis {
+	t.Helper()
+	if d, ok := corpus(t)[name]; ok {
+		return d
+	}
+	e, err := readEvidence(filepath.Join(corpusDir, name, "case.json"))
+	if err != nil {
+		t.Fatalf("%s: %v", name, err)
+	}
+	return classifyWithChart(e)
+}
+
+func classifyWithChart(e diagnose.Evidence) diagnose.Diagnosis {
+	d := rules.Classify(e, diagnose.DefaultLimits())
+	d.Chart = rules.Chart(e, d, diagnose.DefaultLimits())
+	return d
+}
+
+// listCases names the cases whose folders match a pattern, in order.
+func listCases(pattern string) ([]string, error) {
+	files, err := fs.Glob(os.DirFS(corpusDir), pattern+"/case.json")
+	for i := range files {
+		files[i] = path.Dir(files[i])
+	}
+	return files, err
 }
 
 // judgedCases are all cases of the corpus by name: what was found, and which of its
@@ -39,17 +70,17 @@ type judgedCases struct {
 }
 
 var classified = sync.OnceValues(func() (judgedCases, error) {
-	files, err := filepath.Glob(filepath.Join(corpusDir, "*", "*", "case.json"))
+	names, err := listCases("*/*")
 	out := judgedCases{map[string]diagnose.Diagnosis{}, map[string][]string{}, map[string]diagnose.Group{}}
-	for _, f := range files {
-		e, err := readEvidence(f)
-		if err != nil {
-			return out, fmt.Errorf("%s: %w", f, err)
+	for _, name := range names {
+		if !sample.Has(name, 24) {
+			continue
 		}
-		rel, _ := filepath.Rel(corpusDir, filepath.Dir(f))
-		name := filepath.ToSlash(rel)
-		d := rules.Classify(e, diagnose.DefaultLimits())
-		d.Chart = rules.Chart(e, d, diagnose.DefaultLimits())
+		e, err := readEvidence(filepath.Join(corpusDir, name, "case.json"))
+		if err != nil {
+			return out, fmt.Errorf("%s: %w", name, err)
+		}
+		d := classifyWithChart(e)
 		out.diagnoses[name] = d
 		for _, g := range e.Groups {
 			if d.Primary().Subject == "group "+g.ID {
@@ -98,16 +129,19 @@ func TestEveryCorpusCaseHasItsWords(t *testing.T) {
 // out reads alike within a family, so only its first class keeps that list.
 func TestCorpusCards(t *testing.T) {
 	set := defaultSet(t)
-	all := corpus(t)
+	names, err := listCases("*/*")
+	if err != nil || len(names) == 0 {
+		t.Fatalf("no corpus: %v", err)
+	}
 	chosen := map[string]string{}
-	for name := range all {
+	for _, name := range names {
 		class, rest, _ := strings.Cut(name, "/")
 		if now, ok := chosen[class]; !strings.HasPrefix(rest, "near-") && !strings.HasPrefix(rest, "model-") && (!ok || name < now) {
 			chosen[class] = name
 		}
 	}
 	for class, name := range chosen {
-		d := all[name]
+		d := diagnosisOf(t, name)
 		v := set.Fill(View{Target: d.Target, Phase: PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
 		more := Full(v).Details
 		if entry, _ := diagnose.Lookup(diagnose.Class(class)); findFirstOfFamily(entry.Family) != entry.Class {

@@ -8,7 +8,7 @@ import (
 )
 
 func TestLayout(t *testing.T) {
-	d := corpus(t)["removed-by-admin/all"]
+	d := diagnosisOf(t, "removed-by-admin/all")
 	v := View{Diagnosis: &d, Target: diagnose.Target{Cluster: "prod"}, Alerts: []AlertLine{{Name: "https://evil.example", Severity: "warning"}}}
 	lay := func(text string) []Rich {
 		l, err := ParseLayout(text)

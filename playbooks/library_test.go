@@ -2,6 +2,7 @@ package playbooks
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 
 	"regexp"
 	"slices"
@@ -184,7 +185,7 @@ func TestStepsForKIP848Groups(t *testing.T) {
 			}
 		}
 	}
-	if steps < 500 || settings < 40 {
+	if steps < sample.Size(500, 1) || settings < sample.Size(40, 0) {
 		t.Errorf("only %d steps were looked at, %d that set the session of a group", steps, settings)
 	}
 }
@@ -254,7 +255,7 @@ func TestFrozenProcessesDidNotKeepPolling(t *testing.T) {
 			}
 		}
 	}
-	if n < 50 {
+	if n < sample.Size(50, 1) {
 		t.Errorf("only %d recorded runs", n)
 	}
 }

@@ -23,7 +23,7 @@ func TestThePollTimeoutsFirstStepFitsTheEvidence(t *testing.T) {
 		{"loop-7-catching-up", "let-it-catch-up", "evicted twice", diagnose.Today},
 		{"live-auto-commit", "find-the-blocked-call", "no backlog", diagnose.Today},
 	} {
-		d := corpus(t)["poll-interval/"+tc.name]
+		d := diagnosisOf(t, "poll-interval/"+tc.name)
 		step, ok := set.Next(d, nil)
 		if p := d.Primary(); !ok || step.ID != tc.step || p.Urgency != tc.urgency || !strings.Contains(p.Summary, tc.says) {
 			t.Errorf("%s: %s, %s Next: %+v", tc.name, p.Urgency, p.Summary, step)

@@ -27,7 +27,7 @@ func TestConsumersThatTheVerdictIsAbout(t *testing.T) {
 	if memberDetail(nil, maxMembers) != nil {
 		t.Error("a table of nobody")
 	}
-	two := corpus(t)["removed-by-admin/all"]
+	two := diagnosisOf(t, "removed-by-admin/all")
 	if got := Thread(View{Diagnosis: &two}).Details[0]; got.Title != "Consumers" || !strings.Contains(got.Lines[0].String(), "back after") {
 		t.Errorf("the reply begins with %+v", got)
 	}

@@ -91,7 +91,7 @@ func TestAnswersNeverContradictTheCard(t *testing.T) {
 }
 
 func TestAnswers(t *testing.T) {
-	set, all := defaultSet(t), corpus(t)
+	set := defaultSet(t)
 	const stuck, down, burst = "stuck-partition/live-poison", "broker-down/no-leader", "restart-burst/during"
 	for _, c := range []struct{ name, phase, text, want, not string }{
 		{stuck, "ailing", "is it urgent?", "Yes, this needs somebody now", ""},
@@ -125,7 +125,7 @@ func TestAnswers(t *testing.T) {
 		{"offset-rewound/live-commit", "ailing", "can I sleep?", "only if processing records twice does no harm", "Yes"},
 		{"unexplained-alert/blind", "firing", "is data lost? can I sleep?", "I don't know", "Yes"},
 	} {
-		got := show(askAbout(viewIn(set, all[c.name], c.phase), c.text))
+		got := show(askAbout(viewIn(set, diagnosisOf(t, c.name), c.phase), c.text))
 		if !strings.Contains(got, c.want) || c.not != "" && strings.Contains(got, c.not) {
 			t.Errorf("%s, %s: %q is answered with\n%s\nwant %q and not %q", c.name, c.phase, c.text, got, c.want, c.not)
 		}
@@ -133,7 +133,7 @@ func TestAnswers(t *testing.T) {
 }
 
 func TestNobodyElseIsNotFollowedByOthers(t *testing.T) {
-	d := corpus(t)["stuck-partition/live-poison"]
+	d := diagnosisOf(t, "stuck-partition/live-poison")
 	d.Blast.OtherGroups = "2 groups on broker 3 kept their members, 1 lost some"
 	if got := show(askAbout(viewIn(defaultSet(t), d, "ailing"), "who else?")); strings.Contains(got, "nobody else") || !strings.Contains(got, "this one included") {
 		t.Error(got)

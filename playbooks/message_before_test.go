@@ -11,7 +11,7 @@ import (
 )
 
 func TestChangesOnTheCardAndInTheThread(t *testing.T) {
-	set, stuck := defaultSet(t), corpus(t)["stuck-partition/live-poison"]
+	set, stuck := defaultSet(t), diagnosisOf(t, "stuck-partition/live-poison")
 	group, onset := subjects.Parse(stuck.Primary().Subject).Name, journal.FindOnset(stuck)
 	quota := func(after time.Duration) []diagnose.Change {
 		return []diagnose.Change{{

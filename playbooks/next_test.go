@@ -467,13 +467,13 @@ func TestStepsFromALogAlone(t *testing.T) {
 }
 
 func TestAHangThatIsHandedOnIsDumpedAndAFullBatchIsShrunk(t *testing.T) {
-	all := corpus(t)
 	for name, want := range map[string]struct{ has, lacks string }{
 		"poll-interval/restarted-hang-inherited": {"dump-the-next-owner", "scale-the-batch"},
 		"poll-interval/restarted-on-backlog":     {"scale-the-batch", "dump-the-next-owner"},
 	} {
 		var steps []string
-		for s, ok := defaultSet(t).Next(all[name], nil); ok; s, ok = defaultSet(t).Next(all[name], steps) {
+		d := diagnosisOf(t, name)
+		for s, ok := defaultSet(t).Next(d, nil); ok; s, ok = defaultSet(t).Next(d, steps) {
 			steps = append(steps, s.ID)
 		}
 		if got := strings.Join(steps, " "); !strings.Contains(got, want.has) || strings.Contains(got, want.lacks) {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // TestCardsAgreeWithThemselves needs no accepted answer, so it also reads the held-out cases.
@@ -35,7 +36,7 @@ func TestCardsAgreeWithThemselves(t *testing.T) {
 			t.Errorf("%s (%s): %s", name, f.Class, p)
 		}
 	}
-	if scoped < 30 || commands < 30 {
+	if scoped < sample.Size(30, 1) || commands < sample.Size(30, 1) {
 		t.Errorf("only %d findings about several partitions, and %d commands about a topic", scoped, commands)
 	}
 }
@@ -144,7 +145,7 @@ func checkCommand(st Step, f diagnose.Finding, g diagnose.Group) (problems []str
 
 // Topic in loses records now, and other will in a few minutes.
 func TestRetentionIsRaisedWhereRecordsGoFirst(t *testing.T) {
-	step, _ := defaultSet(t).Next(corpus(t)["records-expiring/mixed-3101-024-wide-retention"], nil)
+	step, _ := defaultSet(t).Next(diagnosisOf(t, "records-expiring/mixed-3101-024-wide-retention"), nil)
 	if want := "--entity-name stock-024.in --add-config retention.ms=360000"; step == nil || !strings.Contains(step.View.Command, want) {
 		t.Errorf("want %q in %+v", want, step)
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -95,7 +96,7 @@ func (g generator) message() playbooks.Message {
 // Whatever a message holds, Slack takes it, nobody is mentioned, and
 // headline and step are there.
 func TestAnyMessageIsWithinLimitsAndInert(t *testing.T) {
-	messages := uint64(60)
+	messages := sample.Size(uint64(60), 4)
 	if n, err := strconv.ParseUint(os.Getenv("KAFKA_ONCALL_MESSAGES"), 10, 64); err == nil { // make soak: 100,000
 		messages = n
 	}

@@ -13,6 +13,7 @@ import (
 	slackapi "github.com/slack-go/slack"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -80,7 +81,7 @@ func drawCard(r *rand.Rand, groups int) titledCard {
 // forEachTitle draws cards of one group and of several, with the replies that repeat them.
 func forEachTitle(t *testing.T, check func(c titledCard, m playbooks.Message, urgency string) bool) {
 	r := rand.New(rand.NewPCG(7, 7))
-	for range 1000 {
+	for range sample.Size(1000, 30) {
 		c := drawCard(r, []int{0, 0, 0, 2, 3, 4, 40}[r.IntN(7)])
 		card := playbooks.Root(c.view)
 		_, urgency, _ := strings.Cut(card.Title.String(), " — ")

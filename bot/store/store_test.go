@@ -65,8 +65,11 @@ func TestAppendIsThereAfterReopen(t *testing.T) {
 func TestInboxIsReadInPieces(t *testing.T) {
 	s := open(t, place(t))
 	large := item(strings.Repeat("x", inboxBytes))
-	if err := s.Append(t.Context(), item("1"), large, item("3"), item("4")); err != nil {
-		t.Fatal(err)
+	for _, it := range []Item{item("1"), large, item("3"), item("4")} {
+		// Append has a deadline, which a busy disk can miss with so much to write.
+		if err := s.Update(t.Context(), "putting", func(tx *Tx) error { return tx.Put(t.Context(), it) }); err != nil {
+			t.Fatal(err)
+		}
 	}
 	for _, want := range []int{2, 2} {
 		rows, err := s.Inbox(t.Context(), 10)

@@ -113,7 +113,9 @@ func TestSoakAndReplayAgree(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cases++
+		if cases++; cases > 10 && testing.Short() {
+			break
+		}
 		d := rules.Classify(c.Evidence, diagnose.DefaultLimits())
 		var said []lab.Finding
 		for _, f := range d.Findings {

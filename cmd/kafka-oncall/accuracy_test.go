@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -81,6 +82,7 @@ var scored = sync.OnceValues(func() (score.Report, error) {
 
 func wholeScore(t *testing.T) score.Report {
 	t.Helper()
+	sample.NeedsAll(t)
 	r, err := scored()
 	if err != nil {
 		t.Fatal(err)

@@ -47,8 +47,11 @@ func TestCorpusStaysSmall(t *testing.T) {
 // A bot that judges while a cluster burns shares a small pod: no case costs it
 // more than 2 MB, the largest of each class included.
 func TestClassifyAllocatesLittle(t *testing.T) {
-	largest := largestCases(t)
-	for _, c := range append(largest, evidencetest.Corpus(t)...) {
+	cases := evidencetest.Corpus(t)
+	if !testing.Short() { // finding the largest reads them all
+		cases = append(largestCases(t), cases...)
+	}
+	for _, c := range cases {
 		if n := allocated(func() { Classify(c.Ev, diagnose.DefaultLimits()) }); n > maxAllocBytes {
 			t.Errorf("%s (%d bytes of evidence): Classify allocates %d bytes, want at most %d", c.Name, c.Size, n, maxAllocBytes)
 		}

@@ -199,8 +199,7 @@ func isSign(f diagnose.Finding) bool {
 
 // Only a few facts are read of a group that nobody asked about. It gets the patience of any other.
 func TestGroupThatHasJustLeftIsNotUrgent(t *testing.T) {
-	all := evidencetest.Corpus(t)
-	e := evidencetest.Clone(all[slices.IndexFunc(all, func(c evidencetest.CorpusCase) bool { return c.Name == "group-without-members/not-asked" })].Ev)
+	e := evidencetest.CaseNamed(t, "group-without-members/not-asked")
 	for i := range e.Basics.Unread {
 		e.Basics.Unread[i].Left = e.At.Add(-45 * time.Second)
 	}

@@ -56,10 +56,7 @@ func TestAnUnreachableWorkerIsNoAllClear(t *testing.T) {
 }
 
 func TestConnectIsBelievedWithoutKafka(t *testing.T) {
-	corpus := evidencetest.Corpus(t)
-	e := corpus[slices.IndexFunc(corpus, func(c evidencetest.CorpusCase) bool {
-		return c.Primary == diagnose.KafkaUnreachable && c.Ev.LogText.Lines == 0
-	})].Ev
+	e := evidencetest.CaseNamed(t, "kafka-unreachable/refused")
 	e.Target, e.Connect = diagnose.Target{Cluster: e.Target.Cluster}, evidencetest.CaseNamed(t, "connect-task-failed/lab-mirror").Connect
 	got := Classify(e, diagnose.DefaultLimits()).Findings
 	if slices.IndexFunc(got, func(f diagnose.Finding) bool { return strings.HasPrefix(f.Headline, "Connector ") }) < 1 {

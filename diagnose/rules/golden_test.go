@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 var diagnosesDir = flag.String("diagnoses", "", "write each case's whole diagnosis into this folder, to compare two versions")
@@ -20,6 +21,7 @@ const fullGolden = "diagnosis.golden.json"
 
 // TestCorpusVerdicts keeps one line a case. It holds no words, so a rewording leaves it alone.
 func TestCorpusVerdicts(t *testing.T) {
+	sample.NeedsAll(t)
 	var lines bytes.Buffer
 	for _, c := range evidencetest.Corpus(t) {
 		if c.Primary == "" {
@@ -60,13 +62,13 @@ func TestCorpusExamples(t *testing.T) {
 		near  bool
 	}
 	candidates := map[kind][]evidencetest.CorpusCase{}
-	for _, c := range evidencetest.Corpus(t) {
+	for _, c := range evidencetest.ListCorpus(t) {
 		if k := (kind{c.Class, c.Near}); c.Primary != "" {
 			candidates[k] = append(candidates[k], c)
 		}
 	}
 	for _, cases := range candidates {
-		example := chooseExample(cases)
+		example := evidencetest.WithEvidence(t, chooseExample(cases))
 		d := Classify(example.Ev, diagnose.DefaultLimits())
 		evidencetest.Golden(t, filepath.Join(example.Dir, fullGolden), evidencetest.EncodeDiagnosis(t, d))
 		for _, c := range cases {

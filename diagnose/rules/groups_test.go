@@ -12,28 +12,22 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // Without the LeaveGroup counter a healthy member that was closed and one that could
 // not be reached look alike.
 func TestUnreachableNeedsTheLeaveCounter(t *testing.T) {
-	for _, c := range evidencetest.Corpus(t) {
-		if c.Name != "client-unreachable/near-closed" {
-			continue
-		}
-		e := evidencetest.Clone(c.Ev)
-		synthetic.NoBrokerMetrics(&e)
-		p := Classify(e, diagnose.DefaultLimits()).Primary()
-		names := p.Class == diagnose.RollingDeploy
-		for _, a := range p.Alternatives {
-			names = names || a.Class == diagnose.RollingDeploy
-		}
-		if !names || p.Class == diagnose.ClientUnreachable {
-			t.Errorf("%s (%s): %s, alternatives %v", p.Class, p.Confidence, p.Summary, p.Alternatives)
-		}
-		return
+	e := evidencetest.CaseNamed(t, "client-unreachable/near-closed")
+	synthetic.NoBrokerMetrics(&e)
+	p := Classify(e, diagnose.DefaultLimits()).Primary()
+	names := p.Class == diagnose.RollingDeploy
+	for _, a := range p.Alternatives {
+		names = names || a.Class == diagnose.RollingDeploy
 	}
-	t.Fatal("no such case")
+	if !names || p.Class == diagnose.ClientUnreachable {
+		t.Errorf("%s (%s): %s, alternatives %v", p.Class, p.Confidence, p.Summary, p.Alternatives)
+	}
 }
 
 // With a source taken away the truth stays the finding, becomes one of its
@@ -88,10 +82,6 @@ func TestLessEvidenceNeverNamesAnotherCauseAlone(t *testing.T) {
 // A group that began in the window and that nobody knew before is new, or its state
 // was lost: everything else may be normal, but it is not confirmed.
 func TestGroupThatNobodyKnewIsNotConfirmedQuiet(t *testing.T) {
-	i := slices.IndexFunc(evidencetest.Corpus(t), func(c evidencetest.CorpusCase) bool { return c.Name == "group-metadata-lost/near-new-group" })
-	if i < 0 {
-		t.Fatal("no case of a new group")
-	}
 	commitsAt := func(offset int64) func(*diagnose.Evidence) {
 		return func(e *diagnose.Evidence) {
 			h := &e.Groups[0].History
@@ -123,7 +113,7 @@ func TestGroupThatNobodyKnewIsNotConfirmedQuiet(t *testing.T) {
 			e.Groups[0].History.Commits[0].Offset = 55
 		}, diagnose.Likely},
 	} {
-		e := evidencetest.Clone(evidencetest.Corpus(t)[i].Ev)
+		e := evidencetest.CaseNamed(t, "group-metadata-lost/near-new-group")
 		tc.change(&e)
 		p := Classify(e, diagnose.DefaultLimits()).Primary()
 		named := slices.ContainsFunc(p.Alternatives, func(a diagnose.Alternative) bool { return a.Class == diagnose.GroupMetadataLost })
@@ -259,7 +249,7 @@ func TestNoCardDecidesWhatIsOpen(t *testing.T) {
 			}
 		}
 	}
-	if n < 50 {
+	if n < sample.Size(50, 1) {
 		t.Errorf("only %d verdicts with something open", n)
 	}
 }

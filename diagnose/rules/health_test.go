@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func measureHealth(e diagnose.Evidence) (*groups.Membership, diagnose.Health) {
@@ -50,7 +51,7 @@ func TestHealthProperties(t *testing.T) {
 			}
 		}
 	}
-	if unwell < 50 || dated < 15 {
+	if unwell < sample.Size(50, 1) || dated < sample.Size(15, 1) {
 		t.Errorf("only %d unwell cases, %d with partitions", unwell, dated)
 	}
 }
@@ -100,8 +101,7 @@ func TestALossJustBeforeTheWindowIsNoEviction(t *testing.T) {
 }
 
 func TestACrashLoopIsNamedWhateverTheTimestamps(t *testing.T) {
-	all := evidencetest.Corpus(t)
-	e := all[slices.IndexFunc(all, func(c evidencetest.CorpusCase) bool { return c.Name == "crash-loop/live-alone" })].Ev
+	e := evidencetest.CaseNamed(t, "crash-loop/live-alone")
 	e.Groups = slices.Clone(e.Groups)
 	parts := slices.Clone(e.Groups[0].Progress.Partitions)
 	for i := range parts {

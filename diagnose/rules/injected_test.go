@@ -11,7 +11,7 @@ import (
 // TestInjectedCasesExist: a case that was renamed keeps its truth.
 func TestInjectedCasesExist(t *testing.T) {
 	for name := range synthetic.InjectedIn {
-		if !slices.ContainsFunc(evidencetest.Corpus(t), func(c evidencetest.CorpusCase) bool { return c.Name == name }) {
+		if !slices.ContainsFunc(evidencetest.ListCorpus(t), func(c evidencetest.CorpusCase) bool { return c.Name == name }) {
 			t.Errorf("injectedIn names %s, which is not in the corpus", name)
 		}
 	}

@@ -274,7 +274,7 @@ func checkFacts(t *testing.T, f diagnose.Finding) {
 // near miss, and each case is filed under a class.
 func TestCompleteness(t *testing.T) {
 	holds, near := map[diagnose.Class]int{}, map[diagnose.Class]int{}
-	for _, c := range evidencetest.Corpus(t) {
+	for _, c := range evidencetest.ListCorpus(t) {
 		if _, ok := diagnose.Lookup(c.Class); !ok {
 			t.Errorf("%s: no such class", c.Name)
 		}

@@ -82,7 +82,7 @@ func TestNeighboursChangeNoCause(t *testing.T) {
 
 // Without a watcher, the offsets topic shows whose errors a coordinator may have counted.
 func TestDeparturesAccountForErrors(t *testing.T) {
-	e := findCase(t, "client-unreachable/no-watcher")
+	e := evidencetest.CaseNamed(t, "client-unreachable/no-watcher")
 	if f := Classify(e, diagnose.DefaultLimits()).Primary(); mayBe(f, diagnose.ProcessGone) {
 		t.Fatalf("alone, its UNKNOWN_MEMBER_ID shows that it lived: %+v", f.Alternatives)
 	}
@@ -96,7 +96,7 @@ func TestDeparturesAccountForErrors(t *testing.T) {
 // Between two scrapes nothing tells whose LeaveGroup it was, and some members leave before anything shows them.
 func TestANeighboursLeaveMakesNoDeploy(t *testing.T) {
 	for _, name := range []string{"session-timeout/default-timeouts", "session-timeout/no-watcher", "session-timeout/busy-frozen"} {
-		base := findCase(t, name).Sorted()
+		base := evidencetest.CaseNamed(t, name).Sorted()
 		coordinator := base.Groups[0].Coordinator
 		scrapes := facts.New(&base, diagnose.DefaultLimits()).Broker(coordinator).Scrapes.Times
 		for i := 1; i < len(scrapes); i++ {
@@ -128,26 +128,15 @@ func TestANeighboursLeaveMakesNoDeploy(t *testing.T) {
 }
 
 func TestALoneStalledMemberIsNoDeploy(t *testing.T) {
-	f := Classify(findCase(t, "poll-interval/near-299s"), diagnose.DefaultLimits()).Primary()
+	f := Classify(evidencetest.CaseNamed(t, "poll-interval/near-299s"), diagnose.DefaultLimits()).Primary()
 	if f.Urgency != diagnose.Today || f.Confidence == diagnose.Confirmed || f.Headline != "Group orders: a consumer stalled, then left" {
 		t.Errorf("%s, %s: %s", f.Urgency, f.Confidence, f.Headline)
 	}
 }
 
-func findCase(t *testing.T, name string) diagnose.Evidence {
-	t.Helper()
-	for _, c := range evidencetest.Corpus(t) {
-		if c.Name == name {
-			return evidencetest.Clone(c.Ev)
-		}
-	}
-	t.Fatalf("no case %s", name)
-	return diagnose.Evidence{}
-}
-
 // A log that names no client id speaks of a loss at its moment, if it is this group's alone.
 func TestALogWithoutClientIDsDecidesOnlyForItsGroup(t *testing.T) {
-	e := findCase(t, "poll-interval/live-python-log")
+	e := evidencetest.CaseNamed(t, "poll-interval/live-python-log")
 	if f := Classify(e, diagnose.DefaultLimits()).Primary(); mayBe(f, diagnose.SessionTimeout) {
 		t.Errorf("its log names the poll timeout, and %+v are left", f.Alternatives)
 	}
@@ -158,7 +147,7 @@ func TestALogWithoutClientIDsDecidesOnlyForItsGroup(t *testing.T) {
 }
 
 func TestAStuckPartitionQuotesTheErrorThatBeganWithIt(t *testing.T) {
-	e := findCase(t, "stuck-partition/live-with-its-log")
+	e := evidencetest.CaseNamed(t, "stuck-partition/live-with-its-log")
 	for _, want := range []bool{true, false} {
 		cited := Classify(e, diagnose.DefaultLimits()).Primary().Citations
 		if slices.ContainsFunc(cited, func(c diagnose.Citation) bool { return c.Path == "logs.findings[0]" }) != want {

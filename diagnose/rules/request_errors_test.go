@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // failRequests makes every broker with metrics reject a request a second between two moments.
@@ -46,7 +47,7 @@ func TestRejectedWritesDoNotExplainFailingFetches(t *testing.T) {
 
 // stalledGroup has one consumer, which stays a member. Unless partly, it stops in all partitions at once.
 func stalledGroup(t *testing.T, partly bool) (e diagnose.Evidence, since time.Time) {
-	e = findCase(t, "stuck-partition/live-old-timestamps")
+	e = evidencetest.CaseNamed(t, "stuck-partition/live-old-timestamps")
 	parts := e.Groups[0].Progress.Partitions
 	for i := 1; i < len(parts) && !partly; i++ {
 		parts[i] = parts[0]
@@ -103,6 +104,7 @@ func TestAnErrorThatFitsSeveralGroupsIsACandidate(t *testing.T) {
 // Whatever was asked about, errors that were there all along change nothing that is said of a
 // group, and those that begin in the window nothing of a healthy one. The cases take turns with the codes.
 func TestOtherClientsErrorsChangeNoGroup(t *testing.T) {
+	sample.NeedsAll(t)
 	var codes []string
 	for _, row := range logcause.All() {
 		codes = append(codes, row.Codes...)

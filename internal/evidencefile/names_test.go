@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // verdict is what has to stay.
@@ -31,7 +32,7 @@ func TestOtherNamesGiveTheSameVerdict(t *testing.T) {
 	n := map[string]int{}
 	for _, path := range cases {
 		class := filepath.Dir(filepath.Dir(path))
-		if n[class]++; n[class] > 2 && !strings.Contains(path, "kgo") {
+		if n[class]++; n[class] > 2 && !strings.Contains(path, "kgo") || !sample.Has(path, 16) {
 			continue
 		}
 		e := evidencetest.WithEvidence(t, evidencetest.LoadMeta(t, filepath.Dir(path))).Ev

@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // lossesOf are the losses that the rules see in some evidence.
@@ -110,6 +111,7 @@ func TestClues(t *testing.T) {
 // A clue that changes no verdict is one more line to read and nothing else.
 func everyClueCounts(t *testing.T, all []*loss) {
 	t.Helper()
+	sample.NeedsAll(t)
 	idle := map[int]bool{}
 	for i := range clueTable {
 		idle[i] = true

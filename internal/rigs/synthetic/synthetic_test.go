@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 var update = flag.Bool("update", false, "write case.json of the synthetic cases")
@@ -49,6 +50,7 @@ func TestDescribedCasesAreInTheCorpus(t *testing.T) {
 }
 
 func TestModelCasesAreInTheCorpus(t *testing.T) {
+	sample.NeedsAll(t)
 	held := 0
 	for _, c := range ModelCases() {
 		_, meta := c.Play()

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // topicOutage deserves one card.
@@ -36,6 +38,7 @@ func (s *topicSite) keepSchedule(topic string, from, to time.Time, isWritten fun
 // A new server watches topics with daily and weekly habits, and posts their outages and at most the holiday.
 // Days have their real length, so without -full-week it plays only the night before the holiday.
 func TestWeekOfTopics(t *testing.T) {
+	sample.NeedsAll(t)
 	synctest.Test(t, func(t *testing.T) {
 		tuesday := time.Now().UTC().Add(3 * day)
 		holiday := tuesday.Add(2 * day)

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -39,6 +40,7 @@ const faultyApps = 7
 
 // A server that knows no habits watches deploys, jobs and dead groups for a week, and posts only the faults.
 func TestWeek(t *testing.T) {
+	sample.NeedsAll(t)
 	size := weekSize{apps: 10, podServices: 2, jobs: 2, dead: 3, deploysPerDay: 4, flapsFor: 150 * time.Minute, watchInterval: 30 * time.Second}
 	if *fullWeek {
 		size = weekSize{apps: 160, podServices: 10, jobs: 10, dead: 300, deploysPerDay: 40, flapsFor: scale(6 * day), watchInterval: 30 * time.Second}

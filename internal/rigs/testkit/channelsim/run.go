@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 var (
@@ -12,10 +14,10 @@ var (
 	firstSeed = flag.Uint64("first-seed", 1, "the seed of the first history")
 )
 
-// Run plays histories, by default n. For each broken promise it prints the shortest of a few transcripts.
+// Run plays histories, by default n, and under -short a hundredth of them. For each broken promise it prints the shortest of a few transcripts.
 func Run(t *testing.T, n int, start func(*World) Bot) {
 	const shrunkPerPromise = 3
-	if *histories > 0 {
+	if n = sample.Size(n, 1+n/100); *histories > 0 {
 		n = *histories
 	}
 	broken, shortest := map[Promise]int{}, map[Promise]*Breach{}

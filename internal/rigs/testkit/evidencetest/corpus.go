@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/casefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -44,27 +45,44 @@ type CorpusCase struct {
 	Size  int
 }
 
-// corpusOnce keeps the corpus for all tests of a run; they copy what they
+// listOnce and corpusOnce keep the corpus for all tests of a run; they copy what they
 // change.
-var corpusOnce struct {
+var listOnce, corpusOnce struct {
 	sync.Mutex
 	cases []CorpusCase
 }
 
-// Corpus loads every case below testdata/corpus that must come out as something,
-// and of those that the cache model played every fifth that is not held out. They
-// are alike, and the score judges them all.
+// Corpus returns the cases of [ListCorpus] with their evidence; under -short, a sample of them.
 func Corpus(t testing.TB) []CorpusCase {
 	t.Helper()
 	corpusOnce.Lock()
 	defer corpusOnce.Unlock()
 	if corpusOnce.cases == nil {
-		corpusOnce.cases = loadCorpus(t)
+		var cases []CorpusCase
+		for _, c := range ListCorpus(t) {
+			if sample.Has(c.Name, 24) {
+				cases = append(cases, WithEvidence(t, c))
+			}
+		}
+		corpusOnce.cases = cases
 	}
 	return corpusOnce.cases
 }
 
-func loadCorpus(t testing.TB) []CorpusCase {
+// ListCorpus lists, without evidence, every case below testdata/corpus that must come out as something,
+// and of those that the cache model played every fifth that is not held out. They
+// are alike, and the score judges them all.
+func ListCorpus(t testing.TB) []CorpusCase {
+	t.Helper()
+	listOnce.Lock()
+	defer listOnce.Unlock()
+	if listOnce.cases == nil {
+		listOnce.cases = listCorpus(t)
+	}
+	return listOnce.cases
+}
+
+func listCorpus(t testing.TB) []CorpusCase {
 	t.Helper()
 	dirs, err := filepath.Glob(Path("corpus", "*", "*", "case.json"))
 	if err != nil {
@@ -82,7 +100,7 @@ func loadCorpus(t testing.TB) []CorpusCase {
 				continue
 			}
 		}
-		out = append(out, WithEvidence(t, c))
+		out = append(out, c)
 	}
 	if len(out) == 0 {
 		t.Fatal("no corpus")
