@@ -32,7 +32,8 @@ func findCommands(t *testing.T) map[string]string {
 			}
 		}
 	}
-	for _, pattern := range []string{"README.md", "docs/*.md", "docs/classes/*.md"} {
+	// The class pages have the playbooks' commands, with example values.
+	for _, pattern := range []string{"README.md", "docs/*.md"} {
 		pages, err := filepath.Glob("../../../../" + pattern)
 		check(t, err)
 		for _, page := range pages {
