@@ -2,7 +2,6 @@ package classpages
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -20,8 +19,8 @@ type step struct {
 	from diagnose.Diagnosis
 	// condition says in words when it is offered; empty for always.
 	condition string
-	// number is its place among the steps of the page's card, or 0. follows counts those that come before it.
-	number, follows int
+	// early says that no step of the page's card comes before it.
+	early bool
 	// twins are later steps with the same title. They stand under its heading.
 	twins []step
 }
@@ -29,14 +28,13 @@ type step struct {
 // collectSteps returns the steps that the page's card gets, and all others.
 func (p *page) collectSteps() (own, others []step) {
 	for _, def := range p.book.Steps {
-		s := step{def: def, condition: p.wordCondition(def), follows: len(own)}
+		s := step{def: def, condition: p.wordCondition(def), early: len(own) == 0}
 		var ok bool
 		if s.view, s.from, ok = p.fillStep(def); !ok {
 			p.failf("no example has the values of step %s: add them to madeUp", def.ID)
 			continue
 		}
 		if _, reached := findStep(p.set, p.examples[0].Diagnosis, def.ID); reached {
-			s.number = len(own) + 1
 			own = append(own, s)
 		} else {
 			others = append(others, s)
@@ -71,8 +69,8 @@ func (p *page) writeSteps() {
 	if len(own) == 0 {
 		p.writeParagraph("A [known error](../logs.md#what-is-recognised) brings its own step, as on the card above.")
 	}
-	for _, s := range own {
-		p.printf("\n### %d. %s\n\n*%s.*", s.number, inline(s.view.Do), wordSafety(s.view))
+	for i, s := range own {
+		p.printf("\n### %d. %s\n\n*%s.*", i+1, inline(s.view.Do), wordSafety(s.view))
 		switch {
 		case s.isAlwaysOffered():
 			p.writeStep(s, "")
@@ -94,7 +92,10 @@ func (p *page) writeSteps() {
 		if len(own) == 0 && s.def.When == "" {
 			s.condition = "the error brings no step of its own"
 		}
-		p.printf("\n### %s\n\n*%s.* Offered%s if %s.", inline(s.view.Do), wordSafety(s.view), tellPlace(s.follows, len(own)), s.condition)
+		p.printf("\n### %s\n\n*%s.* Offered if %s.", inline(s.view.Do), wordSafety(s.view), s.condition)
+		if s.early && len(own) > 0 {
+			p.printf(" It comes before the numbered steps.")
+		}
 		p.writeStep(s, "")
 	}
 }
@@ -109,18 +110,6 @@ func (s step) isAlwaysOffered() bool {
 func wordSafety(v playbooks.StepView) string {
 	words := v.Safety.Words()
 	return strings.ToUpper(words[:1]) + words[1:]
-}
-
-// tellPlace says where a step comes among those of the card.
-func tellPlace(follows, of int) string {
-	switch {
-	case of == 0:
-		return ""
-	case follows == 0:
-		return " before step 1"
-	default:
-		return fmt.Sprintf(" after step %d", follows)
-	}
 }
 
 // writeStep writes a step's body, with a note after what everybody needs.
