@@ -230,7 +230,7 @@ var clueTable = [...]clue{
 		fits: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
-		says: "it never committed, on records that the owner before it had hung on", seen: func(l *loss) bool { return l.expiredAtRebalanceTimeout() && l.pollLimit() > 0 && l.inheritedHang() },
+		says: "it never committed, like another member that hung: the owner before it, or the group's leader", seen: (*loss).hungLikeAnother,
 		doubts: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
@@ -244,10 +244,6 @@ var clueTable = [...]clue{
 	{
 		says: "it led the group, whose record is written at its leader's SyncGroup", seen: (*loss).syncedAsLeader,
 		excludes: []diagnose.Class{diagnose.JoinSyncRace},
-	},
-	{
-		says: "the group's leader, which did sync, was lost in the same way", seen: (*loss).wentLikeALeader,
-		doubts: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
 		says: "it had only just joined, and no commit of it was seen", seen: (*loss).mayHaveJustJoined,

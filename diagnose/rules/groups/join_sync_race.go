@@ -95,9 +95,11 @@ func (l *loss) syncedAsLeader() bool {
 	return l.expiredAtRebalanceTimeout() && slices.ContainsFunc(l.history.group.History.Records, func(r diagnose.GroupRecord) bool { return r.Leader == l.member.ID })
 }
 
-// wentLikeALeader reports whether another member that did sync was lost in the same way, as when a deploy makes all hang.
-func (l *loss) wentLikeALeader() bool {
-	return l.expiredAtRebalanceTimeout() && slices.ContainsFunc(l.history.losses, func(other *loss) bool { return other != l && other.syncedAsLeader() })
+// hungLikeAnother reports whether a member that is known to have synced went the same way: the owner of its
+// records before it, or the leader, as when a deploy makes all hang.
+func (l *loss) hungLikeAnother() bool {
+	isLostLeader := func(other *loss) bool { return other != l && other.syncedAsLeader() }
+	return l.expiredAtRebalanceTimeout() && (l.pollLimit() > 0 && l.inheritedHang() || slices.ContainsFunc(l.history.losses, isLostLeader))
 }
 
 // mayHaveJustJoined reports whether the member may have been lost while joining: one session timeout after its
