@@ -110,7 +110,8 @@ func countCitedPaths(f diagnose.Finding) int {
 }
 
 // leadsOnSubject reports whether a goes before b on the same subject: several members lost alike before
-// a single one, then a confirmed finding, then a cause before the losses that its rule Precedes.
+// a single one, then what still holds the group back before an eviction that is over, then a confirmed finding,
+// then a cause before the losses that its rule Precedes.
 func leadsOnSubject(a, b diagnose.Finding) bool {
 	if relevanceOf(a) != relevanceOf(b) {
 		return false
@@ -118,11 +119,23 @@ func leadsOnSubject(a, b diagnose.Finding) bool {
 	if a, b := countEvicted(a), countEvicted(b); min(a, b) == 1 && a != b {
 		return a > b
 	}
+	if outlastsEviction(a, b) || outlastsEviction(b, a) {
+		return outlastsEviction(a, b)
+	}
 	if a, b := a.Confidence == diagnose.Confirmed, b.Confidence == diagnose.Confirmed; a != b {
 		return a
 	}
 	effects := findRule(a.Class).Precedes
 	return effects != "" && b.Family == effects && b.Class != a.Class
+}
+
+// outlastsEviction reports whether a standstill is as urgent as an eviction whose member is back for good. It is a cause
+// of its own, as the eviction's effects were dropped before.
+func outlastsEviction(standstill, eviction diagnose.Finding) bool {
+	_, isBack := eviction.Fact("return_seconds")
+	_, loops := eviction.Fact("loop_seconds")
+	return standstill.Family == diagnose.FamilyStandstill && eviction.Family == diagnose.FamilyEvictionTrigger &&
+		isBack && !loops && standstill.Urgency == eviction.Urgency
 }
 
 // countEvicted is the number of members that an eviction trigger took out, 0 for other findings.

@@ -90,6 +90,25 @@ func TestLossesThatAgreeOutrankAnOddOne(t *testing.T) {
 	}
 }
 
+func TestWhatGoesOnOutranksAnEvictionThatIsOver(t *testing.T) {
+	back, loop := diagnose.FactCount("return_seconds", 14), diagnose.FactCount("loop_seconds", 60)
+	for name, tc := range map[string]struct {
+		quota    diagnose.Urgency
+		eviction []diagnose.Fact
+		want     diagnose.Class
+	}{
+		"it is back":        {diagnose.Today, []diagnose.Fact{back}, diagnose.ThrottledClient},
+		"it is away":        {diagnose.Today, nil, diagnose.SessionTimeout},
+		"it is evicted on":  {diagnose.Today, []diagnose.Fact{back, loop}, diagnose.SessionTimeout},
+		"the quota is mild": {diagnose.CanWait, []diagnose.Fact{back}, diagnose.SessionTimeout},
+	} {
+		all := []diagnose.Finding{finding(diagnose.SessionTimeout, "group a", diagnose.Today, tc.eviction...), finding(diagnose.ThrottledClient, "group a", tc.quota)}
+		if got := rankFindings(all)[0].Class; got != tc.want {
+			t.Errorf("%s: %s leads", name, got)
+		}
+	}
+}
+
 func TestOnlyAHarmfulCauseStandsAboveAnUnexplainedSign(t *testing.T) {
 	stall := finding(diagnose.Undecided, "group a", diagnose.ActNow, diagnose.FactYes("certain", true))
 	for _, tc := range []struct {

@@ -190,7 +190,8 @@ func isTheTrouble(c diagnose.Change, s diagnose.Surroundings, f diagnose.Finding
 	_, tellsRewind := f.Fact("rewound_at")
 	switch c.Kind {
 	case diagnose.ChangeMembers:
-		return c.Joined == 0 && (c.After == "0" || f.Family == diagnose.FamilyEvictionTrigger)
+		isReturn := len(c.Names) == 0 && !f.At.Before(c.From) && !f.At.After(c.End()) // to the same hosts, around the eviction
+		return c.Joined == 0 && c.After == "0" || f.Family == diagnose.FamilyEvictionTrigger && (c.Joined == 0 || isReturn)
 	case diagnose.ChangeOffsets:
 		return tellsRewind
 	default:

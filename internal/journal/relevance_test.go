@@ -187,6 +187,28 @@ func TestAHostOnWhichAMemberComesBackIsNotNew(t *testing.T) {
 	}
 }
 
+func TestEvictedMembersThatCameBackAreNoChangeJustBefore(t *testing.T) {
+	f := diagnose.Finding{Class: diagnose.SessionTimeout, Family: diagnose.FamilyEvictionTrigger, Subject: "group g", At: minutes(10)}
+	for name, c := range map[string]struct {
+		to    int
+		hosts []string
+		want  int
+	}{
+		"their return":            {10, nil, 0},
+		"members on new hosts":    {10, []string{"10.0.0.7"}, 1},
+		"a deploy shortly before": {9, nil, 1},
+	} {
+		r := diagnose.ChangeReport{Onset: f.At, Around: diagnose.Surroundings{Subject: Group("g")}}
+		r.List = []diagnose.Change{{
+			Aspect: diagnose.AspectGroups, Of: Group("g"), Kind: diagnose.ChangeMembers, Before: "2", After: "2", Left: 2, Joined: 2,
+			Names: c.hosts, From: minutes(c.to - 1), To: minutes(c.to),
+		}}
+		if got := PickJustBefore(r, f); len(got) != c.want {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
 func TestAChangeIsAskedAboutOnlyIfItMayTellWhatIsOpen(t *testing.T) {
 	replaced := func(at int, hosts ...string) diagnose.Change {
 		return diagnose.Change{
