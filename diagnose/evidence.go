@@ -308,7 +308,7 @@ type Group struct {
 	// Kind is what the configuration says that its software is.
 	Kind ReaderKind `json:"kind,omitempty"`
 	// Diversions are the retry and dead-letter topics of what it reads, sorted. They are only read of the
-	// target, and the reading is nil where it has none.
+	// group or topic that is asked about, and the reading is nil where it has none.
 	DiversionsReading *Reading    `json:"diversions_reading,omitempty"`
 	Diversions        []Diversion `json:"diversions,omitempty"`
 	// Habit is what a server has learned of it, across restarts.

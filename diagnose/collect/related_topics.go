@@ -25,19 +25,49 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 		for k, t := range g.Progress.Topics {
 			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
 		}
-		if !c.q.past && g.ID == c.q.Target.Group {
-			c.countDiversions(ctx, g)
-		}
+	}
+	if !c.q.past && len(groups) > 0 {
+		c.addDiversions(ctx, groups)
 	}
 	return groups
 }
 
-// listDiversions finds the retry and dead-letter topics of what a group reads.
-func (c *collection) listDiversions(g *diagnose.Group) (all []diagnose.Diversion) {
-	for _, source := range g.Progress.Topics {
+// addDiversions counts once for the group that is asked about, or for all readers of the topic that is.
+func (c *collection) addDiversions(ctx context.Context, groups []diagnose.Group) {
+	var sources []string
+	switch t := c.q.Target; {
+	case t.Group != "":
+		for _, own := range groups[0].Progress.Topics {
+			sources = append(sources, own.Topic)
+		}
+	case c.survey.Groups > 0 && t.Topic != "":
+		sources = []string{t.Topic}
+	}
+	all := c.listDiversions(sources)
+	if len(all) == 0 {
+		return
+	}
+	all, reading := c.countDiversions(ctx, all)
+	flooded := slices.ContainsFunc(all, func(d diagnose.Diversion) bool { return health.IsDiverted(d.Records, d.SourceRecords) })
+	var ids []string
+	if flooded {
+		ids = c.listGroupIDs(ctx)
+	}
+	for i := range groups {
+		g := &groups[i]
+		g.Diversions, g.DiversionsReading = slices.Clone(all), new(reading)
+		if flooded {
+			g.Diversions = c.attributeDiversions(g.ID, all, ids)
+		}
+	}
+}
+
+// listDiversions finds the retry and dead-letter topics of some topics.
+func (c *collection) listDiversions(sources []string) (all []diagnose.Diversion) {
+	for _, source := range sources {
 		for topic := range c.topo.topics {
-			if _, found := readers.CutFailureSuffix(topic, source.Topic); found {
-				all = append(all, diagnose.Diversion{Topic: topic, Source: source.Topic, Seconds: int(diversionSpan.Seconds())})
+			if _, found := readers.CutFailureSuffix(topic, source); found {
+				all = append(all, diagnose.Diversion{Topic: topic, Source: source, Seconds: int(diversionSpan.Seconds())})
 			}
 		}
 	}
@@ -78,11 +108,7 @@ func (w *Watcher) hasRead(group, topic string) bool {
 	return w.groups[group] != nil && slices.Contains(w.groups[group].listLastTopics(), topic)
 }
 
-func (c *collection) countDiversions(ctx context.Context, g *diagnose.Group) {
-	all := c.listDiversions(g)
-	if len(all) == 0 {
-		return
-	}
+func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversion) ([]diagnose.Diversion, diagnose.Reading) {
 	asked := map[diagnose.TopicPartition]bool{}
 	for _, d := range all {
 		for _, topic := range []string{d.Topic, d.Source} {
@@ -96,14 +122,13 @@ func (c *collection) countDiversions(ctx context.Context, g *diagnose.Group) {
 	k, now, parts := c.r.cfg.Kafka, c.now(), byLeader(c.topo, slices.Collect(maps.Keys(asked)))
 	firsts := k.marksAt(ctx, parts, now.Add(-diversionSpan))
 	ends, _ := askLeaders(ctx, parts, k.atTimestamp(readkafka.AtEnd), pickOffset)
-	g.DiversionsReading = new(ok(srcDiversions, now))
-	written := map[string]int64{}
+	reading, written := ok(srcDiversions, now), map[string]int64{}
 	for tp := range asked {
 		first, dated := firsts[tp]
 		end, read := ends[tp]
 		if !dated || !read { // a sum that lacks a partition would distort the share
-			g.DiversionsReading.Status, g.DiversionsReading.Error = diagnose.StatusFailed, "the offsets of "+tp.Name()+" were not read"
-			return
+			reading.Status, reading.Error = diagnose.StatusFailed, "the offsets of "+tp.Name()+" were not read"
+			return nil, reading
 		}
 		if first.offset >= 0 {
 			written[tp.Topic] += max(0, end-first.offset)
@@ -112,8 +137,5 @@ func (c *collection) countDiversions(ctx context.Context, g *diagnose.Group) {
 	for i, d := range all {
 		all[i].Records, all[i].SourceRecords = written[d.Topic], written[d.Source]
 	}
-	if slices.ContainsFunc(all, func(d diagnose.Diversion) bool { return health.IsDiverted(d.Records, d.SourceRecords) }) {
-		all = c.attributeDiversions(g.ID, all, c.listGroupIDs(ctx))
-	}
-	g.Diversions = all
+	return all, reading
 }

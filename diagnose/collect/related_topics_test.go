@@ -26,13 +26,15 @@ func TestTopicsThatAreNamedAfterAGroupsOwnAreRead(t *testing.T) {
 		time.Sleep(10 * time.Minute)
 		f.produce("dc1.pay", 1, 30)
 		f.produce("dc1.pay-retry-5000", 1, 29)
-		g := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "billing"}}).Sorted().Groups[0]
 		want := []diagnose.Diversion{
 			{Topic: "dc1.pay-dlt", Source: "dc1.pay", SourceRecords: 30, Seconds: 120},
 			{Topic: "dc1.pay-retry-5000", Source: "dc1.pay", Records: 29, SourceRecords: 30, Seconds: 120, Own: true},
 		}
-		if !slices.Equal(g.Diversions, want) || !g.Progress.Topics[0].Mirrored {
-			t.Errorf("diversions %+v (%+v), topics %+v", g.Diversions, g.DiversionsReading, g.Progress.Topics)
+		for _, target := range []diagnose.Target{{Group: "billing"}, {Topic: "dc1.pay"}} {
+			g := f.collect(f.runner(nil, nil), diagnose.Request{Target: target}).Sorted().Groups[0]
+			if !slices.Equal(g.Diversions, want) || !g.Progress.Topics[0].Mirrored {
+				t.Errorf("%+v: diversions %+v (%+v), topics %+v", target, g.Diversions, g.DiversionsReading, g.Progress.Topics)
+			}
 		}
 	})
 }
