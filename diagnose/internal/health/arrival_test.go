@@ -27,3 +27,25 @@ func TestLagIsDatedByItsFirstRecordThatIsNoOldMarker(t *testing.T) {
 		}
 	}
 }
+
+func TestWritesThatHaveCeasedAreNoGrowth(t *testing.T) {
+	for _, tc := range []struct {
+		name string
+		// perMinute were written until the sample 70 s ago. pause is that of its commits, in seconds.
+		perMinute, pause int
+		grows            bool
+	}{
+		{"a steady flow has ended", 120, 10, false},
+		{"so few may have such a gap", 4, 10, true},
+		{"they come in batches", 120, 60, true},
+		{"its pace is unknown", 120, 0, true},
+	} {
+		p := Partition{Pause: ago(0).Sub(ago(tc.pause)), PartitionProgress: diagnose.PartitionProgress{End: int64(2 * tc.perMinute), EndsObserved: true}}
+		for i, age := range []int{190, 130, 70, 10} {
+			p.Ends = append(p.Ends, diagnose.Sample{T: ago(age), V: float64(min(i, 2) * tc.perMinute)})
+		}
+		if got := p.RecentArrival(askedAt); !got.Known() || got.PerMinute > 0 != tc.grows {
+			t.Errorf("%s: %+v", tc.name, got)
+		}
+	}
+}

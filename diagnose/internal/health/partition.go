@@ -212,7 +212,32 @@ func (p *Partition) measureRates(now time.Time) {
 }
 
 // RecentArrival is the newest rate of writes, which is how the lag of a stalled partition grows.
-func (p Partition) RecentArrival(now time.Time) Rate { return p.ArrivalOver(shortestRate, now) }
+func (p Partition) RecentArrival(now time.Time) Rate {
+	if quiet := p.measureSilence(now); quiet > 0 {
+		return Rate{Span: quiet}
+	}
+	return p.ArrivalOver(shortestRate, now)
+}
+
+// measureSilence is for how long writes have ceased, 0 while that may be an ordinary gap between two records or batches.
+// A rate's span reaches further back, and would still count the last of them.
+func (p Partition) measureSilence(now time.Time) time.Duration {
+	i := slices.IndexFunc(p.Ends, func(e diagnose.Sample) bool { return int64(e.V) == p.End })
+	if i <= 0 || p.Pause == 0 || p.misdated() {
+		return 0
+	}
+	first, last := p.Ends[0], p.Ends[i]
+	quiet := now.Sub(last.T)
+	if missed := (last.V - first.V) * quiet.Seconds() / last.T.Sub(first.T).Seconds(); quiet >= 2*max(smoothPause, p.Pause) && missed >= fewRecords {
+		return quiet
+	}
+	return 0
+}
+
+// HasStopped says that its offset has rested for several of its usual pauses, so that Out is the pace of an earlier time.
+func (p Partition) HasStopped(now time.Time) bool {
+	return p.Stalled(now) || !p.Rests.IsZero() && !p.Queued && p.Pause > 0 && now.Sub(p.Rests) > max(MinPatience/2+p.Delay, usualPauses*p.Pause)
+}
 
 // ArrivalOver is the rate of writes over a span. In follows each partition's own commits, so the
 // In of two partitions may be of different times.
