@@ -195,6 +195,8 @@ type PartitionLine struct {
 	Consumer  string `json:"consumer,omitempty"`
 	// Member is the start of its member id, where another member has that client id and host.
 	Member string `json:"member,omitempty"`
+	// Memberless says that its kind of reader never joins the group, so that no Consumer is missing.
+	Memberless bool `json:"memberless,omitempty"`
 	// StandsOut says that it stands still, falls behind or has no reader.
 	StandsOut bool `json:"stands_out"`
 	// Waiting are the unread records, BehindSeconds the age of the oldest of them.

@@ -328,6 +328,7 @@ components:
               partition: {type: string, description: Topic and number.}
               consumer: {type: string, description: Client id of its reader.}
               member: {type: string, description: "The start of its member id, where another member has that client id and host."}
+              memberless: {type: boolean, description: "Its kind of reader never joins the group, so no consumer is missing."}
               stands_out: {type: boolean, description: "It is stuck, lags more and more, or is unassigned."}
               waiting: {type: integer, description: Unread records.}
               behind_seconds: {type: integer, description: Age of the oldest unread record.}

@@ -38,6 +38,9 @@ func partitionTable(ls []diagnose.PartitionLine) *Table {
 	}
 	number := func(text string, n float64) Cell { return Cell{Text: text, Number: &n} }
 	t := &Table{Columns: []string{"Partition", "Lag", "Behind", "Growth", "Consumer"}}
+	if ls[0].Memberless { // they are of one group
+		t.Columns = t.Columns[:len(t.Columns)-1]
+	}
 	for _, l := range ls {
 		behind, pace := "–", "–"
 		if l.Waiting > 0 && l.BehindSeconds > 0 {
@@ -53,7 +56,7 @@ func partitionTable(ls []diagnose.PartitionLine) *Table {
 		}
 		t.Rows = append(t.Rows, []Cell{
 			{Text: Clean(l.Partition, maxName)}, number(say.Count(l.Waiting), float64(l.Waiting)), number(behind, float64(l.BehindSeconds)), number(pace, gains), {Text: reader},
-		})
+		}[:len(t.Columns)])
 	}
 	return t
 }
@@ -84,10 +87,10 @@ func PartitionLines(ls []diagnose.PartitionLine) []Rich {
 			line.moment("should catch up by ", l.LevelAt)
 		}
 		line.moment("stuck since ", l.StillSince)
-		if l.Consumer == "" {
-			line.text("unassigned")
-		} else {
+		if l.Consumer != "" {
 			line.text("consumer " + Clean(cmp.Or(l.Member, l.Consumer), maxName))
+		} else if !l.Memberless {
+			line.text("unassigned")
 		}
 		out = append(out, append(Rich{{Text: l.Partition + ": "}}, line.r...))
 	}

@@ -66,6 +66,17 @@ func TestRealSoftwareGetsItsOwnAnswer(t *testing.T) {
 	ofGroup := func(e *diagnose.Evidence) {
 		e.Target.Topic, e.Target.Group, e.Survey = "", e.Groups[0].ID, diagnose.Survey{}
 	}
+	outrun := func(e *diagnose.Evidence) {
+		p := &e.Groups[0].Progress.Partitions[0]
+		p.Start = p.Committed + 100
+	}
+	visited := func(e *diagnose.Evidence) {
+		g, at := &e.Groups[0], e.At.Add(-time.Hour)
+		g.ProtocolType, g.History.Status, e.Basics.Unread = "consumer", diagnose.StatusOK, nil
+		g.History.Records = []diagnose.GroupRecord{
+			{At: at, Generation: 1, Members: []diagnose.RecordMember{{ID: "m", ClientID: "console-consumer"}}}, {At: at.Add(time.Minute), Generation: 2},
+		}
+	}
 	uncompacted := func(e *diagnose.Evidence) { e.Groups[0].Progress.Topics[0].Compacted = false }
 	paused := func(e *diagnose.Evidence) {
 		e.Connect = diagnose.Connect{Reading: diagnose.Reading{Status: diagnose.StatusOK}, Connectors: 1, Paused: []diagnose.PausedConnector{{Name: "s3", Group: e.Groups[0].ID}}}
@@ -85,6 +96,9 @@ func TestRealSoftwareGetsItsOwnAnswer(t *testing.T) {
 		{"Flink restarts for ever", "flink-restart-loop", nil, diagnose.ActNow, diagnose.ReaderJob, "such as Flink", "checkpoints"},
 		{"stated to be a job", "flink-restart-loop", edits{stated(diagnose.ReaderJob), mirrored}, diagnose.ActNow, diagnose.ReaderJob, "Job fraud-scoring has stopped", "checkpoints"},
 		{"the same commits by MirrorMaker", "flink-restart-loop", edits{mirrored}, diagnose.Today, diagnose.ReaderMirror, "MirrorMaker", "MirrorMaker"},
+		{"retention outruns a job", "flink-restart-loop", edits{outrun}, diagnose.ActNow, diagnose.ReaderJob, "", ""},
+		{"retention outruns a standby", "flink-restart-loop", edits{outrun, mirrored}, diagnose.Today, diagnose.ReaderMirror, "", ""},
+		{"a job after a console consumer", "flink-restart-loop", edits{visited}, diagnose.ActNow, diagnose.ReaderJob, "stopped committing", "checkpoints"},
 		{"Flink stops after four commits", "flink-green", nil, diagnose.Today, diagnose.ReaderJob, "stopped committing", "checkpoints"},
 		{"a mirrored topic", "mirror-source-away", nil, diagnose.Today, diagnose.ReaderMirror, "the mirror may have stopped", "MirrorMaker"},
 		{"a mirrored group", "mirror-source-away", edits{ofGroup}, diagnose.Today, diagnose.ReaderMirror, "gets no new offsets", "MirrorMaker"},
@@ -117,6 +131,24 @@ func TestRealSoftwareGetsItsOwnAnswer(t *testing.T) {
 				t.Errorf("the first step lacks %q: %+v", tc.step, steps)
 			}
 		})
+	}
+}
+
+func TestCardsOfRealSoftwareSayNothingFalse(t *testing.T) {
+	for name, tc := range map[string]struct{ says, never string }{
+		"undecided/reader-flink-bad-record":   {"no members, which is normal for a job", "unassigned"},
+		"undecided/reader-mirror-source-away": {"normal for a standby", "__consumer_offsets"},
+		"quiet/reader-mirror-healthy":         {"It looks like a standby", "consumers that commit"},
+		"crash-loop/reader-quix-crash-loop":   {"+120/min", "no members, which"},
+	} {
+		d := rules.Classify(readEvidenceFile(t, "../diagnose/testdata/corpus/"+name+"/evidence.json.gz"), diagnose.DefaultLimits())
+		text := show(Answer(View{Diagnosis: &d}))
+		if !strings.Contains(text, tc.says) || strings.Contains(text, tc.never) {
+			t.Errorf("%s: want %q and no %q:\n%s", name, tc.says, tc.never, text)
+		}
+		if table := partitionTable(d.Partitions); slices.Contains(table.Columns, "Consumer") == d.Partitions[0].Memberless || len(table.Rows[0]) != len(table.Columns) {
+			t.Errorf("%s: %+v", name, table)
+		}
 	}
 }
 

@@ -56,7 +56,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	}
 	t := judgeAll(f, rules)
 	// The numbers are the steps of docs/ranking.md.
-	findings := rankFindings(dropExplained(f, rules, t.listFindings())) // 1; sorted, so that a sign goes to the first cause that can produce it
+	findings := rankFindings(calmStandbys(f.Facts, dropExplained(f, rules, t.listFindings()))) // 1; sorted, so that a sign goes to the first cause that can produce it
 	findings = append(findings, describeUnexplained(f, keepUnexplained(listSymptoms(f), findings), t)...)
 	findings = raiseCauses(explainSigns(f.Facts, rules, dropPaused(f.Facts, findings))) // 2
 	wait, nothing := 0, len(findings) == 0
@@ -394,7 +394,9 @@ func (t tally) listBlindSpots(f *groups.Membership, found []diagnose.Finding) []
 			continue
 		}
 		for _, n := range v.Blind {
-			out = addBlindSpot(out, n, findBlindReading(f, n, v.Outcome), open)
+			if !asksForAbsentMembers(f.Facts, v.Subject, n) {
+				out = addBlindSpot(out, n, findBlindReading(f, n, v.Outcome), open)
+			}
 		}
 	}
 	for i := range out {

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/basics"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -157,7 +158,7 @@ func listUnread(f *groups.Membership) (missing []string) {
 	if r := f.Evidence.Basics.UnreadReading; r.Known() != diagnose.StatusSkipped && !r.Usable() {
 		missing = append(missing, "whether every group has consumers")
 	}
-	if g := f.Group(f.Evidence.Target.Group); g != nil && g.DiversionsReading != nil && !g.DiversionsReading.OK() {
+	if slices.ContainsFunc(f.GroupsAsked(), func(g *diagnose.Group) bool { return g.DiversionsReading != nil && !g.DiversionsReading.OK() }) {
 		missing = append(missing, "how much goes to its retry and dead-letter topics")
 	}
 	if len(listCheckedBasics(f)) == 0 {
@@ -184,7 +185,12 @@ func describeGroup(f *groups.Membership) string {
 			words = "it has consumers that commit without joining,"
 		}
 	}
-	if lag, known := health.FormatLag(g, f.At()); known {
+	lag, known := health.FormatLag(g, f.At())
+	if r := readers.Recognise(g); len(st.Members) == 0 && readers.Of(r.Kind).NeverJoins {
+		if words = describeKind(r); known {
+			words += ". Its lag is " + lag
+		}
+	} else if known {
 		words += " and a lag of " + lag
 	}
 	if f.MeasuredHealthy(facts.OfGroup(g.ID)) && len(st.Members) > 0 && !health.MissesCommits(g, f.At()) {

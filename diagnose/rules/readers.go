@@ -39,6 +39,14 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 	return found
 }
 
+// describeKind says what a group is, as surely as that is known.
+func describeKind(r diagnose.Reader) string {
+	if r.Sure {
+		return "it is " + readers.Of(r.Kind).LooksLike
+	}
+	return "it looks like " + readers.Of(r.Kind).LooksLike
+}
+
 // nameWriter gives a finding the software that should be writing: a source connector, or the mirror behind a silent topic.
 func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 	for _, x := range f.Evidence.Connect.Failed {
@@ -86,6 +94,23 @@ func replacePrefix(s, from, to string) string {
 		return to + rest
 	}
 	return s
+}
+
+// calmStandbys lets a standby's trouble wait for working hours: its records are read on the source cluster.
+func calmStandbys(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
+	for i, c := range found {
+		if g := f.SubjectGroup(c.Subject); g != nil && c.Urgency == diagnose.ActNow && readers.KindOf(g).Standby {
+			found[i].Urgency = diagnose.Today
+		}
+	}
+	return found
+}
+
+// asksForAbsentMembers says that a need is the membership history of a reader that never joins. Its lack is no gap.
+func asksForAbsentMembers(f *facts.Facts, subject string, n diagnose.Need) bool {
+	g := f.SubjectGroup(subject)
+	return g != nil && (n == diagnose.NeedOffsets || n == diagnose.NeedWatcher) &&
+		g.History.Status == diagnose.StatusEmpty && !g.Progress.Since.IsZero() && readers.KindOf(g).NeverJoins
 }
 
 // dropPaused drops the causes that rules see in a paused connector's lag.

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -80,6 +81,9 @@ func citeGroup(g *diagnose.Group, now time.Time) []diagnose.Citation {
 		return nil
 	}
 	words := fmt.Sprintf("Group %s: %s, %s", g.ID, st.State, say.Plural(len(st.Members), "member", "members"))
+	if kind := readers.KindOf(g); kind.NeverJoins && len(st.Members) == 0 {
+		words = "Group " + g.ID + ": no members, which is normal for a " + kind.Noun
+	}
 	cites := []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), words, g.Reading)}
 	if n := len(g.Lag); n > 0 && g.LagReading.Usable() {
 		lag := "lag " + say.Plural(g.Lag[n-1].Total, "record", "records")

@@ -19,22 +19,44 @@ func TestRecognise(t *testing.T) {
 		return diagnose.Group{Progress: diagnose.Progress{Partitions: []diagnose.PartitionProgress{{PauseSeconds: pause}}}}
 	}
 	stated := func(g diagnose.Group, k diagnose.ReaderKind) diagnose.Group { g.Kind = k; return g }
+	left := time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
+	afterVisit := func(times int) diagnose.Group {
+		g := commits(30)
+		g.ProtocolType, g.History.Status = "consumer", diagnose.StatusOK
+		g.History.Records = []diagnose.GroupRecord{{Members: []diagnose.RecordMember{{ClientID: "console-consumer"}}}, {At: left}}
+		for i := -9; i <= times; i++ {
+			g.History.Commits = append(g.History.Commits, diagnose.Commit{At: left.Add(time.Duration(i) * 30 * time.Second)})
+		}
+		return g
+	}
+	fellSilent := func(lag int64) diagnose.Group {
+		g := commits(30)
+		p := &g.Progress.Partitions[0]
+		p.Topic, p.End, p.Committed, p.Still = "db.orders", 90, 90-lag, left
+		p.Ends = []diagnose.Sample{{T: left, V: 90}, {T: left.Add(time.Minute), V: 90}}
+		return g
+	}
 	for name, tc := range map[string]struct {
 		group diagnose.Group
 		want  diagnose.Reader
 	}{
-		"plain":                    {joined("orders", "rdkafka"), diagnose.Reader{}},
-		"a sink by its clients":    {joined("any", "connector-consumer-s3-1-0"), diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3-1", Sure: true}},
-		"a sink beside a visitor":  {joined("any", "rdkafka", "connector-consumer-s3-0", "console-consumer"), diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3", Sure: true}},
-		"a sink by its name":       {joined("connect-s3"), diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3"}},
-		"a sure sign beats a name": {joined("connect-s3", "a-StreamThread-1-consumer"), diagnose.Reader{Kind: diagnose.ReaderStreams, Sure: true}},
-		"Connect's workers":        {diagnose.Group{ID: "connect-cluster", ProtocolType: "connect"}, diagnose.Reader{}},
-		"a streams group":          {diagnose.Group{Protocol: "streams"}, diagnose.Reader{Kind: diagnose.ReaderStreams, Sure: true, OwnProtocol: true}},
-		"a visitor in a service":   {joined("orders", "rdkafka", "console-consumer"), diagnose.Reader{}},
-		"commits without members":  {commits(30), diagnose.Reader{Kind: diagnose.ReaderJob}},
-		"offsets set by a tool":    {commits(0), diagnose.Reader{}},
-		"stated against its signs": {stated(commits(30), diagnose.ReaderMirror), diagnose.Reader{Kind: diagnose.ReaderMirror, Sure: true}},
-		"stated to be plain":       {stated(joined("connect-four"), diagnose.ReaderConsumer), diagnose.Reader{}},
+		"plain":                     {joined("orders", "rdkafka"), diagnose.Reader{}},
+		"a sink by its clients":     {joined("any", "connector-consumer-s3-1-0"), diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3-1", Sure: true}},
+		"a sink beside a visitor":   {joined("any", "rdkafka", "connector-consumer-s3-0", "console-consumer"), diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3", Sure: true}},
+		"a sink by its name":        {joined("connect-s3"), diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3"}},
+		"a sure sign beats a name":  {joined("connect-s3", "a-StreamThread-1-consumer"), diagnose.Reader{Kind: diagnose.ReaderStreams, Sure: true}},
+		"Connect's workers":         {diagnose.Group{ID: "connect-cluster", ProtocolType: "connect"}, diagnose.Reader{}},
+		"a streams group":           {diagnose.Group{Protocol: "streams"}, diagnose.Reader{Kind: diagnose.ReaderStreams, Sure: true, OwnProtocol: true}},
+		"a visitor in a service":    {joined("orders", "rdkafka", "console-consumer"), diagnose.Reader{}},
+		"commits without members":   {commits(30), diagnose.Reader{Kind: diagnose.ReaderJob}},
+		"offsets set by a tool":     {commits(0), diagnose.Reader{}},
+		"stated against its signs":  {stated(commits(30), diagnose.ReaderMirror), diagnose.Reader{Kind: diagnose.ReaderMirror, Sure: true}},
+		"commits outlive a member":  {afterVisit(5), diagnose.Reader{Kind: diagnose.ReaderJob}},
+		"resets after a member":     {afterVisit(2), diagnose.Reader{Kind: diagnose.ReaderConsole, Sure: true}},
+		"records stop with commits": {fellSilent(20), diagnose.Reader{Kind: diagnose.ReaderMirror}},
+		"only a marker is left":     {fellSilent(1), diagnose.Reader{Kind: diagnose.ReaderJob}},
+		"a standby failed over to":  {stated(joined("billing", "rdkafka"), diagnose.ReaderMirror), diagnose.Reader{}},
+		"stated to be plain":        {stated(joined("connect-four"), diagnose.ReaderConsumer), diagnose.Reader{}},
 	} {
 		if got := Recognise(&tc.group); got != tc.want {
 			t.Errorf("%s: %+v, want %+v", name, got, tc.want)

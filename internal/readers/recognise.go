@@ -24,6 +24,12 @@ func Recognise(g *diagnose.Group) diagnose.Reader {
 	if g.Kind == diagnose.ReaderConsumer || g.ProtocolType == "connect" { // workers read nothing in their own group
 		return diagnose.Reader{}
 	}
+	if Of(g.Kind).Standby && hasMembers(g) { // it has been failed over to
+		return diagnose.Reader{}
+	}
+	if outlivesItsMembers(g) {
+		g = &diagnose.Group{ID: g.ID, Kind: g.Kind, Progress: g.Progress, Habit: g.Habit} // they say nothing of who commits now
+	}
 	for _, sure := range [...]bool{true, false} {
 		for _, k := range table {
 			for _, s := range k.signs {
@@ -108,6 +114,30 @@ func hasNeverJoined(g *diagnose.Group) bool {
 	return g.ProtocolType == "" && (g.Protocol == "" || g.Protocol == "classic") && len(g.Progress.Partitions) > 0
 }
 
+func hasMembers(g *diagnose.Group) bool {
+	return len(g.Snapshots) > 0 && len(g.Snapshots[len(g.Snapshots)-1].Members) > 0
+}
+
+// outlivesItsMembers says that commits have gone on since the last member left, as when a job has taken over a
+// service's group, or a standby is synced again after a drill.
+func outlivesItsMembers(g *diagnose.Group) bool {
+	const moreThanResets = 5
+	records := g.History.Records
+	if len(records) == 0 || len(records[len(records)-1].Members) > 0 || hasMembers(g) || !g.History.OK() {
+		return false
+	}
+	left, commits := records[len(records)-1].At, map[diagnose.TopicPartition]int{}
+	for _, c := range g.History.Commits {
+		if !c.At.After(left) {
+			continue
+		}
+		if commits[c.TopicPartition]++; commits[c.TopicPartition] == moreThanResets {
+			return true
+		}
+	}
+	return false
+}
+
 // commitsWithoutJoining wants a pace: offsets that a tool has set have none.
 func commitsWithoutJoining(g *diagnose.Group) bool {
 	return hasNeverJoined(g) && (g.Habit.CommitPauseSeconds > 0 ||
@@ -123,7 +153,7 @@ func commitsToMirroredTopics(g *diagnose.Group) bool {
 func fellSilentWithRemoteTopics(g *diagnose.Group) bool {
 	return commitsWithoutJoining(g) && !slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
 		i := slices.IndexFunc(p.Ends, func(e diagnose.Sample) bool { return int64(e.V) == p.End })
-		if i < 0 || i == len(p.Ends)-1 || len(ListCheckpointTopics(p.Topic)) == 0 || p.Waiting() == 0 {
+		if i < 0 || i == len(p.Ends)-1 || len(ListCheckpointTopics(p.Topic)) == 0 || p.Waiting() <= 1 { // one may be a transaction's marker
 			return true
 		}
 		return p.Ends[i].T.Sub(p.Still) > time.Minute+2*time.Duration(p.PauseSeconds)*time.Second

@@ -123,7 +123,7 @@ var table = []Kind{
 			Text:  "Flink commits when a checkpoint completes. For other software, read its log from the last commit on.",
 			Avoid: "Don't reset the group's offsets.", Why: "A job that restores state ignores them.", WarnsOf: resets,
 		},
-		Offsets: "A job that restores state takes its offsets from its checkpoint, not from the group: change them there.",
+		Offsets: "A job that restores state takes its offsets from its checkpoint, so change them there. For other software, stop it and reset the group's.",
 		Never:   []remedy.Action{remedy.AddConsumers},
 	},
 	{

@@ -90,6 +90,9 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 		if groupLag > s.Lag() && slices.Contains(lagSigns, s.Kind) {
 			signs[i].GroupLag = groupLag
 		}
+		if g.kind.Standby && s.Urgency == diagnose.ActNow {
+			signs[i].Urgency = diagnose.Today
+		}
 		signs[i].BrokersServed = isApartFromGap(s, f.Evidence.Watcher.Gap)
 	}
 	whole := summed && of.LagReading.Status != diagnose.StatusPartial && of.Progress.Status != diagnose.StatusPartial
@@ -369,9 +372,6 @@ func (g *group) findUnread() []diagnose.Sign {
 		s = g.deferSign(withUrgency(s, diagnose.Today), s.Since.Add(MinPatience))
 	default:
 		s = g.deferSign(s, s.Since.Add(MinPatience))
-	}
-	if g.kind.Standby && s.Urgency == diagnose.ActNow {
-		s = withUrgency(s, diagnose.Today)
 	}
 	return []diagnose.Sign{s}
 }

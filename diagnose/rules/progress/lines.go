@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
 
 // Lines lists the progress of the question's group in each partition: the finding's scope first, then the partitions
@@ -23,10 +24,11 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 	}
 	// A lost member's partitions are in its scope, and may be fine.
 	ofPartitions := about.Family == diagnose.FamilyStandstill || about.Class == diagnose.OffsetRewound
+	memberless := len(t.st.Members) == 0 && readers.KindOf(g).NeverJoins
 	var out []diagnose.PartitionLine
 	for _, r := range t.rows {
 		l := diagnose.PartitionLine{
-			Partition: r.Name(), Waiting: r.Waiting(), StillSince: r.stands,
+			Partition: r.Name(), Waiting: r.Waiting(), StillSince: r.stands, Memberless: memberless,
 			StandsOut: !r.stands.IsZero() || r.measured.Lag > 0 && t.settled && r.Owner == "" || r.isFallingBehind(t.lagThreshold()),
 		}
 		l.StandsOut = l.StandsOut || ofPartitions && r.Waiting() > 0 && slices.Contains(about.Scope.Partitions, r.TopicPartition)
@@ -40,7 +42,10 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 			l.BehindSeconds = int(f.At().Sub(at).Seconds())
 		}
 		if !r.stands.IsZero() {
-			l.StillSince, r.in, r.out = cmp.Or(r.measured.Rests, r.stands), r.measured.RecentArrival(f.At()).PerMinute, 0
+			l.StillSince = cmp.Or(r.measured.Rests, r.stands)
+		}
+		if !r.stands.IsZero() || r.measured.HasStopped(f.At()) { // in a crash loop, it stands under no consumer for long
+			r.in, r.out = r.measured.RecentArrival(f.At()).PerMinute, 0
 		}
 		if gains := math.Round(r.in - r.out); r.rated {
 			l.Gains = &gains
