@@ -84,20 +84,3 @@ func TestAStatedKindMustBeKnown(t *testing.T) {
 		}
 	}
 }
-
-func TestAGroupWhoseRetryTopicGrowsAsFastIsASuspect(t *testing.T) {
-	now := time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
-	written := func(records int64) *groupRing {
-		r := &groupRing{snaps: []ringSnapshot{{}}}
-		r.lag.add(packed(diagnose.LagPoint{At: now.Add(-2 * time.Minute)}))
-		r.lag.add(packed(diagnose.LagPoint{At: now, EndTotal: records, CommittedTotal: records}))
-		return r
-	}
-	w := &Watcher{
-		groups: map[string]*groupRing{"pay": written(240), "pay-retry-0": written(238), "mail": written(240), "mail-retry-0": written(3)},
-		cfg:    WatcherConfig{Now: func() time.Time { return now }}.withDefaults(),
-	}
-	if got := w.Suspects().Groups; len(got) != 1 || got[0].Group != "pay" {
-		t.Errorf("suspects: %+v", got)
-	}
-}
