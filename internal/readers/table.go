@@ -94,7 +94,7 @@ var table = []Kind{
 		First: Look{
 			ID: lookID, Title: "Read the application's last exception", Tells: "If there is none, check that it runs.",
 			Text:  "By default an exception in a stream thread shuts the whole instance down, while its process may live on.",
-			Avoid: "Don't just restart it.", Why: "It would meet the same record.", WarnsOf: restarts[:2],
+			Avoid: "Don't just restart it.", Why: "It may meet the same record.", WarnsOf: restarts[:2],
 		},
 	},
 	{
