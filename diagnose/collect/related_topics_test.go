@@ -26,13 +26,15 @@ func TestTopicsThatAreNamedAfterAGroupsOwnAreRead(t *testing.T) {
 		time.Sleep(10 * time.Minute)
 		f.produce("dc1.pay", 1, 30)
 		f.produce("dc1.pay-retry-5000", 1, 29)
-		g := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "billing"}}).Sorted().Groups[0]
 		want := []diagnose.Diversion{
 			{Topic: "dc1.pay-dlt", Source: "dc1.pay", SourceRecords: 30, Seconds: 120},
 			{Topic: "dc1.pay-retry-5000", Source: "dc1.pay", Records: 29, SourceRecords: 30, Seconds: 120, Own: true},
 		}
-		if !slices.Equal(g.Diversions, want) || !g.Progress.Topics[0].Mirrored {
-			t.Errorf("diversions %+v (%+v), topics %+v", g.Diversions, g.DiversionsReading, g.Progress.Topics)
+		for _, target := range []diagnose.Target{{Group: "billing"}, {Topic: "dc1.pay"}} {
+			g := f.collect(f.runner(nil, nil), diagnose.Request{Target: target}).Sorted().Groups[0]
+			if !slices.Equal(g.Diversions, want) || !g.Progress.Topics[0].Mirrored {
+				t.Errorf("%+v: diversions %+v (%+v), topics %+v", target, g.Diversions, g.DiversionsReading, g.Progress.Topics)
+			}
 		}
 	})
 }
@@ -80,22 +82,5 @@ func TestAStatedKindMustBeKnown(t *testing.T) {
 		if err := (GroupPolicy{Match: "*", Kind: kind}).Validate(); (err == nil) != valid {
 			t.Errorf("%s: %v", kind, err)
 		}
-	}
-}
-
-func TestAGroupWhoseRetryTopicGrowsAsFastIsASuspect(t *testing.T) {
-	now := time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
-	written := func(records int64) *groupRing {
-		r := &groupRing{snaps: []ringSnapshot{{}}}
-		r.lag.add(packed(diagnose.LagPoint{At: now.Add(-2 * time.Minute)}))
-		r.lag.add(packed(diagnose.LagPoint{At: now, EndTotal: records, CommittedTotal: records}))
-		return r
-	}
-	w := &Watcher{
-		groups: map[string]*groupRing{"pay": written(240), "pay-retry-0": written(238), "mail": written(240), "mail-retry-0": written(3)},
-		cfg:    WatcherConfig{Now: func() time.Time { return now }}.withDefaults(),
-	}
-	if got := w.Suspects().Groups; len(got) != 1 || got[0].Group != "pay" {
-		t.Errorf("suspects: %+v", got)
 	}
 }

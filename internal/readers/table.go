@@ -94,7 +94,7 @@ var table = []Kind{
 		First: Look{
 			ID: lookID, Title: "Read the application's last exception", Tells: "If there is none, check that it runs.",
 			Text:  "By default an exception in a stream thread shuts the whole instance down, while its process may live on.",
-			Avoid: "Don't just restart it.", Why: "It would meet the same record.", WarnsOf: restarts[:2],
+			Avoid: "Don't just restart it.", Why: "It may meet the same record.", WarnsOf: restarts[:2],
 		},
 	},
 	{
@@ -123,7 +123,7 @@ var table = []Kind{
 			Text:  "Flink commits when a checkpoint completes. For other software, read its log from the last commit on.",
 			Avoid: "Don't reset the group's offsets.", Why: "A job that restores state ignores them.", WarnsOf: resets,
 		},
-		Offsets: "A job that restores state takes its offsets from its checkpoint, not from the group: change them there.",
+		Offsets: "A job that restores state takes its offsets from its checkpoint, so change them there. For other software, stop it and reset the group's.",
 		Never:   []remedy.Action{remedy.AddConsumers},
 	},
 	{
