@@ -102,7 +102,8 @@ func TestComputedSlots(t *testing.T) {
 func TestShownSumIsTheSumThatIsDone(t *testing.T) {
 	s, _ := defaultSet(t).Next(thrash(), nil)
 	want := "1,284 consumers × 1.25 for deploys + 2 × 26 followers = 1,657; 1,657 × 1.25 as the 8 shards fill unevenly = 2,071; " +
-		"short-lived clients aren't counted: 120 slots more (614 kB) for each that arrives in a second → 2,072"
+		"short-lived clients aren't counted: 120 slots more (614 kB) for each that arrives in a second; " +
+		"the total, rounded up to a multiple of 8 and to at least the default of 1,000 → 2,072"
 	if got := s.View.Arithmetic.String(); !strings.HasPrefix(got, want) {
 		t.Errorf("%q", got)
 	}

@@ -105,13 +105,32 @@ func TestClassPagesGuardData(t *testing.T) {
 				continue
 			}
 			guarded++
-			if title, _, _ := strings.Cut(step, "\n"); !strings.Contains(step, "Offered ") || strings.Contains(step, "knows what it names") {
-				t.Errorf("%s: %q has no condition", class, title)
+			if title, _, _ := strings.Cut(step, "\n"); !strings.Contains(step, "Offered only if ") || !strings.Contains(step, "**Don't ") {
+				t.Errorf("%s: %q has no condition or no warning", class, title)
 			}
 		}
 	}
-	if guarded < 8 {
-		t.Errorf("only %d such steps found", guarded)
+	if guarded == 0 {
+		t.Error("no such step found")
+	}
+}
+
+// Other cases have no command to copy, and those that touch data keep their warnings.
+func TestClassPagesWarnInOtherCases(t *testing.T) {
+	warnings := map[diagnose.Class]string{
+		diagnose.CrashLoop:        "The group never gets that one record",
+		diagnose.OffsetOutOfRange: "Older records are skipped",
+		diagnose.OpenTransaction:  "An abort can't be undone",
+		diagnose.UnownedPartition: "The committed offsets are lost",
+	}
+	for _, class := range rules.JudgedClasses() {
+		page := readClassPage(t, class)
+		if !strings.Contains(page, warnings[class]) {
+			t.Errorf("%s doesn't say %q", class, warnings[class])
+		}
+		if _, others, _ := strings.Cut(page, "\n## In other cases\n"); strings.Contains(others, "```") {
+			t.Errorf("%s has a command of another incident", class)
+		}
 	}
 }
 

@@ -100,7 +100,7 @@ steps:
       - name: slots_new
         expr: 'slots_wanted(planned, has(new_connections_per_second) ? new_connections_per_second : 0.0)'
         unit: count
-        show: "→ {slots_new} (a multiple of 8, never below 1,000)"
+        show: "the total, rounded up to a multiple of 8 and to at least the default of 1,000 → {slots_new}"
       - name: heap
         expr: cache_bytes(slots_new, 50.0)
         unit: bytes

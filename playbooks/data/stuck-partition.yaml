@@ -85,7 +85,7 @@ steps:
     title: Read the record at offset {offset}, and keep a copy
     safety: look
     when: record_exists
-    text: If the log names another offset, read that one. librdkafka may have committed the failing record already.
+    text: If the consumer's log names another offset, read that one. librdkafka may have committed the failing record already.
     command: >-
       kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --topic {topic} --partition {number} --offset {offset}
       --max-messages 1
@@ -115,8 +115,8 @@ steps:
         unit: count
         show: "{offset} + 1 = {after}"
     text: >-
-      Stop all consumers of {group} first, and start them again afterwards: a reset needs an empty group. If the log names
-      an earlier offset, a restart alone skips it. For a later one, go to the offset after that.
+      Stop all consumers of {group} first, and start them again afterwards: a reset needs an empty group. If the consumer's
+      log names an earlier offset, don't reset: a restart alone skips it. If it names a later one, reset to the offset after that.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-offset {after} --dry-run

@@ -1,6 +1,6 @@
 package classpages
 
-// conditions say in words when a step is offered. A key is a step's `when`, for all classes or
+// conditions say in words when a step is offered; the playbook has the exact expression. A key is a step's `when`, for all classes or
 // after "class: " for one; "class: step id" is for steps whose `when` doesn't tell them apart.
 // Reword an entry whenever its expression changes.
 var conditions = map[string]string{
@@ -9,7 +9,7 @@ var conditions = map[string]string{
 	"has(host)":                     "the consumer's host is known",
 	"not has(host)":                 "the consumer's host isn't known",
 	`basis == "logs"`:               "the bot has only a log to go by",
-	`confidence == "provisional"`:   "the verdict is still provisional",
+	`confidence == "provisional"`:   "it is too early to be sure",
 	`confidence != "confirmed"`:     "the cause isn't confirmed",
 	"members < baseline_members":    "the group has fewer members than before",
 	"slots_new > slots":             "the cache has fewer slots than its clients need",
@@ -20,25 +20,25 @@ var conditions = map[string]string{
 	"has(suspect)":                  "a suspect client library is connected",
 	"not has(suspect)":              "no client library stands out",
 	"has(client_id)":                "a log names the client",
-	`batches == "finishing"`:        "its batches finish in time again",
+	`batches == "finishing"`:        "batches finish in time again",
 	`batches == "small"`:            "the group had kept up until it stopped",
 	"restarted_since":               "the group had a backlog, and was restarted after the eviction",
 	"may_be_blocked":                "another consumer now holds the same records, and no backlog explains the delay",
-	"smaller_batches_help":          "its time per record is known, and fewer than 500 records fit into half of the limit",
-	"pace_unknown":                  "its time per record isn't known, and the batch may have been large",
-	"has(started)":                  "its consumers have committed nothing since they started",
+	"smaller_batches_help":          "the time per record is known, and 500 records take too long",
+	"pace_unknown":                  "the time per record isn't known, and the batch may have been large",
+	"has(started)":                  "the consumers have committed nothing since they started",
 	"has(log_start)":                "retention has deleted the record at the committed offset",
 	`reason == "unreadable-record"`: "the log shows a record that can't be deserialized",
 	`reason == "state-rebuilt"`:     "the log shows that Kafka Streams rebuilds its state",
 
 	`broker-down: diverged == "yes"`:     "the broker may hold records that an unclean election lost",
-	`broker-down: restarting == "yes"`:   "it may just be restarting",
-	"broker-down: has(restarts)":         "it keeps restarting",
-	"broker-down: stays_down":            "it stays down",
-	"broker-down: nobody_knows_its_host": "it stays down, and its host isn't known",
+	`broker-down: restarting == "yes"`:   "the broker may just be restarting",
+	"broker-down: has(restarts)":         "the broker keeps restarting",
+	"broker-down: stays_down":            "the broker stays down",
+	"broker-down: nobody_knows_its_host": "the broker stays down, and its host isn't known",
 
 	`broker-overloaded: waits_for == "its machine"`:        "the broker was fenced",
-	"broker-overloaded: leads_too_much":                    "it leads 1.5 times as many partitions as its peers and 10 more, and isn't waiting for followers",
+	"broker-overloaded: leads_too_much":                    "the broker leads 1.5 times as many partitions as its peers and 10 more, and isn't waiting for followers",
 	`broker-overloaded: waits_for == "request handlers"`:   "requests wait for a request handler",
 	`broker-overloaded: waits_for == "network threads"`:    "requests wait for a network thread",
 	`broker-overloaded: waits_for == "the disk"`:           "requests wait for the disk",
@@ -53,7 +53,7 @@ var conditions = map[string]string{
 	"cache-saturated: demand_unknown": "the bot can't count the consumers that need a session",
 
 	"cache-thrash: has(broker_version)": "a log names a broker version that evicts sessions in use by mistake",
-	"cache-thrash: doubt_left":          "the cause isn't confirmed, and the bot can read the cluster",
+	"cache-thrash: doubt_left":          "the cause isn't confirmed",
 
 	`client-misconfigured: reason == "group-protocol-unsupported"`: "the brokers don't support the client's group protocol",
 	`client-misconfigured: reason == "assignor-unsupported"`:       "the brokers don't have the assignor that the client asks for",
@@ -147,12 +147,12 @@ var conditions = map[string]string{
 	`open-transaction: hangs == "yes"`:     "the transaction hangs: nobody will end it by itself",
 
 	"poll-interval-static: not has(stall_seconds)":    "the consumer's own metrics don't show its time between polls",
-	"poll-interval-static: batch_was_full":            "it had a backlog, its time per record isn't known, and it doesn't use librdkafka",
-	"poll-interval-static: only_the_limit_can_be_set": "it had a backlog, its time per record isn't known, and it uses librdkafka",
+	"poll-interval-static: batch_was_full":            "the group had a backlog, and the time per record isn't known (not with librdkafka)",
+	"poll-interval-static: only_the_limit_can_be_set": "a librdkafka consumer had a backlog, and the time per record isn't known",
 
-	"poll-interval: restart_helps":      "the consumer is still away, the group is empty and *Act now*, and the cause isn't just a large batch of unknown pace",
-	"poll-interval: usual_batch_fits":   "500 records at its usual pace fit into half of the limit, and the batch may have been large",
-	"poll-interval: batch_was_full":     "it had a backlog, its time per record isn't known and may be too long for 500 records, and it doesn't use librdkafka",
+	"poll-interval: restart_helps":      "the group's last consumer hangs and hasn't come back",
+	"poll-interval: usual_batch_fits":   "even a full batch is usually done in time",
+	"poll-interval: batch_was_full":     "the group had a backlog, and the time per record isn't known and may be too long for 500 records (not with librdkafka)",
 	"poll-interval: more-time-by-polls": "the consumer's own metrics show the slow poll, and a limit of at most a day covers it",
 	"poll-interval: more-time":          "a limit of at most a day covers the slowest batch, as estimated without the consumer's own metrics",
 
@@ -194,14 +194,14 @@ var conditions = map[string]string{
 	"session-timeout: has(away_seconds)":  "the consumer hasn't come back",
 	"session-timeout: nobody_saw_it_poll": "the consumer's own metrics don't show whether it paused",
 	"session-timeout: gc_seconds >= pause_needed(session_timeout_seconds, heartbeat_interval_seconds)": "garbage collection took long enough to end its session",
-	"session-timeout: throttled_percent > 25":                                                          "its CPU was throttled for more than a quarter of its silence",
-	"session-timeout: stood_still":                                                                     "its own metrics show a pause that was long enough to end its session",
-	"session-timeout: kept_polling":                                                                    "its own metrics show that it kept polling",
-	"session-timeout: timeout_unknown":                                                                 "its own metrics cover the silence, and its session timeout isn't known",
+	"session-timeout: throttled_percent > 25":                                                          "the consumer's CPU was throttled for more than a quarter of its silence",
+	"session-timeout: stood_still":                                                                     "the consumer's own metrics show a pause that was long enough to end its session",
+	"session-timeout: kept_polling":                                                                    "the consumer's own metrics show that it kept polling",
+	"session-timeout: timeout_unknown":                                                                 "the consumer's own metrics cover the silence, and its session timeout isn't known",
 	"session-timeout: session_ms > pause_ms":                                                           "the length of the pause is known, and a session timeout that is allowed would outlast it",
 	"session-timeout: session_is_short":                                                                "its session timeout and its silence were both under 30 s and the broker's maximum, and its metrics show no long pause",
-	"session-timeout: has(loop_seconds)":                                                               "it is evicted again and again",
-	"session-timeout: java_without_poll_metrics":                                                       "it may be a Java client, and its poll metrics aren't in Prometheus",
+	"session-timeout: has(loop_seconds)":                                                               "the consumer is evicted again and again",
+	"session-timeout: java_without_poll_metrics":                                                       "the consumer may be a Java client, and its poll metrics aren't in Prometheus",
 
 	"share-lock-short: not has(lock_seconds)": "the group's lock duration couldn't be read",
 	"share-lock-short: lock_can_grow":         "the brokers' default limit allows a lock that is long enough",
@@ -221,8 +221,8 @@ var conditions = map[string]string{
 	"streams-not-ready: topics_are_there":   "nothing is wrong with its topics",
 
 	"stuck-partition: may_wait_for_bytes": "the consumer may only be waiting for `fetch.min.bytes`",
-	"stuck-partition: record_exists":      "the record at the committed offset is still in the log",
-	`stuck-partition: skippable == "yes"`: "the record is still in the log, and the consumer gets other records from the same leader, so it isn't waiting for `fetch.min.bytes`",
+	"stuck-partition: record_exists":      "the record at the committed offset still exists",
+	`stuck-partition: skippable == "yes"`: "Kafka still has the record, and the consumer gets other records from the same broker (so it isn't just waiting for `fetch.min.bytes`)",
 
 	"throttled-client: not has(user)":      "no user's quota fits the client",
 	"throttled-client: has(user)":          "a user's quota may apply to the client",

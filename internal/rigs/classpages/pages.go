@@ -4,13 +4,11 @@ package classpages
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
 	"github.com/kafka-oncall/kafka-oncall/internal/markdown"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -20,24 +18,16 @@ const classIndexIntro = `# Classes
 
 Every cause that kafka-oncall can name. Codes never change their meaning.
 
-The pages are generated from the rules, the playbooks and the corpus (` + "`go test ./cmd/kafka-oncall -run ClassPages -update`" + `); edit those.
-` + "`kafka-oncall playbooks show CLASS`" + ` prints a playbook with its exact conditions and formulas.
-
 ## Reading a page
 
-- A page opens with a card that the bot wrote for an example. Its steps follow, and then those for other cases.
-- Names and numbers are examples. Your card has your own, so copy commands from there.
-- A step is offered only if its condition holds and its values are known. *Verify* says how you see that it worked.
-- For another client library, or KIP-848, a step shows only what differs.
-- A finding is *likely* if its conditions hold, and *confirmed* if what corroborates it does too. What the evidence can't exclude is named as an alternative.
+- A page tells one incident: the card that the bot wrote, what it means, and its steps. Copy commands from your own card, which has your names and numbers.
+- A step says so if it changes or restarts something. *Verify* says how you see that it worked, and holds until the next *Verify*.
+- *In other cases* lists what else the bot may advise. ` + "`kafka-oncall playbooks show CLASS`" + ` prints every step in full, for each client library.
+- [The rules](rules.md) has the exact thresholds and their sources.
+
+The pages are generated from the rules, the playbooks and the corpus (` + "`go test ./cmd/kafka-oncall -run ClassPages -update`" + `); edit those.
 
 ## All classes
-`
-
-const counterCluesIntro = `# What speaks against a cause
-
-One table weighs why a group lost a member. A [class's page](README.md) lists the clues for it; these exclude it or cast doubt on it.
-"It" is the lost member. Generated from ` + "`diagnose/rules/groups/clues.go`" + `.
 `
 
 // families are the families as people on call speak of them.
@@ -46,38 +36,31 @@ var families = map[diagnose.Family]string{
 	diagnose.FamilyEvictionTrigger: "eviction trigger", diagnose.FamilyStandstill: "standstill", diagnose.FamilyOther: "other", diagnose.FamilyNone: "no cause",
 }
 
-// sources are the needs of rules in words.
-var sources = map[diagnose.Need]string{
-	diagnose.NeedBrokerMetrics: "broker metrics",
-	diagnose.NeedSlots:         "the broker's session slots (DescribeConfigs)",
-	diagnose.NeedDemand:        "the number of clients that need a session (metadata and group members, or connections)",
-	diagnose.NeedAdmin:         "group state from the admin API",
-	diagnose.NeedOffsets:       "the group's records in `__consumer_offsets`",
-	diagnose.NeedWatcher:       "the bot's own record of the last hour",
-	diagnose.NeedClientMetrics: "the consumer's own metrics in Prometheus",
-	diagnose.NeedLogs:          "the log of the client",
-	diagnose.NeedConnect:       "the REST API of Kafka Connect (`connect.url`)",
-	diagnose.NeedLag:           "committed and end offsets",
-}
-
 // Generate returns the pages by their file names.
 func Generate(examples []Example) (map[string]string, error) {
 	set, err := playbooks.Default()
 	if err != nil {
 		return nil, err
 	}
-	unconditional, err := loadUnconditional(set)
-	if err != nil {
-		return nil, err
-	}
-	pages := map[string]string{"README.md": classIndex(), "clues.md": counterCluesPage()}
+	pages := map[string]string{"README.md": classIndex()}
+	var reference strings.Builder
+	reference.WriteString(referenceIntro)
 	var problems []error
 	for _, r := range rules.Rules() {
-		p := page{rule: r, set: set, unconditional: unconditional, examples: rankExamples(examples, r.Class)}
+		book, hasBook := set.Show(r.Class)
+		example, hasExample := pickExample(examples, r.Class)
+		if !hasBook || !hasExample {
+			problems = append(problems, fmt.Errorf("%s: it needs a playbook and a case in the corpus", r.Class))
+			continue
+		}
+		p := page{rule: r, book: book, set: set, example: example}
 		p.write()
+		p.writeReference(&reference)
 		pages[string(r.Class)+".md"] = p.text.String()
 		problems = append(problems, p.problems...)
 	}
+	writeCounterClues(&reference)
+	pages["rules.md"] = reference.String()
 	return pages, errors.Join(problems...)
 }
 
@@ -98,46 +81,13 @@ func classIndex() string {
 	return b.String()
 }
 
-// counterClues words the kinds of clue that speak against a class. Most hold for many classes, so they share a page.
-var counterClues = map[string]string{"against": "excludes", "doubt about": "casts doubt on"}
-
-func counterCluesPage() string {
-	var order []groups.Clue
-	classes := map[groups.Clue][]string{}
-	for _, r := range rules.Rules() {
-		for _, c := range groups.Clues(r.Class) {
-			if counterClues[c.Means] == "" {
-				continue
-			}
-			if classes[c] == nil {
-				order = append(order, c)
-			}
-			if !slices.Contains(classes[c], string(r.Class)) {
-				classes[c] = append(classes[c], string(r.Class))
-			}
-		}
-	}
-	var b strings.Builder
-	b.WriteString(counterCluesIntro)
-	for _, means := range slices.Sorted(maps.Keys(counterClues)) {
-		var lines []string
-		for _, c := range order {
-			if c.Means == means {
-				lines = append(lines, c.Says+": `"+strings.Join(classes[c], "`, `")+"`")
-			}
-		}
-		writeList(&b, "## What "+counterClues[means]+" a cause", lines)
-	}
-	return b.String()
-}
-
 // A page is that of one class, while it is written.
 type page struct {
-	rule               diagnose.Rule
-	book               playbooks.Playbook
-	set, unconditional *playbooks.Set
-	// examples are those of the class. The first gives the card.
-	examples []Example
+	rule diagnose.Rule
+	book playbooks.Playbook
+	set  *playbooks.Set
+	// example is the incident that the page tells.
+	example  Example
 	text     strings.Builder
 	problems []error
 }
@@ -152,24 +102,19 @@ func (p *page) failf(format string, args ...any) {
 func (p *page) key(name string) string { return string(p.rule.Class) + ": " + name }
 
 func (p *page) write() {
-	var ok bool
-	if p.book, ok = p.set.Show(p.rule.Class); !ok || len(p.examples) == 0 {
-		p.failf("it needs a playbook and a case in the corpus")
-		return
-	}
 	e, _ := diagnose.Lookup(p.rule.Class)
 	p.printf("# %s\n", e.Headline)
-	p.writeCard(p.examples[0])
+	p.writeCard(p.example)
 	p.printf("\n## What it means\n\n%s %s\n", oneLine(p.book.Meaning), oneLine(p.book.Impact))
 	writeSymptoms(&p.text, p.book.Symptoms)
-	p.writeSteps()
+	own := p.findOwnSteps()
+	p.writeSteps(own)
+	p.writeOtherCases(own)
 	p.writeLookAlikes()
-	p.printf("\n## Detection\n\nIts code is `%s` (%s).", e.Class, families[e.Family])
-	p.writeNeeds()
-	writeItems(&p.text, "Conditions:", p.rule.Conditions)
-	writeClues(&p.text, groups.Clues(p.rule.Class))
-	writeItems(&p.text, "Confirmed if also:", p.rule.Corroboration)
-	p.printf("\nSource: %s.\n", strings.Replace(p.rule.Source, "docs/adr/0002:", "[decision 2](../adr/0002-unknown-is-a-status.md):", 1))
+	if detection[e.Class] == "" {
+		p.failf("say in detection how the bot tells this cause")
+	}
+	p.printf("\n## Detection\n\n%s\n\nIts code is `%[2]s`. [The exact rule](rules.md#%[2]s).\n", detection[e.Class], e.Class)
 }
 
 // maxReasons bounds the lines of the first reply that stand below the card.
@@ -195,12 +140,12 @@ func (p *page) writeCard(e Example) {
 	if e.Recorded {
 		origin = "a recorded incident"
 	}
-	p.printf("\nThe bot wrote this card for [%s](../../diagnose/testdata/corpus/%s) ([legend](README.md#reading-a-page)).", origin, e.Name)
+	p.printf("\nThe bot wrote this card for [%s](../../diagnose/testdata/corpus/%s).", origin, e.Name)
 	var reasons []string
 	for _, detail := range playbooks.Answer(v).Details {
 		if detail.Title == playbooks.TitleWhy {
 			for _, line := range detail.Lines[:min(len(detail.Lines), maxReasons)] {
-				reasons = append(reasons, inline(line))
+				reasons = append(reasons, splitChain(inline(line))...)
 			}
 		}
 	}
@@ -208,6 +153,14 @@ func (p *page) writeCard(e Example) {
 		p.printf(" Its reasons:\n\n- %s", strings.Join(reasons, "\n- "))
 	}
 	p.printf("\n")
+}
+
+// splitChain gives each event of a chain a line. A single arrow is a change of a value.
+func splitChain(reason string) []string {
+	if events := strings.Split(reason, " → "); len(events) > 2 {
+		return events
+	}
+	return []string{reason}
 }
 
 // escapes leaves underscores alone, so that a search finds an error's name.
@@ -242,62 +195,16 @@ func writeSymptoms(b *strings.Builder, s playbooks.Symptoms) {
 	writeList(b, "You may also see:", lines)
 }
 
-// writeClues writes what speaks for a class in the table that weighs lost members, and links the rest.
-func writeClues(b *strings.Builder, clues []groups.Clue) {
-	countered := false
-	for len(clues) > 0 {
-		n := slices.IndexFunc(clues, func(c groups.Clue) bool { return c.Means != clues[0].Means })
-		if n < 0 {
-			n = len(clues)
-		}
-		var says []string
-		for _, c := range clues[:n] {
-			says = append(says, c.Says)
-		}
-		if counterClues[clues[0].Means] != "" {
-			countered = true
-		} else {
-			writeItems(b, say.Upper(clues[0].Means)+" it:", says)
-		}
-		clues = clues[n:]
-	}
-	if countered {
-		b.WriteString("\n[What speaks against it](clues.md).\n")
-	}
-}
-
-func (p *page) writeNeeds() {
-	var needs []string
-	for _, n := range p.rule.Needs {
-		if sources[n] == "" {
-			p.failf("no words for the need %s", n)
-		}
-		needs = append(needs, sources[n])
-	}
-	if len(needs) > 0 {
-		p.printf(" It needs %s.", strings.Join(needs, "; "))
-	}
-	p.printf("\n")
-}
-
 func (p *page) writeLookAlikes() {
 	var lines []string
 	for _, a := range diagnose.LookAlikes(p.rule.Class) {
-		if _, known := diagnose.Lookup(a.Class); !known {
+		e, known := diagnose.Lookup(a.Class)
+		if !known {
 			p.failf("the look-alike %q is no class", a.Class)
 		}
-		lines = append(lines, fmt.Sprintf("[`%[1]s`](%[1]s.md): %[2]s", a.Class, a.Tell))
+		lines = append(lines, fmt.Sprintf("[%s](%s.md): %s", e.Headline, a.Class, a.Tell))
 	}
-	writeList(&p.text, "## Look-alikes", lines)
-}
-
-// writeItems writes a list, or one line for a single item.
-func writeItems(b *strings.Builder, title string, items []string) {
-	if len(items) == 1 {
-		fmt.Fprintf(b, "\n%s %s.\n", title, strings.TrimSuffix(items[0], "."))
-		return
-	}
-	writeList(b, title, items)
+	writeList(&p.text, "## Look-alikes\n\nWhat you would see with a similar cause:", lines)
 }
 
 func writeList(b *strings.Builder, title string, items []string) {
