@@ -229,7 +229,7 @@ func (l *loss) measureTimePerRecord() pace {
 	case !l.history.group.LagReading.Usable():
 		return pace{atMost: each, missing: "the group's lag at that time was not read, so its commits may show the producers' pace"}
 	case !l.history.hadBacklogIn(from, to, to.Sub(from)/time.Duration(len(own)-1)):
-		return pace{atMost: each, missing: "the group had no backlog that was seen twice, so its commits may show the producers' pace"}
+		return pace{atMost: each, missing: "no backlog was seen for long enough, so its commits may only show how fast records arrive"}
 	default:
 		return pace{perRecord: each}
 	}

@@ -138,13 +138,13 @@ var conditions = map[string]string{
 	"no-coordinator: has(replicas)":     "`offsets.topic.replication.factor` exceeds the number of brokers",
 	"no-coordinator: not has(replicas)": "the number of brokers doesn't explain it",
 
-	`offset-out-of-range: recreated == "yes"`: "the topic was recreated: the committed offset is past the log's end, and every record is younger than that commit",
+	`offset-out-of-range: recreated == "yes"`: "the topic was recreated (the committed offset is past its end, and every record is younger than that commit)",
 	"offset-out-of-range: has(resume_at)":     "the committed offset is past the log's end, and the log may have been truncated",
 
 	`open-transaction: hangs == "unknown"`: "the transaction's timeout isn't known",
 	`open-transaction: hangs == "no"`:      "its coordinator will end the transaction by itself",
 	`open-transaction: hangs != "no"`:      "the transaction hangs, or may hang",
-	`open-transaction: hangs == "yes"`:     "the transaction hangs: nobody will end it by itself",
+	`open-transaction: hangs == "yes"`:     "the transaction hangs, so that nobody will end it",
 
 	"poll-interval-static: not has(stall_seconds)":    "the consumer's own metrics don't show its time between polls",
 	"poll-interval-static: batch_was_full":            "the group had a backlog, and the time per record isn't known (not with librdkafka)",
@@ -219,6 +219,8 @@ var conditions = map[string]string{
 	"streams-not-ready: has(copies)":        "it asks for more replicas than the cluster has brokers",
 	"streams-not-ready: no_right_to_create": "an internal topic wasn't created, although there are enough brokers",
 	"streams-not-ready: topics_are_there":   "nothing is wrong with its topics",
+
+	"stray-commits: has(topic)": "a reader that doesn't join shares its group with a subscriber",
 
 	"stuck-partition: may_wait_for_bytes": "the consumer may only be waiting for `fetch.min.bytes`",
 	"stuck-partition: record_exists":      "the record at the committed offset still exists",

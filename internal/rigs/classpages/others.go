@@ -18,15 +18,22 @@ type advice struct {
 	warnings   []string
 }
 
+// word says when to do what. A condition that opens the title joins the others.
+func (a advice) word() string {
+	when, what := "If "+strings.Join(a.conditions, ", or if "), a.title
+	if len(a.conditions) == 0 {
+		when = "Depending on what the bot can see"
+	} else if also, rest, ok := strings.Cut(what, ", "); ok && strings.HasPrefix(also, "If ") {
+		when, what = when+", and "+strings.TrimPrefix(also, "If "), rest
+	}
+	return when + ": **" + say.Lower(what) + ".**"
+}
+
 // writeOtherCases gives a line to each step that the page's incident doesn't get.
 func (p *page) writeOtherCases(own []step) {
 	var lines []string
 	for _, a := range p.collectAdvice(own) {
-		when := "If " + strings.Join(a.conditions, "; or if ")
-		if len(a.conditions) == 0 {
-			when = "Depending on what the bot can see"
-		}
-		lines = append(lines, strings.Join(append([]string{when + ": **" + say.Lower(a.title) + ".**"}, a.warnings...), "\n  - "))
+		lines = append(lines, strings.Join(append([]string{a.word()}, a.warnings...), "\n  - "))
 	}
 	writeList(&p.text, "## In other cases", lines)
 }
@@ -89,6 +96,8 @@ func generalise(template string) string {
 // nouns stand for values. Of two phrases that begin at the same place, the earlier one counts.
 var nouns = strings.NewReplacer(
 	"the log of `{who}`", "the consumer's log",
+	"`group.id={group}`", "this `group.id`",
+	"the consumers of `{group}`", "the consumers",
 	"`{who}`", "the consumer",
 	"`{client}`", "the consumer",
 	"broker {broker}", "the broker",
@@ -103,7 +112,7 @@ var nouns = strings.NewReplacer(
 	"{unread}", "that source",
 	"{suspect}", "that library",
 	"with `--to-offset {offset}`", "to its former offset",
-	"below {log_start}", "up to that offset",
+	"everything below {log_start} has", "the record there has",
 	"the {to_read} records", "the records",
 	"Their {to_read} records", "Their records",
 	"Up to {to_read} records", "Some records",
@@ -128,7 +137,7 @@ var titles = map[string]string{
 	"kafka-unreachable: check-this-machine":             "Check whether Kafka runs on this machine, on that port",
 	"lag-stable-group: add-consumers":                   "Add as many consumers as it needs to catch up",
 	"leaking-client: update-the-client":                 "Upgrade that client, or stop it",
-	"offset-out-of-range: resume-where-it-stopped":      "If the consumers have stopped, shut them down and reset their offsets by time",
+	"offset-out-of-range: resume-where-it-stopped":      "If the consumers have stopped, shut them down and reset their offsets to the time that the card names",
 	"open-transaction: see-whose-it-is":                 "Check which producer began the transaction",
 	"poll-interval-static: dump-the-next-owner":         "Take a thread dump of that consumer before you restart it",
 	"poll-interval-static: confirm-in-the-log":          "Search the consumer's log for its poll timeout",
@@ -147,6 +156,7 @@ var titles = map[string]string{
 	"session-timeout: compare-with-the-session-timeout": "Compare the pause with the group's session timeout",
 	"session-timeout: default-session":                  "Raise `session.timeout.ms` to Kafka's default",
 	"share-lock-short: smaller-batches":                 "Lower `max.poll.records`, and set `share.acquire.mode=record_limit`",
+	"stuck-partition: resume-at-log-start":              "Stop the consumers, and reset the partition to its oldest record",
 	"streams-not-ready: create-the-topic":               "Create that topic",
 	"streams-not-ready: fewer-copies":                   "Lower its `replication.factor` to the number of brokers",
 	"streams-not-ready: list-the-acls":                  "List the ACLs that match that topic",

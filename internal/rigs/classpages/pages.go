@@ -21,7 +21,7 @@ Every cause that kafka-oncall can name. Codes never change their meaning.
 ## Reading a page
 
 - A page tells one incident: the card that the bot wrote, what it means, and its steps. Copy commands from your own card, which has your names and numbers.
-- A step says so if it changes or restarts something. *Verify* says how you see that it worked, and holds until the next *Verify*.
+- A step says so if it changes or restarts something. A step without *To verify* is checked like the one before it.
 - *In other cases* lists what else the bot may advise. ` + "`kafka-oncall playbooks show CLASS`" + ` prints every step in full, for each client library.
 - [The rules](rules.md) has the exact thresholds and their sources.
 

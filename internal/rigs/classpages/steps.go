@@ -20,7 +20,9 @@ type step struct {
 // dataCommand matches the commands that delete, skip or replay records.
 var dataCommand = regexp.MustCompile(`--reset-offsets|--delete-offsets|--delete-(all-)?internal-topic|\sabort\s`)
 
-func touchesData(def playbooks.StepDef) bool { return dataCommand.MatchString(def.Command) }
+func touchesData(def playbooks.StepDef) bool {
+	return dataCommand.MatchString(def.Command) || strings.Contains(def.Remedy, "reset-")
+}
 
 // findOwnSteps returns the steps of the playbook that the page's incident gets.
 func (p *page) findOwnSteps() []step {
@@ -51,7 +53,7 @@ func (p *page) writeSteps(own []step) {
 	}
 	p.printf("The numbers and names are this incident's; copy yours from your card.")
 	if slices.ContainsFunc(p.book.Steps, func(def playbooks.StepDef) bool { return len(def.Variants()) > 0 }) {
-		p.printf(" It words each step for your client library and group protocol.")
+		p.printf(" The card words each step for your client library and group protocol.")
 	}
 	p.printf("\n")
 	lastCheck := ""
@@ -59,7 +61,7 @@ func (p *page) writeSteps(own []step) {
 		p.printf("\n### %d. %s\n", i+1, inline(s.view.Do))
 		p.writeStep(s)
 		if check := inline(s.view.Verify); check != lastCheck && check != "" {
-			p.writeParagraph("**Verify:** " + say.Lower(check))
+			p.writeParagraph("**To verify,** look at " + say.Lower(check))
 			lastCheck = check
 		}
 	}
@@ -90,9 +92,9 @@ func (p *page) writeStep(s step) {
 		if !strings.Contains(inline(v.Do), "`"+v.Command+"`") {
 			p.writeCommand(v.Command)
 		}
-	}
-	if sums := strings.Split(strings.TrimSuffix(inline(v.Arithmetic), "."), "; "); sums[0] != "" {
-		writeItems(&p.text, "Worked out:", sums)
+		if sums := inline(v.Arithmetic); sums != "" {
+			writeItems(&p.text, "Worked out:", strings.Split(strings.TrimSuffix(sums, "."), "; "))
+		}
 	}
 	if warning := "**" + inline(v.Avoid) + "**"; len(v.Avoid) > 0 && (touchesData(s.def) || !strings.Contains(p.text.String(), warning)) {
 		p.writeParagraph(warning + " " + inline(v.Why))
