@@ -51,6 +51,8 @@ func (p *page) collectAdvice(own []step) []advice {
 		}
 		if condition := p.wordCondition(def); condition != "" {
 			all[i].conditions = append(all[i].conditions, condition)
+		} else if len(own) == 0 {
+			all[i].conditions = append(all[i].conditions, "the error brings no step of its own")
 		}
 	}
 	return all

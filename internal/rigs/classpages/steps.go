@@ -93,12 +93,25 @@ func (p *page) writeStep(s step) {
 			p.writeCommand(v.Command)
 		}
 		if sums := inline(v.Arithmetic); sums != "" {
-			writeItems(&p.text, "Worked out:", strings.Split(strings.TrimSuffix(sums, "."), "; "))
+			writeItems(&p.text, "Worked out:", splitSums(sums))
 		}
 	}
 	if warning := "**" + inline(v.Avoid) + "**"; len(v.Avoid) > 0 && (touchesData(s.def) || !strings.Contains(p.text.String(), warning)) {
 		p.writeParagraph(warning + " " + inline(v.Why))
 	}
+}
+
+// splitSums splits a calculation at the semicolons outside parentheses.
+func splitSums(calculation string) []string {
+	var sums []string
+	for part := range strings.SplitSeq(strings.TrimSuffix(calculation, "."), "; ") {
+		if last := len(sums) - 1; last >= 0 && strings.Count(sums[last], "(") > strings.Count(sums[last], ")") {
+			sums[last] += "; " + part
+		} else {
+			sums = append(sums, part)
+		}
+	}
+	return sums
 }
 
 // newSentences returns the sentences of a text that don't stand in said.
