@@ -117,6 +117,9 @@ func TestStepsSpeakTheLibrarysWords(t *testing.T) {
 				foreign = javaNames
 			}
 			for _, s := range set.Steps(withLibrary(d, lib)) {
+				if s.ID == changeStepID { // it quotes what the coordinator recorded, and advises no setting
+					continue
+				}
 				for _, text := range []string{s.Title, s.Text, s.View.Command, s.View.Avoid.String(), s.View.Arithmetic.String()} {
 					if bad := foreign.FindString(text); bad != "" && !strings.Contains(text, "Java") {
 						t.Errorf("%s (%s), %s for %s names %s: %s", name, c, s.ID, lib, bad, text)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 type evidenceEdit func(*diagnose.Evidence)
@@ -125,7 +126,7 @@ func TestBrokerTroubleLeavesTheLeadToAGroup(t *testing.T) {
 				t.Errorf("%s, asked about %q: %v", c.Name, group, evidencetest.Verdicts(d))
 			}
 		}
-		if tried++; tried == 5 {
+		if tried++; tried == sample.Size(5, 2) {
 			return
 		}
 	}
