@@ -104,9 +104,7 @@ func EndReply(v View) Message {
 	}
 	if v.Course.Ailed {
 		m := repeatCard(v, "Over")
-		if m.Title = m.Title[:1]; len(m.Next) > 0 {
-			m.Next = append(T("in working hours, "), m.Next...)
-		}
+		m.Title = m.Title[:1]
 		return replied(m, v)
 	}
 	return Note(v, "Over", endSentence(v, primary(v)))

@@ -37,11 +37,25 @@ func root(v View) Message {
 	}
 	m.Avoid = avoid(v, f)
 	tellCourse(&m, v, f)
+	if when := sayWhen(v); when != "" && len(m.Next) > 0 {
+		m.Next = append(T(when), m.Next...)
+	}
 	m.Text = oneLine(v, m)
 	return m
 }
 
-const alertOutlives = "The alert still fires; most end some minutes later."
+// sayWhen opens a step that isn't for now: the trouble is over, or the step before it may still work.
+func sayWhen(v View) string {
+	switch {
+	case !v.Course.Recovered.IsZero():
+		return "in working hours, "
+	case v.Checking && len(v.Course.Groups) == 0: // on a shared card that step may have been for another group
+		return "if your last step doesn't help, "
+	}
+	return ""
+}
+
+const alertOutlives = "The alert still fires, and usually clears within minutes."
 
 // Looking is the card before the first verdict, or when there can be none.
 func Looking(v View) Message { return looking(v).at(v.now()) }
@@ -391,7 +405,7 @@ func footer(v View, f diagnose.Finding) []Rich {
 	if v.AckedBy != "" && v.Phase != PhaseResolved {
 		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is on it"}})
 	} else if until := v.Course.AckedUntil; !until.IsZero() {
-		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is still on it if the same comes back before "}, {Time: until.UTC()}})
+		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: "'s acknowledgement holds until "}, {Time: until.UTC()}})
 	}
 	d.addDeprecated(v, f)
 	if len(d.r) == 0 {

@@ -115,10 +115,11 @@ func TestShownSumIsTheSumThatIsDone(t *testing.T) {
 // Short-lived clients leave a dead session for 120 s each: known arrivals are in
 // the sum with their slots and their memory.
 func TestShortLivedClientsAreInTheSum(t *testing.T) {
+	const total = "; the total, rounded up to a multiple of 8 and to at least the default of 1,000 → "
 	for rate, want := range map[float64]struct{ sum, command string }{
-		0:    {"120 s × 0 new connections a second, at most so many short-lived clients = 0 slots more (0 bytes) → 2,072", "2072"},
-		0.01: {"120 s × 0.01 new connections a second, at most so many short-lived clients = 2 slots more (10.2 kB) → 2,080", "2080"},
-		2.5:  {"120 s × 2.5 new connections a second, at most so many short-lived clients = 300 slots more (1.54 MB) → 2,376", "2376"},
+		0:    {"120 s × 0 new connections a second, at most so many short-lived clients = 0 slots more (0 bytes)" + total + "2,072", "2072"},
+		0.01: {"120 s × 0.01 new connections a second, at most so many short-lived clients = 2 slots more (10.2 kB)" + total + "2,080", "2080"},
+		2.5:  {"120 s × 2.5 new connections a second, at most so many short-lived clients = 300 slots more (1.54 MB)" + total + "2,376", "2376"},
 		1e9:  {"2,147,483,640", "2147483640"},
 		-3:   {"= 0 slots more", "2072"},
 	} {

@@ -69,7 +69,7 @@ steps:
       wait: 15m
   - id: bring-members-back
     remedy: restart-consumer, add-consumers
-    title: Bring all {baseline_members} consumers back
+    title: Bring the group back to {baseline_members} consumers
     safety: restart
     when: members < baseline_members
     text: "It has {members} of {baseline_members} members. Start only what is missing."
@@ -82,7 +82,7 @@ steps:
       shows: "{baseline_members} members."
       wait: 5m
   - id: close-on-sigterm
-    title: Close the consumer on SIGTERM
+    title: Make the application close its consumer on SIGTERM
     safety: change-client
     text: >-
       If this was a stop on purpose (a deploy, a scale-in), the process was killed before close() finished: give it more

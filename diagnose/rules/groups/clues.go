@@ -39,7 +39,7 @@ var clueTable = [...]clue{
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.CoordinatorTrouble},
 	},
 	{
-		says: "it didn't leave by itself", seen: (*loss).sentNoLeave,
+		says: "it sent no LeaveGroup", seen: (*loss).sentNoLeave,
 		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.RollingDeploy, diagnose.RemovedByAdmin},
 	},
 	{

@@ -95,6 +95,8 @@ func (lost lossScope) citeMembers() diagnose.Citation {
 	c := lost[0].citeDrop()
 	if names := lost.nameMembers(); len(names) > 1 {
 		c.Value += fmt.Sprintf("; %d were lost in all, also %s", len(lost), say.List(names[1:]))
+	} else if n := len(lost.keepLatest()); n > 1 {
+		c.Value += fmt.Sprintf("; %d consumers with that client id were lost", n)
 	} else if len(lost) > 1 {
 		c.Value += fmt.Sprintf("; that client id dropped out %d times", len(lost))
 	}

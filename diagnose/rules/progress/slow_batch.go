@@ -49,7 +49,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	all := len(busy) > 1 && len(t.filterRows(func(r row) bool { return r.waiting > 0 && r.stands.IsZero() })) == 0
 	o := t.newOutcome(rows, t.describeStall)
 	o.Headline = fmt.Sprintf("Group %s: a consumer has made no progress for %s", t.g.ID, say.Ago(now.Sub(since)))
-	o.Past = fmt.Sprintf("Group %s: a consumer hung in a batch", t.g.ID)
+	o.Past = fmt.Sprintf("Group %s had a consumer stuck in a batch", t.g.ID)
 	o.Summary = fmt.Sprintf("Consumer %s heartbeats, but commits nothing for %s. %s", t.describeMember(c.Member), namePartitions(rows), t.describeLag())
 	o.Facts = append(o.Facts, diagnose.FactTime("since", since), diagnose.FactCount("consumers", float64(len(busy))), diagnose.FactYes("all", all))
 	o.Alternatives = []diagnose.Alternative{{Class: diagnose.StuckPartition, Because: "a consumer that polls and fails on the same record each time, or has paused, looks alike until max.poll.interval.ms expires"}}
@@ -59,12 +59,12 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	}
 	if len(busy) > 1 {
 		o.Headline = fmt.Sprintf("Group %s: %d consumers have made no progress for %s", t.g.ID, len(busy), say.Ago(now.Sub(since)))
-		o.Past = fmt.Sprintf("Group %s: %d consumers hung in a batch", t.g.ID, len(busy))
+		o.Past = fmt.Sprintf("Group %s had %d consumers stuck in a batch", t.g.ID, len(busy))
 		o.Summary = fmt.Sprintf("They heartbeat, but commit nothing for %s. %s", namePartitions(rows), t.describeLag())
 	}
 	if all {
 		o.Headline = fmt.Sprintf("Group %s: no consumer has made progress for %s", t.g.ID, say.Ago(now.Sub(since)))
-		o.Summary = "They heartbeat, and may all wait for one thing, such as a database. " + t.describeLag()
+		o.Summary = "They still heartbeat, so they may all wait for a database or service. " + t.describeLag()
 	}
 	if at := findJoinWithoutCommit(busy); !at.IsZero() {
 		o.Headline = t.describeSilent(len(busy))
@@ -72,7 +72,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
 	}
 	t.capUrgency(&o)
-	o.Summary, o.NamesOpen = o.Summary+" It may be retrying one record.", true
+	o.Summary, o.NamesOpen = o.Summary+say.Fitting(len(busy), " It may be retrying one record.", " They may be retrying a record."), true
 	if at := c.leavesAt(); !at.IsZero() {
 		o.Provisional = true
 		if !findJoinWithoutCommit(busy).IsZero() {
