@@ -262,9 +262,6 @@ func TestErrorsStayInTheLog(t *testing.T) {
 // their names.
 func TestStateKeepsLoading(t *testing.T) {
 	path := filepath.Join("testdata", "state_v1.json")
-	if *update {
-		writeState(t, path)
-	}
 	b, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -279,22 +276,6 @@ func TestStateKeepsLoading(t *testing.T) {
 }
 
 var update = flag.Bool("update", false, "rewrite goldens")
-
-func writeState(t *testing.T, path string) {
-	t.Helper()
-	now := time.Date(2026, 11, 30, 2, 15, 0, 0, time.UTC)
-	a := incident.Alert{Fingerprint: "f", Name: "A", Kind: incident.KindFetch, Firing: true, StartsAt: now, Subject: incident.Broker(3)}
-	p := incident.DefaultPolicy()
-	st, _ := p.Step(incident.New("i", "c", incident.KindFetch), incident.Delivered{Alerts: []incident.Placed{{Alert: a}}}, now)
-	st, _ = p.Step(st, incident.Diagnosed{Seq: 1, Diagnosis: finding(diagnose.RestartBurst, diagnose.Provisional)}, now)
-	b, err := json.MarshalIndent(st, "", " ")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(path, b, 0o600); err != nil {
-		t.Fatal(err)
-	}
-}
 
 func TestAlertAfterDowntimeDoesNotReopenAnExpiredThread(t *testing.T) {
 	in(t, func(t *testing.T) {

@@ -156,6 +156,8 @@ type Citation struct {
 	Link   string `json:"link,omitempty"`
 	// Restated says that the finding's headline and summary tell the same in other words.
 	Restated bool `json:"restated,omitempty"`
+	// Excludes is a class that it is cited against.
+	Excludes Class `json:"excludes,omitempty"`
 }
 
 // Event is one point of a timeline.
@@ -175,6 +177,8 @@ type Alternative struct {
 type RuledOut struct {
 	Class   Class  `json:"class"`
 	Because string `json:"because"`
+	// Foremost is the first subject's part of Because, where that is about several.
+	Foremost string `json:"foremost,omitempty"`
 }
 
 // BlindSpot is evidence that could not be read, and the classes it leaves open.

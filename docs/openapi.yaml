@@ -357,6 +357,7 @@ components:
             properties:
               path: {type: string, description: Where it stands in the evidence.}
               restated: {type: boolean, description: The headline and summary tell the same in other words.}
+              excludes: {$ref: "#/components/schemas/Class", description: A class that it is cited against.}
               value: {type: string}
               source: {type: string}
               link: {type: string}
@@ -415,6 +416,7 @@ components:
       properties:
         class: {$ref: "#/components/schemas/Class"}
         because: {type: string}
+        foremost: {type: string, description: "The first subject's part of `because`, where that is about several."}
     Incident:
       type: object
       required: [id, cluster, subject, alert, began, times, seconds, headline, state]

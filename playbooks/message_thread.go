@@ -196,7 +196,7 @@ func listReasons(f diagnose.Finding, excluded []exclusion) []Rich {
 // cause or the summary says already. One always remains.
 func pickReasons(f diagnose.Finding, excluded []exclusion) []diagnose.Citation {
 	out := slices.DeleteFunc(slices.Clone(f.Citations), func(c diagnose.Citation) bool {
-		return slices.ContainsFunc(excluded, func(x exclusion) bool { return strings.HasPrefix(c.Value, x.because) })
+		return slices.ContainsFunc(excluded, func(x exclusion) bool { return c.Excludes == x.class })
 	})
 	out = slices.DeleteFunc(first(maxReasons, out), func(c diagnose.Citation) bool { return summaryQuotes(f, c) })
 	if len(out) == 0 {

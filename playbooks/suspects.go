@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -25,7 +26,10 @@ var suspects = []struct {
 }
 
 // exclusion is a suspect, and the observation that rules it out.
-type exclusion struct{ name, because string }
+type exclusion struct {
+	class         diagnose.Class
+	name, because string
+}
 
 func ruleOutSuspects(d diagnose.Diagnosis, f diagnose.Finding) []exclusion {
 	if d.Survey.Groups > 0 && subjects.Parse(f.Subject).Kind == subjects.Group {
@@ -34,7 +38,7 @@ func ruleOutSuspects(d diagnose.Diagnosis, f diagnose.Finding) []exclusion {
 	var out []exclusion
 	for _, s := range suspects {
 		if because, ok := findExclusion(d, s.class); ok && slices.Contains(s.at, f.Class) {
-			out = append(out, exclusion{s.name, because})
+			out = append(out, exclusion{s.class, s.name, because})
 		}
 	}
 	return out
@@ -46,6 +50,6 @@ func findExclusion(d diagnose.Diagnosis, c diagnose.Class) (string, bool) {
 	if i < 0 {
 		return "", false
 	}
-	because, _, _ := strings.Cut(d.RuledOut[i].Because, "; ") // one broker of several is enough
+	because := cmp.Or(d.RuledOut[i].Foremost, d.RuledOut[i].Because) // one broker of several is enough
 	return Clean(strings.TrimSuffix(because, "."), maxLine), true
 }

@@ -229,8 +229,8 @@ func (t tally) listRuledOut(found []diagnose.Finding) []diagnose.RuledOut {
 		if slices.ContainsFunc(found, func(f diagnose.Finding) bool { return mayBe(f, c) }) {
 			continue
 		}
-		if because, ok := t.explainExclusion(c, found[0].Subject); ok {
-			out = append(out, diagnose.RuledOut{Class: c, Because: because})
+		if r, ok := t.explainExclusion(c, found[0].Subject); ok {
+			out = append(out, r)
 		}
 	}
 	return out
@@ -253,14 +253,14 @@ func (t tally) listClasses() []diagnose.Class {
 }
 
 // explainExclusion says why a class is ruled out, if it is for every subject. The reason for the leading subject comes first.
-func (t tally) explainExclusion(c diagnose.Class, leading string) (string, bool) {
+func (t tally) explainExclusion(c diagnose.Class, leading string) (diagnose.RuledOut, bool) {
 	var subjects, reasons []string
 	for _, v := range t {
 		if v.rule.Class != c {
 			continue
 		}
 		if v.Answer != diagnose.No {
-			return "", false
+			return diagnose.RuledOut{}, false
 		}
 		at := len(subjects)
 		if v.Subject == leading {
@@ -269,7 +269,7 @@ func (t tally) explainExclusion(c diagnose.Class, leading string) (string, bool)
 		subjects, reasons = slices.Insert(subjects, at, v.Subject), slices.Insert(reasons, at, v.Because)
 	}
 	if len(reasons) == 1 {
-		return reasons[0], true
+		return diagnose.RuledOut{Class: c, Because: reasons[0]}, true
 	}
 	more := len(reasons) - maxReasons
 	var parts []string
@@ -279,7 +279,7 @@ func (t tally) explainExclusion(c diagnose.Class, leading string) (string, bool)
 	if more > 0 {
 		parts = append(parts, say.Plural(more, "more alike", "more alike"))
 	}
-	return strings.Join(parts, "; "), true
+	return diagnose.RuledOut{Class: c, Because: strings.Join(parts, "; "), Foremost: parts[0]}, true
 }
 
 // Rules returns every rule in the order of the catalogue.

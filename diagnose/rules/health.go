@@ -110,6 +110,12 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 			least, worst = h.Urgency, h
 		}
 	}
+	// A group that keeps up may still need attention, if only for an open question.
+	if least == diagnose.NothingToDo && f.Evidence.Survey.Groups > 0 && slices.ContainsFunc(all, func(c diagnose.Finding) bool {
+		return !c.Aside && c.Urgency == diagnose.Today && f.SubjectGroup(c.Subject) != nil
+	}) {
+		least = diagnose.Today
+	}
 	i := slices.IndexFunc(all, func(c diagnose.Finding) bool { return !c.Aside && !least.Exceeds(c.Urgency) })
 	switch {
 	case !least.Exceeds(all[0].Urgency):

@@ -112,3 +112,11 @@ func TestACrashLoopIsNamedWhateverTheTimestamps(t *testing.T) {
 		t.Errorf("%s: %s", p.Class, p.Headline)
 	}
 }
+
+func TestAnotherGroupsDeployDoesNotMakeTheClusterGreen(t *testing.T) {
+	f := &facts.Facts{Evidence: &diagnose.Evidence{Survey: diagnose.Survey{Groups: 2}, Groups: []diagnose.Group{{ID: "a"}, {ID: "b"}}}}
+	all := []diagnose.Finding{finding(diagnose.RollingDeploy, "group a", diagnose.NothingToDo), finding(diagnose.Undecided, "group b", diagnose.Today)}
+	if got := leadByHealth(f, all)[0]; got.Subject != "group b" {
+		t.Errorf("%s of %s leads", got.Class, got.Subject)
+	}
+}

@@ -69,7 +69,7 @@ steps:
   - id: dump-the-next-owner
     remedy: dump-threads
     title: Take {stack_dump} of `{next_owner}` on {next_owner_host}
-    tells: That consumer now holds the stuck records. Check the database or service that it waits for.
+    tells: It now holds the stuck records. Check the database or service it waits for.
     safety: look
     when: may_be_blocked
     text: "Java: `jstack PID`. Python: `py-spy dump --pid PID`. Look at the thread that calls poll()."

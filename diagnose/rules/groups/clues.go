@@ -59,6 +59,10 @@ var clueTable = [...]clue{
 		says: "it went right after a commit ({silence}) and sent nothing more, as a closed client does", seen: func(l *loss) bool { return l.leftRightAfterCommit() && !l.silence.idle && !l.usedOldID() },
 		fits: []diagnose.Class{diagnose.RollingDeploy},
 	},
+	{
+		says: "it's a Connect worker, and each has come back under a new id once at most, as after a restart", seen: (*loss).isRestartedWorker,
+		fits: []diagnose.Class{diagnose.RollingDeploy},
+	},
 
 	// Its process lived, or it did not.
 	{
@@ -184,7 +188,11 @@ var clueTable = [...]clue{
 		excludes: []diagnose.Class{diagnose.PollIntervalStatic},
 	},
 	{
-		says: "its client library has no max.poll.interval.ms ({library})", seen: (*loss).lacksPollLimit,
+		says: "its client library has no max.poll.interval.ms ({library})", seen: func(l *loss) bool { return l.lacksPollLimit() && !l.isWorker() },
+		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
+	},
+	{
+		says: "it's a Connect worker, which polls nothing in its own group", seen: (*loss).isWorker,
 		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
 	},
 

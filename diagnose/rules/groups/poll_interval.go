@@ -234,8 +234,11 @@ func (l *loss) pollLimit() time.Duration {
 // processing.
 func (l *loss) lacksPollLimit() bool {
 	lib, _ := l.findLibrary()
-	return !lib.HasPollLimit() || l.history.group.ProtocolType == "connect" // workers consume nothing in their own group
+	return !lib.HasPollLimit() || l.isWorker()
 }
+
+// isWorker reports whether the member is a Connect worker. Workers consume and commit nothing in their own group.
+func (l *loss) isWorker() bool { return l.history.group.ProtocolType == "connect" }
 
 // mayHaveLeftAtPollLimit says that its poll limit had run out and that it may have sent LeaveGroup.
 // Such a client forgets its member id, so it comes back just as a new process does.

@@ -53,6 +53,11 @@ func (l *loss) wasSilentBeforeLeaving() bool {
 	}
 }
 
+// isRestartedWorker stands in for the last commit, which tells a consumer's close from its eviction.
+func (l *loss) isRestartedWorker() bool {
+	return l.isWorker() && l.rejoin != nil && !l.rejoin.sameID && len(l.history.losses) <= l.history.countMembersBefore()
+}
+
 // mayHaveBeenClosed reports whether the member outlived its session timeout, and other groups' requests hide
 // whether it sent LeaveGroup.
 func (l *loss) mayHaveBeenClosed() bool {
@@ -118,7 +123,11 @@ func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	o.Past = s.title() + " was redeployed"
 	o.Headline = o.Past + "; " + describeAllBack(there)
 	o.Summary = "No member was evicted, and no record is lost."
-	if s.noisyErrors && !scaled && last.decision.assessmentOf(diagnose.RemovedByAdmin).fit != excluded {
+	if last.isWorker() { // without commits, nothing shows that it left by itself
+		o.Past, o.Hedged = s.title()+" of Connect's workers was probably restarted", true
+		o.Headline, o.Summary = o.Past, "Ask about a sink by its own group."
+	}
+	if s.noisyErrors && !scaled && !last.isWorker() && last.decision.assessmentOf(diagnose.RemovedByAdmin).fit != excluded {
 		o.Past, o.NamesOpen = s.title()+" rebalanced without a timeout", true
 		o.Headline, o.Summary = o.Past+"; "+describeAllBack(there), "Most likely a deploy or restart; a removal by an admin looks the same. No record is lost."
 	}

@@ -47,6 +47,7 @@ func (l *loss) checkLeaveRequests() signalView {
 	case v.n == 0:
 		v.answer = diagnose.No
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, fmt.Sprintf("it didn't leave by itself: no LeaveGroup request at broker %d", b.ID))
+		v.cite.Excludes = diagnose.PollInterval
 	case l.droppedBy.Sub(l.droppedAfter) > leaveWithin:
 		v.why = fmt.Sprintf("%s at broker %d between %s and %s, too long a time to say whose", say.Plural(v.n, "LeaveGroup request", "LeaveGroup requests"), b.ID, say.Clock(l.droppedAfter), at)
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, v.why)
@@ -252,11 +253,14 @@ func longestSilence(losses []*loss) (longest time.Duration) {
 
 // addRejoinFacts adds how long the member was, or has been, gone.
 func (l *loss) addRejoinFacts(v *facts.Values) {
-	if l.rejoin == nil {
+	switch {
+	case l.rejoin != nil:
+		v.Seconds("return_seconds", max(0, l.rejoin.at.Sub(l.droppedBy)))
+	case l.wasReplaced(): // its successor was there already, whatever has become of that one
+		v.Seconds("return_seconds", 0)
+	default:
 		v.Seconds("away_seconds", l.timeSinceDrop())
-		return
 	}
-	v.Seconds("return_seconds", max(0, l.rejoin.at.Sub(l.droppedBy)))
 }
 
 // protocol is the member's group protocol. A group that is being converted to KIP-848 still has classic members,
