@@ -9,6 +9,7 @@ import (
 	"github.com/expr-lang/expr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -40,14 +41,19 @@ func (s *Set) Steps(d diagnose.Diagnosis) []Step {
 		return nil
 	}
 	out := b.filled(d)
-	if st, ok := b.findReaderStep(d); ok {
-		out = slices.Insert(out, 0, st)
+	look, hasLook := b.findReaderStep(d)
+	if hasLook {
+		out = slices.Insert(out, 0, look)
 	}
 	if undecided, ok := s.byClass[diagnose.Undecided]; ok && len(out) == 0 && d.Primary().Basis == diagnose.BasisLogs {
 		out = undecided.filled(d)
 	}
 	if st, ok := findChangeStep(d); ok {
-		out = slices.Insert(out, 0, st)
+		at := 0
+		if c, _ := journal.FindSuspect(d); hasLook && c.Kind == diagnose.ChangeMembers { // its own error says whether a deploy is to blame
+			at = 1
+		}
+		out = slices.Insert(out, at, st)
 	}
 	for i := range out {
 		out[i].View.Number, out[i].View.Of = i+1, len(out)

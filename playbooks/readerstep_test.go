@@ -152,6 +152,14 @@ func TestCardsOfRealSoftwareSayNothingFalse(t *testing.T) {
 	}
 }
 
+func TestAReadersOwnErrorComesBeforeItsDeploy(t *testing.T) {
+	e := readEvidenceFile(t, corpusDir+"/group-without-members/reader-streams-after-deploy/evidence.json.gz")
+	steps := defaultSet(t).Steps(rules.Classify(e, diagnose.DefaultLimits()))
+	if len(steps) < 2 || !strings.Contains(steps[0].Title, "last exception") || steps[1].ID != changeStepID {
+		t.Errorf("%+v", steps)
+	}
+}
+
 func TestARestartWithoutLeaveGroupIsNormalOnlyForItsKind(t *testing.T) {
 	type edits = []func(*diagnose.Evidence)
 	streams := func(e *diagnose.Evidence) { e.Groups[0].Kind = diagnose.ReaderStreams }
