@@ -30,12 +30,14 @@ const (
 	FullCache
 	// Continuous lasts without a break, so that one diagnosis without it shows that it has gone.
 	Continuous
+	// TellsLosses rests on consumers that dropped out, and so may be the effect of what kills members.
+	TellsLosses
 )
 
 var familyNatures = map[Family]Nature{
 	FamilyBasics:          Continuous,
 	FamilyStandstill:      Continuous,
-	FamilyEvictionTrigger: StopsGroup,
+	FamilyEvictionTrigger: StopsGroup | TellsLosses,
 	FamilySustainedThrash: FullCache,
 	FamilyNone:            Symptom,
 }
@@ -62,7 +64,8 @@ var classNatures = map[Class]Nature{
 	RemovedByAdmin:      FollowsRestart,
 	RollingDeploy:       Symptom | FollowsRestart,
 	RebalanceStorm:      Symptom,
-	CrashLoop:           KillsMembers,
+	CrashLoop:           KillsMembers | TellsLosses,
+	ConnectTaskFailed:   KillsMembers,
 	OffsetOutOfRange:    KillsMembers,
 	StuckPartition:      Hangs,
 	SlowBatch:           Symptom | StopsGroup | Hangs,

@@ -71,12 +71,12 @@ func askAboutChange(c diagnose.Change) (do, then Rich) {
 
 // describeUndo words the effect of the command that undoes a setting, and the way back from that.
 func describeUndo(c diagnose.Change) (effect, back Rich) {
-	effect, back = T("If not, remove it."), fill("To go back, set %s.", c.Key+"="+c.After)
+	effect, back = T("If not, remove it."), fill("To undo that, set %s again.", c.Key+"="+c.After)
 	if c.Before != "" {
 		effect = fill("If not, set it back to %s.", c.Before)
 	}
 	if c.After == "" {
-		back = fill("To go back, use %s.", "--delete-config "+c.Key)
+		back = fill("To undo that, use %s.", "--delete-config "+c.Key)
 	}
 	return effect, back
 }

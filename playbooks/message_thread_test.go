@@ -24,7 +24,7 @@ func replyLines(d diagnose.Diagnosis) []string {
 func TestFirstReplySaysNothingTwice(t *testing.T) {
 	d := diag(diagnose.SessionTimeout, diagnose.Confirmed, "group mail")
 	d.Findings[0].Summary = "Lag is 15. It froze for 9 s."
-	d.Findings[0].Citations = []diagnose.Citation{{Value: "it froze for 9 s"}, {Value: "it didn't leave: no LeaveGroup"}, {Value: "lag is 1"}}
+	d.Findings[0].Citations = []diagnose.Citation{{Value: "it froze for 9 s"}, {Value: "it didn't leave: no LeaveGroup", Excludes: diagnose.PollInterval}, {Value: "lag is 1"}}
 	d.RuledOut = []diagnose.RuledOut{{Class: diagnose.PollInterval, Because: "it didn't leave"}}
 	if got, want := replyLines(d), []string{TitleWhy + " lag is 1", "Not a poll timeout: it didn't leave"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)

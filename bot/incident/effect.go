@@ -103,7 +103,7 @@ func (s *State) explainsAsEffect(f diagnose.Finding, before, x Standing) bool {
 	case f.Class.Is(diagnose.Symptom):
 		return was.Class.Empties() || !before.Course.Stopped.IsZero() || !f.Class.Decides() && !was.Class.Is(diagnose.Symptom)
 	}
-	return f.Family == diagnose.FamilyEvictionTrigger && f.Confidence != diagnose.Confirmed && was.Class.Is(diagnose.KillsMembers|diagnose.CutsOffClients)
+	return f.Class.Is(diagnose.TellsLosses) && f.Confidence != diagnose.Confirmed && was.Class.Is(diagnose.KillsMembers|diagnose.CutsOffClients)
 }
 
 // isOwnEviction reports whether the diagnosis of a group that is well names the eviction that its card is about, or

@@ -149,6 +149,7 @@ func TestWhichFindingIsOnlyAnEffect(t *testing.T) {
 		{"no cause after a symptom", g(diagnose.LagStableGroup, diagnose.Undecided), false},
 		{"a likely eviction in a crash loop", g(diagnose.CrashLoop, diagnose.ProcessGone).likely(), true},
 		{"in an outage", g(diagnose.BrokerDown, diagnose.SessionTimeout).likely(), true},
+		{"likely crashes of a failed task", g(diagnose.ConnectTaskFailed, diagnose.CrashLoop).likely(), true},
 		{"a confirmed one", g(diagnose.CrashLoop, diagnose.ProcessGone), false},
 		{"after a hang", g(diagnose.SlowBatch, diagnose.PollInterval).likely(), false},
 		{"no eviction", g(diagnose.CrashLoop, diagnose.OpenTransaction).likely(), false},

@@ -224,7 +224,7 @@ func (r Record) Steps() []incident.Done { return r.Incident.Done }
 func Outcome(d incident.Done) string {
 	switch {
 	case d.Worked:
-		return "It worked."
+		return "The trouble ended after it."
 	case d.Passed:
 		return "Something changed, but the trouble went on."
 	case !d.Judged.IsZero():

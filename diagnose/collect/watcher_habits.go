@@ -63,7 +63,13 @@ const (
 // for some minutes, and is empty: somebody read a topic, or a job ran for the first time. A
 // pod's successor that dies young is an outage.
 func (r *groupRing) wasBrief() bool {
-	return !r.born.IsZero() && !r.succeeds && !r.hasMembers() && r.read.Sub(r.born) < briefLife && r.mostMembers <= 1 && r.memberless <= 1
+	return !r.born.IsZero() && !r.succeeds && !r.hasMembers() && r.read.Sub(r.born) < briefLife && r.mostMembers <= 1 && r.memberless <= 1 &&
+		!r.commitsWithoutJoining()
+}
+
+// commitsWithoutJoining reports whether a reader runs that never is a member. A tool would have set the offsets once.
+func (r *groupRing) commitsWithoutJoining() bool {
+	return r.mostMembers == 0 && r.protocolType == "" && r.advances > 1
 }
 
 // isEmptyOnPurpose reports whether a group has ended, is a job between its runs, or is excused by a lesson.
@@ -99,7 +105,7 @@ func (w *Watcher) noteEndedGroups(now time.Time) {
 		l := w.habits[id]
 		switch {
 		case l == nil || r.last() == nil:
-		case r.hasMembers():
+		case r.hasMembers(), r.commitsWithoutJoining():
 			l.setEnd(false, false)
 		case !l.Replaced && now.Sub(r.read) < lateSuccessor+handover:
 			i := slices.IndexFunc(young, r.isReplacedBy)

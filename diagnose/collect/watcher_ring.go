@@ -50,6 +50,8 @@ type groupRing struct {
 	born, upset time.Time
 	// mostMembers is the largest size that it had, memberless how often it was seen to become empty.
 	mostMembers, memberless int
+	// advances counts the samples in which its offsets had moved on.
+	advances int
 	// missed counts complete lists in a row without the group; missedAt is the
 	// first of them.
 	missed   int
@@ -167,6 +169,7 @@ func (r *groupRing) addLag(p diagnose.LagPoint, committed int, reading diagnose.
 	}
 	if r.lag.n > 0 && p.CommittedTotal > r.lag.last.committed {
 		r.read = r.dateCommit(r.lag.last.at(), p.At)
+		r.advances++
 	}
 	if r.lag.n > 0 && reading.OK() && committed >= r.committed && p.CommittedTotal < r.lag.last.committed {
 		r.upset = p.At

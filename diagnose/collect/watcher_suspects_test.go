@@ -90,6 +90,26 @@ func TestAYoungGroupIsASuspectUntilItsLossIsJudged(t *testing.T) {
 	}
 }
 
+func TestAJobThatStartsUnderWatchIsNoVisitor(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
+		w := f.watch(WatcherConfig{})
+		time.Sleep(time.Minute)
+		f.produce("t", 1, 10)
+		f.commit("set-by-a-tool", "t", 1, 5)
+		for i := range int64(30) {
+			f.produce("t", 1, 10)
+			if i < 12 {
+				f.commit("job", "t", 1, 10*(i+1))
+			}
+			time.Sleep(15 * time.Second)
+		}
+		if got := w.Suspects().Groups; len(got) != 1 || got[0].Group != "job" {
+			t.Errorf("suspects: %+v", got)
+		}
+	})
+}
+
 func TestPartitionsThatNobodyHoldsMakeASuspect(t *testing.T) {
 	inFakeTime(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(2, "t"))

@@ -24,7 +24,7 @@ steps:
     title: Read the record at offset {offset}, and keep a copy
     safety: look
     when: record_exists
-    text: If the log names another offset or partition, read that one.
+    text: It may be a later one: read the offset that the log names.
     command: >-
       kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --topic {topic} --partition {number} --offset {offset}
       --max-messages 1

@@ -147,7 +147,8 @@ var clueTable = [...]clue{
 	},
 	{
 		says: "it was silent for its session timeout ({silence}), and its max.poll.interval.ms hadn't run out", seen: func(l *loss) bool {
-			return (l.tooSoonForPollLimit() || l.polledUntilSilent() || l.lacksPollLimit() && l.matchesSession()) && !l.leftRightAfterCommit() && !l.mayHaveBeenClosed() && (l.rejoin == nil || !l.rejoin.sameRecord)
+			return (l.tooSoonForPollLimit() || l.polledUntilSilent() || l.lacksPollLimit() && l.matchesSession()) && !l.leftRightAfterCommit() && !l.leftBetweenCommits() &&
+				!l.mayHaveBeenClosed() && (l.rejoin == nil || !l.rejoin.sameRecord)
 		},
 		fits: []diagnose.Class{diagnose.SessionTimeout},
 	},

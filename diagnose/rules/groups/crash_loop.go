@@ -27,6 +27,7 @@ func crashLoopRule() diagnose.Rule {
 			"consumers that were members together and went within 12 s count as one",
 			"none of these used its old member id again, and its coordinator wasn't in trouble: such a process lived",
 			"no more of its consumers rejoined just as their sessions ran out, as only a running one does",
+			"its present owner, if any, hasn't run for 30 s and three times as long as each restarted one did",
 			"if another partition moved on after the first of them, a record is to blame; if none did, it may be the program's start",
 		},
 		Source: "whoever restarts after a crash reads again from the committed offset, and so the same record; measured on 4.4.0 with consumers that are started again 10 s, 20 s, 40 s … after they died",
@@ -86,7 +87,7 @@ func (s *groupHistory) findCrashSites() []crashSite {
 	}
 	var all []crashSite
 	for _, p := range health.Partitions(s.group, s.facts.At()) {
-		if lost := s.findCrashesOn(p); len(lost) >= minCrashes {
+		if lost := s.findCrashesOn(p); len(lost) >= minCrashes && !s.hasOutlivedCrashes(p, lost) {
 			first := slices.IndexFunc(s.losses, func(l *loss) bool { return l.droppedBy.After(p.Still) && l.heldPartition(p.TopicPartition) })
 			all = append(all, crashSite{p.PartitionProgress, lost, s.losses[first].droppedBy})
 		}
@@ -131,6 +132,19 @@ func (s *groupHistory) findCrashesOn(p health.Partition) []*loss {
 		return nil
 	}
 	return out
+}
+
+// hasOutlivedCrashes reports whether the partition's owner has run for far longer than the restarted ones before it did,
+// and than a dead one stays listed. Its first commit may be a minute away.
+func (s *groupHistory) hasOutlivedCrashes(p health.Partition, lost []*loss) bool {
+	joined := s.findJoinTime(p.Owner)
+	if !joined.After(lost[len(lost)-1].droppedBy) {
+		return false
+	}
+	const margin = 3
+	return !slices.ContainsFunc(lost[1:], func(l *loss) bool {
+		return s.facts.At().Sub(joined) < max(firstCommitDelay, margin*l.droppedBy.Sub(l.assignedAt()))
+	})
 }
 
 // outlivedRecord reports whether the member sent heartbeats for that long with the record before it. It hung, and

@@ -390,7 +390,7 @@ func TestTimePerRecord(t *testing.T) {
 			})
 			x.Silent[synthetic.AliceAgain.Id] = []synthetic.Span2{{From: synthetic.Ago(synthetic.Lasting(600)), To: synthetic.T0}}
 			x.Silent[synthetic.Bob.Id] = x.Silent[synthetic.AliceAgain.Id]
-		}, 0, "the group had no backlog", each},
+		}, 0, "no backlog was seen", each},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			x := synthetic.Overslept()

@@ -273,6 +273,12 @@ func (l *loss) leftRightAfterCommit() bool {
 	return l.silence.known && l.sessionTimeout() > 0 && l.silence.longest < l.minSilenceToExpire()
 }
 
+// leftBetweenCommits says that its next commit wasn't due yet, so that its silence shows nothing. Of a member that commits less often
+// than its session lasts, a close and an eviction then look alike, unless LeaveGroup requests were counted.
+func (l *loss) leftBetweenCommits() bool {
+	return l.silence.known && l.silence.longest <= l.silence.commitInterval && !l.sentNoLeave() && !l.usedOldID()
+}
+
 // missedCommits reports whether the member was silent for more than three of its commit intervals while it had
 // records to commit.
 func (l *loss) missedCommits() bool {
