@@ -251,3 +251,17 @@ func TestAChangeIsAskedAboutOnlyIfItMayTellWhatIsOpen(t *testing.T) {
 		}
 	}
 }
+
+func TestWritesThatResumeAreNoSuspect(t *testing.T) {
+	rate := func(at int, before, after string) diagnose.Change {
+		return diagnose.Change{Aspect: diagnose.AspectRates, Of: Topic("t"), Kind: diagnose.ChangeRate, Before: before, After: after, From: minutes(at - 2), To: minutes(at)}
+	}
+	f := diagnose.Finding{Class: diagnose.GroupWithoutMembers, Subject: "group g"}
+	for after, want := range map[string]bool{"3": false, "40": true} {
+		r := diagnose.ChangeReport{Onset: minutes(10), To: minutes(12), Around: diagnose.Surroundings{Subject: Group("g"), Topics: []string{"t"}}}
+		r.List = []diagnose.Change{rate(4, "4", "0"), rate(8, "0", after)}
+		if _, found := FindSuspect(diagnose.Diagnosis{Findings: []diagnose.Finding{f}, Changes: finish(r, f)}); found != want {
+			t.Errorf("from 4 to 0 to %s: asked about: %t", after, found)
+		}
+	}
+}

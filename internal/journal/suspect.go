@@ -3,6 +3,7 @@ package journal
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -59,6 +60,15 @@ func mayBeFromLosses(c diagnose.Change, f diagnose.Finding) bool {
 	return c.Kind == diagnose.ChangeMembers && len(c.Names) == 0 && !c.End().Before(Earliest(f.At, readTime(f, "first_at")))
 }
 
+// isBackToFormerRate reports whether a rate rose only to about what it was before a fall, as when a producer resumes.
+func isBackToFormerRate(c diagnose.Change, all []diagnose.Change) bool {
+	now, _ := strconv.ParseFloat(c.After, 64)
+	return c.Kind == diagnose.ChangeRate && slices.ContainsFunc(all, func(fall diagnose.Change) bool {
+		former, _ := strconv.ParseFloat(fall.Before, 64)
+		return isOfSameThing(fall, c) && fall.To.Before(c.To) && !hasRisen(fall) && now < 2*former
+	})
+}
+
 // FindSuspect returns the change to ask about first: it may tell what the diagnosis leaves open, it fits better or is
 // much nearer than any other, and it still stands. The several marks of one deploy are one change.
 func FindSuspect(d diagnose.Diagnosis) (suspect diagnose.Change, found bool) {
@@ -71,7 +81,7 @@ func FindSuspect(d diagnose.Diagnosis) (suspect diagnose.Change, found bool) {
 	}
 	for _, c := range r.JustBefore {
 		switch {
-		case !mayExplain(c, f) || !mayAnswer(c, f):
+		case !mayExplain(c, f) || !mayAnswer(c, f) || isBackToFormerRate(c, r.List):
 		case !found:
 			suspect, found = c, true
 		case weigh(c, f) < weigh(suspect, f), isNear(suspect, r.Onset) && !isNear(c, r.Onset), IsSame(c, suspect):

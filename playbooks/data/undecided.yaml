@@ -3,7 +3,7 @@ meaning: Several causes with different fixes remain, or too little evidence coul
 impact: What it costs is clear only when the cause is.
 conditions:
   causes_are_left: not has(absent) and not has(sign) and (not has(blind) or blind == "no")
-  more_could_be_read: not has(absent) and (not has(blind) or blind == "no") and basis != "logs"
+  more_could_be_read: not has(absent) and (not has(blind) or blind == "no") and basis != "logs" and (not has(sign) or sign != "paused")
   cause_is_unseen: has(sign) and sign != "cut-off"
   no_hint: has(unread) and not has(hint)
 steps:
