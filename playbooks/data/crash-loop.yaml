@@ -24,7 +24,7 @@ steps:
     title: Read the record at offset {offset}, and keep a copy
     safety: look
     when: record_exists
-    text: It may be a later one: read the offset that the log names.
+    text: It may be a later one. Prefer the offset in the log.
     command: >-
       kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --topic {topic} --partition {number} --offset {offset}
       --max-messages 1
