@@ -62,7 +62,7 @@ var (
 const lookID = "look-at-the-reader"
 
 var askConnect = Look{
-	ID: "check-the-connector", Title: "Ask Kafka Connect for the connector's state", Tells: "If PAUSED, resume it. If FAILED, read its `trace`. Else check its destination.",
+	ID: "check-the-connector", Title: "Ask Kafka Connect for the connector's state", Tells: "Resume it if PAUSED, read `trace` if FAILED, else check its destination.",
 	Text:    "A failed task stays down while its worker keeps running. Fix its error, then restart that task through Connect's API.",
 	Command: `curl -sS "$CONNECT"/connectors/{connector_path}/status`,
 	Avoid:   "Don't restart the worker.", Why: "That interrupts its other connectors.", WarnsOf: []remedy.Action{remedy.RestartWorker},
