@@ -42,7 +42,7 @@ func (c Cluster) describeConnect() string {
 
 // WhyOfConnect is [Reason.Why] for Kafka Connect, which has neither brokers nor coordinators.
 func (r Reason) WhyOfConnect() string {
-	switch r { //nolint:exhaustive // the others fit as they are
+	switch r {
 	case Unreachable:
 		return "no connection to the worker"
 	case Failed:
