@@ -238,7 +238,7 @@ const (
 func (f fixture) changelog() string { return f.group + "-counts-changelog" }
 
 // sendStreamsHeartbeat speaks for an application that counts the records of the topic.
-func (f fixture) sendStreamsHeartbeat(epoch int32) {
+func (f fixture) sendStreamsHeartbeat(epoch int32) *kmsg.StreamsGroupHeartbeatResponse {
 	req := kmsg.NewPtrStreamsGroupHeartbeatRequest()
 	req.Group, req.MemberID, req.MemberEpoch = f.group, "instance", epoch
 	if epoch == join {
@@ -251,4 +251,14 @@ func (f fixture) sendStreamsHeartbeat(epoch int32) {
 	resp, err := req.RequestWith(f.Context(), f.client.Broker(1))
 	check(f.T, err)
 	check(f.T, kerr.ErrorForCode(resp.ErrorCode))
+	return resp
+}
+
+// holdStreamsTasks joins the streams group, and returns once the member has its tasks.
+func (f fixture) holdStreamsTasks() {
+	resp := f.sendStreamsHeartbeat(join)
+	f.await("the member's tasks", func() bool {
+		resp = f.sendStreamsHeartbeat(resp.MemberEpoch)
+		return len(resp.ActiveTasks) > 0
+	})
 }

@@ -50,7 +50,14 @@ func TestCommandsOnAStreamsGroup(t *testing.T) {
 		}
 		t.Run(p.name, func(t *testing.T) {
 			p.command, p.plainGroup = tool.Replace(p.command), true
-			if p.name == "delete-offsets" { // its own proof has a consumer join
+			switch p.name {
+			case "lag": // this tool lists only the partitions that a member holds
+				p.prove = func(f fixture) {
+					f.fillTopic()
+					f.holdStreamsTasks()
+					f.expectOutput(f.topic + ` +1 +6\b`)
+				}
+			case "delete-offsets": // its own proof has a consumer join
 				p.prove = func(f fixture) {
 					f.fillTopic()
 					f.run()
