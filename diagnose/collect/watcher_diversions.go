@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
 )
 
 // diversionSpan is how far back the writes to retry and dead-letter topics are counted.
@@ -38,7 +39,7 @@ func (w *Watcher) readDiversions(ctx context.Context) {
 	}
 	sources, read := map[string]string{}, sync.OnceValue(w.listReadTopics)
 	for topic := range topo.topics {
-		if source, found := readers.FindFailureSource(topic); found && read()[source] {
+		if source, found := readers.FindFailureSource(topic); found && read()[source] != topicwatch.Unwanted {
 			sources[topic] = source
 		}
 	}

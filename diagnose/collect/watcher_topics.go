@@ -10,11 +10,18 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/topicwatch"
 )
 
-// lookupTimeout ends a lookup of topics' past before the next sample.
-const lookupTimeout = 45 * time.Second
+const (
+	// lookupTimeout ends a lookup of topics' past before the next sample.
+	lookupTimeout = 45 * time.Second
+	// lastCommitSeen is how long after a group has emptied the samples may still find its members' last commit.
+	lastCommitSeen = 2 * time.Minute
+	// stillReading is for how long a group without members counts as a reader after its last commit, if it has lag.
+	stillReading = 15 * time.Minute
+)
 
 // watchedTopics follows the end offsets that are read for the lag anyway.
 type watchedTopics struct {
@@ -23,6 +30,8 @@ type watchedTopics struct {
 
 	mu    sync.Mutex
 	watch topicwatch.Watch
+	// committed are the topics of the groups that commit without joining, which no assignment shows. The watcher's lock guards it.
+	committed map[string][]string
 }
 
 func (t *watchedTopics) with(do func(*topicwatch.Watch)) {
@@ -54,10 +63,37 @@ func (w *Watcher) noteEnds(s *sweep) {
 		return
 	}
 	w.topics.observe(s.endsAt, s.endsAsked, s.ends)
+	w.noteCommittedTopics(s)
 	select {
 	case w.topics.sampled <- struct{}{}:
 	default:
 	}
+}
+
+func (w *Watcher) noteCommittedTopics(s *sweep) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	committed := map[string][]string{}
+	for id, r := range w.groups {
+		if !r.readsWithoutJoining(s.endsAt) {
+			continue
+		}
+		committed[id] = w.topics.committed[id]
+		if g := s.groups[id]; g != nil && len(g.commits) > 0 {
+			topics := map[string]bool{}
+			for _, c := range g.commits {
+				topics[c.Topic] = true
+			}
+			committed[id] = slices.Collect(maps.Keys(topics))
+		}
+	}
+	w.topics.committed = committed
+}
+
+// readsWithoutJoining reports whether its offsets have moved while it had no members, and it hasn't been left behind since.
+func (r *groupRing) readsWithoutJoining(now time.Time) bool {
+	last := r.last()
+	return last != nil && len(last.Members) == 0 && r.advances > 0 && r.read.Sub(last.At) > lastCommitSeen && (r.health == nil || now.Sub(r.read) < stillReading)
 }
 
 // judgeTopics runs beside the rounds, which a lookup must not hold up.
@@ -69,8 +105,13 @@ func (w *Watcher) judgeTopics(ctx context.Context) {
 	}()
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
-	readers := sync.OnceValue(w.listReadTopics)
-	wanted := func(topic string) bool { return readers()[topic] && !w.isTopicIgnored(topic) }
+	read := sync.OnceValue(w.listReadTopics)
+	wanted := func(topic string) topicwatch.Interest {
+		if w.isTopicIgnored(topic) {
+			return topicwatch.Unwanted
+		}
+		return read()[topic]
+	}
 	var questions []topicwatch.Question
 	w.topics.with(func(t *topicwatch.Watch) { questions = t.TakeQuestions(w.cfg.Now(), wanted) })
 	found := topicwatch.LookUp(questions, func(at map[string]time.Time) map[string][]topicwatch.Record {
@@ -85,18 +126,25 @@ func (w *Watcher) judgeTopics(ctx context.Context) {
 	})
 }
 
-// listReadTopics returns those that are assigned to a member of a group which isn't ignored.
-func (w *Watcher) listReadTopics() map[string]bool {
-	read, now := map[string]bool{}, w.cfg.Now()
+// listReadTopics returns those that a group which isn't ignored holds, or commits without joining.
+func (w *Watcher) listReadTopics() map[string]topicwatch.Interest {
+	read, now, topo := map[string]topicwatch.Interest{}, w.cfg.Now(), w.topology()
+	exists := func(topic string) bool { return topo != nil && topo.topics[topic] != nil }
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for id, r := range w.groups {
-		if !r.hasMembers() || w.isIgnored(id, now) {
+		if w.isIgnored(id, now) {
 			continue
 		}
-		for _, m := range r.last().Members {
-			for _, tp := range m.Partitions {
-				read[tp.Topic] = true
+		if r.hasMembers() {
+			for _, topic := range r.listLastTopics() {
+				read[topic] = max(read[topic], topicwatch.Read)
+			}
+		}
+		for _, topic := range w.topics.committed[id] {
+			read[topic] = max(read[topic], topicwatch.Read)
+			if stated := w.cfg.Groups.match(id).Kind; readers.Of(stated).Standby || stated == "" && slices.ContainsFunc(readers.ListCheckpointTopics(topic), exists) {
+				read[topic] = topicwatch.Mirrored
 			}
 		}
 	}

@@ -30,7 +30,7 @@ func classifySilence(f *facts.Facts) diagnose.Diagnosis {
 	o.Subject = "topic " + e.Target.Topic
 	found := diagnose.NewFinding(class, o, nil)
 	return diagnose.Diagnosis{
-		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: []diagnose.Finding{found},
+		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, Findings: nameReaders(f, []diagnose.Finding{found}),
 		Health:   []diagnose.Health{{Subject: o.Subject, State: state, Urgency: found.Urgency}},
 		RuledOut: []diagnose.RuledOut{}, BlindSpots: []diagnose.BlindSpot{}, NotJudged: []diagnose.Class{}, NextLookSeconds: diagnose.DefaultNextLook,
 		Blast: diagnose.Blast{LagRecords: -1}, Connection: e.Cluster.Connection(),

@@ -3,7 +3,8 @@
 // It promises, for samples about a minute apart:
 //
 //  1. A topic is reported only after it was seen written, and then read unchanged for 5 minutes. One that can't be read is not silent.
-//  2. None is reported that was seen to pause in the day before, or of which that day is unknown.
+//  2. None is reported that was seen to pause in the day before, or of which that day is unknown. Of a [Mirrored] topic
+//     whose records cover less, 10 minutes are enough.
 //  3. None is reported while the same hours of last week are known to have been silent.
 //  4. Any other that is wanted is reported within 10 minutes of its last write, or 12 while lookups fail, unless other reports wait before it.
 //  5. Topics that stop within 90 s of the first are reported at once.

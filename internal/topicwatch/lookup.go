@@ -22,12 +22,13 @@ type Question struct {
 	Topic string
 	// since is its last write. The day before that is unknown until watched.
 	since, watched time.Time
+	leastPast      time.Duration
 }
 
 // Past is what the timestamps of a topic's records tell.
 type Past struct {
 	since time.Time
-	// steady says that the records reach a day back, and show no pause in it. paused is the end of one.
+	// steady says that the records reach far enough back, and show no pause. paused is the end of one.
 	steady   bool
 	paused   time.Time
 	lastWeek []pause
@@ -48,10 +49,10 @@ func (t *topic) needsLookup() bool {
 }
 
 // TakeQuestions returns what to look up now, the longest silent first, and counts the try.
-func (w *Watch) TakeQuestions(now time.Time, wanted func(topic string) bool) (all []Question) {
+func (w *Watch) TakeQuestions(now time.Time, interest func(topic string) Interest) (all []Question) {
 	for name, t := range w.topics {
-		if t.isSuspect(now) && t.hasLasted() && t.needsLookup() && wanted(name) {
-			all = append(all, Question{name, t.written, t.watched})
+		if t.isSuspect(now) && t.hasLasted() && t.needsLookup() && interest(name) != Unwanted {
+			all = append(all, Question{name, t.written, t.watched, interest(name).leastPast()})
 		}
 	}
 	slices.SortFunc(all, func(a, b Question) int { return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.Topic, b.Topic)) })
@@ -86,9 +87,9 @@ func LookUp(questions []Question, ask Ask) map[string]*Past {
 	for _, q := range questions {
 		if records, answered := oldest[q.Topic]; answered {
 			horizon := findHorizon(records)
-			found[q.Topic] = &Past{since: q.since, steady: len(records) > 0 && q.since.Sub(horizon) >= day}
+			found[q.Topic] = &Past{since: q.since, steady: len(records) > 0 && q.since.Sub(horizon) >= q.leastPast}
 			if found[q.Topic].steady || q.since.Sub(q.watched) >= day {
-				probes[q.Topic] = slices.DeleteFunc(q.listProbes(), horizon.After)
+				probes[q.Topic] = slices.DeleteFunc(q.listProbes(horizon), horizon.After)
 			}
 		}
 	}
@@ -133,12 +134,15 @@ func findEarliest(records []Record) time.Time {
 }
 
 // listProbes begins with the same time yesterday, where a daily pause would be.
-func (q Question) listProbes() (probes []time.Time) {
+func (q Question) listProbes(horizon time.Time) (probes []time.Time) {
 	if from := q.since.Add(-day); q.watched.After(from) {
 		for _, shift := range shifts {
 			probes = append(probes, from.Add(shift))
 		}
-		unwatched := min(q.watched.Sub(from), day-2*minPause)
+		if horizon.After(from) {
+			from = horizon
+		}
+		unwatched := min(q.watched.Sub(from), q.since.Sub(from)-2*minPause)
 		for n := range MaxRequests - 1 - 2*len(shifts) {
 			// Steps of the golden ratio spread evenly, and fall in with no job's period.
 			_, part := math.Modf(float64(n+1) * math.Phi)

@@ -32,6 +32,7 @@ type modelTopic struct {
 	stops, blind   []span
 	retention      time.Duration
 	wanted, mute   bool // mute answers no lookup
+	mirrored       bool
 	truncated      time.Time
 	end            int64
 	sampled, whole time.Time
@@ -108,7 +109,7 @@ func (m *modelTopic) findRecord(at, now time.Time) []Record {
 func (m *modelTopic) findOwedStop(now time.Time) (span, bool) {
 	stop, stopped := m.findStop(now)
 	at := stop.from
-	knowsDay := !m.mute && m.retention > 2*aDay || at.Sub(m.watched) > aDay
+	knowsDay := !m.mute && (m.retention > 2*aDay || m.mirrored) || at.Sub(m.watched) > aDay
 	excuses := func(pauses []span) bool {
 		const shift = 70 * time.Minute
 		return anyOverlaps(pauses, at.Add(-aDay-shift), at) || anyOverlaps(pauses, at.Add(-aWeek-shift), at.Add(-aWeek+shift))
@@ -152,7 +153,7 @@ func newHistory(t *testing.T, seed uint64, seen map[string]int) *history {
 	}
 	for n := range 8 {
 		m := &modelTopic{
-			name: fmt.Sprint("t", n), wanted: h.r.IntN(8) > 0, mute: h.r.IntN(6) == 0, end: 1 << 20,
+			name: fmt.Sprint("t", n), mirrored: n%3 == 0, wanted: h.r.IntN(8) > 0, mute: h.r.IntN(6) == 0, end: 1 << 20,
 			retention: []time.Duration{6 * time.Hour, 3 * aDay, 10 * aDay, 10 * aDay}[h.r.IntN(4)],
 		}
 		if h.r.IntN(4) == 0 {
@@ -195,7 +196,15 @@ func (h *history) drawStops(outages []span) (stops []span) {
 }
 
 func (h *history) play() {
-	wanted := func(name string) bool { return h.topics[name].wanted }
+	wanted := func(name string) Interest {
+		switch m := h.topics[name]; {
+		case !m.wanted:
+			return Unwanted
+		case m.mirrored:
+			return Mirrored
+		}
+		return Read
+	}
 	for now := h.start; now.Before(h.end); now = now.Add(h.draw(55*time.Second, 65*time.Second)) {
 		if anyOverlaps(h.down, now, now) {
 			continue
@@ -271,7 +280,7 @@ func (h *history) checkReports(now time.Time) {
 
 func (h *history) checkReport(now time.Time, m *modelTopic) {
 	h.want("1: still", m.wanted && m.isStill(now), now, m)
-	knowsDay := m.rose.Sub(m.watched) >= aDay || m.answered && m.retention > aDay
+	knowsDay := m.rose.Sub(m.watched) >= aDay || m.answered && (m.retention > aDay || m.mirrored)
 	h.want("2: steady", knowsDay && !anyOverlaps(m.told, m.rose.Add(-aDay), m.rose), now, m)
 	h.want("3: last week", !anyOverlaps(m.told, m.rose.Add(-aWeek), m.rose.Add(5*time.Minute-aWeek)) || !anyOverlaps(m.told, now.Add(-aWeek), now.Add(-aWeek)), now, m)
 }

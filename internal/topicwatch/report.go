@@ -44,11 +44,11 @@ func (t *topic) findDue() time.Time {
 
 // Decide reports the wanted topics whose silence is due. It takes only those that stopped with the first, and waits for
 // all of them, so that each call begins one report at most.
-func (w *Watch) Decide(now time.Time, wanted func(topic string) bool) {
+func (w *Watch) Decide(now time.Time, interest func(topic string) Interest) {
 	due := map[*topic]time.Time{}
 	var first time.Time
 	for name, t := range w.topics {
-		if t.isSuspect(now) && (t.isSteady() || t.needsLookup()) && wanted(name) {
+		if t.isSuspect(now) && (t.isSteady() || t.needsLookup()) && interest(name) != Unwanted {
 			if due[t] = t.findDue(); first.IsZero() || due[t].Before(first) {
 				first = due[t]
 			}

@@ -21,6 +21,26 @@ const (
 	maxPauses = 16
 )
 
+// Interest says whether a topic's silence is wanted, and how much of its past must be known.
+type Interest int
+
+// The interests.
+const (
+	Unwanted Interest = iota
+	// Read is a topic that has readers.
+	Read
+	// Mirrored is one that is copied for a standby. Nothing else shows that a mirror has stopped, so a short past will do.
+	Mirrored
+)
+
+// leastPast is for how long the topic must be known to have been written steadily.
+func (i Interest) leastPast() time.Duration {
+	if i == Mirrored {
+		return 2 * minSilence
+	}
+	return day
+}
+
 // Sample is one reading of a topic's end offsets.
 type Sample struct {
 	// Ends are by partition, -1 where there is none.

@@ -25,7 +25,7 @@ func TestWeekOfTopics(t *testing.T) {
 		}
 		var w Watch
 		ends, found, cards := map[string]int64{}, map[string]time.Time{}, map[time.Time]bool{}
-		all := func(string) bool { return true }
+		all := func(string) Interest { return Read }
 		for now := start; now.Sub(start) < week; now = now.Add(time.Minute) {
 			samples, requests := map[string]Sample{}, 0
 			for name, isWritten := range writes {

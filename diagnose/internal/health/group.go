@@ -84,7 +84,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	}
 	signs = append(g.replacePausedSigns(g.replaceUnreadSigns(signs)), g.findDiverted()...)
 	if len(signs) == 0 {
-		signs = slices.Concat(g.findUnmeasuredLag(), g.findUnseenDrop())
+		signs = slices.Concat(g.findUnmeasuredLag(), g.findUnseenDrop(), g.findEndedSync())
 	}
 	for i, s := range signs {
 		if groupLag > s.Lag() && slices.Contains(lagSigns, s.Kind) {

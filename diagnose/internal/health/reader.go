@@ -36,6 +36,22 @@ func (g *group) brokeItsPace(p Partition) bool {
 	return len(at) > regularCommits/2 && p.Still.Sub(at[0]) >= (regularCommits-1)*p.Pause
 }
 
+// findEndedSync finds a standby whose offsets came regularly, and no longer do. Its lag proves nothing then: the mirror
+// that brings its offsets brings the records too. An idle source looks the same.
+func (g *group) findEndedSync() []diagnose.Sign {
+	paced := g.filter(func(p Partition) bool { return p.Pause > 0 && !p.Still.IsZero() })
+	if !g.kind.Standby || len(paced) == 0 {
+		return nil
+	}
+	last := slices.MaxFunc(paced, func(a, b Partition) int { return a.Still.Compare(b.Still) })
+	if g.now.Sub(last.Still) < max(last.Patience(), g.limit) {
+		return nil
+	}
+	s := g.newSign(diagnose.SignUnread, diagnose.UrgencyUnknown, paced)
+	s.Since = last.Still
+	return []diagnose.Sign{s}
+}
+
 // allowForDelay doubts a backlog that is no older than its topic's name announces.
 func (g *group) allowForDelay(signs []diagnose.Sign) []diagnose.Sign {
 	isOverdue := func(p Partition) bool { return p.Lag > 0 && (p.Delay == 0 || g.now.Sub(p.Arrived) > p.Patience()) }

@@ -246,7 +246,10 @@ func (s *Clusters) Reports() (all []bot.Report) {
 			return readers.Of(t.Traits.Reader).Standby && w.IsStarved(t.Sign.Partition.Topic, t.Sign.Since)
 		})
 		for _, t := range w.SilentTopics() {
-			if !w.IsStarved(t.Topic, t.Since) {
+			isItsStandby := func(x bot.Trouble) bool {
+				return readers.Of(x.Traits.Reader).Standby && slices.Contains(x.Traits.Topics, t.Topic)
+			}
+			if !w.IsStarved(t.Topic, t.Since) && !slices.ContainsFunc(r.Troubles, isItsStandby) {
 				r.Troubles = append(r.Troubles, describeSilentTopic(t))
 			}
 		}

@@ -201,7 +201,7 @@ func (c *Cluster) describeGroups(req *kmsg.DescribeGroupsRequest) kmsg.Response 
 		if out.ErrorCode = g.refusal; g.refusal != 0 {
 			continue
 		}
-		out.State, out.ProtocolType = g.state(), "consumer"
+		out.State, out.ProtocolType = g.state(), g.protocolType()
 		for _, m := range g.members {
 			out.Protocol = "range"
 			out.Members = append(out.Members, m.describe())

@@ -110,6 +110,9 @@ func (c *Cluster) commitGroups(phase int, now time.Time) {
 		if g.phase == phase && len(g.members) > 0 {
 			g.commit(now)
 		}
+		if g.phase == phase && g.neverJoins {
+			g.commitWithoutJoining(now)
+		}
 	}
 }
 
@@ -141,6 +144,9 @@ type Group struct {
 	commitKeys  []string
 	// refusal is the error code with which requests about it are answered.
 	refusal int16
+	// One that never joins commits up to behind records before the end.
+	neverJoins bool
+	behind     int64
 }
 
 type member struct {
@@ -153,17 +159,16 @@ type member struct {
 // AddGroup adds a group whose members joined at a moment, and read the topic to its end.
 // Groups that begin in the past must be added in order of time, as a log's timestamps rise.
 func (c *Cluster) AddGroup(id, topic string, members int, speed int64, at time.Time) *Group {
-	return c.addGroup(Classic, id, topic, members, speed, at)
+	return c.addGroup(&Group{ID: id, protocol: Classic, topic: topic, speed: speed}, members, at)
 }
 
-func (c *Cluster) addGroup(p Protocol, id, topic string, members int, speed int64, at time.Time) *Group {
+func (c *Cluster) addGroup(g *Group, members int, at time.Time) *Group {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	g := &Group{
-		ID: id, c: c, protocol: p, topic: topic, speed: speed, phase: len(c.groups) % commitPhases, readAt: at,
-		log:         &c.logs[offsets.Partition(id, int32(len(c.logs)))],
-		metadataKey: string((&kmsg.GroupMetadataKey{Version: 2, Group: id}).AppendTo(nil)),
-	}
+	id, topic := g.ID, g.topic
+	g.c, g.phase, g.readAt = c, len(c.groups)%commitPhases, at
+	g.log = &c.logs[offsets.Partition(id, int32(len(c.logs)))]
+	g.metadataKey = string((&kmsg.GroupMetadataKey{Version: 2, Group: id}).AppendTo(nil))
 	c.groups[id] = g
 	for range members {
 		g.addMember()

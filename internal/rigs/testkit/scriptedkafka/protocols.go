@@ -19,10 +19,27 @@ const (
 
 // AddGroupOf adds a group of a protocol that begins now.
 func (c *Cluster) AddGroupOf(p Protocol, id, topic string, members int, speed int64) *Group {
-	return c.addGroup(p, id, topic, members, speed, time.Now())
+	return c.addGroup(&Group{ID: id, protocol: p, topic: topic, speed: speed}, members, time.Now())
+}
+
+// AddGroupWithoutMembers adds a group that commits without joining, and stays a number of records behind in each partition.
+func (c *Cluster) AddGroupWithoutMembers(id, topic string, behind int64) *Group {
+	return c.addGroup(&Group{ID: id, protocol: Classic, topic: topic, neverJoins: true, behind: behind}, 0, time.Now())
+}
+
+func (g *Group) commitWithoutJoining(now time.Time) {
+	next := g.c.endAt(g.c.topics[g.topic], now) - g.behind
+	for p := range int32(len(g.committed)) { //nolint:gosec // a few partitions
+		if next > g.committed[p] {
+			g.commitOffset(p, next, now)
+		}
+	}
 }
 
 func (g *Group) protocolType() string {
+	if g.neverJoins {
+		return ""
+	}
 	if g.protocol == Classic {
 		return "consumer"
 	}
@@ -30,7 +47,7 @@ func (g *Group) protocolType() string {
 }
 
 func (g *Group) record(key string, value []byte, at time.Time) {
-	if g.protocol == Classic || g.protocol == Streams && key != g.metadataKey {
+	if g.protocol == Classic && !g.neverJoins || g.protocol != Share && key != g.metadataKey {
 		g.log.append(key, value, at)
 	}
 }
