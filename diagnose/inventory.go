@@ -27,4 +27,6 @@ type Names struct {
 	Topics map[string]int
 	// Brokers are each broker's addresses, pods and scrape targets, by id.
 	Brokers map[int32][]string
+	// Sources has a topic of each source connector that was seen to stop. That topic's answer tells of the connector.
+	Sources map[string]string
 }

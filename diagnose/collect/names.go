@@ -14,7 +14,9 @@ import (
 // of them, else Kafka's. It returns none where Kafka doesn't answer before the context ends.
 func (r *Runner) Names(ctx context.Context) diagnose.Names {
 	if groups, topo := r.cfg.Watcher.listNames(); topo != nil {
-		return newNames(groups, topo)
+		names := newNames(groups, topo)
+		r.cfg.Watcher.withConnectors(func(c *connectorWatch) { names.Sources = maps.Clone(c.fed) })
+		return names
 	}
 	return begin(r, "names", func(failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
 		s, err := r.cfg.Kafka.sweepAll(ctx, nil, sweepWant{describe: noGroup}, r.cfg.Now)

@@ -19,6 +19,8 @@ const (
 	connectorPatience = 2 * time.Minute
 	// starvedMargin is how far the samples of a topic may lag behind the state of its source.
 	starvedMargin = 3 * time.Minute
+	// maxFed bounds the sources whose names are remembered.
+	maxFed = 1000
 )
 
 // StoppedConnector is a failed or paused connector that has no group, so that no lag would show it.
@@ -43,6 +45,8 @@ type connectorWatch struct {
 	// stopped and starved are by connector.
 	stopped map[string]StoppedConnector
 	starved map[string]starvation
+	// fed has a topic of each source that has stood. People ask for it by name, also once it runs again.
+	fed map[string]string
 	// answered is when Connect last did, or else was first asked. gap is why it hasn't since.
 	answered time.Time
 	gap      coverage.Reason
@@ -75,7 +79,7 @@ func (w *Watcher) readConnectors(ctx context.Context) {
 	})
 	for _, name := range unlisted {
 		if topics, err := w.cfg.Connect.client.ListTopics(ctx, name); err == nil {
-			w.withConnectors(func(c *connectorWatch) { c.starved[name] = starvation{topics, c.stopped[name].Since, now} })
+			w.withConnectors(func(c *connectorWatch) { c.noteTopics(name, topics, now) })
 		}
 	}
 }
@@ -131,6 +135,16 @@ func (c *connectorWatch) note(read diagnose.Connect, now time.Time) {
 		}
 	}
 	c.sinks, c.stopped, c.answered, c.gap = sinks, stopped, now, ""
+}
+
+func (c *connectorWatch) noteTopics(source string, topics []string, now time.Time) {
+	c.starved[source] = starvation{topics, c.stopped[source].Since, now}
+	if c.fed == nil || len(c.fed) >= maxFed {
+		c.fed = map[string]string{}
+	}
+	if len(topics) > 0 {
+		c.fed[source] = slices.Min(topics)
+	}
 }
 
 // noteStarved returns the sources whose topics have yet to be listed. Those don't change while a source stands.

@@ -41,6 +41,11 @@ func (r *reader) indexNames() {
 		for t := range c.Topics {
 			r.names = append(r.names, name{spell(t), diagnose.Target{Cluster: c.Name, Topic: t}})
 		}
+		for source, t := range c.Sources {
+			if _, isTopic := c.Topics[source]; !isTopic && !slices.Contains(c.Groups, source) {
+				r.names = append(r.names, name{spell(source), diagnose.Target{Cluster: c.Name, Topic: t}})
+			}
+		}
 	}
 }
 

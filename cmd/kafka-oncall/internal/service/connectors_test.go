@@ -16,7 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// connectWorker runs connectors of one task. NAME-source writes the topic NAME, and any other is a sink.
+// connectWorker runs connectors of one task. NAME-source and NAME-source-OTHER write the topic NAME, and any other is a sink.
 type connectWorker struct {
 	mu     sync.Mutex
 	states map[string]string
@@ -48,7 +48,7 @@ func (w *connectWorker) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	type object = map[string]any
 	answer := object{}
 	for name, state := range w.states {
-		topic, isSource := strings.CutSuffix(name, "-source")
+		topic, _, isSource := strings.Cut(name, "-source")
 		status := object{"type": "sink", "connector": object{"state": strings.Replace(state, "FAILED", "RUNNING", 1)}, "tasks": []object{
 			{"id": 0, "state": state, "worker_id": "w1:8083", "trace": "org.postgresql.util.PSQLException: the slot is gone"},
 		}}
@@ -123,6 +123,21 @@ func TestFailedSourceHasOneThreadWithWhatItStarves(t *testing.T) {
 		w.set("RUNNING", "orders-source")
 		time.Sleep(10 * time.Minute)
 		s.wantThread(1, true, true, "Connector orders-source had failed")
+	})
+}
+
+func TestSourceThatHasStoodIsAskedAboutByName(t *testing.T) {
+	const name = "orders-source-pg16"
+	withConnect(t, func(s *topicSite, w *connectWorker) {
+		s.serve()
+		for _, state := range []string{"FAILED", "RUNNING"} {
+			w.set(state, name)
+			time.Sleep(10 * time.Minute)
+			m := s.askAbout(map[string]string{"FAILED": "is connector " + name + " down?", "RUNNING": name}[state])
+			if !strings.Contains(m.Subject.String(), "topic orders") || strings.Contains(m.Title.String(), name+" has failed") != (state == "FAILED") {
+				t.Errorf("%s: %+v", state, m)
+			}
+		}
 	})
 }
 
