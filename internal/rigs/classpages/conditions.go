@@ -66,7 +66,7 @@ var conditions = map[string]string{
 
 	`connect-task-failed: in_converter == "yes"`: "a converter or a transform failed",
 	"connect-task-failed: too_large":             "the task failed with `RecordTooLargeException`",
-	"connect-task-failed: other_cause":           "neither a converter, a transform nor a record's size made it fail",
+	"connect-task-failed: other_cause":           "neither a converter, a transform nor a record's size made the task fail",
 
 	`controller-trouble: missing == "quorum"`:    "the KRaft quorum has elected no controller",
 	`controller-trouble: missing == "ZooKeeper"`: "a cluster with ZooKeeper has no controller",
@@ -76,7 +76,7 @@ var conditions = map[string]string{
 	`coordinator-trouble: kind == "started"`:        "the coordinator had just started",
 	`coordinator-trouble: kind == "overloaded"`:     "the coordinator was overloaded",
 	`coordinator-trouble: kind == "several groups"`: "several groups of this coordinator lost members together",
-	"coordinator-trouble: not has(kind)":            "it isn't known what happened to the coordinator",
+	"coordinator-trouble: not has(kind)":            "the bot doesn't know what happened to the coordinator",
 	"coordinator-trouble: session_could_be_longer":  "the session timeout is below 45 s, and the broker allows a longer one",
 
 	"crash-loop: record_exists":      "the offset at which it stops is known",
@@ -136,7 +136,7 @@ var conditions = map[string]string{
 	`login-failed: reason == "tls-failed"`: "a log shows a failed TLS handshake",
 
 	"no-coordinator: has(replicas)":     "`offsets.topic.replication.factor` exceeds the number of brokers",
-	"no-coordinator: not has(replicas)": "the number of brokers doesn't explain it",
+	"no-coordinator: not has(replicas)": "the number of brokers isn't the reason",
 
 	`offset-out-of-range: recreated == "yes"`: "the topic was recreated (the committed offset is past its end, and every record is younger than that commit)",
 	"offset-out-of-range: has(resume_at)":     "the committed offset is past the log's end, and the log may have been truncated",

@@ -41,6 +41,7 @@ func LoadExamples(corpus fs.FS) ([]Example, error) {
 var preferred = map[diagnose.Class]string{
 	"lag-stable-group":    "live-writes-rose",
 	"offset-out-of-range": "live-below-start",
+	"open-transaction":    "live-forgotten",
 	"poll-interval":       "loop-2-rejoining",
 	"process-gone":        "killed-twice",
 	"restart-burst":       "live-4.4.0",

@@ -10,52 +10,102 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// An advice is a step that the page's incident doesn't get, without any incident's names and numbers.
-type advice struct {
-	title string
-	// conditions has one entry for each step with this title.
-	conditions []string
-	warnings   []string
-}
+// maxUngrouped is how many other steps read well as one list.
+const maxUngrouped = 4
 
-// word says when to do what. A condition that opens the title joins the others.
-func (a advice) word() string {
-	when, what := "If "+strings.Join(a.conditions, ", or if "), a.title
-	if len(a.conditions) == 0 {
-		when = "Depending on what the bot can see"
-	} else if also, rest, ok := strings.Cut(what, ", "); ok && strings.HasPrefix(also, "If ") {
-		when, what = when+", and "+strings.TrimPrefix(also, "If "), rest
-	}
-	return when + ": **" + say.Lower(what) + ".**"
-}
+// stackedCondition matches a condition of more than one clause.
+var stackedCondition = regexp.MustCompile(`, (and|or) |\(`)
+
+// needsCard matches a sentence that has a value, speaks as the bot, or points to the card's command.
+var needsCard = regexp.MustCompile(`\{|\bI\b|^This `)
 
 // writeOtherCases gives a line to each step that the page's incident doesn't get.
 func (p *page) writeOtherCases(own []step) {
-	var lines []string
-	for _, a := range p.collectAdvice(own) {
-		lines = append(lines, strings.Join(append([]string{a.word()}, a.warnings...), "\n  - "))
+	others := slices.DeleteFunc(slices.Clone(p.book.Steps), func(def playbooks.StepDef) bool {
+		return slices.ContainsFunc(own, func(s step) bool { return s.def.Title == def.Title || p.wordTitle(s.def) == p.wordTitle(def) })
+	})
+	if len(others) == 0 {
+		return
 	}
-	writeList(&p.text, "## In other cases", lines)
+	p.printf("\n## In other cases\n\nThe bot picks the steps that fit what it sees, so your card may show one of these. "+
+		"[The rule](rules.md#%s) has their exact conditions.\n", p.rule.Class)
+	all := situations[p.rule.Class]
+	if all == nil {
+		p.writeChoices(others, p.listPlainChoices(others, len(own) > 0))
+		return
+	}
+	placed := map[string]bool{}
+	for _, s := range all {
+		p.printf("\n### %s\n", s.heading)
+		p.writeParagraph(s.intro)
+		p.writeChoices(others, s.choices)
+		for _, c := range s.choices {
+			placed[c.id] = true
+		}
+	}
+	for _, def := range others {
+		if !placed[def.ID] {
+			p.failf("step %s is in none of its situations", def.ID)
+		}
+	}
 }
 
-func (p *page) collectAdvice(own []step) []advice {
-	var all []advice
-	for _, def := range p.book.Steps {
-		if slices.ContainsFunc(own, func(s step) bool { return s.def.Title == def.Title || p.wordTitle(s.def) == p.wordTitle(def) }) {
+// listPlainChoices words the other steps of a class without situations by their exact conditions.
+func (p *page) listPlainChoices(others []playbooks.StepDef, hasOwn bool) []choice {
+	var choices []choice
+	for _, def := range others {
+		when := p.wordCondition(def)
+		if when == "" && !hasOwn {
+			when = "the error brings no step of its own"
+		}
+		if when == "" || stackedCondition.MatchString(when) || strings.HasPrefix(p.wordTitle(def), "If ") || len(others) > maxUngrouped {
+			p.failf("step %s doesn't read well in a plain list: give the class situations", def.ID)
+		}
+		choices = append(choices, choice{def.ID, when})
+	}
+	return choices
+}
+
+// writeChoices lists steps. Those with the same title share a line.
+func (p *page) writeChoices(others []playbooks.StepDef, choices []choice) {
+	var defs []playbooks.StepDef
+	whens := map[string][]string{}
+	for _, c := range choices {
+		i := slices.IndexFunc(others, func(def playbooks.StepDef) bool { return def.ID == c.id })
+		if i < 0 {
+			p.failf("a situation names %s, which is no step, or one that the page's incident gets", c.id)
 			continue
 		}
-		title := p.checkGeneral(def, p.wordTitle(def))
-		i := slices.IndexFunc(all, func(a advice) bool { return a.title == title })
-		if i < 0 {
-			i, all = len(all), append(all, advice{title: title, warnings: p.wordWarnings(def)})
+		title := p.wordTitle(others[i])
+		if whens[title] == nil {
+			defs = append(defs, others[i])
 		}
-		if condition := p.wordCondition(def); condition != "" {
-			all[i].conditions = append(all[i].conditions, condition)
-		} else if len(own) == 0 {
-			all[i].conditions = append(all[i].conditions, "the error brings no step of its own")
-		}
+		whens[title] = append(whens[title], c.when)
 	}
-	return all
+	var lines []string
+	for _, def := range defs {
+		lines = append(lines, p.wordChoice(def, strings.Join(slices.Compact(whens[p.wordTitle(def)]), ", or if ")))
+	}
+	p.writeParagraph("- " + strings.Join(lines, "\n- "))
+}
+
+// wordChoice says when to do what, and what to make of the result, without any incident's names and numbers.
+func (p *page) wordChoice(def playbooks.StepDef, when string) string {
+	title := p.checkGeneral(def, p.wordTitle(def))
+	if title == "Nothing to do" {
+		title = "There is nothing to do"
+	}
+	line := "**" + title + ".**"
+	if when != "" {
+		line = "If " + when + ", **" + say.Lower(title) + ".**"
+	}
+	if warnings := p.wordWarnings(def); len(warnings) > 0 {
+		return line + "\n  - " + strings.Join(warnings, "\n  - ")
+	}
+	if tells := generalise(def.Tells); tells != "" && !needsCard.MatchString(tells) {
+		line += " " + tells
+	}
+	return line
 }
 
 func (p *page) wordTitle(def playbooks.StepDef) string {
@@ -122,8 +172,22 @@ var nouns = strings.NewReplacer(
 	"`{internal}` needs {partitions} partitions", "An internal topic has the wrong number of partitions",
 )
 
-// titles word the steps whose own title makes no sense without its values, by "class: step id".
+// titles word the steps whose own title makes no sense without its values or its card, by "class: step id".
 var titles = map[string]string{
+	"broker-down: save-the-log":                         "Back up the broker's log directories, then start it",
+	"cache-near-limit: count-who-fetches":               "Run `kafka-oncall check`, and grant the bot only the ACLs that it prints",
+	"cache-saturated: count-who-fetches":                "Run `kafka-oncall check`, and grant the bot only the ACLs that it prints",
+	"dead-session-turnover: add-slots-for-each":         "If those clients must stay, raise `max.incremental.fetch.session.cache.slots`",
+	"poll-interval: let-it-catch-up":                    "Let the group catch up",
+	"poll-interval-static: let-it-catch-up":             "Let the group catch up",
+	"quiet: check-the-reader":                           "If something should read the topic, check that reader's own status",
+	"session-timeout: cpu-throttling":                   "Raise or lift its container's CPU limit",
+	"streams-not-ready: confirm-invalid-partitions":     "Search the application's log for `invalid partitions`",
+	"streams-not-ready: right-to-create":                "If ACLs deny that topic, let the application create its internal topics",
+	"streams-not-ready: same-partitions":                "In the application's code, call `repartition()` on one of the topics before the join",
+	"undecided: allow-reading":                          "Give the bot access to that source",
+	"undecided: connect-prometheus":                     "Give the bot a Prometheus URL, so that it can check broker metrics too",
+	"undecided: find-out-why-not":                       "Run `kafka-oncall check` to see why",
 	"broker-down: wait-for-the-restart":                 "Watch the broker's log, and start it if it isn't back soon",
 	"broker-down: start-it-on-host":                     "Read the end of the broker's `server.log`, then start it",
 	"cache-saturated: biggest-group":                    "Ask whether that group needs all its consumers",
@@ -137,7 +201,7 @@ var titles = map[string]string{
 	"follower-churn: stop-the-restarts":                 "Read their `server.log` for why they restarted",
 	"kafka-unreachable: check-the-name":                 "Check that name",
 	"kafka-unreachable: check-this-machine":             "Check whether Kafka runs on this machine, on that port",
-	"lag-stable-group: add-consumers":                   "Add as many consumers as it needs to catch up",
+	"lag-stable-group: add-consumers":                   "Add as many consumers as the group needs to catch up",
 	"leaking-client: update-the-client":                 "Upgrade that client, or stop it",
 	"offset-out-of-range: resume-where-it-stopped":      "If the consumers have stopped, shut them down and reset their offsets to the time that the card names",
 	"open-transaction: see-whose-it-is":                 "Check which producer began the transaction",
@@ -152,11 +216,11 @@ var titles = map[string]string{
 	"poll-interval: restart-the-last-consumer":          "Take a thread dump of it, then restart it",
 	"process-gone: read-the-last-log":                   "Read the log of the pod's previous container",
 	"records-expiring: send-them-again":                 "Ask the producers to resend them",
-	"removed-by-admin: bring-them-back":                 "Check why they aren't back",
-	"session-timeout: read-the-client-log":              "Search the consumer's log for its session timeout",
+	"removed-by-admin: bring-them-back":                 "Check why the removed consumers aren't back",
+	"session-timeout: read-the-client-log":              "Search the consumer's log for the line that reports the timeout",
 	"session-timeout: long-collections":                 "Read the consumer's GC log",
-	"session-timeout: compare-with-the-session-timeout": "Compare the pause with the group's session timeout",
-	"session-timeout: default-session":                  "Raise `session.timeout.ms` to Kafka's default",
+	"session-timeout: compare-with-the-session-timeout": "Look it up, and compare it with the consumer's longest time between polls",
+	"session-timeout: default-session":                  "Raise `session.timeout.ms` to Kafka's default of 45 s",
 	"share-lock-short: smaller-batches":                 "Lower `max.poll.records`, and set `share.acquire.mode=record_limit`",
 	"stuck-partition: resume-at-log-start":              "Stop the consumers, and reset the partition to its oldest record",
 	"streams-not-ready: create-the-topic":               "Create that topic",

@@ -21,7 +21,7 @@ Every cause that kafka-oncall can name. Codes never change their meaning.
 ## Reading a page
 
 - A page tells one incident: the card that the bot wrote, what it means, and its steps. Copy commands from your own card, which has your names and numbers.
-- A step says so if it changes or restarts something. A step without *To verify* is checked like the one before it.
+- Where a step says "I", the bot is speaking. A step says so if it changes or restarts something. A step without *To verify* is checked like the one before it.
 - *In other cases* lists what else the bot may advise. ` + "`kafka-oncall playbooks show CLASS`" + ` prints every step in full, for each client library.
 - [The rules](rules.md) has the exact thresholds and their sources.
 
@@ -104,8 +104,12 @@ func (p *page) key(name string) string { return string(p.rule.Class) + ": " + na
 func (p *page) write() {
 	e, _ := diagnose.Lookup(p.rule.Class)
 	p.printf("# %s\n", e.Headline)
-	p.writeCard(p.example)
-	p.printf("\n## What it means\n\n%s %s\n", oneLine(p.book.Meaning), oneLine(p.book.Impact))
+	view := p.fillExample()
+	p.writeCard(view)
+	p.printf("\n## What it means\n")
+	p.writeParagraph(backgrounds[e.Class])
+	p.writeParagraph("**The problem:** " + oneLine(p.book.Meaning))
+	p.writeParagraph("**The impact:** " + oneLine(p.book.Impact))
 	writeSymptoms(&p.text, p.book.Symptoms)
 	own := p.findOwnSteps()
 	p.writeSteps(own)
@@ -114,16 +118,21 @@ func (p *page) write() {
 	if detection[e.Class] == "" {
 		p.failf("say in detection how the bot tells this cause")
 	}
-	p.printf("\n## Detection\n\n%s\n\nIts code is `%[2]s`. [The exact rule](rules.md#%[2]s).\n", detection[e.Class], e.Class)
+	p.printf("\n## Detection\n\n%s\n", detection[e.Class])
+	writeList(&p.text, "In the incident above, the bot gave these reasons:", listEvidence(view))
+	p.printf("\nThe code of this cause is `%[1]s`. [Its rule](rules.md#%[1]s) has the exact thresholds.\n", e.Class)
 }
 
-// maxReasons bounds the lines of the first reply that stand below the card.
+// maxReasons bounds the lines of the first reply that a page quotes.
 const maxReasons = 4
 
-// writeCard quotes the card of an example, and the reasons from its thread.
-func (p *page) writeCard(e Example) {
-	d := e.Diagnosis
-	v := p.set.Fill(playbooks.View{Target: d.Target, Phase: playbooks.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+func (p *page) fillExample() playbooks.View {
+	d := p.example.Diagnosis
+	return p.set.Fill(playbooks.View{Target: d.Target, Phase: playbooks.PhaseFiring, Diagnosis: &d, LastLook: d.At}, nil)
+}
+
+// writeCard quotes the card of the example.
+func (p *page) writeCard(v playbooks.View) {
 	card := playbooks.Root(v)
 	parts := []string{inline(card.Title), inline(card.Summary), inline(card.Also), inline(card.Before)}
 	if len(card.Next) > 0 {
@@ -137,22 +146,23 @@ func (p *page) writeCard(e Example) {
 	p.writeParagraph(strings.ReplaceAll(quote, "> \n", ">\n"))
 
 	origin := "a simulated incident"
-	if e.Recorded {
+	if p.example.Recorded {
 		origin = "a recorded incident"
 	}
-	p.printf("\nThe bot wrote this card for [%s](../../diagnose/testdata/corpus/%s).", origin, e.Name)
-	var reasons []string
+	p.printf("\nThe bot wrote this card for [%s](../../diagnose/testdata/corpus/%s).\n", origin, p.example.Name)
+}
+
+// listEvidence returns the reasons from the example's first reply.
+func listEvidence(v playbooks.View) []string {
+	var lines []string
 	for _, detail := range playbooks.Answer(v).Details {
 		if detail.Title == playbooks.TitleWhy {
 			for _, line := range detail.Lines[:min(len(detail.Lines), maxReasons)] {
-				reasons = append(reasons, splitChain(inline(line))...)
+				lines = append(lines, splitChain(inline(line))...)
 			}
 		}
 	}
-	if len(reasons) > 0 {
-		p.printf(" Its reasons:\n\n- %s", strings.Join(reasons, "\n- "))
-	}
-	p.printf("\n")
+	return lines
 }
 
 // splitChain gives each event of a chain a line. A single arrow is a change of a value.
@@ -204,7 +214,7 @@ func (p *page) writeLookAlikes() {
 		}
 		lines = append(lines, fmt.Sprintf("[%s](%s.md): %s", e.Headline, a.Class, a.Tell))
 	}
-	writeList(&p.text, "## Look-alikes\n\nWhat you would see with a similar cause:", lines)
+	writeList(&p.text, "## Look-alikes\n\nThese causes look similar. Each line says what you would see if it were that cause instead.", lines)
 }
 
 func writeList(b *strings.Builder, title string, items []string) {

@@ -51,7 +51,7 @@ func (p *page) writeSteps(own []step) {
 		p.printf("A [known error](../logs.md#what-is-recognised) brings its own step, as on the card above.\n")
 		return
 	}
-	p.printf("The numbers and names are this incident's; copy yours from your card.")
+	p.printf("%s", strings.TrimSpace(plans[p.rule.Class]+"\n\nThese are the steps for the incident above. Take your own names and numbers from your card."))
 	if slices.ContainsFunc(p.book.Steps, func(def playbooks.StepDef) bool { return len(def.Variants()) > 0 }) {
 		p.printf(" The card words each step for your client library and group protocol.")
 	}
@@ -61,10 +61,32 @@ func (p *page) writeSteps(own []step) {
 		p.printf("\n### %d. %s\n", i+1, inline(s.view.Do))
 		p.writeStep(s)
 		if check := inline(s.view.Verify); check != lastCheck && check != "" {
-			p.writeParagraph("**To verify,** look at " + say.Lower(check))
+			p.writeParagraph(wordCheck(check))
 			lastCheck = check
 		}
+		if len(s.view.Arithmetic) == 0 {
+			p.writeReason(s.def)
+		}
 	}
+}
+
+// writeReason says where the numbers of a step come from.
+func (p *page) writeReason(def playbooks.StepDef) {
+	p.writeParagraph(cmp.Or(reasons[p.key(def.ID)], reasons[def.Uses]))
+}
+
+// wordCheck turns a card's "what to read: what it shows. Give it 5 min." into one sentence for each part.
+func wordCheck(check string) string {
+	check, wait, hasWait := strings.Cut(check, " Give it ")
+	read, shows, _ := strings.Cut(check, ": ")
+	if first, _, _ := strings.Cut(read, " "); first[1:] == strings.ToLower(first[1:]) { // a metric keeps its capital
+		read = say.Lower(read)
+	}
+	text := "**To verify,** look at " + read + ". Expected result: " + shows
+	if hasWait {
+		text += " Allow " + strings.TrimSuffix(wait, ".") + " for this."
+	}
+	return text
 }
 
 // wordSafety labels a step that changes something.
@@ -72,7 +94,7 @@ func wordSafety(s playbooks.Safety) string {
 	if s == playbooks.Look {
 		return ""
 	}
-	return "*" + say.Upper(s.Words()) + ".* "
+	return "*This step " + s.Words() + ".* "
 }
 
 func (p *page) writeStep(s step) {
@@ -80,6 +102,9 @@ func (p *page) writeStep(s step) {
 	lead := wordSafety(v.Safety)
 	if condition := p.wordCondition(s.def); condition != "" && p.book.Undo(s.def) != "" {
 		lead += "Offered only if " + condition + ". "
+	}
+	if purpose := purposes[p.key(s.def.ID)]; purpose != "" {
+		lead += purpose + " "
 	}
 	if touchesData(s.def) { // each warning gets a line, and the way back stands by the command
 		note := inline(v.Note)
@@ -93,7 +118,8 @@ func (p *page) writeStep(s step) {
 			p.writeCommand(v.Command)
 		}
 		if sums := inline(v.Arithmetic); sums != "" {
-			writeItems(&p.text, "Worked out:", splitSums(sums))
+			writeItems(&p.text, "The calculation:", splitSums(sums))
+			p.writeReason(s.def)
 		}
 	}
 	if warning := "**" + inline(v.Avoid) + "**"; len(v.Avoid) > 0 && (touchesData(s.def) || !strings.Contains(p.text.String(), warning)) {

@@ -1,0 +1,113 @@
+package classpages
+
+import "github.com/kafka-oncall/kafka-oncall/diagnose"
+
+// Terms that several pages need.
+const (
+	fetchSessions = "A *fetch session* lets a client send only what has changed since its last fetch. Without one, the client sends a *full fetch*, " +
+		"which lists all its partitions. Each broker keeps the sessions in a cache with a fixed number of *slots*."
+	sessionEvictions = fetchSessions + " When the cache is full, a consumer can *evict* another session to get a slot, but only one that is over 120 s old. " +
+		"Those 120 s are a constant in Kafka's code."
+	heartbeats = "A consumer stays in its group by sending heartbeats to the group's coordinator. If none arrives for `session.timeout.ms`, " +
+		"the coordinator *evicts* the consumer, and gives its partitions to the others."
+	pollLimit = "A consumer has `max.poll.interval.ms` to process one batch and call `poll()` again. In most clients heartbeats go on meanwhile, " +
+		"so the session timeout doesn't limit a batch."
+	staticMembers = "A *static member* is a consumer with a `group.instance.id`. It keeps its partitions across a restart, if it is back within its session timeout."
+	joinAndSync   = "A rebalance takes two requests. Each consumer first sends JoinGroup, and then SyncGroup to get its partitions. " +
+		"One of the consumers, the *group leader*, works out who gets which."
+	assignors  = "With an *eager* assignor, such as `range`, all consumers give up all their partitions in each rebalance. A *cooperative* one takes away only those that move."
+	poisonPill = "A *poison pill* is a record on which the application fails every time."
+)
+
+// backgrounds define the terms of a page, before the playbook's meaning uses them.
+var backgrounds = map[diagnose.Class]string{
+	"application-error":     poisonPill,
+	"cache-near-limit":      fetchSessions,
+	"cache-saturated":       fetchSessions,
+	"cache-thrash":          sessionEvictions,
+	"client-unreachable":    heartbeats,
+	"coordinator-trouble":   heartbeats + " So a coordinator that is too busy to take heartbeats evicts consumers that did nothing wrong.",
+	"crash-loop":            poisonPill,
+	"dead-session-turnover": sessionEvictions + " A session is *stale* once its client has gone.",
+	"duplicate-static-id":   staticMembers + " To *fence* a consumer is to reject all its further requests.",
+	"epoch-mismatch":        fetchSessions + " The requests of one session are numbered, and that number is the *epoch*.",
+	"follower-churn":        sessionEvictions + " A follower's replica fetcher needs a session too, and may evict a consumer's session of any age.",
+	"join-sync-race":        joinAndSync,
+	"leaking-client":        sessionEvictions + " A session is *stale* once its client no longer uses it.",
+	"misrouted-sessions":    fetchSessions,
+	"open-transaction": "The *last stable offset* of a partition is where its oldest unfinished transaction begins. That transaction is one of two kinds:\n\n" +
+		"- An **open** transaction is one that its producer hasn't committed or aborted yet. The transaction coordinator aborts it after `transaction.timeout.ms`, so it ends by itself. The card above shows this kind.\n" +
+		"- A **hanging** transaction is one that the coordinator will never end, for example because it has lost track of the transaction. The partition stays blocked until you abort the transaction yourself.",
+	"poll-interval":        pollLimit,
+	"poll-interval-static": pollLimit + " " + staticMembers,
+	"process-gone":         heartbeats + " A consumer that closes normally doesn't wait for that, and sends LeaveGroup.",
+	"process-replaced":     heartbeats,
+	"rebalance-storm":      assignors,
+	"rebalance-timeout":    "In a rebalance, the group waits for each consumer for up to the *rebalance timeout*, which in Java is `max.poll.interval.ms`. " + assignors,
+	"restart-burst":        fetchSessions,
+	"session-timeout":      heartbeats + " In most clients slow processing doesn't stop heartbeats, but a pause of the whole process does, such as a long garbage collection.",
+	"sessions-disabled":    fetchSessions,
+	"share-lock-short":     "In a share group, the broker locks each record for the consumer that got it. The consumer must acknowledge the record before that *acquisition lock* expires.",
+	"sick-leader":          joinAndSync,
+	"slow-batch":           pollLimit,
+	"streams-not-ready":    "A *source topic* is one that the application reads. *Internal topics* are those that Kafka Streams creates for its own state and for repartitioning.",
+	"stuck-partition":      poisonPill,
+}
+
+// plans say what the steps of a page are for, before they begin.
+var plans = map[diagnose.Class]string{
+	"access-denied":       "Find out which operation is denied, and allow only that one.",
+	"broker-down":         "Find out why the broker stopped, and bring it back.",
+	"broker-overloaded":   "The first step depends on what the requests wait for.",
+	"cache-near-limit":    "Give the cache more slots before they run out.",
+	"cache-saturated":     "The cache needs more slots or fewer clients. Records still flow, so this can wait for a planned restart.",
+	"cache-thrash":        "The cache needs more slots or fewer clients. Records still flow, so this can wait for a planned restart.",
+	"client-unreachable":  "Find out what interrupted the network. A longer session timeout only lets the consumer ride out the next interruption.",
+	"coordinator-trouble": "Look at the broker first, since the consumers aren't at fault.",
+	"crash-loop":          "Find out whether a record or the program itself causes the crashes. Skipping a record is the last resort.",
+	"duplicate-static-id": "Stop one of the two processes, and then keep them from getting the same id again.",
+	"follower-churn":      "Find out what interrupts replication. More slots only spare the consumers its effects.",
+	"hot-partition":       "More consumers can't share one partition. Either process it faster, or spread its records.",
+	"lag-stable-group":    "Find out whether writes rose or the consumers slowed down, before you add consumers.",
+	"open-transaction":    "An open transaction ends when its producer restarts, or when it times out. For a hanging one, see [the other cases](#in-other-cases).",
+	"poll-interval":       "Make a batch fit into the limit, with fewer records or with more time.",
+	"process-gone":        "Find out why the process died, and bring it back.",
+	"rebalance-storm":     "Stop whatever starts the rebalances. A cooperative assignor only makes each one cheaper.",
+	"records-expiring":    "First keep the records for longer, so that no more are lost. Then help the group to catch up.",
+	"session-timeout":     "Find out why the consumer paused. A longer session timeout only buys time.",
+	"slow-batch":          "Find out what the consumer waits for, before a restart destroys the evidence.",
+	"stuck-partition":     "Find out whether a record fails or the partition is paused. Skipping a record is the last resort.",
+}
+
+// purposes open the steps whose own words lean on the card above them, by "class: step id".
+var purposes = map[string]string{
+	"open-transaction: find-the-producer": "A producer that starts with the same transactional id ends the open transaction.",
+	"open-transaction: wait-for-its-end":  "Without its producer, the transaction ends only at its timeout.",
+	"poll-interval: scale-the-batch":      "The consumer has to take fewer records in one poll.",
+	"poll-interval: time-a-batch":         "The bot doesn't know how long this consumer takes for one record.",
+	"poll-interval-static: time-a-batch":  "The bot doesn't know how long this consumer takes for one record.",
+	"session-timeout: find-the-pause":     "The consumer's whole process stood still.",
+	"session-timeout: longer-session":     "A longer timeout keeps the consumer in its group.",
+}
+
+const slotReasons = "A deploy runs old and new consumers side by side, and a restarted follower briefly holds two sessions. " +
+	"The broker splits its slots among 8 shards, and one shard can be full while others have room. " +
+	"A client that has gone keeps its slot for at least 120 s, so one short-lived client a second takes 120 slots."
+
+// reasons say where a step's numbers come from. A key is "class: step id", or the name of a calculation that playbooks share.
+var reasons = map[string]string{
+	"slots-for-demand": slotReasons,
+	"client-unreachable: ride-out-short-gaps": "The factor leaves room for a longer outage. The bot advises no more than 5 minutes, " +
+		"because a dead consumer's partitions stay unread for the whole timeout.",
+	"coordinator-trouble: longer-session": "The upper limit is the longest session timeout that the brokers accept.",
+	"poll-interval: scale-the-batch":      "The bot aims at half of the limit, to leave room for a slower batch.",
+	"poll-interval: more-time":            "The factor leaves room for a slower batch.",
+	"poll-interval: more-time-by-polls":   "The factor leaves room for a slower batch.",
+	"restart-burst: wait": "The wait rules out a cache that is too small. Such a cache *evicts* sessions to make room, which causes the same error. " +
+		"Evictions come in waves, because Kafka protects each new session for 120 s. " +
+		"So the bot waits for two such periods, and then for Prometheus to scrape the broker once more.",
+	"rolling-deploy: cheaper-deploys": "The factor leaves room for a slower restart. 45 s is Kafka's default, and the upper limit is the longest session timeout that the brokers accept.",
+	"session-timeout: find-the-pause": "That is the shortest pause that can get this consumer evicted. Kafka doesn't show a client's heartbeat interval, so the bot assumes the default.",
+	"session-timeout: longer-session": "The factor leaves room for a longer pause. The upper limit is this group's `max.poll.interval.ms`, " +
+		"because after a pause of that length the consumer leaves the group anyway.",
+}
