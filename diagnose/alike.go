@@ -116,15 +116,15 @@ var lookAlikes = map[Class][]Alike{
 		{Quiet, "an empty cache on a broker without consumers is normal."},
 	},
 	SessionTimeout: {
-		{ClientUnreachable, "at the broker it looks the same. The client's time-between-poll-max tells: a frozen process has a gap as long as the silence."},
+		{ClientUnreachable, "the consumer kept polling while its heartbeats got lost. Only its own time-between-poll-max shows that, as the broker sees no difference."},
 		{ProcessGone, "nobody sent a request with the old member id afterwards, and the member stayed away."},
-		{PollInterval, "the member left by itself: a LeaveGroup request."},
-		{PollIntervalStatic, "a static member sends no LeaveGroup; its silence is max.poll.interval.ms and session timeout together."},
+		{PollInterval, "the member left by itself, with a LeaveGroup request."},
+		{PollIntervalStatic, "the member has a group.instance.id, and committed nothing for max.poll.interval.ms plus the session timeout."},
 	},
 	ProcessGone: {
 		{SessionTimeout, "it came back with its old id: UNKNOWN_MEMBER_ID on Heartbeat or OffsetCommit."},
 		{ProcessReplaced, "a successor of the same client id was listed before the dead member was evicted."},
-		{PollInterval, "the member left by itself: a LeaveGroup request."},
+		{PollInterval, "the member left by itself, with a LeaveGroup request."},
 	},
 	PollInterval: {
 		{SessionTimeout, "no LeaveGroup, and the silence is the session timeout. A static member is the exception: see poll-interval-static."},

@@ -197,7 +197,7 @@ func Catalogue() []Entry {
 		{StuckPartition, FamilyStandstill, "A stuck partition", "its consumer is alive, lag grows, and the committed offset doesn't move", 61, ActNow, measure.Lag},
 		{SlowBatch, FamilyStandstill, "A consumer hangs in one batch", "every partition of one consumer is stuck while its heartbeats go on", 59, Today, measure.Consumers},
 		{UnownedPartition, FamilyStandstill, "An unassigned partition", "the group has consumers, and this partition is assigned to none of them", 63, ActNow, measure.Lag},
-		{OpenTransaction, FamilyStandstill, "A hanging transaction", "an open transaction holds back the last stable offset, and with it read_committed consumers", 62, ActNow, measure.Lag},
+		{OpenTransaction, FamilyStandstill, "An open or hanging transaction", "an open transaction holds back the last stable offset, and with it read_committed consumers", 62, ActNow, measure.Lag},
 		{HotPartition, FamilyStandstill, "A hot partition", "one partition gets most records, so more consumers can't help", 58, Today, measure.Lag},
 		{ThrottledClient, FamilyStandstill, "Quota throttling", "the broker throttles consumers that reach their quota", 57, Today, measure.Lag},
 		{RecordsExpiring, FamilyStandstill, "Unread records are deleted", "the group lags so far that retention deletes records that it hasn't read", 56, ActNow, measure.Lag},

@@ -138,7 +138,7 @@ func TestCardsOfRealSoftwareSayNothingFalse(t *testing.T) {
 	for name, tc := range map[string]struct{ says, never string }{
 		"undecided/reader-flink-bad-record":   {"no members, which is normal for a job", "unassigned"},
 		"undecided/reader-mirror-source-away": {"normal for a standby", "__consumer_offsets"},
-		"undecided/reader-mirror-copy-failed": {"Don't start consumers here", "Nothing to do"},
+		"undecided/reader-mirror-copy-failed": {"gets no new offsets", "Nothing to do"},
 		"quiet/reader-mirror-healthy":         {"It looks like a standby", "consumers that commit"},
 		"crash-loop/reader-quix-crash-loop":   {"+120/min", "no members, which"},
 	} {

@@ -31,11 +31,11 @@ steps:
     verify: *goeson
   - id: wait-for-its-end
     remedy: wait
-    title: Wait until {ends_at} if you can't find it
+    title: Wait until {ends_at} if you can't find the producer
     safety: look
     when: hangs == "no"
-    tells: If it is a Flink sink, bring the job back before that time.
-    text: The coordinator aborts it then (`transaction.timeout.ms`), and records that Flink would commit on recovery are lost.
+    tells: If that is a Flink sink, bring the job back before that time.
+    text: The coordinator aborts the transaction then (`transaction.timeout.ms`), and records that Flink would commit on recovery are lost.
     avoid: *same
     verify: *goeson
   - id: see-whether-it-hangs

@@ -249,9 +249,9 @@ steps:
     safety: look
     when: pace_unknown
     text: >-
-      Its exact pace is unknown: {per_record_missing}. Time a batch in the consumer from one poll to the next (Java has it in
-      `time-between-poll-max` and `poll-idle-ratio-avg`), and divide by the records in it (at most 500 in Java, unless
-      `max.poll.records` says otherwise): that tells how many fit into the limit.
+      Its exact pace is unknown: {per_record_missing}. Time a batch in the consumer from one poll to the next. Java has that in
+      `time-between-poll-max` and `poll-idle-ratio-avg`. Divide by the records in the batch, which in Java are at most
+      `max.poll.records` (500 by default). That tells how many fit into the limit.
     libraries:
       - for: [java]
         text: >-

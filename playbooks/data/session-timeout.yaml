@@ -105,15 +105,15 @@ steps:
         show: "{session_timeout_seconds} session timeout − {heartbeat_interval_seconds} heartbeat interval ({heartbeat_interval_by}) = {least}"
     text: >-
       Its own metrics show {stall_seconds} between two polls. Check the same minute for a long garbage collection, CPU
-      throttling of its container, or a frozen host. A pause below {least} is too short: the session runs from the last
-      heartbeat, and the pause began at most one heartbeat interval after it.
+      throttling of its container, or a frozen host. Only a pause of {least} or more can have caused this eviction, because
+      the session timeout counts from the last heartbeat before the pause.
     avoid:
       remedy: raise session.timeout.ms
       text: Don't just raise `session.timeout.ms`.
       why: The pauses would stay, and failover would take longer.
     verify:
       read: time-between-poll-max of this client, and the group's membership.
-      shows: No pause above that, and no member evicted.
+      shows: No long pause between polls, and no member evicted.
       wait: 30m
   - id: look-at-the-network
     title: Check the network between this client and its coordinator
@@ -185,7 +185,7 @@ steps:
         kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name {group}
         --add-config consumer.session.timeout.ms={session_ms}
     avoid:
-      text: Don't leave it there.
+      text: Don't keep the longer timeout.
       why: A dead process then holds its partitions unread for {session_ms}.
     verify:
       read: The group's membership.

@@ -407,9 +407,9 @@ func (l *loss) longestHeartbeat() (time.Duration, string) {
 	case n > 0:
 		return n, "the setting of the group or its broker"
 	case l.history.isClassic() && third < defaultHeartbeat && l.sessionTimeout() > defaultHeartbeat:
-		return defaultHeartbeat, "not in any record; this is the clients' default"
+		return defaultHeartbeat, "assumed: the clients' default"
 	default:
-		return third, "not in any record; a third of the session at most, as Kafka asks, " + say.Seconds(l.defaultHeartbeatInterval()) + " by default"
+		return third, "assumed: at most a third of the session, and " + say.Seconds(l.defaultHeartbeatInterval()) + " by default"
 	}
 }
 

@@ -107,7 +107,7 @@ var reasons = map[string]string{
 		"Evictions come in waves, because Kafka protects each new session for 120 s. " +
 		"So the bot waits for two such periods, and then for Prometheus to scrape the broker once more.",
 	"rolling-deploy: cheaper-deploys": "The factor leaves room for a slower restart. 45 s is Kafka's default, and the upper limit is the longest session timeout that the brokers accept.",
-	"session-timeout: find-the-pause": "That is the shortest pause that can get this consumer evicted. Kafka doesn't show a client's heartbeat interval, so the bot assumes the default.",
+	"session-timeout: find-the-pause": "Kafka doesn't show a client's heartbeat interval, so the bot assumes the default.",
 	"session-timeout: longer-session": "The factor leaves room for a longer pause. The upper limit is this group's `max.poll.interval.ms`, " +
 		"because after a pause of that length the consumer leaves the group anyway.",
 }
