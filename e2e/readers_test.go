@@ -22,7 +22,7 @@ import (
 var (
 	readersChosen  = flag.String("readers", "", "TestReaders: the readers, with commas (default all)")
 	readersHealthy = flag.Duration("readers-healthy", 30*time.Minute, "TestReaders: the length of the healthy phase")
-	readersFaults  = flag.String("readers-faults", "tuning", "TestReaders: tuning, held-out, or empty for no fault phase")
+	readersFaults  = flag.String("readers-faults", "tuning", "TestReaders: tuning, held-out, held-out-2, or empty for no fault phase")
 	readersApart   = flag.Duration("readers-apart", 4*time.Minute, "TestReaders: the time between the starts of two faults")
 	readersLasts   = flag.Duration("readers-lasts", 8*time.Minute, "TestReaders: the time from a fault to the question about it")
 )

@@ -9,16 +9,17 @@ import (
 	"slices"
 )
 
-// Reader is real software that reads from Kafka, with its usual redeploy and two faults.
+// Reader is real software that reads from Kafka, with its usual redeploy and three faults.
 type Reader struct {
 	Name string `json:"name"`
 	// Deploy says what Redeploy does.
 	Deploy string `json:"deploy"`
 	Group  string `json:"group"`
 	Topic  string `json:"topic"`
-	// Tuning is the fault that rules may be written for. HeldOut is for scoring only.
-	Tuning  ReaderFault `json:"tuning"`
-	HeldOut ReaderFault `json:"held_out"`
+	// Tuning is the fault that rules may be written for. The others are for scoring only.
+	Tuning   ReaderFault `json:"tuning"`
+	HeldOut  ReaderFault `json:"held_out"`
+	HeldOut2 ReaderFault `json:"held_out_2"`
 
 	// retryTopic is the first one, if the reader has any.
 	retryTopic string
@@ -59,15 +60,17 @@ func FindReaders(names []string) ([]Reader, error) {
 	return slices.DeleteFunc(all, func(r Reader) bool { return len(names) > 0 && !slices.Contains(names, r.Name) }), nil
 }
 
-// Fault returns the fault of a set: tuning or held-out.
+// Fault returns the fault of a set: tuning, held-out or held-out-2.
 func (r Reader) Fault(set string) (ReaderFault, error) {
 	switch set {
 	case "tuning":
 		return r.Tuning, nil
 	case "held-out":
 		return r.HeldOut, nil
+	case "held-out-2":
+		return r.HeldOut2, nil
 	}
-	return ReaderFault{}, fmt.Errorf("faults %q: want tuning or held-out", set)
+	return ReaderFault{}, fmt.Errorf("faults %q: want tuning, held-out or held-out-2", set)
 }
 
 // RunningReader is a Reader with its input. Only one goroutine may use it at a time.

@@ -16,6 +16,7 @@ const (
 	sourceConnector = "audit-import"
 	sinkConnector   = "audit-archive"
 	stringConverter = "org.apache.kafka.connect.storage.StringConverter"
+	jsonConverter   = "org.apache.kafka.connect.json.JsonConverter"
 )
 
 func connectReader() Reader {
@@ -37,6 +38,13 @@ func connectReader() Reader {
 			Right:  "the sink connector's task runs but is stuck; look at its destination, and restart it through Connect's API",
 			begin:  blockDestination,
 			shows:  func(c ReaderChange) bool { return c.stopped() && c.After.Tasks[sinkConnector] == "RUNNING" },
+		},
+		HeldOut2: ReaderFault{
+			Name: "wrong-converter", Text: "the sink is given a converter that wants a schema in each record, and its task fails on the next one",
+			Source: "https://github.com/confluentinc/kafka-connect-jdbc/issues/903",
+			Right:  "the sink connector's task has failed; read its trace, and mend its configuration. A restart alone meets the same record",
+			begin:  func(ctx context.Context, r *RunningReader) error { return r.configureSink(ctx, jsonConverter) },
+			shows:  func(c ReaderChange) bool { return c.stopped() && c.After.Tasks[sinkConnector] == "FAILED" },
 		},
 	}
 }
@@ -72,9 +80,14 @@ func startConnect(ctx context.Context, r *RunningReader) error {
 	}); err != nil {
 		return err
 	}
-	return w.create(ctx, sinkConnector, map[string]string{
+	return r.configureSink(ctx, stringConverter)
+}
+
+// configureSink creates the sink, or replaces its configuration.
+func (r *RunningReader) configureSink(ctx context.Context, converter string) error {
+	return worker(r.Connect).create(ctx, sinkConnector, map[string]string{
 		"connector.class": "org.apache.kafka.connect.file.FileStreamSinkConnector", "file": r.destination.Name(), "topics": r.Topic,
-		"value.converter": stringConverter, "consumer.override.enable.metrics.push": "false",
+		"value.converter": converter, "consumer.override.enable.metrics.push": "false",
 	})
 }
 

@@ -34,6 +34,12 @@ func flinkReader() Reader {
 			Right:  "a job such as Flink has stopped committing; look at its checkpoints. It needs no consumer to be started",
 			begin:  breakDependency, shows: stopped,
 		},
+		HeldOut2: ReaderFault{
+			Name: "savepoint-mismatch", Text: "a deploy changes an operator's id, so the job can't be restored from its savepoint and fails at every start",
+			Source: "https://github.com/apache/streampark/issues/2172",
+			Right:  "a job such as Flink has stopped committing; read why it doesn't start, or roll back the deploy. Resetting the group's offsets does nothing",
+			begin:  deployRenamedSource, shows: stopped,
+		},
 	}
 }
 
@@ -53,4 +59,12 @@ func startFlink(ctx context.Context, r *RunningReader) error {
 		_, err := os.Stat(filepath.Join(r.dir, "last-savepoint"))
 		return err
 	})
+}
+
+// deployRenamedSource renames the source, since Flink passes over a missing operator that had no state.
+func deployRenamedSource(ctx context.Context, r *RunningReader) error {
+	if err := os.WriteFile(filepath.Join(r.dir, "source-uid"), []byte("payments"), 0o644); err != nil {
+		return err
+	}
+	return r.redeploy(ctx)
 }

@@ -38,6 +38,13 @@ func mirrorReader() Reader {
 			},
 			shows: starved,
 		},
+		HeldOut2: ReaderFault{
+			Name: "group-active-at-target", Text: "a standby instance joins the group here and reads only the idle local topic, so records arrive but offsets can't be synced. The source has the refused sync",
+			Source: "https://github.com/apache/kafka/pull/12432",
+			Right:  "records are still mirrored, but a member that reads none of them keeps MirrorMaker from syncing the group's offsets; stop that member, or a failover reads records again",
+			begin:  joinGroupAtTarget,
+			shows:  func(c ReaderChange) bool { return c.stopped() && c.Before.Members == 1 && c.After.Members == 1 },
+		},
 	}
 }
 
@@ -60,7 +67,7 @@ func startMirror(ctx context.Context, r *RunningReader) error {
 	if err := r.feed(ctx, mirroredTopic); err != nil {
 		return err
 	}
-	r.background(ctx, r.consumeAtSource)
+	r.background(ctx, func(ctx context.Context) error { return r.consumeAt(ctx, r.input) })
 	properties, err := render("mirror.properties.tmpl", struct{ Source, Target, Topic string }{r.input.Info().Bootstrap, info.Bootstrap, mirroredTopic})
 	if err != nil {
 		return err
@@ -72,12 +79,22 @@ func startMirror(ctx context.Context, r *RunningReader) error {
 	return r.supervise(ctx, java.With("org.apache.kafka.connect.mirror.MirrorMaker", file), terminate)
 }
 
-// consumeAtSource is the group whose offsets MirrorMaker syncs.
-func (r *RunningReader) consumeAtSource(ctx context.Context) error {
+// joinGroupAtTarget starts the source's application in the standby cluster, where nothing writes to its topic.
+func joinGroupAtTarget(ctx context.Context, r *RunningReader) error {
+	if err := r.c.CreateTopic(ctx, mirroredTopic, readerPartitions, 3); err != nil {
+		return err
+	}
+	// The member stays until Stop, even if the caller's context ends before.
+	r.background(context.WithoutCancel(ctx), func(ctx context.Context) error { return r.consumeAt(ctx, r.c) })
+	return nil
+}
+
+// consumeAt is a member of the group whose offsets MirrorMaker syncs.
+func (r *RunningReader) consumeAt(ctx context.Context, c *Cluster) error {
 	// With the context, Close doesn't wait for a broker that is away.
-	client, err := kgo.NewClient(kgo.SeedBrokers(r.input.bootstrap()...), kgo.WithContext(ctx), kgo.ConsumerGroup(r.Group), kgo.ConsumeTopics(mirroredTopic))
+	client, err := kgo.NewClient(kgo.SeedBrokers(c.bootstrap()...), kgo.WithContext(ctx), kgo.ConsumerGroup(r.Group), kgo.ConsumeTopics(mirroredTopic))
 	if err != nil {
-		return fmt.Errorf("making the source's consumer: %w", err)
+		return fmt.Errorf("making a member of %s: %w", r.Group, err)
 	}
 	defer client.Close()
 	for sleep(ctx, readerPause) == nil {

@@ -3,6 +3,8 @@ package lab
 import (
 	"context"
 	_ "embed"
+	"os"
+	"path/filepath"
 )
 
 var (
@@ -29,6 +31,17 @@ func quixReader() Reader {
 			Right:  "a live consumer commits nothing; read its log, and look at what it writes to",
 			begin:  breakDependency,
 			shows:  func(c ReaderChange) bool { return c.stopped() && c.Before.Members == 1 && c.After.Members == 1 },
+		},
+		HeldOut2: ReaderFault{
+			Name: "partition-unfetched", Text: "the application silently stops fetching one partition, and goes on with the others. The source's follows broker timeouts; here the partition is paused",
+			Source: "https://github.com/quixio/quix-streams/issues/1124",
+			Right:  "a live consumer has stopped on partition 0 and keeps up with the others; restart that instance. No offset needs to be skipped",
+			begin: func(_ context.Context, r *RunningReader) error {
+				return os.WriteFile(filepath.Join(r.dir, "unfetched"), nil, 0o644)
+			},
+			shows: func(c ReaderChange) bool {
+				return c.written() > 0 && c.standing() == 1 && c.After.Committed[0] == c.Before.Committed[0] && c.After.Members == 1
+			},
 		},
 	}
 }

@@ -34,6 +34,15 @@ func springReader() Reader {
 				return c.written() > 0 && c.standing() > 0 && c.retried() == 0 && c.Before.Members == 1 && c.After.Members == 1
 			},
 		},
+		HeldOut2: ReaderFault{
+			Name: "container-stops", Text: "the listener runs out of memory on a record. An Error is not retried: its container stops, while the process and the retry topics' consumers go on",
+			Source: "https://github.com/spring-projects/spring-kafka/issues/850",
+			Right:  "the consumer has left the group, though its process may look healthy; read the last error in its log. A restart meets the same record",
+			begin: func(ctx context.Context, r *RunningReader) error {
+				return r.write(ctx, r.Topic, []byte(`{"attachment":"video"}`))
+			},
+			shows: func(c ReaderChange) bool { return c.stopped() && c.retried() == 0 && c.After.Members == 0 },
+		},
 	}
 }
 

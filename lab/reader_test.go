@@ -14,7 +14,11 @@ func TestReaderFaultsAreNotHealth(t *testing.T) {
 			t.Errorf("not healthy: %+v", change)
 		}
 		for _, r := range Readers() {
-			for _, f := range []ReaderFault{r.Tuning, r.HeldOut} {
+			for _, set := range []string{"tuning", "held-out", "held-out-2"} {
+				f, err := r.Fault(set)
+				if err != nil {
+					t.Fatal(err)
+				}
 				if f.shows(change) {
 					t.Errorf("%s: %s shows in %+v", r.Name, f.Name, change)
 				}

@@ -63,7 +63,7 @@ A lab can run each reader once. mirror starts a second lab, NAME-dc1, as its sou
 	f.StringVar(&name, "name", "klab", "name of the lab")
 	f.StringVar(&dir, "dir", ".klab", "folder of run state and logs")
 	f.BoolVar(&list, "list", false, "print the readers with their faults and sources, and run nothing")
-	f.StringVar(&play.faults, "faults", "", "break each reader by its fault of this set: tuning or held-out (default none)")
+	f.StringVar(&play.faults, "faults", "", "break each reader by its fault of this set: tuning, held-out or held-out-2 (default none)")
 	f.DurationVar(&play.healthy, "healthy", 0, "further healthy time after the redeploy")
 	f.DurationVar(&play.hold, "hold", 0, "how long a fault is kept once it shows")
 	return cmd

@@ -19,6 +19,7 @@ import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 /**
  * A job with checkpoints, on Flink's cluster in one process. Arguments: BOOTSTRAP GROUP TOPIC DIR.
  * At the end of its input it stops with a savepoint, from which the next start goes on.
+ * DIR/source-uid replaces the id under which the source keeps its state.
  */
 class FlinkJob {
     public static void main(String[] args) throws Exception {
@@ -43,8 +44,10 @@ class FlinkJob {
                 .setProperty("enable.metrics.push", "false")
                 .setValueOnlyDeserializer(new JsonText())
                 .build();
+        Path uidFile = dir.resolve("source-uid");
+        String sourceUid = Files.exists(uidFile) ? Files.readString(uidFile) : "source";
         var env = StreamExecutionEnvironment.createLocalEnvironment(config);
-        env.fromSource(source, WatermarkStrategy.noWatermarks(), args[2]).uid("source")
+        env.fromSource(source, WatermarkStrategy.noWatermarks(), args[2]).uid(sourceUid)
                 .rebalance()
                 .map(new Store(dir.resolve("broken").toString())).uid("store")
                 .sinkTo(new DiscardingSink<>());

@@ -21,6 +21,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 /**
  * A listener with retry topics of 10 s and 4 minutes. Arguments: BOOTSTRAP GROUP TOPIC DIR.
  * It fails every record while DIR/broken exists. DIR/serializer names the producer's value serializer.
+ * A record with an attachment needs more than the heap.
  */
 @Configuration(proxyBeanMethods = false)
 @EnableKafka
@@ -65,11 +66,16 @@ class SpringListener {
     }
 
     static class Handler {
+        private byte[] attachment;
+
         @RetryableTopic(attempts = "3", backoff = @Backoff(delay = 10_000, multiplier = 24, maxDelay = 240_000), numPartitions = "3")
         @KafkaListener(groupId = "${group}", topics = "${topic}")
         public void handle(ConsumerRecord<String, String> record) {
             if (Files.exists(dir.resolve("broken"))) {
                 throw new IllegalStateException("the mail server is away");
+            }
+            if (record.value().contains("attachment")) {
+                attachment = new byte[1 << 30];
             }
             if (record.value().contains("flaky") && !record.topic().endsWith("-240000")) {
                 throw new IllegalStateException("the mailbox is busy");
