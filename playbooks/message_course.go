@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
@@ -121,7 +122,7 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	case c.Brokers > 0 && Urgency(f) != diagnose.ActNow:
 		tellRollingRestart(m, v)
 	case over && !c.Stopped.IsZero():
-		m.Title = headed(urgency, who+" is reading again, after "+say.Ago(c.Recovered.Sub(c.Stopped)))
+		m.Title = headed(urgency, who+" "+cmp.Or(readers.Of(f.Reader.Kind).Resumed, "is reading again")+", after "+say.Ago(c.Recovered.Sub(c.Stopped)))
 		m.Summary = describeAftermath(v, describePast(f))
 	case over && (f.Past == "" || subjects.Parse(f.Subject).Kind == subjects.Group):
 		m.Title, m.Summary = headed(urgency, who+" has recovered"), describeAftermath(v, describePast(f))

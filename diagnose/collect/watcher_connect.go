@@ -192,7 +192,7 @@ func (w *Watcher) IsStarved(topic string, since time.Time) (starved bool) {
 	return starved
 }
 
-// listReaders returns the groups whose members hold one of the topics, and those that lag there and never join.
+// listReaders returns the groups whose members hold one of the topics, and those that commit or lag there and never join.
 func (w *Watcher) listReaders(topics []string) (ids []string) {
 	if w == nil || len(topics) == 0 {
 		return nil
@@ -201,10 +201,11 @@ func (w *Watcher) listReaders(topics []string) (ids []string) {
 	for _, topic := range topics {
 		wanted[topic] = true
 	}
+	isWanted := func(topic string) bool { return wanted[topic] }
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for id, r := range w.groups {
-		holds := r.hasMembers() && slices.ContainsFunc(r.listLastTopics(), func(topic string) bool { return wanted[topic] })
+		holds := r.hasMembers() && slices.ContainsFunc(r.listLastTopics(), isWanted) || slices.ContainsFunc(w.topics.committed[id], isWanted)
 		lags := r.protocolType == "" && r.health != nil && slices.ContainsFunc(r.health.Signs, func(s diagnose.Sign) bool { return wanted[s.Partition.Topic] })
 		if (holds || lags) && !w.isIgnored(id, now) {
 			ids = append(ids, id)

@@ -59,11 +59,13 @@ func (t *watchedTopics) observe(at time.Time, asked []diagnose.TopicPartition, e
 
 // noteEnds takes in a sweep that has read the lag.
 func (w *Watcher) noteEnds(s *sweep) {
-	if !w.cfg.WatchTopics || s.ends == nil {
+	if s.ends == nil {
+		return
+	}
+	if w.noteCommittedTopics(s); !w.cfg.WatchTopics {
 		return
 	}
 	w.topics.observe(s.endsAt, s.endsAsked, s.ends)
-	w.noteCommittedTopics(s)
 	select {
 	case w.topics.sampled <- struct{}{}:
 	default:
@@ -205,6 +207,12 @@ func (w *Watcher) SilentTopics() (all []SilentTopic) {
 		}
 	}
 	return all
+}
+
+// IsInUsualPause reports whether a topic has not been written after a moment, and was seen to pause like that before.
+func (w *Watcher) IsInUsualPause(topic string, after time.Time) (usual bool) {
+	w.topics.with(func(t *topicwatch.Watch) { usual = t.IsInUsualPause(topic, after) })
+	return usual
 }
 
 // checkSilence reads the ends of reported topics again. It returns how they stand, and the one to diagnose: a silent

@@ -59,6 +59,8 @@ func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 		silences := x.UsesTopic && c.Class == diagnose.TopicSilent && !writes.Rejected
 		if silences {
 			c.Summary = "Connector " + x.Name + ", which writes it, is paused."
+		} else if x.UsesTopic && c.Subject == f.TargetSubject() {
+			c.Summary = strings.TrimSpace("Connector " + x.Name + ", which writes it, is paused. " + c.Summary)
 		}
 		if silences || x.Type == diagnose.SourceConnector && c.Subject == subjects.OfConnector(x.Name) {
 			c.Reader = diagnose.Reader{Kind: diagnose.ReaderSource, Name: x.Name, Sure: true}

@@ -27,6 +27,8 @@ type Kind struct {
 	LeavesSilently bool
 	// Stopped continues its name in a headline, once its offsets stand and it has no members.
 	Stopped string
+	// Resumed does so once they move again, where that is no reading.
+	Resumed string
 
 	// First is where its operator looks when it stops.
 	First Look
@@ -106,7 +108,7 @@ var table = []Kind{
 		// MirrorCheckpointTask alters the offsets of idle groups, so only their topics tell them from a job's.
 		ID: diagnose.ReaderMirror, Noun: "standby group", LooksLike: "a standby whose offsets MirrorMaker syncs",
 		signs:      []sign{{shows: commitsToMirroredTopics}, {shows: fellSilentWithRemoteTopics}},
-		NeverJoins: true, Standby: true, Stopped: "gets no new offsets",
+		NeverJoins: true, Standby: true, Stopped: "gets no new offsets", Resumed: "gets offsets again",
 		First: Look{
 			ID: lookID, Title: "Check that MirrorMaker runs and reaches the source cluster", Tells: "If so, check the group there.",
 			Text:  "Its offsets are copied from the source cluster. They stand when the mirror stops, or the group there does.",

@@ -61,3 +61,9 @@ func ListCheckpointTopics(topic string) (names []string) {
 	}
 	return names
 }
+
+// MayShareMirror reports whether two topics are the same, or have the same source cluster's alias.
+func MayShareMirror(a, b string) bool {
+	aliasA, _, dotted := strings.Cut(a, ".")
+	return a == b || dotted && strings.HasPrefix(b, aliasA+".")
+}

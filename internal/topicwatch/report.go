@@ -79,3 +79,23 @@ func (w *Watch) ListSilent(now time.Time) (all []Silence) {
 	slices.SortFunc(all, func(a, b Silence) int { return cmp.Compare(a.Topic, b.Topic) })
 	return all
 }
+
+// IsInUsualPause reports whether a topic has not been written after a moment, and is known to pause like that: at these
+// hours yesterday or last week, or several times in the last day.
+func (w *Watch) IsInUsualPause(name string, after time.Time) bool {
+	const several = 3
+	t, lately := w.topics[name], 0
+	if t == nil || t.written.IsZero() || t.written.After(after) || !t.read.After(t.written) {
+		return false
+	}
+	for _, p := range t.pauses {
+		ago := t.written.Sub(p.from)
+		if min((ago-day).Abs(), (ago-week).Abs()) <= slack && t.read.Sub(t.written) <= p.length()+slack {
+			return true
+		}
+		if ago < day && t.read.Sub(t.written) <= p.length()+slack {
+			lately++
+		}
+	}
+	return lately >= several
+}

@@ -64,3 +64,27 @@ func TestWeekOfTopics(t *testing.T) {
 		}
 	}
 }
+
+func TestAPauseIsUsualAtYesterdaysHoursAndForAsLong(t *testing.T) {
+	start := time.Date(2026, 3, 3, 0, 0, 0, 0, time.UTC)
+	for name, tc := range map[string]struct {
+		stops, lasts time.Duration
+		usual        bool
+	}{
+		"the same night": {26 * time.Hour, 3 * time.Hour, true},
+		"far longer":     {26 * time.Hour, 6 * time.Hour, false},
+		"by day":         {36 * time.Hour, 10 * time.Minute, false},
+	} {
+		var w Watch
+		end := int64(0)
+		for at := time.Duration(0); at < tc.stops+tc.lasts; at += time.Minute {
+			if at < 2*time.Hour || at > 6*time.Hour && at < tc.stops {
+				end++
+			}
+			w.Observe(start.Add(at), map[string]Sample{"t": {Ends: []int64{end}}})
+		}
+		if w.IsInUsualPause("t", start.Add(tc.stops)) != tc.usual || w.IsInUsualPause("t", start.Add(tc.stops-time.Hour)) {
+			t.Errorf("%s: want %t, and false for a moment before its last write", name, tc.usual)
+		}
+	}
+}

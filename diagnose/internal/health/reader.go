@@ -36,18 +36,18 @@ func (g *group) brokeItsPace(p Partition) bool {
 	return len(at) > regularCommits/2 && p.Still.Sub(at[0]) >= (regularCommits-1)*p.Pause
 }
 
-// findEndedSync finds a standby whose offsets came regularly, and no longer do. Its lag proves nothing then: the mirror
+// findEndedSync finds a standby that gets no new offsets. Its lag proves nothing then: the mirror
 // that brings its offsets brings the records too. An idle source looks the same.
 func (g *group) findEndedSync() []diagnose.Sign {
-	paced := g.filter(func(p Partition) bool { return p.Pause > 0 && !p.Still.IsZero() })
-	if !g.kind.Standby || len(paced) == 0 {
+	dated := g.filter(func(p Partition) bool { return !p.Still.IsZero() })
+	if !g.kind.Standby || len(dated) == 0 {
 		return nil
 	}
-	last := slices.MaxFunc(paced, func(a, b Partition) int { return a.Still.Compare(b.Still) })
+	last := slices.MaxFunc(dated, func(a, b Partition) int { return a.Still.Compare(b.Still) })
 	if g.now.Sub(last.Still) < max(last.Patience(), g.limit) {
 		return nil
 	}
-	s := g.newSign(diagnose.SignUnread, diagnose.UrgencyUnknown, paced)
+	s := g.newSign(diagnose.SignUnread, diagnose.UrgencyUnknown, dated)
 	s.Since = last.Still
 	return []diagnose.Sign{s}
 }

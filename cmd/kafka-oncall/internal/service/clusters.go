@@ -243,15 +243,13 @@ func (s *Clusters) Reports() (all []bot.Report) {
 		r, w := s.byName[name].lookout.report(), s.byName[name].watcher
 		// What a stopped source starves is on that connector's card. A standby's offsets come with its records.
 		r.Troubles = slices.DeleteFunc(r.Troubles, func(t bot.Trouble) bool {
-			return readers.Of(t.Traits.Reader).Standby && w.IsStarved(t.Sign.Partition.Topic, t.Sign.Since)
+			topic := t.Sign.Partition.Topic
+			return readers.Of(t.Traits.Reader).Standby && (w.IsStarved(topic, t.Sign.Since) || t.Sign.Kind == diagnose.SignUnread && w.IsInUsualPause(topic, t.Sign.Since.Add(syncSlack)))
 		})
-		for _, t := range w.SilentTopics() {
-			isItsStandby := func(x bot.Trouble) bool {
-				return readers.Of(x.Traits.Reader).Standby && slices.Contains(x.Traits.Topics, t.Topic)
-			}
-			if !w.IsStarved(t.Topic, t.Since) && !slices.ContainsFunc(r.Troubles, isItsStandby) {
-				r.Troubles = append(r.Troubles, describeSilentTopic(t))
-			}
+		silent := slices.DeleteFunc(w.SilentTopics(), func(t collect.SilentTopic) bool { return w.IsStarved(t.Topic, t.Since) })
+		r.Troubles, silent = dropMirrorEchoes(r.Troubles, silent)
+		for _, t := range silent {
+			r.Troubles = append(r.Troubles, describeSilentTopic(t))
 		}
 		for _, c := range w.StoppedConnectors() {
 			r.Troubles = append(r.Troubles, describeStoppedConnector(c))

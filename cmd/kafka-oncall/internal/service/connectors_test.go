@@ -141,6 +141,17 @@ func TestSourceThatHasStoodIsAskedAboutByName(t *testing.T) {
 	})
 }
 
+func TestTopicsAnswerNamesItsPausedSourceWhileOthersWriteThere(t *testing.T) {
+	withConnect(t, func(s *topicSite, w *connectWorker) {
+		s.cfg.Server.Clusters[0].OpenThreads = false
+		s.serve()
+		w.set("PAUSED", "orders-source")
+		if m := s.askAbout("topic orders"); !strings.Contains(m.Summary.String(), "orders-source, which writes it, is paused") {
+			t.Errorf("%+v", m)
+		}
+	})
+}
+
 func TestFailedSourceHidesNoLaterTrouble(t *testing.T) {
 	withConnect(t, func(s *topicSite, w *connectWorker) {
 		broker := s.kafka.AddBroker()

@@ -21,9 +21,11 @@ func TestStoppedMirrorGetsOneCardWhateverItsStandbysLag(t *testing.T) {
 		behind   int64
 		policies collect.GroupPolicies
 		headline string
+		ending   string
 	}{
 		"caught up": {topic: "dc1.invoices", headline: "Topic dc1.invoices has had no write"},
-		"behind":    {topic: "dc1.invoices", behind: 80, headline: "billing gets no new offsets"},
+		"behind":    {topic: "dc1.invoices", behind: 80, headline: "billing gets no new offsets", ending: "gets offsets again"},
+		"patient":   {topic: "dc1.invoices", behind: 80, policies: collect.GroupPolicies{{Match: "billing", MaxLag: 15 * time.Minute}}, headline: "Topic dc1.invoices has had no write"},
 		"stated":    {topic: "invoices", policies: collect.GroupPolicies{{Match: "billing", Kind: diagnose.ReaderMirror}}, headline: "Topic invoices has had no write"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -38,7 +40,7 @@ func TestStoppedMirrorGetsOneCardWhateverItsStandbysLag(t *testing.T) {
 				time.Sleep(20 * time.Minute)
 				s.wantCard("stopped", false, tc.headline, "check that MirrorMaker runs")
 				time.Sleep(20 * time.Minute)
-				s.wantCard("copying again", true)
+				s.wantCard("copying again", true, tc.ending)
 			})
 		})
 	}
@@ -60,5 +62,82 @@ func TestTopicOfAJobIsWatchedLikeAnyOther(t *testing.T) {
 		}
 		time.Sleep(20 * time.Minute)
 		s.wantCard("silent", false, "Topic payments has had no write", "producers")
+	})
+}
+
+func newMirrorSite(t *testing.T, topics ...string) *topicSite {
+	t.Helper()
+	s := newTopicSite(t)
+	for _, name := range append(topics, "dc1.checkpoints.internal") {
+		s.kafka.CreateTopic(name, 2, 10)
+	}
+	return s
+}
+
+func TestStandbysWithAndWithoutLagShareTheirMirrorsCard(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newMirrorSite(t, "dc1.a", "dc1.b")
+		s.kafka.AddGroupWithoutMembers("billing", "dc1.a", 0)
+		s.kafka.AddGroupWithoutMembers("shipping", "dc1.b", 80)
+		s.serve()
+		s.stop("dc1.a", 20*time.Minute)
+		s.stop("dc1.b", 20*time.Minute)
+		time.Sleep(15 * time.Minute)
+		s.wantCard("stopped", false, "shipping gets no new offsets")
+		time.Sleep(15 * time.Minute)
+		s.wantCard("copying again", true)
+	})
+}
+
+func TestOldTroubleOfAStandbyHidesNoStopOfItsMirror(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newMirrorSite(t, "dc1.a")
+		s.kafka.AddGroup("live", "dc1.a", 1, 1000, time.Now())
+		standby := s.kafka.AddGroupWithoutMembers("shipping", "dc1.a", 0)
+		s.serve()
+		standby.SetBehind(1 << 40)
+		time.Sleep(15 * time.Minute)
+		s.stop("dc1.a", time.Hour)
+		time.Sleep(10 * time.Minute)
+		s.wantThread(2, false, false, "Topic dc1.a has had no write")
+	})
+}
+
+func TestStandbyOfATopicThatOftenPausesGetsNoCardForThat(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newMirrorSite(t, "dc1.a")
+		s.kafka.AddGroupWithoutMembers("shipping", "dc1.a", 40)
+		s.serve()
+		for range 3 {
+			s.stop("dc1.a", 4*time.Minute)
+			time.Sleep(10 * time.Minute)
+		}
+		s.stop("dc1.a", 3*time.Hour)
+		time.Sleep(20 * time.Minute)
+		for _, th := range s.channel.listThreads() {
+			if !th.isOverAt(time.Now()) {
+				t.Errorf("a pause like the others: %v", th)
+			}
+		}
+		time.Sleep(time.Hour)
+		if threads := s.channel.listThreads(); threads[len(threads)-1].isOverAt(time.Now()) {
+			t.Errorf("a far longer one: %v", threads)
+		}
+	})
+}
+
+func TestJobCountsAsAReaderOfATopicWhoseRecordsFail(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newTopicSite(t, "shared")
+		s.kafka.CreateTopic("payments", 2, 10)
+		s.kafka.AddGroupWithoutMembers("fraud", "payments", 0)
+		s.kafka.AddGroupWithoutMembers("second-reader", "shared", 0)
+		for _, topic := range []string{"payments-dlq", "shared-dlq"} {
+			s.kafka.CreateTopic(topic, 2, 10)
+			s.kafka.PauseWrites(topic, time.Now().Add(-day), time.Now().Add(10*time.Minute))
+		}
+		s.serve()
+		time.Sleep(15 * time.Minute)
+		s.wantCard("both flooded", false, "fraud keeps up, but its records seem to fail")
 	})
 }

@@ -1,0 +1,31 @@
+package service
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+)
+
+// syncSlack is how long before a mirror's last record its standbys may have got their last offsets.
+const syncSlack = 3 * time.Minute
+
+// dropMirrorEchoes leaves a stopped mirror one card. It shows both as standbys without new offsets and as silent
+// topics, and what was found first stays.
+func dropMirrorEchoes(troubles []bot.Trouble, silent []collect.SilentTopic) ([]bot.Trouble, []collect.SilentTopic) {
+	silent = slices.DeleteFunc(silent, func(t collect.SilentTopic) bool {
+		return slices.ContainsFunc(troubles, func(x bot.Trouble) bool { return !x.Found.After(t.Found) && stoppedWith(x, t) })
+	})
+	troubles = slices.DeleteFunc(troubles, func(x bot.Trouble) bool {
+		return slices.ContainsFunc(silent, func(t collect.SilentTopic) bool { return stoppedWith(x, t) })
+	})
+	return troubles, silent
+}
+
+// stoppedWith reports whether a trouble is a standby's, and may come from the stop of a silent topic's mirror.
+func stoppedWith(x bot.Trouble, t collect.SilentTopic) bool {
+	return readers.Of(x.Traits.Reader).Standby && t.Since.Sub(x.Sign.Since) <= syncSlack &&
+		slices.ContainsFunc(x.Traits.Topics, func(own string) bool { return readers.MayShareMirror(own, t.Topic) })
+}
