@@ -29,7 +29,11 @@ func tellCommon(m *Message, v View, urgency mark) {
 	var heads []string
 	switch {
 	case !c.Recovered.IsZero():
-		heads = []string{count + " are reading again, after " + say.Ago(c.Recovered.Sub(since)), count + " are reading again"}
+		resumed := count + " are reading again"
+		if readers.Of(f.Reader.Kind).Standby {
+			resumed = count + " get offsets again"
+		}
+		heads = []string{resumed + ", after " + say.Ago(c.Recovered.Sub(since)), resumed}
 		m.Summary = describeAftermath(v, "They had stopped together; for example, "+sentence(namePast(f)))
 		if needsFollowUp(v) {
 			extendStep(m, v, v.isOtherToFollowUp)

@@ -141,3 +141,16 @@ func TestJobCountsAsAReaderOfATopicWhoseRecordsFail(t *testing.T) {
 		s.wantCard("both flooded", false, "fraud keeps up, but its records seem to fail")
 	})
 }
+
+func TestStandbysThatShareACardAreNotSaidToRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newMirrorSite(t, "dc1.a")
+		for _, id := range []string{"billing", "mail", "shipping"} {
+			s.kafka.AddGroupWithoutMembers(id, "dc1.a", 80)
+		}
+		s.serve()
+		s.stop("dc1.a", 10*time.Minute)
+		time.Sleep(20 * time.Minute)
+		s.wantCard("copying again", true, "3 groups get offsets again")
+	})
+}
