@@ -16,6 +16,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
@@ -44,13 +45,14 @@ func isNewerOnly(name string) bool {
 
 // TestAblation takes away one piece after the other. A class may become open,
 // a symptom that a cause had explained may surface; nothing becomes confirmed
-// that was not.
+// that was not. The ranking keeps its promises.
 func TestAblation(t *testing.T) {
 	for _, c := range evidencetest.Corpus(t) {
 		t.Run(c.Name, func(t *testing.T) {
 			t.Parallel()
 			whole := Classify(c.Ev, diagnose.DefaultLimits())
 			was := evidencetest.Confirmed(whole)
+			hasRivals := !text.LogsOnly(&c.Ev) && (len(whole.Findings) > 1 || len(c.Not) > 0)
 			for _, r := range evidencetest.Removals(c.Ev) {
 				e := evidencetest.LightClone(c.Ev)
 				r.From(&e)
@@ -62,6 +64,9 @@ func TestAblation(t *testing.T) {
 				}
 				if len(d.Findings) == 0 {
 					t.Errorf("without %s: no finding", r.What)
+				}
+				if hasRivals {
+					checkRanking(t, r.What, e, d.Findings)
 				}
 			}
 		})

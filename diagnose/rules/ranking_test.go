@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -11,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 )
 
-// The promises of docs/ranking.md, for every case, also with each source taken away.
+// The promises of docs/ranking.md, for every case. TestAblation holds them with each source taken away.
 func TestRankingKeepsItsPromises(t *testing.T) {
 	for _, c := range evidencetest.Corpus(t) {
 		if text.LogsOnly(&c.Ev) {
@@ -19,36 +20,37 @@ func TestRankingKeepsItsPromises(t *testing.T) {
 		}
 		t.Run(c.Name, func(t *testing.T) {
 			t.Parallel()
-			if checkRanking(t, "nothing", c.Ev) < 2 && len(c.Not) == 0 {
-				return
-			}
-			for _, r := range evidencetest.Removals(c.Ev) {
-				e := evidencetest.LightClone(c.Ev)
-				r.From(&e)
-				checkRanking(t, r.What, e)
-			}
+			checkRanking(t, "nothing", c.Ev, Classify(c.Ev, diagnose.DefaultLimits()).Findings)
 		})
 	}
 }
 
-// checkRanking returns the number of findings.
-func checkRanking(t *testing.T, without string, e diagnose.Evidence) int {
+// checkRanking checks what was found in the evidence.
+func checkRanking(t *testing.T, without string, e diagnose.Evidence, found []diagnose.Finding) {
 	t.Helper()
-	e = e.Sorted()
-	f := groups.NewMembership(facts.New(&e, diagnose.DefaultLimits()))
-	rules := allRules(f)
-	found := classifyWith(f, rules).Findings
+	// The facts cost a good part of a diagnosis, and only findings of two classes need them.
+	measure := sync.OnceValues(func() (*facts.Facts, []facts.Rule) {
+		sorted := e.Sorted()
+		f := groups.NewMembership(facts.New(&sorted, diagnose.DefaultLimits()))
+		return f.Facts, allRules(f)
+	})
 	for i, c := range found {
 		for _, below := range found[i+1:] {
 			if c.Class == diagnose.Undecided && below.Subject == c.Subject && isHarmfulCause(below) && !below.Unrelated {
 				t.Errorf("without %s: %q stands above %q", without, c.Headline, below.Headline)
 			}
 		}
-		if c.Confidence == diagnose.Confirmed && slices.ContainsFunc(found, func(other diagnose.Finding) bool { return shareSign(f.Facts, rules, c, other) }) {
+		isRival := func(other diagnose.Finding) bool {
+			if other.Class == c.Class {
+				return false
+			}
+			f, rules := measure()
+			return shareSign(f, rules, c, other)
+		}
+		if c.Confidence == diagnose.Confirmed && slices.ContainsFunc(found, isRival) {
 			t.Errorf("without %s: %s is confirmed beside a rival", without, c.Class)
 		}
 	}
-	return len(found)
 }
 
 func finding(c diagnose.Class, subject string, u diagnose.Urgency, given ...diagnose.Fact) diagnose.Finding {
