@@ -23,6 +23,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/testgc"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -160,6 +161,7 @@ type rig struct {
 var template []byte
 
 func TestMain(m *testing.M) {
+	testgc.Relax()
 	dir, err := os.MkdirTemp("", "bot")
 	if err != nil {
 		panic(err)

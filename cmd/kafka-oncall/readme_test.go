@@ -86,9 +86,11 @@ func checkLink(t *testing.T, from, to string) {
 	t.Errorf("%s links to %s, and there is no such heading", from, to)
 }
 
+var notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
+
 // anchor is how a heading is linked to.
 func anchor(heading string) string {
 	s := strings.ToLower(strings.TrimSpace(strings.TrimLeft(heading, "#")))
-	s = regexp.MustCompile(`[^\pL\pN _-]`).ReplaceAllString(s, "")
+	s = notInAnchor.ReplaceAllString(s, "")
 	return strings.ReplaceAll(s, " ", "-")
 }
