@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestListIsAHandover(t *testing.T) {
@@ -44,7 +45,7 @@ func TestEveryLessonCanBeReachedAndUndone(t *testing.T) {
 		stopped = append(stopped, fmt.Sprint(i, long))
 	}
 	atDesk(t, nil, stopped, func(t *testing.T, d *desk) {
-		const n = 300
+		n := sample.Size(300, 30)
 		d.down()
 		d.cfg.Clusters = append(d.cfg.Clusters, Cluster{Name: "secret", Channels: []string{"C9"}})
 		d.up()

@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -235,6 +236,9 @@ func TestEditedMentionIsAnsweredOnlyForNewWords(t *testing.T) {
 			{text: "help", answers: 1}, {text: "  help, please!", answers: 1}, {text: "help.", restart: true, after: time.Minute, answers: 1},
 			{text: "list", answers: 2}, {text: "help", answers: 2}, {text: "group orders", after: 25 * time.Hour, answers: 2},
 		} {
+			if edit.after > sample.Size(edit.after, time.Hour) { // an idle day costs seconds of CPU
+				continue
+			}
 			if edit.restart {
 				r.down()
 				r.up()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // world answers an incident's looks and rings its timers, minute by minute.
@@ -321,7 +322,7 @@ func TestFiguresAreEditedOnceAMinute(t *testing.T) {
 // Whatever alerts and people do, a group that was last measured unwell keeps its incident open,
 // is checked again within a minute, and is mentioned unless somebody has said that they know.
 func TestTroubleIsNeverGreen(t *testing.T) {
-	for seed := range uint64(150) {
+	for seed := range sample.Size(uint64(150), 10) {
 		r := rand.New(rand.NewPCG(seed, 14))
 		w := newWorld(t, KindLag)
 		w.set("a", diagnose.SlowBatch, diagnose.SignStalled)

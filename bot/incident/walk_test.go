@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // walker plays a random story and keeps an account of its own.
@@ -26,7 +27,7 @@ type walker struct {
 }
 
 func TestRandomWalks(t *testing.T) {
-	for seed := range uint64(400) {
+	for seed := range sample.Size(uint64(400), 20) {
 		w := &walker{
 			t: t, r: rand.New(rand.NewPCG(seed, 7)), p: DefaultPolicy(), s: New("i", "c", KindFetch), now: start,
 			timers: map[TimerKind]SetTimer{}, said: map[Line]int{},

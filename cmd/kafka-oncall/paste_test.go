@@ -27,6 +27,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/postmortem"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -72,6 +73,9 @@ func TestPastedCommandsCarryTheNameUnchanged(t *testing.T) {
 		failOn(t, os.WriteFile(filepath.Join(bin, tool), []byte("#!/bin/sh\nprintf '%s\\0' \"$@\"\n"), 0o700))
 	}
 	for _, name := range awkwardNames() {
+		if !sample.Has(name, 12) {
+			continue
+		}
 		shownBy := map[string]string{}
 		for _, set := range []*playbooks.Set{builtIn, overlay} {
 			for surface, text := range renderSurfaces(t, set, name) {
