@@ -112,6 +112,7 @@ func both(t *testing.T, version string) {
 		w.playStable(ctx, w.group, groupScenarios())
 	})
 	wg.Wait()
+	t.Log("all faults are played") // .ci/run gives the cores to other work from here on
 	w.endings.Wait()
 	w.sane()
 	close(w.groupDone)
