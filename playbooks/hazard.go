@@ -73,7 +73,7 @@ var hazards = []hazard{
 		command: regexp.MustCompile(`(?s)kafka-streams-groups.*--reset-offsets.*--dry-run`),
 		classes: []diagnose.Class{diagnose.StreamsNotReady},
 		figures: []string{"The application then reads {to_read} records from the start."},
-		undo:    "To delete them for good, replace `--dry-run` with `--execute --delete-all-internal-topics`.",
+		undo:    "The deletion can't be undone. To apply it, replace `--dry-run` with `--execute --delete-all-internal-topics`.",
 	},
 	{command: aclGrant, undo: "Where `allow.everyone.if.no.acl.found=true`, a resource's first ACL locks everybody else out. To go back, use `--remove`."},
 	{command: wholeTopicRewind, classes: []diagnose.Class{diagnose.OffsetOutOfRange}, justified: isLogUnread, undo: restoreTopic},

@@ -1,6 +1,6 @@
 class: access-denied
 meaning: A broker denies a client's requests, because no ACL allows them or one forbids them.
-impact: The client can't read or write there. Many consumers stop for good while their process runs on.
+impact: The client can't use that topic or group. Many consumers stop reading for good, although their process keeps running.
 symptoms:
   errors: [TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, TopicAuthorizationException]
   logs: ["Not authorized to access"]
@@ -31,7 +31,7 @@ steps:
     title: Allow that one operation, then restart the client
     safety: change-broker
     text: >-
-      Ask first whether it was revoked on purpose. Grant it to that principal on that resource only. With
-      `allow.everyone.if.no.acl.found=true`, a resource's first ACL locks everybody else out.
+      Ask first whether the permission was revoked on purpose. Grant it only to the principal and on the resource that the
+      log line names. With `allow.everyone.if.no.acl.found=true`, a resource's first ACL locks everybody else out.
     avoid: *dont
     verify: *fixed

@@ -21,6 +21,8 @@ steps:
     remedy: change advertised.listeners
     title: Set `advertised.listeners` to an address that clients reach
     safety: restart
-    text: Change the broker's configuration file and restart it. In a container, advertise the host's name and the published port.
+    text: >-
+      Change the setting in the broker's configuration file, and restart the broker. In a container, advertise the host's
+      name and the published port.
     avoid: *dont
     verify: *fixed

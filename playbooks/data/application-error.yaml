@@ -1,6 +1,6 @@
 class: application-error
 meaning: The application fails on a record (a poison pill), or an exception has stopped its consumer or task.
-impact: Its partitions are stuck or records are skipped, although the process may look healthy.
+impact: The application's partitions are stuck, or records are skipped, although the process may look healthy.
 symptoms:
   errors: [RecordDeserializationException, SerializationException]
   logs: ["threw an uncaught and unrecoverable exception", "Seek to current after exception"]

@@ -1,6 +1,6 @@
 class: broker-down
 meaning: A broker that hosts replicas is offline, or keeps restarting.
-impact: Partitions with no other in-sync replica can't be read or written. Its other partitions are under-replicated.
+impact: Partitions with no other in-sync replica can't be read or written. The broker's other partitions are under-replicated.
 symptoms:
   errors: [LEADER_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS]
   logs: ["could not be established"]
@@ -50,7 +50,7 @@ steps:
     title: Read the end of `server.log` on {host}, then start broker {broker}
     safety: restart
     when: stays_down
-    text: The log says why it stopped. If it ends without a shutdown message, check `dmesg` for the OOM killer.
+    text: The log says why the broker stopped. If the log ends without a shutdown message, check `dmesg` for the OOM killer.
     avoid: *others
     verify: *back
   - id: start-it
@@ -58,7 +58,7 @@ steps:
     title: Read the end of `server.log` on broker {broker}, then start it
     safety: restart
     when: nobody_knows_its_host
-    text: The log says why it stopped. If it ends without a shutdown message, check `dmesg` for the OOM killer.
+    text: The log says why the broker stopped. If the log ends without a shutdown message, check `dmesg` for the OOM killer.
     avoid: *others
     verify: *back
   - id: restart-it-if-it-hangs
@@ -67,8 +67,8 @@ steps:
     safety: restart
     when: stays_down
     text: >-
-      The controller fences a broker that hangs. The dump shows where it blocks. If it is still recovering its logs, let
-      it finish.
+      A broker that hangs counts as offline, because the controller fences it. The dump shows where the broker is blocked.
+      If it is still recovering its logs, let it finish.
     command: jcmd kafka.Kafka Thread.print
     avoid: *others
     verify: *back

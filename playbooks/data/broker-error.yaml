@@ -1,6 +1,6 @@
 class: broker-error
 meaning: A broker logs an error in its own configuration or storage.
-impact: It doesn't start, stops, or leaves some of its work undone. Its partitions may be under-replicated or offline.
+impact: The broker doesn't start, stops, or leaves some of its work undone. Its partitions may be under-replicated or offline.
 symptoms:
   errors: [INCONSISTENT_CLUSTER_ID, DUPLICATE_BROKER_REGISTRATION]
   logs: ["Fatal error during KafkaServer startup", "Exiting Kafka due to fatal exception"]

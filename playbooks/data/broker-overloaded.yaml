@@ -71,10 +71,13 @@ steps:
     remedy: raise linger.ms
     title: Raise `linger.ms` of the producers of {topic}
     safety: change-client
-    text: Fewer, larger requests cost less, and each record waits that much longer. A Java producer logs the present value as it starts. A `producer_byte_rate` quota caps them meanwhile.
+    text: >-
+      The producers then send fewer, larger requests, which cost the broker less. In return, each record waits that much
+      longer. A Java producer logs its present `linger.ms` as it starts. Until the change is made, a `producer_byte_rate`
+      quota can cap the producers.
     verify: *fast
   - id: check-the-cpu
     title: Check the CPU use and limit of broker {broker}
     safety: look
-    text: If none is left, add CPU or move partitions to other brokers.
+    text: Without spare CPU, add some or move partitions to other brokers.
     verify: *fast

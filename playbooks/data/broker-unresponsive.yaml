@@ -1,6 +1,8 @@
 class: broker-unresponsive
 meaning: A broker accepts connections and doesn't answer requests. It hangs, or is overloaded.
-impact: Requests for its partitions and groups time out. Nothing fails over while the controller gets its heartbeats.
+impact: >-
+  Requests for its partitions and groups time out. Nothing fails over as long as the controller still gets the broker's
+  heartbeats.
 symptoms:
   errors: [REQUEST_TIMED_OUT, TimeoutException]
   logs: ["due to request timeout"]
@@ -11,7 +13,7 @@ steps:
     title: Take a thread dump on that broker
     tells: See what its request handler threads wait for.
     safety: look
-    text: Check its GC log and disk latency too.
+    text: Check the broker's GC log and disk latency too.
     command: jcmd kafka.Kafka Thread.print
     avoid: &dont
       remedy: restart-other-brokers
@@ -26,6 +28,8 @@ steps:
     title: Restart broker {broker} if it still hangs
     safety: restart
     when: has(leads)
-    text: It leads {leads} partitions. In-sync replicas on other brokers take over; partitions without one are offline until it is back.
+    text: >-
+      It leads {leads} partitions. In-sync replicas on other brokers take over. Partitions without such a replica are
+      offline until the broker is back.
     avoid: *dont
     verify: *fixed

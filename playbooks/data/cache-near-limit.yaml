@@ -1,9 +1,10 @@
 class: cache-near-limit
 meaning: >-
-  The fetch session cache is nearly too small for its clients, or it is full and the number of live sessions is unknown.
+  The fetch session cache has few slots to spare. Or the cache is full, and it is unknown how many of its sessions are still
+  in use.
 impact: >-
-  It costs nothing yet. The next deploy or the loss of a broker can push demand over the slots, and then clients lose their
-  sessions or get none.
+  There is none yet. After the next deploy or the loss of a broker, clients may need more slots than there are. Some then
+  lose their sessions or get none.
 symptoms:
   alerts: [KafkaFetchSessionCacheFull, NumIncrementalFetchSessions]
 conditions:
@@ -55,16 +56,16 @@ steps:
     when: demand_outgrows_slots
     uses: slots-for-demand
     text: >-
-      Clients need {used_percent} of the cache's {capacity} slots. Some get no session before 100 %, since its 8 shards
-      fill unevenly. Set it on all brokers that have fewer; it is read at startup.
+      Clients need {used_percent} of the cache's {capacity} slots. Some get no session even below 100 %, because the cache's
+      8 shards fill unevenly. Raise the setting on all brokers that have fewer slots. A broker reads it only at startup.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
       remedy: restart-broker, restart-other-brokers
       text: Don't restart brokers just for this.
       why: No client is affected yet.
     verify:
-      read: The slots of this broker and the demand for them.
-      shows: Demand below 80 % of the slots.
+      read: How many of this broker's slots its clients need.
+      shows: They need less than 80 % of the slots.
       wait: 15m
   - id: plan-slots-by-sessions
     remedy: raise max.incremental.fetch.session.cache.slots
@@ -106,8 +107,8 @@ steps:
         unit: bytes
         show: "about {heap} of heap per broker at 50 partitions a session"
     text: >-
-      Soon after a restart there are no stale sessions, so {sessions} clients need one. Set it on all brokers that have fewer; it is read
-      at startup.
+      Soon after a restart there are no stale sessions, so {sessions} clients need one. Raise the setting on all brokers
+      that have fewer slots. A broker reads it only at startup.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
       remedy: restart-broker, restart-other-brokers

@@ -1,8 +1,8 @@
 class: cache-saturated
-meaning: The fetch session cache is full of live sessions, so new clients get none. No error and no eviction shows it.
+meaning: The fetch session cache is full of live sessions, so new clients get none. This causes neither errors nor evictions.
 impact: >-
-  Clients without a session send full fetch requests for as long as they run. Records still flow; it costs broker CPU and
-  network.
+  Clients without a session send full fetch requests for as long as they run. Records still flow, but full fetches cost the
+  broker CPU and network.
 symptoms:
   logs: ["broker likely maxed on sessions"]
   alerts: [KafkaFetchSessionCacheFull, NumIncrementalFetchSessions]
@@ -38,12 +38,13 @@ steps:
     when: demand_outgrows_slots
     uses: slots-for-demand
     text: >-
-      {demand_consumers} consumers and {demand_followers} replica fetchers need a session. Set it on all brokers that have fewer; it takes
-      a rolling restart. Expect up to {demand_consumers} harmless `FETCH_SESSION_ID_NOT_FOUND` per broker within about 6
-      min of its restart. A blue/green deploy needs twice the consumers' slots.
+      {demand_consumers} consumers and {demand_followers} replica fetchers need a session. Raise the setting on all brokers
+      that have fewer slots, which takes a rolling restart. Expect up to {demand_consumers} harmless
+      `FETCH_SESSION_ID_NOT_FOUND` errors on each broker within about 6 min of its restart. If you deploy blue/green, allow
+      two slots for each consumer.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     verify:
-      read: Sessions of this broker after the roll, and the size of its consumer fetches.
+      read: This broker's sessions after the rolling restart, and the size of its consumer fetches.
       shows: Fewer sessions than slots 10 min after the restart.
       wait: 15m
   - id: raise-slots-by-connections
@@ -53,12 +54,12 @@ steps:
     when: connections_outgrow_slots
     uses: slots-for-connections
     text: >-
-      The groups couldn't be counted, so this uses {connections} client connections: an upper bound, since a client holds
-      at most one session per broker. Set it on all brokers that have fewer. It takes a rolling restart, which gives each consumer one harmless
-      `FETCH_SESSION_ID_NOT_FOUND` per broker.
+      The groups couldn't be counted, so this uses {connections} client connections: an upper bound, since a client holds at
+      most one session per broker. Raise the setting on all brokers that have fewer slots. That takes a rolling restart,
+      which gives each consumer one harmless `FETCH_SESSION_ID_NOT_FOUND` per broker.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     verify:
-      read: Sessions of this broker after the roll, and the size of its consumer fetches.
+      read: This broker's sessions after the rolling restart, and the size of its consumer fetches.
       shows: Fewer sessions than slots 10 min after the restart.
       wait: 15m
   - id: compare-with-the-slots
@@ -79,12 +80,13 @@ steps:
     safety: change-client
     when: has(biggest_group)
     text: >-
-      `{biggest_group}` has {biggest_group_members} consumers with partitions on this broker, the most of all groups.
-      Each costs a slot on every broker it fetches from; fewer consumers with more partitions each need fewer slots.
+      `{biggest_group}` has {biggest_group_members} consumers with partitions on this broker, more than any other group.
+      Each consumer takes a slot on every broker that it fetches from. So the same partitions need fewer slots if fewer
+      consumers read them.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --members --group {biggest_group}
     verify:
       read: The group's members, and demand for sessions on this broker.
-      shows: Demand below 80 % of the slots.
+      shows: Clients need less than 80 % of the slots.
       wait: 15m
   - id: count-who-fetches
     title: Run `kafka-oncall check`, and grant me only the ACLs that it prints

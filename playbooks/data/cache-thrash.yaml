@@ -1,10 +1,10 @@
 class: cache-thrash
 meaning: >-
-  The fetch session cache is thrashing: more clients need a session than it has slots, so live sessions evict each other
-  in waves of 120 s.
+  More clients need a fetch session than the cache has slots. So they keep evicting each other's sessions, in waves 120 s
+  apart.
 impact: >-
-  Each evicted client gets FETCH_SESSION_ID_NOT_FOUND and sends a full fetch request. Records still flow; it costs broker
-  CPU and network.
+  Each evicted client gets FETCH_SESSION_ID_NOT_FOUND and sends a full fetch request. Records still flow, but full fetches
+  cost the broker CPU and network.
 symptoms:
   errors: [FETCH_SESSION_ID_NOT_FOUND]
   logs: ["was unable to process the fetch request", "no such session ID found"]
@@ -95,19 +95,20 @@ steps:
     when: demand_outgrows_slots
     uses: slots-for-demand
     text: >-
-      {demand_consumers} consumers and {demand_followers} replica fetchers need a session. Set it on all brokers that have fewer; it takes
-      a rolling restart. Expect up to {demand_consumers} harmless `FETCH_SESSION_ID_NOT_FOUND` per broker within about 6
-      min of its restart. A blue/green deploy needs twice the consumers' slots.
+      {demand_consumers} consumers and {demand_followers} replica fetchers need a session. Raise the setting on all brokers
+      that have fewer slots, which takes a rolling restart. Expect up to {demand_consumers} harmless
+      `FETCH_SESSION_ID_NOT_FOUND` errors on each broker within about 6 min of its restart. If you deploy blue/green, allow
+      two slots for each consumer.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid: &popular
       remedy: change timeouts
       text: Don't change consumer timeouts for this.
       why: >-
-        They don't affect fetch sessions. Nor does `min.incremental.fetch.session.eviction.ms`: it doesn't exist, and
-        brokers ignore unknown keys.
+        They don't affect fetch sessions. Setting `min.incremental.fetch.session.eviction.ms` doesn't help either: it
+        doesn't exist, and brokers ignore unknown keys.
     verify:
       read: Evictions and FETCH_SESSION_ID_NOT_FOUND errors of this broker, and the slots in use.
-      shows: No eviction for two periods of 120 s after the roll, and fewer sessions than slots.
+      shows: No eviction for two periods of 120 s after the rolling restart, and fewer sessions than slots.
       wait: 15m
   - id: raise-slots-by-connections
     remedy: raise max.incremental.fetch.session.cache.slots
@@ -116,14 +117,14 @@ steps:
     when: connections_outgrow_slots
     uses: slots-for-connections
     text: >-
-      The groups couldn't be counted, so this uses {connections} client connections: an upper bound, since a client holds
-      at most one session per broker. Set it on all brokers that have fewer. It takes a rolling restart, which gives each consumer one harmless
-      `FETCH_SESSION_ID_NOT_FOUND` per broker.
+      The groups couldn't be counted, so this uses {connections} client connections: an upper bound, since a client holds at
+      most one session per broker. Raise the setting on all brokers that have fewer slots. That takes a rolling restart,
+      which gives each consumer one harmless `FETCH_SESSION_ID_NOT_FOUND` per broker.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid: *popular
     verify:
       read: Evictions and FETCH_SESSION_ID_NOT_FOUND errors of this broker, and the slots in use.
-      shows: No eviction for two periods of 120 s after the roll, and fewer sessions than slots.
+      shows: No eviction for two periods of 120 s after the rolling restart, and fewer sessions than slots.
       wait: 15m
   - id: biggest-group
     remedy: remove-consumers
@@ -131,34 +132,38 @@ steps:
     safety: change-client
     when: has(biggest_group)
     text: >-
-      `{biggest_group}` has {biggest_group_members} consumers with partitions on this broker, the most of all groups.
-      Each costs a slot on every broker it fetches from; fewer consumers with more partitions each need fewer slots.
+      `{biggest_group}` has {biggest_group_members} consumers with partitions on this broker, more than any other group.
+      Each consumer takes a slot on every broker that it fetches from. So the same partitions need fewer slots if fewer
+      consumers read them.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --members --group {biggest_group}
     avoid:
       text: Don't silence the client's `FetchSessionHandler` log line instead.
-      why: The line stops and the full fetches go on.
+      why: That hides the errors, but the full fetches go on.
     verify:
       read: The group's members, and demand for sessions on this broker.
-      shows: Demand below 80 % of the slots.
+      shows: Clients need less than 80 % of the slots.
       wait: 15m
   - id: who-needs-sessions
     title: List the members of all groups
     safety: look
     when: has(biggest_group)
-    text: Fewer consumers, or partitions led by other brokers, need fewer slots here. Clients without a group aren't listed.
+    text: >-
+      The list shows who else needs a slot. This broker needs fewer slots if groups run fewer consumers, or if other brokers
+      lead their partitions. Clients without a group aren't listed.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --all-groups --members
     verify:
       read: Demand for sessions on this broker.
-      shows: Demand below 80 % of the slots.
+      shows: Clients need less than 80 % of the slots.
       wait: 15m
   - id: short-lived-clients
     title: Look for short-lived consumers
     safety: look
     text: >-
-      Cron jobs, console consumers and Java clients before 3.5 leave a stale session behind, which holds its slot for at
-      least 120 s. The list of groups shows those that appear and vanish; run them as one long-lived consumer.
+      Cron jobs, console consumers and Java clients before 3.5 leave their session behind when they exit, and it holds its
+      slot for at least 120 s. Look for groups that appear in the list and vanish again. Replace such clients with one
+      long-lived consumer.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --list --state
     verify:
-      read: Evictions of this broker against its FETCH_SESSION_ID_NOT_FOUND errors.
+      read: This broker's evictions and FETCH_SESSION_ID_NOT_FOUND errors.
       shows: Fewer evictions from one wave to the next.
       wait: 15m

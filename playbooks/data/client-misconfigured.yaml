@@ -1,5 +1,5 @@
 class: client-misconfigured
-meaning: A client's settings don't fit the brokers or its group, or it shares an id or directory that must be unique.
+meaning: A client's settings don't fit the brokers or its group, or two clients share an id or directory that must be unique.
 impact: That client stops, or doesn't start.
 symptoms:
   errors: [INCONSISTENT_GROUP_PROTOCOL, UNSUPPORTED_ASSIGNOR, UNSUPPORTED_VERSION, ProducerFencedException]
@@ -34,8 +34,8 @@ steps:
     safety: look
     when: reason == "group-protocol-mismatch"
     text: >-
-      Members need one assignor in common. A rolling restart can't change to one that the old consumers lack.
-      Different applications need different groups.
+      All members of a group need one assignor in common. So a rolling restart can't switch to an assignor that the old
+      consumers lack. If the clients are different applications, give each its own group.
     verify: *fixed
   - id: own-state-dir
     title: Give each process its own `state.dir`

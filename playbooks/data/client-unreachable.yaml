@@ -1,8 +1,8 @@
 class: client-unreachable
 meaning: The consumer kept polling, but its heartbeats didn't reach the coordinator for the whole session timeout.
 impact: >-
-  Its partitions weren't consumed for the session timeout and a rebalance. Records since its last commit are processed
-  twice.
+  Nobody read its partitions until the session had timed out and the group had rebalanced. Records since its last commit are
+  processed twice.
 symptoms:
   errors: [UNKNOWN_MEMBER_ID]
   logs: ["session timed out without receiving a heartbeat response", SESSTMOUT]
@@ -14,8 +14,8 @@ steps:
     safety: look
     when: not has(host)
     text: >-
-      The member was `{member}`. An address or node may have changed. Check whether other clients on that network were
-      evicted in the same minute.
+      The member was `{member}`. The client's address or node may also have changed. Check whether other clients on that
+      network were evicted in the same minute.
     avoid: &notgc
       remedy: add-cpu, add-memory
       text: Don't tune GC or CPU limits.
@@ -30,13 +30,17 @@ steps:
     tells: Look for packet loss, firewall or NAT drops.
     safety: look
     when: has(host)
-    text: An address or node may have changed. Check whether other clients on {host} were evicted in the same minute.
+    text: >-
+      The client's address or node may also have changed. Check whether other clients on {host} were evicted in the same
+      minute.
     avoid: *notgc
     verify: *gone
   - id: read-the-client-log
     title: Search the client's log for `{session_timeout_line}` before {dropped_at}
     safety: look
-    text: Heartbeat timeouts logged **during** the outage confirm it. A paused process logs them only when it resumes.
+    text: >-
+      If the client logged heartbeat timeouts **during** the outage, the network had failed. A paused process logs them only
+      when it resumes.
     kip848:
       title: Search the client's log for `{session_timeout_line}`{session_log_needs} after {dropped_at}
       text: >-
@@ -44,7 +48,7 @@ steps:
         process logs nothing until it resumes.
     avoid:
       text: Don't trust the text of CommitFailedException.
-      why: It blames slow processing for every eviction.
+      why: It blames slow processing for every eviction, whatever the cause.
     verify:
       read: The log of this client.
       shows: Heartbeats that got no answer.
@@ -65,7 +69,7 @@ steps:
         expr: min(longest * 1000, max(45000, ceil(outage_ms * 1.5 / 5000) * 5000))
         unit: ms
         show: "longest outage {outage_ms} × 1.5, rounded up, at least the default of 45 s, at most {longest} → `{session_ms}` ms"
-    text: It outlasts outages of {outage_ms}. Leave `heartbeat.interval.ms` as it is.
+    text: The new timeout outlasts outages of {outage_ms}. Leave `heartbeat.interval.ms` unchanged.
     command: session.timeout.ms={session_ms}
     kip848:
       safety: change-broker

@@ -30,7 +30,7 @@ steps:
     title: Raise the connector's `producer.override.max.request.size` above the record's size
     safety: change-client
     when: too_large
-    text: The target topic's `max.message.bytes` must allow it too. Both are about 1 MB by default.
+    text: The target topic's `max.message.bytes` must allow that size too. Both limits are about 1 MB by default.
     avoid:
       remedy: restart-task
       text: Don't just restart the task.
@@ -48,7 +48,9 @@ steps:
     remedy: restart-task
     title: Restart the failed tasks
     safety: restart
-    text: They resume from their committed offsets. Before Kafka 3.0, post to `/connectors/NAME/tasks/ID/restart` for each.
+    text: >-
+      The tasks resume from their committed offsets. Before Kafka 3.0, post to `/connectors/NAME/tasks/ID/restart` for each
+      task instead.
     command: curl -sS -X POST "$CONNECT"/connectors/{connector_path}/restart'?includeTasks=true&onlyFailed=true'
     avoid:
       remedy: restart-worker

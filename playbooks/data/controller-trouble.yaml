@@ -1,6 +1,8 @@
 class: controller-trouble
 meaning: The cluster has no active controller, or a voter of the KRaft quorum is lagging.
-impact: Reading and writing go on. But partitions of a broker that stops get no new leader, and no topic can be changed.
+impact: >-
+  Reading and writing go on. But without a controller no topic can be changed, and if a broker stops, its partitions get no
+  new leader.
 symptoms:
   errors: [NOT_CONTROLLER]
   alerts: [KafkaNoController, KafkaControllerLate, ActiveControllerCount]
@@ -31,6 +33,6 @@ steps:
     title: Check that controller {behind} is running
     safety: look
     when: has(behind)
-    text: If so, read its log. This shows its lag.
+    text: If so, read its log. The command shows its lag.
     command: kafka-metadata-quorum.sh --bootstrap-server "$BOOTSTRAP" describe --replication
     verify: *leads

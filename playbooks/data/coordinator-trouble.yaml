@@ -1,7 +1,7 @@
 class: coordinator-trouble
 meaning: The group coordinator paused, restarted or was overloaded, and evicted healthy consumers.
 impact: >-
-  Every group of this coordinator may lose all its members at once and rebalance; records since the last commits are
+  Every group of this coordinator may lose all its members at once and rebalance. Records since the last commits are
   processed twice.
 symptoms:
   errors: [NOT_COORDINATOR, UNKNOWN_MEMBER_ID]
@@ -16,8 +16,8 @@ steps:
     safety: look
     when: kind == "frozen"
     text: >-
-      {hurt_groups} groups lost members when it resumed. A frozen virtual machine or CPU throttling of its container has
-      the same effect.
+      {hurt_groups} groups lost members when the broker resumed after its pause. A frozen virtual machine, or CPU throttling
+      of the broker's container, can cause such a pause too.
     avoid: &notclients
       remedy: restart-consumer, restart-group, change timeouts
       text: Don't tune or restart the consumers.
@@ -95,8 +95,8 @@ steps:
         show: >-
           today's {session_timeout_seconds} × 3, at least the default of 45 s, at most {longest} → `{session_ms}` ms
     text: >-
-      These members have a session timeout of {session_timeout_seconds}. They then outlast a broker's pause of nearly
-      {session_ms}. Leave the groups alone whose timeout is longer already.
+      These members have a session timeout of {session_timeout_seconds}. With the new value, they stay in their groups
+      through a broker's pause of nearly {session_ms}. Don't change groups whose timeout is already longer.
     command: session.timeout.ms={session_ms}
     kip848:
       safety: change-broker

@@ -11,7 +11,7 @@ steps:
   - id: read-its-last-lines
     title: Read the last error that `{client}`{on_host} logged before {last}
     safety: look
-    text: It names the record, or whatever else stopped the program. On Kubernetes, use `kubectl logs --previous`.
+    text: That error names the bad record, or whatever else stopped the program. On Kubernetes, use `kubectl logs --previous`.
     avoid: &alone
       remedy: add-consumers
       text: Don't add consumers.
@@ -24,7 +24,7 @@ steps:
     title: Read the record at offset {offset}, and keep a copy
     safety: look
     when: record_exists
-    text: It may be a later one. Prefer the offset in the log.
+    text: A later record may be the bad one. Prefer the log's offset.
     command: >-
       kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --topic {topic} --partition {number} --offset {offset}
       --max-messages 1
@@ -34,7 +34,7 @@ steps:
     remedy: roll-back
     title: Roll back the consumers of group `{group}` if they were just deployed
     safety: restart
-    text: The previous version may be able to read the record, or to start.
+    text: The previous version may still start, and may be able to read the record.
     avoid: *alone
     verify: *moves
   - id: find-the-record
@@ -42,8 +42,8 @@ steps:
     safety: look
     when: cause_unproven
     text: >-
-      From the brokers I can't tell a bad record here from a program that can't start. If the log names the same record
-      each time, fix the consumer, or follow "Skip a record" in kafka-oncall's page on commands.
+      The brokers don't show me whether a record is bad or the program can't start. If the log names the same record each
+      time, fix the consumer, or follow "Skip a record" in kafka-oncall's page on commands.
     avoid:
       remedy: skip-record
       text: Don't skip a record that the log doesn't name.
@@ -62,7 +62,7 @@ steps:
         show: "{offset} + 1 = {after}"
     text: >-
       Stop all consumers of {group} first, and start them again afterwards: a reset needs an empty group. If the log names
-      another offset, go to the one after that.
+      another offset, reset to the offset after that one.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-offset {after} --dry-run

@@ -1,9 +1,9 @@
 class: dead-session-turnover
 meaning: >-
-  The fetch session cache is full of stale sessions. The broker keeps each until its slot is needed, and counts that as an
-  eviction.
+  The fetch session cache is full of stale sessions. The broker removes one only when a new client needs its slot, and
+  counts that as an eviction.
 impact: >-
-  Next to none for running clients. If short-lived clients arrive faster than stale sessions expire, new clients get no
+  Running clients are hardly affected. If short-lived clients arrive faster than stale sessions expire, new clients get no
   session and send full fetch requests.
 symptoms:
   alerts: [KafkaFetchSessionCacheFull, IncrementalFetchSessionEvictionsPerSec]
@@ -17,14 +17,15 @@ steps:
     safety: look
     when: refused != "yes"
     text: >-
-      {evictions} evictions in {window_seconds} and {errors} `FETCH_SESSION_ID_NOT_FOUND`: nearly all evicted sessions were stale.
-      {sessions} of {slots} slots are taken, which says nothing about how many are needed.
+      The broker counted {evictions} evictions in {window_seconds}, but {errors} `FETCH_SESSION_ID_NOT_FOUND`. So nearly all
+      evicted sessions were stale. {sessions} of {slots} slots are taken, but that includes stale sessions, so it doesn't
+      show how many slots are needed.
     avoid: &noslots
       remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the cache for this.
       why: Stale sessions would fill it again.
     verify: &held
-      read: Session errors of this broker against its evictions.
+      read: This broker's fetch session errors and evictions.
       shows: Still far fewer errors than evictions.
       condition: holds("dead-session-turnover")
       wait: 30m
@@ -51,7 +52,8 @@ steps:
     uses: slots-for-demand
     text: >-
       A stale session holds its slot for 120 s, so one short-lived client a second needs 120 slots besides those of the
-      clients that stay. Set it on all brokers that have fewer. It takes a rolling restart: plan it, this is no outage.
+      clients that stay. Raise the setting on all brokers that have fewer slots. That takes a rolling restart: plan it, this
+      is no outage.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid: &firstlook
       text: Don't do this before looking for the clients.

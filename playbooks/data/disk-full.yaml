@@ -1,8 +1,8 @@
 class: disk-full
 meaning: A broker's log directory has failed, is full, or will be soon.
 impact: >-
-  A failed write takes the log directory offline, and the broker with its last one. Its partitions become under-replicated
-  or offline.
+  A failed write takes the log directory offline. If that was the broker's last log directory, the broker stops. The
+  affected partitions become under-replicated or offline.
 symptoms:
   errors: [KAFKA_STORAGE_ERROR, KafkaStorageException]
   logs: ["No space left on device"]
@@ -35,7 +35,7 @@ steps:
     safety: change-broker
     when: state == "filling"
     tells: That deletes unread records too.
-    text: It is {retention} now, and the topic takes {stored} there. What is deleted can't be restored.
+    text: The retention is {retention} now, and the topic takes {stored} on this disk. What is deleted can't be restored.
     avoid: *files
     verify: *room
   - id: make-room
@@ -43,7 +43,7 @@ steps:
     title: Enlarge the disk of broker {broker}, or lower its largest topic's `retention.ms`
     safety: change-broker
     when: state == "filling"
-    text: This lists partition sizes.
+    text: The command lists partition sizes.
     command: kafka-log-dirs.sh --bootstrap-server "$BOOTSTRAP" --describe --broker-list {broker}
     avoid: *files
     verify: *room

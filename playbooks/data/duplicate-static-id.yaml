@@ -1,8 +1,8 @@
 class: duplicate-static-id
 meaning: >-
-  Two processes use the same group.instance.id. In a classic group the new one fences the old one; in a KIP-848 group the
-  new one is rejected.
-impact: One of the two stops with a fatal error. If it is restarted automatically, they may keep fencing each other.
+  Two processes use the same group.instance.id. In a classic group, the newer process fences the older one. In a group with
+  the new consumer protocol (KIP-848), the newer process is rejected.
+impact: One of the two stops with a fatal error. If it is restarted automatically, the two may keep fencing each other.
 symptoms:
   errors: [FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID, FencedInstanceIdException]
   logs: ["Static consumer fenced by other consumer"]
@@ -12,14 +12,14 @@ steps:
     tells: Stop one, or give it a unique id.
     safety: look
     when: has(new_host)
-    text: "Takeovers of the id: {takeovers}, the last at {taken_over_at}."
+    text: The id last changed hands at {taken_over_at} ({takeovers} in all).
     avoid: &notmore
       remedy: restart-consumer, restart-group
       text: Don't just restart them.
       why: Their ids would collide again.
     verify: &single
-      read: Fenced commits and rejected heartbeats at the coordinator.
-      shows: None are added.
+      read: The coordinator's counts of fenced commits and rejected heartbeats.
+      shows: They no longer rise.
       wait: 10m
   - id: find-the-twin
     title: Search the consumers' logs for `FENCED_INSTANCE_ID` or `UNRELEASED_INSTANCE_ID`
@@ -40,7 +40,7 @@ steps:
     avoid:
       remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms`.
-      why: No session expired; one id can have one owner only.
+      why: No session expired. The trouble is that only one process can hold an id.
       happened: true
     verify: *single
   - id: unique-ids
@@ -48,9 +48,9 @@ steps:
     title: Make the id unique for each instance
     safety: change-client
     text: >-
-      Take it from something that only one running process has: the ordinal of a StatefulSet pod, a host name. In a
-      Deployment with several replicas leave `group.instance.id` out.
+      Take the id from something that only one running process has, such as its host name or the ordinal of its StatefulSet
+      pod. In a Kubernetes Deployment with several replicas, don't set `group.instance.id` at all.
     avoid:
       text: Don't use a random id for each start.
-      why: Then no restart finds its old membership, and the dead ones stay listed for a session timeout.
+      why: A restarted consumer would join as a new member, and the old member would stay listed for a session timeout.
     verify: *single

@@ -3,7 +3,7 @@ meaning: >-
   A client sends Fetch requests of one session twice or out of order. The broker rejects them with
   INVALID_FETCH_SESSION_EPOCH.
 impact: >-
-  One full fetch for each error. No record is lost or read twice, and the cache isn't the reason.
+  Each error costs one full fetch. No record is lost or read twice. The size of the cache plays no part.
 symptoms:
   errors: [INVALID_FETCH_SESSION_EPOCH]
   logs: ["Possible duplicate request"]
@@ -15,9 +15,9 @@ steps:
     safety: look
     when: has(suspect)
     text: >-
-      {errors} errors in {window_seconds}, about {per_minute} a minute. {suspect} has {suspect_connections} connections
-      here and isn't the Apache Kafka client; libraries with their own fetch sessions are where this error comes from.
-      Ask its owner for the library's version and its change log.
+      The broker counted {errors} errors in {window_seconds}, about {per_minute} a minute. {suspect} has
+      {suspect_connections} connections to this broker, and isn't the Apache Kafka client. This error comes from libraries
+      that implement fetch sessions themselves. Ask the service's owner for the library's version and its change log.
     avoid: &noslots
       remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the cache.
@@ -51,10 +51,10 @@ steps:
     safety: look
     when: not has(suspect)
     text: >-
-      {errors} errors in {window_seconds}, about {per_minute} a minute. Candidates: Java clients before 2.3
-      (KAFKA-8052), clients that are no Apache Kafka client, and a proxy that sends a request again. The broker writes
-      "Possible duplicate request" only when two connections share a session; without that line one connection sends
-      it twice.
+      The broker counted {errors} errors in {window_seconds}, about {per_minute} a minute. Candidates: Java clients before
+      2.3 (KAFKA-8052), clients that are no Apache Kafka client, and a proxy that sends a request again. The broker writes
+      "Possible duplicate request" only when two connections share a session; without that line one connection sends it
+      twice.
     command: grep "Possible duplicate request" server.log
     avoid: *noslots
     verify: *silent
@@ -63,7 +63,7 @@ steps:
     safety: change-client
     when: per_minute >= 1
     text: >-
-      If the errors stop for that client, what stands between it and the broker repeats or reorders requests: a
-      service mesh with retries, a TCP proxy that replays.
+      If the errors stop for that client, something between it and the broker repeats or reorders requests. That could be a
+      service mesh that retries, or a TCP proxy that replays.
     avoid: *noslots
     verify: *silent

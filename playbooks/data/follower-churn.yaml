@@ -1,9 +1,9 @@
 class: follower-churn
 meaning: >-
-  Replica fetchers keep reconnecting and evict consumers' fetch sessions: a follower's session takes priority over any
-  consumer's.
+  Replica fetchers keep reconnecting. Each time they open a new fetch session. That evicts a consumer's session, because
+  followers take priority.
 impact: >-
-  One full fetch for each evicted consumer. The followers' old sessions hold their slots for 120 s more. The real problem
+  Each evicted consumer sends one full fetch. The followers' old sessions hold their slots for 120 s more. The real problem
   is whatever keeps interrupting replication.
 symptoms:
   errors: [FETCH_SESSION_ID_NOT_FOUND]
@@ -45,9 +45,9 @@ steps:
     safety: look
     when: has(losses)
     text: >-
-      ISR shrinks within {window_seconds}: {losses}, with {evictions} evictions. The broker is under Replicas and not
-      under Isr. If it restarted, check its memory and liveness probe; otherwise its network. A planned rolling restart
-      needs no action.
+      Within {window_seconds} there were {evictions} evictions, and the count of ISR shrinks was {losses}. In the command's
+      output, that broker is listed under `Replicas` but not under `Isr`. If it restarted, check its memory and liveness
+      probe. Otherwise check its network. A planned rolling restart needs no action.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --under-replicated-partitions
     avoid: *noconsumers
     verify: *silent
@@ -68,12 +68,12 @@ steps:
     when: slots_new > slots
     uses: slots-for-demand
     text: >-
-      {demand_consumers} consumers and {demand_followers} replica fetchers need one of {slots} slots here. Followers count
-      twice: after a restart their old sessions hold slots for 120 s beside the new ones. The setting is read at start,
-      so it takes effect with a restart that happens anyway.
+      {demand_consumers} consumers and {demand_followers} replica fetchers compete for this broker's {slots} slots.
+      Followers count twice, because after a restart their old sessions hold slots for another 120 s. A broker reads the
+      setting only at startup, so wait for a restart that is due anyway.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
       remedy: restart-broker, restart-other-brokers
       text: Don't roll the brokers for this alone.
-      why: Each restart makes the followers reconnect, which is what hurts.
+      why: Each restart makes the followers reconnect, which causes these evictions.
     verify: *silent

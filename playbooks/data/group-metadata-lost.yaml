@@ -1,8 +1,8 @@
 class: group-metadata-lost
 meaning: The coordinator lost the group's metadata, and usually its committed offsets too.
 impact: >-
-  Members without a committed offset start where auto.offset.reset says: with `latest` records are skipped, with
-  `earliest` all are read again.
+  Consumers without a committed offset start where auto.offset.reset says. With `latest` they skip records, and with
+  `earliest` they read everything again.
 symptoms:
   errors: [GROUP_ID_NOT_FOUND, UNKNOWN_MEMBER_ID]
   logs: ["Found no committed offset for partition"]
@@ -15,8 +15,8 @@ steps:
     tells: If CURRENT-OFFSET is missing or has jumped, stop the consumers.
     safety: look
     text: >-
-      The metadata of group `{group}` was lost by {lost_at}. Set the offsets to what the application last processed before
-      you start it again.
+      The metadata of group `{group}` was lost by {lost_at}. Find out what the application last processed. Only then set the
+      offsets to that point, and start the consumers again.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid: &nodelete
       remedy: reset-offsets
@@ -24,8 +24,8 @@ steps:
       why: That overwrites what is left of them.
       happened: true
     verify: &known
-      read: The group's records and its commits.
-      shows: The generation rises again and commits are taken.
+      read: The group's generation and its commits.
+      shows: The generation rises again and commits are accepted.
       wait: 10m
   - id: check-offsets-first
     title: Check whether the group's offsets are still there
@@ -50,8 +50,8 @@ steps:
     title: Find out why the coordinator lost it
     safety: look
     text: >-
-      Look for an unclean leader election or truncation of `__consumer_offsets`, a replication factor of 1, a lost disk.
-      Are other groups of the same coordinator hit?
+      Check `__consumer_offsets` for an unclean leader election, a truncation, a replication factor of 1 or a lost disk.
+      Check whether other groups of the same coordinator are affected too.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --topic __consumer_offsets
     avoid:
       remedy: change timeouts
@@ -63,9 +63,9 @@ steps:
     title: If `__consumer_offsets` has fewer than three replicas, add some
     safety: change-broker
     text: >-
-      That takes a partition reassignment. Then require two in sync (`min.insync.replicas`), and keep unclean leader
-      election off.
+      That takes a partition reassignment. Afterwards require two in-sync replicas (`min.insync.replicas`), and keep unclean
+      leader election off.
     avoid:
-      text: Don't ask for two in-sync replicas while the topic has one or two.
+      text: Don't ask for two in-sync replicas while the topic has fewer than three replicas.
       why: Commits then fail as soon as one broker is down.
     verify: *known

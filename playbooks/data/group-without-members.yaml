@@ -11,8 +11,8 @@ steps:
     tells: Read its last error, then restart it.
     safety: look
     text: >-
-      An exception can stop a consumer or Connect task while its process lives. Once started, it resumes from the
-      committed offsets.
+      Even if the process still runs, an exception may have stopped its consumer or Connect task. After a restart, the
+      consumer resumes from the committed offsets.
     verify:
       read: The members of the group.
       shows: A consumer reads again.

@@ -1,6 +1,6 @@
 class: hot-partition
 meaning: One partition gets far more records than the others of its topic, and its consumer can't keep up.
-impact: Lag grows on that partition. The others keep up.
+impact: Lag grows on that partition. The other partitions aren't affected.
 symptoms:
   alerts: [KafkaGroupLagGrows, KafkaConsumerGroupLagGrowing, records-lag-max]
 steps:
@@ -17,23 +17,23 @@ steps:
       text: Don't add consumers.
       why: They can't share a partition.
     verify: &catchesup
-      read: New records and read records in {partition}.
+      read: The write rate and the read rate of {partition}.
       shows: The group reads more than is written.
       wait: 15m
   - id: handle-it-faster
     title: Handle records of the busiest key in batches
     safety: change-client
     text: >-
-      {written} records a minute arrive there, and {read} are read. A call to another system for each record is the usual
-      reason: make one call for many.
+      {written} records a minute arrive in this partition, and {read} are read. Usually the consumer is slow because it
+      calls another system for each record. Make one call for many records instead.
     avoid: *alone
     verify: *catchesup
   - id: spread-the-key
     title: Let the producer spread the busiest key over several partitions
     safety: change-client
     text: >-
-      Add a number from 0 to 9 to the key, for example. Its records are then no longer in order, so ask whoever reads
-      {topic} first. If the records have no key, look at the producer's own partitioner.
+      For example, append a number from 0 to 9 to the key. That key's records are then no longer in order, so ask whoever
+      reads {topic} first. If the records have no key, look at the producer's own partitioner.
     avoid:
       remedy: add-partitions
       text: Don't add partitions for this.

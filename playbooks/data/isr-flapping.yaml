@@ -1,6 +1,8 @@
 class: isr-flapping
 meaning: Replicas leave and rejoin the ISR again and again, although no broker restarts.
-impact: Writes with acks=all stall until the follower is removed, and fail below min.insync.replicas.
+impact: >-
+  Writes with acks=all stall until the lagging follower is removed from the ISR. They fail if the ISR shrinks below
+  min.insync.replicas.
 symptoms:
   logs: ["Shrinking ISR", "ISR updated to"]
   alerts: [IsrShrinksPerSec, IsrExpandsPerSec]
@@ -9,7 +11,7 @@ steps:
     title: Search `kafkaServer-gc.log` of broker {broker} for long pauses
     safety: look
     when: role == "follower"
-    text: Without any, check its disk, CPU limit and network.
+    text: If there are none, check its disk, CPU limit and network.
     avoid: &lag
       remedy: raise replica.lag.time.max.ms
       text: Don't raise `replica.lag.time.max.ms`.
@@ -28,5 +30,5 @@ steps:
   - id: read-the-shrinks
     title: Search the leaders' `server.log` for `Shrinking ISR`
     safety: look
-    text: Each line names the replicas that fell behind. If they vary, check the network between brokers.
+    text: Each line names the replicas that fell behind. If those differ from line to line, check the network between brokers.
     verify: *steady

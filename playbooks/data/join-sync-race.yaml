@@ -1,6 +1,8 @@
 class: join-sync-race
 meaning: A member sent JoinGroup but never SyncGroup, so the coordinator evicted it after its session or rebalance timeout.
-impact: Its partitions weren't consumed for that whole time, while the group's state was Stable.
+impact: >-
+  Nobody read the member's partitions until it was evicted. The group looked Stable meanwhile, because it becomes Stable as
+  soon as the leader has sent the assignment.
 symptoms:
   errors: [UNKNOWN_MEMBER_ID]
   logs: ["SyncGroup failed", "on pending sync request expiration"]
@@ -8,39 +10,39 @@ symptoms:
 steps:
   - id: look-at-the-newcomer
     title: Read the log of `{who}`{on_host} from {joined_at}
-    tells: Look for slow startup work, and do it before subscribing.
+    tells: Look for slow startup work that delayed its SyncGroup.
     safety: look
     when: not has(host)
     text: &newcomer >-
-      `{member}` joined at {joined_at} and was evicted {pending_seconds} later without having asked for its assignment.
-      Usual reasons: slow start-up work in the first poll() or in a rebalance listener, long gaps between calls of poll(),
-      or a client library of one's own.
+      `{member}` joined at {joined_at} and was evicted {pending_seconds} later, without having asked for its assignment. The
+      usual reasons are slow work in the first poll() or in a rebalance listener, long gaps between calls of poll(), or a
+      home-made client library.
     avoid: &notsession
       remedy: raise session.timeout.ms
       text: Don't raise `session.timeout.ms`.
       why: Its partitions would stay unread for longer.
       happened: true
     verify: &joined
-      read: The group's records and its membership.
+      read: The group's members and commits.
       shows: The member joins, stays and commits.
       wait: 10m
   - id: look-at-the-newcomer-on-host
     title: Read the log of `{who}`{on_host} from {joined_at}
-    tells: Look for slow startup work, and do it before subscribing.
+    tells: Look for slow startup work that delayed its SyncGroup.
     safety: look
     when: has(host)
     text: *newcomer
     avoid: *notsession
     verify: *joined
   - id: warm-up-first
-    title: Do start-up work before subscribe()
+    title: Finish slow startup work before calling subscribe()
     safety: change-client
     text: >-
-      Open connections and fill caches first, then subscribe() and call poll() with a real timeout at once. Keep the
-      rebalance listener short: while it runs, the member can't finish joining.
+      Open connections and fill caches first. Then call subscribe(), and right after it poll() with a timeout above zero.
+      Keep the rebalance listener short, because the member can't finish joining while the listener runs.
     libraries:
       - for: [sarama]
-        title: Do start-up work before Consume()
+        title: Finish slow startup work before calling Consume()
         text: >-
           Open connections and fill caches first, then call Consume(), in a loop. The member joins and asks for its
           assignment in one go there, before Setup() runs: look for what held the process between the two.
@@ -49,12 +51,14 @@ steps:
           text: Don't raise the rebalance timeout ({rebalance_setting}).
           why: It leaves the partitions unread for longer.
       - for: [franz-go, kafka-go, kafkajs]
-        title: Do start-up work before the client joins
+        title: Finish slow startup work before the client joins
         text: >-
           Open connections and fill caches before the consumer is made or run. It joins in the background and asks for
           its assignment by itself: look for what held the process between the two.
         avoid: *longer
     avoid:
-      text: Don't blame Java's poll(Duration.ZERO) by itself.
-      why: A tight loop of it joins as well; what hurts is a long time without any poll().
+      text: Don't expect a longer timeout in Java's poll() to be enough.
+      why: >-
+        Even poll(Duration.ZERO) joins the group if it is called in a tight loop. The harm comes from a long time without
+        any poll().
     verify: *joined

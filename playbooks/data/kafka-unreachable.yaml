@@ -1,6 +1,6 @@
 class: kafka-unreachable
 meaning: No bootstrap server answers. Kafka is down, the address is wrong, or the network blocks it.
-impact: Brokers and groups can't be seen from here. If your services can't reach Kafka either, nothing is read or written.
+impact: No broker or group can be checked. If your services can't reach Kafka either, nothing is read or written.
 symptoms:
   errors: [ECONNREFUSED]
   logs: ["could not be established", "All broker connections are down"]

@@ -1,6 +1,6 @@
 class: lag-stable-group
 meaning: The group is Stable, and consumes more slowly than producers write. No member was evicted.
-impact: Lag grows. If it reaches the topic's retention, records are deleted unread.
+impact: Lag grows. If the group falls further behind than the topic's retention, records are deleted unread.
 symptoms:
   alerts: [KafkaGroupLagGrows, KafkaConsumerGroupLagGrowing, kafka_consumergroup_lag]
 conditions:
@@ -66,12 +66,12 @@ steps:
       condition: committing == "yes"
       wait: 5m
   - id: find-the-producer
-    title: Find the producer, and ask whether the extra writes are meant
+    title: Find the producer, and ask whether the extra writes are intended
     tells: If so, the group needs more capacity.
     safety: look
     when: only_writes_rose
     text: >-
-      Look for a deploy, a backfill, a retry loop or a log level that changed at about {rates_changed_at}. The newest
+      Look for what began at about {rates_changed_at}: a deploy, a backfill, a retry loop or a changed log level. The newest
       records show who writes them.
     avoid: &lagwrong
       remedy: restart-consumer, restart-group
@@ -79,12 +79,12 @@ steps:
       why: That only adds a rebalance.
       happened: true
     verify:
-      read: The records written a second.
-      shows: They are back to what they were, or you know that they will stay.
+      read: The topic's write rate.
+      shows: It is back to normal, or you know that it will stay high.
       wait: 10m
   - id: find-the-slow-call
     title: Check the database or service that the consumers call
-    tells: Look for what got slower then.
+    tells: Look for what got slower at that time.
     safety: look
     when: only_reads_fell
     text: >-
@@ -149,14 +149,16 @@ steps:
         expr: members * produce_per_second / consume_per_second * 1.25
         unit: count
         round: up 1
-        show: "{members} members × {produce_per_second} records/s in ÷ {consume_per_second} records/s out × 1.25 to catch up = {needed} consumers; {partitions} partitions feed {partitions}"
+        show: >-
+          {members} members × {produce_per_second} records/s in ÷ {consume_per_second} records/s out × 1.25 to catch up =
+          {needed} consumers; {partitions} partitions can keep only {partitions} busy
       - name: reach
         expr: partitions * consume_per_second / members
         unit: count
         show: "{partitions} consumers × {consume_per_second} records/s ÷ {members} members = {reach} records/s, of {produce_per_second} that arrive"
     text: >-
-      {produce_per_second} records/s are produced and {consume_per_second} consumed. Batch the calls that each record
-      waits for, or hand them to threads. Adding partitions changes which partition a key goes to.
+      {produce_per_second} records/s are produced and {consume_per_second} consumed. To speed up processing, batch the calls
+      that each record waits for, or hand them to threads. Adding partitions changes which partition a key goes to.
     avoid: *lagwrong
     verify:
       read: Lag of the group.

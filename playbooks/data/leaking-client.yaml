@@ -1,7 +1,7 @@
 class: leaking-client
 meaning: "One client leaks fetch sessions: it opens a new one for every fetch or run, and the stale ones fill the cache."
 impact: >-
-  Other clients get no session, or lose theirs, and send full fetch requests. It goes on for as long as that client runs.
+  Other clients get no session, or lose theirs, and send full fetch requests. That lasts as long as the leaking client runs.
 symptoms:
   alerts: [KafkaFetchSessionCacheFull, NumIncrementalFetchSessions]
 steps:
@@ -35,8 +35,8 @@ steps:
     safety: look
     when: not has(suspect)
     text: >-
-      They aren't known to reuse sessions. The client may also have disconnected, and Sarama 1.26.0 and 1.26.1 report no
-      name. The next step identifies it.
+      These clients are suspects because they aren't known to reuse sessions. The leaking client may not be among them: it
+      may have disconnected, and Sarama 1.26.0 and 1.26.1 report no name. The next step identifies it.
     avoid: *noslots
     verify: *steady
   - id: find-the-client
@@ -44,16 +44,16 @@ steps:
     safety: look
     when: not has(suspect)
     text: >-
-      At least {opened} sessions were abandoned in {window_seconds} with hardly a new connection, so the client stays
-      connected: a custom one, or Sarama 1.26.0 or 1.26.1. The command counts sessions per connection, with client id and
-      address. A healthy client opens one or two.
+      At least {opened} sessions were abandoned in {window_seconds} with hardly any new connections, so the leaking client
+      stays connected. That points to a custom client, or to Sarama 1.26.0 or 1.26.1. The command counts new sessions per
+      connection, and shows each client id and address. A healthy client opens one or two.
     command: |-
       sed -nE 's/.*clientId"?[:=]"?([^",]*).*[sS]ession_?[iI]d"?[:=]0,"?[sS]ession_?[eE]poch"?[:=]0,.*response"?:[^[]*[sS]ession_?[iI]d"?[:=][1-9].*connection"?[: ]"?([^";]*).*/\1 \2/p' kafka-request.log | sort | uniq -c | sort -rn | awk '$1 > 2' | head
     avoid: *noslots
     verify: *steady
   - id: let-it-expire
     remedy: wait
-    title: Wait for its sessions to expire
+    title: Wait for the leaked sessions to expire
     safety: look
     text: >-
       A stale session is evicted only when its slot is needed and it has been unused for 120 s. So the session count stays

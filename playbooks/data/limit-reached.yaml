@@ -1,6 +1,6 @@
 class: limit-reached
 meaning: A client or broker has reached a configured limit.
-impact: What exceeds the limit fails, each time it is tried.
+impact: Whatever exceeds the limit fails, and so does every retry.
 symptoms:
   errors: [GROUP_MAX_SIZE_REACHED, INVALID_SESSION_TIMEOUT]
   logs: ["Too many open files", "timed out while waiting for producer to flush outstanding"]
@@ -12,7 +12,7 @@ steps:
     when: has(setting)
     text: Raising it takes a rolling restart.
     verify: &fixed
-      read: The log of that process.
+      read: The log of the process that hit the limit.
       shows: The error is gone.
       wait: 5m
   - id: resize-the-logged-group

@@ -1,6 +1,6 @@
 class: login-failed
 meaning: A client's SASL login or TLS handshake fails.
-impact: It can't open connections. Clients that are still connected may fail at their next restart.
+impact: The client can't open new connections. Clients that are still connected may fail at their next restart.
 symptoms:
   errors: [SASL_AUTHENTICATION_FAILED, SaslAuthenticationException, SslAuthenticationException]
   logs: ["Failed authentication", "SSL handshake failed"]
@@ -31,6 +31,6 @@ steps:
     remedy: restart-consumer
     title: Correct the client's credentials, then restart it
     safety: change-client
-    text: Check whether a secret was rotated. `security.protocol` and `sasl.mechanism` must fit the listener.
+    text: Check whether a secret was rotated. `security.protocol` and `sasl.mechanism` must match the broker's listener.
     avoid: *dont
     verify: *fixed

@@ -3,8 +3,8 @@ meaning: >-
   One address, proxy or load balancer leads to several brokers, so Fetch requests reach a broker that doesn't have their
   session.
 impact: >-
-  With N brokers behind one address, N − 1 of N fetches fail and are retried in full. Some clients never find their
-  leader. Consumption is slow until it is fixed.
+  With N brokers behind one address, only 1 fetch in N reaches the right broker. The others fail and are retried as full
+  fetches. Some clients never find their partition's leader. Reading stays slow until the address is fixed.
 symptoms:
   errors: [FETCH_SESSION_ID_NOT_FOUND, NOT_LEADER_OR_FOLLOWER, REBOOTSTRAP_REQUIRED]
   alerts: [KafkaFetchSessionErrorsSustained]
@@ -13,8 +13,8 @@ steps:
     title: Check that each broker's `advertised.listeners` leads to that broker only
     safety: look
     text: >-
-      {signs}. Resolve every advertised name from a client's network and connect to it: the answer must come from the
-      broker that advertises it.
+      From a client's network, resolve every advertised name and connect to it. The answer must come from the broker that
+      advertises that name. These signs point to misrouting: {signs}.
     command: kafka-broker-api-versions.sh --bootstrap-server "$BOOTSTRAP" | grep "id:"
     avoid: &noslots
       remedy: raise max.incremental.fetch.session.cache.slots
@@ -37,10 +37,10 @@ steps:
     safety: restart
     when: has(broker)
     text: >-
-      Set `advertised.listeners` to a name and port that lead to one broker: a port for each broker on the balancer, a
-      host name for each with SNI, or a load balancer for each. A shared address is fine for bootstrap only. Change
-      it in each broker's `server.properties`, keep the other listeners in the list, and restart the brokers one at a time.
-      With KRaft it can't be changed at run time.
+      Set `advertised.listeners` to a name and port that lead to one broker only. Give each broker its own port on the load
+      balancer, its own host name with SNI, or its own load balancer. A shared address is fine only for bootstrapping.
+      Change the setting in each broker's `server.properties`, and keep the other listeners in the list. Then restart the
+      brokers one at a time, because with KRaft the setting can't be changed at run time.
     avoid:
       text: Don't load-balance an advertised address.
       why: Clients must reach each partition's leader.

@@ -1,6 +1,6 @@
 class: no-coordinator
 meaning: No broker serves the group's partition of `__consumer_offsets`.
-impact: Consumers can neither join nor commit. Committed offsets aren't lost by this.
+impact: Consumers can neither join nor commit. Offsets that are already committed aren't lost.
 symptoms:
   errors: [COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS]
   logs: ["The coordinator is not available"]
@@ -10,7 +10,7 @@ steps:
     title: Run {replicas} brokers, or set `offsets.topic.replication.factor={brokers}`
     safety: restart
     when: has(replicas)
-    text: The setting is {replicas} today, and needs a restart.
+    text: The setting is {replicas} now. Changing it needs a restart.
     avoid:
       text: Don't lower it if more brokers are coming.
       why: The topic keeps that replication factor.

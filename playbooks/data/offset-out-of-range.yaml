@@ -1,6 +1,6 @@
 class: offset-out-of-range
 meaning: The committed offset is below the log start offset, or past the end of a log that was truncated or recreated.
-impact: With `auto.offset.reset=none` its consumers stop there, and new records aren't read.
+impact: With `auto.offset.reset=none`, the group's consumers stop at that offset, and new records aren't read.
 symptoms:
   errors: [OFFSET_OUT_OF_RANGE, OffsetOutOfRangeException]
   logs: ["Offset out of range"]
@@ -12,8 +12,9 @@ steps:
     safety: restart
     when: has(log_start)
     text: >-
-      The committed offset is out of range: in {partition} everything below {log_start} has been deleted. With `auto.offset.reset=none`
-      a consumer fails there. The reset skips no record that still exists. Start the consumers again afterwards.
+      The committed offset is out of range: in {partition} everything below {log_start} has been deleted. With
+      `auto.offset.reset=none` a consumer fails at such an offset. The reset skips no record that still exists. Start the
+      consumers again afterwards.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers}
       --reset-offsets --to-earliest --dry-run
@@ -31,8 +32,8 @@ steps:
     safety: restart
     when: recreated == "yes"
     text: >-
-      A reset needs an empty group, so stop all consumers first. It resets only the partitions that are out of range. Their
-      {to_read} records were all written after the offsets stopped.
+      A reset needs an empty group, so stop all consumers first. The command resets only the partitions that are out of
+      range. Their {to_read} records were all written after the group's offsets stopped moving.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers} --reset-offsets
       --to-earliest --dry-run
@@ -61,8 +62,8 @@ steps:
     safety: restart
     when: has(resume_at)
     text: >-
-      That is a minute before the offsets were seen to stop. Older records are skipped: if a consumer logged
-      `OFFSET_OUT_OF_RANGE` earlier, use that time. Start the consumers again afterwards.
+      That time is a minute before the offsets were seen to stop moving. Older records are skipped, so if a consumer logged
+      `OFFSET_OUT_OF_RANGE` earlier, use the time of that log line. Start the consumers again afterwards.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{numbers} --reset-offsets
       --to-datetime {resume_at} --dry-run

@@ -10,22 +10,23 @@ steps:
     tells: If so, stop the consumers now. If not, let them catch up.
     safety: look
     text: >-
-      Then search their logs before {rewound_at}: Java logs `Resetting offset` or `Seeking to`, librdkafka `offset reset`.
-      A reset follows OFFSET_OUT_OF_RANGE with
-      `auto.offset.reset=earliest`. A seek, or a commit of an old offset, comes from the application. With neither, ask
-      who ran `--reset-offsets` on {group}.
+      Then find out what rewound the offsets, in the consumers' logs before {rewound_at}. `Resetting offset` (Java) or
+      `offset reset` (librdkafka) follows OFFSET_OUT_OF_RANGE with `auto.offset.reset=earliest`. `Seeking to` (Java), or a
+      commit of an old offset, comes from the application. If you find neither, ask who ran `--reset-offsets` on {group}.
     avoid: &latest
       remedy: reset-to-latest
       text: Don't reset to the latest offset.
       why: That also skips what was never read.
     verify: &level
       read: The group's committed offset in {partition}.
-      shows: It is past its former offset.
+      shows: It has passed the offset from before the rewind.
       wait: 10m
   - id: stop-if-duplicates-hurt
     remedy: stop-consumers
     title: Stop the consumers if duplicates would do harm
     safety: restart
-    text: Up to {records} records are processed again. Mails and payments are such cases. Where processing is idempotent, let the group catch up. Started again, they go on where they stopped.
+    text: >-
+      Up to {records} records are processed again. Where processing is idempotent, that does no harm, so let the group catch
+      up. Stopping the consumers undoes nothing: once restarted, they go on where they stopped.
     avoid: *latest
     verify: *level

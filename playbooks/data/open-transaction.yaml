@@ -26,7 +26,7 @@ steps:
     safety: restart
     when: hangs == "no"
     tells: Restore a Flink job from its checkpoint, or its output is lost.
-    text: Flink then commits the transaction. Other producers abort it as they start.
+    text: A restored Flink job commits the transaction. Any other producer aborts it as it starts.
     avoid: *same
     verify: *goeson
   - id: wait-for-its-end
@@ -35,7 +35,9 @@ steps:
     safety: look
     when: hangs == "no"
     tells: If that is a Flink sink, bring the job back before that time.
-    text: The coordinator aborts the transaction then (`transaction.timeout.ms`), and records that Flink would commit on recovery are lost.
+    text: >-
+      At that time `transaction.timeout.ms` runs out, and the coordinator aborts the transaction. Records that Flink would
+      commit on recovery are lost.
     avoid: *same
     verify: *goeson
   - id: see-whether-it-hangs
@@ -56,8 +58,8 @@ steps:
     safety: change-broker
     when: hangs == "yes"
     text: >-
-      Consumers then skip its records in this partition and go on. If it wasn't listed, leave it: its coordinator still
-      ends it.
+      Consumers then skip the transaction's records in this partition, and read on. If the transaction wasn't listed, leave
+      it alone, because its coordinator will still end it.
     command: >-
       kafka-transactions.sh --bootstrap-server "$BOOTSTRAP" abort --topic {topic} --partition {number}
       --start-offset {first}

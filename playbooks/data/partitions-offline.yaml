@@ -1,6 +1,6 @@
 class: partitions-offline
 meaning: Partitions have no leader although all brokers are online.
-impact: They can't be read or written.
+impact: These partitions can't be read or written.
 symptoms:
   errors: [LEADER_NOT_AVAILABLE]
   logs: ["Leader not available"]
@@ -9,7 +9,7 @@ steps:
   - id: find-the-last-copy
     title: Find the broker with the last in-sync replica, and search its `server.log` for disk errors
     safety: look
-    text: It is under `Isr` or `LastKnownElr`.
+    text: The command lists that broker under `Isr` or `LastKnownElr`.
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --unavailable-partitions
     avoid:
       remedy: change unclean.leader.election.enable

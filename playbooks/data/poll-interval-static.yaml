@@ -1,7 +1,7 @@
 class: poll-interval-static
 meaning: >-
-  A static member exceeded max.poll.interval.ms. It sends no LeaveGroup: its heartbeats stop, and the coordinator evicts
-  it one session timeout later.
+  A static member exceeded max.poll.interval.ms. Unlike other consumers, it then sends no LeaveGroup. It only stops its
+  heartbeats, and the coordinator evicts it one session timeout later.
 impact: Its partitions weren't consumed for max.poll.interval.ms plus the session timeout. Its batch is processed twice.
 symptoms:
   errors: [CommitFailedException]
@@ -32,7 +32,7 @@ steps:
   - id: see-whether-it-helped
     remedy: wait
     title: Wait for the next batch after the restart (at {deployed_at})
-    tells: If that changed nothing, one will be evicted again.
+    tells: If the restart changed nothing, a consumer will be evicted again.
     safety: look
     when: restarted_since
     text: The steps after this one are for that case.
@@ -122,7 +122,7 @@ steps:
           two polls. A batch is what your code takes in between: {records_new} messages stay within half of that.
     avoid: *notsession
     verify: &better
-      read: The group's membership, and time-between-poll-max of this client where it is exported.
+      read: The group's membership, and this client's time-between-poll-max if you export it.
       shows: No member is evicted for a poll timeout.
       wait: 30m
   - id: scale-the-batch
@@ -193,9 +193,9 @@ steps:
     safety: look
     when: pace_unknown
     text: >-
-      Its exact pace is unknown: {per_record_missing}. Time a batch in the consumer from one poll to the next (Java has it in
-      `time-between-poll-max` and `poll-idle-ratio-avg`), and divide by the records in it (at most 500 in Java, unless
-      `max.poll.records` says otherwise): that tells how many fit into the limit.
+      The consumer's exact pace is unknown: {per_record_missing}. To measure it, time one batch from poll to poll (in Java,
+      see `time-between-poll-max` and `poll-idle-ratio-avg`). Divide that by the records in the batch, which in Java are at
+      most `max.poll.records` (500 by default). The result tells how many records fit into the limit.
     libraries:
       - for: [librdkafka, kafka-python, aiokafka]
         text: >-
@@ -204,16 +204,19 @@ steps:
     avoid: *notsession
     verify:
       read: Commits of this client, or its own metrics.
-      shows: A time per record.
+      shows: You know how long one record takes.
       condition: has(per_record_seconds)
       wait: 10m
   - id: move-work-off
     title: Move slow work off the thread that polls
     safety: change-client
     text: >-
-      Hand the batch to workers, pause() its partitions and go on calling poll() with a real timeout until it is done.
-      Static membership saves rebalances at restarts; it costs a session timeout more each time a batch is too slow.
+      Hand the batch to worker threads, and pause() its partitions. Keep calling poll() with a timeout above zero until the
+      batch is done. This matters more for a static member, because each batch that is too slow costs it an extra session
+      timeout.
     avoid:
       text: Don't poll with a zero timeout meanwhile.
-      why: It burns a CPU. Partitions assigned in a rebalance aren't paused, so such a loop can discard their records.
+      why: >-
+        Such a loop keeps a CPU core busy. It can also discard records, because partitions assigned in a rebalance aren't
+        paused.
     verify: *better

@@ -46,7 +46,7 @@ steps:
   - id: see-whether-it-helped
     remedy: wait
     title: Wait for the next batch after the restart (at {deployed_at})
-    tells: If that changed nothing, one will be evicted again.
+    tells: If the restart changed nothing, a consumer will be evicted again.
     safety: look
     when: restarted_since
     text: The steps after this one are for that case.
@@ -224,16 +224,16 @@ steps:
         round: down 1
         show: "{batch} records in that batch × {share} = {records_default}"
     text: >-
-      It was behind, so it took a large batch; {share} of that stays within half of the limit. If Java's
-      `max.poll.records` is already below {batch}, take {share} of your value instead. librdkafka has no such setting: take
-      that much less before you poll again.
+      The consumer was behind, so it took a large batch. {share} of that batch can be processed in half of the limit. If
+      Java's `max.poll.records` is already below {batch}, take {share} of your value instead. librdkafka has no such
+      setting: take that much less before you poll again.
     command: max.poll.records={records_default}
     libraries:
       - for: [java, kafka-python]
         title: Set `max.poll.records={records_default}` (assuming it is the default 500 now)
         text: >-
-          It was behind, so it took a large batch; {share} of that stays within half of the limit. If `max.poll.records`
-          is already below {batch}, take {share} of your value instead.
+          The consumer was behind, so it took a large batch. {share} of that batch can be processed in half of the limit. If
+          `max.poll.records` is already below {batch}, take {share} of your value instead.
         command: max.poll.records={records_default}
       - for: [aiokafka]
         title: Set `max.poll.records={records_default}`, {share} of a batch of {batch}, to stay within half of the limit
@@ -255,9 +255,10 @@ steps:
     libraries:
       - for: [java]
         text: >-
-          Its exact pace is unknown: {per_record_missing}. Time a batch in the consumer from one poll() to the next, or read
-          `time-between-poll-max` and `poll-idle-ratio-avg` in its metrics, and divide by the records in it
-          (`max.poll.records`, 500 unless it is set): that tells how many fit into the limit.
+          The consumer's exact pace is unknown: {per_record_missing}. To measure it, time one batch from poll() to poll(),
+          or read `time-between-poll-max` and `poll-idle-ratio-avg` in the consumer's metrics. Divide that time by the
+          records in the batch (`max.poll.records`, 500 unless it is set). The result tells how many records fit into the
+          limit.
       - for: [librdkafka, kafka-python, aiokafka]
         text: >-
           Its exact pace is unknown: {per_record_missing}. Time your code from one poll to the next and divide by the messages it
@@ -265,7 +266,7 @@ steps:
     avoid: *heartbeats
     verify:
       read: Commits of this client, or its own metrics.
-      shows: A time per record.
+      shows: You know how long one record takes.
       condition: has(per_record_seconds)
       wait: 10m
   - id: more-time-by-polls
@@ -290,7 +291,7 @@ steps:
         command: max.poll.interval.ms={poll_ms}
     avoid: &hours
       text: Don't set it to hours to be safe.
-      why: A stuck consumer would block its partitions, and rebalances, that long.
+      why: A stuck consumer would hold up its partitions and any rebalance for that long.
     verify:
       read: time-between-poll-max of this client, and the group's membership.
       shows: No member leaves for a poll timeout.
@@ -333,11 +334,13 @@ steps:
     title: Move slow work off the thread that polls
     safety: change-client
     text: >-
-      Hand the batch to workers, pause() its partitions and go on calling poll() with a real timeout until it is done;
-      pause what a rebalance adds as well. Then commit and resume().
+      Hand the batch to worker threads, and pause() its partitions. Keep calling poll() with a timeout above zero until the
+      batch is done, and also pause any partitions that a rebalance adds. Then commit and resume().
     avoid:
       text: Don't poll with a zero timeout meanwhile.
-      why: It burns a CPU. Partitions assigned in a rebalance aren't paused, so such a loop can discard their records.
+      why: >-
+        Such a loop keeps a CPU core busy. It can also discard records, because partitions assigned in a rebalance aren't
+        paused.
     verify:
       read: The group's membership.
       shows: No member leaves for a poll timeout.

@@ -1,8 +1,10 @@
 class: process-gone
-meaning: The consumer's process died without sending LeaveGroup. The session timeout only detected that.
+meaning: >-
+  The consumer's process died without sending LeaveGroup. The session timeout isn't the cause: it is only how the
+  coordinator noticed.
 impact: >-
-  Its partitions weren't consumed until the timeout expired and the others took them over. Records since its last commit
-  are processed twice.
+  Its partitions weren't consumed until the timeout expired and other consumers took them over. Records since its last
+  commit are processed twice.
 symptoms:
   errors: [OOMKilled]
   logs: ["has failed, removing it from the group", "on heartbeat expiration"]
@@ -59,8 +61,8 @@ steps:
     safety: look
     when: not has(ended)
     text: >-
-      Member `{member}` has sent no request since its heartbeats stopped. Check that host or pod for OOMKilled, or a node
-      lost before {dropped_at}.
+      Member `{member}` has sent no request since its heartbeats stopped. Check whether its process was OOMKilled, or its
+      node was lost, before {dropped_at}.
     command: kubectl get pods --all-namespaces --output wide --field-selector status.podIP={host}
     avoid: *nolonger
     verify:
@@ -72,11 +74,11 @@ steps:
     title: Bring the group back to {baseline_members} consumers
     safety: restart
     when: members < baseline_members
-    text: "It has {members} of {baseline_members} members. Start only what is missing."
+    text: The group has {members} of {baseline_members} members. Start only the missing ones.
     avoid:
       remedy: restart-group
       text: Don't restart the whole group.
-      why: Every member that leaves and joins is one more rebalance for the others.
+      why: Every member that leaves and rejoins causes one more rebalance.
     verify:
       read: The members of the group.
       shows: "{baseline_members} members."
@@ -85,14 +87,14 @@ steps:
     title: Make the application close its consumer on SIGTERM
     safety: change-client
     text: >-
-      If this was a stop on purpose (a deploy, a scale-in), the process was killed before close() finished: give it more
-      grace time, or call close() in its shutdown hook. Kafka Streams sends no LeaveGroup when it closes; there this is
-      normal.
+      If the process was stopped on purpose, as in a deploy or a scale-in, it was killed before close() finished. Give it a
+      longer grace period, or call close() in its shutdown hook. For Kafka Streams a missing LeaveGroup is normal, because
+      it sends none when it closes.
     avoid:
       remedy: lower session.timeout.ms
       text: Don't shorten `session.timeout.ms` to a few seconds instead.
       why: Then a short pause evicts the member too.
     verify:
-      read: LeaveGroup requests at the next stop.
+      read: LeaveGroup requests when the application next stops.
       shows: The member leaves by itself.
       wait: 30m

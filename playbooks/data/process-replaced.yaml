@@ -1,10 +1,10 @@
 class: process-replaced
 meaning: >-
-  A process ended without leaving its group, and its successor joined while the old member was still listed. A kill
-  after the grace period, a crash loop and a Kafka Streams deploy look the same to Kafka.
+  A process ended without leaving its group, and its successor joined while the old member was still listed. Kafka can't
+  tell whether it crashed, was killed after its grace period, or was a Kafka Streams deploy.
 impact: >-
-  The old member's partitions aren't consumed until its session expires, once for each replaced process. Records since its
-  last commit are processed twice.
+  The old member's partitions aren't consumed until its session expires. That happens for each replaced process. Records
+  since its last commit are processed twice.
 symptoms:
   logs: ["has failed, removing it from the group", "exit code 137"]
   alerts: [KafkaGroupMemberLost]
@@ -30,11 +30,12 @@ steps:
     title: Close the consumer within the termination grace period
     safety: change-client
     text: >-
-      close() sends LeaveGroup, and the partitions move at once. Call it in the shutdown hook, and give the pod more time
-      than the longest batch takes (terminationGracePeriodSeconds). A crash loop has to be fixed first.
+      close() sends LeaveGroup, and the partitions move at once. Call close() in the shutdown hook, and set the pod's
+      `terminationGracePeriodSeconds` above the time that the longest batch takes. If the process keeps crashing, fix that
+      first.
     avoid: *nolonger
     verify:
-      read: LeaveGroup requests at the next stop.
+      read: LeaveGroup requests when the application next stops.
       shows: The member leaves by itself.
       wait: 30m
   - id: streams-and-static
@@ -43,8 +44,8 @@ steps:
     safety: change-client
     when: may_be_streams
     text: >-
-      Kafka Streams sends no LeaveGroup on close() by design. With a fixed `group.instance.id` for each instance, a
-      restart within the session timeout of {session_timeout_seconds} keeps its tasks without a rebalance.
+      By design, Kafka Streams sends no LeaveGroup on close(). An instance with a fixed `group.instance.id` keeps its tasks
+      without a rebalance, if it restarts within the session timeout of {session_timeout_seconds}.
     avoid:
       remedy: lower session.timeout.ms
       text: Don't shorten the session timeout to a few seconds instead.

@@ -1,6 +1,6 @@
 class: quiet
 meaning: The brokers or groups were observed for long enough, and are healthy.
-impact: None that shows in Kafka.
+impact: Kafka shows none.
 conditions:
   no_reader_is_seen: has(topic) and urgency == "unknown"
 steps:
@@ -19,6 +19,6 @@ steps:
     text: "For example with `since 3h`. I looked at the last {window_seconds}."
     verify:
       read: The same brokers and groups.
-      shows: Still nothing.
+      shows: There is still no problem.
       condition: holds("quiet")
       wait: 10m

@@ -3,7 +3,7 @@ meaning: >-
   The group rebalances again and again although nobody is evicted: something keeps changing its members, its
   subscription or its topics.
 impact: >-
-  With an eager assignor all consumption stops at each rebalance; lag grows in steps.
+  With an eager assignor, all consumers stop reading at each rebalance, so lag grows in steps.
 symptoms:
   errors: [REBALANCE_IN_PROGRESS, RebalanceInProgressException]
   logs: ["Preparing to rebalance group", "Attempt to heartbeat failed since group is rebalancing"]
@@ -44,8 +44,8 @@ steps:
     safety: look
     when: changed == "metadata"
     text: >-
-      {rebalances} rebalances in {span_seconds}: {what}. With a pattern subscription every topic that is made or deleted
-      rebalances the group. Narrow the pattern, or create topics in one go.
+      There were {rebalances} rebalances in {span_seconds}: {what}. If the group subscribes by pattern, it rebalances
+      whenever a matching topic is created or deleted. Narrow the pattern, or create the topics all at once.
     avoid: *nottimeouts
     verify: *calm
   - id: finish-the-rollout
@@ -83,31 +83,31 @@ steps:
     safety: change-client
     when: rebalances_could_be_cheaper
     text: >-
-      A cooperative assignor (Java's CooperativeStickyAssignor, `cooperative-sticky` in librdkafka and franz-go) moves
-      only what has to move, and the others read on. Where instances restart often, a fixed `group.instance.id` for each
-      saves the rebalance.
+      A cooperative assignor (Java's CooperativeStickyAssignor, `cooperative-sticky` in librdkafka and franz-go) moves only
+      the partitions that have to move, and the other partitions are still read. If instances restart often, give each a
+      fixed `group.instance.id`, so that a restart needs no rebalance.
     kip848:
       title: Save the rebalance of a restart
       text: >-
-        A KIP-848 group moves only what has to move already; there is no assignor to choose in the clients. Where
-        instances restart often, a fixed `group.instance.id` for each saves the rebalance.
+        A KIP-848 group moves only what has to move already; there is no assignor to choose in the clients. If instances
+        restart often, give each a fixed `group.instance.id`, so that a restart needs no rebalance.
       avoid:
         text: Don't give one id to two processes.
         why: The second one is rejected until the first has left.
     libraries:
       - for: [java, librdkafka, franz-go, kafka-python]
         text: >-
-          CooperativeStickyAssignor moves only what has to move, and the others read on. Where instances restart often, a
-          fixed `group.instance.id` for each saves the rebalance.
+          CooperativeStickyAssignor moves only the partitions that have to move, and the other partitions are still read. If
+          instances restart often, give each a fixed `group.instance.id`, so that a restart needs no rebalance.
       - for: [sarama, aiokafka]
         title: Save the rebalance of a restart
         text: >-
-          Where instances restart often, a fixed `group.instance.id` for each saves the rebalance. A cooperative assignor,
-          which moves only what has to move, isn't in this library.
+          If instances restart often, give each a fixed `group.instance.id`, so that a restart needs no rebalance. A
+          cooperative assignor, which moves only what has to move, isn't in this library.
         avoid:
           text: Don't give one id to two processes.
           why: They fence each other.
     avoid:
       text: Don't switch all members in one step.
-      why: Members with no assignor in common can't form a group; its documentation has the two steps.
+      why: Members with no assignor in common can't form a group. The assignor's documentation says how to switch in two steps.
     verify: *calm

@@ -1,7 +1,7 @@
 class: rebalance-timeout
 meaning: >-
-  A rebalance began, and this member didn't rejoin (KIP-848: give up its partitions) within the rebalance timeout
-  although its heartbeats were fine. The group went on without it.
+  A member kept sending heartbeats, but didn't rejoin a rebalance within the rebalance timeout. (In a KIP-848 group, it
+  didn't give up its partitions in time.) The group went on without that member.
 impact: With an eager assignor the whole group stops consuming for up to the rebalance timeout.
 symptoms:
   errors: [UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH]
@@ -19,8 +19,8 @@ steps:
     safety: look
     when: not has(host)
     text: &held >-
-      The coordinator waited for it until {dropped_at}. Usual reasons: onPartitionsRevoked blocks (a flush, a commit, a lock,
-      another system), or a batch holds the thread that polls.
+      The coordinator waited for this member until {dropped_at}. Usually onPartitionsRevoked blocks on a flush, a commit, a
+      lock or another system. Or the thread that polls is still busy with a batch.
     libraries:
       - for: [sarama]
         title: Take a goroutine dump of `{who}`{on_host}
@@ -81,8 +81,8 @@ steps:
     title: Keep the revoke callback short
     safety: change-client
     text: >-
-      In onPartitionsRevoked stop the workers with a time limit, commit what is done and return. Long flushes belong
-      before it or into small batches: the whole group waits for this one call.
+      The whole group waits for onPartitionsRevoked. In that callback, stop the workers with a time limit, commit what is
+      done, and return. Do long flushes earlier, or split them into small batches.
     kip848:
       text: >-
         In onPartitionsRevoked stop the workers with a time limit, commit what is done and return. Long flushes belong
@@ -126,9 +126,9 @@ steps:
     safety: change-client
     when: cooperative_would_help
     text: >-
-      With a cooperative assignor (Java's CooperativeStickyAssignor, or `group.protocol=consumer` from 4.0 on) the others
-      go on with the partitions they keep, instead of stopping for up to {rebalance_timeout_seconds}. Roll it out in two
-      restarts as its documentation says.
+      With a cooperative assignor (Java's CooperativeStickyAssignor, or `group.protocol=consumer` from Kafka 4.0 on), the
+      other members keep reading their partitions instead of stopping for up to {rebalance_timeout_seconds}. Switch in two
+      restarts, as the assignor's documentation says.
     libraries:
       - for: [librdkafka]
         text: >-

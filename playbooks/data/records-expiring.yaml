@@ -1,5 +1,5 @@
 class: records-expiring
-meaning: The group's lag reaches the topic's retention, so records are deleted before it has read them.
+meaning: The group is as far behind as the topic's retention, so records are deleted before the group has read them.
 impact: Deleted records are lost to the group, unless their producer sends them again.
 symptoms:
   errors: [OFFSET_OUT_OF_RANGE]
@@ -27,7 +27,7 @@ steps:
       why: That skips all unread records.
     verify: &safe
       read: The oldest record that the group hasn't read, and the topic's retention.
-      shows: No unread record is close to its end.
+      shows: No unread record is about to be deleted.
       wait: 5m
   - id: keep-more-of-them
     remedy: raise retention.bytes
@@ -56,7 +56,7 @@ steps:
   - id: find-the-delay
     title: Check where group `{group}` lags
     safety: look
-    text: This lists each partition's consumer and lag.
+    text: The command lists each partition's consumer and lag.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid: *skip
     verify: *safe
@@ -71,7 +71,9 @@ steps:
     title: Restore the retention of `{topic}` once group `{group}` has caught up
     safety: change-broker
     when: ends_soon
-    text: Use the same command with the old value, or the disks may fill up. What that deletes can't be restored.
+    text: >-
+      Set the old value with the same command that raised it, or the disks may fill up. Kafka then deletes the older
+      records, and they can't be restored.
     avoid:
       text: Don't restore it while the group lags.
       why: Kafka would delete the unread records at once.

@@ -1,8 +1,8 @@
 class: removed-by-admin
 meaning: An admin client removed these members from the group.
 impact: >-
-  One rebalance. Dynamic members come back by themselves within seconds; records since the last commit are processed
-  twice.
+  The group rebalances once. Members without a `group.instance.id` rejoin by themselves within seconds. Records since the
+  last commit are processed twice.
 symptoms:
   errors: [UNKNOWN_MEMBER_ID]
   logs: ["member was removed by an admin"]
@@ -28,9 +28,9 @@ steps:
     title: Ask who ran `removeMembersFromConsumerGroup` or a Streams reset at {dropped_at}
     safety: look
     text: >-
-      It may have been an operator, a script or a web console. The coordinator logs "member was removed by an admin";
+      It may have been an operator, a script or a web console. The coordinator logs "member was removed by an admin", and
       audit logs name the caller.
     verify:
       read: The members of the group.
-      shows: The count stays.
+      shows: Their number stays the same.
       wait: 10m

@@ -1,9 +1,9 @@
 class: restart-burst
 meaning: >-
-  A broker restart empties its fetch session cache. Each consumer that still held a session there gets one
-  error when the broker leads partitions again, and opens a new one.
+  A restart empties the broker's fetch session cache. Once the broker leads partitions again, each consumer that had a
+  session there gets one error and opens a new session.
 impact: >-
-  One extra full fetch per consumer. No record is lost or read twice, nobody stops consuming, no offset moves.
+  Each consumer sends one extra full fetch. No record is lost or read twice, no consumer stops, and no offset is reset.
 symptoms:
   errors: [FETCH_SESSION_ID_NOT_FOUND]
   logs: ["was unable to process the fetch request"]
@@ -18,8 +18,8 @@ steps:
     safety: look
     when: errors_came
     text: >-
-      Nothing for you to do. The errors should stay at {errors}: each client opens a new session with its next
-      fetch. If they go on, it was something else.
+      Nothing for you to do. The error count should stay at {errors}, because each client opens a new session with its next
+      fetch. If the errors go on, the restart wasn't their cause.
     avoid:
       remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the fetch session cache.
@@ -36,8 +36,8 @@ steps:
     when: no_error_yet
     text: >-
       Nothing for you to do. The broker leads partitions again. Expect at most one error now for each consumer with
-      partitions there that uses fetch sessions (Java does, librdkafka and Sarama do not), and after a kill hardly any.
-      If they go on, it was something else.
+      partitions there that uses fetch sessions (Java does, librdkafka and Sarama do not), and after a kill hardly any. If
+      the errors go on, the restart wasn't their cause.
     avoid:
       remedy: raise max.incremental.fetch.session.cache.slots
       text: Don't enlarge the fetch session cache.

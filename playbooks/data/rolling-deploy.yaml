@@ -1,8 +1,8 @@
 class: rolling-deploy
 meaning: >-
-  Members left cleanly and came back, one after another: a deploy or a restart, not an eviction.
+  Members left cleanly and came back, one after another. That is a deploy or a restart, not an eviction.
 impact: >-
-  A short rebalance per member. With a clean close nothing is processed twice.
+  Each member causes a short rebalance. If the consumers close cleanly, nothing is processed twice.
 symptoms:
   errors: [REBALANCE_IN_PROGRESS]
   logs: ["the consumer is being closed"]
@@ -29,7 +29,7 @@ steps:
     text: "{lost_members} members left cleanly since {first_leave_at}. The group is back at {members}."
     verify:
       read: The members of the group, and its lag.
-      shows: The count stays and lag falls.
+      shows: The number of members stays the same, and lag falls.
       condition: not holds("lag-stable-group")
       wait: 10m
   - id: nothing-to-do-static
@@ -41,7 +41,7 @@ steps:
       group now: {members}. Nobody left, and the group didn't rebalance.
     verify:
       read: The members of the group, and its lag.
-      shows: The count stays and lag falls.
+      shows: The number of members stays the same, and lag falls.
       condition: not holds("lag-stable-group")
       wait: 10m
   - id: see-them-return
@@ -92,9 +92,9 @@ steps:
         show: >-
           {return_seconds} to come back × 2, at least 45 s and today's {session_timeout_seconds}, at most {longest} → `{session_ms}` ms
     text: >-
-      A static member that is back within its session timeout keeps its partitions without a rebalance. Give each
-      instance a fixed id, and `session.timeout.ms={session_ms}` (now {session_timeout_seconds}). One that doesn't come back
-      leaves its partitions unread for that long.
+      A consumer with a fixed `group.instance.id` is a static member. If it is back within its session timeout, it keeps its
+      partitions without a rebalance. Give each instance its own id, and set `session.timeout.ms={session_ms}` (now
+      {session_timeout_seconds}). An instance that doesn't come back leaves its partitions unread for that long.
     kip848:
       safety: change-broker
       text: >-
@@ -114,12 +114,12 @@ steps:
           instance a fixed `group.instance.id`, and `session.timeout.ms={session_ms}` (now {session_timeout_seconds}). Without it a restart of
           {return_seconds} costs two rebalances.
     avoid:
-      text: Don't do it where processing is slow.
+      text: Don't use static members where processing is slow.
       why: >-
-        A static member that overruns `max.poll.interval.ms` is noticed only a session timeout later, and two processes
-        with one id fence each other.
+        A static member that overruns `max.poll.interval.ms` is noticed only a session timeout later. Also, two processes
+        with the same id fence each other.
     verify:
-      read: The group's records at the next deploy.
-      shows: The same generation before and after.
+      read: The group's generation at the next deploy.
+      shows: It is the same before and after.
       condition: not holds("rolling-deploy")
       wait: 30m

@@ -1,10 +1,10 @@
 class: session-timeout
 meaning: >-
-  The coordinator got no heartbeat from this member for session.timeout.ms, and evicted it. The process was alive: it
-  paused, or its network failed.
+  The coordinator got no heartbeat from this member for session.timeout.ms, and evicted it. The process was still alive, but
+  it had paused or its network had failed.
 impact: >-
-  Its partitions aren't consumed for the session timeout and a rebalance. Records since its last commit are processed
-  twice.
+  Nobody reads the member's partitions until the session has timed out and the group has rebalanced. Records since its last
+  commit are processed twice.
 symptoms:
   errors: [UNKNOWN_MEMBER_ID, CommitFailedException]
   logs: ["session timed out without receiving a heartbeat response", SESSTMOUT, "has failed, removing it from the group"]
@@ -45,7 +45,7 @@ steps:
       wait: 5m
   - id: read-the-client-log
     title: Search the consumer's log{on_host} for `{session_timeout_line}`{session_log_needs} around {dropped_at}
-    tells: A gap before that line suggests a freeze; no gap, the network.
+    tells: A gap before that line suggests a freeze. Otherwise suspect the network.
     safety: look
     when: nobody_saw_it_poll
     text: >-
@@ -171,8 +171,8 @@ steps:
         unit: ms
         show: "longest pause {pause_ms} × 1.5, rounded up, at most {longest} → `{session_ms}` ms"
     text: >-
-      It outlasts pauses of {pause_ms} while you look for their cause. Leave `heartbeat.interval.ms` alone: more heartbeats
-      per timeout are safer.
+      The consumer then stays in its group through pauses of {pause_ms}, while you look for their cause. Leave
+      `heartbeat.interval.ms` as it is, because more heartbeats per timeout are safer.
     command: session.timeout.ms={session_ms}
     kip848:
       safety: change-broker

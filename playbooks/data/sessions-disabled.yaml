@@ -1,9 +1,9 @@
 class: sessions-disabled
 meaning: >-
-  Fetch sessions are disabled: max.incremental.fetch.session.cache.slots is 0, or below 8 on Kafka 3.8 and newer, where 8
-  shards divide it.
+  Fetch sessions are disabled, because max.incremental.fetch.session.cache.slots is 0. From Kafka 3.8 on, any value below 8
+  disables them too, because the slots are divided among 8 shards.
 impact: >-
-  Every fetch names all its partitions. Records flow as always; requests are larger and the broker parses more of them.
+  Every fetch names all its partitions. Records flow as usual, but requests are larger and the broker has more to parse.
 symptoms:
   alerts: [NumIncrementalFetchSessions]
 steps:
@@ -12,11 +12,13 @@ steps:
     tells: If not, restore the default of 1000 with the next planned restart.
     safety: look
     when: has(broker)
-    text: It may have been set to silence fetch session errors. The history of the broker's configuration should say.
+    text: >-
+      Somebody may have lowered the setting to silence fetch session errors. The history of the broker's configuration
+      should show why.
     command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --all --entity-type brokers --entity-name {broker} | grep max.incremental.fetch.session.cache.slots
     verify: &held
       read: The slots of this broker, and the sessions in its cache.
-      shows: Sessions in the cache.
+      shows: The cache holds sessions.
       wait: 15m
   - id: set-the-default
     remedy: raise max.incremental.fetch.session.cache.slots
@@ -30,9 +32,10 @@ steps:
         round: up 8
         show: "Kafka's default of 1,000, or what the clients here need if that is more: {slots_new}"
     text: >-
-      Consumers then name only changed partitions in a fetch. Set it on all brokers that have fewer; it is read at startup.
+      Consumers then name only changed partitions in a fetch. Raise the setting on all brokers that have fewer slots. A
+      broker reads it only at startup.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid:
       text: Don't set a value between 1 and 7.
-      why: From Kafka 3.8 on that is none at all, without a word in the log (measured).
+      why: From Kafka 3.8 on, that turns fetch sessions off, and the broker logs no warning.
     verify: *held

@@ -1,7 +1,7 @@
 class: share-lock-short
 meaning: >-
   A share group's acquisition locks expire before its consumers acknowledge the records, so the broker redelivers them.
-impact: Each record may be handled several times, and the group is slower for it.
+impact: Each record may be handled several times, which slows the group down.
 symptoms:
   errors: [INVALID_RECORD_STATE]
   logs: ["is on last delivery attempt"]
@@ -27,7 +27,7 @@ steps:
     safety: change-broker
     when: lock_can_grow
     tells: It works without a restart.
-    text: The records of a consumer that hangs then wait that long.
+    text: If a consumer hangs, its records stay locked for that long.
     command: >-
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name {group}
       --add-config share.record.lock.duration.ms={lock_ms}
@@ -53,15 +53,17 @@ steps:
     title: Give group `{group}` a dead-letter topic
     safety: change-broker
     when: has(dead_letters)
-    text: After {tries} deliveries a record is silently archived for this group. A dead-letter topic keeps it.
+    text: >-
+      After {tries} deliveries, the broker silently archives a record, and this group never gets it again. A dead-letter
+      topic keeps such records.
     command: >-
       kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --create --topic {dead_letters} --config errors.deadletterqueue.group.enable=true
       && kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type groups --entity-name {group}
       --add-config errors.deadletterqueue.topic.name={dead_letters}
     avoid:
       text: Don't do this before the lock is long enough.
-      why: Records that were handled, but late, would go there, too.
+      why: Records that were handled, but acknowledged too late, would go there too.
     verify:
-      read: The settings of the group, with the same tool's `--describe`.
-      shows: They name the topic.
+      read: The settings of the group, with `kafka-configs.sh --describe`.
+      shows: They name the dead-letter topic.
       wait: 1m

@@ -16,8 +16,8 @@ steps:
     safety: look
     when: not has(host)
     text: &leader >-
-      It was the group leader. Usual causes: a custom assignor, metadata of very many partitions, or a poll thread stuck
-      between JoinGroup and SyncGroup.
+      This consumer was the group leader. The usual causes are a custom assignor, metadata of very many partitions, or a
+      poll thread stuck between JoinGroup and SyncGroup.
     avoid: &notfollowers
       remedy: restart-group
       text: Don't restart the other consumers.
@@ -45,11 +45,11 @@ steps:
     avoid: *notfollowers
     verify: *assigned
   - id: cheaper-assignment
-    title: Make the assignment cheap
+    title: Make the assignment quick to compute
     safety: change-client
     text: >-
       Keep calls to other systems out of a custom assignor and out of the rebalance listener. From Kafka 4.0 on,
-      `group.protocol=consumer` (KIP-848) computes assignments at the broker: there is no leader any more.
+      `group.protocol=consumer` (KIP-848) lets the broker compute assignments, so the group has no leader.
     libraries:
       - for: [franz-go, sarama, kafka-go, aiokafka, kafkajs]
         text: >-
@@ -62,5 +62,5 @@ steps:
     avoid:
       remedy: lower max.poll.interval.ms
       text: Don't lower the rebalance timeout ({rebalance_setting}) to cut the wait short.
-      why: In Java and librdkafka it also limits the time between polls, so slow batches would then lose their membership.
+      why: In Java and librdkafka it also limits the time between polls, so a slow batch would then get its consumer evicted.
     verify: *assigned

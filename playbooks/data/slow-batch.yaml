@@ -1,7 +1,8 @@
 class: slow-batch
 meaning: A consumer has been processing one batch for minutes. It still sends heartbeats, so it keeps its partitions.
 impact: >-
-  Lag grows on its partitions. At max.poll.interval.ms it leaves the group, and another consumer reprocesses the batch.
+  Lag grows on its partitions. When max.poll.interval.ms runs out, the consumer leaves the group, and another consumer
+  reprocesses the batch.
 symptoms:
   alerts: [KafkaGroupStandsStill, KafkaConsumerPollBudget, last-poll-seconds-ago]
 steps:
@@ -38,8 +39,8 @@ steps:
     tells: No error? Take {stack_dump}, then restart it.{same_for_others}
     safety: look
     text: >-
-      An error there names the record that it fails on, at offset {offset} of {partition} or soon after. Without an error,
-      it is blocked in a call.
+      If the log has an error, it names the failing record, at offset {offset} of {partition} or soon after. If it has none,
+      the consumer is blocked in a call.
     avoid: &dumpfirst
       remedy: restart-consumer, restart-group
       text: Don't restart it before the dump.
@@ -56,14 +57,14 @@ steps:
     title: Check the database or service that `{client}` waits for
     safety: look
     text: >-
-      The dump names it, in the thread that calls poll(). If that answers again and the batch still hangs, restart
-      `{client}`.
+      In the dump, the thread that calls poll() shows which one it is. If that database or service answers again and the
+      batch still hangs, restart `{client}`.
     avoid: *dumpfirst
     verify: *moves
   - id: give-the-call-a-timeout
-    title: Give the call that hangs a timeout
+    title: Add a timeout to the call that hangs
     safety: change-client
-    text: A few seconds are enough for most. One slow answer then can't hold up a whole batch.
+    text: A few seconds are enough for most calls. One slow answer then can't hold up a whole batch.
     avoid: &longer
       remedy: raise max.poll.interval.ms
       text: Don't raise `max.poll.interval.ms`.
@@ -74,7 +75,8 @@ steps:
     title: Halve the batch size if nothing hangs
     safety: change-client
     text: >-
-      Brokers don't see it. A Java consumer logs its `max.poll.records` as it starts; the default is {batch_default}. Note it,
-      to go back. librdkafka has no such setting: take fewer messages before you poll again.
+      Brokers don't show the batch size. A Java consumer logs its `max.poll.records` as it starts, and the default is
+      {batch_default}. Note the value, so that you can go back. librdkafka has no such setting: take fewer messages before
+      you poll again.
     avoid: *longer
     verify: *moves

@@ -1,7 +1,7 @@
 class: stray-commits
 meaning: >-
-  A client that isn't a member commits offsets for the group. The coordinator rejects that with UNKNOWN_MEMBER_ID while
-  the group has members.
+  A client that isn't a member commits offsets for the group. The coordinator rejects those commits with UNKNOWN_MEMBER_ID
+  while the group has members.
 impact: >-
   The members are fine. Whoever commits from outside loses those commits, and reads the records again after a restart.
 symptoms:
@@ -28,9 +28,8 @@ steps:
     tells: Usually it uses `assign()` and needs its own `group.id`.
     safety: look
     text: >-
-      {refused} commits, each partition counted, were rejected at {coordinator} from {first_at} to {last_at}. Look for a
-      second application with the same `group.id`, a consumer with assign() that uses a live group's name, a tool that
-      resets or mirrors offsets.
+      {refused} commits were rejected at {coordinator} from {first_at} to {last_at}, counting one for each partition. The
+      client may also be a second application with the same `group.id`, or a tool that resets or mirrors offsets.
     avoid: &notmembers
       remedy: raise timeouts
       text: Don't raise timeouts.
@@ -44,17 +43,17 @@ steps:
     title: Give that client its own `group.id`
     safety: change-client
     text: >-
-      A consumer with assign() needs a group id that no subscribing consumer uses. A tool that moves offsets works only
-      while the group is empty: stop the members first, then run it.
+      A consumer that calls assign() needs a group id that no subscribing consumer uses. A tool that moves offsets works
+      only while the group is empty, so stop the members before you run it.
     avoid: *notmembers
     verify: *silent
   - id: name-it-in-the-broker
-    title: If you can't find it, turn on the broker's request log
+    title: If you can't find the client, turn on the broker's request log
     safety: look
     text: >-
-      The request log of {coordinator} at TRACE for a minute names client id and address of each OffsetCommit. The counter
-      alone cannot: it counts for the whole broker.
+      Set the request log of {coordinator} to TRACE for a minute. It names the client id and address of each OffsetCommit.
+      The error counter can't name them, because it counts for the whole broker.
     avoid:
       text: Don't leave that logger on.
-      why: It writes every request of the broker.
+      why: It logs every request that the broker gets.
     verify: *silent

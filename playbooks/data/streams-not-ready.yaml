@@ -29,9 +29,9 @@ steps:
     safety: change-client
     when: has(internal)
     text: >-
-      `{internal}` needs {partitions} partitions. Kafka creates it again when the application starts. Its counts and other
-      state are built again from the topics that it reads, as far back as those still go. `--to-earliest` makes it read
-      them from their start, so it writes its results a second time.
+      `{internal}` needs {partitions} partitions. Kafka creates the internal topics again when the application starts. The
+      application rebuilds its state from its source topics, but only from the records that they still hold. `--to-earliest`
+      makes the application read those topics from the start, so it writes its results a second time.
     command: >-
       kafka-streams-groups.sh --bootstrap-server "$BOOTSTRAP" --reset-offsets --group {group} --all-input-topics
       --to-earliest --dry-run

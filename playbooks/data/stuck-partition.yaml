@@ -1,8 +1,8 @@
 class: stuck-partition
 meaning: >-
-  A consumer keeps polling, but its committed offset on one partition doesn't advance: a poison pill, or a paused
-  partition.
-impact: Lag grows on that partition until somebody intervenes. The others aren't affected.
+  A consumer keeps polling, but its committed offset on one partition doesn't advance. The cause is a poison pill, or a
+  partition that the application has paused.
+impact: Lag grows on that partition until somebody intervenes. The other partitions aren't affected.
 symptoms:
   errors: [RecordDeserializationException]
   logs: ["Seek to current after exception"]
@@ -17,8 +17,9 @@ steps:
     safety: restart
     when: has(log_start)
     text: >-
-      The committed offset is out of range: everything below {log_start} has been deleted. With `auto.offset.reset=none`
-      a consumer fails there. The reset skips none of the {to_read} records that still exist. Start the consumers again afterwards.
+      The committed offset is out of range: everything below {log_start} has been deleted. With `auto.offset.reset=none` a
+      consumer fails at such an offset. The reset skips none of the {to_read} records that still exist. Start the consumers
+      again afterwards.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-earliest --dry-run
@@ -49,8 +50,8 @@ steps:
     tells: If there are none, restart it.
     safety: look
     text: >-
-      It runs on {host}. Start at the first error: Java retries a record that it can't deserialize, but with librdkafka
-      the application may log it once and read on without committing.
+      The consumer runs on {host}. Start at the first error. Java retries a record that it can't deserialize. With
+      librdkafka, the application may log the error only once, and read on without committing.
     avoid: &alone
       remedy: add-consumers
       text: Don't add consumers.
@@ -65,8 +66,8 @@ steps:
     safety: look
     when: not has(host)
     text: >-
-      Start at the first error: Java retries a record that it can't deserialize, but with librdkafka the application may
-      log it once and read on without committing.
+      Start at the first error. Java retries a record that it can't deserialize. With librdkafka, the application may log
+      the error only once, and read on without committing.
     avoid: *alone
     verify: *moves
   - id: check-fetch-min-bytes
@@ -85,7 +86,9 @@ steps:
     title: Read the record at offset {offset}, and keep a copy
     safety: look
     when: record_exists
-    text: If the consumer's log names another offset, read that one. librdkafka may have committed the failing record already.
+    text: >-
+      If the consumer's log names another offset, read that one. It can be an earlier one, because librdkafka may have
+      committed past the failing record.
     command: >-
       kafka-console-consumer.sh --bootstrap-server "$BOOTSTRAP" --topic {topic} --partition {number} --offset {offset}
       --max-messages 1
@@ -96,8 +99,8 @@ steps:
     title: Restart `{client}` if its log shows no error
     safety: restart
     text: >-
-      It has probably called pause() and never resume(). It restarts from offset {offset}, so whatever it read without
-      committing is processed twice.
+      The application has probably called pause() and never resume(). The consumer restarts from offset {offset}, so
+      whatever it read without committing is processed twice.
     avoid:
       remedy: restart-group
       text: Don't restart the whole group.
@@ -116,7 +119,8 @@ steps:
         show: "{offset} + 1 = {after}"
     text: >-
       Stop all consumers of {group} first, and start them again afterwards: a reset needs an empty group. If the consumer's
-      log names an earlier offset, don't reset: a restart alone skips it. If it names a later one, reset to the offset after that.
+      log names an earlier offset, don't reset: a restart alone skips that record. If the log names a later offset, reset to
+      the offset after that one.
     command: >-
       kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic}:{number}
       --reset-offsets --to-offset {after} --dry-run

@@ -9,7 +9,7 @@ steps:
     tells: Raise it unless it is intended.
     safety: look
     when: not has(user)
-    text: Without an entry for this client id, the default applies.
+    text: If the command lists no entry for this client id, the default quota applies.
     command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --entity-type clients
     avoid: &shared
       remedy: add-consumers
@@ -17,11 +17,11 @@ steps:
       why: They share its quota.
     verify: &faster
       read: What the group reads, and its quota.
-      shows: It reads more than is written.
+      shows: The group reads more than is written.
       wait: 10m
   - id: see-the-user-quotas
-    title: Check as which user `{client}` logs in, and that user's quota
-    tells: It overrides a client id's. Another user's never applies.
+    title: Check which user `{client}` logs in as, and that user's quota
+    tells: It overrides a client id's quota. Other users' quotas never apply.
     safety: look
     when: has(user)
     text: Add `--entity-type clients` for the quotas of a user with a client id.
@@ -48,11 +48,11 @@ steps:
         expr: quota * 2
         unit: bytes
         show: "{quota} × 2 = {doubled}"
-    text: It works at once, without a restart.
+    text: The change works at once, without a restart.
     command: >-
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type clients --entity-name {client}
       --add-config consumer_byte_rate={doubled}
     avoid:
       text: Don't remove the quota.
-      why: It keeps one client from slowing down all others.
+      why: The quota keeps one client from slowing down all others.
     verify: *faster

@@ -1,6 +1,6 @@
 class: topic-missing
 meaning: A client's topic doesn't exist on this cluster, or an ACL hides it.
-impact: The client runs, and reads or writes nothing there.
+impact: The client keeps running, but can't read or write that topic.
 symptoms:
   errors: [UNKNOWN_TOPIC_OR_PARTITION]
   logs: ["Unknown topic or partition"]
@@ -30,6 +30,6 @@ steps:
     title: Check the topic's name in the client's configuration
     tells: If it is right, check the client's Describe ACL.
     safety: look
-    text: "Check `bootstrap.servers` too: it may be another cluster."
+    text: "Check `bootstrap.servers` too: it may point to another cluster."
     avoid: *dont
     verify: *fixed

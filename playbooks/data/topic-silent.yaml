@@ -1,6 +1,6 @@
 class: topic-silent
 meaning: A topic gets no records any more. Its producers have stopped, or brokers reject their writes.
-impact: Its consumers have nothing to read, and show no lag.
+impact: The topic's consumers have nothing to read, so they show no lag.
 symptoms:
   alerts: [MessagesInPerSec, NoMessageForTooLong]
 conditions:

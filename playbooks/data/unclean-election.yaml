@@ -35,10 +35,14 @@ steps:
     title: Search the controller's log for `UNCLEAN` or `unclean`
     safety: look
     when: not has(disallowed)
-    text: It names the partitions. `Truncating to` in the former leader's log gives the first lost offset; producers must resend from there.
+    text: >-
+      That line names the partitions. `Truncating to` in the former leader's log gives the first lost offset. Producers must
+      resend the records from that offset on.
     verify: *none
   - id: forbid-it
-    title: Set `unclean.leader.election.enable=false` for {topic}, unless it may lose records
+    title: Set `unclean.leader.election.enable=false` for {topic}, unless losing records is acceptable
     safety: change-broker
-    text: It is `true` now. Its partitions then stay offline until an in-sync replica returns. To go back, set `true`.
+    text: >-
+      The setting is `true` now. With `false`, a partition that has no in-sync replica stays offline until one returns. To
+      go back, set `true`.
     verify: *none

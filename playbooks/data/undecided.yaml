@@ -1,6 +1,6 @@
 class: undecided
 meaning: Several causes with different fixes remain, or too little evidence could be read to name one.
-impact: What it costs is clear only when the cause is.
+impact: It is unknown until the cause is found.
 conditions:
   causes_are_left: not has(absent) and not has(sign) and (not has(blind) or blind == "no")
   more_could_be_read: not has(absent) and (not has(blind) or blind == "no") and basis != "logs" and (not has(sign) or sign != "paused")

@@ -1,6 +1,6 @@
 class: under-replicated
 meaning: Replicas have dropped out of the ISR although their brokers are online.
-impact: Reading goes on. Below min.insync.replicas, producers with acks=all can't write.
+impact: Reading goes on. If the ISR shrinks below min.insync.replicas, producers with acks=all can't write.
 symptoms:
   errors: [NOT_ENOUGH_REPLICAS, NotEnoughReplicasException]
   logs: ["Shrinking ISR", "Not enough in-sync replicas"]
@@ -24,7 +24,7 @@ steps:
     tells: Without one, search its `server.log` for `ReplicaFetcher`.
     safety: look
     when: moving == "no"
-    text: A reassignment may have left the throttle behind. Check its disk and network too.
+    text: A reassignment may have left the throttle behind. Check the broker's disk and network too.
     command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --entity-type brokers --entity-name {broker}
     avoid: &keep
       remedy: restart-other-brokers

@@ -1,6 +1,6 @@
 class: unexplained-alert
 meaning: The alert still fires, and I found no cause for it.
-impact: I can't tell what it costs. The alert's severity is all there is to go by.
+impact: I can't tell the impact. The alert's severity is all there is to go by.
 conditions:
   alert_has_no_link: not has(graph) and not has(runbook)
 steps:

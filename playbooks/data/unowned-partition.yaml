@@ -1,6 +1,6 @@
 class: unowned-partition
 meaning: The group has members, but this partition is assigned to none of them.
-impact: Its lag grows until it is assigned. Records that outlive the topic's retention are lost.
+impact: The partition's lag grows until a consumer gets it. Records that outlive the topic's retention are lost.
 symptoms:
   alerts: [KafkaGroupStandsStill, KafkaConsumerGroupLagGrowing]
 conditions:
@@ -45,8 +45,8 @@ steps:
     title: If two services share the group id `{group}`, give one of them its own
     safety: change-client
     text: >-
-      One may not know the other's topics when it assigns the partitions. Note the group's offsets first, and set the new
-      group to the same offsets. Otherwise it begins where `auto.offset.reset` says.
+      A member of one service may assign the partitions without knowing the other service's topics. Note the group's offsets
+      first, and set the new group to the same offsets. Otherwise the new group begins where `auto.offset.reset` says.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     avoid:
       text: Don't start under the new id without offsets.
@@ -56,7 +56,7 @@ steps:
     title: If nobody wants {topic} any more, delete the group's offsets there
     safety: change-client
     when: abandoned
-    text: Its lag then no longer counts.
+    text: The group's lag on that topic then no longer counts.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic} --delete-offsets
     avoid:
       text: Don't do it while somebody may still want these records.

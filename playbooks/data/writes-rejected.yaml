@@ -1,6 +1,6 @@
 class: writes-rejected
 meaning: A broker rejects records that producers send.
-impact: Producers lose these records, or retry and hold up those behind them.
+impact: A producer either loses these records, or keeps retrying them, which holds up its later records.
 symptoms:
   errors: [MESSAGE_TOO_LARGE, RecordTooLargeException, INVALID_RECORD, NOT_ENOUGH_REPLICAS]
   logs: ["Message size too large"]
@@ -12,7 +12,7 @@ steps:
     title: Search the producers' logs for `RecordTooLargeException` or `Message size too large`
     safety: look
     when: error == "MESSAGE_TOO_LARGE"
-    text: Send smaller records, or raise that topic's `max.message.bytes`.
+    text: Send smaller records, or raise `max.message.bytes` of the topic they write to.
     verify: &fixed
       read: The broker's Produce errors.
       shows: They no longer rise.
@@ -26,13 +26,13 @@ steps:
     verify: *fixed
   - id: find-the-fenced-producer
     title: Search the producers' logs for `fenced` or `old epoch`
-    tells: Either two share a `transactional.id`, or a transaction outlasts `transaction.timeout.ms`.
+    tells: Either two producers share a `transactional.id`, or a transaction outlasts `transaction.timeout.ms`.
     safety: look
     when: error == "INVALID_PRODUCER_EPOCH"
     text: Records of their aborted transactions must be sent again.
     verify: *fixed
   - id: find-the-producer
-    title: Search the producers' logs for failed sends
+    title: Find out from the producers' logs which records were never written
     safety: look
-    text: They name the topic and the reason. Records that a producer gave up must be sent again.
+    text: Each failed send is logged with its topic and the reason. Records that a producer gave up on must be sent again.
     verify: *fixed

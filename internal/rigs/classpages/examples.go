@@ -48,6 +48,7 @@ var preferred = map[diagnose.Class]string{
 	"rolling-deploy":      "live-4.4.0",
 	"session-timeout":     "live-4.4.0",
 	"slow-batch":          "live-hangs",
+	"undecided":           "mixed-3102-005-old-topic",
 }
 
 // pickExample returns the most typical example of a class.

@@ -50,8 +50,10 @@ var backgrounds = map[diagnose.Class]string{
 	"share-lock-short":     "In a share group, the broker locks each record for the consumer that got it. The consumer must acknowledge the record before that *acquisition lock* expires.",
 	"sick-leader":          joinAndSync,
 	"slow-batch":           pollLimit,
-	"streams-not-ready":    "A *source topic* is one that the application reads. *Internal topics* are those that Kafka Streams creates for its own state and for repartitioning.",
-	"stuck-partition":      poisonPill,
+	"streams-not-ready": "A *source topic* is one that the application reads. *Internal topics* are those that Kafka Streams creates for its own state and for repartitioning. " +
+		"The application in this example runs as a *streams group* (KIP-1071), whose state is `NotReady` while its topics don't fit. " +
+		"If yours runs as a classic group, see [the other cases](#in-other-cases).",
+	"stuck-partition": poisonPill,
 }
 
 // plans say what the steps of a page are for, before they begin.
@@ -66,8 +68,9 @@ var plans = map[diagnose.Class]string{
 	"coordinator-trouble": "Look at the broker first, since the consumers aren't at fault.",
 	"crash-loop":          "Find out whether a record or the program itself causes the crashes. Skipping a record is the last resort.",
 	"duplicate-static-id": "Stop one of the two processes, and then keep them from getting the same id again.",
-	"follower-churn":      "Find out what interrupts replication. More slots only spare the consumers its effects.",
-	"hot-partition":       "More consumers can't share one partition. Either process it faster, or spread its records.",
+	"follower-churn":      "Find out what interrupts replication. More slots protect the consumers' sessions, but don't fix replication.",
+	"hot-partition":       "Either process the partition's records faster, or spread them over more partitions.",
+	"join-sync-race":      "Find out what delayed the consumer between the two requests, and move that work out of the way.",
 	"lag-stable-group":    "Find out whether writes rose or the consumers slowed down, before you add consumers.",
 	"open-transaction":    "An open transaction ends when its producer restarts, or when it times out. For a hanging one, see [the other cases](#in-other-cases).",
 	"poll-interval":       "Make a batch fit into the limit, with fewer records or with more time.",
@@ -79,15 +82,40 @@ var plans = map[diagnose.Class]string{
 	"stuck-partition":     "Find out whether a record fails or the partition is paused. Skipping a record is the last resort.",
 }
 
+// aliases are the names by which the README knows a cause. They follow the page's title.
+var aliases = map[diagnose.Class]string{
+	"join-sync-race": "join/sync race",
+	"restart-burst":  "restart burst",
+}
+
+// effects say what a step changes, where its safety level says too little, by "class: step id".
+var effects = map[string]string{
+	"access-denied: restore-the-acl":               "changes ACLs",
+	"disk-full: make-room":                         "changes the disk or a topic's setting",
+	"disk-full: shorten-retention":                 "changes the disk or a topic's setting",
+	"group-metadata-lost: protect-the-topic":       "changes a topic",
+	"offset-out-of-range: resume-at-log-start":     "restarts the consumers and resets their offsets",
+	"offset-rewound: stop-if-duplicates-hurt":      "stops processes",
+	"duplicate-static-id: stop-the-surplus":        "stops a process",
+	"records-expiring: keep-them-longer":           "changes a topic's setting",
+	"records-expiring: put-it-back":                "changes a topic's setting",
+	"share-lock-short: dead-letter-topic":          "creates a topic and changes a group's setting",
+	"share-lock-short: longer-lock":                "changes a group's setting",
+	"streams-not-ready: reset-the-internal-topics": "deletes the application's internal topics and resets its offsets",
+	"stuck-partition: skip-the-record":             "restarts the consumers and resets an offset",
+	"throttled-client: raise-the-quota":            "changes a quota",
+	"unclean-election: forbid-it":                  "changes a topic's setting",
+}
+
 // purposes open the steps whose own words lean on the card above them, by "class: step id".
 var purposes = map[string]string{
-	"open-transaction: find-the-producer": "A producer that starts with the same transactional id ends the open transaction.",
-	"open-transaction: wait-for-its-end":  "Without its producer, the transaction ends only at its timeout.",
-	"poll-interval: scale-the-batch":      "The consumer has to take fewer records in one poll.",
-	"poll-interval: time-a-batch":         "The bot doesn't know how long this consumer takes for one record.",
-	"poll-interval-static: time-a-batch":  "The bot doesn't know how long this consumer takes for one record.",
-	"session-timeout: find-the-pause":     "The consumer's whole process stood still.",
-	"session-timeout: longer-session":     "A longer timeout keeps the consumer in its group.",
+	"open-transaction: find-the-producer":         "A producer that starts with the same transactional id ends the open transaction.",
+	"open-transaction: wait-for-its-end":          "Without its producer, the transaction ends only at its timeout.",
+	"session-timeout: find-the-pause":             "The consumer's whole process stood still.",
+	"disk-full: make-room":                        "Use this step if you don't know yet which topics fill the disk.",
+	"disk-full: shorten-retention":                "A lower retention frees disk space.",
+	"kafka-unreachable: try-from-another-machine": "Test whether only the bot is cut off from Kafka.",
+	"unclean-election: save-the-log":              "The former leader may still hold the records that the new leader lacks.",
 }
 
 const slotReasons = "A deploy runs old and new consumers side by side, and a restarted follower briefly holds two sessions. " +

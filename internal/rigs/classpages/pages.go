@@ -103,7 +103,11 @@ func (p *page) key(name string) string { return string(p.rule.Class) + ": " + na
 
 func (p *page) write() {
 	e, _ := diagnose.Lookup(p.rule.Class)
-	p.printf("# %s\n", e.Headline)
+	title := e.Headline
+	if alias := aliases[e.Class]; alias != "" {
+		title += " (" + alias + ")"
+	}
+	p.printf("# %s\n", title)
 	view := p.fillExample()
 	p.writeCard(view)
 	p.printf("\n## What it means\n")
@@ -158,7 +162,8 @@ func listEvidence(v playbooks.View) []string {
 	for _, detail := range playbooks.Answer(v).Details {
 		if detail.Title == playbooks.TitleWhy {
 			for _, line := range detail.Lines[:min(len(detail.Lines), maxReasons)] {
-				lines = append(lines, splitChain(inline(line))...)
+				reason := strings.TrimSuffix(inline(line), " ▸") // in Slack, that mark is a link
+				lines = append(lines, splitChain(reason)...)
 			}
 		}
 	}

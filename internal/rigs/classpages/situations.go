@@ -35,7 +35,7 @@ var situations = map[diagnose.Class][]situation{
 		{heading: "The controller fenced the broker", intro: "The broker lost all its leaderships without a restart.", choices: []choice{{"find-the-stall", ""}}},
 		{
 			heading: "The broker leads too many partitions",
-			intro:   "That means 1.5 times as many as its peers, and at least 10 more. The step is left out if writes wait for followers.",
+			intro:   "It leads 1.5 times as many partitions as the other brokers, and at least 10 more. The step is left out if writes wait for followers.",
 			choices: []choice{{"spread-the-leaders", ""}},
 		},
 	},
@@ -45,7 +45,7 @@ var situations = map[diagnose.Class][]situation{
 	},
 	"cache-saturated": {
 		{heading: "The clients need very many slots", choices: []choice{
-			{"ask-the-platform", "they need more than 10,000, which is Aiven's limit"},
+			{"ask-the-platform", "they need more than 10,000, which is the limit on Aiven"},
 			{"biggest-group", "the card names the largest group on the broker"},
 		}},
 		{heading: "The bot lacks evidence", choices: []choice{
@@ -61,7 +61,7 @@ var situations = map[diagnose.Class][]situation{
 		}},
 		{heading: "More slots may not be the answer", choices: []choice{
 			{"update-the-broker", "a log names a Kafka version that evicts live sessions by mistake"},
-			{"ask-the-platform", "the clients need more than 10,000 slots, which is Aiven's limit"},
+			{"ask-the-platform", "the clients need more than 10,000 slots, which is the limit on Aiven"},
 		}},
 	},
 	"client-misconfigured": {
@@ -77,13 +77,13 @@ var situations = map[diagnose.Class][]situation{
 	},
 	"crash-loop": {{
 		heading: "One record seems to cause the crashes",
-		intro: "The bot offers to skip a record only if the processes died while other partitions moved on. " +
-			"They must have held no other stuck partition, and none of the group's offsets may be out of range.",
+		intro: "The bot offers to skip a record only if the consumers crashed while other partitions were still being read. " +
+			"The crashed consumers must have held no other stuck partition, and none of the group's offsets may be out of range.",
 		choices: []choice{{"skip-the-record", ""}},
 	}},
 	"dead-session-turnover": {{
 		heading: "New clients get no session",
-		intro:   "Short-lived clients leave stale sessions behind faster than those expire.",
+		intro:   "Short-lived clients leave stale sessions behind faster than the sessions expire.",
 		choices: []choice{{"find-the-short-lived", ""}, {"raise-slots-for-newcomers", ""}, {"add-slots-for-each", ""}},
 	}},
 	"group-metadata-lost": {
@@ -121,7 +121,7 @@ var situations = map[diagnose.Class][]situation{
 	"offset-out-of-range": {
 		{
 			heading: "The topic was recreated",
-			intro:   "The committed offset is past the topic's end, and every record is younger than that commit.",
+			intro:   "The committed offset is past the topic's end, and every record in the topic was written after that commit.",
 			choices: []choice{{"start-at-the-beginning", ""}, {"let-it-reset-itself", ""}},
 		},
 		{
@@ -146,8 +146,8 @@ var situations = map[diagnose.Class][]situation{
 		{heading: "The consumer may be blocked in a call", intro: "Smaller batches don't help a consumer that waits for a database or a service.", choices: []choice{
 			{"restart-the-last-consumer", "the group's last consumer hangs"},
 			{"dump-the-next-owner", "another consumer has stopped on the same records"},
-			{"find-the-blocked-call", "the group had kept up until it stopped"},
-			{"one-slow-call", "even a full batch is usually done in time"},
+			{"find-the-blocked-call", "the group had no backlog before it stopped"},
+			{"one-slow-call", "its full batches usually finish in time"},
 		}},
 		{heading: "The batches are too large", choices: []choice{{"cap-the-batch", "the bot knows the time per record"}}},
 		{heading: "The trouble may be over", choices: []choice{
@@ -159,12 +159,12 @@ var situations = map[diagnose.Class][]situation{
 	"poll-interval-static": {
 		{heading: "The consumer may be blocked in a call", intro: "Smaller batches don't help a consumer that waits for a database or a service.", choices: []choice{
 			{"dump-the-next-owner", "another consumer has stopped on the same records"},
-			{"find-the-blocked-call", "the group had kept up until it stopped"},
+			{"find-the-blocked-call", "the group had no backlog before it stopped"},
 		}},
 		{heading: "The batches are too large", choices: []choice{
 			{"cap-the-batch", "the bot knows the time per record"},
-			{"scale-the-batch", "the bot doesn't know that time"},
-			{"more-time", "the client is librdkafka, which has no such setting"},
+			{"scale-the-batch", "the bot doesn't know the time per record"},
+			{"more-time", "the client is librdkafka, which has no `max.poll.records`"},
 		}},
 		{heading: "The trouble may be over", choices: []choice{
 			{"let-it-catch-up", "batches finish in time again"},
@@ -188,7 +188,7 @@ var situations = map[diagnose.Class][]situation{
 	"restart-burst": {
 		{
 			heading: "The broker is back, but leads no partitions yet",
-			intro:   "The errors may be still to come, because consumers return to the broker only once it leads their partitions.",
+			intro:   "The errors may still come, because consumers return to the broker only once it leads their partitions.",
 			choices: []choice{{"wait-for-leaders", ""}},
 		},
 		{heading: "The errors have ended", choices: []choice{{"nothing-to-do", ""}}},
@@ -231,7 +231,7 @@ var situations = map[diagnose.Class][]situation{
 		{heading: "Joined topics differ in their number of partitions", choices: []choice{{"same-partitions", ""}}},
 		{heading: "Nothing is wrong with the topics", choices: []choice{{"look-again", ""}}},
 	},
-	"throttled-client": {{heading: "The quota may not be this client id's own", choices: []choice{
+	"throttled-client": {{heading: "The quota may be a user's quota or a default", choices: []choice{
 		{"see-the-user-quotas", "a user's quota may apply"},
 		{"raise-it-where-it-is-set", ""},
 	}}},
@@ -262,16 +262,16 @@ var situations = map[diagnose.Class][]situation{
 			{"ask-connect", "the alert is about Kafka Connect"},
 			{"check-the-outlier", "one broker, topic or group stands out from its peers"},
 		}},
-		{heading: "The alert has no runbook", choices: []choice{{"open-the-graph", ""}, {"open-the-rule", "it has no graph either"}}},
+		{heading: "The alert has no runbook", choices: []choice{{"open-the-graph", ""}, {"open-the-rule", "the alert has no graph either"}}},
 	},
 	"unowned-partition": {
 		{heading: "A consumer could take the partition", choices: []choice{
-			{"wait-for-a-consumer", "a consumer may still take it without your help"},
+			{"wait-for-a-consumer", "a consumer may still take the partition by itself"},
 			{"restart-one-by-one", "all consumers seem to subscribe to the topic"},
 		}},
 		{
 			heading: "No consumer of the group subscribes to the topic",
-			intro:   "The bot offers to delete offsets only once it expects no subscriber to come.",
+			intro:   "The bot offers to delete offsets only when it no longer expects a consumer to subscribe.",
 			choices: []choice{{"find-the-service", ""}, {"delete-its-offsets", ""}},
 		},
 	},

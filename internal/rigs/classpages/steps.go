@@ -90,16 +90,16 @@ func wordCheck(check string) string {
 }
 
 // wordSafety labels a step that changes something.
-func wordSafety(s playbooks.Safety) string {
-	if s == playbooks.Look {
+func (p *page) wordSafety(s step) string {
+	if s.view.Safety == playbooks.Look {
 		return ""
 	}
-	return "*This step " + s.Words() + ".* "
+	return "*This step " + cmp.Or(effects[p.key(s.def.ID)], s.view.Safety.Words()) + ".* "
 }
 
 func (p *page) writeStep(s step) {
 	v := s.view
-	lead := wordSafety(v.Safety)
+	lead := p.wordSafety(s)
 	if condition := p.wordCondition(s.def); condition != "" && p.book.Undo(s.def) != "" {
 		lead += "Offered only if " + condition + ". "
 	}
