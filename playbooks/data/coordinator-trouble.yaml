@@ -77,7 +77,7 @@ steps:
       application's log.
     avoid:
       remedy: raise session.timeout.ms
-      text: Don't raise `session.timeout.ms` in every client.
+      text: Don't make a long `session.timeout.ms` the fix.
       why: It hides broker pauses, and delays every real failover.
     verify: *well
   - id: longer-session
@@ -106,6 +106,6 @@ steps:
         `--alter --add-config consumer.session.timeout.ms={session_ms}`. A short pause or a restart of the broker then no longer reaches them.
       command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --all --entity-type groups --entity-name "$GROUP"
     avoid:
-      text: Don't go above a minute or two.
-      why: A process that has died keeps its partitions unread for {session_ms}.
+      text: Don't go much higher.
+      why: The partitions of a process that has died stay unread for the whole timeout.
     verify: *well
