@@ -14,11 +14,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
+// No broker goes down more than twice: a third time would make it one that keeps restarting, with other steps.
 func TestStepsHelpThreeBrokers(t *testing.T) {
 	startSite(t, lab.Options{Brokers: 3, HeapMB: 384, Set: []lab.Setting{{Broker: 2, Key: "num.io.threads", Value: "1"}}}, time.Second).playInTurn(t, []trial{
 		{step: "broker-overloaded/add-handlers", fault: playOverload("queue"), alike: playOverload("disk"), carryOut: pasteCommand, gauge: writeRate, stays: true, alikeFirst: true},
-		{step: "broker-down/wait-for-the-restart", fault: playKilled, alike: playFrozenBriefly, carryOut: replaceBroker(3), gauge: missingReplicas},
-		{step: "broker-down/start-it-on-host", fault: playKilled, alike: playKilled, carryOut: replaceBroker(3), gauge: missingReplicas},
+		{step: "broker-down/wait-for-the-restart", fault: playKilled(3), alike: playFrozenBriefly, carryOut: replaceBroker(3), gauge: missingReplicas},
+		{step: "broker-down/start-it-on-host", fault: playKilled(2), alike: playKilled(2), carryOut: replaceBroker(2), gauge: missingReplicas},
 	}...)
 }
 
@@ -52,15 +53,17 @@ func playFrozenBriefly(s *stage) {
 }
 
 // playKilled returns while the broker may still be restarting.
-func playKilled(s *stage) {
-	s.openReplicated(3)
-	check(s.T, s.running.StopBroker(s.Context(), 3, syscall.SIGKILL))
-	s.Cleanup(func() {
-		if !s.findBroker(3).Alive() {
-			s.restartBroker(3)
-		}
-	})
-	time.Sleep(15 * time.Second)
+func playKilled(id int) func(*stage) {
+	return func(s *stage) {
+		s.openReplicated(id)
+		check(s.T, s.running.StopBroker(s.Context(), id, syscall.SIGKILL))
+		s.Cleanup(func() {
+			if !s.findBroker(id).Alive() {
+				s.restartBroker(id)
+			}
+		})
+		time.Sleep(15 * time.Second)
+	}
 }
 
 func playOverload(how string) func(*stage) {

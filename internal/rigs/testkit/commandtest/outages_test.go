@@ -32,7 +32,7 @@ func TestStepsHelpOutages(t *testing.T) {
 		{step: "disk-full/shorten-retention", fault: playLargeTopic, alike: playForeignFile(97), gauge: diskUse, carryOut: func(s *stage) {
 			s.setConfig(kmsg.ConfigResourceTypeTopic, s.topic, "retention.ms", "5000")
 		}},
-		{step: "broker-down/start-it", fault: playKilledUnseen, alike: playKilled, carryOut: replaceBroker(3), gauge: missingReplicas},
+		{step: "broker-down/start-it", fault: playKilledUnseen, alike: playKilled(3), carryOut: replaceBroker(3), gauge: missingReplicas},
 	}...)
 }
 
@@ -101,7 +101,7 @@ func playLargeTopic(s *stage) {
 
 // playKilledUnseen asks like `diagnose`, whose collectors have never seen the broker.
 func playKilledUnseen(s *stage) {
-	playKilled(s)
+	playKilled(3)(s)
 	fresh, err := collect.NewKafka(collect.KafkaConfig{BootstrapServers: []string{s.plaintext}}, slog.New(slog.DiscardHandler))
 	check(s.T, err)
 	s.Cleanup(fresh.Close)
