@@ -60,7 +60,8 @@ var newerTrials = []trial{
 	},
 }
 
-const shareBatch = 20
+// shareWork lets a consumer keep up with a record a second, so that nothing but the lock is wrong.
+const shareWork = 700 * time.Millisecond
 
 // playShare takes the lock duration and the time of a batch, in seconds.
 func playShare(lock, batch int) func(*stage) {
@@ -68,7 +69,7 @@ func playShare(lock, batch int) func(*stage) {
 		s.open(5*time.Minute, 1)
 		s.setGroupConfig("share.record.lock.duration.ms", fmt.Sprint(1000*lock))
 		s.setGroupConfig("share.auto.offset.reset", "earliest")
-		s.app = app{batch: shareBatch, work: time.Duration(batch) * time.Second / shareBatch}
+		s.app = app{batch: int(time.Duration(batch) * time.Second / shareWork), work: shareWork}
 		s.startShareConsumer()
 	}
 }
