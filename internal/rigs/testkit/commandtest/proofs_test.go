@@ -137,7 +137,7 @@ var proofs = []proof{
 	}},
 	{name: "size-limit", command: configs + "--describe --all --entity-type topics --entity-name {topic} | grep ' max.message.bytes='", prove: func(f fixture) {
 		f.fillTopic()
-		f.expectOutput(`^ +max\.message\.bytes=1048588 `)
+		f.expectOutput(`(?m)^ +max\.message\.bytes=1048588 `)
 	}},
 	{name: "throttle", command: configs + "--describe --entity-type brokers --entity-name {broker}", prove: func(f fixture) {
 		_, err := f.admin.AlterBrokerConfigs(f.Context(), []kadm.AlterConfig{{Name: "follower.replication.throttled.rate", Value: new("1024")}}, 1)
