@@ -221,6 +221,13 @@ var clueTable = [...]clue{
 		only: []diagnose.Class{diagnose.PollIntervalStatic},
 	},
 	{
+		// The metrics of a new process would say nothing about the old one's polls.
+		says: "its own metrics show that the same process polled in time (at most {polls} apart)", seen: func(l *loss) bool {
+			return l.exceededPollLimit() == diagnose.No && l.rejoin.sameID
+		},
+		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
+	},
+	{
 		says: "its own metrics show that its process ran on", seen: func(l *loss) bool { return l.ranWithoutPolling() || l.client.ranOn },
 		excludes: []diagnose.Class{diagnose.ProcessGone},
 	},
