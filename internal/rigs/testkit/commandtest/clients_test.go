@@ -27,23 +27,27 @@ func TestStepsHelpClients(t *testing.T) {
 	for _, lane := range clientLanes {
 		all.Go(func() { c.playInTurn(t, lane...) })
 	}
+	all.Go(func() { c.playAlike(t, revokedACL) })
 	all.Wait()
+	// Alone: its errors would also fit any group that loses a member in the same moment.
+	c.playFault(t, revokedACL)
 }
+
+var revokedACL = trial{step: "access-denied/restore-the-acl", fault: playRevokedACL, alike: playStoppedService, gauge: lag, carryOut: func(s *stage) {
+	s.allowReading()
+	removeTrouble(s)
+}}
 
 var clientLanes = [][]trial{{
 	{step: "session-timeout/longer-session", fault: playLoss("session-timeout"), alike: playLoss("client-unreachable"), carryOut: lengthenSession("session-timeout"), gauge: evictions},
 	{step: "client-unreachable/ride-out-short-gaps", fault: playLoss("client-unreachable"), alike: playLoss("process-gone"), carryOut: lengthenSession("client-unreachable"), gauge: evictions},
-	{step: "session-timeout/default-session", fault: playLoss("session-timeout"), alike: playLoss("poll-interval"), carryOut: lengthenSession("session-timeout"), gauge: evictions},
+	{step: "session-timeout/default-session", fault: playUnmeteredPause, alike: playLoss("poll-interval"), carryOut: lengthenSession("session-timeout"), gauge: evictions},
 }, {
 	{step: "throttled-client/raise-it-where-it-is-set", fault: playUserQuota, alike: playOwnQuotaForMinutes, gauge: commitRate(40 * time.Second), carryOut: func(s *stage) {
 		s.setQuota("user", lab.SASLUser, 10*userQuota)
 	}},
 }, {
 	{step: "connect-task-failed/restart-failed-tasks", fault: playConnect("sink"), alike: playConnect("tolerated"), carryOut: restartTasks, gauge: runningTasks},
-	{step: "access-denied/restore-the-acl", fault: playRevokedACL, alike: playStoppedService, gauge: lag, carryOut: func(s *stage) {
-		s.allowReading()
-		removeTrouble(s)
-	}},
 	{step: "topic-silent/allow-the-records", fault: playSilence(true), alike: playSilence(false), gauge: writeRate, carryOut: func(s *stage) {
 		s.expectOutput(`max.message.bytes=1000 `)
 		s.setConfig(kmsg.ConfigResourceTypeTopic, s.topic, "max.message.bytes", "2000")
@@ -87,6 +91,12 @@ func playLoss(scenario string) func(*stage) {
 		s.playScenario(scenario, lab.EventEffect, lab.Params{Protocol: "consumer", Group: s.group})
 		time.Sleep(20 * time.Second)
 	}
+}
+
+// playUnmeteredPause hides how long the pause was, which would give longer-session instead.
+func playUnmeteredPause(s *stage) {
+	s.unmetered = true
+	playLoss("session-timeout")(s)
 }
 
 // lengthenSession plays the fault once more afterwards.

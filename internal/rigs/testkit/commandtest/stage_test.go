@@ -35,6 +35,8 @@ type stage struct {
 	target diagnose.Target
 	// readLog, if set, is all that a diagnosis gets, as with `diagnose --logs`.
 	readLog func() []byte
+	// unmetered keeps the metrics of clients out of the evidence.
+	unmetered bool
 	// worker is the address of Kafka Connect.
 	worker string
 	step   *playbooks.Step

@@ -217,6 +217,9 @@ func (s *stage) diagnose() verdict {
 	s.asking <- struct{}{}
 	defer func() { <-s.asking }()
 	e := s.collect()
+	if s.unmetered {
+		e.Clients = nil
+	}
 	data, err := diagnose.Encode(e)
 	check(s.T, err)
 	check(s.T, os.WriteFile(filepath.Join(s.ArtifactDir(), e.At.Format("150405")+".json"), data, 0o600))
