@@ -161,6 +161,33 @@ func TestAReadersOwnErrorComesBeforeItsDeploy(t *testing.T) {
 	}
 }
 
+func TestADeployThatWorkedForMinutesIsNotTheFirstStep(t *testing.T) {
+	d := rules.Classify(readEvidenceFile(t, corpusDir+"/group-without-members/reader-spring-container-stops/evidence.json.gz"), diagnose.DefaultLimits())
+	for before, place := range map[time.Duration]int{time.Minute: 0, 11 * time.Minute: 1} {
+		at := d.Changes.Onset.Add(-before)
+		deploy := diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeMembers, Of: d.Changes.Around.Subject, From: at, To: at, Before: "2", After: "2", Left: 2, Joined: 2}
+		d.Changes.List, d.Changes.JustBefore = []diagnose.Change{deploy}, []diagnose.Change{deploy}
+		if steps := defaultSet(t).Steps(d); slices.IndexFunc(steps, func(s Step) bool { return s.ID == changeStepID }) != place {
+			t.Errorf("%v before: want it at %d of %+v", before, place, steps)
+		}
+	}
+}
+
+func TestAStandbyWithAStrayMemberIsToldToStartNothing(t *testing.T) {
+	e := readEvidenceFile(t, corpusDir+"/unowned-partition/reader-mirror-sync-blocked/evidence.json.gz")
+	for kind, want := range map[diagnose.ReaderKind]struct {
+		urgency diagnose.Urgency
+		step    string
+	}{"": {diagnose.Today, "find-the-early-member"}, diagnose.ReaderConsumer: {diagnose.ActNow, "find-the-service"}} {
+		e.Groups[0].Kind = kind
+		d := rules.Classify(e, diagnose.DefaultLimits())
+		steps := defaultSet(t).Steps(d)
+		if d.Primary().Urgency != want.urgency || steps[0].ID != want.step || slices.ContainsFunc(steps, func(s Step) bool { return s.Safety == Restart }) {
+			t.Errorf("kind %q: %s, %+v", kind, d.Primary().Urgency, steps)
+		}
+	}
+}
+
 func TestARestartWithoutLeaveGroupIsNormalOnlyForItsKind(t *testing.T) {
 	type edits = []func(*diagnose.Evidence)
 	streams := func(e *diagnose.Evidence) { e.Groups[0].Kind = diagnose.ReaderStreams }

@@ -23,6 +23,9 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 			continue
 		}
 		c.Reader = recogniseReader(f, g)
+		if _, blocked := c.Fact("sync_blocked"); blocked { // only this finding is a standby's: its members' own topics are not
+			c.Reader = diagnose.Reader{Kind: diagnose.ReaderMirror}
+		}
 		kind := readers.Of(c.Reader.Kind)
 		switch {
 		case kind.Noun == "", c.Class == diagnose.StreamsNotReady: // that class says it already

@@ -111,6 +111,11 @@ func FindLastChange(d diagnose.Diagnosis, after time.Time) (last *diagnose.Chang
 
 func isMarkOfDeploy(c diagnose.Change) bool { return IsDeploy(c) || hasReplacedAll(c) }
 
+// WasOutlived reports whether a change is of a group's members, and the new ones worked for minutes before its trouble.
+func WasOutlived(c diagnose.Change, d diagnose.Diagnosis) bool {
+	return c.Kind == diagnose.ChangeMembers && !isNear(c, d.Changes.Onset)
+}
+
 func isNear(c diagnose.Change, onset time.Time) bool { return onset.Sub(c.End()) <= nearOnset }
 
 // DigestLastChange stands for a change that came within minutes of a trouble and is likely to explain it; it is 0 without any.

@@ -7,6 +7,18 @@ conditions:
   somebody_may_subscribe: not has(subscribers) or subscribers >= members
   abandoned: subscribers == 0 and not has(expected_by)
 steps:
+  - id: find-the-early-member
+    title: Find out who started consumers of `{group}` on this cluster
+    tells: Stop them, unless this is a failover.
+    safety: look
+    when: has(sync_blocked)
+    text: >-
+      While they run, a later failover would begin at old offsets and process records twice. If this is a failover, they
+      must subscribe to `{topic}` too.
+    verify:
+      read: The group's committed offsets.
+      shows: They move again.
+      wait: 5m
   - id: wait-for-a-consumer
     title: If it is still unassigned at {expected_by}, check the service that reads `{topic}`
     safety: look

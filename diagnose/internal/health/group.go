@@ -271,6 +271,9 @@ func (g *group) newStallSign(kind diagnose.SignKind, parts []Partition) diagnose
 		return g.newSign(kind, diagnose.UrgencyUnknown, parts) // only the next record would tell
 	}
 	s := g.newSign(kind, diagnose.ActNow, parts)
+	if !slices.ContainsFunc(parts, func(p Partition) bool { return !p.SyncBlocked }) {
+		s = withUrgency(s, diagnose.Today) // these records are read on the source cluster
+	}
 	s.Partial = g.stillConsumes()
 	return g.deferSign(s, g.stallsAt(first))
 }

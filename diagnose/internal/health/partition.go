@@ -51,6 +51,8 @@ type Partition struct {
 	Held bool
 	// lockedOut says that its reader never joined, and can't commit since the group has members.
 	lockedOut bool
+	// SyncBlocked says that this reader is a mirror, which syncs the offsets of a standby.
+	SyncBlocked bool
 	// untracked says that the group has no offsets at all, so that nothing shows what it has read.
 	untracked bool
 	// step is the number of records in its last commit, 0 when unknown.
@@ -132,6 +134,7 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 		unwanted := p.Owner == "" && subscribers <= 0
 		_, p.Held = t.readers[x.Topic]
 		p.lockedOut = unwanted && !p.Held && t.locksOut(x)
+		p.SyncBlocked = p.lockedOut && (readers.Of(g.Kind).Standby || g.Kind == "" && findTopic(g, x.Topic).Mirrored)
 		p.Dropped = unwanted && !p.lockedOut && t.droppedTopic(x.Topic)
 		p.measureRates(now)
 		// Whoever starts at the newest record has nothing to commit until another comes.

@@ -32,6 +32,7 @@ func unownedPartitionRule(all *tables) facts.Rule {
 			diagnose.FactSpec{Name: "unread", Unit: diagnose.UnitCount, Meaning: "the group's lag in all partitions of the topic"},
 			diagnose.FactSpec{Name: "offsets", Unit: diagnose.UnitText, Meaning: "its committed offsets there, as 0=120, 1=98, of up to 8 partitions", Optional: true},
 			diagnose.FactSpec{Name: "members", Unit: diagnose.UnitCount, Meaning: "consumers of the group"},
+			diagnose.FactSpec{Name: "sync_blocked", Unit: diagnose.UnitText, Meaning: "yes when a mirror synced these offsets until the group got members", Optional: true},
 			diagnose.FactSpec{Name: "expected_by", Unit: diagnose.UnitTime, Meaning: "until when a consumer may still come by itself", Optional: true},
 		),
 	}}
@@ -56,6 +57,13 @@ func judgeUnowned(t *table) diagnose.Outcome {
 	o.Summary = fmt.Sprintf("The group has %s, and none is assigned %s. %s",
 		say.Plural(len(t.st.Members), "member", "members"), say.Fitting(len(rows), "this partition", "these partitions"), t.describeLag())
 	o.Facts = append(append(o.Facts, diagnose.FactCount("members", float64(len(t.st.Members)))), t.describeTopicOffsets(r.Topic)...)
+	if !slices.ContainsFunc(rows, func(r row) bool { return !r.measured.SyncBlocked }) {
+		o.Headline, o.Past = "Group "+t.g.ID+" gets no new offsets for "+r.Topic, "Group "+t.g.ID+" got no new offsets for "+r.Topic
+		o.Summary = "It has " + say.Plural(len(t.st.Members), "member", "members") + " here, and only empty groups are synced. " + t.describeLag()
+		o.Missing = append(o.Missing, "whether this is a failover")
+		o.Urgency, o.Facts = diagnose.Today, append(o.Facts, diagnose.FactYes("sync_blocked", true))
+		return o
+	}
 	switch n := t.countSubscribers(r.Topic); {
 	case n < 0:
 		o.Missing = append(o.Missing, "which topics its consumers subscribe to")

@@ -262,6 +262,7 @@ var conditions = map[string]string{
 	"unexplained-alert: not has(runbook)":    "the alert has no runbook",
 	"unexplained-alert: alert_has_no_link":   "the alert has neither a graph nor a runbook",
 
+	"unowned-partition: has(sync_blocked)":      "MirrorMaker synced these offsets until the group got members",
 	"unowned-partition: has(expected_by)":       "a consumer may still take the partition by itself",
 	"unowned-partition: subscribers == 0":       "no consumer of the group subscribes to the topic",
 	"unowned-partition: somebody_may_subscribe": "all consumers subscribe to the topic, or their subscriptions aren't known",

@@ -39,16 +39,18 @@ func LoadExamples(corpus fs.FS) ([]Example, error) {
 
 // preferred names the case that gives a class its card, where the ranking picks an untypical one.
 var preferred = map[diagnose.Class]string{
-	"lag-stable-group":    "live-writes-rose",
-	"offset-out-of-range": "live-below-start",
-	"open-transaction":    "live-forgotten",
-	"poll-interval":       "loop-2-rejoining",
-	"process-gone":        "killed-twice",
-	"restart-burst":       "live-4.4.0",
-	"rolling-deploy":      "live-4.4.0",
-	"session-timeout":     "live-4.4.0",
-	"slow-batch":          "live-hangs",
-	"undecided":           "mixed-3102-005-old-topic",
+	"unowned-partition":     "second-service",
+	"group-without-members": "mixed-3101-017-stopped",
+	"lag-stable-group":      "live-writes-rose",
+	"offset-out-of-range":   "live-below-start",
+	"open-transaction":      "live-forgotten",
+	"poll-interval":         "loop-2-rejoining",
+	"process-gone":          "killed-twice",
+	"restart-burst":         "live-4.4.0",
+	"rolling-deploy":        "live-4.4.0",
+	"session-timeout":       "live-4.4.0",
+	"slow-batch":            "live-hangs",
+	"undecided":             "mixed-3102-005-old-topic",
 }
 
 // pickExample returns the most typical example of a class.

@@ -274,6 +274,11 @@ var situations = map[diagnose.Class][]situation{
 			intro:   "The bot offers to delete offsets only when it no longer expects a consumer to subscribe.",
 			choices: []choice{{"find-the-service", ""}, {"delete-its-offsets", ""}},
 		},
+		{
+			heading: "A standby group has got members",
+			intro:   "MirrorMaker copies a group's offsets from the source cluster only while the group is empty here.",
+			choices: []choice{{"find-the-early-member", ""}},
+		},
 	},
 }
 
