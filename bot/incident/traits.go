@@ -193,7 +193,11 @@ func (t *Traits) readGroup(g diagnose.Group) {
 	for _, r := range slices.Backward(g.History.Records) {
 		var session, poll []string
 		for _, m := range r.Members {
-			session, poll = append(session, strconv.Itoa(int(m.SessionTimeoutMS))), append(poll, strconv.Itoa(int(m.RebalanceTimeoutMS)))
+			timeout := strconv.Itoa(int(m.SessionTimeoutMS))
+			if m.SessionTimeoutMS == 0 { // under KIP-848 it is the group's
+				timeout = g.Settings["consumer.session.timeout.ms"].Value
+			}
+			session, poll = append(session, timeout), append(poll, strconv.Itoa(int(m.RebalanceTimeoutMS)))
 		}
 		if len(r.Members) > 0 {
 			t.addSetting(facts.OfGroup(g.ID), diagnose.SettingSessionTimeout, session...)

@@ -107,3 +107,14 @@ func TestTraitsAreBoundedAndFoundByName(t *testing.T) {
 		t.Errorf("hosts %v, want the first eight", tr.Hosts)
 	}
 }
+
+func TestTheSessionTimeoutOfAKIP848GroupIsItsSetting(t *testing.T) {
+	for inRecord, want := range map[int32]string{0: "60000", 10000: "10000"} {
+		g := diagnose.Group{ID: "a", Settings: map[string]diagnose.Setting{"consumer.session.timeout.ms": {Value: "60000"}}}
+		g.History.Records = []diagnose.GroupRecord{{Members: []diagnose.RecordMember{{SessionTimeoutMS: inRecord}}}}
+		traits := ReadTraits(diagnose.Evidence{Target: diagnose.Target{Group: "a"}, Groups: []diagnose.Group{g}}, diagnose.Limits{})
+		if got := traits.findSetting("group a", diagnose.SettingSessionTimeout); got != want {
+			t.Errorf("with %d in the member's record: %q, want %q", inRecord, got, want)
+		}
+	}
+}

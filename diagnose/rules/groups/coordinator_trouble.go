@@ -129,7 +129,7 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 	v.Count("hurt_groups", len(groups))
 	v.Text("groups", joinFirstNames(groups))
 	v.Time("dropped_at", l.droppedBy)
-	if l.sessionTimeout() > 0 {
+	if l.sessionTimeout() > 0 && !l.sessionChanged {
 		v.Seconds("session_timeout_seconds", l.sessionTimeout())
 		v.Seconds("session_max_seconds", l.longestSession())
 	}

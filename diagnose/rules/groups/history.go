@@ -206,6 +206,8 @@ type loss struct {
 	history *groupHistory
 	// member is what is known of the member, from records where there are any.
 	member diagnose.RecordMember
+	// sessionChanged says that its KIP-848 group has another session timeout by now, or may have.
+	sessionChanged bool
 	// droppedAfter and droppedBy are the earliest and the latest moment at which it can have been dropped.
 	droppedAfter, droppedBy time.Time
 	// lastListing is the last listing that has the member, dropListing the first without it; -1 without listings.

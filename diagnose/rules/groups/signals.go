@@ -200,7 +200,7 @@ func (l *loss) addTimingFacts(v *facts.Values) {
 	if l.silence.known {
 		v.Seconds("delta_seconds", l.silence.longest)
 	}
-	if l.sessionTimeout() > 0 {
+	if l.sessionTimeout() > 0 && !l.sessionChanged { // steps print it as today's value, and as the way back
 		v.Seconds("session_timeout_seconds", l.sessionTimeout())
 	}
 	v.Seconds("session_max_seconds", l.longestSession())

@@ -259,7 +259,7 @@ func (s *groupHistory) mergeMember(id string, last int) diagnose.RecordMember {
 
 // serverSession is the session timeout of KIP-848 groups in milliseconds, a setting
 // of the group itself or else of the coordinator; 0 when neither was read.
-func (s *groupHistory) serverSession() int32 { return s.serverSetting("consumer.session.timeout.ms") }
+func (s *groupHistory) serverSession() int32 { return s.serverSetting(groupSessionKey) }
 
 // serverSetting is a setting of KIP-848 groups in milliseconds: the group's own, or
 // else its coordinator's, whose name begins with "group."; 0 when neither was read.
@@ -267,6 +267,11 @@ func (s *groupHistory) serverSetting(name string) int32 {
 	if n := timeoutSetting(s.group.Settings[name]); n > 0 {
 		return n
 	}
+	return s.coordinatorSetting(name)
+}
+
+// coordinatorSetting is what holds for a KIP-848 group without a setting of its own.
+func (s *groupHistory) coordinatorSetting(name string) int32 {
 	b := s.coordinator()
 	if b == nil {
 		return 0

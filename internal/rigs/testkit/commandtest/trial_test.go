@@ -35,6 +35,8 @@ type trial struct {
 	gauge    gauge
 	// stays is set where the step only limits the harm, so that the class is still found.
 	stays bool
+	// remembered is set where the fault is an event, which keeps its cause once the step is done.
+	remembered bool
 	// alikeFirst is set where the broker's percentiles would remember the fault.
 	alikeFirst bool
 }
@@ -145,7 +147,11 @@ func (c *site) playFault(t *testing.T, x trial) {
 		var second verdict
 		s.poll("a diagnosis without the fault", askEvery, func() bool {
 			second = s.diagnose()
-			return second.isConclusive() && (x.stays || !strings.HasPrefix(x.step, string(second.Primary().Class)+"/"))
+			found := strings.HasPrefix(x.step, string(second.Primary().Class)+"/")
+			if x.remembered {
+				return found && second.find(x.step) == nil
+			}
+			return second.isConclusive() && (x.stays || !found)
 		})
 		t.Logf("RESULT %s: then %s", x.step, second)
 	})
