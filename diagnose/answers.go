@@ -154,7 +154,7 @@ type Citation struct {
 	Value  string `json:"value"`
 	Source string `json:"source"`
 	Link   string `json:"link,omitempty"`
-	// Restated says that the finding's headline and summary tell the same in other words.
+	// Restated says that the finding's headline and summary tell the same.
 	Restated bool `json:"restated,omitempty"`
 	// Excludes is a class that it is cited against.
 	Excludes Class `json:"excludes,omitempty"`

@@ -62,14 +62,8 @@ func nameExample(v View, f diagnose.Finding) Rich {
 // cardTellsReasons reports whether no citation adds anything to the card, not even a link.
 func cardTellsReasons(f diagnose.Finding) bool {
 	return len(f.Timeline) == 0 && !slices.ContainsFunc(f.Citations, func(c diagnose.Citation) bool {
-		return c.Link != "" || !c.Restated && !summaryQuotes(f, c)
+		return c.Link != "" || !c.Restated
 	})
-}
-
-// summaryQuotes reports whether a citation stands in the summary word for word.
-func summaryQuotes(f diagnose.Finding, c diagnose.Citation) bool {
-	summary, quoted := " "+strings.ToLower(f.Summary), " "+strings.ToLower(c.Value)
-	return strings.Contains(summary, quoted+".") || strings.Contains(summary, quoted+";")
 }
 
 // cardTellsAlerts reports whether the firing alerts have no more to them than the card's line under the headline.
@@ -198,7 +192,7 @@ func pickReasons(f diagnose.Finding, excluded []exclusion) []diagnose.Citation {
 	out := slices.DeleteFunc(slices.Clone(f.Citations), func(c diagnose.Citation) bool {
 		return slices.ContainsFunc(excluded, func(x exclusion) bool { return c.Excludes == x.class })
 	})
-	out = slices.DeleteFunc(first(maxReasons, out), func(c diagnose.Citation) bool { return summaryQuotes(f, c) })
+	out = slices.DeleteFunc(first(maxReasons, out), func(c diagnose.Citation) bool { return c.Restated })
 	if len(out) == 0 {
 		return first(1, f.Citations)
 	}

@@ -24,7 +24,7 @@ func replyLines(d diagnose.Diagnosis) []string {
 func TestFirstReplySaysNothingTwice(t *testing.T) {
 	d := diag(diagnose.SessionTimeout, diagnose.Confirmed, "group mail")
 	d.Findings[0].Summary = "Lag is 15. It froze for 9 s."
-	d.Findings[0].Citations = []diagnose.Citation{{Value: "it froze for 9 s"}, {Value: "it didn't leave: no LeaveGroup", Excludes: diagnose.PollInterval}, {Value: "lag is 1"}}
+	d.Findings[0].Citations = []diagnose.Citation{{Value: "it froze for 9 s", Restated: true}, {Value: "it didn't leave: no LeaveGroup", Excludes: diagnose.PollInterval}, {Value: "lag is 1"}}
 	d.RuledOut = []diagnose.RuledOut{{Class: diagnose.PollInterval, Because: "it didn't leave"}}
 	if got, want := replyLines(d), []string{TitleWhy + " lag is 1", "Not a poll timeout: it didn't leave"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
@@ -77,6 +77,20 @@ func TestFirstReplyNamesTheGapsThatMatter(t *testing.T) {
 		d.BlindSpots = []diagnose.BlindSpot{{Reading: string(diagnose.NeedOffsets), Status: tc.status, LeavesOpen: []diagnose.Class{tc.open}}}
 		if got := replyLines(d); len(got) > 0 != tc.named {
 			t.Errorf("%s: %q", name, got)
+		}
+	}
+}
+
+// The reply leaves out what a rule marks as restated, so a rule must mark what its summary quotes.
+func TestAQuotedCitationIsMarked(t *testing.T) {
+	for name, d := range corpus(t) {
+		for _, f := range d.Findings {
+			for _, c := range f.Citations {
+				summary, quoted := " "+strings.ToLower(f.Summary), " "+strings.ToLower(c.Value)
+				if !c.Restated && (strings.Contains(summary, quoted+".") || strings.Contains(summary, quoted+";")) {
+					t.Errorf("%s: the summary of %s quotes %q", name, f.Class, c.Value)
+				}
+			}
 		}
 	}
 }

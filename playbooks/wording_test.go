@@ -76,12 +76,11 @@ func TestNoReplyOnlyRepeatsItsCard(t *testing.T) {
 		replies   bool
 	}{
 		"restated":             {[]diagnose.Citation{restated}, nil, false},
-		"quoted":               {[]diagnose.Citation{{Value: "lag is 608"}}, nil, false},
 		"the card's alert":     {[]diagnose.Citation{restated}, []AlertLine{bare}, false},
 		"a second alert":       {[]diagnose.Citation{restated}, []AlertLine{bare, bare}, true},
 		"an alert's runbook":   {[]diagnose.Citation{restated}, []AlertLine{{Name: "Lag", Firing: true, RunbookURL: "https://example.org"}}, true},
 		"another observation":  {[]diagnose.Citation{restated, {Value: "it ran daily"}}, nil, true},
-		"a link to its source": {[]diagnose.Citation{{Value: "lag is 608", Link: "https://example.org"}}, nil, true},
+		"a link to its source": {[]diagnose.Citation{{Value: "lag is 608", Restated: true, Link: "https://example.org"}}, nil, true},
 	} {
 		d := diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group mail")
 		d.Findings[0].Summary, d.Findings[0].Citations = "Lag is 608.", c.citations

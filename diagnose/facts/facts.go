@@ -178,7 +178,7 @@ func Cite(path, value string, r diagnose.Reading) diagnose.Citation {
 	return diagnose.Citation{Path: path, Value: value, Source: r.Source, Link: r.Link}
 }
 
-// Restated marks a citation that the headline and summary tell in other words.
+// Restated marks a citation that the headline and summary tell already.
 func Restated(c diagnose.Citation) diagnose.Citation {
 	c.Restated = true
 	return c

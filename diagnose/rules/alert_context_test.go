@@ -39,7 +39,7 @@ func TestADeployIsGreenOnlyUnderAnAlertThatItExplains(t *testing.T) {
 func TestAnUnexplainedAlertOnSessionsSaysThatTheCacheIsFull(t *testing.T) {
 	e := fireAlert(evidencetest.CaseNamed(t, "cache-thrash/waves"), "Evictions", "rate(kafka_server_fetchsessioncache_evictions_total[5m]) > 0").Sorted()
 	f := facts.New(&e, diagnose.DefaultLimits())
-	got := listValues(citeOwnReading(f, measure.FetchSessions))
+	got := quoteCitations(citeOwnReading(f, measure.FetchSessions))
 	if len(got) != 1 || !strings.HasPrefix(got[0], "the fetch session cache is full on broker 3: about 83 clients for 64 slots") {
 		t.Errorf("%q", got)
 	}

@@ -62,6 +62,9 @@ func nameWriter(f *facts.Facts, c *diagnose.Finding) {
 		silences := x.UsesTopic && c.Class == diagnose.TopicSilent && !writes.Rejected
 		if silences {
 			c.Summary = "Connector " + x.Name + ", which writes it, is paused."
+			for i := range c.Citations {
+				c.Citations[i].Restated = false
+			}
 		} else if x.UsesTopic && c.Subject == f.TargetSubject() {
 			c.Summary = strings.TrimSpace("Connector " + x.Name + ", which writes it, is paused. " + c.Summary)
 		}

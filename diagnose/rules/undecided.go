@@ -57,8 +57,12 @@ func describeUnexplained(f *groups.Membership, odd []facts.Symptom, t tally) []d
 			if x.Subject != s.Subject {
 				continue
 			}
-			o.Citations = append(o.Citations, x.Citations...)
-			if s.Headline != "" && len(texts) > 0 {
+			told := s.Headline == "" || len(texts) == 0
+			for _, c := range x.Citations {
+				c.Restated = c.Restated && told
+				o.Citations = append(o.Citations, c)
+			}
+			if !told {
 				continue
 			}
 			texts = append(texts, x.Text)

@@ -55,7 +55,7 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 	seen, changes := slices.Concat(peers, own), listChanges(f.Facts, onset, others)
 	o := diagnose.Outcome{
 		Answer: diagnose.Unknown, Subject: f.TargetSubject(), Headline: "I can't explain this alert: " + trigger.AlertName,
-		Citations: slices.Concat(citeAlertValue(a, trigger), changes, seen), Facts: alertFacts(a, *trigger),
+		Facts: alertFacts(a, *trigger),
 	}
 	if outlier != "" {
 		o.Facts = append(o.Facts, diagnose.FactText("outlier", outlier))
@@ -63,12 +63,18 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 	if m == measure.Connect && !f.Evidence.Connect.Usable() {
 		o.Facts = append(o.Facts, diagnose.FactYes("connect_unread", true))
 	}
-	said := append([]string{describeValue(a, onset)}, listValues(seen)...)
+	var said []string
+	value := citeAlertValue(a, trigger)
 	if len(own) > 0 && a.Threshold != nil && *a.Threshold == 0 {
-		said = listValues(own) // of an alert on any event at all, a value without a unit says no more
+		said = quoteCitations(seen[len(peers):]) // of an alert on any event at all, a value without a unit says no more
+	} else {
+		said = append([]string{describeValue(a, onset)}, quoteCitations(seen)...)
+		if a.Expression != "" && a.Value != nil {
+			value[0].Restated = true
+		}
 	}
 	if len(changes) > 0 {
-		said = append(said, "just before: "+strings.Join(listValues(changes[:min(len(changes), changesOnCard)]), "; "))
+		said = append(said, "just before: "+strings.Join(quoteCitations(changes[:min(len(changes), changesOnCard)]), "; "))
 	}
 	blind := looked.Answer != diagnose.Yes && (m.Has(measure.OfGroup) || !f.Evidence.Metrics.Usable() || !f.Evidence.Cluster.Usable())
 	if blind {
@@ -83,13 +89,14 @@ func describeAlert(f *groups.Membership, t tally, m measure.Measure, others []di
 	if a.Expression == "" {
 		o.Missing = slices.Insert(o.Missing, 0, "the alert's rule, for its value and history")
 	}
-	o.Summary = joinSentences(said)
+	o.Summary, o.Citations = joinSentences(said), slices.Concat(value, changes, seen)
 	return o
 }
 
-func listValues(cites []diagnose.Citation) (out []string) {
-	for _, c := range cites {
-		out = append(out, c.Value)
+// quoteCitations returns their words for a summary, and marks them as restated.
+func quoteCitations(cites []diagnose.Citation) (out []string) {
+	for i, c := range cites {
+		out, cites[i].Restated = append(out, c.Value), true
 	}
 	return out
 }

@@ -108,6 +108,7 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 	for _, s := range strains {
 		o.Citations = append(o.Citations, b.Cite(s.signal, s.words))
 	}
+	o.Citations[0].Restated = true
 	if _, known := b.Now(diagnose.SignalProduceLocalP50); !known {
 		o.Missing = append(o.Missing, "percentiles of Produce requests: a slow disk keeps handlers busy too")
 	}
@@ -143,6 +144,7 @@ func describeOverload(f *facts.Facts, b *facts.Broker, strains []strain) diagnos
 	}
 	if skewed {
 		o.Summary += " " + say.Upper(leaders) + "."
+		o.Citations[len(o.Citations)-1].Restated = true
 	}
 	o.Facts = slices.Concat(values, facts.Values{diagnose.FactYes("skewed", skewed)})
 	return o

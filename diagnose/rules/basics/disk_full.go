@@ -84,6 +84,7 @@ func describeDisk(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool
 		Headline: who + "'s disk is nearly full", Past: who + "'s disk was full, or nearly",
 		Summary: seen + ". The broker stops at the first write that fails.", Citations: []diagnose.Citation{facts.Cite(path, seen, d.Reading)},
 	}
+	o.Citations[0].Restated = !down && !d.Failed
 	switch {
 	case down:
 		o.Headline, state = who+" is offline; its disk was full", "stopped its broker"
@@ -131,6 +132,7 @@ func nameLargestTopics(f *facts.Facts, d diagnose.Disk, o *diagnose.Outcome) {
 		o.Citations = append(o.Citations, facts.Cite(fmt.Sprintf("basics.activity.stored[%d]", i), words, d.Reading))
 		if first && t.Bytes >= (d.Total-d.Usable)/10 {
 			o.Summary += " " + say.Upper(words) + "."
+			o.Citations[len(o.Citations)-1].Restated = true
 			if !t.Compacted {
 				o.Facts = append(o.Facts, describeRetentionFacts(t)...)
 			}

@@ -46,7 +46,7 @@ func judgeFullGroups(f *facts.Facts) []diagnose.Outcome {
 			Subject: facts.OfGroup(g.ID), Headline: "Group " + g.ID + " is full: no more consumers can join", Urgency: diagnose.Today,
 			Facts:     []diagnose.Fact{diagnose.FactText("setting", name)},
 			Summary:   fmt.Sprintf("It has %s, and %s=%d. Any further one gets GROUP_MAX_SIZE_REACHED.", say.Plural(len(st.Members), "consumer", "consumers"), name, most),
-			Citations: []diagnose.Citation{facts.Cite(b.Path("settings."+name), name+"="+limit.Value, limit.Reading)},
+			Citations: []diagnose.Citation{facts.Restated(facts.Cite(b.Path("settings."+name), name+"="+limit.Value, limit.Reading))},
 			Decides:   "whether more consumers were started: their logs say GROUP_MAX_SIZE_REACHED",
 		})
 	}

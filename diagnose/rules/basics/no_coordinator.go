@@ -52,6 +52,6 @@ func judgeNoCoordinator(f *facts.Facts) []diagnose.Outcome {
 		seen = fmt.Sprintf("__consumer_offsets-%d has no leader", c.Partition)
 	}
 	o.Summary = seen + ". Consumers can neither join nor commit."
-	o.Citations = []diagnose.Citation{facts.Cite("basics.no_coordinator", seen, read)}
+	o.Citations = []diagnose.Citation{facts.Restated(facts.Cite("basics.no_coordinator", seen, read))}
 	return []diagnose.Outcome{o}
 }

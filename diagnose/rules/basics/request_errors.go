@@ -54,7 +54,7 @@ func judgeFailingRequests(f *facts.Facts, effect string, fits errorFilter) []dia
 			Answer: diagnose.Yes, Subject: b.Subject(), Urgency: x.Urgency, Facts: values,
 			Headline: headline, Past: headline, Aside: i < 0,
 			Summary: seen + ". " + effect, Missing: []string{unnamedClient}, Decides: "which client logs this error",
-			Citations: []diagnose.Citation{b.Cite(x.Signal, seen)},
+			Citations: []diagnose.Citation{facts.Restated(b.Cite(x.Signal, seen))},
 		})
 	}
 	return out

@@ -51,6 +51,7 @@ func judgeAdvertisedAddress(f *facts.Facts) []diagnose.Outcome {
 		o.Headline = fmt.Sprintf("Broker %d is unreachable at its advertised address", s.ID)
 		o.Past = fmt.Sprintf("Broker %d was unreachable at its advertised address", s.ID)
 		o.Summary = fmt.Sprintf("The bootstrap server answers, and sends clients to %s: %s.", FormatAddress(s), s.Error)
+		o.Citations[0].Restated = true
 		if f.Evidence.GroupsReading.Usable() {
 			o.Provisional, o.NextLookSeconds = true, 15
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.BrokerDown, Because: "a killed broker stays listed for a few seconds"}}

@@ -64,7 +64,7 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 			Subject: facts.OfGroup(g.ID), Headline: "Group " + g.ID + " has no partitions assigned", Urgency: diagnose.Today,
 			Summary: words + ". Its topic doesn't exist, or an ACL hides it.", Missing: []string{"what it subscribes to"},
 			Facts:     []diagnose.Fact{diagnose.FactText("group", g.ID)},
-			Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), words, g.Reading)},
+			Citations: []diagnose.Citation{facts.Restated(facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), words, g.Reading))},
 			Decides:   "whether the topic that it subscribes to exists, and whether it may read it",
 		})
 	}

@@ -81,7 +81,7 @@ func describeSilence(f *facts.Facts, topic string, w diagnose.TopicWrites) diagn
 	default:
 		o.Headline, seen = "Topic "+topic+" has had no write for "+say.Ago(f.At().Sub(w.Last)), "the last write was at "+say.Clock(w.Last)
 	}
-	o.Summary, o.Citations = say.Upper(seen)+".", []diagnose.Citation{facts.Cite("basics.activity.writes", seen, w.Reading)}
+	o.Summary, o.Citations = say.Upper(seen)+".", []diagnose.Citation{facts.Restated(facts.Cite("basics.activity.writes", seen, w.Reading))}
 	if w.PauseSeconds > 0 {
 		o.Citations = append(o.Citations, facts.Cite("basics.activity.writes.pause_seconds", "the longest earlier pause I found is "+say.Span(time.Duration(w.PauseSeconds)*time.Second), w.Reading))
 	}

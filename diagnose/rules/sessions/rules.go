@@ -107,7 +107,7 @@ func BrokerSymptoms(f *facts.Facts) []facts.Symptom {
 				by = append(by, a.Class)
 			}
 			out = append(out, facts.Symptom{
-				Subject: b.Subject(), Odd: fmt.Sprintf(headline, b.ID), Urgency: diagnose.CanWait, Text: words, Citations: []diagnose.Citation{b.Cite(s, words)}, Candidates: candidates, Decides: decides, By: by,
+				Subject: b.Subject(), Odd: fmt.Sprintf(headline, b.ID), Urgency: diagnose.CanWait, Text: words, Citations: []diagnose.Citation{facts.Restated(b.Cite(s, words))}, Candidates: candidates, Decides: decides, By: by,
 			})
 		}
 		odd(diagnose.SignalErrors70, facts.Total(c.errors), unclearErrors, notFound+" that no restart explains", notFound+" that no restart explains",
