@@ -63,12 +63,12 @@ steps:
     verify: *back
   - id: restart-it-if-it-hangs
     remedy: restart-broker
-    title: If it runs and stays offline, take a thread dump and restart it
+    title: If its process is up but the broker stays offline, take a thread dump and restart it
     safety: restart
     when: stays_down
     text: >-
-      A broker that hangs counts as offline, because the controller fences it. The dump shows where the broker is blocked.
-      If it is still recovering its logs, let it finish.
+      If it is still recovering its logs, let it finish instead. A broker that hangs counts as offline, because the controller
+      fences it. The dump shows where the broker is blocked.
     command: jcmd kafka.Kafka Thread.print
     avoid: *others
     verify: *back

@@ -214,7 +214,7 @@ steps:
         expr: max(1, rebalance_timeout_seconds * 50 / slow_batch)
         unit: percent
         round: down 1
-        show: "half of the limit of {rebalance_timeout_seconds} ÷ {slow_batch} that the slow batch took at most = {share}"
+        show: "the batch took up to {slow_batch}, and should take half of {rebalance_timeout_seconds}, which is {share} of that"
       - name: batch
         expr: 'has(backlog_records) ? min(500, backlog_records) : 500'
         unit: count

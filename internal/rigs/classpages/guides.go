@@ -59,10 +59,10 @@ var backgrounds = map[diagnose.Class]string{
 // plans say what the steps of a page are for, before they begin.
 var plans = map[diagnose.Class]string{
 	"access-denied":       "Find out which operation is denied, and allow only that one.",
-	"broker-down":         "Find out why the broker stopped, and bring it back.",
+	"broker-down":         "Find out why the broker stopped, and bring it back. If there was an [unclean election](unclean-election.md) meanwhile, back up its log directories before you start it.",
 	"broker-overloaded":   "The first step depends on what the requests wait for.",
 	"cache-near-limit":    "Give the cache more slots before they run out.",
-	"cache-saturated":     "The cache needs more slots or fewer clients. Records still flow, so this can wait for a planned restart.",
+	"cache-saturated":     "The cache needs more slots, which is step 1. The other steps are for when you can't add any. Records still flow, so this can wait for a planned restart.",
 	"cache-thrash":        "The cache needs more slots or fewer clients. Records still flow, so this can wait for a planned restart.",
 	"client-unreachable":  "Find out what interrupted the network. A longer session timeout only lets the consumer ride out the next interruption.",
 	"coordinator-trouble": "Look at the broker first, since the consumers aren't at fault.",
@@ -73,7 +73,7 @@ var plans = map[diagnose.Class]string{
 	"join-sync-race":      "Find out what delayed the consumer between the two requests, and move that work out of the way.",
 	"lag-stable-group":    "Find out whether writes rose or the consumers slowed down, before you add consumers.",
 	"open-transaction":    "An open transaction ends when its producer restarts, or when it times out. For a hanging one, see [the other cases](#in-other-cases).",
-	"poll-interval":       "Make a batch fit into the limit, with fewer records or with more time.",
+	"poll-interval":       "If batches are too large, make them fit into the limit, with fewer records or with more time. If one call blocks, neither helps: [take a thread dump](#the-consumer-may-be-blocked-in-a-call). The card says which it is.",
 	"process-gone":        "Find out why the process died, and bring it back.",
 	"rebalance-storm":     "Stop whatever starts the rebalances. A cooperative assignor only makes each one cheaper.",
 	"records-expiring":    "First keep the records for longer, so that no more are lost. Then help the group to catch up.",

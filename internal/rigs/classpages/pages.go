@@ -125,6 +125,7 @@ func (p *page) write() {
 	p.printf("\n## Detection\n\n%s\n", detection[e.Class])
 	writeList(&p.text, "In the incident above, the bot gave these reasons:", listEvidence(view))
 	p.printf("\nThe code of this cause is `%[1]s`. [Its rule](rules.md#%[1]s) has the exact thresholds.\n", e.Class)
+	p.writeCalculations(own)
 }
 
 // maxReasons bounds the lines of the first reply that a page quotes.

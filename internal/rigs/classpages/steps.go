@@ -2,6 +2,7 @@ package classpages
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -70,6 +71,19 @@ func (p *page) writeSteps(own []step) {
 	}
 }
 
+// writeCalculations comes after all that somebody needs in order to act.
+func (p *page) writeCalculations(own []step) {
+	heading := "## Where the numbers come from"
+	for i, s := range own {
+		if sums := inline(s.view.Arithmetic); sums != "" && !touchesData(s.def) {
+			p.writeParagraph(heading)
+			heading = ""
+			p.writeReason(s.def)
+			writeItems(&p.text, fmt.Sprintf("For step %d:", i+1), splitSums(sums))
+		}
+	}
+}
+
 // writeReason says where the numbers of a step come from.
 func (p *page) writeReason(def playbooks.StepDef) {
 	p.writeParagraph(cmp.Or(reasons[p.key(def.ID)], reasons[def.Uses]))
@@ -116,10 +130,6 @@ func (p *page) writeStep(s step) {
 		p.writeParagraph(lead + strings.Join(newSentences(inline(v.Text), inline(v.Do)), " "))
 		if !strings.Contains(inline(v.Do), "`"+v.Command+"`") {
 			p.writeCommand(v.Command)
-		}
-		if sums := inline(v.Arithmetic); sums != "" {
-			writeItems(&p.text, "The calculation:", splitSums(sums))
-			p.writeReason(s.def)
 		}
 	}
 	if warning := "**" + inline(v.Avoid) + "**"; len(v.Avoid) > 0 && (touchesData(s.def) || !strings.Contains(p.text.String(), warning)) {
