@@ -52,14 +52,14 @@ func (c *checker) checkBrokerCount(s scope) {
 	}
 }
 
-// kafkaResource is an operator's Kafka, whose node pools may follow later in the file.
+// kafkaResource is an operator's Kafka or a workload, more of whose brokers may follow later in the file.
 type kafkaResource struct {
 	doc  *Doc
 	name string
 	own  cluster
 }
 
-// noteBrokers remembers the brokers of a Kafka or KafkaNodePool that has just been read.
+// noteBrokers remembers the brokers of a Kubernetes object that has just been read.
 func (o *object) noteBrokers(kind, api string) {
 	text := func(keys ...string) string { return o.t.text(o.root, keys...) }
 	strimzi, namespace := strings.Contains(api, "strimzi.io/"), text("metadata", "namespace")+"/"
@@ -74,6 +74,43 @@ func (o *object) noteBrokers(kind, api string) {
 			replicas = 0 // Strimzi ignores its own number then
 		}
 		o.f.kafkas = append(o.f.kafkas, kafkaResource{o.f.docs[o.before], namespace + text("metadata", "name"), cluster{replicas, strimzi}})
+	case kind == "StatefulSet", kind == "Deployment":
+		o.noteWorkload(kind, namespace, replicas)
+	}
+}
+
+// noteWorkload counts brokers that run without an operator. Those of a namespace are taken for one cluster.
+func (o *object) noteWorkload(kind, namespace string, replicas int) {
+	name := "workloads in " + namespace
+	for _, container := range o.t.items(o.t.get(o.root, "spec", "template", "spec", "containers")) {
+		d := o.containers[o.t.resolve(container)]
+		if d == nil || d.Kind != Broker || d.base().text("process.roles") == "controller" {
+			continue
+		}
+		s := d.base()
+		o.f.pooled[name] += replicas
+		// A Deployment is often one broker of several, each in a file of its own.
+		whole := kind == "StatefulSet"
+		if strings.Contains(s.text("process.roles"), "controller") {
+			whole = strings.Count(s.text("controller.quorum.voters"), ",") < replicas
+		}
+		if whole {
+			plain := plainImage.MatchString(o.t.text(container, "image")) && !o.hasAny(container, "envFrom", "command", "args")
+			o.f.kafkas = append(o.f.kafkas, kafkaResource{d, name, cluster{plainDefaults: plain}})
+		}
+	}
+}
+
+// countChartBrokers gives a broker's settings in Helm values the number that the values ask for.
+func (o *object) countChartBrokers() {
+	chart := cmp.Or(o.t.get(o.root, "kafka"), o.t.get(o.root, "cp-kafka"), o.root)
+	count := cmp.Or(o.t.text(chart, "brokers"), o.t.text(chart, "replicaCount"), o.t.text(chart, "replicas"))
+	// Pools of nodes have default sizes that the values don't show.
+	if count == "" || o.hasAny(chart, "controller", "broker", "nodePools") {
+		return
+	}
+	for _, d := range o.f.docs[o.before:] {
+		d.cluster.brokers = parseReplicas(count)
 	}
 }
 

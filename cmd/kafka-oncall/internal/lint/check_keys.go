@@ -34,6 +34,7 @@ var pluginPrefixes = []string{
 	"latest.compatibility.strict", "specific.protobuf", "derive.type", "rules.", "rule.executors", "aws.", "glue.", "metrics.", "kafka.metrics.",
 	"cruise.control.", "authorizer.", "ldap.", "ranger.", "strimzi.", "oauth.", "opentelemetry.", "rsm.", "rlmm.", "key.converter.", "value.converter.",
 	"header.converter.", "plugin.", "config.providers.", "topic.", "principal.builder.", "super.users", "allow.everyone.if.no.acl.found",
+	"kafka.csv.metrics.",
 }
 
 // pluginRoles are the files whose keys are passed on to code of the user's.
@@ -305,6 +306,25 @@ func (c *checker) value(s *setting, k key) {
 		c.boolean(s, v)
 	case "string", "list", "enum value":
 		c.word(s, k, v)
+	case "class":
+		c.checkSerializer(s, v)
+	}
+}
+
+// stockSerializer is a class of Kafka, Spring or Confluent, whose name tells its direction. A user's own may do both.
+var stockSerializer = regexp.MustCompile(`^((?:org\.apache|org\.springframework|io\.confluent)\.kafka\.[\w.]+)(Serializer|Deserializer)$`)
+
+// checkSerializer finds a class for the other direction. It only advises, since code may give the client another.
+func (c *checker) checkSerializer(s *setting, class string) {
+	m := stockSerializer.FindStringSubmatch(class)
+	for _, want := range []string{"Serializer", "Deserializer"} {
+		if m != nil && m[2] != want && strings.HasSuffix(s.name, "."+strings.ToLower(want)) {
+			c.add(Advice, s, note{
+				check: "bad-value", source: "class AbstractConfig",
+				message: fmt.Sprintf("this class is a %s, and a client that needs a %s can't start with it", m[2], want),
+				fix:     fmt.Sprintf("name a %s here, or give this class to the other key", want),
+			})
+		}
 	}
 }
 

@@ -19,7 +19,7 @@ func Checks() []CheckInfo {
 		{"newer-key", "a key that the given version does not know yet", "the definitions of Kafka 2.4 to 4.4"},
 		{"deprecated-key", "a key that Kafka or librdkafka marks as deprecated", "their own definitions"},
 		{"duplicate-key", "a duplicate key; in Spring's YAML also a duplicate block", "the later line counts, and people read the first; Spring Boot refuses such YAML"},
-		{"bad-value", "a value that is no number, boolean or allowed value, or outside its bounds; a comment behind a value", "Java refuses the value; librdkafka reads `45s` as 45 ms and `0600000` as octal, and says nothing (measured on 2.16)"},
+		{"bad-value", "an invalid number, boolean or choice, a comment behind a value, or a swapped serializer and deserializer", "Java refuses the value; librdkafka reads `45s` as 45 ms and `0600000` as octal, and says nothing (measured on 2.16)"},
 		{"heartbeat-ratio", "`heartbeat.interval.ms` above a third of the session timeout", "one or two lost heartbeats get the member evicted (KIP-62); as long as the session, a Java client refuses to start"},
 		{"session-bounds", "`session.timeout.ms` outside the broker's `group.min.session.timeout.ms` and `group.max.session.timeout.ms`", "the coordinator answers 26 INVALID_SESSION_TIMEOUT and the member never joins"},
 		{"session-length", "a session timeout under 10 s or over 5 min", "a pause of session − heartbeat gets the member evicted; a dead process keeps its partitions for the whole of it (KIP-735)"},
@@ -31,7 +31,7 @@ func Checks() []CheckInfo {
 		{"poll-budget", "with `--per-record`: `max.poll.records` × time a record against `max.poll.interval.ms`", "over the limit the member leaves in the middle of the batch; over half of it, one slow call makes it leave (KIP-62)"},
 		{"fetch-slots", "`max.incremental.fetch.session.cache.slots`: below 8 or 0, no multiple of 8, below the default, more than any heap; heap and restart of a larger one", "8 shards of slots ÷ 8 since 3.8 (KAFKA-9401); 270 B a session and 97 B a partition (measured on 4.4.0)"},
 		{"min-isr", "a replication factor below `min.insync.replicas` or `transaction.state.log.min.isr`", "before 3.7 commits and writes fail; since then Kafka lowers the minimum in silence (class `Partition`)"},
-		{"broker-count", "a replication factor above the number of brokers, where the file tells it: Strimzi, Confluent for Kubernetes, Compose. Always advice", "Kafka can't create such a topic; without `__consumer_offsets` no group gets a coordinator (KIP-115)"},
+		{"broker-count", "a replication factor above the file's broker count: Strimzi, Confluent for Kubernetes, StatefulSets, Deployments, Helm values, Compose. Always advice", "Kafka can't create such a topic; without `__consumer_offsets` no group gets a coordinator (KIP-115)"},
 		{"encoding", "a .properties file in UTF-16, or with a byte order mark before a key; a no-break or zero-width space in a key or at an end of a value", "`java.util.Properties` takes them for part of the key or value"},
 		{"broker-bounds", "a broker's limits that keep clients with default settings out, or that the broker refuses itself", "class `GroupCoordinator`, `KafkaConfig` (measured on 3.9.2 and 4.4.0)"},
 	}

@@ -27,10 +27,27 @@ var (
 func (o *object) readContainer(container ast.Node, env pair, label string) {
 	vars := append(o.flat(env.value, "", 0), o.readList(env.value)...)
 	command, _ := o.t.joinScalars(o.t.get(container, "command"))
-	if d := newEnvironment(o.t.text(container, "image"), command, vars); d != nil {
+	entrypoint, _ := o.t.joinScalars(o.t.get(container, "entrypoint"))
+	args, _ := o.t.joinScalars(o.t.get(container, "args"))
+	switch d := newEnvironment(o.t.text(container, "image"), command, vars); {
+	case d == nil:
+	case d.Kind == Broker && runsOnlyTools(entrypoint+" "+command+" "+args, vars):
+		o.skip(o.name+" "+label, "the container runs a tool, not a broker")
+	default:
 		o.add(label, d)
 		o.containers[o.t.resolve(container)] = d
 	}
+}
+
+var (
+	toolCommand  = regexp.MustCompile(`kafka-(?:topics|configs|acls|console|ready)|sleep\W+infinity|tail\W+f\W+dev/null`)
+	startCommand = regexp.MustCompile(`start|/run\b|/launch\b`)
+)
+
+// runsOnlyTools tells a broker's image that creates topics or waits for a shell. Its variables are often placeholders.
+func runsOnlyTools(command string, vars []properties.Entry) bool {
+	listens := slices.ContainsFunc(vars, func(e properties.Entry) bool { return strings.HasSuffix(e.Key, "_LISTENERS") })
+	return !listens && toolCommand.MatchString(command) && !startCommand.MatchString(command)
 }
 
 var (

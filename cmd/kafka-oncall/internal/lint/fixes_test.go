@@ -104,3 +104,18 @@ func TestBrokerCount(t *testing.T) {
 		}
 	}
 }
+
+func TestPluginClassesAndKeys(t *testing.T) {
+	const stock = "org.apache.kafka.common.serialization."
+	for text, want := range map[string]string{
+		"spring.kafka.consumer.key-deserializer=" + stock + "LongSerializer": "1 advice: this class is a Serializer",
+		"acks=all\nvalue.serializer=" + stock + "LongDeserializer":           "2 advice: this class is a Deserializer",
+		"acks=all\nvalue.serializer=" + stock + "LongSerializer":             "",
+		"group.id=g\nvalue.deserializer=shop.TwoWaySerializer":               "",
+		"log.dirs=/k\nkafka.csv.metrics.reporter.enabled=true":               "",
+	} {
+		if got := describeFindings(t, "f.properties", text, "", Options{}); !strings.HasPrefix(got, want) || want == "" && got != "" {
+			t.Errorf("%s: %s\nwant %s", text, got, want)
+		}
+	}
+}

@@ -43,6 +43,7 @@ func (f *yamlFile) object(t *tree, n ast.Node, depth int) {
 	default:
 		o.name = fmt.Sprintf("document in line %d", o.line)
 		o.readApplication()
+		o.countChartBrokers()
 		o.countComposeBrokers()
 	}
 	if len(f.docs) == o.before && t.err == nil {
