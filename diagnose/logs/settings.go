@@ -5,13 +5,51 @@ import (
 	"cmp"
 	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // settings are the timeouts that clients have printed with their configuration. They make no
 // findings, since every healthy start prints them; an error that they explain gets them as its number.
-type settings struct{ session, request bounds }
+type settings struct {
+	all timeouts
+	// byGroup holds those of Java's listings, in which group.id precedes the timeouts; listed is the group of the open one.
+	byGroup map[string]*timeouts
+	listed  *timeouts
+}
+
+type timeouts struct{ session, request bounds }
+
+// maxListedGroups bounds the groups whose own timeouts are kept.
+const maxListedGroups = 500
+
+var listedGroup = regexp.MustCompile(`(?:^|\s)group\.id = ([\w.-]{1,249})`)
+
+// openListing makes the timeouts that follow a group.id that group's.
+func (s *settings) openListing(line string) {
+	s.listed = nil
+	m := listedGroup.FindAllStringSubmatch(line, 2)
+	if len(m) != 1 {
+		return
+	}
+	if s.byGroup == nil {
+		s.byGroup = map[string]*timeouts{}
+	}
+	group := strings.Clone(m[0][1])
+	if s.byGroup[group] == nil && len(s.byGroup) < maxListedGroups {
+		s.byGroup[group] = &timeouts{}
+	}
+	s.listed = s.byGroup[group]
+}
+
+func (t *timeouts) add(key string, ms int64) {
+	b := &t.session
+	if key == "request" {
+		b = &t.request
+	}
+	b.low, b.high = min(cmp.Or(b.low, ms), ms), max(b.high, ms)
+}
 
 // bounds are the least and the greatest value seen, in milliseconds; zero without any.
 type bounds struct{ low, high int64 }
@@ -23,26 +61,39 @@ var timeoutSetting = regexp.MustCompile(`(?:^|[^\w.])(session|request)(?:[._]tim
 // note remembers the timeouts in a line.
 func (s *settings) note(raw []byte) {
 	has := func(part string) bool { return bytes.Contains(raw, []byte(part)) }
+	if has("group.id = ") || s.listed != nil && has("Config values") {
+		s.openListing(cleaned(raw))
+	}
 	if !has("imeout") || !has(".timeout.ms") && !has("_timeout_ms") && !has("sessionTimeout") {
 		return
 	}
 	for _, m := range timeoutSetting.FindAllStringSubmatch(cleaned(raw), -1) {
-		b := &s.session
-		if m[1] == "request" {
-			b = &s.request
+		n, _ := strconv.ParseInt(m[2], 10, 64)
+		if n == 0 {
+			continue
 		}
-		if n, _ := strconv.ParseInt(m[2], 10, 64); n > 0 {
-			b.low, b.high = min(cmp.Or(b.low, n), n), max(b.high, n)
+		s.all.add(m[1], n)
+		if s.listed != nil {
+			s.listed.add(m[1], n)
+		}
+		if m[1] == "session" {
+			s.listed = nil // listings are sorted, so this is the last of them
 		}
 	}
 }
 
-// explain gives a finding the timeouts that bear on it.
+// explain gives a finding the timeouts that bear on it: those of its group, if the log tells them apart.
 func (s *settings) explain(f *diagnose.LogFinding) {
+	t := s.all
+	if own := s.byGroup[f.Group]; own != nil {
+		t = timeouts{cmp.Or(own.session, t.session), cmp.Or(own.request, t.request)}
+	} else if f.Group != "" && len(s.byGroup) > 0 {
+		return // the values are other groups'
+	}
 	switch {
 	case f.Kind == diagnose.LogTimeoutRefused && f.Cause == "":
-		f.Low, f.High = s.session.low, s.session.high
+		f.Low, f.High = t.session.low, t.session.high
 	case f.Kind == diagnose.LogFetchTransport:
-		f.Low, f.High = s.request.low, s.request.high
+		f.Low, f.High = t.request.low, t.request.high
 	}
 }
