@@ -273,6 +273,7 @@ var symptomRows = []*Cause{
 		Means: "A setting or argument seems to be missing or invalid.",
 		Check: "the value that the line names, in the configuration that the process really loads",
 		About: `(?:invalid|missing|unknown|unrecogni[sz]ed|illegal|bad|wrong|incorrect|required|\bno|\bnot|\bin|pars\w+|load\w*|validat\w+)(?: \S+){0,2} config|misconfig|` +
+			`(?:missing|required) (?:propert|setting|option|environment variable)|` +
 			`config\w*(?:exception|error)|config\w*(?: \S+){0,3} (?:error|invalid|missing|unknown|not (?:set|found|valid|defined|specified|allowed)|must|should|cannot)|propert(?:y|ies) \S+ (?:is|must)|is required|must (?:be|include|contain|have|not)|KAFKA_CFG_|invalid value|illegalargument|\boption\b`,
 	}, {
 		ID: "while-reconciling", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
@@ -386,7 +387,9 @@ var symptomRows = []*Cause{
 		ID: "inside-kafka", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
 		Means: "It comes from Kafka or its client library: a bug there, or the effect of an earlier error.",
 		Check: "the first error before it, whether that process still works, and whether a newer version has a fix",
-		Names: `\bkafka[./][a-z]|\bo\.a\.k\.|confluent[._]kafka|aiokafka|rdkafka|kafkajs|sarama|ruby-kafka`,
+		// Applications have packages named kafka, too.
+		Names: `(?:^|[^\w.]|(?:apache|springframework|confluent|reactor|akka|\bo\.[as])\.)kafka[./][a-z]|` +
+			`\bo\.a\.k\.|confluent[._]kafka|aiokafka|rdkafka|kafkajs|sarama|ruby-kafka`,
 	},
 
 	// Mostly harmless: an unknown error matters more.

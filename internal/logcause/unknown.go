@@ -51,7 +51,16 @@ var usesKafka = regexp.MustCompile(`(?i)kafka|sarama|broker|topic|partition|cons
 var names = regexp.MustCompile(`\b(?:ERROR|WARN|FATAL)\b|\[[^\]]*\]|\w+://\S+|\S+\.(?:go|py|rb|js|java|scala)\b\S*|` +
 	`\b(?:msg|err|error|reason)=|\w+=\S+|(?:[a-z]\w*\.){2,}(?:([A-Z]\w*(?:Exception|Error)\b)|[A-Z][\w$]*)|(?i:schema.?registry)`)
 
-func withoutNames(text string) string { return names.ReplaceAllString(text, " $1") }
+// resourceName is what users call a topic or the like. Quotes or punctuation tell it from the next word of a sentence.
+var resourceName = regexp.MustCompile(`(?i)\b(topic|partition|group|connector|table|queue) (?:['"][\w.-]+['"]|\w+[._-]\w[\w.-]*)`)
+
+// recordSubject is what a record is about, as in "processing login event".
+var recordSubject = regexp.MustCompile(`(?i)\b(process(?:ing)?|handl(?:e|ing)|publish(?:ing)?) (?:[a-z-]+ ){1,2}(record|message|event)`)
+
+func withoutNames(text string) string {
+	text = resourceName.ReplaceAllString(names.ReplaceAllString(text, " $1"), "$1")
+	return recordSubject.ReplaceAllString(text, "$1 $2")
+}
 
 // failedLookup is a request that failed, up to the end of what it asked for: "Error getting broker config".
 const failedLookup = `(?:error|(?:failed|unable) to|could(?: not|n't)|can(?:not|'t))(?: while)? (?:get|fetch|describ|list|retriev|quer|look)(?:e|y|t?ing|ying)?(?: [a-z-]+){1,3}`
