@@ -21,12 +21,19 @@ func timeoutPatterns() []pattern {
 		return all
 	}
 	line := func(by, word, re string) pattern { return p(diagnose.LogNoAnswer, by, word, re) }
+	franzRead := func(request string) pattern {
+		field := `\breq\W+` + request + `\b` // the order of fields is the logger's
+		return line(franz, "read from broker errored", field+`.*`+readTimeout+`|`+readTimeout+`.*`+field)
+	}
 	return append(of(logcause.JoinTimeout,
 		line(java, "cancelled in-flight join_group request", cancelled),
 		line(rdkafka, "timed out joingrouprequest", `(?:/(?P<node>\d+))?: Timed out JoinGroupRequest in flight`),
 		line(rdkafka, "joingroup failed: local:", `Local: (?:Message t|T)imed out`),
 		line(kafkago, "failed to join group", `Failed to join group (?P<group>[^\s:]+): `+readTimeout),
 		line(franz, "join group failed", readTimeout),
+		line(franz, "join and sync loop errored", readTimeout),
+		franzRead("JoinGroup"),
+		line("", "[join_group] timed out while waiting for response", ""), // ruby-kafka
 		line(python, "error sending joingrouprequest", `RequestTimedOut`),
 		line(kafkajs, "request joingroup(key: 11", `timed out`),
 	), of(logcause.FetchTimeout,
@@ -35,6 +42,8 @@ func timeoutPatterns() []pattern {
 		line(sarama, "error processing fetchrequest", `broker/(?P<node>\d+) .*`+readTimeout),
 		line(sarama, "kafka: error while consuming", readTimeout),
 		line(kafkago, "kafka reader got an unknown error reading", readTimeout),
+		franzRead("Fetch"),
+		line("", "[fetch] timed out while waiting for response", ""),
 		line(python, "fetch to node", `Fetch to node (?P<node>\d+) failed.*RequestTimedOut`),
 		line(python, "failed fetch messages from", `from (?P<node>\d+).*RequestTimedOut`),
 		line(kafkajs, "request fetch(key: 1,", `timed out`),

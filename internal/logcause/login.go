@@ -53,7 +53,7 @@ var loginRows = []*Cause{
 		Means:    "No login was tried. The listener expects SASL or TLS, or the broker doesn't know the request's version, or it was stopping.",
 		Check:    "the client's SASL and TLS settings against that listener, and the broker's log at that time",
 		Lines: []string{
-			"is sasl missing", "is tls missing", "broker closed the connection immediately", "received eof during api versions discovery",
+			"is sasl missing !~ JoinGroup.*i/o timeout|i/o timeout.*JoinGroup", "is tls missing", "broker closed the connection immediately", "received eof during api versions discovery",
 			"apiversionsresponse v ~ Failed to read .*(?:EOF|reset by peer)", "error while sending apiversionsrequest ~ EOF|reset by peer",
 			"unable to request api versions ~ EOF|reset by peer",
 		},

@@ -380,6 +380,7 @@ var requestRows = []*Cause{
 			"java": "request.timeout.ms, fetch.max.wait.ms, fetch.max.bytes", "librdkafka": "socket.timeout.ms, fetch.wait.max.ms, fetch.max.bytes",
 			"sarama": "Net.ReadTimeout, Consumer.MaxWaitTime, Consumer.Fetch.Default", "kafka-go": "ReadBatchTimeout, MaxWait, MaxBytes",
 			"kafka-python": "request_timeout_ms, fetch_max_wait_ms, fetch_max_bytes", "kafkajs": "requestTimeout, maxWaitTimeInMs, maxBytes",
+			"franz-go": "kgo.RequestTimeoutOverhead, kgo.FetchMaxBytes",
 		},
 		Alternatives: []diagnose.Alternative{{Class: diagnose.ClientUnreachable, Because: "a network that loses packets looks the same to the client"}},
 	}, {
