@@ -120,6 +120,7 @@ const firstMember = `(?:\w*Set\(|\[)(?P<member>[^,)\]]*)`
 func brokerPatterns() []pattern {
 	return []pattern{
 		p(diagnose.LogMemberFailed, broker, "has failed, removing it from the group", `[Mm]ember (?P<member>\S+) in group (?P<group>\S+) has failed`),
+		p(diagnose.LogMemberFailed, broker, "has failed", `GroupCoordinator.*Member (?P<member>\S+) in group (?P<group>\S+) has failed`),
 		p(diagnose.LogPendingMember, broker, "has been removed after session timeout expiration", `Pending member (?P<member>\S+) in group (?P<group>\S+)`),
 		p(diagnose.LogPendingSync, broker, "on pending sync request expiration", `Removing `+firstMember),
 		p(diagnose.LogPendingSync, broker, "removed members who haven", `Group (?P<group>\S+) removed members.*? sync.*?: `+firstMember),
@@ -151,6 +152,8 @@ func brokerPatterns() []pattern {
 		p(diagnose.LogGroupNotStored, broker, "appending metadata message for group", `for group (?P<group>\S+) generation`),
 		p(diagnose.LogOffsetsDeleted, broker, "is scheduled for deletion", `__consumer_offsets-\d+ is renamed`),
 		p(diagnose.LogRebalanceBegan, broker, "preparing to rebalance group", `Preparing to rebalance group (?P<group>\S+) in state .*?\(reason: (?P<detail>.*?)\)\.? ?(?:\((?:kafka|org)\.|$)`),
+		// Old brokers give neither state nor reason.
+		p(diagnose.LogRebalanceBegan, broker, "with old generation", `Preparing to re(?:balance|stabilize) group (?P<group>\S+) with old`),
 		p(diagnose.LogStabilized, broker, "stabilized group", `Stabilized group (?P<group>\S+) generation`),
 		p(diagnose.LogNewMember, broker, "created a new member id", `joins group (?P<group>\S+) in .*new member id (?P<member>\S+)`),
 		p(diagnose.LogNewMember, broker, "joins the consumer group using the", `Member (?P<member>\S+) joins`),

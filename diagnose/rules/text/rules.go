@@ -292,6 +292,24 @@ var groupRules = []rule{
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "each deploy rebalances the group"}, {Class: diagnose.RebalanceStorm, Because: "if it comes again and again"}},
 	},
 	{
+		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogRebalanceBegan}, beside: []diagnose.LogKind{diagnose.LogStabilized}, without: LossKinds,
+		when:     func(c Scope) bool { return c.measureRebalance() > slowRebalance },
+		headline: "A rebalance waited {rebalance} for a member", urgency: diagnose.Today,
+		says:    "If that is the group's rebalance timeout, the member was evicted: old brokers don't log that.",
+		decides: "which consumer rejoined late, and what its handler was doing then",
+		rest:    []diagnose.Alternative{{Class: diagnose.RebalanceTimeout, Because: "a member that doesn't rejoin in time is dropped"}},
+	},
+	{
+		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogRebalanceBegan}, beside: []diagnose.LogKind{diagnose.LogStabilized},
+		without: slices.Concat(LossKinds, []diagnose.LogKind{diagnose.LogProcessStop, diagnose.LogStaticReplaced}),
+		when: func(c Scope) bool {
+			return c.Where(func(f diagnose.LogFinding) bool { return f.Detail == "" }).Has(diagnose.LogRebalanceBegan)
+		},
+		says:    "The group rebalanced, and this broker is too old to log why. A member joined, left or was evicted.",
+		decides: "the consumers' logs at that time",
+		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "each deploy rebalances the group"}},
+	},
+	{
 		class: diagnose.RollingDeploy, of: []diagnose.LogKind{diagnose.LogStaticReplaced}, beside: []diagnose.LogKind{diagnose.LogProcessStop, diagnose.LogJoined, diagnose.LogSynced, diagnose.LogStabilized}, without: append([]diagnose.LogKind{diagnose.LogEnded}, LossKinds...),
 		says:    "A static member was replaced by another process with its id, as a restart does. The group didn't even rebalance.",
 		decides: "whether somebody deployed",
@@ -331,9 +349,16 @@ func useOwnStep(Scope) []diagnose.Fact {
 	return []diagnose.Fact{diagnose.FactText(logcause.FactName, string(diagnose.LogKnownError))}
 }
 
-// withReason selects the playbook's step for a kind of line.
+// withReason selects the playbook's step for a kind of line, in its client's words.
 func withReason(kind diagnose.LogKind) func(Scope) []diagnose.Fact {
-	return func(Scope) []diagnose.Fact { return []diagnose.Fact{diagnose.FactText("reason", string(kind))} }
+	return func(c Scope) []diagnose.Fact {
+		var v facts.Values
+		v.Text("reason", string(kind))
+		if library := c.ofKinds(kind).findLibrary(); library != diagnose.LibraryJava {
+			v.Text("library", string(library))
+		}
+		return v
+	}
 }
 
 // silences are the lines that say that heartbeats didn't arrive.
@@ -363,7 +388,8 @@ func (c Scope) applyFirstRule(rules []rule) []diagnose.Finding {
 // describeOutcome words a rule that holds, and fills in the placeholders of its texts from the lines.
 func (r rule) describeOutcome(c Scope) diagnose.Outcome {
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Urgency: r.urgency, Decides: r.decides, Alternatives: r.rest, Missing: []string{OnlyText},
+		Answer: diagnose.Yes, Urgency: r.urgency, Alternatives: r.rest, Missing: []string{OnlyText},
+		Decides:   rewordSettings(r.decides, c.ofKinds(r.of...).findLibrary()),
 		Citations: c.citeLines(c.Only(append(slices.Clone(r.of), r.beside...)...)),
 	}
 	if r.class == diagnose.Undecided {
@@ -381,7 +407,8 @@ func (r rule) describeOutcome(c Scope) diagnose.Outcome {
 	}
 	n, brokers := c.countLines(r.of...), cmp.Or(c.nameBrokers(r.of...), c.nameBrokers(r.beside...))
 	fill := strings.NewReplacer(append(names, " {client_id}", "", " {instance_id}", "",
-		"{timeout}", say.Span(c.findFetchTimeout()), "{n}", say.Count(n), "{clients}", say.Plural(n, "client", "clients"), "{time}", say.Span(max(c.measureDuration(r.of...), time.Second)), "{where}", cmp.Or(brokers, "a broker"),
+		"{timeout}", say.Span(c.findFetchTimeout()), "{rebalance}", say.Span(c.measureRebalance()),
+		"{n}", say.Count(n), "{clients}", say.Plural(n, "client", "clients"), "{time}", say.Span(max(c.measureDuration(r.of...), time.Second)), "{where}", cmp.Or(brokers, "a broker"),
 	)...)
 	o.Subject, o.Headline, o.Summary = cmp.Or(c.Subject, brokers, "fetch sessions"), say.Upper(fill.Replace(r.headline)), fill.Replace(r.says)
 	if lasted := c.ofKinds(r.of...).measureStandstill(retryWithin); r.stalls && lasted > 0 {

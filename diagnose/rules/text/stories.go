@@ -79,6 +79,26 @@ func (c Scope) heartbeatedUntilLost() bool {
 	})
 }
 
+// slowRebalance is the default rebalance timeout of Sarama, franz-go and kafkajs. Healthy members rejoin within seconds.
+const slowRebalance = time.Minute
+
+// measureRebalance returns how long the first or the last rebalance in a broker's log took, whichever is longer.
+// Findings keep no times in between.
+func (c Scope) measureRebalance() (longest time.Duration) {
+	first, last := c.findTimeSpan(diagnose.LogStabilized)
+	for _, end := range []time.Time{first, last} {
+		earlier := c.Where(func(f diagnose.LogFinding) bool { return !f.First.After(end) })
+		_, began := earlier.findTimeSpan(diagnose.LogRebalanceBegan)
+		_, reset := earlier.findTimeSpan(diagnose.LogGroupEmpty, diagnose.LogGroupLoaded)
+		// An excerpt may lack the line with which the last one began.
+		paired := end.Equal(first) || began.After(first) && earlier.countLines(diagnose.LogRebalanceBegan) >= c.countLines(diagnose.LogStabilized)
+		if began.After(reset) && paired {
+			longest = max(longest, end.Sub(began))
+		}
+	}
+	return longest
+}
+
 // committedWithoutJoining says that a rejected commit came from a client that had no membership.
 func (c Scope) committedWithoutJoining() bool {
 	return c.Where(func(f diagnose.LogFinding) bool { return slices.Contains(logcause.NotJoined, f.Detail) }).Has(diagnose.LogMemberUnknown)

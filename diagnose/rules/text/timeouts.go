@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -94,8 +95,7 @@ func formatSetting(d time.Duration) string {
 // findFetchTimeout returns a consumer's request.timeout.ms if its fetches fail at just that interval, else 0.
 func (c Scope) findFetchTimeout() time.Duration {
 	const leastLines, early, backoff = 3, 500 * time.Millisecond, 1500 * time.Millisecond
-	for _, i := range c.Only(diagnose.LogFetchTransport) {
-		f := c.S.All[i]
+	for _, f := range c.listFetchFailures() {
 		if f.Count < leastLines || f.By != string(diagnose.LibraryJava) || strings.HasPrefix(f.Client, "ReplicaFetcher") { // a follower has other settings
 			continue
 		}
@@ -111,4 +111,27 @@ func (c Scope) findFetchTimeout() time.Duration {
 		}
 	}
 	return 0
+}
+
+// listFetchFailures returns the findings of failed fetches, and their sum for each client and broker:
+// the first failure of a series still has its session's epoch, and so is a finding of its own.
+func (c Scope) listFetchFailures() []diagnose.LogFinding {
+	var single, sums []diagnose.LogFinding
+	for _, i := range c.Only(diagnose.LogFetchTransport) {
+		f := c.S.All[i]
+		single = append(single, f)
+		at := slices.IndexFunc(sums, func(sum diagnose.LogFinding) bool {
+			return sum.Client == f.Client && sum.Node != nil && f.Node != nil && *sum.Node == *f.Node
+		})
+		if at < 0 {
+			sums = append(sums, f)
+			continue
+		}
+		sum := &sums[at]
+		sum.Count, sum.Last = sum.Count+f.Count, facts.Latest(sum.Last, f.Last)
+		if f.First.Before(sum.First) {
+			sum.First = f.First
+		}
+	}
+	return append(single, sums...)
 }

@@ -116,6 +116,8 @@ func (l *errorLines) isCrash() bool { return l.fatal && l.Kind == diagnose.LogOt
 func (s *Log) weighTrouble(l *errorLines) {
 	line := s.All[l.at[0]]
 	connects := slices.Contains([]diagnose.LogKind{diagnose.LogNoConnection, diagnose.LogWrongAddress, diagnose.LogNoCoordinator}, l.Kind)
+	library := Scope{S: s, at: l.at}.findLibrary()
+	l.Means, l.Check = rewordSettings(l.Means, library), rewordSettings(l.Check, library)
 	s.fitTimeout(l)
 	switch {
 	case l.isCrash():
