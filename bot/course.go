@@ -37,7 +37,7 @@ func describeCourse(st incident.State) playbooks.Course {
 			c.Halted, c.Moving = cmp.Or(lead.Course.Rested, lead.Course.Began), halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
 		}
 		if st.Kept {
-			c.Kept, c.Sign, c.Lead = true, lead.Sign, lead.Subject.Name
+			c.Kept, c.Sign, c.Lead, c.Lag = true, lead.Sign, lead.Subject.Name, lead.Traits.Lag
 			c.Restarted = lead.Course.Restarted && st.Present == nil || hasLeftSince(st.Advised(), lead.Traits)
 		}
 	}

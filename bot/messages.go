@@ -247,7 +247,7 @@ func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View
 		Since: began, LastLook: st.LastLook, Watched: st.Looking || !st.NextLook.IsZero(), EndedAt: ended, Occurrence: st.Occurrence,
 		Firing: firing, Resolved: resolved, Truncated: st.Truncated, Alerts: alertLines(st), AckedBy: st.AckedBy, AckedID: st.AckedID,
 	}
-	v.Checking = !st.CheckBy().IsZero()
+	v.Checking, v.CheckBy = !st.CheckBy().IsZero(), st.CheckBy()
 	v.Inhibited, v.NextMention = st.Inhibited(), describeMention(st)
 	for _, a := range st.Alerts {
 		if a.Firing && a.Interval != "" {

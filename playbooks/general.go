@@ -7,7 +7,7 @@ import (
 
 // inGeneral stands in a title for a value that only an incident has.
 var inGeneral = map[string]string{
-	"group": "the group", "host": "its machine", "broker": "the broker", "client": "the consumer", "member": "the consumer", "who": "the consumer", "topic": "the topic", "lost_topics": "the topic",
+	"group": "the group", "host": "its machine", "broker": "the broker", "client": "the consumer", "consumer": "the consumer", "member": "the consumer", "who": "the consumer", "topic": "the topic", "lost_topics": "the topic",
 	"holder": "the entity that has the quota", "quota": "its value", "resume_at": "when they stopped",
 	"next_owner": "the consumer that has the records now", "next_owner_host": "its machine",
 	"outlier":   "the broker or topic that stands out",

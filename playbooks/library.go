@@ -252,7 +252,7 @@ func (v values) addLibrary() {
 		v[name] = literal(cmp.Or(by[lib], by[""]))
 	}
 	if diagnose.Batches(v["batches"].text) == diagnose.BatchesSmall {
-		v["poll_timeout_fix"] = literal("look for the call that blocked")
+		v["poll_timeout_fix"] = literal("give the blocking call a timeout")
 	}
 	v["session_log_needs"] = literal("")
 	if v.kip848() {

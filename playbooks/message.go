@@ -282,8 +282,9 @@ type View struct {
 	MuteInterval string
 	// NextMention says when people are mentioned next, or why they aren't.
 	NextMention string
-	// Checking says that it isn't known yet whether a done step has worked.
+	// Checking says that it isn't known yet whether a done step has worked. CheckBy is when it will be.
 	Checking bool
+	CheckBy  time.Time
 	// StepsDone names who did which step, oldest first, in words.
 	StepsDone []Rich
 	// AnswerID is the value of the buttons of a private answer; without it they are

@@ -24,6 +24,8 @@ type Course struct {
 	PeakLag int64
 	// Backlog is the lag that a group was still working off at the latest check.
 	Backlog int64
+	// Lag is the group's at the latest check; 0 may mean that it wasn't read.
+	Lag int64
 	// Well says that the latest check found all its subjects healthy, Blind that it could measure nothing.
 	Well, Blind bool
 	// Kept says that of the diagnosis only the cause is current. Sign tells the present then.
@@ -184,8 +186,8 @@ func describeAftermath(v View, happened string) Rich {
 	return words
 }
 
-// tellKeptCause writes the card of a cause that an earlier diagnosis found. Its headline is in the past
-// tense only once all looks well, or where it tells of an event: trouble that lasts leads with the present.
+// tellKeptCause writes the card of a cause that an earlier diagnosis found. A group's headline
+// tells the present, unless the cause is an eviction.
 func tellKeptCause(m *Message, v View, urgency mark, who string) {
 	c, f := v.Course, primary(v)
 	head, words := cmp.Or(f.Past, f.Headline), describePresent(v)
@@ -197,6 +199,10 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 			}
 			head, words = who+" "+state, markTerms("Lag is "+say.Count(c.Sign.Lag())+". "+describePast(f))
 		}
+	}
+	// An eviction that nobody has acted on may be the first of a loop, so its trigger keeps the headline.
+	if c.Well && !c.Flapping && f.Subject == "group "+c.Lead && (f.Family != diagnose.FamilyEvictionTrigger || len(v.StepsDone) > 0) {
+		head, words = who+" looks healthy again", joinSentences(words, markTerms(describePast(f)))
 	}
 	if c.Restarted && len(m.Next) > 0 && len(f.Scope.Members) > 0 {
 		words = joinSentences(words, T("Its consumers have changed since, so the step may name an old one."))
@@ -228,17 +234,24 @@ func wentOnWithoutMember(f diagnose.Finding) bool {
 func describePresent(v View) Rich {
 	switch c := v.Course; {
 	case c.restsSinceHalt() && describeSign(c.Sign) == "":
-		return T("I have seen no progress since " + say.Clock(c.Halted) + ".")
+		return T("I haven't seen it resume reading yet.")
 	case c.Fix.wasMade() && !c.isStopped():
 		return markTerms(describeChange(c.Fix) + " I'm checking whether the problem stays away.")
 	case c.Well && wentOnWithoutMember(primary(v)):
 		return T("The group keeps up, but the lost consumer may still be down or hung. I'm checking that the group stays healthy.")
 	case c.Well:
-		return T("It looks healthy now. I'm checking that it stays so, and will update this card.")
+		return T(describeImprovement(c) + " This card turns green if it stays healthy.")
 	case describeSign(c.Sign) != "":
 		return T("It " + describeSign(c.Sign) + "; lag is " + say.Count(c.Sign.Lag()) + ".")
 	}
 	return T("I can't confirm yet that it has recovered.")
+}
+
+func describeImprovement(c Course) string {
+	if c.Lag > 0 && c.Lag < c.PeakLag {
+		return "Lag is down from " + say.Count(c.PeakLag) + " to " + say.Count(c.Lag) + "."
+	}
+	return "I measure no trouble now."
 }
 
 func describeFixed(c Course, f diagnose.Finding) string {

@@ -29,9 +29,9 @@ func viewOfHang(t *testing.T, consumers ...string) View {
 
 func TestTheStepForAHangNamesEveryConsumerThatHangs(t *testing.T) {
 	for want, consumers := range map[string][]string{
-		"then restart it.":                        {"a"},
-		"then restart it. Likewise b.":            {"a", "b"},
-		"then restart it. Likewise b and 2 more.": {"a", "b", "c", "d"},
+		"and restart it.":                          {"a"},
+		"and restart it. Repeat for b.":            {"a", "b"},
+		"and restart it. Repeat for b and 2 more.": {"a", "b", "c", "d"},
 	} {
 		if got := Root(viewOfHang(t, consumers...)).Next.String(); !strings.HasSuffix(got, want) {
 			t.Errorf("%s, want %s", got, want)

@@ -21,12 +21,21 @@ type OpenIncident struct {
 	URL string `json:"url,omitempty"`
 
 	mark mark
+	card *openCard
+}
+
+// openCard is what an answer about the incident's own subject repeats.
+type openCard struct {
+	Message
+	subject string
+	class   diagnose.Class
 }
 
 // NewOpenIncident reads an incident off its card, so that the two can't disagree.
 func NewOpenIncident(v View) OpenIncident {
-	headline, m := splitTitle(Root(v).Title)
-	return OpenIncident{ID: v.IncidentID, Headline: headline.String(), Urgency: m.urgency(), mark: m}
+	card := openCard{Root(v), primary(v).Subject, primary(v).Class}
+	headline, m := splitTitle(card.Title)
+	return OpenIncident{ID: v.IncidentID, Headline: headline.String(), Urgency: m.urgency(), mark: m, card: &card}
 }
 
 // addOpenIncidents names the target's open incidents. If one is more urgent than the
@@ -49,12 +58,26 @@ func addOpenIncidents(m *Message, v View) {
 	}
 	list = append(list, Span{Text: "."})
 	headline, own := splitTitle(m.Title)
-	if worst := open[0]; worst.Urgency.Exceeds(own.urgency()) {
+	worst, f := open[0], primary(v)
+	isOwn := len(open) == 1 && worst.card != nil && worst.card.subject == about(v, diagnose.Finding{})
+	isSame := isOwn && worst.card.subject == f.Subject && worst.card.class == f.Class
+	switch worse := worst.Urgency.Exceeds(own.urgency()); {
+	case isOwn && worse, isSame && worst.Urgency == own.urgency():
+		card := worst.card
+		m.Next, m.Command, m.Avoid = card.Next, card.Command, card.Avoid // only the thread knows which steps are done
+		if worse {
+			m.Title, m.Summary = card.Title, card.Summary
+		}
+		m.Summary = joinSentences(m.Summary, Rich{{Text: "This is an "}, {Text: "open incident", URL: worst.URL}, {Text: "."}})
+		if !isSame {
+			m.Summary = joinSentences(m.Summary, T("This diagnosis alone: "+sentence(headline.String())))
+		}
+	case worse:
 		target := Clean(say.Upper(cmp.Or(about(v, diagnose.Finding{}), "cluster "+v.Target.Cluster)), maxLine)
 		m.Title, m.Subject = headed(cmp.Or(worst.mark, marks[worst.Urgency]), target+" has "+count), nil
 		m.Summary = slices.Concat(list[1:], T(" This diagnosis alone: "+sentence(strings.TrimPrefix(headline.String(), target+": "))))
 		m.Next, m.Command, m.Avoid = T("read "+say.Fitting(len(open), "its thread.", "their threads, worst first.")), "", nil
-	} else {
+	default:
 		m.Summary = append(append(m.Summary, Span{Text: " "}), list...)
 	}
 	m.Text = oneLine(v, *m)

@@ -50,6 +50,9 @@ func sayWhen(v View) string {
 	case !v.Course.Recovered.IsZero():
 		return "in working hours, "
 	case v.Checking && len(v.Course.Groups) == 0: // on a shared card that step may have been for another group
+		if v.CheckBy.After(v.now()) {
+			return "wait while I check your last step; I'll reply by " + say.Clock(v.CheckBy) + ". If it didn't help, "
+		}
 		return "if your last step doesn't help, "
 	}
 	return ""
@@ -159,8 +162,11 @@ func alertWords(v View) string {
 	if more := v.Firing + v.Truncated - 1; more > 0 {
 		words += " and " + Count(more, "more alert")
 	}
-	if v.Phase == PhasePartly && v.Resolved > 0 {
-		words += ", " + say.Count(v.Resolved) + " resolved"
+	switch {
+	case v.Phase == PhasePartly && v.Resolved > 0:
+		words += " firing, " + say.Count(v.Resolved) + " more resolved"
+	case v.Phase == PhaseResolved && !v.Alerts[0].Firing:
+		words += " resolved"
 	}
 	return words
 }
@@ -405,7 +411,7 @@ func footer(v View, f diagnose.Finding) []Rich {
 	if v.AckedBy != "" && v.Phase != PhaseResolved {
 		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is on it"}})
 	} else if until := v.Course.AckedUntil; !until.IsZero() {
-		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: "'s acknowledgement holds until "}, {Time: until.UTC()}})
+		d.rich(Rich{{Text: "a relapse before "}, {Time: until.UTC()}, {Text: " stays with "}, Somebody(v.AckedBy, v.AckedID)})
 	}
 	d.addDeprecated(v, f)
 	if len(d.r) == 0 {

@@ -1,6 +1,7 @@
 package playbooks
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -25,11 +26,8 @@ type StepResult struct {
 func StepReply(v View, r StepResult) Message {
 	words, verdict := "The step was: "+sentence(say.Lower(r.Title)), "No change so far"
 	if r.Passed {
-		verdict, words = "Not fixed yet", words+" Something has changed"
-		if r.Saw != "" {
-			words += " (" + strings.TrimSuffix(r.Saw, ".") + ")"
-		}
-		words += ", but I measure no recovery."
+		saw := cmp.Or(strings.TrimSuffix(r.Saw, "."), "it has had an effect")
+		verdict, words = "Not fixed yet", words+" Now "+saw+", but the trouble goes on."
 	}
 	switch {
 	case r.Worked && r.After == "":
@@ -43,10 +41,12 @@ func StepReply(v View, r StepResult) Message {
 	if r.Worked && r.Later != nil {
 		m.Summary = joinSentences(m.Summary, slices.Concat(T("A later change may be what helped: "), closed(TellChange(*r.Later))))
 	}
-	if !r.Worked {
-		card := root(v)
-		_, urgency := splitTitle(card.Title)
+	card := root(v)
+	switch _, urgency := splitTitle(card.Title); {
+	case !r.Worked:
 		m.Title, m.Next, m.Command = urgency.follow(verdict), card.Next, card.Command
+	case card.IsGreen() && !needsFollowUp(v):
+		m.Summary = joinSentences(m.Summary, T("The incident is over."))
 	}
 	return replied(m, v)
 }

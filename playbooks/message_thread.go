@@ -132,6 +132,7 @@ func asked(d diagnose.Diagnosis, footer []Rich) []Rich {
 // Titles of what the first reply says.
 const (
 	TitleWhy     = "Why I think so"
+	titleEarlier = "What I saw during the incident"
 	titleBearing = "May matter"
 	titleWhyNot  = "Ruled out"
 	titleUnseen  = "Couldn't see"
@@ -152,7 +153,11 @@ func why(v View) []Detail {
 		reasons = first(1, reasons)
 	}
 	out = append(out, partitions...)
-	out.list(TitleWhy, reasons)
+	if v.IncidentID == "" && (v.Course.Well || !v.Course.Recovered.IsZero()) { // an answer, whose headline says that it is better
+		out.list(titleEarlier, reasons)
+	} else {
+		out.list(TitleWhy, reasons)
+	}
 	out.list(titleBearing, evidence(d.Bearing))
 	for _, x := range excluded {
 		out.line("Not", T(x.name+": "+x.because))

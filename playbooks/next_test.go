@@ -102,7 +102,7 @@ func TestComputedSlots(t *testing.T) {
 func TestShownSumIsTheSumThatIsDone(t *testing.T) {
 	s, _ := defaultSet(t).Next(thrash(), nil)
 	want := "1,284 consumers × 1.25 for deploys + 2 × 26 followers = 1,657; 1,657 × 1.25 as the 8 shards fill unevenly = 2,071; " +
-		"short-lived clients aren't counted: 120 slots more (614 kB) for each that arrives in a second; " +
+		"not included: 120 slots (614 kB) if a short-lived client starts every second; " +
 		"the total, rounded up to a multiple of 8 and to at least the default of 1,000 → 2,072"
 	if got := s.View.Arithmetic.String(); !strings.HasPrefix(got, want) {
 		t.Errorf("%q", got)
@@ -160,8 +160,8 @@ func TestPollBudgetWithoutATimePerRecord(t *testing.T) {
 		steps, sum             string
 	}{
 		// 300 s ÷ 2 ÷ 322.6 s = 46 %.
-		{0, 0, 900, true, "scale-the-batch time-a-batch more-time move-work-off", "half of the limit of 5 min ÷ 5 min 23 s that the slow batch took at most = 46 %; 500 records in that batch × 46 % = 230"},
-		{0, 600, 900, true, "scale-the-batch time-a-batch more-time-by-polls move-work-off", "÷ 10 min that the slow batch took at most = 25 %; 500 records in that batch × 25 % = 125"},
+		{0, 0, 900, true, "scale-the-batch time-a-batch more-time move-work-off", "the batch took up to 5 min 23 s, and should take half of 5 min, which is 46 % of that; 500 records in that batch × 46 % = 230"},
+		{0, 600, 900, true, "scale-the-batch time-a-batch more-time-by-polls move-work-off", "up to 10 min, and should take half of 5 min, which is 25 % of that; 500 records in that batch × 25 % = 125"},
 		{2, 600, 60, true, "scale-the-batch time-a-batch more-time-by-polls move-work-off", "60 records in that batch × 25 % = 15"},
 		{0, 600, 0, true, "time-a-batch more-time-by-polls move-work-off", ""},
 		{0.1, 0, 0, true, "one-slow-call time-a-batch more-time move-work-off", "× at most 100 ms a record = 50 s of 5 min; half of 5 min ÷ 100 ms, rounded down → 1,500"},

@@ -2,6 +2,7 @@ package playbooks
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -17,9 +18,14 @@ func (st step) noteOthersInScope(x *Step, scope diagnose.Scope, v values) {
 		x.View.Note = joinSentences(x.View.Note, note)
 	case members > 1 && (st.safety == Look || st.safety == Restart) && slices.ContainsFunc(st.title.names(), namesConsumer):
 		note = T("It is one of " + say.Count(members) + " affected consumers.")
+		if others := strings.TrimSpace(v["same_for_others"].text); others != "" && slices.Contains(st.title.names(), "who") {
+			x.View.Note = joinSentences(x.View.Note, T(others))
+		}
 	}
 	x.View.Text = joinSentences(x.View.Text, note)
 	x.Text = x.View.Text.String()
 }
 
-func namesConsumer(fact string) bool { return fact == "client" || fact == "who" || fact == "pod" }
+func namesConsumer(fact string) bool {
+	return fact == "client" || fact == "consumer" || fact == "who" || fact == "pod"
+}

@@ -88,16 +88,18 @@ func TestFirstStepFitsTheConsumer(t *testing.T) {
 		txt("member", "rdkafka-1a2b3c4d-5e6f-4a7b-8c9d-0e1f2a3b4c5d"), diagnose.FactCount("members", 0), num("away_seconds", diagnose.UnitSeconds, 90))
 	hung.Findings[0].Urgency = diagnose.ActNow
 	several := diag(diagnose.PollInterval, diagnose.Likely, "group mail", hung.Findings[0].Facts...)
-	several.Findings[0].Urgency, several.Findings[0].Scope.Members = diagnose.ActNow, make([]diagnose.ScopeMember, 3)
+	several.Findings[0].Urgency, several.Findings[0].Scope.Members = diagnose.ActNow, []diagnose.ScopeMember{
+		{Name: "rdkafka", Host: "10.0.0.7"}, {Name: "rdkafka", ID: "rdkafka-99887766-5544", Host: "10.0.0.7"}, {Name: "rdkafka", Host: "10.0.0.8"},
+	}
 	sink := diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group connect-s3")
 	sink.Findings[0].Reader = diagnose.Reader{Kind: diagnose.ReaderSink, Name: "s3"}
 	for want, d := range map[string]diagnose.Diagnosis{
-		"rdkafka on 10.0.0.7 (member id …-1a2b3c4d…), then restart it": hung,
-		"(member id …-1a2b3c4d…, one of 3 lost)":                       several,
+		"rdkafka-1a2b3c4d on 10.0.0.7, check":                  hung,
+		"Repeat for rdkafka-99887766 and rdkafka on 10.0.0.8.": several,
 		"Kafka Connect":               sink,
 		"the service behind group s3": diag(diagnose.GroupWithoutMembers, diagnose.Confirmed, "group s3"),
 	} {
-		if s, ok := defaultSet(t).Next(d, nil); !ok || !strings.Contains(s.Title, want) {
+		if s, ok := defaultSet(t).Next(d, nil); !ok || !strings.Contains(s.Title+s.View.Note.String(), want) {
 			t.Errorf("%+v, want %q", s, want)
 		}
 	}

@@ -54,7 +54,8 @@ func CommonFacts() []diagnose.FactSpec {
 		{Name: "session_timeout_line", Unit: diagnose.UnitText, Meaning: "what it logs after a session timeout"},
 		{Name: "session_log_needs", Unit: diagnose.UnitText, Meaning: "a space and, in brackets, the setting without which that line isn't logged; may be empty"},
 		{Name: "stack_dump", Unit: diagnose.UnitText, Meaning: "what shows where it blocks, as in: a thread dump"},
-		{Name: "on_host", Unit: diagnose.UnitText, Meaning: "a space and “on HOST”, with the member id if the client id is a default; may be empty"},
+		{Name: "on_host", Unit: diagnose.UnitText, Meaning: "a space and “on HOST”; may be empty"},
+		{Name: "consumer", Unit: diagnose.UnitText, Meaning: "the finding's first consumer, as the thread's tables name it", Optional: true},
 		{Name: "same_for_others", Unit: diagnose.UnitText, Meaning: "a space and a sentence that names the finding's other consumers; may be empty"},
 		{Name: "batch_default", Unit: diagnose.UnitCount, Meaning: "records that a poll returns at most in the client's library, unless it is set; Java's where the library is not known", Optional: true},
 		{Name: "alternatives", Unit: diagnose.UnitText, Meaning: "the other causes that could be it, as a list", Optional: true},
@@ -95,48 +96,8 @@ func factsOf(d diagnose.Diagnosis) values {
 		v[x.Name] = value{unit: unit(x.Unit), number: x.Number, exact: x.Number, text: Clean(x.Text, most), original: x.Text}
 	}
 	v.addLibrary()
-	v["on_host"] = literal(v.locateClient(len(f.Scope.Members)))
-	v["same_for_others"] = literal(extendToOthers(f.Scope.Members))
+	v.addConsumers(f.Scope.Members)
 	return v
-}
-
-// extendToOthers continues a step that names the first of some consumers.
-func extendToOthers(members []diagnose.ScopeMember) string {
-	if len(members) < 2 {
-		return ""
-	}
-	var names []string
-	for _, m := range members[1:] {
-		names = append(names, Clean(m.Name, maxName))
-	}
-	return " Likewise " + listNames(names, 1) + "."
-}
-
-// locateClient tells a consumer from the others. Outside Java a default client id is the same
-// in every process, so the start of the member id's own part is added. members are those of the finding.
-func (v values) locateClient(members int) string {
-	where, client := "", v["who"].text
-	if host := v["host"].text; host != "" {
-		where = " on " + host
-	}
-	var notes []string
-	if lib := diagnose.ClientIDLibrary(client, v["group"].text); lib != "" && lib != diagnose.LibraryJava && v["member"].text != "" {
-		own, prefixed := strings.CutPrefix(v["member"].original, v["who"].original+"-")
-		if own = Clean(own, len("1a2b3c4d-")); prefixed {
-			own = "…-" + own
-		}
-		notes = append(notes, "member id "+own)
-	}
-	switch consumers := cmp.Or(int(v["lost_consumers"].number), members); {
-	case consumers > 1:
-		notes = append(notes, "one of "+strconv.Itoa(consumers)+" lost")
-	case members > 1:
-		notes = append(notes, "lost "+strconv.Itoa(members)+" times")
-	}
-	if len(notes) > 0 {
-		where += " (" + strings.Join(notes, ", ") + ")"
-	}
-	return where
 }
 
 func literal(s string) value { return value{unit: unit(diagnose.UnitText), text: s, original: s} }

@@ -97,7 +97,7 @@ steps:
         expr: cache_bytes(arrivals, 50.0)
         unit: bytes
         show: "120 s × {new_connections_per_second} new connections a second, at most so many short-lived clients = {arrivals} slots more ({arrivals_heap})"
-        otherwise: "short-lived clients aren't counted: 120 slots more ({one_a_second}) for each that arrives in a second"
+        otherwise: "not included: 120 slots ({one_a_second}) if a short-lived client starts every second"
       - name: slots_new
         expr: 'slots_wanted(planned, has(new_connections_per_second) ? new_connections_per_second : 0.0)'
         unit: count

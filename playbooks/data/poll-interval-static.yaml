@@ -189,7 +189,7 @@ steps:
     verify: *better
   - id: time-a-batch
     title: Read what the consumer{on_host} logged before its poll timeout
-    tells: Look for a blocked call; if the batch was just large, {poll_timeout_fix}.
+    tells: Look for a blocked call; without one, take fewer records per poll.
     safety: look
     when: pace_unknown
     text: >-

@@ -56,8 +56,7 @@ steps:
       wait: 10m
   - id: restart-the-last-consumer
     remedy: dump-threads, restart-consumer
-    title: Take {stack_dump} of `{who}`{on_host}, then restart it
-    tells: If it waits for a database or service, check that first.
+    title: Take {stack_dump} of `{who}`{on_host}, check the database or service it waits for, then restart it
     safety: restart
     when: restart_helps
     text: The group has no other member. This one rejoins only when it polls again; the dump shows which call blocks it.
@@ -68,8 +67,8 @@ steps:
       wait: 2m
   - id: dump-the-next-owner
     remedy: dump-threads
-    title: Take {stack_dump} of `{next_owner}` on {next_owner_host}
-    tells: It now holds the stuck records. Check the database or service it waits for.
+    title: Take {stack_dump} of the consumer that took over (`{next_owner}` on {next_owner_host})
+    tells: "It is stuck too: fix what it waits for."
     safety: look
     when: may_be_blocked
     text: "Java: `jstack PID`. Python: `py-spy dump --pid PID`. Look at the thread that calls poll()."
@@ -245,7 +244,7 @@ steps:
     verify: *noleave
   - id: time-a-batch
     title: Read what the consumer{on_host} logged before its poll timeout
-    tells: Look for a blocked call; if the batch was just large, {poll_timeout_fix}.
+    tells: Look for a blocked call; without one, take fewer records per poll.
     safety: look
     when: pace_unknown
     text: >-

@@ -74,11 +74,20 @@ steps:
     title: Bring the group back to {baseline_members} consumers
     safety: restart
     when: members < baseline_members
-    text: The group has {members} of {baseline_members} members. Start only the missing ones.
+    text: It has {members} now. Start the missing ones.
     avoid:
       remedy: restart-group
-      text: Don't restart the whole group.
+      text: Don't restart any that still run.
       why: Every member that leaves and rejoins causes one more rebalance.
+    verify:
+      read: The members of the group.
+      shows: "{baseline_members} members."
+      wait: 5m
+  - id: find-why-they-stay-away
+    title: Read the start-up log of a consumer that hasn't joined
+    safety: look
+    when: members < baseline_members
+    text: Look for a crash, a failed login or an unreachable broker.
     verify:
       read: The members of the group.
       shows: "{baseline_members} members."

@@ -29,7 +29,7 @@ conditions:
 steps:
   - id: find-the-process
     title: Check whether `{who}`{on_host} is running
-    tells: If not, start it. If so, take {stack_dump}.
+    tells: Start it if it is down; otherwise take {stack_dump}.
     safety: look
     when: has(away_seconds)
     text: Member `{member}` on {host} was evicted {away_seconds} ago. If its process is gone, find what killed it.

@@ -21,13 +21,13 @@ steps:
       shows: They move again.
       wait: 5m
   - id: check-what-they-share
-    title: Check the database or service that its consumers call
+    title: Check the database or service that these consumers call
     safety: look
     when: all == "yes"
-    text: Its {consumers} consumers stopped together.
+    text: When {consumers} consumers stop together, they usually wait for the same thing. They go on once it answers.
     avoid:
       remedy: restart-group
-      text: Don't restart them all.
+      text: Don't restart them yet.
       why: They would block again.
     verify: &moves
       read: The group's committed offsets.
@@ -35,8 +35,8 @@ steps:
       wait: 5m
   - id: read-its-log
     remedy: restart-consumer
-    title: Read the log of `{client}` on {host}
-    tells: No error? Take {stack_dump}, then restart it.{same_for_others}
+    title: Read the log of `{consumer}` on {host}
+    tells: Fix any error; without one, take {stack_dump} and restart it.{same_for_others}
     safety: look
     text: >-
       If the log has an error, it names the failing record, at offset {offset} of {partition} or soon after. If it has none,
@@ -48,13 +48,13 @@ steps:
     verify: *moves
   - id: dump-threads
     remedy: dump-threads
-    title: Take {stack_dump} of `{client}` on {host}
+    title: Take {stack_dump} of `{consumer}` on {host}
     safety: look
     text: "Java: `jstack PID`. Python: `py-spy dump --pid PID`."
     avoid: *dumpfirst
     verify: *moves
   - id: check-what-it-waits-for
-    title: Check the database or service that `{client}` waits for
+    title: Check the database or service that `{consumer}` waits for
     safety: look
     text: >-
       In the dump, the thread that calls poll() shows which one it is. If that database or service answers again and the

@@ -47,7 +47,7 @@ steps:
       wait: 5m
   - id: read-the-log-there
     title: Search the log of `{client}` for errors from {since} on
-    tells: If there are none, restart it.
+    tells: Fix what they name; without errors, restart it.
     safety: look
     text: >-
       The consumer runs on {host}. Start at the first error. Java retries a record that it can't deserialize. With

@@ -128,7 +128,7 @@ func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
 		o.Headline, o.Summary = o.Past, "Ask about a sink by its own group."
 	}
 	if s.noisyErrors && !scaled && !last.isWorker() && last.decision.assessmentOf(diagnose.RemovedByAdmin).fit != excluded {
-		o.Past, o.NamesOpen = s.title()+" rebalanced without a timeout", true
+		o.Past, o.NamesOpen = s.title()+" had a clean rebalance", true
 		o.Headline, o.Summary = o.Past+"; "+describeAllBack(there), "Most likely a deploy or restart; a removal by an admin looks the same. No record is lost."
 	}
 	if scaled {

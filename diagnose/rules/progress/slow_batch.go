@@ -62,23 +62,27 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		o.Past = fmt.Sprintf("Group %s had %d consumers stuck in a batch", t.g.ID, len(busy))
 		o.Summary = fmt.Sprintf("They heartbeat, but commit nothing for %s. %s", namePartitions(rows), t.describeLag())
 	}
+	rival := say.Fitting(len(busy), " It may be retrying one record.", " They may be retrying a record.")
 	if all {
 		o.Headline = fmt.Sprintf("Group %s: no consumer has made progress for %s", t.g.ID, say.Ago(now.Sub(since)))
-		o.Summary = "They still heartbeat, so they may all wait for a database or service. " + t.describeLag()
+		who := say.Fitting(len(busy)-1, "Both", "All "+say.Count(len(busy)))
+		o.Summary = who + " consumers still heartbeat, so they probably wait for a database or service. Less likely: a record keeps failing. " + t.describeLag()
 	}
 	if at := findJoinWithoutCommit(busy); !at.IsZero() {
 		o.Headline = t.describeSilent(len(busy))
 		o.Summary = fmt.Sprintf("They started at %s. Either they hang in their first batch, or this version doesn't commit. %s", say.Clock(at), t.describeLag())
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
+	} else if all {
+		rival = ""
 	}
 	t.capUrgency(&o)
-	o.Summary, o.NamesOpen = o.Summary+say.Fitting(len(busy), " It may be retrying one record.", " They may be retrying a record."), true
+	o.Summary, o.NamesOpen = o.Summary+rival, true
 	if at := c.leavesAt(); !at.IsZero() {
 		o.Provisional = true
 		if !findJoinWithoutCommit(busy).IsZero() {
 			return o // it may poll all the time
 		}
-		o.Summary += fmt.Sprintf(" `max.poll.interval.ms` expires at %s.", say.Clock(at))
+		o.Summary += fmt.Sprintf(" Eviction is due at %s (`max.poll.interval.ms`).", say.Clock(at))
 		o.NextLookSeconds = max(15, int(at.Sub(now).Seconds())+15)
 	}
 	return o

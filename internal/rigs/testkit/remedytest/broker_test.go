@@ -250,7 +250,9 @@ func (s *site) repeat(every time.Duration, do func()) {
 func startVisitors(s *site) {
 	s.startReaders(8)
 	s.repeat(time.Second, func() { s.visit(s.tidy.Load()) })
-	s.sleep(240) // one wave of evictions counts as a burst; it takes two to show that newcomers keep being refused
+	// One wave of evictions counts as a burst; it takes two to show that newcomers keep being refused.
+	// The second begins after 240 s, and lasts until the visitors have hit every shard often enough.
+	s.sleep(280)
 }
 
 func countRefused(s *site) float64 {

@@ -1,0 +1,75 @@
+package playbooks
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// idShown is how much of a member id's random part tells consumers apart.
+const idShown = 8
+
+// addConsumers adds the words by which a step names the first of a finding's consumers, and the others.
+func (v values) addConsumers(members []diagnose.ScopeMember) {
+	consumer, where := v["client"].text, ""
+	if len(members) > 0 {
+		consumer = cmp.Or(Clean(members[0].Name, maxLine), consumer)
+	}
+	if consumer != "" {
+		v["consumer"] = literal(consumer)
+	}
+	if host := v["host"].text; host != "" {
+		where = " on " + host
+	}
+	if who, ok := v["who"]; ok {
+		who.text = v.nameConsumer(who.original, v["member"].original)
+		v["who"] = who
+	}
+	// A consumer that was lost again stands in the scope under each of its member ids.
+	switch lost := int(v["lost_consumers"].number); {
+	case lost == 0 || lost >= len(members):
+	case lost == 1:
+		where, members = where+" (lost "+say.Count(len(members))+" times)", nil
+	default:
+		where, members = where+" (one of "+say.Count(lost)+" lost)", nil
+	}
+	v["on_host"], v["same_for_others"] = literal(where), literal(v.extendToOthers(members))
+}
+
+// nameConsumer is the client id. Outside Java a default one is the same in every process, so the start of the member id is added.
+func (v values) nameConsumer(client, memberID string) string {
+	name, lib := Clean(client, maxLine), diagnose.ClientIDLibrary(client, v["group"].original)
+	if lib == "" || lib == diagnose.LibraryJava || memberID == "" || memberID == client {
+		return name
+	}
+	own, prefixed := strings.CutPrefix(memberID, client+"-")
+	if own = Clean(string(first(idShown, []rune(own))), maxName); prefixed {
+		return name + "-" + own
+	}
+	return name + " (member id " + own + "…)" // under KIP-848 the client makes up the whole id
+}
+
+// extendToOthers continues a step that names the first of some consumers.
+func (v values) extendToOthers(members []diagnose.ScopeMember) string {
+	if len(members) < 2 {
+		return ""
+	}
+	var names []string
+	for _, m := range members[1:] {
+		name := Clean(m.Name, maxName)
+		switch {
+		case m.Host != "" && m.Host != members[0].Host:
+			name += " on " + Clean(m.Host, maxName)
+		case m.Name == members[0].Name:
+			name = Clean(v.nameConsumer(m.Name, m.ID), maxName)
+		}
+		names = append(names, name)
+	}
+	if slices.Contains(names, v["consumer"].text) {
+		return " Repeat for the other" + say.Fitting(len(names), "", " "+say.Count(len(names))) + "."
+	}
+	return " Repeat for " + listNames(names, 1) + "."
+}

@@ -1,0 +1,42 @@
+package playbooks
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestAnAnswerGivesTheStepOfItsSubjectsCard(t *testing.T) {
+	view := func(class diagnose.Class, urgency diagnose.Urgency, headline, step string) View {
+		v := sentences(class, "group a", headline, "Lag is 5.", StepView{Do: T(step)})
+		v.Target = diagnose.Target{Cluster: "prod", Group: "a"}
+		v.Diagnosis.Target, v.Diagnosis.Findings[0].Urgency = v.Target, urgency
+		return v
+	}
+	card := NewOpenIncident(view(diagnose.SlowBatch, diagnose.ActNow, "Group a hangs", "Do the second step"))
+	for name, tc := range map[string]struct {
+		fresh   View
+		differs bool
+	}{
+		"the same verdict": {view(diagnose.SlowBatch, diagnose.ActNow, "Group a hangs", "Do the first step"), false},
+		"a milder one":     {view(diagnose.SlowBatch, diagnose.Today, "Group a is slow", "Do the first step"), false},
+		"another cause":    {view(diagnose.HotPartition, diagnose.Today, "Group a has a hot partition", "Look at the keys"), true},
+	} {
+		tc.fresh.OpenIncidents = []OpenIncident{card}
+		m := Answer(tc.fresh)
+		if m.Title.String() != "🔴 Group a hangs — Act now" || m.Next.String() != "do the second step." ||
+			strings.Contains(m.Summary.String(), "This diagnosis alone") != tc.differs {
+			t.Errorf("%s:\n%s", name, show(m))
+		}
+	}
+}
+
+func TestACardSaysUntilWhenItChecksAStep(t *testing.T) {
+	v := sentences(diagnose.SlowBatch, "group a", "Group a hangs", "", StepView{Do: T("Read its log")})
+	v.Checking, v.CheckBy = true, v.now().Add(2*time.Minute)
+	if got, want := Root(v).Next.String(), "I'll reply by "+v.CheckBy.Format("15:04")+" UTC. If it didn't help, read its log."; !strings.HasSuffix(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
