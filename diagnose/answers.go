@@ -102,6 +102,8 @@ type Finding struct {
 	// Touched is what else the cause was seen to reach. An alert about anything
 	// else is not explained by it.
 	Touched []Touched `json:"touched,omitempty"`
+	// Coordinator is the broker that evicted the group's members, as in "broker 2"; empty for other findings.
+	Coordinator string `json:"coordinator,omitempty"`
 	// Scope is the partitions and members that it is about.
 	Scope Scope `json:"scope,omitzero"`
 	// Members are the consumers it is about, where there are several.

@@ -45,19 +45,6 @@ func (e Evidence) Lookup(path string) (any, bool) {
 	return nil, false
 }
 
-// CitedBrokers returns the brokers whose signals or fields the finding cites, once for each citation.
-func (f Finding) CitedBrokers() []int32 {
-	var out []int32
-	for _, c := range f.Citations {
-		rest, isBroker := strings.CutPrefix(c.Path, "brokers[")
-		digits, _, _ := strings.Cut(rest, "].")
-		if id, err := strconv.ParseInt(digits, 10, 32); isBroker && err == nil {
-			out = append(out, int32(id))
-		}
-	}
-	return out
-}
-
 func (e Evidence) lookupGroup(path string) (any, bool) {
 	for _, g := range e.Groups {
 		if rest, ok := strings.CutPrefix(path, PathOfGroup(g.ID, "")); ok {

@@ -356,7 +356,7 @@ components:
             additionalProperties: false
             properties:
               path: {type: string, description: Where it stands in the evidence.}
-              restated: {type: boolean, description: The headline and summary tell the same in other words.}
+              restated: {type: boolean, description: The headline and summary tell the same.}
               excludes: {$ref: "#/components/schemas/Class", description: A class that it is cited against.}
               value: {type: string}
               source: {type: string}

@@ -213,7 +213,7 @@ func (s State) Explains(a Alert, p Policy, now time.Time) bool {
 		}
 		// A basic fault that the card names in passing has no thread yet.
 		own := i == 0 || f.Family != diagnose.FamilyBasics
-		if (own && f.Subject == a.Subject.String() || affectsSubject(f, a) || s.citesCoordinator(f, a)) && canExplain(f, a) {
+		if (own && f.Subject == a.Subject.String() || affectsSubject(f, a) || s.sharesCoordinator(f, a)) && canExplain(f, a) {
 			return true
 		}
 	}
@@ -239,13 +239,11 @@ func affectsSubject(f diagnose.Finding, a Alert) bool {
 // already saw: a scrape and the evaluation of its rule.
 const countedFor = time.Minute
 
-// citesCoordinator reports whether an alert on a coordinator's counters is about the eviction that a finding names. Those
-// counters name no group, so the link is that the finding cites that broker.
-func (s State) citesCoordinator(f diagnose.Finding, a Alert) bool {
+// sharesCoordinator reports whether an alert on a coordinator's counters is about the eviction that a finding names. Those
+// counters name no group, so the link is the broker and the time.
+func (s State) sharesCoordinator(f diagnose.Finding, a Alert) bool {
 	if !a.countsAtCoordinator() || f.Family != diagnose.FamilyEvictionTrigger || !isOfGroup(f) {
 		return false
 	}
-	return !a.StartsAt.After(s.Diagnosis.At.Add(countedFor)) && slices.ContainsFunc(f.CitedBrokers(), func(id int32) bool {
-		return Broker(id) == a.Subject
-	})
+	return !a.StartsAt.After(s.Diagnosis.At.Add(countedFor)) && f.Coordinator == a.Subject.String()
 }

@@ -181,7 +181,7 @@ func TestWhereAKnownAlertIsPlaced(t *testing.T) {
 		{"a coordinator's that nothing explains", atCoordinator, stays},
 		{"a coordinator's for another group", func() {
 			atCoordinator()
-			joinCause(o).Citations = []diagnose.Citation{{Path: "brokers[1].errors"}}
+			joinCause(o).Coordinator = "broker 1"
 		}, "b/explained"},
 	})
 }
@@ -296,11 +296,11 @@ func TestWhenAnEvictionExplainsItsCoordinatorsAlert(t *testing.T) {
 	var a Alert
 	runJoinRows(t, func() {
 		s, a = joinCard("a", joinOrders, diagnose.PollInterval), joinAlert("x", Broker(1))
-		a.Kind, a.StartsAt, joinCause(s).Citations = KindMembership, at(time.Minute), []diagnose.Citation{{Path: "brokers[1].errors"}}
+		a.Kind, a.StartsAt, joinCause(s).Coordinator = KindMembership, at(time.Minute), "broker 1"
 	}, func() any { return s.Explains(a, DefaultPolicy(), start) }, []joinRow{
 		{"it began within a minute", nil, true},
 		{"it began later", func() { a.StartsAt = a.StartsAt.Add(1) }, false},
-		{"another broker is cited", func() { joinCause(s).Citations[0].Path = "brokers[12].errors" }, false},
+		{"another coordinator", func() { joinCause(s).Coordinator = "broker 12" }, false},
 		{"it is not about members", func() { a.Kind = KindFetch }, false},
 		{"it is not about a broker", func() { a.Subject.Kind = SubjectTopic }, false},
 		{"the finding is no eviction", func() { joinCause(s).Family = diagnose.FamilyStandstill }, false},

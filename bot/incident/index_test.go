@@ -192,7 +192,7 @@ func TestCoordinatorAlertFollowsTheGroup(t *testing.T) {
 	d := diagnosis(diagnose.SessionTimeout, diagnose.Likely, 0)
 	d.Findings[0].Subject, d.Findings[0].Family = "group orders", diagnose.FamilyEvictionTrigger
 	d.At = at(121 * time.Second)
-	d.Findings[0].Citations = []diagnose.Citation{{Path: "brokers[1].errors.heartbeat_unknown_member", Value: "1"}}
+	d.Findings[0].Coordinator = "broker 1"
 	young, _ = p.Step(young, Diagnosed{1, d, nil, ""}, at(121*time.Second))
 	b.Put(young)
 

@@ -75,11 +75,21 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	}
 	doubtTopicWrites(f, findings)
 	findings = answerAlert(f, t, findings) // 9
+	addCoordinators(f.Facts, findings)
 	return diagnose.Diagnosis{
 		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target,
 		HistoryFrom: f.HistoryFrom(), Health: f.Health, Survey: e.Survey, Findings: nameReaders(f.Facts, addImpact(f.Facts, findings)), RuledOut: t.listRuledOut(findings), BlindSpots: t.listBlindSpots(f, findings),
 		NotJudged: []diagnose.Class{}, Blast: measureBlast(f, findings[0]), Partitions: progress.Lines(f.Facts, findings[0]),
 		NextLookSeconds: cmp.Or(wait, secondsToNextLook(findings, t)), Connection: e.Cluster.Connection(),
+	}
+}
+
+// addCoordinators says of each eviction at which broker it was, whether or not a scrape has shown its errors yet.
+func addCoordinators(f *facts.Facts, findings []diagnose.Finding) {
+	for i, c := range findings {
+		if g := f.SubjectGroup(c.Subject); g != nil && g.Coordinator >= 0 && c.Family == diagnose.FamilyEvictionTrigger {
+			findings[i].Coordinator = facts.OfBroker(g.Coordinator)
+		}
 	}
 }
 
