@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"sync"
 	"time"
 )
 
@@ -40,7 +41,7 @@ ON CONFLICT (id) DO NOTHING`, e.ID, e.Incident, e.Taken.UnixMilli(), e.Diagnosis
 		return err
 	}
 	_, err := t.exec(ctx, `DELETE FROM evidence WHERE incident = ?
-AND id NOT IN (SELECT id FROM evidence WHERE incident = ? ORDER BY taken DESC, id DESC LIMIT ?)
+AND id NOT IN (SELECT id FROM evidence WHERE incident = ? ORDER BY taken DESC, id DESC LIMIT CAST(? AS bigint))
 AND id NOT IN (SELECT id FROM evidence WHERE incident = ? ORDER BY taken, id LIMIT 1)`,
 		e.Incident, e.Incident, keep-1, e.Incident)
 	return err
@@ -85,9 +86,14 @@ func scanEvidence(scan func(...any) error) (Evidence, error) {
 	return e, err
 }
 
+// compressors are reused, since a new one allocates about a megabyte.
+var compressors = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
+
 func compress(body []byte) ([]byte, error) {
 	var b bytes.Buffer
-	z := gzip.NewWriter(&b)
+	z := compressors.Get().(*gzip.Writer)
+	defer compressors.Put(z)
+	z.Reset(&b)
 	if _, err := z.Write(body); err != nil {
 		return nil, fmt.Errorf("packing evidence: %w", err)
 	}
