@@ -41,6 +41,9 @@ type Store struct {
 	read  *sql.DB
 	// prepared is nil for one-off readers, and for PostgreSQL, whose driver sees to it.
 	prepared *statementCache
+	// preparedWrites and idle are nil where prepared is.
+	preparedWrites *statementCache
+	idle           *idleCache
 	// lock keeps other processes from a file, and holds the lease of PostgreSQL.
 	lock *sql.DB
 	log  *slog.Logger
@@ -187,6 +190,9 @@ func (s *Store) Close() error {
 }
 
 func (s *Store) closeFiles() error {
+	if s.idle != nil {
+		s.idle.beginWrite() // never ended, so that reads fail from here on
+	}
 	var errs []error
 	for _, db := range []*sql.DB{s.read, s.write, s.lock} {
 		if db != nil {

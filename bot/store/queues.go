@@ -129,6 +129,9 @@ const inboxBytes = 16 << 20
 
 // Inbox returns the oldest rows: n at most, and at least one however large it is.
 func (s *Store) Inbox(ctx context.Context, n int) ([]Item, error) {
+	if s.isKnownEmpty(ctx, "inbox") {
+		return nil, nil
+	}
 	return all(ctx, s, "reading the inbox", scanItem, `SELECT id, kind, body, received FROM
 (SELECT *, sum(length(body)) OVER (ORDER BY id) - length(body) AS before FROM (SELECT * FROM inbox ORDER BY id LIMIT CAST(? AS bigint)) AS oldest) AS summed
 WHERE before < ? ORDER BY id`, n, inboxBytes)
@@ -172,6 +175,9 @@ func (t *Tx) AddLook(ctx context.Context, l Look) error {
 
 // Looks returns the first n diagnoses to make, most urgent first.
 func (s *Store) Looks(ctx context.Context, n int) ([]Look, error) {
+	if s.isKnownEmpty(ctx, "look") {
+		return nil, nil
+	}
 	return all(ctx, s, "reading diagnoses to make", scanLook,
 		"SELECT id, priority, due, body FROM look ORDER BY priority, due, id LIMIT CAST(? AS bigint)", n)
 }
@@ -208,7 +214,9 @@ ON CONFLICT (incident, kind) DO UPDATE SET seq = excluded.seq, due = excluded.du
 
 // Timers returns the first n timers, the next one first.
 func (s *Store) Timers(ctx context.Context, n int) ([]Timer, error) {
-	return all(ctx, s, "reading timers", scanTimer, "SELECT incident, kind, seq, due FROM timer ORDER BY due, incident, kind LIMIT CAST(? AS bigint)", n)
+	return recall(ctx, s.idle, idleKey{"timer", n}, func() ([]Timer, error) {
+		return all(ctx, s, "reading timers", scanTimer, "SELECT incident, kind, seq, due FROM timer ORDER BY due, incident, kind LIMIT CAST(? AS bigint)", n)
+	})
 }
 
 func scanTimer(scan func(...any) error) (Timer, error) {
@@ -278,12 +286,18 @@ AND (o.kind = 'root' OR NOT EXISTS
 
 // Lanes returns the lanes with a row that may go now, sorted.
 func (s *Store) Lanes(ctx context.Context, now time.Time) ([]string, error) {
+	if s.isKnownEmpty(ctx, "outbox") {
+		return nil, nil
+	}
 	return all(ctx, s, "reading the outbox", scanText, "SELECT DISTINCT o.lane"+eligible+" AND o.due <= ? ORDER BY o.lane", now.UnixMilli())
 }
 
 // NextDue returns when the next row may go; ok is false when none waits for
 // time alone.
 func (s *Store) NextDue(ctx context.Context, after time.Time) (time.Time, bool, error) {
+	if s.isKnownEmpty(ctx, "outbox") {
+		return time.Time{}, false, nil
+	}
 	var due *int64
 	err := s.row(ctx, "SELECT min(o.due)"+eligible+" AND o.due > ?", after.UnixMilli()).Scan(&due)
 	if err != nil || due == nil {

@@ -29,6 +29,7 @@ func (s *Store) Update(ctx context.Context, doing string, do func(*Tx) error) er
 
 // update is for everybody: whoever takes an event in may not lead.
 func (s *Store) update(ctx context.Context, doing string, do func(*Tx) error) error {
+	s.prepareWrites(ctx)
 	t := &Tx{s: s}
 	err := s.inTx(ctx, doing, func(tx *sql.Tx) error {
 		t.tx = tx
@@ -45,6 +46,10 @@ func (s *Store) update(ctx context.Context, doing string, do func(*Tx) error) er
 }
 
 func (s *Store) inTx(ctx context.Context, doing string, do func(*sql.Tx) error) error {
+	if s.idle != nil {
+		s.idle.beginWrite()
+		defer s.idle.endWrite()
+	}
 	tx, err := s.write.BeginTx(ctx, nil)
 	if err != nil {
 		return typed(doing, err)
@@ -64,7 +69,7 @@ func ignoreDone(err error) error {
 
 func (t *Tx) exec(ctx context.Context, query string, args ...any) (int64, error) {
 	query, args = t.s.bind(query, args...)
-	r, err := t.tx.ExecContext(ctx, query, args...)
+	r, err := t.execBound(ctx, query, args...)
 	if err != nil {
 		return 0, err
 	}
@@ -74,6 +79,9 @@ func (t *Tx) exec(ctx context.Context, query string, args ...any) (int64, error)
 // row reads inside the transaction.
 func (t *Tx) row(ctx context.Context, query string, args ...any) *sql.Row {
 	query, args = t.s.bind(query, args...)
+	if stmt := t.findPrepared(ctx, query); stmt != nil {
+		return stmt.QueryRowContext(ctx, args...)
+	}
 	return t.tx.QueryRowContext(ctx, query, args...)
 }
 

@@ -17,6 +17,9 @@ func (s *Store) ListRootless(ctx context.Context, closedPhase string) ([]string,
 // DropStranded removes rows that wait for a message that will never come: the root of a
 // closed incident, or details that were dropped. The latter hold up the root's edits.
 func (s *Store) DropStranded(ctx context.Context, closedPhase string) error {
+	if s.isKnownEmpty(ctx, "outbox") {
+		return nil
+	}
 	return s.Update(ctx, "dropping stranded messages", func(t *Tx) error {
 		_, err := t.exec(ctx, `DELETE FROM outbox WHERE seq IN (
 SELECT o.seq FROM outbox o JOIN thread t ON t.id = o.thread LEFT JOIN incident i ON i.id = t.id
