@@ -4,12 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -23,6 +25,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/nosync"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/testgc"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -162,6 +165,10 @@ var template []byte
 
 func TestMain(m *testing.M) {
 	testgc.Relax()
+	nosync.Install()
+	if flag.Parse(); testing.Short() {
+		runtime.GOMAXPROCS(1) // on fake time, more threads mostly wake each other
+	}
 	dir, err := os.MkdirTemp("", "bot")
 	if err != nil {
 		panic(err)

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,6 +21,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/nosync"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/openapitest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/testgc"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -291,6 +293,8 @@ func TestMain(m *testing.M) {
 		main()
 	}
 	testgc.Relax()
+	nosync.Install()
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: dialEmptyDNS}
 	os.Exit(m.Run())
 }
 

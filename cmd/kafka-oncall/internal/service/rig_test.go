@@ -23,6 +23,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/nosync"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/testgc"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -31,6 +32,7 @@ var transcript = flag.Bool("transcript", false, "print every message and edit")
 
 func TestMain(m *testing.M) {
 	testgc.Relax()
+	nosync.Install()
 	runtime.GOMAXPROCS(1) // with more, the race detector itself crashes in these synctest bubbles: golang/go#78156
 	m.Run()
 }
