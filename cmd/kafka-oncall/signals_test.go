@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"os/signal"
 	"strings"
 	"syscall"
 	"testing"
@@ -27,6 +28,10 @@ func TestCtrlCEndsReadingLogs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// A shell's background job ignores SIGINT, and so would the child, unless it is caught here.
+	caught := make(chan os.Signal, 1)
+	signal.Notify(caught, os.Interrupt)
+	defer signal.Stop(caught)
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}
