@@ -79,7 +79,14 @@ func (b *Index) Get(id string) (State, bool) {
 
 // All returns the states, oldest first.
 func (b *Index) All() []State {
-	return slices.SortedFunc(maps.Values(b.byID), func(x, y State) int { return cmp.Or(x.Opened.Compare(y.Opened), cmp.Compare(x.ID, y.ID)) })
+	ids := slices.SortedFunc(maps.Keys(b.byID), func(x, y string) int { // a State is too large to move about
+		return cmp.Or(b.byID[x].Opened.Compare(b.byID[y].Opened), cmp.Compare(x, y))
+	})
+	all := slices.Grow([]State(nil), len(ids))
+	for _, id := range ids {
+		all = append(all, b.byID[id])
+	}
+	return all
 }
 
 // Known returns the incident that holds a fingerprint.
