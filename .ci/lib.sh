@@ -2,7 +2,7 @@
 # Sourced by the scripts here, from the repository's root, with a scratch folder in $out.
 
 # run_tests NAME go-test-arguments…: runs, prints failures, counts, and fails on
-# a failed or skipped test. The linters run go vet's analyzers.
+# a failed or skipped test, except what -short leaves out. The linters run go vet's analyzers.
 run_tests() {
   local name=$1 rc=0; shift
   go test -json -vet=off "$@" >"$out/$name.json" 2>"$out/$name.err" || rc=$?
@@ -10,6 +10,10 @@ run_tests() {
   passed=$(grep '"Action":"pass"' "$out/$name.json" | grep -c '"Test":' || true)
   failed=$(grep '"Action":"fail"' "$out/$name.json" | grep -c '"Test":' || true)
   skipped=$(grep '"Action":"skip"' "$out/$name.json" | grep -c '"Test":' || true)
+  if [[ " $* " == *" -short "* ]]; then
+    # The sample package ends its reasons so. The run without -short has these tests.
+    skipped=$((skipped - $(grep -cF '; run it without -short\n"' "$out/$name.json" || true)))
+  fi
   if ((rc != 0 || skipped != 0)); then
     cat "$out/$name.err"
     # The output of what failed or was skipped, readable.

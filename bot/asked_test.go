@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/postmortem"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -25,6 +26,7 @@ func (r *rig) sufferFor(group string, d time.Duration) {
 
 // The clock starts on Saturday 1 January 2000, at midnight UTC.
 func TestAPastSpanTellsItsIncidents(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r := newNamingRig(t)
 		defer r.stop()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // workspaceWithAbsentees has more people in its channel than one page holds. ben is not among them.
@@ -35,7 +36,7 @@ func TestServeSaysWhomAMentionWouldMiss(t *testing.T) {
 	payments := func(call ...string) []Route {
 		return []Route{{Match: map[string]string{"group": "pay"}, Channel: "C0PAYMENTS", Call: call}}
 	}
-	for name, c := range map[string]struct {
+	for name, c := range sample.Cases(4, map[string]struct {
 		who      []string
 		routes   []Route
 		fallback string
@@ -60,7 +61,7 @@ func TestServeSaysWhomAMentionWouldMiss(t *testing.T) {
 		"a route with call.who":     {who: []string{anna}, routes: payments(), says: "is not in channel C0PAYMENTS", nobody: true},
 		"the fallback channel":      {who: []string{anna}, fallback: "C0PAYMENTS", says: "is not in the fallback channel C0PAYMENTS"},
 		"too many to mention":       {who: []string{"U000000001", "U000000002", "U000000003", "U000000004", "U000000005", anna}, says: "has 6 ids, and I mention only 5"},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			in(t, func(t *testing.T) {
 				o := workspaceWithAbsentees()

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // hangAfterAQuota stops the group orders a minute after its client id got a quota.
@@ -68,7 +69,7 @@ func TestAStepSharesItsCreditWithALaterChange(t *testing.T) {
 
 func TestDoneOnTheStepAboutAChange(t *testing.T) {
 	const step = "ask-about-the-change"
-	for _, recovers := range []bool{true, false} {
+	for _, recovers := range sample.Every(2, []bool{true, false}) {
 		atDesk(t, nil, nil, func(t *testing.T, d *desk) {
 			d.hangAfterAQuota()
 			d.wantText(d.card(), "Just before", "consumer_byte_rate=2048", "Next", "is meant", "--delete-config consumer_byte_rate")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -198,6 +199,7 @@ func TestTooManyOpenIncidents(t *testing.T) {
 
 // What strangers send does not fill the memory, and not the file either.
 func TestLongAlertsAreKeptShort(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r := newRig(t)
 		r.start()

@@ -39,6 +39,7 @@ func TestListIsAHandover(t *testing.T) {
 }
 
 func TestEveryLessonCanBeReachedAndUndone(t *testing.T) {
+	sample.SkipLong(t)
 	long := strings.Repeat("prod.payments.", 17)
 	var stopped []string
 	for i := range listed {

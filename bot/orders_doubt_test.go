@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestWhatMayBeNoAcknowledgementGetsItsButton(t *testing.T) {
-	for _, text := range []string{"@bob can you ack?", "@bob please ack", "@bob on it?", "ack?", "tell bob to look and ack", "taking this", "looking into it"} {
+	for _, text := range sample.Every(6, []string{"@bob can you ack?", "@bob please ack", "@bob on it?", "ack?", "tell bob to look and ack", "taking this", "looking into it"}) {
 		t.Run(text, func(t *testing.T) {
 			atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 				answer := d.mention(deskAnna, text)

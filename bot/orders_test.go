@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // pupil is an oracle that lists its groups and takes lessons. Its configuration has a rule for the group "configured".
@@ -219,6 +220,7 @@ func TestTypedSilenceIsMadeOnceInAlertmanager(t *testing.T) {
 }
 
 func TestStaleButtonDoesNothing(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		resolve, ignore := d.slash(deskAnna, "resolve orders"), d.slash(deskAnna, "ignore orders")
 		d.ward.mend("orders")
@@ -251,7 +253,7 @@ func TestOrdersCloseTheCardUntilUndone(t *testing.T) {
 		d.submit(deskAnna, map[string]string{"What was it really?": "Nothing is wrong"})
 		return d.private(deskAnna)
 	}
-	for name, c := range map[string]struct {
+	for name, c := range sample.Cases(2, map[string]struct {
 		give           func(*desk) *slackdouble.Message
 		button, listed string
 		reason         incident.DismissReason
@@ -264,7 +266,7 @@ func TestOrdersCloseTheCardUntilUndone(t *testing.T) {
 		"resolve":       {behindMore("Resolve…"), "Resolve orders", "Closed as resolved by", incident.AsResolved},
 		"nothing":       {behindMore("Nothing is wrong…"), "Close: nothing is wrong with orders", "nothing is wrong", incident.AsNothingWrong},
 		"wrong verdict": {wrongVerdict, "Close: nothing is wrong with orders", "nothing is wrong", incident.AsNothingWrong},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 				m := c.give(d)

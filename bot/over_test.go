@@ -8,12 +8,14 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // 2,000 alerts about 200 groups in a minute, and Slack takes one message a second: what is
 // critical is told first, and what has ended is known long before its thread says so.
 func TestAStormIsToldInOrder(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r := newRig(t)
 		r.cfg.MaxNewThreads = 300

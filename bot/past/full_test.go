@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // full writes a month of groups that are all as restless as may be kept: as many
@@ -66,12 +67,12 @@ func megabytes(t testing.TB, path string) float64 {
 
 // 2,000 groups may take 200 MB in a month, even if none of them ever settles.
 func TestALedgerIsSmall(t *testing.T) {
-	const groups = 50
+	groups := sample.Size(50, 15)
 	path, s := full(t, groups)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if got, most := megabytes(t, path), 200.0/2000*groups; got > most {
+	if got, most := megabytes(t, path), 200.0/2000*float64(groups); got > most {
 		t.Errorf("%d restless groups take %.1f MB, at most %.1f may be", groups, got, most)
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func open(t *testing.T, o Options) *Store {
@@ -63,6 +65,7 @@ func TestAppendIsThereAfterReopen(t *testing.T) {
 
 // What is read at once fits into memory, however much waits.
 func TestInboxIsReadInPieces(t *testing.T) {
+	sample.SkipLong(t)
 	s := open(t, place(t))
 	large := item(strings.Repeat("x", inboxBytes))
 	for _, it := range []Item{item("1"), large, item("3"), item("4")} {

@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // outsideValue is a setting that is written for the assistant that reads it.
@@ -79,10 +80,10 @@ func wantParts(t *testing.T, question, answer string, has, lacks []string) {
 // Release dae5f34f took "what changed" for words beside a name.
 func TestCompatWhatChangedIsStillADiagnosis(t *testing.T) {
 	sources := [][]string{{"--config", storeChanges(t)}, {"--bootstrap-server", "127.0.0.1:1"}}
-	for name, code := range map[string]int{"quiet/broker": exitQuiet, "cache-thrash/waves": exitFound} {
+	for name, code := range sample.Cases(1, map[string]int{"quiet/broker": exitQuiet, "cache-thrash/waves": exitFound}) {
 		e := evidence(t, name)
 		for _, source := range sources {
-			for _, output := range []string{outputJSON, outputText, outputMarkdown} {
+			for _, output := range sample.Every(3, []string{outputJSON, outputText, outputMarkdown}) {
 				plain, asked, file := &recorded{evidence: e}, &recorded{evidence: e}, filepath.Join(t.TempDir(), "e.json")
 				flags := append([]string{"-o", output, "--at", "2026-11-30 23:50"}, source...)
 				want := diagnoseWords(t, plain, "topic orders since 2h", flags...)

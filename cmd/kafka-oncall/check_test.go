@@ -28,6 +28,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/deploy"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
@@ -286,7 +287,7 @@ func (w *world) route(match string) {
 // What looks unusual, and is as it should be.
 func TestCheckFindsNoFault(t *testing.T) {
 	t.Parallel()
-	for _, tc := range []struct {
+	for _, tc := range sample.Every(6, []struct {
 		name string
 		seed func(w *world)
 		says string
@@ -327,7 +328,7 @@ func TestCheckFindsNoFault(t *testing.T) {
 				}
 			}
 		}, "a bot runs elsewhere with this app token: if that is yours, fine"},
-	} {
+	}) {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
@@ -404,7 +405,7 @@ func refuses(method, word string) func(*slackdouble.Server) {
 // What really goes wrong in the first hour. Each fault is found, and its fix named.
 func TestCheckFindsTheFault(t *testing.T) {
 	t.Parallel()
-	for _, tc := range []struct {
+	for _, tc := range sample.Every(8, []struct {
 		fault string
 		seed  func(w *world)
 		// what is said, and what is to be done.
@@ -549,7 +550,7 @@ func TestCheckFindsTheFault(t *testing.T) {
 			w.write("books/mine.yaml", "class: slow-disk\n")
 			w.edit("listen:", "playbooks_dir: books\nlisten:")
 		}, "mine.yaml:1", "slow-disk"},
-	} {
+	}) {
 		t.Run(tc.fault, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)

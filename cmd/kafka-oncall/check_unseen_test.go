@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 const botURL = "http://bot:8080/webhook/alertmanager"
@@ -33,7 +35,7 @@ func (w *world) seedDatabase(statements string) {
 func TestCheckSaysOnlyWhatItSaw(t *testing.T) {
 	t.Parallel()
 	const schema = "CREATE TABLE schema_version (version int); INSERT INTO schema_version VALUES "
-	for _, tc := range []struct {
+	for _, tc := range sample.Every(8, []struct {
 		name        string
 		seed        func(w *world)
 		code        int
@@ -90,7 +92,7 @@ func TestCheckSaysOnlyWhatItSaw(t *testing.T) {
 			address := strings.TrimPrefix(w.serve(page(http.StatusUnauthorized, "")), "http://")
 			w.edit("listen: LISTEN", "listen: "+address+"\nweb_config_file: "+w.write("web.yaml", "{}"))
 		}, 0, "I can't see whether the bot is ready", "✓ Server"},
-	} {
+	}) {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)

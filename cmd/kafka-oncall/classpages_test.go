@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/classpages"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // classDocs is the folder of the pages, one for each judged class.
@@ -18,9 +19,7 @@ const classDocs = "../../docs/classes"
 
 // The pages say what the rules and the playbooks say.
 func TestClassPages(t *testing.T) {
-	if testing.Short() {
-		t.Skip("diagnoses the whole corpus")
-	}
+	sample.NeedsAll(t)
 	examples, err := classpages.LoadExamples(os.DirFS(corpus))
 	if err != nil {
 		t.Fatal(err)

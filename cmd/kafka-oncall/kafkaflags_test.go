@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/awstest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 const clientProperties = `security.protocol=SASL_PLAINTEXT
@@ -58,7 +59,7 @@ func TestKafkaFlags(t *testing.T) {
 
 func TestCheckOfManagedServices(t *testing.T) {
 	awstest.Isolate(t)
-	for _, tc := range []struct {
+	for _, tc := range sample.Every(4, []struct {
 		seed func(*world)
 		want string
 		code int
@@ -76,7 +77,7 @@ func TestCheckOfManagedServices(t *testing.T) {
 			w.edit("selector:", "sigv4: {region: "+awstest.Region+"}, selector:")
 		}, "Everything is fine", exitQuiet},
 		{func(w *world) { w.edit("selector:", "http_client: {sigv4: {}}, selector:") }, "prometheus.sigv4", exitUsage},
-	} {
+	}) {
 		w := newWorld(t)
 		tc.seed(w)
 		if out, code := w.check(); code != tc.code || !strings.Contains(strings.Join(strings.Fields(out), " "), tc.want) {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 const pollLog = "2031-03-01 10:00:05,120 WARN [Consumer clientId=fraud-1, groupId=fraud] consumer poll timeout has expired. password=HIDEME\n"
@@ -175,6 +176,7 @@ func TestQuestionsToALogAlone(t *testing.T) {
 // A group that is asked for is judged behind many others, and one that the log does
 // not name is refused with how many it does.
 func TestLogsOfManyGroups(t *testing.T) {
+	sample.SkipLong(t)
 	var b strings.Builder
 	for i := range 1200 {
 		fmt.Fprintf(&b, "2031-03-01 10:00:05,120 WARN [Consumer clientId=c%d, groupId=g%d] consumer poll timeout has expired.\n", i, i)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // openQuestions holds questions by strangers and realLogs what clients print under a
@@ -215,6 +216,7 @@ func recordedOpen(t *testing.T) map[string]openFigures {
 // Questions that nobody chose are answered as well as they were, and never wrongly
 // without a doubt. Better answers fail nothing: -update records them.
 func TestAccuracyOnOpenQuestions(t *testing.T) {
+	sample.NeedsAll(t)
 	got := scoreOpen(t)
 	for name, f := range got {
 		t.Logf("%s: %+v", name, f)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // askedVerdict is what the JSON answers of the command line, the API and MCP share.
@@ -37,7 +38,7 @@ func TestEveryWayToAskGetsTheSameAnswer(t *testing.T) {
 	site.serveToday(time.Now)
 	site.openIncident()
 	assistant := site.connectAssistant()
-	for _, tc := range []struct {
+	for _, tc := range sample.Every(3, []struct {
 		words       string
 		question    diagnose.Question
 		hasIncident bool
@@ -47,7 +48,7 @@ func TestEveryWayToAskGetsTheSameAnswer(t *testing.T) {
 		{"broker 0", diagnose.Question{Broker: new(int32)}, true},
 		{"group orders", diagnose.Question{Group: "orders"}, false},
 		{"topic orders", diagnose.Question{Topic: "orders"}, false},
-	} {
+	}) {
 		args := []string{"diagnose", "--config", site.config}
 		for pair := range slices.Chunk(strings.Fields(tc.words), 2) {
 			args = append(args, "--"+pair[0], pair[1])

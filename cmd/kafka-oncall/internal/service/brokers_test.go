@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -56,7 +57,8 @@ func TestUpgradeOfBrokersStaysQuiet(t *testing.T) {
 }
 
 func TestOldTroubleHidesNoBrokersFailure(t *testing.T) {
-	for name, old := range map[string]func(*scriptedkafka.Cluster){
+	sample.SkipLong(t)
+	for name, old := range sample.Cases(1, map[string]func(*scriptedkafka.Cluster){
 		"a replica lags": func(kafka *scriptedkafka.Cluster) {
 			kafka.CreateTopic("old", 1, 1)
 			kafka.Assign("old", 1, 4)
@@ -70,7 +72,7 @@ func TestOldTroubleHidesNoBrokersFailure(t *testing.T) {
 		"a group has stopped": func(kafka *scriptedkafka.Cluster) {
 			kafka.AddGroup("dead-group", "events", 0, 20, time.Now().Add(-3*time.Hour))
 		},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				kafka, brokers := newBrokers(false)
@@ -113,7 +115,7 @@ func TestBrokerThatKeepsRestartingHasOneCard(t *testing.T) {
 // However the kills fall between the watcher's rounds, and however briefly the cluster misses the broker, the third
 // restart gets a card and the second none.
 func TestEveryRestartOfABrokerCounts(t *testing.T) {
-	for seed := range uint64(12) {
+	for seed := range sample.Size(uint64(12), 2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				random := rand.New(rand.NewPCG(seed, 0))
@@ -138,7 +140,7 @@ func TestEveryRestartOfABrokerCounts(t *testing.T) {
 // Without open_threads, only the shipped rules tell of these faults.
 func TestFaultsOfBrokersHaveASeriesWhileTheyCount(t *testing.T) {
 	type brokers = map[int32]*scriptedkafka.Broker
-	for sign, fault := range map[brokerSign]func(*scriptedkafka.Cluster, brokers) (mend func()){
+	for sign, fault := range sample.Cases(1, map[brokerSign]func(*scriptedkafka.Cluster, brokers) (mend func()){
 		signUnresponsive: func(kafka *scriptedkafka.Cluster, b brokers) func() {
 			app := kafka.AddGroup("app-bills", "bills", 1, 20, time.Now())
 			time.Sleep(time.Minute)
@@ -159,7 +161,7 @@ func TestFaultsOfBrokersHaveASeriesWhileTheyCount(t *testing.T) {
 			time.Sleep(failover + 35*time.Second)
 			return func() { b[2].Start(); b[3].Start() }
 		},
-	} {
+	}) {
 		t.Run(string(sign), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				kafka, b := newBrokers(false)

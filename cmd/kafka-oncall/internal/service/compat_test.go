@@ -15,9 +15,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestCompatSQLiteOutages(t *testing.T) {
+	sample.SkipLong(t)
 	continueOutages(t, "sqlite", ".db.gz", func(t *testing.T, data []byte) database {
 		file := filepath.Join(t.TempDir(), "bot.db")
 		check(t, os.WriteFile(file, data, 0o600))

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -104,6 +105,7 @@ func (s *topicSite) askAbout(text string) playbooks.Message {
 }
 
 func TestFailedSourceHasOneThreadWithWhatItStarves(t *testing.T) {
+	sample.SkipLong(t)
 	withConnect(t, func(s *topicSite, w *connectWorker) {
 		s.serve()
 		w.set("FAILED", "orders-source")
@@ -153,6 +155,7 @@ func TestTopicsAnswerNamesItsPausedSourceWhileOthersWriteThere(t *testing.T) {
 }
 
 func TestFailedSourceHidesNoLaterTrouble(t *testing.T) {
+	sample.SkipLong(t)
 	withConnect(t, func(s *topicSite, w *connectWorker) {
 		broker := s.kafka.AddBroker()
 		s.kafka.CreateTopic("audit", 1, 0)
@@ -203,6 +206,7 @@ func TestFailedSinkHasOneThreadWithItsGroup(t *testing.T) {
 }
 
 func TestPausedConnectorsMentionNobody(t *testing.T) {
+	sample.SkipLong(t)
 	withConnect(t, func(s *topicSite, w *connectWorker) {
 		g := s.kafka.AddGroup("connect-s3", "clicks", 1, 1000, time.Now())
 		w.set("RUNNING", "s3")

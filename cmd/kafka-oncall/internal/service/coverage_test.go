@@ -18,6 +18,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -100,7 +101,7 @@ func TestGroupThatWasNeverSeenIsOnlyOnTheFirstList(t *testing.T) {
 // Whatever hides groups and shows them again, each is in exactly one state. Once the samples have followed, the unseen
 // ones are those that are hidden.
 func TestEveryGroupIsJudgedIgnoredOrUnseen(t *testing.T) {
-	for seed := range uint64(3) {
+	for seed := range sample.Size(uint64(3), 1) {
 		synctest.Test(t, func(t *testing.T) {
 			r, kafka := rand.New(rand.NewPCG(seed, 1)), newCluster()
 			kafka.AddBroker()
@@ -209,7 +210,7 @@ func TestBlindnessIsAlwaysTold(t *testing.T) {
 			refuse(kerr.CoordinatorLoadInProgress, apps...)
 		}, "answers with an error"},
 	}
-	for name, way := range ways {
+	for name, way := range sample.Cases(1, ways) {
 		for _, when := range []string{"from the start", "later", "beside an old outage"} {
 			t.Run(name+" "+when, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {

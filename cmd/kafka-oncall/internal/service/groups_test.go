@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -46,7 +47,7 @@ func TestShareAndStreamsGroupsAreWatched(t *testing.T) {
 		"stopped": {func(g *scriptedkafka.Group) { g.Leave(2) }, func(g *scriptedkafka.Group) { g.Join(2) }},
 	}
 	for _, protocol := range []scriptedkafka.Protocol{scriptedkafka.Share, scriptedkafka.Streams} {
-		for name, fault := range faults {
+		for name, fault := range sample.Cases(1, faults) {
 			t.Run(string(protocol)+" "+name, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					kafka := newCluster()
@@ -76,7 +77,7 @@ func TestShareAndStreamsGroupsAreWatched(t *testing.T) {
 }
 
 func TestStallDuringAGapGetsItsCardWhenTheViewIsBack(t *testing.T) {
-	for _, phase := range []time.Duration{0, 20 * time.Second, 40 * time.Second} {
+	for _, phase := range sample.Every(3, []time.Duration{0, 20 * time.Second, 40 * time.Second}) {
 		t.Run(phase.String(), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				kafka := newCluster()
@@ -98,7 +99,7 @@ func TestStallDuringAGapGetsItsCardWhenTheViewIsBack(t *testing.T) {
 
 // Only an outage of Kafka gives a group time to reconnect.
 func TestStopBehindAGapWaitsOnlyIfKafkaMayHaveBeenOut(t *testing.T) {
-	for name, c := range map[string]struct {
+	for name, c := range sample.Cases(1, map[string]struct {
 		// stopsAt counts from the beginning of the gap.
 		stopsAt            time.Duration
 		othersCommit, told bool
@@ -107,7 +108,7 @@ func TestStopBehindAGapWaitsOnlyIfKafkaMayHaveBeenOut(t *testing.T) {
 		"nobody commits":                  {30 * time.Second, false, false},
 		"it stopped before":               {-80 * time.Second, false, true},
 		"its last commit was just before": {-20 * time.Second, false, false},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				kafka := newCluster()

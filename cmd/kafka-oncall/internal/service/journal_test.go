@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // adjustable is a cluster with the topic "events" whose settings a test can change.
@@ -155,6 +156,7 @@ func TestTheChannelTellsWhatChanged(t *testing.T) {
 }
 
 func TestWhatChangedInAnySpanWithinRetention(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka, answer, cfg := newAdjustable(t), &lastAnswer{}, loadScriptedConfig(t, time.Minute)
 		serve := func() *Service {

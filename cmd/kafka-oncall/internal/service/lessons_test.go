@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -116,6 +117,7 @@ func (c *classroom) diagnose(group string) diagnose.Finding {
 }
 
 func TestIgnoredGroupIsOnlyAnsweredByName(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newClassroom(t)
 		c.order("ignore nightly-x for 20 minutes")
@@ -131,6 +133,7 @@ func TestIgnoredGroupIsOnlyAnsweredByName(t *testing.T) {
 }
 
 func TestTaughtJobIsAnOutageWhenItsRunHangs(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newClassroom(t)
 		c.order("nightly-x is a nightly job")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // addYoungTopic adds a topic whose first record is 20 minutes old.
@@ -16,7 +17,7 @@ func (s *topicSite) addYoungTopic(name string) {
 }
 
 func TestStoppedMirrorGetsOneCardWhateverItsStandbysLag(t *testing.T) {
-	for name, tc := range map[string]struct {
+	for name, tc := range sample.Cases(1, map[string]struct {
 		topic    string
 		behind   int64
 		policies collect.GroupPolicies
@@ -27,7 +28,7 @@ func TestStoppedMirrorGetsOneCardWhateverItsStandbysLag(t *testing.T) {
 		"behind":    {topic: "dc1.invoices", behind: 80, headline: "billing gets no new offsets", ending: "gets offsets again"},
 		"patient":   {topic: "dc1.invoices", behind: 80, policies: collect.GroupPolicies{{Match: "billing", MaxLag: 15 * time.Minute}}, headline: "Topic dc1.invoices has had no write"},
 		"stated":    {topic: "invoices", policies: collect.GroupPolicies{{Match: "billing", Kind: diagnose.ReaderMirror}}, headline: "Topic invoices has had no write"},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newTopicSite(t)
@@ -47,6 +48,7 @@ func TestStoppedMirrorGetsOneCardWhateverItsStandbysLag(t *testing.T) {
 }
 
 func TestTopicOfAJobIsWatchedLikeAnyOther(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newTopicSite(t)
 		for _, name := range []string{"payments", "forgotten"} {
@@ -75,6 +77,7 @@ func newMirrorSite(t *testing.T, topics ...string) *topicSite {
 }
 
 func TestStandbysWithAndWithoutLagShareTheirMirrorsCard(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newMirrorSite(t, "dc1.a", "dc1.b")
 		s.kafka.AddGroupWithoutMembers("billing", "dc1.a", 0)
@@ -90,6 +93,7 @@ func TestStandbysWithAndWithoutLagShareTheirMirrorsCard(t *testing.T) {
 }
 
 func TestOldTroubleOfAStandbyHidesNoStopOfItsMirror(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newMirrorSite(t, "dc1.a")
 		s.kafka.AddGroup("live", "dc1.a", 1, 1000, time.Now())
@@ -104,6 +108,7 @@ func TestOldTroubleOfAStandbyHidesNoStopOfItsMirror(t *testing.T) {
 }
 
 func TestStandbyOfATopicThatOftenPausesGetsNoCardForThat(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newMirrorSite(t, "dc1.a")
 		s.kafka.AddGroupWithoutMembers("shipping", "dc1.a", 40)
@@ -143,6 +148,7 @@ func TestJobCountsAsAReaderOfATopicWhoseRecordsFail(t *testing.T) {
 }
 
 func TestStandbysThatShareACardAreNotSaidToRead(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newMirrorSite(t, "dc1.a")
 		for _, id := range []string{"billing", "mail", "shipping"} {

@@ -21,6 +21,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -49,7 +50,7 @@ func (c slowConn) Write(req []byte) (int, error) {
 }
 
 func TestSymptomComesFirstAndTheCauseFollowsInItsThread(t *testing.T) {
-	for name, c := range map[string]struct {
+	for name, c := range sample.Cases(1, map[string]struct {
 		stop           func(*scriptedkafka.Group)
 		within         time.Duration
 		symptom, cause string
@@ -57,7 +58,7 @@ func TestSymptomComesFirstAndTheCauseFollowsInItsThread(t *testing.T) {
 		"left": {func(g *scriptedkafka.Group) { g.Leave(2) }, patience + 90*time.Second, "has no consumers", "has no consumers"},
 		// Samples can't tell that it commits more often than they are taken, so they allow it three of their intervals.
 		"hung": {func(g *scriptedkafka.Group) { g.Hang(2) }, 3*time.Minute + 90*time.Second, "no consumer has made progress", "stuck on events-0"},
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				kafka := &slowFetches{Cluster: newCluster()}
@@ -107,6 +108,7 @@ func countMentions(ch *channel) (n int) {
 }
 
 func TestOldTroubleOfBrokersHidesNoSymptom(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka := &slowFetches{Cluster: newCluster()}
 		gone := kafka.AddBroker()
@@ -125,6 +127,7 @@ func TestOldTroubleOfBrokersHidesNoSymptom(t *testing.T) {
 }
 
 func TestDeploysWakeNobodyWhileTheBotIsSlow(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		apps, ch := slowDown(t, &slowFetches{Cluster: newCluster()}, 30)
 		for _, g := range apps {
@@ -139,6 +142,7 @@ func TestDeploysWakeNobodyWhileTheBotIsSlow(t *testing.T) {
 }
 
 func TestSamplesFollowALongOutageToItsEnd(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		apps, ch := slowDown(t, &slowFetches{Cluster: newCluster()}, 12)
 		for _, g := range apps {
@@ -196,7 +200,8 @@ func playGroup(ctx context.Context, g *scriptedkafka.Group, kind string, r *rand
 // Whatever jobs, sinks and deploys do: the samples call a group stopped only if a full diagnosis does too, they find
 // each steady group that stops, and they claim nothing of a source that they haven't read.
 func TestSamplesRaiseNoAlarmThatADiagnosisWouldNot(t *testing.T) {
-	for seed := range uint64(3) {
+	sample.SkipLong(t)
+	for seed := range sample.Size(uint64(3), 1) {
 		synctest.Test(t, func(t *testing.T) {
 			kafka, cfg, kinds := newCluster(), loadScriptedConfig(t, 10*time.Second), map[string]string{}
 			var playing sync.WaitGroup

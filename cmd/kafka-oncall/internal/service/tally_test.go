@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // brokerHistory is when each broker is away, from the start of the watch.
@@ -59,7 +60,7 @@ func (h brokerHistory) play(until time.Duration) time.Duration {
 // reported, and one that stays away or keeps going always is.
 func TestEachBrokerHasAClockOfItsOwn(t *testing.T) {
 	const end = time.Hour
-	for seed := range uint64(200) {
+	for seed := range sample.Size(uint64(200), 20) {
 		r, h := rand.New(rand.NewPCG(seed, 0)), brokerHistory{}
 		if r.IntN(2) == 0 {
 			h[0] = [][2]time.Duration{{0, end}}

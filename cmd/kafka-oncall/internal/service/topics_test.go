@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -180,6 +181,7 @@ func TestUnreadableTopicGetsNoCard(t *testing.T) {
 }
 
 func TestCardOfAnUnreadableTopicIsNeverGreen(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newTopicSite(t, "clicks", "orders", "views", "well", "well-too")
 		s.serve()
@@ -196,6 +198,7 @@ func TestCardOfAnUnreadableTopicIsNeverGreen(t *testing.T) {
 }
 
 func TestCardOfSilentTopicsOutlastsARestart(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newTopicSite(t, "clicks", "orders")
 		s.serve()

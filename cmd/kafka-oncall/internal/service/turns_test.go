@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // diagnosisBudget is the default.
@@ -108,7 +109,7 @@ func always(took time.Duration) func() time.Duration { return func() time.Durati
 // Whatever the suspects and however slow their diagnoses: a stopped group is trouble within a round, any other is read
 // or unseen, and all is level 2 minutes after the end, if their diagnoses then fit into one.
 func TestEverySuspectIsJudgedOrUnseenUnderLoad(t *testing.T) {
-	for seed, n := range []int{1, 2, 3, 5, 10, 20, 40, 40, 40, 100, 300, 3000} {
+	for seed, n := range []int{1, 2, 3, 5, 10, 20, 40, 40, 40, 100, 300, sample.Size(3000, 300)} {
 		synctest.Test(t, func(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(seed), 2))
 			suspects, least := drawSuspects(r, n), time.Duration(r.IntN(11))*time.Second
