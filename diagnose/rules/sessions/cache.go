@@ -106,6 +106,18 @@ func hasTooFewClients(b *facts.Broker, c cache) bool {
 		c.demand.high <= connectionsPerClient*c.demand.low+connectionsBeside
 }
 
+// showsOverflow reports whether the full fetches are those of clients without a session. Each session begins with one too, and
+// the broker's histogram remembers them for minutes. So a cache that has only just filled also needs the connections for it.
+func showsOverflow(b *facts.Broker, c cache) bool {
+	l := b.Facts.Limits
+	since := b.Facts.At().Add(-time.Duration(l.MinWindowSeconds) * time.Second)
+	justFilled := b.Start.After(since) || slices.ContainsFunc(b.Gauge(diagnose.SignalSessions), func(s diagnose.Sample) bool {
+		return s.T.After(since) && s.V < l.NearShare*c.capacity
+	})
+	mayFit := c.demand.high >= 0 && c.demand.high <= connectionsPerClient*b.Capacity+connectionsBeside
+	return c.share >= overflowOnly && (!justFilled || !mayFit)
+}
+
 // cacheClue is an observation about a broker's session cache that, if seen, excludes some
 // classes. One with blind set names a source that was not read, and leaves them open instead.
 type cacheClue struct {
@@ -157,7 +169,7 @@ func listCacheClues(b *facts.Broker, c cache) []cacheClue {
 		{c.sessions < 0, "the number of sessions is not visible", all, diagnose.NeedBrokerMetrics},
 		{c.demand == bound{-1, -1} && !full && measureSessionGrowth(b) >= leastLeft, "sessions climb, and the number of clients that need one is not known", []diagnose.Class{diagnose.LeakingClient}, diagnose.NeedDemand},
 		{low, "the number of clients that need a session is not known: a routing fault looks the same", []diagnose.Class{diagnose.CacheThrash}, diagnose.NeedDemand},
-		{!c.isDemandAbove(1) && c.share < overflowOnly, "the cache is full and the number of clients that need a session is not known", []diagnose.Class{diagnose.CacheSaturated}, diagnose.NeedDemand},
+		{!c.isDemandAbove(1) && !showsOverflow(b, c), "the cache is full and the number of clients that need a session is not known", []diagnose.Class{diagnose.CacheSaturated}, diagnose.NeedDemand},
 	}
 }
 

@@ -16,7 +16,7 @@ func cacheSaturatedRule() facts.Rule {
 		Conditions: []string{
 			"sessions ≥ 95 % of the capacity",
 			"no eviction and no error 70 in the window (600 s, never under 360 s); provisional while less than 360 s were seen",
-			"demand > capacity, or demand unknown and at least 10 % of the consumer fetches are full",
+			"demand > capacity, or demand unknown and at least 10 % of the consumer fetches are full (in the 360 s after the cache filled, only with over 3 connections a slot)",
 		},
 		Corroboration: []string{
 			"demand counted by topology",
