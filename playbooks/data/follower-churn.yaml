@@ -45,9 +45,9 @@ steps:
     safety: look
     when: has(losses)
     text: >-
-      Within {window_seconds} there were {evictions} evictions, and the count of ISR shrinks was {losses}. In the command's
-      output, that broker is listed under `Replicas` but not under `Isr`. If it restarted, check its memory and liveness
-      probe. Otherwise check its network. A planned rolling restart needs no action.
+      The command lists that broker under `Replicas` but not under `Isr`. If it restarted, check its memory and liveness
+      probe. Otherwise check its network. A planned rolling restart needs no action. In {window_seconds} there were
+      {evictions} evictions (ISR shrinks: {losses}).
     command: kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --describe --under-replicated-partitions
     avoid: *noconsumers
     verify: *silent

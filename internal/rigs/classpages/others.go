@@ -27,7 +27,7 @@ func (p *page) writeOtherCases(own []step) {
 	if len(others) == 0 {
 		return
 	}
-	p.printf("\n## In other cases\n\nThe bot picks the steps that fit what it sees, so your card may show one of these. "+
+	p.printf("\n## In other cases\n\nThe bot picks the steps that fit what it sees, so your card may differ. "+
 		"[The rule](rules.md#%s) has their exact conditions.\n", p.rule.Class)
 	all := situations[p.rule.Class]
 	if all == nil {

@@ -111,9 +111,11 @@ func (p *page) write() {
 	view := p.fillExample()
 	p.writeCard(view)
 	p.printf("\n## What it means\n")
-	p.writeParagraph(backgrounds[e.Class])
 	p.writeParagraph("**The problem:** " + oneLine(p.book.Meaning))
 	p.writeParagraph("**The impact:** " + oneLine(p.book.Impact))
+	if background := backgrounds[e.Class]; background != "" {
+		p.writeParagraph("**The background:** " + background)
+	}
 	writeSymptoms(&p.text, p.book.Symptoms)
 	own := p.findOwnSteps()
 	p.writeSteps(own)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/markdown"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -49,7 +50,7 @@ func (p *page) wordCondition(def playbooks.StepDef) string {
 func (p *page) writeSteps(own []step) {
 	p.printf("\n## Steps\n\n")
 	if len(own) == 0 {
-		p.printf("A [known error](../logs.md#what-is-recognised) brings its own step, as on the card above.\n")
+		p.writeKnownErrors()
 		return
 	}
 	p.printf("%s", strings.TrimSpace(plans[p.rule.Class]+"\n\nThese are the steps for the incident above. Take your own names and numbers from your card."))
@@ -68,6 +69,22 @@ func (p *page) writeSteps(own []step) {
 		if len(s.view.Arithmetic) == 0 {
 			p.writeReason(s.def)
 		}
+	}
+}
+
+// writeKnownErrors stands for the steps of a class in which each logged error has its own.
+func (p *page) writeKnownErrors() {
+	p.printf("The step depends on the error. Find your card's headline here.\n\n")
+	unnamed := strings.NewReplacer("{topic}", "T", "{broker}", "N")
+	for _, c := range logcause.All() {
+		if c.Class != p.rule.Class || c.Headline == "" || c.Check == "" {
+			continue
+		}
+		codes := ""
+		if len(c.Codes) > 0 {
+			codes = " (`" + c.Codes[0] + "`)"
+		}
+		p.printf("- **%s**%s. Check %s.\n", unnamed.Replace(c.Headline), codes, escapes.Replace(c.Check))
 	}
 }
 
