@@ -307,7 +307,12 @@ func sortedMetric(m Metric) Metric {
 
 func metricSorted(m Metric) bool {
 	return slices.IsSortedFunc(m.Series, compareSeries) && !slices.ContainsFunc(m.Series, func(s Series) bool {
-		return !slices.IsSortedFunc(s.Samples, compareSamples)
+		for i := 1; i < len(s.Samples); i++ {
+			if s.Samples[i].T.Before(s.Samples[i-1].T) {
+				return true
+			}
+		}
+		return false
 	})
 }
 
@@ -322,11 +327,16 @@ func LabelKey(labels map[string]string, skip map[string]bool) string {
 	if len(labels) == 0 {
 		return ""
 	}
-	var b strings.Builder
-	for _, k := range slices.Sorted(maps.Keys(labels)) {
-		if skip[k] {
-			continue
+	keys, size := make([]string, 0, 16), 0
+	for k, v := range labels {
+		if !skip[k] {
+			keys, size = append(keys, k), size+len(k)+len(v)+2
 		}
+	}
+	slices.Sort(keys)
+	var b strings.Builder
+	b.Grow(size)
+	for _, k := range keys {
 		b.WriteString(k)
 		b.WriteByte('=')
 		b.WriteString(labels[k])
@@ -355,7 +365,10 @@ func sortedGroup(g Group) Group {
 		return r
 	})
 	g.History.Commits = Ordered(g.History.Commits, func(a, b Commit) int {
-		return cmp.Or(a.At.Compare(b.At), comparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(a.Offset, b.Offset))
+		if d := a.At.Compare(b.At); d != 0 {
+			return d
+		}
+		return cmp.Or(comparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(a.Offset, b.Offset))
 	})
 	g.Lag = Ordered(g.Lag, func(a, b LagPoint) int { return a.At.Compare(b.At) })
 	g.Progress = sortedProgress(g.Progress)
@@ -365,7 +378,10 @@ func sortedGroup(g Group) Group {
 }
 
 func comparePartitions(a, b TopicPartition) int {
-	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	if a.Topic == b.Topic {
+		return cmp.Compare(a.Partition, b.Partition)
+	}
+	return strings.Compare(a.Topic, b.Topic)
 }
 
 // Ordered returns the slice itself when it is in order, else a sorted copy.

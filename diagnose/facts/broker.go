@@ -72,7 +72,8 @@ func brokerScrapes(f *Facts, b *diagnose.Broker) scrapes {
 // union merges the times of samples into times; both are in order. Series of
 // one target share their times, so that mostly nothing is added.
 func union(times []time.Time, samples []diagnose.Sample) []time.Time {
-	if slices.EqualFunc(times, samples, func(t time.Time, s diagnose.Sample) bool { return t.Equal(s.T) }) {
+	// A series that was born later has the last of the times.
+	if slices.EqualFunc(times[max(0, len(times)-len(samples)):], samples, func(t time.Time, s diagnose.Sample) bool { return t.Equal(s.T) }) {
 		return times
 	}
 	var out []time.Time

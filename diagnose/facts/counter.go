@@ -230,7 +230,11 @@ func newCounter(m diagnose.Metric, sc scrapes, visible bool) Counter {
 	start := sc.StartBy(c.Last)
 	for _, ch := range all {
 		steps, base := follow(ch, sc)
-		c.Steps = append(c.Steps, steps...)
+		if c.Steps == nil {
+			c.Steps = steps
+		} else {
+			c.Steps = append(c.Steps, steps...)
+		}
 		if end := ch[len(ch)-1]; !end.T.Before(start) {
 			c.Raw += end.V
 			c.Older += base
@@ -254,6 +258,9 @@ func follow(ch Chain, sc scrapes) (steps []Step, base float64) {
 	if !born {
 		prev, base = ch[0], ch[0].V
 	}
+	if !slices.ContainsFunc(sc.Starts, prev.T.Before) {
+		sc.Starts = nil // spares each sample the search
+	}
 	for _, cur := range ch {
 		if !cur.T.After(prev.T) {
 			continue
@@ -272,7 +279,7 @@ func follow(ch Chain, sc scrapes) (steps []Step, base float64) {
 	return steps, base
 }
 
-// merge orders steps and adds up those of one scrape.
+// merge orders steps and adds up those of one scrape, in place.
 func merge(steps []Step) []Step {
 	slices.SortFunc(steps, func(a, b Step) int {
 		if d := a.At.Compare(b.At); d != 0 {
@@ -280,7 +287,7 @@ func merge(steps []Step) []Step {
 		}
 		return a.From.Compare(b.From)
 	})
-	var out []Step
+	out := steps[:0]
 	for _, s := range steps {
 		if k := len(out) - 1; k >= 0 && out[k].At.Equal(s.At) {
 			out[k].N += s.N

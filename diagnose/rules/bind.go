@@ -17,11 +17,13 @@ var declared = sync.OnceValue(declareRules)
 // The progress rules are made anew too: they remember the tables of one diagnosis.
 func allRules(m *groups.Membership) []facts.Rule {
 	rules := slices.Clone(declared())
-	for _, bound := range append(groups.Rules(m), progress.Rules()...) {
-		for i := range rules {
-			if rules[i].Class == bound.Class {
-				rules[i] = bound
-				break
+	for _, family := range [][]facts.Rule{groups.Rules(m), progress.Rules()} {
+		for _, bound := range family {
+			for i := range rules {
+				if rules[i].Class == bound.Class {
+					rules[i] = bound
+					break
+				}
 			}
 		}
 	}

@@ -94,12 +94,16 @@ type tally []verdict
 
 // judgeAll runs every rule.
 func judgeAll(f *groups.Membership, rules []facts.Rule) tally {
-	t := make(tally, 0, len(rules))
+	outcomes, n := make([][]diagnose.Outcome, len(rules)), 0
 	for i, r := range rules {
-		if r.Judge == nil {
-			continue
+		if r.Judge != nil {
+			outcomes[i] = r.Judge(f.Facts)
+			n += len(outcomes[i])
 		}
-		for _, o := range r.Judge(f.Facts) {
+	}
+	t := make(tally, 0, n)
+	for i := range rules {
+		for _, o := range outcomes[i] {
 			t = append(t, verdict{&rules[i], o})
 		}
 	}
@@ -255,7 +259,8 @@ func (t tally) listClasses() []diagnose.Class {
 // explainExclusion says why a class is ruled out, if it is for every subject. The reason for the leading subject comes first.
 func (t tally) explainExclusion(c diagnose.Class, leading string) (diagnose.RuledOut, bool) {
 	var subjects, reasons []string
-	for _, v := range t {
+	for i := range t {
+		v := &t[i] // a verdict is large, and each class goes through all
 		if v.rule.Class != c {
 			continue
 		}

@@ -138,6 +138,7 @@ func Rules(m *Membership) []facts.Rule {
 		{Rule: rebalanceStormRule(), Judge: by(judgeStorms), Signs: append([]diagnose.SignKind{diagnose.SignChurn}, lagging...)},
 		{Rule: lagStableGroupRule(), Judge: by(judgeLagStableGroup), Signs: lagging},
 	}
+	out = slices.Grow(out, len(lossCauses))
 	for i := range lossCauses {
 		r := facts.Rule{Rule: lossCauses[i].completeRule(), Judge: by(lossCauses[i].judgeGroups), Covers: lossCauses[i].covers}
 		if entry, _ := diagnose.Lookup(r.Class); entry.Urgency != diagnose.NothingToDo {

@@ -55,8 +55,8 @@ var joinSyncRace = lossCause{
 // expiredAfterJoin says that a member of a classic group which never committed was evicted
 // exactly one timeout after it joined.
 func (l *loss) expiredAfterJoin(timeout time.Duration) bool {
-	return l.history.isClassic() && !l.joined.IsZero() && !l.silence.known && l.commitsVisible() && timeout > 0 &&
-		max(0, l.droppedAfter.Sub(l.joined)) <= timeout+syncSlack && l.timeAsMember() >= timeout-pollSlack
+	return l.history.isClassic() && !l.joined.IsZero() && !l.silence.known && timeout > 0 &&
+		max(0, l.droppedAfter.Sub(l.joined)) <= timeout+syncSlack && l.timeAsMember() >= timeout-pollSlack && l.commitsVisible()
 }
 
 // expiredAtRebalanceTimeout reports whether the member never committed, and was evicted one rebalance timeout
@@ -119,8 +119,9 @@ func (l *loss) commitsVisible() bool {
 	if whole && slices.ContainsFunc(l.history.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 && l.heldPartition(p.TopicPartition) }) {
 		return true
 	}
+	from := l.joined.Add(-l.sessionTimeout())
 	return slices.ContainsFunc(l.history.group.History.Commits, func(c diagnose.Commit) bool {
-		return !c.At.Before(l.joined.Add(-l.sessionTimeout())) && c.At.Before(l.droppedBy)
+		return !c.At.Before(from) && c.At.Before(l.droppedBy)
 	})
 }
 

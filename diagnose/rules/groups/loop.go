@@ -43,7 +43,7 @@ func (s *groupHistory) alignRepeatedLosses() {
 	for range 2 {
 		for i, l := range all {
 			for _, other := range slices.Backward(all[max(0, i-maxEarlier):i]) {
-				if (l.repeatsLoss(other) || other.repeatsLoss(l)) && l.canShareCauseOf(other) {
+				if l.canShareCauseOf(other) && (l.repeatsLoss(other) || other.repeatsLoss(l)) { // the cheap test first
 					l.adoptCauseOf(other)
 					break
 				}

@@ -29,7 +29,7 @@ func commitOwners(g *diagnose.Group) []string {
 	for i, c := range h.Commits {
 		for rec+1 < len(h.Records) && !settledAt(h, rec+1).After(c.At) {
 			rec++
-			owners = map[diagnose.TopicPartition]string{}
+			clear(owners)
 			for _, m := range h.Records[rec].Members {
 				for _, p := range m.Partitions {
 					owners[p] = m.ID

@@ -25,9 +25,9 @@ func withScopeFacts(own ...diagnose.FactSpec) []diagnose.FactSpec {
 		{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of its consumer", Optional: true},
 		{Name: "host", Unit: diagnose.UnitText, Meaning: "where that runs", Optional: true},
 	}
-	return append(slices.DeleteFunc(general, func(g diagnose.FactSpec) bool {
+	return slices.Concat(slices.DeleteFunc(general, func(g diagnose.FactSpec) bool {
 		return slices.ContainsFunc(own, func(o diagnose.FactSpec) bool { return o.Name == g.Name })
-	}), own...)
+	}), own)
 }
 
 // ownedFact is for rules whose partitions always have a consumer.
