@@ -72,22 +72,22 @@ func (r *groupRing) noteUnowned(g *sweptGroup, topo *topology) {
 	if r.last() == nil || r.last().State != "Stable" {
 		return
 	}
-	known := map[string]map[int32]bool{}
-	for p := range findOwners(*r.last()) {
-		if known[p.Topic] == nil {
-			known[p.Topic] = map[int32]bool{}
+	known := map[string][]int32{}
+	for _, m := range r.last().Members {
+		for _, p := range m.Partitions {
+			known[p.Topic] = append(known[p.Topic], p.Partition)
 		}
-		known[p.Topic][p.Partition] = true
 	}
 	for _, c := range g.commits {
 		if held := known[c.Topic]; held != nil {
-			held[c.Partition] = true
+			known[c.Topic] = append(held, c.Partition)
 		}
 	}
 	count := 0
 	for topic, held := range known {
 		if t := topo.topics[topic]; t != nil {
-			count += max(0, len(t.parts)-len(held))
+			slices.Sort(held)
+			count += max(0, len(t.parts)-len(slices.Compact(held)))
 		}
 	}
 	if count = min(count, math.MaxUint16); count > int(r.unowned) {

@@ -2,6 +2,7 @@ package prom
 
 import (
 	"cmp"
+	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -64,10 +65,10 @@ const (
 	auxUnclean diagnose.Signal = "aux.unclean_elections"
 )
 
-// dialects is the table, most specific first.
-func dialects() []dialect {
+// dialects is the table, most specific first. All clients share it, so it is read-only.
+var dialects = sync.OnceValue(func() []dialect {
 	return []dialect{strimzi(), jmxExamples(), jmxNone(), confluent(), grafana(), bitnami(), metricsReporter()}
-}
+})
 
 // custom is no dialect at all: only the configured overrides are read.
 func custom() dialect {
