@@ -3,6 +3,7 @@ package playbooks
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"net/url"
 	"strconv"
@@ -165,7 +166,9 @@ func alternatives(f diagnose.Finding) string {
 
 // env is the environment of expressions. Facts that are missing are not in it.
 func (v values) env() map[string]any {
-	env := sizing.Functions()
+	functions := sizing.Functions()
+	env := make(map[string]any, len(functions)+2+len(v))
+	maps.Copy(env, functions)
 	env["has"] = func(name string) bool { _, ok := v[name]; return ok }
 	env["fact"] = func(name string) (any, error) {
 		if x, ok := env[name]; ok {
