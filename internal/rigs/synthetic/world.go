@@ -273,7 +273,7 @@ func sum(events []Event, p Proc, t time.Time) (n float64, born bool) {
 }
 
 func (s synth) scrape(spec BrokerSpec, p Proc, value func(time.Time) (float64, bool)) []diagnose.Sample {
-	var out []diagnose.Sample
+	out := make([]diagnose.Sample, 0, 256) // on the stack; the copy below has no room to spare
 	for t := Ago(s.reach); !t.After(T0); t = t.Add(s.every) {
 		at := t.Add(-time.Duration(spec.Id) * time.Second) // scrapes of brokers are not in step
 		if at.Before(p.Start) || !p.end.IsZero() && at.After(p.end) || gone(spec.gaps, at) {
@@ -283,7 +283,7 @@ func (s synth) scrape(spec BrokerSpec, p Proc, value func(time.Time) (float64, b
 			out = append(out, diagnose.Sample{T: at, V: v})
 		}
 	}
-	return out
+	return append([]diagnose.Sample(nil), out...)
 }
 
 func gone(gaps [][2]time.Time, t time.Time) bool {

@@ -200,6 +200,10 @@ func EncodeDiagnosis(t testing.TB, d diagnose.Diagnosis) []byte {
 
 // Path leads to a file below diagnose/testdata, whichever package's test asks.
 func Path(elem ...string) string {
+	return filepath.Join(append([]string{findRoot(), "diagnose", "testdata"}, elem...)...)
+}
+
+var findRoot = sync.OnceValue(func() string {
 	root, err := os.Getwd()
 	for err == nil {
 		if _, err := os.Stat(filepath.Join(root, "go.mod")); err == nil || root == filepath.Dir(root) {
@@ -207,8 +211,8 @@ func Path(elem ...string) string {
 		}
 		root = filepath.Dir(root)
 	}
-	return filepath.Join(append([]string{root, "diagnose", "testdata"}, elem...)...)
-}
+	return root
+})
 
 func CaseNamed(t *testing.T, name string) diagnose.Evidence {
 	t.Helper()
