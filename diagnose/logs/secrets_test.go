@@ -6,6 +6,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/cputime"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 const secretLine = `2031-03-01 10:00:05,120 WARN [Consumer clientId=a, groupId=g] consumer poll timeout has expired. `
@@ -45,15 +48,14 @@ func TestWhatIsNoSecretIsShown(t *testing.T) {
 // one diagnosis. Two lines of one length are compared, so that a slow machine counts
 // for both.
 func TestHostileLinesCostLittleMore(t *testing.T) {
+	sample.NeedsAll(t)
 	fillers := []string{" ordinary words", "x:", "a:b@tcp(", "x:@udp("}
 	took := make([][]time.Duration, len(fillers))
 	for range 15 { // in turn, so that another program's load meets all of them
 		for i, filler := range fillers {
 			line := "2031-03-01 10:00:05,120 INFO [Consumer clientId=a, groupId=g" + strings.Repeat(filler, 8<<10/len(filler)) +
 				"@ Node 1 (sessionId=1, epoch=2): FETCH_SESSION_ID_NOT_FOUND\n"
-			start := time.Now()
-			read(t, line)
-			took[i] = append(took[i], time.Since(start))
+			took[i] = append(took[i], cputime.Measure(func() { read(t, line) }))
 		}
 	}
 	median := func(d []time.Duration) time.Duration {
@@ -71,11 +73,11 @@ func TestHostileLinesCostLittleMore(t *testing.T) {
 // A hostile line costs time in proportion to its length. The bound is wide; a
 // quadratic pattern takes minutes for this.
 func TestRedactionIsLinear(t *testing.T) {
-	start := time.Now()
+	var d time.Duration
 	for _, unit := range []string{`password="\`, `a:b@`, `-----BEGIN PRIVATE KEY-----`, `://`, `xoxb-eyJ.`, `token=token`} {
-		read(t, secretLine+strings.Repeat(unit, 32<<10/len(unit))+"\n")
+		d += cputime.Measure(func() { read(t, secretLine+strings.Repeat(unit, 32<<10/len(unit))+"\n") })
 	}
-	if d := time.Since(start); d > 10*time.Second {
+	if d > 10*time.Second {
 		t.Errorf("took %s", d)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/cputime"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -461,9 +462,11 @@ func TestFollowingALargeGroupIsLinear(t *testing.T) {
 	e := synthetic.Stalled().Evidence()
 	e.Watcher, e.Groups[0].Snapshots, e.Groups[0].History.Commits = diagnose.Watcher{}, nil, nil
 	e.Groups[0].History.Records = []diagnose.GroupRecord{{At: synthetic.Ago(synthetic.Lasting(300)), Generation: 1, Members: ms}, {At: synthetic.Ago(synthetic.Lasting(100)), Generation: 2, Members: ms[:1]}}
-	start := time.Now()
-	s := newHistory(&Membership{Facts: &facts.Facts{Evidence: &e, Limits: diagnose.DefaultLimits()}}, &e.Groups[0])
-	if took := time.Since(start); took > 5*time.Second {
+	var s *groupHistory
+	took := cputime.Measure(func() {
+		s = newHistory(&Membership{Facts: &facts.Facts{Evidence: &e, Limits: diagnose.DefaultLimits()}}, &e.Groups[0])
+	})
+	if took > 5*time.Second {
 		t.Errorf("took %s", took)
 	}
 	if len(s.losses) != n-1 || s.losses[0].survivors != 1 || s.losses[0].together != n-1 {
