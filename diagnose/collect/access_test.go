@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // Each right is tried by itself, so that a missing one is named alone. That of reading a
@@ -15,7 +16,7 @@ import (
 func TestAccessNamesTheMissingRight(t *testing.T) {
 	all := append(slices.Clone(readerRights), right{kmsg.ACLResourceTypeTopic, "*", kmsg.ACLOperationDescribeConfigs})
 	want := []string{"Describe group *", "Describe topic *", "Read topic __consumer_offsets", "Describe cluster ", "DescribeConfigs cluster ", "DescribeConfigs topic *"}
-	for i := range len(all) + 1 {
+	for i := range sample.Size(len(all)+1, 2) {
 		rights, missing := all, []string(nil)
 		if i < len(all) {
 			rights, missing = slices.Delete(slices.Clone(all), i, i+1), want[i:i+1]

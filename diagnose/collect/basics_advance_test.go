@@ -23,6 +23,9 @@ func blamesBrokers(d diagnose.Diagnosis) bool {
 func forEachRoute(t *testing.T, test func(t *testing.T, tr *traffic, r *Runner, broken route)) {
 	for _, broken := range []route{routeRefuses, routeDrops, routeHangs} {
 		for _, watched := range []bool{false, true} {
+			if testing.Short() && (broken != routeHangs || !watched) { // that one has the most goroutines
+				continue
+			}
 			t.Run(fmt.Sprintf("%s, watched %v", broken, watched), func(t *testing.T) {
 				inFakeTime(t, func(t *testing.T) {
 					tr := newTraffic(t)

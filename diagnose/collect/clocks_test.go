@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 var clockErrors = []time.Duration{2 * time.Minute, 0, -2 * time.Minute}
 
 // Whatever the bot's clock says, a restart is no outage, and a stop is one after 2 minutes.
 func TestAgesDoNotDependOnTheBotsClock(t *testing.T) {
-	for _, botAhead := range clockErrors {
+	for _, botAhead := range clockErrors[:sample.Size(len(clockErrors), 1)] {
 		t.Run(fmt.Sprint(botAhead), func(t *testing.T) {
 			inFakeTime(t, func(t *testing.T) {
 				now := func() time.Time { return time.Now().Add(botAhead) }
@@ -50,7 +51,7 @@ func TestAgesDoNotDependOnTheBotsClock(t *testing.T) {
 }
 
 func TestAccessMeasuresTheClocks(t *testing.T) {
-	for _, botAhead := range clockErrors {
+	for _, botAhead := range clockErrors[:sample.Size(len(clockErrors), 1)] {
 		for _, commits := range []bool{true, false} {
 			inFakeTime(t, func(t *testing.T) {
 				tr := newTraffic(t)

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -142,7 +143,7 @@ func TestSharingHidesNothingOfAGroup(t *testing.T) {
 		own := slices.DeleteFunc(e.Basics.Partitions.Faulty, func(p diagnose.FaultyPartition) bool { return p.Topic != "own" })
 		return fmt.Sprint(slices.Sorted(slices.Values(absent)), own, len(e.Groups[0].Progress.Partitions), len(e.Basics.Disks))
 	}
-	for seed := range uint64(10) {
+	for seed := range sample.Size[uint64](10, 1) {
 		synctest.Test(t, func(t *testing.T) {
 			kafka, draw := scriptedkafka.New("127.0.0.1", 9092, 2), rand.New(rand.NewPCG(seed, 0))
 			others := []*scriptedkafka.Broker{kafka.AddBroker(), kafka.AddBroker()}

@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -84,6 +85,7 @@ func describeVerdict(e diagnose.Evidence) string {
 
 // Whatever a group did before the watcher came and since, leaving commits unread changes no verdict.
 func TestPromisesOfUnreadCommits(t *testing.T) {
+	sample.NeedsAll(t)
 	spared := 0
 	for seed := range uint64(*baselineHistories) {
 		synctest.Test(t, func(t *testing.T) {

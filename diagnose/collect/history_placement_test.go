@@ -44,6 +44,9 @@ func TestGroupsAreJudgedWhereverTheirRecordsAre(t *testing.T) {
 		{"Redpanda", "redpanda.1", func(g string) int32 { return jumpHash(xxhash.Sum64String(g), 6) }, true},
 		{"an unknown hash", "other", func(g string) int32 { return (offsets.Partition(g, 6) + 1) % 6 }, false},
 	} {
+		if testing.Short() && x.name != "Redpanda" {
+			continue
+		}
 		t.Run(x.name, func(t *testing.T) {
 			inFakeTime(t, func(t *testing.T) {
 				tr := newTraffic(t, kfake.ClusterID(x.clusterID))

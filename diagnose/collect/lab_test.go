@@ -227,7 +227,7 @@ func (f *fakeKafka) dial(ctx context.Context, network, host string) (net.Conn, e
 
 func (f *fakeKafka) kgo(opts ...kgo.Opt) *kgo.Client {
 	f.t.Helper()
-	all := append([]kgo.Opt{kgo.SeedBrokers(f.addr), kgo.Dialer(f.net.DialContext)}, f.login...)
+	all := append([]kgo.Opt{kgo.SeedBrokers(f.addr), kgo.Dialer(f.net.DialContext), kgo.DisableClientMetrics()}, f.login...)
 	cl, err := kgo.NewClient(append(all, opts...)...)
 	if err != nil {
 		f.t.Fatal(err)
@@ -269,7 +269,7 @@ func (f *fakeKafka) commit(group, topic string, parts int32, at int64) {
 // member joins a classic group and keeps polling until its client is closed.
 func (f *fakeKafka) member(group, topic string, opts ...kgo.Opt) *kgo.Client {
 	f.t.Helper()
-	cl := f.kgo(append([]kgo.Opt{kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.FetchMaxWait(time.Second)}, opts...)...)
+	cl := f.kgo(append([]kgo.Opt{kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic), kgo.FetchMaxWait(time.Minute)}, opts...)...)
 	go func() {
 		for {
 			if cl.PollFetches(context.Background()).IsClientClosed() {

@@ -60,6 +60,7 @@ func guarded(t *testing.T, rights []right) *fakeKafka {
 	admin := kgo.SASL(saslplain.Auth{User: "root", Pass: "r"}.AsMechanism())
 	f := newFakeAs(t, 2, admin, kfake.SeedTopics(2, "t"), kfake.EnableSASL(), kfake.EnableACLs(),
 		kfake.Superuser("PLAIN", "root", "r"), kfake.User("SCRAM-SHA-512", "bot", "b", acls...))
+	f.k.Close() // without a login it would reconnect for as long as the test lasts
 	f.k = f.client(KafkaConfig{SASL: SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", Password: "b"}})
 	log := f.offsetsLog(4)
 	f.produce("t", 2, 5)
@@ -182,7 +183,11 @@ func TestTLS(t *testing.T) {
 		{"plain text", TLSConfig{}, "", ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			k, err := NewKafka(KafkaConfig{BootstrapServers: c.ListenAddrs(), TLS: tc.cfg, RequestTimeout: 500 * time.Millisecond}, quiet())
+			timeout := 500 * time.Millisecond
+			if tc.status != "" { // a busy machine must not turn the answer into a timeout
+				timeout = 30 * time.Second
+			}
+			k, err := NewKafka(KafkaConfig{BootstrapServers: c.ListenAddrs(), TLS: tc.cfg, RequestTimeout: timeout}, quiet())
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -8,11 +8,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // What a look costs is counted, since time differs from machine to machine: the requests
 // to a broker, and the allocations for a group with one member and 12 partitions.
 func TestALookAt20000Groups(t *testing.T) {
+	sample.NeedsAll(t)
 	const groups, partitions = 20_000, 12
 	inFakeTime(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(partitions, "t"))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func (tr *traffic) closeOffsetsTopic() {
@@ -38,7 +39,8 @@ func TestSilentBrokerIsNotWaitedForAgain(t *testing.T) {
 
 // Each phase puts the trouble elsewhere between two samples of the lag.
 func TestSamplesDateTroubleWithinARound(t *testing.T) {
-	for _, phase := range []time.Duration{5 * time.Second, 25 * time.Second, 45 * time.Second} {
+	phases := []time.Duration{5 * time.Second, 25 * time.Second, 45 * time.Second}
+	for _, phase := range phases[:sample.Size(len(phases), 1)] {
 		t.Run(phase.String(), func(t *testing.T) {
 			inFakeTime(t, func(t *testing.T) {
 				tr := newTraffic(t)

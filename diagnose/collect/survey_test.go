@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestSurveyReadsOnlyGroupsThatStandOut(t *testing.T) {
@@ -34,7 +35,8 @@ func TestSurveyReadsOnlyGroupsThatStandOut(t *testing.T) {
 }
 
 func TestArrivalDoesNotRestOnTimestamps(t *testing.T) {
-	for _, shift := range []time.Duration{-time.Hour, -90 * time.Second, 0, time.Hour} {
+	shifts := []time.Duration{-time.Hour, -90 * time.Second, 0, time.Hour}
+	for _, shift := range shifts[:sample.Size(len(shifts), 1)] {
 		inFakeTime(t, func(t *testing.T) {
 			f := newFake(t, 1, kfake.SeedTopics(1, "t"))
 			f.offsetsLog(1)

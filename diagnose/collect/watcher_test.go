@@ -21,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // watch starts a watcher that ends with the test.
@@ -416,6 +417,7 @@ func TestTwoWatchersShareARegistry(t *testing.T) {
 
 // Storms must not eat the memory: 2,000 groups that change at every look.
 func TestWatcherMemoryInAStorm(t *testing.T) {
+	sample.NeedsAll(t)
 	w := &Watcher{habits: map[string]*habitLearner{}, cfg: WatcherConfig{}.withDefaults(), log: quiet(), groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{}, episodes: episodes{}}
 	w.metrics, _ = newWatcherMetrics("c", nil)
 	now := time.Unix(100000, 0).UTC()
@@ -454,6 +456,7 @@ func TestWatcherMemoryInAStorm(t *testing.T) {
 
 // A cluster of 20,000 groups, each with one member and 12 partitions that move all the time.
 func TestWatcherRemembers20000Groups(t *testing.T) {
+	sample.NeedsAll(t)
 	const groups, partitions, looks = 20_000, 12, 30
 	reg := prometheus.NewRegistry()
 	w, err := NewWatcher(WatcherConfig{Interval: 2 * time.Minute, Registerer: reg}, nil, quiet())

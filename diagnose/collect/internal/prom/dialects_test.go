@@ -22,6 +22,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/promstore"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // expectation is one line of resolve.tsv.
@@ -60,6 +61,14 @@ func expectations(t *testing.T) map[string][]expectation {
 	return out
 }
 
+// sampleExpectations is [expectations]; under -short, of a few scrapes.
+func sampleExpectations(t *testing.T) map[string][]expectation {
+	t.Helper()
+	out := expectations(t)
+	maps.DeleteFunc(out, func(name string, _ []expectation) bool { return !sample.Has(name, 5) })
+	return out
+}
+
 // recorded loads a sample and returns the moment a second after its scrape.
 func recorded(t *testing.T, sample string, extra ...labels.Label) (*promstore.Store, time.Time) {
 	t.Helper()
@@ -90,7 +99,7 @@ func unzipped(t *testing.T, sample string) []byte {
 }
 
 func TestDialectsResolveRecordedScrapes(t *testing.T) {
-	for sample, lines := range expectations(t) {
+	for sample, lines := range sampleExpectations(t) {
 		name := dialectOf(sample)
 		if name == "" {
 			continue
@@ -323,7 +332,7 @@ func checkCensus(t *testing.T, b diagnose.Broker, e expectation) {
 // TestTableSelectors runs the table's own selectors against the scrapes: what
 // the batched queries do must be what the table says.
 func TestTableSelectors(t *testing.T) {
-	for sample, lines := range expectations(t) {
+	for sample, lines := range sampleExpectations(t) {
 		if dialectOf(sample) == "" {
 			continue
 		}

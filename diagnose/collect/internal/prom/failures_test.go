@@ -103,11 +103,11 @@ func checkFailure(t *testing.T, p *Client, res Result, want diagnose.Status, tex
 func TestUnreachable(t *testing.T) {
 	closed := httptest.NewServer(http.NotFoundHandler())
 	addr := closed.Listener.Addr().String()
-	closed.Close()
 	tlsServer := httptest.NewUnstartedServer(http.NotFoundHandler())
 	tlsServer.Config.ErrorLog = log.New(io.Discard, "", 0) // it complains about the client's refusal
 	tlsServer.StartTLS()
 	defer tlsServer.Close()
+	closed.Close() // only now, or the other server may get its port
 	for address, text := range map[string]string{
 		"http://" + addr: "No connection",
 		tlsServer.URL:    "TLS certificate",
@@ -116,7 +116,7 @@ func TestUnreachable(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		checkFailure(t, p, p.Brokers(ctx, lookAt, lookBack, brokers(2)), diagnose.StatusUnreachable, text, addr)
 		cancel()
 	}

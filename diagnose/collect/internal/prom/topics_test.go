@@ -15,7 +15,7 @@ import (
 
 // Each recorded scrape gets one before it, in which the topic orders had no bytes yet.
 func TestTopicMetersInEveryDialect(t *testing.T) {
-	for sample := range expectations(t) {
+	for sample := range sampleExpectations(t) {
 		if dialectOf(sample) == "" || strings.HasSuffix(sample, "-before") {
 			continue
 		}
