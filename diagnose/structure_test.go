@@ -17,6 +17,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // maxLoop is how many files may need each other to be understood.
@@ -25,6 +27,7 @@ const maxLoop = 20
 // TestStructure prints how the files below diagnose hang together, and fails where too
 // many of them can only be read together: run it with -v to see the figures.
 func TestStructure(t *testing.T) {
+	sample.NeedsAll(t)
 	all := readSources(t)
 	rules := all.without("collect", "offsets", "logs")
 	t.Log("without collect, offsets and logs:", rules.figures())

@@ -1,14 +1,15 @@
 package playbooks
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 )
 
 func TestBuiltInPlaybooksPassLint(t *testing.T) {
@@ -118,7 +119,9 @@ func lintOne(t *testing.T, text string) []Problem {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Lint(set, rules.Rules())
+	// Each playbook is linted by itself, and the built-in ones have their own test.
+	maps.DeleteFunc(set.byClass, func(_ diagnose.Class, b *playbook) bool { return !b.overlay })
+	return Lint(set, slices.DeleteFunc(rules.Rules(), func(r diagnose.Rule) bool { return set.byClass[r.Class] == nil }))
 }
 
 func TestLintWantsAPlaybookForEachJudgedClass(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/question"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
@@ -58,6 +59,9 @@ func TestAnswersNeverContradictTheCard(t *testing.T) {
 		everyKind := !seen[[2]string{string(d.Primary().Family)}]
 		seen[kind], seen[[2]string{string(d.Primary().Family)}] = true, true
 		for phase := range inPhases {
+			if !sample.Has(name+phase, 4) {
+				continue
+			}
 			v := viewIn(set, d, phase)
 			card, urgency := Root(v), NewOpenIncident(v).Urgency
 			answers := map[question.Kind]string{}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestEveryProtocolErrorIsExplained(t *testing.T) {
@@ -78,6 +79,7 @@ func TestWrappedBeforeItsReason(t *testing.T) {
 }
 
 func TestRoutineLinesLeaveRoomForAnError(t *testing.T) {
+	sample.NeedsAll(t)
 	var b strings.Builder
 	for i := range 600 {
 		fmt.Fprintf(&b, "INFO [Consumer clientId=c%d, groupId=g] %s\n", i, closeLine)

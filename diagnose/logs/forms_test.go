@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 type exportForm struct{ open, record, between, end string }
@@ -62,6 +63,9 @@ var exportForms = map[string]exportForm{
 func TestEveryRecordCounts(t *testing.T) {
 	const n = 150 // longer than the read buffer
 	for name, form := range exportForms {
+		if !sample.Has(name, 4) {
+			continue
+		}
 		texts := []string{form.write(n)}
 		if indented := new(bytes.Buffer); json.Indent(indented, []byte(texts[0]), "", "  ") == nil {
 			texts = append(texts, indented.String())

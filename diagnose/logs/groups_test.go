@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // A port, a part of an address and the number in a host's name are no broker id.
@@ -69,6 +70,7 @@ func TestExceptionOfTheThreadBefore(t *testing.T) {
 // A log of many groups is answered with a few, and with how many there are; one that
 // is asked for is judged however late it comes.
 func TestManyGroups(t *testing.T) {
+	sample.NeedsAll(t)
 	const groups = 3000
 	var b strings.Builder
 	for i := range groups {

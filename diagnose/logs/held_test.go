@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // wrapAnywhere breaks a text after so many characters, as a terminal does.
@@ -77,6 +78,9 @@ func TestWrappedLines(t *testing.T) {
 	wrong, all := map[string]int{}, 0
 	for i, line := range knownLines(t) {
 		for name, form := range pasted {
+			if !sample.Has(name+line, 10) {
+				continue
+			}
 			for width := 40 + i%stride; width <= 200; width += stride {
 				whole, wrapped := form(line, width)
 				if !strings.Contains(wrapped, "\n") {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // Where no class fits, the answer is the loudest error with its count and time, and not
@@ -17,7 +18,7 @@ func TestLoudestError(t *testing.T) {
 		fmt.Fprintf(&b, "2031-03-01 07:%02d:00,000 ERROR [main] c.a.Worker - could not store order %d in %d ms\n", 1+i%50, i, i*7)
 		fmt.Fprintf(&b, "2031-03-01 07:%02d:00,000 INFO [main] c.a.Worker - all is well, errors=0\n", 1+i%50)
 	}
-	for i := range 5000 {
+	for i := range sample.Size(5000, 30) {
 		fmt.Fprintf(&b, "2031-03-01 08:00:00,000 WARN [main] c.a.Worker - strange thing %s\n", strings.Repeat("x", i%100))
 	}
 	d, e := classify(t, b.String())

@@ -82,7 +82,10 @@ func TestBrokerAndTopicFaults(t *testing.T) {
 
 		"largest topic": {"disk-full/one-topic", nil, "takes 249 MB (retention 7 days)"},
 	} {
-		e := evidencetest.Clone(evidencetest.CaseNamed(t, c.recording))
+		if !sample.Has(name, 3) {
+			continue
+		}
+		e := evidencetest.CaseNamed(t, c.recording)
 		for _, edit := range c.edits {
 			edit(&e)
 		}

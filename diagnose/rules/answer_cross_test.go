@@ -3,6 +3,7 @@ package rules
 import (
 	"flag"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // alertTopic says, from how Kafka works and without the catalogue's measures, which faults
@@ -113,7 +115,11 @@ func TestEveryAlertOnEveryFault(t *testing.T) {
 		wide := c.Ev
 		wide.Target.Group = "" // only an alert about groups names one
 		found := Classify(wide, diagnose.DefaultLimits()).Findings
-		for name, topic := range alertTopics {
+		for _, name := range slices.Sorted(maps.Keys(alertTopics)) {
+			topic := alertTopics[name]
+			if isSettled := led[c.Primary] || !c.Primary.Decides(); isSettled && !sample.Has(c.Name+name, 4) {
+				continue
+			}
 			e, faults := wide, found
 			if strings.HasPrefix(name, "group: ") {
 				e, faults = c.Ev, asked

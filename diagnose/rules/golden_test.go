@@ -63,7 +63,7 @@ func TestCorpusExamples(t *testing.T) {
 	}
 	candidates := map[kind][]evidencetest.CorpusCase{}
 	for _, c := range evidencetest.ListCorpus(t) {
-		if k := (kind{c.Class, c.Near}); c.Primary != "" {
+		if k := (kind{c.Class, c.Near}); c.Primary != "" && sample.Has(string(c.Class), 6) {
 			candidates[k] = append(candidates[k], c)
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // newerOnly are removals that take away all that was seen of a newer event, or of
@@ -54,6 +55,9 @@ func TestAblation(t *testing.T) {
 			was := evidencetest.Confirmed(whole)
 			hasRivals := !text.LogsOnly(&c.Ev) && (len(whole.Findings) > 1 || len(c.Not) > 0)
 			for _, r := range evidencetest.Removals(c.Ev) {
+				if !sample.Has(c.Name+r.What, 8) {
+					continue
+				}
 				e := evidencetest.LightClone(c.Ev)
 				r.From(&e)
 				d := Classify(e, diagnose.DefaultLimits())
@@ -79,7 +83,7 @@ func TestShuffle(t *testing.T) {
 		t.Run(c.Name, func(t *testing.T) {
 			t.Parallel()
 			want := evidencetest.EncodeDiagnosis(t, Classify(c.Ev, diagnose.DefaultLimits()))
-			for seed := range uint64(3) {
+			for seed := range sample.Size[uint64](3, 1) {
 				e := evidencetest.Clone(c.Ev)
 				shuffle(rand.New(rand.NewPCG(seed, 7)), reflect.ValueOf(&e).Elem())
 				if got := evidencetest.EncodeDiagnosis(t, Classify(e, diagnose.DefaultLimits())); !bytes.Equal(want, got) {
@@ -154,6 +158,9 @@ func shifted(e diagnose.Evidence, by time.Duration) diagnose.Evidence {
 // same.
 func TestRoundTrip(t *testing.T) {
 	for _, c := range evidencetest.Corpus(t) {
+		if !sample.Has("round trip of "+c.Name, 3) {
+			continue
+		}
 		t.Run(c.Name, func(t *testing.T) {
 			t.Parallel()
 			first, err := diagnose.Encode(c.Ev)

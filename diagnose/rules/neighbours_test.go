@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // addNeighbours gives a coordinator five more groups, of which one loses a member every 4 s.
@@ -100,6 +101,9 @@ func TestANeighboursLeaveMakesNoDeploy(t *testing.T) {
 		coordinator := base.Groups[0].Coordinator
 		scrapes := facts.New(&base, diagnose.DefaultLimits()).Broker(coordinator).Scrapes.Times
 		for i := 1; i < len(scrapes); i++ {
+			if !sample.Has(fmt.Sprint(name, i), 6) {
+				continue
+			}
 			for _, c := range []struct {
 				leaves int
 				seen   time.Time // zero: the neighbour's loss isn't known

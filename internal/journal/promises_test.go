@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 var (
@@ -201,8 +202,8 @@ func (h *history) happened(c diagnose.Change, x cell, before, after string) bool
 }
 
 func TestPromises(t *testing.T) {
-	changes := 0
-	for seed := range uint64(*histories) {
+	changes, played := 0, sample.Size(*histories, 15)
+	for seed := range uint64(played) {
 		h, first := play(t, seed)
 		told := maps.Clone(first)
 		for _, c := range h.j.List(t0, h.now(), everything) {
@@ -225,8 +226,9 @@ func TestPromises(t *testing.T) {
 			}
 			told[x], changes = after, changes+1
 		}
-		for x, truth := range h.world() {
-			isDeleted := x.aspect != diagnose.AspectQuotas && x != exists(x.of.Name) && h.world()[exists(x.of.Name)] == ""
+		world := h.world()
+		for x, truth := range world {
+			isDeleted := x.aspect != diagnose.AspectQuotas && x != exists(x.of.Name) && world[exists(x.of.Name)] == ""
 			if _, isTold := told[x]; told[x] != truth && !isDeleted && (isTold || x != retention(x.of.Name) || first[exists(x.of.Name)] != "") {
 				t.Fatalf("seed %d: the changes lead to %q for %+v, which is %q", seed, told[x], x, truth)
 			}
@@ -238,7 +240,7 @@ func TestPromises(t *testing.T) {
 			}
 		}
 	}
-	if changes < 20**histories {
+	if changes < 20*played {
 		t.Errorf("only %d changes: the histories try too little", changes)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 var histories = flag.Uint64("histories", 60, "how many random histories TestPromises plays")
@@ -309,7 +311,7 @@ func (h *history) checkTopic(now time.Time, m *modelTopic) {
 // Random histories keep the promises of doc.go, by their numbers.
 func TestPromises(t *testing.T) {
 	seen, played := map[string]int{}, uint64(0)
-	for seed := range *histories {
+	for seed := range sample.Size(*histories, 6) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			newHistory(t, seed, seen).play()
 			played++

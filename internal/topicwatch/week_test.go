@@ -4,12 +4,14 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // A new watch follows a week from Tuesday on, with retention of 10 days and a holiday on Thursday.
 func TestWeekOfTopics(t *testing.T) {
 	start := time.Date(2026, 3, 3, 9, 0, 0, 0, time.UTC)
-	for seed := range uint64(20) {
+	for seed := range sample.Size[uint64](20, 3) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		outage := start.Add(time.Duration(10+r.IntN(6*24*60)) * time.Minute)
 		isOut := func(at time.Time) bool { return !at.Before(outage) && at.Sub(outage) < 20*time.Minute }

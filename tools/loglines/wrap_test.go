@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // Every known line means the same when a terminal breaks it anywhere, or a mail between
@@ -26,7 +27,9 @@ func TestWrapped(t *testing.T) {
 		if len(want) != 1 {
 			continue
 		}
-		i++
+		if i++; !sample.Has(line, 10) {
+			continue
+		}
 		for width := 40 + i%23; width < min(200, len(whole)); width += 23 {
 			for _, wrapped := range []string{anywhere(whole, width), "> " + strings.ReplaceAll(words(whole, width), "\n", "\n> ")} {
 				all++

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // drawRestarts lets a standstill begin in one way, has its consumers restarted a few times, and then evicted in turn.
@@ -48,7 +49,7 @@ func TestRestartsDoNotChangeWhyBatchesTakeTooLong(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			judged := 0
-			for seed := range uint64(30) {
+			for seed := range sample.Size[uint64](30, 3) {
 				s := drawRestarts(rand.New(rand.NewPCG(seed, 0)), c.burst, c.down)
 				for now := s.evicted + 40; now < 2400; now += 97 {
 					e := s.evidenceAt(now)

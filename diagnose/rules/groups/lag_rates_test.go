@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // lagHistory is one consumer that kept up until its rates changed, some minutes ago.
@@ -36,10 +37,11 @@ func (h lagHistory) play(draw *rand.Rand) *diagnose.Group {
 			r = h.after
 		}
 		end += r.written * (0.9 + draw.Float64()/5)
+		sinceCommit := at.Sub(committedAt)
 		for capacity := r.read; capacity > 0 && done < end; {
 			if done >= polled { // a Java consumer commits only as it polls
-				if polled = min(end, done+h.batch); at.Sub(committedAt) >= h.commits {
-					committed, committedAt = done, at
+				if polled = min(end, done+h.batch); sinceCommit >= h.commits {
+					committed, committedAt, sinceCommit = done, at, 0
 				}
 			}
 			step := min(capacity, polled-done)
@@ -77,8 +79,8 @@ func drawLagHistory(draw *rand.Rand, rises, slows bool) lagHistory {
 // Whatever the rates, the batches and the samples: no change is claimed that didn't happen. With a watcher and commits
 // that are at most half a minute apart, each that did is named, with its time and its rates.
 func TestRateShiftsAreNamedAndNeverInvented(t *testing.T) {
-	named := 0
-	for seed := range uint64(2000) {
+	named, histories := 0, sample.Size(2000, 100)
+	for seed := range uint64(histories) {
 		draw := rand.New(rand.NewPCG(seed, 0))
 		rises, slows := seed&1 > 0, seed&2 > 0
 		h := drawLagHistory(draw, rises, slows)
@@ -102,7 +104,7 @@ func TestRateShiftsAreNamedAndNeverInvented(t *testing.T) {
 			t.Errorf("its figures are off: %s", story)
 		}
 	}
-	if named < 500 {
+	if named < histories/4 {
 		t.Errorf("only %d histories had to be named", named)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // phase is a time, in seconds since the fault began, with one owner of each of two partitions.
@@ -155,6 +156,9 @@ func TestATriggerLeadsForAsLongAsItsLoopLasts(t *testing.T) {
 		for _, metrics := range []bool{true, false} {
 			t.Run(fmt.Sprint(s.name, ", broker metrics ", metrics), func(t *testing.T) {
 				for now := s.evicted + 40; now < 2400; now += 37 {
+					if !sample.Has(fmt.Sprint(t.Name(), now), 4) {
+						continue
+					}
 					e := s.evidenceAt(now)
 					if !metrics {
 						e.Metrics.Reading, e.Brokers = diagnose.Reading{Status: diagnose.StatusSkipped}, nil
