@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -175,7 +176,9 @@ func TestTheJournalOfALargeCluster(t *testing.T) {
 		_, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
 		heap := func() int64 {
 			var m runtime.MemStats
+			synctest.Wait() // a reading that is under way holds memory too
 			runtime.GC()
+			runtime.GC() // pools keep their buffers for one more cycle
 			runtime.ReadMemStats(&m)
 			return int64(m.HeapAlloc)
 		}
