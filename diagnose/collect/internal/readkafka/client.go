@@ -142,7 +142,8 @@ func options(cfg Config, log *slog.Logger, o Options) ([]kgo.Opt, error) {
 		// One retry covers a connection that the broker closed while idle;
 		// anything more is the caller's decision at its next look.
 		kgo.RequestRetries(1),
-		kgo.RetryBackoffFn(func(int) time.Duration { return 100 * time.Millisecond }),
+		// The client's own metadata refresh retries for ever, and must not flood brokers that refuse its login.
+		kgo.RetryBackoffFn(func(fails int) time.Duration { return 100 * time.Millisecond << min(max(fails-1, 0), 8) }),
 		kgo.MetadataMinAge(100 * time.Millisecond),
 		kgo.DisableFetchSessions(),
 		kgo.DisableClientMetrics(),
