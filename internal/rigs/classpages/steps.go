@@ -74,17 +74,17 @@ func (p *page) writeSteps(own []step) {
 
 // writeKnownErrors stands for the steps of a class in which each logged error has its own.
 func (p *page) writeKnownErrors() {
-	p.printf("The step depends on the error. Find your card's headline here.\n\n")
-	unnamed := strings.NewReplacer("{topic}", "T", "{broker}", "N")
+	p.printf("The step depends on the error. Find your card's headline here.\n\n| headline | error code | what to check |\n|---|---|---|\n")
+	unnamed := strings.NewReplacer("{topic}", "a topic", "{broker}", "a broker")
 	for _, c := range logcause.All() {
 		if c.Class != p.rule.Class || c.Headline == "" || c.Check == "" {
 			continue
 		}
 		codes := ""
 		if len(c.Codes) > 0 {
-			codes = " (`" + c.Codes[0] + "`)"
+			codes = "`" + c.Codes[0] + "`"
 		}
-		p.printf("- **%s**%s. Check %s.\n", unnamed.Replace(c.Headline), codes, escapes.Replace(c.Check))
+		p.printf("| %s | %s | %s |\n", say.Upper(unnamed.Replace(c.Headline)), codes, escapes.Replace(c.Check))
 	}
 }
 
