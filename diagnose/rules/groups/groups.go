@@ -23,6 +23,7 @@ func NewMembership(f *facts.Facts) *Membership {
 	for _, s := range m.histories {
 		for _, l := range s.losses {
 			l.measureSilence()
+			l.backdateSession()
 		}
 	}
 	m.losses = m.listLosses()

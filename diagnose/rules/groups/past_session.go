@@ -11,8 +11,6 @@ import (
 // A classic member's session timeout stands in its record. That of a KIP-848 member is a setting,
 // which is read now, and which the playbook tells people to raise after an eviction.
 
-const groupSessionKey = "consumer.session.timeout.ms"
-
 // backdateSession gives a lost KIP-848 member the session timeout that it had then, or none where that can't be known.
 func (l *loss) backdateSession() {
 	s := l.history

@@ -96,7 +96,6 @@ func (l *loss) measureSilence() {
 	if l.silence.known {
 		l.silence.shortest, l.silence.longest = max(0, l.droppedAfter.Sub(l.silence.lastCommit)), max(0, l.droppedBy.Sub(l.silence.lastCommit))
 	}
-	l.backdateSession()
 	l.findSurvivorCommits()
 	l.standstill = l.measureStandstill()
 }

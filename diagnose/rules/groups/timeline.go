@@ -257,6 +257,8 @@ func (s *groupHistory) mergeMember(id string, last int) diagnose.RecordMember {
 	return out
 }
 
+const groupSessionKey = "consumer.session.timeout.ms"
+
 // serverSession is the session timeout of KIP-848 groups in milliseconds, a setting
 // of the group itself or else of the coordinator; 0 when neither was read.
 func (s *groupHistory) serverSession() int32 { return s.serverSetting(groupSessionKey) }

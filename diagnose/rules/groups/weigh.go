@@ -156,6 +156,7 @@ func (s *groupHistory) weighEarlierLosses() {
 	}
 	for _, l := range s.earlier {
 		l.measureSilence()
+		l.backdateSession()
 		l.leave.unreadable, l.oldIDUse.unreadable = true, true
 		l.decision = weighClues(l.matchClues())
 	}
