@@ -111,8 +111,10 @@ func (p *page) write() {
 	view := p.fillExample()
 	p.writeCard(view)
 	p.printf("\n## What it means\n")
-	p.writeParagraph("**The problem:** " + oneLine(p.book.Meaning))
-	p.writeParagraph("**The impact:** " + oneLine(p.book.Impact))
+	p.writeParagraph(oneLine(p.book.Meaning))
+	if e.Class != diagnose.Quiet {
+		p.writeParagraph("**The impact:** " + oneLine(p.book.Impact))
+	}
 	if background := backgrounds[e.Class]; background != "" {
 		p.writeParagraph("**The background:** " + background)
 	}
