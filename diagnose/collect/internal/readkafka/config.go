@@ -144,6 +144,9 @@ func (c Config) Validate() error {
 			errs = append(errs, fmt.Errorf("bootstrap_servers[%d]: %w", i, err))
 		}
 	}
+	if c.RequestTimeout+time.Second > 15*time.Minute { // franz-go's bound, which it words without the key
+		errs = append(errs, fmt.Errorf("request_timeout: %s is too long: give less than 15m", c.RequestTimeout))
+	}
 	errs = append(errs, c.TLS.check()...)
 	errs = append(errs, c.SASL.check()...)
 	return errors.Join(errs...)

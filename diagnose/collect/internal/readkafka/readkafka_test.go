@@ -47,6 +47,7 @@ func TestValidateNamesEveryProblem(t *testing.T) {
 	}{
 		{"nothing", Config{}, []string{"bootstrap_servers is empty"}},
 		{"addresses", Config{BootstrapServers: []string{"kafka", "k:0", ":9092", "ok:9092"}}, []string{`bootstrap_servers[0]: "kafka"`, `bootstrap_servers[1]: "k:0"`, `bootstrap_servers[2]`}},
+		{"a day's timeout", Config{BootstrapServers: []string{"a:1"}, RequestTimeout: 24 * time.Hour}, []string{"request_timeout: 24h0m0s is too long"}},
 		{"tls", Config{BootstrapServers: []string{"a:1"}, TLS: TLSConfig{CertFile: "x"}}, []string{"enabled is false", "cert_file and key_file"}},
 		{"mechanism", Config{BootstrapServers: []string{"a:1"}, SASL: SASLConfig{Mechanism: "GSSAPI"}}, []string{`"GSSAPI" is not known`}},
 		{"no secret", Config{BootstrapServers: []string{"a:1"}, SASL: SASLConfig{Mechanism: "plain"}}, []string{"username is missing", "password_file or password_env is missing"}},
