@@ -111,8 +111,8 @@ func hasTooFewClients(b *facts.Broker, c cache) bool {
 func showsOverflow(b *facts.Broker, c cache) bool {
 	l := b.Facts.Limits
 	since := b.Facts.At().Add(-time.Duration(l.MinWindowSeconds) * time.Second)
-	justFilled := b.Start.After(since) || slices.ContainsFunc(b.Gauge(diagnose.SignalSessions), func(s diagnose.Sample) bool {
-		return s.T.After(since) && s.V < l.NearShare*c.capacity
+	justFilled := !slices.ContainsFunc(b.Gauge(diagnose.SignalSessions), func(s diagnose.Sample) bool {
+		return s.T.After(b.Start) && !s.T.After(since) && s.V >= l.NearShare*c.capacity
 	})
 	mayFit := c.demand.high >= 0 && c.demand.high <= connectionsPerClient*b.Capacity+connectionsBeside
 	return c.share >= overflowOnly && (!justFilled || !mayFit)
