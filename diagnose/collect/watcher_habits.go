@@ -63,7 +63,12 @@ const (
 // for some minutes, and is empty: somebody read a topic, or a job ran for the first time. A
 // pod's successor that dies young is an outage.
 func (r *groupRing) wasBrief() bool {
-	return !r.born.IsZero() && !r.succeeds && !r.hasMembers() && r.read.Sub(r.born) < briefLife && r.mostMembers <= 1 && r.memberless <= 1 &&
+	// An excuse needs the latest moment at which it can have ended: its last sample at work may be a minute older.
+	ended := r.read
+	if empty := r.last(); r.mostMembers > 0 && empty != nil && empty.At.After(ended) {
+		ended = empty.At
+	}
+	return !r.born.IsZero() && !r.succeeds && !r.hasMembers() && ended.Sub(r.born) < briefLife && r.mostMembers <= 1 && r.memberless <= 1 &&
 		!r.commitsWithoutJoining()
 }
 

@@ -130,3 +130,15 @@ func TestPartitionsThatNobodyHoldsMakeASuspect(t *testing.T) {
 		}
 	})
 }
+
+func TestALifeIsBriefByWhenItWasSeenToEnd(t *testing.T) {
+	born := time.Date(2026, 12, 18, 12, 0, 0, 0, time.UTC)
+	for emptyAfter, want := range map[time.Duration]bool{briefLife - 10*time.Second: true, briefLife + 30*time.Second: false} {
+		r := &groupRing{born: born}
+		r.add(diagnose.GroupSnapshot{At: born.Add(briefLife - 20*time.Second), State: "Stable", Members: []diagnose.Member{{ID: "m"}}})
+		r.add(diagnose.GroupSnapshot{At: born.Add(emptyAfter), State: "Empty"})
+		if r.wasBrief() != want {
+			t.Errorf("empty after %s: brief is %t", emptyAfter, !want)
+		}
+	}
+}
