@@ -265,3 +265,20 @@ func TestWritesThatResumeAreNoSuspect(t *testing.T) {
 		}
 	}
 }
+
+func TestALoopsEarlierEvictionsAreNoChangeJustBefore(t *testing.T) {
+	f := diagnose.Finding{
+		Class: diagnose.SessionTimeout, Family: diagnose.FamilyEvictionTrigger, Subject: "group g", At: minutes(15),
+		Facts: []diagnose.Fact{diagnose.FactTime("first_at", minutes(10))},
+	}
+	for began, want := range map[int]int{10: 0, 9: 1} { // a deploy before the first eviction still counts
+		r := diagnose.ChangeReport{Onset: minutes(10), Around: diagnose.Surroundings{Subject: Group("g")}}
+		r.List = []diagnose.Change{{
+			Aspect: diagnose.AspectGroups, Of: Group("g"), Kind: diagnose.ChangeMembers, Before: "2", After: "2", Left: 2, Joined: 2,
+			From: minutes(began - 1), To: minutes(began), Until: minutes(12),
+		}}
+		if got := PickJustBefore(r, f); len(got) != want {
+			t.Errorf("members changed from minute %d: %v, want %d", began, got, want)
+		}
+	}
+}
