@@ -21,10 +21,20 @@ func (b *batch) findCardThatKnows(t diagnose.Target, d diagnose.Diagnosis) (inci
 	return st, ok && st.Dismissal == nil && d.Primary().Urgency.Exceeds(diagnose.UrgencyUnknown) && st.Knows(d, d.At)
 }
 
+// findCardToAnswerWith returns the incident whose card knows more than an ask's diagnosis. In its own thread that is so
+// whenever the card is more urgent, as in the middle of a restart.
+func (b *batch) findCardToAnswerWith(a ask) (incident.State, bool) {
+	st, ok := b.s.index.Get(a.Incident)
+	if ok && a.Look == "" && st.Diagnosis != nil && b.s.readUrgency(st).Exceeds(playbooks.Urgency(a.Diagnosis.Primary())) && st.IsAiling() {
+		return st, true
+	}
+	return b.findCardThatKnows(a.Target, *a.Diagnosis)
+}
+
 // viewOfGroup is a card with the figures of a fresh diagnosis of one of its groups, and led by that group.
 func (s *Server) viewOfGroup(st incident.State, group incident.Subject, fresh diagnose.Diagnosis) playbooks.View {
 	shown := st.Diagnosis.Primary()
-	if _, isGroup := subjects.GroupName(shown.Subject); !isGroup || shown.Subject == group.String() {
+	if _, isGroup := subjects.GroupName(shown.Subject); !isGroup || group.Kind != incident.SubjectGroup || shown.Subject == group.String() {
 		v := s.view(st)
 		fresh.Findings = refreshMembers(st.Diagnosis.Findings, fresh.Findings)
 		v.Diagnosis = &fresh

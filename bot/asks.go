@@ -174,7 +174,7 @@ func (b *batch) answerView(a ask) playbooks.View {
 		v.Diagnosis, v.Trouble = a.Logged, ""
 	}
 	if d := a.Diagnosis; d != nil && a.Since == 0 && !a.logLeads() {
-		if st, ok := b.findCardThatKnows(a.Target, *d); ok {
+		if st, ok := b.findCardToAnswerWith(a); ok {
 			card := b.s.viewOfGroup(st, subjectOf(a.Target), *d)
 			card.IncidentID, card.AnswerID = "", a.ID
 			return card

@@ -47,6 +47,10 @@ func describeCourse(st incident.State) playbooks.Course {
 	common := st.Common()
 	if f := st.Fix; f.ChangesSetting() && len(common) == 0 {
 		c.Fix = playbooks.Fix{Setting: f.Setting, Was: f.Was, Now: f.Now, Before: f.Before, After: f.After}
+		protocol, _ := cmp.Or(st.Diagnosis, &diagnose.Diagnosis{}).Primary().Fact("protocol")
+		if f.Setting == diagnose.SettingSessionTimeout && protocol.Text == "consumer" { // under KIP-848 it is the group's
+			c.Fix.Setting = "consumer." + f.Setting
+		}
 	}
 	c.Fix.Mended, c.Fix.Confirmed = st.Fix.Mended, !st.Fix.At.IsZero()
 	if well := st.LeadStanding().Course.WellSince; !c.Fix.Mended.IsZero() && st.Diagnosis != nil && st.Diagnosis.Primary().Class.Is(diagnose.KillsMembers) && well.After(c.Fix.Mended) {

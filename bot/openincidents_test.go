@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 )
 
 // Alerts get one verdict and questions another, as when a single diagnosis misses the trouble.
@@ -55,4 +56,21 @@ func TestClusterAnswerIsNoMilderThanItsThreads(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAnAnswerInAThreadIsNoMilderThanItsCard(t *testing.T) {
+	atDesk(t, nil, []string{"orders"}, func(_ *testing.T, d *desk) {
+		d.oracle.change(func(o *oracle) {
+			o.say = func(context.Context, diagnose.Request) (diagnose.Diagnosis, error) {
+				restarting := finding(diagnose.GroupWithoutMembers, diagnose.Provisional)
+				restarting.Findings[0].Subject, restarting.Findings[0].Urgency = "group orders", diagnose.UrgencyUnknown
+				restarting.Health = []diagnose.Health{{Subject: "group orders", State: diagnose.HealthUnknown, Urgency: diagnose.UrgencyUnknown}}
+				return restarting, nil
+			}
+		})
+		d.mention(deskAnna, "I restarted it")
+		pass(time.Minute)
+		all := d.double.Thread(slackdouble.DefaultChannel, d.card().TS)
+		d.wantText(all[len(all)-1], "🔴", "Act now")
+	})
 }

@@ -225,7 +225,7 @@ var libraryFacts = map[string]map[diagnose.Library]string{
 // fencedLines are what a KIP-848 client logs after its session has expired: only the coordinator
 // times the session, and the client learns of its end as being fenced.
 var fencedLines = map[diagnose.Library]struct{ words, needs string }{
-	"":                         {words: "FENCED"},
+	"":                         {words: "FENCED", needs: " (librdkafka needs debug=cgrp)"},
 	diagnose.LibraryJava:       {words: "to FENCED"},
 	diagnose.LibraryLibrdkafka: {words: "member fenced", needs: " (needs debug=cgrp)"},
 	diagnose.LibraryFranzGo:    {words: "abandoning assignment"},

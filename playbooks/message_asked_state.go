@@ -163,7 +163,11 @@ func (a asking) answerFixed() reply {
 	case a.stage == stageRecovered && a.mayMissMember():
 		return saying("Partly: the group has kept up since " + say.Clock(c.Recovered) + ", but I didn't see the lost consumer rejoin.").andNext()
 	case a.stage == stageRecovered:
-		return saying(a.confirm(true, "it is over: it has been healthy since "+say.Clock(c.Recovered)+"."), "I saw no fix, so it may come back.").andNext()
+		outlook := "I saw no fix, so it may come back."
+		if c.Fix.wasMade() {
+			outlook = describeChange(c.Fix) + " I'm checking whether the problem stays away."
+		}
+		return saying(a.confirm(true, "it is over: it has been healthy since "+say.Clock(c.Recovered)+"."), outlook).andNext()
 	case a.stage == stageEnded && a.v.Phase == PhaseResolved:
 		return saying("The alert has ended. I didn't see a fix, and can't tell whether it stays away.").andNext()
 	case a.stage == stageEnded:

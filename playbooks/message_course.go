@@ -174,6 +174,9 @@ func namePast(f diagnose.Finding) string {
 func describeAftermath(v View, happened string) Rich {
 	harm := v.Course.harmOf(primary(v))
 	words := joinSentences(markTerms(happened), harm.worst())
+	if fix := v.Course.Fix; fix.Setting != "" {
+		words = joinSentences(words, markTerms(describeChange(fix)))
+	}
 	if n := v.Course.Backlog; n > 0 {
 		words = joinSentences(words, T("At my last check it was still catching up on "+say.Plural(n, "record", "records")+"."))
 	}

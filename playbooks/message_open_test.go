@@ -39,4 +39,18 @@ func TestACardSaysUntilWhenItChecksAStep(t *testing.T) {
 	if got, want := Root(v).Next.String(), "I'll reply by "+v.CheckBy.Format("15:04")+" UTC. If it didn't help, read its log."; !strings.HasSuffix(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
+	v.CheckBy = v.now().Add(30 * time.Minute)
+	if got := Root(v).Next.String(); strings.Contains(got, "wait") {
+		t.Errorf("half an hour is too long to wait: %q", got)
+	}
+}
+
+func TestARecoveryNamesTheSettingThatWasRaised(t *testing.T) {
+	v := sentences(diagnose.SessionTimeout, "group a", "Group a lost a consumer", "", StepView{Do: T("Read its log")})
+	v.Phase, v.Course = PhaseResolved, Course{Ailed: true, Recovered: v.now(), Fix: Fix{Setting: "session.timeout.ms", Was: "6000", Now: "45000"}}
+	for _, m := range []Message{Root(v), askAbout(v, "is it fixed?")} {
+		if !strings.Contains(m.Text, "is now 45000 (was 6000)") || strings.Contains(m.Text, "no fix") {
+			t.Error(show(m))
+		}
+	}
 }
