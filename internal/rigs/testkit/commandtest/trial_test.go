@@ -35,7 +35,8 @@ type trial struct {
 	gauge    gauge
 	// stays is set where the step only limits the harm, so that the class is still found.
 	stays bool
-	// remembered is set where the fault is an event, which keeps its cause once the step is done.
+	// remembered is set where the fault is an eviction, which keeps its trigger once the step is done.
+	// Its class may change, since the trial replaces the consumers.
 	remembered bool
 	// alikeFirst is set where the broker's percentiles would remember the fault.
 	alikeFirst bool
@@ -149,7 +150,8 @@ func (c *site) playFault(t *testing.T, x trial) {
 			second = s.diagnose()
 			found := strings.HasPrefix(x.step, string(second.Primary().Class)+"/")
 			if x.remembered {
-				return found && second.find(x.step) == nil
+				class, _, _ := strings.Cut(x.step, "/")
+				return second.Primary().Class.Trigger() == diagnose.Class(class).Trigger() && second.find(x.step) == nil
 			}
 			return second.isConclusive() && (x.stays || !found)
 		})
