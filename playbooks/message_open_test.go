@@ -35,13 +35,13 @@ func TestAnAnswerGivesTheStepOfItsSubjectsCard(t *testing.T) {
 
 func TestACardSaysUntilWhenItChecksAStep(t *testing.T) {
 	v := sentences(diagnose.SlowBatch, "group a", "Group a hangs", "", StepView{Do: T("Read its log")})
-	v.Checking, v.CheckBy = true, v.now().Add(2*time.Minute)
-	if got, want := Root(v).Next.String(), "I'll reply by "+v.CheckBy.Format("15:04")+" UTC. If it didn't help, read its log."; !strings.HasSuffix(got, want) {
+	v.Checking, v.CheckBy, v.Step.Safety = true, v.now().Add(2*time.Minute), Look
+	if got, want := Root(v).Next.String(), "(until "+v.CheckBy.Format("15:04")+" UTC), read its log."; !strings.HasSuffix(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
-	v.CheckBy = v.now().Add(30 * time.Minute)
-	if got := Root(v).Next.String(); strings.Contains(got, "wait") {
-		t.Errorf("half an hour is too long to wait: %q", got)
+	v.Step.Safety = Restart
+	if got := Root(v).Next.String(); !strings.HasPrefix(got, "if your last step doesn't help") {
+		t.Errorf("a second change is asked for at once: %q", got)
 	}
 }
 

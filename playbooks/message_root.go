@@ -44,17 +44,14 @@ func root(v View) Message {
 	return m
 }
 
-// longestWait is how long a card may ask somebody to do nothing while the trouble stands.
-const longestWait = 5 * time.Minute
-
 // sayWhen opens a step that isn't for now: the trouble is over, or the step before it may still work.
 func sayWhen(v View) string {
 	switch {
 	case !v.Course.Recovered.IsZero():
 		return "in working hours, "
 	case v.Checking && len(v.Course.Groups) == 0: // on a shared card that step may have been for another group
-		if left := v.CheckBy.Sub(v.now()); left > 0 && left <= longestWait {
-			return "wait while I check your last step; I'll reply by " + say.Clock(v.CheckBy) + ". If it didn't help, "
+		if v.CheckBy.After(v.now()) && v.Step != nil && v.Step.Safety == Look { // a second change would hide what the first did
+			return "while I check your last step (until " + say.Clock(v.CheckBy) + "), "
 		}
 		return "if your last step doesn't help, "
 	}
