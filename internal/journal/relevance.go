@@ -191,7 +191,7 @@ func isTheTrouble(c diagnose.Change, s diagnose.Surroundings, f diagnose.Finding
 	switch c.Kind {
 	case diagnose.ChangeMembers:
 		first := readTime(f, "first_at")
-		beginsLoop := !c.Until.IsZero() && !first.Before(c.From) && !first.After(c.To) // one member that goes and comes in steps adds up to several
+		beginsLoop := !c.Until.IsZero() && !first.Before(c.From) && !first.After(c.To)                // one member that goes and comes in steps adds up to several
 		isReturn := len(c.Names) == 0 && (beginsLoop || !f.At.Before(c.From) && !f.At.After(c.End())) // to the same hosts, around an eviction
 		return c.Joined == 0 && c.After == "0" || f.Family == diagnose.FamilyEvictionTrigger && (c.Joined == 0 || isReturn)
 	case diagnose.ChangeOffsets:
