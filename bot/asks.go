@@ -245,7 +245,7 @@ func (b *batch) openIncident(a ask) playbooks.Rich {
 	if a.Incident == "" {
 		return nil
 	}
-	line := playbooks.Rich{{Text: "There is an open incident on this"}}
+	line := playbooks.Rich{{Text: "This belongs to an incident"}}
 	th, ok, err := b.s.store.Thread(context.Background(), a.Incident)
 	if err == nil && ok {
 		if a.Thread != "" && a.Thread == th.RootTS {

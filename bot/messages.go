@@ -310,13 +310,18 @@ const historyShown = 10
 func listVerdicts(st incident.State) []playbooks.Rich {
 	var out []playbooks.Rich
 	for i, v := range st.History {
-		if i+1 < len(st.History) && st.History[i+1].Class == v.Class && st.History[i+1].Subject == v.Subject {
+		if i+1 < len(st.History) && readAlike(v, st.History[i+1]) {
 			continue
 		}
 		line := playbooks.Parted(fmt.Sprintf(" %s (%s)", v.Headline, v.Confidence))
 		out = append(out, append(playbooks.Rich{{Text: v.At.UTC().Format("15:04:05 UTC"), Time: v.At}}, line...))
 	}
 	return out[max(0, len(out)-historyShown):]
+}
+
+// readAlike reports whether two verdicts would be one line twice. Causes that look the same from the broker share a headline.
+func readAlike(a, b incident.Verdict) bool {
+	return a.Subject == b.Subject && a.Class == b.Class || a.Headline == b.Headline
 }
 
 // alertsShown bounds the alerts that a card is given; it counts the others.
@@ -407,7 +412,10 @@ func (s *Server) words(st incident.State, f incident.Say) playbooks.Message {
 		return playbooks.Note(s.view(st), "Still firing", "Alertmanager reports it again.")
 	case incident.LineStep:
 		d := f.Step
-		return playbooks.StepReply(s.view(st), playbooks.StepResult{Title: d.Title, Worked: d.Worked, Passed: d.Passed, Saw: d.Saw, Before: d.Before, After: d.After, Later: d.Later})
+		return playbooks.StepReply(s.view(st), playbooks.StepResult{
+			Title: d.Title, Worked: d.Worked, Passed: d.Passed, Saw: d.Saw, Before: d.Before, After: d.After, Later: d.Later,
+			StillStopped: d.LastStopped.Sub(d.At),
+		})
 	case incident.LineCall:
 		m := playbooks.CallReply(s.view(st))
 		if m.Calls = s.cfg.listCalled(st); f.By != "" {

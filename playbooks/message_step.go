@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
@@ -20,7 +21,12 @@ type StepResult struct {
 	Before, After string
 	// Later is a change that came after the step, nil without one.
 	Later *diagnose.Change
+	// StillStopped is how long after the step its group was last seen stopped; 0 or less if it wasn't.
+	StillStopped time.Duration
 }
+
+// restartShows is how long a restart takes to show: the default session timeout, a rebalance and a commit.
+const restartShows = time.Minute
 
 // StepReply says what a step has changed, and what is next if the trouble stands.
 func StepReply(v View, r StepResult) Message {
@@ -38,17 +44,32 @@ func StepReply(v View, r StepResult) Message {
 		words += " Before: " + sentence(r.Before) + " Now: " + sentence(r.After)
 	}
 	m := Message{Title: bold("That worked"), Subject: describeReplySubject(v), Summary: T(words)}
-	if r.Worked && r.Later != nil {
-		m.Summary = joinSentences(m.Summary, slices.Concat(T("A later change may be what helped: "), closed(TellChange(*r.Later))))
+	if r.Worked {
+		m.Summary = joinSentences(m.Summary, describeOtherHelp(r))
 	}
 	card := root(v)
 	switch _, urgency := splitTitle(card.Title); {
 	case !r.Worked:
 		m.Title, m.Next, m.Command = urgency.follow(verdict), card.Next, card.Command
 	case card.IsGreen() && !needsFollowUp(v):
-		m.Summary = joinSentences(m.Summary, T("The incident is over."))
+		m.Summary = joinSentences(m.Summary, T("The incident is over; nothing more to do."))
+	case card.IsGreen():
+		m.Summary, m.Next, m.Command = joinSentences(m.Summary, T("The incident is over.")), card.Next, card.Command
+	case v.Course.Ailed && urgency.words != "":
+		m.Summary = joinSentences(m.Summary, T("The card now says: "+sentence(urgency.words)))
 	}
 	return replied(m, v)
+}
+
+// describeOtherHelp says why a recovery may not be the step's doing. It is empty where nothing suggests that.
+func describeOtherHelp(r StepResult) Rich {
+	switch {
+	case r.Later != nil:
+		return slices.Concat(T("A later change may be what helped: "), closed(TellChange(*r.Later)))
+	case r.StillStopped >= restartShows:
+		return T("It was still stopped " + say.Ago(r.StillStopped) + " after the step, so something else may have helped.")
+	}
+	return nil
 }
 
 // VerifiedReply is [StepReply] for a step that has worked or changed nothing.

@@ -11,7 +11,7 @@ import (
 )
 
 // A step that somebody did has worked once its own check passes and its subject is measured to be
-// better. It has failed if that isn't so by the end of the playbook's wait.
+// better. It has failed if that isn't so by the end of the playbook's wait, or once the evictions go on.
 
 // Done is a playbook step that somebody did.
 type Done struct {
@@ -41,6 +41,8 @@ type Done struct {
 	Saw    string `json:"saw,omitempty"`
 	// Later is the last change between the step and its judgement: that may be what helped.
 	Later *diagnose.Change `json:"later,omitempty"`
+	// LastStopped is when its group had last been seen stopped, as of the judgement.
+	LastStopped time.Time `json:"last_stopped,omitzero"`
 }
 
 // Pending says that it is not known yet whether the step has worked.
@@ -108,9 +110,9 @@ func (m *move) checkSteps(d diagnose.Diagnosis, passed []string) {
 		case !step.Pending():
 		case !s.isOfOccurrence(*step), x.At.IsZero(): // its trouble is no longer the card's
 			step.Wait = 0
-		case worked, waitOver && !x.isUnsettledSince(step.At):
+		case worked, waitOver && !x.isUnsettledSince(step.At), x.loopsDespite(step.At):
 			step.Judged, step.Worked, step.After = m.now, worked, x.describeMeasure(d, step.Class)
-			step.Later = journal.FindLastChange(d, step.At)
+			step.Later, step.LastStopped = journal.FindLastChange(d, step.At), x.Course.LastStopped
 			if step.Passed = passes && !worked; step.Passed {
 				step.Saw = cmp.Or(findRuledOut(d, step.Class), x.describeMembers())
 			}

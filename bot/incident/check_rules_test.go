@@ -59,7 +59,7 @@ func TestStepIsJudgedByItsCheckAndByHealth(t *testing.T) {
 		passed []string
 	}
 	row := varyInput(t, func() in {
-		return in{State{Occurrence: 1}, Standing{Subject: measuredGroup, At: start, State: diagnose.Well, Course: Course{Ailed: true, Stopped: at(-h)}},
+		return in{State{Occurrence: 1}, Standing{Subject: measuredGroup, At: start, State: diagnose.Well, Course: Course{Ailed: true, Stopped: at(-h), LastStopped: at(-s)}},
 			Done{Class: diagnose.PollInterval, Step: "fix", At: at(-m), Wait: m, Occurrence: 1, Subject: measuredGroup}, diagnose.Diagnosis{At: start}, []string{"fix"}}
 	}, func(c in) string {
 		c.s.Standings, c.s.Done = []Standing{c.x}, []Done{c.step}
@@ -71,7 +71,7 @@ func TestStepIsJudgedByItsCheckAndByHealth(t *testing.T) {
 			return "untouched"
 		case len(mv.out) == 0 && got.Wait == 0:
 			return "dropped"
-		case words(mv.out) != "say:"+string(LineStep) || *mv.out[0].(Say).Step != got || got.Judged != start || got.After != "lag 0":
+		case words(mv.out) != "say:"+string(LineStep) || *mv.out[0].(Say).Step != got || got.Judged != start || got.After != "lag 0" || got.LastStopped != at(-s):
 			return "a wrong reply"
 		}
 		return map[[2]bool]string{{true, false}: "worked", {false, true}: "not fixed:", {}: "no change"}[[2]bool{got.Worked, got.Passed}] + got.Saw
@@ -84,6 +84,15 @@ func TestStepIsJudgedByItsCheckAndByHealth(t *testing.T) {
 	row("another step's check", "no change", func(c *in) { c.passed = []string{"other"} })
 	row("a diagnosis from before", "no change", func(c *in) { c.d.At = c.step.At })
 	row("an intermittent fault", "untouched", func(c *in) { c.step.Wait = m + s })
+	loop := func(c *in) {
+		c.passed, c.step.At, c.step.Wait = nil, at(-2*m), h
+		c.x.State, c.x.Period, c.x.Course.Period, c.x.Evicted = diagnose.Unwell, 5*m, 5*m, start
+	}
+	row("the evictions go on", "no change", loop)
+	row("a session that ran out just after the step", "untouched", func(c *in) { loop(c); c.step.At = at(-90 * s) })
+	row("a batch that began before the step", "untouched", func(c *in) { loop(c); c.x.Course.Trigger = diagnose.PollInterval })
+	row("the deploy came later than Done", "untouched", func(c *in) { loop(c); c.x.Mended = at(-m) })
+	row("an eviction outside of a loop", "untouched", func(c *in) { loop(c); c.x.Period = 0 })
 	row("a continuous fault", "worked", func(c *in) { c.step.Wait, c.step.Class = h, diagnose.BrokerDown })
 	row("recovered since", "worked", func(c *in) { c.passed, c.s.Gone = nil, start })
 	row("recovered before", "no change", func(c *in) { c.passed, c.s.Gone = nil, c.step.At })

@@ -252,5 +252,5 @@ func (s State) sharesCoordinator(f diagnose.Finding, a Alert) bool {
 	if !a.countsAtCoordinator() || f.Family != diagnose.FamilyEvictionTrigger || !isOfGroup(f) {
 		return false
 	}
-	return !a.StartsAt.After(s.Diagnosis.At.Add(countedFor)) && f.Coordinator == a.Subject.String()
+	return !a.StartsAt.After(s.Diagnosis.At.Add(countedFor)) && cmp.Or(f.Coordinator, findCitedBroker(f, a.Subject)) == a.Subject.String()
 }

@@ -294,6 +294,9 @@ func TestWhichAlertsADiagnosisExplains(t *testing.T) {
 func TestWhenAnEvictionExplainsItsCoordinatorsAlert(t *testing.T) {
 	var s State
 	var a Alert
+	cite := func(coordinator, path string) {
+		joinCause(s).Coordinator, joinCause(s).Citations = coordinator, []diagnose.Citation{{Path: path}}
+	}
 	runJoinRows(t, func() {
 		s, a = joinCard("a", joinOrders, diagnose.PollInterval), joinAlert("x", Broker(1))
 		a.Kind, a.StartsAt, joinCause(s).Coordinator = KindMembership, at(time.Minute), "broker 1"
@@ -301,6 +304,9 @@ func TestWhenAnEvictionExplainsItsCoordinatorsAlert(t *testing.T) {
 		{"it began within a minute", nil, true},
 		{"it began later", func() { a.StartsAt = a.StartsAt.Add(1) }, false},
 		{"another coordinator", func() { joinCause(s).Coordinator = "broker 12" }, false},
+		{"an earlier release's finding cites it", func() { cite("", "brokers[1].errors") }, true},
+		{"an earlier release's finding cites another", func() { cite("", "brokers[12].errors") }, false},
+		{"it is cited, and another is the coordinator", func() { cite("broker 12", "brokers[1].errors") }, false},
 		{"it is not about members", func() { a.Kind = KindFetch }, false},
 		{"it is not about a broker", func() { a.Subject.Kind = SubjectTopic }, false},
 		{"the finding is no eviction", func() { joinCause(s).Family = diagnose.FamilyStandstill }, false},

@@ -46,6 +46,20 @@ func (s *Standing) readLoop(d diagnose.Diagnosis) {
 	}
 }
 
+// lingering is how long after a deploy the old consumers may be evicted: at the end of their session, or of their batch.
+func (c Course) lingering() time.Duration {
+	const session = 90 * time.Second
+	if c.Trigger == diagnose.PollInterval {
+		return max(session, c.Period)
+	}
+	return session
+}
+
+// loopsDespite reports whether the loop has evicted a consumer that a change, and any deploy after it, had reached.
+func (s Standing) loopsDespite(changed time.Time) bool {
+	return s.isLooping() && s.Evicted.After(later(changed, s.Mended).Add(s.Course.lingering()))
+}
+
 // findMending returns when the last of the groups in a loop of evictions was redeployed or began to finish its
 // batches. It is zero while one of them has done neither.
 func (s *State) findMending() (at time.Time) {
@@ -53,12 +67,7 @@ func (s *State) findMending() (at time.Time) {
 		if x.Course.Period == 0 {
 			continue
 		}
-		// The old consumers may be evicted after the deploy: at the end of their session, or of their batch.
-		lingering := 90 * time.Second
-		if x.Course.Trigger == diagnose.PollInterval {
-			lingering = max(lingering, x.Course.Period)
-		}
-		if x.isLooping() || !x.Mended.After(later(s.Since, x.Evicted.Add(-lingering))) {
+		if x.isLooping() || !x.Mended.After(later(s.Since, x.Evicted.Add(-x.Course.lingering()))) {
 			return time.Time{}
 		}
 		at = later(at, later(x.Mended, x.Evicted))

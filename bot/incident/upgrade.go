@@ -3,6 +3,10 @@ package incident
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // UnmarshalJSON reads an incident of this release or an earlier one.
@@ -36,4 +40,13 @@ func (s *State) upgrade() {
 	if !s.Called.IsZero() || s.Silence != nil || s.RetiredBy != "" {
 		s.learnTrouble(s.LastLook)
 	}
+}
+
+// findCitedBroker returns a broker's name if a finding cites it. Those of earlier releases, and of programs written
+// against them, name their coordinator in no other way.
+func findCitedBroker(f diagnose.Finding, broker Subject) string {
+	if slices.ContainsFunc(f.Citations, func(c diagnose.Citation) bool { return strings.HasPrefix(c.Path, "brokers["+broker.Name+"].") }) {
+		return broker.String()
+	}
+	return ""
 }

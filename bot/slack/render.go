@@ -259,10 +259,12 @@ func (l *layout) footer(lines []playbooks.Rich) {
 	}
 }
 
+// footerText shares the footer's room among the lines that there are.
 func footerText(lines []playbooks.Rich) string {
 	var parts []string
-	for _, line := range lines[:min(len(lines), maxFooters)] {
-		if text := rich(line, maxFooter); text != "" {
+	lines = lines[:min(len(lines), maxFooters)]
+	for _, line := range lines {
+		if text := rich(line, maxFooter*maxFooters/len(lines)); text != "" {
 			parts = append(parts, text)
 		}
 	}

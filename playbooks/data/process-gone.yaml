@@ -94,6 +94,7 @@ steps:
       wait: 5m
   - id: close-on-sigterm
     title: Make the application close its consumer on SIGTERM
+    tells: Otherwise each restart leaves its partitions unread for a session timeout.
     safety: change-client
     text: >-
       If the process was stopped on purpose, as in a deploy or a scale-in, it was killed before close() finished. Give it a
