@@ -44,7 +44,7 @@ func TestDestructiveStepsNeedEvidence(t *testing.T) {
 		}, "abort-it", ""},
 		{"its producer has begun another", hanging, asRecorded, "abort-it", "can't be undone"},
 		{"the other one takes the partition in", hanging, func(p *progress) { p.Transactions[0].Listed = new(true) }, "abort-it", ""},
-		{"a timeout loses Flink's output", open, asRecorded, "wait-for-its-end", "Flink sink, bring the job back before"},
+		{"a timeout loses Flink's output", open, asRecorded, "wait-for-its-end", "restore its job before"},
 		{"transaction that may be alive", open, func(p *progress) { p.Transactions = nil }, "abort-it", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

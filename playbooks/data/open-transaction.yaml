@@ -25,8 +25,8 @@ steps:
     title: Restart the producer with `transactional.id={transaction}`
     safety: restart
     when: hangs == "no"
-    tells: Restore a Flink job from its checkpoint, or its output is lost.
-    text: A restored Flink job commits the transaction. Any other producer aborts it as it starts.
+    tells: If it's Flink, restore from its checkpoint, or its output is lost.
+    text: A restored Flink job commits the open transaction. Other applications abort it, and must send its records again.
     avoid: *same
     verify: *goeson
   - id: wait-for-its-end
@@ -34,10 +34,10 @@ steps:
     title: Wait until {ends_at} if you can't find the producer
     safety: look
     when: hangs == "no"
-    tells: If that is a Flink sink, bring the job back before that time.
+    tells: If Flink writes to this topic, restore its job before then.
     text: >-
-      At that time `transaction.timeout.ms` runs out, and the coordinator aborts the transaction. Records that Flink would
-      commit on recovery are lost.
+      Once `transaction.timeout.ms` has run out, the coordinator aborts the transaction, and Flink can no longer commit its
+      records.
     avoid: *same
     verify: *goeson
   - id: see-whether-it-hangs

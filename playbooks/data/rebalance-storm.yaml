@@ -79,7 +79,7 @@ steps:
     verify: *calm
   - id: gentler-rebalances
     remedy: change partition.assignment.strategy, change group.instance.id
-    title: Use a cooperative assignor (now `{assignor}`)
+    title: Use a cooperative assignor (the group has `{assignor}`)
     safety: change-client
     when: rebalances_could_be_cheaper
     text: >-

@@ -15,8 +15,8 @@ steps:
       text: Don't turn on `auto.create.topics.enable`.
       why: A misspelled name would become an empty topic.
     verify: &fixed
-      read: The client's topic.
-      shows: The client uses it.
+      read: The topic's offsets.
+      shows: The client reads or writes records.
       wait: 5m
   - id: check-the-deleted-topic
     title: Check whether topic `{deleted_topic}` exists, and who deleted it

@@ -133,12 +133,12 @@ var situations = map[diagnose.Class][]situation{
 	"open-transaction": {
 		{
 			heading: "The transaction hangs",
-			intro:   "Waiting won't help. First let Kafka confirm that the transaction hangs, and only then [abort it](../commands.md#abort-a-transaction).",
+			intro:   "Waiting won't help. First confirm it with `kafka-transactions.sh find-hanging`, and only then [abort it](../commands.md#abort-a-transaction).",
 			choices: []choice{{"see-whether-it-hangs", ""}, {"abort-it", ""}},
 		},
 		{
 			heading: "The bot can't tell whether the transaction hangs",
-			intro:   "The bot then offers no abort. It may lack [the ACLs](../rights.md#what-the-bot-uses) to look the transaction up.",
+			intro:   "The bot may lack [the ACLs](../rights.md#what-the-bot-uses) to look the transaction up. Its card then gives you the `kafka-transactions.sh` commands for these two checks. If the second lists the transaction, [abort it](../commands.md#abort-a-transaction).",
 			choices: []choice{{"see-whose-it-is", ""}, {"see-whether-it-hangs", ""}},
 		},
 	},
