@@ -821,7 +821,7 @@ func (e *Evidence) AlertMeasure() Measure {
 	if !e.Trigger.Fires() {
 		return measure.Unknown
 	}
-	return measureAlert(cmp.Or(e.Alert.Expression, e.Trigger.Expression), e.Trigger.Labels, e.Trigger.AlertName)
+	return measure.Of(cmp.Or(e.Alert.Expression, e.Trigger.Expression), e.Trigger.Labels, e.Trigger.AlertName)
 }
 
 // AlertMetric is one of the series that an alert's expression reads.

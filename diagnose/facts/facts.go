@@ -3,6 +3,7 @@ package facts
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -22,6 +23,17 @@ type Facts struct {
 	Health []diagnose.Health
 	// GroupErrors has, by group id, the broker's error that fits an unhealthy group best.
 	GroupErrors map[string]GroupError
+
+	alertMeasure func() diagnose.Measure
+}
+
+// AlertMeasure is [diagnose.Evidence.AlertMeasure], worked out once for facts from [New]: rules ask for
+// each broker and group, and an answer takes dozens of patterns.
+func (f *Facts) AlertMeasure() diagnose.Measure {
+	if f.alertMeasure == nil {
+		return f.Evidence.AlertMeasure()
+	}
+	return f.alertMeasure()
 }
 
 // HealthOf returns the health of a subject; unknown for one that was not measured.
@@ -50,7 +62,7 @@ func (f *Facts) MeasuredWhole(subject string) bool {
 
 // New works the facts out. e must be sorted (see [Evidence.Sorted]).
 func New(e *diagnose.Evidence, l diagnose.Limits) *Facts {
-	f := &Facts{Evidence: e, Limits: l}
+	f := &Facts{Evidence: e, Limits: l, alertMeasure: sync.OnceValue(e.AlertMeasure)}
 	for i := range e.Brokers {
 		f.Brokers = append(f.Brokers, NewBroker(f, &e.Brokers[i]))
 	}

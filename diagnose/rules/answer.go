@@ -18,7 +18,7 @@ func answerAlert(f *groups.Membership, t tally, all []diagnose.Finding) []diagno
 	if !f.Evidence.Trigger.Fires() {
 		return all
 	}
-	m := f.Evidence.AlertMeasure()
+	m := f.AlertMeasure()
 	var causes, others []diagnose.Finding
 	for _, c := range all {
 		if c.Unrelated = !explainsAlert(f.Facts, m, c); c.Unrelated {

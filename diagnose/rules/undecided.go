@@ -146,7 +146,7 @@ func addBasicsToUnknownSubject(f *groups.Membership, absent diagnose.Finding) []
 		return slices.Concat(explainAbsence(f.Evidence), []diagnose.Finding{absent}, rankFindings(broken))
 	}
 	causes := 0
-	m := f.Evidence.AlertMeasure()
+	m := f.AlertMeasure()
 	for i, c := range rankFindings(broken) {
 		if broken[i].Unrelated = m != measure.Unknown && (!listMeasures(c).Has(m) || subjects.Parse(c.Subject).Kind == subjects.Group); !broken[i].Unrelated {
 			broken[causes], broken[i] = broken[i], broken[causes]

@@ -195,7 +195,7 @@ func (g *group) unreadEntry() diagnose.UnreadGroup {
 // on its membership doesn't say that: each run of a job moves it.
 func (g *group) alerted() bool {
 	e := g.f.Evidence
-	return e.Trigger.Fires() && e.Target.Group == g.ID && e.AlertMeasure() != measure.Membership
+	return e.Trigger.Fires() && e.Target.Group == g.ID && g.f.AlertMeasure() != measure.Membership
 }
 
 func (g *group) filter(keep func(Partition) bool) []Partition {

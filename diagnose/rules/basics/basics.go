@@ -126,5 +126,5 @@ func Unreachable(e *diagnose.Evidence) bool { return len(e.Basics.Addresses) > 0
 // isAlerted says that an alert on one of the measures fires. The site has then set the
 // threshold, so a rule explains what it wouldn't report by itself.
 func isAlerted(f *facts.Facts, m measure.Measure) bool {
-	return f.Evidence.AlertMeasure().Has(m)
+	return f.AlertMeasure().Has(m)
 }

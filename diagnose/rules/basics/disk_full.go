@@ -106,7 +106,7 @@ func describeDisk(f *facts.Facts, d diagnose.Disk, left time.Duration, down bool
 // isAlertedDisk reports whether an alert on disk space fires and this disk has less than 30 % free. With more room,
 // the alert is about another file system.
 func isAlertedDisk(f *facts.Facts, d diagnose.Disk) bool {
-	return d.Usable >= 0 && float64(d.Usable) < 0.3*float64(d.Total) && asksForBroker(f, d.Broker) && f.Evidence.AlertMeasure().Has(measure.DiskSpace)
+	return d.Usable >= 0 && float64(d.Usable) < 0.3*float64(d.Total) && asksForBroker(f, d.Broker) && f.AlertMeasure().Has(measure.DiskSpace)
 }
 
 // diskCovers: a full disk explains that its broker is down, and that its replicas are out of sync.

@@ -68,8 +68,8 @@ func isOtherClientsError(f *facts.Facts, b *facts.Broker, x health.RequestFailur
 	case e.Target.Topic == "" || e.Target.Group != "":
 		return false
 	case x.Request != "Produce":
-		return !e.Trigger.Fires() || e.AlertMeasure().Has(measure.Silence)
-	case e.Trigger.Fires() && e.AlertMeasure().Has(measure.RequestErrors): // the alert names the topic
+		return !e.Trigger.Fires() || f.AlertMeasure().Has(measure.Silence)
+	case e.Trigger.Fires() && f.AlertMeasure().Has(measure.RequestErrors): // the alert names the topic
 		return false
 	case !e.Cluster.Usable(): // nothing is known of the topic that could lead instead
 		return false

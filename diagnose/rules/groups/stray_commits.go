@@ -68,7 +68,7 @@ func judgeStrayCommits(f *Membership) []diagnose.Outcome {
 		if s, _ := f.HealthOf(subject).Sign(diagnose.SignUnread); o.Answer == diagnose.Yes && s.State == diagnose.Unwell {
 			o = diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLogs}, Because: "the rejected commits didn't begin with the group's trouble"}
 		}
-		if g := f.SubjectGroup(subject); o.Answer == diagnose.Yes && g != nil && g.Progress.Usable() && !f.hasSingleGroup(b.ID) && !f.Evidence.AlertMeasure().Has(measure.RequestErrors) {
+		if g := f.SubjectGroup(subject); o.Answer == diagnose.Yes && g != nil && g.Progress.Usable() && !f.hasSingleGroup(b.ID) && !f.AlertMeasure().Has(measure.RequestErrors) {
 			o = diagnose.Excluded("broker %d rejects commits of some group, and nothing in this one's offsets points to it", b.ID)
 		}
 		// Who asks about a broker's fetch sessions asks about no group.
