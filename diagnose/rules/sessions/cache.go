@@ -99,11 +99,13 @@ const (
 	overflowSeen = 0.05
 )
 
+// maxConnections is the most connections that a broker with so many clients is expected to have.
+func maxConnections(clients int) int { return connectionsPerClient*clients + connectionsBeside }
+
 // hasTooFewClients reports whether too few clients were counted to fill the cache, and nothing hints at uncounted ones.
 // Those would show as extra connections, or as full fetches: a client without a session sends no others.
 func hasTooFewClients(b *facts.Broker, c cache) bool {
-	return b.Demand.OK() && !c.isDemandNearCapacity(b.Facts.Limits) && c.share < overflowSeen &&
-		c.demand.high <= connectionsPerClient*c.demand.low+connectionsBeside
+	return b.Demand.OK() && !c.isDemandNearCapacity(b.Facts.Limits) && c.share < overflowSeen && c.demand.high <= maxConnections(c.demand.low)
 }
 
 // showsOverflow reports whether the full fetches are those of clients without a session. Each session begins with one too, and
@@ -114,7 +116,7 @@ func showsOverflow(b *facts.Broker, c cache) bool {
 	justFilled := !slices.ContainsFunc(b.Gauge(diagnose.SignalSessions), func(s diagnose.Sample) bool {
 		return s.T.After(b.Start) && !s.T.After(since) && s.V >= l.NearShare*c.capacity
 	})
-	mayFit := c.demand.high >= 0 && c.demand.high <= connectionsPerClient*b.Capacity+connectionsBeside
+	mayFit := c.demand.high >= 0 && c.demand.high <= maxConnections(b.Capacity)
 	return c.share >= overflowOnly && (!justFilled || !mayFit)
 }
 
