@@ -1,10 +1,6 @@
 package groups
 
-import (
-	"fmt"
-
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
-)
+import "github.com/kafka-oncall/kafka-oncall/diagnose"
 
 // A silent network drops the heartbeats of a healthy process.
 var clientUnreachable = lossCause{
@@ -15,10 +11,8 @@ var clientUnreachable = lossCause{
 		Source:        "measured: from the broker a silent network and a stalled process look the same; time-between-poll-max is at most 1.1 s in the first and as long as the stall (10.0 to 20.0 s) in the second",
 	},
 	returns: true, recurs: true, defaultReason: "a silent network looks the same from the broker",
-	cause: says("its network", "their network", "failed"),
-	describeCheck: func(l *loss) string {
-		return fmt.Sprintf("“Session timed out” in the log of client %s while it was away: its network failed.", l.member.ClientID)
-	},
+	cause:         says("its network", "their network", "failed"),
+	describeCheck: describeSilenceCheck,
 	missing: func(l *loss) []string {
 		if l.silence.known {
 			return nil

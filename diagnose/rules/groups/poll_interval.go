@@ -2,7 +2,6 @@ package groups
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -101,15 +100,6 @@ func (l *loss) polledAt() time.Time {
 
 func describeSlowBatch(l *loss, n int) clause {
 	return clause{itOrThey(n), l.fillPlaceholders("exceeded max.poll.interval.ms ({poll})")}
-}
-
-// describePollCheck names the log line with which the member's library reports an exceeded max.poll.interval.ms.
-func describePollCheck(l *loss) string {
-	line := "Consumer poll timeout has expired"
-	if lib, _ := l.findLibrary(); lib == diagnose.LibraryLibrdkafka {
-		line = "Application maximum poll interval"
-	}
-	return fmt.Sprintf("Whether client %s logs “%s”.", l.member.ClientID, line)
 }
 
 // noteLeaveUnknown returns an entry for Outcome.Missing if it is unknown whether the member sent LeaveGroup.

@@ -286,6 +286,9 @@ func (s *groupHistory) buildStormOutcome(x storm) diagnose.Outcome {
 	if ch.kind == "unknown" {
 		o.Missing = append(o.Missing, "what triggers the rebalances: members, topics and partitions are the same as far as is visible")
 		o.Decides = "The reasons in the broker's log: “Preparing to rebalance group " + s.group.ID + " … (reason: …)”."
+		if !s.isClassic() {
+			o.Decides = "The lines before “[GroupId " + s.group.ID + "] Bumped group epoch” in the broker's log."
+		}
 	}
 	if b := s.coordinator(); b == nil || b.Start.IsZero() || b.Estimated {
 		o.Missing = append(o.Missing, "whether its coordinator started right before")

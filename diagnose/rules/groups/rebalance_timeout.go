@@ -36,9 +36,7 @@ var rebalanceTimeout = lossCause{
 		}
 		return clause{itOrThey(n), "didn't revoke " + say.Fitting(n, "its", "their") + " partitions in time"}
 	},
-	describeCheck: func(*loss) string {
-		return "“Removed dynamic members who haven't joined” in the broker's log: it rejoined too late."
-	},
+	describeCheck: describeLateJoinCheck,
 	ownFacts: func(l *loss) []diagnose.Fact {
 		var v facts.Values
 		v.Text("assignor", l.history.lastAssignor())

@@ -230,10 +230,7 @@ func (s *groupHistory) judgeStaticRestart() diagnose.Outcome {
 			{Class: diagnose.PollIntervalStatic, Because: "a slow batch drops a static member, and it comes back with a new id as well"},
 			{Class: diagnose.SessionTimeout, Because: "a member that froze comes back with a new id as well"},
 		}
-		o.Decides = "the client's log: “consumer poll timeout has expired” or “session timed out” = it was evicted"
-		if l.protocol() == "consumer" {
-			o.Decides = "the client's log: “consumer poll timeout has expired” or “to FENCED” = it was evicted"
-		}
+		o.Decides = describeEvictionCheck(l)
 	}
 	return o
 }

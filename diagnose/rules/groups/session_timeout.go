@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -40,7 +39,7 @@ var sessionTimeout = lossCause{
 		if l.rejoin == nil {
 			return "Whether its process still runs."
 		}
-		return fmt.Sprintf("“Session timed out” in the log of client %s. Written while it was away: the network failed. Just after: the process froze.", l.member.ClientID)
+		return describeSilenceCheck(l)
 	},
 }
 

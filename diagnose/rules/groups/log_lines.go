@@ -1,0 +1,60 @@
+package groups
+
+import "github.com/kafka-oncall/kafka-oncall/diagnose"
+
+// logsSessionTimeout reports whether the member's client times its session, and writes "session timed out" as it
+// ends. Under KIP-848 only the coordinator times it: the client hears of it once it is back, whatever kept it away.
+func (l *loss) logsSessionTimeout() bool {
+	lib, _ := l.findLibrary()
+	return l.protocol() != "consumer" && (lib == diagnose.LibraryJava || lib == diagnose.LibraryLibrdkafka)
+}
+
+// describeSilenceCheck says how the member's log tells a failed network from a frozen process.
+func describeSilenceCheck(l *loss) string {
+	if l.logsSessionTimeout() {
+		return "“Session timed out” in the log of " + l.name() + ". Written while it was away: the network failed. Just after: the process froze."
+	}
+	return "The log of " + l.name() + " while it was away. Failed requests: the network failed. A gap: the process froze."
+}
+
+// namePollLine quotes how the member's library reports an exceeded max.poll.interval.ms, where its words are known.
+func (l *loss) namePollLine() string {
+	switch lib, _ := l.findLibrary(); lib {
+	case diagnose.LibraryJava:
+		return "“consumer poll timeout has expired”"
+	case diagnose.LibraryLibrdkafka:
+		return "“Application maximum poll interval”"
+	default:
+		return "a poll timeout"
+	}
+}
+
+func describePollCheck(l *loss) string {
+	return "Whether " + l.name() + " logs " + l.namePollLine() + "."
+}
+
+// describeEvictionCheck says how the member's log tells an eviction from a restart.
+func describeEvictionCheck(l *loss) string {
+	lines := "lost partitions"
+	if l.logsSessionTimeout() {
+		lines = "“session timed out”"
+	} else if lib, _ := l.findLibrary(); lib == diagnose.LibraryJava {
+		lines = "“to FENCED”"
+	}
+	if !l.lacksPollLimit() {
+		lines = l.namePollLine() + " or " + lines
+	}
+	return "the client's log: " + lines + " = it was evicted"
+}
+
+// describeLateJoinCheck quotes the coordinator, whose words depend on the group's protocol and on the member's.
+func describeLateJoinCheck(l *loss) string {
+	switch {
+	case l.history.isClassic():
+		return "“Removed dynamic members who haven't joined” in the broker's log: it didn't rejoin in time."
+	case l.protocol() == "classic":
+		return "“Failed to join within the rebalance timeout” in the broker's log: it didn't rejoin in time."
+	default:
+		return "“Failed to transition from epoch” in the broker's log: it didn't revoke its partitions in time."
+	}
+}
