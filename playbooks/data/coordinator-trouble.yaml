@@ -34,7 +34,7 @@ steps:
     when: kind == "started"
     text: >-
       After loading its groups, a coordinator gives each member one session timeout to send a heartbeat.
-      {returned_members} of {lost_members} have rejoined.
+      {returned_members} of {lost_members} are back.
     avoid: *notclients
     verify: *well
   - id: relieve-the-broker
@@ -73,7 +73,7 @@ steps:
     title: Check that all consumers are back
     safety: look
     text: >-
-      {returned_members} of {lost_members} have rejoined. If one is still missing after a few minutes, read that
+      {returned_members} of {lost_members} are back. If one is still missing after a few minutes, read that
       application's log.
     avoid:
       remedy: raise session.timeout.ms

@@ -116,7 +116,7 @@ func buildCoordinatorOutcome(f *Membership, id int32, decided []*loss) diagnose.
 	}
 	o.Summary = l.history.describeState(&o, lost, "it") + say.Fitting(len(lost), " It wasn't its fault.", " It wasn't their fault.")
 	if lost.countRejoined() == len(lost) { // of other groups only the number is known
-		o.Summary = "Recovered: the broker is back, and the consumers have rejoined."
+		o.Summary = "Recovered: the broker and the consumers are back."
 	}
 	return o
 }

@@ -190,7 +190,7 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 		o.Past += l.fillPlaceholders(": no heartbeat within the session timeout ({session})")
 		o.Headline = o.Past
 	} else if n == 1 && l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) >= time.Second {
-		o.Headline, state = what+"; it rejoined "+say.Ago(l.rejoin.at.Sub(l.droppedBy))+" later", cost
+		o.Headline, state = what+"; it "+l.nameReturn()+" "+say.Ago(l.rejoin.at.Sub(l.droppedBy))+" later", cost
 		if lag := l.history.formatHarmlessLag(); lag != "" {
 			state = "The group has recovered: lag is " + lag + "."
 		}
@@ -291,20 +291,31 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 	}
 }
 
+// nameReturn is the verb for the member's return, which must exist. A restarted process has the same client id
+// and host, so "rejoined" needs a sign that the old one ran on.
+func (l *loss) nameReturn() string {
+	mayBeAnother := l.rejoin.elsewhere || l.pod.ended == diagnose.Yes || l.decision.is(diagnose.ProcessGone) || l.decision.is(diagnose.ProcessReplaced)
+	keepsID := l.protocol() == "consumer"
+	if l.rejoin.sameID || !mayBeAnother && !keepsID && (l.usedOldID() || l.rejoinedOnExpiry()) {
+		return "rejoined"
+	}
+	return "was back"
+}
+
 // describeReturn says whether the lost members are back. who is what to call a single one.
 func (lost lossScope) describeReturn(who string) string {
 	n, away := len(lost), len(lost)-lost.countRejoined()
 	switch {
 	case n == 1 && away == 0:
-		return who + " rejoined at " + say.Clock(lost[0].rejoin.at)
+		return who + " " + lost[0].nameReturn() + " at " + say.Clock(lost[0].rejoin.at)
 	case n == 1:
 		return who + " has been gone since " + say.Clock(lost[0].droppedBy)
 	case away == 0:
-		return say.Fitting(n-1, "both", "all") + " have rejoined"
+		return say.Fitting(n-1, "both", "all") + " are back"
 	case away == n:
-		return say.Fitting(n-1, "neither", "none") + " has rejoined"
+		return say.Fitting(n-1, "neither", "none") + " is back"
 	}
-	return say.Count(away) + " of " + say.Count(n) + say.Fitting(away, " hasn't", " haven't") + " rejoined"
+	return say.Count(away) + " of " + say.Count(n) + say.Fitting(away, " isn't", " aren't") + " back"
 }
 
 // formatHarmlessLag returns the group's lag if it was measured and lost members are its only trouble, else
@@ -379,7 +390,7 @@ func (l *loss) citeLastCommit() diagnose.Citation {
 
 // citeRejoin cites the member's return, which must exist.
 func (l *loss) citeRejoin() diagnose.Citation {
-	v := "it rejoined after " + say.Seconds(l.rejoin.at.Sub(l.droppedBy))
+	v := "it " + l.nameReturn() + " after " + say.Seconds(l.rejoin.at.Sub(l.droppedBy))
 	if l.rejoin.elsewhere {
 		v += ", on another host"
 	}
