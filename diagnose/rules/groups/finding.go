@@ -299,7 +299,7 @@ func (l *loss) nameReturn() string {
 	if l.rejoin.sameID || !mayBeAnother && !keepsID && (l.usedOldID() || l.rejoinedOnExpiry()) {
 		return "rejoined"
 	}
-	return "was back"
+	return "returned"
 }
 
 // describeReturn says whether the lost members are back. who is what to call a single one.
