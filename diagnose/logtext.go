@@ -101,6 +101,9 @@ type LogFinding struct {
 	// session epoch for fetch sessions, the value for metrics.
 	Low  int64 `json:"low,omitempty"`
 	High int64 `json:"high,omitempty"`
+	// Min and Max are the brokers' limits for that number, where the log has them.
+	Min int64 `json:"min,omitempty"`
+	Max int64 `json:"max,omitempty"`
 	// Line is the number of the first line, from 1; Source its file and line in
 	// the program that wrote it, or of an error the frame that threw it, where the log says so.
 	Line   int64  `json:"line,omitempty"`

@@ -10,13 +10,15 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// settings are the timeouts that clients have printed with their configuration. They make no
+// settings are the timeouts that clients and brokers have printed with their configuration. They make no
 // findings, since every healthy start prints them; an error that they explain gets them as its number.
 type settings struct {
 	all timeouts
 	// byGroup holds those of Java's listings, in which group.id precedes the timeouts; listed is the group of the open one.
 	byGroup map[string]*timeouts
 	listed  *timeouts
+	// minSession and maxSession are the brokers' limits.
+	minSession, maxSession bounds
 }
 
 type timeouts struct{ session, request bounds }
@@ -48,11 +50,16 @@ func (t *timeouts) add(key string, ms int64) {
 	if key == "request" {
 		b = &t.request
 	}
-	b.low, b.high = min(cmp.Or(b.low, ms), ms), max(b.high, ms)
+	b.add(ms)
 }
 
 // bounds are the least and the greatest value seen, in milliseconds; zero without any.
 type bounds struct{ low, high int64 }
+
+func (b *bounds) add(ms int64) { b.low, b.high = min(cmp.Or(b.low, ms), ms), max(b.high, ms) }
+
+// sessionLimit is a broker's limit for classic groups, the only ones whose clients choose a session timeout.
+var sessionLimit = regexp.MustCompile(`(?:^|[^\w.])group\.(min|max)\.session\.timeout\.ms = (\d{1,10})\b`)
 
 // timeoutSetting is a client's own key, in the spelling of Java and librdkafka, Python or kafkajs. Keys
 // that only end alike, such as zookeeper.session.timeout.ms, and ZooKeeper's sessionTimeout=, don't fit.
@@ -67,7 +74,15 @@ func (s *settings) note(raw []byte) {
 	if !has("imeout") || !has(".timeout.ms") && !has("_timeout_ms") && !has("sessionTimeout") {
 		return
 	}
-	for _, m := range timeoutSetting.FindAllStringSubmatch(cleaned(raw), -1) {
+	line := cleaned(raw)
+	for _, m := range sessionLimit.FindAllStringSubmatch(line, -1) {
+		if n, _ := strconv.ParseInt(m[2], 10, 64); m[1] == "min" {
+			s.minSession.add(max(n, 1)) // zero would read as not logged
+		} else {
+			s.maxSession.add(n)
+		}
+	}
+	for _, m := range timeoutSetting.FindAllStringSubmatch(line, -1) {
 		n, _ := strconv.ParseInt(m[2], 10, 64)
 		if n == 0 {
 			continue
@@ -88,11 +103,12 @@ func (s *settings) explain(f *diagnose.LogFinding) {
 	if own := s.byGroup[f.Group]; own != nil {
 		t = timeouts{cmp.Or(own.session, t.session), cmp.Or(own.request, t.request)}
 	} else if f.Group != "" && len(s.byGroup) > 0 {
-		return // the values are other groups'
+		t = timeouts{} // the values are other groups'
 	}
 	switch {
 	case f.Kind == diagnose.LogTimeoutRefused && f.Cause == "":
 		f.Low, f.High = t.session.low, t.session.high
+		f.Min, f.Max = s.minSession.high, s.maxSession.low // any broker may be the coordinator
 	case f.Kind == diagnose.LogFetchTransport:
 		f.Low, f.High = t.request.low, t.request.high
 	}

@@ -73,21 +73,37 @@ func (s *Log) fitTimeout(l *errorLines) {
 // describeRefusedSession says which way a session timeout has to go, if the values in the log leave only one.
 func describeRefusedSession(f diagnose.LogFinding, general string) string {
 	low, high := time.Duration(f.Low)*time.Millisecond, time.Duration(f.High)*time.Millisecond
-	switch short, long := low > 0 && low < minSession, high > maxSession; {
+	least, minimum := describeLimit(f.Min, minSession, "min")
+	most, maximum := describeLimit(f.Max, maxSession, "max")
+	switch short, long := low > 0 && low < least, high > most; {
 	case short && !long:
-		return "Its session timeout of " + formatSetting(low) + " is below the default minimum of 6 s (group.min.session.timeout.ms). Use a longer one."
+		return "Its session timeout of " + formatSetting(low) + " is below " + minimum + ". Use a longer one."
 	case long && !short:
-		return "Its session timeout of " + formatSetting(high) + " is above the default maximum of 30 min (group.max.session.timeout.ms). Use a shorter one."
+		return "Its session timeout of " + formatSetting(high) + " is above " + maximum + ". Use a shorter one."
+	case f.Min > 0 || f.Max > 0:
+		return "Its session timeout must be between " + minimum + " and " + maximum + "."
 	case low > 0 && low == high:
 		return "Its session timeout of " + formatSetting(low) + " fits Kafka's defaults, so these brokers have their own group.min.session.timeout.ms or group.max.session.timeout.ms."
 	}
 	return general
 }
 
+// describeLimit returns the "min" or "max" session timeout with its words: as a broker logged it, else Kafka's default.
+func describeLimit(loggedMS int64, limit time.Duration, side string) (time.Duration, string) {
+	whose := "the default "
+	if loggedMS > 0 {
+		whose, limit = "the brokers' ", time.Duration(loggedMS)*time.Millisecond
+	}
+	return limit, whose + side + "imum of " + formatSetting(limit) + " (group." + side + ".session.timeout.ms)"
+}
+
 // formatSetting doesn't round: 5999 ms must not read as the 6 s that it falls short of.
 func formatSetting(d time.Duration) string {
 	if d%time.Second == 0 && d < 2*time.Minute {
 		return say.Span(d)
+	}
+	if d%time.Minute == 0 {
+		return strconv.Itoa(int(d.Minutes())) + " min"
 	}
 	return strconv.FormatInt(d.Milliseconds(), 10) + " ms"
 }
