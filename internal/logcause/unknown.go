@@ -78,10 +78,31 @@ func (t theme) isDoing(line string) bool {
 	return usesKafka.MatchString(line) && t.words.MatchString(withoutNames(line))
 }
 
+// everyday are Kafka's terms that applications use for things of their own.
+var everyday = regexp.MustCompile(`(?i)transaction|controller|leader|replica|coordinator|heartbeat|commit|assign|metadata|segment`)
+
+// isOfKafka reports whether an error's words, its logger or the code that threw it show Kafka.
+func isOfKafka(f diagnose.LogFinding) bool {
+	return usesKafka.MatchString(f.Sample+f.Detail+f.Source) || findAuthor(f.Sample) != ""
+}
+
+func findAuthor(line string) string {
+	for _, a := range authors {
+		if a.words.MatchString(line) {
+			return a.name
+		}
+	}
+	return ""
+}
+
 // FindTheme returns the ID of the row for an unknown error: by the words of its deepest cause, else by
 // the code that threw it, else by the words or the logger of its first line.
 func FindTheme(f diagnose.LogFinding) string {
-	for _, clue := range []struct{ words, names string }{{words: withoutNames(f.Detail)}, {names: f.Source}, {words: withoutNames(f.Sample)}, {names: f.Sample}} {
+	detail, sample := withoutNames(f.Detail), withoutNames(f.Sample)
+	if !isOfKafka(f) {
+		detail, sample = everyday.ReplaceAllString(detail, "thing"), everyday.ReplaceAllString(sample, "thing")
+	}
+	for _, clue := range []struct{ words, names string }{{words: detail}, {names: f.Source}, {words: sample}, {names: f.Sample}} {
 		for _, t := range themes() {
 			// The record names the activity, not its exception.
 			if t.Doing != "" && t.isDoing(f.Sample) || t.Doing == "" && t.About != "" && t.isAbout(clue.words) || t.Names != "" && t.words.MatchString(clue.names) {
@@ -103,12 +124,7 @@ func WeighUnknown(f diagnose.LogFinding) int {
 
 // DescribeOrigin says who logged a line and what it was doing, as far as the line shows that.
 func DescribeOrigin(line string, fatal bool) string {
-	var who, doing string
-	for _, a := range authors {
-		if who == "" && a.words.MatchString(line) {
-			who = a.name
-		}
-	}
+	who, doing := findAuthor(line), ""
 	for _, t := range themes() {
 		if doing == "" && t.Doing != "" && t.isDoing(line) {
 			doing = " while " + t.Doing
