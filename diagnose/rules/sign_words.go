@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -31,7 +32,8 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 			o.Citations = append(o.Citations, citePartition(g, i))
 		}
 		if owner, ok := findOwner(g, s.Partition); ok && s.Kind == diagnose.SignStalled {
-			if o.Decides = "the log and a thread dump of " + owner.ClientID; owner.Host != "" {
+			state, _ := facts.State(g)
+			if o.Decides = "the log and a thread dump of " + members.Name(owner, state.Members); owner.Host != "" {
 				o.Decides += " on " + diagnose.MemberAddress(owner.Host)
 			}
 		}

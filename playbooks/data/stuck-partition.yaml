@@ -46,7 +46,7 @@ steps:
       shows: They move again.
       wait: 5m
   - id: read-the-log-there
-    title: Search the log of `{client}` for errors from {since} on
+    title: Search the log of `{consumer}` for errors from {since} on
     tells: Fix what they name; without errors, restart it.
     safety: look
     text: >-
@@ -61,7 +61,7 @@ steps:
       shows: It moves again.
       wait: 5m
   - id: read-the-log
-    title: Search the log of `{client}` for errors from {since} on
+    title: Search the log of `{consumer}` for errors from {since} on
     tells: If there are none, restart it.
     safety: look
     when: not has(host)
@@ -96,7 +96,7 @@ steps:
     verify: *moves
   - id: restart-one-client
     remedy: restart-consumer
-    title: Restart `{client}` if its log shows no error
+    title: Restart `{consumer}` if its log shows no error
     safety: restart
     text: >-
       The application has probably called pause() and never resume(). The consumer restarts from offset {offset}, so

@@ -188,7 +188,7 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	}
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, At: last.droppedBy, Scope: diagnose.Scope{Members: lost.toScope().Members},
-		Decides: "the last lines of " + last.member.ClientID + " before " + say.Clock(last.droppedBy),
+		Decides: "the last lines of " + last.name() + " before " + say.Clock(last.droppedBy),
 	}
 	// If nothing was committed since the first crash, the program may fail at its start.
 	othersMoved := slices.ContainsFunc(s.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Still.After(worst.began) })

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 )
 
@@ -273,9 +274,38 @@ func (l *loss) timeSinceDrop() time.Duration { return max(0, l.history.facts.At(
 // shortName is the member's client id, or else its member id.
 func (l *loss) shortName() string { return cmp.Or(l.member.ClientID, l.member.ID) }
 
-// name is how people know the member: its client id, and the host.
+// nameMember is [members.Name] among the members of some listings.
+func nameMember(m diagnose.RecordMember, among ...listing) string {
+	for _, x := range among {
+		for id, other := range x.members {
+			if id != m.ID && other.ClientID == m.ClientID && other.Host == m.Host {
+				return members.ShortID(m.ID, m.ClientID)
+			}
+		}
+	}
+	return cmp.Or(m.ClientID, m.ID)
+}
+
+// distinctName tells the member from those that were listed with it.
+func (l *loss) distinctName() string {
+	if l.lastListing < 0 {
+		return l.shortName()
+	}
+	return nameMember(l.member, l.history.listings[l.lastListing])
+}
+
+// nameNextOwner tells a present member from the others, and from this lost one.
+func (l *loss) nameNextOwner(owner diagnose.RecordMember) string {
+	all := l.history.listings
+	if l.lastListing >= 0 && all[l.lastListing].has(owner.ID) {
+		return nameMember(owner, all[l.lastListing], all[len(all)-1])
+	}
+	return nameMember(owner, all[len(all)-1])
+}
+
+// name is how people find the member: by its name and its host.
 func (l *loss) name() string {
-	who := l.shortName()
+	who := l.distinctName()
 	if who == "" {
 		return "a member"
 	}

@@ -44,7 +44,7 @@ func batchSpecs() []diagnose.FactSpec {
 			Meaning: "the longest time from an evicted member's last poll to its return; while none is back from a full batch, a quarter more than the limit"},
 		diagnose.FactSpec{Name: "backlog_records", Unit: diagnose.UnitCount, Optional: true, Meaning: "about how many records were unread when it stopped, the fewest of its evictions, where batches is full"},
 		diagnose.FactSpec{Name: "polled_at", Unit: diagnose.UnitTime, Optional: true, Meaning: "about when it last polled"},
-		diagnose.FactSpec{Name: "next_owner", Unit: diagnose.UnitText, Optional: true, Meaning: "the client id of a member that holds its records now, and doesn't commit them either"},
+		diagnose.FactSpec{Name: "next_owner", Unit: diagnose.UnitText, Optional: true, Meaning: "the name of a member that holds its records now, and doesn't commit them either"},
 		diagnose.FactSpec{Name: "next_owner_host", Unit: diagnose.UnitText, Optional: true, Meaning: "the host of that member"},
 	)
 }
@@ -84,7 +84,7 @@ func (p loop) batchFacts() []diagnose.Fact {
 		v.Time("polled_at", p.lastLoss().polledAt())
 	}
 	if owner, stuck := p.findStuckOwner(); stuck {
-		v.Text("next_owner", cmp.Or(owner.ClientID, owner.ID))
+		v.Text("next_owner", p.lastLoss().nameNextOwner(owner))
 		v.Text("next_owner_host", hostOf(owner))
 	}
 	return v

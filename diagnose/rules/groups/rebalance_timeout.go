@@ -47,7 +47,7 @@ var rebalanceTimeout = lossCause{
 			return nil
 		}
 		x := l.history.listings[l.wait.at]
-		return []diagnose.Citation{facts.Cite(x.path, fmt.Sprintf("the group waited for %s in PreparingRebalance from %s", l.member.ClientID, say.Clock(x.from)), x.reading)}
+		return []diagnose.Citation{facts.Cite(x.path, fmt.Sprintf("the group waited for %s in PreparingRebalance from %s", l.distinctName(), say.Clock(x.from)), x.reading)}
 	},
 }
 

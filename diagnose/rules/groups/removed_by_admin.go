@@ -35,7 +35,7 @@ var removedByAdmin = lossCause{
 // describeLeaveReasonCheck says where to read why a member left.
 func describeLeaveReasonCheck(l *loss) string {
 	if !l.history.isClassic() {
-		return fmt.Sprintf("The log of client %s around %s, or its pod's record: the broker logs no reason.", l.member.ClientID, say.Clock(l.droppedBy))
+		return fmt.Sprintf("The log of client %s around %s, or its pod's record: the broker logs no reason.", l.distinctName(), say.Clock(l.droppedBy))
 	}
 	return "The leave reason in the broker's log."
 }

@@ -106,8 +106,8 @@ func (lost lossScope) citeMembers() diagnose.Citation {
 // listMemberLines is the thread's list of the members, each with its state.
 func (lost lossScope) listMemberLines() []diagnose.MemberLine {
 	var out []diagnose.MemberLine
-	for _, l := range lost {
-		m := diagnose.MemberLine{Consumer: l.shortName(), Host: hostOf(l.member)}
+	for _, l := range lost[:min(len(lost), diagnose.MaxMembers)] {
+		m := diagnose.MemberLine{Consumer: l.distinctName(), Host: hostOf(l.member)}
 		switch {
 		case l.rejoin == nil && l.wasReplaced():
 			m.State = "replaced"

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
 )
 
 const (
@@ -165,17 +166,7 @@ func (t *table) describeMember(m diagnose.Member) string {
 	return t.nameMember(m) + " on " + hostOf(m)
 }
 
-func (t *table) nameMember(m diagnose.Member) string {
-	name := m.ClientID
-	if slices.ContainsFunc(t.st.Members, func(x diagnose.Member) bool { return x.ID != m.ID && x.ClientID == m.ClientID && x.Host == m.Host }) {
-		name = m.ID
-		if uuid, ok := strings.CutPrefix(m.ID, m.ClientID+"-"); ok {
-			uuid, _, _ = strings.Cut(uuid, "-")
-			name = m.ClientID + "-" + uuid
-		}
-	}
-	return name
-}
+func (t *table) nameMember(m diagnose.Member) string { return members.Name(m, t.st.Members) }
 
 // describeLag gives the group's lag as records, and as the age of the oldest unread one.
 func (t *table) describeLag() string {
