@@ -2,7 +2,6 @@ package groups
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -45,7 +44,7 @@ func batchSpecs() []diagnose.FactSpec {
 			Meaning: "the longest time from an evicted member's last poll to its return; while none is back from a full batch, a quarter more than the limit"},
 		diagnose.FactSpec{Name: "backlog_records", Unit: diagnose.UnitCount, Optional: true, Meaning: "about how many records were unread when it stopped, the fewest of its evictions, where batches is full"},
 		diagnose.FactSpec{Name: "polled_at", Unit: diagnose.UnitTime, Optional: true, Meaning: "about when it last polled"},
-		diagnose.FactSpec{Name: "next_owner", Unit: diagnose.UnitText, Optional: true, Meaning: "the client id of a member that holds its records now, and doesn't commit them either"},
+		diagnose.FactSpec{Name: "next_owner", Unit: diagnose.UnitText, Optional: true, Meaning: "the name of a member that holds its records now, and doesn't commit them either"},
 		diagnose.FactSpec{Name: "next_owner_host", Unit: diagnose.UnitText, Optional: true, Meaning: "the host of that member"},
 	)
 }
@@ -85,7 +84,7 @@ func (p loop) batchFacts() []diagnose.Fact {
 		v.Time("polled_at", p.lastLoss().polledAt())
 	}
 	if owner, stuck := p.findStuckOwner(); stuck {
-		v.Text("next_owner", cmp.Or(owner.ClientID, owner.ID))
+		v.Text("next_owner", p.lastLoss().nameNextOwner(owner))
 		v.Text("next_owner_host", hostOf(owner))
 	}
 	return v
@@ -101,15 +100,6 @@ func (l *loss) polledAt() time.Time {
 
 func describeSlowBatch(l *loss, n int) clause {
 	return clause{itOrThey(n), l.fillPlaceholders("exceeded max.poll.interval.ms ({poll})")}
-}
-
-// describePollCheck names the log line with which the member's library reports an exceeded max.poll.interval.ms.
-func describePollCheck(l *loss) string {
-	line := "Consumer poll timeout has expired"
-	if lib, _ := l.findLibrary(); lib == diagnose.LibraryLibrdkafka {
-		line = "Application maximum poll interval"
-	}
-	return fmt.Sprintf("Whether client %s logs “%s”.", l.member.ClientID, line)
 }
 
 // noteLeaveUnknown returns an entry for Outcome.Missing if it is unknown whether the member sent LeaveGroup.
