@@ -35,7 +35,7 @@ func (s *Store) openFile(ctx context.Context, o Options) error {
 	s.read.SetMaxOpenConns(2)
 	s.prepared = &statementCache{byText: map[string]*sql.Stmt{}}
 	s.preparedWrites = &statementCache{byText: map[string]*sql.Stmt{}}
-	s.idle = &idleCache{answers: map[idleKey]any{}}
+	s.idle = newIdleCache()
 	return nil
 }
 

@@ -12,19 +12,21 @@ type idleCache struct {
 	mu sync.Mutex
 	// writing counts the open write transactions, written those that have ended.
 	writing, written int64
-	answers          map[idleKey]any
+	// firstRows is by table, timers by how many were asked for.
+	firstRows map[string][]string
+	timers    map[int][]Timer
 }
 
-type idleKey struct {
-	table string
-	limit int
+func newIdleCache() *idleCache {
+	return &idleCache{firstRows: map[string][]string{}, timers: map[int][]Timer{}}
 }
 
 func (c *idleCache) beginWrite() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.writing++
-	clear(c.answers)
+	clear(c.firstRows)
+	clear(c.timers)
 }
 
 func (c *idleCache) endWrite() {
@@ -35,12 +37,12 @@ func (c *idleCache) endWrite() {
 }
 
 // recall returns what read returned before, unless something may have been written since.
-func recall[T any](ctx context.Context, c *idleCache, key idleKey, read func() ([]T, error)) ([]T, error) {
-	if c == nil || ctx.Err() != nil {
+func recall[K comparable, T string | Timer](ctx context.Context, c *idleCache, answers map[K][]T, key K, read func() ([]T, error)) ([]T, error) {
+	if ctx.Err() != nil {
 		return read()
 	}
 	c.mu.Lock()
-	rows, known := c.answers[key].([]T)
+	rows, known := answers[key]
 	before := c.written
 	c.mu.Unlock()
 	if known {
@@ -50,7 +52,7 @@ func recall[T any](ctx context.Context, c *idleCache, key idleKey, read func() (
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err == nil && c.writing == 0 && c.written == before {
-		c.answers[key] = slices.Clone(rows)
+		answers[key] = slices.Clone(rows)
 	}
 	return rows, err
 }
@@ -60,7 +62,7 @@ func (s *Store) isKnownEmpty(ctx context.Context, table string) bool {
 	if s.idle == nil {
 		return false
 	}
-	rows, err := recall(ctx, s.idle, idleKey{table: table}, func() ([]string, error) {
+	rows, err := recall(ctx, s.idle, s.idle.firstRows, table, func() ([]string, error) {
 		return all(ctx, s, "reading a queue", scanText, "SELECT '' FROM "+table+" LIMIT 1")
 	})
 	return err == nil && len(rows) == 0

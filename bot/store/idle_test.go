@@ -43,9 +43,9 @@ func TestPollsSeeEachCommitAndNothingElse(t *testing.T) {
 }
 
 func TestOnlyAnUndisturbedReadIsRecalled(t *testing.T) {
-	c, reads := &idleCache{answers: map[idleKey]any{}}, 0
+	c, reads := newIdleCache(), 0
 	for range 9 {
-		_, _ = recall(t.Context(), c, idleKey{}, func() ([]int, error) {
+		_, _ = recall(t.Context(), c, c.timers, 1, func() ([]Timer, error) {
 			switch reads++; reads {
 			case 1:
 				c.beginWrite()

@@ -214,9 +214,13 @@ ON CONFLICT (incident, kind) DO UPDATE SET seq = excluded.seq, due = excluded.du
 
 // Timers returns the first n timers, the next one first.
 func (s *Store) Timers(ctx context.Context, n int) ([]Timer, error) {
-	return recall(ctx, s.idle, idleKey{"timer", n}, func() ([]Timer, error) {
+	read := func() ([]Timer, error) {
 		return all(ctx, s, "reading timers", scanTimer, "SELECT incident, kind, seq, due FROM timer ORDER BY due, incident, kind LIMIT CAST(? AS bigint)", n)
-	})
+	}
+	if s.idle == nil {
+		return read()
+	}
+	return recall(ctx, s.idle, s.idle.timers, n, read)
 }
 
 func scanTimer(scan func(...any) error) (Timer, error) {
