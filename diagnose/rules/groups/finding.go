@@ -189,7 +189,7 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 	if l.surelyMissedHeartbeats() {
 		o.Past += l.fillPlaceholders(": no heartbeat within the session timeout ({session})")
 		o.Headline = o.Past
-	} else if n == 1 && l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) >= time.Second {
+	} else if n == 1 && l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) >= time.Second && l.findLaterAbsence() == nil {
 		o.Headline, state = what+"; it "+l.nameReturn()+" "+say.Ago(l.rejoin.at.Sub(l.droppedBy))+" later", cost
 		if lag := l.history.formatHarmlessLag(); lag != "" {
 			state = "The group has recovered: lag is " + lag + "."
@@ -249,8 +249,12 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 	n, away := len(lost), len(lost)-lost.countRejoined()
 	state := lost.describeReturn(who)
 	gone := say.Upper(state)
-	lag := s.formatHarmlessLag()
+	lag, absent := s.formatHarmlessLag(), lost[0].findLaterAbsence()
 	switch now := s.countMembers(); {
+	case away == 0 && absent != nil && n == 1 && absent.member.ID == lost[0].rejoin.id:
+		return gone + ", but has been gone again since " + say.Clock(absent.droppedBy) + "."
+	case away == 0 && absent != nil:
+		return gone + ", but " + absent.name() + " has been gone since " + say.Clock(absent.droppedBy) + "."
 	case away == 0 && lag != "":
 		return "Recovered: " + state + ", and lag is " + lag + "."
 	case away == 0:

@@ -200,3 +200,16 @@ func (lost lossScope) citeLogLines() []diagnose.Citation {
 	}
 	return out
 }
+
+// findLaterAbsence returns the last member that the group has lost since, for whatever cause, and still lacks.
+// While there is one, the return of this member is no recovery.
+func (l *loss) findLaterAbsence() *loss {
+	s := l.history
+	for _, x := range slices.Backward(s.losses) {
+		lacking := x.rejoin == nil && x.lastListing >= 0 && s.countMembers() < len(s.listings[x.lastListing].ids)
+		if lacking && x.droppedBy.After(l.droppedBy) && !x.decision.is(diagnose.RollingDeploy) {
+			return x
+		}
+	}
+	return nil
+}
