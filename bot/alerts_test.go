@@ -8,11 +8,13 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // All alerts of a group are there to be read, with their runbooks.
 func TestEachAlertCanBeRead(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r := newRig(t)
 		r.cfg.LinkHosts = []string{"runbooks.example.org"}
@@ -42,6 +44,7 @@ func TestEachAlertCanBeRead(t *testing.T) {
 
 // Whatever label or text is missing, no hole is left where it would stand.
 func TestMissingLabelsLeaveNoHoles(t *testing.T) {
+	sample.SkipLong(t)
 	for _, missing := range []string{`"alertname":"KafkaLag"`, `"cluster":"kafka-prod"`, `"severity":"warning"`, `"consumergroup":"orders"`, `"summary":"20 errors"`, `"runbook_url":"https://runbooks.example.org/x"`} {
 		t.Run(missing, func(t *testing.T) {
 			in(t, func(t *testing.T) {

@@ -45,6 +45,7 @@ func listMadeBy(at time.Time, all []diagnose.Change) []diagnose.Change {
 }
 
 func TestAStepSharesItsCreditWithALaterChange(t *testing.T) {
+	sample.SkipLong(t)
 	for after, named := range map[time.Duration]bool{-30 * time.Second: false, 30 * time.Second: true} {
 		atDesk(t, nil, nil, func(t *testing.T, d *desk) {
 			at := time.Now().Add(5*time.Minute + after)
@@ -68,6 +69,7 @@ func TestAStepSharesItsCreditWithALaterChange(t *testing.T) {
 }
 
 func TestDoneOnTheStepAboutAChange(t *testing.T) {
+	sample.SkipLong(t)
 	const step = "ask-about-the-change"
 	for _, recovers := range sample.Every(2, []bool{true, false}) {
 		atDesk(t, nil, nil, func(t *testing.T, d *desk) {

@@ -8,9 +8,11 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestGreenCardSaysHowLongItsAcknowledgementHolds(t *testing.T) {
+	sample.SkipLong(t)
 	for _, acknowledged := range []bool{true, false} {
 		atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 			if acknowledged {
@@ -44,6 +46,7 @@ func TestCardWarnsOnceTheHungConsumerHasLeft(t *testing.T) {
 }
 
 func TestAGroupTakesItsOutageAlongToItsOwnCard(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, nil, func(t *testing.T, d *desk) {
 		stopped := time.Now().Add(-3 * time.Minute)
 		for _, group := range []string{"billing", "orders"} {

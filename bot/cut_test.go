@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // story is one incident with a root, edits, replies and details: fire, acknowledge,
@@ -73,6 +74,7 @@ func (c *cutter) hook(after bool) func(slack.Post) error {
 // and our commit, at every message of the story: nothing is lost and nothing is
 // doubled.
 func TestKilledAtEveryMessage(t *testing.T) {
+	sample.SkipLong(t)
 	for _, after := range []bool{false, true} {
 		most := cutAt(t, 0, after)
 		if most < 6 {
@@ -111,6 +113,7 @@ func cutAt(t *testing.T, n int, after bool) (calls int) {
 
 // The same without a kill: Slack accepted it, and the answer was a 5xx.
 func TestLostAnswersAreSearchedFor(t *testing.T) {
+	sample.SkipLong(t)
 	for n := 1; n <= 6; n++ {
 		t.Run(fmt.Sprint("message ", n), func(t *testing.T) {
 			t.Parallel()

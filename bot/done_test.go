@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -37,6 +38,7 @@ func TestDoneMarksTheStepThatItsCardShowed(t *testing.T) {
 }
 
 func TestALookThatEndsInARestartIsJudged(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		d.press(deskAnna, d.card(), "Done → next")
 		d.ward.mend("orders")

@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -356,6 +357,7 @@ func TestEndToEndLink(t *testing.T) {
 
 // A card that would say the same but for the time is left as it is.
 func TestEndToEndNoEditForATime(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r := newReal(t)
 		r.oracle.set(diagnose.ProcessGone, diagnose.Likely)

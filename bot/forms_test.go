@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // keeper stands in for Alertmanager: it keeps silences, and knows what fires.
@@ -96,6 +97,7 @@ func lagging(group string) one {
 }
 
 func TestSilence(t *testing.T) {
+	sample.SkipLong(t)
 	for _, c := range []struct {
 		name, end string
 		am        keeper

@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // Closed incidents are found too, and those about something else are not.
 func TestHistoryOfAGroup(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r := newRig(t)
 		r.cfg.Incident.Reopen = time.Hour

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // lose has the group lose a member now, and rebalance.
@@ -73,6 +74,7 @@ func TestTheSameConsumerEachNight(t *testing.T) {
 
 // A group that never settles doesn't fill the disk, and keeps its oldest days.
 func TestARestlessGroupIsSummedUp(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r := newRig(t)
 		r.open() // its loops would look at each second of a week

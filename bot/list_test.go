@@ -14,6 +14,7 @@ import (
 )
 
 func TestListIsAHandover(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, nil, func(t *testing.T, d *desk) {
 		d.pupil.groups = []string{"orders", "slow"}
 		d.ward.stop("slow", diagnose.GroupWithoutMembers, 3*time.Minute)

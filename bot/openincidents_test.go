@@ -10,10 +10,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // Alerts get one verdict and questions another, as when a single diagnosis misses the trouble.
 func TestClusterAnswerIsNoMilderThanItsThreads(t *testing.T) {
+	sample.SkipLong(t)
 	const link = "https://acme.slack.com/archives/C-kafka/p"
 	for _, tc := range []struct {
 		name, cluster  string
@@ -59,6 +61,7 @@ func TestClusterAnswerIsNoMilderThanItsThreads(t *testing.T) {
 }
 
 func TestAnAnswerInAThreadIsNoMilderThanItsCard(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(_ *testing.T, d *desk) {
 		d.oracle.change(func(o *oracle) {
 			o.say = func(context.Context, diagnose.Request) (diagnose.Diagnosis, error) {

@@ -11,6 +11,7 @@ import (
 )
 
 func TestWhatMayBeNoAcknowledgementGetsItsButton(t *testing.T) {
+	sample.SkipLong(t)
 	for _, text := range sample.Every(6, []string{"@bob can you ack?", "@bob please ack", "@bob on it?", "ack?", "tell bob to look and ack", "taking this", "looking into it"}) {
 		t.Run(text, func(t *testing.T) {
 			atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
@@ -30,6 +31,7 @@ func TestWhatMayBeNoAcknowledgementGetsItsButton(t *testing.T) {
 }
 
 func TestAQuestionAfterAnAcknowledgementIsAnswered(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		d.mention(deskAnna, "ack. what should I do?")
 		all := d.double.Thread(slackdouble.DefaultChannel, d.card().TS)
@@ -41,6 +43,7 @@ func TestAQuestionAfterAnAcknowledgementIsAnswered(t *testing.T) {
 }
 
 func TestASilenceIsListedUntilItEndsThoughTheGroupRecovers(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		d.confirm(d.mention(deskAnna, "silence 1h"), "Silence orders for 1 hour")
 		d.ward.mend("orders")
@@ -54,6 +57,7 @@ func TestASilenceIsListedUntilItEndsThoughTheGroupRecovers(t *testing.T) {
 }
 
 func TestHistoryKeepsWhoClosedACard(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		d.wantText(d.slash(deskAnna, "who is on orders?"), "Open incidents: 1", "nobody is on it")
 		d.confirm(d.mention(deskAnna, "resolve"), "Resolve orders")
@@ -64,6 +68,7 @@ func TestHistoryKeepsWhoClosedACard(t *testing.T) {
 }
 
 func TestButtonsTellLongNamesApart(t *testing.T) {
+	sample.SkipLong(t)
 	const stem = "prod.payments.settlement-service.v2.eu-central-1.blue.reconciliation-"
 	atDesk(t, nil, []string{stem + "worker", stem + "mailer"}, func(t *testing.T, d *desk) {
 		want := []string{"1. prod.payments.sett…nciliation-worker", "2. prod.payments.sett…nciliation-mailer"}

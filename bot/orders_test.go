@@ -152,6 +152,7 @@ func (d *desk) pressAgain(m *slackdouble.Message) {
 }
 
 func TestTypedAcknowledgementActsAtOnce(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		for _, text := range []string{"don't ack", "who acked?", "how do I ack this?"} {
 			if d.mention(deskBob, text); d.state().AckedBy != "" {
@@ -183,6 +184,7 @@ func TestOrderWithoutANameOffersTheChoices(t *testing.T) {
 }
 
 func TestGroupsNamedLikeOrdersCanBeAskedAbout(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		for _, group := range []string{"ack", "job-runner"} {
 			d.slash(deskAnna, group)
@@ -354,6 +356,7 @@ func TestTypedUndoSaysWhatCouldNotBeRead(t *testing.T) {
 }
 
 func TestEndedCardTakesNoOwner(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		d.ward.mend("orders")
 		pass(10 * time.Minute)
@@ -362,6 +365,7 @@ func TestEndedCardTakesNoOwner(t *testing.T) {
 }
 
 func TestClosedCardKeepsAReleasedState(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		d.confirm(d.mention(deskAnna, "please resolve this"), "Resolve orders")
 		api := newClient(t, d.rig)
@@ -378,6 +382,7 @@ func TestClosedCardKeepsAReleasedState(t *testing.T) {
 }
 
 func TestAThreadConfirmsAnOrderOnce(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		before := len(d.double.Thread(slackdouble.DefaultChannel, d.card().TS))
 		d.confirm(d.mention(deskAnna, "resolve"), "Resolve orders")
@@ -390,6 +395,7 @@ func TestAThreadConfirmsAnOrderOnce(t *testing.T) {
 }
 
 func TestUndoKeepsTheAcknowledgement(t *testing.T) {
+	sample.SkipLong(t)
 	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
 		d.mention(deskBob, "ack")
 		d.confirm(d.slash(deskAnna, "resolve orders"), "Resolve orders")

@@ -21,11 +21,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	sim "github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/channelsim"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // The promises hold through the worker, the store and the cards. -histories plays more.
 func TestPromises(t *testing.T) {
+	sample.SkipLong(t)
 	words, err := playbooks.Default()
 	if err != nil {
 		t.Fatal(err)

@@ -55,6 +55,7 @@ func (r *real) listPrivateThreads() (threads []string) {
 }
 
 func TestAnswersShowWhereThePersonIs(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		const anna = slackdouble.DefaultUser
 		r := newReal(t)
@@ -122,6 +123,7 @@ func TestMentionsGoIntoTheChannelWhereThreadsAreOff(t *testing.T) {
 
 // The answer to the mention's post is lost too: it is found in the channel, and not sent twice.
 func TestMentionLeavesALockedThreadOnce(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r := newReal(t)
 		root := r.openCard(diagnose.ActNow)
@@ -150,6 +152,7 @@ func (r *real) listReplacements(root *slackdouble.Message, want int, after strin
 }
 
 func TestCardThatCannotBeEditedGoesOnInItsThread(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r := newRealWith(t, slackdouble.Options{EditWindow: 2 * time.Minute})
 		root := r.openCard(diagnose.Today)
@@ -288,6 +291,7 @@ func (a *timedAlertmanager) RoundTrip(req *http.Request) (*http.Response, error)
 }
 
 func TestNobodyIsMentionedInAMuteTimeInterval(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r, am := newReal(t), &timedAlertmanager{}
 		r.asker = am

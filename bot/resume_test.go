@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // No news is not green, and a restart in between loses nothing.
@@ -117,6 +118,7 @@ func TestFullInboxAnswers503(t *testing.T) {
 // A full file: 503 and not ready, never a 200 for what is not kept, and nothing
 // that was kept is lost when there is room again.
 func TestFullFile(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r := newRig(t)
 		r.cfg.MaxStoreBytes, r.cfg.MaxNewThreads = int64(len(template))+8*4096, 100
@@ -219,6 +221,7 @@ func TestDecisionLines(t *testing.T) {
 
 // Too many members are cut and counted, and the message says so.
 func TestHugeDelivery(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r := newRig(t).start()
 		defer r.stop()

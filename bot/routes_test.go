@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // startFindingGroups starts a server whose verdicts are about the group, not the coordinator that was asked about.
@@ -64,6 +65,7 @@ func TestOneCauseHasOneThreadPerChannel(t *testing.T) {
 
 // A coordinator's alert names no group, and may arrive before the group's own.
 func TestCoordinatorAlertReturnsToItsGroupsThread(t *testing.T) {
+	sample.SkipLong(t)
 	for _, c := range []struct {
 		name, second string
 		groupAlert   bool

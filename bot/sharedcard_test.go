@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/postmortem"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -32,6 +33,7 @@ func onSharedCard(t *testing.T, do func(t *testing.T, r *rig, w *ward)) {
 }
 
 func TestPostmortemTellsEachOccurrence(t *testing.T) {
+	sample.SkipLong(t)
 	onSharedCard(t, func(t *testing.T, r *rig, w *ward) {
 		w.mend("orders")
 		w.mend("pay")
@@ -107,6 +109,7 @@ func wantWords(t *testing.T, m playbooks.Message, not string, parts ...string) {
 }
 
 func TestGreenSharedCardSaysWhichGroupToFollowUp(t *testing.T) {
+	sample.SkipLong(t)
 	const followUp = "— Over. Follow up in working hours"
 	for _, c := range []struct {
 		evicted   []string
@@ -186,6 +189,7 @@ func TestSharedCardTellsEachGroup(t *testing.T) {
 }
 
 func TestAnswerAboutAHealthyGroupLinksItsIncidentForAnHour(t *testing.T) {
+	sample.SkipLong(t)
 	onSharedCard(t, func(t *testing.T, r *rig, w *ward) {
 		w.mend("orders")
 		w.mend("pay")

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // wantUndelivered checks the metric, and that /-/ready has all the words.
@@ -44,6 +45,7 @@ func (r *real) onlyRoot() *slackdouble.Message {
 }
 
 func TestRootArrivesWhenSlackIsBack(t *testing.T) {
+	sample.SkipLong(t)
 	for said, fault := range map[string]slackdouble.Fault{
 		"HTTP 403": {Status: 403}, "HTTP 302": {Status: 302}, "HTTP 200": {Status: 200}, "a_new_word": {Word: "a_new_word"},
 	} {
@@ -140,6 +142,7 @@ func TestDroppedRootIsRestoredAtTheStart(t *testing.T) {
 }
 
 func TestThreadWithoutChannelArrivesAfterAnyFix(t *testing.T) {
+	sample.SkipLong(t)
 	for _, fixed := range []string{"#kafka", "#fallback", "#corrected"} {
 		t.Run(fixed, func(t *testing.T) {
 			in(t, func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // loseGroups makes the watcher report ten groups, of which these are unseen.
@@ -76,6 +77,7 @@ func TestPauseOfTheProcessLosesNoGroup(t *testing.T) {
 
 // Neither an Alertmanager that doesn't know it ends the card, nor a new process that doesn't know the groups.
 func TestCardOfLostGroupsLastsUntilTheyAreSeen(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r, _ := newWatched(t)
 		r.asker = &silenceList{}

@@ -8,9 +8,11 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestIncidentsAreCheckedOneAtATimeWhileThatIsSlow(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		const incidents = 8
 		var took, running, overlaps atomic.Int64

@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // ailment is what is wrong with a group.
@@ -164,6 +165,7 @@ func TestWatcherOpensNoThreadUnlessAsked(t *testing.T) {
 
 // Whenever the process dies, the next one finds the same trouble again.
 func TestReportedTroubleOutlivesAKill(t *testing.T) {
+	sample.SkipLong(t)
 	for _, after := range []time.Duration{0, reportEvery, reportEvery + time.Second, 5 * time.Minute} {
 		t.Run(after.String(), func(t *testing.T) {
 			in(t, func(t *testing.T) {
@@ -204,6 +206,7 @@ func TestAlertJoinsTheWatchersThread(t *testing.T) {
 }
 
 func TestAlertThatIsRoutedElsewhereReachesItsChannel(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r, w := newWatched(t)
 		r.cfg.Routes = []Route{{Match: map[string]string{"pod": "exporter-1"}, Channel: "#team"}}
@@ -367,6 +370,7 @@ func silenceOutage(t *testing.T, period string) (r *real, w *ward, mentions func
 }
 
 func TestSilenceWithoutAlertmanager(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r, _, mentions := silenceOutage(t, "30 minutes")
 		defer r.close()
@@ -382,6 +386,7 @@ func TestSilenceWithoutAlertmanager(t *testing.T) {
 }
 
 func TestSilenceUntilTheGroupHasMembers(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r, w, mentions := silenceOutage(t, "Until the group has members again (only my mentions)")
 		defer r.close()
@@ -411,6 +416,7 @@ func TestAlertAboutTheBotIsExplainedWithoutADiagnosis(t *testing.T) {
 }
 
 func TestRouteOfAJoiningAlertIsMentioned(t *testing.T) {
+	sample.SkipLong(t)
 	in(t, func(t *testing.T) {
 		r, w := newWatched(t)
 		r.cfg.Routes = []Route{{Match: map[string]string{"pod": "exporter-1"}, Channel: r.cfg.Channel, Call: []string{"S0PAYMENTS"}}}

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+
+	short "github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func sample(t *testing.T, name string) string {
@@ -146,6 +148,7 @@ func TestReadErrorsStay(t *testing.T) {
 
 // 20,000 members cost the memory of the bound, and all are counted.
 func TestMembersAreBounded(t *testing.T) {
+	short.SkipLong(t)
 	b := DefaultBounds()
 	b.Members = 10
 	var members []string
@@ -164,6 +167,7 @@ func TestMembersAreBounded(t *testing.T) {
 
 // A body has room for millions of labels, which take many times its size.
 func TestManyLabelsCostLittle(t *testing.T) {
+	short.SkipLong(t)
 	var labels strings.Builder
 	for i := range 500_000 {
 		fmt.Fprintf(&labels, `"l%06d":"",`, i)

@@ -9,10 +9,13 @@ import (
 	"net/http/httptest"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // No answer of a proxy counts as success, or as Slack's verdict on a message or a token.
 func TestMiddleboxAnswersAreRetried(t *testing.T) {
+	sample.SkipLong(t)
 	for _, status := range []int{200, 202, 204, 301, 302, 307, 400, 401, 403, 404, 405, 407, 413, 451} {
 		for _, body := range []string{"", "<html>Sign in</html>", "blocked", "{}", "null", `{"error":"access_denied"}`, `{"ok":false}`} {
 			t.Run(fmt.Sprint(status, " ", body), func(t *testing.T) {

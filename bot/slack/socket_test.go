@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -194,6 +195,7 @@ func TestPeopleOfOtherWorkspaces(t *testing.T) {
 // While Slack replaces the only connection, in every way it may, a command is
 // typed every 50 ms. None is lost, none is handled twice.
 func TestRefreshLosesNoCommand(t *testing.T) {
+	sample.SkipLong(t)
 	ways := map[string]func(r *rig){
 		"warning, then the end": func(r *rig) { r.Refresh(10 * time.Second) },
 		"warning, end at once":  func(r *rig) { r.Refresh(200 * time.Millisecond) },
