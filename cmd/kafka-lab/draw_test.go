@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/lab"
 )
 
@@ -69,6 +70,7 @@ func TestADrawIsSpreadEvenlyOverTheClasses(t *testing.T) {
 
 // A fault that waits for a poll limit of 5 min is played, but rarely.
 func TestLongWaitsAreRare(t *testing.T) {
+	sample.SkipLong(t)
 	_, items := drawn(t, 340, 5)
 	long, waiting := 0, 0
 	for _, i := range items {

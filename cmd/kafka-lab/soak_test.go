@@ -2,6 +2,7 @@ package main
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 
 	"errors"
 	"os"
@@ -108,6 +109,7 @@ func TestLooksAreJudgedAsReplayScores(t *testing.T) {
 
 // A case of the corpus has one verdict, whether a soak or replay scores it.
 func TestSoakAndReplayAgree(t *testing.T) {
+	sample.SkipLong(t)
 	cases := 0
 	for c, err := range score.Load(os.DirFS("../../diagnose/testdata/corpus/poll-interval")) {
 		if err != nil {

@@ -33,6 +33,7 @@ func (w *world) seedDatabase(statements string) {
 
 // check neither passes nor blames what it hasn't seen.
 func TestCheckSaysOnlyWhatItSaw(t *testing.T) {
+	sample.SkipLong(t)
 	t.Parallel()
 	const schema = "CREATE TABLE schema_version (version int); INSERT INTO schema_version VALUES "
 	for _, tc := range sample.Every(8, []struct {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // recordedThread is what Slack held when a release's database was copied.
@@ -18,6 +19,7 @@ type recordedThread struct {
 }
 
 func TestCompatSQLite(t *testing.T) {
+	sample.SkipLong(t)
 	t.Parallel()
 	forEachFixture(t, "sqlite.db.gz", func(t *testing.T, file string) {
 		site := restoreThread(t, filepath.Join(filepath.Dir(file), "sqlite.thread.json"))

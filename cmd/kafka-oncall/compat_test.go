@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 const releasesDir = "testdata/releases"
@@ -77,6 +78,7 @@ func TestCompatConfig(t *testing.T) {
 var referenceEnv = []string{"SLACK_BOT_TOKEN=xoxb-1", "SLACK_APP_TOKEN=xapp-1", "KAFKA_ONCALL_LISTEN=127.0.0.1:0"}
 
 func TestCompatOverlay(t *testing.T) {
+	sample.SkipLong(t)
 	t.Parallel()
 	forEachFixture(t, "playbooks.zip", func(t *testing.T, file string) {
 		archive, err := zip.OpenReader(file)

@@ -34,6 +34,7 @@ func saveFiles(t *testing.T, as encoding.Encoding, files map[string]string) {
 }
 
 func TestFilesAsWindowsSavesThem(t *testing.T) {
+	sample.SkipLong(t)
 	overlay, err := os.ReadFile("../../playbooks/data/stray-commits.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 var update = flag.Bool("update", false, "write the golden files")
@@ -253,6 +254,7 @@ func TestRecordReplaysToTheSameVerdict(t *testing.T) {
 }
 
 func TestReplayTakesTheWorstFile(t *testing.T) {
+	sample.SkipLong(t)
 	path := func(name string) string { return filepath.Join(corpus, name) }
 	bad := filepath.Join(t.TempDir(), "bad.json")
 	if err := os.WriteFile(bad, []byte(`{"schema": 1, "at": 7}`), 0o600); err != nil {

@@ -31,6 +31,7 @@ func decodeVerdict(t *testing.T, answer string) askedVerdict {
 
 // Every way to ask reads the same cluster, on which an incident about broker 0 is open.
 func TestEveryWayToAskGetsTheSameAnswer(t *testing.T) {
+	sample.SkipLong(t)
 	t.Parallel()
 	site := newCompatSite(t, time.Now())
 	site.configure(site.sqlite(), apiSection, socketEnv)

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // someCases copies cases of the corpus into a folder.
@@ -21,6 +23,7 @@ func someCases(t *testing.T, names ...string) string {
 }
 
 func TestReplayScore(t *testing.T) {
+	sample.SkipLong(t)
 	dir := someCases(t, "cache-thrash/waves", "cache-thrash/recorded-later", "quiet/near-blind", "cache-thrash/model-waves-01")
 	r := cli(t, nil, nil, "replay", "--score", dir, "-o", "json")
 	if r.code != exitQuiet || r.stderr != "" {

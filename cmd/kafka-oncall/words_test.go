@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // addReaders has groups commit to the first partition of a topic.
@@ -53,6 +54,7 @@ func (s *compatSite) logCommits(topic string, groups ...string) {
 
 // The command line has no watcher, so its names come from Kafka.
 func TestOwnWordsInSlackAndOnTheCommandLine(t *testing.T) {
+	sample.SkipLong(t)
 	t.Parallel()
 	site := newCompatSite(t, time.Now())
 	site.configure(site.sqlite(), "", socketEnv)

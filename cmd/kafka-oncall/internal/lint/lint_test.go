@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/properties"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // run lints a text. want is "severity check" of each finding, in order.
@@ -371,6 +372,7 @@ func TestKeyTable(t *testing.T) {
 
 // A hostile file costs a bounded time: the search for the nearest key ends.
 func TestManyUnknownKeys(t *testing.T) {
+	sample.SkipLong(t)
 	var b strings.Builder
 	for i := range 9000 {
 		fmt.Fprintf(&b, "max.poll.recordz.of.a.long.name.%d=1\n", i)

@@ -47,6 +47,7 @@ func restartAllTwice(brokers map[int32]*scriptedkafka.Broker) {
 }
 
 func TestUpgradeOfBrokersStaysQuiet(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka, brokers := newBrokers(true)
 		ch := serveScripted(t, kafka, 10*time.Second)
@@ -94,6 +95,7 @@ func TestOldTroubleHidesNoBrokersFailure(t *testing.T) {
 }
 
 func TestBrokerThatKeepsRestartingHasOneCard(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka, brokers := newBrokers(false)
 		ch := serveScripted(t, kafka, 10*time.Second)

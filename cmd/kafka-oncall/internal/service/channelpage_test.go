@@ -15,6 +15,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -128,6 +129,7 @@ func playPageThread(t *testing.T) string {
 // The thread that opens docs/channel.md is the server's own. Figures aren't compared:
 // they depend on when the samples fall.
 func TestChannelPageShowsARealThread(t *testing.T) {
+	sample.SkipLong(t)
 	const page = "../../../../docs/channel.md"
 	var thread string
 	synctest.Test(t, func(t *testing.T) { thread = playPageThread(t) })

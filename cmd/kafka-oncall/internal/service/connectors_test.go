@@ -129,6 +129,7 @@ func TestFailedSourceHasOneThreadWithWhatItStarves(t *testing.T) {
 }
 
 func TestSourceThatHasStoodIsAskedAboutByName(t *testing.T) {
+	sample.SkipLong(t)
 	const name = "orders-source-pg16"
 	withConnect(t, func(s *topicSite, w *connectWorker) {
 		s.serve()
@@ -194,6 +195,7 @@ func TestSourcesThatFailTogetherShareACardUntilAllRun(t *testing.T) {
 }
 
 func TestFailedSinkHasOneThreadWithItsGroup(t *testing.T) {
+	sample.SkipLong(t)
 	withConnect(t, func(s *topicSite, w *connectWorker) {
 		g := s.kafka.AddGroup("connect-s3", "orders", 1, 1000, time.Now())
 		w.set("RUNNING", "s3")
@@ -233,6 +235,7 @@ func TestPausedConnectorsMentionNobody(t *testing.T) {
 }
 
 func TestConnectThatIsAwayIsUnseen(t *testing.T) {
+	sample.SkipLong(t)
 	withConnect(t, func(s *topicSite, w *connectWorker) {
 		s.serve()
 		w.set("FAILED", "orders-source")

@@ -36,6 +36,7 @@ func refuse(with *kerr.Error, groups ...*scriptedkafka.Group) {
 }
 
 func TestLostGroupsHaveOneCardThatMentionsOnlyForMost(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka := newCluster()
 		apps := addApps(kafka, 5)
@@ -73,6 +74,7 @@ func TestLostGroupsHaveOneCardThatMentionsOnlyForMost(t *testing.T) {
 }
 
 func TestOutageOfKafkaHasNoSecondCardForUnseenGroups(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka := newCluster()
 		addApps(kafka, 2)
@@ -101,6 +103,7 @@ func TestGroupThatWasNeverSeenIsOnlyOnTheFirstList(t *testing.T) {
 // Whatever hides groups and shows them again, each is in exactly one state. Once the samples have followed, the unseen
 // ones are those that are hidden.
 func TestEveryGroupIsJudgedIgnoredOrUnseen(t *testing.T) {
+	sample.SkipLong(t)
 	for seed := range sample.Size(uint64(3), 1) {
 		synctest.Test(t, func(t *testing.T) {
 			r, kafka := rand.New(rand.NewPCG(seed, 1)), newCluster()
@@ -201,6 +204,7 @@ func TestOutageExplainsOnlyTheGapsThatBeganWithIt(t *testing.T) {
 
 // However the bot goes blind, from its start or later, alone or beside an old outage, one card says so and mentions.
 func TestBlindnessIsAlwaysTold(t *testing.T) {
+	sample.SkipLong(t)
 	ways := map[string]struct {
 		blind func(leader *scriptedkafka.Broker, apps []*scriptedkafka.Group)
 		words string
@@ -243,6 +247,7 @@ func TestBlindnessIsAlwaysTold(t *testing.T) {
 }
 
 func TestGroupsWithAReadablePartitionMentionNobodyForTheirGap(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka := newCluster()
 		leader := kafka.AddBroker()

@@ -42,6 +42,7 @@ func (c *channel) wantThread(t *testing.T, n int, words ...string) thread {
 }
 
 func TestShareAndStreamsGroupsAreWatched(t *testing.T) {
+	sample.SkipLong(t)
 	faults := map[string]struct{ begin, end func(*scriptedkafka.Group) }{
 		"hung":    {func(g *scriptedkafka.Group) { g.Hang(2) }, func(g *scriptedkafka.Group) { g.Hang(0) }},
 		"stopped": {func(g *scriptedkafka.Group) { g.Leave(2) }, func(g *scriptedkafka.Group) { g.Join(2) }},
@@ -99,6 +100,7 @@ func TestStallDuringAGapGetsItsCardWhenTheViewIsBack(t *testing.T) {
 
 // Only an outage of Kafka gives a group time to reconnect.
 func TestStopBehindAGapWaitsOnlyIfKafkaMayHaveBeenOut(t *testing.T) {
+	sample.SkipLong(t)
 	for name, c := range sample.Cases(1, map[string]struct {
 		// stopsAt counts from the beginning of the gap.
 		stopsAt            time.Duration
@@ -137,6 +139,7 @@ func TestStopBehindAGapWaitsOnlyIfKafkaMayHaveBeenOut(t *testing.T) {
 
 // Groups that reconnect after an outage get no card because the bot loses sight of them once more.
 func TestGapSoonAfterAnOutageProvesNothing(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka := newCluster()
 		g := kafka.AddGroup("app-slow", "events", 2, 20, time.Now())
@@ -154,6 +157,7 @@ func TestGapSoonAfterAnOutageProvesNothing(t *testing.T) {
 }
 
 func TestUnlistedGroupIsDeletedOnlyOnceItsOffsetsAre(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka := newCluster()
 		kafka.AddBroker()

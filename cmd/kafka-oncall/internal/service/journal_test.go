@@ -112,6 +112,7 @@ func (a *lastAnswer) spell() string {
 }
 
 func TestTheChannelTellsWhatChanged(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka, posts := newAdjustable(t), &lastPosts{}
 		s := serveInMemory(t, loadScriptedConfig(t, 30*time.Second), kafka, func(d *bot.Deps) { d.Poster = posts })

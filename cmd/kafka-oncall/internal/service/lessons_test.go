@@ -149,6 +149,7 @@ func TestTaughtJobIsAnOutageWhenItsRunHangs(t *testing.T) {
 }
 
 func TestTaughtJobIsAnOutageWhenOverdue(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newClassroom(t)
 		c.order("nightly-x is a nightly job")

@@ -17,6 +17,7 @@ func (s *topicSite) addYoungTopic(name string) {
 }
 
 func TestStoppedMirrorGetsOneCardWhateverItsStandbysLag(t *testing.T) {
+	sample.SkipLong(t)
 	for name, tc := range sample.Cases(1, map[string]struct {
 		topic    string
 		behind   int64
@@ -132,6 +133,7 @@ func TestStandbyOfATopicThatOftenPausesGetsNoCardForThat(t *testing.T) {
 }
 
 func TestJobCountsAsAReaderOfATopicWhoseRecordsFail(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newTopicSite(t, "shared")
 		s.kafka.CreateTopic("payments", 2, 10)

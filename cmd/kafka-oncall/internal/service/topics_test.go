@@ -81,6 +81,7 @@ func (s *topicSite) wantCard(when string, over bool, words ...string) {
 }
 
 func TestTopicsThatStopTogetherShareACardUntilAllAreWritten(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newTopicSite(t, "clicks", "orders", "views", "well")
 		s.serve()
@@ -162,6 +163,7 @@ func TestCardOfADeletedTopicCloses(t *testing.T) {
 }
 
 func TestUnreadableTopicGetsNoCard(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newTopicSite(t, "stopped", "well", "written")
 		s.serve()
@@ -237,6 +239,7 @@ func (s *topicSite) press(words string) {
 }
 
 func TestButtonIgnoresTheChosenTopic(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newTopicSite(t, "clicks", "orders")
 		s.serve()
@@ -281,6 +284,7 @@ func TestTheReaderOfASilentTopicIsNotGreen(t *testing.T) {
 }
 
 func TestFloodOfADeadLetterTopicGetsACardWhereItsWriterIsKnown(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newTopicSite(t, "orders", "shared", "well")
 		s.kafka.AddGroup("app-second", "shared", 1, 1000, time.Now())

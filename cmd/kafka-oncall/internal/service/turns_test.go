@@ -109,6 +109,7 @@ func always(took time.Duration) func() time.Duration { return func() time.Durati
 // Whatever the suspects and however slow their diagnoses: a stopped group is trouble within a round, any other is read
 // or unseen, and all is level 2 minutes after the end, if their diagnoses then fit into one.
 func TestEverySuspectIsJudgedOrUnseenUnderLoad(t *testing.T) {
+	sample.SkipLong(t)
 	for seed, n := range []int{1, 2, 3, 5, 10, 20, 40, 40, 40, 100, 300, sample.Size(3000, 300)} {
 		synctest.Test(t, func(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(seed), 2))
@@ -179,6 +180,7 @@ func TestLookoutAsksLessWhileItIsSlow(t *testing.T) {
 
 // Urgent news overtakes a line of any length, and however much of it comes, the line moves.
 func TestUrgentSuspectsGoFirstAndNobodyStarves(t *testing.T) {
+	sample.SkipLong(t)
 	for seed := range uint64(4) {
 		synctest.Test(t, func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 4))
