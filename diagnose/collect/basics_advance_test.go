@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func blamesBrokers(d diagnose.Diagnosis) bool {
@@ -42,6 +43,7 @@ func forEachRoute(t *testing.T, test func(t *testing.T, tr *traffic, r *Runner, 
 
 // While commits advance on a partition that a silent broker leads, nothing is put down to it.
 func TestOnlyTheBotIsCutOff(t *testing.T) {
+	sample.SkipLong(t)
 	forEachRoute(t, func(t *testing.T, tr *traffic, r *Runner, broken route) {
 		tr.start(tr.nameOn(0))
 		tr.start(tr.nameOn(2))
@@ -98,6 +100,7 @@ func TestBrokenClientListenerIsAnOutage(t *testing.T) {
 
 // Without the offsets topic, OffsetFetch tells the bot's own trouble from an outage, and when the one becomes the other.
 func TestCutOffWithoutTheOffsetsTopic(t *testing.T) {
+	sample.SkipLong(t)
 	forEachRoute(t, func(t *testing.T, tr *traffic, r *Runner, broken route) {
 		a, hung := tr.start(tr.nameOn(0)), tr.start(tr.nameOn(1))
 		tr.c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: offsetsTopic, Err: kerr.TopicAuthorizationFailed, Count: -1})

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // answering is a server that says something to whoever connects, "" for nothing, and
@@ -397,6 +398,7 @@ func TestWhoWasLastInAGroup(t *testing.T) {
 // Groups without members whose records wait: who read them, since when nobody does,
 // and how old the oldest record is. Retired ones are only counted.
 func TestUnreadGroups(t *testing.T) {
+	sample.SkipLong(t)
 	inFakeTime(t, func(t *testing.T) {
 		f := newFake(t, 2, kfake.SeedTopics(2, "t"), kfake.SeedTopics(1, "other"))
 		log := f.offsetsLog(4)

@@ -54,6 +54,7 @@ func askAbout(t *testing.T, r *Runner, group string) diagnose.Evidence {
 }
 
 func TestAGroupCostsNoMoreOnALargerCluster(t *testing.T) {
+	sample.SkipLong(t)
 	var bytes []int64
 	for _, size := range []scriptedkafka.Size{{Brokers: 20, Topics: 50, Groups: 30}, {Brokers: 60, Topics: 500, Groups: 300}} {
 		synctest.Test(t, func(t *testing.T) {
@@ -174,6 +175,7 @@ func TestSharingHidesNothingOfAGroup(t *testing.T) {
 }
 
 func TestHistoryThatIsAskedForOutlastsTheRest(t *testing.T) {
+	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka := newLarge(scriptedkafka.Size{Brokers: 3, Topics: 20, Groups: 20, Uncompacted: 30 * time.Minute}, 0)
 		r, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)

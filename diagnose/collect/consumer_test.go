@@ -18,6 +18,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // The recorded run of a KIP-848 group: a and b, a frozen for 10 s.
@@ -106,6 +107,7 @@ func TestHistoryOfAConsumerProtocolGroup(t *testing.T) {
 }
 
 func TestReadingsOfAConsumerProtocolGroup(t *testing.T) {
+	sample.SkipLong(t)
 	// The batch that drops a begins at 55, the epoch before it at 6.
 	for _, tc := range []struct {
 		name     string

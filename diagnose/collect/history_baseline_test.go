@@ -124,6 +124,7 @@ func TestPromisesOfUnreadCommits(t *testing.T) {
 }
 
 func TestAStableGroupCostsItsWindowHoweverLongTheLog(t *testing.T) {
+	sample.SkipLong(t)
 	var fetched []int64
 	for _, uncompacted := range []time.Duration{12 * time.Minute, time.Hour} {
 		synctest.Test(t, func(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // One more bucket takes its share of the keys from the others, and moves no key between them.
@@ -35,6 +36,7 @@ func TestJumpHash(t *testing.T) {
 // Wherever a cluster keeps a group's records, a healthy group is not Act now. A hung one is, if
 // the bot knows the place or has watched it.
 func TestGroupsAreJudgedWhereverTheirRecordsAre(t *testing.T) {
+	sample.SkipLong(t)
 	for _, x := range []struct {
 		name, clusterID string
 		place           func(group string) int32

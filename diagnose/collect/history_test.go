@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -50,6 +51,7 @@ func generations(h diagnose.GroupHistory) []int32 {
 // The group was stable for longer than the window: its last record lies far
 // before it, and only with it can one tell who left.
 func TestHistoryGoesBackToTheBaseline(t *testing.T) {
+	sample.SkipLong(t)
 	inFakeTime(t, func(t *testing.T) {
 		f := newFake(t, 1)
 		log := f.offsetsLog(1)
@@ -131,6 +133,7 @@ func TestHistoryReadings(t *testing.T) {
 
 // A bound costs the past, never the present.
 func TestTailKeepsTheNewestWithinItsBound(t *testing.T) {
+	sample.SkipLong(t)
 	inFakeTime(t, func(t *testing.T) {
 		f := newFake(t, 1)
 		log := f.offsetsLog(1)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
@@ -95,6 +96,7 @@ func TestTheJournalNoticesChanges(t *testing.T) {
 }
 
 func TestALostACLIsNoChange(t *testing.T) {
+	sample.SkipLong(t)
 	inFakeTime(t, func(t *testing.T) {
 		f := guarded(t, journalRights)
 		admin, start, w := kadm.NewClient(f.admin), time.Now(), f.watch(WatcherConfig{Interval: time.Minute, FollowRate: -1})
@@ -209,6 +211,7 @@ func TestTheJournalOfALargeCluster(t *testing.T) {
 }
 
 func TestTheJournalNoticesMoreAndLargerRecords(t *testing.T) {
+	sample.SkipLong(t)
 	inFakeTime(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(1, "t"))
 		f.member("orders", "t")

@@ -10,11 +10,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // One read shows where a group stood before, with as many requests for many partitions as
 // for a few.
 func TestWhereAGroupStands(t *testing.T) {
+	sample.SkipLong(t)
 	for _, partitions := range []int32{3, 300} {
 		inFakeTime(t, func(t *testing.T) {
 			f := newFake(t, 1, kfake.SeedTopics(partitions, "t"))

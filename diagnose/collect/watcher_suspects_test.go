@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestOnlyASuccessorReplacesAGroup(t *testing.T) {
@@ -111,6 +112,7 @@ func TestAJobThatStartsUnderWatchIsNoVisitor(t *testing.T) {
 }
 
 func TestPartitionsThatNobodyHoldsMakeASuspect(t *testing.T) {
+	sample.SkipLong(t)
 	inFakeTime(t, func(t *testing.T) {
 		f := newFake(t, 1, kfake.SeedTopics(2, "t"))
 		f.produce("t", 2, 1)
