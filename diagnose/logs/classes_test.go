@@ -3,6 +3,7 @@ package logs_test
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 
 	"bytes"
 	"encoding/json"
@@ -282,6 +283,7 @@ func TestWithoutAKind(t *testing.T) {
 
 // What only the client knows leads where the cluster looks fine.
 func TestALogBesideAHealthyGroup(t *testing.T) {
+	sample.SkipLong(t)
 	e := evidencetest.CaseNamed(t, "quiet/group")
 	found, err := logs.Read(strings.NewReader(
 		e.At.Add(-time.Minute).Format("[2006-01-02 15:04:05,000]")+" INFO [Consumer clientId=new, groupId="+e.Target.Group+"] Request joining group due to: rebalance failed due to "+

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // repeated is a line n times, from a minute past 10:00 on. {i} counts.
@@ -82,6 +83,7 @@ func TestCourseOfALogDecides(t *testing.T) {
 }
 
 func TestLineBrokenByHandReadsAsOne(t *testing.T) {
+	sample.SkipLong(t)
 	const mail = "[Consumer clientId=m-1, groupId=mail] "
 	describe := func(text string) (out []string) {
 		for _, f := range read(t, text).Findings {

@@ -147,6 +147,7 @@ func TestGapsAreSaid(t *testing.T) {
 }
 
 func TestUnpackedSize(t *testing.T) {
+	sample.SkipLong(t)
 	const size = 4 << 20
 	packed := pack(strings.Repeat("x", size))
 	for _, c := range []struct {

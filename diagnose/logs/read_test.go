@@ -2,6 +2,7 @@ package logs_test
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 
 	"bytes"
 	"fmt"
@@ -103,6 +104,7 @@ func TestNothingSecretOrActiveIsRepeated(t *testing.T) {
 }
 
 func TestBounds(t *testing.T) {
+	sample.SkipLong(t)
 	const word = `consumer poll timeout has expired`
 	t.Run("a line without end", func(t *testing.T) {
 		got := read(t, word+strings.Repeat("x", 3<<20)+"\n"+word+"\n")

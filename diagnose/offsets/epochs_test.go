@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -316,6 +317,7 @@ func TestUnknownLostMembers(t *testing.T) {
 // A thousand members that restart one after the other stay within the limits,
 // and the newest of it is what is kept.
 func TestEpochsAreBounded(t *testing.T) {
+	sample.SkipLong(t)
 	w := &consumerWriter{d: NewDecoder("g")}
 	for i := range int32(1000) {
 		id := fmt.Sprint("m", i)

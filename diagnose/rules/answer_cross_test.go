@@ -101,6 +101,7 @@ func fireAlert(e diagnose.Evidence, name, expression string) diagnose.Evidence {
 var everyCase = flag.Bool("every-case", false, "cross the alerts with every case, not one of each fault and urgency")
 
 func TestEveryAlertOnEveryFault(t *testing.T) {
+	sample.SkipLong(t)
 	led := map[diagnose.Class]bool{}
 	pairs, explained, seen := 0, 0, map[string]bool{}
 	smallFirst := slices.SortedStableFunc(slices.Values(evidencetest.Corpus(t)), func(a, b evidencetest.CorpusCase) int { return a.Size - b.Size })

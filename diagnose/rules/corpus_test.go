@@ -9,11 +9,13 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // A case that says what must come out is read by every test here and has a golden:
 // it was seen while rules were written, and cannot be held out.
 func TestWhatWasSeenIsNotHeldOut(t *testing.T) {
+	sample.SkipLong(t)
 	dirs, err := filepath.Glob(evidencetest.Path("corpus", "*", "*", "case.json"))
 	if err != nil || len(dirs) == 0 {
 		t.Fatalf("%d cases: %v", len(dirs), err)

@@ -168,6 +168,7 @@ func TestLostGroupKeepsItsProtocol(t *testing.T) {
 
 // A group of a thousand members that is restarted whole is no quiet group.
 func TestALargeGroupIsJudged(t *testing.T) {
+	sample.SkipLong(t)
 	if Classify(synthetic.LargeGroup(), diagnose.DefaultLimits()).Primary().Class == diagnose.Quiet {
 		t.Error("a thousand members were replaced, and the answer is quiet")
 	}
@@ -202,6 +203,7 @@ func TestShutDownAfterALoss(t *testing.T) {
 // 62 within a commit interval of 0.5 s), and its producers bring one every 83 ms: no
 // run of them may say that a record takes long, nor bound a batch by that.
 func TestTheLabsPaceIsNotItsProducers(t *testing.T) {
+	sample.SkipLong(t)
 	const took = 4500 * time.Microsecond
 	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.RebalanceTimeout, diagnose.SessionTimeout, diagnose.ProcessReplaced, diagnose.RollingDeploy} {
 		for _, c := range evidencetest.RecordedRuns(t, class) {

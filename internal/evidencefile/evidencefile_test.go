@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestPackedEvidenceUnpacks(t *testing.T) {
@@ -33,6 +34,7 @@ func TestPackedEvidenceUnpacks(t *testing.T) {
 
 // A small file cannot unfold to more than evidence may be.
 func TestUnpackIsBounded(t *testing.T) {
+	sample.SkipLong(t)
 	packed, err := Pack(make([]byte, 2*diagnose.MaxEvidenceBytes), gzip.BestCompression)
 	if err != nil {
 		t.Fatal(err)

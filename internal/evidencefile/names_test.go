@@ -25,6 +25,7 @@ func verdict(e diagnose.Evidence) string {
 
 // Some cases of each class, those whose verdict rests on a client's name among them.
 func TestOtherNamesGiveTheSameVerdict(t *testing.T) {
+	sample.SkipLong(t)
 	cases, err := filepath.Glob("../../diagnose/testdata/corpus/*/*/case.json")
 	if err != nil || len(cases) < 1000 {
 		t.Fatal(len(cases), err)

@@ -246,6 +246,7 @@ func TestPromises(t *testing.T) {
 }
 
 func TestMemoryIsBoundedAndSaysSo(t *testing.T) {
+	sample.SkipLong(t)
 	j := New()
 	list := func(second, n int, text string) time.Time {
 		r := Reading{Aspect: diagnose.AspectQuotas, Extent: All, Began: t0.Add(time.Duration(second) * time.Second), Sheets: map[diagnose.Entity]Sheet{}}

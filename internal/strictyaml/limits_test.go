@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func repeat(n int, line func(i int) string) string {
@@ -15,6 +17,7 @@ func repeat(n int, line func(i int) string) string {
 }
 
 func TestLimits(t *testing.T) {
+	sample.SkipLong(t)
 	brackets := func(n int) string { return strings.Repeat("[", n) + strings.Repeat("]", n) }
 	indented := func(i int) string { return strings.Repeat(" ", i) + "k:" }
 	chain := func(n, width int) string {

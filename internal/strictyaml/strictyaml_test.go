@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 type inner struct {
@@ -105,6 +107,7 @@ func TestDecodeRefusesSyntaxAndSecondDocument(t *testing.T) {
 
 // Half a megabyte of brackets took the library more memory than machines have.
 func TestDecodeRefusesDeepNesting(t *testing.T) {
+	sample.SkipLong(t)
 	for _, src := range []string{strings.Repeat("[", 500_000), "name: x\nlist: " + strings.Repeat("{a: ", 5000), "name: x\n" + strings.Repeat("- ", 5000)} {
 		var v outer
 		_, ps := Decode("f", []byte(src), &v)

@@ -12,6 +12,7 @@ import (
 // Every known line means the same when a terminal breaks it anywhere, or a mail between
 // words. Each line tries other widths.
 func TestWrapped(t *testing.T) {
+	sample.SkipLong(t)
 	read := func(s string) []diagnose.LogFinding {
 		out, err := logs.Read(strings.NewReader(s+"\n"), logs.Options{})
 		if err != nil {

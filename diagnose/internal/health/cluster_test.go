@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // failingBroker counts one error at a steady rate between two moments before T0.
@@ -58,6 +59,7 @@ func TestClusterFailingRequests(t *testing.T) {
 }
 
 func TestClusterSignsOfTheCorpus(t *testing.T) {
+	sample.SkipLong(t)
 	want := map[diagnose.Class]diagnose.SignKind{
 		diagnose.KafkaUnreachable: diagnose.SignUnreachable, diagnose.BrokerDown: diagnose.SignUnreachable,
 		diagnose.PartitionsOffline: diagnose.SignLeaderless, diagnose.UnderReplicated: diagnose.SignUnderReplicated,

@@ -38,6 +38,7 @@ func drawRestarts(r *rand.Rand, burst int, down bool) loopStory {
 }
 
 func TestRestartsDoNotChangeWhyBatchesTakeTooLong(t *testing.T) {
+	sample.SkipLong(t)
 	for name, c := range map[string]struct {
 		burst int
 		down  bool

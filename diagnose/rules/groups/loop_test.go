@@ -152,6 +152,7 @@ func (p phase) members() (out []diagnose.RecordMember) {
 }
 
 func TestATriggerLeadsForAsLongAsItsLoopLasts(t *testing.T) {
+	sample.SkipLong(t)
 	for _, s := range loopStories() {
 		for _, metrics := range []bool{true, false} {
 			t.Run(fmt.Sprint(s.name, ", broker metrics ", metrics), func(t *testing.T) {

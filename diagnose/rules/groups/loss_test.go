@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/cputime"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -454,6 +455,7 @@ func TestPartitionNames(t *testing.T) {
 // Time grows with the members of a group, not with their square. The bound is wide:
 // counting them anew for each loss takes ten times as long.
 func TestFollowingALargeGroupIsLinear(t *testing.T) {
+	sample.SkipLong(t)
 	const n = 20_000
 	var ms []diagnose.RecordMember
 	for i := range n {

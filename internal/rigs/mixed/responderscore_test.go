@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	short "github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 const (
@@ -155,7 +156,7 @@ func TestTranscriptHasActsBetweenMessages(t *testing.T) {
 }
 
 func TestSmallCastHasEveryActAndUnansweredFaults(t *testing.T) {
-	for seed := range uint64(200) {
+	for seed := range short.Size[uint64](200, 10) {
 		p, err := NewPlan(Spec{Scenario: Channel, Responder: true, Seed: seed, Groups: 30, Sick: 15, WarmUp: 3 * time.Minute, Length: 20 * time.Minute})
 		if err != nil {
 			t.Fatal(err)

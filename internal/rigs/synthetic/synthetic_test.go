@@ -39,6 +39,7 @@ func checkCaseFile(t *testing.T, name string, meta map[string]any) {
 }
 
 func TestDescribedCasesAreInTheCorpus(t *testing.T) {
+	sample.SkipLong(t)
 	for _, c := range SyntheticCases() {
 		meta := map[string]any{
 			"notes": c.Notes, "provenance": "synthetic", "truth": c.Truth, "primary": c.Primary,
@@ -65,6 +66,7 @@ func TestModelCasesAreInTheCorpus(t *testing.T) {
 }
 
 func TestUnknownCaseIsAnError(t *testing.T) {
+	sample.SkipLong(t)
 	if _, err := Generate("quiet/nothing"); err == nil || !strings.Contains(err.Error(), "quiet/nothing") {
 		t.Errorf("got %v", err)
 	}
