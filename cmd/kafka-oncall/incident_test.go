@@ -20,7 +20,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -106,7 +105,6 @@ func night(t *testing.T, db string, during func()) {
 
 // What somebody finds in the morning. The database is read while the bot runs, and after.
 func TestIncidentTheMorningAfter(t *testing.T) {
-	sample.SkipLong(t)
 	dir := t.TempDir()
 	db, to := filepath.Join(dir, "bot.db"), filepath.Join(dir, "out")
 	run := func(args ...string) result {
