@@ -251,10 +251,8 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 	gone := say.Upper(state)
 	lag, absent := s.formatHarmlessLag(), lost[0].findLaterAbsence()
 	switch now := s.countMembers(); {
-	case away == 0 && absent != nil && n == 1 && absent.member.ID == lost[0].rejoin.id:
+	case n == 1 && absent != nil:
 		return gone + ", but has been gone again since " + say.Clock(absent.droppedBy) + "."
-	case away == 0 && absent != nil:
-		return gone + ", but " + absent.name() + " has been gone since " + say.Clock(absent.droppedBy) + "."
 	case away == 0 && lag != "":
 		return "Recovered: " + state + ", and lag is " + lag + "."
 	case away == 0:

@@ -34,3 +34,21 @@ func TestOnlyTheSameProcessHasRejoined(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheMemberThatReturnedIsGoneAgain(t *testing.T) {
+	for name, tc := range map[string]struct {
+		later loss
+		want  bool
+	}{
+		"it is gone again":   {loss{member: diagnose.RecordMember{ID: "b"}}, true},
+		"another member":     {loss{member: diagnose.RecordMember{ID: "c"}}, false},
+		"it is back again":   {loss{member: diagnose.RecordMember{ID: "b"}, rejoin: &rejoin{}}, false},
+		"it has a successor": {loss{member: diagnose.RecordMember{ID: "b"}, successor: "c"}, false},
+		"a deploy closed it": {loss{member: diagnose.RecordMember{ID: "b"}, decision: decision{lossCause: &rollingDeploy}}, false},
+	} {
+		l := &loss{rejoin: &rejoin{id: "b"}, history: &groupHistory{losses: []*loss{&tc.later}}}
+		if got := l.findLaterAbsence() != nil; got != tc.want {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
+}

@@ -201,13 +201,13 @@ func (lost lossScope) citeLogLines() []diagnose.Citation {
 	return out
 }
 
-// findLaterAbsence returns the last member that the group has lost since, for whatever cause, and still lacks.
-// While there is one, the return of this member is no recovery.
+// findLaterAbsence returns the loss by which this member, once back, is gone again, for whatever cause but a deploy.
 func (l *loss) findLaterAbsence() *loss {
-	s := l.history
-	for _, x := range slices.Backward(s.losses) {
-		lacking := x.rejoin == nil && x.lastListing >= 0 && s.countMembers() < len(s.listings[x.lastListing].ids)
-		if lacking && x.droppedBy.After(l.droppedBy) && !x.decision.is(diagnose.RollingDeploy) {
+	if l.rejoin == nil {
+		return nil
+	}
+	for _, x := range l.history.losses {
+		if x.member.ID == l.rejoin.id && x.rejoin == nil && x.successor == "" && !x.decision.is(diagnose.RollingDeploy) {
 			return x
 		}
 	}
