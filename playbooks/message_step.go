@@ -51,10 +51,11 @@ func StepReply(v View, r StepResult) Message {
 	switch _, urgency := splitTitle(card.Title); {
 	case !r.Worked:
 		m.Title, m.Next, m.Command = urgency.follow(verdict), card.Next, card.Command
-	case card.IsGreen() && !needsFollowUp(v):
-		m.Summary = joinSentences(m.Summary, T("The incident is over; nothing more to do."))
 	case card.IsGreen():
-		m.Summary, m.Next, m.Command = joinSentences(m.Summary, T("The incident is over.")), card.Next, card.Command
+		m.Summary = joinSentences(m.Summary, T("The incident is over."))
+		if needsFollowUp(v) {
+			m.Next, m.Command = card.Next, card.Command
+		}
 	case v.Course.Ailed && urgency.words != "":
 		m.Summary = joinSentences(m.Summary, T("The card now says: "+sentence(urgency.words)))
 	}
