@@ -42,15 +42,15 @@ steps:
       wait: 10m
   - id: dump-the-next-owner
     remedy: dump-threads
-    title: Take {stack_dump} of `{next_owner}` on {next_owner_host}
-    tells: It now holds the stuck records. Check the database or service it waits for.
+    title: Find what blocks `{next_owner}` on {next_owner_host}, with {stack_dump}
+    tells: Fix that database or service, or call its owner.
     safety: look
     when: may_be_blocked
     text: "Java: `jstack PID`. Python: `py-spy dump --pid PID`. Look at the thread that calls poll()."
     avoid:
       remedy: restart-consumer, restart-group
-      text: Don't restart it before the dump.
-      why: You'd lose the evidence.
+      text: Don't just restart it.
+      why: It would likely block again.
     verify:
       read: The group's committed offsets.
       shows: All of them move again.

@@ -24,6 +24,7 @@ conditions:
   pace_unknown: >-
     not has(per_record_seconds) and not (has(batches) and batches == "small")
     and not (has(library) and library == "librdkafka" and has(batches) and batches == "full")
+  blocked_now: urgency == "act-now" and batches == "small" and not has(loop_seconds)
   may_be_blocked: not (has(batches) and batches == "full")
   # The restart may have brought the remedy.
   restarted_since: has(deployed_at) and not has(loop_seconds) and batches == "full" and members > 0
@@ -56,7 +57,8 @@ steps:
       wait: 10m
   - id: restart-the-last-consumer
     remedy: dump-threads, restart-consumer
-    title: Take {stack_dump} of `{who}`{on_host}, check the database or service it waits for, then restart it
+    title: Take {stack_dump} of `{who}`{on_host}, then restart it
+    tells: If it waits for a database or service, fix that first.
     safety: restart
     when: restart_helps
     text: The group has no other member. This one rejoins only when it polls again; the dump shows which call blocks it.
@@ -67,15 +69,25 @@ steps:
       wait: 2m
   - id: dump-the-next-owner
     remedy: dump-threads
-    title: Take {stack_dump} of the consumer that took over (`{next_owner}` on {next_owner_host})
-    tells: "It is stuck too: fix what it waits for."
+    title: Find what blocks `{next_owner}` on {next_owner_host}, with {stack_dump}
+    tells: Fix that database or service, or call its owner.
     safety: look
     when: may_be_blocked
     text: "Java: `jstack PID`. Python: `py-spy dump --pid PID`. Look at the thread that calls poll()."
     avoid:
       remedy: restart-consumer, restart-group
-      text: Don't restart it before the dump.
-      why: You'd lose the evidence.
+      text: Don't just restart it.
+      why: It would likely block again.
+    verify:
+      read: The group's committed offsets.
+      shows: All of them move again.
+      wait: 5m
+  - id: check-what-they-call
+    title: Check the database or service that the consumers call
+    tells: If it is slow or down, call its owner.
+    safety: look
+    when: blocked_now
+    text: The group had kept up until it stopped, so a call probably blocks. A restart helps only once that call is answered.
     verify:
       read: The group's committed offsets.
       shows: All of them move again.

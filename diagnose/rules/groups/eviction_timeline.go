@@ -35,9 +35,13 @@ func (l *loss) buildTimeline(w *lossCause, o diagnose.Outcome) []diagnose.Event 
 	} else if l.wasReplaced() {
 		end.Text = "a new process took its place"
 	}
+	timer := setting + " is " + say.Seconds(limit)
+	if w.byBatch && l.silence.longest < limit {
+		timer += ", from the poll before"
+	}
 	return []diagnose.Event{
 		{Text: "last commit at " + say.Clock(l.silence.lastCommit)},
-		{Text: "no commit for " + l.silence.format() + " (" + setting + " is " + say.Seconds(limit) + ")", Replaces: l.citeLastCommit().Path},
+		{Text: "no commit for " + l.silence.format() + " (" + timer + ")", Replaces: l.citeLastCommit().Path},
 		{Text: drop.Value, Replaces: drop.Path},
 		end,
 	}

@@ -297,7 +297,7 @@ func (l *loss) distinctName() string {
 // nameNextOwner tells a present member from the others, and from this lost one.
 func (l *loss) nameNextOwner(owner diagnose.RecordMember) string {
 	all := l.history.listings
-	if l.lastListing >= 0 && all[l.lastListing].has(owner.ID) {
+	if l.lastListing >= 0 {
 		return nameMember(owner, all[l.lastListing], all[len(all)-1])
 	}
 	return nameMember(owner, all[len(all)-1])

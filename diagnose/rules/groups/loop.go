@@ -257,24 +257,6 @@ func (p loop) restartsBatch() bool {
 		(p.period > 0 || p.lastLoss().timeSinceDrop() >= firstCommitDelay && p.lastLoss().history.countMembers() > 0 && p.findBacklog() == diagnose.Yes)
 }
 
-// findStuckOwner returns a member that holds a partition which is stuck, or has stalled again, once it could have committed there.
-func (p loop) findStuckOwner() (diagnose.RecordMember, bool) {
-	if !p.ongoing {
-		return diagnose.RecordMember{}, false
-	}
-	s := p.lastLoss().history
-	stall, stalled := s.findSign(diagnose.SignStalled)
-	hadTime := p.lastLoss().timeSinceDrop() >= firstCommitDelay || s.hasStoppedAsWhole()
-	again := slices.DeleteFunc(slices.Clone(s.group.Progress.Partitions), func(x diagnose.PartitionProgress) bool { return !stalled || x.TopicPartition != stall.Partition })
-	for _, x := range slices.Concat(p.stuck, again) {
-		if n := len(s.listings); n > 0 && x.Owner != "" && hadTime {
-			owner, listed := s.listings[n-1].members[x.Owner]
-			return owner, listed
-		}
-	}
-	return diagnose.RecordMember{}, false
-}
-
 // rewriteCard replaces the card of a single loss with that of the loop, if there is one.
 func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 	hedged := len(o.Alternatives) > 0
@@ -304,6 +286,7 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 		o.Summary = fmt.Sprintf("%s. A batch now takes %s. Lag is %s and shrinks.",
 			p.describeCount(), say.Seconds(time.Duration(behind.HabitSeconds)*time.Second), lag)
 	case p.ongoing && p.lastLoss().timeSinceDrop() >= firstCommitDelay && l.history.countMembers() > 0:
+		p.tellNextOwner(o, l)
 		p.addProgress(o)
 		return
 	default:

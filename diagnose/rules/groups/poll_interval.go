@@ -83,9 +83,9 @@ func (p loop) batchFacts() []diagnose.Fact {
 	if len(p.losses) > 0 && p.lastLoss().pollLimit() > 0 {
 		v.Time("polled_at", p.lastLoss().polledAt())
 	}
-	if owner, stuck := p.findStuckOwner(); stuck {
-		v.Text("next_owner", p.lastLoss().nameNextOwner(owner))
-		v.Text("next_owner_host", hostOf(owner))
+	if owner, found := p.findNextOwner(); found && !owner.isNew {
+		v.Text("next_owner", p.lastLoss().nameNextOwner(owner.RecordMember))
+		v.Text("next_owner_host", hostOf(owner.RecordMember))
 	}
 	return v
 }

@@ -108,7 +108,7 @@ func (t *table) citeRow(r row, words string) diagnose.Citation {
 
 // describeStall says since when an offset has not changed, and whose it is.
 func (t *table) describeStall(r row) string {
-	words := fmt.Sprintf("committed offset %s since %s", say.Count(r.Committed), say.Clock(r.Still))
+	words := fmt.Sprintf("committed offset %s, unchanged since %s", say.Count(r.Committed), say.Clock(r.Still))
 	if r.Committed < 0 {
 		words = "no committed offset"
 	} else if r.StillLonger {
