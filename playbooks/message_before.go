@@ -49,7 +49,8 @@ func tellBefore(v View) Rich {
 }
 
 func tellJustBefore(label string, d diagnose.Diagnosis, began time.Time) Rich {
-	changes := JustBefore(d, began)
+	d = journal.Backdate(d, began)
+	changes := slices.DeleteFunc(slices.Clone(JustBefore(d, began)), func(c diagnose.Change) bool { return journal.HasPassed(c, *d.Changes) })
 	return tellChanges(label, changes, journal.CountTelling(changes, d.Primary()))
 }
 
