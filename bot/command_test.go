@@ -428,7 +428,7 @@ func TestAStepIsCheckedAfterItWasDone(t *testing.T) {
 		check := func(id string) {
 			t.Helper()
 			buttons := root.post.Message.Buttons
-			i := slices.IndexFunc(buttons, func(b playbooks.Button) bool { return b.Label == "Check it" })
+			i := slices.IndexFunc(buttons, func(b playbooks.Button) bool { return b.Label == "Check now" })
 			if i < 0 {
 				t.Fatalf("nothing to check it with: %+v", buttons)
 			}

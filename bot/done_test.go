@@ -31,7 +31,7 @@ func TestDoneMarksTheStepThatItsCardShowed(t *testing.T) {
 		}
 		r.click("k2", playbooks.ActionDone, card+"."+steps[1].ID)
 		pass(2 * time.Second)
-		if got := smallPrint(root.post.Message); !strings.Contains(got, "ana did: "+steps[1].Title) {
+		if got := smallPrint(root.post.Message); !strings.Contains(got, "ana did: “"+steps[1].Title) {
 			t.Errorf("%s, want %q", got, steps[1].Title)
 		}
 	})

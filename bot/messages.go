@@ -273,7 +273,7 @@ func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View
 
 // stepWords: a tick means that it was seen to work, not that somebody pressed a button.
 func stepWords(d incident.Done) playbooks.Rich {
-	r := playbooks.Rich{playbooks.Somebody(d.By, d.ByID), {Text: " did: " + d.Title}}
+	r := playbooks.Rich{playbooks.Somebody(d.By, d.ByID), {Text: " did: “" + d.Title + "”"}}
 	switch {
 	case d.Worked:
 		return append(playbooks.T("✓ "), r...)

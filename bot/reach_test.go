@@ -180,9 +180,9 @@ func TestCardThatCannotBeEditedGoesOnInItsThread(t *testing.T) {
 		if card.Broadcast {
 			t.Error("an acknowledgement shows in the channel")
 		}
-		r.press(slackdouble.DefaultUser, card, "Release")
+		r.press(slackdouble.DefaultUser, card, "Unacknowledge")
 		pass(5 * time.Second)
-		r.listReplacements(root, 3, "Release")
+		r.listReplacements(root, 3, "Unacknowledge")
 
 		r.sayUrgency(diagnose.NothingToDo)
 		r.post(webhook(lagging("orders").over()))

@@ -211,7 +211,7 @@ func (p *pair) acknowledge(ctx context.Context, i int) {
 		_, err = p.slack.Click(slackdouble.DefaultUser, root.Channel, root.TS, "Acknowledge")
 	}
 	if err == nil {
-		err = p.slack.Wait(ctx, "the acknowledgement of "+groupName(i), shows("Release"))
+		err = p.slack.Wait(ctx, "the acknowledgement of "+groupName(i), shows("Unacknowledge"))
 	}
 	if err != nil {
 		p.t.Errorf("%v, %d threads", err, len(p.threads(i)))

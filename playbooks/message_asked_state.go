@@ -103,6 +103,8 @@ func (a asking) answerSleep() reply {
 		return saying(a.confirm(true, "there is nothing to do."), a.headline(), a.describeDoubt(), a.describeWatch())
 	case a.f.Class == diagnose.OffsetRewound:
 		return saying("It can wait only if processing records twice does no harm.").andNext()
+	case !a.v.Course.CatchUpBy.IsZero():
+		return saying("Too early to tell: it reads again, and I'll know by", say.Clock(a.v.Course.CatchUpBy), "whether it catches up.")
 	case describeDeadline(a.f) != "":
 		return saying("It can wait about", say.Ago(time.Duration(a.f.Impact.UrgentInSeconds)*time.Second), "at most: then it becomes urgent.").andNext()
 	}
@@ -139,7 +141,7 @@ func (a asking) describeWatch() string {
 	case !a.v.Watched:
 		return ""
 	case a.Mentions && a.v.AckedBy != "":
-		return Clean(a.v.AckedBy, maxName) + " is on it, so the same trouble within an hour mentions nobody. Press Release to change that."
+		return Clean(a.v.AckedBy, maxName) + " is on it, so the same trouble within an hour mentions nobody. Press Unacknowledge to change that."
 	case a.Mentions && !a.v.Inhibited && a.v.Course.Closure.As != ClosedIgnored:
 		return "If it becomes urgent, I'll mention who is on call."
 	}

@@ -31,6 +31,8 @@ type Course struct {
 	// Kept says that of the diagnosis only the cause is current. Sign tells the present then.
 	Kept bool
 	Sign diagnose.Sign
+	// CatchUpBy is when it will be known whether a group that reads again catches up; zero once that is known.
+	CatchUpBy time.Time
 	// Restarted says that the consumers are no longer those of that diagnosis.
 	Restarted bool
 	// AckedUntil is how long after the recovery a relapse keeps the acknowledgement; zero without one.
@@ -200,7 +202,7 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 			if c.Lead != "" && f.Subject != "group "+c.Lead {
 				who = "Group " + Clean(c.Lead, maxName)
 			}
-			head, words = who+" "+state, markTerms("Lag is "+say.Count(c.Sign.Lag())+". "+describePast(f))
+			head, words = who+" "+state, markTerms("Lag is "+c.describeLag()+". "+describePast(f))
 		}
 	}
 	// An eviction that nobody has acted on may be the first of a loop, so its trigger keeps the headline.
@@ -208,9 +210,25 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 		head, words = who+" looks healthy again", joinSentences(words, markTerms(describePast(f)))
 	}
 	if c.Restarted && len(m.Next) > 0 && len(f.Scope.Members) > 0 {
-		words = joinSentences(words, T("Its consumers have changed since, so the step may name an old one."))
+		words = joinSentences(words, T(c.describeTurnover()))
 	}
 	m.Title, m.Summary = headed(urgency, head), words
+}
+
+// describeTurnover says what has become of the consumers that the kept step is about.
+func (c Course) describeTurnover() string {
+	if c.Empty {
+		return "The consumer has left the group since."
+	}
+	return "Its consumers have changed since: do the step on the one that runs now."
+}
+
+// describeLag gives the sign's lag, and says so where reading again hasn't brought it down.
+func (c Course) describeLag() string {
+	if c.Sign.Kind == diagnose.SignBehind && c.Sign.PerMinute > 0 && c.Lag >= c.PeakLag {
+		return say.Count(c.Sign.Lag()) + ", its highest so far"
+	}
+	return say.Count(c.Sign.Lag())
 }
 
 // describeSign continues a group's name with how it is doing; it is empty for other signs than those of lag.
@@ -237,6 +255,9 @@ func wentOnWithoutMember(f diagnose.Finding) bool {
 func describePresent(v View) Rich {
 	switch c := v.Course; {
 	case c.restsSinceHalt() && describeSign(c.Sign) == "":
+		if c.Lag > 0 {
+			return T("I haven't seen it resume reading yet. Lag is " + say.Count(c.Lag) + ".")
+		}
 		return T("I haven't seen it resume reading yet.")
 	case c.Fix.wasMade() && !c.isStopped():
 		return markTerms(describeChange(c.Fix) + " I'm checking whether the problem stays away.")
@@ -245,7 +266,7 @@ func describePresent(v View) Rich {
 	case c.Well:
 		return T(describeImprovement(c) + " This card turns green if it stays healthy.")
 	case describeSign(c.Sign) != "":
-		return T("It " + describeSign(c.Sign) + "; lag is " + say.Count(c.Sign.Lag()) + ".")
+		return T("The group " + describeSign(c.Sign) + "; lag is " + c.describeLag() + ".")
 	}
 	return T("I can't confirm yet that it has recovered.")
 }

@@ -3,6 +3,7 @@ package playbooks
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -43,8 +44,25 @@ func TestACardWarnsOfAStepFromBeforeARestart(t *testing.T) {
 	v := viewOfHang(t, "a")
 	for _, restarted := range []bool{false, true} {
 		v.Course = Course{Ailed: true, Kept: true, Restarted: restarted}
-		if got := Root(v).Summary.String(); strings.Contains(got, "may name an old one") != restarted {
+		if got := Root(v).Summary.String(); strings.Contains(got, "the one that runs now") != restarted {
 			t.Errorf("restarted: %t. %s", restarted, got)
+		}
+	}
+}
+
+func TestNobodyIsSentToSleepWhileLagMayStillGrow(t *testing.T) {
+	v := viewOfHang(t, "a")
+	f := &v.Diagnosis.Findings[0]
+	f.Urgency, f.Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: 2400}
+	v.Course = Course{Ailed: true, Kept: true, Lag: 900, PeakLag: 900, Sign: diagnose.Sign{Kind: diagnose.SignBehind, State: diagnose.Unwell, Records: 900, PerMinute: 100}}
+	for by, want := range map[time.Time]struct{ card, answer string }{
+		v.now().Add(time.Minute): {"it may catch up", "Too early to tell"},
+		{}:                       {"Act within 40 minutes", "40 minutes at most"},
+	} {
+		v.Course.CatchUpBy = by
+		card, answer := show(Root(v)), show(askAbout(v, "can I sleep?"))
+		if !strings.Contains(card, want.card) || !strings.Contains(card, "900, its highest so far") || !strings.Contains(answer, want.answer) {
+			t.Errorf("want %+v:\n%s\n%s", want, card, answer)
 		}
 	}
 }

@@ -36,8 +36,8 @@ func TestAnAnswerGivesTheStepOfItsSubjectsCard(t *testing.T) {
 func TestACardSaysUntilWhenItChecksAStep(t *testing.T) {
 	v := sentences(diagnose.SlowBatch, "group a", "Group a hangs", "", StepView{Do: T("Read its log")})
 	v.Checking, v.CheckBy, v.Step.Safety = true, v.now().Add(2*time.Minute), Look
-	if got, want := Root(v).Next.String(), "(until "+v.CheckBy.Format("15:04")+" UTC), read its log."; !strings.HasSuffix(got, want) {
-		t.Errorf("%q, want %q", got, want)
+	if m := Root(v); m.Next.String() != "meanwhile, read its log." || !strings.Contains(m.Summary.String(), "I'll know by "+v.CheckBy.Format("15:04")) {
+		t.Error(show(m))
 	}
 	v.Step.Safety = Restart
 	if got := Root(v).Next.String(); !strings.HasPrefix(got, "if your last step doesn't help") {

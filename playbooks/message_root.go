@@ -39,6 +39,9 @@ func root(v View) Message {
 	tellCourse(&m, v, f)
 	if when := sayWhen(v); when != "" && len(m.Next) > 0 {
 		m.Next = append(T(when), m.Next...)
+		if v.awaitsLastStep() {
+			m.Summary = joinSentences(m.Summary, T("I'll know by "+say.Clock(v.CheckBy)+" whether your last step helped."))
+		}
 	}
 	m.Text = oneLine(v, m)
 	return m
@@ -50,12 +53,17 @@ func sayWhen(v View) string {
 	case !v.Course.Recovered.IsZero():
 		return "in working hours, "
 	case v.Checking && len(v.Course.Groups) == 0: // on a shared card that step may have been for another group
-		if v.CheckBy.After(v.now()) && v.Step != nil && v.Step.Safety == Look { // a second change would hide what the first did
-			return "while I check your last step (until " + say.Clock(v.CheckBy) + "), "
+		if v.awaitsLastStep() && v.Step != nil && v.Step.Safety == Look { // a second change would hide what the first did
+			return "meanwhile, "
 		}
 		return "if your last step doesn't help, "
 	}
 	return ""
+}
+
+// awaitsLastStep reports whether the trouble stands, and the step that was done still has time to show.
+func (v View) awaitsLastStep() bool {
+	return v.Checking && v.Course.Recovered.IsZero() && v.CheckBy.After(v.now())
 }
 
 const alertOutlives = "The alert still fires, and usually clears within minutes."
@@ -164,7 +172,7 @@ func alertWords(v View) string {
 	}
 	switch {
 	case v.Phase == PhasePartly && v.Resolved > 0:
-		words += " firing, " + say.Count(v.Resolved) + " more resolved"
+		words += " firing, " + Count(v.Resolved, "other alert") + " resolved"
 	case v.Phase == PhaseResolved && !v.Alerts[0].Firing:
 		words += " resolved"
 	}
@@ -411,7 +419,7 @@ func footer(v View, f diagnose.Finding) []Rich {
 	if v.AckedBy != "" && v.Phase != PhaseResolved {
 		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " is on it"}})
 	} else if until := v.Course.AckedUntil; !until.IsZero() {
-		d.rich(Rich{{Text: "a relapse before "}, {Time: until.UTC()}, {Text: " stays with "}, Somebody(v.AckedBy, v.AckedID)})
+		d.rich(Rich{Somebody(v.AckedBy, v.AckedID), {Text: " acknowledged it, so I mention nobody if it recurs before "}, {Time: until.UTC()}})
 	}
 	d.addDeprecated(v, f)
 	if len(d.r) == 0 {
@@ -424,7 +432,10 @@ func sure(f diagnose.Finding) string {
 	if f.Confidence == diagnose.Open {
 		return "not excluded"
 	}
-	return string(f.Confidence)
+	if f.Confidence == "" {
+		return ""
+	}
+	return "diagnosis " + string(f.Confidence)
 }
 
 // dots joins parts of a line.
@@ -473,7 +484,7 @@ func buttons(v View) []Button {
 	if v.Phase != PhaseLooking || v.Trouble != "" {
 		look := Button{Action: ActionLookAgain, Label: "Look again", Value: v.IncidentID, Describe: "Read the evidence again now"}
 		if v.Checking {
-			look.Label, look.Describe = "Check it", "See now whether the step that was done has worked"
+			look.Label, look.Describe = "Check now", "See now whether the step that was done has worked"
 		}
 		out = append(out, look)
 	}
@@ -485,7 +496,7 @@ func buttons(v View) []Button {
 	case v.AckedBy == "":
 		out = append(out, Button{Action: ActionAcknowledge, Label: "Acknowledge", Value: v.IncidentID, Describe: "Say that you are on it"})
 	default:
-		out = append(out, Button{Action: ActionRelease, Label: "Release", Value: v.IncidentID, Describe: "Say that nobody is on it any more"})
+		out = append(out, Button{Action: ActionRelease, Label: "Unacknowledge", Value: v.IncidentID, Describe: "Say that nobody is on it any more"})
 	}
 	if v.Diagnosis != nil || v.Trouble != "" {
 		out = append(out, Button{Action: ActionMore, Label: "More", Value: v.IncidentID, Describe: describeMore})

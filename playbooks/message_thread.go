@@ -103,15 +103,16 @@ func answer(v View) Message {
 	addSurvey(&m, v)
 	m.Before = ChangeLine(*v.Diagnosis)
 	m.Details = slices.Concat(surveyDetail(*v.Diagnosis, maxListedGroups), describeEnded(v.EndedIncidents), why(v))
-	m.Footer = asked(*v.Diagnosis, m.Footer)
+	m.Footer = asked(v, m.Footer)
 	return m
 }
 
 const describeMore = "Show me the steps and what was ruled out"
 
 // asked adds to the small print of an answer as of when it holds, and when asking
-// again would tell more.
-func asked(d diagnose.Diagnosis, footer []Rich) []Rich {
+// again would tell more. Of an incident, the card will.
+func asked(v View, footer []Rich) []Rich {
+	d := v.Diagnosis
 	var line dots
 	for _, r := range footer {
 		line.r = append(line.r, r...)
@@ -123,7 +124,7 @@ func asked(d diagnose.Diagnosis, footer []Rich) []Rich {
 	if !d.HistoryFrom.IsZero() {
 		line.text("covers the last " + say.WholeSpan(d.At.Sub(d.HistoryFrom).Round(time.Second)))
 	}
-	if f := d.Primary(); d.NextLookSeconds > 0 && (f.Confidence == diagnose.Provisional || !f.Class.Decides()) {
+	if f := d.Primary(); d.NextLookSeconds > 0 && !v.Course.Ailed && (f.Confidence == diagnose.Provisional || !f.Class.Decides()) {
 		line.moment("ask again at ", d.At.Add(time.Duration(d.NextLookSeconds)*time.Second))
 	}
 	return []Rich{line.r}

@@ -55,6 +55,8 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 		return mark{m.symbol, describeUnknownUrgency(v, f)}
 	case m.words == "" && v.Trouble != "" && len(v.Alerts) > 0:
 		return mark{m.symbol, urgencyUnknown}
+	case u == diagnose.Today && !v.Course.CatchUpBy.IsZero():
+		return mark{m.symbol, "Wait until " + say.Clock(v.Course.CatchUpBy) + ": it may catch up"}
 	case u == diagnose.Today && v.Phase != PhaseResolved:
 		return mark{m.symbol, cmp.Or(describeDeadline(f), m.words)}
 	default:

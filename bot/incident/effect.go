@@ -116,6 +116,15 @@ func isOwnEviction(was, f diagnose.Finding, x Standing) bool {
 // catchUp is how long after a stop lag is still put down to that stop: rates are measured over this span.
 const catchUp = 5 * time.Minute
 
+// CatchUpBy is when the rates of a group that is behind will no longer include its stop. It is zero once they don't.
+func (s Standing) CatchUpBy() time.Time {
+	by := s.Course.LastStopped.Add(catchUp)
+	if s.State != diagnose.Unwell || s.Sign.Kind != diagnose.SignBehind || s.isLooping() || !s.At.Before(by) {
+		return time.Time{}
+	}
+	return by
+}
+
 // needsOwnSteps reports whether an effect has become trouble that the cause's steps don't fix.
 func needsOwnSteps(was, f diagnose.Finding, x Standing) bool {
 	lasts := x.State == diagnose.Unwell && !x.isLooping() && (x.HasStopped() || x.At.Sub(x.Course.LastStopped) >= catchUp)

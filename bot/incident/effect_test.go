@@ -110,6 +110,8 @@ func TestStoredIncidentGoesOn(t *testing.T) {
 	if got := w.s.DoneSteps(); len(got) != 1 || got[0] != "today's" {
 		t.Errorf("done: %v", got)
 	}
+	w.set("a", diagnose.SlowBatch, diagnose.SignStalled, func(d *diagnose.Diagnosis) { d.Findings[0].Impact = &diagnose.Impact{Lag: 7} })
+	w.pass(2 * m)
 	w.set("a", diagnose.LagStableGroup, diagnose.SignBehind, behind)
 	w.pass(4 * m)
 	w.wantMention(QuietAcknowledged, 1)
@@ -129,5 +131,21 @@ func TestStepAgainstALoopWaitsForTheNextEviction(t *testing.T) {
 	w.set("a", diagnose.PollInterval, "", looping)
 	if w.pass(m); w.s.Done[0].Pending() || w.s.Done[0].Worked {
 		t.Errorf("after the next eviction: %+v", w.s.Done[0])
+	}
+}
+
+func TestKeptCauseHasTheDeadlineOfThePresent(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.stop(diagnose.SlowBatch, diagnose.SignStalled)
+	w.set("a", diagnose.LagStableGroup, diagnose.SignBehind, func(d *diagnose.Diagnosis) {
+		d.Findings[0].Urgency, d.Findings[0].Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: 2400}
+	})
+	w.pass(7 * m)
+	x := w.s.LeadStanding()
+	if f := w.s.cause(); f.Class != diagnose.SlowBatch || *f.Impact != (diagnose.Impact{Lag: 7, UrgentInSeconds: 2400}) || !x.CatchUpBy().IsZero() {
+		t.Errorf("the cause is %s with %+v, and waits until %v", f.Class, f.Impact, x.CatchUpBy())
+	}
+	if x.At = x.Course.LastStopped.Add(3 * m); x.CatchUpBy().Sub(x.At) != 2*m {
+		t.Errorf("3 minutes after the stop it waits until %v", x.CatchUpBy())
 	}
 }

@@ -136,7 +136,7 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 		m.reviseVerdict(withUrgency(d, x.Urgency))
 		m.shown = true
 	case x.State != diagnose.Well:
-		m.reviseVerdict(withUrgency(*s.Diagnosis, x.Urgency))
+		m.reviseVerdict(withDeadlineOf(f, withUrgency(*s.Diagnosis, x.Urgency)))
 		if needsOwnSteps(was, f, x) {
 			s.Present = &d
 		}
@@ -151,6 +151,17 @@ func withUrgency(d diagnose.Diagnosis, u diagnose.Urgency) diagnose.Diagnosis {
 	d.Findings = slices.Clone(d.Findings)
 	d.Findings[0].Urgency = u
 	return d
+}
+
+// withDeadlineOf returns a kept diagnosis that becomes urgent when the present finding does.
+func withDeadlineOf(present diagnose.Finding, kept diagnose.Diagnosis) diagnose.Diagnosis {
+	if was := kept.Primary().Impact; was != nil && present.Impact != nil { // one that was stored without an impact has it in its facts
+		impact := *was
+		impact.UrgentInSeconds = present.Impact.UrgentInSeconds
+		kept.Findings = slices.Clone(kept.Findings)
+		kept.Findings[0].Impact = &impact
+	}
+	return kept
 }
 
 // outlives is how long an alert may fire on after its cause has gone: rules look back some

@@ -78,7 +78,7 @@ var patterns = []struct {
 	*regexp.Regexp
 }{
 	{Acknowledge, whole(`(?:ack|acknowledge)` + object + `|acked|acknowledged|(?:i'?m |i am )?on it`)},
-	{Release, whole(`(?:release|unack)` + object)},
+	{Release, whole(`(?:release|unack(?:nowledge)?)` + object)},
 	{Undo, whole(`undo(?: this| that| it)?|(?:unmute|unsilence|stop ignoring)` + object)},
 	{Silence, whole(`(?:silence|mute|snooze)` + timed)},
 	{Ignore, whole(`ignore` + timed)},
