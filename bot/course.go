@@ -22,6 +22,9 @@ func describeCourse(st incident.State) playbooks.Course {
 	c.Excused = c.Retired && lead.Sign.Kind == diagnose.SignBetweenRuns
 	if c.Ailed && !st.IsAiling() {
 		c.Recovered, c.AckedUntil = st.Gone, st.AckedUntil()
+		if n := lead.Traits.Members; n > 0 && len(st.Common()) == 0 {
+			c.Missing = max(0, lead.Course.HungWith-n)
+		}
 		if lead.Sign.Kind == diagnose.SignBehind && lead.Sign.State == diagnose.Recovering {
 			c.Backlog = lead.Sign.Records
 		}

@@ -105,7 +105,7 @@ func (v View) isOtherToFollowUp(g StoppedGroup) bool {
 func needsFollowUp(v View) bool {
 	c := v.Course
 	others := slices.ContainsFunc(c.Groups, v.isOtherToFollowUp)
-	return shownStep(v) != nil || others && !c.Recovered.IsZero() && c.Closure.As == "" && !c.Retired && !c.Fix.wasMade()
+	return shownStep(v) != nil || (others || c.Missing > 0) && !c.Recovered.IsZero() && c.Closure.As == "" && !c.Retired && !c.Fix.wasMade()
 }
 
 // extendStep says which group the step is for, and what to do about the others that need one.

@@ -24,6 +24,8 @@ type Course struct {
 	PeakLag int64
 	// Backlog is the lag that a group was still working off at the latest check.
 	Backlog int64
+	// Missing is how many consumers fewer it had at that check than when it began to hang.
+	Missing int
 	// Lag is the group's at the latest check; 0 may mean that it wasn't read.
 	Lag int64
 	// Well says that the latest check found all its subjects healthy, Blind that it could measure nothing.
@@ -181,6 +183,9 @@ func describeAftermath(v View, happened string) Rich {
 	}
 	if n := v.Course.Backlog; n > 0 {
 		words = joinSentences(words, T("At my last check it was still catching up on "+say.Plural(n, "record", "records")+"."))
+	}
+	if n := v.Course.Missing; n > 0 {
+		words = joinSentences(words, T("It has "+Count(n, "consumer")+" fewer than before: in working hours, restart any that still hangs."))
 	}
 	if v.Phase != PhaseResolved && v.Firing > 0 && len(v.Alerts) > 0 {
 		words = joinSentences(words, T(alertOutlives))

@@ -66,3 +66,13 @@ func TestNobodyIsSentToSleepWhileLagMayStillGrow(t *testing.T) {
 		}
 	}
 }
+
+func TestARecoveryWithoutTheHungConsumerLeavesWork(t *testing.T) {
+	v := viewOfHang(t, "a")
+	for missing, want := range map[int]string{0: "Nothing to do now.", 1: "It has 1 consumer fewer than before"} {
+		v.Phase, v.Gone, v.Course = PhaseResolved, true, Course{Ailed: true, Recovered: v.now(), Missing: missing}
+		if m := Root(v); !strings.Contains(m.Summary.String(), want) || strings.Contains(m.Title.String(), "Follow up") != (missing > 0) {
+			t.Errorf("%d missing:\n%s", missing, show(m))
+		}
+	}
+}

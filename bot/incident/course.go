@@ -32,6 +32,8 @@ type Course struct {
 	LastExtentSince time.Time `json:"last_extent_since,omitzero"`
 	// BeganWith is the class with which it was first seen stopped.
 	BeganWith diagnose.Class `json:"began_with,omitempty"`
+	// HungWith counts its members when it was first seen to hang. Beside other trouble the count may include dead ones.
+	HungWith int `json:"hung_with,omitempty"`
 	// StoppedBy is the class with which it was last seen stopped, and Rested since when it had then.
 	StoppedBy diagnose.Class `json:"stopped_by,omitempty"`
 	Rested    time.Time      `json:"rested,omitzero"`
@@ -132,6 +134,9 @@ func (s *Standing) followHalt(before Standing) {
 		}
 		c.Restarted = c.Restarted || was.Kind == diagnose.SignUnread && s.Sign.Kind == diagnose.SignStalled
 		c.Stopped, c.LastStopped, c.StoppedBy, c.Rested = cmp.Or(c.Stopped, s.Sign.Since), s.At, s.Class, s.Sign.Since
+		if c.BeganWith == "" && s.Class.Is(diagnose.Hangs) && s.Class.Decides() {
+			c.HungWith = s.Traits.Members
+		}
 		c.BeganWith = cmp.Or(c.BeganWith, s.Class)
 		c.followExtent(s.Sign, s.At)
 	case !was.stands(), s.Retired:

@@ -110,8 +110,6 @@ func TestStoredIncidentGoesOn(t *testing.T) {
 	if got := w.s.DoneSteps(); len(got) != 1 || got[0] != "today's" {
 		t.Errorf("done: %v", got)
 	}
-	w.set("a", diagnose.SlowBatch, diagnose.SignStalled, func(d *diagnose.Diagnosis) { d.Findings[0].Impact = &diagnose.Impact{Lag: 7} })
-	w.pass(2 * m)
 	w.set("a", diagnose.LagStableGroup, diagnose.SignBehind, behind)
 	w.pass(4 * m)
 	w.wantMention(QuietAcknowledged, 1)
@@ -137,6 +135,8 @@ func TestStepAgainstALoopWaitsForTheNextEviction(t *testing.T) {
 func TestKeptCauseHasTheDeadlineOfThePresent(t *testing.T) {
 	w := newWorld(t, KindLag)
 	w.stop(diagnose.SlowBatch, diagnose.SignStalled)
+	w.set("a", diagnose.SlowBatch, diagnose.SignStalled, func(d *diagnose.Diagnosis) { d.Findings[0].Impact = &diagnose.Impact{Lag: 7} })
+	w.pass(2 * m)
 	w.set("a", diagnose.LagStableGroup, diagnose.SignBehind, func(d *diagnose.Diagnosis) {
 		d.Findings[0].Urgency, d.Findings[0].Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: 2400}
 	})
@@ -147,5 +147,18 @@ func TestKeptCauseHasTheDeadlineOfThePresent(t *testing.T) {
 	}
 	if x.At = x.Course.LastStopped.Add(3 * m); x.CatchUpBy().Sub(x.At) != 2*m {
 		t.Errorf("3 minutes after the stop it waits until %v", x.CatchUpBy())
+	}
+}
+
+func TestAHangRemembersItsMembers(t *testing.T) {
+	for class, want := range map[diagnose.Class]int{diagnose.SlowBatch: 3, diagnose.ProcessGone: 0} {
+		var before Standing
+		for _, members := range []int{3, 4, 2} {
+			x := Standing{State: diagnose.Unwell, Class: class, Sign: diagnose.Sign{Kind: diagnose.SignStalled}, Traits: Traits{Members: members}}
+			before = x.continueCourse(before, start)
+		}
+		if got := before.Course.HungWith; got != want {
+			t.Errorf("%s: %d, want %d", class, got, want)
+		}
 	}
 }
