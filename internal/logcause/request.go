@@ -92,7 +92,7 @@ var requestRows = []*Cause{
 		ID: "producer-epoch", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A transactional producer is fenced: its epoch is old",
 		Means:    "Its transaction outlasted transaction.timeout.ms and was aborted, or another producer took its transactional.id.",
-		Check:    "how long its transactions or checkpoints take against transaction.timeout.ms, and that no two processes share the id",
+		Check:    "whether its transactions or checkpoints outlast transaction.timeout.ms, and that no two processes share the id",
 		Codes:    []string{"INVALID_PRODUCER_EPOCH"},
 		Lines:    []string{"attempted to produce with an old epoch", "has been fenced by a newer instance"},
 	}, {
@@ -105,7 +105,7 @@ var requestRows = []*Cause{
 		ID: "producer-expired", Class: diagnose.RequestFailed, Urgency: diagnose.Today,
 		Headline: "The broker has forgotten a producer's id",
 		Means:    "The producer was idle for too long, or retention removed its last records. Older clients have to create a new producer.",
-		Check:    "its idle time against transactional.id.expiration.ms, producer.id.expiration.ms and the topic's retention",
+		Check:    "whether it was idle for longer than transactional.id.expiration.ms, producer.id.expiration.ms or the topic's retention",
 		Codes:    []string{"UNKNOWN_PRODUCER_ID", "INVALID_PRODUCER_ID_MAPPING", "TRANSACTIONAL_ID_NOT_FOUND"},
 		Lines:    []string{"invalidpidmappingexception", "found no record of producerid", "could not locate the producer metadata"},
 	}, {
@@ -171,7 +171,7 @@ var requestRows = []*Cause{
 	}, {
 		ID: "partition-unknown", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Transient: true, Stalls: true,
 		Headline: "A client finds no such partition, or no leader for it",
-		Means:    "Its broker is down, the topic is missing, or it has fewer partitions than the client expects.",
+		Means:    "The partition's broker is down, or the topic is missing or has fewer partitions than the client expects.",
 		Check:    "the topic's partitions and their leaders, in kafka-topics --describe",
 		Lines: []string{
 			"local: unknown partition",
@@ -356,7 +356,7 @@ var requestRows = []*Cause{
 	}, {
 		ID: "no-position", Kind: diagnose.LogNoAnswer, Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A consumer timed out looking up its offset",
-		Means:    "It needs the partition's leader and the group's coordinator for that. One is offline or out of its reach.",
+		Means:    "It needs the partition's leader and the group's coordinator for that. One of them is offline or unreachable.",
 		Check:    "that the partition has a leader, and that the client reaches every broker's advertised address",
 		Lines:    []string{"expired before the position for partition", "expired before the last committed offset for partition"},
 	}, {
@@ -429,8 +429,8 @@ var requestRows = []*Cause{
 	}, {
 		ID: "operator-unanswered", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Weak: true,
 		Headline: "Strimzi gets no answer from {broker}",
-		Means:    "The operator asks a broker before it restarts it. That one is down, still loading its logs, or out of the operator's reach.",
-		Check:    "whether that pod is ready, its log, and that the operator reaches it",
+		Means:    "The operator queries a broker before restarting it. This broker is down, still loading its logs, or out of the operator's reach.",
+		Check:    "that the pod is ready and the operator reaches it, and read its log",
 		Lines: []string{
 			`error getting broker config ~ pod \{?(?:[\w.-]+[-/])?(?P<node>\d+)|$`, `error getting broker logging ~ pod \{?(?:[\w.-]+[-/])?(?P<node>\d+)|$`,
 			"error while trying to determine the cluster controller", "error while try to create an admin client",
@@ -451,7 +451,7 @@ var requestRows = []*Cause{
 		ID: "spark-fetch", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A Spark task gets no records in time",
 		Means:    "The partition's leader is slow or unreachable from that executor, or the poll timeout is too short.",
-		Check:    "the leader from that executor, and spark.streaming.kafka.consumer.poll.ms or kafkaConsumer.pollTimeoutMs",
+		Check:    "that the executor reaches the partition's leader, and the timeout in spark.streaming.kafka.consumer.poll.ms or kafkaConsumer.pollTimeoutMs",
 		Lines:    []string{"failed to get records for ~ after polling", "cannot fetch record for offset"},
 	}, {
 		ID: "offset-gaps", Class: diagnose.ClientMisconfigured, Urgency: diagnose.ActNow,
@@ -543,14 +543,14 @@ var requestRows = []*Cause{
 	}, {
 		ID: "reassignment", Class: diagnose.RequestFailed, Urgency: diagnose.CanWait,
 		Headline: "A request doesn't fit the state of a reassignment",
-		Means:    "One is still running, there is none to cancel, or the plan names a directory that isn't in log.dirs.",
+		Means:    "A reassignment is still running, there is none to cancel, or the plan names a directory that isn't in log.dirs.",
 		Check:    "the plan against kafka-reassign-partitions --list",
 		Codes:    []string{"REASSIGNMENT_IN_PROGRESS", "NO_REASSIGNMENT_IN_PROGRESS", "LOG_DIR_NOT_FOUND"},
 	}, {
 		ID: "feature-update", Class: diagnose.RequestFailed, Urgency: diagnose.CanWait,
 		Headline: "A feature level can't be changed",
 		Means:    "Some node doesn't support that level, or the downgrade would lose metadata.",
-		Check:    "kafka-features describe, and the version of every node",
+		Check:    "the levels in kafka-features describe, and the version of every node",
 		Codes:    []string{"INVALID_UPDATE_VERSION", "FEATURE_UPDATE_FAILED"},
 		Lines:    []string{"unable to update finalized features"},
 	}, {
@@ -574,7 +574,7 @@ var requestRows = []*Cause{
 	}, {
 		ID: "invalid-request", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A broker rejects a request as malformed",
-		Means:    "The client is too new or too old for it, sent an invalid value, or isn't a Kafka client.",
+		Means:    "The client is too new or too old for the broker, sent an invalid value, or isn't a Kafka client.",
 		Check:    "the broker's server.log at that time, and the client's version",
 		Codes:    []string{"INVALID_REQUEST"},
 	}, {

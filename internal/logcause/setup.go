@@ -64,21 +64,21 @@ var setupRows = []*Cause{
 	// Brokers that can't start or go on.
 	{
 		ID: "cluster-id", Class: diagnose.BrokerError, Urgency: diagnose.ActNow,
-		Headline: "A broker can't join: its stored cluster id is another",
+		Headline: "A broker can't join: its stored cluster id differs",
 		Means:    "The cluster.id in its meta.properties isn't the cluster's. It points to the wrong cluster, ZooKeeper lost its data, or nodes were formatted with different ids.",
 		Check:    "cluster.id in meta.properties of each node, and zookeeper.connect or the controllers' addresses, before you delete anything",
 		Codes:    []string{"INCONSISTENT_CLUSTER_ID"},
 		Lines:    []string{"doesn't match stored clusterid", "invalid cluster.id in"},
 	}, {
 		ID: "node-id", Class: diagnose.BrokerError, Urgency: diagnose.ActNow,
-		Headline: "A broker can't start: its stored id is another",
+		Headline: "A broker can't start: its stored id differs",
 		Means:    "Its broker.id or node.id was changed, or it has another broker's volume.",
 		Check:    "the configured id against meta.properties in each log directory",
 		Lines:    []string{"inconsistentbrokeridexception", "inconsistentnodeidexception", "doesn't match stored broker.id", "stored node id ~ doesn't match"},
 	}, {
 		ID: "broker-id-taken", Class: diagnose.BrokerError, Urgency: diagnose.ActNow,
 		Headline: "A broker's id is already registered",
-		Means:    "Two brokers have one id, or it restarted before its old session had expired.",
+		Means:    "Two brokers have one id, or this one restarted before its old session had expired.",
 		Check:    "whether another process has that id; if none has, a start after the session timeout works",
 		Codes:    []string{"DUPLICATE_BROKER_REGISTRATION"},
 		Lines:    []string{"a broker is already registered on the path", "error while creating ephemeral at /brokers", "keepererrorcode = nodeexists ~ NodeExistsException"},
@@ -97,14 +97,14 @@ var setupRows = []*Cause{
 	}, {
 		ID: "stray-directory", Class: diagnose.BrokerError, Urgency: diagnose.ActNow,
 		Headline: "A broker can't start: log.dirs holds a foreign directory",
-		Means:    "Only partition directories may be there. At the root of a volume, lost+found is the usual one; a subdirectory avoids it.",
+		Means:    "Only partition directories may be there. At the root of a volume, lost+found is the usual culprit; a subdirectory avoids it.",
 		Check:    "the directory that the line names",
 		Lines:    []string{"is not in the form of topic-partition"},
 	}, {
 		ID: "port-taken", Class: diagnose.BrokerError, Urgency: diagnose.ActNow,
 		Headline: "A listener can't bind its address",
 		Means:    "Another process has the port, or the host in listeners isn't an address of this machine.",
-		Check:    "listeners, and what ss -ltnp shows for that port",
+		Check:    "the listeners setting, and what ss -ltnp shows for that port",
 		Lines:    []string{"socket server failed to bind", "bindexception", "address already in use"},
 	}, {
 		ID: "listener-config", Class: diagnose.BrokerError, Urgency: diagnose.ActNow,
@@ -119,7 +119,7 @@ var setupRows = []*Cause{
 		ID: "stopped-at-start", Class: diagnose.BrokerError, Urgency: diagnose.ActNow,
 		Headline: "A broker was stopped before it had started",
 		Means:    "Usually a liveness probe or start timeout ends it during log recovery, which then begins again.",
-		Check:    "the probe's or the service's start timeout against the time that loading the logs takes",
+		Check:    "whether loading the logs outlasts the probe's or the service's start timeout",
 		Lines:    []string{"is still starting up, cannot shut down"},
 	}, {
 		ID: "corrupt-segment", Class: diagnose.BrokerError, Urgency: diagnose.Today,

@@ -97,7 +97,7 @@ var symptomRows = []*Cause{
 		Kind: diagnose.LogNotLeader, Class: diagnose.RequestFailed, Urgency: diagnose.CanWait, Weak: true, Stalls: true,
 		Headline: "Requests go to a broker that isn't the partition's leader",
 		Means:    "Clients refresh their metadata and retry; after a restart or reassignment that takes seconds. If it lasts, metadata is stale or brokers share one address.",
-		Check:    "whether a broker restarted then, and that each has its own advertised.listeners",
+		Check:    "whether a broker restarted then, and that each broker has its own advertised.listeners",
 		Codes:    []string{"NOT_LEADER_FOR_PARTITION"},
 		Lines:    []string{"notleaderorfollowerexception", "replica that is not the leader for some partition", "leader not local for partition"},
 	}, {
@@ -128,7 +128,7 @@ var symptomRows = []*Cause{
 		ID: "transaction-pending", Class: diagnose.RequestFailed, Urgency: diagnose.CanWait, Weak: true,
 		Headline: "A request waits for a transaction to end",
 		Means:    "Clients retry. If it lasts longer than transaction.timeout.ms, a transaction hangs.",
-		Check:    "kafka-transactions find-hanging for that topic",
+		Check:    "whether kafka-transactions find-hanging lists that topic",
 		Codes:    []string{"CONCURRENT_TRANSACTIONS", "UNSTABLE_OFFSET_COMMIT", "TRANSACTION_COORDINATOR_FENCED"},
 		Lines:    []string{"still have unstable offsets"},
 	}, {
@@ -141,7 +141,7 @@ var symptomRows = []*Cause{
 		ID: "fetch-failed", Class: diagnose.RequestFailed, Urgency: diagnose.CanWait, Weak: true, Stalls: true,
 		Headline: "Fetches from a broker fail",
 		Means:    "The connection broke, or no answer came. The client retries; while that fails, those partitions aren't read.",
-		Check:    "whether that broker was restarted, its log at that time, and proxies or firewalls on the way to it",
+		Check:    "that broker's log for a restart or error at that time, and proxies or firewalls on the way to it",
 		Lines: []string{
 			"disconnecting due to error processing fetchrequest", "failed fetch messages from", `fetch to node ~ Fetch to node \S+ failed`,
 			"kafka reader got an unknown error reading", "error initializing the kafka reader", "still retrying after ~ consumer/",
@@ -166,7 +166,7 @@ var symptomRows = []*Cause{
 		ID: "timeout", Class: diagnose.RequestFailed, Urgency: diagnose.Today, Weak: true, Stalls: true,
 		Headline: "A call to Kafka timed out",
 		Means:    "A broker is slow or can't be reached at its advertised address, or a partition has no leader.",
-		Check:    "the client's warnings before it, and kafka-topics --describe from that host",
+		Check:    "the client's earlier warnings, and whether kafka-topics --describe works from its host",
 		Lines: []string{
 			"kafka.common.errors.timeoutexception", "kafkatimeouterror", "retriablecommitfailedexception", "context deadline exceeded ~ (?i)kafka|broker|sarama",
 			"kafkajslocktimeout", "timeout while acquiring lock",

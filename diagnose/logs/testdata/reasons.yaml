@@ -38,7 +38,7 @@
     10:00:01 WARN Couldn't resolve server b:9092 from bootstrap.servers as DNS resolution failed for b
 - id: cluster-id
   want: [broker-error]
-  says: cluster id is another (act-now)
+  says: cluster id differs (act-now)
   log: |
     [2031-03-01 10:00:00,000] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)
     kafka.common.InconsistentClusterIdException: The Cluster ID a doesn't match stored clusterId Some(b) in meta.properties.
