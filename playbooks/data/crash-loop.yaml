@@ -42,7 +42,7 @@ steps:
     safety: look
     when: cause_unproven
     text: >-
-      The brokers don't show me whether a record is bad or the program can't start. If the log names the same record each
+      The brokers don't show whether a record is bad or the program can't start. If the log names the same record each
       time, fix the consumer, or follow "Skip a record" in kafka-oncall's page on commands.
     avoid:
       remedy: skip-record

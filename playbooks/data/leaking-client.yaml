@@ -35,8 +35,9 @@ steps:
     safety: look
     when: not has(suspect)
     text: >-
-      These clients are suspects because they aren't known to reuse sessions. The leaking client may not be among them: it
-      may have disconnected, and Sarama 1.26.0 and 1.26.1 report no name. The next step identifies it.
+      This is a guess from the library names that connected clients report. It picks libraries that aren't known to reuse
+      sessions. It misses a client that wasn't connected just then, or that reports no name, as Sarama 1.26.0 and 1.26.1 do.
+      The next step identifies the client.
     avoid: *noslots
     verify: *steady
   - id: find-the-client
@@ -45,8 +46,8 @@ steps:
     when: not has(suspect)
     text: >-
       At least {opened} sessions were abandoned in {window_seconds} with hardly any new connections, so the leaking client
-      stays connected. That points to a custom client, or to Sarama 1.26.0 or 1.26.1. The command counts new sessions per
-      connection, and shows each client id and address. A healthy client opens one or two.
+      reuses its connection. That points to a custom client, or to Sarama 1.26.0 or 1.26.1. The `sed` command counts
+      new sessions per connection, and shows each client id and address. A healthy client opens one or two.
     command: |-
       sed -nE 's/.*clientId"?[:=]"?([^",]*).*[sS]ession_?[iI]d"?[:=]0,"?[sS]ession_?[eE]poch"?[:=]0,.*response"?:[^[]*[sS]ession_?[iI]d"?[:=][1-9].*connection"?[: ]"?([^";]*).*/\1 \2/p' kafka-request.log | sort | uniq -c | sort -rn | awk '$1 > 2' | head
     avoid: *noslots

@@ -11,8 +11,8 @@ steps:
     safety: look
     text: >-
       Then find out what rewound the offsets, in the consumers' logs before {rewound_at}. `Resetting offset` (Java) or
-      `offset reset` (librdkafka) follows OFFSET_OUT_OF_RANGE with `auto.offset.reset=earliest`. `Seeking to` (Java), or a
-      commit of an old offset, comes from the application. If you find neither, ask who ran `--reset-offsets` on {group}.
+      `offset reset` (librdkafka) means that the client got OFFSET_OUT_OF_RANGE and applied `auto.offset.reset=earliest`. `Seeking to` (Java), or a
+      commit of an old offset, means that the application went back itself. If you find neither, ask who ran `--reset-offsets` on {group}.
     avoid: &latest
       remedy: reset-to-latest
       text: Don't reset to the latest offset.

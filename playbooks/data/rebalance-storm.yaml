@@ -108,6 +108,6 @@ steps:
           text: Don't give one id to two processes.
           why: They fence each other.
     avoid:
-      text: Don't switch all members in one step.
-      why: Members with no assignor in common can't form a group. The assignor's documentation says how to switch in two steps.
+      text: Don't switch assignors in a single rolling restart.
+      why: Members with no assignor in common can't form a group. Switch in two stages, or stop all members first.
     verify: *calm

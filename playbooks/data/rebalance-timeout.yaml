@@ -127,8 +127,8 @@ steps:
     when: cooperative_would_help
     text: >-
       With a cooperative assignor (Java's CooperativeStickyAssignor, or `group.protocol=consumer` from Kafka 4.0 on), the
-      other members keep reading their partitions instead of stopping for up to {rebalance_timeout_seconds}. Switch in two
-      restarts, as the assignor's documentation says.
+      other members keep reading their partitions instead of stopping for up to {rebalance_timeout_seconds}. In Java, the
+      switch of assignors takes two rolling restarts.
     libraries:
       - for: [librdkafka]
         text: >-
@@ -145,6 +145,6 @@ steps:
           With CooperativeStickyAssignor the others go on with the partitions they keep, instead of stopping for up to
           {rebalance_timeout_seconds}. A change from an eager one takes the two restarts of KIP-429.
     avoid:
-      text: Don't switch all members in one step.
+      text: Don't switch assignors in a single rolling restart.
       why: Members with no assignor in common can't form a group.
     verify: *rejoins

@@ -1,5 +1,5 @@
 class: request-failed
-meaning: A client logs a protocol error that no other class covers.
+meaning: A client logs a protocol error that none of the other causes explains.
 impact: That request had no effect, or has to be retried.
 symptoms:
   errors: [INVALID_REPLICATION_FACTOR, INVALID_PRODUCER_EPOCH, POLICY_VIOLATION, UNKNOWN_SERVER_ERROR]

@@ -1,7 +1,9 @@
 class: share-lock-short
 meaning: >-
   A share group's acquisition locks expire before its consumers acknowledge the records, so the broker redelivers them.
-impact: Each record may be handled several times, which slows the group down.
+impact: >-
+  Each record may be handled several times, which slows the group down. After its last allowed delivery (the fifth, by
+  default), a record is dropped, and this group never gets it again.
 symptoms:
   errors: [INVALID_RECORD_STATE]
   logs: ["is on last delivery attempt"]
