@@ -17,7 +17,7 @@ var conditions = map[string]string{
 	"more_than_platforms_take":      "more than 10,000 slots are needed",
 	"demand_outgrows_slots":         "the counted consumers and followers fill at least 80 % of the cache, and need more slots than it has",
 	"connections_outgrow_slots":     "the counted consumers don't explain the full cache, and the broker's connections need more slots than it has",
-	"has(suspect)":                  "a suspect client library is connected",
+	"has(suspect)":                  "a client library that is known to leak sessions is connected",
 	"not has(suspect)":              "no client library stands out",
 	"has(client_id)":                "a log names the client",
 	`batches == "finishing"`:        "batches finish in time again",
@@ -109,7 +109,7 @@ var conditions = map[string]string{
 	`isr-flapping: role == "follower"`: "the broker is the follower that keeps leaving the ISR",
 	`isr-flapping: role == "leader"`:   "the broker leads the partitions whose ISR keeps shrinking",
 
-	`kafka-unreachable: look_at == "name"`:         "the host name is the trouble",
+	`kafka-unreachable: look_at == "name"`:         "the error is about the host name",
 	`kafka-unreachable: look_at == "settings"`:     "the failure points to the address or its security settings",
 	`kafka-unreachable: look_at == "this machine"`: "the address is that of the bot's own machine",
 	`kafka-unreachable: look_at == "network"`:      "the failure points to the network",
@@ -204,9 +204,9 @@ var conditions = map[string]string{
 	"session-timeout: java_without_poll_metrics":                                                       "the consumer may be a Java client, and its poll metrics aren't in Prometheus",
 
 	"share-lock-short: not has(lock_seconds)": "the group's lock duration couldn't be read",
-	"share-lock-short: lock_can_grow":         "the brokers' default limit allows a lock that is long enough",
-	"share-lock-short: lock_cannot_grow":      "the brokers' default limit allows no lock that is long enough",
-	"share-lock-short: has(dead_letters)":     "the group could have a dead-letter topic, and has none",
+	"share-lock-short: lock_can_grow":         "a lock of up to 60 s is long enough. That is the default of the brokers' limit, `group.share.max.record.lock.duration.ms`",
+	"share-lock-short: lock_cannot_grow":      "the lock would have to exceed 60 s, the default of `group.share.max.record.lock.duration.ms`",
+	"share-lock-short: has(dead_letters)":     "the brokers support dead-letter topics (Kafka 4.4 or newer), and the group has none",
 
 	"sick-leader: has(return_seconds)": "the group leader has rejoined",
 
@@ -229,7 +229,7 @@ var conditions = map[string]string{
 	"throttled-client: not has(user)":      "no user's quota fits the client",
 	"throttled-client: has(user)":          "a user's quota may apply to the client",
 	`throttled-client: own_quota == "no"`:  "the quota isn't this client id's alone, or a user's quota fits too",
-	`throttled-client: own_quota == "yes"`: "the quota is set for this very client id, and no user's quota fits too",
+	`throttled-client: own_quota == "yes"`: "the quota is set for this client id rather than as a default, and no user's quota could apply instead",
 
 	`topic-missing: reason == "dead-letter-failed"`: "a log shows a failed write to a share group's dead-letter topic",
 	"topic-missing: has(deleted_topic)":             "a topic that the group read has gone",

@@ -60,26 +60,34 @@ var backgrounds = map[diagnose.Class]string{
 var plans = map[diagnose.Class]string{
 	"access-denied":       "Find out which operation is denied, and allow only that one.",
 	"broker-down":         "Find out why the broker stopped, and bring it back. If there was an [unclean election](unclean-election.md) meanwhile, back up its log directories before you start it.",
-	"broker-overloaded":   "The first step depends on what the requests wait for.",
+	"broker-overloaded":   "The fix depends on what the requests wait for. Here they wait for request handlers, the threads whose number `num.io.threads` sets.",
 	"cache-near-limit":    "Give the cache more slots before they run out.",
-	"cache-saturated":     "The cache needs more slots, which is step 1. The other steps are for when you can't add any. Records still flow, so this can wait for a planned restart.",
+	"cache-saturated":     "The cache needs more slots. Records still flow, so this can wait for a planned restart.",
 	"cache-thrash":        "The cache needs more slots or fewer clients. Records still flow, so this can wait for a planned restart.",
 	"client-unreachable":  "Find out what interrupted the network. A longer session timeout only lets the consumer ride out the next interruption.",
 	"coordinator-trouble": "Look at the broker first, since the consumers aren't at fault.",
 	"crash-loop":          "Find out whether a record or the program itself causes the crashes. Skipping a record is the last resort.",
 	"duplicate-static-id": "Stop one of the two processes, and then keep them from getting the same id again.",
 	"follower-churn":      "Find out what interrupts replication. More slots protect the consumers' sessions, but don't fix replication.",
+	"group-metadata-lost": "First keep the consumers from skipping or repeating records. Then find out how the offsets were lost.",
 	"hot-partition":       "Either process the partition's records faster, or spread them over more partitions.",
 	"join-sync-race":      "Find out what delayed the consumer between the two requests, and move that work out of the way.",
 	"lag-stable-group":    "Find out whether writes rose or the consumers slowed down, before you add consumers.",
-	"open-transaction":    "An open transaction ends when its producer restarts, or when it times out. For a hanging one, see [the other cases](#in-other-cases).",
-	"poll-interval":       "If batches are too large, make them fit into the limit, with fewer records or with more time. If one call blocks, neither helps: [take a thread dump](#the-consumer-may-be-blocked-in-a-call). The card says which it is.",
-	"process-gone":        "Find out why the process died, and bring it back.",
-	"rebalance-storm":     "Stop whatever starts the rebalances. A cooperative assignor only makes each one cheaper.",
-	"records-expiring":    "First keep the records for longer, so that no more are lost. Then help the group to catch up.",
-	"session-timeout":     "Find out why the consumer paused. A longer session timeout only buys time.",
-	"slow-batch":          "Find out what the consumer waits for, before a restart destroys the evidence.",
-	"stuck-partition":     "Find out whether a record fails or the partition is paused. Skipping a record is the last resort.",
+	"leaking-client": "Find the leaking client, and upgrade or stop it. Step 1 is a quick guess that changes nothing on the broker. " +
+		"Step 2 identifies the client, but needs the broker's request log.",
+	"open-transaction": "An open transaction ends when its producer restarts, or when it times out. For a hanging one, see [the other cases](#in-other-cases).",
+	"poll-interval": "If batches are too large, take fewer records (step 1) or allow more time (step 3). " +
+		"If one call blocks, neither helps: [take a thread dump](#the-consumer-may-be-blocked-in-a-call). Your card's *Next* line says where to start.",
+	"process-gone":     "Find out why the process died, and bring it back.",
+	"process-replaced": "Find out why the old process ended. Steps 2 and 3 make the next restart cheaper.",
+	"rebalance-storm":  "Stop whatever starts the rebalances. A cooperative assignor only makes each one cheaper.",
+	"records-expiring": "First keep the records for longer, so that no more are lost. Then help the group to catch up.",
+	"rolling-deploy":   "Nothing needs fixing. Step 2 is optional.",
+	"session-timeout":  "Find out why the consumer paused. A longer session timeout only buys time.",
+	"share-lock-short": "Make the lock last longer than a batch takes. That is the fix. Step 2 only keeps records that would still be dropped.",
+	"slow-batch":       "Find out what the consumer waits for, before a restart destroys the evidence.",
+	"stuck-partition":  "Find out whether a record fails or the partition is paused. Skipping a record is the last resort.",
+	"unclean-election": "Save the former leader's records before that broker starts again. Then find out what was lost.",
 }
 
 // aliases are the names by which the README knows a cause. They follow the page's title.
@@ -91,51 +99,57 @@ var aliases = map[diagnose.Class]string{
 // effects say what a step changes, where its safety level says too little, by "class: step id".
 var effects = map[string]string{
 	"access-denied: restore-the-acl":               "changes ACLs",
+	"advertised-address: fix-the-listeners":        "restarts the broker",
+	"broker-down: restart-it-if-it-hangs":          "restarts the broker",
+	"broker-down: start-it":                        "starts the broker",
+	"broker-overloaded: add-handlers":              "changes a broker's setting",
+	"broker-unresponsive: restart-it":              "restarts the broker",
+	"cache-thrash: biggest-group":                  "may lead to fewer consumers, but its command only lists them",
+	"connect-task-failed: raise-the-size-limit":    "changes the connector's configuration",
+	"connect-task-failed: restart-failed-tasks":    "restarts the failed tasks only",
 	"disk-full: make-room":                         "changes the disk or a topic's setting",
 	"disk-full: shorten-retention":                 "changes the disk or a topic's setting",
+	"duplicate-static-id: stop-the-surplus":        "stops a process",
 	"group-metadata-lost: protect-the-topic":       "changes a topic",
+	"leaking-client: find-the-client":              "changes a broker's log level",
+	"misrouted-sessions: one-address-each":         "restarts the brokers",
+	"no-coordinator: start-brokers":                "starts or restarts brokers",
 	"offset-out-of-range: resume-at-log-start":     "restarts the consumers and resets their offsets",
 	"offset-rewound: stop-if-duplicates-hurt":      "stops processes",
-	"duplicate-static-id: stop-the-surplus":        "stops a process",
+	"open-transaction: find-the-producer":          "restarts the producer",
+	"process-gone: bring-members-back":             "starts consumers",
 	"records-expiring: keep-them-longer":           "changes a topic's setting",
 	"records-expiring: put-it-back":                "changes a topic's setting",
 	"share-lock-short: dead-letter-topic":          "creates a topic and changes a group's setting",
 	"share-lock-short: longer-lock":                "changes a group's setting",
+	"stray-commits: name-it-in-the-broker":         "changes a broker's log level",
 	"streams-not-ready: reset-the-internal-topics": "deletes the application's internal topics and resets its offsets",
+	"stuck-partition: restart-one-client":          "restarts one consumer",
 	"stuck-partition: skip-the-record":             "restarts the consumers and resets an offset",
 	"throttled-client: raise-the-quota":            "changes a quota",
 	"unclean-election: forbid-it":                  "changes a topic's setting",
+	"unclean-election: save-the-log":               "starts the broker",
 }
 
-// purposes open the steps whose own words lean on the card above them, by "class: step id".
-var purposes = map[string]string{
-	"open-transaction: find-the-producer":         "A producer that starts with the same transactional id ends the open transaction.",
-	"open-transaction: wait-for-its-end":          "Without its producer, the transaction ends only at its timeout.",
-	"session-timeout: find-the-pause":             "The consumer's whole process stood still.",
-	"disk-full: make-room":                        "Use this step if you don't know yet which topics fill the disk.",
-	"disk-full: shorten-retention":                "A lower retention frees disk space.",
-	"kafka-unreachable: try-from-another-machine": "Test whether only the bot is cut off from Kafka.",
-	"unclean-election: save-the-log":              "The former leader may still hold the records that the new leader lacks.",
-}
-
-const slotReasons = "A deploy runs old and new consumers side by side, and a restarted follower briefly holds two sessions. " +
+const slotReasons = "The cache needs more slots than it has clients, for three reasons. " +
+	"A deploy runs old and new consumers side by side, and a restarted follower briefly holds two sessions. " +
 	"The broker splits its slots among 8 shards, and one shard can be full while others have room. " +
 	"A client that has gone keeps its slot for at least 120 s, so one short-lived client a second takes 120 slots."
 
 // reasons say where a step's numbers come from. A key is "class: step id", or the name of a calculation that playbooks share.
 var reasons = map[string]string{
 	"slots-for-demand": slotReasons,
-	"client-unreachable: ride-out-short-gaps": "The factor leaves room for a longer outage. The bot advises no more than 5 minutes, " +
+	"client-unreachable: ride-out-short-gaps": "The factor below leaves room for a longer outage. The bot advises no more than 5 minutes, " +
 		"because a dead consumer's partitions stay unread for the whole timeout.",
 	"coordinator-trouble: longer-session": "The upper limit is the longest session timeout that the brokers accept.",
-	"poll-interval: scale-the-batch":      "The bot aims at half of the limit, to leave room for a slower batch.",
-	"poll-interval: more-time":            "The factor leaves room for a slower batch.",
-	"poll-interval: more-time-by-polls":   "The factor leaves room for a slower batch.",
+	"poll-interval: scale-the-batch":      "The bot aims at half of `max.poll.interval.ms`, to leave room for a slower batch.",
+	"poll-interval: more-time":            "The factor below leaves room for a slower batch.",
+	"poll-interval: more-time-by-polls":   "The factor below leaves room for a slower batch.",
 	"restart-burst: wait": "The wait rules out a cache that is too small. Such a cache *evicts* sessions to make room, which causes the same error. " +
 		"Evictions come in waves, because Kafka protects each new session for 120 s. " +
 		"So the bot waits for two such periods, and then for Prometheus to scrape the broker once more.",
-	"rolling-deploy: cheaper-deploys": "The factor leaves room for a slower restart. 45 s is Kafka's default, and the upper limit is the longest session timeout that the brokers accept.",
+	"rolling-deploy: cheaper-deploys": "The factor below leaves room for a slower restart. 45 s is Kafka's default, and the upper limit is the longest session timeout that the brokers accept.",
 	"session-timeout: find-the-pause": "Kafka doesn't show a client's heartbeat interval, so the bot assumes the default.",
-	"session-timeout: longer-session": "The factor leaves room for a longer pause. The upper limit is this group's `max.poll.interval.ms`, " +
+	"session-timeout: longer-session": "The factor below leaves room for a longer pause. The upper limit is this group's `max.poll.interval.ms`, " +
 		"because after a pause of that length the consumer leaves the group anyway.",
 }

@@ -21,7 +21,7 @@ Every cause that kafka-oncall can name. Codes never change their meaning.
 ## Reading a page
 
 - A page tells one incident: the card that the bot wrote, what it means, and its steps. Copy commands from your own card, which has your names and numbers.
-- Where a step says "I", the bot is speaking. A step says so if it changes or restarts something. A step without *To verify* is checked like the one before it.
+- Where a step says "I", the bot is speaking. A step says so if it changes or restarts something. *To verify* follows the steps, and says how to tell that the fix worked.
 - *In other cases* lists what else the bot may advise. ` + "`kafka-oncall playbooks show CLASS`" + ` prints every step in full, for each client library.
 - [The rules](rules.md) has the exact thresholds and their sources.
 
@@ -111,9 +111,9 @@ func (p *page) write() {
 	view := p.fillExample()
 	p.writeCard(view)
 	p.printf("\n## What it means\n")
-	p.writeParagraph(oneLine(p.book.Meaning))
+	p.writeParagraph(markCode(oneLine(p.book.Meaning)))
 	if e.Class != diagnose.Quiet {
-		p.writeParagraph("**The impact:** " + oneLine(p.book.Impact))
+		p.writeParagraph("**The impact:** " + markCode(oneLine(p.book.Impact)))
 	}
 	if background := backgrounds[e.Class]; background != "" {
 		p.writeParagraph("**The background:** " + background)
@@ -121,6 +121,7 @@ func (p *page) write() {
 	writeSymptoms(&p.text, p.book.Symptoms)
 	own := p.findOwnSteps()
 	p.writeSteps(own)
+	p.writeChecks(own)
 	p.writeOtherCases(own)
 	p.writeLookAlikes()
 	if detection[e.Class] == "" {
@@ -130,6 +131,7 @@ func (p *page) write() {
 	writeList(&p.text, "In the incident above, the bot gave these reasons:", listEvidence(view))
 	p.printf("\nThe code of this cause is `%[1]s`. [Its rule](rules.md#%[1]s) has the exact thresholds.\n", e.Class)
 	p.writeCalculations(own)
+	p.checkLegend()
 }
 
 // maxReasons bounds the lines of the first reply that a page quotes.
@@ -158,7 +160,7 @@ func (p *page) writeCard(v playbooks.View) {
 	if p.example.Recorded {
 		origin = "a recorded incident"
 	}
-	p.printf("\nThe bot wrote this card for [%s](../../diagnose/testdata/corpus/%s).\n", origin, p.example.Name)
+	p.printf("\nThe bot wrote this card for [%s](../../diagnose/testdata/corpus/%s).%s\n", origin, p.example.Name, p.wordLegend(quote))
 }
 
 // listEvidence returns the reasons from the example's first reply.
@@ -222,7 +224,7 @@ func (p *page) writeLookAlikes() {
 		if !known {
 			p.failf("the look-alike %q is no class", a.Class)
 		}
-		lines = append(lines, fmt.Sprintf("[%s](%s.md): %s", e.Headline, a.Class, a.Tell))
+		lines = append(lines, fmt.Sprintf("[%s](%s.md): %s", e.Headline, a.Class, markCode(a.Tell)))
 	}
 	writeList(&p.text, "## Look-alikes\n\nThese causes look similar. Each line says what you would see if it were that cause instead.", lines)
 }

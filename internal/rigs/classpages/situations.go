@@ -35,7 +35,7 @@ var situations = map[diagnose.Class][]situation{
 		{heading: "The controller fenced the broker", intro: "The broker lost all its leaderships without a restart.", choices: []choice{{"find-the-stall", ""}}},
 		{
 			heading: "The broker leads too many partitions",
-			intro:   "It leads 1.5 times as many partitions as the other brokers, and at least 10 more. The step is left out if writes wait for followers.",
+			intro:   "It leads 1.5 times as many partitions as the other brokers, and at least 10 more. The bot doesn't advise this step if writes wait for followers.",
 			choices: []choice{{"spread-the-leaders", ""}},
 		},
 	},
@@ -88,7 +88,7 @@ var situations = map[diagnose.Class][]situation{
 	}},
 	"group-metadata-lost": {
 		{heading: "The bot doesn't know when the state was lost", choices: []choice{{"check-offsets-first", ""}}},
-		{heading: "A KIP-848 group has fewer members than before", choices: []choice{{"restart-consumers", ""}}},
+		{heading: "A group with the new consumer protocol (KIP-848) has fewer members than before", choices: []choice{{"restart-consumers", ""}}},
 	},
 	"lag-stable-group": {
 		{heading: "The consumers slowed down", choices: []choice{
@@ -133,12 +133,12 @@ var situations = map[diagnose.Class][]situation{
 	"open-transaction": {
 		{
 			heading: "The transaction hangs",
-			intro:   "Waiting won't help. First confirm it with `kafka-transactions.sh find-hanging`, and only then [abort it](../commands.md#abort-a-transaction).",
+			intro:   "Waiting won't help. Your card has the commands for both steps: first the check, and only then [the abort](../commands.md#abort-a-transaction).",
 			choices: []choice{{"see-whether-it-hangs", ""}, {"abort-it", ""}},
 		},
 		{
 			heading: "The bot can't tell whether the transaction hangs",
-			intro:   "The bot may lack [the ACLs](../rights.md#what-the-bot-uses) to look the transaction up. Its card then gives you the `kafka-transactions.sh` commands for these two checks. If the second lists the transaction, [abort it](../commands.md#abort-a-transaction).",
+			intro:   "The bot may lack [the ACLs](../rights.md#what-the-bot-uses) to look the transaction up. Its card then gives you the full commands for these two checks. If `find-hanging` lists the transaction, [abort it](../commands.md#abort-a-transaction).",
 			choices: []choice{{"see-whose-it-is", ""}, {"see-whether-it-hangs", ""}},
 		},
 	},

@@ -7,9 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/markdown"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -57,34 +55,18 @@ func (p *page) writeSteps(own []step) {
 	if slices.ContainsFunc(p.book.Steps, func(def playbooks.StepDef) bool { return len(def.Variants()) > 0 }) {
 		p.printf(" The card words each step for your client library and group protocol.")
 	}
+	for _, v := range [][2]string{{"$BOOTSTRAP", "a broker's `host:port`"}, {"$CONNECT", "a Connect worker's URL"}} {
+		if strings.Contains(gauges[p.rule.Class], v[0]) || slices.ContainsFunc(own, func(s step) bool { return strings.Contains(s.view.Command+methods[p.key(s.def.ID)], v[0]) }) {
+			p.printf(" In [commands](../commands.md), `%s` is %s.", v[0], v[1])
+		}
+	}
 	p.printf("\n")
-	lastCheck := ""
 	for i, s := range own {
 		p.printf("\n### %d. %s\n", i+1, inline(s.view.Do))
 		p.writeStep(s)
-		if check := inline(s.view.Verify); check != lastCheck && check != "" {
-			p.writeParagraph(wordCheck(check))
-			lastCheck = check
-		}
 		if len(s.view.Arithmetic) == 0 {
 			p.writeReason(s.def)
 		}
-	}
-}
-
-// writeKnownErrors stands for the steps of a class in which each logged error has its own.
-func (p *page) writeKnownErrors() {
-	p.printf("The step depends on the error. Find your card's headline here.\n\n| headline | error code | what to check |\n|---|---|---|\n")
-	unnamed := strings.NewReplacer("{topic}", "a topic", "{broker}", "a broker")
-	for _, c := range logcause.All() {
-		if c.Class != p.rule.Class || c.Headline == "" || c.Check == "" {
-			continue
-		}
-		codes := ""
-		if len(c.Codes) > 0 {
-			codes = "`" + c.Codes[0] + "`"
-		}
-		p.printf("| %s | %s | %s |\n", say.Upper(unnamed.Replace(c.Headline)), codes, escapes.Replace(c.Check))
 	}
 }
 
@@ -106,23 +88,9 @@ func (p *page) writeReason(def playbooks.StepDef) {
 	p.writeParagraph(cmp.Or(reasons[p.key(def.ID)], reasons[def.Uses]))
 }
 
-// wordCheck turns a card's "what to read: what it shows. Give it 5 min." into one sentence for each part.
-func wordCheck(check string) string {
-	check, wait, hasWait := strings.Cut(check, " Give it ")
-	read, shows, _ := strings.Cut(check, ": ")
-	if first, _, _ := strings.Cut(read, " "); first[1:] == strings.ToLower(first[1:]) { // a metric keeps its capital
-		read = say.Lower(read)
-	}
-	text := "**To verify,** look at " + read + ". Expected result: " + shows
-	if hasWait {
-		text += " Allow " + strings.TrimSuffix(wait, ".") + " for this."
-	}
-	return text
-}
-
 // wordSafety labels a step that changes something.
 func (p *page) wordSafety(s step) string {
-	if s.view.Safety == playbooks.Look {
+	if s.view.Safety == playbooks.Look && effects[p.key(s.def.ID)] == "" {
 		return ""
 	}
 	return "*This step " + cmp.Or(effects[p.key(s.def.ID)], s.view.Safety.Words()) + ".* "
@@ -134,24 +102,23 @@ func (p *page) writeStep(s step) {
 	if condition := p.wordCondition(s.def); condition != "" && p.book.Undo(s.def) != "" {
 		lead += "Offered only if " + condition + ". "
 	}
-	if purpose := purposes[p.key(s.def.ID)]; purpose != "" {
-		lead += purpose + " "
-	}
+	p.writeParagraph(lead)
 	if touchesData(s.def) { // each warning gets a line, and the way back stands by the command
 		note := inline(v.Note)
-		p.writeParagraph(lead)
-		p.writeParagraph("- " + strings.Join(newSentences(inline(v.Text), note), "\n- "))
+		p.writeParagraph("- " + strings.Join(newSentences(p.wordText(s), note), "\n- "))
 		p.writeCommand(v.Command)
 		p.writeParagraph(note)
 	} else {
-		p.writeParagraph(lead + strings.Join(newSentences(inline(v.Text), inline(v.Do)), " "))
+		p.writeParagraph(markCode(strings.Join(newSentences(p.wordText(s), inline(v.Do)), " ")))
+		p.writeParagraph(methods[p.key(s.def.ID)])
 		if !strings.Contains(inline(v.Do), "`"+v.Command+"`") {
 			p.writeCommand(v.Command)
 		}
 	}
 	if warning := "**" + inline(v.Avoid) + "**"; len(v.Avoid) > 0 && (touchesData(s.def) || !strings.Contains(p.text.String(), warning)) {
-		p.writeParagraph(warning + " " + inline(v.Why))
+		p.writeParagraph(warning + " " + markCode(inline(v.Why)))
 	}
+	p.writeParagraph(sequels[p.key(s.def.ID)])
 }
 
 // splitSums splits a calculation at the semicolons outside parentheses.
