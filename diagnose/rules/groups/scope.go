@@ -200,3 +200,16 @@ func (lost lossScope) citeLogLines() []diagnose.Citation {
 	}
 	return out
 }
+
+// findLaterAbsence returns the loss by which this member, once back, is gone again, for whatever cause but a deploy.
+func (l *loss) findLaterAbsence() *loss {
+	if l.rejoin == nil {
+		return nil
+	}
+	for _, x := range l.history.losses {
+		if x.member.ID == l.rejoin.id && x.rejoin == nil && x.successor == "" && !x.decision.is(diagnose.RollingDeploy) {
+			return x
+		}
+	}
+	return nil
+}
