@@ -104,7 +104,7 @@ func TestClassPagesGuardData(t *testing.T) {
 				continue
 			}
 			guarded++
-			if title, _, _ := strings.Cut(step, "\n"); !strings.Contains(step, "Offered only if ") || !strings.Contains(step, "**Don't ") {
+			if title, _, _ := strings.Cut(step, "\n"); !strings.Contains(step, "It applies only if ") || !strings.Contains(step, "**Don't ") {
 				t.Errorf("%s: %q has no condition or no warning", class, title)
 			}
 		}

@@ -85,6 +85,12 @@ var expansions = map[string]expansion{
 		"If there are none, check its",
 		"A follower that pauses stops fetching, and falls behind. If the log shows no long pause, check that broker's",
 	},
+	"join-sync-race: look-at-the-newcomer-on-host": {
+		"`payments-arhj-c-bd08dbe0-d056-4bb8-963e-c792de62c461` joined at 04:08:20 UTC and was evicted 12 s later, without having asked for its assignment. " +
+			"",
+		"The consumer joined at that time and was evicted 12 s later, without having asked for its assignment. " +
+			"Its member id was `payments-arhj-c-bd08dbe0-d056-4bb8-963e-c792de62c461`.\n\n",
+	},
 	"kafka-unreachable: try-from-another-machine": {
 		"If that connects, check my network; if not, start Kafka.",
 		"Run the command on a machine other than the bot's. If it connects, only the bot is cut off, so check the bot's network. " +
@@ -94,13 +100,29 @@ var expansions = map[string]expansion{
 		"If so, the group needs more capacity.",
 		"If the writes are intended, the group needs more capacity (step 2).",
 	},
+	"leaking-client: find-the-client": {
+		" The `sed` command counts new sessions per connection, and shows each client id and address. A healthy client opens one or two.",
+		"",
+	},
 	"limit-reached: resize-the-group": {
 		"Raising it takes a rolling restart.",
 		"`group.max.size` is a broker setting that limits the members of each group. Raising it takes a rolling restart of the brokers.",
 	},
+	"misrouted-sessions: compare-the-addresses": {
+		"These signs point to misrouting: 8 responses told clients to bootstrap again (REBOOTSTRAP_REQUIRED); 36 NOT_LEADER_OR_FOLLOWER while leaders were constant; 1,292 FETCH_SESSION_ID_NOT_FOUND on several brokers, and no eviction explains them.",
+		"[Detection](#detection) lists the signs of misrouting in this example.\n\nThis prints the advertised addresses:",
+	},
+	"misrouted-sessions: one-address-each": {
+		" Change the setting in",
+		"\n\nChange the setting in",
+	},
 	"no-coordinator: start-brokers": {
 		"The setting is 3 now. Changing it needs a restart.",
 		"This broker setting is 3 now, so Kafka can't create `__consumer_offsets` until 3 brokers run. If you lower the setting instead, restart the broker.",
+	},
+	"offset-out-of-range: resume-at-log-start": {
+		" Start the consumers again afterwards.",
+		"",
 	},
 	"offset-rewound: find-who-rewound": {
 		"If so, stop the consumers now. If not,",
@@ -121,7 +143,7 @@ var expansions = map[string]expansion{
 	},
 	"poll-interval: scale-the-batch": {
 		"42 % of that batch can be processed in half of the limit.",
-		"A batch should take at most half of `max.poll.interval.ms`. Only 42 % of this one fits into that time, which is 210 of 500 records.",
+		"Only 210 of its 500 records, or 42 %, fit into half of `max.poll.interval.ms`.",
 	},
 	"poll-interval: time-a-batch": {
 		blockedCallShort,
@@ -168,12 +190,19 @@ var expansions = map[string]expansion{
 			"If the log has no error, the consumer is blocked in a call. Take a thread dump (step 2), and only then restart the consumer.",
 	},
 	"stray-commits: find-the-outsider": {
-		"Usually it uses `assign()` and needs its own `group.id`.",
-		"Search your applications' logs. Usually the client picks its partitions with `assign()`, so it never joins the group whose id it uses.",
+		"Usually it uses `assign()` and needs its own `group.id`. " +
+			"240 commits were rejected at broker 1 from 10:14:00 UTC to 10:14:39 UTC, counting one for each partition.",
+		"Search your applications' logs from 10:14:00 to 10:14:39 UTC. In that time broker 1 rejected 240 commits, counting one for each partition.\n\n" +
+			"Usually the client picks its partitions with `assign()`, so it never joins the group whose id it uses.",
+	},
+	"stray-commits: name-it-in-the-broker": {
+		"Set the request log of broker 1 to TRACE for a minute. It names",
+		"The request log names",
 	},
 	"stuck-partition: read-the-log-there": {
-		"Fix what they name; without errors, restart it.",
-		"If the log has errors, fix their cause. If it has none, restart the consumer (step 3).",
+		"Fix what they name; without errors, restart it. The consumer runs on 127.0.0.1. Start at the first error. ",
+		"The consumer runs on 127.0.0.1. If its log has errors, start at the first one and fix its cause. " +
+			"If it has none, restart the consumer (step 3).\n\n",
 	},
 	"throttled-client: see-the-quotas": {
 		"Raise it unless it is intended.",
@@ -187,6 +216,10 @@ var expansions = map[string]expansion{
 		"`kafka-dump-log.sh` can",
 		"Broker 2, the former leader, may still hold the records that the new leader lacks. " +
 			"Each partition has a directory of its name under the broker's `log.dirs`. `kafka-dump-log.sh` can",
+	},
+	"undecided: follow-the-sign": {
+		"none of the causes that I know fits the evidence that I could read",
+		"what the bot could read fits none of the causes that it knows",
 	},
 	"under-replicated: look-at-the-slow-broker": {
 		"Without one, search its `server.log` for `ReplicaFetcher`. A reassignment may have left the throttle behind.",
@@ -211,8 +244,8 @@ var expansions = map[string]expansion{
 const (
 	blockedCallShort = "Look for a blocked call; without one, take fewer records per poll. The consumer's exact pace is unknown: " +
 		"no backlog was seen for long enough, so its commits may only show how fast records arrive."
-	blockedCallFull = "Look for a call that blocked, such as one to a database. If there is none, take fewer records per poll. " +
-		"How many depends on the time per record. The bot doesn't know that time, because it didn't see the consumer work through a backlog for long enough."
+	blockedCallFull = "Look for a call that blocked, such as one to a database. If there is none, take fewer records per poll.\n\n" +
+		"How many depends on the time per record. The bot doesn't know that time, because it saw no backlog for long enough."
 	switchAssignor = "How to switch depends on the client:\n\n" +
 		"- Java takes two rolling restarts. In the first, add `org.apache.kafka.clients.consumer.CooperativeStickyAssignor` to `partition.assignment.strategy`, and keep the old assignor in the list. In the second, remove the old one.\n" +
 		"- librdkafka can't list both kinds, so a rolling restart doesn't work. Stop all consumers, and then start them with `cooperative-sticky`."
@@ -223,17 +256,17 @@ const (
 // wordRequestLog says how to turn the request log of broker 1 on and off.
 func wordRequestLog(level, period string) string {
 	const set = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type broker-loggers --entity-name 1 --add-config kafka.request.logger=`
-	return "This command turns the request log of broker 1 on, without a restart. The broker then writes every request to `kafka-request.log`, which grows fast.\n\n" +
+	return "Turn on the request log of broker 1, which needs no restart. The broker then writes every request to `kafka-request.log`, which grows fast.\n\n" +
 		markdown.CodeBlock(set+level) + "\n\nAfter " + period + ", turn it off by going back to Kafka's default level:\n\n" + markdown.CodeBlock(set+"WARN")
 }
 
 // methods say how to do what a step only names, by "class: step id". They stand between its text and its command.
 var methods = map[string]string{
-	"leaking-client: find-the-client":             wordRequestLog("DEBUG", "3 min") + "\n\nThen count the new sessions, on the broker:",
+	"leaking-client: find-the-client":             wordRequestLog("DEBUG", "3 min") + "\n\nOn the broker, count the new sessions per connection. The output has each client id and address, and leaves out healthy clients, which open one or two.",
 	"rebalance-storm: look-at-the-topics":         "Adding partitions to a topic also starts a rebalance. To see which topics come and go, run this a few times and compare the lists:\n\n" + markdown.CodeBlock(listTopics),
 	"rebalance-timeout: dump-its-threads-on-host": threadDump,
 	"stray-commits: name-it-in-the-broker":        wordRequestLog("TRACE", "a minute"),
-	"topic-missing: check-the-name": "These commands list the cluster's topics, and the ACLs of one topic. Run them as an admin, from whom no topic is hidden.\n\n" +
+	"topic-missing: check-the-name": "These commands list the cluster's topics, and the ACLs of `TOPIC`, the one that the client asks for. Run them as an admin, who sees all topics.\n\n" +
 		markdown.CodeBlock(listTopics+"\n"+`kafka-acls.sh --bootstrap-server "$BOOTSTRAP" --list --topic TOPIC --resource-pattern-type match`),
 }
 
@@ -242,4 +275,7 @@ var sequels = map[string]string{
 	"leaking-client: find-the-client":     "**Then upgrade or stop the client at the top of that list.** That ends the leak. Sarama has the fix from 1.26.2 on.",
 	"rebalance-storm: gentler-rebalances": switchAssignor,
 	"rebalance-timeout: cooperative":      switchAssignor,
+	"restart-burst: wait": "The wait rules out a cache that is too small. Such a cache *evicts* sessions to make room, which causes the same error. " +
+		"Evictions come in waves, because Kafka protects each new session for 120 s. " +
+		"So the bot waits for two such periods, and then for Prometheus to scrape the broker once more.",
 }

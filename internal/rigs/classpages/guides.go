@@ -6,8 +6,8 @@ import "github.com/kafka-oncall/kafka-oncall/diagnose"
 const (
 	fetchSessions = "A *fetch session* lets a client send only what has changed since its last fetch. Without one, the client sends a *full fetch*, " +
 		"which lists all its partitions. Each broker keeps the sessions in a cache with a fixed number of *slots*."
-	sessionEvictions = fetchSessions + " When the cache is full, a consumer can *evict* another session to get a slot, but only one that is over 120 s old. " +
-		"Those 120 s are a constant in Kafka's code."
+	sessionEvictions = fetchSessions + "\n\nWhen the cache is full, a consumer can *evict* another session to get a slot, but only one that is over 120 s old. " +
+		"No setting changes that age."
 	heartbeats = "A consumer stays in its group by sending heartbeats to the group's coordinator. If none arrives for `session.timeout.ms`, " +
 		"the coordinator *evicts* the consumer, and gives its partitions to the others."
 	pollLimit = "A consumer has `max.poll.interval.ms` to process one batch and call `poll()` again. In most clients heartbeats go on meanwhile, " +
@@ -19,7 +19,7 @@ const (
 	poisonPill = "A *poison pill* is a record on which the application fails every time."
 )
 
-// backgrounds define the terms of a page, before the playbook's meaning uses them.
+// backgrounds define the terms of a page.
 var backgrounds = map[diagnose.Class]string{
 	"application-error":     poisonPill,
 	"cache-near-limit":      fetchSessions,
@@ -62,8 +62,8 @@ var plans = map[diagnose.Class]string{
 	"broker-down":         "Find out why the broker stopped, and bring it back. If there was an [unclean election](unclean-election.md) meanwhile, back up its log directories before you start it.",
 	"broker-overloaded":   "The fix depends on what the requests wait for. Here they wait for request handlers, the threads whose number `num.io.threads` sets.",
 	"cache-near-limit":    "Give the cache more slots before they run out.",
-	"cache-saturated":     "The cache needs more slots. Records still flow, so this can wait for a planned restart.",
-	"cache-thrash":        "The cache needs more slots or fewer clients. Records still flow, so this can wait for a planned restart.",
+	"cache-saturated":     "The cache needs more slots.",
+	"cache-thrash":        "The cache needs more slots or fewer clients.",
 	"client-unreachable":  "Find out what interrupted the network. A longer session timeout only lets the consumer ride out the next interruption.",
 	"coordinator-trouble": "Look at the broker first, since the consumers aren't at fault.",
 	"crash-loop":          "Find out whether a record or the program itself causes the crashes. Skipping a record is the last resort.",
@@ -129,27 +129,4 @@ var effects = map[string]string{
 	"throttled-client: raise-the-quota":            "changes a quota",
 	"unclean-election: forbid-it":                  "changes a topic's setting",
 	"unclean-election: save-the-log":               "starts the broker",
-}
-
-const slotReasons = "The cache needs more slots than it has clients, for three reasons. " +
-	"A deploy runs old and new consumers side by side, and a restarted follower briefly holds two sessions. " +
-	"The broker splits its slots among 8 shards, and one shard can be full while others have room. " +
-	"A client that has gone keeps its slot for at least 120 s, so one short-lived client a second takes 120 slots."
-
-// reasons say where a step's numbers come from. A key is "class: step id", or the name of a calculation that playbooks share.
-var reasons = map[string]string{
-	"slots-for-demand": slotReasons,
-	"client-unreachable: ride-out-short-gaps": "The factor below leaves room for a longer outage. The bot advises no more than 5 minutes, " +
-		"because a dead consumer's partitions stay unread for the whole timeout.",
-	"coordinator-trouble: longer-session": "The upper limit is the longest session timeout that the brokers accept.",
-	"poll-interval: scale-the-batch":      "The bot aims at half of `max.poll.interval.ms`, to leave room for a slower batch.",
-	"poll-interval: more-time":            "The factor below leaves room for a slower batch.",
-	"poll-interval: more-time-by-polls":   "The factor below leaves room for a slower batch.",
-	"restart-burst: wait": "The wait rules out a cache that is too small. Such a cache *evicts* sessions to make room, which causes the same error. " +
-		"Evictions come in waves, because Kafka protects each new session for 120 s. " +
-		"So the bot waits for two such periods, and then for Prometheus to scrape the broker once more.",
-	"rolling-deploy: cheaper-deploys": "The factor below leaves room for a slower restart. 45 s is Kafka's default, and the upper limit is the longest session timeout that the brokers accept.",
-	"session-timeout: find-the-pause": "Kafka doesn't show a client's heartbeat interval, so the bot assumes the default.",
-	"session-timeout: longer-session": "The factor below leaves room for a longer pause. The upper limit is this group's `max.poll.interval.ms`, " +
-		"because after a pause of that length the consumer leaves the group anyway.",
 }

@@ -22,13 +22,14 @@ var needsCard = regexp.MustCompile(`\{|\bI\b|^This `)
 // writeOtherCases gives a line to each step that the page's incident doesn't get.
 func (p *page) writeOtherCases(own []step) {
 	others := slices.DeleteFunc(slices.Clone(p.book.Steps), func(def playbooks.StepDef) bool {
-		return slices.ContainsFunc(own, func(s step) bool { return s.def.Title == def.Title || p.wordTitle(s.def) == p.wordTitle(def) })
+		return slices.ContainsFunc(own, func(s step) bool {
+			return s.def.Title == def.Title || p.wordTitle(s.def) == p.wordTitle(def) || s.def.ID+"-on-host" == def.ID
+		})
 	})
 	if len(others) == 0 {
 		return
 	}
-	p.printf("\n## In other cases\n\nThe bot picks the steps that fit what it sees, so your card may differ. "+
-		"`kafka-oncall playbooks show %[1]s` prints all steps in full, and [the rule](rules.md#%[1]s) has their exact conditions.\n", p.rule.Class)
+	p.printf("\n## In other cases\n\nYour card may have other steps. `kafka-oncall playbooks show %s` prints them in full.\n", p.rule.Class)
 	all := situations[p.rule.Class]
 	if all == nil {
 		p.writeChoices(others, p.listPlainChoices(others, len(own) > 0))

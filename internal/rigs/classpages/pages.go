@@ -4,6 +4,7 @@ package classpages
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -113,10 +114,10 @@ func (p *page) write() {
 	p.printf("\n## What it means\n")
 	p.writeParagraph(markCode(oneLine(p.book.Meaning)))
 	if e.Class != diagnose.Quiet {
-		p.writeParagraph("**The impact:** " + markCode(oneLine(p.book.Impact)))
+		p.writeParagraph("**Impact:** " + markCode(oneLine(p.book.Impact)))
 	}
 	if background := backgrounds[e.Class]; background != "" {
-		p.writeParagraph("**The background:** " + background)
+		p.writeParagraph("**Background:** " + background)
 	}
 	writeSymptoms(&p.text, p.book.Symptoms)
 	own := p.findOwnSteps()
@@ -128,8 +129,8 @@ func (p *page) write() {
 		p.failf("say in detection how the bot tells this cause")
 	}
 	p.printf("\n## Detection\n\n%s\n", detection[e.Class])
-	writeList(&p.text, "In the incident above, the bot gave these reasons:", listEvidence(view))
-	p.printf("\nThe code of this cause is `%[1]s`. [Its rule](rules.md#%[1]s) has the exact thresholds.\n", e.Class)
+	writeList(&p.text, "In the example, the bot saw:", listEvidence(view))
+	p.printf("\n[The rule for `%[1]s`](rules.md#%[1]s) has the exact thresholds, and says when each step applies.\n", e.Class)
 	p.writeCalculations(own)
 	p.checkLegend()
 }
@@ -217,6 +218,9 @@ func writeSymptoms(b *strings.Builder, s playbooks.Symptoms) {
 	writeList(b, "You may also see:", lines)
 }
 
+// classMention matches the end of a text that points to another class by its code.
+var classMention = regexp.MustCompile(`: see ([a-z]+(?:-[a-z]+)+)\.$`)
+
 func (p *page) writeLookAlikes() {
 	var lines []string
 	for _, a := range diagnose.LookAlikes(p.rule.Class) {
@@ -224,9 +228,9 @@ func (p *page) writeLookAlikes() {
 		if !known {
 			p.failf("the look-alike %q is no class", a.Class)
 		}
-		lines = append(lines, fmt.Sprintf("[%s](%s.md): %s", e.Headline, a.Class, markCode(a.Tell)))
+		lines = append(lines, fmt.Sprintf("[%s](%s.md): %s", e.Headline, a.Class, classMention.ReplaceAllString(markCode(a.Tell), ": see [`$1`]($1.md).")))
 	}
-	writeList(&p.text, "## Look-alikes\n\nThese causes look similar. Each line says what you would see if it were that cause instead.", lines)
+	writeList(&p.text, "## Look-alikes\n\nEach line says what you would see with that cause instead.", lines)
 }
 
 func writeList(b *strings.Builder, title string, items []string) {

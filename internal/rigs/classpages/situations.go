@@ -19,10 +19,9 @@ type choice struct{ id, when string }
 var situations = map[diagnose.Class][]situation{
 	"broker-down": {
 		{heading: "The broker is down after an unclean election", intro: "The broker may hold records that the election lost.", choices: []choice{{"save-the-log", ""}}},
-		{heading: "The broker is down or restarting", choices: []choice{
+		{heading: "The broker is restarting", choices: []choice{
 			{"wait-for-the-restart", "the broker may just be restarting"},
 			{"find-what-ends-it", "the broker keeps restarting"},
-			{"start-it-on-host", "the broker stays down"},
 		}},
 	},
 	"broker-overloaded": {

@@ -2,7 +2,6 @@ package classpages
 
 import (
 	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -51,10 +50,11 @@ func (p *page) writeSteps(own []step) {
 		p.writeKnownErrors()
 		return
 	}
-	p.printf("%s", strings.TrimSpace(plans[p.rule.Class]+"\n\nThese are the steps for the incident above. Take your own names and numbers from your card."))
+	p.printf("%s", strings.TrimSpace(plans[p.rule.Class]+"\n\nThe names and numbers below are the example's. Your card has your own"))
 	if slices.ContainsFunc(p.book.Steps, func(def playbooks.StepDef) bool { return len(def.Variants()) > 0 }) {
-		p.printf(" The card words each step for your client library and group protocol.")
+		p.printf(", and the settings for your client library and group protocol")
 	}
+	p.printf(".")
 	for _, v := range [][2]string{{"$BOOTSTRAP", "a broker's `host:port`"}, {"$CONNECT", "a Connect worker's URL"}} {
 		if strings.Contains(gauges[p.rule.Class], v[0]) || slices.ContainsFunc(own, func(s step) bool { return strings.Contains(s.view.Command+methods[p.key(s.def.ID)], v[0]) }) {
 			p.printf(" In [commands](../commands.md), `%s` is %s.", v[0], v[1])
@@ -64,28 +64,7 @@ func (p *page) writeSteps(own []step) {
 	for i, s := range own {
 		p.printf("\n### %d. %s\n", i+1, inline(s.view.Do))
 		p.writeStep(s)
-		if len(s.view.Arithmetic) == 0 {
-			p.writeReason(s.def)
-		}
 	}
-}
-
-// writeCalculations comes after all that somebody needs in order to act.
-func (p *page) writeCalculations(own []step) {
-	heading := "## Where the numbers come from"
-	for i, s := range own {
-		if sums := inline(s.view.Arithmetic); sums != "" && !touchesData(s.def) {
-			p.writeParagraph(heading)
-			heading = ""
-			p.writeReason(s.def)
-			writeItems(&p.text, fmt.Sprintf("For step %d:", i+1), splitSums(sums))
-		}
-	}
-}
-
-// writeReason says where the numbers of a step come from.
-func (p *page) writeReason(def playbooks.StepDef) {
-	p.writeParagraph(cmp.Or(reasons[p.key(def.ID)], reasons[def.Uses]))
 }
 
 // wordSafety labels a step that changes something.
@@ -100,7 +79,7 @@ func (p *page) writeStep(s step) {
 	v := s.view
 	lead := p.wordSafety(s)
 	if condition := p.wordCondition(s.def); condition != "" && p.book.Undo(s.def) != "" {
-		lead += "Offered only if " + condition + ". "
+		lead += "It applies only if " + condition + ". "
 	}
 	p.writeParagraph(lead)
 	if touchesData(s.def) { // each warning gets a line, and the way back stands by the command
@@ -109,7 +88,9 @@ func (p *page) writeStep(s step) {
 		p.writeCommand(v.Command)
 		p.writeParagraph(note)
 	} else {
-		p.writeParagraph(markCode(strings.Join(newSentences(p.wordText(s), inline(v.Do)), " ")))
+		for paragraph := range strings.SplitSeq(p.wordText(s), "\n\n") {
+			p.writeParagraph(markCode(strings.Join(newSentences(paragraph, inline(v.Do)), " ")))
+		}
 		p.writeParagraph(methods[p.key(s.def.ID)])
 		if !strings.Contains(inline(v.Do), "`"+v.Command+"`") {
 			p.writeCommand(v.Command)
