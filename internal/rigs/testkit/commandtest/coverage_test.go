@@ -32,7 +32,6 @@ func findCommands(t *testing.T) map[string]string {
 			}
 		}
 	}
-	// The class pages have the playbooks' commands, with example values.
 	for _, pattern := range []string{"README.md", "docs/*.md"} {
 		pages, err := filepath.Glob("../../../../" + pattern)
 		check(t, err)
@@ -45,7 +44,31 @@ func findCommands(t *testing.T) map[string]string {
 			add(page, string(text))
 		}
 	}
+	pages, err := filepath.Glob("../../../../docs/classes/*.md")
+	check(t, err)
+	for _, page := range pages {
+		text, err := os.ReadFile(page)
+		check(t, err)
+		for _, command := range kafkaCommand.FindAllString(string(text), -1) {
+			if strings.Contains(command, "--bootstrap-server") { // without a server, a sentence only names the tool
+				add(page, findTemplate(command))
+			}
+		}
+	}
 	return found
+}
+
+var quotedPlaceholder = regexp.MustCompile(`\\\{\w+\\\}`)
+
+// findTemplate returns the proven command that a class page has filled with its example's values, or else the page's own.
+func findTemplate(filled string) string {
+	for _, p := range proofs {
+		pattern := quotedPlaceholder.ReplaceAllString(regexp.QuoteMeta(p.command), `[\w.,:-]+`)
+		if regexp.MustCompile("^" + pattern + "$").MatchString(filled) {
+			return p.command
+		}
+	}
+	return filled
 }
 
 func TestEveryPrintedCommandHasAProof(t *testing.T) {

@@ -25,7 +25,7 @@ import (
 // cluster is a lab. The test's own clients reach it in plain text, tools at bootstrap.
 type cluster struct {
 	version, plaintext, sasl string
-	bootstrap                string
+	bootstrap, brokerLog     string
 	tools                    lab.Tools
 	client                   *kgo.Client
 	admin                    *kadm.Client

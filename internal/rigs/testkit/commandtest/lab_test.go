@@ -97,6 +97,7 @@ func startCluster(t *testing.T, version string) *cluster {
 	// The lab chooses its ports, so a listener can only be added once it is up.
 	spare := listen(t)
 	c := &cluster{version: version, plaintext: running.Info().Bootstrap, sasl: spare.Addr().String(), bootstrap: spare.Addr().String()}
+	c.brokerLog = filepath.Join(running.Info().Dir, "broker-1", "out.log")
 	file := filepath.Join(running.Info().Dir, "broker-1", "server.properties")
 	properties, err := os.ReadFile(file)
 	check(t, err)

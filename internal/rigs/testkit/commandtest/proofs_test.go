@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"sync"
@@ -37,6 +38,8 @@ const (
 	streams      = "kafka-streams-groups" + server
 	topics       = "kafka-topics" + server
 	transactions = "kafka-transactions" + server
+
+	requestLog = configs + "--alter --entity-type broker-loggers --entity-name {broker} --add-config kafka.request.logger="
 )
 
 var proofs = []proof{
@@ -46,6 +49,7 @@ var proofs = []proof{
 	}},
 	{name: "members", command: groups + "--describe --members --group {biggest_group}", prove: listsGroup(` +reader-.* reader +2`)},
 	{name: "all-members", command: groups + "--describe --all-groups --members", prove: listsGroup(` +reader-.* reader +2`)},
+	{name: "state", command: groups + "--describe --state --group {biggest_group}", prove: listsGroup(` +\S+ +\(1\) .* Stable +1`)},
 	{name: "states", command: groups + "--list --state", prove: listsGroup(` +Stable`)},
 	{name: "skip", command: groups + "--group {group} --topic {topic}:{number} --reset-offsets --to-offset {after} --dry-run", prove: func(f fixture) {
 		f.fillTopic()
@@ -98,6 +102,7 @@ var proofs = []proof{
 	{name: "count-keys", prove: proveKeyCount, command: console +
 		"--topic {topic} --partition {number} --max-messages 1000 --property print.key=true --property print.value=false | sort | uniq -c | sort -rn | head"},
 
+	{name: "topics", command: topics + "--list", prove: prints(`(?m)^degraded$`)},
 	{name: "under-replicated", command: topics + "--describe --under-replicated-partitions", prove: prints(`Topic: degraded\s+Partition: 0\s+Leader: 1\s+Replicas: 1,2\s+Isr: 1\s`)},
 	{name: "unavailable", command: topics + "--describe --unavailable-partitions", prove: prints(`Topic: offline\s+Partition: 0\s+Leader: none`)},
 	{name: "offsets-topic", command: topics + "--describe --topic __consumer_offsets", prove: func(f fixture) {
@@ -151,6 +156,9 @@ var proofs = []proof{
 			return err == nil && len(all) == 1 && slices.ContainsFunc(all[0].Configs, func(c kadm.Config) bool { return c.Key == "num.io.threads" && c.MaybeValue() == "8" })
 		})
 	}},
+	{name: "request-log-debug", command: requestLog + "DEBUG", prove: func(f fixture) { f.switchRequestLog(nil, []string{"DEBUG", "WARN"}) }},
+	{name: "request-log-trace", command: requestLog + "TRACE", prove: func(f fixture) { f.switchRequestLog(nil, []string{"TRACE", "WARN"}) }},
+	{name: "request-log-off", command: requestLog + "WARN", prove: func(f fixture) { f.switchRequestLog([]string{"WARN", "DEBUG"}, nil) }},
 	{name: "retention-ms", command: configs + "--alter --entity-type topics --entity-name {topic} --add-config retention.ms={longer}", prove: setsTopicConfig("retention.ms", "1209600000")},
 	{name: "retention-bytes", command: configs + "--alter --entity-type topics --entity-name {topic} --add-config retention.bytes={more}", prove: setsTopicConfig("retention.bytes", "20000000000")},
 	{name: "quotas", command: configs + "--describe --entity-type clients", prove: listsQuota(`default client-id are`, kadm.ClientQuotaEntity{{Type: "client-id"}})},
@@ -264,6 +272,33 @@ func setsGroupConfig(key, value string) func(fixture) {
 	return func(f fixture) {
 		f.run()
 		f.expectConfig(kmsg.ConfigResourceTypeGroupConfig, f.group, key, value)
+	}
+}
+
+// switchRequestLog takes the edits with which the command turns the log on and off.
+// Only a commit between the two may be logged, with its client's id and address.
+func (f fixture) switchRequestLog(on, off []string) {
+	f.fillTopic()
+	commitAs := func(client string) (isLogged func() bool) {
+		var offsets kadm.Offsets
+		offsets.AddOffset(f.topic, 0, 5, -1)
+		admin := kadm.NewClient(f.connect(kgo.ClientID(f.topic + client)))
+		for range 2 { // the broker logs a request before it reads the connection's next one
+			check(f.T, admin.CommitAllOffsets(f.Context(), f.group, offsets))
+		}
+		line := regexp.MustCompile(`"clientId":"` + f.topic + client + `".*"OFFSET_COMMIT".*"connection":"[\d.:]+-127\.0\.0\.1:\d+`)
+		return func() bool {
+			log, err := os.ReadFile(f.brokerLog)
+			check(f.T, err)
+			return line.Match(log)
+		}
+	}
+	before := commitAs("-before")
+	f.run(on...)
+	f.await("the commit in the request log", commitAs("-during"))
+	f.run(off...)
+	if after := commitAs("-after"); before() || after() {
+		f.Errorf("logged while the log was off: before = %t, after = %t", before(), after())
 	}
 }
 
