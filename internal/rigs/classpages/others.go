@@ -22,13 +22,14 @@ var needsCard = regexp.MustCompile(`\{|\bI\b|^This `)
 // writeOtherCases gives a line to each step that the page's incident doesn't get.
 func (p *page) writeOtherCases(own []step) {
 	others := slices.DeleteFunc(slices.Clone(p.book.Steps), func(def playbooks.StepDef) bool {
-		return slices.ContainsFunc(own, func(s step) bool { return s.def.Title == def.Title || p.wordTitle(s.def) == p.wordTitle(def) })
+		return slices.ContainsFunc(own, func(s step) bool {
+			return s.def.Title == def.Title || p.wordTitle(s.def) == p.wordTitle(def) || s.def.ID+"-on-host" == def.ID
+		})
 	})
 	if len(others) == 0 {
 		return
 	}
-	p.printf("\n## In other cases\n\nThe bot picks the steps that fit what it sees, so your card may differ. "+
-		"[The rule](rules.md#%s) has their exact conditions.\n", p.rule.Class)
+	p.printf("\n## In other cases\n\nYour card may have other steps. `kafka-oncall playbooks show %s` prints them in full.\n", p.rule.Class)
 	all := situations[p.rule.Class]
 	if all == nil {
 		p.writeChoices(others, p.listPlainChoices(others, len(own) > 0))
@@ -56,7 +57,7 @@ func (p *page) listPlainChoices(others []playbooks.StepDef, hasOwn bool) []choic
 	for _, def := range others {
 		when := p.wordCondition(def)
 		if when == "" && !hasOwn {
-			when = "the error brings no step of its own"
+			when = "your error isn't listed above"
 		}
 		if when == "" || stackedCondition.MatchString(when) || strings.HasPrefix(p.wordTitle(def), "If ") || len(others) > maxUngrouped {
 			p.failf("step %s doesn't read well in a plain list: give the class situations", def.ID)
@@ -175,63 +176,71 @@ var nouns = strings.NewReplacer(
 // titles word the steps whose own title makes no sense without its values or its card, by "class: step id".
 var titles = map[string]string{
 	"broker-down: save-the-log":                         "Back up the broker's log directories, then start it",
-	"cache-near-limit: count-who-fetches":               "Run `kafka-oncall check`, and grant the bot only the ACLs that it prints",
-	"cache-saturated: count-who-fetches":                "Run `kafka-oncall check`, and grant the bot only the ACLs that it prints",
-	"dead-session-turnover: add-slots-for-each":         "If those clients must stay, raise `max.incremental.fetch.session.cache.slots`",
-	"poll-interval: let-it-catch-up":                    "Let the group catch up",
-	"poll-interval-static: let-it-catch-up":             "Let the group catch up",
-	"quiet: check-the-reader":                           "If something should read the topic, check that reader's own status",
-	"session-timeout: cpu-throttling":                   "Raise or lift its container's CPU limit",
-	"streams-not-ready: confirm-invalid-partitions":     "Search the application's log for `invalid partitions`",
-	"streams-not-ready: right-to-create":                "If ACLs keep the application from creating its internal topics, allow it to create them",
-	"streams-not-ready: same-partitions":                "In the application's code, call `repartition()` on one of the topics before the join",
-	"undecided: allow-reading":                          "Give the bot access to that source",
-	"undecided: connect-prometheus":                     "Give the bot a Prometheus URL, so that it can check broker metrics too",
-	"undecided: find-out-why-not":                       "Run `kafka-oncall check` to see why",
-	"broker-down: wait-for-the-restart":                 "Watch the broker's log, and start it if it isn't back soon",
 	"broker-down: start-it-on-host":                     "Read the end of the broker's `server.log`, then start it",
+	"broker-down: wait-for-the-restart":                 "Watch the broker's log, and start it if it isn't back soon",
+	"cache-near-limit: count-who-fetches":               "Run `kafka-oncall check`, and grant the bot only the ACLs that it prints",
 	"cache-saturated: biggest-group":                    "Ask whether that group needs all its consumers",
-	"cache-thrash: wait-for-the-second-wave":            "Wait for a second wave of evictions before you restart brokers",
+	"cache-saturated: count-who-fetches":                "Run `kafka-oncall check`, and grant the bot only the ACLs that it prints",
 	"cache-thrash: tell-them-apart":                     "Rule out a routing fault before you enlarge the cache",
+	"cache-thrash: wait-for-the-second-wave":            "Wait for a second wave of evictions before you restart brokers",
 	"client-unreachable: look-at-the-network-of-host":   "Check the network between the consumer and the brokers",
 	"controller-trouble: look-at-the-controller":        "Check that this controller is running",
+	"dead-session-turnover: add-slots-for-each":         "If those clients must stay, raise `max.incremental.fetch.session.cache.slots`",
 	"dead-session-turnover: raise-slots-for-newcomers":  "If those clients must stay, raise `max.incremental.fetch.session.cache.slots`",
 	"disk-full: replace-the-disk":                       "Check the broker for I/O errors on that directory",
-	"epoch-mismatch: look-at-the-version":               "Look up its version of `kafka-clients`",
-	"follower-churn: stop-the-restarts":                 "Read their `server.log` for why they restarted",
+	"epoch-mismatch: find-the-client":                   "Search the clients' logs for `INVALID_FETCH_SESSION_EPOCH`, and the broker's log for `Possible duplicate request`",
+	"epoch-mismatch: look-at-the-version":               "Look up that client's version of `kafka-clients`",
+	"follower-churn: stop-the-restarts":                 "Read those brokers' `server.log` for why they restarted",
+	"group-metadata-lost: check-offsets-first":          "Check whether the group's offsets are still there, with the command of step 1",
 	"kafka-unreachable: check-the-name":                 "Check that the name resolves",
 	"kafka-unreachable: check-this-machine":             "Check whether Kafka runs on this machine, on that port",
 	"lag-stable-group: add-consumers":                   "Add as many consumers as the group needs to catch up",
+	"lag-stable-group: ask-kafka-itself":                "Run `kafka-consumer-groups.sh --describe` twice, and compare `CURRENT-OFFSET` and `LAG`",
+	"lag-stable-group: one-slow-partition":              "Check with `kafka-consumer-groups.sh --describe` whether the lag is on a few partitions",
 	"leaking-client: update-the-client":                 "Upgrade that client, or stop it",
 	"offset-out-of-range: resume-where-it-stopped":      "If the consumers have stopped, shut them down and reset their offsets to the time that the card names",
-	"open-transaction: see-whose-it-is":                 "Check which producer began the transaction",
-	"poll-interval-static: dump-the-next-owner":         "Take a thread dump of that consumer before you restart it",
+	"open-transaction: see-whether-it-hangs":            "Check whether `kafka-transactions.sh find-hanging` lists the transaction",
+	"open-transaction: see-whose-it-is":                 "Find the transaction's producer with `kafka-transactions.sh describe-producers`",
+	"poll-interval-static: cap-the-batch":               "Lower `max.poll.records` until a batch fits into half of `max.poll.interval.ms`",
 	"poll-interval-static: confirm-in-the-log":          "Search the consumer's log for its poll timeout",
-	"poll-interval-static: cap-the-batch":               "Lower `max.poll.records` until a batch fits into half of the limit",
-	"poll-interval-static: scale-the-batch":             "Lower `max.poll.records` by an estimate",
-	"poll-interval-static: more-time":                   "Raise `max.poll.interval.ms` to 1.5 times the slow poll",
+	"poll-interval-static: dump-the-next-owner":         "Take a thread dump of that consumer before you restart it",
+	"poll-interval-static: let-it-catch-up":             "Let the group catch up",
+	"poll-interval-static: more-time":                   "Raise `max.poll.interval.ms` to 1.5 times as long as the slow batch took",
+	"poll-interval-static: scale-the-batch":             "Lower `max.poll.records` to the estimate on the card",
+	"poll-interval: cap-the-batch":                      "Lower `max.poll.records` until a batch fits into half of `max.poll.interval.ms`",
 	"poll-interval: dump-the-next-owner":                "Take a thread dump of that consumer before you restart it",
-	"poll-interval: tell-them-apart":                    "Search the consumer's log for its poll timeout",
-	"poll-interval: cap-the-batch":                      "Lower `max.poll.records` until a batch fits into half of the limit",
+	"poll-interval: let-it-catch-up":                    "Let the group catch up",
 	"poll-interval: restart-the-last-consumer":          "Take a thread dump of that consumer, then restart it",
+	"poll-interval: tell-them-apart":                    "Search the consumer's log for its poll timeout",
 	"process-gone: read-the-last-log":                   "Read the log of the pod's previous container",
+	"quiet: check-the-reader":                           "If something should read the topic, check that reader's own status",
 	"records-expiring: send-them-again":                 "Ask the producers to resend those records",
 	"removed-by-admin: bring-them-back":                 "Check why the removed consumers aren't back",
-	"session-timeout: read-the-client-log":              "Search the consumer's log for the line that reports the timeout",
-	"session-timeout: long-collections":                 "Read the consumer's GC log",
 	"session-timeout: compare-with-the-session-timeout": "Look that timeout up, and compare it with the consumer's longest time between polls",
+	"session-timeout: cpu-throttling":                   "Raise or lift its container's CPU limit",
 	"session-timeout: default-session":                  "Raise `session.timeout.ms` to Kafka's default of 45 s",
+	"session-timeout: long-collections":                 "Read the consumer's GC log",
+	"session-timeout: read-the-client-log":              "Search the consumer's log for the line that reports the timeout",
 	"share-lock-short: smaller-batches":                 "Lower `max.poll.records`, and set `share.acquire.mode=record_limit`",
-	"stuck-partition: resume-at-log-start":              "Stop the consumers, and reset the partition to its oldest record",
+	"streams-not-ready: confirm-invalid-partitions":     "Search the application's log for `invalid partitions`",
 	"streams-not-ready: create-the-topic":               "Create that topic",
 	"streams-not-ready: fewer-copies":                   "Lower the application's `replication.factor` to the number of brokers",
 	"streams-not-ready: list-the-acls":                  "List the ACLs that match that topic",
+	"streams-not-ready: right-to-create":                "If ACLs keep the application from creating its internal topics, allow it to create them",
+	"streams-not-ready: same-partitions":                "In the application's code, call `repartition()` on one of the topics before the join",
+	"stuck-partition: resume-at-log-start":              "Stop the consumers, and reset the partition to its oldest record",
 	"throttled-client: raise-it-where-it-is-set":        "Raise `consumer_byte_rate` where it is set, once you know that it applies",
-	"topic-missing: check-the-deleted-topic":            "Check whether that topic exists, and who deleted it",
-	"undecided: wait-for-more":                          "Ask again at the time that the card names",
+	"topic-missing: check-the-dead-letter-topic":        "Check that this topic exists, and has `errors.deadletterqueue.group.enable=true`",
+	"topic-missing: check-the-deleted-topic":            "Look for it with `kafka-topics.sh --list`, and ask who deleted it",
+	"unclean-election: ask-who-moved-leaders":           "Check whether partitions were reassigned at the time of the election",
+	"undecided: allow-reading":                          "Give the bot access to that source",
 	"undecided: check-my-route":                         "Check the bot's route to that broker",
+	"undecided: connect-prometheus":                     "Give the bot a Prometheus URL, so that it can check broker metrics too",
+	"undecided: find-out-why-not":                       "Run `kafka-oncall check` to see why",
 	"undecided: follow-the-sign":                        "Check what the card names to find the cause",
 	"undecided: get-what-decides":                       "Check what the card names to find the cause",
-	"unexplained-alert: check-the-outlier":              "Check what changed for that one",
+	"undecided: wait-for-more":                          "Ask again at the time that the card names",
+	"under-replicated: list-the-copies":                 "List the partitions with `kafka-topics.sh --describe --under-replicated-partitions`",
+	"unexplained-alert: check-the-outlier":              "Check what changed for that broker, topic or group",
 	"unowned-partition: wait-for-a-consumer":            "Wait, and if the partition stays unassigned, check the service that reads the topic",
 }

@@ -4,6 +4,7 @@ package classpages
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -21,7 +22,7 @@ Every cause that kafka-oncall can name. Codes never change their meaning.
 ## Reading a page
 
 - A page tells one incident: the card that the bot wrote, what it means, and its steps. Copy commands from your own card, which has your names and numbers.
-- Where a step says "I", the bot is speaking. A step says so if it changes or restarts something. A step without *To verify* is checked like the one before it.
+- Where a step says "I", the bot is speaking. A step says so if it changes or restarts something. *To verify* follows the steps, and says how to tell that the fix worked.
 - *In other cases* lists what else the bot may advise. ` + "`kafka-oncall playbooks show CLASS`" + ` prints every step in full, for each client library.
 - [The rules](rules.md) has the exact thresholds and their sources.
 
@@ -111,25 +112,27 @@ func (p *page) write() {
 	view := p.fillExample()
 	p.writeCard(view)
 	p.printf("\n## What it means\n")
-	p.writeParagraph(oneLine(p.book.Meaning))
+	p.writeParagraph(markCode(oneLine(p.book.Meaning)))
 	if e.Class != diagnose.Quiet {
-		p.writeParagraph("**The impact:** " + oneLine(p.book.Impact))
+		p.writeParagraph("**Impact:** " + markCode(oneLine(p.book.Impact)))
 	}
 	if background := backgrounds[e.Class]; background != "" {
-		p.writeParagraph("**The background:** " + background)
+		p.writeParagraph("**Background:** " + background)
 	}
 	writeSymptoms(&p.text, p.book.Symptoms)
 	own := p.findOwnSteps()
 	p.writeSteps(own)
+	p.writeChecks(own)
 	p.writeOtherCases(own)
 	p.writeLookAlikes()
 	if detection[e.Class] == "" {
 		p.failf("say in detection how the bot tells this cause")
 	}
 	p.printf("\n## Detection\n\n%s\n", detection[e.Class])
-	writeList(&p.text, "In the incident above, the bot gave these reasons:", listEvidence(view))
-	p.printf("\nThe code of this cause is `%[1]s`. [Its rule](rules.md#%[1]s) has the exact thresholds.\n", e.Class)
+	writeList(&p.text, "In the example, the bot saw:", listEvidence(view))
+	p.printf("\n[The rule for `%[1]s`](rules.md#%[1]s) has the exact thresholds, and says when each step applies.\n", e.Class)
 	p.writeCalculations(own)
+	p.checkLegend()
 }
 
 // maxReasons bounds the lines of the first reply that a page quotes.
@@ -158,7 +161,7 @@ func (p *page) writeCard(v playbooks.View) {
 	if p.example.Recorded {
 		origin = "a recorded incident"
 	}
-	p.printf("\nThe bot wrote this card for [%s](../../diagnose/testdata/corpus/%s).\n", origin, p.example.Name)
+	p.printf("\nThe bot wrote this card for [%s](../../diagnose/testdata/corpus/%s).%s\n", origin, p.example.Name, p.wordLegend(quote))
 }
 
 // listEvidence returns the reasons from the example's first reply.
@@ -215,6 +218,9 @@ func writeSymptoms(b *strings.Builder, s playbooks.Symptoms) {
 	writeList(b, "You may also see:", lines)
 }
 
+// classMention matches the end of a text that points to another class by its code.
+var classMention = regexp.MustCompile(`: see ([a-z]+(?:-[a-z]+)+)\.$`)
+
 func (p *page) writeLookAlikes() {
 	var lines []string
 	for _, a := range diagnose.LookAlikes(p.rule.Class) {
@@ -222,9 +228,9 @@ func (p *page) writeLookAlikes() {
 		if !known {
 			p.failf("the look-alike %q is no class", a.Class)
 		}
-		lines = append(lines, fmt.Sprintf("[%s](%s.md): %s", e.Headline, a.Class, a.Tell))
+		lines = append(lines, fmt.Sprintf("[%s](%s.md): %s", e.Headline, a.Class, classMention.ReplaceAllString(markCode(a.Tell), ": see [`$1`]($1.md).")))
 	}
-	writeList(&p.text, "## Look-alikes\n\nThese causes look similar. Each line says what you would see if it were that cause instead.", lines)
+	writeList(&p.text, "## Look-alikes\n\nEach line says what you would see with that cause instead.", lines)
 }
 
 func writeList(b *strings.Builder, title string, items []string) {

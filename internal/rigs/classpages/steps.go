@@ -2,14 +2,11 @@ package classpages
 
 import (
 	"cmp"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/markdown"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -53,76 +50,26 @@ func (p *page) writeSteps(own []step) {
 		p.writeKnownErrors()
 		return
 	}
-	p.printf("%s", strings.TrimSpace(plans[p.rule.Class]+"\n\nThese are the steps for the incident above. Take your own names and numbers from your card."))
+	p.printf("%s", strings.TrimSpace(plans[p.rule.Class]+"\n\nThe names and numbers below are the example's. Your card has your own"))
 	if slices.ContainsFunc(p.book.Steps, func(def playbooks.StepDef) bool { return len(def.Variants()) > 0 }) {
-		p.printf(" The card words each step for your client library and group protocol.")
+		p.printf(", and the settings for your client library and group protocol")
+	}
+	p.printf(".")
+	for _, v := range [][2]string{{"$BOOTSTRAP", "a broker's `host:port`"}, {"$CONNECT", "a Connect worker's URL"}} {
+		if strings.Contains(gauges[p.rule.Class], v[0]) || slices.ContainsFunc(own, func(s step) bool { return strings.Contains(s.view.Command+methods[p.key(s.def.ID)], v[0]) }) {
+			p.printf(" In [commands](../commands.md), `%s` is %s.", v[0], v[1])
+		}
 	}
 	p.printf("\n")
-	lastCheck := ""
 	for i, s := range own {
 		p.printf("\n### %d. %s\n", i+1, inline(s.view.Do))
 		p.writeStep(s)
-		if check := inline(s.view.Verify); check != lastCheck && check != "" {
-			p.writeParagraph(wordCheck(check))
-			lastCheck = check
-		}
-		if len(s.view.Arithmetic) == 0 {
-			p.writeReason(s.def)
-		}
 	}
-}
-
-// writeKnownErrors stands for the steps of a class in which each logged error has its own.
-func (p *page) writeKnownErrors() {
-	p.printf("The step depends on the error. Find your card's headline here.\n\n| headline | error code | what to check |\n|---|---|---|\n")
-	unnamed := strings.NewReplacer("{topic}", "a topic", "{broker}", "a broker")
-	for _, c := range logcause.All() {
-		if c.Class != p.rule.Class || c.Headline == "" || c.Check == "" {
-			continue
-		}
-		codes := ""
-		if len(c.Codes) > 0 {
-			codes = "`" + c.Codes[0] + "`"
-		}
-		p.printf("| %s | %s | %s |\n", say.Upper(unnamed.Replace(c.Headline)), codes, escapes.Replace(c.Check))
-	}
-}
-
-// writeCalculations comes after all that somebody needs in order to act.
-func (p *page) writeCalculations(own []step) {
-	heading := "## Where the numbers come from"
-	for i, s := range own {
-		if sums := inline(s.view.Arithmetic); sums != "" && !touchesData(s.def) {
-			p.writeParagraph(heading)
-			heading = ""
-			p.writeReason(s.def)
-			writeItems(&p.text, fmt.Sprintf("For step %d:", i+1), splitSums(sums))
-		}
-	}
-}
-
-// writeReason says where the numbers of a step come from.
-func (p *page) writeReason(def playbooks.StepDef) {
-	p.writeParagraph(cmp.Or(reasons[p.key(def.ID)], reasons[def.Uses]))
-}
-
-// wordCheck turns a card's "what to read: what it shows. Give it 5 min." into one sentence for each part.
-func wordCheck(check string) string {
-	check, wait, hasWait := strings.Cut(check, " Give it ")
-	read, shows, _ := strings.Cut(check, ": ")
-	if first, _, _ := strings.Cut(read, " "); first[1:] == strings.ToLower(first[1:]) { // a metric keeps its capital
-		read = say.Lower(read)
-	}
-	text := "**To verify,** look at " + read + ". Expected result: " + shows
-	if hasWait {
-		text += " Allow " + strings.TrimSuffix(wait, ".") + " for this."
-	}
-	return text
 }
 
 // wordSafety labels a step that changes something.
 func (p *page) wordSafety(s step) string {
-	if s.view.Safety == playbooks.Look {
+	if s.view.Safety == playbooks.Look && effects[p.key(s.def.ID)] == "" {
 		return ""
 	}
 	return "*This step " + cmp.Or(effects[p.key(s.def.ID)], s.view.Safety.Words()) + ".* "
@@ -132,26 +79,27 @@ func (p *page) writeStep(s step) {
 	v := s.view
 	lead := p.wordSafety(s)
 	if condition := p.wordCondition(s.def); condition != "" && p.book.Undo(s.def) != "" {
-		lead += "Offered only if " + condition + ". "
+		lead += "It applies only if " + condition + ". "
 	}
-	if purpose := purposes[p.key(s.def.ID)]; purpose != "" {
-		lead += purpose + " "
-	}
+	p.writeParagraph(lead)
 	if touchesData(s.def) { // each warning gets a line, and the way back stands by the command
 		note := inline(v.Note)
-		p.writeParagraph(lead)
-		p.writeParagraph("- " + strings.Join(newSentences(inline(v.Text), note), "\n- "))
+		p.writeParagraph("- " + strings.Join(newSentences(p.wordText(s), note), "\n- "))
 		p.writeCommand(v.Command)
 		p.writeParagraph(note)
 	} else {
-		p.writeParagraph(lead + strings.Join(newSentences(inline(v.Text), inline(v.Do)), " "))
+		for paragraph := range strings.SplitSeq(p.wordText(s), "\n\n") {
+			p.writeParagraph(markCode(strings.Join(newSentences(paragraph, inline(v.Do)), " ")))
+		}
+		p.writeParagraph(methods[p.key(s.def.ID)])
 		if !strings.Contains(inline(v.Do), "`"+v.Command+"`") {
 			p.writeCommand(v.Command)
 		}
 	}
 	if warning := "**" + inline(v.Avoid) + "**"; len(v.Avoid) > 0 && (touchesData(s.def) || !strings.Contains(p.text.String(), warning)) {
-		p.writeParagraph(warning + " " + inline(v.Why))
+		p.writeParagraph(warning + " " + markCode(inline(v.Why)))
 	}
+	p.writeParagraph(sequels[p.key(s.def.ID)])
 }
 
 // splitSums splits a calculation at the semicolons outside parentheses.
