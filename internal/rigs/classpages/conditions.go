@@ -150,6 +150,7 @@ var conditions = map[string]string{
 	"poll-interval-static: batch_was_full":            "the group had a backlog, and the time per record isn't known (not with librdkafka)",
 	"poll-interval-static: only_the_limit_can_be_set": "a librdkafka consumer had a backlog, and the time per record isn't known",
 
+	"poll-interval: blocked_now":        "the group is still stuck, and had no backlog before",
 	"poll-interval: restart_helps":      "the group's last consumer hangs and hasn't come back",
 	"poll-interval: usual_batch_fits":   "even a full batch is usually done in time",
 	"poll-interval: batch_was_full":     "the group had a backlog, and the time per record isn't known and may be too long for 500 records (not with librdkafka)",

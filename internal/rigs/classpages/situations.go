@@ -145,6 +145,7 @@ var situations = map[diagnose.Class][]situation{
 		{heading: "The consumer may be blocked in a call", intro: "Smaller batches don't help a consumer that waits for a database or a service.", choices: []choice{
 			{"restart-the-last-consumer", "the group's last consumer hangs"},
 			{"dump-the-next-owner", "another consumer has stopped on the same records"},
+			{"check-what-they-call", "the group is still stuck, and had no backlog before"},
 			{"find-the-blocked-call", "the group had no backlog before it stopped"},
 			{"one-slow-call", "its full batches usually finish in time"},
 		}},
