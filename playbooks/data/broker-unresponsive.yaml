@@ -29,7 +29,7 @@ steps:
     safety: restart
     when: has(leads)
     text: >-
-      It leads {leads} partitions. In-sync replicas on other brokers take over. Partitions without such a replica are
+      It leads {leads} partitions. Once it stops, in-sync replicas elsewhere take over. Partitions without such a replica are
       offline until the broker is back.
     avoid: *dont
     verify: *fixed

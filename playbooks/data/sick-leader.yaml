@@ -2,7 +2,7 @@ class: sick-leader
 meaning: >-
   The group leader, a consumer, didn't send the assignment (SyncGroup). The other members waited, timed out and rejoined.
 impact: >-
-  The whole group stopped consuming for a session timeout plus a rebalance timeout. The other members log errors, but are
+  The whole group stopped consuming for up to a session timeout plus a rebalance timeout. The other members log errors, but are
   healthy.
 symptoms:
   errors: [REBALANCE_IN_PROGRESS, DisconnectException]

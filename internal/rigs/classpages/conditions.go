@@ -7,7 +7,7 @@ var conditions = map[string]string{
 	"has(topic)":                    "the topic is known",
 	"has(broker)":                   "the broker is known",
 	"has(host)":                     "the consumer's host is known",
-	"not has(host)":                 "the consumer's host isn't known",
+	"not has(host)":                 "the bot can't name the consumer's host",
 	`basis == "logs"`:               "the bot has only a log to go by",
 	`confidence == "provisional"`:   "it is too early to be sure",
 	`confidence != "confirmed"`:     "the cause isn't confirmed",

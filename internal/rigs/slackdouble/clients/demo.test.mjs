@@ -153,7 +153,7 @@ test("Done is taken up, the keyboard stays there, and the incident ends", async 
   await open("broker-down");
   await page.getByRole("button", { name: /^1 reply/ }).waitFor();
   await button("Done → next").press("Enter");
-  await card().getByText("anna did: Read the end of").waitFor();
+  await card().getByText("anna did: “Read the end of").waitFor();
   assert.equal(await card().evaluate((e) => e.contains(document.activeElement)), true);
   await card().locator("h3", { hasText: "Over" }).waitFor();
 });
