@@ -402,7 +402,11 @@ func footer(v View, f diagnose.Finding) []Rich {
 	var d dots
 	if f.Class.Decides() && f.Class != "" {
 		d.text("playbook: " + strings.ReplaceAll(string(f.Class), "-", " "))
-		d.text(sure(f))
+		words := sure(f)
+		if f.Confidence != "" && f.Confidence != diagnose.Open {
+			words = "diagnosis " + words
+		}
+		d.text(words)
 	}
 	if v.Phase == PhaseUnknown {
 		d.text("no news from the alert")
@@ -432,10 +436,7 @@ func sure(f diagnose.Finding) string {
 	if f.Confidence == diagnose.Open {
 		return "not excluded"
 	}
-	if f.Confidence == "" {
-		return ""
-	}
-	return "diagnosis " + string(f.Confidence)
+	return string(f.Confidence)
 }
 
 // dots joins parts of a line.
