@@ -111,6 +111,9 @@ type Change struct {
 	Names  []string   `json:"names,omitempty"`
 	Joined int        `json:"joined,omitempty"`
 	Left   int        `json:"left,omitempty"`
+	// Stayed counts the members that were there through all its steps; 0 for a single step, or if unknown.
+	// One consumer that restarts again and again adds to Left each time.
+	Stayed int `json:"stayed,omitempty"`
 	// First says that an ACL is its resource's first. With allow.everyone.if.no.acl.found, that locks everybody else out.
 	First bool `json:"first,omitempty"`
 	// It happened between From and To. One that came in steps, as a rolling deploy does, went on until Until.

@@ -165,6 +165,7 @@ components:
         names: {description: "A new group's topics, or new members' hosts.", type: array, items: {type: string}}
         first: {description: "The ACL is its resource's first.", type: boolean}
         joined: {type: integer}
+        stayed: {type: integer}
         left: {type: integer}
         from: {type: string, format: date-time}
         to: {type: string, format: date-time}

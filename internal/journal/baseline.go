@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -74,8 +75,9 @@ func tracksExistence(a diagnose.Aspect) bool {
 	return a == diagnose.AspectTopics || a == diagnose.AspectGroups || a == diagnose.AspectBrokers
 }
 
-// observe returns the changes in no order, and the entities that it no longer knows.
-func (b *baseline) observe(r Reading) (changes []diagnose.Change, dropped []diagnose.Entity) {
+// observe returns the changes in no order, and the entities that it no longer knows. It notes in stayers, by group,
+// the members that outlasted a change.
+func (b *baseline) observe(r Reading, stayers map[string][]uint32) (changes []diagnose.Change, dropped []diagnose.Entity) {
 	if r.Extent != Some && !r.Began.After(b.Settled) {
 		return nil, nil
 	}
@@ -88,7 +90,11 @@ func (b *baseline) observe(r Reading) (changes []diagnose.Change, dropped []diag
 	fits := b.admitAll(r)
 	for of, sheet := range r.Sheets {
 		if e := b.entries[of]; e != nil && r.Began.After(e.Ended) {
+			before := e.Members
 			from, found := b.replace(e, sheet.sorted(), r)
+			if !slices.Equal(before, e.Members) {
+				stayers[of.Name] = intersect(before, e.Members)
+			}
 			record(of, from, found...)
 		}
 	}

@@ -79,7 +79,7 @@ func replayHistory(g diagnose.Group, a diagnose.Aspect, describe func(diagnose.G
 		if sheet = sheet.sorted(); before != nil {
 			for _, c := range compare(*before, sheet) {
 				c.Aspect, c.Of, c.From, c.To = a, Group(g.ID), r.At, r.At
-				s.add(c)
+				s.add(c, intersect(before.Members, sheet.Members)...)
 			}
 			sheet = sheet.inherit(*before)
 		}

@@ -44,6 +44,8 @@ type record struct {
 	revision int64
 	// isSequel says that it is what became of the members that a deploy brought.
 	isSequel bool
+	// stayers are the digests of the members that Stayed counts. They aren't stored.
+	stayers []uint32
 }
 
 // settingsOf names the aspect that goes when an entity does. A broker's settings outlast its absence:
@@ -105,7 +107,8 @@ func (j *Journal) Observe(r Reading) {
 	if j.baselines == nil {
 		return
 	}
-	changes, dropped := j.baseline(r.Aspect).observe(r)
+	stayers := map[string][]uint32{}
+	changes, dropped := j.baseline(r.Aspect).observe(r, stayers)
 	if settings, has := settingsOf[r.Aspect]; has {
 		for _, of := range dropped {
 			j.baseline(settings).drop(of)
@@ -113,7 +116,7 @@ func (j *Journal) Observe(r Reading) {
 	}
 	slices.SortFunc(changes, diagnose.Change.Compare)
 	for _, c := range changes {
-		j.add(c)
+		j.add(c, stayers[c.Of.Name]...)
 	}
 	j.trim(r.Ended)
 }
@@ -164,7 +167,8 @@ func comesInSteps(c diagnose.Change) bool {
 	return c.Kind == diagnose.ChangeMembers || c.Kind == diagnose.ChangeReplicas
 }
 
-func (s *state) add(c diagnose.Change) {
+// add records a change, or a further step of one. For a change of members, stayers are those that both readings list.
+func (s *state) add(c diagnose.Change, stayers ...uint32) {
 	s.revision++
 	r := s.stepping[c.Of]
 	follows := r != nil && r.Kind == c.Kind && c.To.Sub(r.End()) <= stepPause && c.To.Sub(r.To) <= maxSteps
@@ -173,10 +177,14 @@ func (s *state) add(c diagnose.Change) {
 	if follows && !isSequel {
 		names := slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Names, c.Names))))
 		r.After, r.Joined, r.Left, r.Names = c.After, r.Joined+c.Joined, r.Left+c.Left, names[:min(len(names), maxNames)]
-		r.Until, r.revision = c.To, s.revision
+		r.stayers = intersect(r.stayers, stayers)
+		r.Stayed, r.Until, r.revision = len(r.stayers), c.To, s.revision
 		return
 	}
-	r = &record{c, s.revision, isSequel}
+	if r != nil && comesInSteps(c) {
+		r.stayers = nil
+	}
+	r = &record{c, s.revision, isSequel, stayers}
 	if s.records = append(s.records, r); comesInSteps(c) {
 		s.stepping[c.Of] = r
 	}

@@ -104,3 +104,15 @@ func TestATopicThatWentDuringALongDowntimeIsAskedFor(t *testing.T) {
 		j.Observe(Reading{Aspect: diagnose.AspectTopics, Extent: Visible, Began: at, Ended: at})
 	}
 }
+
+func TestRestartsOfOneMemberAreNoDeploy(t *testing.T) {
+	for last, wantStayed := range map[string]int{"a1 b4": 1, "a2 b3": 0} {
+		j := New()
+		for minute, members := range []string{"a1 b1", "a1 b1 b2", "a1 b2", "a1 b3", last} {
+			readGroup(j, minute, "t", strings.Fields(members)...)
+		}
+		if got := j.List(t0, minutes(5), everything); len(got) != 1 || got[0].Stayed != wantStayed || IsDeploy(got[0]) != (wantStayed == 0) {
+			t.Errorf("until %s: %+v", last, got)
+		}
+	}
+}

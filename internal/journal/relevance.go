@@ -132,7 +132,7 @@ func finish(r diagnose.ChangeReport, f diagnose.Finding) *diagnose.ChangeReport 
 // Of a setting that changed several times before the onset, only the last change counts.
 func PickJustBefore(r diagnose.ChangeReport, f diagnose.Finding) (picked []diagnose.Change) {
 	for _, c := range r.List {
-		if !r.Onset.IsZero() && cameJustBefore(c, r.Onset) && touchesTrouble(c, r.Around, f) && !isTheTrouble(c, r.Around, f) {
+		if !r.Onset.IsZero() && cameJustBefore(c, r.Onset) && touchesTrouble(c, r.Around, f) && !isTheTrouble(c, r.Around, r.Onset, f) {
 			picked = append(slices.DeleteFunc(picked, func(x diagnose.Change) bool { return isSuperseded(x, c, r.Onset) }), c)
 		}
 	}
@@ -180,7 +180,7 @@ func touchesTrouble(c diagnose.Change, s diagnose.Surroundings, f diagnose.Findi
 }
 
 // isTheTrouble reports whether a change is what the finding itself tells: the subject's loss, its rates, or its offsets' jump.
-func isTheTrouble(c diagnose.Change, s diagnose.Surroundings, f diagnose.Finding) bool {
+func isTheTrouble(c diagnose.Change, s diagnose.Surroundings, onset time.Time, f diagnose.Finding) bool {
 	if _, tellsRates := f.Fact("rates_changed_at"); c.Aspect == diagnose.AspectRates {
 		return tellsRates || c.Of == s.Subject && !hasRisen(c) || c.Of.Kind == diagnose.EntityGroup
 	}
@@ -190,13 +190,29 @@ func isTheTrouble(c diagnose.Change, s diagnose.Surroundings, f diagnose.Finding
 	_, tellsRewind := f.Fact("rewound_at")
 	switch c.Kind {
 	case diagnose.ChangeMembers:
-		first := readTime(f, "first_at")
-		beginsLoop := !c.Until.IsZero() && !first.Before(c.From) && !first.After(c.To)                // one member that goes and comes in steps adds up to several
-		isReturn := len(c.Names) == 0 && (beginsLoop || !f.At.Before(c.From) && !f.At.After(c.End())) // to the same hosts, around an eviction
-		return c.Joined == 0 && c.After == "0" || f.Family == diagnose.FamilyEvictionTrigger && (c.Joined == 0 || isReturn)
+		return c.Joined == 0 && (c.After == "0" || f.Family == diagnose.FamilyEvictionTrigger) || isReturnOfLost(c, onset, f)
 	case diagnose.ChangeOffsets:
 		return tellsRewind
 	default:
 		return c.Kind == diagnose.ChangeGone
 	}
+}
+
+// isReturnOfLost reports whether a change of members is made of a finding's losses and their returns: it brought no
+// new host, and spans the last loss or began no sooner than the first. A successor joins up to a session timeout before that.
+func isReturnOfLost(c diagnose.Change, onset time.Time, f diagnose.Finding) bool {
+	first := readTime(f, "first_at")
+	tellsLosses := f.Family == diagnose.FamilyEvictionTrigger || f.Class == diagnose.Undecided && !first.IsZero()
+	if !tellsLosses || len(c.Names) > 0 {
+		return false
+	}
+	if !first.IsZero() && (f.Class == diagnose.ProcessReplaced || c.Stayed > 0) { // the records may no longer reach the loop's beginning
+		first = Earliest(first, onset)
+	}
+	var ahead time.Duration
+	if session, _ := f.Fact("session_timeout_seconds"); f.Class == diagnose.ProcessReplaced {
+		ahead = time.Duration(session.Number) * time.Second
+	}
+	mayBeLoop := !first.IsZero() && (!c.Until.IsZero() || !IsDeploy(c)) // all members in one step may be a deploy
+	return mayBeLoop && !c.To.Before(first.Add(-ahead)) || !f.At.Before(c.From) && !f.At.After(c.End().Add(ahead))
 }

@@ -146,6 +146,9 @@ func describeAppearance(s Sheet) diagnose.Change {
 	return c
 }
 
+// intersect returns what both of two sorted lists have.
+func intersect(a, b []uint32) []uint32 { return subtract(a, subtract(a, b)) }
+
 // subtract returns what only the first of two sorted lists has.
 func subtract[T cmp.Ordered](a, b []T) (out []T) {
 	for _, x := range a {

@@ -105,10 +105,10 @@ func IsDeploy(c diagnose.Change) bool {
 	}
 }
 
-// hasReplacedAll reports whether as many members have left as there were, and others have come.
+// hasReplacedAll reports whether the members that there were have left, and others have come.
 func hasReplacedAll(c diagnose.Change) bool {
 	before, _ := strconv.Atoi(c.Before)
-	return c.Kind == diagnose.ChangeMembers && before > 0 && c.Left >= before && c.Joined > 0
+	return c.Kind == diagnose.ChangeMembers && before > 0 && c.Left >= before && c.Stayed == 0 && c.Joined > 0
 }
 
 // HasPassed reports whether a change was a moment's upset that left all as it was, and a group worked for minutes after it.
