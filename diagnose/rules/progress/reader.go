@@ -28,6 +28,8 @@ type reader struct {
 	// limit, or none is known.
 	limit   time.Duration
 	library diagnose.Library
+	// lingers is how long it may stay a member after that limit.
+	lingers time.Duration
 }
 
 // listStuckReaders lists the consumers that have a stuck partition, the longest stuck first. Those that a quota starves are
@@ -57,6 +59,7 @@ func (t *table) listStuckReaders() []reader {
 			c.repeats = c.repeats || !r.stands.IsZero() && r.CommitAt.Sub(r.stands) > together && t.f.At().Sub(r.CommitAt) < r.measured.Patience()
 		}
 		c.limit, c.library = t.findPollLimit(c.Member)
+		c.lingers = t.findLingering(c)
 		c.joined = t.joinedAt(c.ID)
 		c.polled = facts.Latest(c.committed, c.joined)
 		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.isFallingBehind(t.lagThreshold()) })
@@ -125,10 +128,30 @@ func (t *table) findPollLimit(m diagnose.Member) (time.Duration, diagnose.Librar
 	return 0, lib
 }
 
+// findLingering returns the session timeout of a consumer that may only stop its heartbeats at its poll limit, and
+// not leave: a static member, or librdkafka under KIP-848. It is 0 for others.
+func (t *table) findLingering(c *reader) time.Duration {
+	if c.limit == 0 || c.InstanceID == "" && (t.g.Protocol != "consumer" || c.library == diagnose.LibraryJava) {
+		return 0
+	}
+	for _, m := range t.g.History.Records[len(t.g.History.Records)-1].Members {
+		if m.ID == c.ID && m.SessionTimeoutMS > 0 {
+			return time.Duration(m.SessionTimeoutMS) * time.Millisecond
+		}
+	}
+	setting := t.g.Settings["consumer.session.timeout.ms"].Value
+	if b := t.f.Broker(t.g.Coordinator); b != nil {
+		setting = cmp.Or(setting, b.Settings["group.consumer.session.timeout.ms"].Value)
+	}
+	const defaultSession = 45 * time.Second
+	session, _ := time.ParseDuration(setting + "ms") // 0 if it wasn't read
+	return cmp.Or(session, defaultSession)
+}
+
 // isPolling reports whether the consumer still polls: another of its partitions moves, it repeats a commit, or it is
-// still a member after max.poll.interval.ms. aiokafka repeats commits without polling.
+// still a member when max.poll.interval.ms would have removed it. aiokafka repeats commits without polling.
 func (c reader) isPolling(now time.Time) bool {
-	outlivedLimit := c.limit > 0 && now.Sub(c.polled) > c.limit+together
+	outlivedLimit := c.limit > 0 && now.Sub(c.polled) > c.limit+c.lingers+together
 	return len(c.moves) > 0 || c.repeats && c.library != diagnose.LibraryAiokafka || outlivedLimit
 }
 
@@ -137,7 +160,7 @@ func (c reader) leavesAt() time.Time {
 	if c.limit == 0 || c.polled.IsZero() {
 		return time.Time{}
 	}
-	return c.polled.Add(c.limit)
+	return c.polled.Add(c.limit + c.lingers)
 }
 
 // splitStuckReaders divides the consumers with a stuck partition into those that hang in one batch, and those that still poll.
