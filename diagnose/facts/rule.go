@@ -62,6 +62,8 @@ type Symptom struct {
 	// Under is the coordinator of a group's symptom, as "broker 2": trouble there
 	// accounts for it too.
 	Under string
+	// Facts go to the finding that it words.
+	Facts []diagnose.Fact
 }
 
 // AbsorbOwn is the Absorbs of a cause that holds however the subject's members left.

@@ -110,9 +110,10 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 			least, worst = h.Urgency, h
 		}
 	}
-	// A group that keeps up may still need attention, if only for an open question.
-	if least == diagnose.NothingToDo && f.Evidence.Survey.Groups > 0 && slices.ContainsFunc(all, func(c diagnose.Finding) bool {
-		return !c.Aside && c.Urgency == diagnose.Today && f.SubjectGroup(c.Subject) != nil
+	// A group that keeps up may still need attention, if only for an open question. Its own deploy excuses that only while
+	// it is under way.
+	if least == diagnose.NothingToDo && slices.ContainsFunc(all, func(c diagnose.Finding) bool {
+		return !c.Aside && c.Urgency == diagnose.Today && f.SubjectGroup(c.Subject) != nil && (f.Evidence.Survey.Groups > 0 || c.Subject == all[0].Subject && all[0].Confidence != diagnose.Provisional)
 	}) {
 		least = diagnose.Today
 	}

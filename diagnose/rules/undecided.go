@@ -26,6 +26,7 @@ func undecidedRule() diagnose.Rule {
 			{Name: "blind", Unit: diagnose.UnitText, Meaning: "yes when nothing odd was seen and too little could be read, else no"},
 			{Name: "certain", Unit: diagnose.UnitText, Meaning: "yes when the headline is true whatever the cause", Optional: true},
 			{Name: "sign", Unit: diagnose.UnitText, Meaning: "the sign of ill health that no cause explains: stalled, behind, …", Optional: true},
+			{Name: "first_at", Unit: diagnose.UnitTime, Meaning: "when the first member was lost, where that is what has no cause", Optional: true},
 			{Name: "lacks", Unit: diagnose.UnitText, Meaning: "what would make it certain and was not set up: prometheus, watcher, or time", Optional: true},
 			{Name: "unread", Unit: diagnose.UnitText, Meaning: "what could not be read, in words", Optional: true},
 			{Name: "hint", Unit: diagnose.UnitText, Meaning: "what makes it readable", Optional: true},
@@ -74,6 +75,7 @@ func describeUnexplained(f *groups.Membership, odd []facts.Symptom, t tally) []d
 		o.Decides = strings.Join(decides, "; ")
 		o.Summary = say.Sentence(say.Upper(strings.Join(texts, "; ")))
 		o.Facts = append(undecidedFacts(false), diagnose.FactYes("certain", s.Headline != ""))
+		o.Facts = append(o.Facts, s.Facts...)
 		out = append(out, diagnose.NewFinding(diagnose.Undecided, o, nil))
 	}
 	return out

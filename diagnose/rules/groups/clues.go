@@ -96,6 +96,10 @@ var clueTable = [...]clue{
 		fits: []diagnose.Class{diagnose.ProcessGone}, doubts: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
 	{
+		says: "its max.poll.interval.ms ({limit}) may have run out, and a consumer stays away until its batch ends", seen: func(l *loss) bool { return l.isLongGone() && l.mayStillBeInBatch() && l.pod.ended != diagnose.Yes },
+		doubts: []diagnose.Class{diagnose.ProcessGone},
+	},
+	{
 		says: "what it did before it was evicted isn't visible", seen: func(l *loss) bool { return !l.sentNoLeave() && (!l.silence.known || l.silence.idle) },
 		doubts: []diagnose.Class{diagnose.ProcessGone},
 	},
@@ -112,7 +116,11 @@ var clueTable = [...]clue{
 		excludes: []diagnose.Class{diagnose.ProcessGone},
 	},
 	{
-		says: "a new member of the same client was listed beside it", seen: func(l *loss) bool { return l.successor != "" },
+		says: "a new member of the same client was there beside it", seen: func(l *loss) bool { return l.successor != "" },
+		opens: []diagnose.Class{diagnose.ProcessReplaced},
+	},
+	{
+		says: "one rebalance dropped it and added a member of the same client, which may have come first", seen: func(l *loss) bool { return l.wasSwappedInOneRecord() && l.wentAtSessionEnd() },
 		opens: []diagnose.Class{diagnose.ProcessReplaced},
 	},
 	{

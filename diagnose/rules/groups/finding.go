@@ -85,6 +85,9 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	case l.rejoin == nil:
 		o.Decides = "Whether it comes back."
 	}
+	if w.restarts { // the processes before the last are no further consumers to check
+		o.Scope.Members = lost.keepLatest().toScope().Members
+	}
 	if w.ownFacts != nil {
 		o.Facts = append(o.Facts, w.ownFacts(l)...)
 	}
@@ -97,6 +100,8 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	}
 	if p.period > 0 {
 		o.Facts = append(o.Facts, diagnose.FactTime("first_at", p.losses[0].droppedBy))
+	} else if before := l.findPreviousLoss(); w.restarts && before != nil && before.decision.is(w.Class) {
+		o.Facts = append(o.Facts, diagnose.FactTime("first_at", before.droppedBy))
 	}
 	if l.endedInDeploy() {
 		o.Facts = append(o.Facts, diagnose.FactTime("deployed_at", l.findLaterDeploy().droppedBy))

@@ -24,6 +24,7 @@ func NewMembership(f *facts.Facts) *Membership {
 		for _, l := range s.losses {
 			l.measureSilence()
 			l.backdateSession()
+			l.findWaitingSuccessor()
 		}
 	}
 	m.losses = m.listLosses()
@@ -50,6 +51,7 @@ func NewMembership(f *facts.Facts) *Membership {
 		s.weighEarlierLosses()
 		s.alignRepeatedLosses()
 		s.decideSilentRestart()
+		s.dropReturnsOfReplaced()
 	}
 	f.Past = m.summarizePasts()
 	f.Health = health.Measure(f)

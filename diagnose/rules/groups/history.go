@@ -227,6 +227,8 @@ type loss struct {
 	rejoin *rejoin
 	// successor is the id of a new member of the same client that joined before this one was dropped.
 	successor string
+	// awaited says that the successor came after this one fell silent, and waited for its session to run out.
+	awaited bool
 	// wait is what was seen of the rebalance that ended without it.
 	wait rebalanceWait
 	// standstill is what the records say of the time in which nobody of the group
@@ -560,7 +562,12 @@ func (l *loss) heldPartition(p diagnose.TopicPartition) bool {
 }
 
 // rejoinedAs reports whether the member's client came back as the member of another loss.
-func (l *loss) rejoinedAs(next *loss) bool { return l.rejoin != nil && l.rejoin.id == next.member.ID }
+func (l *loss) rejoinedAs(next *loss) bool {
+	if l.wasReplaced() {
+		return l.successor == next.member.ID
+	}
+	return l.rejoin != nil && l.rejoin.id == next.member.ID
+}
 
 // findPreviousLoss is the loss after which this member joined as the same client, nil without one.
 func (l *loss) findPreviousLoss() *loss {

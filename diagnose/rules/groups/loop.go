@@ -19,6 +19,8 @@ import (
 const (
 	// maxEarlier bounds the losses from before the window that are weighed.
 	maxEarlier = 50
+	// minDeaths is how many processes in a row make a loop by their deaths. A deploy and its rollback may kill two.
+	minDeaths = 3
 	// firstCommitDelay is how long the next owner of a partition may take for its first commit.
 	firstCommitDelay = 30 * time.Second
 )
@@ -153,8 +155,11 @@ func (s *groupHistory) dropTransientMembers() {
 // in the window.
 func (s *groupHistory) findLoop(w *lossCause) loop {
 	decided := s.lossesDecidedFor(w.Class)
-	if !w.recurs || len(decided) == 0 || decided[0].isFromLogOnly() {
+	if !w.recurs && !w.restarts || len(decided) == 0 || decided[0].isFromLogOnly() {
 		return loop{}
+	}
+	if w.restarts {
+		return s.findRestartLoop(w)
 	}
 	p := loop{cause: w, losses: decided}
 	for _, l := range slices.Backward(s.earlier) {
@@ -172,9 +177,46 @@ func (s *groupHistory) findLoop(w *lossCause) loop {
 			p.stuck = append(p.stuck, x.PartitionProgress)
 		}
 	}
-	withinPeriod := p.period > 0 && p.lastLoss().timeSinceDrop() <= p.period*3/2+firstCommitDelay
-	p.ongoing = withinPeriod && !p.hasRecovered() || p.expectsNextEviction()
+	p.ongoing = p.isWithinPeriod() && !p.hasRecovered() || p.expectsNextEviction()
 	return p
+}
+
+// findRestartLoop returns the deaths of processes that followed each other, empty unless a line of minDeaths of them
+// reaches into the window. A restart delay that backs off changes how they look, so both such causes count.
+func (s *groupHistory) findRestartLoop(w *lossCause) loop {
+	died := slices.DeleteFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
+		return l.decision.lossCause == nil || !l.decision.lossCause.restarts || l.outlivedSession()
+	})
+	p, inLoop := loop{cause: w}, make([]bool, len(died))
+	for last := len(died) - 1; last >= 0 && !died[last].droppedBy.Before(s.facts.From()); last-- {
+		if inLoop[last] || !died[last].decision.is(w.Class) {
+			continue
+		}
+		line := []int{last} // newest first
+		for i := last - 1; i >= 0; i-- {
+			if died[i].rejoinedAs(died[line[len(line)-1]]) {
+				line = append(line, i)
+			}
+		}
+		for i := 1; i < len(line) && len(line) >= minDeaths; i++ {
+			if i < minDeaths { // an older pause says nothing of the next death
+				p.period = max(p.period, died[line[i-1]].droppedBy.Sub(died[line[i]].droppedBy))
+			}
+			inLoop[last], inLoop[line[i]] = true, true
+		}
+	}
+	for i, l := range died {
+		if inLoop[i] {
+			p.losses = append(p.losses, l)
+		}
+	}
+	p.ongoing = p.isWithinPeriod() && !p.hasRecovered()
+	return p
+}
+
+// isWithinPeriod reports whether the next eviction isn't overdue.
+func (p loop) isWithinPeriod() bool {
+	return p.period > 0 && p.lastLoss().timeSinceDrop() <= p.period*3/2+firstCommitDelay
 }
 
 // isQueued reports whether the partition only waits because its owner has been working off another backlog
@@ -320,8 +362,16 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 		o.Headline = l.history.title() + verb + l.fillPlaceholders(" finish a batch within max.poll.interval.ms ({poll})")
 		o.Summary, o.Members = p.describeCount()+", and the next one starts the same batch again.", nil
 		p.addProgress(o)
+	case p.ongoing && p.period > 0 && l.mayHaveFrozenOrDied():
+		o.Headline, o.Summary = l.history.title()+" keeps losing consumers", p.describeCount()+". Cause unknown: maybe crashes, pauses or the network."
+		p.addProgress(o)
+		o.NamesOpen, o.Hedged = true, false
+		return
 	case p.ongoing && p.period > 0:
 		cause := p.cause.cause(l, len(p.losses))
+		if p.cause.restarts {
+			cause = clause{"they", "crash or are killed"}
+		}
 		if hedged {
 			cause = cause.hedge()
 		}
@@ -341,6 +391,12 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 		return
 	}
 	o.NamesOpen, o.Hedged = false, hedged
+}
+
+// mayHaveFrozenOrDied reports whether a session ran out, and nothing shows that the process outlived it. One that is
+// restarted after that looks the same as one that wakes up, however often it happens.
+func (l *loss) mayHaveFrozenOrDied() bool {
+	return l.decision.is(diagnose.SessionTimeout) && l.mayBeCausedBy(diagnose.ProcessGone) && !l.rejoinedOnExpiry() && l.pod.ended != diagnose.No
 }
 
 // batchesFinish reports whether restarted consumers now finish their batches, and lag shrinks.

@@ -40,6 +40,8 @@ type lossCause struct {
 	// recurs says that the process survives, so that it can be evicted again (see loop). byBatch says that the
 	// records cause it, so their next owner is evicted too.
 	recurs, byBatch bool
+	// restarts says that the process ends, so that only its successors can repeat the loss.
+	restarts bool
 	// finish replaces writeCard for a cause whose losses only mean something together.
 	finish func(o diagnose.Outcome, decided []*loss) diagnose.Outcome
 }

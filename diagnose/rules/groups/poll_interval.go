@@ -125,9 +125,10 @@ func (l *loss) tooSoonForPollLimit() bool {
 }
 
 // matchesPollLimit says that the member was out one max.poll.interval.ms after its last commit. Unless it committed
-// steadily, only a match to within seconds is no chance.
+// steadily, only a match to within seconds is no chance: its client notices at a heartbeat, and the survivors at theirs.
 func (l *loss) matchesPollLimit() bool {
-	exactly := l.silence.known && max((l.silence.shortest-l.rebalanceTimeout()).Abs(), (l.silence.longest-l.rebalanceTimeout()).Abs()) <= 2*clockSkew
+	early, late := l.rebalanceTimeout()-l.silence.shortest, l.silence.longest-l.rebalanceTimeout()
+	exactly := l.silence.known && early <= exactWithin && !l.tooSoonForPollLimit() && late <= 2*l.defaultHeartbeatInterval()+clockSkew
 	if exactly && l.rebalanceTimeout() > l.sessionTimeout()+exactWithin && !l.lacksPollLimit() && !l.isStatic() {
 		return true
 	}
@@ -202,7 +203,7 @@ func (l *loss) stalledEquallyTwice() bool {
 	}
 	stall := l.timeWithoutProgress()
 	follows := func(first, next *loss) bool {
-		return first.rejoinedAs(next) && first.rejoin.at.Sub(first.droppedBy) < stall
+		return first.rejoin != nil && first.rejoinedAs(next) && first.rejoin.at.Sub(first.droppedBy) < stall
 	}
 	return stall > 2*l.sessionTimeout() && slices.ContainsFunc(l.history.losses, func(other *loss) bool {
 		return (follows(l, other) || follows(other, l)) && (other.timeWithoutProgress()-stall).Abs() <= l.silence.commitInterval+clockSkew
@@ -234,4 +235,11 @@ func (l *loss) isWorker() bool { return l.history.group.ProtocolType == "connect
 // Such a client forgets its member id, so it comes back just as a new process does.
 func (l *loss) mayHaveLeftAtPollLimit() bool {
 	return l.history.isClassic() && l.leave.n > 0 && l.silence.known && l.rebalanceTimeout() > 0 && !l.tooSoonForPollLimit() && !l.lacksPollLimit() && !l.isStatic()
+}
+
+// mayStillBeInBatch reports whether the member may have left at its poll limit. It then stays away until its batch ends,
+// however long that takes, so its absence is no sign of death.
+func (l *loss) mayStillBeInBatch() bool {
+	return l.silence.known && !l.silence.idle && min(l.pollLimit(), l.silence.shortest) > l.sessionTimeout()+exactWithin &&
+		!l.tooSoonForPollLimit() && !l.lacksPollLimit() && !l.isStatic() && !l.sentNoLeave()
 }

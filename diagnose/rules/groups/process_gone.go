@@ -11,6 +11,7 @@ var processGone = lossCause{
 		Corroboration: []string{"pod evidence: a container restarted (OOMKilled, Error), a process killed for memory, or the pod gone"},
 		Source:        "Kafka GroupCoordinator heartbeat expiry; measured: kill -9 leaves UNKNOWN_MEMBER_ID errors at 0 for ever",
 	},
+	restarts:      true,
 	defaultReason: "a process that died leaves nothing else behind",
 	cause: func(l *loss, n int) clause {
 		if l.pod.cause == "OOMKilled" {

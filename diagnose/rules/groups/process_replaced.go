@@ -18,7 +18,7 @@ var processReplaced = lossCause{
 		Corroboration: []string{"pod or node evidence: killed after its grace period, crash loop, or a Kafka Streams deploy"},
 		Source:        "measured: kill -9 and start again, and a Kafka Streams restart (no LeaveGroup on close): old and new member listed together for one session timeout, UNKNOWN_MEMBER_ID errors and LeaveGroup 0",
 	},
-	rare: true, defaultReason: "no successor was listed beside it",
+	rare: true, restarts: true, defaultReason: "no successor was listed beside it",
 	cause:         says("it", "they", "restarted without a LeaveGroup"),
 	describeCheck: func(*loss) string { return "Whether its pod was killed, crashes again and again, or was redeployed." },
 	cites: func(l *loss) []diagnose.Citation {
@@ -26,6 +26,10 @@ var processReplaced = lossCause{
 			if l.successor != "" && x.has(l.member.ID) && x.has(l.successor) {
 				return []diagnose.Citation{facts.Cite(x.path, "a new consumer joined by "+say.Clock(x.from)+", before the old one timed out", x.reading)}
 			}
+		}
+		if l.awaited {
+			x := l.history.listings[l.dropListing]
+			return []diagnose.Citation{facts.Cite(x.path, "a new consumer waited to join until the old one timed out", x.reading)}
 		}
 		return nil
 	},
@@ -37,19 +41,76 @@ var processReplaced = lossCause{
 // doesn't count then.
 func (l *loss) wasTakenOver() bool {
 	hasOwnSuccessor := l.silence.known && l.successor != "" && !l.sharesClientID()
-	oldIDUnused := l.oldIDUse.answer == diagnose.No || l.history.noisyErrors && hasOwnSuccessor // noisy errors can't show it
+	oldIDUnused := l.oldIDUse.answer == diagnose.No || l.history.noisyErrors && hasOwnSuccessor || l.awaited && !l.usedOldID() // noisy or unread errors can't show it
 	if !oldIDUnused || l.sentLeave() || l.staticExceededPollLimit() || l.coordinator.kind == coordFrozen || l.rejoinedOnExpiry() {
 		return false
 	}
-	swappedInOneRecord := l.rejoin != nil && l.rejoin.sameRecord && !l.rejoin.sameID
 	sessionExpired := l.sentNoLeave() && l.silence.known && !l.silence.idle && l.sessionTimeout() > 0 && l.silence.longest >= l.minSilenceToExpire()
-	return l.successor != "" || swappedInOneRecord && sessionExpired
+	return l.successor != "" || l.wasSwappedInOneRecord() && sessionExpired
+}
+
+// wasSwappedInOneRecord reports whether the record that dropped the member has a new one of the same client.
+func (l *loss) wasSwappedInOneRecord() bool {
+	return l.rejoin != nil && l.rejoin.sameRecord && !l.rejoin.sameID
+}
+
+// wentAtSessionEnd is wasSilentForSession, also for a member that didn't live long enough to show its commit interval.
+func (l *loss) wentAtSessionEnd() bool {
+	brief := l.silence.known && !l.silence.idle && l.silence.commitInterval == 0 && !l.joined.IsZero()
+	return l.wasSilentForSession() || brief && l.silence.longest >= l.silenceSureToExpire() && l.silence.longest <= l.sessionTimeout()+l.detectionDelay()
+}
+
+// findWaitingSuccessor looks for a member of the same client that joined while this one's session was running out. That
+// is another process: one that froze takes a new id only after its eviction. No record of a classic group lists both, so
+// without snapshots it shows in a rebalance that was under way before the session ended.
+func (l *loss) findWaitingSuccessor() {
+	if l.lastListing < 0 || !l.wentAtSessionEnd() {
+		return
+	}
+	for i, x := range l.history.listings[:l.lastListing+1] {
+		for _, id := range l.history.newMembers[i] {
+			if x.from.After(l.silence.lastCommit) && sameClient(l.member, x.members[id]) && id != l.member.ID {
+				l.successor, l.awaited = id, true
+				return
+			}
+		}
+	}
+	if l.history.isClassic() && l.wasSwappedInOneRecord() && l.othersWaitedForDrop() {
+		l.successor, l.awaited = l.rejoin.id, true
+	}
+}
+
+// othersWaitedForDrop reports whether every member that stayed had missed two commits when this one was dropped; a rebalance
+// that the drop begins is over sooner. It holds if none stayed, as an empty group gets a record of its own.
+func (l *loss) othersWaitedForDrop() bool {
+	stayed := l.history.compareRecords(l.record).stayed
+	waited := len(stayed) == 0
+	for _, m := range stayed {
+		commits := l.listCommitTimes(m.ID)
+		if len(commits) < minCommitRequests {
+			continue
+		}
+		if waited = l.droppedBy.Sub(commits[len(commits)-1]) > 2*facts.MedianGap(commits)+defaultHeartbeat; !waited {
+			break
+		}
+	}
+	return waited
+}
+
+// dropReturnsOfReplaced forgets the return of members whose successor came first: a later member of that client follows
+// the successor.
+func (s *groupHistory) dropReturnsOfReplaced() {
+	for _, l := range s.losses {
+		if l.awaited && l.wasReplaced() {
+			l.rejoin = nil
+		}
+	}
 }
 
 // wasReplacedWhileHung reports whether a member that heartbeated without committing went soon after its successor
 // came, and not at its poll limit. Its long silence then tells of the hang, and nothing of how it ended.
 func (l *loss) wasReplacedWhileHung() bool {
-	succeeded := l.successor != "" || l.rejoin != nil && l.rejoin.sameRecord && !l.rejoin.sameID
+	succeeded := l.successor != "" || l.wasSwappedInOneRecord()
 	missedPollLimit := l.lacksPollLimit() || l.tooSoonForPollLimit() || l.missedCommits() && l.silence.shortest > l.longestSilenceAtPollLimit()
 	endedByItself := l.sentLeave() || l.usedOldID() || l.staticExceededPollLimit() || l.blockedRebalance()
 	return succeeded && l.outlivedSession() && missedPollLimit && !endedByItself

@@ -19,7 +19,7 @@ type lossScope []*loss
 func newLossScope(losses []*loss) lossScope {
 	var gone, rejoined lossScope
 	for _, l := range slices.Backward(losses) {
-		if l.rejoin == nil {
+		if l.rejoin == nil && !l.wasReplaced() {
 			gone = append(gone, l)
 		} else {
 			rejoined = append(rejoined, l)
@@ -154,8 +154,8 @@ func (lost lossScope) formatCount() string {
 // keepLatest leaves one loss of each consumer: one that rejoined may have been lost again.
 func (lost lossScope) keepLatest() lossScope {
 	return slices.DeleteFunc(slices.Clone(lost), func(l *loss) bool {
-		return l.rejoin != nil && slices.ContainsFunc(lost, func(later *loss) bool {
-			return later.member.ID == l.rejoin.id && later.droppedBy.After(l.droppedBy)
+		return slices.ContainsFunc(lost, func(later *loss) bool {
+			return l.rejoinedAs(later) && later.droppedBy.After(l.droppedBy)
 		})
 	})
 }

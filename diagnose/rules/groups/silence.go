@@ -138,6 +138,14 @@ const (
 
 func (l *loss) commitAt(i int) time.Time { return l.history.group.History.Commits[i].At }
 
+// listCommitTimes returns when a member sent its commit requests, up to this loss.
+func (l *loss) listCommitTimes(id string) (times []time.Time) {
+	for _, i := range l.history.listCommitRequests(id, time.Time{}, l.droppedBy) {
+		times = append(times, l.commitAt(i))
+	}
+	return times
+}
+
 // narrowDropTime narrows when the member was dropped. Its record is written once the survivors have rejoined, so
 // the drop lies at most their rejoin time before that.
 func (l *loss) narrowDropTime() {
@@ -316,7 +324,7 @@ func (l *loss) isLongGone() bool {
 		return false
 	}
 	pause := 2 * cmp.Or(l.sessionTimeout(), defaultSession)
-	if before := l.findPreviousLoss(); before != nil && !before.leftRightAfterCommit() {
+	if before := l.findPreviousLoss(); before != nil && before.rejoin != nil && !before.leftRightAfterCommit() {
 		pause = max(pause, before.rejoin.at.Sub(before.droppedBy)*3/2)
 	}
 	return l.timeSinceDrop() > pause

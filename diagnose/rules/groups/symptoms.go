@@ -238,7 +238,7 @@ func (f *Membership) checkStabilitySince(g *diagnose.Group, from time.Time) stab
 	}
 	switch {
 	case f.watchedSince(from):
-		return stability{Known: true, By: facts.Cite("watcher.since", "no consumer has left since "+say.Clock(w.Since), w.Reading)}
+		return stability{Known: true, By: facts.Cite("watcher.since", "no consumer has left since "+say.Clock(from), w.Reading)}
 	case g.History.Usable() && g.History.Baseline:
 		return stability{Known: true, By: facts.Cite(diagnose.PathOfGroup(g.ID, "history"), "no member joined or left in the last "+say.Ago(f.At().Sub(from)), g.History.Reading)}
 	case len(s.listings) > 0 && !s.listings[0].from.After(from):
@@ -278,6 +278,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	return []facts.Symptom{{
 		Subject: facts.OfGroup(s.group.ID), Odd: s.title() + " lost " + lost.formatCount() + "; I can't tell why", Urgency: o.Urgency,
 		Text: text, Scope: lost.toScope(), Citations: lost.listCitations(nil), Candidates: l.listAlternatives(), Decides: l.decision.describeCheck(l),
+		Facts: []diagnose.Fact{diagnose.FactTime("first_at", lost[len(lost)-1].droppedBy)},
 	}}
 }
 

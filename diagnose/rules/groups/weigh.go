@@ -157,6 +157,7 @@ func (s *groupHistory) weighEarlierLosses() {
 	for _, l := range s.earlier {
 		l.measureSilence()
 		l.backdateSession()
+		l.findWaitingSuccessor()
 		l.leave.unreadable, l.oldIDUse.unreadable = true, true
 		l.decision = weighClues(l.matchClues())
 	}

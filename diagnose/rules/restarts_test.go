@@ -1,0 +1,92 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+)
+
+// These recordings are of Python consumers with default timeouts on Kafka 4.4.0, without metrics or a watcher.
+
+func asRecorded(*diagnose.Evidence) {}
+
+func TestARestartWithinTheSessionShowsInRecordsAlone(t *testing.T) {
+	for name, want := range map[string]struct {
+		consumers int
+		loops     bool
+	}{
+		"crashes-after-deploy":     {1, false},
+		"crashes-own-client-id":    {1, true},
+		"crashes-shared-client-id": {1, true},
+		"each-killed-once":         {3, false},
+	} {
+		d := classifyRecording(t, name, asRecorded)
+		f := d.Primary()
+		loops := f.Dropout().Period > 0
+		if f.Class != diagnose.ProcessReplaced || loops != want.loops || len(f.Scope.Members) != want.consumers {
+			t.Errorf("%s: %s, of %v", name, f.Headline, f.Scope.Members)
+		}
+		if slices.ContainsFunc(d.Changes.JustBefore, journal.IsDeploy) {
+			t.Errorf("%s: a deploy came just before: %+v", name, d.Changes.JustBefore)
+		}
+	}
+}
+
+func TestAFreezeAndASlowRestartLookAlike(t *testing.T) {
+	for _, name := range []string{"freezes", "crashes-slow-restart"} {
+		f := classifyRecording(t, name, asRecorded).Primary()
+		if f.Dropout().Period == 0 || !mayBe(f, diagnose.ProcessGone) || strings.Contains(f.Headline, "froze") {
+			t.Errorf("%s: %s", name, f.Headline)
+		}
+	}
+}
+
+func TestNoDeployHidesOrExplainsLossesOfUnknownCause(t *testing.T) {
+	for _, name := range []string{"crashes-after-deploy", "crashes-shared-client-id"} {
+		d := classifyRecording(t, name, func(e *diagnose.Evidence) {
+			h := &e.Groups[0].History
+			h.Commits = slices.DeleteFunc(h.Commits, func(c diagnose.Commit) bool { return e.At.Sub(c.At) < 8*time.Minute })
+		})
+		if _, blamed := journal.FindSuspect(d); blamed || d.Primary().Urgency == diagnose.NothingToDo {
+			t.Errorf("%s: %s; a change is blamed: %t", name, d.Primary().Headline, blamed)
+		}
+	}
+}
+
+func TestGrowingBatchesEndInAPollTimeout(t *testing.T) {
+	f := classifyRecording(t, "poll-limit-after-slow-batches", asRecorded).Primary()
+	if f.Class != diagnose.PollInterval || f.Dropout().Batches != diagnose.BatchesFull {
+		t.Errorf("%s; batches are %q", f.Headline, f.Dropout().Batches)
+	}
+	f = classifyRecording(t, "poll-limit-after-slow-batches", setPollLimit(280*time.Second)).Primary()
+	if f.Class == diagnose.ProcessGone {
+		t.Errorf("its absence alone made it dead: %s", f.Headline)
+	}
+}
+
+// Its last commit was about 210 s ago; without the setting, a session lasts 45 s.
+func TestAHungMemberMayStayForASessionAfterItsPollLimit(t *testing.T) {
+	for limit, want := range map[time.Duration]diagnose.Class{175 * time.Second: diagnose.SlowBatch, 100 * time.Second: diagnose.StuckPartition} {
+		d := classifyRecording(t, "kip848-hung", func(e *diagnose.Evidence) {
+			setPollLimit(limit)(e)
+			e.Groups[0].Settings, e.Brokers[0].Settings = nil, nil
+		})
+		if f := d.Primary(); f.Class != want {
+			t.Errorf("limit %s: %s, want %s", limit, f.Class, want)
+		}
+	}
+}
+
+func setPollLimit(limit time.Duration) func(*diagnose.Evidence) {
+	return func(e *diagnose.Evidence) {
+		for _, r := range e.Groups[0].History.Records {
+			for i := range r.Members {
+				r.Members[i].RebalanceTimeoutMS = int32(limit.Milliseconds())
+			}
+		}
+	}
+}
