@@ -160,7 +160,7 @@ func tellMembers(c diagnose.Change) Rich {
 	switch {
 	case before == after && c.Left == 1 && after == 1:
 		words = " replaced its only member"
-	case before == after && c.Left <= after:
+	case before == after && c.Left <= after-c.Stayed:
 		words = " replaced " + say.Count(c.Left) + " of its " + Count(after, "member")
 	case before == after:
 		words = " replaced members " + say.Count(c.Left) + " times, and has " + say.Count(after)

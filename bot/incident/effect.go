@@ -46,7 +46,7 @@ const restartAfter = time.Minute
 // didn't fall silent as the trouble began. One that begins a new outage is a cause, and one like the cause is more of it.
 func (m *move) isRemedy(x Standing, c Course) bool {
 	cause := m.s.cause().Class
-	fits := x.Class.Is(diagnose.FollowsRestart) && !(x.Class.Is(diagnose.Recurs) && x.isLooping())
+	fits := x.Class.Is(diagnose.FollowsRestart) && !((x.Repeats || x.Class.Is(diagnose.Recurs)) && x.isLooping())
 	likeCause := x.Class == cause || areBoth(x.Class, cause, diagnose.ProcessDied)
 	apart := c.Ailed && !x.Lost.IsZero() && (x.Lost.Sub(c.Began)-x.Traits.sessionTimeout()).Abs() > restartAfter
 	return fits && !likeCause && apart && m.expectsRestart(x) && (!x.HasStopped() || c.Halt.stands())

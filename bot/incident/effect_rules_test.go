@@ -66,6 +66,7 @@ func TestWhichLossIsTheRemedy(t *testing.T) {
 		{"no restart looks so", g(diagnose.SlowBatch, diagnose.PollInterval), false},
 		{"one session timeout", g(diagnose.SlowBatch, diagnose.SessionTimeout), true},
 		{"a loop of them", g(diagnose.SlowBatch, diagnose.SessionTimeout).loops(), false},
+		{"a loop of kills", b().with(func(c *verdictScene) { c.x.Period, c.x.Repeats = m, true }), false},
 		{"a kill during a loop", b().loops(), true},
 		{"more of the cause", g(diagnose.SessionTimeout, diagnose.SessionTimeout), false},
 		{"another dead process", g(diagnose.ProcessReplaced, diagnose.ProcessGone), false},

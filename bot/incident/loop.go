@@ -32,6 +32,7 @@ var backlogOf = map[diagnose.Batches]diagnose.Answer{diagnose.BatchesFull: diagn
 // readLoop takes from the group's findings the period of its evictions, whether its batches are full, and when it was
 // last redeployed or began to finish its batches.
 func (s *Standing) readLoop(d diagnose.Diagnosis) {
+	s.Repeats = s.Class.Is(diagnose.ProcessDied) && d.Primary().Dropout().Period > 0
 	for _, f := range d.Findings {
 		if f.Subject != s.Subject.String() {
 			continue
@@ -40,7 +41,7 @@ func (s *Standing) readLoop(d diagnose.Diagnosis) {
 		if s.Backlog = cmp.Or(backlogOf[loss.Batches], s.Backlog); !s.Evicted.IsZero() {
 			s.Period = max(s.Period, loss.Period)
 		}
-		if f.Class == diagnose.RollingDeploy || f.Class == diagnose.ProcessReplaced || loss.Batches == diagnose.BatchesFinishing {
+		if f.Class == diagnose.RollingDeploy || f.Class == diagnose.ProcessReplaced && !s.Repeats || loss.Batches == diagnose.BatchesFinishing {
 			s.Mended = later(s.Mended, loss.At)
 		}
 	}

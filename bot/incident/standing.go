@@ -43,6 +43,8 @@ type Standing struct {
 	ByBroker bool `json:"by_broker,omitempty"`
 	// Period is the time between two evictions, while the next one is to be expected.
 	Period time.Duration `json:"period,omitempty"`
+	// Repeats says that the leading finding is a loop of processes that die.
+	Repeats bool `json:"repeats,omitempty"`
 	// Backlog says whether a member that exceeded its poll limit had one.
 	Backlog diagnose.Answer `json:"backlog,omitzero"`
 	// Mended is when the group was last redeployed, or since when batches that were too slow finish.
