@@ -22,8 +22,8 @@ func TestDurationsTakeDays(t *testing.T) {
 			t.Errorf("%s: %+v, %v", text, got, problems)
 		}
 	}
-	for _, text := range []string{"d", "1dd", "1d2", "1d-2h", "2h1d", "1 d", "200000d", "106751d24h"} {
-		if _, problems := Decode("f", []byte("wait: "+text), &file{}); len(problems) != 1 || problems[0].String() != "f:1:7: wait: wants a duration such as 30s or 5m" {
+	for _, text := range []string{"1w", "d", "1dd", "1d2", "1d-2h", "2h1d", "1 d", "200000d", "106751d24h"} {
+		if _, problems := Decode("f", []byte("wait: "+text), &file{}); len(problems) != 1 || problems[0].String() != "f:1:7: wait: wants a duration such as 30s, 5m, 2h or 7d" {
 			t.Errorf("%s: %v", text, problems)
 		}
 	}

@@ -220,7 +220,7 @@ func kindWords(t reflect.Type) string {
 		return "a text"
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
 		if t.String() == "time.Duration" {
-			return "a duration such as 30s or 5m"
+			return "a duration such as 30s, 5m, 2h or 7d"
 		}
 		return "a whole number"
 	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:

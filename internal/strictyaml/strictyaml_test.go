@@ -61,7 +61,7 @@ name: again
 		"f.yaml:2:7: port: wants a whole number",
 		`f.yaml:3:1: nmae: unknown key; did you mean "name"?`,
 		"f.yaml:4:5: on: wants true or false",
-		"f.yaml:7:11: list[0].wait: wants a duration such as 30s or 5m",
+		"f.yaml:7:11: list[0].wait: wants a duration such as 30s, 5m, 2h or 7d",
 		"f.yaml:8:5: list[0].extra: unknown key; known here: url, wait",
 		"f.yaml:9:5: list[1]: wants a block of keys",
 		`f.yaml:12:5: map.k.urll: unknown key; did you mean "url"?`,
