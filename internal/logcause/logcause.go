@@ -47,8 +47,6 @@ type Cause struct {
 	Lines []string
 	// About is a regular expression, without case, for the words of errors that no line fits.
 	About string
-	// Blames marks rows whose About finds a cause, not just a subject. What was only asked for doesn't count for them.
-	Blames bool
 	// Names is like About, for loggers and packages.
 	Names string
 	// Doing completes "while …" in rows whose About finds an activity, not a cause.

@@ -239,10 +239,10 @@ var symptomRows = []*Cause{
 
 	// Unknown errors, by their vocabulary.
 	{
-		ID: "about-memory", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true, Blames: true,
+		ID: "about-memory", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
 		Means: "A resource of the process seems to be exhausted.",
 		Check: "its memory, threads and open files against their limits",
-		About: `(?:of|allocate|enough|buffer) memory|memory (?:limit|usage)|heap|\bOOM|resource temporarily`,
+		About: `(?:of|allocate|enough|buffer) memory|memory (?:limit|usage)|heap (?:space|limit|usage|exhaust|is full)|(?:of|object) heap|\bOOM|resource temporarily`,
 	}, {
 		ID: "about-tls", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
 		Means: "It concerns TLS.",
@@ -254,27 +254,27 @@ var symptomRows = []*Cause{
 		Check: "the credentials, sasl.mechanism and security.protocol; the other side's log has the reason",
 		About: `sasl[^_]|authenticat|login|jaas|kerberos|credential|oauth|\b401\b`,
 	}, {
-		ID: "about-permission", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true, Blames: true,
+		ID: "about-permission", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
 		Means: "A permission seems to be missing.",
 		Check: "which user the process acts as, and its permissions on what the line names",
-		About: `denied|forbidden|authoriz|permission|not permitted|\b403\b`,
+		About: faulty(`permission|authoriz`) + `|(?:have|lacks?|needs?|requires?)(?: \S+){0,2} permission|denied|forbidden|(?:un|not |to )authoriz|authoriz\w+ ?fail|not permitted|\b403\b`,
 	}, {
-		ID: "about-version", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true, Blames: true,
+		ID: "about-version", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
 		Means: "Two components, or their versions, don't seem to fit.",
 		Check: "what was upgraded last, and the versions of client library, plugin and broker",
-		About: `unsupported|not supported|incompatible|no attribute|undefined (?:method|symbol)|no module named|wrong number of arguments|metadata\.? ?version|\bjars?\b|java class|class ?path`,
+		About: faulty(`\bjars?\b`) + `|unsupported|not supported|incompatible|no attribute|undefined (?:method|symbol)|no module named|wrong number of arguments|metadata\.? ?version|java class|class ?path`,
 	}, {
-		ID: "about-format", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true, Blames: true,
+		ID: "about-format", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
 		Means: "Data doesn't seem to have the expected format.",
 		Check: "the failing record or value against the configured serializer, converter or schema",
-		About: `serializ|schema|avro|protobuf|decod|pars(?:e|ing)|marshal|convert|cannot be cast`,
+		About: faulty(`schema|avro|protobuf`) + `|serializ|decod|pars(?:e|ing)|marshal|convert|cannot be cast`,
 	}, {
-		ID: "about-setting", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true, Blames: true,
+		ID: "about-setting", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
 		Means: "A setting or argument seems to be missing or invalid.",
 		Check: "the value that the line names, in the configuration that the process really loads",
-		About: `(?:invalid|missing|unknown|unrecogni[sz]ed|illegal|bad|wrong|incorrect|required|\bno|\bnot|\bin|pars\w+|load\w*|validat\w+)(?: \S+){0,2} config|misconfig|` +
-			`(?:missing|required) (?:propert|setting|option|environment variable)|` +
-			`config\w*(?:exception|error)|config\w*(?: \S+){0,3} (?:error|invalid|missing|unknown|not (?:set|found|valid|defined|specified|allowed)|must|should|cannot)|propert(?:y|ies) \S+ (?:is|must)|is required|must (?:be|include|contain|have|not)|KAFKA_CFG_|invalid value|illegalargument|\boption\b`,
+		About: faulty(`config|\boption\b`) + `|(?:pars\w+|(?:to|not|error) load\w*|validat\w+|not find|(?:found|set|defined|specified) in)(?: \S+){0,2} config|misconfig|not (?:\w+ )?configured|` +
+			`(?:missing|required) (?:propert|setting|environment variable)|` +
+			`propert(?:y|ies) \S+ (?:is|must)|is required|must (?:be|include|contain|have|not)|KAFKA_CFG_|invalid value|illegalargument`,
 	}, {
 		ID: "while-reconciling", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
 		Doing: "reconciling a resource",
@@ -374,7 +374,7 @@ var symptomRows = []*Cause{
 		Check: "kafka-topics --describe for it, from that host and with that client's settings",
 		About: `topic|partition|metadata`,
 	}, {
-		ID: "about-lookup", Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
+		ID: lookupTheme, Kind: diagnose.LogOtherError, Class: diagnose.Undecided, Urgency: diagnose.UrgencyUnknown, Weak: true,
 		Means: "It asked for something and didn't get it; the line doesn't say why.",
 		Check: "that the other side is up, has finished starting, and can be reached from this host",
 		About: failedLookup,

@@ -62,16 +62,30 @@ func withoutNames(text string) string {
 	return recordSubject.ReplaceAllString(text, "$1 $2")
 }
 
-// failedLookup is a request that failed, up to the end of what it asked for: "Error getting broker config".
-const failedLookup = `(?:error|(?:failed|unable) to|could(?: not|n't)|can(?:not|'t))(?: while)? (?:get|fetch|describ|list|retriev|quer|look)(?:e|y|t?ing|ying)?(?: [a-z-]+){1,3}`
+// failedLookup begins the words for a request that failed or got no answer: "Error getting", "No response".
+const failedLookup = `(?:error|(?:failed|unable) to|could(?: not|n't)|can(?:not|'t))(?: while)? (?:get|fetch|describ|list|retriev|quer|look|obtain|request)(?:e|y|t?ing|ying)? |` +
+	`\bno (?:\w+ ){0,2}(?:response|answer|reply)\b|(?:\bnot|n't|never|failed to) (?:return|answer|respond|repl[yi]|receive)\w*|unanswered`
 
-var askedFor = regexp.MustCompile("(?i)" + failedLookup)
+// lookupTheme is the ID of the row for those.
+const lookupTheme = "about-lookup"
 
+// askedFor is such a request with its object, which ends where the line turns to who was asked, or to why it failed.
+var askedFor = regexp.MustCompile(`(?i)(?:\w+ (?:\w+ )?request (?:\w+ ){0,4})?(?:` + failedLookup + `).*?` +
+	`([:;,(]|\. | - |$|\b(?:from|because|due|as|since|with|after|timed|denied|invalid|\w+(?:exception|error))\b)`)
+
+// isAbout reports whether a row fits some words. What was only asked for doesn't count.
 func (t theme) isAbout(words string) bool {
-	if t.Blames {
-		words = askedFor.ReplaceAllString(words, "")
+	if t.ID != lookupTheme {
+		words = askedFor.ReplaceAllString(words, " $1")
 	}
 	return t.words.MatchString(words)
+}
+
+// faulty matches nouns only where a line finds fault with them: "invalid sink config", "schema is missing".
+func faulty(nouns string) string {
+	const fault = `invalid|missing|unknown|unrecogni[sz]ed|illegal|bad|wrong|incorrect|required|malformed|insufficient|conflicting`
+	return `\b(?:(?:` + fault + `)(?: \S+){0,2}|(?:no|error in)(?: \S+)?) (?:` + nouns + `)|` +
+		`(?:` + nouns + `)\w*(?: ?(?:exception|error)|(?: \S+){0,3} (?:` + fault + `|mismatch|not (?:set|found|valid|defined|specified|allowed|match)|must|should|cannot be (?:null|empty|set|used)))`
 }
 
 func (t theme) isDoing(line string) bool {
