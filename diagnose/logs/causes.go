@@ -149,7 +149,7 @@ func (p *pattern) yieldsTo(reason *pattern) bool {
 	case !reason.isError():
 		return false
 	case p.kind == diagnose.LogCoordinatorLost:
-		return reason.id == logcause.JoinTimeout
+		return logcause.WaitsForGroup(reason.id)
 	case p.kind == diagnose.LogSessionTimedOut:
 		return reason.cause.Class == diagnose.CoordinatorTrouble
 	}

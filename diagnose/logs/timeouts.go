@@ -8,7 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 )
 
-// timeoutPatterns are timeouts of the two requests that a healthy broker holds back: joins and fetches.
+// timeoutPatterns are timeouts of the requests that a healthy broker holds back: joins, syncs and fetches.
 func timeoutPatterns() []pattern {
 	const (
 		cancelled   = `node (?P<node>\d+) being.*since send: (?P<n>\d+)ms.*request timeout: (?P<limit>\d+)ms`
@@ -25,7 +25,7 @@ func timeoutPatterns() []pattern {
 		field := `\breq\W+` + request + `\b` // the order of fields is the logger's
 		return line(franz, "read from broker errored", field+`.*`+readTimeout+`|`+readTimeout+`.*`+field)
 	}
-	return append(of(logcause.JoinTimeout,
+	waits := append(of(logcause.JoinTimeout,
 		line(java, "cancelled in-flight join_group request", cancelled),
 		line(rdkafka, "timed out joingrouprequest", `(?:/(?P<node>\d+))?: Timed out JoinGroupRequest in flight`),
 		line(rdkafka, "joingroup failed: local:", `Local: (?:Message t|T)imed out`),
@@ -36,7 +36,17 @@ func timeoutPatterns() []pattern {
 		line("", "[join_group] timed out while waiting for response", ""), // ruby-kafka
 		line(python, "error sending joingrouprequest", `RequestTimedOut`),
 		line(kafkajs, "request joingroup(key: 11", `timed out`),
-	), of(logcause.FetchTimeout,
+	), of(logcause.SyncTimeout,
+		line(java, "cancelled in-flight sync_group request", cancelled),
+		line(rdkafka, "timed out syncgrouprequest", `(?:/(?P<node>\d+))?: Timed out SyncGroupRequest in flight`),
+		line(kafkago, "failed to sync group", `Failed to sync group (?P<group>[^\s:]+): `+readTimeout),
+		line(franz, "sync group failed", readTimeout),
+		franzRead("SyncGroup"),
+		line("", "[sync_group] timed out while waiting for response", ""),
+		line(python, "error sending syncgrouprequest", `RequestTimedOut`),
+		line(kafkajs, "request syncgroup(key: 14", `timed out`),
+	)...)
+	return append(waits, of(logcause.FetchTimeout,
 		line(java, "cancelled in-flight fetch request", `\[Consumer .*`+cancelled),
 		line(rdkafka, "timed out fetchrequest", `(?:/(?P<node>\d+))?: Timed out FetchRequest in flight`),
 		line(sarama, "error processing fetchrequest", `broker/(?P<node>\d+) .*`+readTimeout),

@@ -61,8 +61,12 @@ const FactName = "logged_error"
 // The IDs of the rows for requests that time out while a healthy broker may hold them back.
 const (
 	JoinTimeout  = "join-timeout"
+	SyncTimeout  = "sync-timeout"
 	FetchTimeout = "fetch-timeout"
 )
+
+// WaitsForGroup reports whether a row is for a request whose answer depends on the group's other members.
+func WaitsForGroup(id string) bool { return id == JoinTimeout || id == SyncTimeout }
 
 // Pause is the longest time between two lines of trouble that goes on: a little more than
 // the default max.poll.interval.ms.

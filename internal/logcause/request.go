@@ -360,6 +360,19 @@ var requestRows = []*Cause{
 		Check:    "that the partition has a leader, and that the client reaches every broker's advertised address",
 		Lines:    []string{"expired before the position for partition", "expired before the last committed offset for partition"},
 	}, {
+		// Before the join: franz-go follows either with the same line.
+		ID: SyncTimeout, Kind: diagnose.LogNoAnswer, Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
+		Headline: "A consumer's SyncGroup times out",
+		Means:    "A SyncGroup is answered only when the group's leader, one of its consumers, has sent the assignment. The leader is slow or gone, or the client's timeout is too short.",
+		Check:    "the log of the consumer that leads the group, and how long this client waits for its assignment",
+		Settings: map[string]string{
+			"java": "request.timeout.ms", "librdkafka": "session.timeout.ms", "kafka-go": "SessionTimeout",
+			"franz-go": "kgo.RebalanceTimeout", "kafka-python": "request_timeout_ms", "kafkajs": "requestTimeout",
+		},
+		Alternatives: []diagnose.Alternative{
+			{Class: diagnose.SickLeader, Because: "the group waits for its leader"}, {Class: diagnose.BrokerUnresponsive, Because: "if other requests time out there, too"},
+		},
+	}, {
 		ID: JoinTimeout, Kind: diagnose.LogNoAnswer, Class: diagnose.RequestFailed, Urgency: diagnose.Today, Stalls: true,
 		Headline: "A consumer's JoinGroup times out",
 		Means:    "A join is answered only when the rebalance ends. The client's timeout is shorter than that, or another member holds the rebalance up.",

@@ -23,12 +23,12 @@ const (
 // promptRequest is a request that a healthy broker answers at once, as librdkafka and kafkajs name it.
 var promptRequest = regexp.MustCompile(`(?:Produce|Metadata|ApiVersions?|ListOffsets?|FindCoordinator|Heartbeat|OffsetCommit|OffsetFetch)(?:Request|\(key)`)
 
-// relateTimeouts holds joins and fetches that timed out against the lines of the same time. If other
-// requests got no answer either, it is the broker. If not, a join's timeout explains the lost connection.
+// relateTimeouts holds joins, syncs and fetches that timed out against the lines of the same time. If other
+// requests got no answer either, it is the broker. If not, the wait for the group explains the lost connection.
 func (s *Log) relateTimeouts() {
 	lines := slices.Clone(s.All)
 	for i, waited := range lines {
-		if waited.Cause != logcause.JoinTimeout && waited.Cause != logcause.FetchTimeout {
+		if !logcause.WaitsForGroup(waited.Cause) && waited.Cause != logcause.FetchTimeout {
 			continue
 		}
 		meanwhile := func(f diagnose.LogFinding) bool {
@@ -39,8 +39,8 @@ func (s *Log) relateTimeouts() {
 			continue
 		}
 		for j, f := range lines {
-			follows := f.Kind == diagnose.LogCoordinatorLost || f.Kind == diagnose.LogLeaderDisconnect
-			if follows && waited.Cause == logcause.JoinTimeout && s.Of[i] == s.Of[j] && meanwhile(f) {
+			follows := f.Kind == diagnose.LogCoordinatorLost || f.Kind == diagnose.LogLeaderDisconnect && waited.Cause == logcause.JoinTimeout
+			if follows && logcause.WaitsForGroup(waited.Cause) && s.Of[i] == s.Of[j] && meanwhile(f) {
 				s.All[j].Kind = "" // citations need the positions
 			}
 		}
@@ -49,8 +49,8 @@ func (s *Log) relateTimeouts() {
 
 // isOtherTimeout says that a line names another request that timed out. One that only queued behind a join doesn't count.
 func isOtherTimeout(f diagnose.LogFinding, cause string) bool {
-	if f.Cause == logcause.JoinTimeout || f.Cause == logcause.FetchTimeout {
-		return f.Cause != cause
+	if logcause.WaitsForGroup(f.Cause) || f.Cause == logcause.FetchTimeout {
+		return logcause.WaitsForGroup(f.Cause) != logcause.WaitsForGroup(cause)
 	}
 	return f.Kind == diagnose.LogNoAnswer && promptRequest.MatchString(f.Sample) && !strings.Contains(f.Sample, "held back")
 }

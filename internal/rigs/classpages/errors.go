@@ -27,7 +27,7 @@ var errorGroups = map[diagnose.Class][]errorGroup{
 	},
 	diagnose.RequestFailed: {
 		{"Creating or changing a topic", []string{"replication-factor", "partition-count", "topic-name", "topic-exists", "policy", "reassignment"}},
-		{"Timeouts and broken connections", []string{"timeout", "connection-lost", "fetch-failed", "no-position", "join-timeout", "spark-fetch", "operator-unanswered"}},
+		{"Timeouts and broken connections", []string{"timeout", "connection-lost", "fetch-failed", "no-position", "join-timeout", "sync-timeout", "spark-fetch", "operator-unanswered"}},
 		{"Leaders and stale metadata", []string{string(diagnose.LogNotLeader), "leader-changed", "partition-unknown", "follower-ahead", "topic-recreated", "controller-changed"}},
 		{"Producers and transactions", []string{"producer-epoch", "producer-expired", "transaction-state", "transaction-pending"}},
 		{"Other admin requests", []string{"group-active", "feature-off", "feature-update", "delegation-token", "scram-change"}},
