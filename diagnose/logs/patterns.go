@@ -114,18 +114,21 @@ func fetchPatterns() []pattern {
 	}
 }
 
-// firstMember is the first of a set, as Scala 2.12, Scala 2.13 and Java print it.
-const firstMember = `(?:\w*Set\(|\[)(?P<member>[^,)\]]*)`
+// memberSet is a set of members, as Scala 2.12, Scala 2.13 and Java print it. An id may hold brackets, as kafka-go's do.
+const (
+	memberSet = `(?:\w*Set\(|\[)(?P<member>` + memberID + `)(?:(?P<others>(?:,` + memberID + `)+)[,)\]])?`
+	memberID  = `(?:[^,()\[\]]|[(\[][^()\[\]]*[)\]])*`
+)
 
 func brokerPatterns() []pattern {
 	return []pattern{
 		p(diagnose.LogMemberFailed, broker, "has failed, removing it from the group", `[Mm]ember (?P<member>\S+) in group (?P<group>\S+) has failed`),
 		p(diagnose.LogMemberFailed, broker, "has failed", `GroupCoordinator.*Member (?P<member>\S+) in group (?P<group>\S+) has failed`),
 		p(diagnose.LogPendingMember, broker, "has been removed after session timeout expiration", `Pending member (?P<member>\S+) in group (?P<group>\S+)`),
-		p(diagnose.LogPendingSync, broker, "on pending sync request expiration", `Removing `+firstMember),
-		p(diagnose.LogPendingSync, broker, "removed members who haven", `Group (?P<group>\S+) removed members.*? sync.*?: `+firstMember),
+		p(diagnose.LogPendingSync, broker, "on pending sync request expiration", `Removing `+memberSet),
+		p(diagnose.LogPendingSync, broker, "removed members who haven", `Group (?P<group>\S+) removed members.*? sync.*?: `+memberSet),
 		p(diagnose.LogPendingSync, broker, "because the member failed to sync within timeout", `[Mm]ember (?P<member>\S+) fenced`),
-		p(diagnose.LogNotJoined, broker, "dynamic members who haven", `Group (?P<group>\S+) removed? dynamic members(?:.*?: `+firstMember+`)?`),
+		p(diagnose.LogNotJoined, broker, "dynamic members who haven", `Group (?P<group>\S+) removed? dynamic members(?:.*?: `+memberSet+`)?`),
 		p(diagnose.LogNotJoined, broker, "member failed to join within the rebalance timeout", `[Mm]ember (?P<member>\S+) fenced`),
 		p(diagnose.LogMemberExpired, broker, "fenced from the group because the member session expired", `[Mm]ember (?P<member>\S+) fenced`),
 		p(diagnose.LogRevokeSlow, broker, "it failed to transition from epoch", `[Mm]ember (?P<member>\S+) fenced.*within (?P<n>\d+) ?ms`),

@@ -177,4 +177,24 @@ func (r *Reader) keep(c *candidate, root string) {
 			x.Detail, x.Topic = shorten(redacted(x.Detail)), first(topicForms, c.text)
 		}
 	}
+	r.keepOtherMembers(c)
+}
+
+// keepOtherMembers counts a line that lists several members for each one after the first.
+func (r *Reader) keepOtherMembers(c *candidate) {
+	if c.pattern == nil || c.re == nil || c.re.SubexpIndex("others") < 0 {
+		return
+	}
+	m := c.re.FindStringSubmatch(c.text)
+	if m == nil {
+		return
+	}
+	f, dropped := c.finding, r.kept.dropped
+	f.Sample, f.Source = discreet(c.shown, maxSample), sourceOf(c.shown)
+	for _, id := range strings.Split(m[c.re.SubexpIndex("others")], ",") {
+		// The line is dropped once, however many of its members find no room.
+		if f.Member = bounded(strings.TrimSpace(id)); strings.Contains(f.Member, "-") && r.kept.dropped == dropped {
+			r.kept.add(f)
+		}
+	}
 }

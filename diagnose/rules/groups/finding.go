@@ -207,7 +207,7 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 func (w *lossCause) describeEffects(o *diagnose.Outcome, lost lossScope) (state, cost string) {
 	l, who := lost[0], "it"
 	if l.isFromLogOnly() { // no line tells what came of it
-		return say.Upper(l.explainAssessment(l.decision.assessmentOf(w.Class))) + ".", ""
+		return say.Upper(say.Fitting(len(lost), "", "for the first, ")+l.explainAssessment(l.decision.assessmentOf(w.Class))) + ".", ""
 	}
 	if len(o.Alternatives) == 0 && w.describeWait == nil {
 		who = l.name() // the step is then a fix, which names nobody
@@ -451,7 +451,7 @@ func (s *groupHistory) listUnreadSources(l *loss) []diagnose.Need {
 func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	l := lost[0]
 	o := diagnose.Outcome{
-		Answer: diagnose.Yes, Scope: lost.toScope(), Citations: lost.citeLogLines(), Alternatives: l.listAlternatives(), Missing: []string{text.OnlyText}, Decides: "whether it comes back",
+		Answer: diagnose.Yes, Scope: lost.toScope(), Citations: l.citeOwnLogLines(), Alternatives: l.listAlternatives(), Missing: []string{text.OnlyText}, Decides: "whether it comes back",
 	}
 	if len(o.Alternatives) > 0 {
 		o.Decides = l.nameMissingLog()

@@ -109,6 +109,8 @@ func (lost lossScope) listMemberLines() []diagnose.MemberLine {
 	for _, l := range lost[:min(len(lost), diagnose.MaxMembers)] {
 		m := diagnose.MemberLine{Consumer: l.distinctName(), Host: hostOf(l.member)}
 		switch {
+		case l.isFromLogOnly(): // no line tells whether it is back
+			m.State = "dropped out"
 		case l.rejoin == nil && l.wasReplaced():
 			m.State = "replaced"
 		case l.rejoin == nil:
@@ -190,15 +192,6 @@ func (s *groupHistory) citePartition(of diagnose.TopicPartition) []diagnose.Cita
 		words += " since " + say.Clock(p.Still)
 	}
 	return []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("progress.partitions[%d]", i)), of.Name()+": "+words, s.group.Progress.Reading)}
-}
-
-// citeLogLines cites the first member's lines, and names all members where there are several.
-func (lost lossScope) citeLogLines() []diagnose.Citation {
-	out := lost[0].citeOwnLogLines()
-	if names := lost.nameMembers(); len(names) > 1 {
-		out[0].Value += fmt.Sprintf("; %d members in all (%s)", len(lost), say.List(names))
-	}
-	return out
 }
 
 // findLaterAbsence returns the loss by which this member, once back, is gone again, for whatever cause but a deploy.
