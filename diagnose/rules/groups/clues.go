@@ -428,7 +428,7 @@ var clueTable = [...]clue{
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "its commit or join was rejected a minute after a rebalance had begun, longer than a rebalance waits for this client", seen: (*loss).committedPastRebalance,
+		says: "its commit or join was rejected long after a rebalance had begun ({late}); by default, a rebalance waits at most a minute for this client", seen: (*loss).committedPastRebalance,
 		fits: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{

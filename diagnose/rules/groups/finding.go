@@ -559,6 +559,8 @@ func (l *loss) formatPlaceholder(name string) string {
 		return say.Span(l.timeSinceDrop())
 	case "joined":
 		return say.Seconds(l.timeAsMember())
+	case "late":
+		return l.formatTimeSinceRebalance()
 	case "library":
 		return l.describeLibrary()
 	case "pod":

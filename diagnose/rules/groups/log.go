@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // nameDifferentMembers reports whether two log lines are about different members. A classic member id begins
@@ -146,9 +147,13 @@ func (l *loss) rejectedWithoutPollLimit() bool {
 
 // committedPastRebalance reports whether a commit or join was rejected a minute or more after a rebalance began, with
 // no join in between. That is past the default rebalance timeout of every client without a poll limit.
-func (l *loss) committedPastRebalance() bool {
+func (l *loss) committedPastRebalance() bool { return len(l.findMissedRebalance()) > 0 }
+
+// findMissedRebalance returns the indexes of the lines that show that rebalance, the latest first. A rejected
+// heartbeat doesn't count: after so long without one, the session may have expired just as well.
+func (l *loss) findMissedRebalance() []int {
 	if !l.isFromLogOnly() || !l.rejectedWithoutPollLimit() {
-		return false
+		return nil
 	}
 	late := l.text.Where(func(f diagnose.LogFinding) bool {
 		d := l.droppedBy.Sub(f.Last)
@@ -156,7 +161,28 @@ func (l *loss) committedPastRebalance() bool {
 		return d >= defaultRebalance-defaultHeartbeat && d <= 10*time.Minute &&
 			!l.text.Where(func(j diagnose.LogFinding) bool { return between(j.First) || between(j.Last) }).Has(diagnose.LogJoined, diagnose.LogSynced)
 	})
-	return late.Has(diagnose.LogRejoin, diagnose.LogHeartbeatRebal, diagnose.LogRebalanceBegan)
+	at := late.Only(diagnose.LogRejoin, diagnose.LogHeartbeatRebal, diagnose.LogRebalanceBegan)
+	for k, i := range at {
+		if l.text.S.All[i].Last.After(l.text.S.All[at[0]].Last) {
+			at[0], at[k] = i, at[0]
+		}
+	}
+	return at
+}
+
+// formatTimeSinceRebalance is the time from that rebalance to the rejection. Where several lines show either, it is
+// a lower bound: the earlier ones may be about another rebalance.
+func (l *loss) formatTimeSinceRebalance() string {
+	at := l.findMissedRebalance()
+	if len(at) == 0 {
+		return ""
+	}
+	began := l.text.S.All[at[0]]
+	words := say.Seconds(l.droppedBy.Sub(began.Last))
+	if len(at) > 1 || began.Count > 1 || len(l.logLines) > 1 {
+		return "at least " + words
+	}
+	return words
 }
 
 // explainRejection returns sentences on what can lie behind the rejected heartbeat or commit in the log.
@@ -246,11 +272,14 @@ func (l *loss) logShowsProcessRan() diagnose.Answer {
 	return diagnose.Unknown
 }
 
-// citeOwnLogLines cites the first two log lines about the member.
+// citeOwnLogLines cites the first two log lines about the member, and the start of a rebalance that it missed.
 func (l *loss) citeOwnLogLines() []diagnose.Citation {
 	var out []diagnose.Citation
 	for _, i := range l.logLines[:min(2, len(l.logLines))] {
 		out = append(out, text.Cite(l.history.facts.Evidence, i))
+	}
+	if at := l.findMissedRebalance(); len(at) > 0 {
+		out = append(out, text.Cite(l.history.facts.Evidence, at[0]))
 	}
 	return out
 }
