@@ -323,6 +323,15 @@ func trouble(err error, budget time.Duration) string {
 	return "The diagnosis could not be made; the bot's log has the reason."
 }
 
+// backdateOnset gives a diagnosis the onset of its incident. Trouble that is found after the recovery has its own.
+func backdateOnset(st incident.State, d diagnose.Diagnosis) diagnose.Diagnosis {
+	if !st.Gone.IsZero() {
+		return d
+	}
+	began, _ := st.Span()
+	return journal.Backdate(d, journal.Earliest(began, journal.RecallOnset(st.Diagnosis, d)))
+}
+
 // verdict takes a result in: for the incident, and for those who asked.
 func (b *batch) verdict(ctx context.Context, v verdictEvent) {
 	if st, ok := b.incident(v.Job.Incident); ok {
@@ -330,8 +339,7 @@ func (b *batch) verdict(ctx context.Context, v verdictEvent) {
 		var e incident.Event = incident.LookFailed{Seq: v.Job.Seq, Trouble: v.Trouble}
 		switch {
 		case v.Diagnosis != nil:
-			began, _ := st.Span()
-			d := journal.Backdate(*v.Diagnosis, journal.Earliest(began, journal.RecallOnset(st.Diagnosis, *v.Diagnosis)))
+			d := backdateOnset(st, *v.Diagnosis)
 			found := incident.Diagnosed{Seq: v.Job.Seq, Diagnosis: d, Worked: b.s.worked(st, d), Skipped: b.s.skipped(st, d)}
 			e = incident.Examined{Diagnosed: found, Traits: v.Traits, Others: v.Others, OutageAt: b.s.index.FindOutage(st)}
 		case v.Job.OnlyOthers:

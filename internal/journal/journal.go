@@ -172,8 +172,8 @@ func (s *state) add(c diagnose.Change, stayers ...uint32) {
 	s.revision++
 	r := s.stepping[c.Of]
 	follows := r != nil && r.Kind == c.Kind && c.To.Sub(r.End()) <= stepPause && c.To.Sub(r.To) <= maxSteps
-	// A deploy is over once the old members are gone. Those who leave then are its outcome, and must not blur it.
-	isSequel := follows && !r.isSequel && hasReplacedAll(r.Change) && c.Left > 0
+	// A deploy is over once the old members, if any, are gone. Those who leave then are its outcome, and must not blur it.
+	isSequel := follows && !r.isSequel && (hasReplacedAll(r.Change) || r.Before == "0") && c.Left > 0
 	if follows && !isSequel {
 		names := slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Names, c.Names))))
 		r.After, r.Joined, r.Left, r.Names = c.After, r.Joined+c.Joined, r.Left+c.Left, names[:min(len(names), maxNames)]

@@ -116,3 +116,17 @@ func TestRestartsOfOneMemberAreNoDeploy(t *testing.T) {
 		}
 	}
 }
+
+func TestLossesAreNoPartOfAGroupsStart(t *testing.T) {
+	j := New()
+	for minute, members := range []string{"", "a1", "a1 b1", "a1 b2", "a1 b3"} {
+		readGroup(j, minute, "t", strings.Fields(members)...)
+	}
+	var left []int
+	for _, c := range j.List(t0, minutes(5), func(c diagnose.Change) bool { return c.Kind == diagnose.ChangeMembers }) {
+		left = append(left, c.Left)
+	}
+	if len(left) != 2 || left[0] != 0 || left[1] != 2 {
+		t.Errorf("members that left, by change: %v, want 0 and 2", left)
+	}
+}
