@@ -1,34 +1,16 @@
 package rules
 
 import (
-	"bytes"
-	"compress/gzip"
-	"io"
-	"os"
 	"slices"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 )
 
 func classifyRecording(t *testing.T, name string, change func(*diagnose.Evidence)) diagnose.Diagnosis {
 	t.Helper()
-	packed, err := os.ReadFile("testdata/" + name + ".json.gz")
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := gzip.NewReader(bytes.NewReader(packed))
-	if err != nil {
-		t.Fatal(err)
-	}
-	data, err := io.ReadAll(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	e, err := diagnose.Decode(data)
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := evidencetest.ReadPacked(t, "testdata/"+name+".json.gz")
 	change(&e)
 	return Classify(e, diagnose.DefaultLimits())
 }

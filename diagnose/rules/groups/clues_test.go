@@ -58,7 +58,19 @@ func weighed(t *testing.T) []*loss {
 	for _, text := range logOnlyCases() {
 		out = append(out, lossesOf(logEvidence(text))...)
 	}
-	return out
+	return append(out, lossesOf(leftPastPollLimit(t))...)
+}
+
+// leftPastPollLimit is a recorded poll timeout whose limit is lowered, so that the silence doesn't match it exactly.
+func leftPastPollLimit(t *testing.T) diagnose.Evidence {
+	t.Helper()
+	e := evidencetest.ReadPacked(t, "../testdata/poll-limit-after-slow-batches.json.gz")
+	for _, r := range e.Groups[0].History.Records {
+		for i := range r.Members {
+			r.Members[i].RebalanceTimeoutMS = 280_000
+		}
+	}
+	return e
 }
 
 // logOnlyCases are lines that say something together, where there is nothing else. Each

@@ -178,3 +178,8 @@ var noHeartbeats = []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnre
 func (l *loss) mayBeCausedBy(c diagnose.Class) bool {
 	return l.decision.is(c) || slices.ContainsFunc(l.decision.alternatives, func(v assessment) bool { return v.Class == c })
 }
+
+// wasReplaced reports whether the loss was decided as a replaced process, and its successor was seen.
+func (l *loss) wasReplaced() bool {
+	return l.successor != "" && l.decision.is(diagnose.ProcessReplaced)
+}

@@ -116,11 +116,6 @@ func (l *loss) wasReplacedWhileHung() bool {
 	return succeeded && l.outlivedSession() && missedPollLimit && !endedByItself
 }
 
-// wasReplaced reports whether the loss was decided as a replaced process, and its successor was seen.
-func (l *loss) wasReplaced() bool {
-	return l.successor != "" && l.decision.is(diagnose.ProcessReplaced)
-}
-
 // wasReplacedLikeOthers reports whether its client rejoined as a new process soon after the drop, and another
 // member was taken over within 5 minutes: the same deploy, with a slower start.
 func (l *loss) wasReplacedLikeOthers() bool {

@@ -1,0 +1,34 @@
+package evidencetest
+
+import (
+	"bytes"
+	"compress/gzip"
+	"io"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// ReadPacked reads a gzipped evidence file that is no case of the corpus.
+func ReadPacked(t *testing.T, path string) diagnose.Evidence {
+	t.Helper()
+	packed, err := os.ReadFile(filepath.Clean(path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	data, err := io.ReadAll(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e, err := diagnose.Decode(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return e
+}
