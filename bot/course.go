@@ -61,6 +61,7 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.Fix.Mended = well // the loss of a member that never committed isn't dated
 	}
 	for _, x := range common {
+		c.PeakLag = max(c.PeakLag, x.Course.PeakLag)
 		c.Groups = append(c.Groups, playbooks.StoppedGroup{
 			Name: x.Subject.Name, Since: x.Course.Stopped, Well: x.State == diagnose.Well, Urgent: x.IsUrgent(),
 			Unsettled: x.State != diagnose.Well && !x.HasStopped(), Class: x.Class, Trigger: x.Course.Trigger, FollowUp: needsFollowUp(x),

@@ -240,7 +240,7 @@ func TestRefiredInTheSameThread(t *testing.T) {
 			  Why I think so
 			  It is back: A broker's restart — Nothing to do
 		`)
-		if got := text1(r.slack.roots()[0]); !strings.Contains(got, "fired 2 times") {
+		if got := text1(r.slack.roots()[0]); !strings.Contains(got, "happened 2 times") {
 			t.Error(got)
 		}
 	})

@@ -116,7 +116,7 @@ clusters:
       - {match: "connect-s3-*", max_lag: 2h}
       # The software behind it, where its signs are missing or mislead. See docs/readers.md.
       - {match: "fraud-*", kind: job}
-    # Topics by pattern whose silence gets no card. See docs/channel.md.
+    # Topics by pattern whose silence gets no card. See docs/watcher.md.
     topics:
       - {match: "*-retry", ignore: true}
     # Pace of the watcher that remembers the last hour of all groups: the time
@@ -125,7 +125,7 @@ clusters:
       interval: 10s
       full: 1m
       # Open a thread for trouble that the watcher finds, without waiting for an alert.
-      # Kafka and Slack are then all that the bot needs. See docs/channel.md.
+      # Kafka and Slack are then all that the bot needs. See docs/watcher.md.
       open_threads: false
     # What is read of __consumer_offsets. See docs/consumer-offsets.md.
     history:

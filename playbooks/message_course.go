@@ -187,7 +187,7 @@ func describeAftermath(v View, happened string) Rich {
 	if n := v.Course.Missing; n > 0 {
 		words = joinSentences(words, T("It has "+Count(n, "consumer")+" fewer than before: in working hours, restart any that still hangs."))
 	}
-	if v.Phase != PhaseResolved && v.Firing > 0 && len(v.Alerts) > 0 {
+	if v.hasFiringAlert() {
 		words = joinSentences(words, T(alertOutlives))
 	}
 	if !needsFollowUp(v) && harm.Lost == "" {
@@ -213,6 +213,9 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 	// An eviction that nobody has acted on may be the first of a loop, so its trigger keeps the headline.
 	if c.Well && !c.Flapping && f.Subject == "group "+c.Lead && (f.Family != diagnose.FamilyEvictionTrigger || len(v.StepsDone) > 0) {
 		head, words = who+" looks healthy again", joinSentences(words, markTerms(describePast(f)))
+		if v.hasFiringAlert() {
+			words = joinSentences(words, T(alertOutlives))
+		}
 	}
 	if c.Restarted && len(m.Next) > 0 && len(f.Scope.Members) > 0 {
 		words = joinSentences(words, T(c.describeTurnover()))
@@ -269,7 +272,7 @@ func describePresent(v View) Rich {
 	case c.Well && wentOnWithoutMember(primary(v)):
 		return T("The group keeps up, but the lost consumer may still be down or hung. I'm checking that the group stays healthy.")
 	case c.Well:
-		return T(describeImprovement(c) + " This card turns green if it stays healthy.")
+		return T(describeImprovement(c) + " This card turns green after a few healthy minutes.")
 	case describeSign(c.Sign) != "":
 		return T("The group " + describeSign(c.Sign) + "; lag is " + c.describeLag() + ".")
 	}

@@ -66,6 +66,10 @@ func (v View) awaitsLastStep() bool {
 	return v.Checking && v.Course.Recovered.IsZero() && v.CheckBy.After(v.now())
 }
 
+func (v View) hasFiringAlert() bool {
+	return v.Phase != PhaseResolved && v.Firing > 0 && len(v.Alerts) > 0
+}
+
 const alertOutlives = "The alert still fires, and usually clears within minutes."
 
 // Looking is the card before the first verdict, or when there can be none.
@@ -127,7 +131,7 @@ func context(v View, f diagnose.Finding) Rich {
 		d.moment("since ", v.Since)
 	}
 	if v.Occurrence > 1 {
-		d.text(fmt.Sprintf("fired %d times", v.Occurrence))
+		d.text(fmt.Sprintf("happened %d times", v.Occurrence))
 	}
 	return d.r
 }
@@ -158,13 +162,13 @@ func named(v View, f diagnose.Finding) bool {
 	return len(v.Alerts) > 0 && Urgency(f) == diagnose.UrgencyUnknown && strings.Contains(f.Headline, v.Alerts[0].Name)
 }
 
-// alertWords names the first alert with its severity, and counts the others.
+// alertWords names the first alert, and counts the others.
 func alertWords(v View) string {
 	if len(v.Alerts) == 0 {
 		return ""
 	}
 	words := Clean(v.Alerts[0].Name, maxName)
-	if s := severity(v); s != "" {
+	if s := severity(v); s != "" && !v.Course.Ailed { // a measured urgency would seem to contradict it
 		words += " (" + s + ")"
 	}
 	if more := v.Firing + v.Truncated - 1; more > 0 {

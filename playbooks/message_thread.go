@@ -146,6 +146,10 @@ func why(v View) []Detail {
 		return nil
 	}
 	d, f := *v.Diagnosis, v.Diagnosis.Primary()
+	answersBetter := v.IncidentID == "" && (v.Course.Well || !v.Course.Recovered.IsZero())
+	if answersBetter {
+		f.Members = nil // their states are those of the incident, and would pass for the present
+	}
 	var out details
 	out = append(append(out, chartDetail(d)...), memberDetail(f.Members, maxMembers)...)
 	partitions, excluded := partitionDetail(d), first(maxWhyNot, ruleOutSuspects(d, f))
@@ -154,7 +158,7 @@ func why(v View) []Detail {
 		reasons = first(1, reasons)
 	}
 	out = append(out, partitions...)
-	if v.IncidentID == "" && (v.Course.Well || !v.Course.Recovered.IsZero()) { // an answer, whose headline says that it is better
+	if answersBetter {
 		out.list(titleEarlier, reasons)
 	} else {
 		out.list(TitleWhy, reasons)

@@ -43,7 +43,7 @@ func urgencyOf(v View, f diagnose.Finding) mark {
 		return mark{marks[diagnose.CanWait].symbol, "Looks better; nothing to do now"}
 	case v.Course.RetiredBy != "":
 		return mark{grey, "Silenced until it has members again"}
-	case v.Phase == PhaseResolved && (shownStep(v) == nil || v.Course.Ailed):
+	case v.Phase == PhaseResolved && (shownStep(v) == nil || v.Course.Ailed), !v.Course.Recovered.IsZero():
 		return markEnded(v, "Over")
 	case v.Phase == PhaseResolved && u == diagnose.ActNow:
 		return marks[diagnose.Today] // the harm is over, its cause is not

@@ -43,7 +43,7 @@ steps:
   - id: dump-the-next-owner
     remedy: dump-threads
     title: Find what blocks `{next_owner}` on {next_owner_host}, with {stack_dump}
-    tells: Fix that database or service, or call its owner.
+    tells: Call the owner of whatever it waits for.
     safety: look
     when: may_be_blocked
     text: "Java: `jstack PID`. Python: `py-spy dump --pid PID`. Look at the thread that calls poll()."

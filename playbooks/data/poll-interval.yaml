@@ -70,7 +70,7 @@ steps:
   - id: dump-the-next-owner
     remedy: dump-threads
     title: Find what blocks `{next_owner}` on {next_owner_host}, with {stack_dump}
-    tells: Fix that database or service, or call its owner.
+    tells: Call the owner of whatever it waits for.
     safety: look
     when: may_be_blocked
     text: "Java: `jstack PID`. Python: `py-spy dump --pid PID`. Look at the thread that calls poll()."
@@ -84,7 +84,7 @@ steps:
       wait: 5m
   - id: check-what-they-call
     title: Check the database or service that the consumers call
-    tells: If it is slow or down, call its owner.
+    tells: If it is unhealthy, call its owner. Otherwise restart the consumers.
     safety: look
     when: blocked_now
     text: The group had kept up until it stopped, so a call probably blocks. A restart helps only once that call is answered.

@@ -26,6 +26,16 @@ steps:
       read: The group's membership.
       shows: No further member is replaced without leaving.
       wait: 15m
+  - id: end-the-crashes
+    title: Read the last log lines of the previous process{on_host}
+    tells: Fix what ends it, or roll back the last deploy.
+    safety: change-client
+    when: has(loop_seconds)
+    text: >-
+      A process ends about every {loop_seconds}. Look for an exception just before its end. A log that simply stops
+      suggests a kill: check the memory limit and the liveness probe.
+    avoid: *nolonger
+    verify: *quieter
   - id: close-in-time
     title: Close the consumer within the termination grace period
     safety: change-client

@@ -45,7 +45,7 @@ steps:
       wait: 5m
   - id: read-the-client-log
     title: Search the consumer's log{on_host} for `{session_timeout_line}`{session_log_needs} around {dropped_at}
-    tells: A gap before that line suggests a freeze. Otherwise suspect the network.
+    tells: A logging pause before it suggests a freeze; otherwise, network trouble or a crash.
     safety: look
     when: nobody_saw_it_poll
     text: >-

@@ -43,8 +43,8 @@ steps:
       the consumer is blocked in a call.
     avoid: &dumpfirst
       remedy: restart-consumer, restart-group
-      text: Don't restart it before the dump.
-      why: You'd lose the evidence.
+      text: Don't restart before the dump.
+      why: You'd lose evidence.
     verify: *moves
   - id: dump-threads
     remedy: dump-threads

@@ -94,11 +94,11 @@ func (lost lossScope) nameMembers() []string {
 func (lost lossScope) citeMembers() diagnose.Citation {
 	c := lost[0].citeDrop()
 	if names := lost.nameMembers(); len(names) > 1 {
-		c.Value += fmt.Sprintf("; %d were lost in all, also %s", len(lost), say.List(names[1:]))
+		c.Value += fmt.Sprintf("; %d in all, also %s", len(lost), say.List(names[1:]))
 	} else if n := len(lost.keepLatest()); n > 1 {
-		c.Value += fmt.Sprintf("; %d consumers with that client id were lost", n)
+		c.Value += fmt.Sprintf("; %d consumers in all", n)
 	} else if len(lost) > 1 {
-		c.Value += fmt.Sprintf("; that client id dropped out %d times", len(lost))
+		c.Value += fmt.Sprintf("; that client id %s %d times", lost[0].describeExit(), len(lost))
 	}
 	return c
 }
@@ -172,10 +172,18 @@ func (l *loss) citeDrop() diagnose.Citation {
 	if l.record >= 0 {
 		r := l.history.group.History.Records[l.record]
 		return facts.Cite(diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.records[%d]", l.record)),
-			fmt.Sprintf("%s dropped out at %s", l.name(), say.Clock(r.At)), l.history.group.History.Reading)
+			fmt.Sprintf("%s %s at %s", l.name(), l.describeExit(), say.Clock(r.At)), l.history.group.History.Reading)
 	}
 	x := l.history.listings[l.dropListing]
-	return facts.Cite(x.path, fmt.Sprintf("%s dropped out at %s", l.name(), say.Clock(x.from)), x.reading)
+	return facts.Cite(x.path, fmt.Sprintf("%s %s at %s", l.name(), l.describeExit(), say.Clock(x.from)), x.reading)
+}
+
+// describeExit is the verb for how a member went. A deploy must not read like a failure.
+func (l *loss) describeExit() string {
+	if l.decision.is(diagnose.RollingDeploy) {
+		return "left"
+	}
+	return "dropped out"
 }
 
 // citePartition cites since when a partition's committed offset has stood; nothing if its offsets weren't read.

@@ -70,8 +70,8 @@ var calculations = map[string]string{
 	"poll-interval: more-time": "About 5 min 55 s passed between two polls. To leave room for a slower batch, the bot allows 1.5 times that. " +
 		"This is 8 min 53 s, rounded up to 540000 ms.",
 	"records-expiring: keep-them-longer": "The bot multiplies the current retention of 5 min by 2, which gives 600,000 ms.",
-	"rolling-deploy: cheaper-deploys": "A consumer took 2 s to come back, and the bot allows twice that for a slower restart. " +
-		"It never advises less than the current 6 s or Kafka's default of 45 s, so the result is 45000 ms. The brokers accept up to 30 min.",
+	"rolling-deploy: cheaper-deploys": "Kafka's default of 45 s (45000 ms) covers this restart of 2 s. " +
+		"For a slow restart the bot advises twice its length, up to the brokers' limit of 30 min. It never lowers your timeout, here 6 s.",
 	"session-timeout: find-the-pause": "The session timeout is 6 s, and the last heartbeat may be 3 s old when a pause begins. So a pause of 3 s can be enough. " +
 		"Kafka doesn't show a client's heartbeat interval, so the bot assumes the default.",
 	"session-timeout: longer-session": "The longest pause took 11 s, and the bot would allow for 1.5 times that. " +

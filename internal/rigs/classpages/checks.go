@@ -12,7 +12,7 @@ import (
 )
 
 // unfixed are the answers that name nothing to fix.
-var unfixed = []diagnose.Class{diagnose.DeadSessionTurnover, diagnose.Quiet, diagnose.RestartBurst, diagnose.RollingDeploy, diagnose.Undecided}
+var unfixed = []diagnose.Class{diagnose.DeadSessionTurnover, diagnose.Quiet, diagnose.RestartBurst, diagnose.RollingDeploy, diagnose.Undecided, diagnose.UnexplainedAlert}
 
 // A check is what the steps with these numbers should bring about.
 type check struct {
@@ -115,7 +115,6 @@ var outcomes = map[string]string{
 	"records-expiring: no unread record is about to be deleted":                                                   "the group's oldest unread record is well within the topic's retention",
 	"removed-by-admin: their number stays the same":                                                               "the group keeps its number of members",
 	"restart-burst: no new error for two periods of 120 s and one scrape":                                         "the broker returns no new FETCH_SESSION_ID_NOT_FOUND for 4 min and one more Prometheus scrape",
-	"rolling-deploy: it is the same before and after":                                                             "the next deploy doesn't change the group's generation",
 	"session-timeout: no long pause between polls, and no member evicted":                                         "no member is evicted, and the client's time-between-poll-max shows no long pause",
 	"share-lock-short: it no longer grows":                                                                        "the brokers' AcquisitionLockTimeoutPerSec no longer grows for this group",
 	"share-lock-short: they name the dead-letter topic":                                                           "`kafka-configs.sh --describe` shows the dead-letter topic in the group's settings",
@@ -128,11 +127,12 @@ var outcomes = map[string]string{
 	"writes-rejected: they no longer rise":                                                                        "the broker's count of Produce errors no longer rises",
 }
 
-// findings are the steps whose check only repeats what the step finds out, by "class: step id".
+// findings are the steps whose check only repeats what the step says, by "class: step id".
 var findings = map[string]bool{
 	"client-unreachable: read-the-client-log": true,
 	"poll-interval: time-a-batch":             true,
 	"poll-interval-static: time-a-batch":      true,
+	"rolling-deploy: cheaper-deploys":         true,
 }
 
 // withCommand puts a call of one of Kafka's tools below the text that introduces it.
@@ -205,7 +205,7 @@ var gauges = map[diagnose.Class]string{
 	"records-expiring":      showLag,
 	"removed-by-admin":      showMembers,
 	"restart-burst":         showCache + " " + showErrors,
-	"rolling-deploy":        showGeneration,
+	"rolling-deploy":        showMembers,
 	"session-timeout":       showEvictions,
 	"sessions-disabled":     showSessions,
 	"sick-leader":           showState,

@@ -48,7 +48,6 @@ var conditions = map[string]string{
 	"broker-unresponsive: has(leads)": "the broker doesn't answer at all",
 
 	`cache-near-limit: overflow_visible == "no"`: "the cache is full, and the bot can't count who needs a session",
-	"cache-near-limit: sessions_outgrow_slots":   "the consumers can't be counted, and the sessions in the cache call for more slots than it has",
 
 	"cache-saturated: demand_unknown": "the bot can't count the consumers that need a session",
 
@@ -162,7 +161,8 @@ var conditions = map[string]string{
 	"process-gone: nobody_knows_where":        "neither its host nor the end of its process was seen",
 	"process-gone: not has(ended)":            "no pod shows how the process ended",
 
-	"process-replaced: may_be_streams": "it is no static member, and may be a Java client",
+	"process-replaced: has(loop_seconds)": "one process after another ends",
+	"process-replaced: may_be_streams":    "it is no static member, and may be a Java client",
 
 	"quiet: no_reader_is_seen": "you asked about a topic, and the bot can't tell whether it is read",
 

@@ -200,7 +200,7 @@ var expansions = map[string]expansion{
 		"The request log names",
 	},
 	"stuck-partition: read-the-log-there": {
-		"Fix what they name; without errors, restart it. The consumer runs on 127.0.0.1. Start at the first error. ",
+		"Take errors to the application's owner. Without any, restart it. The consumer runs on 127.0.0.1. Start at the first error. ",
 		"The consumer runs on 127.0.0.1. If its log has errors, start at the first one and fix its cause. " +
 			"If it has none, restart the consumer (step 3).\n\n",
 	},

@@ -176,7 +176,8 @@ var situations = map[diagnose.Class][]situation{
 		{"killed-for-memory", "Kubernetes killed the consumer for lack of memory"},
 		{"read-the-last-log", "the process ended for another reason"},
 	}}},
-	"quiet": {{heading: "The bot can't tell whether a topic is read", choices: []choice{{"check-the-reader", ""}}}},
+	"process-replaced": {{heading: "One process after another ends", choices: []choice{{"end-the-crashes", ""}}}},
+	"quiet":            {{heading: "The bot can't tell whether a topic is read", choices: []choice{{"check-the-reader", ""}}}},
 	"rebalance-storm": {
 		{heading: "Something else keeps changing", choices: []choice{
 			{"find-short-lived-members", "members leave within seconds of joining"},
