@@ -144,6 +144,9 @@ func explainsFinding(f *groups.Membership, rules []facts.Rule, cause, symptom di
 	if cause.Class == symptom.Class || !slices.Contains(cause.Explains, symptom.Class) {
 		return false
 	}
+	if end, over := findEvictionEnd(cause); over && symptom.Class == diagnose.LagStableGroup && f.At().Sub(end) > evictionInRates {
+		return false
+	}
 	i := slices.IndexFunc(rules, func(r facts.Rule) bool { return r.Class == cause.Class })
 	if covers := rules[i].Covers; covers != nil {
 		return covers(f.Facts, cause, symptom)

@@ -3,6 +3,7 @@ package rules
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -110,7 +111,7 @@ func countCitedPaths(f diagnose.Finding) int {
 }
 
 // leadsOnSubject reports whether a goes before b on the same subject: several members lost alike before
-// a single one, then what still holds the group back before an eviction that is over, then a confirmed finding,
+// a single one, then what came later or lasts before an eviction that is over, then a confirmed finding,
 // then a cause before the losses that its rule Precedes.
 func leadsOnSubject(a, b diagnose.Finding) bool {
 	if relevanceOf(a) != relevanceOf(b) {
@@ -129,13 +130,27 @@ func leadsOnSubject(a, b diagnose.Finding) bool {
 	return effects != "" && b.Family == effects && b.Class != a.Class
 }
 
-// outlastsEviction reports whether a standstill is as urgent as an eviction whose member is back for good. It is a cause
-// of its own, as the eviction's effects were dropped before.
-func outlastsEviction(standstill, eviction diagnose.Finding) bool {
-	_, isBack := eviction.Fact("return_seconds")
-	_, loops := eviction.Fact("loop_seconds")
-	return standstill.Family == diagnose.FamilyStandstill && eviction.Family == diagnose.FamilyEvictionTrigger &&
-		isBack && !loops && standstill.Urgency == eviction.Urgency
+// outlastsEviction reports whether a finding is as urgent as an eviction that is over, and holds the group back or
+// is a later loss. It is a cause of its own, as the eviction's effects were dropped before.
+func outlastsEviction(f, eviction diagnose.Finding) bool {
+	end, over := findEvictionEnd(eviction)
+	holdsBack := f.Family == diagnose.FamilyStandstill || f.Class == diagnose.LagStableGroup
+	cameLater := f.Family == diagnose.FamilyEvictionTrigger && f.Dropout().At.Sub(end) > separateLosses
+	return over && (holdsBack || cameLater) && f.Urgency == eviction.Urgency
+}
+
+const (
+	// separateLosses is how long after a member's return another loss is no part of its eviction.
+	separateLosses = 2 * time.Minute
+	// evictionInRates is how long the pause of an eviction shows in a group's rates.
+	evictionInRates = 5 * time.Minute
+)
+
+// findEvictionEnd returns when an evicted member came back, and whether it is back for good.
+func findEvictionEnd(f diagnose.Finding) (end time.Time, over bool) {
+	away, isBack := f.Fact("return_seconds")
+	loss := f.Dropout()
+	return loss.At.Add(time.Duration(away.Number) * time.Second), f.Family == diagnose.FamilyEvictionTrigger && isBack && loss.Period == 0
 }
 
 // countEvicted is the number of members that an eviction trigger took out, 0 for other findings.

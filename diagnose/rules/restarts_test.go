@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
-// These recordings are of Python consumers with default timeouts on Kafka 4.4.0, without metrics or a watcher.
+// These recordings are of Python consumers with default timeouts on Kafka 4.4.0, without metrics.
 
 func asRecorded(*diagnose.Evidence) {}
 
@@ -87,6 +87,15 @@ func setPollLimit(limit time.Duration) func(*diagnose.Evidence) {
 			for i := range r.Members {
 				r.Members[i].RebalanceTimeoutMS = int32(limit.Milliseconds())
 			}
+		}
+	}
+}
+
+func TestAnEvictionThatIsOverYieldsToWhatCameAfter(t *testing.T) {
+	for name, want := range map[string]diagnose.Class{"slow-after-poll-timeout": diagnose.LagStableGroup, "crash-after-poll-timeout": diagnose.ProcessReplaced} {
+		found := classifyRecording(t, name, asRecorded).Findings
+		if len(found) < 2 || found[0].Class != want || found[1].Class != diagnose.PollInterval {
+			t.Errorf("%s: %s leads %d findings, want %s and then the poll timeout", name, found[0].Class, len(found), want)
 		}
 	}
 }
