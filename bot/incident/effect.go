@@ -88,6 +88,15 @@ func (m *move) attribute(x Standing) Standing {
 	return x
 }
 
+// adoptLoss makes a loss during an outage of brokers the trouble of a card that has no other and wasn't merged into theirs.
+// The card shows that loss, and only measured trouble keeps its cause through a remedy.
+func (m *move) adoptLoss(x Standing) Standing {
+	if i := m.s.findStanding(x.Cluster, x.Subject); i >= 0 && x.ByBroker && x.State == diagnose.Well && !m.s.Ailed() {
+		x.ByBroker, m.s.Standings[i].Evicted = false, time.Time{}
+	}
+	return x
+}
+
 // explainsAsEffect reports whether the card's cause stays, although the diagnosis of its unwell group leads with f.
 func (s *State) explainsAsEffect(f diagnose.Finding, before, x Standing) bool {
 	was := s.cause()

@@ -127,7 +127,7 @@ func (m *move) adoptGroup(f diagnose.Finding) {
 // evidence. The urgency is always that of the lead's standing.
 func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 	s, was, f, before := &m.s, m.s.cause(), d.Primary(), m.s.LeadStanding()
-	switch x = m.recordStanding(x); {
+	switch x = m.recordStanding(m.adoptLoss(x)); {
 	case !x.Course.Ailed && was.Class.Decides() && isNormal(f):
 		s.Gone = m.now
 		m.reword()

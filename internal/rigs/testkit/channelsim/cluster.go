@@ -17,6 +17,8 @@ const (
 	sessionTimeout = 40 * time.Second
 	pollLimit      = 5 * time.Minute
 	loopPeriod     = 150 * time.Second
+	// crashesShow is when the third crash makes a loop.
+	crashesShow = 2 * loopPeriod
 	// window is how long a diagnosis knows of a lost member.
 	window = 10 * time.Minute
 	// reconnect is how long consumers take to notice that their broker is back.
@@ -88,6 +90,7 @@ var causesOf = map[Kind][]diagnose.Class{
 	Killed:      {diagnose.ProcessGone, diagnose.GroupWithoutMembers},
 	Eviction:    {diagnose.SessionTimeout},
 	Loop:        {diagnose.PollInterval},
+	CrashLoop:   {diagnose.ProcessReplaced},
 	Slow:        {diagnose.LagStableGroup},
 }
 
@@ -155,6 +158,12 @@ func (g *group) advance(now time.Time, cutOff bool, last *outage) *outage {
 		g.losses = append(g.losses, loss{at: now, class: diagnose.PollInterval})
 	case g.fault == Loop && age%loopPeriod == Tick:
 		g.losses = append(g.losses, loss{at: now, class: diagnose.PollInterval, period: min(age-Tick, loopPeriod)})
+	case g.fault == CrashLoop && age%loopPeriod == Tick:
+		l := loss{at: now, class: diagnose.ProcessReplaced}
+		if age > crashesShow {
+			l.period = loopPeriod
+		}
+		g.losses = append(g.losses, l)
 	}
 	if g.end += arriving; g.fault != "" {
 		g.troubled = now

@@ -25,6 +25,7 @@ const (
 	Killed      Kind = "has all consumers killed"
 	Eviction    Kind = "has a consumer evicted"
 	Loop        Kind = "begins a loop of evictions"
+	CrashLoop   Kind = "has a consumer crash and restart, again and again"
 	Slow        Kind = "slows down"
 )
 

@@ -65,6 +65,7 @@ func (w *World) judgeTick() {
 		o, c := g.outage, w.findCard(g.name)
 		if o == nil {
 			w.judgeHealthy(g, c)
+			w.judgeCrashLoop(g, c)
 			continue
 		}
 		if o.inSight += Tick; w.isHidden(g) || g.measure(w.Now).Urgency != diagnose.ActNow || g.lesson == Ignore {
@@ -132,6 +133,15 @@ func (w *World) judgeHealthy(g *group, c *card) {
 	}
 	if c != nil && len(c.Groups) == 1 && c.Urgency == diagnose.ActNow && w.Now.Sub(g.caughtUp) > patience {
 		w.fail(NoFlood, g.name+" has caught up for over 2 minutes, and its card is Act now")
+	}
+}
+
+// judgeCrashLoop requires that crashes which go on don't pass for the restart that fixed a group.
+func (w *World) judgeCrashLoop(g *group, c *card) {
+	due := g.fault == CrashLoop && w.Now.Sub(g.since) > crashesShow+noticedWithin
+	inSight := w.setup.Watcher && g.taught.IsZero() && !w.isBlind(window) && !w.brokerDown.holds(w.Now, window)
+	if due && inSight && (c == nil || c.Urgency == diagnose.NothingToDo && !c.Closed) {
+		w.fail(HealthSaysSo, g.name+" keeps crashing, and has a green card or none")
 	}
 }
 

@@ -22,13 +22,13 @@ func Run(t *testing.T, n int, start func(*World) Bot) {
 	}
 	broken, shortest := map[Promise]int{}, map[Promise]*Breach{}
 	for seed := *firstSeed; seed < *firstSeed+uint64(n); seed++ {
-		b := Play(Draw(seed), false, start)
+		h, b := playSeed(seed, start)
 		if b == nil {
 			continue
 		}
 		t.Logf("seed %d: %s", seed, b.What)
 		if broken[b.Promise]++; broken[b.Promise] <= shrunkPerPromise {
-			if b = shorten(Draw(seed), b.Promise, start); shortest[b.Promise] == nil || len(b.Transcript) < len(shortest[b.Promise].Transcript) {
+			if b = shorten(h, b.Promise, start); shortest[b.Promise] == nil || len(b.Transcript) < len(shortest[b.Promise].Transcript) {
 				shortest[b.Promise] = b
 			}
 		}
@@ -41,10 +41,21 @@ func Run(t *testing.T, n int, start func(*World) Bot) {
 // Replay plays the histories of some seeds.
 func Replay(t *testing.T, start func(*World) Bot, seeds ...uint64) {
 	for _, seed := range seeds {
-		if b := Play(Draw(seed), false, start); b != nil {
-			t.Errorf("seed %d breaks %v", seed, shorten(Draw(seed), b.Promise, start))
+		if h, b := playSeed(seed, start); b != nil {
+			t.Errorf("seed %d breaks %v", seed, shorten(h, b.Promise, start))
 		}
 	}
+}
+
+// playSeed plays a seed's history, and again with crashes in place of its first loop. It stops at a breach.
+func playSeed(seed uint64, start func(*World) Bot) (History, *Breach) {
+	h := Draw(seed)
+	loop := slices.IndexFunc(h.Acts, func(a Act) bool { return a.Kind == Loop })
+	if b := Play(h, false, start); b != nil || loop < 0 {
+		return h, b
+	}
+	h.Acts[loop].Kind = CrashLoop
+	return h, Play(h, false, start)
 }
 
 // shorten leaves out acts for as long as the history breaks the same promise, and returns that breach.

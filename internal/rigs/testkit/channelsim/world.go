@@ -141,7 +141,7 @@ func (w *World) act(a Act) {
 	w.note(a.String)
 	g, lasts := w.groups[a.Group], span{w.Now, w.Now.Add(a.For)}
 	switch {
-	case slices.Contains(faults, a.Kind):
+	case slices.Contains(faults, a.Kind), a.Kind == CrashLoop:
 		w.allowReplies()
 		g.begin(a.Kind, a.Partly, w.Now)
 	case a.Kind == Spreads, a.Kind == Deserted:
