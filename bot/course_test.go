@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 func TestGreenCardSaysHowLongItsAcknowledgementHolds(t *testing.T) {
@@ -95,4 +96,54 @@ func TestARelapseHasItsOwnOnset(t *testing.T) {
 			t.Errorf("recovered at %s: the onset is %s, want %s", gone, got, want)
 		}
 	}
+}
+
+func TestUnacknowledgingAGreenCardBringsAMentionForItsRelapse(t *testing.T) {
+	sample.SkipLong(t)
+	atDesk(t, nil, []string{"orders"}, func(t *testing.T, d *desk) {
+		d.mention(deskAnna, "ack")
+		d.ward.mend("orders")
+		pass(10 * time.Minute)
+		d.wantText(d.mention(deskAnna, "can I sleep?"), "it is over", "I mention nobody", "press Unacknowledge")
+		d.press(deskAnna, d.card(), "Unacknowledge")
+		relapsed := time.Now()
+		d.ward.stop("orders", diagnose.SlowBatch, 0)
+		pass(6 * time.Minute)
+		if st := d.state(); st.Occurrence != 2 || !st.Called.After(relapsed) {
+			t.Errorf("occurrence %d, last mention at %s", st.Occurrence, st.Called)
+		}
+	})
+}
+
+func TestLagThatOutlastsAnEvictionTakesTheCard(t *testing.T) {
+	group, now := incident.Subject{Kind: incident.SubjectGroup, Name: "orders"}, time.Date(2026, 3, 4, 7, 2, 0, 0, time.UTC)
+	found := func(c diagnose.Class) *diagnose.Diagnosis {
+		return &diagnose.Diagnosis{At: now, Findings: []diagnose.Finding{diagnose.NewFinding(c, diagnose.Outcome{Answer: diagnose.Yes, Subject: group.String()}, nil)}}
+	}
+	behind := diagnose.Sign{Kind: diagnose.SignBehind, State: diagnose.Unwell, Records: 900}
+	st := incident.State{
+		Phase: incident.Firing, Lead: group, Kept: true, Diagnosis: found(diagnose.PollInterval),
+		Standings: []incident.Standing{{Subject: group, At: now, State: diagnose.Unwell, Sign: behind, Course: incident.Course{Ailed: true}}},
+		Done:      []incident.Done{{Class: diagnose.PollInterval, At: now, Wait: 30 * time.Minute}},
+	}
+	for _, present := range []*diagnose.Diagnosis{nil, found(diagnose.LagStableGroup)} {
+		st.Present = present
+		title := playbooks.Root(playbooks.View{Phase: playbooks.PhaseFiring, Diagnosis: st.Diagnosis, Course: describeCourse(st)}).Title.String()
+		if outlasts := present != nil; strings.Contains(title, "still behind") != outlasts || awaitsAdvisedStep(st) == outlasts {
+			t.Errorf("outlasts it: %v; the title is %q, and the last step is awaited: %v", outlasts, title, awaitsAdvisedStep(st))
+		}
+	}
+}
+
+func TestHistoryKeepsTheCauseOfTheFirstOccurrence(t *testing.T) {
+	sample.SkipLong(t)
+	atDesk(t, nil, nil, func(t *testing.T, d *desk) {
+		for _, class := range []diagnose.Class{diagnose.SlowBatch, diagnose.GroupWithoutMembers} {
+			d.ward.stop("orders", class, 3*time.Minute)
+			pass(6 * time.Minute)
+			d.ward.mend("orders")
+			pass(5 * time.Minute)
+		}
+		d.wantText(d.slash(deskAnna, "history orders"), "2 times", "the first time: a consumer hangs")
+	})
 }

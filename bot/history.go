@@ -129,6 +129,9 @@ func (b *batch) pastLine(ctx context.Context, x past.Summary) playbooks.Rich {
 	if x.Times > 1 {
 		ended += fmt.Sprintf(", fired %d times", x.Times)
 	}
+	if first, known := diagnose.Lookup(x.FirstCause); known && x.FirstCause.Decides() {
+		ended += " · the first time: " + say.Lower(first.Headline)
+	}
 	if x.OtherGroups != "" {
 		ended += " · on the same card: " + playbooks.Clean(x.OtherGroups, nameShown)
 	}

@@ -247,7 +247,7 @@ func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View
 		Since: began, LastLook: st.LastLook, Watched: st.Looking || !st.NextLook.IsZero(), EndedAt: ended, Occurrence: st.Occurrence,
 		Firing: firing, Resolved: resolved, Truncated: st.Truncated, Alerts: alertLines(st), AckedBy: st.AckedBy, AckedID: st.AckedID,
 	}
-	v.Checking, v.CheckBy = !st.CheckBy().IsZero(), st.CheckBy()
+	v.Checking, v.CheckBy = awaitsAdvisedStep(st), st.CheckBy()
 	v.Inhibited, v.NextMention = st.Inhibited(), describeMention(st)
 	for _, a := range st.Alerts {
 		if a.Firing && a.Interval != "" {
@@ -269,6 +269,14 @@ func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View
 		v.Step = nil
 	}
 	return v
+}
+
+// awaitsAdvisedStep reports whether a step that was done may still work. One against the cause doesn't hold up those
+// against trouble that has outlasted it.
+func awaitsAdvisedStep(st incident.State) bool {
+	return slices.ContainsFunc(st.Done, func(d incident.Done) bool {
+		return d.Pending() && (st.Present == nil || d.Class == st.Present.Primary().Class)
+	})
 }
 
 // stepWords: a tick means that it was seen to work, not that somebody pressed a button.

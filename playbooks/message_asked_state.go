@@ -88,7 +88,7 @@ func (a asking) answerSleep() reply {
 	case a.stage == stageEnded && !a.f.Class.Decides():
 		return saying("I don't know: the alert has ended, but I never found its cause.")
 	case a.isOver() && a.hasStep:
-		return saying(a.confirm(true, "it is over for now."), "Its cause remains: fix that in working hours.").andNext()
+		return saying(a.confirm(true, "it is over for now."), "Its cause remains: fix that in working hours.", a.describeWatch()).andNext()
 	case a.isOver():
 		return saying(a.confirm(true, "it is over."), a.describeWatch())
 	case urgent != "":
@@ -138,6 +138,8 @@ func (a asking) describeDoubt() string {
 // describeWatch says whether anybody would hear of a turn for the worse.
 func (a asking) describeWatch() string {
 	switch {
+	case a.Mentions && a.v.Course.AckedUntil.After(a.v.now()):
+		return "If it recurs before " + say.Clock(a.v.Course.AckedUntil) + " I mention nobody, because " + Clean(a.v.AckedBy, maxName) + " acknowledged it. To be mentioned, press Unacknowledge."
 	case !a.v.Watched:
 		return ""
 	case a.Mentions && a.v.AckedBy != "":
@@ -180,6 +182,8 @@ func (a asking) answerFixed() reply {
 		return saying(a.confirm(false, fmt.Sprintf("it keeps coming back: %d times so far.", a.v.Occurrence))).andNext()
 	case a.stage == stageBetter && c.Kept:
 		return saying("Too early to tell:", looksBetter)
+	case a.stage == stageBetter && a.v.Occurrence > 1:
+		return saying(a.confirm(false, "it came back at "+say.Clock(a.v.Since)+", though I measure no harm now."), a.headline())
 	case a.stage == stageBetter:
 		return saying("Too early to tell: I measure no harm now, and I saw no fix.", a.headline())
 	case a.f.Class == "":
@@ -188,6 +192,8 @@ func (a asking) answerFixed() reply {
 		return saying("I see nothing to fix, though the alert still fires.", a.headline())
 	case c.Fix.wasMade():
 		return saying("Too early to tell:", describeChange(c.Fix), "I'm checking whether the problem stays away.")
+	case awaitsEviction(a.v, a.f):
+		return saying("Too early to tell: the last eviction was at", say.Clock(a.f.Dropout().At)+".", describeLoopEnd(a.f.Dropout()))
 	case !a.f.Class.Decides() && !c.Ailed:
 		return saying("I don't know: the alert still fires, and I haven't found its cause.")
 	}

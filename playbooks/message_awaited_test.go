@@ -28,8 +28,11 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 	}
 	v := View{Diagnosis: &diagnose.Diagnosis{Findings: []diagnose.Finding{f}}, Course: Course{Ailed: true}, StepsDone: []Rich{T("anna did it")}}
 	var m Message
-	if tellCourse(&m, v, f); !strings.Contains(m.Summary.String(), "by about "+say.Clock(evicted.Add(15*time.Minute))) {
+	if tellCourse(&m, v, f); !strings.Contains(m.Summary.String(), "by about "+say.Clock(evicted.Add(16*time.Minute))) {
 		t.Errorf("it says %q", m.Summary)
+	}
+	if said := askAbout(v, "did the fix work?").Text; !strings.Contains(said, "Too early to tell: the last eviction") {
+		t.Errorf("between two evictions it answers %q", said)
 	}
 	m, v.Course.Halted = Message{}, evicted
 	if tellCourse(&m, v, f); strings.Contains(m.Summary.String(), "that is over") {

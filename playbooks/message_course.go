@@ -35,6 +35,8 @@ type Course struct {
 	Sign diagnose.Sign
 	// CatchUpBy is when it will be known whether a group that reads again catches up; zero once that is known.
 	CatchUpBy time.Time
+	// FallsBehind says that growing lag has outlasted the cause, and has its own steps.
+	FallsBehind bool
 	// Restarted says that the consumers are no longer those of that diagnosis.
 	Restarted bool
 	// AckedUntil is how long after the recovery a relapse keeps the acknowledgement; zero without one.
@@ -145,8 +147,7 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 	case c.MayBeJob:
 		m.Summary = joinSentences(m.Summary, T(mayBeJob))
 	case awaitsEviction(v, f):
-		loss := f.Dropout()
-		m.Summary = joinSentences(m.Summary, T("If no consumer is evicted by about "+say.Clock(loss.At.Add(loss.Period*3/2))+", that is over."))
+		m.Summary = joinSentences(m.Summary, T(describeLoopEnd(f.Dropout())))
 	case c.Flapping:
 		m.Summary = joinSentences(T(fmt.Sprintf("It is flapping: %d times so far. This stays open until it has been well for an hour.", v.Occurrence)), m.Summary)
 	}
@@ -159,6 +160,11 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 func awaitsEviction(v View, f diagnose.Finding) bool {
 	c := v.Course
 	return len(v.StepsDone) > 0 && f.Dropout().Period > 0 && c.Ailed && c.Recovered.IsZero() && !c.Kept && c.Halted.IsZero() && len(c.Groups) == 0
+}
+
+// describeLoopEnd says when a loop will have ended. The minute is for the check that notices.
+func describeLoopEnd(last diagnose.Dropout) string {
+	return "If no consumer is evicted by about " + say.Clock(last.At.Add(last.Period*3/2+time.Minute)) + ", that is over."
 }
 
 func describePast(f diagnose.Finding) string {
@@ -197,13 +203,13 @@ func describeAftermath(v View, happened string) Rich {
 }
 
 // tellKeptCause writes the card of a cause that an earlier diagnosis found. A group's headline
-// tells the present, unless the cause is an eviction.
+// tells the present, unless the cause is an eviction whose steps still apply.
 func tellKeptCause(m *Message, v View, urgency mark, who string) {
 	c, f := v.Course, primary(v)
 	head, words := cmp.Or(f.Past, f.Headline), describePresent(v)
-	if !c.Well && f.Family != diagnose.FamilyEvictionTrigger {
+	if !c.Well && f.Family != diagnose.FamilyEvictionTrigger || c.FallsBehind {
 		head = f.Headline
-		if state := describeSign(c.Sign); state != "" && (!c.Fix.wasMade() || c.isStopped()) {
+		if state := describeSign(c.Sign); state != "" && (!c.Fix.wasMade() || c.isStopped() || c.FallsBehind) {
 			if c.Lead != "" && f.Subject != "group "+c.Lead {
 				who = "Group " + Clean(c.Lead, maxName)
 			}

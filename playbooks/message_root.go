@@ -39,7 +39,7 @@ func root(v View) Message {
 	tellCourse(&m, v, f)
 	if when := sayWhen(v); when != "" && len(m.Next) > 0 {
 		m.Next = append(T(when), m.Next...)
-		if v.awaitsLastStep() {
+		if v.awaitsLastStep() && !awaitsEviction(v, f) {
 			m.Summary = joinSentences(m.Summary, T("I'll know by "+say.Clock(v.CheckBy)+" whether your last step helped."))
 		}
 	}
@@ -288,7 +288,7 @@ func shownStep(v View) *StepView {
 	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Fix.wasMade() {
 		return &v.Step.View
 	}
-	if c.Kept && (c.Fix.wasMade() && !c.isStopped() || c.Well) || c.RetiredBy != "" {
+	if c.Kept && (c.Fix.wasMade() && !c.isStopped() && !c.FallsBehind || c.Well) || c.RetiredBy != "" {
 		return nil
 	}
 	if v.Step == nil || v.Gone || f.Class == "" || Urgency(f) == diagnose.NothingToDo {
@@ -497,7 +497,7 @@ func buttons(v View) []Button {
 		out = append(out, Button{Action: ActionJob, Label: "It's a job", Value: v.IncidentID, Describe: "Say how often this group runs"})
 	}
 	switch {
-	case v.Phase == PhaseResolved, v.Course.Closure.As != "":
+	case v.Phase == PhaseResolved && v.Course.AckedUntil.IsZero(), v.Course.Closure.As != "":
 	case v.AckedBy == "":
 		out = append(out, Button{Action: ActionAcknowledge, Label: "Acknowledge", Value: v.IncidentID, Describe: "Say that you are on it"})
 	default:

@@ -192,7 +192,7 @@ func manyAtOnce(episodes []ledger.Episode, groups []string) Moment {
 		parts = append(parts, say.Plural(losses, "consumer", "consumers")+" lost")
 	}
 	if still > 0 {
-		parts = append(parts, say.Plural(still, "group", "groups")+" was stuck")
+		parts = append(parts, say.Plural(still, "group was", "groups were")+" stuck")
 	}
 	m.Words = strings.Join(parts, ", ")
 	return m

@@ -22,6 +22,8 @@ type Summary struct {
 	Subject string `json:"subject"`
 	// OtherGroups names, in words, the groups that shared its card.
 	OtherGroups string `json:"-"`
+	// FirstCause is the class of its first occurrence, where it came back with another.
+	FirstCause diagnose.Class `json:"-"`
 	// Alert is the worst that fired.
 	Alert string `json:"alert"`
 	// Began and Ended are the first alert's begin and the last one's end; Ended is missing
@@ -197,6 +199,9 @@ func summary(ctx context.Context, s *store.Store, st incident.State, now time.Ti
 		out.Subject = st.Subjects[len(st.Subjects)-1].String()
 	}
 	out.setCause(st)
+	if len(fired) > 1 && diagnose.Class(fired[0].Class) != out.Class {
+		out.FirstCause = diagnose.Class(fired[0].Class)
+	}
 	out.OtherGroups = nameOtherGroups(st, out.Subject)
 	return out, nil
 }

@@ -52,7 +52,7 @@ type phrase struct {
 // from the later ones.
 var clearPhrases = []phrase{
 	{LookAgain, Open, compile("(check|look|diagnose|scan) (it )?again|re-?check|refresh|(another|fresh) look|check now")},
-	{Notify, Open, compile("(ping|wake|page|notify|alert|call|warn|tell|let) (me|us) (up |know )?(if|when|once)( .*)?", "(will|would) you (tell|ping|wake|page|notify|alert|call|warn|let)( .*)?",
+	{Notify, Open, compile("(ping|wake|page|notify|alert|call|warn|tell|let) (me|us) (up |know )?(if|when|once)( .*)?", "(will|would) you (remind|mention|tell|ping|wake|page|notify|alert|call|warn|let)( .*)?",
 		"keep (an eye|watching|checking|monitoring|me posted)|you (still )?(watching|monitoring|checking)|will i (get|be) (paged|pinged|notified|woken)( .*)?")},
 	{Avoid, Open, compile("(what|anything|something) ~ (not do|not to do|not touch|avoid|shouldnt|mustnt)|should WE not do|make (it|this|things) worse|donts|pitfalls|gotchas")},
 	{Verify, Open, compile("how (do|will|can|would|should) WE (know|tell|see|verify|confirm|check (if|that|whether|it))( .*)?|how to (verify|confirm|tell)( .*)?|what should WE (see|watch|monitor)")},
