@@ -41,7 +41,7 @@ func describeCourse(st incident.State) playbooks.Course {
 		}
 		if st.Kept {
 			c.Kept, c.Sign, c.Lead, c.Lag = true, lead.Sign, lead.Subject.Name, lead.Traits.Lag
-			c.CatchUpBy, c.FallsBehind = lead.CatchUpBy(), st.Present != nil && lead.Sign.Kind == diagnose.SignBehind
+			c.CatchUpBy, c.Outlasted = lead.CatchUpBy(), st.Present != nil
 			c.Restarted = lead.Course.Restarted && st.Present == nil || hasLeftSince(st.Advised(), lead.Traits)
 		}
 	}

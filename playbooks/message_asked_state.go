@@ -75,6 +75,8 @@ func (a asking) answerSleep() reply {
 	switch {
 	case a.v.Course.Closure.As != "":
 		return saying(Clean(a.v.Course.Closure.By, maxName), a.v.Course.Closure.Words()+".", describeGuard(a.v))
+	case a.card.Urgency == diagnose.ActNow && readsBetweenEvictions(a.v.Course, a.f):
+		return saying(a.confirm(false, "this needs somebody now, unless its cause is fixed."), a.headline(), describeLoopEnd(a.f.Dropout())).andNext()
 	case a.card.Urgency == diagnose.ActNow:
 		return saying(a.confirm(false, "this needs somebody now."), a.headline()).andNext()
 	case a.f.Class == "":
@@ -139,7 +141,7 @@ func (a asking) describeDoubt() string {
 func (a asking) describeWatch() string {
 	switch {
 	case a.Mentions && a.v.Course.AckedUntil.After(a.v.now()):
-		return "If it recurs before " + say.Clock(a.v.Course.AckedUntil) + " I mention nobody, because " + Clean(a.v.AckedBy, maxName) + " acknowledged it. To be mentioned, press Unacknowledge."
+		return "If it recurs before " + say.Clock(a.v.Course.AckedUntil) + " I mention nobody, because " + Clean(a.v.AckedBy, maxName) + " acknowledged it. To be mentioned, press Unacknowledge on the card."
 	case !a.v.Watched:
 		return ""
 	case a.Mentions && a.v.AckedBy != "":

@@ -34,6 +34,9 @@ func TestLoopSaysUntilWhenAStepIsOpen(t *testing.T) {
 	if said := askAbout(v, "did the fix work?").Text; !strings.Contains(said, "Too early to tell: the last eviction") {
 		t.Errorf("between two evictions it answers %q", said)
 	}
+	if said := askAbout(v, "can I sleep?").Text; !strings.Contains(said, "If no consumer is evicted by") {
+		t.Errorf("it gives no time to wait for: %q", said)
+	}
 	m, v.Course.Halted = Message{}, evicted
 	if tellCourse(&m, v, f); strings.Contains(m.Summary.String(), "that is over") {
 		t.Errorf("while nothing is consumed it says %q", m.Summary)

@@ -35,8 +35,8 @@ type Course struct {
 	Sign diagnose.Sign
 	// CatchUpBy is when it will be known whether a group that reads again catches up; zero once that is known.
 	CatchUpBy time.Time
-	// FallsBehind says that growing lag has outlasted the cause, and has its own steps.
-	FallsBehind bool
+	// Outlasted says that other trouble has outlasted the cause, and has its own steps.
+	Outlasted bool
 	// Restarted says that the consumers are no longer those of that diagnosis.
 	Restarted bool
 	// AckedUntil is how long after the recovery a relapse keeps the acknowledgement; zero without one.
@@ -158,8 +158,12 @@ func tellCourse(m *Message, v View, f diagnose.Finding) {
 
 // awaitsEviction reports whether somebody has done a step against a loop, and only time can show that it helped.
 func awaitsEviction(v View, f diagnose.Finding) bool {
-	c := v.Course
-	return len(v.StepsDone) > 0 && f.Dropout().Period > 0 && c.Ailed && c.Recovered.IsZero() && !c.Kept && c.Halted.IsZero() && len(c.Groups) == 0
+	return len(v.StepsDone) > 0 && readsBetweenEvictions(v.Course, f)
+}
+
+// readsBetweenEvictions reports whether a group in a loop is reading now.
+func readsBetweenEvictions(c Course, f diagnose.Finding) bool {
+	return f.Dropout().Period > 0 && c.Ailed && c.Recovered.IsZero() && !c.Kept && c.Halted.IsZero() && len(c.Groups) == 0
 }
 
 // describeLoopEnd says when a loop will have ended. The minute is for the check that notices.
@@ -207,9 +211,9 @@ func describeAftermath(v View, happened string) Rich {
 func tellKeptCause(m *Message, v View, urgency mark, who string) {
 	c, f := v.Course, primary(v)
 	head, words := cmp.Or(f.Past, f.Headline), describePresent(v)
-	if !c.Well && f.Family != diagnose.FamilyEvictionTrigger || c.FallsBehind {
+	if !c.Well && f.Family != diagnose.FamilyEvictionTrigger || c.Outlasted {
 		head = f.Headline
-		if state := describeSign(c.Sign); state != "" && (!c.Fix.wasMade() || c.isStopped() || c.FallsBehind) {
+		if state := describeSign(c.Sign); state != "" && (!c.Fix.wasMade() || c.isStopped() || c.Outlasted) {
 			if c.Lead != "" && f.Subject != "group "+c.Lead {
 				who = "Group " + Clean(c.Lead, maxName)
 			}
@@ -249,6 +253,9 @@ func (c Course) describeLag() string {
 func describeSign(s diagnose.Sign) string {
 	if s.Partial && s.Kind == diagnose.SignUnread {
 		return "has no consumer for " + say.Plural(s.Count, "partition", "partitions")
+	}
+	if s.Partial && s.Kind == diagnose.SignStalled {
+		return "has made no progress on " + say.Plural(s.Count, "partition", "partitions") + " since " + say.Clock(s.Since)
 	}
 	return map[diagnose.SignKind]string{
 		diagnose.SignUnread:  "is not consuming",

@@ -288,7 +288,7 @@ func shownStep(v View) *StepView {
 	if v.Step != nil && !c.Recovered.IsZero() && f.Family == diagnose.FamilyEvictionTrigger && Urgency(f) != diagnose.ActNow && !c.Fix.wasMade() {
 		return &v.Step.View
 	}
-	if c.Kept && (c.Fix.wasMade() && !c.isStopped() && !c.FallsBehind || c.Well) || c.RetiredBy != "" {
+	if c.Kept && (c.Fix.wasMade() && !c.isStopped() && !c.Outlasted || c.Well) || c.RetiredBy != "" {
 		return nil
 	}
 	if v.Step == nil || v.Gone || f.Class == "" || Urgency(f) == diagnose.NothingToDo {

@@ -141,6 +141,11 @@ func needsOwnSteps(was, f diagnose.Finding, x Standing) bool {
 	return lasts && outdated && f.Class.Decides() && !isSameCause(was.Class, f.Class) && (!x.Remedy || x.Sign.Kind == diagnose.SignUnread)
 }
 
+// isPastEviction reports whether the card has left an eviction's steps for later trouble. Only another eviction brings them back.
+func (m *move) isPastEviction(x Standing) bool {
+	return m.outlasted && m.s.cause().Family == diagnose.FamilyEvictionTrigger && !x.isLooping() && !x.isEffect()
+}
+
 // Advised is the diagnosis whose steps the card shows, nil before the first verdict.
 func (s State) Advised() *diagnose.Diagnosis { return cmp.Or(s.Present, s.Diagnosis) }
 

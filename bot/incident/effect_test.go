@@ -162,3 +162,15 @@ func TestAHangRemembersItsMembers(t *testing.T) {
 		}
 	}
 }
+
+func TestStepsReturnToAnEvictionOnlyWithTheNext(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.stop(diagnose.PollInterval, diagnose.SignStalled)
+	w.s.Standings[0].Course.Restarted = true
+	for _, class := range []diagnose.Class{diagnose.LagStableGroup, diagnose.Undecided, diagnose.LagStableGroup, diagnose.PollInterval} {
+		w.set("a", class, diagnose.SignBehind, func(d *diagnose.Diagnosis) { d.Findings[0].Urgency = diagnose.Today })
+		if w.pass(8 * m); w.s.advisedClass() != class || w.s.cause().Class != diagnose.PollInterval {
+			t.Errorf("with %s the cause is %s, and the steps are for %s", class, w.s.cause().Class, w.s.advisedClass())
+		}
+	}
+}

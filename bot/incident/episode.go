@@ -60,7 +60,7 @@ func (m *move) isStillUnwell(x Standing) bool {
 		calm = relapseWithin
 	case m.s.cause().Class.Is(diagnose.FullCache) && (x.Traits.LastStart.After(m.s.Since) || m.s.Fix.isPending()):
 		calm = diagnose.CachePeriod // a restart empties the cache and its counters, and so looks like a fix
-	case m.s.Relapses > 0 && m.s.cause().Class.Is(diagnose.ProcessDied) && x.Course.Period == 0 && x.Course.Stopped.IsZero():
+	case m.s.Relapses > 0 && m.s.cause().Class.Is(diagnose.ProcessDied) && x.Course.Period == 0 && !x.Course.Urgent:
 		calm = diagnose.EvictionPeriod // only a third crash shows a loop
 	}
 	return !x.hasBeenWellFor(calm, m.now)

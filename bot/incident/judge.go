@@ -19,6 +19,7 @@ func (e Examined) apply(m *move) {
 		return
 	}
 	advised := s.advisedClass()
+	m.outlasted = s.Present != nil
 	m.rewordIf(s.Trouble != "")
 	s.forget(oneCheck)
 	m.checked, m.outageAt = true, e.OutageAt
@@ -137,7 +138,7 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 		m.shown = true
 	case x.State != diagnose.Well:
 		m.reviseVerdict(withDeadlineOf(f, withUrgency(*s.Diagnosis, x.Urgency)))
-		if needsOwnSteps(was, f, x) {
+		if needsOwnSteps(was, f, x) || m.isPastEviction(x) {
 			s.Present = &d
 		}
 	case isOwnEviction(was, f, x): // it says that the member is back

@@ -22,7 +22,7 @@ func TestRareHistories(t *testing.T) {
 		"a cause outlasts a gap while it is too early to tell":  {40790, 60226, 72118, 78360},
 		"a coordinator's alert goes to its group's closed card": {53243, 69937, 75819},
 		"the kill that a fix brought is no cause of later lag":  {98721, 91555},
-		"a second crash is not over at once":                    {35148, 41087, 97052},
+		"a second crash is not over at once":                    {35148, 41087, 97052, 22061},
 		"a loss behind an outage of brokers stays the cause":    {1736},
 	} {
 		t.Run(name, func(t *testing.T) { sim.Replay(t, startShell(t), seeds...) })

@@ -33,6 +33,8 @@ type move struct {
 	checked, shown bool
 	// grew says that it found a group's outage greater than people know it.
 	grew bool
+	// outlasted says that the check before it showed other steps than the cause's.
+	outlasted bool
 	// outageAt is that of [Examined].
 	outageAt time.Time
 	// edit says that the card has changed, details that its first reply has too.

@@ -555,7 +555,7 @@ var requestRows = []*Cause{
 		Lines:    []string{"illegally referred to resource that does not exist"},
 	}, {
 		ID: "reassignment", Class: diagnose.RequestFailed, Urgency: diagnose.CanWait,
-		Headline: "A request doesn't fit the state of a reassignment",
+		Headline: "A reassignment can't be started or cancelled",
 		Means:    "A reassignment is still running, there is none to cancel, or the plan names a directory that isn't in log.dirs.",
 		Check:    "the plan against kafka-reassign-partitions --list",
 		Codes:    []string{"REASSIGNMENT_IN_PROGRESS", "NO_REASSIGNMENT_IN_PROGRESS", "LOG_DIR_NOT_FOUND"},

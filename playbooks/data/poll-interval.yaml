@@ -57,8 +57,8 @@ steps:
       wait: 10m
   - id: restart-the-last-consumer
     remedy: dump-threads, restart-consumer
-    title: Take {stack_dump} of `{who}`{on_host}, then restart it
-    tells: If it waits for a database or service, fix that first.
+    title: Take {stack_dump} of `{who}`{on_host} before you restart it
+    tells: If it waits for a database or service, get that fixed first.
     safety: restart
     when: restart_helps
     text: The group has no other member. This one rejoins only when it polls again; the dump shows which call blocks it.
@@ -282,7 +282,7 @@ steps:
       wait: 10m
   - id: more-time-by-polls
     remedy: raise max.poll.interval.ms
-    title: Or set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds})
+    title: Allow longer batches with `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds})
     safety: change-client
     when: poll_ms <= 86400000
     compute:
@@ -309,7 +309,7 @@ steps:
       wait: 30m
   - id: more-time
     remedy: raise max.poll.interval.ms
-    title: Or set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds})
+    title: Allow longer batches with `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds})
     safety: change-client
     when: poll_ms <= 86400000
     compute:

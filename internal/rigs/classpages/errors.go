@@ -41,6 +41,11 @@ var toolCall = regexp.MustCompile(`\bkafka-[a-z-]+( (--[a-z-]+|describe|find-han
 // writeKnownErrors stands for the steps of a class in which each logged error has its own.
 func (p *page) writeKnownErrors() {
 	p.printf("Each error has its own step. Search this page for your card's headline, or for the error code if your log has one.\n")
+	var contents []string
+	for _, group := range errorGroups[p.rule.Class] {
+		contents = append(contents, "- ["+group.heading+"](#"+strings.ReplaceAll(strings.ToLower(group.heading), " ", "-")+")")
+	}
+	p.writeParagraph(strings.Join(contents, "\n"))
 	all := logcause.All()
 	listed := map[string]bool{}
 	for _, group := range errorGroups[p.rule.Class] {
@@ -68,7 +73,7 @@ func (p *page) writeKnownError(c *logcause.Cause) {
 	if len(c.Codes) > 0 && !strings.Contains(title, c.Codes[0]) {
 		title += " (`" + c.Codes[0] + "`)"
 	}
-	lines := []string{c.Means, "Check " + c.Check + "."}
+	lines := []string{"Cause: " + c.Means, "Next: check " + c.Check + "."}
 	for i, line := range lines {
 		lines[i] = markCode(toolCall.ReplaceAllString(escapes.Replace(line), "`$0`"))
 	}

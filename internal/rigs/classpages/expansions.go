@@ -139,11 +139,12 @@ var expansions = map[string]expansion{
 	},
 	"partitions-offline: find-the-last-copy": {
 		"The command lists that broker under `Isr` or `LastKnownElr`.",
-		"The command lists the partitions without a leader. That broker's id is under `Isr` or `LastKnownElr` (last known eligible leader replicas).",
+		"The command lists the partitions without a leader. For each, the broker to look at is under `Isr` or `LastKnownElr` (last known eligible leader replicas).\n\n" +
+			"If its disk failed, repair it and restart the broker, which then leads again. Without disk errors, check the active controller's log for a failed election.",
 	},
 	"poll-interval: scale-the-batch": {
 		"42 % of that batch can be processed in half of the limit.",
-		"Only 210 of its 500 records, or 42 %, fit into half of `max.poll.interval.ms`.",
+		"Its 500 records took up to 5 min 55 s, so about 210 of them, or 42 %, fit into half of the 5 min limit.",
 	},
 	"poll-interval: time-a-batch": {
 		blockedCallShort,
@@ -200,7 +201,7 @@ var expansions = map[string]expansion{
 		"The request log names",
 	},
 	"stuck-partition: read-the-log-there": {
-		"Take errors to the application's owner. Without any, restart it. The consumer runs on 127.0.0.1. Start at the first error. ",
+		"If there are any, call the application's owner. Otherwise restart the consumer. The consumer runs on 127.0.0.1. Start at the first error. ",
 		"The consumer runs on 127.0.0.1. If its log has errors, start at the first one and fix its cause. " +
 			"If it has none, restart the consumer (step 3).\n\n",
 	},
@@ -245,7 +246,7 @@ const (
 	blockedCallShort = "Look for a blocked call; without one, take fewer records per poll. The consumer's exact pace is unknown: " +
 		"no backlog was seen for long enough, so its commits may only show how fast records arrive."
 	blockedCallFull = "Look for a call that blocked, such as one to a database. If there is none, take fewer records per poll.\n\n" +
-		"How many depends on the time per record. The bot doesn't know that time, because it saw no backlog for long enough."
+		"How many depends on the time per record. The bot can only estimate that time."
 	switchAssignor = "How to switch depends on the client:\n\n" +
 		"- Java takes two rolling restarts. In the first, add `org.apache.kafka.clients.consumer.CooperativeStickyAssignor` to `partition.assignment.strategy`, and keep the old assignor in the list. In the second, remove the old one.\n" +
 		"- librdkafka can't list both kinds, so a rolling restart doesn't work. Stop all consumers, and then start them with `cooperative-sticky`."

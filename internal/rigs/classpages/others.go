@@ -210,7 +210,7 @@ var titles = map[string]string{
 	"poll-interval: cap-the-batch":                      "Lower `max.poll.records` until a batch fits into half of `max.poll.interval.ms`",
 	"poll-interval: dump-the-next-owner":                "Find what blocks that consumer, with a thread dump",
 	"poll-interval: let-it-catch-up":                    "Let the group catch up",
-	"poll-interval: restart-the-last-consumer":          "Take a thread dump of that consumer, then restart it",
+	"poll-interval: restart-the-last-consumer":          "Take a thread dump of that consumer before you restart it",
 	"poll-interval: tell-them-apart":                    "Search the consumer's log for its poll timeout",
 	"process-gone: read-the-last-log":                   "Read the log of the pod's previous container",
 	"quiet: check-the-reader":                           "If something should read the topic, check that reader's own status",
