@@ -176,7 +176,7 @@ func (u *upgrade) expectOpen() {
 func (u *upgrade) expectEnd(before int) {
 	u.t.Helper()
 	time.Sleep(10 * time.Minute)
-	u.expect(u.cardShows("🟢") && !u.cardShows("is on it"), "a green card that nobody is on")
+	u.expect(u.cardShows("🟢") && !strings.Contains(u.listMessages()[0].Terminal(), "is on it"), "a green card that nobody is on")
 	u.expect(len(u.listMessages()) > before, "a reply in the old thread")
 	u.expectOneThread()
 }
