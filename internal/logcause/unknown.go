@@ -73,10 +73,10 @@ const lookupTheme = "about-lookup"
 var askedFor = regexp.MustCompile(`(?i)(?:\w+ (?:\w+ )?request (?:\w+ ){0,4})?(?:` + failedLookup + `).*?` +
 	`([:;,(]|\. | - |$|\b(?:from|because|due|as|since|with|after|timed|denied|invalid|\w+(?:exception|error))\b)`)
 
-// isAbout reports whether a row fits some words. What was only asked for doesn't count.
-func (t theme) isAbout(words string) bool {
+// isAbout reports whether a row fits some words. Only the row for lookups sees what was asked for.
+func (t theme) isAbout(words, withoutAsked string) bool {
 	if t.ID != lookupTheme {
-		words = askedFor.ReplaceAllString(words, " $1")
+		words = withoutAsked
 	}
 	return t.words.MatchString(words)
 }
@@ -117,9 +117,10 @@ func FindTheme(f diagnose.LogFinding) string {
 		detail, sample = everyday.ReplaceAllString(detail, "thing"), everyday.ReplaceAllString(sample, "thing")
 	}
 	for _, clue := range []struct{ words, names string }{{words: detail}, {names: f.Source}, {words: sample}, {names: f.Sample}} {
+		withoutAsked := askedFor.ReplaceAllString(clue.words, " $1")
 		for _, t := range themes() {
 			// The record names the activity, not its exception.
-			if t.Doing != "" && t.isDoing(f.Sample) || t.Doing == "" && t.About != "" && t.isAbout(clue.words) || t.Names != "" && t.words.MatchString(clue.names) {
+			if t.Doing != "" && t.isDoing(f.Sample) || t.Doing == "" && t.About != "" && t.isAbout(clue.words, withoutAsked) || t.Names != "" && t.words.MatchString(clue.names) {
 				return t.ID
 			}
 		}

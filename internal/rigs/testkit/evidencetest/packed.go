@@ -1,14 +1,12 @@
 package evidencetest
 
 import (
-	"bytes"
-	"compress/gzip"
-	"io"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
 )
 
 // ReadPacked reads a gzipped evidence file that is no case of the corpus.
@@ -18,11 +16,7 @@ func ReadPacked(t *testing.T, path string) diagnose.Evidence {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := gzip.NewReader(bytes.NewReader(packed))
-	if err != nil {
-		t.Fatal(err)
-	}
-	data, err := io.ReadAll(r)
+	data, err := evidencefile.Unzip(packed)
 	if err != nil {
 		t.Fatal(err)
 	}
