@@ -11,6 +11,10 @@ conditions:
   # The most that some managed platforms accept.
   more_than_platforms_take: >-
     slots_wanted(sessions_planned(demand_consumers, demand_followers), has(new_connections_per_second) ? new_connections_per_second : 0.0) > 10000
+  # Soon after a restart, when each session is a client's.
+  sessions_outgrow_slots: >-
+    not has(demand_consumers) and overflow_visible == "yes"
+    and slots_wanted(sessions_planned(sessions, 0.0), has(new_connections_per_second) ? new_connections_per_second : 0.0) > slots
   # Groups that are hidden, or consumers without one, leave the count too low to size the cache by.
   demand_outgrows_slots: >-
     demand_consumers + demand_followers >= 0.8 * capacity
@@ -62,4 +66,55 @@ steps:
     verify:
       read: How many of this broker's slots its clients need.
       shows: They need less than 80 % of the slots.
+      wait: 15m
+  - id: plan-slots-by-sessions
+    remedy: raise max.incremental.fetch.session.cache.slots
+    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
+    safety: change-broker
+    when: sessions_outgrow_slots
+    compute:
+      - name: planned
+        expr: sessions_planned(sessions, 0.0)
+        unit: count
+        show: "{sessions} sessions × 1.25 for deploys = {planned}"
+      - name: skew
+        expr: skew_for(planned)
+        unit: count
+      - name: want
+        expr: planned * skew
+        unit: count
+        show: "{planned} × {skew} as the 8 shards fill unevenly = {want}"
+      - name: arrivals
+        when: has(new_connections_per_second)
+        expr: arrival_slots(new_connections_per_second)
+        unit: count
+        round: up 1
+      - name: one_a_second
+        expr: cache_bytes(arrival_slots(1.0), 50.0)
+        unit: bytes
+      - name: arrivals_heap
+        when: has(arrivals)
+        expr: cache_bytes(arrivals, 50.0)
+        unit: bytes
+        show: "120 s × {new_connections_per_second} new connections a second, at most so many short-lived clients = {arrivals} slots more ({arrivals_heap})"
+        otherwise: "not included: 120 slots ({one_a_second}) if a short-lived client starts every second"
+      - name: slots_new
+        expr: 'slots_wanted(planned, has(new_connections_per_second) ? new_connections_per_second : 0.0)'
+        unit: count
+        show: "the total, rounded up to a multiple of 8 and to at least the default of 1,000 → {slots_new}"
+      - name: heap
+        expr: cache_bytes(slots_new, 50.0)
+        unit: bytes
+        show: "about {heap} of heap per broker at 50 partitions a session"
+    text: >-
+      Soon after a restart there are no stale sessions, so {sessions} clients need one. Raise the setting on all brokers
+      that have fewer slots. A broker reads it only at startup.
+    command: max.incremental.fetch.session.cache.slots={slots_new}
+    avoid:
+      remedy: restart-broker, restart-other-brokers
+      text: Don't restart brokers just for this.
+      why: No client is affected yet.
+    verify:
+      read: Sessions of this broker 10 min after its next restart.
+      shows: Fewer than 80 % of the slots.
       wait: 15m

@@ -48,6 +48,7 @@ var conditions = map[string]string{
 	"broker-unresponsive: has(leads)": "the broker doesn't answer at all",
 
 	`cache-near-limit: overflow_visible == "no"`: "the cache is full, and the bot can't count who needs a session",
+	"cache-near-limit: sessions_outgrow_slots":   "the consumers can't be counted, and the sessions in the cache call for more slots than it has",
 
 	"cache-saturated: demand_unknown": "the bot can't count the consumers that need a session",
 
