@@ -140,7 +140,7 @@ var expansions = map[string]expansion{
 	"partitions-offline: find-the-last-copy": {
 		"The command lists that broker under `Isr` or `LastKnownElr`.",
 		"The command lists the partitions without a leader. For each, the broker to look at is under `Isr` or `LastKnownElr` (last known eligible leader replicas).\n\n" +
-			"If its disk failed, repair it and restart the broker, which then leads again. Without disk errors, check the active controller's log for a failed election.",
+			"If its disk failed, bring it back with its data, then restart the broker. Don't wipe or replace it: it may hold the only copy of some records. Without disk errors, check the active controller's log for a failed election.",
 	},
 	"poll-interval: scale-the-batch": {
 		"42 % of that batch can be processed in half of the limit.",
