@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // These recordings are of Python consumers with default timeouts on Kafka 4.4.0, without metrics.
@@ -97,5 +98,37 @@ func TestAnEvictionThatIsOverYieldsToWhatCameAfter(t *testing.T) {
 		if len(found) < 2 || found[0].Class != want || found[1].Class != diagnose.PollInterval {
 			t.Errorf("%s: %s leads %d findings, want %s and then the poll timeout", name, found[0].Class, len(found), want)
 		}
+	}
+}
+
+func TestACrashLoopGoesOnThroughADeathThatFollowedAPause(t *testing.T) {
+	if f := classifyRecording(t, "crashes-one-after-pause", asRecorded).Primary(); f.Dropout().Period == 0 {
+		t.Errorf("no loop: %s", f.Headline)
+	}
+}
+
+// One consumer takes 160 s a batch and starves three partitions; then three more consumers join.
+func TestAScaleUpGetsTheTimeOfItsSlowBatches(t *testing.T) {
+	for name, hangsAfter := range map[string]time.Duration{"scale-up-waits": 2 * time.Minute, "scale-up-first-batch": 6 * time.Minute} {
+		for wait, want := range map[time.Duration]diagnose.Urgency{0: diagnose.Today, hangsAfter: diagnose.ActNow} {
+			f := classifyRecording(t, name, func(e *diagnose.Evidence) {
+				g := &e.Groups[0]
+				e.At = e.At.Add(wait)
+				g.Snapshots[len(g.Snapshots)-1].At, g.Lag[len(g.Lag)-1].At = e.At, e.At
+			}).Primary()
+			if f.Urgency != want {
+				t.Errorf("%s, %s later: %s is %s, want %s", name, wait, f.Headline, f.Urgency, want)
+			}
+		}
+	}
+}
+
+func TestThePollLimitRunsOutBeforeALingeringMemberIsEvicted(t *testing.T) {
+	var polled time.Time
+	f := classifyRecording(t, "kip848-hung", func(e *diagnose.Evidence) {
+		polled = e.Groups[0].Progress.Partitions[0].Still
+	}).Primary()
+	if want := "At " + say.Clock(polled.Add(5*time.Minute)); !strings.Contains(f.Summary, want) {
+		t.Errorf("no %q in: %s", want, f.Summary)
 	}
 }

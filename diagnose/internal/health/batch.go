@@ -39,6 +39,21 @@ func measureLastBatch(g *diagnose.Group, p diagnose.PartitionProgress) time.Dura
 	return 0
 }
 
+// awaitFirstBatch restarts the clock of a partition that waited behind slow batches until its group grew. Its first
+// batch begins then, and takes as long as those of its topic. Members that only replace lost ones restart nothing.
+func (p *Partition) awaitFirstBatch(records []diagnose.GroupRecord, batch time.Duration) {
+	if batch == 0 || p.Rests.IsZero() || p.Owner == "" {
+		return
+	}
+	most := 0
+	for _, r := range records {
+		if most > 0 && len(r.Members) > most && r.At.After(p.Rests) {
+			p.Rests, p.Pause = r.At, max(p.Pause, batch)
+		}
+		most = max(most, len(r.Members))
+	}
+}
+
 // findOwnersCommit is the last commit before a moment to any partition of a member. Of a busy
 // group the evidence keeps one partition of each request only.
 func findOwnersCommit(g *diagnose.Group, owner string, before time.Time) time.Time {

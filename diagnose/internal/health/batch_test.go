@@ -28,3 +28,26 @@ func TestOnlyAFinishedFullBatchSetsThePace(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAGroupThatGrowsRestartsAPartitionsClock(t *testing.T) {
+	for _, tc := range []struct {
+		name    string
+		members [3]int // 900, 600 and 300 seconds ago
+		batch   time.Duration
+		want    int
+	}{
+		{"it grows twice", [3]int{1, 2, 4}, time.Minute, 300},
+		{"it grows and shrinks", [3]int{1, 4, 2}, time.Minute, 600},
+		{"an evicted member returns", [3]int{2, 1, 2}, time.Minute, 800},
+		{"no slow batch has finished", [3]int{1, 2, 4}, 0, 800},
+	} {
+		var records []diagnose.GroupRecord
+		for i, n := range tc.members {
+			records = append(records, diagnose.GroupRecord{At: ago(900 - 300*i), Members: make([]diagnose.RecordMember, n)})
+		}
+		p := Partition{PartitionProgress: diagnose.PartitionProgress{Owner: "a"}, Rests: ago(800)}
+		if p.awaitFirstBatch(records, tc.batch); !p.Rests.Equal(ago(tc.want)) {
+			t.Errorf("%s: it rests since %v, want %v", tc.name, p.Rests, ago(tc.want))
+		}
+	}
+}

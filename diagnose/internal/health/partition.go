@@ -109,9 +109,11 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 	untracked := !slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed >= 0 }) &&
 		!slices.ContainsFunc(g.Lag, func(p diagnose.LagPoint) bool { return p.CommittedTotal > 0 })
 	batches := map[string]time.Duration{} // a consumer commits none of its partitions before its batch is done
+	topicBatches := map[string]time.Duration{}
 	for _, x := range g.Progress.Partitions {
 		if x.Owner != "" && findOwnersCommit(g, x.Owner, now).Sub(x.Still) < time.Second && measureLastStep(g.History.Commits, x.TopicPartition) > 1 {
-			batches[x.Owner] = max(batches[x.Owner], measureLastBatch(g, x))
+			took := measureLastBatch(g, x)
+			batches[x.Owner], topicBatches[x.Topic] = max(batches[x.Owner], took), max(topicBatches[x.Topic], took)
 		}
 	}
 	for i, x := range g.Progress.Partitions {
@@ -142,6 +144,7 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 		if expected && !p.Dropped && x.Waiting() > markerLag && !p.lagIsMarkers() {
 			p.Lag = x.Waiting()
 			p.dateLag(t.started, now)
+			p.awaitFirstBatch(g.History.Records, topicBatches[x.Topic])
 			if p.Committed >= 0 {
 				p.step = measureLastStep(g.History.Commits, x.TopicPartition)
 			}

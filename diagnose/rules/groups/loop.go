@@ -183,13 +183,14 @@ func (s *groupHistory) findLoop(w *lossCause) loop {
 
 // findRestartLoop returns the deaths of processes that followed each other, empty unless a line of minDeaths of them
 // reaches into the window. A restart delay that backs off changes how they look, so both such causes count.
+// One that hung first may have been killed for that: it doesn't count, but the line goes on through it.
 func (s *groupHistory) findRestartLoop(w *lossCause) loop {
 	died := slices.DeleteFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
-		return l.decision.lossCause == nil || !l.decision.lossCause.restarts || l.outlivedSession()
+		return l.decision.lossCause == nil || !l.decision.lossCause.restarts
 	})
 	p, inLoop := loop{cause: w}, make([]bool, len(died))
 	for last := len(died) - 1; last >= 0 && !died[last].droppedBy.Before(s.facts.From()); last-- {
-		if inLoop[last] || !died[last].decision.is(w.Class) {
+		if inLoop[last] || !died[last].decision.is(w.Class) || died[last].outlivedSession() {
 			continue
 		}
 		line := []int{last} // newest first
@@ -198,7 +199,8 @@ func (s *groupHistory) findRestartLoop(w *lossCause) loop {
 				line = append(line, i)
 			}
 		}
-		for i := 1; i < len(line) && len(line) >= minDeaths; i++ {
+		sudden := slices.DeleteFunc(slices.Clone(line), func(i int) bool { return died[i].outlivedSession() })
+		for i := 1; i < len(line) && len(sudden) >= minDeaths && line[i] >= slices.Min(sudden); i++ {
 			if i < minDeaths { // an older pause says nothing of the next death
 				p.period = max(p.period, died[line[i-1]].droppedBy.Sub(died[line[i]].droppedBy))
 			}

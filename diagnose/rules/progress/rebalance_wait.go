@@ -51,9 +51,9 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 	if now.Sub(began) < waitsFor {
 		return diagnose.Excluded("the group is rebalancing, and read until %s", say.Clock(began))
 	}
-	pause := time.Duration(first.unread.PauseSeconds) * time.Second
-	// The only consumer with partitions may itself be waiting, for one that has none.
-	alone := len(all) == 1 && now.Sub(began) < standsAfter
+	pause := first.unread.measured.Pause
+	// The only consumer with partitions may be in a batch of its usual length, or itself be waiting for one that has none.
+	alone := len(all) == 1 && now.Sub(began) < max(standsAfter, pause*3/2)
 	if alone || first.unread.Still.IsZero() || len(all) > 1 && all[1].at.Sub(first.at) < pause+together {
 		return diagnose.Outcome{
 			Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedClientMetrics},

@@ -82,7 +82,7 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		if !findJoinWithoutCommit(busy).IsZero() {
 			return o // it may poll all the time
 		}
-		o.Summary += fmt.Sprintf(" At %s `max.poll.interval.ms` runs out, risking duplicates.", say.Clock(at))
+		o.Summary += fmt.Sprintf(" At %s `max.poll.interval.ms` runs out, risking duplicates.", say.Clock(at.Add(-c.lingers)))
 		o.NextLookSeconds = max(15, int(at.Sub(now).Seconds())+15)
 	}
 	return o
