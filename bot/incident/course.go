@@ -13,6 +13,8 @@ type Course struct {
 	// Ailed says that it was unwell, or had a member evicted. Urgent says that it was Act now.
 	Ailed  bool `json:"ailed,omitempty"`
 	Urgent bool `json:"urgent,omitempty"`
+	// Eased says that Act now has fallen during a loop.
+	Eased bool `json:"eased,omitempty"`
 	// OutageAt is when a diagnosis last put that down to an outage of brokers.
 	OutageAt time.Time `json:"outage_at,omitzero"`
 	// UrgentFor is no longer set.
@@ -60,7 +62,7 @@ func (m *move) recordStanding(x Standing) Standing {
 	before := m.s.standingOf(x.Cluster, x.Subject)
 	x = x.continueCourse(before, m.now)
 	m.rewordIf(x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind))
-	if x.stopsAnew(before.Course) {
+	if x.stopsAnew(before.Course) || x.Course.Eased && !x.IsUrgent() && !m.s.isTakenOn() {
 		m.s.Known.forget(x)
 	}
 	m.noteGrowth(before.Course, x)
@@ -159,9 +161,19 @@ func (s *Standing) holdUrgency(before Standing) {
 			s.Urgency = diagnose.Today
 		}
 	}
-	if before.IsUrgent() && (c.Halt.stands() && !s.Retired || s.isLooping() && !s.Remedy) {
+	switch holds := before.IsUrgent() && (c.Halt.stands() && !s.Retired || s.isLooping() && !s.Remedy); {
+	case holds && !c.Eased && s.hasOutlastedOutage(): // only once, or a loop would flap
+		s.Course.Eased = true
+	case holds:
 		s.Urgency = diagnose.ActNow
 	}
+}
+
+// hasOutlastedOutage reports whether a group is measured to keep up, and has read for longer than its last outage took.
+func (s *Standing) hasOutlastedOutage() bool {
+	c := s.Course
+	keepsUp := len(s.Traits.Offsets) > 0 && s.Sign.Kind == "" && !c.Halt.stands() && !s.IsUrgent()
+	return keepsUp && s.At.Sub(later(c.Resumed, s.Evicted)) >= max(afterEviction, c.Resumed.Sub(c.Began))
 }
 
 // afterEviction is how long a group must keep its members before it counts as well. A new

@@ -227,6 +227,15 @@ func TestUrgencyHoldsThroughHaltsLoopsAndBlindness(t *testing.T) {
 	row("a retired group", falls, func(c *in) { c.is.Course.Halt.Kind, c.is.Retired = diagnose.SignStalled, true })
 	row("a loop", holds, func(c *in) { c.is.Period = m })
 	row("a loop after health", falls, func(c *in) { c.is.Period, c.was.State = m, diagnose.Well })
+	outlasted := func(c *in) {
+		c.is.Period, c.is.Traits.Offsets, c.is.Course.Began, c.is.Course.Resumed = 9*m, []Offset{{}}, at(-6*m), at(-3*m)
+	}
+	row("a loop that has read as long as it stood", falls, outlasted)
+	row("it stood longer", holds, func(c *in) { outlasted(c); c.is.Course.Began = at(-7 * m) })
+	row("it has just lost a member", holds, func(c *in) { outlasted(c); c.is.Evicted = at(-m) })
+	row("its offsets are unread", holds, func(c *in) { outlasted(c); c.is.Traits.Offsets = nil })
+	row("it is behind", holds, func(c *in) { outlasted(c); c.is.Sign.Kind = diagnose.SignBehind })
+	row("it has fallen before", holds, func(c *in) { outlasted(c); c.is.Course.Eased = true })
 	row("a restarted loop", falls, func(c *in) { c.is.Period, c.is.Remedy = m, true })
 }
 

@@ -86,6 +86,29 @@ func TestLoopThatStopsTheGroupStaysUrgent(t *testing.T) {
 	}
 }
 
+func TestLoopThatKeepsUpEasesOnceAndItsNextOutageIsNews(t *testing.T) {
+	slowLoop := func(d *diagnose.Diagnosis) {
+		d.Findings[0].Facts = append(d.Findings[0].Facts, diagnose.Fact{Name: "loop_seconds", Number: 660})
+	}
+	for acked, news := range map[bool]Line{false: LineCall, true: LineWorse} {
+		w := newWorld(t, KindLag)
+		w.set("a", diagnose.SessionTimeout, diagnose.SignUnread, slowLoop)
+		if w.step(delivery(w.notice("a"))); acked {
+			w.step(Acknowledged{By: "anna"})
+		}
+		for _, want := range []diagnose.Urgency{diagnose.Today, diagnose.ActNow} {
+			w.set("a", diagnose.SessionTimeout, "", slowLoop)
+			w.traits.Offsets = []Offset{{Committed: w.now.Unix(), End: w.now.Unix()}}
+			if w.pass(10 * m); w.s.cause().Urgency != want {
+				t.Fatalf("after 10 healthy minutes it is %s, want %s", w.s.cause().Urgency, want)
+			}
+			w.set("a", diagnose.SessionTimeout, diagnose.SignUnread, slowLoop)
+			w.pass(m)
+		}
+		w.want(diagnose.SessionTimeout, true, LineCall, news)
+	}
+}
+
 func TestFixedOutlastsTheLoopAndNeedsAChangeThatHelped(t *testing.T) {
 	deployedAt := func(at time.Time) func(*diagnose.Diagnosis) {
 		return func(d *diagnose.Diagnosis) {
