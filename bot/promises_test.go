@@ -293,7 +293,7 @@ func (b *simulated) Send(_ context.Context, p slack.Post) (slack.Posted, error) 
 		b.answers = append(b.answers, m)
 	case len(m.Calls) > 0:
 		kind = sim.Mention
-	case strings.HasPrefix(title, "Fixed"), strings.HasPrefix(title, "That worked"):
+	case strings.HasPrefix(title, "Fixed"), strings.HasPrefix(title, "That worked"), strings.Contains(title, "That helped"):
 		kind = sim.Worked
 	case strings.Contains(m.Text, "silence is over"):
 		kind = sim.SilenceOver

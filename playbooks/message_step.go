@@ -51,6 +51,8 @@ func StepReply(v View, r StepResult) Message {
 	switch _, urgency := splitTitle(card.Title); {
 	case !r.Worked:
 		m.Title, m.Next, m.Command = urgency.follow(verdict), card.Next, card.Command
+	case v.Course.Sign.Kind == diagnose.SignBehind && v.Course.Sign.PerMinute > 0:
+		m.Title, m.Next, m.Command = urgency.follow("That helped, but it isn't catching up yet"), card.Next, card.Command
 	case card.IsGreen():
 		m.Summary = joinSentences(m.Summary, T("The incident is over."))
 		if needsFollowUp(v) {

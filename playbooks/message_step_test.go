@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 func TestALateRecoveryIsNotSurelyTheSteps(t *testing.T) {
@@ -30,6 +32,8 @@ func TestAStepThatWorkedSaysWhatIsLeft(t *testing.T) {
 		want   string
 	}{
 		{Course{Ailed: true}, PhaseFiring, "The card now says: Fix in working hours."},
+		{Course{Ailed: true, Sign: diagnose.Sign{Kind: diagnose.SignBehind, PerMinute: 90}}, PhaseFiring, "That helped, but it isn't catching up yet"},
+		{Course{Ailed: true, Sign: diagnose.Sign{Kind: diagnose.SignBehind, PerMinute: -90}}, PhaseFiring, "That worked"},
 		{Course{Ailed: true, Well: true, Kept: true}, PhaseFiring, "nothing to do now."},
 		{Course{Ailed: true, Recovered: at}, PhaseResolved, "The incident is over. Next: in working hours"},
 	} {

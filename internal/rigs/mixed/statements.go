@@ -12,7 +12,7 @@ import (
 const staleFor Seconds = 30
 
 var (
-	betterWords = regexp.MustCompile(`(?i)\b(fixed|worked|commits? again|reading again|recovered|looks? (better|healthy)|seems over)\b|^Over\b`)
+	betterWords = regexp.MustCompile(`(?i)\b(fixed|worked|that helped|commits? again|reading again|recovered|looks? (better|healthy)|seems over)\b|^Over\b`)
 	sameWords   = regexp.MustCompile(`(?i)\b(no change|not fixed yet)\b`)
 	// hedges take back the words that follow them in a clause.
 	hedges = regexp.MustCompile(`(?i)n['’]t\b|\b(not|no|never|nothing|if|whether|until|once|when)\b`)
