@@ -268,8 +268,8 @@ steps:
         text: >-
           The consumer's exact pace is unknown: {per_record_missing}. To measure it, time one batch from poll() to poll(),
           or read `time-between-poll-max` and `poll-idle-ratio-avg` in the consumer's metrics. Divide that time by the
-          records in the batch (`max.poll.records`, 500 unless it is set). The result tells how many records fit into the
-          limit.
+          records in the batch (`max.poll.records`, 500 unless it is set). That is the time per record. Take no more
+          records than fit into half of the limit.
       - for: [librdkafka, kafka-python, aiokafka]
         text: >-
           Its exact pace is unknown: {per_record_missing}. Time your code from one poll to the next and divide by the messages it

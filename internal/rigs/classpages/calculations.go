@@ -71,7 +71,7 @@ var calculations = map[string]string{
 		"This is 8 min 53 s, rounded up to 540000 ms.",
 	"records-expiring: keep-them-longer": "The bot multiplies the current retention of 5 min by 2, which gives 600,000 ms.",
 	"rolling-deploy: cheaper-deploys": "Kafka's default of 45 s (45000 ms) covers this restart of 2 s. " +
-		"For a slow restart the bot advises twice its length, up to the brokers' limit of 30 min. It never lowers your timeout, here 6 s.",
+		"For a slow restart the bot advises twice its length, up to the brokers' limit of 30 min. It never advises less than the present timeout, here 6 s.",
 	"session-timeout: find-the-pause": "The session timeout is 6 s, and the last heartbeat may be 3 s old when a pause begins. So a pause of 3 s can be enough. " +
 		"Kafka doesn't show a client's heartbeat interval, so the bot assumes the default.",
 	"session-timeout: longer-session": "The longest pause took 11 s, and the bot would allow for 1.5 times that. " +

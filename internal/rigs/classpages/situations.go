@@ -142,14 +142,15 @@ var situations = map[diagnose.Class][]situation{
 		},
 	},
 	"poll-interval": {
-		{heading: "The consumer may be blocked in a call", intro: "Smaller batches don't help a consumer that waits for a database or a service.", choices: []choice{
+		{heading: "The consumer may be blocked in a call", intro: "Smaller batches don't help a consumer that waits for a database or a service. " +
+			"Suspect that if the group had no backlog before it stopped, or if its full batches usually finish in time.", choices: []choice{
+			{"find-the-blocked-call", ""},
+			{"one-slow-call", ""},
 			{"restart-the-last-consumer", "the group's last consumer hangs"},
-			{"dump-the-next-owner", "another consumer has stopped on the same records"},
-			{"check-what-they-call", "the group is still stuck, and had no backlog before"},
-			{"find-the-blocked-call", "the group had no backlog before it stopped"},
-			{"one-slow-call", "its full batches usually finish in time"},
+			{"dump-the-next-owner", "the consumer that took over hangs too"},
+			{"check-what-they-call", "the group stays stuck"},
 		}},
-		{heading: "The batches are too large", choices: []choice{{"cap-the-batch", "the bot knows the time per record"}}},
+		{heading: "The time per record is known", intro: "The card then gives a measured value instead of step 1's estimate.", choices: []choice{{"cap-the-batch", ""}}},
 		{heading: "The trouble may be over", choices: []choice{
 			{"let-it-catch-up", "batches finish in time again"},
 			{"see-whether-it-helped", "somebody restarted the group after the eviction"},

@@ -50,9 +50,9 @@ func (p *page) writeSteps(own []step) {
 		p.writeKnownErrors()
 		return
 	}
-	p.printf("%s", strings.TrimSpace(plans[p.rule.Class]+"\n\nThe names and numbers below are the example's. Your card has your own"))
+	p.printf("%s", strings.TrimSpace(plans[p.rule.Class]+"\n\nThe names and numbers below are examples. Use those on your card"))
 	if slices.ContainsFunc(p.book.Steps, func(def playbooks.StepDef) bool { return len(def.Variants()) > 0 }) {
-		p.printf(", and the settings for your client library and group protocol")
+		p.printf(", which fit your client library and group protocol")
 	}
 	p.printf(".")
 	for _, v := range [][2]string{{"$BOOTSTRAP", "a broker's `host:port`"}, {"$CONNECT", "a Connect worker's URL"}} {
