@@ -266,10 +266,8 @@ steps:
     libraries:
       - for: [java]
         text: >-
-          The consumer's exact pace is unknown: {per_record_missing}. To measure it, time one batch from poll() to poll(),
-          or read `time-between-poll-max` and `poll-idle-ratio-avg` in the consumer's metrics. Divide that time by the
-          records in the batch (`max.poll.records`, 500 unless it is set). That is the time per record. Take no more
-          records than fit into half of the limit.
+          The consumer's exact pace is unknown: {per_record_missing}. The consumer's metric `time-between-poll-max` shows
+          its slowest batch. Lower `max.poll.records` until that is under half of `max.poll.interval.ms`.
       - for: [librdkafka, kafka-python, aiokafka]
         text: >-
           Its exact pace is unknown: {per_record_missing}. Time your code from one poll to the next and divide by the messages it

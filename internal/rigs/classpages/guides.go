@@ -76,8 +76,9 @@ var plans = map[diagnose.Class]string{
 	"leaking-client": "Find the leaking client, and upgrade or stop it. Step 1 is a quick guess that changes nothing on the broker. " +
 		"Step 2 identifies the client, but needs the broker's request log.",
 	"open-transaction": "An open transaction ends when its producer restarts, or when it times out. For a hanging one, see [the other cases](#in-other-cases).",
-	"poll-interval": "One fix is enough. Step 1 is the usual one, and step 2 checks its estimate. Step 3 is for batches that can't shrink, and step 4 is the lasting fix.\n\n" +
-		"If one call blocks, these fixes don't help: [find that call](#the-consumer-may-be-blocked-in-a-call). Your card's *Next* line says where to start.",
+	"poll-interval": "Start with your card's *Next* line. There are two cases:\n\n" +
+		"- **The consumer waits for a database or service.** Skip these steps, and [find the blocked call](#the-consumer-may-be-blocked-in-a-call).\n" +
+		"- **Its batches are too large,** as in this example. Do step 1, and go on to the next only if evictions continue.",
 	"process-gone":     "Find out why the process died, and bring it back.",
 	"process-replaced": "Find out why the old process ended. Steps 2 and 3 make the next restart cheaper.",
 	"rebalance-storm":  "Stop whatever starts the rebalances. A cooperative assignor only makes each one cheaper.",

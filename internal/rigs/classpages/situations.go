@@ -144,11 +144,11 @@ var situations = map[diagnose.Class][]situation{
 	"poll-interval": {
 		{heading: "The consumer may be blocked in a call", intro: "Smaller batches don't help a consumer that waits for a database or a service. " +
 			"Suspect that if the group had no backlog before it stopped, or if its full batches usually finish in time.", choices: []choice{
-			{"find-the-blocked-call", ""},
-			{"one-slow-call", ""},
 			{"restart-the-last-consumer", "the group's last consumer hangs"},
 			{"dump-the-next-owner", "the consumer that took over hangs too"},
 			{"check-what-they-call", "the group stays stuck"},
+			{"find-the-blocked-call", ""},
+			{"one-slow-call", ""},
 		}},
 		{heading: "The time per record is known", intro: "The card then gives a measured value instead of step 1's estimate.", choices: []choice{{"cap-the-batch", ""}}},
 		{heading: "The trouble may be over", choices: []choice{
