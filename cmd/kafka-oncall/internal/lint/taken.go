@@ -3,6 +3,7 @@ package lint
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // describeIgnored words a key without effect. Its fix never moves it onto a key that the
@@ -16,8 +17,21 @@ func (c *checker) describeIgnored(s *setting) note {
 	moved.resolve(c.doc.Kind)
 	if taken := c.doc.findSetting(moved); taken != nil {
 		n.fix = fmt.Sprintf("%s; if code of yours reads it, say --allow '%s'", describeTaken(taken), s.Key)
+	} else if i := slices.IndexFunc(c.doc.settings, moved.overrides); i >= 0 {
+		n.fix = fmt.Sprintf("%s=…, but only if it is to override %s, which is set already; else delete the line", s.spell(s.meant), c.doc.settings[i].Key)
 	}
 	return n
+}
+
+// overrides reports whether s would replace a setting that it inherits, from another document or from all clients.
+func (s *setting) overrides(base *setting) bool {
+	if base.ignored != nil || base.foreign != s.foreign || len(base.profiles) > 0 && !slices.Equal(base.profiles, s.profiles) {
+		return false
+	}
+	if s.foreign {
+		return squash(base.path) == squash(s.path)
+	}
+	return base.name == s.name && (base.scope == "" || base.scope == s.scope) && strings.HasPrefix(s.client, base.client)
 }
 
 // findSetting returns the line of this document that sets the same as like, in any spelling, or nil.
