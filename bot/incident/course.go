@@ -62,7 +62,7 @@ func (m *move) recordStanding(x Standing) Standing {
 	before := m.s.standingOf(x.Cluster, x.Subject)
 	x = x.continueCourse(before, m.now)
 	m.rewordIf(x.Course.Ailed && (x.State != before.State || x.Sign.Kind != before.Sign.Kind))
-	if x.stopsAnew(before.Course) || x.Course.Eased && !x.IsUrgent() && !m.s.isTakenOn() {
+	if x.stopsAnew(before.Course) || x.Course.Eased && !before.Course.Eased && !m.s.Flapping {
 		m.s.Known.forget(x)
 	}
 	m.noteGrowth(before.Course, x)

@@ -243,7 +243,7 @@ func (m *move) reviseVerdict(d diagnose.Diagnosis) {
 	onlySymptom := f.Class.Is(diagnose.Symptom) && !f.Urgency.Exceeds(was.Urgency)
 	switch {
 	case s.isOver(), s.Lead.isOtherGroupThan(was): // another group of the card leads
-	case s.LeadStanding().isLooping() && was.Class == f.Class && !s.Called.IsZero() && !s.LeadStanding().Course.Eased: // the loop has had its mention
+	case s.LeadStanding().isLooping() && was.Class == f.Class && !s.Called.IsZero(): // the loop has had its mention
 	case isMoreUrgent(was, f) && !s.Flapping:
 		m.say(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
 	case isRestart(was) && isRestart(f): // the next broker's turn

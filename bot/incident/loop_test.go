@@ -90,7 +90,7 @@ func TestLoopThatKeepsUpEasesOnceAndItsNextOutageIsNews(t *testing.T) {
 	slowLoop := func(d *diagnose.Diagnosis) {
 		d.Findings[0].Facts = append(d.Findings[0].Facts, diagnose.Fact{Name: "loop_seconds", Number: 660})
 	}
-	for acked, news := range map[bool]Line{false: LineCall, true: LineWorse} {
+	for _, acked := range []bool{false, true} {
 		w := newWorld(t, KindLag)
 		w.set("a", diagnose.SessionTimeout, diagnose.SignUnread, slowLoop)
 		if w.step(delivery(w.notice("a"))); acked {
@@ -105,7 +105,7 @@ func TestLoopThatKeepsUpEasesOnceAndItsNextOutageIsNews(t *testing.T) {
 			w.set("a", diagnose.SessionTimeout, diagnose.SignUnread, slowLoop)
 			w.pass(m)
 		}
-		w.want(diagnose.SessionTimeout, true, LineCall, news)
+		w.want(diagnose.SessionTimeout, true, LineCall, LineCall)
 	}
 }
 
