@@ -131,4 +131,7 @@ func TestThePollLimitRunsOutBeforeALingeringMemberIsEvicted(t *testing.T) {
 	if want := "At " + say.Clock(polled.Add(5*time.Minute)); !strings.Contains(f.Summary, want) {
 		t.Errorf("no %q in: %s", want, f.Summary)
 	}
+	if f = classifyRecording(t, "kip848-hung", setPollLimit(200*time.Second)).Primary(); !strings.Contains(f.Summary, "eviction is due") {
+		t.Errorf("after the limit: %s", f.Summary)
+	}
 }

@@ -155,7 +155,7 @@ func (c reader) isPolling(now time.Time) bool {
 	return len(c.moves) > 0 || c.repeats && c.library != diagnose.LibraryAiokafka || outlivedLimit
 }
 
-// leavesAt returns when the consumer's max.poll.interval.ms expires; zero if that is unknown.
+// leavesAt returns when the consumer is evicted for exceeding max.poll.interval.ms; zero if that is unknown.
 func (c reader) leavesAt() time.Time {
 	if c.limit == 0 || c.polled.IsZero() {
 		return time.Time{}

@@ -82,7 +82,11 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		if !findJoinWithoutCommit(busy).IsZero() {
 			return o // it may poll all the time
 		}
-		o.Summary += fmt.Sprintf(" At %s `max.poll.interval.ms` runs out, risking duplicates.", say.Clock(at.Add(-c.lingers)))
+		if limit := c.polled.Add(c.limit); limit.After(now) {
+			o.Summary += fmt.Sprintf(" At %s `max.poll.interval.ms` runs out, risking duplicates.", say.Clock(limit))
+		} else {
+			o.Summary += " Its eviction is due at " + say.Clock(at) + ", risking duplicates."
+		}
 		o.NextLookSeconds = max(15, int(at.Sub(now).Seconds())+15)
 	}
 	return o
