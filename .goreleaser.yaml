@@ -62,6 +62,9 @@ builds:
       - encoding/xml/...=-l -d=maxshapelen=64
       - encoding/asn1/...=-l -d=maxshapelen=64
       - encoding/gob/...=-l -d=maxshapelen=64
+      - go/...=-l -d=maxshapelen=64
+      - archive/zip/...=-l -d=maxshapelen=64
+      - text/tabwriter/...=-l -d=maxshapelen=64
       - internal/profile/...=-l -d=maxshapelen=64
       - runtime/pprof/...=-l -d=maxshapelen=64
       - mime/...=-l -d=maxshapelen=64

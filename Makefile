@@ -8,7 +8,7 @@ SHAPES   = -d=maxshapelen=64
 # These packages are on no hot path, and 3 MB smaller without inlining.
 COLD     = $(addprefix github.com/,aws expr-lang goccy modelcontextprotocol jackc slack-go spf13 pandatix google json-iterator segmentio prometheus/common prometheus/prometheus prometheus/exporter-toolkit prometheus/procfs prometheus/client_golang gorilla grafana charmbracelet golang-jwt clipperhouse lucasb-eyer mdlayher modern-go pavlo-v-chernykh xo yosida95) \
            $(addprefix github.com/kafka-oncall/kafka-oncall/,bot diagnose/rules diagnose/collect/internal/prom cmd playbooks internal diagnose/facts diagnose/collect/internal/connect diagnose/collect/internal/keystore diagnose/collect/internal/loki) \
-           google.golang.org go.yaml.in golang.org/x/text golang.org/x/oauth2 golang.org/x/net software.sslmate.com crypto/x509 crypto/tls database/sql charm.land net/http text/template html encoding/xml encoding/asn1 encoding/gob internal/profile runtime/pprof mime os/exec vendor/golang.org/x/net vendor/golang.org/x/text
+           google.golang.org go.yaml.in golang.org/x/text golang.org/x/oauth2 golang.org/x/net software.sslmate.com crypto/x509 crypto/tls database/sql charm.land net/http text/template html encoding/xml encoding/asn1 encoding/gob go archive/zip text/tabwriter internal/profile runtime/pprof mime os/exec vendor/golang.org/x/net vendor/golang.org/x/text
 # A package gets only the last flags that match it. As in .goreleaser.yaml.
 GCFLAGS  = -gcflags=all=$(SHAPES) $(foreach path,$(COLD),'-gcflags=$(path)/...=-l $(SHAPES)')
 LINT     = $(GO) tool -modfile=tools/golangci-lint/go.mod golangci-lint
