@@ -63,14 +63,18 @@ func (g *groupLog) selectCommits() []diagnose.Commit {
 	return out
 }
 
-// selectBeforeChanges picks each partition's last commit and, newest change first, the last
+// selectBeforeChanges picks each partition's last commit, also before the newest record, and, newest change first, the last
 // commits on the partitions of every member that a membership record dropped.
 func (g *groupLog) selectBeforeChanges() []commit {
 	var latest, dating []commit
 	left, seen := make([]int, len(g.commits.partitions)), make([]bool, len(g.commits.partitions))
-	rec := len(g.records)
+	rec, room := len(g.records), maxCommits
 	for c := range g.commits.backward(g.commits.chunks) {
 		for rec > 0 && g.records[rec-1].offset > c.record {
+			if rec == len(g.records) && len(seen) <= maxCommits {
+				clear(seen)
+				room += len(seen)
+			}
 			rec--
 			dropped := g.dropped(rec)
 			for i, p := range g.commits.partitions {
@@ -83,7 +87,7 @@ func (g *groupLog) selectBeforeChanges() []commit {
 		case left[c.partition] > 0 && len(dating) < 2*maxCommits:
 			dating = append(dating, c)
 			left[c.partition]--
-		case !seen[c.partition] && len(latest) < maxCommits:
+		case !seen[c.partition] && len(latest) < room:
 			latest = append(latest, c)
 		}
 		seen[c.partition] = true

@@ -88,6 +88,11 @@ func TestThinningKeepsWhatDatesAChange(t *testing.T) {
 			t.Errorf("last commit of t-%d before the drop at %v, want %v", p, got, victimLast)
 		}
 	}
+	for p := range int32(5) {
+		if got := lastBefore(h, p, h.Records[2].At); !got.Equal(h.Records[1].At) {
+			t.Errorf("last commit of t-%d before the newest rebalance at %v, want %v", p, got, h.Records[1].At)
+		}
+	}
 	if got := lastBefore(h, 3, now.Add(time.Second)); !got.Equal(now) {
 		t.Errorf("newest commit of t-3 at %v, want %v", got, now)
 	}

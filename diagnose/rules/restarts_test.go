@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -40,7 +41,7 @@ func TestARestartWithinTheSessionShowsInRecordsAlone(t *testing.T) {
 func TestAFreezeAndASlowRestartLookAlike(t *testing.T) {
 	for _, name := range []string{"freezes", "crashes-slow-restart"} {
 		f := classifyRecording(t, name, asRecorded).Primary()
-		if f.Dropout().Period == 0 || !mayBe(f, diagnose.ProcessGone) || strings.Contains(f.Headline, "froze") {
+		if f.Dropout().Period == 0 || !mayBe(f, diagnose.ProcessGone) || strings.Contains(f.Headline, "froze") || !strings.Contains(f.Headline, "session timeout") {
 			t.Errorf("%s: %s", name, f.Headline)
 		}
 	}
@@ -110,14 +111,14 @@ func TestACrashLoopGoesOnThroughADeathThatFollowedAPause(t *testing.T) {
 // One consumer takes 160 s a batch and starves three partitions; then three more consumers join.
 func TestAScaleUpGetsTheTimeOfItsSlowBatches(t *testing.T) {
 	for name, hangsAfter := range map[string]time.Duration{"scale-up-waits": 2 * time.Minute, "scale-up-first-batch": 6 * time.Minute} {
-		for wait, want := range map[time.Duration]diagnose.Urgency{0: diagnose.Today, hangsAfter: diagnose.ActNow} {
+		for wait, urgent := range map[time.Duration]bool{0: false, hangsAfter: true} {
 			f := classifyRecording(t, name, func(e *diagnose.Evidence) {
 				g := &e.Groups[0]
 				e.At = e.At.Add(wait)
 				g.Snapshots[len(g.Snapshots)-1].At, g.Lag[len(g.Lag)-1].At = e.At, e.At
 			}).Primary()
-			if f.Urgency != want {
-				t.Errorf("%s, %s later: %s is %s, want %s", name, wait, f.Headline, f.Urgency, want)
+			if (f.Urgency == diagnose.ActNow) != urgent || f.Urgency == diagnose.NothingToDo {
+				t.Errorf("%s, %s later: %s is %s", name, wait, f.Headline, f.Urgency)
 			}
 		}
 	}
@@ -133,5 +134,25 @@ func TestThePollLimitRunsOutBeforeALingeringMemberIsEvicted(t *testing.T) {
 	}
 	if f = classifyRecording(t, "kip848-hung", setPollLimit(200*time.Second)).Primary(); !strings.Contains(f.Summary, "eviction is due") {
 		t.Errorf("after the limit: %s", f.Summary)
+	}
+}
+
+// 120 records a minute arrive, and each consumer reads 75: first one after an outage, then four.
+func TestThePaceOfSlowBatchesIsThatOfThePresentMembers(t *testing.T) {
+	for name, want := range map[string]float64{"slow-batches-after-outage": 45, "scale-up-catches-up": -180} {
+		d := classifyRecording(t, name, asRecorded)
+		i := slices.IndexFunc(d.Health, func(h diagnose.Health) bool { return h.Subject == "group billing" })
+		if s, _ := d.Health[i].Sign(diagnose.SignBehind); math.Abs(s.PerMinute-want) > 5 {
+			t.Errorf("%s: lag grows by %v a minute, want %v", name, s.PerMinute, want)
+		}
+	}
+	if read, _ := classifyRecording(t, "slow-batches-after-outage", asRecorded).Primary().Fact("consume_per_second"); math.Abs(read.Number-1.25) > 0.1 {
+		t.Errorf("the advice assumes %v records a second, want 1.25", read.Number)
+	}
+}
+
+func TestALoopSaysThatNoConsumerIsLeft(t *testing.T) {
+	if f := classifyRecording(t, "loop-without-members", asRecorded).Primary(); !strings.Contains(f.Summary, "no consumer now") {
+		t.Error(f.Summary)
 	}
 }

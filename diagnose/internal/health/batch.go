@@ -54,6 +54,48 @@ func (p *Partition) awaitFirstBatch(records []diagnose.GroupRecord, batch time.D
 	}
 }
 
+// measureRatesSinceRebalance keeps former members out of the pace. Five slow batches reach back to an outage, or to
+// before a scale-up. So the pace is that of the batches finished since, and a group that grew has none until then.
+func (p *Partition) measureRatesSinceRebalance(g *diagnose.Group, now time.Time) {
+	const maxPartitions = 400 // of more, the evidence lacks the offsets at the rebalance
+	records := g.History.Records
+	if len(records) < 2 || p.Owner == "" || len(g.Progress.Partitions) > maxPartitions {
+		return
+	}
+	before, last := records[len(records)-2], records[len(records)-1]
+	span, offset := now.Sub(last.At), int64(-1)
+	if span >= p.Out.Span {
+		return
+	}
+	for _, c := range g.History.Commits {
+		if c.TopicPartition == p.TopicPartition && !c.At.After(last.At) {
+			offset = c.Offset
+		}
+	}
+	switch finished := findOwnersCommit(g, p.Owner, now).Sub(last.At); {
+	case finished > smoothPause && offset >= 0 && offset <= p.Committed:
+		took := max(finished, span-p.Pause) // an overdue batch counts
+		// Under KIP-848 a batch goes on through a rebalance.
+		if began := findOwnersCommit(g, p.Owner, last.At); began.After(findFirstRecord(records, p.Owner)) {
+			took += min(p.Pause, last.At.Sub(began))
+		}
+		p.In, p.Out, p.Rebalanced = p.ArrivalOver(span, now), Rate{float64(p.Committed-offset) / took.Minutes(), span}, true
+	case finished <= 0 && len(before.Members) > 0 && len(last.Members) > len(before.Members):
+		p.Out = Rate{}
+	}
+}
+
+// RatesSinceRebalance sums the records written and read a second. It reports false unless all partitions were measured that way.
+func RatesSinceRebalance(g *diagnose.Group, now time.Time) (written, read float64, ok bool) {
+	for _, p := range Partitions(g, now) {
+		if !p.Rebalanced || !p.In.Known() {
+			return 0, 0, false
+		}
+		written, read = written+p.In.PerMinute/60, read+p.Out.PerMinute/60
+	}
+	return written, read, read > 0
+}
+
 // findOwnersCommit is the last commit before a moment to any partition of a member. Of a busy
 // group the evidence keeps one partition of each request only.
 func findOwnersCommit(g *diagnose.Group, owner string, before time.Time) time.Time {

@@ -47,6 +47,8 @@ type Partition struct {
 	Delay time.Duration
 	// In and Out are what is written and what is committed.
 	In, Out Rate
+	// Rebalanced says that they were taken since the last rebalance only.
+	Rebalanced bool
 	// Held says that a member is known to have held a partition of its topic.
 	Held bool
 	// lockedOut says that its reader never joined, and can't commit since the group has members.
@@ -139,6 +141,9 @@ func measurePartitions(g *diagnose.Group, t timeline, now time.Time) []Partition
 		p.SyncBlocked = p.lockedOut && (readers.Of(g.Kind).Standby || g.Kind == "" && findTopic(g, x.Topic).Mirrored)
 		p.Dropped = unwanted && !p.lockedOut && t.droppedTopic(x.Topic)
 		p.measureRates(now)
+		if topicBatches[x.Topic] > 0 {
+			p.measureRatesSinceRebalance(g, now)
+		}
 		// Whoever starts at the newest record has nothing to commit until another comes.
 		expected := x.Committed >= 0 || p.Owner != "" && p.In.PerMinute > 0 && !holdsState(g, x) || p.Owner == "" && subscribers > 0
 		if expected && !p.Dropped && x.Waiting() > markerLag && !p.lagIsMarkers() {

@@ -281,6 +281,8 @@ func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, 
 	produced, consumed, rated := t.measureRates()
 	if shift.hasChanged() { // the window's mean has the time before in it
 		produced, consumed, rated = shift.now.written, shift.now.read, true
+	} else if written, read, ok := health.RatesSinceRebalance(g, f.At()); ok {
+		produced, consumed, rated = written, read, true
 	}
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,

@@ -366,6 +366,9 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 		p.addProgress(o)
 	case p.ongoing && p.period > 0 && l.mayHaveFrozenOrDied():
 		o.Headline, o.Summary = l.history.title()+" keeps losing consumers", p.describeCount()+". Cause unknown: maybe crashes, pauses or the network."
+		if l.surelyMissedHeartbeats() {
+			o.Headline += " to the session timeout"
+		}
 		p.addProgress(o)
 		o.NamesOpen, o.Hedged = true, false
 		return
@@ -446,6 +449,8 @@ func (p loop) describeCommits() (words string, named diagnose.TopicPartition) {
 	latest := slices.MaxFunc(append([]diagnose.PartitionProgress{{}}, s.group.Progress.Partitions...), compareLastMove)
 	stall, stalled := s.facts.HealthOf(facts.OfGroup(s.group.ID)).Sign(diagnose.SignStalled)
 	switch {
+	case s.countMembers() == 0 && !p.restartsBatch():
+		return "It has no consumer now", named
 	case latest.Still.IsZero():
 		return "I see no commits", named
 	case !stalled && s.facts.At().Sub(latest.Still) < firstCommitDelay && p.lastLoss().timeSinceDrop() < firstCommitDelay: // the next owner has had no time yet
