@@ -33,7 +33,7 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.Closure = describeClosure(*st.Dismissal)
 	}
 	if st.IsAiling() {
-		c.Blind = st.Trouble != "" || lead.State == diagnose.HealthUnknown && !lead.Pending
+		c.Blind = st.Trouble != "" || lead.State == diagnose.HealthUnknown && !lead.Pending && lead.Sign.Kind != diagnose.SignBehind
 		c.BehindBrokers = lead.ByBroker && lead.Pending
 		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
 		if halt := lead.Course.Halt; halt.Kind != "" {

@@ -285,7 +285,7 @@ func describePresent(v View) Rich {
 	case c.Well && wentOnWithoutMember(primary(v)):
 		return T("The group keeps up, but the lost consumer may still be down or hung. I'm checking that the group stays healthy.")
 	case c.Well:
-		return T(describeImprovement(c) + " This card turns green after a few healthy minutes.")
+		return T(describeImprovement(c) + " This card turns green if it stays healthy.")
 	case describeSign(c.Sign) != "":
 		return T("The group " + describeSign(c.Sign) + "; lag is " + c.describeLag() + ".")
 	}

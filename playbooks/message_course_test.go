@@ -26,7 +26,7 @@ func TestCardTellsItsCourse(t *testing.T) {
 		"a first batch":        {Course{Kept: true, Halted: stopped, Moving: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
 		"it may be a job":      {Course{MayBeJob: true}, "🔴 Group a hangs — Act now", mayBeJob},
 		"blind":                {Course{Blind: true}, "🔴 Group a hangs — Act now", "I can't see"},
-		"well once":            {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better; nothing to do now", "turns green after a few healthy minutes"},
+		"well once":            {Course{Kept: true, Well: true}, "🟡 Group a hung — Looks better; nothing to do now", "turns green if it stays healthy"},
 		"well, with less lag":  {Course{Kept: true, Well: true, Lead: "a", Lag: 30, PeakLag: 900}, "🟡 Group a looks healthy again — Looks better; nothing to do now", "Lag is down from 900 to 30."},
 		"flapping":             {Course{Kept: true, Well: true, Flapping: true}, "🟠 Group a hung — Fix in working hours", "It is flapping"},
 		"recovered":            {Course{Stopped: stopped, Recovered: over}, "🟢 Group a is reading again, after 12 minutes — Over", "Earlier, group a hung. Nothing to do now."},

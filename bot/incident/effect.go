@@ -143,7 +143,12 @@ func needsOwnSteps(was, f diagnose.Finding, x Standing) bool {
 
 // isPastEviction reports whether the card has left an eviction's steps for later trouble. Only another eviction brings them back.
 func (m *move) isPastEviction(x Standing) bool {
-	return m.outlasted && m.s.cause().Family == diagnose.FamilyEvictionTrigger && !x.isLooping() && !x.isEffect()
+	return m.outlasted != nil && m.s.cause().Family == diagnose.FamilyEvictionTrigger && !x.isLooping() && !x.isEffect()
+}
+
+// retellsEviction reports whether such an eviction leads again only because the later trouble's cause is out of sight, as in a rebalance.
+func (m *move) retellsEviction(before, x Standing) bool {
+	return m.isPastEviction(x) && x.Class == m.s.cause().Class && x.Evicted.Sub(before.Evicted) < sameEviction && !x.HasStopped()
 }
 
 // Advised is the diagnosis whose steps the card shows, nil before the first verdict.

@@ -174,3 +174,18 @@ func TestStepsReturnToAnEvictionOnlyWithTheNext(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOldEvictionThatLeadsAgainBringsNoStepsBack(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.stop(diagnose.PollInterval, diagnose.SignStalled)
+	w.s.Standings[0].Course.Restarted = true
+	evicted := diagnose.FactTime("dropped_at", w.s.LeadStanding().Evicted)
+	for _, class := range []diagnose.Class{diagnose.LagStableGroup, diagnose.PollInterval} {
+		w.set("a", class, diagnose.SignBehind, func(d *diagnose.Diagnosis) {
+			d.Findings[0].Urgency, d.Findings[0].Facts = diagnose.Today, []diagnose.Fact{evicted}
+		})
+		if w.pass(8 * m); w.s.advisedClass() != diagnose.LagStableGroup {
+			t.Errorf("with %s the steps are for %s", class, w.s.advisedClass())
+		}
+	}
+}

@@ -19,7 +19,7 @@ func (e Examined) apply(m *move) {
 		return
 	}
 	advised := s.advisedClass()
-	m.outlasted = s.Present != nil
+	m.outlasted = s.Present
 	m.rewordIf(s.Trouble != "")
 	s.forget(oneCheck)
 	m.checked, m.outageAt = true, e.OutageAt
@@ -133,12 +133,14 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 		s.Gone = m.now
 		m.reword()
 	case !x.Course.Ailed && isOfGroup(was) && was.Class.Decides() && x.isHidden(): // it was too early to tell, and now nothing tells
-	case !x.Course.Ailed, x.State == diagnose.Unwell && !s.explainsAsEffect(f, before, x):
+	case !x.Course.Ailed, x.State == diagnose.Unwell && !s.explainsAsEffect(f, before, x) && !m.retellsEviction(before, x):
 		m.reviseVerdict(withUrgency(d, x.Urgency))
 		m.shown = true
 	case x.State != diagnose.Well:
 		m.reviseVerdict(withDeadlineOf(f, withUrgency(*s.Diagnosis, x.Urgency)))
-		if needsOwnSteps(was, f, x) || m.isPastEviction(x) {
+		if m.retellsEviction(before, x) {
+			s.Present = m.outlasted
+		} else if needsOwnSteps(was, f, x) || m.isPastEviction(x) {
 			s.Present = &d
 		}
 	case isOwnEviction(was, f, x): // it says that the member is back

@@ -3,6 +3,8 @@ package incident
 import (
 	"slices"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // New returns the state of an incident that has had no event. The first event
@@ -33,8 +35,8 @@ type move struct {
 	checked, shown bool
 	// grew says that it found a group's outage greater than people know it.
 	grew bool
-	// outlasted says that the check before it showed other steps than the cause's.
-	outlasted bool
+	// outlasted is the diagnosis whose steps the check before showed, if they weren't the cause's.
+	outlasted *diagnose.Diagnosis
 	// outageAt is that of [Examined].
 	outageAt time.Time
 	// edit says that the card has changed, details that its first reply has too.
