@@ -77,7 +77,8 @@ var plans = map[diagnose.Class]string{
 		"Step 2 identifies the client, but needs the broker's request log.",
 	"open-transaction": "An open transaction ends when its producer restarts, or when it times out. For a hanging one, see [the other cases](#in-other-cases).",
 	"poll-interval": "Start with your card's *Next* line. There are two cases:\n\n" +
-		"- **The consumer waits for a database or service.** Skip these steps, and [find the blocked call](#the-consumer-may-be-blocked-in-a-call).\n" +
+		"- **The consumer waits for a database or service.** Suspect that if the group had no backlog before it stopped, or if full batches usually finish in time. " +
+		"Skip these steps, and [find the blocked call](#the-consumer-may-be-blocked-in-a-call).\n" +
 		"- **Its batches are too large,** as in this example. Do step 1, and go on to the next only if evictions continue.",
 	"process-gone":     "Find out why the process died, and bring it back.",
 	"process-replaced": "Find out why the old process ended. Steps 2 and 3 make the next restart cheaper.",

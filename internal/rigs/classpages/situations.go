@@ -142,9 +142,8 @@ var situations = map[diagnose.Class][]situation{
 		},
 	},
 	"poll-interval": {
-		{heading: "The consumer may be blocked in a call", intro: "Smaller batches don't help a consumer that waits for a database or a service. " +
-			"Suspect that if the group had no backlog before it stopped, or if its full batches usually finish in time.", choices: []choice{
-			{"restart-the-last-consumer", "the group's last consumer hangs"},
+		{heading: "The consumer may be blocked in a call", intro: "Smaller batches don't help a consumer that waits for a database or a service. Take the first line that fits.", choices: []choice{
+			{"restart-the-last-consumer", "the only remaining consumer hangs"},
 			{"dump-the-next-owner", "the consumer that took over hangs too"},
 			{"check-what-they-call", "the group stays stuck"},
 			{"find-the-blocked-call", ""},
