@@ -81,14 +81,17 @@ func (p *Partition) measureRatesSinceRebalance(g *diagnose.Group, now time.Time)
 		}
 		p.In, p.Out, p.Rebalanced = p.ArrivalOver(span, now), Rate{float64(p.Committed-offset) / took.Minutes(), span}, true
 	case finished <= 0 && len(before.Members) > 0 && len(last.Members) > len(before.Members):
-		p.Out = Rate{}
+		p.Out, p.Rebalanced = Rate{}, true
 	}
 }
+
+// awaitsPace says that its first batch after a scale-up isn't done. It was behind, so that is no health.
+func (p Partition) awaitsPace() bool { return p.Rebalanced && !p.Out.Known() }
 
 // RatesSinceRebalance sums the records written and read a second. It reports false unless all partitions were measured that way.
 func RatesSinceRebalance(g *diagnose.Group, now time.Time) (written, read float64, ok bool) {
 	for _, p := range Partitions(g, now) {
-		if !p.Rebalanced || !p.In.Known() {
+		if !p.Rebalanced || !p.In.Known() || p.awaitsPace() {
 			return 0, 0, false
 		}
 		written, read = written+p.In.PerMinute/60, read+p.Out.PerMinute/60

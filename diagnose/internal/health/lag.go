@@ -72,13 +72,13 @@ func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
 			rated = rated && p.In.Known() && (p.Out.Known() || p.Committed < 0)
 		}
 	}
-	patience, age := cmp.Or(g.limit, worst.Patience()), g.now.Sub(worst.Arrived)
-	if s.Records < fewRecords || age < patience/2 {
+	patience, age := cmp.Or(g.limit, g.allowLag(worst)), g.now.Sub(worst.Arrived)
+	if s.Records < fewRecords || age < patience/2 && !worst.awaitsPace() {
 		return s, false
 	}
 	if out == 0 { // too young for a pace
 		s.Due = g.now.Add(MinPatience)
-		return withUrgency(s, diagnose.UrgencyUnknown), age >= patience && jobPause(g.runs) == 0
+		return withUrgency(s, diagnose.UrgencyUnknown), (age >= patience || worst.awaitsPace()) && jobPause(g.runs) == 0
 	}
 	delay := minutes(float64(s.Records) / out)
 	s.BehindSeconds, s.PerMinute = int(delay.Seconds()), math.Round(in-out)
@@ -119,6 +119,14 @@ func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
 		s.Due = g.now.Add(minutes(float64(s.Records) / (out - in))).Truncate(time.Second)
 	}
 	return s, true
+}
+
+// allowLag returns how far behind a partition may be. A habit of rare commits explains lag; a slow batch only explains a pause.
+func (g *group) allowLag(p Partition) time.Duration {
+	if habit := max(p.PauseSeconds, g.Habit.CommitPauseSeconds); habit > 0 {
+		p.Pause = min(p.Pause, time.Duration(habit)*time.Second)
+	}
+	return p.Patience()
 }
 
 // AlignRates takes the rates of one client's partitions over one span, the shortest that any with a backlog needs. It
