@@ -217,6 +217,9 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 			if c.Lead != "" && f.Subject != "group "+c.Lead {
 				who = "Group " + Clean(c.Lead, maxName)
 			}
+			if c.Sign.Kind == diagnose.SignBehind && f.Class == diagnose.LagStableGroup {
+				state = "is still behind"
+			}
 			head, words = who+" "+state, markTerms("Lag is "+c.describeLag()+". "+describePast(f))
 		}
 	}

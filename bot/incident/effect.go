@@ -110,7 +110,8 @@ func (s *State) explainsAsEffect(f diagnose.Finding, before, x Standing) bool {
 	case s.Lead.isOtherGroupThan(was):
 		return false
 	case f.Class.Is(diagnose.Symptom):
-		return was.Class.Empties() || !before.Course.Stopped.IsZero() || !f.Class.Decides() && !was.Class.Is(diagnose.Symptom)
+		stillBehind := x.Sign.Kind == diagnose.SignBehind && was.Class == diagnose.LagStableGroup // a rebalance hides that cause
+		return was.Class.Empties() || !before.Course.Stopped.IsZero() || !f.Class.Decides() && (stillBehind || !was.Class.Is(diagnose.Symptom))
 	}
 	return f.Class.Is(diagnose.TellsLosses) && f.Confidence != diagnose.Confirmed && was.Class.Is(diagnose.KillsMembers|diagnose.CutsOffClients)
 }

@@ -189,3 +189,12 @@ func TestAnOldEvictionThatLeadsAgainBringsNoStepsBack(t *testing.T) {
 		}
 	}
 }
+
+func TestLagKeepsItsCauseThroughARebalance(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.LagStableGroup, diagnose.SignBehind, behind)
+	w.step(delivery(w.notice("a")))
+	w.set("a", diagnose.Undecided, diagnose.SignBehind, behind)
+	w.pass(2 * m)
+	w.want(diagnose.LagStableGroup, true)
+}
