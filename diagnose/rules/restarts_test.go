@@ -108,9 +108,9 @@ func TestACrashLoopGoesOnThroughADeathThatFollowedAPause(t *testing.T) {
 	}
 }
 
-// One consumer takes 160 s a batch and starves three partitions; then three more consumers join.
+// One consumer takes 105 or 160 s a batch and starves some partitions; then more consumers join.
 func TestAScaleUpGetsTheTimeOfItsSlowBatches(t *testing.T) {
-	for name, hangsAfter := range map[string]time.Duration{"scale-up-waits": 2 * time.Minute, "scale-up-first-batch": 6 * time.Minute} {
+	for name, hangsAfter := range map[string]time.Duration{"scale-up-waits": 2 * time.Minute, "scale-up-first-batch": 6 * time.Minute, "scale-up-thinned-commits": 6 * time.Minute} {
 		for wait, urgent := range map[time.Duration]bool{0: false, hangsAfter: true} {
 			f := classifyRecording(t, name, func(e *diagnose.Evidence) {
 				g := &e.Groups[0]

@@ -23,7 +23,7 @@ func measureLastBatch(g *diagnose.Group, p diagnose.PartitionProgress) time.Dura
 	if !waited(p.Still.Add(-smoothPause)) {
 		return 0
 	}
-	began := findOwnersCommit(g, p.Owner, p.Still.Add(-time.Second))
+	began := findBatchStart(g, p)
 	if began.IsZero() {
 		return 0
 	}
@@ -37,6 +37,24 @@ func measureLastBatch(g *diagnose.Group, p diagnose.PartitionProgress) time.Dura
 		return took.Truncate(time.Second)
 	}
 	return 0
+}
+
+// findBatchStart is the commit before a partition's last move, by the member that held it then.
+func findBatchStart(g *diagnose.Group, p diagnose.PartitionProgress) time.Time {
+	before, records := p.Still.Add(-time.Second), g.History.Records
+	if next := slices.IndexFunc(records, func(r diagnose.GroupRecord) bool { return !r.At.Before(p.Still) }); next > 0 {
+		for _, m := range records[next-1].Members {
+			if !slices.Contains(m.Partitions, p.TopicPartition) {
+				continue
+			}
+			for _, c := range slices.Backward(g.History.Commits) {
+				if c.At.Before(before) && slices.Contains(m.Partitions, c.TopicPartition) {
+					return c.At
+				}
+			}
+		}
+	}
+	return findOwnersCommit(g, p.Owner, before)
 }
 
 // awaitFirstBatch restarts the clock of a partition that waited behind slow batches until its group grew. Its first
