@@ -151,7 +151,7 @@ func (s *Standing) followHalt(before Standing) {
 	}
 }
 
-// holdUrgency keeps Act now while a halt stands, or a loop goes on without a restart. What couldn't be measured keeps
+// holdUrgency keeps Act now while a halt stands, and in a loop until a restart or until it eases. What couldn't be measured keeps
 // its last cause and urgency, unless it has just made progress.
 func (s *Standing) holdUrgency(before Standing) {
 	c := s.Course

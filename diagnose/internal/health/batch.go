@@ -44,13 +44,12 @@ func findBatchStart(g *diagnose.Group, p diagnose.PartitionProgress) time.Time {
 	before, records := p.Still.Add(-time.Second), g.History.Records
 	if next := slices.IndexFunc(records, func(r diagnose.GroupRecord) bool { return !r.At.Before(p.Still) }); next > 0 {
 		for _, m := range records[next-1].Members {
-			if !slices.Contains(m.Partitions, p.TopicPartition) {
+			held := func(x diagnose.TopicPartition) bool { return slices.Contains(m.Partitions, x) }
+			if !held(p.TopicPartition) {
 				continue
 			}
-			for _, c := range slices.Backward(g.History.Commits) {
-				if c.At.Before(before) && slices.Contains(m.Partitions, c.TopicPartition) {
-					return c.At
-				}
+			if at := findLastCommit(g, before, held); !at.IsZero() {
+				return at
 			}
 		}
 	}
@@ -120,10 +119,14 @@ func RatesSinceRebalance(g *diagnose.Group, now time.Time) (written, read float6
 // findOwnersCommit is the last commit before a moment to any partition of a member. Of a busy
 // group the evidence keeps one partition of each request only.
 func findOwnersCommit(g *diagnose.Group, owner string, before time.Time) time.Time {
+	return findLastCommit(g, before, func(x diagnose.TopicPartition) bool {
+		return slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner == owner && p.TopicPartition == x })
+	})
+}
+
+func findLastCommit(g *diagnose.Group, before time.Time, fits func(diagnose.TopicPartition) bool) time.Time {
 	for _, c := range slices.Backward(g.History.Commits) {
-		if c.At.Before(before) && slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
-			return p.Owner == owner && p.TopicPartition == c.TopicPartition
-		}) {
+		if c.At.Before(before) && fits(c.TopicPartition) {
 			return c.At
 		}
 	}
