@@ -40,7 +40,7 @@ func TestFixOverwritesNothing(t *testing.T) {
 		{"another profile has it.properties", consumer + "group-id=mail\n#---\nspring.profiles=dev\n" + producer + "group-id=dev", consumer + "group-id=…"},
 		{"the base document has it.yml", producer + "acks: all\n---\nspring.profiles: prod\n" + consumer + "acks: 0", producer + "acks=…, but only if it is to override " + producer + "acks,"},
 		{"an earlier document has it.properties", producer + "acks=all\n#---\n" + consumer + "acks=0", producer + "acks=…, but only if"},
-		{"all clients have it.properties", "spring.kafka.properties.acks=all\n" + consumer + "acks=0", producer + "acks=…, but only if it is to override spring.kafka.properties.acks,"},
+		{"all clients have it.properties", "spring.kafka.properties.acks=all\n" + consumer + "acks=0", producer + "acks=…, but only if it is to override spring.kafka.properties.acks, which is set already; else delete the line; if code of yours reads it"},
 		{"only a profile has it.properties", consumer + "acks=0\n#---\nspring.profiles=dev\n" + producer + "acks=all", producer + "acks=…; if code"},
 		{"a connector.properties", "connector.class=a.Sink\nconsumer.override.max.poll.records=50\nconsumer.max.poll.records=900", "delete the line: consumer.override.max.poll.records is already set in line 2"},
 		{"a typo.properties", "group.id=g\nmax.poll.records=50\nmax.poll.record=900", "delete the line: max.poll.records is already set in line 2"},

@@ -18,7 +18,8 @@ func (c *checker) describeIgnored(s *setting) note {
 	if taken := c.doc.findSetting(moved); taken != nil {
 		n.fix = fmt.Sprintf("%s; if code of yours reads it, say --allow '%s'", describeTaken(taken), s.Key)
 	} else if i := slices.IndexFunc(c.doc.settings, moved.overrides); i >= 0 {
-		n.fix = fmt.Sprintf("%s=…, but only if it is to override %s, which is set already; else delete the line", s.spell(s.meant), c.doc.settings[i].Key)
+		n.fix = fmt.Sprintf("%s=…, but only if it is to override %s, which is set already; else delete the line; if code of yours reads it, say --allow '%s'",
+			s.spell(s.meant), c.doc.settings[i].Key, s.Key)
 	}
 	return n
 }
