@@ -267,7 +267,8 @@ steps:
       - for: [java]
         text: >-
           The consumer's exact pace is unknown: {per_record_missing}. The consumer's metric `time-between-poll-max` shows
-          its slowest batch. Lower `max.poll.records` until that is under half of `max.poll.interval.ms`.
+          its slowest batch; without it, time one from poll() to poll(). Lower `max.poll.records` until that is under
+          half of `max.poll.interval.ms`.
       - for: [librdkafka, kafka-python, aiokafka]
         text: >-
           Its exact pace is unknown: {per_record_missing}. Time your code from one poll to the next and divide by the messages it

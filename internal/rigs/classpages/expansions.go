@@ -144,7 +144,7 @@ var expansions = map[string]expansion{
 	},
 	"poll-interval: scale-the-batch": {
 		"42 % of that batch can be processed in half of the limit.",
-		"Its 500 records took almost 6 min, and the limit is 5 min. To leave room, aim at half the limit. That allows 210 records, or 42 % of the batch.",
+		"Its 500 records took up to 6 min, and the limit is 5 min. To leave room, aim at half the limit. That allows 210 records, or 42 % of the batch.",
 	},
 	"poll-interval: time-a-batch": {
 		blockedCallShort,
