@@ -20,7 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-var update = flag.Bool("update", false, "write the thread in docs/channel.md, and the simulator's recorded scores")
+var update = flag.Bool("update", false, "write the thread in docs/channel.md, and the simulator's recorded scores and verdicts")
 
 // reader is a Poster that notes what somebody who follows one thread sees.
 type reader struct {

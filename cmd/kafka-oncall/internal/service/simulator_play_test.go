@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/judge"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/model"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/trace"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/alerting"
@@ -36,13 +37,7 @@ func simulate(t *testing.T, scenario draw.Scenario, by opener) (run truth.Run, m
 	cluster, run := model.Play(scenario)
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
-		kafka := scriptedkafka.NewReplay(cluster, start)
-		time.Sleep(draw.LeadIn + 370*time.Millisecond) // out of step with the producers, which write at whole seconds
-
-		slack, err := slackdouble.StartInMemory(slackdouble.Options{})
-		check(t, err)
-		t.Cleanup(slack.Close)
-		s := serveInMemory(t, loadSimulatedConfig(t, slack, by), kafka)
+		s, slack := serveTrace(t, cluster, by)
 		ctx, cancel := context.WithDeadline(t.Context(), start.Add(draw.End))
 		defer cancel()
 		var alerts sync.WaitGroup
@@ -60,6 +55,18 @@ func simulate(t *testing.T, scenario draw.Scenario, by opener) (run truth.Run, m
 		messages = judge.ReadJournal(slack.Journal(0), start, slackdouble.DefaultUser)
 	})
 	return run, messages
+}
+
+// serveTrace replays a trace from now on, and starts a server once its lead-in is over.
+func serveTrace(t *testing.T, cluster *trace.Cluster, by opener) (*Service, *slackdouble.Server) {
+	t.Helper()
+	kafka := scriptedkafka.NewReplay(cluster, time.Now())
+	time.Sleep(draw.LeadIn + 370*time.Millisecond) // out of step with the producers, which write at whole seconds
+
+	slack, err := slackdouble.StartInMemory(slackdouble.Options{})
+	check(t, err)
+	t.Cleanup(slack.Close)
+	return serveInMemory(t, loadSimulatedConfig(t, slack, by), kafka), slack
 }
 
 func loadSimulatedConfig(t *testing.T, slack *slackdouble.Server, by opener) config.Config {
