@@ -32,7 +32,7 @@ linters:
       rules:
         # The arrows: cmd → bot → playbooks → diagnose.
         pure-core:
-          files: ["**/diagnose/*.go", "**/diagnose/facts/*.go", "**/diagnose/rules/**/*.go"]
+          files: ["**/diagnose/*.go", "**/diagnose/facts/*.go", "**/diagnose/rules/**/*.go", "**/internal/timeline/**/*.go", "!**/history/readers_test.go"]
           list-mode: lax
           allow: [net/netip] # addresses as values
           deny: &impure

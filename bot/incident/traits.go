@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // Traits are what an incident needs of the evidence besides the diagnosis.
@@ -163,7 +164,7 @@ func (t *Traits) readGroup(g diagnose.Group) {
 	t.Streams, t.Members = g.Protocol == "streams", len(state.Members)
 	t.Reader = readers.Recognise(&g).Kind
 	t.Excused, t.Lag = g.MaxLagSeconds > 0, g.Progress.Rest.Waiting
-	for _, m := range slices.Backward(listLostMembers(g.History.Records)) {
+	for _, m := range slices.Backward(history.ListDeparted(&g)) {
 		t.Left, t.Spare = addTrait(t.Left, m.ID), t.Spare || len(m.Partitions) == 0
 	}
 	for _, m := range state.Members { // a KIP-848 member keeps its id when it rejoins
@@ -174,37 +175,27 @@ func (t *Traits) readGroup(g diagnose.Group) {
 			t.Offsets = append(t.Offsets, Offset{p.TopicPartition, p.Committed, p.End})
 		}
 	}
-	for _, s := range slices.Backward(g.Snapshots) {
-		for _, m := range s.Members {
-			t.Streams = t.Streams || strings.Contains(m.ClientID, "-StreamThread-")
-			// A sidecar's loopback address and a library's default client id are no common ground.
-			host := diagnose.MemberAddress(m.Host)
-			if !strings.HasPrefix(host, "127.") && host != "::1" {
-				t.Hosts = addTrait(t.Hosts, host)
-			}
-			if diagnose.ClientIDLibrary(m.ClientID, g.ID) == "" {
-				t.Clients = addTrait(t.Clients, m.ClientID)
-			}
+	for _, m := range history.LastDescribedMembers(&g) {
+		t.Streams = t.Streams || strings.Contains(m.ClientID, "-StreamThread-")
+		// A sidecar's loopback address and a library's default client id are no common ground.
+		host := diagnose.MemberAddress(m.Host)
+		if !strings.HasPrefix(host, "127.") && host != "::1" {
+			t.Hosts = addTrait(t.Hosts, host)
 		}
-		if len(s.Members) > 0 {
-			break
+		if diagnose.ClientIDLibrary(m.ClientID, g.ID) == "" {
+			t.Clients = addTrait(t.Clients, m.ClientID)
 		}
 	}
-	for _, r := range slices.Backward(g.History.Records) {
-		var session, poll []string
-		for _, m := range r.Members {
-			timeout := strconv.Itoa(int(m.SessionTimeoutMS))
-			if m.SessionTimeoutMS == 0 { // under KIP-848 it is the group's
-				timeout = g.Settings["consumer.session.timeout.ms"].Value
-			}
-			session, poll = append(session, timeout), append(poll, strconv.Itoa(int(m.RebalanceTimeoutMS)))
+	var session, poll []string
+	for _, m := range history.LastRecordedMembers(&g) {
+		timeout := strconv.Itoa(int(m.SessionTimeoutMS))
+		if m.SessionTimeoutMS == 0 { // under KIP-848 it is the group's
+			timeout = g.Settings["consumer.session.timeout.ms"].Value
 		}
-		if len(r.Members) > 0 {
-			t.addSetting(facts.OfGroup(g.ID), diagnose.SettingSessionTimeout, session...)
-			t.addSetting(facts.OfGroup(g.ID), diagnose.SettingPollInterval, poll...)
-			break
-		}
+		session, poll = append(session, timeout), append(poll, strconv.Itoa(int(m.RebalanceTimeoutMS)))
 	}
+	t.addSetting(facts.OfGroup(g.ID), diagnose.SettingSessionTimeout, session...)
+	t.addSetting(facts.OfGroup(g.ID), diagnose.SettingPollInterval, poll...)
 }
 
 func (t *Traits) addSetting(of, name string, values ...string) {
@@ -214,15 +205,3 @@ func (t *Traits) addSetting(of, name string, values ...string) {
 }
 
 func addTrait(to []string, x string) []string { return appendName(to, x, maxTraits) }
-
-// listLostMembers returns each as the last record that has it does, in the order in which they went.
-func listLostMembers(records []diagnose.GroupRecord) (lost []diagnose.RecordMember) {
-	for i := 1; i < len(records); i++ {
-		for _, m := range records[i-1].Members {
-			if !slices.ContainsFunc(records[i].Members, func(x diagnose.RecordMember) bool { return x.ID == m.ID }) {
-				lost = append(lost, m)
-			}
-		}
-	}
-	return lost
-}

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // gapFactor times the interval without any answer is a gap in the watch.
@@ -87,7 +87,7 @@ func (l *habitLearner) learnCommits(s habitSample) {
 	moved, pause := s.committed != l.last.committed, s.at.Sub(l.waitingSince)
 	switch {
 	case !moved:
-	case l.waitingSince.IsZero() || pause < health.MinPatience:
+	case l.waitingSince.IsZero() || pause < timeline.MinPatience:
 		l.Commits.Repeats = 0
 		if l.quickCommits++; l.quickCommits >= commitRepeats {
 			l.Commits = ledger.Rhythm{}

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/offsets"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // findJump returns the largest commit that went back, or went ahead while the group was
@@ -45,5 +45,5 @@ func findLoop(steps []offsets.Step) (since time.Time, loops bool) {
 			back = append(back, s.At)
 		}
 	}
-	return highest.At, len(back) >= laps && steps[len(steps)-1].At.Sub(back[len(back)-laps]) < health.MinPatience
+	return highest.At, len(back) >= laps && steps[len(steps)-1].At.Sub(back[len(back)-laps]) < timeline.MinPatience
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // Two samples show a stall. After a gap in the watch one has to do, or the wait would begin anew.
@@ -19,7 +19,7 @@ func (g *sweptGroup) fellBehindUnseen(before ringLag, interval time.Duration) bo
 		return false
 	}
 	arrived := float64(g.lag.EndTotal-before.end) / float64(max(1, len(g.commits)))
-	usual := max(1, int64(arrived*(health.MinPatience/2).Seconds()/gap.Seconds()))
+	usual := max(1, int64(arrived*(timeline.MinPatience/2).Seconds()/gap.Seconds()))
 	if len(g.commits) == 0 { // a share group has only its sum
 		return g.lag.Total > usual
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // Samples alone may call a group stopped only where the offsets topic could not excuse it: they have seen it commit
@@ -57,7 +57,7 @@ func (w *Watcher) showsStopped(r *groupRing, now time.Time) bool {
 // wasService reports whether an empty group was seen at work for a whole window, with no pause that a job might take.
 func (r *groupRing) wasService() bool {
 	for i, s := range r.snaps {
-		if len(s.Members) == 0 && i < len(r.snaps)-1 && (i == 0 || s.Until.Sub(s.At) >= health.MinPatience) {
+		if len(s.Members) == 0 && i < len(r.snaps)-1 && (i == 0 || s.Until.Sub(s.At) >= timeline.MinPatience) {
 			return false
 		}
 	}
@@ -81,7 +81,7 @@ func (r *groupRing) hasStoppedMember() bool {
 	for _, x := range r.rests {
 		owner := owners[x.TopicPartition]
 		was, known := stopped[owner]
-		stopped[owner] = (was || !known) && read.Sub(x.since()) >= health.MinPatience/2
+		stopped[owner] = (was || !known) && read.Sub(x.since()) >= timeline.MinPatience/2
 	}
 	return slices.ContainsFunc(r.last().Members, func(m diagnose.Member) bool { return stopped[m.ID] })
 }

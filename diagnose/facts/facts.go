@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // Facts is what follows from the evidence and is shared by several rules:
@@ -25,7 +27,11 @@ type Facts struct {
 	GroupErrors map[string]GroupError
 
 	alertMeasure func() diagnose.Measure
+	timelines
 }
+
+// timelines is embedded without its name, which is internal.
+type timelines = timeline.Cache
 
 // AlertMeasure is [diagnose.Evidence.AlertMeasure], worked out once for facts from [New]: rules ask for
 // each broker and group, and an answer takes dozens of patterns.
@@ -62,7 +68,7 @@ func (f *Facts) MeasuredWhole(subject string) bool {
 
 // New works the facts out. e must be sorted (see [Evidence.Sorted]).
 func New(e *diagnose.Evidence, l diagnose.Limits) *Facts {
-	f := &Facts{Evidence: e, Limits: l, alertMeasure: sync.OnceValue(e.AlertMeasure)}
+	f := &Facts{Evidence: e, Limits: l, alertMeasure: sync.OnceValue(e.AlertMeasure), timelines: timeline.NewCache()}
 	for i := range e.Brokers {
 		f.Brokers = append(f.Brokers, NewBroker(f, &e.Brokers[i]))
 	}
@@ -198,29 +204,18 @@ func Restated(c diagnose.Citation) diagnose.Citation {
 
 // StateDead is what DescribeGroups says of a group that its coordinator does not
 // hold.
-const StateDead = "Dead"
+const StateDead = history.StateDead
 
 // Unlisted says that the group was seen and its coordinator no longer lists it: the
 // snapshots are of the past.
-func Unlisted(g *diagnose.Group) bool {
-	n := len(g.Snapshots)
-	return g.Status == diagnose.StatusEmpty && n > 0 && Until(g.Snapshots[n-1]).Before(g.AsOf)
-}
+func Unlisted(g *diagnose.Group) bool { return history.IsUnlisted(g) }
 
 // Until is the last moment for which the snapshot is known to hold.
 func Until(s diagnose.GroupSnapshot) time.Time { return Latest(s.At, s.Until) }
 
 // State returns the group's present snapshot; a group that is no longer listed is
 // Dead and has no members.
-func State(g *diagnose.Group) (diagnose.GroupSnapshot, bool) {
-	if Unlisted(g) {
-		return diagnose.GroupSnapshot{At: g.AsOf, Until: g.AsOf, State: StateDead}, true
-	}
-	if len(g.Snapshots) == 0 {
-		return diagnose.GroupSnapshot{}, false
-	}
-	return g.Snapshots[len(g.Snapshots)-1], true
-}
+func State(g *diagnose.Group) (diagnose.GroupSnapshot, bool) { return history.State(g) }
 
 // Consuming says that a group in this state consumes: a classic group that is Stable, or a
 // KIP-848 group, whose members read on while it reconciles.

@@ -15,6 +15,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 const (
@@ -113,8 +114,8 @@ func citeOwnReading(f *facts.Facts, m measure.Measure) []diagnose.Citation {
 		out = sessions.CiteFullCaches(f)
 	}
 	for _, g := range f.GroupsAsked() {
-		if n := len(g.Lag); (m == measure.Lag || g.ID == f.Evidence.Target.Group) && n > 0 && g.LagReading.Usable() && g.Lag[n-1].Total >= most {
-			most = g.Lag[n-1].Total
+		if last, read := history.LastLag(g); (m == measure.Lag || g.ID == f.Evidence.Target.Group) && read && last.Total >= most {
+			most = last.Total
 			out = []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), "group "+g.ID+" has a lag of "+say.Count(most), g.LagReading)}
 		}
 	}

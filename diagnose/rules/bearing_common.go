@@ -6,11 +6,13 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // citeCommon cites what the sick members or partitions of a group have in common, and its other ones lack.
 func citeCommon(g *diagnose.Group, scope diagnose.Scope) (out []diagnose.Citation) {
-	if len(g.Snapshots) == 0 || scope.MayBeCut() || g.Progress.Rest.Partitions > 0 {
+	last, described := history.LastSnapshot(g)
+	if !described || scope.MayBeCut() || g.Progress.Rest.Partitions > 0 {
 		return nil
 	}
 	sickLeaders, otherLeaders, owners := []int32{}, []int32{}, map[string]bool{}
@@ -22,14 +24,14 @@ func citeCommon(g *diagnose.Group, scope diagnose.Scope) (out []diagnose.Citatio
 		}
 	}
 	var sickHosts, otherHosts, sickClients, otherClients []string
-	for _, m := range g.Snapshots[len(g.Snapshots)-1].Members {
+	for _, m := range last.Members {
 		if host := diagnose.MemberAddress(m.Host); owners[m.ID] {
 			sickHosts, sickClients = append(sickHosts, host), append(sickClients, m.ClientID)
 		} else if len(m.Partitions) > 0 {
 			otherHosts, otherClients = append(otherHosts, host), append(otherClients, m.ClientID)
 		}
 	}
-	members := diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1))
+	members := history.StatePath(g)
 	if host, found := findDistinction(sickHosts, otherHosts); found && host != "" {
 		out = append(out, facts.Cite(members, fmt.Sprintf("the %d consumers concerned run on %s, and no other does", len(sickHosts), host), g.Reading))
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // Chart returns the series behind a diagnosis: session errors of a
@@ -142,21 +143,18 @@ const minErrorChart = 2
 
 // chartLag shows a group that falls behind, none that keeps up or catches up.
 func chartLag(f *facts.Facts, g *diagnose.Group) *diagnose.Chart {
-	n := len(g.Lag)
-	if n < minChart || g.Lag[n-1].Total-g.Lag[0].Total < f.Limits.LagGrowthRecords {
+	first, samples := history.FirstLag(g)
+	last, _ := history.LastLag(g)
+	if samples < minChart || last.Total-first.Total < f.Limits.LagGrowthRecords {
 		return nil
 	}
-	end := g.Lag[n-1].At
-	span := end.Sub(g.Lag[0].At)
+	end := last.At
+	span := end.Sub(first.At)
 	step := max(1, int(math.Ceil(span.Minutes()/diagnose.MaxChart)))
 	c := diagnose.Chart{Title: "Consumer lag", Unit: "records", Step: step}
 	for i := min(diagnose.MaxChart, int(span.Minutes())/step+1) - 1; i >= 0; i-- {
 		until := end.Add(-time.Duration(i*step) * time.Minute)
-		after := slices.IndexFunc(g.Lag, func(p diagnose.LagPoint) bool { return p.At.After(until) })
-		if after < 0 {
-			after = n
-		}
-		c.Values = append(c.Values, float64(g.Lag[max(0, after-1)].Total))
+		c.Values = append(c.Values, float64(history.FindLag(g, until).Total))
 	}
 	if len(c.Values) < minChart {
 		return nil

@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // Classify names the causes. It is pure: the same evidence and limits give the same diagnosis.
@@ -335,8 +336,8 @@ func measureBlast(f *groups.Membership, primary diagnose.Finding) diagnose.Blast
 			continue
 		}
 		b.Topics = append(b.Topics, listAssignedTopics(g)...)
-		if n := len(g.Lag); n > 0 && g.LagReading.Usable() {
-			b.LagRecords = max(0, b.LagRecords) + g.Lag[n-1].Total
+		if last, read := history.LastLag(g); read {
+			b.LagRecords = max(0, b.LagRecords) + last.Total
 		}
 	}
 	slices.Sort(b.Topics)
@@ -374,11 +375,10 @@ func listAffectedGroups(f *groups.Membership, primary diagnose.Finding) []string
 // listAssignedTopics are the topics assigned in the group's latest state.
 func listAssignedTopics(g *diagnose.Group) []string {
 	var out []string
-	if n := len(g.Snapshots); n > 0 {
-		for _, m := range g.Snapshots[n-1].Members {
-			for _, p := range m.Partitions {
-				out = append(out, p.Topic)
-			}
+	last, _ := history.LastSnapshot(g)
+	for _, m := range last.Members {
+		for _, p := range m.Partitions {
+			out = append(out, p.Topic)
 		}
 	}
 	slices.Sort(out)

@@ -13,6 +13,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 func quietRule() diagnose.Rule {
@@ -78,7 +80,7 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 		w := health.Describe(h.Subject, h.Signs[0], f.At())
 		o.Headline, o.Summary = w.Headline, w.Detail
 	}
-	if g := f.SubjectGroup(o.Subject); g != nil && health.HasLongQueue(g, f.At()) {
+	if g := f.SubjectGroup(o.Subject); g != nil && timeline.Of(f, g).HasLongQueue() {
 		o.Missing = append(o.Missing, "whether the partitions that wait get their turn")
 	}
 	if len(caveats) > 0 {
@@ -181,11 +183,11 @@ func describeGroup(f *groups.Membership) string {
 	words := "it has " + say.Plural(len(st.Members), "consumer", "consumers")
 	if len(st.Members) == 0 {
 		words = "it has no members"
-		if slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return f.At().Sub(p.CommitAt) < time.Minute }) && len(g.History.Records) <= 1 && g.ProtocolType == "" {
+		if slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return f.At().Sub(p.CommitAt) < time.Minute }) && !history.HasRebalanced(g) && g.ProtocolType == "" {
 			words = "it has consumers that commit without joining,"
 		}
 	}
-	lag, known := health.FormatLag(g, f.At())
+	lag, known := health.FormatLag(timeline.Of(f, g))
 	if r := readers.Recognise(g); len(st.Members) == 0 && readers.Of(r.Kind).NeverJoins {
 		if words = describeKind(r); known {
 			words += ". Its lag is " + lag
@@ -193,7 +195,7 @@ func describeGroup(f *groups.Membership) string {
 	} else if known {
 		words += " and a lag of " + lag
 	}
-	if f.MeasuredHealthy(facts.OfGroup(g.ID)) && len(st.Members) > 0 && !health.MissesCommits(g, f.At()) {
+	if f.MeasuredHealthy(facts.OfGroup(g.ID)) && len(st.Members) > 0 && !timeline.Of(f, g).MissesCommits() {
 		words += ", and keeps up"
 	}
 	// A group runs on two protocols for years without anybody noticing.
@@ -219,7 +221,7 @@ func describeBasics(f *groups.Membership) string {
 // citeGroups cites the state, membership and lag of the groups that were asked about.
 func citeGroups(f *groups.Membership) (out []diagnose.Citation) {
 	for _, g := range listJudgedGroups(f) {
-		cites := citeGroup(g, f.At())
+		cites := citeGroup(f.Facts, g)
 		if s := f.Stability(g); s.Known && !s.Changed && len(cites) > 0 {
 			cites = slices.Insert(cites, 1, s.By)
 		}

@@ -29,7 +29,7 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 		if _, blocked := c.Fact("sync_blocked"); blocked { // only this finding is a standby's: its members' own topics are not
 			c.Reader = diagnose.Reader{Kind: diagnose.ReaderMirror}
 		}
-		if c.Class == diagnose.LagStableGroup && slices.ContainsFunc(f.HealthOf(c.Subject).Signs, func(s diagnose.Sign) bool { return health.MayWaitForHiddenDelay(g, s, f.At()) }) {
+		if c.Class == diagnose.LagStableGroup && slices.ContainsFunc(f.HealthOf(c.Subject).Signs, func(s diagnose.Sign) bool { return health.MayWaitForHiddenDelay(f, g, s) }) {
 			c.Summary += mayBeBackOff
 		}
 		kind := readers.Of(c.Reader.Kind)
@@ -148,10 +148,10 @@ func describeForReader(f *facts.Facts, s diagnose.Sign, w health.Words, o *diagn
 	}
 	switch kind := readers.KindOf(g); {
 	case s.Kind == diagnose.SignPaused, s.Kind == diagnose.SignDiverted:
-		o.Summary, o.Scope, o.Citations = w.Detail, diagnose.Scope{}, citeGroup(g, f.At())
+		o.Summary, o.Scope, o.Citations = w.Detail, diagnose.Scope{}, citeGroup(f, g)
 	case s.Kind == diagnose.SignUnread && kind.NeverJoins && !s.Since.IsZero():
 		o.Headline, o.Summary = say.Upper(o.Subject)+" "+kind.Stopped, "Its last commit was at "+say.Clock(s.Since)+". "+w.Detail
-	case health.MayWaitForHiddenDelay(g, s, f.At()):
+	case health.MayWaitForHiddenDelay(f, g, s):
 		o.Summary = w.Detail + mayBeBackOff
 	}
 }

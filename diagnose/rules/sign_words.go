@@ -11,6 +11,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // describeSign is the answer for a sign that no cause explains: what was measured, how
@@ -23,8 +25,8 @@ func describeSign(f *facts.Facts, subject string, s diagnose.Sign) diagnose.Outc
 		Facts: append(undecidedFacts(false), diagnose.FactYes("certain", true), diagnose.FactText("sign", string(s.Kind))),
 	}
 	if g := f.SubjectGroup(subject); g != nil {
-		o.Citations = citeGroup(g, f.At())
-		if lag, _, _ := health.MeasureLag(g, f.At()); s.Lag() > lag { // it counts a topic that the group may have dropped
+		o.Citations = citeGroup(f, g)
+		if lag, _ := timeline.Of(f, g).CountLag(); s.Lag() > lag { // it counts a topic that the group may have dropped
 			o.Citations = o.Citations[:min(1, len(o.Citations))]
 		}
 		if i := slices.IndexFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.TopicPartition == s.Partition }); i >= 0 {
@@ -77,7 +79,7 @@ func findOwner(g *diagnose.Group, tp diagnose.TopicPartition) (diagnose.Member, 
 }
 
 // citeGroup describes a group's present state and lag.
-func citeGroup(g *diagnose.Group, now time.Time) []diagnose.Citation {
+func citeGroup(f *facts.Facts, g *diagnose.Group) []diagnose.Citation {
 	st, ok := facts.State(g)
 	if !ok {
 		return nil
@@ -86,10 +88,10 @@ func citeGroup(g *diagnose.Group, now time.Time) []diagnose.Citation {
 	if kind := readers.KindOf(g); kind.NeverJoins && len(st.Members) == 0 {
 		words = "Group " + g.ID + ": no members, which is normal for a " + kind.Noun
 	}
-	cites := []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), words, g.Reading)}
-	if n := len(g.Lag); n > 0 && g.LagReading.Usable() {
-		lag := "lag " + say.Plural(g.Lag[n-1].Total, "record", "records")
-		if measured, _ := health.FormatLag(g, now); g.Progress.Usable() { // the summary's number
+	cites := []diagnose.Citation{facts.Cite(history.StatePath(g), words, g.Reading)}
+	if last, read := history.LastLag(g); read {
+		lag := "lag " + say.Plural(last.Total, "record", "records")
+		if measured, _ := health.FormatLag(timeline.Of(f, g)); g.Progress.Usable() { // the summary's number
 			lag = "lag " + measured
 		}
 		if slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Committed < 0 }) {

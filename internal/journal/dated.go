@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // FindDated returns the changes that the evidence itself dates, which need no earlier reading: members' timeouts,
@@ -55,12 +56,12 @@ func window(e *diagnose.Evidence) time.Duration { return time.Duration(e.WindowS
 
 func coverHistory(e *diagnose.Evidence, g diagnose.Group, a diagnose.Aspect) diagnose.Comparison {
 	c, h := diagnose.Comparison{Aspect: a, Reading: g.History.Reading}, g.History
-	switch {
+	switch first, recorded := history.FirstRecord(&g); {
 	case !h.Usable():
 	case h.Baseline:
 		c.Since = later(h.CompleteFrom, e.At.Add(-window(e)))
-	case len(h.Records) > 0:
-		c.Since = later(h.CompleteFrom, h.Records[0].At)
+	case recorded:
+		c.Since = later(h.CompleteFrom, first.At)
 	default:
 		c.Status, c.Error = diagnose.StatusSkipped, "no record of its members was found"
 	}
@@ -71,7 +72,7 @@ func coverHistory(e *diagnose.Evidence, g diagnose.Group, a diagnose.Aspect) dia
 func replayHistory(g diagnose.Group, a diagnose.Aspect, describe func(diagnose.GroupRecord) (Sheet, bool)) (out []diagnose.Change) {
 	s := newState()
 	var before *Sheet
-	for _, r := range g.History.Records {
+	for r := range history.Generations(&g) {
 		sheet, known := describe(r)
 		if !known {
 			continue

@@ -45,8 +45,8 @@ func quota(name string) cell {
 	return cell{diagnose.AspectQuotas, diagnose.Entity{Kind: diagnose.EntityClient, Name: name}, diagnose.ChangeSetting}
 }
 
-// history is a cluster that changes, a bot that reads it badly and crashes, and its database. A step takes a second.
-type history struct {
+// simulation is a cluster that changes, a bot that reads it badly and crashes, and its database. A step takes a second.
+type simulation struct {
 	t      *testing.T
 	random *rand.Rand
 	// worlds has the truth of each second.
@@ -60,15 +60,15 @@ type history struct {
 	pages    []diagnose.Change
 }
 
-func (h *history) now() time.Time { return t0.Add(time.Duration(len(h.worlds)-1) * time.Second) }
-func (h *history) world() world   { return h.worlds[len(h.worlds)-1] }
-func (h *history) tick()          { h.worlds = append(h.worlds, maps.Clone(h.world())) }
-func (h *history) pick() string   { return h.names[h.random.IntN(len(h.names))] }
+func (h *simulation) now() time.Time { return t0.Add(time.Duration(len(h.worlds)-1) * time.Second) }
+func (h *simulation) world() world   { return h.worlds[len(h.worlds)-1] }
+func (h *simulation) tick()          { h.worlds = append(h.worlds, maps.Clone(h.world())) }
+func (h *simulation) pick() string   { return h.names[h.random.IntN(len(h.names))] }
 
-func (h *history) at(t time.Time) world { return h.worlds[t.Sub(t0)/time.Second] }
+func (h *simulation) at(t time.Time) world { return h.worlds[t.Sub(t0)/time.Second] }
 
 // change never gives a name a second life, and never a value twice, so each change has one moment.
-func (h *history) change() {
+func (h *simulation) change() {
 	w, name, fresh := h.world(), h.pick(), strconv.Itoa(len(h.worlds))
 	switch n := h.random.IntN(12); {
 	case n == 0:
@@ -91,7 +91,7 @@ func (h *history) change() {
 }
 
 // ask makes the readings that a broker would answer now.
-func (h *history) ask() (topics, settings, quotas, deletions Reading) {
+func (h *simulation) ask() (topics, settings, quotas, deletions Reading) {
 	begin := func(a diagnose.Aspect, e Extent) Reading {
 		return Reading{Aspect: a, Extent: e, Began: h.now(), Sheets: map[diagnose.Entity]Sheet{}}
 	}
@@ -120,12 +120,12 @@ func (h *history) ask() (topics, settings, quotas, deletions Reading) {
 	return topics, settings, quotas, deletions
 }
 
-func (h *history) deliver(r Reading) {
+func (h *simulation) deliver(r Reading) {
 	r.Ended = h.now()
 	h.j.Observe(r)
 }
 
-func (h *history) readAll() {
+func (h *simulation) readAll() {
 	for i := range 4 {
 		h.tick()
 		topics, settings, quotas, deletions := h.ask()
@@ -133,7 +133,7 @@ func (h *history) readAll() {
 	}
 }
 
-func (h *history) save(isConfirmed bool) {
+func (h *simulation) save(isConfirmed bool) {
 	c, err := h.j.Checkpoint()
 	if err != nil {
 		h.t.Fatal(err)
@@ -143,7 +143,7 @@ func (h *history) save(isConfirmed bool) {
 	}
 }
 
-func (h *history) step() {
+func (h *simulation) step() {
 	h.tick()
 	switch n := h.random.IntN(20); {
 	case n < 6:
@@ -170,8 +170,8 @@ func (h *history) step() {
 	}
 }
 
-func play(t *testing.T, seed uint64) (h *history, first world) {
-	h = &history{t: t, random: rand.New(rand.NewPCG(seed, 39)), worlds: []world{{}}, names: []string{"a", "b", "c", "d"}, hidden: map[string]bool{}, j: New()}
+func play(t *testing.T, seed uint64) (h *simulation, first world) {
+	h = &simulation{t: t, random: rand.New(rand.NewPCG(seed, 39)), worlds: []world{{}}, names: []string{"a", "b", "c", "d"}, hidden: map[string]bool{}, j: New()}
 	for _, name := range h.names {
 		h.world()[exists(name)], h.world()[partitions(name)] = Present, "0"
 	}
@@ -191,7 +191,7 @@ func play(t *testing.T, seed uint64) (h *history, first world) {
 }
 
 // happened reports whether a cell had one value within a change's span, and later the other.
-func (h *history) happened(c diagnose.Change, x cell, before, after string) bool {
+func (h *simulation) happened(c diagnose.Change, x cell, before, after string) bool {
 	hadBefore := false
 	for t := c.From; !t.After(c.To); t = t.Add(time.Second) {
 		if hadBefore = hadBefore || h.at(t)[x] == before; hadBefore && h.at(t)[x] == after {

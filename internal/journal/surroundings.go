@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // maxSurrounding bounds the topics and client ids of a subject, which are stored with each diagnosis.
@@ -67,15 +68,8 @@ func Surround(e *diagnose.Evidence, subject diagnose.Entity) diagnose.Surroundin
 		for _, t := range g.Progress.Topics {
 			topics[t.Topic] = true
 		}
-		for _, s := range g.Snapshots {
-			for _, m := range s.Members {
-				addMember(m.ClientID, m.Partitions)
-			}
-		}
-		for _, r := range g.History.Records {
-			for _, m := range r.Members {
-				addMember(m.ClientID, m.Partitions)
-			}
+		for m := range history.AllMembers(&g) {
+			addMember(m.ClientID, m.Partitions)
 		}
 	}
 	list := func(set map[string]bool) []string {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // sign is one way to recognise a kind, by one of client, group and shows. A pattern's capture is the reader's name.
@@ -56,7 +57,8 @@ func (s sign) match(g *diagnose.Group) (name string, found bool) {
 		return capture(s.group, g.ID)
 	}
 	last := ""
-	for id := range listClients(g) {
+	for m := range history.AllMembers(g) {
+		id := m.ClientID
 		if found && id == last {
 			continue
 		}
@@ -77,65 +79,30 @@ func capture(pattern *regexp.Regexp, s string) (name string, found bool) {
 	return name, m != nil
 }
 
-// listClients yields the client ids of past and present members.
-func listClients(g *diagnose.Group) func(func(string) bool) {
-	return func(yield func(string) bool) {
-		for _, r := range g.History.Records {
-			for _, m := range r.Members {
-				if !yield(m.ClientID) {
-					return
-				}
-			}
-		}
-		for _, s := range g.Snapshots {
-			for _, m := range s.Members {
-				if !yield(m.ClientID) {
-					return
-				}
-			}
-		}
-	}
-}
-
 func hasStreamsProtocol(g *diagnose.Group) bool { return g.Protocol == "streams" }
 
 // hasStreamsAssignor looks for the name of StreamsPartitionAssignor.
-func hasStreamsAssignor(g *diagnose.Group) bool {
-	const name = "stream"
-	return slices.ContainsFunc(g.Snapshots, func(s diagnose.GroupSnapshot) bool { return s.Assignor == name }) ||
-		slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool { return r.Assignor == name })
-}
+func hasStreamsAssignor(g *diagnose.Group) bool { return history.HasUsedAssignor(g, "stream") }
 
 // hasNeverJoined relies on the protocol type, which a group gets from its first member and keeps.
 func hasNeverJoined(g *diagnose.Group) bool {
-	for range listClients(g) {
+	for range history.AllMembers(g) {
 		return false
 	}
 	return g.ProtocolType == "" && (g.Protocol == "" || g.Protocol == "classic") && len(g.Progress.Partitions) > 0
 }
 
 func hasMembers(g *diagnose.Group) bool {
-	return len(g.Snapshots) > 0 && len(g.Snapshots[len(g.Snapshots)-1].Members) > 0
+	last, _ := history.LastSnapshot(g)
+	return len(last.Members) > 0
 }
 
 // outlivesItsMembers says that commits have gone on since the last member left, as when a job has taken over a
 // service's group, or a standby is synced again after a drill.
 func outlivesItsMembers(g *diagnose.Group) bool {
 	const moreThanResets = 5
-	records := g.History.Records
-	if len(records) == 0 || len(records[len(records)-1].Members) > 0 || hasMembers(g) || !g.History.OK() {
-		return false
-	}
-	left, commits := records[len(records)-1].At, map[diagnose.TopicPartition]int{}
-	for _, c := range g.History.Commits {
-		if !c.At.After(left) {
-			continue
-		}
-		if commits[c.TopicPartition]++; commits[c.TopicPartition] == moreThanResets {
-			return true
-		}
-	}
-	return false
+	last, recorded := history.LastRecord(g)
+	return recorded && len(last.Members) == 0 && !hasMembers(g) && g.History.OK() && history.CountMostCommitsAfter(g, last.At) >= moreThanResets
 }
 
 // commitsWithoutJoining wants a pace: offsets that a tool has set have none.

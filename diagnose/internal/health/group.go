@@ -9,6 +9,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 const (
@@ -37,10 +39,10 @@ var lagSigns = []diagnose.SignKind{
 // group is one group while it is measured.
 type group struct {
 	*diagnose.Group
-	timeline
+	*timeline.Timeline
 	f     *facts.Facts
 	now   time.Time
-	parts []Partition
+	parts []timeline.Partition
 	// limit is how far behind the configuration lets it be, 0 where it says nothing.
 	limit time.Duration
 	kind  readers.Kind
@@ -51,20 +53,20 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	if _, described := facts.State(of); !described || !of.Usable() {
 		return FromSigns(facts.OfGroup(of.ID), nil, false)
 	}
-	g := &group{Group: of, timeline: readTimeline(of, f.At()), f: f, now: f.At(), limit: time.Duration(of.MaxLagSeconds) * time.Second}
+	g := &group{Group: of, Timeline: timeline.Of(f, of), f: f, now: f.At(), limit: time.Duration(of.MaxLagSeconds) * time.Second}
 	g.kind = readers.KindOf(of)
-	g.parts = measurePartitions(of, g.timeline, g.now)
-	total, summed := sumLag(withComparableLag(of), g.now)
+	g.parts = slices.Clone(g.Partitions)
+	total, summed := g.SumLag()
 	byOwner := g.parts
-	groupLag, _ := addLags(of, g.parts)
+	groupLag, _ := g.CountLag()
 	if of.Progress.Since.IsZero() && summed {
-		for _, p := range g.filter(func(p Partition) bool { return p.Dropped && p.Committed >= 0 }) {
+		for _, p := range g.filter(func(p timeline.Partition) bool { return p.Dropped && p.Committed >= 0 }) {
 			total.Lag, total.In.PerMinute = max(0, total.Lag-p.Waiting()), max(0, total.In.PerMinute-p.In.PerMinute)
 		}
 		if len(g.parts) == 0 {
 			total.HiddenDelay = g.holdsOnlyRetryTopics()
 		}
-		byOwner = []Partition{total}
+		byOwner = []timeline.Partition{total}
 		for i := range g.parts {
 			g.parts[i].Pause = cmp.Or(total.Pause, time.Duration(of.Habit.CommitPauseSeconds)*time.Second)
 		}
@@ -73,7 +75,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 		}
 	}
 	signs := slices.Concat(g.findDeleted(), g.findStalls(), g.findJumps(), g.findChurn(), g.findLosses())
-	if g.members > 0 || g.assignsItself() {
+	if g.Count > 0 || g.assignsItself() {
 		signs = append(signs, g.allowForDelay(g.findBehind(byOwner))...)
 	}
 	if i := slices.IndexFunc(signs, func(s diagnose.Sign) bool { return s.Kind == diagnose.SignAbandoned }); i >= 0 {
@@ -102,17 +104,10 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	return FromSigns(facts.OfGroup(of.ID), signs, whole)
 }
 
-// withComparableLag leaves out the sums of lag that lack more or fewer partitions than the last: that difference is no progress.
-func withComparableLag(g *diagnose.Group) *diagnose.Group {
-	same := *g
-	same.Lag = slices.DeleteFunc(slices.Clone(g.Lag), func(p diagnose.LagPoint) bool { return p.Hidden != g.Lag[len(g.Lag)-1].Hidden })
-	return &same
-}
-
 // isApartFromGap reports whether no outage behind a gap in the watch can have caused a sign. A sign is dated by the last
 // commit, which precedes any outage by up to a usual pause, so it has to be older by half of its patience.
 func isApartFromGap(s diagnose.Sign, gap diagnose.WatchGap) bool {
-	patience := Partition{Pause: time.Duration(s.HabitSeconds) * time.Second}.Patience()
+	patience := timeline.Partition{Pause: time.Duration(s.HabitSeconds) * time.Second}.Patience()
 	return !s.Since.IsZero() && (gap.Commits || s.Since.Add(patience/2).Before(gap.From))
 }
 
@@ -121,7 +116,7 @@ func (g *group) replaceUnreadSigns(signs []diagnose.Sign) []diagnose.Sign {
 	before := len(signs)
 	signs = slices.DeleteFunc(signs, func(s diagnose.Sign) bool {
 		ofPace := s.Kind == diagnose.SignStalled || s.Kind == diagnose.SignBehind
-		return ofPace && slices.ContainsFunc(g.parts, func(p Partition) bool { return p.TopicPartition == s.Partition && g.wasCutShort(p) })
+		return ofPace && slices.ContainsFunc(g.parts, func(p timeline.Partition) bool { return p.TopicPartition == s.Partition && g.wasCutShort(p) })
 	})
 	if len(signs) < before || g.LagReading.Status == diagnose.StatusTimeout || g.Progress.Status == diagnose.StatusTimeout {
 		signs = append(signs, g.deferSign(diagnose.Sign{Kind: diagnose.SignTimedOut}, g.now.Add(time.Minute)))
@@ -131,29 +126,28 @@ func (g *group) replaceUnreadSigns(signs []diagnose.Sign) []diagnose.Sign {
 
 // wasCutShort says that the read of the offsets topic ended before a partition's newest commit,
 // or may have, and its leader didn't date the lag either.
-func (g *group) wasCutShort(p Partition) bool {
+func (g *group) wasCutShort(p timeline.Partition) bool {
 	if g.History.Status != diagnose.StatusPartial || p.Committed < 0 {
 		return false
 	}
-	outdated := slices.ContainsFunc(g.History.Commits, func(c diagnose.Commit) bool {
-		return c.TopicPartition == p.TopicPartition && c.At.Equal(p.CommitAt) && c.Offset < p.Committed
-	})
-	return outdated && g.mayHaveStalled(p) || len(p.Ends) == 0 && p.Oldest.IsZero()
+	lastRead := history.FindOffset(g.Group, p.TopicPartition, p.CommitAt)
+	return lastRead >= 0 && lastRead < p.Committed && g.mayHaveStalled(p) || len(p.Ends) == 0 && p.Oldest.IsZero()
 }
 
 // findUnmeasuredLag finds lag that is old or large, and of which nothing shows whether it moves.
 func (g *group) findUnmeasuredLag() []diagnose.Sign {
-	parts := g.filter(func(p Partition) bool {
-		return p.Lag > markerLag && p.Rests.IsZero() && g.now.Sub(p.Arrived) >= MinPatience
+	parts := g.filter(func(p timeline.Partition) bool {
+		return p.Lag > timeline.MarkerLag && p.Rests.IsZero() && g.now.Sub(p.Arrived) >= timeline.MinPatience
 	})
-	if limit := g.f.Limits.LagGrowthRecords; limit > 0 && len(g.Lag) == 1 && g.Lag[0].Total >= limit && g.Progress.Since.IsZero() {
-		parts = g.filter(func(p Partition) bool { return p.Lag > 0 })
+	only, samples := history.FirstLag(g.Group)
+	if limit := g.f.Limits.LagGrowthRecords; limit > 0 && samples == 1 && only.Total >= limit && g.Progress.Since.IsZero() {
+		parts = g.filter(func(p timeline.Partition) bool { return p.Lag > 0 })
 	}
 	if len(parts) == 0 {
 		return nil
 	}
 	s := g.newSign(diagnose.SignBehind, diagnose.UrgencyUnknown, parts)
-	s.PerMinute, s.BehindSeconds, s.Due = 0, 0, g.now.Add(MinPatience)
+	s.PerMinute, s.BehindSeconds, s.Due = 0, 0, g.now.Add(timeline.MinPatience)
 	for _, p := range parts {
 		if !p.Arrived.IsZero() {
 			s.BehindSeconds = max(s.BehindSeconds, int(g.now.Sub(p.Arrived).Seconds()))
@@ -165,7 +159,7 @@ func (g *group) findUnmeasuredLag() []diagnose.Sign {
 // findUnseenDrop finds topics that get records and that no member was seen to give up. Their
 // service may as well have died before the oldest record that was read.
 func (g *group) findUnseenDrop() []diagnose.Sign {
-	parts := g.filter(func(p Partition) bool {
+	parts := g.filter(func(p timeline.Partition) bool {
 		return p.Dropped && !p.Held && p.Committed >= 0 && p.In.PerMinute > 0 && !p.Oldest.IsZero() && g.now.Sub(p.Oldest) < unmissedAfter && g.now.Sub(p.Still) >= p.Patience()
 	})
 	if len(parts) == 0 {
@@ -175,7 +169,7 @@ func (g *group) findUnseenDrop() []diagnose.Sign {
 		parts[i].Lag = parts[i].Waiting()
 	}
 	s := g.newSign(diagnose.SignUnread, diagnose.UrgencyUnknown, parts)
-	if others, _ := addLags(g.Group, g.parts); others > 0 {
+	if others, _ := g.CountLag(); others > 0 {
 		s.GroupLag = others + s.Records
 	}
 	return []diagnose.Sign{s}
@@ -183,7 +177,7 @@ func (g *group) findUnseenDrop() []diagnose.Sign {
 
 // assignsItself says that the group's readers commit without joining, as Flink's do.
 func (g *group) assignsItself() bool {
-	return g.members == 0 && (g.kind.NeverJoins || g.unreadEntry().Assigns || g.Protocol != "consumer" && g.ProtocolType == "" && len(g.runs) == 0 && g.Progress.Usable())
+	return g.Count == 0 && (g.kind.NeverJoins || g.unreadEntry().Assigns || g.Protocol != "consumer" && g.ProtocolType == "" && len(g.Runs) == 0 && g.Progress.Usable())
 }
 
 func (g *group) unreadEntry() diagnose.UnreadGroup {
@@ -201,13 +195,13 @@ func (g *group) alerted() bool {
 	return e.Trigger.Fires() && e.Target.Group == g.ID && g.f.AlertMeasure() != measure.Membership
 }
 
-func (g *group) filter(keep func(Partition) bool) []Partition {
-	return slices.DeleteFunc(slices.Clone(g.parts), func(p Partition) bool { return !keep(p) })
+func (g *group) filter(keep func(timeline.Partition) bool) []timeline.Partition {
+	return slices.DeleteFunc(slices.Clone(g.parts), func(p timeline.Partition) bool { return !keep(p) })
 }
 
 // newSign sums up partitions, and names the one that has rested longest.
-func (g *group) newSign(kind diagnose.SignKind, urgency diagnose.Urgency, parts []Partition) diagnose.Sign {
-	worst := slices.MinFunc(parts, func(a, b Partition) int { return a.Rests.Compare(b.Rests) })
+func (g *group) newSign(kind diagnose.SignKind, urgency diagnose.Urgency, parts []timeline.Partition) diagnose.Sign {
+	worst := slices.MinFunc(parts, func(a, b timeline.Partition) int { return a.Rests.Compare(b.Rests) })
 	s := diagnose.Sign{Kind: kind, Count: len(parts), Partition: worst.TopicPartition, Since: worst.Rests, HabitSeconds: int(worst.Pause.Seconds())}
 	for _, p := range parts {
 		s.Records += p.Lag
@@ -242,16 +236,16 @@ func (g *group) deferSign(s diagnose.Sign, until time.Time) diagnose.Sign {
 
 // findStalls finds lag that nobody works on.
 func (g *group) findStalls() []diagnose.Sign {
-	if g.members == 0 {
+	if g.Count == 0 {
 		return g.findUnread()
 	}
-	if jobPause(g.runs) > 0 && g.now.Sub(g.started) < MinPatience/2 && g.limit == 0 && !g.failedIn(g.runs[len(g.runs)-1]) {
+	if g.IsJob() && g.now.Sub(g.Started) < timeline.MinPatience/2 && g.limit == 0 && !g.failedIn(g.Runs[len(g.Runs)-1]) {
 		return nil // a job's next run has only just begun
 	}
 	var out []diagnose.Sign
 	for _, kind := range []diagnose.SignKind{diagnose.SignStalled, diagnose.SignUnread} {
-		parts := g.filter(func(p Partition) bool {
-			unowned := p.Owner == "" && p.Topic != "" && !g.rebalancing
+		parts := g.filter(func(p timeline.Partition) bool {
+			unowned := p.Owner == "" && p.Topic != "" && !g.Rebalancing
 			return g.mayHaveStalled(p) && unowned == (kind == diagnose.SignUnread)
 		})
 		if len(parts) > 0 {
@@ -262,19 +256,19 @@ func (g *group) findStalls() []diagnose.Sign {
 }
 
 // newStallSign sums up the partitions that have stalled. Until the first has, it is left open.
-func (g *group) newStallSign(kind diagnose.SignKind, parts []Partition) diagnose.Sign {
-	if stalled := slices.DeleteFunc(slices.Clone(parts), func(p Partition) bool { return g.stallsAt(p).After(g.now) }); len(stalled) > 0 {
+func (g *group) newStallSign(kind diagnose.SignKind, parts []timeline.Partition) diagnose.Sign {
+	if stalled := slices.DeleteFunc(slices.Clone(parts), func(p timeline.Partition) bool { return g.stallsAt(p).After(g.now) }); len(stalled) > 0 {
 		parts = stalled
 	}
-	first := slices.MinFunc(parts, func(a, b Partition) int { return g.stallsAt(a).Compare(g.stallsAt(b)) })
-	if first.untracked && kind == diagnose.SignStalled && g.limit == 0 && !g.alerted() {
+	first := slices.MinFunc(parts, func(a, b timeline.Partition) int { return g.stallsAt(a).Compare(g.stallsAt(b)) })
+	if first.Untracked && kind == diagnose.SignStalled && g.limit == 0 && !g.alerted() {
 		return g.newSign(kind, diagnose.UrgencyUnknown, parts) // some readers never commit, and no wait would tell
 	}
-	if kind == diagnose.SignStalled && !slices.ContainsFunc(parts, func(p Partition) bool { return !p.LagMayBeMarkers() }) {
+	if kind == diagnose.SignStalled && !slices.ContainsFunc(parts, func(p timeline.Partition) bool { return !p.LagMayBeMarkers() }) {
 		return g.newSign(kind, diagnose.UrgencyUnknown, parts) // only the next record would tell
 	}
 	s := g.newSign(kind, diagnose.ActNow, parts)
-	if !slices.ContainsFunc(parts, func(p Partition) bool { return !p.SyncBlocked }) {
+	if !slices.ContainsFunc(parts, func(p timeline.Partition) bool { return !p.SyncBlocked }) {
 		s = withUrgency(s, diagnose.Today) // these records are read on the source cluster
 	}
 	if haveHiddenDelays(parts) && g.limit == 0 {
@@ -291,7 +285,7 @@ func (g *group) stillConsumes() bool {
 	for _, p := range g.filter(g.mayHaveStalled) {
 		stalls[p.Owner] = true
 	}
-	return slices.ContainsFunc(g.parts, func(p Partition) bool {
+	return slices.ContainsFunc(g.parts, func(p timeline.Partition) bool {
 		moves := g.now.Sub(p.Still) < p.Patience()/2 || p.Still.IsZero() && p.Out.PerMinute > 0
 		return !stalls[p.Owner] || moves && !g.mayHaveStalled(p)
 	})
@@ -299,23 +293,23 @@ func (g *group) stillConsumes() bool {
 
 // mayHaveStalled holds from half of a partition's patience: it is then no longer known to be well.
 // Only a consumer that was seen to let records wait earns more than the least patience for that.
-func (g *group) mayHaveStalled(p Partition) bool {
-	patience := Partition{Pause: p.Pause}.Patience() // a delay is known only by a name, which proves no health
-	if p.pausesForRecords() && g.Habit.CommitPauseSeconds == 0 {
-		patience = MinPatience
+func (g *group) mayHaveStalled(p timeline.Partition) bool {
+	patience := timeline.Partition{Pause: p.Pause}.Patience() // a delay is known only by a name, which proves no health
+	if p.PausesForRecords() && g.Habit.CommitPauseSeconds == 0 {
+		patience = timeline.MinPatience
 	}
 	return !p.Rests.IsZero() && !p.Queued && g.now.Sub(p.Rests) >= max(patience/2, g.limit) || g.overLimit(p)
 }
 
-func (g *group) overLimit(p Partition) bool {
+func (g *group) overLimit(p timeline.Partition) bool {
 	return g.limit > 0 && !p.Rests.IsZero() && !p.Queued && g.now.Sub(p.Rests) > g.limit
 }
 
 // stallsAt is when a resting partition has used up its patience.
-func (g *group) stallsAt(p Partition) time.Time {
+func (g *group) stallsAt(p timeline.Partition) time.Time {
 	restarts := 0
-	for _, r := range g.runs {
-		if r.from.After(p.Rests) {
+	for _, r := range g.Runs {
+		if r.From.After(p.Rests) {
 			restarts++
 		}
 	}
@@ -324,17 +318,19 @@ func (g *group) stallsAt(p Partition) time.Time {
 		return p.Rests.Add(g.limit)
 	case p.Committed < 0 && p.Owner == "":
 		return p.Rests.Add(newPartition)
-	case restarts == 0 && p.untracked:
+	case restarts == 0 && p.Untracked:
 		return p.Rests.Add(firstCommit)
-	case (len(g.runs) > 0 || g.resumed) && restarts == 0: // its consumers are back, and get one fresh start
-		return facts.Latest(p.Rests, g.started).Add(p.allowWait())
+	case (len(g.Runs) > 0 || g.Resumed) && restarts == 0: // its consumers are back, and get one fresh start
+		return facts.Latest(p.Rests, g.Started).Add(p.AllowWait())
 	}
-	return p.Rests.Add(p.allowWait())
+	return p.Rests.Add(p.AllowWait())
 }
 
 // findUnread judges the lag of a group without members.
 func (g *group) findUnread() []diagnose.Sign {
-	parts := g.filter(func(p Partition) bool { return p.Lag > 0 && (!g.assignsItself() || p.Stalled(g.now) || g.overLimit(p)) })
+	parts := g.filter(func(p timeline.Partition) bool {
+		return p.Lag > 0 && (!g.assignsItself() || p.Stalled(g.now) || g.overLimit(p))
+	})
 	if len(parts) == 0 {
 		if resting := g.filter(g.mayHaveStalled); len(resting) > 0 {
 			return []diagnose.Sign{g.newStallSign(diagnose.SignStalled, resting)}
@@ -342,11 +338,11 @@ func (g *group) findUnread() []diagnose.Sign {
 		return nil
 	}
 	s := g.newSign(diagnose.SignUnread, diagnose.ActNow, parts)
-	runs, entry := g.runs, g.unreadEntry()
+	runs, entry := g.Runs, g.unreadEntry()
 	if len(runs) == 0 && !entry.Left.IsZero() {
-		runs = []run{{from: entry.Joined, to: entry.Left, pauseBefore: time.Duration(entry.EmptyBeforeSeconds) * time.Second}}
+		runs = []timeline.Run{{From: entry.Joined, To: entry.Left, PauseBefore: time.Duration(entry.EmptyBeforeSeconds) * time.Second}}
 	}
-	var last run
+	var last timeline.Run
 	if len(runs) > 0 {
 		last = runs[len(runs)-1]
 	}
@@ -355,13 +351,13 @@ func (g *group) findUnread() []diagnose.Sign {
 	if !failed && !active.IsZero() {
 		s.Since = active
 	}
-	idle, pause := g.now.Sub(s.Since), cmp.Or(time.Duration(g.Habit.RunPauseSeconds)*time.Second, jobPause(runs))
-	if g.Habit.RunPauseSeconds == 0 && slices.ContainsFunc(g.findLosses(), func(x diagnose.Sign) bool { return x.Since.After(last.from) }) {
+	idle, pause := g.now.Sub(s.Since), cmp.Or(time.Duration(g.Habit.RunPauseSeconds)*time.Second, timeline.FindJobPause(runs))
+	if g.Habit.RunPauseSeconds == 0 && slices.ContainsFunc(g.findLosses(), func(x diagnose.Sign) bool { return x.Since.After(last.From) }) {
 		pause = 0 // it died, and a few runs don't show that it always ends so
 	}
 	switch {
 	case g.limit > 0 && (s.Since.IsZero() || idle > g.limit):
-	case g.assignsItself() && !g.kind.Standby && g.limit == 0 && idle < abandonedAfter && slices.ContainsFunc(parts, g.brokeItsPace):
+	case g.assignsItself() && !g.kind.Standby && g.limit == 0 && idle < abandonedAfter && slices.ContainsFunc(parts, g.BrokeItsPace):
 	case g.alerted() && (pause > 0 && !failed || g.assignsItself()):
 		s = withUrgency(s, diagnose.Today)
 	case g.alerted(), s.Since.IsZero():
@@ -375,45 +371,42 @@ func (g *group) findUnread() []diagnose.Sign {
 		s = withUrgency(s, diagnose.UrgencyUnknown) // offsets set by a tool, or a reader whose earlier commits were compacted
 	case g.assignsItself():
 		s = withUrgency(s, diagnose.Today) // without a membership, a finished job looks the same
-	case g.kind.ByHand && !failed, g.Habit.Brief, g.Habit.RunPauseSeconds == 0 && len(runs) == 1 && (g.fromBirth || g.emptiedOnce()) && last.to.Sub(last.from) < trialRun && idle >= MinPatience:
+	case g.kind.ByHand && !failed, g.Habit.Brief, g.Habit.RunPauseSeconds == 0 && len(runs) == 1 && (g.FromBirth || g.emptiedOnce()) && last.To.Sub(last.From) < trialRun && idle >= timeline.MinPatience:
 		s = withUrgency(s, diagnose.UrgencyUnknown) // a console consumer, or a new service that failed
-	case !failed && !slices.ContainsFunc(parts, Partition.mayGrow):
-		s = g.deferSign(withUrgency(s, diagnose.Today), s.Since.Add(MinPatience))
+	case !failed && !slices.ContainsFunc(parts, timeline.Partition.MayGrow):
+		s = g.deferSign(withUrgency(s, diagnose.Today), s.Since.Add(timeline.MinPatience))
 	default:
-		s = g.deferSign(s, s.Since.Add(MinPatience))
+		s = g.deferSign(s, s.Since.Add(timeline.MinPatience))
 	}
 	return []diagnose.Sign{s}
 }
 
 // emptiedOnce says that an empty group has had a single generation with members.
 func (g *group) emptiedOnce() bool {
-	n := len(g.History.Records)
-	return n > 0 && g.History.Records[n-1].Generation == 2
+	last, _ := history.LastRecord(g.Group)
+	return last.Generation == 2
 }
 
 // failedIn says that a run left a partition stalled, or committed nothing of what waited for it. Such a run teaches no habit.
-func (g *group) failedIn(r run) bool {
-	if r.from.IsZero() {
+func (g *group) failedIn(r timeline.Run) bool {
+	if r.From.IsZero() {
 		return false
 	}
 	if g.Progress.Since.IsZero() { // only the watcher's sums have a past
-		return slices.ContainsFunc(g.Lag, func(p diagnose.LagPoint) bool {
-			last := g.Lag[len(g.Lag)-1]
-			return p.At.Before(r.from) && last.At.After(r.to) && p.Total > int64(len(g.parts)) && p.CommittedTotal == last.CommittedTotal
-		})
+		return g.HasRestedThrough(r)
 	}
-	moved := slices.ContainsFunc(g.parts, func(p Partition) bool { return p.Still.After(r.from) })
-	return slices.ContainsFunc(g.parts, func(p Partition) bool {
-		return p.Rests.Before(r.from) && (p.Stalled(g.now) || !moved && !p.Rests.IsZero() && !p.LagMayBeMarkers())
+	moved := slices.ContainsFunc(g.parts, func(p timeline.Partition) bool { return p.Still.After(r.From) })
+	return slices.ContainsFunc(g.parts, func(p timeline.Partition) bool {
+		return p.Rests.Before(r.From) && (p.Stalled(g.now) || !moved && !p.Rests.IsZero() && !p.LagMayBeMarkers())
 	})
 }
 
 // lastActive is the last sign of a reader. The oldest unread record stands in where there
 // is none: it was written while somebody read, or soon after.
-func (g *group) lastActive(last run, entry diagnose.UnreadGroup) time.Time {
-	at := facts.Latest(last.to, entry.LastCommit)
-	if n := len(g.History.Records); n > 0 && g.History.Usable() {
-		at = facts.Latest(at, g.History.Records[n-1].At)
+func (g *group) lastActive(last timeline.Run, entry diagnose.UnreadGroup) time.Time {
+	at := facts.Latest(last.To, entry.LastCommit)
+	if record, found := history.LastRecord(g.Group); found && g.History.Usable() {
+		at = facts.Latest(at, record.At)
 	}
 	for _, p := range g.parts {
 		at = facts.Latest(at, p.CommitAt)
@@ -426,8 +419,8 @@ func (g *group) lastActive(last run, entry diagnose.UnreadGroup) time.Time {
 
 // findChurn finds members that keep joining and leaving within seconds.
 func (g *group) findChurn() []diagnose.Sign {
-	at := slices.DeleteFunc(slices.Clone(g.shortLived), func(t time.Time) bool { return t.Before(g.f.From()) })
-	if len(at) < churnRebalances || g.now.Sub(at[len(at)-1]) > MinPatience || jobPause(g.runs) > 0 {
+	at := slices.DeleteFunc(slices.Clone(g.ShortLived), func(t time.Time) bool { return t.Before(g.f.From()) })
+	if len(at) < churnRebalances || g.now.Sub(at[len(at)-1]) > timeline.MinPatience || g.IsJob() {
 		return nil
 	}
 	s := diagnose.Sign{Kind: diagnose.SignChurn, Since: at[0], Count: len(at)}

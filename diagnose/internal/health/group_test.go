@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 var askedAt = time.Date(2026, 12, 21, 8, 0, 0, 0, time.UTC)
@@ -268,7 +269,7 @@ func TestAYoungGroupsPartitionsWaitTheirTurn(t *testing.T) {
 		g.History.Commits = []diagnose.Commit{
 			{At: ago(7), TopicPartition: read.TopicPartition, Offset: read.Committed - 99}, {At: ago(2), TopicPartition: read.TopicPartition, Offset: read.Committed},
 		}
-		if got := Partitions(&g, askedAt)[1].Stalled(askedAt); got != stalled {
+		if got := timeline.Build(&g, askedAt).Partitions[1].Stalled(askedAt); got != stalled {
 			t.Errorf("beside a lag of %d, stalled: %v", lag, got)
 		}
 	}
@@ -276,7 +277,7 @@ func TestAYoungGroupsPartitionsWaitTheirTurn(t *testing.T) {
 
 func TestAGroupThatMissesCommitsDoesNotKeepUp(t *testing.T) {
 	for rested, want := range map[int]bool{4: false, 30: true} {
-		if g := groupOf([]int{900}, stopped(rested), flowing(3, 1, 1)); MissesCommits(&g, askedAt) != want {
+		if g := groupOf([]int{900}, stopped(rested), flowing(3, 1, 1)); timeline.Build(&g, askedAt).MissesCommits() != want {
 			t.Errorf("no commit for %d s: want %v", rested, want)
 		}
 	}

@@ -9,30 +9,28 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 const (
-	// fewRecords is the lag below which rates over two minutes are noise.
-	fewRecords = 20
 	// sameRate is the factor within which reading and writing count as equally fast.
 	sameRate = 1.1
 	// rateNoise is what the timing of one commit adds to a rate over a few minutes.
 	rateNoise = 0.02
-	// farBehind is the delay from which lag that doesn't shrink is an outage.
-	farBehind = time.Hour
 	// smallestJump leaves out the stale commit of a former owner, and one skipped record.
 	smallestJump = 50
 )
 
 // findBehind judges each consumer by itself, so that one hot partition isn't lost in the
 // sum, and adds up those that do worst.
-func (g *group) findBehind(parts []Partition) []diagnose.Sign {
-	byOwner := map[string][]Partition{}
+func (g *group) findBehind(parts []timeline.Partition) []diagnose.Sign {
+	byOwner := map[string][]timeline.Partition{}
 	for _, p := range parts {
 		// A consumer that kept up until its last commit has stopped; it has no pace to be slow at.
 		// Samples of the whole group's lag don't show whether it kept up.
-		keptUp := p.Topic == "" || !p.Arrived.Before(p.Still.Add(-smoothPause))
-		stopped := g.members > 0 && g.mayHaveStalled(p) && keptUp
+		keptUp := p.Topic == "" || !p.Arrived.Before(p.Still.Add(-timeline.SmoothPause))
+		stopped := g.Count > 0 && g.mayHaveStalled(p) && keptUp
 		if !p.Dropped && !p.Stalled(g.now) && !stopped {
 			byOwner[p.Owner] = append(byOwner[p.Owner], p)
 		}
@@ -60,12 +58,12 @@ func (g *group) findBehind(parts []Partition) []diagnose.Sign {
 
 // measureBacklog judges the partitions of one consumer. Lag as time is how long the
 // consumer needs for it at its present pace, which no record's timestamp can distort.
-func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
-	worst := slices.MaxFunc(parts, func(a, b Partition) int { return cmp.Compare(a.Lag, b.Lag) })
+func (g *group) measureBacklog(parts []timeline.Partition) (diagnose.Sign, bool) {
+	worst := slices.MaxFunc(parts, func(a, b timeline.Partition) int { return cmp.Compare(a.Lag, b.Lag) })
 	s := diagnose.Sign{Kind: diagnose.SignBehind, Partition: worst.TopicPartition, HabitSeconds: int(worst.Pause.Seconds())}
 	var in, out float64
 	rated := true
-	for _, p := range AlignRates(parts, g.now) {
+	for _, p := range timeline.AlignRates(parts, g.now) {
 		s.Records, in, out = s.Records+p.Lag, in+p.In.PerMinute, out+p.Out.PerMinute
 		if p.Lag > 0 {
 			s.Count++
@@ -73,16 +71,16 @@ func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
 		}
 	}
 	patience, age := cmp.Or(g.limit, g.allowLag(worst)), g.now.Sub(worst.Arrived)
-	if s.Records < fewRecords || age < patience/2 && !worst.awaitsPace() {
+	if s.Records < timeline.FewRecords || age < patience/2 && !worst.AwaitsPace() {
 		return s, false
 	}
 	if out == 0 { // too young for a pace
-		s.Due = g.now.Add(MinPatience)
-		return withUrgency(s, diagnose.UrgencyUnknown), (age >= patience || worst.awaitsPace()) && jobPause(g.runs) == 0
+		s.Due = g.now.Add(timeline.MinPatience)
+		return withUrgency(s, diagnose.UrgencyUnknown), (age >= patience || worst.AwaitsPace()) && !g.IsJob()
 	}
-	delay := minutes(float64(s.Records) / out)
+	delay := timeline.Minutes(float64(s.Records) / out)
 	s.BehindSeconds, s.PerMinute = int(delay.Seconds()), math.Round(in-out)
-	before := float64(s.Records) - (in-out)*MinPatience.Minutes()
+	before := float64(s.Records) - (in-out)*timeline.MinPatience.Minutes()
 	// Timestamps that show no record may just be old.
 	arrivalSeen := in > 0 || worst.EndsObserved || out*worst.Recheck.Span().Minutes() >= 5 || worst.Topic == ""
 	switch shrinks := out > sameRate*in && arrivalSeen; {
@@ -93,76 +91,46 @@ func (g *group) measureBacklog(parts []Partition) (diagnose.Sign, bool) {
 	case shrinks && worst.In.Known():
 		s.State, s.Urgency = diagnose.Recovering, diagnose.NothingToDo
 	case !rated || !arrivalSeen:
-		if s.PerMinute, s.Due = 0, g.now.Add(MinPatience); !worst.Out.Known() {
+		if s.PerMinute, s.Due = 0, g.now.Add(timeline.MinPatience); !worst.Out.Known() {
 			s.BehindSeconds = 0 // the pace leaves out the partition that it works on
 		}
 		return withUrgency(s, diagnose.UrgencyUnknown), true
 	case age < patience && before < out/2:
 		return s, false // a burst that has only just come
-	case in < sameRate*out && delay < farBehind && !g.alerted() && !worst.hadLessLag():
+	case in < sameRate*out && delay < timeline.FarBehind && !g.alerted() && !worst.HadLessLag():
 		s.PerMinute = 0
 		return withUrgency(s, diagnose.UrgencyUnknown), true // a steady delay, as retry topics have on purpose
-	case in < sameRate*out && delay < farBehind:
+	case in < sameRate*out && delay < timeline.FarBehind:
 		s = withUrgency(s, diagnose.CanWait)
 		if math.Abs(in-out) < rateNoise*out {
 			s.PerMinute = 0
 		}
-	case delay >= farBehind && age >= farBehind:
+	case delay >= timeline.FarBehind && age >= timeline.FarBehind:
 		s = withUrgency(s, diagnose.ActNow)
-	case len(g.runs) == 1 && g.now.Sub(g.started) < MinPatience/2 && !g.alerted():
+	case len(g.Runs) == 1 && g.now.Sub(g.Started) < timeline.MinPatience/2 && !g.alerted():
 		// Its consumers are just back, so the pace is still that of their predecessors.
-		return g.deferSign(s, g.started.Add(MinPatience/2)), true
+		return g.deferSign(s, g.Started.Add(timeline.MinPatience/2)), true
 	default:
 		s = withUrgency(s, diagnose.Today)
 	}
 	if out > sameRate*in {
-		s.Due = g.now.Add(minutes(float64(s.Records) / (out - in))).Truncate(time.Second)
+		s.Due = g.now.Add(timeline.Minutes(float64(s.Records) / (out - in))).Truncate(time.Second)
 	}
 	return s, true
 }
 
 // allowLag returns how far behind a partition may be. A habit of rare commits explains lag; a slow batch only explains a pause.
-func (g *group) allowLag(p Partition) time.Duration {
+func (g *group) allowLag(p timeline.Partition) time.Duration {
 	if habit := max(p.PauseSeconds, g.Habit.CommitPauseSeconds); habit > 0 {
 		p.Pause = min(p.Pause, time.Duration(habit)*time.Second)
 	}
 	return p.Patience()
 }
 
-// AlignRates takes the rates of one client's partitions over one span, the shortest that any with a backlog needs. It
-// works them off in turn, so a partition that waits has a long span, and a sum would mix the times before and after a change.
-func AlignRates(parts []Partition, now time.Time) []Partition {
-	var span time.Duration
-	for _, p := range parts {
-		if p.Out.Known() && p.Out.PerMinute > 0 && p.hasBacklog(now) && (span == 0 || p.Out.Span < span) {
-			span = p.Out.Span
-		}
-	}
-	aligned := slices.Clone(parts)
-	for i, p := range parts {
-		if span > 0 && p.Out.Span > span {
-			aligned[i].In, aligned[i].Out = p.ArrivalOver(span, now), measureRate(p.Commits, p.Committed, now, span)
-		}
-	}
-	return aligned
-}
-
-// hadLessLag says that an earlier sample shows a quarter less, which is beyond the timing of commits.
-func (p Partition) hadLessLag() bool {
-	return !p.misdated() && slices.ContainsFunc(p.Commits, func(c diagnose.Sample) bool {
-		return slices.ContainsFunc(p.Ends, func(e diagnose.Sample) bool { return e.T.Equal(c.T) && e.V-c.V < 0.75*float64(p.Lag) })
-	})
-}
-
-func minutes(n float64) time.Duration {
-	const year = 365 * 24 * 60
-	return time.Duration(min(n, year) * float64(time.Minute))
-}
-
 // findDeleted finds unread records that retention has deleted, or will within a day.
 func (g *group) findDeleted() []diagnose.Sign {
 	var out []diagnose.Sign
-	if gone := g.filter(func(p Partition) bool { return p.Deleted(findTopic(g.Group, p.Topic), g.now) > 0 }); len(gone) > 0 {
+	if gone := g.filter(func(p timeline.Partition) bool { return p.Deleted(timeline.FindTopic(g.Group, p.Topic), g.now) > 0 }); len(gone) > 0 {
 		s := g.newSign(diagnose.SignDeleted, diagnose.ActNow, gone)
 		s.Records = 0
 		for _, p := range gone {
@@ -170,10 +138,12 @@ func (g *group) findDeleted() []diagnose.Sign {
 		}
 		out = append(out, s)
 	}
-	if soon := g.filter(func(p Partition) bool { return !p.ExpiresAt(findTopic(g.Group, p.Topic), g.now).IsZero() }); len(soon) > 0 {
+	if soon := g.filter(func(p timeline.Partition) bool {
+		return !p.ExpiresAt(timeline.FindTopic(g.Group, p.Topic), g.now).IsZero()
+	}); len(soon) > 0 {
 		s := g.newSign(diagnose.SignExpiring, diagnose.Today, soon)
 		for _, p := range soon {
-			if at := p.ExpiresAt(findTopic(g.Group, p.Topic), g.now); s.Due.IsZero() || at.Before(s.Due) {
+			if at := p.ExpiresAt(timeline.FindTopic(g.Group, p.Topic), g.now); s.Due.IsZero() || at.Before(s.Due) {
 				s.Due, s.Partition = at, p.TopicPartition
 			}
 		}
@@ -183,43 +153,6 @@ func (g *group) findDeleted() []diagnose.Sign {
 		out = append(out, s)
 	}
 	return out
-}
-
-// Deleted is the number of unread records that the log no longer has. Streams purges what
-// it has committed, so the offset of a group that keeps up may be read just below the start.
-func (p Partition) Deleted(t diagnose.TopicProgress, now time.Time) int64 {
-	if p.Start == p.End && t.RetentionMS == 0 { // how older recordings show a log without timestamps
-		return 0
-	}
-	keepsUp := now.Sub(p.Still) <= max(smoothPause, 2*p.Pause) && !p.hasBacklog(now)
-	if gone := p.Start - p.Committed; gone > markerLag && p.Committed >= 0 && !p.Dropped && !t.Compacted && !keepsUp {
-		return gone
-	}
-	return 0
-}
-
-// ExpiresAt is when retention reaches the oldest unread record. It is zero unless that is
-// within a day, half of the retention is used up, and the group isn't catching up.
-// Retention goes by the records' own timestamps, right or wrong.
-func (p Partition) ExpiresAt(t diagnose.TopicProgress, now time.Time) time.Time {
-	// Skipping deleted records moves the offset too, and is no catching up.
-	catchesUp := p.In.Known() && p.Out.PerMinute > p.In.PerMinute && !p.OffsetDeleted()
-	if t.Compacted || p.Lag == 0 || p.untracked || catchesUp || p.Out.Known() && !p.hasBacklog(now) {
-		return time.Time{}
-	}
-	horizon := now.Add(24 * time.Hour)
-	at := horizon
-	if kept := time.Duration(t.RetentionMS) * time.Millisecond; kept > 0 && !p.Oldest.IsZero() && now.Sub(p.Oldest) > kept/2 {
-		at = facts.Earliest(at, p.Oldest.Add(kept))
-	}
-	unread, growth := float64(p.Lag)*t.RecordBytes, (p.In.PerMinute-p.Out.PerMinute)*t.RecordBytes
-	if kept := float64(t.RetentionBytes); kept > 0 && growth > 0 && unread >= kept/2 {
-		at = facts.Earliest(at, now.Add(minutes((kept-unread)/growth)))
-	}
-	if at.Equal(horizon) {
-		return time.Time{}
-	}
-	return at
 }
 
 // findJumps finds offsets that were set back or ahead in the window, or whose records are
@@ -252,20 +185,8 @@ func (g *group) findJumps() []diagnose.Sign {
 // commits what it has read as it rejoins, and Kafka accepts that as it does an operator's reset.
 func (g *group) wasJoining(at time.Time) bool {
 	const within = 4 * time.Second // group.initial.rebalance.delay.ms, and a second
-	return slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool {
-		return len(r.Members) > 0 && r.At.After(at) && r.At.Sub(at) <= within
-	})
-}
-
-// LastJump is the recorded jump. It falls back on the samples, for evidence that was recorded without jumps.
-func (p Partition) LastJump() diagnose.OffsetJump {
-	all := append(slices.Clip(p.Commits), diagnose.Sample{T: p.CommitAt, V: float64(p.Committed)})
-	for i := 1; i < len(all) && p.Jump.At.IsZero(); i++ {
-		if all[i].V < all[i-1].V {
-			return diagnose.OffsetJump{At: all[i].T, From: int64(all[i-1].V), To: int64(all[i].V)}
-		}
-	}
-	return p.Jump
+	next := history.FindNextMembership(g.Group, at)
+	return !next.IsZero() && next.Sub(at) <= within
 }
 
 // UrgentIn is how long a growing lag takes to reach farBehind, 0 for any other health.
@@ -275,5 +196,5 @@ func UrgentIn(g *diagnose.Group, h diagnose.Health) time.Duration {
 		return 0
 	}
 	in := float64(s.Records)*60/float64(s.BehindSeconds) + s.PerMinute
-	return max(0, minutes((farBehind.Minutes()*in-float64(s.Records))/s.PerMinute).Truncate(10*time.Minute))
+	return max(0, timeline.Minutes((timeline.FarBehind.Minutes()*in-float64(s.Records))/s.PerMinute).Truncate(10*time.Minute))
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // A broker's error counters name no group. An error is a group's if it stands out from its
@@ -23,18 +24,15 @@ const (
 	standsOut = 2
 )
 
-// Span is a time within which an event can have produced errors.
-type Span struct{ From, To time.Time }
-
-func (s Span) overlaps(step facts.Step) bool {
+func overlaps(s timeline.Span, step facts.Step) bool {
 	return step.At.After(s.From) && step.From.Before(s.To)
 }
 
 // FindOnset returns the first step of a counter that came with one of the events, which are in order,
 // and stands out from the steps that came with none.
-func FindOnset(f *facts.Facts, c facts.Counter, events ...Span) (facts.Step, bool) {
+func FindOnset(f *facts.Facts, c facts.Counter, events ...timeline.Span) (facts.Step, bool) {
 	withEvent := func(step facts.Step) bool {
-		return slices.ContainsFunc(events, func(e Span) bool { return e.overlaps(step) })
+		return slices.ContainsFunc(events, func(e timeline.Span) bool { return overlaps(e, step) })
 	}
 	for _, step := range c.Steps {
 		if !withEvent(step) {
@@ -109,32 +107,34 @@ func listEpisodes(f *facts.Facts, g *diagnose.Group) []episode {
 	if h.Healthy() || len(f.Brokers) == 0 || !slices.ContainsFunc(h.Signs, func(s diagnose.Sign) bool { return slices.Contains(troubleSigns, s.Kind) }) {
 		return nil
 	}
-	t := readTimeline(g, f.At())
-	if t.members == 0 {
-		left := t.shrank.To
+	t := timeline.Of(f, g)
+	if t.Count == 0 {
+		left := t.Shrank.To
 		if i := slices.IndexFunc(f.Evidence.Basics.Unread, func(u diagnose.UnreadGroup) bool { return u.Group == g.ID }); i >= 0 && left.IsZero() {
 			left = f.Evidence.Basics.Unread[i].Left
 		}
-		return []episode{{facts.GroupTrouble{Trouble: facts.Emptied, Began: cmp.Or(t.shrank.From, left)}, left}}
+		return []episode{{facts.GroupTrouble{Trouble: facts.Emptied, Began: cmp.Or(t.Shrank.From, left)}, left}}
 	}
 	var out []episode
-	parts := measurePartitions(g, t, f.At())
+	parts := t.Partitions
 	if s, _ := h.Sign(diagnose.SignStalled); s.State == diagnose.Unwell {
-		partly := slices.ContainsFunc(parts, func(p Partition) bool { return p.Topic == s.Partition.Topic && p.Still.After(s.Since.Add(onsetSlack)) })
+		partly := slices.ContainsFunc(parts, func(p timeline.Partition) bool {
+			return p.Topic == s.Partition.Topic && p.Still.After(s.Since.Add(onsetSlack))
+		})
 		out = append(out, episode{facts.GroupTrouble{Trouble: facts.Stuck, Began: s.Since, Topic: s.Partition.Topic, Partly: partly}, s.Since})
 	}
-	if i := slices.IndexFunc(parts, func(p Partition) bool { return p.lockedOut && p.Lag > 0 }); i >= 0 {
-		out = append(out, episode{facts.GroupTrouble{Trouble: facts.LockedOut, Began: t.started, Topic: parts[i].Topic}, t.started})
+	if i := slices.IndexFunc(parts, func(p timeline.Partition) bool { return p.LockedOut && p.Lag > 0 }); i >= 0 {
+		out = append(out, episode{facts.GroupTrouble{Trouble: facts.LockedOut, Began: t.Started, Topic: parts[i].Topic}, t.Started})
 	}
-	if h.State == diagnose.Unwell && !t.shrank.To.IsZero() {
-		out = append(out, episode{facts.GroupTrouble{Trouble: facts.Shrunk, Began: t.shrank.From}, t.shrank.To})
+	if h.State == diagnose.Unwell && !t.Shrank.To.IsZero() {
+		out = append(out, episode{facts.GroupTrouble{Trouble: facts.Shrunk, Began: t.Shrank.From}, t.Shrank.To})
 	}
 	return out
 }
 
 // matchErrors returns a counter's errors from their onset on, if they fit the episode.
 func (ep episode) matchErrors(g *diagnose.Group, b *facts.Broker, e RequestErrors) []facts.Step {
-	then := Span{ep.Began.Add(-onsetSlack), ep.ended.Add(onsetSlack)}
+	then := timeline.Span{From: ep.Began.Add(-onsetSlack), To: ep.ended.Add(onsetSlack)}
 	if !ep.canCause(g, b, e) || !e.Counter.Covers(then.From.Add(-backgroundSpan)) || b.Scrapes.Before(then.From).IsZero() {
 		return nil
 	}
@@ -145,7 +145,7 @@ func (ep episode) matchErrors(g *diagnose.Group, b *facts.Broker, e RequestError
 	steps := e.Counter.Within(onset.From, e.Counter.Last)
 	// Clients that are still there retry, and a routine error is over within seconds.
 	lasts := goesOn(b, e.Counter)
-	if !lasts && ep.Trouble != facts.Emptied || isRoutine(b.Facts, e.Request, e.Error) && (!lasts || e.Counter.Last.Sub(onset.From) < MinPatience) {
+	if !lasts && ep.Trouble != facts.Emptied || isRoutine(b.Facts, e.Request, e.Error) && (!lasts || e.Counter.Last.Sub(onset.From) < timeline.MinPatience) {
 		return nil
 	}
 	return steps
@@ -194,9 +194,9 @@ func listRivals(e facts.GroupError, fitting map[string][]facts.GroupError) []str
 	for _, u := range f.Evidence.Basics.Unread {
 		losses = append(losses, diagnose.Loss{Group: u.Group, Coordinator: u.Coordinator, By: u.Left})
 	}
-	then, restless := Span{e.Steps[0].From.Add(-onsetSlack), e.Steps[0].At.Add(onsetSlack)}, map[string]bool{}
+	then, restless := timeline.Span{From: e.Steps[0].From.Add(-onsetSlack), To: e.Steps[0].At.Add(onsetSlack)}, map[string]bool{}
 	for _, l := range losses {
-		restless[l.Group] = restless[l.Group] || !l.By.IsZero() && !then.overlaps(facts.Step{From: l.By, At: l.By})
+		restless[l.Group] = restless[l.Group] || !l.By.IsZero() && !overlaps(then, facts.Step{From: l.By, At: l.By})
 	}
 	toCoordinator := slices.Contains(joinRequests, e.Request) || slices.Contains(commitRequests, e.Request)
 	for _, l := range losses {
@@ -214,6 +214,6 @@ var keptOutErrors = []string{"INCONSISTENT_GROUP_PROTOCOL", "GROUP_MAX_SIZE_REAC
 // MayLackMembers says that members have left a group and aren't back, or that its coordinator keeps newcomers out of some group.
 func MayLackMembers(f *facts.Facts, g *diagnose.Group) bool {
 	b := f.Broker(g.Coordinator)
-	return !readTimeline(g, f.At()).shrank.To.IsZero() ||
+	return !timeline.Of(f, g).Shrank.To.IsZero() ||
 		b != nil && slices.ContainsFunc(FailingRequests(b), func(x RequestFailure) bool { return slices.Contains(keptOutErrors, x.Error) })
 }

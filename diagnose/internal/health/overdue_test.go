@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 func TestAWeeklyJobIsOverdueBeforeItIsAbandoned(t *testing.T) {
@@ -14,9 +15,9 @@ func TestAWeeklyJobIsOverdueBeforeItIsAbandoned(t *testing.T) {
 	for idle, want := range map[time.Duration]diagnose.SignKind{8 * day: diagnose.SignBetweenRuns, 11 * day: diagnose.SignUnread, 22 * day: diagnose.SignAbandoned} {
 		e := diagnose.Evidence{At: now}
 		e.Basics.Unread = []diagnose.UnreadGroup{{Group: "export", LastCommit: now.Add(-idle)}}
-		g := group{
+		g := group{Timeline: &timeline.Timeline{},
 			Group: &diagnose.Group{ID: "export", ProtocolType: "consumer", Habit: diagnose.Habit{RunPauseSeconds: int(7 * day / time.Second)}},
-			f:     &facts.Facts{Evidence: &e}, now: now, parts: []Partition{{Lag: 900}},
+			f:     &facts.Facts{Evidence: &e}, now: now, parts: []timeline.Partition{{Lag: 900}},
 		}
 		if got := g.findUnread(); len(got) != 1 || got[0].Kind != want {
 			t.Errorf("after %s: %+v, want %s", idle, got, want)

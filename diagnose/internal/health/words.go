@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // Words is a sign as a card tells it. Check is the observation that says most about its cause.
@@ -69,7 +70,7 @@ func Describe(subject string, s diagnose.Sign, now time.Time) Words {
 
 // MayBeMarkers says that a stall is unknown since its lag is small and doesn't grow.
 func MayBeMarkers(s diagnose.Sign) bool {
-	return s.Kind == diagnose.SignStalled && s.State == diagnose.HealthUnknown && s.Due.IsZero() && s.PerMinute == 0 && s.Records <= int64(fewMarkers*s.Count)
+	return s.Kind == diagnose.SignStalled && s.State == diagnose.HealthUnknown && s.Due.IsZero() && s.PerMinute == 0 && s.Records <= int64(timeline.FewMarkers*s.Count)
 }
 
 func describeLag(s diagnose.Sign) string {
@@ -83,49 +84,19 @@ func describeLag(s diagnose.Sign) string {
 	return lag + "."
 }
 
-// addLags is the one figure that cards give as a group's lag. It leaves out transaction
-// markers, and topics that the group no longer reads.
-func addLags(g *diagnose.Group, parts []Partition) (records int64, known bool) {
-	if n := len(g.Lag); len(parts) == 0 && n > 0 && g.LagReading.Usable() {
-		return g.Lag[n-1].Total, true
+// FormatLag words a group's lag as records and as time, as in "1,918 (25 s)".
+func FormatLag(t *timeline.Timeline) (words string, known bool) {
+	lag, known := t.CountLag()
+	if !known {
+		return "", false
 	}
-	for _, p := range parts {
-		records += p.Lag
-	}
-	return records + g.Progress.Rest.Waiting, len(parts) > 0
-}
-
-// FormatLag gives the words of [MeasureLag].
-func FormatLag(g *diagnose.Group, now time.Time) (words string, known bool) {
-	_, words, known = MeasureLag(g, now)
-	return words, known
-}
-
-// MeasureLag gives a group's lag, and words it as records and as time, as in "1,918 (25 s)". The time is
-// the age of the oldest unread record, else how long that many records take to arrive.
-func MeasureLag(g *diagnose.Group, now time.Time) (lag int64, words string, known bool) {
-	parts := Partitions(g, now)
-	if lag, known = addLags(g, parts); !known {
-		return 0, "", false
-	}
-	var in float64
-	var age time.Duration
-	for _, p := range parts {
-		if in += p.In.PerMinute; p.Lag > 0 && !p.Arrived.IsZero() {
-			age = max(age, now.Sub(p.Arrived))
-		}
-	}
-	if age < time.Second && in > 0 {
-		age = max(time.Second, minutes(float64(lag-g.Progress.Rest.Waiting)/in))
-	}
-	backdated := in > 0 && age > farBehind+10*minutes(float64(lag)/in) // producers set the timestamps
-	if words = say.Count(lag); lag > 0 && slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.End < 0 }) {
+	if words = say.Count(lag); lag > 0 && slices.ContainsFunc(t.Partitions, func(p timeline.Partition) bool { return p.End < 0 }) {
 		words = "at least " + words
 	}
-	if lag == 0 || age < time.Second || backdated {
-		return lag, words, true
+	if age := t.MeasureWait(); age > 0 {
+		words += " (" + say.Span(age) + ")"
 	}
-	return lag, words + " (" + say.Span(age) + ")", true
+	return words, true
 }
 
 // DescribeGrowth says where a growing lag leads. It begins with a space, and is empty where [UrgentIn] is 0.

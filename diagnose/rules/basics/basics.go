@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // Rules are the rules about the cluster's basic health: brokers, partitions, disks and rejected requests. They run
@@ -66,15 +67,8 @@ func listAskedTopics(f *facts.Facts) map[string]bool {
 		return out
 	}
 	for _, g := range f.GroupsAsked() {
-		for _, s := range g.Snapshots {
-			for _, m := range s.Members {
-				for _, p := range m.Partitions {
-					out[p.Topic] = true
-				}
-			}
-		}
-		for _, c := range g.History.Commits {
-			out[c.Topic] = true
+		for _, topic := range history.ListTopics(g) {
+			out[topic] = true
 		}
 	}
 	return out

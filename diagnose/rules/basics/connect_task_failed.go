@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 func connectTaskFailedRule() facts.Rule {
@@ -96,8 +97,10 @@ func DescribeFailedConnector(f *facts.Facts, i int) diagnose.Outcome {
 		o.Urgency = diagnose.ActNow
 	}
 	o.Summary = fmt.Sprintf("%s on worker %s failed with %s. %s", say.Upper(who), c.Worker, cmp.Or(c.Exception, "an unknown error"), describeConnectorHarm(c))
-	if g := f.Group(c.Group); g != nil && g.LagReading.Usable() && len(g.Lag) > 0 {
-		o.Impact.Lag = g.Lag[len(g.Lag)-1].Total
+	if g := f.Group(c.Group); g != nil {
+		if last, read := history.LastLag(g); read {
+			o.Impact.Lag = last.Total
+		}
 		o.Summary += " Lag is " + say.Count(o.Impact.Lag) + "."
 	}
 	read := f.Evidence.Connect.Reading

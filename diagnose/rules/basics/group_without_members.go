@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 func groupWithoutMembersRule() facts.Rule {
@@ -80,15 +81,16 @@ func isStoppedService(u diagnose.UnreadGroup, now time.Time) bool {
 // judgeUnread judges a group whose members, lag and history were read.
 func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 	st, described := facts.State(g)
+	lag, lagRead := history.LastLag(g)
 	switch {
 	case !g.Usable() || !described:
 		return diagnose.Blind(diagnose.NeedAdmin, "the group could not be described")
 	case len(st.Members) > 0:
 		return diagnose.Excluded("the group has %s", say.Plural(len(st.Members), "member", "members"))
-	case !g.LagReading.Usable() || len(g.Lag) == 0:
+	case !lagRead:
 		return diagnose.Blind(diagnose.NeedLag, "its lag is not known")
 	}
-	waiting := g.Lag[len(g.Lag)-1].Total
+	waiting := lag.Total
 	if waiting == 0 {
 		return diagnose.Excluded("the group is empty and has no lag")
 	}
@@ -126,7 +128,7 @@ func judgeUnread(f *facts.Facts, g *diagnose.Group) diagnose.Outcome {
 // gatherUnreadGroup gathers what is known of a group without members, from the cluster's survey and its own history. It also
 // returns the path to cite, and how the last member went.
 func gatherUnreadGroup(f *facts.Facts, g *diagnose.Group, waiting int64) (u diagnose.UnreadGroup, path, how string) {
-	path, how = diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), "left"
+	path, how = history.StatePath(g), "left"
 	u = diagnose.UnreadGroup{Group: g.ID, Coordinator: g.Coordinator, Waiting: waiting}
 	if i := slices.IndexFunc(f.Evidence.Basics.Unread, func(u diagnose.UnreadGroup) bool { return u.Group == g.ID }); i >= 0 {
 		u = f.Evidence.Basics.Unread[i]
@@ -137,8 +139,8 @@ func gatherUnreadGroup(f *facts.Facts, g *diagnose.Group, waiting int64) (u diag
 	}) {
 		u.Oldest = time.Time{} // deleted, or without a timestamp: the search for it ran into the past
 	}
-	if n := len(g.History.Commits); n > 0 && g.History.Commits[n-1].At.After(u.LastCommit) {
-		u.LastCommit = g.History.Commits[n-1].At
+	if last, found := history.LastCommit(g); found && last.At.After(u.LastCommit) {
+		u.LastCommit = last.At
 	}
 	for _, p := range f.Past {
 		if p.Group != g.ID || p.Last == nil {

@@ -13,6 +13,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 const unnamedClient = "which client was rejected: the broker's counter doesn't say"
@@ -127,14 +129,7 @@ func showsWritesFalling(g *diagnose.Group, topic string, from, to, now time.Time
 		if p.Topic != topic {
 			continue
 		}
-		findOffset := func(at time.Time) int64 {
-			for _, c := range slices.Backward(g.History.Commits) {
-				if c.Topic == topic && c.Partition == p.Partition && !c.At.After(at) {
-					return c.Offset
-				}
-			}
-			return -1
-		}
+		findOffset := func(at time.Time) int64 { return history.FindOffset(g, p.TopicPartition, at) }
 		first := findOffset(from.Add(-compared))
 		if first < 0 || p.End < 0 {
 			return false
@@ -214,7 +209,7 @@ func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, r
 	if row.Means != "" && row.Class != diagnose.AccessDenied { // its headline says as much
 		o.Summary += " " + row.Means
 	}
-	if lag, known := health.FormatLag(g, f.At()); known {
+	if lag, known := health.FormatLag(timeline.Of(f, g)); known {
 		o.Summary += " Lag is " + lag + "."
 	}
 	// Where the group reads on elsewhere, one record or one consumer explains as much.
@@ -238,8 +233,8 @@ func describeGroupError(f *facts.Facts, g *diagnose.Group, e facts.GroupError, r
 	case row.Class != diagnose.RequestFailed:
 		values.Text("group", g.ID)
 	}
-	if n := len(g.History.Commits); n > 0 && e.Error == "TOPIC_AUTHORIZATION_FAILED" {
-		values.Text("topic", cmp.Or(e.Topic, g.History.Commits[n-1].Topic))
+	if last, found := history.LastCommit(g); found && e.Error == "TOPIC_AUTHORIZATION_FAILED" {
+		values.Text("topic", cmp.Or(e.Topic, last.Topic))
 	}
 	o.Facts = values
 	return o

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 func topicMissingRule() facts.Rule {
@@ -49,8 +50,8 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 			continue // only its membership was read
 		}
 		since := st.At
-		if n := len(g.History.Records); n > 0 && g.History.Records[n-1].At.Before(since) {
-			since = g.History.Records[n-1].At
+		if last, found := history.LastRecord(g); found && last.At.Before(since) {
+			since = last.At
 		}
 		busy := slices.ContainsFunc(st.Members, func(m diagnose.Member) bool { return len(m.Partitions) > 0 })
 		exists := slices.ContainsFunc(g.Progress.Topics, func(t diagnose.TopicProgress) bool { return t.Subscribers != 0 })
@@ -64,7 +65,7 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 			Subject: facts.OfGroup(g.ID), Headline: "Group " + g.ID + " has no partitions assigned", Urgency: diagnose.Today,
 			Summary: words + ". Its topic doesn't exist, or an ACL hides it.", Missing: []string{"what it subscribes to"},
 			Facts:     []diagnose.Fact{diagnose.FactText("group", g.ID)},
-			Citations: []diagnose.Citation{facts.Restated(facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), words, g.Reading))},
+			Citations: []diagnose.Citation{facts.Restated(facts.Cite(history.StatePath(g), words, g.Reading))},
 			Decides:   "whether the topic that it subscribes to exists, and whether it may read it",
 		})
 	}
@@ -75,26 +76,22 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 // the topic, and the next rebalance has nothing to assign. Nobody can delete the offsets of a
 // topic that members subscribe to, and a lost ACL leaves them in place.
 func findDeletedTopic(f *facts.Facts, g *diagnose.Group) (diagnose.Outcome, bool) {
-	records, commits := g.History.Records, g.History.Commits
-	if g.LagReading.Status != diagnose.StatusEmpty || !g.History.Usable() || len(commits) == 0 || len(g.Progress.Partitions) > 0 {
+	last, committed := history.LastCommit(g)
+	if g.LagReading.Status != diagnose.StatusEmpty || !g.History.Usable() || !committed || len(g.Progress.Partitions) > 0 {
 		return diagnose.Outcome{}, false
 	}
-	// i is the first of the records since which no member has had a partition.
-	i := len(records)
-	for i > 0 && !slices.ContainsFunc(records[i-1].Members, func(m diagnose.RecordMember) bool { return len(m.Partitions) > 0 }) {
-		i--
-	}
-	if i == 0 || i == len(records) || len(records[i].Members) == 0 || f.At().Sub(records[i].At) < idleTime {
+	at, path, lost := history.FindLossOfPartitions(g)
+	if !lost || f.At().Sub(at) < idleTime {
 		return diagnose.Outcome{}, false
 	}
-	topic := commits[len(commits)-1].Topic
-	seen := fmt.Sprintf("a rebalance at %s left its consumers without partitions", say.Clock(records[i].At))
+	topic := last.Topic
+	seen := fmt.Sprintf("a rebalance at %s left its consumers without partitions", say.Clock(at))
 	headline := fmt.Sprintf("Group %s stopped reading: topic %s seems to have been deleted", g.ID, topic)
 	return diagnose.Outcome{
-		Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID), At: records[i].At, Headline: headline, Past: headline, Urgency: diagnose.ActNow,
+		Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID), At: at, Headline: headline, Past: headline, Urgency: diagnose.ActNow,
 		Summary:   say.Upper(seen) + ", and its offsets are gone.",
 		Facts:     []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactText("deleted_topic", topic)},
-		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("history.records[%d]", i)), seen, g.History.Reading)},
+		Citations: []diagnose.Citation{facts.Cite(path, seen, g.History.Reading)},
 		Missing:   []string{"the deletion itself"}, Decides: "whether the topic exists",
 	}, true
 }

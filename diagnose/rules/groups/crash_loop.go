@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // minCrashes is how many consumers have to be lost at the same offset. One is an accident, and a
@@ -86,7 +87,7 @@ func (s *groupHistory) findCrashSites() []crashSite {
 		return nil
 	}
 	var all []crashSite
-	for _, p := range health.Partitions(s.group, s.facts.At()) {
+	for _, p := range timeline.Of(s.facts, s.group).Partitions {
 		if lost := s.findCrashesOn(p); len(lost) >= minCrashes && !s.hasOutlivedCrashes(p, lost) {
 			first := slices.IndexFunc(s.losses, func(l *loss) bool { return l.droppedBy.After(p.Still) && l.heldPartition(p.TopicPartition) })
 			all = append(all, crashSite{p.PartitionProgress, lost, s.losses[first].droppedBy})
@@ -105,7 +106,7 @@ func (s *groupHistory) findCrashSites() []crashSite {
 // findCrashesOn returns the owners of a stuck partition that were lost while its first unread record was there.
 // Those that sent LeaveGroup count too, since a consumer that closes on an exception does. Unlike
 // health's Stalled it counts a lag of one record: the last record may be the bad one.
-func (s *groupHistory) findCrashesOn(p health.Partition) []*loss {
+func (s *groupHistory) findCrashesOn(p timeline.Partition) []*loss {
 	stuck := p.Committed < 0 || !p.OffsetDeleted() && !p.Still.IsZero() && s.facts.At().Sub(p.Still) >= p.Patience()
 	if p.Waiting() == 0 || !stuck {
 		return nil
@@ -136,7 +137,7 @@ func (s *groupHistory) findCrashesOn(p health.Partition) []*loss {
 
 // hasOutlivedCrashes reports whether the partition's owner has run for far longer than the restarted ones before it did,
 // and than a dead one stays listed. Its first commit may be a minute away.
-func (s *groupHistory) hasOutlivedCrashes(p health.Partition, lost []*loss) bool {
+func (s *groupHistory) hasOutlivedCrashes(p timeline.Partition, lost []*loss) bool {
 	joined := s.findJoinTime(p.Owner)
 	if !joined.After(lost[len(lost)-1].droppedBy) {
 		return false
@@ -241,7 +242,7 @@ func (c crashSite) sharesCrashesWith(other crashSite) bool {
 
 // writeCrashCard names the partitions only if others moved on; otherwise no record may be to blame.
 func (s *groupHistory) writeCrashCard(o *diagnose.Outcome, sites []crashSite, lost lossScope, othersMoved bool) {
-	lag, _ := health.FormatLag(s.group, s.facts.At())
+	lag, _ := health.FormatLag(timeline.Of(s.facts, s.group))
 	first := slices.MinFunc(lost, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
 	died := "Consumers crashed " + say.Count(len(lost)) + " times in the last " + say.Ago(s.facts.At().Sub(first.droppedBy))
 	if !othersMoved {

@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // judgeGroups answers for this cause about every group that was asked about.
@@ -275,7 +276,7 @@ func (s *groupHistory) describeState(o *diagnose.Outcome, lost lossScope, who st
 		return "The group has no members now, and no lag."
 	case now == 0:
 		o.Urgency = diagnose.ActNow
-		if total, known := health.FormatLag(s.group, s.facts.At()); known && s.group.Progress.Usable() {
+		if total, known := health.FormatLag(timeline.Of(s.facts, s.group)); known && s.group.Progress.Usable() {
 			return "Nothing is being consumed; lag is " + total + "."
 		}
 		return "The group has no members now, so its lag grows."
@@ -338,14 +339,14 @@ func (s *groupHistory) formatHarmlessLag() string {
 	}) {
 		return ""
 	}
-	lag, _ := health.FormatLag(s.group, s.facts.At())
+	lag, _ := health.FormatLag(timeline.Of(s.facts, s.group))
 	return lag
 }
 
 // hasOldRecords reports whether a record has waited for longer than a commit takes. Health calls that falling
 // behind only minutes later.
 func (s *groupHistory) hasOldRecords() bool {
-	return slices.ContainsFunc(health.Partitions(s.group, s.facts.At()), func(p health.Partition) bool {
+	return slices.ContainsFunc(timeline.Of(s.facts, s.group).Partitions, func(p timeline.Partition) bool {
 		return p.Lag > 0 && !p.Arrived.IsZero() && s.facts.At().Sub(p.Arrived) > firstCommitDelay
 	})
 }

@@ -8,15 +8,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// describe says on a finding about growing lag which rate has changed.
-func (s rateShift) describe(o *diagnose.Outcome, g *diagnose.Group, t lagTrend) {
-	if s.level > 0 {
-		level := fmt.Sprintf("it read too little for all of the %s that I can see: %s records/s are written, and %s read", say.Ago(s.level), formatRate(s.now.written), formatRate(s.now.read))
+// describeShift says on a finding about growing lag which rate has changed.
+func describeShift(s timeline.Shift, o *diagnose.Outcome, g *diagnose.Group, t lagTrend) {
+	if s.Level > 0 {
+		level := fmt.Sprintf("it read too little for all of the %s that I can see: %s records/s are written, and %s read", say.Ago(s.Level), formatRate(s.Now.Written), formatRate(s.Now.Read))
 		o.Citations = append(o.Citations, facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), level, g.LagReading))
 	}
-	if !s.hasChanged() {
+	if !s.HasChanged() {
 		return
 	}
 	writes := "writes"
@@ -24,21 +25,21 @@ func (s rateShift) describe(o *diagnose.Outcome, g *diagnose.Group, t lagTrend) 
 		writes += " to " + topic
 		o.Facts = append(o.Facts, diagnose.FactText("topic", topic))
 	}
-	rose := fmt.Sprintf("writes rose from %s to %s records/s", formatRate(s.before.written), formatRate(s.now.written))
-	from := fmt.Sprintf("from %s to %s", formatRate(s.before.read), formatRate(s.now.read))
+	rose := fmt.Sprintf("writes rose from %s to %s records/s", formatRate(s.Before.Written), formatRate(s.Now.Written))
+	from := fmt.Sprintf("from %s to %s", formatRate(s.Before.Read), formatRate(s.Now.Read))
 	var cause, figures string
 	switch {
-	case s.writesRose && s.readsFell:
+	case s.WritesRose && s.ReadsFell:
 		cause, figures = writes+" rose and reads fell", rose+", and reads fell "+from
-	case s.writesRose:
-		cause, figures = writes+" rose"+formatFold(s.now.written, s.before.written), rose+"; "+formatRate(s.now.read)+" are read"
+	case s.WritesRose:
+		cause, figures = writes+" rose"+formatFold(s.Now.Written, s.Before.Written), rose+"; "+formatRate(s.Now.Read)+" are read"
 	default:
-		cause, figures = "its consumers slowed down", "reads fell "+from+" records/s; "+formatRate(s.now.written)+" are written"
+		cause, figures = "its consumers slowed down", "reads fell "+from+" records/s; "+formatRate(s.Now.Written)+" are written"
 	}
-	began := s.began.Round(time.Minute)
+	began := s.Began.Round(time.Minute)
 	o.Headline, o.Past = "Group "+g.ID+" is falling behind: "+cause, "Group "+g.ID+" fell behind: "+cause
 	o.Summary = "At about " + say.Clock(began) + " " + figures + ". Lag is " + t.figure + "."
-	o.Facts = append(o.Facts, diagnose.FactYes("writes_rose", s.writesRose), diagnose.FactYes("reads_fell", s.readsFell), diagnose.FactTime("rates_changed_at", began))
+	o.Facts = append(o.Facts, diagnose.FactYes("writes_rose", s.WritesRose), diagnose.FactYes("reads_fell", s.ReadsFell), diagnose.FactTime("rates_changed_at", began))
 }
 
 // findOnlyTopic names the topic of a group that reads one.

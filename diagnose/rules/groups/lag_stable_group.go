@@ -3,12 +3,13 @@ package groups
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 func lagStableGroupRule() diagnose.Rule {
@@ -44,19 +45,8 @@ func lagStableGroupRule() diagnose.Rule {
 	}
 }
 
-// A rate needs some time: minLagSpan is the shortest span whose growth is
-// judged, goodLagSpan the one that corroborates.
-const (
-	minLagSpan  = 2 * time.Minute
-	goodLagSpan = 5 * time.Minute
-	// readTime is how long before the end of a collection its lag may have been read, so that
-	// the point from one window before lies just outside the window.
-	readTime = 15 * time.Second
-	// lagFresh is how old the last lag may be.
-	lagFresh = 5 * time.Minute
-	// lagFalling is the share of the peak under which lag counts as falling.
-	lagFalling = 0.9
-)
+// lagFalling is the share of the peak under which lag counts as falling.
+const lagFalling = 0.9
 
 // judgeLagStableGroup judges each group's lag by Kafka, or else by a group exporter.
 func judgeLagStableGroup(f *Membership) []diagnose.Outcome {
@@ -79,16 +69,7 @@ func judgeLagStableGroup(f *Membership) []diagnose.Outcome {
 
 // lagTrend is the lag over the window.
 type lagTrend struct {
-	first, last diagnose.LagPoint
-	peak        int64
-	hidden      int
-	span        time.Duration
-	growth      int64
-	// climb is the growth over the newest samples that each rose, 0 for fewer than three. It tells real growth from
-	// the saw-tooth between two commits.
-	climb int64
-	// moves says that the last progress came between two samples without a gap.
-	moves bool
+	timeline.Trend
 	// total is the lag now as every card gives it, figure the same with its age.
 	total  int64
 	figure string
@@ -96,36 +77,13 @@ type lagTrend struct {
 
 // measureLagTrend sums up the lag samples of the window, and reports whether the last one is recent.
 func (f *Membership) measureLagTrend(g *diagnose.Group) (lagTrend, bool) {
-	var t lagTrend
-	seen, rising, foot := false, 0, int64(0)
-	for _, p := range g.Lag {
-		if p.At.Before(f.From().Add(-readTime)) || p.At.After(f.At()) {
-			continue
-		}
-		if !seen {
-			t.first, foot, seen = p, p.Total, true
-		}
-		if p.Total > t.last.Total {
-			rising++
-		} else {
-			rising, foot = 1, p.Total
-		}
-		if !t.last.At.IsZero() && p.CommittedTotal != t.last.CommittedTotal {
-			t.moves = p.At.Sub(t.last.At) <= minLagSpan
-		}
-		t.last = p
-		t.peak = max(t.peak, p.Total)
-		t.hidden = max(t.hidden, p.Hidden)
-	}
-	if rising >= 3 {
-		t.climb = t.last.Total - foot
-	}
-	t.span, t.growth = t.last.At.Sub(t.first.At), t.last.Total-t.first.Total
-	t.total, t.figure = t.last.Total, say.Count(t.last.Total)
+	trend, isRecent := timeline.MeasureTrend(g, f.From(), f.At())
+	t := lagTrend{trend, trend.Last.Total, say.Count(trend.Last.Total)}
 	if g.Progress.Usable() && len(g.Progress.Partitions) > 0 {
-		t.total, t.figure, _ = health.MeasureLag(g, f.At())
+		t.total, _ = timeline.Of(f, g).CountLag()
+		t.figure, _ = health.FormatLag(timeline.Of(f, g))
 	}
-	return t, seen && f.At().Sub(t.last.At) <= lagFresh
+	return t, isRecent
 }
 
 // judgeLag answers whether a group with stable membership falls behind. The first case that applies decides.
@@ -136,90 +94,83 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	h := f.HealthOf(facts.OfGroup(g.ID))
 	behind, _ := h.Sign(diagnose.SignBehind)
 	stalled, _ := h.Sign(diagnose.SignStalled)
-	lately := f.checkStabilitySince(g, f.At().Add(-minLagSpan))
+	lately := f.checkStabilitySince(g, f.At().Add(-timeline.ShortestTrend))
 	fallsBehind := behind.State == diagnose.Unwell && behind.PerMinute > 0 && g.Progress.Usable()
 	switch {
 	case !g.Usable() || !described:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedAdmin}, Because: "the group could not be described"}
 	case !g.LagReading.Usable() || !seen:
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: "the lag is not known"}
-	case stalled.State == diagnose.Unwell && 2*stalled.Records > t.last.Total && t.last.CommittedTotal > t.first.CommittedTotal:
+	case stalled.State == diagnose.Unwell && 2*stalled.Records > t.Last.Total && t.Last.CommittedTotal > t.First.CommittedTotal:
 		return diagnose.Excluded("most of its lag is on partitions that have stopped rather than slowed")
 	case fallsBehind && len(st.Members) > 0 && facts.Consuming(st.State) && !lately.Changed:
-		shift := findRateShift(g)
+		shift := timeline.FindShift(g)
 		o := buildLagOutcome(f, g, t, lately, shift)
 		o.Headline, o.Past, o.Urgency = say.Upper(h.Subject)+" is falling behind: its consumers are too slow", say.Upper(h.Subject)+" fell behind", behind.Urgency
 		o.Summary = "Lag is " + t.figure + " and grows by " + say.Count(behind.PerMinute) + " a minute."
-		shift.describe(&o, g, t)
+		describeShift(shift, &o, g, t)
 		o.Summary += health.DescribeGrowth(g, h)
 		if health.MayLackMembers(f.Facts, g) {
 			o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.ClientMisconfigured, Because: "more consumers may run, and fail to join"})
 			o.Facts, o.Decides = append(o.Facts, diagnose.FactYes("may_lack_members", true)), "whether all of its consumers have joined"
 		}
 		return o
-	case stalled.State == diagnose.Unwell && t.last.Total < limit:
+	case stalled.State == diagnose.Unwell && t.Last.Total < limit:
 		return diagnose.Excluded("its offsets have stopped rather than slowed")
 	case f.isLagHarmless(g):
 		return diagnose.Excluded("lag is %s, which the group works off", say.Plural(t.total, "record", "records"))
-	case t.last.Total < limit && t.growth < limit && t.hidden == 0:
+	case t.Last.Total < limit && t.Growth < limit && t.Hidden == 0:
 		return diagnose.Excluded("lag is %s", say.Plural(t.total, "record", "records"))
-	case t.span < minLagSpan && t.growth < limit:
-		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: fmt.Sprintf("lag is %s, seen for %s only: whether it grows is not known", say.Plural(t.total, "record", "records"), say.Span(t.span))}
-	case t.growth < limit:
-		return diagnose.Excluded("lag is %s and grew by %s in %s", say.Plural(t.total, "record", "records"), say.Count(max(0, t.growth)), say.Span(t.span))
-	case float64(t.last.Total) < lagFalling*float64(t.peak):
-		return diagnose.Excluded("lag peaked at %s and is falling: %s", say.Plural(t.peak, "record", "records"), say.Count(t.total))
+	case t.Span < timeline.ShortestTrend && t.Growth < limit:
+		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: fmt.Sprintf("lag is %s, seen for %s only: whether it grows is not known", say.Plural(t.total, "record", "records"), say.Span(t.Span))}
+	case t.Growth < limit:
+		return diagnose.Excluded("lag is %s and grew by %s in %s", say.Plural(t.total, "record", "records"), say.Count(max(0, t.Growth)), say.Span(t.Span))
+	case float64(t.Last.Total) < lagFalling*float64(t.Peak):
+		return diagnose.Excluded("lag peaked at %s and is falling: %s", say.Plural(t.Peak, "record", "records"), say.Count(t.total))
 	case len(st.Members) == 0:
 		return diagnose.Excluded("the group has no members: nobody consumes")
 	}
 	s := f.Stability(g)
 	if s.Changed && f.onlyGainedMembers(g) {
 		// Members that came before the lag was seen to grow do not explain it.
-		s = f.checkStabilitySince(g, t.first.At)
+		s = f.checkStabilitySince(g, t.First.At)
 	}
 	if s.Changed {
 		return diagnose.Excluded("membership is not stable: %s", s.How)
 	}
-	if t.span < minLagSpan && t.climb < limit {
-		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: fmt.Sprintf("lag was seen for %s only: whether it keeps growing is not known", say.Span(t.span))}
+	if t.Span < timeline.ShortestTrend && t.Climb < limit {
+		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: fmt.Sprintf("lag was seen for %s only: whether it keeps growing is not known", say.Span(t.Span))}
 	}
 	if !facts.Consuming(st.State) {
 		return diagnose.Excluded("the group is %s: membership, not throughput", st.State)
 	}
 	// An average over the window makes a stop look like slowness, and without its commits nothing else would tell.
-	mayHaveStopped := g.Progress.Since.IsZero() && 2*stalled.Records > t.last.Total || g.Protocol == "share" && (stalled.Kind != "" || !t.moves)
-	if mayHaveStopped && t.last.CommittedTotal > t.first.CommittedTotal {
+	mayHaveStopped := g.Progress.Since.IsZero() && 2*stalled.Records > t.Last.Total || g.Protocol == "share" && (stalled.Kind != "" || !t.Moves)
+	if mayHaveStopped && t.Last.CommittedTotal > t.First.CommittedTotal {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: "its newest samples show no progress: whether it is slow or has stopped is not known"}
 	}
-	shift := findRateShift(g)
+	shift := timeline.FindShift(g)
 	o := buildLagOutcome(f, g, t, s, shift)
-	shift.describe(&o, g, t)
+	describeShift(shift, &o, g, t)
 	return o
 }
 
 // isLagHarmless reports whether the partitions' offsets show that the group keeps up, however large its total
 // lag is.
 func (f *Membership) isLagHarmless(g *diagnose.Group) bool {
-	h, parts := f.HealthOf(facts.OfGroup(g.ID)), health.Partitions(g, f.At())
+	h, parts := f.HealthOf(facts.OfGroup(g.ID)), timeline.Of(f, g).Partitions
 	// A few samples of bursts can look like a steady rise, but the lag is then too young for its size.
-	if h.Healthy() && slices.ContainsFunc(parts, func(p health.Partition) bool {
+	if h.Healthy() && slices.ContainsFunc(parts, func(p timeline.Partition) bool {
 		return !p.Oldest.IsZero() && p.In.Known() && float64(p.Lag) > p.In.PerMinute*max(1, 2*f.At().Sub(p.Arrived).Minutes())
 	}) {
 		return true
 	}
 	// The total then holds the lag of a topic that the group no longer reads.
 	inflated := slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner == "" })
-	if len(h.Signs) == 1 && h.Signs[0].Kind == diagnose.SignUnread && h.State == diagnose.HealthUnknown && slices.ContainsFunc(parts, func(p health.Partition) bool { return p.Dropped }) {
+	if len(h.Signs) == 1 && h.Signs[0].Kind == diagnose.SignUnread && h.State == diagnose.HealthUnknown && slices.ContainsFunc(parts, func(p timeline.Partition) bool { return p.Dropped }) {
 		return true // whether anybody misses that topic is open, but the consumers keep up
 	}
-	return h.Healthy() && g.Progress.Usable() && (inflated || len(h.Signs) > 0 || g.MaxLagSeconds > 0 || len(g.Lag) < 3 || !risesSteadily(g.Lag))
-}
-
-// risesSteadily tells a slow consumer from a burst: no one step made most of the growth.
-func risesSteadily(lag []diagnose.LagPoint) bool {
-	last := lag[len(lag)-3:]
-	before, after := last[1].Total-last[0].Total, last[2].Total-last[1].Total
-	return before > 0 && after > 0 && 3*before > after
+	return h.Healthy() && g.Progress.Usable() && (inflated || len(h.Signs) > 0 || g.MaxLagSeconds > 0 || !timeline.RisesSteadily(g))
 }
 
 // recordsBetweenCommits is how many records come in until the group commits again: sinks commit with
@@ -229,7 +180,7 @@ func (t lagTrend) recordsBetweenCommits(g *diagnose.Group) int64 {
 	for _, p := range g.Progress.Partitions {
 		pause = max(pause, p.PauseSeconds)
 	}
-	produced, _, _ := t.measureRates()
+	produced, _, _ := t.MeasureRates()
 	return int64(produced * float64(pause))
 }
 
@@ -245,11 +196,11 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 	var out []facts.Symptom
 	for _, g := range f.GroupsAsked() {
 		t, seen := f.measureLagTrend(g)
-		falling := float64(t.last.Total) < lagFalling*float64(t.peak)
-		if !seen || !g.LagReading.Usable() || t.growth < max(f.Limits.LagGrowthRecords, t.recordsBetweenCommits(g)) || falling || f.isLagHarmless(g) {
+		falling := float64(t.Last.Total) < lagFalling*float64(t.Peak)
+		if !seen || !g.LagReading.Usable() || t.Growth < max(f.Limits.LagGrowthRecords, t.recordsBetweenCommits(g)) || falling || f.isLagHarmless(g) {
 			continue
 		}
-		wait := fmt.Sprintf("lag is %s, %s more than %s ago", t.figure, say.Count(t.growth), say.Ago(t.span))
+		wait := fmt.Sprintf("lag is %s, %s more than %s ago", t.figure, say.Count(t.Growth), say.Ago(t.Span))
 		s := facts.Symptom{
 			Subject:    facts.OfGroup(g.ID),
 			ByAny:      true,
@@ -265,7 +216,7 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 		switch o := judgeLag(f, g); {
 		case o.Answer == diagnose.Unknown && o.Because != "":
 			s.Text, s.Candidates = wait, []diagnose.Alternative{{Class: diagnose.LagStableGroup, Because: o.Because}}
-			s.Decides = "whether lag still grows in " + say.Span(minLagSpan)
+			s.Decides = "whether lag still grows in " + say.Span(timeline.ShortestTrend)
 		case ok && len(st.Members) == 0:
 			s.Odd, s.Urgency, s.Text, s.Candidates = "Group "+g.ID+" has no consumers", diagnose.ActNow, wait, nil
 			s.Decides = "whether the application runs, and why its members left"
@@ -276,24 +227,24 @@ func LagSymptoms(f *Membership) []facts.Symptom {
 }
 
 // buildLagOutcome builds the finding about a stable group that falls behind.
-func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, shift rateShift) diagnose.Outcome {
+func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, shift timeline.Shift) diagnose.Outcome {
 	st, _ := facts.State(g)
-	produced, consumed, rated := t.measureRates()
-	if shift.hasChanged() { // the window's mean has the time before in it
-		produced, consumed, rated = shift.now.written, shift.now.read, true
-	} else if written, read, ok := health.RatesSinceRebalance(g, f.At()); ok {
+	produced, consumed, rated := t.MeasureRates()
+	if shift.HasChanged() { // the window's mean has the time before in it
+		produced, consumed, rated = shift.Now.Written, shift.Now.Read, true
+	} else if written, read, ok := timeline.Of(f, g).RatesSinceRebalance(); ok {
 		produced, consumed, rated = written, read, true
 	}
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
 			facts.Cite(diagnose.PathOfGroup(g.ID, "lag"), t.describeGrowth(), g.LagReading),
-			facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), fmt.Sprintf("%s, %s", st.State, say.Plural(len(st.Members), "member", "members")), g.Reading),
+			facts.Cite(history.StatePath(g), fmt.Sprintf("%s, %s", st.State, say.Plural(len(st.Members), "member", "members")), g.Reading),
 		},
 		Facts: []diagnose.Fact{
-			diagnose.FactCount("lag_records", float64(t.total)), diagnose.FactCount("lag_growth", float64(t.growth)),
-			diagnose.FactSeconds("span_seconds", t.span), diagnose.FactCount("members", float64(len(st.Members))),
-			diagnose.FactYes("committing", t.span == 0 || t.last.CommittedTotal != t.first.CommittedTotal), diagnose.FactYes("by_partition", g.Progress.OK()),
+			diagnose.FactCount("lag_records", float64(t.total)), diagnose.FactCount("lag_growth", float64(t.Growth)),
+			diagnose.FactSeconds("span_seconds", t.Span), diagnose.FactCount("members", float64(len(st.Members))),
+			diagnose.FactYes("committing", t.Span == 0 || t.Last.CommittedTotal != t.First.CommittedTotal), diagnose.FactYes("by_partition", g.Progress.OK()),
 		},
 	}
 	t.describe(&o, g.ID)
@@ -303,12 +254,12 @@ func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, 
 		o.Missing = append(o.Missing, s.How)
 		o.Blind = append(o.Blind, diagnose.NeedWatcher)
 	}
-	if t.span < minLagSpan {
+	if t.Span < timeline.ShortestTrend {
 		o.Provisional = true
-		o.Decides = "Whether lag still grows in " + say.Span(minLagSpan) + "."
+		o.Decides = "Whether lag still grows in " + say.Span(timeline.ShortestTrend) + "."
 	}
-	if t.span < goodLagSpan {
-		o.Missing = append(o.Missing, "whether the lag keeps growing: lag was seen for less than "+say.Span(goodLagSpan))
+	if t.Span < timeline.LastingTrend {
+		o.Missing = append(o.Missing, "whether the lag keeps growing: lag was seen for less than "+say.Span(timeline.LastingTrend))
 	}
 	if f.MeasuredHealthy(facts.OfGroup(g.ID)) {
 		o.Missing = append(o.Missing, "whether the lag keeps growing: the group is less than 2 minutes behind")
@@ -316,8 +267,8 @@ func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, 
 	if len(g.Progress.Quotas) > 0 {
 		o.Missing = append(o.Missing, "whether its quota throttles it")
 	}
-	if t.hidden > 0 {
-		o.Missing = append(o.Missing, say.Plural(t.hidden, "partition", "partitions")+": they could not be read")
+	if t.Hidden > 0 {
+		o.Missing = append(o.Missing, say.Plural(t.Hidden, "partition", "partitions")+": they could not be read")
 	}
 	if rated {
 		o.Facts = append(o.Facts, factRate("produce_per_second", produced), factRate("consume_per_second", consumed))
@@ -326,16 +277,6 @@ func buildLagOutcome(f *Membership, g *diagnose.Group, t lagTrend, s stability, 
 		o.Facts = append(o.Facts, diagnose.FactCount("partitions", float64(n)))
 	}
 	return o
-}
-
-// measureRates are records produced and committed per second; ok is false when an
-// offset went back (a reset) or no time passed.
-func (t lagTrend) measureRates() (produced, consumed float64, ok bool) {
-	end, committed := t.last.EndTotal-t.first.EndTotal, t.last.CommittedTotal-t.first.CommittedTotal
-	if t.span <= 0 || end < 0 || committed < 0 || t.last.EndTotal == 0 {
-		return 0, 0, false
-	}
-	return float64(end) / t.span.Seconds(), float64(committed) / t.span.Seconds(), true
 }
 
 // factRate is a fact of records a second, rounded to one decimal.
@@ -352,20 +293,20 @@ func countAssignedPartitions(s diagnose.GroupSnapshot) int {
 }
 
 func (t lagTrend) describeGrowth() string {
-	if t.growth <= 0 {
+	if t.Growth <= 0 {
 		return "lag is " + t.figure
 	}
-	return fmt.Sprintf("lag grew by %s in %s, to %s", say.Count(t.growth), say.Span(t.span), t.figure)
+	return fmt.Sprintf("lag grew by %s in %s, to %s", say.Count(t.Growth), say.Span(t.Span), t.figure)
 }
 
 // describe sets headline and summary for a stable group whose lag grows.
 func (t lagTrend) describe(o *diagnose.Outcome, group string) {
 	group, lag := "Group "+group, "Lag is "+t.figure+"."
-	pace := " by " + say.Plural(float64(t.growth)/t.span.Minutes(), "record", "records") + " a minute"
+	pace := " by " + say.Plural(float64(t.Growth)/t.Span.Minutes(), "record", "records") + " a minute"
 	o.Headline, o.Past = group+" falls behind"+pace, group+" fell behind"+pace
 	o.Summary = "The group is stable, but its consumers are too slow. " + lag
-	if _, consumed, known := t.measureRates(); known && consumed == 0 {
-		o.Headline, o.Past = group+" commits nothing, and its lag grows", group+" committed nothing for "+say.Ago(t.span)
+	if _, consumed, known := t.MeasureRates(); known && consumed == 0 {
+		o.Headline, o.Past = group+" commits nothing, and its lag grows", group+" committed nothing for "+say.Ago(t.Span)
 		o.Summary = "The group is stable, but no consumer makes progress. " + lag
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // A cause that leaves the process alive can evict it again, or whoever inherits its records.
@@ -172,7 +173,7 @@ func (s *groupHistory) findLoop(w *lossCause) loop {
 			p.period = max(p.period, p.losses[i+k].droppedBy.Sub(l.droppedBy))
 		}
 	}
-	for _, x := range health.Partitions(s.group, s.facts.At()) {
+	for _, x := range timeline.Of(s.facts, s.group).Partitions {
 		if !x.Rests.IsZero() && !p.isQueued(x) && slices.ContainsFunc(p.losses, func(l *loss) bool { return l.heldPartition(x.TopicPartition) && x.Rests.Before(l.droppedBy) }) {
 			p.stuck = append(p.stuck, x.PartitionProgress)
 		}
@@ -223,7 +224,7 @@ func (p loop) isWithinPeriod() bool {
 
 // isQueued reports whether the partition only waits because its owner has been working off another backlog
 // since the last eviction: a larger one, or in batches that finish.
-func (p loop) isQueued(x health.Partition) bool {
+func (p loop) isQueued(x timeline.Partition) bool {
 	return x.Owner != "" && slices.ContainsFunc(p.lastLoss().history.group.Progress.Partitions, func(o diagnose.PartitionProgress) bool {
 		return o.Owner == x.Owner && o.Still.After(p.lastLoss().droppedBy) && (o.End-o.Committed > x.End-x.Committed || x.Queued && x.Pause > firstCommitDelay)
 	})
@@ -384,7 +385,7 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 		p.addProgress(o)
 	case p.batchesFinish():
 		behind, _ := l.history.facts.HealthOf(facts.OfGroup(l.history.group.ID)).Sign(diagnose.SignBehind)
-		lag, _ := health.FormatLag(l.history.group, l.history.facts.At())
+		lag, _ := health.FormatLag(timeline.Of(l.history.facts, l.history.group))
 		o.Headline = l.history.title() + l.fillPlaceholders(" is catching up; its batches now finish within max.poll.interval.ms ({poll})")
 		o.Summary = fmt.Sprintf("%s. A batch now takes %s. Lag is %s and shrinks.",
 			p.describeCount(), say.Seconds(time.Duration(behind.HabitSeconds)*time.Second), lag)
@@ -431,7 +432,7 @@ func (p loop) describeCount() string {
 // partition that it names is cited, and leads the scope.
 func (p loop) addProgress(o *diagnose.Outcome) {
 	s := p.lastLoss().history
-	lag, known := health.FormatLag(s.group, s.facts.At())
+	lag, known := health.FormatLag(timeline.Of(s.facts, s.group))
 	if !known || !s.group.Progress.Usable() {
 		return
 	}

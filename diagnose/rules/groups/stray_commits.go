@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 func strayCommitsRule() diagnose.Rule {
@@ -98,7 +99,7 @@ func (f *Membership) hasSingleGroup(broker int32) bool {
 // describeLockout reports a reader that committed without joining until the group got members.
 func (f *Membership) describeLockout(g *diagnose.Group, e facts.GroupError) diagnose.Outcome {
 	n, first, last := facts.Total(e.Steps), e.Steps[0].At, lastStepTime(e.Steps)
-	lag, _ := health.FormatLag(g, f.At())
+	lag, _ := health.FormatLag(timeline.Of(f, g))
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Subject: facts.OfGroup(g.ID),
 		Headline: fmt.Sprintf("Group %s: its reader of topic %s can no longer commit", g.ID, e.Topic),

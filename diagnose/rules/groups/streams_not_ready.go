@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 func streamsNotReadyRule() diagnose.Rule {
@@ -55,7 +56,7 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	topics := streamsTopics(g.Streams)
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Past: "Group " + g.ID + " could not start",
-		Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", len(g.Snapshots)-1)), "state "+st.State+", "+say.Plural(len(st.Members), "member", "members"), g.Reading)},
+		Citations: []diagnose.Citation{facts.Cite(history.StatePath(g), "state "+st.State+", "+say.Plural(len(st.Members), "member", "members"), g.Reading)},
 		Facts:     []diagnose.Fact{diagnose.FactText("group", g.ID), diagnose.FactCount("brokers", float64(len(f.Brokers)))},
 	}
 	absent := topics.filter(func(t diagnose.StreamsTopic) bool { return t.Role == diagnose.StreamsSource && t.Partitions == 0 })

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // exportedFacts is what follows from one group's exported series.
@@ -82,7 +83,7 @@ func (x *exportedFacts) countMembers() memberCount {
 		c.lo = min(c.lo, s.V)
 	}
 	slack := 3 * facts.MedianGap(sampleTimes(in))
-	c.whole = in[0].T.Sub(x.facts.From()) <= slack && x.facts.At().Sub(in[len(in)-1].T) <= max(slack, lagFresh)
+	c.whole = in[0].T.Sub(x.facts.From()) <= slack && x.facts.At().Sub(in[len(in)-1].T) <= max(slack, timeline.FreshLag)
 	return c
 }
 
@@ -109,12 +110,12 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 	limit := f.Limits.LagGrowthRecords
 	by := x.group.Exporter
 	switch {
-	case !seen || t.span < minLagSpan || !m.known || !m.whole:
+	case !seen || t.Span < timeline.ShortestTrend || !m.known || !m.whole:
 		return otherwise
-	case t.growth < limit:
-		return diagnose.Excluded("lag is %s and grew by %s in %s (%s)", say.Plural(t.last.Total, "record", "records"), say.Count(max(0, t.growth)), say.Span(t.span), by)
-	case float64(t.last.Total) < lagFalling*float64(t.peak):
-		return diagnose.Excluded("lag peaked at %s and is falling: %s (%s)", say.Plural(t.peak, "record", "records"), say.Count(t.last.Total), by)
+	case t.Growth < limit:
+		return diagnose.Excluded("lag is %s and grew by %s in %s (%s)", say.Plural(t.Last.Total, "record", "records"), say.Count(max(0, t.Growth)), say.Span(t.Span), by)
+	case float64(t.Last.Total) < lagFalling*float64(t.Peak):
+		return diagnose.Excluded("lag peaked at %s and is falling: %s (%s)", say.Plural(t.Peak, "record", "records"), say.Count(t.Last.Total), by)
 	case m.changed || m.last == 0:
 		return diagnose.Excluded("membership, not throughput: %s counts %s to %s members", by, say.Count(m.lo), say.Count(max(m.first, m.last)))
 	case x.findUnstableState() != "":
@@ -128,7 +129,7 @@ func judgeExportedLag(f *Membership, id string, otherwise diagnose.Outcome) diag
 			x.cite("members", fmt.Sprintf("%s all through the window (%s)", say.Plural(members, "member", "members"), by)),
 		},
 		Facts: []diagnose.Fact{
-			diagnose.FactCount("lag_records", float64(t.last.Total)), diagnose.FactCount("lag_growth", float64(t.growth)), diagnose.FactSeconds("span_seconds", t.span),
+			diagnose.FactCount("lag_records", float64(t.Last.Total)), diagnose.FactCount("lag_growth", float64(t.Growth)), diagnose.FactSeconds("span_seconds", t.Span),
 			diagnose.FactCount("members", float64(members)), diagnose.FactText("committing", "unknown"), diagnose.FactText("by_partition", "no"),
 		},
 		Missing: []string{"Kafka's own word: " + by + " counts members and does not tell whether one was replaced, nor whether the group commits"},

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // findRejoins sets each lost member's rejoin and successor.
@@ -544,13 +545,13 @@ func (s *groupHistory) measureFencing() fencing {
 	if b == nil {
 		return fencing{}
 	}
-	var takeovers []health.Span
+	var takeovers []timeline.Span
 	for _, l := range s.replaced {
 		from := l.droppedAfter
 		if l.record >= 0 { // the record is the takeover itself
 			from = l.droppedBy
 		}
-		takeovers = append(takeovers, health.Span{From: from.Add(-clockSkew), To: l.droppedBy.Add(cmp.Or(l.heartbeatInterval(), defaultSession/3) + clockSkew)})
+		takeovers = append(takeovers, timeline.Span{From: from.Add(-clockSkew), To: l.droppedBy.Add(cmp.Or(l.heartbeatInterval(), defaultSession/3) + clockSkew)})
 	}
 	var x fencing
 	for _, signal := range []diagnose.Signal{diagnose.SignalBeatFenced, diagnose.SignalCommitFenced} {

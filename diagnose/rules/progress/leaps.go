@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A consumer whose next record was deleted moves its offset by auto.offset.reset and reads on,
@@ -31,18 +32,11 @@ func isPurged(topic string) bool { return strings.HasSuffix(topic, "-repartition
 
 // findLeaps returns the leaps of the window, oldest first.
 func (t *table) findLeaps() (out []leap) {
-	byPartition := map[diagnose.TopicPartition][]diagnose.Commit{}
-	for _, c := range t.g.History.Commits {
-		// A consumer may repeat its offset while it works.
-		if all := byPartition[c.TopicPartition]; len(all) == 0 || all[len(all)-1].Offset != c.Offset {
-			byPartition[c.TopicPartition] = append(all, c)
-		}
-	}
 	for _, r := range t.rows {
 		if isPurged(r.Topic) {
 			continue
 		}
-		c := byPartition[r.TopicPartition]
+		c := history.ListMoves(t.g, r.TopicPartition) // a consumer may repeat its offset while it works
 		for i := 2; i+1 < len(c); i++ {
 			before, size, after := c[i-1].Offset-c[i-2].Offset, c[i].Offset-c[i-1].Offset, c[i+1].Offset-c[i].Offset
 			long := size >= max(smallestLeap, leapSize*before, leapSize*after) && before > 0
@@ -62,7 +56,7 @@ func judgeLeaps(t *table) diagnose.Outcome {
 	passedDeleted := func(r row) bool {
 		return len(r.Commits) > 0 && int64(r.Commits[0].V)+smallestLeap <= r.Start && !isPurged(r.Topic)
 	}
-	if len(t.g.History.Commits) == 0 && slices.ContainsFunc(t.rows, passedDeleted) {
+	if _, seen := history.LastCommit(t.g); !seen && slices.ContainsFunc(t.rows, passedDeleted) {
 		return diagnose.Blind(diagnose.NeedOffsets, "records that it has just passed are deleted, and its single commits can't be seen")
 	}
 	for _, l := range slices.Backward(t.findLeaps()) {

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // resets is how long a consumer with auto.offset.reset may take to notice that its offset is out
@@ -74,9 +75,7 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 	deleted, _ := t.health.Sign(diagnose.SignDeleted)
 	rows := t.filterRows(func(r row) bool {
-		tried := len(t.st.Members) > 0 || slices.ContainsFunc(t.g.History.Records, func(x diagnose.GroupRecord) bool {
-			return x.At.Sub(r.Still) > together && len(x.Members) > 0
-		})
+		tried := len(t.st.Members) > 0 || history.HadMembersAfter(t.g, r.Still.Add(together))
 		return r.TopicPartition == deleted.Partition && tried && r.measured.Stalled(t.f.At())
 	})
 	if len(rows) == 0 {

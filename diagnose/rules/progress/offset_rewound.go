@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 func offsetRewoundRule(all *tables) facts.Rule {
@@ -43,7 +44,7 @@ func judgeRewound(t *table) diagnose.Outcome {
 	o := t.newOutcome(rows[:min(len(rows), s.Count)], describeJump)
 	o.At, o.Headline, o.Past, o.Summary = s.Since, w.Headline, w.Headline, w.Detail+" "+t.describeLag()
 	o.Facts = append(o.Facts, diagnose.FactTime("rewound_at", s.Since), diagnose.FactCount("records", float64(s.Records)))
-	if !t.g.History.Usable() || len(t.g.History.Commits) == 0 {
+	if _, seen := history.LastCommit(t.g); !t.g.History.Usable() || !seen {
 		if slices.ContainsFunc(t.f.Past, func(p facts.GroupPast) bool { return p.Group == t.g.ID && p.Last != nil }) {
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "it lost a member, and an evicted one may commit old offsets as it rejoins"}}
 		}

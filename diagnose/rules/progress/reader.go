@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // reader is one consumer with its partitions.
@@ -60,7 +61,9 @@ func (t *table) listStuckReaders() []reader {
 		}
 		c.limit, c.library = t.findPollLimit(c.Member)
 		c.lingers = t.findLingering(c)
-		c.joined = t.joinedAt(c.ID)
+		if at, isExact := history.FindJoin(t.g, c.ID); isExact {
+			c.joined = at
+		}
 		c.polled = facts.Latest(c.committed, c.joined)
 		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.isFallingBehind(t.lagThreshold()) })
 		if keepsUpElsewhere || !t.isStarvedByQuota(c.ClientID) {
@@ -82,19 +85,6 @@ func listStuck(all []reader) []row {
 	return append(worst, sortByStall(others)...)
 }
 
-// joinedAt is the first record that lists a member after one that doesn't.
-func (t *table) joinedAt(id string) time.Time {
-	for i, r := range t.g.History.Records {
-		if slices.ContainsFunc(r.Members, func(m diagnose.RecordMember) bool { return m.ID == id }) {
-			if i == 0 {
-				return time.Time{}
-			}
-			return r.At
-		}
-	}
-	return time.Time{}
-}
-
 // findJoinWithoutCommit returns when the first of these consumers joined, if none has committed since joining; else zero. They
 // may be reading all the same.
 func findJoinWithoutCommit(all []reader) time.Time {
@@ -114,18 +104,13 @@ func findJoinWithoutCommit(all []reader) time.Time {
 // with the setting send it as their rebalance timeout; others send 60 s or 30 s, and aiokafka its session timeout.
 func (t *table) findPollLimit(m diagnose.Member) (time.Duration, diagnose.Library) {
 	lib, _ := diagnose.Agreed(t.f.LibraryShown(t.g, m.ID, m.ClientID))
-	n := len(t.g.History.Records)
-	if n == 0 || lib != "" && !lib.HasPollLimit() || lib == diagnose.LibraryAiokafka {
+	r, recorded := history.FindMember(t.g, m.ID)
+	limit := time.Duration(r.RebalanceTimeoutMS) * time.Millisecond
+	ambiguous := limit == time.Minute || limit == time.Minute/2 || r.RebalanceTimeoutMS == r.SessionTimeoutMS
+	if !recorded || lib != "" && !lib.HasPollLimit() || lib == diagnose.LibraryAiokafka || lib == "" && ambiguous {
 		return 0, lib
 	}
-	for _, r := range t.g.History.Records[n-1].Members {
-		limit := time.Duration(r.RebalanceTimeoutMS) * time.Millisecond
-		ambiguous := limit == time.Minute || limit == time.Minute/2 || r.RebalanceTimeoutMS == r.SessionTimeoutMS
-		if r.ID == m.ID && (lib != "" || !ambiguous) {
-			return limit, lib
-		}
-	}
-	return 0, lib
+	return limit, lib
 }
 
 // findLingering returns the session timeout of a consumer that may only stop its heartbeats at its poll limit, and
@@ -134,10 +119,8 @@ func (t *table) findLingering(c *reader) time.Duration {
 	if c.limit == 0 || c.InstanceID == "" && (t.g.Protocol != "consumer" || c.library == diagnose.LibraryJava) {
 		return 0
 	}
-	for _, m := range t.g.History.Records[len(t.g.History.Records)-1].Members {
-		if m.ID == c.ID && m.SessionTimeoutMS > 0 {
-			return time.Duration(m.SessionTimeoutMS) * time.Millisecond
-		}
+	if m, _ := history.FindMember(t.g, c.ID); m.SessionTimeoutMS > 0 {
+		return time.Duration(m.SessionTimeoutMS) * time.Millisecond
 	}
 	setting := t.g.Settings["consumer.session.timeout.ms"].Value
 	if b := t.f.Broker(t.g.Coordinator); b != nil {

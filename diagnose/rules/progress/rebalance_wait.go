@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // waitsFor is how long a rebalance may take before it is news: a deploy's takes seconds.
@@ -66,7 +67,7 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 	o.Headline = fmt.Sprintf("Group %s: a rebalance waits for one hanging consumer", t.g.ID)
 	o.Past = fmt.Sprintf("Group %s: a rebalance waited for one hanging consumer", t.g.ID)
 	o.Summary = fmt.Sprintf("Consumer %s hasn't rejoined, so no member has committed since %s. %s", t.describeMember(m), say.Clock(began), t.describeLag())
-	o.Citations = slices.Insert(o.Citations, 0, facts.Cite(diagnose.PathOfGroup(t.g.ID, fmt.Sprintf("snapshots[%d]", len(t.g.Snapshots)-1)), "the group is "+t.st.State, t.g.Reading))
+	o.Citations = slices.Insert(o.Citations, 0, facts.Cite(history.StatePath(t.g), "the group is "+t.st.State, t.g.Reading))
 	o.Facts = append(o.Facts, diagnose.FactTime("since", first.at), diagnose.FactCount("consumers", 1), diagnose.FactYes("all", false))
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
 	if now.Sub(first.at) < t.findSessionTimeout(first.id)+together { // longer than that, a dead one isn't waited for
@@ -87,12 +88,8 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 
 // findSessionTimeout returns a member's session timeout from the group's last record, else Kafka's default.
 func (t *table) findSessionTimeout(id string) time.Duration {
-	if n := len(t.g.History.Records); n > 0 {
-		for _, m := range t.g.History.Records[n-1].Members {
-			if m.ID == id && m.SessionTimeoutMS > 0 {
-				return time.Duration(m.SessionTimeoutMS) * time.Millisecond
-			}
-		}
+	if m, _ := history.FindMember(t.g, id); m.SessionTimeoutMS > 0 {
+		return time.Duration(m.SessionTimeoutMS) * time.Millisecond
 	}
 	return 45 * time.Second
 }

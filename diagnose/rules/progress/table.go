@@ -10,10 +10,12 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 const (
-	standsAfter = health.MinPatience
+	standsAfter = timeline.MinPatience
 	// pauses is how many of its usual pauses a partition may take: sinks commit with each
 	// file or checkpoint.
 	pauses = 3
@@ -38,7 +40,7 @@ type table struct {
 
 type row struct {
 	diagnose.PartitionProgress
-	measured health.Partition
+	measured timeline.Partition
 	index    int
 	// waiting are the records that its consumer may read and has not.
 	waiting int64
@@ -67,7 +69,7 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 		t.settled = facts.Consuming(st.State)
 		t.waits = !t.settled
 	}
-	for i, p := range health.Partitions(g, f.At()) {
+	for i, p := range timeline.Of(f, g).Partitions {
 		r := row{PartitionProgress: g.Progress.Partitions[i], measured: p, index: i, waiting: p.Lag}
 		if p.Stable >= 0 && p.Stable < p.End {
 			r.waiting = max(0, p.Stable-max(p.Committed, p.Start))
@@ -89,35 +91,8 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 	return t
 }
 
-// assignedAt is when a partition got its present consumer, as far as is known. Each rebalance
-// of a classic group hands out all anew; with KIP-848 consumers keep theirs and read on.
 func (t *table) assignedAt(r row) time.Time {
-	at := t.st.At
-	if n := len(t.g.Snapshots); n < 2 {
-		at = time.Time{} // the only look says nothing of the time before it
-	}
-	all := t.g.History.Records
-	if t.g.Protocol != "consumer" || len(all) == 0 {
-		for _, x := range all {
-			at = facts.Latest(at, x.At)
-		}
-		return at
-	}
-	at = time.Time{}
-	for i := len(all) - 1; i >= 0 && findAssignee(all[i], r.TopicPartition) == r.Owner; i-- {
-		at = all[i].At
-	}
-	return at
-}
-
-// findAssignee returns the member that a group record assigns a partition to, empty for none.
-func findAssignee(r diagnose.GroupRecord, p diagnose.TopicPartition) string {
-	for _, m := range r.Members {
-		if slices.Contains(m.Partitions, p) {
-			return m.ID
-		}
-	}
-	return ""
+	return history.FindAssignment(t.g, r.TopicPartition, r.Owner)
 }
 
 // isFallingBehind reports whether the partition is written faster than it is read, and its lag is at least limit and twice what
@@ -171,7 +146,7 @@ func (t *table) nameMember(m diagnose.Member) string { return members.Name(m, t.
 
 // describeLag gives the group's lag as records, and as the age of the oldest unread one.
 func (t *table) describeLag() string {
-	lag, _ := health.FormatLag(t.g, t.f.At())
+	lag, _ := health.FormatLag(timeline.Of(t.f, t.g))
 	return "Lag is " + lag + "."
 }
 

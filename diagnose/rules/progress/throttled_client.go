@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // atQuota is the share of a quota from which clients may be held back by it. Brokers count
@@ -137,14 +138,14 @@ func (t *table) measureTraffic() (reads, writes traffic) {
 	for _, x := range t.g.Progress.Topics {
 		sizes[x.Topic] = x.RecordBytes
 	}
-	byClient := map[string][]health.Partition{}
+	byClient := map[string][]timeline.Partition{}
 	for _, r := range t.filterRows(func(r row) bool { return r.Owner != "" && r.rated && r.stands.IsZero() }) {
 		client := t.findMember(r.Owner).ClientID
 		byClient[client] = append(byClient[client], r.measured)
 	}
 	for client, parts := range byClient {
 		reads[client], writes[client] = map[int32]float64{}, map[int32]float64{}
-		for _, p := range health.AlignRates(parts, t.f.At()) {
+		for _, p := range timeline.AlignRates(parts, t.f.At()) {
 			reads[client][p.Leader] += p.Out.PerMinute / 60 * sizes[p.Topic]
 			writes[client][p.Leader] += p.In.PerMinute / 60 * sizes[p.Topic]
 		}

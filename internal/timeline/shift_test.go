@@ -1,4 +1,4 @@
-package groups
+package timeline
 
 import (
 	"fmt"
@@ -14,7 +14,7 @@ import (
 // lagHistory is one consumer that kept up until its rates changed, some minutes ago.
 type lagHistory struct {
 	// before and after are what is written, and what the consumer can read.
-	before, after rates
+	before, after Rates
 	ago           time.Duration
 	// age is for how long the group has existed. batch is the most records between two commits.
 	age     time.Duration
@@ -36,9 +36,9 @@ func (h lagHistory) play(draw *rand.Rand) *diagnose.Group {
 		if ago < h.ago {
 			r = h.after
 		}
-		end += r.written * (0.9 + draw.Float64()/5)
+		end += r.Written * (0.9 + draw.Float64()/5)
 		sinceCommit := at.Sub(committedAt)
-		for capacity := r.read; capacity > 0 && done < end; {
+		for capacity := r.Read; capacity > 0 && done < end; {
 			if done >= polled { // a Java consumer commits only as it polls
 				if polled = min(end, done+h.batch); sinceCommit >= h.commits {
 					committed, committedAt, sinceCommit = done, at, 0
@@ -59,18 +59,18 @@ func drawLagHistory(draw *rand.Rand, rises, slows bool) lagHistory {
 	between := func(low, high float64) float64 { return low * math.Pow(high/low, draw.Float64()) }
 	written := between(2, 5000)
 	h := lagHistory{
-		before: rates{written, written * between(1.1, 2)}, ago: time.Duration(between(3, 40) * float64(time.Minute)), age: time.Hour,
+		before: Rates{written, written * between(1.1, 2)}, ago: time.Duration(between(3, 40) * float64(time.Minute)), age: time.Hour,
 		batch: []float64{10, 500}[draw.IntN(2)], commits: []time.Duration{time.Second, 5 * time.Second, 30 * time.Second, time.Minute}[draw.IntN(4)], watched: draw.IntN(3) > 0,
 	}
 	h.after = h.before
 	if rises {
-		h.after.written = h.before.read * between(2, 20)
+		h.after.Written = h.before.Read * between(2, 20)
 	}
 	if slows {
-		h.after.read = written / between(2.5, 10)
+		h.after.Read = written / between(2.5, 10)
 	}
 	if !rises && !slows { // it has been too slow since it began
-		h.before.read = written / between(1.3, 5)
+		h.before.Read = written / between(1.3, 5)
 		h.after, h.age = h.before, h.ago.Truncate(time.Second)
 	}
 	return h
@@ -84,23 +84,23 @@ func TestRateShiftsAreNamedAndNeverInvented(t *testing.T) {
 		draw := rand.New(rand.NewPCG(seed, 0))
 		rises, slows := seed&1 > 0, seed&2 > 0
 		h := drawLagHistory(draw, rises, slows)
-		s := findRateShift(h.play(draw))
+		s := FindShift(h.play(draw))
 		story := fmt.Sprintf("seed %d: %+v gives %+v", seed, h, s)
-		if s.writesRose && !rises || s.readsFell && !slows {
+		if s.WritesRose && !rises || s.ReadsFell && !slows {
 			t.Errorf("a change is invented: %s", story)
 		}
-		if seen := h.watched || h.ago < 8*time.Minute; s.level > 0 && (rises || slows) && seen {
+		if seen := h.watched || h.ago < 8*time.Minute; s.Level > 0 && (rises || slows) && seen {
 			t.Errorf("a change is denied: %s", story)
 		}
-		if pause := max(h.commits.Seconds(), h.batch/h.after.read); !h.watched || pause > 30 || h.ago < 4*time.Minute {
+		if pause := max(h.commits.Seconds(), h.batch/h.after.Read); !h.watched || pause > 30 || h.ago < 4*time.Minute {
 			continue
 		}
 		named++
-		if s.writesRose != rises || s.readsFell != slows || !rises && !slows && h.age > 12*time.Minute && s.level == 0 {
+		if s.WritesRose != rises || s.ReadsFell != slows || !rises && !slows && h.age > 12*time.Minute && s.Level == 0 {
 			t.Errorf("it isn't named: %s", story)
 		}
 		isNear := func(got, want float64) bool { return max(got, want) <= levelFactor*min(got, want) }
-		if s.hasChanged() && ((ratesNow.Sub(s.began)-h.ago).Abs() > 90*time.Second || !isNear(s.before.written, h.before.written) || !isNear(s.now.written, h.after.written)) {
+		if s.HasChanged() && ((ratesNow.Sub(s.Began)-h.ago).Abs() > 90*time.Second || !isNear(s.Before.Written, h.before.Written) || !isNear(s.Now.Written, h.after.Written)) {
 			t.Errorf("its figures are off: %s", story)
 		}
 	}
@@ -110,14 +110,14 @@ func TestRateShiftsAreNamedAndNeverInvented(t *testing.T) {
 }
 
 func TestFewerConsumersHaveNotSlowedDown(t *testing.T) {
-	h := lagHistory{before: rates{100, 120}, after: rates{100, 40}, ago: 6 * time.Minute, age: time.Hour, batch: 500, commits: 5 * time.Second, watched: true}
+	h := lagHistory{before: Rates{100, 120}, after: Rates{100, 40}, ago: 6 * time.Minute, age: time.Hour, batch: 500, commits: 5 * time.Second, watched: true}
 	for members, want := range map[int]bool{1: false, 3: true} {
 		g := h.play(rand.New(rand.NewPCG(1, 0)))
 		g.Snapshots = []diagnose.GroupSnapshot{
 			{At: ratesNow.Add(-h.age), Members: make([]diagnose.Member, 3)},
 			{At: ratesNow.Add(-h.ago), Members: make([]diagnose.Member, members)},
 		}
-		if got := findRateShift(g).readsFell; got != want {
+		if got := FindShift(g).ReadsFell; got != want {
 			t.Errorf("with %d of 3 members, they slowed down: %t", members, got)
 		}
 	}

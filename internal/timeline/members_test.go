@@ -1,4 +1,4 @@
-package health
+package timeline
 
 import (
 	"strconv"
@@ -20,7 +20,7 @@ func TestAnOutageDoesNotMakeAServiceAJob(t *testing.T) {
 			}
 			g.Snapshots, at = append(g.Snapshots, s), at.Add(lasts)
 		}
-		if got := jobPause(readTimeline(&g, at).runs); got != want {
+		if got := FindJobPause(readMembers(&g, at).Runs); got != want {
 			t.Errorf("after a first run of %s its usual pause is %s, want %s", first, got, want)
 		}
 	}
@@ -45,7 +45,7 @@ func TestAGroupLacksOnlyMembersThatItHadForLong(t *testing.T) {
 			}
 			g.Snapshots = append(g.Snapshots, s)
 		}
-		if got := readTimeline(&g, askedAt).shrank; got.To.IsZero() == c.want {
+		if got := readMembers(&g, askedAt).Shrank; got.To.IsZero() == c.want {
 			t.Errorf("%s: %+v", c.name, got)
 		}
 	}

@@ -1,4 +1,4 @@
-package health
+package timeline
 
 import (
 	"iter"
@@ -7,32 +7,33 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 const (
+	// lastCommitSlack allows for the interval after the last commit of a reader.
+	lastCommitSlack = 30 * time.Second
 	// shortLife is how long a member lives at most that came for a probe or to crash.
 	// Members that a deploy replaces have lived for longer.
 	shortLife = 20 * time.Second
-	// shortestJobPause tells a schedule from a supervisor that restarts a process.
-	shortestJobPause = 30 * time.Second
 )
 
-// timeline is a group's membership over time, from its records or else from the watcher.
-type timeline struct {
-	members     int
-	rebalancing bool
-	// started is since when it has had members without a gap, born that it had none before.
-	started time.Time
+// Members is a group's membership over time, from its records or else from the watcher.
+type Members struct {
+	// Count is their number now.
+	Count       int
+	Rebalancing bool
+	// Started is since when it has had members without a gap, born that it had none before.
+	Started time.Time
 	born    bool
-	// resumed says that it was seen empty before, though the run before that may be compacted away.
-	resumed bool
-	// shrank is from when to when it lost the members that it still lacks; zero if it lacks none.
-	shrank Span
-	// runs are the times with members that are over, oldest first.
-	runs []run
-	// shortLived are the moments at which members left that had just joined.
-	shortLived []time.Time
+	// Resumed says that it was seen empty before, though the run before that may be compacted away.
+	Resumed bool
+	// Shrank is from when to when it lost the members that it still lacks; zero if it lacks none.
+	Shrank Span
+	// Runs are the times with members that are over, oldest first.
+	Runs []Run
+	// ShortLived are the moments at which members left that had just joined.
+	ShortLived []time.Time
 	// owners has the last known owner of each partition. readers has, for each topic, the
 	// size of the group when the topic was last assigned.
 	owners  map[diagnose.TopicPartition]string
@@ -41,16 +42,8 @@ type timeline struct {
 	orphaned map[string]bool
 	// whole says that the membership before the window is known.
 	whole bool
-	// fromBirth says that it is known since the first generation.
-	fromBirth bool
-}
-
-// run is a time with members. from is zero when it began before anything that was read.
-type run struct {
-	from, to    time.Time
-	pauseBefore time.Duration
-	// runBefore is how long the run before that pause is taken to have lasted.
-	runBefore time.Duration
+	// FromBirth says that it is known since the first generation.
+	FromBirth bool
 }
 
 // The members of one are valid only until the next.
@@ -69,41 +62,41 @@ func listMemberships(g *diagnose.Group) iter.Seq2[int, diagnose.GroupSnapshot] {
 				return
 			}
 		}
-		if now, ok := facts.State(g); ok && now.At.After(s.At) {
+		if now, ok := history.State(g); ok && now.At.After(s.At) {
 			yield(len(g.History.Records), now)
 		}
 	}
 }
 
-func readTimeline(g *diagnose.Group, now time.Time) timeline {
-	state, _ := facts.State(g)
-	t := timeline{
-		members: len(state.Members), rebalancing: len(state.Members) > 0 && state.State != "Stable",
+func readMembers(g *diagnose.Group, now time.Time) Members {
+	state, _ := history.State(g)
+	t := Members{
+		Count: len(state.Members), Rebalancing: len(state.Members) > 0 && state.State != "Stable",
 		owners: map[diagnose.TopicPartition]string{}, readers: map[string]int{}, orphaned: map[string]bool{},
 	}
 	t.whole = g.History.Usable() && g.History.Baseline
-	t.fromBirth = g.History.Usable() && len(g.History.Records) > 0 && g.History.Records[0].Generation <= 1
-	var current run
+	t.FromBirth = g.History.Usable() && len(g.History.Records) > 0 && g.History.Records[0].Generation <= 1
+	var current Run
 	var emptySince time.Time
 	var lastRun time.Duration
 	var full int // the largest size that lasted: a deploy's extra member isn't missed
 	var before time.Time
 	joined, spare := map[string]time.Time{}, map[string]time.Time{}
-	t.runs = make([]run, 0, len(g.History.Records)/2) // a crash loop has a run for every two records
+	t.Runs = make([]Run, 0, len(g.History.Records)/2) // a crash loop has a run for every two records
 	for i, s := range listMemberships(g) {
 		t.whole = t.whole || i == 0 && now.Sub(s.At) >= MinPatience
 		switch {
 		case len(s.Members) > 0 && len(joined) == 0:
-			t.started, current = s.At, run{runBefore: lastRun}
-			if i > 0 || t.fromBirth {
-				current.from = s.At
+			t.Started, current = s.At, Run{runBefore: lastRun}
+			if i > 0 || t.FromBirth {
+				current.From = s.At
 			}
 			if i > 0 {
-				current.pauseBefore, t.resumed = s.At.Sub(emptySince), true
+				current.PauseBefore, t.Resumed = s.At.Sub(emptySince), true
 			}
 		case len(s.Members) == 0 && len(joined) > 0:
-			current.to, emptySince, lastRun = s.At, s.At, s.At.Sub(t.started)
-			if t.runs = append(t.runs, current); current.from.IsZero() {
+			current.To, emptySince, lastRun = s.At, s.At, s.At.Sub(t.Started)
+			if t.Runs = append(t.Runs, current); current.From.IsZero() {
 				lastRun *= 2 // it began earlier, so a pause that is barely longer proves nothing
 			}
 		case i == 0:
@@ -120,26 +113,26 @@ func readTimeline(g *diagnose.Group, now time.Time) timeline {
 		t.addMembers(s, joined, spare)
 		joined, spare = spare, joined
 	}
-	t.born = t.fromBirth && len(t.runs) == 0
+	t.born = t.FromBirth && len(t.Runs) == 0
 	return t
 }
 
 // noteSize follows how the group falls short of its full size. Members that leave minutes apart leave for reasons of their own.
-func (t *timeline) noteSize(s diagnose.GroupSnapshot, was, full int) {
+func (t *Members) noteSize(s diagnose.GroupSnapshot, was, full int) {
 	switch n := len(s.Members); {
 	case n >= max(1, full):
-		t.shrank = Span{}
-	case n < was && s.At.Sub(t.shrank.To) > MinPatience:
-		t.shrank = Span{s.At, s.At}
+		t.Shrank = Span{}
+	case n < was && s.At.Sub(t.Shrank.To) > MinPatience:
+		t.Shrank = Span{s.At, s.At}
 	case n < was:
-		t.shrank.To = s.At
+		t.Shrank.To = s.At
 	}
 }
 
 // noteOrphans looks at the end of a membership that lasted. A deploy that drops a topic replaces members
 // that read the others too, or follows one step with the next. Here members left that read
 // nothing of what the rest reads.
-func (t *timeline) noteOrphans(s diagnose.GroupSnapshot, before map[string]time.Time) {
+func (t *Members) noteOrphans(s diagnose.GroupSnapshot, before map[string]time.Time) {
 	stays := map[string]bool{}
 	for _, m := range s.Members {
 		_, stays[m.ID] = before[m.ID]
@@ -158,7 +151,7 @@ func (t *timeline) noteOrphans(s diagnose.GroupSnapshot, before map[string]time.
 }
 
 // addMembers notes who holds what and who left, and fills joined with when each member did.
-func (t *timeline) addMembers(s diagnose.GroupSnapshot, before, joined map[string]time.Time) {
+func (t *Members) addMembers(s diagnose.GroupSnapshot, before, joined map[string]time.Time) {
 	clear(joined)
 	for _, m := range s.Members {
 		joined[m.ID] = s.At
@@ -176,52 +169,30 @@ func (t *timeline) addMembers(s diagnose.GroupSnapshot, before, joined map[strin
 		}
 	}
 	if brief {
-		t.shortLived = append(t.shortLived, s.At)
+		t.ShortLived = append(t.ShortLived, s.At)
 	}
 }
 
 // droppedTopic says that the group went on without a topic and is no smaller for it, as
 // after a new version. Where members went away with the topic, somebody is missing.
-func (t timeline) droppedTopic(topic string) bool {
-	return t.whole && len(t.readers) > 0 && t.readers[topic] <= t.members && !t.orphaned[topic]
+func (t Members) droppedTopic(topic string) bool {
+	return t.whole && len(t.readers) > 0 && t.readers[topic] <= t.Count && !t.orphaned[topic]
 }
 
 // locksOut says that a partition was last committed to while the group had no members, and just
 // before they came. Kafka rejects the commits of a reader that doesn't join from then on.
-func (t timeline) locksOut(p diagnose.PartitionProgress) bool {
-	if t.members == 0 || !t.born && !t.resumed || p.Committed < 0 || p.StillLonger {
+func (t Members) locksOut(p diagnose.PartitionProgress) bool {
+	if t.Count == 0 || !t.born && !t.Resumed || p.Committed < 0 || p.StillLonger {
 		return false
 	}
 	emptySince := time.Time{}
-	if n := len(t.runs); n > 0 {
-		emptySince = t.runs[n-1].to
+	if n := len(t.Runs); n > 0 {
+		emptySince = t.Runs[n-1].To
 	}
 	// Offsets that a tool has set have no pause, and a reader that had ended before isn't locked out.
 	pause := time.Duration(p.PauseSeconds) * time.Second
-	return pause > 0 && p.Still.After(emptySince) && p.Still.Before(t.started) && t.started.Sub(p.Still) <= max(onsetSlack, usualPauses*pause)
+	return pause > 0 && p.Still.After(emptySince) && p.Still.Before(t.Started) && t.Started.Sub(p.Still) <= max(lastCommitSlack, UsualPauses*pause)
 }
 
-// jobPause is the usual pause between a job's runs, 0 for a group that is no job. A job
-// pauses for longer than it runs, before and after: else a service's outage would be its habit.
-func jobPause(runs []run) time.Duration {
-	var pauses []time.Duration
-	for _, r := range runs {
-		if r.pauseBefore >= max(shortestJobPause, r.to.Sub(r.from), r.runBefore) {
-			pauses = append(pauses, r.pauseBefore)
-		} else {
-			pauses = nil
-		}
-	}
-	return median(pauses)
-}
-
-// IsJob says that a group pauses between runs for longer than it runs.
-func IsJob(g *diagnose.Group, now time.Time) bool {
-	records := g.History.Records
-	for i := 1; i < len(records); i++ { // only a group that has paused is worth a timeline
-		if len(records[i-1].Members) == 0 && records[i].At.Sub(records[i-1].At) >= shortestJobPause {
-			return jobPause(readTimeline(g, now).runs) > 0
-		}
-	}
-	return false
-}
+// Span is a stretch of time.
+type Span struct{ From, To time.Time }

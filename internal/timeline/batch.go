@@ -1,11 +1,11 @@
-package health
+package timeline
 
 import (
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // measureLastBatch is how long a partition's owner took for the batch that it committed last.
@@ -13,14 +13,14 @@ import (
 // unless the batch's records were waiting when it began, and it ended within the rebalance
 // timeout: a longer pause was an outage.
 func measureLastBatch(g *diagnose.Group, p diagnose.PartitionProgress) time.Duration {
-	if p.Waiting() <= markerLag || p.Still.IsZero() {
+	if p.Waiting() <= MarkerLag || p.Still.IsZero() {
 		return 0
 	}
 	waited := func(since time.Time) bool {
 		return !p.Misdated && !p.Oldest.IsZero() && p.Oldest.Before(since) ||
 			slices.ContainsFunc(p.Ends, func(e diagnose.Sample) bool { return !e.T.After(since) && e.V >= float64(p.Committed) })
 	}
-	if !waited(p.Still.Add(-smoothPause)) {
+	if !waited(p.Still.Add(-SmoothPause)) {
 		return 0
 	}
 	began := findBatchStart(g, p)
@@ -30,10 +30,10 @@ func measureLastBatch(g *diagnose.Group, p diagnose.PartitionProgress) time.Dura
 	var limit time.Duration
 	for _, r := range g.History.Records {
 		if r.At.Before(p.Still) && len(r.Members) > 0 {
-			began, limit = facts.Latest(began, r.At), time.Duration(r.Members[0].RebalanceTimeoutMS)*time.Millisecond
+			began, limit = latest(began, r.At), time.Duration(r.Members[0].RebalanceTimeoutMS)*time.Millisecond
 		}
 	}
-	if took := p.Still.Sub(began); waited(began) && took > smoothPause && took < limit {
+	if took := p.Still.Sub(began); waited(began) && took > SmoothPause && took < limit {
 		return took.Truncate(time.Second)
 	}
 	return 0
@@ -90,10 +90,11 @@ func (p *Partition) measureRatesSinceRebalance(g *diagnose.Group, now time.Time)
 		}
 	}
 	switch finished := findOwnersCommit(g, p.Owner, now).Sub(last.At); {
-	case finished > smoothPause && offset >= 0 && offset <= p.Committed:
+	case finished > SmoothPause && offset >= 0 && offset <= p.Committed:
 		took := max(finished, span-p.Pause) // an overdue batch counts
 		// Under KIP-848 a batch goes on through a rebalance.
-		if began := findOwnersCommit(g, p.Owner, last.At); began.After(findFirstRecord(records, p.Owner)) {
+		joined, _ := history.FindJoin(g, p.Owner)
+		if began := findOwnersCommit(g, p.Owner, last.At); began.After(joined) {
 			took += min(p.Pause, last.At.Sub(began))
 		}
 		p.In, p.Out, p.Rebalanced = p.ArrivalOver(span, now), Rate{float64(p.Committed-offset) / took.Minutes(), span}, true
@@ -102,13 +103,13 @@ func (p *Partition) measureRatesSinceRebalance(g *diagnose.Group, now time.Time)
 	}
 }
 
-// awaitsPace says that its first batch after a scale-up isn't done. It was behind, so that is no health.
-func (p Partition) awaitsPace() bool { return p.Rebalanced && !p.Out.Known() }
+// AwaitsPace says that its first batch after a scale-up isn't done. It was behind, so that is no health.
+func (p Partition) AwaitsPace() bool { return p.Rebalanced && !p.Out.Known() }
 
 // RatesSinceRebalance sums the records written and read a second. It reports false unless all partitions were measured that way.
-func RatesSinceRebalance(g *diagnose.Group, now time.Time) (written, read float64, ok bool) {
-	for _, p := range Partitions(g, now) {
-		if !p.Rebalanced || !p.In.Known() || p.awaitsPace() {
+func (t *Timeline) RatesSinceRebalance() (written, read float64, ok bool) {
+	for _, p := range t.Partitions {
+		if !p.Rebalanced || !p.In.Known() || p.AwaitsPace() {
 			return 0, 0, false
 		}
 		written, read = written+p.In.PerMinute/60, read+p.Out.PerMinute/60

@@ -1,4 +1,4 @@
-package groups
+package timeline
 
 import (
 	"cmp"
@@ -20,54 +20,54 @@ const (
 	rateSpan = 10 * time.Minute
 	// levelPoints are more than a diagnosis has without a watcher: a change may hide between its three.
 	levelPoints = 5
-	// shortestRate spans two of the watcher's samples.
-	shortestRate = 45 * time.Second
+	// shortestShift spans two of the watcher's samples.
+	shortestShift = 45 * time.Second
 )
 
-// rates are records a second.
-type rates struct{ written, read float64 }
+// Rates are records a second.
+type Rates struct{ Written, Read float64 }
 
-// rateShift is how a group's rates differ from those before its lag grew. With none of its three answers, that isn't known.
-type rateShift struct {
-	writesRose, readsFell bool
-	// level is for how long both rates have stayed as they are, with the lag growing all the time.
-	level       time.Duration
-	before, now rates
-	// began is about when the lag began to grow.
-	began time.Time
+// Shift is how a group's rates differ from those before its lag grew. With none of its three answers, that isn't known.
+type Shift struct {
+	WritesRose, ReadsFell bool
+	// Level is for how long both rates have stayed as they are, with the lag growing all the time.
+	Level       time.Duration
+	Before, Now Rates
+	// Began is about when the lag began to grow.
+	Began time.Time
 }
 
-func (s rateShift) hasChanged() bool { return s.writesRose || s.readsFell }
+func (s Shift) HasChanged() bool { return s.WritesRose || s.ReadsFell }
 
-func measureRatesBetween(from, to diagnose.LagPoint) rates {
+func measureRatesBetween(from, to diagnose.LagPoint) Rates {
 	seconds := to.At.Sub(from.At).Seconds()
-	return rates{float64(to.EndTotal-from.EndTotal) / seconds, float64(to.CommittedTotal-from.CommittedTotal) / seconds}
+	return Rates{float64(to.EndTotal-from.EndTotal) / seconds, float64(to.CommittedTotal-from.CommittedTotal) / seconds}
 }
 
-// findRateShift compares the rates of a group that falls behind.
-func findRateShift(g *diagnose.Group) rateShift {
+// FindShift compares the rates of a group that falls behind.
+func FindShift(g *diagnose.Group) Shift {
 	points := listComparable(g.Lag)
 	if len(points) < 2 {
-		return rateShift{}
+		return Shift{}
 	}
 	last := points[len(points)-1]
 	keptUp := measureKeptUpLag(points)
 	foot := findFoot(points, keptUp)
 	from := pickStart(points, foot)
-	s := rateShift{now: measureRatesBetween(from, last)}
-	if s.now.read == 0 || s.now.written <= s.now.read {
-		return rateShift{}
+	s := Shift{Now: measureRatesBetween(from, last)}
+	if s.Now.Read == 0 || s.Now.Written <= s.Now.Read {
+		return Shift{}
 	}
-	turn := estimateTurn(points[foot], points[foot+1], s.now)
+	turn := estimateTurn(points[foot], points[foot+1], s.Now)
 	before, known := measureBefore(points[:foot+1], turn, keptUp)
 	if !known {
 		return findLevel(points)
 	}
-	s.before, s.began = before, turn.At
+	s.Before, s.Began = before, turn.At
 	// Records that are being worked on show only with the next commit.
-	span, silence := last.At.Sub(from.At), measureSilence(g, points)
-	s.writesRose = s.now.written >= shiftFactor*before.written
-	s.readsFell = span > 2*silence && shiftFactor*s.now.read*float64(span) <= before.read*float64(span-silence) && !hasFewerMembers(g, points[foot].At)
+	span, silence := last.At.Sub(from.At), measureLongestPause(g, points)
+	s.WritesRose = s.Now.Written >= shiftFactor*before.Written
+	s.ReadsFell = span > 2*silence && shiftFactor*s.Now.Read*float64(span) <= before.Read*float64(span-silence) && !hasFewerMembers(g, points[foot].At)
 	return s
 }
 
@@ -112,7 +112,7 @@ func pickStart(points []diagnose.LagPoint, foot int) diagnose.LagPoint {
 	last := points[len(points)-1]
 	start := points[foot]
 	for _, p := range slices.Backward(points[foot+1:]) {
-		if age := last.At.Sub(p.At); age >= shortestRate && (age <= rateSpan || start == points[foot]) {
+		if age := last.At.Sub(p.At); age >= shortestShift && (age <= rateSpan || start == points[foot]) {
 			start = p
 		}
 	}
@@ -120,11 +120,11 @@ func pickStart(points []diagnose.LagPoint, foot int) diagnose.LagPoint {
 }
 
 // estimateTurn follows the present rates back from the first point of the climb to where the lag was that of the foot.
-func estimateTurn(foot, climb diagnose.LagPoint, now rates) diagnose.LagPoint {
-	seconds := float64(climb.Total-foot.Total) / (now.written - now.read)
+func estimateTurn(foot, climb diagnose.LagPoint, now Rates) diagnose.LagPoint {
+	seconds := float64(climb.Total-foot.Total) / (now.Written - now.Read)
 	turn := diagnose.LagPoint{
 		At: climb.At.Add(-time.Duration(seconds * float64(time.Second))), Total: foot.Total,
-		EndTotal: climb.EndTotal - int64(seconds*now.written), CommittedTotal: climb.CommittedTotal - int64(seconds*now.read),
+		EndTotal: climb.EndTotal - int64(seconds*now.Written), CommittedTotal: climb.CommittedTotal - int64(seconds*now.Read),
 	}
 	if turn.At.Before(foot.At) || turn.EndTotal < foot.EndTotal {
 		return foot
@@ -134,22 +134,22 @@ func estimateTurn(foot, climb diagnose.LagPoint, now rates) diagnose.LagPoint {
 
 // measureBefore returns the rates while the group kept up: until the last of the points, or else until the turn.
 // Without a watcher the points are minutes apart.
-func measureBefore(points []diagnose.LagPoint, turn diagnose.LagPoint, keptUp int64) (rates, bool) {
+func measureBefore(points []diagnose.LagPoint, turn diagnose.LagPoint, keptUp int64) (Rates, bool) {
 	foot, first := points[len(points)-1], len(points)-1
 	for first > 0 && foot.At.Sub(points[first-1].At) <= rateSpan && points[first-1].Total <= keptUp {
 		first--
 	}
 	for _, until := range []diagnose.LagPoint{foot, turn} {
-		if until.At.Sub(points[first].At) >= minLagSpan {
+		if until.At.Sub(points[first].At) >= ShortestTrend {
 			r := measureRatesBetween(points[first], until)
-			return rates{max(r.written, r.read), min(r.written, r.read)}, true // what the timing of commits adds counts against a change
+			return Rates{max(r.Written, r.Read), min(r.Written, r.Read)}, true // what the timing of commits adds counts against a change
 		}
 	}
-	return rates{}, false
+	return Rates{}, false
 }
 
-// measureSilence is the longest time for which a consumer with lag has committed nothing new.
-func measureSilence(g *diagnose.Group, points []diagnose.LagPoint) (longest time.Duration) {
+// measureLongestPause is the longest time for which a consumer with lag has committed nothing new.
+func measureLongestPause(g *diagnose.Group, points []diagnose.LagPoint) (longest time.Duration) {
 	last := points[len(points)-1]
 	moved := map[string]time.Time{}
 	for _, p := range g.Progress.Partitions {
@@ -188,17 +188,17 @@ func hasFewerMembers(g *diagnose.Group, since time.Time) bool {
 }
 
 // findLevel compares the older half of the points with the newer one.
-func findLevel(points []diagnose.LagPoint) rateShift {
+func findLevel(points []diagnose.LagPoint) Shift {
 	first, last := points[0], points[len(points)-1]
 	span := last.At.Sub(first.At)
 	middle := slices.IndexFunc(points, func(p diagnose.LagPoint) bool { return p.At.Sub(first.At) >= span/2 })
-	if len(points) < levelPoints || span < goodLagSpan || last.At.Sub(points[middle].At) < minLagSpan {
-		return rateShift{}
+	if len(points) < levelPoints || span < LastingTrend || last.At.Sub(points[middle].At) < ShortestTrend {
+		return Shift{}
 	}
 	before, now := measureRatesBetween(first, points[middle]), measureRatesBetween(points[middle], last)
 	isLevel := func(a, b float64) bool { return a > 0 && max(a, b) <= levelFactor*min(a, b) }
-	if !isLevel(before.written, now.written) || !isLevel(before.read, now.read) || before.written <= before.read {
-		return rateShift{}
+	if !isLevel(before.Written, now.Written) || !isLevel(before.Read, now.Read) || before.Written <= before.Read {
+		return Shift{}
 	}
-	return rateShift{level: span, before: before, now: now}
+	return Shift{Level: span, Before: before, Now: now}
 }

@@ -1,0 +1,72 @@
+// Package timeline works out once what a group's raw history says: who its members were, how its offsets moved and at
+// which pace, and whether it is a service or a job. Health makes signs of that, and rules make causes. It is pure.
+package timeline
+
+import (
+	"sync"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Timeline is one group at one moment. It is shared, so nobody changes it.
+type Timeline struct {
+	Members
+	// Partitions are in the order of the evidence, and empty if they weren't read.
+	Partitions []Partition
+
+	group *diagnose.Group
+	now   time.Time
+}
+
+// Build works out a group's timeline.
+func Build(g *diagnose.Group, now time.Time) *Timeline {
+	t := &Timeline{Members: readMembers(g, now), group: g, now: now}
+	t.Partitions = measurePartitions(g, t.Members, now)
+	return t
+}
+
+// Cache holds the timelines of one diagnosis. The zero value keeps none.
+type Cache struct {
+	mu    *sync.Mutex
+	built map[*diagnose.Group]*Timeline
+}
+
+// NewCache returns an empty cache.
+func NewCache() Cache { return Cache{new(sync.Mutex), map[*diagnose.Group]*Timeline{}} }
+
+func (c Cache) cache() Cache { return c }
+
+// Diagnosis is whatever embeds a [Cache] and has a moment, as facts.Facts does.
+type Diagnosis interface {
+	At() time.Time
+	cache() Cache
+}
+
+// Of returns a group's timeline in a diagnosis.
+func Of(d Diagnosis, g *diagnose.Group) *Timeline {
+	c := d.cache()
+	if c.built == nil {
+		return Build(g, d.At())
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.built[g] == nil {
+		c.built[g] = Build(g, d.At())
+	}
+	return c.built[g]
+}
+
+func latest(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+func earliest(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
+}

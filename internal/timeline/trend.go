@@ -1,0 +1,76 @@
+package timeline
+
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+const (
+	// ShortestTrend is the shortest span whose growth is judged, and LastingTrend the one that shows it to last.
+	ShortestTrend, LastingTrend = 2 * time.Minute, 5 * time.Minute
+	// readTime is how long before the end of a collection its lag may have been read, so that
+	// the sample from one window before lies just outside the window.
+	readTime = 15 * time.Second
+	// FreshLag is how old the last sample may be.
+	FreshLag = 5 * time.Minute
+)
+
+// Trend is a group's total lag over a window.
+type Trend struct {
+	First, Last  diagnose.LagPoint
+	Peak, Growth int64
+	Hidden       int
+	Span         time.Duration
+	// Climb is the growth over the newest samples that each rose, 0 for fewer than three. It tells real growth from
+	// the saw-tooth between two commits.
+	Climb int64
+	// Moves says that the last progress came between two samples without a gap.
+	Moves bool
+}
+
+// MeasureTrend sums up the samples of a window, and reports whether the last one is recent.
+func MeasureTrend(g *diagnose.Group, from, now time.Time) (t Trend, isRecent bool) {
+	seen, rising, foot := false, 0, int64(0)
+	for _, p := range g.Lag {
+		if p.At.Before(from.Add(-readTime)) || p.At.After(now) {
+			continue
+		}
+		if !seen {
+			t.First, foot, seen = p, p.Total, true
+		}
+		if p.Total > t.Last.Total {
+			rising++
+		} else {
+			rising, foot = 1, p.Total
+		}
+		if !t.Last.At.IsZero() && p.CommittedTotal != t.Last.CommittedTotal {
+			t.Moves = p.At.Sub(t.Last.At) <= ShortestTrend
+		}
+		t.Last, t.Peak, t.Hidden = p, max(t.Peak, p.Total), max(t.Hidden, p.Hidden)
+	}
+	if rising >= 3 {
+		t.Climb = t.Last.Total - foot
+	}
+	t.Span, t.Growth = t.Last.At.Sub(t.First.At), t.Last.Total-t.First.Total
+	return t, seen && now.Sub(t.Last.At) <= FreshLag
+}
+
+// MeasureRates returns the records written and committed a second. They are unknown if an offset went back, or no time passed.
+func (t Trend) MeasureRates() (written, read float64, known bool) {
+	if t.Span <= 0 || t.Last.EndTotal < max(1, t.First.EndTotal) || t.Last.CommittedTotal < t.First.CommittedTotal {
+		return 0, 0, false
+	}
+	r := measureRatesBetween(t.First, t.Last)
+	return r.Written, r.Read, true
+}
+
+// RisesSteadily tells a slow consumer from a burst: no one step made most of the lag's growth.
+func RisesSteadily(g *diagnose.Group) bool {
+	if len(g.Lag) < 3 {
+		return false
+	}
+	last := g.Lag[len(g.Lag)-3:]
+	before, after := last[1].Total-last[0].Total, last[2].Total-last[1].Total
+	return before > 0 && after > 0 && 3*before > after
+}
