@@ -69,7 +69,7 @@ func (c *classicClient) heartbeat() {
 		c.wake()
 	case c.isJoining:
 	default:
-		c.member.heardAt = c.g.now
+		c.member.heardAt = c.g.Now
 		if c.coordinator.state == trace.PreparingRebalance || c.generation != c.coordinator.generation {
 			c.mustJoin = true
 			c.wake()

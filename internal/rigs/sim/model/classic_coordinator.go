@@ -49,7 +49,7 @@ func (co *classicCoordinator) has(m *classicMember) bool { return slices.Contain
 
 func (co *classicCoordinator) join(c *classicClient) {
 	if co.rebalances == 0 {
-		co.joinedAt = co.g.now
+		co.joinedAt = co.g.Now
 		co.writeMetadata() // of generation 0
 	}
 	if !co.has(c.member) {
@@ -69,7 +69,7 @@ func (co *classicCoordinator) join(c *classicClient) {
 func (co *classicCoordinator) admit(c *classicClient) (replaced bool) {
 	r := co.g.random
 	id := fmt.Sprintf("%s-%08x-%04x-4%03x-8%03x-%012x", cmp.Or(c.instanceID, c.clientID), r.Uint32(), r.IntN(1<<16), r.IntN(1<<12), r.IntN(1<<12), r.Int64N(1<<48))
-	m := &classicMember{Member: trace.Member{ID: id, InstanceID: c.instanceID, ClientID: c.clientID, Host: c.host}, client: c, heardAt: co.g.now}
+	m := &classicMember{Member: trace.Member{ID: id, InstanceID: c.instanceID, ClientID: c.clientID, Host: c.host}, client: c, heardAt: co.g.Now}
 	c.member = m
 	i := slices.IndexFunc(co.members, func(old *classicMember) bool { return c.instanceID != "" && old.InstanceID == c.instanceID })
 	if i < 0 {
@@ -90,7 +90,7 @@ func (co *classicCoordinator) admit(c *classicClient) (replaced bool) {
 // findHeardAt spares a member that waits for the coordinator's answer.
 func (co *classicCoordinator) findHeardAt(m *classicMember) time.Duration {
 	if co.state == trace.PreparingRebalance && m.hasJoined || co.state == trace.CompletingRebalance && m.hasSynced {
-		m.heardAt = co.g.now
+		m.heardAt = co.g.Now
 	}
 	return m.heardAt
 }
@@ -106,8 +106,8 @@ func (co *classicCoordinator) prepareRebalance() {
 		return
 	}
 	if co.state == trace.Empty {
-		co.openUntil = co.g.now + initialDelay
-		co.g.at(co.openUntil, co.completeJoinIfAllCame)
+		co.openUntil = co.g.Now + initialDelay
+		co.g.At(co.openUntil, co.completeJoinIfAllCame)
 	}
 	co.state = trace.PreparingRebalance
 	co.rebalances++
@@ -123,7 +123,7 @@ func (co *classicCoordinator) prepareRebalance() {
 
 func (co *classicCoordinator) afterRebalanceTimeout(do func()) {
 	rebalance := co.rebalances
-	co.g.after(draw.MaxPollInterval, func() {
+	co.g.After(draw.MaxPollInterval, func() {
 		if co.rebalances == rebalance {
 			do()
 		}
@@ -148,7 +148,7 @@ func (co *classicCoordinator) completeJoinIfAllCame() {
 	if co.state != trace.PreparingRebalance {
 		return
 	}
-	if co.g.now >= co.openUntil && !slices.ContainsFunc(co.members, func(m *classicMember) bool { return !m.hasJoined }) {
+	if co.g.Now >= co.openUntil && !slices.ContainsFunc(co.members, func(m *classicMember) bool { return !m.hasJoined }) {
 		co.completeJoin()
 	} else {
 		co.g.show(co.describe())
@@ -157,7 +157,7 @@ func (co *classicCoordinator) completeJoinIfAllCame() {
 
 func (co *classicCoordinator) completeJoin() {
 	co.generation++
-	co.joinedAt = co.g.now
+	co.joinedAt = co.g.Now
 	if len(co.members) == 0 {
 		co.state, co.leader = trace.Empty, nil
 		co.writeMetadata()
@@ -169,7 +169,7 @@ func (co *classicCoordinator) completeJoin() {
 	co.state = trace.CompletingRebalance
 	for _, m := range co.members {
 		if m.hasJoined {
-			m.heardAt = co.g.now
+			m.heardAt = co.g.Now
 			m.client.receiveJoin(co.generation)
 		}
 	}
@@ -192,7 +192,7 @@ func (co *classicCoordinator) sync(m *classicMember, generation int32) {
 	if !co.has(m) || generation != co.generation || co.state == trace.PreparingRebalance {
 		return // its next heartbeat tells it
 	}
-	m.hasSynced, m.heardAt = true, co.g.now
+	m.hasSynced, m.heardAt = true, co.g.Now
 	switch {
 	case co.state == trace.Stable:
 		m.client.receiveSync(m.Partitions)
@@ -202,7 +202,7 @@ func (co *classicCoordinator) sync(m *classicMember, generation int32) {
 		co.writeMetadata()
 		for _, m := range co.members {
 			if m.hasSynced {
-				m.heardAt = co.g.now
+				m.heardAt = co.g.Now
 				m.client.receiveSync(m.Partitions)
 			}
 		}

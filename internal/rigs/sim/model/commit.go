@@ -26,7 +26,7 @@ type committer struct {
 }
 
 func (c *consumer) startCommitting() {
-	c.triedAt = c.g.now
+	c.triedAt = c.g.Now
 	if c.g.Commits == draw.InTransactions {
 		c.producerID = 1 + c.g.random.Int64N(1<<40)
 	}
@@ -42,7 +42,7 @@ func (c *consumer) commitInBackground() {
 }
 
 func (c *consumer) commitInPoll() {
-	switch since := c.g.now - c.triedAt; c.g.Commits {
+	switch since := c.g.Now - c.triedAt; c.g.Commits {
 	case draw.AutoCommit:
 		if c.g.Client == draw.Java && since >= autoCommitInterval {
 			c.commit()
@@ -59,7 +59,7 @@ func (c *consumer) commitAfterBatch() {
 	if c.g.Commits != draw.AfterEachBatch && c.g.Commits != draw.InTransactions {
 		return
 	}
-	if c.g.now-c.triedAt >= batchCommitGap || !c.hasMoreToRead() {
+	if c.g.Now-c.triedAt >= batchCommitGap || !c.hasMoreToRead() {
 		c.commit()
 	}
 }
@@ -76,7 +76,7 @@ func (c *consumer) hasMoreToRead() bool {
 // commit sends what has been processed. A transaction names only the partitions that it has read, in any client.
 func (c *consumer) commit() {
 	g, wrote := c.g, false
-	if c.triedAt = g.now; !c.membership.mayCommit() {
+	if c.triedAt = g.Now; !c.membership.mayCommit() {
 		return
 	}
 	repeats := g.Client == draw.Java && c.producerID == 0
@@ -85,7 +85,7 @@ func (c *consumer) commit() {
 			continue
 		}
 		if p := &g.trace.Partitions[o.number]; len(p.Commits) == 0 || o.done != g.committed[o.number] {
-			p.Commits = append(p.Commits, trace.Commit{At: g.now, Offset: o.done})
+			p.Commits = append(p.Commits, trace.Commit{At: g.Now, Offset: o.done})
 		}
 		g.write(trace.Record{Kind: trace.OffsetCommit, Partition: o.number, Offset: o.done, Producer: c.producerID})
 		o.committed, g.committed[o.number], wrote = o.done, o.done, true
@@ -96,7 +96,7 @@ func (c *consumer) commit() {
 	if c.producerID != 0 {
 		g.write(trace.Record{Kind: trace.CommitMarker, Producer: c.producerID})
 	}
-	g.truth.CommitTimes = append(g.truth.CommitTimes, g.now)
+	g.truth.CommitTimes = append(g.truth.CommitTimes, g.Now)
 	if c.endSilence(); len(c.batch) > 0 {
 		c.noteWorkInHand()
 	}
@@ -104,13 +104,13 @@ func (c *consumer) commit() {
 
 func (c *consumer) noteWorkInHand() {
 	if c.silentSince == 0 {
-		c.silentSince = c.g.now
+		c.silentSince = c.g.Now
 	}
 }
 
 func (c *consumer) endSilence() {
-	if c.silentSince > 0 && c.g.now-c.silentSince > time.Minute {
-		c.g.truth.Silences = append(c.g.truth.Silences, truth.Span{From: c.silentSince, To: c.g.now})
+	if c.silentSince > 0 && c.g.Now-c.silentSince > time.Minute {
+		c.g.truth.Silences = append(c.g.truth.Silences, truth.Span{From: c.silentSince, To: c.g.Now})
 	}
 	c.silentSince = 0
 }

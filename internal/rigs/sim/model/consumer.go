@@ -7,12 +7,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
 )
 
-const (
-	// gracePeriod is how long a process may take to close before it is killed.
-	gracePeriod = 30 * time.Second
-	// workStep is the most work between two events, unless one record takes longer.
-	workStep = time.Second
-)
+// workStep is the most work between two events, unless one record takes longer.
+const workStep = time.Second
 
 // membership is a consumer's side of the group protocol.
 type membership interface {
@@ -38,7 +34,6 @@ const (
 // consumer is one process. Its application thread polls and works, and a second thread heartbeats.
 type consumer struct {
 	g                          *group
-	pod                        *pod
 	clientID, instanceID, host string
 	membership                 membership
 	stage                      stage
@@ -58,23 +53,14 @@ type consumer struct {
 	skipsSync                    bool
 }
 
-func (c *consumer) start() {
-	c.membership, c.polledAt = c.g.connect(c), c.g.now
-	c.startCommitting()
-	c.after(c.g.drawDelay(500*time.Millisecond), func() {
-		c.poll()
-		c.after(c.membership.findHeartbeatInterval(), c.heartbeat)
-	})
-}
-
 // after plans something for one of the process's threads. They stand still while it is frozen, and, as a
 // simplification of its blocked requests, while the coordinator moves.
 func (c *consumer) after(d time.Duration, do func()) {
-	c.g.after(d, func() {
-		switch until := max(c.frozenUntil, c.g.conditions.coordinatorBack); {
+	c.g.After(d, func() {
+		switch until := max(c.frozenUntil, c.g.coordinatorBack); {
 		case c.stage >= closed:
-		case c.g.now < until:
-			c.after(until-c.g.now, do)
+		case c.g.Now < until:
+			c.after(until-c.g.Now, do)
 		default:
 			do()
 		}
@@ -86,7 +72,7 @@ func (c *consumer) heartbeat() {
 		c.membership.heartbeat()
 	}
 	c.after(c.membership.findHeartbeatInterval(), c.heartbeat)
-	if polledAt, left := c.polledAt, c.polledAt+draw.MaxPollInterval-c.g.now; !c.timedOut && left < c.membership.findHeartbeatInterval() {
+	if polledAt, left := c.polledAt, c.polledAt+draw.MaxPollInterval-c.g.Now; !c.timedOut && left < c.membership.findHeartbeatInterval() {
 		c.after(left, func() {
 			if c.polledAt == polledAt && !c.timedOut {
 				c.timeOut()
@@ -104,7 +90,7 @@ func (c *consumer) timeOut() {
 }
 
 func (c *consumer) poll() {
-	c.polledAt, c.timedOut, c.isWaiting = c.g.now, false, false
+	c.polledAt, c.timedOut, c.isWaiting = c.g.Now, false, false
 	if c.stage == closing {
 		c.commit()
 		c.after(roundTrip, c.leaveAndExit)
@@ -121,7 +107,7 @@ func (c *consumer) poll() {
 		return
 	}
 	c.isWaiting = true
-	c.pollAgain(time.Second - c.g.now%time.Second + roundTrip) // when producers write next
+	c.pollAgain(time.Second - c.g.Now%time.Second + roundTrip) // when producers write next
 }
 
 func (c *consumer) pollAgain(d time.Duration) {
@@ -148,19 +134,19 @@ func (c *consumer) work() {
 		c.poll()
 		return
 	}
-	next, now := c.batch[0], c.g.conditions
-	if c.g.now < now.dependencyBack {
-		c.after(now.dependencyBack-c.g.now, c.work)
+	next, now := c.batch[0], c.g.driver.Conditions
+	if c.g.Now < now.DependencyBack {
+		c.after(now.DependencyBack-c.g.Now, c.work)
 		return
 	}
-	next.to = min(next.to, next.from+max(1, int64(workStep/now.work)))
-	if bad := now.poison; bad != nil && next.has(bad) {
-		if next.to = bad.offset; next.from == next.to {
+	next.to = min(next.to, next.from+max(1, int64(workStep/now.Work)))
+	if bad := now.Poison; bad != nil && next.has(bad) {
+		if next.to = bad.Offset; next.from == next.to {
 			c.crash(bad.Event)
 			return
 		}
 	}
-	takes := time.Duration(next.to-next.from) * now.work
+	takes := time.Duration(next.to-next.from) * now.Work
 	if c.nextRecordTakes > 0 {
 		next.to, takes, c.nextRecordTakes = next.from+1, c.nextRecordTakes, 0
 	}
@@ -178,48 +164,4 @@ func (c *consumer) finish(done chunk) {
 	if c.batch[0].from = done.to; done.to == c.batch[0].to {
 		c.batch = c.batch[1:]
 	}
-}
-
-// close lets the process finish its batch, within the grace period.
-func (c *consumer) close() {
-	if c.stage == running {
-		c.stage = closing
-		c.wake()
-		c.g.after(gracePeriod, c.kill)
-	}
-}
-
-func (c *consumer) leaveAndExit() {
-	if !c.g.ClosesSilently {
-		c.membership.leave()
-	}
-	c.exit(closed)
-}
-
-func (c *consumer) kill() {
-	if c.stage < closed {
-		c.g.noteLoss(c, truth.Died)
-		c.exit(dead)
-	}
-}
-
-// crash commits nothing more.
-func (c *consumer) crash(e draw.Event) {
-	reason := truth.Died
-	if e.Clean && !c.g.ClosesSilently {
-		if c.membership.leave(); !c.g.Static {
-			reason = truth.CrashedAndLeft
-		}
-	}
-	if c.pod.process == c {
-		c.pod.pause = e.Pause
-	}
-	c.g.noteLoss(c, reason)
-	c.exit(dead)
-}
-
-func (c *consumer) exit(as stage) {
-	c.stage = as
-	c.endSilence()
-	c.g.deployment.noteExit(c)
 }

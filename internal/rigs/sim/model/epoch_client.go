@@ -32,7 +32,7 @@ func (c *epochClient) findHeartbeatInterval() time.Duration { return 5 * time.Se
 func (c *epochClient) attend() {
 	if c.member == nil {
 		if c.member = c.coordinator.join(c); c.member == nil { // UNRELEASED_INSTANCE_ID is fatal
-			c.exit(dead)
+			c.exit(dead, 0)
 			return
 		}
 		c.heartbeat()

@@ -33,7 +33,7 @@ func (co *epochCoordinator) has(m *epochMember) bool { return slices.Contains(co
 
 // join returns nil if another process still has the client's group.instance.id.
 func (co *epochCoordinator) join(c *epochClient) *epochMember {
-	m := &epochMember{Member: trace.Member{ID: c.id, InstanceID: c.instanceID, ClientID: c.clientID, Host: c.host}, client: c, heardAt: co.g.now}
+	m := &epochMember{Member: trace.Member{ID: c.id, InstanceID: c.instanceID, ClientID: c.clientID, Host: c.host}, client: c, heardAt: co.g.Now}
 	i := slices.IndexFunc(co.members, func(old *epochMember) bool {
 		return old.ID == c.id || c.instanceID != "" && old.InstanceID == c.instanceID
 	})
@@ -66,7 +66,7 @@ func (co *epochCoordinator) leave(m *epochMember) {
 		co.remove(m)
 		return
 	}
-	m.Epoch, m.Revoking, m.heardAt = trace.AwayEpoch, nil, co.g.now
+	m.Epoch, m.Revoking, m.heardAt = trace.AwayEpoch, nil, co.g.Now
 	co.writeAssignment(m)
 }
 
@@ -84,7 +84,7 @@ func (co *epochCoordinator) bumpEpoch() {
 
 // heartbeat returns what the member may hold.
 func (co *epochCoordinator) heartbeat(m *epochMember, owned []int32) []int32 {
-	m.heardAt = co.g.now
+	m.heardAt = co.g.Now
 	if co.targetEpoch < co.epoch {
 		co.assignTargets()
 	}
@@ -135,7 +135,7 @@ func (co *epochCoordinator) reconcile(m *epochMember) {
 
 func (co *epochCoordinator) fenceUnlessRevoked(m *epochMember) {
 	changes := m.changes
-	co.g.after(draw.MaxPollInterval, func() {
+	co.g.After(draw.MaxPollInterval, func() {
 		if co.has(m) && m.changes == changes {
 			co.g.noteLoss(m.client.consumer, truth.RebalanceTimeout)
 			co.remove(m)

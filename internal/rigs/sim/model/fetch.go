@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/driver"
 )
 
 // fetchRecords is how many records fit into max.partition.fetch.bytes, at 500 bytes each.
@@ -30,8 +31,8 @@ type chunk struct {
 	from, to  int64
 }
 
-func (ch chunk) has(r *badRecord) bool {
-	return int(ch.partition) == r.Partition && ch.from <= r.offset && r.offset < ch.to
+func (ch chunk) has(r *driver.BadRecord) bool {
+	return int(ch.partition) == r.Partition && ch.from <= r.Offset && r.Offset < ch.to
 }
 
 func (f *fetcher) findOwned(partition int32) *ownedPartition {
@@ -67,14 +68,14 @@ func (c *consumer) assign(partitions []int32) {
 // countFetchable is 0 for a partition whose leader is away.
 func (c *consumer) countFetchable(o *ownedPartition) int64 {
 	g := c.g
-	end := g.truth.Partitions[o.number].Written.At(g.now)
-	if bad := g.conditions.blocked; bad != nil && bad.Partition == int(o.number) {
-		end = min(end, bad.offset)
+	end := g.truth.Partitions[o.number].Written.At(g.Now)
+	if bad := g.driver.Blocked; bad != nil && bad.Partition == int(o.number) {
+		end = min(end, bad.Offset)
 	}
 	if end <= o.fetched {
 		return 0
 	}
-	if leader := g.cluster.FindLeader(g.trace.Partitions[o.number].Replicas, g.now); leader < 0 || !g.cluster.Answers(leader, g.now) {
+	if leader := g.cluster.FindLeader(g.trace.Partitions[o.number].Replicas, g.Now); leader < 0 || !g.cluster.Answers(leader, g.Now) {
 		return 0
 	}
 	return end - o.fetched

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/driver"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/trace"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
 )
@@ -42,11 +43,12 @@ func Play(s draw.Scenario) (*trace.Cluster, truth.Run) {
 // group is the world of one consumer group: its topic, its processes and its coordinator.
 type group struct {
 	draw.Group
-	clock
-	random     *rand.Rand
-	cluster    *trace.Cluster
-	deployment deployment
-	conditions conditions
+	driver.Clock
+	random  *rand.Rand
+	cluster *trace.Cluster
+	driver  *driver.Driver
+	// coordinatorBack is the moment until which the coordinator doesn't answer.
+	coordinatorBack time.Duration
 	// connect gives a new consumer its side of the group's protocol.
 	connect func(*consumer) membership
 	// committed and processed are by partition.
@@ -58,13 +60,14 @@ type group struct {
 
 func newGroup(drawn draw.Group, cluster *trace.Cluster) *group {
 	g := &group{
-		Group: drawn, random: rand.New(rand.NewPCG(drawn.Seed, 0)), cluster: cluster, conditions: conditions{work: drawn.Work},
+		Group: drawn, random: rand.New(rand.NewPCG(drawn.Seed, 0)), cluster: cluster,
 		committed: make([]int64, len(drawn.Shares)), processed: make([]int64, len(drawn.Shares)),
 		trace: trace.Group{ID: drawn.Name, Topic: drawn.Topic, SessionTimeout: draw.SessionTimeout, RebalanceTimeout: draw.MaxPollInterval},
 		truth: truth.Group{Group: drawn},
 	}
-	g.deployment.g = g
-	for p, ends := range drawn.ListEnds() {
+	allEnds := drawn.ListEnds()
+	g.driver = driver.New(drawn, allEnds, &g.Clock, g.launch)
+	for p, ends := range allEnds {
 		g.trace.Partitions = append(g.trace.Partitions, trace.Partition{Replicas: drawn.ListReplicas(p), Ends: ends})
 		g.truth.Partitions = append(g.truth.Partitions, truth.Partition{Written: ends, Processed: make([]int64, len(ends)), Committed: make([]int64, len(ends))})
 	}
@@ -81,18 +84,18 @@ func newGroup(drawn draw.Group, cluster *trace.Cluster) *group {
 
 func (g *group) play() {
 	if !g.IsJob {
-		g.at(g.drawDelay(10*time.Second), func() { g.deployment.scale(g.Members) })
+		g.At(g.drawDelay(10*time.Second), func() { g.driver.Scale(g.Members) })
 	}
 	for _, e := range g.Events {
-		g.at(e.At+g.drawDelay(time.Second), func() { g.inject(e) })
+		g.At(e.At+g.drawDelay(time.Second), func() { g.driver.Inject(e) })
 	}
 	for _, a := range g.cluster.Absences {
 		if g.cluster.FindCoordinator(g.Name, a.From-1) == a.Broker {
-			g.at(a.From, func() { g.conditions.coordinatorBack = a.Fenced + coordinatorMove })
+			g.At(a.From, func() { g.coordinatorBack = a.Fenced + coordinatorMove })
 		}
 	}
 	for s := range int(draw.End/time.Second) + 1 {
-		g.runUntil(time.Duration(s) * time.Second)
+		g.RunUntil(time.Duration(s) * time.Second)
 		for p, told := range g.truth.Partitions {
 			// A consumer that was evicted and is back before it has noticed can commit less than its successor did.
 			told.Processed[s], told.Committed[s] = g.processed[p], max(g.committed[p], told.Committed[max(0, s-1)])
@@ -105,21 +108,21 @@ func (g *group) drawDelay(most time.Duration) time.Duration {
 }
 
 func (g *group) write(r trace.Record) {
-	r.At = g.now
+	r.At = g.Now
 	g.trace.Records = append(g.trace.Records, r)
 }
 
 // show keeps the last view of each moment.
 func (g *group) show(v trace.View) {
-	if n := len(g.trace.Views); n > 0 && g.trace.Views[n-1].At == g.now {
+	if n := len(g.trace.Views); n > 0 && g.trace.Views[n-1].At == g.Now {
 		g.trace.Views = g.trace.Views[:n-1]
 	}
-	v.At = g.now
+	v.At = g.Now
 	g.trace.Views = append(g.trace.Views, v)
 }
 
 func (g *group) noteLoss(c *consumer, reason truth.Reason) {
-	g.truth.Losses = append(g.truth.Losses, truth.Loss{At: g.now, Reason: reason, Client: c.clientID + " on " + c.host})
+	g.truth.Losses = append(g.truth.Losses, truth.Loss{At: g.Now, Reason: reason, Client: c.clientID + " on " + c.host})
 }
 
 // noteExpiry notes why a session ran out, unless a death or a poll timeout has been noted already.
@@ -127,7 +130,7 @@ func (g *group) noteExpiry(c *consumer) {
 	switch {
 	case c.stage == closed:
 		g.noteLoss(c, truth.ClosedSilently)
-	case c.stage != dead && g.now < c.frozenUntil:
+	case c.stage != dead && g.Now < c.frozenUntil:
 		g.noteLoss(c, truth.SessionTimeout)
 	}
 }
@@ -136,9 +139,9 @@ func (g *group) noteExpiry(c *consumer) {
 func (g *group) watchSession(heardAt func() (time.Duration, bool), expire func()) {
 	switch at, isMember := heardAt(); {
 	case !isMember:
-	case g.now >= at+draw.SessionTimeout:
+	case g.Now >= at+draw.SessionTimeout:
 		expire()
 	default:
-		g.at(at+draw.SessionTimeout, func() { g.watchSession(heardAt, expire) })
+		g.At(at+draw.SessionTimeout, func() { g.watchSession(heardAt, expire) })
 	}
 }

@@ -1,13 +1,14 @@
-package model
+package driver
 
 import (
 	"container/heap"
 	"time"
 )
 
-// clock runs what is due in order of time, and what is due together in the order in which it was planned.
-type clock struct {
-	now     time.Duration
+// Clock runs what is due in order of time, and what is due together in the order in which it was planned.
+type Clock struct {
+	// Now is moved by RunUntil alone.
+	Now     time.Duration
 	planned int
 	due     agenda
 }
@@ -18,21 +19,24 @@ type appointment struct {
 	do    func()
 }
 
-func (c *clock) at(at time.Duration, do func()) {
+// At plans something for a moment, or for now if that has passed.
+func (c *Clock) At(at time.Duration, do func()) {
 	c.planned++
-	heap.Push(&c.due, &appointment{max(at, c.now), c.planned, do})
+	heap.Push(&c.due, &appointment{max(at, c.Now), c.planned, do})
 }
 
-func (c *clock) after(d time.Duration, do func()) { c.at(c.now+d, do) }
+// After plans something for a while from now.
+func (c *Clock) After(d time.Duration, do func()) { c.At(c.Now+d, do) }
 
-func (c *clock) runUntil(end time.Duration) {
+// RunUntil does all that is due up to a moment.
+func (c *Clock) RunUntil(end time.Duration) {
 	for len(c.due) > 0 && c.due[0].at <= end {
 		next := c.due[0]
 		heap.Pop(&c.due)
-		c.now = next.at
+		c.Now = next.at
 		next.do()
 	}
-	c.now = end
+	c.Now = end
 }
 
 // agenda implements heap.Interface.
