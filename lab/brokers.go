@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -29,19 +30,25 @@ var (
 	directoryLine = regexp.MustCompile(`(?m)^directory\.id=(.*)$`)
 )
 
-// format prepares the data folders. StorageTool runs once, for node 1, and its
-// few files are copied for the others with their own node and directory id: that
-// saves a JVM start of 2-3 s per broker.
+// format prepares the data folders. StorageTool runs once, and its few files
+// are copied for the others with their own node and directory id: that saves a JVM
+// start of 2-3 s per broker. Only that node gets the features, such as KIP-848, so
+// it is the controller where there is just one.
 func (c *Cluster) format(ctx context.Context) error {
 	s := c.state
-	props := filepath.Join(s.brokerDir(1), "server.properties")
+	nodes := s.nodes()
+	if len(s.Controllers) == 1 {
+		nodes = slices.Concat(s.Controllers, s.Brokers)
+	}
+	first := s.brokerDir(nodes[0].ID)
+	props := filepath.Join(first, "server.properties")
 	args := append(append([]string{}, javaFlags...), c.logging()...)
 	args = append(args, "-cp", c.jars.classPath(), "kafka.tools.StorageTool", "format", "-t", s.ClusterID, "-c", props)
 	if err := tool(ctx, s.Dir, "java", args...); err != nil {
 		return fmt.Errorf("formatting the storage: %w", err)
 	}
-	for _, b := range s.nodes()[1:] {
-		if err := copyFormat(filepath.Join(s.brokerDir(1), "data"), filepath.Join(s.brokerDir(b.ID), "data"), b.ID); err != nil {
+	for _, b := range nodes[1:] {
+		if err := copyFormat(filepath.Join(first, "data"), filepath.Join(s.brokerDir(b.ID), "data"), b.ID); err != nil {
 			return fmt.Errorf("formatting the storage of broker %d: %w", b.ID, err)
 		}
 	}

@@ -47,8 +47,8 @@ type Options struct {
 	// Brokers is the number of nodes, 1 to 9. With three or more, the
 	// internal topics have replication factor 3.
 	Brokers int
-	// Controllers are nodes that are nothing else, 0 or 3; with 0 broker 1 is the
-	// controller. Their ids are 101 to 103.
+	// Controllers are nodes that are nothing else, 0, 1 or 3; with 0 broker 1 is the
+	// controller. Their ids begin at 101.
 	Controllers int
 	// SmallDisk is the broker whose data lies on a disk of 256 MB; 0: none. Needs root.
 	SmallDisk int
@@ -128,8 +128,8 @@ func (o Options) check() error {
 		return fmt.Errorf("version %q: the lab knows %s", o.Version, strings.Join(Versions, ", "))
 	case o.Brokers < 1 || o.Brokers > 9:
 		return fmt.Errorf("brokers %d: want 1 to 9", o.Brokers)
-	case o.Controllers != 0 && o.Controllers != 3:
-		return fmt.Errorf("controllers %d: want 3, or 0 for a broker that is the controller, too", o.Controllers)
+	case o.Controllers != 0 && o.Controllers != 1 && o.Controllers != 3:
+		return fmt.Errorf("controllers %d: want 1 or 3, or 0 for a broker that is the controller, too", o.Controllers)
 	case needsZooKeeper(o.Version) && (o.Controllers != 0 || o.SASLAddr != ""):
 		return fmt.Errorf("version %s runs with ZooKeeper: the lab has neither controllers nor SASL for it", o.Version)
 	case o.SmallDisk < 0 || o.SmallDisk > o.Brokers:

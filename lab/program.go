@@ -78,6 +78,14 @@ func (c *Cluster) BuildGo(ctx context.Context, goMod, source []byte) (Program, e
 	return Program{Path: filepath.Join(dir, "program")}, err
 }
 
+// BuildSharedLibrary compiles a C source file for LD_PRELOAD, and returns its path.
+func (c *Cluster) BuildSharedLibrary(ctx context.Context, source []byte) (string, error) {
+	dir, err := c.buildOnce(ctx, "library.c", source, func(dir string) error {
+		return tool(ctx, dir, "cc", "-shared", "-fPIC", "-o", "library.so", "library.c")
+	})
+	return filepath.Join(dir, "library.so"), err
+}
+
 // BuildNode prepares a script that can require the dependencies of a package.json.
 func (c *Cluster) BuildNode(ctx context.Context, manifest, source []byte) (Program, error) {
 	dir, err := c.buildOnce(ctx, "package.json", manifest, func(dir string) error {

@@ -50,7 +50,7 @@ func upCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&o.Version, "version", "4.4.0", "Kafka version: "+strings.Join(lab.Versions, ", "))
 	f.IntVar(&o.Brokers, "brokers", 1, "number of brokers; three or more replicate threefold")
-	f.IntVar(&o.Controllers, "controllers", 0, "3: nodes of their own for the controllers, with the ids 101 to 103 (0: broker 1 is the controller, too)")
+	f.IntVar(&o.Controllers, "controllers", 0, "1 or 3: nodes of their own for the controllers, with ids from 101 (0: broker 1 is the controller, too)")
 	f.IntVar(&o.SmallDisk, "small-disk", 0, "id of a broker whose data lies on a disk of 256 MB; needs root (0: none)")
 	f.StringVar(&o.Name, "name", "klab", "name of the lab, also the cluster label")
 	f.BoolVar(&o.Replace, "replace", false, "end a running lab of the same name first")
