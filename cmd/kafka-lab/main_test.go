@@ -40,10 +40,18 @@ func TestExitCodes(t *testing.T) {
 		"broker kill":                                 exitUsage,
 		"broker freeze 1":                             exitUsage,
 		"broker kill one":                             exitUsage,
-		"readers spark":                               exitUsage,
-		"readers --faults all":                        exitUsage,
-		"readers flink --dir " + plan + "/nowhere":    exitFailed,
-		"broker kill 1 --dir " + plan + "/nowhere":    exitFailed,
+		"play --groups nobody":                        exitUsage,
+		"play --lead-in 46m":                          exitUsage,
+		"play --length 90500ms":                       exitUsage,
+		"play --by pager":                             exitUsage,
+		"play --deploy " + plan:                       exitUsage,
+		"play --by watcher --record " + filepath.Dir(plan): exitUsage,
+		"play score":                               exitUsage,
+		"play score " + filepath.Dir(plan):         exitFailed,
+		"readers spark":                            exitUsage,
+		"readers --faults all":                     exitUsage,
+		"readers flink --dir " + plan + "/nowhere": exitFailed,
+		"broker kill 1 --dir " + plan + "/nowhere": exitFailed,
 	} {
 		cmd := root()
 		cmd.SetArgs(strings.Fields(line))

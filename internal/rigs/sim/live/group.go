@@ -11,7 +11,7 @@ import (
 )
 
 // startSpread is the time over which the groups start, so that their JVMs and their timers don't all fall together.
-const startSpread = 20 * time.Second
+const startSpread = 40 * time.Second
 
 // group has the real processes of a drawn group.
 type group struct {

@@ -128,10 +128,9 @@ func (s *stage) play(ctx context.Context, client *kgo.Client) error {
 func (s *stage) loop(ctx context.Context, groups []*group) {
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
-	for {
+	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-			return
 		case do := <-s.handed:
 			do()
 		case <-ticker.C:

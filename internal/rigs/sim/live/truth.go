@@ -147,18 +147,27 @@ func findSilences(logs []processLog, commits []report, until time.Duration) (sil
 	return silences
 }
 
+// listDoubts tells a way of failing once for a group, whose restarts may repeat it.
 func listDoubts(logs []processLog) (doubts []string) {
+	var firsts []string
+	counts := map[string]int{}
 	for _, l := range logs {
-		wasForeseen := false
+		var last report
 		for _, r := range l.reports {
-			switch {
-			case r.kind == failed:
-				doubts = append(doubts, fmt.Sprintf("%s %s failed: %s", formatClock(r.at), l.name, r.text))
-			case r.kind == ended && !wasForeseen:
-				doubts = append(doubts, fmt.Sprintf("%s %s ended without a word", formatClock(r.at), l.name))
+			if r.kind.isLastWord() || r.kind == ended && last.kind == "" {
+				last = r
 			}
-			wasForeseen = wasForeseen || r.kind.isLastWord()
 		}
+		how := map[reportKind]string{failed: "failed: " + last.text, ended: "ended without a word"}[last.kind]
+		if counts[how]++; how != "" && counts[how] == 1 {
+			firsts, doubts = append(firsts, how), append(doubts, formatClock(last.at)+" "+l.name)
+		}
+	}
+	for i, how := range firsts {
+		if counts[how] > 1 {
+			doubts[i] += fmt.Sprintf(" and %d more", counts[how]-1)
+		}
+		doubts[i] += " " + how
 	}
 	return doubts
 }
