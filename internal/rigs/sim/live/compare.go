@@ -116,5 +116,6 @@ func (r *Run) Compare() string {
 	}
 	fmt.Fprintf(&out, "\nThe model agrees on %d of %d faults, and on %d of %d harmless events. It has %d outages, and the real run %d.\n",
 		agreed[true], counted[true], agreed[false], counted[false], len(modelledOutages), len(realOutages))
+	fmt.Fprintf(&out, "Look-alikes in the model: %v\nLook-alikes in the real run: %v\n", judge.Judge(r.Modelled, nil).LookAlikes, judge.Judge(r.Real, nil).LookAlikes)
 	return out.String()
 }

@@ -1,7 +1,6 @@
 package live
 
 import (
-	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -100,51 +99,6 @@ func (r *Recording) buildGroup(modelled truth.Group, logs []processLog, commits 
 	slices.Sort(g.CommitTimes)
 	g.CommitTimes = slices.Compact(g.CommitTimes)
 	return g
-}
-
-// findSilences credits a commit to the process that last worked on its partition.
-func findSilences(logs []processLog, commits []report, until time.Duration) (silences []truth.Span) {
-	type worker struct {
-		isBusy      bool
-		silentSince time.Duration
-	}
-	type entry struct {
-		report
-		by *worker
-	}
-	var entries []entry
-	for _, c := range commits {
-		entries = append(entries, entry{report: c})
-	}
-	for _, l := range logs {
-		w := &worker{}
-		for _, r := range append(slices.Clone(l.reports), report{at: until, kind: ended}) {
-			entries = append(entries, entry{r, w})
-		}
-	}
-	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(a.at, b.at) })
-	owners := map[int]*worker{}
-	for _, e := range entries {
-		w := e.by
-		switch e.kind {
-		case busy, done:
-			owners[e.partition], w.isBusy, w.silentSince = w, true, cmp.Or(w.silentSince, e.at)
-		case idle:
-			w.isBusy = false
-		case committed, ended:
-			if w = cmp.Or(w, owners[e.partition]); w == nil {
-				continue
-			}
-			if w.silentSince > 0 && e.at-w.silentSince > time.Minute {
-				silences = append(silences, truth.Span{From: w.silentSince, To: e.at})
-			}
-			if w.silentSince, w.isBusy = 0, w.isBusy && e.kind != ended; w.isBusy {
-				w.silentSince = e.at
-			}
-		default:
-		}
-	}
-	return silences
 }
 
 // listDoubts tells a way of failing once for a group, whose restarts may repeat it.

@@ -37,11 +37,16 @@ func TestTheTruthIsWhatTheConsumersReported(t *testing.T) {
 func TestASilenceNeedsWorkInHand(t *testing.T) {
 	const m = time.Minute
 	f := newFolder(t, faultAt+20*m)
-	f.keepUp("001.log", faultAt-m, faultAt-m) // and is idle for a while
+	f.report("001.log", faultAt-m, busy, "0")
+	f.report(commitsLog, faultAt-m+time.Second, committed, "0", "1")
+	f.report("001.log", faultAt-m+2*time.Second, done, "0", "1")
+	f.report("001.log", faultAt-m+2*time.Second, idle)
 	f.report("001.log", faultAt+2*m, busy, "0")
-	f.report(commitsLog, faultAt+5*m, committed, "0", "1")
+	f.report(commitsLog, faultAt+5*m, committed, "0", "2")
 	f.report("001.log", faultAt+9*m, ended)
 	f.report("002.log", faultAt+15*m, busy, "0")
+	f.report("002.log", faultAt+15*m, done, "0", "3")
+	f.report("002.log", faultAt+15*m, idle) // and never commits it
 	want := []truth.Span{{From: faultAt + 2*m, To: faultAt + 5*m}, {From: faultAt + 5*m, To: faultAt + 9*m}, {From: faultAt + 15*m, To: faultAt + 20*m}}
 	if got := f.load().Real.Groups[0].Silences; !slices.Equal(got, want) {
 		t.Errorf("silences %v, want %v", got, want)
