@@ -23,13 +23,24 @@ const (
 type outcome struct {
 	// outageFrom is 0 without an outage.
 	outageFrom, longestWait time.Duration
-	lost                    map[truth.Reason]int
+	// longestStandstill is the most that a partition read nothing while a record waited.
+	longestStandstill time.Duration
+	lost              map[truth.Reason]int
 }
 
 func measureOutcome(g *truth.Group, outages []judge.Check, within truth.Span) outcome {
 	o := outcome{lost: map[truth.Reason]int{}}
 	for at := within.From; at <= within.To; at += time.Second {
 		o.longestWait = max(o.longestWait, g.MeasureWait(at))
+	}
+	for _, p := range g.Partitions {
+		var still time.Duration
+		for at := within.From; at <= within.To; at += time.Second {
+			if still += time.Second; p.Processed.At(at) > p.Processed.At(at-time.Second) || p.Processed.At(at) >= p.Written.At(at) {
+				still = 0
+			}
+			o.longestStandstill = max(o.longestStandstill, still)
+		}
 	}
 	if i := slices.IndexFunc(outages, func(c judge.Check) bool { return c.Groups[0] == g.Name && within.Has(c.At+outageWait) }); i >= 0 {
 		o.outageFrom = outages[i].At
@@ -44,7 +55,8 @@ func measureOutcome(g *truth.Group, outages []judge.Check, within truth.Span) ou
 
 // agreesWith allows a loop one round more or less, or a fifth.
 func (o outcome) agreesWith(other outcome) bool {
-	return (o.outageFrom-other.outageFrom).Abs() <= tolerance && (o.longestWait-other.longestWait).Abs() <= max(tolerance, o.longestWait/5) &&
+	isNear := func(a, b time.Duration) bool { return (a - b).Abs() <= max(tolerance, a/5) }
+	return (o.outageFrom-other.outageFrom).Abs() <= tolerance && isNear(o.longestWait, other.longestWait) && isNear(o.longestStandstill, other.longestStandstill) &&
 		maps.EqualFunc(o.lost, other.lost, func(a, b int) bool { return max(a, b)-min(a, b) <= max(1, a/5) })
 }
 
@@ -53,7 +65,7 @@ func (o outcome) String() string {
 	if o.outageFrom > 0 {
 		text = "an outage from " + formatClock(o.outageFrom)
 	}
-	text += ", longest wait " + o.longestWait.Round(time.Second).String()
+	text += fmt.Sprintf(", longest wait %s, longest standstill %s", o.longestWait.Round(time.Second), o.longestStandstill)
 	for _, reason := range slices.Sorted(maps.Keys(o.lost)) {
 		text += fmt.Sprintf("; lost %d: %s", o.lost[reason], reason)
 	}

@@ -15,11 +15,11 @@ import (
 
 // evictionPhrases are how a coordinator of Kafka 4 logs that it has dropped members.
 var evictionPhrases = map[string]truth.Reason{
-	"has failed, removing it from the group":      truth.SessionTimeout,
-	"because the member session expired":          truth.SessionTimeout,
-	"removed members who haven't sent their sync": truth.MissingSync,
-	"removed dynamic members who haven't joined":  truth.RebalanceTimeout,
-	"because it failed to transition from epoch":  truth.RebalanceTimeout,
+	"has failed, removing it from the group":     truth.SessionTimeout,
+	"because the member session expired":         truth.SessionTimeout,
+	"on pending sync request expiration":         truth.MissingSync,
+	"removed dynamic members who haven't joined": truth.RebalanceTimeout,
+	"because it failed to transition from epoch": truth.RebalanceTimeout,
 }
 
 // eviction is a line of a broker's log, which has the members' ids.

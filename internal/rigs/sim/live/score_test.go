@@ -64,7 +64,7 @@ func TestStarvedSpansJoin(t *testing.T) {
 
 func TestCompareTellsWhereTheModelDiffers(t *testing.T) {
 	const until = faultAt + 20*time.Minute
-	if text := newOutage(t, until).load().Compare(); !strings.Contains(text, "agrees on 1 of 1 faults") || !strings.Contains(text, "real:  an outage from 00:55:01, longest wait 9m59s; lost 1: its process died") {
+	if text := newOutage(t, until).load().Compare(); !strings.Contains(text, "agrees on 1 of 1 faults") || !strings.Contains(text, "real:  an outage from 00:55:01, longest wait 9m59s, longest standstill 9m59s; lost 1: its process died") {
 		t.Errorf("as drawn:\n%s", text)
 	}
 	f := newFolder(t, until, allDead)

@@ -67,7 +67,7 @@ func TestEachLossCountsOnce(t *testing.T) {
 		"a crash that leaves": {says(crashedAndClosed), "", "0s " + string(truth.CrashedAndLeft)},
 		"a freeze":            {says(idle), fenced, "45s " + string(truth.SessionTimeout)},
 		"somebody else's":     {says(idle), strings.ReplaceAll(expired, "m-1", "m-2"), ""},
-		"no SyncGroup":        {says(idle), "Group orders01 removed members who haven't sent their sync requests: [m-0, m-1]", "45s " + string(truth.MissingSync)},
+		"no SyncGroup":        {says(idle), "Preparing to rebalance group orders01 (reason: Removing [m-0, m-1] on pending sync request expiration).", "45s " + string(truth.MissingSync)},
 		"Java's poll timeout": {func(f *folder) { f.logLine("001.log", faultAt, "consumer poll timeout has expired. This means") }, expired, "0s " + string(truth.PollTimeout)},
 		"librdkafka's": {func(f *folder) {
 			fmt.Fprintf(f.open("001.log"), "%%4|%d.000|MAXPOLL|rdkafka#consumer-1| [thrd:main]: Application maximum\n", start.Add(faultAt).Unix())
