@@ -25,8 +25,8 @@ func (c *classicClient) findHeartbeatInterval() time.Duration { return 3 * time.
 
 func (c *classicClient) attend() {
 	if c.hasGrant {
-		if len(subtract(c.listOwned(), c.granted)) > 0 { // a second rebalance hands these on
-			c.commit()
+		if revoked := subtract(c.listOwned(), c.granted); len(revoked) > 0 { // a second rebalance hands these on
+			c.commitBeforeRevoking(revoked)
 			c.mustJoin = true
 		}
 		c.assign(c.granted)
@@ -36,7 +36,7 @@ func (c *classicClient) attend() {
 		return
 	}
 	if c.g.Protocol == draw.Eager {
-		c.commit()
+		c.commitBeforeRevoking(c.listOwned())
 		c.assign(nil)
 	}
 	c.mustJoin, c.isJoining = false, true

@@ -1,6 +1,7 @@
 package model
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
@@ -30,7 +31,7 @@ func (c *consumer) startCommitting() {
 	if c.g.Commits == draw.InTransactions {
 		c.producerID = 1 + c.g.random.Int64N(1<<40)
 	}
-	if c.g.Commits == draw.AutoCommit && c.g.Client == draw.Librdkafka {
+	if c.commitsInBackground() {
 		c.after(autoCommitInterval, c.commitInBackground)
 	}
 }
@@ -73,15 +74,29 @@ func (c *consumer) hasMoreToRead() bool {
 	return len(c.fetched) > 0
 }
 
-// commit sends what has been processed. A transaction names only the partitions that it has read, in any client.
-func (c *consumer) commit() {
+func (c *consumer) commitsInBackground() bool {
+	return c.g.Commits == draw.AutoCommit && c.g.Client == draw.Librdkafka
+}
+
+// commitBeforeRevoking is the one time that librdkafka repeats an offset: its automatic commit names each partition
+// that it gives up and has worked on.
+func (c *consumer) commitBeforeRevoking(partitions []int32) {
+	c.commitRepeating(func(o *ownedPartition) bool {
+		return c.commitsInBackground() && o.hasWorked && slices.Contains(partitions, o.number)
+	})
+}
+
+func (c *consumer) commit() { c.commitRepeating(func(*ownedPartition) bool { return false }) }
+
+// commitRepeating sends what has been processed. A transaction names only the partitions that it has read, in any client.
+func (c *consumer) commitRepeating(isRepeated func(*ownedPartition) bool) {
 	g, wrote := c.g, false
 	if c.triedAt = g.Now; !c.membership.mayCommit() {
 		return
 	}
 	repeats := g.Client == draw.Java && c.producerID == 0
 	for _, o := range c.owned {
-		if o.done == o.committed && !repeats {
+		if o.done == o.committed && !repeats && !isRepeated(o) {
 			continue
 		}
 		if p := &g.trace.Partitions[o.number]; len(p.Commits) == 0 || o.done != g.committed[o.number] {

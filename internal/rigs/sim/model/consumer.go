@@ -92,7 +92,11 @@ func (c *consumer) timeOut() {
 func (c *consumer) poll() {
 	c.polledAt, c.timedOut, c.isWaiting = c.g.Now, false, false
 	if c.stage == closing {
-		c.commit()
+		if c.g.ClosesSilently {
+			c.commit()
+		} else {
+			c.commitBeforeRevoking(c.listOwned())
+		}
 		c.after(roundTrip, c.leaveAndExit)
 		return
 	}
@@ -159,7 +163,7 @@ func (c *consumer) work() {
 func (c *consumer) finish(done chunk) {
 	c.g.processed[done.partition] = max(c.g.processed[done.partition], done.to)
 	if o := c.findOwned(done.partition); o != nil {
-		o.done = done.to
+		o.done, o.hasWorked = done.to, true
 	}
 	if c.batch[0].from = done.to; done.to == c.batch[0].to {
 		c.batch = c.batch[1:]

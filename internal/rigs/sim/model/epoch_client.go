@@ -38,8 +38,8 @@ func (c *epochClient) attend() {
 		c.heartbeat()
 	}
 	if owned := c.listOwned(); !slices.Equal(owned, c.granted) {
-		if len(subtract(owned, c.granted)) > 0 {
-			c.commit()
+		if revoked := subtract(owned, c.granted); len(revoked) > 0 {
+			c.commitBeforeRevoking(revoked)
 		}
 		c.assign(c.granted)
 		c.after(roundTrip, c.heartbeat) // acknowledges it

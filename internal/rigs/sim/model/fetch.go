@@ -23,6 +23,8 @@ type fetcher struct {
 type ownedPartition struct {
 	number                   int32
 	fetched, done, committed int64
+	// hasWorked says that it has processed a record since it got the partition.
+	hasWorked bool
 }
 
 // chunk is the records of a partition from an offset up to, and without, another.
@@ -57,7 +59,7 @@ func (c *consumer) assign(partitions []int32) {
 	for _, p := range partitions {
 		o := c.findOwned(p)
 		if at := c.g.committed[p]; o == nil {
-			o = &ownedPartition{p, at, at, at}
+			o = &ownedPartition{number: p, fetched: at, done: at, committed: at}
 		}
 		owned = append(owned, o)
 	}

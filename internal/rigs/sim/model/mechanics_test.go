@@ -184,6 +184,20 @@ func TestOnlyJavaRepeatsAnUnchangedOffset(t *testing.T) {
 	}
 }
 
+func TestLibrdkafkaRepeatsAnOffsetAsItGivesAPartitionUp(t *testing.T) {
+	for _, protocol := range []draw.Protocol{draw.Eager, draw.Cooperative, draw.KIP848} {
+		for commits, want := range map[draw.CommitStyle]int{draw.AutoCommit: 4, draw.AfterEachBatch: 0} {
+			shown, _ := playEvent(draw.Event{Kind: draw.StopAndStart, Lasts: 30 * time.Second}, func(g *draw.Group) {
+				g.Client, g.Protocol, g.Commits, g.Members, g.Traffic.Rate = draw.Librdkafka, protocol, commits, 1, 0
+				g.Events = append(g.Events, draw.Event{Kind: draw.StopAndStart, At: 2 * eventAt, Lasts: 30 * time.Second}) // has read nothing by then
+			})
+			if got := len(listRecords(shown, eventAt, draw.End, trace.OffsetCommit)); got != want {
+				t.Errorf("%s, %s: %d commits in two idle deploys, want %d", protocol, commits, got, want)
+			}
+		}
+	}
+}
+
 func TestOnlyLibrdkafkaCommitsWithinABatch(t *testing.T) {
 	for client, want := range map[draw.Client]bool{draw.Java: false, draw.Librdkafka: true} {
 		shown, told := playEvent(draw.Event{Kind: draw.TooSlow, Lasts: 20 * time.Minute, Work: 500 * time.Millisecond}, func(g *draw.Group) { g.Client, g.Members = client, 1 })

@@ -58,10 +58,13 @@ func (c *consumer) leaveAndExit() {
 	c.exit(closed, 0)
 }
 
-// crash commits nothing more.
+// crash commits nothing more, unless librdkafka does as it closes.
 func (c *consumer) crash(e draw.Event) {
 	reason := truth.Died
 	if e.Clean && !c.g.ClosesSilently {
+		if c.commitsInBackground() {
+			c.commitBeforeRevoking(c.listOwned())
+		}
 		if c.membership.leave(); !c.g.Static {
 			reason = truth.CrashedAndLeft
 		}
