@@ -2,13 +2,18 @@ package model
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/driver"
 )
 
-// fetchRecords is how many records fit into max.partition.fetch.bytes, at 500 bytes each.
-const fetchRecords = 2000
+const (
+	// fetchRecords is how many records fit into max.partition.fetch.bytes, at 500 bytes each.
+	fetchRecords = 2000
+	// queuedRecords is the default of librdkafka's queued.min.messages.
+	queuedRecords = 100_000
+)
 
 // fetcher is what a consumer knows of its partitions.
 type fetcher struct {
@@ -17,6 +22,8 @@ type fetcher struct {
 	fetched []chunk
 	// turn is the partition with which the next batch begins.
 	turn int
+	// assignedAt is when its partitions last changed, which empties librdkafka's queue.
+	assignedAt time.Duration
 }
 
 // ownedPartition has the offsets up to which a consumer has fetched, processed and committed.
@@ -63,7 +70,7 @@ func (c *consumer) assign(partitions []int32) {
 		}
 		owned = append(owned, o)
 	}
-	c.owned = owned
+	c.owned, c.assignedAt = owned, c.g.Now
 	c.fetched = slices.DeleteFunc(c.fetched, func(ch chunk) bool { return !slices.Contains(partitions, ch.partition) })
 }
 
@@ -83,13 +90,28 @@ func (c *consumer) countFetchable(o *ownedPartition) int64 {
 	return end - o.fetched
 }
 
-// fetch takes up to most records of each partition that has some, until it has total.
-func (c *consumer) fetch(most, total int64) {
+// findQueueHead returns when the first record of librdkafka's queue was fetched. It fetches ahead into one queue for
+// all partitions, so it hands out records in the order of their arrival, until the queue is full.
+func (c *consumer) findQueueHead() time.Duration {
+	head, waiting := c.g.Now, int64(0)
+	for _, o := range c.owned {
+		if n := c.countFetchable(o); n > 0 {
+			head, waiting = min(head, c.g.Now-c.g.truth.Partitions[o.number].MeasureAge(o.fetched, c.g.Now)), waiting+n
+		}
+	}
+	if waiting > queuedRecords {
+		return c.g.Now
+	}
+	return max(head, c.assignedAt)
+}
+
+// fetch takes up to most records of each partition that had some at a moment, until it has total.
+func (c *consumer) fetch(most, total int64, asOf time.Duration) {
 	first := c.turn
 	for i := range c.owned {
 		at := (first + i) % len(c.owned)
 		o := c.owned[at]
-		if n := min(c.countFetchable(o), most, total); n > 0 {
+		if n := min(c.countFetchable(o), c.g.truth.Partitions[o.number].Written.At(asOf)-o.fetched, most, total); n > 0 {
 			c.fetched = append(c.fetched, chunk{o.number, o.fetched, o.fetched + n})
 			o.fetched, total, c.turn = o.fetched+n, total-n, at+1
 		}
@@ -103,9 +125,11 @@ func (c *consumer) takeBatch() (batch []chunk) {
 		switch {
 		case len(c.fetched) > 0:
 		case c.g.Order == draw.InTurn:
-			c.fetch(max(1, room/int64(len(c.owned))), room)
+			c.fetch(max(1, room/int64(len(c.owned))), room, c.g.Now)
+		case c.g.Client == draw.Librdkafka:
+			c.fetch(fetchRecords, fetchRecords*int64(len(c.owned)), c.findQueueHead())
 		default:
-			c.fetch(fetchRecords, fetchRecords*int64(len(c.owned)))
+			c.fetch(fetchRecords, fetchRecords*int64(len(c.owned)), c.g.Now)
 		}
 		if len(c.fetched) == 0 {
 			break

@@ -229,6 +229,18 @@ func TestAPartitionWaitsForItsTurn(t *testing.T) {
 	}
 }
 
+func TestLibrdkafkaFallsBehindOnAllPartitionsAlike(t *testing.T) {
+	for client, want := range map[draw.Client]bool{draw.Java: false, draw.Librdkafka: true} {
+		_, told := playEvent(draw.Event{Kind: draw.TooSlow, Lasts: 20 * time.Minute, Work: 200 * time.Millisecond}, func(g *draw.Group) {
+			g.Client, g.Order, g.Members, g.Batch = client, draw.OneAfterAnother, 1, 10
+		})
+		minute := truth.Span{From: eventAt + 15*time.Minute, To: eventAt + 16*time.Minute}
+		if got := !slices.ContainsFunc(told.Partitions, func(p truth.Partition) bool { return p.Processed.Count(minute) == 0 }); got != want {
+			t.Errorf("%s: every partition moves within a minute: %t, want %t", client, got, want)
+		}
+	}
+}
+
 func TestFaultsStopWhatTheyHitUntilTheyAreMended(t *testing.T) {
 	for name, c := range sample.Cases(2, map[string]struct {
 		event  draw.Event
