@@ -10,6 +10,7 @@ from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, Topi
 TOPIC, BATCH, ORDER, COMMITS, CLOSING = sys.argv[1], int(sys.argv[2]), sys.argv[3], sys.argv[4], sys.argv[5]
 IN_TURN = ORDER == "all partitions in turn"
 CRASHED = 3
+TRANSACTION_WAIT = 10
 
 
 def report(*words: object) -> None:
@@ -27,9 +28,9 @@ class App:
         self.fetched: dict[int, list[int]] = {}  # the offsets from and up to which records wait for a batch
         self.unreported: dict[int, int] = {}
         self.unsent: dict[int, int] = {}  # what the next transaction commits
-        self.producer = None
-        if COMMITS == "in transactions":
-            self.producer = Producer({"bootstrap.servers": settings["bootstrap.servers"], "transactional.id": f"{TOPIC}-{os.getpid()}"})
+        self.bootstrap = settings["bootstrap.servers"]
+        self.producer: Producer | None = None
+        self.abandoned: list[Producer] = []  # destroying one that waits for a broker might block
         self.consumer = Consumer(settings)
 
     def obey(self, verb: str, *words: str) -> None:
@@ -54,8 +55,6 @@ class App:
 
     def run(self) -> None:
         report("ready")
-        if self.producer is not None:
-            self.producer.init_transactions()
         self.consumer.subscribe([TOPIC], on_assign=self.take, on_revoke=self.give_up, on_lost=self.lose)
         while not self.closing:
             if COMMITS == "every minute" and time.time() - self.tried_at >= 60:
@@ -155,7 +154,7 @@ class App:
     def commit(self) -> None:
         self.tried_at, self.uncommitted = time.time(), False
         try:
-            if self.producer is None:
+            if COMMITS != "in transactions":
                 self.consumer.commit(asynchronous=False)
             elif offsets := [TopicPartition(TOPIC, p, offset) for p, offset in self.unsent.items() if p in self.owned]:
                 self.commit_transaction(offsets)
@@ -164,14 +163,28 @@ class App:
                 print("commit failed:", e, file=sys.stderr)
 
     def commit_transaction(self, offsets: list[TopicPartition]) -> None:
-        self.producer.begin_transaction()
+        """Without a limit, a producer can wait for a killed broker until that is back. A new one finds its successor."""
         try:
-            self.producer.send_offsets_to_transaction(offsets, self.consumer.consumer_group_metadata())
-            self.producer.commit_transaction()
+            if self.producer is None:
+                self.producer = Producer({"bootstrap.servers": self.bootstrap, "transactional.id": f"{TOPIC}-{os.getpid()}"})
+                self.producer.init_transactions(TRANSACTION_WAIT)
+            self.producer.begin_transaction()
+            self.producer.send_offsets_to_transaction(offsets, self.consumer.consumer_group_metadata(), TRANSACTION_WAIT)
+            self.producer.commit_transaction(TRANSACTION_WAIT)
             self.unsent = {}
-        except KafkaException:
-            self.producer.abort_transaction()
+        except KafkaException as e:
+            if e.args[0].txn_requires_abort():
+                try:
+                    self.producer.abort_transaction(TRANSACTION_WAIT)
+                except KafkaException:
+                    self.abandon_producer()
+            else:
+                self.abandon_producer()
             raise
+
+    def abandon_producer(self) -> None:
+        self.abandoned.append(self.producer)
+        self.producer, self.uncommitted = None, True
 
     def take(self, _: Consumer, partitions: list[TopicPartition]) -> None:
         self.owned |= {p.partition for p in partitions}
