@@ -32,6 +32,8 @@ const (
 	Continuous
 	// TellsLosses rests on consumers that dropped out, and so may be the effect of what kills members.
 	TellsLosses
+	// Lags says why a group reads too slowly. Whether that is trouble yet is for its health to say.
+	Lags
 )
 
 var familyNatures = map[Family]Nature{
@@ -69,8 +71,8 @@ var classNatures = map[Class]Nature{
 	OffsetOutOfRange:    KillsMembers,
 	StuckPartition:      Hangs,
 	SlowBatch:           Symptom | StopsGroup | Hangs,
-	HotPartition:        Symptom,
-	LagStableGroup:      Symptom,
+	HotPartition:        Symptom | Lags,
+	LagStableGroup:      Symptom | Lags,
 	Undecided:           StopsGroup | Hangs | FollowsRestart,
 }
 

@@ -84,6 +84,16 @@ type PartitionProgress struct {
 	Recheck Recheck `json:"recheck,omitzero"`
 	// Jump is the largest recent commit that went back, or ahead while the group was empty.
 	Jump OffsetJump `json:"jump,omitzero"`
+	// Arrivals are the first records after the last commits of owners that have gone, oldest first.
+	Arrivals []Arrival `json:"arrivals,omitempty"`
+}
+
+// Arrival is the first record that was written to a partition after a moment, by its own timestamp.
+type Arrival struct {
+	After  time.Time `json:"after"`
+	Offset int64     `json:"offset"`
+	// At is zero if none has come; Offset is the end of the log then.
+	At time.Time `json:"at,omitzero"`
 }
 
 // Recheck is how many records were written to a partition in a moment after End was read.
@@ -194,6 +204,7 @@ func (q ClientQuota) OfNamedUser() bool { return q.User != "" && q.User != "*" }
 func sortedProgress(p Progress) Progress {
 	p.Partitions = mapped(Ordered(p.Partitions, func(a, b PartitionProgress) int { return comparePartitions(a.TopicPartition, b.TopicPartition) }), func(x PartitionProgress) PartitionProgress {
 		x.Ends, x.Commits = Ordered(x.Ends, compareSamples), Ordered(x.Commits, compareSamples)
+		x.Arrivals = Ordered(x.Arrivals, func(a, b Arrival) int { return cmp.Or(a.After.Compare(b.After), cmp.Compare(a.Offset, b.Offset)) })
 		return x
 	})
 	p.Topics = Ordered(p.Topics, func(a, b TopicProgress) int { return cmp.Compare(a.Topic, b.Topic) })

@@ -262,7 +262,7 @@ func (a asking) describeLag() string {
 		words += " and shrinks by " + say.Count(-s.PerMinute) + " a minute"
 	}
 	if s.Kind != diagnose.SignBehind && !s.Since.IsZero() {
-		words += "; " + say.Plural(max(1, s.Count), "partition has", "partitions have") + " made no progress since " + say.Clock(s.Since)
+		words += "; " + say.Plural(max(1, s.Count), "partition has", "partitions have") + " committed nothing since " + say.Clock(s.Since)
 	}
 	return words + "."
 }

@@ -221,6 +221,9 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 				state = "is still behind"
 			}
 			head, words = who+" "+state, markTerms("Lag is "+c.describeLag()+". "+describePast(f))
+			if f.Class == diagnose.SlowBatch {
+				words = joinSentences(words, T("I can't tell a slow batch from a hang."))
+			}
 		}
 	}
 	// An eviction that nobody has acted on may be the first of a loop, so its trigger keeps the headline.
@@ -258,11 +261,11 @@ func describeSign(s diagnose.Sign) string {
 		return "has no consumer for " + say.Plural(s.Count, "partition", "partitions")
 	}
 	if s.Partial && s.Kind == diagnose.SignStalled {
-		return "has made no progress on " + say.Plural(s.Count, "partition", "partitions") + " since " + say.Clock(s.Since)
+		return "has committed nothing on " + say.Plural(s.Count, "partition", "partitions") + " since " + say.Clock(s.Since)
 	}
 	return map[diagnose.SignKind]string{
 		diagnose.SignUnread:  "is not consuming",
-		diagnose.SignStalled: "has made no progress since " + say.Clock(s.Since),
+		diagnose.SignStalled: "has committed nothing since " + say.Clock(s.Since),
 		diagnose.SignBehind:  "commits again, but is still behind",
 	}[s.Kind]
 }

@@ -19,8 +19,8 @@ func TestCardTellsItsCourse(t *testing.T) {
 	}{
 		"a kept cause":         {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Records: 1200}}, "🔴 Group a is not consuming — Act now", "Lag is 1,200. Earlier, group a hung."},
 		"kept, and in part":    {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignUnread, Partial: true, Count: 2}}, "🔴 Group a has no consumer for 2 partitions — Act now", "Earlier"},
-		"kept, and stuck":      {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped}}, "🔴 Group a has made no progress since 02:00 UTC — Act now", "Earlier"},
-		"kept, partly stuck":   {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped, Partial: true, Count: 2}}, "🔴 Group a has made no progress on 2 partitions since 02:00 UTC — Act now", "Earlier"},
+		"kept, and stuck":      {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped}}, "🔴 Group a has committed nothing since 02:00 UTC — Act now", "Earlier"},
+		"kept, partly stuck":   {Course{Kept: true, Sign: diagnose.Sign{Kind: diagnose.SignStalled, Since: stopped, Partial: true, Count: 2}}, "🔴 Group a has committed nothing on 2 partitions since 02:00 UTC — Act now", "Earlier"},
 		"kept, without a sign": {Course{Kept: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},
 		"one record is none":   {Course{Kept: true, Halted: stopped, Fix: Fix{Mended: over}}, "🔴 Group a hangs — Act now", "I haven't seen it resume reading yet."},
 		"a first batch":        {Course{Kept: true, Halted: stopped, Moving: true}, "🔴 Group a hangs — Act now", "I can't confirm yet"},

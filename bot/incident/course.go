@@ -89,6 +89,9 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 		s.Course.OutageAt = now
 	}
 	s.followHalt(before)
+	if s.Course.Ailed && s.Traits.Overdue && s.State == diagnose.Well && !s.Retired && s.Sign.Kind != diagnose.SignBetweenRuns {
+		s.State, s.Pending = diagnose.HealthUnknown, true
+	}
 	s.holdUrgency(before)
 	c := &s.Course
 	if !c.Ailed && s.showsTrouble(before) {
@@ -164,7 +167,7 @@ func (s *Standing) holdUrgency(before Standing) {
 	switch holds := before.IsUrgent() && (c.Halt.stands() && !s.Retired || s.isLooping() && !s.Remedy); {
 	case holds && !c.Eased && s.hasOutlastedOutage(): // only once, or a loop would flap
 		s.Course.Eased = true
-	case holds:
+	case holds, before.IsUrgent() && s.Traits.Overdue && !s.Retired && !s.ByBroker:
 		s.Urgency = diagnose.ActNow
 	}
 }

@@ -109,9 +109,10 @@ func (s *State) explainsAsEffect(f diagnose.Finding, before, x Standing) bool {
 		return isOfGroup(was)
 	case s.Lead.isOtherGroupThan(was):
 		return false
+	case f.Class == diagnose.LagStableGroup && was.Class.Is(diagnose.Hangs) && x.Sign.Kind == diagnose.SignBehind && x.Traits.Overdue:
+		return false // what looked like a hang was a slow batch
 	case f.Class.Is(diagnose.Symptom):
-		stillBehind := x.Sign.Kind == diagnose.SignBehind && was.Class == diagnose.LagStableGroup // a rebalance hides that cause
-		return was.Class.Empties() || !before.Course.Stopped.IsZero() || !f.Class.Decides() && (stillBehind || !was.Class.Is(diagnose.Symptom))
+		return was.Class.Empties() || !before.Course.Stopped.IsZero() || !f.Class.Decides() && !was.Class.Is(diagnose.Symptom)
 	}
 	return f.Class.Is(diagnose.TellsLosses) && f.Confidence != diagnose.Confirmed && was.Class.Is(diagnose.KillsMembers|diagnose.CutsOffClients)
 }
@@ -147,9 +148,12 @@ func (m *move) isPastEviction(x Standing) bool {
 	return m.outlasted != nil && m.s.cause().Family == diagnose.FamilyEvictionTrigger && !x.isLooping() && !x.isEffect()
 }
 
-// retellsEviction reports whether such an eviction leads again only because the later trouble's cause is out of sight, as in a rebalance.
-func (m *move) retellsEviction(before, x Standing) bool {
-	return m.isPastEviction(x) && x.Class == m.s.cause().Class && x.Evicted.Sub(before.Evicted) < sameEviction && !x.HasStopped()
+// hasLostSight reports whether a group is behind as before, and its diagnosis no longer sees why, as in a rebalance. It
+// leads with no cause then, or with an eviction that the card has left behind. Not knowing takes nothing from the card.
+func (m *move) hasLostSight(before, x Standing) bool {
+	isOldNews := m.isPastEviction(x) && x.Class == m.s.cause().Class && x.Evicted.Sub(before.Evicted) < sameEviction
+	isBehind := x.Sign.Kind == diagnose.SignBehind && x.State == diagnose.Unwell
+	return isBehind && (isOldNews || !x.Class.Decides() && m.s.cause().Class.Is(diagnose.Lags))
 }
 
 // Advised is the diagnosis whose steps the card shows, nil before the first verdict.

@@ -133,14 +133,19 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 		s.Gone = m.now
 		m.reword()
 	case !x.Course.Ailed && isOfGroup(was) && was.Class.Decides() && x.isHidden(): // it was too early to tell, and now nothing tells
-	case !x.Course.Ailed, x.State == diagnose.Unwell && !s.explainsAsEffect(f, before, x) && !m.retellsEviction(before, x):
+	case x.Course.Ailed && m.hasLostSight(before, x):
+		m.reviseVerdict(withDeadlineOf(f, withUrgency(*s.Diagnosis, x.Urgency)))
+		s.Present = m.outlasted
+	case !x.Course.Ailed, x.State == diagnose.Unwell && !s.explainsAsEffect(f, before, x):
 		m.reviseVerdict(withUrgency(d, x.Urgency))
 		m.shown = true
 	case x.State != diagnose.Well:
-		m.reviseVerdict(withDeadlineOf(f, withUrgency(*s.Diagnosis, x.Urgency)))
-		if m.retellsEviction(before, x) {
-			s.Present = m.outlasted
-		} else if needsOwnSteps(was, f, x) || m.isPastEviction(x) {
+		kept := withUrgency(*s.Diagnosis, x.Urgency)
+		if x.State == diagnose.Unwell { // what wasn't measured drops no deadline
+			kept = withDeadlineOf(f, kept)
+		}
+		m.reviseVerdict(kept)
+		if needsOwnSteps(was, f, x) || m.isPastEviction(x) {
 			s.Present = &d
 		}
 	case isOwnEviction(was, f, x): // it says that the member is back

@@ -62,7 +62,7 @@ func (m *move) planLook() {
 		s.Timers.Look, s.NextLook = 0, time.Time{}
 		return
 	}
-	wishes := append([]time.Time{s.CheckBy(), s.Mention.At, s.LastLook.Add(s.healthDue())}, m.lookBy...)
+	wishes := append([]time.Time{s.CheckBy(), s.Mention.At, s.LastLook.Add(s.healthDue()), s.LeadStanding().findVerdictDue()}, m.lookBy...)
 	wishes = slices.DeleteFunc(wishes, func(at time.Time) bool { return !at.After(s.LastLook) })
 	at := later(earliest(append(wishes, m.p.nextLook(s.Since, m.now))...), m.now.Add(m.p.MinGap))
 	if s.Again {

@@ -220,7 +220,7 @@ func (m *move) reviewKnown() {
 		switch {
 		case x.hasLongRecovered(m.now), x.HasRecovered() && !s.isTakenOn() && !s.Flapping:
 			s.Known.forget(x)
-		case x.HasStopped() && x.Sign.Since.Before(s.Called) && m.now.Sub(s.Called) <= 2*together && !s.isTakenOn() && !s.Gathers():
+		case x.HasStopped() && x.Sign.Since.Before(s.Called) && m.now.Sub(s.Called) <= 2*together && !s.isTakenOn() && !s.Gathers() && s.isCommonOutage(x):
 			s.Known.Outages = appendNew(s.Known.Outages, x.outageName())
 		}
 	}

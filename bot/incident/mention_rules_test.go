@@ -113,7 +113,8 @@ func TestWhatPeopleKnowFollowsTheTrouble(t *testing.T) {
 	row("unless it flaps", "", func(c sketch) { c.Flapping = true })
 	row("always after an hour", forgot, func(c sketch) { c.acked(); c.g().Course.WellSince = at(-h) })
 
-	row = sketchActs(t, func(c sketch) { c.told(); c.Called = at(-3 * m); c.addGroup("b") }, (*move).reviewKnown)
+	row = sketchActs(t, func(c sketch) { c.told(); c.Called = at(-3 * m); c.addGroup("b"); shareTopic(c, "t") }, (*move).reviewKnown)
+	row("two groups that share nothing may have stopped by chance", "", func(c sketch) { shareTopic(c) })
 	row("it had stopped before the mention", known(1, diagnose.SlowBatch, "act-now_[group_a_group_b]"), nil)
 	row("the mention is older than 3 minutes", "", func(c sketch) { c.Called = at(-3*m - s) })
 	row("it stopped with the mention", "", func(c sketch) { c.Standings[1].Sign.Since = c.Called })
@@ -138,4 +139,10 @@ func TestAcknowledgementAndWhoIsInvolved(t *testing.T) {
 	row("the worst group", "today", func(c sketch) { c.addGroup("b").Urgency = diagnose.Today })
 	row("only groups that ailed", "can-wait", func(c sketch) { c.addGroup("b").Course.Ailed = false })
 	row("else the cause", "act-now", func(c sketch) { c.Standings = nil })
+}
+
+func shareTopic(c sketch, topics ...string) {
+	for i := range c.Standings {
+		c.Standings[i].Traits.Topics, c.Standings[i].Course.Stopped = topics, at(-5*m+time.Duration(i)*m)
+	}
 }

@@ -3,6 +3,7 @@ package incident
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -202,4 +203,18 @@ func (s State) Common() []Standing {
 		return nil
 	}
 	return all
+}
+
+// isCommonOutage reports whether a group's stop is surely part of the card's: it shares something with another group there,
+// stopped at the same moment, or too many have stopped for chance.
+func (s *State) isCommonOutage(x Standing) bool {
+	const beyondChance, sameMoment = 4, 15 * time.Second
+	all := s.Common()
+	return len(all) >= beyondChance || slices.ContainsFunc(all, func(o Standing) bool {
+		shares := func(a, b []string) bool {
+			return slices.ContainsFunc(a, func(name string) bool { return slices.Contains(b, name) })
+		}
+		atOnce := o.Course.Stopped.Sub(x.Course.Stopped).Abs() <= sameMoment
+		return o.Subject != x.Subject && (atOnce || shares(o.Traits.Topics, x.Traits.Topics) || shares(o.Traits.Hosts, x.Traits.Hosts) || shares(o.Traits.Clients, x.Traits.Clients))
+	})
 }

@@ -99,7 +99,7 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 	own := f.Subject == h.Subject && f.Class.Decides()
 	urgent := own && f.Urgency == diagnose.ActNow
 	// Harm that offsets don't show, such as a failed Connect task.
-	hiddenHarm := own && h.State != diagnose.Recovering && !f.Class.Empties() && f.Urgency.Exceeds(diagnose.UrgencyUnknown)
+	hiddenHarm := own && h.State != diagnose.Recovering && !f.Class.Empties() && !f.Class.Is(diagnose.Lags) && f.Urgency.Exceeds(diagnose.CanWait)
 	switch {
 	case s.Sign.State == diagnose.Unwell, s.isLooping():
 		s.State = diagnose.Unwell
@@ -120,9 +120,9 @@ func findEviction(d diagnose.Diagnosis, h diagnose.Health, t Traits) (at time.Ti
 	silent, _ := h.Sign(diagnose.SignMembersLost)
 	for _, f := range d.Findings {
 		gone := mayBe(f, diagnose.ProcessReplaced) || mayBe(f, diagnose.ProcessGone)
-		spareLeftInDeploy := t.Spare && silent.Since.IsZero() && mayBe(f, diagnose.RollingDeploy)
+		mayBeDeploy := silent.Since.IsZero() && mayBe(f, diagnose.RollingDeploy)
 		switch {
-		case f.Subject != h.Subject, t.Streams && gone, spareLeftInDeploy:
+		case f.Subject != h.Subject, t.Streams && gone, mayBeDeploy, f.Urgency == diagnose.CanWait:
 		case f.Class == diagnose.ProcessReplaced && d.HistoryFrom.IsZero(): // in samples alone, any deploy whose pods overlap looks so
 		case f.Family == diagnose.FamilyEvictionTrigger:
 			at = later(at, later(f.Dropout().At, silent.Since))
@@ -217,4 +217,12 @@ func (s *State) listAiled() []Standing {
 // Ailed reports whether anything that the bot measures was wrong in this occurrence.
 func (s State) Ailed() bool {
 	return slices.ContainsFunc(s.Standings, func(x Standing) bool { return x.Course.Ailed })
+}
+
+// findVerdictDue returns when it will be known whether a group has stopped, zero if nothing waits for that.
+func (s Standing) findVerdictDue() time.Time {
+	if !s.mayHaveStopped() || s.Sign.State != diagnose.HealthUnknown || s.Sign.Due.IsZero() {
+		return time.Time{}
+	}
+	return s.Sign.Due.Add(time.Second)
 }

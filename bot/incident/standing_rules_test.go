@@ -101,7 +101,8 @@ func TestGroupIsAssessedByItsHealthAndItsFinding(t *testing.T) {
 		evict(c, w)
 		c.f.Urgency, c.health.State, w.State = diagnose.ActNow, diagnose.HealthUnknown, diagnose.HealthUnknown
 	})
-	row("hidden harm", func(c *in, w *Standing) { c.f.Urgency, w.State = diagnose.CanWait, diagnose.Unwell })
+	row("hidden harm", func(c *in, w *Standing) { c.f.Urgency, w.State = diagnose.Today, diagnose.Unwell })
+	row("what can wait is no harm", func(c *in, _ *Standing) { c.f.Urgency = diagnose.CanWait })
 	row("no known urgency", func(c *in, _ *Standing) { c.f.Urgency = diagnose.UrgencyUnknown })
 	row("catching up", func(c *in, _ *Standing) { c.f.Urgency, c.health.State = diagnose.Today, diagnose.Recovering })
 	row("catching up, Act now", func(c *in, w *Standing) {
@@ -135,7 +136,7 @@ func TestOnlyAnAbnormalLossIsAnEviction(t *testing.T) {
 		c.traits.Streams, c.f.Alternatives = true, []diagnose.Alternative{{Class: diagnose.ProcessReplaced}}
 	})
 	row("a spare leaves in a deploy", time.Time{}, func(c *in) { c.traits.Spare, c.health.Signs, c.f.Alternatives = true, nil, deploy })
-	row("no spare", start, func(c *in) { c.health.Signs, c.f.Alternatives = nil, deploy })
+	row("it may be a deploy, and nobody fell silent", time.Time{}, func(c *in) { c.health.Signs, c.f.Alternatives = nil, deploy })
 	row("a spare and a silent member", start, func(c *in) { c.traits.Spare, c.f.Alternatives = true, deploy })
 	row("a spare without a deploy", start, func(c *in) { c.traits.Spare, c.health.Signs = true, nil })
 	row("a crash loop", at(-m), func(c *in) { c.f.Family, c.f.Class = "", diagnose.CrashLoop })

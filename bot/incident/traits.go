@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -36,6 +37,8 @@ type Traits struct {
 	Offsets []Offset `json:"offsets,omitempty"`
 	// Resting are the partitions in which it stands still.
 	Resting []diagnose.TopicPartition `json:"resting,omitempty"`
+	// Overdue says that a record has waited for 5 minutes, and that the group isn't catching up.
+	Overdue bool `json:"overdue,omitempty"`
 	// Excused says that somebody has allowed its pauses. ClosedNormally says that it is empty, that its last consumer
 	// committed until it left, and that it has no habit as a job.
 	Excused        bool `json:"excused,omitempty"`
@@ -129,7 +132,7 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 			continue
 		}
 		t.readGroup(g)
-		t.Resting = listResting(g, e.At)
+		t.Resting, t.Overdue = listResting(g, e.At), timeline.Build(&g, e.At).IsOverdue()
 		if len(e.Brokers) > 1 && g.Coordinator >= 0 {
 			t.Coordinator = strconv.Itoa(int(g.Coordinator))
 		}

@@ -119,7 +119,7 @@ func (c *collection) run(outer context.Context) {
 	c.ends = ends.wait(outer)
 	noGroups := func(f failure) []diagnose.Group { return c.brokenGroups(chosen, f) }
 	c.groups = begin(c.r, "chosen groups", noGroups, func() []diagnose.Group {
-		return c.addRelatedTopics(ctx, c.markCaughtUp(ctx, c.buildGroups(ctx, chosen, histories)))
+		return c.addRelatedTopics(ctx, c.addArrivals(ctx, c.markCaughtUp(ctx, c.buildGroups(ctx, chosen, histories))))
 	}).wait(outer)
 	c.keepWorst()
 	departures := c.beginDepartures(ctx)

@@ -98,7 +98,7 @@ func (k *Kafka) readEnds(ctx context.Context, topo *topology, groups []*sweptGro
 		maps.Copy(e.failed, f)
 	}
 	e.firsts = k.marksAt(ctx, byLeader(topo, e.listOvershot(groups)), time.UnixMilli(0))
-	groups, all = slices.DeleteFunc(slices.Clone(groups), func(g *sweptGroup) bool { return !e.isLate(topo, g) }), nil
+	groups, all = slices.DeleteFunc(slices.Clone(groups), func(g *sweptGroup) bool { return !e.isLate(topo, g) && !e.mayHaveLoneRecord(g) }), nil
 	for _, g := range groups {
 		e.late[g.id] = true
 		all = append(all, g.partitions(topo)...)
@@ -160,6 +160,11 @@ func (e *logEnds) isLate(topo *topology, g *sweptGroup) bool {
 	return slices.ContainsFunc(g.partitions(topo), func(tp diagnose.TopicPartition) bool {
 		return known(e.end, tp)-max(at(tp), e.start(tp)) > max(1, e.countArrivals(tp)) || at(tp) >= 0 && at(tp) < e.start(tp)
 	})
+}
+
+// mayHaveLoneRecord reports whether the only group of a question has a lag of one somewhere. Its age tells a record from a marker.
+func (e *logEnds) mayHaveLoneRecord(g *sweptGroup) bool {
+	return len(e.of) == 1 && slices.ContainsFunc(g.commits, func(c committed) bool { return known(e.end, c.TopicPartition)-c.offset == 1 })
 }
 
 // readReasons finds out how late a group is, and what may hold it.

@@ -12,12 +12,12 @@ import (
 // thread of a large Streams application.
 const maxMarkers = 64
 
-// listSmallLags returns the partitions where a group's lag may be markers only. A lag of 1 needs no proof.
+// listSmallLags returns the partitions where a group's lag may be markers only.
 func (e *logEnds) listSmallLags(groups []*sweptGroup) []diagnose.TopicPartition {
 	var out []diagnose.TopicPartition
 	for _, g := range groups {
 		for _, c := range g.commits {
-			if lag := known(e.end, c.TopicPartition) - c.offset; lag > 1 && lag <= maxMarkers && !slices.Contains(out, c.TopicPartition) {
+			if lag := known(e.end, c.TopicPartition) - c.offset; lag > 0 && lag <= maxMarkers && !slices.Contains(out, c.TopicPartition) {
 				out = append(out, c.TopicPartition)
 			}
 		}

@@ -54,7 +54,7 @@ func (w *Watcher) Suspects() Suspicion {
 		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
 		ended := w.habits[id].evidence().Replaced || !lostMember && !w.lessons[id].IsJob() && (r.wasBrief() || w.habits[id].hasEnded())
 		failedAt, failed := w.connectors.sinks[id]
-		if !late && !failed && !w.diversions.groups[id] && !w.hasPaused(r) && !r.fellBehind && !lostMember && !r.hasNewlyUnowned(now) || r.missed > 0 || r.last() == nil || ended && !failed || w.isIgnored(id, now) {
+		if !late && !failed && !w.diversions.groups[id] && !w.hasPaused(r) && !w.hasLoneRecord(r, now) && !r.fellBehind && !lostMember && !r.hasNewlyUnowned(now) || r.missed > 0 || r.last() == nil || ended && !failed || w.isIgnored(id, now) {
 			continue
 		}
 		s := Suspect{Group: id, Changed: latest(latest(r.last().At, r.upset), failedAt)}
@@ -108,6 +108,19 @@ func (w *Watcher) hasPaused(r *groupRing) bool {
 		return false
 	}
 	return slices.ContainsFunc(r.rests, func(x rest) bool { return r.lag.last.at().Sub(x.since()) >= w.cfg.LagInterval/2 })
+}
+
+// hasLoneRecord reports whether a lag of one has lasted between two samples, in a partition that was seen without it.
+// A transaction's marker comes with its record.
+func (w *Watcher) hasLoneRecord(r *groupRing, now time.Time) bool {
+	return r.health != nil && slices.ContainsFunc(r.rests, func(x rest) bool {
+		if r.lag.last.at().Sub(x.since()) < w.cfg.LagInterval/2 {
+			return false
+		}
+		ends := w.ends.samples(x.TopicPartition, now)
+		return len(ends) > 0 && int64(ends[0].V) <= x.offset && int64(ends[len(ends)-1].V) == x.offset+1 &&
+			slices.ContainsFunc(ends, func(e diagnose.Sample) bool { return int64(e.V) == x.offset })
+	})
 }
 
 func (w *Watcher) suspectsCluster(now time.Time) bool {

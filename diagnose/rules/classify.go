@@ -66,7 +66,7 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 		findings, wait = judgeWithoutFindings(f, t)
 	}
 	if len(findings) > 0 {
-		findings = rankFindings(applySettleRules(findings)) // 3 to 5
+		findings = requireHarm(f.Facts, rankFindings(applySettleRules(findings))) // 3 to 5
 		noteHealthyTarget(f, t, findings)
 		findings = leadByHealth(f.Facts, findings)       // 6
 		findings = doubtRivals(f.Facts, rules, findings) // 7
@@ -143,7 +143,7 @@ func dropExplained(f *groups.Membership, rules []facts.Rule, all []diagnose.Find
 // explainsFinding reports whether one finding is the cause of another: its class explains that class, on the
 // same subject or as its rule's Covers says.
 func explainsFinding(f *groups.Membership, rules []facts.Rule, cause, symptom diagnose.Finding) bool {
-	if cause.Class == symptom.Class || !slices.Contains(cause.Explains, symptom.Class) {
+	if cause.Class == symptom.Class || isHarmless(cause) && symptom.Urgency.Exceeds(cause.Urgency) || !slices.Contains(cause.Explains, symptom.Class) {
 		return false
 	}
 	if end, over := findEvictionEnd(cause); over && symptom.Class == diagnose.LagStableGroup && f.At().Sub(end) > evictionInRates {

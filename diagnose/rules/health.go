@@ -36,7 +36,7 @@ func explainSigns(f *facts.Facts, rules []facts.Rule, found []diagnose.Finding) 
 // canProduce says whether a finding accounts for a sign. One that leaves several causes
 // open does so if any of them would.
 func canProduce(f *facts.Facts, rules []facts.Rule, c diagnose.Finding, subject string, s diagnose.Sign) bool {
-	if c.Subject != subject && !c.Reaches(subject) && f.SubjectGroup(subject) != nil {
+	if f.SubjectGroup(subject) != nil && (c.Subject != subject && !c.Reaches(subject) || isHarmless(c) && s.Kind != diagnose.SignChurn) {
 		return false
 	}
 	return slices.ContainsFunc(rules, func(r facts.Rule) bool {

@@ -65,7 +65,7 @@ func (p *Partition) awaitFirstBatch(records []diagnose.GroupRecord, batch time.D
 	most := 0
 	for _, r := range records {
 		if most > 0 && len(r.Members) > most && r.At.After(p.Rests) {
-			p.Rests, p.Pause = r.At, max(p.Pause, batch)
+			p.Waits, p.Rests, p.Pause, p.lastBatch = r.At, r.At, max(p.Pause, batch), max(p.lastBatch, batch)
 		}
 		most = max(most, len(r.Members))
 	}

@@ -46,14 +46,21 @@ type Members struct {
 	FromBirth bool
 }
 
-// The members of one are valid only until the next.
+// listMemberships yields the records, and the snapshots from before and after them. The members of one are valid only
+// until the next.
 func listMemberships(g *diagnose.Group) iter.Seq2[int, diagnose.GroupSnapshot] {
 	if !g.History.Usable() || len(g.History.Records) == 0 {
 		return slices.All(g.Snapshots)
 	}
 	return func(yield func(int, diagnose.GroupSnapshot) bool) {
+		i := 0
+		for ; i < len(g.Snapshots)-1 && g.Snapshots[i].At.Before(g.History.Records[0].At); i++ {
+			if !yield(i, g.Snapshots[i]) {
+				return
+			}
+		}
 		var s diagnose.GroupSnapshot
-		for i, r := range g.History.Records {
+		for _, r := range g.History.Records {
 			s.At, s.Members = r.At, s.Members[:0]
 			for _, m := range r.Members {
 				s.Members = append(s.Members, diagnose.Member{ID: m.ID, Partitions: m.Partitions})
@@ -61,9 +68,10 @@ func listMemberships(g *diagnose.Group) iter.Seq2[int, diagnose.GroupSnapshot] {
 			if !yield(i, s) {
 				return
 			}
+			i++
 		}
 		if now, ok := history.State(g); ok && now.At.After(s.At) {
-			yield(len(g.History.Records), now)
+			yield(i, now)
 		}
 	}
 }
@@ -79,6 +87,7 @@ func readMembers(g *diagnose.Group, now time.Time) Members {
 	var current Run
 	var emptySince time.Time
 	var lastRun time.Duration
+	pauseIsCut := false
 	var full int // the largest size that lasted: a deploy's extra member isn't missed
 	var before time.Time
 	joined, spare := map[string]time.Time{}, map[string]time.Time{}
@@ -92,15 +101,14 @@ func readMembers(g *diagnose.Group, now time.Time) Members {
 				current.From = s.At
 			}
 			if i > 0 {
-				current.PauseBefore, t.Resumed = s.At.Sub(emptySince), true
+				current.PauseBefore, current.pauseIsCut, t.Resumed = s.At.Sub(emptySince), pauseIsCut, true
 			}
 		case len(s.Members) == 0 && len(joined) > 0:
 			current.To, emptySince, lastRun = s.At, s.At, s.At.Sub(t.Started)
-			if t.Runs = append(t.Runs, current); current.From.IsZero() {
-				lastRun *= 2 // it began earlier, so a pause that is barely longer proves nothing
-			}
+			t.Runs, pauseIsCut = append(t.Runs, current), false
 		case i == 0:
-			emptySince = s.At
+			first, recorded := history.FirstRecord(g)
+			emptySince, pauseIsCut = s.At, !recorded || !first.At.Equal(s.At)
 		}
 		if i == 1 || s.At.Sub(before) >= MinPatience {
 			full = max(full, len(joined))

@@ -38,8 +38,11 @@ type Partition struct {
 	Dropped bool
 	// Arrived is when the oldest unread record came, at the latest; zero when unknown.
 	Arrived time.Time
-	// Rests is since when the offset has not moved with lag; zero without lag or when unknown.
-	Rests time.Time
+	// Waits is since when the offset has not moved with lag; zero without lag or when unknown. Rests is the same
+	// under its present owner.
+	Waits, Rests time.Time
+	// MayBeInBatch says that its owner has enough in hand for a long batch.
+	MayBeInBatch bool
 	// Queued says that it rests because its owner works off a backlog elsewhere.
 	Queued bool
 	// Pause is the usual time between two moves of the offset, 0 when unknown.
@@ -60,6 +63,10 @@ type Partition struct {
 	SyncBlocked bool
 	// Untracked says that the group has no offsets at all, so that nothing shows what it has read.
 	Untracked bool
+	// commitsWithin is how soon after their arrival the group was seen to commit records; 0 if that is unknown or long.
+	commitsWithin time.Duration
+	// lastBatch is how long its owner took for its last full batch, 0 without one.
+	lastBatch time.Duration
 	// step is the number of records in its last commit, 0 when unknown.
 	step int64
 }
@@ -110,7 +117,8 @@ func measurePartitions(g *diagnose.Group, t Members, now time.Time) []Partition 
 		if p.Pause == 0 && t.born && x.StillLonger && x.Still.After(t.Started) {
 			p.Pause = x.Still.Sub(t.Started) // its only commit so far
 		}
-		p.Pause = max(p.Pause, measureLastBatch(g, x), batches[x.Owner])
+		p.lastBatch = max(measureLastBatch(g, x), batches[x.Owner])
+		p.Pause = max(p.Pause, p.lastBatch)
 		subscribers := FindTopic(g, x.Topic).Subscribers
 		if subscribers < 0 && p.Owner == "" && slices.ContainsFunc(g.Progress.Partitions, func(y diagnose.PartitionProgress) bool { return y.Topic == x.Topic && y.Owner != "" }) {
 			subscribers = 1
@@ -129,7 +137,7 @@ func measurePartitions(g *diagnose.Group, t Members, now time.Time) []Partition 
 		}
 		// Whoever starts at the newest record has nothing to commit until another comes.
 		expected := x.Committed >= 0 || p.Owner != "" && p.In.PerMinute > 0 && !holdsState(g, x) || p.Owner == "" && subscribers > 0
-		if expected && !p.Dropped && x.Waiting() > MarkerLag && !p.lagIsMarkers() {
+		if expected && !p.Dropped && (x.Waiting() > MarkerLag && !p.lagIsMarkers() || p.isLoneRecord()) {
 			p.Lag = x.Waiting()
 			p.dateLag(t.Started, now)
 			p.awaitFirstBatch(g.History.Records, topicBatches[x.Topic])
@@ -139,8 +147,10 @@ func measurePartitions(g *diagnose.Group, t Members, now time.Time) []Partition 
 		}
 		out[i] = p
 	}
+	limitPausesByWait(out, g, now)
 	dropTopicPauses(out, g.Habit)
 	markQueued(out, g, now)
+	markLongBatches(out, now)
 	ruleOutHiddenDelays(out, g, now)
 	return out
 }
@@ -170,9 +180,10 @@ func (p Partition) lagIsMarkers() bool {
 
 // LagMayBeMarkers holds unless the partition is known to have no transactional producer.
 func (p Partition) LagMayBeMarkers() bool {
-	return p.Lag <= FewMarkers && (p.TransactionalProducers == nil || *p.TransactionalProducers > 0) && p.endedAtLastCommit()
+	return p.Lag <= FewMarkers && !p.lacksMarkers() && p.endedAtLastCommit()
 }
 
+// FindTopic returns what holds for one of a group's topics.
 func FindTopic(g *diagnose.Group, name string) diagnose.TopicProgress {
 	if i := slices.IndexFunc(g.Progress.Topics, func(t diagnose.TopicProgress) bool { return t.Topic == name }); i >= 0 {
 		return g.Progress.Topics[i]
@@ -221,11 +232,14 @@ func (p *Partition) dateLag(started, now time.Time) {
 			absent = e.T
 		}
 		// A single record that had only just come at that sample may be a marker, but is more likely the first of many.
-		if !p.Oldest.IsZero() && absent.Sub(p.Oldest) < SmoothPause {
+		// Nor is it one where no producer has ended a transaction.
+		if p.lacksMarkers() && p.Oldest.After(p.Still) {
+			p.Arrived = earliest(p.Arrived, p.Oldest)
+		} else if !p.Oldest.IsZero() && absent.Sub(p.Oldest) < SmoothPause {
 			p.Arrived = earliest(p.Arrived, latest(absent, p.Oldest))
 		}
 	}
-	if !p.misdated() && len(p.Ends) == 0 {
+	if !p.misdated() && len(p.Ends) == 0 || p.isLoneRecord() {
 		p.Arrived = p.Oldest
 	}
 	still := p.Still
@@ -234,6 +248,7 @@ func (p *Partition) dateLag(started, now time.Time) {
 	}
 	if !still.IsZero() {
 		p.Rests = latest(still, p.Arrived)
+		p.Waits = p.Rests
 	}
 }
 

@@ -120,6 +120,7 @@ func (p Partition) HadLessLag() bool {
 	})
 }
 
+// Minutes makes a duration of them, of a year at most.
 func Minutes(n float64) time.Duration {
 	const year = 365 * 24 * 60
 	return time.Duration(min(n, year) * float64(time.Minute))
@@ -146,4 +147,14 @@ func (t *Timeline) BrokeItsPace(p Partition) bool {
 		return len(at) > 1 || g.Habit.CommitPauseSeconds > 0
 	}
 	return len(at) > regularCommits/2 && p.Still.Sub(at[0]) >= (regularCommits-1)*p.Pause
+}
+
+// CountWrittenUntil returns the records that came from the oldest sample to the last one before a moment.
+func (p Partition) CountWrittenUntil(at time.Time) (records float64) {
+	for _, e := range p.Ends {
+		if e.T.Before(at) && !p.misdated() {
+			records = e.V - p.Ends[0].V
+		}
+	}
+	return records
 }

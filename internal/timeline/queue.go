@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -29,7 +30,7 @@ func markQueued(all []Partition, g *diagnose.Group, now time.Time) {
 			joined, _ := history.FindJoin(g, p.Owner)
 			p.Rests = latest(p.Rests, joined)
 		}
-		all[i].Queued = busy[p.Owner] && !p.missedItsTurn(all, g.History.Commits, now)
+		all[i].Queued = (busy[p.Owner] || p.ownerWorksElsewhere(all, now)) && !p.missedItsTurn(all, g.History.Commits, now)
 	}
 }
 
@@ -70,5 +71,63 @@ func movedBetween(commits []diagnose.Commit, of diagnose.TopicPartition, from, t
 
 // HasLongQueue says that a partition would have stalled, if its consumer didn't work off another.
 func (t *Timeline) HasLongQueue() bool {
-	return slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.Queued && !p.Rests.IsZero() && t.now.Sub(p.Rests) >= p.Patience() })
+	return slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.isLongQueued(t.now) })
+}
+
+// ownerWorksElsewhere reports whether its owner has lately moved another offset, with a backlog before it or behind it.
+func (p Partition) ownerWorksElsewhere(all []Partition, now time.Time) bool {
+	return now.Sub(p.Rests) > MinPatience/2 && !p.ownerKeepsUp(all, now) && slices.ContainsFunc(all, func(x Partition) bool {
+		return p.isOwnersOtherMove(x, SmoothPause) && now.Sub(x.Still) < x.Patience()
+	})
+}
+
+// ownerKeepsUp reports whether its owner has lately read its other partitions as they were written. Such a consumer
+// fetches from all of them.
+func (p Partition) ownerKeepsUp(all []Partition, now time.Time) bool {
+	level, lags := float64(1+MarkerLag), map[time.Time]float64{}
+	for _, x := range all {
+		if !p.isOwnersOtherMove(x, MinPatience/2) {
+			continue
+		}
+		level += x.findUsualArrival() * (SmoothPause + min(x.Pause, sampleInterval)).Minutes()
+		lags[now] += float64(x.Waiting())
+		for _, c := range x.Commits {
+			if i := slices.IndexFunc(x.Ends, func(e diagnose.Sample) bool { return e.T.Equal(c.T) }); i >= 0 && x.EndsObserved && now.Sub(c.T) <= MinPatience {
+				lags[c.T] += x.Ends[i].V - c.V
+			}
+		}
+	}
+	return len(lags) > 0 && slices.Max(slices.Collect(maps.Values(lags))) <= level
+}
+
+// isOwnersOtherMove reports whether its owner has moved x, at least some time after this partition came to rest.
+func (p Partition) isOwnersOtherMove(x Partition, after time.Duration) bool {
+	return p.Owner != "" && x.Owner == p.Owner && !p.Rests.IsZero() && x.Still.Sub(p.Rests) > after
+}
+
+// findUsualArrival returns the records a minute. Where their timestamps are wrong, what is read stands in.
+func (p Partition) findUsualArrival() float64 {
+	if p.In.PerMinute == 0 && !p.EndsObserved {
+		return p.Out.PerMinute
+	}
+	if !p.Out.Known() {
+		return p.In.PerMinute
+	}
+	return min(p.In.PerMinute, p.Out.PerMinute)
+}
+
+// HasDoubtfulQueue reports whether partitions have waited long for their turn, and no larger backlog that shrinks explains that.
+func (t *Timeline) HasDoubtfulQueue() bool {
+	var queued int64
+	for _, p := range t.Partitions {
+		if p.isLongQueued(t.now) {
+			queued += p.Lag
+		}
+	}
+	lag, _ := t.CountLag()
+	return queued > 0 && (2*queued > lag || !t.CatchesUp())
+}
+
+func (p Partition) isLongQueued(now time.Time) bool {
+	return p.Queued && !p.Rests.IsZero() && now.Sub(p.Rests) >= p.Patience()
 }

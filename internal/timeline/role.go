@@ -1,6 +1,11 @@
 package timeline
 
-import "time"
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
 
 // shortestJobPause tells a schedule from a supervisor that restarts a process.
 const shortestJobPause = 30 * time.Second
@@ -9,7 +14,9 @@ const shortestJobPause = 30 * time.Second
 type Run struct {
 	From, To    time.Time
 	PauseBefore time.Duration
-	// runBefore is how long the run before that pause is taken to have lasted.
+	// pauseIsCut says that this pause began before the first snapshot.
+	pauseIsCut bool
+	// runBefore is how long the run before that pause was seen to last.
 	runBefore time.Duration
 }
 
@@ -17,18 +24,61 @@ type Run struct {
 // pauses for longer than it runs, before and after: else a service's outage would be its habit.
 func FindJobPause(runs []Run) time.Duration {
 	var pauses []time.Duration
-	for _, r := range runs {
-		if r.PauseBefore >= max(shortestJobPause, r.To.Sub(r.From), r.runBefore) {
-			pauses = append(pauses, r.PauseBefore)
-		} else {
+	for i, r := range runs {
+		lasted, before := r.To.Sub(r.From), r.runBefore
+		if i > 0 && runs[i-1].From.IsZero() {
+			before += before / 2 // it began earlier, so a pause that is barely longer proves nothing
+		}
+		switch {
+		case r.PauseBefore < max(shortestJobPause, lasted, before):
 			pauses = nil
+		case !r.pauseIsCut || len(runs) == 1:
+			pauses = append(pauses, r.PauseBefore)
 		}
 	}
 	return median(pauses)
 }
 
 // JobPause is the usual pause between its runs, 0 for a group that is no job.
-func (m Members) JobPause() time.Duration { return FindJobPause(m.Runs) }
+func (t Members) JobPause() time.Duration { return FindJobPause(t.Runs) }
 
 // IsJob says that a group pauses between runs for longer than it runs.
-func (m Members) IsJob() bool { return m.JobPause() > 0 }
+func (t Members) IsJob() bool { return t.JobPause() > 0 }
+
+// AfterFreshStart returns a moment, or the start of the present run if it is the first since then. Consumers that are back
+// get one fresh start.
+func (t Members) AfterFreshStart(since time.Time) time.Time {
+	if t.HasRestartedSince(since) || len(t.Runs) == 0 && !t.Resumed && !t.born {
+		return since
+	}
+	return latest(since, t.Started)
+}
+
+// HasRestartedSince reports whether a run has begun after a moment, and is over again.
+func (t Members) HasRestartedSince(at time.Time) bool {
+	return slices.ContainsFunc(t.Runs, func(r Run) bool { return r.From.After(at) })
+}
+
+// CompleteRuns returns the runs of an empty group. The search for its last stay may have reached further back than its history.
+func (t Members) CompleteRuns(u diagnose.UnreadGroup) []Run {
+	if u.Left.IsZero() {
+		return t.Runs
+	}
+	stay := Run{From: u.Joined, To: u.Left, PauseBefore: time.Duration(u.EmptyBeforeSeconds) * time.Second}
+	if len(t.Runs) == 0 {
+		return []Run{stay}
+	}
+	runs := slices.Clone(t.Runs)
+	if last := &runs[len(runs)-1]; len(runs) == 1 && stay.PauseBefore > last.PauseBefore {
+		last.From, last.PauseBefore = stay.From, stay.PauseBefore
+	}
+	return runs
+}
+
+// FindUnread returns what the evidence has on the last stay of an empty group, zero if nothing.
+func FindUnread(e *diagnose.Evidence, group string) diagnose.UnreadGroup {
+	if i := slices.IndexFunc(e.Basics.Unread, func(u diagnose.UnreadGroup) bool { return u.Group == group }); i >= 0 {
+		return e.Basics.Unread[i]
+	}
+	return diagnose.UnreadGroup{}
+}

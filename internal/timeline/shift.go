@@ -37,6 +37,7 @@ type Shift struct {
 	Began time.Time
 }
 
+// HasChanged reports whether either rate has.
 func (s Shift) HasChanged() bool { return s.WritesRose || s.ReadsFell }
 
 func measureRatesBetween(from, to diagnose.LagPoint) Rates {

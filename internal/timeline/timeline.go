@@ -35,6 +35,8 @@ type Cache struct {
 // NewCache returns an empty cache.
 func NewCache() Cache { return Cache{new(sync.Mutex), map[*diagnose.Group]*Timeline{}} }
 
+var _ interface{ cache() Cache } = Cache{}
+
 func (c Cache) cache() Cache { return c }
 
 // Diagnosis is whatever embeds a [Cache] and has a moment, as facts.Facts does.

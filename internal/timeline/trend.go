@@ -1,14 +1,17 @@
 package timeline
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 const (
-	// ShortestTrend is the shortest span whose growth is judged, and LastingTrend the one that shows it to last.
-	ShortestTrend, LastingTrend = 2 * time.Minute, 5 * time.Minute
+	// ShortestTrend is the shortest span whose growth is judged.
+	ShortestTrend = 2 * time.Minute
+	// LastingTrend is the span that shows it to last.
+	LastingTrend = 5 * time.Minute
 	// readTime is how long before the end of a collection its lag may have been read, so that
 	// the sample from one window before lies just outside the window.
 	readTime = 15 * time.Second
@@ -73,4 +76,25 @@ func RisesSteadily(g *diagnose.Group) bool {
 	last := g.Lag[len(g.Lag)-3:]
 	before, after := last[1].Total-last[0].Total, last[2].Total-last[1].Total
 	return before > 0 && after > 0 && 3*before > after
+}
+
+// KeepsGrowing reports whether the lag has risen through the last three samples while the group committed, and by no one
+// step for the most part. A burst and a pause don't do that. It is unknown where the samples are too few or far apart.
+func (t *Timeline) KeepsGrowing() diagnose.Answer {
+	const steps = 3
+	var points []diagnose.LagPoint
+	for _, p := range slices.Backward(withComparableLag(t.group).Lag) {
+		if n := len(points); n == 0 || n <= steps && points[n-1].At.Sub(p.At) >= shortestShift {
+			points = append(points, p)
+		}
+	}
+	if len(points) <= steps || points[0].At.Sub(points[steps].At) > steps*2*sampleInterval {
+		return diagnose.Unknown
+	}
+	for i, p := range points[:steps] {
+		if step := p.Total - points[i+1].Total; step <= 0 || p.CommittedTotal == points[i+1].CommittedTotal || 3*step > 2*(points[0].Total-points[steps].Total) {
+			return diagnose.No
+		}
+	}
+	return diagnose.Yes
 }

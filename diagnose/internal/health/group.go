@@ -26,6 +26,8 @@ const (
 	newPartition = 5 * time.Minute
 	// trialRun is too short a life to show that anybody depends on a group.
 	trialRun = 30 * time.Second
+	// shippedLossAlert only repeats what a diagnosis has found.
+	shippedLossAlert = "KafkaGroupMemberLost"
 	// churnRebalances is how many rebalances short-lived members must cause in the window.
 	churnRebalances = 8
 )
@@ -76,7 +78,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	}
 	signs := slices.Concat(g.findDeleted(), g.findStalls(), g.findJumps(), g.findChurn(), g.findLosses())
 	if g.Count > 0 || g.assignsItself() {
-		signs = append(signs, g.allowForDelay(g.findBehind(byOwner))...)
+		signs = append(signs, g.allowForDelay(g.judgeByWait(g.findBehind(byOwner)))...)
 	}
 	if i := slices.IndexFunc(signs, func(s diagnose.Sign) bool { return s.Kind == diagnose.SignAbandoned }); i >= 0 {
 		signs = signs[i : i+1]
@@ -130,8 +132,8 @@ func (g *group) wasCutShort(p timeline.Partition) bool {
 	if g.History.Status != diagnose.StatusPartial || p.Committed < 0 {
 		return false
 	}
-	lastRead := history.FindOffset(g.Group, p.TopicPartition, p.CommitAt)
-	return lastRead >= 0 && lastRead < p.Committed && g.mayHaveStalled(p) || len(p.Ends) == 0 && p.Oldest.IsZero()
+	last, read := history.FindCommit(g.Group, p.TopicPartition, p.CommitAt)
+	return read && last.Offset < p.Committed && g.mayHaveStalled(p) || len(p.Ends) == 0 && p.Oldest.IsZero()
 }
 
 // findUnmeasuredLag finds lag that is old or large, and of which nothing shows whether it moves.
@@ -180,19 +182,13 @@ func (g *group) assignsItself() bool {
 	return g.Count == 0 && (g.kind.NeverJoins || g.unreadEntry().Assigns || g.Protocol != "consumer" && g.ProtocolType == "" && len(g.Runs) == 0 && g.Progress.Usable())
 }
 
-func (g *group) unreadEntry() diagnose.UnreadGroup {
-	all := g.f.Evidence.Basics.Unread
-	if i := slices.IndexFunc(all, func(u diagnose.UnreadGroup) bool { return u.Group == g.ID }); i >= 0 {
-		return all[i]
-	}
-	return diagnose.UnreadGroup{}
-}
+func (g *group) unreadEntry() diagnose.UnreadGroup { return timeline.FindUnread(g.f.Evidence, g.ID) }
 
 // alerted says that an alert about this group fires, so that somebody minds its lag. One
-// on its membership doesn't say that: each run of a job moves it.
+// on its membership doesn't say that: each run of a job moves it. Nor does the shipped one on a lost member.
 func (g *group) alerted() bool {
 	e := g.f.Evidence
-	return e.Trigger.Fires() && e.Target.Group == g.ID && g.f.AlertMeasure() != measure.Membership
+	return e.Trigger.Fires() && e.Target.Group == g.ID && g.f.AlertMeasure() != measure.Membership && e.Trigger.AlertName != shippedLossAlert
 }
 
 func (g *group) filter(keep func(timeline.Partition) bool) []timeline.Partition {
@@ -298,7 +294,7 @@ func (g *group) mayHaveStalled(p timeline.Partition) bool {
 	if p.PausesForRecords() && g.Habit.CommitPauseSeconds == 0 {
 		patience = timeline.MinPatience
 	}
-	return !p.Rests.IsZero() && !p.Queued && g.now.Sub(p.Rests) >= max(patience/2, g.limit) || g.overLimit(p)
+	return !p.Rests.IsZero() && !p.Queued && (g.now.Sub(p.Rests) >= max(patience/2, g.limit) || !g.stallsAt(p).After(g.now)) || g.overLimit(p)
 }
 
 func (g *group) overLimit(p timeline.Partition) bool {
@@ -307,23 +303,19 @@ func (g *group) overLimit(p timeline.Partition) bool {
 
 // stallsAt is when a resting partition has used up its patience.
 func (g *group) stallsAt(p timeline.Partition) time.Time {
-	restarts := 0
-	for _, r := range g.Runs {
-		if r.From.After(p.Rests) {
-			restarts++
-		}
-	}
 	switch {
 	case g.limit > 0:
 		return p.Rests.Add(g.limit)
 	case p.Committed < 0 && p.Owner == "":
 		return p.Rests.Add(newPartition)
-	case restarts == 0 && p.Untracked:
+	case p.Untracked && !g.HasRestartedSince(p.Rests):
 		return p.Rests.Add(firstCommit)
-	case (len(g.Runs) > 0 || g.Resumed) && restarts == 0: // its consumers are back, and get one fresh start
-		return facts.Latest(p.Rests, g.Started).Add(p.AllowWait())
 	}
-	return p.Rests.Add(p.AllowWait())
+	latest := g.AfterFreshStart(p.Waits).Add(p.LongestPause())
+	if p.MayBeInBatch || p.Lag == 1 {
+		return latest
+	}
+	return facts.Earliest(g.AfterFreshStart(p.Rests).Add(p.AllowWait()), latest)
 }
 
 // findUnread judges the lag of a group without members.
@@ -338,18 +330,20 @@ func (g *group) findUnread() []diagnose.Sign {
 		return nil
 	}
 	s := g.newSign(diagnose.SignUnread, diagnose.ActNow, parts)
-	runs, entry := g.Runs, g.unreadEntry()
-	if len(runs) == 0 && !entry.Left.IsZero() {
-		runs = []timeline.Run{{From: entry.Joined, To: entry.Left, PauseBefore: time.Duration(entry.EmptyBeforeSeconds) * time.Second}}
-	}
+	entry := g.unreadEntry()
+	runs := g.CompleteRuns(entry)
 	var last timeline.Run
 	if len(runs) > 0 {
 		last = runs[len(runs)-1]
 	}
-	failed := g.failedIn(last)
+	failed, firstWait := g.failedIn(last), s.Since
 	active := g.lastActive(last, entry)
 	if !failed && !active.IsZero() {
 		s.Since = active
+	}
+	due := s.Since.Add(timeline.MinPatience)
+	if s.Partition.Topic != "" && !firstWait.IsZero() { // while nothing waited, nobody was missed
+		due = facts.Latest(firstWait, s.Since.Add(-g.measureLastSilence())).Add(timeline.MinPatience)
 	}
 	idle, pause := g.now.Sub(s.Since), cmp.Or(time.Duration(g.Habit.RunPauseSeconds)*time.Second, timeline.FindJobPause(runs))
 	if g.Habit.RunPauseSeconds == 0 && slices.ContainsFunc(g.findLosses(), func(x diagnose.Sign) bool { return x.Since.After(last.From) }) {
@@ -373,12 +367,22 @@ func (g *group) findUnread() []diagnose.Sign {
 		s = withUrgency(s, diagnose.Today) // without a membership, a finished job looks the same
 	case g.kind.ByHand && !failed, g.Habit.Brief, g.Habit.RunPauseSeconds == 0 && len(runs) == 1 && (g.FromBirth || g.emptiedOnce()) && last.To.Sub(last.From) < trialRun && idle >= timeline.MinPatience:
 		s = withUrgency(s, diagnose.UrgencyUnknown) // a console consumer, or a new service that failed
-	case !failed && !slices.ContainsFunc(parts, timeline.Partition.MayGrow):
-		s = g.deferSign(withUrgency(s, diagnose.Today), s.Since.Add(timeline.MinPatience))
+	case !failed && !slices.ContainsFunc(parts, func(p timeline.Partition) bool { return p.MayGrow() || p.Arrived.After(s.Since) }) && len(g.findLosses()) == 0:
+		s = g.deferSign(withUrgency(s, diagnose.Today), due)
 	default:
-		s = g.deferSign(s, s.Since.Add(timeline.MinPatience))
+		s = g.deferSign(s, due)
 	}
 	return []diagnose.Sign{s}
+}
+
+// measureLastSilence is for how long the last members were gone before Kafka noticed: their session timeout, if they fell silent.
+func (g *group) measureLastSilence() time.Duration {
+	const defaultSession = 45 * time.Second
+	members := history.LastRecordedMembers(g.Group)
+	if len(members) == 0 || len(g.findLosses()) == 0 {
+		return 0
+	}
+	return cmp.Or(time.Duration(members[0].SessionTimeoutMS)*time.Millisecond, defaultSession)
 }
 
 // emptiedOnce says that an empty group has had a single generation with members.

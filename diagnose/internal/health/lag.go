@@ -198,3 +198,30 @@ func UrgentIn(g *diagnose.Group, h diagnose.Health) time.Duration {
 	in := float64(s.Records)*60/float64(s.BehindSeconds) + s.PerMinute
 	return max(0, timeline.Minutes((timeline.FarBehind.Minutes()*in-float64(s.Records))/s.PerMinute).Truncate(10*time.Minute))
 }
+
+// judgeByWait lets the age of the oldest unread record decide what rates alone can't. A backlog is an outage where next to
+// nothing of it is read, and trouble once it is overdue. A younger one may be a burst or a pause, unless it keeps growing.
+func (g *group) judgeByWait(behind []diagnose.Sign) []diagnose.Sign {
+	if g.limit > 0 || g.IsJob() {
+		return behind
+	}
+	waiting := g.filter(func(p timeline.Partition) bool { return p.Lag > 0 && !g.mayHaveStalled(p) })
+	isUnwell, wait := len(behind) > 0 && behind[0].State == diagnose.Unwell, g.MeasureWait()
+	urgency := diagnose.Today
+	switch starved := slices.DeleteFunc(g.ListStarved(), g.mayHaveStalled); {
+	case len(starved) > 0 && isUnwell:
+		return []diagnose.Sign{withUrgency(behind[0], diagnose.ActNow)}
+	case len(starved) > 0:
+		urgency, waiting = diagnose.ActNow, starved
+	case isUnwell && wait > 0 && !g.alerted() && g.KeepsGrowing() == diagnose.No:
+		return []diagnose.Sign{g.deferSign(behind[0], g.now.Add(timeline.OutageWait-wait))}
+	case len(waiting) == 0, g.Progress.Since.IsZero(), len(behind) == 0 && !g.HasDoubtfulQueue(), len(behind) > 0 && (behind[0].State != diagnose.Recovering || !g.FallsShort()):
+		return behind
+	}
+	s := g.newSign(diagnose.SignBehind, urgency, waiting)
+	s.Since, s.BehindSeconds, s.PerMinute = time.Time{}, int(wait.Seconds()), 0
+	if urgency != diagnose.ActNow && !g.IsOverdue() { // neither trouble yet, nor known to be well
+		s = g.deferSign(s, g.now.Add(max(time.Minute, timeline.OutageWait-wait)))
+	}
+	return []diagnose.Sign{s}
+}

@@ -33,7 +33,7 @@ func Describe(subject string, s diagnose.Sign, now time.Time) Words {
 		if MayBeMarkers(s) {
 			return Words{who + " has a small lag that may be only transaction markers", lag + " Consumers never commit past markers, and nothing was written since.", "whether its offset moves with the next record"}
 		}
-		return Words{who + " has made no progress on " + where + " for " + span, habit("It usually commits every") + lag, logs + " since " + since}
+		return Words{who + " has committed nothing on " + where + " for " + span, habit("It usually commits every") + lag, logs + " since " + since}
 	case diagnose.SignUnread:
 		return Words{who + " has no consumer for " + where, lag, "whether its consumers run, and how their logs end"}
 	case diagnose.SignPaused:

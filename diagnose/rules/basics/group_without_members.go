@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -34,13 +35,8 @@ func groupWithoutMembersRule() facts.Rule {
 }
 
 const (
-	// emptyTime is how long a group may be empty in a deploy before nobody comes.
-	emptyTime = 2 * time.Minute
 	// emptyFresh is how long ago a group may have stopped that nobody asked about.
 	emptyFresh = 24 * time.Hour
-	// jobPause is the shortest pause between two runs of a job. It is longer than the
-	// runs themselves.
-	jobPause = 10 * time.Minute
 )
 
 func judgeGroupWithoutMembers(f *facts.Facts) []diagnose.Outcome {
@@ -74,8 +70,7 @@ func isStoppedService(u diagnose.UnreadGroup, now time.Time) bool {
 	if u.Assigns || stopped.IsZero() || now.Sub(stopped) > emptyFresh {
 		return false
 	}
-	pause := time.Duration(u.EmptyBeforeSeconds) * time.Second
-	return pause < jobPause || pause < stopped.Sub(u.Joined)
+	return timeline.FindJobPause([]timeline.Run{{From: u.Joined, To: stopped, PauseBefore: time.Duration(u.EmptyBeforeSeconds) * time.Second}}) == 0
 }
 
 // judgeUnread judges a group whose members, lag and history were read.
@@ -182,10 +177,10 @@ func describeUnreadGroup(f *facts.Facts, u diagnose.UnreadGroup, how, path strin
 		o.Summary += " (" + say.Span(f.At().Sub(u.Oldest)) + ")"
 	}
 	o.Summary += "."
-	if gone := f.At().Sub(u.Left); !u.Left.IsZero() && gone < emptyTime {
-		o.Provisional, o.Summary = true, o.Summary+" If it is a restart, a consumer should be back by "+say.Clock(u.Left.Add(emptyTime))+"."
-		o.Decides = "whether a consumer is back by " + say.Clock(u.Left.Add(emptyTime))
-		o.NextLookSeconds = max(15, int((emptyTime-gone)/time.Second)+1)
+	if gone := f.At().Sub(u.Left); !u.Left.IsZero() && gone < timeline.MinPatience {
+		o.Provisional, o.Summary = true, o.Summary+" If it is a restart, a consumer should be back by "+say.Clock(u.Left.Add(timeline.MinPatience))+"."
+		o.Decides = "whether a consumer is back by " + say.Clock(u.Left.Add(timeline.MinPatience))
+		o.NextLookSeconds = max(15, int((timeline.MinPatience-gone)/time.Second)+1)
 	}
 	return o
 }

@@ -21,7 +21,10 @@ func yieldToEmptyingCause(all []diagnose.Finding) []diagnose.Finding {
 			return c.Subject == all[i].Subject && emptiedIt && !c.Aside
 		})
 		if j >= 0 {
-			all[i].Aside, all[j].Urgency = true, diagnose.ActNow
+			// What was measured to be harmless stays so until records have waited too long.
+			if all[i].Aside = true; all[i].Urgency == diagnose.ActNow || all[j].Urgency != diagnose.CanWait {
+				all[j].Urgency = diagnose.ActNow
+			}
 		} else if slices.ContainsFunc(all, func(c diagnose.Finding) bool { return c.Class.Empties() && c.Reaches(all[i].Subject) }) {
 			all[i].Urgency = diagnose.ActNow // its coordinator emptied it, so it is no deploy to wait for
 		}

@@ -129,7 +129,10 @@ func showsWritesFalling(g *diagnose.Group, topic string, from, to, now time.Time
 		if p.Topic != topic {
 			continue
 		}
-		findOffset := func(at time.Time) int64 { return history.FindOffset(g, p.TopicPartition, at) }
+		findOffset := func(at time.Time) int64 {
+			c, _ := history.FindCommit(g, p.TopicPartition, at)
+			return c.Offset
+		}
 		first := findOffset(from.Add(-compared))
 		if first < 0 || p.End < 0 {
 			return false

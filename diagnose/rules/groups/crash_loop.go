@@ -83,14 +83,19 @@ func (s *groupHistory) judgeCrashLoop() diagnose.Outcome {
 // findCrashSites returns the partitions on which consumers die: most deaths first, then the one where they
 // began. It leaves out a partition that only stopped later, when its owners inherited such a one.
 func (s *groupHistory) findCrashSites() []crashSite {
-	if len(s.losses) < minCrashes {
+	departed := s.listDeparted()
+	if len(departed) < minCrashes {
 		return nil
 	}
 	var all []crashSite
 	for _, p := range timeline.Of(s.facts, s.group).Partitions {
 		if lost := s.findCrashesOn(p); len(lost) >= minCrashes && !s.hasOutlivedCrashes(p, lost) {
-			first := slices.IndexFunc(s.losses, func(l *loss) bool { return l.droppedBy.After(p.Still) && l.heldPartition(p.TopicPartition) })
-			all = append(all, crashSite{p.PartitionProgress, lost, s.losses[first].droppedBy})
+			first := slices.IndexFunc(departed, func(l *loss) bool { return l.droppedBy.After(p.Still) && l.heldPartition(p.TopicPartition) })
+			began := departed[first].droppedBy
+			// A deploy stops each consumer once, whatever it has in hand.
+			if slices.ContainsFunc(lost[1:], func(l *loss) bool { return !l.joined.Before(began) }) {
+				all = append(all, crashSite{p.PartitionProgress, lost, began})
+			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b crashSite) int { return cmp.Or(len(b.lost)-len(a.lost), a.began.Compare(b.began)) })
@@ -107,19 +112,19 @@ func (s *groupHistory) findCrashSites() []crashSite {
 // Those that sent LeaveGroup count too, since a consumer that closes on an exception does. Unlike
 // health's Stalled it counts a lag of one record: the last record may be the bad one.
 func (s *groupHistory) findCrashesOn(p timeline.Partition) []*loss {
-	stuck := p.Committed < 0 || !p.OffsetDeleted() && !p.Still.IsZero() && s.facts.At().Sub(p.Still) >= p.Patience()
+	stuck := p.Committed < 0 || !p.OffsetDeleted() && !p.Still.IsZero() && s.facts.At().Sub(facts.Latest(p.Still, p.Waits)) >= min(p.Patience(), p.LongestPause())
 	if p.Waiting() == 0 || !stuck {
 		return nil
 	}
-	since := p.Still
+	since := facts.Latest(p.Still, p.Arrived)
 	if !p.Misdated {
 		since = facts.Latest(since, p.Oldest)
 	}
 	var out []*loss
 	patience, rejoined := p.Patience(), 0
-	for _, l := range slices.Concat(s.earlier, s.losses) {
+	for _, l := range slices.Concat(s.earlier, s.listDeparted()) {
 		switch {
-		case !l.heldPartition(p.TopicPartition) || !l.droppedBy.After(since):
+		case !l.heldPartition(p.TopicPartition) || !l.droppedBy.After(since) || l.silence.waited == diagnose.No:
 		case l.outlivedRecord(since, patience): // the record makes its reader hang, and people restart the next ones sooner
 			patience = firstCommitDelay
 		case l.droppedBy.Before(s.facts.From()):
@@ -182,7 +187,7 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	worst := sites[0]
 	last := worst.lost[len(worst.lost)-1]
 	lost := lossScope{last}
-	for _, l := range slices.Backward(s.losses) {
+	for _, l := range slices.Backward(s.listDeparted()) {
 		if l != last && slices.ContainsFunc(sites, func(c crashSite) bool { return slices.Contains(c.lost, l) }) {
 			lost = append(lost, l)
 		}
@@ -260,4 +265,9 @@ func (s *groupHistory) writeCrashCard(o *diagnose.Outcome, sites []crashSite, lo
 	if len(sites) > 1 {
 		o.Summary = fmt.Sprintf("%s, always at the same offsets. Most likely a bad record at one or more of them crashes them. Lag is %s.", died, lag)
 	}
+}
+
+// listDeparted returns the window's losses, and the static members whose successor came within their session.
+func (s *groupHistory) listDeparted() []*loss {
+	return slices.SortedStableFunc(slices.Values(slices.Concat(s.losses, s.replaced)), func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
 }

@@ -31,7 +31,7 @@ func (s *groupHistory) judgeCause(c diagnose.Class) diagnose.Outcome {
 	if blind := s.Invisible(); len(blind) > 0 {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Because: "who left the group is not visible", Blind: blind}
 	}
-	if decided := s.lossesDecidedFor(c); len(decided) > 0 {
+	if decided := s.listEvictions(c); len(decided) > 0 {
 		return decided[0].decision.lossCause.buildOutcome(newLossScope(decided))
 	}
 	if len(s.losses) == 0 {
@@ -117,6 +117,9 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 		return o
 	}
 	w.writeCard(&o, lost)
+	if lost.areHarmless() {
+		o.Urgency = diagnose.CanWait
+	}
 	p.rewriteCard(&o, l)
 	o.Timeline = l.buildTimeline(w, o)
 	if w.byBatch && len(o.Alternatives) == 0 && p.findBacklog() == diagnose.No {

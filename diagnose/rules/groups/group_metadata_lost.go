@@ -134,6 +134,9 @@ func (s *groupHistory) findRecreatedGroup() *stateLoss {
 		if x.State != "Stable" || len(x.Members) == 0 {
 			continue
 		}
+		if !first.StateAt.IsZero() && first.StateAt.Before(until) {
+			return nil // a static member has taken over its instance id, in the same generation
+		}
 		if first.Generation > 1 && (s.countLostStateErrors(until).n == 0 || listsAnyOf(first, x.Members)) {
 			return nil
 		}

@@ -196,6 +196,10 @@ type listing struct {
 
 func (l listing) has(id string) bool { _, ok := l.members[id]; return ok }
 
+func (l listing) hasAssignment() bool {
+	return slices.ContainsFunc(l.ids, func(id string) bool { return len(l.members[id].Partitions) > 0 })
+}
+
 // isSettled says that no rebalance was going on: every record is written at the
 // end of one.
 func (l listing) isSettled() bool {
@@ -367,9 +371,11 @@ type silence struct {
 	shortest, longest time.Duration
 	// commitInterval is the member's longest time between two commits before it fell silent; 0 with too few commits.
 	commitInterval time.Duration
-	// idle says that nothing was left to commit on its partitions: the next
-	// owner committed the same offsets, so the silence means nothing.
+	// idle says that nothing was left to commit on its partitions, so the silence means nothing.
 	idle bool
+	// waited says whether records waited on its partitions when it was dropped, and waitedSince since when.
+	waited      diagnose.Answer
+	waitedSince time.Time
 	// rejoinTime bounds the time the survivors took to rejoin; negative = unknown.
 	rejoinTime time.Duration
 	// survivorCommit is the index of a survivor's commit that was accepted meanwhile,

@@ -155,8 +155,8 @@ func (s *groupHistory) dropTransientMembers() {
 // findLoop returns the group's evictions for a recurring cause, and whether they go on. It is empty without one
 // in the window.
 func (s *groupHistory) findLoop(w *lossCause) loop {
-	decided := s.lossesDecidedFor(w.Class)
-	if !w.recurs && !w.restarts || len(decided) == 0 || decided[0].isFromLogOnly() {
+	decided := s.listEvictions(w.Class)
+	if !w.recurs && !w.restarts || lossScope(decided).areHarmless() || decided[0].isFromLogOnly() {
 		return loop{}
 	}
 	if w.restarts {
@@ -164,7 +164,7 @@ func (s *groupHistory) findLoop(w *lossCause) loop {
 	}
 	p := loop{cause: w, losses: decided}
 	for _, l := range slices.Backward(s.earlier) {
-		if l.decision.is(w.Class) && slices.ContainsFunc(p.losses, func(later *loss) bool { return later.repeatsLoss(l) }) {
+		if l.decision.is(w.Class) && !l.didNoHarm() && slices.ContainsFunc(p.losses, func(later *loss) bool { return later.repeatsLoss(l) }) {
 			p.losses = slices.Insert(p.losses, 0, l)
 		}
 	}
@@ -187,7 +187,7 @@ func (s *groupHistory) findLoop(w *lossCause) loop {
 // One that hung first may have been killed for that: it doesn't count, but the line goes on through it.
 func (s *groupHistory) findRestartLoop(w *lossCause) loop {
 	died := slices.DeleteFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool {
-		return l.decision.lossCause == nil || !l.decision.lossCause.restarts
+		return l.decision.lossCause == nil || !l.decision.lossCause.restarts || l.didNoHarm()
 	})
 	p, inLoop := loop{cause: w}, make([]bool, len(died))
 	for last := len(died) - 1; last >= 0 && !died[last].droppedBy.Before(s.facts.From()); last-- {

@@ -7,6 +7,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A client that does not poll in time leaves the group by itself.
@@ -121,7 +123,27 @@ func noteRejoinUnknown(l *loss) []string {
 // tooSoonForPollLimit reports whether the member was dropped sooner after its last commit than
 // max.poll.interval.ms allows.
 func (l *loss) tooSoonForPollLimit() bool {
-	return l.silence.known && l.rebalanceTimeout() > 0 && l.silence.longest < l.rebalanceTimeout()-l.commitAfterPoll()
+	return l.silence.known && l.rebalanceTimeout() > 0 && l.silence.longest < l.rebalanceTimeout()-l.commitAfterPoll() && !l.mayHaveCommittedInBatch()
+}
+
+// mayHaveCommittedInBatch reports whether the member's commits can have come from a timer during one long batch: it had a
+// backlog for a whole max.poll.interval.ms, and committed only a few records at a time.
+func (l *loss) mayHaveCommittedInBatch() bool {
+	const largestBatch = 500 // max.poll.records, and what most callers of librdkafka ask for
+	polled, t := l.droppedBy.Add(-l.rebalanceTimeout()), timeline.Of(l.history.facts, l.history.group)
+	if !l.silence.known || l.silence.longest > l.rebalanceTimeout()/2 || l.joined.After(polled) || l.lacksPollLimit() || !l.mayCommitByTimer() {
+		return false
+	}
+	hadBacklog, read := false, int64(0)
+	for _, p := range t.Partitions {
+		first, seen := history.FindCommit(l.history.group, p.TopicPartition, polled)
+		last, _ := history.FindCommit(l.history.group, p.TopicPartition, l.droppedBy)
+		if l.heldPartition(p.TopicPartition) && seen {
+			read += last.Offset - first.Offset
+		}
+		hadBacklog = hadBacklog || l.heldPartition(p.TopicPartition) && p.Lag > 0 && !p.Arrived.IsZero() && p.Arrived.Before(polled.Add(firstCommitDelay))
+	}
+	return hadBacklog && read < largestBatch
 }
 
 // matchesPollLimit says that the member was out one max.poll.interval.ms after its last commit. Unless it committed
@@ -166,21 +188,6 @@ const defaultPollLimit = 5 * time.Minute
 func (l *loss) mayBeAiokafka() bool {
 	lib, _ := l.findLibrary()
 	return lib == diagnose.LibraryAiokafka || lib == "" && l.sessionTimeout() > 0 && l.rebalanceTimeout() == l.sessionTimeout() && l.timeWithoutProgress() > l.sessionTimeout()
-}
-
-// timeWithoutProgress is how long the member kept committing the same offsets before it was dropped.
-func (l *loss) timeWithoutProgress() time.Duration {
-	var moved time.Time
-	last := map[diagnose.TopicPartition]int64{}
-	for _, i := range l.history.owned[l.member.ID] {
-		c := l.history.group.History.Commits[i]
-		// Of older requests only one partition is kept, so another may first be seen late.
-		if was, seen := last[c.TopicPartition]; !c.At.After(l.droppedBy) && (moved.IsZero() || seen && was != c.Offset) {
-			moved = c.At
-		}
-		last[c.TopicPartition] = c.Offset
-	}
-	return max(0, l.silence.lastCommit.Sub(moved))
 }
 
 // polledUntilSilent reports whether an aiokafka member still made progress right before its session timeout of

@@ -319,6 +319,9 @@ func (s *groupHistory) buildStormOutcome(x storm) diagnose.Outcome {
 	o.Headline = s.title() + " keeps rebalancing" + map[string]string{
 		"scaling": ": consumers join one by one", "metadata": ": its topics change", "assignor": ": its assignor changes", "unknown": "; I can't see why",
 	}[ch.kind]
+	if _, churns := s.findSign(diagnose.SignChurn); ch.kind == "scaling" && !churns {
+		o.Urgency = diagnose.CanWait
+	}
 	o.Summary = "All its consumers stop reading for a moment each time."
 	if !s.isClassic() || strings.Contains(s.lastAssignor(), "cooperative") {
 		o.Summary = "Only the partitions that move pause for a moment each time."

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // sameRequest joins the commits of one request.
@@ -96,8 +97,32 @@ func (l *loss) measureSilence() {
 	if l.silence.known {
 		l.silence.shortest, l.silence.longest = max(0, l.droppedAfter.Sub(l.silence.lastCommit)), max(0, l.droppedBy.Sub(l.silence.lastCommit))
 	}
+	l.discountIdleTime()
 	l.findSurvivorCommits()
 	l.standstill = l.measureStandstill()
+}
+
+// discountIdleTime takes from the silence that is certain the time in which the member had nothing to commit, unless it
+// commits regardless.
+func (l *loss) discountIdleTime() {
+	x := &l.silence
+	x.waited, x.waitedSince = timeline.Of(l.history.facts, l.history.group).FindWaiting(l.member.Partitions, l.droppedBy)
+	if len(l.member.Partitions) == 0 && l.lastListing >= 0 && !l.history.listings[l.lastListing].hasAssignment() {
+		x.waited = diagnose.Unknown // nobody's partitions are known
+	}
+	switch {
+	case !x.known || x.waited == diagnose.Unknown || l.commitsRegardless():
+	case x.waited == diagnose.No:
+		x.idle, x.shortest = true, 0
+	default:
+		x.shortest = min(x.shortest, max(0, l.droppedAfter.Sub(x.waitedSince)))
+		x.idle = x.idle || x.longest > l.sessionTimeout() && l.droppedBy.Sub(x.waitedSince) < l.sessionTimeout()/2
+	}
+}
+
+// commitsRegardless reports whether the member went on committing without a new offset, as Java's auto-commit does.
+func (l *loss) commitsRegardless() bool {
+	return l.silence.commitInterval > 0 && l.timeWithoutProgress() > l.silence.commitInterval
 }
 
 // droppedAfterLogWasRead reports whether the member may have committed between the read of __consumer_offsets
@@ -449,4 +474,19 @@ const defaultRebalance = 60 * time.Second
 func (l *loss) wasSilentForSession() bool {
 	return l.sessionTimeout() > 0 && l.silence.known && !l.silence.idle && l.silence.commitInterval > 0 && l.silence.commitInterval < l.sessionTimeout() &&
 		l.silence.longest >= l.silenceSureToExpire()-clockSkew && l.silence.longest <= l.sessionTimeout()+l.detectionDelay()
+}
+
+// timeWithoutProgress is how long the member kept committing the same offsets before it was dropped.
+func (l *loss) timeWithoutProgress() time.Duration {
+	var moved time.Time
+	last := map[diagnose.TopicPartition]int64{}
+	for _, i := range l.history.owned[l.member.ID] {
+		c := l.history.group.History.Commits[i]
+		// Of older requests only one partition is kept, so another may first be seen late.
+		if was, seen := last[c.TopicPartition]; !c.At.After(l.droppedBy) && (moved.IsZero() || seen && was != c.Offset) {
+			moved = c.At
+		}
+		last[c.TopicPartition] = c.Offset
+	}
+	return max(0, l.silence.lastCommit.Sub(moved))
 }

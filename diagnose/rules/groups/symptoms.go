@@ -273,6 +273,9 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	lost, l := lossScope(undecided), undecided[0]
 	o := diagnose.Outcome{Urgency: diagnose.Today}
 	text := s.describeState(&o, lost, l.name())
+	if lost.areHarmless() {
+		o.Urgency = diagnose.CanWait
+	}
 	if len(lost) > 1 {
 		text = fmt.Sprintf("The last one, %s, dropped out at %s. %s", l.name(), say.Clock(l.droppedBy), text)
 	}

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // hotter is how many times the records of a usual partition one has to get before its keys
@@ -64,6 +66,12 @@ func judgeHot(t *table) diagnose.Outcome {
 	if len(hot) == 0 {
 		return diagnose.Excluded("no partition falls behind alone")
 	}
+	if t.health.Healthy() && !timeline.RisesSteadily(t.g) {
+		return diagnose.Excluded("its backlog came at once, and is worked off")
+	}
+	if shift := timeline.FindShift(t.g); shift.ReadsFell || shift.WritesRose && t.wasAsHotBefore(hot[0], shift.Began) {
+		return diagnose.Excluded("the group kept up with this skew until its rates changed")
+	}
 	slices.SortStableFunc(hot, func(a, b row) int { return cmp.Compare(b.in, a.in) })
 	r, all := hot[0], 0.0
 	for _, in := range t.measureWritesBeside(r, t.filterRows(func(x row) bool { return x.Topic == r.Topic })) {
@@ -95,3 +103,13 @@ func (t *table) measureWritesBeside(r row, rows []row) []float64 {
 }
 
 func median(rates []float64) float64 { return slices.Sorted(slices.Values(rates))[len(rates)/2] }
+
+// wasAsHotBefore reports whether a partition got nearly as large a share of its topic before a moment.
+func (t *table) wasAsHotBefore(r row, at time.Time) bool {
+	const nearly = 0.8
+	var before, now float64
+	for _, x := range t.filterRows(func(x row) bool { return x.Topic == r.Topic }) {
+		before, now = before+x.measured.CountWrittenUntil(at), now+x.measured.ArrivalOver(r.measured.In.Span, t.f.At()).PerMinute
+	}
+	return before > 0 && r.measured.CountWrittenUntil(at)/before >= nearly*r.in/now
+}

@@ -48,9 +48,9 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 	since := rows[0].stands
 	all := len(busy) > 1 && len(t.filterRows(func(r row) bool { return r.waiting > 0 && r.stands.IsZero() })) == 0
 	o := t.newOutcome(rows, t.describeStall)
-	o.Headline = fmt.Sprintf("Group %s: a consumer has made no progress for %s", t.g.ID, say.Ago(now.Sub(since)))
-	o.Past = fmt.Sprintf("Group %s had a consumer stuck in a batch", t.g.ID)
-	o.Summary = fmt.Sprintf("Consumer %s heartbeats, but commits nothing for %s. %s", t.describeMember(c.Member), namePartitions(rows), t.describeLag())
+	o.Headline = fmt.Sprintf("Group %s: a consumer has committed nothing for %s", t.g.ID, say.Ago(now.Sub(since)))
+	o.Past = fmt.Sprintf("Group %s had a consumer that committed nothing", t.g.ID)
+	o.Summary = fmt.Sprintf("Consumer %s heartbeats, and holds %s. %s", t.describeMember(c.Member), namePartitions(rows), t.describeLag())
 	o.Facts = append(o.Facts, diagnose.FactTime("since", since), diagnose.FactCount("consumers", float64(len(busy))), diagnose.FactYes("all", all))
 	o.Alternatives = []diagnose.Alternative{{Class: diagnose.StuckPartition, Because: "a consumer that polls and fails on the same record each time, or has paused, looks alike until max.poll.interval.ms expires"}}
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"
@@ -58,22 +58,20 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 		o.Members = append(o.Members, diagnose.MemberLine{Consumer: t.nameMember(b.Member), Host: hostOf(b.Member), State: "stuck for " + say.Ago(now.Sub(b.stands[0].stands))})
 	}
 	if len(busy) > 1 {
-		o.Headline = fmt.Sprintf("Group %s: %d consumers have made no progress for %s", t.g.ID, len(busy), say.Ago(now.Sub(since)))
-		o.Past = fmt.Sprintf("Group %s had %d consumers stuck in a batch", t.g.ID, len(busy))
+		o.Headline = fmt.Sprintf("Group %s: %d consumers have committed nothing for %s", t.g.ID, len(busy), say.Ago(now.Sub(since)))
+		o.Past = fmt.Sprintf("Group %s had %d consumers that committed nothing", t.g.ID, len(busy))
 		o.Summary = fmt.Sprintf("They heartbeat, but commit nothing for %s. %s", namePartitions(rows), t.describeLag())
 	}
-	rival := say.Fitting(len(busy), " It may be retrying one record.", " They may be retrying a record.")
+	rival := " I can't tell whether " + say.Fitting(len(busy), "it is", "they are") + " slow, hung or retrying."
 	if all {
-		o.Headline = fmt.Sprintf("Group %s: no consumer has made progress for %s", t.g.ID, say.Ago(now.Sub(since)))
+		o.Headline = fmt.Sprintf("Group %s: no consumer has committed for %s", t.g.ID, say.Ago(now.Sub(since)))
 		who := say.Fitting(len(busy)-1, "Both", "All "+say.Count(len(busy)))
-		o.Summary = who + " consumers still heartbeat, so they probably wait for a database or service. Less likely: a record keeps failing. " + t.describeLag()
+		o.Summary = who + " consumers still heartbeat, so they may wait for a database or service. " + t.describeLag()
 	}
 	if at := findJoinWithoutCommit(busy); !at.IsZero() {
 		o.Headline = t.describeSilent(len(busy))
-		o.Summary = fmt.Sprintf("They started at %s. Either they hang in their first batch, or this version doesn't commit. %s", say.Clock(at), t.describeLag())
+		o.Summary = fmt.Sprintf("They started at %s. Either they are still in their first batch, or this version doesn't commit. %s", say.Clock(at), t.describeLag())
 		o.Facts = append(o.Facts, diagnose.FactTime("started", at))
-	} else if all {
-		rival = ""
 	}
 	t.capUrgency(&o)
 	o.Summary, o.NamesOpen = o.Summary+rival, true
@@ -83,9 +81,9 @@ func judgeSlowBatch(t *table) diagnose.Outcome {
 			return o // it may poll all the time
 		}
 		if limit := c.polled.Add(c.limit); limit.After(now) {
-			o.Summary += fmt.Sprintf(" At %s `max.poll.interval.ms` runs out, risking duplicates.", say.Clock(limit))
+			o.Summary += fmt.Sprintf(" At %s `max.poll.interval.ms` runs out.", say.Clock(limit))
 		} else {
-			o.Summary += " Its eviction is due at " + say.Clock(at) + ", risking duplicates."
+			o.Summary += " Its eviction is due at " + say.Clock(at) + "."
 		}
 		o.NextLookSeconds = max(15, int(at.Sub(now).Seconds())+15)
 	}

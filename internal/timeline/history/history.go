@@ -223,14 +223,14 @@ func ListTopics(g *diagnose.Group) (topics []string) {
 	return topics
 }
 
-// FindOffset returns a partition's committed offset at a moment, -1 if no commit before it was read.
-func FindOffset(g *diagnose.Group, p diagnose.TopicPartition, at time.Time) int64 {
+// FindCommit returns a partition's last commit up to a moment.
+func FindCommit(g *diagnose.Group, p diagnose.TopicPartition, at time.Time) (_ diagnose.Commit, found bool) {
 	for _, c := range slices.Backward(g.History.Commits) {
 		if c.TopicPartition == p && !c.At.After(at) {
-			return c.Offset
+			return c, true
 		}
 	}
-	return -1
+	return diagnose.Commit{Offset: -1}, false
 }
 
 // ListMoves returns a partition's commits, without those that repeat an offset.

@@ -101,6 +101,8 @@ func (m replayMoment) answer(req kmsg.Request) kmsg.Response {
 		})
 	case *kmsg.DescribeConfigsRequest:
 		return describeConfigs(req, replaySettings)
+	case *kmsg.DescribeProducersRequest:
+		return describeNoProducers(req)
 	case *kmsg.DescribeLogDirsRequest:
 		return describeLogDirs()
 	}
@@ -195,4 +197,17 @@ func (m replayMoment) findOffset(ends []int64, timestamp int64) (offset, millis 
 		return -1, -1
 	}
 	return offset, m.start.UnixMilli() + 1000*int64(sort.Search(len(ends), func(s int) bool { return ends[s] > offset }))
+}
+
+// describeNoProducers answers for topics whose producers are neither idempotent nor transactional.
+func describeNoProducers(r *kmsg.DescribeProducersRequest) *kmsg.DescribeProducersResponse {
+	resp := r.ResponseKind().(*kmsg.DescribeProducersResponse)
+	for _, asked := range r.Topics {
+		topic := kmsg.DescribeProducersResponseTopic{Topic: asked.Topic}
+		for _, p := range asked.Partitions {
+			topic.Partitions = append(topic.Partitions, kmsg.DescribeProducersResponseTopicPartition{Partition: p})
+		}
+		resp.Topics = append(resp.Topics, topic)
+	}
+	return resp
 }

@@ -1,0 +1,81 @@
+package collect
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// arrivalRounds bounds the requests to a leader that look for records which came after members' last commits.
+const arrivalRounds = 8
+
+// addArrivals looks up which record came next after the last commits of members that have gone, the newest first. A member
+// that had nothing to commit is silent before any clean close, and samples a minute apart can't tell that.
+func (c *collection) addArrivals(ctx context.Context, groups []diagnose.Group) []diagnose.Group {
+	ctx, cancel := halfOf(ctx)
+	defer cancel()
+	type question struct {
+		of    *diagnose.PartitionProgress
+		after time.Time
+	}
+	open := map[diagnose.TopicPartition][]question{}
+	for _, g := range groups {
+		for i, p := range g.Progress.Partitions {
+			for _, after := range listCommitsBeforeDepartures(g, p) {
+				open[p.TopicPartition] = append(open[p.TopicPartition], question{&g.Progress.Partitions[i], after})
+			}
+		}
+	}
+	for round := 0; round < arrivalRounds && len(open) > 0 && ctx.Err() == nil; round++ {
+		next := c.r.cfg.Kafka.atMoments(func(tp diagnose.TopicPartition) time.Time { return open[tp][round].after })
+		marks, _ := askLeaders(ctx, byLeader(c.topo.without(c.deaf()), slices.Collect(maps.Keys(open))), next, pickMark)
+		for tp, m := range marks {
+			if round >= len(open[tp]) {
+				continue
+			}
+			q := open[tp][round]
+			a := diagnose.Arrival{After: q.after, Offset: q.of.End}
+			if m.offset >= 0 {
+				a.Offset, a.At = m.offset, m.at
+			}
+			q.of.Arrivals = slices.Insert(q.of.Arrivals, 0, a)
+		}
+		maps.DeleteFunc(open, func(_ diagnose.TopicPartition, all []question) bool { return len(all) <= round+1 })
+	}
+	return groups
+}
+
+// listCommitsBeforeDepartures returns, newest first, a partition's last commit before each of its owners went. Where
+// none was read, the start of the read stands for it.
+func listCommitsBeforeDepartures(g diagnose.Group, p diagnose.PartitionProgress) (moments []time.Time) {
+	if p.Misdated || p.End < 0 || g.Progress.Since.IsZero() {
+		return nil
+	}
+	records, commits := g.History.Records, g.History.Commits
+	for i, r := range slices.Backward(records) {
+		owner := slices.IndexFunc(r.Members, func(m diagnose.RecordMember) bool { return slices.Contains(m.Partitions, p.TopicPartition) })
+		if owner < 0 {
+			continue
+		}
+		id, gone := r.Members[owner].ID, g.Progress.AsOf
+		stays := p.Owner == id
+		if i+1 < len(records) {
+			gone, stays = records[i+1].At, slices.ContainsFunc(records[i+1].Members, func(m diagnose.RecordMember) bool { return m.ID == id })
+		}
+		if stays || gone.Before(g.Progress.Since) {
+			continue
+		}
+		for n := len(commits); n > 0 && (commits[n-1].At.After(gone) || commits[n-1].TopicPartition != p.TopicPartition); n-- {
+			commits = commits[:n-1]
+		}
+		after := g.Progress.Since
+		if len(commits) > 0 {
+			after = commits[len(commits)-1].At
+		}
+		moments = append(moments, after)
+	}
+	return slices.CompactFunc(moments, time.Time.Equal)
+}

@@ -1,0 +1,164 @@
+package timeline
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
+)
+
+const (
+	// OutageWait is how long a record may wait while next to nothing is read.
+	OutageWait = 5 * time.Minute
+	// longestBatch is how long a consumer with much in hand may go without a commit. One that hangs is evicted after
+	// OutageWait, and people should hear of it before then.
+	longestBatch = 3*time.Minute + 30*time.Second
+	// starvedShare of both the arrivals and the earlier pace is next to nothing.
+	starvedShare = 0.1
+	// earlierSpan is the time before the oldest unread record that gives the earlier pace.
+	earlierSpan = 30 * time.Minute
+)
+
+// LongestPause is how long its owner may go without a commit there, whatever it has in hand and however often it is replaced.
+func (p Partition) LongestPause() time.Duration {
+	if p.commitsWithin > 0 && !p.HiddenDelay {
+		return p.Delay + min(OutageWait, max(longestBatch, p.commitsWithin+sampleInterval, p.lastBatch*3/2))
+	}
+	return max(p.Delay+longestBatch, p.AllowWait())
+}
+
+// ListStarved returns the partitions whose oldest record has waited too long, although their consumers commit. Since it
+// came, the partition or the whole group has read under a tenth of both its arrivals and its earlier pace.
+func (t *Timeline) ListStarved() (starved []Partition) {
+	flows, all := t.measureFlows()
+	earlier := t.measureEarlierPace()
+	for i, p := range t.Partitions {
+		allowed := max(p.Delay+OutageWait, p.LongestPause())
+		if p.Lag == 0 || p.Owner == "" || p.Arrived.IsZero() || !flows[i].known || p.AwaitsPace() || t.now.Sub(t.AfterFreshStart(p.Arrived)) < allowed {
+			continue
+		}
+		missesItsTurn := p.Queued && !t.Rebalancing && t.now.Sub(p.Waits) >= allowed && !t.CatchesUp()
+		if missesItsTurn || all.isStarved(earlier) || flows[i].out > 0 && !t.CatchesUp() && flows[i].isStarved(earlier*flows[i].in/all.in) {
+			starved = append(starved, p)
+		}
+	}
+	return starved
+}
+
+// hasHighestLag reports whether the lag is above all of its last samples. Rates over rare commits may still be those of an earlier time.
+func (t *Timeline) hasHighestLag() bool {
+	const span = 3 * time.Minute
+	samples := withComparableLag(t.group).Lag
+	first := slices.IndexFunc(samples, func(p diagnose.LagPoint) bool { return t.now.Sub(p.At) <= span })
+	if first < 0 || len(samples)-first < 3 || slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.lastBatch > sampleInterval && t.now.Sub(p.Still) <= p.lastBatch }) {
+		return false
+	}
+	last := samples[len(samples)-1]
+	return last.Total > samples[first].Total && !slices.ContainsFunc(samples[first:], func(p diagnose.LagPoint) bool { return p.Total > last.Total })
+}
+
+// IsOverdue reports whether a record has waited for OutageWait, and the group isn't catching up.
+func (t *Timeline) IsOverdue() bool {
+	return slices.ContainsFunc(t.Partitions, func(p Partition) bool {
+		return p.Lag > 0 && !p.Arrived.IsZero() && t.now.Sub(p.Arrived) >= max(p.Delay+OutageWait, p.LongestPause())
+	}) && !t.CatchesUp()
+}
+
+// flow is the records a minute that were written and read in the last OutageWait.
+type flow struct {
+	in, out float64
+	known   bool
+}
+
+func (t *Timeline) measureFlows() (each []flow, all flow) {
+	for _, p := range t.Partitions {
+		f := p.measureFlow(t.now)
+		each, all = append(each, f), flow{all.in + f.in, all.out + f.out, true}
+	}
+	return each, all
+}
+
+func (p Partition) measureFlow(now time.Time) flow {
+	in, out := p.ArrivalOver(OutageWait, now), measureRate(p.Commits, p.Committed, now, OutageWait)
+	if p.Dropped || !in.Known() || !out.Known() {
+		return flow{}
+	}
+	f := flow{in.PerMinute, out.PerMinute, true}
+	if age := now.Sub(p.Arrived); p.Lag > 0 && age >= OutageWait { // they may have come at once, just before the span
+		f.in = max(f.in, float64(p.Lag)/age.Minutes())
+	}
+	return f
+}
+
+func (f flow) isStarved(earlier float64) bool { return f.out < starvedShare*min(f.in, earlier) }
+
+// measureEarlierPace returns the records a minute that the group read before its oldest unread record came, 0 if that
+// time is out of sight.
+func (t *Timeline) measureEarlierPace() float64 {
+	g, before := withComparableLag(t.group), t.now
+	for _, p := range t.Partitions {
+		if p.Lag > 0 && !p.Arrived.IsZero() {
+			before = earliest(before, p.Arrived)
+		}
+	}
+	from, to := history.FindLag(g, before.Add(-earlierSpan)), history.FindLag(g, before)
+	if to.At.Sub(from.At) < shortestRate {
+		return 0
+	}
+	return measureRatesBetween(from, to).Read * time.Minute.Seconds()
+}
+
+// markLongBatches finds the partitions whose owner has far more waiting than it used to read in that time. It may be at
+// work on a full batch, which Kafka can't tell from a hang until the batch is committed.
+func markLongBatches(all []Partition, now time.Time) {
+	const far = 2
+	type load struct{ waiting, usual float64 }
+	loads := map[string]load{}
+	for _, p := range all {
+		if p.Rests.IsZero() || p.Owner == "" {
+			continue
+		}
+		usual := float64(p.Lag) // without a pace, nothing shows that it is more
+		if i := slices.IndexFunc(p.Commits, func(c diagnose.Sample) bool { return p.Waits.Sub(c.T) >= shortestRate }); i >= 0 {
+			usual = (float64(p.Committed) - p.Commits[i].V) * now.Sub(p.Waits).Seconds() / p.Waits.Sub(p.Commits[i].T).Seconds()
+		}
+		loads[p.Owner] = load{loads[p.Owner].waiting + float64(p.Lag), loads[p.Owner].usual + usual}
+	}
+	for i, p := range all {
+		l := loads[p.Owner]
+		all[i].MayBeInBatch = l.waiting >= FewRecords && l.waiting > far*l.usual && !slices.ContainsFunc(all, func(x Partition) bool {
+			return p.isOwnersOtherMove(x, SmoothPause) && now.Sub(x.Still) < SmoothPause
+		})
+	}
+}
+
+// CatchesUp reports whether the group reads faster than records come: now, and as they used to. Between two bursts, any
+// pace makes the lag shrink.
+func (t *Timeline) CatchesUp() bool {
+	in, out := t.measurePace()
+	return out > in && !t.FallsShort()
+}
+
+// FallsShort reports whether the group reads less than records used to come, or has its highest lag of the last minutes.
+func (t *Timeline) FallsShort() bool {
+	_, out := t.measurePace()
+	return out > 0 && out < t.measureEarlierPace() || t.hasHighestLag()
+}
+
+// measurePace returns the records a minute that are written and read.
+func (t *Timeline) measurePace() (in, out float64) {
+	byOwner := map[string][]Partition{}
+	for _, p := range t.Partitions {
+		byOwner[p.Owner] = append(byOwner[p.Owner], p)
+	}
+	for _, owner := range slices.Sorted(maps.Keys(byOwner)) {
+		for _, p := range AlignRates(byOwner[owner], t.now) {
+			if !p.Dropped && p.Out.Known() {
+				in, out = in+p.RecentArrival(t.now).PerMinute, out+p.Out.PerMinute
+			}
+		}
+	}
+	return in, out
+}
