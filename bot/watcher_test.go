@@ -330,20 +330,23 @@ func TestUrgentTroubleBeyondTheBoundIsNamedAndMentioned(t *testing.T) {
 	})
 }
 
+// Three groups that share nothing may have stopped by chance, so a mention for one doesn't cover the next.
 func TestGroupsThatStopTogetherShareACard(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r, w := newWatched(t)
-		r.start()
-		defer r.stop()
-		for _, group := range []string{"orders", "pay", "mail"} {
-			w.stop(group, diagnose.SlowBatch, 2*time.Minute) // found one by one, as their patience ends
-			pass(20 * time.Second)
-		}
-		pass(2 * time.Minute)
-		if got := r.slack.thread(); len(r.slack.roots()) != 1 || !strings.HasPrefix(got, "🔴 3 groups stopped committing") || len(r.mentioned()) != 1 {
-			t.Errorf("mentioned %v in\n%s", r.mentioned(), got)
-		}
-	})
+	for apart, mentions := range map[time.Duration]int{5 * time.Second: 1, 20 * time.Second: 3} {
+		in(t, func(t *testing.T) {
+			r, w := newWatched(t)
+			r.start()
+			defer r.stop()
+			for _, group := range []string{"orders", "pay", "mail"} {
+				w.stop(group, diagnose.SlowBatch, 2*time.Minute) // found one by one, as their patience ends
+				pass(apart)
+			}
+			pass(2 * time.Minute)
+			if got := r.slack.thread(); len(r.slack.roots()) != 1 || !strings.HasPrefix(got, "🔴 3 groups stopped committing") || len(r.mentioned()) != mentions {
+				t.Errorf("%s apart: mentioned %v in\n%s", apart, r.mentioned(), got)
+			}
+		})
+	}
 }
 
 // silenceOutage has a group lose its members where there is no Alertmanager, and anna silence it.

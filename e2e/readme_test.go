@@ -60,7 +60,7 @@ func TestReadme(t *testing.T) {
 
 	over, ended := make(chan struct{}), make(chan error, 1)
 	go func() {
-		_, err := c.Run(ctx, "process-gone", lab.Params{Release: over})
+		_, err := c.Run(ctx, "process-gone", lab.Params{Release: over, Session: 10 * time.Second, Heartbeat: time.Second})
 		ended <- err
 	}()
 	var cards []*slackdouble.Message
