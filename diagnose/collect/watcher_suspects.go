@@ -54,7 +54,7 @@ func (w *Watcher) Suspects() Suspicion {
 		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
 		ended := w.habits[id].evidence().Replaced || !lostMember && !w.lessons[id].IsJob() && (r.wasBrief() || w.habits[id].hasEnded())
 		failedAt, failed := w.connectors.sinks[id]
-		if !late && !failed && !w.diversions.groups[id] && !w.hasPaused(r) && !w.hasLoneRecord(r, now) && !r.fellBehind && !lostMember && !r.hasNewlyUnowned(now) || r.missed > 0 || r.last() == nil || ended && !failed || w.isIgnored(id, now) {
+		if !late && !failed && !w.diversions.groups[id] && !w.mayBeResting(r) && !w.hasLoneRecord(r, now) && !r.fellBehind && !lostMember && !r.hasNewlyUnowned(now) || r.missed > 0 || r.last() == nil || ended && !failed || w.isIgnored(id, now) {
 			continue
 		}
 		s := Suspect{Group: id, Changed: latest(latest(r.last().At, r.upset), failedAt)}
@@ -100,10 +100,10 @@ func (r *groupRing) hasNewlyUnowned(now time.Time) bool {
 	return r.unowned > 0 && now.Sub(time.Unix(int64(r.unownedAt)*60, 0)) < unownedFor
 }
 
-// hasPaused reports whether a partition with lag has not moved between two samples, in a group
+// mayBeResting reports whether a partition with lag has not moved between two samples, in a group
 // that isn't known to commit rarely. Samples date a stall up to two minutes late; a diagnosis
 // reads the commit itself.
-func (w *Watcher) hasPaused(r *groupRing) bool {
+func (w *Watcher) mayBeResting(r *groupRing) bool {
 	if r.health == nil || !r.hasMembers() || r.lag.last.total() <= int64(len(r.rests)) || w.habits[r.id].evidence().CommitPauseSeconds > 0 {
 		return false
 	}

@@ -195,7 +195,7 @@ func describeGroup(f *groups.Membership) string {
 	} else if known {
 		words += " and a lag of " + lag
 	}
-	if f.MeasuredHealthy(facts.OfGroup(g.ID)) && len(st.Members) > 0 && !timeline.Of(f, g).MissesCommits() {
+	if f.MeasuredHealthy(facts.OfGroup(g.ID)) && len(st.Members) > 0 && timeline.Of(f, g).CommitsAsUsual() {
 		words += ", and keeps up"
 	}
 	// A group runs on two protocols for years without anybody noticing.

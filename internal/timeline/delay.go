@@ -3,8 +3,6 @@ package timeline
 import (
 	"slices"
 	"time"
-
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // Retry topics hold their records on purpose.
@@ -23,13 +21,12 @@ func (p Partition) AllowWait() time.Duration {
 
 // ruleOutHiddenDelays takes that excuse from a partition that is past the group's max_lag, or whose owner lets an
 // ordinary one stall too.
-func ruleOutHiddenDelays(all []Partition, g *diagnose.Group, now time.Time) {
-	limit := time.Duration(g.MaxLagSeconds) * time.Second
+func (t *Timeline) ruleOutHiddenDelays(all []Partition) {
 	for i, p := range all {
 		if !p.HiddenDelay || p.Rests.IsZero() {
 			continue
 		}
-		ownerStalls := slices.ContainsFunc(all, func(x Partition) bool { return x.Owner == p.Owner && !x.HiddenDelay && x.Stalled(now) })
-		all[i].HiddenDelay = !ownerStalls && (limit == 0 || now.Sub(p.Rests) <= limit)
+		ownerStalls := slices.ContainsFunc(all, func(x Partition) bool { return x.Owner == p.Owner && !x.HiddenDelay && x.Stalled() })
+		all[i].HiddenDelay = !ownerStalls && (t.MaxLag == 0 || t.now.Sub(p.Rests) <= t.MaxLag)
 	}
 }

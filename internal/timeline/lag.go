@@ -58,9 +58,9 @@ func (t *Timeline) SumLag() (Partition, bool) {
 	if !g.LagReading.Usable() || n == 0 || now.Sub(g.Lag[n-1].At) > FreshLag {
 		return Partition{}, false
 	}
-	var p Partition
+	p := Partition{of: t}
 	if g.Lag[n-1].EndTotal == 0 { // a share group has lag, and no offsets that it comes from
-		return Partition{Lag: g.Lag[n-1].Total, Arrived: now}, true
+		return Partition{Lag: g.Lag[n-1].Total, Arrived: now, of: t}, true
 	}
 	var pauses []time.Duration
 	for i, x := range g.Lag {

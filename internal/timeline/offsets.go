@@ -63,6 +63,8 @@ type Partition struct {
 	SyncBlocked bool
 	// Untracked says that the group has no offsets at all, so that nothing shows what it has read.
 	Untracked bool
+
+	of *Timeline
 	// commitsWithin is how soon after their arrival the group was seen to commit records; 0 if that is unknown or long.
 	commitsWithin time.Duration
 	// lastBatch is how long its owner took for its last full batch, 0 without one.
@@ -71,30 +73,8 @@ type Partition struct {
 	step int64
 }
 
-// Patience is how long the partition may rest before it has stalled.
-func (p Partition) Patience() time.Duration { return max(p.Delay+MinPatience, UsualPauses*p.Pause) }
-
-// PausesForRecords says that its pause may be the topic's rather than the consumer's: it had kept up,
-// and committed a single record.
-func (p Partition) PausesForRecords() bool {
-	return p.step > 0 && p.step <= 1+MarkerLag && p.Arrived.After(p.Still)
-}
-
-// Stalled says that the partition has rested for longer than its habit allows.
-func (p Partition) Stalled(now time.Time) bool {
-	return !p.Rests.IsZero() && !p.Queued && now.Sub(p.Rests) >= p.Patience()
-}
-
-// MissesCommits says that a partition has rested for several of its usual pauses. Within its
-// patience that is no sign, but the group can't be said to keep up.
-func (t *Timeline) MissesCommits() bool {
-	return slices.ContainsFunc(t.Partitions, func(p Partition) bool {
-		long := max(SmoothPause, UsualPauses*p.Pause)
-		return !p.Rests.IsZero() && !p.Queued && p.Pause > 0 && t.now.Sub(p.Still) > long && float64(p.Lag) > max(FewRecords, p.In.PerMinute*long.Minutes())
-	})
-}
-
-func measurePartitions(g *diagnose.Group, t Members, now time.Time) []Partition {
+func (t *Timeline) measurePartitions() []Partition {
+	g, now := t.group, t.now
 	if !g.Progress.Usable() {
 		return nil
 	}
@@ -109,7 +89,7 @@ func measurePartitions(g *diagnose.Group, t Members, now time.Time) []Partition 
 		}
 	}
 	for i, x := range g.Progress.Partitions {
-		p := Partition{PartitionProgress: x, Pause: time.Duration(max(x.PauseSeconds, g.Habit.CommitPauseSeconds)) * time.Second}
+		p := Partition{PartitionProgress: x, of: t, Pause: time.Duration(max(x.PauseSeconds, g.Habit.CommitPauseSeconds)) * time.Second}
 		p.Untracked = untracked
 		if p.Owner == "" && t.Rebalancing { // DescribeGroups shows no assignment meanwhile
 			p.Owner = t.owners[x.TopicPartition]
@@ -151,7 +131,7 @@ func measurePartitions(g *diagnose.Group, t Members, now time.Time) []Partition 
 	dropTopicPauses(out, g.Habit)
 	markQueued(out, g, now)
 	markLongBatches(out, now)
-	ruleOutHiddenDelays(out, g, now)
+	t.ruleOutHiddenDelays(out)
 	return out
 }
 
@@ -197,11 +177,6 @@ func (p Partition) misdated() bool {
 	return !p.EndsObserved && (p.Misdated || slices.ContainsFunc(p.Commits, func(c diagnose.Sample) bool {
 		return slices.ContainsFunc(p.Ends, func(e diagnose.Sample) bool { return e.T.Equal(c.T) && e.V < c.V })
 	}))
-}
-
-// HasStopped says that its offset has rested for several of its usual pauses, so that Out is the pace of an earlier time.
-func (p Partition) HasStopped(now time.Time) bool {
-	return p.Stalled(now) || !p.Rests.IsZero() && !p.Queued && p.Pause > 0 && now.Sub(p.Rests) > max(MinPatience/2+p.Delay, UsualPauses*p.Pause)
 }
 
 // measureLastStep is how far a partition's offset last moved, 0 without two commits.
@@ -256,7 +231,7 @@ func (p *Partition) dateLag(started, now time.Time) {
 // its end. That consumer doesn't let records wait.
 func dropTopicPauses(all []Partition, habit diagnose.Habit) {
 	for i, p := range all {
-		if p.PausesForRecords() && habit.CommitPauseSeconds == 0 && slices.ContainsFunc(all, func(x Partition) bool {
+		if p.pausesForRecords() && habit.CommitPauseSeconds == 0 && slices.ContainsFunc(all, func(x Partition) bool {
 			return x.Owner == p.Owner && x.Owner != "" && x.Lag == 0 && x.Still.Sub(p.Rests) > SmoothPause
 		}) {
 			all[i].Pause = 0

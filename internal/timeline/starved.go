@@ -12,22 +12,11 @@ import (
 const (
 	// OutageWait is how long a record may wait while next to nothing is read.
 	OutageWait = 5 * time.Minute
-	// longestBatch is how long a consumer with much in hand may go without a commit. One that hangs is evicted after
-	// OutageWait, and people should hear of it before then.
-	longestBatch = 3*time.Minute + 30*time.Second
 	// starvedShare of both the arrivals and the earlier pace is next to nothing.
 	starvedShare = 0.1
 	// earlierSpan is the time before the oldest unread record that gives the earlier pace.
 	earlierSpan = 30 * time.Minute
 )
-
-// LongestPause is how long its owner may go without a commit there, whatever it has in hand and however often it is replaced.
-func (p Partition) LongestPause() time.Duration {
-	if p.commitsWithin > 0 && !p.HiddenDelay {
-		return p.Delay + min(OutageWait, max(longestBatch, p.commitsWithin+sampleInterval, p.lastBatch*3/2))
-	}
-	return max(p.Delay+longestBatch, p.AllowWait())
-}
 
 // ListStarved returns the partitions whose oldest record has waited too long, although their consumers commit. Since it
 // came, the partition or the whole group has read under a tenth of both its arrivals and its earlier pace.

@@ -14,6 +14,8 @@ type Timeline struct {
 	Members
 	// Partitions are in the order of the evidence, and empty if they weren't read.
 	Partitions []Partition
+	// MaxLag is how far behind the configuration lets the group be, 0 where it says nothing.
+	MaxLag time.Duration
 
 	group *diagnose.Group
 	now   time.Time
@@ -21,8 +23,8 @@ type Timeline struct {
 
 // Build works out a group's timeline.
 func Build(g *diagnose.Group, now time.Time) *Timeline {
-	t := &Timeline{Members: readMembers(g, now), group: g, now: now}
-	t.Partitions = measurePartitions(g, t.Members, now)
+	t := &Timeline{Members: readMembers(g, now), MaxLag: time.Duration(g.MaxLagSeconds) * time.Second, group: g, now: now}
+	t.Partitions = t.measurePartitions()
 	return t
 }
 

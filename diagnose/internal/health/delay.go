@@ -37,7 +37,7 @@ func (g *group) allowForDelay(signs []diagnose.Sign) []diagnose.Sign {
 			return p.Lag > 0 && (s.Partition.Topic == "" || p.TopicPartition == s.Partition)
 		})
 		switch {
-		case s.State != diagnose.Unwell || g.limit > 0:
+		case s.State != diagnose.Unwell || g.MaxLag > 0:
 		case !g.alerted() && !slices.ContainsFunc(g.parts, isOverdue):
 			signs[i] = g.deferSign(s, g.now.Add(timeline.MinPatience))
 		case s.Urgency == diagnose.ActNow && haveHiddenDelays(behind):

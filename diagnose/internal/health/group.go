@@ -19,11 +19,6 @@ const (
 	abandonedAfter = 5 * 24 * time.Hour
 	// unmissedAfter is how long a topic must have gone unread to show that nobody misses it.
 	unmissedAfter = 24 * time.Hour
-	// firstCommit is how long a group without a habit may take for a commit: checkpoints
-	// of 10 minutes are common.
-	firstCommit = 12 * time.Minute
-	// newPartition is how long consumers may take to see one (metadata.max.age.ms).
-	newPartition = 5 * time.Minute
 	// trialRun is too short a life to show that anybody depends on a group.
 	trialRun = 30 * time.Second
 	// shippedLossAlert only repeats what a diagnosis has found.
@@ -45,8 +40,6 @@ type group struct {
 	f     *facts.Facts
 	now   time.Time
 	parts []timeline.Partition
-	// limit is how far behind the configuration lets it be, 0 where it says nothing.
-	limit time.Duration
 	kind  readers.Kind
 }
 
@@ -55,7 +48,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 	if _, described := facts.State(of); !described || !of.Usable() {
 		return FromSigns(facts.OfGroup(of.ID), nil, false)
 	}
-	g := &group{Group: of, Timeline: timeline.Of(f, of), f: f, now: f.At(), limit: time.Duration(of.MaxLagSeconds) * time.Second}
+	g := &group{Group: of, Timeline: timeline.Of(f, of), f: f, now: f.At()}
 	g.kind = readers.KindOf(of)
 	g.parts = slices.Clone(g.Partitions)
 	total, summed := g.SumLag()
@@ -84,7 +77,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 		signs = signs[i : i+1]
 	}
 	// A habit that exists and could not be read just now might excuse any of them.
-	if of.History.Status == diagnose.StatusTimeout && g.limit == 0 && !g.alerted() && of.Habit == (diagnose.Habit{}) {
+	if of.History.Status == diagnose.StatusTimeout && g.MaxLag == 0 && !g.alerted() && of.Habit == (diagnose.Habit{}) {
 		for i := range signs {
 			signs[i] = g.deferSign(signs[i], g.now.Add(time.Minute))
 		}
@@ -133,7 +126,7 @@ func (g *group) wasCutShort(p timeline.Partition) bool {
 		return false
 	}
 	last, read := history.FindCommit(g.Group, p.TopicPartition, p.CommitAt)
-	return read && last.Offset < p.Committed && g.mayHaveStalled(p) || len(p.Ends) == 0 && p.Oldest.IsZero()
+	return read && last.Offset < p.Committed && p.Resting() || len(p.Ends) == 0 && p.Oldest.IsZero()
 }
 
 // findUnmeasuredLag finds lag that is old or large, and of which nothing shows whether it moves.
@@ -235,14 +228,14 @@ func (g *group) findStalls() []diagnose.Sign {
 	if g.Count == 0 {
 		return g.findUnread()
 	}
-	if g.IsJob() && g.now.Sub(g.Started) < timeline.MinPatience/2 && g.limit == 0 && !g.failedIn(g.Runs[len(g.Runs)-1]) {
+	if g.IsJob() && g.now.Sub(g.Started) < timeline.MinPatience/2 && g.MaxLag == 0 && !g.failedIn(g.Runs[len(g.Runs)-1]) {
 		return nil // a job's next run has only just begun
 	}
 	var out []diagnose.Sign
 	for _, kind := range []diagnose.SignKind{diagnose.SignStalled, diagnose.SignUnread} {
 		parts := g.filter(func(p timeline.Partition) bool {
 			unowned := p.Owner == "" && p.Topic != "" && !g.Rebalancing
-			return g.mayHaveStalled(p) && unowned == (kind == diagnose.SignUnread)
+			return p.Resting() && unowned == (kind == diagnose.SignUnread)
 		})
 		if len(parts) > 0 {
 			out = append(out, g.newStallSign(kind, parts))
@@ -253,11 +246,11 @@ func (g *group) findStalls() []diagnose.Sign {
 
 // newStallSign sums up the partitions that have stalled. Until the first has, it is left open.
 func (g *group) newStallSign(kind diagnose.SignKind, parts []timeline.Partition) diagnose.Sign {
-	if stalled := slices.DeleteFunc(slices.Clone(parts), func(p timeline.Partition) bool { return g.stallsAt(p).After(g.now) }); len(stalled) > 0 {
+	if stalled := slices.DeleteFunc(slices.Clone(parts), func(p timeline.Partition) bool { return !p.IsOutage() }); len(stalled) > 0 {
 		parts = stalled
 	}
-	first := slices.MinFunc(parts, func(a, b timeline.Partition) int { return g.stallsAt(a).Compare(g.stallsAt(b)) })
-	if first.Untracked && kind == diagnose.SignStalled && g.limit == 0 && !g.alerted() {
+	first := slices.MinFunc(parts, func(a, b timeline.Partition) int { return a.OutageAt().Compare(b.OutageAt()) })
+	if first.Untracked && kind == diagnose.SignStalled && g.MaxLag == 0 && !g.alerted() {
 		return g.newSign(kind, diagnose.UrgencyUnknown, parts) // some readers never commit, and no wait would tell
 	}
 	if kind == diagnose.SignStalled && !slices.ContainsFunc(parts, func(p timeline.Partition) bool { return !p.LagMayBeMarkers() }) {
@@ -267,64 +260,33 @@ func (g *group) newStallSign(kind diagnose.SignKind, parts []timeline.Partition)
 	if !slices.ContainsFunc(parts, func(p timeline.Partition) bool { return !p.SyncBlocked }) {
 		s = withUrgency(s, diagnose.Today) // these records are read on the source cluster
 	}
-	if haveHiddenDelays(parts) && g.limit == 0 {
+	if haveHiddenDelays(parts) && g.MaxLag == 0 {
 		s = withUrgency(s, diagnose.Today)
 	}
 	s.Partial = g.stillConsumes()
-	return g.deferSign(s, g.stallsAt(first))
+	return g.deferSign(s, first.OutageAt())
 }
 
 // stillConsumes reports whether an offset moves, or a member has nothing that waits for it. An idle partition
 // says nothing for a member that lets another one wait.
 func (g *group) stillConsumes() bool {
 	stalls := map[string]bool{"": true}
-	for _, p := range g.filter(g.mayHaveStalled) {
+	for _, p := range g.filter(timeline.Partition.Resting) {
 		stalls[p.Owner] = true
 	}
 	return slices.ContainsFunc(g.parts, func(p timeline.Partition) bool {
 		moves := g.now.Sub(p.Still) < p.Patience()/2 || p.Still.IsZero() && p.Out.PerMinute > 0
-		return !stalls[p.Owner] || moves && !g.mayHaveStalled(p)
+		return !stalls[p.Owner] || moves && !p.Resting()
 	})
-}
-
-// mayHaveStalled holds from half of a partition's patience: it is then no longer known to be well.
-// Only a consumer that was seen to let records wait earns more than the least patience for that.
-func (g *group) mayHaveStalled(p timeline.Partition) bool {
-	patience := timeline.Partition{Pause: p.Pause}.Patience() // a delay is known only by a name, which proves no health
-	if p.PausesForRecords() && g.Habit.CommitPauseSeconds == 0 {
-		patience = timeline.MinPatience
-	}
-	return !p.Rests.IsZero() && !p.Queued && (g.now.Sub(p.Rests) >= max(patience/2, g.limit) || !g.stallsAt(p).After(g.now)) || g.overLimit(p)
-}
-
-func (g *group) overLimit(p timeline.Partition) bool {
-	return g.limit > 0 && !p.Rests.IsZero() && !p.Queued && g.now.Sub(p.Rests) > g.limit
-}
-
-// stallsAt is when a resting partition has used up its patience.
-func (g *group) stallsAt(p timeline.Partition) time.Time {
-	switch {
-	case g.limit > 0:
-		return p.Rests.Add(g.limit)
-	case p.Committed < 0 && p.Owner == "":
-		return p.Rests.Add(newPartition)
-	case p.Untracked && !g.HasRestartedSince(p.Rests):
-		return p.Rests.Add(firstCommit)
-	}
-	latest := g.AfterFreshStart(p.Waits).Add(p.LongestPause())
-	if p.MayBeInBatch || p.Lag == 1 {
-		return latest
-	}
-	return facts.Earliest(g.AfterFreshStart(p.Rests).Add(p.AllowWait()), latest)
 }
 
 // findUnread judges the lag of a group without members.
 func (g *group) findUnread() []diagnose.Sign {
 	parts := g.filter(func(p timeline.Partition) bool {
-		return p.Lag > 0 && (!g.assignsItself() || p.Stalled(g.now) || g.overLimit(p))
+		return p.Lag > 0 && (!g.assignsItself() || p.Stalled())
 	})
 	if len(parts) == 0 {
-		if resting := g.filter(g.mayHaveStalled); len(resting) > 0 {
+		if resting := g.filter(timeline.Partition.Resting); len(resting) > 0 {
 			return []diagnose.Sign{g.newStallSign(diagnose.SignStalled, resting)}
 		}
 		return nil
@@ -350,12 +312,12 @@ func (g *group) findUnread() []diagnose.Sign {
 		pause = 0 // it died, and a few runs don't show that it always ends so
 	}
 	switch {
-	case g.limit > 0 && (s.Since.IsZero() || idle > g.limit):
-	case g.assignsItself() && !g.kind.Standby && g.limit == 0 && idle < abandonedAfter && slices.ContainsFunc(parts, g.BrokeItsPace):
+	case g.MaxLag > 0 && (s.Since.IsZero() || idle > g.MaxLag):
+	case g.assignsItself() && !g.kind.Standby && g.MaxLag == 0 && idle < abandonedAfter && slices.ContainsFunc(parts, g.BrokeItsPace):
 	case g.alerted() && (pause > 0 && !failed || g.assignsItself()):
 		s = withUrgency(s, diagnose.Today)
 	case g.alerted(), s.Since.IsZero():
-	case g.limit > 0, pause > 0 && !failed && idle < pause*3/2+time.Minute:
+	case g.MaxLag > 0, pause > 0 && !failed && idle < pause*3/2+time.Minute:
 		s.Kind, s.HabitSeconds = diagnose.SignBetweenRuns, int(pause.Seconds())
 		s = withUrgency(s, diagnose.NothingToDo)
 	case idle >= max(abandonedAfter, 3*time.Duration(g.Habit.RunPauseSeconds)*time.Second) && !failed, g.Habit.Replaced: // a weekly job is overdue first
@@ -401,7 +363,7 @@ func (g *group) failedIn(r timeline.Run) bool {
 	}
 	moved := slices.ContainsFunc(g.parts, func(p timeline.Partition) bool { return p.Still.After(r.From) })
 	return slices.ContainsFunc(g.parts, func(p timeline.Partition) bool {
-		return p.Rests.Before(r.From) && (p.Stalled(g.now) || !moved && !p.Rests.IsZero() && !p.LagMayBeMarkers())
+		return p.Rests.Before(r.From) && (p.Stalled() || !moved && !p.Rests.IsZero() && !p.LagMayBeMarkers())
 	})
 }
 

@@ -269,7 +269,7 @@ func TestAYoungGroupsPartitionsWaitTheirTurn(t *testing.T) {
 		g.History.Commits = []diagnose.Commit{
 			{At: ago(7), TopicPartition: read.TopicPartition, Offset: read.Committed - 99}, {At: ago(2), TopicPartition: read.TopicPartition, Offset: read.Committed},
 		}
-		if got := timeline.Build(&g, askedAt).Partitions[1].Stalled(askedAt); got != stalled {
+		if got := timeline.Build(&g, askedAt).Partitions[1].Stalled(); got != stalled {
 			t.Errorf("beside a lag of %d, stalled: %v", lag, got)
 		}
 	}
@@ -277,7 +277,7 @@ func TestAYoungGroupsPartitionsWaitTheirTurn(t *testing.T) {
 
 func TestAGroupThatMissesCommitsDoesNotKeepUp(t *testing.T) {
 	for rested, want := range map[int]bool{4: false, 30: true} {
-		if g := groupOf([]int{900}, stopped(rested), flowing(3, 1, 1)); timeline.Build(&g, askedAt).MissesCommits() != want {
+		if g := groupOf([]int{900}, stopped(rested), flowing(3, 1, 1)); timeline.Build(&g, askedAt).CommitsAsUsual() == want {
 			t.Errorf("no commit for %d s: want %v", rested, want)
 		}
 	}

@@ -30,8 +30,8 @@ func (g *group) findBehind(parts []timeline.Partition) []diagnose.Sign {
 		// A consumer that kept up until its last commit has stopped; it has no pace to be slow at.
 		// Samples of the whole group's lag don't show whether it kept up.
 		keptUp := p.Topic == "" || !p.Arrived.Before(p.Still.Add(-timeline.SmoothPause))
-		stopped := g.Count > 0 && g.mayHaveStalled(p) && keptUp
-		if !p.Dropped && !p.Stalled(g.now) && !stopped {
+		stopped := g.Count > 0 && p.Resting() && keptUp
+		if !p.Dropped && !p.Stalled() && !stopped {
 			byOwner[p.Owner] = append(byOwner[p.Owner], p)
 		}
 	}
@@ -70,7 +70,7 @@ func (g *group) measureBacklog(parts []timeline.Partition) (diagnose.Sign, bool)
 			rated = rated && p.In.Known() && (p.Out.Known() || p.Committed < 0)
 		}
 	}
-	patience, age := cmp.Or(g.limit, g.allowLag(worst)), g.now.Sub(worst.Arrived)
+	patience, age := cmp.Or(g.MaxLag, g.allowLag(worst)), g.now.Sub(worst.Arrived)
 	if s.Records < timeline.FewRecords || age < patience/2 && !worst.AwaitsPace() {
 		return s, false
 	}
@@ -84,9 +84,9 @@ func (g *group) measureBacklog(parts []timeline.Partition) (diagnose.Sign, bool)
 	// Timestamps that show no record may just be old.
 	arrivalSeen := in > 0 || worst.EndsObserved || out*worst.Recheck.Span().Minutes() >= 5 || worst.Topic == ""
 	switch shrinks := out > sameRate*in && arrivalSeen; {
-	case delay < patience && (!shrinks || delay < patience/4 || g.limit > 0):
+	case delay < patience && (!shrinks || delay < patience/4 || g.MaxLag > 0):
 		return s, false
-	case g.limit > 0, shrinks && g.alerted():
+	case g.MaxLag > 0, shrinks && g.alerted():
 		s = withUrgency(s, diagnose.Today)
 	case shrinks && worst.In.Known():
 		s.State, s.Urgency = diagnose.Recovering, diagnose.NothingToDo
@@ -202,13 +202,13 @@ func UrgentIn(g *diagnose.Group, h diagnose.Health) time.Duration {
 // judgeByWait lets the age of the oldest unread record decide what rates alone can't. A backlog is an outage where next to
 // nothing of it is read, and trouble once it is overdue. A younger one may be a burst or a pause, unless it keeps growing.
 func (g *group) judgeByWait(behind []diagnose.Sign) []diagnose.Sign {
-	if g.limit > 0 || g.IsJob() {
+	if g.MaxLag > 0 || g.IsJob() {
 		return behind
 	}
-	waiting := g.filter(func(p timeline.Partition) bool { return p.Lag > 0 && !g.mayHaveStalled(p) })
+	waiting := g.filter(func(p timeline.Partition) bool { return p.Lag > 0 && !p.Resting() })
 	isUnwell, wait := len(behind) > 0 && behind[0].State == diagnose.Unwell, g.MeasureWait()
 	urgency := diagnose.Today
-	switch starved := slices.DeleteFunc(g.ListStarved(), g.mayHaveStalled); {
+	switch starved := slices.DeleteFunc(g.ListStarved(), timeline.Partition.Resting); {
 	case len(starved) > 0 && isUnwell:
 		return []diagnose.Sign{withUrgency(behind[0], diagnose.ActNow)}
 	case len(starved) > 0:

@@ -24,7 +24,7 @@ func (g *group) findEndedSync() []diagnose.Sign {
 		return nil
 	}
 	last := slices.MaxFunc(dated, func(a, b timeline.Partition) int { return a.Still.Compare(b.Still) })
-	if g.now.Sub(last.Still) < max(last.Patience(), g.limit) {
+	if g.now.Sub(last.Still) < max(last.Patience(), g.MaxLag) {
 		return nil
 	}
 	s := g.newSign(diagnose.SignUnread, diagnose.UrgencyUnknown, dated)

@@ -44,7 +44,7 @@ func Lines(f *facts.Facts, about diagnose.Finding) []diagnose.PartitionLine {
 		if !r.stands.IsZero() {
 			l.StillSince = cmp.Or(r.measured.Rests, r.stands)
 		}
-		if !r.stands.IsZero() || r.measured.HasStopped(f.At()) { // in a crash loop, it stands under no consumer for long
+		if !r.stands.IsZero() || r.measured.Resting() { // in a crash loop, it stands under no consumer for long
 			r.in, r.out = r.measured.RecentArrival(f.At()).PerMinute, 0
 		}
 		if gains := math.Round(r.in - r.out); r.rated {

@@ -76,7 +76,7 @@ func judgeBelowStart(t *table) (diagnose.Outcome, bool) {
 	deleted, _ := t.health.Sign(diagnose.SignDeleted)
 	rows := t.filterRows(func(r row) bool {
 		tried := len(t.st.Members) > 0 || history.HadMembersAfter(t.g, r.Still.Add(together))
-		return r.TopicPartition == deleted.Partition && tried && r.measured.Stalled(t.f.At())
+		return r.TopicPartition == deleted.Partition && tried && r.measured.Stalled()
 	})
 	if len(rows) == 0 {
 		return diagnose.Outcome{}, false

@@ -42,9 +42,9 @@ func openTransactionRule(all *tables) facts.Rule {
 func (t *table) stoppedWithTransaction(r row) bool {
 	moment := max(together, 2*r.measured.Pause)
 	if x, ok := t.findTransaction(r); ok && !t.g.Progress.Transactions[x].Started.IsZero() && !isOrphaned(t.g.Progress.Transactions[x], r) {
-		return t.g.Progress.Transactions[x].Started.Sub(r.Still).Abs() <= moment && r.measured.Stalled(t.f.At())
+		return t.g.Progress.Transactions[x].Started.Sub(r.Still).Abs() <= moment && r.measured.Stalled()
 	}
-	return r.measured.Stalled(t.f.At()) && float64(r.waiting) <= r.measured.In.PerMinute*moment.Minutes()
+	return r.measured.Stalled() && float64(r.waiting) <= r.measured.In.PerMinute*moment.Minutes()
 }
 
 // isOrphaned says that the coordinator knows nothing of the open transaction, as find-hanging

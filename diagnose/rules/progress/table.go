@@ -82,7 +82,7 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 		mayBeOnPurpose := p.HiddenDelay && !r.held
 		// A consumer is not to blame for the time before it got the partition.
 		if !p.Rests.IsZero() && !t.health.Healthy() && !p.LagMayBeMarkers() && !mayBeOnPurpose && (!r.held || p.Lag > markers) {
-			if p.Rests = facts.Latest(p.Rests, t.assignedAt(r)); p.Stalled(f.At()) {
+			if p = p.Since(t.assignedAt(r)); p.Stalled() {
 				r.stands = p.Rests
 			}
 		}

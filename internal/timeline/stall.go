@@ -1,0 +1,89 @@
+package timeline
+
+import (
+	"slices"
+	"time"
+)
+
+// This file is the only one that says when a partition has stalled. An offset that stands still while records wait is
+// first nothing, then resting, then stalled, and then an outage.
+
+const (
+	// firstCommit is how long a group without a habit may take for a commit: checkpoints of 10 minutes are common.
+	firstCommit = 12 * time.Minute
+	// newPartition is how long consumers may take to see one (metadata.max.age.ms).
+	newPartition = 5 * time.Minute
+	// LongestBatch is how long a consumer with much in hand may go without a commit. One that hangs is evicted after
+	// OutageWait, and people should hear of it before then.
+	LongestBatch = 3*time.Minute + 30*time.Second
+)
+
+// Stalled reports whether records have waited at an unchanged offset for longer than its habit allows. That has a cause.
+func (p Partition) Stalled() bool {
+	return p.isWaiting() && p.of.now.Sub(p.Rests) >= p.Patience() || p.IsOutage()
+}
+
+// IsOutage reports whether they have waited for longer than a full batch or a restart would explain.
+func (p Partition) IsOutage() bool { return p.isWaiting() && !p.OutageAt().After(p.of.now) }
+
+// Since returns the partition as one sees it who got it at a moment.
+func (p Partition) Since(at time.Time) Partition {
+	p.Rests, p.Waits = latest(p.Rests, at), latest(p.Waits, at)
+	return p
+}
+
+// Resting holds from half of a partition's patience, and in an outage. It is then no longer known to be well, and
+// Out is the pace of an earlier time. Only a consumer that was seen to let records wait earns more than the least patience.
+func (p Partition) Resting() bool {
+	patience := Partition{Pause: p.Pause}.Patience() // a delay is known only by a name, which proves no health
+	if p.pausesForRecords() && p.of.group.Habit.CommitPauseSeconds == 0 {
+		patience = MinPatience
+	}
+	return p.isWaiting() && p.of.now.Sub(p.Rests) >= max(patience/2, p.of.MaxLag) || p.IsOutage()
+}
+
+func (p Partition) isWaiting() bool { return !p.Rests.IsZero() && !p.Queued }
+
+// OutageAt is when a resting partition becomes an outage.
+func (p Partition) OutageAt() time.Time {
+	t := p.of
+	switch {
+	case t.MaxLag > 0:
+		return p.Rests.Add(t.MaxLag)
+	case p.Committed < 0 && p.Owner == "":
+		return p.Rests.Add(newPartition)
+	case p.Untracked && !t.HasRestartedSince(p.Rests):
+		return p.Rests.Add(firstCommit)
+	}
+	last := t.AfterFreshStart(p.Waits).Add(p.LongestPause())
+	if p.MayBeInBatch || p.Lag == 1 {
+		return last
+	}
+	return earliest(t.AfterFreshStart(p.Rests).Add(p.AllowWait()), last)
+}
+
+// Patience is how long its habit lets the partition rest.
+func (p Partition) Patience() time.Duration { return max(p.Delay+MinPatience, UsualPauses*p.Pause) }
+
+// LongestPause is how long its owner may go without a commit there, whatever it has in hand and however often it is replaced.
+func (p Partition) LongestPause() time.Duration {
+	if p.commitsWithin > 0 && !p.HiddenDelay {
+		return p.Delay + min(OutageWait, max(LongestBatch, p.commitsWithin+sampleInterval, p.lastBatch*3/2))
+	}
+	return max(p.Delay+LongestBatch, p.AllowWait())
+}
+
+// pausesForRecords says that its pause may be the topic's rather than the consumer's: it had kept up, and committed a
+// single record.
+func (p Partition) pausesForRecords() bool {
+	return p.step > 0 && p.step <= 1+MarkerLag && p.Arrived.After(p.Still)
+}
+
+// CommitsAsUsual reports whether no partition with a backlog has skipped several commits. That is too little for a
+// sign, and too much to say that the group keeps up.
+func (t *Timeline) CommitsAsUsual() bool {
+	return !slices.ContainsFunc(t.Partitions, func(p Partition) bool {
+		long := max(SmoothPause, UsualPauses*p.Pause)
+		return p.isWaiting() && p.Pause > 0 && t.now.Sub(p.Still) > long && float64(p.Lag) > max(FewRecords, p.In.PerMinute*long.Minutes())
+	})
+}
