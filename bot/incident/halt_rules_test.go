@@ -2,7 +2,6 @@ package incident
 
 import (
 	"testing"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -60,16 +59,4 @@ func TestHaltEndsByHealthWithoutOffsets(t *testing.T) {
 	row("a job that has run", Halt{}, func(x *Standing) { x.Sign = diagnose.Sign{Kind: diagnose.SignBetweenRuns, Since: start} })
 	row("only behind for five minutes", Halt{}, func(x *Standing) { x.State, x.Sign.Kind = diagnose.Unwell, diagnose.SignBehind })
 	row("only behind for less", halt, func(x *Standing) { x.State, x.Sign.Kind, x.At = diagnose.Unwell, diagnose.SignBehind, at(5*m-s) })
-}
-
-func TestPartitionRestsWithRecordsWaitingForAMinute(t *testing.T) {
-	row := varyInput(t, func() diagnose.PartitionProgress {
-		return diagnose.PartitionProgress{End: 2, Stable: -1, Still: at(-m)}
-	}, func(p diagnose.PartitionProgress) int {
-		return len(listResting(diagnose.Group{Progress: diagnose.Progress{Partitions: []diagnose.PartitionProgress{p}}}, start))
-	})
-	row("it rests", 1, nil)
-	row("for less", 0, func(p *diagnose.PartitionProgress) { p.Still = at(-m + s) })
-	row("for an unknown time", 0, func(p *diagnose.PartitionProgress) { p.Still = time.Time{} })
-	row("nothing waits", 0, func(p *diagnose.PartitionProgress) { p.Committed = 2 })
 }

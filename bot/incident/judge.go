@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // What a diagnosis does to the card.
@@ -141,7 +142,7 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 		m.shown = true
 	case x.State != diagnose.Well:
 		kept := withUrgency(*s.Diagnosis, x.Urgency)
-		if x.State == diagnose.Unwell { // what wasn't measured drops no deadline
+		if timeline.FindOutlook(x.Sign).Known || x.HasStopped() { // what wasn't measured drops no deadline
 			kept = withDeadlineOf(f, kept)
 		}
 		m.reviseVerdict(kept)

@@ -1,7 +1,6 @@
 package incident
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -72,20 +71,6 @@ func (t Traits) sumOffsets(first diagnose.TopicPartition, others []diagnose.Topi
 	return sum, read
 }
 
-// restsFrom is how long an offset must have stood still for its partition to be part of an outage.
-const restsFrom = time.Minute
-
-// listResting lists the partitions in which records wait, and the offset stands still.
-func listResting(g diagnose.Group, now time.Time) (out []diagnose.TopicPartition) {
-	moves := func(p diagnose.PartitionProgress) bool {
-		return now.Sub(cmp.Or(p.Still, now)) < restsFrom || p.Waiting() == 0
-	}
-	for _, p := range slices.DeleteFunc(slices.Clone(g.Progress.Partitions), moves) {
-		out = append(out, p.TopicPartition)
-	}
-	return out
-}
-
 // sessionTimeout is the group's, or else Kafka's default.
 func (t Traits) sessionTimeout() time.Duration {
 	for _, s := range t.Settings {
@@ -132,7 +117,7 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 			continue
 		}
 		t.readGroup(g)
-		t.Resting, t.Overdue = listResting(g, e.At), timeline.Build(&g, e.At).IsOverdue()
+		t.readTimeline(timeline.Build(&g, e.At))
 		if len(e.Brokers) > 1 && g.Coordinator >= 0 {
 			t.Coordinator = strconv.Itoa(int(g.Coordinator))
 		}
@@ -143,6 +128,15 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 		})
 	}
 	return t
+}
+
+func (t *Traits) readTimeline(of *timeline.Timeline) {
+	t.Overdue = of.IsOverdue()
+	for _, p := range of.Partitions {
+		if p.Resting() || p.Queued && p.Lag > 0 {
+			t.Resting = append(t.Resting, p.TopicPartition)
+		}
+	}
 }
 
 func (t *Traits) readBrokers(f *facts.Facts) {

@@ -167,3 +167,11 @@ func TestASlowBatchExcusesNoLag(t *testing.T) {
 		}
 	}
 }
+
+// The card says that 4 records a second are written and 1.5 read, which makes 93 minutes.
+func TestTheDeadlineFollowsFromTheRatesOnTheCard(t *testing.T) {
+	f := classifyRecording(t, "first-slow-batch", asRecorded).Primary()
+	if got := time.Duration(f.Impact.UrgentInSeconds) * time.Second; got != 90*time.Minute {
+		t.Errorf("urgent in %s: %s", got, f.Summary)
+	}
+}

@@ -39,11 +39,24 @@ func FindJobPause(runs []Run) time.Duration {
 	return median(pauses)
 }
 
-// JobPause is the usual pause between its runs, 0 for a group that is no job.
-func (t Members) JobPause() time.Duration { return FindJobPause(t.Runs) }
+// Role is what a group is for, as far as its runs show. The zero value is a service, or a job that hasn't paused yet.
+type Role struct {
+	// Pause is the usual time between a job's runs.
+	Pause time.Duration
+	// IsHabit says that the watcher has learned that over many runs, or somebody has said so. Else a few runs show it.
+	IsHabit bool
+}
 
-// IsJob says that a group pauses between runs for longer than it runs.
-func (t Members) IsJob() bool { return t.JobPause() > 0 }
+// IsJob says that the group pauses between runs for longer than it runs.
+func (r Role) IsJob() bool { return r.Pause > 0 }
+
+// FindRole tells a job from a service. u is the last stay of an empty group, if that was looked up.
+func (t *Timeline) FindRole(u diagnose.UnreadGroup) Role {
+	if learned := t.group.Habit.RunPauseSeconds; learned > 0 {
+		return Role{Pause: time.Duration(learned) * time.Second, IsHabit: true}
+	}
+	return Role{Pause: FindJobPause(t.CompleteRuns(u))}
+}
 
 // AfterFreshStart returns a moment, or the start of the present run if it is the first since then. Consumers that are back
 // get one fresh start.

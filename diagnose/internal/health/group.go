@@ -40,6 +40,7 @@ type group struct {
 	f     *facts.Facts
 	now   time.Time
 	parts []timeline.Partition
+	role  timeline.Role
 	kind  readers.Kind
 }
 
@@ -49,7 +50,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 		return FromSigns(facts.OfGroup(of.ID), nil, false)
 	}
 	g := &group{Group: of, Timeline: timeline.Of(f, of), f: f, now: f.At()}
-	g.kind = readers.KindOf(of)
+	g.kind, g.role = readers.KindOf(of), g.FindRole(g.unreadEntry())
 	g.parts = slices.Clone(g.Partitions)
 	total, summed := g.SumLag()
 	byOwner := g.parts
@@ -228,7 +229,7 @@ func (g *group) findStalls() []diagnose.Sign {
 	if g.Count == 0 {
 		return g.findUnread()
 	}
-	if g.IsJob() && g.now.Sub(g.Started) < timeline.MinPatience/2 && g.MaxLag == 0 && !g.failedIn(g.Runs[len(g.Runs)-1]) {
+	if g.role.IsJob() && g.now.Sub(g.Started) < timeline.MinPatience/2 && g.MaxLag == 0 && len(g.Runs) > 0 && !g.failedIn(g.Runs[len(g.Runs)-1]) {
 		return nil // a job's next run has only just begun
 	}
 	var out []diagnose.Sign
@@ -307,8 +308,8 @@ func (g *group) findUnread() []diagnose.Sign {
 	if s.Partition.Topic != "" && !firstWait.IsZero() { // while nothing waited, nobody was missed
 		due = facts.Latest(firstWait, s.Since.Add(-g.measureLastSilence())).Add(timeline.MinPatience)
 	}
-	idle, pause := g.now.Sub(s.Since), cmp.Or(time.Duration(g.Habit.RunPauseSeconds)*time.Second, timeline.FindJobPause(runs))
-	if g.Habit.RunPauseSeconds == 0 && slices.ContainsFunc(g.findLosses(), func(x diagnose.Sign) bool { return x.Since.After(last.From) }) {
+	idle, pause := g.now.Sub(s.Since), g.role.Pause
+	if !g.role.IsHabit && slices.ContainsFunc(g.findLosses(), func(x diagnose.Sign) bool { return x.Since.After(last.From) }) {
 		pause = 0 // it died, and a few runs don't show that it always ends so
 	}
 	switch {
@@ -320,14 +321,14 @@ func (g *group) findUnread() []diagnose.Sign {
 	case g.MaxLag > 0, pause > 0 && !failed && idle < pause*3/2+time.Minute:
 		s.Kind, s.HabitSeconds = diagnose.SignBetweenRuns, int(pause.Seconds())
 		s = withUrgency(s, diagnose.NothingToDo)
-	case idle >= max(abandonedAfter, 3*time.Duration(g.Habit.RunPauseSeconds)*time.Second) && !failed, g.Habit.Replaced: // a weekly job is overdue first
+	case idle >= max(abandonedAfter, 3*g.role.Pause) && !failed, g.Habit.Replaced: // a weekly job is overdue first
 		s.Kind = diagnose.SignAbandoned
 		s = withUrgency(s, diagnose.NothingToDo)
 	case g.assignsItself() && s.HabitSeconds == 0:
 		s = withUrgency(s, diagnose.UrgencyUnknown) // offsets set by a tool, or a reader whose earlier commits were compacted
 	case g.assignsItself():
 		s = withUrgency(s, diagnose.Today) // without a membership, a finished job looks the same
-	case g.kind.ByHand && !failed, g.Habit.Brief, g.Habit.RunPauseSeconds == 0 && len(runs) == 1 && (g.FromBirth || g.emptiedOnce()) && last.To.Sub(last.From) < trialRun && idle >= timeline.MinPatience:
+	case g.kind.ByHand && !failed, g.Habit.Brief, !g.role.IsHabit && len(runs) == 1 && (g.FromBirth || g.emptiedOnce()) && last.To.Sub(last.From) < trialRun && idle >= timeline.MinPatience:
 		s = withUrgency(s, diagnose.UrgencyUnknown) // a console consumer, or a new service that failed
 	case !failed && !slices.ContainsFunc(parts, func(p timeline.Partition) bool { return p.MayGrow() || p.Arrived.After(s.Since) }) && len(g.findLosses()) == 0:
 		s = g.deferSign(withUrgency(s, diagnose.Today), due)
@@ -386,7 +387,7 @@ func (g *group) lastActive(last timeline.Run, entry diagnose.UnreadGroup) time.T
 // findChurn finds members that keep joining and leaving within seconds.
 func (g *group) findChurn() []diagnose.Sign {
 	at := slices.DeleteFunc(slices.Clone(g.ShortLived), func(t time.Time) bool { return t.Before(g.f.From()) })
-	if len(at) < churnRebalances || g.now.Sub(at[len(at)-1]) > timeline.MinPatience || g.IsJob() {
+	if len(at) < churnRebalances || g.now.Sub(at[len(at)-1]) > timeline.MinPatience || g.role.IsJob() {
 		return nil
 	}
 	s := diagnose.Sign{Kind: diagnose.SignChurn, Since: at[0], Count: len(at)}

@@ -76,7 +76,7 @@ func (g *group) measureBacklog(parts []timeline.Partition) (diagnose.Sign, bool)
 	}
 	if out == 0 { // too young for a pace
 		s.Due = g.now.Add(timeline.MinPatience)
-		return withUrgency(s, diagnose.UrgencyUnknown), (age >= patience || worst.AwaitsPace()) && !g.IsJob()
+		return withUrgency(s, diagnose.UrgencyUnknown), (age >= patience || worst.AwaitsPace()) && !g.role.IsJob()
 	}
 	delay := timeline.Minutes(float64(s.Records) / out)
 	s.BehindSeconds, s.PerMinute = int(delay.Seconds()), math.Round(in-out)
@@ -189,20 +189,10 @@ func (g *group) wasJoining(at time.Time) bool {
 	return !next.IsZero() && next.Sub(at) <= within
 }
 
-// UrgentIn is how long a growing lag takes to reach farBehind, 0 for any other health.
-func UrgentIn(g *diagnose.Group, h diagnose.Health) time.Duration {
-	s, _ := h.Sign(diagnose.SignBehind)
-	if g == nil || h.Urgency != diagnose.Today || s.PerMinute < 1 || s.BehindSeconds == 0 || g.MaxLagSeconds > 0 {
-		return 0
-	}
-	in := float64(s.Records)*60/float64(s.BehindSeconds) + s.PerMinute
-	return max(0, timeline.Minutes((timeline.FarBehind.Minutes()*in-float64(s.Records))/s.PerMinute).Truncate(10*time.Minute))
-}
-
 // judgeByWait lets the age of the oldest unread record decide what rates alone can't. A backlog is an outage where next to
 // nothing of it is read, and trouble once it is overdue. A younger one may be a burst or a pause, unless it keeps growing.
 func (g *group) judgeByWait(behind []diagnose.Sign) []diagnose.Sign {
-	if g.MaxLag > 0 || g.IsJob() {
+	if g.MaxLag > 0 || g.role.IsJob() {
 		return behind
 	}
 	waiting := g.filter(func(p timeline.Partition) bool { return p.Lag > 0 && !p.Resting() })
@@ -224,4 +214,18 @@ func (g *group) judgeByWait(behind []diagnose.Sign) []diagnose.Sign {
 		s = g.deferSign(s, g.now.Add(max(time.Minute, timeline.OutageWait-wait)))
 	}
 	return []diagnose.Sign{s}
+}
+
+// FindOutlook says when a lag that can wait for now becomes urgent. Nothing is known of any other health.
+func FindOutlook(g *diagnose.Group, h diagnose.Health) timeline.Outlook {
+	if g == nil || h.Urgency != diagnose.Today || g.MaxLagSeconds > 0 {
+		return timeline.Outlook{}
+	}
+	s, _ := h.Sign(diagnose.SignBehind)
+	outlook := timeline.FindOutlook(s)
+	// The sign's rates reach back to before a change. Cards print those since, so the deadline follows from them too.
+	if shift := timeline.FindShift(g); outlook.UrgentIn > 0 && shift.HasChanged() {
+		outlook.UrgentIn = min(outlook.UrgentIn, cmp.Or(shift.Now.Project(s.Lag()).UrgentIn, outlook.UrgentIn))
+	}
+	return outlook
 }

@@ -99,9 +99,9 @@ func FormatLag(t *timeline.Timeline) (words string, known bool) {
 	return words, true
 }
 
-// DescribeGrowth says where a growing lag leads. It begins with a space, and is empty where [UrgentIn] is 0.
+// DescribeGrowth says where a growing lag leads. It begins with a space, and is empty where that is nowhere, or unknown.
 func DescribeGrowth(g *diagnose.Group, h diagnose.Health) string {
-	if left := UrgentIn(g, h); left > 0 {
+	if left := FindOutlook(g, h).UrgentIn; left > 0 {
 		return " In " + say.Ago(left) + " it will be an hour behind."
 	}
 	return ""

@@ -16,13 +16,19 @@ func (l *loss) didNoHarm() bool {
 	return !wasEvicted && (l.keptRecordsWaiting() == diagnose.No || l.endedRun())
 }
 
+// findRole tells whether the group is a job.
+func (s *groupHistory) findRole() timeline.Role {
+	return timeline.Of(s.facts, s.group).FindRole(timeline.FindUnread(s.facts.Evidence, s.group.ID))
+}
+
 // endedRun reports whether the member went with the end of one of a job's runs.
 func (l *loss) endedRun() bool {
 	s := l.history
+	if role := s.findRole(); !role.IsHabit && role.Pause < timeline.MinPatience { // a consumer that keeps failing is back sooner
+		return false
+	}
 	runs := timeline.Of(s.facts, s.group).CompleteRuns(timeline.FindUnread(s.facts.Evidence, s.group.ID))
-	// A consumer that keeps failing is back sooner, or commits nothing.
-	isJob := timeline.FindJobPause(runs) >= timeline.MinPatience || s.group.Habit.RunPauseSeconds > 0
-	return isJob && slices.ContainsFunc(runs, func(r timeline.Run) bool {
+	return slices.ContainsFunc(runs, func(r timeline.Run) bool {
 		return r.To.Sub(l.droppedBy).Abs() <= cmp.Or(l.sessionTimeout(), defaultSession)
 	})
 }

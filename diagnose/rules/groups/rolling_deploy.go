@@ -8,7 +8,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // A closed client commits, leaves, and its successor joins: a deploy, a restart, or a
@@ -135,11 +134,11 @@ func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
 		o.Past = s.title() + " was scaled out and back in"
 		o.Headline = o.Past
 	}
-	if timeline.Of(s.facts, s.group).IsJob() && len(decided) == len(s.losses) && len(last.decision.alternatives) == 0 {
+	if s.findRole().IsJob() && len(decided) == len(s.losses) && len(last.decision.alternatives) == 0 {
 		o.Past = s.title() + " is a job whose consumers leave after each run"
 		o.Headline, o.Summary = o.Past, "No record is lost."
 	}
-	if len(decided) == 1 && last.stalledBeforeLeaving() && !timeline.Of(s.facts, s.group).IsJob() {
+	if len(decided) == 1 && last.stalledBeforeLeaving() && !s.findRole().IsJob() {
 		o.Past = s.title() + ": a consumer stalled, then left"
 		o.Headline, o.Urgency = o.Past, diagnose.Today
 		o.Summary = "It committed nothing for " + say.Ago(last.silence.shortest) + " before it was closed, as after a failed liveness probe. " + s.describeState(&o, decided, "it")
