@@ -42,6 +42,7 @@ func describeCourse(st incident.State) playbooks.Course {
 		if st.Kept {
 			c.Kept, c.Sign, c.Lead, c.Lag = true, lead.Sign, lead.Subject.Name, lead.Traits.Lag
 			c.CatchUpBy, c.Outlasted = lead.CatchUpBy(), st.Present != nil
+			c.Relapsed = st.Diagnosis != nil && lead.Course.Relapsed.After(st.Diagnosis.At)
 			c.Restarted = lead.Course.Restarted && st.Present == nil || hasLeftSince(st.Advised(), lead.Traits)
 		}
 	}

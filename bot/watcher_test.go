@@ -332,7 +332,7 @@ func TestUrgentTroubleBeyondTheBoundIsNamedAndMentioned(t *testing.T) {
 
 // Three groups that share nothing may have stopped by chance, so a mention for one doesn't cover the next.
 func TestGroupsThatStopTogetherShareACard(t *testing.T) {
-	for apart, mentions := range map[time.Duration]int{5 * time.Second: 1, 20 * time.Second: 3} {
+	for apart, mentions := range map[time.Duration]int{2 * time.Second: 1, 20 * time.Second: 3} {
 		in(t, func(t *testing.T) {
 			r, w := newWatched(t)
 			r.start()

@@ -12,6 +12,7 @@ var readElsewhere = map[string]string{
 	"held":     "the abort step", "unread": "the step that deletes offsets", "offsets": "its way back",
 	"lost_consumers": "on_host",
 	"framework":      "the note on Spring's property",
+	"look_alike":     "the card of a kept cause",
 	"certain":        "the order of findings",
 	"protocol":       "the words of a step (see [step.in])",
 }

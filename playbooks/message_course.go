@@ -37,6 +37,8 @@ type Course struct {
 	CatchUpBy time.Time
 	// Outlasted says that other trouble has outlasted the cause, and has its own steps.
 	Outlasted bool
+	// Relapsed says that it has stopped again since its cause was found, and was healthy in between.
+	Relapsed bool
 	// Restarted says that the consumers are no longer those of that diagnosis.
 	Restarted bool
 	// AckedUntil is how long after the recovery a relapse keeps the acknowledgement; zero without one.
@@ -221,10 +223,15 @@ func tellKeptCause(m *Message, v View, urgency mark, who string) {
 				state = "is still behind"
 			}
 			head, words = who+" "+state, markTerms("Lag is "+c.describeLag()+". "+describePast(f))
-			if f.Class == diagnose.SlowBatch {
-				words = joinSentences(words, T("I can't tell a slow batch from a hang."))
-			}
 		}
+		if c.Relapsed && describeSign(c.Sign) != "" {
+			words = joinSentences(words, T("It was healthy in between, so I can't tell whether that is the cause again."))
+		} else if f.Class == diagnose.SlowBatch {
+			words = joinSentences(words, T("I can't tell a slow batch from a hang."))
+		}
+	}
+	if other, found := f.Fact("look_alike"); found && !c.Well && !c.Relapsed {
+		words = joinSentences(words, T("I can't tell that cause from "+Clean(other.Text, maxLine)+"."))
 	}
 	// An eviction that nobody has acted on may be the first of a loop, so its trigger keeps the headline.
 	if c.Well && !c.Flapping && f.Subject == "group "+c.Lead && (f.Family != diagnose.FamilyEvictionTrigger || len(v.StepsDone) > 0) {

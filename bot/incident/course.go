@@ -50,6 +50,8 @@ type Course struct {
 	LastStopped time.Time `json:"last_stopped,omitzero"`
 	// PeakLag is the highest lag that a check found before it had recovered.
 	PeakLag int64 `json:"peak_lag,omitempty"`
+	// Relapsed is when it was last seen to stop right after it had been measured healthy.
+	Relapsed time.Time `json:"relapsed,omitzero"`
 	// UnwellSince is since when it has not been measured healthy.
 	UnwellSince time.Time `json:"unwell_since,omitzero"`
 	// WellSince and Wells are the first and the number of the healthy measurements in a row.
@@ -87,6 +89,9 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	s.At, s.Course = now, before.Course
 	if s.Class.Is(diagnose.CutsOffClients) && s.Urgency == diagnose.ActNow {
 		s.Course.OutageAt = now
+	}
+	if before.State == diagnose.Well && before.Course.Ailed && s.mayHaveStopped() && !before.isLooping() {
+		s.Course.Relapsed = now
 	}
 	s.followHalt(before)
 	if s.Course.Ailed && s.Traits.Overdue && s.State == diagnose.Well && !s.Retired && s.Sign.Kind != diagnose.SignBetweenRuns {
@@ -160,7 +165,7 @@ func (s *Standing) holdUrgency(before Standing) {
 	c := s.Course
 	if s.State == diagnose.HealthUnknown && c.Ailed {
 		s.Class, s.Cause, s.Headline, s.Urgency = before.Class, before.Cause, before.Headline, before.Urgency
-		if c.Resumed.Equal(s.At) || before.Urgency == diagnose.NothingToDo {
+		if c.Resumed.Equal(s.At) && !s.Traits.Partial || before.Urgency == diagnose.NothingToDo {
 			s.Urgency = diagnose.Today
 		}
 	}

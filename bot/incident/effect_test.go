@@ -139,6 +139,7 @@ func TestKeptCauseHasTheDeadlineOfThePresent(t *testing.T) {
 	w.pass(2 * m)
 	w.set("a", diagnose.LagStableGroup, diagnose.SignBehind, func(d *diagnose.Diagnosis) {
 		d.Findings[0].Urgency, d.Findings[0].Impact = diagnose.Today, &diagnose.Impact{UrgentInSeconds: 2400}
+		d.Health[0].Signs[0].BehindSeconds = 600
 	})
 	w.pass(7 * m)
 	x := w.s.LeadStanding()

@@ -57,6 +57,9 @@ func (k *Known) forget(x Standing) {
 	k.Outages = slices.DeleteFunc(k.Outages, func(name string) bool { return name == x.outageName() })
 }
 
+// beforeAnybodyLooks is how long after a mention a group may join the card, and be seen by whoever follows it.
+const beforeAnybodyLooks = 8 * time.Second
+
 // maxCalls bounds the mentions of one outage while no alert fires.
 const maxCalls = 3
 
@@ -89,7 +92,18 @@ func (m *move) decideMention() Mention {
 	case m.p.CallAgain == 0, s.Calls >= maxCalls && !s.isAlerting():
 		return Mention{Reason: QuietUsedUp}
 	}
+	if s.readsBetweenEvictions() { // nobody is woken again while no record waits
+		return Mention{MentionRepeat, later(s.Called.Add(m.p.CallAgain), m.now.Add(time.Minute))}
+	}
 	return Mention{MentionRepeat, s.Called.Add(m.p.CallAgain)}
+}
+
+// readsBetweenEvictions reports whether all that is urgent are groups in a loop, which were last measured to keep up.
+func (s *State) readsBetweenEvictions() bool {
+	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), func(x Standing) bool {
+		keepsUp := x.isLooping() && !x.Traits.Partial && x.Sign.Kind == "" && !x.Course.Halt.stands() && !x.Traits.Overdue
+		return x.IsUrgent() && !keepsUp
+	})
 }
 
 // mentionIfDue carries the decision out, unless a diagnosis is under way that may change it.
@@ -220,7 +234,7 @@ func (m *move) reviewKnown() {
 		switch {
 		case x.hasLongRecovered(m.now), x.HasRecovered() && !s.isTakenOn() && !s.Flapping:
 			s.Known.forget(x)
-		case x.HasStopped() && x.Sign.Since.Before(s.Called) && m.now.Sub(s.Called) <= 2*together && !s.isTakenOn() && !s.Gathers() && s.isCommonOutage(x):
+		case x.HasStopped() && x.Sign.Since.Before(s.Called) && m.now.Sub(s.Called) <= 2*together && !s.isTakenOn() && !s.Gathers() && (m.now.Sub(s.Called) <= beforeAnybodyLooks || s.isCommonOutage(x)):
 			s.Known.Outages = appendNew(s.Known.Outages, x.outageName())
 		}
 	}

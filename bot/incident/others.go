@@ -3,7 +3,6 @@ package incident
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -206,15 +205,14 @@ func (s State) Common() []Standing {
 }
 
 // isCommonOutage reports whether a group's stop is surely part of the card's: it shares something with another group there,
-// stopped at the same moment, or too many have stopped for chance.
+// or too many have stopped for chance.
 func (s *State) isCommonOutage(x Standing) bool {
-	const beyondChance, sameMoment = 4, 15 * time.Second
+	const beyondChance = 4
 	all := s.Common()
 	return len(all) >= beyondChance || slices.ContainsFunc(all, func(o Standing) bool {
 		shares := func(a, b []string) bool {
 			return slices.ContainsFunc(a, func(name string) bool { return slices.Contains(b, name) })
 		}
-		atOnce := o.Course.Stopped.Sub(x.Course.Stopped).Abs() <= sameMoment
-		return o.Subject != x.Subject && (atOnce || shares(o.Traits.Topics, x.Traits.Topics) || shares(o.Traits.Hosts, x.Traits.Hosts) || shares(o.Traits.Clients, x.Traits.Clients))
+		return o.Subject != x.Subject && (shares(o.Traits.Topics, x.Traits.Topics) || shares(o.Traits.Hosts, x.Traits.Hosts) || shares(o.Traits.Clients, x.Traits.Clients))
 	})
 }

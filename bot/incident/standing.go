@@ -109,6 +109,7 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 		s.Pending = !s.Sign.Due.IsZero()
 	case (urgent || hiddenHarm) && f.Class != diagnose.RollingDeploy: // the card must not be green while its finding isn't
 		s.State = diagnose.Unwell
+	case s.Traits.Partial && s.Sign.Kind == "": // a lost member is all that its health can say
 	default:
 		s.State, s.Retired = diagnose.Well, s.Sign.Kind == diagnose.SignAbandoned
 	}

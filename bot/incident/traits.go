@@ -36,7 +36,9 @@ type Traits struct {
 	Offsets []Offset `json:"offsets,omitempty"`
 	// Resting are the partitions in which it stands still.
 	Resting []diagnose.TopicPartition `json:"resting,omitempty"`
-	// Overdue says that a record has waited for 5 minutes, and that the group isn't catching up.
+	// Partial says that some of its partitions couldn't be read, as while they have no leader.
+	Partial bool `json:"partial,omitempty"`
+	// Overdue says that a record has waited for 5 minutes, and that the group isn't catching up with it.
 	Overdue bool `json:"overdue,omitempty"`
 	// Excused says that somebody has allowed its pauses. ClosedNormally says that it is empty, that its last consumer
 	// committed until it left, and that it has no habit as a job.
@@ -160,6 +162,7 @@ func (t *Traits) readGroup(g diagnose.Group) {
 	state, _ := facts.State(&g)
 	t.Streams, t.Members = g.Protocol == "streams", len(state.Members)
 	t.Reader = readers.Recognise(&g).Kind
+	t.Partial = g.Progress.Status == diagnose.StatusPartial
 	t.Excused, t.Lag = g.MaxLagSeconds > 0, g.Progress.Rest.Waiting
 	for _, m := range slices.Backward(history.ListDeparted(&g)) {
 		t.Left, t.Spare = addTrait(t.Left, m.ID), t.Spare || len(m.Partitions) == 0

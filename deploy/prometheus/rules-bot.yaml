@@ -15,6 +15,7 @@ groups:
           description: "A consumer was evicted or died. kafka-oncall names the trigger."
           runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/session-timeout.md
   - name: kafka-oncall-basics
+    interval: 15s
     # Those on brokers wait longer than a broker takes to restart. The labels of the scrape are
     # dropped: the subject is a broker or a group, not kafka-oncall.
     rules:

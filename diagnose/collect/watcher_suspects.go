@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // Suspect is a group that the watcher's samples don't clear. Only a diagnosis tells whether it is
@@ -50,11 +51,12 @@ func (w *Watcher) Suspects() Suspicion {
 	out := Suspicion{Since: w.began, Cluster: w.suspectsCluster(now), ClusterChanged: w.basicsChanged}
 	for id, r := range w.groups {
 		late := r.health != nil && !r.health.Healthy() && len(r.health.Signs) > 0
+
 		lostMember := now.Sub(r.upset) < suspectFor
 		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
 		ended := w.habits[id].evidence().Replaced || !lostMember && !w.lessons[id].IsJob() && (r.wasBrief() || w.habits[id].hasEnded())
 		failedAt, failed := w.connectors.sinks[id]
-		if !late && !failed && !w.diversions.groups[id] && !w.mayBeResting(r) && !w.hasLoneRecord(r, now) && !r.fellBehind && !lostMember && !r.hasNewlyUnowned(now) || r.missed > 0 || r.last() == nil || ended && !failed || w.isIgnored(id, now) {
+		if !late && !r.catchesUpSlowly() && !failed && !w.diversions.groups[id] && !w.mayBeResting(r) && !w.hasLoneRecord(r, now) && !r.fellBehind && !lostMember && !r.hasNewlyUnowned(now) || r.missed > 0 || r.last() == nil || ended && !failed || w.isIgnored(id, now) {
 			continue
 		}
 		s := Suspect{Group: id, Changed: latest(latest(r.last().At, r.upset), failedAt)}
@@ -98,6 +100,14 @@ func (r *groupRing) noteUnowned(g *sweptGroup, topo *topology) {
 
 func (r *groupRing) hasNewlyUnowned(now time.Time) bool {
 	return r.unowned > 0 && now.Sub(time.Unix(int64(r.unownedAt)*60, 0)) < unownedFor
+}
+
+// catchesUpSlowly reports whether a shrinking backlog will take minutes. Between two dumps any pace makes it shrink, and the
+// sums don't show a partition that waits.
+func (r *groupRing) catchesUpSlowly() bool {
+	return r.health != nil && slices.ContainsFunc(r.health.Signs, func(s diagnose.Sign) bool {
+		return s.State == diagnose.Recovering && time.Duration(s.BehindSeconds)*time.Second >= timeline.OutageWait
+	})
 }
 
 // mayBeResting reports whether a partition with lag has not moved between two samples, in a group

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // passingSigns show for a while in any deploy.
@@ -22,7 +23,9 @@ func requireHarm(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 		}
 		isLoop := c.Class.Trigger() == diagnose.PollInterval && c.Dropout().Period > 0
 		mayPass := len(h.Signs) > 0 && !h.Signs[0].Due.IsZero() && slices.Contains(passingSigns, h.Signs[0].Kind)
+		t := timeline.Of(f, g)
 		switch {
+		case c.Class == diagnose.SlowBatch && t.Rebalancing && t.IsOverdue(): // nobody works off that backlog until the rebalance ends
 		case (c.Class.Is(diagnose.Hangs) && c.Class.Decides() || c.Class == diagnose.UnownedPartition) && h.State != diagnose.Unwell:
 			found[i].Urgency = diagnose.UrgencyUnknown
 		case c.Urgency != diagnose.ActNow, isLoop:

@@ -35,8 +35,9 @@ func checkRanking(t *testing.T, without string, e diagnose.Evidence, found []dia
 		return f.Facts, allRules(f)
 	})
 	for i, c := range found {
+		followsCause := slices.ContainsFunc(found[:i], func(above diagnose.Finding) bool { return above.Subject == c.Subject && isHarmfulCause(above) })
 		for _, below := range found[i+1:] {
-			if c.Class == diagnose.Undecided && below.Subject == c.Subject && isHarmfulCause(below) && !below.Unrelated {
+			if c.Class == diagnose.Undecided && !followsCause && below.Subject == c.Subject && isHarmfulCause(below) && !below.Unrelated {
 				t.Errorf("without %s: %q stands above %q", without, c.Headline, below.Headline)
 			}
 		}

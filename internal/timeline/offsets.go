@@ -65,6 +65,8 @@ type Partition struct {
 	Untracked bool
 
 	of *Timeline
+	// handedOver is when its owner got it, if that is its first new one since it came to rest.
+	handedOver time.Time
 	// commitsWithin is how soon after their arrival the group was seen to commit records; 0 if that is unknown or long.
 	commitsWithin time.Duration
 	// lastBatch is how long its owner took for its last full batch, 0 without one.
@@ -120,6 +122,7 @@ func (t *Timeline) measurePartitions() []Partition {
 		if expected && !p.Dropped && (x.Waiting() > MarkerLag && !p.lagIsMarkers() || p.isLoneRecord()) {
 			p.Lag = x.Waiting()
 			p.dateLag(t.Started, now)
+			p.handedOver = t.findHandover(p)
 			p.awaitFirstBatch(g.History.Records, topicBatches[x.Topic])
 			if p.Committed >= 0 {
 				p.step = measureLastStep(g.History.Commits, x.TopicPartition)

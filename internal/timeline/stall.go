@@ -56,10 +56,13 @@ func (p Partition) OutageAt() time.Time {
 		return p.Rests.Add(firstCommit)
 	}
 	last := t.AfterFreshStart(p.Waits).Add(p.LongestPause())
+	if n := len(t.Runs); n > 0 && t.Count > 0 && t.Started.Sub(t.Runs[n-1].To) <= MinPatience { // a deploy doesn't make a record any younger
+		last = earliest(last, latest(p.Waits.Add(max(p.Delay+warningWait, p.LongestPause())), t.Started.Add(MinPatience/2+p.Pause)))
+	}
 	if p.MayBeInBatch || p.Lag == 1 {
 		return last
 	}
-	return earliest(t.AfterFreshStart(p.Rests).Add(p.AllowWait()), last)
+	return earliest(latest(t.AfterFreshStart(p.Rests), p.handedOver).Add(p.AllowWait()), last)
 }
 
 // Patience is how long its habit lets the partition rest.

@@ -12,6 +12,8 @@ import (
 const (
 	// OutageWait is how long a record may wait while next to nothing is read.
 	OutageWait = 5 * time.Minute
+	// warningWait leaves the minute that an alert takes, so that people have heard of an outage when it is one.
+	warningWait = OutageWait - time.Minute
 	// starvedShare of both the arrivals and the earlier pace is next to nothing.
 	starvedShare = 0.1
 	// earlierSpan is the time before the oldest unread record that gives the earlier pace.
@@ -24,16 +26,23 @@ func (t *Timeline) ListStarved() (starved []Partition) {
 	flows, all := t.measureFlows()
 	earlier := t.measureEarlierPace()
 	for i, p := range t.Partitions {
-		allowed := max(p.Delay+OutageWait, p.LongestPause())
+		allowed := max(p.Delay+warningWait, p.LongestPause())
 		if p.Lag == 0 || p.Owner == "" || p.Arrived.IsZero() || !flows[i].known || p.AwaitsPace() || t.now.Sub(t.AfterFreshStart(p.Arrived)) < allowed {
 			continue
 		}
-		missesItsTurn := p.Queued && !t.Rebalancing && t.now.Sub(p.Waits) >= allowed && !t.CatchesUp()
+		missesItsTurn := p.Queued && !t.Rebalancing && t.hasQueuedTooLong(p, allowed)
 		if missesItsTurn || all.isStarved(earlier) || flows[i].out > 0 && !t.CatchesUp() && flows[i].isStarved(earlier*flows[i].in/all.in) {
 			starved = append(starved, p)
 		}
 	}
 	return starved
+}
+
+// hasQueuedTooLong reports whether a partition's turn is overdue. A group that catches up with a backlog which came at once,
+// or while it was stopped, takes as long as it needs. One that has fallen behind at work gets OutageWait.
+func (t *Timeline) hasQueuedTooLong(p Partition, allowed time.Duration) bool {
+	waited := t.now.Sub(p.Waits)
+	return waited >= allowed && (!t.CatchesUp() || waited >= max(allowed, OutageWait) && t.hasFallenBehindSince(p.Arrived))
 }
 
 // hasHighestLag reports whether the lag is above all of its last samples. Rates over rare commits may still be those of an earlier time.
@@ -48,11 +57,22 @@ func (t *Timeline) hasHighestLag() bool {
 	return last.Total > samples[first].Total && !slices.ContainsFunc(samples[first:], func(p diagnose.LagPoint) bool { return p.Total > last.Total })
 }
 
-// IsOverdue reports whether a record has waited for OutageWait, and the group isn't catching up.
+// IsOverdue reports whether a record has waited for OutageWait, and either nothing of its partition was read meanwhile, or
+// the group or its owner isn't catching up.
 func (t *Timeline) IsOverdue() bool {
 	return slices.ContainsFunc(t.Partitions, func(p Partition) bool {
-		return p.Lag > 0 && !p.Arrived.IsZero() && t.now.Sub(p.Arrived) >= max(p.Delay+OutageWait, p.LongestPause())
-	}) && !t.CatchesUp()
+		isOld := func(since time.Time) bool {
+			return p.Lag > 0 && !since.IsZero() && t.now.Sub(since) >= max(p.Delay+OutageWait, p.LongestPause())
+		}
+		if isOld(earliest(p.Waits, latest(p.Still, p.Arrived))) && !p.LagMayBeMarkers() {
+			return true
+		}
+		if !isOld(p.Arrived) {
+			return false
+		}
+		in, out := t.measurePaceOf(p.Owner)
+		return in > out || !t.CatchesUp()
+	})
 }
 
 // flow is the records a minute that were written and read in the last OutageWait.
@@ -138,15 +158,27 @@ func (t *Timeline) FallsShort() bool {
 
 // measurePace returns the records a minute that are written and read.
 func (t *Timeline) measurePace() (in, out float64) {
-	byOwner := map[string][]Partition{}
+	owners := map[string]bool{}
 	for _, p := range t.Partitions {
-		byOwner[p.Owner] = append(byOwner[p.Owner], p)
+		owners[p.Owner] = true
 	}
-	for _, owner := range slices.Sorted(maps.Keys(byOwner)) {
-		for _, p := range AlignRates(byOwner[owner], t.now) {
-			if !p.Dropped && p.Out.Known() {
-				in, out = in+p.RecentArrival(t.now).PerMinute, out+p.Out.PerMinute
-			}
+	for _, owner := range slices.Sorted(maps.Keys(owners)) {
+		written, read := t.measurePaceOf(owner)
+		in, out = in+written, out+read
+	}
+	return in, out
+}
+
+func (t *Timeline) measurePaceOf(owner string) (in, out float64) {
+	var held []Partition
+	for _, p := range t.Partitions {
+		if p.Owner == owner {
+			held = append(held, p)
+		}
+	}
+	for _, p := range AlignRates(held, t.now) {
+		if !p.Dropped && p.Out.Known() {
+			in, out = in+p.RecentArrival(t.now).PerMinute, out+p.Out.PerMinute
 		}
 	}
 	return in, out

@@ -81,9 +81,24 @@ func RisesSteadily(g *diagnose.Group) bool {
 // KeepsGrowing reports whether the lag has risen through the last three samples while the group committed, and by no one
 // step for the most part. A burst and a pause don't do that. It is unknown where the samples are too few or far apart.
 func (t *Timeline) KeepsGrowing() diagnose.Answer {
+	return endsInGrowth(withComparableLag(t.group).Lag)
+}
+
+// hasFallenBehindSince reports whether the lag has kept growing at some time after a moment.
+func (t *Timeline) hasFallenBehindSince(at time.Time) bool {
+	samples := withComparableLag(t.group).Lag
+	for i, s := range samples {
+		if s.At.After(at) && endsInGrowth(samples[:i+1]) == diagnose.Yes {
+			return true
+		}
+	}
+	return false
+}
+
+func endsInGrowth(samples []diagnose.LagPoint) diagnose.Answer {
 	const steps = 3
 	var points []diagnose.LagPoint
-	for _, p := range slices.Backward(withComparableLag(t.group).Lag) {
+	for _, p := range slices.Backward(samples) {
 		if n := len(points); n == 0 || n <= steps && points[n-1].At.Sub(p.At) >= shortestShift {
 			points = append(points, p)
 		}

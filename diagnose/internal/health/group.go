@@ -308,6 +308,9 @@ func (g *group) findUnread() []diagnose.Sign {
 	if s.Partition.Topic != "" && !firstWait.IsZero() { // while nothing waited, nobody was missed
 		due = facts.Latest(firstWait, s.Since.Add(-g.measureLastSilence())).Add(timeline.MinPatience)
 	}
+	if lastMove := slices.MaxFunc(parts, func(a, b timeline.Partition) int { return a.Waits.Compare(b.Waits) }); lastMove.Topic != "" && !lastMove.Waits.IsZero() {
+		due = facts.Earliest(due, lastMove.Waits.Add(max(timeline.OutageWait, lastMove.LongestPause()))) // it had stopped before it emptied
+	}
 	idle, pause := g.now.Sub(s.Since), g.role.Pause
 	if !g.role.IsHabit && slices.ContainsFunc(g.findLosses(), func(x diagnose.Sign) bool { return x.Since.After(last.From) }) {
 		pause = 0 // it died, and a few runs don't show that it always ends so
@@ -372,7 +375,7 @@ func (g *group) failedIn(r timeline.Run) bool {
 // is none: it was written while somebody read, or soon after.
 func (g *group) lastActive(last timeline.Run, entry diagnose.UnreadGroup) time.Time {
 	at := facts.Latest(last.To, entry.LastCommit)
-	if record, found := history.LastRecord(g.Group); found && g.History.Usable() {
+	if record, found := history.LastRecord(g.Group); found && g.History.Usable() && last.To.IsZero() {
 		at = facts.Latest(at, record.At)
 	}
 	for _, p := range g.parts {

@@ -169,6 +169,10 @@ var clueTable = [...]clue{
 		fits: []diagnose.Class{diagnose.PollInterval}, doubts: noHeartbeats,
 	},
 	{
+		says: "records waited for it for a whole max.poll.interval.ms ({limit}), and it committed next to none of them", seen: (*loss).outlastedBatchUnderKIP848,
+		fits: []diagnose.Class{diagnose.PollInterval}, doubts: noHeartbeats,
+	},
+	{
 		says: "it repeated the same offsets for a max.poll.interval.ms ({poll}) before it went, as aiokafka does", seen: func(l *loss) bool { return l.stalledForDefaultPollLimit() || l.stalledEquallyTwice() },
 		fits: []diagnose.Class{diagnose.PollInterval}, doubts: []diagnose.Class{diagnose.RollingDeploy},
 	},

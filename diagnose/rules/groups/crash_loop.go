@@ -121,10 +121,10 @@ func (s *groupHistory) findCrashesOn(p timeline.Partition) []*loss {
 		since = facts.Latest(since, p.Oldest)
 	}
 	var out []*loss
-	patience, rejoined := p.Patience(), 0
+	patience, rejoined := min(p.Patience(), timeline.LongestBatch), 0
 	for _, l := range slices.Concat(s.earlier, s.listDeparted()) {
 		switch {
-		case !l.heldPartition(p.TopicPartition) || !l.droppedBy.After(since) || l.silence.waited == diagnose.No:
+		case !l.heldPartition(p.TopicPartition) || !l.droppedBy.After(since) || l.silence.waited == diagnose.No || l.wasReplacedElsewhere():
 		case l.outlivedRecord(since, patience): // the record makes its reader hang, and people restart the next ones sooner
 			patience = firstCommitDelay
 		case l.droppedBy.Before(s.facts.From()):
@@ -209,7 +209,11 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	died := len(slices.DeleteFunc(slices.Clone(worst.lost), func(l *loss) bool { return l.oldIDUse.answer != diagnose.No })) >= minCrashes
 	if !died {
 		o.Missing = append(o.Missing, "the consumers' logs, which would confirm the crashes")
-		if s.countMembers() == 0 {
+		switch {
+		case !slices.ContainsFunc(worst.lost, func(l *loss) bool { return !l.mayHaveOnlyFrozen() }):
+			o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "a process that freezes for its session timeout goes and comes back alike"}}
+			o.Summary, o.NamesOpen = o.Summary+" I can't tell a crash from a freeze.", true
+		case s.countMembers() == 0:
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.GroupWithoutMembers, Because: "somebody may have stopped them"}}
 			o.Summary, o.NamesOpen = o.Summary+" Less likely: somebody stopped them.", true
 		}
@@ -270,4 +274,10 @@ func (s *groupHistory) writeCrashCard(o *diagnose.Outcome, sites []crashSite, lo
 // listDeparted returns the window's losses, and the static members whose successor came within their session.
 func (s *groupHistory) listDeparted() []*loss {
 	return slices.SortedStableFunc(slices.Values(slices.Concat(s.losses, s.replaced)), func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
+}
+
+// mayHaveOnlyFrozen reports whether nothing shows that the member's process ended: it wasn't seen to leave, and no new
+// host took its place.
+func (l *loss) mayHaveOnlyFrozen() bool {
+	return l.mayBeCausedBy(diagnose.SessionTimeout) && l.pod.ended != diagnose.Yes && (l.rejoin == nil || !l.rejoin.elsewhere)
 }

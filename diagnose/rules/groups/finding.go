@@ -122,6 +122,12 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	}
 	p.rewriteCard(&o, l)
 	o.Timeline = l.buildTimeline(w, o)
+	if w.lookAlike != nil && len(o.Alternatives) > 0 && !o.NamesOpen {
+		if other := w.lookAlike(l); other != "" {
+			o.Summary += " I can't tell that from " + other + "."
+			o.Facts = append(o.Facts, diagnose.FactText("look_alike", other))
+		}
+	}
 	if w.byBatch && len(o.Alternatives) == 0 && p.findBacklog() == diagnose.No {
 		o.Summary += " It had no backlog before."
 	}

@@ -213,7 +213,5 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 // wasn't seen to close normally.
 func (l *loss) fellSilent() bool {
 	closed := l.logsClose() || l.sentLeave() && !l.wasSilentBeforeLeaving()
-	x := l.silence
-	skippedCommit := x.known && !x.idle && x.commitInterval > 0 && x.shortest > 2*x.commitInterval
-	return !closed && skippedCommit && l.sessionTimeout() > 0 && l.silence.longest >= l.silenceSureToExpire() && l.silence.shortest >= l.sessionTimeout()/3
+	return !closed && l.missedCommits() && l.sessionTimeout() > 0 && l.silence.longest >= l.silenceSureToExpire() && l.silence.shortest >= l.sessionTimeout()/3
 }

@@ -3,17 +3,75 @@ package groups
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// didNoHarm reports whether no record waited for the member, or it was at the end of a job's run, and nothing shows that a
-// running process was evicted. A deploy may leave all that.
+// didNoHarm reports whether no record waited for the member, it was retired, or it was at the end of a job's run, and
+// nothing shows that a running process was evicted.
 func (l *loss) didNoHarm() bool {
 	wasEvicted := l.usedOldID() || len(l.logLines) > 0 || l.rejoin != nil && l.rejoin.sameID && !l.isStatic() || l.rejoinedOnExpiry() ||
 		l.pod.cause != "" && l.pod.cause != "Completed" || l.decision.is(diagnose.JoinSyncRace) && l.keepsRejoining() && len(l.member.Partitions) == 0
-	return !wasEvicted && (l.keptRecordsWaiting() == diagnose.No || l.endedRun())
+	return !wasEvicted && (l.keptRecordsWaiting() == diagnose.No || l.endedRun() || l.wasRetired())
+}
+
+// deployStartUp is how long before or after a member's end its successor may start.
+const deployStartUp = time.Minute
+
+// wasRetired reports whether the member went in a deploy or a scale-down that sends no LeaveGroup. A process that crashes or
+// freezes comes back where it was.
+func (l *loss) wasRetired() bool {
+	mayHaveStopped := l.decision.lossCause == nil || l.decision.class().Is(diagnose.FollowsRestart) ||
+		l.decision.is(diagnose.SickLeader) && l.mayBeCausedBy(diagnose.ProcessGone) && l.successor != "" // a leader that is stopped assigns nothing either
+	hung := l.outlivedSession() && l.silence.shortest >= timeline.MinPatience // a rebalance that waits for another takes less
+	return mayHaveStopped && !hung && l.lastListing >= 0 && (l.rejoin == nil || l.rejoin.elsewhere) && (l.wasReplacedElsewhere() || l.wasSurplus())
+}
+
+// wasReplacedElsewhere reports whether a member that had run for a while was soon followed from a host that is new to the
+// group. One that keeps crashing on new hosts doesn't run for long.
+func (l *loss) wasReplacedElsewhere() bool {
+	const settled = 3 * time.Minute
+	if l.droppedBy.Sub(l.joined) < settled {
+		return false
+	}
+	known := map[string]bool{l.member.Host: true}
+	from := l.droppedAfter.Add(-cmp.Or(l.sessionTimeout(), defaultSession) - deployStartUp)
+	for i, x := range l.history.listings {
+		if x.from.After(l.droppedBy.Add(deployStartUp)) {
+			break
+		}
+		for _, m := range x.members {
+			if i > 0 && x.from.After(from) && !known[m.Host] {
+				return true
+			}
+			known[m.Host] = true
+		}
+	}
+	return false
+}
+
+// wasSurplus reports whether the member had come from a new host to add to the group, and left no fewer behind than were
+// there before that scale-up.
+func (l *loss) wasSurplus() bool {
+	all := l.history.listings
+	first := slices.IndexFunc(all, func(x listing) bool { return x.has(l.member.ID) })
+	if first <= 0 || l.dropListing < 0 || slices.ContainsFunc(all[:first], func(x listing) bool { return x.hasHost(l.member.Host) }) {
+		return false
+	}
+	before := 0
+	for _, x := range slices.Backward(all[:first]) {
+		if len(x.ids) == 0 || slices.ContainsFunc(x.ids, func(id string) bool { return !all[first].has(id) }) {
+			break
+		}
+		before = len(x.ids)
+	}
+	return before > 0 && len(all[l.dropListing].ids) >= before
+}
+
+func (l listing) hasHost(host string) bool {
+	return slices.ContainsFunc(l.ids, func(id string) bool { return l.members[id].Host == host })
 }
 
 // findRole tells whether the group is a job.

@@ -22,7 +22,13 @@ var joinSyncRace = lossCause{
 		),
 	},
 	missing: noteLeaveUnknown,
-	rare:    true, recurs: true, defaultReason: "it had been a member for longer than joining takes",
+	lookAlike: func(l *loss) string {
+		if n, _ := l.countRejectedSyncs(); n == 0 && l.sentNoHeartbeat() && l.silence.waited == diagnose.Yes && l.mayBeCausedBy(diagnose.ProcessGone) {
+			return "a crash at its first record"
+		}
+		return ""
+	},
+	rare: true, recurs: true, defaultReason: "it had been a member for longer than joining takes",
 	describeWait: func(l *loss) (wait, takeover string) {
 		return "Nobody read its partitions for " + say.Ago(min(l.rebalanceTimeout(), l.timeAsMember())), ". Then the others took them over"
 	},

@@ -35,6 +35,8 @@ type lossCause struct {
 	ownFacts func(l *loss) []diagnose.Fact
 	cites    func(l *loss) []diagnose.Citation
 	missing  func(l *loss) []string
+	// lookAlike names the other cause that leaves the very same traces of this loss, if there is one.
+	lookAlike func(l *loss) string
 	// returns says that the member usually rejoins by itself, so the finding is provisional while it is gone.
 	returns bool
 	// recurs says that the process survives, so that it can be evicted again (see loop). byBatch says that the
@@ -130,6 +132,7 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "member", Unit: diagnose.UnitText, Meaning: "member id of the lost member (of several: the newest that is still gone, else the newest)"},
 		{Name: "who", Unit: diagnose.UnitText, Meaning: "the name that people know it by: its client id, else its member id"},
 		{Name: "client_id", Unit: diagnose.UnitText, Meaning: "its client id", Optional: true},
+		{Name: "look_alike", Unit: diagnose.UnitText, Meaning: "another cause that leaves the very same traces, in words", Optional: true},
 		{Name: "host", Unit: diagnose.UnitText, Meaning: "its host as the broker saw it", Optional: true},
 		{Name: "instance_id", Unit: diagnose.UnitText, Meaning: "its group.instance.id, for a static member", Optional: true},
 		{Name: "library", Unit: diagnose.UnitText, Meaning: "its client library: java, librdkafka, franz-go, sarama, kafka-go, kafka-python, aiokafka or kafkajs", Optional: true},

@@ -26,6 +26,12 @@ var pollInterval = lossCause{
 	returns: true, recurs: true, byBatch: true, defaultReason: "how long it hadn't polled isn't visible",
 	cause:         describeSlowBatch,
 	describeCheck: describePollCheck,
+	lookAlike: func(l *loss) string {
+		if l.expiredAtRebalanceTimeout() && l.mayBeCausedBy(diagnose.JoinSyncRace) && !l.history.hasCommittingVictim() {
+			return "a member that never finished joining"
+		}
+		return ""
+	},
 	missing: func(l *loss) []string {
 		out := noteLeaveUnknown(l)
 		if lib, _ := l.findLibrary(); lib == "" && l.rebalanceTimeout() == defaultRebalance && l.exceededPollLimit() != diagnose.Yes {
@@ -126,6 +132,25 @@ func (l *loss) tooSoonForPollLimit() bool {
 	return l.silence.known && l.rebalanceTimeout() > 0 && l.silence.longest < l.rebalanceTimeout()-l.commitAfterPoll() && !l.mayHaveCommittedInBatch()
 }
 
+// gotRecordsTooLateForPollLimit reports whether the member had nothing to commit for a part of its last
+// max.poll.interval.ms, so that its silence then says nothing of its polls.
+func (l *loss) gotRecordsTooLateForPollLimit() bool {
+	return l.silence.waited == diagnose.Yes && !l.commitsRegardless() && l.droppedBy.Sub(l.silence.waitedSince) < l.rebalanceTimeout()-exactWithin
+}
+
+// outlastedBatchUnderKIP848 reports whether records waited for the member for a whole max.poll.interval.ms, and it finished
+// no batch. It returns with its old id then, like a process that froze, and librdkafka even lets its session run out.
+func (l *loss) outlastedBatchUnderKIP848() bool {
+	switch {
+	case l.history.isClassic() || l.isStatic() || l.lacksPollLimit() || l.rebalanceTimeout() == 0:
+		return false
+	case !l.silence.known:
+		polled := l.droppedBy.Add(exactWithin - l.rebalanceTimeout())
+		return l.silence.waited == diagnose.Yes && l.silence.waitedSince.Before(polled) && l.joined.Before(polled)
+	}
+	return l.mayHaveCommittedInBatch() && !l.leftRightAfterCommit() && (l.rejoin == nil || l.rejoin.sameID)
+}
+
 // mayHaveCommittedInBatch reports whether the member's commits can have come from a timer during one long batch: it had a
 // backlog for a whole max.poll.interval.ms, and committed only a few records at a time.
 func (l *loss) mayHaveCommittedInBatch() bool {
@@ -154,7 +179,7 @@ func (l *loss) matchesPollLimit() bool {
 	if exactly && l.rebalanceTimeout() > l.sessionTimeout()+exactWithin && !l.lacksPollLimit() && !l.isStatic() {
 		return true
 	}
-	return l.hasReliableSilence() && !l.lacksPollLimit() && !l.isStatic() && !l.tooSoonForPollLimit() &&
+	return l.hasReliableSilence() && !l.lacksPollLimit() && !l.isStatic() && !l.tooSoonForPollLimit() && !l.gotRecordsTooLateForPollLimit() &&
 		l.silence.longest > l.sessionTimeout()+l.detectionDelay() && l.silence.shortest <= l.longestSilenceAtPollLimit()
 }
 
@@ -249,4 +274,9 @@ func (l *loss) mayHaveLeftAtPollLimit() bool {
 func (l *loss) mayStillBeInBatch() bool {
 	return l.silence.known && !l.silence.idle && min(l.pollLimit(), l.silence.shortest) > l.sessionTimeout()+exactWithin &&
 		!l.tooSoonForPollLimit() && !l.lacksPollLimit() && !l.isStatic() && !l.sentNoLeave()
+}
+
+// hasCommittingVictim reports whether a member that had committed, and so had finished joining, exceeded its poll limit.
+func (s *groupHistory) hasCommittingVictim() bool {
+	return slices.ContainsFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool { return l.silence.known && l.decision.is(diagnose.PollInterval) })
 }

@@ -3,6 +3,8 @@ package groups
 import (
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
@@ -34,7 +36,16 @@ func (l *loss) pollLimitPlusSession() time.Duration {
 // staticExceededPollLimit reports whether a static member was silent for max.poll.interval.ms plus its session
 // timeout, while its heartbeats or its metrics show that the process ran.
 func (l *loss) staticExceededPollLimit() bool {
-	if !l.isStatic() || l.rebalanceTimeout() == 0 || !l.silence.known || !l.outlivedSession() && !l.ranWithoutPolling() {
+	if !l.isStatic() || l.rebalanceTimeout() == 0 {
+		return false
+	}
+	if l.silence.waited == diagnose.Yes { // whatever its commit interval, so close a match is no chance
+		held := l.droppedBy.Sub(facts.Latest(l.silence.waitedSince, facts.Latest(l.silence.lastCommit, l.joined)))
+		if (held-l.rebalanceTimeout()-l.sessionTimeout()).Abs() <= exactWithin && l.sessionTimeout() > 2*exactWithin {
+			return true
+		}
+	}
+	if !l.silence.known || l.gotRecordsTooLateForPollLimit() || !l.outlivedSession() && !l.ranWithoutPolling() {
 		return false
 	}
 	most := l.rebalanceTimeout() + l.sessionTimeout() + l.heartbeatInterval() + l.silence.commitInterval

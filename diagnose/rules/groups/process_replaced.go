@@ -34,6 +34,12 @@ var processReplaced = lossCause{
 		return nil
 	},
 	missing: noteProcessEndUnknown,
+	lookAlike: func(l *loss) string {
+		if l.sharesClientID() && l.oldIDUse.answer == diagnose.Unknown && l.mayBeCausedBy(diagnose.SessionTimeout) {
+			return "a freeze while another consumer started"
+		}
+		return ""
+	},
 }
 
 // wasTakenOver reports whether a new process of the same client joined before this member was dropped, and the
@@ -111,7 +117,8 @@ func (s *groupHistory) dropReturnsOfReplaced() {
 // came, and not at its poll limit. Its long silence then tells of the hang, and nothing of how it ended.
 func (l *loss) wasReplacedWhileHung() bool {
 	succeeded := l.successor != "" || l.wasSwappedInOneRecord()
-	missedPollLimit := l.lacksPollLimit() || l.tooSoonForPollLimit() || l.missedCommits() && l.silence.shortest > l.longestSilenceAtPollLimit()
+	missedPollLimit := l.lacksPollLimit() || l.tooSoonForPollLimit() || l.gotRecordsTooLateForPollLimit() ||
+		l.missedCommits() && l.silence.shortest > l.longestSilenceAtPollLimit()
 	endedByItself := l.sentLeave() || l.usedOldID() || l.staticExceededPollLimit() || l.blockedRebalance()
 	return succeeded && l.outlivedSession() && missedPollLimit && !endedByItself
 }

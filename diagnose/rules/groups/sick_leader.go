@@ -45,6 +45,12 @@ var sickLeader = lossCause{
 		}
 		return out
 	},
+	lookAlike: func(l *loss) string {
+		if n, _ := l.countRebalanceInProgress(); n == 0 && (l.rejoin == nil || l.rejoin.elsewhere) && l.mayBeCausedBy(diagnose.ProcessGone) {
+			return "a leader that was stopped during the rebalance"
+		}
+		return ""
+	},
 	missing: func(l *loss) []string {
 		if n, _ := l.countRebalanceInProgress(); n > 0 {
 			return nil

@@ -127,7 +127,7 @@ func TestStandstill(t *testing.T) {
 		{"a quota is used up", group([]diagnose.PartitionProgress{rate(part(0, "a", 90000, 60000, time.Second, 9*time.Minute), 20000, 6000), rate(part(1, "b", 90000, 60000, time.Second, 9*time.Minute), 20000, 6000)}, topic(func(x *diagnose.TopicProgress) { x.RecordBytes = 1000 }), func(g *diagnose.Group) {
 			g.Progress.Quotas = []diagnose.ClientQuota{{ClientID: "a", Key: "consumer_byte_rate", Value: 10000}}
 		}), diagnose.ThrottledClient, []string{"client a to 10 kB a second"}},
-		{"a rebalance waits for the one that stopped first", group([]diagnose.PartitionProgress{until(0, "a", 3*time.Minute), until(1, "b", 2*time.Minute), until(2, "c", 2*time.Minute)}, rebalancing), diagnose.SlowBatch, []string{"waits for one hanging consumer", "Consumer a on", "At 2026-12-18T11:43:00Z the coordinator evicts it"}},
+		{"a rebalance waits for the one that stopped first", group([]diagnose.PartitionProgress{until(0, "a", 3*time.Minute), until(1, "b", 2*time.Minute), until(2, "c", 2*time.Minute)}, rebalancing), diagnose.SlowBatch, []string{"waits for one consumer", "Consumer a on", "At 2026-12-18T11:43:00Z the coordinator evicts it"}},
 		{"a rebalance, and all stopped together", group([]diagnose.PartitionProgress{until(0, "a", 2*time.Minute), until(1, "b", 2*time.Minute)}, rebalancing), "", nil},
 		{"a rebalance of seconds", group([]diagnose.PartitionProgress{until(0, "a", time.Minute), until(1, "b", 10*time.Second)}, rebalancing), "", nil},
 		{"the log ends before the offset", group([]diagnose.PartitionProgress{part(0, "a", 107, 578, 2*time.Minute, 0), moving(1, "b")}), diagnose.OffsetOutOfRange, []string{"has committed past the end of pay-0", "truncated"}},

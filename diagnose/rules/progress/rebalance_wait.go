@@ -64,9 +64,9 @@ func (t *table) judgeRebalanceWait() diagnose.Outcome {
 	m := t.findMember(first.id)
 	o := t.newOutcome([]row{first.unread}, t.describeStall)
 	o.Urgency = diagnose.ActNow
-	o.Headline = fmt.Sprintf("Group %s: a rebalance waits for one hanging consumer", t.g.ID)
-	o.Past = fmt.Sprintf("Group %s: a rebalance waited for one hanging consumer", t.g.ID)
-	o.Summary = fmt.Sprintf("Consumer %s hasn't rejoined, so no member has committed since %s. %s", t.describeMember(m), say.Clock(began), t.describeLag())
+	o.Headline = fmt.Sprintf("Group %s: a rebalance waits for one consumer", t.g.ID)
+	o.Past = fmt.Sprintf("Group %s: a rebalance waited for one consumer", t.g.ID)
+	o.Summary = fmt.Sprintf("Consumer %s hasn't rejoined, so no member has committed since %s. %s I can't tell slow from hung.", t.describeMember(m), say.Clock(began), t.describeLag())
 	o.Citations = slices.Insert(o.Citations, 0, facts.Cite(history.StatePath(t.g), "the group is "+t.st.State, t.g.Reading))
 	o.Facts = append(o.Facts, diagnose.FactTime("since", first.at), diagnose.FactCount("consumers", 1), diagnose.FactYes("all", false))
 	o.Decides = "what its thread is doing: a thread dump, or the end of its log"

@@ -34,6 +34,8 @@ const (
 	soonestAgain, latestAgain = 20 * time.Second, 15 * time.Minute
 	// evictionShown outlasts a scrape, an evaluation and Alertmanager's group_interval.
 	evictionShown = 3 * time.Minute
+	// successorWait is how long after an expired session a successor may show that it was a deploy.
+	successorWait = 25 * time.Second
 	// lasting is how long growing lag, and most faults of brokers, must go on to count: both follow
 	// any restart.
 	lasting = 2 * time.Minute
@@ -277,6 +279,9 @@ func (l *lookout) keep(x assessment) {
 	if x.Pending && x.Sign.Due.After(now) && x.Sign.Due.Before(c.due) {
 		c.due = x.Sign.Due
 	}
+	if known := x.Evicted.Add(successorWait); known.After(now) && known.Before(c.due) {
+		c.due = known
+	}
 	x.At, x.Traits = now, incident.Traits{Topics: x.Traits.Topics, Reader: x.Traits.Reader}
 	if x.Subject == wholeCluster {
 		l.faults.observe(x)
@@ -307,7 +312,7 @@ func (l *lookout) forget(groups []string) {
 func (c *suspectCase) listSigns(now time.Time) (signs []diagnose.SignKind) {
 	x := c.standing
 	// Without its commits, a group that has just hung shows only as growing lag.
-	passing := x.Sign.Kind == diagnose.SignBehind && !c.ratesChanged || x.Sign.Kind == "" && x.Class == diagnose.LagStableGroup
+	passing := x.Sign.Kind == diagnose.SignBehind && x.Sign.Urgency != diagnose.ActNow && !c.ratesChanged || x.Sign.Kind == "" && x.Class == diagnose.LagStableGroup
 	if !c.unwell.IsZero() && (!passing || x.At.Sub(c.unwell) >= lasting) && (x.Sign.State == diagnose.Unwell || x.Evicted.IsZero()) {
 		signs = slices.Compact(slices.Sorted(slices.Values(append([]diagnose.SignKind{cmp.Or(x.Sign.Kind, "other")}, c.signs...))))
 	}
@@ -317,9 +322,11 @@ func (c *suspectCase) listSigns(now time.Time) (signs []diagnose.SignKind) {
 	return signs
 }
 
-// showsEviction leaves out the time for which its diagnosis was late.
+// showsEviction leaves out the time for which its diagnosis was late, and waits for a successor.
 func (c *suspectCase) showsEviction(now time.Time) bool {
-	return now.Sub(c.standing.Evicted) < evictionShown+c.waited
+	x := c.standing
+	mayBeDeploy := x.Class.Is(diagnose.FollowsRestart) && x.Period == 0 && x.At.Sub(x.Evicted) < successorWait
+	return now.Sub(x.Evicted) < evictionShown+c.waited && !mayBeDeploy
 }
 
 // report lists the troubles, the most urgent first.

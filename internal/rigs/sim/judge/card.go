@@ -31,6 +31,7 @@ const smallPrint = "· "
 var (
 	playbookName = regexp.MustCompile(`(?i)playbook:? ([a-z][a-z -]*[a-z])`)
 	ownsToDoubt  = regexp.MustCompile(`(?i)cause (is )?unknown|can't tell`)
+	isAside      = regexp.MustCompile(`^(Also|\S* ?Unrelated)\b`)
 	manyGroups   = regexp.MustCompile(`\b\d+ (groups|more)\b`)
 	nameLike     = regexp.MustCompile(`[a-z]+\d+(\.v\d+)?`)
 )
@@ -65,7 +66,7 @@ func readCard(m Message, names map[string]string) card {
 	}
 	// A headline that names its groups is about no others, whatever the card remarks on.
 	if len(c.groups) == 0 || manyGroups.MatchString(m.Lines[0]) {
-		c.groups = findGroups(m.Lines, names)
+		c.groups = findGroups(slices.DeleteFunc(slices.Clone(m.Lines), isAside.MatchString), names)
 	}
 	return c
 }

@@ -12,8 +12,8 @@ type Pair string
 
 // The pairs.
 const (
-	// CloseOrCrash is a session that expires while records wait: Kafka can't know that the process was told to stop.
-	CloseOrCrash Pair = "a stop without LeaveGroup, or a crash"
+	// CloseOrCrash is a session that expires while records wait, and no successor: Kafka can't know that the process was told to stop.
+	CloseOrCrash Pair = "a scale-down without LeaveGroup, or a crash"
 	// BatchOrHang is a consumer that heartbeats, has records, and commits nothing for longSilence.
 	BatchOrHang Pair = "a long batch, or a hang"
 )
@@ -39,20 +39,21 @@ func findLookAlikes(g *truth.Group) (all []lookAlike) {
 		if e.Kind.IsFault() || !isWatched(e) {
 			continue
 		}
-		if a, found := findLookAlike(g, findEffects(e)); found {
+		if a, found := findLookAlike(g, e); found {
 			all = append(all, a)
 		}
 	}
 	return all
 }
 
-func findLookAlike(g *truth.Group, effects truth.Span) (lookAlike, bool) {
+func findLookAlike(g *truth.Group, e draw.Event) (lookAlike, bool) {
+	effects := findEffects(e)
 	for _, s := range g.Silences {
 		if s.To-s.From >= longSilence && effects.Overlaps(s) {
 			return lookAlike{truth.Span{From: s.From, To: s.To + hindsight}, BatchOrHang}, true
 		}
 	}
-	if g.IsJob { // each of its earlier runs has ended in the same way
+	if e.Kind != draw.Scaling { // a deploy shows in its new hosts, and each of a job's runs ends in the same way
 		return lookAlike{}, false
 	}
 	for _, l := range g.Losses {
