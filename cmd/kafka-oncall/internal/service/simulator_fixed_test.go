@@ -81,3 +81,35 @@ func compareScores(t *testing.T, got, want recordedScore) {
 		}
 	}
 }
+
+// Each of these groups has failed a bar, by the mechanism in its name.
+func TestSimulatorKeepsWhatItTaught(t *testing.T) {
+	for name, c := range map[string]struct {
+		seed  uint64
+		group string
+		bar   judge.Bar
+	}{
+		"crashes within one record of the group":     {21, "mailer10", judge.Outages},
+		"a partition's turn after writes rose":       {21, "mailer34", judge.Outages},
+		"a repeat while the group keeps up":          {28, "billing08", judge.FalseMentions},
+		"a first batch after a stop and start":       {31, "shipping29", judge.FalseMentions},
+		"a first batch after a handover":             {41, "billing16", judge.FalseMentions},
+		"a scale-down without LeaveGroup":            {36, "pricing30", judge.FalseThreads},
+		"a deploy stops the group's leader":          {46, "shipping05", judge.FalseThreads},
+		"too slow between two dumps":                 {33, "billing16", judge.SlowerFaults},
+		"a partition without a leader":               {24, "search25", judge.CalmInOutage},
+		"one consumer falls behind, the sum doesn't": {43, "shipping29", judge.CalmInOutage},
+		"a death while idle":                         {38, "ledger19", judge.WrongCauses},
+		"a poll timeout before the first commit":     {44, "fraud04", judge.WrongCauses},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sample.NeedsAll(t)
+			run, messages := simulate(t, draw.New(c.seed).Keep(c.group), chooseOpener(c.seed))
+			for _, f := range judge.Judge(run, messages).ListFailures() {
+				if f.Bar == c.bar {
+					t.Errorf("%s\n%s", f, judge.Tell(run, messages, c.group))
+				}
+			}
+		})
+	}
+}
