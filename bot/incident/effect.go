@@ -77,6 +77,8 @@ func (m *move) attribute(x Standing) Standing {
 		x.Remedy, x.Period = true, 0
 	}
 	switch {
+	case x.Subject.isGroup() && x.State == diagnose.Well && x.BrokersDown && m.s.isBrokerOutage(): // one group's recovery doesn't end that
+		x.State, x.Pending = diagnose.HealthUnknown, true
 	case x.ByBroker && x.State != diagnose.Well:
 		x.State, x.Pending, x.Urgency, x.Sign = diagnose.HealthUnknown, true, diagnose.UrgencyUnknown, diagnose.Sign{}
 	case !x.Remedy, x.State != diagnose.Unwell, x.Sign.State == diagnose.Unwell, x.isLooping():

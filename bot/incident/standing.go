@@ -121,12 +121,14 @@ func findEviction(d diagnose.Diagnosis, h diagnose.Health, t Traits) (at time.Ti
 	silent, _ := h.Sign(diagnose.SignMembersLost)
 	for _, f := range d.Findings {
 		gone := mayBe(f, diagnose.ProcessReplaced) || mayBe(f, diagnose.ProcessGone)
-		mayBeDeploy := silent.Since.IsZero() && mayBe(f, diagnose.RollingDeploy)
+		mayBeDeploy := silent.Since.IsZero() && mayBe(f, diagnose.RollingDeploy) && f.Dropout().Period == 0 && f.Class != diagnose.JoinSyncRace
 		switch {
 		case f.Subject != h.Subject, t.Streams && gone, mayBeDeploy, f.Urgency == diagnose.CanWait:
 		case f.Class == diagnose.ProcessReplaced && d.HistoryFrom.IsZero(): // in samples alone, any deploy whose pods overlap looks so
 		case f.Family == diagnose.FamilyEvictionTrigger:
 			at = later(at, later(f.Dropout().At, silent.Since))
+		case f.Class == diagnose.CrashLoop:
+			at = later(at, cmp.Or(silent.Since, f.At))
 		case f.Class.Empties(), f.Class == diagnose.Undecided && len(f.Alternatives) > 0:
 			at = later(at, silent.Since)
 		}

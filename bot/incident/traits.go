@@ -120,6 +120,7 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 		}
 		t.readGroup(g)
 		t.readTimeline(timeline.Build(&g, e.At))
+		t.Partial = t.Partial || g.Progress.Status == diagnose.StatusPartial
 		if len(e.Brokers) > 1 && g.Coordinator >= 0 {
 			t.Coordinator = strconv.Itoa(int(g.Coordinator))
 		}
@@ -133,9 +134,9 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 }
 
 func (t *Traits) readTimeline(of *timeline.Timeline) {
-	t.Overdue = of.IsOverdue()
+	t.Overdue, t.Partial = of.IsOverdue(), of.HasOfflinePartition()
 	for _, p := range of.Partitions {
-		if p.Resting() || p.Queued && p.Lag > 0 {
+		if p.Resting() || p.AwaitsTurn() {
 			t.Resting = append(t.Resting, p.TopicPartition)
 		}
 	}
@@ -162,7 +163,6 @@ func (t *Traits) readGroup(g diagnose.Group) {
 	state, _ := facts.State(&g)
 	t.Streams, t.Members = g.Protocol == "streams", len(state.Members)
 	t.Reader = readers.Recognise(&g).Kind
-	t.Partial = g.Progress.Status == diagnose.StatusPartial
 	t.Excused, t.Lag = g.MaxLagSeconds > 0, g.Progress.Rest.Waiting
 	for _, m := range slices.Backward(history.ListDeparted(&g)) {
 		t.Left, t.Spare = addTrait(t.Left, m.ID), t.Spare || len(m.Partitions) == 0

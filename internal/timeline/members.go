@@ -34,6 +34,8 @@ type Members struct {
 	Runs []Run
 	// ShortLived are the moments at which members left that had just joined.
 	ShortLived []time.Time
+	// lastLeft is when a member last went.
+	lastLeft time.Time
 	// owners has the last known owner of each partition. readers has, for each topic, the
 	// size of the group when the topic was last assigned.
 	owners  map[diagnose.TopicPartition]string
@@ -172,8 +174,8 @@ func (t *Members) addMembers(s diagnose.GroupSnapshot, before, joined map[string
 	for id, at := range before {
 		if _, stays := joined[id]; stays {
 			joined[id] = at
-		} else if s.At.Sub(at) < shortLife {
-			brief = true
+		} else {
+			t.lastLeft, brief = s.At, brief || s.At.Sub(at) < shortLife
 		}
 	}
 	if brief {

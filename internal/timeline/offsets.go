@@ -250,3 +250,8 @@ func median(all []time.Duration) time.Duration {
 	slices.Sort(all)
 	return all[(len(all)-1)/2]
 }
+
+// HasOfflinePartition reports whether one that the group reads has no leader. No lag shows there, and nothing is read.
+func (t *Timeline) HasOfflinePartition() bool {
+	return slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.Leader < 0 && !p.Dropped })
+}

@@ -42,6 +42,11 @@ func (p Partition) Resting() bool {
 	return p.isWaiting() && p.of.now.Sub(p.Rests) >= max(patience/2, p.of.MaxLag) || p.IsOutage()
 }
 
+// AwaitsTurn reports whether it would be resting, if its owner didn't work off another backlog.
+func (p Partition) AwaitsTurn() bool {
+	return p.Queued && !p.Rests.IsZero() && p.of.now.Sub(p.Rests) >= MinPatience/2
+}
+
 func (p Partition) isWaiting() bool { return !p.Rests.IsZero() && !p.Queued }
 
 // OutageAt is when a resting partition becomes an outage.
@@ -55,14 +60,30 @@ func (p Partition) OutageAt() time.Time {
 	case p.Untracked && !t.HasRestartedSince(p.Rests):
 		return p.Rests.Add(firstCommit)
 	}
-	last := t.AfterFreshStart(p.Waits).Add(p.LongestPause())
-	if n := len(t.Runs); n > 0 && t.Count > 0 && t.Started.Sub(t.Runs[n-1].To) <= MinPatience { // a deploy doesn't make a record any younger
-		last = earliest(last, latest(p.Waits.Add(max(p.Delay+warningWait, p.LongestPause())), t.Started.Add(MinPatience/2+p.Pause)))
+	start, isDeploy := p.findFreshStart()
+	last := start.Add(p.LongestPause())
+	if isDeploy { // it doesn't make a record any younger
+		last = earliest(last, latest(p.Waits.Add(max(p.Delay+warningWait, p.LongestPause())), start.Add(MinPatience/2+p.Pause)))
 	}
-	if p.MayBeInBatch || p.Lag == 1 {
+	// A rebalance waits for each member that was stopped without a LeaveGroup, one after the other.
+	if p.MayBeInBatch || p.Lag == 1 || t.Rebalancing && t.lastLeft.After(p.Rests) {
 		return last
 	}
-	return earliest(latest(t.AfterFreshStart(p.Rests), p.handedOver).Add(p.AllowWait()), last)
+	return earliest(latest(p.Rests, start).Add(p.AllowWait()), last)
+}
+
+// findFreshStart returns when its patience began: when it came to rest, or when its first new owner came after that. It also
+// reports whether that one came as soon as in a deploy.
+func (p Partition) findFreshStart() (at time.Time, isDeploy bool) {
+	t := p.of
+	if at = t.AfterFreshStart(p.Waits); at.After(p.Waits) {
+		n := len(t.Runs)
+		return at, n > 0 && t.Count > 0 && t.Started.Sub(t.Runs[n-1].To) <= MinPatience
+	}
+	if p.handedOver.After(at) && p.handedOver.Sub(at) < p.LongestPause() {
+		return p.handedOver, true
+	}
+	return at, false
 }
 
 // Patience is how long its habit lets the partition rest.

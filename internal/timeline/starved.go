@@ -26,8 +26,8 @@ func (t *Timeline) ListStarved() (starved []Partition) {
 	flows, all := t.measureFlows()
 	earlier := t.measureEarlierPace()
 	for i, p := range t.Partitions {
-		allowed := max(p.Delay+warningWait, p.LongestPause())
-		if p.Lag == 0 || p.Owner == "" || p.Arrived.IsZero() || !flows[i].known || p.AwaitsPace() || t.now.Sub(t.AfterFreshStart(p.Arrived)) < allowed {
+		allowed := t.allowRecordWait(p, warningWait)
+		if p.Lag == 0 || p.Owner == "" && !p.Held || p.Arrived.IsZero() || !flows[i].known || p.AwaitsPace() || t.now.Sub(t.AfterFreshStart(p.Arrived)) < allowed {
 			continue
 		}
 		missesItsTurn := p.Queued && !t.Rebalancing && t.hasQueuedTooLong(p, allowed)
@@ -36,6 +36,15 @@ func (t *Timeline) ListStarved() (starved []Partition) {
 		}
 	}
 	return starved
+}
+
+// allowRecordWait adds to a wait what a partition's delay and rare commits explain. Those don't explain why an owner
+// passes it over that has long since committed others.
+func (t *Timeline) allowRecordWait(p Partition, wait time.Duration) time.Duration {
+	if !p.HiddenDelay && slices.ContainsFunc(t.Partitions, func(x Partition) bool { return p.isOwnersOtherMove(x, MinPatience) }) {
+		return p.Delay + wait
+	}
+	return max(p.Delay+wait, p.LongestPause())
 }
 
 // hasQueuedTooLong reports whether a partition's turn is overdue. A group that catches up with a backlog which came at once,
@@ -57,17 +66,17 @@ func (t *Timeline) hasHighestLag() bool {
 	return last.Total > samples[first].Total && !slices.ContainsFunc(samples[first:], func(p diagnose.LagPoint) bool { return p.Total > last.Total })
 }
 
-// IsOverdue reports whether a record has waited for OutageWait, and either nothing of its partition was read meanwhile, or
-// the group or its owner isn't catching up.
+// IsOverdue reports whether nothing of a partition was read for almost OutageWait, or a record has waited for that long
+// and the group or its owner isn't catching up.
 func (t *Timeline) IsOverdue() bool {
 	return slices.ContainsFunc(t.Partitions, func(p Partition) bool {
-		isOld := func(since time.Time) bool {
-			return p.Lag > 0 && !since.IsZero() && t.now.Sub(since) >= max(p.Delay+OutageWait, p.LongestPause())
+		isOlder := func(since time.Time, wait time.Duration) bool {
+			return p.Lag > 0 && !since.IsZero() && t.now.Sub(since) >= t.allowRecordWait(p, wait)
 		}
-		if isOld(earliest(p.Waits, latest(p.Still, p.Arrived))) && !p.LagMayBeMarkers() {
+		if isOlder(earliest(p.Waits, latest(p.Still, p.Arrived)), warningWait) && !p.LagMayBeMarkers() {
 			return true
 		}
-		if !isOld(p.Arrived) {
+		if !isOlder(p.Arrived, OutageWait) {
 			return false
 		}
 		in, out := t.measurePaceOf(p.Owner)

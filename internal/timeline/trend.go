@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 const (
@@ -81,24 +82,9 @@ func RisesSteadily(g *diagnose.Group) bool {
 // KeepsGrowing reports whether the lag has risen through the last three samples while the group committed, and by no one
 // step for the most part. A burst and a pause don't do that. It is unknown where the samples are too few or far apart.
 func (t *Timeline) KeepsGrowing() diagnose.Answer {
-	return endsInGrowth(withComparableLag(t.group).Lag)
-}
-
-// hasFallenBehindSince reports whether the lag has kept growing at some time after a moment.
-func (t *Timeline) hasFallenBehindSince(at time.Time) bool {
-	samples := withComparableLag(t.group).Lag
-	for i, s := range samples {
-		if s.At.After(at) && endsInGrowth(samples[:i+1]) == diagnose.Yes {
-			return true
-		}
-	}
-	return false
-}
-
-func endsInGrowth(samples []diagnose.LagPoint) diagnose.Answer {
 	const steps = 3
 	var points []diagnose.LagPoint
-	for _, p := range slices.Backward(samples) {
+	for _, p := range slices.Backward(withComparableLag(t.group).Lag) {
 		if n := len(points); n == 0 || n <= steps && points[n-1].At.Sub(p.At) >= shortestShift {
 			points = append(points, p)
 		}
@@ -112,4 +98,21 @@ func endsInGrowth(samples []diagnose.LagPoint) diagnose.Answer {
 		}
 	}
 	return diagnose.Yes
+}
+
+// hasFallenBehindSince reports whether, at some time after a moment, the lag has grown over OutageWait while the group
+// committed and records came in both halves of it. A burst and a stop don't do that.
+func (t *Timeline) hasFallenBehindSince(at time.Time) bool {
+	g := withComparableLag(t.group)
+	return slices.ContainsFunc(g.Lag, func(last diagnose.LagPoint) bool {
+		if !last.At.After(at) {
+			return false
+		}
+		first, middle := history.FindLag(g, last.At.Add(-OutageWait)), history.FindLag(g, last.At.Add(-OutageWait/2))
+		isAtWork := func(from, to diagnose.LagPoint) bool {
+			return to.CommittedTotal > from.CommittedTotal && 4*(to.EndTotal-from.EndTotal) >= last.EndTotal-first.EndTotal
+		}
+		read := last.CommittedTotal - first.CommittedTotal
+		return isAtWork(first, middle) && isAtWork(middle, last) && float64(last.EndTotal-first.EndTotal) > levelFactor*float64(read)
+	})
 }

@@ -21,11 +21,12 @@ const (
 	unmissedAfter = 24 * time.Hour
 	// trialRun is too short a life to show that anybody depends on a group.
 	trialRun = 30 * time.Second
-	// shippedLossAlert only repeats what a diagnosis has found.
-	shippedLossAlert = "KafkaGroupMemberLost"
 	// churnRebalances is how many rebalances short-lived members must cause in the window.
 	churnRebalances = 8
 )
+
+// ownAlerts are those of rules-bot.yaml, which only repeat what a diagnosis has found.
+var ownAlerts = []string{"KafkaGroupMemberLost", "KafkaGroupUnread", "KafkaGroupStandsStill", "KafkaGroupLagGrows", "KafkaGroupUnwell"}
 
 // lagSigns are the signs whose Records is a lag.
 var lagSigns = []diagnose.SignKind{
@@ -96,7 +97,7 @@ func Group(f *facts.Facts, of *diagnose.Group) diagnose.Health {
 		}
 		signs[i].BrokersServed = isApartFromGap(s, f.Evidence.Watcher.Gap)
 	}
-	whole := summed && of.LagReading.Status != diagnose.StatusPartial && of.Progress.Status != diagnose.StatusPartial
+	whole := summed && of.LagReading.Status != diagnose.StatusPartial && of.Progress.Status != diagnose.StatusPartial && !g.HasOfflinePartition()
 	return FromSigns(facts.OfGroup(of.ID), signs, whole)
 }
 
@@ -179,10 +180,10 @@ func (g *group) assignsItself() bool {
 func (g *group) unreadEntry() diagnose.UnreadGroup { return timeline.FindUnread(g.f.Evidence, g.ID) }
 
 // alerted says that an alert about this group fires, so that somebody minds its lag. One
-// on its membership doesn't say that: each run of a job moves it. Nor does the shipped one on a lost member.
+// on its membership doesn't say that: each run of a job moves it. Nor do the bot's own.
 func (g *group) alerted() bool {
 	e := g.f.Evidence
-	return e.Trigger.Fires() && e.Target.Group == g.ID && g.f.AlertMeasure() != measure.Membership && e.Trigger.AlertName != shippedLossAlert
+	return e.Trigger.Fires() && e.Target.Group == g.ID && g.f.AlertMeasure() != measure.Membership && !slices.Contains(ownAlerts, e.Trigger.AlertName)
 }
 
 func (g *group) filter(keep func(timeline.Partition) bool) []timeline.Partition {
@@ -308,8 +309,9 @@ func (g *group) findUnread() []diagnose.Sign {
 	if s.Partition.Topic != "" && !firstWait.IsZero() { // while nothing waited, nobody was missed
 		due = facts.Latest(firstWait, s.Since.Add(-g.measureLastSilence())).Add(timeline.MinPatience)
 	}
-	if lastMove := slices.MaxFunc(parts, func(a, b timeline.Partition) int { return a.Waits.Compare(b.Waits) }); lastMove.Topic != "" && !lastMove.Waits.IsZero() {
-		due = facts.Earliest(due, lastMove.Waits.Add(max(timeline.OutageWait, lastMove.LongestPause()))) // it had stopped before it emptied
+	if moved := slices.MaxFunc(parts, func(a, b timeline.Partition) int { return a.Still.Compare(b.Still) }); moved.Topic != "" && !firstWait.IsZero() {
+		stopped := facts.Latest(firstWait, moved.Still) // it may have stopped long before it emptied
+		due = facts.Earliest(due, stopped.Add(max(timeline.OutageWait, moved.LongestPause())))
 	}
 	idle, pause := g.now.Sub(s.Since), g.role.Pause
 	if !g.role.IsHabit && slices.ContainsFunc(g.findLosses(), func(x diagnose.Sign) bool { return x.Since.After(last.From) }) {

@@ -198,7 +198,7 @@ func (g *group) judgeByWait(behind []diagnose.Sign) []diagnose.Sign {
 	waiting := g.filter(func(p timeline.Partition) bool { return p.Lag > 0 && !p.Resting() })
 	isUnwell, wait := len(behind) > 0 && behind[0].State == diagnose.Unwell, g.MeasureWait()
 	urgency := diagnose.Today
-	switch starved := slices.DeleteFunc(g.ListStarved(), timeline.Partition.Resting); {
+	switch starved := slices.DeleteFunc(g.ListStarved(), timeline.Partition.IsOutage); {
 	case len(starved) > 0 && isUnwell:
 		return []diagnose.Sign{withUrgency(behind[0], diagnose.ActNow)}
 	case len(starved) > 0:

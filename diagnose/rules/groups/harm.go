@@ -13,8 +13,8 @@ import (
 // nothing shows that a running process was evicted.
 func (l *loss) didNoHarm() bool {
 	wasEvicted := l.usedOldID() || len(l.logLines) > 0 || l.rejoin != nil && l.rejoin.sameID && !l.isStatic() || l.rejoinedOnExpiry() ||
-		l.pod.cause != "" && l.pod.cause != "Completed" || l.decision.is(diagnose.JoinSyncRace) && l.keepsRejoining() && len(l.member.Partitions) == 0
-	return !wasEvicted && (l.keptRecordsWaiting() == diagnose.No || l.endedRun() || l.wasRetired())
+		l.pod.cause != "" && l.pod.cause != "Completed" || l.keepsFailing()
+	return !wasEvicted && (l.keptRecordsWaiting() == diagnose.No && !l.heldUpOthers() || l.endedRun() || l.wasRetired())
 }
 
 // deployStartUp is how long before or after a member's end its successor may start.
@@ -74,6 +74,39 @@ func (l listing) hasHost(host string) bool {
 	return slices.ContainsFunc(l.ids, func(id string) bool { return l.members[id].Host == host })
 }
 
+// keepsFailing reports whether the member's process goes and comes back by a timer, or again and again while others stay.
+// A deploy does neither.
+func (l *loss) keepsFailing() bool {
+	isBack := l.rejoin != nil && !l.rejoin.elsewhere
+	if l.decision.is(diagnose.JoinSyncRace) && (l.keepsRejoining() && len(l.member.Partitions) == 0 || isBack && l.expiredAtRebalanceTimeout()) {
+		return true
+	}
+	return slices.ContainsFunc(l.history.losses, func(other *loss) bool { return l.failedAgainAs(other) || other.failedAgainAs(l) })
+}
+
+// failedAgainAs reports whether the member came back on its host as a later one, and another outlasted both.
+func (l *loss) failedAgainAs(later *loss) bool {
+	if !l.rejoinedAs(later) || l.member.Host != later.member.Host || l.lastListing < 0 || later.dropListing < 0 ||
+		l.decision.is(diagnose.RollingDeploy) || later.decision.is(diagnose.RollingDeploy) {
+		return false
+	}
+	return slices.ContainsFunc(l.history.listings[l.lastListing].ids, l.history.listings[later.dropListing].has)
+}
+
+// heldUpOthers reports whether a rebalance waited for the member while records waited anywhere in the group.
+func (l *loss) heldUpOthers() bool {
+	if !l.decision.is(diagnose.SickLeader) && !l.decision.is(diagnose.RebalanceTimeout) {
+		return false
+	}
+	t := timeline.Of(l.history.facts, l.history.group)
+	var all []diagnose.TopicPartition
+	for _, p := range t.Partitions {
+		all = append(all, p.TopicPartition)
+	}
+	waited, _ := t.FindWaiting(all, l.droppedBy)
+	return waited == diagnose.Yes
+}
+
 // findRole tells whether the group is a job.
 func (s *groupHistory) findRole() timeline.Role {
 	return timeline.Of(s.facts, s.group).FindRole(timeline.FindUnread(s.facts.Evidence, s.group.ID))
@@ -103,6 +136,15 @@ func (s *groupHistory) listEvictions(c diagnose.Class) []*loss {
 		return decided
 	}
 	return slices.DeleteFunc(decided, (*loss).didNoHarm)
+}
+
+// letRecordsWait reports whether the member was evicted while records waited for it, and not just between two commits.
+// That shows harm where it commits too rarely to be seen falling silent.
+func (l *loss) letRecordsWait() bool {
+	outlastedSession := !l.silence.known || l.silence.longest >= l.silenceSureToExpire() && l.silence.longest > l.silence.commitInterval
+	mayBeEviction := l.decision.lossCause == nil && l.mayBeCausedBy(diagnose.SessionTimeout) ||
+		l.decision.lossCause != nil && l.decision.assessmentOf(l.decision.class()).family() == diagnose.FamilyEvictionTrigger
+	return mayBeEviction && outlastedSession && !l.sentLeave() && l.keptRecordsWaiting() == diagnose.Yes
 }
 
 // keptRecordsWaiting reports whether records waited for the member for long enough to show that it wasn't simply closed.

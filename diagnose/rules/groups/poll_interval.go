@@ -27,8 +27,11 @@ var pollInterval = lossCause{
 	cause:         describeSlowBatch,
 	describeCheck: describePollCheck,
 	lookAlike: func(l *loss) string {
-		if l.expiredAtRebalanceTimeout() && l.mayBeCausedBy(diagnose.JoinSyncRace) && !l.history.hasCommittingVictim() {
+		switch {
+		case l.expiredAtRebalanceTimeout() && l.mayBeCausedBy(diagnose.JoinSyncRace) && !l.history.hasCommittingVictim():
 			return "a member that never finished joining"
+		case l.outlastedBatchUnderKIP848() && l.rejoin == nil && l.mayBeCausedBy(diagnose.ProcessGone):
+			return "a slow consumer that died"
 		}
 		return ""
 	},
@@ -146,7 +149,7 @@ func (l *loss) outlastedBatchUnderKIP848() bool {
 		return false
 	case !l.silence.known:
 		polled := l.droppedBy.Add(exactWithin - l.rebalanceTimeout())
-		return l.silence.waited == diagnose.Yes && l.silence.waitedSince.Before(polled) && l.joined.Before(polled)
+		return l.silence.waited == diagnose.Yes && l.silence.waitedSince.Before(polled) && l.wasListedBy(polled)
 	}
 	return l.mayHaveCommittedInBatch() && !l.leftRightAfterCommit() && (l.rejoin == nil || l.rejoin.sameID)
 }
@@ -156,7 +159,7 @@ func (l *loss) outlastedBatchUnderKIP848() bool {
 func (l *loss) mayHaveCommittedInBatch() bool {
 	const largestBatch = 500 // max.poll.records, and what most callers of librdkafka ask for
 	polled, t := l.droppedBy.Add(-l.rebalanceTimeout()), timeline.Of(l.history.facts, l.history.group)
-	if !l.silence.known || l.silence.longest > l.rebalanceTimeout()/2 || l.joined.After(polled) || l.lacksPollLimit() || !l.mayCommitByTimer() {
+	if !l.silence.known || l.silence.longest > l.rebalanceTimeout()/2 || !l.wasListedBy(polled) || l.lacksPollLimit() || !l.mayCommitByTimer() {
 		return false
 	}
 	hadBacklog, read := false, int64(0)
@@ -279,4 +282,10 @@ func (l *loss) mayStillBeInBatch() bool {
 // hasCommittingVictim reports whether a member that had committed, and so had finished joining, exceeded its poll limit.
 func (s *groupHistory) hasCommittingVictim() bool {
 	return slices.ContainsFunc(slices.Concat(s.earlier, s.losses), func(l *loss) bool { return l.silence.known && l.decision.is(diagnose.PollInterval) })
+}
+
+// wasListedBy reports whether it was a member at a moment, or as far back as is visible.
+func (l *loss) wasListedBy(at time.Time) bool {
+	first := slices.IndexFunc(l.history.listings, func(x listing) bool { return x.has(l.member.ID) })
+	return first <= 0 || !l.history.listings[first].from.After(at)
 }

@@ -44,7 +44,7 @@ var rollingDeploy = lossCause{
 func (l *loss) wasSilentBeforeLeaving() bool {
 	switch long := l.silence.known && l.sessionTimeout() > 0 && l.silence.shortest >= l.minSilenceToExpire(); {
 	case l.sentLeave(), l.mayHaveBeenClosed():
-		return long && !l.tooSoonForPollLimit() && !l.lacksPollLimit()
+		return long && !l.tooSoonForPollLimit() && !l.gotRecordsTooLateForPollLimit() && !l.lacksPollLimit()
 	case l.history.isClassic():
 		return !l.leave.unreadable && (long || l.matchesSession())
 	default:

@@ -98,6 +98,8 @@ type suspectCase struct {
 	owed   time.Time
 	tried  bool
 	waited time.Duration
+	// firstEvicted is the first eviction of those that its diagnoses have found in a row.
+	firstEvicted time.Time
 	// membersChanged is the suspect's Changed, and outlasts the suspicion.
 	membersChanged time.Time
 	symptom        symptomState
@@ -279,7 +281,10 @@ func (l *lookout) keep(x assessment) {
 	if x.Pending && x.Sign.Due.After(now) && x.Sign.Due.Before(c.due) {
 		c.due = x.Sign.Due
 	}
-	if known := x.Evicted.Add(successorWait); known.After(now) && known.Before(c.due) {
+	if c.standing.Evicted.IsZero() || c.firstEvicted.IsZero() {
+		c.firstEvicted = x.Evicted
+	}
+	if known := c.firstEvicted.Add(successorWait); known.After(now) && known.Before(c.due) {
 		c.due = known
 	}
 	x.At, x.Traits = now, incident.Traits{Topics: x.Traits.Topics, Reader: x.Traits.Reader}
@@ -322,11 +327,11 @@ func (c *suspectCase) listSigns(now time.Time) (signs []diagnose.SignKind) {
 	return signs
 }
 
-// showsEviction leaves out the time for which its diagnosis was late, and waits for a successor.
+// showsEviction leaves out the time for which its diagnosis was late. What may be a deploy waits for a successor.
 func (c *suspectCase) showsEviction(now time.Time) bool {
 	x := c.standing
-	mayBeDeploy := x.Class.Is(diagnose.FollowsRestart) && x.Period == 0 && x.At.Sub(x.Evicted) < successorWait
-	return now.Sub(x.Evicted) < evictionShown+c.waited && !mayBeDeploy
+	outlastedTimer := x.Class.Trigger() == diagnose.PollInterval || x.Class == diagnose.JoinSyncRace
+	return now.Sub(x.Evicted) < evictionShown+c.waited && (outlastedTimer || x.At.Sub(c.firstEvicted) >= successorWait)
 }
 
 // report lists the troubles, the most urgent first.
