@@ -76,6 +76,10 @@ func (m *move) attribute(x Standing) Standing {
 	if c.accountsForLoop(x) {
 		x.Remedy, x.Period = true, 0
 	}
+	// Losses that age out of sight can make a loop's period seem longer. Only a new eviction shows that it goes on.
+	if known := m.s.standingOf(x.Cluster, x.Subject); m.s.hasRecovered() && x.isLooping() && x.Sign.Kind == "" && !x.Evicted.After(known.Evicted.Add(sameEviction)) {
+		x.State, x.Period = diagnose.Well, 0
+	}
 	switch {
 	case x.Subject.isGroup() && x.State == diagnose.Well && x.BrokersDown && m.s.isBrokerOutage(): // one group's recovery doesn't end that
 		x.State, x.Pending = diagnose.HealthUnknown, true

@@ -41,6 +41,23 @@ func TestLoopIsNeverGreenAndOnlyAChangeFixesIt(t *testing.T) {
 	}
 }
 
+func TestOnlyANewEvictionBringsALoopBack(t *testing.T) {
+	w := newWorld(t, KindLag)
+	w.set("a", diagnose.SessionTimeout, "")
+	w.step(delivery(w.alert("a")))
+	w.pass(5 * m)
+	w.set("a", diagnose.SessionTimeout, "", func(d *diagnose.Diagnosis) {
+		d.Findings[0].Facts = []diagnose.Fact{diagnose.FactTime("dropped_at", start)}
+	}, looping)
+	if w.pass(5 * m); w.s.IsAiling() {
+		t.Fatal("the old eviction has ended the recovery")
+	}
+	w.set("a", diagnose.SessionTimeout, "", looping)
+	if w.pass(2 * m); !w.s.IsAiling() {
+		t.Error("a new eviction is no relapse")
+	}
+}
+
 func TestDeployAfterOneEvictionIsNoFix(t *testing.T) {
 	w := newWorld(t, KindLag)
 	w.set("a", diagnose.SessionTimeout, "")

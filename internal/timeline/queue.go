@@ -44,6 +44,9 @@ func (p Partition) missedItsTurn(all []Partition, commits []diagnose.Commit, now
 		if x.Owner != p.Owner || x.Leader != p.Leader || !x.In.Known() || !x.Still.After(p.Rests) {
 			return false
 		}
+		if x.Lag > 0 && !x.Arrived.IsZero() && x.Arrived.Before(p.Rests) { // after a burst, its rate would say otherwise
+			return false
+		}
 		endThen := x.End - int64(x.In.PerMinute*(now.Sub(p.Rests)-SmoothPause).Minutes())
 		i := slices.IndexFunc(commits, func(c diagnose.Commit) bool {
 			return c.TopicPartition == x.TopicPartition && c.Offset > endThen && c.At.After(p.Rests)
