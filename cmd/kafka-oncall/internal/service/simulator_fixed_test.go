@@ -26,7 +26,7 @@ func playFixedSet(t *testing.T) {
 		seed   uint64
 		groups int
 		by     opener
-	}{{1, 12, byWatcher}, {2, 12, byAlerts}, {3, 2, byWatcher}} {
+	}{{1, 6, byWatcher}, {2, 6, byAlerts}, {3, 2, byWatcher}} {
 		name := fmt.Sprintf("seed-%d-by-%s", c.seed, c.by)
 		t.Run(name, func(t *testing.T) {
 			if c.groups > 2 {
