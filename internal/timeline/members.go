@@ -34,8 +34,8 @@ type Members struct {
 	Runs []Run
 	// ShortLived are the moments at which members left that had just joined.
 	ShortLived []time.Time
-	// lastLeft is when a member last went.
-	lastLeft time.Time
+	// lastJoined and lastLeft are when a member last came and went.
+	lastJoined, lastLeft time.Time
 	// owners has the last known owner of each partition. readers has, for each topic, the
 	// size of the group when the topic was last assigned.
 	owners  map[diagnose.TopicPartition]string
@@ -107,6 +107,9 @@ func readMembers(g *diagnose.Group, now time.Time) Members {
 			}
 		case len(s.Members) == 0 && len(joined) > 0:
 			current.To, emptySince, lastRun = s.At, s.At, s.At.Sub(t.Started)
+			if current.PauseBefore < min(MinPatience, current.runBefore) { // a restart only interrupts a service
+				lastRun += current.runBefore + current.PauseBefore
+			}
 			t.Runs, pauseIsCut = append(t.Runs, current), false
 		case i == 0:
 			first, recorded := history.FirstRecord(g)
@@ -165,6 +168,9 @@ func (t *Members) addMembers(s diagnose.GroupSnapshot, before, joined map[string
 	clear(joined)
 	for _, m := range s.Members {
 		joined[m.ID] = s.At
+		if _, was := before[m.ID]; !was {
+			t.lastJoined = s.At
+		}
 		for _, p := range m.Partitions {
 			t.owners[p], t.readers[p.Topic] = m.ID, len(s.Members)
 			delete(t.orphaned, p.Topic)

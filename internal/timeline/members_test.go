@@ -26,6 +26,21 @@ func TestAnOutageDoesNotMakeAServiceAJob(t *testing.T) {
 	}
 }
 
+func TestARestartDoesNotCutAServiceIntoRuns(t *testing.T) {
+	var g diagnose.Group
+	at := askedAt
+	for i, lasts := range []time.Duration{time.Hour, 23 * time.Second, 13 * time.Minute, 16 * time.Minute, 2 * time.Minute, time.Minute} {
+		s := diagnose.GroupSnapshot{At: at}
+		if i%2 == 0 {
+			s.Members = []diagnose.Member{{ID: "m"}}
+		}
+		g.Snapshots, at = append(g.Snapshots, s), at.Add(lasts)
+	}
+	if got := FindJobPause(readMembers(&g, at).Runs); got != 0 {
+		t.Errorf("its outage passes for a usual pause of %s", got)
+	}
+}
+
 func TestAGroupLacksOnlyMembersThatItHadForLong(t *testing.T) {
 	for _, c := range []struct {
 		name  string

@@ -16,7 +16,7 @@ type Run struct {
 	PauseBefore time.Duration
 	// pauseIsCut says that this pause began before the first snapshot.
 	pauseIsCut bool
-	// runBefore is how long the run before that pause was seen to last.
+	// runBefore is how long the run before that pause was seen to last, across restarts.
 	runBefore time.Duration
 }
 

@@ -26,6 +26,13 @@ func (p Partition) Stalled() bool {
 // IsOutage reports whether they have waited for longer than a full batch or a restart would explain.
 func (p Partition) IsOutage() bool { return p.isWaiting() && !p.OutageAt().After(p.of.now) }
 
+// StandsAtRecord reports whether the offset has stood before one record for its patience, whoever has owned it meanwhile.
+// Unlike Stalled it counts a lag that may be a marker: the last record may be one that crashes its readers.
+func (p Partition) StandsAtRecord() bool {
+	stood := p.of.now.Sub(latest(p.Still, p.Waits))
+	return p.Waiting() > 0 && (p.Committed < 0 || !p.OffsetDeleted() && !p.Still.IsZero() && stood >= min(p.Patience(), p.LongestPause()))
+}
+
 // Since returns the partition as one sees it who got it at a moment.
 func (p Partition) Since(at time.Time) Partition {
 	p.Rests, p.Waits = latest(p.Rests, at), latest(p.Waits, at)
@@ -69,7 +76,17 @@ func (p Partition) OutageAt() time.Time {
 	if p.MayBeInBatch || p.Lag == 1 || t.Rebalancing && t.lastLeft.After(p.Rests) {
 		return last
 	}
-	return earliest(latest(p.Rests, start).Add(p.AllowWait()), last)
+	due := latest(p.Rests, start).Add(p.AllowWait())
+	// A scale-down may hand it from one stopped member to the next.
+	if t.lastLeft.After(p.Rests) && !t.lastJoined.After(p.Rests) && t.hasMovedSince(p.Rests.Add(SmoothPause)) {
+		due = latest(due, t.lastLeft.Add(MinPatience/2))
+	}
+	return earliest(due, last)
+}
+
+// hasMovedSince reports whether any offset of the group has changed after a moment.
+func (t *Timeline) hasMovedSince(at time.Time) bool {
+	return slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.Still.After(at) })
 }
 
 // findFreshStart returns when its patience began: when it came to rest, or when its first new owner came after that. It also

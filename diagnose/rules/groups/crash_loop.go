@@ -109,11 +109,9 @@ func (s *groupHistory) findCrashSites() []crashSite {
 }
 
 // findCrashesOn returns the owners of a stuck partition that were lost while its first unread record was there.
-// Those that sent LeaveGroup count too, since a consumer that closes on an exception does. Unlike
-// health's Stalled it counts a lag of one record: the last record may be the bad one.
+// Those that sent LeaveGroup count too, since a consumer that closes on an exception does.
 func (s *groupHistory) findCrashesOn(p timeline.Partition) []*loss {
-	stuck := p.Committed < 0 || !p.OffsetDeleted() && !p.Still.IsZero() && s.facts.At().Sub(facts.Latest(p.Still, p.Waits)) >= min(p.Patience(), p.LongestPause())
-	if p.Waiting() == 0 || !stuck {
+	if !p.StandsAtRecord() {
 		return nil
 	}
 	since := facts.Latest(p.Still, p.Arrived)

@@ -107,6 +107,7 @@ func TestSimulatorKeepsWhatItTaught(t *testing.T) {
 		"one consumer falls behind, the sum doesn't": {43, "shipping29", judge.CalmInOutage},
 		"a death while idle":                         {38, "ledger19", judge.WrongCauses},
 		"a poll timeout before the first commit":     {44, "fraud04", judge.WrongCauses},
+		"a scale-down hands a partition on":          {107, "billing00", judge.FalseMentions},
 	} {
 		t.Run(name, func(t *testing.T) {
 			sample.NeedsAll(t)
