@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // Course is what an incident has seen of a subject in the current occurrence.
@@ -180,8 +181,7 @@ func (s *Standing) holdUrgency(before Standing) {
 // hasOutlastedOutage reports whether a group is measured to keep up, and has read for longer than its last outage took.
 func (s *Standing) hasOutlastedOutage() bool {
 	c := s.Course
-	keepsUp := len(s.Traits.Offsets) > 0 && s.Sign.Kind == "" && !c.Halt.stands() && !s.IsUrgent()
-	return keepsUp && s.At.Sub(later(c.Resumed, s.Evicted)) >= max(afterEviction, c.Resumed.Sub(c.Began))
+	return len(s.Traits.Offsets) > 0 && s.keepsUp() && !s.IsUrgent() && s.At.Sub(later(c.Resumed, s.Evicted)) >= max(afterEviction, c.Resumed.Sub(c.Began))
 }
 
 // afterEviction is how long a group must keep its members before it counts as well. A new
@@ -200,6 +200,8 @@ func (s *Standing) countWells(before Standing) {
 		c.WellSince, c.Wells = time.Time{}, 0
 	case c.Wells == 0, s.showsTrouble(before): // an eviction between two checks
 		c.WellSince, c.Wells = s.At, 1
+	case s.Sign.State == diagnose.Recovering && s.Traits.Wait >= timeline.OutageWait && s.lag() >= before.lag() && c.Wells == 1:
+		// No commit has come since the first one, so this is the same measurement again.
 	default:
 		c.Wells++
 	}

@@ -254,4 +254,11 @@ func TestHealthyChecksAreCountedInARow(t *testing.T) {
 	row("just evicted, by the check before", Course{}, func(c *in) { c.was.Evicted = at(-2*m + s) })
 	row("evicted two minutes ago", second, func(c *in) { c.was.Evicted = at(-2 * m) })
 	row("evicted between two checks", first, func(c *in) { c.is.Evicted = at(-2 * m) })
+	oldBacklog := func(lag int64) func(*in) {
+		return func(c *in) {
+			c.was.Traits.Lag, c.is.Traits, c.is.Sign.State = 23, Traits{Lag: lag, Wait: 9 * m}, diagnose.Recovering
+		}
+	}
+	row("an old backlog that has shrunk", second, oldBacklog(22))
+	row("an old backlog that hasn't", Course{WellSince: at(-m), Wells: 1}, oldBacklog(26))
 }

@@ -77,7 +77,7 @@ func (m *move) attribute(x Standing) Standing {
 		x.Remedy, x.Period = true, 0
 	}
 	// Losses that age out of sight can make a loop's period seem longer. Only a new eviction shows that it goes on.
-	if known := m.s.standingOf(x.Cluster, x.Subject); m.s.hasRecovered() && x.isLooping() && x.Sign.Kind == "" && !x.Evicted.After(known.Evicted.Add(sameEviction)) {
+	if m.s.hasRecovered() && x.isLooping() && x.Sign.Kind == "" && !x.hasEvictionSince(m.s.recallAfterEnd(x.Cluster, x.Subject)) {
 		x.State, x.Period = diagnose.Well, 0
 	}
 	switch {
@@ -92,6 +92,14 @@ func (m *move) attribute(x Standing) Standing {
 		x.State, x.Urgency = diagnose.Well, diagnose.Today
 	}
 	return x
+}
+
+// recallAfterEnd returns a subject's last standing, with every loss from before the recovery as known: an old one may only
+// now be taken for an eviction.
+func (s *State) recallAfterEnd(cluster string, sub Subject) Standing {
+	known := s.standingOf(cluster, sub)
+	known.Evicted = later(known.Evicted, s.recoveredAt().Add(-time.Minute))
+	return known
 }
 
 // adoptLoss makes a loss during an outage of brokers the trouble of a card that has no other and wasn't merged into theirs.

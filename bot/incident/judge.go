@@ -179,9 +179,7 @@ const outlives = 15 * time.Minute
 
 // judgeAfterEnd tells a relapse from an alert that is late, or that has another cause.
 func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
-	s, was, f, known := &m.s, m.s.cause(), d.Primary(), m.s.LeadStanding()
-	// A loss from before the recovery may only now be taken for an eviction.
-	known.Evicted = later(known.Evicted, s.recoveredAt().Add(-time.Minute))
+	s, was, f, known := &m.s, m.s.cause(), d.Primary(), m.s.recallAfterEnd("", m.s.leadSubject())
 	trouble := x.showsTrouble(known) || x.State == "" && was.Subject == f.Subject && isMoreUrgent(was, f)
 	waking, flapping, undiagnosed := s.Waking, s.Flapping, s.hasUndiagnosedAlert()
 	unanswered := undiagnosed && !s.hasOnlyLateAlerts(f)

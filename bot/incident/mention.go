@@ -100,10 +100,7 @@ func (m *move) decideMention() Mention {
 
 // readsBetweenEvictions reports whether all that is urgent are groups in a loop, which were last measured to keep up.
 func (s *State) readsBetweenEvictions() bool {
-	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), func(x Standing) bool {
-		keepsUp := x.isLooping() && !x.Traits.Partial && x.Sign.Kind == "" && !x.Course.Halt.stands() && !x.Traits.Overdue
-		return x.IsUrgent() && !keepsUp
-	})
+	return s.Ailed() && !slices.ContainsFunc(s.listAiled(), func(x Standing) bool { return x.IsUrgent() && (!x.isLooping() || !x.keepsUp()) })
 }
 
 // mentionIfDue carries the decision out, unless a diagnosis is under way that may change it.

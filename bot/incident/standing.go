@@ -151,6 +151,11 @@ func (s Standing) mayHaveStopped() bool {
 	return s.Sign.Kind == diagnose.SignStalled || s.Sign.Kind == diagnose.SignUnread
 }
 
+// keepsUp reports whether all of its partitions were read, and none has stopped or is behind.
+func (s Standing) keepsUp() bool {
+	return !s.Traits.Partial && !s.Traits.Overdue && s.Sign.Kind == "" && !s.Course.Halt.stands()
+}
+
 // isHidden reports whether missing evidence, or an outage of brokers, hides how it is doing and why.
 func (s Standing) isHidden() bool {
 	return s.State == diagnose.HealthUnknown && (s.ByBroker || !s.Pending && !s.Class.Decides())
@@ -167,7 +172,11 @@ const sameEviction = 30 * time.Second
 
 // showsTrouble reports whether it is unwell, or has an eviction of its own that was not known before.
 func (s Standing) showsTrouble(before Standing) bool {
-	return s.State == diagnose.Unwell || s.Evicted.After(before.Evicted.Add(sameEviction)) && !s.isEffect()
+	return s.State == diagnose.Unwell || s.hasEvictionSince(before) && !s.isEffect()
+}
+
+func (s Standing) hasEvictionSince(before Standing) bool {
+	return s.Evicted.After(before.Evicted.Add(sameEviction))
 }
 
 // HasRecovered reports whether it was measured healthy twice in a row, here or by its reporter.

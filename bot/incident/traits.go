@@ -40,6 +40,8 @@ type Traits struct {
 	Partial bool `json:"partial,omitempty"`
 	// Overdue says that a record has waited for 5 minutes, and that the group isn't catching up with it.
 	Overdue bool `json:"overdue,omitempty"`
+	// Wait is the age of its oldest unread record, 0 without lag or where that is unknown.
+	Wait time.Duration `json:"wait,omitempty"`
 	// Excused says that somebody has allowed its pauses. ClosedNormally says that it is empty, that its last consumer
 	// committed until it left, and that it has no habit as a job.
 	Excused        bool `json:"excused,omitempty"`
@@ -134,7 +136,7 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 }
 
 func (t *Traits) readTimeline(of *timeline.Timeline) {
-	t.Overdue, t.Partial = of.IsOverdue(), of.HasOfflinePartition()
+	t.Overdue, t.Partial, t.Wait = of.IsOverdue(), of.HasOfflinePartition(), of.MeasureWait()
 	for _, p := range of.Partitions {
 		if p.Resting() || p.AwaitsTurn() {
 			t.Resting = append(t.Resting, p.TopicPartition)
