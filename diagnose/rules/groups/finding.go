@@ -215,6 +215,16 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 		return
 	}
 	o.Summary = strings.TrimSpace(state + " " + listEither(causes))
+	if lost.mayBeScaleDown() {
+		o.Summary += " A scale-down without LeaveGroup looks the same."
+	}
+}
+
+// mayBeScaleDown reports whether the members are gone from a group that runs on, and nothing shows why their processes ended.
+func (lost lossScope) mayBeScaleDown() bool {
+	return lost[0].history.countMembers() > 0 && !slices.ContainsFunc(lost, func(l *loss) bool {
+		return l.rejoin != nil || l.wasReplaced() || l.pod.ended != diagnose.Unknown || !l.mayBeCausedBy(diagnose.ProcessGone)
+	})
 }
 
 // describeEffects returns a sentence on the group's state now, and one on records that may be processed twice.

@@ -55,8 +55,7 @@ func (l *loss) wasReplacedElsewhere() bool {
 // wasSurplus reports whether the member had come from a new host to add to the group, and left no fewer behind than were
 // there before that scale-up.
 func (l *loss) wasSurplus() bool {
-	all := l.history.listings
-	first := slices.IndexFunc(all, func(x listing) bool { return x.has(l.member.ID) })
+	all, first := l.history.listings, l.findFirstListing()
 	if first <= 0 || l.dropListing < 0 || slices.ContainsFunc(all[:first], func(x listing) bool { return x.hasHost(l.member.Host) }) {
 		return false
 	}

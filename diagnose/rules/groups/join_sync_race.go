@@ -114,7 +114,7 @@ func (l *loss) mayHaveJustJoined() bool {
 	if !l.history.isClassic() || l.history.hasRecords() || l.isFromLogOnly() {
 		return l.expiredAfterJoin(l.sessionTimeout()) && l.rejoin == nil && !l.isLongGone()
 	}
-	i := slices.IndexFunc(l.history.listings, func(x listing) bool { return x.has(l.member.ID) })
+	i := l.findFirstListing()
 	return i < 0 || l.droppedBy.Sub(l.history.listings[i].from) <= max(l.rebalanceTimeout(), 5*time.Minute)
 }
 

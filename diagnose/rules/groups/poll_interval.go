@@ -286,6 +286,6 @@ func (s *groupHistory) hasCommittingVictim() bool {
 
 // wasListedBy reports whether it was a member at a moment, or as far back as is visible.
 func (l *loss) wasListedBy(at time.Time) bool {
-	first := slices.IndexFunc(l.history.listings, func(x listing) bool { return x.has(l.member.ID) })
+	first := l.findFirstListing()
 	return first <= 0 || !l.history.listings[first].from.After(at)
 }

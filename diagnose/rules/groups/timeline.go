@@ -571,3 +571,8 @@ func (s *groupHistory) measureFencing() fencing {
 
 // timeAsMember is the longest possible time from the member's join to its drop.
 func (l *loss) timeAsMember() time.Duration { return l.droppedBy.Sub(l.joined) }
+
+// findFirstListing returns the index of the first listing that has the member, -1 without one.
+func (l *loss) findFirstListing() int {
+	return slices.IndexFunc(l.history.listings, func(x listing) bool { return x.has(l.member.ID) })
+}

@@ -55,7 +55,7 @@ func (h *hearing) addAlarm(bar Bar, c card, at time.Duration) {
 	check := Check{Bar: bar, Failed: true, Groups: c.groups, At: at, Detail: c.Lines[0]}
 	for _, name := range c.groups {
 		for _, a := range h.lookAlikes[name] {
-			if a.Has(at) {
+			if a.Has(at) && c.namesLookAlike(a.pair) {
 				check.Pair = a.pair
 			}
 		}

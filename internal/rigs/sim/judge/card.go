@@ -36,6 +36,11 @@ var (
 	nameLike     = regexp.MustCompile(`[a-z]+\d+(\.v\d+)?`)
 )
 
+var mayBeHarmless = map[Pair]*regexp.Regexp{
+	CloseOrCrash: regexp.MustCompile(`(?i)scale-down|(was|were) restarted`),
+	BatchOrHang:  regexp.MustCompile(`(?i)can't tell.* slow`),
+}
+
 // card is one version of a thread's first message.
 type card struct {
 	Message
@@ -79,6 +84,11 @@ func findGroups(lines []string, names map[string]string) (groups []string) {
 		}
 	}
 	return groups
+}
+
+// namesLookAlike reports whether the card says that what it shows may be the harmless one of a pair.
+func (c card) namesLookAlike(p Pair) bool {
+	return slices.ContainsFunc(c.Lines, mayBeHarmless[p].MatchString)
 }
 
 func (c card) span() truth.Span { return truth.Span{From: c.At, To: c.until} }

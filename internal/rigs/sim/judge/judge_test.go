@@ -198,12 +198,16 @@ func TestABrokersCardSpeaksForTheGroupsThatItStops(t *testing.T) {
 	}
 }
 
-func TestLookAlikesAreCountedAndStayInTheTotal(t *testing.T) {
+func TestALookAlikeExcusesOnlyACardThatNamesIt(t *testing.T) {
 	g := newGroup("orders01", draw.Backlog, stopped)
 	g.Silences = []truth.Span{{From: faultAt, To: faultAt + 130*time.Second}}
-	verdicts := []Verdict{Judge(truth.Run{Groups: []truth.Group{g}}, []Message{post(2*minute, "🔴 Group orders01", "slow batch"), mention(2 * minute), mention(17 * minute)})}
-	if with, without := Sum(verdicts), SumWithoutLookAlikes(verdicts); with.Failures[FalseMentions] != 2 || without.Failures[FalseMentions] != 1 || with.LookAlikes[BatchOrHang] != 1 {
-		t.Errorf("with them: %+v\nwithout: %+v", with, without)
+	for summary, unexcused := range map[string]int{"I can't tell whether it is slow or hung.": 1, "It hangs.": 2} {
+		card := post(2*minute, "🔴 Group orders01", "slow batch")
+		card.Lines = append(card.Lines, summary)
+		verdicts := []Verdict{Judge(truth.Run{Groups: []truth.Group{g}}, []Message{card, mention(2 * minute), mention(17 * minute)})}
+		if with, without := Sum(verdicts), SumWithoutLookAlikes(verdicts); with.Failures[FalseMentions] != 2 || without.Failures[FalseMentions] != unexcused || with.LookAlikes[BatchOrHang] != 1 {
+			t.Errorf("%s\nwith them: %+v\nwithout: %+v", summary, with, without)
+		}
 	}
 }
 
