@@ -63,18 +63,12 @@ func CheckSetups(s Scenario, setups []Setup) error {
 	return nil
 }
 
-const (
-	routingFile = "alertmanager/receiver.yaml"
-	scrapeFile  = "prometheus/prometheus.yaml"
-	// shippedAddr is where both files expect the server.
-	shippedAddr = "kafka-oncall:8080"
-)
+const routingFile = "alertmanager/receiver.yaml"
 
-// brokerScrapes continues scrapeFile, which ends with its scrape_configs.
+// brokerScrapes continues the shipped prometheus.yaml, which ends with its scrape_configs.
 const brokerScrapes = `  - job_name: kafka
     static_configs: [{targets: ["%s"], labels: {cluster: %q}}]
 global: {scrape_interval: 30s, scrape_timeout: 30s, evaluation_interval: 30s}
-alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}
 `
 
 func (s *stage) startSetup(ctx context.Context, u Setup) (*server, error) {
@@ -97,42 +91,12 @@ func (s *stage) startSetup(ctx context.Context, u Setup) (*server, error) {
 // read its metrics. It returns the YAML that names them.
 func (s *stage) startAlerting(ctx context.Context, srv *server, deploy string) (string, error) {
 	info := s.cluster.Info()
-	dir := filepath.Join(info.Dir, string(srv.via))
-	prometheus, err := lab.FreeAddr()
-	if err != nil {
-		return "", err
-	}
-	alertmanager, err := lab.FreeAddr()
-	if err != nil {
-		return "", err
-	}
 	var targets []string
 	for _, b := range slices.Concat(info.Brokers, info.Controllers) {
 		targets = append(targets, b.Metrics)
 	}
-	if err := os.CopyFS(dir, os.DirFS(deploy)); err != nil {
-		return "", err
-	}
-	local := strings.NewReplacer(shippedAddr, srv.addr, "/etc/alertmanager/kafka-oncall.token", dir+".token")
-	for _, d := range []struct {
-		program           lab.Program
-		addr, file, added string
-	}{
-		{lab.Program{Path: "prometheus-alertmanager"}.With("--cluster.listen-address=", "--storage.path="+dir+"/alerts"), alertmanager, routingFile, ""},
-		{lab.Program{Path: "prometheus"}.With("--storage.tsdb.path=" + dir + "/series"), prometheus, scrapeFile, fmt.Sprintf(brokerScrapes, strings.Join(targets, `", "`), info.Name, alertmanager)},
-	} {
-		path := filepath.Join(dir, d.file)
-		shipped, err := os.ReadFile(path)
-		if err != nil {
-			return "", err
-		}
-		if err := os.WriteFile(path, []byte(local.Replace(string(shipped))+d.added), 0o600); err != nil {
-			return "", err
-		}
-		program := d.program.With("--config.file="+path, "--web.listen-address="+d.addr, "--web.external-url=http://"+d.addr)
-		if err := s.cluster.StartMonitor(ctx, string(srv.via)+"-"+program.Path, program, "http://"+d.addr); err != nil {
-			return "", err
-		}
-	}
-	return formatPrometheus("http://"+prometheus, info.Name) + fmt.Sprintf("alertmanager: {url: %q}\n", "http://"+alertmanager), nil
+	prometheus, alertmanager, err := s.cluster.StartAlerting(ctx, lab.Alerting{
+		Name: string(srv.via), Deploy: deploy, Server: srv.addr, MoreScrapes: fmt.Sprintf(brokerScrapes, strings.Join(targets, `", "`), info.Name),
+	})
+	return formatPrometheus(prometheus, info.Name) + fmt.Sprintf("alertmanager: {url: %q}\n", alertmanager), err
 }
