@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -39,6 +40,17 @@ func TestARetiredGroupWakesNobodyDuringARestart(t *testing.T) {
 	for _, f := range classifyRecording(t, "retired-group-in-restart", func(*diagnose.Evidence) {}).Findings {
 		if f.Urgency == diagnose.ActNow {
 			t.Error(f.Headline)
+		}
+	}
+}
+
+// One librdkafka consumer works off a burst in under 3 minutes. It is done with one partition first, and reads the others in slices.
+func TestAPartitionThatWaitsItsTurnIsNotStuck(t *testing.T) {
+	for _, name := range []string{"first-then-last-in-a-batch", "burst-read-in-slices"} {
+		for _, f := range classifyRecording(t, name, asRecorded).Findings {
+			if f.Class == diagnose.StuckPartition || f.Urgency == diagnose.ActNow && strings.HasPrefix(f.Subject, "group ") {
+				t.Errorf("%s: %s: %s", name, f.Urgency, f.Headline)
+			}
 		}
 	}
 }

@@ -41,13 +41,10 @@ func (p Partition) missedItsTurn(all []Partition, commits []diagnose.Commit, now
 		return false
 	}
 	return slices.ContainsFunc(all, func(x Partition) bool {
-		if x.Owner != p.Owner || x.Leader != p.Leader || !x.In.Known() || !x.Still.After(p.Rests) {
+		if x.Owner != p.Owner || x.Leader != p.Leader || !x.Still.After(p.Rests) {
 			return false
 		}
-		if x.Lag > 0 && !x.Arrived.IsZero() && x.Arrived.Before(p.Rests) { // after a burst, its rate would say otherwise
-			return false
-		}
-		endThen := x.End - int64(x.In.PerMinute*(now.Sub(p.Rests)-SmoothPause).Minutes())
+		endThen := x.findHighestEnd(p.Rests.Add(SmoothPause), now)
 		i := slices.IndexFunc(commits, func(c diagnose.Commit) bool {
 			return c.TopicPartition == x.TopicPartition && c.Offset > endThen && c.At.After(p.Rests)
 		})
@@ -55,6 +52,21 @@ func (p Partition) missedItsTurn(all []Partition, commits []diagnose.Commit, now
 			return third.Owner == p.Owner && third.TopicPartition != x.TopicPartition && movedBetween(commits, third.TopicPartition, commits[i].At, x.Still)
 		})
 	})
+}
+
+// findHighestEnd returns where the log ended at a moment, at most. It counts back from the next sample at the lower of the
+// rates before and after that one, since a burst may have come just before the moment.
+func (p Partition) findHighestEnd(at, now time.Time) int64 {
+	i := slices.IndexFunc(p.Ends, func(e diagnose.Sample) bool { return !e.T.Before(at) })
+	if i < 0 || p.misdated() {
+		return p.End
+	}
+	next := p.Ends[i]
+	if i == 0 || !now.After(next.T) {
+		return int64(next.V)
+	}
+	before, after := (next.V-p.Ends[i-1].V)/next.T.Sub(p.Ends[i-1].T).Seconds(), (float64(p.End)-next.V)/now.Sub(next.T).Seconds()
+	return int64(next.V - min(before, after)*next.T.Sub(at).Seconds())
 }
 
 // movedBetween says that a partition's offset changed from one commit to the next, both within a span.
