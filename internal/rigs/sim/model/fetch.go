@@ -11,6 +11,9 @@ import (
 const (
 	// fetchRecords is how many records fit into max.partition.fetch.bytes, at 500 bytes each.
 	fetchRecords = 2000
+	// writtenRecords is how many of a burst are written at once. A client that always has a fetch waiting gets them so,
+	// in turn with those of other partitions.
+	writtenRecords = 500
 	// queuedRecords is the default of librdkafka's queued.min.messages.
 	queuedRecords = 100_000
 )
@@ -125,9 +128,9 @@ func (c *consumer) takeBatch() (batch []chunk) {
 		switch {
 		case len(c.fetched) > 0:
 		case c.g.Order == draw.InTurn:
-			c.fetch(max(1, room/int64(len(c.owned))), room, c.g.Now)
+			c.fetch(int64(max(1, c.g.Batch/len(c.owned))), room, c.g.Now)
 		case c.g.Client == draw.Librdkafka:
-			c.fetch(fetchRecords, fetchRecords*int64(len(c.owned)), c.findQueueHead())
+			c.fetch(writtenRecords, writtenRecords*int64(len(c.owned)), c.findQueueHead())
 		default:
 			c.fetch(fetchRecords, fetchRecords*int64(len(c.owned)), c.g.Now)
 		}
