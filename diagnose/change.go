@@ -85,7 +85,7 @@ const (
 	ChangeSetting ChangeKind = "setting"
 	// ChangeMembers has their number, Joined and Left, and new hosts in Names.
 	ChangeMembers ChangeKind = "members"
-	// ChangeSubscription has the topic in Item; After is empty if it was dropped.
+	// ChangeSubscription has the topic in Item; After is empty if it was dropped. A [ChangeReport] adds the members that Joined about then.
 	ChangeSubscription ChangeKind = "subscription"
 	ChangeAssignor     ChangeKind = "assignor"
 	ChangeProtocol     ChangeKind = "protocol"

@@ -49,6 +49,10 @@ func askAboutChange(c diagnose.Change) (do, then Rich) {
 		return slices.Concat(T("Find out whether "), of, T(" was deployed at about "+say.Clock(c.To))), T("If so, compare the versions' settings and code, or roll back.")
 	case journal.IsDeploy(c):
 		return T("Check the deploy of about " + say.Clock(c.To)), T("Compare the versions' settings and code, or roll back.")
+	case c.Kind == diagnose.ChangeSubscription && c.After == "":
+		return fill("Find out whether topic %s was deleted", c.Item), T("No new consumer joined when the group stopped reading it.")
+	case c.Kind == diagnose.ChangeSubscription:
+		return slices.Concat(T("Check whether "), of, fill(" is meant to read topic %s", c.Item)), T("No new consumer joined then, so it probably matches their pattern.")
 	case c.Kind == diagnose.ChangeSetting && c.Before == "":
 		return isMeant(fill("the new %s of ", c.Key)), T("If not, have it removed.")
 	case c.Kind == diagnose.ChangeSetting:

@@ -55,32 +55,35 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 	}
 	acl := diagnose.Change{Aspect: diagnose.AspectACLs, Of: journal.Topic("t"), Kind: diagnose.ChangeAllow, Key: "Read", Item: "User:a", Before: "yes"}
 	timeout := diagnose.Change{Aspect: diagnose.AspectTimeouts, Kind: diagnose.ChangeSetting, Key: "session.timeout.ms", Before: "45000", After: "6000"}
+	subscribed := diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeSubscription, Item: "refunds", After: journal.Present}
 	const alter = `kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type `
 	for name, c := range map[string]struct {
 		changes       []diagnose.Change
 		says, command string
 	}{
-		"a new quota":             {[]diagnose.Change{quota("app; $(id)", "", "2048")}, "To undo that, set consumer_byte_rate=2048 again.", alter + `clients --entity-name 'app; $(id)' --delete-config consumer_byte_rate`},
-		"a lower default":         {[]diagnose.Change{quota("*", "9000", "2048")}, "set it back to 9000", alter + "clients --entity-default --add-config consumer_byte_rate=9000"},
-		"a topic's setting":       {[]diagnose.Change{setting("compression.type", "lz4", "zstd")}, "compression.type", alter + "topics --entity-name t --add-config compression.type=lz4"},
-		"beside a harmless one":   {[]diagnose.Change{quota("*", "9000", "2048"), setting("retention.ms", "1", "2")}, "consumer_byte_rate", alter + "clients --entity-default --add-config consumer_byte_rate=9000"},
-		"the way back would drop": {[]diagnose.Change{setting("cleanup.policy", "delete", "compact")}, "have it set back to delete", ""},
-		"a raised maximum":        {[]diagnose.Change{setting("max.message.bytes", "", "9000000")}, "max.message.bytes", ""},
-		"a lowered minimum":       {[]diagnose.Change{setting("min.insync.replicas", "3", "2")}, "min.insync.replicas", ""},
-		"a lowered maximum":       {[]diagnose.Change{setting("max.message.bytes", "9000", "10")}, "9000", alter + "topics --entity-name t --add-config max.message.bytes=9000"},
-		"a removed quota":         {[]diagnose.Change{quota("*", "2048", "")}, "", ""},
-		"a masked value":          {[]diagnose.Change{setting("plugin.url", "***", "b")}, "plugin.url", ""},
-		"an ACL":                  {[]diagnose.Change{acl}, "Ask who manages ACLs", ""},
-		"partitions":              {[]diagnose.Change{{Aspect: diagnose.AspectTopics, Of: journal.Topic("t"), Kind: diagnose.ChangePartitions, Before: "1", After: "2"}}, "can't be removed", ""},
-		"a deploy":                {[]diagnose.Change{members("3", "3", 3)}, "roll back", ""},
-		"a deploy's two marks":    {[]diagnose.Change{timeout, members("3", "3", 3)}, "session.timeout.ms=6000", ""},
-		"a deploy of one member":  {[]diagnose.Change{members("1", "1", 1)}, "roll back", ""},
-		"one member came back":    {[]diagnose.Change{members("3", "3", 1)}, "", ""},
-		"a higher quota":          {[]diagnose.Change{quota("*", "2048", "9000")}, "", ""},
-		"retention":               {[]diagnose.Change{setting("retention.ms", "2", "1")}, "", ""},
-		"a neighbour's quota":     {[]diagnose.Change{quota("other", "", "2048")}, "", ""},
-		"two that fit":            {[]diagnose.Change{quota("*", "", "2048"), acl}, "", ""},
-		"undone since":            {[]diagnose.Change{quota("*", "", "2048"), setting("retention.ms", "", "1"), setting("segment.ms", "", "1"), quota("*", "2048", "")}, "", ""},
+		"a new quota":               {[]diagnose.Change{quota("app; $(id)", "", "2048")}, "To undo that, set consumer_byte_rate=2048 again.", alter + `clients --entity-name 'app; $(id)' --delete-config consumer_byte_rate`},
+		"a lower default":           {[]diagnose.Change{quota("*", "9000", "2048")}, "set it back to 9000", alter + "clients --entity-default --add-config consumer_byte_rate=9000"},
+		"a topic's setting":         {[]diagnose.Change{setting("compression.type", "lz4", "zstd")}, "compression.type", alter + "topics --entity-name t --add-config compression.type=lz4"},
+		"beside a harmless one":     {[]diagnose.Change{quota("*", "9000", "2048"), setting("retention.ms", "1", "2")}, "consumer_byte_rate", alter + "clients --entity-default --add-config consumer_byte_rate=9000"},
+		"the way back would drop":   {[]diagnose.Change{setting("cleanup.policy", "delete", "compact")}, "have it set back to delete", ""},
+		"a raised maximum":          {[]diagnose.Change{setting("max.message.bytes", "", "9000000")}, "max.message.bytes", ""},
+		"a lowered minimum":         {[]diagnose.Change{setting("min.insync.replicas", "3", "2")}, "min.insync.replicas", ""},
+		"a lowered maximum":         {[]diagnose.Change{setting("max.message.bytes", "9000", "10")}, "9000", alter + "topics --entity-name t --add-config max.message.bytes=9000"},
+		"a removed quota":           {[]diagnose.Change{quota("*", "2048", "")}, "", ""},
+		"a masked value":            {[]diagnose.Change{setting("plugin.url", "***", "b")}, "plugin.url", ""},
+		"an ACL":                    {[]diagnose.Change{acl}, "Ask who manages ACLs", ""},
+		"partitions":                {[]diagnose.Change{{Aspect: diagnose.AspectTopics, Of: journal.Topic("t"), Kind: diagnose.ChangePartitions, Before: "1", After: "2"}}, "can't be removed", ""},
+		"a deploy":                  {[]diagnose.Change{members("3", "3", 3)}, "roll back", ""},
+		"a deploy's two marks":      {[]diagnose.Change{timeout, members("3", "3", 3)}, "session.timeout.ms=6000", ""},
+		"a deploy of one member":    {[]diagnose.Change{members("1", "1", 1)}, "roll back", ""},
+		"a topic matches a pattern": {[]diagnose.Change{subscribed}, "is meant to read topic refunds", ""},
+		"a deploy adds a topic":     {[]diagnose.Change{members("3", "3", 3), subscribed}, "roll back", ""},
+		"one member came back":      {[]diagnose.Change{members("3", "3", 1)}, "", ""},
+		"a higher quota":            {[]diagnose.Change{quota("*", "2048", "9000")}, "", ""},
+		"retention":                 {[]diagnose.Change{setting("retention.ms", "2", "1")}, "", ""},
+		"a neighbour's quota":       {[]diagnose.Change{quota("other", "", "2048")}, "", ""},
+		"two that fit":              {[]diagnose.Change{quota("*", "", "2048"), acl}, "", ""},
+		"undone since":              {[]diagnose.Change{quota("*", "", "2048"), setting("retention.ms", "", "1"), setting("segment.ms", "", "1"), quota("*", "2048", "")}, "", ""},
 	} {
 		d := afterChanges(hang, c.changes...)
 		steps, usual := set.Steps(d), set.Steps(hang)

@@ -122,6 +122,7 @@ func finish(r diagnose.ChangeReport, f diagnose.Finding) *diagnose.ChangeReport 
 	r.List = slices.DeleteFunc(slices.Clone(r.List), func(c diagnose.Change) bool {
 		return c.End().Before(r.From) || Touches(c, r.Around) == diagnose.No
 	})
+	countJoinedAtSubscriptions(r.List)
 	r.JustBefore = PickJustBefore(r, f)
 	r.Changes = boundBy(r.Changes, maxReported, func(c diagnose.Change) weight { return weigh(c, f) }) // an earlier onset picks from these again
 	return &r

@@ -96,12 +96,29 @@ func hasRisen(c diagnose.Change) bool {
 // IsDeploy reports whether only new processes of a group's application can make a change.
 func IsDeploy(c diagnose.Change) bool {
 	switch c.Kind {
-	case diagnose.ChangeSubscription, diagnose.ChangeAssignor, diagnose.ChangeProtocol:
+	case diagnose.ChangeAssignor, diagnose.ChangeProtocol:
 		return true
+	case diagnose.ChangeSubscription: // a classic consumer subscribes to a new topic that matches its pattern
+		return c.Joined > 0
 	case diagnose.ChangeMembers: // one member that comes back under another id may have been evicted
 		return hasReplacedAll(c) && (c.Before != "1" || len(c.Names) > 0)
 	default:
 		return c.Aspect == diagnose.AspectTimeouts
+	}
+}
+
+// countJoinedAtSubscriptions gives each change of a subscription the members that joined its group about then.
+func countJoinedAtSubscriptions(all []diagnose.Change) {
+	for i, c := range all {
+		if c.Kind != diagnose.ChangeSubscription {
+			continue
+		}
+		for _, m := range all {
+			isThen := !m.From.After(c.To.Add(sameWithin)) && c.From.Sub(m.End()) <= stepPause
+			if m.Kind == diagnose.ChangeMembers && m.Of == c.Of && isThen {
+				all[i].Joined = max(all[i].Joined, m.Joined)
+			}
+		}
 	}
 }
 
