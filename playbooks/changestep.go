@@ -82,6 +82,9 @@ func describeUndo(c diagnose.Change) (effect, back Rich) {
 	if c.After == "" {
 		back = fill("To undo that, use %s.", "--delete-config "+c.Key)
 	}
+	if c.Of.Kind == diagnose.EntityTopic || c.Of.User != "" { // Strimzi's operators set back what differs from a KafkaTopic or KafkaUser
+		back = joinSentences(back, T("If an operator manages it, change it there."))
+	}
 	return effect, back
 }
 

@@ -23,7 +23,7 @@ steps:
         expr: longer / 2
         unit: ms
         show: "{today} × 2 = {longer} ms"
-    text: That buys {today} to catch up. The topic takes up to twice the disk space.
+    text: That buys {today} to catch up. The topic takes up to twice the disk space. If an operator such as Strimzi manages the topic, change it there.
     command: >-
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {topic}
       --add-config retention.ms={longer}
@@ -32,7 +32,7 @@ steps:
       text: Don't reset to the latest offset.
       why: That skips all unread records.
     general:
-      text: That buys as much time again to catch up. The topic takes up to twice the disk space.
+      text: That buys as much time again to catch up. The topic takes up to twice the disk space. If an operator such as Strimzi manages the topic, change it there.
     verify: &safe
       read: The oldest record that the group hasn't read, and the topic's retention.
       shows: No unread record is about to be deleted.
@@ -47,13 +47,13 @@ steps:
         expr: more / 2
         unit: bytes
         show: "{size} × 2"
-    text: That buys time to catch up. Each replica of each partition takes up to {size} more.
+    text: That buys time to catch up. Each replica of each partition takes up to {size} more. If an operator such as Strimzi manages the topic, change it there.
     command: >-
       kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics --entity-name {topic}
       --add-config retention.bytes={more}
     avoid: *skip
     general:
-      text: That buys time to catch up. Each replica of each partition takes up to twice the disk space.
+      text: That buys time to catch up. Each replica of each partition takes up to twice the disk space. If an operator such as Strimzi manages the topic, change it there.
     verify: *safe
   - id: check-the-retention
     title: Check the retention of `{topic}`, and the timestamps of its records
