@@ -22,6 +22,8 @@ type Access struct {
 	ACLReading Reading
 	// Ahead is how far a broker's clock was seen to be ahead, negative for behind; 0 if it was not.
 	Ahead time.Duration
+	// CheckpointTopic shows that MirrorMaker 2 may sync groups here. It is empty once any group is stated to be a mirror's.
+	CheckpointTopic string
 }
 
 // BrokerAddress is an address that a broker advertises.

@@ -21,6 +21,8 @@ type Progress struct {
 	Rest ProgressRest `json:"rest,omitzero"`
 	// Topics are the topics of these partitions.
 	Topics []TopicProgress `json:"topics,omitempty"`
+	// BesideMirror says that MirrorMaker 2 keeps checkpoints in this cluster, and so may sync any group's offsets.
+	BesideMirror bool `json:"beside_mirror,omitempty"`
 	// Transactions are those that hold back readers of committed records.
 	TransactionsReading Reading       `json:"transactions_reading,omitzero"`
 	Transactions        []Transaction `json:"transactions,omitempty"`

@@ -63,6 +63,12 @@ func TestRealSoftwareGetsItsOwnAnswer(t *testing.T) {
 		}
 	}
 	mirrored := func(e *diagnose.Evidence) { e.Groups[0].Progress.Topics[0].Mirrored = true }
+	// The recordings are older than this field.
+	besideMirror := func(e *diagnose.Evidence) {
+		for i := range e.Groups {
+			e.Groups[i].Progress.BesideMirror = true
+		}
+	}
 	ofGroup := func(e *diagnose.Evidence) {
 		e.Target.Topic, e.Target.Group, e.Survey = "", e.Groups[0].ID, diagnose.Survey{}
 	}
@@ -96,12 +102,13 @@ func TestRealSoftwareGetsItsOwnAnswer(t *testing.T) {
 		{"Flink restarts for ever", "flink-restart-loop", nil, diagnose.ActNow, diagnose.ReaderJob, "such as Flink", "checkpoints"},
 		{"stated to be a job", "flink-restart-loop", edits{stated(diagnose.ReaderJob), mirrored}, diagnose.ActNow, diagnose.ReaderJob, "Job fraud-scoring has stopped", "checkpoints"},
 		{"the same commits by MirrorMaker", "flink-restart-loop", edits{mirrored}, diagnose.Today, diagnose.ReaderMirror, "MirrorMaker", "MirrorMaker"},
+		{"a job beside a mirror", "flink-restart-loop", edits{besideMirror}, diagnose.ActNow, diagnose.ReaderJob, "may also be a standby", "checkpoints"},
 		{"retention outruns a job", "flink-restart-loop", edits{outrun}, diagnose.ActNow, diagnose.ReaderJob, "", ""},
 		{"retention outruns a standby", "flink-restart-loop", edits{outrun, mirrored}, diagnose.Today, diagnose.ReaderMirror, "", ""},
 		{"a job after a console consumer", "flink-restart-loop", edits{visited}, diagnose.ActNow, diagnose.ReaderJob, "stopped committing", "checkpoints"},
 		{"Flink stops after four commits", "flink-green", nil, diagnose.Today, diagnose.ReaderJob, "stopped committing", "checkpoints"},
-		{"a mirrored topic", "mirror-source-away", nil, diagnose.Today, diagnose.ReaderMirror, "the mirror may have stopped", "MirrorMaker"},
-		{"a mirrored group", "mirror-source-away", edits{ofGroup}, diagnose.Today, diagnose.ReaderMirror, "gets no new offsets", "MirrorMaker"},
+		{"a mirrored topic", "mirror-source-away", edits{besideMirror}, diagnose.Today, diagnose.ReaderMirror, "the mirror may have stopped", "MirrorMaker"},
+		{"a mirrored group", "mirror-source-away", edits{ofGroup, besideMirror}, diagnose.Today, diagnose.ReaderMirror, "gets no new offsets", "MirrorMaker"},
 		{"Streams dies on a record", "streams-bad-record", nil, diagnose.ActNow, diagnose.ReaderStreams, "Streams application order-stats", "last exception"},
 		{"a changelog without commits", "quix-changelog", nil, diagnose.NothingToDo, "", "", ""},
 		{"an input without commits", "quix-changelog", edits{uncompacted}, diagnose.ActNow, "", "stuck", "log"},

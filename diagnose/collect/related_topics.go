@@ -20,8 +20,10 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 		return groups
 	}
 	exists := func(topic string) bool { return c.topo.topics[topic] != nil }
+	besideMirror := len(groups) > 0 && c.topo.findCheckpointTopic() != ""
 	for i := range groups {
 		g := &groups[i]
+		g.Progress.BesideMirror = besideMirror && len(g.Progress.Topics) > 0
 		for k, t := range g.Progress.Topics {
 			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
 		}
@@ -30,6 +32,16 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 		c.addDiversions(ctx, groups)
 	}
 	return groups
+}
+
+// findCheckpointTopic returns the first by name of MirrorMaker's checkpoint topics, "" without one.
+func (t *topology) findCheckpointTopic() (first string) {
+	for name := range t.topics {
+		if readers.IsCheckpointTopic(name) && (first == "" || name < first) {
+			first = name
+		}
+	}
+	return first
 }
 
 // addDiversions counts once for the group that is asked about, or for all readers of the topic that is.

@@ -32,7 +32,7 @@ func TestTopicsThatAreNamedAfterAGroupsOwnAreRead(t *testing.T) {
 		}
 		for _, target := range []diagnose.Target{{Group: "billing"}, {Topic: "dc1.pay"}} {
 			g := f.collect(f.runner(nil, nil), diagnose.Request{Target: target}).Sorted().Groups[0]
-			if !slices.Equal(g.Diversions, want) || !g.Progress.Topics[0].Mirrored {
+			if !slices.Equal(g.Diversions, want) || !g.Progress.Topics[0].Mirrored || !g.Progress.BesideMirror {
 				t.Errorf("%+v: diversions %+v (%+v), topics %+v", target, g.Diversions, g.DiversionsReading, g.Progress.Topics)
 			}
 		}
@@ -83,4 +83,18 @@ func TestAStatedKindMustBeKnown(t *testing.T) {
 			t.Errorf("%s: %v", kind, err)
 		}
 	}
+}
+
+func TestAccessNamesAMirrorUntilItsGroupsAreStated(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := newFake(t, 1, kfake.SeedTopics(1, "pay", "dc1.checkpoints.internal"))
+		r := f.runner(nil, nil)
+		if got := r.Access(t.Context()).CheckpointTopic; got != "dc1.checkpoints.internal" {
+			t.Errorf("found %q", got)
+		}
+		r.cfg.Groups = GroupPolicies{{Match: "billing", Kind: diagnose.ReaderMirror}}
+		if got := r.Access(t.Context()).CheckpointTopic; got != "" {
+			t.Errorf("its standbys are stated, and it still names %q", got)
+		}
+	})
 }

@@ -40,6 +40,9 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 			c.Headline, c.Past = replacePrefix(c.Headline, from, to), replacePrefix(c.Past, from, to)
 		case c.Class != diagnose.Quiet && c.Class != diagnose.ConnectTaskFailed:
 			c.Summary += " It looks like " + kind.LooksLike + "."
+			if kind.ID == diagnose.ReaderJob && g.Progress.BesideMirror {
+				c.Summary += " It may also be a standby: MirrorMaker syncs offsets into this cluster."
+			}
 		}
 		if kind.LeavesSilently && (c.Class == diagnose.ProcessGone || c.Class == diagnose.ProcessReplaced) {
 			c.Summary += " It closes without a LeaveGroup, so any shutdown looks the same."

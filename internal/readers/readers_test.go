@@ -29,8 +29,9 @@ func TestRecognise(t *testing.T) {
 		}
 		return g
 	}
-	fellSilent := func(lag int64) diagnose.Group {
+	fellSilent := func(lag int64, besideMirror bool) diagnose.Group {
 		g := commits(30)
+		g.Progress.BesideMirror = besideMirror
 		p := &g.Progress.Partitions[0]
 		p.Topic, p.End, p.Committed, p.Still = "db.orders", 90, 90-lag, left
 		p.Ends = []diagnose.Sample{{T: left, V: 90}, {T: left.Add(time.Minute), V: 90}}
@@ -53,8 +54,9 @@ func TestRecognise(t *testing.T) {
 		"stated against its signs":  {stated(commits(30), diagnose.ReaderMirror), diagnose.Reader{Kind: diagnose.ReaderMirror, Sure: true}},
 		"commits outlive a member":  {afterVisit(5), diagnose.Reader{Kind: diagnose.ReaderJob}},
 		"resets after a member":     {afterVisit(2), diagnose.Reader{Kind: diagnose.ReaderConsole, Sure: true}},
-		"records stop with commits": {fellSilent(20), diagnose.Reader{Kind: diagnose.ReaderMirror}},
-		"only a marker is left":     {fellSilent(1), diagnose.Reader{Kind: diagnose.ReaderJob}},
+		"records stop with commits": {fellSilent(20, true), diagnose.Reader{Kind: diagnose.ReaderMirror}},
+		"only a marker is left":     {fellSilent(1, true), diagnose.Reader{Kind: diagnose.ReaderJob}},
+		"a dot, and no mirror":      {fellSilent(20, false), diagnose.Reader{Kind: diagnose.ReaderJob}},
 		"a standby failed over to":  {stated(joined("billing", "rdkafka"), diagnose.ReaderMirror), diagnose.Reader{}},
 		"stated to be plain":        {stated(joined("connect-four"), diagnose.ReaderConsumer), diagnose.Reader{}},
 	} {

@@ -116,9 +116,10 @@ func commitsToMirroredTopics(g *diagnose.Group) bool {
 	return hasNeverJoined(g) && len(topics) > 0 && !slices.ContainsFunc(topics, func(t diagnose.TopicProgress) bool { return !t.Mirrored })
 }
 
-// fellSilentWithRemoteTopics finds records that stopped coming when the commits did. A job's failure doesn't stop its input.
+// fellSilentWithRemoteTopics finds records that stopped coming when the commits did. A job's failure doesn't stop its input,
+// unless the job that writes it fails too, so the cluster must show a mirror.
 func fellSilentWithRemoteTopics(g *diagnose.Group) bool {
-	return commitsWithoutJoining(g) && !slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
+	return g.Progress.BesideMirror && commitsWithoutJoining(g) && !slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
 		i := slices.IndexFunc(p.Ends, func(e diagnose.Sample) bool { return int64(e.V) == p.End })
 		if i < 0 || i == len(p.Ends)-1 || len(ListCheckpointTopics(p.Topic)) == 0 || p.Waiting() <= 1 { // one may be a transaction's marker
 			return true

@@ -74,12 +74,18 @@ func FindFailureSource(topic string) (source string, found bool) {
 	return "", false
 }
 
+const checkpointsSuffix = ".checkpoints.internal"
+
+// IsCheckpointTopic reports whether MirrorMaker 2 keeps checkpoints in a topic. IdentityReplicationPolicy leaves the
+// copies' names as they are, but not this one's.
+func IsCheckpointTopic(topic string) bool { return strings.HasSuffix(topic, checkpointsSuffix) }
+
 // ListCheckpointTopics names the topics of which one exists if MirrorMaker 2 copies a topic here and syncs its
 // groups. DefaultReplicationPolicy puts the source's alias and a dot before both; an alias may hold dots too.
 func ListCheckpointTopics(topic string) (names []string) {
 	for i, c := range topic {
 		if c == '.' && i > 0 {
-			names = append(names, topic[:i]+".checkpoints.internal")
+			names = append(names, topic[:i]+checkpointsSuffix)
 		}
 	}
 	return names
