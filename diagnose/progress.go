@@ -23,6 +23,8 @@ type Progress struct {
 	Topics []TopicProgress `json:"topics,omitempty"`
 	// BesideMirror says that MirrorMaker 2 keeps checkpoints in this cluster, and so may sync any group's offsets.
 	BesideMirror bool `json:"beside_mirror,omitempty"`
+	// BrokersAheadSeconds is how far the brokers' clocks were ahead of the bot's, negative for behind. All moments are by the bot's.
+	BrokersAheadSeconds int `json:"brokers_ahead_seconds,omitempty"`
 	// Transactions are those that hold back readers of committed records.
 	TransactionsReading Reading       `json:"transactions_reading,omitzero"`
 	Transactions        []Transaction `json:"transactions,omitempty"`

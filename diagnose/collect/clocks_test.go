@@ -41,6 +41,9 @@ func TestAgesDoNotDependOnTheBotsClock(t *testing.T) {
 				expect("135 s after the stop", true)
 				tr.run(5 * time.Minute)
 				g := tr.collect(r, diagnose.Request{Target: diagnose.Target{Group: a.group}}).Groups[0]
+				if ahead := time.Duration(g.Progress.BrokersAheadSeconds) * time.Second; (ahead + botAhead).Abs() > 5*time.Second {
+					t.Errorf("the brokers are said to be %s ahead", ahead)
+				}
 				p, last := g.Progress.Partitions[0], g.History.Records[len(g.History.Records)-1]
 				if p.Still.Sub(stopped).Abs() > 5*time.Second || p.Oldest.Sub(stopped).Abs() > 30*time.Second || !last.StateAt.Equal(last.At) {
 					t.Errorf("stopped at %v: %+v, last record %+v", stopped, p, last)

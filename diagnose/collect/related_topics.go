@@ -23,7 +23,9 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 	besideMirror := len(groups) > 0 && c.topo.findCheckpointTopic() != ""
 	for i := range groups {
 		g := &groups[i]
-		g.Progress.BesideMirror = besideMirror && len(g.Progress.Topics) > 0
+		if len(g.Progress.Topics) > 0 {
+			g.Progress.BesideMirror, g.Progress.BrokersAheadSeconds = besideMirror, int(c.r.cfg.Kafka.c.Ahead().Seconds())
+		}
 		for k, t := range g.Progress.Topics {
 			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
 		}

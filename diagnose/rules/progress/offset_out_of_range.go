@@ -60,6 +60,8 @@ func judgeOutOfRange(t *table) diagnose.Outcome {
 	if !isRecreated(rows) {
 		// A commit follows the read, so the log may have been cut a little earlier.
 		resumeAt = slices.MinFunc(rows, func(a, b row) int { return a.Still.Compare(b.Still) }).Still.Add(-resets)
+		// The reset goes by the records' timestamps, which may follow either clock. The earlier one skips nothing.
+		resumeAt = resumeAt.Add(min(0, time.Duration(t.g.Progress.BrokersAheadSeconds)*time.Second))
 		o.Headline = fmt.Sprintf("Group %s has committed past the end of %s", t.g.ID, nameBriefly(rows))
 		o.Past = fmt.Sprintf("Group %s had committed past the end of %s", t.g.ID, nameBriefly(rows))
 		o.Summary = "The log was truncated, or the topic recreated. Its consumers have stopped, or read on without committing."

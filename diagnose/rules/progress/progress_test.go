@@ -195,3 +195,18 @@ func TestStandstillUnseen(t *testing.T) {
 		}
 	}
 }
+
+func TestAResetSkipsNothingByEitherClock(t *testing.T) {
+	for brokersAhead, want := range map[int]time.Duration{0: 3 * time.Minute, 300: 3 * time.Minute, -300: 8 * time.Minute} {
+		e := group([]diagnose.PartitionProgress{part(0, "a", 107, 578, 2*time.Minute, 0)}, func(g *diagnose.Group) { g.Progress.BrokersAheadSeconds = brokersAhead })
+		var found []diagnose.Fact
+		for _, r := range progress.Rules() {
+			for _, o := range r.Judge(facts.New(&e, diagnose.DefaultLimits())) {
+				found = append(found, o.Facts...)
+			}
+		}
+		if !slices.Contains(found, diagnose.FactTime("resume_at", ago(want))) {
+			t.Errorf("brokers %d s ahead: want a reset to %s ago in %v", brokersAhead, want, found)
+		}
+	}
+}
