@@ -163,7 +163,7 @@ func tellMembers(c diagnose.Change) Rich {
 	case before == after && c.Left <= after-c.Stayed:
 		words = " replaced " + say.Count(c.Left) + " of its " + Count(after, "member")
 	case before == after:
-		words = " replaced members " + say.Count(c.Left) + " times, and has " + say.Count(after)
+		words = " replaced members " + say.Plural(c.Left, "time", "times") + ", and has " + say.Count(after)
 	case c.Joined > 0 && c.Left > 0:
 		words += ": " + say.Count(c.Left) + " left and " + say.Count(c.Joined) + " joined"
 	}

@@ -173,7 +173,7 @@ func (s *Standing) holdUrgency(before Standing) {
 	switch holds := before.IsUrgent() && (c.Halt.stands() && !s.Retired || s.isLooping() && !s.Remedy); {
 	case holds && !c.Eased && s.hasOutlastedOutage(): // only once, or a loop would flap
 		s.Course.Eased = true
-	case holds, before.IsUrgent() && s.Traits.Overdue && !s.Retired && !s.ByBroker:
+	case holds, before.IsUrgent() && s.Traits.Overdue && !s.Retired:
 		s.Urgency = diagnose.ActNow
 	}
 }

@@ -12,10 +12,13 @@ import (
 // didNoHarm reports whether no record waited for the member, it was retired, or it was at the end of a job's run, and
 // nothing shows that a running process was evicted.
 func (l *loss) didNoHarm() bool {
-	wasEvicted := l.usedOldID() || len(l.logLines) > 0 || l.rejoin != nil && l.rejoin.sameID && !l.isStatic() || l.rejoinedOnExpiry() ||
+	wasEvicted := l.usedOldID() || len(l.logLines) > 0 || l.returnedUnderItsID() || l.rejoinedOnExpiry() ||
 		l.pod.cause != "" && l.pod.cause != "Completed" || l.keepsFailing()
 	return !wasEvicted && (l.keptRecordsWaiting() == diagnose.No && !l.heldUpOthers() || l.endedRun() || l.wasRetired())
 }
+
+// returnedUnderItsID reports whether the very process came back. A static member's successor has its id too.
+func (l *loss) returnedUnderItsID() bool { return l.rejoin != nil && l.rejoin.sameID && !l.isStatic() }
 
 // deployStartUp is how long before or after a member's end its successor may start.
 const deployStartUp = time.Minute
@@ -143,7 +146,7 @@ func (l *loss) letRecordsWait() bool {
 	outlastedSession := !l.silence.known || l.silence.longest >= l.silenceSureToExpire() && l.silence.longest > l.silence.commitInterval
 	mayBeEviction := l.decision.lossCause == nil && l.mayBeCausedBy(diagnose.SessionTimeout) ||
 		l.decision.lossCause != nil && l.decision.assessmentOf(l.decision.class()).family() == diagnose.FamilyEvictionTrigger
-	return mayBeEviction && outlastedSession && !l.sentLeave() && l.keptRecordsWaiting() == diagnose.Yes
+	return mayBeEviction && (outlastedSession || l.returnedUnderItsID()) && !l.sentLeave() && l.keptRecordsWaiting() == diagnose.Yes
 }
 
 // keptRecordsWaiting reports whether records waited for the member for long enough to show that it wasn't simply closed.

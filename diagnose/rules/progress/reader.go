@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -21,6 +22,8 @@ type reader struct {
 	// committed is the last commit to its partitions, polled its last known poll: commits
 	// happen between polls, and so does joining.
 	committed, polled time.Time
+	// mayHavePolled is until when it may have polled unseen: between two commits, and while nothing came.
+	mayHavePolled time.Time
 	// joined is when it became a member, zero when that was before anybody looked.
 	joined time.Time
 	// repeats says that it still commits an offset that no longer changes.
@@ -65,6 +68,7 @@ func (t *table) listStuckReaders() []reader {
 			c.joined = at
 		}
 		c.polled = facts.Latest(c.committed, c.joined)
+		c.mayHavePolled = facts.Latest(c.polled, since).Add(min(c.stands[0].measured.Pause, timeline.MinPatience))
 		keepsUpElsewhere := slices.ContainsFunc(c.moves, func(r row) bool { return !r.isFallingBehind(t.lagThreshold()) })
 		if keepsUpElsewhere || !t.isStarvedByQuota(c.ClientID) {
 			out = append(out, *c)
@@ -134,7 +138,7 @@ func (t *table) findLingering(c *reader) time.Duration {
 // isPolling reports whether the consumer still polls: another of its partitions moves, it repeats a commit, or it is
 // still a member when max.poll.interval.ms would have removed it. aiokafka repeats commits without polling.
 func (c reader) isPolling(now time.Time) bool {
-	outlivedLimit := c.limit > 0 && now.Sub(c.polled) > c.limit+c.lingers+together
+	outlivedLimit := c.limit > 0 && now.Sub(c.mayHavePolled) > c.limit+c.lingers+together
 	return len(c.moves) > 0 || c.repeats && c.library != diagnose.LibraryAiokafka || outlivedLimit
 }
 

@@ -7,7 +7,9 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/judge"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
@@ -90,24 +92,26 @@ func TestSimulatorKeepsWhatItTaught(t *testing.T) {
 		group string
 		bar   judge.Bar
 	}{
-		"crashes within one record of the group":     {21, "mailer10", judge.Outages},
-		"a repeat while the group keeps up":          {28, "billing08", judge.FalseMentions},
-		"a first batch after a stop and start":       {31, "shipping29", judge.FalseMentions},
-		"a first batch after a handover":             {41, "billing16", judge.FalseMentions},
-		"sessions expire one after the other":        {81, "ledger19", judge.FalseMentions},
-		"a long batch after a handover":              {75, "pricing30", judge.FalseMentions},
-		"a spare member never syncs":                 {74, "ledger27", judge.SlowerFaults},
-		"one member freezes twice":                   {82, "mailer18", judge.SlowerFaults},
-		"a dead group passes for a job":              {66, "search33", judge.Outages},
-		"a static member closes while idle":          {83, "shipping21", judge.WrongCauses},
-		"a scale-down without LeaveGroup":            {36, "pricing30", judge.FalseThreads},
-		"a deploy stops the group's leader":          {46, "shipping05", judge.FalseThreads},
-		"too slow between two dumps":                 {33, "billing16", judge.SlowerFaults},
-		"a partition without a leader":               {24, "search25", judge.CalmInOutage},
-		"one consumer falls behind, the sum doesn't": {43, "shipping29", judge.CalmInOutage},
-		"a death while idle":                         {38, "ledger19", judge.WrongCauses},
-		"a poll timeout before the first commit":     {44, "fraud04", judge.WrongCauses},
-		"a scale-down hands a partition on":          {107, "billing00", judge.FalseMentions},
+		"crashes within one record of the group":      {21, "mailer10", judge.Outages},
+		"a repeat while the group keeps up":           {28, "billing08", judge.FalseMentions},
+		"a first batch after a stop and start":        {31, "shipping29", judge.FalseMentions},
+		"a first batch after a handover":              {41, "billing16", judge.FalseMentions},
+		"sessions expire one after the other":         {81, "ledger19", judge.FalseMentions},
+		"a long batch after a handover":               {75, "pricing30", judge.FalseMentions},
+		"a spare member never syncs":                  {74, "ledger27", judge.SlowerFaults},
+		"one member freezes twice":                    {82, "mailer18", judge.SlowerFaults},
+		"a dead group passes for a job":               {66, "search33", judge.Outages},
+		"a static member closes while idle":           {83, "shipping21", judge.WrongCauses},
+		"a scale-down without LeaveGroup":             {36, "pricing30", judge.FalseThreads},
+		"a deploy stops the group's leader":           {46, "shipping05", judge.FalseThreads},
+		"too slow between two dumps":                  {33, "billing16", judge.SlowerFaults},
+		"a partition without a leader":                {24, "search25", judge.CalmInOutage},
+		"one consumer falls behind, the sum doesn't":  {43, "shipping29", judge.CalmInOutage},
+		"a death while idle":                          {38, "ledger19", judge.WrongCauses},
+		"a poll timeout before the first commit":      {44, "fraud04", judge.WrongCauses},
+		"a scale-down hands a partition on":           {107, "billing00", judge.FalseMentions},
+		"a record still waits after a broker is back": {305, "shipping29", judge.CalmInOutage},
+		"a rare committer returns under its id":       {301, "fraud20", judge.SlowerFaults},
 	} {
 		t.Run(name, func(t *testing.T) {
 			sample.NeedsAll(t)
@@ -128,5 +132,17 @@ func TestSimulatorMentionsForAPartitionsTurnAfterWritesRose(t *testing.T) {
 	checks := judge.Judge(run, messages).Checks
 	if first := slices.IndexFunc(checks, func(c judge.Check) bool { return c.Bar == judge.Outages }); first < 0 || checks[first].Failed {
 		t.Errorf("its first outage has no mention:\n%s", judge.Tell(run, messages, "mailer34"))
+	}
+}
+
+// Each went on polling after its last commit: one commits every minute, and the other was idle.
+func TestAConsumerThatHangsIsNotSaidToPoll(t *testing.T) {
+	sample.NeedsAll(t)
+	for seed, group := range map[uint64]string{310: "pricing14", 306: "search17"} {
+		diagnoseAllAlong(t, draw.New(seed).Keep(group), func(_ diagnose.Evidence, d diagnose.Diagnosis) {
+			if f := d.Primary(); f.Class == diagnose.StuckPartition {
+				t.Errorf("seed %d at %s: %s", seed, d.At.Format(time.TimeOnly), f.Summary)
+			}
+		})
 	}
 }
