@@ -214,19 +214,20 @@ func (t Members) locksOut(p diagnose.PartitionProgress) bool {
 type Span struct{ From, To time.Time }
 
 // findHandover returns when a resting partition's owner got it, unless it has changed hands more than once since. A deploy
-// needn't empty the group, and its consumers get one fresh start too.
+// needn't empty the group, and its consumers get one fresh start too. So do those that join a group which is just back: under
+// KIP-848 the first member keeps every partition until its batch is done.
 func (t *Timeline) findHandover(p Partition) (at time.Time) {
 	if p.Owner == "" || p.Rests.IsZero() || t.now.Sub(p.Rests) < MinPatience/2 {
 		return at
 	}
 	var owner string
-	handovers := 0
+	since, handovers := t.AfterFreshStart(p.Rests), 0
 	for _, r := range t.group.History.Records {
 		for _, m := range r.Members {
 			if m.ID == owner || !slices.Contains(m.Partitions, p.TopicPartition) {
 				continue
 			}
-			if r.At.After(p.Rests) && owner != "" {
+			if r.At.After(since) && owner != "" {
 				at, handovers = r.At, handovers+1
 			}
 			owner = m.ID

@@ -89,18 +89,17 @@ func (t *Timeline) hasMovedSince(at time.Time) bool {
 	return slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.Still.After(at) })
 }
 
-// findFreshStart returns when its patience began: when it came to rest, or when its first new owner came after that. It also
-// reports whether that one came as soon as in a deploy.
+// findFreshStart returns when its patience began: when it came to rest, when the group came back after that, or when its
+// first new owner came after either. It also reports whether that was as soon as in a deploy.
 func (p Partition) findFreshStart() (at time.Time, isDeploy bool) {
 	t := p.of
-	if at = t.AfterFreshStart(p.Waits); at.After(p.Waits) {
-		n := len(t.Runs)
-		return at, n > 0 && t.Count > 0 && t.Started.Sub(t.Runs[n-1].To) <= MinPatience
-	}
+	at = t.AfterFreshStart(p.Waits)
+	isBack, n := at.After(p.Waits), len(t.Runs)
+	isDeploy = isBack && n > 0 && t.Count > 0 && t.Started.Sub(t.Runs[n-1].To) <= MinPatience
 	if p.handedOver.After(at) && p.handedOver.Sub(at) < p.LongestPause() {
-		return p.handedOver, true
+		return p.handedOver, isDeploy || !isBack
 	}
-	return at, false
+	return at, isDeploy
 }
 
 // Patience is how long its habit lets the partition rest.

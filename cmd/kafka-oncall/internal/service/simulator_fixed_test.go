@@ -112,6 +112,7 @@ func TestSimulatorKeepsWhatItTaught(t *testing.T) {
 		"a scale-down hands a partition on":           {107, "billing00", judge.FalseMentions},
 		"a record still waits after a broker is back": {305, "shipping29", judge.CalmInOutage},
 		"a rare committer returns under its id":       {301, "fraud20", judge.SlowerFaults},
+		"a job's first member holds all at first":     {424, "ledger19", judge.FalseMentions},
 	} {
 		t.Run(name, func(t *testing.T) {
 			sample.NeedsAll(t)
