@@ -63,7 +63,8 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 	}{
 		"a new quota":               {[]diagnose.Change{quota("app; $(id)", "", "2048")}, "To undo that, set consumer_byte_rate=2048 again.", alter + `clients --entity-name 'app; $(id)' --delete-config consumer_byte_rate`},
 		"a lower default":           {[]diagnose.Change{quota("*", "9000", "2048")}, "set it back to 9000", alter + "clients --entity-default --add-config consumer_byte_rate=9000"},
-		"a topic's setting":         {[]diagnose.Change{setting("compression.type", "lz4", "zstd")}, "If an operator manages it, change it there.", alter + "topics --entity-name t --add-config compression.type=lz4"},
+		"a topic's setting":         {[]diagnose.Change{setting("compression.type", "lz4", "zstd")}, "compression.type", alter + "topics --entity-name t --add-config compression.type=lz4"},
+		"a managed topic":           {[]diagnose.Change{setting("compression.type", "lz4", "zstd")}, "If an operator manages it, change it there.", alter + "topics --entity-name t --add-config compression.type=lz4"},
 		"beside a harmless one":     {[]diagnose.Change{quota("*", "9000", "2048"), setting("retention.ms", "1", "2")}, "consumer_byte_rate", alter + "clients --entity-default --add-config consumer_byte_rate=9000"},
 		"the way back would drop":   {[]diagnose.Change{setting("cleanup.policy", "delete", "compact")}, "have it set back to delete", ""},
 		"a raised maximum":          {[]diagnose.Change{setting("max.message.bytes", "", "9000000")}, "max.message.bytes", ""},

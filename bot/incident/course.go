@@ -201,7 +201,7 @@ func (s *Standing) countWells(before Standing) {
 	case c.Wells == 0, s.showsTrouble(before): // an eviction between two checks
 		c.WellSince, c.Wells = s.At, 1
 	case s.Sign.State == diagnose.Recovering && s.Traits.Wait >= timeline.OutageWait && s.lag() >= before.lag() && c.Wells == 1:
-		// No commit has come since the first one, so this is the same measurement again.
+		// Rates reach minutes back, so only a lag that has fallen since confirms that an old backlog drains.
 	default:
 		c.Wells++
 	}

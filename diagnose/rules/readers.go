@@ -41,7 +41,7 @@ func nameReaders(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 		case c.Class != diagnose.Quiet && c.Class != diagnose.ConnectTaskFailed:
 			c.Summary += " It looks like " + kind.LooksLike + "."
 			if kind.ID == diagnose.ReaderJob && g.Progress.BesideMirror {
-				c.Summary += " It may also be a standby: MirrorMaker syncs offsets into this cluster."
+				c.Summary += " It may also be a standby: MirrorMaker keeps checkpoints in this cluster."
 			}
 		}
 		if kind.LeavesSilently && (c.Class == diagnose.ProcessGone || c.Class == diagnose.ProcessReplaced) {
