@@ -29,6 +29,7 @@ var maxVersions = map[kmsg.Key]int16{
 	kmsg.ListOffsets: 7, kmsg.Fetch: 12, kmsg.DescribeConfigs: 4, kmsg.DescribeLogDirs: 4,
 	kmsg.ListPartitionReassignments: 0, kmsg.DescribeProducers: 0, kmsg.ListTransactions: 0, kmsg.DescribeClientQuotas: 1,
 	kmsg.ShareGroupDescribe: 1, kmsg.DescribeShareGroupOffsets: 1, kmsg.StreamsGroupDescribe: 0,
+	kmsg.ConsumerGroupDescribe: 1, kmsg.FindCoordinator: 4,
 }
 
 var settings = map[string]string{"min.insync.replicas": "1", "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1"}
@@ -151,13 +152,17 @@ func (c *Cluster) answer(req kmsg.Request, broker int32) kmsg.Response {
 	case *kmsg.ListGroupsRequest:
 		resp := &kmsg.ListGroupsResponse{Groups: make([]kmsg.ListGroupsResponseGroup, 0, len(c.groups))}
 		for id, g := range c.groups {
-			if !g.isHidden() && g.refusal != kerr.GroupAuthorizationFailed.Code {
+			if !g.isHidden() && !g.isDenied() {
 				resp.Groups = append(resp.Groups, kmsg.ListGroupsResponseGroup{Group: id, ProtocolType: g.protocolType(), GroupState: g.state(), GroupType: string(g.protocol)})
 			}
 		}
 		return resp
+	case *kmsg.FindCoordinatorRequest:
+		return answerLookups(req, c.listBrokers(), c.findCoordinator)
 	case *kmsg.DescribeGroupsRequest:
 		return c.describeGroups(req)
+	case *kmsg.ConsumerGroupDescribeRequest:
+		return c.describeConsumerGroups(req)
 	case *kmsg.ShareGroupDescribeRequest:
 		return c.describeShareGroups(req)
 	case *kmsg.DescribeShareGroupOffsetsRequest:
@@ -210,6 +215,10 @@ func (c *Cluster) describeGroups(req *kmsg.DescribeGroupsRequest) kmsg.Response 
 		out := &resp.Groups[i]
 		out.Group, out.State = id, "Dead"
 		g := c.groups[id]
+		if g != nil && g.isDenied() { // whatever its protocol: the authorizer comes first
+			out.ErrorCode = g.refusal
+			continue
+		}
 		if g == nil || g.isHidden() || g.protocol != Classic {
 			continue
 		}

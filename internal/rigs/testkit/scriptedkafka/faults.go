@@ -102,6 +102,8 @@ func (c *Cluster) RefuseOffsets(topic string, with *kerr.Error) {
 	})
 }
 
+func (g *Group) isDenied() bool { return g.refusal == kerr.GroupAuthorizationFailed.Code }
+
 func (g *Group) isHidden() bool { return g.c.hidesEmpty && len(g.members) == 0 }
 
 func (c *Cluster) change(do func()) {
@@ -161,6 +163,12 @@ func answerAsOther(req kmsg.Request) kmsg.Response {
 		resp := kmsg.NewPtrDescribeGroupsResponse()
 		for _, id := range req.Groups {
 			resp.Groups = append(resp.Groups, kmsg.DescribeGroupsResponseGroup{Group: id, ErrorCode: kerr.NotCoordinator.Code})
+		}
+		return resp
+	case *kmsg.ConsumerGroupDescribeRequest:
+		resp := kmsg.NewPtrConsumerGroupDescribeResponse()
+		for _, id := range req.Groups {
+			resp.Groups = append(resp.Groups, kmsg.ConsumerGroupDescribeResponseGroup{Group: id, ErrorCode: kerr.NotCoordinator.Code})
 		}
 		return resp
 	case *kmsg.OffsetFetchRequest:

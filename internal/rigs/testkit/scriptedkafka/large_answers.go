@@ -15,6 +15,8 @@ func (c *Large) answer(req kmsg.Request, broker int32) kmsg.Response {
 		return c.describeTopics(req)
 	case *kmsg.ListGroupsRequest:
 		return c.listGroups(broker)
+	case *kmsg.FindCoordinatorRequest:
+		return answerLookups(req, c.brokers, c.findCoordinator)
 	case *kmsg.DescribeGroupsRequest:
 		return c.describeGroups(req)
 	case *kmsg.OffsetFetchRequest:

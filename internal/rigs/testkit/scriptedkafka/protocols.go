@@ -13,8 +13,10 @@ type Protocol string
 // The protocols. The offsets topic gets the members of classic groups, and the commits of all but share groups.
 const (
 	Classic Protocol = "classic"
-	Share   Protocol = "share"
-	Streams Protocol = "streams"
+	// Consumer is the protocol of KIP-848.
+	Consumer Protocol = "consumer"
+	Share    Protocol = "share"
+	Streams  Protocol = "streams"
 )
 
 // AddGroupOf adds a group of a protocol that begins now.
@@ -61,6 +63,35 @@ func (c *Cluster) findGroup(id string, p Protocol) (*Group, int16) {
 		return g, g.refusal
 	}
 	return nil, kerr.GroupIDNotFound.Code
+}
+
+func (c *Cluster) describeConsumerGroups(req *kmsg.ConsumerGroupDescribeRequest) kmsg.Response {
+	resp := kmsg.NewPtrConsumerGroupDescribeResponse()
+
+	for _, id := range req.Groups {
+		g, code := c.findGroup(id, Consumer)
+		out := kmsg.ConsumerGroupDescribeResponseGroup{Group: id, ErrorCode: code}
+		if code == 0 {
+			out.State = g.state()
+			out.Epoch = g.generation
+			out.AssignorName = "uniform"
+			for _, m := range g.members {
+				out.Members = append(out.Members, g.describeConsumerMember(m))
+			}
+		}
+		resp.Groups = append(resp.Groups, out)
+	}
+	return resp
+}
+
+func (g *Group) describeConsumerMember(m member) kmsg.ConsumerGroupDescribeResponseGroupMember {
+	assigned := kmsg.Assignment{
+		TopicPartitions: []kmsg.AssignmentTopicPartition{{TopicID: deriveTopicID(g.topic), Topic: g.topic, Partitions: m.partitions}},
+	}
+	return kmsg.ConsumerGroupDescribeResponseGroupMember{
+		MemberID: m.id, ClientID: m.clientID, ClientHost: m.host, MemberEpoch: g.generation, MemberType: 1,
+		SubscribedTopics: []string{g.topic}, Assignment: assigned, TargetAssignment: assigned,
+	}
 }
 
 func (c *Cluster) describeShareGroups(req *kmsg.ShareGroupDescribeRequest) kmsg.Response {

@@ -82,13 +82,13 @@ type replayMoment struct {
 func (m replayMoment) answer(req kmsg.Request) kmsg.Response {
 	switch req := req.(type) {
 	case *kmsg.ApiVersionsRequest:
-		resp := listVersions()
-		resp.ApiKeys = append(resp.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: kmsg.ConsumerGroupDescribe.Int16(), MaxVersion: 1})
-		return resp
+		return listVersions()
 	case *kmsg.MetadataRequest:
 		return m.describeTopics(req)
 	case *kmsg.ListGroupsRequest:
 		return m.listGroups()
+	case *kmsg.FindCoordinatorRequest:
+		return answerLookups(req, m.listBrokers(), m.findCoordinator)
 	case *kmsg.DescribeGroupsRequest:
 		return m.describeClassicGroups(req)
 	case *kmsg.ConsumerGroupDescribeRequest:
@@ -126,13 +126,18 @@ func (m replayMoment) listReplicas(topic string, partition int32) []int32 {
 	return m.byTopic[topic].Partitions[partition].Replicas
 }
 
-func (m replayMoment) describeTopics(req *kmsg.MetadataRequest) kmsg.Response {
-	resp := &kmsg.MetadataResponse{ClusterID: new("scripted"), ControllerID: m.broker}
+func (m replayMoment) listBrokers() []kmsg.MetadataResponseBroker {
+	var live []kmsg.MetadataResponseBroker
 	for id := int32(brokerID); id <= m.trace.Brokers; id++ {
 		if !m.trace.IsFenced(id, m.at) {
-			resp.Brokers = append(resp.Brokers, kmsg.MetadataResponseBroker{NodeID: id, Host: "127.0.0.1", Port: ReplayPort + id - brokerID})
+			live = append(live, kmsg.MetadataResponseBroker{NodeID: id, Host: "127.0.0.1", Port: ReplayPort + id - brokerID})
 		}
 	}
+	return live
+}
+
+func (m replayMoment) describeTopics(req *kmsg.MetadataRequest) kmsg.Response {
+	resp := &kmsg.MetadataResponse{ClusterID: new("scripted"), ControllerID: m.broker, Brokers: m.listBrokers()}
 	describe := func(name string, partitions int) {
 		if req.Topics != nil && !slices.ContainsFunc(req.Topics, func(t kmsg.MetadataRequestTopic) bool { return *t.Topic == name }) {
 			return
