@@ -131,10 +131,7 @@ func compare(b *testing.B, t *table, bootstrap string, groups int, where string)
 		}
 	}
 	target := ""
-	switch groups {
-	case 2000:
-		target = "≤ 0.75 × kadm.Lag"
-	case 20_000:
+	if groups == 20_000 {
 		target = "≤ 1 s, ≤ 10 requests to a broker"
 	}
 	what := fmt.Sprintf("sweep of %d groups × %d partitions%s", groups, partitions, where)

@@ -39,7 +39,7 @@ func (r *Runner) Access(ctx context.Context) diagnose.Access {
 	if i < 0 {
 		return out
 	}
-	out.ACLs, out.ACLReading = k.readACLs(ctx, out.Brokers[i].ID, r.cfg.Now())
+	out.ACLs, out.ACLReading = k.readACLs(ctx, r.cfg.Now())
 	out.Rights = prober{k, out.Brokers[i].ID, r.cfg.Now()}.probeAll(ctx, topo, out.ACLs)
 	out.Ahead = k.measureClock(ctx, topo, r.cfg.Now)
 	if !slices.ContainsFunc(r.getPolicies(), func(p GroupPolicy) bool { return p.Kind == diagnose.ReaderMirror }) {

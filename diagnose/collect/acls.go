@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -23,31 +24,39 @@ const aclCaution = "; run kafka-oncall check first, as a new ACL can lock other 
 func adviseACL(need string) string { return "needs " + need + aclCaution }
 
 // readACLs lists the ACLs on the cluster, groups and topics, sorted by name.
-func (k *Kafka) readACLs(ctx context.Context, broker int32, now time.Time) ([]diagnose.ACL, diagnose.Reading) {
+func (k *Kafka) readACLs(ctx context.Context, now time.Time) ([]diagnose.ACL, diagnose.Reading) {
 	const source = "kafka: DescribeAcls"
-	resources, err := k.c.ACLs(ctx, broker)
+
+	described, err := k.c.ACLs(ctx)
 	switch {
 	case errors.Is(err, kerr.SecurityDisabled):
 		return nil, diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now, Source: source, Error: "the broker has no authorizer"}
 	case err != nil:
 		return nil, kafkaFailure(err, "").reading(source, now)
 	}
+
 	var acls []diagnose.ACL
-	for _, r := range resources {
-		p := diagnose.ResourcePattern{
-			Resource: strings.ToLower(r.ResourceType.String()), Name: r.ResourceName, Prefixed: r.ResourcePatternType == kmsg.ACLResourcePatternTypePrefixed,
+	for _, acl := range described {
+		pattern := diagnose.ResourcePattern{
+			Resource: strings.ToLower(acl.Type.String()),
+			Name:     acl.Name,
+			Prefixed: acl.Pattern == kadm.ACLPatternPrefixed,
 		}
-		if p.Covers(diagnose.ResourcePattern{Resource: "cluster", Name: "kafka-cluster"}) {
-			p = diagnose.ResourcePattern{Resource: "cluster"}
-		} else if p.Resource != "group" && p.Resource != "topic" {
+		if pattern.Covers(diagnose.ResourcePattern{Resource: "cluster", Name: "kafka-cluster"}) {
+			pattern = diagnose.ResourcePattern{Resource: "cluster"}
+		} else if pattern.Resource != "group" && pattern.Resource != "topic" {
 			continue
 		}
-		for _, a := range r.ACLs {
-			acls = append(acls, diagnose.ACL{
-				ResourcePattern: p, Principal: a.Principal, Host: a.Host, Operation: spellOperation(a.Operation), Deny: a.PermissionType == kmsg.ACLPermissionTypeDeny,
-			})
-		}
+
+		acls = append(acls, diagnose.ACL{
+			ResourcePattern: pattern,
+			Principal:       acl.Principal,
+			Host:            acl.Host,
+			Operation:       spellOperation(acl.Operation),
+			Deny:            acl.Permission == kmsg.ACLPermissionTypeDeny,
+		})
 	}
+
 	slices.SortStableFunc(acls, func(a, b diagnose.ACL) int { return cmp.Compare(a.Name, b.Name) })
 	return acls, ok(source, now)
 }

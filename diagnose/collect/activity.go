@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -84,23 +85,27 @@ func (k *Kafka) sizeTopics(ctx context.Context, topo *topology, d diagnose.Disk)
 			}
 		}
 	}
-	resp, err := k.c.PartitionSizes(ctx, d.Broker, hosted)
-	if err != nil {
+
+	dirs, err := k.c.PartitionSizes(ctx, d.Broker, hosted)
+	i := slices.IndexFunc(dirs, func(dir kadm.DescribedLogDir) bool { return dir.Dir == d.Dir })
+	if err != nil || i < 0 {
 		return nil
 	}
+
 	var out []diagnose.StoredTopic
-	for _, dir := range resp.Dirs {
-		for _, t := range dir.Topics {
-			stored := diagnose.StoredTopic{Broker: d.Broker, Dir: d.Dir, Topic: t.Topic}
-			for _, p := range t.Partitions {
-				stored.Bytes += p.Size
-			}
-			if dir.Dir == d.Dir && stored.Bytes > 0 {
-				out = append(out, stored)
-			}
+	for topic, partitions := range dirs[i].Topics {
+		stored := diagnose.StoredTopic{Broker: d.Broker, Dir: d.Dir, Topic: topic}
+		for _, p := range partitions {
+			stored.Bytes += p.Size
+		}
+		if stored.Bytes > 0 {
+			out = append(out, stored)
 		}
 	}
-	slices.SortFunc(out, func(a, b diagnose.StoredTopic) int { return cmp.Compare(b.Bytes, a.Bytes) })
+
+	slices.SortFunc(out, func(a, b diagnose.StoredTopic) int {
+		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Topic, b.Topic))
+	})
 	return out[:min(len(out), maxSizedTopics)]
 }
 

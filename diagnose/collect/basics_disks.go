@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -59,18 +60,15 @@ func (k *Kafka) readDisks(ctx context.Context, brokers []int32, now func() time.
 }
 
 func (k *Kafka) disksOf(ctx context.Context, broker int32, now func() time.Time) ([]diagnose.Disk, error) {
-	resp, err := k.c.LogDirs(ctx, broker)
-	if err == nil {
-		err = kerr.ErrorForCode(resp.ErrorCode)
-	}
+	dirs, err := k.c.LogDirs(ctx, broker)
 	if err != nil {
 		return nil, err
 	}
 	at := now()
 	var out []diagnose.Disk
-	for _, d := range resp.Dirs[:min(maxDirs, len(resp.Dirs))] {
+	for _, d := range dirs[:min(maxDirs, len(dirs))] {
 		disk := diagnose.Disk{Reading: ok(srcDisks, at), Broker: broker, Dir: d.Dir, Total: d.TotalBytes, Usable: d.UsableBytes}
-		if err := kerr.ErrorForCode(d.ErrorCode); err != nil {
+		if err := d.Err; err != nil {
 			disk.Reading = kafkaFailure(err, "").reading(srcDisks, at)
 			disk.Failed = errors.Is(err, kerr.KafkaStorageError)
 			disk.Total, disk.Usable = -1, -1
@@ -78,4 +76,17 @@ func (k *Kafka) disksOf(ctx context.Context, broker int32, now func() time.Time)
 		out = append(out, disk)
 	}
 	return out, nil
+}
+
+// listCurrentLogs leaves out the copies that a move between directories is still making.
+func listCurrentLogs(dirs []kadm.DescribedLogDir) []kadm.DescribedLogDirPartition {
+	var logs []kadm.DescribedLogDirPartition
+	for _, dir := range dirs {
+		for _, log := range dir.Topics.Sorted() {
+			if !log.IsFuture {
+				logs = append(logs, log)
+			}
+		}
+	}
+	return logs
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -34,7 +35,7 @@ func (k *Kafka) readPartitions(ctx context.Context, topo *topology, now func() t
 	}
 	wanted, reading := k.readReplication(ctx, topo, now)
 	out.MinReading = reading
-	moving := k.readMoving(ctx)
+	moving := k.readMoving(ctx, topo.faults)
 	for _, p := range topo.faults {
 		p.MinInSync, p.Moving = cmp.Or(wanted.minInSync[p.Topic], wanted.usualMin), moving[p.TopicPartition]
 		if p.Replicas = wanted.placements[p.Topic].dropObservers(p, topo); !lacksReplica(p) {
@@ -153,18 +154,21 @@ func minInSync(resp *kmsg.DescribeConfigsResponse) (byTopic map[string]int, usua
 	return byTopic, usual, refused
 }
 
-// readMoving lists the partitions that a reassignment copies. Without an answer
-// none is known to move.
-func (k *Kafka) readMoving(ctx context.Context) map[diagnose.TopicPartition]bool {
-	out := map[diagnose.TopicPartition]bool{}
-	resp, err := k.c.Reassignments(ctx, quorumTime)
+// readMoving tells which of the partitions a reassignment copies. Without an answer none is known to move.
+func (k *Kafka) readMoving(ctx context.Context, faults []diagnose.FaultyPartition) map[diagnose.TopicPartition]bool {
+	var asked kadm.TopicsSet
+	for _, p := range faults {
+		asked.Add(p.Topic, p.Partition)
+	}
+
+	reassignments, err := k.c.Reassignments(ctx, asked, quorumTime)
 	if err != nil {
-		return out
+		return nil
 	}
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			out[diagnose.TopicPartition{Topic: t.Topic, Partition: p.Partition}] = true
-		}
-	}
-	return out
+
+	moving := map[diagnose.TopicPartition]bool{}
+	reassignments.Each(func(r kadm.ListPartitionReassignmentsResponse) {
+		moving[diagnose.TopicPartition{Topic: r.Topic, Partition: r.Partition}] = true
+	})
+	return moving
 }

@@ -293,6 +293,7 @@ func (c *collection) sweepAsked(ctx context.Context) *sweep {
 	want := everything()
 	if id := c.q.Target.Group; id != "" { // nobody asks how late the others are
 		want.offsets = func(g listedGroup) bool { return g.id == id }
+		want.subject = id
 		want.expected = []listedGroup{c.r.cfg.Watcher.recallListing(id)}
 	}
 	return c.r.cfg.Kafka.sweepGroups(ctx, c.topo, want, c.now)

@@ -348,13 +348,28 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep {
 	if !c.topo.has(g.coordinator) || g.isNewer() {
 		return nil
 	}
-	s := c.r.cfg.Kafka.sweepOne(ctx, c.topo, g, c.heard, c.now)
+
+	want := everything()
+	if c.hasOffsetsTopic() {
+		want.subject = g.id
+	}
+	s := c.r.cfg.Kafka.sweepOne(ctx, c.topo, g, want, c.heard, c.now)
+
 	// Which application owns a Streams topic follows from the other groups' names.
 	alone := collection{topo: c.topo, sweep: sweepResult{sweep: s}}
 	if s != nil && s.groups[g.id] != nil && alone.findOutgrownTopics(s.groups[g.id]) != nil {
 		return nil
 	}
 	return s
+}
+
+// hasOffsetsTopic reports whether __consumer_offsets is known to exist. Where an ACL hides it, a group that a broker
+// has just listed shows that.
+func (c *collection) hasOffsetsTopic() bool {
+	if c.topo.topics[offsetsTopic] != nil {
+		return true
+	}
+	return c.watcher.OK() && c.r.cfg.Watcher.listsGroup(c.q.Target.Group, c.topo)
 }
 
 // markCaughtUp looks up whether groups that ran only once had read everything when they left. No rule reads

@@ -32,7 +32,7 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 	if w == nil || !c.asksOneGroup() || !c.watcher.OK() || !w.knows(c.q.Target.Group) {
 		return
 	}
-	shared := collection{r: c.r, q: c.q, now: c.now, topo: c.r.known(), heard: c.watcher.Reading}
+	shared := collection{r: c.r, q: c.q, now: c.now, topo: c.r.known(), watcher: c.watcher, heard: c.watcher.Reading}
 	if shared.topo == nil || start.Sub(shared.topo.at) > 2*w.cfg.FullInterval {
 		return
 	}

@@ -198,23 +198,18 @@ func (r *journalReader) readAccess(ctx context.Context, pause time.Duration) {
 	}
 	defer r.listing.Unlock()
 	if began := r.now(); r.j.IsListingDue(diagnose.AspectQuotas, began, pause) {
-		broker, done := r.pickBroker()
-		resp, err := r.k.c.Quotas(ctx, broker)
-		if done(err); err == nil {
-			err = kerr.ErrorForCode(resp.ErrorCode)
-		}
+		quotas, err := r.k.c.Quotas(ctx)
 		if err != nil {
 			r.j.Fail(diagnose.AspectQuotas, kafkaFailure(err, "DescribeConfigs on the Cluster").reading(srcQuotas, began))
 		} else {
-			r.j.Observe(journal.Reading{Aspect: diagnose.AspectQuotas, Extent: journal.All, Began: began, Ended: r.now(), Sheets: describeQuotas(resp)})
+			r.j.Observe(journal.Reading{Aspect: diagnose.AspectQuotas, Extent: journal.All, Began: began, Ended: r.now(), Sheets: describeQuotas(quotas)})
 		}
 	}
 	if r.acls.Load() > manyACLs {
 		pause = journalRounds * journalTick
 	}
 	if began := r.now(); r.j.IsListingDue(diagnose.AspectACLs, began, pause) {
-		broker, _ := r.pickBroker()
-		acls, reading := r.k.readACLs(ctx, broker, began)
+		acls, reading := r.k.readACLs(ctx, began)
 		if !reading.OK() {
 			r.j.Fail(diagnose.AspectACLs, reading)
 			return

@@ -64,23 +64,18 @@ func (r *journalReader) readRecordSizes(ctx context.Context, pause time.Duration
 }
 
 func (k *Kafka) countBytes(ctx context.Context, leader int32, parts map[string][]int32) (counts []journal.Count, err error) {
-	resp, err := k.c.PartitionSizes(ctx, leader, parts)
-	switch {
-	case err != nil:
+	dirs, err := k.c.PartitionSizes(ctx, leader, parts)
+	if err != nil {
 		return nil, err
-	case resp.ErrorCode != 0:
-		return nil, kerr.ErrorForCode(resp.ErrorCode)
-	case len(resp.Dirs) == 0: // how brokers before 3.0 refuse
+	}
+	if len(dirs) == 0 { // how brokers before 3.0 refuse
 		return nil, kerr.ClusterAuthorizationFailed
 	}
+
 	ends, _ := askLeaders(ctx, map[int32]map[string][]int32{leader: parts}, k.atTimestamp(readkafka.AtEnd), pickOffset)
-	for _, d := range resp.Dirs {
-		for _, t := range d.Topics {
-			for _, p := range t.Partitions {
-				if end, known := ends[diagnose.TopicPartition{Topic: t.Topic, Partition: p.Partition}]; known && !p.IsFuture {
-					counts = append(counts, journal.Count{Of: journal.Topic(t.Topic), Records: end, Bytes: p.Size, Over: int(leader)<<20 + int(p.Partition)})
-				}
-			}
+	for _, p := range listCurrentLogs(dirs) {
+		if end, known := ends[diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}]; known {
+			counts = append(counts, journal.Count{Of: journal.Topic(p.Topic), Records: end, Bytes: p.Size, Over: int(leader)<<20 + int(p.Partition)})
 		}
 	}
 	return counts, nil

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -124,9 +125,9 @@ func maskSetting(c kmsg.DescribeConfigsResponseResourceConfig) string {
 	return cmp.Or(logs.Excerpt(*c.Value, maxCompared), `""`)
 }
 
-func describeQuotas(resp *kmsg.DescribeClientQuotasResponse) map[diagnose.Entity]journal.Sheet {
+func describeQuotas(quotas kadm.DescribedClientQuotas) map[diagnose.Entity]journal.Sheet {
 	sheets := map[diagnose.Entity]journal.Sheet{}
-	for _, entry := range resp.Entries {
+	for _, entry := range quotas {
 		of := diagnose.Entity{Kind: diagnose.EntityClient}
 		for _, e := range entry.Entity {
 			name := "*"

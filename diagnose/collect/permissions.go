@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -110,12 +111,10 @@ func (p prober) judgeAnswer(err error) diagnose.Reading {
 	return r
 }
 
+// describeCluster asks about any partition: Kafka authorizes before it looks whether that exists.
 func (p prober) describeCluster(ctx context.Context) error {
-	resp, err := p.k.c.Reassignments(ctx, 3*time.Second)
-	if err != nil {
-		return err
-	}
-	return kerr.ErrorForCode(resp.ErrorCode)
+	_, err := p.k.c.Reassignments(ctx, kadm.TopicsSet{offsetsTopic: {0: {}}}, 3*time.Second)
+	return err
 }
 
 func (p prober) describeBroker(ctx context.Context) error {
@@ -196,12 +195,12 @@ func (p prober) readOffsets(ctx context.Context, topo *topology) error {
 		return err
 	}
 	// Before the first consumer there is no such topic. DescribeProducers needs Read all the same.
-	resp, err := p.k.c.Producers(ctx, p.broker, map[string][]int32{offsetsTopic: {0}})
+	partitions, err := p.k.c.ProducersAt(ctx, p.broker, map[string][]int32{offsetsTopic: {0}})
 	if err != nil {
 		return err
 	}
-	if len(resp.Topics) == 0 || len(resp.Topics[0].Partitions) == 0 {
+	if len(partitions) == 0 {
 		return errUnanswered
 	}
-	return kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
+	return partitions[0].Err
 }

@@ -113,7 +113,7 @@ func TestOnlyReadsReachTheBrokers(t *testing.T) {
 		kmsg.ApiVersions, kmsg.Metadata, kmsg.ListGroups, kmsg.DescribeGroups, kmsg.ConsumerGroupDescribe, kmsg.OffsetFetch,
 		kmsg.ListOffsets, kmsg.Fetch, kmsg.DescribeConfigs, kmsg.DescribeQuorum, kmsg.DescribeLogDirs, kmsg.ListPartitionReassignments,
 		kmsg.DescribeClientQuotas, kmsg.DescribeProducers, kmsg.ListTransactions, kmsg.DescribeTransactions,
-		kmsg.StreamsGroupDescribe, kmsg.ShareGroupDescribe, kmsg.DescribeShareGroupOffsets,
+		kmsg.StreamsGroupDescribe, kmsg.ShareGroupDescribe, kmsg.DescribeShareGroupOffsets, kmsg.FindCoordinator,
 	} {
 		reads[k.Int16()] = true
 	}

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -121,40 +120,27 @@ func listsPartition(s kmsg.DescribeTransactionsResponseTransactionState, tp diag
 
 // openProducers lists the producers with a transaction under way.
 func (k *Kafka) openProducers(ctx context.Context, parts map[int32]map[string][]int32) ([]diagnose.Transaction, error) {
-	var out []diagnose.Transaction
-	var failed error
-	var mu sync.Mutex
-	var wg together
-	for leader, of := range parts {
-		wg.Go(func() {
-			resp, err := k.c.Producers(ctx, leader, of)
-			mu.Lock()
-			defer mu.Unlock()
-			if err != nil {
-				failed = err
-				return
+	partitions, failed := k.c.Producers(ctx, parts)
+
+	var open []diagnose.Transaction
+	for _, p := range partitions {
+		failed = cmp.Or(p.Err, failed)
+
+		for _, producer := range p.ActiveProducers.Sorted() {
+			if producer.CurrentTxnStartOffset < 0 {
+				continue
 			}
-			for _, t := range resp.Topics {
-				for _, p := range t.Partitions {
-					if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
-						failed = err
-					}
-					for _, a := range p.ActiveProducers {
-						if a.CurrentTxnStartOffset < 0 {
-							continue
-						}
-						out = append(out, diagnose.Transaction{
-							TopicPartition: diagnose.TopicPartition{Topic: t.Topic, Partition: p.Partition},
-							ProducerID:     a.ProducerID, First: a.CurrentTxnStartOffset, Last: time.UnixMilli(a.LastTimestamp).UTC(),
-						})
-					}
-				}
-			}
-		})
+			open = append(open, diagnose.Transaction{
+				TopicPartition: diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition},
+				ProducerID:     producer.ProducerID,
+				First:          producer.CurrentTxnStartOffset,
+				Last:           time.UnixMilli(producer.LastTimestamp).UTC(),
+			})
+		}
 	}
-	wg.Wait()
-	if len(out) > 0 {
-		return out, nil
+
+	if len(open) > 0 {
+		return open, nil
 	}
 	return nil, failed
 }
@@ -200,15 +186,12 @@ func (k *Kafka) readQuotas(ctx context.Context, topo *topology, groups []*sweptG
 			clients[m.ClientID] = true
 		}
 	}
-	resp, err := k.c.Quotas(ctx, topo.brokers[0].ID)
-	if err == nil {
-		err = kerr.ErrorForCode(resp.ErrorCode)
-	}
+	quotas, err := k.c.Quotas(ctx)
 	if err != nil {
 		return nil, kafkaFailure(err, "DescribeConfigs on the Cluster").reading(srcQuotas, now)
 	}
 	var out []diagnose.ClientQuota
-	for _, entry := range resp.Entries {
+	for _, entry := range quotas {
 		var q diagnose.ClientQuota
 		ours := true
 		for _, e := range entry.Entity {
@@ -260,21 +243,17 @@ func (k *Kafka) readRecordSizes(ctx context.Context, parts map[int32]map[string]
 	var wg together
 	for leader, of := range parts {
 		wg.Go(func() {
-			resp, err := k.c.PartitionSizes(ctx, leader, of)
+			dirs, err := k.c.PartitionSizes(ctx, leader, of)
 			if err != nil {
 				return // the sizes stay unknown
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			for _, d := range resp.Dirs {
-				for _, t := range d.Topics {
-					for _, p := range t.Partitions {
-						tp := diagnose.TopicPartition{Topic: t.Topic, Partition: p.Partition}
-						if start := e.start(tp); start >= 0 && !p.IsFuture {
-							bytes[t.Topic] += p.Size
-							records[t.Topic] += known(e.end, tp) - max(start, local[tp].offset)
-						}
-					}
+			for _, p := range listCurrentLogs(dirs) {
+				tp := diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}
+				if start := e.start(tp); start >= 0 {
+					bytes[p.Topic] += p.Size
+					records[p.Topic] += known(e.end, tp) - max(start, local[tp].offset)
 				}
 			}
 		})

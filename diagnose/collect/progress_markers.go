@@ -3,7 +3,6 @@ package collect
 import (
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -28,33 +27,21 @@ func (e *logEnds) listSmallLags(groups []*sweptGroup) []diagnose.TopicPartition 
 // countMarkerWriters counts the producers that have ended a transaction in each partition.
 // Partitions that can't be asked, for lack of the ACL say, are left out.
 func (k *Kafka) countMarkerWriters(ctx context.Context, parts map[int32]map[string][]int32) map[diagnose.TopicPartition]*int {
-	out := map[diagnose.TopicPartition]*int{}
-	var mu sync.Mutex
-	var wg together
-	for leader, of := range parts {
-		wg.Go(func() {
-			resp, err := k.c.Producers(ctx, leader, of)
-			if err != nil {
-				return
+	partitions, _ := k.c.Producers(ctx, parts)
+
+	counts := map[diagnose.TopicPartition]*int{}
+	for _, p := range partitions {
+		if p.Err != nil {
+			continue
+		}
+
+		writers := 0
+		for _, producer := range p.ActiveProducers {
+			if producer.CoordinatorEpoch >= 0 { // only a marker sets it
+				writers++
 			}
-			mu.Lock()
-			defer mu.Unlock()
-			for _, t := range resp.Topics {
-				for _, p := range t.Partitions {
-					if p.ErrorCode != 0 {
-						continue
-					}
-					n := 0
-					for _, a := range p.ActiveProducers {
-						if a.CoordinatorEpoch >= 0 { // only a marker sets it
-							n++
-						}
-					}
-					out[diagnose.TopicPartition{Topic: t.Topic, Partition: p.Partition}] = &n
-				}
-			}
-		})
+		}
+		counts[diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}] = &writers
 	}
-	wg.Wait()
-	return out
+	return counts
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sort"
 	"strings"
 	"sync"
@@ -39,12 +40,17 @@ type sweepWant struct {
 	offsets func(listedGroup) bool
 	// expected are asked for by name if no broker lists them.
 	expected []listedGroup
+	// subject is the group that a diagnosis is about. Where a broker lists it, it is read through kadm.
+	subject string
 }
 
 // everything describes all groups and reads their lag.
 func everything() sweepWant {
 	return sweepWant{offsets: func(listedGroup) bool { return true }}
 }
+
+// isSubject is false for the group without a name, which Kafka allows.
+func (w sweepWant) isSubject(g listedGroup) bool { return w.subject != "" && g.id == w.subject }
 
 func noGroup(listedGroup) bool { return false }
 
@@ -94,6 +100,7 @@ type brokerSweep struct {
 
 // rawAnswers are kept until the topic names are known.
 type rawAnswers struct {
+	subject   subjectAnswers
 	described []*kmsg.DescribeGroupsResponse
 	consumer  []*kmsg.ConsumerGroupDescribeResponse
 	newer     newerAnswers
@@ -256,9 +263,16 @@ func listed(broker int32, resp *kmsg.ListGroupsResponse) []listedGroup {
 
 // askCoordinator sends the requests that follow from a list.
 func (k *Kafka) askCoordinator(ctx context.Context, b *brokerSweep, want sweepWant, now func() time.Time) {
+	raw := &b.raw
+	raw.subject = subjectAnswers{}
+	if i := slices.IndexFunc(b.lists, want.isSubject); i >= 0 {
+		raw.subject = k.readSubject(ctx, b.lists[i])
+	}
+
 	var classic, consumer, offsets, share, shareOffsets, streams []string
 	for _, g := range b.lists {
 		switch {
+		case raw.subject.describes(g.id):
 		case want.describe != nil && !want.describe(g):
 		case g.protocol == protocolShare:
 			share = append(share, g.id)
@@ -270,6 +284,7 @@ func (k *Kafka) askCoordinator(ctx context.Context, b *brokerSweep, want sweepWa
 			classic = append(classic, g.id)
 		}
 		switch {
+		case raw.subject.hasOffsetsOf(g.id):
 		case want.offsets == nil || !want.offsets(g):
 		case g.protocol == protocolShare:
 			shareOffsets = append(shareOffsets, g.id)
@@ -278,7 +293,7 @@ func (k *Kafka) askCoordinator(ctx context.Context, b *brokerSweep, want sweepWa
 		}
 	}
 	b.requests += chunks(classic) + chunks(consumer) + chunks(offsets) + chunks(share) + chunks(shareOffsets) + chunks(streams)
-	raw := &b.raw
+
 	raw.describeFailed, raw.offsetsFailed = map[string]error{}, map[string]error{}
 	var wg together
 	var mu sync.Mutex // describeFailed is shared by two of them

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -84,7 +85,7 @@ func (a newerAnswers) merge(mine map[string]*sweptGroup, topo *topology, at time
 	for _, resp := range a.share {
 		for i := range resp.Groups {
 			if g := mine[resp.Groups[i].GroupID]; g != nil {
-				g.describedShare(&resp.Groups[i], at)
+				g.takeShareDescription(decodeShareGroup(&resp.Groups[i]), at)
 			}
 		}
 	}
@@ -104,50 +105,41 @@ func (a newerAnswers) merge(mine map[string]*sweptGroup, topo *topology, at time
 	}
 }
 
-func (g *sweptGroup) describedShare(in *kmsg.ShareGroupDescribeResponseGroup, at time.Time) {
-	if err := kerr.ErrorForCode(in.ErrorCode); err != nil {
-		g.reading = g.goneOr(err, at)
-		return
-	}
-	g.reading, g.state = ok(srcShare, at), in.GroupState
-	g.snapshot = diagnose.GroupSnapshot{At: at, Until: at, State: in.GroupState, Assignor: in.Assignor, Epoch: in.GroupEpoch}
-	for _, m := range in.Members {
-		member := diagnose.Member{ID: m.MemberID, ClientID: m.ClientID, Host: readMemberHost(m.ClientHost), Epoch: m.MemberEpoch}
-		for _, t := range m.Assignment.TopicPartitions {
-			for _, p := range t.Partitions {
-				member.Partitions = append(member.Partitions, diagnose.TopicPartition{Topic: t.Topic, Partition: p})
-			}
-		}
-		sortPartitions(member.Partitions)
-		g.snapshot.Members = append(g.snapshot.Members, member)
-		g.subscribe(m.SubscribedTopicNames)
-	}
-	sortMembers(g.snapshot.Members)
-}
-
-// shareLag takes the broker's own count: records between the group's first offset and the
-// end may be done already, so the ends of the logs would say too much.
 func (g *sweptGroup) shareLag(in *kmsg.DescribeShareGroupOffsetsResponseGroup, at time.Time) {
 	if err := kerr.ErrorForCode(in.ErrorCode); err != nil {
 		g.lagReading = g.goneOr(err, at)
 		g.lagReading.Source = srcShareLag
 		return
 	}
-	g.lagReading = ok(srcShareLag, at)
+
+	var partitions []kadm.ShareOffset
 	for _, t := range in.Topics {
 		for _, p := range t.Partitions {
-			// Measured on 4.4.0: a partition that the group has not begun has neither.
-			if p.ErrorCode != 0 || p.StartOffset < 0 || p.Lag < 0 {
-				g.lag.Hidden++
-				continue
-			}
-			g.lag.Total += p.Lag
-			g.lag.CommittedTotal += p.StartOffset
-			g.lag.EndTotal += p.StartOffset + p.Lag
+			partitions = append(partitions, kadm.ShareOffset{StartOffset: p.StartOffset, Lag: p.Lag, Err: kerr.ErrorForCode(p.ErrorCode)})
 		}
 	}
+	g.takeShareLag(partitions, at)
+}
+
+// takeShareLag takes the broker's own count: records between the group's first offset and the
+// end may be done already, so the ends of the logs would say too much.
+func (g *sweptGroup) takeShareLag(partitions []kadm.ShareOffset, at time.Time) {
+	g.lagReading = ok(srcShareLag, at)
+
+	for _, p := range partitions {
+		// Measured on 4.4.0: a partition that the group has not begun has neither.
+		if p.Err != nil || p.StartOffset < 0 || p.Lag < 0 {
+			g.lag.Hidden++
+			continue
+		}
+		g.lag.Total += p.Lag
+		g.lag.CommittedTotal += p.StartOffset
+		g.lag.EndTotal += p.StartOffset + p.Lag
+	}
+
 	if g.lag.Hidden > 0 && g.lag.Total == 0 { // none seen is not none
-		g.lagReading.Status, g.lagReading.Error = diagnose.StatusUnsupported, "the broker does not give the lag of every partition"
+		g.lagReading.Status = diagnose.StatusUnsupported
+		g.lagReading.Error = "the broker does not give the lag of every partition"
 	}
 }
 

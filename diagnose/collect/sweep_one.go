@@ -10,7 +10,7 @@ import (
 // sweepOne reads one group at its presumed coordinator without listing any, so that its cost
 // doesn't depend on their number. It returns nil where only the lists can tell: for a group
 // that is unknown, has moved, or is a share or streams group. The other brokers are pinged, unless heard is OK.
-func (k *Kafka) sweepOne(ctx context.Context, topo *topology, g listedGroup, heard diagnose.Reading, now func() time.Time) *sweep {
+func (k *Kafka) sweepOne(ctx context.Context, topo *topology, g listedGroup, want sweepWant, heard diagnose.Reading, now func() time.Time) *sweep {
 	s := &sweep{at: now(), topo: topo, brokers: make([]brokerSweep, len(topo.brokers)), groups: map[string]*sweptGroup{}}
 	protocols := []string{"classic", "consumer"}
 	if g.protocol == "consumer" {
@@ -41,7 +41,7 @@ func (k *Kafka) sweepOne(ctx context.Context, topo *topology, g listedGroup, hea
 				if protocols[n] == "consumer" {
 					b.lists[0].protocolType = "consumer"
 				}
-				k.askCoordinator(ctx, b, everything(), now)
+				k.askCoordinator(ctx, b, want, now)
 				clear(s.groups)
 				s.merge(b)
 				swept := s.groups[g.id]

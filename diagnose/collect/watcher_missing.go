@@ -44,6 +44,21 @@ func (w *Watcher) recallListing(id string) listedGroup {
 	return listedGroup{id: id, protocol: "classic", protocolType: "consumer"}
 }
 
+// listsGroup reports whether the last round found a group in a broker's list, on the cluster that topo shows.
+func (w *Watcher) listsGroup(id string, topo *topology) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	r := w.groups[id]
+	if r == nil || r.missed > 0 || r.unlisted {
+		return false
+	}
+
+	// A cluster that was set up anew has another id. One that showed __consumer_offsets before may have lost it.
+	last := w.lastTopo
+	return last != nil && last.clusterID == topo.clusterID && last.topics[offsetsTopic] == nil
+}
+
 // noteMissing finds the groups that were deleted, in a sweep that all brokers answered.
 func (w *Watcher) noteMissing(s *sweep, now time.Time) {
 	for id, r := range w.groups {

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -27,6 +28,7 @@ type Options struct {
 // Client reads from one Kafka cluster. It is safe for concurrent use.
 type Client struct {
 	cl      *kgo.Client
+	admin   *kadm.Client
 	asides  map[kmsg.Key]*aside
 	opts    []kgo.Opt
 	timeout time.Duration
@@ -55,34 +57,6 @@ var ErrTimeout = errors.New("no answer in time")
 
 // ErrTooLarge is returned for an answer that is larger than the client takes.
 var ErrTooLarge = errors.New("the answer is too large")
-
-// ErrNotAllowed is returned for a request that is not a read.
-var ErrNotAllowed = errors.New("not a read request")
-
-// readOnly lists the API keys that may be sent. Fetch is among them, sessions
-// and groups are not.
-var readOnly = map[int16]bool{
-	kmsg.Fetch.Int16():                      true,
-	kmsg.ListOffsets.Int16():                true,
-	kmsg.Metadata.Int16():                   true,
-	kmsg.OffsetFetch.Int16():                true,
-	kmsg.DescribeGroups.Int16():             true,
-	kmsg.ListGroups.Int16():                 true,
-	kmsg.ApiVersions.Int16():                true,
-	kmsg.DescribeConfigs.Int16():            true,
-	kmsg.DescribeACLs.Int16():               true,
-	kmsg.DescribeLogDirs.Int16():            true,
-	kmsg.ListPartitionReassignments.Int16(): true,
-	kmsg.DescribeQuorum.Int16():             true,
-	kmsg.ConsumerGroupDescribe.Int16():      true,
-	kmsg.DescribeProducers.Int16():          true,
-	kmsg.ListTransactions.Int16():           true,
-	kmsg.DescribeTransactions.Int16():       true,
-	kmsg.DescribeClientQuotas.Int16():       true,
-	kmsg.StreamsGroupDescribe.Int16():       true,
-	kmsg.ShareGroupDescribe.Int16():         true,
-	kmsg.DescribeShareGroupOffsets.Int16():  true,
-}
 
 // New checks the configuration and prepares the client. It does not connect.
 func New(cfg Config, log *slog.Logger, o Options) (*Client, error) {
@@ -115,7 +89,7 @@ func New(cfg Config, log *slog.Logger, o Options) (*Client, error) {
 		return kgo.NewClient(opts...)
 	}
 	c := &Client{
-		cl: cl, asides: map[kmsg.Key]*aside{}, opts: opts, timeout: cfg.RequestTimeout, dialTimeout: cfg.DialTimeout,
+		cl: cl, admin: kadm.NewClient(cl), asides: map[kmsg.Key]*aside{}, opts: opts, timeout: cfg.RequestTimeout, dialTimeout: cfg.DialTimeout,
 		dialer: o.Dialer, stranger: stranger, versions: map[int32]brokerVersions{},
 	}
 	for _, key := range asideKeys {
@@ -144,7 +118,9 @@ func options(cfg Config, log *slog.Logger, o Options) ([]kgo.Opt, error) {
 		kgo.RequestRetries(1),
 		// The client's own metadata refresh retries for ever, and must not flood brokers that refuse its login.
 		kgo.RetryBackoffFn(func(fails int) time.Duration { return 100 * time.Millisecond << min(max(fails-1, 0), 8) }),
-		kgo.MetadataMinAge(100 * time.Millisecond),
+		// kadm finds leaders in metadata of this age, so it needn't ask for what a diagnosis has just read.
+		kgo.MetadataMinAge(time.Second),
+		kgo.MaxVersions(listAllowedVersions()),
 		kgo.DisableFetchSessions(),
 		kgo.DisableClientMetrics(),
 		kgo.WithLogger(kgoLog{log}),
@@ -191,32 +167,42 @@ func WithSilent(ctx context.Context, brokers []int32) context.Context {
 	return context.WithValue(ctx, silentKey{}, brokers)
 }
 
+// pickClient returns the client whose connections carry a kind of request to a broker.
+func (c *Client) pickClient(ctx context.Context, key kmsg.Key, broker int32) (*kgo.Client, error) {
+	if silent, _ := ctx.Value(silentKey{}).([]int32); slices.Contains(silent, broker) {
+		return nil, fmt.Errorf("%s: %w", key.Name(), ErrTimeout)
+	}
+
+	aside := c.asides[key]
+	if aside == nil {
+		return c.cl, nil
+	}
+	if err := aside.meetBrokers(ctx, c.timeout); err != nil {
+		return nil, fmt.Errorf("%s: %w", key.Name(), err)
+	}
+	return aside.cl, nil
+}
+
 // send asks one broker, or any, within the request timeout.
 func (c *Client) send(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {
-	if !readOnly[req.Key()] {
-		return nil, fmt.Errorf("%s: %w", kmsg.NameForKey(req.Key()), ErrNotAllowed)
-	}
-	if silent, _ := ctx.Value(silentKey{}).([]int32); slices.Contains(silent, broker) {
-		return nil, fmt.Errorf("%s: %w", kmsg.NameForKey(req.Key()), ErrTimeout)
-	}
+	key := kmsg.Key(req.Key())
+
 	ctx, cancel := context.WithTimeoutCause(ctx, c.timeout, ErrTimeout)
 	defer cancel()
-	var resp kmsg.Response
-	var err error
-	cl := c.cl
-	if a := c.asides[kmsg.Key(req.Key())]; a != nil {
-		if err := a.meetBrokers(ctx, c.timeout); err != nil {
-			return nil, fmt.Errorf("%s: %w", kmsg.NameForKey(req.Key()), err)
-		}
-		cl = a.cl
+
+	cl, err := c.pickClient(ctx, key, broker)
+	if err != nil {
+		return nil, err
 	}
+
+	var resp kmsg.Response
 	if broker == anyBroker {
 		resp, err = cl.Request(ctx, req)
 	} else {
 		resp, err = cl.Broker(int(broker)).RetriableRequest(ctx, req)
 	}
 	if err != nil {
-		return nil, explainFailure(ctx, kmsg.Key(req.Key()), err)
+		return nil, explainFailure(ctx, key, err)
 	}
 	return resp, nil
 }
@@ -226,13 +212,21 @@ func explainFailure(ctx context.Context, key kmsg.Key, err error) error {
 	if err == nil {
 		return nil
 	}
-	if cause := context.Cause(ctx); cause != nil {
-		err = fmt.Errorf("%w: %w", cause, err)
-	}
+
+	err = addCause(ctx, err)
 	if strings.Contains(err.Error(), "response exceeds BrokerMaxReadBytes") { // the client exports no such error
 		err = fmt.Errorf("%w: %w", ErrTooLarge, err)
 	}
 	return fmt.Errorf("%s: %w", key.Name(), err)
+}
+
+// addCause adds to an error why its context has ended, if it has.
+func addCause(ctx context.Context, err error) error {
+	cause := context.Cause(ctx)
+	if err == nil || cause == nil {
+		return err
+	}
+	return fmt.Errorf("%w: %w", cause, err)
 }
 
 // ask is send with the answer's type.

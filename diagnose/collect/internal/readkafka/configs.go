@@ -6,18 +6,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// ACLs lists every ACL that a broker knows. It needs Describe on the cluster.
-func (c *Client) ACLs(ctx context.Context, broker int32) ([]kmsg.DescribeACLsResponseResource, error) {
-	req := kmsg.NewPtrDescribeACLsRequest()
-	req.ResourceType, req.ResourcePatternType = kmsg.ACLResourceTypeAny, kmsg.ACLResourcePatternTypeAny
-	req.Operation, req.PermissionType = kmsg.ACLOperationAny, kmsg.ACLPermissionTypeAny
-	resp, err := ask[*kmsg.DescribeACLsResponse](ctx, c, broker, req)
-	if err != nil {
-		return nil, err
-	}
-	return resp.Resources, codeErr(resp.ErrorCode)
-}
-
 // AllConfigs reads every setting of many resources of one type, with an error for each.
 func (c *Client) AllConfigs(ctx context.Context, broker int32, kind kmsg.ConfigResourceType, resources []string) (*kmsg.DescribeConfigsResponse, error) {
 	req := kmsg.NewPtrDescribeConfigsRequest()
@@ -36,6 +24,44 @@ func (c *Client) Configs(ctx context.Context, broker int32, kind kmsg.ConfigReso
 		r := kmsg.NewDescribeConfigsRequestResource()
 		r.ResourceType, r.ResourceName, r.ConfigNames = kind, resource, []string{name}
 		req.Resources = append(req.Resources, r)
+	}
+	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, req)
+}
+
+// BrokerConfigs reads named settings of one broker from that broker.
+func (c *Client) BrokerConfigs(ctx context.Context, broker int32, names []string) (*kmsg.DescribeConfigsResponse, error) {
+	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, brokerConfigsRequest(broker, names))
+}
+
+func brokerConfigsRequest(broker int32, names []string) *kmsg.DescribeConfigsRequest {
+	req := kmsg.NewPtrDescribeConfigsRequest()
+	r := kmsg.NewDescribeConfigsRequestResource()
+	r.ResourceType, r.ResourceName, r.ConfigNames = kmsg.ConfigResourceTypeBroker, itoa(broker), names
+	req.Resources = append(req.Resources, r)
+	return req
+}
+
+// GroupConfigs reads named settings of a KIP-848 group from a broker (4.0 and later).
+func (c *Client) GroupConfigs(ctx context.Context, broker int32, group string, names []string) (*kmsg.DescribeConfigsResponse, error) {
+	req := kmsg.NewPtrDescribeConfigsRequest()
+	r := kmsg.NewDescribeConfigsRequestResource()
+	r.ResourceType, r.ResourceName, r.ConfigNames = kmsg.ConfigResourceTypeGroupConfig, group, names
+	req.Resources = append(req.Resources, r)
+	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, req)
+}
+
+// TopicConfigs reads settings of many topics from one broker, and the broker's
+// own values, which hold for topics that have none.
+func (c *Client) TopicConfigs(ctx context.Context, broker int32, topics []string, names ...string) (*kmsg.DescribeConfigsResponse, error) {
+	req := kmsg.NewPtrDescribeConfigsRequest()
+	add := func(kind kmsg.ConfigResourceType, resource string) {
+		r := kmsg.NewDescribeConfigsRequestResource()
+		r.ResourceType, r.ResourceName, r.ConfigNames = kind, resource, names
+		req.Resources = append(req.Resources, r)
+	}
+	add(kmsg.ConfigResourceTypeBroker, itoa(broker))
+	for _, t := range topics {
+		add(kmsg.ConfigResourceTypeTopic, t)
 	}
 	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, req)
 }

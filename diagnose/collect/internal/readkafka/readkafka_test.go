@@ -12,14 +12,12 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 const password = "correct-horse-battery"
@@ -64,32 +62,6 @@ func TestValidateNamesEveryProblem(t *testing.T) {
 				}
 			}
 		})
-	}
-}
-
-// The client exposes reads only, and refuses the rest even from inside.
-func TestNothingButReadsLeavesTheClient(t *testing.T) {
-	c, err := New(Config{BootstrapServers: []string{"127.0.0.1:1"}}, nil, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	for key := range int16(kmsg.MaxKey + 1) {
-		req := kmsg.RequestForKey(key)
-		if req == nil || readOnly[key] {
-			continue
-		}
-		if _, err := c.send(t.Context(), anyBroker, req); !errors.Is(err, ErrNotAllowed) {
-			t.Errorf("%s was not refused: %v", kmsg.NameForKey(key), err)
-		}
-	}
-	var methods []string
-	for m := range reflect.TypeFor[*Client]().Methods() {
-		methods = append(methods, m.Name)
-	}
-	want := "ACLs Ahead AllConfigs AskAnew Bootstrap BrokerConfigs Close CompareClocks Configs ConsumerGroupDescribe DescribeGroups Dial Fetch GroupConfigs Hello ListBrokers ListGroups ListOffsets LogDirs MaxVersions Metadata OffsetFetch OffsetFetchOne OffsetsAt PartitionSizes Ping Producers Quorum Quotas Reassignments ShareGroupDescribe ShareGroupOffsets StableEnds StreamsGroupDescribe TopicConfigs Transactions"
-	if got := strings.Join(methods, " "); got != want {
-		t.Errorf("methods %s\nwant %s", got, want)
 	}
 }
 

@@ -62,6 +62,9 @@ func hedge[R kmsg.Response](ctx context.Context, c *Client, brokers []int32, wit
 	return race(ctx, kmsg.Key(req().Key()), len(brokers), within, func(ctx context.Context, n int) (R, error) { return ask[R](ctx, c, brokers[n], req()) })
 }
 
+// patience is how long one broker may take before another is asked.
+func patience(within time.Duration) time.Duration { return min(time.Second, within/4) }
+
 // race begins the tries one after the other, and takes the first that succeeds.
 func race[R any](ctx context.Context, key kmsg.Key, most int, within time.Duration, try func(ctx context.Context, n int) (R, error)) (R, error) {
 	var none R
@@ -85,7 +88,7 @@ func race[R any](ctx context.Context, key kmsg.Key, most int, within time.Durati
 				results <- result{resp, err}
 			}()
 			if asked < most {
-				timer.Reset(min(time.Second, within/4))
+				timer.Reset(patience(within))
 			}
 		case <-ctx.Done():
 			return none, fmt.Errorf("%s: %w", key.Name(), context.Cause(ctx))
@@ -314,29 +317,6 @@ func (c *Client) offsets(ctx context.Context, broker int32, parts map[string][]i
 	return resp, nil
 }
 
-// Producers lists who writes to partitions, and where their open transactions begin.
-// It needs Kafka 3.0 and Read on the topics.
-func (c *Client) Producers(ctx context.Context, broker int32, parts map[string][]int32) (*kmsg.DescribeProducersResponse, error) {
-	req := kmsg.NewPtrDescribeProducersRequest()
-	for _, topic := range slices.Sorted(maps.Keys(parts)) {
-		t := kmsg.NewDescribeProducersRequestTopic()
-		t.Topic, t.Partitions = topic, parts[topic]
-		req.Topics = append(req.Topics, t)
-	}
-	resp, err := ask[*kmsg.DescribeProducersResponse](ctx, c, broker, req)
-	if err != nil {
-		return nil, err
-	}
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			for i, a := range p.ActiveProducers {
-				p.ActiveProducers[i].LastTimestamp = shift(a.LastTimestamp, -c.Ahead())
-			}
-		}
-	}
-	return resp, nil
-}
-
 // Transactions describes the transactions of these producers that one broker
 // coordinates. It needs Kafka 3.0; those that the bot may not describe are left out.
 func (c *Client) Transactions(ctx context.Context, broker int32, producers []int64) ([]kmsg.DescribeTransactionsResponseTransactionState, error) {
@@ -361,77 +341,6 @@ func (c *Client) Transactions(ctx context.Context, broker int32, producers []int
 		resp.TransactionStates[i].StartTimestamp = shift(s.StartTimestamp, -c.Ahead())
 	}
 	return resp.TransactionStates, nil
-}
-
-// Quotas lists every quota for clients and users. It needs Kafka 2.6.
-func (c *Client) Quotas(ctx context.Context, broker int32) (*kmsg.DescribeClientQuotasResponse, error) {
-	return ask[*kmsg.DescribeClientQuotasResponse](ctx, c, broker, kmsg.NewPtrDescribeClientQuotasRequest())
-}
-
-// BrokerConfigs reads named settings of one broker from that broker.
-func (c *Client) BrokerConfigs(ctx context.Context, broker int32, names []string) (*kmsg.DescribeConfigsResponse, error) {
-	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, brokerConfigsRequest(broker, names))
-}
-
-func brokerConfigsRequest(broker int32, names []string) *kmsg.DescribeConfigsRequest {
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	r := kmsg.NewDescribeConfigsRequestResource()
-	r.ResourceType, r.ResourceName, r.ConfigNames = kmsg.ConfigResourceTypeBroker, itoa(broker), names
-	req.Resources = append(req.Resources, r)
-	return req
-}
-
-// GroupConfigs reads named settings of a KIP-848 group from a broker (4.0 and later).
-func (c *Client) GroupConfigs(ctx context.Context, broker int32, group string, names []string) (*kmsg.DescribeConfigsResponse, error) {
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	r := kmsg.NewDescribeConfigsRequestResource()
-	r.ResourceType, r.ResourceName, r.ConfigNames = kmsg.ConfigResourceTypeGroupConfig, group, names
-	req.Resources = append(req.Resources, r)
-	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, req)
-}
-
-// TopicConfigs reads settings of many topics from one broker, and the broker's
-// own values, which hold for topics that have none.
-func (c *Client) TopicConfigs(ctx context.Context, broker int32, topics []string, names ...string) (*kmsg.DescribeConfigsResponse, error) {
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	add := func(kind kmsg.ConfigResourceType, resource string) {
-		r := kmsg.NewDescribeConfigsRequestResource()
-		r.ResourceType, r.ResourceName, r.ConfigNames = kind, resource, names
-		req.Resources = append(req.Resources, r)
-	}
-	add(kmsg.ConfigResourceTypeBroker, itoa(broker))
-	for _, t := range topics {
-		add(kmsg.ConfigResourceTypeTopic, t)
-	}
-	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, req)
-}
-
-// LogDirs reads the log directories of one broker. It names no partition: the
-// answer then has the directories alone, however many partitions they hold.
-func (c *Client) LogDirs(ctx context.Context, broker int32) (*kmsg.DescribeLogDirsResponse, error) {
-	req := kmsg.NewPtrDescribeLogDirsRequest()
-	req.Topics = []kmsg.DescribeLogDirsRequestTopic{}
-	return ask[*kmsg.DescribeLogDirsResponse](ctx, c, broker, req)
-}
-
-// PartitionSizes reads the sizes of partitions in the log directories of one broker.
-func (c *Client) PartitionSizes(ctx context.Context, broker int32, parts map[string][]int32) (*kmsg.DescribeLogDirsResponse, error) {
-	req := kmsg.NewPtrDescribeLogDirsRequest()
-	for _, topic := range slices.Sorted(maps.Keys(parts)) {
-		t := kmsg.NewDescribeLogDirsRequestTopic()
-		t.Topic, t.Partitions = topic, parts[topic]
-		req.Topics = append(req.Topics, t)
-	}
-	return ask[*kmsg.DescribeLogDirsResponse](ctx, c, broker, req)
-}
-
-// Reassignments asks the controller which partitions are being moved.
-func (c *Client) Reassignments(ctx context.Context, within time.Duration) (*kmsg.ListPartitionReassignmentsResponse, error) {
-	req := kmsg.NewPtrListPartitionReassignmentsRequest()
-	req.TimeoutMillis = int32(within.Milliseconds())
-	ctx, cancel := context.WithTimeoutCause(ctx, within, ErrTimeout)
-	defer cancel()
-	return ask[*kmsg.ListPartitionReassignmentsResponse](ctx, c, anyBroker, req)
 }
 
 // metadataTopic is the log of a KRaft cluster's controllers.

@@ -1,0 +1,184 @@
+package collect
+
+import (
+	"errors"
+	"math"
+	"net/netip"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// description is what a coordinator says of a classic, KIP-848 or share group. kadm's answers and raw ones are both
+// brought into this form.
+type description struct {
+	err error
+	// message is the broker's text for err.
+	message string
+
+	state        string
+	protocolType string
+	assignor     string
+	// epoch is -1 for a classic group.
+	epoch   int32
+	members []describedMember
+}
+
+type describedMember struct {
+	// Member is without its partitions, which are in assignment.
+	diagnose.Member
+	assignment kadm.TopicsList
+
+	// hasSubscription is false where the answer doesn't tell it, as while a classic group rebalances.
+	hasSubscription bool
+	subscription    []string
+	// byPattern says that the broker matches a pattern for this member, so subscription isn't whole.
+	byPattern bool
+}
+
+// maxUnseen is how many partitions of topics that the bot may not see are kept of a group.
+const maxUnseen = 2000
+
+// notClassic ends the message with which Kafka 4 refuses to describe a group of the new protocol the classic way.
+// The error code is that of a missing group.
+const notClassic = "is not a classic group."
+
+func (g *sweptGroup) takeClassicDescription(d description, topo *topology, at time.Time) {
+	partial := func(why string) diagnose.Reading {
+		return diagnose.Reading{Status: diagnose.StatusPartial, AsOf: at, Source: srcDescribe, Error: why}
+	}
+
+	switch {
+	case d.err != nil && strings.HasSuffix(d.message, notClassic):
+		g.reading = partial("listed as a classic group, but it is of the new protocol by now; it is asked again next time")
+		return
+	case d.err != nil:
+		g.reading = g.goneOr(d.err, at)
+		return
+	case d.state == "Dead" && g.protocol == "":
+		// Brokers before 3.8 list KIP-848 groups (early access) without their type and describe them as dead.
+		g.reading = partial("listed, but described as dead: deleted just now, or a group of the new protocol")
+		return
+	}
+
+	g.reading = ok(srcDescribe, at)
+	g.protocol = "classic"
+	if d.protocolType != "" {
+		g.protocolType = d.protocolType
+	}
+
+	// A client writes the assignment and no broker checks it. So keep the cluster's partitions, and a few more.
+	g.takeMembers(d, topo.partitions+maxUnseen, at)
+}
+
+func (g *sweptGroup) takeConsumerDescription(d description, at time.Time) {
+	if d.err == nil {
+		g.reading = ok(srcConsumer, at)
+		g.takeMembers(d, math.MaxInt, at)
+		return
+	}
+
+	g.reading = g.goneOr(d.err, at)
+	switch {
+	case errors.Is(d.err, kerr.TopicAuthorizationFailed):
+		// The broker refuses the whole group when one of its topics may not be described, and does not say which.
+		g.reading.Hint = adviseACL("Describe on every topic that the group subscribes to")
+	case errors.Is(d.err, kerr.UnsupportedVersion):
+		// Measured on 3.9.2, where the new protocol is a preview.
+		g.reading.Error = "this broker lists groups of the new protocol (KIP-848) and cannot describe them"
+		g.reading.Hint = "the group's records in " + offsetsTopic + " and the watcher's memory are what is left; Kafka 4.0 can"
+	}
+}
+
+func (g *sweptGroup) takeShareDescription(d description, at time.Time) {
+	if d.err != nil {
+		g.reading = g.goneOr(d.err, at)
+		return
+	}
+
+	g.reading = ok(srcShare, at)
+	g.takeMembers(d, math.MaxInt, at)
+}
+
+// takeMembers makes the snapshot. Assigned partitions beyond mostPartitions are only counted, as hidden.
+func (g *sweptGroup) takeMembers(d description, mostPartitions int, at time.Time) {
+	g.state = d.state
+	g.snapshot = diagnose.GroupSnapshot{At: at, Until: at, State: d.state, Assignor: d.assignor, Epoch: d.epoch}
+
+	for _, described := range d.members {
+		partitions, dropped := listAssigned(described.assignment, mostPartitions)
+		mostPartitions -= len(partitions)
+		g.lag.Hidden += dropped
+
+		member := described.Member
+		member.Host = readMemberHost(member.Host)
+		member.Partitions = partitions
+		g.snapshot.Members = append(g.snapshot.Members, member)
+
+		if described.hasSubscription {
+			g.subscribe(described.subscription)
+		}
+		g.byPattern = g.byPattern || described.byPattern
+	}
+
+	sortMembers(g.snapshot.Members)
+}
+
+// listAssigned returns at most that many partitions, sorted, and says how many it dropped.
+func listAssigned(assignment kadm.TopicsList, most int) (kept []diagnose.TopicPartition, dropped int) {
+	all := 0
+	for _, topic := range assignment {
+		all += len(topic.Partitions)
+	}
+	if all == 0 {
+		return nil, 0
+	}
+
+	kept = make([]diagnose.TopicPartition, 0, min(all, most))
+	for _, topic := range assignment {
+		room := min(len(topic.Partitions), most-len(kept))
+		for _, partition := range topic.Partitions[:room] {
+			kept = append(kept, diagnose.TopicPartition{Topic: topic.Topic, Partition: partition})
+		}
+	}
+
+	sortPartitions(kept)
+	return kept, all - len(kept)
+}
+
+// subscribe counts a member for its topics. A classic member that subscribes by a pattern lists what matched.
+func (g *sweptGroup) subscribe(topics []string) {
+	if g.subscribers == nil {
+		g.subscribers = map[string]int{}
+	}
+	for _, t := range topics {
+		g.subscribers[t]++
+	}
+}
+
+// goneOr tells a group that vanished between list and describe from an error.
+func (g *sweptGroup) goneOr(err error, at time.Time) diagnose.Reading {
+	if errors.Is(err, kerr.GroupIDNotFound) {
+		return diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: at, Source: g.describeSource(), Error: "the group no longer exists"}
+	}
+	return kafkaFailure(err, needGroup(g.id)).reading(g.describeSource(), at)
+}
+
+// readMemberHost drops an address that names no host: Azure Event Hubs gives 0.0.0.0 for every member.
+func readMemberHost(host string) string {
+	if a, err := netip.ParseAddr(diagnose.MemberAddress(host)); err == nil && a.IsUnspecified() {
+		return ""
+	}
+	return host
+}
+
+func orEmpty(s *string) string {
+	if s == nil {
+		return ""
+	}
+	return *s
+}

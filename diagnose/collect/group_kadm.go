@@ -1,0 +1,218 @@
+package collect
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// The group that a diagnosis is about is read through kadm. kadm also talks to other brokers than the coordinator,
+// and its errors don't say which one failed. So whatever it can't read is left to the sweep's raw requests, and the
+// coordinator's own answer becomes the evidence.
+
+// subjectAnswers are what kadm has read of one group. Each part is nil if it hasn't.
+type subjectAnswers struct {
+	id           string
+	description  *description
+	commits      kadm.OffsetResponses
+	shareOffsets kadm.ShareOffsets
+}
+
+func (a subjectAnswers) describes(id string) bool { return id == a.id && a.description != nil }
+
+func (a subjectAnswers) hasOffsetsOf(id string) bool {
+	return id == a.id && (a.commits != nil || a.shareOffsets != nil)
+}
+
+// readSubject reads a group that exists, or that is on a cluster with __consumer_offsets: kadm would create that topic.
+func (k *Kafka) readSubject(ctx context.Context, g listedGroup) subjectAnswers {
+	answers := subjectAnswers{id: g.id}
+
+	var wg together
+	wg.Go(func() { answers.description = k.describeSubject(ctx, g) })
+	wg.Go(func() {
+		if g.protocol == protocolShare {
+			answers.shareOffsets = k.readShareOffsets(ctx, g.id)
+		} else {
+			answers.commits = k.readCommits(ctx, g.id)
+		}
+	})
+	wg.Wait()
+
+	return answers
+}
+
+func (k *Kafka) describeSubject(ctx context.Context, g listedGroup) *description {
+	var d description
+	var coordinator kadm.BrokerDetail
+
+	switch g.protocol {
+	case protocolStreams:
+		return nil // kadm lacks the call
+	case protocolShare:
+		group, err := k.c.ShareGroup(ctx, g.id)
+		if err != nil {
+			return nil
+		}
+		d = convertShareGroup(group)
+		coordinator = group.Coordinator
+	case "consumer":
+		group, err := k.c.ConsumerGroup(ctx, g.id)
+		if err != nil {
+			return nil
+		}
+		d = convertConsumerGroup(group)
+		coordinator = group.Coordinator
+	default:
+		group, err := k.c.ClassicGroup(ctx, g.id)
+		if err != nil {
+			return nil
+		}
+		d = convertClassicGroup(group)
+		coordinator = group.Coordinator
+	}
+
+	// The sweep files the answer under the broker that it has asked, and must learn that the group has moved.
+	hasMoved := coordinator.NodeID != g.coordinator
+	hasFailed := d.err != nil && !errors.Is(d.err, kerr.GroupIDNotFound)
+	if hasMoved || hasFailed || lacksTopicNames(d) {
+		return nil
+	}
+	return &d
+}
+
+// lacksTopicNames reports whether a broker gave only the id of an assigned topic, which kadm drops.
+func lacksTopicNames(d description) bool {
+	return slices.ContainsFunc(d.members, func(m describedMember) bool {
+		return slices.ContainsFunc(m.assignment, func(t kadm.TopicPartitions) bool { return t.Topic == "" })
+	})
+}
+
+func (k *Kafka) readCommits(ctx context.Context, id string) kadm.OffsetResponses {
+	answer, err := k.c.Commits(ctx, id)
+	if err != nil || answer.Err != nil {
+		return nil
+	}
+
+	// From OffsetFetch version 10 on, kadm looks topics up by their id, and that lookup may fail.
+	if _, isUnnamed := answer.Fetched[""]; isUnnamed {
+		return nil
+	}
+	return answer.Fetched
+}
+
+func (k *Kafka) readShareOffsets(ctx context.Context, id string) kadm.ShareOffsets {
+	answer, err := k.c.ShareOffsets(ctx, id)
+	if err != nil || answer.Err != nil {
+		return nil
+	}
+	return answer.Offsets
+}
+
+func (g *sweptGroup) takeSubjectAnswers(answers subjectAnswers, topo *topology, at time.Time) {
+	switch d := answers.description; {
+	case d == nil:
+	case g.protocol == protocolShare:
+		g.takeShareDescription(*d, at)
+	case g.protocol == "consumer":
+		g.takeConsumerDescription(*d, at)
+	default:
+		g.takeClassicDescription(*d, topo, at)
+	}
+
+	if answers.commits != nil {
+		g.beginCommits(0, at)
+		answers.commits.Each(func(o kadm.OffsetResponse) {
+			g.addCommit(diagnose.TopicPartition{Topic: o.Topic, Partition: o.Partition}, o.At, o.Err)
+		})
+		g.sortCommits()
+	}
+
+	if answers.shareOffsets != nil {
+		var partitions []kadm.ShareOffset
+		for _, topic := range answers.shareOffsets {
+			for _, partition := range topic {
+				partitions = append(partitions, partition)
+			}
+		}
+		g.takeShareLag(partitions, at)
+	}
+}
+
+func convertClassicGroup(in kadm.DescribedGroup) description {
+	d := description{
+		err:          in.Err,
+		message:      in.ErrMessage,
+		state:        in.State,
+		protocolType: in.ProtocolType,
+		assignor:     in.Protocol,
+		epoch:        -1,
+	}
+
+	for _, m := range in.Members {
+		member := describedMember{
+			Member: diagnose.Member{ID: m.MemberID, InstanceID: orEmpty(m.InstanceID), ClientID: m.ClientID, Host: m.ClientHost, Epoch: -1},
+		}
+		if subscription, isConsumer := m.Join.AsConsumer(); isConsumer {
+			member.subscription = subscription.Topics
+			member.hasSubscription = wasDecoded(subscription)
+		}
+		if assignment, isConsumer := m.Assigned.AsConsumer(); isConsumer {
+			member.assignment = listClassicAssignment(assignment)
+		}
+		d.members = append(d.members, member)
+	}
+	return d
+}
+
+// newestSubscription is the highest version of a consumer's subscription that Kafka has defined.
+const newestSubscription = 3
+
+// wasDecoded tells a subscription from bytes that were missing or garbled, for which kadm reports no error.
+func wasDecoded(subscription *kmsg.ConsumerMemberMetadata) bool {
+	if len(subscription.Topics) > 0 {
+		return !slices.Contains(subscription.Topics, "")
+	}
+
+	// A pattern may match no topic. Only in version 0 does that look like no bytes at all.
+	return subscription.Version > 0 && subscription.Version <= newestSubscription
+}
+
+func convertConsumerGroup(in kadm.DescribedConsumerGroup) description {
+	d := description{err: in.Err, state: in.State, assignor: in.AssignorName, epoch: in.Epoch}
+
+	for _, m := range in.Members {
+		d.members = append(d.members, describedMember{
+			Member: diagnose.Member{
+				ID: m.MemberID, InstanceID: orEmpty(m.InstanceID), ClientID: m.ClientID, Host: m.ClientHost,
+				Epoch: m.MemberEpoch, OldProtocol: m.MemberType == 0,
+			},
+			assignment:      m.Assignment.IntoList(),
+			hasSubscription: true,
+			subscription:    m.SubscribedTopics,
+			byPattern:       orEmpty(m.SubscribedTopicRegex) != "",
+		})
+	}
+	return d
+}
+
+func convertShareGroup(in kadm.DescribedShareGroup) description {
+	d := description{err: in.Err, state: in.GroupState, assignor: in.Assignor, epoch: in.GroupEpoch}
+
+	for _, m := range in.Members {
+		d.members = append(d.members, describedMember{
+			Member:          diagnose.Member{ID: m.MemberID, ClientID: m.ClientID, Host: m.ClientHost, Epoch: m.MemberEpoch},
+			assignment:      m.Assignment.IntoList(),
+			hasSubscription: true,
+			subscription:    m.SubscribedTopicNames,
+		})
+	}
+	return d
+}
