@@ -15,6 +15,8 @@ route:
       group_by: [incident, team, severity]
       group_wait: 5s
       group_interval: 1m
+      # In a storm several pages share a notification, and .CommonAnnotations has no summary:
+      # docs/paging.md has a receiver that takes its title from one of them.
       # Your teams' pagers stand here, for example:
       # routes:
       #   - {matchers: ['team="payments"', 'severity="critical"'], receiver: payments-pager}
