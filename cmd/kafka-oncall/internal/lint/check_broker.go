@@ -164,12 +164,18 @@ func (c *checker) newGroups(s scope) {
 		}
 	}
 	const beatKey, sessKey = "group.consumer.heartbeat.interval.ms", "group.consumer.session.timeout.ms"
+	const leastBeatKey = "group.consumer.min.heartbeat.interval.ms"
 	at := s.first(beatKey, sessKey)
 	if at == nil || s.unsure(beatKey, sessKey) {
 		return
 	}
 	beat, sess := s.number(beatKey, c.o.Version), s.number(sessKey, c.o.Version)
 	if limit := int64(sizing.MaxHeartbeat(float64(sess))); beat > limit {
-		c.add(Warning, at, note{check: "heartbeat-ratio", message: fmt.Sprintf("fewer than 3 heartbeats fit a session: %s of %s ÷ 3 = %s, and %s is %s", sessKey, millis(sess), millis(limit), beatKey, millis(beat)), fix: fmt.Sprintf("%s=%d or less", beatKey, limit), source: "KIP-848"})
+		fix := fmt.Sprintf("%s=%d or less", beatKey, limit)
+		// The broker refuses to start with an interval below its own minimum.
+		if limit < s.number(leastBeatKey, c.o.Version) {
+			fix = fmt.Sprintf("%s=%d and %s=%d", beatKey, limit, leastBeatKey, limit)
+		}
+		c.add(Warning, at, note{check: "heartbeat-ratio", message: fmt.Sprintf("fewer than 3 heartbeats fit a session: %s of %s ÷ 3 = %s, and %s is %s", sessKey, millis(sess), millis(limit), beatKey, millis(beat)), fix: fix, source: "KIP-848"})
 	}
 }

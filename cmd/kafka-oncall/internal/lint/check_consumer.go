@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,7 +21,7 @@ const (
 
 // consumer looks at the timeouts of a group member.
 func (c *checker) consumer(s scope) {
-	worker := s.kind == Connect && s.label == ""
+	worker := s.isWorker()
 	if !worker && s.first("group.id", static, session, heartbeat, interval, records, "group.protocol", "auto.offset.reset", "enable.auto.commit", "application.id") == nil && c.o.PerRecord == 0 {
 		return
 	}
@@ -69,7 +68,7 @@ func (c *checker) heartbeats(s scope) {
 		return
 	}
 	beat, sess := s.number(heartbeat, c.o.Version), s.number(session, c.o.Version)
-	held, of := c.heldSession(sess)
+	held, of := c.heldSession(s, sess)
 	limit := int64(sizing.MaxHeartbeat(float64(held)))
 	sum := fmt.Sprintf("%s of %s ÷ 3 = %s, and %s is %s", session, of, millis(limit), heartbeat, millis(beat))
 	fix := fmt.Sprintf("%s=%d or less", heartbeat, limit)
@@ -101,13 +100,14 @@ const leastSession = 6000
 // heldSession is the session timeout that a heartbeat is held against, and its
 // words. Where the broker refuses the file's, which the bounds say, it is the one
 // that the file will have once that is mended.
-func (c *checker) heldSession(sess int64) (int64, string) {
+func (c *checker) heldSession(s scope, sess int64) (int64, string) {
 	b := c.o.Bounds
 	switch {
 	case sess > b.MaxMS:
-		return b.MaxMS, millis(b.MaxMS) + ", the most that the broker allows,"
+		held := c.longestSession(s)
+		return held, millis(held) + ", the most that fits the other limits,"
 	case sess < b.MinMS && sess < leastSession:
-		held := max(b.MinMS, 45000)
+		held := c.usualSession()
 		return held, millis(held) + ", which the broker allows,"
 	}
 	return sess, millis(sess)
@@ -127,13 +127,13 @@ func (c *checker) sessionBounds(s scope) {
 	const source = "class GroupCoordinator: error 26 INVALID_SESSION_TIMEOUT"
 	switch {
 	case n < b.MinMS:
-		fix := fmt.Sprintf("%s=%d or more", session, max(b.MinMS, 45000))
+		fix := c.adviseSession(s, c.usualSession(), "or more")
 		if n >= 6 && n <= 1800 {
 			fix += "; it is in milliseconds"
 		}
 		c.add(Error, x, note{check: "session-bounds", message: fmt.Sprintf("%s is below group.min.session.timeout.ms of the broker, %s (%s): the member cannot join%s", millis(n), millis(b.MinMS), from, unless), fix: fix, source: source})
 	case n > b.MaxMS:
-		c.add(Error, x, note{check: "session-bounds", message: fmt.Sprintf("%s is above group.max.session.timeout.ms of the broker, %s (%s): the member cannot join%s", millis(n), millis(b.MaxMS), from, unless), fix: fmt.Sprintf("%s=%d or less", session, b.MaxMS), source: source})
+		c.add(Error, x, note{check: "session-bounds", message: fmt.Sprintf("%s is above group.max.session.timeout.ms of the broker, %s (%s): the member cannot join%s", millis(n), millis(b.MaxMS), from, unless), fix: c.adviseSession(s, c.longestSession(s), "or less"), source: source})
 	}
 }
 
@@ -144,11 +144,11 @@ func (c *checker) sessionLength(s scope, worker bool) {
 		return
 	}
 	sess, beat, poll := s.number(session, c.o.Version), s.number(heartbeat, c.o.Version), s.number(interval, c.o.Version)
-	if s.set[session] != nil && sess >= min(c.o.Bounds.MinMS, leastSession) && (sess >= 10000 || !s.unsure(heartbeat)) {
+	if s.set[session] != nil && sess >= min(c.o.Bounds.MinMS, leastSession) && (sess >= shortSessionMS || !s.unsure(heartbeat)) {
 		pause := int64(sizing.PauseNeeded(float64(sess), float64(beat)))
 		switch {
-		case sess < 10000:
-			c.add(Advice, s.set[session], note{check: "session-length", message: fmt.Sprintf("a pause of %s − %s = %s (garbage collection, CPU throttling) can get the member evicted", millis(sess), millis(beat), millis(pause)), fix: "45 s is Kafka's default since 3.0", source: "KIP-735"})
+		case sess < shortSessionMS:
+			c.add(Advice, s.set[session], note{check: "session-length", message: fmt.Sprintf("a pause of %s − %s = %s (garbage collection, CPU throttling) can get the member evicted", millis(sess), millis(beat), millis(pause)), fix: c.adviseDefaultSession(s), source: "KIP-735"})
 		case sess > 300000:
 			c.add(Advice, s.set[session], note{check: "session-length", message: fmt.Sprintf("a process that died keeps its partitions unread for %s", millis(sess)), source: "KIP-62"})
 		}
@@ -156,11 +156,12 @@ func (c *checker) sessionLength(s scope, worker bool) {
 	if worker || poll <= 0 || sess <= poll {
 		return
 	}
+	fix := c.advisePollLimit(sess)
 	if s.kind == Librdkafka {
-		c.add(Error, at, note{check: "session-poll", message: fmt.Sprintf("librdkafka refuses to start: %s (%s) must be at least %s (%s)", interval, millis(poll), session, millis(sess)), source: "librdkafka 2.16 (measured)"})
+		c.add(Error, at, note{check: "session-poll", message: fmt.Sprintf("librdkafka refuses to start: %s (%s) must be at least %s (%s)", interval, millis(poll), session, millis(sess)), fix: fix, source: "librdkafka 2.16 (measured)"})
 		return
 	}
-	c.add(Warning, at, note{check: "session-poll", message: fmt.Sprintf("%s (%s) is above %s (%s): a process that died is noticed later than one that is slow, and a static member later still", session, millis(sess), interval, millis(poll)), fix: fmt.Sprintf("%s below %s", session, interval), source: "KIP-62"})
+	c.add(Warning, at, note{check: "session-poll", message: fmt.Sprintf("%s (%s) is above %s (%s): a process that died is noticed later than one that is slow, and a static member later still", session, millis(sess), interval, millis(poll)), fix: fix, source: "KIP-62"})
 }
 
 // requests looks at the time a request may take.
@@ -238,10 +239,7 @@ func (c *checker) pollBudget(s scope) {
 	if fit < 1 || s.kind == Librdkafka {
 		// One record a poll: a longer limit for all of a batch could be more than
 		// Kafka's int holds.
-		fix = fmt.Sprintf("%s=%.0f or more (%s × 2), or take the work off the thread that polls", interval, math.Ceil(2*each*1000), span(each))
-		if n > 1 {
-			fix = fmt.Sprintf("%s=1 and ", records) + fix
-		}
+		fix = c.adviseForSlowRecord(s, n > 1)
 	}
 	n1 := note{check: "poll-budget", source: "KIP-62; half of the limit is kept for slow batches"}
 	switch {
