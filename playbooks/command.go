@@ -140,7 +140,7 @@ func (t template) inCommand(i int) bool {
 
 // Command returns the command that a line consists of. A renderer shows it unchanged or not at all.
 func (r Rich) Command() (string, bool) {
-	if len(r) != 1 || r[0].Style != Code || r[0].URL != "" || !strings.Contains(r[0].Text, " ") {
+	if len(r) != 1 || r[0].Style != Code || r[0].URL != "" || !strings.ContainsAny(r[0].Text, " \n") {
 		return "", false
 	}
 	return r[0].Text, true

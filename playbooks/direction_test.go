@@ -30,6 +30,9 @@ func withScaled(d diagnose.Diagnosis, f diagnose.Finding, times float64) diagnos
 			f.Facts[i].Number *= times
 		}
 	}
+	if i := slices.IndexFunc(f.Facts, func(x diagnose.Fact) bool { return x.Name == "poll_limit_seconds" }); i >= 0 {
+		f.Facts[i].Number *= times
+	}
 	d.Findings = []diagnose.Finding{f}
 	return d
 }
@@ -72,6 +75,9 @@ func checkAdvised(st Step, setting string, advised float64, v values) (fault str
 	}
 	source := advisedSettings[setting]
 	now, known := v[source.fact]
+	if !known && setting == "max.poll.interval.ms" { // a broker's finding has no rebalance timeout
+		now, known = v["poll_limit_seconds"]
+	}
 	present := now.number * source.factor
 	// Static ids need a session of some length, which the group may have already.
 	kept := advised == present && st.ID == "cheaper-deploys"

@@ -102,6 +102,10 @@
 //	kip848:
 //	  title: …                   # title, text, command, avoid, as above
 //
+// A step that raises session.timeout.ms={value} above the client's poll limit (fact
+// poll_limit_seconds) gets a max.poll.interval.ms to go with it, unless it sets one itself.
+// Where that limit is unknown, the step says to check it.
+//
 // [CommonFacts] has what follows from the library: batch_default is the number of
 // records that a poll returns at most (missing where there is no such thing),
 // rebalance_setting what sets the rebalance timeout.

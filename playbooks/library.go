@@ -201,8 +201,8 @@ func libraryOf(v values) diagnose.Library {
 	return cmp.Or(diagnose.Library(v["library"].text), diagnose.ClientIDLibrary(v["client"].original, v["group"].original))
 }
 
-// libraryFacts are what to search a library's log for, and how to see its stacks. The
-// entry "" stands for all other libraries.
+// libraryFacts are what to search a library's log for, how to see its stacks, and how to end its
+// auto-commit. The entry "" stands for all other libraries.
 var libraryFacts = map[string]map[diagnose.Library]string{
 	"rebalance_setting": rebalanceSettings,
 	"poll_timeout_line": {
@@ -215,6 +215,15 @@ var libraryFacts = map[string]map[diagnose.Library]string{
 		"": "session timed out", diagnose.LibraryLibrdkafka: "SESSTMOUT", diagnose.LibraryFranzGo: "heartbeat errored",
 		diagnose.LibrarySarama: "member is not known", diagnose.LibraryKafkaGo: "Unknown Member ID", diagnose.LibraryKafkaJS: "not aware of this member",
 		diagnose.LibraryKafkaPython: "Heartbeat", diagnose.LibraryAiokafka: "Heartbeat",
+	},
+	"auto_commit_off": {
+		"":                          "enable.auto.commit=false",
+		diagnose.LibraryKafkaPython: "enable_auto_commit=False",
+		diagnose.LibraryAiokafka:    "enable_auto_commit=False",
+		diagnose.LibraryFranzGo:     "kgo.DisableAutoCommit()",
+		diagnose.LibrarySarama:      "Consumer.Offsets.AutoCommit.Enable = false",
+		diagnose.LibraryKafkaGo:     "FetchMessage() instead of ReadMessage()",
+		diagnose.LibraryKafkaJS:     "autoCommit: false",
 	},
 	"stack_dump": {
 		"": "a thread dump", diagnose.LibraryKafkaPython: "a py-spy dump", diagnose.LibraryAiokafka: "a py-spy dump", diagnose.LibraryKafkaJS: "an inspector profile",

@@ -329,6 +329,8 @@ func next(s StepView) (Rich, string) {
 	case command == "":
 	case len(command) > maxCopied:
 		line, command = append(line, Span{Text: " The command is under More."}), ""
+	case strings.Contains(command, "\n") && containsEveryLine(said, command):
+		command = ""
 	case strings.ContainsAny(command, "'\n"): // a sentence is wrapped and cut, which would change what is quoted
 	case strings.Contains(said, command):
 		line, command = withCode(line, command), ""
@@ -345,6 +347,17 @@ func next(s StepView) (Rich, string) {
 		return joinSentences(line, s.Text), command
 	}
 	return joinSentences(line, s.Note), command
+}
+
+// containsEveryLine reports whether a sentence has all of a command of several lines, such as two settings.
+func containsEveryLine(sentence, command string) bool {
+	for line := range strings.SplitSeq(command, "\n") {
+		if !strings.Contains(sentence, line) {
+			return false
+		}
+	}
+
+	return true
 }
 
 // do is the title with its code and times marked, to be changed freely.

@@ -69,6 +69,7 @@ func (b *playbook) filled(d diagnose.Diagnosis) []Step {
 	var out []Step
 	for _, st := range b.steps {
 		st = b.markLost(st.in(lib, v.kip848()))
+		st, v := st.fitPollLimitToSession(v)
 		st, fits := b.fitToReader(st, d.Primary().Reader)
 		if !fits {
 			continue

@@ -1,6 +1,10 @@
 package playbooks
 
-import "github.com/kafka-oncall/kafka-oncall/diagnose"
+import (
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
 
 // springProperties are Spring Boot's names for the settings that steps give a value. The forms with
 // "properties" work in every version.
@@ -18,13 +22,22 @@ func (v values) mayBeSpring() bool {
 	return lib == "" || lib == diagnose.LibraryJava
 }
 
-// describeSpringProperty says a line of a consumer's configuration for Spring Boot. It is empty for any other command.
+// describeSpringProperty says the lines of a consumer's configuration for Spring Boot. It is empty for any other command.
 func describeSpringProperty(command string) Rich {
-	m := assignment.FindStringSubmatch(command)
-	if m == nil || springProperties[m[1]] == "" {
-		return nil
+	var sentence Rich
+	before := "With Spring Boot: "
+
+	for line := range strings.SplitSeq(command, "\n") {
+		m := assignment.FindStringSubmatch(line)
+		if m == nil || springProperties[m[1]] == "" {
+			return nil
+		}
+
+		sentence = append(sentence, Span{Text: before}, Span{Text: springProperties[m[1]] + "=" + m[2], Style: Code})
+		before = " and "
 	}
-	return Rich{{Text: "With Spring Boot: "}, {Text: springProperties[m[1]] + "=" + m[2], Style: Code}, {Text: "."}}
+
+	return append(sentence, Span{Text: "."})
 }
 
 // noteSpringProperty adds the property to a step for a client that is known to be Spring, so that the card has it.

@@ -55,6 +55,7 @@ func CommonFacts() []diagnose.FactSpec {
 		{Name: "session_timeout_line", Unit: diagnose.UnitText, Meaning: "what it logs after a session timeout"},
 		{Name: "session_log_needs", Unit: diagnose.UnitText, Meaning: "a space and, in brackets, the setting without which that line isn't logged; may be empty"},
 		{Name: "stack_dump", Unit: diagnose.UnitText, Meaning: "what shows where it blocks, as in: a thread dump"},
+		{Name: "auto_commit_off", Unit: diagnose.UnitText, Meaning: "what turns off auto-commit in that library"},
 		{Name: "on_host", Unit: diagnose.UnitText, Meaning: "a space and “on HOST”; may be empty"},
 		{Name: "consumer", Unit: diagnose.UnitText, Meaning: "the finding's first consumer, as the thread's tables name it", Optional: true},
 		{Name: "same_for_others", Unit: diagnose.UnitText, Meaning: "a space and a sentence that names the finding's other consumers; may be empty"},

@@ -99,7 +99,8 @@ steps:
     general:
       title: Raise `session.timeout.ms` to 1.5 times the longest outage
       text: >-
-        Take at least Kafka's default of 45 s, and at most 5 min. Leave `heartbeat.interval.ms` unchanged. In a KIP-848
-        group, change the group's `consumer.session.timeout.ms` instead, because its clients refuse a timeout of their
-        own.
+        Take at least Kafka's default of 45 s, and at most 5 min, within the brokers' `group.max.session.timeout.ms`. If
+        `max.poll.interval.ms` is lower, raise it too, or librdkafka won't start. Leave `heartbeat.interval.ms` unchanged.
+        In a KIP-848 group, change the group's `consumer.session.timeout.ms` instead, because its clients refuse a timeout
+        of their own.
     verify: *gone

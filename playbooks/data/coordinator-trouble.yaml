@@ -120,7 +120,9 @@ steps:
           today's {session_timeout_seconds} × 3, at least the default of 45 s, at most {longest} → `{session_ms}` ms
     text: >-
       These members have a session timeout of {session_timeout_seconds}. With the new value, they stay in their groups
-      through a broker's pause of nearly {session_ms}. Don't change groups whose timeout is already longer.
+      through a broker's pause of nearly {session_ms}. Don't change groups whose timeout is already longer, or KIP-848
+      clients, which refuse the setting. In each group, keep `max.poll.interval.ms` at least as long as the session,
+      and don't lower it.
     command: session.timeout.ms={session_ms}
     kip848:
       safety: change-broker
@@ -135,6 +137,8 @@ steps:
     general:
       title: As a stopgap, raise `session.timeout.ms` to three times its value, and at least to 45 s
       text: >-
-        The members then stay in their groups through a broker's pause of nearly that long. In a KIP-848 group, change the
-        group's `consumer.session.timeout.ms` instead, because its clients refuse a timeout of their own.
+        The members then stay in their groups through a broker's pause of nearly that long. Stay within the brokers'
+        `group.max.session.timeout.ms`. If `max.poll.interval.ms` is lower, raise it too, or librdkafka won't start. In a
+        KIP-848 group, change the group's `consumer.session.timeout.ms` instead, because its clients refuse a timeout of
+        their own.
     verify: *well

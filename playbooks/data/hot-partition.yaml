@@ -25,7 +25,8 @@ steps:
       shows: The group reads more than is written.
       wait: 15m
   - id: handle-it-faster
-    title: Handle records of the busiest key in batches
+    title: Turn off auto-commit, then handle records of the busiest key in batches
+    tells: Use `{auto_commit_off}`, and commit only what was processed, or a crash skips records.
     safety: change-client
     text: >-
       {written} records a minute arrive in this partition, and {read} are read. Usually the consumer is slow because it
@@ -33,8 +34,8 @@ steps:
     avoid: *alone
     general:
       text: >-
-        Usually the consumer is slow because it calls another system for each record. Make one call for many records
-        instead.
+        Set `enable.auto.commit=false`, and commit only what was processed, or a crash skips records. Usually the consumer
+        is slow because it calls another system for each record. Make one call for many records instead.
     verify: *catchesup
   - id: spread-the-key
     title: Let the producer spread the busiest key over several partitions

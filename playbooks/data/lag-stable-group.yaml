@@ -261,14 +261,18 @@ steps:
         unit: count
         show: "{partitions} consumers × {consume_per_second} records/s ÷ {members} members = {reach} records/s, of {produce_per_second} that arrive"
     text: >-
-      {produce_per_second} records/s are produced and {consume_per_second} consumed. To speed up processing, batch the calls
+      {produce_per_second} records/s are produced and {consume_per_second} consumed. To speed up processing, first turn off
+      auto-commit (`{auto_commit_off}`) and commit only what was processed, or a crash skips records.
+      A share consumer has no such setting, and must acknowledge each record explicitly. Then batch the calls
       that each record waits for, or hand them to threads. Adding partitions changes which partition a key goes to.
     avoid: *lagwrong
     general:
       title: Run one consumer for each partition, and add partitions or speed up processing
       text: >-
-        To speed up processing, batch the calls that each record waits for, or hand them to threads. Adding partitions
-        changes which partition a key goes to.
+        To speed up processing, first turn off auto-commit (`enable.auto.commit=false`) and commit only what was processed,
+        or a crash skips records. A share consumer has no such setting, and must acknowledge each record explicitly.
+        Then batch the calls that each record waits for, or hand them to threads. Adding
+        partitions changes which partition a key goes to.
     verify:
       read: Lag of the group.
       shows: Lag falls from one check to the next.
@@ -298,13 +302,17 @@ steps:
     when: every_partition_has_its_consumer
     text: >-
       {produce_per_second} records/s are produced and {consume_per_second} consumed, and consumers can't share a
-      partition ({partitions} in all). The usual cause is one remote call per record: batch or parallelise those. Adding
-      partitions changes which partition a key goes to.
+      partition ({partitions} in all). The usual cause is one remote call per record. First turn off auto-commit
+      (`{auto_commit_off}`) and commit only what was processed, or a crash skips records.
+      A share consumer has no such setting, and must acknowledge each record explicitly. Then batch or parallelise those
+      calls. Adding partitions changes which partition a key goes to.
     avoid: *lagwrong
     general:
       text: >-
-        More consumers won't help without more partitions. The usual cause is one remote call per record, so batch or
-        parallelise those.
+        More consumers won't help without more partitions. The usual cause is one remote call per record. First turn off
+        auto-commit (`enable.auto.commit=false`) and commit only what was processed, or a crash skips records.
+        A share consumer has no such setting, and must acknowledge each record explicitly. Then batch or
+        parallelise those calls.
     verify:
       read: Lag of the group.
       shows: Lag falls from one check to the next.

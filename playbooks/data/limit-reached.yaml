@@ -50,7 +50,9 @@ steps:
     safety: change-client
     if: the brokers refuse the client's timeout
     when: reason == "timeout-refused"
-    text: They are `group.min.session.timeout.ms`, `group.max.session.timeout.ms` and `transaction.max.timeout.ms`.
+    text: >-
+      They are `group.min.session.timeout.ms`, `group.max.session.timeout.ms` and `transaction.max.timeout.ms`. Keep a
+      session timeout above `heartbeat.interval.ms` and at most `max.poll.interval.ms`, or the client may not start.
     verify: *fixed
   - id: raise-read-timeout
     title: Raise `Net.ReadTimeout` above `Consumer.Group.Rebalance.Timeout`

@@ -33,13 +33,19 @@ runbook:
       `max.poll.records` is `spring.kafka.consumer.max-poll-records`, and `max.poll.interval.ms` is
       `spring.kafka.consumer.properties.max.poll.interval.ms`.
     - A back-off between retries that sleeps in the listener's thread counts toward the limit too.
+    - >-
+      Spring commits when the listener returns, even without auto-commit. Set `spring.kafka.listener.ack-mode=manual` and
+      `spring.kafka.listener.async-acks=true`, and commit only what was processed with acknowledge(), before you use
+      worker threads.
 conditions:
   smaller_batches_help: >-
     fit_records(rebalance_timeout_seconds, per_record_seconds) >= 1
     and fit_records(rebalance_timeout_seconds, per_record_seconds) < 500
   batch_was_full: not has(per_record_seconds) and batches == "full" and not (has(library) and library == "librdkafka")
-  # librdkafka has no setting for a batch, and its poll() returns one message.
-  only_the_limit_can_be_set: not has(per_record_seconds) and batches == "full" and library == "librdkafka"
+  # librdkafka has no setting for a batch, and its poll() returns one message. It refuses a limit above a day.
+  only_the_limit_can_be_set: >-
+    not has(per_record_seconds) and batches == "full" and library == "librdkafka"
+    and max(rebalance_timeout_seconds, has(stall_seconds) ? stall_seconds : slowest_batch_seconds) * 1.5 <= 86400
   pace_unknown: not has(per_record_seconds) and not (has(batches) and batches == "small")
   may_be_blocked: not (has(batches) and batches == "full")
   # The restart may have brought the remedy.
@@ -279,13 +285,20 @@ steps:
       condition: has(per_record_seconds)
       wait: 10m
   - id: move-work-off
-    title: Move slow work off the thread that polls
+    title: Turn off auto-commit, then move slow work off the thread that polls
+    tells: Use `{auto_commit_off}`, and commit only what was processed, or a crash skips records.
     safety: change-client
     if: the evictions keep coming back
     text: >-
-      Hand the batch to worker threads, and pause() its partitions. Keep calling poll() with a timeout above zero until the
-      batch is done. This matters more for a static member, because each batch that is too slow costs it an extra session
-      timeout.
+      A framework that commits for you must wait too. Hand the batch to worker threads, and pause() its partitions. Keep
+      calling poll() with a timeout above zero until the batch is done. Then commit the batch's offsets, and resume(). This
+      matters more for a static member, because each batch that is too slow costs it an extra session timeout.
+    general:
+      text: >-
+        Set `enable.auto.commit=false`, and commit only what was processed, or a crash skips records. A framework that
+        commits for you must wait too. Hand the batch to worker threads, and pause() its partitions. Keep calling poll()
+        with a timeout above zero until the batch is done. Then commit the batch's offsets, and resume(). This matters more
+        for a static member, because each batch that is too slow costs it an extra session timeout.
     avoid:
       text: Don't poll with a zero timeout meanwhile.
       why: >-

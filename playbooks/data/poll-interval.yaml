@@ -39,6 +39,10 @@ runbook:
       `max.poll.records` is `spring.kafka.consumer.max-poll-records`, and `max.poll.interval.ms` is
       `spring.kafka.consumer.properties.max.poll.interval.ms`.
     - A back-off between retries that sleeps in the listener's thread counts toward the limit too.
+    - >-
+      Spring commits when the listener returns, even without auto-commit. Set `spring.kafka.listener.ack-mode=manual` and
+      `spring.kafka.listener.async-acks=true`, and commit only what was processed with acknowledge(), before you use
+      worker threads.
 conditions:
   smaller_batches_help: >-
     fit_records(rebalance_timeout_seconds, per_record_seconds) >= 1
@@ -437,12 +441,20 @@ steps:
       shows: No member leaves for a poll timeout.
       wait: 30m
   - id: move-work-off
-    title: Move slow work off the thread that polls
+    title: Turn off auto-commit, then move slow work off the thread that polls
+    tells: Use `{auto_commit_off}`, and commit only what was processed, or a crash skips records.
     safety: change-client
     if: the evictions keep coming back
     text: >-
-      Hand the batch to worker threads, and pause() its partitions. Keep calling poll() with a timeout above zero until the
-      batch is done, and also pause any partitions that a rebalance adds. Then commit and resume().
+      A framework that commits for you must wait too. Hand the batch to worker threads, and pause() its partitions. Keep
+      calling poll() with a timeout above zero until the batch is done, and also pause any partitions that a rebalance adds.
+      Then commit the batch's offsets, and resume().
+    general:
+      text: >-
+        Set `enable.auto.commit=false`, and commit only what was processed, or a crash skips records. A framework that
+        commits for you must wait too. Hand the batch to worker threads, and pause() its partitions. Keep calling poll()
+        with a timeout above zero until the batch is done, and also pause any partitions that a rebalance adds. Then commit
+        the batch's offsets, and resume().
     avoid:
       text: Don't poll with a zero timeout meanwhile.
       why: >-

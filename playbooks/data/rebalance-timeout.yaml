@@ -91,11 +91,18 @@ steps:
     safety: change-client
     if: the consumer is slow to give up its partitions
     text: >-
-      The whole group waits for onPartitionsRevoked. In that callback, stop the workers with a time limit, commit what is
-      done, and return. Do long flushes earlier, or split them into small batches.
+      First turn off auto-commit (`{auto_commit_off}`) and commit only what was processed, or unfinished records are
+      skipped. The whole group waits for onPartitionsRevoked. In that callback, stop the workers with a time limit, commit
+      what is done, and return. Do long flushes earlier, or split them into small batches.
+    general:
+      text: >-
+        First turn off auto-commit (`enable.auto.commit=false`) and commit only what was processed, or unfinished records
+        are skipped. The whole group waits for onPartitionsRevoked. In that callback, stop the workers with a time limit,
+        commit what is done, and return. Do long flushes earlier, or split them into small batches.
     kip848:
       text: >-
-        In onPartitionsRevoked stop the workers with a time limit, commit what is done and return. Long flushes belong
+        First turn off auto-commit (`{auto_commit_off}`) and commit only what was processed, or unfinished records are
+        skipped. In onPartitionsRevoked stop the workers with a time limit, commit what is done and return. Long flushes belong
         before it or into small batches: nobody reads the partitions that it has to give up until it returns. The other
         members go on.
       avoid:
@@ -105,12 +112,14 @@ steps:
     libraries:
       - for: [franz-go]
         text: >-
-          In `kgo.OnPartitionsRevoked` stop the workers with a time limit, commit what is done and return: the whole group
-          waits for this one call. With `kgo.BlockRebalanceOnPoll` it waits for AllowRebalance() as well: call that after
-          each batch, and bound the batch with PollRecords(ctx, n).
+          First turn off auto-commit (`{auto_commit_off}`) and commit only what was processed, or unfinished records are
+          skipped. In `kgo.OnPartitionsRevoked` stop the workers with a time limit, commit what is done and return: the
+          whole group waits for this one call. With `kgo.BlockRebalanceOnPoll` it waits for AllowRebalance() as well: call
+          that after each batch, and bound the batch with PollRecords(ctx, n).
       - for: [sarama]
         title: Let ConsumeClaim() end when the session does
         text: >-
+          Call MarkMessage() only after a message is processed, because Sarama commits what is marked.
           Leave the loop over messages as soon as the session's Context() is done, with a time limit for what is in
           hand, and keep Cleanup() short: both and the last commit have to fit into `Consumer.Group.Rebalance.Timeout`
           (60 s unless it is set). `Consumer.MaxProcessingTime` doesn't help: it only pauses fetching.

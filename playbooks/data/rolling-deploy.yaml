@@ -144,8 +144,9 @@ steps:
       title: Give each instance a fixed `group.instance.id`
       text: >-
         Such a static member keeps its partitions if it is back within its session timeout. Make `session.timeout.ms`
-        twice as long as a restart takes, and at least 45 s. An instance that doesn't come back leaves its partitions
-        unread for that long. In a KIP-848 group, change the group's `consumer.session.timeout.ms` instead, because its
+        twice as long as a restart takes, and at least 45 s, within the brokers' `group.max.session.timeout.ms`. An instance
+        that doesn't come back leaves its partitions unread for that long. If `max.poll.interval.ms` is lower, raise it too,
+        or librdkafka won't start. In a KIP-848 group, change the group's `consumer.session.timeout.ms` instead, because its
         clients refuse a timeout of their own.
     verify:
       read: The group's generation at the next deploy.

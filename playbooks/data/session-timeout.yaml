@@ -26,7 +26,9 @@ runbook:
   prevent:
     - Keep the longest garbage collection far below the session timeout, and alert on it before it gets near.
     - Give consumers the CPU that they need, without a tight limit. Throttling stops the heartbeat thread too.
-    - Keep the session timeout at its default of 45 s or more, and the heartbeat interval at a third of that or less.
+    - >-
+      Keep the session timeout at its default of 45 s or more, and the heartbeat interval at a third of that or less. Keep
+      `max.poll.interval.ms` at least as long as the session timeout.
   spring:
     - >-
       `session.timeout.ms` is `spring.kafka.consumer.properties.session.timeout.ms`, and `heartbeat.interval.ms` is
@@ -244,9 +246,9 @@ steps:
     general:
       title: As a stopgap, raise `session.timeout.ms` to 1.5 times the longest pause
       text: >-
-        Take at most 5 min, and in Java at most `max.poll.interval.ms`. Leave `heartbeat.interval.ms` as it is. In a
-        KIP-848 group, change the group's `consumer.session.timeout.ms` instead, because its clients refuse a timeout of
-        their own.
+        Take at most 5 min, within the brokers' `group.max.session.timeout.ms`. If `max.poll.interval.ms` is lower, raise
+        it too, or librdkafka won't start. Leave `heartbeat.interval.ms` as it is. In a KIP-848 group, change the group's
+        `consumer.session.timeout.ms` instead, because its clients refuse a timeout of their own.
     verify:
       read: The group's membership.
       shows: No member is evicted.
@@ -286,7 +288,11 @@ steps:
       why: More heartbeats per session survive more lost ones.
     general:
       title: Raise `session.timeout.ms` to Kafka's default of 45 s
-      text: With a short timeout, one full garbage collection is enough for an eviction.
+      text: >-
+        With a short timeout, one full garbage collection is enough for an eviction. Stay within the brokers'
+        `group.max.session.timeout.ms`. If `max.poll.interval.ms` is lower, raise it too, or librdkafka won't start. In a
+        KIP-848 group, change the group's `consumer.session.timeout.ms` instead, because its clients refuse a timeout of
+        their own.
     verify:
       read: The group's membership.
       shows: No member is evicted.

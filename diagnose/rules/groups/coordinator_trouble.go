@@ -28,6 +28,7 @@ var coordinatorTrouble = lossCause{
 			{Name: "dropped_at", Unit: diagnose.UnitTime, Meaning: "when, at the latest"},
 			{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "the members' session timeout", Optional: true},
 			{Name: "session_max_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest session timeout that the broker takes, its default where the setting was not read", Optional: true},
+			pollLimitSpec(),
 			protocolSpec(),
 			{Name: "returned_members", Unit: diagnose.UnitCount, Meaning: "how many of them are back"},
 		},
@@ -136,6 +137,7 @@ func listCoordinatorFacts(l *loss, lost lossScope, groups []string) []diagnose.F
 		v.Seconds("session_timeout_seconds", l.sessionTimeout())
 		v.Seconds("session_max_seconds", l.longestSession())
 	}
+	lost.addPollLimit(&v)
 	v.Text("protocol", commonProtocol(lost))
 	if l.wasCutOff() {
 		v.Count("returned_members", max(0, len(lost)-countMissing(lost)))

@@ -144,7 +144,8 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "its session timeout: session.timeout.ms from the group's own record; of a KIP-848 group consumer.session.timeout.ms of the group, else group.consumer.session.timeout.ms of the broker", Optional: true},
 		{Name: "heartbeat_interval_seconds", Unit: diagnose.UnitSeconds, Meaning: "its heartbeat interval where a setting shows it (KIP-848), else the longest to reckon with", Optional: true},
 		{Name: "heartbeat_interval_by", Unit: diagnose.UnitText, Meaning: "where that is from, as in: the setting of the group or its broker", Optional: true},
-		{Name: "session_max_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest session timeout that the broker takes, its default where the setting was not read; with librdkafka at most max.poll.interval.ms", Optional: true},
+		{Name: "session_max_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest session timeout that the broker takes, its default where the setting was not read", Optional: true},
+		pollLimitSpec(),
 		{Name: "rebalance_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "its rebalance timeout = max.poll.interval.ms for Java and librdkafka, from the group's own record", Optional: true},
 		{Name: "return_seconds", Unit: diagnose.UnitSeconds, Meaning: "drop to its return as a member; missing while it is away", Optional: true},
 		{Name: "longest_silence_seconds", Unit: diagnose.UnitSeconds, Meaning: "the session timeout and the time until the member was back, the longest of those lost alike", Optional: true},
@@ -173,6 +174,16 @@ func lossSpecs() []diagnose.FactSpec {
 // protocolSpec is the fact by which steps name the settings that exist there.
 func protocolSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{Name: "protocol", Unit: diagnose.UnitText, Meaning: "classic, or consumer (KIP-848), whose session is a setting of the group and not of its clients", Optional: true}
+}
+
+// pollLimitSpec is the fact that a longer session timeout has to fit.
+func pollLimitSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{
+		Name:     "poll_limit_seconds",
+		Unit:     diagnose.UnitSeconds,
+		Meaning:  "max.poll.interval.ms of the lost members, where they may have one and all have the same",
+		Optional: true,
+	}
 }
 
 // noHeartbeats are the causes for which a session runs out.

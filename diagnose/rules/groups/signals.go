@@ -2,6 +2,7 @@ package groups
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -182,6 +183,7 @@ func (lost lossScope) listFacts() []diagnose.Fact {
 	v.Text("framework", l.findFramework())
 	v.Time("dropped_at", l.droppedBy)
 	l.addTimingFacts(&v)
+	lost.addPollLimit(&v)
 	l.addRejoinFacts(&v)
 	if d := longestSilence(lost); d > 0 {
 		v.Seconds("longest_silence_seconds", d)
@@ -234,12 +236,27 @@ func (l *loss) addTimingFacts(v *facts.Values) {
 	v.Text("per_record_missing", p.missing)
 }
 
-// longestSession is what broker and client accept: librdkafka doesn't start with a session above its poll limit.
+// longestLibrdkafkaSession is the end of the range of librdkafka's session.timeout.ms.
+const longestLibrdkafkaSession = time.Hour
+
+// longestSession is what broker and client accept. A classic member has the classic limit in a KIP-848 group too.
 func (l *loss) longestSession() time.Duration {
-	if lib, _ := l.findLibrary(); lib == diagnose.LibraryLibrdkafka && l.history.isClassic() && l.rebalanceTimeout() > 0 {
-		return min(l.history.longestSession(), l.rebalanceTimeout())
+	if l.history.isClassic() || l.protocol() == "classic" {
+		return min(l.history.longestClassicSession(), longestLibrdkafkaSession)
 	}
+
 	return l.history.longestSession()
+}
+
+// addPollLimit adds the max.poll.interval.ms that all lost members share. One value for members that differ would
+// lower the limit of some.
+func (lost lossScope) addPollLimit(v *facts.Values) {
+	limit := lost[0].pollLimit()
+	differs := func(l *loss) bool { return l.lacksPollLimit() || l.pollLimit() != limit }
+
+	if limit > 0 && !slices.ContainsFunc(lost, differs) {
+		v.Seconds("poll_limit_seconds", limit)
+	}
 }
 
 // longestSilence is the longest time without heartbeats of those who came back; 0 if none did.

@@ -286,10 +286,19 @@ func (s *groupHistory) coordinatorSetting(name string) int32 {
 // group.consumer.max.session.timeout.ms for KIP-848 groups, group.max.session.timeout.ms
 // for classic ones, else their defaults (60 s, 30 min). Rounded down to 5 s.
 func (s *groupHistory) longestSession() time.Duration {
-	name, most := "group.max.session.timeout.ms", 30*time.Minute
-	if !s.isClassic() {
-		name, most = "group.consumer.max.session.timeout.ms", time.Minute
+	if s.isClassic() {
+		return s.longestClassicSession()
 	}
+
+	return s.readSessionLimit("group.consumer.max.session.timeout.ms", time.Minute)
+}
+
+func (s *groupHistory) longestClassicSession() time.Duration {
+	return s.readSessionLimit("group.max.session.timeout.ms", 30*time.Minute)
+}
+
+// readSessionLimit returns a limit of the coordinator, or its default where the setting wasn't read.
+func (s *groupHistory) readSessionLimit(name string, most time.Duration) time.Duration {
 	if b := s.coordinator(); b != nil {
 		if n := timeoutSetting(b.Settings[name]); n > 0 {
 			most = millis(n)

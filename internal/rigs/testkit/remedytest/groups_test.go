@@ -60,11 +60,17 @@ var remedies = []remedy{
 }
 
 func setAsPrinted(a *app, st playbooks.Step) {
-	key, value := settingOf(st)
-	if key == "" {
+	if key, _ := settingOf(st); key == "" {
 		a.t.Fatalf("%q offers no setting", st.Title)
 	}
-	a.redeploy(settings{key: value})
+
+	change := settings{}
+	for line := range strings.SplitSeq(st.View.Command, "\n") {
+		key, value, _ := strings.Cut(line, "=")
+		change[key] = value
+	}
+
+	a.redeploy(change)
 }
 
 func set(key, value string) func(*app, playbooks.Step) {
@@ -95,8 +101,9 @@ func assignCooperatively(a *app, _ playbooks.Step) {
 
 func giveStaticIDs(a *app, st playbooks.Step) {
 	change := settings{}
-	if m := regexp.MustCompile(`session\.timeout\.ms=(\d+)`).FindStringSubmatch(st.Text); m != nil {
-		change["session.timeout.ms"] = m[1]
+	timeouts := regexp.MustCompile(`(session\.timeout\.ms|max\.poll\.interval\.ms)=(\d+)`)
+	for _, m := range timeouts.FindAllStringSubmatch(st.Text, -1) {
+		change[m[1]] = m[2]
 	}
 	a.static = true
 	a.redeploy(change)

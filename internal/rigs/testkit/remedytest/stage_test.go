@@ -175,9 +175,10 @@ func (a advice) forbid(t *testing.T, lookAlike string, step playbooks.Step) {
 	t.Logf("%s/%s, look-alike %s: %s", step.Playbook, step.ID, lookAlike, a)
 }
 
-// settingOf is the line that a step offers to copy; empty if it is no setting.
+// settingOf is the first line that a step offers to copy; empty if it is no setting.
 func settingOf(st playbooks.Step) (key, value string) {
-	key, value, found := strings.Cut(st.View.Command, "=")
+	line, _, _ := strings.Cut(st.View.Command, "\n")
+	key, value, found := strings.Cut(line, "=")
 	if !found || strings.Contains(key, " ") {
 		return "", ""
 	}

@@ -1,0 +1,166 @@
+package playbooks
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+)
+
+var (
+	advisedSession   = regexp.MustCompile(`session[._]timeout[._]ms=(\d+)`)
+	advisedPollLimit = regexp.MustCompile(`max[._]poll[._]interval[._]ms=(\d+)`)
+)
+
+// findAdvisedSeconds returns the timeout that a text sets, or else the present one.
+func findAdvisedSeconds(setting *regexp.Regexp, text string, present float64) float64 {
+	match := setting.FindStringSubmatch(text)
+	if match == nil {
+		return present
+	}
+
+	ms, _ := strconv.ParseFloat(match[1], 64)
+
+	return ms / 1000
+}
+
+// explainRefusal says why a client or its broker would refuse the timeouts that a text sets. A session that isn't
+// lowered stays above the heartbeat interval and the broker's minimum.
+func explainRefusal(text string, step Step, facts values) string {
+	const librdkafkaMaxSession, librdkafkaMaxPollLimit = 3600, 86400
+
+	sessionNow := facts["session_timeout_seconds"].number
+	pollLimitNow := max(facts["rebalance_timeout_seconds"].number, facts["poll_limit_seconds"].number)
+	session := findAdvisedSeconds(advisedSession, text, sessionNow)
+	pollLimit := findAdvisedSeconds(advisedPollLimit, text, pollLimitNow)
+
+	raisesSession := session > sessionNow
+	asksForPollLimit := strings.Contains(step.Text, "max.poll.interval.ms is lower, raise it too")
+
+	switch {
+	case session < sessionNow || pollLimit < pollLimitNow:
+		return "it lowers a timeout"
+	case session > librdkafkaMaxSession || pollLimit > librdkafkaMaxPollLimit:
+		return "it is out of librdkafka's range"
+	case raisesSession && session > facts["session_max_seconds"].number:
+		return "the session is above the broker's maximum"
+	case raisesSession && facts.kip848() && !strings.Contains(text, "consumer.session.timeout.ms="):
+		return "a KIP-848 client has no session timeout"
+	case raisesSession && !facts.kip848() && session > pollLimit && !asksForPollLimit:
+		return "the session is above the poll limit"
+	default:
+		return ""
+	}
+}
+
+// Each finding is also taken as that of librdkafka and of a library that wasn't recognised.
+func TestClientsStartWithTheAdvisedTimeouts(t *testing.T) {
+	set := defaultSet(t)
+	pairs := 0
+
+	for name, whole := range corpus(t) {
+		for _, finding := range whole.Findings {
+			alone := whole
+			alone.Findings = []diagnose.Finding{finding}
+
+			for _, d := range []diagnose.Diagnosis{withLibrary(alone, ""), withLibrary(alone, diagnose.LibraryLibrdkafka)} {
+				for _, step := range set.Steps(d) {
+					if step.Safety == Look || step.ID == changeStepID {
+						continue
+					}
+
+					// The way back names today's value.
+					text := step.Title + " " + strings.TrimSuffix(step.View.Text.String(), step.View.Note.String())
+					for _, advice := range []string{text, step.View.Command} {
+						if why := explainRefusal(advice, step, factsOf(d)); why != "" {
+							t.Errorf("%s, step %s: %s: %s", name, step.ID, why, advice)
+						}
+					}
+
+					if advisedSession.MatchString(text) && advisedPollLimit.MatchString(text) {
+						pairs++
+					}
+				}
+			}
+		}
+	}
+
+	if pairs < sample.Size(50, 0) {
+		t.Errorf("only %d steps raise both timeouts", pairs)
+	}
+}
+
+func TestALongerSessionTakesThePollLimitAlong(t *testing.T) {
+	const session = "set session.timeout.ms=45000 (now 6 s)"
+
+	for name, c := range map[string]struct {
+		library       diagnose.Library
+		pollLimit     float64
+		card, command string
+	}{
+		"unknown library": {
+			"", 12,
+			session + " and max.poll.interval.ms=57000 (now 12 s).",
+			"session.timeout.ms=45000\nmax.poll.interval.ms=57000",
+		},
+		"a cap would change nothing": {
+			diagnose.LibraryLibrdkafka, 6,
+			session + " and max.poll.interval.ms=51000 (now 6 s).",
+			"session.timeout.ms=45000\nmax.poll.interval.ms=51000",
+		},
+		"in the library's words": {
+			diagnose.LibraryKafkaPython, 12,
+			"set session_timeout_ms=45000 (now 6 s) and max_poll_interval_ms=57000 (now 12 s).",
+			"session_timeout_ms=45000\nmax_poll_interval_ms=57000",
+		},
+		"long enough": {diagnose.LibraryLibrdkafka, 45, session + ".", "session.timeout.ms=45000"},
+		"unknown limit": {
+			"", 0,
+			session + ". If max.poll.interval.ms is lower, raise it too, or librdkafka won't start.",
+			"session.timeout.ms=45000",
+		},
+		"no such setting": {diagnose.LibraryKafkaJS, 12, "set sessionTimeout: 45000 (now 6 s).", "sessionTimeout: 45000"},
+	} {
+		d := withLibrary(sessionDoubt(), c.library)
+		set(&d, "session_timeout_seconds", diagnose.UnitSeconds, 6)
+		set(&d, "longest_silence_seconds", diagnose.UnitSeconds, 10)
+		if c.pollLimit > 0 {
+			set(&d, "poll_limit_seconds", diagnose.UnitSeconds, c.pollLimit)
+		}
+
+		step, _ := defaultSet(t).Next(d, []string{"find-the-process", "read-the-client-log"})
+		if card, _ := next(step.View); card.String() != c.card || step.View.Command != c.command {
+			t.Errorf("%s: the card says %q, and the command is %q", name, card, step.View.Command)
+		}
+	}
+}
+
+func TestSpringIsToldBothTimeouts(t *testing.T) {
+	const want = "With Spring Boot: spring.kafka.consumer.properties.session.timeout.ms=45000 and " +
+		"spring.kafka.consumer.properties.max.poll.interval.ms=57000."
+
+	if got := describeSpringProperty("session.timeout.ms=45000\nmax.poll.interval.ms=57000").String(); got != want {
+		t.Errorf("got %q", got)
+	}
+}
+
+// A runbook has no values to go by, so it names each limit.
+func TestRunbooksNameWhatBoundsALongerSession(t *testing.T) {
+	for _, playbook := range defaultSet(t).List() {
+		for _, def := range playbook.Steps {
+			if !strings.Contains(def.Title+def.Text, "`session.timeout.ms={") {
+				continue
+			}
+
+			_, text := def.InGeneral()
+			for _, limit := range []string{"max.poll.interval.ms", "group.max.session.timeout.ms", "KIP-848"} {
+				if !strings.Contains(text.String(), limit) {
+					t.Errorf("%s, step %s doesn't name %s: %s", playbook.Class, def.ID, limit, text)
+				}
+			}
+		}
+	}
+}
