@@ -154,13 +154,7 @@ func (s *Server) ownChecks() []Check {
 			}
 			return nil
 		}},
-		{"store", func(ctx context.Context) error {
-			if err := s.store.Ping(ctx); err != nil {
-				s.metrics.storeError(err)
-				return fmt.Errorf("cannot be written: %s", storeReason(err))
-			}
-			return nil
-		}},
+		{"store", s.checkStoreReady},
 		{"slack", func(context.Context) error {
 			if !s.deps.Connected() {
 				return fmt.Errorf("not connected")

@@ -47,7 +47,7 @@ func (s *Server) keepJournals(ctx context.Context) {
 				saved[cluster], err = now, s.saveJournal(ctx, cluster, j)
 			}
 			if err != nil && ctx.Err() == nil {
-				s.metrics.storeError(err)
+				s.noteFailedWrite(err)
 				s.deps.Log.Warn("the change log was not synced with the database, trying again", "cluster", cluster, "reason", storeReason(err), "error", err)
 			}
 		}

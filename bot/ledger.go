@@ -58,7 +58,7 @@ func (s *Server) remember(ctx context.Context) {
 		}
 		habits.run(ctx)
 		if err := s.writeLedger(ctx); err != nil {
-			s.metrics.storeError(err)
+			s.noteFailedWrite(err)
 			s.deps.Log.Warn("what groups did was not written down, trying again in a minute", "reason", storeReason(err), "error", err)
 		}
 		if s.stopping(ctx) {

@@ -305,7 +305,7 @@ func (s *Server) finish(ctx context.Context, do func(*store.Tx) error) {
 		if err == nil || s.stopping(ctx) {
 			return
 		}
-		s.metrics.storeError(err)
+		s.noteFailedWrite(err)
 		s.deps.Log.Error("a result was not kept, trying again", "reason", storeReason(err), "error", err)
 		s.sleep(ctx, time.Second, nil)
 	}

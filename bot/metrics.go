@@ -117,6 +117,8 @@ func (s *Server) gauges() []prometheus.Collector {
 			}
 			return 0
 		}),
+		gauge("store_failing", "1 while the database can't be written, so that no new incident is posted or paged; /-/ready says why.",
+			s.measureStoreFailing),
 		gauge("inbox_rows", "Events queued for processing.", func() float64 { return float64(s.store.Waiting()) }),
 		gauge("outbox_rows", "Messages that are due and not sent.", func() float64 { return float64(outbox().Rows) }),
 		gauge("outbox_oldest_seconds", "How long the oldest due message has waited.", func() float64 {

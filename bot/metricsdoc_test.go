@@ -15,7 +15,7 @@ const metricsIntro = `# Metrics
 The bot serves these metrics on ` + "`/metrics`" + `. The first table is about the bot itself, and the second about [what it sees of Kafka](#what-the-watcher-sees).
 Every label in the first table has a fixed set of values, so the number of those series doesn't grow with your cluster.
 
-[The shipped rules](#alerts-about-the-bot) cover a bot that is down or can't deliver. You may also want to alert when ` + "`kafka_oncall_outbox_oldest_seconds`" + ` is above 60, or when
+[The shipped rules](#alerts-about-the-bot) cover a bot that is down, can't store or can't deliver. You may also want to alert when ` + "`kafka_oncall_outbox_oldest_seconds`" + ` is above 60, or when
 ` + "`kafka_oncall_store_errors_total`" + `, ` + "`kafka_oncall_fallback_total`" + ` or ` + "`kafka_oncall_posts_total{result=\"dropped\"}`" + ` increases.
 
 <!-- go test ./bot -run MetricsPage -update writes everything above the next heading. -->

@@ -130,7 +130,7 @@ func (s *Server) sendLane(ctx context.Context, lane string) {
 			return
 		}
 		if err := s.sendRow(ctx, o); err != nil {
-			s.metrics.storeError(err)
+			s.noteFailedWrite(err)
 			s.deps.Log.Error("a message could not be booked", "seq", o.Seq, "reason", storeReason(err), "error", err)
 			s.sleep(ctx, time.Second, nil)
 			return

@@ -46,6 +46,8 @@ type Server struct {
 	// plans are those that were last read from the store.
 	plans atomic.Pointer[[]ledger.Plan]
 
+	storeHealth storeHealth
+
 	quit      chan struct{}
 	wakeSend  chan struct{}
 	wakeLook  chan struct{}
@@ -170,6 +172,8 @@ func (s *Server) start(ctx context.Context) error {
 		return err
 	}
 	s.cleanups.add("loops", s.stopLoops)
+	s.checkStoreRoom(ctx) // a full database must not look ready until the first outage
+	s.loop(s.watchStore)
 	s.loop(s.lead)
 	s.loop(s.watchSlack)
 	s.loop(s.hear)

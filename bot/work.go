@@ -56,7 +56,7 @@ func (s *Server) append(ctx context.Context, kind string, v any) error {
 		return err
 	}
 	if err := s.store.Append(ctx, it); err != nil {
-		s.metrics.storeError(err)
+		s.noteFailedWrite(err)
 		return err
 	}
 	return nil
@@ -81,7 +81,7 @@ func (s *Server) work(ctx context.Context) {
 		case s.stopping(ctx):
 			return
 		case err != nil:
-			s.metrics.storeError(err)
+			s.noteFailedWrite(err)
 			s.deps.Log.Error("a batch was not kept, trying again", "reason", storeReason(err), "error", err)
 			s.sleep(ctx, time.Second, nil)
 		case n == 0:

@@ -54,6 +54,7 @@ spec:
     app.kubernetes.io/name: kafka-oncall
     app.kubernetes.io/instance: kafka-oncall
   # While Slack is away the bot isn't ready, and still keeps the alerts that come in.
+  # While its database is full it isn't ready either, and Prometheus must still scrape it.
   publishNotReadyAddresses: true
   ports:
     - {name: http, port: 8080, targetPort: http}

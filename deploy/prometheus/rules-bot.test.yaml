@@ -344,6 +344,31 @@ tests:
           - {labels: '{alertname="KafkaOncallDown",namespace="no-pod",severity="critical"}', value: 1}
           - {labels: '{alertname="KafkaOncallReplicaDown",namespace="half",severity="warning"}', value: 1}
           - {labels: '{alertname="KafkaOncallNoLeader",namespace="no-database",severity="critical"}', value: 1}
+  - name: a leader that can't store is critical, also through a restart, unlike a standby or a short failure
+    interval: 1m
+    input_series:
+      - {series: 'kafka_oncall_leads{job="kafka-oncall",namespace="full",pod="a"}', values: '1x5 stale'}
+      - {series: 'kafka_oncall_store_failing{job="kafka-oncall",namespace="full",pod="a"}', values: '0 1x4 stale'}
+      - {series: 'kafka_oncall_leads{job="kafka-oncall",namespace="full",pod="b"}', values: '_x9 1x3'}
+      - {series: 'kafka_oncall_store_failing{job="kafka-oncall",namespace="full",pod="b"}', values: '_x9 0x3'}
+      - {series: 'kafka_oncall_leads{job="kafka-oncall",namespace="short",pod="a"}', values: '1x12'}
+      - {series: 'kafka_oncall_store_failing{job="kafka-oncall",namespace="short",pod="a"}', values: '0 0 0 1 1 0x7'}
+      - {series: 'kafka_oncall_leads{job="kafka-oncall",namespace="standby",pod="a"}', values: '1x12'}
+      - {series: 'kafka_oncall_store_failing{job="kafka-oncall",namespace="standby",pod="a"}', values: '0x12'}
+      - {series: 'kafka_oncall_leads{job="kafka-oncall",namespace="standby",pod="b"}', values: '0x12'}
+      - {series: 'kafka_oncall_store_failing{job="kafka-oncall",namespace="standby",pod="b"}', values: '1x12'}
+    promql_expr_test:
+      - expr: 'count by (namespace, severity) (ALERTS{alertname="KafkaOncallCannotStore",alertstate="firing"})'
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{namespace="full",severity="critical"}', value: 1}
+      - expr: 'count by (namespace, severity) (ALERTS{alertname="KafkaOncallCannotStore",alertstate="firing"})'
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{namespace="full",severity="critical"}', value: 1}
+      - expr: 'count by (namespace, severity) (ALERTS{alertname="KafkaOncallCannotStore",alertstate="firing"})'
+        eval_time: 10m
+        exp_samples: []
   - name: a bot under another job's name is down only when its series are gone
     interval: 1m
     input_series:

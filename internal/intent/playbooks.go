@@ -24,7 +24,7 @@ type Found struct {
 // ownAlerts are the shipped alerts about the bot. No playbook lists them, since they say nothing of Kafka.
 var ownAlerts = []string{
 	"KafkaOncallDown", "KafkaOncallGroupsUnseen", "KafkaOncallThreadsUndelivered", "KafkaOncallChannelClosed",
-	"KafkaOncallReplicaDown", "KafkaOncallNoLeader", "KafkaOncallSeesNothing",
+	"KafkaOncallReplicaDown", "KafkaOncallNoLeader", "KafkaOncallCannotStore", "KafkaOncallSeesNothing",
 	"KafkaOncallReloadFailed", "KafkaOncallPagesUndelivered", "KafkaOncallAlertmanagerErrors",
 }
 

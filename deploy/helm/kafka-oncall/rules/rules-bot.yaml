@@ -270,6 +270,19 @@ groups:
           summary: "No replica of kafka-oncall works"
           description: "None holds the lease, so no incident is opened or updated. Check PostgreSQL."
           runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/the-bot-itself.md
+      - alert: KafkaOncallCannotStore
+        # Only the leader's writes count. Without a leader, KafkaOncallNoLeader fires.
+        expr: |
+          max by (job, namespace) (kafka_oncall_store_failing * kafka_oncall_leads) > 0
+          or max by (job, namespace) (last_over_time(kafka_oncall_store_failing[30m]))
+            and on (job, namespace) ALERTS{alertname="KafkaOncallCannotStore", alertstate="firing"}
+            unless on (job, namespace) kafka_oncall_store_failing
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "kafka-oncall cannot write to its database"
+          description: "No new incident is posted or paged. Its /-/ready gives the reason, such as a full disk, and the fix."
+          runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/the-bot-itself.md
       - alert: KafkaOncallSeesNothing
         # A cluster that doesn't answer at all has KafkaUnreachable.
         expr: |

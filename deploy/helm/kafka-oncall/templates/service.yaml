@@ -11,6 +11,7 @@ spec:
   type: {{ (.Values.service).type | default "ClusterIP" }}
   selector: {{- include "kafka-oncall.selector" . | nindent 4 }}
   # While Slack is away the bot isn't ready, and still keeps the alerts that come in.
+  # While its database is full it isn't ready either, and Prometheus must still scrape it.
   publishNotReadyAddresses: true
   ports:
     - {name: http, port: 8080, targetPort: http}
