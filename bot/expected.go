@@ -32,6 +32,8 @@ type expectation struct {
 	For    time.Duration `json:"for,omitempty"`
 	Until  string        `json:"until,omitempty"`
 	Period time.Duration `json:"period,omitempty"`
+	// WarnedOfPage is that of the form's state.
+	WarnedOfPage bool `json:"warned_of_page,omitempty"`
 	// Problem is why nothing is done.
 	Problem string `json:"problem,omitempty"`
 }
@@ -64,7 +66,7 @@ func (s *Server) takeMaintenance(ctx context.Context, c slack.Command, a order.A
 func (s *Server) readExpectedForm(ctx context.Context, f slack.Submission, state formState) expectation {
 	e := expectation{
 		ID: f.ID, UserID: f.UserID, UserName: f.UserName, Reply: outgoing{URL: state.URL}, Incident: state.Incident, Channel: state.Channel,
-		Kind: expectedKind(f.Values[fieldExpected]), Until: f.Values[fieldUntil],
+		Kind: expectedKind(f.Values[fieldExpected]), Until: f.Values[fieldUntil], WarnedOfPage: state.WarnedOfPage,
 	}
 	e.Period, _ = time.ParseDuration(f.Values[fieldEvery]) // a job without one is refused
 	var cluster string
@@ -123,60 +125,102 @@ func (s *Server) resolveCovers(ctx context.Context, text, cluster, channel strin
 	return s.cfg().sparePrivateTeams(p, channel), ""
 }
 
-// takeExpectation works one, once. A form is its own confirmation, and a command gets a button.
+// takeExpectation works one, once. A command gets a button, and so does a form that would do more than it showed.
 func (b *batch) takeExpectation(ctx context.Context, e expectation) {
 	if !b.once(ctx, "expected "+e.ID) {
 		return
 	}
+
 	to := addressee{e.ID, e.Reply}
-	if e.Problem == "" && e.For > 0 {
-		b.countCommand(e.ID, string(order.Maintenance), b.propose(to, directive{Order: order.Order{Kind: order.Maintenance, For: e.For}, Plan: &e.Plan, From: e.Channel}))
+	switch {
+	case e.Problem != "":
+		b.send(to, b.s.explainUnreadExpectation(e))
+	case e.For > 0:
+		d := directive{Order: order.Order{Kind: order.Maintenance, For: e.For}, Plan: &e.Plan, From: e.Channel}
+		b.countCommand(e.ID, string(order.Maintenance), b.propose(to, d))
+	case e.Kind == asPlanned:
+		b.takePlanForm(to, e)
+	case e.Kind == asFalseAlarm:
+		b.takeFalseAlarmForm(to, e)
+	default:
+		b.takeLessonForm(to, e)
+	}
+}
+
+// explainUnreadExpectation says why nothing was done, above a button that opens the form again.
+func (s *Server) explainUnreadExpectation(e expectation) playbooks.Message {
+	m := sentence("I did nothing yet. " + e.Problem)
+	if s.deps.Forms != nil {
+		m.Buttons = []playbooks.Button{newExpectedButton(cmp.Or(e.Incident, noIncident))}
+	}
+	return m
+}
+
+func (b *batch) takePlanForm(to addressee, e expectation) {
+	until, err := silenceEnd(e.Until, b.now)
+	if err != nil {
+		b.send(to, sentence("That time is over, so I did nothing. Please open the form again."))
 		return
 	}
-	m := sentence("I did nothing yet. " + e.Problem)
-	if e.Problem == "" {
-		m = b.carryOutExpectation(e)
-	} else if b.s.deps.Forms != nil {
-		m.Buttons = []playbooks.Button{newExpectedButton(noIncident)}
-		if e.Incident != "" {
-			m.Buttons[0].Value = e.Incident
-		}
+
+	length := max(until.Sub(b.now).Round(time.Minute), time.Minute)
+	d := directive{Order: order.Order{Kind: order.Maintenance, For: length}, Plan: &e.Plan, From: e.Channel}
+	if b.reachesBeyondForm(e, d) {
+		b.propose(to, d)
+		return
 	}
+
+	m, _ := b.beginPlan(e.Plan, person{e.UserName, e.UserID}, until)
 	b.send(to, m)
 }
 
-func (b *batch) carryOutExpectation(e expectation) playbooks.Message {
-	by := person{e.UserName, e.UserID}
-	st, onCard := b.incident(e.Incident)
-	switch e.Kind {
-	case asPlanned:
-		until, err := silenceEnd(e.Until, b.now)
-		if err != nil {
-			return sentence("That time is over, so I did nothing. Please open the form again.")
-		}
-		m, _ := b.actForTeams(directive{Plan: &e.Plan}, e.Channel, func() (playbooks.Message, string) { return b.beginPlan(e.Plan, by, until) })
-		return m
-	case asFalseAlarm:
-		if !onCard || !isOpen(st) || st.Diagnosis == nil {
-			return sentence("That incident is over or closed by now, so I did nothing.")
-		}
-		st = b.step(st, incident.Corrected{Correction: incident.Correction{By: by.String(), Shown: st.Diagnosis.Primary().Class, Really: diagnose.Quiet, Words: e.Plan.Words}}).st
-		b.step(st, incident.Dismissed{Dismissal: incident.Dismissal{Reason: incident.AsNothingWrong, By: by.String(), ByID: by.id}})
-		return sentence("I closed the card. For a report, kafka-oncall incident export " + st.ID + " DIR writes its evidence with names replaced.")
-	case asJob, asRetired:
+func (b *batch) takeFalseAlarmForm(to addressee, e expectation) {
+	card, onCard := b.incident(e.Incident)
+	if !onCard || !isOpen(card) || card.Diagnosis == nil {
+		b.send(to, sentence("That incident is over or closed by now, so I did nothing."))
+		return
 	}
+
+	by := person{e.UserName, e.UserID}
+	correction := incident.Correction{By: by.String(), Shown: card.Diagnosis.Primary().Class, Really: diagnose.Quiet, Words: e.Plan.Words}
+	card = b.step(card, incident.Corrected{Correction: correction}).st
+
+	d := directive{Order: order.Order{Kind: order.NothingWrong}, Incident: card.ID, From: e.Channel}
+	if b.reachesBeyondForm(e, d) {
+		b.propose(to, d)
+		return
+	}
+
+	b.step(card, incident.Dismissed{Dismissal: incident.Dismissal{Reason: incident.AsNothingWrong, By: by.String(), ByID: by.id}})
+	b.send(to, sentence("I closed the card. For a report, kafka-oncall incident export "+card.ID+" DIR writes its evidence with names replaced."))
+}
+
+// takeLessonForm works a form that marks groups as jobs, or as retired.
+func (b *batch) takeLessonForm(to addressee, e expectation) {
 	d, problem := e.asLesson()
 	if problem != "" {
-		return sentence(problem)
+		b.send(to, sentence(problem))
+		return
 	}
+	d.From = e.Channel
+
+	by := person{e.UserName, e.UserID}
+	card, onCard := b.incident(e.Incident)
 	if onCard && e.Plan.Words != "" {
-		b.step(st, incident.Noted{Note: incident.Note{By: by.String(), ByID: by.id, Text: "About " + b.s.nameGroups(d.listGroups()) + ": " + e.Plan.Words}}) // the card may have other groups
+		text := "About " + b.s.nameGroups(d.listGroups()) + ": " + e.Plan.Words // the card may have other groups
+		b.step(card, incident.Noted{Note: incident.Note{By: by.String(), ByID: by.id, Text: text}})
 	}
-	m, result := b.actForTeams(d, e.Channel, func() (playbooks.Message, string) { return b.carryOutLesson(d, by) })
+
+	if b.reachesBeyondForm(e, d) {
+		b.propose(to, d)
+		return
+	}
+
+	m, result := b.carryOutLesson(d, by)
 	if d.Retired && result == "ok" {
-		offerDeletion(&m, st, d.Group)
+		offerDeletion(&m, card, d.Group)
 	}
-	return m
+	b.send(to, m)
 }
 
 func (e expectation) asLesson() (d directive, problem string) {

@@ -49,13 +49,28 @@ func newExpectedButton(id string) playbooks.Button {
 	return playbooks.Button{Action: playbooks.ActionExpected, Label: "Expected…", Value: id, Describe: "Say that it is planned work, a job, retired, or a false alarm"}
 }
 
-// expectedForm begins with what the card is about.
-func (s *Server) expectedForm(ctx context.Context, st incident.State, user string) slack.Form {
+// expectedForm begins with what the card is about, and says if saving it resolves the card's page.
+func (s *Server) expectedForm(ctx context.Context, st incident.State, user string) (f slack.Form, warnsOfPage bool) {
 	kinds := []expectedKind{asPlanned, asFalseAlarm}
 	if len(s.listGroups(st)) > 0 {
 		kinds = []expectedKind{asPlanned, asJob, asRetired, asFalseAlarm}
 	}
-	return s.layExpectedForm(ctx, user, kinds, writeCovers(st), st.LeadStanding().Traits.RunEvery)
+
+	covers := writeCovers(st)
+	f = s.layExpectedForm(ctx, user, kinds, covers, st.LeadStanding().Traits.RunEvery)
+
+	if covers == "" {
+		f.Text = append(f.Text, playbooks.T("This card names no group, topic or broker that a plan could cover. "+
+			"To mute only this card, use Silence… under More."))
+		field := slices.IndexFunc(f.Fields, func(field slack.Field) bool { return field.Name == fieldCovers })
+		f.Fields[field].Optional = true // a false alarm needs none
+	}
+
+	warnsOfPage = len(st.ListFiringPages()) > 0
+	if warnsOfPage {
+		f.Text = append(f.Text, playbooks.T("This card has an open page. Marking its trouble as expected resolves that page."))
+	}
+	return f, warnsOfPage
 }
 
 // maintenanceForm begins with what was typed.
@@ -119,7 +134,7 @@ func listJobPeriods(seen time.Duration) []slack.Option {
 	return options
 }
 
-// writeCovers names a card's subjects as one would type them.
+// writeCovers names a card's subjects as one would type them. It is empty where a plan can name none of them.
 func writeCovers(st incident.State) string {
 	var names []string
 	add := func(name string) {
@@ -128,12 +143,32 @@ func writeCovers(st incident.State) string {
 		}
 	}
 	for _, sub := range listOwnSubjects(st) {
-		if slices.Contains([]incident.SubjectKind{incident.SubjectGroup, incident.SubjectTopic, incident.SubjectBroker}, sub.Kind) {
+		if canPlanName(sub) {
 			add(string(sub.Kind) + " " + order.Quote(sub.Name))
 		}
 	}
 	for _, id := range st.LeadStanding().Traits.Offline {
 		add(incident.Broker(id).String())
 	}
-	return cmp.Or(strings.Join(names, ", "), "cluster")
+	return strings.Join(names, ", ")
+}
+
+// canPlanName reports whether a plan can name a subject and nothing else. Clients choose their groups' ids, and one
+// with a star or a quote would be read as a pattern, or as several names.
+func canPlanName(sub incident.Subject) bool {
+	names, unread := order.ReadNames(string(sub.Kind) + " " + order.Quote(sub.Name))
+	if unread != "" || names.Whole || len(names.Bare) > 0 {
+		return false
+	}
+
+	switch sub.Kind {
+	case incident.SubjectGroup:
+		return slices.Equal(names.Groups, []string{sub.Name}) && !strings.Contains(sub.Name, "*")
+	case incident.SubjectTopic:
+		return slices.Equal(names.Topics, []string{sub.Name})
+	case incident.SubjectBroker:
+		return len(names.Brokers) == 1
+	default:
+		return false
+	}
 }

@@ -79,6 +79,8 @@ type formState struct {
 	Verdict diagnose.Class `json:"v,omitempty"`
 	// Channel is where the form was asked for.
 	Channel string `json:"c,omitempty"`
+	// WarnedOfPage says that the form tells that saving it resolves its card's page.
+	WarnedOfPage bool `json:"p,omitempty"`
 }
 
 // openForm answers a click with a form at once: Slack gives three seconds.
@@ -103,7 +105,7 @@ func (s *Server) openForm(ctx context.Context, c slack.Click) string {
 	case c.Action == playbooks.ActionPasteLog:
 		f = logForm(st)
 	case c.Action == playbooks.ActionExpected:
-		f = s.expectedForm(ctx, st, c.UserID)
+		f, state.WarnedOfPage = s.expectedForm(ctx, st, c.UserID)
 	case st.Diagnosis == nil:
 		tell("It fires again, and I have no new diagnosis yet.")
 		return "repeated"

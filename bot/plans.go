@@ -94,7 +94,7 @@ func (b *batch) beginPlan(p ledger.Plan, by person, until time.Time) (playbooks.
 		return sentence(notStored), "not_kept"
 	}
 	row := store.Plan{ID: p.ID, Expires: until.Add(planKept), Body: body}
-	pages := b.warnOfPlannedPages(p, "")
+	pages := b.warnOfResolvedPages(directive{Plan: &p})
 	b.setPlans(append(all, p), "", func(ctx context.Context, tx *store.Tx) error { return tx.SavePlan(ctx, row) },
 		func() { b.s.deps.Log.Info("work planned", listPlanAttrs(p)...) })
 	return by.says("has planned work on " + b.s.namePlanned(p) + " until " + say.Clock(until) + ". " + describePlanEffect(p) + pages + " /kafka-diagnose list can undo that."), "ok"
@@ -184,22 +184,4 @@ func (b *batch) noteExpected(m *playbooks.Message, v playbooks.View, lessons map
 			return
 		}
 	}
-}
-
-// warnOfPlannedPages names the open pages that a plan would resolve: their trouble may have nothing to do with it.
-func (b *batch) warnOfPlannedPages(p ledger.Plan, channel string) string {
-	p.Until = b.now.Add(maxSilence)
-	var names []string
-	for _, st := range b.s.listShownIn(channel) {
-		if len(st.ListFiringPages()) == 0 || b.s.refIn(st, "").Cluster != p.Cluster {
-			continue
-		}
-		if planned, _ := b.s.cfg().Incident.Step(st, incident.Replanned{Plans: []ledger.Plan{p}}, b.now); planned.Plan != nil {
-			names = append(names, b.s.nameSubjects(st))
-		}
-	}
-	if len(names) == 0 {
-		return ""
-	}
-	return " The plan resolves the open " + say.Fitting(len(names), "page", "pages") + " of " + say.Some(names, len(names)) + ", although that trouble goes on."
 }

@@ -178,10 +178,16 @@ func (b *batch) describeDirective(d *directive) (m playbooks.Message, problem st
 		}
 		return m, problem
 	case d.Kind.IsLesson():
-		return b.s.describeLesson(d)
+		if m, problem = b.s.describeLesson(d); problem != "" {
+			return m, problem
+		}
+		warning := b.warnOfResolvedPages(*d)
+		m.Text += warning
+		m.Summary = append(m.Summary, playbooks.T(warning)...)
+		return m, ""
 	case d.Plan != nil:
 		note := d.boundTime(0, maxSilence)
-		return sentence(note + "This plans work on " + b.s.namePlanned(*d.Plan) + " for " + say.Exactly(d.For) + ". " + describePlanEffect(*d.Plan) + b.warnOfPlannedPages(*d.Plan, d.From)), ""
+		return sentence(note + "This plans work on " + b.s.namePlanned(*d.Plan) + " for " + say.Exactly(d.For) + ". " + describePlanEffect(*d.Plan) + b.warnOfResolvedPages(*d)), ""
 	}
 	st, ok := b.incident(d.Incident)
 	if !ok || !isOpen(st) {
@@ -223,6 +229,9 @@ func (s *Server) describeLesson(d *directive) (m playbooks.Message, problem stri
 			text += " How often does it run?"
 		}
 		return sentence(text), ""
+	}
+	if d.Retired {
+		return sentence("This marks " + group + " as retired: its card closes, and I ignore it until it reads again."), ""
 	}
 	note := d.boundTime(usualIgnore, maxIgnore)
 	if note != "" {
@@ -275,6 +284,9 @@ func (b *batch) labelDirective(d directive) string {
 		names = listNames(st)
 	}
 	name := b.tagClusterOf(d) + shortenForButton(cmp.Or(strings.Join(names, ", "), "the cluster"))
+	if d.Retired {
+		return "Retire " + name
+	}
 	switch d.Kind {
 	case order.Job:
 		return say.Upper(say.Period(d.Period)) + ": " + name

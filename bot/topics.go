@@ -49,7 +49,7 @@ func areAllDeleted(e diagnose.Evidence) bool {
 // dismissTopic closes a card for a topic that is ignored. A card that has other subjects only loses that topic.
 func (b *batch) dismissTopic(st incident.State, d incident.Dismissal) {
 	topic := incident.Subject{Kind: incident.SubjectTopic, Name: d.Topic}
-	if !slices.ContainsFunc(st.Alerts, func(a incident.Alert) bool { return a.Firing && a.Subject != topic }) && !st.Gathers() {
+	if isOnlyAboutTopic(st, d.Topic) {
 		b.step(st, incident.Dismissed{Dismissal: d})
 		return
 	}
@@ -59,6 +59,13 @@ func (b *batch) dismissTopic(st incident.State, d incident.Dismissal) {
 			b.step(st, incident.LookAsked{})
 		}
 	}
+}
+
+// isOnlyAboutTopic reports whether nothing but one topic's alerts fires on a card.
+func isOnlyAboutTopic(st incident.State, name string) bool {
+	topic := incident.Subject{Kind: incident.SubjectTopic, Name: name}
+	isAnotherAlert := func(a incident.Alert) bool { return a.Firing && a.Subject != topic }
+	return !st.Gathers() && !slices.ContainsFunc(st.Alerts, isAnotherAlert)
 }
 
 // listTopics lists the topics that a card is about. One that was taken off it has no alert there.
