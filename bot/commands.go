@@ -20,6 +20,8 @@ var _ slack.Handler = (*Server)(nil)
 
 // OnCommand stores a command with what it was understood as. When it cannot, the person is told at once.
 func (s *Server) OnCommand(ctx context.Context, c slack.Command) {
+	c = s.maskCommand(ctx, c)
+
 	var err error
 	if a, ok := order.ReadMaintenance(c.Plain()); ok && !c.Question {
 		err = s.takeMaintenance(ctx, c, a)

@@ -13,6 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
 	"github.com/kafka-oncall/kafka-oncall/internal/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -89,6 +90,9 @@ func (s *Server) readExpectedForm(ctx context.Context, f slack.Submission, state
 func (s *Server) resolveCovers(ctx context.Context, text, cluster, channel string) (p ledger.Plan, problem string) {
 	if p.Cluster, problem = s.clusterFor(cluster, channel); problem != "" {
 		return p, strings.Replace(problem, "Add: cluster ", "Add: in ", 1)
+	}
+	if secret.IsMasked(text) { // the mask would be read as a pattern
+		return p, "A name there looks like a secret, and I know no group or topic of that name."
 	}
 	names, unread := order.ReadNames(text)
 	if unread != "" {

@@ -145,7 +145,7 @@ func (s *Server) OnSubmit(ctx context.Context, f slack.Submission) {
 	_ = json.Unmarshal([]byte(f.State), &state) // the worker says so if it is unreadable
 	refusal := cmp.Or(s.refuseHiddenIncident(ctx, state.Incident, state.Channel), s.refusal(ctx, f.UserID, playbooks.Action(f.Form)))
 	if refusal == "" {
-		err := s.keepForm(ctx, f, state)
+		err := s.keepForm(ctx, s.maskSubmission(ctx, f, state.Channel), state)
 		if err == nil {
 			return
 		}

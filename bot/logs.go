@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -29,6 +30,8 @@ const (
 // OnShortcut stores the wish to have a message's log lines judged. When it cannot, the
 // person is told at once.
 func (s *Server) OnShortcut(ctx context.Context, c slack.Shortcut) {
+	c.Text = secret.Mask(c.Text)
+
 	if err := s.append(ctx, itemShortcut, c); err != nil {
 		s.deps.Log.Error("shortcut not kept", "shortcut_id", c.ID, "error", err)
 		s.apologize(ctx, c.ID, outgoing{URL: c.ResponseURL, Message: sentence(notStored)})

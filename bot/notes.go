@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/internal/question"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -18,7 +19,7 @@ func (b *batch) keepNote(st incident.State, by person, text string, isAsked bool
 	if st.Phase == incident.Closed {
 		return "This incident is closed, so I keep no note of that."
 	}
-	text = strings.Join(strings.Fields(text), " ")
+	text = secret.Mask(strings.Join(strings.Fields(text), " ")) // an earlier release may have left it in the inbox
 	b.step(st, incident.Noted{Note: incident.Note{Asked: isAsked, By: by.String(), ByID: by.id, Text: playbooks.Clean(text, maxNote)}})
 	if utf8.RuneCountInString(text) > maxNote {
 		return "I noted the first 2,000 characters for the timeline, the handover and the postmortem."

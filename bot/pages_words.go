@@ -43,6 +43,8 @@ func dropEmpty(m map[string]string) map[string]string {
 
 // wordPages gives an incident's pages what its card says.
 func (s *Server) wordPages(st incident.State) (all []page) {
+	st = dropLogQuotes(st)
+
 	for _, p := range st.Pages {
 		card, class, links := s.describePaged(st, p)
 		annotations := map[string]string{

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -42,6 +43,7 @@ func (s *Server) applyPlans(ctx context.Context) {
 	for _, row := range rows {
 		var p ledger.Plan
 		if json.Unmarshal(row.Body, &p) == nil {
+			p.Words = secret.Mask(p.Words) // an earlier release stored them as they were typed
 			all = append(all, p)
 		}
 	}

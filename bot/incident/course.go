@@ -198,6 +198,7 @@ func (s *Standing) holdUrgency(before Standing) {
 	c := s.Course
 	if s.State == diagnose.HealthUnknown && c.Ailed {
 		s.Class, s.Cause, s.Headline, s.Urgency = before.Class, before.Cause, before.Headline, before.Urgency
+		s.FromLogs = before.FromLogs
 		if c.Resumed.Equal(s.At) && !s.Traits.Partial || before.Urgency == diagnose.NothingToDo {
 			s.Urgency = diagnose.Today
 		}

@@ -28,6 +28,8 @@ type Standing struct {
 	Cause    string           `json:"cause,omitempty"`
 	Headline string           `json:"headline,omitempty"`
 	Urgency  diagnose.Urgency `json:"urgency,omitempty"`
+	// FromLogs says that the leading finding rests on log text alone, which Headline may quote.
+	FromLogs bool `json:"from_logs,omitempty"`
 	// Sign is the worst one, lost members aside: those are past.
 	Sign diagnose.Sign `json:"sign,omitzero"`
 	// Whole says that the sign holds for most of the group's partitions.
@@ -65,6 +67,8 @@ type Standing struct {
 func Assess(d diagnose.Diagnosis, sub Subject, t Traits) Standing {
 	f := d.Primary()
 	s := Standing{Subject: sub, At: d.At, Class: f.Class, Cause: f.Subject, Headline: f.Headline, Urgency: f.Urgency, After: journal.DigestLastChange(d), Traits: t}
+	s.FromLogs = f.Basis == diagnose.BasisLogs
+
 	switch {
 	case t.Deleted && !f.Class.Decides():
 		s.State, s.Retired = diagnose.Well, true

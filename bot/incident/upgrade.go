@@ -14,6 +14,7 @@ func (s *State) UnmarshalJSON(data []byte) error {
 	type stored State
 	err := json.Unmarshal(data, (*stored)(s))
 	s.upgrade()
+	s.maskPeoplesText()
 	return err
 }
 

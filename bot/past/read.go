@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 )
 
 // Summary is an incident in one line. Its JSON form is that of `incident list -o json`.
@@ -166,9 +167,23 @@ func Timeline(ctx context.Context, s *store.Store, id string) ([]incident.Entry,
 		if err := json.Unmarshal(h.Body, &e); err != nil {
 			return nil, fmt.Errorf("reading what happened to %s: %w", id, err)
 		}
-		out = append(out, e)
+		out = append(out, maskPeoplesText(e))
 	}
 	return out, nil
+}
+
+// maskPeoplesText masks what an earlier release stored as it was typed.
+func maskPeoplesText(e incident.Entry) incident.Entry {
+	if e.What == incident.NoteMade {
+		e.Text = secret.Mask(e.Text)
+	}
+	if e.Correction != nil {
+		e.Correction.Words = secret.Mask(e.Correction.Words)
+	}
+	if e.Plan != nil {
+		e.Plan.Words = secret.Mask(e.Plan.Words)
+	}
+	return e
 }
 
 func summary(ctx context.Context, s *store.Store, st incident.State, now time.Time) (Summary, error) {

@@ -95,6 +95,8 @@ func dsn(file string, maxPages int64, readOnly bool) string {
 		v.Add("_pragma", "query_only(1)")
 	} else {
 		v.Set("_txlock", "immediate")
+		// A backup copies whole pages, with whatever deleted rows have left in them.
+		v.Add("_pragma", "secure_delete(1)")
 	}
 	return "file:" + escaped(file) + "?" + v.Encode()
 }

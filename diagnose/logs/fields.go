@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 )
 
 // Fields that many lines share, in the order in which they are tried. A
@@ -117,7 +118,7 @@ const maxName = 249
 func bounded(s string) string {
 	s = strings.Trim(s, `'"`)
 	if !strings.ContainsAny(s, "=:@ ") {
-		return cut(knownTokens.ReplaceAllString(cut(s, 2*maxName), "***"), maxName) // most names, and quicker
+		return cut(secret.MaskTokens(cut(s, 2*maxName)), maxName) // most names, and quicker
 	}
 	return discreet(s, maxName)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
+	"github.com/kafka-oncall/kafka-oncall/internal/secret"
 )
 
 // candidate is a line that becomes a finding unless the rest of its record says more.
@@ -192,7 +193,9 @@ func (r *Reader) keep(c *candidate, root string) {
 			x.Source = sourceOf(c.shown)
 		}
 		if quoted {
-			x.Detail, x.Topic = shorten(redacted(x.Detail)), first(topicForms, c.text)
+			x.Detail, x.Topic = shorten(secret.MaskLogLine(x.Detail)), first(topicForms, c.text)
+		} else if root != "" {
+			x.Detail = secret.MaskLogLine(x.Detail)
 		}
 	}
 	r.keepOtherMembers(c)

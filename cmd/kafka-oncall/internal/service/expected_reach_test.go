@@ -65,7 +65,7 @@ func TestAFormWarnsOfOtherTeamsAndTheirPagesFirst(t *testing.T) {
 	for button, values := range map[string]map[string]string{
 		"Plan 1 hour: the whole cluster": {whatItCovers: "cluster"},
 		"Retire orders":                  {whatItCovers: "orders", whatIsIt: "It is retired or renamed"},
-		"Every day: orders":              {whatItCovers: "orders", whatIsIt: "It is a job"},
+		"Daily: orders":                  {whatItCovers: "orders", whatIsIt: "It is a job"},
 	} {
 		t.Run(button, func(t *testing.T) {
 			inCompany(t, withSlack, func(_ *testing.T, c *company) {
@@ -93,7 +93,7 @@ func TestAFormWarnsOfItsOwnTeamsPageFirst(t *testing.T) {
 		c.wantPages("shop orders firing")
 
 		// The card's own form holds the warning, and so needs no further button.
-		c.settle(c.slack.Mention(ben, ordersChannel, card.TS, "we are moving its database right now"))
+		c.settle(c.slack.Mention(ben, ordersChannel, card.TS, "we are moving its database to another host"))
 		thread := c.slack.Thread(ordersChannel, card.TS)
 		c.click(ben, thread[len(thread)-1], "Expected…")
 		if form := c.slack.Modal(ben).Text(); !strings.Contains(form, "resolves that page") {
