@@ -103,3 +103,18 @@ func TestAFormWarnsOfItsOwnTeamsPageFirst(t *testing.T) {
 		c.wantPages("shop orders resolved")
 	})
 }
+
+func TestAFormThatMutesAnotherCardTakesAButton(t *testing.T) {
+	inOffice(t, func(_ *testing.T, o *office) {
+		o.billing.Hang(2)
+		o.orders.Leave(2)
+		time.Sleep(7 * time.Minute)
+
+		o.press(o.card("orders"), "Expected…")
+		offer := o.submit(map[string]string{whatItCovers: "orders, billing"})
+		o.wantText(o.card("billing"), "🔴")
+
+		o.press(offer, "Plan 1 hour: group orders, group billing")
+		o.wantText(o.card("billing"), "Planned work")
+	})
+}
