@@ -120,9 +120,12 @@ func TestRecordReleaseFiles(t *testing.T) {
 
 func TestRecordReleaseSurface(t *testing.T) {
 	s, site := surface{}, newCompatSite(t, time.Now())
-	if releaseKnows(t, "api") {
+	switch {
+	case releaseKnows(t, "reload"):
+		site.configure(site.sqlite(), apiSection+"\n"+reloadSection, signedEnv)
+	case releaseKnows(t, "api"):
 		site.configure(site.sqlite(), apiSection, signedEnv)
-	} else {
+	default:
 		site.configure(site.sqlite(), "", socketEnv)
 	}
 	// Some metrics have a series only after trouble with Slack.
@@ -137,8 +140,8 @@ func TestRecordReleaseSurface(t *testing.T) {
 	for _, m := range regexp.MustCompile(`(?m)^# TYPE (kafka_oncall_\w+) .*\n\w+(?:\{(.*)\})?`).FindAllStringSubmatch(page, -1) {
 		s.addMetric(m[1], m[2])
 	}
-	// Metrics without a series yet are on the page that the release's tests keep true.
-	row := regexp.MustCompile("(?m)^\\| `(kafka_oncall_\\w+)` \\|(?: \\w+ \\|)?([^|]*)\\|")
+	// Metrics without a series yet are on the page that the release's tests keep true. Not every table there has labels.
+	row := regexp.MustCompile("(?m)^\\| `(kafka_oncall_\\w+)` \\|(?: \\w+ \\|)?(?: ((?:`\\w+`(?:, )?)+) \\|)?")
 	for _, m := range row.FindAllStringSubmatch(string(readFixture(t, inRelease("docs/metrics.md"))), -1) {
 		s.addMetric(m[1], m[2])
 	}

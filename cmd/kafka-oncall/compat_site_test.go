@@ -38,8 +38,10 @@ const (
 	siteAlert  = "KafkaFetchSessionErrors"
 	siteSecret = "0123456789abcdef0123456789abcdef"
 	apiSection = "api: {bearer_token_files: [token]}"
-	socketEnv  = "SLACK_APP_TOKEN=" + slackdouble.DefaultAppToken
-	signedEnv  = "SLACK_SIGNING_SECRET=" + siteSecret
+	// reloadSection is for the releases that know the key.
+	reloadSection = "reload: {http: true}"
+	socketEnv     = "SLACK_APP_TOKEN=" + slackdouble.DefaultAppToken
+	signedEnv     = "SLACK_SIGNING_SECRET=" + siteSecret
 )
 
 var sitePlaybooks = sync.OnceValues(playbooks.Default)
@@ -72,7 +74,9 @@ clusters: [{name: prod, kafka: {bootstrap_servers: [%q]}, prometheus: {url: %q, 
 // serveToday runs today's server on a clock until the test ends.
 func (s *compatSite) serveToday(now func() time.Time) *prometheus.Registry {
 	t, registry := s.t, prometheus.NewRegistry()
-	cfg, err := (&app{env: s.env}).serveConfig(s.config, kafkaFlags{})
+	today := &app{env: s.env, stderr: t.Output(), now: now}
+	loadConfig := func() (config.Config, error) { return today.serveConfig(s.config, kafkaFlags{}) }
+	cfg, err := loadConfig()
 	noError(t, err)
 	log := service.NewLogger(t.Output(), config.Log{Level: "warn", Format: "text"})
 	clusters, err := service.OpenClusters(cfg, registry, log, now)
@@ -80,8 +84,13 @@ func (s *compatSite) serveToday(now func() time.Time) *prometheus.Registry {
 	t.Cleanup(clusters.Close)
 	words, err := sitePlaybooks()
 	noError(t, err)
-	svc, err := service.New(cfg, clusters, words, registry, log, func(d *bot.Deps) { d.Now = now })
+	svc, err := service.New(cfg, clusters, words, registry, log, func(d *bot.Deps) {
+		d.Now = now
+		d.MCP = today.newMCPHandler(cfg, clusters, func() *playbooks.Set { return words })
+	})
 	noError(t, err)
+	svc.LoadConfig = loadConfig
+
 	ended := make(chan error, 1)
 	go func() { ended <- svc.Run(t.Context()) }()
 	t.Cleanup(func() { noError(t, <-ended) })
@@ -117,6 +126,7 @@ func (s *compatSite) call(method, url, token, body string) (code int, answer str
 	noError(s.t, err)
 	req.Header.Set("Authorization", "Bearer "+token)
 	req.Header.Set("Content-Type", "application/json; charset=utf-8")
+	req.Header.Set("Accept", "application/json, text/event-stream") // MCP asks for both
 	slackdouble.Sign(req.Header, siteSecret, body, time.Now())
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {

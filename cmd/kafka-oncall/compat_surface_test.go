@@ -42,7 +42,7 @@ func (p program) run(args ...string) result {
 // a corrected verdict breaks no promise.
 func probeToday(t *testing.T) surface {
 	s, site := surface{}, newCompatSite(t, time.Now())
-	site.configure(site.sqlite(), apiSection, signedEnv)
+	site.configure(site.sqlite(), apiSection+"\n"+reloadSection, signedEnv)
 	registry := site.serveToday(time.Now)
 	site.openIncident()
 	s.probe(site, func(stdin io.Reader, stdout, stderr io.Writer, args ...string) int {
@@ -210,6 +210,7 @@ func (s surface) probeRoutes(site *compatSite) {
 		"GET /-/healthy": "", "GET /-/ready": "", "GET /metrics": "", "POST /webhook/alertmanager": site.webhook(time.Time{}),
 		"POST /api/v1/diagnose": `{"cluster":"prod","broker":0}`, "GET /api/v1/incidents": "", "GET /api/v1/incidents/{id}": "",
 		"GET /api/v1/changes": "", "POST /slack/events": `{"type":"url_verification"}`, "POST /slack/commands": "", "POST /slack/interactivity": "payload={}",
+		"POST /-/reload": "", "PUT /-/reload": "", "POST /mcp": `{"jsonrpc":"2.0","id":1,"method":"tools/list"}`,
 	} {
 		code, answer := site.request(strings.Replace(route, "{id}", id, 1), body)
 		if code == http.StatusOK {

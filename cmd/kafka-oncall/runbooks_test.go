@@ -2,6 +2,8 @@ package main
 
 import (
 	"archive/zip"
+	"bytes"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -163,7 +165,7 @@ func TestLinksOfPlaybooksLeadToTheManual(t *testing.T) {
 	}
 }
 
-// Copies of a release's playbooks have no conditions in words.
+// Copies of the playbooks of 8b889a59 and earlier have no conditions in words.
 func TestCompatOldPlaybooksReadAsRunbooks(t *testing.T) {
 	forEachFixture(t, "playbooks.zip", func(t *testing.T, file string) {
 		archive, err := zip.OpenReader(file)
@@ -177,9 +179,11 @@ func TestCompatOldPlaybooksReadAsRunbooks(t *testing.T) {
 		}
 		own := 0
 		for _, p := range set.List() {
-			if !strings.Contains(string(set.Source(p.Class)), "\n    if: ") {
+			source, err := fs.ReadFile(archive, string(p.Class)+".yaml")
+			if err == nil && bytes.Equal(set.Source(p.Class), source) {
 				own++
 			}
+
 			runbook, _ := set.Runbook(p.Class)
 			for _, s := range runbook.Sections {
 				for _, item := range s.Items {

@@ -28,15 +28,18 @@ import (
 var releaseDir = flag.String("release", "", "folder with a release's binary kafka-oncall, named like the release")
 
 func TestRecordReleaseOutages(t *testing.T) {
-	for _, kind := range []outageKind{acknowledgedOutage, watcherOutage, taughtOutage} {
+	for _, kind := range []outageKind{acknowledgedOutage, watcherOutage, taughtOutage, pagedOutage} {
 		t.Run(string(kind)+"/sqlite", func(t *testing.T) {
 			t.Parallel()
 			file := filepath.Join(t.TempDir(), "bot.db")
-			recordOutage(t, kind, database{address: file}, string(kind)+".sqlite.thread.json")
+			recorded := recordOutage(t, kind, database{address: file}, string(kind)+".sqlite.thread.json")
 			if log, err := os.Stat(file + "-wal"); err == nil && log.Size() > 0 {
 				t.Fatal("the release left a part of its database in the write-ahead log")
 			}
 			writeFixture(t, string(kind)+".sqlite.db.gz", readFixture(t, file))
+			if kind == pagedOutage {
+				recordExportedEvidence(t, file, findShopIncident(recorded.Pages))
+			}
 		})
 		t.Run(string(kind)+"/postgres", func(t *testing.T) {
 			t.Parallel()
@@ -50,8 +53,8 @@ func TestRecordReleaseOutages(t *testing.T) {
 	}
 }
 
-// recordOutage runs the release until it has mentioned somebody and got the kind's answer, and writes the thread.
-func recordOutage(t *testing.T, kind outageKind, store database, name string) {
+// recordOutage runs the release through the kind's story, and writes the threads.
+func recordOutage(t *testing.T, kind outageKind, store database, name string) recordedOutage {
 	// A group that closed before the bot's first start may be a job, and mentions nobody. So that start comes first, and sees no Kafka.
 	silent := listenOnLoopback(t).Addr().(*net.TCPAddr).Port
 	_, stop := beginOutage(t, kind, silent, startSlackOnLoopback).startRelease(store, silent)
@@ -63,24 +66,18 @@ func recordOutage(t *testing.T, kind outageKind, store database, name string) {
 	go s.kafka.Serve(broker)
 	addr, stop := s.startRelease(store, kafkaPort)
 	s.await("readiness", func() bool { _, ok := fetchPage("http://" + addr + "/-/ready"); return ok })
-	if kind == acknowledgedOutage {
-		resp, err := http.DefaultClient.Do(s.newAlertRequest(addr, time.Time{}))
-		check(t, err)
-		check(t, resp.Body.Close())
-	}
-	s.await("a mention", func() bool { return s.countMentions() > 0 })
-	if kind == acknowledgedOutage {
-		s.press("acknowledge")
-		s.await("the acknowledgement", func() bool { return s.cardOffers("release") })
-	}
-	var changes []json.RawMessage
-	if kind == taughtOutage {
-		s.typeCommand(jobOrder)
-		s.await("the offer to make it a job", func() bool { return s.pressInAnswer("daily job") })
-		s.await("the card to close", func() bool { return !s.cardOffers("acknowledge") })
-		s.changeTopics()
-		server := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})
-		s.await("both changes", func() bool { changes = s.listChanges(server); return len(changes) == 2 })
+
+	recorded := recordedOutage{Began: s.began}
+	server := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})
+	switch kind {
+	case acknowledgedOutage:
+		s.playAcknowledged(addr)
+	case watcherOutage:
+		s.awaitMention()
+	case taughtOutage:
+		recorded.Changes = s.playTaught(server)
+	case pagedOutage:
+		recorded.Incidents = s.playPaged(server)
 	}
 	s.await("an empty outbox", func() bool {
 		page, _ := fetchPage("http://" + addr + "/metrics")
@@ -88,13 +85,51 @@ func recordOutage(t *testing.T, kind outageKind, store database, name string) {
 	})
 	stop()
 
-	data, err := json.Marshal(recordedOutage{Began: s.began, Stopped: time.Now().UTC(), Messages: s.listMessages(), Changes: changes})
+	recorded.Stopped = time.Now().UTC()
+	recorded.Messages = s.listWorkspace()
+	if kind == pagedOutage {
+		recorded.Pages = s.shop.pager.list()
+	}
+	data, err := json.Marshal(recorded)
 	check(t, err)
 	writeFixture(t, name, append(data, '\n'))
+	return recorded
+}
+
+func (s *outageSite) awaitMention() {
+	s.await("a mention", func() bool { return s.countMentions() > 0 })
+}
+
+func (s *outageSite) playAcknowledged(addr string) {
+	resp, err := http.DefaultClient.Do(s.newAlertRequest(addr, time.Time{}))
+	check(s.t, err)
+	check(s.t, resp.Body.Close())
+	s.awaitMention()
+
+	s.press("acknowledge")
+	s.await("the acknowledgement", func() bool { return s.cardOffers("release") })
+}
+
+func (s *outageSite) playTaught(server http.Handler) (changes []json.RawMessage) {
+	s.awaitMention()
+	s.typeCommand(jobOrder)
+	s.await("the offer to make it a job", func() bool { return s.pressInAnswer("daily") })
+	s.await("the card to close", func() bool { return !s.cardOffers("acknowledge") })
+
+	s.changeTopics()
+	s.await("both changes", func() bool {
+		changes = s.listChanges(server)
+		return len(changes) == 2
+	})
+	return changes
 }
 
 // startRelease returns once the release's server listens.
 func (s *outageSite) startRelease(store database, kafkaPort int) (addr string, stop func()) {
+	if s.kind == pagedOutage {
+		s.serveAlertmanager()
+	}
+
 	t, free := s.t, listenOnLoopback(s.t)
 	addr = free.Addr().String()
 	release := exec.CommandContext(t.Context(), filepath.Join(*releaseDir, "kafka-oncall"), "serve", "--config", s.writeConfig(store, addr, kafkaPort))

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
@@ -33,6 +34,8 @@ const (
 	watcherOutage outageKind = "watcher"
 	// taughtOutage was found by the watcher, and closed by saying that its group is a job. The journal has changes.
 	taughtOutage outageKind = "taught"
+	// pagedOutage is planned work. Beside it, a team's group has an outage with a page, a pasted log and a note.
+	pagedOutage outageKind = "paged"
 )
 
 // recordedOutage is what Slack held when a release's database was copied.
@@ -42,9 +45,12 @@ type recordedOutage struct {
 	Messages       []*slackdouble.Message
 	// Changes is the release's own list of its journal, for taughtOutage.
 	Changes []json.RawMessage `json:",omitempty"`
+	// Pages is what Alertmanager held, and Incidents the release's own account of its incidents, for pagedOutage.
+	Pages     []alertmanager.Postable `json:",omitempty"`
+	Incidents []incidentAccount       `json:",omitempty"`
 }
 
-// outageSite is a Kafka whose only group has lost all members, and a Slack, for any version of the bot.
+// outageSite is a Kafka whose group billing has lost all members, and a Slack, for any version of the bot.
 type outageSite struct {
 	t     *testing.T
 	kind  outageKind
@@ -52,6 +58,8 @@ type outageSite struct {
 	kafka *scriptedkafka.Cluster
 	group *scriptedkafka.Group
 	slack *slackdouble.Server
+	// shop is nil but for pagedOutage.
+	shop *shopTeam
 }
 
 // beginOutage stops the group now. Recorded databases hold its offsets, so the script never changes.
@@ -62,14 +70,23 @@ func beginOutage(t *testing.T, kind outageKind, kafkaPort int, startSlack func(s
 		s.kafka.CreateTopic("audit", 1, 0)
 	}
 	s.group = s.kafka.AddGroup("billing", "orders", 2, 100, s.began.Add(-2*time.Hour))
+	var workspace slackdouble.Options
+	if kind == pagedOutage {
+		s.shop = addShopTeam(s.kafka, s.began)
+		workspace = slackdouble.NewCompany()
+	}
 	s.group.Hang(2)
 	s.group.Leave(2)
+	runUntilCleanup(t, s.kafka)
 
 	limits := slackdouble.DefaultLimits()
 	limits.PostEvery = 0
-	var err error
+	workspace.Limits = &limits
 	// With a clock that stands still, messages that are posted again get their old timestamps.
-	s.slack, err = startSlack(slackdouble.Options{Limits: &limits, Stamp: func() time.Time { return s.began }})
+	workspace.Stamp = func() time.Time { return s.began }
+
+	var err error
+	s.slack, err = startSlack(workspace)
 	check(t, err)
 	t.Cleanup(s.slack.Close)
 	return s
@@ -81,7 +98,7 @@ func (s *outageSite) changeTopics() {
 	s.kafka.CreateTopic("audit", 4, 0)
 }
 
-// writeConfig returns the path of a configuration that every release since dae5f34f accepts.
+// writeConfig returns the path of a configuration that every release with this kind of outage accepts.
 func (s *outageSite) writeConfig(store database, listen string, kafkaPort int) string {
 	dir := s.t.TempDir()
 	text := fmt.Sprintf(`listen: %q
@@ -95,6 +112,9 @@ clusters: [{name: prod, kafka: {bootstrap_servers: ["127.0.0.1:%d"]}, watch: {op
 `, listen, store.address, slackdouble.DefaultChannel, onCall, s.slack.APIURL(), kafkaPort, s.kind != acknowledgedOutage)
 	if store.password != "" {
 		text += "store_password_file: password\n"
+	}
+	if s.shop != nil {
+		text += s.shop.describeConfig()
 	}
 	for name, content := range map[string]string{"config.yaml": text, "token": webhookToken, "password": store.password} {
 		check(s.t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600))
@@ -130,16 +150,23 @@ func (s *outageSite) newPost(url, token, body string) *http.Request {
 	return req
 }
 
+// askAPI returns a server's answer to a GET.
+func (s *outageSite) askAPI(server http.Handler, path string) []byte {
+	request := httptest.NewRequest(http.MethodGet, path, nil)
+	request.Header.Set("Authorization", "Bearer "+webhookToken)
+
+	answer := httptest.NewRecorder()
+	server.ServeHTTP(answer, request)
+	if answer.Code != http.StatusOK {
+		s.t.Fatalf("GET %s: %d %s", path, answer.Code, answer.Body)
+	}
+	return answer.Body.Bytes()
+}
+
 // listChanges asks a server for all changes in its journal.
 func (s *outageSite) listChanges(server http.Handler) []json.RawMessage {
-	req, answer := httptest.NewRequest(http.MethodGet, "/api/v1/changes", nil), httptest.NewRecorder()
-	req.Header.Set("Authorization", "Bearer "+webhookToken)
-	server.ServeHTTP(answer, req)
-	if answer.Code != http.StatusOK {
-		s.t.Fatalf("GET /api/v1/changes: %d %s", answer.Code, answer.Body)
-	}
 	var report struct{ List []json.RawMessage }
-	check(s.t, json.Unmarshal(answer.Body.Bytes(), &report))
+	check(s.t, json.Unmarshal(s.askAPI(server, "/api/v1/changes"), &report))
 	return report.List
 }
 
@@ -150,16 +177,19 @@ func (s *outageSite) typeCommand(text string) {
 
 // listAnswers returns what the asker sees in the channel, beside the first thread.
 func (s *outageSite) listAnswers() []*slackdouble.Message {
-	root := s.listMessages()[0]
-	public := slices.DeleteFunc(s.slack.Messages(root.Channel), func(m *slackdouble.Message) bool { return m.TS == root.TS || m.ThreadTS == root.TS })
-	return append(public, s.slack.PrivateTo(slackdouble.DefaultUser, root.Channel)...)
+	public := s.slack.Messages(slackdouble.DefaultChannel)
+	if len(public) > 0 {
+		root := public[0].TS
+		public = slices.DeleteFunc(public, func(m *slackdouble.Message) bool { return m.TS == root || m.ThreadTS == root })
+	}
+	return append(public, s.slack.PrivateTo(slackdouble.DefaultUser, slackdouble.DefaultChannel)...)
 }
 
-// pressInAnswer presses the first button whose label has these words.
+// pressInAnswer presses the first button whose label has these words, in any case.
 func (s *outageSite) pressInAnswer(words string) (found bool) {
 	for _, m := range s.listAnswers() {
 		for _, b := range m.Buttons() {
-			if strings.Contains(b.Label, words) {
+			if strings.Contains(strings.ToLower(b.Label), strings.ToLower(words)) {
 				_, err := s.slack.Click(slackdouble.DefaultUser, m.Channel, m.TS, b.Label)
 				check(s.t, err)
 				return true
@@ -178,6 +208,21 @@ func (s *outageSite) listMessages() []*slackdouble.Message {
 	return s.slack.Thread(all[0].Channel, all[0].TS)
 }
 
+// listWorkspace returns the threads of all channels, in the order in which their messages were posted.
+func (s *outageSite) listWorkspace() []*slackdouble.Message {
+	var all []*slackdouble.Message
+	for _, channel := range []string{slackdouble.DefaultChannel, shopChannel} {
+		for _, root := range s.slack.Messages(channel) {
+			if root.ThreadTS == "" {
+				all = append(all, s.slack.Thread(channel, root.TS)...)
+			}
+		}
+	}
+
+	slices.SortFunc(all, func(a, b *slackdouble.Message) int { return strings.Compare(a.TS, b.TS) })
+	return all
+}
+
 func (s *outageSite) cardOffers(action string) bool {
 	all := s.listMessages()
 	return len(all) > 0 && slices.ContainsFunc(all[0].Buttons(), func(b slackdouble.Button) bool { return b.ActionID == action })
@@ -189,10 +234,14 @@ func (s *outageSite) press(action string) {
 	check(s.t, err)
 }
 
-// countMentions counts the thread's messages that name whoever is on call.
-func (s *outageSite) countMentions() (n int) {
-	for _, m := range s.listMessages() {
-		if s.names(m, onCall) {
+// countMentions counts the messages that name whoever is on call.
+func (s *outageSite) countMentions() int {
+	return s.countMentionsOf(onCall)
+}
+
+func (s *outageSite) countMentionsOf(user string) (n int) {
+	for _, m := range s.listWorkspace() {
+		if s.names(m, user) {
 			n++
 		}
 	}

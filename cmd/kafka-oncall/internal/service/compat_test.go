@@ -9,11 +9,13 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/evidencefile"
@@ -33,7 +35,10 @@ func TestCompatSQLiteOutages(t *testing.T) {
 // continueOutages upgrades each release in the middle of its recorded outages, in fake time.
 func continueOutages(t *testing.T, engine, extension string, restore func(*testing.T, []byte) database) {
 	for kind, goOn := range map[outageKind]func(*upgrade){
-		acknowledgedOutage: (*upgrade).continueAcknowledged, watcherOutage: (*upgrade).continueWatched, taughtOutage: (*upgrade).continueTaught,
+		acknowledgedOutage: (*upgrade).continueAcknowledged,
+		watcherOutage:      (*upgrade).continueWatched,
+		taughtOutage:       (*upgrade).continueTaught,
+		pagedOutage:        (*upgrade).continuePaged,
 	} {
 		files, err := filepath.Glob(filepath.Join(releasesDir, "*", string(kind)+"."+engine+extension))
 		if err != nil || len(files) == 0 {
@@ -75,6 +80,13 @@ func startUpgrade(t *testing.T, kind outageKind, recorded recordedOutage, store 
 	u := &upgrade{outageSite: beginOutage(t, kind, kafkaPort, slackdouble.StartInMemory), recorded: recorded}
 	u.restoreMessages(recorded.Messages)
 	u.mentions = u.countMentions()
+	var neighbours []func(*bot.Deps)
+	if kind == pagedOutage {
+		u.shop.evictConsumers(u.began)
+		u.shop.pager.alerts = slices.Clone(recorded.Pages)
+		neighbours = append(neighbours, u.shop.connectInMemory)
+	}
+
 	time.Sleep(time.Until(recorded.Stopped.Add(time.Minute)))
 	if kind == taughtOutage {
 		u.changeTopics()
@@ -93,7 +105,7 @@ func startUpgrade(t *testing.T, kind outageKind, recorded recordedOutage, store 
 	check(t, err)
 	cfg.Server.StorePassword, err = cfg.StorePassword()
 	check(t, err)
-	u.service = serveInMemory(t, cfg, u.kafka)
+	u.service, _ = startServer(t, cfg, u.kafka, neighbours...)
 	return u
 }
 
@@ -111,7 +123,7 @@ func (u *upgrade) restoreMessages(messages []*slackdouble.Message) {
 			resp, err := transport.RoundTrip(u.newPost(u.slack.APIURL()+"chat.postMessage", slackdouble.DefaultBotToken, body))
 			check(u.t, err)
 			check(u.t, resp.Body.Close())
-			all := u.listMessages()
+			all := u.listWorkspace()
 			if len(all) != i+1 || all[i].TS > m.TS {
 				u.t.Fatalf("message %s could not be restored", m.TS)
 			}
@@ -186,15 +198,7 @@ func (u *upgrade) continueTaught() {
 	u.expect(strings.Contains(list, "daily job") && strings.Contains(list, slackdouble.DefaultUser), "the list to name the daily job, and who said so: "+list)
 	u.expect(u.pressInAnswer("Undo"), "a button that undoes the lesson")
 	time.Sleep(10 * time.Minute)
-	mentions := 0
-	for _, root := range u.slack.Messages(slackdouble.DefaultChannel) {
-		for _, m := range u.slack.Thread(root.Channel, root.TS) {
-			if u.names(m, onCall) {
-				mentions++
-			}
-		}
-	}
-	u.expect(mentions > u.mentions, "a mention once the group is no job any more")
+	u.expect(u.countMentions() > u.mentions, "a mention once the group is no job any more")
 }
 
 // expectJournal wants the release's changes as it listed them, each once, and then that of the downtime.
@@ -257,13 +261,13 @@ func (u *upgrade) expectOneThread() {
 	}
 }
 
-// expect ends the test with the thread as it stands.
+// expect ends the test with the threads as they stand.
 func (u *upgrade) expect(holds bool, what string) {
 	u.t.Helper()
 	if holds {
 		return
 	}
-	for _, m := range u.listMessages() {
+	for _, m := range u.listWorkspace() {
 		u.t.Logf("%s\n%s", m.TS, m.Terminal())
 	}
 	u.t.Fatalf("%v into the outage, want %s", time.Since(u.began).Round(time.Second), what)
