@@ -26,12 +26,13 @@ run_tests() {
 
 have() { command -v "$1" >/dev/null 2>&1; }
 
+# install_packages adds what the scripts here and their tests call, beyond Debian's base system, Go and micromamba.
 install_packages() {
   local packages=() log
   have prometheus && have promtool      || packages+=(prometheus)
   have prometheus-alertmanager          || packages+=(prometheus-alertmanager)
   have initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || packages+=(postgresql)
-  have java                             || packages+=(openjdk-17-jre-headless)
+  have java && have javac               || packages+=(openjdk-17-jdk-headless)
   have mvn                              || packages+=(maven)
   have node                             || packages+=(nodejs)
   have npm                              || packages+=(npm)
@@ -39,6 +40,12 @@ install_packages() {
   have bwrap                            || packages+=(bubblewrap)
   have busybox                          || packages+=(busybox-static)
   have systemd-analyze                  || packages+=(systemd)
+  have xz                               || packages+=(xz-utils)
+  have strace                           || packages+=(strace)
+  have git                              || packages+=(git)
+  have make                             || packages+=(make)
+  have gcc                              || packages+=(gcc libc6-dev) # for the race detector
+  python3 -m pip --version &>/dev/null  || packages+=(python3 python3-pip)
   if ((${#packages[@]})); then
     apt-get update -qq
     log=$(DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}" 2>&1) || { tail -20 <<<"$log"; exit 1; }

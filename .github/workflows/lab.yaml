@@ -38,7 +38,6 @@ jobs:
       - uses: actions/setup-node@v6
         with: {node-version: 22}
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless python3-pip python3-venv
       - run: .ci/lab install
       - run: .ci/lab "$NAME"
         env:

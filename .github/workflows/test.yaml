@@ -35,6 +35,4 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with: {init-shell: none}
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # The lab compiles its Java clients.
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless
       - run: .ci/run
