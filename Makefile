@@ -12,7 +12,7 @@ TAGS     = $(shell grep -rh --include='*.go' '^//go:build' . | cut -d' ' -f2- | 
 UNTAGGED = $(sort $(dir $(shell grep -rlE --include='*.go' '^//go:build.*!' .)))
 BENCHED  = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func Benchmark' .)))
 
-.PHONY: help build test vet lint fmt update demo simulate e2e soak bench bench-smoke release image manifests chart-e2e rules fuzz clean
+.PHONY: help build test test-long vet lint fmt update demo simulate e2e soak bench bench-smoke release image manifests chart-e2e rules fuzz clean
 
 help: ## list the verbs
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "%-12s %s\n",$$1,$$2}' $(MAKEFILE_LIST)
@@ -20,8 +20,11 @@ help: ## list the verbs
 build: ## static binary in bin/
 	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o $(BIN) ./cmd/kafka-oncall
 
-test: ## all tests that need only Go
-	$(GO) test -race -shuffle=on ./...
+test: ## go test ./... with the race detector
+	$(GO) test -race -shuffle=on -timeout 1h ./...
+
+test-long: ## go test ./... with the long simulations, the scores of the whole corpus and all generated inputs
+	$(GO) test -tags long -timeout 1h ./...
 
 vet: ## go vet, with all build tags
 	$(GO) vet -tags $(TAGS) ./...
@@ -37,14 +40,14 @@ fmt: ## format the code
 	$(LINT) fmt ./...
 
 update: ## rewrite golden files; read the diff by eye
-	$(GO) test ./internal/rigs/synthetic -update
-	$(GO) test ./diagnose/offsets ./diagnose/rules ./playbooks ./bot ./bot/slack ./cmd/kafka-oncall ./internal/rigs/score ./lab -update
+	$(GO) test -tags long ./internal/rigs/synthetic -update
+	$(GO) test -tags long -timeout 1h ./diagnose/offsets ./diagnose/rules ./playbooks ./bot ./bot/slack ./cmd/kafka-oncall ./internal/rigs/score ./lab -update
 
 demo: ## the main job, with no Kafka, Prometheus or Slack
 	$(GO) run ./cmd/kafka-oncall demo
 
 simulate: ## score the bot on drawn consumer groups in fake time: SEEDS=1-10, or SEEDS=7 GROUP=search09
-	cd cmd/kafka-oncall/internal/service && $(GO) test -run '^TestSimulator$$' -timeout 0 -seeds '$(or $(SEEDS),1-10)' -group '$(GROUP)' -by '$(BY)' -responders=$(or $(RESPONDERS),true) -mishaps=$(or $(MISHAPS),false) $(if $(TRANSCRIPT),-transcript)
+	cd cmd/kafka-oncall/internal/service && $(GO) test -tags long -run '^TestSimulator$$' -timeout 0 -seeds '$(or $(SEEDS),1-10)' -group '$(GROUP)' -by '$(BY)' -responders=$(or $(RESPONDERS),true) -mishaps=$(or $(MISHAPS),false) $(if $(TRANSCRIPT),-transcript)
 
 rules: ## check and test the Prometheus rules and Alertmanager's routes (needs promtool and amtool)
 	promtool check rules deploy/prometheus/rules-brokers.yaml deploy/prometheus/rules-groups.yaml deploy/prometheus/rules-clients.yaml deploy/prometheus/rules-bot.yaml

@@ -84,7 +84,7 @@ func BenchmarkWeek(b *testing.B) {
 	if os.Getenv("KAFKA_ONCALL_BENCH_WEEK") == "" {
 		b.Skip("it takes half an hour: set KAFKA_ONCALL_BENCH_WEEK=1")
 	}
-	cmd := exec.CommandContext(b.Context(), "go", strings.Fields("test -count 1 -timeout 0 -v -run ^TestWeek$ ../cmd/kafka-oncall/internal/service -full-week -day 24h")...)
+	cmd := exec.CommandContext(b.Context(), "go", strings.Fields("test -tags long -count 1 -timeout 0 -v -run ^TestWeek$ ../cmd/kafka-oncall/internal/service -full-week -day 24h")...)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	if err := cmd.Run(); err != nil {
 		b.Fatal(err)

@@ -26,6 +26,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/nosync"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/testgc"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -171,7 +172,7 @@ var template []byte
 func TestMain(m *testing.M) {
 	testgc.Relax()
 	nosync.Install()
-	if flag.Parse(); testing.Short() {
+	if flag.Parse(); !sample.IsWhole() {
 		runtime.GOMAXPROCS(1) // on fake time, more threads mostly wake each other
 	}
 	dir, err := os.MkdirTemp("", "bot")

@@ -72,6 +72,9 @@ func TestSlackFindsAPlaybookByWhatItLists(t *testing.T) {
 		answers := map[string]string{}
 		for _, p := range r.server.deps.Playbooks.List() {
 			for _, term := range slices.Concat(p.Symptoms.Errors, p.Symptoms.Alerts, p.Symptoms.Names) {
+				if !sample.Has(term, 6) {
+					continue
+				}
 				for _, typed := range []string{"playbook " + term, term} {
 					if answers[typed] == "" {
 						answers[typed] = allWords(r.answerTo(typed))

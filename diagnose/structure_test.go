@@ -27,7 +27,7 @@ const maxLoop = 20
 // TestStructure prints how the files below diagnose hang together, and fails where too
 // many of them can only be read together: run it with -v to see the figures.
 func TestStructure(t *testing.T) {
-	sample.NeedsAll(t)
+	sample.SkipLong(t)
 	all := readSources(t)
 	rules := all.without("collect", "offsets", "logs")
 	t.Log("without collect, offsets and logs:", rules.figures())

@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/subjects"
 )
 
@@ -33,11 +32,15 @@ func afterChanges(d diagnose.Diagnosis, changes ...diagnose.Change) diagnose.Dia
 }
 
 func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
-	sample.NeedsAll(t)
-	set, all := defaultSet(t), corpus(t)
+	set := defaultSet(t)
+	names, err := listCases("slow-batch/*")
+	if err != nil {
+		t.Fatal(err)
+	}
 	var hang diagnose.Diagnosis
-	for name, d := range all {
-		if d.Primary().Class == diagnose.SlowBatch && strings.HasPrefix(name, "slow-batch/") && (hang.At.IsZero() || d.At.Before(hang.At)) {
+	for _, name := range names {
+		d := diagnosisOf(t, name)
+		if d.Primary().Class == diagnose.SlowBatch && (hang.At.IsZero() || d.At.Before(hang.At)) {
 			hang = d
 		}
 	}
@@ -105,7 +108,7 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 			t.Errorf("%s: it still hangs, and the step worked: %t, %v", name, worked, err)
 		}
 	}
-	if first, _ := set.Next(afterChanges(all["stuck-partition/live-poison"], quota("*", "", "2048")), nil); first.ID == changeStepID {
+	if first, _ := set.Next(afterChanges(diagnosisOf(t, "stuck-partition/live-poison"), quota("*", "", "2048")), nil); first.ID == changeStepID {
 		t.Error("a change displaces the step of a known cause")
 	}
 	stale := afterChanges(hang, quota("*", "", "2048"))

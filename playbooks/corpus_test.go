@@ -22,7 +22,7 @@ import (
 // corpusDir is the classifier's corpus: real and synthetic evidence by class.
 const corpusDir = "../diagnose/testdata/corpus"
 
-// corpus classifies every case of the corpus, once for all tests; under -short, a sample.
+// corpus classifies a sample of the corpus, once for all tests; with the build tag long, every case.
 func corpus(t *testing.T) map[string]diagnose.Diagnosis {
 	t.Helper()
 	all, err := classified()
@@ -73,7 +73,7 @@ var classified = sync.OnceValues(func() (judgedCases, error) {
 	names, err := listCases("*/*")
 	out := judgedCases{map[string]diagnose.Diagnosis{}, map[string][]string{}, map[string]diagnose.Group{}}
 	for _, name := range names {
-		if !sample.Has(name, 24) {
+		if !sample.Has(name, 8) {
 			continue
 		}
 		e, err := readEvidence(filepath.Join(corpusDir, name, "case.json"))

@@ -5,11 +5,9 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 func TestAnswersFitAnIncidentThatHasEnded(t *testing.T) {
-	sample.NeedsAll(t)
 	set := defaultSet(t)
 	offline := diag(diagnose.BrokerDown, diagnose.Confirmed, "broker 3")
 	offline.Findings[0].Impact = &diagnose.Impact{Offline: 2}
@@ -19,9 +17,9 @@ func TestAnswersFitAnIncidentThatHasEnded(t *testing.T) {
 		view        View
 		asked, want string
 	}{
-		{viewIn(set, corpus(t)["restart-burst/over"], "ended"), "is it fixed?", "nothing needed fixing"},
-		{viewIn(set, corpus(t)["cache-thrash/waves"], "ended"), "is it fixed?", "I didn't see a fix"},
-		{viewIn(set, corpus(t)["quiet/broker"], "ended"), "is it fixed?", "I didn't see a fix"},
+		{viewIn(set, diagnosisOf(t, "restart-burst/over"), "ended"), "is it fixed?", "nothing needed fixing"},
+		{viewIn(set, diagnosisOf(t, "cache-thrash/waves"), "ended"), "is it fixed?", "I didn't see a fix"},
+		{viewIn(set, diagnosisOf(t, "quiet/broker"), "ended"), "is it fixed?", "I didn't see a fix"},
 		{viewIn(set, offline, "over"), "is it fixed?", "I saw no fix"},
 		{helped, "is it fixed?", "whether your last step removed its cause"},
 		{viewIn(set, offline, "ailing"), "is data lost?", "this fails writes to 2 partitions"},
@@ -37,7 +35,7 @@ func TestMoreMarksAStepAsNextOnlyWhereTheCardShowsOne(t *testing.T) {
 	set := defaultSet(t)
 	for _, name := range []string{"cache-thrash/waves", "restart-burst/over", "poll-interval/aiokafka"} {
 		for _, phase := range []string{"firing", "ailing", "better", "ended", "over", "fixed"} {
-			v := viewIn(set, corpus(t)[name], phase)
+			v := viewIn(set, diagnosisOf(t, name), phase)
 			if marked, shown := strings.Contains(show(More(v)), "(next)"), len(Root(v).Next) > 0; marked != shown {
 				t.Errorf("%s, %s: More marks a step: %t, the card shows one: %t", name, phase, marked, shown)
 			}

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // replyLines returns the first reply of a diagnosis, each line behind its title.
@@ -97,9 +96,8 @@ func TestAQuotedCitationIsMarked(t *testing.T) {
 }
 
 func TestThrashingIsRuledOutOnlySoFarUntilTheBurstIsConfirmed(t *testing.T) {
-	sample.NeedsAll(t)
 	for name, want := range map[string]string{"restart-burst/back-since-the-scrape": "cache thrashing so far: ", "restart-burst/over": "cache thrashing: "} {
-		d := corpus(t)[name]
+		d := diagnosisOf(t, name)
 		if got := show(Thread(View{Diagnosis: &d})); !strings.Contains(got, want) {
 			t.Errorf("%s lacks %q:\n%s", name, want, got)
 		}

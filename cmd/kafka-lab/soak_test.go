@@ -115,7 +115,7 @@ func TestSoakAndReplayAgree(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if cases++; cases > 10 && testing.Short() {
+		if cases++; cases > 10 && !sample.IsWhole() {
 			break
 		}
 		d := rules.Classify(c.Evidence, diagnose.DefaultLimits())

@@ -216,7 +216,7 @@ func recordedOpen(t *testing.T) map[string]openFigures {
 // Questions that nobody chose are answered as well as they were, and never wrongly
 // without a doubt. Better answers fail nothing: -update records them.
 func TestAccuracyOnOpenQuestions(t *testing.T) {
-	sample.NeedsAll(t)
+	sample.SkipLong(t)
 	got := scoreOpen(t)
 	for name, f := range got {
 		t.Logf("%s: %+v", name, f)

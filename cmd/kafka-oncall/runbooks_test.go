@@ -65,6 +65,9 @@ func TestTheTerminalFindsAPlaybookByWhatItLists(t *testing.T) {
 	for _, p := range builtInPlaybooks(t).List() {
 		leads := regexp.MustCompile("· " + string(p.Class) + "\n|• `" + string(p.Class) + "`: ")
 		for _, term := range slices.Concat(p.Symptoms.Errors, p.Symptoms.Alerts, p.Symptoms.Names, p.Settings()) {
+			if !sample.Has(term, 6) {
+				continue
+			}
 			if r := cli(t, nil, nil, append([]string{"explain"}, strings.Fields(term)...)...); r.code != exitQuiet || !leads.MatchString(r.stdout) {
 				t.Errorf("%s doesn't lead to %s: exit code %d\n%s%s", term, p.Class, r.code, r.stdout, r.stderr)
 			}

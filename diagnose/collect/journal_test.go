@@ -2,11 +2,9 @@ package collect
 
 import (
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -17,7 +15,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
 )
 
 var wholeCluster = diagnose.Surroundings{Subject: diagnose.Entity{Kind: diagnose.EntityCluster}}
@@ -167,47 +164,6 @@ func TestSecretsStayOutOfTheJournal(t *testing.T) {
 	if got := maskSetting(kmsg.DescribeConfigsResponseResourceConfig{Name: "delegation.token.expiry.time.ms", Value: new("1000")}); got != "1000" {
 		t.Errorf("a number is shown as %q", got)
 	}
-}
-
-func TestTheJournalOfALargeCluster(t *testing.T) {
-	if testing.Short() {
-		t.Skip("100,000 partitions")
-	}
-	inFakeTime(t, func(t *testing.T) {
-		kafka := newLarge(scriptedkafka.Size{Brokers: 30, Topics: 5000, Groups: 3000, Mirrors: 10}, 0)
-		_, w := watchScripted(t, KafkaOptions{Dialer: kafka.Dial}, kafka.Run)
-		heap := func() int64 {
-			var m runtime.MemStats
-			synctest.Wait() // a reading that is under way holds memory too
-			runtime.GC()
-			runtime.GC() // pools keep their buffers for one more cycle
-			runtime.ReadMemStats(&m)
-			return int64(m.HeapAlloc)
-		}
-		runJournal(t, w)
-		time.Sleep(time.Minute)
-		w.Look(t.Context())
-		kafka.TakeUsage()
-		const minutes = 8
-		for minute := range minutes {
-			time.Sleep(time.Minute)
-			for _, c := range w.Journal().Coverage(wholeCluster, time.Now()) {
-				isRead := slices.Contains([]diagnose.Aspect{diagnose.AspectTopicSettings, diagnose.AspectBrokerSettings, diagnose.AspectQuotas}, c.Aspect)
-				if isRead && minute >= 3 && (!c.OK() || time.Since(c.AsOf) > 4*time.Minute) {
-					t.Errorf("minute %d: %+v", minute, c)
-				}
-			}
-		}
-		bytes := kafka.TakeUsage().Sum().Bytes / minutes
-		c, err := w.Journal().Checkpoint()
-		stored, with := len(c.Readings), heap()
-		w.Journal().Close()
-		memory := with - heap()
-		t.Logf("%d kB a minute, %d kB of heap, a checkpoint of %d kB", bytes/1e3, memory/1e3, stored/1e3)
-		if err != nil || bytes > 27e6/4 || memory > 20<<20 { // the collector lets the heap grow to twice what is live
-			t.Errorf("%d bytes a minute, %d of heap, %v", bytes, memory, err)
-		}
-	})
 }
 
 func TestTheJournalNoticesMoreAndLargerRecords(t *testing.T) {

@@ -21,7 +21,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // watch starts a watcher that ends with the test.
@@ -412,97 +411,6 @@ func TestTwoWatchersShareARegistry(t *testing.T) {
 	}
 	if _, err := NewWatcher(WatcherConfig{Cluster: "a", Registerer: reg}, nil, quiet()); err == nil {
 		t.Error("the same cluster twice was accepted")
-	}
-}
-
-// Storms must not eat the memory: 2,000 groups that change at every look.
-func TestWatcherMemoryInAStorm(t *testing.T) {
-	sample.NeedsAll(t)
-	w := &Watcher{habits: map[string]*habitLearner{}, cfg: WatcherConfig{}.withDefaults(), log: quiet(), groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{}, episodes: episodes{}}
-	w.metrics, _ = newWatcherMetrics("c", nil)
-	now := time.Unix(100000, 0).UTC()
-	w.cfg.Now = func() time.Time { return now }
-	before := heapMB()
-	for round := range 70 {
-		s := &sweep{at: now, topo: &topology{at: now}, brokers: []brokerSweep{{id: 1, list: ok("x", now)}}, groups: map[string]*sweptGroup{}}
-		for i := range 2000 {
-			g := &sweptGroup{listedGroup: listedGroup{id: fmt.Sprintf("group-%d", i), coordinator: 1}, reading: ok("x", now), lagReading: ok("x", now)}
-			g.snapshot = diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1}
-			for m := range 5 {
-				g.snapshot.Members = append(g.snapshot.Members, diagnose.Member{
-					ID: fmt.Sprintf("consumer-group-%d-%d-%08d-0000-0000-000000000000", i, m, round), ClientID: "consumer-1", Host: "/10.1.2.3",
-					Partitions: []diagnose.TopicPartition{tp("topic", int32(m))},
-				})
-			}
-			s.groups[g.id] = g
-		}
-		w.apply(s)
-		now = now.Add(10 * time.Second)
-	}
-	if n := w.entries(); n > maxEntries {
-		t.Errorf("%d member slots, want at most %d", n, maxEntries)
-	}
-	if len(w.losses) > 2*maxLosses {
-		t.Errorf("%d losses, want at most %d", len(w.losses), 2*maxLosses)
-	}
-	if r := w.reading(now); r.Status != diagnose.StatusPartial || !strings.Contains(r.Error, "memory reaches back") {
-		t.Errorf("reading %+v", r)
-	}
-	if held := heapMB() - before; held > 44 {
-		t.Errorf("the memory holds %d MB after the storm", held)
-	}
-	runtime.KeepAlive(w)
-}
-
-// A cluster of 20,000 groups, each with one member and 12 partitions that move all the time.
-func TestWatcherRemembers20000Groups(t *testing.T) {
-	sample.NeedsAll(t)
-	const groups, partitions, looks = 20_000, 12, 30
-	reg := prometheus.NewRegistry()
-	w, err := NewWatcher(WatcherConfig{Interval: 2 * time.Minute, Registerer: reg}, nil, quiet())
-	if err != nil {
-		t.Fatal(err)
-	}
-	now := time.Unix(100000, 0).UTC()
-	w.cfg.Now = func() time.Time { return now }
-	ids, all := make([]string, groups), make([]diagnose.TopicPartition, partitions)
-	for i := range ids {
-		ids[i] = fmt.Sprintf("group-%d", i)
-	}
-	for p := range all {
-		all[p] = tp("topic", int32(p))
-	}
-	before := heapMB()
-	for look := range int64(looks) {
-		s := &sweep{at: now, topo: &topology{at: now}, brokers: []brokerSweep{{id: 1, list: ok("x", now)}}, groups: make(map[string]*sweptGroup, groups)}
-		commits := make([]committed, partitions)
-		for p := range commits {
-			commits[p] = committed{all[p], 1000 * look, 1000*look + 6}
-		}
-		for _, id := range ids {
-			s.groups[id] = &sweptGroup{
-				listedGroup: listedGroup{id: id, coordinator: 1}, reading: ok("x", now), lagReading: ok("x", now), commits: commits,
-				lag:      diagnose.LagPoint{At: now, EndTotal: 12*1000*look + 72, CommittedTotal: 12 * 1000 * look, Total: 72},
-				snapshot: diagnose.GroupSnapshot{At: now, Until: now, State: "Stable", Epoch: -1, Members: []diagnose.Member{{ID: id, Partitions: all}}},
-			}
-		}
-		if look == looks-1 {
-			s.groups[ids[groups-1]].snapshot.Members = nil
-		}
-		w.apply(s)
-		now = now.Add(2 * time.Minute)
-	}
-	if held := heapMB() - before; held > 52 {
-		t.Errorf("the memory holds %d MB", held)
-	}
-	if m := w.memory(time.Hour, now); !m.OK() || len(m.Losses) != 1 {
-		t.Errorf("%+v, %d losses", m.Reading, len(m.Losses))
-	}
-	if g, _ := w.group(ids[6], time.Time{}, now); len(g.lag) != looks || g.lag[looks-1].Total != 72 || g.lag[looks-1].EndTotal != 12*29_006 || g.lag[0].At != now.Add(-time.Hour) {
-		t.Errorf("lag %+v", g.lag)
-	}
-	if n, err := testutil.GatherAndCount(reg, lostMetric); err != nil || n != maxZeros+1 {
-		t.Errorf("%d series of lost members, %v; want those of the first %d groups and of the one that lost somebody", n, err, maxZeros)
 	}
 }
 

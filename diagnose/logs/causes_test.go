@@ -79,7 +79,7 @@ func TestWrappedBeforeItsReason(t *testing.T) {
 }
 
 func TestRoutineLinesLeaveRoomForAnError(t *testing.T) {
-	sample.NeedsAll(t)
+	sample.SkipLong(t)
 	var b strings.Builder
 	for i := range 600 {
 		fmt.Fprintf(&b, "INFO [Consumer clientId=c%d, groupId=g] %s\n", i, closeLine)

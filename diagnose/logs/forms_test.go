@@ -63,7 +63,7 @@ var exportForms = map[string]exportForm{
 func TestEveryRecordCounts(t *testing.T) {
 	const n = 150 // longer than the read buffer
 	for name, form := range exportForms {
-		if !sample.Has(name, 4) {
+		if testing.Short() && !sample.Has(name, 4) {
 			continue
 		}
 		texts := []string{form.write(n)}

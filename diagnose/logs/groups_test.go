@@ -70,7 +70,7 @@ func TestExceptionOfTheThreadBefore(t *testing.T) {
 // A log of many groups is answered with a few, and with how many there are; one that
 // is asked for is judged however late it comes.
 func TestManyGroups(t *testing.T) {
-	sample.NeedsAll(t)
+	sample.SkipLong(t)
 	const groups = 3000
 	var b strings.Builder
 	for i := range groups {

@@ -48,7 +48,7 @@ func TestWhatIsNoSecretIsShown(t *testing.T) {
 // one diagnosis. Two lines of one length are compared, so that a slow machine counts
 // for both.
 func TestHostileLinesCostLittleMore(t *testing.T) {
-	sample.NeedsAll(t)
+	sample.SkipLong(t)
 	fillers := []string{" ordinary words", "x:", "a:b@tcp(", "x:@udp("}
 	took := make([][]time.Duration, len(fillers))
 	for range 15 { // in turn, so that another program's load meets all of them

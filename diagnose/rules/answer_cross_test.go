@@ -98,13 +98,13 @@ func fireAlert(e diagnose.Evidence, name, expression string) diagnose.Evidence {
 	return e
 }
 
-var everyCase = flag.Bool("every-case", false, "cross the alerts with every case, not one of each fault and urgency")
+var everyCase = flag.Bool("every-case", false, "with -tags long: cross the alerts with every case, not one of each fault and urgency")
 
 func TestEveryAlertOnEveryFault(t *testing.T) {
 	sample.SkipLong(t)
 	led := map[diagnose.Class]bool{}
 	pairs, explained, seen := 0, 0, map[string]bool{}
-	smallFirst := slices.SortedStableFunc(slices.Values(evidencetest.Corpus(t)), func(a, b evidencetest.CorpusCase) int { return a.Size - b.Size })
+	smallFirst := slices.SortedStableFunc(slices.Values(evidencetest.WholeCorpus(t)), func(a, b evidencetest.CorpusCase) int { return a.Size - b.Size })
 	for i, c := range smallFirst {
 		c.Ev.Trigger = nil
 		asked := Classify(c.Ev, diagnose.DefaultLimits()).Findings

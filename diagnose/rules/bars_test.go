@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // The bars for the corpus and for what a verdict costs. Time is not one of them:
@@ -48,7 +49,7 @@ func TestCorpusStaysSmall(t *testing.T) {
 // more than 2 MB, the largest of each class included.
 func TestClassifyAllocatesLittle(t *testing.T) {
 	cases := evidencetest.Corpus(t)
-	if !testing.Short() { // finding the largest reads them all
+	if sample.IsWhole() { // finding the largest reads them all
 		cases = append(largestCases(t), cases...)
 	}
 	for _, c := range cases {

@@ -33,7 +33,8 @@ func TestWhatWasSeenIsNotHeldOut(t *testing.T) {
 
 // TestCorpus judges every case: the truth and the near misses.
 func TestCorpus(t *testing.T) {
-	for _, c := range evidencetest.Corpus(t) {
+	sample.SkipLong(t)
+	for _, c := range evidencetest.WholeCorpus(t) {
 		if c.Primary == "" {
 			continue // only scored
 		}

@@ -21,9 +21,9 @@ const fullGolden = "diagnosis.golden.json"
 
 // TestCorpusVerdicts keeps one line a case. It holds no words, so a rewording leaves it alone.
 func TestCorpusVerdicts(t *testing.T) {
-	sample.NeedsAll(t)
+	sample.SkipLong(t)
 	var lines bytes.Buffer
-	for _, c := range evidencetest.Corpus(t) {
+	for _, c := range evidencetest.WholeCorpus(t) {
 		if c.Primary == "" {
 			continue // only scored
 		}
@@ -57,13 +57,14 @@ func writeDiagnosis(t *testing.T, path string, whole []byte) {
 // TestCorpusExamples keeps two whole diagnoses a class for a reviewer to read: a case
 // that holds and a near miss.
 func TestCorpusExamples(t *testing.T) {
+	sample.SkipLong(t)
 	type kind struct {
 		class diagnose.Class
 		near  bool
 	}
 	candidates := map[kind][]evidencetest.CorpusCase{}
 	for _, c := range evidencetest.ListCorpus(t) {
-		if k := (kind{c.Class, c.Near}); c.Primary != "" && sample.Has(string(c.Class), 6) {
+		if k := (kind{c.Class, c.Near}); c.Primary != "" {
 			candidates[k] = append(candidates[k], c)
 		}
 	}

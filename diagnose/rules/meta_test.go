@@ -406,7 +406,7 @@ func TestRulesDeclare(t *testing.T) {
 
 func BenchmarkClassify(b *testing.B) {
 	var largest evidencetest.CorpusCase
-	for _, c := range evidencetest.Corpus(b) {
+	for _, c := range evidencetest.WholeCorpus(b) {
 		if c.Size > largest.Size {
 			largest = c
 		}

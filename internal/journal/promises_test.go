@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	histories = flag.Int("histories", 200, "how many random histories the promises are tried on")
+	histories = flag.Int("histories", 200, "how many random histories the promises are tried on; more than 15 need -tags long")
 	t0        = time.Date(2026, 3, 4, 12, 0, 0, 0, time.UTC)
 	cluster   = diagnose.Surroundings{Subject: diagnose.Entity{Kind: diagnose.EntityCluster}}
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
-var histories = flag.Uint64("histories", 60, "how many random histories TestPromises plays")
+var histories = flag.Uint64("histories", 60, "how many random histories TestPromises plays; more than 6 need -tags long")
 
 // The model has its own figures, so that a changed constant fails the test.
 const (

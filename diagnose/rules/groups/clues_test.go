@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +11,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // lossesOf are the losses that the rules see in some evidence.
@@ -122,43 +120,8 @@ func (d decision) same(o decision) bool {
 // The table is held against every loss there is, worked out once.
 func TestClues(t *testing.T) {
 	all := weighed(t)
-	t.Run("every one counts", func(t *testing.T) { everyClueCounts(t, all) })
 	t.Run("no order", func(t *testing.T) { cluesHaveNoOrder(t, all) })
 	t.Run("sentences", func(t *testing.T) { cluesAreSentences(t, all) })
-}
-
-// A clue that changes no verdict is one more line to read and nothing else.
-func everyClueCounts(t *testing.T, all []*loss) {
-	t.Helper()
-	sample.NeedsAll(t)
-	idle := map[int]bool{}
-	for i := range clueTable {
-		idle[i] = true
-	}
-	count := func(losses []*loss) {
-		for _, l := range losses {
-			for k, i := range l.decision.matched {
-				if idle[i] && !weighClues(slices.Delete(slices.Clone(l.decision.matched), k, k+1)).same(weighClues(l.decision.matched)) {
-					delete(idle, i)
-				}
-			}
-		}
-	}
-	count(all)
-	dirs, err := filepath.Glob(evidencetest.Path("corpus", "*", "*", "case.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, p := range dirs { // those that the score alone judges
-		// The others are counted above, and the cache model plays no groups.
-		c := evidencetest.LoadMeta(t, filepath.Dir(p))
-		if len(idle) > 0 && c.Primary == "" && !strings.HasPrefix(filepath.Base(c.Dir), synthetic.ModelPrefix) {
-			count(lossesOf(evidencetest.WithEvidence(t, c).Ev))
-		}
-	}
-	for i := range idle {
-		t.Errorf("no verdict needs %q", clueTable[i].says)
-	}
 }
 
 // The table has no order: read backwards it names the same classes.

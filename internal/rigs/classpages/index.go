@@ -28,7 +28,7 @@ const indexEnd = `
 
 A cause's code never changes its meaning, and its page never moves, so alerts can link to it. [The rules](rules.md) has the exact thresholds and their sources.
 In the examples, many names and addresses differ from those in the linked evidence. The figures are the same.
-The pages are generated from the rules, the playbooks and the corpus (` + "`go test ./cmd/kafka-oncall -run ClassPages -update`" + `); edit those.
+The pages are generated from the rules, the playbooks and the corpus (` + "`go test -tags long ./cmd/kafka-oncall -run ClassPages -update`" + `); edit those.
 `
 
 func writeIndex(set *playbooks.Set) string {

@@ -31,7 +31,7 @@ func checkCaseFile(t *testing.T, name string, meta map[string]any) {
 		}
 	}
 	if got, _ := os.ReadFile(file); !bytes.Equal(got, want) {
-		t.Errorf("%s differs from its description (go test ./internal/rigs/synthetic -update)", file)
+		t.Errorf("%s differs from its description (go test -tags long ./internal/rigs/synthetic -update)", file)
 	}
 	if stored, _ := filepath.Glob(filepath.Join(filepath.Dir(file), "evidence.*")); len(stored) > 0 {
 		t.Errorf("%s would be read instead of the generated evidence: remove it", stored[0])
@@ -47,21 +47,6 @@ func TestDescribedCasesAreInTheCorpus(t *testing.T) {
 		}
 		InjectedIn[c.Class+"/"+c.Name].Describe(meta)
 		checkCaseFile(t, c.Class+"/"+c.Name, meta)
-	}
-}
-
-func TestModelCasesAreInTheCorpus(t *testing.T) {
-	sample.NeedsAll(t)
-	held := 0
-	for _, c := range ModelCases() {
-		_, meta := c.Play()
-		checkCaseFile(t, c.Name(), meta)
-		if c.Set() == "held-out" {
-			held++
-		}
-	}
-	if all := len(ModelCases()); 2*held != all {
-		t.Errorf("%d of %d are held out, want half", held, all)
 	}
 }
 

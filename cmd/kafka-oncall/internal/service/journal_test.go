@@ -162,16 +162,18 @@ func TestWhatChangedInAnySpanWithinRetention(t *testing.T) {
 	sample.SkipLong(t)
 	synctest.Test(t, func(t *testing.T) {
 		kafka, answer, cfg := newAdjustable(t), &lastAnswer{}, loadScriptedConfig(t, time.Minute)
-		serve := func() *Service {
-			return serveInMemory(t, cfg, kafka, func(d *bot.Deps) { d.Poster, d.Responder = &channel{}, answer })
+		runUntilCleanup(t, kafka)
+		serve := func() (*Service, func()) {
+			return startServer(t, cfg, kafka, func(d *bot.Deps) { d.Poster, d.Responder = &channel{}, answer })
 		}
-		first := serve()
+		first, stop := serve()
 		time.Sleep(3 * time.Minute)
 		kafka.setRetention("1000")
 		time.Sleep(3 * time.Minute)
-		check(t, first.Server.Stop(t.Context()))
+		stop()
+		first.clusters.Close()
 		time.Sleep(72 * time.Hour)
-		s := serve()
+		s, _ := serve()
 		time.Sleep(3 * time.Minute)
 		kafka.setRetention("2000")
 		time.Sleep(80 * time.Second)

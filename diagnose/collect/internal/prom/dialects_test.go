@@ -65,7 +65,7 @@ func expectations(t *testing.T) map[string][]expectation {
 func sampleExpectations(t *testing.T) map[string][]expectation {
 	t.Helper()
 	out := expectations(t)
-	maps.DeleteFunc(out, func(name string, _ []expectation) bool { return !sample.Has(name, 5) })
+	maps.DeleteFunc(out, func(name string, _ []expectation) bool { return testing.Short() && !sample.Has(name, 5) })
 	return out
 }
 

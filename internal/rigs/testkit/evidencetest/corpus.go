@@ -45,28 +45,52 @@ type CorpusCase struct {
 	Size  int
 }
 
-// listOnce and corpusOnce keep the corpus for all tests of a run; they copy what they
-// change.
-var listOnce, corpusOnce struct {
-	sync.Mutex
-	cases []CorpusCase
-}
+// listOnce and loaded keep the corpus for all tests of a run; they copy what they change.
+var (
+	listOnce struct {
+		sync.Mutex
+		cases []CorpusCase
+	}
+	loaded struct {
+		sync.Mutex
+		byName map[string]CorpusCase
+	}
+)
 
-// Corpus returns the cases of [ListCorpus] with their evidence; under -short, a sample of them.
+// Corpus returns a sample of [WholeCorpus], and with the build tag long all of it.
 func Corpus(t testing.TB) []CorpusCase {
 	t.Helper()
-	corpusOnce.Lock()
-	defer corpusOnce.Unlock()
-	if corpusOnce.cases == nil {
-		var cases []CorpusCase
-		for _, c := range ListCorpus(t) {
-			if sample.Has(c.Name, 24) {
-				cases = append(cases, WithEvidence(t, c))
-			}
+	var cases []CorpusCase
+	for _, c := range ListCorpus(t) {
+		if sample.Has(c.Name, 8) {
+			cases = append(cases, loadOnce(t, c))
 		}
-		corpusOnce.cases = cases
 	}
-	return corpusOnce.cases
+	return cases
+}
+
+// WholeCorpus returns the cases of [ListCorpus] with their evidence. Reading it takes seconds in each package.
+func WholeCorpus(t testing.TB) []CorpusCase {
+	t.Helper()
+	var cases []CorpusCase
+	for _, c := range ListCorpus(t) {
+		cases = append(cases, loadOnce(t, c))
+	}
+	return cases
+}
+
+func loadOnce(t testing.TB, c CorpusCase) CorpusCase {
+	t.Helper()
+	loaded.Lock()
+	defer loaded.Unlock()
+
+	if loaded.byName == nil {
+		loaded.byName = map[string]CorpusCase{}
+	}
+	if _, ok := loaded.byName[c.Name]; !ok {
+		loaded.byName[c.Name] = WithEvidence(t, c)
+	}
+	return loaded.byName[c.Name]
 }
 
 // ListCorpus lists, without evidence, every case below testdata/corpus that must come out as something,

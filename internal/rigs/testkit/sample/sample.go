@@ -1,5 +1,8 @@
-// Package sample narrows a test's inputs under go test -short, and leaves them whole otherwise.
-// A sample is the same in every run.
+// Package sample keeps go test ./... quick. It narrows generated inputs, such as seeds and the cases
+// of the corpus, unless the build tag long is set. A sample is the same in every run.
+//
+// Tables that are written out in a test stay whole. Only -short narrows those too, which the race
+// detector needs.
 package sample
 
 import (
@@ -10,24 +13,34 @@ import (
 	"testing"
 )
 
-// Size is short under -short, and full otherwise.
-func Size[N ~int | ~int64 | ~uint64](full, short N) N {
-	if testing.Short() {
-		return min(full, short)
-	}
-	return full
+// IsWhole reports whether this run tries all generated inputs.
+func IsWhole() bool {
+	return long && !testing.Short()
 }
 
-// Has reports whether an input is tried: under -short about one in so many. The choice is by name,
-// so that a new input pushes no other out.
+// Size is full in a whole run, and small otherwise.
+func Size[N ~int | ~int64 | ~uint64](full, small N) N {
+	if IsWhole() {
+		return full
+	}
+	return min(full, small)
+}
+
+// Has reports whether an input is tried: each in a whole run, and otherwise about one in so many.
+// The choice is by name, so that a new input pushes no other out.
 func Has(name string, oneIn uint32) bool {
-	return !testing.Short() || crc32.ChecksumIEEE([]byte(name))%oneIn == 0
+	return IsWhole() || crc32.ChecksumIEEE([]byte(name))%oneIn == 0
 }
 
 // Cases is a table of cases, and under -short the n whose names sort last.
 func Cases[K cmp.Ordered, V any](n int, all map[K]V) map[K]V {
+	if !testing.Short() {
+		return all
+	}
+
+	names := slices.Sorted(maps.Keys(all))
 	kept := map[K]V{}
-	for _, name := range slices.Sorted(maps.Keys(all))[len(all)-Size(len(all), n):] {
+	for _, name := range names[max(0, len(names)-n):] {
 		kept[name] = all[name]
 	}
 	return kept
@@ -43,14 +56,6 @@ func Every[T any](nth int, all []T) []T {
 		kept = append(kept, some[0])
 	}
 	return kept
-}
-
-// NeedsAll skips, under -short, a test that says nothing about a sample.
-func NeedsAll(t testing.TB) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("needs all of its inputs; run it without -short")
-	}
 }
 
 // SkipLong skips, under -short, a story that is costly and can't be cut. The race detector still

@@ -1,0 +1,47 @@
+//go:build long
+
+package groups
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
+)
+
+// A clue that changes no verdict is one more line to read and nothing else.
+func TestEveryClueCounts(t *testing.T) {
+	sample.NeedsAll(t)
+	idle := map[int]bool{}
+	for i := range clueTable {
+		idle[i] = true
+	}
+	count := func(losses []*loss) {
+		for _, l := range losses {
+			for k, i := range l.decision.matched {
+				if idle[i] && !weighClues(slices.Delete(slices.Clone(l.decision.matched), k, k+1)).same(weighClues(l.decision.matched)) {
+					delete(idle, i)
+				}
+			}
+		}
+	}
+	count(weighed(t))
+	dirs, err := filepath.Glob(evidencetest.Path("corpus", "*", "*", "case.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range dirs { // those that the score alone judges
+		// The others are counted above, and the cache model plays no groups.
+		c := evidencetest.LoadMeta(t, filepath.Dir(p))
+		if len(idle) > 0 && c.Primary == "" && !strings.HasPrefix(filepath.Base(c.Dir), synthetic.ModelPrefix) {
+			count(lossesOf(evidencetest.WithEvidence(t, c).Ev))
+		}
+	}
+	for i := range idle {
+		t.Errorf("no verdict needs %q", clueTable[i].says)
+	}
+}
