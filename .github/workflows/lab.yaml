@@ -38,7 +38,6 @@ jobs:
       - uses: actions/setup-node@v6
         with: {node-version: 22}
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless python3-pip python3-venv
       - run: .ci/lab install
       - run: .ci/lab "$NAME"
         env:
@@ -53,4 +52,4 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-go@v6
         with: {go-version-file: go.mod}
-      - run: go test -race -short -timeout 50m -run TestSimulator ./cmd/kafka-oncall/internal/service
+      - run: go test -tags long -race -short -timeout 50m -run TestSimulator ./cmd/kafka-oncall/internal/service
