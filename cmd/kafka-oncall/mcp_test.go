@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,9 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/render"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/nosync"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/openapitest"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/testgc"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -241,17 +238,6 @@ func assistantRemembers(t *testing.T, dir string) {
 			t.Errorf("%+v: %v %+v, want %s", x.q, err, got, x.want)
 		}
 	}
-}
-
-// TestMain lets the test's own binary be the program.
-func TestMain(m *testing.M) {
-	if os.Getenv("AS_PROGRAM") != "" {
-		main()
-	}
-	testgc.Relax()
-	nosync.Install()
-	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: dialEmptyDNS}
-	os.Exit(m.Run())
 }
 
 // Over real pipes, set up as the documentation says: the client's configuration starts the

@@ -33,9 +33,10 @@ func TestWhereAGroupStands(t *testing.T) {
 			f.calls.reset()
 			e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
 			// Each connection begins with ApiVersions; a running bot has them already. Four
-			// requests check that the timestamps of this late group's records can be believed.
-			if _, most := f.calls.total(); most-f.calls.by[0][kmsg.ApiVersions.Int16()] > 19 {
-				t.Errorf("%d requests to one broker, want 19 at most: %v", most, f.calls.by)
+			// requests check that the timestamps of this late group's records can be believed,
+			// and one is kadm's first lookup of its coordinator.
+			if _, most := f.calls.total(); most-f.calls.by[0][kmsg.ApiVersions.Int16()] > 20 {
+				t.Errorf("%d requests to one broker, want 20 at most: %v", most, f.calls.by)
 			}
 			p := e.Groups[0].Progress
 			if !p.OK() || len(p.Partitions)+p.Rest.Partitions != int(partitions) {

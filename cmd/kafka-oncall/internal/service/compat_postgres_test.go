@@ -13,7 +13,7 @@ import (
 )
 
 func TestCompatPostgresOutages(t *testing.T) {
-	continueOutages(t, "postgres", ".sql.gz", func(t *testing.T, dump []byte) database {
+	continueOutages(t, "postgres", ".sql.gz", allReleases, func(t *testing.T, dump []byte) database {
 		store, url := startPostgres(t)
 		db, err := sql.Open("pgx", url)
 		check(t, err)

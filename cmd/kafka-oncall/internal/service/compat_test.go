@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -25,15 +26,17 @@ import (
 
 func TestCompatSQLiteOutages(t *testing.T) {
 	sample.SkipLong(t)
-	continueOutages(t, "sqlite", ".db.gz", func(t *testing.T, data []byte) database {
+	continueOutages(t, "sqlite", ".db.gz", sample.Size(allReleases, 1), func(t *testing.T, data []byte) database {
 		file := filepath.Join(t.TempDir(), "bot.db")
 		check(t, os.WriteFile(file, data, 0o600))
 		return database{address: file}
 	})
 }
 
-// continueOutages upgrades each release in the middle of its recorded outages, in fake time.
-func continueOutages(t *testing.T, engine, extension string, restore func(*testing.T, []byte) database) {
+const allReleases = math.MaxInt
+
+// continueOutages upgrades releases in the middle of each kind of recorded outage, in fake time.
+func continueOutages(t *testing.T, engine, extension string, mostReleases int, restore func(*testing.T, []byte) database) {
 	for kind, goOn := range map[outageKind]func(*upgrade){
 		acknowledgedOutage: (*upgrade).continueAcknowledged,
 		watcherOutage:      (*upgrade).continueWatched,
@@ -44,7 +47,8 @@ func continueOutages(t *testing.T, engine, extension string, restore func(*testi
 		if err != nil || len(files) == 0 {
 			t.Fatalf("no release has the outage %s on %s: %v", kind, engine, err)
 		}
-		for _, file := range files {
+
+		for _, file := range files[max(0, len(files)-mostReleases):] {
 			t.Run(filepath.Base(filepath.Dir(file))+"/"+string(kind), func(t *testing.T) {
 				var recorded recordedOutage
 				check(t, json.Unmarshal(readFixture(t, strings.TrimSuffix(file, extension)+".thread.json"), &recorded))
