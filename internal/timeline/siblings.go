@@ -37,7 +37,23 @@ func (p Partition) IsBehind() bool {
 // WasReadFasterThan reports whether the partition was once read at half as much again as a pace, over as long a span
 // as its present one has.
 func (p Partition) WasReadFasterThan(perMinute float64) bool {
-	span, best := min(p.Out.Span, rateSpan), 0.0
+	best, known := p.measureBestRead()
+	return known && best >= shiftFactor*perMinute
+}
+
+// WasReadAsFastAs reports whether the partition was once read at a pace, over as long a span as its present one has.
+func (p Partition) WasReadAsFastAs(perMinute float64) bool {
+	best, known := p.measureBestRead()
+	return known && best >= perMinute
+}
+
+// measureBestRead is the most records a minute that the partition was read at. An offset that has jumped tells no pace.
+func (p Partition) measureBestRead() (best float64, known bool) {
+	if !p.Out.Known() || !p.Jump.At.IsZero() {
+		return 0, false
+	}
+
+	span := min(p.Out.Span, rateSpan)
 	for i, from := range p.Commits {
 		for _, to := range p.Commits[i+1:] {
 			if took := to.T.Sub(from.T); took >= span {
@@ -45,8 +61,7 @@ func (p Partition) WasReadFasterThan(perMinute float64) bool {
 			}
 		}
 	}
-	hasJumped := !p.Jump.At.IsZero()
-	return p.Out.Known() && !hasJumped && max(best, p.shareOfReads()*p.of.measureBestPace(span)) >= shiftFactor*perMinute
+	return max(best, p.shareOfReads()*p.of.measureBestPace(span)), true
 }
 
 // shareOfReads is its part of all that the group has read of its only topic; 0 with several, whose records may cost anything.

@@ -26,6 +26,7 @@ func hotPartitionRule(all *tables) facts.Rule {
 			"it gets three times as many records as a usual partition of its topic",
 			"in most of the topic's partitions the group keeps up, or its consumer would fall behind with this partition alone",
 			"it wasn't read half as fast again before as its consumer now reads in all",
+			"it wasn't read before as fast as it is written now",
 		},
 		Corroboration: []string{"it was so over 5 min or more"},
 		Source:        "one partition has one consumer of a group at a time; the partitioner chooses by the hash of the key",
@@ -72,6 +73,9 @@ func judgeHot(t *table) diagnose.Outcome {
 	r, all := hot[0], 0.0
 	if r.measured.WasReadFasterThan(t.sumReads(r.Owner)) {
 		return diagnose.Excluded("%s was read faster before, so its consumer has slowed down", r.Name())
+	}
+	if r.measured.WasReadAsFastAs(r.in) {
+		return diagnose.Excluded("%s was read as fast as it is written now, so its load is not too much for one consumer", r.Name())
 	}
 	for _, in := range t.measureWritesBeside(r, t.filterRows(func(x row) bool { return x.Topic == r.Topic })) {
 		all += in

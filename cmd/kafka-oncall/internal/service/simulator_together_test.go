@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/judge"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
@@ -215,6 +216,18 @@ func TestGroupsVerdictOpensNoCardForARestart(t *testing.T) {
 	for _, f := range judge.Judge(run, messages).ListFailures() {
 		t.Errorf("%s\n%s", f, judge.Tell(run, messages, "mailer10"))
 	}
+}
+
+// The consumers recover at 01:36, and pause at 01:38. Their mean rate then lies just below that of the writes, which
+// they had kept up with for an hour.
+func TestPauseAfterASlowSpellIsNoHotPartition(t *testing.T) {
+	sample.NeedsAll(t)
+
+	diagnoseAllAlong(t, draw.New(301).Keep("fraud36"), func(_ diagnose.Evidence, d diagnose.Diagnosis) {
+		if d.Primary().Class == diagnose.HotPartition {
+			t.Errorf("%s: %s", d.At.Format(time.TimeOnly), d.Primary().Headline)
+		}
+	})
 }
 
 // Each had kept up with its skewed keys until its consumers slowed down.
