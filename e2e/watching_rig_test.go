@@ -141,6 +141,8 @@ type watcher struct {
 	name  string
 	slack *slackdouble.Server
 	proxy *lab.Proxy
+	// skippedThread has cards that findCard passes over.
+	skippedThread string
 }
 
 // newWatcher configures one. Without a proxy it connects directly.
@@ -219,6 +221,9 @@ func (w *watcher) read() (cards, mentions []card) {
 func (w *watcher) findCard(mentioned bool, words ...string) (card, bool) {
 	cards, mentions := w.read()
 	for _, c := range cards {
+		if c.thread == w.skippedThread {
+			continue
+		}
 		if c.says(words...) && (!mentioned || slices.ContainsFunc(mentions, func(m card) bool { return m.thread == c.thread })) {
 			return c, true
 		}

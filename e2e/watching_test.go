@@ -129,8 +129,13 @@ func playGroups(t *testing.T, s *stage, aheadBinary, behindBinary string) {
 			t.Errorf("%s: the card of %s has lost its cause:\n%s", w.name, early, cards[i].whole)
 		}
 	}
+
+	// This card names groups that the outage may hold up. Each that has really stopped needs a card of its own.
+	unreachable := away.wantCard(t, awayAt, inTime, "I can't reach Kafka", actNow)
+	away.skippedThread = unreachable.thread
+
 	// Other groups have committed all the time, so none gets time to reconnect. Samples date some stops only from the return.
-	outages[away] = []card{away.wantCard(t, awayAt, inTime, "I can't reach Kafka", actNow), away.wantCard(t, backAt, atOnce, early, actNow)}
+	outages[away] = []card{unreachable, away.wantCard(t, backAt, atOnce, early, actNow)}
 	for _, g := range broken {
 		outages[away] = append(outages[away], away.wantCard(t, backAt, inTime, g, actNow))
 	}
