@@ -178,9 +178,11 @@ func (b *batch) describeDirective(d *directive) (m playbooks.Message, problem st
 		}
 		return m, problem
 	case d.Kind.IsLesson():
-		if m, problem = b.s.describeLesson(d); problem != "" {
+		m, problem = b.s.describeLesson(d)
+		if problem != "" {
 			return m, problem
 		}
+
 		warning := b.warnOfResolvedPages(*d)
 		m.Text += warning
 		m.Summary = append(m.Summary, playbooks.T(warning)...)

@@ -13,8 +13,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-// description is what a coordinator says of a classic, KIP-848 or share group. kadm's answers and raw ones are both
-// brought into this form.
+// description is what a coordinator says of a group. kadm's answers and raw ones are both brought into this form.
 type description struct {
 	err error
 	// message is the broker's text for err.

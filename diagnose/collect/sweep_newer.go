@@ -2,6 +2,7 @@ package collect
 
 import (
 	"context"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -151,8 +152,9 @@ func (g *sweptGroup) describedStreams(in *kmsg.StreamsGroupDescribeResponseGroup
 		}
 		return
 	}
-	g.reading, g.state = ok(srcStreams, at), in.State
-	g.snapshot = diagnose.GroupSnapshot{At: at, Until: at, State: in.State, Epoch: in.Epoch}
+
+	g.reading = ok(srcStreams, at)
+
 	reads := map[string][]string{} // topics by part
 	if in.Topology != nil {
 		g.streams = streamsTopics(in.Topology.Subtopologies, topo.count)
@@ -162,24 +164,28 @@ func (g *sweptGroup) describedStreams(in *kmsg.StreamsGroupDescribeResponseGroup
 			}
 		}
 	}
+
+	d := description{state: in.State, epoch: in.Epoch}
 	for _, m := range in.Members {
-		member := diagnose.Member{ID: m.MemberID, ClientID: m.ClientID, Host: readMemberHost(m.ClientHost), Epoch: m.MemberEpoch}
-		if m.InstanceID != nil {
-			member.InstanceID = *m.InstanceID
-		}
-		for _, task := range m.Assignment.ActiveTasks {
-			for _, topic := range reads[task.SubtopologyID] {
-				for _, p := range task.Partitions {
-					if int(p) < topo.count(topic) {
-						member.Partitions = append(member.Partitions, diagnose.TopicPartition{Topic: topic, Partition: p})
-					}
-				}
-			}
-		}
-		sortPartitions(member.Partitions)
-		g.snapshot.Members = append(g.snapshot.Members, member)
+		d.members = append(d.members, describedMember{
+			Member:     diagnose.Member{ID: m.MemberID, InstanceID: orEmpty(m.InstanceID), ClientID: m.ClientID, Host: m.ClientHost, Epoch: m.MemberEpoch},
+			assignment: listTaskPartitions(m.Assignment.ActiveTasks, reads, topo),
+		})
 	}
-	sortMembers(g.snapshot.Members)
+	g.takeMembers(d, math.MaxInt, at)
+}
+
+// listTaskPartitions returns the partitions that tasks read. A subtopology's topics may have fewer than it has tasks.
+func listTaskPartitions(tasks []kmsg.TaskIDs, reads map[string][]string, topo *topology) kadm.TopicsList {
+	var assignment kadm.TopicsList
+	for _, task := range tasks {
+		for _, topic := range reads[task.SubtopologyID] {
+			isMissing := func(partition int32) bool { return int(partition) >= topo.count(topic) }
+			partitions := slices.DeleteFunc(slices.Clone(task.Partitions), isMissing)
+			assignment = append(assignment, kadm.TopicPartitions{Topic: topic, Partitions: partitions})
+		}
+	}
+	return assignment
 }
 
 // count is the number of a topic's partitions, 0 without such a topic.
