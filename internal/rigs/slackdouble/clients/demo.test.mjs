@@ -84,7 +84,7 @@ test("the README's pictures show this page", async () => {
 
 test("it needs no emoji font", async () => {
   assert.doesNotMatch(await page.locator("body").innerText(), /\p{Emoji_Presentation}/u);
-  assert.equal(await card().locator("h3 .circle").evaluate((e) => getComputedStyle(e).backgroundColor), "rgb(221, 46, 68)");
+  assert.equal(await page.evaluate(() => getComputedStyle(document.querySelector("#messages .message h3 .circle")).backgroundColor), "rgb(221, 46, 68)");
 });
 
 test("Escape closes the thread, and the keyboard is where it was", async () => {
@@ -163,7 +163,8 @@ test("Done is taken up, the keyboard stays there, and the incident ends", async 
   await page.getByRole("button", { name: /^2 replies/ }).waitFor();
   await button("Done → next").press("Enter");
   await card().getByText("anna did: “Read the end of").waitFor();
-  assert.equal(await card().evaluate((e) => e.contains(document.activeElement)), true);
+  // One call finds the card and checks it, as the next edit replaces its element.
+  assert.ok(await page.evaluate(() => document.querySelector("#messages .message").contains(document.activeElement)), "the focus has left the card");
   await card().locator("h3", { hasText: "Over" }).waitFor();
 });
 
