@@ -210,6 +210,12 @@ func (l *loss) findCoordinatorTrouble() (coordinatorView, bool) {
 			return coordinatorView{}, false
 		}
 	}
+
+	// Consumers that hang on a shared dependency also time out together, or are restarted together.
+	if l.hungWhileCoordinatorAnswered() {
+		return coordinatorView{}, false
+	}
+
 	// A frozen coordinator blinds the watcher too, so vague moments count where nearly all groups share one.
 	most := len(p.hitAtOnce) > 0 && len(p.hitAtOnce)+1 >= p.spared+len(p.hit)-len(p.hitAtOnce)
 	nearlyAll := len(p.hit) > 1 && len(p.hit)+1 > 2*p.spared && l.survivors == 0 && l.droppedBy.Sub(l.droppedAfter) <= time.Minute

@@ -34,9 +34,20 @@ func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
 // The commit that had waited for the coordinator may still get through.
 func (l *loss) fellSilentWith(o diagnose.GroupOutage) bool {
 	const waitingCommit = 10 * time.Second
-	last := l.lastActive()
-	hungBefore := l.silence.known && !l.silence.idle && o.From.Sub(last) > max(timeline.MinPatience/2, timeline.UsualPauses*l.history.usualCommit)
-	return !hungBefore && last.Before(o.To.Add(waitingCommit))
+	return !l.hadHungBy(o.From) && l.lastActive().Before(o.To.Add(waitingCommit))
+}
+
+// hadHungBy reports whether, by a moment, the member had left records waiting for longer than a pause explains.
+func (l *loss) hadHungBy(at time.Time) bool {
+	longestPause := max(timeline.MinPatience/2, timeline.UsualPauses*l.history.usualCommit)
+	return l.silence.known && !l.silence.idle && at.Sub(l.lastActive()) > longestPause
+}
+
+// hungWhileCoordinatorAnswered reports whether the member had hung before any freeze that the watcher could have missed.
+// It is only asked where the watcher saw no outage that the member fell silent with.
+func (l *loss) hungWhileCoordinatorAnswered() bool {
+	session := cmp.Or(l.sessionTimeout(), defaultSession)
+	return l.history.facts.Evidence.Watcher.Usable() && l.hadHungBy(l.droppedAfter.Add(-session))
 }
 
 func (l *loss) wasCutOff() bool { return l.coordinator.kind == coordAway }

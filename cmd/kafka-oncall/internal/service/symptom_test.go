@@ -20,6 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/scriptedkafka"
@@ -88,6 +89,37 @@ func TestSymptomComesFirstAndTheCauseFollowsInItsThread(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Groups that hang on one database are restarted together, while their coordinator is well.
+func TestRestartOfHungGroupsBlamesNoBroker(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kafka := newCluster()
+		apps := addApps(kafka, 4)
+		server := serveInMemory(t, loadScriptedConfig(t, 10*time.Second), kafka, func(d *bot.Deps) { d.Poster = &channel{} })
+		lookout := server.clusters.byName["prod"].lookout
+		time.Sleep(settled)
+
+		for _, g := range apps {
+			g.Hang(2)
+		}
+		time.Sleep(5 * time.Minute)
+
+		for _, g := range apps {
+			g.Leave(2)
+			g.Join(2)
+		}
+		time.Sleep(time.Minute)
+
+		for _, g := range apps {
+			subject := incident.Subject{Kind: incident.SubjectGroup, Name: g.ID}
+			evidence := lookout.collect(t.Context(), lookout.request(subject))
+			got := rules.Classify(evidence, lookout.limits).Primary()
+			if got.Subject != subject.String() || !got.Class.Decides() {
+				t.Errorf("%s: want a finding about the group, got %s: %s", g.ID, got.Class, got.Headline)
+			}
+		}
+	})
 }
 
 // slowDown serves some healthy groups, and then leaves all fetches unanswered.
