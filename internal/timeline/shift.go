@@ -11,8 +11,8 @@ import (
 // compared with those from before the lag began to grow. Where that time is out of sight, nothing is said of it.
 
 const (
-	// shiftFactor is by how much a rate must differ to have changed, and levelFactor by how little to have stayed.
-	shiftFactor, levelFactor = 1.5, 1.25
+	// ShiftFactor is by how much a rate must differ to have changed, and levelFactor by how little to have stayed.
+	ShiftFactor, levelFactor = 1.5, 1.25
 	// keptUpShare of its growth is the most that the lag may have risen while the group counts as keeping up.
 	keptUpShare = 0.1
 	// rateSpan is the longest time that a rate is averaged over.
@@ -85,8 +85,8 @@ func compareWithFoot(g *diagnose.Group, points []diagnose.LagPoint, foot int, ke
 		before = measureRatesBetween(points[0], from)
 		s.Before, s.Began = before, from.At
 	}
-	s.WritesRose = s.Now.Written >= shiftFactor*before.Written
-	s.ReadsFell = span > 2*silence && shiftFactor*s.Now.Read*float64(span) <= before.Read*float64(span-silence) && !hasFewerMembers(g, points[foot].At)
+	s.WritesRose = s.Now.Written >= ShiftFactor*before.Written
+	s.ReadsFell = span > 2*silence && ShiftFactor*s.Now.Read*float64(span) <= before.Read*float64(span-silence) && !hasFewerMembers(g, points[foot].At)
 	return s
 }
 

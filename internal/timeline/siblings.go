@@ -34,21 +34,9 @@ func (p Partition) IsBehind() bool {
 	return p.Lag >= FewRecords && isOld && !p.KeepsUp()
 }
 
-// WasReadFasterThan reports whether the partition was once read at half as much again as a pace, over as long a span
-// as its present one has.
-func (p Partition) WasReadFasterThan(perMinute float64) bool {
-	best, known := p.measureBestRead()
-	return known && best >= shiftFactor*perMinute
-}
-
-// WasReadAsFastAs reports whether the partition was once read at a pace, over as long a span as its present one has.
-func (p Partition) WasReadAsFastAs(perMinute float64) bool {
-	best, known := p.measureBestRead()
-	return known && best >= perMinute
-}
-
-// measureBestRead is the most records a minute that the partition was read at. An offset that has jumped tells no pace.
-func (p Partition) measureBestRead() (best float64, known bool) {
+// MeasureBestRead returns the most records a minute that the partition was read at, over as long a span as its present
+// pace has. An offset that has jumped tells no pace.
+func (p Partition) MeasureBestRead() (best float64, known bool) {
 	if !p.Out.Known() || !p.Jump.At.IsZero() {
 		return 0, false
 	}

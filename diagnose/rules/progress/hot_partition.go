@@ -71,12 +71,15 @@ func judgeHot(t *table) diagnose.Outcome {
 	}
 	slices.SortStableFunc(hot, func(a, b row) int { return cmp.Compare(b.in, a.in) })
 	r, all := hot[0], 0.0
-	if r.measured.WasReadFasterThan(t.sumReads(r.Owner)) {
+
+	bestRead, known := r.measured.MeasureBestRead()
+	if known && bestRead >= timeline.ShiftFactor*t.sumReads(r.Owner) {
 		return diagnose.Excluded("%s was read faster before, so its consumer has slowed down", r.Name())
 	}
-	if r.measured.WasReadAsFastAs(r.in) {
+	if known && bestRead >= r.in {
 		return diagnose.Excluded("%s was read as fast as it is written now, so its load is not too much for one consumer", r.Name())
 	}
+
 	for _, in := range t.measureWritesBeside(r, t.filterRows(func(x row) bool { return x.Topic == r.Topic })) {
 		all += in
 	}
