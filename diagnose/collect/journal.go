@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 )
 
@@ -101,8 +102,7 @@ func (w *Watcher) readJournal(ctx context.Context) {
 func (r *journalReader) pickBroker() (int32, func(error)) {
 	turn, brokers := r.turn.Load(), r.topo.Load().brokers
 	return brokers[turn%int64(len(brokers))].ID, func(err error) {
-		var refusal *kerr.Error
-		if err != nil && !errors.As(err, &refusal) {
+		if err != nil && !readkafka.IsRefusal(err) {
 			r.turn.CompareAndSwap(turn, turn+1)
 		}
 	}

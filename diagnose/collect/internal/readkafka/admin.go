@@ -23,7 +23,7 @@ func askAnyBroker[R any](ctx context.Context, c *Client, key kmsg.Key, call func
 
 	first, err := race(ctx, key, anyBrokerTries, c.timeout, func(ctx context.Context, _ int) (answer, error) {
 		value, err := call(ctx)
-		if isRefusal(err) {
+		if IsRefusal(err) {
 			return answer{value, err}, nil
 		}
 		return answer{value: value}, explainFailure(ctx, key, err)
@@ -34,8 +34,8 @@ func askAnyBroker[R any](ctx context.Context, c *Client, key kmsg.Key, call func
 	return first.value, first.refusal
 }
 
-// isRefusal reports whether a broker has answered with an error code.
-func isRefusal(err error) bool {
+// IsRefusal reports whether a broker has answered with an error code.
+func IsRefusal(err error) bool {
 	_, found := errors.AsType[*kerr.Error](err)
 	return found
 }

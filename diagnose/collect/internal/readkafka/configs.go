@@ -9,22 +9,14 @@ import (
 // AllConfigs reads every setting of many resources of one type, with an error for each.
 func (c *Client) AllConfigs(ctx context.Context, broker int32, kind kmsg.ConfigResourceType, resources []string) (*kmsg.DescribeConfigsResponse, error) {
 	req := kmsg.NewPtrDescribeConfigsRequest()
-	for _, resource := range resources {
-		r := kmsg.NewDescribeConfigsRequestResource()
-		r.ResourceType, r.ResourceName = kind, resource
-		req.Resources = append(req.Resources, r)
-	}
+	addConfigResources(req, kind, nil, resources...)
 	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, req)
 }
 
 // Configs reads one setting of many resources of one type, with an error for each.
 func (c *Client) Configs(ctx context.Context, broker int32, kind kmsg.ConfigResourceType, resources []string, name string) (*kmsg.DescribeConfigsResponse, error) {
 	req := kmsg.NewPtrDescribeConfigsRequest()
-	for _, resource := range resources {
-		r := kmsg.NewDescribeConfigsRequestResource()
-		r.ResourceType, r.ResourceName, r.ConfigNames = kind, resource, []string{name}
-		req.Resources = append(req.Resources, r)
-	}
+	addConfigResources(req, kind, []string{name}, resources...)
 	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, req)
 }
 
@@ -35,33 +27,33 @@ func (c *Client) BrokerConfigs(ctx context.Context, broker int32, names []string
 
 func brokerConfigsRequest(broker int32, names []string) *kmsg.DescribeConfigsRequest {
 	req := kmsg.NewPtrDescribeConfigsRequest()
-	r := kmsg.NewDescribeConfigsRequestResource()
-	r.ResourceType, r.ResourceName, r.ConfigNames = kmsg.ConfigResourceTypeBroker, itoa(broker), names
-	req.Resources = append(req.Resources, r)
+	addConfigResources(req, kmsg.ConfigResourceTypeBroker, names, itoa(broker))
 	return req
 }
 
 // GroupConfigs reads named settings of a KIP-848 group from a broker (4.0 and later).
 func (c *Client) GroupConfigs(ctx context.Context, broker int32, group string, names []string) (*kmsg.DescribeConfigsResponse, error) {
 	req := kmsg.NewPtrDescribeConfigsRequest()
-	r := kmsg.NewDescribeConfigsRequestResource()
-	r.ResourceType, r.ResourceName, r.ConfigNames = kmsg.ConfigResourceTypeGroupConfig, group, names
-	req.Resources = append(req.Resources, r)
+	addConfigResources(req, kmsg.ConfigResourceTypeGroupConfig, names, group)
 	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, req)
 }
 
 // TopicConfigs reads settings of many topics from one broker, and the broker's
 // own values, which hold for topics that have none.
 func (c *Client) TopicConfigs(ctx context.Context, broker int32, topics []string, names ...string) (*kmsg.DescribeConfigsResponse, error) {
-	req := kmsg.NewPtrDescribeConfigsRequest()
-	add := func(kind kmsg.ConfigResourceType, resource string) {
+	req := brokerConfigsRequest(broker, names)
+	addConfigResources(req, kmsg.ConfigResourceTypeTopic, names, topics...)
+	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, req)
+}
+
+// addConfigResources asks for the named settings of resources, or for all settings if names is nil.
+func addConfigResources(req *kmsg.DescribeConfigsRequest, kind kmsg.ConfigResourceType, names []string, resources ...string) {
+	for _, resource := range resources {
 		r := kmsg.NewDescribeConfigsRequestResource()
-		r.ResourceType, r.ResourceName, r.ConfigNames = kind, resource, names
+		r.ResourceType = kind
+		r.ResourceName = resource
+		r.ConfigNames = names
+
 		req.Resources = append(req.Resources, r)
 	}
-	add(kmsg.ConfigResourceTypeBroker, itoa(broker))
-	for _, t := range topics {
-		add(kmsg.ConfigResourceTypeTopic, t)
-	}
-	return ask[*kmsg.DescribeConfigsResponse](ctx, c, broker, req)
 }
