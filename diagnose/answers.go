@@ -149,6 +149,12 @@ func (f Finding) Fact(name string) (Fact, bool) {
 	return Fact{}, false
 }
 
+// IsOver reports whether the finding tells of an episode that was measured to have ended.
+func (f Finding) IsOver() bool {
+	over, _ := f.Fact("over")
+	return over.Text == "yes"
+}
+
 // Citation is one observation: where it stands in the evidence, what was read
 // there, in words with units, and where it came from.
 type Citation struct {

@@ -30,6 +30,8 @@ type Evidence struct {
 	// Alert is what Prometheus says about the trigger's rule.
 	Alert  Alert  `json:"alert,omitzero"`
 	Target Target `json:"target"`
+	// ErrorName is the error that the question or its alert names, if any.
+	ErrorName ErrorName `json:"error_name,omitempty"`
 	// TargetReading says whether the target exists: empty = there is no such
 	// broker, group or topic, unreachable = a broker that is down. The zero value
 	// says nothing.
@@ -110,6 +112,8 @@ type Trigger struct {
 	// Expression is what the alert's link says that it measures. Whoever can post an
 	// alert can write it: it is shown, never sent to Prometheus.
 	Expression string `json:"expression,omitempty"`
+	// ErrorName is the error that its annotations name. It chooses what is read, and is no evidence.
+	ErrorName ErrorName `json:"error_name,omitempty"`
 }
 
 // Target is what is asked about. Broker is nil, and the strings are empty,

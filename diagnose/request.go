@@ -6,6 +6,8 @@ import "time"
 type Request struct {
 	Target  Target
 	Trigger *Trigger
+	// ErrorName is the error that the question names, if any. Without one, that of the trigger counts.
+	ErrorName ErrorName `json:",omitempty"`
 	// Window is the span to judge; 0 = the configured default.
 	Window time.Duration
 	// At is the moment to look from; zero = now. A past moment reads metrics
