@@ -216,6 +216,8 @@ type Demand struct {
 	// Consumers is the number of group members with a partition led here,
 	// without members of libraries that use no sessions (librdkafka, Sarama).
 	Consumers int `json:"consumers"`
+	// PreferredConsumers is that number once each partition is led by its preferred leader. It is nil where it is the same.
+	PreferredConsumers *int `json:"preferred_consumers,omitempty"`
 	// Followers is Σ over followers of min(num.replica.fetchers, partitions
 	// they replicate from here).
 	Followers int `json:"followers"`

@@ -42,6 +42,7 @@ const maxByGroup = 10
 // leader.
 func demand(in demandInput) map[int32]diagnose.Demand {
 	members := membersByBroker(in)
+	preferred := membersByLeader(in, in.topo.preferredLeader)
 	followers := followersByBroker(in)
 	clients, hosts := namedByBroker(in, clientFamily), namedByBroker(in, func(m diagnose.Member) string { return m.Host })
 	base := groupsReading(in.groups)
@@ -53,11 +54,10 @@ func demand(in demandInput) map[int32]diagnose.Demand {
 		}
 		d.ByGroup = topGroups(members[b.ID])
 		d.ByClient, d.ByHost = topNamed(clients[b.ID]), topNamed(hosts[b.ID])
-		total := 0
-		for _, n := range members[b.ID] {
-			total += n
+		d.Consumers = sumMembers(members[b.ID])
+		if n := sumMembers(preferred[b.ID]); n != d.Consumers {
+			d.PreferredConsumers = &n
 		}
-		d.Consumers = total
 		if census := in.software[b.ID]; len(census) > 0 {
 			applyCensus(&d, census)
 		}
@@ -66,17 +66,29 @@ func demand(in demandInput) map[int32]diagnose.Demand {
 	return out
 }
 
+func sumMembers(byGroup map[string]int) int {
+	total := 0
+	for _, n := range byGroup {
+		total += n
+	}
+	return total
+}
+
 // membersByBroker counts, for each broker and group, the members with a
 // partition led there, leaving out those whose member id betrays a library
 // without sessions.
 func membersByBroker(in demandInput) map[int32]map[string]int {
+	return membersByLeader(in, in.topo.leader)
+}
+
+func membersByLeader(in demandInput, leader func(diagnose.TopicPartition) int32) map[int32]map[string]int {
 	out := map[int32]map[string]int{}
 	for id, g := range in.groups {
 		for _, m := range g.snapshot.Members {
 			if sessionlessID(m.ID) {
 				continue
 			}
-			for _, b := range leadersOf(m, in.topo) {
+			for _, b := range leadersOf(m, leader) {
 				if out[b] == nil {
 					out[b] = map[string]int{}
 				}
@@ -88,11 +100,11 @@ func membersByBroker(in demandInput) map[int32]map[string]int {
 }
 
 // leadersOf lists each leader of a member's partitions once.
-func leadersOf(m diagnose.Member, topo *topology) []int32 {
+func leadersOf(m diagnose.Member, leader func(diagnose.TopicPartition) int32) []int32 {
 	seen := map[int32]bool{}
 	var out []int32
 	for _, tp := range m.Partitions {
-		if l := topo.leader(tp); l >= 0 && !seen[l] {
+		if l := leader(tp); l >= 0 && !seen[l] {
 			seen[l] = true
 			out = append(out, l)
 		}
@@ -155,7 +167,7 @@ func namedByBroker(in demandInput, name func(diagnose.Member) string) map[int32]
 			if who == "" || sessionlessID(m.ID) {
 				continue
 			}
-			for _, b := range leadersOf(m, in.topo) {
+			for _, b := range leadersOf(m, in.topo.leader) {
 				if out[b] == nil {
 					out[b] = map[string]*diagnose.NamedDemand{}
 				}
@@ -266,11 +278,22 @@ func applyCensus(d *diagnose.Demand, census []diagnose.Software) {
 			with += s.Connections
 		}
 	}
-	if without == 0 || d.Consumers == 0 {
+	if without == 0 {
 		return
 	}
+
+	withSessions := func(members int) int {
+		return int(math.Round(float64(members) * float64(with) / float64(with+without)))
+	}
+	if d.PreferredConsumers != nil {
+		d.PreferredConsumers = new(withSessions(*d.PreferredConsumers))
+	}
+	if d.Consumers == 0 {
+		return
+	}
+
 	all := d.Consumers
-	d.Consumers = int(math.Round(float64(all) * float64(with) / float64(with+without)))
+	d.Consumers = withSessions(all)
 	d.Status = diagnose.StatusPartial
 	why := fmt.Sprintf("%s, of which about %d use sessions: %d of %d client connections are of libraries without", say.Plural(all, "member", "members"), d.Consumers, without, with+without)
 	if d.Error != "" {

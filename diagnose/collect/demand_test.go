@@ -58,6 +58,26 @@ func TestDemand(t *testing.T) {
 	}
 }
 
+func TestDemandFollowsThePreferredLeaders(t *testing.T) {
+	topo := demandTopology()
+	for _, topic := range topo.topics {
+		topic.parts[0].leader = 2 // broker 1 has restarted
+	}
+	groups := map[string]*sweptGroup{"a": groupOf(on("a-1", 0), on("a-2", 0), on("a-3", 2))}
+
+	got := demand(demandInput{topo: topo, groups: groups})
+
+	for id, want := range map[int32][2]int{1: {0, 2}, 2: {3, 1}} {
+		d := got[id]
+		if d.Consumers != want[0] || d.PreferredConsumers == nil || *d.PreferredConsumers != want[1] {
+			t.Errorf("broker %d: %+v, want %d consumers now and %d with preferred leaders", id, d, want[0], want[1])
+		}
+	}
+	if got[3].PreferredConsumers != nil {
+		t.Errorf("broker 3 has no partition away, and yet %d consumers to come", *got[3].PreferredConsumers)
+	}
+}
+
 func TestDemandWithACensus(t *testing.T) {
 	groups := map[string]*sweptGroup{"a": groupOf(on("1", 0), on("2", 0), on("3", 0), on("4", 0))}
 	for _, tc := range []struct {

@@ -170,6 +170,15 @@ func (t *topology) leader(tp diagnose.TopicPartition) int32 {
 	return info.parts[tp.Partition].leader
 }
 
+// preferredLeader returns the first replica of a partition, -1 when unknown.
+func (t *topology) preferredLeader(tp diagnose.TopicPartition) int32 {
+	info := t.topics[tp.Topic]
+	if info == nil || tp.Partition < 0 || int(tp.Partition) >= len(info.parts) || len(info.parts[tp.Partition].replicas) == 0 {
+		return -1
+	}
+	return info.parts[tp.Partition].replicas[0]
+}
+
 // assigned counts the partitions of which the broker has a replica.
 func (t *topology) assigned(broker int32) int {
 	n := 0

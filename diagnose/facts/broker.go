@@ -346,7 +346,15 @@ func (f *Facts) NotApacheKafka() bool {
 
 // Unreadable answers for every fetch-session rule when the broker cannot be
 // judged: its metrics were not read, are stale, or it is not Apache Kafka.
-func (b *Broker) Unreadable() (diagnose.Outcome, bool) {
+func (b *Broker) Unreadable() (diagnose.Outcome, bool) { return b.unreadable(b.errorsVisible()) }
+
+// CacheUnreadable is [Broker.Unreadable] for a rule that can judge by the sessions where no request errors are exported.
+func (b *Broker) CacheUnreadable() (diagnose.Outcome, bool) {
+	_, hasSessions := b.Now(diagnose.SignalSessions)
+	return b.unreadable(hasSessions || b.errorsVisible())
+}
+
+func (b *Broker) unreadable(hasSeries bool) (diagnose.Outcome, bool) {
 	if b.Facts.NotApacheKafka() {
 		return diagnose.Outcome{Answer: diagnose.No, Because: "not applicable: this cluster is " + b.Facts.Evidence.Cluster.Flavour + ", which has no such session cache"}, true
 	}
@@ -354,7 +362,7 @@ func (b *Broker) Unreadable() (diagnose.Outcome, bool) {
 	switch {
 	case !b.Facts.Evidence.Metrics.Usable(), !b.Identity.Usable():
 		blind.Because = "the metrics of this broker could not be read"
-	case !b.errorsVisible():
+	case !hasSeries:
 		blind.Because = "error counters of this broker are not visible"
 	case !b.Fresh():
 		blind.Because = "the last scrape of this broker is " + say.Span(b.Facts.At().Sub(b.Scrapes.Last())) + " old"

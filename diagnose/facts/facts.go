@@ -146,9 +146,18 @@ func (f *Facts) GroupsAsked() []*diagnose.Group {
 // EachBroker asks a judge about every broker in scope. A question about brokers
 // that could not be read at all is answered Unknown, not passed over.
 func (f *Facts) EachBroker(judge func(b *Broker) diagnose.Outcome) []diagnose.Outcome {
+	return f.judgeBrokers((*Broker).Unreadable, judge)
+}
+
+// EachCache is [Facts.EachBroker] for a judge that can do without the broker's request errors.
+func (f *Facts) EachCache(judge func(b *Broker) diagnose.Outcome) []diagnose.Outcome {
+	return f.judgeBrokers((*Broker).CacheUnreadable, judge)
+}
+
+func (f *Facts) judgeBrokers(unreadable func(*Broker) (diagnose.Outcome, bool), judge func(*Broker) diagnose.Outcome) []diagnose.Outcome {
 	var out []diagnose.Outcome
 	for _, b := range f.BrokersAsked() {
-		o, stop := b.Unreadable()
+		o, stop := unreadable(b)
 		if !stop {
 			o = judge(b)
 		}

@@ -117,22 +117,44 @@ func chartSessionErrors(f *facts.Facts, b *facts.Broker, minutes int) *diagnose.
 	return nil
 }
 
-// describeErrors gives the peak of a burst, or the mean of waves since the first.
+// describeErrors gives the peak of a burst, or describes waves.
 func describeErrors(c diagnose.Chart, noun string, end time.Time) string {
 	count := func(n float64) string { return say.Plural(n, noun, noun+"s") }
 	at := func(i int) string { return say.Clock(end.Add(-time.Duration(c.MinutesAgo(i)) * time.Minute)) }
 	last, most := len(c.Values)-1, slices.Max(c.Values)
 	if c.Step > 1 {
-		first, sum := slices.IndexFunc(c.Values, func(v float64) bool { return v > 0 }), 0.0
-		for _, v := range c.Values {
-			sum += v
-		}
-		return fmt.Sprintf("About %s a minute since %s.", count(math.Ceil(sum/float64(len(c.Values)-first))), at(first-1))
+		return describeWaves(c, count, at)
 	}
 	if peak := slices.Index(c.Values, most); peak < last {
 		return fmt.Sprintf("The peak was %s a minute at %s; %s in the last minute.", count(most), at(peak), countOrNone(c.Values[last]))
 	}
 	return "I counted " + count(most) + " in the last minute."
+}
+
+// describeWaves gives the total of a single wave, or else the mean from the first wave to the last.
+func describeWaves(c diagnose.Chart, count func(float64) string, endOf func(step int) string) string {
+	first := slices.IndexFunc(c.Values, func(v float64) bool { return v > 0 })
+	last := first
+	sum := 0.0
+	for i, v := range c.Values {
+		if v > 0 {
+			last = i
+			sum += v
+		}
+	}
+
+	// A wave may be cut by the end of a step, and the next one may not have come yet.
+	isOneWave := last-first < 2
+	goesOn := last >= len(c.Values)-2
+	mean := count(math.Ceil(sum / float64(last-first+1)))
+	switch {
+	case isOneWave:
+		return fmt.Sprintf("I counted %s between %s and %s.", count(math.Round(sum*float64(c.Step))), endOf(first-1), endOf(last))
+	case goesOn:
+		return fmt.Sprintf("About %s a minute since %s.", mean, endOf(first-1))
+	default:
+		return fmt.Sprintf("About %s a minute from %s to %s, and none since.", mean, endOf(first-1), endOf(last))
+	}
 }
 
 // minChart is the fewest values that make a chart.

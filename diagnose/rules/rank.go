@@ -28,6 +28,7 @@ func rankFindings(all []diagnose.Finding) []diagnose.Finding {
 			}
 		}
 	}
+	rankCaches(all)
 	return all
 }
 
@@ -85,12 +86,16 @@ const (
 	calmBasicsSeverity = 45
 	// provisionalPenalty puts a broker that may just be restarting behind a missing controller, and before an empty group.
 	provisionalPenalty = 12
+	// endedSeverity is the most for an episode that is over: that of a restart's burst.
+	endedSeverity = 30
 )
 
-// severityOf is that of the class in the catalogue, lowered for basics that are calm or provisional.
+// severityOf is that of the class in the catalogue, lowered for what is over, and for basics that are calm or provisional.
 func severityOf(f diagnose.Finding) int {
 	entry, _ := diagnose.Lookup(f.Class)
 	switch {
+	case f.IsOver():
+		return min(entry.Severity, endedSeverity)
 	case entry.Family != diagnose.FamilyBasics:
 		return entry.Severity
 	case tierOf(f) == calmFindings:

@@ -7,7 +7,7 @@ symptoms:
   logs: ["broker likely maxed on sessions"]
   alerts: [KafkaFetchSessionCacheFull, NumIncrementalFetchSessions]
 runbook:
-  order: [compare-with-the-slots, raise-slots, raise-slots-by-connections, biggest-group, ask-the-platform]
+  order: [compare-with-the-slots, raise-slots, raise-slots-by-connections, clients-outside-groups, biggest-group, ask-the-platform]
 conditions:
   # The most that some managed platforms accept.
   more_than_platforms_take: >-
@@ -16,6 +16,7 @@ conditions:
   connections_outgrow_slots: >-
     (not has(demand_consumers) or demand_consumers + demand_followers < 0.8 * capacity)
     and slots_wanted(sessions_planned(connections, 0.0), has(new_connections_per_second) ? new_connections_per_second : 0.0) > slots
+  groups_need_few: demand_consumers + demand_followers < 0.8 * capacity
   # Groups that are hidden, or consumers without one, leave the count too low to size the cache by.
   demand_outgrows_slots: >-
     demand_consumers + demand_followers >= 0.8 * capacity
@@ -70,8 +71,8 @@ steps:
     when: connections_outgrow_slots
     uses: slots-for-connections
     text: >-
-      The groups couldn't be counted, so this uses {connections} client connections: an upper bound, since a client holds at
-      most one session per broker. Raise the setting on all brokers that have fewer slots. That takes a rolling restart,
+      Not all clients could be counted, so this uses {connections} client connections: an upper bound, since a client holds
+      at most one session per broker. Raise the setting on all brokers that have fewer slots. That takes a rolling restart,
       which gives each consumer one harmless `FETCH_SESSION_ID_NOT_FOUND` per broker.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     general:
@@ -97,6 +98,23 @@ steps:
     verify:
       read: Sessions of this broker, and its slots.
       shows: Fewer sessions than slots.
+      wait: 15m
+  - id: clients-outside-groups
+    title: Look for clients that fetch without a group
+    safety: look
+    if: the consumers in groups don't account for the sessions
+    when: groups_need_few
+    text: >-
+      Groups account for {demand_consumers} of this broker's {sessions} sessions. Flink, Spark, and consumers that call
+      `assign()` need a slot too, but no group lists them. Their connections show in the broker's metric
+      `socket-server-metrics`, by client library.
+    general:
+      text: >-
+        Flink, Spark, and consumers that call `assign()` need a slot too, but no group lists them. Their connections show
+        in the broker's metric `socket-server-metrics`, by client library.
+    verify:
+      read: The broker's connections by client library.
+      shows: Who needs the other sessions.
       wait: 15m
   - id: biggest-group
     remedy: remove-consumers

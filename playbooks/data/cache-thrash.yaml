@@ -17,11 +17,14 @@ runbook:
     each wave.
   order:
     - compare-with-the-slots
+    - nothing-to-do
+    - wait-after-the-leaders-left
     - wait-for-the-second-wave
     - tell-them-apart
     - raise-slots
     - raise-slots-by-connections
     - ask-the-platform
+    - clients-outside-groups
     - biggest-group
     - who-needs-sessions
     - short-lived-clients
@@ -38,24 +41,53 @@ runbook:
       Each listener runs `spring.kafka.listener.concurrency` consumers in every instance, and each of them takes a slot.
       No client property turns fetch sessions off.
 conditions:
-  doubt_left: confidence != "confirmed" and basis != "logs"
+  # Where more clients were counted than fit, the cache is too small whatever else is wrong.
+  doubt_left: confidence != "confirmed" and basis != "logs" and not has(too_small) and not has(over) and not has(leaders_left)
+  one_wave: confidence == "provisional" and not has(too_small) and not has(leaders_left)
   # The most that some managed platforms accept.
   more_than_platforms_take: >-
     slots_wanted(sessions_planned(demand_consumers, demand_followers), has(new_connections_per_second) ? new_connections_per_second : 0.0) > 10000
   connections_outgrow_slots: >-
-    (not has(demand_consumers) or demand_consumers + demand_followers < 0.8 * capacity)
+    (not has(demand_consumers) or demand_consumers + demand_followers < 0.8 * capacity) and not has(leaders_left)
     and slots_wanted(sessions_planned(connections, 0.0), has(new_connections_per_second) ? new_connections_per_second : 0.0) > slots
+  groups_need_few: demand_consumers + demand_followers < 0.8 * capacity and not has(leaders_left)
   # Groups that are hidden, or consumers without one, leave the count too low to size the cache by.
   demand_outgrows_slots: >-
     demand_consumers + demand_followers >= 0.8 * capacity
     and slots_wanted(sessions_planned(demand_consumers, demand_followers), has(new_connections_per_second) ? new_connections_per_second : 0.0) > slots
 steps:
+  - id: nothing-to-do
+    title: Nothing to do
+    safety: look
+    if: the errors ended more than 4 minutes ago
+    when: has(over)
+    text: >-
+      No client has lost its session for two waves of 120 s. It will happen again when as many clients fetch from this
+      broker, for example while it leads the partitions of a broker that is down. More slots prevent that.
+    verify:
+      read: FETCH_SESSION_ID_NOT_FOUND errors of this broker.
+      shows: Still none.
+      wait: 10m
+  - id: wait-after-the-leaders-left
+    remedy: wait
+    title: Wait
+    safety: look
+    if: the errors came while the broker led another broker's partitions, which have moved back
+    when: has(leaders_left) and not has(over)
+    text: >-
+      The consumers of those partitions fetch from their own broker again. Their sessions stay here until the slots are
+      needed, so the cache still looks full.
+    verify:
+      read: FETCH_SESSION_ID_NOT_FOUND errors of this broker.
+      shows: None for two periods of 120 s and one scrape.
+      condition: has(over)
+      wait: 5m
   - id: wait-for-the-second-wave
     remedy: wait
     title: Check again in {next_look_seconds} whether the evictions go on
     safety: look
     if: you have seen only one wave of evictions
-    when: confidence == "provisional"
+    when: one_wave
     text: A cache that is too small evicts again every 120 s.
     avoid:
       remedy: restart-broker, restart-other-brokers
@@ -174,8 +206,8 @@ steps:
     when: connections_outgrow_slots
     uses: slots-for-connections
     text: >-
-      The groups couldn't be counted, so this uses {connections} client connections: an upper bound, since a client holds at
-      most one session per broker. Raise the setting on all brokers that have fewer slots. That takes a rolling restart,
+      Not all clients could be counted, so this uses {connections} client connections: an upper bound, since a client holds
+      at most one session per broker. Raise the setting on all brokers that have fewer slots. That takes a rolling restart,
       which gives each consumer one harmless `FETCH_SESSION_ID_NOT_FOUND` per broker.
     command: max.incremental.fetch.session.cache.slots={slots_new}
     avoid: *popular
@@ -189,6 +221,23 @@ steps:
     verify:
       read: Evictions and FETCH_SESSION_ID_NOT_FOUND errors of this broker, and the slots in use.
       shows: No eviction for two periods of 120 s after the rolling restart, and fewer sessions than slots.
+      wait: 15m
+  - id: clients-outside-groups
+    title: Look for clients that fetch without a group
+    safety: look
+    if: the consumers in groups don't account for the sessions
+    when: groups_need_few
+    text: >-
+      Groups account for {demand_consumers} of this broker's {sessions} sessions. Flink, Spark, and consumers that call
+      `assign()` need a slot too, but no group lists them. Their connections show in the broker's metric
+      `socket-server-metrics`, by client library.
+    general:
+      text: >-
+        Flink, Spark, and consumers that call `assign()` need a slot too, but no group lists them. Their connections show
+        in the broker's metric `socket-server-metrics`, by client library.
+    verify:
+      read: The broker's connections by client library.
+      shows: Who needs the other sessions.
       wait: 15m
   - id: biggest-group
     remedy: remove-consumers
@@ -230,6 +279,7 @@ steps:
     title: Look for short-lived consumers
     safety: look
     if: you want the broker to need fewer slots
+    when: not has(over) and not has(leaders_left)
     text: >-
       Cron jobs, console consumers and Java clients before 3.5 leave their session behind when they exit, and it holds its
       slot for at least 120 s. Look for groups that appear in the list and vanish again. Replace such clients with one

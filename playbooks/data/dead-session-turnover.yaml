@@ -22,8 +22,7 @@ steps:
     if: no new client is refused a session
     when: refused != "yes"
     text: >-
-      The broker counted {evictions} evictions in {window_seconds}, but {errors} `FETCH_SESSION_ID_NOT_FOUND`. So nearly all
-      evicted sessions were stale. {sessions} of {slots} slots are taken, but that includes stale sessions, so it doesn't
+      The broker evicted {evictions} sessions in {window_seconds}, and nearly all of them were stale. {sessions} of {slots} slots are taken, but that includes stale sessions, so it doesn't
       show how many slots are needed.
     avoid: &noslots
       remedy: raise max.incremental.fetch.session.cache.slots

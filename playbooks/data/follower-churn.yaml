@@ -13,11 +13,21 @@ runbook:
 conditions:
   nobody_was_seen_to_go: restarts == 0 and not has(losses)
 steps:
+  - id: nothing-to-do-now
+    title: Nothing to do
+    safety: look
+    if: the evictions ended more than 4 minutes ago
+    when: has(over) and restarts != 1
+    text: No follower has taken a consumer's session for two waves of 120 s. If it comes back, the steps below find the follower.
+    verify:
+      read: Evictions of this broker.
+      shows: Still none.
+      wait: 10m
   - id: nothing-to-do
     title: Nothing to do
     safety: look
     if: the evictions came with a single restart of another broker
-    when: restarts == 1
+    when: restarts == 1 and not has(too_small)
     text: >-
       {evictions} sessions were evicted when {follower} was restarted: replica fetchers took some, and the slots of its
       old sessions go back to consumers 120 s later. It happens once at each restart of a follower while the cache is

@@ -9,6 +9,16 @@ runbook:
     Find out which client libraries are connected to the broker. Its `connections` metric has them in the labels
     `clientSoftwareName` and `clientSoftwareVersion`.
 steps:
+  - id: nothing-to-do
+    title: Nothing to do
+    safety: look
+    if: no new session was opened for more than 4 minutes
+    when: has(over)
+    text: The client has stopped, or was fixed. Its sessions stay in the cache until other clients need the slots.
+    verify:
+      read: Sessions and evictions of this broker.
+      shows: Neither rises.
+      wait: 10m
   - id: stop-the-suspect
     remedy: upgrade
     title: Find the service that uses {suspect}, and upgrade it

@@ -13,7 +13,7 @@ func cacheNearLimitRule() facts.Rule {
 		Class: diagnose.CacheNearLimit,
 		Needs: []diagnose.Need{diagnose.NeedBrokerMetrics, diagnose.NeedSlots},
 		Conditions: []string{
-			"no eviction and, apart from a restart, no error 70 in the window: this is a warning before the harm",
+			"hardly an eviction or, apart from a restart, an error 70 in the window: this is a warning before the harm",
 			"demand ≥ 80 % of the capacity (above it only while evictions are not visible)",
 			"or sessions ≥ 95 % of the capacity with demand unknown, or with more connections (above 3 for each client counted) or full fetches (≥ 5 %) than it explains: at capacity, overflow not visible",
 		},
@@ -23,7 +23,7 @@ func cacheNearLimitRule() facts.Rule {
 			diagnose.FactSpec{Name: "used_percent", Unit: diagnose.UnitPercent, Meaning: "demand (or, unknown, sessions) ÷ capacity"},
 			diagnose.FactSpec{Name: "overflow_visible", Unit: diagnose.UnitText, Meaning: "no when the cache is full and the demand unknown, else yes"},
 		),
-	}, Judge: judgeByCacheClues(diagnose.CacheNearLimit, describeNearLimit)}
+	}, Judge: judgePresentCaches(diagnose.CacheNearLimit, describeNearLimit)}
 }
 
 // describeNearLimit words a cache that is nearly or just full and has evicted nothing yet.

@@ -77,7 +77,9 @@ func citeLikelyLeakers(b *facts.Broker, o *diagnose.Outcome) {
 
 // citeSuspectLibrary adds a library to the facts and citations as the likely cause.
 func citeSuspectLibrary(b *facts.Broker, s diagnose.Software, o *diagnose.Outcome) {
-	o.Facts = append(o.Facts, diagnose.FactText("suspect", s.Label()), diagnose.FactCount("suspect_connections", float64(s.Connections)))
+	if !isUnnamedLibrary(s) { // nobody can look for a library without a name
+		o.Facts = append(o.Facts, diagnose.FactText("suspect", s.Label()), diagnose.FactCount("suspect_connections", float64(s.Connections)))
+	}
 	o.Citations = append(o.Citations, facts.Cite(b.Path("software"), describeLibrary(s), b.SoftwareReading))
 }
 

@@ -25,16 +25,23 @@ func deadSessionTurnoverRule() facts.Rule {
 		Source:   "KIP-227: dead sessions stay until a slot is needed; measured: 64 evictions, 0 errors, in waves of capacity − live sessions",
 		Explains: []diagnose.Class{diagnose.CacheNearLimit},
 		Provides: turnoverFacts(),
-	}, Judge: judgeByCacheClues(diagnose.DeadSessionTurnover, describeTurnover)}
+	}, Judge: judgePresentCaches(diagnose.DeadSessionTurnover, describeTurnover), Covers: coversOnItsBroker}
 }
 
 // describeTurnover words the eviction of unused sessions, which is harmless unless they keep new clients from getting one.
 func describeTurnover(b *facts.Broker, c cache) diagnose.Outcome {
 	t := measureTurnover(b, c)
+	lastEviction := c.evictions[len(c.evictions)-1].At
+	hasEnded := isQuietSince(b, lastEviction)
+	t.ceiling = t.ceiling && !hasEnded
+
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Citations: citeUnusedSessions(b, c, t), Facts: turnoverValues(b, c, t),
 		Headline: fmt.Sprintf("Broker %d evicts unused fetch sessions", b.ID), Past: fmt.Sprintf("Broker %d evicted unused fetch sessions", b.ID),
 		Summary: "That is normal cleanup; clients notice nothing.",
+	}
+	if !countsErrors(b) {
+		o.Summary = "Its clients need fewer slots than it has, so that is normal cleanup."
 	}
 	if n := facts.Total(c.errors); n > 0 {
 		o.Summary = "Hardly anybody used them. " + say.Plural(n, "client got one harmless error.", "clients got one harmless error each.")
@@ -54,9 +61,14 @@ func describeTurnover(b *facts.Broker, c cache) diagnose.Outcome {
 		o.Missing = append(o.Missing, "who opens the new connections: there are many more than sessions")
 	}
 	if t.mostly || t.crowded || t.ceiling && t.connected < 0 {
-		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.LeakingClient, Because: becauseLeak})
+		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: diagnose.LeakingClient, Because: mechanisms[leak]})
 		o.Decides = "new connections on this broker: about one for each evicted session means short-lived clients, hardly any means a client that leaks"
 	}
 	addThrashAlternative(b, c, &o)
+	noteUncountedErrors(b, &o)
+
+	if hasEnded {
+		tellAsOver(b, &o, lastEviction)
+	}
 	return o
 }

@@ -1,5 +1,6 @@
 // Package sessions judges what brokers show of their fetch session caches: a burst after
 // a restart, clients that push each other out, and faults that look like either.
 //
-// cache.go has the observations that most classes share, one list for all of them.
+// errors.go tells what each error's session was lost to, and episode.go groups the errors in time. cache.go
+// measures the span that is judged, and clues.go lists what excludes a class, once for all of them.
 package sessions

@@ -2,6 +2,7 @@ package sessions
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -24,7 +25,7 @@ func followerChurnRule() facts.Rule {
 		Source:   "KIP-227: a follower's session beats a consumer's of any age, a consumer's only one that was created or unused for more than 120 s; measured: +3 to +8 evictions and errors 70 at each restart of a follower, by the number of fetcher threads",
 		Explains: []diagnose.Class{diagnose.CacheThrash, diagnose.CacheSaturated, diagnose.CacheNearLimit, diagnose.DeadSessionTurnover, diagnose.LeakingClient},
 		Provides: append(cacheFacts(),
-			diagnose.FactSpec{Name: "errors", Unit: diagnose.UnitCount, Meaning: "errors 70 in the window, without those of a restart"},
+			diagnose.FactSpec{Name: "errors", Unit: diagnose.UnitCount, Meaning: "errors 70 in the window, without those of a restart, where they are exported", Optional: true},
 			diagnose.FactSpec{Name: "evictions", Unit: diagnose.UnitCount, Meaning: "evictions in the window"},
 			diagnose.FactSpec{Name: "most_by_consumers", Unit: diagnose.UnitCount, Meaning: "the most evictions that consumers can cause in the busiest span, when there were more", Optional: true},
 			diagnose.FactSpec{Name: "busiest_evictions", Unit: diagnose.UnitCount, Meaning: "evictions in that span", Optional: true},
@@ -33,56 +34,91 @@ func followerChurnRule() facts.Rule {
 			diagnose.FactSpec{Name: "losses", Unit: diagnose.UnitCount, Meaning: "how often this broker's partitions lost a follower (under-replicated), where all evictions came with that and no restart is seen", Optional: true},
 			diagnose.FactSpec{Name: "follower", Unit: diagnose.UnitText, Meaning: "the broker that was restarted", Optional: true},
 			diagnose.FactSpec{Name: "window_seconds", Unit: diagnose.UnitSeconds, Meaning: "the time range that was checked"},
+			overFact(),
 		),
-	}, Judge: judgeByCacheClues(diagnose.FollowerChurn, judgeFollowerChurn)}
+	}, Judge: func(f *facts.Facts) []diagnose.Outcome { return f.EachCache(judgeFollowers) }, Covers: coversOnItsBroker}
+}
+
+// judgeFollowers judges the whole window, since a follower may restart less often than an episode ends.
+func judgeFollowers(b *facts.Broker) diagnose.Outcome {
+	last := findLastEpisode(b)
+	from := b.Facts.CacheFrom()
+	if !outlastsRestart(b, last) {
+		from = facts.Latest(from, b.Start)
+	}
+
+	c := measureSpan(b, from, b.Facts.At())
+	c.takeover = last.takeover
+	return judgeByCacheClues(b, c, diagnose.FollowerChurn, judgeFollowerChurn)
 }
 
 // judgeFollowerChurn blames replica fetchers for evictions if there were more than consumers can cause, or if restarts of other
 // brokers account for all of them.
 func judgeFollowerChurn(b *facts.Broker, c cache) diagnose.Outcome {
-	over, proven := findOverrun(b)
-	visits := findExplainingRestarts(b, c)
-	w, n, e := b.Facts.CacheWindow(), facts.Total(c.evictions), facts.Total(c.errors)
-	seen := say.Plural(n, "eviction", "evictions") + " in " + say.Span(w)
-	if !proven && visits == nil {
-		return diagnose.Excluded("%s: not more than consumers can cause in any 120 s, and not just with another broker's restart", seen)
+	excess, proven := findOverrun(b, c)
+	restarts := findExplainingRestarts(b, c)
+	evictions := citeEvictions(b, c)
+	if restarts == nil && (!proven || isFromOneRestart(b, c, excess)) {
+		return diagnose.Excluded("%s: not more than consumers can cause in any 120 s, and not just with another broker's restart", evictions.Value)
 	}
-	o := diagnose.Outcome{
-		Answer: diagnose.Yes,
-		Facts: append(cacheFactValues(b, c), diagnose.FactCount("errors", e), diagnose.FactCount("evictions", n),
-			diagnose.FactCount("restarts", float64(len(visits))), diagnose.FactSeconds("window_seconds", w)),
-	}
+
+	o := diagnose.Outcome{Answer: diagnose.Yes, Facts: slices.Concat(cacheFactValues(b, c), countFactValues(b, c))}
+	o.Facts = append(o.Facts, diagnose.FactCount("restarts", float64(len(restarts))), diagnose.FactSeconds("window_seconds", c.to.Sub(c.from)))
 	if proven {
-		busiest := over.at.Sub(over.from).Round(time.Second)
-		seen += fmt.Sprintf(", %s of them within %s; consumers alone could cause %s", say.Count(over.n), say.Span(busiest), say.Count(over.most))
-		o.Facts = append(o.Facts, diagnose.FactCount("most_by_consumers", over.most), diagnose.FactCount("busiest_evictions", over.n), diagnose.FactSeconds("busiest_seconds", busiest))
+		busiest := excess.at.Sub(excess.from).Round(time.Second)
+		evictions.Value += fmt.Sprintf(", %s of them within %s; consumers alone could cause %s", say.Count(excess.n), say.Span(busiest), say.Count(excess.most))
+		o.Facts = append(o.Facts, diagnose.FactCount("most_by_consumers", excess.most), diagnose.FactCount("busiest_evictions", excess.n), diagnose.FactSeconds("busiest_seconds", busiest))
 	}
-	o.Citations = append([]diagnose.Citation{
-		b.Cite(diagnose.SignalEvictions, seen), b.Cite(diagnose.SignalErrors70, say.Plural(e, notFound, notFound)+" in "+say.Span(w)),
-	}, citeCache(b, c)...)
-	switch {
-	case len(visits) == 1:
-		o.Urgency = diagnose.NothingToDo
-		o.Headline = fmt.Sprintf("Broker %d restarted; consumers of broker %d are reconnecting", visits[0].peer.ID, b.ID)
-		o.Past = fmt.Sprintf("Broker %d restarted; consumers of broker %d are back", visits[0].peer.ID, b.ID)
-		o.Summary = say.Plural(e, "consumer got one harmless FETCH_SESSION_ID_NOT_FOUND.", "consumers got one harmless FETCH_SESSION_ID_NOT_FOUND each.") + " That loses no record and stops no consumer."
-	case len(visits) > 1:
-		o.Headline = fmt.Sprintf("Other brokers restart and disturb consumers of broker %d", b.ID)
-		o.Past = fmt.Sprintf("Other brokers restarted and disturbed consumers of broker %d", b.ID)
-		o.Summary = "Consumers keep reading: with each restart, some get one harmless FETCH_SESSION_ID_NOT_FOUND."
-	default:
+	o.Citations = slices.Concat([]diagnose.Citation{evictions}, citeErrors(b, c), citeCache(b, c))
+
+	switch len(restarts) {
+	case 0:
 		o.Headline = fmt.Sprintf("Replica fetchers keep reconnecting to broker %d", b.ID)
 		o.Past = fmt.Sprintf("Replica fetchers kept reconnecting to broker %d", b.ID)
 		o.Summary = "Consumers keep reading, with harmless FETCH_SESSION_ID_NOT_FOUND errors. But the followers may fall out of the ISR."
 		citeUnderReplication(b, c, &o)
+	case 1:
+		describeFollowerRestart(b, c, restarts[0].peer, &o)
+	default:
+		o.Headline = fmt.Sprintf("Other brokers restart and disturb consumers of broker %d", b.ID)
+		o.Past = fmt.Sprintf("Other brokers restarted and disturbed consumers of broker %d", b.ID)
+		o.Summary = "Consumers keep reading: with each restart, some get one harmless FETCH_SESSION_ID_NOT_FOUND."
 	}
 	citeFollowers(b, &o)
-	if left := c.evictions[0].At.Add(b.Facts.Wave() + 2*b.Scrapes.Every).Sub(b.Facts.At()); !proven && len(visits) == 1 && left > 0 {
+	noteUncountedErrors(b, &o)
+
+	nextWave := c.evictions[0].At.Add(b.Facts.Wave() + 2*b.Scrapes.Every)
+	if left := nextWave.Sub(b.Facts.At()); !proven && len(restarts) == 1 && left > 0 {
 		o.Provisional = true
 		o.Decides = fmt.Sprintf("no further eviction of a session in use for %d s: then it was one step", b.Facts.Limits.WaveSeconds)
 		o.NextLookSeconds = max(15, int(left/time.Second))
 	}
+
+	// A single restart on a cache that is too small is told as that cache, which goes on.
+	lastEviction := c.evictions[len(c.evictions)-1].At
+	if isQuietSince(b, lastEviction) && (len(restarts) != 1 || !c.isTooSmall()) {
+		tellAsOver(b, &o, lastEviction)
+	}
 	return o
+}
+
+// describeFollowerRestart words the evictions at a single restart of another broker. They are harmless, but a cache
+// that is too small for its clients isn't.
+func describeFollowerRestart(b *facts.Broker, c cache, follower *facts.Broker, o *diagnose.Outcome) {
+	oneErrorEach := say.Plural(facts.Total(c.errors), "consumer got one harmless FETCH_SESSION_ID_NOT_FOUND.", "consumers got one harmless FETCH_SESSION_ID_NOT_FOUND each.")
+
+	if c.isTooSmall() {
+		o.Urgency = diagnose.CanWait
+		o.Headline = fmt.Sprintf("Broker %d's fetch session cache is full, so broker %d's restart evicted consumers", b.ID, follower.ID)
+		o.Past = fmt.Sprintf("Broker %d's fetch session cache was full", b.ID)
+		o.Summary = fmt.Sprintf("%s clients need one of its %s slots. %s", say.Count(c.demand.low), say.Count(c.capacity), oneErrorEach)
+		return
+	}
+
+	o.Urgency = diagnose.NothingToDo
+	o.Headline = fmt.Sprintf("Broker %d restarted; consumers of broker %d are reconnecting", follower.ID, b.ID)
+	o.Past = fmt.Sprintf("Broker %d restarted; consumers of broker %d are back", follower.ID, b.ID)
+	o.Summary = oneErrorEach + " That loses no record and stops no consumer."
 }
 
 // citeUnderReplication cites how often the broker's partitions became under-replicated, if all evictions coincide with that.

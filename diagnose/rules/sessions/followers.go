@@ -41,8 +41,8 @@ const (
 
 // findOverrun finds the span of up to 120 s in which evictions most exceed what consumers can cause; ok is false if
 // they never do.
-func findOverrun(b *facts.Broker) (worst overrun, ok bool) {
-	steps := b.Counter(diagnose.SignalEvictions).Within(b.Facts.CacheFrom(), b.Facts.At())
+func findOverrun(b *facts.Broker, c cache) (worst overrun, ok bool) {
+	steps := c.evictions
 	if b.Capacity <= 0 {
 		return worst, false
 	}
@@ -66,6 +66,14 @@ func findOverrun(b *facts.Broker) (worst overrun, ok bool) {
 		}
 	}
 	return worst, ok
+}
+
+// isFromOneRestart reports whether an overrun is only what another broker's restart adds to a cache that was crowded anyway.
+func isFromOneRestart(b *facts.Broker, c cache, excess overrun) bool {
+	span := facts.Step{From: excess.from, At: excess.at}
+	cameWithStart := slices.ContainsFunc(listPeerRestarts(b), func(restart peerRestart) bool { return restart.covers(span, 0) })
+	wasCrowded := c.takeover != nil || c.isTooSmall() && cameWithStart
+	return wasCrowded && excess.n-excess.most <= maxEvictionsPerRestart(b)
 }
 
 // countEvictableSessions returns the most sessions that consumers can evict in (from, at]. They evict only sessions that are 120
@@ -192,31 +200,4 @@ func findExplainingUnderReplication(b *facts.Broker, c cache) []lossSpan {
 		}
 	}
 	return out
-}
-
-// countErrorsFromEvictions counts, by scrape, the FETCH_SESSION_ID_NOT_FOUND errors that an eviction explains. An evicted client
-// gets the error with its next fetch, a poll gap later at most, so errors are matched to evictions in order. The
-// result is cached on the broker.
-func countErrorsFromEvictions(b *facts.Broker) map[time.Time]float64 {
-	if b.Evicted != nil {
-		return b.Evicted
-	}
-	b.Evicted = map[time.Time]float64{}
-	evictions := slices.Clone(b.Counter(diagnose.SignalEvictions).Steps)
-	for _, failed := range b.Counter(diagnose.SignalErrors70).Steps {
-		left := failed.N
-		for len(evictions) > 0 && left > 0 && evictions[0].From.Before(failed.At) {
-			e := &evictions[0]
-			if !e.At.Add(b.Facts.PollGap()).Before(failed.From) {
-				n := min(left, e.N)
-				b.Evicted[failed.At] += n
-				left, e.N = left-n, e.N-n
-				if e.N > 0 {
-					break
-				}
-			}
-			evictions = evictions[1:]
-		}
-	}
-	return b.Evicted
 }

@@ -66,7 +66,7 @@ func TestOverrun(t *testing.T) {
 			signals[diagnose.SignalProcessStart] = every(0, start, start, start)
 			last := tt.evictions.Series[0].Samples
 			b := scraped(int(last[len(last)-1].T.Sub(synthetic.AtSecond(0)).Seconds()), 64, signals)
-			x, ok := findOverrun(b)
+			x, ok := findOverrun(b, measureSpan(b, b.Facts.CacheFrom(), b.Facts.At()))
 			if ok != tt.ok || x.n != tt.n || x.most != tt.most {
 				t.Errorf("%v of %v (%v), want %v of %v (%v)", x.n, x.most, ok, tt.n, tt.most, tt.ok)
 			}
@@ -83,7 +83,8 @@ func TestPairs(t *testing.T) {
 	}{
 		{"in one scrape", every(0, 0, 4), every(0, 0, 4), 4},
 		{"the errors a scrape later", every(0, 0, 4, 4), every(0, 0, 0, 4), 4},
-		{"the errors half a minute later", every(0, 0, 4, 4, 4, 4), every(0, 0, 0, 0, 0, 4), 0},
+		{"the errors half a minute later, of clients that fetch seldom", every(0, 0, 4, 4, 4, 4), every(0, 0, 0, 0, 0, 4), 4},
+		{"the errors over 120 s later", synthetic.OkMetric(synthetic.Series("", 0, 0, 10, 4, 140, 4, 150, 4)), synthetic.OkMetric(synthetic.Series("", 0, 0, 140, 0, 150, 4)), 0},
 		{"errors before", every(0, 0, 0, 4), every(0, 0, 4, 4), 0},
 		{"a burst of 100 beside four evictions", every(0, 0, 4), every(0, 0, 100), 4},
 		{"mostly dead", every(0, 0, 20), every(0, 0, 3), 3},
@@ -150,7 +151,7 @@ func TestUnconnected(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			b := scraped(40, 64, map[diagnose.Signal]diagnose.Metric{diagnose.SignalSessions: tt.sessions, diagnose.SignalEvictions: tt.evictions, diagnose.SignalConnectionsMade: tt.made})
-			if got, _ := countSessionsBeyondConnections(b, b.Counter(diagnose.SignalConnectionsMade)); got != tt.want {
+			if got, _ := countSessionsBeyondConnections(b, measureCache(b), b.Counter(diagnose.SignalConnectionsMade)); got != tt.want {
 				t.Errorf("%v, want %v", got, tt.want)
 			}
 		})

@@ -32,7 +32,7 @@ func leakingClientRule() facts.Rule {
 			diagnose.FactSpec{Name: "likely_clients", Unit: diagnose.UnitText, Meaning: "the connected library that is likeliest behind it", Optional: true},
 			diagnose.FactSpec{Name: "client_id", Unit: diagnose.UnitText, Meaning: "the client id that a log names", Optional: true},
 		),
-	}, Judge: judgeByCacheClues(diagnose.LeakingClient, judgeLeak)}
+	}, Judge: judgePresentCaches(diagnose.LeakingClient, judgeLeak), Covers: coversOnItsBroker}
 }
 
 func judgeLeak(b *facts.Broker, c cache) diagnose.Outcome {
@@ -98,5 +98,26 @@ func describeLeak(b *facts.Broker, c cache, t turnover, opened float64, known []
 		o.Missing = append(o.Missing, "the rate of new connections: it is not exported")
 	}
 	addThrashAlternative(b, c, &o)
+	noteUncountedErrors(b, &o)
+
+	if last := findLastNewSession(b, c); isQuietSince(b, last) {
+		tellAsOver(b, &o, last)
+	}
 	return o
+}
+
+// findLastNewSession returns the last scrape that showed an eviction or more sessions than the one before.
+func findLastNewSession(b *facts.Broker, c cache) time.Time {
+	last := c.from
+	if len(c.evictions) > 0 {
+		last = c.evictions[len(c.evictions)-1].At
+	}
+
+	sessions := b.Gauge(diagnose.SignalSessions)
+	for i := 1; i < len(sessions); i++ {
+		if sessions[i].V > sessions[i-1].V {
+			last = facts.Latest(last, sessions[i].T)
+		}
+	}
+	return last
 }

@@ -19,7 +19,7 @@ func misroutedSessionsRule() facts.Rule {
 			"one of four symptoms:",
 			"(a) REBOOTSTRAP_REQUIRED on ApiVersions: brokers and clients from 4.4 notice it themselves (KIP-1242)",
 			"(b) NOT_LEADER_OR_FOLLOWER on Fetch or ListOffsets after the number of leaders last changed: 30 or more in three 120 s periods or more, or for 30 s with one a second, or at once on two brokers",
-			"(c) on several brokers, 10 errors 70 or more that neither a restart nor an eviction explains: the session lives on another broker",
+			"(c) on several brokers, errors 70 that neither a restart nor an eviction explains, at least 10 and a fifth of all: the session lives on another broker",
 			"(d) with a full cache: errors 70 ≈ evictions on several brokers, and demand below half of the capacity",
 		},
 		Corroboration: []string{
@@ -31,7 +31,7 @@ func misroutedSessionsRule() facts.Rule {
 			{Name: "signs", Unit: diagnose.UnitText, Meaning: "what points to the fault, in words"},
 			{Name: "brokers", Unit: diagnose.UnitText, Meaning: "the brokers that show it"},
 		},
-	}, Judge: func(f *facts.Facts) []diagnose.Outcome { return f.EachBroker(judgeMisrouted) }}
+	}, Judge: func(f *facts.Facts) []diagnose.Outcome { return f.EachBroker(judgeMisrouted) }, Covers: coversOnItsBroker}
 }
 
 const (
@@ -40,6 +40,9 @@ const (
 	misroutedDemand = 0.5
 	// unexplainedErrors is more than the stragglers of a restart give.
 	unexplainedErrors = 10
+	// unexplainedShare is what remains of a window of five waves when a routing fault has filled the cache: only the
+	// errors that filled it come without an eviction.
+	unexplainedShare = 0.2
 	// stormLasts is how long NOT_LEADER errors must go on after the number of
 	// leaders last changed, at least, and stormRate how many a second there must be,
 	// to be no election: a client that gets one asks for the new leader at once.
@@ -58,8 +61,7 @@ func judgeMisrouted(b *facts.Broker) diagnose.Outcome {
 		return diagnose.Blind(diagnose.NeedBrokerMetrics, "signs of a routing fault are not visible: "+strings.Join(unseen, ", "))
 	}
 	c := measureCache(b)
-	mayThrash := len(c.errors) > 0 && c.isFull(b.Facts.Limits)
-	if mayThrash && !c.isDemandAbove(b.Facts.Limits.DemandShare) && (c.demand.high < 0 || !isOnlyBrokerWithErrors(b)) {
+	if hasOddErrors(b, c) && c.isFull(b.Facts.Limits) && (c.demand.high < 0 || hasPeerWithOddErrors(b)) {
 		return diagnose.Blind(diagnose.NeedDemand, "with a full cache a routing fault looks like thrashing, and the number of clients that need a session does not tell them apart")
 	}
 	return diagnose.Excluded("no client keeps asking the wrong broker")
@@ -79,22 +81,34 @@ func citeMisrouting(b *facts.Broker) []diagnose.Citation {
 			break
 		}
 	}
-	errors := listSustainedErrors(b)
-	if len(errors) == 0 || isOnlyBrokerWithErrors(b) {
-		return out
+	return append(out, citeLostSessions(b)...)
+}
+
+// citeLostSessions cites session errors that several brokers have, and that their caches don't explain.
+func citeLostSessions(b *facts.Broker) []diagnose.Citation {
+	c := measureCache(b)
+	if !hasOddErrors(b, c) || !hasPeerWithOddErrors(b) {
+		return nil
 	}
-	c, n, evicted := measureCache(b), facts.Total(errors), 0.0
-	for _, s := range errors {
-		evicted += countErrorsFromEvictions(b)[s.At]
-	}
-	words := say.Plural(n, notFound, notFound) + " on several brokers"
+
+	total := facts.Total(c.errors)
+	withoutEviction := countErrorsWithoutEviction(b, c.errors)
+	var words string
 	switch {
-	case n-evicted >= unexplainedErrors && b.Counter(diagnose.SignalEvictions).Known:
-		sign(diagnose.SignalErrors70, words+", and no eviction explains them")
-	case c.isFull(b.Facts.Limits) && evicted > 0 && c.isDemandWithin(misroutedDemand):
-		sign(diagnose.SignalErrors70, fmt.Sprintf("%s, while at most %s a session and the cache holds %s", words, say.Plural(c.demand.high, "client needs", "clients need"), say.Count(c.capacity)))
+	case hasManyErrorsWithoutEviction(b, c):
+		words = say.Plural(withoutEviction, notFound, notFound) + " that no eviction explains"
+	case c.isFull(b.Facts.Limits) && withoutEviction < total && c.isDemandWithin(misroutedDemand):
+		words = fmt.Sprintf("%s, while at most %s a session and the cache holds %s",
+			say.Plural(total, notFound, notFound), say.Plural(c.demand.high, "client needs", "clients need"), say.Count(c.capacity))
+	default:
+		return nil
 	}
-	return out
+	return []diagnose.Citation{b.Cite(diagnose.SignalErrors70, words+"; other brokers have such errors too")}
+}
+
+func hasManyErrorsWithoutEviction(b *facts.Broker, c cache) bool {
+	least := max(unexplainedErrors, unexplainedShare*facts.Total(c.errors))
+	return b.Counter(diagnose.SignalEvictions).Known && countErrorsWithoutEviction(b, c.errors) >= least
 }
 
 // listRebootstraps returns the window's REBOOTSTRAP_REQUIRED responses, which tell a client that it reached the wrong
@@ -137,22 +151,20 @@ func hasNotLeaderOnSeveralBrokers(b *facts.Broker) bool {
 	return n > 1
 }
 
-// findLastLeaderChange returns the window's last scrape at which the broker's leader count changed. It is zero if there is
-// none, or if the count isn't exported.
-func findLastLeaderChange(b *facts.Broker) time.Time {
-	var moved time.Time
-	for i, ch := 1, b.Gauge(diagnose.SignalLeaders); i < len(ch); i++ {
-		if ch[i].V != ch[i-1].V && !ch[i].T.Before(b.Facts.CacheFrom()) {
-			moved = ch[i].T
-		}
+// hasOddErrors reports whether the broker has session errors that go on, and that neither its demand nor a takeover explains.
+func hasOddErrors(b *facts.Broker, c cache) bool {
+	if c.isFew(c.errors) {
+		return false
 	}
-	return moved
+	hasReasonToEvict := c.isDemandAbove(b.Facts.Limits.DemandShare) || c.takeover != nil
+	return !hasReasonToEvict || hasManyErrorsWithoutEviction(b, c)
 }
 
-// isOnlyBrokerWithErrors says that no other broker has sustained session errors: a routing
-// fault shows on several brokers at once.
-func isOnlyBrokerWithErrors(b *facts.Broker) bool {
-	return !slices.ContainsFunc(b.Facts.Brokers, func(other *facts.Broker) bool { return other != b && len(listSustainedErrors(other)) > 0 })
+// hasPeerWithOddErrors reports whether another broker has such errors: a routing fault shows on several brokers at once.
+func hasPeerWithOddErrors(b *facts.Broker) bool {
+	return slices.ContainsFunc(b.Facts.Brokers, func(peer *facts.Broker) bool {
+		return peer != b && hasOddErrors(peer, measureCache(peer))
+	})
 }
 
 // describeMisrouting words a routing fault. It stays provisional while its only sign was seen once, or the broker has just

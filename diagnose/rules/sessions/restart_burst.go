@@ -41,54 +41,11 @@ func measureBurst(b *facts.Broker) burst {
 	return x
 }
 
-// belongsToRestart reports whether a step of error 70 belongs to a restart: this
-// process's, or an earlier one's in a series of restarts.
-func belongsToRestart(b *facts.Broker, s facts.Step) bool {
-	slack := 2*b.Scrapes.Every + b.Facts.PollGap()
-	start := b.Scrapes.StartBy(s.At)
-	if start.IsZero() || s.At.After(start.Add(b.Facts.Grace()+slack)) {
-		return false
-	}
-	if b.Leaders.Known {
-		return b.Leaders.Explains(s, b.Scrapes.Every, b.Facts.PollGap())
-	}
-	return !s.At.After(findFirstError(b, start).Add(slack))
-}
-
-// findFirstError is when the first error 70 after a start was seen.
-func findFirstError(b *facts.Broker, start time.Time) time.Time {
-	for _, s := range b.Counter(diagnose.SignalErrors70).Steps {
-		if s.At.After(start) {
-			return s.At
-		}
-	}
-	return time.Time{}
-}
-
-// listSustainedErrors returns the window's FETCH_SESSION_ID_NOT_FOUND errors that no restart explains. A restart gives a client
-// one error at most, so if there are more it explains none.
-func listSustainedErrors(b *facts.Broker) []facts.Step {
-	if _, many := hasMoreErrorsThanClients(b); many {
-		return b.Counter(diagnose.SignalErrors70).Within(b.Facts.CacheFrom(), b.Facts.At())
-	}
-	var out []facts.Step
-	evicted := countErrorsFromEvictions(b)
-	for _, s := range b.Counter(diagnose.SignalErrors70).Within(b.Facts.CacheFrom(), b.Facts.At()) {
-		if belongsToRestart(b, s) {
-			s.N = evicted[s.At]
-		}
-		if s.N > 0 {
-			out = append(out, s)
-		}
-	}
-	return out
-}
-
 // boundRestartedClients bounds the clients that a restart can have given one error each: the consumers in groups, or the peak
 // of sessions since shortly before the start, whichever is larger. ok is false if neither is known.
 func boundRestartedClients(b *facts.Broker) (n float64, ok bool) {
 	if boundDemand(b).low >= 0 {
-		n, ok = float64(b.Demand.Consumers), true
+		n, ok = float64(countConsumers(b)), true
 	}
 	if s, known := b.Peak(diagnose.SignalSessions, b.Start.Add(-b.Facts.Wave())); known {
 		n, ok = max(n, s), true
@@ -111,7 +68,7 @@ func restartBurstRule() facts.Rule {
 		Conditions: []string{
 			"the broker's process started, or its leaders rose from about 0, within the last 15 min",
 			"errors 70 since the start are not more than the clients with partitions here",
-			"at least 90 % of them came within two scrapes of a return of leadership, plus the poll gap of slow clients",
+			"at least 90 % of them came within two scrapes and a poll gap of a return of leadership, or 120 s later while they are fewer than the sessions before the restart",
 			"provisional until leadership is at its plateau (or 15 min after the start) and two silent 120 s periods and a scrape have passed",
 		},
 		Corroboration: []string{
@@ -173,10 +130,6 @@ func judgeBurst(b *facts.Broker) diagnose.Outcome {
 	return describeBurst(b, x, age)
 }
 
-// leadsByTopology says that Kafka names the broker as the leader of partitions.
-// Metrics are older by up to a scrape: leadership came back in between.
-func leadsByTopology(b *facts.Broker) bool { return b.Leading != nil && *b.Leading > 0 }
-
 // judgeExpectedBurst judges a restart without errors, or with the few that come
 // before leadership is back (measured: one client with stale metadata).
 func judgeExpectedBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
@@ -210,8 +163,8 @@ func judgeExpectedBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Ou
 // describeBurst judges errors that fit a restart: going on, or over.
 func describeBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome {
 	e := b.Counter(diagnose.SignalErrors70)
-	settled := b.Leaders.Known && b.Leaders.Plateau() || age >= b.Facts.Grace()
-	need := 2*b.Facts.Wave() + b.Scrapes.Every
+	settled := b.Leaders.Known && hasLeadersBack(b) || age >= b.Facts.Grace()
+	need := quietToEnd(b)
 	over := settled && e.Silent() >= need
 	o := diagnose.Outcome{
 		Answer: diagnose.Yes, Provisional: !over, Missing: listBurstGaps(b, x),
