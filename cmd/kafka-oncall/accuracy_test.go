@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/sessions"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/score"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -152,6 +153,8 @@ func wrongWay(set *playbooks.Set, d diagnose.Diagnosis, j score.Judgement) strin
 		return "" // true, whatever emptied the group
 	case !j.Named:
 		return "which is not named"
+	case sessions.IsTooSmall(d.Primary()):
+		return "" // the count of clients is the evidence for more slots, whoever evicted the sessions
 	case ok && step.Safety != playbooks.Look:
 		return fmt.Sprintf("and step %q changes something", step.ID)
 	}

@@ -7,7 +7,7 @@ symptoms:
   logs: ["broker likely maxed on sessions"]
   alerts: [KafkaFetchSessionCacheFull, NumIncrementalFetchSessions]
 runbook:
-  order: [compare-with-the-slots, raise-slots, raise-slots-by-connections, clients-outside-groups, biggest-group, ask-the-platform]
+  order: [compare-with-the-slots, raise-slots, raise-slots-by-connections, biggest-group, clients-outside-groups, ask-the-platform]
 conditions:
   # The most that some managed platforms accept.
   more_than_platforms_take: >-
@@ -99,23 +99,6 @@ steps:
       read: Sessions of this broker, and its slots.
       shows: Fewer sessions than slots.
       wait: 15m
-  - id: clients-outside-groups
-    title: Look for clients that fetch without a group
-    safety: look
-    if: the consumers in groups don't account for the sessions
-    when: groups_need_few
-    text: >-
-      Groups account for {demand_consumers} of this broker's {sessions} sessions. Flink, Spark, and consumers that call
-      `assign()` need a slot too, but no group lists them. Their connections show in the broker's metric
-      `socket-server-metrics`, by client library.
-    general:
-      text: >-
-        Flink, Spark, and consumers that call `assign()` need a slot too, but no group lists them. Their connections show
-        in the broker's metric `socket-server-metrics`, by client library.
-    verify:
-      read: The broker's connections by client library.
-      shows: Who needs the other sessions.
-      wait: 15m
   - id: biggest-group
     remedy: remove-consumers
     title: Ask whether group {biggest_group} needs all its consumers
@@ -135,6 +118,23 @@ steps:
     verify:
       read: The group's members, and demand for sessions on this broker.
       shows: Clients need less than 80 % of the slots.
+      wait: 15m
+  - id: clients-outside-groups
+    title: Look for clients that fetch without a group
+    safety: look
+    if: the consumers in groups don't account for the sessions
+    when: groups_need_few
+    text: >-
+      Groups account for {demand_consumers} of this broker's {sessions} sessions. Flink, Spark, and consumers that call
+      `assign()` need a slot too, but no group lists them. Their connections show in the broker's metric
+      `socket-server-metrics`, by client library.
+    general:
+      text: >-
+        Flink, Spark, and consumers that call `assign()` need a slot too, but no group lists them. Their connections show
+        in the broker's metric `socket-server-metrics`, by client library.
+    verify:
+      read: The broker's connections by client library.
+      shows: Who needs the other sessions.
       wait: 15m
   - id: count-who-fetches
     title: Run `kafka-oncall check`, and grant me only the ACLs that it prints

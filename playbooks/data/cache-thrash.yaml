@@ -24,8 +24,8 @@ runbook:
     - raise-slots
     - raise-slots-by-connections
     - ask-the-platform
-    - clients-outside-groups
     - biggest-group
+    - clients-outside-groups
     - who-needs-sessions
     - short-lived-clients
   prevent:
@@ -43,6 +43,7 @@ runbook:
 conditions:
   # Where more clients were counted than fit, the cache is too small whatever else is wrong.
   doubt_left: confidence != "confirmed" and basis != "logs" and not has(too_small) and not has(over) and not has(leaders_left)
+  goes_on: not has(over) and not has(leaders_left)
   one_wave: confidence == "provisional" and not has(too_small) and not has(leaders_left)
   # The most that some managed platforms accept.
   more_than_platforms_take: >-
@@ -73,7 +74,7 @@ steps:
     title: Wait
     safety: look
     if: the errors came while the broker led another broker's partitions, which have moved back
-    when: has(leaders_left) and not has(over)
+    when: has(leaders_left)
     text: >-
       The consumers of those partitions fetch from their own broker again. Their sessions stay here until the slots are
       needed, so the cache still looks full.
@@ -222,23 +223,6 @@ steps:
       read: Evictions and FETCH_SESSION_ID_NOT_FOUND errors of this broker, and the slots in use.
       shows: No eviction for two periods of 120 s after the rolling restart, and fewer sessions than slots.
       wait: 15m
-  - id: clients-outside-groups
-    title: Look for clients that fetch without a group
-    safety: look
-    if: the consumers in groups don't account for the sessions
-    when: groups_need_few
-    text: >-
-      Groups account for {demand_consumers} of this broker's {sessions} sessions. Flink, Spark, and consumers that call
-      `assign()` need a slot too, but no group lists them. Their connections show in the broker's metric
-      `socket-server-metrics`, by client library.
-    general:
-      text: >-
-        Flink, Spark, and consumers that call `assign()` need a slot too, but no group lists them. Their connections show
-        in the broker's metric `socket-server-metrics`, by client library.
-    verify:
-      read: The broker's connections by client library.
-      shows: Who needs the other sessions.
-      wait: 15m
   - id: biggest-group
     remedy: remove-consumers
     title: Ask whether group {biggest_group} needs all its consumers
@@ -262,6 +246,23 @@ steps:
       read: The group's members, and demand for sessions on this broker.
       shows: Clients need less than 80 % of the slots.
       wait: 15m
+  - id: clients-outside-groups
+    title: Look for clients that fetch without a group
+    safety: look
+    if: the consumers in groups don't account for the sessions
+    when: groups_need_few
+    text: >-
+      Groups account for {demand_consumers} of this broker's {sessions} sessions. Flink, Spark, and consumers that call
+      `assign()` need a slot too, but no group lists them. Their connections show in the broker's metric
+      `socket-server-metrics`, by client library.
+    general:
+      text: >-
+        Flink, Spark, and consumers that call `assign()` need a slot too, but no group lists them. Their connections show
+        in the broker's metric `socket-server-metrics`, by client library.
+    verify:
+      read: The broker's connections by client library.
+      shows: Who needs the other sessions.
+      wait: 15m
   - id: who-needs-sessions
     title: List the members of all groups
     safety: look
@@ -279,7 +280,7 @@ steps:
     title: Look for short-lived consumers
     safety: look
     if: you want the broker to need fewer slots
-    when: not has(over) and not has(leaders_left)
+    when: goes_on
     text: >-
       Cron jobs, console consumers and Java clients before 3.5 leave their session behind when they exit, and it holds its
       slot for at least 120 s. Look for groups that appear in the list and vanish again. Replace such clients with one

@@ -11,13 +11,15 @@ symptoms:
 runbook:
   first: Check whether another broker restarted or left the ISR whenever the evictions came.
 conditions:
+  has_ended: has(over) and restarts != 1
+  one_harmless_restart: restarts == 1 and not has(too_small)
   nobody_was_seen_to_go: restarts == 0 and not has(losses)
 steps:
   - id: nothing-to-do-now
     title: Nothing to do
     safety: look
     if: the evictions ended more than 4 minutes ago
-    when: has(over) and restarts != 1
+    when: has_ended
     text: No follower has taken a consumer's session for two waves of 120 s. If it comes back, the steps below find the follower.
     verify:
       read: Evictions of this broker.
@@ -27,7 +29,7 @@ steps:
     title: Nothing to do
     safety: look
     if: the evictions came with a single restart of another broker
-    when: restarts == 1 and not has(too_small)
+    when: one_harmless_restart
     text: >-
       {evictions} sessions were evicted when {follower} was restarted: replica fetchers took some, and the slots of its
       old sessions go back to consumers 120 s later. It happens once at each restart of a follower while the cache is
@@ -94,7 +96,7 @@ steps:
     verify: *silent
   - id: room-for-rolls
     remedy: raise max.incremental.fetch.session.cache.slots
-    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next rolling restart
+    title: Set `max.incremental.fetch.session.cache.slots={slots_new}` (now {slots}) with the next planned restart
     safety: change-broker
     if: the cache has fewer slots than its consumers and followers need
     when: slots_new > slots

@@ -31,6 +31,10 @@ func deadSessionTurnoverRule() facts.Rule {
 // describeTurnover words the eviction of unused sessions, which is harmless unless they keep new clients from getting one.
 func describeTurnover(b *facts.Broker, c cache) diagnose.Outcome {
 	t := measureTurnover(b, c)
+	if !countsErrors(b) && (t.mostly || t.connected < 0) {
+		return diagnose.Blind(diagnose.NeedBrokerMetrics, "no new connections account for the new sessions, and without request errors a routing fault looks the same")
+	}
+
 	lastEviction := c.evictions[len(c.evictions)-1].At
 	hasEnded := isQuietSince(b, lastEviction)
 	t.ceiling = t.ceiling && !hasEnded

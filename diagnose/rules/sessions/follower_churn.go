@@ -106,6 +106,9 @@ func judgeFollowerChurn(b *facts.Broker, c cache) diagnose.Outcome {
 // that is too small for its clients isn't.
 func describeFollowerRestart(b *facts.Broker, c cache, follower *facts.Broker, o *diagnose.Outcome) {
 	oneErrorEach := say.Plural(facts.Total(c.errors), "consumer got one harmless FETCH_SESSION_ID_NOT_FOUND.", "consumers got one harmless FETCH_SESSION_ID_NOT_FOUND each.")
+	if !countsErrors(b) {
+		oneErrorEach = "Its replica fetchers took " + say.Plural(facts.Total(c.evictions), "slot.", "slots.")
+	}
 
 	if c.isTooSmall() {
 		o.Urgency = diagnose.CanWait

@@ -117,7 +117,11 @@ func findExplainingRestarts(b *facts.Broker, c cache) []peerRestart {
 	early := func(s facts.Step) bool {
 		return slices.ContainsFunc(all, func(v peerRestart) bool { return v.covers(s, b.Scrapes.Every-b.Facts.Wave()) })
 	}
-	if len(c.errors) == 0 || slices.ContainsFunc(c.errors, func(s facts.Step) bool { return !early(s) }) {
+	inUse := c.errors
+	if !countsErrors(b) {
+		inUse = c.evictions[:min(1, len(c.evictions))]
+	}
+	if len(inUse) == 0 || slices.ContainsFunc(inUse, func(s facts.Step) bool { return !early(s) }) {
 		return nil // sessions in use go when the new ones are opened, or not at all
 	}
 	for _, s := range c.evictions {

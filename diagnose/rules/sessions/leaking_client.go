@@ -98,7 +98,6 @@ func describeLeak(b *facts.Broker, c cache, t turnover, opened float64, known []
 		o.Missing = append(o.Missing, "the rate of new connections: it is not exported")
 	}
 	addThrashAlternative(b, c, &o)
-	noteUncountedErrors(b, &o)
 
 	if last := findLastNewSession(b, c); isQuietSince(b, last) {
 		tellAsOver(b, &o, last)

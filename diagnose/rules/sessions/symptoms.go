@@ -53,11 +53,13 @@ func listLostSessionSymptoms(b *facts.Broker) []facts.Symptom {
 		evictions := newSymptom(b, diagnose.SignalEvictions, citeEvictions(b, c).Value)
 		evictions.Odd = fmt.Sprintf("Broker %d evicts fetch sessions; I can't tell whose", b.ID)
 		evictions.Decides = "which clients keep reconnecting"
+		evictions.By = []diagnose.Class{diagnose.RestartBurst, diagnose.MisroutedSessions, saturated, nearLimit}
+		evictions = withCandidates(evictions, thrash, dead, churn, leak)
 		if !countsErrors(b) {
 			evictions.Decides = "the consumers' logs for " + notFound + ": without it the evicted sessions were unused"
+			evictions = withCandidates(evictions, diagnose.MisroutedSessions)
 		}
-		evictions.By = []diagnose.Class{diagnose.RestartBurst, diagnose.MisroutedSessions, saturated, nearLimit}
-		out = append(out, withCandidates(evictions, thrash, dead, churn, leak))
+		out = append(out, evictions)
 	}
 	return out
 }
