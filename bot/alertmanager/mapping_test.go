@@ -64,6 +64,8 @@ func TestMapping(t *testing.T) {
 func TestKinds(t *testing.T) {
 	for name, want := range map[string]incident.Kind{
 		"KafkaFetchSessionErrors": incident.KindFetch, "KafkaFetchSessionLiveEvictions": incident.KindFetch, "KafkaFetchSessionCacheFull": incident.KindFetch,
+		"KafkaFetchSessionEvictionsSustained": incident.KindFetch,
+
 		"KafkaGroupRebalanceStorm": incident.KindMembership, "KafkaConsumerHeartbeatStale": incident.KindMembership, "KafkaConsumerPollBudget": incident.KindMembership,
 		"kafka_oncall_group_member_lost": incident.KindMembership, "ConnectFailedTask": incident.KindOther,
 		"KafkaConsumerGroupLagHigh": incident.KindLag, "KafkaLagIsTooHigh": incident.KindLag, "NoMessageForTooLong": incident.KindOther, "KafkaConsumerLag": incident.KindLag,

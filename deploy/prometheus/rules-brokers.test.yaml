@@ -341,3 +341,183 @@ tests:
               summary: "The fetch session cache of b3:9404 is full"
               description: "960 sessions. Full alone proves nothing: old sessions stay until someone needs the slot."
               runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/cache-near-limit.md
+  - name: a broker that two jobs scrape
+    interval: 30s
+    input_series:
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404",job="pods"}'
+        values: '0x3 64x3 128x3 192x3 256x3 320x3 384x3 448x3 512x3 576x3 640x3 704x3'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404",job="services"}'
+        values: '0x3 64x3 128x3 192x3 256x3 320x3 384x3 448x3 512x3 576x3 640x3 704x3'
+      - series: 'kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total{cluster="c1",instance="b3:9404",job="pods"}'
+        values: '0x3 64x3 128x3 192x3 256x3 320x3 384x3 448x3 512x3 576x3 640x3 704x3'
+      - series: 'kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total{cluster="c1",instance="b3:9404",job="services"}'
+        values: '0x3 64x3 128x3 192x3 256x3 320x3 384x3 448x3 512x3 576x3 640x3 704x3'
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: KafkaFetchSessionLiveEvictions
+        exp_alerts:
+          - exp_labels: {cluster: c1, instance: "b3:9404", job: pods, severity: warning}
+            exp_annotations:
+              summary: "Live fetch sessions are evicted on b3:9404"
+              description: "More than half of the evicted sessions were still in use. Evictions come in waves of 120 s, so the window is 10 min."
+              runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/cache-thrash.md
+          - exp_labels: {cluster: c1, instance: "b3:9404", job: services, severity: warning}
+            exp_annotations:
+              summary: "Live fetch sessions are evicted on b3:9404"
+              description: "More than half of the evicted sessions were still in use. Evictions come in waves of 120 s, so the window is 10 min."
+              runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/cache-thrash.md
+  - name: a second job does not make old errors new
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404",job="pods"}'
+        values: '-9000x80'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404",job="pods"}'
+        values: '5x80'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404",job="pods"}'
+        values: '20x80'
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404",job="services"}'
+        values: '_x30 -9000x50'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404",job="services"}'
+        values: '_x30 5x50'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404",job="services"}'
+        values: '_x30 20x50'
+    alert_rule_test:
+      - {eval_time: 16m, alertname: KafkaFetchSessionErrors, exp_alerts: []}
+  - name: a series born at 0 fires, as on Google's managed Prometheus
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '-9000x80'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '5x80'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404"}'
+        values: '_x30 0x50'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '_x30 0x50'
+    alert_rule_test:
+      - {eval_time: 14m, alertname: KafkaFetchSessionErrors, exp_alerts: []}
+      - eval_time: 15m
+        alertname: KafkaFetchSessionErrors
+        exp_alerts:
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+            exp_annotations:
+              summary: "Fetch session errors on b3:9404"
+              description: "Clients got FETCH_SESSION_ID_NOT_FOUND. After a restart this dies out by itself; kafka-oncall tells which case it is."
+              runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/restart-burst.md
+      - {eval_time: 21m, alertname: KafkaFetchSessionErrors, exp_alerts: []}
+      - {eval_time: 14m, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+      - eval_time: 15m
+        alertname: KafkaGroupUnknownMember
+        exp_alerts:
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+            exp_annotations:
+              summary: "UNKNOWN_MEMBER_ID on b3:9404"
+              description: "A consumer used a member id that the coordinator no longer knows."
+              runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/session-timeout.md
+      - {eval_time: 26m, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+  - name: a second request's series born at 0 fires
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '-9000x80'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '5x80'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '4x80'
+      - series: 'kafka_network_requestmetrics_errors_total{request="OffsetCommit",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '_x30 0x50'
+    alert_rule_test:
+      - {eval_time: 14m, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+      - eval_time: 15m
+        alertname: KafkaGroupUnknownMember
+        exp_alerts:
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+            exp_annotations:
+              summary: "UNKNOWN_MEMBER_ID on b3:9404"
+              description: "A consumer used a member id that the coordinator no longer knows."
+              runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/session-timeout.md
+      - {eval_time: 26m, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+  - name: a series at 0 after a restart fires
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '-9000x29 stale 900x50'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '5x80'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404"}'
+        values: '0x29 stale _ 0x48'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '0x29 stale _ 0x48'
+    alert_rule_test:
+      - {eval_time: 14m, alertname: KafkaFetchSessionErrors, exp_alerts: []}
+      - eval_time: 17m
+        alertname: KafkaFetchSessionErrors
+        exp_alerts:
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+            exp_annotations:
+              summary: "Fetch session errors on b3:9404"
+              description: "Clients got FETCH_SESSION_ID_NOT_FOUND. After a restart this dies out by itself; kafka-oncall tells which case it is."
+              runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/restart-burst.md
+      - {eval_time: 26m, alertname: KafkaFetchSessionErrors, exp_alerts: []}
+      - {eval_time: 14m, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+      - eval_time: 17m
+        alertname: KafkaGroupUnknownMember
+        exp_alerts:
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+            exp_annotations:
+              summary: "UNKNOWN_MEMBER_ID on b3:9404"
+              description: "A consumer used a member id that the coordinator no longer knows."
+              runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/session-timeout.md
+  - name: old counters that show up at 0 a scrape after the gauges do not fire
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '-9000x80'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '5x80'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404"}'
+        values: '_x2 0x78'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '_x2 0x78'
+    alert_rule_test:
+      - {eval_time: 1m, alertname: KafkaFetchSessionErrors, exp_alerts: []}
+      - {eval_time: 5m, alertname: KafkaFetchSessionErrors, exp_alerts: []}
+      - {eval_time: 5m30s, alertname: KafkaFetchSessionErrors, exp_alerts: []}
+      - {eval_time: 7m, alertname: KafkaFetchSessionErrors, exp_alerts: []}
+      - {eval_time: 10m, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+      - {eval_time: 10m30s, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+      - {eval_time: 12m, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+  - name: lasting evictions fire only on a broker without error counters
+    interval: 30s
+    input_series:
+      - series: 'kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total{cluster="c1",instance="b3:9404"}'
+        values: '0x3 64x3 128x3 192x3 256x3 320x3 384x3 448x3 512x3 576x3 640x3 704x3'
+      - series: 'kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total{cluster="c1",instance="b4:9404"}'
+        values: '0x3 64x3 128x3 192x3 256x3 320x3 384x3 448x3 512x3 576x3 640x3 704x3'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="NONE",cluster="c1",instance="b4:9404"}'
+        values: '0+100x50'
+      - series: 'kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total{cluster="c1",instance="b5:9404"}'
+        values: '0x3 64x46'
+      - series: 'kafka_server_fetchsessioncache_incrementalfetchsessionevictions_total{cluster="c1",instance="b6:9404",job="pods"}'
+        values: '0x3 64x3 128x3 192x3 256x3 320x3 384x3 448x3 512x3 576x3 640x3 704x3'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="NONE",cluster="c1",instance="b6:9404",job="services"}'
+        values: '0+100x50'
+    alert_rule_test:
+      - {eval_time: 11m, alertname: KafkaFetchSessionEvictionsSustained, exp_alerts: []}
+      - eval_time: 13m
+        alertname: KafkaFetchSessionEvictionsSustained
+        exp_alerts:
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+            exp_annotations:
+              summary: "Fetch sessions keep being evicted on b3:9404"
+              description: "Evictions in every 5 min for 10 min. The broker exports no error counters, so the sessions may have been in use or abandoned."
+              runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/cache-thrash.md
+      - eval_time: 23m
+        alertname: KafkaFetchSessionEvictionsSustained
+        exp_alerts:
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+            exp_annotations:
+              summary: "Fetch sessions keep being evicted on b3:9404"
+              description: "Evictions in every 5 min for 10 min. The broker exports no error counters, so the sessions may have been in use or abandoned."
+              runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/cache-thrash.md
+      - {eval_time: 30m, alertname: KafkaFetchSessionEvictionsSustained, exp_alerts: []}

@@ -9,7 +9,7 @@ symptoms:
   names: [sustained thrashing, thrashing]
   errors: [FETCH_SESSION_ID_NOT_FOUND]
   logs: ["was unable to process the fetch request", "no such session ID found"]
-  alerts: [KafkaFetchSessionErrors, KafkaFetchSessionErrorsSustained, KafkaFetchSessionLiveEvictions, IncrementalFetchSessionEvictionsPerSec]
+  alerts: [KafkaFetchSessionErrors, KafkaFetchSessionErrorsSustained, KafkaFetchSessionLiveEvictions, KafkaFetchSessionEvictionsSustained, IncrementalFetchSessionEvictionsPerSec]
 runbook:
   first: >-
     Check that the broker didn't just restart, which gives one harmless burst of the same error. Then watch its

@@ -5,11 +5,14 @@
 # The first group brings all of them under one name; the alerts stand on these
 # names. A dialect's series that you do not have cost nothing.
 #
-# A session error series is born at its first error, often with its final
-# value: increase() alone sees 0 then. Each error rule therefore has three arms:
-# the counter grew, the series is new (and the broker was seen before, so that it
-# is not these rules that are new), or the broker started in the last 10 min and
-# has errors since (a series that returns with its old value).
+# Kafka creates an error counter at its first error, often with its final value,
+# so increase() alone sees 0. An error alert therefore also fires when the series
+# is new on a broker that was seen before, or exists on a broker that started in
+# the last 10 min (it may have returned with its old value).
+#
+# A new series counts even at 0, because Google's managed Prometheus drops a
+# counter's first sample and subtracts it from the rest. Old counters show up one
+# scrape late there, so the broker must have been seen for 2 min longer.
 #
 # Every alert needs a `cluster` label (add it to the scrape configuration) and
 # carries the target's labels; kafka-oncall finds the broker from `instance`, a pod
@@ -35,14 +38,27 @@ groups:
             or kafka_network_requestmetrics_errorspersec_total{request="Fetch",error="INVALID_FETCH_SESSION_EPOCH"}
             or kafka_network_requestmetrics_errorspersec_count{request="Fetch, error=INVALID_FETCH_SESSION_EPOCH"}
           )
-      - record: kafka_oncall:unknown_member_errors:total
+      - record: kafka_oncall:unknown_member_errors_by_request:total
         expr: |
-          sum without (request, error, name) (
+          sum without (error, name) (
             kafka_network_requestmetrics_errors_total{request=~"Heartbeat|OffsetCommit|SyncGroup|ConsumerGroupHeartbeat",error="UNKNOWN_MEMBER_ID"}
             or kafka_network_RequestMetrics_Count{name="ErrorsPerSec",request=~"Heartbeat|OffsetCommit|SyncGroup|ConsumerGroupHeartbeat",error="UNKNOWN_MEMBER_ID"}
             or kafka_network_requestmetrics_errorspersec{request=~"Heartbeat|OffsetCommit|SyncGroup|ConsumerGroupHeartbeat",error="UNKNOWN_MEMBER_ID"}
             or kafka_network_requestmetrics_errorspersec_total{request=~"Heartbeat|OffsetCommit|SyncGroup|ConsumerGroupHeartbeat",error="UNKNOWN_MEMBER_ID"}
             or kafka_network_requestmetrics_errorspersec_count{request=~"(Heartbeat|OffsetCommit|SyncGroup|ConsumerGroupHeartbeat), error=UNKNOWN_MEMBER_ID"}
+          )
+      - record: kafka_oncall:unknown_member_errors:total
+        expr: sum without (request) (kafka_oncall:unknown_member_errors_by_request:total)
+      - record: kafka_oncall:error_counters:count
+        # Kafka counts successes too, as the error NONE. So a broker has no error
+        # counter only if its exporter drops them.
+        expr: |
+          count without (request, error, name) (
+            kafka_network_requestmetrics_errors_total
+            or kafka_network_RequestMetrics_Count{name="ErrorsPerSec"}
+            or kafka_network_requestmetrics_errorspersec
+            or kafka_network_requestmetrics_errorspersec_total
+            or kafka_network_requestmetrics_errorspersec_count
           )
       - record: kafka_oncall:fetch_session_evictions:total
         expr: |
@@ -65,7 +81,7 @@ groups:
         # goes first.
         expr: |
           (java_lang_Runtime_StartTime / 1000 or java_lang_runtime_starttime / 1000 or process_start_time_seconds)
-          and on (cluster, instance) group by (cluster, instance) (
+          and on (cluster, job, instance) group by (cluster, job, instance) (
             kafka_server_replicamanager_leadercount
             or kafka_server_replicamanager_value
             or kafka_server_ReplicaManager_Value
@@ -77,8 +93,11 @@ groups:
         expr: |
           increase(kafka_oncall:fetch_session_errors:total[5m]) > 0
           or ((kafka_oncall:fetch_session_errors:total > 0 unless kafka_oncall:fetch_session_errors:total offset 5m)
-            and on (cluster, instance) kafka_oncall:broker_start:seconds offset 5m)
-          or (kafka_oncall:fetch_session_errors:total > 0 and on (cluster, instance) time() - kafka_oncall:broker_start:seconds < 600)
+            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 5m)
+          or ((kafka_oncall:fetch_session_errors:total == 0 unless kafka_oncall:fetch_session_errors:total offset 5m)
+            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 5m
+            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 7m)
+          or (kafka_oncall:fetch_session_errors:total and on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 600)
         labels: {severity: warning}
         annotations:
           summary: "Fetch session errors on {{ $labels.instance }}"
@@ -87,7 +106,7 @@ groups:
       - alert: KafkaFetchSessionErrorsSustained
         expr: |
           increase(kafka_oncall:fetch_session_errors:total[5m]) > 0
-          and on (cluster, instance) time() - kafka_oncall:broker_start:seconds > 900
+          and on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds > 900
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -95,15 +114,28 @@ groups:
           description: "Errors in every 5 min for 15 min, and no restart explains them."
           runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/cache-thrash.md
       - alert: KafkaFetchSessionLiveEvictions
+        # max leaves one divisor where two jobs scrape a broker.
         expr: |
           increase(kafka_oncall:fetch_session_errors:total[10m])
-            / on (cluster, instance) increase(kafka_oncall:fetch_session_evictions:total[10m]) > 0.5
-          and on (cluster, instance) increase(kafka_oncall:fetch_session_evictions:total[10m]) > 0
+            / on (cluster, instance) group_left ()
+              (max by (cluster, instance) (increase(kafka_oncall:fetch_session_evictions:total[10m])) > 0)
+            > 0.5
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Live fetch sessions are evicted on {{ $labels.instance }}"
           description: "More than half of the evicted sessions were still in use. Evictions come in waves of 120 s, so the window is 10 min."
+          runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/cache-thrash.md
+      - alert: KafkaFetchSessionEvictionsSustained
+        # This stands in for the alerts above where the exporter drops RequestMetrics.
+        expr: |
+          increase(kafka_oncall:fetch_session_evictions:total[5m]) > 0
+          unless on (cluster, instance) kafka_oncall:error_counters:count
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Fetch sessions keep being evicted on {{ $labels.instance }}"
+          description: "Evictions in every 5 min for 10 min. The broker exports no error counters, so the sessions may have been in use or abandoned."
           runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/cache-thrash.md
       - alert: KafkaFetchSessionCacheFull
         # 950 is 95 % of the default of 1000 slots: write your own
@@ -134,11 +166,17 @@ groups:
     rules:
       - alert: KafkaGroupUnknownMember
         # A coordinator's counter: no group label. kafka-oncall looks for the group.
+        # Each request has its own series, and one that is new at 0 doesn't move the sum.
         expr: |
           increase(kafka_oncall:unknown_member_errors:total[10m]) > 0
           or ((kafka_oncall:unknown_member_errors:total > 0 unless kafka_oncall:unknown_member_errors:total offset 10m)
-            and on (cluster, instance) kafka_oncall:broker_start:seconds offset 10m)
-          or (kafka_oncall:unknown_member_errors:total > 0 and on (cluster, instance) time() - kafka_oncall:broker_start:seconds < 600)
+            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 10m)
+          or ((kafka_oncall:unknown_member_errors:total == 0 unless kafka_oncall:unknown_member_errors:total offset 10m)
+            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 10m
+            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 12m)
+          or (count without (request) (kafka_oncall:unknown_member_errors_by_request:total)
+            > count without (request) (kafka_oncall:unknown_member_errors_by_request:total offset 10m))
+          or (kafka_oncall:unknown_member_errors:total and on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 600)
         labels: {severity: warning}
         annotations:
           summary: "UNKNOWN_MEMBER_ID on {{ $labels.instance }}"

@@ -41,6 +41,11 @@ func shippedRules(t *testing.T, name string) map[string]string {
 // same value as the scrape itself has, under the labels of the target.
 func TestShippedRulesReadEveryRecordedDialect(t *testing.T) {
 	rules := shippedRules(t, "rules-brokers.yaml")
+
+	// The store records nothing, so a rule that stands on another gets that one's expression.
+	const sum, byRequest = "kafka_oncall:unknown_member_errors:total", "kafka_oncall:unknown_member_errors_by_request:total"
+	rules[sum] = strings.Replace(rules[sum], byRequest, rules[byRequest], 1)
+
 	all := map[string]float64{
 		"kafka_oncall:fetch_session_errors:total": 3, "kafka_oncall:unknown_member_errors:total": 10,
 		"kafka_oncall:fetch_session_evictions:total": 0, "kafka_oncall:fetch_sessions:count": 3,
@@ -54,7 +59,11 @@ func TestShippedRulesReadEveryRecordedDialect(t *testing.T) {
 	} {
 		st, at := recorded(t, sample, labels.Label{Name: "cluster", Value: "c"}, labels.Label{Name: "instance", Value: "b3:9404"}, labels.Label{Name: "pod", Value: "kafka-3"})
 		p := prom(t, st, Config{})
-		for _, name := range []string{"kafka_oncall:fetch_session_errors:total", "kafka_oncall:unknown_member_errors:total", "kafka_oncall:fetch_session_evictions:total", "kafka_oncall:fetch_sessions:count", "kafka_oncall:broker_start:seconds"} {
+		for _, name := range []string{
+			"kafka_oncall:fetch_session_errors:total", "kafka_oncall:unknown_member_errors:total",
+			"kafka_oncall:fetch_session_evictions:total", "kafka_oncall:fetch_sessions:count",
+			"kafka_oncall:broker_start:seconds", "kafka_oncall:error_counters:count",
+		} {
 			value, _, _, err := p.api.Query(t.Context(), rules[name], at)
 			v, ok := value.(model.Vector)
 			if err != nil || !ok || len(v) != 1 {
