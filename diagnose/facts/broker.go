@@ -209,6 +209,10 @@ func (b *Broker) Counter(s diagnose.Signal) Counter {
 	}
 	m, asked := b.Signals[s]
 	c := newCounter(m, b.Scrapes, asked && s.MBean().Lazy() && b.errorsVisible())
+	if s.MBean().Lazy() {
+		c = c.addHiddenEvents(m, b.Signals[diagnose.SignalErrorsAny], b.Scrapes)
+	}
+
 	b.counters[s] = c
 	return c
 }

@@ -16,7 +16,7 @@ import (
 //   - A series that is born while other series of the broker were already
 //     scraped counts from zero: Kafka registers an error meter at its first
 //     error, so its first value is the whole burst. rate() and increase() give
-//     0 for it.
+//     0 for it. If that value is 0, see addHiddenEvents.
 //   - A value that went down, or a process start between two samples, is a new
 //     process: the new value counts from zero. Nothing is ever negative.
 //   - A series that goes on under another target name (instance, pod …) is the
@@ -31,6 +31,9 @@ type Counter struct {
 	// Raw is the value since the process start; older is the part of it that
 	// was there at the first sample and cannot be dated.
 	Raw, Older float64
+	// AtLeast says that the counts are lower bounds, because a step of 1 stands
+	// for a number of events that Prometheus doesn't show.
+	AtLeast bool
 	// Since is the moment from which the counter's course is known: the
 	// process start where that is known and nothing happened unseen, else the
 	// first scrape.
