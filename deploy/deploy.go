@@ -8,3 +8,8 @@ import _ "embed"
 //
 //go:embed slack/manifest.yaml
 var SlackManifest []byte
+
+// BrokerJMXExporter is the configuration of the JMX exporter for brokers and controllers.
+//
+//go:embed jmx-exporter/kafka-broker.yaml
+var BrokerJMXExporter []byte

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/kafka-oncall/kafka-oncall/deploy"
 )
 
 // Cluster is a running lab.
@@ -158,7 +160,7 @@ func newState(o Options, dir string, ports []int) (*State, error) {
 func (c *Cluster) writeConfig(o Options) error {
 	s := c.state
 	files := map[string][]byte{
-		"jmx-broker.yml": static("jmx-broker.yml"), "jmx-client.yml": static("jmx-client.yml"),
+		"jmx-broker.yml": deploy.BrokerJMXExporter, "jmx-client.yml": static("jmx-client.yml"),
 		"log4j2.properties": static("log4j2.properties"), "log4j.properties": static("log4j.properties"),
 	}
 	var err error
