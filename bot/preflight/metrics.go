@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -78,7 +77,9 @@ func (f *findings) metrics(ctx context.Context, site Site, e diagnose.Evidence) 
 			whole++
 		}
 	}
-	if f.signals(site, e); whole > 0 {
+
+	f.reportMissingSignals(e)
+	if whole > 0 {
 		f.fine(fmt.Sprintf("%s (%s)", say.Plural(whole, "broker", "brokers"), e.Metrics.Dialect))
 	}
 }
@@ -94,54 +95,6 @@ func inspectSignals(b diagnose.Broker) (stale bool, failure string) {
 		}
 	}
 	return stale, failure
-}
-
-// needed are the signals that whole classes stand on, with what is not seen without them.
-var needed = map[diagnose.Signal]string{
-	diagnose.SignalProcessStart: "restarts of brokers",
-	diagnose.SignalErrorsAny:    "errors that clients get",
-	diagnose.SignalSessions:     "how full the fetch session cache is",
-	diagnose.SignalEvictions:    "evictions from the fetch session cache",
-	diagnose.SignalLeaders:      "each broker's leader count",
-}
-
-// signals reports what the exporter's configuration drops, once for each reason.
-func (f *findings) signals(site Site, e diagnose.Evidence) {
-	lost := map[string][]diagnose.Signal{}
-	for _, b := range e.Brokers {
-		for _, s := range diagnose.BrokerSignals() {
-			if s == diagnose.SignalFailedLogins {
-				continue // many clusters have no logins, and a client's log tells the same
-			}
-			if s == diagnose.SignalBrokerGC || s.MBean().Request == "Produce" && !s.MBean().Lazy() {
-				continue // they only refine why a broker is slow, and its card says what is missing
-			}
-			m := b.Signals[s]
-			if b.Identity.Usable() && m.Status == diagnose.StatusNotExported && !slices.Contains(lost[m.Hint], s) && !replaced(b, s) {
-				lost[m.Hint] = append(lost[m.Hint], s)
-			}
-		}
-	}
-	for _, hint := range slices.Sorted(maps.Keys(lost)) {
-		state, blind, names := Warning, []string(nil), []string(nil)
-		for _, s := range lost[hint] {
-			names = append(names, string(s))
-			if what := needed[s]; what != "" {
-				state, blind = Fault, append(blind, what)
-			}
-		}
-		what := "The exporter leaves out " + say.List(names)
-		if len(blind) > 0 {
-			what += ", so I can't see " + say.List(blind)
-		}
-		f.add(state, what, hint)
-	}
-}
-
-// replaced says that another signal tells the same.
-func replaced(b diagnose.Broker, s diagnose.Signal) bool {
-	sizes := []diagnose.Signal{diagnose.SignalFetchBytesMean, diagnose.SignalFetchBytesP50, diagnose.SignalFetchBytesP99}
-	return slices.Contains(sizes, s) && slices.ContainsFunc(sizes, func(o diagnose.Signal) bool { return b.Signals[o].Usable() })
 }
 
 // apart reports other configured clusters that turn out to be the same one.

@@ -1,7 +1,7 @@
 // Package preflight proves before an incident that the bot will see, be told and be heard.
 //
 // It writes nothing but a message and a reply in Slack that it deletes again. One file a system: kafka.go and acls.go,
-// metrics.go and rules.go (Prometheus), alertmanager.go and receivers.go, slack.go, store.go, server.go.
+// metrics.go, exporter.go and rules.go (Prometheus), alertmanager.go and receivers.go, slack.go, store.go, server.go.
 // threads.go sees that trouble can reach somebody; testalert.go sends an alert the whole way.
 package preflight
 

@@ -201,7 +201,7 @@ func (p *Client) choose(ctx context.Context, a answer, at time.Time) (dialect, *
 	}
 	d, ok := pick(p.dialects, counts)
 	if !ok {
-		return p.chooseUnknown(ctx, a.reading, at)
+		return p.chooseUnknown(ctx, a.reading, counts, at)
 	}
 	if f := families(p.dialects, counts); len(f) > 1 {
 		d.note = "The brokers use more than one exporter configuration; only the one of most series is read"
@@ -209,10 +209,14 @@ func (p *Client) choose(ctx context.Context, a answer, at time.Time) (dialect, *
 	return d, nil
 }
 
-// chooseUnknown is for a cluster without any series of a known exporter
-// configuration: the HELP texts may tell which series is which.
-func (p *Client) chooseUnknown(ctx context.Context, r diagnose.Reading, at time.Time) (dialect, *diagnose.Reading) {
+// chooseUnknown is for a cluster without the error counters of a known exporter configuration.
+// The HELP texts may find them under other names. If not, a known configuration may have dropped them.
+func (p *Client) chooseUnknown(ctx context.Context, r diagnose.Reading, counts map[string]float64, at time.Time) (dialect, *diagnose.Reading) {
 	d, ok, meta := p.helped(ctx, at)
+	if known, found := pickWithoutRequests(p.dialects, counts); found && !d.hasErrorCounters {
+		return known, nil
+	}
+
 	switch {
 	case ok:
 		return d, nil
@@ -220,7 +224,8 @@ func (p *Client) chooseUnknown(ctx context.Context, r diagnose.Reading, at time.
 		return custom(), nil
 	}
 	r.Status = diagnose.StatusEmpty
-	r.Hint = "No request metrics of a Kafka broker match prometheus.selector. Check the selector, the scrape job, and that the JMX exporter's rules keep kafka.network RequestMetrics."
+	r.Hint = "No metrics of a Kafka broker match prometheus.selector. Check the selector and the scrape job. " +
+		"If the brokers have no JMX exporter yet, start one with deploy/jmx-exporter/kafka-broker.yaml."
 	if others := p.others(ctx, at); others != "" {
 		r.Error = "Prometheus has only other brokers' metrics"
 		r.Hint = "No broker series match prometheus.selector. " + others

@@ -13,7 +13,8 @@ import (
 //  1. write a function that returns its dialect, with the [naming] of its rules,
 //  2. list it in dialects, more specific ones first,
 //  3. record a scrape, cut the needed series into testdata/dialects, and list
-//     what it must resolve to in resolve.tsv.
+//     what it must resolve to in resolve.tsv,
+//  4. say in internal/jmxrules how its rules name a missing series.
 //
 // The names were recorded from Kafka 3.9.2 and 4.4.0 under the JMX exporter
 // 0.20.0, 1.0.1 and 1.6.0 and under Strimzi's Metrics Reporter. What an unknown
@@ -50,7 +51,15 @@ type dialect struct {
 	censusHint string
 	// note is a reservation about the whole source, found when the dialect was.
 	note string
+	// hasErrorCounters says that the cluster had error counters when its HELP texts were read.
+	hasErrorCounters bool
 }
+
+// Hints for a missing signal. The rules to paste are too long for a card.
+const (
+	runCheck = "Run kafka-oncall check, which prints the lines to add to the exporter's configuration."
+	leftOut  = "The brokers' exporter leaves this metric out. " + runCheck
+)
 
 // Auxiliary signals: read to find out which broker a series belongs to, never
 // shown as evidence.
@@ -84,7 +93,7 @@ func jmxNone() dialect {
 		probe:     "kafka_network_RequestMetrics_Count",
 		scale:     map[string]float64{"java_lang_Runtime_StartTime": 0.001},
 		census:    `kafka_server_socket_server_metrics_connections{clientSoftwareName!=""}`,
-		otherwise: "Without rules the JMX exporter serves every bean; look for a metric_relabel_configs or includeObjectNames entry that drops this one.",
+		otherwise: leftOut,
 		censusHint: "Without rules the JMX exporter serves socket-server-metrics; look for a metric_relabel_configs or includeObjectNames entry " +
 			"that drops kafka_server_socket_server_metrics_connections.",
 	}
@@ -98,10 +107,12 @@ func jmxNone() dialect {
 
 // ruled begins the dialect of a rule file; the arguments are those of [nameInLowerCase].
 func ruled(perSec string, sockets ...string) dialect {
-	d := dialect{probe: "kafka_network_requestmetrics_errors" + perSec}
+	d := dialect{probe: "kafka_network_requestmetrics_errors" + perSec, otherwise: leftOut}
 	d.mapSignals(nameInLowerCase(perSec, sockets...))
 	d.hints = map[string]string{
-		"Mean":    "These exporter rules keep percentiles and drop the mean; add a rule for the attribute Mean to see it.",
+		"Mean": "These exporter rules keep percentiles and drop the mean.",
+		"GarbageCollector": "The JMX exporter as a Java agent serves jvm_gc_collection_seconds; " +
+			"look for a metric_relabel_configs entry that drops it.",
 		"Runtime": "The JMX exporter as a Java agent serves process_start_time_seconds; look for a metric_relabel_configs entry that drops it.",
 	}
 	return d
@@ -117,25 +128,27 @@ func jmxExamples() dialect {
 		`{__name__=~"kafka_server_app_info_client_id_[0-9]+_start_time_ms"}`,
 		"kafka_server_quota_start_time_ms",
 	}
-	d.hints[socketMetrics] = "The rules kafka-2_0_0.yml drop socket-server-metrics; kafka-kraft-3_0_0.yml or Strimzi's rules keep them."
 	d.census = `{__name__=~"kafka_server_socket_server_metrics_clientsoftwarename_.+_connections"}`
-	d.otherwise = "The example rules kafka-2_0_0.yml and kafka-kraft-3_0_0.yml keep this series; look for a rule before them or a metric_relabel_configs entry that drops it."
-	d.censusHint = "The rules kafka-2_0_0.yml drop socket-server-metrics; kafka-kraft-3_0_0.yml or Strimzi's rules keep the connections by client library."
+	d.censusHint = "The rules kafka-2_0_0.yml drop the connections by client library. " + runCheck
 	return d
 }
 
-// strimzi is Strimzi's kafka-metrics.yaml.
+// strimzi is Strimzi's kafka-metrics.yaml. Since September 2026 that file drops all
+// RequestMetrics, and all of socket-server-metrics but connection-count.
 func strimzi() dialect {
 	d := ruled("_total", "kafka_server_socket_server_metrics_%s_total")
 	d.name, d.title = "strimzi", "Strimzi's JMX exporter rules"
 	d.marks = []string{"kafka_server_raftmetrics_current_state", "kafka_server_socket_server_metrics_connections_software"}
 	d.census = "kafka_server_socket_server_metrics_connections_software"
-	d.otherwise = "Strimzi's kafka-metrics.yaml keeps this series; look for a changed rule in the ConfigMap or a metricRelabelings entry that drops it."
-	d.censusHint = "Strimzi's kafka-metrics.yaml keeps connections by client library; look for a changed rule in the ConfigMap or a metricRelabelings entry that drops it."
+
+	const narrowed = "Strimzi's newest example rules leave this metric out. " + runCheck
+	d.hints["RequestMetrics"] = narrowed
+	d.hints[socketMetrics] = narrowed
+	d.censusHint = narrowed
 	return d
 }
 
 // hint says what to change so that a missing signal becomes readable.
 func (d dialect) hint(s diagnose.Signal) string {
-	return cmp.Or(d.hints[string(s)], d.hints[s.MBean().Type], d.hints[s.MBean().Attribute], d.otherwise)
+	return cmp.Or(d.hints[string(s)], d.hints[s.MBean().Attribute], d.hints[s.MBean().Type], d.otherwise)
 }

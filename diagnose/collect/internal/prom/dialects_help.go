@@ -16,6 +16,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/internal/jmxrules"
 )
 
 // helpName is the dialect's name in a verdict where no known exporter
@@ -148,6 +149,8 @@ type labelled struct {
 	// agent says that the exporter runs inside the broker, so that its process is
 	// the broker's.
 	agent bool
+	// seen says that the cluster has error counters. HELP texts may be those of another cluster.
+	seen bool
 }
 
 // requestLabels looks at a few error counters: the label whose value is NONE is
@@ -168,6 +171,7 @@ func (p *Client) requestLabels(ctx context.Context, errors []string, at time.Tim
 			out.agent = true
 			continue
 		}
+		out.seen = true
 		out.read(s.Metric)
 	}
 	return out
@@ -203,11 +207,15 @@ func (h helpIndex) dialect(l labelled) dialect {
 	d := dialect{
 		name: helpName, title: "series found by the MBean names in their HELP texts (no known exporter configuration)",
 		hints: map[string]string{}, scale: map[string]float64{},
-		beanLabels: []string{l.request, l.err},
+		beanLabels: []string{l.request, l.err}, hasErrorCounters: l.seen,
 	}
 	d.mapSignals(func(b diagnose.MBean) []string { return l.matchKeys(b, h.findSeries(b)...) })
 	for s, b := range signalBeans() {
-		d.hints[string(s)] = "No HELP text names " + inHelp(b).String() + ": add a rule for it to the exporter, or give the selector under prometheus.overrides."
+		advice := "Give its selector under prometheus.overrides."
+		if jmxrules.CanRestore(helpName, b) {
+			advice = runCheck + " If it is exported, give its selector under prometheus.overrides."
+		}
+		d.hints[string(s)] = "I found no series for " + inHelp(b).String() + ". " + advice
 	}
 	h.start(&d, l)
 	sockets := mbean{"kafka.server", "null", socketMetrics, "connections"}

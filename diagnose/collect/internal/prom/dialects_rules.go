@@ -21,8 +21,7 @@ func confluent() dialect {
 	d := perSec()
 	d.name, d.title = "confluent", "Confluent's JMX exporter rules (jmx-monitoring-stacks)"
 	d.marks = []string{"kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate"}
-	d.otherwise = "Confluent's kafka_broker.yml keeps this series; look for a changed rule, or a metric_relabel_configs or blacklistObjectNames entry that drops it. " +
-		"For the first 120 s after a start this rule file serves nothing (startDelaySeconds)."
+	d.otherwise = leftOut + " For the first 120 s after a start, Confluent's rules serve nothing (startDelaySeconds)."
 	d.censusHint = "Confluent's kafka_broker.yml keeps connections by client library; look for a changed rule or a metric_relabel_configs entry that drops kafka_server_socketservermetrics_connections."
 	return d
 }
@@ -31,7 +30,6 @@ func confluent() dialect {
 func grafana() dialect {
 	d := perSec()
 	d.name, d.title = "grafana", "Grafana's JMX exporter rules (kafka-mixin)"
-	d.otherwise = "Grafana's kafka_broker.yml keeps this series; look for a changed rule, or a metric_relabel_configs or blacklistObjectNames entry that drops it."
 	d.censusHint = "Grafana's kafka_broker.yml keeps connections by client library; look for a changed rule or a metric_relabel_configs entry that drops kafka_server_socketservermetrics_connections."
 	return d
 }
@@ -43,16 +41,19 @@ func grafana() dialect {
 func bitnami() dialect {
 	d := dialect{
 		name: "bitnami", title: "Bitnami's JMX exporter rules",
-		probe: "kafka_network_requestmetrics_errorspersec_count",
-		scale: map[string]float64{"java_lang_runtime_starttime": 0.001},
-		otherwise: "The rules of Bitnami's chart keep this series; look for a changed metrics.jmx.config, for metrics.jmx.whitelistObjectNames " +
-			"and for a metric_relabel_configs entry that drops it.",
-		censusHint: "The rules of Bitnami's chart drop socket-server-metrics; add a rule for kafka.server type=socket-server-metrics under metrics.jmx.extraRules.",
+		probe:      "kafka_network_requestmetrics_errorspersec_count",
+		scale:      map[string]float64{"java_lang_runtime_starttime": 0.001},
+		census:     "kafka_server_socket_server_metrics_connections_software",
+		otherwise:  leftOut,
+		censusHint: "The rules of Bitnami's chart drop the connections by client library. " + runCheck,
 	}
 	d.mapSignals(nameAsBitnami)
 	delete(d.signals, diagnose.SignalBrokerGC)
-	const percentiles = "The rules of Bitnami's chart drop the percentiles of request metrics; add a rule for the attributes Mean, 50thPercentile and 99thPercentile under metrics.jmx.extraRules."
-	d.hints = map[string]string{"Mean": percentiles, "50thPercentile": percentiles, "99thPercentile": percentiles, socketMetrics: d.censusHint}
+	d.hints = map[string]string{
+		"Mean":             "The rules of Bitnami's chart drop the mean.",
+		"Runtime":          "Keep java.lang:* in metrics.jmx.whitelistObjectNames, and look for a metric_relabel_configs entry that drops it.",
+		"GarbageCollector": "The exporter of Bitnami's chart runs beside the broker, and doesn't report its garbage collection.",
+	}
 	return d
 }
 
@@ -80,9 +81,9 @@ func metricsReporter() dialect {
 	d.name, d.title = "strimzi-metrics-reporter", "Strimzi Metrics Reporter"
 	d.census = `kafka_server_socket_server_metrics_connections{clientSoftwareName=~".+"}`
 	d.signals[auxAppInfo] = []string{"kafka_server_app_info_start_time_ms"}
-	const cache = "The allow-list of the metrics reporter leaves out the fetch session cache, as the operator's default does: add kafka_server_fetchsessioncache.* to " + setting + "."
-	d.hints = map[string]string{"FetchSessionCache": cache, "Mean": "The metrics reporter serves percentiles but no mean."}
-	d.otherwise = "The allow-list of the metrics reporter may leave this series out: look at " + setting + "."
+	d.hints["Mean"] = "The metrics reporter serves percentiles but no mean."
+	d.hints["Runtime"] = "Look for a metric_relabel_configs entry that drops process_start_time_seconds."
+	d.otherwise = "The allow-list of the metrics reporter leaves this metric out. " + runCheck
 	d.censusHint = "The allow-list of the metrics reporter may leave out the connections by client library: add kafka_server_socket_server_metrics.* to " + setting + "."
 	return d
 }

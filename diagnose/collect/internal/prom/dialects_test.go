@@ -449,11 +449,7 @@ func TestTableIsComplete(t *testing.T) {
 	mean := []diagnose.Signal{diagnose.SignalFetchBytesMean}
 	missing := map[string][]diagnose.Signal{
 		"jmx-none": nil, "jmx-examples": mean, "strimzi": mean, "confluent": mean, "grafana": mean, "strimzi-metrics-reporter": mean,
-		"bitnami": {diagnose.SignalConnectionsMade, diagnose.SignalFailedLogins, diagnose.SignalFetchBytesMean, diagnose.SignalFetchBytesP50, diagnose.SignalFetchBytesP99, diagnose.SignalBrokerGC, diagnose.SignalHeartbeatP99,
-			diagnose.SignalProduceLocalP50, diagnose.SignalProduceLocalP99,
-			diagnose.SignalProduceQueueP50, diagnose.SignalProduceQueueP99,
-			diagnose.SignalProduceRemoteP50, diagnose.SignalProduceRemoteP99,
-			diagnose.SignalProduceResponseP50, diagnose.SignalProduceResponseP99},
+		"bitnami": {diagnose.SignalFetchBytesMean, diagnose.SignalBrokerGC},
 	}
 	for _, d := range dialects() {
 		var lacks []diagnose.Signal

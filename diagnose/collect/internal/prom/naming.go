@@ -97,13 +97,14 @@ func nameInLowerCase(perSec string, sockets ...string) naming {
 }
 
 // nameAsBitnami follows the rules of Bitnami's chart, which keep only Value and Count.
+// The rest is there if the rules that check prints were added.
 func nameAsBitnami(b diagnose.MBean) []string {
 	kind := b.Type
 	switch {
 	case b.Domain == "java.lang":
 		return []string{strings.ToLower(joinName(b.Domain, b.Type, b.Attribute))}
 	case b.Attribute != "Value" && b.Attribute != "Count":
-		return nil
+		return nameInLowerCase("_total", "kafka_server_socket_server_metrics_%s_total")(b)
 	case b.Domain == "kafka.server" && b.Type != topicMetrics: // read by topic
 		kind += "_total"
 	}

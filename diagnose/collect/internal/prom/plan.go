@@ -109,7 +109,7 @@ func (d dialect) lookups(sig diagnose.Signal) ([]lookup, error) {
 func probe(ds []dialect) selector {
 	var names []string
 	for _, d := range ds {
-		names = append(append(names, d.probe), d.marks...)
+		names = slices.Concat(names, []string{d.probe}, d.marks, d.listFallbackProbes())
 	}
 	sort.Strings(names)
 	names = slices.Compact(names)
@@ -129,6 +129,29 @@ func pick(ds []dialect, counts map[string]float64) (dialect, bool) {
 		}
 	}
 	return best, most > 0
+}
+
+// pickWithoutRequests returns the dialect of an exporter that drops all RequestMetrics, and with them
+// every probe. Strimzi's newest example rules do that.
+func pickWithoutRequests(ds []dialect, counts map[string]float64) (dialect, bool) {
+	isAbsent := func(name string) bool { return counts[name] == 0 }
+	for _, d := range ds {
+		if d.marked(counts) && !slices.ContainsFunc(d.listFallbackProbes(), isAbsent) {
+			return d, true
+		}
+	}
+	return dialect{}, false
+}
+
+// listFallbackProbes names a meter and a gauge that every broker has from its start. Together they
+// show how the exporter names both kinds.
+func (d dialect) listFallbackProbes() []string {
+	var names []string
+	for _, s := range []diagnose.Signal{diagnose.SignalEvictions, diagnose.SignalLeaders} {
+		name, _, _ := strings.Cut(d.signals[s][0], "{")
+		names = append(names, name)
+	}
+	return names
 }
 
 // families returns the probes that have series.
