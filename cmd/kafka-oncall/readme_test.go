@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -14,6 +15,9 @@ const readme = "../../README.md"
 // block is appended, another takes the first line's place.
 func TestSetupConfigIsFine(t *testing.T) {
 	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(pages(t)["quick-start.md"], -1)
+	isForPrometheus := func(block []string) bool { return strings.HasPrefix(block[1], "scrape_configs:") }
+	blocks = slices.DeleteFunc(blocks, isForPrometheus)
+
 	want := []string{"1 cluster", "1 cluster", "1 cluster", "2 clusters"}
 	if len(blocks) != len(want) {
 		t.Fatalf("%d yaml blocks, want Kafka and Slack, Prometheus, Alertmanager and a second cluster", len(blocks))
