@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -73,5 +74,16 @@ func TestCountersBornAtZeroKeepTheCause(t *testing.T) {
 
 	if compared == 0 {
 		t.Error("no case was compared")
+	}
+}
+
+func TestBurstBornAtZeroHasNoCount(t *testing.T) {
+	recorded := evidencetest.LoadMeta(t, evidencetest.Path("corpus", "restart-burst", "over"))
+	shown, _ := subtractFirstSamples(evidencetest.WithEvidence(t, recorded).Ev)
+
+	got := Classify(shown, diagnose.DefaultLimits()).Findings[0]
+
+	if !strings.Contains(got.Summary, "doesn't show how many") {
+		t.Errorf("a lower bound reads as a count: %s", got.Summary)
 	}
 }

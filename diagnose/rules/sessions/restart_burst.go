@@ -172,6 +172,11 @@ func describeBurst(b *facts.Broker, x burst, age time.Duration) diagnose.Outcome
 		Headline: fmt.Sprintf("Broker %d restarted; its fetch session errors are harmless", b.ID), Past: fmt.Sprintf("Broker %d restarted; all clients are back", b.ID),
 		Summary: say.Plural(x.total, "consumer got one FETCH_SESSION_ID_NOT_FOUND.", "consumers got one FETCH_SESSION_ID_NOT_FOUND each.") + " That loses no record and stops no consumer.",
 	}
+	if e.AtLeast {
+		o.Summary = "Consumers got one FETCH_SESSION_ID_NOT_FOUND each; Prometheus doesn't show how many. " +
+			"That loses no record and stops no consumer."
+	}
+
 	if over {
 		o.Headline = o.Past
 		return o
@@ -205,6 +210,9 @@ func citeBurst(b *facts.Broker, x burst) []diagnose.Citation {
 	words := "no FETCH_SESSION_ID_NOT_FOUND since the restart"
 	if x.total > 0 {
 		words = say.Count(x.total) + " FETCH_SESSION_ID_NOT_FOUND since the restart"
+	}
+	if x.total > 0 && e.AtLeast {
+		words = "at least " + words
 	}
 	if x.total > 0 && e.Silent() >= time.Minute {
 		words += ", none in the last " + say.Span(e.Silent())
