@@ -35,6 +35,10 @@ type Diagnosis struct {
 	Schema int       `json:"schema"`
 	At     time.Time `json:"at"`
 	Target Target    `json:"target"`
+	// ErrorName is the error that was looked for, if any.
+	ErrorName ErrorName `json:"error_name,omitempty"`
+	// ErrorNote is the answer about that error where the first finding is about something else, such as an outage.
+	ErrorNote string `json:"error_note,omitempty"`
 	// Health is how the subjects are doing, worst first. Log text alone measures none.
 	Health []Health `json:"health,omitempty"`
 	// HistoryFrom is where the groups' history in the offsets topic begins for this answer: the

@@ -1,5 +1,11 @@
 package diagnose
 
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
 // ErrorName is a Kafka error as the protocol spells it. A question that names one is about that error: it
 // decides what is read, and which finding answers.
 type ErrorName string
@@ -14,4 +20,33 @@ const (
 // IsAboutFetchSessions reports whether a broker's fetch session cache answers with this error.
 func (n ErrorName) IsAboutFetchSessions() bool {
 	return n == FetchSessionIDNotFound || n == InvalidFetchSessionEpoch
+}
+
+// ParseErrorName reads the name of an error that a question can be about, in upper or lower case.
+func ParseErrorName(typed string) (ErrorName, error) {
+	name := ErrorName(strings.ToUpper(strings.TrimSpace(typed)))
+	if name.IsAboutFetchSessions() || name == UnknownMemberID {
+		return name, nil
+	}
+
+	return "", fmt.Errorf("wants %s, %s or %s; for any other error, leave it out",
+		FetchSessionIDNotFound, InvalidFetchSessionEpoch, UnknownMemberID)
+}
+
+// errorCauses leaves out the classes that tell of lost members, which all stand for [UnknownMemberID].
+var errorCauses = map[ErrorName][]Class{
+	FetchSessionIDNotFound: {
+		RestartBurst, CacheThrash, FollowerChurn, MisroutedSessions, LeakingClient, DeadSessionTurnover,
+	},
+	InvalidFetchSessionEpoch: {EpochMismatch},
+	UnknownMemberID:          {StrayCommits, CoordinatorTrouble, GroupMetadataLost, RemovedByAdmin},
+}
+
+// CanComeFrom reports whether a cause of this class can produce the error.
+func (n ErrorName) CanComeFrom(c Class) bool {
+	if n == UnknownMemberID && c.Is(TellsLosses) {
+		return true
+	}
+
+	return slices.Contains(errorCauses[n], c)
 }

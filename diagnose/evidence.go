@@ -32,6 +32,9 @@ type Evidence struct {
 	Target Target `json:"target"`
 	// ErrorName is the error that the question or its alert names, if any.
 	ErrorName ErrorName `json:"error_name,omitempty"`
+	// FetchedFrom counts by broker the partitions of the target group or topic that it leads. It is only read
+	// for an error about fetch sessions, and is empty where the leaders aren't known.
+	FetchedFrom map[int32]int `json:"fetched_from,omitempty"`
 	// TargetReading says whether the target exists: empty = there is no such
 	// broker, group or topic, unreachable = a broker that is down. The zero value
 	// says nothing.

@@ -13,6 +13,8 @@ func (c *collection) evidence() diagnose.Evidence {
 	e := diagnose.Evidence{
 		Schema: diagnose.SchemaVersion, At: c.q.At, WindowSeconds: int(c.q.Window.Seconds()),
 		Trigger: c.q.Trigger, Alert: c.alert, Target: c.q.Target, TargetReading: c.exists, Near: c.near,
+		ErrorName:      c.q.ErrorName,
+		FetchedFrom:    c.countFetchedPartitions(),
 		Cluster:        c.clusterSection(),
 		Basics:         c.basicsSection(),
 		Metrics:        c.prom.Source,
@@ -97,6 +99,10 @@ func (c *collection) brokers() []diagnose.Broker {
 
 // coordinatorOnly is the coordinator of the target group, nil for all brokers.
 func (c *collection) coordinatorOnly() *int32 {
+	if c.q.ErrorName.IsAboutFetchSessions() {
+		return nil // the rules about a cache compare it with its peers
+	}
+
 	if c.q.Target.Group == "" || c.q.Target.Broker != nil || len(c.groups) == 0 || c.groups[0].Coordinator < 0 {
 		return nil
 	}

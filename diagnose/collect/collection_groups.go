@@ -328,7 +328,12 @@ func (c *collection) beginProgress(ctx context.Context, ids []string) section[*l
 	})
 }
 
+// asksOneGroup reports whether one group and its coordinator are all that has to be read.
 func (c *collection) asksOneGroup() bool {
+	if c.q.ErrorName.IsAboutFetchSessions() {
+		return false // every group adds to the demand for a broker's sessions
+	}
+
 	return c.q.Target.Group != "" && c.q.Target.Broker == nil && !c.q.Scan
 }
 

@@ -135,7 +135,7 @@ type question struct {
 
 func (r *Runner) newCollection(req diagnose.Request) *collection {
 	now := r.cfg.Now()
-	q := question{Request: req}
+	q := question{Request: scopeToError(req)}
 	q.Scan = q.Scan || asksAnyGroup(req)
 	if q.Window <= 0 {
 		q.Window = r.cfg.Window

@@ -1,0 +1,75 @@
+package collect
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// scopeToError returns the request with the error that it or its alert names, and with the scan that this error needs.
+func scopeToError(req diagnose.Request) diagnose.Request {
+	if req.ErrorName.IsAboutFetchSessions() && req.Trigger == nil {
+		req.Scan = false // no group's history says anything about a cache
+	}
+
+	if req.ErrorName == "" && req.Trigger != nil {
+		req.ErrorName = req.Trigger.ErrorName
+	}
+
+	namesItsGroups := req.Target.Group != "" || req.Target.Topic != ""
+	if req.ErrorName == diagnose.UnknownMemberID && !namesItsGroups {
+		req.Scan = true
+	}
+
+	return req
+}
+
+// countFetchedPartitions fills [diagnose.Evidence.FetchedFrom].
+func (c *collection) countFetchedPartitions() map[int32]int {
+	if !c.q.ErrorName.IsAboutFetchSessions() || c.kafkaDown() {
+		return nil
+	}
+
+	var partitions []diagnose.TopicPartition
+	switch target := c.q.Target; {
+	case target.Group != "":
+		partitions = c.listFetchedPartitions(target.Group)
+	case target.Topic != "" && c.topo.topics[target.Topic] != nil:
+		partitions = listPartitions(c.topo, []string{target.Topic})
+	default:
+		return nil
+	}
+
+	led := map[int32]int{}
+	for _, partition := range partitions {
+		if leader := c.topo.leader(partition); leader >= 0 {
+			led[leader]++
+		}
+	}
+	return led
+}
+
+// listFetchedPartitions lists a group's assigned partitions. A group that rebalances, or whose consumers never
+// join, has none: its committed offsets then stand for them.
+func (c *collection) listFetchedPartitions(id string) []diagnose.TopicPartition {
+	if c.sweep.sweep == nil || c.sweep.groups[id] == nil {
+		return nil
+	}
+	group := c.sweep.groups[id]
+
+	fetched := map[diagnose.TopicPartition]bool{}
+	for _, member := range group.snapshot.Members {
+		for _, partition := range member.Partitions {
+			fetched[partition] = true
+		}
+	}
+
+	if len(fetched) == 0 {
+		for _, commit := range group.commits {
+			fetched[commit.TopicPartition] = true
+		}
+	}
+
+	return slices.Collect(maps.Keys(fetched))
+}
