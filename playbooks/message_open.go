@@ -61,7 +61,13 @@ func addOpenIncidents(m *Message, v View) {
 	worst, f := open[0], primary(v)
 	isOwn := len(open) == 1 && worst.card != nil && worst.card.subject == about(v, diagnose.Finding{})
 	isSame := isOwn && worst.card.subject == f.Subject && worst.card.class == f.Class
-	switch worse := worst.Urgency.Exceeds(own.urgency()); {
+
+	// The cause of a named error yields its headline and its step only to an outage of the subject.
+	namesCause := v.Diagnosis.ErrorName.CanComeFrom(f.Class) && Urgency(f) != diagnose.NothingToDo
+	isOutage := isOwn && worst.Urgency == diagnose.ActNow
+	worse := worst.Urgency.Exceeds(own.urgency()) && (isOutage || !namesCause)
+
+	switch {
 	case isOwn && worse, isSame && worst.Urgency == own.urgency():
 		card := worst.card
 		m.Next, m.Command, m.Avoid = card.Next, card.Command, card.Avoid // only the thread knows which steps are done

@@ -236,8 +236,23 @@ func listOthers(d diagnose.Diagnosis) []diagnose.Finding {
 	return append(urgent, rest...)
 }
 
-// also names one more finding in a line, as in "Also: broker 3 is down".
+// also is the line under the summary: the answer about a named error, unless the card leads with it, and one more
+// finding.
 func also(d diagnose.Diagnosis) Rich {
+	if d.ErrorNote == "" {
+		return nameAnotherFinding(d)
+	}
+
+	rest := slices.DeleteFunc(slices.Clone(d.Findings[1:]), func(f diagnose.Finding) bool {
+		return d.ErrorName.CanComeFrom(f.Class) // the note speaks for them
+	})
+	d.Findings = slices.Insert(rest, 0, d.Primary())
+
+	return joinSentences(markTerms(Clean(d.ErrorNote, maxSummary)), nameAnotherFinding(d))
+}
+
+// nameAnotherFinding names one more finding in a line, as in "Also: broker 3 is down".
+func nameAnotherFinding(d diagnose.Diagnosis) Rich {
 	others := slices.DeleteFunc(listOthers(d), func(f diagnose.Finding) bool {
 		// Beside what stops the group now, its lesser loss would read as a second cause.
 		return f.Subject == d.Primary().Subject && f.Family == diagnose.FamilyEvictionTrigger && d.Primary().Urgency.Exceeds(f.Urgency)

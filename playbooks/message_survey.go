@@ -68,6 +68,7 @@ func (s survey) count(of diagnose.Survey, noun string) string {
 // addSurvey adds what an answer knows beyond its finding.
 func addSurvey(m *Message, v View) {
 	switch d := v.Diagnosis; {
+	case d.ErrorName != "": // the question is the error, so its answer keeps the headline
 	case d.Target.Broker != nil:
 		headByBroker(m, v)
 	case d.Target.Topic != "":

@@ -44,7 +44,7 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		Findings: []findingJSON{}, RuledOut: r.RuledOut, BlindSpots: []blindJSON{},
 		NextStep: r.NextStep, NextLook: r.NextLookSeconds, NotJudged: r.NotJudged, Blast: r.Blast, Partitions: r.Partitions,
 		Health: r.Health, Survey: r.Survey, HistoryFrom: r.HistoryFrom, OpenIncidents: r.OpenIncidents, Changes: r.Changes, Bearing: r.Bearing,
-		Observations: r.Observations, Topic: r.Topic,
+		Observations: r.Observations, Topic: r.Topic, ErrorName: r.ErrorName, ErrorNote: r.ErrorNote,
 	}
 	for _, f := range r.Findings {
 		out.Findings = append(out.Findings, finding(f))
@@ -76,6 +76,9 @@ type reportJSON struct {
 
 	Observations []diagnose.Observation `json:"observations,omitempty"`
 	Topic        *diagnose.TopicSummary `json:"topic,omitempty"`
+
+	ErrorName diagnose.ErrorName `json:"error_name,omitempty"`
+	ErrorNote string             `json:"error_note,omitempty"`
 
 	OpenIncidents []OpenIncident `json:"open_incidents,omitempty"`
 }

@@ -109,8 +109,8 @@ func (f *Facts) Wave() time.Duration {
 	return time.Duration(max(1, f.Limits.WaveSeconds)) * time.Second
 }
 
-// BrokersAsked returns the brokers the question is about: the target broker, none
-// for a question about a group, else all in the evidence.
+// BrokersAsked returns the brokers the question is about: the target broker, none for a question about a group,
+// else all in the evidence. An error about fetch sessions asks about the leaders of its group or topic instead.
 func (f *Facts) BrokersAsked() []*Broker {
 	switch {
 	case f.Evidence.Target.Broker != nil:
@@ -118,11 +118,28 @@ func (f *Facts) BrokersAsked() []*Broker {
 			return []*Broker{b}
 		}
 		return nil
+	case f.Evidence.ErrorName.IsAboutFetchSessions():
+		return f.listFetchedBrokers()
 	case f.Evidence.Target.Group != "":
 		return nil
 	default:
 		return f.Brokers
 	}
+}
+
+// listFetchedBrokers returns the leaders of the target's partitions, and all brokers where those aren't known.
+func (f *Facts) listFetchedBrokers() []*Broker {
+	var leaders []*Broker
+	for _, broker := range f.Brokers {
+		if f.Evidence.FetchedFrom[broker.ID] > 0 {
+			leaders = append(leaders, broker)
+		}
+	}
+
+	if len(leaders) == 0 {
+		return f.Brokers
+	}
+	return leaders
 }
 
 // GroupsAsked returns the groups the question is about: the target group, else all

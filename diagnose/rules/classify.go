@@ -86,10 +86,13 @@ func classifyWith(f *groups.Membership, rules []facts.Rule) diagnose.Diagnosis {
 	lasting := listLastingErrors(f.Facts, falls)
 	anomalies := slices.Concat(lasting, listSilentPartitions(f.Facts, lasting), falls)
 	findings = answerAlert(f, t, addAnomalies(f.Facts, findings, anomalies)) // 9 and 10
+
+	findings, errorNote := answerError(f, findings) // 11
+
 	observations := append(listObservations(anomalies, stalls), addLastReadings(f.Facts, findings)...)
 	addCoordinators(f.Facts, findings)
 	return diagnose.Diagnosis{
-		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target,
+		Schema: diagnose.SchemaVersion, At: e.At, Target: e.Target, ErrorName: e.ErrorName, ErrorNote: errorNote,
 		HistoryFrom: f.HistoryFrom(), Health: f.Health, Survey: e.Survey, Findings: nameReaders(f.Facts, addCompany(f, addImpact(f.Facts, findings))), RuledOut: t.listRuledOut(findings), BlindSpots: t.listBlindSpots(f, findings),
 		NotJudged: []diagnose.Class{}, Blast: measureBlast(f, findings[0]), Partitions: progress.Lines(f.Facts, findings[0]),
 		Observations: observations, Topic: summariseTopic(f.Facts),

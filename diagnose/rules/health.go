@@ -121,6 +121,8 @@ func leadByHealth(f *facts.Facts, all []diagnose.Finding) []diagnose.Finding {
 	i := slices.IndexFunc(all, func(c diagnose.Finding) bool { return !c.Aside && !least.Exceeds(c.Urgency) })
 	switch {
 	case !least.Exceeds(all[0].Urgency):
+	case least == diagnose.UrgencyUnknown && all[0].Urgency == diagnose.CanWait && isCauseOfError(f, all[0]):
+		// What a cache costs is known, however little is of the group that asked.
 	case least == diagnose.UrgencyUnknown && f.Evidence.Survey.Groups > 0 && len(worst.Signs) > 0 && f.SubjectGroup(all[0].Subject) != nil:
 		// Among all groups, another one's deploy doesn't say why the answer is open.
 		return slices.Insert(all, 0, diagnose.NewFinding(diagnose.Undecided, describeSign(f, worst.Subject, worst.Signs[0]), nil))

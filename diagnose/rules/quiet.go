@@ -61,7 +61,7 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 		}
 	}
 	switch {
-	case watched >= 0 && isTopicQuestion(f.Facts):
+	case watched >= 0 && (isTopicQuestion(f.Facts) || f.Evidence.ErrorName != ""):
 		markUnderObservation(&o, f, f.CacheWindow()-watched)
 	case watched >= 0:
 		notes = append(notes, "fetch sessions were normal for "+say.Ago(max(time.Minute, min(watched, f.Window()).Round(time.Minute))))
@@ -286,6 +286,10 @@ func isUnreadTopic(f *groups.Membership) bool {
 // examinedOnlyBrokers reports whether the question is about the whole cluster and no group was examined, so that a stopped
 // one may have gone unnoticed.
 func examinedOnlyBrokers(f *groups.Membership) bool {
+	if f.Evidence.ErrorName.IsAboutFetchSessions() {
+		return false // that question is about brokers alone
+	}
+
 	t := f.Evidence.Target
 	return t.Group == "" && t.Topic == "" && t.Broker == nil && len(f.GroupsAsked()) == 0 && f.Evidence.Survey.Groups == 0
 }
