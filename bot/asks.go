@@ -61,10 +61,23 @@ func (b *batch) newAsk(c typed) *ask {
 }
 
 // logLeads reports whether pasted lines have the headline: they do unless harm was measured,
-// since brokers don't see every client's trouble.
+// since brokers don't see every client's trouble. They do count the errors that a question can name.
 func (a ask) logLeads() bool {
-	return a.Logged != nil && (a.Diagnosis == nil ||
-		!playbooks.Urgency(a.Diagnosis.Primary()).Exceeds(diagnose.UrgencyUnknown) && playbooks.Urgency(a.Logged.Primary()) != diagnose.NothingToDo)
+	if a.Logged == nil || a.Diagnosis == nil {
+		return a.Logged != nil
+	}
+	logged := a.Logged.Primary()
+	measured := a.Diagnosis.Primary()
+
+	switch name := a.Diagnosis.ErrorName; {
+	case playbooks.Urgency(measured).Exceeds(diagnose.UrgencyUnknown), playbooks.Urgency(logged) == diagnose.NothingToDo:
+		return false
+	case name == "":
+		return true
+	case name.CanComeFrom(measured.Class), !logged.Class.Decides():
+		return false
+	}
+	return playbooks.Urgency(logged).Exceeds(diagnose.UrgencyUnknown) || measured.Class == diagnose.Undecided
 }
 
 // waiting holds the questions without an answer, by id.
@@ -179,12 +192,13 @@ func (b *batch) answerView(a ask) playbooks.View {
 		v.Diagnosis, v.Trouble = a.Logged, ""
 	}
 	if d := a.Diagnosis; d != nil && a.Since == 0 && !a.logLeads() {
-		if st, ok := b.findCardToAnswerWith(a); ok && b.s.isSpokenOf(st, a.Channel) {
+		cardsAnswerIt := d.ErrorName == "" // a card's findings aren't ordered by the error
+		if st, ok := b.findCardToAnswerWith(a); ok && cardsAnswerIt && b.s.isSpokenOf(st, a.Channel) {
 			card := b.s.viewOfGroup(st, subjectOf(a.Target), *d)
 			card.IncidentID, card.AnswerID = "", a.ID
 			return card
 		}
-		if d.Survey.Groups > 0 {
+		if d.Survey.Groups > 0 && cardsAnswerIt {
 			b.yieldToCards(&v)
 		}
 		v.EndedIncidents = slices.DeleteFunc(append(v.EndedIncidents, b.listJustEnded(a.Target)...), func(x playbooks.OpenIncident) bool {
@@ -209,7 +223,7 @@ func (b *batch) answerMessage(a ask) playbooks.Message {
 	if !a.logLeads() {
 		m = b.s.addCluster(m, v.Target.Cluster)
 	}
-	if a.Logged != nil && a.Look != "" {
+	if a.hasSecondOpinion() {
 		m.Details = slices.Insert(m.Details, 0, a.secondOpinion())
 	}
 	if a.Intent != nil {
@@ -245,6 +259,17 @@ func findBrokerStart(e diagnose.Evidence, l diagnose.Limits) time.Time {
 	return b.Start
 }
 
+// hasSecondOpinion reports whether both pasted lines and the cluster were judged. Lines that leave their error's
+// cause open add nothing once the brokers were asked about it.
+func (a ask) hasSecondOpinion() bool {
+	if a.Logged == nil || a.Look == "" {
+		return false
+	}
+
+	lookedForError := a.Diagnosis != nil && a.Diagnosis.ErrorName != ""
+	return !lookedForError || a.logLeads() || a.Logged.Primary().Class.Decides()
+}
+
 // secondOpinion tells the one of log and cluster that doesn't have the headline.
 func (a ask) secondOpinion() playbooks.Detail {
 	title, v := "The lines alone:", playbooks.View{Diagnosis: a.Logged}
@@ -252,7 +277,11 @@ func (a ask) secondOpinion() playbooks.Detail {
 		title, v = say.Upper(targetName(a.Target))+" now:", playbooks.View{Target: a.Target, Diagnosis: a.Diagnosis, Trouble: a.Trouble}
 	}
 	m := playbooks.Answer(v)
-	return playbooks.Detail{Title: title, Text: append(playbooks.T(say.Sentence(m.Headline().String())+" "), m.Summary...)}
+	text := append(playbooks.T(say.Sentence(m.Headline().String())+" "), m.Summary...)
+	if v.Diagnosis != nil && v.Diagnosis.ErrorNote != "" {
+		text = slices.Concat(text, playbooks.T(" "), m.Also)
+	}
+	return playbooks.Detail{Title: title, Text: text}
 }
 
 // openIncident is the line that leads to the incident's thread, for those who did

@@ -101,6 +101,8 @@ func (b *batch) choose(ctx context.Context, c slack.Click) string {
 	if in := a.Intent; in != nil {
 		again.Intent.Verb, again.Intent.Since, again.Intent.Term, again.Intent.Pasted = in.Verb, in.Since, in.Term, in.Pasted
 		again.Intent.Past = in.Past
+		again.Intent.ErrorName = in.ErrorName
+		again.Intent.AsksMeaning = in.AsksMeaning
 	}
 	q, _ := again.query() // an intent has no error
 	return b.obey(ctx, again, q)

@@ -48,6 +48,14 @@ func (b *batch) command(ctx context.Context, c typed) {
 	switch {
 	case inThread && c.LogText.Recognised > 0 && takesLogs(here, c.LogText):
 		result = b.takeLog(here, c.LogText, person{c.UserName, c.UserID}, addressee{c.ID, replyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})})
+		if c.Intent.ErrorName.IsAboutFetchSessions() { // a group's incident reads no cache
+			b.diagnoseErrorInThread(ctx, c, here)
+		}
+	case inThread && c.asksCauseOfError():
+		if c.saysMoreThanTheError() {
+			b.inThread(ctx, c.Command, here, c.listNamed()...)
+		}
+		result = b.diagnoseErrorInThread(ctx, c, here)
 	case inThread && c.followsUp(here):
 		verb, result = "question", string(b.inThread(ctx, c.Command, here, c.listNamed()...))
 	case err != nil:

@@ -99,11 +99,16 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) 
 	}
 	// An incident's diagnosis answers its alert, so it only stands in for "look again", and for a question
 	// about the one group whose trouble it measures: answer and card must agree.
-	if q.Since == 0 && (inOpenThread || open && a.Logged == nil && measuresOnly(st, a.Target)) {
+	asksTheSame := q.Since == 0 && a.errorName() == ""
+	if asksTheSame && (inOpenThread || open && a.Logged == nil && measuresOnly(st, a.Target)) {
 		return "joined_incident"
 	}
+
+	request := diagnose.NewRequest(a.Target, q.Since)
+	request.ErrorName = a.errorName()
+
 	a.Look = "ask " + a.ID
-	b.addLook(lookJob{ID: a.Look, Purpose: purposeCommand, Request: diagnose.NewRequest(a.Target, q.Since)})
+	b.addLook(lookJob{ID: a.Look, Purpose: purposeCommand, Request: request})
 	return "ok"
 }
 
@@ -124,7 +129,8 @@ func helpMessage(private bool) playbooks.Message {
 		{"/kafka-diagnose topic payments", "who reads this topic, and how each is doing"},
 		{"/kafka-diagnose broker 3", "what is wrong with this broker; its host name works too"},
 		{"… in staging since 2am", "with any of these: another cluster, a longer window"},
-		{"/kafka-diagnose UNKNOWN_MEMBER_ID", "what an error or a common setting means; or paste a log line"},
+		{"/kafka-diagnose orders logs UNKNOWN_MEMBER_ID", "what causes this error or a fetch session error; or paste a log line"},
+		{"/kafka-diagnose max.poll.records", "what a common setting or any other error means"},
 		{"/kafka-diagnose list", "what is open, who is on it, and what is muted"},
 		{"/kafka-diagnose history orders", "what was wrong before, and how it ended"},
 		{"/kafka-diagnose what happened last night?", "the incidents of that time"},

@@ -42,7 +42,8 @@ func (b *batch) tellPeriod(ctx context.Context, asked typed, q slack.Query) stri
 	if in.Unknown != "" {
 		in.Fits = []diagnose.Target{t}
 	} else if in.Since > 0 && in.Since <= diagnose.MaxWindow {
-		offers = append(offers, offerIntent(intent.Intent{Verb: intent.Diagnose, Fits: in.Fits, Since: in.Since}))
+		diagnosis := intent.Intent{Verb: intent.Diagnose, Fits: in.Fits, Since: in.Since, ErrorName: in.ErrorName}
+		offers = append(offers, offerIntent(diagnosis))
 	}
 	m := playbooks.Message{
 		Text: playbooks.Clean(title, nameShown) + ", " + in.Past.Words, Title: playbooks.Rich{{Text: playbooks.Clean(title, nameShown), Style: playbooks.Bold}},

@@ -42,6 +42,8 @@ func (in Intent) Understood() string {
 		what = playbooks.Clean(Label(in.Fits[0]), maxShown)
 	}
 	switch {
+	case in.ErrorName != "" && len(in.Fits) == 1 && in.Unknown == "":
+		what = in.describeErrorQuestion(what)
 	case in.Pasted && in.Named():
 		what = "log lines, and " + what + " as it is now"
 	case in.Pasted:
@@ -64,6 +66,18 @@ func (in Intent) Understood() string {
 		}
 	}
 	return strings.Join(append([]string{"Understood as " + what + "."}, in.Notes...), " ")
+}
+
+// describeErrorQuestion names the error, and the subject in which its cause is looked for.
+func (in Intent) describeErrorQuestion(subject string) string {
+	what := string(in.ErrorName) + " in " + subject
+	switch {
+	case in.Pasted:
+		return "log lines with " + what
+	case in.Named() && in.Typed != "" && !strings.HasSuffix(Label(in.Fits[0]), " "+in.Typed):
+		return what + " (you typed " + quote(in.Typed) + ")"
+	}
+	return what
 }
 
 // Caption says what is asked in a few words, for a button.
@@ -106,6 +120,11 @@ func (in Intent) NotFound() string {
 
 func quote(typed string) string { return "“" + playbooks.Clean(typed, maxShown) + "”" }
 
+// OnlyExplains reports whether a term's explanation is an answer that needs no cluster.
+func (in Intent) OnlyExplains() bool {
+	return in.Term != "" && (in.ErrorName == "" || in.AsksMeaning)
+}
+
 // Choice asks which of several fits is meant.
 func (in Intent) Choice(set *playbooks.Set) playbooks.Message {
 	var labels []string
@@ -122,14 +141,15 @@ func (in Intent) Choice(set *playbooks.Set) playbooks.Message {
 		title = "⚪ " + in.NotFound()
 	case in.Named():
 		title, summary = "Which one do you mean?", "Several fit: "+say.Some(labels, len(in.Fits))+"."
-	case in.Term != "":
+	case in.OnlyExplains():
 		return Explain(in.Term, set)
 	}
 	return playbooks.Message{Text: playbooks.Clean(title+" "+summary, maxText), Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}, Summary: playbooks.T(summary)}
 }
 
 // Frame adds to an answer how its question was understood. An unknown name takes the headline,
-// and so does a term that was asked about alone: a healthy cluster answers neither.
+// and so does a term that was asked about alone: a healthy cluster answers neither. The diagnosis
+// does answer a named error, whose explanation follows it.
 func (in Intent) Frame(m playbooks.Message, set *playbooks.Set) playbooks.Message {
 	line := playbooks.T(in.Understood())
 	if len(m.Subject) == 0 && in.Named() && in.Fits[0].Cluster != "" {
@@ -146,6 +166,10 @@ func (in Intent) Frame(m playbooks.Message, set *playbooks.Set) playbooks.Messag
 	switch {
 	case in.Unknown != "":
 		m = demote(m, in.NotFound(), nil)
+	case in.AsksMeaning:
+		meaning := playbooks.Detail{Title: term.Title.String() + ":", Text: term.Summary}
+		m.Details = slices.Concat([]playbooks.Detail{meaning}, term.Details, m.Details)
+	case in.ErrorName != "":
 	case in.Term != "" && !in.Named():
 		m = demote(m, term.Title.String(), term.Summary)
 		if classes := FindPlaybooks(in.Term, set).Classes; len(classes) > 0 {

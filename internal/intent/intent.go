@@ -77,6 +77,10 @@ type Intent struct {
 	// Term is an error code, exception, setting, alert or class.
 	Term  string         `json:"term,omitempty"`
 	Class diagnose.Class `json:"class,omitempty"`
+	// ErrorName is the error whose cause is asked for, typed or in the pasted lines. AsksMeaning says that the
+	// words ask what it means.
+	ErrorName   diagnose.ErrorName `json:"error_name,omitempty"`
+	AsksMeaning bool               `json:"asks_meaning,omitempty"`
 	// Pasted says that the text is log lines.
 	Pasted bool `json:"pasted,omitempty"`
 	// Restart says that it asks whether a broker restarted.
@@ -129,6 +133,7 @@ func Read(text string, k Known) Intent {
 	r.takeNames()
 	r.settle()
 	r.Verb = r.findVerb()
+	r.AsksMeaning = r.ErrorName != "" && asksErrorMeaning.MatchString(r.said())
 	r.Restart = len(r.Fits) == 1 && r.Fits[0].Broker != nil && asksRestart.MatchString(r.said()) && !weighsRestart.MatchString(r.said())
 	r.Past = r.findPast()
 	r.Doubted, r.Unread = r.findDoubt()

@@ -64,14 +64,39 @@ func (r *reader) readPasted(text string) bool {
 	if r.Fits = distinct(r.preferHome(fits)); len(r.Fits) > 1 {
 		r.Fits, r.Others = nil, r.Fits
 	}
+
+	r.takePastedError(log)
 	return true
+}
+
+// takePastedError finds the error of pasted lines. The brokers count it, so lines that name nothing ask about the
+// whole cluster.
+func (r *reader) takePastedError(log diagnose.LogText) {
+	group := ""
+	if r.Named() {
+		group = r.Fits[0].Group
+	}
+	r.ErrorName = FindLoggedError(log, group)
+
+	if log.Recognised == 0 { // an application's own wording
+		r.ErrorName = r.tryTerms().ErrorName
+	}
+
+	if clusters := r.listClusters(); r.ErrorName != "" && len(r.Fits) == 0 && len(clusters) == 1 {
+		r.Fits = clusters
+	}
+}
+
+// tryTerms returns the terms among the words, and takes none of them.
+func (r *reader) tryTerms() Intent {
+	trial := reader{Known: r.Known, words: slices.Clone(r.words)}
+	trial.takeTerms()
+	return trial.Intent
 }
 
 // namesTerm reports whether the words hold an error code or a setting, which the reader of logs recognises too.
 func (r *reader) namesTerm() bool {
-	trial := reader{Known: r.Known, words: slices.Clone(r.words)}
-	trial.takeTerms()
-	return trial.Term != "" && len(r.words) < 12
+	return r.tryTerms().Term != "" && len(r.words) < 12
 }
 
 func (r *reader) findExactly(groups, topics []string) (fits []diagnose.Target) {

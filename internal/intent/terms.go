@@ -59,6 +59,7 @@ func (r *reader) takeTerms() {
 			}
 			if term := r.findTerm(i, n, typed); term != "" {
 				r.take(i, n, termWord)
+				r.noteErrorName(term)
 				if r.Term == "" {
 					r.Term = term
 				}
