@@ -13,6 +13,8 @@ type Question struct {
 	Broker  *int32 `json:"broker,omitempty" jsonschema:"broker id to look at"`
 	Topic   string `json:"topic,omitempty" jsonschema:"topic to look at"`
 	Since   string `json:"since,omitempty" jsonschema:"time range to check, for example 30m; 1m to 24h"`
+	// Error is checked by [ParseErrorName].
+	Error string `json:"error,omitempty" jsonschema:"error that clients log, to find its cause: FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH or UNKNOWN_MEMBER_ID"`
 }
 
 // Request checks a question. The error is for whoever asked.
@@ -36,5 +38,13 @@ func (q Question) Request() (Request, error) {
 			return r, fmt.Errorf("since %.40q %w", q.Since, err)
 		}
 	}
+
+	if q.Error != "" {
+		var err error
+		if r.ErrorName, err = ParseErrorName(q.Error); err != nil {
+			return r, fmt.Errorf("error %.60q %w", q.Error, err)
+		}
+	}
+
 	return r, nil
 }

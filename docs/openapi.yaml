@@ -187,6 +187,12 @@ components:
         broker: {type: integer, minimum: 0}
         topic: {type: string}
         since: {type: string, description: "Span to judge, 1m to 24h.", examples: [30m]}
+        error:
+          description: >-
+            The error whose cause to find, in upper or lower case: FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH
+            or UNKNOWN_MEMBER_ID. It decides what is read, and which finding comes first.
+          type: string
+          examples: [FETCH_SESSION_ID_NOT_FOUND]
     Class:
       description: The code of a cause. Codes never change their meaning; docs/classes has a page for each.
       type: string
@@ -209,6 +215,12 @@ components:
             broker: {type: [integer, "null"]}
             group: {type: [string, "null"]}
             topic: {type: [string, "null"]}
+        error_name:
+          description: The error that was looked for, if the question or its alert names one.
+          enum: [FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH, UNKNOWN_MEMBER_ID]
+        error_note:
+          description: The answer about that error, where the first finding is about something else, such as an outage.
+          type: string
         findings:
           description: Primary cause first.
           type: array

@@ -128,6 +128,10 @@ type changesQuestion struct {
 
 // changes answers an assistant. Names from outside are marked before words are made of them.
 func (s *assistant) changes(ctx context.Context, q changesQuestion) (*answer, error) {
+	if q.Error != "" {
+		return nil, errNoErrorFilter
+	}
+
 	cluster, err := s.findCluster(q.Cluster)
 	if err != nil {
 		return nil, err

@@ -20,6 +20,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/intent"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -29,7 +30,7 @@ type diagnoseFlags struct {
 	kafkaFlags
 	prometheus, selector, connect   string
 	group, topic, since, at, output string
-	record                          string
+	record, errorName               string
 	logs                            []string
 	broker                          int32
 	historyMB                       uint32
@@ -52,6 +53,10 @@ or within a sentence, also with a span of time, an error code or a setting. A FI
 that exists is read as with --logs. "What changed" is answered from the bot's database,
 where there is one; the exit code and the JSON stay those of the diagnosis.
 
+--error, or the error's name among the words or in the log, asks what causes
+FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH or UNKNOWN_MEMBER_ID. For
+the first two, the brokers that the group fetches from are checked.
+
 Every answer begins with the basics: brokers, partitions, disks, controllers, and
 groups without consumers. Without a name the whole cluster is
 checked: the fetch sessions of all brokers, and every consumer group.
@@ -69,6 +74,7 @@ Exit code: 0 no problem found, 10 a cause was named, 20 cannot tell yet,
   kafka-oncall diagnose --config config.yaml --cluster kafka-prod --group orders --since 30m
   kafka-oncall diagnose --config config.yaml why is orders lagging since 2am
   kafka-oncall diagnose --config config.yaml what changed in orders since 3d
+  kafka-oncall diagnose --config config.yaml --group orders --error FETCH_SESSION_ID_NOT_FOUND
   kafka-oncall diagnose app.log
   kafka-oncall diagnose --config config.yaml --broker 3 -o json --record evidence.json
   kubectl logs deploy/orders --since 1h | kafka-oncall diagnose --logs -`,
@@ -86,6 +92,7 @@ Exit code: 0 no problem found, 10 a cause was named, 20 cannot tell yet,
 	fl.StringVar(&f.group, "group", "", "consumer group to diagnose")
 	fl.Int32Var(&f.broker, "broker", 0, "broker id to diagnose")
 	fl.StringVar(&f.topic, "topic", "", "topic to diagnose")
+	fl.StringVar(&f.errorName, "error", "", "`name` of the error whose cause to find, for example UNKNOWN_MEMBER_ID")
 	fl.StringVar(&f.since, "since", "", "time range to check, 1m to 24h, for example 30m (default 10m; fetch sessions are checked over at least 6m)")
 	fl.StringVar(&f.at, "at", "", "time to diagnose: RFC 3339, \"2006-01-02 15:04\" with a zone or in UTC, or unix time; metrics, group history and log text only")
 	fl.StringVarP(&f.output, "output", "o", "text", "text, json or markdown")
@@ -148,6 +155,10 @@ func (a *app) answer(ctx context.Context, f diagnoseFlags, request diagnose.Requ
 	if err != nil {
 		return err
 	}
+	if request.ErrorName == "" {
+		request.ErrorName = intent.FindLoggedError(text, f.group)
+	}
+
 	cluster, limits, dir, err := a.source(f)
 	if err != nil {
 		return err
@@ -245,7 +256,7 @@ func (a *app) read(ctx context.Context, col collector, c config.Cluster, r diagn
 
 // request turns flags into a question.
 func (a *app) request(f diagnoseFlags, hasBroker bool) (diagnose.Request, error) {
-	q := diagnose.Question{Group: f.group, Topic: f.topic, Since: f.since}
+	q := diagnose.Question{Group: f.group, Topic: f.topic, Since: f.since, Error: f.errorName}
 	if hasBroker {
 		q.Broker = &f.broker
 	}

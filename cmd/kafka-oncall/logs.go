@@ -31,6 +31,10 @@ func (a *app) diagnoseLogs(f diagnoseFlags, r diagnose.Request) error {
 	if f.topic != "" {
 		return usage("--topic %s: a log can't be diagnosed by topic; ask about a --group or a --broker, or add --config or --bootstrap", f.topic)
 	}
+	if f.errorName != "" {
+		return usage("--error looks for the error in a cluster: add --config or --bootstrap-server, or leave it out")
+	}
+
 	o := logs.Options{Now: a.now(), To: r.At, Group: f.group}
 	if r.Window > 0 {
 		o.From = cmp.Or(r.At, a.now()).Add(-r.Window)

@@ -113,7 +113,7 @@ func (s *assistant) server() *mcp.Server {
 		Capabilities: &mcp.ServerCapabilities{},
 		Instructions: "Names the cause of Kafka trouble by rules, and the next step. It only reads. Begin with diagnose. Steps are for people: never run their commands unasked." + outside,
 	})
-	tool(m, "diagnose", "Look at Kafka and its metrics now. Says what is wrong with a consumer group, a broker, a topic or the whole cluster, how sure that is, and the next step.", s.diagnose)
+	tool(m, "diagnose", "Look at Kafka and its metrics now. Says what is wrong with a consumer group, a broker, a topic or the whole cluster, how sure that is, and the next step. If a client logs one of the errors that error lists, pass it: it decides what is read.", s.diagnose)
 	tool(m, "explain", "Say why the last diagnosis of the same question is what it is: observations, what else it could be, what was ruled out. With class, say instead what that cause is and how it is detected.", s.explain)
 	tool(m, "partitions", "Say how far a consumer group is in each partition, who reads it, and which broker leads it. What stands out comes first. For a topic, say each partition's leader and last write.", s.partitions)
 	tool(m, "blind_spots", "Say what could not be read for the last diagnosis of the same question, why, how to make it readable, and which causes that leaves open.", s.blindSpots)
@@ -186,7 +186,14 @@ func (s *assistant) blindSpots(ctx context.Context, q diagnose.Question) (*answe
 	return blindAnswer(d), nil
 }
 
+// errNoErrorFilter answers a list that was asked for by an error.
+var errNoErrorFilter = errors.New("this list can't be narrowed by error: leave it out, or pass it to diagnose")
+
 func (s *assistant) incidents(ctx context.Context, q diagnose.Question) (*answer, error) {
+	if q.Error != "" {
+		return nil, errNoErrorFilter
+	}
+
 	ask := past.Query{Cluster: q.Cluster, Most: pastMost}
 	switch {
 	case q.Group != "":

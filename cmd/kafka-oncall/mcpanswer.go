@@ -125,6 +125,10 @@ func begin(d diagnose.Diagnosis, findings int) *answer {
 		}
 		a.add("findings", x)
 	}
+
+	if d.ErrorNote != "" {
+		a.set("error_note", playbooks.Clean(d.ErrorNote, 400))
+	}
 	return a
 }
 

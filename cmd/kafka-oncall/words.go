@@ -38,8 +38,15 @@ func (f *diagnoseFlags) takeArguments(args []string, hasBroker bool) error {
 		}
 	}
 	f.logs, f.words = expandPatterns(f.logs), strings.Join(words, " ")
+
+	flagNamesSubject := hasBroker || f.group+f.topic != ""
+	if _, err := diagnose.ParseErrorName(f.words); err == nil && flagNamesSubject && f.errorName == "" {
+		f.errorName = f.words
+		f.words = ""
+	}
+
 	switch {
-	case f.words != "" && (hasBroker || f.group+f.topic != ""):
+	case f.words != "" && flagNamesSubject:
 		return usage("%q is no file, and a flag already says what to diagnose: ask about one of them", playbooks.Clean(f.words, 200))
 	case len(f.logs) > 0 && f.watch > 0:
 		return usage("--watch and a log file exclude each other")
@@ -55,15 +62,17 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 		return err
 	}
 	in := intent.Read(f.words, known)
+	in.ErrorName = cmp.Or(r.ErrorName, in.ErrorName)
+
 	switch {
 	case in.Pasted:
 		a.stdin, f.logs = strings.NewReader(f.words), append(f.logs, "-")
-		if nowhere || !in.Named() {
+		if nowhere || len(in.Fits) == 0 {
 			return a.diagnoseLogs(f, r)
 		}
 	case in.Verb == intent.Playbook && (in.Class != "" || in.Term != ""):
 		return a.explain(cmp.Or(string(in.Class), in.Term), set)
-	case in.Term != "" && len(f.logs) == 0 && (nowhere || !in.Named() && len(in.Fits) > 1):
+	case in.Term != "" && len(f.logs) == 0 && (nowhere || in.OnlyExplains() && !in.Named() && len(in.Fits) > 1):
 		return a.printChoice(intent.Found{Term: in.Term, Classes: intent.FindPlaybooks(in.Term, set).Classes}, set)
 	case nowhere && len(f.logs) == 0:
 		return usage("%q is no file. To ask about a name, say where Kafka is: --config FILE, or --bootstrap-server HOST:PORT", playbooks.Clean(f.words, 200))
@@ -73,6 +82,7 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 	}
 	t, at, query := in.Fits[0], r.At, a.newChangeQuery(r, in)
 	r = diagnose.NewRequest(t, cmp.Or(r.Window, in.Window()))
+	r.ErrorName = in.ErrorName
 	r.At, f.group, f.topic = at, t.Group, t.Topic
 	if f.cluster = t.Cluster; !nowhere && f.offline() {
 		f.config = a.getenv(config.EnvConfig)
@@ -88,14 +98,19 @@ func (a *app) answerWords(ctx context.Context, f diagnoseFlags, r diagnose.Reque
 		_, _ = fmt.Fprintln(a.stderr, "This is a diagnosis up to now. 'kafka-oncall incident list' tells past incidents.")
 	}
 	a.sayUnderstood(in, set)
-	return a.answer(ctx, f, r, nil)
+
+	err = a.answer(ctx, f, r, nil)
+	if in.AsksMeaning {
+		_, _ = fmt.Fprintf(a.stderr, "\n%s\n", intent.Explain(in.Term, set).Text)
+	}
+	return err
 }
 
 // sayUnderstood tells what is diagnosed.
 func (a *app) sayUnderstood(in intent.Intent, set *playbooks.Set) {
 	in.Verb, in.Past = intent.Diagnose, nil
 	_, _ = fmt.Fprintln(a.stderr, in.Understood())
-	if in.Term != "" {
+	if in.Term != "" && in.ErrorName == "" {
 		_, _ = fmt.Fprintln(a.stderr, intent.Explain(in.Term, set).Text)
 	}
 	_, _ = fmt.Fprintln(a.stderr)
