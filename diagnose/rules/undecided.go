@@ -139,7 +139,12 @@ func addBasicsToUnknownSubject(f *groups.Membership, absent diagnose.Finding) []
 	}
 	broken = dropExplained(f, basics.Rules(), broken)
 	// A group without members and offsets is removed, so its topic's deletion explains its absence.
-	if i := slices.IndexFunc(broken, func(c diagnose.Finding) bool { return c.Class == diagnose.TopicMissing && c.Subject == absent.Subject }); i >= 0 {
+	m := f.AlertMeasure()
+	isItsDeletedTopic := func(c diagnose.Finding) bool {
+		fitsAlert := m == measure.Unknown || listMeasures(c).Has(m)
+		return c.Class == diagnose.TopicMissing && c.Subject == absent.Subject && fitsAlert
+	}
+	if i := slices.IndexFunc(broken, isItsDeletedTopic); i >= 0 {
 		cause := broken[i]
 		cause.Aside, absent.Aside = false, true
 		return slices.Concat([]diagnose.Finding{cause, absent}, rankFindings(slices.Delete(broken, i, i+1)))
@@ -148,7 +153,6 @@ func addBasicsToUnknownSubject(f *groups.Membership, absent diagnose.Finding) []
 		return slices.Concat(explainAbsence(f.Evidence), []diagnose.Finding{absent}, rankFindings(broken))
 	}
 	causes := 0
-	m := f.AlertMeasure()
 	for i, c := range rankFindings(broken) {
 		if broken[i].Unrelated = m != measure.Unknown && (!listMeasures(c).Has(m) || subjects.Parse(c.Subject).Kind == subjects.Group); !broken[i].Unrelated {
 			broken[causes], broken[i] = broken[i], broken[causes]
