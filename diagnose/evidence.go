@@ -831,6 +831,9 @@ func (e *Evidence) AlertMeasure() Measure {
 	if !e.Trigger.Fires() {
 		return measure.Unknown
 	}
+	if name := e.Trigger.ErrorName; name != "" {
+		return measure.OfError(string(name))
+	}
 	return measure.Of(cmp.Or(e.Alert.Expression, e.Trigger.Expression), e.Trigger.Labels, e.Trigger.AlertName)
 }
 

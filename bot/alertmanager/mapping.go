@@ -13,7 +13,7 @@ import (
 
 // Mapping says where an alert's labels name the things an incident is about.
 // Each list is tried in order; the first label that is present and not empty
-// wins. Rendered text (annotations) is never read.
+// wins. Annotations name none of them: they are read only for the name of an error.
 type Mapping struct {
 	Cluster []string `yaml:"cluster"`
 	Broker  []string `yaml:"broker"`
@@ -106,6 +106,8 @@ type Mapped struct {
 	Expression string
 	// Measure names what it measures, "" if that is unknown.
 	Measure string
+	// ErrorName is the error that its annotations name, unless it measures a known Kafka signal.
+	ErrorName diagnose.ErrorName
 	// ClusterAdvice is set where no configured cluster was found, and says what to set.
 	ClusterAdvice string
 
@@ -137,6 +139,13 @@ func (m Mapping) Map(alert Alert) Mapped {
 		out.Measure = a.measure.String()
 	}
 	out.Broker, out.BrokerHint = m.findBroker(a, cluster)
+
+	out.ErrorName = a.errorName
+	if a.errorName != "" {
+		// An instance that is no known broker is the client or its log shipper, and neither error is a topic's.
+		out.BrokerHint = ""
+		out.Topic = ""
+	}
 	return out
 }
 
@@ -146,7 +155,8 @@ var defaultClientID = regexp.MustCompile(`^consumer-(.+)-\d+$`)
 func (m Mapping) findGroup(a parsedAlert, c candidate) string {
 	group := First(a.labels, m.Group)
 	// Sites also call a set of scrape targets or of rules a group.
-	if group == a.labels["group"] && a.measure != measure.Unknown && !a.measure.Has(measure.OfGroup) && a.expression != "" {
+	measuresNoGroup := a.measure != measure.Unknown && !a.measure.Has(measure.OfGroup) && a.errorName == ""
+	if group == a.labels["group"] && measuresNoGroup && a.expression != "" {
 		return ""
 	}
 	// These are guesses, so the cluster has to have such a group.
@@ -154,7 +164,7 @@ func (m Mapping) findGroup(a parsedAlert, c candidate) string {
 	if sub := defaultClientID.FindStringSubmatch(a.labels["client_id"]); sub != nil {
 		guesses = sub[1:]
 	}
-	if a.measure.Has(measure.OfGroup) {
+	if a.measure.Has(measure.OfGroup) || a.errorName != "" {
 		group, guesses = cmp.Or(group, First(a.conditions, m.Group)), append(guesses, a.labels["name"])
 	}
 	for _, guess := range guesses {

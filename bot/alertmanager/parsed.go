@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/alertexpr"
 	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 )
@@ -21,6 +22,8 @@ type parsedAlert struct {
 	source     source
 	// metric is the first of the expression, or "".
 	metric string
+	// errorName is what its annotations name, unless it measures a known Kafka signal.
+	errorName diagnose.ErrorName
 }
 
 // source is the program that serves an alert's series, and whose pod and instance it carries.
@@ -64,7 +67,13 @@ func parseAlert(a Alert, clusters []candidate) parsedAlert {
 			out.labels[name] = value
 		}
 	}
+
 	out.measure = measure.Of(out.expression, a.Labels, a.Name())
+	if name := findErrorName(a.Annotations); name != "" && !measure.IsKafkaSignal(out.expression, a.Labels, a.Name()) {
+		out.errorName = name
+		out.measure = measure.OfError(string(name))
+	}
+
 	out.metric = append(expr.Metrics, a.Labels["__name__"])[0]
 	out.source = findSource(out.metric, out.measure)
 	if !certain {

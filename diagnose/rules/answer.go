@@ -66,7 +66,13 @@ func checkAllClear(e *diagnose.Evidence, m measure.Measure, c diagnose.Finding, 
 func explainsAlert(f *facts.Facts, m measure.Measure, c diagnose.Finding) bool {
 	target, kind := f.Evidence.Target, subjects.Parse(c.Subject).Kind
 	own := c.Subject == f.TargetSubject()
+	isGroupsError := target.Group != "" && f.Evidence.Trigger.ErrorName != ""
+
 	switch {
+	case isGroupsError && own && c.Urgency == diagnose.ActNow: // its outage comes before the answer about the error
+		return true
+	case isGroupsError && m == measure.FetchSessions && kind == subjects.Broker: // only its own brokers were judged
+		return listMeasures(c).Has(m)
 	case m == measure.Unknown: // harm to its very subject, or an outage, can move anything
 		ofClient := kind == subjects.Group || c.Class == diagnose.ConnectTaskFailed
 		return own && kind != subjects.Cluster && c.Urgency != diagnose.NothingToDo || !ofClient && !c.Aside && c.Urgency == diagnose.ActNow
