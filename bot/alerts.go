@@ -134,7 +134,9 @@ func sharing(groups []*group, cluster string, in incident.Alert) *group {
 			continue
 		}
 		for _, p := range g.placed {
-			if p.Subject == in.Subject && (p.Resembles(in) || in.Subject.Kind == incident.SubjectGroup) {
+			// One diagnosis of a group answers all alerts but those on its brokers' caches.
+			isOfSameGroup := in.Subject.Kind == incident.SubjectGroup && p.CountsFetchErrors() == in.CountsFetchErrors()
+			if p.Subject == in.Subject && (p.Resembles(in) || isOfSameGroup) {
 				return g
 			}
 		}
@@ -194,6 +196,7 @@ func (s *Server) alert(a alertmanager.Alert, m alertmanager.Mapped) incident.Ale
 		Shipped:    strings.HasPrefix(a.Annotations[annotationRunbook], classPages),
 		SourceURL:  s.link(a.GeneratorURL),
 		Expression: m.Expression, Measure: m.Measure, ClusterAdvice: playbooks.Clean(m.ClusterAdvice, textShown),
+		ErrorName: m.ErrorName,
 	}
 }
 

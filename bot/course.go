@@ -42,6 +42,7 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.BehindBrokers = lead.ByBroker && lead.Pending
 		c.BrokersReturned = c.BehindBrokers && !lead.BrokersDown
 		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
+		c.Well = c.Well && !st.IsRefillingCache()
 		if halt := lead.Course.Halt; halt.Kind != "" {
 			c.Halted, c.Moving = cmp.Or(lead.Course.Rested, lead.Course.Began), halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
 		}
@@ -56,6 +57,11 @@ func describeCourse(st incident.State) playbooks.Course {
 	}
 	if back, all, ok := st.RollingRestart(); ok {
 		c.BrokersBack, c.Brokers = back, all
+		c.BrokersOffline = lead.Traits.Offline
+	}
+	c.BrokerFindings = st.BrokerFindings
+	for _, a := range st.ListUnexplainedAlerts() {
+		c.UnexplainedAlerts = append(c.UnexplainedAlerts, a.Name)
 	}
 	common := st.Common()
 	if f := st.Fix; f.ChangesSetting() && len(common) == 0 {

@@ -40,6 +40,8 @@ type oracle struct {
 	asked []diagnose.Request
 	// found are the diagnoses, by the trigger in their evidence.
 	found map[*diagnose.Trigger]diagnose.Diagnosis
+	// keepsSubjects says that the first finding isn't made to be about the target.
+	keepsSubjects bool
 	// unread says that no source answers.
 	unread bool
 	// names are the groups that there are; none = whichever is asked about.
@@ -75,10 +77,11 @@ func (o *oracle) Collect(ctx context.Context, r diagnose.Request) (diagnose.Evid
 	o.mu.Lock()
 	o.asked = append(o.asked, r)
 	say := o.say
+	keepsSubjects := o.keepsSubjects
 	o.mu.Unlock()
 	d, err := say(ctx, r)
 	d.Target = r.Target
-	if name := targetName(r.Target); name != "cluster" && len(d.Findings) > 0 {
+	if name := targetName(r.Target); name != "cluster" && len(d.Findings) > 0 && !keepsSubjects {
 		d.Findings[0].Subject = name
 	}
 	e := diagnose.Evidence{Schema: 1, At: time.Now().UTC(), Target: r.Target, Trigger: &diagnose.Trigger{}}

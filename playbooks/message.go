@@ -66,6 +66,8 @@ type Message struct {
 	// else was found.
 	Summary Rich `json:"summary,omitempty"`
 	Also    Rich `json:"also,omitempty"`
+	// Unexplained names the firing alerts that nothing on a card explains. It stays below somebody's own layout.
+	Unexplained Rich `json:"unexplained,omitempty"`
 	// Before names what changed just before the trouble.
 	Before Rich `json:"before,omitempty"`
 	// Calls are people and user groups that the message is to reach, by Slack's ids.

@@ -72,8 +72,13 @@ type Course struct {
 	BehindBrokers bool
 	// BrokersReturned says that this outage is over, and that the group has time to reconnect.
 	BrokersReturned bool
-	// BrokersBack of Brokers have been restarted in a rolling restart.
+	// BrokersBack of Brokers have been restarted in a rolling restart, and BrokersOffline are away now.
 	BrokersBack, Brokers int
+	BrokersOffline       []int32
+	// BrokerFindings say how each broker's fetch session cache was doing at the latest check, one for each.
+	BrokerFindings []diagnose.Finding
+	// UnexplainedAlerts names each firing alert that nothing explains, but for those that the headline is about.
+	UnexplainedAlerts []string
 	// Lead is the group that Sign is about. The cause on its card may be a broker's.
 	Lead string
 	// Groups stopped together, and have Shared in common.
@@ -406,22 +411,6 @@ func describeFix(f Fix) Rich {
 // FixedReply says that the advised change has worked.
 func FixedReply(v View) Message {
 	return replied(Message{Title: bold("Fixed: " + describeFixed(v.Course, primary(v))), Summary: describeFix(v.Course.Fix)}, v)
-}
-
-func tellRollingRestart(m *Message, v View) {
-	c, calm := v.Course, marks[diagnose.NothingToDo]
-	if v.Phase == PhaseResolved {
-		calm.words = "Over"
-	}
-	head := fmt.Sprintf("Rolling restart: %d of %d brokers are back", c.BrokersBack, c.Brokers)
-	if c.BrokersBack == c.Brokers {
-		head = fmt.Sprintf("Rolling restart: all %d brokers are back", c.Brokers)
-	}
-	m.Title, m.Also, m.Next, m.Command = headed(calm, head), nil, nil, ""
-	m.Summary = markTerms("Any FETCH_SESSION_ID_NOT_FOUND errors come from it, and are harmless. I'll say so if a broker stays offline or a partition goes offline.")
-	if v.Phase == PhaseResolved {
-		m.Summary = markTerms("The FETCH_SESSION_ID_NOT_FOUND errors came from it, and were harmless.")
-	}
 }
 
 // Marked is a headline with its urgency.

@@ -38,6 +38,8 @@ func root(v View) Message {
 	}
 	m.Avoid = avoid(v, f)
 	tellCourse(&m, v, f)
+	tellOtherBrokers(&m, v, f)
+	m.Unexplained = describeUnexplainedAlerts(v.Course.UnexplainedAlerts)
 	if when := sayWhen(v); when != "" && len(m.Next) > 0 {
 		m.Next = openStep(when, m.Next)
 		if v.awaitsLastStep() && !awaitsEviction(v, f) {
@@ -78,8 +80,26 @@ func (v View) awaitsLastStep() bool {
 	return v.Checking && v.Course.Recovered.IsZero() && v.CheckBy.After(v.now())
 }
 
+// hasFiringAlert reports whether an alert fires that the card's trouble explains.
 func (v View) hasFiringAlert() bool {
-	return v.Phase != PhaseResolved && v.Firing > 0 && len(v.Alerts) > 0
+	return v.Phase != PhaseResolved && v.Firing > len(v.Course.UnexplainedAlerts) && len(v.Alerts) > 0
+}
+
+// unexplainedNamed bounds the alerts that the white line names.
+const unexplainedNamed = 2
+
+// describeUnexplainedAlerts is the white line of a card, nil without such alerts.
+func describeUnexplainedAlerts(alerts []string) Rich {
+	var names []string
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(alerts))) {
+		names = append(names, Clean(name, maxName))
+	}
+	if len(names) == 0 {
+		return nil
+	}
+
+	what := say.Fitting(len(names), "alert ", "alerts ") + listNames(names, unexplainedNamed)
+	return T(marks[diagnose.UrgencyUnknown].symbol + " I can't explain " + what + ".")
 }
 
 const alertOutlives = "The alert still fires, and usually clears within minutes."

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/measure"
 )
 
 // Kind is what an alert is about: "fetch", "membership", "lag", "broker" or
@@ -102,6 +103,11 @@ type Alert struct {
 	Joined bool `json:"joined,omitempty"`
 	// Measure is what its series measure, "" if that is unknown.
 	Measure string `json:"measure,omitempty"`
+	// ErrorName is the error that its annotations name, unless it measures a known Kafka signal.
+	ErrorName diagnose.ErrorName `json:"error_name,omitempty"`
+	// ExplainedAt is when a finding last explained it. Unexplained says that the latest check had no answer for it.
+	ExplainedAt time.Time `json:"explained_at,omitzero"`
+	Unexplained bool      `json:"unexplained,omitempty"`
 	// Channel is where its route leads, "" in what an earlier release stored.
 	Channel string `json:"channel,omitempty"`
 	// Team owns its subject, if any does.
@@ -142,6 +148,18 @@ func (a Alert) Rank() int { return rankSeverity(a.Severity) }
 // LostMembers says that the alert is about a group that lost members.
 func (a Alert) LostMembers() bool {
 	return a.Kind == KindMembership && a.Subject.Kind == SubjectGroup
+}
+
+// CountsFetchErrors reports whether the alert is about fetch sessions, which are the brokers' even if it names a group.
+func (a Alert) CountsFetchErrors() bool {
+	return a.Kind == KindFetch || a.ErrorName.IsAboutFetchSessions()
+}
+
+func (a Alert) findMeasure() measure.Measure {
+	if a.ErrorName != "" {
+		return measure.OfError(string(a.ErrorName))
+	}
+	return measure.Of(a.Expression, a.Labels, a.Name)
 }
 
 // rankSeverity orders the severities that rules use.

@@ -113,17 +113,32 @@ func (s *State) hasClusterCause() bool { return !s.Lead.isGroup() && s.hasCause(
 // putShownCauseFirst puts first the finding that carries on what the card shows. A diagnosis of brokers
 // finds all that is wrong there, and the worst of it may be another incident's.
 func (s *State) putShownCauseFirst(d diagnose.Diagnosis) diagnose.Diagnosis {
-	was, f := s.cause(), d.Primary()
-	supersedesRestart := isRestart(was) && !isOfGroup(f) && !f.Unrelated && f.Class.Decides()
-	if !s.hasClusterCause() || supersedesRestart {
-		return d
-	}
-	i := slices.IndexFunc(d.Findings, func(x diagnose.Finding) bool { return isSameTrouble(was, x) && !x.Aside })
-	if i > 0 {
-		d.Findings = slices.Concat(d.Findings[i:i+1], d.Findings[:i], d.Findings[i+1:])
+	if i := s.findContinuation(d); i > 0 {
+		d = withFirst(d, i)
 		d.Findings[0].Unrelated = false
 	}
 	return d
+}
+
+// findContinuation returns the index of the finding that carries on a card of brokers or topics, -1 without one.
+func (s *State) findContinuation(d diagnose.Diagnosis) int {
+	if !s.hasClusterCause() {
+		return -1
+	}
+
+	was := s.cause()
+	if i := s.findFullCache(d); i >= 0 && was.Class.Is(diagnose.FullCache) {
+		return i
+	}
+	if i := slices.IndexFunc(d.Findings, s.outgrowsRestart); i >= 0 && !d.Primary().Urgency.Exceeds(diagnose.CanWait) {
+		return i
+	}
+
+	f := d.Primary()
+	if isRestart(was) && !isOfGroup(f) && !f.Unrelated && f.Class.Decides() && !f.IsOver() {
+		return 0 // it supersedes the restart
+	}
+	return slices.IndexFunc(d.Findings, func(x diagnose.Finding) bool { return isSameTrouble(was, x) && !x.Aside })
 }
 
 // isIndependent reports whether a diagnosis leads with something that neither confirms,
@@ -139,7 +154,7 @@ func (s *State) isIndependent(f diagnose.Finding) bool {
 		return false
 	case isOfGroup(f) && !s.Lead.isGroup() && f.Subject != was.Subject, was.Class.Is(diagnose.FullCache) && isRestart(f):
 		return true
-	case !f.Class.Decides(), isSameTrouble(was, f):
+	case !f.Class.Decides(), isSameTrouble(was, f), s.outgrowsRestart(f):
 		return false
 	}
 	_, _, rolling := s.RollingRestart()
@@ -154,8 +169,6 @@ func (s *State) clearCause(d diagnose.Diagnosis, x Standing) Standing {
 	blind := slices.ContainsFunc(d.BlindSpots, func(b diagnose.BlindSpot) bool { return slices.Contains(b.LeavesOpen, was) })
 	switch {
 	case x.State == "":
-	case was.Is(diagnose.FullCache) && len(x.Traits.Offline) > 0:
-		x.State, x.Pending = diagnose.HealthUnknown, true
 	case blind, d.Primary().Class == diagnose.KafkaUnreachable:
 		x.State = diagnose.HealthUnknown
 	case x.State == diagnose.Unwell:

@@ -136,16 +136,24 @@ func TestWhichFindingIsIndependent(t *testing.T) {
 }
 
 func TestCauseIsClearedOnlyWhereItCouldBeSeen(t *testing.T) {
-	b, away := brokerVerdict, func(c *verdictScene) { c.x.Traits.Offline = []int32{2} }
+	b := brokerVerdict
 	checkVerdictRows(t, func(c *verdictScene) any { x := c.s.clearCause(c.d, c.x); return fmt.Sprint(x.State, " ", x.Pending) }, []verdictRow{
 		{"it has gone", b(diagnose.CacheThrash, diagnose.DiskFull), "well false"},
 		{"nothing was measured", b(diagnose.CacheThrash, diagnose.KafkaUnreachable).state(""), " false"},
 		{"unknown stays so", b(diagnose.CacheThrash, diagnose.DiskFull).state(diagnose.HealthUnknown), "unknown false"},
-		{"a cache is away with its broker", b(diagnose.CacheThrash, diagnose.DiskFull).with(away), "unknown true"},
-		{"another cause isn't", b(diagnose.TopicSilent, diagnose.DiskFull).with(away), "well false"},
 		{"a blind spot", b(diagnose.CacheThrash, diagnose.DiskFull).blindTo(diagnose.CacheThrash), "unknown false"},
 		{"one on another cause", b(diagnose.CacheThrash, diagnose.DiskFull).blindTo(diagnose.DiskFull), "well false"},
 		{"Kafka can't be reached", b(diagnose.CacheThrash, diagnose.KafkaUnreachable), "unknown false"},
+	})
+}
+
+func TestOnlyACacheIsAwayWithItsBroker(t *testing.T) {
+	b := func(was diagnose.Class) *verdictScene {
+		return brokerVerdict(was, diagnose.DiskFull).health(diagnose.Well)
+	}
+	checkVerdictMoves(t, func(c *verdictScene) { c.judgeDiagnosis(c.d, Traits{Offline: []int32{2}}) }, []verdictRow{
+		{"a full cache", b(diagnose.CacheThrash), "state=unknown"},
+		{"another cause", b(diagnose.TopicSilent), "state=well"},
 	})
 }
 

@@ -56,11 +56,18 @@ func (s *State) isOfOccurrence(d Done) bool { return d.Occurrence == s.Occurrenc
 func (s State) DoneSteps() []string {
 	var out []string
 	for _, d := range slices.Concat(s.Done, s.Skipped) {
-		if s.isOfOccurrence(d) && d.Class == s.advisedClass() {
+		if s.isOfOccurrence(d) && d.Class == s.advisedClass() && !s.fellShort(d) {
 			out = append(out, d.Step)
 		}
 	}
 	return out
+}
+
+// fellShort reports whether a step against a full cache was judged to have failed although the slots were raised. They
+// are still too few, so it is to be done again.
+func (s *State) fellShort(d Done) bool {
+	hasFailed := !d.Judged.IsZero() && !d.Worked && !d.Uncredited
+	return hasFailed && d.Class.Is(diagnose.FullCache) && s.Fix.ChangesSetting()
 }
 
 // apply records the step, unless the button was for another verdict or was pressed twice.

@@ -58,6 +58,7 @@ func (m *move) applyAlert(a Placed, added Decision, c *changes) (Decision, Reaso
 	}
 	in := a.trimAt(len(m.s.Alerts))
 	in.First, in.LastSeen, in.Occurrence, in.EndsAt = in.Summary, m.now, m.s.Occurrence, time.Time{}
+	in.Unexplained = false // that was another card's answer
 	in.Joined = a.Why == WhyExplained || slices.Contains(m.s.Joined, in.Subject)
 	switch m.s.Alerts, c.began = append(m.s.Alerts, in), true; {
 	case m.s.Gathers():
@@ -105,6 +106,11 @@ func (m *move) updateAlert(i int, a Alert, c *changes) (Decision, Reason) {
 		k.Firing, k.StartsAt, k.EndsAt = true, a.StartsAt, time.Time{}
 		k.Summary, k.First, k.LastSeen, k.Occurrence = a.Summary, a.Summary, m.now, m.s.Occurrence
 		k.Severity, k.AtSender, k.Interval, k.Labels, k.Fall = a.Severity, "", "", a.Labels, a.Fall
+		k.ExplainedAt = time.Time{}
+		k.Unexplained = false
+		if a.Subject.isGroup() && k.Subject.Kind == SubjectBroker { // see adoptBrokers; it may be another broker now
+			k.Subject = Subject{Kind: SubjectCluster}
+		}
 		c.began = true
 		return Refired, WhyLater
 	case !k.Firing:

@@ -20,6 +20,8 @@
 //	look.go       when the next diagnosis is made
 //	delivery.go   what alerts do; sender.go and silence.go what Alertmanager says of them
 //	judge.go      what a diagnosis does to the card
+//	answers.go    what explains each of its alerts
+//	caches.go     the fetch session caches of several brokers, through their restarts
 //	standing.go   how a subject is doing by one diagnosis; course.go and halt.go over time
 //	cause.go      which findings are one trouble; effect.go what only follows from it
 //	others.go     several groups on one card, and splitting them off

@@ -146,6 +146,9 @@ func (m *move) reopen(anew bool) {
 		s.Relapses = was.Relapses + 1
 	}
 	s.Flapping = s.Relapses >= flapsFrom
+	if m.checked { // they are of the diagnosis that found the relapse
+		s.BrokerFindings = was.BrokerFindings
+	}
 	for _, x := range was.Standings {
 		if !x.Evicted.IsZero() { // none of these counts as new
 			s.Standings = append(s.Standings, Standing{Cluster: x.Cluster, Subject: x.Subject, Evicted: x.Evicted})

@@ -28,7 +28,14 @@ func (e Examined) apply(m *move) {
 	m.lookWithin(time.Duration(d.NextLookSeconds) * time.Second)
 	if !s.Gathers() && !s.isAboutFormerLead(d) {
 		m.addBrokerOfInstance(d.Target.Broker)
-		m.judgeDiagnosis(s.putShownCauseFirst(d), e.Traits)
+		m.answerAlerts(d)
+		m.noteBrokerFindings(d)
+
+		related := s.relateToAllAlerts(d)
+		if m.adoptBrokers(related) {
+			e.Traits = Traits{} // they are the group's
+		}
+		m.judgeDiagnosis(s.putShownCauseFirst(related), e.Traits)
 	}
 	m.keepOrSplitOthers(e.Others)
 	s.Kept = s.Ailed() && !m.shown
@@ -71,6 +78,10 @@ func (m *move) judgeDiagnosis(d diagnose.Diagnosis, t Traits) {
 	if s.hasClusterCause() && (independent || !f.Class.Decides() && x.State != diagnose.Unwell) {
 		x = s.clearCause(d, x)
 	}
+	if x.State != "" && s.awaitsBrokerOfCache(d, t) {
+		x.State = diagnose.HealthUnknown
+		x.Pending = true
+	}
 	splits := independent && s.isNews(d, x)
 	if splits {
 		m.splitAlerts(f)
@@ -110,6 +121,8 @@ func (s *State) isNews(d diagnose.Diagnosis, x Standing) bool {
 		x, known = Assess(d, groupOf(f), Traits{Streams: true}), Standing{Evicted: later(s.Since, s.Gone)}
 	case !s.Lead.isGroup():
 		return !late
+	case isFetchSessionTrouble(f) && s.hasFiring(Alert.CountsFetchErrors): // the group's health doesn't show that
+		return true
 	}
 	return x.showsTrouble(known) || s.Waking && !late
 }
@@ -142,7 +155,7 @@ func (m *move) judgeOpen(d diagnose.Diagnosis, x Standing) {
 	x = m.recordStanding(m.adoptLoss(x))
 	leads := x.State == diagnose.Unwell && (!s.explainsAsEffect(f, before, x) || s.isOutlastedBy(f, x))
 	switch {
-	case !x.Course.Ailed && was.Class.Decides() && isNormal(f):
+	case !x.Course.Ailed && was.Class.Decides() && s.findsOnlyTheEnd(f):
 		s.Gone = m.now
 		m.reword()
 	case !x.Course.Ailed && isOfGroup(was) && was.Class.Decides() && x.isHidden(): // it was too early to tell, and now nothing tells
@@ -207,7 +220,7 @@ func (m *move) judgeAfterEnd(d diagnose.Diagnosis, x Standing) {
 			m.moveAlerts(func(a Alert) bool { return !a.IsOwn() })
 		}
 		m.rewordIf(undiagnosed)
-	case trouble, outlived, !s.isOver() && !isNormal(f): // nothing had been measured that could recover
+	case trouble, outlived, !s.isOver() && !s.findsOnlyTheEnd(f): // nothing had been measured that could recover
 		m.reopen(false)
 		fallthrough
 	case was.Class == f.Class:
@@ -242,11 +255,6 @@ func namesTrouble(f diagnose.Finding) bool {
 	return f.Class.Decides() && f.Urgency != diagnose.NothingToDo
 }
 
-// isNormal says that a look found nothing wrong, whether or not an alert fires.
-func isNormal(f diagnose.Finding) bool {
-	return f.Class == diagnose.Quiet || f.Class == diagnose.UnexplainedAlert
-}
-
 // reviseVerdict puts a diagnosis on the card, and replies if its reader has to do something else.
 func (m *move) reviseVerdict(d diagnose.Diagnosis) {
 	s, before := &m.s, m.s.Diagnosis
@@ -260,6 +268,7 @@ func (m *move) reviseVerdict(d diagnose.Diagnosis) {
 	case isMoreUrgent(was, f) && !s.Flapping:
 		m.say(Say{Line: LineWorse, Was: before, Now: &d, Broadcast: true})
 	case isRestart(was) && isRestart(f): // the next broker's turn
+	case was.Class.Is(diagnose.FullCache) && f.Class == diagnose.CacheNearLimit && was.Subject == f.Subject: // it refills
 	case isOfGroup(f) && was.Class.Decides() && was.Class != f.Class && mayBe(was, f.Class): // the card had named it as an alternative
 	case newCause && !onlySymptom:
 		m.say(Say{Line: LineChanged, Was: before, Now: &d})

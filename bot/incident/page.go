@@ -62,7 +62,9 @@ func (s State) ListFiringPages() []Page {
 func (m *move) followPages() {
 	s := &m.s
 	s.Pages = slices.DeleteFunc(slices.Clone(s.Pages), func(p Page) bool { return !p.IsDue(m.now) })
-	isOver := m.p.Paging == PageNone || s.Hidden || s.hasRecovered() || s.Phase == Unknown || s.Dismissal != nil || s.Plan != nil
+	isOnlyAnAlert := s.cause().Class == diagnose.UnexplainedAlert && !s.Ailed()
+	hasEnded := s.hasRecovered() || isOnlyAnAlert
+	isOver := m.p.Paging == PageNone || s.Hidden || hasEnded || s.Phase == Unknown || s.Dismissal != nil || s.Plan != nil
 	for i, p := range s.Pages {
 		if p.Ended.IsZero() && (isOver || s.Gathers() && !s.standingOf(p.Cluster, p.Subject).isAiling()) {
 			s.Pages[i].Ended = m.now

@@ -39,8 +39,8 @@ func (s State) answersAlert(a Alert) bool {
 	if hasLike || a.IsOwn() {
 		return true
 	}
-	// A group is diagnosed as a whole, so only a green card may have missed the point.
-	whole := a.Subject.isGroup() || a.Measure == "" && !s.Lead.isGroup()
+	// A group is diagnosed as a whole, its brokers' caches aside, so only a green card may have missed the point.
+	whole := a.Subject.isGroup() && !a.ErrorName.IsAboutFetchSessions() || a.Measure == "" && !s.Lead.isGroup()
 	if s.Diagnosis == nil {
 		return whole && a.Rank() < WorstRank
 	}
@@ -51,7 +51,7 @@ func (s State) answersAlert(a Alert) bool {
 // canExplain reports whether a finding's class can move what an alert measures. A critical
 // alert is called harmless only by a diagnosis of its own.
 func canExplain(f diagnose.Finding, a Alert) bool {
-	m := measure.Of(a.Expression, a.Labels, a.Name)
+	m := a.findMeasure()
 	return !dismissesCritical(f, a) && (f.Class.CanExplain(m) || m == measure.Unknown && a.Kind != KindOther)
 }
 
@@ -60,9 +60,13 @@ func dismissesCritical(f diagnose.Finding, a Alert) bool {
 }
 
 // SharesCause reports whether two open incidents of one channel were diagnosed with the same
-// cause on the same subject, or with a full cache on any brokers.
+// cause on the same subject, or with a full cache on any brokers. An episode that is over takes in none that goes on.
 func (s State) SharesCause(o State) bool {
 	a, b := s.cause(), o.cause()
+	if a.IsOver() && namesTrouble(b) {
+		return false
+	}
+
 	same := a.Class == b.Class && a.Subject == b.Subject && a.Urgency == b.Urgency || areBoth(a.Class, b.Class, diagnose.FullCache)
 	return s.canMerge(o) && s.Gone.IsZero() && s.hasCause() && !s.Lead.isOtherGroupThan(a) && a.Confidence != diagnose.Open && same
 }

@@ -114,6 +114,8 @@ type State struct {
 	// Restarted are the brokers that are back from a restart.
 	Restarted []int32 `json:"restarted,omitempty" life:"occurrence"`
 	Fix       Fix     `json:"fix,omitzero" life:"occurrence"`
+	// BrokerFindings say in brief how each broker's fetch session cache was doing at the latest check.
+	BrokerFindings []diagnose.Finding `json:"broker_findings,omitempty" life:"occurrence"`
 	// RetiredBy silenced it until its group has members again.
 	RetiredBy string `json:"retired_by,omitempty" life:"occurrence"`
 	// Logs are the newest that people gave as evidence.

@@ -129,8 +129,7 @@ func putFirst(d diagnose.Diagnosis, was diagnose.Finding) (diagnose.Diagnosis, b
 	if i < 0 || !isOfGroup(was) && !was.Class.Is(diagnose.CutsOffClients) || !was.Class.Decides() {
 		return d, false
 	}
-	d.Findings = slices.Concat(d.Findings[i:i+1], d.Findings[:i], d.Findings[i+1:])
-	return recallShift(d, was), true
+	return recallShift(withFirst(d, i), was), true
 }
 
 // recallShift adds to a finding about lag which rate had changed, once that change has aged out of the evidence.

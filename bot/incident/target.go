@@ -107,9 +107,21 @@ func (s *State) findUnresolvedInstance() string {
 	return ""
 }
 
-// pickTriggerAlert returns the alert that a diagnosis is told about. A firing alert goes before an ended one, the incident's
-// own before one that joined, and then the most severe.
+// pickTriggerAlert returns the alert that a diagnosis is told about, nil without one. It chooses what is read besides
+// the target. The other alerts get their answers from the same findings: see [State.relateToAllAlerts].
 func (s State) pickTriggerAlert() *diagnose.Trigger {
+	a, found := s.findAlertToRead()
+	if !found {
+		return nil
+	}
+	return &diagnose.Trigger{
+		AlertName: a.Name, Labels: a.Labels, StartsAt: a.StartsAt, EndsAt: a.EndsAt,
+		Severity: a.Severity, RunbookURL: a.RunbookURL, Expression: a.Expression, ErrorName: a.ErrorName,
+	}
+}
+
+// findAlertToRead prefers a firing alert to an ended one, the incident's own to one that joined, and then the most severe.
+func (s *State) findAlertToRead() (Alert, bool) {
 	subjects, _ := s.listAlertSubjects()
 	target, _ := s.Target()
 	alerts := slices.DeleteFunc(slices.Clone(s.Alerts), func(a Alert) bool {
@@ -121,15 +133,12 @@ func (s State) pickTriggerAlert() *diagnose.Trigger {
 		return elsewhere || a.IsOwn() || a.Joined && !a.Firing
 	})
 	if len(alerts) == 0 {
-		return nil
+		return Alert{}, false
 	}
 	a := slices.MinFunc(alerts, func(a, b Alert) int {
 		return slices.Compare([]int{countTrue(!a.Firing), countTrue(a.Joined), -a.Rank()}, []int{countTrue(!b.Firing), countTrue(b.Joined), -b.Rank()})
 	})
-	return &diagnose.Trigger{
-		AlertName: a.Name, Labels: a.Labels, StartsAt: a.StartsAt, EndsAt: a.EndsAt,
-		Severity: a.Severity, RunbookURL: a.RunbookURL, Expression: a.Expression,
-	}
+	return a, true
 }
 
 // countTrue sorts false first.

@@ -39,6 +39,7 @@ func render(m playbooks.Message) rendered {
 	}
 	l.small(rich(m.Subject, maxSubject))
 	l.section(joinLines(joinLines(calls(m.Calls), rich(m.Summary, maxSummary)), rich(m.Also, maxSubject)))
+	l.section(rich(m.Unexplained, maxSubject))
 	l.section(rich(m.Before, maxSummary))
 	for _, text := range nextTexts(m) {
 		l.add(section(text))

@@ -1,0 +1,172 @@
+package incident
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func thrashing(broker string) diagnose.Finding {
+	return newFinding(diagnose.CacheThrash, broker, diagnose.CanWait)
+}
+
+func thrashed(broker string) diagnose.Finding {
+	f := newFinding(diagnose.CacheThrash, broker, diagnose.NothingToDo)
+	f.Facts = []diagnose.Fact{diagnose.FactYes("over", true)}
+	return f
+}
+
+func tooSmall(broker string) diagnose.Finding {
+	return newFinding(diagnose.CacheNearLimit, broker, diagnose.CanWait)
+}
+
+func restarted(broker string, leadsAgain bool) diagnose.Finding {
+	f := newFinding(diagnose.RestartBurst, broker, diagnose.NothingToDo)
+	f.Facts = []diagnose.Fact{diagnose.FactYes("leadership_back", leadsAgain)}
+	return f
+}
+
+// newThrashingWorld has a card about brokers 2 and 3, of which broker 3 thrashes with 100 slots.
+func newThrashingWorld(t *testing.T) *world {
+	t.Helper()
+	w := newWorld(t, KindFetch)
+	w.setSlots("100")
+	w.setFindings(thrashing("broker 3"))
+
+	w.step(delivery(fired("a", Broker(3), start), fired("b", Broker(2), start)))
+	w.pass(3 * m)
+	return w
+}
+
+func (w *world) setSlots(slots string) {
+	w.traits.Settings = []Setting{
+		{"broker 2", diagnose.SettingCacheSlots, slots},
+		{"broker 3", diagnose.SettingCacheSlots, slots},
+	}
+}
+
+func (w *world) restartBroker(id int32) {
+	w.traits.Offline = nil
+	w.traits.Restarted = append(w.traits.Restarted, id)
+	w.traits.LastStart = w.now
+}
+
+// wantFullCache fails unless the card shows a broker's full cache as trouble that isn't getting better.
+func (w *world) wantFullCache(broker string) {
+	w.t.Helper()
+	f := w.s.cause()
+	state := w.s.LeadStanding().State
+
+	isShown := f.Class.Is(diagnose.FullCache) && f.Subject == broker && !f.IsOver()
+	if !isShown || !w.s.IsAiling() || state == diagnose.Well {
+		w.t.Fatalf("at %s the card shows %s of %s, ailing %v, %s; want the full cache of %s",
+			w.now.Sub(start), f.Class, f.Subject, w.s.IsAiling(), state, broker)
+	}
+}
+
+func TestRestartAmidThrashingLeavesTheCardToItsBroker(t *testing.T) {
+	w := newThrashingWorld(t)
+
+	w.traits.Offline = []int32{3}
+	w.setFindings(thrashing("broker 2"), newFinding(diagnose.BrokerDown, "broker 3", diagnose.CanWait))
+	w.pass(2 * m)
+	w.wantFullCache("broker 3")
+
+	w.restartBroker(3)
+	w.setFindings(thrashing("broker 2"), restarted("broker 3", false))
+	w.pass(2 * m)
+	w.wantFullCache("broker 3")
+
+	w.setFindings(thrashing("broker 2"), tooSmall("broker 3"), restarted("broker 3", true))
+	w.pass(2 * m)
+	w.wantFullCache("broker 3")
+
+	w.setFindings(thrashing("broker 3"), thrashed("broker 2"))
+	w.pass(2 * m)
+	w.wantFullCache("broker 3")
+
+	if len(w.said)+len(w.split) > 0 {
+		t.Errorf("said %v, split off %v", w.said, w.split)
+	}
+}
+
+func TestCacheOfABrokerWithoutLeadersIsNotBetter(t *testing.T) {
+	w := newThrashingWorld(t)
+
+	w.setSlots("120")
+	w.restartBroker(3)
+	w.setFindings(restarted("broker 3", false), thrashed("broker 2"))
+	w.pass(6 * m)
+
+	w.wantFullCache("broker 3")
+}
+
+func TestEndedTroubleOfANeighbourHidesNoFullCache(t *testing.T) {
+	w := newThrashingWorld(t)
+
+	unrelated := tooSmall("broker 3") // as under an alert on request errors
+	unrelated.Unrelated = true
+	w.setFindings(thrashed("broker 2"), unrelated)
+	w.pass(10 * m)
+
+	w.wantFullCache("broker 3")
+}
+
+func TestOnlyEnoughSlotsOnAllBrokersAreAFix(t *testing.T) {
+	w := newThrashingWorld(t)
+	w.passes = []string{"raise"}
+	w.step(StepDone{Step: "raise", Class: diagnose.CacheThrash, Wait: 15 * m})
+
+	w.setSlots("120")
+	w.restartBroker(3)
+	w.setFindings(restarted("broker 3", false))
+	w.pass(6 * m)
+	w.setFindings(tooSmall("broker 3"), restarted("broker 3", true))
+	w.pass(15 * m)
+
+	w.wantFullCache("broker 3")
+	if slices.Contains(w.said, LineFixed) || w.s.Done[0].Worked {
+		t.Fatalf("with too few slots it said %v, and the step is %+v", w.said, w.s.Done[0])
+	}
+
+	w.setFindings(thrashing("broker 3"))
+	w.pass(2 * m)
+	if done := w.s.DoneSteps(); len(done) > 0 {
+		t.Fatalf("with too few slots, %v is not advised again", done)
+	}
+
+	w.setSlots("120")
+	w.traits.Settings[1].Value = "500"
+	w.restartBroker(3)
+	w.setFindings(tooSmall("broker 2"), restarted("broker 3", true), thrashed("broker 3"))
+	w.pass(10 * m)
+	w.wantFullCache("broker 2")
+
+	w.setSlots("500")
+	w.restartBroker(2)
+	w.setFindings(restarted("broker 2", true), thrashed("broker 3"))
+	w.pass(6 * m)
+
+	if w.s.IsAiling() || !slices.Contains(w.said, LineFixed) || w.s.Fix.Now != "500" {
+		t.Errorf("with enough slots it said %v, and the fix is %+v", w.said, w.s.Fix)
+	}
+}
+
+func TestThrashingDoesNotMoveToTheCardOfAnEndedEpisode(t *testing.T) {
+	ended := newWorld(t, KindFetch)
+	ended.setFindings(thrashed("broker 2"))
+	ended.step(delivery(fired("b", Broker(2), start)))
+
+	w := newWorld(t, KindFetch)
+	w.s.ID = "other"
+	w.setFindings(thrashing("broker 3"))
+	w.step(delivery(fired("a", Broker(3), start)))
+
+	if ended.s.SharesCause(w.s) {
+		t.Error("the green card takes the thrashing in")
+	}
+	if !w.s.SharesCause(ended.s) {
+		t.Error("the ended episode keeps a card of its own")
+	}
+}

@@ -1,0 +1,44 @@
+package playbooks
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func TestRollingRestartSaysWhatWasMeasured(t *testing.T) {
+	restart := diagnose.Finding{Class: diagnose.RestartBurst, Subject: "broker 1", Headline: "Broker 1 restarted"}
+	thrash := diagnose.Finding{
+		Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait,
+		Headline: "Broker 3's fetch session cache is thrashing",
+	}
+
+	for want, course := range map[string]Course{
+		"🟢 Rolling restart: 2 of 3 brokers have restarted, and all are up — Nothing to do": {
+			Brokers: 3, BrokersBack: 2,
+		},
+		"🟢 Rolling restart: 1 of 3 brokers has restarted, and broker 2 is offline — Nothing to do": {
+			Brokers: 3, BrokersBack: 1, BrokersOffline: []int32{2},
+		},
+		"🟢 Rolling restart: all 3 brokers are back — Nothing to do": {
+			Brokers: 3, BrokersBack: 3,
+		},
+		"🟡 Rolling restart: all 3 brokers are back — Can wait": {
+			Brokers: 3, BrokersBack: 3, BrokerFindings: []diagnose.Finding{restart, thrash},
+		},
+	} {
+		d := diagnose.Diagnosis{Findings: []diagnose.Finding{restart}}
+		card := Root(View{Phase: PhaseFiring, Diagnosis: &d, Course: course})
+		if got := card.Title.String(); got != want {
+			t.Errorf("got %s\nwant %s", got, want)
+		}
+
+		thrashes := len(course.BrokerFindings) > 0
+		isNamed := strings.Contains(card.Also.String(), thrash.Headline)
+		isHarmless := strings.Contains(card.Summary.String(), "harmless")
+		if isNamed != thrashes || isHarmless == thrashes {
+			t.Errorf("%s: it says %q and %q", want, card.Summary, card.Also)
+		}
+	}
+}
