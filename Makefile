@@ -46,8 +46,12 @@ update: ## rewrite golden files; read the diff by eye
 demo: ## the main job, with no Kafka, Prometheus or Slack
 	$(GO) run ./cmd/kafka-oncall demo
 
-simulate: ## score the bot on drawn consumer groups in fake time: SEEDS=1-10, or SEEDS=7 GROUP=search09
+simulate: ## score the bot on drawn consumer groups in fake time: SEEDS=1-10, or SEEDS=7 GROUP=search09; on fetch session caches: STORIES=1-200
+ifdef STORIES
+	cd cmd/kafka-oncall/internal/service && $(GO) test -tags long -run '^TestSimulatorStories$$' -timeout 0 -stories '$(STORIES)' -evidence '$(abspath $(EVIDENCE))' $(if $(TRANSCRIPT),-transcript)
+else
 	cd cmd/kafka-oncall/internal/service && $(GO) test -tags long -run '^TestSimulator$$' -timeout 0 -seeds '$(or $(SEEDS),1-10)' -group '$(GROUP)' -by '$(BY)' -responders=$(or $(RESPONDERS),true) -mishaps=$(or $(MISHAPS),false) $(if $(TRANSCRIPT),-transcript)
+endif
 
 rules: ## check and test the Prometheus rules and Alertmanager's routes (needs promtool and amtool)
 	promtool check rules deploy/prometheus/rules-brokers.yaml deploy/prometheus/rules-groups.yaml deploy/prometheus/rules-clients.yaml deploy/prometheus/rules-bot.yaml

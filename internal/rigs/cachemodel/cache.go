@@ -1,5 +1,5 @@
 // Package cachemodel plays the broker's fetch session cache and the clients that
-// use it, for synthetic evidence. It follows the rules of the broker, read in its
+// use it, for synthetic evidence and the simulator. It follows the rules of the broker, read in its
 // source (FetchSessionCacheShard, 3.8 to 4.4) and checked against runs on real
 // brokers of 3.7.2, 3.9.2 and 4.4.0; its own tests hold it against their counts.
 //
@@ -17,7 +17,7 @@
 // else it gets none and fetches in full for ever. Nothing else removes a
 // session: those of vanished clients stay until somebody wants the slot.
 //
-// [Run] plays populations of clients over such a cache and returns, second by
+// A [Client] is the other side of a session. [Run] plays populations of clients over a cache and returns, second by
 // second, what the broker's metrics would have shown.
 //
 // Everything follows from the seed. Times are milliseconds from the start.
@@ -31,6 +31,9 @@ const staleMS = 120_000
 
 // Cache is one broker's fetch session cache.
 type Cache struct {
+	// OnEviction, if set, is told of each session that loses its slot.
+	OnEviction func(sessionID int64, byFollower bool)
+
 	shards    [][]*session
 	perShard  int
 	turn      int
@@ -56,6 +59,9 @@ type session struct {
 func New(slots, shards int, random *rand.Rand) *Cache {
 	return &Cache{shards: make([][]*session, shards), perShard: slots / shards, byID: map[int64]*session{}, random: random}
 }
+
+// Capacity is how many sessions the shards hold together.
+func (c *Cache) Capacity() int { return c.perShard * len(c.shards) }
 
 // Sessions counts the cached sessions, used or not.
 func (c *Cache) Sessions() int { return len(c.byID) }
@@ -122,6 +128,9 @@ func (c *Cache) makeRoom(now int64, shard, size int, privileged bool) bool {
 	}
 	c.remove(victim)
 	c.evictions++
+	if c.OnEviction != nil {
+		c.OnEviction(victim.id, privileged)
+	}
 	return true
 }
 

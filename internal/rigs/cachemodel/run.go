@@ -2,9 +2,7 @@ package cachemodel
 
 import "math/rand/v2"
 
-// Clients is a population of consumers that live through the run, as Java
-// clients behave: a full fetch until there is a session, then incremental ones;
-// after error 70 a full fetch again.
+// Clients is a population of consumers that live through the run.
 type Clients struct {
 	Count      int `json:"count"`
 	Partitions int `json:"partitions"`
@@ -86,8 +84,7 @@ func (t Trace) At(second int) Second {
 // actor is whoever sends fetches.
 type actor struct {
 	Clients
-	id         int64
-	privileged bool
+	Client
 	// left is how many fetches a visitor still makes; -1 = no end.
 	left int
 	// untilMS is when a follower reconnects and leaves this session; 0 = never.
@@ -171,7 +168,7 @@ func (w *world) populate() {
 func (w *world) followers(ms int64) {
 	for range w.Followers.Threads {
 		w.at(ms+w.random.Int64N(500), &actor{
-			Clients: Clients{Partitions: max(1, w.Followers.Partitions), EveryMS: 500}, privileged: true, left: -1, untilMS: w.nextReturn(ms),
+			Clients: Clients{Partitions: max(1, w.Followers.Partitions), EveryMS: 500}, Client: Client{IsFollower: true}, left: -1, untilMS: w.nextReturn(ms),
 		})
 	}
 }
@@ -200,7 +197,7 @@ func (w *world) events(now int64) {
 		w.sums[0] = Second{}
 		for _, a := range w.live {
 			if r.Killed {
-				a.id = 0
+				a.Forget()
 			}
 		}
 		w.followers(now + 5000)
@@ -209,7 +206,7 @@ func (w *world) events(now int64) {
 
 // fetch is one request of an actor, and puts the next one on the clock.
 func (w *world) fetch(now int64, a *actor) {
-	if r := w.Restart; r != nil && !a.privileged && now >= int64(r.AtS)*1000 && now < int64(r.BackS)*1000 {
+	if r := w.Restart; r != nil && !a.IsFollower && now >= int64(r.AtS)*1000 && now < int64(r.BackS)*1000 {
 		w.at(int64(r.BackS)*1000+w.random.Int64N(1000), a)
 		return
 	}
@@ -231,28 +228,29 @@ func (w *world) fetch(now int64, a *actor) {
 
 func (w *world) request(now int64, broker int, a *actor) {
 	c, sum := w.caches[broker], &w.sums[broker]
-	if !a.privileged {
+	if !a.IsFollower {
 		sum.Fetches++
 	}
 	size := a.Partitions
 	if a.Vary > 0 {
 		size -= w.random.IntN(a.Vary + 1)
 	}
-	if a.id != 0 {
-		if !c.Incremental(now, a.id, size) {
-			sum.Errors70++
-			a.id = 0
-		} else if a.DuplicatesPPM > 0 && w.random.IntN(1_000_000) < a.DuplicatesPPM {
-			sum.Errors71++
-			c.Close(a.id)
-			a.id = c.Full(now, size, a.privileged)
-		}
-		return
-	}
-	if !a.privileged {
+
+	answer := a.Fetch(c, now, size)
+	if answer.IsFull() && !a.IsFollower {
 		sum.FullFetches++
 	}
-	if a.id = c.Full(now, size, a.privileged); a.id == 0 {
+
+	switch answer {
+	case NotFound:
+		sum.Errors70++
+	case Refused:
 		sum.Refused++
+	case Continued:
+		if a.DuplicatesPPM > 0 && w.random.IntN(1_000_000) < a.DuplicatesPPM {
+			sum.Errors71++
+			a.Reopen(c, now, size)
+		}
+	case Opened:
 	}
 }

@@ -16,6 +16,8 @@ import (
 type Verdict struct {
 	Seed       uint64
 	GroupHours float64
+	// Stories is 1 for a story about fetch session caches, which has bars of its own.
+	Stories int
 	// Events counts harmless events and faults while the bot ran, and LookAlikes those that are one of a pair.
 	Events     int
 	LookAlikes map[Pair]int
@@ -33,6 +35,9 @@ type Check struct {
 	// Pair is set where the bot took a harmless event for the fault that looks like it.
 	Pair   Pair
 	Detail string
+	// Way and Kind are set in a story about fetch session caches: how the bot was asked, and what was amiss.
+	Way  draw.Way
+	Kind string
 }
 
 // hearing is one run before the judge.

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 )
 
 // Bar is a row of the scorecard.
@@ -26,6 +28,14 @@ const (
 	BrokenPromises
 	FalseStatements
 	NeedlessChanges
+
+	// These are the bars of the stories about fetch session caches.
+	RightAnswers
+	UnsureAnswers
+	WrongAnswers
+	ThrashingDropped
+	BurstsEnlarged
+	FixedTooSoon
 )
 
 // unit is what a bar's limit counts.
@@ -56,6 +66,24 @@ var bars = [...]struct {
 	BrokenPromises:  {"promises broken", "broken promise", failures, 0},
 	FalseStatements: {"versions with a false statement", "false statement", percentFailed, 1},
 	NeedlessChanges: {"needless changes of a card", "needless change of headline or colour", percentFailed, 5},
+
+	RightAnswers:     {"right", "not right", percentPassed, 95},
+	UnsureAnswers:    {"can't tell", "can't tell", percentFailed, 5},
+	WrongAnswers:     {"wrong", "wrong", percentFailed, 1},
+	ThrashingDropped: {"thrashing green or without its step", "from the third wave on", failures, 0},
+	BurstsEnlarged:   {"burst told to enlarge", "burst on a cache with room", failures, 0},
+	FixedTooSoon:     {"Fixed while too small", "Fixed too soon", failures, 0},
+}
+
+// listBars returns the rows of the score's own scorecard.
+func (s Score) listBars() (rows []Bar) {
+	for b := range Bar(len(bars)) {
+		isOfStories := b >= RightAnswers
+		if isOfStories == (s.Stories > 0) {
+			rows = append(rows, b)
+		}
+	}
+	return rows
 }
 
 func (b Bar) String() string          { return strings.TrimSpace(bars[b].name) }
@@ -67,6 +95,7 @@ const mostLookAlikes = 5
 // Score sums up verdicts.
 type Score struct {
 	GroupHours float64
+	Stories    int
 	Events     int
 	LookAlikes map[Pair]int
 	// Cases and Failures are by bar.
@@ -81,10 +110,16 @@ func SumWithoutLookAlikes(verdicts []Verdict) Score {
 	return sum(verdicts, func(c Check) bool { return c.Pair == "" })
 }
 
+// SumWay adds up the checks of one way of asking.
+func SumWay(verdicts []Verdict, way draw.Way) Score {
+	return sum(verdicts, func(c Check) bool { return c.Way == way })
+}
+
 func sum(verdicts []Verdict, counts func(Check) bool) Score {
 	s := Score{LookAlikes: map[Pair]int{}}
 	for _, v := range verdicts {
 		s.GroupHours, s.Events = s.GroupHours+v.GroupHours, s.Events+v.Events
+		s.Stories += v.Stories
 		for pair, n := range v.LookAlikes {
 			s.LookAlikes[pair] += n
 		}
@@ -104,7 +139,7 @@ func sum(verdicts []Verdict, counts func(Check) bool) Score {
 func (s Score) measure(b Bar) (text string, isMet bool) {
 	bar, failed, cases := bars[b], s.Failures[b], s.Cases[b]
 	switch {
-	case s.GroupHours == 0, cases == 0 && bar.unit >= percentPassed:
+	case s.GroupHours == 0 && s.Stories == 0, cases == 0 && bar.unit >= percentPassed:
 		text, isMet = "-", true
 	case bar.unit == failuresInThousandHours:
 		rate := 1000 * float64(failed) / s.GroupHours
@@ -131,7 +166,7 @@ func (s Score) describe(b Bar) string {
 
 // ListMissedPromises is [Score.ListMissed] for the bars that are promises.
 func (s Score) ListMissedPromises() (missed []string) {
-	for b := range Bar(len(bars)) {
+	for _, b := range s.listBars() {
 		if _, isMet := s.measure(b); !isMet && b.IsPromise() {
 			missed = append(missed, b.String())
 		}
@@ -141,7 +176,7 @@ func (s Score) ListMissedPromises() (missed []string) {
 
 // ListMissed names the bars that the score misses, with the one on how many events may be look-alikes.
 func (s Score) ListMissed() (missed []string) {
-	for b := range Bar(len(bars)) {
+	for _, b := range s.listBars() {
 		if _, isMet := s.measure(b); !isMet {
 			missed = append(missed, b.String())
 		}
@@ -179,11 +214,16 @@ func FormatScorecard(columns ...Column) string {
 		_, _ = fmt.Fprintln(w, strings.Join(cells, "\t"))
 	}
 	writeRow("! misses its bar", "bar", func(c Column) string { return c.Title })
-	for b := range Bar(len(bars)) {
+	all := columns[0].Score
+	for _, b := range all.listBars() {
 		writeRow(bars[b].name, b.describeLimit(), func(c Column) string { return c.Score.describe(b) })
 	}
 	_ = w.Flush()
-	all := columns[0].Score
+
+	if all.Stories > 0 {
+		fmt.Fprintf(&out, "\n%d stories.\n", all.Stories)
+		return out.String()
+	}
 	if fmt.Fprintf(&out, "\n%.0f group-hours, %d events.\n", all.GroupHours, all.Events); len(all.LookAlikes) > 0 {
 		fmt.Fprintf(&out, "Look-alikes, which may be %d %% of the events in all:\n", mostLookAlikes)
 	}

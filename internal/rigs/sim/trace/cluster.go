@@ -16,6 +16,27 @@ type Cluster struct {
 	Absences []Absence
 	Gaps     []Gap
 	Groups   []Group
+	// CacheSizes are in order of time. Without any, the brokers don't show the setting.
+	CacheSizes []CacheSize
+	// IsUnsharded says that the brokers are older than 3.8, so that their fetch session cache has one shard.
+	IsUnsharded bool
+}
+
+// CacheSize is a broker's max.incremental.fetch.session.cache.slots from a moment on.
+type CacheSize struct {
+	Broker int32
+	From   time.Duration
+	Slots  int
+}
+
+// FindSlots returns the size of a broker's fetch session cache.
+func (c *Cluster) FindSlots(broker int32, at time.Duration) (slots int, isSet bool) {
+	for _, size := range slices.Backward(c.CacheSizes) {
+		if size.Broker == broker && size.From <= at {
+			return size.Slots, true
+		}
+	}
+	return 0, false
 }
 
 // Gap is a span in which the bot reaches no broker, while all other clients do.
@@ -30,6 +51,8 @@ func (c *Cluster) HasGap(at time.Duration) bool {
 type Absence struct {
 	Broker           int32
 	From, Fenced, To time.Duration
+	// LeadsAgain is the election that gives it its partitions back, if that comes after To.
+	LeadsAgain time.Duration
 }
 
 // Answers reports whether a broker runs.
@@ -42,10 +65,16 @@ func (c *Cluster) IsFenced(broker int32, at time.Duration) bool {
 	return slices.ContainsFunc(c.Absences, func(a Absence) bool { return a.Broker == broker && a.Fenced <= at && at < a.To })
 }
 
-// FindLeader returns the first replica that isn't fenced, or -1.
+func (c *Cluster) awaitsElection(broker int32, at time.Duration) bool {
+	return slices.ContainsFunc(c.Absences, func(a Absence) bool {
+		return a.Broker == broker && a.To <= at && at < a.LeadsAgain
+	})
+}
+
+// FindLeader returns the first replica that is neither fenced nor waits for its election, or -1.
 func (c *Cluster) FindLeader(replicas []int32, at time.Duration) int32 {
 	for _, broker := range replicas {
-		if !c.IsFenced(broker, at) {
+		if !c.IsFenced(broker, at) && !c.awaitsElection(broker, at) {
 			return broker
 		}
 	}

@@ -1,8 +1,9 @@
-// Package alerting stands in for Prometheus and Alertmanager where time is fake. It scrapes a handler, evaluates a
-// file of rules with the real PromQL engine, and posts the alerts back, at the intervals of the files in deploy/.
+// Package alerting stands in for Prometheus and Alertmanager where time is fake. It scrapes targets, evaluates
+// files of rules with the real PromQL engine, and posts the alerts, at the intervals of the files in deploy/.
 package alerting
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -22,20 +23,59 @@ const (
 	groupInterval      = 15 * time.Second
 )
 
-// Run alerts until ctx ends. The server has /metrics, and takes webhooks with the token.
+// Target is something that Prometheus scrapes.
+type Target struct {
+	// Interval and Offset are multiples of 5 s. The first scrape is at Offset, or at Interval if that is 0.
+	Interval, Offset time.Duration
+	// Scrape returns the text format, with the target's labels and its series `up`.
+	Scrape func() string
+}
+
+// Stack is a Prometheus with its Alertmanager.
+type Stack struct {
+	// Store takes what is scraped and recorded.
+	Store     *promstore.Store
+	Targets   []Target
+	RuleFiles [][]byte
+	// Receiver takes webhooks with Token.
+	Receiver http.Handler
+	Token    string
+
+	// keepsOnlyRead drops the metrics that no rule names.
+	keepsOnlyRead bool
+}
+
+// Run alerts on a server's own metrics until ctx ends. The server has /metrics, and takes webhooks with the token.
 func Run(ctx context.Context, ruleFile []byte, server http.Handler, token string) error {
-	rules, err := parseRules(ruleFile)
+	own := Target{Interval: scrapeInterval, Offset: tick, Scrape: func() string { return scrape(ctx, server) }}
+	stack := Stack{
+		Store: promstore.New(), Targets: []Target{own}, RuleFiles: [][]byte{ruleFile},
+		Receiver: server, Token: token, keepsOnlyRead: true,
+	}
+	return stack.Run(ctx)
+}
+
+// Run scrapes, records and alerts until ctx ends.
+func (s Stack) Run(ctx context.Context) error {
+	rules, err := parseRules(s.RuleFiles)
 	if err != nil {
 		return err
 	}
-	store, start := promstore.New(), time.Now()
-	prometheus := promstore.NewServer(store, time.Now)
-	target := store.NewTarget(func(metric string) bool { return isRead(rules, metric) })
 	for _, r := range rules {
-		r.series = store.NewTarget(func(string) bool { return true })
+		r.series = s.Store.NewTarget(func(string) bool { return true })
 	}
+
+	keeps := func(metric string) bool { return !s.keepsOnlyRead || isRead(rules, metric) }
+	scraped := make([]*promstore.Target, len(s.Targets))
+	for i := range scraped {
+		scraped[i] = s.Store.NewTarget(keeps)
+	}
+
+	prometheus := promstore.NewServer(s.Store, time.Now)
+	start := time.Now()
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -44,20 +84,25 @@ func Run(ctx context.Context, ruleFile []byte, server http.Handler, token string
 		}
 		now := time.Now()
 		since := now.Sub(start).Round(tick)
-		if since%scrapeInterval == tick {
-			if err := scrape(ctx, server, target, now); err != nil {
+
+		for i, target := range s.Targets {
+			if since%target.Interval != target.Offset {
+				continue
+			}
+			if err := scraped[i].AddScrape(target.Scrape(), now); err != nil {
 				return err
 			}
 		}
+
 		for _, r := range rules {
 			if since%r.interval == 0 {
 				err = r.evaluate(ctx, prometheus, now)
 			}
 			if err == nil {
-				err = r.notify(ctx, server, token, now)
+				err = r.notify(ctx, s.Receiver, s.Token, now)
 			}
 			if err != nil && ctx.Err() == nil {
-				return fmt.Errorf("alert %s: %w", r.Alert, err)
+				return fmt.Errorf("rule %s: %w", cmp.Or(r.Alert, r.Record), err)
 			}
 		}
 	}
@@ -73,13 +118,13 @@ func isRead(rules []*rule, metric string) bool {
 }
 
 // scrape ends all series of a server that fails.
-func scrape(ctx context.Context, server http.Handler, target *promstore.Target, now time.Time) error {
+func scrape(ctx context.Context, server http.Handler) string {
 	text, err := call(server, httptest.NewRequestWithContext(ctx, http.MethodGet, "/metrics", nil))
 	up := 1
 	if err != nil {
 		up = 0
 	}
-	return target.AddScrape(fmt.Sprintf("up{job=\"kafka-oncall\"} %d\n%s", up, text), now)
+	return fmt.Sprintf("up{job=\"kafka-oncall\"} %d\n%s", up, text)
 }
 
 func call(h http.Handler, req *http.Request) ([]byte, error) {

@@ -29,6 +29,9 @@ type alert struct {
 	Fingerprint string            `json:"fingerprint"`
 	// GeneratorURL has the expression, by which the bot knows a rule that repeats its own judgement.
 	GeneratorURL string `json:"generatorURL"`
+
+	// heldAt is when its expression last held.
+	heldAt time.Time
 }
 
 type webhook struct {

@@ -31,6 +31,7 @@ func NewServer(st *Store, now func() time.Time) *Server {
 	s.engine = promql.NewEngine(promql.EngineOpts{
 		MaxSamples: 5_000_000, Timeout: 30 * time.Second, LookbackDelta: 5 * time.Minute,
 		EnableAtModifier: true, EnableNegativeOffset: true, Parser: p,
+		NoStepSubqueryIntervalFn: func(int64) int64 { return time.Minute.Milliseconds() },
 	})
 	s.mux.HandleFunc("/api/v1/query", s.answer(s.query))
 	s.mux.HandleFunc("/api/v1/query_range", s.answer(s.queryRange))

@@ -2,10 +2,12 @@ package scriptedkafka
 
 import (
 	"context"
+	"maps"
 	"net"
 	"net/netip"
 	"slices"
 	"sort"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -82,7 +84,7 @@ type replayMoment struct {
 func (m replayMoment) answer(req kmsg.Request) kmsg.Response {
 	switch req := req.(type) {
 	case *kmsg.ApiVersionsRequest:
-		return listVersions()
+		return m.listVersions()
 	case *kmsg.MetadataRequest:
 		return m.describeTopics(req)
 	case *kmsg.ListGroupsRequest:
@@ -103,13 +105,36 @@ func (m replayMoment) answer(req kmsg.Request) kmsg.Response {
 			return l.encodeFrom(p.FetchOffset, int(p.PartitionMaxBytes)), l.end
 		})
 	case *kmsg.DescribeConfigsRequest:
-		return describeConfigs(req, replaySettings)
+		return describeConfigs(req, m.listSettings())
 	case *kmsg.DescribeProducersRequest:
 		return describeNoProducers(req)
 	case *kmsg.DescribeLogDirsRequest:
 		return describeLogDirs()
 	}
 	return req.ResponseKind()
+}
+
+func (m replayMoment) listVersions() kmsg.Response {
+	resp := listVersions()
+	for i, api := range resp.ApiKeys {
+		// Version 5 of ListGroups came with Kafka 3.8, as did the cache's shards.
+		if m.trace.IsUnsharded && api.ApiKey == kmsg.ListGroups.Int16() {
+			resp.ApiKeys[i].MaxVersion = 4
+		}
+	}
+	return resp
+}
+
+func (m replayMoment) listSettings() map[string]string {
+	slots, isSet := m.trace.FindSlots(m.broker, m.at)
+	if !isSet {
+		return replaySettings
+	}
+
+	settings := maps.Clone(replaySettings)
+	settings["max.incremental.fetch.session.cache.slots"] = strconv.Itoa(slots)
+	settings["num.replica.fetchers"] = "1"
+	return settings
 }
 
 // cutLog returns a partition of __consumer_offsets without its future.

@@ -1,0 +1,138 @@
+package caches
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/trace"
+)
+
+const (
+	// partitionsEach is how many partitions a consumer reads from each of its brokers, once its group is at its largest.
+	// Two are the fewest with which the size of a fetch can vary.
+	partitionsEach = 2
+	commitInterval = 30 * time.Second
+	deployBatches  = 4
+	// rebalanceTime is how long after the members' last commits a new generation begins.
+	rebalanceTime = 5 * time.Millisecond
+)
+
+// group is a consumer group that always keeps up. Each of its partitions gets one record a second.
+type group struct {
+	number  int
+	members []groupMember
+	// started counts the members that it has ever had.
+	started int
+	trace   trace.Group
+}
+
+type groupMember struct {
+	trace.Member
+	client *client
+}
+
+func (w *world) startGroup(drawn draw.StoryGroup, number int) *group {
+	g := &group{number: number, trace: trace.Group{
+		ID: drawn.Name, Topic: drawn.Name + "-events", Assignor: "range",
+		SessionTimeout: draw.SessionTimeout, RebalanceTimeout: draw.MaxPollInterval,
+	}}
+
+	ends := make([]int64, draw.StoryEnd/time.Second+1)
+	for second := range ends {
+		ends[second] = int64(second)
+	}
+	for partition := range w.countPartitions(drawn) {
+		preferred := drawn.Broker
+		if preferred == 0 {
+			preferred = 1 + int32(partition)%draw.Brokers
+		}
+		g.trace.Partitions = append(g.trace.Partitions, trace.Partition{Replicas: listReplicas(preferred), Ends: ends})
+		w.partitions[preferred]++
+	}
+
+	w.grow(g, drawn.Members)
+	for at := time.Duration(1+number) * time.Second; at < draw.StoryEnd; at += commitInterval {
+		w.At(at+step, func() { g.commit(w.Now) })
+	}
+	return g
+}
+
+func (w *world) countPartitions(drawn draw.StoryGroup) int {
+	most := drawn.Members
+	for _, e := range w.story.Events {
+		if e.Kind == draw.Growth && e.Group == drawn.Name {
+			most += e.Count
+		}
+	}
+
+	if drawn.Broker == 0 {
+		return most * partitionsEach * draw.Brokers
+	}
+	return most * partitionsEach
+}
+
+func (w *world) startMember(g *group) groupMember {
+	g.started++
+	clientID := "consumer-" + g.trace.ID + "-1"
+	return groupMember{
+		client: w.addClient(member, w.story.FetchEvery),
+		Member: trace.Member{
+			ID:       fmt.Sprintf("%s-%08x-0000-4000-8000-000000000000", clientID, g.started),
+			ClientID: clientID,
+			Host:     fmt.Sprintf("/10.%d.%d.%d", g.number, g.started/250, 1+g.started%250),
+		},
+	}
+}
+
+func (w *world) grow(g *group, count int) {
+	g.commit(w.Now)
+	for range count {
+		g.members = append(g.members, w.startMember(g))
+	}
+	g.rebalance(w.Now + rebalanceTime)
+}
+
+func (w *world) redeploy(g *group, lasts time.Duration) {
+	for batch := range deployBatches {
+		w.After(lasts*time.Duration(batch)/(deployBatches-1), func() {
+			g.commit(w.Now)
+			for i := batch; i < len(g.members); i += deployBatches {
+				w.closeClient(g.members[i].client)
+				g.members[i] = w.startMember(g)
+			}
+			g.rebalance(w.Now + rebalanceTime)
+		})
+	}
+}
+
+func (g *group) commit(at time.Duration) {
+	if len(g.members) == 0 {
+		return
+	}
+
+	offset := int64(at / time.Second)
+	for i := range g.trace.Partitions {
+		partition := &g.trace.Partitions[i]
+		partition.Commits = append(partition.Commits, trace.Commit{At: at, Offset: offset})
+		g.trace.Records = append(g.trace.Records, trace.Record{At: at, Kind: trace.OffsetCommit, Partition: int32(i), Offset: offset})
+	}
+}
+
+// rebalance gives each member a range of the partitions.
+func (g *group) rebalance(at time.Duration) {
+	view := trace.View{At: at, JoinedAt: at, State: trace.Stable, Epoch: int32(len(g.trace.Views) + 1), Leader: g.members[0].ID}
+
+	total := len(g.trace.Partitions)
+	for i, m := range g.members {
+		m.client.partitions = perBroker[int]{}
+		for partition := total * i / len(g.members); partition < total*(i+1)/len(g.members); partition++ {
+			m.Partitions = append(m.Partitions, int32(partition))
+			m.client.partitions[g.trace.Partitions[partition].Replicas[0]]++
+		}
+		view.Members = append(view.Members, m.Member)
+	}
+
+	g.trace.Views = append(g.trace.Views, view)
+	g.trace.Records = append(g.trace.Records, trace.Record{At: at, Kind: trace.GroupMetadata, View: &view})
+}
