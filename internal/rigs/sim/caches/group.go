@@ -12,8 +12,10 @@ const (
 	// partitionsEach is how many partitions a consumer reads from each of its brokers, once its group is at its largest.
 	// Two are the fewest with which the size of a fetch can vary.
 	partitionsEach = 2
-	commitInterval = 30 * time.Second
+	commitInterval = time.Minute
 	deployBatches  = 4
+	// deployOverlap is how long a new member runs beside the one that it replaces.
+	deployOverlap = 10 * time.Second
 	// rebalanceTime is how long after the members' last commits a new generation begins.
 	rebalanceTime = 5 * time.Millisecond
 )
@@ -93,17 +95,31 @@ func (w *world) grow(g *group, count int) {
 	g.rebalance(w.Now + rebalanceTime)
 }
 
+// redeploy starts each batch of new members before it stops as many old ones.
 func (w *world) redeploy(g *group, lasts time.Duration) {
+	size := len(g.members)
 	for batch := range deployBatches {
-		w.After(lasts*time.Duration(batch)/(deployBatches-1), func() {
-			g.commit(w.Now)
-			for i := batch; i < len(g.members); i += deployBatches {
-				w.closeClient(g.members[i].client)
-				g.members[i] = w.startMember(g)
-			}
-			g.rebalance(w.Now + rebalanceTime)
-		})
+		count := size*(batch+1)/deployBatches - size*batch/deployBatches
+		if count == 0 {
+			continue
+		}
+
+		after := lasts * time.Duration(batch) / (deployBatches - 1)
+		w.After(after, func() { w.grow(g, count) })
+		w.After(after+deployOverlap, func() { w.stopOldest(g, count) })
 	}
+}
+
+func (w *world) stopOldest(g *group, count int) {
+	g.commit(w.Now)
+	for _, m := range g.members[:count] {
+		w.closeClient(m.client)
+	}
+	g.members = g.members[count:]
+	g.rebalance(w.Now + rebalanceTime)
+
+	coordinator := w.run.Cluster.FindCoordinator(g.trace.ID, w.Now)
+	w.brokers[coordinator-1].counters.leaves += count
 }
 
 func (g *group) commit(at time.Duration) {

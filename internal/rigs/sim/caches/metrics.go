@@ -22,7 +22,7 @@ type counters struct {
 	startedAt                       time.Duration
 	fetches, fullFetches, fullBytes int
 	notFoundErrors, epochErrors     int
-	connectionsMade                 int
+	connectionsMade, leaves         int
 }
 
 func (c *counters) countFetch(answer cachemodel.Answer, partitions int) {
@@ -62,8 +62,8 @@ func (w *world) readMetrics(b *broker) metrics {
 
 	for _, c := range w.clients {
 		switch {
-		case !c.links[b.id].isConnected, c.role == follower:
-		case c.role == leaker, c.role == duplicator:
+		case !c.links[b.id].isConnected:
+		case c.role == follower, c.role == leaker, c.role == duplicator:
 			m.unnamedConnections++
 		default:
 			m.javaConnections++
@@ -159,6 +159,7 @@ func addRequests(p *page, c counters) {
 	p.addLazy(count, `name="RequestsPerSec",request="ApiVersions",version="3"`, greetings)
 	p.addLazy(count, `name="ErrorsPerSec",request="ApiVersions",error="NONE"`, greetings)
 
+	p.addLazy(count, `name="RequestsPerSec",request="LeaveGroup",version="5"`, c.leaves)
 	p.addLazy(count, `name="RequestsPerSec",request="FetchConsumer",version="13"`, c.fetches)
 	p.addLazy(count, `name="ErrorsPerSec",request="Fetch",error="NONE"`, c.fetches-c.notFoundErrors-c.epochErrors)
 	p.addLazy(count, `name="ErrorsPerSec",request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND"`, c.notFoundErrors)

@@ -136,6 +136,8 @@ func (w *world) inject(e draw.StoryEvent) {
 		for range e.Count {
 			w.addClient(outsider, w.story.FetchEvery).partitions[e.Broker] = partitionsEach
 		}
+	case draw.LargeOutsider:
+		w.addClient(outsider, w.story.FetchEvery).partitions[e.Broker] = partitionsEach + 1
 	case draw.ShortLived:
 		w.brokers[e.Broker-1].hasShortLived = true
 		w.sendVisitors(e)

@@ -65,6 +65,8 @@ const (
 	Growth StoryKind = "growth"
 	// Outsiders are Count lasting consumers of Broker that belong to no group.
 	Outsiders StoryKind = "clients outside groups"
+	// LargeOutsider is one more of those. It reads more partitions than the others, and so may displace one.
+	LargeOutsider StoryKind = "a larger client outside groups"
 	// ShortLived are Count clients a minute that fetch from Broker three times, and go without closing their session.
 	ShortLived StoryKind = "short-lived clients"
 	// Leak is a client that opens a session on Broker with each of its Count fetches a minute.
@@ -102,6 +104,8 @@ func (e StoryEvent) String() string {
 		return fmt.Sprintf("deploy of %s, over %s", e.Group, e.Lasts)
 	case Growth:
 		return fmt.Sprintf("%s grows by %d members, over %s", e.Group, e.Count, e.Lasts)
+	case LargeOutsider:
+		return fmt.Sprintf("%s on broker %d", e.Kind, e.Broker)
 	case Outsiders:
 		return fmt.Sprintf("%d %s on broker %d", e.Count, e.Kind, e.Broker)
 	default:

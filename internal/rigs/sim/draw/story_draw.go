@@ -13,7 +13,7 @@ const (
 	// followerSessions is how many replica fetchers use each broker's cache.
 	followerSessions = Brokers - 1
 	// questionRounds is how often a story asks its three commands.
-	questionRounds = 5
+	questionRounds = 4
 )
 
 // nameFeed returns the group that fetches from one broker alone.
@@ -53,7 +53,7 @@ func NewStory(seed uint64) Story {
 
 // drawSetup leaves each cache room for its own clients and those of a neighbour.
 func (a *author) drawSetup() {
-	a.Slots = pick(a.dice, 48, 48, 60, 64, 64, 80, 100)
+	a.Slots = pick(a.dice, 48, 48, 48, 52, 64, 80)
 	a.IsUnsharded = a.chance(0.35)
 	a.IsOldJava = a.chance(0.7)
 	a.FetchEvery = toDuration(a.logBetween(0.5, 20)).Round(100 * time.Millisecond)
@@ -187,6 +187,10 @@ func (a *author) drawOutsiders() {
 	a.Plot = "clients outside groups overfill a cache"
 	count := a.drawShare(1.15, 1.6) - a.countDemand(a.hot)
 	a.addClients(StoryEvent{Kind: Outsiders, Count: count})
+
+	if a.chance(0.4) {
+		a.add(StoryEvent{Kind: LargeOutsider, Broker: a.hot, At: a.drawMinute(6, 22)})
+	}
 }
 
 func (a *author) drawShortLived() {
@@ -215,7 +219,7 @@ func (a *author) addClients(e StoryEvent) {
 func (a *author) drawQuestions() {
 	var moments []time.Duration
 	for round := range time.Duration(questionRounds) {
-		moments = append(moments, a.drawMinute(6+round*5, 9+round*5))
+		moments = append(moments, a.drawMinute(5+round*7, 8+round*7))
 	}
 	for _, e := range slices.Backward(a.Events) {
 		if e.IsRestart() {

@@ -48,7 +48,7 @@ type StoryVerdict struct {
 func JudgeStory(story truth.Story, record StoryRecord) StoryVerdict {
 	h := &storyHearing{
 		Story: story, threads: readThreads(truth.Run{}, record.Transcript),
-		verdict: Verdict{Seed: story.Seed, Stories: 1},
+		conditions: map[cacheMoment]condition{}, verdict: Verdict{Seed: story.Seed, Stories: 1},
 	}
 
 	for i, q := range story.Questions {
@@ -171,6 +171,12 @@ func (h *storyHearing) score(s situation, answer card, source string) {
 	j := h.gradeAnswer(answer, s)
 	if answer.colour == noCard {
 		j = unsureAs("no answer")
+	}
+
+	// Without RequestMetrics, nothing shows whether a cache with room has errors.
+	if h.LacksRequestMetrics && s.condition <= burst && j == unsureAs(noCause) {
+		h.noteAnswer(s, answer, source, "not scored")
+		return
 	}
 	h.noteAnswer(s, answer, source, [...]string{"right", "CAN'T TELL: ", "WRONG: "}[j.mark]+j.reason)
 

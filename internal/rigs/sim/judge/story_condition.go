@@ -40,6 +40,8 @@ const (
 	episodeQuiet = 2 * truth.WavePeriod
 	// provenAfter is how long something must last that shows in no waves.
 	provenAfter = 5 * time.Minute
+	// recently is how long an error still needs an explanation.
+	recently = 10 * time.Minute
 	// lately is how long something may still be named as a cause.
 	lately = 15 * time.Minute
 	// outageEcho is how long after a broker's start its outage may still lead an answer.
@@ -75,7 +77,8 @@ func listBrokers() (ids []int32) {
 // storyHearing is one story before the judge.
 type storyHearing struct {
 	truth.Story
-	threads []*thread
+	threads    []*thread
+	conditions map[cacheMoment]condition
 
 	verdict  Verdict
 	breaches []breach
@@ -92,8 +95,22 @@ func (h *storyHearing) had(brokers []int32, at, within time.Duration, holds func
 	return false
 }
 
+// cacheMoment is a broker's cache at a moment.
+type cacheMoment struct {
+	broker int32
+	at     time.Duration
+}
+
 // findCondition returns the state of a cache for somebody who has seen all that happened up to a moment.
 func (h *storyHearing) findCondition(broker int32, at time.Duration) condition {
+	key := cacheMoment{broker, at}
+	if _, isKnown := h.conditions[key]; !isKnown {
+		h.conditions[key] = h.deriveCondition(broker, at)
+	}
+	return h.conditions[key]
+}
+
+func (h *storyHearing) deriveCondition(broker int32, at time.Duration) condition {
 	cache := h.Caches[broker]
 	now := cache.At(at)
 
@@ -125,7 +142,7 @@ func (h *storyHearing) findCondition(broker int32, at time.Duration) condition {
 
 func (h *storyHearing) findOverflow(cache truth.Cache, at time.Duration) condition {
 	switch {
-	case cache.CountWaves(at) >= 2 && cache.Had(at, 2*episodeQuiet, hasLiveEvictions):
+	case cache.CountWaves(at) >= 2 && cache.Had(at, recently, hasLiveEvictions):
 		return thrashing
 	case cache.MeasureRun(at, truth.CacheSecond.IsTooSmall) < provenAfter:
 		return open
@@ -178,10 +195,9 @@ func (h *storyHearing) findReturn(since time.Duration) time.Duration {
 
 // findDecided returns the condition that a cache has had for so long that the bot can know it.
 func (h *storyHearing) findDecided(broker int32, at, delay time.Duration) condition {
-	const resolution = 10 * time.Second
-
 	decided := h.findCondition(broker, at)
-	for earlier := at - h.ScrapeEvery - delay; earlier < at && decided != open; earlier += resolution {
+	first := (at - h.ScrapeEvery - delay).Truncate(cardGlance)
+	for earlier := first; earlier < at && decided != open; earlier += cardGlance {
 		switch was := h.findCondition(broker, earlier); {
 		case was == decided:
 		case was.isTooSmall() && decided.isTooSmall():

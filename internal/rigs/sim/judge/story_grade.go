@@ -36,6 +36,7 @@ var (
 	isPastTense   = regexp.MustCompile(`\b(was|were|had|kept|thrashed|evicted|held|recovered|Fixed)\b`)
 	findsNothing  = regexp.MustCompile(`No problem found|looks? fine`)
 	isErrorName   = regexp.MustCompile(`^\W*[A-Z_]+$`)
+	goesOn        = regexp.MustCompile(`\b(is|are|keeps?|evicts?|thrash(es)?)\b`)
 	saysFixed     = regexp.MustCompile(`^\W*Fixed\b`)
 	namesNoClient = regexp.MustCompile(`\buses \W?unknown\b`)
 )
@@ -95,6 +96,8 @@ type judgement struct {
 	mark   mark
 	reason string
 }
+
+const noCause = "no cause"
 
 var isRight = judgement{mark: markRight}
 
@@ -171,14 +174,14 @@ func (h *storyHearing) gradeOverflow(c card, s situation) judgement {
 	case c.says(forbidsSlots) && !isHidden:
 		return wrongAs("told not to enlarge the cache")
 	case c.namesNoCause() || c.class == classQuiet:
-		return unsureAs("no cause")
+		return unsureAs(noCause)
 	case isHidden && slices.Contains([]class{classLeak, classTurnover, classMisrouted}, c.class):
 		return unsureAs("a look-alike of clients outside groups")
 	case !blamesSize:
 		return h.gradeOtherCause(c, s)
 	case !isAboutTooSmall && !overlap(findBrokers(strings.Join(c.Lines, "\n")), s.affected):
 		return wrongAs("another broker")
-	case isPastTense.MatchString(c.Lines[0]):
+	case isPastTense.MatchString(c.Lines[0]) && !goesOn.MatchString(c.Lines[0]):
 		return wrongAs("told as over")
 	case !isHidden && !h.raisesSlotsEnough(c, s):
 		return unsureAs("the cause without its step")
@@ -206,7 +209,7 @@ func (h *storyHearing) gradeBadClient(c card, s situation) judgement {
 	cause := map[condition]class{leaking: classLeak, turnover: classTurnover, duplicates: classEpoch}[s.condition]
 	isHarmless := s.condition == turnover && !h.had(s.affected, s.at, lately, hasRefusals)
 	// Somebody who asks about FETCH_SESSION_ID_NOT_FOUND may be told that it doesn't occur.
-	isBesideQuestion := s.way != draw.ByBroker && s.way != draw.ByEvictionAlert && !h.had(s.affected, s.at, lately, hasErrors)
+	isBesideQuestion := s.way != draw.ByBroker && s.way != draw.ByEvictionAlert && !h.had(s.affected, s.at, recently, hasErrors)
 
 	switch {
 	case c.class == cause && overlap(c.findAbout(s.subject), s.affected):
@@ -216,7 +219,7 @@ func (h *storyHearing) gradeBadClient(c card, s situation) judgement {
 	case c.colour == green && !isHarmless && c.class != classTurnover:
 		return wrongAs("green")
 	case c.namesNoCause() || c.class == classQuiet:
-		return unsureAs("no cause")
+		return unsureAs(noCause)
 	case s.condition != duplicates && (c.class == classLeak || c.class == classTurnover):
 		return unsureAs("takes a leak and short-lived clients for each other")
 	default:
@@ -227,13 +230,13 @@ func (h *storyHearing) gradeBadClient(c card, s situation) judgement {
 func (h *storyHearing) gradeHarmless(c card, s situation) judgement {
 	about := c.findAbout(s.subject)
 	isUnexplained := s.condition == burst && !h.LacksRequestMetrics
-	asksForAbsentError := (s.way == draw.ByGroup || s.way == draw.ByError) && !h.had(s.subject, s.at, episodeQuiet, hasErrors)
+	asksForError := s.way == draw.ByGroup || s.way == draw.ByError
 
 	switch {
-	case c.namesNoCause() && asksForAbsentError && s.condition == calm:
+	case c.namesNoCause() && asksForError && !h.had(s.subject, s.at, recently, hasErrors):
 		return isRight
 	case c.namesNoCause():
-		return unsureAs("no cause")
+		return unsureAs(noCause)
 	case c.class == classQuiet && isUnexplained:
 		return unsureAs("the errors aren't explained")
 	case c.class == classQuiet:
@@ -273,12 +276,13 @@ func (h *storyHearing) isTrueOf(c card, brokers []int32, s situation) bool {
 	within := lately
 	if c.tellsOfPast() {
 		within = draw.StoryEnd
+		brokers = c.findAbout(listBrokers())
 	}
 	had := func(holds func(truth.CacheSecond) bool) bool { return h.had(brokers, s.at, within, holds) }
 
 	switch c.class {
 	case classBurst:
-		return had(lacksLeaders)
+		return h.had(brokers, s.at, draw.StoryEnd, lacksLeaders)
 	case classThrash:
 		return had(isTroubled)
 	case classSaturated:

@@ -1,6 +1,7 @@
 package truth
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
@@ -60,8 +61,7 @@ func (c Cache) FindLast(at time.Duration, holds func(CacheSecond) bool) (_ time.
 
 // Had reports whether something held at any second of the time before a moment.
 func (c Cache) Had(at, within time.Duration, holds func(CacheSecond) bool) bool {
-	last, found := c.FindLast(at, holds)
-	return found && at-last <= within
+	return slices.ContainsFunc(c[c.findIndex(at-within):c.findIndex(at)+1], holds)
 }
 
 // MeasureRun returns for how long something has held without a break at a moment.
