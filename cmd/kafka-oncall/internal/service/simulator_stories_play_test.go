@@ -215,7 +215,10 @@ func (l *alertLog) note(alert loggedAlert) {
 		l.spans[index].To = now
 		delete(l.firing, alert.Fingerprint)
 	case alert.Status == "firing" && !isKnown:
-		span := judge.Firing{Name: alert.Labels["alertname"], Span: truth.Span{From: now, To: draw.StoryEnd}}
+		span := judge.Firing{
+			Name: alert.Labels["alertname"], Group: alert.Labels["consumergroup"],
+			Span: truth.Span{From: now, To: draw.StoryEnd},
+		}
 		for broker := int32(1); broker <= draw.Brokers; broker++ {
 			if alert.Labels["instance"] == caches.NameInstance(broker) {
 				span.Broker = broker

@@ -24,6 +24,8 @@ const visitorFetches = 3
 // client is a process that fetches.
 type client struct {
 	role role
+	// group is nil for all but a member.
+	group *group
 	// home is a follower's own broker.
 	home int32
 	// partitions counts what it reads, by preferred leader.
@@ -133,7 +135,7 @@ func (w *world) fetch(c *client, b *broker) {
 	case cachemodel.Refused:
 		b.second.Refusals++
 	case cachemodel.NotFound:
-		w.countError(c, b)
+		b.countError(c)
 	case cachemodel.Continued:
 		if c.role == duplicator && w.random.IntN(c.duplicatesOneIn) == 0 {
 			b.counters.epochErrors++
@@ -143,10 +145,10 @@ func (w *world) fetch(c *client, b *broker) {
 	}
 }
 
-func (w *world) countError(c *client, b *broker) {
+func (b *broker) countError(c *client) {
 	b.counters.notFoundErrors++
-	if c.role == member {
-		w.logLines++
+	if c.group != nil {
+		c.group.logLines++
 	}
 
 	if c.links[b.id].wasEvicted {

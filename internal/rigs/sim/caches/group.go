@@ -26,7 +26,9 @@ type group struct {
 	members []groupMember
 	// started counts the members that it has ever had.
 	started int
-	trace   trace.Group
+	// logLines counts the errors that its members have logged.
+	logLines int
+	trace    trace.Group
 }
 
 type groupMember struct {
@@ -77,8 +79,11 @@ func (w *world) countPartitions(drawn draw.StoryGroup) int {
 func (w *world) startMember(g *group) groupMember {
 	g.started++
 	clientID := "consumer-" + g.trace.ID + "-1"
+	c := w.addClient(member, w.story.FetchEvery)
+	c.group = g
+
 	return groupMember{
-		client: w.addClient(member, w.story.FetchEvery),
+		client: c,
 		Member: trace.Member{
 			ID:       fmt.Sprintf("%s-%08x-0000-4000-8000-000000000000", clientID, g.started),
 			ClientID: clientID,

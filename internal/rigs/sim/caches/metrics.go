@@ -198,6 +198,13 @@ func addRequestBytes(p *page, now, earlier counters) {
 func (r Run) ScrapeLogs(at time.Duration) string {
 	p := &page{targetLabels: `cluster="prod",job="logs"`}
 	p.add("up", "", 1)
-	p.add("log_matches_total", `pattern="p17"`, int64(r.logLines[at/time.Second]))
+
+	label := "file"
+	if r.Truth.LogsNameGroups {
+		label = "consumergroup"
+	}
+	for _, g := range r.Truth.Groups {
+		p.add("log_matches_total", fmt.Sprintf(`pattern="p17",%s=%q`, label, g.Name), int64(r.logLines[g.Name][at/time.Second]))
+	}
 	return p.String()
 }

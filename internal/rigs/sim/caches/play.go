@@ -28,9 +28,9 @@ type Run struct {
 	Cluster *trace.Cluster
 	Truth   truth.Story
 
-	// metrics are by broker and second, and logLines by second.
+	// metrics are by broker and second, and logLines by group and second.
 	metrics  perBroker[[]metrics]
-	logLines []int
+	logLines map[string][]int
 }
 
 // perBroker has a value for each broker id. The first is unused.
@@ -49,14 +49,12 @@ type world struct {
 	// partitions counts all partitions by their preferred leader, and leaders says who leads those now.
 	partitions perBroker[int]
 	leaders    perBroker[int32]
-	// logLines counts the errors that the groups' members have logged.
-	logLines int
 }
 
 // Play returns what Kafka and its exporters show of a story, and what really happened.
 func Play(story draw.Story) Run {
 	w := &world{story: story, random: rand.New(rand.NewPCG(story.Seed, 227)), groups: map[string]*group{}}
-	w.run = Run{Cluster: newCluster(story), Truth: truth.Story{Story: story}}
+	w.run = Run{Cluster: newCluster(story), Truth: truth.Story{Story: story}, logLines: map[string][]int{}}
 
 	for partition := range int32(trace.OffsetsPartitions) {
 		w.partitions[w.run.Cluster.ListOffsetsReplicas(partition)[0]]++
@@ -180,5 +178,7 @@ func (w *world) recordSecond() {
 		w.run.Truth.Caches[b.id] = append(w.run.Truth.Caches[b.id], w.takeTruth(b))
 		w.run.metrics[b.id] = append(w.run.metrics[b.id], w.readMetrics(b))
 	}
-	w.run.logLines = append(w.run.logLines, w.logLines)
+	for name, g := range w.groups {
+		w.run.logLines[name] = append(w.run.logLines[name], g.logLines)
+	}
 }

@@ -34,6 +34,8 @@ type Story struct {
 	// Alert is the kind of alert that opens the threads. HasShippedRules adds the shipped rules to a user's own.
 	Alert           Way
 	HasShippedRules bool
+	// LogsNameGroups says that the count of log lines, and so its alert, has the label consumergroup.
+	LogsNameGroups bool
 
 	Groups []StoryGroup
 	// Events and Questions are in order of time.

@@ -62,6 +62,7 @@ func (a *author) drawSetup() {
 
 	a.Alert = pick(a.dice, ByShippedAlert, ByLogAlert, ByCounterAlert, ByEvictionAlert)
 	a.HasShippedRules = a.Alert != ByShippedAlert && a.chance(0.4)
+	a.LogsNameGroups = a.chance(0.5)
 
 	a.Groups = []StoryGroup{{Name: spreadGroup, Members: a.drawShare(0.1, 0.3)}}
 	for broker := int32(1); broker <= Brokers; broker++ {

@@ -43,14 +43,16 @@ func writeGroupLogsError() Story {
 }
 
 func writeLogAlert() Story {
-	story := beginStory("log-alert", "an alert counts the error's log lines, of a restart and then of thrashing")
+	story := beginStory("log-alert", "an alert counts the error's log lines, of a roll and then of thrashing")
 	story.Alert = ByLogAlert
 	story.HasShippedRules = true
 
 	growth := outgrowBroker3
-	growth.At = atMinute(5)
+	growth.At = atMinute(7)
 	story.Events = []StoryEvent{
-		{Kind: Stop, Broker: 3, At: atMinute(1), Lasts: 30 * time.Second, LeadersAfter: 10 * time.Second},
+		{Kind: Stop, Broker: 1, At: atMinute(1), Lasts: 30 * time.Second, LeadersAfter: 10 * time.Second},
+		{Kind: Stop, Broker: 2, At: atMinute(2), Lasts: 30 * time.Second, LeadersAfter: 10 * time.Second},
+		{Kind: Stop, Broker: 3, At: atMinute(3), Lasts: 30 * time.Second, LeadersAfter: 10 * time.Second},
 		growth,
 	}
 	return story
@@ -82,12 +84,14 @@ func writeRestartAmidThrashing() Story {
 	return story
 }
 
+// writeOneEviction restarts a follower of the full broker, whose new session displaces one consumer.
 func writeOneEviction() Story {
 	story := beginStory("one-eviction", "clients outside groups get no slot, and one session is evicted", 14, 17, 19)
 	story.IsOldJava = false
+	story.Groups[1].Members = 1
 	story.Events = []StoryEvent{
 		{Kind: Outsiders, Broker: 3, At: atMinute(1), Count: 52},
-		{Kind: LargeOutsider, Broker: 3, At: atMinute(10)},
+		{Kind: Stop, Broker: 1, At: atMinute(10), Lasts: 20 * time.Second, LeadersAfter: 10 * time.Second},
 	}
 	return story
 }

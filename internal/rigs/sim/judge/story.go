@@ -24,8 +24,9 @@ const (
 type Firing struct {
 	truth.Span
 	Name string
-	// Broker is 0 for an alert that names none.
+	// Broker and Group are zero for an alert that names none.
 	Broker int32
+	Group  string
 }
 
 // StoryRecord is what was said in a story.
@@ -77,18 +78,21 @@ func findAnswer(transcript []Message, asker string) card {
 	return silence
 }
 
-func (h *storyHearing) checkQuestion(q draw.Question, answer card) {
-	subject := listBrokers()
-	if q.Way == draw.ByBroker {
-		subject = []int32{q.Broker}
+// findSubject returns the broker that a question or an alert names, or those of its group, or else all.
+func (h *storyHearing) findSubject(broker int32, group string) []int32 {
+	if broker > 0 {
+		return []int32{broker}
 	}
 	for _, g := range h.Groups {
-		if g.Name == q.Group && g.Broker > 0 {
-			subject = []int32{g.Broker}
+		if g.Name == group && g.Broker > 0 {
+			return []int32{g.Broker}
 		}
 	}
+	return listBrokers()
+}
 
-	s := h.findSituation(q.Way, subject, q.At, answerDelay)
+func (h *storyHearing) checkQuestion(q draw.Question, answer card) {
+	s := h.findSituation(q.Way, h.findSubject(q.Broker, q.Group), q.At, answerDelay)
 	h.score(s, answer, "/kafka-diagnose "+q.Text())
 	h.checkThrashing(s, answer)
 	h.checkBurst(s, answer)
@@ -125,7 +129,7 @@ func (h *storyHearing) listAlerted(alerts []Firing, at time.Duration) []int32 {
 		}
 
 		return !slices.ContainsFunc(alerts, func(a Firing) bool {
-			return (a.Broker == 0 || a.Broker == broker) && a.From+cardDelay <= at && a.To >= since
+			return slices.Contains(h.findSubject(a.Broker, a.Group), broker) && a.From+cardDelay <= at && a.To >= since
 		})
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
@@ -185,13 +186,26 @@ func (h *storyHearing) gradeOverflow(c card, s situation) judgement {
 		return wrongAs("told as over")
 	case !isHidden && !h.raisesSlotsEnough(c, s):
 		return unsureAs("the cause without its step")
-	case c.class == classThrash && !h.had(about, s.at, lately, hasLiveEvictions):
+	case c.class == classThrash && !h.evictsAtAll(about, s.at):
 		return unsureAs("thrashing for a cache that is only full")
 	case c.class == classSaturated && h.evictsSteadily(about, s):
 		return unsureAs("only full for a cache that thrashes")
 	default:
 		return isRight
 	}
+}
+
+// evictsAtAll reports whether consumers have lately evicted more than the odd session on one of the brokers.
+func (h *storyHearing) evictsAtAll(brokers []int32, at time.Duration) bool {
+	const oddEvictions = 2
+
+	return slices.ContainsFunc(brokers, func(id int32) bool {
+		evictions := 0
+		for second := max(0, at-lately); second <= at; second += time.Second {
+			evictions += h.Caches[id].At(second).LiveEvictions
+		}
+		return evictions > oddEvictions
+	})
 }
 
 // evictsSteadily reports whether consumers on one of the brokers have evicted each other in both of the last two periods.

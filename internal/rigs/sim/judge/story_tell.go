@@ -42,6 +42,9 @@ func (h *storyHearing) noteCourse(alerts []Firing) {
 		if a.Broker > 0 {
 			name += fmt.Sprintf(" on broker %d", a.Broker)
 		}
+		if a.Group != "" {
+			name += " on " + a.Group
+		}
 		h.notes = append(h.notes, note{a.From, "alert " + name + " fires"})
 		if a.To < draw.StoryEnd {
 			h.notes = append(h.notes, note{a.To, "alert " + name + " ends"})
