@@ -100,6 +100,11 @@ func (c *Cluster) CreateTopic(ctx context.Context, name string, partitions, repl
 	})
 }
 
+// CreateTopicOn makes a topic whose partitions all have these replicas. The first one leads them.
+func (c *Cluster) CreateTopicOn(ctx context.Context, name string, partitions int, replicas ...int32) error {
+	return c.create(ctx, name, partitions, func(int) []int32 { return replicas })
+}
+
 func (c *Cluster) create(ctx context.Context, name string, partitions int, replicas func(p int) []int32) error {
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.TimeoutMillis = 20000
@@ -228,5 +233,5 @@ func (c *Cluster) createOn(ctx context.Context, name string, partitions int) err
 	if n := len(c.state.Brokers); n >= 3 {
 		replicas = append(replicas, int32(n))
 	}
-	return c.create(ctx, name, partitions, func(int) []int32 { return replicas })
+	return c.CreateTopicOn(ctx, name, partitions, replicas...)
 }

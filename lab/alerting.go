@@ -16,6 +16,8 @@ type Alerting struct {
 	Deploy, Server string
 	// MoreScrapes continues the shipped prometheus.yaml, which ends with its scrape_configs.
 	MoreScrapes string
+	// MoreRules is the text of a rule file that is loaded beside the shipped ones.
+	MoreRules string
 }
 
 // StartAlerting returns the URLs of both when they are ready.
@@ -29,7 +31,15 @@ func (c *Cluster) StartAlerting(ctx context.Context, a Alerting) (prometheus, al
 	if err := os.CopyFS(dir, os.DirFS(a.Deploy)); err != nil {
 		return "", "", fmt.Errorf("copying %s: %w", a.Deploy, err)
 	}
-	local := strings.NewReplacer("kafka-oncall:8080", a.Server, "/etc/alertmanager/kafka-oncall.token", dir+".token")
+	if err := os.WriteFile(filepath.Join(dir, "prometheus", "rules-more.yaml"), []byte(a.MoreRules), 0o600); err != nil {
+		return "", "", fmt.Errorf("writing the further rules: %w", err)
+	}
+
+	local := strings.NewReplacer(
+		"kafka-oncall:8080", a.Server,
+		"/etc/alertmanager/kafka-oncall.token", dir+".token",
+		"rule_files: [", "rule_files: [rules-more.yaml, ",
+	)
 	notifies := fmt.Sprintf("alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}\n", alertmanager)
 	for _, d := range []struct {
 		program           Program

@@ -55,7 +55,7 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar((*string)(&spec.Scenario), "scenario", string(mixed.Health), "what to measure: health, triggers, reports, restart, thrash, channel, channel-brokers or channel-loops; sets the defaults of the numbers")
+	f.StringVar((*string)(&spec.Scenario), "scenario", string(mixed.Health), "what to measure: health, triggers, reports, restart, thrash, channel or channel-loops; sets the defaults of the numbers")
 	f.IntVar(&spec.CommitRate, "commit-rate", 0, "commit records a second of neighbour groups, whose members also keep leaving (default 1000, for health none)")
 	f.Uint64Var(&spec.Seed, "seed", 1, "draws forms, clients, rates and moments")
 	f.IntVar(&spec.Groups, "groups", 75, "number of groups, the sick ones included")

@@ -18,7 +18,7 @@ const databaseGroups = 3
 
 // ReadsChannel says whether the scenario is for PlayChannel.
 func (s Scenario) ReadsChannel() bool {
-	return s == Channel || s == ChannelBrokers || s == ChannelLoops
+	return s == Channel || s == ChannelLoops
 }
 
 // mostlyFranz keeps a hundred groups within two cores.
@@ -83,17 +83,6 @@ func (p *Plan) drawCast(r *rand.Rand, s Spec, numbers []int) error {
 		g.Rate, g.Timestamps, g.Period = max(g.Rate, 0.5), "", between(r, f.period*2/3, f.period)
 		p.Groups = append(p.Groups, g)
 		return &p.Groups[len(p.Groups)-1]
-	}
-	if s.Scenario == ChannelBrokers {
-		if s.Sick != 1 || p.Length < fixAt+resetWaves*wave || p.WarmUp > evictionAt/2 {
-			return fmt.Errorf("%s wants one sick group, a warm-up of at most %d s and a length of at least %d s", s.Scenario, evictionAt/2, fixAt+resetWaves*wave)
-		}
-		add(shortFreeze()).schedule(shortFreeze(), evictionAt, shortFreeze().lasts)
-		healthy = channelHealthyForms()[:1]
-		// A clean restart raises fetch session errors, and so an alert, only with Java clients.
-		java := healthy[0]
-		java.libraries = []Library{spring}
-		healthy = append([]form{java}, healthy...)
 	}
 	if p.roomForFaults() < 2*leastPatience {
 		return fmt.Errorf("no outage fits into %s after a warm-up of %s: allow more time", s.Length, s.WarmUp)

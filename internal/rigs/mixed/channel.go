@@ -9,32 +9,17 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 )
 
 const channelFile = "channel.json"
 
-// The script of ChannelBrokers. A fetch session can be evicted from an age of 2 minutes,
-// so errors come in waves.
-const (
-	evictionAt Seconds = 360
-	thrashAt   Seconds = 480
-	fixAt      Seconds = thrashAt + 4*wave
-	wave       Seconds = 120
-	fixedSlots         = 1000
-)
-
 // ChannelRun is a plan that was played, as far as it has come, and what each Slack showed.
 type ChannelRun struct {
 	Plan
-	Kafka string    `json:"kafka"`
-	Start time.Time `json:"start"`
-	Until Seconds   `json:"until"`
-	// FixedAt is when the last broker was back with a larger fetch session cache.
-	FixedAt  Seconds                 `json:"fixed_at,omitempty"`
+	Kafka    string                  `json:"kafka"`
+	Start    time.Time               `json:"start"`
+	Until    Seconds                 `json:"until"`
 	Offsets  map[string][]sample     `json:"offsets"`
 	Channels map[SetupName][]version `json:"channels"`
 	// Losses are the moments at which the broker logged that a group lost a member.
@@ -75,29 +60,22 @@ func (s *stage) runChannel(ctx context.Context, o Options) (run ChannelRun, err 
 	run.Groups, run.Deeds, run.Private = slices.Clone(run.Groups), map[SetupName][]deed{}, map[SetupName][]version{}
 	responders := s.startResponders(ctx, servers, &background)
 
-	var fixedAt atomic.Int64
-	scripts, playing := errgroup.WithContext(ctx)
-	if s.plan.Scenario == ChannelBrokers {
-		scripts.Go(func() error { return s.playBrokers(playing, &fixedAt) })
-	}
-	scripts.Go(func() error {
-		return s.sampleAndSave(playing, run.Offsets, func() error {
-			run.Until, run.FixedAt = s.now(), Seconds(fixedAt.Load())
-			for name, srv := range servers {
-				run.Deeds[name] = responders[name].listDeeds()
-				run.Channels[name], run.Private[name] = srv.listVersions(s.start)
+	err = s.sampleAndSave(ctx, run.Offsets, func() error {
+		run.Until = s.now()
+		for name, srv := range servers {
+			run.Deeds[name] = responders[name].listDeeds()
+			run.Channels[name], run.Private[name] = srv.listVersions(s.start)
+		}
+		for i, a := range apps {
+			if doubt := context.Cause(a.ctx); doubt != nil {
+				run.Groups[i].Doubt = doubt.Error()
 			}
-			for i, a := range apps {
-				if doubt := context.Cause(a.ctx); doubt != nil {
-					run.Groups[i].Doubt = doubt.Error()
-				}
-			}
-			losses, err := readLosses(s.cluster.Info().Dir, s.start)
-			run.Losses = losses
-			return errors.Join(err, run.save(o.Record))
-		})
+		}
+		losses, err := readLosses(s.cluster.Info().Dir, s.start)
+		run.Losses = losses
+		return errors.Join(err, run.save(o.Record))
 	})
-	if err := scripts.Wait(); err != nil || !s.plan.hasResponder() {
+	if err != nil || !s.plan.hasResponder() {
 		return run, err
 	}
 	run.Postmortems = map[SetupName][]postmortem{}
@@ -150,28 +128,6 @@ func (s *stage) sampleAndSave(ctx context.Context, offsets map[string][]sample, 
 		}
 	}
 	return ctx.Err()
-}
-
-func (s *stage) playBrokers(ctx context.Context, fixedAt *atomic.Int64) error {
-	if err := s.rollBrokers(ctx); err != nil {
-		return err
-	}
-	s.waitUntil(ctx, thrashAt)
-	stop, err := s.cluster.ThrashCache(ctx, thrashSlots)
-	if err != nil {
-		return err
-	}
-	defer stop()
-	s.waitUntil(ctx, fixAt)
-	if err := s.cluster.Reconfigure(cacheSlots(fixedSlots)); err != nil {
-		return err
-	}
-	if err := s.rollBrokers(ctx); err != nil {
-		return err
-	}
-	fixedAt.Store(int64(s.now() - rollPause))
-	s.waitUntil(ctx, s.plan.Length)
-	return nil
 }
 
 func (r ChannelRun) save(dir string) error {

@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 )
 
 const (
 	watcherBar, alertBar, resetBar Seconds = 60, 180, 180
-	resetWaves                             = 3
 	mostMessages                           = 4
 	// editLag is how much later than a mention its card may be edited.
 	editLag Seconds = 15
@@ -67,9 +65,6 @@ func (r ChannelRun) Score(name SetupName) []*Bar {
 	if r.Scenario == ChannelLoops {
 		return slices.Concat(c.scoreLoops(), c.scoreOutages(), c.scoreNoise(), []*Bar{c.scoreMessages(), c.scoreThreadsPerFault()})
 	}
-	if r.Scenario == ChannelBrokers {
-		return append(c.scoreBrokers(), c.scoreDetection(detection), c.scoreReset(), c.scoreMessages())
-	}
 	bars := slices.Concat(c.scoreOutages(), c.scoreNoise(), []*Bar{c.scoreDetection(detection), c.scoreReset(), c.scoreMessages(), c.scoreThreadsPerFault()})
 	if r.hasResponder() {
 		bars = append(bars, c.scoreResponder()...)
@@ -94,7 +89,7 @@ func (r ChannelRun) findDoubt(g Group) string {
 	if g.Doubt != "" || len(o.samples) == 0 {
 		return cmp.Or(g.Doubt, "the lab couldn't read its offsets")
 	}
-	if (g.Sick || len(o.form.proofs) > 0) && r.Scenario != ChannelBrokers {
+	if g.Sick || len(o.form.proofs) > 0 {
 		if err := keepsUp(o); err != nil {
 			return err.Error()
 		}
@@ -265,24 +260,6 @@ func (c reading) scoreThreadsPerFault() *Bar {
 		}
 	}
 	return b
-}
-
-func (c reading) scoreBrokers() []*Bar {
-	three, fixed := &Bar{Demand: "a restart, an eviction and thrashing are three threads"}, &Bar{Demand: `the last thread ends with "Fixed"`}
-	reset := &Bar{Demand: fmt.Sprintf("reset: seconds from the fix to green: %d waves of %d", resetWaves, wave)}
-	three.judge(len(c.threads) == 3, fmt.Sprintf("%d threads", len(c.threads)))
-	if len(c.threads) == 0 || c.FixedAt == 0 {
-		fixed.judge(false, "no thread, or no fix yet")
-		return []*Bar{three, fixed}
-	}
-	t := c.threads[len(c.threads)-1]
-	ending := t.lastCard().Lines[0]
-	if len(t.replies) > 0 {
-		ending += " / " + t.replies[len(t.replies)-1].Lines[0]
-	}
-	fixed.judge(strings.Contains(ending, "Fixed"), ending)
-	reset.limitReset(t, c.FixedAt, resetWaves*wave)
-	return []*Bar{three, fixed, reset}
 }
 
 func (g Group) label() string { return fmt.Sprintf("%s (%s, %s)", g.Name, g.Form, g.Library) }

@@ -17,6 +17,7 @@ import (
 const (
 	rolledBrokers = 3
 	thrashSlots   = 32
+	slotsSetting  = "max.incremental.fetch.session.cache.slots"
 	// rollPause follows the return of each broker.
 	rollPause Seconds = 20
 	// onCall is whom the server mentions when somebody has to get up.
@@ -60,7 +61,7 @@ func withThreeBrokers(o lab.Options, smallCache bool) lab.Options {
 }
 
 func cacheSlots(n int) lab.Setting {
-	return lab.Setting{Broker: 1, Key: "max.incremental.fetch.session.cache.slots", Value: strconv.Itoa(n)}
+	return lab.Setting{Broker: 1, Key: slotsSetting, Value: strconv.Itoa(n)}
 }
 
 // rollBrokers restarts each broker once the one before leads its partitions again.

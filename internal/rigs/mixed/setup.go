@@ -43,15 +43,13 @@ type Setup struct {
 }
 
 // CheckSetups finds mistakes before a cluster is started for them.
-func CheckSetups(s Scenario, setups []Setup) error {
+func CheckSetups(setups []Setup) error {
 	for i, u := range setups {
 		switch {
 		case !slices.Contains(SetupNames(), u.Name):
 			return fmt.Errorf("set-up %q: the lab knows %v", u.Name, SetupNames())
 		case slices.ContainsFunc(setups[:i], func(other Setup) bool { return other.Name == u.Name }):
 			return fmt.Errorf("set-up %s is named twice", u.Name)
-		case s == ChannelBrokers && u.Name != Alerts && u.Name != Baseline:
-			return fmt.Errorf("set-up %s: %s is played with %s and %s only", u.Name, s, Alerts, Baseline)
 		}
 		if _, err := exec.LookPath(u.Oncall); err != nil {
 			return fmt.Errorf("the binary of set-up %s: %w", u.Name, err)
@@ -78,7 +76,7 @@ func (s *stage) startSetup(ctx context.Context, u Setup) (*server, error) {
 	}
 	if u.Name.watches() {
 		srv.sources = "    watch: {open_threads: true}\n"
-	} else if srv.sources, err = s.startAlerting(ctx, srv, u.Deploy); err != nil {
+	} else if _, err = s.startAlerting(ctx, srv, lab.Alerting{Deploy: u.Deploy}); err != nil {
 		return nil, fmt.Errorf("starting Prometheus and Alertmanager for %s: %w", u.Name, err)
 	}
 	if s.plan.Scenario == ChannelLoops { // no real cluster has this many faults in ten minutes
@@ -88,15 +86,19 @@ func (s *stage) startSetup(ctx context.Context, u Setup) (*server, error) {
 }
 
 // startAlerting gives a server a Prometheus and an Alertmanager of its own, since the rules
-// read its metrics. It returns the YAML that names them.
-func (s *stage) startAlerting(ctx context.Context, srv *server, deploy string) (string, error) {
+// read its metrics. It adds the brokers' scrapes to alerting, and returns the URL of Prometheus.
+func (s *stage) startAlerting(ctx context.Context, srv *server, alerting lab.Alerting) (string, error) {
 	info := s.cluster.Info()
 	var targets []string
 	for _, b := range slices.Concat(info.Brokers, info.Controllers) {
 		targets = append(targets, b.Metrics)
 	}
-	prometheus, alertmanager, err := s.cluster.StartAlerting(ctx, lab.Alerting{
-		Name: string(srv.via), Deploy: deploy, Server: srv.addr, MoreScrapes: fmt.Sprintf(brokerScrapes, strings.Join(targets, `", "`), info.Name),
-	})
-	return formatPrometheus(prometheus, info.Name) + fmt.Sprintf("alertmanager: {url: %q}\n", alertmanager), err
+
+	alerting.Name = string(srv.via)
+	alerting.Server = srv.addr
+	alerting.MoreScrapes += fmt.Sprintf(brokerScrapes, strings.Join(targets, `", "`), info.Name)
+
+	prometheus, alertmanager, err := s.cluster.StartAlerting(ctx, alerting)
+	srv.sources = formatPrometheus(prometheus, info.Name) + fmt.Sprintf("alertmanager: {url: %q}\n", alertmanager)
+	return prometheus, err
 }
