@@ -88,12 +88,32 @@ type SilentBroker struct {
 	// Host and Port are what it advertises.
 	Host string `json:"host"`
 	Port int32  `json:"port"`
+	// Since is when the bot first found it silent; zero if that is unknown.
+	Since time.Time `json:"since,omitzero"`
 	// Advance is a recent commit on a partition that it leads; zero if none was found.
 	Advance Advance `json:"advance,omitzero"`
 }
 
 // ServesOthers says that consumers went on reading from the broker when it didn't answer.
-func (s SilentBroker) ServesOthers() bool { return s.Advance.GoesOn(s.AsOf) }
+func (s SilentBroker) ServesOthers() bool {
+	return s.MayServeOthers() && !s.Since.IsZero() && s.Advance.At.After(s.ProofFrom())
+}
+
+// MayServeOthers says that commits still advance on the broker's partitions. That is also so
+// for a moment after it has died, while consumers finish the records that they have fetched.
+func (s SilentBroker) MayServeOthers() bool { return s.Advance.GoesOn(s.AsOf) }
+
+// ProofFrom is the moment after which an advance shows that the broker has served a fetch during its silence.
+// By then the group has committed what it had read before, and the cluster would have dropped a dead broker.
+func (s SilentBroker) ProofFrom() time.Time {
+	const brokerSession = 20 * time.Second // 9 s by default with KRaft, and 18 s with ZooKeeper
+
+	since := s.Since
+	if since.IsZero() {
+		since = s.AsOf
+	}
+	return since.Add(max(brokerSession, time.Duration(s.Advance.PauseSeconds)*time.Second))
+}
 
 // Advance is a commit that moved a group's offset ahead.
 type Advance struct {

@@ -62,7 +62,8 @@ const SignNewLevel SignKind = "new-level"
 const (
 	// SignUnreachable: it is offline, or doesn't answer at its advertised address.
 	SignUnreachable SignKind = "unreachable"
-	// SignCutOff: it doesn't answer the bot, while consumers go on reading from it.
+	// SignCutOff: it doesn't answer the bot, while commits advance on its partitions.
+	// With a Due, those may still be of records that were fetched before.
 	SignCutOff SignKind = "cut-off"
 	// SignLeaderless and SignUnderReplicated are about partitions.
 	SignLeaderless      SignKind = "leaderless"

@@ -59,7 +59,11 @@ func TestOnlyTheBotIsCutOff(t *testing.T) {
 				tr.run(trafficStep)
 				d := tr.diagnose(r, a.group)
 				f := d.Primary()
-				right := f.Urgency == diagnose.UrgencyUnknown && strings.HasPrefix(f.Summary, "I can't reach broker 2, others can.")
+				says := "I can't reach broker 2, others can."
+				if after == 0 { // so far, a killed broker looks the same
+					says = "I can't reach broker 2"
+				}
+				right := f.Urgency == diagnose.UrgencyUnknown && strings.HasPrefix(f.Summary, says)
 				if cause, ill := causes[a.group]; ill {
 					right = f.Class == cause && f.Urgency == diagnose.ActNow
 				}
@@ -73,6 +77,32 @@ func TestOnlyTheBotIsCutOff(t *testing.T) {
 		d := tr.diagnose(r, "")
 		if f := d.Primary(); f.Headline != "I can't reach broker 2, others can" || f.Urgency != diagnose.CanWait || blamesBrokers(d) {
 			t.Errorf("the cluster: %+v", d.Findings)
+		}
+	})
+}
+
+// The cluster lists a killed broker for some seconds, in which consumers commit what they had fetched from it.
+func TestCommitsAfterAKillAreNoReading(t *testing.T) {
+	forEachRoute(t, func(t *testing.T, tr *traffic, r *Runner, broken route) {
+		consumer := tr.start(tr.nameOn(0))
+		tr.run(time.Minute)
+		tr.setRoute(2, broken)
+
+		// It commits records from its buffer, and then the same offset again.
+		for _, isDrained := range []bool{false, false, true} {
+			consumer.stuck[2] = isDrained
+			tr.run(trafficStep)
+
+			findings := tr.diagnose(r, "").Findings
+			if len(findings) == 0 || !strings.Contains(strings.ToLower(findings[0].Headline), "broker 2") {
+				t.Errorf("the broker isn't named: %+v", findings)
+			}
+			for _, finding := range findings {
+				text := finding.Headline + finding.Summary
+				if strings.Contains(text, "others can") || strings.Contains(text, "go on reading") {
+					t.Errorf("of a killed broker: %s", text)
+				}
+			}
 		}
 	})
 }
@@ -116,6 +146,11 @@ func TestCutOffWithoutTheOffsetsTopic(t *testing.T) {
 		tr.run(20 * time.Second) // a server's first diagnoses have too little time left to wait for a commit
 		if d := ask(hung.group); blamesBrokers(d) {
 			t.Errorf("a group that doesn't commit itself: %+v", d.Findings)
+		}
+		for range 2 { // the first commits may be of records that were fetched before the silence
+			if d := ask(""); blamesBrokers(d) {
+				t.Errorf("early in the silence: %+v", d.Findings)
+			}
 		}
 		for _, group := range []string{"", a.group} {
 			if d := ask(group); blamesBrokers(d) || !strings.Contains(d.Primary().Headline+d.Primary().Summary, "I can't reach broker 2, others can") {

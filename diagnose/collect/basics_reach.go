@@ -50,7 +50,11 @@ func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
 	for _, b := range c.topo.brokers {
 		r := c.facts.settings[b.ID].reach
 		if _, failed := deaf[b.ID]; failed && isSilence(r) {
-			out = append(out, diagnose.SilentBroker{Reading: r, ID: b.ID, Host: b.Host, Port: b.Port, Advance: c.advances[b.ID]})
+			out = append(out, diagnose.SilentBroker{
+				Reading: r, ID: b.ID, Host: b.Host, Port: b.Port,
+				Since:   c.r.cfg.Kafka.silences.since(b.ID),
+				Advance: c.advances[b.ID],
+			})
 		}
 	}
 	return out

@@ -40,6 +40,8 @@ type Kafka struct {
 	cfg   KafkaConfig
 	// polled outlasts a diagnosis, which is too short for groups that commit rarely.
 	polled *polledCommits
+	// silences also outlast a diagnosis: the first cannot know when a silence began.
+	silences *silences
 }
 
 // NewKafka checks the configuration and prepares the client; it does not
@@ -58,7 +60,10 @@ func NewKafkaWith(cfg KafkaConfig, log *slog.Logger, o KafkaOptions) (*Kafka, er
 	if err != nil {
 		return nil, err
 	}
-	return &Kafka{c: c, version: cfg.Version, flavour: strings.ToLower(cfg.Flavour), seeds: cfg.BootstrapServers, cfg: cfg, polled: &polledCommits{}}, nil
+	return &Kafka{
+		c: c, version: cfg.Version, flavour: strings.ToLower(cfg.Flavour), seeds: cfg.BootstrapServers, cfg: cfg,
+		polled: &polledCommits{}, silences: &silences{},
+	}, nil
 }
 
 // Close ends all connections.

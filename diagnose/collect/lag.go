@@ -25,6 +25,7 @@ func (k *Kafka) readLag(ctx context.Context, s *sweep, now func() time.Time) {
 	s.endsAsked = slices.Collect(maps.Keys(wanted))
 	parts, silent := byLeader(s.topo, s.endsAsked), s.silentBrokers()
 	k.polled.add(s, silent)
+	k.silences.update(s, now())
 	for leader := range silent {
 		// It was waited for once already.
 		delete(parts, leader)

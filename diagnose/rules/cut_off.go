@@ -20,7 +20,7 @@ func describeHiddenGroup(f *facts.Facts) (diagnose.Outcome, bool) {
 		if g == nil || g.Coordinator != b.ID && !slices.ContainsFunc(g.Progress.Partitions, leads) {
 			continue
 		}
-		w := health.Describe(facts.OfBroker(b.ID), diagnose.Sign{Kind: diagnose.SignCutOff}, f.At())
+		w := health.Describe(facts.OfBroker(b.ID), health.CutOffSign(b), f.At())
 		o := diagnose.Outcome{
 			Answer: diagnose.Unknown, Subject: f.TargetSubject(), Headline: "I can't see how " + f.TargetSubject() + " is doing",
 			Summary: w.Headline + ". It leads some of the group's partitions.",

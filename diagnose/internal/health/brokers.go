@@ -58,12 +58,22 @@ func OfflineUrgency(f *facts.Facts, offline []diagnose.AbsentBroker) diagnose.Ur
 // SilentBrokers are listed by the cluster and don't answer at their advertised address, and
 // nothing shows that they answer others.
 func SilentBrokers(f *facts.Facts) []diagnose.SilentBroker {
-	return slices.DeleteFunc(listUnanswering(f), diagnose.SilentBroker.ServesOthers)
+	return slices.DeleteFunc(listUnanswering(f), diagnose.SilentBroker.MayServeOthers)
 }
 
-// CutOffBrokers are those that only the bot can't reach. That is no outage, and explains nothing.
+// CutOffBrokers are those that the bot can't reach while their consumers show no harm.
+// That is no outage, and explains nothing.
 func CutOffBrokers(f *facts.Facts) []diagnose.SilentBroker {
-	return slices.DeleteFunc(listUnanswering(f), func(s diagnose.SilentBroker) bool { return !s.ServesOthers() })
+	return slices.DeleteFunc(listUnanswering(f), func(s diagnose.SilentBroker) bool { return !s.MayServeOthers() })
+}
+
+// CutOffSign is the sign of one of the CutOffBrokers. It has a Due while it is too early to say that others reach it.
+func CutOffSign(broker diagnose.SilentBroker) diagnose.Sign {
+	sign := countSign(diagnose.SignCutOff, diagnose.CanWait, 1)[0]
+	if !broker.ServesOthers() {
+		sign.Due = broker.ProofFrom()
+	}
+	return sign
 }
 
 func listUnanswering(f *facts.Facts) []diagnose.SilentBroker {

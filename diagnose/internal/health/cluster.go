@@ -28,8 +28,10 @@ func Cluster(f *facts.Facts) []diagnose.Health {
 	for _, id := range listAskedBrokers(f) {
 		this := func(other int32) bool { return other == id }
 		signs := slices.Concat(measureReach(f, this), measureDisks(f, this))
-		if slices.ContainsFunc(CutOffBrokers(f), func(s diagnose.SilentBroker) bool { return this(s.ID) }) {
-			signs = append(signs, countSign(diagnose.SignCutOff, diagnose.CanWait, 1)...)
+		for _, cutOff := range CutOffBrokers(f) {
+			if cutOff.ID == id {
+				signs = append(signs, CutOffSign(cutOff))
+			}
 		}
 		if broker := f.Broker(id); broker != nil {
 			for _, failure := range FailingRequests(broker) {

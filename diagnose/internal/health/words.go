@@ -134,7 +134,7 @@ func describeBrokerSign(who string, s diagnose.Sign) Words {
 	case diagnose.SignRequestErrors:
 		return Words{fmt.Sprintf("%s rejects %s requests with %s", who, s.Request, s.Error), fmt.Sprintf("%s so far, %.3g a minute.", say.Count(s.Count), s.PerMinute), "which client logs " + s.Error}
 	case diagnose.SignCutOff:
-		return Words{"I can't reach " + say.Lower(who) + ", others can", "Consumers go on reading from it. Until I get through, I can't see its groups, or the lag of its partitions.", "the route from my host to that broker"}
+		return describeCutOff(who, s)
 	case diagnose.SignSlow:
 		return Words{who + " is slow", "Writes to its partitions may time out.", "its CPU, garbage collection and disk"}
 	case diagnose.SignLeaderless:
@@ -150,4 +150,22 @@ func describeBrokerSign(who string, s diagnose.Sign) Words {
 	default:
 		return Words{who + " doesn't answer", "Its clients may not get through either.", log}
 	}
+}
+
+func describeCutOff(who string, s diagnose.Sign) Words {
+	words := Words{
+		Headline: "I can't reach " + say.Lower(who),
+		Check:    "the route from my host to that broker",
+	}
+
+	if s.Due.IsZero() {
+		words.Headline += ", others can"
+		words.Detail = "Consumers go on reading from it. " +
+			"Until I get through, I can't see its groups, or the lag of its partitions."
+		return words
+	}
+
+	words.Detail = "Consumers still commit its records, but may have fetched them earlier. " +
+		"If it is down, the cluster reports that within a minute."
+	return words
 }

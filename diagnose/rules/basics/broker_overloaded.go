@@ -46,7 +46,7 @@ func overloadCovers(_ *facts.Facts, cause, symptom diagnose.Finding) bool {
 // It doesn't hang, and a restart would only move the load.
 func isSwamped(f *facts.Facts, b *facts.Broker) bool {
 	silent, writes := f.Evidence.Basics.Silent, b.Counter(diagnose.SignalProduceRequests)
-	return len(silent) == 1 && silent[0].ID == b.ID && silent[0].Status == diagnose.StatusTimeout && !silent[0].ServesOthers() &&
+	return len(silent) == 1 && silent[0].ID == b.ID && silent[0].Status == diagnose.StatusTimeout && !silent[0].MayServeOthers() &&
 		len(writes.Steps) > 0 && writes.Silent() == 0
 }
 
