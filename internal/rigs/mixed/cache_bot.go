@@ -27,11 +27,7 @@ const logScrapes = `  - job_name: logs
     static_configs: [{targets: [%q], labels: {cluster: %q}}]
 `
 
-// The questions that the rig asks in Slack.
-var (
-	askBroker      = fmt.Sprintf("broker %d", hotBroker)
-	cacheQuestions = []string{askBroker, "group feed-03 logs " + sessionError, sessionError}
-)
+var askBroker = fmt.Sprintf("broker %d", hotBroker)
 
 // askPatience is twice the bot's budget for a diagnosis.
 const askPatience = 20 * time.Second
@@ -79,10 +75,23 @@ func (p *cachePlay) startBot(ctx context.Context, logCounter string) (err error)
 	return p.server.start(ctx, p.cluster, p.options.Oncall)
 }
 
+// listQuestions names a group that exists by now.
+func (p *cachePlay) listQuestions() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	asked := ordersCrowd
+	if _, runs := p.crowds[feedCrowd]; runs {
+		asked = feedCrowd
+	}
+	return []string{askBroker, "group " + asked.topic + "-03 logs " + sessionError, sessionError}
+}
+
 // askEveryMinute puts the questions in turn.
 func (p *cachePlay) askEveryMinute(ctx context.Context) {
 	for turn := 0; sleep(ctx, time.Minute); turn++ {
-		p.askAndRecord(ctx, cacheQuestions[turn%len(cacheQuestions)])
+		questions := p.listQuestions()
+		p.askAndRecord(ctx, questions[turn%len(questions)])
 	}
 }
 

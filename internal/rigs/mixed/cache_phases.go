@@ -93,7 +93,7 @@ func (p *cachePlay) playPhases(ctx context.Context) error {
 		}
 
 		p.waitUntil(ctx, end-lastQuestions)
-		p.askAndRecord(ctx, cacheQuestions...)
+		p.askAndRecord(ctx, p.listQuestions()...)
 		if !p.waitUntil(ctx, end) {
 			return ctx.Err()
 		}
