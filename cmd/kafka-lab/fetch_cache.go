@@ -20,7 +20,7 @@ func fetchCacheCommand() *cobra.Command {
 		Short: "Play restarts, cache thrashing and its fixes on three brokers, and check what Slack shows",
 		Long: `Play a rolling restart, thrashing on one broker, a restart amid it, too small a fix and
 then the one that the bot advises, with Java consumers and 30 s scrapes. It takes
-about 38 minutes, or 44 with --silent. The exit code is 1 if a check is missed.`,
+about 40 minutes, or 44 with --silent. The exit code is 1 if a check is missed.`,
 		Example: "  kafka-lab fetch-cache --version 3.7.2 --oncall ./kafka-oncall --silent",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return playFetchCache(cmd, o) },

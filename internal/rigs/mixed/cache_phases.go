@@ -21,7 +21,7 @@ const (
 	fallbackSlots = 400
 
 	// longDowntime lets the neighbour hold the hot broker's consumers for several scrapes.
-	longDowntime = 75 * time.Second
+	longDowntime Seconds = 75
 	// lastQuestions is the end of each phase, in which all questions are asked.
 	lastQuestions Seconds = 15
 )
@@ -45,7 +45,7 @@ type phase struct {
 	act    func(context.Context) error
 }
 
-// listPhases fits a run into 43 minutes with the silent phase, and into 37 without.
+// listPhases fits a run into 43 minutes with the silent phase, and into 39 without.
 func (p *cachePlay) listPhases() []phase {
 	starting := func(c crowd, clients string) func(context.Context) error {
 		return func(ctx context.Context) error { return p.startCrowd(ctx, c, clients) }
@@ -53,13 +53,14 @@ func (p *cachePlay) listPhases() []phase {
 	rolling := func(slots int) func(context.Context) error {
 		return func(ctx context.Context) error { return p.roll(ctx, slots) }
 	}
-	restarting := func(ctx context.Context) error {
-		return p.restart(ctx, hotBroker, firstSlots, time.Duration(float64(longDowntime)*p.options.Scale))
-	}
 
-	spare := Seconds(120)
+	// Without the silent phase there is time to spare, also for a wave on the neighbour.
+	spare := wave
 	if p.options.Silent {
 		spare = 0
+	}
+	restarting := func(ctx context.Context) error {
+		return p.restart(ctx, hotBroker, firstSlots, p.scale(longDowntime+spare).duration())
 	}
 
 	phases := []phase{
@@ -71,17 +72,19 @@ func (p *cachePlay) listPhases() []phase {
 	}
 	return append(phases,
 		phase{thrashPhase, 450 + spare, starting(feedCrowd, oldClients)},
-		phase{restartPhase, 345, restarting},
+		phase{restartPhase, 345 + spare, restarting},
 		phase{smallFixPhase, 330, rolling(tooFewSlots)},
 		phase{advisedPhase, 525, p.applyAdvice},
 	)
 }
 
+func (p *cachePlay) scale(s Seconds) Seconds { return Seconds(float64(s) * p.options.Scale) }
+
 func (p *cachePlay) playPhases(ctx context.Context) error {
 	var end Seconds
 
 	for _, phase := range p.listPhases() {
-		end += Seconds(float64(phase.length) * p.options.Scale)
+		end += p.scale(phase.length)
 
 		p.note("PHASE: %s, until %d s", phase.name, end)
 		p.mu.Lock()
