@@ -2,7 +2,6 @@ package diagnose
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -31,22 +30,4 @@ func ParseErrorName(typed string) (ErrorName, error) {
 
 	return "", fmt.Errorf("wants %s, %s or %s; for any other error, leave it out",
 		FetchSessionIDNotFound, InvalidFetchSessionEpoch, UnknownMemberID)
-}
-
-// errorCauses leaves out the classes that tell of lost members, which all stand for [UnknownMemberID].
-var errorCauses = map[ErrorName][]Class{
-	FetchSessionIDNotFound: {
-		RestartBurst, CacheThrash, FollowerChurn, MisroutedSessions, LeakingClient, DeadSessionTurnover,
-	},
-	InvalidFetchSessionEpoch: {EpochMismatch},
-	UnknownMemberID:          {StrayCommits, CoordinatorTrouble, GroupMetadataLost, RemovedByAdmin},
-}
-
-// CanComeFrom reports whether a cause of this class can produce the error.
-func (n ErrorName) CanComeFrom(c Class) bool {
-	if n == UnknownMemberID && c.Is(TellsLosses) {
-		return true
-	}
-
-	return slices.Contains(errorCauses[n], c)
 }

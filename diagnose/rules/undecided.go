@@ -100,10 +100,6 @@ func (t tally) hasAnswer(c diagnose.Class, subject string, a diagnose.Answer) bo
 	})
 }
 
-func undecidedFacts(blind bool) []diagnose.Fact {
-	return []diagnose.Fact{diagnose.FactYes("blind", blind)}
-}
-
 // describeUnknownSubject answers a question about a group, topic or broker that the cluster lacks or hides. No rule runs then,
 // since finding nothing would read as health.
 func describeUnknownSubject(f *groups.Membership) (diagnose.Outcome, bool) {
@@ -198,16 +194,6 @@ func describeBlindAnswer(f *groups.Membership, t tally, notQuiet diagnose.Outcom
 	return o
 }
 
-// gap is something that an answer could not read, or that a source which was read does
-// not tell.
-type gap struct {
-	need    diagnose.Need
-	reading diagnose.Reading
-	// words are "broker metrics (no answer in time)", or a sentence.
-	words    string
-	sentence bool
-}
-
 // listGaps lists the sources that the quiet check and the undecided rules lacked.
 func (t tally) listGaps(f *groups.Membership, looked diagnose.Outcome) []gap {
 	out := listGapsOf(f, looked)
@@ -215,73 +201,6 @@ func (t tally) listGaps(f *groups.Membership, looked diagnose.Outcome) []gap {
 		if v.Answer == diagnose.Unknown {
 			out = append(out, listGapsOf(f, v.Outcome)...)
 		}
-	}
-	return out
-}
-
-func listGapsOf(f *groups.Membership, o diagnose.Outcome) []gap {
-	var out []gap
-	for _, n := range o.Blind {
-		if n == diagnose.NeedOffsets && f.NeedReading(n, o.Subject).Known() == diagnose.StatusEmpty {
-			n = diagnose.NeedWatcher // without records, only the watcher knows a group's past
-		}
-		g := gap{need: n, reading: f.NeedReading(n, o.Subject)}
-		switch {
-		case g.reading.OK() && o.Because != "":
-			g.words, g.sentence = o.Because, true
-		case g.reading.Known() == diagnose.StatusSkipped:
-			g.words = n.Words()
-		default:
-			g.words = n.Words() + " (" + g.reading.Known().Words() + ")"
-		}
-		out = append(out, g)
-	}
-	return out
-}
-
-func nameGaps(gaps []gap) []string {
-	var out []string
-	for _, g := range gaps {
-		out = append(out, g.words)
-	}
-	return facts.Unique(out)
-}
-
-// maxGaps bounds those that a sentence names.
-const maxGaps = 2
-
-// describeGaps names the first missing sources in one sentence.
-func describeGaps(gaps []gap) string {
-	var names, said []string
-	for _, g := range gaps {
-		if g.sentence {
-			said = append(said, say.Sentence(say.Upper(g.words)))
-		} else {
-			names = append(names, g.words)
-		}
-	}
-	if names = facts.Unique(names); len(names) == 0 {
-		return said[0]
-	}
-	return "I can't see " + strings.Join(names[:min(len(names), maxGaps)], " or ") + "."
-}
-
-// listGapFacts returns the facts that name the most useful missing source and, if known, how to make it readable.
-func listGapFacts(f *groups.Membership, gaps []gap) []diagnose.Fact {
-	if f.Evidence.Metrics.Known() == diagnose.StatusSkipped {
-		return []diagnose.Fact{diagnose.FactText("lacks", "prometheus")}
-	}
-	i := slices.IndexFunc(gaps, func(g gap) bool { return g.reading.Known() != diagnose.StatusSkipped && !g.reading.Usable() })
-	switch {
-	case len(gaps) == 0:
-		return []diagnose.Fact{diagnose.FactText("unread", "any broker or group")}
-	case i < 0 && gaps[0].need == diagnose.NeedWatcher:
-		return []diagnose.Fact{diagnose.FactText("lacks", "watcher")}
-	}
-	g := gaps[max(i, 0)]
-	out := []diagnose.Fact{diagnose.FactText("unread", g.need.Words())}
-	if g.reading.Hint != "" {
-		out = append(out, diagnose.FactText("hint", strings.TrimSuffix(g.reading.Hint, ".")))
 	}
 	return out
 }

@@ -1,0 +1,92 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/groups"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// gap is something that an answer could not read, or that a source which was read does
+// not tell.
+type gap struct {
+	need    diagnose.Need
+	reading diagnose.Reading
+	// words are "broker metrics (no answer in time)", or a sentence.
+	words    string
+	sentence bool
+}
+
+func listGapsOf(f *groups.Membership, o diagnose.Outcome) []gap {
+	var out []gap
+	for _, n := range o.Blind {
+		if n == diagnose.NeedOffsets && f.NeedReading(n, o.Subject).Known() == diagnose.StatusEmpty {
+			n = diagnose.NeedWatcher // without records, only the watcher knows a group's past
+		}
+		g := gap{need: n, reading: f.NeedReading(n, o.Subject)}
+		switch {
+		case g.reading.OK() && o.Because != "":
+			g.words, g.sentence = o.Because, true
+		case g.reading.Known() == diagnose.StatusSkipped:
+			g.words = n.Words()
+		default:
+			g.words = n.Words() + " (" + g.reading.Known().Words() + ")"
+		}
+		out = append(out, g)
+	}
+	return out
+}
+
+func nameGaps(gaps []gap) []string {
+	var out []string
+	for _, g := range gaps {
+		out = append(out, g.words)
+	}
+	return facts.Unique(out)
+}
+
+// maxGaps bounds those that a sentence names.
+const maxGaps = 2
+
+// describeGaps names the first missing sources in one sentence.
+func describeGaps(gaps []gap) string {
+	var names, said []string
+	for _, g := range gaps {
+		if g.sentence {
+			said = append(said, say.Sentence(say.Upper(g.words)))
+		} else {
+			names = append(names, g.words)
+		}
+	}
+	if names = facts.Unique(names); len(names) == 0 {
+		return said[0]
+	}
+	return "I can't see " + strings.Join(names[:min(len(names), maxGaps)], " or ") + "."
+}
+
+// listGapFacts returns the facts that name the most useful missing source and, if known, how to make it readable.
+func listGapFacts(f *groups.Membership, gaps []gap) []diagnose.Fact {
+	if f.Evidence.Metrics.Known() == diagnose.StatusSkipped {
+		return []diagnose.Fact{diagnose.FactText("lacks", "prometheus")}
+	}
+	i := slices.IndexFunc(gaps, func(g gap) bool { return g.reading.Known() != diagnose.StatusSkipped && !g.reading.Usable() })
+	switch {
+	case len(gaps) == 0:
+		return []diagnose.Fact{diagnose.FactText("unread", "any broker or group")}
+	case i < 0 && gaps[0].need == diagnose.NeedWatcher:
+		return []diagnose.Fact{diagnose.FactText("lacks", "watcher")}
+	}
+	g := gaps[max(i, 0)]
+	out := []diagnose.Fact{diagnose.FactText("unread", g.need.Words())}
+	if g.reading.Hint != "" {
+		out = append(out, diagnose.FactText("hint", strings.TrimSuffix(g.reading.Hint, ".")))
+	}
+	return out
+}
+
+func undecidedFacts(blind bool) []diagnose.Fact {
+	return []diagnose.Fact{diagnose.FactYes("blind", blind)}
+}
