@@ -43,10 +43,11 @@ func newThrashingSite(t *testing.T) *compatSite {
 	return site
 }
 
-// thrashingMetrics is a Prometheus with a wave of evictions and errors every two minutes.
+// thrashingMetrics is a Prometheus with a wave of evictions and errors every two minutes. Half of its
+// samples lie ahead, so that they don't go stale on a slow machine.
 func thrashingMetrics(t *testing.T) http.Handler {
-	const scrapes, scrapesAWave, interval = 80, 8, 15 * time.Second
-	began := time.Now().Add(-scrapes * interval)
+	const scrapes, scrapesAWave, interval = 160, 8, 15 * time.Second
+	began := time.Now().Add(-scrapes / 2 * interval)
 
 	var text strings.Builder
 	add := func(name, labels string, value func(scrape int) int) {
