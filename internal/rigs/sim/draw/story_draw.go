@@ -40,10 +40,7 @@ func NewStory(seed uint64) Story {
 	plot()
 
 	if a.chance(0.4) {
-		a.add(StoryEvent{
-			Kind: Redeploy, Group: pick(a.dice, spreadGroup, nameFeed(a.hot)),
-			At: a.drawMinute(5, 22), Lasts: a.duration(time.Minute, 3*time.Minute),
-		})
+		a.addDeploy()
 	}
 	slices.SortStableFunc(a.Events, func(x, y StoryEvent) int { return cmp.Compare(x.At, y.At) })
 
@@ -112,6 +109,19 @@ func (a *author) addRoll(at time.Duration, slots int) {
 		a.add(restart)
 		at = restart.End() + pause
 	}
+}
+
+// addDeploy redeploys a group of the hot broker. It spares one that has grown, whose many losses are costly to diagnose.
+func (a *author) addDeploy() {
+	groups := []string{spreadGroup, nameFeed(a.hot)}
+	for _, e := range a.Events {
+		groups = slices.DeleteFunc(groups, func(name string) bool { return e.Kind == Growth && e.Group == name })
+	}
+
+	a.add(StoryEvent{
+		Kind: Redeploy, Group: pick(a.dice, groups...),
+		At: a.drawMinute(5, 22), Lasts: a.duration(time.Minute, 3*time.Minute),
+	})
 }
 
 func (a *author) drawRoll() {

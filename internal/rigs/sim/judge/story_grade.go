@@ -23,6 +23,7 @@ const (
 	classLeak      class = "leaking-client"
 	classFollowers class = "follower-churn"
 	classMisrouted class = "misrouted-sessions"
+	classDeploy    class = "rolling-deploy"
 	classEpoch     class = "epoch-mismatch"
 )
 
@@ -266,7 +267,7 @@ func (h *storyHearing) gradeHarmless(c card, s situation) judgement {
 		return isRight
 	case isUnexplained && s.way != draw.ByBroker:
 		return unsureAs("the errors aren't explained")
-	case c.class == classNearLimit || c.class == classTurnover:
+	case c.class == classNearLimit || c.class == classTurnover || c.class == classDeploy:
 		return isRight
 	default:
 		return h.gradeOtherCause(c, s)
@@ -309,7 +310,7 @@ func (h *storyHearing) isTrueOf(c card, brokers []int32, s situation) bool {
 		return had(func(s truth.CacheSecond) bool { return s.FollowerEvictions > 0 })
 	case classLeak:
 		return had(func(s truth.CacheSecond) bool { return s.HasLeak })
-	case "rolling-deploy", "process-replaced":
+	case classDeploy, "process-replaced":
 		return slices.ContainsFunc(h.Events, func(e draw.StoryEvent) bool {
 			return e.Kind == draw.Redeploy && e.At <= s.at && s.at <= e.End()+within
 		})
