@@ -65,7 +65,7 @@ func addOpenIncidents(m *Message, v View) {
 	// The cause of a named error yields its headline and its step only to an outage of the subject.
 	namesCause := v.Diagnosis.ErrorName.CanComeFrom(f.Class) && Urgency(f) != diagnose.NothingToDo
 	isOutage := isOwn && worst.Urgency == diagnose.ActNow
-	worse := worst.Urgency.Exceeds(own.urgency()) && (isOutage || !namesCause)
+	worse := worst.Urgency.Exceeds(own.urgency()) && (isOutage || !namesCause) && !isOthersCache(v, worst)
 
 	switch {
 	case isOwn && worse, isSame && worst.Urgency == own.urgency():
@@ -87,6 +87,14 @@ func addOpenIncidents(m *Message, v View) {
 		m.Summary = append(append(m.Summary, Span{Text: " "}), list...)
 	}
 	m.Text = oneLine(v, *m)
+}
+
+// isOthersCache reports whether a broker was asked about, and the card that names it is open for another broker's cache.
+func isOthersCache(v View, x OpenIncident) bool {
+	if v.Target.Broker == nil || x.card == nil {
+		return false
+	}
+	return x.card.class.Is(diagnose.FullCache) && x.card.subject != about(v, diagnose.Finding{})
 }
 
 // describeEnded lists incidents by the titles of their cards, which say whether to follow up.

@@ -106,9 +106,9 @@ func outweighsCause(f *facts.Facts, other, cause diagnose.Finding) bool {
 // troublesSubject reports whether a finding is about what was asked about, or about what that depends on.
 func troublesSubject(f *facts.Facts, finding diagnose.Finding) bool {
 	switch {
-	case finding.Aside:
+	case finding.Aside, finding.Class == diagnose.CacheNearLimit: // the latter has hurt nobody yet
 		return false
-	case finding.Subject == f.TargetSubject():
+	case finding.Subject == f.TargetSubject(), finding.Class.Is(diagnose.FullCache): // only the caches that it uses are judged
 		return true
 	case subjects.Parse(finding.Subject).Kind == subjects.Group:
 		return false

@@ -87,14 +87,18 @@ func listEvictionClues(b *facts.Broker, c cache) []cacheClue {
 	hardlyInUse := len(c.evictions) > 0 && errors.Known && !inUse
 	hurtsMany := c.isTooSmall() && !c.isFew(c.errors)
 
+	// Every full cache evicts some consumers when a follower comes back.
+	onlyFollowers := findExplainingRestarts(b, c) != nil
+	isSilent := c.isCalm() || onlyFollowers && !c.isTooSmall()
+
 	return []cacheClue{
 		excludes(b.Capacity == 0, "the cache holds no session at all ("+say.Count(b.SlotCount)+" slots)", thrash, saturated, nearLimit, dead, churn, leak),
 		excludes(early && hasRoom(b, c), describeRoom(c), thrash),
 		excludes(evictions.NoStep(c.from), "0 evictions in "+c.describeWatchedSpan(b, diagnose.SignalEvictions), listEvictingClasses(b, c)...),
 		excludes(len(c.errors) == 0 && errors.Covers(c.from), "no "+notFound+" in "+c.describeWatchedSpan(b, diagnose.SignalErrors70)+", restarts aside", thrash),
-		excludes(c.isCalm() && refusesClients(b, c), "only "+counts+" in "+c.span(), thrash, dead, churn),
+		excludes(isSilent && refusesClients(b, c), "only "+counts+" in "+c.span(), thrash, dead, churn),
 		excludes(!c.isCalm(), notSilent, nearLimit),
-		excludes(!c.isCalm() && !c.isTooSmall(), notSilent, saturated),
+		excludes(!isSilent && !c.isTooSmall(), notSilent, saturated),
 		excludes(hardlyInUse && !hurtsMany, counts+": the evicted sessions were not in use", thrash),
 		excludes(inUse, counts+": sessions in use are evicted", dead, leak),
 	}
