@@ -120,9 +120,14 @@ func (t *Timeline) RatesSinceRebalance() (written, read float64, ok bool) {
 // findOwnersCommit is the last commit before a moment to any partition of a member. Of a busy
 // group the evidence keeps one partition of each request only.
 func findOwnersCommit(g *diagnose.Group, owner string, before time.Time) time.Time {
-	return findLastCommit(g, before, func(x diagnose.TopicPartition) bool {
-		return slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner == owner && p.TopicPartition == x })
-	})
+	var owned []diagnose.TopicPartition
+	for i := range g.Progress.Partitions {
+		if p := &g.Progress.Partitions[i]; p.Owner == owner {
+			owned = append(owned, p.TopicPartition)
+		}
+	}
+
+	return findLastCommit(g, before, func(x diagnose.TopicPartition) bool { return slices.Contains(owned, x) })
 }
 
 func findLastCommit(g *diagnose.Group, before time.Time, fits func(diagnose.TopicPartition) bool) time.Time {

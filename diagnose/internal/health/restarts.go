@@ -41,7 +41,12 @@ type RestartLoop struct {
 func RestartLoops(f *facts.Facts) map[int32]RestartLoop {
 	loops := map[int32]RestartLoop{}
 	consider := func(id int32, restarts []time.Time, cite func(times string) diagnose.Citation) {
-		if restarts = FindRestartLoop(restarts, f.At()); len(restarts) > len(loops[id].Restarts) {
+		restarts = FindRestartLoop(restarts, f.At())
+		if restarts == nil || isMostlyRolls(restarts, listOthersRestarts(f, id)) {
+			return
+		}
+
+		if len(restarts) > len(loops[id].Restarts) {
 			times := fmt.Sprintf("%d times from %s to %s", len(restarts), say.Clock(restarts[0]), say.Clock(restarts[len(restarts)-1]))
 			loops[id] = RestartLoop{id, restarts, cite(times), hasStartedSince(f.Broker(id), restarts[0].Add(-RestartTime))}
 		}
@@ -59,6 +64,43 @@ func RestartLoops(f *facts.Facts) map[int32]RestartLoop {
 		})
 	}
 	return loops
+}
+
+// listOthersRestarts returns, for each other broker, when either source saw it start or come back.
+func listOthersRestarts(f *facts.Facts, id int32) map[int32][]time.Time {
+	others := map[int32][]time.Time{}
+	for _, b := range f.Brokers {
+		others[b.ID] = slices.Clone(b.Scrapes.Starts)
+	}
+	for _, returns := range f.Evidence.Basics.Returns {
+		others[returns.Broker] = append(others[returns.Broker], returns.At...)
+	}
+
+	delete(others, id)
+	return others
+}
+
+// isMostlyRolls reports whether too few restarts for a loop are left without those after which every other broker took
+// its turn, as when somebody restarts a broker and then rolls a setting out twice. If that holds after each of them,
+// all brokers keep restarting.
+func isMostlyRolls(restarts []time.Time, others map[int32][]time.Time) bool {
+	rolls := 0
+	for i := 1; i < len(restarts); i++ {
+		if haveAllRestarted(others, restarts[i-1], restarts[i]) {
+			rolls++
+		}
+	}
+	return rolls < len(restarts)-1 && len(restarts)-rolls < loopRestarts
+}
+
+func haveAllRestarted(brokers map[int32][]time.Time, after, before time.Time) bool {
+	isBetween := func(at time.Time) bool { return at.After(after) && at.Before(before) }
+	for _, restarts := range brokers {
+		if !slices.ContainsFunc(restarts, isBetween) {
+			return false
+		}
+	}
+	return len(brokers) > 0
 }
 
 func hasStartedSince(b *facts.Broker, since time.Time) diagnose.Answer {

@@ -26,3 +26,27 @@ func TestFindRestartLoop(t *testing.T) {
 		}
 	}
 }
+
+func TestRollsAreNoLoop(t *testing.T) {
+	at := func(minutes ...int) []time.Time {
+		var times []time.Time
+		for _, m := range minutes {
+			times = append(times, time.Unix(int64(m)*60, 0))
+		}
+		return times
+	}
+
+	for name, c := range map[string]struct {
+		own, second, third []time.Time
+		want               bool
+	}{
+		"a restart, a roll, and the start of another": {at(0, 5, 11), at(6), at(7), true},
+		"only one other broker followed":              {at(0, 5, 11), at(6), nil, false},
+		"three restarts beside a roll":                {at(0, 3, 5, 11), at(6), at(7), false},
+		"all brokers keep restarting":                 {at(0, 5, 10), at(1, 6), at(2, 7), false},
+	} {
+		if got := isMostlyRolls(c.own, map[int32][]time.Time{2: c.second, 3: c.third}); got != c.want {
+			t.Errorf("%s: taken for rolls: %v", name, got)
+		}
+	}
+}

@@ -59,6 +59,10 @@ func measureSpan(b *facts.Broker, from, to time.Time) cache {
 		evictions: b.Counter(diagnose.SignalEvictions).Within(from, to),
 	}
 
+	if c.sessions < 0 && isRefilling(b) && len(b.Gauge(diagnose.SignalSessions)) > 0 {
+		c.sessions = 0 // the exporter answers before the broker has made its cache
+	}
+
 	// Without the census of libraries, the count may be of consumers that use no sessions.
 	c.willOverflow = isRefilling(b) && c.isTooSmall() && b.SoftwareReading.Usable()
 	return c
