@@ -168,7 +168,8 @@ func (w *world) populate() {
 func (w *world) followers(ms int64) {
 	for range w.Followers.Threads {
 		w.at(ms+w.random.Int64N(500), &actor{
-			Clients: Clients{Partitions: max(1, w.Followers.Partitions), EveryMS: 500}, Client: Client{IsFollower: true}, left: -1, untilMS: w.nextReturn(ms),
+			Clients: Clients{Partitions: max(1, w.Followers.Partitions), EveryMS: 500},
+			Client:  Client{IsFollower: true}, left: -1, untilMS: w.nextReturn(ms),
 		})
 	}
 }

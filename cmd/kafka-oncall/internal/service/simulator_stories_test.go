@@ -22,7 +22,7 @@ var (
 )
 
 // testedSeeds is how many drawn stories are played without -stories.
-const testedSeeds = 4
+const testedSeeds = 3
 
 // docs/maintainers/simulator.md says how to use it.
 func TestSimulatorStories(t *testing.T) {

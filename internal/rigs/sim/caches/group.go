@@ -136,7 +136,9 @@ func (g *group) commit(at time.Duration) {
 	for i := range g.trace.Partitions {
 		partition := &g.trace.Partitions[i]
 		partition.Commits = append(partition.Commits, trace.Commit{At: at, Offset: offset})
-		g.trace.Records = append(g.trace.Records, trace.Record{At: at, Kind: trace.OffsetCommit, Partition: int32(i), Offset: offset})
+
+		record := trace.Record{At: at, Kind: trace.OffsetCommit, Partition: int32(i), Offset: offset}
+		g.trace.Records = append(g.trace.Records, record)
 	}
 }
 

@@ -166,7 +166,10 @@ func (a *author) drawOverflow() {
 
 	if a.chance(0.3) {
 		a.Plot += ", beside short-lived or leaking clients"
-		a.add(StoryEvent{Kind: pick(a.dice, ShortLived, Leak), Broker: a.hot, At: a.drawMinute(1, 15), Count: a.drawShare(0.1, 0.4)})
+		a.add(StoryEvent{
+			Kind: pick(a.dice, ShortLived, Leak), Broker: a.hot,
+			At: a.drawMinute(1, 15), Count: a.drawShare(0.1, 0.4),
+		})
 	}
 }
 
