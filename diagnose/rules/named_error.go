@@ -56,6 +56,10 @@ func isCauseOfError(f *facts.Facts, finding diagnose.Finding) bool {
 		}
 	}
 
+	if finding.Class == diagnose.CacheSaturated {
+		_, hasEvicted := finding.Fact("errors")
+		return hasEvicted && name == diagnose.FetchSessionIDNotFound
+	}
 	if finding.Class == diagnose.Undecided {
 		return slices.ContainsFunc(finding.Alternatives, func(a diagnose.Alternative) bool {
 			return name.CanComeFrom(a.Class)

@@ -25,7 +25,9 @@ func cacheSaturatedRule() facts.Rule {
 		},
 		Source:   "KIP-227; measured: 83 clients on 64 slots gave 0 evictions, 0 errors and 23 % full fetches (22.9 % by request size)",
 		Explains: []diagnose.Class{diagnose.CacheNearLimit},
-		Provides: cacheFacts(),
+		Provides: append(cacheFacts(),
+			diagnose.FactSpec{Name: "errors", Unit: diagnose.UnitCount, Meaning: "errors 70 of the few clients that were evicted, if any were", Optional: true},
+		),
 	}, Judge: judgePresentCaches(diagnose.CacheSaturated, describeSaturation)}
 }
 
@@ -39,6 +41,11 @@ func describeSaturation(b *facts.Broker, c cache) diagnose.Outcome {
 		Citations: append(citeCache(b, c), citeCalm(b, c)...),
 		Facts:     cacheFactValues(b, c),
 	}
+	if errors := facts.Total(c.errors); errors > countErrorsWithoutEviction(b, c.errors) {
+		o.Summary = "New clients get no session, and " + say.Count(errors) + " lost theirs. They keep reading, but their full fetches cost CPU and network."
+		o.Facts = append(o.Facts, diagnose.FactCount("errors", errors))
+	}
+
 	switch {
 	case !c.isFull(b.Facts.Limits):
 		o.Headline = fmt.Sprintf("Broker %d's fetch session cache is too small", b.ID)

@@ -120,13 +120,10 @@ func (h *storyHearing) checkCards(alerts []Firing) {
 	}
 }
 
-// listAlerted returns the brokers that a card is due for. Thrashing needs its card even after its alert has ended.
+// listAlerted returns the brokers that a card is due for. A cache that is too small needs its card even after its alert has ended.
 func (h *storyHearing) listAlerted(alerts []Firing, at time.Duration) []int32 {
 	return slices.DeleteFunc(listBrokers(), func(broker int32) bool {
-		since := at
-		if cache := h.Caches[broker]; cache.CountWaves(at) > 0 {
-			since -= cache.MeasureRun(at, truth.CacheSecond.IsTooSmall)
-		}
+		since := at - h.Caches[broker].MeasureRun(at, truth.CacheSecond.IsTooSmall)
 
 		return !slices.ContainsFunc(alerts, func(a Firing) bool {
 			return slices.Contains(h.findSubject(a.Broker, a.Group), broker) && a.From+cardDelay <= at && a.To >= since
