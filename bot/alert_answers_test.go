@@ -145,6 +145,34 @@ func TestAlertThatNamesTheErrorFollowsTheBrokersTrouble(t *testing.T) {
 	}
 }
 
+func TestFirstGroupsBrokerDoesNotAnswerForOtherGroups(t *testing.T) {
+	in(t, func(t *testing.T) {
+		const summary = "Consumers log FETCH_SESSION_ID_NOT_FOUND"
+		broker1Restarted := findingOn(diagnose.RestartBurst, "broker 1", "Broker 1 restarted")
+
+		r := newRig(t)
+		r.oracle.change(func(o *oracle) {
+			o.keepsSubjects = true
+			o.say = func(_ context.Context, asked diagnose.Request) (diagnose.Diagnosis, error) {
+				if asked.Target.Group == "feed-01" {
+					return answerWith(asked, []diagnose.Finding{broker1Restarted}), nil
+				}
+				return answerWith(asked, []diagnose.Finding{broker3Thrashes, broker1Restarted}), nil
+			}
+		})
+		r.start()
+		defer r.stop()
+
+		r.post(webhook(
+			logAlert(summary, map[string]string{"consumergroup": "feed-01"}),
+			logAlert(summary, map[string]string{"consumergroup": "feed-03"}),
+		))
+		pass(2 * time.Minute)
+
+		r.wantCard("🟡 Broker 3's fetch session cache is thrashing")
+	})
+}
+
 func TestUnexplainedAlertHidesNoFinding(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)

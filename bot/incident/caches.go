@@ -39,27 +39,39 @@ func (s *State) outgrowsRestart(f diagnose.Finding) bool {
 	return s.isAlerting() && !s.hasFiring(func(a Alert) bool { return canExplain(f, a) })
 }
 
-// adoptBrokers gives the card to the brokers, where its groups only log the errors of a cache in trouble. A group's
-// health shows neither that trouble nor its end. It reports whether it has.
+func isGroupsFetchError(a Alert) bool { return a.Subject.isGroup() && a.CountsFetchErrors() }
+
+// onlyLogsFetchErrors reports whether the card is a group's, and nothing but fetch session errors is known against it.
+func (s *State) onlyLogsFetchErrors() bool {
+	isOtherAlert := func(a Alert) bool { return a.Subject.isGroup() && !a.CountsFetchErrors() }
+	return s.Lead.isGroup() && !s.Ailed() && slices.ContainsFunc(s.Alerts, isGroupsFetchError) && !s.hasFiring(isOtherAlert)
+}
+
+// hasFetchErrorsOfSeveralGroups reports whether other groups log such errors too. They may fetch from other brokers,
+// which a diagnosis of the lead wouldn't read.
+func (s *State) hasFetchErrorsOfSeveralGroups() bool {
+	isOtherGroups := func(a Alert) bool { return isGroupsFetchError(a) && a.Subject != s.Lead }
+	return s.onlyLogsFetchErrors() && slices.ContainsFunc(s.Alerts, isOtherGroups)
+}
+
+// adoptBrokers gives the card to the brokers, where its groups only log the errors of a cache in trouble, or several
+// groups log them. A group's health shows neither that trouble nor its end. It reports whether it has.
 func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 	s := &m.s
 	f := d.Primary()
-	isGroupsError := func(a Alert) bool { return a.Subject.isGroup() && a.CountsFetchErrors() }
-	isOtherAlert := func(a Alert) bool { return a.Subject.isGroup() && !a.CountsFetchErrors() }
-
-	onlyLogsErrors := slices.ContainsFunc(s.Alerts, isGroupsError) && !s.hasFiring(isOtherAlert) && !s.Ailed()
-	if !s.Lead.isGroup() || !isFetchSessionTrouble(f) || !onlyLogsErrors {
+	ofSeveralGroups := s.hasFetchErrorsOfSeveralGroups()
+	ofCacheInTrouble := s.onlyLogsFetchErrors() && isFetchSessionTrouble(f)
+	if !ofSeveralGroups && !ofCacheInTrouble {
 		return false
 	}
 
 	about := Subject{SubjectBroker, subjects.Parse(f.Subject).Name}
-	hasOtherGroup := slices.ContainsFunc(s.Alerts, func(a Alert) bool { return isGroupsError(a) && a.Subject != s.Lead })
-	if hasOtherGroup || len(s.BrokerFindings) > 1 {
+	if ofSeveralGroups || len(s.BrokerFindings) > 1 {
 		about = Subject{Kind: SubjectCluster}
 	}
 
 	for i, a := range s.Alerts {
-		if isGroupsError(a) {
+		if isGroupsFetchError(a) {
 			s.Joined = appendNew(s.Joined, a.Subject)
 			s.Alerts[i].Subject = about
 		}
@@ -119,8 +131,17 @@ func listIdleBrokers(d diagnose.Diagnosis, t Traits) (idle []string) {
 
 // IsRefillingCache reports whether the card's full cache may only look better because a restart has emptied it.
 func (s State) IsRefillingCache() bool {
-	wasRestarted := s.LeadStanding().Traits.LastStart.After(s.Since)
-	return s.cause().Class.Is(diagnose.FullCache) && wasRestarted && !s.Fix.ChangesSetting()
+	return s.mayBeEmptiedByRestart(s.LeadStanding()) && !s.Fix.ChangesSetting()
+}
+
+// mayBeEmptiedByRestart reports whether a broker has restarted during the card's full cache, and no diagnosis has yet
+// measured that the trouble has ended.
+func (s *State) mayBeEmptiedByRestart(x Standing) bool {
+	was := s.cause()
+	hasEnded := slices.ContainsFunc(s.BrokerFindings, func(f diagnose.Finding) bool {
+		return f.Subject == was.Subject && f.Class.Is(diagnose.FullCache) && f.IsOver()
+	})
+	return was.Class.Is(diagnose.FullCache) && x.Traits.LastStart.After(s.Since) && !hasEnded
 }
 
 // noteBrokerFindings keeps one finding for each broker that has restarted, or whose cache has or had trouble.

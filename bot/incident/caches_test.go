@@ -102,6 +102,19 @@ func TestCacheOfABrokerWithoutLeadersIsNotBetter(t *testing.T) {
 	w.wantFullCache("broker 3")
 }
 
+func TestCacheThatWasMeasuredToHaveRecoveredWaitsNoLonger(t *testing.T) {
+	w := newThrashingWorld(t)
+	w.restartBroker(2)
+	w.pass(5 * m)
+
+	w.setFindings(thrashed("broker 3"))
+	w.pass(3 * m)
+
+	if w.s.IsAiling() {
+		t.Errorf("the card is still open for %s", w.s.cause().Class)
+	}
+}
+
 func TestEndedTroubleOfANeighbourHidesNoFullCache(t *testing.T) {
 	w := newThrashingWorld(t)
 

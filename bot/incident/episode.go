@@ -66,7 +66,7 @@ func (m *move) isStillUnwell(x Standing) bool {
 	switch {
 	case m.s.Flapping && !x.Retired:
 		calm = relapseWithin
-	case m.s.cause().Class.Is(diagnose.FullCache) && (x.Traits.LastStart.After(m.s.Since) || m.s.Fix.isPending()):
+	case m.s.mayBeEmptiedByRestart(x), m.s.cause().Class.Is(diagnose.FullCache) && m.s.Fix.isPending():
 		calm = diagnose.CachePeriod // a restart empties the cache and its counters, and so looks like a fix
 	case m.s.Relapses > 0 && m.s.cause().Class.Is(diagnose.ProcessDied) && x.Course.Period == 0 && !x.Course.Urgent:
 		calm = diagnose.EvictionPeriod // only a third crash shows a loop

@@ -12,6 +12,10 @@ import (
 // lost members, because no alert names one.
 func (s State) Target() (t diagnose.Target, scan bool) {
 	t.Cluster = s.Cluster
+	if s.hasFetchErrorsOfSeveralGroups() {
+		return t, false
+	}
+
 	subjects, topics := s.listAlertSubjects()
 	if !s.Lead.isGroup() && s.haveBrokersAiled() { // only a diagnosis of brokers sees their trouble end, or come back
 		subjects = slices.DeleteFunc(slices.Clone(subjects), Subject.isGroup)

@@ -188,6 +188,21 @@ func TestNeighbourThatLedOtherPartitions(t *testing.T) {
 	}
 }
 
+func TestEpisodeKeepsItsCauseWhileItLeavesTheWindow(t *testing.T) {
+	b := neighbour(12 * time.Minute)
+	b.Events = map[diagnose.Signal][]synthetic.Event{
+		errors70:  append(slices.Clone(b.Events[errors70]), synthetic.Event{At: synthetic.Ago(9 * time.Minute), N: 2}),
+		evictions: append(slices.Clone(b.Events[evictions]), synthetic.Event{At: synthetic.Ago(9 * time.Minute), N: 12}),
+	}
+	tookOver := func(b *diagnose.Broker) { leadMore(b, 12*time.Minute, 9*time.Minute) }
+
+	f := askAbout(tookOver, synthetic.Stable(1), b).Primary()
+
+	if f.Class != diagnose.CacheThrash || !f.IsOver() {
+		t.Errorf("%s: %s", f.Class, f.Headline)
+	}
+}
+
 func TestLargerThrashingLeads(t *testing.T) {
 	smaller := thrashing(30*time.Second, 5)
 	smaller.Id = 2

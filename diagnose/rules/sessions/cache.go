@@ -33,13 +33,15 @@ func measureCache(b *facts.Broker) cache {
 	if last.over {
 		return measureSpan(b, facts.Latest(last.end(), b.Start), b.Facts.At())
 	}
+
+	from := facts.Latest(last.from, b.Facts.CacheFrom())
 	if outlastsRestart(b, last) {
-		c := measureSpan(b, last.from, b.Facts.At())
+		c := measureSpan(b, from, b.Facts.At())
 		c.willOverflow = isRefilling(b)
 		return c
 	}
 
-	c := measureSpan(b, facts.Latest(last.from, b.Start), b.Facts.At())
+	c := measureSpan(b, facts.Latest(from, b.Start), b.Facts.At())
 	if len(c.errors) > 0 || !countsErrors(b) {
 		c.takeover = last.takeover
 	}

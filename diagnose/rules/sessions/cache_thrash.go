@@ -58,7 +58,7 @@ const (
 func judgeThrashing(b *facts.Broker) diagnose.Outcome {
 	last := findLastEpisode(b)
 	if last.over {
-		past := measureSpan(b, last.from, last.end())
+		past := measureSpan(b, facts.Latest(last.from, last.steps[0].From.Add(-b.Facts.Wave())), last.end())
 		past.takeover = last.takeover
 		if wasThrashing(b, past) {
 			return describePastThrashing(b, past)

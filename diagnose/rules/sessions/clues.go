@@ -97,6 +97,7 @@ func listEvictionClues(b *facts.Broker, c cache) []cacheClue {
 		excludes(evictions.NoStep(c.from), "0 evictions in "+c.describeWatchedSpan(b, diagnose.SignalEvictions), listEvictingClasses(b, c)...),
 		excludes(len(c.errors) == 0 && errors.Covers(c.from), "no "+notFound+" in "+c.describeWatchedSpan(b, diagnose.SignalErrors70)+", restarts aside", thrash),
 		excludes(isSilent && refusesClients(b, c), "only "+counts+" in "+c.span(), thrash, dead, churn),
+		excludes(c.takeover != nil && (c.isCalm() || onlyFollowers), "only "+counts+" while it led another broker's partitions", thrash),
 		excludes(!c.isCalm(), notSilent, nearLimit),
 		excludes(!isSilent && !c.isTooSmall(), notSilent, saturated),
 		excludes(hardlyInUse && !hurtsMany, counts+": the evicted sessions were not in use", thrash),

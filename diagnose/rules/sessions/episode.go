@@ -14,7 +14,7 @@ import (
 type episode struct {
 	// steps are the errors, or the evictions of a broker whose errors aren't exported.
 	steps []facts.Step
-	// from is the end of the episode before it, or else the start of the window.
+	// from is the end of the episode before it, and zero without one.
 	from time.Time
 	// takeover is set if the errors came with other brokers' partitions, and the broker's own consumers fit.
 	takeover *takeover
@@ -22,14 +22,14 @@ type episode struct {
 	over bool
 }
 
-// findLastEpisode returns the window's last episode.
+// findLastEpisode returns the last episode that reaches into the window. Its beginning may be older, and tells its cause.
 func findLastEpisode(b *facts.Broker) episode {
-	last := episode{from: b.Facts.CacheFrom(), steps: listSustainedErrors(b)}
+	last := episode{steps: listSustainedErrors(b)}
 	if !countsErrors(b) {
-		last.steps = b.Counter(diagnose.SignalEvictions).Within(last.from, b.Facts.At())
+		last.steps = b.Counter(diagnose.SignalEvictions).Within(time.Time{}, b.Facts.At())
 	}
-	if len(last.steps) == 0 {
-		return last
+	if len(last.steps) == 0 || !last.end().After(b.Facts.CacheFrom()) {
+		return episode{}
 	}
 
 	for i := len(last.steps) - 1; i > 0; i-- {

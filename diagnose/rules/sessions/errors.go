@@ -11,10 +11,10 @@ import (
 // A client gets FETCH_SESSION_ID_NOT_FOUND once for each session that it has lost. This file tells what the session
 // was lost to: an eviction, the broker's restart, or nothing that can be seen.
 
-// listSustainedErrors returns the window's errors that no restart explains. A restart gives a client one error at most,
-// so if there are more it explains none.
+// listSustainedErrors returns the errors that no restart explains, as far back as the samples reach. A restart gives a
+// client one error at most, so if there are more it explains none.
 func listSustainedErrors(b *facts.Broker) []facts.Step {
-	all := b.Counter(diagnose.SignalErrors70).Within(b.Facts.CacheFrom(), b.Facts.At())
+	all := b.Counter(diagnose.SignalErrors70).Within(time.Time{}, b.Facts.At())
 	if _, many := hasMoreErrorsThanClients(b); many {
 		return all
 	}

@@ -43,6 +43,8 @@ func listLostSessionSymptoms(b *facts.Broker) []facts.Symptom {
 		if hasEnded {
 			errors = newSymptom(b, diagnose.SignalErrors70, countInWords(last.steps, notFound)+" that no restart explains until "+say.Clock(last.end())+", and none since")
 			errors.Odd = fmt.Sprintf("Clients of broker %d got fetch session errors; I can't tell why", b.ID)
+			errors.Urgency = diagnose.NothingToDo
+			errors.Facts = []diagnose.Fact{diagnose.FactYes("over", true)}
 		}
 		errors.Decides = "whether one address leads to several brokers"
 		errors.By = []diagnose.Class{diagnose.RestartBurst, dead, saturated, nearLimit}
