@@ -41,17 +41,22 @@ func (s *State) outgrowsRestart(f diagnose.Finding) bool {
 
 func isGroupsFetchError(a Alert) bool { return a.Subject.isGroup() && a.CountsFetchErrors() }
 
-// onlyLogsFetchErrors reports whether the card is a group's, and nothing but fetch session errors is known against it.
+// onlyLogsFetchErrors reports whether the card has groups, and nothing but fetch session errors is known against them.
 func (s *State) onlyLogsFetchErrors() bool {
 	isOtherAlert := func(a Alert) bool { return a.Subject.isGroup() && !a.CountsFetchErrors() }
-	return s.Lead.isGroup() && !s.Ailed() && slices.ContainsFunc(s.Alerts, isGroupsFetchError) && !s.hasFiring(isOtherAlert)
+	return !s.Ailed() && slices.ContainsFunc(s.Alerts, isGroupsFetchError) && !s.hasFiring(isOtherAlert)
 }
 
-// hasFetchErrorsOfSeveralGroups reports whether other groups log such errors too. They may fetch from other brokers,
-// which a diagnosis of the lead wouldn't read.
+// hasFetchErrorsOfSeveralGroups reports whether the card is about such errors of more than one group. They may fetch from
+// different brokers, and a diagnosis of one of them reads only its own.
 func (s *State) hasFetchErrorsOfSeveralGroups() bool {
-	isOtherGroups := func(a Alert) bool { return isGroupsFetchError(a) && a.Subject != s.Lead }
-	return s.onlyLogsFetchErrors() && slices.ContainsFunc(s.Alerts, isOtherGroups)
+	var groups []Subject
+	for _, a := range s.Alerts {
+		if isGroupsFetchError(a) {
+			groups = appendNew(groups, a.Subject)
+		}
+	}
+	return len(groups) > 1 && s.Kind == KindFetch && s.onlyLogsFetchErrors()
 }
 
 // adoptBrokers gives the card to the brokers, where its groups only log the errors of a cache in trouble, or several
@@ -60,7 +65,7 @@ func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 	s := &m.s
 	f := d.Primary()
 	ofSeveralGroups := s.hasFetchErrorsOfSeveralGroups()
-	ofCacheInTrouble := s.onlyLogsFetchErrors() && isFetchSessionTrouble(f)
+	ofCacheInTrouble := s.Lead.isGroup() && s.onlyLogsFetchErrors() && isFetchSessionTrouble(f)
 	if !ofSeveralGroups && !ofCacheInTrouble {
 		return false
 	}
