@@ -57,8 +57,8 @@ func describeCourse(st incident.State) playbooks.Course {
 	}
 	if back, all, ok := st.RollingRestart(); ok {
 		c.BrokersBack, c.Brokers = back, all
-		c.BrokersOffline = lead.Traits.Offline
 	}
+	c.BrokersOffline = lead.Traits.Offline
 	c.BrokerFindings = st.BrokerFindings
 	for _, a := range st.ListUnexplainedAlerts() {
 		c.UnexplainedAlerts = append(c.UnexplainedAlerts, a.Name)

@@ -26,7 +26,7 @@ func tellRollingRestart(m *Message, v View) {
 	switch {
 	case v.Phase == PhaseResolved && trouble >= 0:
 		urgency.words = "Over"
-		summary = "Not all FETCH_SESSION_ID_NOT_FOUND errors came from it."
+		summary = "Its own errors were harmless. It doesn't explain this: " + sentence(nameFinding(c.BrokerFindings[trouble]))
 	case v.Phase == PhaseResolved:
 		urgency.words = "Over"
 		summary = "The FETCH_SESSION_ID_NOT_FOUND errors came from it, and were harmless."
@@ -53,12 +53,15 @@ func (c Course) describeRoll() string {
 	if len(c.BrokersOffline) == 0 {
 		return restarted + ", and all are up"
 	}
+	return restarted + ", and " + c.describeOffline()
+}
 
+func (c Course) describeOffline() string {
 	var offline []string
 	for _, id := range c.BrokersOffline {
 		offline = append(offline, fmt.Sprint(id))
 	}
-	return restarted + ", and " + nameBrokers(offline) + " " + say.Fitting(len(offline), "is", "are") + " offline"
+	return nameBrokers(offline) + " " + say.Fitting(len(offline), "is", "are") + " offline"
 }
 
 func nameBrokers(ids []string) string {
@@ -88,6 +91,9 @@ func tellOtherBrokers(m *Message, v View, shown diagnose.Finding) {
 		rest.Findings = slices.DeleteFunc(slices.Clone(rest.Findings), func(f diagnose.Finding) bool {
 			return slices.ContainsFunc(others, func(o diagnose.Finding) bool { return isSameFinding(o, f) })
 		})
+		if slices.ContainsFunc(others, func(o diagnose.Finding) bool { return rest.ErrorName.CanComeFrom(o.Class) }) {
+			rest.ErrorNote = "" // they are the answer about the error
+		}
 		m.Also = also(rest)
 	}
 	m.Also = joinSentences(m.Also, describeBrokers(others, shown.Subject))
@@ -99,13 +105,15 @@ func isSameFinding(a, b diagnose.Finding) bool { return a.Class == b.Class && a.
 // has not only restarted.
 func describeBrokers(all []diagnose.Finding, own string) Rich {
 	var line Rich
-	var more, restarted, over []string
+	var more, restarted, restartedEarlier, over []string
 	add := func(words string) { line = joinSentences(line, T(sentence(say.Upper(words)))) }
 
 	told := 0
 	for _, f := range all {
 		id := Clean(subjects.Parse(f.Subject).Name, maxName)
 		switch {
+		case f.Class == diagnose.RestartBurst && f.IsOver():
+			restartedEarlier = append(restartedEarlier, id)
 		case f.Class == diagnose.RestartBurst && f.Subject != own:
 			restarted = append(restarted, id)
 		case f.Class != diagnose.RestartBurst && f.IsOver():
@@ -123,6 +131,9 @@ func describeBrokers(all []diagnose.Finding, own string) Rich {
 	}
 	if len(restarted) > 0 {
 		add(nameBrokers(restarted) + " only restarted")
+	}
+	if len(restartedEarlier) > 0 {
+		add("the restart burst on " + nameBrokers(restartedEarlier) + " is over")
 	}
 	if len(over) > 0 {
 		add("the trouble on " + nameBrokers(over) + " is over")

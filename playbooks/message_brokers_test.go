@@ -42,3 +42,33 @@ func TestRollingRestartSaysWhatWasMeasured(t *testing.T) {
 		}
 	}
 }
+
+func TestEndedRollBlamesNoErrorsOnAFullCache(t *testing.T) {
+	restart := diagnose.Finding{Class: diagnose.RestartBurst, Subject: "broker 1", Headline: "Broker 1 restarted"}
+	full := diagnose.Finding{
+		Class: diagnose.CacheSaturated, Subject: "broker 3", Urgency: diagnose.CanWait,
+		Headline: "Broker 3's fetch session cache is full",
+	}
+	d := diagnose.Diagnosis{Findings: []diagnose.Finding{restart}}
+	course := Course{Brokers: 3, BrokersBack: 3, BrokerFindings: []diagnose.Finding{restart, full}}
+
+	got := Root(View{Phase: PhaseResolved, Diagnosis: &d, Course: course}).Summary.String()
+
+	if want := "Its own errors were harmless. It doesn't explain this: broker 3's fetch session cache is full."; got != want {
+		t.Errorf("got %s\nwant %s", got, want)
+	}
+}
+
+func TestCardOfAFullCacheSaysThatItsBrokerIsOffline(t *testing.T) {
+	d := diagnose.Diagnosis{Findings: []diagnose.Finding{{
+		Class: diagnose.CacheThrash, Subject: "broker 3", Urgency: diagnose.CanWait,
+		Headline: "Broker 3's fetch session cache is thrashing",
+	}}}
+	course := Course{Ailed: true, Kept: true, BrokersOffline: []int32{3}}
+
+	got := Root(View{Phase: PhaseFiring, Diagnosis: &d, Course: course}).Summary.String()
+
+	if !strings.HasPrefix(got, "Broker 3 is offline.") {
+		t.Error(got)
+	}
+}

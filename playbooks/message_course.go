@@ -363,6 +363,8 @@ func describePresent(v View) Rich {
 		return T(describeImprovement(c) + " This card turns green if it stays healthy.")
 	case describeSign(c.Sign) != "":
 		return T("The group " + describeSign(c.Sign) + "; lag is " + c.describeLag() + ".")
+	case primary(v).Class.Is(diagnose.FullCache) && len(c.BrokersOffline) > 0:
+		return T(say.Upper(c.describeOffline()) + ". I can't judge the cache until all brokers lead their partitions again.")
 	}
 	return joinSentences(v.Course.describeMeasured(), T("I can't confirm yet that it has recovered."))
 }

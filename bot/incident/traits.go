@@ -171,9 +171,24 @@ func (t *Traits) readBrokers(f *facts.Facts) {
 		t.Brokers++
 		if f.At().Sub(b.Start) < recentRestart && !b.Scrapes.Before(b.Start).IsZero() {
 			t.Restarted, t.LastStart = append(t.Restarted, b.ID), later(t.LastStart, b.Start)
+		} else if hasReturnedSinceLastScrape(f, b) {
+			t.Restarted = append(t.Restarted, b.ID)
 		}
 		t.addSetting(b.Subject(), diagnose.SettingCacheSlots, b.Slots.Value)
 	}
+}
+
+// hasReturnedSinceLastScrape reports whether the watcher saw a broker come back, and its metrics can't show the start yet.
+func hasReturnedSinceLastScrape(f *facts.Facts, b *facts.Broker) bool {
+	lastScrape := b.Scrapes.Last()
+	if lastScrape.IsZero() {
+		return false
+	}
+
+	isUnscraped := func(at time.Time) bool { return at.After(lastScrape) && f.At().Sub(at) < recentRestart }
+	return slices.ContainsFunc(f.Evidence.Basics.Returns, func(returns diagnose.BrokerReturns) bool {
+		return returns.Broker == b.ID && slices.ContainsFunc(returns.At, isUnscraped)
+	})
 }
 
 func (t *Traits) readGroup(g diagnose.Group) {

@@ -87,6 +87,11 @@ func TestBrokerTraitsCountRecentRestarts(t *testing.T) {
 	row("two restarts", nil)
 	row("one is 15 minutes old", func(e *in, w *Traits) { e.Brokers[1], w.Restarted = broker(2, at(-15*m), true), []int32{1} })
 	row("one is new", func(e *in, w *Traits) { e.Brokers[1], w.Restarted = broker(2, at(-m), false), []int32{1} })
+	row("one came back after its last scrape", func(e *in, w *Traits) {
+		e.At = at(20 * s)
+		e.Brokers[1] = broker(2, at(-9*h), false)
+		e.Basics.Returns = []diagnose.BrokerReturns{{Broker: 2, At: []time.Time{at(10 * s)}}}
+	})
 	row("one is away", func(e *in, w *Traits) {
 		e.Basics.Absent, w.Offline, w.Restarted, w.LastStart = []diagnose.AbsentBroker{{ID: 1}}, []int32{1}, []int32{2}, at(-15*m+s)
 	})

@@ -29,6 +29,8 @@ func TestProgramsGetTheSameVerdict(t *testing.T) {
 	d := rules.Classify(evidence(t, "quiet/broker"), diagnose.DefaultLimits())
 	d.Partitions = []diagnose.PartitionLine{{Partition: "pay-0", LevelAt: now}}
 	d.Survey = diagnose.Survey{Groups: 3}
+	d.ErrorName = diagnose.FetchSessionIDNotFound
+	d.ErrorNote = "No FETCH_SESSION_ID_NOT_FOUND on broker 3 in the last 10 min."
 	d.Topic = &diagnose.TopicSummary{Name: "pay", Errors: []string{"MESSAGE_TOO_LARGE"}, Readers: []string{"billing"}}
 	d.Topic.Partitions = []diagnose.WrittenPartition{{Leader: 1, PauseSeconds: 2}}
 	d.Findings[0].Unrelated = true

@@ -276,8 +276,12 @@ func TestLibraryWithoutANameIsNoSuspect(t *testing.T) {
 	}
 }
 
-func TestChartGivesOneWaveAsATotal(t *testing.T) {
-	e := synthetic.World(synthetic.Stable(1), thrashing(3*time.Minute, 1)).Evidence()
+func TestChartGivesOneWaveAsATotalWithoutAnEarlierBurst(t *testing.T) {
+	b := thrashing(3*time.Minute, 1)
+	earlier := synthetic.Event{At: synthetic.Ago(15 * time.Minute), N: 30}
+	b.Events[errors70] = append(slices.Clone(b.Events[errors70]), earlier)
+
+	e := synthetic.World(synthetic.Stable(1), b).Evidence()
 	limits := diagnose.DefaultLimits()
 
 	if words := Chart(e, Classify(e, limits), limits).Words; !strings.HasPrefix(words, "I counted 60 errors between") {

@@ -131,16 +131,23 @@ func describeErrors(c diagnose.Chart, noun string, end time.Time) string {
 	return "I counted " + count(most) + " in the last minute."
 }
 
-// describeWaves gives the total of a single wave, or else the mean from the first wave to the last.
+// stepsBetweenRuns is the quiet, in steps of one wave, after which errors are no longer of the same run.
+const stepsBetweenRuns = 2
+
+// describeWaves gives the total of a single wave, or else the mean of the last run of waves.
 func describeWaves(c diagnose.Chart, count func(float64) string, endOf func(step int) string) string {
-	first := slices.IndexFunc(c.Values, func(v float64) bool { return v > 0 })
-	last := first
-	sum := 0.0
+	var first, last int
+	var sum float64
 	for i, v := range c.Values {
-		if v > 0 {
-			last = i
-			sum += v
+		if v == 0 {
+			continue
 		}
+		if sum == 0 || i-last > stepsBetweenRuns {
+			first = i
+			sum = 0
+		}
+		last = i
+		sum += v
 	}
 
 	// A wave may be cut by the end of a step, and the next one may not have come yet.

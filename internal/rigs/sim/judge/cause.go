@@ -125,6 +125,7 @@ func (e *episode) showsSymptom(c card) bool {
 		return !e.has(draw.AllDead)
 	case "hot-partition":
 		return len(g.Shares) > 1 && g.FindHottestShare() > 1.2/float64(len(g.Shares)) && (e.has(draw.TooSlow) || e.has(draw.WritesRise) || e.has(draw.LongBatches))
+	default:
+		return false
 	}
-	return false
 }
