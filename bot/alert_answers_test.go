@@ -196,6 +196,23 @@ func TestUnexplainedAlertHidesNoFinding(t *testing.T) {
 	})
 }
 
+func TestThrashingExplainsNoUnknownAlertOnItsBroker(t *testing.T) {
+	in(t, func(t *testing.T) {
+		r := newRig(t)
+		r.oracle.findOnBrokers(broker3Thrashes)
+		r.start()
+		defer r.stop()
+
+		r.post(webhook(evictionAlert("3")))
+		pass(2 * time.Minute)
+		labels := map[string]string{"broker_id": "3", "severity": "critical"}
+		r.post(webhook(one{name: "BrokerFooHigh", labels: labels, starts: time.Now()}))
+		pass(2 * time.Minute)
+
+		r.wantCard("🟡 Broker 3's fetch session cache is thrashing", "⚪ I can't explain alert BrokerFooHigh")
+	})
+}
+
 func TestCardOfARestartDoesNotHideThrashingBehindItsFirstAlert(t *testing.T) {
 	for name, evictionsAlert := range map[string]bool{"with an alert on evictions": true, "without one": false} {
 		t.Run(name, func(t *testing.T) {

@@ -21,10 +21,17 @@ func (n ErrorName) IsAboutFetchSessions() bool {
 	return n == FetchSessionIDNotFound || n == InvalidFetchSessionEpoch
 }
 
-// ParseErrorName reads the name of an error that a question can be about, in upper or lower case.
+// errorsBySpelling has each name without underscores, as Java's exceptions have it.
+var errorsBySpelling = map[string]ErrorName{
+	"FETCHSESSIONIDNOTFOUND":   FetchSessionIDNotFound,
+	"INVALIDFETCHSESSIONEPOCH": InvalidFetchSessionEpoch,
+	"UNKNOWNMEMBERID":          UnknownMemberID,
+}
+
+// ParseErrorName reads the name of an error that a question can be about, or of its exception, in upper or lower case.
 func ParseErrorName(typed string) (ErrorName, error) {
-	name := ErrorName(strings.ToUpper(strings.TrimSpace(typed)))
-	if name.IsAboutFetchSessions() || name == UnknownMemberID {
+	spelling := strings.ToUpper(strings.ReplaceAll(strings.TrimSpace(typed), "_", ""))
+	if name, isKnown := errorsBySpelling[strings.TrimSuffix(spelling, "EXCEPTION")]; isKnown {
 		return name, nil
 	}
 

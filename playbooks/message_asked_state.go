@@ -102,6 +102,8 @@ func (a asking) answerSleep() reply {
 		return saying(a.confirm(true, "it is over."), a.describeWatch())
 	case urgent != "":
 		return saying(a.confirm(false, "something else that I found needs somebody now:"), sentence(urgent))
+	case len(a.v.Course.UnexplainedAlerts) > 0:
+		return saying("I don't know:", sayUnexplained(a.v.Course.UnexplainedAlerts), a.headline())
 	case a.stage == stageBetter && a.v.Course.Kept:
 		return saying("Too early to tell:", looksBetter, a.describeWatch())
 	case a.card.Urgency == diagnose.UrgencyUnknown || !Urgency(a.f).Exceeds(diagnose.UrgencyUnknown) && !a.isHarmless():

@@ -90,16 +90,19 @@ const unexplainedNamed = 2
 
 // describeUnexplainedAlerts is the white line of a card, nil without such alerts.
 func describeUnexplainedAlerts(alerts []string) Rich {
+	if len(alerts) == 0 {
+		return nil
+	}
+	return T(marks[diagnose.UrgencyUnknown].symbol + " " + sayUnexplained(alerts))
+}
+
+func sayUnexplained(alerts []string) string {
 	var names []string
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(alerts))) {
 		names = append(names, Clean(name, maxName))
 	}
-	if len(names) == 0 {
-		return nil
-	}
 
-	what := say.Fitting(len(names), "alert ", "alerts ") + listNames(names, unexplainedNamed)
-	return T(marks[diagnose.UrgencyUnknown].symbol + " I can't explain " + what + ".")
+	return "I can't explain " + say.Fitting(len(names), "alert ", "alerts ") + listNames(names, unexplainedNamed) + "."
 }
 
 const alertOutlives = "The alert still fires, and usually clears within minutes."

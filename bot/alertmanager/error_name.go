@@ -2,23 +2,24 @@ package alertmanager
 
 import (
 	"maps"
-	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
-var errorNames = regexp.MustCompile(
-	string(diagnose.FetchSessionIDNotFound + "|" + diagnose.InvalidFetchSessionEpoch + "|" + diagnose.UnknownMemberID),
-)
-
-// findErrorName returns the first error that annotations name, "" without one. The summary goes first, because a
-// description may also name the errors that its alert is not about.
+// findErrorName returns the error that annotations name, "" without one. The summary goes first, because a description
+// may also name the errors that its alert is not about. Of two in one text, that about fetch sessions wins: it only adds
+// the caches to what is read.
 func findErrorName(annotations map[string]string) diagnose.ErrorName {
+	names := []diagnose.ErrorName{diagnose.FetchSessionIDNotFound, diagnose.InvalidFetchSessionEpoch, diagnose.UnknownMemberID}
 	keys := append([]string{"summary", "message", "description"}, slices.Sorted(maps.Keys(annotations))...)
+
 	for _, key := range keys {
-		if name := errorNames.FindString(annotations[key]); name != "" {
-			return diagnose.ErrorName(name)
+		for _, name := range names {
+			if strings.Contains(annotations[key], string(name)) {
+				return name
+			}
 		}
 	}
 	return ""

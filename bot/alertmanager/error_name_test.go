@@ -44,6 +44,10 @@ func TestAnnotationsNameTheErrorUnlessTheAlertMeasuresKafka(t *testing.T) {
 			`rate(promtail_custom_fetch_errors_total[5m]) > 0`, pairs{}, pairs{"summary": notFound},
 			"FETCH_SESSION_ID_NOT_FOUND fetch cluster",
 		},
+		"two errors": {
+			logLines, pairs{"group": "feed"}, pairs{"summary": "UNKNOWN_MEMBER_ID or FETCH_SESSION_ID_NOT_FOUND"},
+			"FETCH_SESSION_ID_NOT_FOUND fetch group feed",
+		},
 		"no error": {
 			logLines, pairs{"instance": "promtail:9080"}, pairs{"summary": "Many errors"},
 			" other instance promtail:9080",

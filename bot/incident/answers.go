@@ -97,6 +97,8 @@ func mayExplain(f diagnose.Finding, a Alert, of measure.Measure) bool {
 	switch {
 	case f.Class == diagnose.Quiet, f.Class == diagnose.UnexplainedAlert:
 		return false
+	case of == measure.Unknown && isAboutFetchSessions(f) && f.Class != diagnose.RestartBurst:
+		return a.CountsFetchErrors() // a cache moves little else
 	case of == measure.Unknown:
 		return a.Kind != KindOther || harmsItsSubject || f.Urgency == diagnose.ActNow
 	case !f.Class.Decides():

@@ -115,6 +115,19 @@ func TestCacheThatIsStillTooSmallLeadsItsPastThrashing(t *testing.T) {
 	}
 }
 
+func TestThrashingOfClientsThatHaveLeftIsOver(t *testing.T) {
+	b := thrashing(6*time.Minute, 3)
+	b.Consumers = 0
+	b.Connections = 5
+	theyLeft := func(b *diagnose.Broker) { b.ConnectionsPeak = 400 }
+
+	d := askAbout(theyLeft, synthetic.Stable(1), b)
+
+	if f := d.Primary(); f.Class != diagnose.CacheThrash || !f.IsOver() || len(d.Findings) != 1 {
+		t.Errorf("%+v", d.Findings)
+	}
+}
+
 func TestRestartEndsNoThrashing(t *testing.T) {
 	t.Run("it has waited five minutes for its leaders", func(t *testing.T) {
 		b := restartedAmidThrashing(5*time.Minute, 0)

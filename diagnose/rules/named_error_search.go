@@ -63,8 +63,10 @@ func countError(broker *facts.Broker) errorCount {
 		count.visible = true
 		count.errors += errors
 
-		if !counter.Covers(from) {
-			count.span = min(count.span, f.At().Sub(counter.Since))
+		// A process without errors says nothing of the one before it, unless that was scraped too.
+		knownSince := facts.Earliest(counter.Since, broker.Scrapes.Times[0])
+		if knownSince.Sub(from) > broker.Scrapes.Every {
+			count.span = min(count.span, f.At().Sub(knownSince))
 		}
 	}
 	return count
@@ -207,7 +209,12 @@ func (s errorSearch) describeNotFound(f *groups.Membership) diagnose.Outcome {
 			sayTotal(s.elsewhere), nameBrokers(s.elsewhere), s.elsewhere[0].broker.Subject()))
 	}
 
-	answer.Summary = joinSentences(append(said, suggestLongerWindow(f.Facts)))
+	further := suggestLongerWindow(f.Facts)
+	if slices.ContainsFunc(s.clean, func(count errorCount) bool { return count.span < windowOfError(f.Facts) }) {
+		further = "the metrics reach no further back"
+	}
+
+	answer.Summary = joinSentences(append(said, further))
 	return answer
 }
 

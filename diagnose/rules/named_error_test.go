@@ -4,8 +4,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -141,5 +143,16 @@ func TestANamedErrorIsAlwaysAnsweredAndHidesNoOutage(t *testing.T) {
 		if isOutage && lead.Urgency != diagnose.ActNow {
 			t.Errorf("%s: %s hides %q:\n%s", c.Name, name, plain.Headline, card)
 		}
+	}
+}
+
+func TestAnErrorIsNotRuledOutForHoursThatWereNotScraped(t *testing.T) {
+	e := synthetic.World(synthetic.Burstless(3, synthetic.Ago(12*time.Minute))).Evidence()
+	e.WindowSeconds = 3 * 3600
+
+	_, card := cardAboutError(e, diagnose.FetchSessionIDNotFound)
+
+	if !strings.Contains(card, "in the last 20 min") || !strings.Contains(card, "The metrics reach no further back.") {
+		t.Error(card)
 	}
 }

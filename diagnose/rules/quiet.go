@@ -62,10 +62,10 @@ func judgeQuiet(f *groups.Membership, t tally) diagnose.Outcome {
 	}
 	switch {
 	case watched >= 0 && (isTopicQuestion(f.Facts) || f.Evidence.ErrorName != ""):
-		markUnderObservation(&o, f, f.CacheWindow()-watched)
+		markUnderObservation(&o, f, watched)
 	case watched >= 0:
 		notes = append(notes, "fetch sessions were normal for "+say.Ago(max(time.Minute, min(watched, f.Window()).Round(time.Minute))))
-		markUnderObservation(&o, f, f.CacheWindow()-watched)
+		markUnderObservation(&o, f, watched)
 	case restsOnKafkaAlone(f):
 		notes = append(notes, "without broker metrics, fetch sessions and request errors weren't checked")
 		o.Missing = append(o.Missing, "broker metrics")
@@ -237,8 +237,12 @@ func citeGroups(f *groups.Membership) (out []diagnose.Citation) {
 	return out
 }
 
+// longestObservation is how long a cache is watched before it is called quiet, however far back somebody asks.
+const longestObservation = 10 * time.Minute
+
 // markUnderObservation makes a quiet answer provisional until the time that is left of the window has been watched too.
-func markUnderObservation(o *diagnose.Outcome, f *groups.Membership, left time.Duration) {
+func markUnderObservation(o *diagnose.Outcome, f *groups.Membership, watched time.Duration) {
+	left := min(f.CacheWindow(), longestObservation) - watched
 	if left < time.Minute { // the samples' edges
 		return
 	}

@@ -193,17 +193,6 @@ func describeUnread(missing []string) string {
 	return "I found no cause, but I couldn't read everything: " + say.List(named)
 }
 
-// joinSentences makes sentences of parts; empty ones are left out.
-func joinSentences(parts []string) string {
-	var out []string
-	for _, p := range parts {
-		if p != "" {
-			out = append(out, say.Upper(p)+".")
-		}
-	}
-	return strings.Join(out, " ")
-}
-
 // formatValue writes a value of unknown unit: 18,400 or 0.931.
 func formatValue(v float64) string {
 	const whole = 1e15 // beyond it a float has no ones any more

@@ -1,8 +1,10 @@
 package intent
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
@@ -13,15 +15,72 @@ var (
 	// asksErrorMeaning is what is left of "what does X mean?" or "what is X?" once the error was taken out.
 	asksErrorMeaning = regexp.MustCompile(`\b(means?|meaning)\b|^(whats|what is|what are)( an?| the)?( errors?)?( code)?$`)
 
+	cacheWords = regexp.MustCompile(`\b(thrash\w*|fetch.?sessions?|session cache|restart bursts?)\b`)
+	epochWords = regexp.MustCompile(`\bsession epochs?\b`)
+
 	unknownMemberWords = regexp.MustCompile(`(?i)unknown.?member|not aware of this member|member is not known`)
 	// otherMemberErrors share their kinds of lines with UNKNOWN_MEMBER_ID.
 	otherMemberErrors = regexp.MustCompile(`(?i)illegal.?generation|generation id is not|fenced.?member`)
 )
 
-// noteErrorName keeps the first term that is an error which a question can be about.
+// noteErrorName keeps a term that is an error which a question can be about. Of two, one about fetch sessions wins,
+// because it only adds the caches to what is read of a group.
 func (r *reader) noteErrorName(term string) {
-	if name, err := diagnose.ParseErrorName(term); err == nil && r.ErrorName == "" {
+	name, err := diagnose.ParseErrorName(term)
+	if err != nil || name == r.ErrorName {
+		return
+	}
+
+	leftOut := name
+	if !r.ErrorName.IsAboutFetchSessions() {
+		leftOut = r.ErrorName
 		r.ErrorName = name
+	}
+	if leftOut != "" {
+		r.Notes = append(r.Notes, "Ask about "+string(leftOut)+" on its own.")
+	}
+}
+
+// takeCacheWords takes a question about the fetch sessions of a group or topic for one about their error, since only
+// that reads the caches of its brokers.
+func (r *reader) takeCacheWords() {
+	namesReader := r.Named() && r.Fits[0].Broker == nil
+	if r.Verb != Diagnose || r.ErrorName != "" || !namesReader {
+		return
+	}
+
+	switch said := r.said(); {
+	case epochWords.MatchString(said):
+		r.ErrorName = diagnose.InvalidFetchSessionEpoch
+	case cacheWords.MatchString(said):
+		r.ErrorName = diagnose.FetchSessionIDNotFound
+	}
+}
+
+// noteWhereAndWhen says what pasted session errors tell beyond their group: the brokers' counters answer for all of its
+// brokers, and for now.
+func (r *reader) noteWhereAndWhen(log diagnose.LogText) {
+	const recent = 10 * time.Minute
+
+	var nodes []string
+	var last time.Time
+	for _, line := range log.Findings {
+		if readLineError(line) != r.ErrorName {
+			continue
+		}
+		if line.Node != nil && !slices.Contains(nodes, fmt.Sprint(*line.Node)) {
+			nodes = append(nodes, fmt.Sprint(*line.Node))
+		}
+		if line.Last.After(last) {
+			last = line.Last
+		}
+	}
+
+	if len(nodes) == 1 && r.Named() && r.Fits[0].Broker == nil {
+		r.Notes = append(r.Notes, "The lines name broker "+nodes[0]+"; ask about it if I answer for another.")
+	}
+	if !last.IsZero() && r.Now.Sub(last) > recent {
+		r.Notes = append(r.Notes, "If their stamps are in UTC, they are older than what I checked.")
 	}
 }
 

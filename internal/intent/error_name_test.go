@@ -1,7 +1,9 @@
 package intent
 
 import (
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -27,6 +29,12 @@ func TestTheErrorThatIsAskedAbout(t *testing.T) {
 		{"topic payments invalid fetch session epoch", diagnose.InvalidFetchSessionEpoch, "topic payments"},
 		{"max poll interval ms and UNKNOWN_MEMBER_ID in billing", diagnose.UnknownMemberID, "group billing"},
 		{"billing NOT_COORDINATOR", "", "group billing"},
+		{"billing logs UNKNOWN_MEMBER_ID and FETCH_SESSION_ID_NOT_FOUND", diagnose.FetchSessionIDNotFound, "group billing"},
+		{"is billing thrashing?", diagnose.FetchSessionIDNotFound, "group billing"},
+		{"billing has fetch session errors", diagnose.FetchSessionIDNotFound, "group billing"},
+		{"billing says fetch session not found", diagnose.FetchSessionIDNotFound, "group billing"},
+		{"billing sustained thrashing or restart burst?", diagnose.FetchSessionIDNotFound, "group billing"},
+		{"billing hit its session timeout", "", "group billing"},
 
 		{consumer + lostSession, diagnose.FetchSessionIDNotFound, "group billing"},
 		{consumer + wrongEpoch, diagnose.InvalidFetchSessionEpoch, "group billing"},
@@ -47,6 +55,23 @@ func TestTheErrorThatIsAskedAbout(t *testing.T) {
 
 		if in.ErrorName != c.name || in.AsksMeaning || len(in.Fits) != 1 || Label(in.Fits[0]) != c.subject {
 			t.Errorf("%q is read as %+v, want %q in %s", c.typed, in, c.name, c.subject)
+		}
+	}
+}
+
+func TestWhatTheAnswerLeavesOutIsSaid(t *testing.T) {
+	const oldLine = "[2020-01-01 03:06:30,123] INFO [Consumer clientId=c1, groupId=billing] Node 2 was unable to process " +
+		"the fetch request with (sessionId=7, epoch=3): FETCH_SESSION_ID_NOT_FOUND."
+
+	known := sites["one cluster"]
+	known.Now = time.Date(2020, 1, 1, 5, 20, 0, 0, time.UTC)
+
+	for typed, want := range map[string]string{
+		"billing FETCH_SESSION_ID_NOT_FOUND and UNKNOWN_MEMBER_ID": "Ask about UNKNOWN_MEMBER_ID on its own.",
+		oldLine: "The lines name broker 2; ask about it if I answer for another. If their stamps are in UTC, they are older",
+	} {
+		if got := Read(typed, known).Understood(); !strings.Contains(got, want) {
+			t.Errorf("%q: %s", typed, got)
 		}
 	}
 }

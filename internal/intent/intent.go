@@ -134,6 +134,7 @@ func Read(text string, k Known) Intent {
 	r.settle()
 	r.Verb = r.findVerb()
 	r.AsksMeaning = r.ErrorName != "" && asksErrorMeaning.MatchString(r.said())
+	r.takeCacheWords()
 	r.Restart = len(r.Fits) == 1 && r.Fits[0].Broker != nil && asksRestart.MatchString(r.said()) && !weighsRestart.MatchString(r.said())
 	r.Past = r.findPast()
 	r.Doubted, r.Unread = r.findDoubt()

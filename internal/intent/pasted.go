@@ -85,6 +85,9 @@ func (r *reader) takePastedError(log diagnose.LogText) {
 	if clusters := r.listClusters(); r.ErrorName != "" && len(r.Fits) == 0 && len(clusters) == 1 {
 		r.Fits = clusters
 	}
+	if r.ErrorName.IsAboutFetchSessions() {
+		r.noteWhereAndWhen(log)
+	}
 }
 
 // tryTerms returns the terms among the words, and takes none of them.

@@ -14,6 +14,8 @@ runbook:
     stale sessions.
   order: [plan-slots, plan-slots-by-sessions, ask-the-platform]
 conditions:
+  groups_are_hidden: overflow_visible == "no" and not has(groups_counted)
+  groups_need_few: has(groups_counted) and demand_consumers + demand_followers < 0.8 * capacity
   # The most that some managed platforms accept.
   more_than_platforms_take: >-
     slots_wanted(sessions_planned(demand_consumers, demand_followers), has(new_connections_per_second) ? new_connections_per_second : 0.0) > 10000
@@ -31,7 +33,7 @@ steps:
     tells: Then I can count the clients that need a slot.
     safety: look
     if: the cache is full, and the bot can't count who needs a session
-    when: overflow_visible == "no"
+    when: groups_are_hidden
     text: >-
       {sessions} of {slots} slots are taken, but stale sessions stay until their slot is needed. An ACL on `*` can lock
       other clients out. Without ACLs, the number of sessions 10 min after the next restart is the best measure.
@@ -49,6 +51,26 @@ steps:
       shows: A number of consumers and followers.
       condition: overflow_visible == "yes"
       wait: 1m
+  - id: clients-outside-groups
+    title: Look for clients that fetch without a group
+    safety: look
+    if: the cache is full, and the consumers in groups don't account for that
+    when: groups_need_few
+    text: >-
+      Groups account for {demand_consumers} of this broker's {sessions} sessions. The others may be stale, or belong to Flink,
+      Spark, or consumers that call `assign()`. Their connections show in the broker's metric `socket-server-metrics`.
+    avoid:
+      remedy: raise max.incremental.fetch.session.cache.slots
+      text: Don't enlarge the cache yet.
+      why: Stale sessions fill a cache of any size.
+    general:
+      text: >-
+        The other sessions may be stale, or belong to Flink, Spark, or consumers that call `assign()`. Their connections
+        show in the broker's metric `socket-server-metrics`.
+    verify:
+      read: The broker's connections by client library.
+      shows: Who needs the other sessions.
+      wait: 15m
   - id: ask-the-platform
     title: Check whether your platform allows more than 10,000 cache slots
     safety: look

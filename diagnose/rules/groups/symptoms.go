@@ -360,9 +360,14 @@ func (f *Membership) findErrorsWithoutLoss() (out []facts.Symptom) {
 			continue // it lost nobody, and has never committed
 		}
 		count := say.Plural(n, "request", "requests") + " with UNKNOWN_MEMBER_ID"
+		looked := "No group there seems to have lost a consumer since " + say.Clock(f.From())
+		if asked := f.Evidence.Target.Group; asked != "" {
+			looked = "Group " + asked + " seems to have lost no consumer since " + say.Clock(f.From()) + ", and I didn't check the other groups there"
+		}
+
 		x := facts.Symptom{
 			Subject: subject, Odd: fmt.Sprintf("Broker %d rejected %s", b.ID, count), Urgency: diagnose.Today,
-			Text:      "I can't see whose. No group there seems to have lost a consumer since " + say.Clock(f.From()),
+			Text:      "I can't see whose. " + looked,
 			Citations: []diagnose.Citation{b.Cite(where, count+" since "+say.Clock(f.From()))},
 			Candidates: []diagnose.Alternative{
 				{Class: diagnose.StrayCommits, Because: "somebody outside a group may commit to it (assign(), an admin reset, a tool)"},

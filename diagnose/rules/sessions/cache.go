@@ -31,7 +31,11 @@ type cache struct {
 func measureCache(b *facts.Broker) cache {
 	last := findLastEpisode(b)
 	if last.over {
-		return measureSpan(b, facts.Latest(last.end(), b.Start), b.Facts.At())
+		c := measureSpan(b, facts.Latest(last.end(), b.Start), b.Facts.At())
+		if c.demand.high >= 0 {
+			c.demand.high = b.Demand.Connections // the peak is of the clients that caused it
+		}
+		return c
 	}
 
 	from := facts.Latest(last.from, b.Facts.CacheFrom())

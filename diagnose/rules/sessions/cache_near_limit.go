@@ -22,6 +22,7 @@ func cacheNearLimitRule() facts.Rule {
 		Provides: append(cacheFacts(),
 			diagnose.FactSpec{Name: "used_percent", Unit: diagnose.UnitPercent, Meaning: "demand (or, unknown, sessions) ÷ capacity"},
 			diagnose.FactSpec{Name: "overflow_visible", Unit: diagnose.UnitText, Meaning: "no when the cache is full and the demand unknown, else yes"},
+			diagnose.FactSpec{Name: "groups_counted", Unit: diagnose.UnitText, Meaning: "yes, where no group was hidden from the count", Optional: true},
 		),
 	}, Judge: judgePresentCaches(diagnose.CacheNearLimit, describeNearLimit)}
 }
@@ -41,12 +42,16 @@ func describeNearLimit(b *facts.Broker, c cache) diagnose.Outcome {
 		o.Missing = append(o.Missing, "evictions or fetch session errors")
 		o.Blind = append(o.Blind, diagnose.NeedBrokerMetrics)
 	}
+	if noneIsHidden := b.Facts.Evidence.GroupsReading.OK() && b.Demand.Hint == ""; isDemandCounted(b) && noneIsHidden {
+		o.Facts = append(o.Facts, diagnose.FactYes("groups_counted", true))
+	}
+
 	switch {
 	case !counted:
 		o.Headline = fmt.Sprintf("All fetch session slots of broker %d are taken", b.ID)
 		o.Summary = "That's normal when clients come and go. I can't see whether it slows anybody down."
 		o.NamesOpen = true
-		o.Missing = append(o.Missing, "how many clients need a session")
+		o.Missing = append(o.Missing, "how many "+nameUncounted(c)+" need a session")
 		o.Blind = append(o.Blind, diagnose.NeedDemand)
 		o.Alternatives = []diagnose.Alternative{{Class: diagnose.CacheSaturated, Because: "if more than " + say.Count(c.capacity) + " clients need a session, some have none"}}
 		o.Decides = "the number of clients that need a session here: group members and connections"

@@ -76,12 +76,10 @@ func describeSaturation(b *facts.Broker, c cache) diagnose.Outcome {
 
 // restOnFullFetches says that the share of full fetches shows the overflow, where the count of clients doesn't.
 func restOnFullFetches(b *facts.Broker, c cache, o *diagnose.Outcome) {
-	uncounted := "clients"
 	if c.demand.low >= 0 {
-		uncounted = "clients outside groups"
-		o.Summary += fmt.Sprintf(" Groups account for only %s of its clients.", say.Count(countConsumers(b)))
+		o.Summary += " " + say.Sentence(say.Upper(describeFewInGroups(b)))
 	}
-	o.Missing = append(o.Missing, "how many "+uncounted+" need a session: the diagnosis rests on the share of full fetches")
+	o.Missing = append(o.Missing, "how many "+nameUncounted(c)+" need a session: the diagnosis rests on the share of full fetches")
 	o.Blind = append(o.Blind, diagnose.NeedDemand)
 
 	share := citeFullFetches(b, c)

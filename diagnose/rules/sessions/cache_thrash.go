@@ -114,7 +114,7 @@ func summariseThrashing(b *facts.Broker, c cache) string {
 	case c.isTooSmall():
 		return fmt.Sprintf("%s clients share %s slots and keep evicting each other.", say.Count(c.demand.low), say.Count(c.capacity))
 	case c.demand.low >= 0 && !c.isDemandNearCapacity(b.Facts.Limits):
-		return fmt.Sprintf("Its clients keep evicting each other from %s slots; I count only %s in groups.", say.Count(c.capacity), say.Count(countConsumers(b)))
+		return fmt.Sprintf("Its clients keep evicting each other from %s slots; %s.", say.Count(c.capacity), describeFewInGroups(b))
 	default:
 		return fmt.Sprintf("Its clients keep evicting each other from %s slots.", say.Count(c.capacity))
 	}

@@ -148,6 +148,22 @@ func wasFilledByTakeover(b *facts.Broker, c cache) bool {
 	})
 }
 
+// nameUncounted names the clients that the demand lacks.
+func nameUncounted(c cache) string {
+	if c.demand.low >= 0 {
+		return "clients outside groups"
+	}
+	return "clients"
+}
+
+// describeFewInGroups says that the groups don't account for the cache's clients.
+func describeFewInGroups(b *facts.Broker) string {
+	if countConsumers(b) == 0 {
+		return "I see none of them in a group"
+	}
+	return "I see only " + say.Count(countConsumers(b)) + " of them in groups"
+}
+
 // describeDemand cites the demand: "1,310 clients need a session (1,284 consumers
 // + 26 replica fetchers)".
 func describeDemand(b *facts.Broker) string {

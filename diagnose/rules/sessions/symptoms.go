@@ -47,6 +47,9 @@ func listLostSessionSymptoms(b *facts.Broker) []facts.Symptom {
 			errors.Facts = []diagnose.Fact{diagnose.FactYes("over", true)}
 		}
 		errors.Decides = "whether one address leads to several brokers"
+		if !b.Counter(diagnose.SignalEvictions).Known {
+			errors.Decides = "the broker's evictions; `kafka-oncall check` prints the exporter rules that it lacks for them"
+		}
 		errors.By = []diagnose.Class{diagnose.RestartBurst, dead, saturated, nearLimit}
 		out = append(out, withCandidates(errors, thrash, diagnose.MisroutedSessions, churn))
 	}
