@@ -159,6 +159,12 @@ func (f Finding) IsOver() bool {
 	return over.Text == "yes"
 }
 
+// IsEnding reports whether the finding's cause has gone, and only time has yet to show that it is over.
+func (f Finding) IsEnding() bool {
+	_, leadersLeft := f.Fact("leaders_left")
+	return leadersLeft
+}
+
 // Citation is one observation: where it stands in the evidence, what was read
 // there, in words with units, and where it came from.
 type Citation struct {

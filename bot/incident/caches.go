@@ -89,11 +89,11 @@ func (m *move) adoptBrokers(d diagnose.Diagnosis) bool {
 }
 
 // findFullCache returns the index of the full cache that a card of one shows next, -1 if none goes on. The card stays
-// with its broker, unless another one's trouble is worse.
+// with its broker, unless another one's trouble is worse, or its own is ending.
 func (s *State) findFullCache(d diagnose.Diagnosis) int {
 	first := slices.IndexFunc(d.Findings, goesOnFull)
 	own := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool { return goesOnFull(f) && f.Subject == s.cause().Subject })
-	if own < 0 {
+	if own < 0 || d.Findings[own].IsEnding() {
 		return first
 	}
 

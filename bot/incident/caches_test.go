@@ -126,6 +126,17 @@ func TestEndedTroubleOfANeighbourHidesNoFullCache(t *testing.T) {
 	w.wantFullCache("broker 3")
 }
 
+func TestCardLeavesANeighbourWhoseLeadersHaveMovedBack(t *testing.T) {
+	w := newThrashingWorld(t)
+	ending := thrashing("broker 3")
+	ending.Facts = []diagnose.Fact{diagnose.FactYes("leaders_left", true)}
+
+	w.setFindings(thrashing("broker 2"), ending)
+	w.pass(3 * m)
+
+	w.wantFullCache("broker 2")
+}
+
 func TestOnlyEnoughSlotsOnAllBrokersAreAFix(t *testing.T) {
 	w := newThrashingWorld(t)
 	w.passes = []string{"raise"}

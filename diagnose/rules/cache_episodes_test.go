@@ -239,6 +239,29 @@ func TestOneEvictionHidesNoFullCache(t *testing.T) {
 	}
 }
 
+func TestFollowersRestartMakesNoFullCacheGreen(t *testing.T) {
+	for name, change := range map[string]func(*diagnose.Broker){"with request errors": nil, "without": dropRequestMetrics} {
+		b := synthetic.Small(synthetic.Alike([]synthetic.Event{{At: synthetic.Ago(150 * time.Second), N: 3}}))
+		b.Consumers = 5 // the others are outside groups, and their full fetches don't show
+		b.Bytes = synthetic.Stable(3).Bytes
+
+		f := askAbout(change, synthetic.Burstless(2, synthetic.Ago(3*time.Minute)), b).Primary()
+
+		if f.Urgency != diagnose.CanWait {
+			t.Errorf("%s: %s (%s)", name, f.Headline, f.Urgency)
+		}
+	}
+}
+
+func TestFullCacheGoesBeforeTheEndingErrorsOfItsNeighbour(t *testing.T) {
+	e := synthetic.World(synthetic.Stable(1), neighbour(4*time.Minute), synthetic.Small(nil)).Evidence()
+	leadMore(&e.Brokers[1], 4*time.Minute, 2*time.Minute)
+	e.Target.Broker = nil
+	e.ErrorName = diagnose.FetchSessionIDNotFound
+
+	wantTooSmall(t, Classify(e, diagnose.DefaultLimits()).Primary(), diagnose.CacheSaturated)
+}
+
 func TestRarerCausesLeaveACacheTooSmall(t *testing.T) {
 	t.Run("a deploy leaves more dead sessions than live ones are evicted", func(t *testing.T) {
 		waves := synthetic.Every120(30*time.Second, 5)

@@ -106,8 +106,9 @@ func TestVerdictsOutliveTheirClients(t *testing.T) {
 			named := slices.ContainsFunc(was.Alternatives, func(a diagnose.Alternative) bool { return a.Class == p.Class })
 			// Where all members have left, that comes first.
 			stands := func(f diagnose.Finding) bool {
-				// What leaked is left behind as dead sessions.
-				after := was.Class == diagnose.LeakingClient && f.Class == diagnose.DeadSessionTurnover
+				// What leaked, or filled the cache, is left behind as dead sessions.
+				filled := was.Class == diagnose.LeakingClient || was.Class == diagnose.CacheSaturated
+				after := filled && f.Class == diagnose.DeadSessionTurnover
 				return f.Subject == was.Subject && (f.Class == was.Class || f.Class == diagnose.GroupWithoutMembers || after)
 			}
 			if !named && !slices.ContainsFunc(d.Findings, stands) {

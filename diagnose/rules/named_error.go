@@ -94,12 +94,12 @@ func leadWithCauses(f *facts.Facts, causes, others []diagnose.Finding) (_ []diag
 }
 
 // outweighsCause reports whether a finding comes before the error's cause. An outage of the subject does. So does
-// its lesser trouble where the cause is harmless or has yielded, since a green card would hide that trouble.
+// its lesser trouble where the cause is harmless, is ending or has yielded, since its card would hide that trouble.
 func outweighsCause(f *facts.Facts, other, cause diagnose.Finding) bool {
 	switch {
 	case !troublesSubject(f, other):
 		return false
-	case cause.Aside, cause.Urgency == diagnose.NothingToDo:
+	case cause.Aside, cause.IsEnding(), cause.Urgency == diagnose.NothingToDo:
 		return other.Urgency.Exceeds(diagnose.UrgencyUnknown)
 	case cause.Urgency == diagnose.ActNow:
 		return other.Urgency == diagnose.ActNow && tierOf(other) < tierOf(cause)

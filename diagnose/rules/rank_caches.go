@@ -51,6 +51,8 @@ const (
 	cacheIsTooSmall cacheState = iota
 	cacheIsHurt
 	cacheIsUnhurt
+	// cacheFeltARestart only says that the cache was full when another broker restarted.
+	cacheFeltARestart
 	cacheHasRecovered
 )
 
@@ -60,7 +62,9 @@ func cacheStateOf(f diagnose.Finding) cacheState {
 		return cacheHasRecovered
 	case sessions.IsTooSmall(f):
 		return cacheIsTooSmall
-	case f.Urgency == diagnose.NothingToDo, f.Class == diagnose.CacheNearLimit:
+	case f.Urgency == diagnose.NothingToDo && f.Class == diagnose.FollowerChurn:
+		return cacheFeltARestart
+	case f.Urgency == diagnose.NothingToDo, f.Class == diagnose.CacheNearLimit, f.IsEnding():
 		return cacheIsUnhurt
 	default:
 		return cacheIsHurt

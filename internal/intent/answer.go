@@ -149,7 +149,7 @@ func (in Intent) Choice(set *playbooks.Set) playbooks.Message {
 
 // Frame adds to an answer how its question was understood. An unknown name takes the headline,
 // and so does a term that was asked about alone: a healthy cluster answers neither. The diagnosis
-// does answer a named error, whose explanation follows it.
+// does answer a named error. Its explanation follows where it was asked for, or the bare error did no harm.
 func (in Intent) Frame(m playbooks.Message, set *playbooks.Set) playbooks.Message {
 	line := playbooks.T(in.Understood())
 	if len(m.Subject) == 0 && in.Named() && in.Fits[0].Cluster != "" {
@@ -166,7 +166,7 @@ func (in Intent) Frame(m playbooks.Message, set *playbooks.Set) playbooks.Messag
 	switch {
 	case in.Unknown != "":
 		m = demote(m, in.NotFound(), nil)
-	case in.AsksMeaning:
+	case in.AsksMeaning, in.ErrorName != "" && in.Term != "" && !in.Named() && m.IsGreen():
 		meaning := playbooks.Detail{Title: term.Title.String() + ":", Text: term.Summary}
 		m.Details = slices.Concat([]playbooks.Detail{meaning}, term.Details, m.Details)
 	case in.ErrorName != "":

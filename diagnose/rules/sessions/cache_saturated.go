@@ -62,6 +62,9 @@ func describeSaturation(b *facts.Broker, c cache) diagnose.Outcome {
 	if c.share < overflowSeen {
 		o.Missing = append(o.Missing, "the share of full fetches (FetchConsumer RequestBytes)")
 	}
+	if last := findLastEpisode(b); last.over && facts.Total(last.steps) <= maxEvictionsPerRestart(b) {
+		o.Missing = append(o.Missing, "whether a follower evicted the few sessions that were lost earlier")
+	}
 	noteUncountedErrors(b, &o)
 
 	need := time.Duration(b.Facts.Limits.MinWindowSeconds) * time.Second

@@ -196,11 +196,11 @@ func weakenThrash(b *facts.Broker, c cache, o *diagnose.Outcome) {
 		o.Alternatives = append(o.Alternatives, diagnose.Alternative{Class: class, Because: because})
 		o.Decides = cmp.Or(o.Decides, decides)
 	}
-	const outsideGroups = "which clients outside groups fetch from this broker: if there are few, it is a routing fault"
 	if n := countTopicIDErrors(b); n > 0 {
-		addAlternative(diagnose.MisroutedSessions, say.Plural(n, "topic id error", "topic id errors")+" (106)", outsideGroups)
+		addAlternative(diagnose.MisroutedSessions, say.Plural(n, "topic id error", "topic id errors")+" (106)", "whether several brokers advertise one address")
 	} else if !counted && hasPeerWithOddErrors(b) {
-		addAlternative(diagnose.MisroutedSessions, "other brokers have fetch session errors as well, and a routing fault with a full cache looks the same", outsideGroups)
+		addAlternative(diagnose.MisroutedSessions, "other brokers have fetch session errors as well, and a routing fault with a full cache looks the same",
+			"which clients outside groups fetch from this broker: if there are few, it is a routing fault")
 	}
 
 	busiestWave := slices.Max(slices.Collect(maps.Values(sumByWave(b, c.evictions))))

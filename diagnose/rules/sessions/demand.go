@@ -128,7 +128,9 @@ func showsOverflow(b *facts.Broker, c cache) bool {
 
 // refusesClients reports whether the cache is full, and the count or the full fetches show clients without a session.
 func refusesClients(b *facts.Broker, c cache) bool {
-	return c.isFull(b.Facts.Limits) && (c.isTooSmall() || showsOverflow(b, c) && !wasFilledByTakeover(b, c))
+	haveLeft := b.Demand.Connections >= 0 && b.Demand.Connections <= b.Capacity && isDemandCounted(b)
+	sendFullFetches := showsOverflow(b, c) && !haveLeft && !wasFilledByTakeover(b, c)
+	return c.isFull(b.Facts.Limits) && (c.isTooSmall() || sendFullFetches)
 }
 
 // wasFilledByTakeover reports whether the cache had room until the broker took over other partitions, whose consumers have

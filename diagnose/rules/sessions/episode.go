@@ -132,6 +132,8 @@ func coversOnItsBroker(_ *facts.Facts, cause, effect diagnose.Finding) bool {
 		return false
 	case cause.IsOver() && !effect.IsOver():
 		return effect.Class == dead && effect.Urgency == diagnose.NothingToDo
+	case cause.Urgency == diagnose.NothingToDo && effect.Class == nearLimit:
+		return false
 	default:
 		return IsTooSmall(cause) || !IsTooSmall(effect)
 	}

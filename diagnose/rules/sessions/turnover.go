@@ -86,12 +86,13 @@ func countSessionsBeyondConnections(b *facts.Broker, c cache, made facts.Counter
 }
 
 // countWaitingClients returns how many clients may each open one session on an existing connection, because they had been refused
-// one or lost theirs in a restart.
+// one or lost theirs in a restart. Where most of them have left since, only their connections tell how many there were.
 func countWaitingClients(b *facts.Broker, c cache) float64 {
-	if c.demand.low >= 0 {
+	mostHaveLeft := b.Demand.Connections >= 0 && 2*b.Demand.Connections < b.ConnectionsPeak
+	if c.demand.low >= 0 && !mostHaveLeft {
 		return float64(c.demand.low)
 	}
-	return float64(max(0, b.ConnectionsPeak))
+	return float64(max(0, c.demand.low, b.ConnectionsPeak))
 }
 
 // measureSessionGrowth is by how much the sessions rose over the window.

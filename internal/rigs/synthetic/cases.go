@@ -1080,7 +1080,7 @@ func followerCases() []synthCase {
 		{class, "restarts", "broker 2 was restarted three times, four evictions each", "its fetchers took four slots each time", diagnose.FollowerChurn, diagnose.Confirmed, []diagnose.Class{diagnose.CacheThrash},
 			World(Stable(1), comesBack(8*time.Minute, 5*time.Minute, 2*time.Minute), Small(Alike(four(7*time.Minute+30*time.Second, 4*time.Minute+30*time.Second, 90*time.Second)))).Evidence()},
 		{class, "step-and-echo", "four evictions when broker 2 came back, and four without an error 100 s later", "refused consumers took the slots of its old sessions back", diagnose.FollowerChurn, diagnose.Confirmed, []diagnose.Class{diagnose.CacheThrash}, echo(4)},
-		{class, "near-echo", "twelve evictions without an error 100 s later", "more than its fetchers had; 85 clients need one of 64 slots", diagnose.CacheSaturated, diagnose.Confirmed, []diagnose.Class{diagnose.FollowerChurn}, echo(12)},
+		{class, "near-echo", "twelve evictions without an error 100 s later", "more than its fetchers had; 85 clients need one of 64 slots", diagnose.CacheSaturated, diagnose.Likely, []diagnose.Class{diagnose.FollowerChurn}, echo(12)},
 		{class, "near-most", "384 evictions: exactly what consumers can cause", "thrashing", diagnose.CacheThrash, diagnose.Confirmed, []diagnose.Class{diagnose.FollowerChurn},
 			World(Stable(1), Stable(2), Small(Alike(Waves(64, Every120(30*time.Second, 5)...)))).Evidence()},
 		{class, "near-just-above-most", "67 evictions within 15 s on 64 slots: readings differ by as much", "thrashing", diagnose.CacheThrash, diagnose.Confirmed, []diagnose.Class{diagnose.FollowerChurn},
