@@ -275,6 +275,21 @@ func TestRarerCausesLeaveACacheTooSmall(t *testing.T) {
 
 		wantTooSmall(t, askAbout(nil, synthetic.Burstless(2, synthetic.Ago(3*time.Minute)), b).Primary(), diagnose.FollowerChurn)
 	})
+
+	t.Run("a follower restarted long ago", func(t *testing.T) {
+		b := synthetic.Small(synthetic.Alike([]synthetic.Event{{At: synthetic.Ago(450 * time.Second), N: 4}}))
+
+		wantTooSmall(t, askAbout(nil, synthetic.Burstless(2, synthetic.Ago(8*time.Minute)), b).Primary(), diagnose.CacheSaturated)
+	})
+
+	t.Run("a follower's restart disturbs another broker", func(t *testing.T) {
+		other := synthetic.Small(synthetic.Alike([]synthetic.Event{{At: synthetic.Ago(270 * time.Second), N: 4}}))
+		other.Id = 1
+		e := synthetic.World(other, synthetic.Burstless(2, synthetic.Ago(5*time.Minute)), thrashing(30*time.Second, 1)).Evidence()
+		e.Target.Broker = nil
+
+		wantTooSmall(t, Classify(e, diagnose.DefaultLimits()).Primary(), diagnose.CacheThrash)
+	})
 }
 
 func TestCacheIsJudgedWithoutRequestMetrics(t *testing.T) {

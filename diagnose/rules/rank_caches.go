@@ -60,10 +60,12 @@ func cacheStateOf(f diagnose.Finding) cacheState {
 	switch {
 	case f.IsOver():
 		return cacheHasRecovered
+	case f.Class == diagnose.FollowerChurn && f.Urgency == diagnose.NothingToDo:
+		return cacheFeltARestart
+	case f.Class == diagnose.FollowerChurn: // its first step may be about the followers
+		return cacheIsHurt
 	case sessions.IsTooSmall(f):
 		return cacheIsTooSmall
-	case f.Urgency == diagnose.NothingToDo && f.Class == diagnose.FollowerChurn:
-		return cacheFeltARestart
 	case f.Urgency == diagnose.NothingToDo, f.Class == diagnose.CacheNearLimit, f.IsEnding():
 		return cacheIsUnhurt
 	default:

@@ -11,15 +11,14 @@ symptoms:
 runbook:
   first: Check whether another broker restarted or left the ISR whenever the evictions came.
 conditions:
-  has_ended: has(over) and restarts != 1
-  one_harmless_restart: restarts == 1 and not has(too_small)
+  one_harmless_restart: restarts == 1 and not has(too_small) and not has(over)
   nobody_was_seen_to_go: restarts == 0 and not has(losses)
 steps:
   - id: nothing-to-do-now
     title: Nothing to do
     safety: look
     if: the evictions ended more than 4 minutes ago
-    when: has_ended
+    when: has(over)
     text: No follower has taken a consumer's session for two waves of 120 s. If it comes back, the steps below find the follower.
     verify:
       read: Evictions of this broker.

@@ -151,7 +151,6 @@ func listGaps(b *facts.Broker, c cache) []cacheClue {
 		leavesOpen(c.sessions < 0, diagnose.NeedBrokerMetrics, "the number of sessions is not visible", all...),
 		leavesOpen(!countsErrors(b) && !c.isDemandAbove(limits.DemandShare), diagnose.NeedBrokerMetrics, whose, thrash),
 		leavesOpen(!countsErrors(b) && !fewClients, diagnose.NeedBrokerMetrics, whose, dead),
-		leavesOpen(!countsErrors(b) && !c.isTooSmall() && !c.isDemandWithin(1), diagnose.NeedBrokerMetrics, whose, churn),
 		leavesOpen(!countsErrors(b), diagnose.NeedBrokerMetrics, "without its request errors, a leak looks like thrashing or a routing fault", leak),
 		leavesOpen(c.demand.low < 0 && climbs, diagnose.NeedDemand, "sessions climb, and the number of clients that need one is not known", leak),
 		leavesOpen(c.demand.high < 0 && !manyClients, diagnose.NeedDemand, "the number of clients that need a session is not known: a routing fault looks the same", thrash),

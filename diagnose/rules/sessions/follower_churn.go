@@ -62,6 +62,11 @@ func judgeFollowerChurn(b *facts.Broker, c cache) diagnose.Outcome {
 		return diagnose.Excluded("%s: not more than consumers can cause in any 120 s, and not just with another broker's restart", evictions.Value)
 	}
 
+	mayRefuseClients := !c.isTooSmall() && !c.isDemandWithin(1)
+	if !proven && !countsErrors(b) && mayRefuseClients {
+		return diagnose.Blind(diagnose.NeedBrokerMetrics, "without its request errors or a count of its clients, I can't tell whether a restart is all that happened")
+	}
+
 	o := diagnose.Outcome{Answer: diagnose.Yes, Facts: slices.Concat(cacheFactValues(b, c), countFactValues(b, c))}
 	o.Facts = append(o.Facts, diagnose.FactCount("restarts", float64(len(restarts))), diagnose.FactSeconds("window_seconds", c.to.Sub(c.from)))
 	if proven {
@@ -94,12 +99,19 @@ func judgeFollowerChurn(b *facts.Broker, c cache) diagnose.Outcome {
 		o.NextLookSeconds = max(15, int(left/time.Second))
 	}
 
-	// A single restart on a cache that is too small is told as that cache, which goes on.
-	lastEviction := c.evictions[len(c.evictions)-1].At
-	if isQuietSince(b, lastEviction) && (len(restarts) != 1 || !c.isTooSmall()) {
+	if lastEviction := c.evictions[len(c.evictions)-1].At; haveFollowersSettled(b, c, lastEviction) {
 		tellAsOver(b, &o, lastEviction)
 	}
 	return o
+}
+
+// haveFollowersSettled reports whether their evictions are over. Where clients wait for a slot, they may yet evict the
+// followers' old sessions, which are protected for one more wave.
+func haveFollowersSettled(b *facts.Broker, c cache, lastEviction time.Time) bool {
+	if c.isTooSmall() {
+		return isQuietSince(b, lastEviction.Add(b.Facts.Wave()))
+	}
+	return isQuietSince(b, lastEviction)
 }
 
 // describeFollowerRestart words the evictions at a single restart of another broker. They are harmless, but a cache
@@ -110,17 +122,17 @@ func describeFollowerRestart(b *facts.Broker, c cache, follower *facts.Broker, o
 		oneErrorEach = "Its replica fetchers took " + say.Plural(facts.Total(c.evictions), "slot.", "slots.")
 	}
 
+	o.Past = fmt.Sprintf("Broker %d restarted; consumers of broker %d are back", follower.ID, b.ID)
+
 	if c.isTooSmall() {
 		o.Urgency = diagnose.CanWait
 		o.Headline = fmt.Sprintf("Broker %d's fetch session cache is full, so broker %d's restart evicted consumers", b.ID, follower.ID)
-		o.Past = fmt.Sprintf("Broker %d's fetch session cache was full", b.ID)
 		o.Summary = fmt.Sprintf("%s clients need one of its %s slots. %s", say.Count(c.demand.low), say.Count(c.capacity), oneErrorEach)
 		return
 	}
 
 	o.Urgency = diagnose.NothingToDo
 	o.Headline = fmt.Sprintf("Broker %d restarted; consumers of broker %d are reconnecting", follower.ID, b.ID)
-	o.Past = fmt.Sprintf("Broker %d restarted; consumers of broker %d are back", follower.ID, b.ID)
 	o.Summary = oneErrorEach + " That loses no record and stops no consumer."
 }
 
