@@ -1,0 +1,215 @@
+// Package clientlib is the one table of how Kafka's client libraries behave as members of a group. The rules, the
+// playbooks and the lint command read it.
+//
+//	profile := clientlib.Lookup(diagnose.LibraryKafkaJS)
+//	if profile.HandlerCanBlockHeartbeats() { … }
+//
+// The profile of an unknown library assumes nothing: it may do what any library does, and has every constraint that
+// any library has.
+//
+// A library is recognised in package diagnose, where the evidence is: see [diagnose.ClientIDLibrary],
+// [diagnose.MemberIDLibrary], [diagnose.Software.Library] and [diagnose.LogFinding.Library]. [Recognize] adds the
+// words that only one library writes to a log.
+package clientlib
+
+import (
+	"regexp"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Profile is how one library behaves. In each enumeration, the zero value means that the behaviour isn't known.
+type Profile struct {
+	Library diagnose.Library
+	// Name is the library's name in a sentence.
+	Name string
+
+	Heartbeats       Heartbeats
+	RebalanceTimeout RebalanceTimeout
+	PollTimer        PollTimer
+	AutoCommit       AutoCommit
+	Rejoin           Rejoin
+
+	Defaults    Defaults
+	Constraints Constraints
+	Words       Words
+	Log         Log
+}
+
+// Heartbeats says where a library sends its heartbeats from.
+type Heartbeats int
+
+// The places that heartbeats are sent from.
+const (
+	HeartbeatsUnknown         Heartbeats = iota
+	HeartbeatsOwnThread                  // a thread or goroutine that a slow handler doesn't hold up
+	HeartbeatsEventLoop                  // the application's event loop, which a blocking call stops
+	HeartbeatsBetweenMessages            // after each message or batch, and when the handler asks for one
+)
+
+// RebalanceTimeout says what a library sends the coordinator as its rebalance timeout. Clients that are older than
+// JoinGroup v1 (Kafka 0.10.1, librdkafka 1.0) send none, and the coordinator takes their session timeout.
+type RebalanceTimeout int
+
+// The sources of a rebalance timeout.
+const (
+	RebalanceTimeoutUnknown   RebalanceTimeout = iota
+	RebalanceTimeoutPollLimit                  // max.poll.interval.ms
+	RebalanceTimeoutOwn                        // a setting of its own
+	RebalanceTimeoutSession                    // a setting of its own, which is the session timeout unless it is set
+)
+
+// PollTimer says what a library does when the application hasn't polled for max.poll.interval.ms.
+type PollTimer int
+
+// The reactions to a late poll.
+const (
+	PollTimerUnknown PollTimer = iota
+	PollTimerNone              // it has no such limit, and stays a member
+	PollTimerLeaves            // it tells the coordinator that it leaves
+	PollTimerSilent            // it stops its heartbeats, and its session expires
+)
+
+// AutoCommit says when a library commits by itself. Any application can also commit by hand, at any time.
+type AutoCommit int
+
+// The moments of an automatic commit.
+const (
+	AutoCommitUnknown         AutoCommit = iota
+	AutoCommitInPoll                     // inside the call that polls or reads
+	AutoCommitOnTimer                    // in the background, also while the application works on a batch
+	AutoCommitBetweenMessages            // after a batch, or between its messages
+)
+
+// Rejoin says when a member answers a rebalance.
+type Rejoin int
+
+// The moments of a rejoin.
+const (
+	RejoinUnknown      Rejoin = iota
+	RejoinAfterWork           // once the application polls again, or its handler returns
+	RejoinInBackground        // while the application is busy, unless a rebalance callback or an option holds it up
+)
+
+// Defaults are the values in a library's current version. Zero means that it has no such setting, or that it is unknown.
+type Defaults struct {
+	Session   time.Duration
+	Heartbeat time.Duration
+	Rebalance time.Duration
+	PollLimit time.Duration
+	Request   time.Duration
+	// BatchRecords is the most records that one poll returns.
+	BatchRecords int
+}
+
+// Constraints say how a library's settings limit each other.
+type Constraints struct {
+	// SessionWithinPollLimit says that it doesn't start with a session timeout above its poll limit.
+	SessionWithinPollLimit bool
+	// HeartbeatBelowSession says that it doesn't start with a heartbeat interval above its session timeout.
+	HeartbeatBelowSession bool
+	// JoinWithinRequestTimeout says that it gives up on a JoinGroup after its request timeout. The coordinator holds
+	// that request for up to a dead member's session timeout, or a slow member's rebalance timeout.
+	JoinWithinRequestTimeout bool
+	// RequestTimeoutBelowIdle is the default of a limit on idle connections, which its request timeout must stay below.
+	RequestTimeoutBelowIdle time.Duration
+	// OldVersions names the versions to which JoinWithinRequestTimeout applies, if not all, as in "before 3.0".
+	// OldRequestTimeout is their default.
+	OldVersions       string
+	OldRequestTimeout time.Duration
+	// MaxSession and MaxPollLimit are the longest values that it accepts. Zero means Kafka's own limit.
+	MaxSession   time.Duration
+	MaxPollLimit time.Duration
+}
+
+// Log is what a library writes when a timer runs out.
+type Log struct {
+	PollTimeout    Line
+	SessionTimeout Line
+	// Fenced replaces SessionTimeout in a KIP-848 group, where only the coordinator times the session.
+	Fenced Line
+	// marks matches words that only this library writes.
+	marks *regexp.Regexp
+}
+
+// Line is something to search a log for. The zero Line means that the library writes nothing.
+type Line struct {
+	Words string
+	// Needs names the logger or level without which the line isn't written.
+	Needs string
+	// OwnTimer says that the client writes the line when its own timer runs out. Otherwise the line reports the
+	// coordinator's answer, and so it comes at the end of the silence, whatever caused that.
+	OwnTimer bool
+}
+
+// Lookup returns a library's profile. For an empty or unknown name, it returns the profile that is safe for all.
+func Lookup(library diagnose.Library) Profile {
+	if profile, found := profiles[library]; found {
+		return profile
+	}
+
+	return unknown
+}
+
+// Recognize returns the library whose own words a log line has, or "" if the line doesn't tell.
+func Recognize(line string) diagnose.Library {
+	for _, library := range recognitionOrder {
+		if profiles[library].Log.marks.MatchString(line) {
+			return library
+		}
+	}
+
+	return ""
+}
+
+// IsKnown reports whether the profile is that of one library.
+func (p Profile) IsKnown() bool { return p.Library != "" }
+
+// MayHavePollTimer reports whether a late poll may end the membership.
+func (p Profile) MayHavePollTimer() bool { return p.PollTimer != PollTimerNone }
+
+// MaySendPollLimit reports whether the rebalance timeout in the coordinator's records may be the poll limit.
+func (p Profile) MaySendPollLimit() bool {
+	return p.RebalanceTimeout == RebalanceTimeoutPollLimit || p.RebalanceTimeout == RebalanceTimeoutUnknown
+}
+
+// HandlerCanBlockHeartbeats reports whether a slow handler alone may let the session expire.
+func (p Profile) HandlerCanBlockHeartbeats() bool { return p.Heartbeats != HeartbeatsOwnThread }
+
+// MayAutoCommitDuringBatch reports whether the library may commit by itself while the application works on a batch.
+func (p Profile) MayAutoCommitDuringBatch() bool { return p.AutoCommit != AutoCommitInPoll }
+
+// Membership is how a member takes part in its group.
+type Membership struct {
+	Static bool // it has a group.instance.id
+	KIP848 bool // it uses the consumer protocol
+}
+
+// OnPollTimeout returns what a member does when its poll timer runs out.
+func (p Profile) OnPollTimeout(member Membership) PollTimer {
+	switch {
+	case p.PollTimer != PollTimerLeaves:
+		return p.PollTimer
+	case member.KIP848 && p.Library == diagnose.LibraryLibrdkafka:
+		return PollTimerSilent // although it logs "leaving group"
+	case member.Static:
+		// Under KIP-848, Java announces a temporary leave. Its member stays listed until the session expires.
+		return PollTimerSilent
+	default:
+		return PollTimerLeaves
+	}
+}
+
+// SessionLine returns what a member logs when its session has expired.
+func (p Profile) SessionLine(member Membership) Line {
+	if !member.KIP848 {
+		return p.Log.SessionTimeout
+	}
+
+	if p.Log.Fenced.Words == "" {
+		return unknown.Log.Fenced
+	}
+
+	return p.Log.Fenced
+}
