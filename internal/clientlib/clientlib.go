@@ -136,6 +136,8 @@ type Log struct {
 // Line is something to search a log for. The zero Line means that the library writes nothing.
 type Line struct {
 	Words string
+	// Otherwise says what other versions or libraries write instead.
+	Otherwise string
 	// Needs names the logger or level without which the line isn't written.
 	Needs string
 	// OwnTimer says that the client writes the line when its own timer runs out. Otherwise the line reports the

@@ -45,9 +45,9 @@ var unknown = Profile{
 		StackDump:        "a thread dump",
 	},
 	Log: Log{
-		PollTimeout:    Line{Words: "poll"},
+		PollTimeout:    Line{Words: "poll timeout", Otherwise: "librdkafka: MAXPOLL"},
 		SessionTimeout: Line{Words: "session timed out"},
-		Fenced:         Line{Words: "FENCED", Needs: "debug=cgrp in librdkafka"},
+		Fenced:         Line{Words: "FENCED", Otherwise: "librdkafka needs debug=cgrp"},
 	},
 }
 
@@ -264,8 +264,7 @@ var kafkaPython = Profile{
 		StackDump:        "a py-spy dump",
 	},
 	Log: Log{
-		// 2.0 writes "Heartbeat poll expired", and later versions "Consumer poll timeout has expired".
-		PollTimeout:    Line{Words: "poll.*expired", Needs: pythonLogging, OwnTimer: true},
+		PollTimeout:    Line{Words: "poll timeout has expired", Otherwise: "in 2.0: poll expired", Needs: pythonLogging, OwnTimer: true},
 		SessionTimeout: Line{Words: "Heartbeat session expired", Needs: pythonLogging, OwnTimer: true},
 		marks: regexp.MustCompile(
 			`\bkafka\.(?:errors\b|conn\b|coordinator(?:\.heartbeat|\.consumer)?:)|\[Error \d+\] \w+Error|KafkaTimeoutError|NoBrokersAvailable`),

@@ -1,9 +1,6 @@
 package clientlib
 
-import (
-	"cmp"
-	"strconv"
-)
+import "cmp"
 
 // Term is a setting, callback or assignor under the name that it has in Java's client.
 type Term string
@@ -38,7 +35,10 @@ type Words struct {
 // Name returns what the library calls a term of Java's.
 func (w Words) Name(term Term) string { return cmp.Or(w.Terms[term], string(term)) }
 
-// Assign writes a setting, under the library's own name for it, with a value in the library's syntax.
-func (w Words) Assign(name string, milliseconds int64) string {
-	return name + cmp.Or(w.Before, "=") + strconv.FormatInt(milliseconds, 10) + w.After
+// Assign gives a setting a number of milliseconds, in the library's syntax.
+func (w Words) Assign(name, milliseconds string) string {
+	return w.BeginAssignment(name) + milliseconds + w.After
 }
+
+// BeginAssignment is the part of [Words.Assign] before the number.
+func (w Words) BeginAssignment(name string) string { return name + cmp.Or(w.Before, "=") }
