@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/internal/sizing"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
@@ -82,7 +83,7 @@ func (c *checker) heartbeats(s scope) {
 	case beat <= limit:
 	case sess < held: // a unit forgotten: whether the client starts is no question yet
 		c.add(Warning, at, note{check: "heartbeat-ratio", message: fewBeats + sum, fix: fix, source: source})
-	case beat >= sess && s.kind == Librdkafka:
+	case beat >= sess && !s.library().Constraints.HeartbeatBelowSession:
 		c.add(Error, at, note{check: "heartbeat-ratio", message: "no heartbeat is sent within a session, so the member is evicted again and again: " + sum, fix: fix, source: "librdkafka 2.16 accepts it (measured)"})
 	case beat >= sess:
 		c.add(Error, at, note{check: "heartbeat-ratio", message: "the client refuses to start, a heartbeat must come within the session: " + sum, fix: fix, source: source + " (measured on 4.4.0)"})
@@ -157,7 +158,7 @@ func (c *checker) sessionLength(s scope, worker bool) {
 		return
 	}
 	fix := c.advisePollLimit(sess)
-	if s.kind == Librdkafka {
+	if s.library().Constraints.SessionWithinPollLimit {
 		c.add(Error, at, note{check: "session-poll", message: fmt.Sprintf("librdkafka refuses to start: %s (%s) must be at least %s (%s)", interval, millis(poll), session, millis(sess)), fix: fix, source: "librdkafka 2.16 (measured)"})
 		return
 	}
@@ -166,9 +167,10 @@ func (c *checker) sessionLength(s scope, worker bool) {
 
 // requests looks at the time a request may take.
 func (c *checker) requests(s scope) {
-	wait, timeout := "fetch.max.wait.ms", request
+	timeout := s.library().Words.Name(clientlib.RequestTimeout)
+	wait := "fetch.max.wait.ms"
 	if s.kind == Librdkafka {
-		wait, timeout = "fetch.wait.max.ms", "socket.timeout.ms"
+		wait = "fetch.wait.max.ms"
 	}
 	if at := s.first(wait, timeout); at != nil && !s.unsure(wait, timeout) {
 		w, t := s.number(wait, c.o.Version), s.number(timeout, c.o.Version)
@@ -225,7 +227,8 @@ func (c *checker) pollBudget(s scope) {
 	}
 	n, fit := float64(s.number(records, c.o.Version)), sizing.FitRecords(limit, each)
 	name := playbooks.Count(int(n), "record")
-	if s.kind == Librdkafka {
+	hasBatchSetting := s.library().Defaults.BatchRecords > 0
+	if !hasBatchSetting {
 		// Its classic consumer hands out one message a call.
 		n, name = 1, "1 message a call"
 	}
@@ -236,7 +239,7 @@ func (c *checker) pollBudget(s scope) {
 	sum := fmt.Sprintf("%s × %s = %s, %s of %s = %s", name, span(each), span(took), percent(took/limit), interval, span(limit))
 	fits := fmt.Sprintf("%s would stay within half of it (%s ÷ 2 ÷ %s)", playbooks.Count(int(fit), "record"), span(limit), span(each))
 	fix := fmt.Sprintf("%s=%.0f: it stays within half of %s (%s ÷ 2 ÷ %s)", records, fit, interval, span(limit), span(each))
-	if fit < 1 || s.kind == Librdkafka {
+	if fit < 1 || !hasBatchSetting {
 		// One record a poll: a longer limit for all of a batch could be more than
 		// Kafka's int holds.
 		fix = c.adviseForSlowRecord(s, n > 1)
@@ -249,7 +252,7 @@ func (c *checker) pollBudget(s scope) {
 	case took > limit*sizing.PollShare:
 		n1.message, n1.fix = "a full batch takes more than half of max.poll.interval.ms; one slow call makes it leave: "+sum, fix
 		c.add(Warning, at, n1)
-	case s.kind == Librdkafka:
+	case !hasBatchSetting:
 		n1.message = "fits: " + sum + ". If you consume in batches, all of a batch counts"
 		c.add(Advice, at, n1)
 	default:

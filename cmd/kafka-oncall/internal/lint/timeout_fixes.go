@@ -1,21 +1,29 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
 
 // A fix for one of a consumer's timeouts has to fit the others and the broker's bounds, or the client won't start or
 // join with it.
 
-const (
-	defaultSessionMS = 45_000
-	shortSessionMS   = 10_000
+const shortSessionMS = 10_000
 
-	// librdkafka refuses values above these.
-	librdkafkaMaxSessionMS = 3_600_000
-	librdkafkaMaxPollMS    = 86_400_000
-)
+var defaultSessionMS = clientlib.Lookup(diagnose.LibraryJava).Defaults.Session.Milliseconds()
+
+// library returns the profile of the client library that reads a scope. Every framework here runs on Java's client.
+func (s scope) library() clientlib.Profile {
+	if s.kind == Librdkafka {
+		return clientlib.Lookup(diagnose.LibraryLibrdkafka)
+	}
+
+	return clientlib.Lookup(diagnose.LibraryJava)
+}
 
 // isWorker reports whether a scope is a Connect worker's own, which has a session but no poll limit.
 func (s scope) isWorker() bool { return s.kind == Connect && s.label == "" }
@@ -29,8 +37,8 @@ func (c *checker) usualSession() int64 {
 // that is below the usual session.
 func (c *checker) longestSession(s scope) int64 {
 	longest := c.o.Bounds.MaxMS
-	if s.kind == Librdkafka {
-		longest = min(longest, librdkafkaMaxSessionMS)
+	if most := s.library().Constraints.MaxSession; most > 0 {
+		longest = min(longest, most.Milliseconds())
 	}
 
 	if s.isWorker() || s.unsure(interval) {
@@ -99,8 +107,8 @@ func (c *checker) adviseForSlowRecord(s scope, pollsSeveral bool) string {
 		reason = "as long as the session"
 	}
 
-	isRefused := limitMS > math.MaxInt32 || (s.kind == Librdkafka && limitMS > librdkafkaMaxPollMS)
-	if isRefused {
+	mostMS := cmp.Or(s.library().Constraints.MaxPollLimit.Milliseconds(), math.MaxInt32)
+	if limitMS > mostMS {
 		return offload
 	}
 
