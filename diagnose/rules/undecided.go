@@ -21,7 +21,7 @@ func undecidedRule() diagnose.Rule {
 			"causes of different families are left, or an observation fits no known cause, or the sources couldn't be read",
 		},
 		Source: "docs/adr/0002: honest doubt names the candidates and the observation that decides",
-		Provides: []diagnose.FactSpec{
+		Provides: append([]diagnose.FactSpec{
 			{Name: "absent", Unit: diagnose.UnitText, Meaning: "yes when what was asked about is not there", Optional: true},
 			{Name: "blind", Unit: diagnose.UnitText, Meaning: "yes when nothing odd was seen and too little could be read, else no"},
 			{Name: "certain", Unit: diagnose.UnitText, Meaning: "yes when the headline is true whatever the cause", Optional: true},
@@ -31,7 +31,7 @@ func undecidedRule() diagnose.Rule {
 			{Name: "lacks", Unit: diagnose.UnitText, Meaning: "what would make it certain and was not set up: prometheus, watcher, or time", Optional: true},
 			{Name: "unread", Unit: diagnose.UnitText, Meaning: "what could not be read, in words", Optional: true},
 			{Name: "hint", Unit: diagnose.UnitText, Meaning: "what makes it readable", Optional: true},
-		},
+		}, groups.PollCheckSpecs()...),
 	}
 }
 

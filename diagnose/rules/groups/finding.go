@@ -89,6 +89,7 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	if w.restarts { // the processes before the last are no further consumers to check
 		o.Scope.Members = lost.keepLatest().toScope().Members
 	}
+	o.Facts = append(o.Facts, l.listAdviceFacts(o.Alternatives)...)
 	if w.ownFacts != nil {
 		o.Facts = append(o.Facts, w.ownFacts(l)...)
 	}
@@ -503,7 +504,7 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	v.Text("framework", l.findFramework())
 	v.Time("dropped_at", l.droppedBy)
 	v.Count("lost_members", len(lost))
-	o.Facts = v
+	o.Facts = append(v, l.listAdviceFacts(o.Alternatives)...)
 	return o
 }
 

@@ -203,6 +203,7 @@ func LostInLog(losses []*loss, subject string) []diagnose.Finding {
 		l := losses[0]
 		out = append(out, diagnose.NewFinding(diagnose.Undecided, diagnose.Outcome{
 			Answer: diagnose.Unknown, Subject: subject, Alternatives: l.listAlternatives(), Citations: l.citeOwnLogLines(), Missing: []string{text.OnlyText}, Decides: l.nameMissingLog(),
+			Facts:   l.listPollCheckFacts(),
 			Summary: l.describeLoggedLoss(), NamesOpen: l.hasLogLine(diagnose.LogHeartbeatUnknown, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogMemberUnknown),
 		}, nil))
 	}

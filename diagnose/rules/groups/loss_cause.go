@@ -146,6 +146,8 @@ func lossSpecs() []diagnose.FactSpec {
 		{Name: "heartbeat_interval_by", Unit: diagnose.UnitText, Meaning: "where that is from, as in: the setting of the group or its broker", Optional: true},
 		{Name: "session_max_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest session timeout that the broker takes, its default where the setting was not read", Optional: true},
 		pollLimitSpec(),
+		reasonSpec(),
+		pollTimeoutOpenSpec(),
 		{Name: "rebalance_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "its rebalance timeout = max.poll.interval.ms for Java and librdkafka, from the group's own record", Optional: true},
 		{Name: "return_seconds", Unit: diagnose.UnitSeconds, Meaning: "drop to its return as a member; missing while it is away", Optional: true},
 		{Name: "longest_silence_seconds", Unit: diagnose.UnitSeconds, Meaning: "the session timeout and the time until the member was back, the longest of those lost alike", Optional: true},

@@ -236,13 +236,10 @@ func (l *loss) addTimingFacts(v *facts.Values) {
 	v.Text("per_record_missing", p.missing)
 }
 
-// longestLibrdkafkaSession is the end of the range of librdkafka's session.timeout.ms.
-const longestLibrdkafkaSession = time.Hour
-
 // longestSession is what broker and client accept. A classic member has the classic limit in a KIP-848 group too.
 func (l *loss) longestSession() time.Duration {
 	if l.history.isClassic() || l.protocol() == "classic" {
-		return min(l.history.longestClassicSession(), longestLibrdkafkaSession)
+		return min(l.history.longestClassicSession(), longestClientSession())
 	}
 
 	return l.history.longestSession()

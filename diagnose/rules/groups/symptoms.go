@@ -282,7 +282,7 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	return []facts.Symptom{{
 		Subject: facts.OfGroup(s.group.ID), Odd: s.title() + " lost " + lost.formatCount() + "; I can't tell why", Urgency: o.Urgency,
 		Text: text, Scope: lost.toScope(), Citations: lost.listCitations(nil), Candidates: l.listAlternatives(), Decides: l.decision.describeCheck(l),
-		Facts: []diagnose.Fact{diagnose.FactTime("first_at", lost[len(lost)-1].droppedBy)},
+		Facts: append(l.listPollCheckFacts(), diagnose.FactTime("first_at", lost[len(lost)-1].droppedBy)),
 	}}
 }
 

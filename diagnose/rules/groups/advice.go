@@ -1,0 +1,108 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
+)
+
+// silenceReason is why a member's heartbeats stopped. The playbooks also know "blocked", "network" and "crash".
+type silenceReason string
+
+const (
+	reasonUnknown   silenceReason = ""
+	reasonFroze     silenceReason = "froze"
+	reasonGC        silenceReason = "gc"
+	reasonThrottled silenceReason = "throttled"
+)
+
+func reasonSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{
+		Name:     "reason",
+		Unit:     diagnose.UnitText,
+		Meaning:  "why its heartbeats stopped, where evidence shows that: froze, gc, throttled, blocked, network or crash",
+		Optional: true,
+	}
+}
+
+func pollTimeoutOpenSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{
+		Name:     "poll_timeout_open",
+		Unit:     diagnose.UnitText,
+		Meaning:  "yes while a poll timeout is among the other causes that are left",
+		Optional: true,
+	}
+}
+
+// listAdviceFacts returns the facts by which a playbook chooses its branch.
+func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.Fact {
+	var v facts.Values
+	v.Text("reason", string(l.findSilenceReason()))
+
+	if includesPollTimeout(alternatives) {
+		v.Text("poll_timeout_open", "yes")
+	}
+
+	return v
+}
+
+// findSilenceReason returns the reason for a session's end that the member's metrics or its log show.
+func (l *loss) findSilenceReason() silenceReason {
+	least := l.minSilenceToExpire()
+
+	switch {
+	case !slices.Contains(noHeartbeats, l.decision.class()):
+		return reasonUnknown
+	case l.gc.known && least > 0 && l.gc.spent >= least:
+		return reasonGC
+	case l.pod.throttled >= throttledTotal:
+		return reasonThrottled
+	case l.processFroze() == diagnose.Yes, l.logShowsProcessRan() == diagnose.No:
+		return reasonFroze
+	default:
+		return reasonUnknown
+	}
+}
+
+func includesPollTimeout(alternatives []diagnose.Alternative) bool {
+	return slices.ContainsFunc(alternatives, func(a diagnose.Alternative) bool {
+		return a.Class == diagnose.PollInterval || a.Class == diagnose.PollIntervalStatic
+	})
+}
+
+// PollCheckSpecs are the facts of an undecided finding whose lost member may have had a poll timeout.
+func PollCheckSpecs() []diagnose.FactSpec {
+	specs := slices.DeleteFunc(lossSpecs(), func(spec diagnose.FactSpec) bool {
+		return !slices.Contains([]string{"poll_timeout_open", "member", "who", "host", "library"}, spec.Name)
+	})
+
+	for i := range specs {
+		specs[i].Optional = true
+	}
+
+	return specs
+}
+
+// listPollCheckFacts returns the values of [PollCheckSpecs], which say whose log to search and for which words.
+func (l *loss) listPollCheckFacts() []diagnose.Fact {
+	if !includesPollTimeout(l.listAlternatives()) {
+		return nil
+	}
+
+	library, _ := l.findLibrary()
+
+	var v facts.Values
+	v.Text("poll_timeout_open", "yes")
+	v.Text("member", l.member.ID)
+	v.Text("who", l.shortName())
+	v.Text("host", hostOf(l.member))
+	v.Text("library", string(library))
+
+	return v
+}
+
+// longestClientSession is the longest session timeout that every library accepts.
+func longestClientSession() time.Duration { return clientlib.Lookup("").Constraints.MaxSession }
