@@ -22,7 +22,12 @@ func listWordings(playbook Playbook) []string {
 		texts = append(texts, def.Words(), general.String())
 
 		for _, variant := range def.Variants() {
-			texts = append(texts, variant.Text)
+			tells := variant.Tells
+			if tells == "" && variant.Title == "" {
+				tells = def.Tells
+			}
+
+			texts = append(texts, tells+" "+variant.Text)
 		}
 	}
 

@@ -240,6 +240,7 @@ func (st step) compileVariant(d *Variant, report func(string, error)) variant {
 		}
 	}
 	text(".title", d.Title, &v.title)
+	text(".tells", d.Tells, &v.tells)
 	text(".text", d.Text, &v.text)
 	text(".command", d.Command, &v.command)
 	if d.Avoid != nil {

@@ -91,8 +91,8 @@
 // Where a library works another way, a step has texts for it:
 //
 //	libraries:
-//	  - for: [librdkafka]        # title, text, command, avoid; what is left out is
-//	    text: …                  # the step's own, but the command
+//	  - for: [librdkafka]        # title, tells, text, command, avoid; what is left out
+//	    text: …                  # is the step's own, but the command
 //
 // Where the group is one of KIP-848 (fact protocol), its session and heartbeats are
 // settings of the group, and its clients refuse theirs: session.timeout.ms is said as
@@ -104,7 +104,13 @@
 //
 // A step that raises session.timeout.ms={value} above the client's poll limit (fact
 // poll_limit_seconds) gets a max.poll.interval.ms to go with it, unless it sets one itself.
-// Where that limit is unknown, the step says to check it.
+// Where that limit is unknown, the step says to check it. A longer session or rebalance timeout
+// also gets the request timeout that the library needs to wait for a JoinGroup. For libraries with a
+// rebalance timeout of their own, write that as rebalance.timeout.ms. A step that allows pauses
+// of over two minutes names the max_lag that keeps the bot from reporting them.
+//
+// While the fact poll_timeout_open is yes, a built-in playbook begins with a search of the
+// consumer's log for a poll timeout, and any step that raises the session begins with "If".
 //
 // [CommonFacts] has what follows from the library: batch_default is the number of
 // records that a poll returns at most (missing where there is no such thing),

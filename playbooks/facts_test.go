@@ -13,7 +13,8 @@ var readElsewhere = map[string]string{
 	"lost_consumers":     "on_host",
 	"framework":          "the note on Spring's property",
 	"look_alike":         "the card of a kept cause",
-	"poll_limit_seconds": "the steps that raise a session (see [step.fitPollLimitToSession])",
+	"poll_limit_seconds": "the steps that raise a session (see [step.completeLongerTimeout])",
+	"poll_timeout_open":  "the check for a poll timeout (see [playbook.findPollCheck])",
 	"certain":            "the order of findings",
 	"protocol":           "the words of a step (see [step.in])",
 }

@@ -13,7 +13,7 @@ import (
 var nouns = map[string]string{
 	"group": "the group", "broker": "the broker", "topic": "the topic", "partition": "the partition",
 	"client": "the consumer", "consumer": "the consumer", "member": "the consumer", "who": "the consumer",
-	"stack_dump": libraryFacts["stack_dump"][""], "rebalance_setting": rebalanceSettings[""], "session_ms": "that long",
+	"stack_dump": anyLibrary.Words.StackDump, "rebalance_setting": anyLibrary.Words.RebalanceTimeout, "session_ms": "that long",
 }
 
 // inTitles stand for further values in a title, which can't be left out as a sentence can.
@@ -27,7 +27,7 @@ var inTitles = map[string]string{
 
 var (
 	// particulars are the parts of a sentence that only say when, where or how much.
-	particulars = regexp.MustCompile(` \([^()]*\{[^()]*\)|\{(on_host|session_log_needs|same_for_others)\}| (at|before|around|from) \{\w+ed_at\}`)
+	particulars = regexp.MustCompile(` \([^()]*\{[^()]*\)|\{(on_host|session_log_needs|poll_log_needs|same_for_others)\}| (at|before|around|from) \{\w+ed_at\}`)
 	// naming is a noun with the name that an incident gives it, as in "broker {broker}".
 	naming       = regexp.MustCompile("(?:the )?\\b(broker|controller|group id|group|topic|pod|port|offset|name|client) `?\\{[a-z_]+\\}`?")
 	anyValue     = regexp.MustCompile(`\{([a-z_0-9]+)(?:\.exact)?\}`)

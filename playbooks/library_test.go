@@ -19,7 +19,7 @@ func inWords(t *testing.T, lib diagnose.Library, text string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := wordings[lib].in(tpl).fill(values{
+	r, err := wordingOf(lib).in(tpl).fill(values{
 		"ms":   number(diagnose.UnitMillis, 45000),
 		"who":  {unit: unit(diagnose.UnitText), text: "session.timeout.ms=1"},
 		"many": number(diagnose.UnitCount, 230),

@@ -22,7 +22,7 @@ const (
 	maxCommand = 500
 	maxMeaning = 240
 	maxImpact  = 300
-	maxSteps   = 14
+	maxSteps   = 16
 )
 
 var stepID = regexp.MustCompile(`^[a-z][a-z0-9-]{1,39}$`)
@@ -113,9 +113,7 @@ func (l *linter) lintStep(at string, st step) {
 	l.safety(at, d.Safety)
 	l.length(at+".title", d.Title, maxTitle)
 	l.length(at+".text", d.Words(), maxText)
-	if len(strings.Fields(d.Tells)) > maxTells {
-		l.warn(at+".tells", "has more than %d words; the rest of the card needs the room", maxTells)
-	}
+	l.lintTells(at, d.Tells)
 	if len(d.Command) > maxCommand {
 		l.add(at+".command", "is longer than %d characters", maxCommand)
 	}
@@ -138,6 +136,12 @@ func (l *linter) lintStep(at string, st step) {
 	}
 }
 
+func (l *linter) lintTells(at, tells string) {
+	if len(strings.Fields(tells)) > maxTells {
+		l.warn(at+".tells", "has more than %d words; the rest of the card needs the room", maxTells)
+	}
+}
+
 func (l *linter) safety(at string, s Safety) {
 	if !slices.Contains([]Safety{Look, ChangeClient, ChangeBroker, Restart}, s) {
 		l.add(at+".safety", "%q is not a safety level: look, change-client, change-broker or restart", s)
@@ -151,7 +155,8 @@ func (l *linter) lintVariant(at string, v Variant) {
 	if len(v.Command) > maxCommand {
 		l.add(at+".command", "is longer than %d characters", maxCommand)
 	}
-	if v.Title+v.Text == "" && v.Avoid == nil {
+	l.lintTells(at, v.Tells)
+	if v.Title+v.Tells+v.Text == "" && v.Avoid == nil {
 		l.warn(at, "says nothing of its own")
 	}
 	if v.Avoid != nil {

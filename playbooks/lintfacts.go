@@ -142,7 +142,10 @@ func (st step) allVariants() []variant {
 }
 
 func (v variant) texts() []field {
-	return []field{{".title", v.title}, {".text", v.text}, {".command", v.command}, {".avoid.text", v.avoid}, {".avoid.why", v.why}}
+	return []field{
+		{".title", v.title}, {".tells", v.tells}, {".text", v.text}, {".command", v.command},
+		{".avoid.text", v.avoid}, {".avoid.why", v.why},
+	}
 }
 
 // factTypes has a value of the right type for each fact.

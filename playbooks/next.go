@@ -55,6 +55,9 @@ func (s *Set) Steps(d diagnose.Diagnosis) []Step {
 		}
 		out = slices.Insert(out, at, st)
 	}
+	if check, ok := b.findPollCheck(d); ok {
+		out = slices.Insert(out, 0, check)
+	}
 	for i := range out {
 		out[i].View.Number, out[i].View.Of = i+1, len(out)
 	}
@@ -69,7 +72,7 @@ func (b *playbook) filled(d diagnose.Diagnosis) []Step {
 	var out []Step
 	for _, st := range b.steps {
 		st = b.markLost(st.in(lib, v.kip848()))
-		st, v := st.fitPollLimitToSession(v)
+		st, v := st.completeLongerTimeout(v)
 		st, fits := b.fitToReader(st, d.Primary().Reader)
 		if !fits {
 			continue
@@ -272,7 +275,8 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 		return false, fmt.Errorf("no playbook for %s", c)
 	}
 	i := slices.IndexFunc(b.steps, func(st step) bool { return st.def.ID == id })
-	if id == changeStepID || i < 0 && readers.IsFirstStep(id) { // a user's playbook may hold that step itself
+	isInserted := i < 0 && (id == pollCheckID || readers.IsFirstStep(id)) // a user's playbook may hold that step itself
+	if id == changeStepID || isInserted {
 		return excluded(fresh, c), nil
 	}
 	if i < 0 {

@@ -140,7 +140,7 @@ func TestPollBudgetFollowsTheMeasuredTime(t *testing.T) {
 	for perRecord, want := range map[float64]string{
 		0.64: "cap-the-batch max.poll.records=230", 20: "cap-the-batch max.poll.records=7", 0.31: "cap-the-batch max.poll.records=480", 150: "cap-the-batch max.poll.records=1",
 		// Beyond, no cap helps, or the default batch fits: another step comes first.
-		151: "more-time max.poll.interval.ms=490000", 1e9: "more-time max.poll.interval.ms=490000", 0.01: "one-slow-call ",
+		151: "one-slow-record max.poll.interval.ms=310000\nmax.poll.records=1", 1e9: "more-time max.poll.interval.ms=490000", 0.01: "one-slow-call ",
 		1e-12: "one-slow-call ", 0: "more-time max.poll.interval.ms=490000", -1: "more-time max.poll.interval.ms=490000",
 	} {
 		d := pollBreach()
@@ -160,12 +160,12 @@ func TestPollBudgetWithoutATimePerRecord(t *testing.T) {
 		steps, sum             string
 	}{
 		// 300 s ÷ 2 ÷ 322.6 s = 46 %.
-		{0, 0, 900, true, "scale-the-batch time-a-batch more-time move-work-off", "the batch took up to 5 min 23 s, and should take half of 5 min, which is 46 % of that; 500 records in that batch × 46 % = 230"},
-		{0, 600, 900, true, "scale-the-batch time-a-batch more-time-by-polls move-work-off", "up to 10 min, and should take half of 5 min, which is 25 % of that; 500 records in that batch × 25 % = 125"},
-		{2, 600, 60, true, "scale-the-batch time-a-batch more-time-by-polls move-work-off", "60 records in that batch × 25 % = 15"},
-		{0, 600, 0, true, "time-a-batch more-time-by-polls move-work-off", ""},
-		{0.1, 0, 0, true, "one-slow-call time-a-batch more-time move-work-off", "× at most 100 ms a record = 50 s of 5 min; half of 5 min ÷ 100 ms, rounded down → 1,500"},
-		{0, 0, 0, false, "time-a-batch move-work-off", ""},
+		{0, 0, 900, true, "scale-the-batch time-a-batch more-time shorten-the-back-off move-work-off", "the batch took up to 5 min 23 s, and should take half of 5 min, which is 46 % of that; 500 records in that batch × 46 % = 230"},
+		{0, 600, 900, true, "scale-the-batch time-a-batch more-time-by-polls shorten-the-back-off move-work-off", "up to 10 min, and should take half of 5 min, which is 25 % of that; 500 records in that batch × 25 % = 125"},
+		{2, 600, 60, true, "scale-the-batch time-a-batch more-time-by-polls shorten-the-back-off move-work-off", "60 records in that batch × 25 % = 15"},
+		{0, 600, 0, true, "time-a-batch more-time-by-polls shorten-the-back-off move-work-off", ""},
+		{0.1, 0, 0, true, "one-slow-call time-a-batch more-time shorten-the-back-off move-work-off", "× at most 100 ms a record = 50 s of 5 min; half of 5 min ÷ 100 ms, rounded down → 1,500"},
+		{0, 0, 0, false, "time-a-batch shorten-the-back-off move-work-off", ""},
 	} {
 		d := pollBreach()
 		f := &d.Findings[0]

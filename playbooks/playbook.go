@@ -105,6 +105,7 @@ type StepDef struct {
 type Variant struct {
 	For     []diagnose.Library `yaml:"for" json:"for,omitempty"`
 	Title   string             `yaml:"title" json:"title,omitempty"`
+	Tells   string             `yaml:"tells" json:"tells,omitempty"`
 	Text    string             `yaml:"text" json:"text,omitempty"`
 	Command string             `yaml:"command" json:"command,omitempty"`
 	Avoid   *Avoid             `yaml:"avoid" json:"avoid,omitempty"`
@@ -138,7 +139,7 @@ func (v Variant) Place() string {
 // Words are the texts of the variant in one paragraph, as its file says them.
 func (v Variant) Words() string {
 	var parts []string
-	for _, s := range []string{v.Title, v.Text} {
+	for _, s := range []string{v.Title, v.Tells, v.Text} {
 		if s = strings.TrimSpace(s); s != "" {
 			parts = append(parts, strings.TrimSuffix(s, ".")+".")
 		}
@@ -216,10 +217,10 @@ type step struct {
 
 // variant is a Variant with its texts parsed and what it leaves out filled in.
 type variant struct {
-	def                              *Variant
-	title, text, command, avoid, why template
-	happened                         bool
-	warnsOf                          []remedy.Remedy
+	def                                     *Variant
+	title, tells, text, command, avoid, why template
+	happened                                bool
+	warnsOf                                 []remedy.Remedy
 }
 
 // computed is a Compute made ready to run.

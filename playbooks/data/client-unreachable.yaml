@@ -1,5 +1,5 @@
 class: client-unreachable
-meaning: The consumer kept polling, but its heartbeats didn't reach the coordinator for the whole session timeout.
+meaning: The consumer kept running, but its heartbeats didn't reach the coordinator for the whole session timeout.
 impact: >-
   Nobody read its partitions until the session had timed out and the group had rebalanced. Records since its last commit are
   processed twice.
@@ -20,7 +20,7 @@ steps:
     avoid: &notgc
       remedy: add-cpu, add-memory
       text: Don't tune GC or CPU limits.
-      why: The process kept polling.
+      why: The process kept running.
       happened: true
     general:
       title: Check the network between the consumer and the brokers at the time of the eviction
@@ -46,21 +46,28 @@ steps:
       text: Look for packet loss, and for drops by a firewall or NAT.
     verify: *gone
   - id: read-the-client-log
-    title: Search the client's log for `{session_timeout_line}` before {dropped_at}
+    title: Search the client's log for `{session_timeout_line}`{session_log_needs} before {dropped_at}
     safety: look
     text: >-
       If the client logged heartbeat timeouts **during** the outage, the network had failed. A paused process logs them only
       when it resumes.
+    libraries:
+      - for: [franz-go, sarama, kafka-go, aiokafka, kafkajs]
+        title: &search-after Search the client's log for `{session_timeout_line}`{session_log_needs} after {dropped_at}
+        text: &after-the-answer >-
+          It is logged when the coordinator answers again. If timeouts and disconnects precede it, the network failed. A
+          paused process logs nothing until it resumes.
     kip848:
-      title: Search the client's log for `{session_timeout_line}`{session_log_needs} after {dropped_at}
-      text: >-
-        It is logged when the coordinator answers again. Timeouts and disconnects before it confirm the network. A paused
-        process logs nothing until it resumes.
+      title: *search-after
+      text: *after-the-answer
     avoid:
       text: Don't trust the text of CommitFailedException.
       why: It blames slow processing for every eviction, whatever the cause.
     general:
       title: Search the client's log for `session timed out` (Java) or `SESSTMOUT` (librdkafka)
+      text: >-
+        If the client logged that, or failed requests, during the outage, the network had failed. A paused process logs
+        nothing until it resumes. Sarama, kafka-go and franz-go log nothing until you give them a logger.
     verify:
       read: The log of this client.
       shows: Heartbeats that got no answer.
@@ -82,7 +89,9 @@ steps:
         expr: min(longest * 1000, max(45000, ceil(outage_ms * 1.5 / 5000) * 5000))
         unit: ms
         show: "longest outage {outage_ms} × 1.5, rounded up, at least the default of 45 s, at most {longest} → `{session_ms}` ms"
-    text: The new timeout outlasts outages of {outage_ms}. Leave `heartbeat.interval.ms` unchanged.
+    text: >-
+      The new timeout outlasts outages of {outage_ms}, but nothing is read during them. Leave `heartbeat.interval.ms`
+      unchanged.
     command: session.timeout.ms={session_ms}
     kip848:
       safety: change-broker
@@ -100,7 +109,8 @@ steps:
       title: Raise `session.timeout.ms` to 1.5 times the longest outage
       text: >-
         Take at least Kafka's default of 45 s, and at most 5 min, within the brokers' `group.max.session.timeout.ms`. If
-        `max.poll.interval.ms` is lower, raise it too, or librdkafka won't start. Leave `heartbeat.interval.ms` unchanged.
+        `max.poll.interval.ms` is lower, raise it too, or librdkafka won't start. Keep Sarama's `Net.ReadTimeout` and
+        aiokafka's `request_timeout_ms` above the session. Leave `heartbeat.interval.ms` unchanged.
         In a KIP-848 group, change the group's `consumer.session.timeout.ms` instead, because its clients refuse a timeout
         of their own.
     verify: *gone

@@ -6,7 +6,7 @@ impact: >-
 symptoms:
   names: [eviction trigger, join/sync race]
   errors: [UNKNOWN_MEMBER_ID]
-  logs: ["SyncGroup failed", "on pending sync request expiration"]
+  logs: ["SyncGroup failed", "on heartbeat expiration", "on pending sync request expiration"]
   alerts: [KafkaGroupMemberLost, KafkaGroupUnknownMember]
 runbook:
   prevent:
@@ -16,35 +16,38 @@ runbook:
   spring:
     - Set `spring.kafka.listener.auto-startup=false`, and start the listener containers once the warm-up is done.
     - The new protocol is `spring.kafka.consumer.properties.group.protocol=consumer`.
+conditions:
+  session_ended_it: >-
+    not (has(protocol) and protocol == "consumer")
+    and (not has(pending_seconds) or pending_seconds < rebalance_timeout_seconds)
 steps:
   - id: look-at-the-newcomer
     title: Read the log of `{who}`{on_host} from {joined_at}
-    tells: Look for slow startup work that delayed its SyncGroup.
+    tells: Look for startup work or an assignor that delayed its SyncGroup.
     safety: look
     if: always
     when: not has(host)
     text: &newcomer >-
-      `{member}` joined at {joined_at} and was evicted {pending_seconds} later, without having asked for its assignment. The
-      usual reasons are slow work in the first poll() or in a rebalance listener, long gaps between calls of poll(), or a
-      home-made client library.
+      `{member}` joined at {joined_at} and was evicted {pending_seconds} later, without having asked for its assignment. If
+      it led the group, its assignor may be slow. Otherwise look for slow startup work, or a long gap between two polls.
     avoid: &notsession
       remedy: raise session.timeout.ms
-      text: Don't raise `session.timeout.ms`.
-      why: Its partitions would stay unread for longer.
+      text: Don't just raise `session.timeout.ms`.
+      why: The stall would stay.
       happened: true
     general:
       title: Read the evicted consumer's log from the time that it joined
       text: >-
-        Look for what delayed its SyncGroup. The usual reasons are slow work in the first poll() or in a rebalance
-        listener, long gaps between calls of poll(), or a home-made client library. The coordinator's log confirms the
-        race with `on pending sync request expiration`.
+        Look for what delayed its SyncGroup: slow startup work, a long gap between two polls, or the assignor of a group
+        leader. The coordinator logs `on heartbeat expiration` one session timeout after the member joined. It logs
+        `on pending sync request expiration` instead only if the heartbeats went on, or the rebalance timeout is shorter.
     verify: &joined
       read: The group's members and commits.
       shows: The member joins, stays and commits.
       wait: 10m
   - id: look-at-the-newcomer-on-host
     title: Read the log of `{who}`{on_host} from {joined_at}
-    tells: Look for slow startup work that delayed its SyncGroup.
+    tells: Look for startup work or an assignor that delayed its SyncGroup.
     safety: look
     if: always
     when: has(host)
@@ -60,7 +63,7 @@ steps:
     if: slow work held the consumer up while it joined
     text: >-
       Open connections and fill caches first. Then call subscribe(), and right after it poll() with a timeout above zero.
-      Keep the rebalance listener short, because the member can't finish joining while the listener runs.
+      If the member led the group, keep calls to other systems out of its assignor.
     libraries:
       - for: [sarama]
         title: Finish slow startup work before calling Consume()
@@ -71,15 +74,46 @@ steps:
           remedy: raise max.poll.interval.ms
           text: Don't raise the rebalance timeout ({rebalance_setting}).
           why: It leaves the partitions unread for longer.
-      - for: [franz-go, kafka-go, kafkajs]
+      - for: [franz-go, kafka-go, aiokafka, kafkajs]
         title: Finish slow startup work before the client joins
         text: >-
           Open connections and fill caches before the consumer is made or run. It joins in the background and asks for
-          its assignment by itself: look for what held the process between the two.
+          its assignment by itself: look for what held the process between the two, such as a custom assignor or a
+          blocked event loop.
         avoid: *longer
     avoid:
       text: Don't expect a longer timeout in Java's poll() to be enough.
       why: >-
         Even poll(Duration.ZERO) joins the group if it is called in a tight loop. The harm comes from a long time without
         any poll().
+    verify: *joined
+  - id: outlast-the-stall
+    remedy: raise session.timeout.ms
+    title: If the stall can't be shortened, set `session.timeout.ms={session_ms}` (now {session_timeout_seconds})
+    safety: change-client
+    if: the stall can't be shortened, and lasts longer than the session timeout
+    when: session_ms > stall_ms
+    compute:
+      - name: stall_ms
+        when: session_ended_it
+        expr: max(session_timeout_seconds, longest_silence_seconds) * 1000
+        unit: ms
+      - name: longest # the rebalance timeout also limits the wait for a SyncGroup
+        expr: 'min(300, rebalance_timeout_seconds, has(session_max_seconds) ? session_max_seconds : 300.0)'
+        unit: s
+      - name: session_ms
+        expr: min(longest * 1000, max(45000, ceil(stall_ms * 1.5 / 5000) * 5000))
+        unit: ms
+        show: "longest stall {stall_ms} × 1.5, rounded up, at least the default of 45 s, at most {longest} → `{session_ms}` ms"
+    text: >-
+      A member sends no heartbeats between JoinGroup and SyncGroup. Set it on every consumer, because any can lead. That
+      only hides the stall: each rebalance still waits for it. If the leader stalls for over 30 s, raise the other members'
+      request timeouts too.
+    command: session.timeout.ms={session_ms}
+    general:
+      title: Raise `session.timeout.ms` to 1.5 times the stall, on every consumer
+      text: >-
+        That only hides the stall, because each rebalance still waits for it. Stay within the rebalance timeout, which is
+        `max.poll.interval.ms` in Java and librdkafka, and within the brokers' `group.max.session.timeout.ms`. Keep the
+        clients' request timeouts above the stall. A KIP-848 group has no such phase.
     verify: *joined

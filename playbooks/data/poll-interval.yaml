@@ -13,11 +13,12 @@ runbook:
   first: >-
     Check the group's lag just before the eviction. With a backlog, the consumer took a full batch, and that batch was
     probably too large. If the group had kept up, the batch was small, so a call in it probably blocked. The two cases
-    need different fixes.
+    need different fixes. Only Java, librdkafka, kafka-python and aiokafka have this limit.
   order:
     - tell-them-apart
     - cap-the-batch
     - scale-the-batch
+    - one-slow-record
     - time-a-batch
     - more-time-by-polls
     - more-time
@@ -26,6 +27,7 @@ runbook:
     - find-the-blocked-call
     - restart-the-last-consumer
     - one-slow-call
+    - shorten-the-back-off
     - move-work-off
     - see-whether-it-helped
   prevent:
@@ -38,7 +40,9 @@ runbook:
     - >-
       `max.poll.records` is `spring.kafka.consumer.max-poll-records`, and `max.poll.interval.ms` is
       `spring.kafka.consumer.properties.max.poll.interval.ms`.
-    - A back-off between retries that sleeps in the listener's thread counts toward the limit too.
+    - >-
+      A back-off between retries that sleeps in the listener's thread counts toward the limit too. Keep it short, or give
+      the error handler a `ContainerPausingBackOffHandler`.
     - >-
       Spring commits when the listener returns, even without auto-commit. Set `spring.kafka.listener.ack-mode=manual` and
       `spring.kafka.listener.async-acks=true`, and commit only what was processed with acknowledge(), before you use
@@ -56,10 +60,17 @@ conditions:
   batch_was_full: >-
     not has(per_record_seconds) and batches == "full" and not (has(library) and library == "librdkafka")
     and (not has(per_record_at_most_seconds) or fit_records(rebalance_timeout_seconds, per_record_at_most_seconds) < 500)
+    and not (has(backlog_records) and has(slowest_batch_seconds)
+    and backlog_records * rebalance_timeout_seconds / 2 < max(rebalance_timeout_seconds, slowest_batch_seconds))
   pace_unknown: >-
     not has(per_record_seconds) and not (has(batches) and batches == "small")
     and not (has(library) and library == "librdkafka" and has(batches) and batches == "full")
   blocked_now: urgency == "act-now" and batches == "small" and not has(loop_seconds)
+  # A batch of a few records that took so long can't be made small enough.
+  one_record_is_too_slow: >-
+    has(per_record_seconds) ? per_record_seconds > 0 and fit_records(rebalance_timeout_seconds, per_record_seconds) < 1
+    : batches == "full" and backlog_records * rebalance_timeout_seconds / 2 < max(rebalance_timeout_seconds, slowest_batch_seconds)
+  may_be_spring: not has(library) or library == "java"
   may_be_blocked: not (has(batches) and batches == "full")
   # The restart may have brought the remedy.
   restarted_since: has(deployed_at) and not has(loop_seconds) and batches == "full" and members > 0
@@ -151,7 +162,7 @@ steps:
       shows: All of them move again.
       wait: 5m
   - id: tell-them-apart
-    title: Search the log of `{who}`{on_host} for `{poll_timeout_line}`
+    title: Search the log of `{who}`{on_host} for `{poll_timeout_line}`{poll_log_needs}
     tells: If it's there, {poll_timeout_fix}.
     safety: look
     if: it isn't certain that it was a poll timeout
@@ -173,7 +184,7 @@ steps:
     when: batches == "small"
     text: >-
       A poll took over {rebalance_timeout_seconds}, and the group had kept up until it stopped. Usual reasons: a call
-      without a timeout, a lock, a stalled database. A timeout on every outside call ends it.
+      without a timeout, a lock, a stalled database, or retries with a back-off. A timeout on every outside call ends it.
     avoid:
       remedy: lower max.poll.records
       text: Don't shrink its batches.
@@ -182,8 +193,8 @@ steps:
     general:
       title: Search the evicted consumer's log for the call that blocked
       text: >-
-        The usual reasons are a call without a timeout, a lock or a stalled database. A timeout on every outside call ends
-        it.
+        The usual reasons are a call without a timeout, a lock, a stalled database, or retries with a back-off. A timeout
+        on every outside call ends it.
     verify:
       read: The group's membership.
       shows: No member is evicted for a poll timeout.
@@ -209,6 +220,7 @@ steps:
       `max.poll.records`, a batch needs {batch_seconds} of the {rebalance_timeout_seconds} it may take. {records_new}
       stay within half of the limit. The line is for Java. librdkafka has no such setting: take fewer messages before
       you poll again.
+      If lag still grows once the evictions have ended, add consumers, because no record gets faster.
     command: max.poll.records={records_new}
     libraries:
       - for: [java, kafka-python]
@@ -217,6 +229,7 @@ steps:
           One record takes about {per_record_seconds} ({per_record_by}). With {batch_default} records, the default of
           `max.poll.records`, a batch needs {batch_seconds} of the {rebalance_timeout_seconds} it may take. {records_new}
           records stay within half of the limit.
+          If lag still grows once the evictions have ended, add consumers, because no record gets faster.
         command: max.poll.records={records_new}
       - for: [librdkafka]
         title: Process at most {records_new} messages between two polls
@@ -225,11 +238,13 @@ steps:
           setting for a batch: `max.poll.interval.ms`, here {rebalance_timeout_seconds}, runs from one call of poll() or
           consume() to the next, and a batch is what your code takes in between. {records_new} messages stay within half
           of it.
+          If lag still grows once the evictions have ended, add consumers, because no record gets faster.
       - for: [aiokafka]
         title: Set `max.poll.records={records_new}` (assuming it isn't set now)
         text: >-
           One message takes about {per_record_seconds} ({per_record_by}). getmany() returns all it has unless
           `max.poll.records` bounds it; {records_new} messages stay within half of {rebalance_timeout_seconds}.
+          If lag still grows once the evictions have ended, add consumers, because no record gets faster.
         command: max.poll.records={records_new}
     avoid: &heartbeats
       remedy: raise session.timeout.ms
@@ -240,11 +255,57 @@ steps:
       title: Lower `max.poll.records` until a batch fits into half of `max.poll.interval.ms`
       text: >-
         With the default limit of 5 min and one second a record, that is 150 records instead of Java's 500. librdkafka has
-        no such setting, so take fewer messages before you poll again.
+        no such setting, so take fewer messages before you poll again. That can't cure one slow record, and makes no record
+        faster.
     verify: &noleave
       read: The group's membership, and time-between-poll-max of this client where it is exported.
       shows: No member leaves for a poll timeout.
       wait: 30m
+  - id: one-slow-record
+    remedy: raise max.poll.interval.ms
+    title: Set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds}), and take one record per poll
+    tells: Smaller batches alone can't cure one slow record.
+    safety: change-client
+    if: a single record takes over half of the limit
+    when: poll_ms <= 86400000
+    compute:
+      - name: one_record
+        when: one_record_is_too_slow
+        expr: 'has(per_record_seconds) ? per_record_seconds : max(rebalance_timeout_seconds, slowest_batch_seconds)'
+        unit: s
+      - name: poll_ms
+        expr: one_record * 2 * 1000
+        unit: ms
+        round: up 10000
+        show: "one record takes up to about {one_record}, × 2 = {poll_ms.exact} → `{poll_ms}` ms"
+      - name: batch
+        expr: "1"
+        unit: count
+        show: "{batch} record per poll"
+    text: >-
+      In Java that is `max.poll.records={batch}`. The evictions then end, but no record gets faster: if lag still grows,
+      add consumers. A consumer that hangs keeps its partitions for {poll_ms}.
+    command: max.poll.interval.ms={poll_ms}
+    libraries:
+      - for: [java, kafka-python, aiokafka]
+        title: Set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds}) and `max.poll.records={batch}`
+        tells: Smaller batches alone can't cure one slow record.
+        text: &no-faster >-
+          The evictions then end, but no record gets faster: if lag still grows, add consumers. A consumer that hangs keeps
+          its partitions for {poll_ms}.
+        command: |-
+          max.poll.interval.ms={poll_ms}
+          max.poll.records={batch}
+      - for: [librdkafka]
+        text: *no-faster
+        command: max.poll.interval.ms={poll_ms}
+    avoid: *heartbeats
+    general:
+      title: Raise `max.poll.interval.ms` to twice the slowest record's time, and take one record per poll
+      text: >-
+        Smaller batches alone can't cure one slow record. No record gets faster, so add consumers if lag still grows. If
+        pauses of over 2 minutes are then normal, give the group a `max_lag` in the bot's configuration.
+    verify: *noleave
   - id: one-slow-call
     title: Search the log of `{who}`{on_host} for a call that blocked before {dropped_at}
     safety: look
@@ -292,7 +353,7 @@ steps:
   - id: scale-the-batch
     remedy: lower max.poll.records
     title: Shrink batches to {share}; with Java's default of 500, set `max.poll.records={records_default}`
-    tells: An estimate; halve it if evictions go on.
+    tells: An estimate; it can't cure one slow record.
     safety: change-client
     if: the group had a backlog, and a full batch takes too long
     when: batch_was_full
@@ -319,26 +380,31 @@ steps:
       The consumer was behind, so it took a large batch. {share} of that batch can be processed in half of the limit. If
       Java's `max.poll.records` is already below {batch}, take {share} of your value instead. librdkafka has no such
       setting: take that much less before you poll again.
+      If lag still grows once the evictions have ended, add consumers, because no record gets faster.
     command: max.poll.records={records_default}
     libraries:
       - for: [java, kafka-python]
         title: Set `max.poll.records={records_default}` (assuming it is the default 500 now)
+        tells: That can't cure one slow record.
         text: >-
           The consumer was behind, so it took a large batch. {share} of that batch can be processed in half of the limit. If
           `max.poll.records` is already below {batch}, take {share} of your value instead.
+          If lag still grows once the evictions have ended, add consumers, because no record gets faster.
         command: max.poll.records={records_default}
       - for: [aiokafka]
         title: Set `max.poll.records={records_default}`, {share} of a batch of {batch}, to stay within half of the limit
         text: >-
           It was behind, and getmany() returns all it has unless `max.poll.records` bounds it. If your code takes one
           message at a time, that changes nothing: look for a slow call.
+          If lag still grows once the evictions have ended, add consumers, because no record gets faster.
         command: max.poll.records={records_default}
     avoid: *heartbeats
     general:
       title: Lower `max.poll.records` until a batch fits into half of `max.poll.interval.ms`
       text: >-
         With the default limit of 5 min and one second a record, that is 150 records instead of Java's 500. librdkafka has
-        no such setting, so take fewer messages before you poll again.
+        no such setting, so take fewer messages before you poll again. That can't cure one slow record, and makes no record
+        faster.
     verify: *noleave
   - id: time-a-batch
     title: Read what the consumer{on_host} logged before its poll timeout
@@ -349,17 +415,20 @@ steps:
     text: >-
       Its exact pace is unknown: {per_record_missing}. Time a batch in the consumer from one poll to the next. Java has that in
       `time-between-poll-max` and `poll-idle-ratio-avg`. Divide by the records in the batch, which in Java are at most
-      `max.poll.records` (500 by default). That tells how many fit into the limit.
+      `max.poll.records` (500 by default). That tells how many fit into the limit. If one record alone takes that long, smaller batches can't help: raise
+      `max.poll.interval.ms` to twice its time.
     libraries:
       - for: [java]
         text: >-
           The consumer's exact pace is unknown: {per_record_missing}. The consumer's metric `time-between-poll-max` shows
           its slowest batch; without it, time one from poll() to poll(). Lower `max.poll.records` until that is under
-          half of `max.poll.interval.ms`.
+          half of `max.poll.interval.ms`. If one record alone takes that long, smaller batches can't help: raise
+          `max.poll.interval.ms` to twice its time.
       - for: [librdkafka, kafka-python, aiokafka]
         text: >-
           Its exact pace is unknown: {per_record_missing}. Time your code from one poll to the next and divide by the messages it
-          took in between: that tells how many fit into the limit.
+          took in between: that tells how many fit into the limit. If one record alone takes that long, smaller batches can't help: raise
+          `max.poll.interval.ms` to twice its time.
     avoid: *heartbeats
     general:
       title: Time a batch from one poll to the next
@@ -386,7 +455,8 @@ steps:
         show: "longest time between two polls {stall_seconds} × 1.5 = {poll_ms.exact} → `{poll_ms}` ms"
     text: >-
       If processing can't be made faster, the limit has to cover the slowest batch. By the client's own metrics it took
-      {stall_seconds}, against a limit of {rebalance_timeout_seconds}. A consumer that hangs then keeps its partitions for {poll_ms}.
+      {stall_seconds}, against a limit of {rebalance_timeout_seconds}. A consumer that hangs then keeps its partitions for
+      {poll_ms}. This makes no record faster, and a larger backlog can bring a longer batch, so cap the batch too.
     command: max.poll.interval.ms={poll_ms}
     libraries:
       - for: [librdkafka]
@@ -397,7 +467,9 @@ steps:
       why: A stuck consumer would hold up its partitions and any rebalance for that long.
     general:
       title: Raise `max.poll.interval.ms` to 1.5 times the slowest batch
-      text: A consumer that hangs then keeps its partitions for that long.
+      text: >-
+        A consumer that hangs then keeps its partitions for that long. If pauses of over 2 minutes are then normal, give
+        the group a `max_lag` in the bot's configuration.
     verify:
       read: time-between-poll-max of this client, and the group's membership.
       shows: No member leaves for a poll timeout.
@@ -423,22 +495,42 @@ steps:
         show: "{slow_batch} × 1.5 = {poll_ms.exact} → `{poll_ms}` ms"
     text: >-
       If processing can't be made faster, the limit has to cover the slowest batch, here about {slow_batch}. A consumer that
-      hangs then keeps its partitions for {poll_ms}.
+      hangs then keeps its partitions for {poll_ms}. This makes no record faster, and a larger backlog can bring a longer
+      batch, so cap the batch too.
     command: max.poll.interval.ms={poll_ms}
     libraries:
       - for: [librdkafka]
         title: Set `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds}), 1.5 × a {slow_batch} poll
         text: >-
           Until an evicted consumer is back, that time is an estimate. librdkafka has no setting for a batch: if your code
-          takes many messages between two polls, take fewer instead. A consumer that hangs keeps its partitions for {poll_ms}.
+          takes many messages between two polls, take fewer instead. A consumer that hangs keeps its partitions for
+          {poll_ms}. This makes no message faster: if lag still grows, add consumers.
         command: max.poll.interval.ms={poll_ms}
     avoid: *hours
     general:
       title: Raise `max.poll.interval.ms` to 1.5 times the slowest batch
-      text: A consumer that hangs then keeps its partitions for that long.
+      text: >-
+        A consumer that hangs then keeps its partitions for that long. If pauses of over 2 minutes are then normal, give
+        the group a `max_lag` in the bot's configuration.
     verify:
       read: The group's membership.
       shows: No member leaves for a poll timeout.
+      wait: 30m
+  - id: shorten-the-back-off
+    title: If Spring retries a failing record, keep the back-off under half of `max.poll.interval.ms`
+    tells: The thread that polls sleeps through it.
+    safety: change-client
+    if: Spring retries a failing record with a back-off
+    when: may_be_spring
+    text: >-
+      With `DefaultErrorHandler`, each single wait counts, so cap the back-off's `maxInterval`. With `@Retryable` or a
+      `RetryTemplate` inside the listener, all waits of a batch add up, so leave the retries to the error handler. If you
+      need longer waits, give the error handler a `ContainerPausingBackOffHandler` (Spring Kafka 2.9), which keeps polling.
+      The partition still waits until that record succeeds. Don't cut the number of retries without a dead-letter topic,
+      because Spring skips the record after the last one.
+    verify:
+      read: The group's membership.
+      shows: No member is evicted for a poll timeout.
       wait: 30m
   - id: move-work-off
     title: Turn off auto-commit, then move slow work off the thread that polls
@@ -449,6 +541,12 @@ steps:
       A framework that commits for you must wait too. Hand the batch to worker threads, and pause() its partitions. Keep
       calling poll() with a timeout above zero until the batch is done, and also pause any partitions that a rebalance adds.
       Then commit the batch's offsets, and resume().
+    libraries:
+      - for: [aiokafka]
+        text: >-
+          Give the batch to a task of its own, and pause() its partitions. Keep calling getmany() with a timeout above zero
+          until the batch is done, and also pause any partitions that a rebalance adds. Then commit the batch's offsets, and
+          resume().
     general:
       text: >-
         Set `enable.auto.commit=false`, and commit only what was processed, or a crash skips records. A framework that

@@ -60,13 +60,15 @@ steps:
     when: nobody_knows_where
     text: >-
       Member `{member}` has sent no request since its heartbeats stopped. Check for OOMKilled, an exit code, or a node
-      lost before {dropped_at}.
+      lost before {dropped_at}. If it still runs, take {stack_dump}: a process that froze, or a handler that blocks the
+      heartbeats, looks the same to Kafka.
     command: kubectl get events --all-namespaces --sort-by=.lastTimestamp
     avoid: *nolonger
     general:
       title: Check whether the consumer's process is running
       text: >-
-        If it isn't, find out how it ended: its exit code, an OOM kill, or a lost node.
+        If it isn't, find out how it ended: its exit code, an OOM kill, or a lost node. If it runs, it froze, or in kafkajs
+        and aiokafka a handler blocks its heartbeats.
     verify:
       read: The members of the group.
       shows: No further member is lost.
@@ -79,7 +81,8 @@ steps:
     when: not has(ended)
     text: >-
       Member `{member}` has sent no request since its heartbeats stopped. Check whether its process was OOMKilled, or its
-      node was lost, before {dropped_at}.
+      node was lost, before {dropped_at}. If it still runs, take {stack_dump}: a process that froze, or a handler that blocks the
+      heartbeats, looks the same to Kafka.
     command: kubectl get pods --all-namespaces --output wide --field-selector status.podIP={host}
     avoid: *nolonger
     general:

@@ -7,11 +7,46 @@ symptoms:
   errors: [UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, ILLEGAL_GENERATION]
   logs: ["removed dynamic members who haven't joined", "failed to transition from epoch"]
   alerts: [KafkaGroupNotStable, KafkaGroupMemberLost]
+runbook:
+  first: >-
+    Find out what kept the member from rejoining. Java, librdkafka, kafka-python, Sarama and kafkajs rejoin only once the
+    work in hand is done. franz-go, kafka-go and aiokafka rejoin in the background, unless a callback holds them up. Every
+    library learns of a rebalance only at its next heartbeat.
 conditions:
+  # Most libraries refuse a heartbeat interval above the session, so only then can it reach the rebalance timeout.
+  heartbeat_may_be_late: >-
+    not (has(protocol) and protocol == "consumer")
+    and (has(library) and library == "kafka-go" or rebalance_timeout_seconds < session_timeout_seconds)
   cooperative_would_help: >-
     not (has(protocol) and protocol == "consumer") and assignor in ["range", "roundrobin", "sticky"]
     and not (has(library) and library in ["sarama", "kafka-go", "aiokafka", "kafkajs"])
 steps:
+  - id: hear-of-it-sooner
+    remedy: lower heartbeat.interval.ms
+    title: If its heartbeat interval is longer, set `heartbeat.interval.ms={heartbeat_ms}`
+    tells: It learns of a rebalance only at its next heartbeat.
+    safety: change-client
+    if: the heartbeat interval is nearly as long as the rebalance timeout, or longer
+    when: heartbeat_may_be_late
+    compute:
+      - name: heartbeat_ms
+        expr: min(3, rebalance_timeout_seconds / 3, session_timeout_seconds / 3) * 1000
+        unit: ms
+        round: down 1
+        show: >-
+          the default of 3 s, at most a third of the rebalance timeout ({rebalance_timeout_seconds}) and of the session
+          ({session_timeout_seconds}) → `{heartbeat_ms}` ms
+    text: >-
+      The group waits {rebalance_timeout_seconds} for it, however quick its handler is. Kafka doesn't show the interval, so
+      note today's value to go back. If it is short already, go on with the next step.
+    command: heartbeat.interval.ms={heartbeat_ms}
+    general:
+      title: Lower `heartbeat.interval.ms` to its default of 3 s
+      text: A member learns of a rebalance only at its next heartbeat, however quick its handler is.
+    verify:
+      read: The group's state and its membership.
+      shows: Rebalances end within seconds and nobody is evicted.
+      wait: 15m
   - id: dump-its-threads
     remedy: dump-threads
     title: Take a thread dump of `{who}`{on_host}
@@ -41,6 +76,10 @@ steps:
           The coordinator waited for it until {dropped_at}. Usual reasons: a rebalance callback blocks (a flush, a commit, a
           lock), or a batch is worked on while the rebalance waits (with `kgo.BlockRebalanceOnPoll`, until
           AllowRebalance()). `/debug/pprof/goroutine?debug=2` shows it; SIGQUIT does too and ends the process.
+      - for: [aiokafka]
+        text: &aiokafka-held >-
+          The coordinator waited for it until {dropped_at}. aiokafka joins again in the background, unless
+          onPartitionsRevoked waits for a flush, a commit or a lock that the handler holds.
       - for: [kafkajs]
         title: Check what blocks the handler of `{who}`{on_host}
         text: &js-held >-
@@ -79,6 +118,8 @@ steps:
       - for: [franz-go]
         title: Take a goroutine dump of the member on {host}
         text: *go-held
+      - for: [aiokafka]
+        text: *aiokafka-held
       - for: [kafkajs]
         title: Check what blocks the handler of the member on {host}
         text: *js-held
@@ -107,7 +148,7 @@ steps:
         members go on.
       avoid:
         remedy: raise max.poll.interval.ms
-        text: Don't raise the rebalance timeout ({rebalance_setting}) to give the callback more time.
+        text: Don't just raise the rebalance timeout ({rebalance_setting}) to give the callback more time.
         why: The partitions that it has to give up then aren't consumed for that much longer.
     libraries:
       - for: [franz-go]
@@ -136,8 +177,45 @@ steps:
           network is what holds it.
     avoid:
       remedy: raise max.poll.interval.ms
-      text: Don't raise the rebalance timeout ({rebalance_setting}) to give the callback more time.
+      text: Don't just raise the rebalance timeout ({rebalance_setting}) to give the callback more time.
       why: The rebalance takes that much longer, and with an eager assignor every other member waits for it.
+    verify: *rejoins
+  - id: more-time-to-rejoin
+    remedy: raise max.poll.interval.ms
+    title: If its work can't be cut short, raise its rebalance timeout to {timeout_ms} (now {rebalance_timeout_seconds})
+    safety: change-client
+    if: the work in hand can't be cut short
+    when: timeout_ms <= 1800000
+    compute:
+      - name: needed
+        expr: rebalance_timeout_seconds + return_seconds
+        unit: s
+        show: "it was back {return_seconds} after the group had waited {rebalance_timeout_seconds}, so it needed {needed}"
+      - name: timeout_ms
+        expr: needed * 2 * 1000
+        unit: ms
+        round: up 10000
+        show: "× 2 for work that has only just begun = {timeout_ms.exact} → `{timeout_ms}` ms"
+    text: >-
+      In Java and librdkafka that is `max.poll.interval.ms={timeout_ms}`. Most other libraries have a setting of their own.
+      Keep Sarama's `Net.ReadTimeout` and aiokafka's `request_timeout_ms` above it. Set it on every consumer. The
+      evictions then end, but each rebalance may wait that long.
+    libraries:
+      - for: [java, librdkafka, kafka-python]
+        title: If its work can't be cut short, set `max.poll.interval.ms={timeout_ms}` (now {rebalance_timeout_seconds})
+        text: &waits-longer >-
+          Set it on every consumer. The evictions then end, but each rebalance may wait that long, and with an eager assignor
+          nobody reads meanwhile.
+        command: max.poll.interval.ms={timeout_ms}
+      - for: [franz-go, sarama, kafka-go, aiokafka, kafkajs]
+        title: If its work can't be cut short, set `rebalance.timeout.ms={timeout_ms}` (now {rebalance_timeout_seconds})
+        text: *waits-longer
+        command: rebalance.timeout.ms={timeout_ms}
+    general:
+      title: Raise the rebalance timeout to twice the time that the member needed
+      text: >-
+        Set it on every consumer, and keep Sarama's `Net.ReadTimeout` and aiokafka's `request_timeout_ms` above it. The
+        evictions then end, but each rebalance may wait that long.
     verify: *rejoins
   - id: cooperative
     remedy: change partition.assignment.strategy

@@ -1,7 +1,7 @@
 class: session-timeout
 meaning: >-
-  The coordinator got no heartbeat from this member for session.timeout.ms, and evicted it. The process was still alive, but
-  it had paused or its network had failed.
+  The coordinator got no heartbeat from this member for session.timeout.ms, and evicted it. Kafka doesn't show why: the
+  process may have frozen or crashed, a handler may have blocked its heartbeats, or the network may have failed.
 impact: >-
   Nobody reads the member's partitions until the session has timed out and the group has rebalanced. Records since its last
   commit are processed twice.
@@ -12,18 +12,24 @@ symptoms:
   alerts: [KafkaGroupMemberLost, KafkaGroupUnknownMember, KafkaConsumerHeartbeatStale]
 runbook:
   first: >-
-    Check that the consumer's process still runs. Then find out why its heartbeats stopped: either the whole process
-    paused, or the network failed. Slow processing alone doesn't stop heartbeats in most clients.
+    Search the consumer's log for a poll timeout, because a static or KIP-848 member can lose its session after one. If
+    there is none, find out why the heartbeats stopped. In kafkajs and aiokafka, a slow or blocking handler is the usual
+    reason. The other libraries send heartbeats in the background, so there the whole process froze or crashed, or the
+    network failed.
   order:
     - find-the-process
     - read-the-client-log
     - compare-with-the-session-timeout
+    - unblock-the-heartbeats
+    - unblock-an-unknown-client
     - find-the-pause
+    - find-the-freeze
     - long-collections
     - cpu-throttling
     - look-at-the-network
     - end-the-pauses
   prevent:
+    - In kafkajs, call `heartbeat()` in slow handlers. In aiokafka, keep blocking calls off the event loop.
     - Keep the longest garbage collection far below the session timeout, and alert on it before it gets near.
     - Give consumers the CPU that they need, without a tight limit. Throttling stops the heartbeat thread too.
     - >-
@@ -36,10 +42,19 @@ runbook:
 conditions:
   # The session runs from the last heartbeat, which may have gone out an interval before the pause.
   stood_still: stall_seconds >= pause_needed(session_timeout_seconds, heartbeat_interval_seconds)
-  kept_polling: has(metrics_cover_drop) and stall_seconds < pause_needed(session_timeout_seconds, heartbeat_interval_seconds)
-  nobody_saw_it_poll: >-
-    not has(stall_seconds)
+  network_failed: >-
+    has(reason) ? reason == "network"
+    : has(metrics_cover_drop) and stall_seconds < pause_needed(session_timeout_seconds, heartbeat_interval_seconds)
+  reason_unknown: >-
+    has(reason) ? reason == "crash"
+    : not has(stall_seconds)
     or not has(metrics_cover_drop) and stall_seconds < pause_needed(session_timeout_seconds, heartbeat_interval_seconds)
+  handler_is_suspect: 'has(reason) ? reason == "blocked" : heartbeats != "own-thread"'
+  any_library_may_block: not has(reason) and not has(heartbeats) and not has(stall_seconds)
+  froze_for_unknown_time: >-
+    reason == "froze" and not (has(stall_seconds) and has(session_timeout_seconds)
+    and stall_seconds >= pause_needed(session_timeout_seconds, heartbeat_interval_seconds))
+  may_freeze_again: has(loop_seconds) and (not has(reason) or reason in ["froze", "gc", "throttled"])
   timeout_unknown: has(metrics_cover_drop) and not has(session_timeout_seconds)
   # Only a member that came back was alive: for a dead one a longer session delays the failover.
   session_is_short: >-
@@ -53,16 +68,20 @@ conditions:
 steps:
   - id: find-the-process
     title: Check whether `{who}`{on_host} is running
-    tells: Start it if it is down; otherwise take {stack_dump}.
+    tells: If it is down, start it; otherwise take {stack_dump}.
     safety: look
     if: the consumer hasn't come back
     when: has(away_seconds)
-    text: Member `{member}` on {host} was evicted {away_seconds} ago. If its process is gone, find what killed it.
-    avoid: &notpoll
-      remedy: lower max.poll.records
-      text: Don't shrink its batches.
-      why: Heartbeats stopped, which slow processing doesn't cause.
-      happened: true
+    text: >-
+      Member `{member}` on {host} was evicted {away_seconds} ago. If its process is gone, its exit code and last lines say
+      what ended it. If it runs, the dump shows what it waits for.
+    libraries:
+      - for: [java, librdkafka, kafka-python, franz-go, sarama, kafka-go]
+        avoid: &notpoll
+          remedy: lower max.poll.records
+          text: Don't shrink its batches.
+          why: They don't hold up its heartbeats.
+          happened: true
     general:
       text: If its process is gone, find what killed it, and start it. If it runs, take a thread dump.
     verify:
@@ -70,33 +89,98 @@ steps:
       shows: It is back, or its replacement is.
       condition: holds("process-gone")
       wait: 5m
-  - id: read-the-client-log
-    title: Search the consumer's log{on_host} for `{session_timeout_line}`{session_log_needs} around {dropped_at}
-    tells: A logging pause before it suggests a freeze; otherwise, network trouble or a crash.
-    safety: look
-    if: you don't know whether it paused or lost the network
-    when: nobody_saw_it_poll
-    text: >-
-      Logged **during** the outage, the network to the coordinator failed. Logged only **at its end**, the process had
-      paused.
+  - id: unblock-the-heartbeats
+    title: Keep the handler of `{who}`{on_host} from blocking its heartbeats
+    safety: change-client
+    if: a handler can block the heartbeats, as in kafkajs and aiokafka
+    when: handler_is_suspect
+    text: &either-library >-
+      If it is kafkajs, call `heartbeat()` every few seconds while the handler works. If it is aiokafka, set
+      `enable_auto_commit=False`, commit only what was processed, and await blocking calls with `asyncio.to_thread()`.
+      That ends the evictions, but makes no handler faster.
     libraries:
-      - for: [librdkafka]
+      - for: [kafkajs]
+        title: If its handler can take as long as `session.timeout.ms`, call `heartbeat()` in it every few seconds
+        tells: kafkajs itself sends heartbeats only between messages.
         text: >-
-          It says "after N ms". With N close to the session timeout, the process ran and got no answer. With N well above
-          it, the process had paused.
-    kip848:
-      text: >-
-        It is logged when the coordinator answers again. If the application went on logging until then, the network to the
-        coordinator failed. If it logged nothing, the process had paused.
-    avoid: *notpoll
+          eachMessage and eachBatch both get that function. While you await one long call, run it from a timer and catch
+          its errors. If the work is synchronous, split it, because no timer fires meanwhile. In a rebalance the handler
+          must still end within `{rebalance_setting}`. This makes no handler faster, so if lag still grows, add consumers.
+          If the handler is quick, go on with the next step.
+      - for: [aiokafka]
+        title: If a call blocks its event loop, await that call with `asyncio.to_thread()`
+        tells: First set `{auto_commit_off}`, and commit only what was processed.
+        text: >-
+          aiokafka sends heartbeats on your event loop, so a synchronous query or a long computation stops them.
+          `PYTHONASYNCIODEBUG=1` logs such calls. Once the loop is free, auto-commit would commit a record while it is
+          processed, and a crash would skip it. The work must still end within `max.poll.interval.ms`. This makes no
+          handler faster, so if lag still grows, add consumers. If nothing blocks, go on with the next step.
+      - for: [java, librdkafka, kafka-python, franz-go, sarama, kafka-go]
+        text: >-
+          Its library sends heartbeats in the background. Look for what holds that up too: a rebalance callback that
+          doesn't return, or in Python a native call that keeps the interpreter's lock.
     general:
-      title: Search its log for `session timed out` (Java) or `SESSTMOUT` (librdkafka)
+      title: Keep the handler from blocking the heartbeats
+    verify:
+      read: The group's membership.
+      shows: No member is evicted.
+      wait: 30m
+  - id: read-the-client-log
+    title: Read the consumer's log{on_host} before {dropped_at}
+    tells: A gap suggests a freeze or a blocked handler; failed requests, the network.
+    safety: look
+    if: you don't know why its heartbeats stopped
+    when: reason_unknown
+    text: >-
+      If the process froze, give it more heap or CPU. If one call of a kafkajs or aiokafka handler ran all that time, it
+      blocked the heartbeats: send them from the handler, or free the event loop. If the application went on logging, fix
+      the network to the coordinator. If it started anew, it crashed, and its last lines say why.
+    libraries:
+      - for: [java, kafka-python]
+        title: &search Search the consumer's log{on_host} around {dropped_at} for `{session_timeout_line}`{session_log_needs}
+        tells: &gap If a gap precedes it, suspect a freeze; otherwise the network.
+        text: >-
+          If it was logged only **at the end** of the outage, the process froze: give it more heap or CPU. If it was
+          logged **during** the outage, fix the network to the coordinator. If the application started anew instead, it
+          crashed, and its last lines say why.
+        avoid: *notpoll
+      - for: [librdkafka]
+        title: *search
+        tells: *gap
+        text: >-
+          It says "after N ms". If N is well above the session timeout, the process froze: give it more memory or CPU. If
+          N is close to the timeout, it ran and got no answer: check the broker that the line names, then the network. If
+          the application started anew instead, it crashed, and its last lines say why.
+        avoid: *notpoll
+      - for: [franz-go, sarama, kafka-go]
+        title: *search
+        tells: *gap
+        text: &after-the-answer >-
+          That line comes when the coordinator answers again, so only the lines before it tell the reason. If there are
+          none, the process froze: give it more memory or CPU. If the application went on logging, fix the network to the
+          coordinator. If it started anew, it crashed, and its last lines say why.
+        avoid: *notpoll
+      - for: [aiokafka, kafkajs]
+        title: *search
+        tells: If one handler call ran until then, it blocked the heartbeats.
+        text: >-
+          That line comes when the coordinator answers again, so only the lines before it tell the reason. If the handler
+          blocked, make it quicker or let heartbeats through. If the log stops outside a handler, the process froze: give
+          it more memory or CPU. If requests failed meanwhile, fix the network to the coordinator. If the application
+          started anew, it crashed, and its last lines say why.
+    kip848:
+      title: *search
+      tells: *gap
+      text: *after-the-answer
+    general:
+      title: Read its log for the minute before the eviction
       text: >-
-        If the application went on logging during the outage, the network to the coordinator failed. If it logged nothing
-        until the end, the process had paused.
+        If it has a gap, the process froze. If one call of a kafkajs or aiokafka handler ran all that time, that call
+        blocked the heartbeats. If the application went on logging while requests failed, the network to the coordinator
+        failed. If it started anew, it crashed. Sarama, kafka-go and franz-go log nothing until you give them a logger.
     verify:
       read: The log of this client.
-      shows: You know which of the two it was.
+      shows: You know why its heartbeats stopped.
       wait: 10m
   - id: long-collections
     title: Read the consumer's GC log for the pause of {gc_seconds}
@@ -163,18 +247,37 @@ steps:
       read: time-between-poll-max of this client, and the group's membership.
       shows: No long pause between polls, and no member evicted.
       wait: 30m
+  - id: find-the-freeze
+    title: Check GC logs and CPU throttling{on_host} before {dropped_at}
+    tells: Its process froze then.
+    safety: look
+    if: the whole process paused
+    when: froze_for_unknown_time
+    text: >-
+      If a garbage collection took that long, give it more heap. If its container was throttled, raise the CPU limit. If
+      there is neither, look for swapping or a paused host.
+    avoid:
+      remedy: raise session.timeout.ms
+      text: Don't just raise `session.timeout.ms`.
+      why: The pauses would stay, and failover would take longer.
+    general:
+      title: Check its GC log, its container's CPU throttling and its host for that minute
+    verify:
+      read: The group's membership.
+      shows: No member is evicted.
+      wait: 30m
   - id: look-at-the-network
     title: Check the network between this client and its coordinator
     safety: look
-    if: the consumer kept polling, so it didn't pause
-    when: kept_polling
+    if: the consumer kept running, so it didn't pause
+    when: network_failed
     text: >-
-      The process of `{member}` kept polling (at most {stall_seconds} between two polls), so it didn't pause: its
-      heartbeats didn't arrive. Look for lost packets, a firewall that drops idle connections, a node change.
+      The process of `{member}` kept running, but its heartbeats didn't arrive. Look for lost packets, a firewall that
+      drops idle connections, or a change of node.
     avoid:
       remedy: add-cpu, add-memory
       text: Don't tune GC or CPU limits.
-      why: The process kept polling.
+      why: The process kept running.
       happened: true
     general:
       text: Its heartbeats didn't arrive. Look for lost packets, a firewall that drops idle connections, or a change of node.
@@ -185,22 +288,22 @@ steps:
   - id: compare-with-the-session-timeout
     title: Compare {stall_seconds} with the group's session timeout
     safety: look
-    if: you don't know whether it paused or lost the network
+    if: you don't know why its heartbeats stopped
     when: timeout_unknown
     text: >-
-      The longest time between two polls of this client was {stall_seconds}. As long as the session timeout
-      (`session.timeout.ms`): the process paused. Much shorter: its network failed.
+      The longest time between two polls of this client was {stall_seconds}. If that is as long as
+      `session.timeout.ms`, the process paused. If it is much shorter, its network failed.
     kip848:
       text: >-
-        The longest time between two polls of this client was {stall_seconds}. As long as the session timeout: the process
-        paused. Much shorter: its network failed. The timeout is `consumer.session.timeout.ms` of the group, else
+        The longest time between two polls of this client was {stall_seconds}. If that is as long as the session timeout,
+        the process paused. If it is much shorter, its network failed. The timeout is `consumer.session.timeout.ms` of the group, else
         `group.consumer.session.timeout.ms` of the broker.
       command: kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --describe --all --entity-type groups --entity-name {group}
       avoid:
         text: Don't set `session.timeout.ms` in the client.
         why: A client of the new protocol refuses it.
     general:
-      title: Compare its `time-between-poll-max` with the session timeout
+      title: In Java, compare its `time-between-poll-max` with the session timeout
       text: If it is about as long, the process paused. If it is much shorter, the network failed.
     verify:
       read: The group's settings.
@@ -227,8 +330,9 @@ steps:
         unit: ms
         show: "longest pause {pause_ms} × 1.5, rounded up, at most {longest} → `{session_ms}` ms"
     text: >-
-      The consumer then stays in its group through pauses of {pause_ms}, while you look for their cause. Leave
-      `heartbeat.interval.ms` as it is, because more heartbeats per timeout are safer.
+      The consumer then stays in its group through pauses of {pause_ms}. That only hides them, and reads no record
+      sooner, so go on looking for their cause. Leave `heartbeat.interval.ms` as it is, because more heartbeats per timeout
+      are safer.
     command: session.timeout.ms={session_ms}
     kip848:
       safety: change-broker
@@ -247,7 +351,8 @@ steps:
       title: As a stopgap, raise `session.timeout.ms` to 1.5 times the longest pause
       text: >-
         Take at most 5 min, within the brokers' `group.max.session.timeout.ms`. If `max.poll.interval.ms` is lower, raise
-        it too, or librdkafka won't start. Leave `heartbeat.interval.ms` as it is. In a KIP-848 group, change the group's
+        it too, or librdkafka won't start. Keep Sarama's `Net.ReadTimeout` and aiokafka's `request_timeout_ms` above the
+        session, and kafkajs's `rebalanceTimeout` at least as long. Leave `heartbeat.interval.ms` as it is. In a KIP-848 group, change the group's
         `consumer.session.timeout.ms` instead, because its clients refuse a timeout of their own.
     verify:
       read: The group's membership.
@@ -271,15 +376,16 @@ steps:
         unit: ms
         show: "Kafka's default, 45 s, or the most that is accepted → `{session_ms}` ms"
     text: >-
-      This member had a session of {session_timeout_seconds}. A pause of {least} can end that: a full garbage
-      collection, or a throttled container. A dead process then holds its partitions unread for {session_ms}.
+      This member had a session of {session_timeout_seconds}. A pause of {least} can end that, whatever its cause. The
+      longer session outlasts such pauses, but doesn't end them. A dead process then holds its partitions unread for
+      {session_ms}.
     command: session.timeout.ms={session_ms}
     kip848:
       safety: change-broker
       title: Set `consumer.session.timeout.ms={session_ms}` for the group (now {session_timeout_seconds})
       text: >-
-        This member had a session of {session_timeout_seconds}. A pause of {least} can end that: a full garbage
-        collection, or a throttled container. In a KIP-848 group it is a setting of the group (from Kafka 4.0 on), not of
+        This member had a session of {session_timeout_seconds}. A pause of {least} can end that, whatever its cause.
+        In a KIP-848 group it is a setting of the group (from Kafka 4.0 on), not of
         its clients, which refuse it. Keep `consumer.heartbeat.interval.ms` at a third of it or below.
       command: *set-session
     avoid:
@@ -290,23 +396,35 @@ steps:
       title: Raise `session.timeout.ms` to Kafka's default of 45 s
       text: >-
         With a short timeout, one full garbage collection is enough for an eviction. Stay within the brokers'
-        `group.max.session.timeout.ms`. If `max.poll.interval.ms` is lower, raise it too, or librdkafka won't start. In a
-        KIP-848 group, change the group's `consumer.session.timeout.ms` instead, because its clients refuse a timeout of
+        `group.max.session.timeout.ms`. If `max.poll.interval.ms` is lower, raise it too, or librdkafka won't start. Keep
+        Sarama's `Net.ReadTimeout` and aiokafka's `request_timeout_ms` above the session. In a KIP-848 group, change the group's `consumer.session.timeout.ms` instead, because its clients refuse a timeout of
         their own.
+    verify:
+      read: The group's membership.
+      shows: No member is evicted.
+      wait: 30m
+  - id: unblock-an-unknown-client
+    title: If it is kafkajs or aiokafka, keep its handler from blocking the heartbeats
+    safety: change-client
+    if: a handler can block the heartbeats, as in kafkajs and aiokafka
+    when: any_library_may_block
+    text: *either-library
+    general:
+      title: Keep the handler from blocking the heartbeats
     verify:
       read: The group's membership.
       shows: No member is evicted.
       wait: 30m
   - id: end-the-pauses
     remedy: add-memory, add-cpu
-    title: End the pauses of `{who}`{on_host}
-    tells: Give it more heap or CPU, or move it to another host.
+    title: If `{who}`{on_host} froze, give it more memory or CPU
+    tells: If it lacks neither, move it to another host.
     safety: change-client
-    if: the consumer is evicted again and again
-    when: has(loop_seconds)
+    if: the process freezes again and again
+    when: may_freeze_again
     text: >-
-      It is evicted about every {loop_seconds}. Long pauses in its GC log call for more heap, throttling for a higher CPU
-      limit. If there is neither, suspect its host or its network.
+      It is evicted about every {loop_seconds}. Long pauses in its GC log call for more heap, and throttling for a higher
+      CPU limit. If it didn't freeze, check that `heartbeat.interval.ms` is at most a third of the session.
     general:
       title: End its pauses
       text: >-

@@ -8,6 +8,8 @@ symptoms:
   errors: [REBALANCE_IN_PROGRESS, DisconnectException]
   logs: ["rebalance failed due to", "removed dynamic members who haven't joined"]
   alerts: [KafkaGroupNotStable]
+conditions:
+  session_ended_it: not (has(protocol) and protocol == "consumer")
 steps:
   - id: look-at-the-leader
     remedy: dump-threads
@@ -60,13 +62,12 @@ steps:
     title: Make the assignment quick to compute
     safety: change-client
     text: >-
-      Keep calls to other systems out of a custom assignor and out of the rebalance listener. From Kafka 4.0 on,
+      Keep calls to other systems out of a custom assignor. From Kafka 4.0 on,
       `group.protocol=consumer` (KIP-848) lets the broker compute assignments, so the group has no leader.
     libraries:
       - for: [franz-go, sarama, kafka-go, aiokafka, kafkajs]
         text: >-
-          Keep calls to other systems out of a custom assignor and out of what runs when partitions come or go: while it
-          runs, nobody in the group gets an assignment.
+          Keep calls to other systems out of a custom assignor: while it runs, nobody in the group gets an assignment.
         avoid:
           remedy: lower max.poll.interval.ms
           text: Don't lower the rebalance timeout ({rebalance_setting}) to cut the wait short.
@@ -75,4 +76,34 @@ steps:
       remedy: lower max.poll.interval.ms
       text: Don't lower the rebalance timeout ({rebalance_setting}) to cut the wait short.
       why: In Java and librdkafka it also limits the time between polls, so a slow batch would then get its consumer evicted.
+    verify: *assigned
+  - id: outlast-the-stall
+    remedy: raise session.timeout.ms
+    title: If the stall can't be shortened, set `session.timeout.ms={session_ms}` (now {session_timeout_seconds})
+    safety: change-client
+    if: the stall can't be shortened, and lasts longer than the session timeout
+    when: session_ms > stall_ms
+    compute:
+      - name: stall_ms
+        when: session_ended_it
+        expr: max(session_timeout_seconds, longest_silence_seconds) * 1000
+        unit: ms
+      - name: longest # the rebalance timeout also limits the wait for a SyncGroup
+        expr: 'min(300, rebalance_timeout_seconds, has(session_max_seconds) ? session_max_seconds : 300.0)'
+        unit: s
+      - name: session_ms
+        expr: min(longest * 1000, max(45000, ceil(stall_ms * 1.5 / 5000) * 5000))
+        unit: ms
+        show: "longest stall {stall_ms} × 1.5, rounded up, at least the default of 45 s, at most {longest} → `{session_ms}` ms"
+    text: >-
+      A member sends no heartbeats between JoinGroup and SyncGroup. Set it on every consumer, because any can lead. That
+      only hides the stall: each rebalance still waits for it. If the leader stalls for over 30 s, raise the other members'
+      request timeouts too.
+    command: session.timeout.ms={session_ms}
+    general:
+      title: Raise `session.timeout.ms` to 1.5 times the stall, on every consumer
+      text: >-
+        That only hides the stall, because each rebalance still waits for it. Stay within the rebalance timeout, which is
+        `max.poll.interval.ms` in Java and librdkafka, and within the brokers' `group.max.session.timeout.ms`. Keep the
+        clients' request timeouts above the stall. A KIP-848 group has no such phase.
     verify: *assigned

@@ -2,7 +2,9 @@ class: undecided
 meaning: Several causes with different fixes remain, or too little evidence could be read to name one.
 impact: It is unknown until the cause is found.
 runbook:
-  first: Read what the card says that the bot couldn't see, or what would tell the causes apart.
+  first: >-
+    Read what the card says that the bot couldn't see, or what would tell the causes apart. If a poll timeout is among
+    them, search the consumer's log for it before you change any timeout.
 conditions:
   set_apart: shared == "leader" or shared == "host" or shared == "client"
   causes_are_left: not has(absent) and not has(sign) and (not has(blind) or blind == "no")

@@ -95,6 +95,7 @@ func TestClientsStartWithTheAdvisedTimeouts(t *testing.T) {
 
 func TestALongerSessionTakesThePollLimitAlong(t *testing.T) {
 	const session = "set session.timeout.ms=45000 (now 6 s)"
+	const requestTimeout = " Sarama and aiokafka need a longer request timeout too."
 
 	for name, c := range map[string]struct {
 		library       diagnose.Library
@@ -103,7 +104,7 @@ func TestALongerSessionTakesThePollLimitAlong(t *testing.T) {
 	}{
 		"unknown library": {
 			"", 12,
-			session + " and max.poll.interval.ms=57000 (now 12 s).",
+			session + " and max.poll.interval.ms=57000 (now 12 s)." + requestTimeout,
 			"session.timeout.ms=45000\nmax.poll.interval.ms=57000",
 		},
 		"a cap would change nothing": {
@@ -119,7 +120,7 @@ func TestALongerSessionTakesThePollLimitAlong(t *testing.T) {
 		"long enough": {diagnose.LibraryLibrdkafka, 45, session + ".", "session.timeout.ms=45000"},
 		"unknown limit": {
 			"", 0,
-			session + ". If max.poll.interval.ms is lower, raise it too, or librdkafka won't start.",
+			session + ". If max.poll.interval.ms is lower, raise it too, or librdkafka won't start." + requestTimeout,
 			"session.timeout.ms=45000",
 		},
 		"no such setting": {diagnose.LibraryKafkaJS, 12, "set sessionTimeout: 45000 (now 6 s).", "sessionTimeout: 45000"},
@@ -131,7 +132,7 @@ func TestALongerSessionTakesThePollLimitAlong(t *testing.T) {
 			set(&d, "poll_limit_seconds", diagnose.UnitSeconds, c.pollLimit)
 		}
 
-		step, _ := defaultSet(t).Next(d, []string{"find-the-process", "read-the-client-log"})
+		step, _ := defaultSet(t).Next(d, []string{"find-the-process", "unblock-the-heartbeats", "read-the-client-log"})
 		if card, _ := next(step.View); card.String() != c.card || step.View.Command != c.command {
 			t.Errorf("%s: the card says %q, and the command is %q", name, card, step.View.Command)
 		}

@@ -1,0 +1,235 @@
+package playbooks
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+func withFacts(d diagnose.Diagnosis, facts ...diagnose.Fact) diagnose.Diagnosis {
+	d.Findings = slices.Clone(d.Findings)
+	finding := &d.Findings[0]
+
+	isReplaced := func(old diagnose.Fact) bool {
+		return slices.ContainsFunc(facts, func(f diagnose.Fact) bool { return f.Name == old.Name })
+	}
+	finding.Facts = append(slices.DeleteFunc(slices.Clone(finding.Facts), isReplaced), facts...)
+
+	return d
+}
+
+func secondsFact(name string, n float64) diagnose.Fact { return num(name, diagnose.UnitSeconds, n) }
+
+func requireStep(t *testing.T, d diagnose.Diagnosis, id string) Step {
+	t.Helper()
+
+	for _, step := range defaultSet(t).Steps(d) {
+		if step.ID == id {
+			return step
+		}
+	}
+
+	t.Fatalf("%s has no step %s", d.Primary().Class, id)
+
+	return Step{}
+}
+
+func listStepIDs(t *testing.T, d diagnose.Diagnosis) []string {
+	var ids []string
+	for _, step := range defaultSet(t).Steps(d) {
+		ids = append(ids, step.ID)
+	}
+
+	return ids
+}
+
+func TestASessionTimeoutBeginsWithTheLibrarysUsualReason(t *testing.T) {
+	for library, want := range map[diagnose.Library]string{
+		"":                       "Read the consumer's log on 10.2.9.4",
+		diagnose.LibraryJava:     "for session timed out",
+		diagnose.LibrarySarama:   "heartbeat loop stopped (needs sarama.Logger)",
+		diagnose.LibraryKafkaGo:  "Unknown Member ID (needs ReaderConfig.ErrorLogger)",
+		diagnose.LibraryKafkaJS:  "as long as sessionTimeout, call heartbeat()",
+		diagnose.LibraryAiokafka: "asyncio.to_thread()",
+	} {
+		step, _ := defaultSet(t).Next(withLibrary(sessionDoubt(), library), nil)
+		if !strings.Contains(step.Title, want) {
+			t.Errorf("%q: got %q, want %q", library, step.Title, want)
+		}
+	}
+}
+
+func TestAKnownReasonChoosesTheFirstStep(t *testing.T) {
+	for reason, want := range map[string]string{
+		"froze": "find-the-freeze", "blocked": "unblock-the-heartbeats", "network": "look-at-the-network", "crash": "read-the-client-log",
+	} {
+		d := withFacts(withLibrary(sessionDoubt(), diagnose.LibraryKafkaJS), txt("reason", reason))
+		if ids := listStepIDs(t, d); ids[0] != want {
+			t.Errorf("%s: the steps are %v, want %s first", reason, ids, want)
+		}
+	}
+}
+
+func TestSlowHandlersAreExcusedOnlyWhereHeartbeatsHaveTheirOwnThread(t *testing.T) {
+	for _, library := range []diagnose.Library{"", diagnose.LibraryKafkaJS, diagnose.LibraryAiokafka} {
+		d := withFacts(withLibrary(sessionDoubt(), library), secondsFact("away_seconds", 20))
+
+		for _, step := range defaultSet(t).Steps(d) {
+			if strings.Contains(step.View.Avoid.String(), "shrink") {
+				t.Errorf("%q, step %s: %s", library, step.ID, step.View.Avoid)
+			}
+		}
+	}
+}
+
+func TestAnOpenPollTimeoutIsCheckedFirst(t *testing.T) {
+	lines := map[diagnose.Library]string{
+		"":                          "poll timeout (librdkafka: MAXPOLL)",
+		diagnose.LibraryJava:        "poll timeout has expired",
+		diagnose.LibraryLibrdkafka:  "MAXPOLL",
+		diagnose.LibraryKafkaPython: "in 2.0: poll expired",
+		diagnose.LibraryAiokafka:    "LeaveGroup request succeeded (needs level INFO)",
+	}
+	classes := []diagnose.Class{
+		diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.RebalanceTimeout,
+		diagnose.JoinSyncRace, diagnose.SickLeader, diagnose.Undecided,
+	}
+
+	for library, line := range lines {
+		for _, class := range classes {
+			d := withFacts(withLibrary(sessionDoubt(), library), txt("poll_timeout_open", "yes"), secondsFact("longest_silence_seconds", 60))
+			d.Findings[0].Class = class
+
+			steps := defaultSet(t).Steps(d)
+			if steps[0].ID != pollCheckID || !strings.Contains(steps[0].Title, line) {
+				t.Errorf("%q, %s: the first step is %q", library, class, steps[0].Title)
+			}
+
+			for _, step := range steps {
+				if advisedSession.MatchString(step.Title) && !strings.HasPrefix(step.Title, "If it wasn't a poll timeout") {
+					t.Errorf("%q, %s: a longer session has no condition: %s", library, class, step.Title)
+				}
+			}
+		}
+	}
+}
+
+func TestRulesSayWhenAPollTimeoutIsOpen(t *testing.T) {
+	checked := 0
+
+	for name, d := range corpus(t) {
+		finding := d.Primary()
+		_, isAboutALoss := finding.Fact("lost_members")
+		isOpen := slices.ContainsFunc(finding.Alternatives, func(a diagnose.Alternative) bool { return a.Class == diagnose.PollInterval })
+		if !isAboutALoss || !isOpen {
+			continue
+		}
+
+		checked++
+		if !factsOf(d).isPollTimeoutOpen() {
+			t.Errorf("%s: a poll timeout is an alternative, but the fact is missing", name)
+		}
+	}
+
+	if checked == 0 {
+		t.Error("no case leaves a poll timeout open")
+	}
+}
+
+func TestALongerSessionTakesTheOtherTimeoutsAlong(t *testing.T) {
+	for library, want := range map[diagnose.Library]string{
+		diagnose.LibraryJava:     "session.timeout.ms=90000",
+		diagnose.LibraryFranzGo:  "kgo.SessionTimeout(90000 * time.Millisecond)",
+		diagnose.LibrarySarama:   "Consumer.Group.Session.Timeout = 90000 * time.Millisecond\nNet.ReadTimeout = 95000 * time.Millisecond",
+		diagnose.LibraryAiokafka: "session_timeout_ms=90000\nrequest_timeout_ms=95000",
+		diagnose.LibraryKafkaJS:  "sessionTimeout: 90000\nrebalanceTimeout: 90000",
+	} {
+		d := withFacts(withLibrary(sessionDoubt(), library), secondsFact("longest_silence_seconds", 60))
+		if library != diagnose.LibraryJava {
+			d = withFacts(d, secondsFact("rebalance_timeout_seconds", 45))
+		}
+
+		if got := requireStep(t, d, "longer-session").View.Command; got != want {
+			t.Errorf("%s: got %q, want %q", library, got, want)
+		}
+	}
+}
+
+func TestALongerSessionIsSafeForAnUnknownLibrary(t *testing.T) {
+	d := withFacts(sessionDoubt(), secondsFact("longest_silence_seconds", 60), secondsFact("poll_limit_seconds", 60))
+	step := requireStep(t, d, "longer-session")
+
+	for _, want := range []string{
+		"max.poll.interval.ms=150000", "its rebalance timeout", "Net.ReadTimeout = 95000 * time.Millisecond", "request_timeout_ms=95000",
+	} {
+		if !strings.Contains(step.Title+step.Text, want) {
+			t.Errorf("%q is missing: %s. %s", want, step.Title, step.Text)
+		}
+	}
+}
+
+func TestOneSlowRecordGetsTimeAndNoSmallerBatchAlone(t *testing.T) {
+	measured := withFacts(pollBreach(), secondsFact("per_record_seconds", 400))
+
+	alone := withFacts(pollBreach(), txt("batches", "full"), diagnose.FactCount("backlog_records", 1), secondsFact("slowest_batch_seconds", 400))
+	alone.Findings[0].Facts = slices.DeleteFunc(alone.Findings[0].Facts, func(f diagnose.Fact) bool { return f.Name == "per_record_seconds" })
+
+	for _, class := range []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic} {
+		for _, d := range []diagnose.Diagnosis{measured, alone} {
+			d.Findings[0].Class = class
+
+			if ids := listStepIDs(t, d); slices.Contains(ids, "cap-the-batch") || slices.Contains(ids, "scale-the-batch") {
+				t.Errorf("%s: the steps are %v", class, ids)
+			}
+
+			step := requireStep(t, d, "one-slow-record")
+			if want := "max.poll.interval.ms=800000\nmax.poll.records=1"; step.View.Command != want {
+				t.Errorf("%s: got %q, want %q", class, step.View.Command, want)
+			}
+
+			if want := `{match: "orders", max_lag: 14m}`; !strings.Contains(step.Text, want) {
+				t.Errorf("%s doesn't say how to tell the bot: %s", class, step.Text)
+			}
+		}
+	}
+}
+
+func TestOldKafkaPythonGetsTheTimeoutsThatItStartsWith(t *testing.T) {
+	d := withFacts(withLibrary(pollBreach(), diagnose.LibraryKafkaPython), secondsFact("per_record_seconds", 400))
+	text := requireStep(t, d, "one-slow-record").Text
+
+	if !strings.Contains(text, "request_timeout_ms=805000") || !strings.Contains(text, "connections_max_idle_ms, such as 810000") {
+		t.Error(text)
+	}
+}
+
+func TestSpringsBackOffIsOfferedToJavaClients(t *testing.T) {
+	for library, want := range map[diagnose.Library]bool{"": true, diagnose.LibraryJava: true, diagnose.LibraryLibrdkafka: false} {
+		if got := slices.Contains(listStepIDs(t, withLibrary(pollBreach(), library)), "shorten-the-back-off"); got != want {
+			t.Errorf("%q: offered is %t", library, got)
+		}
+	}
+}
+
+func TestALateRejoinGetsItsLibrarysSettings(t *testing.T) {
+	late := withFacts(sessionDoubt(), secondsFact("rebalance_timeout_seconds", 30), secondsFact("session_timeout_seconds", 95))
+	late.Findings[0].Class = diagnose.RebalanceTimeout
+
+	first, _ := defaultSet(t).Next(withLibrary(late, diagnose.LibraryKafkaGo), nil)
+	if want := "ReaderConfig.HeartbeatInterval: 3000 * time.Millisecond"; first.View.Command != want {
+		t.Errorf("got %q, want %q", first.View.Command, want)
+	}
+
+	for library, want := range map[diagnose.Library]string{
+		diagnose.LibraryJava:     "max.poll.interval.ms=90000",
+		diagnose.LibrarySarama:   "Consumer.Group.Rebalance.Timeout = 90000 * time.Millisecond\nNet.ReadTimeout = 95000 * time.Millisecond",
+		diagnose.LibraryAiokafka: "rebalance_timeout_ms=90000\nrequest_timeout_ms=95000",
+		diagnose.LibraryKafkaJS:  "rebalanceTimeout: 90000",
+	} {
+		if got := requireStep(t, withLibrary(late, library), "more-time-to-rejoin").View.Command; got != want {
+			t.Errorf("%s: got %q, want %q", library, got, want)
+		}
+	}
+}
