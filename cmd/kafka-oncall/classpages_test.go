@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/classpages"
 )
 
 // classDocs is the folder of the pages, one for each judged class.
@@ -75,6 +76,19 @@ func TestClassPagesGuardData(t *testing.T) {
 		if command := touchesData.FindString(runbook); command != "" {
 			t.Errorf("%s has a command without its evidence: %s", class, command)
 		}
+	}
+}
+
+func TestTheTriggersPageComparesTheLibraries(t *testing.T) {
+	const path = "../../docs/burst-thrashing-or-eviction.md"
+
+	page, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if table := classpages.CompareLibraries(); !strings.Contains(string(page), table) {
+		t.Errorf("%s is behind; its table of libraries should be:\n%s", path, table)
 	}
 }
 

@@ -45,11 +45,12 @@ var backgrounds = map[diagnose.Class]string{
 	"rebalance-storm":      assignors,
 	"rebalance-timeout":    "In a rebalance, the group waits for each consumer for up to the *rebalance timeout*, which in Java is `max.poll.interval.ms`. " + assignors,
 	"restart-burst":        fetchSessions,
-	"session-timeout":      heartbeats + " In most clients slow processing doesn't stop heartbeats, but a pause of the whole process does, such as a long garbage collection.",
-	"sessions-disabled":    fetchSessions,
-	"share-lock-short":     "In a share group, the broker locks each record for the consumer that got it. The consumer must acknowledge the record before that *acquisition lock* expires.",
-	"sick-leader":          joinAndSync,
-	"slow-batch":           pollLimit,
+	"session-timeout": heartbeats + " In most clients slow processing doesn't stop heartbeats, but a pause of the whole process does, such as a long garbage collection." +
+		" In kafkajs and aiokafka, a slow or blocking handler is enough.",
+	"sessions-disabled": fetchSessions,
+	"share-lock-short":  "In a share group, the broker locks each record for the consumer that got it. The consumer must acknowledge the record before that *acquisition lock* expires.",
+	"sick-leader":       joinAndSync,
+	"slow-batch":        pollLimit,
 	"streams-not-ready": "A *source topic* is one that the application reads. *Internal topics* are those that Kafka Streams creates for its own state and for repartitioning. " +
 		"An application that runs as a *streams group* (KIP-1071) has the state `NotReady` while its topics don't fit.",
 	"stuck-partition": poisonPill,

@@ -83,6 +83,7 @@ func (p *page) write() {
 			p.writeParagraph(gauges[r.Class])
 		}
 	}
+	p.writeSection("By client library", libraryTables[r.Class].write())
 	p.writeKnownErrors()
 	p.writeSection("Background", backgrounds[r.Class])
 	view := p.fillExample()
