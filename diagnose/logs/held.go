@@ -390,6 +390,8 @@ func broken(before, after string) int {
 		return 2
 	case both:
 		return -2
+	case f == '-' && len(first) > 1 && isDigit(first[1]) && !vocabulary()[a]:
+		return 1 // the number that ends a name, as in worker-1, and not "broker -1"
 	case vocabulary()[a] || vocabulary()[b]:
 		return -1
 	default:

@@ -75,7 +75,7 @@ const stride = 19
 
 // A wrapped line says what it says in one piece, whatever wrapped it and how wide it is.
 func TestWrappedLines(t *testing.T) {
-	wrong, all := map[string]int{}, 0
+	tried := 0
 	for i, line := range knownLines(t) {
 		for name, form := range pasted {
 			if !sample.Has(name+line, 10) {
@@ -87,19 +87,20 @@ func TestWrappedLines(t *testing.T) {
 					break
 				}
 				want, got := read(t, whole+"\n").Findings, read(t, wrapped+"\n").Findings
-				all++
+				tried++
 				if len(want) != 1 {
 					t.Fatalf("%s: %d findings in one line: %s", name, len(want), whole)
 				}
 				if len(got) != 1 || !reflect.DeepEqual(told(got[0]), told(want[0])) {
-					if wrong[name]++; wrong[name] <= 2 {
-						t.Logf("%s at %d:\n%s\ngot  %s\nwant %s", name, width, wrapped, brief(got), brief(want))
-					}
+					t.Errorf("%s at %d:\n%s\ngot  %s\nwant %s", name, width, wrapped, brief(got), brief(want))
 				}
 			}
 		}
 	}
-	t.Logf("%v wrong of %d", wrong, all)
+
+	if tried == 0 {
+		t.Error("no line was long enough to be wrapped")
+	}
 }
 
 func brief(all []diagnose.LogFinding) string {
