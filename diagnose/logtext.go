@@ -103,8 +103,14 @@ type LogFinding struct {
 	Client   string `json:"client,omitempty"`
 	// Topic is the topic or partition that an error's first line names.
 	Topic string `json:"topic,omitempty"`
-	// Node is the broker that the line is about.
+	// Node is the broker that the line is about. For librdkafka's LogSessionTimedOut it is the coordinator that
+	// didn't answer, and nil if the client had none.
 	Node *int32 `json:"node,omitempty"`
+	// Request is the request that timed out or was rejected, where the line names it.
+	Request LogRequest `json:"request,omitempty"`
+	// HeldBackBy is the earlier request on the same connection by which librdkafka says that Request was "possibly
+	// held back". It shows the order of the queue, and not why the broker didn't answer.
+	HeldBackBy LogRequest `json:"held_back_by,omitempty"`
 	// Detail is the reason or error in the line, bounded.
 	Detail string `json:"detail,omitempty"`
 	// Low and High bound the number in the lines: milliseconds for timeouts, the
@@ -131,6 +137,17 @@ func (f LogFinding) MayBeWithin(from, to time.Time) bool {
 	off := time.Duration(f.UncertainHours) * time.Hour
 	return f.First.IsZero() || !f.Last.Add(off).Before(from) && !f.First.Add(-off).After(to)
 }
+
+// LogRequest is a request of Kafka's protocol, by its name there.
+type LogRequest string
+
+// The requests of a group's member. Lines can name any other.
+const (
+	LogRequestHeartbeat    LogRequest = "Heartbeat"
+	LogRequestJoinGroup    LogRequest = "JoinGroup"
+	LogRequestSyncGroup    LogRequest = "SyncGroup"
+	LogRequestOffsetCommit LogRequest = "OffsetCommit"
+)
 
 // LogKind says what a log line means.
 type LogKind string

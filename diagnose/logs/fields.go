@@ -20,7 +20,7 @@ var (
 		"Group member (", `Group member \(([^,)]+),`,
 		"[Group", `\[Group(?:Id)? ([^\]]+)\]`,
 		`Group "`, `Group "([^"]+)"`,
-		" group", `(?:to rebalance|Stabilized|removed dynamic members from|joins|has left|in|for|Joined|joined|synced|joining) group:? ['"]?([^\s'",;:()]+)`,
+		" group", `(?:to rebalance|Failed to join|Failed to sync|Stabilized|removed dynamic members from|joins|has left|in|for|Joined|joined|synced|joining) group:? ['"]?([^\s'",;:()]+)`,
 		"Group ", `Group (\S+) (?:with generation|removed|remove)`,
 		"group: ", `\bgroup: ([^\s;,]+)`,
 		"heartbeat-thread | ", `heartbeat-thread \| ([^\])\s"]+)`,
@@ -65,6 +65,10 @@ var (
 	levels      = regexp.MustCompile(`\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\b`)
 	sources     = regexp.MustCompile(`\(([\w.$]+(?:Logging\.scala|\w):\d+)\)|\b([\w./]+\.go:\d+)|\b([A-Z]\w+:\d+) - `)
 )
+
+// pythonMark tells the lines of kafka-python and aiokafka, which copy the Java client's words.
+var pythonMark = regexp.MustCompile(`\baiokafka\.[a-z]|max_poll_interval_ms|TopicPartition\(topic=|CommitFailedError|` +
+	`(?:^|[^\w.])kafka\.coordinator(?:\.(?:base|consumer|heartbeat))?(?:$|[^\w.])`)
 
 // alone follows a number that no letter, host or port goes on with.
 const alone = `(?:[.:-]*[^\w.:-]|[.:-]*$)`
@@ -142,6 +146,10 @@ func fill(f *diagnose.LogFinding, p *pattern, text string) {
 	f.Group, f.Client = pick("group", groupForms), pick("client", clientForms)
 	f.Member, f.Instance = pick("member", memberForms), pick("instance", instanceForms)
 	f.Detail = discreet(strings.TrimSpace(named["detail"]), 160)
+	f.Request, f.HeldBackBy = findRequests(f.Kind, text)
+	if f.By == java && pythonMark.MatchString(text) {
+		f.By = python
+	}
 	if len(f.Member) < 16 && !strings.ContainsAny(f.Member, "-0123456789") {
 		f.Member = "" // a word, no id
 	}

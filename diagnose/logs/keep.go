@@ -46,7 +46,7 @@ func key(f diagnose.LogFinding) string {
 	if f.Kind.Trouble() || f.Cause != "" {
 		f.Member, f.Client, f.Instance, f.Detail = "", "", "", shape(f.Detail)
 	}
-	return strings.Join([]string{string(f.Kind), f.Cause, f.By, f.Group, f.Member, f.Client, f.Instance, strconv.Itoa(int(node)), f.Detail}, "\x00")
+	return strings.Join([]string{string(f.Kind), f.Cause, f.By, f.Group, f.Member, f.Client, f.Instance, strconv.Itoa(int(node)), f.Detail, string(f.Request), string(f.HeldBackBy)}, "\x00")
 }
 
 // add counts a finding. It returns the place of a new one, whose sample the

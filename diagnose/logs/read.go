@@ -102,6 +102,7 @@ type Reader struct {
 	// pythonThrower is the last frame of a traceback whose exception is still to come.
 	pythonThrower string
 	groups        groups
+	idleLeave     idleLeave
 	settings      settings
 	trace         trace
 	export        export
@@ -217,6 +218,7 @@ func (r *Reader) whole(raw []byte, number int64) {
 	r.gaps.DeepJSON = r.gaps.DeepJSON || isTooDeep(raw)
 	r.noteFrame(raw)
 	r.settings.note(raw)
+	r.idleLeave.noteUnsubscribe(raw, number)
 	if bytes.Contains(raw, []byte("groupId=")) {
 		r.groups.hear(r.clock.unwrap(cleaned(raw), 0).text, r.number)
 	}

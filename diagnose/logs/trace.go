@@ -143,6 +143,9 @@ func (r *Reader) closeTrace() {
 	for _, e := range t.events {
 		if (t.reason == nil || !e.yieldsTo(t.reason.pattern)) && !e.yieldsTo(t.events[len(t.events)-1].pattern) {
 			r.keep(e, "")
+			if timeout := r.idleLeave.findPollTimeout(e); timeout != nil {
+				r.keep(timeout, "")
+			}
 		}
 	}
 	if t.ended != nil {

@@ -52,7 +52,12 @@ func isOtherTimeout(f diagnose.LogFinding, cause string) bool {
 	if logcause.WaitsForGroup(f.Cause) || f.Cause == logcause.FetchTimeout {
 		return logcause.WaitsForGroup(f.Cause) != logcause.WaitsForGroup(cause)
 	}
-	return f.Kind == diagnose.LogNoAnswer && promptRequest.MatchString(f.Sample) && !strings.Contains(f.Sample, "held back")
+	return f.Kind == diagnose.LogNoAnswer && promptRequest.MatchString(f.Sample) && !wasHeldBack(f)
+}
+
+// wasHeldBack reports whether librdkafka says that a request queued behind another. Older evidence has only its words.
+func wasHeldBack(f diagnose.LogFinding) bool {
+	return f.HeldBackBy != "" || strings.Contains(f.Sample, "held back")
 }
 
 // fitTimeout fits the words for a timeout to the client that logged it, and to its value.
