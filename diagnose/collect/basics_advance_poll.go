@@ -5,6 +5,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // Where the offsets topic can't be read, two answers to OffsetFetch show that a commit has advanced.
@@ -48,7 +50,7 @@ func choosePolled(brokers []brokerSweep, s *sweep) map[int32][]listedGroup {
 	for _, b := range brokers {
 		for _, g := range b.lists {
 			switch swept := s.groups[g.id]; {
-			case g.state == "Empty" || g.protocol == protocolShare:
+			case g.state == groupstate.Empty || g.protocol == protocolShare:
 			case swept == nil || !swept.lagReading.Usable():
 				others = append(others, g)
 			case slices.ContainsFunc(swept.commits, onSilent):

@@ -243,7 +243,7 @@ func groupsReading(groups map[string]*sweptGroup) diagnose.Reading {
 			unread++
 		case len(g.hidden) > 0:
 			hidden++
-		case g.state == "PreparingRebalance" || g.state == "CompletingRebalance":
+		case g.state.IsJoiningOrSyncing():
 			moving++
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // stillAfter is how long a partition has to stand still to be remembered: Kafka's default of
@@ -61,17 +62,13 @@ func rebalances(was, now diagnose.GroupSnapshot) int {
 	if was.Epoch >= 0 && now.Epoch >= 0 {
 		return int(max(0, now.Epoch-was.Epoch))
 	}
-	if inRebalance(was.State) || len(now.Members) == 0 {
+	if groupstate.Of(was).IsJoiningOrSyncing() || len(now.Members) == 0 {
 		return 0
 	}
-	if inRebalance(now.State) || !maps.EqualFunc(dealt(was), dealt(now), slices.Equal) {
+	if groupstate.Of(now).IsJoiningOrSyncing() || !maps.EqualFunc(dealt(was), dealt(now), slices.Equal) {
 		return 1
 	}
 	return 0
-}
-
-func inRebalance(state string) bool {
-	return state == "PreparingRebalance" || state == "CompletingRebalance"
 }
 
 // dealt is who has which partitions, by names that outlive a restart of a static member.

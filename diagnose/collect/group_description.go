@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // description is what a coordinator says of a group. kadm's answers and raw ones are both brought into this form.
@@ -58,7 +59,7 @@ func (g *sweptGroup) takeClassicDescription(d description, topo *topology, at ti
 	case d.err != nil:
 		g.reading = g.goneOr(d.err, at)
 		return
-	case d.state == "Dead" && g.protocol == "":
+	case groupstate.State(d.state) == groupstate.Dead && g.protocol == "":
 		// Brokers before 3.8 list KIP-848 groups (early access) without their type and describe them as dead.
 		g.reading = partial("listed, but described as dead: deleted just now, or a group of the new protocol")
 		return
@@ -105,7 +106,7 @@ func (g *sweptGroup) takeShareDescription(d description, at time.Time) {
 
 // takeMembers makes the snapshot. Assigned partitions beyond mostPartitions are only counted, as hidden.
 func (g *sweptGroup) takeMembers(d description, mostPartitions int, at time.Time) {
-	g.state = d.state
+	g.state = groupstate.State(d.state)
 	g.snapshot = diagnose.GroupSnapshot{At: at, Until: at, State: d.state, Assignor: d.assignor, Epoch: d.epoch}
 
 	for _, described := range d.members {

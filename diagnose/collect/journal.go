@@ -16,6 +16,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 const (
@@ -246,8 +247,9 @@ func (r *journalReader) noteSweep(s *sweep, listsAll bool) {
 	}
 	for id, g := range s.groups {
 		// A group that is just forming has yet to say what it reads.
-		isForming := g.snapshot.State != "Stable" && g.snapshot.State != "Empty" && !r.j.HasRead(diagnose.AspectGroups, journal.Group(id))
-		if g.reading.OK() && g.snapshot.State != "Dead" && !isForming {
+		state := groupstate.Of(g.snapshot)
+		isForming := state.IsRebalancing() && !r.j.HasRead(diagnose.AspectGroups, journal.Group(id))
+		if g.reading.OK() && state != groupstate.Dead && !isForming {
 			groups.Sheets[journal.Group(id)] = describeGroup(g)
 		} else {
 			groups.Unread = append(groups.Unread, journal.Group(id))

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // What the journal compares of Kafka's answers.
@@ -74,7 +75,7 @@ func describeGroup(g *sweptGroup) (s journal.Sheet) {
 		s.AddMember(m.ID, m.Host)
 		s.Clients = append(s.Clients, boundText(m.ClientID))
 	}
-	if g.snapshot.State != "Stable" { // a rebalance shows some members' word, or nobody's
+	if groupstate.Of(g.snapshot) != groupstate.Stable { // a rebalance shows some members' word, or nobody's
 		return s
 	}
 	add := func(kind diagnose.ChangeKind, item, text string) {

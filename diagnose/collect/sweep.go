@@ -16,6 +16,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // A sweep looks at all groups of a cluster with a number of requests that does
@@ -60,7 +61,7 @@ type listedGroup struct {
 	coordinator  int32
 	protocolType string
 	// state is empty for brokers before Kafka 2.6.
-	state string
+	state groupstate.State
 	// protocol is "classic", "consumer", "share" or "streams"; empty for
 	// brokers before Kafka 3.8.
 	protocol string
@@ -255,7 +256,7 @@ func listed(broker int32, resp *kmsg.ListGroupsResponse) []listedGroup {
 	for _, g := range resp.Groups {
 		out = append(out, listedGroup{
 			id: g.Group, coordinator: broker, protocolType: g.ProtocolType,
-			state: g.GroupState, protocol: strings.ToLower(g.GroupType),
+			state: groupstate.State(g.GroupState), protocol: strings.ToLower(g.GroupType),
 		})
 	}
 	return out

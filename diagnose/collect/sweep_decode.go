@@ -23,7 +23,8 @@ func (s *sweep) merge(b *brokerSweep) {
 	mine := map[string]*sweptGroup{}
 	for _, l := range b.lists {
 		g := &sweptGroup{listedGroup: l, reading: skipped("not asked for"), lagReading: skipped("not asked for")}
-		g.snapshot.Epoch, g.snapshot.State = -1, l.state
+		g.snapshot.Epoch = -1
+		g.snapshot.State = string(l.state)
 		mine[l.id] = g
 	}
 	b.applyFailures(mine)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // sweepOne reads one group at its presumed coordinator without listing any, so that its cost
@@ -45,7 +46,7 @@ func (k *Kafka) sweepOne(ctx context.Context, topo *topology, g listedGroup, wan
 				clear(s.groups)
 				s.merge(b)
 				swept := s.groups[g.id]
-				found = swept.reading.OK() && swept.state != "Dead" || swept.reading.Status == diagnose.StatusTimeout
+				found = swept.reading.OK() && swept.state != groupstate.Dead || swept.reading.Status == diagnose.StatusTimeout
 			}
 			if !found {
 				cancel()

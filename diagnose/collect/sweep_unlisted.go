@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // A group that no broker lists may still exist: Event Hubs lists none without members, an ACL hides one, and so does a
@@ -40,11 +41,13 @@ func (k *Kafka) findUnlisted(ctx context.Context, s *sweep, expected []listedGro
 		answers.merge(&asked[i])
 		s.requests += asked[i].requests
 		for id, g := range answers.groups {
-			unknown := g.reading.Status == diagnose.StatusEmpty || g.state == "Dead"
+			unknown := g.reading.Status == diagnose.StatusEmpty || g.state == groupstate.Dead
 			switch {
 			case unknown && len(g.commits) > 0:
 				at := g.reading.AsOf
-				g.reading, g.state, g.snapshot = ok(srcLag, at), "Empty", diagnose.GroupSnapshot{At: at, Until: at, State: "Empty", Epoch: -1}
+				g.reading = ok(srcLag, at)
+				g.state = groupstate.Empty
+				g.snapshot = diagnose.GroupSnapshot{At: at, Until: at, State: string(groupstate.Empty), Epoch: -1}
 				fallthrough
 			case !unknown && g.reading.OK():
 				g.unlisted, s.groups[id] = true, g

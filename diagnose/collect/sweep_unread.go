@@ -3,6 +3,8 @@ package collect
 import (
 	"cmp"
 	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // unread lists the groups without members that are behind, by name.
@@ -18,7 +20,8 @@ func (s *sweep) unread() []*sweptGroup {
 }
 
 func (g *sweptGroup) unread() bool {
-	return g.reading.OK() && g.snapshot.State == "Empty" && len(g.snapshot.Members) == 0 && g.lagReading.Usable() && g.lag.Total > 0
+	isEmpty := groupstate.Of(g.snapshot) == groupstate.Empty && len(g.snapshot.Members) == 0
+	return g.reading.OK() && isEmpty && g.lagReading.Usable() && g.lag.Total > 0
 }
 
 // assigns tells a group that never had a member: a commit alone makes a group

@@ -17,6 +17,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 	"github.com/kafka-oncall/kafka-oncall/internal/coverage"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // WatcherConfig sets up a [Watcher].
@@ -338,7 +339,7 @@ func (w *Watcher) sweep(ctx context.Context, now time.Time) (s *sweep, err error
 	between := w.topo != nil && !full && !lag
 	dense := between && w.follower.isClosed(w.topo) && len(w.groups) <= maxDenseGroups
 	if dense {
-		inUse := func(g listedGroup) bool { return g.state != "Empty" || w.changed(g) }
+		inUse := func(g listedGroup) bool { return g.state != groupstate.Empty || w.changed(g) }
 		want.describe, want.offsets = inUse, inUse
 	}
 	if between && !w.staleTopo && !w.haveBrokersChanged(w.topo) {
@@ -383,11 +384,7 @@ func (w *Watcher) changed(g listedGroup) bool {
 	if r == nil || r.last() == nil || r.coordinator != g.coordinator || r.missed > 0 {
 		return true
 	}
-	switch g.state {
-	case "Stable", "Empty", "Dead":
-		return r.last().State != g.state
-	}
-	return true // rebalancing, or a broker that lists no states
+	return g.state.IsRebalancing() || g.state != groupstate.Of(*r.last())
 }
 
 // apply takes a sweep into the memory.

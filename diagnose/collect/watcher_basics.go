@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 const (
@@ -272,8 +273,9 @@ func (w *Watcher) dateUnread(ctx context.Context, s *sweep) {
 // group and for readers that never join.
 func (r *groupRing) waiting(now time.Time) int64 {
 	last := r.last()
-	if last == nil || last.State != "Empty" || len(last.Members) > 0 || r.lag.n == 0 || r.excused() || now.Sub(r.read) >= retiredAfter ||
-		r.protocol != "consumer" && r.protocolType == "" {
+	isEmpty := last != nil && groupstate.Of(*last) == groupstate.Empty && len(last.Members) == 0
+	neverJoins := r.protocol != "consumer" && r.protocolType == ""
+	if !isEmpty || neverJoins || r.lag.n == 0 || r.excused() || now.Sub(r.read) >= retiredAfter {
 		return 0
 	}
 	return r.lag.last.total()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // undecidedFor is how long the watcher asks for a group of which no broker tells whether it exists.
@@ -73,7 +74,7 @@ func (w *Watcher) noteMissing(s *sweep, now time.Time) {
 			continue
 		}
 		if r.missed++; r.missed == goneAfter {
-			w.change(r, diagnose.GroupSnapshot{At: r.missedAt, Until: now, State: "Dead", Epoch: -1})
+			w.change(r, diagnose.GroupSnapshot{At: r.missedAt, Until: now, State: string(groupstate.Dead), Epoch: -1})
 		}
 	}
 }

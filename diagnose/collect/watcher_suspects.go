@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // Suspect is a group that the watcher's samples don't clear. Only a diagnosis tells whether it is
@@ -71,7 +72,7 @@ func (w *Watcher) Suspects() Suspicion {
 
 // noteUnowned looks for partitions that the samples of lag leave out, as no commit names them, and that no member holds either.
 func (r *groupRing) noteUnowned(g *sweptGroup, topo *topology) {
-	if r.last() == nil || r.last().State != "Stable" {
+	if r.last() == nil || groupstate.Of(*r.last()) != groupstate.Stable {
 		return
 	}
 	known := map[string][]int32{}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -230,7 +231,7 @@ func Restated(c diagnose.Citation) diagnose.Citation {
 
 // StateDead is what DescribeGroups says of a group that its coordinator does not
 // hold.
-const StateDead = history.StateDead
+const StateDead = "Dead"
 
 // Unlisted says that the group was seen and its coordinator no longer lists it: the
 // snapshots are of the past.
@@ -246,7 +247,7 @@ func State(g *diagnose.Group) (diagnose.GroupSnapshot, bool) { return history.St
 // Consuming says that a group in this state consumes: a classic group that is Stable, or a
 // KIP-848 group, whose members read on while it reconciles.
 func Consuming(state string) bool {
-	return state == "Stable" || state == "Reconciling" || state == "Assigning"
+	return groupstate.State(state).IsConsuming()
 }
 
 // GroupPast is all that the rules about brokers know of a group's members. The rules

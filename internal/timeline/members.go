@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -21,7 +22,8 @@ const (
 // Members is a group's membership over time, from its records or else from the watcher.
 type Members struct {
 	// Count is their number now.
-	Count       int
+	Count int
+	// Rebalancing says that it has members, and that their assignment isn't final.
 	Rebalancing bool
 	// Started is since when it has had members without a gap, born that it had none before.
 	Started time.Time
@@ -81,7 +83,7 @@ func listMemberships(g *diagnose.Group) iter.Seq2[int, diagnose.GroupSnapshot] {
 func readMembers(g *diagnose.Group, now time.Time) Members {
 	state, _ := history.State(g)
 	t := Members{
-		Count: len(state.Members), Rebalancing: len(state.Members) > 0 && state.State != "Stable",
+		Count: len(state.Members), Rebalancing: len(state.Members) > 0 && groupstate.Of(state).IsRebalancing(),
 		owners: map[diagnose.TopicPartition]string{}, readers: map[string]int{}, orphaned: map[string]bool{},
 	}
 	t.whole = g.History.Usable() && g.History.Baseline

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -43,7 +44,7 @@ func judgeTopicMissing(f *facts.Facts) []diagnose.Outcome {
 			continue
 		}
 		st, ok := facts.State(g)
-		if !ok || !g.Reading.OK() || st.State != "Stable" || len(st.Members) == 0 || f.OutOfScope(facts.OfGroup(g.ID)) {
+		if !ok || !g.Reading.OK() || groupstate.Of(st) != groupstate.Stable || len(st.Members) == 0 || f.OutOfScope(facts.OfGroup(g.ID)) {
 			continue
 		}
 		if g.LagReading.Known() == diagnose.StatusSkipped {

@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // The coordinator loses a group's state: its generation begins again, and committed
@@ -106,7 +107,7 @@ func (s *groupHistory) findVanishedGroup() *stateLoss {
 		return nil
 	}
 	x := g.Snapshots[len(g.Snapshots)-1]
-	if x.State == "Empty" || len(x.Members) == 0 {
+	if groupstate.Of(x) == groupstate.Empty || len(x.Members) == 0 {
 		return nil
 	}
 	return &stateLoss{after: facts.Until(x), by: g.AsOf, members: len(x.Members), hadEpoch: x.Epoch > 0, unlisted: true, cite: facts.Cite(
@@ -128,10 +129,10 @@ func (s *groupHistory) findRecreatedGroup() *stateLoss {
 		if until.After(first.At.Add(-2 * clockSkew)) {
 			continue
 		}
-		if x.State == "Empty" {
+		if groupstate.Of(x) == groupstate.Empty {
 			return nil // only an empty group can be deleted
 		}
-		if x.State != "Stable" || len(x.Members) == 0 {
+		if groupstate.Of(x) != groupstate.Stable || len(x.Members) == 0 {
 			continue
 		}
 		if !first.StateAt.IsZero() && first.StateAt.Before(until) {

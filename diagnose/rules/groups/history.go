@@ -10,6 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // Membership is what follows from records, snapshots and the watcher's losses:
@@ -191,7 +193,7 @@ type listing struct {
 	reading     diagnose.Reading
 	// record is the index into History.Records, -1 for a snapshot.
 	record int
-	state  string
+	state  groupstate.State
 }
 
 func (l listing) has(id string) bool { _, ok := l.members[id]; return ok }
@@ -203,7 +205,7 @@ func (l listing) hasAssignment() bool {
 // isSettled says that no rebalance was going on: every record is written at the
 // end of one.
 func (l listing) isSettled() bool {
-	return l.record >= 0 || l.state == "Stable" || l.state == "Empty"
+	return l.record >= 0 || !l.state.IsRebalancing()
 }
 
 // loss is one member that was dropped from its group.
@@ -529,8 +531,7 @@ func (s *groupHistory) hasStoppedAsWhole() bool {
 
 // isRebalancing reports whether partitions that were given up may still lack an owner.
 func (s *groupHistory) isRebalancing() bool {
-	state, described := facts.State(s.group)
-	return described && !facts.Consuming(state.State)
+	return timeline.Of(s.facts, s.group).Rebalancing
 }
 
 // isBetweenRuns reports whether the group is empty and health expects that, as of a job between its runs.

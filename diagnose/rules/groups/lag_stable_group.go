@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -103,7 +104,7 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: "the lag is not known"}
 	case stalled.State == diagnose.Unwell && 2*stalled.Records > t.Last.Total && t.Last.CommittedTotal > t.First.CommittedTotal:
 		return diagnose.Excluded("most of its lag is on partitions that have stopped rather than slowed")
-	case fallsBehind && len(st.Members) > 0 && facts.Consuming(st.State) && !lately.Changed:
+	case fallsBehind && len(st.Members) > 0 && groupstate.Of(st).IsConsuming() && !lately.Changed:
 		shift := timeline.FindShift(g)
 		o := buildLagOutcome(f, g, t, lately, shift)
 		o.Headline, o.Past, o.Urgency = say.Upper(h.Subject)+" is falling behind: its consumers are too slow", say.Upper(h.Subject)+" fell behind", behind.Urgency
@@ -141,7 +142,7 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	if t.Span < timeline.ShortestTrend && t.Climb < limit {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: fmt.Sprintf("lag was seen for %s only: whether it keeps growing is not known", say.Span(t.Span))}
 	}
-	if !facts.Consuming(st.State) {
+	if !groupstate.Of(st).IsConsuming() {
 		return diagnose.Excluded("the group is %s: membership, not throughput", st.State)
 	}
 	// An average over the window makes a stop look like slowness, and without its commits nothing else would tell.

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 func rebalanceStormRule() diagnose.Rule {
@@ -166,7 +167,7 @@ func (s *groupHistory) countRebalancesInSnapshots(from time.Time) storm {
 	var x storm
 	for i := 1; i < len(s.group.Snapshots); i++ {
 		a, b := s.group.Snapshots[i-1], s.group.Snapshots[i]
-		began := a.State == "Stable" && (b.State == "PreparingRebalance" || b.State == "CompletingRebalance") || a.Epoch > 0 && b.Epoch > a.Epoch
+		began := groupstate.Of(a) == groupstate.Stable && groupstate.Of(b).IsJoiningOrSyncing() || a.Epoch > 0 && b.Epoch > a.Epoch
 		if !began || b.At.Before(from) || b.At.After(s.facts.At()) {
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // The group's leader never hands out the assignment; the others look guilty. Kafka
@@ -95,7 +96,7 @@ func (l *loss) findAssignmentWait() assignmentWait {
 	longest := assignmentWait{at: -1}
 	since := l.earliestWaitStart()
 	for i, x := range l.history.listings {
-		if x.state != "CompletingRebalance" || x.from.After(l.droppedBy) || x.until.Before(since) || !x.has(l.member.ID) {
+		if x.state != groupstate.CompletingRebalance || x.from.After(l.droppedBy) || x.until.Before(since) || !x.has(l.member.ID) {
 			continue
 		}
 		if d := x.until.Sub(x.from); longest.at < 0 || d > longest.length {

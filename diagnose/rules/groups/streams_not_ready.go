@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -50,7 +51,7 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	switch {
 	case !g.Usable() || !described:
 		return diagnose.Blind(diagnose.NeedAdmin, "the group could not be described")
-	case st.State != "NotReady" && (st.State != "Empty" || f.Evidence.Target.Group == ""):
+	case groupstate.Of(st) != groupstate.NotReady && (groupstate.Of(st) != groupstate.Empty || f.Evidence.Target.Group == ""):
 		return diagnose.Excluded("the group is %s", st.State)
 	}
 	topics := streamsTopics(g.Streams)
@@ -64,7 +65,7 @@ func judgeNotReady(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	uneven := topics.findUnevenSources()
 	// An instance that meets such a topic ends itself by default, and leaves the group empty.
 	// Of one that ran before, topics that merely differ say nothing.
-	if ran := g.LagReading.Known() != diagnose.StatusEmpty; st.State == "Empty" && len(absent)+len(wrong) == 0 && (ran || len(uneven) == 0) {
+	if ran := g.LagReading.Known() != diagnose.StatusEmpty; groupstate.Of(st) == groupstate.Empty && len(absent)+len(wrong) == 0 && (ran || len(uneven) == 0) {
 		return diagnose.Excluded("no instance runs, and nothing is seen to keep one from starting")
 	}
 	uncreated := topics.filter(func(t diagnose.StreamsTopic) bool { return t.Role != diagnose.StreamsSource && t.Partitions == 0 })

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // exportedFacts is what follows from one group's exported series.
@@ -90,7 +91,7 @@ func (x *exportedFacts) countMembers() memberCount {
 // findUnstableState returns a state of the window in which the group didn't consume, empty if there was none.
 func (x *exportedFacts) findUnstableState() string {
 	for _, s := range x.group.States {
-		if !s.Until.Before(x.facts.From()) && !s.From.After(x.facts.At()) && !facts.Consuming(s.State) {
+		if !s.Until.Before(x.facts.From()) && !s.From.After(x.facts.At()) && !groupstate.State(s.State).IsConsuming() {
 			return s.State
 		}
 	}

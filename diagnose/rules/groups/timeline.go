@@ -12,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // findRejoins sets each lost member's rejoin and successor.
@@ -107,7 +108,7 @@ func mergeListings(f *Membership, g *diagnose.Group) []listing {
 			out = append(out, snapshotListing(g, i, s))
 		}
 		if facts.Unlisted(g) {
-			out = append(out, listing{from: g.AsOf, until: g.AsOf, record: -1, state: facts.StateDead, path: diagnose.PathOfGroup(g.ID, "status"), reading: g.Reading})
+			out = append(out, listing{from: g.AsOf, until: g.AsOf, record: -1, state: groupstate.Dead, path: diagnose.PathOfGroup(g.ID, "status"), reading: g.Reading})
 		}
 	}
 	slices.SortStableFunc(out, func(a, b listing) int { return a.from.Compare(b.from) })
@@ -136,7 +137,7 @@ func recordListing(g *diagnose.Group, i int, r diagnose.GroupRecord) listing {
 // snapshotListing is the member list of snapshot i.
 func snapshotListing(g *diagnose.Group, i int, s diagnose.GroupSnapshot) listing {
 	l := listing{
-		from: s.At, until: s.Until, record: -1, state: s.State, members: map[string]diagnose.RecordMember{},
+		from: s.At, until: s.Until, record: -1, state: groupstate.Of(s), members: map[string]diagnose.RecordMember{},
 		path: diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", i)), reading: g.Reading,
 	}
 	if l.until.Before(l.from) {
@@ -354,7 +355,7 @@ func (l *loss) measureRebalanceWait() {
 		if x.record >= 0 || i == l.dropListing && x.isSettled() {
 			continue // written, or seen, when the rebalance was over
 		}
-		if x.state != "PreparingRebalance" {
+		if x.state != groupstate.PreparingRebalance {
 			w.begun, w.most = w.seen, l.droppedBy.Sub(x.until)
 			break
 		}

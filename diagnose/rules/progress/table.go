@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -66,7 +67,7 @@ func newTable(f *facts.Facts, g *diagnose.Group) *table {
 	st, described := facts.State(g)
 	t.st = st
 	if described && len(st.Members) > 0 {
-		t.settled = facts.Consuming(st.State)
+		t.settled = groupstate.Of(st).IsConsuming()
 		t.waits = !t.settled
 	}
 	for i, p := range timeline.Of(f, g).Partitions {

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // noticed is how long consumers take at most to see a new partition: metadata.max.age.ms
@@ -108,7 +109,7 @@ func (t *table) describeTopicOffsets(topic string) []diagnose.Fact {
 // isUnowned reports whether a partition that the group should read has lag and is assigned to no member.
 func (t *table) isUnowned(r row) bool {
 	// Under KIP-848 its next owner gets it only when it has let others go, which a consumer does between two polls.
-	isOnItsWay := t.st.State != "Stable" && t.countSubscribers(r.Topic) > 0
+	isOnItsWay := groupstate.Of(t.st) != groupstate.Stable && t.countSubscribers(r.Topic) > 0
 	if r.Owner != "" || r.Leader < 0 || r.measured.Lag == 0 || isOnItsWay {
 		return false
 	}

@@ -9,10 +9,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
-
-// StateDead is what DescribeGroups says of a group that its coordinator doesn't hold.
-const StateDead = "Dead"
 
 // IsUnlisted reports whether the group was there, and no broker lists it now.
 func IsUnlisted(g *diagnose.Group) bool {
@@ -23,7 +21,7 @@ func IsUnlisted(g *diagnose.Group) bool {
 // State returns the group as it is now. One that is no longer listed is Dead, and has no members.
 func State(g *diagnose.Group) (_ diagnose.GroupSnapshot, described bool) {
 	if IsUnlisted(g) {
-		return diagnose.GroupSnapshot{At: g.AsOf, Until: g.AsOf, State: StateDead}, true
+		return diagnose.GroupSnapshot{At: g.AsOf, Until: g.AsOf, State: string(groupstate.Dead)}, true
 	}
 	return LastSnapshot(g)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/source"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // What a series of a group exporter tells.
@@ -247,7 +248,9 @@ func joinExported(ss []exportedSeries, id string) diagnose.ExportedGroup {
 // 4.x, and is Dead with 0 members for kminion on 3.9 (all measured).
 func doubtMembers(g *diagnose.ExportedGroup) {
 	zero := !slices.ContainsFunc(g.Members, func(s diagnose.Sample) bool { return s.V != 0 })
-	empty := len(g.States) > 0 && !slices.ContainsFunc(g.States, func(s diagnose.StateSpan) bool { return s.State != "Empty" })
+	empty := len(g.States) > 0 && !slices.ContainsFunc(g.States, func(s diagnose.StateSpan) bool {
+		return groupstate.State(s.State) != groupstate.Empty
+	})
 	switch {
 	case len(g.Members) > 0 && zero && !empty:
 		g.Members = nil
@@ -255,7 +258,9 @@ func doubtMembers(g *diagnose.ExportedGroup) {
 	case len(g.Members) == 0:
 		g.Doubt = g.Exporter + " does not count the members of this group"
 	}
-	g.States = slices.DeleteFunc(g.States, func(s diagnose.StateSpan) bool { return s.State == "Dead" })
+	g.States = slices.DeleteFunc(g.States, func(s diagnose.StateSpan) bool {
+		return groupstate.State(s.State) == groupstate.Dead
+	})
 }
 
 // summed adds series up at the moments at which all of them have a value:
