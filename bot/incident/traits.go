@@ -130,8 +130,8 @@ func ReadTraits(e diagnose.Evidence, l diagnose.Limits) Traits {
 		if g.ID != e.Target.Group {
 			continue
 		}
-		t.readGroup(g)
 		of := timeline.Build(&g, e.At)
+		t.readGroup(g, of)
 		t.readTimeline(of)
 		t.ServedSince = of.FindServedSince(e.Watcher)
 		t.Partial = t.Partial || g.Progress.Status == diagnose.StatusPartial
@@ -191,14 +191,18 @@ func hasReturnedSinceLastScrape(f *facts.Facts, b *facts.Broker) bool {
 	})
 }
 
-func (t *Traits) readGroup(g diagnose.Group) {
+func (t *Traits) readGroup(g diagnose.Group, of *timeline.Timeline) {
 	state, isDescribed := facts.State(&g)
 	t.Measured = isDescribed && g.Progress.OK()
 	t.Streams, t.Members = g.Protocol == "streams", len(state.Members)
-	t.Reader, t.ScaledIn = readers.Recognise(&g).Kind, history.WasScaledIn(&g)
+	t.Reader = readers.Recognise(&g).Kind
+	t.ScaledIn = of.Membership.WasScaledIn()
 	t.Excused, t.Lag = g.MaxLagSeconds > 0, g.Progress.Rest.Waiting
-	for _, m := range slices.Backward(history.ListDeparted(&g)) {
-		t.Left, t.Spare = addTrait(t.Left, m.ID), t.Spare || len(m.Partitions) == 0
+
+	// A snapshot of a rebalance shows no partitions, so only records tell whether a member was spare.
+	for _, departure := range slices.Backward(of.Membership.OnlyRecorded().ListDepartures()) {
+		t.Left = addTrait(t.Left, departure.Member.ID)
+		t.Spare = t.Spare || len(departure.Member.Partitions) == 0
 	}
 	for _, m := range state.Members { // a KIP-848 member keeps its id when it rejoins
 		t.Left = slices.DeleteFunc(t.Left, func(id string) bool { return id == m.ID })

@@ -5,52 +5,63 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// listDeparted returns the members of one list that the next lacks. A static member whose instance id is
-// still there under another member id was restarted, not lost.
-func listDeparted[M any](before, now []M, identify func(M) (id, instance string)) []M {
-	ids, instances := map[string]bool{}, map[string]bool{}
-	for _, m := range now {
-		id, instance := identify(m)
-		ids[id], instances[instance] = true, instance != ""
+// listLosses returns the members that a group lost in one step. A static member that was replaced isn't lost.
+func listLosses(group string, coordinator int32, step timeline.Step) []diagnose.Loss {
+	var losses []diagnose.Loss
+	for _, member := range step.ListLost() {
+		losses = append(losses, diagnose.Loss{
+			Group:       group,
+			Coordinator: coordinator,
+			MemberID:    member.ID,
+			ClientID:    member.ClientID,
+			Host:        member.Host,
+			After:       findEarliestDrop(member, step),
+			By:          step.After.At(),
+		})
 	}
-	var out []M
-	for _, m := range before {
-		if id, instance := identify(m); !ids[id] && !instances[instance] {
-			out = append(out, m)
-		}
+	return losses
+}
+
+// findEarliestDrop returns the earliest moment at which a member can have been dropped in a step.
+func findEarliestDrop(member diagnose.RecordMember, step timeline.Step) time.Time {
+	switch {
+	case step.After.Record < 0:
+		return step.Before.Until
+	case step.After.KIP848:
+		return step.After.At()
+	default: // a classic group writes its record when the rebalance ends
+		longestRebalance := time.Duration(member.RebalanceTimeoutMS) * time.Millisecond
+		return facts.Latest(step.Before.Until, step.After.At().Add(-longestRebalance))
 	}
-	return out
+}
+
+// lost lists the members that a group has lost between two samples.
+func lost(prev, now diagnose.GroupSnapshot, group string, coordinator int32) []diagnose.Loss {
+	step := timeline.Step{Before: timeline.ListSnapshot(prev), After: timeline.ListSnapshot(now)}
+	return listLosses(group, coordinator, step)
 }
 
 // findLosses lists the members that the records after a moment have lost.
 func findLosses(group string, coordinator int32, records []diagnose.GroupRecord, from time.Time) []diagnose.Loss {
-	var out []diagnose.Loss
-	for i := 1; i < len(records); i++ {
-		by := records[i].At
-		if !by.After(from) {
-			continue
-		}
-		for _, m := range listDeparted(records[i-1].Members, records[i].Members, func(m diagnose.RecordMember) (string, string) { return m.ID, m.InstanceID }) {
-			after := by
-			if records[i].Protocol == "" { // a classic group writes its record when the rebalance ends
-				after = facts.Latest(records[i-1].At, by.Add(-time.Duration(m.RebalanceTimeoutMS)*time.Millisecond))
-			}
-			out = append(out, diagnose.Loss{Group: group, Coordinator: coordinator, MemberID: m.ID, ClientID: m.ClientID, Host: m.Host, After: after, By: by})
+	var losses []diagnose.Loss
+	for step := range timeline.WalkRecords(records) {
+		if step.After.At().After(from) {
+			losses = append(losses, listLosses(group, coordinator, step)...)
 		}
 	}
-	return out
+	return losses
 }
 
 // findLastDrop is the time of the last record that lacks a member id, zero without one. A static
 // member's new id counts: two processes that fence each other show in nothing else.
-func findLastDrop(records []diagnose.GroupRecord) time.Time {
-	byID := func(m diagnose.RecordMember) (id, instance string) { return m.ID, "" }
-	for i := len(records) - 1; i > 0; i-- {
-		if len(listDeparted(records[i-1].Members, records[i].Members, byID)) > 0 {
-			return records[i].At
+func findLastDrop(records []diagnose.GroupRecord) (at time.Time) {
+	for step := range timeline.WalkRecords(records) {
+		if len(step.ListGone()) > 0 {
+			at = step.After.At()
 		}
 	}
-	return time.Time{}
+	return at
 }

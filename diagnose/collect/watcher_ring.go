@@ -119,15 +119,6 @@ func (r *groupRing) add(s diagnose.GroupSnapshot) []diagnose.Loss {
 	return losses
 }
 
-// lost lists the members that a group has lost between two samples.
-func lost(prev, now diagnose.GroupSnapshot, group string, coordinator int32) []diagnose.Loss {
-	var out []diagnose.Loss
-	for _, m := range listDeparted(prev.Members, now.Members, func(m diagnose.Member) (string, string) { return m.ID, m.InstanceID }) {
-		out = append(out, diagnose.Loss{Group: group, Coordinator: coordinator, MemberID: m.ID, ClientID: m.ClientID, Host: m.Host, After: prev.Until, By: now.At})
-	}
-	return out
-}
-
 func sameSnapshot(a, b diagnose.GroupSnapshot) bool {
 	return a.State == b.State && a.Assignor == b.Assignor && a.Epoch == b.Epoch && slices.EqualFunc(a.Members, b.Members, sameMember)
 }

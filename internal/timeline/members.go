@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -19,7 +18,7 @@ const (
 	shortLife = 20 * time.Second
 )
 
-// Members is a group's membership over time, from its records or else from the watcher.
+// Members sums up a group's [Membership]: its size, its runs and its owners.
 type Members struct {
 	// Count is their number now.
 	Count int
@@ -50,37 +49,7 @@ type Members struct {
 	FromBirth bool
 }
 
-// listMemberships yields the records, and the snapshots from before and after them. The members of one are valid only
-// until the next.
-func listMemberships(g *diagnose.Group) iter.Seq2[int, diagnose.GroupSnapshot] {
-	if !g.History.Usable() || len(g.History.Records) == 0 {
-		return slices.All(g.Snapshots)
-	}
-	return func(yield func(int, diagnose.GroupSnapshot) bool) {
-		i := 0
-		for ; i < len(g.Snapshots)-1 && g.Snapshots[i].At.Before(g.History.Records[0].At); i++ {
-			if !yield(i, g.Snapshots[i]) {
-				return
-			}
-		}
-		var s diagnose.GroupSnapshot
-		for _, r := range g.History.Records {
-			s.At, s.Members = r.At, s.Members[:0]
-			for _, m := range r.Members {
-				s.Members = append(s.Members, diagnose.Member{ID: m.ID, Partitions: m.Partitions})
-			}
-			if !yield(i, s) {
-				return
-			}
-			i++
-		}
-		if now, ok := history.State(g); ok && now.At.After(s.At) {
-			yield(i, now)
-		}
-	}
-}
-
-func readMembers(g *diagnose.Group, now time.Time) Members {
+func sumUpMembers(g *diagnose.Group, membership Membership, now time.Time) Members {
 	state, _ := history.State(g)
 	t := Members{
 		Count: len(state.Members), Rebalancing: len(state.Members) > 0 && groupstate.Of(state).IsRebalancing(),
@@ -96,35 +65,35 @@ func readMembers(g *diagnose.Group, now time.Time) Members {
 	var before time.Time
 	joined, spare := map[string]time.Time{}, map[string]time.Time{}
 	t.Runs = make([]Run, 0, len(g.History.Records)/2) // a crash loop has a run for every two records
-	for i, s := range listMemberships(g) {
-		t.whole = t.whole || i == 0 && now.Sub(s.At) >= MinPatience
+	for i, s := range membership.outline() {
+		t.whole = t.whole || i == 0 && now.Sub(s.At()) >= MinPatience
 		switch {
 		case len(s.Members) > 0 && len(joined) == 0:
-			t.Started, current = s.At, Run{runBefore: lastRun}
+			t.Started, current = s.At(), Run{runBefore: lastRun}
 			if i > 0 || t.FromBirth {
-				current.From = s.At
+				current.From = s.At()
 			}
 			if i > 0 {
-				current.PauseBefore, current.pauseIsCut, t.Resumed = s.At.Sub(emptySince), pauseIsCut, true
+				current.PauseBefore, current.pauseIsCut, t.Resumed = s.At().Sub(emptySince), pauseIsCut, true
 			}
 		case len(s.Members) == 0 && len(joined) > 0:
-			current.To, emptySince, lastRun = s.At, s.At, s.At.Sub(t.Started)
+			current.To, emptySince, lastRun = s.At(), s.At(), s.At().Sub(t.Started)
 			if current.PauseBefore < min(MinPatience, current.runBefore) { // a restart only interrupts a service
 				lastRun += current.runBefore + current.PauseBefore
 			}
 			t.Runs, pauseIsCut = append(t.Runs, current), false
 		case i == 0:
 			first, recorded := history.FirstRecord(g)
-			emptySince, pauseIsCut = s.At, !recorded || !first.At.Equal(s.At)
+			emptySince, pauseIsCut = s.At(), !recorded || !first.At.Equal(s.At())
 		}
-		if i == 1 || s.At.Sub(before) >= MinPatience {
+		if i == 1 || s.At().Sub(before) >= MinPatience {
 			full = max(full, len(joined))
 		}
 		t.noteSize(s, len(joined), full)
-		if s.At.Sub(before) >= MinPatience {
+		if s.At().Sub(before) >= MinPatience {
 			t.noteOrphans(s, joined)
 		}
-		before = s.At
+		before = s.At()
 		t.addMembers(s, joined, spare)
 		joined, spare = spare, joined
 	}
@@ -133,21 +102,21 @@ func readMembers(g *diagnose.Group, now time.Time) Members {
 }
 
 // noteSize follows how the group falls short of its full size. Members that leave minutes apart leave for reasons of their own.
-func (t *Members) noteSize(s diagnose.GroupSnapshot, was, full int) {
+func (t *Members) noteSize(s Listing, was, full int) {
 	switch n := len(s.Members); {
 	case n >= max(1, full):
 		t.Shrank = Span{}
-	case n < was && s.At.Sub(t.Shrank.To) > MinPatience:
-		t.Shrank = Span{s.At, s.At}
+	case n < was && s.At().Sub(t.Shrank.To) > MinPatience:
+		t.Shrank = Span{s.At(), s.At()}
 	case n < was:
-		t.Shrank.To = s.At
+		t.Shrank.To = s.At()
 	}
 }
 
 // noteOrphans looks at the end of a membership that lasted. A deploy that drops a topic replaces members
 // that read the others too, or follows one step with the next. Here members left that read
 // nothing of what the rest reads.
-func (t *Members) noteOrphans(s diagnose.GroupSnapshot, before map[string]time.Time) {
+func (t *Members) noteOrphans(s Listing, before map[string]time.Time) {
 	stays := map[string]bool{}
 	for _, m := range s.Members {
 		_, stays[m.ID] = before[m.ID]
@@ -166,12 +135,12 @@ func (t *Members) noteOrphans(s diagnose.GroupSnapshot, before map[string]time.T
 }
 
 // addMembers notes who holds what and who left, and fills joined with when each member did.
-func (t *Members) addMembers(s diagnose.GroupSnapshot, before, joined map[string]time.Time) {
+func (t *Members) addMembers(s Listing, before, joined map[string]time.Time) {
 	clear(joined)
 	for _, m := range s.Members {
-		joined[m.ID] = s.At
+		joined[m.ID] = s.At()
 		if _, was := before[m.ID]; !was {
-			t.lastJoined = s.At
+			t.lastJoined = s.At()
 		}
 		for _, p := range m.Partitions {
 			t.owners[p], t.readers[p.Topic] = m.ID, len(s.Members)
@@ -183,11 +152,11 @@ func (t *Members) addMembers(s diagnose.GroupSnapshot, before, joined map[string
 		if _, stays := joined[id]; stays {
 			joined[id] = at
 		} else {
-			t.lastLeft, brief = s.At, brief || s.At.Sub(at) < shortLife
+			t.lastLeft, brief = s.At(), brief || s.At().Sub(at) < shortLife
 		}
 	}
 	if brief {
-		t.ShortLived = append(t.ShortLived, s.At)
+		t.ShortLived = append(t.ShortLived, s.At())
 	}
 }
 

@@ -20,7 +20,7 @@ func TestAnOutageDoesNotMakeAServiceAJob(t *testing.T) {
 			}
 			g.Snapshots, at = append(g.Snapshots, s), at.Add(lasts)
 		}
-		if got := FindJobPause(readMembers(&g, at).Runs); got != want {
+		if got := FindJobPause(Build(&g, at).Runs); got != want {
 			t.Errorf("after a first run of %s its usual pause is %s, want %s", first, got, want)
 		}
 	}
@@ -36,7 +36,7 @@ func TestARestartDoesNotCutAServiceIntoRuns(t *testing.T) {
 		}
 		g.Snapshots, at = append(g.Snapshots, s), at.Add(lasts)
 	}
-	if got := FindJobPause(readMembers(&g, at).Runs); got != 0 {
+	if got := FindJobPause(Build(&g, at).Runs); got != 0 {
 		t.Errorf("its outage passes for a usual pause of %s", got)
 	}
 }
@@ -60,7 +60,7 @@ func TestAGroupLacksOnlyMembersThatItHadForLong(t *testing.T) {
 			}
 			g.Snapshots = append(g.Snapshots, s)
 		}
-		if got := readMembers(&g, askedAt).Shrank; got.To.IsZero() == c.want {
+		if got := Build(&g, askedAt).Shrank; got.To.IsZero() == c.want {
 			t.Errorf("%s: %+v", c.name, got)
 		}
 	}

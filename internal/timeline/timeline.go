@@ -12,6 +12,8 @@ import (
 // Timeline is one group at one moment. It is shared, so nobody changes it.
 type Timeline struct {
 	Members
+	// Membership is the history that Members sums up.
+	Membership Membership
 	// Partitions are in the order of the evidence, and empty if they weren't read.
 	Partitions []Partition
 	// MaxLag is how far behind the configuration lets the group be, 0 where it says nothing.
@@ -23,7 +25,9 @@ type Timeline struct {
 
 // Build works out a group's timeline.
 func Build(g *diagnose.Group, now time.Time) *Timeline {
-	t := &Timeline{Members: readMembers(g, now), MaxLag: time.Duration(g.MaxLagSeconds) * time.Second, group: g, now: now}
+	t := &Timeline{MaxLag: time.Duration(g.MaxLagSeconds) * time.Second, group: g, now: now}
+	t.Membership = readMembership(g)
+	t.Members = sumUpMembers(g, t.Membership, now)
 	t.Partitions = t.measurePartitions()
 	return t
 }

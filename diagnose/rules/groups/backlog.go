@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // A poll that takes too long had a batch that is too large, or a call that blocked. The backlog tells which, but
@@ -80,20 +81,20 @@ func (l *loss) findStop(p diagnose.PartitionProgress, committed int64) stop {
 		}
 	}
 	h := l.history.group.History
-	if len(h.Records) == 0 {
+	if !l.history.hasRecords() {
 		return stop{at: l.polledAt()}
 	}
 	deadFor := l.sessionTimeout() + firstCommitDelay // a dead process stays a member for its session timeout
-	if waiting.Before(facts.Earliest(h.CompleteFrom, h.Records[0].At.Add(-deadFor))) {
+	if waiting.Before(facts.Earliest(h.CompleteFrom, l.history.firstRecordAt().Add(-deadFor))) {
 		return stop{at: waiting, unseen: true}
 	}
-	tenures := listTenures(h.Records, p.TopicPartition, l.droppedBy)
+	tenures := l.history.membership.ListTenures(p.TopicPartition, l.droppedBy)
 	if moved.After(h.CompleteFrom) { // whoever committed before the first record stayed until then
-		tenures = slices.Insert(tenures, 0, tenure{from: h.CompleteFrom, until: h.Records[0].At})
+		tenures = slices.Insert(tenures, 0, timeline.Tenure{From: h.CompleteFrom, Until: l.history.firstRecordAt()})
 	}
 	for _, t := range tenures {
-		if since := facts.Latest(waiting, t.from); t.owner != l.member.ID && t.until.Sub(since) > deadFor {
-			return stop{at: facts.Earliest(since, l.polledAt()), midway: moved.Sub(t.from) > firstCommitDelay}
+		if since := facts.Latest(waiting, t.From); t.Owner != l.member.ID && t.Until.Sub(since) > deadFor {
+			return stop{at: facts.Earliest(since, l.polledAt()), midway: moved.Sub(t.From) > firstCommitDelay}
 		}
 	}
 	return stop{at: l.polledAt()}
@@ -125,34 +126,6 @@ func (s *groupHistory) findLastProgress(p diagnose.PartitionProgress, before tim
 		return p.Still, !p.StillLonger
 	}
 	return at, exact
-}
-
-// tenure is the time for which one member held a partition. Its owner is a member id, where that is known.
-type tenure struct {
-	owner       string
-	from, until time.Time
-}
-
-// listTenures returns those of a partition up to a moment, oldest first.
-func listTenures(records []diagnose.GroupRecord, p diagnose.TopicPartition, until time.Time) []tenure {
-	var out []tenure
-	current := ""
-	for _, r := range records {
-		owner := ""
-		if i := slices.IndexFunc(r.Members, func(m diagnose.RecordMember) bool { return slices.Contains(m.Partitions, p) }); i >= 0 {
-			owner = r.Members[i].ID
-		}
-		if owner == current || !r.At.Before(until) {
-			continue
-		}
-		if current != "" {
-			out[len(out)-1].until = r.At
-		}
-		if current = owner; owner != "" {
-			out = append(out, tenure{owner, r.At, until})
-		}
-	}
-	return out
 }
 
 // estimatedEnd is where a log ended at some moment, give or take a margin, and how fast it usually grows.

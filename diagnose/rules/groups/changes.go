@@ -68,9 +68,9 @@ func (s *groupHistory) describeNoChange() string {
 func (s *groupHistory) inferScalingFromSnapshots() stormChanges {
 	c := stormChanges{kind: "unknown", words: s.describeNoChange()}
 	for i, x := range s.listings {
-		if i > 0 && x.from.After(s.facts.From()) && len(s.newMembers[i]) > 0 {
+		if i > 0 && x.From.After(s.facts.From()) && len(s.newMembers[i]) > 0 {
 			c.joined += len(s.newMembers[i])
-			c.cites = []diagnose.Citation{facts.Cite(x.path, say.Plural(c.joined, "member", "members")+" more by "+say.Clock(x.from), x.reading)}
+			c.cites = []diagnose.Citation{facts.Cite(x.Path, say.Plural(c.joined, "member", "members")+" more by "+say.Clock(x.From), x.Reading)}
 		}
 	}
 	if 2*c.joined >= s.countRebalances().n {

@@ -101,7 +101,7 @@ func (s *groupHistory) findFreezeEvictions(x scrapeGap) freezeEvictions {
 // its shortest session timeout, or of the default.
 func (s *groupHistory) shortestSilence() time.Duration {
 	session := defaultSession
-	for _, id := range s.listings[len(s.listings)-1].ids {
+	for _, id := range s.listings[len(s.listings)-1].IDs {
 		if n := s.mergeMember(id, len(s.listings)-1).SessionTimeoutMS; n > 0 {
 			session = min(session, millis(n))
 		}

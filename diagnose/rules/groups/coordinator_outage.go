@@ -77,8 +77,8 @@ func countMissing(lost []*loss) (missing int) {
 		}
 		before := 1
 		for _, x := range l.history.listings {
-			if !x.from.After(l.coordinator.outage.From) {
-				before = len(x.ids)
+			if !x.From.After(l.coordinator.outage.From) {
+				before = len(x.IDs)
 			}
 		}
 		counted[l.history], missing = true, missing+max(0, before-l.history.countMembers())

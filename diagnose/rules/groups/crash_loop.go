@@ -141,7 +141,7 @@ func (s *groupHistory) findCrashesOn(p timeline.Partition) []*loss {
 // hasOutlivedCrashes reports whether the partition's owner has run for far longer than the restarted ones before it did,
 // and than a dead one stays listed. Its first commit may be a minute away.
 func (s *groupHistory) hasOutlivedCrashes(p timeline.Partition, lost []*loss) bool {
-	joined, last := s.findJoinTime(p.Owner), lost[len(lost)-1]
+	joined, last := s.membership.FindJoin(p.Owner), lost[len(lost)-1]
 	if !joined.After(last.droppedBy) { // it inherited the partition, and may have other work first
 		return p.Owner != "" && !p.Queued && last.timeSinceDrop() >= timeline.MinPatience+last.sessionTimeout()
 	}

@@ -121,7 +121,7 @@ func (s *groupHistory) judgeUnreleased() diagnose.Outcome {
 		Answer: diagnose.Yes,
 		Citations: []diagnose.Citation{
 			b.Cite(diagnose.SignalUnreleased, fmt.Sprintf("%s with UNRELEASED_INSTANCE_ID at broker %d since %s", say.Plural(n, "heartbeat rejected", "heartbeats rejected"), b.ID, say.Clock(first))),
-			facts.Cite(s.listings[len(s.listings)-1].path, "the holders of the instance ids are still members", s.listings[len(s.listings)-1].reading),
+			facts.Cite(s.listings[len(s.listings)-1].Path, "the holders of the instance ids are still members", s.listings[len(s.listings)-1].Reading),
 		},
 		Facts:   s.listDuplicateFacts(holder, n),
 		Summary: "The newer one gets UNRELEASED_INSTANCE_ID and stops. The other one reads on.",
@@ -166,7 +166,7 @@ func (s *groupHistory) writeSharedIDHeadline(holder *loss) (now, past string) {
 // hasStaticMembers says that the group has, or had, a member with an instance id.
 func (s *groupHistory) hasStaticMembers() bool {
 	return slices.ContainsFunc(s.listings, func(x listing) bool {
-		for _, m := range x.members {
+		for _, m := range x.Members {
 			if m.InstanceID != "" {
 				return true
 			}
@@ -179,7 +179,7 @@ func (s *groupHistory) hasStaticMembers() bool {
 // is set.
 func (s *groupHistory) findOnlyStaticMember() *loss {
 	var out *loss
-	for _, id := range s.listings[len(s.listings)-1].ids {
+	for _, id := range s.listings[len(s.listings)-1].IDs {
 		if m := s.mergeMember(id, len(s.listings)-1); m.InstanceID != "" {
 			if out != nil {
 				return nil
@@ -214,7 +214,7 @@ func (s *groupHistory) findNewHolder(l *loss) (diagnose.RecordMember, bool) {
 	if l.droppedBy.IsZero() || l.dropListing < 0 {
 		return diagnose.RecordMember{}, false
 	}
-	for _, m := range s.listings[l.dropListing].members {
+	for _, m := range s.listings[l.dropListing].Members {
 		if m.InstanceID == l.member.InstanceID && m.ID != l.member.ID {
 			return m, true
 		}

@@ -15,11 +15,6 @@ import (
 // member had taken up its assignment. And they do not say why a member went: a
 // leave and a fence look alike, but for a static member that leaves for now.
 
-// isKIP848Record reports whether the record at an index was written for a KIP-848 group.
-func isKIP848Record(h diagnose.GroupHistory, rec int) bool {
-	return rec >= 0 && rec < len(h.Records) && h.Records[rec].Protocol == "consumer"
-}
-
 // sameFence joins losses of one moment: members of a KIP-848 group are fenced
 // one by one (measured: all of a group within 1–2 ms).
 const sameFence = 100 * time.Millisecond
@@ -28,7 +23,7 @@ const sameFence = 100 * time.Millisecond
 // member that it fences at the same moment.
 func (s *groupHistory) mergeSimultaneousLosses() {
 	for _, x := range s.losses {
-		if !isKIP848Record(s.group.History, x.record) {
+		if !x.dropRecord().KIP848 {
 			continue
 		}
 		gone := map[string]bool{}
@@ -38,7 +33,7 @@ func (s *groupHistory) mergeSimultaneousLosses() {
 			}
 		}
 		x.together, x.survivors = len(gone), 0
-		for _, id := range s.listings[x.lastListing].ids {
+		for _, id := range s.listings[x.lastListing].IDs {
 			if !gone[id] {
 				x.survivors++
 			}
@@ -49,18 +44,10 @@ func (s *groupHistory) mergeSimultaneousLosses() {
 // findLastKIP848State is the member as the last record before its drop shows it, and that
 // record's index; -1 where the drop is in no record of a KIP-848 group.
 func (l *loss) findLastKIP848State() (diagnose.RecordMember, int) {
-	h := l.history.group.History
-	if !isKIP848Record(h, l.record) {
+	if !l.dropRecord().KIP848 {
 		return diagnose.RecordMember{}, -1
 	}
-	for i := l.record - 1; i >= 0; i-- {
-		for _, m := range h.Records[i].Members {
-			if m.ID == l.member.ID {
-				return m, i
-			}
-		}
-	}
-	return diagnose.RecordMember{}, -1
+	return l.history.membership.FindLastRecordOf(l.member.ID, l.record)
 }
 
 func (l *loss) expiredAfterStaticLeave() bool {

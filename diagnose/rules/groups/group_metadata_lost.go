@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // The coordinator loses a group's state: its generation begins again, and committed
@@ -49,21 +50,18 @@ func (s *groupHistory) findStateLoss() *stateLoss {
 // findGenerationReset finds a record whose generation is lower than that of the record before, which had
 // members.
 func (s *groupHistory) findGenerationReset() *stateLoss {
-	h := s.group.History
-	if !h.Usable() {
-		return nil
-	}
-	var out *stateLoss
-	for i := 1; i < len(h.Records); i++ {
-		a, b := h.Records[i-1], h.Records[i]
-		if len(a.Members) == 0 || a.Tombstone || b.Tombstone || !s.isGenerationReset(a.Generation, b.Generation) {
+	for _, fall := range slices.Backward(s.membership.ListGenerationFalls()) {
+		before, after := fall.Before, fall.After
+		if !s.isGenerationReset(before.Generation, after.Generation) {
 			continue
 		}
-		out = &stateLoss{after: a.At, by: b.At, members: len(a.Members), cite: facts.Cite(
-			diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("history.records[%d]", i)),
-			fmt.Sprintf("generation %d at %s after generation %d with %s", b.Generation, say.Clock(b.At), a.Generation, say.Plural(len(a.Members), "member", "members")), h.Reading)}
+
+		words := fmt.Sprintf("generation %d at %s after generation %d with %s",
+			after.Generation, say.Clock(after.At()), before.Generation, say.Plural(len(before.IDs), "member", "members"))
+		cite := facts.Cite(after.Path, words, after.Reading)
+		return &stateLoss{after: before.At(), by: after.At(), members: len(before.IDs), cite: cite}
 	}
-	return out
+	return nil
 }
 
 // isGenerationReset tells a reset from two records in the wrong order, as the clocks of two coordinators may
@@ -106,7 +104,7 @@ func (s *groupHistory) findVanishedGroup() *stateLoss {
 	if !facts.Unlisted(g) || g.History.Status != diagnose.StatusEmpty {
 		return nil
 	}
-	x := g.Snapshots[len(g.Snapshots)-1]
+	x, _ := history.LastSnapshot(g)
 	if groupstate.Of(x) == groupstate.Empty || len(x.Members) == 0 {
 		return nil
 	}
@@ -118,34 +116,28 @@ func (s *groupHistory) findVanishedGroup() *stateLoss {
 // findRecreatedGroup finds a group whose oldest record is of its first generation, although an earlier snapshot
 // shows it Stable with members. Generation 2 also counts, but only with all new members and rejected requests.
 func (s *groupHistory) findRecreatedGroup() *stateLoss {
-	h := s.group.History
-	if !h.Usable() || len(h.Records) == 0 || h.Records[0].Generation > firstGenerations || h.Records[0].Tombstone {
+	first := s.firstRecord()
+	if !s.hasRecords() || first.Generation > firstGenerations || first.Tombstone {
 		return nil
 	}
-	first := h.Records[0]
-	for i := len(s.group.Snapshots) - 1; i >= 0; i-- {
-		x := s.group.Snapshots[i]
-		until := facts.Until(x)
-		if until.After(first.At.Add(-2 * clockSkew)) {
-			continue
-		}
-		if groupstate.Of(x) == groupstate.Empty {
-			return nil // only an empty group can be deleted
-		}
-		if groupstate.Of(x) != groupstate.Stable || len(x.Members) == 0 {
-			continue
-		}
-		if !first.StateAt.IsZero() && first.StateAt.Before(until) {
-			return nil // a static member has taken over its instance id, in the same generation
-		}
-		if first.Generation > 1 && (s.countLostStateErrors(until).n == 0 || listsAnyOf(first, x.Members)) {
-			return nil
-		}
-		return &stateLoss{after: until, by: first.At, members: len(x.Members), cite: facts.Cite(
-			diagnose.PathOfGroup(s.group.ID, "history.records[0]"),
-			fmt.Sprintf("its history starts over with generation %d at %s; before, it was Stable with %s", first.Generation, say.Clock(first.At), say.Plural(len(x.Members), "member", "members")), h.Reading)}
+
+	before, found := s.membership.FindSettledSnapshot(first.At().Add(-2 * clockSkew))
+	if !found || before.State == groupstate.Empty {
+		return nil // only an empty group can be deleted
 	}
-	return nil
+	if first.From.Before(before.Until) {
+		return nil // a static member has taken over its instance id, in the same generation
+	}
+
+	keptMember := slices.ContainsFunc(before.IDs, first.Has)
+	if first.Generation > 1 && (keptMember || s.countLostStateErrors(before.Until).n == 0) {
+		return nil
+	}
+
+	words := fmt.Sprintf("its history starts over with generation %d at %s; before, it was Stable with %s",
+		first.Generation, say.Clock(first.At()), say.Plural(len(before.IDs), "member", "members"))
+	cite := facts.Cite(first.Path, words, first.Reading)
+	return &stateLoss{after: before.Until, by: first.At(), members: len(before.IDs), cite: cite}
 }
 
 // findGroupNotFoundErrors finds GROUP_ID_NOT_FOUND errors right before the first record of a group that nobody
@@ -159,7 +151,7 @@ func (s *groupHistory) findGroupNotFoundErrors() *stateLoss {
 	from := at.Add(-groupLoadTime)
 	for _, sig := range [...]diagnose.Signal{diagnose.SignalCommit69, diagnose.SignalGroupBeat69} {
 		if n := b.Counter(sig).Increase(from, at.Add(2*b.Scrapes.Every)); n > 0 {
-			now := s.group.History.Records[len(s.group.History.Records)-1]
+			now, _ := history.LastRecord(s.group)
 			return &stateLoss{after: from, by: at, members: len(now.Members), byErrorsOnly: true, cite: b.Cite(sig,
 				fmt.Sprintf("%s with GROUP_ID_NOT_FOUND right before the group's first record, of %s", say.Plural(n, "request was rejected", "requests were rejected"), say.Clock(at)))}
 		}
@@ -167,31 +159,24 @@ func (s *groupHistory) findGroupNotFoundErrors() *stateLoss {
 	return nil
 }
 
-// listsAnyOf reports whether a record has one of the members.
-func listsAnyOf(r diagnose.GroupRecord, members []diagnose.Member) bool {
-	return slices.ContainsFunc(r.Members, func(a diagnose.RecordMember) bool {
-		return slices.ContainsFunc(members, func(b diagnose.Member) bool { return a.ID == b.ID })
-	})
-}
-
 // findEpochReset finds a KIP-848 group whose epoch fell by half, or fell or vanished while requests were
 // rejected.
 func (s *groupHistory) findEpochReset() *stateLoss {
 	var out *stateLoss
 	refused := s.countLostStateErrors(s.facts.From()).n > 0
-	for i := 1; i < len(s.group.Snapshots); i++ {
-		a, b := s.group.Snapshots[i-1], s.group.Snapshots[i]
+	for _, fall := range s.membership.ListEpochFalls() {
+		a, b := fall.Before, fall.After
 		vanished := b.Epoch < 0 && len(b.Members) == 0 && refused
-		fell := b.Epoch >= 0 && b.Epoch < a.Epoch && (2*b.Epoch <= a.Epoch || refused)
-		if a.Epoch <= 0 || len(a.Members) == 0 || !vanished && !fell {
+		fell := b.Epoch >= 0 && (2*b.Epoch <= a.Epoch || refused)
+		if !vanished && !fell {
 			continue
 		}
-		words := fmt.Sprintf("epoch %d at %s after epoch %d with %s", b.Epoch, say.Clock(b.At), a.Epoch, say.Plural(len(a.Members), "member", "members"))
+		words := fmt.Sprintf("epoch %d at %s after epoch %d with %s", b.Epoch, say.Clock(b.From), a.Epoch, say.Plural(len(a.Members), "member", "members"))
 		if b.Epoch < 0 {
-			words = fmt.Sprintf("%s without members at %s after epoch %d with %s", b.State, say.Clock(b.At), a.Epoch, say.Plural(len(a.Members), "member", "members"))
+			words = fmt.Sprintf("%s without members at %s after epoch %d with %s", b.State, say.Clock(b.From), a.Epoch, say.Plural(len(a.Members), "member", "members"))
 		}
-		out = &stateLoss{after: facts.Until(a), by: b.At, members: len(a.Members), hadEpoch: true,
-			cite: facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("snapshots[%d]", i)), words, s.group.Reading)}
+		out = &stateLoss{after: a.Until, by: b.From, members: len(a.Members), hadEpoch: true,
+			cite: facts.Cite(b.Path, words, b.Reading)}
 	}
 	return out
 }
@@ -212,7 +197,7 @@ func (l *loss) mayBeStateLoss() bool {
 	case !l.history.hasRecords(): // then only the errors, or the lack of another explanation, speak for it
 		return l.history.countLostStateErrors(l.droppedAfter).n > 0 || l.history.isClassic() && !otherwiseExplained
 	}
-	first := l.history.group.History.Records[0]
+	first, _ := history.FirstRecord(l.history.group)
 	beganAtLoss := !first.Tombstone && first.Generation <= firstGenerations && first.At.After(l.droppedAfter) && !first.At.After(l.droppedBy.Add(clockSkew))
 	return beganAtLoss && !otherwiseExplained && !l.history.countLostStateErrors(l.droppedAfter).known
 }
@@ -250,20 +235,14 @@ func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 	if !s.hasRecords() || s.startedAtZero() {
 		return time.Time{}, false
 	}
-	records := s.group.History.Records
-	// From 4.0 on a group's first record is one without members, of generation 0; the
-	// next comes when they have joined.
-	for len(records) > 1 && records[0].Generation == 0 && len(records[0].Members) == 0 && !records[0].Tombstone {
-		records = records[1:]
-	}
-	first := records[0]
+	first, _ := s.membership.FindOpeningRecord()
 	isBirth := !first.Tombstone && first.Generation <= firstGenerations && (len(first.Members) > 0 || first.Generation <= 0)
-	if !isBirth || !first.At.After(s.facts.From()) || first.At.After(s.facts.At()) {
+	if !isBirth || !first.At().After(s.facts.From()) || first.At().After(s.facts.At()) {
 		return time.Time{}, false
 	}
 	w := s.facts.Evidence.Watcher
-	watched := w.Usable() && !w.Since.IsZero() && w.Since.Before(first.At) || len(s.listings) > 0 && s.listings[0].until.Before(first.At.Add(-2*clockSkew))
-	return first.At, !watched
+	watched := w.Usable() && !w.Since.IsZero() && w.Since.Before(first.At()) || len(s.listings) > 0 && s.listings[0].Until.Before(first.At().Add(-2*clockSkew))
+	return first.At(), !watched
 }
 
 // startedAtZero reports whether the first commit of every partition is offset 0, so that the group had no

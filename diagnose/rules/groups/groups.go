@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // NewMembership works out the membership facts of all groups in the evidence;
@@ -61,8 +62,12 @@ func NewMembership(f *facts.Facts) *Membership {
 // newHistory works out from records, snapshots and the watcher who left a group and who came back.
 func newHistory(f *Membership, g *diagnose.Group) *groupHistory {
 	s := &groupHistory{facts: f, group: g, changes: map[int]memberChange{}, survivorCounts: map[[2]int]int{}, relisted: map[string]time.Time{}}
-	s.listings = mergeListings(f, g)
-	s.newMembers = listNewMembers(s.listings)
+	s.membership = timeline.Of(f, g).Membership
+	if !f.Evidence.GroupsReading.Usable() || !g.Usable() {
+		s.membership = s.membership.OnlyRecorded() // old snapshots would pass for the present
+	}
+	s.listings = s.membership.Listings
+	s.newMembers = s.membership.ListNewMembers()
 	s.owners = commitOwners(g)
 	s.owned = map[string][]int{}
 	for i, id := range s.owners {
@@ -116,8 +121,8 @@ func (s *groupHistory) keptMembersSince(t time.Time) bool {
 	}
 	var before []string
 	for _, l := range s.listings {
-		if l.from.Before(t) {
-			before = l.ids
+		if l.From.Before(t) {
+			before = l.IDs
 		}
 	}
 	return len(before) > 0 && s.stillHasAll(before)

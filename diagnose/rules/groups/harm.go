@@ -42,11 +42,11 @@ func (l *loss) wasReplacedElsewhere() bool {
 	known := map[string]bool{l.member.Host: true}
 	from := l.droppedAfter.Add(-cmp.Or(l.sessionTimeout(), defaultSession) - deployStartUp)
 	for i, x := range l.history.listings {
-		if x.from.After(l.droppedBy.Add(deployStartUp)) {
+		if x.From.After(l.droppedBy.Add(deployStartUp)) {
 			break
 		}
-		for _, m := range x.members {
-			if i > 0 && x.from.After(from) && !known[m.Host] {
+		for _, m := range x.Members {
+			if i > 0 && x.From.After(from) && !known[m.Host] {
 				return true
 			}
 			known[m.Host] = true
@@ -64,21 +64,17 @@ func (l *loss) wentInDeploy() bool {
 // there before that scale-up.
 func (l *loss) wasSurplus() bool {
 	all, first := l.history.listings, l.findFirstListing()
-	if first <= 0 || l.dropListing < 0 || slices.ContainsFunc(all[:first], func(x listing) bool { return x.hasHost(l.member.Host) }) {
+	if first <= 0 || l.dropListing < 0 || slices.ContainsFunc(all[:first], func(x listing) bool { return x.HasHost(l.member.Host) }) {
 		return false
 	}
 	before := 0
 	for _, x := range slices.Backward(all[:first]) {
-		if len(x.ids) == 0 || slices.ContainsFunc(x.ids, func(id string) bool { return !all[first].has(id) }) {
+		if len(x.IDs) == 0 || slices.ContainsFunc(x.IDs, func(id string) bool { return !all[first].Has(id) }) {
 			break
 		}
-		before = len(x.ids)
+		before = len(x.IDs)
 	}
-	return before > 0 && len(all[l.dropListing].ids) >= before
-}
-
-func (l listing) hasHost(host string) bool {
-	return slices.ContainsFunc(l.ids, func(id string) bool { return l.members[id].Host == host })
+	return before > 0 && len(all[l.dropListing].IDs) >= before
 }
 
 // keepsFailing reports whether the member's process goes and comes back by a timer, or again and again while others stay.
@@ -97,7 +93,7 @@ func (l *loss) failedAgainAs(later *loss) bool {
 		l.decision.is(diagnose.RollingDeploy) || later.decision.is(diagnose.RollingDeploy) {
 		return false
 	}
-	return slices.ContainsFunc(l.history.listings[l.lastListing].ids, l.history.listings[later.dropListing].has)
+	return slices.ContainsFunc(l.history.listings[l.lastListing].IDs, l.history.listings[later.dropListing].Has)
 }
 
 // heldUpOthers reports whether a rebalance waited for the member while records waited anywhere in the group.

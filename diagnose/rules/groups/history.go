@@ -11,7 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/members"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // Membership is what follows from records, snapshots and the watcher's losses:
@@ -64,8 +64,9 @@ type groupHistory struct {
 	noisyLeaves, noisyErrors bool
 	facts                    *Membership
 	group                    *diagnose.Group
-	// listings are the member lists of all records and snapshots, in the order of time.
-	listings []listing
+	// membership is the timeline's history of the group, and listings are its member lists.
+	membership timeline.Membership
+	listings   []listing
 	// losses are the members dropped in the window, oldest first.
 	losses []*loss
 	// earlier are those dropped before it, as far as the records reach.
@@ -115,7 +116,8 @@ func (s *groupHistory) isClassic() bool { return s.group.Protocol != "consumer" 
 
 // hasRecords says that the group's log was read and holds its membership.
 func (s *groupHistory) hasRecords() bool {
-	return s.group.History.Usable() && len(s.group.History.Records) > 0
+	_, found := history.FirstRecord(s.group)
+	return s.group.History.Usable() && found
 }
 
 // watchedWholeWindow says that the watcher has seen the whole window.
@@ -147,9 +149,9 @@ func (s *groupHistory) countMembers() int {
 		return -1
 	}
 	last := s.listings[len(s.listings)-1]
-	n := len(last.ids)
+	n := len(last.IDs)
 	for _, l := range s.losses {
-		if l.dropListing < 0 && l.rejoin == nil && last.has(l.member.ID) {
+		if l.dropListing < 0 && l.rejoin == nil && last.Has(l.member.ID) {
 			n--
 		}
 	}
@@ -158,7 +160,7 @@ func (s *groupHistory) countMembers() int {
 
 // stillHasAll reports whether the last listing has all of these members.
 func (s *groupHistory) stillHasAll(ids []string) bool {
-	return !slices.ContainsFunc(ids, func(id string) bool { return !s.listings[len(s.listings)-1].has(id) })
+	return !slices.ContainsFunc(ids, func(id string) bool { return !s.listings[len(s.listings)-1].Has(id) })
 }
 
 // countMembersBefore is the number of members before the first loss, -1 when unknown.
@@ -168,12 +170,12 @@ func (s *groupHistory) countMembersBefore() int {
 	}
 	first := s.losses[0]
 	for i := first.lastListing; i >= 0; i-- {
-		if l := s.listings[i]; l.isSettled() && l.has(first.member.ID) {
-			return len(l.ids)
+		if l := s.listings[i]; l.IsSettled() && l.Has(first.member.ID) {
+			return len(l.IDs)
 		}
 	}
 	if first.lastListing >= 0 {
-		return len(s.listings[first.lastListing].ids)
+		return len(s.listings[first.lastListing].IDs)
 	}
 	return -1
 }
@@ -184,29 +186,7 @@ func (s *groupHistory) lossesDecidedFor(c diagnose.Class) []*loss {
 }
 
 // listing is the member list as one record or snapshot shows it.
-type listing struct {
-	// from and until bound the time for which it is known to hold.
-	from, until time.Time
-	ids         []string
-	members     map[string]diagnose.RecordMember
-	path        string
-	reading     diagnose.Reading
-	// record is the index into History.Records, -1 for a snapshot.
-	record int
-	state  groupstate.State
-}
-
-func (l listing) has(id string) bool { _, ok := l.members[id]; return ok }
-
-func (l listing) hasAssignment() bool {
-	return slices.ContainsFunc(l.ids, func(id string) bool { return len(l.members[id].Partitions) > 0 })
-}
-
-// isSettled says that no rebalance was going on: every record is written at the
-// end of one.
-func (l listing) isSettled() bool {
-	return l.record >= 0 || !l.state.IsRebalancing()
-}
+type listing = timeline.Listing
 
 // loss is one member that was dropped from its group.
 type loss struct {
@@ -285,8 +265,8 @@ func (l *loss) shortName() string { return cmp.Or(l.member.ClientID, l.member.ID
 // nameMember is [members.Name] among the members of some listings.
 func nameMember(m diagnose.RecordMember, among ...listing) string {
 	for _, x := range among {
-		for id, other := range x.members {
-			if id != m.ID && other.ClientID == m.ClientID && other.Host == m.Host {
+		for _, other := range x.Members {
+			if other.ID != m.ID && other.ClientID == m.ClientID && other.Host == m.Host {
 				return members.ShortID(m.ID, m.ClientID)
 			}
 		}
@@ -513,7 +493,8 @@ type stateLoss struct {
 type memberChange struct {
 	// stayed are the members of the record before that this one still lists.
 	stayed []diagnose.RecordMember
-	// hasNewMember says that it lists one which the record before did not.
+	// joined are those that the record before did not list, and hasNewMember says that there are any.
+	joined       []diagnose.RecordMember
 	hasNewMember bool
 }
 

@@ -119,7 +119,7 @@ func (l *loss) mayHaveJustJoined() bool {
 		return l.expiredAfterJoin(l.sessionTimeout()) && l.rejoin == nil && !l.isLongGone()
 	}
 	i := l.findFirstListing()
-	return i < 0 || l.droppedBy.Sub(l.history.listings[i].from) <= max(l.rebalanceTimeout(), 5*time.Minute)
+	return i < 0 || l.droppedBy.Sub(l.history.listings[i].From) <= max(l.rebalanceTimeout(), 5*time.Minute)
 }
 
 // commitsVisible reports whether commits of the member would have been seen: others were read for that time, or

@@ -83,8 +83,8 @@ func (s *groupHistory) findLibrary() (diagnose.Library, string) {
 	last := s.listings[len(s.listings)-1]
 	var only diagnose.Library
 	var how string
-	for _, id := range last.ids {
-		lib, by := diagnose.Agreed(s.facts.LibraryShown(s.group, id, last.members[id].ClientID))
+	for _, id := range last.IDs {
+		lib, by := diagnose.Agreed(s.facts.LibraryShown(s.group, id, last.Member(id).ClientID))
 		if lib == "" || only != "" && lib != only {
 			return "", ""
 		}

@@ -6,14 +6,22 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
+
+// newListing is the listing of a snapshot with some members.
+func newListing(members ...diagnose.RecordMember) listing {
+	var snapshot diagnose.GroupSnapshot
+	for _, m := range members {
+		described := diagnose.Member{ID: m.ID, InstanceID: m.InstanceID, ClientID: m.ClientID, Host: m.Host}
+		snapshot.Members = append(snapshot.Members, described)
+	}
+	return timeline.ListSnapshot(snapshot)
+}
 
 // newReturnedLoss is the loss of the first of some members, whose client id is listed again.
 func newReturnedLoss(protocol string, members ...diagnose.RecordMember) *loss {
-	before := listing{members: map[string]diagnose.RecordMember{}}
-	for _, m := range members {
-		before.ids, before.members[m.ID] = append(before.ids, m.ID), m
-	}
+	before := newListing(members...)
 	return &loss{member: members[0], rejoin: &rejoin{}, record: -1, history: &groupHistory{
 		facts: &Membership{Facts: &facts.Facts{Evidence: &diagnose.Evidence{}}},
 		group: &diagnose.Group{ID: "orders", Protocol: protocol, Coordinator: -1}, listings: []listing{before},

@@ -81,7 +81,7 @@ func (l *loss) passesOnTo(next diagnose.RecordMember, stopped, by time.Time) boo
 	}
 	handedOver := l.droppedBy
 	if l.record >= 0 {
-		handedOver = l.history.group.History.Records[l.record].At
+		handedOver = l.dropRecord().At()
 	}
 	isBack := l.rejoin != nil && l.rejoin.at.Before(by)
 	return slices.ContainsFunc(next.Partitions, l.heldPartition) && (isBack || stopped.Sub(handedOver) <= firstCommitDelay)
@@ -102,7 +102,7 @@ func (l *loss) passesOnToStall(stall diagnose.Sign) bool {
 	}
 	var owner diagnose.RecordMember
 	if all := l.history.listings; len(all) > 0 {
-		for _, m := range all[len(all)-1].members {
+		for _, m := range all[len(all)-1].Members {
 			if slices.Contains(m.Partitions, stall.Partition) {
 				owner = m
 			}
@@ -117,10 +117,9 @@ func (l *loss) mayBeSpareInDeploy() bool {
 	if !l.mayBeCausedBy(diagnose.RollingDeploy) || l.sentNoHeartbeat() && l.keepsRejoining() {
 		return false
 	}
-	for _, r := range slices.Backward(l.history.group.History.Records) { // l.m keeps the partitions that it had earlier
-		if i := slices.IndexFunc(r.Members, func(m diagnose.RecordMember) bool { return m.ID == l.member.ID }); i >= 0 {
-			return len(r.Members[i].Partitions) == 0
-		}
+	// l.member keeps the partitions that it had earlier.
+	if last, found := l.history.membership.FindLastRecorded(l.member.ID); found {
+		return len(last.Partitions) == 0
 	}
 	return len(l.member.Partitions) == 0
 }
@@ -323,8 +322,8 @@ func (p loop) findNextOwner() (owner nextOwner, found bool) {
 	stall, stalled := s.findSign(diagnose.SignStalled)
 	again := slices.DeleteFunc(slices.Clone(s.group.Progress.Partitions), func(x diagnose.PartitionProgress) bool { return !stalled || x.TopicPartition != stall.Partition })
 	for _, x := range slices.Concat(p.stuck, again) {
-		if m, listed := s.listings[len(s.listings)-1].members[x.Owner]; listed && (!found || owner.isNew) {
-			joined := s.listings[slices.IndexFunc(s.listings, func(l listing) bool { return l.has(x.Owner) })].from
+		if m, listed := s.listings[len(s.listings)-1].Find(x.Owner); listed && (!found || owner.isNew) {
+			joined := s.listings[slices.IndexFunc(s.listings, func(l listing) bool { return l.Has(x.Owner) })].From
 			owner, found = nextOwner{m, joined, s.facts.At().Sub(joined) < firstCommitDelay}, true
 		}
 	}

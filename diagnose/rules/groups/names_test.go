@@ -14,7 +14,7 @@ func TestMembersThatShareAClientIDAreToldApart(t *testing.T) {
 	} {
 		owner := diagnose.RecordMember{ID: tc.ownerID, ClientID: "rdkafka", Host: tc.ownerHost}
 		l := newReturnedLoss("consumer", diagnose.RecordMember{ID: tc.lostID, ClientID: "rdkafka", Host: "/10.0.0.1"}, owner)
-		l.history.listings = append(l.history.listings, listing{members: map[string]diagnose.RecordMember{owner.ID: owner}})
+		l.history.listings = append(l.history.listings, newListing(owner))
 		if got := l.nameNextOwner(owner); got != tc.owner {
 			t.Errorf("the next owner is %s, want %s", got, tc.owner)
 		}

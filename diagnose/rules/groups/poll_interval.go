@@ -293,5 +293,5 @@ func (s *groupHistory) hasCommittingVictim() bool {
 // wasListedBy reports whether it was a member at a moment, or as far back as is visible.
 func (l *loss) wasListedBy(at time.Time) bool {
 	first := l.findFirstListing()
-	return first <= 0 || !l.history.listings[first].from.After(at)
+	return first <= 0 || !l.history.listings[first].From.After(at)
 }

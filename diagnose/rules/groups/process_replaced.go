@@ -23,13 +23,13 @@ var processReplaced = lossCause{
 	describeCheck: func(*loss) string { return "Whether its pod was killed, crashes again and again, or was redeployed." },
 	cites: func(l *loss) []diagnose.Citation {
 		for _, x := range l.history.listings {
-			if l.successor != "" && x.has(l.member.ID) && x.has(l.successor) {
-				return []diagnose.Citation{facts.Cite(x.path, "a new consumer joined by "+say.Clock(x.from)+", before the old one timed out", x.reading)}
+			if l.successor != "" && x.Has(l.member.ID) && x.Has(l.successor) {
+				return []diagnose.Citation{facts.Cite(x.Path, "a new consumer joined by "+say.Clock(x.From)+", before the old one timed out", x.Reading)}
 			}
 		}
 		if l.awaited {
 			x := l.history.listings[l.dropListing]
-			return []diagnose.Citation{facts.Cite(x.path, "a new consumer waited to join until the old one timed out", x.reading)}
+			return []diagnose.Citation{facts.Cite(x.Path, "a new consumer waited to join until the old one timed out", x.Reading)}
 		}
 		return nil
 	},
@@ -75,7 +75,7 @@ func (l *loss) findWaitingSuccessor() {
 	}
 	for i, x := range l.history.listings[:l.lastListing+1] {
 		for _, id := range l.history.newMembers[i] {
-			if x.from.After(l.silence.lastCommit) && sameClient(l.member, x.members[id]) && id != l.member.ID {
+			if x.From.After(l.silence.lastCommit) && sameClient(l.member, x.Member(id)) && id != l.member.ID {
 				l.successor, l.awaited = id, true
 				return
 			}
@@ -141,8 +141,8 @@ func (l *loss) sharesClientID() bool {
 	if l.lastListing < 0 {
 		return false
 	}
-	for id, m := range l.history.listings[l.lastListing].members {
-		if id != l.member.ID && id != l.successor && m.ClientID == l.member.ClientID && m.InstanceID == "" {
+	for _, m := range l.history.listings[l.lastListing].Members {
+		if m.ID != l.member.ID && m.ID != l.successor && m.ClientID == l.member.ClientID && m.InstanceID == "" {
 			return true
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 func rebalanceStormRule() diagnose.Rule {
@@ -87,7 +87,7 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 		return diagnose.Excluded("members were lost, which explains the rebalances")
 	case len(s.replaced) > 0:
 		return diagnose.Excluded("a static member was replaced")
-	case (s.startedInWindow() || s.afterCoordinatorStart(x)) && s.countRebalancesAfterStart() >= s.facts.Limits.StormRebalances && s.facts.At().Sub(x.to) <= time.Minute:
+	case (s.startedInWindow() || s.afterCoordinatorStart(x)) && s.membership.CountRebalancesAfterStart() >= s.facts.Limits.StormRebalances && s.facts.At().Sub(x.to) <= time.Minute:
 		o := s.buildStormOutcome(x)
 		o.Provisional = true
 		o.Decides = "Whether the group still rebalances in a minute: it or its coordinator was started in the window, and a start ends when all members have come."
@@ -105,7 +105,7 @@ func (s *groupHistory) judgeStorm() diagnose.Outcome {
 func (s *groupHistory) countJoins() int {
 	n := 0
 	for i, x := range s.listings {
-		if i > 0 && len(s.newMembers[i]) > 0 && x.from.After(s.facts.From()) {
+		if i > 0 && len(s.newMembers[i]) > 0 && x.From.After(s.facts.From()) {
 			n++
 		}
 	}
@@ -134,24 +134,26 @@ func (s *groupHistory) countRebalancesSince(from time.Time) storm {
 
 // countRebalancesInRecords counts the records of a higher generation or epoch.
 func (s *groupHistory) countRebalancesInRecords(from time.Time) storm {
-	h := s.group.History
-	var x storm
-	if !h.Usable() {
-		return x
+	rebalances := s.keepStepsSince(from, s.membership.ListRecordedRebalances())
+	if len(rebalances) == 0 {
+		return storm{}
 	}
-	var first, last int32
-	for i := 1; i < len(h.Records); i++ {
-		a, b := h.Records[i-1], h.Records[i]
-		if b.Generation <= a.Generation || b.Tombstone || b.At.Before(from) || b.At.After(s.facts.At()) {
-			continue
-		}
-		if x.n == 0 {
-			x.from, first = b.At, a.Generation
-		}
-		x.n, x.to, last = x.n+1, b.At, b.Generation
-		x.cite = facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("history.records[%d]", i)), fmt.Sprintf("%s %d to %d in %s", s.generationWord(), first, last, say.Span(b.At.Sub(x.from))), h.Reading)
-	}
+
+	first := rebalances[0]
+	last := rebalances[len(rebalances)-1].After
+	x := storm{n: len(rebalances), from: first.After.At(), to: last.At()}
+
+	span := say.Span(x.to.Sub(x.from))
+	words := fmt.Sprintf("%s %d to %d in %s", s.generationWord(), first.Before.Generation, last.Generation, span)
+	x.cite = facts.Cite(last.Path, words, last.Reading)
 	return x
+}
+
+// keepStepsSince keeps the steps that ended between a moment and now.
+func (s *groupHistory) keepStepsSince(from time.Time, steps []timeline.Step) []timeline.Step {
+	return slices.DeleteFunc(steps, func(step timeline.Step) bool {
+		return step.After.At().Before(from) || step.After.At().After(s.facts.At())
+	})
 }
 
 // generationWord is what the group's protocol calls a generation.
@@ -164,19 +166,16 @@ func (s *groupHistory) generationWord() string {
 
 // countRebalancesInSnapshots counts how often snapshots show the group leaving Stable, or a higher epoch.
 func (s *groupHistory) countRebalancesInSnapshots(from time.Time) storm {
-	var x storm
-	for i := 1; i < len(s.group.Snapshots); i++ {
-		a, b := s.group.Snapshots[i-1], s.group.Snapshots[i]
-		began := groupstate.Of(a) == groupstate.Stable && groupstate.Of(b).IsJoiningOrSyncing() || a.Epoch > 0 && b.Epoch > a.Epoch
-		if !began || b.At.Before(from) || b.At.After(s.facts.At()) {
-			continue
-		}
-		if x.n == 0 {
-			x.from = b.At
-		}
-		x.n, x.to = x.n+1, b.At
-		x.cite = facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("snapshots[%d]", i)), fmt.Sprintf("seen rebalancing %s since %s", say.Plural(x.n, "time", "times"), say.Clock(x.from)), s.group.Reading)
+	rebalances := s.keepStepsSince(from, s.membership.ListDescribedRebalances())
+	if len(rebalances) == 0 {
+		return storm{}
 	}
+
+	last := rebalances[len(rebalances)-1].After
+	x := storm{n: len(rebalances), from: rebalances[0].After.At(), to: last.At()}
+
+	words := fmt.Sprintf("seen rebalancing %s since %s", say.Plural(x.n, "time", "times"), say.Clock(x.from))
+	x.cite = facts.Cite(last.Path, words, last.Reading)
 	return x
 }
 
@@ -187,7 +186,7 @@ func (s *groupHistory) countRebalancesInClientMetrics(from time.Time) storm {
 		return out
 	}
 	here := map[string]bool{}
-	for _, m := range s.listings[len(s.listings)-1].members {
+	for _, m := range s.listings[len(s.listings)-1].Members {
 		here[m.ClientID] = true
 	}
 	for _, c := range s.facts.Evidence.Clients {
@@ -227,53 +226,18 @@ func clientRebalances(c diagnose.Client, from, to time.Time) storm {
 func (s *groupHistory) startedInWindow() bool {
 	// Membership is known and nothing was written before the window: the group began in it.
 	// Its number doesn't tell, as KIP-848 groups begin at epoch 2 (measured on 4.4.0).
-	if h := s.group.History; h.Usable() && h.Baseline && len(h.Records) > 0 && h.Records[0].At.After(s.facts.From()) {
+	if s.hasRecords() && s.group.History.Baseline && s.firstRecordAt().After(s.facts.From()) {
 		return true
 	}
 	for _, x := range s.listings {
-		if x.until.Before(s.facts.From()) {
+		if x.Until.Before(s.facts.From()) {
 			continue
 		}
-		if len(x.ids) == 0 || x.record >= 0 && x.from.After(s.facts.From()) && s.group.History.Records[x.record].Generation <= 1 {
+		if len(x.IDs) == 0 || x.Record >= 0 && x.From.After(s.facts.From()) && x.Generation <= 1 {
 			return true
 		}
 	}
 	return false
-}
-
-// startBurst is how far apart the records of a group's start are: the broker
-// waits 3 s for more members before the first one
-// (group.initial.rebalance.delay.ms), and processes that are started together
-// come within seconds.
-const startBurst = 5 * time.Second
-
-// countRebalancesAfterStart counts the rebalances after the members that started together had joined.
-func (s *groupHistory) countRebalancesAfterStart() int {
-	h := s.group.History
-	if !h.Usable() {
-		return 0
-	}
-	n := 0
-	for i := s.findEndOfStart() + 1; i < len(h.Records); i++ {
-		if h.Records[i].Generation > h.Records[i-1].Generation {
-			n++
-		}
-	}
-	return n
-}
-
-// findEndOfStart returns the index of the record by which the members that started together had joined; 0
-// without such a start.
-func (s *groupHistory) findEndOfStart() int {
-	h := s.group.History
-	end := 0
-	for i := 1; i < len(h.Records); i++ {
-		a, b := h.Records[i-1], h.Records[i]
-		if len(b.Members) == 0 || end == i-1 && (len(a.Members) == 0 || b.At.Sub(a.At) <= startBurst) {
-			end = i
-		}
-	}
-	return end
 }
 
 // afterCoordinatorStart reports whether all the rebalances came shortly after the coordinator started.

@@ -47,7 +47,7 @@ var rebalanceTimeout = lossCause{
 			return nil
 		}
 		x := l.history.listings[l.wait.at]
-		return []diagnose.Citation{facts.Cite(x.path, fmt.Sprintf("the group waited for %s in PreparingRebalance from %s", l.distinctName(), say.Clock(x.from)), x.reading)}
+		return []diagnose.Citation{facts.Cite(x.Path, fmt.Sprintf("the group waited for %s in PreparingRebalance from %s", l.distinctName(), say.Clock(x.From)), x.Reading)}
 	},
 }
 
@@ -87,7 +87,7 @@ func (l *loss) workedThroughRebalance() bool {
 	if !l.skippedGeneration() || l.sentLeave() || !l.silence.known || l.silence.commitInterval == 0 || l.rebalanceTimeout() <= l.sessionTimeout() {
 		return false
 	}
-	silent := settledAt(l.history.group.History, l.record).Sub(l.silence.lastCommit)
+	silent := l.dropRecord().From.Sub(l.silence.lastCommit)
 	if silent < l.minSilenceToExpire() || silent > l.sessionTimeout()+l.detectionDelay() {
 		return false
 	}

@@ -164,8 +164,8 @@ func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
 
 // hasItsFormerMembers reports whether the group has exactly the members that it had before the window.
 func (s *groupHistory) hasItsFormerMembers() bool {
-	first := slices.IndexFunc(s.listings, func(x listing) bool { return len(x.ids) > 0 })
-	return first >= 0 && s.listings[first].from.Before(s.facts.From()) && s.countMembers() == len(s.listings[first].ids) && s.stillHasAll(s.listings[first].ids)
+	first := slices.IndexFunc(s.listings, func(x listing) bool { return len(x.IDs) > 0 })
+	return first >= 0 && s.listings[first].From.Before(s.facts.From()) && s.countMembers() == len(s.listings[first].IDs) && s.stillHasAll(s.listings[first].IDs)
 }
 
 // noteLagUnknown returns an entry for Outcome.Missing if lag wasn't read.

@@ -30,16 +30,20 @@ func (l *loss) estimateStallFromLag() time.Duration {
 // findEpochJump finds a KIP-848 member that left and rejoined between two samples. It keeps
 // its id, and each of the two raises the group epoch.
 func (s *groupHistory) findEpochJump() []facts.Symptom {
-	for i := len(s.group.Snapshots) - 1; i > 0 && !s.hasRecords() && len(s.losses) == 0 && !s.isClassic(); i-- {
-		a, b := s.group.Snapshots[i-1], s.group.Snapshots[i]
-		if a.Epoch <= 0 || b.Epoch < a.Epoch+2 || len(b.Members) != len(a.Members) || b.At.Before(s.facts.From()) {
+	if s.hasRecords() || len(s.losses) > 0 || s.isClassic() {
+		return nil
+	}
+
+	for _, step := range slices.Backward(s.membership.ListDescribedRebalances()) {
+		a, b := step.Before, step.After
+		if a.Epoch <= 0 || b.Epoch < a.Epoch+2 || len(b.Members) != len(a.Members) || b.From.Before(s.facts.From()) {
 			continue
 		}
-		words := fmt.Sprintf("group epoch rose from %d to %d by %s, with the same members", a.Epoch, b.Epoch, say.Clock(b.At))
+		words := fmt.Sprintf("group epoch rose from %d to %d by %s, with the same members", a.Epoch, b.Epoch, say.Clock(b.From))
 		const because = "a member that is evicted and rejoins keeps its id"
 		return []facts.Symptom{{
 			Subject: facts.OfGroup(s.group.ID), Odd: s.title() + " may have lost a consumer for a moment", Urgency: diagnose.Today, Text: "Its " + words,
-			Citations: []diagnose.Citation{facts.Cite(diagnose.PathOfGroup(s.group.ID, fmt.Sprintf("snapshots[%d]", i)), words, s.group.Reading)}, ByAny: true,
+			Citations: []diagnose.Citation{facts.Cite(b.Path, words, b.Reading)}, ByAny: true,
 			Candidates: []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: because}, {Class: diagnose.PollInterval, Because: because}},
 			Decides:    "whether the coordinator's log says that a member was fenced or left",
 		}}

@@ -134,7 +134,7 @@ func (lost lossScope) wentLast() bool {
 // hasSurvivors reports whether one of the present members was there with the lost one, or may have been.
 func (l *loss) hasSurvivors() bool {
 	all := l.history.listings
-	return l.lastListing < 0 || slices.ContainsFunc(all[len(all)-1].ids, all[l.lastListing].has)
+	return l.lastListing < 0 || slices.ContainsFunc(all[len(all)-1].IDs, all[l.lastListing].Has)
 }
 
 func (lost lossScope) countRejoined() int {
@@ -170,12 +170,11 @@ func (l *loss) citeDrop() diagnose.Citation {
 			fmt.Sprintf("%s was lost between %s and %s", l.name(), say.Clock(l.droppedAfter), say.Clock(l.droppedBy)), w.Reading)
 	}
 	if l.record >= 0 {
-		r := l.history.group.History.Records[l.record]
-		return facts.Cite(diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.records[%d]", l.record)),
-			fmt.Sprintf("%s %s at %s", l.name(), l.describeExit(), say.Clock(r.At)), l.history.group.History.Reading)
+		r := l.dropRecord()
+		return facts.Cite(r.Path, fmt.Sprintf("%s %s at %s", l.name(), l.describeExit(), say.Clock(r.At())), r.Reading)
 	}
 	x := l.history.listings[l.dropListing]
-	return facts.Cite(x.path, fmt.Sprintf("%s %s at %s", l.name(), l.describeExit(), say.Clock(x.from)), x.reading)
+	return facts.Cite(x.Path, fmt.Sprintf("%s %s at %s", l.name(), l.describeExit(), say.Clock(x.From)), x.Reading)
 }
 
 // describeExit is the verb for how a member went. A deploy must not read like a failure.

@@ -80,18 +80,18 @@ const rejoinWithin = time.Second
 // rejoinedOnExpiry reports whether the member's session ran out, and its client joined again right after that
 // and not before. Only a running client learns of its eviction: a restart falls before it, or at any time.
 func (l *loss) rejoinedOnExpiry() bool {
-	records := l.history.group.History.Records
-	if !l.history.isClassic() || l.record < 1 || l.record+1 >= len(records) || l.sentLeave() || l.oldIDUse.answer == diagnose.No {
+	drop, isRecorded := l.history.membership.StepTo(l.record)
+	next, hasNext := l.history.membership.StepTo(l.record + 1)
+	if !l.history.isClassic() || !isRecorded || !hasNext || l.sentLeave() || l.oldIDUse.answer == diagnose.No {
 		return false
 	}
-	before, without, next := records[l.record-1], records[l.record], records[l.record+1]
-	silent := without.At.Sub(facts.Latest(before.At, l.silence.lastCommit))
-	isBack := slices.ContainsFunc(next.Members, func(m diagnose.RecordMember) bool {
-		return sameClient(m, l.member) && m.Host == l.member.Host &&
-			!slices.ContainsFunc(without.Members, func(stayed diagnose.RecordMember) bool { return stayed.ID == m.ID })
+	silent := drop.After.At().Sub(facts.Latest(drop.Before.At(), l.silence.lastCommit))
+	isBack := slices.ContainsFunc(next.ListJoined(), func(m diagnose.RecordMember) bool {
+		return sameClient(m, l.member) && m.Host == l.member.Host
 	})
 	lateSyncs, _ := l.countRejectedSyncs()
-	return isBack && next.At.Sub(without.At) <= rejoinWithin && (silent-l.sessionTimeout()).Abs() <= rejoinWithin && lateSyncs == 0
+	away := next.After.At().Sub(drop.After.At())
+	return isBack && away <= rejoinWithin && (silent-l.sessionTimeout()).Abs() <= rejoinWithin && lateSyncs == 0
 }
 
 // matchesSession says that a steady committer was out one session timeout after its last commit.

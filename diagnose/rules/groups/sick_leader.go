@@ -37,7 +37,7 @@ var sickLeader = lossCause{
 		var out []diagnose.Citation
 		if w := l.findAssignmentWait(); w.at >= 0 {
 			x := l.history.listings[w.at]
-			out = append(out, facts.Cite(x.path, fmt.Sprintf("CompletingRebalance for %s from %s", say.Span(w.length), say.Clock(x.from)), x.reading))
+			out = append(out, facts.Cite(x.Path, fmt.Sprintf("CompletingRebalance for %s from %s", say.Span(w.length), say.Clock(x.From)), x.Reading))
 		} else if l.skippedGeneration() {
 			out = append(out, facts.Cite(diagnose.PathOfGroup(l.history.group.ID, "history.records"), "it led a rebalance that ended without an assignment", l.history.group.History.Reading))
 		}
@@ -96,10 +96,10 @@ func (l *loss) findAssignmentWait() assignmentWait {
 	longest := assignmentWait{at: -1}
 	since := l.earliestWaitStart()
 	for i, x := range l.history.listings {
-		if x.state != groupstate.CompletingRebalance || x.from.After(l.droppedBy) || x.until.Before(since) || !x.has(l.member.ID) {
+		if x.State != groupstate.CompletingRebalance || x.From.After(l.droppedBy) || x.Until.Before(since) || !x.Has(l.member.ID) {
 			continue
 		}
-		if d := x.until.Sub(x.from); longest.at < 0 || d > longest.length {
+		if d := x.Until.Sub(x.From); longest.at < 0 || d > longest.length {
 			longest = assignmentWait{length: d, most: l.history.spanAroundSnapshot(i), at: i}
 		}
 	}
@@ -108,16 +108,16 @@ func (l *loss) findAssignmentWait() assignmentWait {
 
 // spanAroundSnapshot is the time from the snapshot before listing i to the snapshot after it.
 func (s *groupHistory) spanAroundSnapshot(i int) time.Duration {
-	from, to := s.listings[i].from, s.listings[i].until
+	from, to := s.listings[i].From, s.listings[i].Until
 	for k := i - 1; k >= 0; k-- {
-		if s.listings[k].record < 0 {
-			from = s.listings[k].until
+		if s.listings[k].Record < 0 {
+			from = s.listings[k].Until
 			break
 		}
 	}
 	for k := i + 1; k < len(s.listings); k++ {
-		if s.listings[k].record < 0 {
-			to = s.listings[k].from
+		if s.listings[k].Record < 0 {
+			to = s.listings[k].From
 			break
 		}
 	}
@@ -158,5 +158,6 @@ func (l *loss) ledUnfinishedRebalance() bool {
 // skippedGeneration reports whether the record that drops the member skips a generation: a rebalance never
 // ended, or two members joined at once.
 func (l *loss) skippedGeneration() bool {
-	return l.record > 0 && l.history.isClassic() && l.history.group.History.Records[l.record].Generation-l.history.group.History.Records[l.record-1].Generation > 1
+	drop, isRecorded := l.history.membership.StepTo(l.record)
+	return isRecorded && l.history.isClassic() && drop.After.Generation-drop.Before.Generation > 1
 }

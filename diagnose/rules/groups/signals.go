@@ -288,7 +288,7 @@ func (l *loss) protocol() string {
 		return l.history.group.Protocol
 	}
 	for _, x := range l.history.listings {
-		if x.members[l.member.ID].SessionTimeoutMS > 0 {
+		if x.Member(l.member.ID).SessionTimeoutMS > 0 {
 			return "classic"
 		}
 	}

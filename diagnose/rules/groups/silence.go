@@ -107,7 +107,7 @@ func (l *loss) measureSilence() {
 func (l *loss) discountIdleTime() {
 	x := &l.silence
 	x.waited, x.waitedSince = timeline.Of(l.history.facts, l.history.group).FindWaiting(l.member.Partitions, l.droppedBy)
-	if len(l.member.Partitions) == 0 && l.lastListing >= 0 && !l.history.listings[l.lastListing].hasAssignment() {
+	if len(l.member.Partitions) == 0 && l.lastListing >= 0 && !l.history.listings[l.lastListing].HasAssignment() {
 		x.waited = diagnose.Unknown // nobody's partitions are known
 	}
 	switch {
@@ -177,7 +177,7 @@ func (l *loss) narrowDropTime() {
 	if l.record < 0 {
 		return
 	}
-	end := settledAt(l.history.group.History, l.record)
+	end := l.dropRecord().From
 	l.droppedBy = facts.Earliest(l.droppedBy, end)
 	l.silence.rejoinTime = l.estimateRejoinTime(end)
 	if l.silence.rejoinTime >= 0 {
@@ -189,7 +189,7 @@ func (l *loss) narrowDropTime() {
 // estimateRejoinTime is the longest that the survivors can have taken to rejoin: their commit interval plus a
 // heartbeat, at most the rebalance timeout. It is 0 under KIP-848, and negative if unknown.
 func (l *loss) estimateRejoinTime(end time.Time) time.Duration {
-	if isKIP848Record(l.history.group.History, l.record) {
+	if l.dropRecord().KIP848 {
 		return 0
 	}
 	limit := time.Duration(-1)
@@ -291,7 +291,7 @@ func (l *loss) listOtherMembers() []string {
 	if l.lastListing < 0 {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(l.history.listings[l.lastListing].ids), func(id string) bool { return id == l.member.ID })
+	return slices.DeleteFunc(slices.Clone(l.history.listings[l.lastListing].IDs), func(id string) bool { return id == l.member.ID })
 }
 
 // leftAfterJoining says that it never committed, and was out sooner after a rebalance than its session can expire.

@@ -34,6 +34,6 @@ func (l *loss) mayHaveBeenRestarted() bool {
 	if l.decision.is(diagnose.ProcessReplaced) || l.decision.is(diagnose.ProcessGone) {
 		return true
 	}
-	awaited := l.successor != "" || l.record >= 0 && len(l.history.group.History.Records[l.record].Members) >= l.history.countMembersBefore()
+	awaited := l.successor != "" || l.record >= 0 && len(l.dropRecord().IDs) >= l.history.countMembersBefore()
 	return awaited && l.decision.assessmentOf(diagnose.ProcessGone).fit != excluded && (l.decision.lossCause == nil || l.decision.class().Trigger() == diagnose.SessionTimeout)
 }

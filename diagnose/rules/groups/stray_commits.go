@@ -186,10 +186,10 @@ func (s *groupHistory) endOfUnseenMembers() time.Time {
 		return s.facts.At()
 	}
 	var longest time.Duration
-	for _, m := range s.group.History.Records[0].Members {
+	for _, m := range s.firstRecord().Members {
 		longest = max(longest, millis(m.SessionTimeoutMS))
 	}
-	return s.group.History.Records[0].At.Add(cmp.Or(longest, defaultSession))
+	return s.firstRecordAt().Add(cmp.Or(longest, defaultSession))
 }
 
 // rejectionsPersist reports whether there are more rejections than one evicted member causes: many for each held
@@ -216,7 +216,7 @@ func (f *Membership) countHeldPartitions(broker int32) int {
 		if len(s.listings) == 0 || s.group.Coordinator != broker {
 			continue
 		}
-		for _, x := range s.listings[len(s.listings)-1].members {
+		for _, x := range s.listings[len(s.listings)-1].Members {
 			n += len(x.Partitions)
 		}
 	}

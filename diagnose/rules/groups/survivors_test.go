@@ -8,11 +8,11 @@ import (
 
 func TestOnlyMembersFromBeforeALossAreItsSurvivors(t *testing.T) {
 	list := func(ids ...string) listing {
-		l := listing{ids: ids, members: map[string]diagnose.RecordMember{}}
+		var members []diagnose.RecordMember
 		for _, id := range ids {
-			l.members[id] = diagnose.RecordMember{ID: id}
+			members = append(members, diagnose.RecordMember{ID: id})
 		}
-		return l
+		return newListing(members...)
 	}
 	for name, tc := range map[string]struct {
 		listings []listing

@@ -234,8 +234,8 @@ func (f *Membership) checkStabilitySince(g *diagnose.Group, from time.Time) stab
 		}
 	}
 	for i, x := range s.listings {
-		if x.from.After(from) && len(s.newMembers[i]) > 0 && (i > 0 || x.record >= 0) {
-			return changed(facts.Cite(x.path, say.Plural(len(s.newMembers[i]), "member", "members")+" more at "+say.Clock(x.from), x.reading))
+		if x.From.After(from) && len(s.newMembers[i]) > 0 && (i > 0 || x.Record >= 0) {
+			return changed(facts.Cite(x.Path, say.Plural(len(s.newMembers[i]), "member", "members")+" more at "+say.Clock(x.From), x.Reading))
 		}
 	}
 	switch {
@@ -243,8 +243,8 @@ func (f *Membership) checkStabilitySince(g *diagnose.Group, from time.Time) stab
 		return stability{Known: true, By: facts.Cite("watcher.since", "no consumer has left since "+say.Clock(from), w.Reading)}
 	case g.History.Usable() && g.History.Baseline:
 		return stability{Known: true, By: facts.Cite(diagnose.PathOfGroup(g.ID, "history"), "no member joined or left in the last "+say.Ago(f.At().Sub(from)), g.History.Reading)}
-	case len(s.listings) > 0 && !s.listings[0].from.After(from):
-		return stability{Known: true, By: facts.Cite(s.listings[0].path, "the same members since "+say.Clock(from), s.listings[0].reading)}
+	case len(s.listings) > 0 && !s.listings[0].From.After(from):
+		return stability{Known: true, By: facts.Cite(s.listings[0].Path, "the same members since "+say.Clock(from), s.listings[0].Reading)}
 	default:
 		return stability{How: "whether members came or went is not visible"}
 	}

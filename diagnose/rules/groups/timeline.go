@@ -2,8 +2,6 @@ package groups
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -38,7 +36,7 @@ func (s *groupHistory) findRejoins() {
 func (s *groupHistory) findRejoin(x *loss, taken map[string]bool) *rejoin {
 	from := x.dropListing
 	if from < 0 { // the watcher's loss: by time
-		from = slices.IndexFunc(s.listings, func(l listing) bool { return !l.from.Before(x.droppedAfter) })
+		from = slices.IndexFunc(s.listings, func(l listing) bool { return !l.From.Before(x.droppedAfter) })
 	}
 	if from < 0 {
 		return nil
@@ -46,12 +44,12 @@ func (s *groupHistory) findRejoin(x *loss, taken map[string]bool) *rejoin {
 	for i := from; i < len(s.listings); i++ {
 		l := s.listings[i]
 		for _, id := range s.newMembers[i] {
-			if taken[id] || id == x.member.ID || !sameClient(x.member, l.members[id]) {
+			if taken[id] || id == x.member.ID || !sameClient(x.member, l.Member(id)) {
 				continue
 			}
 			return &rejoin{
-				at: facts.Latest(l.from, x.droppedBy), id: id, path: l.path, reading: l.reading, elsewhere: l.members[id].Host != x.member.Host,
-				sameRecord: l.record >= 0 && l.record == x.record,
+				at: facts.Latest(l.From, x.droppedBy), id: id, path: l.Path, reading: l.Reading, elsewhere: l.Member(id).Host != x.member.Host,
+				sameRecord: l.Record >= 0 && l.Record == x.record,
 			}
 		}
 	}
@@ -74,11 +72,11 @@ func (s *groupHistory) findSuccessor(x *loss) string {
 	}
 	for i := 1; i <= x.lastListing; i++ {
 		l := s.listings[i]
-		if !l.has(x.member.ID) || l.from.Before(x.droppedBy.Add(-successorSpan(x))) {
+		if !l.Has(x.member.ID) || l.From.Before(x.droppedBy.Add(-successorSpan(x))) {
 			continue
 		}
 		for _, id := range s.newMembers[i] {
-			if id != x.member.ID && sameClient(x.member, l.members[id]) {
+			if id != x.member.ID && sameClient(x.member, l.Member(id)) {
 				return id
 			}
 		}
@@ -95,93 +93,15 @@ func successorSpan(x *loss) time.Duration {
 	return 2 * x.sessionTimeout()
 }
 
-// mergeListings puts records and snapshots of a group into one order of time.
-func mergeListings(f *Membership, g *diagnose.Group) []listing {
-	out := make([]listing, 0, len(g.History.Records)+len(g.Snapshots)+1)
-	if g.History.Usable() {
-		for i, r := range g.History.Records {
-			out = append(out, recordListing(g, i, r))
-		}
-	}
-	if f.Evidence.GroupsReading.Usable() && g.Usable() {
-		for i, s := range g.Snapshots {
-			out = append(out, snapshotListing(g, i, s))
-		}
-		if facts.Unlisted(g) {
-			out = append(out, listing{from: g.AsOf, until: g.AsOf, record: -1, state: groupstate.Dead, path: diagnose.PathOfGroup(g.ID, "status"), reading: g.Reading})
-		}
-	}
-	slices.SortStableFunc(out, func(a, b listing) int { return a.from.Compare(b.from) })
-	return out
-}
-
-// recordListing is the member list of record i.
-func recordListing(g *diagnose.Group, i int, r diagnose.GroupRecord) listing {
-	l := listing{
-		from: r.At, until: r.At, record: i, members: map[string]diagnose.RecordMember{},
-		path: diagnose.PathOfGroup(g.ID, fmt.Sprintf("history.records[%d]", i)), reading: g.History.Reading,
-	}
-	// The members are settled at the end of the join phase; the record is
-	// written when the leader has synced. A static member that is replaced
-	// keeps the generation and the old state time.
-	if !r.StateAt.IsZero() && (i == 0 || g.History.Records[i-1].Generation != r.Generation) {
-		l.from = r.StateAt
-	}
-	for _, m := range r.Members {
-		l.members[m.ID] = m
-	}
-	l.ids = slices.Sorted(maps.Keys(l.members))
-	return l
-}
-
-// snapshotListing is the member list of snapshot i.
-func snapshotListing(g *diagnose.Group, i int, s diagnose.GroupSnapshot) listing {
-	l := listing{
-		from: s.At, until: s.Until, record: -1, state: groupstate.Of(s), members: map[string]diagnose.RecordMember{},
-		path: diagnose.PathOfGroup(g.ID, fmt.Sprintf("snapshots[%d]", i)), reading: g.Reading,
-	}
-	if l.until.Before(l.from) {
-		l.until = l.from
-	}
-	for _, m := range s.Members {
-		l.members[m.ID] = diagnose.RecordMember{ID: m.ID, InstanceID: m.InstanceID, ClientID: m.ClientID, Host: m.Host, Partitions: m.Partitions}
-	}
-	l.ids = slices.Sorted(maps.Keys(l.members))
-	return l
-}
-
-// listNewMembers returns, for each listing, the member ids that no earlier one has.
-func listNewMembers(seen []listing) [][]string {
-	known, fresh := map[string]bool{}, make([][]string, len(seen))
-	for i, l := range seen {
-		for _, id := range l.ids {
-			if !known[id] {
-				known[id], fresh[i] = true, append(fresh[i], id)
-			}
-		}
-	}
-	return fresh
-}
-
-// findLosses walks through the listings, and records a loss for each member that the next one lacks.
+// findLosses records a loss for each departure from the group.
 func (s *groupHistory) findLosses() {
-	last := map[string]int{} // present members, by the listing that showed them last
-	gone := map[string]*loss{}
-	for i, l := range s.listings {
-		for _, id := range slices.Sorted(maps.Keys(last)) {
-			if !l.has(id) {
-				gone[id] = s.addLoss(id, last[id], i)
-				delete(last, id)
-			}
-		}
-		for _, id := range l.ids {
-			if x := gone[id]; x != nil {
-				s.handleRelisted(x, l)
-				delete(gone, id)
-			}
-			last[id] = i
+	for _, departure := range s.membership.ListDepartures() {
+		x := s.addLoss(departure.Member.ID, departure.Last, departure.Last+1)
+		if departure.Relisted >= 0 {
+			s.handleRelisted(x, s.listings[departure.Relisted])
 		}
 	}
+
 	s.mergeSimultaneousLosses()
 	s.partitionLosses()
 }
@@ -190,16 +110,16 @@ func (s *groupHistory) findLosses() {
 // loss was an artefact of two clocks or of a coordinator's reload, and is cancelled. A KIP-848 member keeps its
 // id, and has rejoined.
 func (s *groupHistory) handleRelisted(x *loss, l listing) {
-	written := l.record > x.record && isKIP848Record(s.group.History, x.record) && s.listings[x.dropListing].record == x.record
-	if s.isClassic() || l.from.Sub(x.droppedBy) <= 2*clockSkew && !written {
-		if s.isClassic() && l.from.Sub(x.droppedBy) > 2*clockSkew {
-			s.relisted[x.member.ID] = l.from
+	written := l.Record > x.record && x.dropRecord().KIP848 && s.listings[x.dropListing].Record == x.record
+	if s.isClassic() || l.From.Sub(x.droppedBy) <= 2*clockSkew && !written {
+		if s.isClassic() && l.From.Sub(x.droppedBy) > 2*clockSkew {
+			s.relisted[x.member.ID] = l.From
 		}
 		x.droppedBy = time.Time{}
 		return
 	}
 	if x.rejoin == nil {
-		x.rejoin = &rejoin{at: l.from, id: x.member.ID, path: l.path, reading: l.reading, sameID: true}
+		x.rejoin = &rejoin{at: l.From, id: x.member.ID, path: l.Path, reading: l.Reading, sameID: true}
 	}
 }
 
@@ -207,27 +127,27 @@ func (s *groupHistory) handleRelisted(x *loss, l listing) {
 func (s *groupHistory) addLoss(id string, last, drop int) *loss {
 	x := &loss{history: s, member: s.mergeMember(id, last), lastListing: last, dropListing: drop, record: -1, watcherLoss: -1}
 	from, to := s.listings[last], s.listings[drop]
-	x.droppedAfter, x.droppedBy = from.until, to.from
+	x.droppedAfter, x.droppedBy = from.Until, to.From
 	if x.droppedBy.Before(x.droppedAfter) {
 		x.droppedAfter, x.droppedBy = x.droppedBy, x.droppedAfter
 	}
 	for i := drop; i < len(s.listings); i++ {
-		if l := s.listings[i]; l.record >= 0 && !l.has(id) {
-			x.record = l.record
+		if l := s.listings[i]; l.Record >= 0 && !l.Has(id) {
+			x.record = l.Record
 			break
 		}
 	}
 	stayed, known := s.survivorCounts[[2]int{last, drop}]
 	if !known {
-		for _, other := range from.ids {
-			if to.has(other) {
+		for _, other := range from.IDs {
+			if to.Has(other) {
 				stayed++
 			}
 		}
 		s.survivorCounts[[2]int{last, drop}] = stayed
 	}
-	x.survivors, x.together = stayed, len(from.ids)-stayed
-	x.joined = s.findJoinTime(id)
+	x.survivors, x.together = stayed, len(from.IDs)-stayed
+	x.joined = s.membership.FindJoin(id)
 	x.measureRebalanceWait()
 	s.losses = append(s.losses, x)
 	return x
@@ -238,7 +158,7 @@ func (s *groupHistory) addLoss(id string, last, drop int) *loss {
 func (s *groupHistory) mergeMember(id string, last int) diagnose.RecordMember {
 	out := diagnose.RecordMember{ID: id}
 	for i, l := range s.listings {
-		m, ok := l.members[id]
+		m, ok := l.Find(id)
 		if !ok {
 			continue
 		}
@@ -317,29 +237,11 @@ func timeoutSetting(v diagnose.Setting) int32 {
 	return int32(n)
 }
 
-// findJoinTime is the time of the first record that lists a member, zero if no earlier record exists.
-func (s *groupHistory) findJoinTime(id string) time.Time {
-	seen := false
-	for _, l := range s.listings {
-		if l.record < 0 {
-			continue
-		}
-		if l.has(id) {
-			if !seen {
-				return time.Time{}
-			}
-			return l.from
-		}
-		seen = true
-	}
-	return time.Time{}
-}
-
 // assignedAt is the end of the last rebalance that it took part in, zero where no record lists it.
 func (l *loss) assignedAt() time.Time {
 	for _, x := range slices.Backward(l.history.listings[:l.lastListing+1]) {
-		if x.record >= 0 && x.has(l.member.ID) {
-			return x.from
+		if x.Record >= 0 && x.Has(l.member.ID) {
+			return x.From
 		}
 	}
 	return time.Time{}
@@ -352,19 +254,19 @@ func (l *loss) measureRebalanceWait() {
 	var last time.Time
 	for i := l.dropListing; i >= 0; i-- {
 		x := l.history.listings[i]
-		if x.record >= 0 || i == l.dropListing && x.isSettled() {
+		if x.Record >= 0 || i == l.dropListing && x.IsSettled() {
 			continue // written, or seen, when the rebalance was over
 		}
-		if x.state != groupstate.PreparingRebalance {
-			w.begun, w.most = w.seen, l.droppedBy.Sub(x.until)
+		if x.State != groupstate.PreparingRebalance {
+			w.begun, w.most = w.seen, l.droppedBy.Sub(x.Until)
 			break
 		}
-		w.seen, w.least = true, l.droppedBy.Sub(x.from)
-		if x.has(l.member.ID) {
+		w.seen, w.least = true, l.droppedBy.Sub(x.From)
+		if x.Has(l.member.ID) {
 			if last.IsZero() {
-				last = x.until
+				last = x.Until
 			}
-			w.listedFor, w.at = last.Sub(x.from), i
+			w.listedFor, w.at = last.Sub(x.From), i
 		}
 	}
 	l.wait = w
@@ -373,26 +275,22 @@ func (l *loss) measureRebalanceWait() {
 // compareRecords compares record rec with the one before; the first record has none.
 // Every loss of a record asks, so the answer is worked out once.
 func (s *groupHistory) compareRecords(rec int) memberChange {
-	if rec < 1 {
-		return memberChange{}
-	}
 	if c, known := s.changes[rec]; known {
 		return c
 	}
-	before, now := s.group.History.Records[rec-1].Members, s.group.History.Records[rec].Members
-	had, has := idSet(before), idSet(now)
-	var c memberChange
-	for _, m := range before {
-		if has[m.ID] {
-			c.stayed = append(c.stayed, m)
-		}
+
+	step, found := s.membership.StepTo(rec)
+	if !found {
+		return memberChange{}
 	}
-	for _, m := range now {
-		c.hasNewMember = c.hasNewMember || !had[m.ID]
-	}
-	s.changes[rec] = c
-	return c
+
+	joined := step.ListJoined()
+	s.changes[rec] = memberChange{stayed: step.ListStayed(), joined: joined, hasNewMember: len(joined) > 0}
+	return s.changes[rec]
 }
+
+// dropRecord is the listing of the record that no longer has the member, zero when there is none yet.
+func (l *loss) dropRecord() listing { return l.history.membership.ListingOf(l.record) }
 
 func idSet(ms []diagnose.RecordMember) map[string]bool {
 	ids := make(map[string]bool, len(ms))
@@ -429,15 +327,10 @@ func (s *groupHistory) wasReplacedInPlace(x *loss) bool {
 		return false
 	}
 	from, to := s.listings[x.lastListing], s.listings[x.dropListing]
-	if to.record >= 0 && from.record >= 0 && s.group.History.Records[to.record].Generation != s.group.History.Records[from.record].Generation {
+	if to.Record >= 0 && from.Record >= 0 && to.Generation != from.Generation {
 		return false
 	}
-	for _, id := range to.ids {
-		if !from.has(id) && to.members[id].InstanceID == x.member.InstanceID {
-			return true
-		}
-	}
-	return false
+	return timeline.Step{Before: from, After: to}.Replaces(x.member)
 }
 
 // addWatcherLosses merges in the watcher's losses: each narrows the time of a known loss, or is added as a new
@@ -494,7 +387,7 @@ func (s *groupHistory) findLossOf(id string, near time.Time) *loss {
 
 // listedAfter reports whether a listing after a moment has the member.
 func (s *groupHistory) listedAfter(id string, t time.Time) bool {
-	return slices.ContainsFunc(s.listings, func(l listing) bool { return l.from.After(t) && l.has(id) })
+	return slices.ContainsFunc(s.listings, func(l listing) bool { return l.From.After(t) && l.Has(id) })
 }
 
 // isReplacedStatic reports whether the id is that of a static member that was replaced in place.
@@ -504,17 +397,20 @@ func (s *groupHistory) isReplacedStatic(id string) bool {
 
 // firstRecordAt is the oldest record of the group that was read.
 func (s *groupHistory) firstRecordAt() time.Time {
-	if len(s.group.History.Records) == 0 {
+	if !s.hasRecords() {
 		return s.facts.From()
 	}
-	return s.group.History.Records[0].At
+	return s.firstRecord().At()
 }
+
+// firstRecord is the listing of the oldest record that was read, zero without one.
+func (s *groupHistory) firstRecord() listing { return s.membership.ListingOf(0) }
 
 // baselineKnown says that the membership at the beginning of the window is
 // known, so that whoever left is visible.
 func (s *groupHistory) baselineKnown() bool {
 	h := s.group.History
-	if h.Usable() && (h.Baseline || s.hasFirstRecord() && !isKIP848Record(h, 0)) {
+	if h.Usable() && (h.Baseline || s.hasFirstRecord() && !s.firstRecord().KIP848) {
 		return true
 	}
 	return s.watchedWholeWindow() && len(s.listings) > 0
@@ -522,16 +418,16 @@ func (s *groupHistory) baselineKnown() bool {
 
 // hasFirstRecord says that the oldest record which was read is the group's first.
 func (s *groupHistory) hasFirstRecord() bool {
-	return s.hasRecords() && (s.group.History.Records[0].Generation <= 1 || s.watchedBeforeFirstRecord())
+	return s.hasRecords() && (s.firstRecord().Generation <= 1 || s.watchedBeforeFirstRecord())
 }
 
 // watchedBeforeFirstRecord reports whether the watcher ran before the oldest record and hadn't seen the group,
 // so that this record is its first even at generation 2.
 func (s *groupHistory) watchedBeforeFirstRecord() bool {
-	first, w := s.group.History.Records[0], s.facts.Evidence.Watcher
+	first, w := s.firstRecord(), s.facts.Evidence.Watcher
 	looked := w.Usable() && !w.Since.IsZero() && s.facts.Evidence.GroupsReading.Usable() && s.group.Usable()
-	return looked && first.Generation <= firstGenerations && w.Since.Before(first.At.Add(-2*clockSkew)) &&
-		!s.listings[0].from.Before(settledAt(s.group.History, 0))
+	return looked && first.Generation <= firstGenerations && w.Since.Before(first.At().Add(-2*clockSkew)) &&
+		!s.listings[0].From.Before(first.From)
 }
 
 // firstGenerations is the highest generation of a group's first record: two
@@ -584,5 +480,5 @@ func (l *loss) timeAsMember() time.Duration { return l.droppedBy.Sub(l.joined) }
 
 // findFirstListing returns the index of the first listing that has the member, -1 without one.
 func (l *loss) findFirstListing() int {
-	return slices.IndexFunc(l.history.listings, func(x listing) bool { return x.has(l.member.ID) })
+	return slices.IndexFunc(l.history.listings, func(x listing) bool { return x.Has(l.member.ID) })
 }

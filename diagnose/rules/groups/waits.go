@@ -13,7 +13,7 @@ func (l *loss) measureStandstill() standstill {
 	if l.record < 1 || !l.history.isClassic() {
 		return standstill{}
 	}
-	end := settledAt(l.history.group.History, l.record)
+	end := l.dropRecord().From
 	x := standstill{}
 	for _, m := range l.history.compareRecords(l.record).stayed {
 		if len(m.Partitions) == 0 {
@@ -57,9 +57,8 @@ func (l *loss) rebalanceBeganBeforeLoss() bool {
 	if l.record < 1 {
 		return false
 	}
-	before := idSet(l.history.group.History.Records[l.record-1].Members)
-	for _, m := range l.history.group.History.Records[l.record].Members {
-		if !before[m.ID] && !sameClient(l.member, m) {
+	for _, m := range l.history.compareRecords(l.record).joined {
+		if !sameClient(l.member, m) {
 			return true
 		}
 	}

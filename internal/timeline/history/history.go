@@ -125,19 +125,6 @@ func FindJoin(g *diagnose.Group, id string) (at time.Time, isExact bool) {
 	return time.Time{}, false
 }
 
-// ListDeparted returns the members that have gone, in that order, each as its last record has it.
-func ListDeparted(g *diagnose.Group) (gone []diagnose.RecordMember) {
-	records := g.History.Records
-	for i := 1; i < len(records); i++ {
-		for _, m := range records[i-1].Members {
-			if !slices.ContainsFunc(records[i].Members, func(x diagnose.RecordMember) bool { return x.ID == m.ID }) {
-				gone = append(gone, m)
-			}
-		}
-	}
-	return gone
-}
-
 // HadMembersAfter reports whether a record from after a moment lists a member.
 func HadMembersAfter(g *diagnose.Group, at time.Time) bool {
 	return slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool { return r.At.After(at) && len(r.Members) > 0 })
@@ -269,18 +256,4 @@ func FindLag(g *diagnose.Group, at time.Time) diagnose.LagPoint {
 		found = p
 	}
 	return found
-}
-
-// WasScaledIn reports whether the member that went last had joined after all that are left. A deploy leaves newer ones behind.
-func WasScaledIn(g *diagnose.Group) bool {
-	gone := ListDeparted(g)
-	last, _ := LastRecord(g)
-	if len(gone) == 0 || len(last.Members) == 0 {
-		return false
-	}
-	came, _ := FindJoin(g, gone[len(gone)-1].ID)
-	return !slices.ContainsFunc(last.Members, func(m diagnose.RecordMember) bool {
-		joined, _ := FindJoin(g, m.ID)
-		return !joined.Before(came)
-	})
 }
