@@ -21,6 +21,8 @@ type Timeline struct {
 
 	group *diagnose.Group
 	now   time.Time
+	// commits are attributed when somebody asks, since only the rules about lost members do.
+	commits func() Commits
 }
 
 // Build works out a group's timeline.
@@ -29,8 +31,12 @@ func Build(g *diagnose.Group, now time.Time) *Timeline {
 	t.Membership = readMembership(g)
 	t.Members = sumUpMembers(g, t.Membership, now)
 	t.Partitions = t.measurePartitions()
+	t.commits = sync.OnceValue(func() Commits { return attributeCommits(g, t.Membership.records) })
 	return t
 }
+
+// Commits returns the group's commits, with the members that made them.
+func (t *Timeline) Commits() Commits { return t.commits() }
 
 // Cache holds the timelines of one diagnosis. The zero value keeps none.
 type Cache struct {

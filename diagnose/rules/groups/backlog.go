@@ -7,6 +7,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A poll that takes too long had a batch that is too large, or a call that blocked. The backlog tells which, but
@@ -70,7 +71,7 @@ type stop struct {
 // findStop dates the standstill in which the member was lost: by the first owner that hung in it, or else by
 // the member's own last poll.
 func (l *loss) findStop(p diagnose.PartitionProgress, committed int64) stop {
-	moved, exact := l.history.findLastProgress(p, l.droppedBy)
+	moved, exact := l.history.commits.FindLastProgress(p, l.droppedBy)
 	waiting := moved
 	if !p.Oldest.IsZero() && p.Oldest.Before(l.droppedBy) && !p.Misdated && (!exact || p.Oldest.Sub(moved) > firstCommitDelay) {
 		waiting = p.Oldest
@@ -108,26 +109,6 @@ func (l *loss) inheritedHang() bool {
 	})
 }
 
-// findLastProgress returns when a partition's offset last moved before a moment; at the latest, unless it is exact. A new
-// owner's single record is no progress: with auto-commit, librdkafka commits what it has handed to the application.
-func (s *groupHistory) findLastProgress(p diagnose.PartitionProgress, before time.Time) (at time.Time, exact bool) {
-	commits, last := s.group.History.Commits, -1
-	for i, c := range slices.Backward(commits) {
-		if c.TopicPartition != p.TopicPartition || !c.At.Before(before) {
-			continue
-		}
-		if last >= 0 && c.Offset != commits[last].Offset && (commits[last].Offset != c.Offset+1 || s.owners[i] == s.owners[last]) {
-			exact = true
-			break
-		}
-		at, last = c.At, i
-	}
-	if !p.Still.IsZero() && (last < 0 || p.Still.Before(at)) { // it is dated by all commits, of which the history has a selection
-		return p.Still, !p.StillLonger
-	}
-	return at, exact
-}
-
 // estimatedEnd is where a log ended at some moment, give or take a margin, and how fast it usually grows.
 type estimatedEnd struct{ offset, margin, perSecond float64 }
 
@@ -155,10 +136,6 @@ func (s *groupHistory) findOffsetAt(p diagnose.PartitionProgress, at time.Time) 
 	if p.Committed >= 0 && !p.Still.IsZero() && p.Still.Before(at) {
 		return p.Committed, true
 	}
-	for _, c := range s.group.History.Commits {
-		if c.TopicPartition == p.TopicPartition && c.At.Before(at) {
-			offset, known = c.Offset, true
-		}
-	}
-	return offset, known
+	last, known := history.FindCommit(s.group, p.TopicPartition, at.Add(-time.Nanosecond))
+	return max(0, last.Offset), known
 }

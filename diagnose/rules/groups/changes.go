@@ -8,6 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // stormChanges is what changed in at least half of a storm's rebalances. One member that joined once doesn't
@@ -22,7 +24,7 @@ type stormChanges struct {
 // findChanges says what changed in at least half of the window's rebalances: members, partitions or the
 // assignor.
 func (s *groupHistory) findChanges() stormChanges {
-	rounds := s.listGenerations()
+	rounds := history.ListGenerations(s.group, s.facts.From(), s.facts.At())
 	if len(rounds) == 0 {
 		return s.inferScalingFromSnapshots()
 	}
@@ -79,29 +81,9 @@ func (s *groupHistory) inferScalingFromSnapshots() stormChanges {
 	return c
 }
 
-// listGenerations returns the last record of each generation in the window, and the one before the window. A
-// KIP-848 group writes several records an epoch.
-func (s *groupHistory) listGenerations() []diagnose.GroupRecord {
-	var out []diagnose.GroupRecord
-	if !s.group.History.Usable() {
-		return nil
-	}
-	for _, r := range s.group.History.Records {
-		if len(r.Members) == 0 || r.At.After(s.facts.At()) {
-			continue
-		}
-		if n := len(out); n > 0 && (out[n-1].Generation == r.Generation || n == 1 && r.At.Before(s.facts.From())) {
-			out = out[:n-1]
-		}
-		out = append(out, r)
-	}
-	return out
-}
-
 // countNewMembers counts the members of record b that record a doesn't have.
 func countNewMembers(a, b diagnose.GroupRecord) int {
-	had := idSet(a.Members)
-	return len(slices.DeleteFunc(slices.Clone(b.Members), func(m diagnose.RecordMember) bool { return had[m.ID] }))
+	return len(timeline.StepBetween(a, b).ListJoined())
 }
 
 // updatePartitionCounts updates sizes, the number of assigned partitions by topic, from a record, and returns

@@ -10,6 +10,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // pollMemory is how long time-between-poll-max remembers a poll: two metric
@@ -220,7 +221,7 @@ func (l *loss) measureTimePerRecord() pace {
 	own := l.history.listCommitRequests(l.member.ID, time.Time{}, l.silence.lastCommit)
 	own = own[max(0, len(own)-minCommitRequests-1):]
 	from, to := l.commitAt(own[0]), l.silence.lastCommit
-	records := l.history.countCommittedRecords(l.member.ID, from, to)
+	records := l.history.commits.CountRecords(l.member.ID, from, to)
 	if len(own) < minCommitRequests || records == 0 {
 		return pace{missing: fmt.Sprintf("it did not commit new records %d times before it fell silent", minCommitRequests)}
 	}
@@ -235,34 +236,10 @@ func (l *loss) measureTimePerRecord() pace {
 	}
 }
 
-// countCommittedRecords is how far a member's commits advanced in a span; with an empty id, the whole group's.
-func (s *groupHistory) countCommittedRecords(id string, from, to time.Time) int64 {
-	var n int64
-	last := map[diagnose.TopicPartition]int64{}
-	for i, c := range s.group.History.Commits {
-		if c.At.Before(from.Add(-sameRequest)) || c.At.After(to) || id != "" && s.owners[i] != id {
-			continue
-		}
-		if was, ok := last[c.TopicPartition]; ok {
-			n += max(0, c.Offset-was)
-		}
-		last[c.TopicPartition] = c.Offset
-	}
-	return n
-}
-
 // hadBacklogIn reports whether the group was behind in a span: at least two lag samples, each above what it
 // reads in 10 s or in three commit intervals. Later samples don't count, since the stall itself makes lag.
 func (s *groupHistory) hadBacklogIn(from, to time.Time, every time.Duration) bool {
-	usual := float64(s.countCommittedRecords("", from, to)) / to.Sub(from).Seconds() * max(3*every, 10*time.Second).Seconds()
-	looks := 0
-	for _, x := range s.group.Lag {
-		if x.At.Before(from.Add(-time.Minute)) || x.At.After(to) {
-			continue
-		}
-		if looks++; float64(x.Total) < max(1, usual) {
-			return false
-		}
-	}
-	return looks >= 2
+	usual := float64(s.commits.CountRecords("", from, to)) / to.Sub(from).Seconds() * max(3*every, 10*time.Second).Seconds()
+	lowest, samples := timeline.Of(s.facts, s.group).FindLowestLag(from.Add(-time.Minute), to)
+	return samples >= 2 && float64(lowest) >= max(1, usual)
 }

@@ -165,10 +165,10 @@ func newCoordinatorView(l *loss) coordinatorView {
 		return v
 	}
 	if l.silence.survivorsCommitted {
-		c := l.history.group.History.Commits[l.silence.survivorCommit]
+		at := l.commitAt(l.silence.survivorCommit)
 		return coordinatorView{healthy: diagnose.Yes, why: "commits of other members were accepted meanwhile", cite: facts.Cite(
 			diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.commits[%d]", l.silence.survivorCommit)),
-			fmt.Sprintf("another member's commit was accepted at %s", say.Clock(c.At)), l.history.group.History.Reading)}
+			fmt.Sprintf("another member's commit was accepted at %s", say.Clock(at)), l.history.group.History.Reading)}
 	}
 	if v, ok := l.findCoordinatorTrouble(); ok {
 		return v

@@ -14,6 +14,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // judgeGroups answers for this cause about every group that was asked about.
@@ -381,8 +382,8 @@ func (s *groupHistory) hasOldRecords() bool {
 
 // hadNothingToRead reports whether the lost members held no partitions, and the group has no lag.
 func (s *groupHistory) hadNothingToRead(lost lossScope) bool {
-	n := len(s.group.Lag)
-	return s.group.LagReading.Usable() && (n == 0 || s.group.Lag[n-1].Total == 0) &&
+	last, _ := history.LastLag(s.group)
+	return s.group.LagReading.Usable() && last.Total == 0 &&
 		len(lost.listPartitions()) == 0
 }
 

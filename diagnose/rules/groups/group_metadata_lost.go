@@ -247,16 +247,7 @@ func (s *groupHistory) UnseenBirth() (time.Time, bool) {
 
 // startedAtZero reports whether the first commit of every partition is offset 0, so that the group had no
 // offsets to lose.
-func (s *groupHistory) startedAtZero() bool {
-	begun := map[diagnose.TopicPartition]bool{}
-	for _, c := range s.group.History.Commits {
-		if !begun[c.TopicPartition] && c.Offset != 0 {
-			return false
-		}
-		begun[c.TopicPartition] = true
-	}
-	return len(begun) > 0
-}
+func (s *groupHistory) startedAtZero() bool { return s.commits.BeginAtZero() }
 
 // buildStateLossOutcome builds the finding about a group whose state the coordinator lost.
 func (s *groupHistory) buildStateLossOutcome(r *stateLoss) diagnose.Outcome {

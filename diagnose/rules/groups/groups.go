@@ -68,15 +68,8 @@ func newHistory(f *Membership, g *diagnose.Group) *groupHistory {
 	}
 	s.listings = s.membership.Listings
 	s.newMembers = s.membership.ListNewMembers()
-	s.owners = commitOwners(g)
-	s.owned = map[string][]int{}
-	for i, id := range s.owners {
-		s.owned[id] = append(s.owned[id], i)
-		at := g.History.Commits[i].At
-		if n := len(s.commitTimes); n == 0 || !inOneRequest(s.commitTimes[n-1], at) {
-			s.commitTimes = append(s.commitTimes, at)
-		}
-	}
+	s.commits = timeline.Of(f, g).Commits()
+	s.commitTimes = s.commits.RequestTimes
 	s.usualCommit = facts.MedianGap(s.commitTimes)
 	s.findLosses()
 	s.addWatcherLosses()

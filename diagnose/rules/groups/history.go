@@ -76,10 +76,8 @@ type groupHistory struct {
 	replaced []*loss
 	// newMembers holds, for each listing, the member ids that no earlier one has.
 	newMembers [][]string
-	// owners holds the owner of each commit of the history, "" when unknown;
-	// owned the indexes of each member's commits.
-	owners []string
-	owned  map[string][]int
+	// commits are the group's, with the members that made them.
+	commits timeline.Commits
 	// relisted are the members of a classic group that were listed again after they
 	// had been dropped, by id, with the moment: the coordinator read its group from
 	// the log again, whose last record still has them.

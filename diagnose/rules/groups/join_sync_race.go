@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A member joins and never syncs in time.
@@ -102,7 +103,7 @@ func (l *loss) keepsRejoining() bool {
 // syncedAsLeader reports whether the member never committed but led a generation that has a record. The record
 // is written at the leader's SyncGroup, so it did sync.
 func (l *loss) syncedAsLeader() bool {
-	return l.expiredAtRebalanceTimeout() && slices.ContainsFunc(l.history.group.History.Records, func(r diagnose.GroupRecord) bool { return r.Leader == l.member.ID })
+	return l.expiredAtRebalanceTimeout() && history.HasLed(l.history.group, l.member.ID)
 }
 
 // hungLikeAnother reports whether a member that is known to have synced went the same way: the owner of its
@@ -130,9 +131,7 @@ func (l *loss) commitsVisible() bool {
 		return true
 	}
 	from := l.joined.Add(-l.sessionTimeout())
-	return slices.ContainsFunc(l.history.group.History.Commits, func(c diagnose.Commit) bool {
-		return !c.At.Before(from) && c.At.Before(l.droppedBy)
-	})
+	return l.history.commits.HasAnyBetween(from, l.droppedBy)
 }
 
 // syncedAfterEviction reports whether the member was evicted at its rebalance timeout, and its SyncGroup was

@@ -76,10 +76,14 @@ type lagTrend struct {
 	figure string
 }
 
+func newLagTrend(trend timeline.Trend) lagTrend {
+	return lagTrend{trend, trend.Last.Total, say.Count(trend.Last.Total)}
+}
+
 // measureLagTrend sums up the lag samples of the window, and reports whether the last one is recent.
 func (f *Membership) measureLagTrend(g *diagnose.Group) (lagTrend, bool) {
 	trend, isRecent := timeline.MeasureTrend(g, f.From(), f.At())
-	t := lagTrend{trend, trend.Last.Total, say.Count(trend.Last.Total)}
+	t := newLagTrend(trend)
 	if g.Progress.Usable() && len(g.Progress.Partitions) > 0 {
 		t.total, _ = timeline.Of(f, g).CountLag()
 		t.figure, _ = health.FormatLag(timeline.Of(f, g))

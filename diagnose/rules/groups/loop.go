@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A cause that leaves the process alive can evict it again, or whoever inherits its records.
@@ -252,8 +253,8 @@ func (p loop) expectsNextEviction() bool {
 	l := p.lastLoss()
 	stall, stalled := l.history.facts.HealthOf(facts.OfGroup(l.history.group.ID)).Sign(diagnose.SignStalled)
 	began, takes := facts.Latest(l.droppedBy, stall.Since), l.droppedBy.Sub(l.lastActive())
-	if n := len(l.history.group.History.Records); n > 0 {
-		began = facts.Latest(began, l.history.group.History.Records[n-1].At)
+	if last, found := history.LastRecord(l.history.group); found {
+		began = facts.Latest(began, last.At)
 	}
 	if p.cause.byBatch {
 		takes = cmp.Or(l.pollLimit(), defaultPollLimit) + l.sessionTimeout()
@@ -281,17 +282,7 @@ func (p loop) rewoundAtReturn() bool {
 
 // rewoundPastLoss says that a later commit lies below the offset at which the member was lost, as after a reset.
 func (l *loss) rewoundPastLoss() bool {
-	left := map[diagnose.TopicPartition]int64{}
-	for _, c := range l.history.group.History.Commits {
-		if !c.At.After(l.droppedAfter) {
-			left[c.TopicPartition] = c.Offset
-		} else if c.Offset < left[c.TopicPartition] {
-			return true
-		}
-	}
-	return slices.ContainsFunc(l.history.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
-		return p.Jump.At.After(l.droppedAfter) && p.Jump.To < left[p.TopicPartition]
-	})
+	return timeline.Of(l.history.facts, l.history.group).WasRewoundPast(l.droppedAfter)
 }
 
 // restartsBatch reports whether the same slow batch stops its next owner too: that one was evicted as well, or

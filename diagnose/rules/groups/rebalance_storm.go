@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 func rebalanceStormRule() diagnose.Rule {
@@ -115,7 +116,8 @@ func (s *groupHistory) countJoins() int {
 // rebalancesVisible says that rebalances of the whole window would be seen.
 func (s *groupHistory) rebalancesVisible() bool {
 	h := s.group.History
-	return h.Usable() && h.Baseline || s.hasFirstRecord() || s.watchedWholeWindow() && len(s.group.Snapshots) > 0
+	_, wasDescribed := history.LastSnapshot(s.group)
+	return (h.Usable() && h.Baseline) || s.hasFirstRecord() || (s.watchedWholeWindow() && wasDescribed)
 }
 
 // countRebalances returns the window's rebalances.
@@ -302,14 +304,4 @@ func (s *groupHistory) buildStormOutcome(x storm) diagnose.Outcome {
 }
 
 // lastAssignor is the group's assignor as last seen.
-func (s *groupHistory) lastAssignor() string {
-	for i := len(s.group.Snapshots) - 1; i >= 0; i-- {
-		if a := s.group.Snapshots[i].Assignor; a != "" {
-			return a
-		}
-	}
-	if n := len(s.group.History.Records); n > 0 && s.group.History.Usable() {
-		return s.group.History.Records[n-1].Assignor
-	}
-	return ""
-}
+func (s *groupHistory) lastAssignor() string { return history.LastAssignor(s.group) }

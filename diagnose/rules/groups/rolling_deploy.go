@@ -8,6 +8,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A closed client commits, leaves, and its successor joins: a deploy, a restart, or a
@@ -170,7 +172,7 @@ func (s *groupHistory) hasItsFormerMembers() bool {
 
 // noteLagUnknown returns an entry for Outcome.Missing if lag wasn't read.
 func (s *groupHistory) noteLagUnknown() []string {
-	if s.group.LagReading.Usable() && len(s.group.Lag) > 0 {
+	if _, wasRead := history.LastLag(s.group); wasRead {
 		return nil
 	}
 	return []string{"whether lag keeps rising: it was not read"}
@@ -185,11 +187,7 @@ func listDeployFacts(decided []*loss, missing int) []diagnose.Fact {
 
 // measureLagGrowthSince is the growth of the group's lag since a moment, 0 when unknown.
 func (s *groupHistory) measureLagGrowthSince(since time.Time) int64 {
-	i := slices.IndexFunc(s.group.Lag, func(p diagnose.LagPoint) bool { return !p.At.Before(since) })
-	if i < 0 || !s.group.LagReading.Usable() {
-		return 0
-	}
-	return s.group.Lag[len(s.group.Lag)-1].Total - s.group.Lag[i].Total
+	return timeline.Of(s.facts, s.group).MeasureLagGrowthSince(since)
 }
 
 // judgeStaticRestart judges a static member whose member id changed without a rebalance. That is a normal

@@ -8,23 +8,23 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
 // estimateStallFromLag estimates how long the member's partitions went unread, from the last minute of lag
 // samples before its drop. It stands in for commits where __consumer_offsets can't be read.
 func (l *loss) estimateStallFromLag() time.Duration {
-	lag := l.history.group.Lag
-	i := slices.IndexFunc(lag, func(p diagnose.LagPoint) bool { return p.At.After(l.droppedAfter.Add(2 * clockSkew)) })
-	wasProducedTo := l.history.group.LagReading.Usable() && i >= 2 && lag[i-1].EndTotal > lag[i-2].EndTotal
-	if l.history.group.History.Usable() || l.history.countMembers() <= 0 || len(l.member.Partitions) == 0 || !wasProducedTo {
+	group := l.history.group
+	held := len(l.member.Partitions)
+	if group.History.Usable() || l.history.countMembers() <= 0 || held == 0 {
 		return 0
 	}
-	a, b := lag[i-2], lag[i-1]
-	for n := i - 3; n >= 0 && b.At.Sub(lag[n].At) <= time.Minute+clockSkew && lag[n].EndTotal < b.EndTotal; n-- {
-		a = lag[n]
-	}
-	share := float64(len(l.member.Partitions)) / float64(max(len(l.member.Partitions), len(l.history.group.Progress.Partitions)))
-	return time.Duration(min(1, float64(b.Total-a.Total)/float64(b.EndTotal-a.EndTotal)/share) * float64(b.At.Sub(a.At)))
+
+	dropped := l.droppedAfter.Add(2 * clockSkew)
+	unreadShare, span := timeline.Of(l.history.facts, group).MeasureUnreadShare(dropped, time.Minute+clockSkew)
+	heldShare := float64(held) / float64(max(held, len(group.Progress.Partitions)))
+
+	return time.Duration(min(1, unreadShare/heldShare) * float64(span))
 }
 
 // findEpochJump finds a KIP-848 member that left and rejoined between two samples. It keeps

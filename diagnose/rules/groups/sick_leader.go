@@ -8,6 +8,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // The group's leader never hands out the assignment; the others look guilty. Kafka
@@ -62,13 +63,8 @@ var sickLeader = lossCause{
 
 // wasGroupLeader reports whether the member was the leader in the last record before its drop that names one.
 func (l *loss) wasGroupLeader() bool {
-	h := l.history.group.History
-	for i := len(h.Records) - 1; i >= 0 && h.Usable(); i-- {
-		if r := h.Records[i]; i != l.record && !r.At.After(l.droppedBy) && r.Leader != "" {
-			return r.Leader == l.member.ID
-		}
-	}
-	return false
+	leader, found := history.FindLeader(l.history.group, l.droppedBy, l.record)
+	return found && leader == l.member.ID
 }
 
 // groupWaitedForAssignment reports whether snapshots show the group in CompletingRebalance for about a session

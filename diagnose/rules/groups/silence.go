@@ -12,67 +12,14 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// sameRequest joins the commits of one request.
-const sameRequest = 100 * time.Millisecond
-
 // lateCommitSpan is how long after a rebalance a commit may still be the former owner's: Kafka accepts one for
 // any partition, and kafka-go sends the last ones of an assignment in the next generation.
 const lateCommitSpan = 2 * time.Second
 
-// commitOwners tells for each commit which member held its partition then.
-func commitOwners(g *diagnose.Group) []string {
-	if !g.History.Usable() {
-		return nil
-	}
-	h := g.History
-	out := make([]string, len(h.Commits))
-	rec, owners := -1, map[diagnose.TopicPartition]string{}
-	for i, c := range h.Commits {
-		for rec+1 < len(h.Records) && !settledAt(h, rec+1).After(c.At) {
-			rec++
-			clear(owners)
-			for _, m := range h.Records[rec].Members {
-				for _, p := range m.Partitions {
-					owners[p] = m.ID
-				}
-			}
-		}
-		out[i] = owners[c.TopicPartition]
-	}
-	return out
-}
-
-// settledAt is the moment from which a record's assignment holds.
-func settledAt(h diagnose.GroupHistory, i int) time.Time {
-	r := h.Records[i]
-	if r.StateAt.IsZero() || i > 0 && h.Records[i-1].Generation == r.Generation {
-		return r.At
-	}
-	return r.StateAt
-}
-
-// inOneRequest says whether two commits were sent together. Most have the same timestamp,
-// which is cheaper to see than a difference.
-func inOneRequest(earlier, later time.Time) bool {
-	return later.Equal(earlier) || later.Sub(earlier) <= sameRequest
-}
-
 // listCommitRequests are the distinct commit requests of a member in (from, to], by the
 // index of one commit each.
 func (s *groupHistory) listCommitRequests(id string, from, to time.Time) []int {
-	var out []int
-	for _, i := range s.owned[id] {
-		c := &s.group.History.Commits[i]
-		if !c.At.After(from) || c.At.After(to) {
-			continue
-		}
-		if n := len(out); n > 0 && inOneRequest(s.group.History.Commits[out[n-1]].At, c.At) {
-			out[n-1] = i
-			continue
-		}
-		out = append(out, i)
-	}
-	return out
+	return s.commits.ListRequests(id, from, to)
 }
 
 // measureSilence measures the member's silence and narrows the moment of its drop.
@@ -85,7 +32,7 @@ func (l *loss) measureSilence() {
 	if len(own) > 0 && (l.survivors <= 0 || l.commitAt(own[len(own)-1]).Sub(l.joined) >= lateCommitSpan) {
 		l.silence.known = true
 		l.silence.commit = own[len(own)-1]
-		l.silence.lastCommit = l.history.group.History.Commits[l.silence.commit].At
+		l.silence.lastCommit = l.commitAt(l.silence.commit)
 		l.silence.commitInterval = l.longestCommitInterval(own, time.Time{})
 	}
 	if l.droppedAfterLogWasRead() {
@@ -161,7 +108,7 @@ const (
 	minCommitRequests = 3
 )
 
-func (l *loss) commitAt(i int) time.Time { return l.history.group.History.Commits[i].At }
+func (l *loss) commitAt(i int) time.Time { return l.history.commits.TimeOf(i) }
 
 // listCommitTimes returns when a member sent its commit requests, up to this loss.
 func (l *loss) listCommitTimes(id string) (times []time.Time) {
@@ -225,22 +172,7 @@ func (l *loss) estimateRejoinTime(end time.Time) time.Duration {
 // hadNoRecordsToCommit reports whether the next owners of its partitions first committed the same offsets as the
 // member had.
 func (l *loss) hadNoRecordsToCommit() bool {
-	before, done := map[diagnose.TopicPartition]int64{}, map[diagnose.TopicPartition]bool{}
-	for i, c := range l.history.group.History.Commits {
-		if l.history.owners[i] == l.member.ID {
-			before[c.TopicPartition] = c.Offset
-			continue
-		}
-		was, held := before[c.TopicPartition]
-		if !held || done[c.TopicPartition] || !c.At.After(l.droppedAfter) {
-			continue
-		}
-		done[c.TopicPartition] = true
-		if c.Offset > was {
-			return false
-		}
-	}
-	return len(done) > 0
+	return l.history.commits.NextOwnersReadNothing(l.member.ID, l.droppedAfter)
 }
 
 // silentSince is the last sign of life of the member: its last commit, or its
@@ -478,15 +410,6 @@ func (l *loss) wasSilentForSession() bool {
 
 // timeWithoutProgress is how long the member kept committing the same offsets before it was dropped.
 func (l *loss) timeWithoutProgress() time.Duration {
-	var moved time.Time
-	last := map[diagnose.TopicPartition]int64{}
-	for _, i := range l.history.owned[l.member.ID] {
-		c := l.history.group.History.Commits[i]
-		// Of older requests only one partition is kept, so another may first be seen late.
-		if was, seen := last[c.TopicPartition]; !c.At.After(l.droppedBy) && (moved.IsZero() || seen && was != c.Offset) {
-			moved = c.At
-		}
-		last[c.TopicPartition] = c.Offset
-	}
+	moved := l.history.commits.FindLastMove(l.member.ID, l.droppedBy)
 	return max(0, l.silence.lastCommit.Sub(moved))
 }

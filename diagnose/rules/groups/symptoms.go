@@ -49,11 +49,8 @@ func (x *exportedFacts) samplesInWindow(in []diagnose.Sample) []diagnose.Sample 
 
 // measureLagTrend is the trend of the exporter's lag series.
 func (x *exportedFacts) measureLagTrend() (lagTrend, bool) {
-	var g diagnose.Group
-	for _, s := range x.group.Lag {
-		g.Lag = append(g.Lag, diagnose.LagPoint{At: s.T, Total: int64(s.V)})
-	}
-	return x.facts.measureLagTrend(&g)
+	trend, isRecent := timeline.MeasureSeriesTrend(x.group.Lag, x.facts.From(), x.facts.At())
+	return newLagTrend(trend), isRecent
 }
 
 // memberCount is an exporter's count of a group's members over the window.

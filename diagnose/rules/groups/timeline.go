@@ -292,14 +292,6 @@ func (s *groupHistory) compareRecords(rec int) memberChange {
 // dropRecord is the listing of the record that no longer has the member, zero when there is none yet.
 func (l *loss) dropRecord() listing { return l.history.membership.ListingOf(l.record) }
 
-func idSet(ms []diagnose.RecordMember) map[string]bool {
-	ids := make(map[string]bool, len(ms))
-	for _, m := range ms {
-		ids[m.ID] = true
-	}
-	return ids
-}
-
 // partitionLosses sorts the losses into those of the window, earlier ones and replaced static members, and drops
 // cancelled ones.
 func (s *groupHistory) partitionLosses() {

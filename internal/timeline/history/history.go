@@ -149,6 +149,60 @@ func HasUsedAssignor(g *diagnose.Group, name string) bool {
 		slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool { return r.Assignor == name })
 }
 
+// LastAssignor returns the assignor of the newest snapshot that names one, or else that of the newest record.
+func LastAssignor(g *diagnose.Group) string {
+	for _, snapshot := range slices.Backward(g.Snapshots) {
+		if snapshot.Assignor != "" {
+			return snapshot.Assignor
+		}
+	}
+
+	if record, found := LastRecord(g); found && g.History.Usable() {
+		return record.Assignor
+	}
+	return ""
+}
+
+// HasLed reports whether any record names a member as the group's leader.
+func HasLed(g *diagnose.Group, id string) bool {
+	return slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool { return r.Leader == id })
+}
+
+// FindLeader returns the leader in the last record up to a moment that names one. It leaves out the record at an
+// index, unless that is -1.
+func FindLeader(g *diagnose.Group, at time.Time, except int) (id string, found bool) {
+	for i, record := range slices.Backward(g.History.Records) {
+		if i != except && !record.At.After(at) && record.Leader != "" {
+			return record.Leader, g.History.Usable()
+		}
+	}
+	return "", false
+}
+
+// ListGenerations returns the last record with members of each generation in a window, and the one before the
+// window. A KIP-848 group writes several records an epoch.
+func ListGenerations(g *diagnose.Group, from, to time.Time) (generations []diagnose.GroupRecord) {
+	if !g.History.Usable() {
+		return nil
+	}
+
+	for _, record := range g.History.Records {
+		if len(record.Members) == 0 || record.At.After(to) {
+			continue
+		}
+
+		n := len(generations)
+		isSameGeneration := n > 0 && generations[n-1].Generation == record.Generation
+		isLaterBaseline := n == 1 && record.At.Before(from)
+		if isSameGeneration || isLaterBaseline {
+			generations = generations[:n-1]
+		}
+		generations = append(generations, record)
+	}
+
+	return generations
+}
+
 // FindAssignment returns when a partition got its owner, zero if that is unknown. Each rebalance of a classic group
 // hands out all partitions anew; with KIP-848 consumers keep theirs and read on.
 func FindAssignment(g *diagnose.Group, p diagnose.TopicPartition, owner string) (at time.Time) {

@@ -27,8 +27,7 @@ var rawReaders = []string{
 	"internal/timeline/",
 	"diagnose",                                                                 // it defines and sorts them
 	"diagnose/collect/", "diagnose/offsets", "cmd/kafka-oncall/internal/demo/", // they fill them in
-	"diagnose/rules/groups", // it weighs lost members
-	"internal/rigs/",        // they build evidence, and score against it
+	"internal/rigs/", // they build evidence, and score against it
 }
 
 type listedPackage struct {
