@@ -370,8 +370,10 @@ func describePresent(v View) Rich {
 }
 
 func describeImprovement(c Course) string {
-	if c.Lag > 0 && c.Lag < c.PeakLag && !c.Partial {
-		return "Lag is down from " + say.Count(c.PeakLag) + " to " + say.Count(c.Lag) + "."
+	// The peak includes a sign's records, which may be of a topic that the group's lag leaves out.
+	lag := max(c.Lag, c.Sign.Lag())
+	if c.Lag > 0 && lag < c.PeakLag && !c.Partial {
+		return "Lag is down from " + say.Count(c.PeakLag) + " to " + say.Count(lag) + "."
 	}
 	if c.Sign.Kind == diagnose.SignBehind {
 		return "Lag is " + c.describeLag() + "."

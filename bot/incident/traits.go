@@ -197,7 +197,8 @@ func (t *Traits) readGroup(g diagnose.Group, of *timeline.Timeline) {
 	t.Streams, t.Members = g.Protocol == "streams", len(state.Members)
 	t.Reader = readers.Recognise(&g).Kind
 	t.ScaledIn = of.Membership.WasScaledIn()
-	t.Excused, t.Lag = g.MaxLagSeconds > 0, g.Progress.Rest.Waiting
+	t.Excused = g.MaxLagSeconds > 0
+	t.Lag, _ = of.CountLag()
 
 	// A snapshot of a rebalance shows no partitions, so only records tell whether a member was spare.
 	for _, departure := range slices.Backward(of.Membership.OnlyRecorded().ListDepartures()) {
@@ -208,7 +209,8 @@ func (t *Traits) readGroup(g diagnose.Group, of *timeline.Timeline) {
 		t.Left = slices.DeleteFunc(t.Left, func(id string) bool { return id == m.ID })
 	}
 	for _, p := range g.Progress.Partitions {
-		if t.Topics, t.Lag = addTrait(t.Topics, p.Topic), t.Lag+p.Waiting(); p.End >= 0 {
+		t.Topics = addTrait(t.Topics, p.Topic)
+		if p.End >= 0 {
 			t.Offsets = append(t.Offsets, Offset{p.TopicPartition, p.Committed, p.End})
 		}
 	}

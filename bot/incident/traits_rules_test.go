@@ -16,9 +16,12 @@ func TestGroupTraitsAreReadFromItsLatestMembers(t *testing.T) {
 		g := diagnose.Group{ID: "a", Snapshots: []diagnose.GroupSnapshot{{Members: []diagnose.Member{{Host: "old"}}}, {Members: []diagnose.Member{{Host: "/10.0.0.1", ClientID: "shop"}}}}}
 		g.History.Records = []diagnose.GroupRecord{{Members: []diagnose.RecordMember{held}}, {Members: []diagnose.RecordMember{held, held}}, {}}
 		g.History.Records[0].Members[0].SessionTimeoutMS = 1
+		g.History.Status = diagnose.StatusOK
+		g.Progress.Status = diagnose.StatusOK
 		g.Progress.Rest.Waiting, g.Progress.Partitions = 5, []diagnose.PartitionProgress{{TopicPartition: p, Committed: 10, End: 30}}
 		return in{Target: diagnose.Target{Group: "a"}, Groups: []diagnose.Group{{ID: "b", Protocol: "streams", Coordinator: 7}, g}, Brokers: make([]diagnose.Broker, 2)},
 			Traits{Topics: []string{"t"}, Hosts: []string{"10.0.0.1"}, Clients: []string{"shop"}, Coordinator: "0", Left: []string{"1"}, Members: 1, Lag: 25, Offsets: []Offset{{p, 10, 30}},
+				Measured: true,
 				Settings: []Setting{{"group a", diagnose.SettingSessionTimeout, "9000"}, {"group a", diagnose.SettingPollInterval, "60000"}}}
 	}, func(e in) Traits { return ReadTraits(e, diagnose.Limits{}) })
 	member := func(e *in) *diagnose.Member { return &e.Groups[1].Snapshots[1].Members[0] }
@@ -45,6 +48,11 @@ func TestGroupTraitsAreReadFromItsLatestMembers(t *testing.T) {
 	})
 	row("an unknown end", func(e *in, w *Traits) { e.Groups[1].Progress.Partitions[0].End, w.Lag, w.Offsets = -1, 5, nil })
 	row("an empty log", func(e *in, w *Traits) { e.Groups[1].Progress.Partitions[0].End, w.Lag, w.Offsets[0].End = 0, 5, 0 })
+	row("a transaction's marker is no lag", func(e *in, w *Traits) {
+		e.Groups[1].Progress.Partitions[0].End = 11
+		w.Offsets[0].End = 11
+		w.Lag = 5
+	})
 	row("members disagree", func(e *in, w *Traits) { record(e, 1)[1].SessionTimeoutMS, w.Settings = 1, w.Settings[1:] })
 	row("no session timeout", func(e *in, w *Traits) {
 		record(e, 1)[0].SessionTimeoutMS, record(e, 1)[1].SessionTimeoutMS, w.Settings = 0, 0, w.Settings[1:]

@@ -9,14 +9,9 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
-// newListing is the listing of a snapshot with some members.
+// newListing is a listing with some members.
 func newListing(members ...diagnose.RecordMember) listing {
-	var snapshot diagnose.GroupSnapshot
-	for _, m := range members {
-		described := diagnose.Member{ID: m.ID, InstanceID: m.InstanceID, ClientID: m.ClientID, Host: m.Host}
-		snapshot.Members = append(snapshot.Members, described)
-	}
-	return timeline.ListSnapshot(snapshot)
+	return timeline.StepBetween(diagnose.GroupRecord{}, diagnose.GroupRecord{Members: members}).After
 }
 
 // newReturnedLoss is the loss of the first of some members, whose client id is listed again.
