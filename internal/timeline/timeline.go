@@ -12,6 +12,8 @@ import (
 // Timeline is one group at one moment. It is shared, so nobody changes it.
 type Timeline struct {
 	Members
+	// Membership is the history that Members sums up.
+	Membership Membership
 	// Partitions are in the order of the evidence, and empty if they weren't read.
 	Partitions []Partition
 	// MaxLag is how far behind the configuration lets the group be, 0 where it says nothing.
@@ -19,14 +21,22 @@ type Timeline struct {
 
 	group *diagnose.Group
 	now   time.Time
+	// commits are attributed when somebody asks, since only the rules about lost members do.
+	commits func() Commits
 }
 
 // Build works out a group's timeline.
 func Build(g *diagnose.Group, now time.Time) *Timeline {
-	t := &Timeline{Members: readMembers(g, now), MaxLag: time.Duration(g.MaxLagSeconds) * time.Second, group: g, now: now}
+	t := &Timeline{MaxLag: time.Duration(g.MaxLagSeconds) * time.Second, group: g, now: now}
+	t.Membership = readMembership(g)
+	t.Members = sumUpMembers(g, t.Membership, now)
 	t.Partitions = t.measurePartitions()
+	t.commits = sync.OnceValue(func() Commits { return attributeCommits(g, t.Membership.records) })
 	return t
 }
+
+// Commits returns the group's commits, with the members that made them.
+func (t *Timeline) Commits() Commits { return t.commits() }
 
 // Cache holds the timelines of one diagnosis. The zero value keeps none.
 type Cache struct {

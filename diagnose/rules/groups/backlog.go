@@ -6,6 +6,8 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A poll that takes too long had a batch that is too large, or a call that blocked. The backlog tells which, but
@@ -69,7 +71,7 @@ type stop struct {
 // findStop dates the standstill in which the member was lost: by the first owner that hung in it, or else by
 // the member's own last poll.
 func (l *loss) findStop(p diagnose.PartitionProgress, committed int64) stop {
-	moved, exact := l.history.findLastProgress(p, l.droppedBy)
+	moved, exact := l.history.commits.FindLastProgress(p, l.droppedBy)
 	waiting := moved
 	if !p.Oldest.IsZero() && p.Oldest.Before(l.droppedBy) && !p.Misdated && (!exact || p.Oldest.Sub(moved) > firstCommitDelay) {
 		waiting = p.Oldest
@@ -80,20 +82,20 @@ func (l *loss) findStop(p diagnose.PartitionProgress, committed int64) stop {
 		}
 	}
 	h := l.history.group.History
-	if len(h.Records) == 0 {
+	if !l.history.hasRecords() {
 		return stop{at: l.polledAt()}
 	}
 	deadFor := l.sessionTimeout() + firstCommitDelay // a dead process stays a member for its session timeout
-	if waiting.Before(facts.Earliest(h.CompleteFrom, h.Records[0].At.Add(-deadFor))) {
+	if waiting.Before(facts.Earliest(h.CompleteFrom, l.history.firstRecordAt().Add(-deadFor))) {
 		return stop{at: waiting, unseen: true}
 	}
-	tenures := listTenures(h.Records, p.TopicPartition, l.droppedBy)
+	tenures := l.history.membership.ListTenures(p.TopicPartition, l.droppedBy)
 	if moved.After(h.CompleteFrom) { // whoever committed before the first record stayed until then
-		tenures = slices.Insert(tenures, 0, tenure{from: h.CompleteFrom, until: h.Records[0].At})
+		tenures = slices.Insert(tenures, 0, timeline.Tenure{From: h.CompleteFrom, Until: l.history.firstRecordAt()})
 	}
 	for _, t := range tenures {
-		if since := facts.Latest(waiting, t.from); t.owner != l.member.ID && t.until.Sub(since) > deadFor {
-			return stop{at: facts.Earliest(since, l.polledAt()), midway: moved.Sub(t.from) > firstCommitDelay}
+		if since := facts.Latest(waiting, t.From); t.Owner != l.member.ID && t.Until.Sub(since) > deadFor {
+			return stop{at: facts.Earliest(since, l.polledAt()), midway: moved.Sub(t.From) > firstCommitDelay}
 		}
 	}
 	return stop{at: l.polledAt()}
@@ -105,54 +107,6 @@ func (l *loss) inheritedHang() bool {
 		committed, known := l.history.findOffsetAt(p, l.droppedBy)
 		return known && l.heldPartition(p.TopicPartition) && l.findStop(p, committed).midway
 	})
-}
-
-// findLastProgress returns when a partition's offset last moved before a moment; at the latest, unless it is exact. A new
-// owner's single record is no progress: with auto-commit, librdkafka commits what it has handed to the application.
-func (s *groupHistory) findLastProgress(p diagnose.PartitionProgress, before time.Time) (at time.Time, exact bool) {
-	commits, last := s.group.History.Commits, -1
-	for i, c := range slices.Backward(commits) {
-		if c.TopicPartition != p.TopicPartition || !c.At.Before(before) {
-			continue
-		}
-		if last >= 0 && c.Offset != commits[last].Offset && (commits[last].Offset != c.Offset+1 || s.owners[i] == s.owners[last]) {
-			exact = true
-			break
-		}
-		at, last = c.At, i
-	}
-	if !p.Still.IsZero() && (last < 0 || p.Still.Before(at)) { // it is dated by all commits, of which the history has a selection
-		return p.Still, !p.StillLonger
-	}
-	return at, exact
-}
-
-// tenure is the time for which one member held a partition. Its owner is a member id, where that is known.
-type tenure struct {
-	owner       string
-	from, until time.Time
-}
-
-// listTenures returns those of a partition up to a moment, oldest first.
-func listTenures(records []diagnose.GroupRecord, p diagnose.TopicPartition, until time.Time) []tenure {
-	var out []tenure
-	current := ""
-	for _, r := range records {
-		owner := ""
-		if i := slices.IndexFunc(r.Members, func(m diagnose.RecordMember) bool { return slices.Contains(m.Partitions, p) }); i >= 0 {
-			owner = r.Members[i].ID
-		}
-		if owner == current || !r.At.Before(until) {
-			continue
-		}
-		if current != "" {
-			out[len(out)-1].until = r.At
-		}
-		if current = owner; owner != "" {
-			out = append(out, tenure{owner, r.At, until})
-		}
-	}
-	return out
 }
 
 // estimatedEnd is where a log ended at some moment, give or take a margin, and how fast it usually grows.
@@ -182,10 +136,6 @@ func (s *groupHistory) findOffsetAt(p diagnose.PartitionProgress, at time.Time) 
 	if p.Committed >= 0 && !p.Still.IsZero() && p.Still.Before(at) {
 		return p.Committed, true
 	}
-	for _, c := range s.group.History.Commits {
-		if c.TopicPartition == p.TopicPartition && c.At.Before(at) {
-			offset, known = c.Offset, true
-		}
-	}
-	return offset, known
+	last, known := history.FindCommit(s.group, p.TopicPartition, at.Add(-time.Nanosecond))
+	return max(0, last.Offset), known
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
@@ -75,10 +76,14 @@ type lagTrend struct {
 	figure string
 }
 
+func newLagTrend(trend timeline.Trend) lagTrend {
+	return lagTrend{trend, trend.Last.Total, say.Count(trend.Last.Total)}
+}
+
 // measureLagTrend sums up the lag samples of the window, and reports whether the last one is recent.
 func (f *Membership) measureLagTrend(g *diagnose.Group) (lagTrend, bool) {
 	trend, isRecent := timeline.MeasureTrend(g, f.From(), f.At())
-	t := lagTrend{trend, trend.Last.Total, say.Count(trend.Last.Total)}
+	t := newLagTrend(trend)
 	if g.Progress.Usable() && len(g.Progress.Partitions) > 0 {
 		t.total, _ = timeline.Of(f, g).CountLag()
 		t.figure, _ = health.FormatLag(timeline.Of(f, g))
@@ -103,7 +108,7 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: "the lag is not known"}
 	case stalled.State == diagnose.Unwell && 2*stalled.Records > t.Last.Total && t.Last.CommittedTotal > t.First.CommittedTotal:
 		return diagnose.Excluded("most of its lag is on partitions that have stopped rather than slowed")
-	case fallsBehind && len(st.Members) > 0 && facts.Consuming(st.State) && !lately.Changed:
+	case fallsBehind && len(st.Members) > 0 && groupstate.Of(st).IsConsuming() && !lately.Changed:
 		shift := timeline.FindShift(g)
 		o := buildLagOutcome(f, g, t, lately, shift)
 		o.Headline, o.Past, o.Urgency = say.Upper(h.Subject)+" is falling behind: its consumers are too slow", say.Upper(h.Subject)+" fell behind", behind.Urgency
@@ -141,7 +146,7 @@ func judgeLag(f *Membership, g *diagnose.Group) diagnose.Outcome {
 	if t.Span < timeline.ShortestTrend && t.Climb < limit {
 		return diagnose.Outcome{Answer: diagnose.Unknown, Blind: []diagnose.Need{diagnose.NeedLag}, Because: fmt.Sprintf("lag was seen for %s only: whether it keeps growing is not known", say.Span(t.Span))}
 	}
-	if !facts.Consuming(st.State) {
+	if !groupstate.Of(st).IsConsuming() {
 		return diagnose.Excluded("the group is %s: membership, not throughput", st.State)
 	}
 	// An average over the window makes a stop look like slowness, and without its commits nothing else would tell.

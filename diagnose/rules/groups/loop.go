@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // A cause that leaves the process alive can evict it again, or whoever inherits its records.
@@ -81,7 +82,7 @@ func (l *loss) passesOnTo(next diagnose.RecordMember, stopped, by time.Time) boo
 	}
 	handedOver := l.droppedBy
 	if l.record >= 0 {
-		handedOver = l.history.group.History.Records[l.record].At
+		handedOver = l.dropRecord().At()
 	}
 	isBack := l.rejoin != nil && l.rejoin.at.Before(by)
 	return slices.ContainsFunc(next.Partitions, l.heldPartition) && (isBack || stopped.Sub(handedOver) <= firstCommitDelay)
@@ -102,7 +103,7 @@ func (l *loss) passesOnToStall(stall diagnose.Sign) bool {
 	}
 	var owner diagnose.RecordMember
 	if all := l.history.listings; len(all) > 0 {
-		for _, m := range all[len(all)-1].members {
+		for _, m := range all[len(all)-1].Members {
 			if slices.Contains(m.Partitions, stall.Partition) {
 				owner = m
 			}
@@ -117,10 +118,9 @@ func (l *loss) mayBeSpareInDeploy() bool {
 	if !l.mayBeCausedBy(diagnose.RollingDeploy) || l.sentNoHeartbeat() && l.keepsRejoining() {
 		return false
 	}
-	for _, r := range slices.Backward(l.history.group.History.Records) { // l.m keeps the partitions that it had earlier
-		if i := slices.IndexFunc(r.Members, func(m diagnose.RecordMember) bool { return m.ID == l.member.ID }); i >= 0 {
-			return len(r.Members[i].Partitions) == 0
-		}
+	// l.member keeps the partitions that it had earlier.
+	if last, found := l.history.membership.FindLastRecorded(l.member.ID); found {
+		return len(last.Partitions) == 0
 	}
 	return len(l.member.Partitions) == 0
 }
@@ -253,8 +253,8 @@ func (p loop) expectsNextEviction() bool {
 	l := p.lastLoss()
 	stall, stalled := l.history.facts.HealthOf(facts.OfGroup(l.history.group.ID)).Sign(diagnose.SignStalled)
 	began, takes := facts.Latest(l.droppedBy, stall.Since), l.droppedBy.Sub(l.lastActive())
-	if n := len(l.history.group.History.Records); n > 0 {
-		began = facts.Latest(began, l.history.group.History.Records[n-1].At)
+	if last, found := history.LastRecord(l.history.group); found {
+		began = facts.Latest(began, last.At)
 	}
 	if p.cause.byBatch {
 		takes = cmp.Or(l.pollLimit(), defaultPollLimit) + l.sessionTimeout()
@@ -282,17 +282,7 @@ func (p loop) rewoundAtReturn() bool {
 
 // rewoundPastLoss says that a later commit lies below the offset at which the member was lost, as after a reset.
 func (l *loss) rewoundPastLoss() bool {
-	left := map[diagnose.TopicPartition]int64{}
-	for _, c := range l.history.group.History.Commits {
-		if !c.At.After(l.droppedAfter) {
-			left[c.TopicPartition] = c.Offset
-		} else if c.Offset < left[c.TopicPartition] {
-			return true
-		}
-	}
-	return slices.ContainsFunc(l.history.group.Progress.Partitions, func(p diagnose.PartitionProgress) bool {
-		return p.Jump.At.After(l.droppedAfter) && p.Jump.To < left[p.TopicPartition]
-	})
+	return timeline.Of(l.history.facts, l.history.group).WasRewoundPast(l.droppedAfter)
 }
 
 // restartsBatch reports whether the same slow batch stops its next owner too: that one was evicted as well, or
@@ -323,8 +313,8 @@ func (p loop) findNextOwner() (owner nextOwner, found bool) {
 	stall, stalled := s.findSign(diagnose.SignStalled)
 	again := slices.DeleteFunc(slices.Clone(s.group.Progress.Partitions), func(x diagnose.PartitionProgress) bool { return !stalled || x.TopicPartition != stall.Partition })
 	for _, x := range slices.Concat(p.stuck, again) {
-		if m, listed := s.listings[len(s.listings)-1].members[x.Owner]; listed && (!found || owner.isNew) {
-			joined := s.listings[slices.IndexFunc(s.listings, func(l listing) bool { return l.has(x.Owner) })].from
+		if m, listed := s.listings[len(s.listings)-1].Find(x.Owner); listed && (!found || owner.isNew) {
+			joined := s.listings[slices.IndexFunc(s.listings, func(l listing) bool { return l.Has(x.Owner) })].From
 			owner, found = nextOwner{m, joined, s.facts.At().Sub(joined) < firstCommitDelay}, true
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // exportedFacts is what follows from one group's exported series.
@@ -48,11 +49,8 @@ func (x *exportedFacts) samplesInWindow(in []diagnose.Sample) []diagnose.Sample 
 
 // measureLagTrend is the trend of the exporter's lag series.
 func (x *exportedFacts) measureLagTrend() (lagTrend, bool) {
-	var g diagnose.Group
-	for _, s := range x.group.Lag {
-		g.Lag = append(g.Lag, diagnose.LagPoint{At: s.T, Total: int64(s.V)})
-	}
-	return x.facts.measureLagTrend(&g)
+	trend, isRecent := timeline.MeasureSeriesTrend(x.group.Lag, x.facts.From(), x.facts.At())
+	return newLagTrend(trend), isRecent
 }
 
 // memberCount is an exporter's count of a group's members over the window.
@@ -90,7 +88,7 @@ func (x *exportedFacts) countMembers() memberCount {
 // findUnstableState returns a state of the window in which the group didn't consume, empty if there was none.
 func (x *exportedFacts) findUnstableState() string {
 	for _, s := range x.group.States {
-		if !s.Until.Before(x.facts.From()) && !s.From.After(x.facts.At()) && !facts.Consuming(s.State) {
+		if !s.Until.Before(x.facts.From()) && !s.From.After(x.facts.At()) && !groupstate.State(s.State).IsConsuming() {
 			return s.State
 		}
 	}
@@ -233,8 +231,8 @@ func (f *Membership) checkStabilitySince(g *diagnose.Group, from time.Time) stab
 		}
 	}
 	for i, x := range s.listings {
-		if x.from.After(from) && len(s.newMembers[i]) > 0 && (i > 0 || x.record >= 0) {
-			return changed(facts.Cite(x.path, say.Plural(len(s.newMembers[i]), "member", "members")+" more at "+say.Clock(x.from), x.reading))
+		if x.From.After(from) && len(s.newMembers[i]) > 0 && (i > 0 || x.Record >= 0) {
+			return changed(facts.Cite(x.Path, say.Plural(len(s.newMembers[i]), "member", "members")+" more at "+say.Clock(x.From), x.Reading))
 		}
 	}
 	switch {
@@ -242,8 +240,8 @@ func (f *Membership) checkStabilitySince(g *diagnose.Group, from time.Time) stab
 		return stability{Known: true, By: facts.Cite("watcher.since", "no consumer has left since "+say.Clock(from), w.Reading)}
 	case g.History.Usable() && g.History.Baseline:
 		return stability{Known: true, By: facts.Cite(diagnose.PathOfGroup(g.ID, "history"), "no member joined or left in the last "+say.Ago(f.At().Sub(from)), g.History.Reading)}
-	case len(s.listings) > 0 && !s.listings[0].from.After(from):
-		return stability{Known: true, By: facts.Cite(s.listings[0].path, "the same members since "+say.Clock(from), s.listings[0].reading)}
+	case len(s.listings) > 0 && !s.listings[0].From.After(from):
+		return stability{Known: true, By: facts.Cite(s.listings[0].Path, "the same members since "+say.Clock(from), s.listings[0].Reading)}
 	default:
 		return stability{How: "whether members came or went is not visible"}
 	}

@@ -9,10 +9,8 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
-
-// StateDead is what DescribeGroups says of a group that its coordinator doesn't hold.
-const StateDead = "Dead"
 
 // IsUnlisted reports whether the group was there, and no broker lists it now.
 func IsUnlisted(g *diagnose.Group) bool {
@@ -23,7 +21,7 @@ func IsUnlisted(g *diagnose.Group) bool {
 // State returns the group as it is now. One that is no longer listed is Dead, and has no members.
 func State(g *diagnose.Group) (_ diagnose.GroupSnapshot, described bool) {
 	if IsUnlisted(g) {
-		return diagnose.GroupSnapshot{At: g.AsOf, Until: g.AsOf, State: StateDead}, true
+		return diagnose.GroupSnapshot{At: g.AsOf, Until: g.AsOf, State: string(groupstate.Dead)}, true
 	}
 	return LastSnapshot(g)
 }
@@ -127,19 +125,6 @@ func FindJoin(g *diagnose.Group, id string) (at time.Time, isExact bool) {
 	return time.Time{}, false
 }
 
-// ListDeparted returns the members that have gone, in that order, each as its last record has it.
-func ListDeparted(g *diagnose.Group) (gone []diagnose.RecordMember) {
-	records := g.History.Records
-	for i := 1; i < len(records); i++ {
-		for _, m := range records[i-1].Members {
-			if !slices.ContainsFunc(records[i].Members, func(x diagnose.RecordMember) bool { return x.ID == m.ID }) {
-				gone = append(gone, m)
-			}
-		}
-	}
-	return gone
-}
-
 // HadMembersAfter reports whether a record from after a moment lists a member.
 func HadMembersAfter(g *diagnose.Group, at time.Time) bool {
 	return slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool { return r.At.After(at) && len(r.Members) > 0 })
@@ -162,6 +147,60 @@ func HasRebalanced(g *diagnose.Group) bool { return len(g.History.Records) > 1 }
 func HasUsedAssignor(g *diagnose.Group, name string) bool {
 	return slices.ContainsFunc(g.Snapshots, func(s diagnose.GroupSnapshot) bool { return s.Assignor == name }) ||
 		slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool { return r.Assignor == name })
+}
+
+// LastAssignor returns the assignor of the newest snapshot that names one, or else that of the newest record.
+func LastAssignor(g *diagnose.Group) string {
+	for _, snapshot := range slices.Backward(g.Snapshots) {
+		if snapshot.Assignor != "" {
+			return snapshot.Assignor
+		}
+	}
+
+	if record, found := LastRecord(g); found && g.History.Usable() {
+		return record.Assignor
+	}
+	return ""
+}
+
+// HasLed reports whether any record names a member as the group's leader.
+func HasLed(g *diagnose.Group, id string) bool {
+	return slices.ContainsFunc(g.History.Records, func(r diagnose.GroupRecord) bool { return r.Leader == id })
+}
+
+// FindLeader returns the leader in the last record up to a moment that names one. It leaves out the record at an
+// index, unless that is -1.
+func FindLeader(g *diagnose.Group, at time.Time, except int) (id string, found bool) {
+	for i, record := range slices.Backward(g.History.Records) {
+		if i != except && !record.At.After(at) && record.Leader != "" {
+			return record.Leader, g.History.Usable()
+		}
+	}
+	return "", false
+}
+
+// ListGenerations returns the last record with members of each generation in a window, and the one before the
+// window. A KIP-848 group writes several records an epoch.
+func ListGenerations(g *diagnose.Group, from, to time.Time) (generations []diagnose.GroupRecord) {
+	if !g.History.Usable() {
+		return nil
+	}
+
+	for _, record := range g.History.Records {
+		if len(record.Members) == 0 || record.At.After(to) {
+			continue
+		}
+
+		n := len(generations)
+		isSameGeneration := n > 0 && generations[n-1].Generation == record.Generation
+		isLaterBaseline := n == 1 && record.At.Before(from)
+		if isSameGeneration || isLaterBaseline {
+			generations = generations[:n-1]
+		}
+		generations = append(generations, record)
+	}
+
+	return generations
 }
 
 // FindAssignment returns when a partition got its owner, zero if that is unknown. Each rebalance of a classic group
@@ -271,18 +310,4 @@ func FindLag(g *diagnose.Group, at time.Time) diagnose.LagPoint {
 		found = p
 	}
 	return found
-}
-
-// WasScaledIn reports whether the member that went last had joined after all that are left. A deploy leaves newer ones behind.
-func WasScaledIn(g *diagnose.Group) bool {
-	gone := ListDeparted(g)
-	last, _ := LastRecord(g)
-	if len(gone) == 0 || len(last.Members) == 0 {
-		return false
-	}
-	came, _ := FindJoin(g, gone[len(gone)-1].ID)
-	return !slices.ContainsFunc(last.Members, func(m diagnose.RecordMember) bool {
-		joined, _ := FindJoin(g, m.ID)
-		return !joined.Before(came)
-	})
 }
