@@ -10,6 +10,7 @@ var clientUnreachable = lossCause{
 		Corroboration: []string{"the old member id was used after the eviction"},
 		Source:        "measured: from the broker a silent network and a stalled process look the same; time-between-poll-max is at most 1.1 s in the first and as long as the stall (10.0 to 20.0 s) in the second",
 	},
+	timer:   sessionTimer,
 	returns: true, recurs: true, defaultReason: "a silent network looks the same from the broker",
 	cause:         says("its network", "their network", "failed"),
 	describeCheck: describeSilenceCheck,

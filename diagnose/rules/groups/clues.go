@@ -3,30 +3,13 @@ package groups
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules/text"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
 
 // A member can be lost in a dozen ways, and most of them look alike from the broker.
 // This table tells them apart. A row is one observation about one loss, with what it
 // says of the classes; the rows have no order. To see why a verdict is what it is, read
 // the rows that matched (`kafka-oncall replay -v`). To change it, change a row.
-
-// clue is one observation about a lost member.
-type clue struct {
-	// says is the observation in words. A name in braces stands for a number of the loss,
-	// always in brackets, which are left out where it is not known.
-	says string
-	seen func(l *loss) bool
-	// excludes: these classes never cause this.
-	excludes []diagnose.Class
-	// only: no other class causes this, so it proves them.
-	only []diagnose.Class
-	// fits: these classes cause this, and others may too.
-	fits []diagnose.Class
-	// doubts: these are no more than possible, whatever else fits them.
-	doubts []diagnose.Class
-	// opens: these rare classes become possible; without such a clue they are excluded.
-	opens []diagnose.Class
-}
 
 var clueTable = [...]clue{
 	// It left, or it did not.
@@ -74,18 +57,22 @@ var clueTable = [...]clue{
 		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.RollingDeploy},
 	},
 	{
-		says: "it used its old member id again, which a client that leaves forgets", seen: func(l *loss) bool { return l.usedOldID() && l.history.isClassic() },
-		excludes: []diagnose.Class{diagnose.PollInterval},
+		says: "it used its old member id again, which a client that leaves forgets", seen: (*loss).usedIDThatLeavingForgets,
+		assumes: forgetsItsID, unlikely: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
 		says: "it came back as a new process: its old member id wasn't used again", seen: func(l *loss) bool {
 			return l.rejoin != nil && l.oldIDUse.answer == diagnose.No && !l.mayHaveLeftAtPollLimit()
 		},
-		excludes: []diagnose.Class{diagnose.ClientUnreachable}, fits: []diagnose.Class{diagnose.ProcessGone}, doubts: []diagnose.Class{diagnose.SessionTimeout},
+		assumes: triesItsOldID, unlikely: []diagnose.Class{diagnose.ClientUnreachable}, fits: []diagnose.Class{diagnose.ProcessGone}, doubts: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
 		says: "it came back with its old member id, so it's the same process", seen: func(l *loss) bool { return l.rejoin != nil && l.rejoin.sameID },
-		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.RollingDeploy}, fits: []diagnose.Class{diagnose.SessionTimeout},
+		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.RollingDeploy},
+	},
+	{
+		says: "it came back with its old member id after that was rejected, so the coordinator had dropped it", seen: (*loss).wasFencedAndReturned,
+		assumes: leavesAtPollTimeout, fits: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
 		says: "its client joined again just as its session ran out, as a running one does when a late heartbeat is rejected", seen: (*loss).rejoinedOnExpiry,
@@ -96,8 +83,10 @@ var clueTable = [...]clue{
 		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable}, fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it has stayed away for longer than a pause takes ({away})", seen: func(l *loss) bool { return l.isLongGone() && !l.usedOldID() && !l.mayHaveBeenClosed() },
-		fits: []diagnose.Class{diagnose.ProcessGone}, doubts: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable},
+		says: "it has stayed away for longer than a pause takes ({away})", seen: func(l *loss) bool {
+			return l.isLongGone() && !l.usedOldID() && !l.mayHaveBeenClosed() && !l.handlerBlocksHeartbeats()
+		},
+		assumes: heartbeatsHaveTheirThread, fits: []diagnose.Class{diagnose.ProcessGone}, doubts: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
 	{
 		says: "its max.poll.interval.ms ({limit}) may have run out, and a consumer stays away until its batch ends", seen: func(l *loss) bool { return l.isLongGone() && l.mayStillBeInBatch() && l.pod.ended != diagnose.Yes },
@@ -129,7 +118,11 @@ var clueTable = [...]clue{
 	},
 	{
 		says: "its pod ended ({pod})", seen: func(l *loss) bool { return l.pod.ended == diagnose.Yes && !l.usedOldID() },
-		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.PollInterval, diagnose.PollIntervalStatic}, fits: []diagnose.Class{diagnose.ProcessGone},
+		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable}, fits: []diagnose.Class{diagnose.ProcessGone},
+	},
+	{
+		says: "its pod ended ({pod}), and no log tells of a poll timeout before that", seen: func(l *loss) bool { return l.pod.ended == diagnose.Yes && !l.usedOldID() && !l.logsPollLimit() },
+		excludes: pollTimeouts,
 	},
 	{
 		says: "its pod ran on ({pod})", seen: func(l *loss) bool { return l.pod.ended == diagnose.No },
@@ -139,7 +132,11 @@ var clueTable = [...]clue{
 	// How long it had been silent, against its timeouts.
 	{
 		says: "it had committed within session.timeout.ms ({session})", seen: (*loss).leftRightAfterCommit,
-		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.PollIntervalStatic, diagnose.SickLeader},
+		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.SickLeader},
+	},
+	{
+		says: "its session ({session}) can't have run out so soon after its last commit or rebalance", seen: (*loss).wentWithinSession,
+		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.PollIntervalStatic},
 	},
 	{
 		says: "it went right after a commit ({silence}), and so does a member that somebody removes", seen: func(l *loss) bool { return l.leftRightAfterCommit() && l.oldIDUse.answer != diagnose.No },
@@ -155,7 +152,23 @@ var clueTable = [...]clue{
 	},
 	{
 		says: "it had committed within max.poll.interval.ms ({limit})", seen: func(l *loss) bool { return l.tooSoonForPollLimit() && !l.lacksPollLimit() },
-		excludes: []diagnose.Class{diagnose.PollInterval},
+		assumes: commitsBetweenPolls, unlikely: []diagnose.Class{diagnose.PollInterval},
+	},
+	{
+		says: "it had been a member for less than its max.poll.interval.ms ({limit})", seen: (*loss).wasYoungerThanPollLimit,
+		excludes: pollTimeouts,
+	},
+	{
+		says: "it had read new records within max.poll.interval.ms ({limit})", seen: (*loss).fetchedWithinPollLimit,
+		excludes: pollTimeouts,
+	},
+	{
+		says: "it worked on old records for a whole max.poll.interval.ms ({limit}), at a pace too slow for a full batch", seen: (*loss).mayHaveCommittedInBatch,
+		doubts: []diagnose.Class{diagnose.RollingDeploy},
+	},
+	{
+		says: "it went just as max.poll.interval.ms ({limit}) ran out, counted from when it got its records", seen: (*loss).ranOutWhileCommitting,
+		fits: pollTimeouts, doubts: append([]diagnose.Class{diagnose.RollingDeploy, diagnose.RemovedByAdmin}, noHeartbeats...),
 	},
 	{
 		says: "it was silent for its session timeout ({silence}), and its max.poll.interval.ms hadn't run out", seen: func(l *loss) bool {
@@ -192,9 +205,9 @@ var clueTable = [...]clue{
 	},
 	{
 		says: "its last commit was too recent ({silence}) for max.poll.interval.ms and session timeout together", seen: func(l *loss) bool {
-			return l.silence.known && l.rebalanceTimeout() > 0 && l.sessionTimeout() > 0 && l.silence.longest < l.pollLimitPlusSession() && !l.mayHaveCommittedInBatch()
+			return l.isStatic() && l.silence.known && l.rebalanceTimeout() > 0 && l.sessionTimeout() > 0 && l.silence.longest < l.pollLimitPlusSession() && !l.mayHaveCommittedInBatch()
 		},
-		excludes: []diagnose.Class{diagnose.PollIntervalStatic},
+		assumes: commitsBetweenPolls, unlikely: []diagnose.Class{diagnose.PollIntervalStatic},
 	},
 	{
 		says: "it's a static member, and those don't leave at their max.poll.interval.ms", seen: (*loss).isStatic,
@@ -278,6 +291,10 @@ var clueTable = [...]clue{
 		excludes: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
+		says: "it had finished joining, never committed, and was out one session timeout later ({joined})", seen: (*loss).expiredAfterSync,
+		fits: []diagnose.Class{diagnose.SessionTimeout},
+	},
+	{
 		says: "it had only just joined, and no commit of it was seen", seen: (*loss).mayHaveJustJoined,
 		opens: []diagnose.Class{diagnose.JoinSyncRace},
 	},
@@ -308,14 +325,22 @@ var clueTable = [...]clue{
 		fits: []diagnose.Class{diagnose.RebalanceTimeout}, doubts: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
-		says: "it committed less than its rebalance timeout ({limit}) before it was evicted, so nobody had waited for it", seen: func(l *loss) bool {
-			return l.history.isClassic() && !l.blockedRebalance() && !l.commitsShowBlockedRebalance() && !l.workedThroughRebalance() && l.committedWithinRebalanceTimeout()
+		says: "it committed less than its rebalance timeout ({limit}) before it was evicted", seen: func(l *loss) bool {
+			return l.history.isClassic() && !l.blockedRebalance() && !l.commitsShowBlockedRebalance() && !l.workedThroughRebalance() && !l.wentAtRebalanceDeadline() && l.committedWithinRebalanceTimeout()
 		},
-		excludes: []diagnose.Class{diagnose.RebalanceTimeout},
+		assumes: commitsBetweenPolls, unlikely: []diagnose.Class{diagnose.RebalanceTimeout},
+	},
+	{
+		says: "a rebalance had waited for it for its rebalance timeout ({limit}), and its session ({session}) was still running", seen: func(l *loss) bool { return l.wentAtRebalanceDeadline() && l.wentWithinSession() && !l.sentLeave() },
+		fits: []diagnose.Class{diagnose.RebalanceTimeout}, doubts: []diagnose.Class{diagnose.RollingDeploy},
 	},
 	{
 		says: "the rebalance took less than its rebalance timeout ({limit})", seen: func(l *loss) bool { return l.rebalanceWasShort() && !l.workedThroughRebalance() },
 		excludes: []diagnose.Class{diagnose.RebalanceTimeout},
+	},
+	{
+		says: "no rebalance was seen waiting for it", seen: (*loss).wentWithoutWait,
+		assumes: waitsForLong, unlikely: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
 		says: "it still held partitions one rebalance timeout ({limit}) after it was asked to give them up", seen: (*loss).missedRevokeDeadline,
@@ -334,6 +359,10 @@ var clueTable = [...]clue{
 		fits: []diagnose.Class{diagnose.SickLeader}, doubts: append([]diagnose.Class{diagnose.PollInterval, diagnose.RebalanceTimeout, diagnose.ProcessReplaced}, noHeartbeats...),
 	},
 
+	{
+		says: "it never got an assignment, like others: their rebalances never ended", seen: (*loss).wasLostInEndlessRebalance,
+		fits: []diagnose.Class{diagnose.SickLeader}, doubts: append([]diagnose.Class{diagnose.PollInterval, diagnose.RebalanceTimeout, diagnose.ProcessReplaced}, noHeartbeats...),
+	},
 	{
 		says: "a rebalance before it was evicted never ended", seen: func(l *loss) bool {
 			return l.skippedGeneration() && (!l.history.compareRecords(l.record).hasNewMember || l.wasGroupLeader() && !l.blockedRebalance()) && !l.sentLeave()
@@ -367,22 +396,27 @@ var clueTable = [...]clue{
 		opens: []diagnose.Class{diagnose.GroupMetadataLost},
 	},
 
+	{
+		says: "its own log names a coordinator that didn't answer, and the group has another one now", seen: (*loss).logsFormerCoordinator,
+		only: []diagnose.Class{diagnose.CoordinatorTrouble},
+	},
+
 	// What a log says in so many words.
 	{
 		says: "the broker's log says that an admin removed it", seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogAdminRemoved) },
-		only: []diagnose.Class{diagnose.RemovedByAdmin},
+		isStatement: true, only: []diagnose.Class{diagnose.RemovedByAdmin},
 	},
 	{
 		says: "a log says that its max.poll.interval.ms ran out", seen: (*loss).logsPollLimit,
-		only: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
+		isStatement: true, only: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
 	},
 	{
 		says: "the broker's log says that it never finished joining", seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogPendingSync, diagnose.LogPendingMember) },
-		only: []diagnose.Class{diagnose.JoinSyncRace},
+		isStatement: true, only: []diagnose.Class{diagnose.JoinSyncRace},
 	},
 	{
 		says: "the broker's log says that it hadn't rejoined in time", seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogNotJoined, diagnose.LogRevokeSlow) },
-		only: []diagnose.Class{diagnose.RebalanceTimeout},
+		isStatement: true, only: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
 		says: "a log says that it closed", seen: (*loss).logsClose,
@@ -392,12 +426,20 @@ var clueTable = [...]clue{
 		says: "the broker's log says that its session ran out", seen: func(l *loss) bool {
 			return l.history.isClassic() && l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired)
 		},
-		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.RollingDeploy, diagnose.RemovedByAdmin, diagnose.JoinSyncRace},
+		excludes: []diagnose.Class{diagnose.RollingDeploy, diagnose.RemovedByAdmin},
+	},
+	{
+		says: "a log says that its session ran out, and its library ({library}) leaves at a poll timeout", seen: func(l *loss) bool { return l.logsExpiry() && l.reactionToLatePoll() == clientlib.PollTimerLeaves },
+		excludes: []diagnose.Class{diagnose.PollInterval},
+	},
+	{
+		says: "a log says that its session ran out", seen: func(l *loss) bool { return l.logsExpiry() && l.history.isClassic() },
+		assumes: leavesAtPollTimeout, unlikely: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
 		says: "its own log says that its session timed out", seen: (*loss).logsOnlySessionTimeout,
 		excludes: []diagnose.Class{
-			diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.JoinSyncRace, diagnose.RebalanceTimeout, diagnose.SickLeader,
+			diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.JoinSyncRace, diagnose.RebalanceTimeout,
 			diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.RollingDeploy, diagnose.RemovedByAdmin,
 		},
 		fits: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable},
@@ -414,7 +456,13 @@ var clueTable = [...]clue{
 	// What the lines of a log say together, where there is nothing else.
 	{
 		says: "a log says that its heartbeats didn't arrive", seen: (*loss).logsSilence,
-		excludes: []diagnose.Class{diagnose.PollInterval}, fits: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable},
+		fits: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable},
+	},
+	{
+		says: "its own log says that its session timed out, and tells of no poll timeout", seen: func(l *loss) bool {
+			return l.isFromLogOnly() && l.hasLogLine(diagnose.LogSessionTimedOut) && !l.logsPollLimit()
+		},
+		excludes: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
 		says: "the coordinator didn't know it any more, and that doesn't say why", seen: func(l *loss) bool {
@@ -423,12 +471,16 @@ var clueTable = [...]clue{
 		opens: []diagnose.Class{diagnose.JoinSyncRace, diagnose.RemovedByAdmin, diagnose.GroupMetadataLost},
 	},
 	{
-		says: "its own log goes on after that, so its process lived", seen: (*loss).hasClientLog,
+		says: "its own log goes on after that, so its process lived", seen: (*loss).logShowsProcessLived,
 		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced},
 	},
 	{
-		says: "its SyncGroup was rejected, so it was lost while it joined", seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogSyncUnknown) },
+		says: "its SyncGroup was rejected, so it was lost while it joined", seen: func(l *loss) bool { return l.logsLateSync() && !l.sawLeaderStall() },
 		fits: []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
+		says: "its SyncGroup was rejected, and the group had waited for its assignment", seen: func(l *loss) bool { return l.logsLateSync() && l.sawLeaderStall() },
+		isStatement: true, only: []diagnose.Class{diagnose.SickLeader},
 	},
 	{
 		says: "a member gave up waiting for the assignment, which the group's leader hands out", seen: func(l *loss) bool { return l.hasLogLine(diagnose.LogLeaderDisconnect) },

@@ -15,26 +15,54 @@ import (
 // its old one then expires a session timeout after the coordinator has loaded the group. Neither its silence nor its
 // successor says anything about the consumer.
 
-// findCoordinatorOutage finds an outage that lasted long enough to end the member's session, and that it didn't get through.
+// findCoordinatorOutage finds an outage that cut the member off for long enough to end its session.
 func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
-	g, session := l.history.group, cmp.Or(l.sessionTimeout(), defaultSession)
-	for _, o := range timeline.Of(l.history.facts.Facts, g).ListOutages() {
-		wentWithIt := l.droppedBy.After(o.From.Add(session/2)) && l.droppedAfter.Before(o.To.Add(session+groupLoadTime))
-		if o.Of == diagnose.OutageOfLeader || o.To.Sub(o.From) < session*2/3 || !wentWithIt || !l.fellSilentWith(o) {
+	group := l.history.group
+
+	for _, outage := range timeline.Of(l.history.facts.Facts, group).ListOutages() {
+		if outage.Of == diagnose.OutageOfLeader || !l.wentWith(outage) {
 			continue
 		}
-		why := fmt.Sprintf("%s didn't answer from %s to %s", nameAbsentee(o), say.Clock(o.From), say.Clock(o.To))
-		cite := facts.Cite(diagnose.PathOfGroup(g.ID, "outages"), why, l.history.facts.Evidence.Watcher.Reading)
-		return coordinatorView{healthy: diagnose.No, sure: true, kind: coordAway, why: why, cite: cite, outage: o}, true
+
+		why := fmt.Sprintf("%s didn't answer from %s to %s", nameAbsentee(outage), say.Clock(outage.From), say.Clock(outage.To))
+		cite := facts.Cite(diagnose.PathOfGroup(group.ID, "outages"), why, l.history.facts.Evidence.Watcher.Reading)
+
+		return coordinatorView{healthy: diagnose.No, sure: true, kind: coordAway, why: why, cite: cite, outage: outage}, true
 	}
+
 	return coordinatorView{}, false
 }
 
-// fellSilentWith reports whether the member had neither hung before an outage, nor joined or gone on working after it.
-// The commit that had waited for the coordinator may still get through.
-func (l *loss) fellSilentWith(o diagnose.GroupOutage) bool {
+// wentWith reports whether the member fell silent with an outage, and didn't get through it.
+func (l *loss) wentWith(outage diagnose.GroupOutage) bool {
+	// The commit that had waited for the coordinator may still get through.
 	const waitingCommit = 10 * time.Second
-	return !l.hadHungBy(o.From) && l.lastActive().Before(o.To.Add(waitingCommit))
+
+	session := cmp.Or(l.sessionTimeout(), defaultSession)
+	end := l.findEndOfOutage(outage)
+
+	endsSession := end.Sub(outage.From) >= session*2/3
+	wentThen := l.droppedBy.After(outage.From.Add(session/2)) && l.droppedAfter.Before(end.Add(session+groupLoadTime))
+	workedOn := !l.lastActive().Before(end.Add(waitingCommit))
+
+	return endsSession && wentThen && !workedOn && !l.hadHungBy(outage.From)
+}
+
+// findEndOfOutage returns when an outage was over for the member. The bot finds the next coordinator within seconds. A
+// client may wait on its frozen connection for a session timeout or more, and its commits show how long.
+func (l *loss) findEndOfOutage(outage diagnose.GroupOutage) time.Time {
+	commits := l.listCommitTimes(l.member.ID)
+	began := timeline.Span{From: outage.From.Add(-l.history.usualCommit), To: outage.To}
+
+	// Only a pause that ended counts. A member that sent nothing more may as well have been stopped then.
+	for i := 1; i < len(commits); i++ {
+		isUnusual := commits[i].Sub(commits[i-1]) > timeline.UsualPauses*l.history.usualCommit
+		if isUnusual && began.Holds(commits[i-1]) {
+			return facts.Latest(outage.To, commits[i])
+		}
+	}
+
+	return outage.To
 }
 
 // hadHungBy reports whether, by a moment, the member had left records waiting for longer than a pause explains.
@@ -57,7 +85,8 @@ func (l *loss) findEvictor() int32 {
 	if l.wasCutOff() {
 		return l.coordinator.outage.Broker
 	}
-	return l.history.group.Coordinator
+
+	return l.findSilentBroker()
 }
 
 func nameAbsentee(o diagnose.GroupOutage) string {

@@ -154,11 +154,14 @@ func writeCoordinatorHeadline(l *loss, id int32, lost lossScope, groups []string
 	if len(groups) > 1 {
 		whom = "consumers of " + say.Count(len(groups)) + " groups"
 	}
+
+	sessions := say.Fitting(max(len(lost), len(groups)), "its session", "their sessions")
+
 	switch {
 	case l.coordinator.outage.Of == diagnose.OutageOfCluster:
-		return "The cluster's outage cost " + whom + " " + say.Fitting(len(lost), "its session", "their sessions")
+		return "The cluster's outage cost " + whom + " " + sessions
 	case l.wasCutOff():
-		return fmt.Sprintf("The outage of broker %d cost %s %s", id, whom, say.Fitting(len(lost), "its session", "their sessions"))
+		return fmt.Sprintf("The outage of broker %d cost %s %s", id, whom, sessions)
 	}
 	return fmt.Sprintf("Broker %d %sevicted %s", id, did, whom)
 }

@@ -48,6 +48,7 @@ func crashLoopRule() diagnose.Rule {
 			{Name: "host", Unit: diagnose.UnitText, Meaning: "where that ran", Optional: true},
 			{Name: "first_at", Unit: diagnose.UnitTime, Meaning: "when that partition first lost a consumer after its last commit"},
 			{Name: "last", Unit: diagnose.UnitTime, Meaning: "when that was lost"},
+			{Name: "undecided_end", Unit: diagnose.UnitText, Meaning: "yes when their sessions ran out, and nothing shows whether the processes crashed or only blocked", Optional: true},
 			{Name: "skippable", Unit: diagnose.UnitText, Meaning: "yes when the processes died, other partitions moved on, they held no other stuck partition, and no offset of the group is out of range"},
 		},
 	}
@@ -119,13 +120,17 @@ func (s *groupHistory) findCrashesOn(p timeline.Partition) []*loss {
 		since = facts.Latest(since, p.Oldest)
 	}
 	var out []*loss
-	patience, rejoined := min(p.Patience(), timeline.LongestBatch), 0
+	patience := min(p.Patience(), timeline.LongestBatch)
+	rejoined := 0
+	loggedOn := false
 	for _, l := range slices.Concat(s.earlier, s.listDeparted()) {
 		switch {
 		case !l.heldPartition(p.TopicPartition) || !l.droppedBy.After(since) || l.silence.waited == diagnose.No || l.wasReplacedElsewhere():
 		case l.outlivedRecord(since, patience): // the record makes its reader hang, and people restart the next ones sooner
 			patience, out = firstCommitDelay, nil
 		case l.droppedBy.Before(s.facts.From()):
+		case l.logShowsProcessLived():
+			loggedOn = true
 		case l.rejoinedOnExpiry():
 			rejoined++
 		case !l.processSurvived() && !l.heldForPollLimit(p.PartitionProgress) && !slices.ContainsFunc(out, l.stoppedTogetherWith):
@@ -135,7 +140,25 @@ func (s *groupHistory) findCrashesOn(p timeline.Partition) []*loss {
 	if rejoined > len(out) { // most lived with the record before them, and not every return is seen so well
 		return nil
 	}
+
+	// A log is pasted for one consumer, and speaks for those that went alike unless they are known to have died.
+	if loggedOn && countDeaths(out) < minCrashes {
+		return nil
+	}
+
 	return out
+}
+
+// countDeaths counts the members whose processes are known to have ended. Without the coordinator's UNKNOWN_MEMBER_ID
+// counts, an evicted member that rejoins looks like a restarted process.
+func countDeaths(lost []*loss) (deaths int) {
+	for _, l := range lost {
+		if l.oldIDUse.answer == diagnose.No {
+			deaths++
+		}
+	}
+
+	return deaths
 }
 
 // hasOutlivedCrashes reports whether the partition's owner has run for far longer than the restarted ones before it did,
@@ -202,16 +225,15 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 		}
 	}
 	o.Citations = slices.Insert(o.Citations, 1, lost.citeMembers())
-	// Without the coordinator's UNKNOWN_MEMBER_ID counts, an evicted member that rejoins looks like a restarted process.
-	died := len(slices.DeleteFunc(slices.Clone(worst.lost), func(l *loss) bool { return l.oldIDUse.answer != diagnose.No })) >= minCrashes
+	died := countDeaths(worst.lost) >= minCrashes
 	mayHaveFrozen := !died && !slices.ContainsFunc(worst.lost, func(l *loss) bool { return !l.mayHaveOnlyFrozen() })
 	s.writeCrashCard(&o, sites, lost, othersMoved, mayHaveFrozen)
 	if !died {
 		o.Missing = append(o.Missing, "the consumers' logs, which would confirm the crashes")
 		switch {
 		case mayHaveFrozen:
-			o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "a process that freezes for its session timeout goes and comes back alike"}}
-			o.Summary, o.NamesOpen = o.Summary+" I can't tell a crash from a freeze.", true
+			o.Alternatives = []diagnose.Alternative{{Class: diagnose.SessionTimeout, Because: "a process that blocks or freezes for its session timeout goes and comes back alike"}}
+			o.NamesOpen = true
 		case s.countMembers() == 0:
 			o.Alternatives = []diagnose.Alternative{{Class: diagnose.GroupWithoutMembers, Because: "somebody may have stopped them"}}
 			o.Summary, o.NamesOpen = o.Summary+" Less likely: somebody stopped them.", true
@@ -229,6 +251,9 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	v.Time("last", last.droppedBy)
 	v = append(v, diagnose.FactCount("offset", float64(worst.offset())), diagnose.FactText("client", last.member.ClientID),
 		diagnose.FactYes("skippable", died && othersMoved && s.isOnlySuspectRecord(sites)))
+	if mayHaveFrozen {
+		v.Text("undecided_end", "yes")
+	}
 	o.Facts = v
 	return o
 }
@@ -252,26 +277,62 @@ func (c crashSite) sharesCrashesWith(other crashSite) bool {
 func (s *groupHistory) writeCrashCard(o *diagnose.Outcome, sites []crashSite, lost lossScope, othersMoved, mayHaveFrozen bool) {
 	lag, _ := health.FormatLag(timeline.Of(s.facts, s.group))
 	first := slices.MinFunc(lost, func(a, b *loss) int { return a.droppedBy.Compare(b.droppedBy) })
-	crash, crashed, loop := "crash", "crashed", "in a crash loop"
+	times := say.Count(len(lost)) + " times in the last " + say.Ago(s.facts.At().Sub(first.droppedBy))
+
+	words := crashWords
 	if mayHaveFrozen {
-		crash, crashed, loop = "crash or freeze", "crashed or froze", "crashing or freezing again and again"
+		words = crashOrBlockWords
 	}
-	died := "Consumers " + crashed + " " + say.Count(len(lost)) + " times in the last " + say.Ago(s.facts.At().Sub(first.droppedBy))
+
 	if !othersMoved {
-		o.Headline, o.Past = s.title()+": all consumers are "+loop, s.title()+": all consumers were "+loop
-		o.Summary = fmt.Sprintf("%s. Nothing is committed; lag is %s. Either a bad record crashes them, or they can't start.", died, lag)
+		o.Headline = s.title() + ": all consumers " + words.loop
+		o.Past = s.title() + ": all consumers " + words.pastLoop
+		o.Summary = fmt.Sprintf("%s %s. Nothing is committed; lag is %s. %s", words.lost, times, lag, words.reasons)
+
 		return
 	}
+
 	var names []string
-	for _, c := range sites {
-		names = append(names, c.Name())
+	for _, site := range sites {
+		names = append(names, site.Name())
 	}
-	where := say.Some(names, len(names))
-	o.Headline, o.Past = s.title()+": consumers "+crash+" when they read "+where, s.title()+": consumers "+crashed+" when they read "+where
-	o.Summary = fmt.Sprintf("%s, all at offset %s. Most likely one bad record there crashes them. Lag is %s.", died, say.Count(sites[0].offset()), lag)
+
+	where := " when they read " + say.Some(names, len(names))
+	o.Headline = s.title() + ": consumers " + words.fail + where
+	o.Past = s.title() + ": consumers " + words.failed + where
+
+	place := "all at offset " + say.Count(sites[0].offset())
+	record := "one bad record there"
+
 	if len(sites) > 1 {
-		o.Summary = fmt.Sprintf("%s, always at the same offsets. Most likely a bad record at one or more of them crashes them. Lag is %s.", died, lag)
+		place = "always at the same offsets"
+		record = "a bad record at one or more of them"
 	}
+
+	o.Summary = fmt.Sprintf("%s %s, %s. Most likely %s %s them. Lag is %s.", words.lost, times, place, record, words.effect, lag)
+}
+
+// loopWords are the parts of a crash loop's card that depend on whether the processes are known to end.
+type loopWords struct{ loop, pastLoop, fail, failed, lost, effect, reasons string }
+
+var crashWords = loopWords{
+	loop:     "are in a crash loop",
+	pastLoop: "were in a crash loop",
+	fail:     "crash",
+	failed:   "crashed",
+	lost:     "Consumers crashed",
+	effect:   "crashes",
+	reasons:  "Either a bad record crashes them, or they can't start.",
+}
+
+var crashOrBlockWords = loopWords{
+	loop:     "crash or block, again and again",
+	pastLoop: "crashed or blocked, again and again",
+	fail:     "crash or block",
+	failed:   "crashed or blocked",
+	lost:     "Consumers were evicted",
+	effect:   "crashes or blocks",
+	reasons:  "Their heartbeats stop. I can't tell whether they crash, or a record or their start blocks them.",
 }
 
 // listDeparted returns the window's losses, and the static members whose successor came within their session.

@@ -36,7 +36,7 @@ func Explain(e diagnose.Evidence, l diagnose.Limits) []Weighed {
 func (l *loss) explainDecision() Weighed {
 	w := Weighed{Group: l.history.group.ID, Member: l.name(), MemberID: l.member.ID, ClientID: l.member.ClientID, At: l.droppedBy, Class: l.decision.class()}
 	for _, i := range l.decision.matched {
-		s := Spoken{Says: l.fillPlaceholders(clueTable[i].says)}
+		s := Spoken{Says: l.fillPlaceholders(clueTable[i].describeWithAssumption())}
 		for _, kind := range clueKinds {
 			if of := kind.classes(&clueTable[i]); len(of) > 0 {
 				s.Of = append(s.Of, ClassesOf{Means: kind.means, Classes: of})
@@ -78,7 +78,7 @@ func Clues(c diagnose.Class) []Clue {
 	for _, kind := range clueKinds {
 		for i := range clueTable {
 			if slices.Contains(kind.classes(&clueTable[i]), c) {
-				out = append(out, Clue{Says: bracket.ReplaceAllString(clueTable[i].says, ""), Means: kind.means})
+				out = append(out, Clue{Says: bracket.ReplaceAllString(clueTable[i].describeWithAssumption(), ""), Means: kind.means})
 			}
 		}
 	}
@@ -103,5 +103,6 @@ var clueKinds = [...]struct {
 	{"for", func(c *clue) []diagnose.Class { return c.fits }},
 	{"a hint at", func(c *clue) []diagnose.Class { return c.opens }},
 	{"doubt about", func(c *clue) []diagnose.Class { return c.doubts }},
+	{"doubt about", func(c *clue) []diagnose.Class { return c.unlikely }},
 	{"against", func(c *clue) []diagnose.Class { return c.excludes }},
 }

@@ -187,13 +187,11 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 	case times > 1 && n == 1:
 		what += " " + say.Count(times) + " times"
 	}
-	causes := []clause{w.cause(l, n)}
-	for _, a := range o.Alternatives {
-		causes = append(causes, l.decision.assessmentOf(a.Class).cause(l, n))
-	}
+	causes := l.listOpenCauses(o.Alternatives, n)
 	state, cost := w.describeEffects(o, lost)
 	switch {
-	case len(causes) == 1 && w.rare && l.decision.assessmentOf(w.Class).fit == possible: // it is only what is left
+	case l.hasOpenReason():
+	case len(causes) == 1 && len(o.Alternatives) > 0, len(causes) == 1 && w.rare && l.decision.assessmentOf(w.Class).fit == possible: // it is only what is left
 		o.Past = what + ": " + causes[0].hedge().String()
 		o.Headline, o.Summary, o.Hedged = o.Past, strings.TrimSpace(state+" "+cost), true
 		return
@@ -207,8 +205,8 @@ func (w *lossCause) writeCard(o *diagnose.Outcome, lost lossScope) {
 		return
 	}
 	o.Past, o.Headline, o.NamesOpen = what, what, true
-	if l.surelyMissedHeartbeats() || l.logsOnlySessionTimeout() {
-		o.Past += l.fillPlaceholders(": no heartbeat within the session timeout ({session})")
+	if l.missedHeartbeats() {
+		o.Past += ": " + l.describeExpiry()
 		o.Headline = o.Past
 	} else if n == 1 && l.rejoin != nil && l.rejoin.at.Sub(l.droppedBy) >= time.Second && l.findLaterAbsence() == nil {
 		o.Headline, state = what+"; it "+l.nameReturn()+" "+say.Ago(l.rejoin.at.Sub(l.droppedBy))+" later", cost
@@ -269,13 +267,6 @@ func (l *loss) hasClearFavourite() bool {
 	d := l.decision
 	fitsBest := len(d.alternatives) > 0 && d.alternatives[0].fit < d.assessmentOf(d.class()).fit
 	return fitsBest && !d.contested && !slices.Contains(noHeartbeats, d.class())
-}
-
-// surelyMissedHeartbeats reports whether the member's session expired, and max.poll.interval.ms had no part in it.
-func (l *loss) surelyMissedHeartbeats() bool {
-	pollFit := l.decision.assessmentOf(diagnose.PollInterval).fit
-	polledInTime := pollFit == excluded || pollFit < fits && l.polledUntilSilent()
-	return (polledInTime && l.wasSilentForSession() || l.rejoinedOnExpiry()) && slices.Contains(noHeartbeats, l.decision.class())
 }
 
 // describeState says whether the lost members are back and who reads their partitions, and sets the urgency if

@@ -31,7 +31,7 @@ var groupMetadataLost = lossCause{
 		},
 	},
 	judge: judgeMetadataLost,
-	rare:  true, defaultReason: "the group's state was not reset",
+	rare:  true, defaultReason: "nothing points to a reset of the group's state",
 	cause:         says("Kafka", "Kafka", "lost the group's state"),
 	describeCheck: func(*loss) string { return "Whether the group's generation is back at 1: then its state was lost." },
 }

@@ -326,6 +326,8 @@ type signalView struct {
 	answer diagnose.Answer
 	// n is the increase that was counted.
 	n float64
+	// byHeartbeat says that more than commits were rejected: a heartbeat, a JoinGroup or a SyncGroup.
+	byHeartbeat bool
 	// rivals is the number of losses whose moment it can be about.
 	rivals int
 	// why says in words why the answer is not known.

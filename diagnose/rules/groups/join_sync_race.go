@@ -22,6 +22,7 @@ var joinSyncRace = lossCause{
 			diagnose.FactSpec{Name: "pending_seconds", Unit: diagnose.UnitSeconds, Meaning: "join to drop"},
 		),
 	},
+	timer:   joinTimer,
 	missing: noteLeaveUnknown,
 	lookAlike: func(l *loss) string {
 		if n, _ := l.countRejectedSyncs(); n == 0 && l.sentNoHeartbeat() && l.silence.waited == diagnose.Yes && l.mayBeCausedBy(diagnose.ProcessGone) {
@@ -29,7 +30,7 @@ var joinSyncRace = lossCause{
 		}
 		return ""
 	},
-	rare: true, recurs: true, defaultReason: "it had been a member for longer than joining takes",
+	rare: true, recurs: true, defaultReason: "nothing points to a join that it didn't finish",
 	describeWait: func(l *loss) (wait, takeover string) {
 		wait = "Nobody read its partitions while it was a member"
 		if waited := min(l.rebalanceTimeout(), l.timeAsMember()); waited > 0 {
@@ -103,14 +104,27 @@ func (l *loss) keepsRejoining() bool {
 // syncedAsLeader reports whether the member never committed but led a generation that has a record. The record
 // is written at the leader's SyncGroup, so it did sync.
 func (l *loss) syncedAsLeader() bool {
-	return l.expiredAtRebalanceTimeout() && history.HasLed(l.history.group, l.member.ID)
+	return (l.expiredAtRebalanceTimeout() || l.sentNoHeartbeat()) && history.HasLed(l.history.group, l.member.ID)
 }
 
 // hungLikeAnother reports whether a member that is known to have synced went the same way: the owner of its
 // records before it, or the leader, as when a deploy makes all hang.
 func (l *loss) hungLikeAnother() bool {
-	isLostLeader := func(other *loss) bool { return other != l && other.syncedAsLeader() }
-	return l.expiredAtRebalanceTimeout() && (l.pollLimit() > 0 && l.inheritedHang() || slices.ContainsFunc(l.history.losses, isLostLeader))
+	wentAlike := func(other *loss) bool {
+		return other != l && other.syncedAsLeader() && other.sentNoHeartbeat() == l.sentNoHeartbeat()
+	}
+
+	if l.expiredAtRebalanceTimeout() && l.pollLimit() > 0 && l.inheritedHang() {
+		return true
+	}
+
+	return (l.expiredAtRebalanceTimeout() || l.sentNoHeartbeat()) && slices.ContainsFunc(l.history.losses, wentAlike)
+}
+
+// expiredAfterSync reports whether the member sent no heartbeat after a join that it, or a member like it, is known to
+// have finished.
+func (l *loss) expiredAfterSync() bool {
+	return l.sentNoHeartbeat() && !l.sentLeave() && (l.syncedAsLeader() || l.hungLikeAnother())
 }
 
 // mayHaveJustJoined reports whether the member may have been lost while joining: one session timeout after its

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
 
 // findLibrary is the client library of the lost member, empty when no source shows it or
@@ -14,6 +15,25 @@ import (
 func (l *loss) findLibrary() (diagnose.Library, string) {
 	witnesses := append(l.listLibraryWitnesses(), l.history.facts.LibraryShown(l.history.group, l.member.ID, l.member.ClientID)...)
 	return diagnose.Agreed(witnesses)
+}
+
+// profile is how the lost member's library behaves. That of an unknown library assumes nothing.
+func (l *loss) profile() clientlib.Profile {
+	library, _ := l.findLibrary()
+
+	return clientlib.Lookup(library)
+}
+
+// reactionToLatePoll is what the member does when its max.poll.interval.ms runs out.
+func (l *loss) reactionToLatePoll() clientlib.PollTimer {
+	return l.profile().OnPollTimeout(clientlib.Membership{Static: l.isStatic(), KIP848: l.protocol() == "consumer"})
+}
+
+// handlerBlocksHeartbeats reports whether the member's library is known to send no heartbeats while a handler blocks.
+func (l *loss) handlerBlocksHeartbeats() bool {
+	profile := l.profile()
+
+	return profile.IsKnown() && profile.HandlerCanBlockHeartbeats()
 }
 
 // springMarks are Spring Boot's console format, the threads of Spring's listener containers, and its loggers.

@@ -250,9 +250,6 @@ func (l *loss) nameMissingLog() string {
 	return "the client's own log of the minutes before, and whether its process was stopped or killed"
 }
 
-// Beside live evidence log text is one more witness. What a log says about a loss is a
-// clue like all others; it cannot bring back what another one excludes.
-
 // findLogLines returns the indexes of the log lines about this loss.
 func (l *loss) findLogLines() []int {
 	var out []int
@@ -274,15 +271,10 @@ func (l *loss) hasLogLine(kinds ...diagnose.LogKind) bool {
 	return l.anyLogLine(func(f diagnose.LogFinding) bool { return slices.Contains(kinds, f.Kind) })
 }
 
-// logsPollLimit says that a log tells of a poll limit that ran out.
-func (l *loss) logsPollLimit() bool {
-	return l.hasLogLine(diagnose.LogPollTimeout, diagnose.LogPollOvershoot)
-}
-
 // logsOnlySessionTimeout reports whether, beside live evidence, the member has logged that no heartbeat got an answer,
 // and no line names another reason for its loss.
 func (l *loss) logsOnlySessionTimeout() bool {
-	return !l.isFromLogOnly() && l.hasLogLine(diagnose.LogSessionTimedOut) && !l.logsPollLimit() &&
+	return !l.isFromLogOnly() && l.hasLogLine(diagnose.LogSessionTimedOut) && !l.logsPollLimit() && !l.logsLateSync() && !l.sawLeaderStall() &&
 		!l.hasLogLine(diagnose.LogPendingSync, diagnose.LogPendingMember, diagnose.LogNotJoined, diagnose.LogRevokeSlow, diagnose.LogAdminRemoved, diagnose.LogMemberClosed)
 }
 

@@ -355,11 +355,15 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 		o.Headline = l.history.title() + verb + l.fillPlaceholders(" finish a batch within max.poll.interval.ms ({poll})")
 		o.Summary, o.Members = p.describeCount()+", and the next one starts the same batch again.", nil
 		p.addProgress(o)
-	case p.ongoing && p.period > 0 && l.mayHaveFrozenOrDied():
-		o.Headline, o.Summary = l.history.title()+" keeps losing consumers", p.describeCount()+". Cause unknown: maybe crashes, pauses or the network."
-		if l.surelyMissedHeartbeats() {
-			o.Headline += " to the session timeout"
+	case p.ongoing && p.period > 0 && l.hasOpenReason():
+		o.Headline = l.history.title() + " keeps losing consumers to the session timeout"
+		if !l.missedHeartbeats() {
+			o.Headline = l.history.title() + " keeps losing consumers"
+		} else if l.mayHaveOtherTimer(unlikely) {
+			o.Headline = l.history.title() + " keeps losing consumers, probably to the session timeout"
 		}
+
+		o.Summary = p.describeCount() + ". " + listEither(l.listOpenCauses(o.Alternatives, len(p.losses)))
 		p.addProgress(o)
 		o.NamesOpen, o.Hedged = true, false
 		return
@@ -387,12 +391,6 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 		return
 	}
 	o.NamesOpen, o.Hedged = false, hedged
-}
-
-// mayHaveFrozenOrDied reports whether a session ran out, and nothing shows that the process outlived it. One that is
-// restarted after that looks the same as one that wakes up, however often it happens.
-func (l *loss) mayHaveFrozenOrDied() bool {
-	return l.decision.is(diagnose.SessionTimeout) && l.mayBeCausedBy(diagnose.ProcessGone) && !l.rejoinedOnExpiry() && l.pod.ended != diagnose.No
 }
 
 // batchesFinish reports whether restarted consumers now finish their batches, and lag shrinks.

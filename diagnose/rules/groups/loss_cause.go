@@ -11,6 +11,8 @@ import (
 type lossCause struct {
 	// Rule has its class, needs, source and facts. Its conditions are the clues.
 	diagnose.Rule
+	// timer is the one that runs out for this cause.
+	timer timer
 	// judge answers about all groups in scope; nil = each for its own losses.
 	judge func(f *Membership) []diagnose.Outcome
 	// covers is that of [facts.Rule].
@@ -48,6 +50,17 @@ type lossCause struct {
 	finish func(o diagnose.Outcome, decided []*loss) diagnose.Outcome
 }
 
+// timer is what ends a membership. Kafka often shows which one ran out, and mostly not why.
+type timer int
+
+const (
+	noTimer timer = iota // the member was closed or removed, or its coordinator failed
+	sessionTimer
+	pollTimer
+	rebalanceTimer
+	joinTimer // the session or the rebalance timeout, between JoinGroup and SyncGroup
+)
+
 // completeRule returns the class's rule, with the defaults that most causes share.
 func (w *lossCause) completeRule() diagnose.Rule {
 	r := w.Rule
@@ -70,6 +83,8 @@ type fit int
 const (
 	// excluded: a clue speaks against it, or it is rare and none points to it.
 	excluded fit = iota
+	// unlikely: a clue speaks against it, but only if the client behaves as most do.
+	unlikely
 	// possible: nothing excludes it, and nothing that counts points to it.
 	possible
 	// fits: what it leaves behind was seen.
@@ -85,8 +100,12 @@ type assessment struct {
 	because string
 }
 
-// decision is the answer for one loss: a class, or the candidates when causes
-// of different families are left.
+// contradiction is a log's statement and the measurement that stands against it, as sentences with placeholders.
+type contradiction struct{ stated, measured string }
+
+func (c contradiction) isSet() bool { return c.stated != "" }
+
+// decision is the answer for one loss: a class, or the candidates when causes with different timers are left.
 type decision struct {
 	// lossCause is that class, nil when it is undecided.
 	lossCause *lossCause
@@ -94,6 +113,8 @@ type decision struct {
 	alternatives []assessment
 	// contested says that the first alternative might win, if other groups didn't hide what a counter says.
 	contested bool
+	// contradiction is set where a log states a class that a measurement excludes.
+	contradiction contradiction
 	// assessments holds one for each of lossCauses, in that order.
 	assessments []assessment
 	// matched are the clues that were seen, as indexes into the table.
@@ -118,8 +139,8 @@ func (d decision) assessmentOf(c diagnose.Class) assessment {
 }
 
 // family is the family of the class in the catalogue.
-func (v assessment) family() diagnose.Family {
-	e, _ := diagnose.Lookup(v.Class)
+func (w *lossCause) family() diagnose.Family {
+	e, _ := diagnose.Lookup(w.Class)
 	return e.Family
 }
 

@@ -7,8 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
-	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
 
 // A client that does not poll in time leaves the group by itself.
@@ -23,7 +22,8 @@ var pollInterval = lossCause{
 		Provides: batchSpecs(),
 		Source:   "KIP-62; Java ConsumerCoordinator.maybeLeaveGroup; measured: drop 14.0 s after the last commit for 12 s (2.0 s of it the others' rejoin), no error 25 on classic groups",
 	},
-	returns: true, recurs: true, byBatch: true, defaultReason: "how long it hadn't polled isn't visible",
+	timer:   pollTimer,
+	usual: true, returns: true, recurs: true, byBatch: true, defaultReason: "how long it hadn't polled isn't visible",
 	cause:         describeSlowBatch,
 	describeCheck: describePollCheck,
 	lookAlike: func(l *loss) string {
@@ -138,7 +138,7 @@ func (l *loss) awaitsRejoin() bool {
 // tooSoonForPollLimit reports whether the member was dropped sooner after its last commit than
 // max.poll.interval.ms allows.
 func (l *loss) tooSoonForPollLimit() bool {
-	return l.silence.known && l.rebalanceTimeout() > 0 && l.silence.longest < l.rebalanceTimeout()-l.commitAfterPoll() && !l.mayHaveCommittedInBatch()
+	return l.tooSoonAfterCommitForPollLimit() && !l.mayHaveCommittedInBatch()
 }
 
 // gotRecordsTooLateForPollLimit reports whether the member had nothing to commit for a part of its last
@@ -158,26 +158,6 @@ func (l *loss) outlastedBatchUnderKIP848() bool {
 		return l.silence.waited == diagnose.Yes && l.silence.waitedSince.Before(polled) && l.wasListedBy(polled)
 	}
 	return l.mayHaveCommittedInBatch() && !l.leftRightAfterCommit() && (l.rejoin == nil || l.rejoin.sameID)
-}
-
-// mayHaveCommittedInBatch reports whether the member's commits can have come from a timer during one long batch: it had a
-// backlog for a whole max.poll.interval.ms, and committed only a few records at a time.
-func (l *loss) mayHaveCommittedInBatch() bool {
-	const largestBatch = 500 // max.poll.records, and what most callers of librdkafka ask for
-	polled, t := l.droppedBy.Add(-l.rebalanceTimeout()), timeline.Of(l.history.facts, l.history.group)
-	if !l.silence.known || l.silence.longest > l.rebalanceTimeout()/2 || !l.wasListedBy(polled) || l.lacksPollLimit() || !l.mayCommitByTimer() {
-		return false
-	}
-	hadBacklog, read := false, int64(0)
-	for _, p := range t.Partitions {
-		first, seen := history.FindCommit(l.history.group, p.TopicPartition, polled)
-		last, _ := history.FindCommit(l.history.group, p.TopicPartition, l.droppedBy)
-		if l.heldPartition(p.TopicPartition) && seen {
-			read += last.Offset - first.Offset
-		}
-		hadBacklog = hadBacklog || l.heldPartition(p.TopicPartition) && p.Lag > 0 && !p.Arrived.IsZero() && p.Arrived.Before(polled.Add(firstCommitDelay))
-	}
-	return hadBacklog && read < largestBatch && (l.logsPollLimit() || !l.wentInDeploy())
 }
 
 // matchesPollLimit says that the member was out one max.poll.interval.ms after its last commit. Unless it committed
@@ -266,7 +246,7 @@ func (l *loss) pollLimit() time.Duration {
 // processing.
 func (l *loss) lacksPollLimit() bool {
 	lib, _ := l.findLibrary()
-	return !lib.HasPollLimit() || l.isWorker()
+	return !clientlib.Lookup(lib).MayHavePollTimer() || l.isWorker()
 }
 
 // isWorker reports whether the member is a Connect worker. Workers consume and commit nothing in their own group.

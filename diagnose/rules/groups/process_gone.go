@@ -11,8 +11,9 @@ var processGone = lossCause{
 		Corroboration: []string{"pod evidence: a container restarted (OOMKilled, Error), a process killed for memory, or the pod gone"},
 		Source:        "Kafka GroupCoordinator heartbeat expiry; measured: kill -9 leaves UNKNOWN_MEMBER_ID errors at 0 for ever",
 	},
+	timer:         sessionTimer,
 	restarts:      true,
-	defaultReason: "a process that died leaves nothing else behind",
+	defaultReason: "nothing shows that its process lived",
 	cause: func(l *loss, n int) clause {
 		if l.pod.cause == "OOMKilled" {
 			return clause{nameProcesses(n), "ran out of memory"}

@@ -18,7 +18,8 @@ var processReplaced = lossCause{
 		Corroboration: []string{"pod or node evidence: killed after its grace period, crash loop, or a Kafka Streams deploy"},
 		Source:        "measured: kill -9 and start again, and a Kafka Streams restart (no LeaveGroup on close): old and new member listed together for one session timeout, UNKNOWN_MEMBER_ID errors and LeaveGroup 0",
 	},
-	rare: true, restarts: true, defaultReason: "no successor was listed beside it",
+	timer: sessionTimer,
+	rare:  true, restarts: true, defaultReason: "nothing points to a successor that came before it was evicted",
 	cause:         says("it", "they", "restarted without a LeaveGroup"),
 	describeCheck: func(*loss) string { return "Whether its pod was killed, crashes again and again, or was redeployed." },
 	cites: func(l *loss) []diagnose.Citation {

@@ -22,6 +22,7 @@ var rebalanceTimeout = lossCause{
 			diagnose.FactSpec{Name: "assignor", Unit: diagnose.UnitText, Meaning: "the group's assignor, as it was last seen", Optional: true},
 		),
 	},
+	timer:  rebalanceTimer,
 	recurs: true, defaultReason: "whether the group waited for it isn't visible",
 	describeWait: func(l *loss) (wait, takeover string) {
 		waited := " waited up to " + say.Ago(l.rebalanceTimeout()) + " for it"
@@ -77,7 +78,49 @@ func (l *loss) rebalanceWasShort() bool {
 		return true
 	}
 	most := l.rebalanceTimeout() * 8 / 10
-	return l.history.isClassic() && most > 0 && l.silence.rejoinTime >= 0 && l.silence.rejoinTime < most && (l.wait.at < 0 || l.wait.least < most)
+	return l.history.isClassic() && most > 0 && !l.wasAwaitedByNewcomers() && l.silence.rejoinTime >= 0 && l.silence.rejoinTime < most && (l.wait.at < 0 || l.wait.least < most)
+}
+
+// wentWithoutWait reports whether a classic member with an unknown rebalance timeout was in a settled group at one look,
+// and gone at the next.
+func (l *loss) wentWithoutWait() bool {
+	if !l.history.isClassic() || l.rebalanceTimeout() > 0 || l.lastListing < 0 {
+		return false
+	}
+
+	return l.history.listings[l.lastListing].IsSettled() && l.droppedBy.Sub(l.droppedAfter) <= exactWithin
+}
+
+// wasAwaitedByNewcomers reports whether the record that dropped the member has only new ones. They joined before the
+// drop, and nothing in the records says how long before.
+func (l *loss) wasAwaitedByNewcomers() bool {
+	if l.record < 1 {
+		return false
+	}
+
+	change := l.history.compareRecords(l.record)
+
+	return len(change.stayed) == 0 && change.hasNewMember
+}
+
+// wentAtRebalanceDeadline reports whether snapshots show a rebalance that listed the member, and ended without it
+// about one rebalance timeout after it began.
+func (l *loss) wentAtRebalanceDeadline() bool {
+	wait := l.wait
+	timeout := l.rebalanceTimeout()
+	if timeout <= 0 || wait.at < 0 || l.isStatic() {
+		return false
+	}
+
+	// The watcher describes a group at its first look after a change, so the rebalance began shortly before that.
+	longest := wait.least + watcherInterval + clockSkew
+	if wait.begun {
+		longest = min(longest, wait.most)
+	}
+
+	sawMostOfIt := wait.least >= timeout/2
+
+	return sawMostOfIt && wait.least <= timeout+syncSlack && longest >= timeout-pollSlack
 }
 
 // workedThroughRebalance reports whether the member kept committing while a rebalance timed out without it. That

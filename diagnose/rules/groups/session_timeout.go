@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -21,20 +22,10 @@ var sessionTimeout = lossCause{
 		},
 		Source: "Kafka GroupCoordinator heartbeat expiry; measured: silence 6.0 s of 6 s in 5 runs, error 25 on either heartbeat or commit (a race)",
 	},
+	timer: sessionTimer,
 	// A long silence alone proves no poll breach, since slow survivors stretch any silence.
-	usual: true, returns: true, recurs: true, defaultReason: "a frozen process leaves nothing else behind",
-	cause: func(l *loss, n int) clause {
-		switch {
-		case l.gc.known && l.minSilenceToExpire() > 0 && l.gc.spent >= l.minSilenceToExpire():
-			return clause{"garbage collection", "took too long"}
-		case l.rejoinedOnExpiry():
-			return clause{"heartbeats", "come too late"}
-		case l.pod.throttled >= throttledTotal:
-			return clause{"the CPU limit", "is too low"}
-		default:
-			return clause{nameProcesses(n), "froze"}
-		}
-	},
+	usual: true, returns: true, recurs: true, defaultReason: "nothing shows that its heartbeats went on",
+	cause: func(l *loss, n int) clause { return listPauseReasons(l, n)[0] },
 	describeCheck: func(l *loss) string {
 		if l.rejoin == nil {
 			return "Whether its process still runs."
@@ -92,6 +83,28 @@ func (l *loss) rejoinedOnExpiry() bool {
 	lateSyncs, _ := l.countRejectedSyncs()
 	away := next.After.At().Sub(drop.After.At())
 	return isBack && away <= rejoinWithin && (silent-l.sessionTimeout()).Abs() <= rejoinWithin && lateSyncs == 0
+}
+
+// wentWithinSession reports whether a classic member was dropped before its session can have run out. The coordinator
+// starts the session anew at each commit that it accepts, and at the end of each rebalance.
+func (l *loss) wentWithinSession() bool {
+	if !l.history.isClassic() || l.sessionTimeout() == 0 {
+		return false
+	}
+
+	renewed := l.assignedAt()
+	if l.silence.known {
+		renewed = facts.Latest(renewed, l.silence.lastCommit)
+	}
+
+	return !renewed.IsZero() && l.droppedBy.Sub(renewed) < l.minSilenceToExpire()
+}
+
+// wasFencedAndReturned reports whether a KIP-848 member came back under an id that the coordinator had rejected.
+func (l *loss) wasFencedAndReturned() bool {
+	isBack := l.rejoin != nil && l.rejoin.sameID
+
+	return isBack && l.usedOldID() && l.reactionToLatePoll() != clientlib.PollTimerSilent
 }
 
 // matchesSession says that a steady committer was out one session timeout after its last commit.

@@ -2,6 +2,7 @@ package groups
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -22,7 +23,8 @@ var sickLeader = lossCause{
 		Source:        "Kafka SocketServer mutes a connection while a request of it is answered; measured: Heartbeat 27 rose by 11, error 25 stayed 0, the leader ended as “haven't joined”",
 		Explains:      []diagnose.Class{diagnose.RebalanceStorm, diagnose.LagStableGroup, diagnose.SessionTimeout, diagnose.ClientUnreachable},
 	},
-	rare: true, recurs: true, defaultReason: "no rebalance was seen waiting for its leader",
+	timer: joinTimer,
+	rare:  true, recurs: true, defaultReason: "nothing points to a rebalance that waited for its leader",
 	describeWait: func(l *loss) (string, string) {
 		wait := l.findAssignmentWait().length
 		if wait == 0 {
@@ -149,6 +151,33 @@ func (l *loss) ledUnfinishedRebalance() bool {
 		return l.standstill.known && !l.history.compareRecords(l.record).hasNewMember && l.standstill.length >= l.rebalanceTimeout()+l.minSilenceToExpire()
 	}
 	return l.survivors > 0 && l.silence.known && longestPause(l.history.commitTimes, l.silence.lastCommit, l.droppedBy) >= max(l.minSilenceToExpire(), 3*l.history.usualCommit)
+}
+
+// wasLostInEndlessRebalance reports whether the member was one of several that came and went without an assignment. A
+// member's session doesn't expire while it waits in JoinGroup, so each of them was lost between that and its SyncGroup.
+func (l *loss) wasLostInEndlessRebalance() bool {
+	if !l.wasNeverAssigned() || l.sentLeave() {
+		return false
+	}
+
+	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+		return other.wasNeverAssigned() && (other.rejoinedAs(l) || l.rejoinedAs(other))
+	})
+}
+
+// wasNeverAssigned reports whether a classic member was seen to join, and only ever in a rebalance.
+func (l *loss) wasNeverAssigned() bool {
+	first := l.findFirstListing()
+	if !l.history.isClassic() || first <= 0 || l.dropListing < 0 || len(l.member.Partitions) > 0 {
+		return false
+	}
+
+	return !slices.ContainsFunc(l.history.listings[first:l.dropListing+1], listing.IsSettled)
+}
+
+// sawLeaderStall reports whether the group was seen to wait for an assignment that didn't come.
+func (l *loss) sawLeaderStall() bool {
+	return l.groupWaitedForAssignment() || l.ledUnfinishedRebalance() || l.wasLostInEndlessRebalance()
 }
 
 // skippedGeneration reports whether the record that drops the member skips a generation: a rebalance never

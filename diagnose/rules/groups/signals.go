@@ -96,6 +96,9 @@ func widenToSteps(steps []facts.Step, from, to time.Time) (start, end time.Time)
 // their sum means anything; commits count once a partition.
 var unknownMemberSignals = [...]diagnose.Signal{diagnose.SignalHeartbeat25, diagnose.SignalOffsetCommit25, diagnose.SignalGroupBeat25}
 
+// oldIDSignals add the requests of a member that was dropped during a rebalance, which may never send a heartbeat.
+var oldIDSignals = append(unknownMemberSignals[:], diagnose.SignalJoinGroup25, diagnose.SignalSyncGroup25)
+
 // checkOldIDUse tells from the coordinator's UNKNOWN_MEMBER_ID errors whether the member id was used after the
 // drop, which shows that the process lived.
 func (l *loss) checkOldIDUse() signalView {
@@ -111,15 +114,18 @@ func (l *loss) checkOldIDUse() signalView {
 	v := signalView{answer: diagnose.No}
 	var last time.Time
 	seen := 0
-	for _, s := range unknownMemberSignals {
+	for _, s := range oldIDSignals {
 		c := b.Counter(s)
 		if !c.Known || c.Since.After(l.droppedAfter) {
 			continue
 		}
-		seen++
-		last = c.Last
+		if slices.Contains(unknownMemberSignals[:], s) {
+			seen++
+			last = c.Last
+		}
 		n := l.countOwnErrors(c.Steps...)
 		v.n += n
+		v.byHeartbeat = v.byHeartbeat || n > 0 && s != diagnose.SignalOffsetCommit25
 		if v.cite.Path == "" || n > 0 {
 			v.cite = b.Cite(s, "")
 		}

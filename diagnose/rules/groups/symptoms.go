@@ -274,6 +274,9 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	if lost.areHarmless() {
 		o.Urgency = diagnose.CanWait
 	}
+	if c := l.decision.contradiction; c.isSet() {
+		text = say.Upper(l.fillPlaceholders(c.stated)) + ", but " + l.fillPlaceholders(c.measured) + ". " + text
+	}
 	if len(lost) > 1 {
 		text = fmt.Sprintf("The last one, %s, dropped out at %s. %s", l.name(), say.Clock(l.droppedBy), text)
 	}

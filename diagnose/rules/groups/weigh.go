@@ -28,83 +28,131 @@ func (l *loss) matchClues() []int {
 
 // weighClues joins the clues that spoke about one loss.
 //
-// A class that is proven stands alone. Else a class that fits wins over one that is
-// merely possible. Among equals of one family the commoner one is the primary and the
-// others are its alternatives; equals of different families stay undecided, since a
-// wrong action would follow from a guess.
+// A class that is proven stands alone. Else a class that fits wins over one that is merely possible, and that over an
+// unlikely one. Among equals the commoner class is the primary, and the others are its alternatives. They stay
+// undecided if a wrong step would follow from that guess: see rivals.
 func weighClues(matched []int) decision {
-	d := decision{matched: matched, assessments: make([]assessment, 0, len(lossCauses))}
-	var all [len(lossCauses)]clueSummary
+	var summaries [len(lossCauses)]clueSummary
 	for _, i := range matched {
 		for k := range lossCauses {
-			all[k].addClue(&clueTable[i], lossCauses[k].Class)
+			summaries[k].addClue(&clueTable[i], lossCauses[k].Class)
 		}
 	}
+
+	d := decision{matched: matched, assessments: make([]assessment, 0, len(lossCauses))}
 	for k := range lossCauses {
-		d.assessments = append(d.assessments, lossCauses[k].assess(all[k]))
+		d.assessments = append(d.assessments, lossCauses[k].assess(summaries[k]))
 	}
+
 	d.excludeUnproven()
-	var left []assessment
-	for _, v := range d.assessments {
-		if v.fit != excluded {
-			left = append(left, v)
-		}
-	}
+	d.reopenContradictedStatement()
+
+	isExcluded := func(a assessment) bool { return a.fit == excluded }
+	left := slices.DeleteFunc(slices.Clone(d.assessments), isExcluded)
 	slices.SortStableFunc(left, compareAssessments)
+
 	d.alternatives = left
-	if len(left) == 0 {
+	if len(left) == 0 || d.contradiction.isSet() {
 		return d
 	}
-	best := slices.DeleteFunc(slices.Clone(left), func(v assessment) bool { return v.fit < left[0].fit })
-	if countFamilies(best) > 1 {
+
+	if slices.ContainsFunc(left, left[0].rivals) {
 		return d
 	}
-	d.lossCause, d.alternatives = left[0].lossCause, left[1:]
+
+	d.lossCause = left[0].lossCause
+	d.alternatives = left[1:]
+
+	// An assumption is not enough to name a timer, but a cause without one needs no such caution.
+	if d.lossCause.timer == noTimer {
+		d.alternatives = slices.DeleteFunc(d.alternatives, func(a assessment) bool { return a.fit == unlikely })
+	}
+
 	return d
 }
 
+// rivals reports whether another class is as good as the best one, and too different to be its alternative. That is
+// one of another family, or one with another timer while nothing points to either.
+func (best assessment) rivals(other assessment) bool {
+	if other.fit != best.fit {
+		return false
+	}
+
+	return other.family() != best.family() || best.fit < fits && other.timer != best.timer
+}
+
 // clueSummary holds, for one class, the first matching clue of each kind.
-type clueSummary struct{ excludes, only, fits, doubts, opens string }
+type clueSummary struct{ excludes, only, fits, doubts, unlikely, opens string }
 
 // addClue notes what a clue says of a class.
 func (s *clueSummary) addClue(c *clue, class diagnose.Class) {
-	for _, x := range [...]struct {
-		classes []diagnose.Class
-		first   *string
-	}{{c.excludes, &s.excludes}, {c.only, &s.only}, {c.fits, &s.fits}, {c.doubts, &s.doubts}, {c.opens, &s.opens}} {
-		if *x.first == "" && slices.Contains(x.classes, class) {
-			*x.first = c.says
+	note := func(first *string, classes []diagnose.Class) {
+		if *first == "" && slices.Contains(classes, class) {
+			*first = c.says
 		}
+	}
+
+	note(&s.excludes, c.excludes)
+	note(&s.only, c.only)
+	note(&s.fits, c.fits)
+	note(&s.doubts, c.doubts)
+	note(&s.opens, c.opens)
+
+	if s.unlikely == "" && slices.Contains(c.unlikely, class) {
+		s.unlikely = c.describeDoubt()
 	}
 }
 
-// assess turns the clues about this class into its fit: exclusion beats proof, and proof beats a mere fit.
+// assess turns the clues about this class into its fit. A measurement that excludes it beats proof, and proof beats
+// whatever rests on an assumption.
 func (w *lossCause) assess(s clueSummary) assessment {
 	switch {
 	case s.excludes != "":
 		return assessment{w, excluded, s.excludes}
 	case s.only != "":
 		return assessment{w, proven, s.only}
-	case s.fits != "" && s.doubts == "":
+	case s.fits != "" && s.doubts == "" && s.unlikely == "":
 		return assessment{w, fits, s.fits}
 	case w.rare && s.fits == "" && s.opens == "":
 		return assessment{w, excluded, w.defaultReason}
+	case s.unlikely != "":
+		return assessment{w, unlikely, s.unlikely}
 	default:
 		return assessment{w, possible, cmp.Or(s.fits, s.doubts, s.opens, w.defaultReason)}
 	}
 }
 
 // excludeUnproven excludes all other classes once one is proven.
-func (d decision) excludeUnproven() {
-	i := slices.IndexFunc(d.assessments, func(v assessment) bool { return v.fit == proven })
+func (d *decision) excludeUnproven() {
+	i := slices.IndexFunc(d.assessments, func(a assessment) bool { return a.fit == proven })
 	if i < 0 {
 		return
 	}
-	p := d.assessments[i]
-	for k, v := range d.assessments {
-		if v.fit != excluded && v.fit != proven {
-			d.assessments[k] = assessment{v.lossCause, excluded, p.because}
+
+	proof := d.assessments[i].because
+	for k, a := range d.assessments {
+		if a.fit != excluded && a.fit != proven {
+			d.assessments[k] = assessment{a.lossCause, excluded, proof}
 		}
+	}
+}
+
+// reopenContradictedStatement handles a log's statement that measurements exclude. One of the two is about another
+// loss, or wrong, so the stated class stays a candidate and the card shows both.
+func (d *decision) reopenContradictedStatement() {
+	isLeft := func(class diagnose.Class) bool { return d.assessmentOf(class).fit != excluded }
+
+	for _, i := range d.matched {
+		stated := &clueTable[i]
+		if !stated.isStatement || len(stated.only) == 0 || slices.ContainsFunc(stated.only, isLeft) {
+			continue
+		}
+
+		k := slices.IndexFunc(d.assessments, func(a assessment) bool { return a.Class == stated.only[0] })
+		d.contradiction = contradiction{stated: stated.says, measured: d.assessments[k].because}
+		d.assessments[k] = assessment{d.assessments[k].lossCause, proven, stated.says}
+
+		return
 	}
 }
 
@@ -113,18 +161,12 @@ func compareAssessments(a, b assessment) int {
 	if d := cmp.Compare(b.fit, a.fit); d != 0 || a.fit != possible || a.usual == b.usual {
 		return d
 	}
+
 	if a.usual {
 		return -1
 	}
-	return 1
-}
 
-func countFamilies(vs []assessment) int {
-	seen := map[diagnose.Family]bool{}
-	for _, v := range vs {
-		seen[v.family()] = true
-	}
-	return len(seen)
+	return 1
 }
 
 // promoteHiddenRival covers counters that other groups make unreadable. It weighs the loss with each answer that

@@ -1,0 +1,55 @@
+package groups
+
+import "github.com/kafka-oncall/kafka-oncall/diagnose"
+
+// clue is one observation about a lost member, and a row of clueTable.
+type clue struct {
+	// says is the observation in words. A name in braces stands for a number of the loss,
+	// always in brackets, which are left out where it is not known.
+	says string
+	seen func(l *loss) bool
+
+	// assumes is what the clue takes for granted about the client. Such a clue neither excludes nor proves.
+	assumes assumption
+	// isStatement says that a log names the class in so many words. It outranks every assumption.
+	isStatement bool
+
+	// excludes: these classes never cause this.
+	excludes []diagnose.Class
+	// unlikely: these classes don't cause this, if the assumption holds.
+	unlikely []diagnose.Class
+	// only: no other class causes this, so it proves them.
+	only []diagnose.Class
+	// fits: these classes cause this, and others may too.
+	fits []diagnose.Class
+	// doubts: these are no more than possible, whatever else fits them.
+	doubts []diagnose.Class
+	// opens: these rare classes become possible; without such a clue they are excluded.
+	opens []diagnose.Class
+}
+
+// assumption is a behaviour that most consumers have. Some library or application breaks each of them.
+type assumption string
+
+const (
+	commitsBetweenPolls       assumption = "it commits only between polls"
+	heartbeatsHaveTheirThread assumption = "its heartbeats have their own thread"
+	leavesAtPollTimeout       assumption = "it leaves at a poll timeout"
+	forgetsItsID              assumption = "it sends nothing under an id that it has left"
+	waitsForLong              assumption = "its rebalance timeout is longer than the time between my looks"
+	triesItsOldID             assumption = "it tries its old id before it takes a new one"
+)
+
+// describeWithAssumption returns the observation, and what it takes for granted.
+func (c *clue) describeWithAssumption() string {
+	if c.assumes == "" {
+		return c.says
+	}
+
+	return c.says + "; this assumes that " + string(c.assumes)
+}
+
+// describeDoubt says why a class is unlikely, and still a candidate.
+func (c *clue) describeDoubt() string {
+	return c.says + ", which rules it out only if " + string(c.assumes)
+}

@@ -1,0 +1,97 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// A log line that names a timer outranks what the rules infer. This file takes each line for just what it proves.
+
+// wakeUpSpan is how close together a client writes the lines about all that it missed while it was frozen.
+const wakeUpSpan = 10 * time.Second
+
+// logsPollLimit reports whether a log says that the member's max.poll.interval.ms ran out. That doesn't count if its
+// session had expired first: a process that wakes from a long freeze finds both timers run out.
+func (l *loss) logsPollLimit() bool {
+	return l.anyLogLine(func(line diagnose.LogFinding) bool {
+		isPollTimeout := line.Kind == diagnose.LogPollTimeout || line.Kind == diagnose.LogPollOvershoot
+
+		return isPollTimeout && !l.sessionExpiredBefore(line)
+	})
+}
+
+// sessionExpiredBefore reports whether the member had lost its session when it logged a poll timeout.
+func (l *loss) sessionExpiredBefore(pollTimeout diagnose.LogFinding) bool {
+	if pollTimeout.First.IsZero() {
+		return false
+	}
+
+	isLoggedWithIt := func(line diagnose.LogFinding) bool {
+		return line.Kind == diagnose.LogSessionTimedOut && line.First.Sub(pollTimeout.First).Abs() <= wakeUpSpan
+	}
+	if l.anyLogLine(isLoggedWithIt) {
+		return true
+	}
+
+	// Clocks may differ, so the order of the line and the drop counts only where the drop fits the session.
+	wasDroppedBefore := pollTimeout.First.Sub(l.droppedBy) > wakeUpSpan
+
+	return wasDroppedBefore && l.wasSilentForSession() && l.tooSoonAfterCommitForPollLimit()
+}
+
+// logsExpiry reports whether the coordinator's log says that the member's session ran out. That proves only that its
+// heartbeats stopped, which some clients' do at a poll timeout.
+func (l *loss) logsExpiry() bool {
+	return l.hasLogLine(diagnose.LogMemberFailed, diagnose.LogMemberExpired)
+}
+
+// logsLateSync reports whether the member's SyncGroup was rejected, so that it was dropped after its JoinGroup.
+func (l *loss) logsLateSync() bool { return l.hasLogLine(diagnose.LogSyncUnknown) }
+
+// evictionLines are what a client writes when it learns of its eviction.
+var evictionLines = []diagnose.LogKind{
+	diagnose.LogHeartbeatUnknown, diagnose.LogMemberUnknown, diagnose.LogSyncUnknown, diagnose.LogCommitFailed,
+	diagnose.LogAutoCommitFailed, diagnose.LogSessionTimedOut,
+}
+
+// logShowsProcessLived reports whether the member's own log goes on after its eviction.
+func (l *loss) logShowsProcessLived() bool {
+	if l.isFromLogOnly() {
+		return l.hasClientLog()
+	}
+
+	return l.anyLogLine(func(line diagnose.LogFinding) bool {
+		return line.By != "broker" && slices.Contains(evictionLines, line.Kind)
+	})
+}
+
+// usedIDThatLeavingForgets reports whether a classic member used its old id after the drop. Some clients still send a
+// commit after they have left, so a rejected one says nothing where the poll timer fits.
+func (l *loss) usedIDThatLeavingForgets() bool {
+	if !l.usedOldID() || !l.history.isClassic() {
+		return false
+	}
+
+	return l.oldIDUse.byHeartbeat || !l.matchesPollLimit() && !l.ranOutWhileCommitting()
+}
+
+// logsFormerCoordinator reports whether librdkafka says that its session timed out at a broker which no longer
+// coordinates the group. A group moves only when its coordinator stops or fails.
+func (l *loss) logsFormerCoordinator() bool {
+	present := l.history.group.Coordinator
+
+	return present >= 0 && l.findSilentBroker() != present
+}
+
+// findSilentBroker returns the broker that the member's own log says didn't answer, or else the present coordinator.
+func (l *loss) findSilentBroker() int32 {
+	for _, i := range l.logLines {
+		if line := l.history.facts.Evidence.LogText.Findings[i]; line.Kind == diagnose.LogSessionTimedOut && line.Node != nil {
+			return *line.Node
+		}
+	}
+
+	return l.history.group.Coordinator
+}

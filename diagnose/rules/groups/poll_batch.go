@@ -1,0 +1,118 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+)
+
+// Kafka doesn't see a poll, and a commit is none: any client may commit in the middle of a batch, by hand or on a timer.
+// This file tells when a member must have polled, and when it may have been inside one batch.
+
+// pollTimeouts are the classes whose timer is max.poll.interval.ms.
+var pollTimeouts = []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic}
+
+const (
+	// largestBatch is the default of max.poll.records, and what most callers of librdkafka ask for.
+	largestBatch = 500
+	// joinDuration is how long before the end of its first rebalance a client may have polled last.
+	joinDuration = 5 * time.Second
+)
+
+// declaredPollLimit is the member's max.poll.interval.ms as its record gives it, or 0. aiokafka sends its session
+// timeout instead, so two equal timeouts of an unknown library tell nothing.
+func (l *loss) declaredPollLimit() time.Duration {
+	profile := l.profile()
+	mayBeSession := !profile.IsKnown() && l.rebalanceTimeout() == l.sessionTimeout()
+	if mayBeSession || !profile.MaySendPollLimit() || l.isWorker() {
+		return 0
+	}
+
+	return l.rebalanceTimeout()
+}
+
+// wasYoungerThanPollLimit reports whether the member went less than max.poll.interval.ms after it had joined.
+func (l *loss) wasYoungerThanPollLimit() bool {
+	limit := l.declaredPollLimit()
+
+	return limit > 0 && !l.joined.IsZero() && l.timeAsMember() < limit-joinDuration
+}
+
+// fetchedWithinPollLimit reports whether the member committed records that were written less than
+// max.poll.interval.ms before it went. Only a poll hands out records, whatever the library.
+func (l *loss) fetchedWithinPollLimit() bool {
+	limit := l.declaredPollLimit()
+	if limit == 0 || !l.silence.known {
+		return false
+	}
+
+	span := timeline.Span{From: l.droppedBy.Add(clockSkew - limit), To: l.silence.lastCommit}
+
+	return timeline.Of(l.history.facts, l.history.group).ReadNewRecords(l.member.Partitions, span)
+}
+
+// tooSoonAfterCommitForPollLimit reports whether the member was dropped sooner after its last commit than
+// max.poll.interval.ms allows, if that commit came with a poll.
+func (l *loss) tooSoonAfterCommitForPollLimit() bool {
+	return l.silence.known && l.rebalanceTimeout() > 0 && l.silence.longest < l.rebalanceTimeout()-l.commitAfterPoll()
+}
+
+// mayHaveCommittedInBatch reports whether the member's last commits can have come from within one long batch. Through
+// its last max.poll.interval.ms it worked on records that were there before, and finished fewer than a batch has.
+func (l *loss) mayHaveCommittedInBatch() bool {
+	limit := l.declaredPollLimit()
+	if limit == 0 || !l.tooSoonAfterCommitForPollLimit() || l.wasYoungerThanPollLimit() || l.fetchedWithinPollLimit() {
+		return false
+	}
+
+	if l.wentInDeploy() && !l.hasLogLine(diagnose.LogPollTimeout, diagnose.LogPollOvershoot) {
+		return false
+	}
+
+	span := timeline.Span{From: l.droppedBy.Add(-limit), To: l.silence.lastCommit}
+	work := timeline.Of(l.history.facts, l.history.group).MeasureWork(l.member.Partitions, span)
+
+	return work.HadBacklog && work.Records < largestBatch
+}
+
+// ranOutWhileCommitting reports whether the member committed from within a batch, and went one max.poll.interval.ms
+// after a moment at which it can have got that batch: its assignment, or one of a few commits.
+func (l *loss) ranOutWhileCommitting() bool {
+	if !l.mayHaveCommittedInBatch() {
+		return false
+	}
+
+	polled := l.findLastPollSpan()
+	if polled.Length() > l.declaredPollLimit()/2 { // any moment would fit
+		return false
+	}
+
+	if polled.Holds(l.assignedAt()) {
+		return true
+	}
+
+	// Among frequent commits, one falls into any span.
+	const rarity = 5
+	commits := l.listCommitTimes(l.member.ID)
+
+	return slices.ContainsFunc(commits, polled.Holds) && l.history.usualCommit >= rarity*polled.Length()
+}
+
+// findLastPollSpan returns when the member polled last, if its max.poll.interval.ms ended its membership. A client
+// checks that timer with its heartbeats, and a static member's session runs out on top.
+func (l *loss) findLastPollSpan() timeline.Span {
+	longest := l.declaredPollLimit() + l.defaultHeartbeatInterval() + clockSkew
+	shortest := l.declaredPollLimit() - pollSlack
+
+	if l.isStatic() {
+		shortest += l.minSilenceToExpire()
+	}
+
+	if l.isStatic() || !l.history.isClassic() && l.mayCommitByTimer() {
+		longest += l.sessionTimeout()
+	}
+
+	return timeline.Span{From: l.droppedAfter.Add(-longest), To: l.droppedBy.Add(-shortest)}
+}

@@ -1,0 +1,101 @@
+package groups
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// Kafka shows that a session ran out, and not why. A card names a reason only on evidence for that reason. Otherwise it
+// names the timer, and lists the reasons.
+
+// listPauseReasons says why a running process sent no heartbeats: the one reason that evidence shows, or else those
+// that its library allows, the usual one first.
+func listPauseReasons(l *loss, n int) []clause {
+	if shown, found := l.findPauseReason(n); found {
+		return []clause{shown}
+	}
+
+	froze := clause{nameProcesses(n), "froze"}
+
+	switch profile := l.profile(); {
+	case l.handlerBlocksHeartbeats():
+		return []clause{{"a slow handler", "held up " + say.Fitting(n, "its", "their") + " heartbeats"}, froze}
+	case profile.HandlerCanBlockHeartbeats():
+		return []clause{{nameProcesses(n), say.Fitting(n, "was", "were") + " blocked or froze"}}
+	default:
+		return []clause{froze}
+	}
+}
+
+// findPauseReason returns the reason for which there is evidence, if any.
+func (l *loss) findPauseReason(n int) (_ clause, found bool) {
+	switch {
+	case l.gc.known && l.minSilenceToExpire() > 0 && l.gc.spent >= l.minSilenceToExpire():
+		return clause{"garbage collection", "took too long"}, true
+	case l.pod.throttled >= throttledTotal:
+		return clause{"the CPU limit", "is too low"}, true
+	case l.processFroze() == diagnose.Yes, l.logShowsProcessRan() == diagnose.No:
+		return clause{nameProcesses(n), "froze"}, true
+	case l.rejoinedOnExpiry() && !l.handlerBlocksHeartbeats():
+		return clause{"heartbeats", "come too late"}, true
+	default:
+		return clause{}, false
+	}
+}
+
+// hasOpenReason reports whether the member's session ran out, and nothing shows why.
+func (l *loss) hasOpenReason() bool {
+	_, found := l.findPauseReason(1)
+
+	return l.decision.is(diagnose.SessionTimeout) && !found
+}
+
+// listClauses words a cause for this loss. A session timeout may have several reasons.
+func (w *lossCause) listClauses(l *loss, n int) []clause {
+	if w.Class == diagnose.SessionTimeout {
+		return listPauseReasons(l, n)
+	}
+
+	return []clause{w.cause(l, n)}
+}
+
+// listOpenCauses words the decided cause and its alternatives. Unlikely ones are left to the thread.
+func (l *loss) listOpenCauses(alternatives []diagnose.Alternative, n int) []clause {
+	causes := l.decision.lossCause.listClauses(l, n)
+
+	for _, alternative := range alternatives {
+		if a := l.decision.assessmentOf(alternative.Class); a.fit != unlikely {
+			causes = append(causes, a.listClauses(l, n)...)
+		}
+	}
+
+	return causes
+}
+
+// mayHaveOtherTimer reports whether a cause with another timer is among the alternatives.
+func (l *loss) mayHaveOtherTimer(least fit) bool {
+	for _, a := range l.decision.alternatives {
+		if a.fit >= least && a.timer != l.decision.lossCause.timer {
+			return true
+		}
+	}
+
+	return false
+}
+
+// missedHeartbeats reports whether a session that ran out explains the loss better than any other timer does.
+func (l *loss) missedHeartbeats() bool {
+	best := l.decision.assessmentOf(l.decision.class())
+
+	return best.timer == sessionTimer && !l.mayHaveOtherTimer(best.fit)
+}
+
+// describeExpiry ends a headline about a session that ran out for an unknown reason.
+func (l *loss) describeExpiry() string {
+	words := l.fillPlaceholders("no heartbeat within the session timeout ({session})")
+	if l.mayHaveOtherTimer(unlikely) {
+		return "probably " + words
+	}
+
+	return words
+}
