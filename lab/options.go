@@ -77,8 +77,8 @@ type Options struct {
 	NoRequestMetrics bool
 	// NoOwnScrapes saves the brokers the lab's own scrapes, which only Run needs.
 	NoOwnScrapes bool
-	// SASLAddr gives broker 1 an authorizer and a second listener, where SASLUser logs in
-	// with PLAIN and its name as the password. Anonymous clients stay super users.
+	// SASLAddr gives the cluster an authorizer, and broker 1 a second listener, where SASLUser logs in
+	// with PLAIN and its name as the password. Broker N has that port on 127.0.0.N. Anonymous clients stay super users.
 	SASLAddr string
 	// HeapMB is each broker's heap.
 	HeapMB int

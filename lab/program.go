@@ -3,6 +3,7 @@ package lab
 import (
 	"context"
 	"crypto/sha256"
+	_ "embed"
 	"fmt"
 	"io"
 	"os"
@@ -84,6 +85,15 @@ func (c *Cluster) BuildSharedLibrary(ctx context.Context, source []byte) (string
 		return tool(ctx, dir, "cc", "-shared", "-fPIC", "-o", "library.so", "library.c")
 	})
 	return filepath.Join(dir, "library.so"), err
+}
+
+//go:embed client/host.c
+var hostSource []byte
+
+// BuildHostPreload returns the path of a library for LD_PRELOAD. A process with it connects from the
+// loopback address in CONSUMER_HOST, so that Kafka shows it on a host of its own.
+func (c *Cluster) BuildHostPreload(ctx context.Context) (string, error) {
+	return c.BuildSharedLibrary(ctx, hostSource)
 }
 
 // BuildNode prepares a script that can require the dependencies of a package.json.

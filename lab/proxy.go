@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -33,6 +34,7 @@ type proxy struct {
 	next      atomic.Uint64 // round robin
 	longer    time.Duration // what each answer takes more
 	syncDelay atomic.Int64  // how long a SyncGroup is held back
+	linkDelay atomic.Int64  // how long each request to a group's coordinator is held back
 	requests  atomic.Int64
 	faults    atomic.Pointer[ProxyFaults]
 	routes    map[string]*gate // by the broker's address; only in a direct proxy
@@ -102,6 +104,14 @@ func (w *Proxy) Silence(on bool) { w.p.silence(on) }
 
 // DelaySyncGroup holds back every SyncGroup request, and what follows it on its connection.
 func (w *Proxy) DelaySyncGroup(d time.Duration) { w.p.syncDelay.Store(int64(d)) }
+
+// DelayCoordinator holds back each request that a member sends to its coordinator, and what follows it
+// on its connection. Fetches go on.
+func (w *Proxy) DelayCoordinator(d time.Duration) { w.p.linkDelay.Store(int64(d)) }
+
+var coordinatorRequests = []kmsg.Key{
+	kmsg.Heartbeat, kmsg.ConsumerGroupHeartbeat, kmsg.OffsetCommit, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.LeaveGroup,
+}
 
 // ProxyFaults are what is wrong on the way through a proxy. The zero value is nothing.
 type ProxyFaults struct {
@@ -258,6 +268,9 @@ func (p *proxy) serve(client net.Conn, brokers []string) {
 		}
 		if kmsg.Key(binary.BigEndian.Uint16(f)) == kmsg.SyncGroup {
 			time.Sleep(time.Duration(p.syncDelay.Load()))
+		}
+		if slices.Contains(coordinatorRequests, kmsg.Key(binary.BigEndian.Uint16(f))) {
+			time.Sleep(time.Duration(p.linkDelay.Load()))
 		}
 		if kmsg.Key(binary.BigEndian.Uint16(f)) == kmsg.DescribeLogDirs {
 			time.Sleep(faults.SlowLogDirs)

@@ -74,8 +74,9 @@ func renderServer(o Options, s *State, id int) ([]byte, error) {
 		ConsumerProtocol:       log4j2(o.Version),
 		ZooKeeper:              needsZooKeeper(o.Version),
 	}
-	if id == 1 {
-		p.SASLAddr, p.SASLUser = o.SASLAddr, SASLUser
+	if o.SASLAddr != "" {
+		p.SASLAddr = findSASLAddr(o.SASLAddr, id)
+		p.SASLUser = SASLUser
 	}
 	if !p.Broker {
 		p.ControllerAddr = p.KafkaAddr
@@ -86,6 +87,15 @@ func renderServer(o Options, s *State, id int) ([]byte, error) {
 		}
 	}
 	return render("server.properties.tmpl", p)
+}
+
+// findSASLAddr gives each further node the port of broker 1, on a loopback address of its own.
+func findSASLAddr(first string, id int) string {
+	if id == 1 {
+		return first
+	}
+	_, port, _ := splitPort(first)
+	return fmt.Sprintf("127.0.0.%d:%d", id, port)
 }
 
 func renderPrometheus(o Options, s *State) ([]byte, error) {

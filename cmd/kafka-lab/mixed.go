@@ -43,6 +43,9 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 			if spec.Scenario.ReadsChannel() {
 				return channel.play(cmd, plan, o)
 			}
+			if spec.Scenario == mixed.Matrix {
+				return playMatrix(cmd, plan, o)
+			}
 			if err := checkOncall(o.Oncall); err != nil {
 				return err
 			}
@@ -55,7 +58,7 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar((*string)(&spec.Scenario), "scenario", string(mixed.Health), "what to measure: health, triggers, reports, restart, thrash, channel or channel-loops; sets the defaults of the numbers")
+	f.StringVar((*string)(&spec.Scenario), "scenario", string(mixed.Health), "what to measure: health, triggers, matrix, reports, restart, thrash, channel or channel-loops; sets the defaults of the numbers")
 	f.IntVar(&spec.CommitRate, "commit-rate", 0, "commit records a second of neighbour groups, whose members also keep leaving (default 1000, for health none)")
 	f.Uint64Var(&spec.Seed, "seed", 1, "draws forms, clients, rates and moments")
 	f.IntVar(&spec.Groups, "groups", 75, "number of groups, the sick ones included")
@@ -118,6 +121,9 @@ func mixedScoreCommand() *cobra.Command {
 			}
 			if mixed.HoldsChannel(args[0]) {
 				return scoreChannel(cmd, args[0], binary)
+			}
+			if mixed.HoldsMatrix(args[0]) {
+				return scoreMatrix(cmd, args[0], binary)
 			}
 			draw, err := mixed.Load(args[0])
 			if err != nil {

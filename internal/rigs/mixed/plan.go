@@ -3,7 +3,8 @@
 //
 // NewPlan draws the groups and fixes what is right for each, Play runs them and asks a
 // kafka-oncall binary, Replay asks another binary about the recordings, and Score judges
-// the answers. The product is known only by its command line, API and JSON.
+// the answers. The product is known only by its command line, API and JSON. Only the matrix
+// (PlayMatrix) runs the collectors and rules of this checkout, since it keeps what a watcher saw.
 package mixed
 
 import (
@@ -90,6 +91,7 @@ type Scenario string
 const (
 	Health   Scenario = "health"   // all faults beside their healthy look-alikes
 	Triggers Scenario = "triggers" // evictions at a busy coordinator
+	Matrix   Scenario = "matrix"   // evictions of each client library, by each behaviour
 	Restart  Scenario = "restart"  // a rolling restart of three brokers
 	Thrash   Scenario = "thrash"   // the same while a fetch session cache thrashes
 
@@ -105,6 +107,7 @@ type Plan struct {
 	WarmUp     Seconds  `json:"warm_up"`
 	Length     Seconds  `json:"length"`
 	Groups     []Group  `json:"groups"`
+	Pairs      []Pair   `json:"pairs,omitempty"` // of the scenario Matrix, which has no Groups
 }
 
 // Spec says what to draw.
@@ -139,6 +142,10 @@ func NewPlan(s Spec) (Plan, error) {
 		return p, err
 	}
 	r := rand.New(rand.NewPCG(s.Seed, 0))
+	if s.Scenario == Matrix {
+		err := p.drawPairs(r, s.Forms)
+		return p, err
+	}
 	numbers := r.Perm(s.Groups)
 	if s.Scenario == ChannelLoops {
 		err := p.drawLoops(r, s, numbers)
@@ -185,6 +192,9 @@ func DefaultSpec(s Scenario) (Spec, error) {
 		return Spec{Scenario: s, Groups: 75, Sick: 22, WarmUp: 4 * time.Minute, Length: 13 * time.Minute}, nil
 	case Triggers:
 		return Spec{Scenario: s, Groups: 78, Sick: 60, WarmUp: 2 * time.Minute, Length: 9 * time.Minute, CommitRate: 1000}, nil
+	case Matrix:
+		pairs := len(listPairs())
+		return Spec{Scenario: s, Groups: pairs, Sick: pairs, WarmUp: 2 * time.Minute, Length: 19 * time.Minute}, nil
 	case Reports:
 		return Spec{Scenario: s, Groups: 16, Sick: 12, WarmUp: 4 * time.Minute, Length: 12 * time.Minute}, nil
 	case Restart:
@@ -196,7 +206,7 @@ func DefaultSpec(s Scenario) (Spec, error) {
 	case Thrash: // sessions can be evicted from an age of 2 minutes
 		return Spec{Scenario: s, Groups: 12, WarmUp: 3 * time.Minute, Length: 10 * time.Minute, CommitRate: 1000}, nil
 	}
-	return Spec{}, fmt.Errorf("scenario %q: want health, triggers, reports, restart, thrash, channel or channel-loops", s)
+	return Spec{}, fmt.Errorf("scenario %q: want health, triggers, matrix, reports, restart, thrash, channel or channel-loops", s)
 }
 
 func (s Spec) check() error {
@@ -220,6 +230,9 @@ func (s Spec) check() error {
 	}
 	if s.Scenario == Reports {
 		known = reportFormNames()
+	}
+	if s.Scenario == Matrix {
+		known = listPairNames()
 	}
 	for _, name := range s.Forms {
 		if !slices.Contains(known, name) {

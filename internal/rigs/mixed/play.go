@@ -78,7 +78,7 @@ func onStage[T any](ctx context.Context, p Plan, o Options, run func(*stage, con
 		s.progress = func(string) {}
 	}
 	o.Lab = likeProduction(o.Lab)
-	if p.Scenario == Triggers || p.Scenario == Channel {
+	if p.Scenario == Triggers || p.Scenario == Channel || p.Scenario == Matrix {
 		if s.saslAddr, err = lab.FreeAddr(); err != nil {
 			return d, err
 		}
@@ -90,6 +90,11 @@ func onStage[T any](ctx context.Context, p Plan, o Options, run func(*stage, con
 	if p.Scenario == Triggers {
 		// With one partition, every group's records lie among all of the neighbours' commits.
 		o.Lab.OffsetsPartitions = 1
+	}
+	if p.Scenario == Matrix { // broker 1 is the controller, and another one freezes
+		o.Lab.Brokers = 3
+		o.Lab.OffsetsPartitions = 12
+		o.Lab.Set = append(o.Lab.Set, lab.Setting{Key: "offsets.topic.replication.factor", Value: "2"})
 	}
 	if p.Scenario.restarts() {
 		if err := o.forRestart(p.Scenario); err != nil {

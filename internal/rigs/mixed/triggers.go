@@ -16,6 +16,9 @@ const (
 	sessionTimeout Trigger = "session timeout"
 	pollInterval   Trigger = "poll interval"
 	joinSync       Trigger = "join/sync"
+
+	rebalanceTimeout Trigger = "rebalance timeout"
+	noEviction       Trigger = "no eviction"
 )
 
 var triggers = []Trigger{sessionTimeout, pollInterval, joinSync}

@@ -18,8 +18,6 @@ var (
 	javaSource []byte
 	//go:embed apps/consumer.py
 	pythonSource []byte
-	//go:embed apps/host.c
-	hostSource []byte
 )
 
 // fetchWaitMS is four times the clients' default, which spares the brokers most empty fetches. A record ends the wait.
@@ -29,7 +27,7 @@ var assignors = map[draw.Protocol]string{draw.Eager: "range", draw.Cooperative: 
 
 // buildPrograms prepares the clients that the groups use.
 func buildPrograms(ctx context.Context, c *lab.Cluster, groups []draw.Group) (map[draw.Client]lab.Program, error) {
-	preload, err := c.BuildSharedLibrary(ctx, hostSource)
+	preload, err := c.BuildHostPreload(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,39 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/mixed"
+)
+
+// playMatrix prints no diagnosis, so that a play can stay held out.
+func playMatrix(cmd *cobra.Command, plan mixed.Plan, o mixed.Options) error {
+	run, err := mixed.PlayMatrix(cmd.Context(), plan, o)
+	if err != nil {
+		return err
+	}
+
+	_, err = fmt.Fprint(cmd.OutOrStdout(), run.ReportTruth())
+	return err
+}
+
+func scoreMatrix(cmd *cobra.Command, dir, binary string) error {
+	if binary != "" {
+		return usage(errors.New("a matrix is replayed with the rules that kafka-lab was built with: leave --oncall out"))
+	}
+
+	run, err := mixed.LoadMatrix(dir)
+	if err != nil {
+		return err
+	}
+	score, err := run.Score()
+	if err != nil {
+		return err
+	}
+
+	_, err = fmt.Fprint(cmd.OutOrStdout(), score.Report())
+	return err
+}

@@ -1,0 +1,265 @@
+package mixed
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/kafka-oncall/kafka-oncall/lab"
+)
+
+// pairGroup is a running pair. The first step that fails cancels ctx with its error, which becomes its Failure.
+type pairGroup struct {
+	Pair
+	play    *matrixPlay
+	subnet  byte
+	ctx     context.Context
+	cancel  context.CancelCauseFunc
+	members []*member
+	started byte
+	// advised are settings for the members that start from now on. They win over the pair's own.
+	advised []string
+
+	// victim is the member whose log a person would paste: the last one that the fault hit.
+	victim atomic.Pointer[member]
+	// logStarts has the size of each member's log before the first episode.
+	logStarts sync.Map
+}
+
+func (g *pairGroup) check(doing string, err error) {
+	if err != nil {
+		g.cancel(fmt.Errorf("%s: %w", doing, err))
+	}
+}
+
+func (g *pairGroup) sleep(s Seconds) bool { return sleep(g.ctx, s.duration()) }
+
+// startMembers lets the first member join alone, so that it leads the group and the victim follows.
+func (g *pairGroup) startMembers() {
+	for i := range g.Members {
+		isVictim := i == g.Members-1
+		needsProxy := g.Behaviour == slowLink || g.Behaviour == followerStalls
+
+		m := g.newMember(isVictim && needsProxy)
+		g.members = append(g.members, m)
+		g.victim.Store(m)
+		g.launch(m)
+
+		if i == 0 || isVictim {
+			g.waitForMembers(i + 1)
+		}
+	}
+}
+
+func (g *pairGroup) newMember(proxied bool) *member {
+	g.started++
+	m := &member{
+		name:    fmt.Sprintf("%s-%d", g.Group, g.started),
+		address: net.IPv4(127, 1, g.subnet, g.started),
+		dir:     g.play.cluster.Info().Dir,
+	}
+	if !proxied {
+		return m
+	}
+
+	proxy, err := g.play.cluster.OpenProxy(0)
+	g.check("starting a proxy", err)
+	if err == nil {
+		proxy.Impair(lab.ProxyFaults{From: m.address})
+		context.AfterFunc(g.ctx, func() { _ = proxy.Close() })
+		m.proxy = proxy
+	}
+	return m
+}
+
+func (g *pairGroup) launch(m *member) {
+	if g.ctx.Err() != nil {
+		return
+	}
+
+	bootstrap := g.play.cluster.Info().Bootstrap
+	if m.proxy != nil {
+		bootstrap = m.proxy.Bootstrap()
+	}
+
+	program := g.play.programs[g.Library].With(string(g.Style), m.reportsPath(), bootstrap, g.Group, g.topic())
+	program = program.With(g.listSettings(m.name)...).With(g.advised...)
+	program.Env = slices.Concat(program.Env, []string{
+		"CONSUMER_HOST=" + m.address.String(),
+		fmt.Sprint("BACK_OFF_MS=", 1000*g.Lasts),
+	})
+
+	proc, stdin, err := g.play.cluster.StartProgram("client-"+m.name, program)
+	g.check("starting a consumer", err)
+	if err == nil {
+		m.proc = proc
+		m.stdin = stdin
+		context.AfterFunc(g.ctx, func() { _ = stdin.Close() })
+	}
+}
+
+func (g *pairGroup) waitForMembers(want int) {
+	const patience = 5 * time.Minute
+
+	for begin := time.Now(); g.sleep(3); {
+		state, members, err := g.describe()
+		if (state == "Stable" || state == "Empty") && members == want {
+			return
+		}
+		if time.Since(begin) > patience {
+			err = errors.Join(err, fmt.Errorf("state %q with %d after %s", state, members, patience))
+			g.check(fmt.Sprintf("waiting for %d members", want), err)
+		}
+	}
+}
+
+func (g *pairGroup) describe() (state string, members int, err error) {
+	if g.Membership == kip848 {
+		groups, err := g.play.admin.DescribeConsumerGroups(g.ctx, g.Group)
+		return groups[g.Group].State, len(groups[g.Group].Members), err
+	}
+
+	groups, err := g.play.admin.DescribeGroups(g.ctx, g.Group)
+	return groups[g.Group].State, len(groups[g.Group].Members), err
+}
+
+func (g *pairGroup) tell(m *member, o order, first, second time.Duration) {
+	if g.ctx.Err() == nil {
+		g.check("telling "+m.name+" to "+string(o), m.tell(o, first, second))
+	}
+}
+
+func (g *pairGroup) signal(m *member, sig syscall.Signal) {
+	if g.ctx.Err() == nil {
+		g.check("signalling "+m.name, m.proc.Signal(sig))
+	}
+}
+
+// playEpisode returns when the fault has passed. The frozen coordinator is played once for all of its groups.
+func (g *pairGroup) playEpisode() {
+	victim := g.victim.Load()
+	lasts := g.Lasts.duration()
+
+	switch g.Behaviour {
+	case slowBatch:
+		g.slowDownBatch()
+	case slowRecord:
+		g.inject(victim, orderStall, lasts)
+	case retries:
+		g.inject(victim, orderFail, lasts)
+	case hangsForGood:
+		g.inject(victim, orderStall, 24*time.Hour)
+	case blockedLoop:
+		g.inject(victim, orderBlock, lasts)
+
+	case frozen, frozenLong:
+		g.signal(victim, syscall.SIGSTOP)
+		g.sleep(g.Lasts)
+		g.signal(victim, syscall.SIGCONT)
+	case slowLink:
+		victim.proxy.DelayCoordinator((g.Session + 8).duration())
+		g.sleep(g.Lasts)
+		victim.proxy.DelayCoordinator(0)
+
+	case crashRestart:
+		g.crashAndRestart(victim, 3)
+	case crashBackOff:
+		g.crashAndRestart(victim, g.Lasts)
+	case crashForGood:
+		g.signal(victim, syscall.SIGKILL)
+
+	case lateInHandler, lateInCallback, leaderStalls, followerStalls:
+		g.stallRebalance(victim)
+	case frozenCoordinator:
+	}
+}
+
+func (g *pairGroup) inject(m *member, o order, d time.Duration) {
+	g.tell(m, o, d, 0)
+	g.sleep(g.Lasts)
+}
+
+// slowDownBatch writes so many records to each partition that one of them fills the episode.
+func (g *pairGroup) slowDownBatch() {
+	slow := []*member{g.victim.Load()}
+	if g.EveryMember {
+		slow = g.members
+	}
+	for _, m := range slow {
+		g.tell(m, orderSlow, time.Duration(g.RecordMS)*time.Millisecond, g.Lasts.duration())
+	}
+
+	var burst []*kgo.Record
+	for partition := range int32(g.Partitions) {
+		for range int(g.Lasts)*1000/g.RecordMS + 10 {
+			burst = append(burst, newRecord(topicPartition{g.topic(), partition}, ""))
+		}
+	}
+	g.check("writing a burst", g.play.bursts.ProduceSync(g.ctx, burst...).FirstErr())
+	g.sleep(g.Lasts)
+}
+
+func (g *pairGroup) crashAndRestart(m *member, after Seconds) {
+	g.signal(m, syscall.SIGKILL)
+	g.sleep(after)
+	g.launch(m)
+}
+
+// stallRebalance scales the group out by one member, and in again once the fault has passed.
+func (g *pairGroup) stallRebalance(victim *member) {
+	lasts := g.Lasts.duration()
+	switch g.Behaviour {
+	case lateInHandler:
+		g.tell(victim, orderStall, lasts, 0)
+		g.sleep(3) // until its next record
+	case lateInCallback:
+		g.tell(victim, orderRevoke, lasts, 0)
+	case followerStalls:
+		victim.proxy.DelaySyncGroup(lasts)
+	default:
+	}
+
+	added := g.newMember(false)
+	if g.Behaviour == leaderStalls {
+		g.stallLeader(added)
+	} else {
+		g.launch(added)
+	}
+
+	g.sleep(g.Session)
+	if victim.proxy != nil {
+		victim.proxy.DelaySyncGroup(0) // the one that is held stays held
+	}
+	g.sleep(g.Lasts - g.Session + 20)
+	g.tell(added, orderClose, 0, 0)
+}
+
+// stallLeader gives all members the order, because no API says who leads. It takes it back once one has obeyed.
+func (g *pairGroup) stallLeader(added *member) {
+	before := map[*member]int{}
+	for _, m := range g.members {
+		before[m] = m.countFaults()
+		g.tell(m, orderAssign, g.Lasts.duration(), 0)
+	}
+	g.launch(added)
+
+	for waited := 0; waited < 30 && g.sleep(1); waited++ {
+		leader := slices.IndexFunc(g.members, func(m *member) bool { return m.countFaults() > before[m] })
+		if leader >= 0 {
+			g.victim.Store(g.members[leader])
+			break
+		}
+	}
+
+	for _, m := range g.members {
+		g.tell(m, orderAssign, 0, 0)
+	}
+}

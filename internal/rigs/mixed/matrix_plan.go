@@ -1,0 +1,183 @@
+package mixed
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+)
+
+// Pair is one group of the matrix, with the timings that the seed drew.
+type Pair struct {
+	PairKind
+	Group      string `json:"group"`
+	ClientID   string `json:"client_id,omitempty"` // empty is the library's default
+	Members    int    `json:"members"`
+	Partitions int    `json:"partitions"`
+
+	Session Seconds `json:"session"`
+	// Limit is the poll interval, or the rebalance timeout of a library without a poll timer.
+	Limit    Seconds `json:"limit"`
+	RecordMS int     `json:"record_ms,omitempty"` // of a slow batch
+
+	// Episodes are the moments of the fault, and each lasts for Lasts.
+	Episodes []Seconds `json:"episodes"`
+	Lasts    Seconds   `json:"lasts"`
+	LookAt   Seconds   `json:"look_at"`
+
+	// Failure says what the lab couldn't do. It is set by the play.
+	Failure string `json:"failure,omitempty"`
+}
+
+func (p Pair) topic() string { return p.Group + ".in" }
+
+const (
+	// A person looks this long after the second eviction, or after the only one. Evictions may be 15 s off their plan.
+	soonestLook, latestLook Seconds = 45, 105
+	// failOver is how long the controller takes to replace a frozen broker.
+	failOver Seconds = 12
+	// freezePhase ends the play. A frozen broker shows in every group's evidence, so all other looks come before it.
+	freezePhase Seconds = 200
+)
+
+// drawPairs draws all pairs before it drops those that aren't wanted, so that a pair's timings depend on the seed only.
+func (p *Plan) drawPairs(r *rand.Rand, wanted []string) error {
+	kinds := listPairs()
+	numbers := r.Perm(len(kinds))
+	customIDs := r.Perm(len(kinds))
+	freezeLasts := between(r, 60, 85)
+
+	for i, kind := range kinds {
+		service := pick(r, services...)
+		pair := Pair{PairKind: kind, Group: fmt.Sprintf("%s-%03d", service, numbers[i]+1)}
+		if customIDs[i]%2 == 0 {
+			pair.ClientID = service + pick(r, "-worker", "-service", "-app")
+		}
+
+		pair.drawSize(r)
+		pair.drawTimeouts(r)
+		pair.drawLength(r)
+
+		fits := true
+		if kind.Behaviour == frozenCoordinator {
+			pair.Lasts = freezeLasts
+			pair.Episodes = []Seconds{p.Length - freezePhase}
+			pair.LookAt = pair.Episodes[0] + pair.timeToEviction() + between(r, soonestLook, latestLook)
+		} else {
+			fits = pair.drawMoments(r, p.WarmUp, p.Length-freezePhase-10)
+		}
+
+		if len(wanted) > 0 && !slices.Contains(wanted, kind.Name()) {
+			continue
+		}
+		if !fits {
+			return fmt.Errorf("length %s is too short for %s: allow more time, or pick other pairs with --forms",
+				p.Length.duration(), kind.Name())
+		}
+		p.Pairs = append(p.Pairs, pair)
+	}
+	return nil
+}
+
+// startsRebalance reports whether each episode adds a member for its length.
+func (k PairKind) startsRebalance() bool {
+	return k.Trigger == rebalanceTimeout || k.Trigger == joinSync
+}
+
+// leavesSilently reports whether a member only ends its heartbeats when its poll interval runs out.
+func (k PairKind) leavesSilently() bool {
+	return k.Membership == static || (k.Membership == kip848 && k.Library == librdkafka)
+}
+
+func (k PairKind) happensOnce() bool {
+	return slices.Contains([]Behaviour{hangsForGood, crashForGood, frozenCoordinator}, k.Behaviour)
+}
+
+func (p *Pair) drawSize(r *rand.Rand) {
+	p.Members = pick(r, 1, 2, 2, 3)
+	p.Partitions = pick(r, 3, 4, 6)
+
+	if p.Library == java || p.Library == spring {
+		p.Members = min(p.Members, 2) // spares the machine
+	}
+	if p.happensOnce() || p.EveryMember {
+		p.Members = max(p.Members, 2)
+	}
+	if p.startsRebalance() { // each member has to give up a partition for the new one
+		p.Members = 2
+		p.Partitions = 6
+	}
+}
+
+func (p *Pair) drawTimeouts(r *rand.Rand) {
+	p.Session = between(r, 15, 30)
+	if p.Membership == kip848 {
+		p.Session = session
+	}
+	p.Limit = p.Session + between(r, 35, 55)
+
+	isLate := p.Trigger == rebalanceTimeout
+	switch {
+	case p.DefaultTimeouts:
+		p.Session = map[Library]Seconds{java: session, librdkafka: session, kafkajs: 30, aiokafka: 10}[p.Library]
+		p.Limit = 300
+		if p.Library == kafkajs {
+			p.Limit = 60
+		}
+	case p.Library == sarama && isLate: // the others abandon a JoinGroup after 30 s
+		p.Session = between(r, 12, 16)
+		p.Limit = between(r, 22, 27)
+	case p.Library == kafkaGo && isLate: // its heartbeats end with the generation, so the shorter timer evicts
+		p.Session = between(r, 32, 44)
+		p.Limit = between(r, 15, 21)
+	}
+}
+
+// timeToEviction is counted from the start of an episode. Without an eviction, it is when Java's would have come.
+func (p Pair) timeToEviction() Seconds {
+	switch {
+	case p.Behaviour == frozenCoordinator:
+		return failOver + p.Session
+	case p.Trigger == pollInterval && p.leavesSilently():
+		return p.Limit + p.Session
+	case p.Trigger == rebalanceTimeout && p.Library == aiokafka:
+		return p.Session
+	case p.Trigger == sessionTimeout, p.Trigger == joinSync:
+		return p.Session
+	}
+	return p.Limit
+}
+
+func (p *Pair) drawLength(r *rand.Rand) {
+	overrun := between(r, 14, 28)
+	p.Lasts = p.timeToEviction() + overrun
+	if p.Behaviour == frozenLong {
+		p.Lasts = p.Limit + overrun
+	}
+	if p.Behaviour == slowBatch {
+		p.RecordMS = 800 + r.IntN(700)
+	}
+}
+
+// drawMoments reports whether the look fits in before the end.
+func (p *Pair) drawMoments(r *rand.Rand, begin, end Seconds) bool {
+	offsets := []Seconds{0}
+	if !p.happensOnce() {
+		for range pick(r, 1, 2) {
+			offsets = append(offsets, offsets[len(offsets)-1]+p.Lasts+between(r, 45, 75))
+		}
+	}
+
+	lookAfter := offsets[min(1, len(offsets)-1)] + p.timeToEviction() + between(r, soonestLook, latestLook)
+	if begin+lookAfter > end {
+		return false
+	}
+
+	first := between(r, begin, end-lookAfter)
+	p.LookAt = first + lookAfter
+	for _, offset := range offsets {
+		if first+offset+p.Lasts < end || offset == 0 || first+offset < p.LookAt {
+			p.Episodes = append(p.Episodes, first+offset)
+		}
+	}
+	return true
+}

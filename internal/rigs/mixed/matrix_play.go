@@ -1,0 +1,278 @@
+package mixed
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
+	"github.com/kafka-oncall/kafka-oncall/lab"
+)
+
+const (
+	// frozenBroker holds no partition of the pairs' topics, so that its groups lose only their coordinator.
+	frozenBroker = 3
+	// trickle is the records a second of each partition.
+	trickle = 0.5
+)
+
+// matrixPlay is a stage with the pairs' groups and the two set-ups that watch them.
+type matrixPlay struct {
+	*stage
+	programs map[Library]lab.Program
+	// bursts has batches so large that a consumer gets a whole burst with one fetch.
+	bursts  *kgo.Client
+	groups  []*pairGroup
+	runners map[Access]*collect.Runner
+}
+
+// PlayMatrix plays a plan of the scenario Matrix, and records each pair in Options.Record.
+func PlayMatrix(ctx context.Context, p Plan, o Options) (MatrixRun, error) {
+	return onStage(ctx, p, o, func(s *stage, ctx context.Context, o Options) (MatrixRun, error) {
+		run := MatrixRun{Seed: p.Seed, Kafka: o.Lab.Version, dir: o.Record}
+		if err := s.withPairs(ctx, func(m *matrixPlay) error { return m.record(ctx, &run) }); err != nil {
+			return run, err
+		}
+		return LoadMatrix(o.Record)
+	})
+}
+
+// withPairs calls play while all groups run and both set-ups watch.
+func (s *stage) withPairs(ctx context.Context, play func(*matrixPlay) error) error {
+	var background sync.WaitGroup
+	defer background.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
+	bursts, err := newProducerClient(s.cluster.Info(), kgo.ProducerBatchMaxBytes(1<<19), kgo.ProducerLinger(time.Second/4))
+	if err != nil {
+		return fmt.Errorf("starting the producer of bursts: %w", err)
+	}
+	defer bursts.Close()
+
+	m := &matrixPlay{stage: s, bursts: bursts, programs: map[Library]lab.Program{}, runners: map[Access]*collect.Runner{}}
+	if err := m.prepareGroups(ctx); err != nil {
+		return err
+	}
+	background.Go(func() { s.producer.run(ctx) })
+	m.startGroups(ctx)
+
+	for _, access := range accesses {
+		if m.runners[access], err = s.watch(ctx, access, &background); err != nil {
+			return fmt.Errorf("starting the %s set-up: %w", access, err)
+		}
+	}
+
+	s.start = time.Now()
+	s.progress(fmt.Sprintf("%d groups run", len(m.groups)))
+	return play(m)
+}
+
+func (m *matrixPlay) prepareGroups(ctx context.Context) error {
+	for i, pair := range m.plan.Pairs {
+		if _, built := m.programs[pair.Library]; !built {
+			program, err := buildMemberProgram(ctx, m.cluster, pair.Library)
+			if err != nil {
+				return fmt.Errorf("preparing %s: %w", pair.Library, err)
+			}
+			m.programs[pair.Library] = program
+		}
+
+		g := &pairGroup{Pair: pair, play: m, subnet: byte(i + 1)}
+		g.ctx, g.cancel = context.WithCancelCause(ctx)
+		m.groups = append(m.groups, g)
+	}
+
+	if err := m.waitForTopics(ctx, nil); err != nil {
+		return err
+	}
+
+	for i, g := range m.groups {
+		if g.Behaviour == frozenCoordinator {
+			g.check("naming the group", m.moveToFrozenBroker(g))
+		}
+
+		if err := m.cluster.CreateTopicOn(ctx, g.topic(), g.Partitions, int32(1+i%2)); err != nil {
+			return err
+		}
+		for partition := range int32(g.Partitions) {
+			m.producer.setRate(g.topic(), []int32{partition}, trickle, "")
+		}
+	}
+	return nil
+}
+
+// moveToFrozenBroker renames a group, since its name decides its coordinator.
+func (m *matrixPlay) moveToFrozenBroker(g *pairGroup) error {
+	service, _, _ := strings.Cut(g.Group, "-")
+
+	for number := 100 + int(g.subnet); number < 1000; number += len(listPairs()) {
+		name := fmt.Sprintf("%s-%03d", service, number)
+		if m.admin.FindGroupCoordinators(g.ctx, name)[name].NodeID == frozenBroker {
+			g.Group = name
+			return nil
+		}
+	}
+	return fmt.Errorf("broker %d coordinates none of the names that were tried", frozenBroker)
+}
+
+// startGroups starts few at a time, because a machine that is busy with starting JVMs evicts members.
+func (m *matrixPlay) startGroups(ctx context.Context) {
+	var wg sync.WaitGroup
+	starting := make(chan struct{}, 7)
+
+	for _, g := range m.groups {
+		starting <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-starting }()
+			g.startMembers()
+			if err := context.Cause(g.ctx); err != nil && ctx.Err() == nil {
+				m.progress(fmt.Sprintf("%s didn't start: %v", g.Name(), err))
+			}
+		})
+	}
+	wg.Wait()
+}
+
+// record saves the list of pairs after each look, so that a play can be scored while it goes on.
+func (m *matrixPlay) record(ctx context.Context, run *MatrixRun) error {
+	run.Start = m.start
+
+	var scripts sync.WaitGroup
+	defer scripts.Wait()
+	playing, stop := context.WithCancel(ctx)
+	defer stop()
+
+	looked := make(chan Pair, len(m.groups))
+	for _, g := range m.groups {
+		context.AfterFunc(playing, func() { g.cancel(nil) })
+		scripts.Go(g.playEpisodes)
+		scripts.Go(func() { looked <- m.look(g, run.dir) })
+	}
+	scripts.Go(func() { m.freezeCoordinator(playing) })
+
+	for range m.groups {
+		pair := <-looked
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+
+		run.Pairs = append(run.Pairs, pair)
+		slices.SortFunc(run.Pairs, func(a, b Pair) int { return strings.Compare(a.Name(), b.Name()) })
+		if err := writeJSON(filepath.Join(run.dir, matrixFile), run); err != nil {
+			return err
+		}
+		m.progress(fmt.Sprintf("%s: recorded %s %s", m.now().duration(), pair.Name(), pair.Failure))
+	}
+	return nil
+}
+
+func (g *pairGroup) playEpisodes() {
+	if !g.play.waitUntil(g.ctx, g.Episodes[0]-1) {
+		return
+	}
+	for _, m := range g.members {
+		if info, err := os.Stat(m.logPath()); err == nil {
+			g.logStarts.Store(m, info.Size())
+		}
+	}
+
+	for _, at := range g.Episodes {
+		if g.play.waitUntil(g.ctx, at) {
+			g.playEpisode()
+		}
+	}
+}
+
+func (m *matrixPlay) freezeCoordinator(ctx context.Context) {
+	first := slices.IndexFunc(m.groups, func(g *pairGroup) bool { return g.Behaviour == frozenCoordinator })
+	if first < 0 || !m.waitUntil(ctx, m.groups[first].Episodes[0]) {
+		return
+	}
+
+	g := m.groups[first]
+	broker := m.cluster.Info().Brokers[frozenBroker-1]
+	g.check("freezing the coordinator", broker.Signal(syscall.SIGSTOP))
+	sleep(ctx, g.Lasts.duration())
+	g.check("resuming the coordinator", broker.Signal(syscall.SIGCONT))
+}
+
+func (m *matrixPlay) look(g *pairGroup, record string) Pair {
+	if m.waitUntil(g.ctx, g.LookAt) {
+		g.check("recording", m.keepLook(g, filepath.Join(record, g.Name())))
+	}
+
+	pair := g.Pair
+	if err := context.Cause(g.ctx); err != nil {
+		pair.Failure = err.Error()
+	}
+	return pair
+}
+
+// libraryPaths are where the lab keeps the libraries. Stack traces show them.
+var libraryPaths = regexp.MustCompile(`/[^\s"(]*/(programs/[0-9a-f]{12}|librdkafka)/`)
+
+func (m *matrixPlay) keepLook(g *pairGroup, dir string) error {
+	victim := g.victim.Load()
+	clientLog, err := os.ReadFile(victim.logPath())
+	if err != nil {
+		return err
+	}
+	if start, known := g.logStarts.Load(victim); known {
+		clientLog = clientLog[start.(int64):]
+	}
+
+	coordinatorLog, err := m.readCoordinatorLines(g.Group)
+	if err != nil {
+		return err
+	}
+
+	failures := make([]error, len(accesses))
+	var wg sync.WaitGroup
+	for i, access := range accesses {
+		wg.Go(func() {
+			evidence, err := m.collectEvidence(g.ctx, m.runners[access], g.Group)
+			failures[i] = errors.Join(err, writePacked(dir, access.file(), evidence))
+		})
+	}
+	wg.Wait()
+
+	return errors.Join(
+		errors.Join(failures...),
+		writePacked(dir, clientLogFile, libraryPaths.ReplaceAll(clientLog, []byte("/app/"))),
+		writePacked(dir, coordinatorLogFile, []byte(coordinatorLog)),
+	)
+}
+
+// readCoordinatorLines returns what the brokers' coordinators have logged about a group, in the order of time.
+func (s *stage) readCoordinatorLines(group string) (string, error) {
+	info := s.cluster.Info()
+
+	var lines []string
+	for _, broker := range info.Brokers {
+		text, err := os.ReadFile(filepath.Join(info.Dir, fmt.Sprintf("broker-%d", broker.ID), "out.log"))
+		if err != nil {
+			return "", fmt.Errorf("reading the broker's log: %w", err)
+		}
+		for line := range strings.Lines(string(text)) {
+			if strings.Contains(line, group) && strings.Contains(line, "[GroupCoordinator") {
+				lines = append(lines, line)
+			}
+		}
+	}
+
+	slices.SortStableFunc(lines, func(a, b string) int {
+		return parseStamp(a, time.Local).Compare(parseStamp(b, time.Local))
+	})
+	return strings.Join(lines, ""), nil
+}

@@ -1,0 +1,187 @@
+package mixed
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/givenlog"
+)
+
+var triggerOfClass = map[diagnose.Class]Trigger{
+	diagnose.SessionTimeout:     sessionTimeout,
+	diagnose.ClientUnreachable:  sessionTimeout,
+	diagnose.ProcessGone:        sessionTimeout,
+	diagnose.ProcessReplaced:    sessionTimeout,
+	diagnose.CoordinatorTrouble: sessionTimeout,
+	diagnose.PollInterval:       pollInterval,
+	diagnose.PollIntervalStatic: pollInterval,
+	diagnose.RebalanceTimeout:   rebalanceTimeout,
+	diagnose.JoinSyncRace:       joinSync,
+	diagnose.SickLeader:         joinSync,
+}
+
+// Pasted says which log was added to the evidence.
+type Pasted string
+
+const (
+	pastedNothing     Pasted = "no log"
+	pastedClient      Pasted = "client's log"
+	pastedCoordinator Pasted = "coordinator's log"
+)
+
+var pastes = []Pasted{pastedNothing, pastedClient, pastedCoordinator}
+
+// Verdict is the diagnosis of one pair by one set-up.
+type Verdict struct {
+	Pair      Pair
+	Access    Access
+	Pasted    Pasted
+	Diagnosis diagnose.Diagnosis
+}
+
+func statesCrash(f diagnose.Finding) bool {
+	if f.Class == diagnose.CrashLoop {
+		_, isCrashOrBlock := f.Fact("undecided_end")
+		return !isCrashOrBlock
+	}
+	return f.Class == diagnose.ProcessGone || f.Class == diagnose.ProcessReplaced
+}
+
+// findStatedTrigger is "" for a finding that names none. A crash ends in a session timeout.
+func findStatedTrigger(f diagnose.Finding) Trigger {
+	if statesCrash(f) {
+		return sessionTimeout
+	}
+	return triggerOfClass[f.Class]
+}
+
+// IsWrong reports whether the leading finding states another trigger, or a crash that didn't happen.
+func (v Verdict) IsWrong() bool {
+	lead := v.Diagnosis.Primary()
+	if statesCrash(lead) && v.Pair.Reason != byCrash {
+		return true
+	}
+	if lead.Class == diagnose.CoordinatorTrouble && v.Pair.Reason == byCoordinator {
+		return false // also of a group that kept its members
+	}
+
+	stated := findStatedTrigger(lead)
+	return stated != "" && stated != v.Pair.Trigger
+}
+
+// NamesTrigger reports whether the leading finding states the true trigger, and no crash that didn't happen.
+func (v Verdict) NamesTrigger() bool {
+	return findStatedTrigger(v.Diagnosis.Primary()) == v.Pair.Trigger && !v.IsWrong()
+}
+
+// ListsTrigger reports whether the true trigger is that of the leading finding, or of one of its alternatives.
+func (v Verdict) ListsTrigger() bool {
+	lead := v.Diagnosis.Primary()
+	isTrue := func(a diagnose.Alternative) bool { return triggerOfClass[a.Class] == v.Pair.Trigger }
+	return findStatedTrigger(lead) == v.Pair.Trigger || slices.ContainsFunc(lead.Alternatives, isTrue)
+}
+
+// LogStatesTimer reports whether the pasted log says which timer ran out. An expired session doesn't: the line
+// is the same for a static member's poll timeout, and inside a join.
+func (v Verdict) LogStatesTimer() bool {
+	switch v.Pasted {
+	case pastedClient:
+		return v.Pair.Trigger == pollInterval && v.Pair.Library != aiokafka
+	case pastedCoordinator:
+		givesReason := v.Pair.Membership == "" && (v.Pair.Library == java || v.Pair.Library == spring)
+		return v.Pair.Trigger == rebalanceTimeout || (v.Pair.Trigger == pollInterval && givesReason)
+	default:
+		return false
+	}
+}
+
+// MatrixScore has the verdicts on the pairs that the logs confirm.
+type MatrixScore struct {
+	Verdicts []Verdict
+	truth    string
+}
+
+// Score replays the recordings through the rules of this checkout.
+func (r MatrixRun) Score() (MatrixScore, error) {
+	score := MatrixScore{truth: r.ReportTruth()}
+
+	for _, pair := range r.Pairs {
+		if r.findDoubt(pair) != nil {
+			continue
+		}
+		for _, access := range accesses {
+			verdicts, err := r.replay(pair, access)
+			if err != nil {
+				return score, err
+			}
+			score.Verdicts = append(score.Verdicts, verdicts...)
+		}
+	}
+	return score, nil
+}
+
+func (r MatrixRun) replay(pair Pair, access Access) ([]Verdict, error) {
+	data, err := r.readPacked(pair, access.file())
+	if err != nil {
+		return nil, err
+	}
+	evidence, err := diagnose.Decode(data)
+	if err != nil {
+		return nil, fmt.Errorf("reading %s of %s: %w", access.file(), pair.Name(), err)
+	}
+
+	texts := map[Pasted]string{
+		pastedClient:      r.logs[pair.Name()].client,
+		pastedCoordinator: r.logs[pair.Name()].coordinator,
+	}
+	began := r.Start.Add(pair.Episodes[0].duration())
+
+	var verdicts []Verdict
+	for _, pasted := range pastes {
+		text, err := logs.Read(strings.NewReader(texts[pasted]), logs.Options{Now: evidence.At})
+		if err != nil {
+			return nil, fmt.Errorf("reading the %s of %s: %w", pasted, pair.Name(), err)
+		}
+
+		// The bot does this with a log that is posted in an incident's thread.
+		lines, _ := givenlog.Select(text, pair.Group, began, evidence.At)
+		diagnosis := rules.Classify(givenlog.Attach(evidence, lines), diagnose.DefaultLimits())
+		verdicts = append(verdicts, Verdict{pair, access, pasted, diagnosis})
+	}
+	return verdicts, nil
+}
+
+// Tally counts verdicts. Named and Listed are shares of Evicted, and Wrong is a share of All.
+type Tally struct{ All, Evicted, Named, Listed, Wrong int }
+
+// Count tallies the verdicts that are wanted.
+func (s MatrixScore) Count(wanted func(Verdict) bool) Tally {
+	var tally Tally
+
+	for _, v := range s.Verdicts {
+		if !wanted(v) {
+			continue
+		}
+
+		tally.All++
+		if v.IsWrong() {
+			tally.Wrong++
+		}
+		if v.Pair.Trigger == noEviction {
+			continue
+		}
+
+		tally.Evicted++
+		if v.NamesTrigger() {
+			tally.Named++
+		}
+		if v.ListsTrigger() {
+			tally.Listed++
+		}
+	}
+	return tally
+}
