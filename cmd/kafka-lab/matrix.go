@@ -20,6 +20,20 @@ func playMatrix(cmd *cobra.Command, plan mixed.Plan, o mixed.Options) error {
 	return err
 }
 
+func playCures(cmd *cobra.Command, plan mixed.Plan, o mixed.Options) error {
+	cures, err := mixed.PlayCures(cmd.Context(), plan, o)
+	if err != nil {
+		return err
+	}
+
+	for _, cure := range cures {
+		if _, err := fmt.Fprint(cmd.OutOrStdout(), cure); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func scoreMatrix(cmd *cobra.Command, dir, binary string) error {
 	if binary != "" {
 		return usage(errors.New("a matrix is replayed with the rules that kafka-lab was built with: leave --oncall out"))

@@ -43,6 +43,9 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 			if spec.Scenario.ReadsChannel() {
 				return channel.play(cmd, plan, o)
 			}
+			if spec.Cure {
+				return playCures(cmd, plan, o)
+			}
 			if spec.Scenario == mixed.Matrix {
 				return playMatrix(cmd, plan, o)
 			}
@@ -65,8 +68,9 @@ line for each miss, then the figures. The exit code is 0 whatever the score.`,
 	f.IntVar(&spec.Sick, "sick", 0, "groups that get a fault (default 30 % of --groups)")
 	f.DurationVar(&spec.WarmUp, "warm-up", 4*time.Minute, "time before the first fault and the first question")
 	f.DurationVar(&spec.Length, "length", 13*time.Minute, "time until the last question; forms that need longer are left out")
-	f.StringSliceVar(&spec.Forms, "forms", nil, "play only these of: "+strings.Join(mixed.FormNames(), ", "))
+	f.StringSliceVar(&spec.Forms, "forms", nil, "play only these pairs of the matrix, or these of: "+strings.Join(mixed.FormNames(), ", "))
 	f.BoolVar(&spec.Responder, "responder", false, "channel: somebody answers five of the outages (default true there)")
+	f.BoolVar(&spec.Cure, "cure", false, "matrix: apply the settings that the cards advise, for one pair of each library")
 	f.StringSliceVar(&o.Rules, "rules", []string{"deploy/prometheus/rules-brokers.yaml", "deploy/prometheus/rules-groups.yaml", "deploy/prometheus/rules-bot.yaml"}, "alert rules for restart and thrash")
 	f.BoolVar(&list, "list", false, "print the plan as JSON, and start nothing")
 	f.StringVar(&o.Oncall, "oncall", "kafka-oncall", "the kafka-oncall binary to ask")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -24,7 +25,8 @@ type pairGroup struct {
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	members []*member
-	started byte
+	// everStarted also has those that were added for a rebalance.
+	everStarted []*member
 	// advised are settings for the members that start from now on. They win over the pair's own.
 	advised []string
 
@@ -60,12 +62,13 @@ func (g *pairGroup) startMembers() {
 }
 
 func (g *pairGroup) newMember(proxied bool) *member {
-	g.started++
+	number := byte(len(g.everStarted) + 1)
 	m := &member{
-		name:    fmt.Sprintf("%s-%d", g.Group, g.started),
-		address: net.IPv4(127, 1, g.subnet, g.started),
+		name:    fmt.Sprintf("%s-%d", g.Group, number),
+		address: net.IPv4(127, 1, g.subnet, number),
 		dir:     g.play.cluster.Info().Dir,
 	}
+	g.everStarted = append(g.everStarted, m)
 	if !proxied {
 		return m
 	}
@@ -106,6 +109,7 @@ func (g *pairGroup) launch(m *member) {
 	}
 }
 
+// waitForMembers waits until the group has just its first members.
 func (g *pairGroup) waitForMembers(want int) {
 	const patience = 5 * time.Minute
 
@@ -113,6 +117,11 @@ func (g *pairGroup) waitForMembers(want int) {
 		state, members, err := g.describe()
 		if (state == "Stable" || state == "Empty") && members == want {
 			return
+		}
+		for _, m := range g.members[:want] {
+			if !m.proc.Alive() {
+				g.check("starting "+m.name, fmt.Errorf("it has ended, see %s", filepath.Base(m.logPath())))
+			}
 		}
 		if time.Since(begin) > patience {
 			err = errors.Join(err, fmt.Errorf("state %q with %d after %s", state, members, patience))

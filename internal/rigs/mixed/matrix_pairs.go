@@ -40,6 +40,7 @@ const (
 	ownAssignor    Style = "own-assignor"    // one that can be slow
 	blockRebalance Style = "block-rebalance" // franz-go's BlockRebalanceOnPoll
 	generations    Style = "generations"     // kafka-go's ConsumerGroup in the place of its Reader
+	idleBroker     Style = "idle-broker"     // kafkajs sends heartbeats after each empty fetch from a broker
 )
 
 // Membership is empty for a dynamic member of a classic group.
@@ -81,7 +82,7 @@ type PairKind struct {
 // Name is that of the pair's folder, and what --forms takes.
 func (k PairKind) Name() string {
 	words := []string{string(k.Library), string(k.Membership), string(k.Behaviour)}
-	if k.Behaviour == slowBatch && k.Style != usualLoop {
+	if k.Style == idleBroker || (k.Behaviour == slowBatch && k.Style != usualLoop) {
 		words = append(words, string(k.Style))
 	}
 	return strings.Join(slices.DeleteFunc(words, func(word string) bool { return word == "" }), "-")
@@ -154,6 +155,7 @@ func listProcessingPairs() []PairKind {
 		}),
 		withTruth(noEviction, byBlockedHandler, []PairKind{
 			{Library: sarama, Behaviour: hangsForGood},
+			{Library: kafkajs, Behaviour: hangsForGood, Style: idleBroker},
 		}),
 	)
 }

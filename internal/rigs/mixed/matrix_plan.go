@@ -39,6 +39,21 @@ const (
 	freezePhase Seconds = 200
 )
 
+func (p *Plan) drawMatrix(r *rand.Rand, s Spec) error {
+	if !s.Cure {
+		return p.drawPairs(r, s.Forms)
+	}
+
+	wanted := s.Forms
+	if len(wanted) == 0 {
+		wanted = curedPairs
+	}
+	if err := p.drawPairs(r, wanted); err != nil {
+		return err
+	}
+	return p.planCures()
+}
+
 // drawPairs draws all pairs before it drops those that aren't wanted, so that a pair's timings depend on the seed only.
 func (p *Plan) drawPairs(r *rand.Rand, wanted []string) error {
 	kinds := listPairs()
@@ -88,6 +103,11 @@ func (k PairKind) leavesSilently() bool {
 	return k.Membership == static || (k.Membership == kip848 && k.Library == librdkafka)
 }
 
+// needsEveryBroker reports whether the heartbeats only stop when each broker has records for the member.
+func (k PairKind) needsEveryBroker() bool {
+	return k.Library == kafkajs && k.Style != idleBroker
+}
+
 func (k PairKind) happensOnce() bool {
 	return slices.Contains([]Behaviour{hangsForGood, crashForGood, frozenCoordinator}, k.Behaviour)
 }
@@ -101,6 +121,10 @@ func (p *Pair) drawSize(r *rand.Rand) {
 	}
 	if p.happensOnce() || p.EveryMember {
 		p.Members = max(p.Members, 2)
+	}
+	if p.needsEveryBroker() {
+		p.Members = min(p.Members, 2)
+		p.Partitions = 3 * p.Members
 	}
 	if p.startsRebalance() { // each member has to give up a partition for the new one
 		p.Members = 2

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// frozenBroker holds no partition of the pairs' topics, so that its groups lose only their coordinator.
+	// frozenBroker holds no partition of the groups that its freeze is for, so they lose only their coordinator.
 	frozenBroker = 3
 	// trickle is the records a second of each partition.
 	trickle = 0.5
@@ -97,12 +97,12 @@ func (m *matrixPlay) prepareGroups(ctx context.Context) error {
 		return err
 	}
 
-	for i, g := range m.groups {
+	for _, g := range m.groups {
 		if g.Behaviour == frozenCoordinator {
 			g.check("naming the group", m.moveToFrozenBroker(g))
 		}
 
-		if err := m.cluster.CreateTopicOn(ctx, g.topic(), g.Partitions, int32(1+i%2)); err != nil {
+		if err := m.createTopic(ctx, g); err != nil {
 			return err
 		}
 		for partition := range int32(g.Partitions) {
@@ -110,6 +110,13 @@ func (m *matrixPlay) prepareGroups(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+func (m *matrixPlay) createTopic(ctx context.Context, g *pairGroup) error {
+	if g.needsEveryBroker() {
+		return m.cluster.CreateTopic(ctx, g.topic(), g.Partitions, 2)
+	}
+	return m.cluster.CreateTopicOn(ctx, g.topic(), g.Partitions, int32(1+g.subnet%2))
 }
 
 // moveToFrozenBroker renames a group, since its name decides its coordinator.

@@ -43,7 +43,7 @@ func HoldsMatrix(dir string) bool {
 
 // LoadMatrix reads what PlayMatrix has recorded so far.
 func LoadMatrix(dir string) (MatrixRun, error) {
-	run := MatrixRun{dir: dir, logs: map[string]pairLogs{}}
+	run := MatrixRun{dir: dir}
 
 	text, err := os.ReadFile(filepath.Join(dir, matrixFile))
 	if err == nil {
@@ -53,21 +53,28 @@ func LoadMatrix(dir string) (MatrixRun, error) {
 		return run, fmt.Errorf("reading the matrix in %s: %w", dir, err)
 	}
 
-	for _, pair := range run.Pairs {
+	err = run.readLogs()
+	return run, err
+}
+
+func (r *MatrixRun) readLogs() error {
+	r.logs = map[string]pairLogs{}
+
+	for _, pair := range r.Pairs {
 		if pair.Failure != "" {
 			continue
 		}
-		client, err := run.readPacked(pair, clientLogFile)
+		client, err := r.readPacked(pair, clientLogFile)
 		if err != nil {
-			return run, err
+			return err
 		}
-		coordinator, err := run.readPacked(pair, coordinatorLogFile)
+		coordinator, err := r.readPacked(pair, coordinatorLogFile)
 		if err != nil {
-			return run, err
+			return err
 		}
-		run.logs[pair.Name()] = pairLogs{string(client), string(coordinator)}
+		r.logs[pair.Name()] = pairLogs{string(client), string(coordinator)}
 	}
-	return run, nil
+	return nil
 }
 
 func (r MatrixRun) readPacked(pair Pair, file string) ([]byte, error) {

@@ -122,6 +122,8 @@ type Spec struct {
 	Forms []string
 	// Responder adds outages that somebody answers to the scenario Channel.
 	Responder bool
+	// Cure plans the scenario Matrix for PlayCures.
+	Cure bool
 }
 
 const (
@@ -143,7 +145,7 @@ func NewPlan(s Spec) (Plan, error) {
 	}
 	r := rand.New(rand.NewPCG(s.Seed, 0))
 	if s.Scenario == Matrix {
-		err := p.drawPairs(r, s.Forms)
+		err := p.drawMatrix(r, s)
 		return p, err
 	}
 	numbers := r.Perm(s.Groups)
@@ -217,6 +219,8 @@ func (s Spec) check() error {
 		return fmt.Errorf("scenario %s has its own forms: leave --forms out", s.Scenario)
 	case s.Responder && s.Scenario != Channel:
 		return fmt.Errorf("scenario %s has no responder: leave --responder out", s.Scenario)
+	case s.Cure && s.Scenario != Matrix:
+		return fmt.Errorf("scenario %s tries no cures: leave --cure out", s.Scenario)
 	case s.Groups < 1 || s.Groups > 999:
 		return fmt.Errorf("groups %d: want 1 to 999", s.Groups)
 	case s.Sick < 0 || s.Sick > s.Groups:

@@ -131,9 +131,12 @@ func (a *app) apply(clientID *string, durations map[string]*time.Duration) {
 
 func (a *app) runFranz(ctx context.Context) {
 	var clientID string
-	var session, rebalance, heartbeat time.Duration
+	var session, rebalance, heartbeat, overhead time.Duration
 	a.apply(&clientID, map[string]*time.Duration{
-		"SessionTimeout": &session, "RebalanceTimeout": &rebalance, "HeartbeatInterval": &heartbeat,
+		"SessionTimeout":         &session,
+		"RebalanceTimeout":       &rebalance,
+		"HeartbeatInterval":      &heartbeat,
+		"RequestTimeoutOverhead": &overhead,
 	})
 
 	stamp := func() string { return time.Now().Format("2006/01/02 15:04:05 ") }
@@ -153,6 +156,7 @@ func (a *app) runFranz(ctx context.Context) {
 	addIf(session > 0, kgo.SessionTimeout(session))
 	addIf(rebalance > 0, kgo.RebalanceTimeout(rebalance))
 	addIf(heartbeat > 0, kgo.HeartbeatInterval(heartbeat))
+	addIf(overhead > 0, kgo.RequestTimeoutOverhead(overhead))
 	addIf(a.style == "block-rebalance", kgo.BlockRebalanceOnPoll())
 
 	client, err := kgo.NewClient(options...)

@@ -49,7 +49,15 @@ function slowAssigner(context) {
 }
 
 // kafkajs ignores an option that it doesn't know, which would hide a wrong name.
-const known = ['clientId', 'sessionTimeout', 'rebalanceTimeout', 'heartbeatInterval', 'maxBytes', 'maxBytesPerPartition']
+const known = [
+  'clientId',
+  'requestTimeout',
+  'sessionTimeout',
+  'rebalanceTimeout',
+  'heartbeatInterval',
+  'maxBytes',
+  'maxBytesPerPartition',
+]
 const options = { groupId }
 for (const setting of settings) {
   const [name, value] = setting.split('=')
@@ -58,7 +66,8 @@ for (const setting of settings) {
 }
 if (style === 'own-assignor') options.partitionAssigners = [slowAssigner]
 
-const consumer = new Kafka({ brokers: bootstrap.split(','), clientId: options.clientId }).consumer(options)
+const { clientId, requestTimeout } = options
+const consumer = new Kafka({ brokers: bootstrap.split(','), clientId, requestTimeout }).consumer(options)
 
 async function eachBatch({ batch }) {
   for (const message of batch.messages) await handle(batch.partition, message)
