@@ -18,7 +18,9 @@ import (
 const maxProblems = 50
 
 type checker struct {
-	doc      *Document
+	doc *Document
+	// lines are the file's, which still have their comments.
+	lines    []string
 	problems []Problem
 	aliases  []aliasUse
 }
@@ -46,6 +48,7 @@ func (c *checker) check(n ast.Node, t reflect.Type, path string) {
 		c.aliases = append(c.aliases, aliasUse{x, t, path})
 		return // the anchor is checked where it stands
 	case *ast.NullNode:
+		c.checkChannelName(x, path)
 		return // null keeps the default
 	}
 	for t.Kind() == reflect.Pointer {

@@ -119,7 +119,7 @@ func Decode(file string, data []byte, v any) (*Document, []Problem) {
 	if doc.root == nil {
 		return doc, nil
 	}
-	c := checker{doc: doc}
+	c := checker{doc: doc, lines: strings.Split(string(textfile.Decode(data)), "\n")}
 	c.check(doc.root, reflect.TypeOf(v).Elem(), "")
 	if len(c.problems) > 0 {
 		Sort(c.problems)
