@@ -41,6 +41,8 @@ func detectFramework(entries []properties.Entry) Kind {
 		})
 	}
 	switch {
+	case hasMostlyPlainKeys(entries):
+		return ""
 	case slices.ContainsFunc(entries, func(e properties.Entry) bool {
 		return springKafkaKey.MatchString(e.Key) || findStreamPlace(e.Key) != ""
 	}):
@@ -50,6 +52,25 @@ func detectFramework(entries []properties.Entry) Kind {
 	default:
 		return ""
 	}
+}
+
+// frameworkPrefixes begin the keys that only an application's file has.
+var frameworkPrefixes = []string{"spring.", "server.", "management.", "logging.", "quarkus.", "mp.", "kafka.", "kafka-streams."}
+
+// hasMostlyPlainKeys reports whether Kafka's own keys outnumber those of frameworks. The file is then a client's or
+// a broker's, into which a framework's key has strayed.
+func hasMostlyPlainKeys(entries []properties.Entry) bool {
+	var plain, ofFrameworks int
+	for _, e := range entries {
+		_, key := cutProfiles(e.Key)
+		switch {
+		case hasAnyPrefix(key, frameworkPrefixes...):
+			ofFrameworks++
+		case strings.Contains(key, ".") && knownAnywhere(key):
+			plain++
+		}
+	}
+	return plain > ofFrameworks
 }
 
 func hasAnyPrefix(s string, prefixes ...string) bool {
