@@ -88,19 +88,24 @@ type LogFinding struct {
 	// "brod" or "app".
 	By string `json:"by,omitempty"`
 	// First and Last bound the stamps, zero when the lines have none. Stamps
-	// without a zone are read as UTC, those without a date on the day of the
-	// line before.
+	// that lack a zone or a date get them from the collector's stamp. Without one
+	// they are read as UTC, and on the day that the lines around them suggest.
 	First time.Time `json:"first,omitzero"`
 	Last  time.Time `json:"last,omitzero"`
 	// Resumed is the first stamp after the lines' last long pause, zero without one.
 	Resumed time.Time `json:"resumed,omitzero"`
-	Count   int       `json:"count"`
-	Level   string    `json:"level,omitempty"`
+	// Course tells when the lines came, if they paused. Read it with ListEpisodes.
+	Course *LogCourse `json:"course,omitempty"`
+	Count  int        `json:"count"`
+	Level  string     `json:"level,omitempty"`
 
 	Group    string `json:"group,omitempty"`
 	Member   string `json:"member,omitempty"`
 	Instance string `json:"instance,omitempty"`
 	Client   string `json:"client,omitempty"`
+	// Origin is the pod, host or file that a client's lines came from, where the log says so. It tells apart
+	// replicas that share a client id. Errors that are counted for all clients together have none.
+	Origin string `json:"origin,omitempty"`
 	// Topic is the topic or partition that an error's first line names.
 	Topic string `json:"topic,omitempty"`
 	// Node is the broker that the line is about. For librdkafka's LogSessionTimedOut it is the coordinator that
@@ -120,11 +125,11 @@ type LogFinding struct {
 	// Min and Max are the brokers' limits for that number, where the log has them.
 	Min int64 `json:"min,omitempty"`
 	Max int64 `json:"max,omitempty"`
-	// Line is the number of the first line, from 1; Source its file and line in
+	// Line is the number of the earliest line, from 1; Source its file and line in
 	// the program that wrote it, or of an error the frame that threw it, where the log says so.
 	Line   int64  `json:"line,omitempty"`
 	Source string `json:"source,omitempty"`
-	// Sample is the first line, cut, without control characters or secrets.
+	// Sample is the earliest line, cut, without control characters or secrets.
 	Sample string `json:"sample,omitempty"`
 	// GivenAt is when somebody gave the lines as evidence about the group; zero for other lines.
 	GivenAt time.Time `json:"given_at,omitzero"`
@@ -290,6 +295,7 @@ func compareLogFindings(a, b LogFinding) int {
 		cmp.Compare(a.By, b.By), cmp.Compare(a.Group, b.Group), cmp.Compare(a.Member, b.Member),
 		cmp.Compare(a.Client, b.Client), cmp.Compare(a.Instance, b.Instance), cmp.Compare(a.Detail, b.Detail),
 		cmp.Compare(a.Sample, b.Sample), a.Last.Compare(b.Last), cmp.Compare(a.Count, b.Count), cmp.Compare(a.Cause, b.Cause),
+		cmp.Compare(a.Origin, b.Origin),
 	)
 }
 

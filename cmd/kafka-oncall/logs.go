@@ -143,7 +143,7 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 				return diagnose.LogText{}, logs.Left{}, usage("--logs -: standard input can be read once only")
 			}
 		}
-		isText, err := a.readLog(r, name)
+		isText, err := a.readLog(r, name, len(files) > 1)
 		if err != nil {
 			return diagnose.LogText{}, logs.Left{}, failed("--logs %s: %s", playbooks.Clean(name, 200), say.FileError(err))
 		}
@@ -160,7 +160,7 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 
 // readLog also says whether the file begins like text. That alone refuses nothing: a
 // log that was cut while it was written begins with zero bytes.
-func (a *app) readLog(r *logs.Reader, name string) (isText bool, err error) {
+func (a *app) readLog(r *logs.Reader, name string, isOneOfSeveral bool) (isText bool, err error) {
 	in, size := a.stdin, int64(0)
 	if name != "-" {
 		f, err := os.Open(name)
@@ -186,7 +186,12 @@ func (a *app) readLog(r *logs.Reader, name string) (isText bool, err error) {
 	}
 	head, _ := b.Peek(512)
 	isText = strings.HasPrefix(http.DetectContentType(head), "text/")
-	if err = r.Add(b); errors.Is(err, logs.ErrTooLarge) {
+
+	origin := ""
+	if isOneOfSeveral {
+		origin = name
+	}
+	if err = r.AddFrom(origin, b); errors.Is(err, logs.ErrTooLarge) {
 		err = fmt.Errorf("%w; to read it anyway, pipe zcat into --logs -", err)
 	}
 	return isText, err

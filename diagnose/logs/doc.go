@@ -9,11 +9,11 @@
 // ([diagnose.LogText]); what that means is judged there, since log text is a
 // witness and not a judge.
 //
-// The way of a line: split off a JSON export (export.go) or cut at [Options.MaxLine] → joined
+// The way of a line: taken out of a JSON export (export.go) or a CSV row (table.go), or cut at [Options.MaxLine] → joined
 // with those that a terminal or a mail broke off (held.go) → one pass of a word matcher
 // (match.go), which drops nearly all lines → cleaned and, for JSON, flattened (clean.go,
 // flatten.go) → its event or error (patterns.go, causes.go) → who and when (fields.go,
-// stamp.go) → weighed against its stack trace (trace.go) → counted (keep.go).
+// origin.go, stamp.go, clock.go) → weighed against its stack trace (trace.go) → counted (keep.go).
 //
 // Memory is bounded whatever the input: one line, a fixed number of findings,
 // cut samples. Nothing secret is kept: values of passwords, tokens and user

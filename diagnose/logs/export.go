@@ -149,6 +149,10 @@ func (r *Reader) emitElement(from int) {
 		}
 		element = []byte(`{"ts":` + cmp.Or(x.stamp, `""`) + `,"message":` + value + "}")
 	}
+
+	r.origins.row = findStreamOrigin(x.text[:from])
 	r.whole(element, r.lines)
+	r.origins.row = ""
+
 	x.text, x.cut, x.deep = x.text[:from], false, false
 }

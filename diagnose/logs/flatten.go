@@ -7,14 +7,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 )
 
 // record is one log record: its text in one line, and what its wrapping said.
 type record struct {
 	text  string
-	at    time.Time
+	at    stamp
 	level string
+	// origin is the pod, host or file that it came from.
+	origin string
 	// hasMessage says that text begins with a message field.
 	hasMessage bool
 	// stack holds further lines of the same record; head is the record's text for
@@ -40,8 +41,8 @@ const maxDepth = 5
 // unwrap takes a cleaned line apart. A line that holds a JSON object is
 // flattened to "message key=value …"; any other is its own text.
 func (c *clockOf) unwrap(line string, depth int) record {
-	if from, to := strings.Index(line, `"{""`), strings.LastIndex(line, `}"`); from >= 0 && to > from { // a cell of CSV
-		line = line[:from] + strings.ReplaceAll(line[from+1:to+1], `""`, `"`)
+	if from := strings.Index(line, `"{""`); from >= 0 && strings.LastIndex(line, `}"`) > from && depth < maxDepth {
+		return c.unwrapCells(line, depth)
 	}
 	if strings.HasSuffix(line, "},") { // copied out of an array
 		line = line[:len(line)-1]
@@ -65,8 +66,8 @@ func (c *clockOf) unwrap(line string, depth int) record {
 	}
 	if prefix := line[:i]; !r.hasMessage || levelOf(prefix) != "" || isThrown(prefix) {
 		r.text = prefix + r.text
-	} else if r.at.IsZero() {
-		r.at = c.at(prefix, i)
+	} else {
+		r.at = c.complete(r.at, c.read(prefix, i))
 	}
 	if thread := word(o, "thread"); thread != "" {
 		r.text = "[" + thread + "] " + r.text
@@ -109,8 +110,8 @@ func (c *clockOf) flatten(o map[string]any, depth int) record {
 		}
 	}
 	for _, k := range timeKeys {
-		if s := word(o, k); s != "" && r.at.IsZero() {
-			r.at = c.at(s, len(s))
+		if s := word(o, k); s != "" && !r.at.isExact() {
+			r.at = c.complete(r.at, c.read(s, len(s)))
 		}
 		used[k] = true
 	}

@@ -66,6 +66,9 @@ func (l *idleLeave) revokeFollowsLeave() bool {
 	leave := l.leave.finding
 	revoke := l.revoke.finding
 
+	if leave.IsFromOtherProcess(revoke) {
+		return false
+	}
 	if l.unsubscribed > 0 && leave.Line-l.unsubscribed <= revokeWithinLines {
 		return false
 	}

@@ -2,7 +2,6 @@ package logs
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,17 +10,42 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/logcause"
 )
 
-// keeper counts lines that mean the same as one finding.
+const (
+	// maxEpisodes bounds the episodes of one finding. The latest are kept.
+	maxEpisodes = 24
+	// routineWeight is how many findings about trouble keep their place for each routine one, once there is no room.
+	routineWeight = 4
+)
+
+// keeper counts lines that mean the same as one finding, in whatever order they come.
 type keeper struct {
 	most int
 	// group has room for as many again.
-	group   string
-	asked   int
-	index   map[string]int
-	all     []diagnose.LogFinding
+	group        string
+	asked, other room
+	index        map[string]*tally
+	// dropped counts the lines of the findings that lost their place.
 	dropped int64
-	// sorts counts the findings of each sort.
-	sorts map[findingSort]int
+}
+
+// tally is a finding while its lines are counted.
+type tally struct {
+	diagnose.LogFinding
+	id       string
+	episodes []diagnose.LogEpisode
+	// lines differs from Count where a line lists several members: it counts for the first only.
+	lines int64
+}
+
+// room holds a bounded number of findings, on one shelf for each sort.
+type room struct {
+	shelves []*shelf
+	size    int
+}
+
+type shelf struct {
+	sort    findingSort
+	tallies []*tally
 }
 
 type findingSort struct {
@@ -30,9 +54,8 @@ type findingSort struct {
 	level int
 }
 
-func sortOf(f diagnose.LogFinding) findingSort {
-	return findingSort{f.Kind, f.Cause, weighLevel(f.Level)}
-}
+// isCountedTogether reports whether a finding counts the lines of all clients.
+func isCountedTogether(f diagnose.LogFinding) bool { return f.Kind.Trouble() || f.Cause != "" }
 
 // key is what a finding is counted under.
 func key(f diagnose.LogFinding) string {
@@ -43,84 +66,166 @@ func key(f diagnose.LogFinding) string {
 	if f.Kind == diagnose.LogFetchTransport {
 		f.Member = "" // a session id, another one each time
 	}
-	if f.Kind.Trouble() || f.Cause != "" {
+	if isCountedTogether(f) {
 		f.Member, f.Client, f.Instance, f.Detail = "", "", "", shape(f.Detail)
 	}
-	return strings.Join([]string{string(f.Kind), f.Cause, f.By, f.Group, f.Member, f.Client, f.Instance, strconv.Itoa(int(node)), f.Detail, string(f.Request), string(f.HeldBackBy)}, "\x00")
+
+	return strings.Join([]string{
+		string(f.Kind), f.Cause, f.By, f.Group, f.Member, f.Client, f.Instance, f.Origin,
+		strconv.Itoa(int(node)), f.Detail, string(f.Request), string(f.HeldBackBy),
+	}, "\x00")
 }
 
-// add counts a finding. It returns the place of a new one, whose sample the
-// caller adds; nil for one that is known or has no room.
-func (k *keeper) add(f diagnose.LogFinding) *diagnose.LogFinding {
+// add counts a finding that stands for some lines of the log. If its line is the earliest of its kind, add returns
+// the kept finding, whose sample the caller sets. Otherwise, and if there is no room for it, it returns nil.
+func (k *keeper) add(f diagnose.LogFinding, lines int64) *diagnose.LogFinding {
 	if k.index == nil {
-		k.index, k.sorts = map[string]int{}, map[findingSort]int{}
+		k.index = map[string]*tally{}
 	}
+	if isCountedTogether(f) || f.By == broker {
+		f.Origin = ""
+	}
+
 	id := key(f)
-	i, ok := k.index[id]
-	if !ok {
-		mine := k.group != "" && f.Group == k.group
-		if mine && k.asked >= k.most || !mine && len(k.all)-k.asked >= k.most {
-			return k.displace(id, f)
+	if known := k.index[id]; known != nil {
+		known.lines += lines
+		return known.count(f)
+	}
+
+	added := &tally{LogFinding: f, id: id, lines: lines}
+	added.noteTime(f)
+	k.index[id] = added
+
+	into := &k.other
+	if k.group != "" && f.Group == k.group {
+		into = &k.asked
+	}
+	own := into.put(added)
+
+	if into.size > k.most {
+		lost := into.removeLeastTelling(own)
+		delete(k.index, lost.id)
+		k.dropped += lost.lines
+		if lost == added {
+			return nil
 		}
-		if mine {
-			k.asked++
-		}
-		k.sorts[sortOf(f)]++
-		k.index[id] = len(k.all)
-		k.all = append(k.all, f)
-		return &k.all[len(k.all)-1]
 	}
-	x := &k.all[i]
-	x.Count++
-	x.Fatal = x.Fatal || f.Fatal
-	x.Low, x.High = min(x.Low, f.Low), max(x.High, f.High)
-	if f.First.IsZero() {
-		return nil
-	}
-	if x.First.IsZero() || f.First.Before(x.First) {
-		x.First = f.First
-	}
-	if !x.Last.IsZero() && f.First.Sub(x.Last) > logcause.Pause {
-		x.Resumed = f.First
-	}
-	if f.Last.After(x.Last) {
-		x.Last = f.Last
-	}
-	return nil
+	return &added.LogFinding
 }
 
-// displace makes room for the first finding of a sort at the cost of the most numerous sort, so
-// that hours of routine lines don't hide the error at the end.
-func (k *keeper) displace(id string, f diagnose.LogFinding) *diagnose.LogFinding {
-	at, most := -1, 1
-	for i := 0; i < len(k.all) && k.sorts[sortOf(f)] == 0; i++ {
-		if n := k.sorts[sortOf(k.all[i])]; n > most && (k.group == "" || (k.all[i].Group == k.group) == (f.Group == k.group)) {
-			at, most = i, n
-		}
+// count adds a further line. It returns the finding if that line has become its earliest.
+func (t *tally) count(line diagnose.LogFinding) *diagnose.LogFinding {
+	before := t.LogFinding
+	isEarliest := !line.First.IsZero() && (before.First.IsZero() || line.First.Before(before.First))
+	if isEarliest {
+		t.LogFinding = line
 	}
-	if at < 0 {
-		k.dropped++
+
+	t.Count = before.Count + 1
+	t.Fatal = before.Fatal || line.Fatal
+	t.Low = min(before.Low, line.Low)
+	t.High = max(before.High, line.High)
+	t.Last = before.Last
+	if line.Last.After(before.Last) {
+		t.Last = line.Last
+	}
+	t.noteTime(line)
+
+	if !isEarliest {
 		return nil
 	}
-	k.dropped += int64(k.all[at].Count)
-	k.sorts[sortOf(k.all[at])]--
-	k.sorts[sortOf(f)]++
-	maps.DeleteFunc(k.index, func(_ string, i int) bool { return i == at })
-	k.all[at], k.index[id] = f, at
-	return &k.all[at]
+	return &t.LogFinding
+}
+
+func (t *tally) noteTime(line diagnose.LogFinding) {
+	if line.First.IsZero() {
+		return
+	}
+
+	episode := diagnose.LogEpisode{First: line.First, Last: line.Last, Count: 1, Low: line.Low, High: line.High}
+	t.episodes = logcause.JoinEpisodes(append(t.episodes, episode), logcause.Pause)
+	if len(t.episodes) > maxEpisodes {
+		t.episodes = slices.Delete(t.episodes, 0, 1)
+	}
+}
+
+// put adds a finding, and returns its shelf.
+func (r *room) put(t *tally) *shelf {
+	sort := findingSort{t.Kind, t.Cause, weighLevel(t.Level)}
+	i := slices.IndexFunc(r.shelves, func(s *shelf) bool { return s.sort == sort })
+	if i < 0 {
+		i = len(r.shelves)
+		r.shelves = append(r.shelves, &shelf{sort: sort})
+	}
+
+	r.shelves[i].tallies = append(r.shelves[i].tallies, t)
+	r.size++
+	return r.shelves[i]
+}
+
+// removeLeastTelling takes the oldest finding off the fullest shelf, so that hours of routine lines hide neither
+// the incident at the end nor a rare error at the start. Of equally full shelves the one that has just grown gives way.
+func (r *room) removeLeastTelling(grown *shelf) *tally {
+	fullest := grown
+	for _, s := range r.shelves {
+		if s.weigh() > fullest.weigh() {
+			fullest = s
+		}
+	}
+
+	oldest := 0
+	for i, t := range fullest.tallies {
+		if t.Last.Before(fullest.tallies[oldest].Last) {
+			oldest = i
+		}
+	}
+
+	lost := fullest.tallies[oldest]
+	fullest.tallies = slices.Delete(fullest.tallies, oldest, oldest+1)
+	r.size--
+	return lost
+}
+
+// weigh says how full a shelf is. Its only finding doesn't count, so no sort is lost for another one.
+func (s *shelf) weigh() int {
+	spare := len(s.tallies) - 1
+	if logcause.IsRoutine(s.sort.kind) {
+		return spare * routineWeight
+	}
+	return spare
+}
+
+// list returns the findings, in the order of their lines.
+func (k *keeper) list() []diagnose.LogFinding {
+	var all []diagnose.LogFinding
+	for _, s := range slices.Concat(k.asked.shelves, k.other.shelves) {
+		for _, t := range s.tallies {
+			f := t.LogFinding
+			logcause.SetCourse(&f, t.episodes)
+			all = append(all, f)
+		}
+	}
+
+	slices.SortStableFunc(all, func(a, b diagnose.LogFinding) int { return cmp.Compare(a.Line, b.Line) })
+	return all
 }
 
 // pickWorst returns the findings with the highest level, then those that say most, then the most frequent.
 func (k *keeper) pickWorst(most int) []diagnose.LogFinding {
-	all := slices.Clone(k.all)
+	all := k.list()
 	slices.SortStableFunc(all, func(a, b diagnose.LogFinding) int {
-		return cmp.Or(weighLevel(b.Level)-weighLevel(a.Level), logcause.WeighUnknown(b)-logcause.WeighUnknown(a), b.Count-a.Count)
+		return cmp.Or(
+			weighLevel(b.Level)-weighLevel(a.Level),
+			logcause.WeighUnknown(b)-logcause.WeighUnknown(a),
+			b.Count-a.Count,
+			a.First.Compare(b.First),
+		)
 	})
 	return all[:min(len(all), most)]
 }
 
-func (k *keeper) into(t *diagnose.LogText, others []diagnose.LogFinding) {
-	t.Findings, t.Dropped = slices.Concat(k.all, others), k.dropped
+// setSpan bounds the stamps of a text's findings.
+func setSpan(t *diagnose.LogText) {
 	for _, f := range t.Findings {
 		if f.First.IsZero() {
 			continue

@@ -453,6 +453,9 @@ func errorPatterns() []pattern {
 		p(diagnose.LogHeartbeatRebal, sarama, "a rebalance for the group is in progress", ""),
 		p(diagnose.LogHeartbeatRebal, kafkago, "rebalance in progress: the coordinator has begun rebalancing", ""),
 		p(diagnose.LogMemberUnknown, rdkafka, "broker: unknown member", ""),
+		// The coordinator checks the member id first, so a commit with one of these errors came from a member.
+		p(diagnose.LogCommitEarly, rdkafka, "broker: group rebalance in progress", `(?i)commit`),
+		p(diagnose.LogCommitEarly, rdkafka, "broker: specified group generation id is not valid", `(?i)commit`),
 		p(diagnose.LogHeartbeatRebal, rdkafka, "broker: group rebalance in progress", ""),
 		p(diagnose.LogMemberUnknown, rdkafka, "broker: specified group generation id is not valid", ""),
 		p(diagnose.LogMemberUnknown, "", "unknown_member_id", ""),

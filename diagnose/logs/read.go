@@ -27,8 +27,8 @@ type Options struct {
 	// MaxLine is how much of a line is looked at, 1 MiB by default; the rest of
 	// a longer line is skipped, and counted as a gap.
 	MaxLine int
-	// MaxFindings bounds the findings, 500 by default; lines beyond are counted
-	// as dropped.
+	// MaxFindings bounds the findings, 500 by default. Beyond it the oldest of the
+	// most numerous kinds give way, and their lines are counted as dropped.
 	MaxFindings int
 	// Group has as many findings of its own, however many groups are named before
 	// it; "" for none.
@@ -106,6 +106,8 @@ type Reader struct {
 	settings      settings
 	trace         trace
 	export        export
+	csv           csvTable
+	origins       origins
 	gaps          diagnose.LogGaps
 }
 
@@ -120,7 +122,14 @@ const sniffedLines = 5
 
 // Add reads one input to its end. One that ends early, as a truncated gzip file does, is
 // read as far as it goes and noted as a gap.
-func (r *Reader) Add(in io.Reader) error {
+func (r *Reader) Add(in io.Reader) error { return r.AddFrom("", in) }
+
+// AddFrom is [Reader.Add] for one of several inputs that different processes may have written. The name is that of its
+// file or pod. Files whose names differ only as rotated files do count as one.
+func (r *Reader) AddFrom(name string, in io.Reader) error {
+	r.origins.input = r.origins.nameInput(name)
+	r.csv = csvTable{}
+
 	b := bufio.NewReaderSize(textfile.NewReader(counted{in, &r.bytes}), 16<<10)
 	isBinary, first, found := false, r.lines, r.found
 	var line []byte
@@ -130,10 +139,11 @@ func (r *Reader) Add(in io.Reader) error {
 		if r.lines-first <= sniffedLines && bytes.IndexByte(line, 0) >= 0 {
 			isBinary = true
 		}
-		if len(line) > 0 {
-			r.line(line)
+		if len(line) > 0 && !r.takeTableLine(line, r.lines-first) {
+			r.line(line, r.lines)
 		}
 	}
+	r.finishRow()
 	r.release()
 	if len(r.export.open) > 0 {
 		r.emitElement(0)
@@ -163,7 +173,7 @@ func (r *Reader) readLine(b *bufio.Reader, line []byte) ([]byte, error) {
 		if len(line) == 0 {
 			piece = bytes.TrimLeft(piece, "\x00") // logrotate's copytruncate leaves a hole
 		}
-		if len(r.export.open) > 0 || first && startsExport(piece) {
+		if len(r.export.open) > 0 || first && len(r.csv.row) == 0 && startsExport(piece) {
 			r.release()
 			piece = r.splitExport(piece)
 		}
@@ -185,7 +195,16 @@ func (r *Reader) Text() diagnose.LogText {
 	t := diagnose.LogText{Lines: r.lines, Bytes: r.bytes, Recognised: r.found, Groups: int64(len(r.groups.named)), Gaps: r.gaps}
 	t.Gaps.Unstamped = r.left.Unstamped
 	t.Gaps.AmbiguousDate, t.Gaps.DayFirst = r.clock.guessed, r.clock.guessedDayFirst
-	r.kept.into(&t, r.others.pickWorst(max(0, min(keptOthers, r.o.MaxFindings-len(r.kept.all)))))
+
+	recognised := r.kept.list()
+	roomLeft := max(0, r.o.MaxFindings-len(recognised))
+	t.Findings = append(recognised, r.others.pickWorst(min(keptOthers, roomLeft))...)
+	t.Dropped = r.kept.dropped
+
+	if r.o.From.IsZero() && r.o.To.IsZero() {
+		r.clock.endToday(t.Findings)
+	}
+	setSpan(&t)
 	r.groups.only(t.Findings)
 	e := diagnose.Evidence{LogText: t}.Sorted()
 	return e.LogText
@@ -195,20 +214,20 @@ func (r *Reader) Text() diagnose.LogText {
 var openMember = regexp.MustCompile(`Group member \(([^,)]+),.*\):\s*$`)
 
 // line takes a line in. It is read when the next one shows where its record ends.
-func (r *Reader) line(raw []byte) {
+func (r *Reader) line(raw []byte, number int64) {
 	raw = bytes.TrimSuffix(raw, []byte{'\n'})
 	if noBreak := []byte("\u00a0"); bytes.Contains(raw, noBreak) { // from a web page or a mail
 		raw = bytes.ReplaceAll(raw, noBreak, []byte{' '})
 	}
 	if len(raw) > maxWrapped {
 		r.release()
-		r.whole(raw, r.lines)
+		r.whole(raw, number)
 		return
 	}
 	if !r.held.continuedBy(raw) {
 		r.release()
 	}
-	r.held.add(raw, r.lines)
+	r.held.add(raw, number)
 }
 
 // whole reads one record, whose first line has that number.
@@ -223,6 +242,7 @@ func (r *Reader) whole(raw []byte, number int64) {
 		r.groups.hear(r.clock.unwrap(cleaned(raw), 0).text, r.number)
 	}
 	if !r.table.matcher.any(raw) {
+		r.clock.followHours(raw)
 		if r.trace.isOpen() && hasHead(raw) {
 			r.closeTrace()
 		}
@@ -235,12 +255,13 @@ func (r *Reader) whole(raw []byte, number int64) {
 	}
 	text := cleaned(raw)
 	rec := r.clock.unwrap(text, 0)
+	rec.origin = r.origins.find(text)
 	r.record(rec, text)
 	for _, s := range rec.stack {
 		line := []byte(s)
 		r.noteFrame(line)
 		if !frame(line) {
-			r.record(record{text: s, at: rec.at, level: rec.level, head: rec.text}, s)
+			r.record(record{text: s, at: rec.at, level: rec.level, origin: rec.origin, head: rec.text}, s)
 		}
 	}
 }
@@ -254,7 +275,7 @@ func (r *Reader) remember(raw []byte) {
 
 // before is the moment of the record that a line without a stamp goes on with.
 func (r *Reader) before() time.Time {
-	if at := r.clock.at(cleaned(r.head[:r.headLen]), len(r.head)); !at.IsZero() {
+	if at := r.clock.read(cleaned(r.head[:r.headLen]), len(r.head)).Time; !at.IsZero() {
 		return at
 	}
 	return r.lastAt
@@ -309,10 +330,9 @@ func (r *Reader) findLevelAbove() string {
 
 // describe reads who a line is about, and its time.
 func (r *Reader) describe(h hit, rec record, goesOn bool) candidate {
-	f := diagnose.LogFinding{Kind: diagnose.LogOtherError, Count: 1, Line: r.number, First: r.clock.at(rec.text, cmp.Or(h.end, maxHead))}
-	if !rec.at.IsZero() && (f.First.IsZero() || f.First.Year() != rec.at.Year()) {
-		f.First = rec.at
-	}
+	f := diagnose.LogFinding{Kind: diagnose.LogOtherError, Count: 1, Line: r.number, Origin: rec.origin}
+	f.First = r.clock.timeRecord(rec, cmp.Or(h.end, maxHead))
+
 	// java.util.logging and Kibana's table put the stamp on a line of its own.
 	if f.First.IsZero() && (goesOn || r.headLine == r.number-1 && !hasLevel(r.head[:r.headLen])) {
 		f.First = r.before()

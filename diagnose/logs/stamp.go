@@ -18,11 +18,13 @@ var (
 	// afterMinute are seconds, fraction, half of the day, zone, and the year of date(1).
 	afterMinute = regexp.MustCompile(`^(?::(\d\d)(?:[.,:](\d{1,9}))?)?(?:[ \x{202f}]?([AaPp])[Mm]\b)?(?: ?(?:GMT|UTC)?([+-][01]\d)(?::?([0134][05]))?\b| ([A-Z]{3,4})\b)?(?: (20\d\d)\b)?`)
 	// epochField is Unix time as librdkafka writes it, as the first or last column, or in logfmt.
-	epochField = regexp.MustCompile(`(?:(?:^|%\d\||\b(?:ts|time|timestamp)=)["\[]?|"[,;]"?)([12]\d{9}(?:\.\d{1,9}|(?:\d{3}){0,3}))(?:[ ,;|"\]]|$)`)
+	epochField       = regexp.MustCompile(`(?:(?:^|%\d\||\b(?:ts|time|timestamp)=)["\[]?|"[,;]"?)([12]\d{9}(?:\.\d{1,9}|(?:\d{3}){0,3}))(?:[ ,;|"\]]|$)`)
+	firstEpochColumn = regexp.MustCompile(`^"?[12][\d.]{9,19}[ ,;|"]`)
+	lastEpochColumn  = regexp.MustCompile(`"[,;]"?[12][\d.]{9,19}"?$`)
 	// basicStamp is ISO 8601 without separators.
 	basicStamp = regexp.MustCompile(`^\[?(20\d{6})T?(\d{6})`)
 	// zoneHours leaves out abbreviations with several meanings, such as CST and IST.
-	zoneHours = map[string]int{"CET": 1, "CEST": 2, "EET": 2, "EEST": 3, "MSK": 3, "JST": 9, "KST": 9, "EST": -5, "EDT": -4, "CDT": -5, "MST": -7, "MDT": -6, "PST": -8, "PDT": -7}
+	zoneHours = map[string]int{"UTC": 0, "GMT": 0, "CET": 1, "CEST": 2, "EET": 2, "EEST": 3, "MSK": 3, "JST": 9, "KST": 9, "EST": -5, "EDT": -4, "CDT": -5, "MST": -7, "MDT": -6, "PST": -8, "PDT": -7}
 )
 
 // findClock returns the bounds of the next H:MM, or -1. A regular expression for all forms
@@ -71,54 +73,92 @@ func parseEpoch(text string) time.Time {
 
 func parseNanos(fraction string) int { return atoi((fraction + "000000000")[:9]) }
 
-// clockOf reads stamps, and completes them with what earlier ones showed.
-type clockOf struct {
-	now time.Time
-	// day is the last stamp with a date.
-	day time.Time
-	// dayFirst and monthFirst say that a date could be read in that order only.
-	dayFirst, monthFirst bool
-	// guessed is the first date that could be read both ways, guessedDayFirst how it was.
-	guessed         string
-	guessedDayFirst bool
+// stamp is a moment, and how much of it was written down.
+type stamp struct {
+	time.Time
+	// hasDate says that it names its day and year.
+	hasDate, hasZone bool
 }
 
-// at is the moment of a record whose message begins at or before end: the inner of several
-// stamps, since the outer one is a collector's. Tables may have it in a later column.
-func (c *clockOf) at(text string, end int) time.Time {
+func exactStamp(t time.Time) stamp { return stamp{t, !t.IsZero(), !t.IsZero()} }
+
+func (s stamp) isExact() bool { return s.hasDate && s.hasZone }
+
+// rank is higher for a more complete stamp.
+func (s stamp) rank() int {
+	switch {
+	case s.IsZero():
+		return 0
+	case !s.hasDate:
+		return 1
+	case !s.hasZone:
+		return 2
+	}
+	return 3
+}
+
+// read returns the moment of a record whose message begins at or before end, and remembers it.
+func (c *clockOf) read(text string, end int) stamp {
+	found := c.findStamp(text, end)
+	c.remember(found)
+	return found
+}
+
+// findStamp takes the inner of several stamps, and completes it with the outer one, which is a collector's. Tables
+// may have that in a later column.
+func (c *clockOf) findStamp(text string, end int) stamp {
 	const maxStamps = 8
-	var full, partial time.Time
-	if i := strings.IndexByte(text, '|'); i >= 0 && strings.Contains(text, "%") {
-		if full = parseEpoch(text[:min(len(text), maxHead)]); !full.IsZero() {
-			c.day = full
-			return full
+
+	if strings.Contains(text, "|") && strings.Contains(text, "%") {
+		if librdkafka := parseEpoch(text[:min(len(text), maxHead)]); !librdkafka.IsZero() {
+			return exactStamp(librdkafka)
 		}
 	}
+
+	var found stamp
 	for n, next := 0, 0; n < maxStamps; n++ {
 		from, to := findClock(text, next)
-		if from < 0 || from > end && !cmp.Or(full, partial).IsZero() {
+		isLater := from > end
+		if from < 0 || (isLater && found.isExact()) {
 			break
 		}
 		next = to + len(":00")
+
 		before := text[max(0, from-maxDate):from]
-		if from > end && !laterColumn.MatchString(before) || !full.IsZero() && inSentence.MatchString(before) {
-			continue
-		}
-		if t, dated := c.parse(text, from, to); dated {
-			full, c.day = t, t
-		} else if !t.IsZero() {
-			partial = t
+		switch {
+		case found.hasDate && inSentence.MatchString(before):
+		case !isLater:
+			found = c.complete(c.parse(text, from, to), found)
+		case laterColumn.MatchString(before):
+			found = c.complete(found, c.parse(text, from, to))
 		}
 	}
-	if t := cmp.Or(full, partial); !t.IsZero() {
-		return t
+
+	if found.IsZero() {
+		return parseDigits(text)
 	}
+	return c.complete(found, findEpochColumn(text))
+}
+
+// parseDigits reads the stamps that have no separators.
+func parseDigits(text string) stamp {
 	if m := basicStamp.FindStringSubmatch(text); m != nil {
 		if t, err := time.Parse("20060102150405", m[1]+m[2]); err == nil {
-			return t
+			return stamp{t, true, strings.HasPrefix(text[len(m[0]):], "Z")}
 		}
 	}
-	return parseEpoch(text)
+	return exactStamp(parseEpoch(text))
+}
+
+// findEpochColumn reads Unix time in the first or last column. Elsewhere it may be the time of a Kafka record.
+func findEpochColumn(text string) stamp {
+	const maxColumn = 24
+
+	column := firstEpochColumn.FindString(text[:min(len(text), maxColumn)])
+	if column == "" {
+		column = lastEpochColumn.FindString(text[max(0, len(text)-maxColumn):])
+	}
+	return exactStamp(parseEpoch(column))
 }
 
 // maxDate is the length of the longest date with its separators.
@@ -129,34 +169,51 @@ var inSentence = regexp.MustCompile(` (?:at|on|until|since|after|before):? [\d/-
 
 var laterColumn = regexp.MustCompile(`(?:[,;]"?|\| |(?:time|timestamp|ts)"?[=:] ?"?)(?:[\d/.-]{8,10}[T ]|\w{3} \d+, \d{4} @ )$`)
 
-// parse reads the stamp around the H:MM at text[from:to]. dated says that it names its year.
-func (c *clockOf) parse(text string, from, to int) (t time.Time, dated bool) {
+// parse reads the stamp around the H:MM at text[from:to]. It is zero if that is none.
+func (c *clockOf) parse(text string, from, to int) stamp {
 	m := afterMinute.FindStringSubmatch(text[to:min(len(text), to+40)])
 	year, month, day := c.parseDate(text[max(0, from-maxDate):from])
 	if month == 0 && (m[1] == "" || from > 1 && text[from-1] == ':' && isDigit(text[from-2])) {
-		return time.Time{}, false // a port, or part of an address
+		return stamp{} // a port, or part of an address
 	}
+
 	hour, minute, second := atoi(text[from:to-3]), atoi(text[to-2:to]), atoi(m[1])
 	if m[3] != "" && hour <= 12 {
 		if hour %= 12; strings.EqualFold(m[3], "p") {
 			hour += 12
 		}
 	}
-	known := cmp.Or(c.day, c.now.UTC())
-	if month == 0 {
-		month, day = int(known.Month()), known.Day()
-	} else {
+
+	known := cmp.Or(c.last, c.now.UTC())
+	hasDay := month != 0
+	if hasDay {
 		year = cmp.Or(year, atoi(m[7]))
+	} else {
+		month, day = int(known.Month()), known.Day()
 	}
-	t = time.Date(cmp.Or(year, known.Year()), time.Month(month), day, hour, minute, second, parseNanos(m[2]), time.UTC)
+
+	t := time.Date(cmp.Or(year, known.Year()), time.Month(month), day, hour, minute, second, parseNanos(m[2]), time.UTC)
 	if t.Day() != day || month > 12 || minute > 59 || year != 0 && (year <= 1970 || year > 2200) {
-		return time.Time{}, false
+		return stamp{}
 	}
-	offset := time.Duration(zoneHours[m[6]]) * time.Hour
+
+	hours, isNamedZone := zoneHours[m[6]]
+	offset := time.Duration(hours) * time.Hour
 	if m[4] != "" {
 		offset, _ = time.ParseDuration(m[4] + "h0" + m[5] + "m")
 	}
-	return t.Add(-offset), year != 0
+	t = t.Add(-offset)
+
+	switch {
+	case !hasDay:
+		t = crossMidnight(t, known)
+	case year == 0:
+		t = crossNewYear(t, known)
+	}
+	c.sawDay = c.sawDay || hasDay
+
+	hasZone := isNamedZone || m[4] != "" || strings.HasPrefix(text[to+len(m[0]):], "Z")
+	return stamp{t, year != 0, hasZone}
 }
 
 // parseDate reads the date that a text ends with. What it doesn't name is 0.

@@ -188,7 +188,7 @@ func (r *Reader) keep(c *candidate, root string) {
 	} else if f.Detail == "" {
 		return
 	}
-	if x := into.add(f); x != nil {
+	if x := into.add(f, 1); x != nil {
 		x.Sample = discreet(c.shown, maxSample)
 		if c.pattern == nil {
 			x.Cause = logcause.FindTheme(*x)
@@ -213,12 +213,11 @@ func (r *Reader) keepOtherMembers(c *candidate) {
 	if m == nil {
 		return
 	}
-	f, dropped := c.finding, r.kept.dropped
+	f := c.finding
 	f.Sample, f.Source = discreet(c.shown, maxSample), sourceOf(c.shown)
 	for _, id := range strings.Split(m[c.re.SubexpIndex("others")], ",") {
-		// The line is dropped once, however many of its members find no room.
-		if f.Member = bounded(strings.TrimSpace(id)); strings.Contains(f.Member, "-") && r.kept.dropped == dropped {
-			r.kept.add(f)
+		if f.Member = bounded(strings.TrimSpace(id)); strings.Contains(f.Member, "-") {
+			r.kept.add(f, 0)
 		}
 	}
 }

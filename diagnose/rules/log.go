@@ -108,10 +108,13 @@ func limitLogFindings(all []diagnose.Finding, t diagnose.LogText) []diagnose.Fin
 		all = all[:maxLogFound]
 		all[0].Missing = append(all[0].Missing, fmt.Sprintf("%s more than are shown; the log names %s in all: ask for one with --group", say.Plural(n, "diagnosis", "diagnoses"), named))
 	}
-	noteLogGaps(&all[0], t.Gaps)
 	if t.Dropped > 0 {
-		all[0].Missing = append(all[0].Missing, fmt.Sprintf("the log names %s, more than are kept at once: %s did not fit in and were not checked; ask for one group with --group, or for a shorter time with --since", named, say.Plural(t.Dropped, "line", "lines")))
+		// It comes first, because a short answer shows only the first two.
+		dropped := fmt.Sprintf("the oldest of the most frequent lines (%s did not fit; narrow the log with --group or --since): it names %s",
+			say.Plural(t.Dropped, "line", "lines"), named)
+		all[0].Missing = append([]string{dropped}, all[0].Missing...)
 	}
+	noteLogGaps(&all[0], t.Gaps)
 	return all
 }
 

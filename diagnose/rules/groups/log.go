@@ -21,6 +21,9 @@ func nameDifferentMembers(a, b diagnose.LogFinding) bool {
 	if a.Member != "" && b.Member != "" {
 		return a.Member != b.Member
 	}
+	if a.IsFromOtherProcess(b) {
+		return true // replicas share their client id
+	}
 	if a.Client != "" && b.Client != "" {
 		return a.Client != b.Client
 	}

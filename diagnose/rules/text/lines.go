@@ -129,9 +129,11 @@ type Scope struct {
 	S       *Log
 	Subject string
 	at      []int
+	// uncut is the scope before episodes were left out, nil if none were.
+	uncut *Scope
 }
 
-// selectLines returns the lines that keep accepts.
+// selectLines returns the lines that keep accepts, without the routine that has nothing to do with the rest.
 func (s *Log) selectLines(subject string, keep func(i int, f diagnose.LogFinding) bool) Scope {
 	c := Scope{S: s, Subject: subject}
 	for i, f := range s.All {
@@ -139,7 +141,7 @@ func (s *Log) selectLines(subject string, keep func(i int, f diagnose.LogFinding
 			c.at = append(c.at, i)
 		}
 	}
-	return c
+	return c.dropUnrelatedRoutine()
 }
 
 // selectAskedLines returns the lines that concern the question: those that name its broker, if it has one, and that belong to

@@ -165,7 +165,7 @@ func (l *errorLines) belongsTo(f logged) bool {
 	case l.Weak && l.Class == diagnose.Undecided && !l.Kind.Trouble():
 		return true // the rules have weighed these events
 	case l.Weak:
-		return !outlasts || harmful || l.count < persistentCount
+		return !outlasts || harmful || l.latest.Count < persistentCount
 	case l.Kind == diagnose.LogEnded:
 		return !outlasts && harmful
 	case l.Transient:

@@ -22,6 +22,8 @@ type rule struct {
 	of, beside, without []diagnose.LogKind
 	// when is a further condition, nil for none.
 	when func(c Scope) bool
+	// recurs says that the rule is about lines that repeat. It sees only the latest episode of the kinds in of.
+	recurs bool
 	// stalls says that a client can't work while these lines go on.
 	stalls bool
 	// says is the answer. Numbers of the lines and facts go into its braces.
@@ -52,7 +54,7 @@ var notTheCache = []diagnose.Alternative{
 var fetchRules = []rule{
 	{
 		class: diagnose.RequestFailed, of: []diagnose.LogKind{diagnose.LogFetchTransport}, without: append([]diagnose.LogKind{diagnose.LogNoConnection, diagnose.LogWrongAddress}, LossKinds...),
-		when: func(c Scope) bool { return c.findFetchTimeout() > 0 }, stalls: true,
+		when: func(c Scope) bool { return c.findFetchTimeout() > 0 }, stalls: true, recurs: true,
 		headline: "Fetches from {where} keep failing", urgency: diagnose.Today,
 		says:    "{n} fetches got no answer in {time}. They time out every {timeout}, the client's request.timeout.ms. It then closes the connection itself.",
 		decides: "that fetch.max.wait.ms is well below request.timeout.ms, and that the broker and network can deliver fetch.max.bytes in that time", facts: useOwnStep,
@@ -62,6 +64,7 @@ var fetchRules = []rule{
 		when: func(c Scope) bool {
 			return c.fetchesFail() && c.ofKinds(diagnose.LogNoConnection).measureStandstill(retryWithin) == 0
 		},
+		recurs:   true,
 		headline: "Fetches from {where} keep failing", urgency: diagnose.ActNow,
 		says:    "{n} fetches got no answer in {time}, so those partitions are probably not being read. The session cache has no part in it.",
 		decides: fetchPath, facts: useOwnStep,
@@ -71,6 +74,7 @@ var fetchRules = []rule{
 		when: func(c Scope) bool {
 			return c.Where(func(f diagnose.LogFinding) bool { return f.Count >= 2 }).Has(diagnose.LogFetchNew)
 		},
+		recurs:   true,
 		headline: "A client leaks fetch sessions on {where}",
 		says:     "The client {client_id} opens a new session with every fetch. Other clients get none; their full fetches cost broker CPU and network.",
 		decides:  "the library and version behind that client id",
@@ -93,9 +97,7 @@ var fetchRules = []rule{
 	{
 		class: diagnose.EpochMismatch, of: []diagnose.LogKind{diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch}, beside: []diagnose.LogKind{diagnose.LogSoftwareVersion}, without: []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown, diagnose.LogFetchRefused},
 		when: func(c Scope) bool {
-			return c.Where(func(f diagnose.LogFinding) bool {
-				return f.Count >= 3 && f.Last.Sub(f.First) <= time.Duration(f.Count)*time.Minute
-			}).Has(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch)
+			return c.Where(repeatsOften).Has(diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch)
 		},
 		headline: "A client of {where} keeps getting INVALID_FETCH_SESSION_EPOCH",
 		says:     "No records are lost. The client, or a proxy in front of it, probably sends requests twice.",
@@ -142,7 +144,7 @@ var fetchRules = []rule{
 	},
 	{
 		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogFetchTransport}, without: append([]diagnose.LogKind{diagnose.LogNoConnection, diagnose.LogWrongAddress}, LossKinds...),
-		when:     Scope.fetchesKeepBreaking,
+		when: Scope.fetchesKeepBreaking, recurs: true,
 		headline: "Fetches from {where} break again and again", urgency: diagnose.Today,
 		says:    "{n} fetches got no answer in {time}. Those in between may have worked. The session cache has no part in it.",
 		decides: "whether the group's lag grows; then " + fetchPath,
@@ -261,7 +263,7 @@ var groupRules = []rule{
 	},
 	{
 		class: diagnose.CoordinatorTrouble, of: []diagnose.LogKind{diagnose.LogNotCoordinator}, beside: []diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogCoordinatorLost}, without: reasons, stalls: true,
-		when:    func(c Scope) bool { return c.countLines(diagnose.LogNotCoordinator) >= 2 },
+		when: func(c Scope) bool { return c.countLines(diagnose.LogNotCoordinator) >= 2 }, recurs: true,
 		says:    "A client got NOT_COORDINATOR {n} times: another broker coordinates its group.",
 		decides: "which broker leads the group's partition of __consumer_offsets",
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "after a roll of the brokers this is normal for a few seconds"}},
@@ -269,7 +271,7 @@ var groupRules = []rule{
 	{
 		class: diagnose.RebalanceStorm, of: []diagnose.LogKind{diagnose.LogRebalanceBegan, diagnose.LogJoined, diagnose.LogSynced}, beside: []diagnose.LogKind{diagnose.LogStabilized, diagnose.LogRejoin, diagnose.LogMemberUnknown},
 		without: append([]diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogMemberExpired, diagnose.LogSessionTimedOut, diagnose.LogHeartbeatUnknown, diagnose.LogProcessStop}, reasons...),
-		when:    Scope.keepsRebalancing, stalls: true, givesReason: true,
+		when:    Scope.keepsRebalancing, recurs: true, stalls: true, givesReason: true,
 		says:    "The group rebalanced again and again within {time}. As far as these lines show, no member timed out.",
 		decides: "the reasons in \"Preparing to rebalance\", in the coordinator's log",
 		rest:    []diagnose.Alternative{{Class: diagnose.RollingDeploy, Because: "members of a deploy that join one after the other do this for a while"}},
@@ -279,7 +281,7 @@ var groupRules = []rule{
 		when: func(c Scope) bool {
 			return c.measureDuration(diagnose.LogAlreadyRebalance, diagnose.LogHeartbeatRebal) >= 5*time.Minute
 		},
-		stalls:  true,
+		stalls: true, recurs: true,
 		says:    "One rebalance hasn't ended for {time}. Which member the group waits for isn't in these lines; it may be this one.",
 		decides: "the group's members, and a thread dump of this client",
 		rest: []diagnose.Alternative{
@@ -342,7 +344,7 @@ var groupRules = []rule{
 	},
 	{
 		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogCoordinatorLost}, beside: []diagnose.LogKind{diagnose.LogCoordinatorFound}, without: append([]diagnose.LogKind{diagnose.LogNoConnection, diagnose.LogNoCoordinator}, LossKinds...),
-		when: Scope.keepsLosingCoordinator, stalls: true,
+		when: Scope.keepsLosingCoordinator, recurs: true, stalls: true,
 		headline: "A client keeps losing its coordinator", urgency: diagnose.Today,
 		says:    "It lost it {n} times within {time}, and didn't join afterwards.",
 		decides: "that the coordinator in the line is up, and that the client's host reaches its advertised address",
@@ -379,9 +381,23 @@ var silences = []diagnose.LogKind{diagnose.LogMemberFailed, diagnose.LogMemberEx
 
 var movedKinds = []diagnose.LogKind{diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance, diagnose.LogRebalanceBegan, diagnose.LogProcessStop}
 
+// sessionErrors are the lines of a fetch session that was lost or refused.
+var sessionErrors = []diagnose.LogKind{
+	diagnose.LogFetchUnknown, diagnose.LogSessionUnknown, diagnose.LogFetchEpoch, diagnose.LogDuplicateFetch, diagnose.LogFetchRefused,
+}
+
 // AboutSessions is what the lines about fetch sessions say.
 func (s *Log) AboutSessions() []diagnose.Finding {
-	return s.selectAskedLines().applyFirstRule(fetchRules)
+	c := s.selectAskedLines().keepLatestEpisode(sessionErrors...)
+	found := c.applyFirstRule(fetchRules)
+
+	isSessionError := func(line diagnose.LogFinding) bool { return slices.Contains(sessionErrors, line.Kind) }
+	for i, f := range found {
+		if slices.ContainsFunc(s.listCited(f), isSessionError) {
+			found[i].Summary = joinSentences(f.Summary, c.describeEarlierLines(sessionErrors...))
+		}
+	}
+	return found
 }
 
 // AboutGroup is what the lines about a group say where the loss of a member doesn't
@@ -391,8 +407,16 @@ func (c Scope) AboutGroup() []diagnose.Finding { return c.applyFirstRule(groupRu
 // applyFirstRule returns the finding of the first rule that holds for these lines.
 func (c Scope) applyFirstRule(rules []rule) []diagnose.Finding {
 	for _, r := range rules {
-		if c.Has(r.of...) && !c.Has(r.without...) && (r.when == nil || r.when(c)) {
-			return []diagnose.Finding{diagnose.NewFinding(r.class, r.describeOutcome(c), nil)}
+		if !c.Has(r.of...) || c.Has(r.without...) {
+			continue
+		}
+
+		judged := c
+		if r.recurs {
+			judged = c.keepLatestEpisode(r.of...)
+		}
+		if r.when == nil || r.when(judged) {
+			return []diagnose.Finding{diagnose.NewFinding(r.class, r.describeOutcome(judged), nil)}
 		}
 	}
 	return nil
@@ -468,14 +492,23 @@ func (c Scope) losesNewSessions() bool {
 	return c.Has(diagnose.LogFetchUnknown) && c.Has(diagnose.LogFetchEpoch) && c.countLines(kinds...) >= 3 && !old.Has(kinds...)
 }
 
-// keepsLosingSessions reports whether FETCH_SESSION_ID_NOT_FOUND recurs more than a restart explains: for one client after a
-// minute or four times, or for any clients over more than 4 minutes.
+// keepsLosingSessions reports whether FETCH_SESSION_ID_NOT_FOUND recurs more than a restart explains: for one client four
+// times or every few minutes, or for any clients every few minutes and for longer than 4.
 func (c Scope) keepsLosingSessions() bool {
+	recurs := func(count int, lasted, atLeast time.Duration) bool {
+		return lasted > atLeast && lasted <= time.Duration(count-1)*logcause.Pause
+	}
+
 	again := c.Where(func(f diagnose.LogFinding) bool {
-		return f.Count > 1 && f.Last.Sub(f.First) > time.Minute || f.Count >= 4
+		return f.Count >= 4 || recurs(f.Count, f.Last.Sub(f.First), time.Minute)
 	})
+	if again.Has(diagnose.LogFetchUnknown) {
+		return true
+	}
+
 	kinds := []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown}
-	return again.Has(diagnose.LogFetchUnknown) || c.countLines(kinds...) >= 5 && c.measureDuration(kinds...) > 4*time.Minute
+	count := c.countLines(kinds...)
+	return count >= 5 && recurs(count, c.measureDuration(kinds...), 4*time.Minute)
 }
 
 // findOldBrokerFact returns as a fact the logged version of a broker before 2.5, which evicts sessions in use by mistake
@@ -497,6 +530,7 @@ func (c Scope) findOldBrokerFact() []diagnose.Fact {
 // Only a static member joins without a rebalance, so another process had taken its id. aiokafka never logs "fenced":
 // its heartbeats don't name the instance id.
 func (c Scope) rejoinedInSameGeneration() bool {
+	c = c.withAllEpisodes() // the first join may be days old
 	forgotten, _ := c.findTimeSpan(diagnose.LogHeartbeatUnknown)
 	joins := c.Where(func(f diagnose.LogFinding) bool { return f.Kind == diagnose.LogJoined && f.Member != "" && f.High > 0 })
 	return slices.ContainsFunc(joins.at, func(i int) bool {
@@ -511,7 +545,7 @@ func (c Scope) rejoinedInSameGeneration() bool {
 func (c Scope) keepsLosingCoordinator() bool {
 	_, joined := c.findTimeSpan(diagnose.LogJoined, diagnose.LogSynced)
 	return c.Where(func(f diagnose.LogFinding) bool {
-		return f.Count >= 3 && f.Last.Sub(f.First) <= time.Duration(f.Count)*time.Minute && !joined.After(f.Last)
+		return repeatsOften(f) && !joined.After(f.Last)
 	}).Has(diagnose.LogCoordinatorLost)
 }
 

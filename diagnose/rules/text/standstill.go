@@ -1,8 +1,6 @@
 package text
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -22,22 +20,12 @@ const (
 // measureStandstill returns for how long the scope's lines have repeated without a pause. It is 0 if that is under 10
 // minutes, if they ended long before the log does, or if on average they are further apart than every.
 func (c Scope) measureStandstill(every time.Duration) time.Duration {
-	at := slices.Clone(c.at)
-	slices.SortFunc(at, func(a, b int) int { return c.S.All[b].Last.Compare(c.S.All[a].Last) })
-	var from, to time.Time
-	count := 0
-	for _, i := range at {
-		f := c.S.All[i]
-		if f.Last.IsZero() || count > 0 && from.Sub(f.Last) > logcause.Pause {
-			break
-		}
-		if since := cmp.Or(f.Resumed, f.First); count == 0 || since.Before(from) {
-			from = since
-		}
-		to, count = cmp.Or(to, f.Last), count+f.Count
-	}
-	lasted := to.Sub(from)
-	if lasted < standstillAfter || lasted > time.Duration(count)*every || c.S.E.LogText.To.Sub(to) > staleAfter {
+	latest := c.findLatestEpisode(logcause.Pause)
+	lasted := latest.Last.Sub(latest.First)
+
+	isSparse := lasted > time.Duration(latest.Count)*every
+	isOver := c.S.E.LogText.To.Sub(latest.Last) > staleAfter
+	if lasted < standstillAfter || isSparse || isOver {
 		return 0
 	}
 	return lasted
@@ -78,7 +66,8 @@ func (c Scope) RaiseLossLoop(found []diagnose.Finding) []diagnose.Finding {
 	var lasted time.Duration
 	for _, i := range c.Only(diagnose.LogPollTimeout, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed, diagnose.LogCommitNotSent, diagnose.LogMemberUnknown) {
 		own := c.Where(func(f diagnose.LogFinding) bool {
-			return f.Kind == c.S.All[i].Kind && f.Client == c.S.All[i].Client && f.By != "broker"
+			isOwn := f.Client == c.S.All[i].Client && !f.IsFromOtherProcess(c.S.All[i])
+			return isOwn && f.Kind == c.S.All[i].Kind && f.By != "broker"
 		})
 		lasted = max(lasted, own.measureStandstill(logcause.Pause))
 	}

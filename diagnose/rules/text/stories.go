@@ -63,7 +63,8 @@ func (c Scope) heartbeatedUntilLost() bool {
 	return slices.ContainsFunc(c.Only(rejections...), func(i int) bool {
 		lost := c.S.All[i]
 		own := c.Where(func(f diagnose.LogFinding) bool {
-			return (f.Client == lost.Client || f.Client == "" || lost.Client == "") && f.First.Before(lost.First)
+			mayBeOwn := f.Client == lost.Client || f.Client == "" || lost.Client == ""
+			return mayBeOwn && !f.IsFromOtherProcess(lost) && f.First.Before(lost.First)
 		})
 		beats := own.ofKinds(diagnose.LogHeartbeatRebal, diagnose.LogAlreadyRebalance)
 		var from, to time.Time
@@ -142,6 +143,7 @@ func (s *Log) NormalStart() []diagnose.Finding {
 func (c Scope) joinedAfter(join diagnose.LogFinding) bool {
 	return join.Last.Sub(join.First) <= sameEvent && c.Where(func(f diagnose.LogFinding) bool {
 		later := f.Last.After(join.Last) || f.Last.Equal(join.Last) && (f.Line > join.Line || f.Count > 1)
-		return later && f.Last.Sub(join.Last) <= sameEvent && (f.Client == join.Client || f.Client == "")
+		mayBeOwn := (f.Client == join.Client || f.Client == "") && !f.IsFromOtherProcess(join)
+		return later && mayBeOwn && f.Last.Sub(join.Last) <= sameEvent
 	}).Has(diagnose.LogJoined, diagnose.LogSynced)
 }

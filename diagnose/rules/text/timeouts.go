@@ -142,7 +142,8 @@ func (c Scope) listFetchFailures() []diagnose.LogFinding {
 		f := c.S.All[i]
 		single = append(single, f)
 		at := slices.IndexFunc(sums, func(sum diagnose.LogFinding) bool {
-			return sum.Client == f.Client && sum.Node != nil && f.Node != nil && *sum.Node == *f.Node
+			isOwn := sum.Client == f.Client && sum.Origin == f.Origin
+			return isOwn && sum.Node != nil && f.Node != nil && *sum.Node == *f.Node
 		})
 		if at < 0 {
 			sums = append(sums, f)

@@ -19,6 +19,8 @@ type errorLines struct {
 	count       int
 	first, last time.Time
 	at          []int
+	// latest is their last episode, which says whether they persist.
+	latest diagnose.LogEpisode
 	// over says that the client got through afterwards.
 	over bool
 	// severe says that they were logged as errors, fatal that they stopped something.
@@ -91,6 +93,7 @@ func (s *Log) listTroubles() []*errorLines {
 	}
 	for _, l := range all {
 		l.first, l.last = Scope{S: s, at: l.at}.findTimeSpan(l.Kind)
+		l.latest = Scope{S: s, at: l.at}.findLatestEpisode(episodePause)
 		s.weighTrouble(l)
 		s.raiseStandstill(l)
 	}
@@ -103,9 +106,14 @@ func (s *Log) listTroubles() []*errorLines {
 // persistentCount is the number of lines from which an error is more than a retry or two.
 const persistentCount = 10
 
-// isBrief reports whether the error came only a few times, within a minute.
+// isBrief reports whether the error last came only a few times, within a minute.
 func (l *errorLines) isBrief() bool {
-	return l.count < persistentCount && l.last.Sub(l.first) < sameEvent
+	return l.latest.Count < persistentCount && l.latest.Last.Sub(l.latest.First) < sameEvent
+}
+
+// persists reports whether the error last came many times, for more than a minute.
+func (l *errorLines) persists() bool {
+	return l.latest.Count >= persistentCount && l.latest.Last.Sub(l.latest.First) > sameEvent
 }
 
 // isCrash says that an unknown error ended a thread or a process.
@@ -128,10 +136,10 @@ func (s *Log) weighTrouble(l *errorLines) {
 		}
 	case l.fatal && l.Class.Decides() && !l.Weak:
 		l.Urgency, l.Transient = diagnose.ActNow, false
-	case l.Class == diagnose.LoginFailed && line.Level == "INFO" && l.count < persistentCount:
+	case l.Class == diagnose.LoginFailed && line.Level == "INFO" && l.latest.Count < persistentCount:
 		// Brokers write this for every port scan and health check.
 		l.Weak, l.Urgency = true, diagnose.Today
-	case l.Weak && l.Urgency == diagnose.CanWait && l.count >= persistentCount && l.last.Sub(l.first) > sameEvent:
+	case l.Weak && l.Urgency == diagnose.CanWait && l.persists():
 		l.Urgency = diagnose.Today // retries don't help
 	case connects && l.Class != diagnose.BrokerDown && s.reconnectedAfter(l.last, line.Node):
 		l.over, l.Urgency = true, diagnose.CanWait

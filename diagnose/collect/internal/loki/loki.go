@@ -3,6 +3,7 @@ package loki
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -233,7 +234,8 @@ type answer struct {
 	Data struct {
 		ResultType string `json:"resultType"`
 		Result     []struct {
-			Values [][2]string `json:"values"`
+			Stream map[string]string `json:"stream"`
+			Values [][2]string       `json:"values"`
 		} `json:"result"`
 	} `json:"data"`
 }
@@ -282,35 +284,37 @@ func (l *Client) query(ctx context.Context, query string, from, to time.Time, rd
 		if err := ctx.Err(); err != nil {
 			return 0, err // nobody waits any more
 		}
-		if err := rd.Add(strings.NewReader(x)); err != nil {
+		if err := rd.AddFrom(x.origin, strings.NewReader(x.text)); err != nil {
 			return 0, err
 		}
 	}
 	return len(lines), nil
 }
 
+// entry is a line, with the pod or host of its stream.
+type entry struct {
+	at           int64
+	origin, text string
+}
+
 // lines are all lines in the order of time, each behind the time of its
 // collector, which counts where the line has none of its own.
-func (a answer) lines(most int) []string {
-	type entry struct {
-		at   int64
-		text string
-	}
+func (a answer) lines(most int) []entry {
 	var all []entry
 	for _, r := range a.Data.Result {
+		origin := cmp.Or(r.Stream["pod"], r.Stream["pod_name"], r.Stream["k8s_pod_name"], r.Stream["instance"], r.Stream["host"])
 		for _, v := range r.Values {
 			if n, err := strconv.ParseInt(v[0], 10, 64); err == nil && len(all) < most {
-				all = append(all, entry{n, v[1]})
+				all = append(all, entry{n, origin, v[1]})
 			}
 		}
 	}
 	slices.Reverse(all)
 	slices.SortStableFunc(all, func(a, b entry) int { return int(min(1, max(-1, a.at-b.at))) })
-	out := make([]string, len(all))
 	for i, e := range all {
-		out[i] = time.Unix(0, e.at).UTC().Format(time.RFC3339Nano) + " " + strings.TrimRight(e.text, "\r\n") + "\n"
+		all[i].text = time.Unix(0, e.at).UTC().Format(time.RFC3339Nano) + " " + strings.TrimRight(e.text, "\r\n") + "\n"
 	}
-	return out
+	return all
 }
 
 func failure(status diagnose.Status, text, hint string) diagnose.Reading {

@@ -1,0 +1,50 @@
+package diagnose
+
+import "time"
+
+// LogEpisode is a run of lines without a long pause.
+type LogEpisode struct {
+	First time.Time `json:"first"`
+	Last  time.Time `json:"last"`
+	Count int       `json:"count"`
+	// Low and High are those of [LogFinding], for these lines.
+	Low  int64 `json:"low,omitempty"`
+	High int64 `json:"high,omitempty"`
+}
+
+// LogCourse holds the latest episodes of a finding, the oldest first. Lines before them are only counted.
+type LogCourse struct {
+	Episodes []LogEpisode `json:"episodes"`
+}
+
+// ListEpisodes returns the finding's episodes, the oldest first, and none if its lines have no time.
+// Callers must not change them.
+func (f LogFinding) ListEpisodes() []LogEpisode {
+	if f.Course != nil && len(f.Course.Episodes) > 0 {
+		return f.Course.Episodes
+	}
+	if f.First.IsZero() {
+		return nil
+	}
+
+	all := LogEpisode{First: f.First, Last: f.Last, Count: f.Count, Low: f.Low, High: f.High}
+	if f.Resumed.IsZero() {
+		return []LogEpisode{all}
+	}
+
+	// Evidence without a Course doesn't say how many lines came before the pause. One did for sure.
+	earlier := all
+	earlier.Last = f.First
+	earlier.Count = 1
+
+	latest := all
+	latest.First = f.Resumed
+	latest.Count = max(1, f.Count-1)
+
+	return []LogEpisode{earlier, latest}
+}
+
+// IsFromOtherProcess reports whether two findings are known to come from different pods, hosts or files.
+func (f LogFinding) IsFromOtherProcess(other LogFinding) bool {
+	return f.Origin != "" && other.Origin != "" && f.Origin != other.Origin
+}
