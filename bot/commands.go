@@ -23,12 +23,17 @@ func (s *Server) OnCommand(ctx context.Context, c slack.Command) {
 	c = s.maskCommand(ctx, c)
 
 	var err error
+	var understood typed
 	if a, ok := order.ReadMaintenance(c.Plain()); ok && !c.Question {
 		err = s.takeMaintenance(ctx, c, a)
 	} else if orders, ok := s.readOrders(ctx, c); ok {
 		err = s.append(ctx, itemOrders, orders)
 	} else {
-		err = s.append(ctx, itemCommand, s.understand(ctx, s.addUserName(ctx, c)))
+		understood = s.understand(ctx, s.addUserName(ctx, c))
+		err = s.append(ctx, itemCommand, understood)
+	}
+	if err == nil && c.Attached != nil {
+		err = s.takeAttached(ctx, c, understood.hasPastedLines())
 	}
 	if err != nil {
 		s.deps.Log.Error("command not kept", "command_id", c.ID, "error", err)
@@ -46,6 +51,11 @@ func (b *batch) command(ctx context.Context, c typed) {
 	here, inThread := b.threadOf(ctx, c.Command, slack.Query{})
 	verb, result := string(q.Verb), "usage"
 	switch {
+	case c.onlyIntroducesFiles():
+		verb, result = string(slack.VerbDiagnose), "logs"
+		if inThread && c.isRemark() && !c.hasPastedLines() {
+			b.keepNote(here, person{c.UserName, c.UserID}, c.Plain(), false)
+		}
 	case inThread && c.LogText.Recognised > 0 && takesLogs(here, c.LogText):
 		result = b.takeLog(here, c.LogText, person{c.UserName, c.UserID}, addressee{c.ID, replyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{})})
 		if c.Intent.ErrorName.IsAboutFetchSessions() { // a group's incident reads no cache

@@ -69,11 +69,12 @@ func (s *Server) readLogs(ctx context.Context, c slack.Shortcut) (diagnose.Evide
 		return diagnose.Evidence{}, fmt.Errorf("reading a message as a log: %w", err)
 	}
 	left, binary := int64(maxLogBytes), ""
-	for _, f := range c.Files {
+	origins := nameOrigins(c.Files)
+	for i, f := range c.Files {
 		if left -= f.Size; left < 0 {
 			return diagnose.Evidence{}, shownError(fmt.Sprintf("That is too much for me: I read %d MB at once. kafka-oncall diagnose --logs reads more, on your own machine.", maxLogBytes>>20))
 		}
-		isText, err := s.readFile(ctx, r, f)
+		isText, err := s.readFile(ctx, r, f, origins[i])
 		if err != nil {
 			return diagnose.Evidence{}, err
 		}
@@ -85,6 +86,8 @@ func (s *Server) readLogs(ctx context.Context, c slack.Shortcut) (diagnose.Evide
 	switch {
 	case binary != "" && text.Recognised == 0:
 		return diagnose.Evidence{}, shownError(playbooks.Clean(binary, 80) + " is no text. I read log lines, as they are or as .gz.")
+	case text.Lines == 0 && len(c.Files) > 0:
+		return diagnose.Evidence{}, shownError(playbooks.Clean(c.Files[0].Name, 80) + " is empty.")
 	case text.Lines == 0:
 		return diagnose.Evidence{}, shownError("There is no text in this message.")
 	}
@@ -93,8 +96,23 @@ func (s *Server) readLogs(ctx context.Context, c slack.Shortcut) (diagnose.Evide
 	return e, nil
 }
 
+// nameOrigins gives each of several files a path of its own, since the logs of two pods often have the same name.
+func nameOrigins(files []slack.File) []string {
+	origins := make([]string, len(files))
+	if len(files) == 1 {
+		return origins
+	}
+
+	seen := map[string]int{}
+	for i, f := range files {
+		origins[i] = fmt.Sprintf("%d/%s", seen[f.Name], f.Name)
+		seen[f.Name]++
+	}
+	return origins
+}
+
 // readFile also says whether the file begins like text.
-func (s *Server) readFile(ctx context.Context, r *logs.Reader, f slack.File) (isText bool, err error) {
+func (s *Server) readFile(ctx context.Context, r *logs.Reader, f slack.File, origin string) (isText bool, err error) {
 	if s.deps.Files == nil {
 		return false, shownError("I can't read files here. Paste the lines instead.")
 	}
@@ -113,7 +131,7 @@ func (s *Server) readFile(ctx context.Context, r *logs.Reader, f slack.File) (is
 	}
 	head, _ := text.Peek(512)
 	isText = strings.HasPrefix(http.DetectContentType(head), "text/")
-	if err := r.Add(text); errors.Is(err, logs.ErrTooLarge) {
+	if err := r.AddFrom(origin, text); errors.Is(err, logs.ErrTooLarge) {
 		return false, shownError(fmt.Sprintf("This file unpacks to too much: I read up to %d MB. kafka-oncall diagnose --logs reads more, on your own machine.", maxLogUnzipped>>20))
 	} else if err != nil {
 		return false, fmt.Errorf("reading a file as a log: %w", err)

@@ -82,3 +82,56 @@ func TestLogsOfAMessage(t *testing.T) {
 		})
 	}
 }
+
+func TestFilesOfAMention(t *testing.T) {
+	const verdict = "Group payments lost a consumer: it exceeded"
+	log := slackdouble.File{Name: "app.log", Content: []byte(pollLine)}
+	redirected := func(times int) []slackdouble.File {
+		return []slackdouble.File{{Name: "app.log", Content: log.Content, Redirects: times}}
+	}
+
+	for name, c := range map[string]struct {
+		text  string
+		files []slackdouble.File
+		want  []string
+	}{
+		"no words":          {"", redirected(0), []string{verdict}},
+		"a request":         {"diagnose these logs", redirected(0), []string{verdict}},
+		"an error in words": {"why UNKNOWN_MEMBER_ID here?", redirected(0), []string{verdict}},
+		"a command beside":  {"status", redirected(0), []string{"I am up", verdict}},
+		"two pods":          {"", []slackdouble.File{log, log}, []string{"lost 2 consumers"}},
+		"lines and a file":  {"```" + pollLine + "```", []slackdouble.File{{Name: "b.log", Content: []byte("fine")}}, []string{verdict}},
+		"three redirects":   {"", redirected(3), []string{verdict}},
+		"four redirects":    {"", redirected(4), []string{"Slack doesn't let me read this file"}},
+		"an empty file":     {"", []slackdouble.File{{Name: "app.log"}}, []string{"app.log is empty"}},
+		"a picture":         {"see this", []slackdouble.File{{Name: "a.png", Content: []byte("\x89PNG\r\n\x1a\n\x00")}}, []string{"a.png is no text"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			in(t, func(t *testing.T) {
+				r := newRealWith(t, slackdouble.Options{})
+				r.up()
+				defer r.close()
+				pass(time.Second)
+
+				thread, err := r.double.Attach(slackdouble.DefaultUser, slackdouble.DefaultChannel, "", "it is slow")
+				if err != nil {
+					t.Fatal(err)
+				}
+				if _, err := r.double.MentionWithFiles(slackdouble.DefaultUser, slackdouble.DefaultChannel, thread, c.text, c.files...); err != nil {
+					t.Fatal(err)
+				}
+				pass(20 * time.Second)
+
+				answers := r.double.Thread(slackdouble.DefaultChannel, thread)[2:]
+				if len(answers) != len(c.want) {
+					t.Fatalf("%d answers, want %d: %+v", len(answers), len(c.want), answers)
+				}
+				for i, want := range c.want {
+					if shown := answers[i].Text + answers[i].Terminal(); !strings.Contains(shown, want) {
+						t.Errorf("answer %d lacks %q: %s", i, want, shown)
+					}
+				}
+			})
+		})
+	}
+}

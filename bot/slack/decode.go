@@ -147,6 +147,7 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 		Type, User, Text, Channel, Team, TS string
 
 		Edited     struct{ TS string }
+		Files      json.RawMessage
 		ThreadTS   string `json:"thread_ts"`
 		BotID      string `json:"bot_id"`
 		UserTeam   string `json:"user_team"`
@@ -166,6 +167,7 @@ func decodeMention(e envelope, botUser string) (Command, actor, bool) {
 	text := extractCommand(m.Text, botUser)
 	return Command{
 		ID: nameMention(m.Channel, cmp.Or(m.TS, outer.EventID), text), ChannelID: m.Channel, ThreadTS: thread, MessageTS: m.TS, UserID: m.User, Text: text,
+		Attached: decodeAttached(m.Files),
 		Question: strings.Contains(closing.FindString(m.Text), "?"), ToOthers: len(anyMention.FindAllString(m.Text, 2)) > 1,
 	}, from, outer.EventID != ""
 }

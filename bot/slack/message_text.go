@@ -20,11 +20,7 @@ type sharedMessage struct {
 		Blocks                         []json.RawMessage
 		Fields                         []struct{ Value string }
 	}
-	Files []struct {
-		Name string
-		URL  string `json:"url_private_download"`
-		Size int64
-	}
+	Files []sharedFile
 }
 
 // decodeBlocks leaves out the blocks that slack-go can't read.

@@ -161,13 +161,18 @@ func clickedAction(b Button, at string) object {
 // Mention writes "@kafka-oncall text" into a channel or a thread. If the app does
 // not listen to mentions, or the bot is not there, it is just a message.
 func (d *Double) Mention(user, channel, threadTS, text string) (*Delivery, error) {
+	return d.MentionWithFiles(user, channel, threadTS, text)
+}
+
+// MentionWithFiles is [Double.Mention] with files attached to the message.
+func (d *Double) MentionWithFiles(user, channel, threadTS, text string, files ...File) (*Delivery, error) {
 	d.mu.Lock()
 	u, ch, err := d.who(user, channel)
 	if err != nil {
 		d.mu.Unlock()
 		return nil, err
 	}
-	m := &Message{Channel: ch.ID, User: u.ID, Text: "<@" + botUser + "> " + d.encodeTyped(text), ThreadTS: threadTS}
+	m := &Message{Channel: ch.ID, User: u.ID, Text: "<@" + botUser + "> " + d.encodeTyped(text), ThreadTS: threadTS, Files: d.nameFiles(files)}
 	d.add(ch, m)
 	d.note(Entry{Kind: Mentioned, User: u.ID, Detail: text, Message: m})
 	heard := d.hearsMentions(ch)
@@ -176,7 +181,7 @@ func (d *Double) Mention(user, channel, threadTS, text string) (*Delivery, error
 	if !heard {
 		return nil, fmt.Errorf("slackdouble: the app does not hear mentions in %s", ch.Name)
 	}
-	v := newDelivery("events_api", "mention "+text, func(*link) object { return event })
+	v := newDelivery("events_api", "mention "+text, func(l *link) object { return addEventFiles(event, m.Files, l.host) })
 	d.dispatch(v)
 	return v, nil
 }
@@ -204,7 +209,7 @@ func (d *Double) EditMention(channel, ts, text string) (*Delivery, error) {
 	if !heard {
 		return nil, fmt.Errorf("slackdouble: the app does not hear mentions in %s", channel)
 	}
-	v := newDelivery("events_api", "edited mention "+text, func(*link) object { return event })
+	v := newDelivery("events_api", "edited mention "+text, func(l *link) object { return addEventFiles(event, m.Files, l.host) })
 	d.dispatch(v)
 	return v, nil
 }

@@ -3,7 +3,10 @@ package slackdouble
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
+	"strconv"
 )
 
 // File is something attached to a message.
@@ -12,6 +15,8 @@ type File struct {
 	Content  []byte
 	// URL replaces the file's own address, for what a hostile message may hold.
 	URL string
+	// Redirects is how often a download is redirected before it gets the content, as on Enterprise Grid.
+	Redirects int
 }
 
 // Attach writes a message with files; it returns its ts.
@@ -22,12 +27,18 @@ func (d *Double) Attach(user, channel, threadTS, text string, files ...File) (st
 	if err != nil {
 		return "", err
 	}
+	m := &Message{Channel: ch.ID, User: u.ID, Text: escapeTyped(text), ThreadTS: threadTS, Files: d.nameFiles(files)}
+	d.add(ch, m)
+	return m.TS, nil
+}
+
+// nameFiles returns the files with ids.
+func (d *Double) nameFiles(files []File) []File {
+	files = slices.Clone(files)
 	for i := range files {
 		files[i].ID = d.id("F")
 	}
-	m := &Message{Channel: ch.ID, User: u.ID, Text: escapeTyped(text), ThreadTS: threadTS, Files: files}
-	d.add(ch, m)
-	return m.TS, nil
+	return files
 }
 
 // Shortcut uses a shortcut of the app on a message, by the name in its menu.
@@ -67,18 +78,37 @@ func (d *Double) Shortcut(user, channel, ts, name string) (*Delivery, error) {
 
 func withFiles(m *Message, host string) object {
 	o := m.wire(true)
+	if len(m.Files) > 0 {
+		o["files"] = describeFiles(m.Files, host)
+	}
+	return o
+}
+
+// addEventFiles returns an event with the files of its message, whose addresses depend on the connection.
+func addEventFiles(event object, files []File, host string) object {
+	inner, ok := event["event"].(object)
+	if !ok || len(files) == 0 {
+		return event
+	}
+
+	inner = maps.Clone(inner)
+	inner["files"] = describeFiles(files, host)
+
+	event = maps.Clone(event)
+	event["event"] = inner
+	return event
+}
+
+func describeFiles(attached []File, host string) []any {
 	var files []any
-	for _, f := range m.Files {
+	for _, f := range attached {
 		at := cmp.Or(f.URL, "http://"+host+"/files/"+f.ID)
 		files = append(files, object{
 			"id": f.ID, "name": f.Name, "title": f.Name, "mimetype": "text/plain", "filetype": "text", "mode": "snippet",
 			"size": len(f.Content), "url_private": at, "url_private_download": at, "is_external": false,
 		})
 	}
-	if files != nil {
-		o["files"] = files
-	}
-	return o
+	return files
 }
 
 // serveFile gives a file to the bot. Whoever shows no good token is sent to a page
@@ -94,12 +124,21 @@ func (d *Double) serveFile(w http.ResponseWriter, r *http.Request) {
 		for _, m := range ch.messages {
 			for _, f := range m.Files {
 				if f.ID == r.PathValue("id") && !ch.BotAbsent {
-					w.Header().Set("Content-Type", "text/plain")
-					_, _ = w.Write(f.Content)
+					f.serve(w, r)
 					return
 				}
 			}
 		}
 	}
 	http.NotFound(w, r)
+}
+
+func (f File) serve(w http.ResponseWriter, r *http.Request) {
+	if done, _ := strconv.Atoi(r.URL.Query().Get("redirects")); done < f.Redirects {
+		http.Redirect(w, r, fmt.Sprintf("/files/%s?redirects=%d", f.ID, done+1), http.StatusFound)
+		return
+	}
+
+	w.Header().Set("Content-Type", "text/plain")
+	_, _ = w.Write(f.Content)
 }

@@ -86,6 +86,10 @@ func TestLogBecomesTheIncidentsEvidence(t *testing.T) {
 			o.press(card, "Paste log…")
 			o.settle(o.slack.Submit(anna, map[string]string{"Log lines of group orders": line}))
 		},
+		"mention with a file": func(o *office, card *slackdouble.Message, line string) {
+			file := slackdouble.File{Name: "app.log", Content: []byte(line), Redirects: 1}
+			o.settle(o.slack.MentionWithFiles(anna, kafkaChannel, card.TS, "diagnose these logs", file))
+		},
 		"file": func(o *office, card *slackdouble.Message, line string) {
 			ts, err := o.slack.Attach(anna, kafkaChannel, card.TS, "", slackdouble.File{Name: "app.log", Content: []byte(line)})
 			check(o.t, err)
@@ -118,6 +122,20 @@ func TestLogOfAnotherTimeOrGroupChangesNothing(t *testing.T) {
 		o.wantText(o.submit(map[string]string{"Log lines of group orders": "all is well"}), "I know none of these lines")
 		time.Sleep(2 * time.Minute)
 		o.wantText(o.card("orders"), "diagnosis provisional")
+	})
+}
+
+func TestUnreadableFileOfAMentionIsAnswered(t *testing.T) {
+	inOffice(t, func(t *testing.T, o *office) {
+		card := o.evict()
+		picture := slackdouble.File{Name: "lag.png", Content: []byte("\x89PNG\r\n\x1a\n\x00")}
+
+		o.settle(o.slack.MentionWithFiles(anna, kafkaChannel, card.TS, "the vendor says their gateway was slow today", picture))
+
+		o.wantText(o.lastReply(card), "lag.png is no text")
+		if text := o.readPostmortem(card); !strings.Contains(text, "their gateway was slow") {
+			t.Errorf("the remark is lost:\n%s", text)
+		}
 	})
 }
 
