@@ -521,3 +521,40 @@ tests:
               description: "Evictions in every 5 min for 10 min. The broker exports no error counters, so the sessions may have been in use or abandoned."
               runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/cache-thrash.md
       - {eval_time: 30m, alertname: KafkaFetchSessionEvictionsSustained, exp_alerts: []}
+  - name: counters that are missing from a scrape are not new afterwards
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '-9000x100'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '5x100'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Fetch",error="FETCH_SESSION_ID_NOT_FOUND",cluster="c1",instance="b3:9404"}'
+        values: '20x39 stale _ 20x58'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '4x39 stale _ 4x58'
+    alert_rule_test:
+      - {eval_time: 25m, alertname: KafkaFetchSessionErrors, exp_alerts: []}
+      - {eval_time: 22m, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+      - {eval_time: 30m, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+  - name: one request's counter that is missing from a scrape is no reset of the sum
+    interval: 30s
+    input_series:
+      - series: 'process_start_time_seconds{cluster="c1",instance="b3:9404"}'
+        values: '-9000x100'
+      - series: 'kafka_server_replicamanager_leadercount{cluster="c1",instance="b3:9404"}'
+        values: '5x100'
+      - series: 'kafka_network_requestmetrics_errors_total{request="Heartbeat",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '4x100'
+      - series: 'kafka_network_requestmetrics_errors_total{request="OffsetCommit",error="UNKNOWN_MEMBER_ID",cluster="c1",instance="b3:9404"}'
+        values: '7x39 stale _ 7x48 8x9'
+    alert_rule_test:
+      - {eval_time: 22m, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+      - {eval_time: 30m, alertname: KafkaGroupUnknownMember, exp_alerts: []}
+      - eval_time: 47m
+        alertname: KafkaGroupUnknownMember
+        exp_alerts:
+          - exp_labels: {cluster: c1, instance: "b3:9404", severity: warning}
+            exp_annotations:
+              summary: "UNKNOWN_MEMBER_ID on b3:9404"
+              description: "A consumer used a member id that the coordinator no longer knows."
+              runbook_url: https://github.com/kafka-oncall/kafka-oncall/blob/main/docs/classes/session-timeout.md

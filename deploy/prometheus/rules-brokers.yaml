@@ -14,6 +14,9 @@
 # counter's first sample and subtracts it from the rest. Old counters show up one
 # scrape late there, so the broker must have been seen for 2 min longer.
 #
+# A series that only missed some scrapes is not new: it was seen in the 15 min
+# before them, and the broker hasn't started since.
+#
 # Every alert needs a `cluster` label (add it to the scrape configuration) and
 # carries the target's labels; kafka-oncall finds the broker from `instance`, a pod
 # or what else its mapping names.
@@ -92,11 +95,14 @@ groups:
       - alert: KafkaFetchSessionErrors
         expr: |
           increase(kafka_oncall:fetch_session_errors:total[5m]) > 0
-          or ((kafka_oncall:fetch_session_errors:total > 0 unless kafka_oncall:fetch_session_errors:total offset 5m)
-            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 5m)
-          or ((kafka_oncall:fetch_session_errors:total == 0 unless kafka_oncall:fetch_session_errors:total offset 5m)
+          or ((
+              kafka_oncall:fetch_session_errors:total > 0
+              or (kafka_oncall:fetch_session_errors:total and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 7m)
+            )
             and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 5m
-            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 7m)
+            unless kafka_oncall:fetch_session_errors:total offset 5m
+            unless (last_over_time(kafka_oncall:fetch_session_errors:total[15m] offset 5m)
+              unless on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 1200))
           or (kafka_oncall:fetch_session_errors:total and on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 600)
         labels: {severity: warning}
         annotations:
@@ -166,16 +172,24 @@ groups:
     rules:
       - alert: KafkaGroupUnknownMember
         # A coordinator's counter: no group label. kafka-oncall looks for the group.
-        # Each request has its own series, and one that is new at 0 doesn't move the sum.
+        # Each request's series is judged by itself: in their sum, one that misses
+        # a scrape looks like a reset, and one that is new at 0 doesn't show.
         expr: |
-          increase(kafka_oncall:unknown_member_errors:total[10m]) > 0
-          or ((kafka_oncall:unknown_member_errors:total > 0 unless kafka_oncall:unknown_member_errors:total offset 10m)
-            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 10m)
-          or ((kafka_oncall:unknown_member_errors:total == 0 unless kafka_oncall:unknown_member_errors:total offset 10m)
-            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 10m
-            and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 12m)
-          or (count without (request) (kafka_oncall:unknown_member_errors_by_request:total)
-            > count without (request) (kafka_oncall:unknown_member_errors_by_request:total offset 10m))
+          sum without (request) (
+            increase(kafka_oncall:unknown_member_errors_by_request:total[10m]) > 0
+            or ((
+                (kafka_oncall:unknown_member_errors_by_request:total > 0
+                  and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 10m)
+                or (kafka_oncall:unknown_member_errors_by_request:total
+                  and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 10m
+                  and on (cluster, job, instance) kafka_oncall:broker_start:seconds offset 12m)
+                or (kafka_oncall:unknown_member_errors_by_request:total
+                  and ignoring (request) kafka_oncall:unknown_member_errors:total offset 10m)
+              )
+              unless kafka_oncall:unknown_member_errors_by_request:total offset 10m
+              unless (last_over_time(kafka_oncall:unknown_member_errors_by_request:total[15m] offset 10m)
+                unless on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 1500))
+          )
           or (kafka_oncall:unknown_member_errors:total and on (cluster, job, instance) time() - kafka_oncall:broker_start:seconds < 600)
         labels: {severity: warning}
         annotations:
