@@ -309,6 +309,10 @@ func (c *cursor) decode(piece []readkafka.Fetched, lo, hi int64, until time.Time
 }
 
 func (c *cursor) fetch(ctx context.Context, offset int64, size int32) (readkafka.Fetched, error) {
+	if err := c.r.k.checkOffsetsAccess(ctx, c.leader); err != nil {
+		return readkafka.Fetched{}, err
+	}
+
 	got, err := c.r.k.c.Fetch(ctx, readkafka.FetchSpec{
 		Broker: c.leader, Topic: offsetsTopic, TopicID: c.topicID, Offsets: map[int32]int64{c.partition: offset}, MaxBytes: size,
 	})
@@ -318,6 +322,10 @@ func (c *cursor) fetch(ctx context.Context, offset int64, size int32) (readkafka
 	if len(got) == 0 {
 		return readkafka.Fetched{}, errors.New("the answer of Fetch lacks the partition")
 	}
+	if errors.Is(got[0].Err, kerr.TopicAuthorizationFailed) {
+		c.r.k.mayReadOffsets.Store(false)
+	}
+
 	c.r.countBytes(got[0].Bytes)
 	return got[0], got[0].Err
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"sync/atomic"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
@@ -42,6 +43,8 @@ type Kafka struct {
 	polled *polledCommits
 	// silences also outlast a diagnosis: the first cannot know when a silence began.
 	silences *silences
+	// mayReadOffsets holds from when a broker has allowed fetches of the offsets topic until one is denied.
+	mayReadOffsets atomic.Bool
 }
 
 // NewKafka checks the configuration and prepares the client; it does not

@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -103,6 +104,27 @@ func TestRights(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A broker counts every denied fetch, and its counter doesn't say that the client was the bot.
+func TestTheBotSendsNoFetchThatWouldBeDenied(t *testing.T) {
+	inFakeTime(t, func(t *testing.T) {
+		f := guarded(t, without(readerRights[2]))
+
+		var fetches atomic.Int32
+		f.c.ControlKey(int16(kmsg.Fetch), func(req kmsg.Request) (kmsg.Response, error, bool) {
+			f.c.KeepControl()
+			if req.(*kmsg.FetchRequest).MaxWaitMillis == 0 { // the group's own consumer waits for records
+				fetches.Add(1)
+			}
+			return nil, nil, false
+		})
+
+		e := f.collect(f.runner(nil, nil), diagnose.Request{Target: diagnose.Target{Group: "orders"}})
+		if status := e.Groups[0].History.Status; status != diagnose.StatusForbidden || fetches.Load() > 0 {
+			t.Errorf("the history is %s, after %d fetches", status, fetches.Load())
+		}
+	})
 }
 
 // What leaves the client in all kinds of questions with a watcher beside them,
