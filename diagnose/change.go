@@ -85,6 +85,9 @@ const (
 	ChangeSetting ChangeKind = "setting"
 	// ChangeMembers has their number, Joined and Left, and new hosts in Names.
 	ChangeMembers ChangeKind = "members"
+	// ChangeNewHosts and ChangeNewClientIDs have in Names what a group's new consumers brought. Only a [ChangeReport] has them.
+	ChangeNewHosts     ChangeKind = "new_hosts"
+	ChangeNewClientIDs ChangeKind = "new_client_ids"
 	// ChangeSubscription has the topic in Item; After is empty if it was dropped. A [ChangeReport] adds the members that Joined about then.
 	ChangeSubscription ChangeKind = "subscription"
 	ChangeAssignor     ChangeKind = "assignor"
@@ -188,6 +191,8 @@ type ChangeReport struct {
 	// They came before it; that they caused it is not known.
 	Onset      time.Time `json:"onset,omitzero"`
 	JustBefore []Change  `json:"just_before,omitempty"`
+	// Releases are the changes that brought the only consumers that fail: new hosts, client ids or timeouts.
+	Releases []Change `json:"releases,omitempty"`
 	// Recovered is when the subject's trouble before this one was over, where an incident knows of one.
 	Recovered time.Time `json:"recovered,omitzero"`
 }

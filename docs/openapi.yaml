@@ -125,6 +125,7 @@ components:
         around: {description: "The subject, with its topics, brokers and clients.", type: object}
         onset: {description: When the trouble began. Absent without any., type: string, format: date-time}
         just_before: {description: "The changes that belong to the trouble, best fit first.", type: array, items: {$ref: "#/components/schemas/Change"}}
+        releases: {description: "The changes that brought the only consumers that fail.", type: array, items: {$ref: "#/components/schemas/Change"}}
         recovered: {description: "When the subject's trouble before this one was over. Only an incident's diagnosis has it.", type: string, format: date-time}
         list: {description: "All that may touch the subject, oldest first.", type: array, items: {$ref: "#/components/schemas/Change"}}
         omitted: {type: integer}
@@ -157,13 +158,13 @@ components:
             name: {type: string}
             prefixed: {type: boolean}
             user: {type: string}
-        kind: {description: "appeared, gone, recreated, started, partitions, replicas, setting, members, subscription, assignor, protocol, offsets, allow, deny or rate", type: string}
+        kind: {description: "appeared, gone, recreated, started, partitions, replicas, setting, members, new_hosts, new_client_ids, subscription, assignor, protocol, offsets, allow, deny or rate", type: string}
         key: {description: "The setting, quota or operation.", type: string}
         item: {description: "The topic, partition or principal.", type: string}
         host: {type: string}
         before: {type: string}
         after: {type: string}
-        names: {description: "A new group's topics, or new members' hosts.", type: array, items: {type: string}}
+        names: {description: "A new group's topics, or new members' hosts or client ids.", type: array, items: {type: string}}
         first: {description: "The ACL is its resource's first.", type: boolean}
         joined: {type: integer}
         stayed: {type: integer}

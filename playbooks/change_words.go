@@ -99,6 +99,10 @@ func tellDifference(c diagnose.Change) Rich {
 		return tellSetting(c)
 	case diagnose.ChangeMembers:
 		return tellMembers(c)
+	case diagnose.ChangeNewHosts:
+		return append(T(" got consumers on the new "+say.Fitting(len(c.Names), "host ", "hosts ")), nameSome(c.Names)...)
+	case diagnose.ChangeNewClientIDs:
+		return append(T(" got consumers with the new client "+say.Fitting(len(c.Names), "id ", "ids ")), nameSome(c.Names)...)
 	case diagnose.ChangeSubscription:
 		if c.After == "" {
 			return fill(" unsubscribed from topic %s", c.Item)

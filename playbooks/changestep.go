@@ -16,21 +16,47 @@ import (
 const (
 	// changeStepID is the step about the change that came just before a symptom. No playbook holds it.
 	changeStepID = "ask-about-the-change"
-	// undoWait is how long an undone setting gets to show its effect.
+	// releaseStepID takes its place where that change may be a release.
+	releaseStepID = "roll-back-the-release"
+	// undoWait is how long an undone change gets to show its effect.
 	undoWait = 5 * time.Minute
 )
 
-// findChangeStep returns the step about the one change that may explain a symptom.
-func findChangeStep(d diagnose.Diagnosis) (Step, bool) {
-	c, ok := journal.FindSuspect(d)
-	if !ok {
-		return Step{}, false
+// isAboutChange reports whether a step is one of those that no playbook holds.
+func isAboutChange(id string) bool { return id == changeStepID || id == releaseStepID }
+
+// addChangeStep puts the step about the one change that may explain a trouble among a playbook's steps. It comes
+// first, unless it is a rollback and the first step is more specific: a named trigger's, or a reader's own error.
+func addChangeStep(steps []Step, d diagnose.Diagnosis, hasReaderStep bool) []Step {
+	suspect, found := journal.FindSuspect(d)
+	if !found {
+		return steps
 	}
+
+	step := newChangeStep(suspect, d)
+	if step.ID != releaseStepID {
+		return slices.Insert(steps, 0, step)
+	}
+
+	steps = slices.DeleteFunc(steps, func(own Step) bool {
+		return own.Safety != Look && slices.Equal(own.does, step.does)
+	})
+	if hasReaderStep || d.Primary().Family == diagnose.FamilyEvictionTrigger {
+		return slices.Insert(steps, min(1, len(steps)), step)
+	}
+	return slices.Insert(steps, 0, step)
+}
+
+// newChangeStep returns the step about a change that came just before a diagnosis's trouble.
+func newChangeStep(c diagnose.Change, d diagnose.Diagnosis) Step {
 	view := StepView{Safety: Look, tellsAll: true}
 	view.Do, view.Tells = askAboutChange(c)
 	st := Step{Playbook: d.Primary().Class, ID: changeStepID}
-	if c.Kind == diagnose.ChangeMembers || journal.IsDeploy(c) {
+	if journal.IsDeploy(c) {
+		st.ID = releaseStepID
 		st.does = []remedy.Remedy{{Action: remedy.RollBack}}
+		st.Wait = undoWait
+		view.Safety = Restart
 	}
 	if command := writeUndo(c, d.Connection); command != "" && journal.IsCurrent(*d.Changes, c.Aspect) {
 		view.Command, view.Safety, st.Wait = command, ChangeBroker, undoWait
@@ -38,10 +64,15 @@ func findChangeStep(d diagnose.Diagnosis) (Step, bool) {
 	}
 	facts := closed(TellChange(c))
 	facts[0].Text = say.Upper(facts[0].Text)
+	doubt := " The trouble began after that; I can't tell whether because of it."
+	if st.ID == releaseStepID {
+		doubt = " I can't tell a release from a restart that brings the same version."
+	}
+
 	view.Title = view.Do.String()
-	view.Text = joinSentences(joinSentences(view.Tells, view.Note), append(facts, Span{Text: " The trouble began after that; I can't tell whether because of it."}))
+	view.Text = joinSentences(joinSentences(view.Tells, view.Note), append(facts, Span{Text: doubt}))
 	st.Safety, st.Title, st.Text, st.View = view.Safety, view.Title, view.Text.String(), view
-	return st, true
+	return st
 }
 
 // askAboutChange words what to find out, and what follows from it without a command.
@@ -49,10 +80,8 @@ func askAboutChange(c diagnose.Change) (do, then Rich) {
 	of := nameEntity(c.Of)
 	isMeant := func(what Rich) Rich { return slices.Concat(T("Ask whether "), what, of, T(" is meant")) }
 	switch {
-	case c.Kind == diagnose.ChangeMembers:
-		return slices.Concat(T("Find out whether "), of, T(" was deployed at about "+say.Clock(c.To))), T("If so, compare the versions' settings and code, or roll back.")
 	case journal.IsDeploy(c):
-		return T("Check the deploy of about " + say.Clock(c.To)), T("Compare the versions' settings and code, or roll back.")
+		return T("If this was a release, roll it back"), T("The trouble began as the new consumers came, at about " + say.Clock(c.To) + ".")
 	case c.Kind == diagnose.ChangeSubscription && c.After == "":
 		return fill("Find out whether topic %s was deleted", c.Item), T("No new consumer joined when the group stopped reading it.")
 	case c.Kind == diagnose.ChangeSubscription:

@@ -23,10 +23,13 @@ func afterChanges(d diagnose.Diagnosis, changes ...diagnose.Change) diagnose.Dia
 		all.List = append(all.List, c)
 		all.Compared = append(all.Compared, diagnose.Comparison{Aspect: c.Aspect, Reading: diagnose.Reading{Status: diagnose.StatusOK, AsOf: d.At}, Since: onset.Add(-time.Hour)})
 	}
-	member := diagnose.Member{ClientID: "app; $(id)", Partitions: []diagnose.TopicPartition{{Topic: "t"}}}
+	member := diagnose.Member{ClientID: "app; $(id)", Host: "/10.0.0.7", Partitions: []diagnose.TopicPartition{{Topic: "t"}}}
+	if concerned := d.Primary().Scope.Members; len(concerned) > 0 {
+		member.ID = concerned[0].ID
+	}
 	d.Changes = journal.Report(&diagnose.Evidence{
 		At: d.At, Target: diagnose.Target{Group: group}, Changes: &all,
-		Groups: []diagnose.Group{{ID: group, Coordinator: 1, Snapshots: []diagnose.GroupSnapshot{{Members: []diagnose.Member{member}}}}},
+		Groups: []diagnose.Group{{ID: group, Coordinator: 1, Snapshots: []diagnose.GroupSnapshot{{At: d.At, Members: []diagnose.Member{member}}}}},
 	}, d)
 	return d
 }
@@ -56,6 +59,11 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 	members := func(before, after string, left int) diagnose.Change {
 		return diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeMembers, Before: before, After: after, Left: left, Joined: left}
 	}
+	deploy := func(size string, left int) diagnose.Change {
+		change := members(size, size, left)
+		change.Names = []string{"10.0.0.7"}
+		return change
+	}
 	acl := diagnose.Change{Aspect: diagnose.AspectACLs, Of: journal.Topic("t"), Kind: diagnose.ChangeAllow, Key: "Read", Item: "User:a", Before: "yes"}
 	timeout := diagnose.Change{Aspect: diagnose.AspectTimeouts, Kind: diagnose.ChangeSetting, Key: "session.timeout.ms", Before: "45000", After: "6000"}
 	subscribed := diagnose.Change{Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeSubscription, Item: "refunds", After: journal.Present}
@@ -77,11 +85,12 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 		"a masked value":            {[]diagnose.Change{setting("plugin.url", "***", "b")}, "plugin.url", ""},
 		"an ACL":                    {[]diagnose.Change{acl}, "Ask who manages ACLs", ""},
 		"partitions":                {[]diagnose.Change{{Aspect: diagnose.AspectTopics, Of: journal.Topic("t"), Kind: diagnose.ChangePartitions, Before: "1", After: "2"}}, "can't be removed", ""},
-		"a deploy":                  {[]diagnose.Change{members("3", "3", 3)}, "roll back", ""},
-		"a deploy's two marks":      {[]diagnose.Change{timeout, members("3", "3", 3)}, "session.timeout.ms=6000", ""},
-		"a deploy of one member":    {[]diagnose.Change{members("1", "1", 1)}, "roll back", ""},
+		"a deploy":                  {[]diagnose.Change{deploy("3", 3)}, "roll it back", ""},
+		"all members came back":     {[]diagnose.Change{members("3", "3", 3)}, "", ""},
+		"a deploy's two marks":      {[]diagnose.Change{timeout, deploy("3", 3)}, "session.timeout.ms=6000", ""},
+		"a deploy of one member":    {[]diagnose.Change{deploy("1", 1)}, "roll it back", ""},
 		"a topic matches a pattern": {[]diagnose.Change{subscribed}, "is meant to read topic refunds", ""},
-		"a deploy adds a topic":     {[]diagnose.Change{members("3", "3", 3), subscribed}, "roll back", ""},
+		"a deploy adds a topic":     {[]diagnose.Change{members("3", "3", 3), subscribed}, "roll it back", ""},
 		"one member came back":      {[]diagnose.Change{members("3", "3", 1)}, "", ""},
 		"a higher quota":            {[]diagnose.Change{quota("*", "2048", "9000")}, "", ""},
 		"retention":                 {[]diagnose.Change{setting("retention.ms", "2", "1")}, "", ""},
@@ -98,7 +107,7 @@ func TestTheFirstStepIsAboutTheOneChangeThatFits(t *testing.T) {
 			}
 			continue
 		}
-		if len(steps) != len(usual)+1 || !strings.Contains(got.Title+" "+got.Text, c.says) || got.View.Command != c.command || got.MayFix() != (c.command != "") {
+		if len(steps) != len(usual)+1 || !strings.Contains(got.Title+" "+got.Text, c.says) || got.View.Command != c.command || got.MayFix() != (c.command != "" || got.ID == releaseStepID) {
 			t.Errorf("%s: %s. %s\n%s\nwant %q and\n%s", name, got.Title, got.Text, got.View.Command, c.says, c.command)
 		}
 		if next, _ := set.Next(d, []string{got.ID}); next.ID != usual[0].ID {

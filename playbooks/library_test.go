@@ -117,7 +117,7 @@ func TestStepsSpeakTheLibrarysWords(t *testing.T) {
 				foreign = javaNames
 			}
 			for _, s := range set.Steps(withLibrary(d, lib)) {
-				if s.ID == changeStepID { // it quotes what the coordinator recorded, and advises no setting
+				if isAboutChange(s.ID) { // it quotes what the coordinator recorded, and advises no setting
 					continue
 				}
 				for _, text := range []string{s.Title, s.Text, s.View.Command, s.View.Avoid.String(), s.View.Arithmetic.String()} {

@@ -225,8 +225,10 @@ func (a asking) answerUnadvised() reply {
 // findDeploy returns when the group was deployed, if that was just before its trouble.
 func (a asking) findDeploy() time.Time {
 	if a.v.Diagnosis != nil {
-		if before := JustBefore(*a.v.Diagnosis, a.v.Since); slices.ContainsFunc(before, journal.IsDeploy) {
-			return before[slices.IndexFunc(before, journal.IsDeploy)].To
+		for _, change := range JustBefore(*a.v.Diagnosis, a.v.Since) {
+			if release, found := journal.FindRelease(change, *a.v.Diagnosis.Changes); found {
+				return release.To
+			}
 		}
 	}
 	return a.readTime("deployed_at")

@@ -167,7 +167,7 @@ func extendStep(m *Message, v View, needsStep func(StoppedGroup) bool) {
 	m.Next = append(T("for group "+lead+", "), m.Next...)
 	isOther := func(g StoppedGroup) bool { return needsStep(g) && Clean(g.Name, maxLine) != lead }
 	leadsTogether := slices.ContainsFunc(c.Groups, func(g StoppedGroup) bool { return Clean(g.Name, maxLine) == lead && g.Together })
-	isLeadsOwn := v.Step != nil && v.Step.ID == changeStepID
+	isLeadsOwn := v.Step != nil && isAboutChange(v.Step.ID)
 	hasSameSteps := func(kind diagnose.ReaderKind) bool {
 		return kind == f.Reader.Kind || readers.Of(kind).TakesPlainSteps() && readers.Of(f.Reader.Kind).TakesPlainSteps()
 	}

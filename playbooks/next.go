@@ -9,7 +9,6 @@ import (
 	"github.com/expr-lang/expr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -48,13 +47,7 @@ func (s *Set) Steps(d diagnose.Diagnosis) []Step {
 	if undecided, ok := s.byClass[diagnose.Undecided]; ok && len(out) == 0 && d.Primary().Basis == diagnose.BasisLogs {
 		out = undecided.filled(d)
 	}
-	if st, ok := findChangeStep(d); ok {
-		at := 0
-		if c, _ := journal.FindSuspect(d); hasLook && c.Kind == diagnose.ChangeMembers { // its own error says whether a deploy is to blame
-			at = min(1, len(out))
-		}
-		out = slices.Insert(out, at, st)
-	}
+	out = addChangeStep(out, d, hasLook)
 	for i := range out {
 		out[i].View.Number, out[i].View.Of = i+1, len(out)
 	}
@@ -272,7 +265,7 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 		return false, fmt.Errorf("no playbook for %s", c)
 	}
 	i := slices.IndexFunc(b.steps, func(st step) bool { return st.def.ID == id })
-	if id == changeStepID || i < 0 && readers.IsFirstStep(id) { // a user's playbook may hold that step itself
+	if isAboutChange(id) || i < 0 && readers.IsFirstStep(id) { // a user's playbook may hold that step itself
 		return excluded(fresh, c), nil
 	}
 	if i < 0 {

@@ -68,7 +68,7 @@ func TestClientsStartWithTheAdvisedTimeouts(t *testing.T) {
 
 			for _, d := range []diagnose.Diagnosis{withLibrary(alone, ""), withLibrary(alone, diagnose.LibraryLibrdkafka)} {
 				for _, step := range set.Steps(d) {
-					if step.Safety == Look || step.ID == changeStepID {
+					if step.Safety == Look || isAboutChange(step.ID) {
 						continue
 					}
 

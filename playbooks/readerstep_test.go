@@ -163,7 +163,7 @@ func TestCardsOfRealSoftwareSayNothingFalse(t *testing.T) {
 func TestAReadersOwnErrorComesBeforeItsDeploy(t *testing.T) {
 	e := readEvidenceFile(t, corpusDir+"/group-without-members/reader-streams-after-deploy/evidence.json.gz")
 	steps := defaultSet(t).Steps(rules.Classify(e, diagnose.DefaultLimits()))
-	if len(steps) < 2 || !strings.Contains(steps[0].Title, "last exception") || steps[1].ID != changeStepID {
+	if len(steps) < 2 || !strings.Contains(steps[0].Title, "last exception") || steps[1].ID != releaseStepID {
 		t.Errorf("%+v", steps)
 	}
 }

@@ -34,7 +34,10 @@ func Classify(e diagnose.Evidence, l diagnose.Limits) diagnose.Diagnosis {
 	d := classifyWith(f, allRules(f))
 	noteLogGaps(&d.Findings[0], e.LogText.Gaps)
 	d.Changes, d.Bearing = journal.Report(&e, d), listBearing(f.Facts, d)
-	if c, found := journal.FindSuspect(d); found && journal.IsDeploy(c) || isSilentRestart(d.Primary()) { // what is ruled out is that it was only a deploy, or one with a LeaveGroup
+
+	// What is ruled out is that it was only a deploy, or one with a LeaveGroup.
+	followsDeploy := d.Changes != nil && slices.ContainsFunc(d.Changes.JustBefore, journal.IsDeploy)
+	if followsDeploy || isSilentRestart(d.Primary()) {
 		d.RuledOut = slices.DeleteFunc(d.RuledOut, func(r diagnose.RuledOut) bool { return r.Class == diagnose.RollingDeploy })
 	}
 	return d

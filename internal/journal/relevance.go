@@ -88,6 +88,9 @@ func Report(e *diagnose.Evidence, d diagnose.Diagnosis) *diagnose.ChangeReport {
 	}
 	if f.Class != diagnose.Quiet && f.Urgency != diagnose.NothingToDo {
 		r.Onset = cmp.Or(FindOnset(d), f.At, e.At)
+		if i := slices.IndexFunc(e.Groups, func(g diagnose.Group) bool { return Group(g.ID) == subject }); i >= 0 {
+			r.Releases = findReleases(r.List, &e.Groups[i], f)
+		}
 	}
 	return finish(r, f)
 }
@@ -139,7 +142,7 @@ func NoteRecovery(d diagnose.Diagnosis, at time.Time) diagnose.Diagnosis {
 // isOfEarlierTrouble reports whether members began to come and go before the last recovery. That was the earlier trouble's
 // cause, its effect or a step against it.
 func isOfEarlierTrouble(c diagnose.Change, r diagnose.ChangeReport) bool {
-	return c.Kind == diagnose.ChangeMembers && c.To.Before(r.Recovered)
+	return (c.Kind == diagnose.ChangeMembers || isNewcomers(c)) && c.To.Before(r.Recovered)
 }
 
 // DropUndone takes from a diagnosis that a card keeps the changes which no longer hold by the latest one.
@@ -188,6 +191,8 @@ func PickJustBefore(r diagnose.ChangeReport, f diagnose.Finding) (picked []diagn
 			picked = append(picked, c)
 		}
 	}
+	picked = addReleases(picked, r, f)
+
 	// The farther end of its span counts, so one that is dated only to the bot's downtime comes last.
 	distance := func(c diagnose.Change) time.Duration {
 		return max(r.Onset.Sub(c.From).Abs(), r.Onset.Sub(c.To).Abs(), nearOnset)

@@ -97,7 +97,7 @@ func TestHarmlessChangesNeverDisplaceOneThatFits(t *testing.T) {
 	first.First, first.Item, deny.Kind = true, "User:first", diagnose.ChangeDeny
 	fitting := []diagnose.Change{
 		first, deny, setting(diagnose.AspectQuotas, client, "consumer_byte_rate", "", "100"),
-		{Aspect: diagnose.AspectGroups, Of: Group("g"), Kind: diagnose.ChangeMembers, Before: "2", After: "2", Left: 2, Joined: 2},
+		{Aspect: diagnose.AspectGroups, Of: Group("g"), Kind: diagnose.ChangeMembers, Before: "2", After: "2", Left: 2, Joined: 2, Names: []string{"10.0.0.7"}},
 		{Aspect: diagnose.AspectRates, Of: Topic("t"), Kind: diagnose.ChangeRate, Before: "6", After: "90"},
 	}
 	noise := []diagnose.Change{
@@ -120,8 +120,9 @@ func TestHarmlessChangesNeverDisplaceOneThatFits(t *testing.T) {
 			r.List = append(r.List, draw(noise, -20, 30))
 		}
 		slices.SortFunc(r.List, diagnose.Change.Compare)
+		r.Releases = findReleases(r.List, groupOn("10.0.0.7"), f)
 		d := Backdate(diagnose.Diagnosis{Findings: []diagnose.Finding{f}, Changes: finish(r, f)}, t0)
-		if suspect, found := FindSuspect(d); !found || suspect.Compare(want) != 0 || CountTelling(d.Changes.JustBefore, f) != 1 {
+		if suspect, found := FindSuspect(d); !found || !suspect.To.Equal(want.To) || suspect.Aspect != want.Aspect || CountTelling(d.Changes.JustBefore, f) != 1 {
 			t.Fatalf("seed %d: want %+v, got %+v", seed, want, d.Changes.JustBefore)
 		}
 	}
@@ -229,14 +230,15 @@ func TestAChangeIsAskedAboutOnlyIfItMayTellWhatIsOpen(t *testing.T) {
 	}{
 		"the quota that throttles":            {diagnose.ThrottledClient, diagnose.Confirmed, quota, true},
 		"a deploy before throttling":          {diagnose.ThrottledClient, diagnose.Confirmed, replaced(9), false},
-		"a deploy before crashes":             {diagnose.CrashLoop, diagnose.Confirmed, replaced(9), true},
+		"a deploy before crashes":             {diagnose.CrashLoop, diagnose.Confirmed, replaced(9, "10.0.0.7"), true},
+		"only new member ids before crashes":  {diagnose.CrashLoop, diagnose.Confirmed, replaced(9), false},
 		"restarts after crashes":              {diagnose.CrashLoop, diagnose.Confirmed, replaced(10), false},
 		"new hosts as the crashes began":      {diagnose.CrashLoop, diagnose.Confirmed, replaced(10, "10.0.0.7"), true},
 		"a quota before crashes":              {diagnose.CrashLoop, diagnose.Likely, quota, false},
 		"a new timeout before evictions":      {diagnose.JoinSyncRace, diagnose.Likely, timeout, true},
 		"evicted members that came back":      {diagnose.SessionTimeout, diagnose.Likely, replaced(10), false},
-		"evictions whose cause is confirmed":  {diagnose.PollInterval, diagnose.Confirmed, replaced(9), false},
-		"a cause that is none of the clients": {diagnose.StuckPartition, diagnose.Likely, replaced(9), false},
+		"evictions whose cause is confirmed":  {diagnose.PollInterval, diagnose.Confirmed, replaced(9, "10.0.0.7"), true},
+		"a cause that is none of the clients": {diagnose.StuckPartition, diagnose.Likely, replaced(9, "10.0.0.7"), false},
 	} {
 		entry, _ := diagnose.Lookup(c.class)
 		f := diagnose.Finding{
@@ -245,6 +247,7 @@ func TestAChangeIsAskedAboutOnlyIfItMayTellWhatIsOpen(t *testing.T) {
 		}
 		r := diagnose.ChangeReport{Onset: minutes(10), To: minutes(15), Around: diagnose.Surroundings{Subject: Group("g"), Clients: []string{"app"}}}
 		r.List = []diagnose.Change{c.change}
+		r.Releases = findReleases(r.List, groupOn("10.0.0.7"), f)
 		d := diagnose.Diagnosis{Findings: []diagnose.Finding{f}, Changes: finish(r, f)}
 		if _, found := FindSuspect(d); found != c.want || len(d.Changes.JustBefore) != 1 {
 			t.Errorf("%s: asked about: %t, just before: %+v", name, found, d.Changes.JustBefore)

@@ -43,22 +43,17 @@ func mayExplain(c diagnose.Change, f diagnose.Finding) bool {
 }
 
 // mayAnswer reports whether a change may tell what a finding leaves open: the cause of a symptom, who set the quota
-// that throttles, or why consumers have begun to crash or, for an unconfirmed reason, to be evicted.
+// that throttles, or why consumers have begun to crash or to be evicted.
 func mayAnswer(c diagnose.Change, f diagnose.Finding) bool {
 	switch {
 	case f.LeavesCauseOpen():
 		return true
 	case f.Class == diagnose.ThrottledClient:
 		return c.Aspect == diagnose.AspectQuotas
-	case f.Class == diagnose.CrashLoop, f.Family == diagnose.FamilyEvictionTrigger && f.Confidence != diagnose.Confirmed:
-		return IsDeploy(c) && !mayBeFromLosses(c, f)
+	case f.Class == diagnose.CrashLoop, f.Family == diagnose.FamilyEvictionTrigger:
+		return IsDeploy(c)
 	}
 	return false
-}
-
-// mayBeFromLosses reports whether a change may only be the lost members' return: to the same hosts, after the first loss.
-func mayBeFromLosses(c diagnose.Change, f diagnose.Finding) bool {
-	return c.Kind == diagnose.ChangeMembers && len(c.Names) == 0 && !c.End().Before(Earliest(f.At, ReadTime(f, "first_at")))
 }
 
 // isBackToFormerRate reports whether a rate rose only to about what it was before a fall, as when a producer resumes.
@@ -80,15 +75,18 @@ func FindSuspect(d diagnose.Diagnosis) (suspect diagnose.Change, found bool) {
 	if rose, _ := f.Fact("writes_rose"); rose.Text == "yes" { // that is the change
 		return suspect, false
 	}
-	for _, c := range r.JustBefore {
+	for _, change := range r.JustBefore {
+		c, isRelease := FindRelease(change, *r)
+
 		switch {
+		case !isRelease && (c.Kind == diagnose.ChangeMembers || IsDeploy(c)):
 		case !mayExplain(c, f) || !mayAnswer(c, f) || isBackToFormerRate(c, r.List):
 		case !found:
 			suspect, found = c, true
 		case weigh(c, f) < weigh(suspect, f), isNear(suspect, r.Onset) && !isNear(c, r.Onset), IsSame(c, suspect):
 		case !isMarkOfDeploy(c) || !isMarkOfDeploy(suspect):
 			return suspect, false
-		case suspect.Kind == diagnose.ChangeMembers: // a new setting says more than new members
+		case isNewcomers(suspect): // a new setting says more than new members
 			suspect = c
 		}
 	}

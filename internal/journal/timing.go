@@ -49,7 +49,7 @@ func findSilenceOnset(f diagnose.Finding) time.Time {
 
 func cameJustBefore(c diagnose.Change, onset time.Time, f diagnose.Finding) bool {
 	began := c.From
-	if c.Kind == diagnose.ChangeMembers { // they also come and go because of a trouble, so the doubt counts against them
+	if c.Kind == diagnose.ChangeMembers || isNewcomers(c) { // they also come and go because of a trouble, so the doubt counts against them
 		began = c.To
 	}
 	if isReturnOfBroker(c) && isOfGroup(f) { // what began while it was away is no effect of its return

@@ -96,10 +96,11 @@ func hasRisen(c diagnose.Change) bool {
 	return errBefore == nil && errAfter == nil && after > before
 }
 
-// IsDeploy reports whether only new processes of a group's application can make a change.
+// IsDeploy reports whether a change looks like a restart of a group's application. [FindRelease] tells whether that
+// may have brought a new version.
 func IsDeploy(c diagnose.Change) bool {
 	switch c.Kind {
-	case diagnose.ChangeAssignor, diagnose.ChangeProtocol:
+	case diagnose.ChangeAssignor, diagnose.ChangeProtocol, diagnose.ChangeNewHosts, diagnose.ChangeNewClientIDs:
 		return true
 	case diagnose.ChangeSubscription: // a classic consumer subscribes to a new topic that matches its pattern
 		return c.Joined > 0

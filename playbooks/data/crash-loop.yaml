@@ -38,7 +38,7 @@ steps:
     verify: *moves
   - id: go-back-a-version
     remedy: roll-back
-    title: Roll back the consumers of group `{group}` if they were just deployed
+    title: If this was a release, roll it back
     safety: restart
     if: the consumers were just deployed
     text: The previous version may still start, and may be able to read the record.

@@ -41,8 +41,8 @@ steps:
       wait: 5m
   - id: see-whether-it-commits
     remedy: roll-back
-    title: Check whether the new version of `{group}` commits
-    tells: If not, roll back.
+    title: Check whether the consumers of `{group}` commit
+    tells: If not, and this was a release, roll it back.
     safety: look
     if: the consumers have committed nothing since they started
     when: has(started)

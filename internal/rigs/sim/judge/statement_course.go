@@ -24,11 +24,11 @@ var courseClaims = []claim{
 }
 
 var changeClaims = []claim{
-	newClaim(`^(?:\|.*\| )?(?:Just before[^:]*: )?(?:[Aa]t about|[Ff]rom about) {T} (?:to {T} )?group \S+ (?:had .*restart or rejoin|was probably redeployed|went from)`, statement.isChangeOfMembers),
+	newClaim(`^(?:\|.*\| )?(?:Just before[^:]*: )?(?:[Aa]t about|[Ff]rom about) {T} (?:to {T} )?group \S+ (?:had .*restart or rejoin|was probably redeployed|went from|got consumers)`, statement.isChangeOfMembers),
 	newClaim(`^(?:\|.*\| )?(?:Just before[^:]*: )?(?:[Aa]t about) {T} broker {N} (left|joined)`, statement.isChangeOfBroker),
 	newClaim(`^(?:\|.*\| )?(?:Just before[^:]*: )?[Bb]etween {T} and {T} topic \S+ went from {N} to {N} writes`, statement.isChangeOfWrites),
 	newClaim(`Just before.* (?:appeared|was created|first seen)`, func(statement) bool { return false }), // all groups and topics are older than the bot
-	newClaim(`find out whether group \S+ was deployed at about {T}`, statement.isChangeOfMembers),
+	newClaim(`began as the new consumers came, at about {T}`, statement.isChangeOfMembers),
 }
 
 var postmortemClaims = []claim{

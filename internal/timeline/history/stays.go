@@ -1,0 +1,54 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Stay is the time that one member id spent in a group. Only a member that a record lists has its timeouts.
+type Stay struct {
+	diagnose.RecordMember
+	// First and Last are when a record or a snapshot first and last listed it.
+	First, Last time.Time
+	IsPresent   bool
+}
+
+// ListStays returns one stay for each member id that the group has had, the oldest first.
+func ListStays(g *diagnose.Group) []Stay {
+	var stays []Stay
+	indexOf := map[string]int{}
+
+	note := func(member diagnose.RecordMember, at time.Time) {
+		i, isKnown := indexOf[member.ID]
+		switch {
+		case !isKnown:
+			indexOf[member.ID] = len(stays)
+			stays = append(stays, Stay{RecordMember: member, First: at, Last: at})
+		case at.Before(stays[i].First):
+			stays[i].First = at
+		case at.After(stays[i].Last):
+			stays[i].Last = at
+		}
+	}
+
+	for _, record := range g.History.Records {
+		for _, member := range record.Members {
+			note(member, record.At)
+		}
+	}
+	for _, snapshot := range g.Snapshots {
+		for _, member := range snapshot.Members {
+			note(diagnose.RecordMember{ID: member.ID, ClientID: member.ClientID, Host: member.Host}, snapshot.At)
+		}
+	}
+
+	state, _ := State(g)
+	for _, member := range state.Members {
+		stays[indexOf[member.ID]].IsPresent = true
+	}
+
+	slices.SortStableFunc(stays, func(a, b Stay) int { return a.First.Compare(b.First) })
+	return stays
+}

@@ -1,0 +1,59 @@
+package playbooks
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+)
+
+func diagnoseRecording(t *testing.T, name string) diagnose.Diagnosis {
+	t.Helper()
+	return rules.Classify(readEvidenceFile(t, "../diagnose/rules/testdata/"+name+".json.gz"), diagnose.DefaultLimits())
+}
+
+func listStepIDs(steps []Step) (ids []string) {
+	for _, step := range steps {
+		ids = append(ids, step.ID)
+	}
+	return ids
+}
+
+// Both pods were replaced, and crashed from then on. Only their client ids show it, as all run on one host.
+func TestABadReleaseIsRolledBackFirst(t *testing.T) {
+	steps := defaultSet(t).Steps(diagnoseRecording(t, "bad-release"))
+
+	first := steps[0]
+	if first.Title != "If this was a release, roll it back" || !strings.Contains(first.Text, "inventory-z49dn") {
+		t.Errorf("the first step is: %s. %s", first.Title, first.Text)
+	}
+	if ids := listStepIDs(steps); slices.Contains(ids, "go-back-a-version") {
+		t.Errorf("the rollback comes twice: %v", ids)
+	}
+}
+
+// A new pod came as these began, and an older one is evicted just as often.
+func TestOneNewPodAmongOthersThatFailIsNoRelease(t *testing.T) {
+	for _, name := range []string{"slow-restore", "late-rejoin"} {
+		ids := listStepIDs(defaultSet(t).Steps(diagnoseRecording(t, name)))
+		if slices.Contains(ids, releaseStepID) || ids[0] == "go-back-a-version" {
+			t.Errorf("%s: %v", name, ids)
+		}
+	}
+}
+
+func TestATriggersOwnStepComesBeforeARollback(t *testing.T) {
+	set := defaultSet(t)
+	eviction := diagnoseRecording(t, "poll-limit-after-slow-batches")
+	deploy := diagnose.Change{
+		Aspect: diagnose.AspectGroups, Kind: diagnose.ChangeMembers, Before: "1", After: "1", Left: 1, Joined: 1,
+		Names: []string{"10.0.0.7"},
+	}
+
+	ids := listStepIDs(set.Steps(afterChanges(eviction, deploy)))
+	if own := set.Steps(eviction)[0].ID; ids[0] != own || ids[1] != releaseStepID {
+		t.Errorf("steps: %v, want %s and then the rollback", ids, own)
+	}
+}
