@@ -36,6 +36,8 @@ type Partition struct {
 	Lag int64
 	// Dropped says that the group has offsets there and no longer reads the topic.
 	Dropped bool
+	// Moved says that it is dropped because its reader has a group of its own now.
+	Moved bool
 	// Arrived is when the oldest unread record came, at the latest; zero when unknown.
 	Arrived time.Time
 	// Waits is since when the offset has not moved with lag; zero without lag or when unknown. Rests is the same
@@ -43,6 +45,8 @@ type Partition struct {
 	Waits, Rests time.Time
 	// MayBeInBatch says that its owner has enough in hand for a long batch.
 	MayBeInBatch bool
+	// DeclaredBatch is the poll limit that its owner chose, while one batch may be why it rests; else 0.
+	DeclaredBatch time.Duration
 	// Queued says that it rests because its owner works off a backlog elsewhere.
 	Queued bool
 	// Pause is the usual time between two moves of the offset, 0 when unknown.
@@ -110,9 +114,10 @@ func (t *Timeline) measurePartitions() []Partition {
 		}
 		unwanted := p.Owner == "" && subscribers <= 0
 		_, p.Held = t.readers[x.Topic]
-		p.LockedOut = unwanted && !p.Held && t.locksOut(x)
+		p.Moved = unwanted && FindTopic(g, x.Topic).MovedTo != ""
+		p.LockedOut = unwanted && !p.Moved && !p.Held && t.locksOut(x)
 		p.SyncBlocked = p.LockedOut && (readers.Of(g.Kind).Standby || g.Kind == "" && FindTopic(g, x.Topic).Mirrored)
-		p.Dropped = unwanted && !p.LockedOut && t.droppedTopic(x.Topic)
+		p.Dropped = p.Moved || unwanted && !p.LockedOut && t.droppedTopic(x.Topic)
 		p.measureRates(now)
 		if topicBatches[x.Topic] > 0 {
 			p.measureRatesSinceRebalance(g, now)
@@ -134,6 +139,7 @@ func (t *Timeline) measurePartitions() []Partition {
 	dropTopicPauses(out, g.Habit)
 	markQueued(out, g, now)
 	markLongBatches(out, now)
+	markDeclaredBatches(out, g)
 	t.ruleOutHiddenDelays(out)
 	return out
 }

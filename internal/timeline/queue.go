@@ -107,12 +107,24 @@ func (p Partition) ownerKeepsUp(all []Partition, now time.Time) bool {
 		level += x.findUsualArrival() * (SmoothPause + min(x.Pause, sampleInterval)).Minutes()
 		lags[now] += float64(x.Waiting())
 		for _, c := range x.Commits {
-			if i := slices.IndexFunc(x.Ends, func(e diagnose.Sample) bool { return e.T.Equal(c.T) }); i >= 0 && x.EndsObserved && now.Sub(c.T) <= MinPatience {
+			i := slices.IndexFunc(x.Ends, func(e diagnose.Sample) bool { return e.T.Equal(c.T) })
+			if i >= 0 && x.isRecentLag(x.Ends[i], now) {
 				lags[c.T] += x.Ends[i].V - c.V
 			}
 		}
 	}
 	return len(lags) > 0 && slices.Max(slices.Collect(maps.Values(lags))) <= level
+}
+
+// isRecentLag reports whether the lag at a sample of the log's end says how the owner is doing. An older one does while
+// the owner has read nothing newer: it has only just worked that backlog off, and the next partition's turn began then.
+func (p Partition) isRecentLag(end diagnose.Sample, now time.Time) bool {
+	if p.EndsObserved && now.Sub(end.T) <= MinPatience {
+		return true
+	}
+
+	hasReadNothingNewer := !p.misdated() && float64(p.Committed) <= end.V && end.T.Before(p.Still)
+	return hasReadNothingNewer && now.Sub(p.Still) <= MinPatience
 }
 
 // isOwnersOtherMove reports whether its owner has moved x, at least some time after this partition came to rest.

@@ -60,6 +60,15 @@ func (p Partition) isWaiting() bool { return !p.Rests.IsZero() && !p.Queued }
 
 // OutageAt is when a resting partition becomes an outage.
 func (p Partition) OutageAt() time.Time {
+	due := p.findUsualOutage()
+	if p.DeclaredBatch > 0 && p.of.MaxLag == 0 {
+		return latest(due, p.Waits.Add(p.DeclaredBatch))
+	}
+	return due
+}
+
+// findUsualOutage is OutageAt for an owner that has chosen no poll limit.
+func (p Partition) findUsualOutage() time.Time {
 	t := p.of
 	switch {
 	case t.MaxLag > 0:

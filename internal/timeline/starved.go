@@ -44,7 +44,7 @@ func (t *Timeline) allowRecordWait(p Partition, wait time.Duration) time.Duratio
 	if !p.HiddenDelay && slices.ContainsFunc(t.Partitions, func(x Partition) bool { return p.isOwnersOtherMove(x, MinPatience) }) {
 		return p.Delay + wait
 	}
-	return max(p.Delay+wait, p.LongestPause())
+	return max(p.Delay+wait, p.LongestPause(), p.DeclaredBatch)
 }
 
 // hasQueuedTooLong reports whether a partition's turn is overdue. A group that catches up with a backlog which came at once,

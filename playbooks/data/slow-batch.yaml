@@ -13,13 +13,14 @@ runbook:
     - check-what-it-waits-for
     - give-the-call-a-timeout
     - smaller-batches
+    - allow-long-batches
 conditions:
   set_apart: shared == "leader" or shared == "host" or shared == "client"
 steps:
   - id: see-whether-it-commits
     remedy: roll-back
-    title: Check whether the new version of `{group}` commits
-    tells: If not, roll back.
+    title: Check whether the consumers of `{group}` commit
+    tells: If not, and this was a release, roll it back.
     safety: look
     if: the consumers have committed nothing since they started
     when: has(started)
@@ -127,3 +128,11 @@ steps:
         A Java consumer logs its `max.poll.records` as it starts, and the default is 500. Note the value, so that you can
         go back. librdkafka has no such setting, so take fewer messages before you poll again.
     verify: *moves
+  - id: allow-long-batches
+    title: If such batches are normal, give the group a `max_lag` in my configuration
+    safety: look
+    if: batches that long are normal
+    text: >-
+      Choose a little more than its longest batch. A consumer that hangs is then still reported, after that time.
+    general:
+      title: Give the group a `max_lag` in kafka-oncall's configuration

@@ -159,7 +159,7 @@ func (g *group) findUnmeasuredLag() []diagnose.Sign {
 // service may as well have died before the oldest record that was read.
 func (g *group) findUnseenDrop() []diagnose.Sign {
 	parts := g.filter(func(p timeline.Partition) bool {
-		return p.Dropped && !p.Held && p.Committed >= 0 && p.In.PerMinute > 0 && !p.Oldest.IsZero() && g.now.Sub(p.Oldest) < unmissedAfter && g.now.Sub(p.Still) >= p.Patience()
+		return p.Dropped && !p.Moved && !p.Held && p.Committed >= 0 && p.In.PerMinute > 0 && !p.Oldest.IsZero() && g.now.Sub(p.Oldest) < unmissedAfter && g.now.Sub(p.Still) >= p.Patience()
 	})
 	if len(parts) == 0 {
 		return nil
@@ -269,6 +269,9 @@ func (g *group) newStallSign(kind diagnose.SignKind, parts []timeline.Partition)
 		s = withUrgency(s, diagnose.Today)
 	}
 	s.Partial = g.stillConsumes()
+	if !first.IsOutage() && first.OutlastsUsualBatch() {
+		return withUrgency(s, diagnose.Today)
+	}
 	return g.deferSign(s, first.OutageAt())
 }
 

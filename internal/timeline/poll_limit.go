@@ -1,0 +1,52 @@
+package timeline
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
+)
+
+// Whoever sets max.poll.interval.ms says how long a batch may take, and Kafka holds the consumer to that.
+
+const (
+	// defaultPollLimit says nothing about a consumer's batches, as nobody chose it.
+	defaultPollLimit = 5 * time.Minute
+	// longestPollLimit is the longest that is taken at its word. A longer one only turns the timer off.
+	longestPollLimit = time.Hour
+)
+
+// markDeclaredBatches gives a resting partition the poll limit that its owner chose, if that owner may be in one batch.
+func markDeclaredBatches(all []Partition, g *diagnose.Group) {
+	for i, p := range all {
+		if p.Waits.IsZero() || p.Owner == "" {
+			continue
+		}
+
+		owner, _ := history.FindMember(g, p.Owner)
+		limit := time.Duration(owner.RebalanceTimeoutMS) * time.Millisecond
+		if limit <= MinPatience || limit == defaultPollLimit || limit > longestPollLimit {
+			continue
+		}
+
+		// Records that have outlasted an earlier owner are no slow batch.
+		joined, _ := history.FindJoin(g, p.Owner)
+		if joined.Sub(p.Waits) <= SmoothPause && !p.hasOwnerPolledSinceRest(all) {
+			all[i].DeclaredBatch = limit
+		}
+	}
+}
+
+// hasOwnerPolledSinceRest reports whether its owner has committed anywhere since the partition came to rest.
+func (p Partition) hasOwnerPolledSinceRest(all []Partition) bool {
+	return slices.ContainsFunc(all, func(other Partition) bool {
+		return other.Owner == p.Owner && latest(other.Still, other.CommitAt).Sub(p.Rests) > SmoothPause
+	})
+}
+
+// OutlastsUsualBatch reports whether the partition has rested for half of the poll limit that its owner chose, and for
+// its patience. Such a limit leaves a margin, so the batch is unusually long by then.
+func (p Partition) OutlastsUsualBatch() bool {
+	return p.DeclaredBatch > 0 && p.Stalled() && p.of.now.Sub(p.Waits) >= max(p.DeclaredBatch/2, LongestBatch)
+}
