@@ -161,6 +161,8 @@ type TopicProgress struct {
 	Compacted bool `json:"compacted,omitempty"`
 	// Mirrored says that MirrorMaker 2 has a checkpoints topic for the alias that its name begins with.
 	Mirrored bool `json:"mirrored,omitempty"`
+	// MovedTo is the new group that took the topic over, when this one stopped reading it and went on with others.
+	MovedTo string `json:"moved_to,omitempty"`
 	// RecordBytes is the mean size of a record as it is stored and sent, 0 when unknown. It
 	// is only asked for where a quota or a retention counts bytes.
 	RecordBytes float64 `json:"record_bytes,omitempty"`

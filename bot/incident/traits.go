@@ -204,7 +204,13 @@ func (t *Traits) readGroup(g diagnose.Group) {
 		t.Left = slices.DeleteFunc(t.Left, func(id string) bool { return id == m.ID })
 	}
 	for _, p := range g.Progress.Partitions {
-		if t.Topics, t.Lag = addTrait(t.Topics, p.Topic), t.Lag+p.Waiting(); p.End >= 0 {
+		if timeline.FindTopic(&g, p.Topic).MovedTo != "" { // old offsets never move again
+			continue
+		}
+
+		t.Topics = addTrait(t.Topics, p.Topic)
+		t.Lag += p.Waiting()
+		if p.End >= 0 {
 			t.Offsets = append(t.Offsets, Offset{p.TopicPartition, p.Committed, p.End})
 		}
 	}

@@ -29,6 +29,9 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 		for k, t := range g.Progress.Topics {
 			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
 		}
+		if w := c.r.cfg.Watcher; w != nil && !c.q.past {
+			w.markMovedTopics(g)
+		}
 	}
 	if !c.q.past && len(groups) > 0 {
 		c.addDiversions(ctx, groups)

@@ -25,6 +25,7 @@ func requireHarm(f *facts.Facts, found []diagnose.Finding) []diagnose.Finding {
 		mayPass := len(h.Signs) > 0 && !h.Signs[0].Due.IsZero() && slices.Contains(passingSigns, h.Signs[0].Kind)
 		t := timeline.Of(f, g)
 		switch {
+		case c.Class == diagnose.UnownedPartition && c.Urgency == diagnose.CanWait: // only old offsets are left
 		case c.Class == diagnose.SlowBatch && t.Rebalancing && t.IsOverdue(): // nobody works off that backlog until the rebalance ends
 		case (c.Class.Is(diagnose.Hangs) && c.Class.Decides() || c.Class == diagnose.UnownedPartition) && h.State != diagnose.Unwell:
 			found[i].Urgency = diagnose.UrgencyUnknown

@@ -6,9 +6,9 @@ symptoms:
 runbook:
   first: See which partitions have no consumer, and whether any member of the group reads their topic.
   command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
-  order: [wait-for-a-consumer, restart-one-by-one, find-the-service, own-group-id, delete-its-offsets]
+  order: [wait-for-a-consumer, restart-one-by-one, find-the-service, own-group-id, save-its-offsets, delete-its-offsets]
 conditions:
-  somebody_may_subscribe: not has(subscribers) or subscribers >= members
+  somebody_may_subscribe: not has(moved_to) and (not has(subscribers) or subscribers >= members)
   abandoned: subscribers == 0 and not has(expected_by)
 steps:
   - id: find-the-early-member
@@ -40,7 +40,7 @@ steps:
     title: Check whether the service that reads `{topic}` is running
     safety: look
     if: no consumer of the group subscribes to the topic
-    when: subscribers == 0
+    when: subscribers == 0 and not has(moved_to)
     text: It may have been stopped, or moved to another group.
     avoid:
       remedy: restart-group
@@ -67,6 +67,7 @@ steps:
     title: If two services share the group id `{group}`, give one of them its own
     safety: change-client
     if: two services share the group id
+    when: not has(moved_to)
     text: >-
       A member of one service may assign the partitions without knowing the other service's topics. Note the group's offsets
       first, and set the new group to the same offsets. Otherwise the new group begins where `auto.offset.reset` says.
@@ -77,12 +78,21 @@ steps:
     general:
       title: Give one of them its own
     verify: *owned
+  - id: save-its-offsets
+    title: Save the group's offsets for {topic} before you delete them
+    safety: look
+    if: no consumer subscribes to the topic, and nobody wants its records any more
+    when: abandoned
+    text: Keep the output of this command. It is the only way back.
+    command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
+    general:
+      title: Save the group's offsets on that topic
   - id: delete-its-offsets
-    title: If nobody wants {topic} any more, delete the group's offsets there
+    title: If nobody in the group reads {topic} any more, delete its offsets there
     safety: change-client
     if: no consumer subscribes to the topic, and nobody wants its records any more
     when: abandoned
-    text: The group's lag on that topic then no longer counts.
+    text: Do this only once you have saved them. The group's lag on that topic then no longer counts.
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --group {group} --topic {topic} --delete-offsets
     avoid:
       text: Don't do it while somebody may still want these records.

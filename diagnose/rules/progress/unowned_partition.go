@@ -24,6 +24,7 @@ func unownedPartitionRule(all *tables) facts.Rule {
 			"provisional until it has had lag for 2 min, as in a deploy, or for 5 min where the group never committed and its consumers agree on the topic: consumers see a new partition by then",
 			"a consumer subscribes to the topic, or the group moved in it within the last day",
 			"nobody commits there from outside the group",
+			"it can wait if a new group took the topic over: only the old offsets are left",
 		},
 		Source:   "assignors give partitions by each member's subscription; where two services share a group id, the one that leads may know only its own topics (kafkajs), or a service with the other subscription is not running",
 		Explains: []diagnose.Class{diagnose.LagStableGroup},
@@ -32,6 +33,7 @@ func unownedPartitionRule(all *tables) facts.Rule {
 			diagnose.FactSpec{Name: "unread", Unit: diagnose.UnitCount, Meaning: "the group's lag in all partitions of the topic"},
 			diagnose.FactSpec{Name: "offsets", Unit: diagnose.UnitText, Meaning: "its committed offsets there, as 0=120, 1=98, of up to 8 partitions", Optional: true},
 			diagnose.FactSpec{Name: "members", Unit: diagnose.UnitCount, Meaning: "consumers of the group"},
+			diagnose.FactSpec{Name: "moved_to", Unit: diagnose.UnitText, Meaning: "the new group that reads the topic", Optional: true},
 			diagnose.FactSpec{Name: "sync_blocked", Unit: diagnose.UnitText, Meaning: "yes when a mirror synced these offsets until the group got members", Optional: true},
 			diagnose.FactSpec{Name: "expected_by", Unit: diagnose.UnitTime, Meaning: "until when a consumer may still come by itself", Optional: true},
 		),
@@ -39,6 +41,9 @@ func unownedPartitionRule(all *tables) facts.Rule {
 }
 
 func judgeUnowned(t *table) diagnose.Outcome {
+	if o, found := t.findOldOffsets(); found {
+		return o
+	}
 	if !t.settled || !slices.ContainsFunc(t.rows, func(r row) bool { return r.Owner != "" || len(t.st.Members) > 0 && t.countSubscribers(r.Topic) != 0 }) {
 		return diagnose.Excluded("the group has no consumer with partitions, or it is rebalancing")
 	}

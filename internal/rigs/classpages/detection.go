@@ -69,6 +69,6 @@ var detection = map[diagnose.Class]string{
 	"undecided":             "The bot gives this answer in three cases: several unrelated causes are still possible, no known cause fits what it saw, or it couldn't read its sources.",
 	"under-replicated":      "Replicas are out of sync although their broker is online. For the first 2 minutes the broker may just be catching up.",
 	"unexplained-alert":     "An alert fires, and the bot finds no cause that could affect what the alert measures.",
-	"unowned-partition":     "The group is stable and has consumers, but none of them has the partition. For the first minutes this may be a deploy, or a partition that is new.",
+	"unowned-partition":     "The group is stable and has consumers, but none of them has the partition. For the first minutes this may be a deploy, or a partition that is new. If a new group has taken the topic over, only the old offsets are left to clean up.",
 	"writes-rejected":       "A broker's metrics show rejected writes, with an error that neither a leader election nor an ACL causes.",
 }

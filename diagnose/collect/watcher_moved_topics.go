@@ -1,0 +1,79 @@
+package collect
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/readers"
+)
+
+// A service that shared a group id, and gets one of its own, leaves its offsets in the old group.
+
+// markMovedTopics names the new group of each topic that a group has stopped reading, while it goes on with others.
+func (w *Watcher) markMovedTopics(g *diagnose.Group) {
+	lastMoves := map[string]time.Time{}
+	held := map[string]bool{}
+	var groupsLastMove time.Time
+
+	for _, p := range g.Progress.Partitions {
+		lastMoves[p.Topic] = latest(lastMoves[p.Topic], p.Still)
+		held[p.Topic] = held[p.Topic] || p.Owner != ""
+		groupsLastMove = latest(groupsLastMove, p.Still)
+	}
+	holdsAny := slices.ContainsFunc(g.Progress.Partitions, func(p diagnose.PartitionProgress) bool { return p.Owner != "" })
+
+	for i, topic := range g.Progress.Topics {
+		lastMove := lastMoves[topic.Topic]
+		goesOn := holdsAny || groupsLastMove.Sub(lastMove) > time.Minute
+		if goesOn && !held[topic.Topic] && topic.Subscribers <= 0 {
+			g.Progress.Topics[i].MovedTo = w.findTopicSuccessor(g.ID, topic.Topic, lastMove)
+		}
+	}
+}
+
+// findTopicSuccessor returns the new group that took a topic over from another, "" without one. lastMove is when the
+// old group's offsets there last changed.
+func (w *Watcher) findTopicSuccessor(group, topic string, lastMove time.Time) (successor string) {
+	now := w.cfg.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	old := w.groups[group]
+	if old == nil {
+		return ""
+	}
+
+	for id, next := range w.groups {
+		isNew := next.born.After(old.born) && lastMove.Sub(next.born) <= handover
+		if !isNew || next.committed == 0 || w.isIgnored(id, now) {
+			continue
+		}
+
+		// A reader that doesn't join is no member of either group, so only its commits date the move.
+		tookOver := next.commitsWithoutJoining() && next.born.Sub(lastMove) <= lateSuccessor &&
+			slices.Contains(w.topics.committed[id], topic)
+		if next.hasMembers() && !readers.KindOf(&diagnose.Group{ID: id}).ByHand {
+			tookOver = slices.Contains(next.listLastTopics(), topic) && old.lostMemberTo(next)
+		}
+
+		if tookOver && (successor == "" || id < successor) {
+			successor = id
+		}
+	}
+	return successor
+}
+
+// lostMemberTo reports whether a member left the group at about the time when another group was created.
+func (r *groupRing) lostMemberTo(next *groupRing) bool {
+	for i := 1; i < len(r.snaps); i++ {
+		before := r.snaps[i-1].GroupSnapshot
+		after := r.snaps[i].GroupSnapshot
+
+		isThen := after.At.Sub(next.born) <= handover && next.born.Sub(after.At) <= lateSuccessor
+		if isThen && len(lost(before, after, r.id, r.coordinator)) > 0 {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,59 @@
+package collect
+
+import (
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+)
+
+func TestATopicMovesOnlyToANewGroupThatTakesItOver(t *testing.T) {
+	for name, c := range map[string]struct {
+		group, topic string
+		isOlder      bool
+		want         string
+	}{
+		"a group of its own":          {group: "mail", topic: "letters", want: "mail"},
+		"a new group on other topics": {group: "mail", topic: "orders"},
+		"a group that read it before": {group: "audit", topic: "letters", isOlder: true},
+		"a console consumer":          {group: "console-consumer-4711", topic: "letters"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inFakeTime(t, func(t *testing.T) {
+				f := newFake(t, 1, kfake.SeedTopics(1, "orders", "letters"))
+				f.offsetsLog(1)
+				f.produce("orders", 1, 10)
+				f.produce("letters", 1, 10)
+				f.commit("shared", "letters", 1, 5)
+
+				startOther := func() {
+					f.commit(c.group, c.topic, 1, 5)
+					f.member(c.group, c.topic)
+				}
+				if c.isOlder {
+					startOther()
+				}
+
+				f.member("shared", "orders")
+				secondService := f.member("shared", "letters")
+				f.waitStable("shared", 2)
+				watcher := f.watch(WatcherConfig{})
+				time.Sleep(2 * time.Minute)
+
+				secondService.Close()
+				if !c.isOlder {
+					startOther()
+				}
+				time.Sleep(2 * time.Minute)
+
+				evidence := f.collect(f.runner(nil, watcher), diagnose.Request{Target: diagnose.Target{Group: "shared"}})
+				if got := timeline.FindTopic(&evidence.Groups[0], "letters").MovedTo; got != c.want {
+					t.Errorf("the topic has moved to %q, want %q", got, c.want)
+				}
+			})
+		})
+	}
+}

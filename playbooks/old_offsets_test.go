@@ -1,0 +1,35 @@
+package playbooks
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+)
+
+func TestOldOffsetsOfAMovedServiceOnlyNeedACleanUp(t *testing.T) {
+	evidence := evidencetest.Clone(evidencetest.CaseNamed(t, "unowned-partition/shared-id-scaled"))
+	before := rules.Classify(evidence, diagnose.DefaultLimits()).Primary()
+	if before.Urgency != diagnose.ActNow {
+		t.Fatalf("without a new group, it is %s: %s", before.Urgency, before.Headline)
+	}
+
+	topics := evidence.Groups[0].Progress.Topics
+	for i := range topics {
+		if topics[i].Topic == before.Scope.Partitions[0].Topic {
+			topics[i].MovedTo = "its-own"
+		}
+	}
+
+	after := rules.Classify(evidence, diagnose.DefaultLimits())
+	if finding := after.Primary(); finding.Urgency != diagnose.CanWait {
+		t.Errorf("with a new group, it is %s: %s", finding.Urgency, finding.Headline)
+	}
+
+	want := []string{"save-its-offsets", "delete-its-offsets"}
+	if got := listStepIDs(defaultSet(t).Steps(after)); !slices.Equal(got, want) {
+		t.Errorf("steps: %v, want %v", got, want)
+	}
+}
