@@ -42,7 +42,8 @@ func describeCourse(st incident.State) playbooks.Course {
 		c.BehindBrokers = lead.ByBroker && lead.Pending
 		c.BrokersReturned = c.BehindBrokers && !lead.BrokersDown
 		c.Well = !slices.ContainsFunc(st.Standings, func(x incident.Standing) bool { return x.Course.Ailed && x.State != diagnose.Well })
-		c.Well = c.Well && !st.IsRefillingCache()
+		c.StillHangs = c.Well && lead.LacksHungMember()
+		c.Well = c.Well && !st.IsRefillingCache() && !c.StillHangs
 		if halt := lead.Course.Halt; halt.Kind != "" {
 			c.Halted, c.Moving = cmp.Or(lead.Course.Rested, lead.Course.Began), halt.Moves > 0 || lead.Course.LastExtent == incident.ExtentPart
 		}

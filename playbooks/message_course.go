@@ -31,6 +31,8 @@ type Course struct {
 	Backlog int64
 	// Missing is how many consumers fewer it had at that check than when it began to hang.
 	Missing int
+	// StillHangs says that the group is healthy, but for a consumer that was evicted at its poll limit and stays away.
+	StillHangs bool
 	// Lag is the group's at the latest check; 0 may mean that it wasn't read.
 	Lag int64
 	// Wait is the age of its oldest unread record, and Members counts its consumers. Measured says that all of this was read.
@@ -349,6 +351,9 @@ func describePresent(v View) Rich {
 	switch c := v.Course; {
 	case c.restsSinceHalt() && describeSign(c.Sign) == "":
 		return joinSentences(T("I haven't seen it resume reading since it stopped at "+say.Clock(c.Halted)+"."), c.describeMeasured())
+	case c.StillHangs:
+		return T("The others read on, but the evicted consumer isn't back, so it may still hang. " +
+			"This card stays open until it is back or replaced.")
 	case c.Fix.wasMade() && !c.isStopped():
 		return markTerms(describeChange(c.Fix) + " I'm checking whether the problem stays away.")
 	case c.Well && wentOnWithoutMember(primary(v)) && c.Sign.Kind != diagnose.SignBehind:

@@ -141,6 +141,7 @@ func (s Standing) continueCourse(before Standing, now time.Time) Standing {
 	} else {
 		c.Trigger = cmp.Or(s.Class.Trigger(), c.Trigger)
 	}
+	s.followHungMember(before)
 	c.Backlog, c.Period = cmp.Or(s.Backlog, c.Backlog), max(s.Period, c.Period)
 	s.Traits.Offsets, s.Traits.Resting = nil, nil // the halt has those that count
 	return s

@@ -71,7 +71,7 @@ func (m *move) isStillUnwell(x Standing) bool {
 	case m.s.Relapses > 0 && m.s.cause().Class.Is(diagnose.ProcessDied) && x.Course.Period == 0 && !x.Course.Urgent:
 		calm = diagnose.EvictionPeriod // only a third crash shows a loop
 	}
-	return !x.hasBeenWellFor(calm, m.now)
+	return x.LacksHungMember() || !x.hasBeenWellFor(calm, m.now)
 }
 
 // isBetweenFlaps reports whether only its flapping keeps the card open.

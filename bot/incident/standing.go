@@ -51,6 +51,8 @@ type Standing struct {
 	Repeats bool `json:"repeats,omitempty"`
 	// Backlog says whether a member that exceeded its poll limit had one.
 	Backlog diagnose.Answer `json:"backlog,omitzero"`
+	// MembersBeforeHang is the group's former size, while a consumer that was evicted at its poll limit stays away.
+	MembersBeforeHang int `json:"members_before_hang,omitempty"`
 	// Rebalances counts those of a group that keeps having them.
 	Rebalances int `json:"rebalances,omitempty"`
 	// Mended is when the group was last redeployed.
@@ -103,6 +105,7 @@ func (s *Standing) assessGroup(d diagnose.Diagnosis) {
 	s.BrokersDown = slices.ContainsFunc(d.Findings, func(f diagnose.Finding) bool { return f.Class.Is(diagnose.CutsOffClients) })
 	s.readLoop(d)
 	s.Rebalances = countRebalances(d, h.Subject)
+	s.MembersBeforeHang = countMembersBeforeHang(d, h.Subject)
 	if i := slices.IndexFunc(h.Signs, func(x diagnose.Sign) bool { return x.Kind != diagnose.SignMembersLost }); i >= 0 {
 		s.Sign = h.Signs[i]
 		s.Whole = 2*s.Sign.Count > len(d.Partitions)

@@ -100,7 +100,7 @@ func (f *Membership) summarizePasts() []facts.GroupPast {
 			}
 		}
 		for _, l := range s.losses {
-			if (l.fellSilent() || l.letRecordsWait()) && !s.restartedSilently && !l.didNoHarm() && !l.wasCutOff() {
+			if (l.fellSilent() || l.letRecordsWait() || l.isRepeatedEviction()) && !s.restartedSilently && !l.didNoHarm() && !l.wasCutOff() {
 				p.Silent, p.SilentAt = p.Silent+1, l.droppedBy
 			}
 		}

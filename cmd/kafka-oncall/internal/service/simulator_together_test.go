@@ -239,3 +239,17 @@ func TestSlowedConsumersAreNoHotPartition(t *testing.T) {
 		}
 	}
 }
+
+func TestRepeatedEvictionsOfAnIdleGroupGetACardAndNoMention(t *testing.T) {
+	sample.NeedsAll(t)
+	scenario := newPlainGroups(1)
+	group := &scenario.Groups[0]
+	group.Members = 1
+	group.Traffic.Rate = 0.001
+	group.Events = []draw.Event{{Kind: draw.Freezes, At: troubleAt, Lasts: 14 * time.Minute, Pause: time.Minute, Count: 5}}
+
+	all := playStories(t, scenario, byWatcher)
+	if len(all) != 1 || all[0].mentions > 0 {
+		t.Errorf("want one card without a mention:\n%v", all)
+	}
+}

@@ -1,0 +1,69 @@
+package groups
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Each eviction can repeat records. So evictions that keep coming are trouble, even if no record waits.
+const (
+	minRepeatedEvictions = 3
+	repeatedWithin       = 15 * time.Minute
+)
+
+// isRepeatedEviction reports whether the loss is one of several recent evictions of clients that come back. The
+// newest counts before its client is back, or the trouble would end with each further eviction.
+func (l *loss) isRepeatedEviction() bool {
+	s := l.history
+	if len(s.earlier)+len(s.losses) < minRepeatedEvictions || !l.looksEvicted() {
+		return false
+	}
+
+	var returned []*loss
+	for _, other := range slices.Concat(s.earlier, s.losses) {
+		if other.timeSinceDrop() <= repeatedWithin && other.isBackOnItsHost() && other.looksEvicted() {
+			returned = append(returned, other)
+		}
+	}
+
+	isOneOfThem := slices.ContainsFunc(returned, func(other *loss) bool { return other == l || other.rejoinedAs(l) })
+	if len(returned) < minRepeatedEvictions || !isOneOfThem || s.findRole().IsJob() {
+		return false
+	}
+	return !mayBeRestartsOnPurpose(returned)
+}
+
+func (l *loss) isBackOnItsHost() bool { return l.rejoin != nil && !l.rejoin.elsewhere }
+
+// looksEvicted reports whether a timer ended the membership, or at least no normal close did.
+func (l *loss) looksEvicted() bool {
+	if l.wasCutOff() {
+		return false
+	}
+	if l.decision.lossCause == nil {
+		return !l.mayBeCausedBy(diagnose.RollingDeploy)
+	}
+	return l.decision.assessmentOf(l.decision.class()).family() == diagnose.FamilyEvictionTrigger
+}
+
+// mayBeRestartsOnPurpose reports whether a deploy and its rollback explain the losses. Without a LeaveGroup those
+// look like expired sessions, but they end no client more than twice.
+func mayBeRestartsOnPurpose(losses []*loss) bool {
+	timesLost := map[string]int{}
+	outlivedTimer := 0
+
+	for _, l := range losses {
+		times := timesLost[l.member.ID] + 1
+		if times >= minRepeatedEvictions {
+			return false
+		}
+		timesLost[l.rejoin.id] = times
+
+		if l.decision.lossCause != nil && !l.decision.class().Is(diagnose.FollowsRestart) {
+			outlivedTimer++
+		}
+	}
+	return outlivedTimer < minRepeatedEvictions
+}
