@@ -9,7 +9,6 @@ import (
 	"github.com/expr-lang/expr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
@@ -48,13 +47,7 @@ func (s *Set) Steps(d diagnose.Diagnosis) []Step {
 	if undecided, ok := s.byClass[diagnose.Undecided]; ok && len(out) == 0 && d.Primary().Basis == diagnose.BasisLogs {
 		out = undecided.filled(d)
 	}
-	if st, ok := findChangeStep(d); ok {
-		at := 0
-		if c, _ := journal.FindSuspect(d); hasLook && c.Kind == diagnose.ChangeMembers { // its own error says whether a deploy is to blame
-			at = min(1, len(out))
-		}
-		out = slices.Insert(out, at, st)
-	}
+	out = addChangeStep(out, d, hasLook)
 	if check, ok := b.findPollCheck(d); ok {
 		out = slices.Insert(out, 0, check)
 	}
@@ -276,7 +269,7 @@ func (s *Set) Worked(c diagnose.Class, id string, fresh diagnose.Diagnosis) (boo
 	}
 	i := slices.IndexFunc(b.steps, func(st step) bool { return st.def.ID == id })
 	isInserted := i < 0 && (id == pollCheckID || readers.IsFirstStep(id)) // a user's playbook may hold that step itself
-	if id == changeStepID || isInserted {
+	if isAboutChange(id) || isInserted {
 		return excluded(fresh, c), nil
 	}
 	if i < 0 {

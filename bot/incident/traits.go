@@ -209,6 +209,10 @@ func (t *Traits) readGroup(g diagnose.Group, of *timeline.Timeline) {
 		t.Left = slices.DeleteFunc(t.Left, func(id string) bool { return id == m.ID })
 	}
 	for _, p := range g.Progress.Partitions {
+		if timeline.FindTopic(&g, p.Topic).MovedTo != "" { // old offsets never move again
+			continue
+		}
+
 		t.Topics = addTrait(t.Topics, p.Topic)
 		if p.End >= 0 {
 			t.Offsets = append(t.Offsets, Offset{p.TopicPartition, p.Committed, p.End})
