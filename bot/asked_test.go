@@ -111,7 +111,7 @@ func TestPostmortemInSlack(t *testing.T) {
 			record, _, err := past.Read(t.Context(), r.server.store, "inc1", time.Now())
 			_, want, _ := strings.Cut(string(postmortem.Draft(record, r.server.deps.Playbooks, time.UTC)), "## What happened")
 			if got := listFiles()[before:]; err != nil || len(got) != 1 || want == "" || !strings.HasSuffix(string(got[0].Content), want) {
-				t.Errorf("%s: %v, %s", way, err, got)
+				t.Errorf("%s: %v, %+v", way, err, got)
 			}
 		}
 		if got := r.slash("postmortem billing").Text; !strings.HasPrefix(got, "I know of no incident") {

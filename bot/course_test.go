@@ -68,7 +68,7 @@ func TestAGroupTakesItsOutageAlongToItsOwnCard(t *testing.T) {
 		d.slash(deskAnna, "postmortem orders")
 		thread := d.double.Thread(slackdouble.DefaultChannel, cards[1].TS)
 		if files := thread[len(thread)-1].Files; len(files) != 1 || !strings.Contains(string(files[0].Content), "it was on that of incident inc1") {
-			t.Errorf("the postmortem is %s", files)
+			t.Errorf("the postmortem is %+v", files)
 		}
 	})
 }

@@ -29,7 +29,7 @@ func TestOldOffsetsOfAMovedServiceOnlyNeedACleanUp(t *testing.T) {
 	}
 
 	want := []string{"save-its-offsets", "delete-its-offsets"}
-	if got := listStepIDs(defaultSet(t).Steps(after)); !slices.Equal(got, want) {
+	if got := collectIDs(defaultSet(t).Steps(after)); !slices.Equal(got, want) {
 		t.Errorf("steps: %v, want %v", got, want)
 	}
 }

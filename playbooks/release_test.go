@@ -14,7 +14,7 @@ func diagnoseRecording(t *testing.T, name string) diagnose.Diagnosis {
 	return rules.Classify(readEvidenceFile(t, "../diagnose/rules/testdata/"+name+".json.gz"), diagnose.DefaultLimits())
 }
 
-func listStepIDs(steps []Step) (ids []string) {
+func collectIDs(steps []Step) (ids []string) {
 	for _, step := range steps {
 		ids = append(ids, step.ID)
 	}
@@ -29,7 +29,7 @@ func TestABadReleaseIsRolledBackFirst(t *testing.T) {
 	if first.Title != "If this was a release, roll it back" || !strings.Contains(first.Text, "inventory-z49dn") {
 		t.Errorf("the first step is: %s. %s", first.Title, first.Text)
 	}
-	if ids := listStepIDs(steps); slices.Contains(ids, "go-back-a-version") {
+	if ids := collectIDs(steps); slices.Contains(ids, "go-back-a-version") {
 		t.Errorf("the rollback comes twice: %v", ids)
 	}
 }
@@ -37,7 +37,7 @@ func TestABadReleaseIsRolledBackFirst(t *testing.T) {
 // A new pod came as these began, and an older one is evicted just as often.
 func TestOneNewPodAmongOthersThatFailIsNoRelease(t *testing.T) {
 	for _, name := range []string{"slow-restore", "late-rejoin"} {
-		ids := listStepIDs(defaultSet(t).Steps(diagnoseRecording(t, name)))
+		ids := collectIDs(defaultSet(t).Steps(diagnoseRecording(t, name)))
 		if slices.Contains(ids, releaseStepID) || ids[0] == "go-back-a-version" {
 			t.Errorf("%s: %v", name, ids)
 		}
@@ -52,7 +52,7 @@ func TestATriggersOwnStepComesBeforeARollback(t *testing.T) {
 		Names: []string{"10.0.0.7"},
 	}
 
-	ids := listStepIDs(set.Steps(afterChanges(eviction, deploy)))
+	ids := collectIDs(set.Steps(afterChanges(eviction, deploy)))
 	if own := set.Steps(eviction)[0].ID; ids[0] != own || ids[1] != releaseStepID {
 		t.Errorf("steps: %v, want %s and then the rollback", ids, own)
 	}

@@ -44,7 +44,7 @@ type Kafka struct {
 	// silences also outlast a diagnosis: the first cannot know when a silence began.
 	silences *silences
 	// mayReadOffsets holds from when a broker has allowed fetches of the offsets topic until one is denied.
-	mayReadOffsets atomic.Bool
+	mayReadOffsets *atomic.Bool
 }
 
 // NewKafka checks the configuration and prepares the client; it does not
@@ -65,7 +65,7 @@ func NewKafkaWith(cfg KafkaConfig, log *slog.Logger, o KafkaOptions) (*Kafka, er
 	}
 	return &Kafka{
 		c: c, version: cfg.Version, flavour: strings.ToLower(cfg.Flavour), seeds: cfg.BootstrapServers, cfg: cfg,
-		polled: &polledCommits{}, silences: &silences{},
+		polled: &polledCommits{}, silences: &silences{}, mayReadOffsets: &atomic.Bool{},
 	}, nil
 }
 

@@ -7,6 +7,7 @@ symptoms:
 conditions:
   record_exists: offset >= 0
   cause_unproven: skippable == "no"
+  may_block: has(undecided_end)
 steps:
   - id: read-its-last-lines
     title: Read the last error that `{client}`{on_host} logged before {last}
@@ -22,6 +23,20 @@ steps:
       read: The group's committed offset in {partition}.
       shows: It moves again.
       wait: 5m
+  - id: see-where-it-blocks
+    title: If its process didn't end, find out where it blocks
+    safety: look
+    if: nothing shows whether the processes end
+    when: may_block
+    text: >-
+      A consumer that logs a rejected heartbeat or commit didn't crash. Take a thread dump or a profile while it holds
+      {partition}. Or paste its log here, and I'll say which timeout to raise.
+    avoid: *alone
+    general:
+      text: >-
+        A consumer that logs a rejected heartbeat or commit didn't crash. Take a thread dump or a profile while it holds
+        the partition.
+    verify: *moves
   - id: read-the-record
     title: Read the record at offset {offset}, and keep a copy
     safety: look

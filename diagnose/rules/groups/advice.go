@@ -9,16 +9,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
 
-// silenceReason is why a member's heartbeats stopped. The playbooks also know "blocked", "network" and "crash".
-type silenceReason string
-
-const (
-	reasonUnknown   silenceReason = ""
-	reasonFroze     silenceReason = "froze"
-	reasonGC        silenceReason = "gc"
-	reasonThrottled silenceReason = "throttled"
-)
-
 func reasonSpec() diagnose.FactSpec {
 	return diagnose.FactSpec{
 		Name:     "reason",
@@ -40,31 +30,16 @@ func pollTimeoutOpenSpec() diagnose.FactSpec {
 // listAdviceFacts returns the facts by which a playbook chooses its branch.
 func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.Fact {
 	var v facts.Values
-	v.Text("reason", string(l.findSilenceReason()))
+
+	if slices.Contains(noHeartbeats, l.decision.class()) {
+		v.Text("reason", string(l.findSilenceReason()))
+	}
 
 	if includesPollTimeout(alternatives) {
 		v.Text("poll_timeout_open", "yes")
 	}
 
 	return v
-}
-
-// findSilenceReason returns the reason for a session's end that the member's metrics or its log show.
-func (l *loss) findSilenceReason() silenceReason {
-	least := l.minSilenceToExpire()
-
-	switch {
-	case !slices.Contains(noHeartbeats, l.decision.class()):
-		return reasonUnknown
-	case l.gc.known && least > 0 && l.gc.spent >= least:
-		return reasonGC
-	case l.pod.throttled >= throttledTotal:
-		return reasonThrottled
-	case l.processFroze() == diagnose.Yes, l.logShowsProcessRan() == diagnose.No:
-		return reasonFroze
-	default:
-		return reasonUnknown
-	}
 }
 
 func includesPollTimeout(alternatives []diagnose.Alternative) bool {

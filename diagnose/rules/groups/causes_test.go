@@ -43,7 +43,7 @@ func TestProvenStandsAlone(t *testing.T) {
 func TestTwoProofsAreUndecided(t *testing.T) {
 	d := decision{assessments: []assessment{{&rebalanceTimeout, proven, ""}, {&coordinatorTrouble, proven, ""}, {&sessionTimeout, fits, ""}}}
 	d.excludeUnproven()
-	if d.assessments[2].fit != excluded || d.assessments[0].fit != proven || d.assessments[1].fit != proven || countFamilies(d.assessments[:2]) != 2 {
+	if d.assessments[2].fit != excluded || d.assessments[0].fit != proven || d.assessments[1].fit != proven || !d.assessments[0].rivals(d.assessments[1]) {
 		t.Errorf("%+v", d.assessments)
 	}
 }

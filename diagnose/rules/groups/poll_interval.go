@@ -22,7 +22,7 @@ var pollInterval = lossCause{
 		Provides: batchSpecs(),
 		Source:   "KIP-62; Java ConsumerCoordinator.maybeLeaveGroup; measured: drop 14.0 s after the last commit for 12 s (2.0 s of it the others' rejoin), no error 25 on classic groups",
 	},
-	timer:   pollTimer,
+	timer: pollTimer,
 	usual: true, returns: true, recurs: true, byBatch: true, defaultReason: "how long it hadn't polled isn't visible",
 	cause:         describeSlowBatch,
 	describeCheck: describePollCheck,

@@ -20,7 +20,7 @@ var pollIntervalStatic = lossCause{
 		Provides: batchSpecs(),
 		Source:   "KIP-345: a static member sends no LeaveGroup; measured: dropped 17.3 to 19 s after the last commit with a max.poll.interval.ms of 12 s and a session timeout of 6 s, no error 25",
 	},
-	timer:   pollTimer,
+	timer: pollTimer,
 	usual: true, returns: true, recurs: true, byBatch: true, defaultReason: "a static member past its max.poll.interval.ms is evicted without leaving",
 	cause:         describeSlowBatch,
 	describeCheck: describePollCheck,

@@ -8,6 +8,32 @@ import (
 // Kafka shows that a session ran out, and not why. A card names a reason only on evidence for that reason. Otherwise it
 // names the timer, and lists the reasons.
 
+// silenceReason is why a member's heartbeats stopped. The playbooks also know "blocked", "network" and "crash".
+type silenceReason string
+
+const (
+	reasonUnknown   silenceReason = ""
+	reasonFroze     silenceReason = "froze"
+	reasonGC        silenceReason = "gc"
+	reasonThrottled silenceReason = "throttled"
+)
+
+// findSilenceReason returns the reason for a session's end that the member's metrics or its log show.
+func (l *loss) findSilenceReason() silenceReason {
+	least := l.minSilenceToExpire()
+
+	switch {
+	case l.gc.known && least > 0 && l.gc.spent >= least:
+		return reasonGC
+	case l.pod.throttled >= throttledTotal:
+		return reasonThrottled
+	case l.processFroze() == diagnose.Yes, l.logShowsProcessRan() == diagnose.No:
+		return reasonFroze
+	default:
+		return reasonUnknown
+	}
+}
+
 // listPauseReasons says why a running process sent no heartbeats: the one reason that evidence shows, or else those
 // that its library allows, the usual one first.
 func listPauseReasons(l *loss, n int) []clause {
@@ -29,12 +55,12 @@ func listPauseReasons(l *loss, n int) []clause {
 
 // findPauseReason returns the reason for which there is evidence, if any.
 func (l *loss) findPauseReason(n int) (_ clause, found bool) {
-	switch {
-	case l.gc.known && l.minSilenceToExpire() > 0 && l.gc.spent >= l.minSilenceToExpire():
+	switch reason := l.findSilenceReason(); {
+	case reason == reasonGC:
 		return clause{"garbage collection", "took too long"}, true
-	case l.pod.throttled >= throttledTotal:
+	case reason == reasonThrottled:
 		return clause{"the CPU limit", "is too low"}, true
-	case l.processFroze() == diagnose.Yes, l.logShowsProcessRan() == diagnose.No:
+	case reason == reasonFroze:
 		return clause{nameProcesses(n), "froze"}, true
 	case l.rejoinedOnExpiry() && !l.handlerBlocksHeartbeats():
 		return clause{"heartbeats", "come too late"}, true

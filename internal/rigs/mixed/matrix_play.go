@@ -123,8 +123,8 @@ func (m *matrixPlay) createTopic(ctx context.Context, g *pairGroup) error {
 func (m *matrixPlay) moveToFrozenBroker(g *pairGroup) error {
 	service, _, _ := strings.Cut(g.Group, "-")
 
-	for number := 100 + int(g.subnet); number < 1000; number += len(listPairs()) {
-		name := fmt.Sprintf("%s-%03d", service, number)
+	for number := range 100 {
+		name := fmt.Sprintf("%s-%d%02d", service, 10+g.subnet, number)
 		if m.admin.FindGroupCoordinators(g.ctx, name)[name].NodeID == frozenBroker {
 			g.Group = name
 			return nil
