@@ -80,15 +80,18 @@ func TestLogDecidesWhatOtherSourcesLeaveOpen(t *testing.T) {
 	}
 }
 
-// The log never overrules an observation: a member that was dropped sooner than
-// its poll limit allows did not breach it, whatever a line says.
-func TestLogDoesNotOverrule(t *testing.T) {
+// A measurement that rests on no assumption stands against a log's statement. The card then picks neither, and shows both.
+func TestAMeasurementStandsAgainstALog(t *testing.T) {
 	for _, name := range []string{"session-timeout/second-run-4.4.0", "session-timeout/stable-longer-4.4.0", "join-sync-race/second-run-4.4.0"} {
 		e := evidencetest.CaseNamed(t, name)
-		before := Classify(e, diagnose.DefaultLimits()).Primary()
+		measured := Classify(e, diagnose.DefaultLimits()).Primary()
 		after := Classify(testify(t, e, diagnose.LogFinding{Kind: diagnose.LogPollTimeout, By: "java"}), diagnose.DefaultLimits()).Primary()
-		if before.Class != after.Class {
-			t.Errorf("%s: %s became %s", name, before.Class, after.Class)
+
+		if after.Class != diagnose.Undecided || !mayBe(after, measured.Class) || !mayBe(after, diagnose.PollInterval) {
+			t.Errorf("%s: %s became %s, with %v", name, measured.Class, after.Class, after.Alternatives)
+		}
+		if !strings.Contains(after.Summary, "A log says that its max.poll.interval.ms ran out, but ") {
+			t.Errorf("%s: %s", name, after.Summary)
 		}
 	}
 }

@@ -117,14 +117,15 @@ func (p Partition) ownerKeepsUp(all []Partition, now time.Time) bool {
 }
 
 // isRecentLag reports whether the lag at a sample of the log's end says how the owner is doing. An older one does while
-// the owner has read nothing newer: it has only just worked that backlog off, and the next partition's turn began then.
+// an owner with long batches has read nothing newer: it has only just worked that backlog off, and the next partition's
+// turn began then. One that commits every few seconds would show that turn at once.
 func (p Partition) isRecentLag(end diagnose.Sample, now time.Time) bool {
 	if p.EndsObserved && now.Sub(end.T) <= MinPatience {
 		return true
 	}
 
 	hasReadNothingNewer := !p.misdated() && float64(p.Committed) <= end.V && end.T.Before(p.Still)
-	return hasReadNothingNewer && now.Sub(p.Still) <= MinPatience
+	return hasReadNothingNewer && p.Pause > SmoothPause && now.Sub(p.Still) <= MinPatience
 }
 
 // isOwnersOtherMove reports whether its owner has moved x, at least some time after this partition came to rest.

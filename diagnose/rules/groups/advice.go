@@ -2,30 +2,10 @@ package groups
 
 import (
 	"slices"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
-
-func reasonSpec() diagnose.FactSpec {
-	return diagnose.FactSpec{
-		Name:     "reason",
-		Unit:     diagnose.UnitText,
-		Meaning:  "why its heartbeats stopped, where evidence shows that: froze, gc, throttled, blocked, network or crash",
-		Optional: true,
-	}
-}
-
-func pollTimeoutOpenSpec() diagnose.FactSpec {
-	return diagnose.FactSpec{
-		Name:     "poll_timeout_open",
-		Unit:     diagnose.UnitText,
-		Meaning:  "yes while a poll timeout is among the other causes that are left",
-		Optional: true,
-	}
-}
 
 // listAdviceFacts returns the facts by which a playbook chooses its branch.
 func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.Fact {
@@ -78,6 +58,3 @@ func (l *loss) listPollCheckFacts() []diagnose.Fact {
 
 	return v
 }
-
-// longestClientSession is the longest session timeout that every library accepts.
-func longestClientSession() time.Duration { return clientlib.Lookup("").Constraints.MaxSession }

@@ -30,7 +30,7 @@ func TestProvenStandsAlone(t *testing.T) {
 				t.Errorf("%s with alternatives %v, want %s alone", d.class(), d.alternatives, tc.want)
 			}
 			for _, v := range d.assessments {
-				if v.Class != tc.want && (v.fit != excluded || l.explainAssessment(v) == "") {
+				if v.Class != tc.want && (v.fit > unlikely || l.explainAssessment(v) == "") {
 					t.Errorf("%s is left (%v): %q", v.Class, v.fit, l.explainAssessment(v))
 				}
 			}

@@ -36,7 +36,7 @@ func listEither(causes []clause) string {
 	var subjects, parts []string
 	for _, c := range causes {
 		if i := slices.Index(subjects, c.subject); i >= 0 {
-			parts[i] += " or " + c.predicate
+			parts[i] = strings.ReplaceAll(parts[i], " or ", ", ") + joinPredicate(c.predicate)
 		} else {
 			subjects, parts = append(subjects, c.subject), append(parts, c.String())
 		}
@@ -49,4 +49,13 @@ func listEither(causes []clause) string {
 		return say.Upper(parts[0]) + "."
 	}
 	return start + strings.Join(parts[:last], ", ") + ", or " + parts[last] + "."
+}
+
+// joinPredicate continues a list of predicates, which has one "or" only.
+func joinPredicate(predicate string) string {
+	if strings.Contains(predicate, " or ") {
+		return ", " + predicate
+	}
+
+	return " or " + predicate
 }

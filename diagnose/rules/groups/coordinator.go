@@ -231,26 +231,6 @@ func (l *loss) sawBrokerRunning(b *facts.Broker) bool {
 	return b.Counter(diagnose.SignalHeartbeat25).Known && longestPause(b.Scrapes.Times, l.droppedAfter.Add(-freeze), l.droppedBy) < freeze
 }
 
-// longestOverlappingGap is the longest whole gap between two of the sorted times that overlaps a span.
-func longestOverlappingGap(times []time.Time, from, to time.Time) (longest time.Duration) {
-	for i := 1; i < len(times); i++ {
-		if times[i].After(from) && times[i-1].Before(to) {
-			longest = max(longest, times[i].Sub(times[i-1]))
-		}
-	}
-	return longest
-}
-
-// longestPause is the longest part of a span without any of the sorted times.
-func longestPause(times []time.Time, from, to time.Time) (longest time.Duration) {
-	for _, t := range times {
-		if t.After(from) && !t.After(to) {
-			from, longest = t, max(longest, t.Sub(from))
-		}
-	}
-	return max(longest, to.Sub(from))
-}
-
 // findCoordinatorRestart finds a start of the coordinator between the member's last activity and its loss. A
 // coordinator restarts every session timer when it loads a group, so a member that can't reach it is evicted one
 // session timeout later.

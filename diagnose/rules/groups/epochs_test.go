@@ -92,7 +92,7 @@ func epochCases() []epochStory {
 	return []epochStory{
 		{"session ran out, back under the same id", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(54), 8, b, c), back}, quiet: at(60), session: "6000", calls: []synthetic.Event{{At: at(21), N: 1}},
-		}, map[diagnose.Class]fit{diagnose.SessionTimeout: fits, diagnose.PollInterval: excluded, diagnose.ProcessGone: excluded, diagnose.RebalanceTimeout: excluded}, diagnose.SessionTimeout},
+		}, map[diagnose.Class]fit{diagnose.SessionTimeout: fits, diagnose.PollInterval: unlikely, diagnose.ProcessGone: excluded, diagnose.RebalanceTimeout: excluded}, diagnose.SessionTimeout},
 		{"librdkafka past its max.poll.interval.ms: silent, fenced one session later", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(lasting60(17.5)), 8, b, c), back}, quiet: at(60), session: "6000", calls: []synthetic.Event{{At: at(21), N: 1}},
 		}, map[diagnose.Class]fit{diagnose.PollInterval: fits, diagnose.ProcessGone: excluded, diagnose.RollingDeploy: excluded}, diagnose.PollInterval},
@@ -110,7 +110,7 @@ func epochCases() []epochStory {
 		}, map[diagnose.Class]fit{diagnose.SessionTimeout: fits, diagnose.RebalanceTimeout: possible}, diagnose.SessionTimeout},
 		{"static member closed and not started again", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(60), 7, leftNow(a, at(60)), b, c), epochRecord(at(54), 8, b, c)}, quiet: at(60), session: "6000", instance: "i-1",
-		}, map[diagnose.Class]fit{diagnose.SessionTimeout: excluded, diagnose.ProcessGone: excluded, diagnose.PollIntervalStatic: excluded}, diagnose.RollingDeploy},
+		}, map[diagnose.Class]fit{diagnose.SessionTimeout: excluded, diagnose.ProcessGone: excluded, diagnose.PollIntervalStatic: unlikely}, diagnose.RollingDeploy},
 		{"all static members closed at once", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(60), 7, leftNow(a, at(60)), leftNow(b, at(60)), leftNow(c, at(60))), epochRecord(at(54), 8)},
 			quiet: at(60), allQuiet: true, session: "6000", instance: "i-1",
@@ -120,7 +120,7 @@ func epochCases() []epochStory {
 		}, map[diagnose.Class]fit{diagnose.PollIntervalStatic: fits, diagnose.SessionTimeout: excluded, diagnose.PollInterval: excluded}, ""},
 		{"closed, and back as a new process", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(60), 8, b, c), epochRecord(at(50), 9, inEpoch("a-new", 9, 0), b, c)}, quiet: at(61), session: "6000",
-		}, map[diagnose.Class]fit{diagnose.RollingDeploy: fits, diagnose.SessionTimeout: excluded, diagnose.PollInterval: excluded}, diagnose.RollingDeploy},
+		}, map[diagnose.Class]fit{diagnose.RollingDeploy: fits, diagnose.SessionTimeout: excluded, diagnose.PollInterval: unlikely}, diagnose.RollingDeploy},
 		{"all fenced one after the other within two milliseconds", epochTale{
 			after: []diagnose.GroupRecord{epochRecord(at(54), 8, b, c), epochRecord(at(53.999), 9, c), epochRecord(at(53.998), 10), epochRecord(at(20), 12, all...)},
 			quiet: at(60), allQuiet: true, session: "6000", calls: []synthetic.Event{{At: at(21), N: 3}},

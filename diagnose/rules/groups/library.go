@@ -113,38 +113,6 @@ func (s *groupHistory) findLibrary() (diagnose.Library, string) {
 	return only, how
 }
 
-// matchesLogLine reports whether a log line is about this loss: by member id, by group and client id around the
-// drop, or by time alone in a log of this group.
-func (l *loss) matchesLogLine(f diagnose.LogFinding) bool {
-	if !f.GivenAt.IsZero() {
-		return l.matchesGivenLine(f)
-	}
-	if f.Member != "" && f.Member != "INVALID" {
-		return f.Member == l.member.ID
-	}
-	if f.First.IsZero() || f.Group != "" && f.Group != l.history.group.ID {
-		return false
-	}
-	if f.Client == "" { // Python's clients don't log their id
-		atDrop := func(t time.Time) bool {
-			return t.After(l.droppedAfter.Add(-exactWithin)) && t.Before(l.droppedBy.Add(exactWithin))
-		}
-		return f.By != "broker" && (atDrop(f.First) || atDrop(f.Last)) && l.history.ownsLog()
-	}
-	client, _, _ := strings.Cut(f.Client, "#")
-	if client != l.member.ClientID {
-		return false
-	}
-	from := l.droppedAfter.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
-	return !f.Last.Before(from) && !f.First.After(l.droppedBy.Add(l.rebalanceTimeout()+time.Minute))
-}
-
-// ownsLog says that the log names this group and no other.
-func (s *groupHistory) ownsLog() bool {
-	log := s.facts.Evidence.LogText
-	return log.Groups == 1 && slices.ContainsFunc(log.Findings, func(f diagnose.LogFinding) bool { return f.Group == s.group.ID })
-}
-
 // mayCommitByTimer reports whether the client may be librdkafka, which commits in the background. If its library
 // is unknown, the coordinator's connections decide.
 func (l *loss) mayCommitByTimer() bool {
@@ -156,3 +124,40 @@ func (l *loss) mayCommitByTimer() bool {
 	}
 	return lib == diagnose.LibraryLibrdkafka
 }
+
+// longestClientSession is the longest session timeout that every library accepts.
+func longestClientSession() time.Duration { return clientlib.Lookup("").Constraints.MaxSession }
+
+// protocol is the member's group protocol. A group that is being converted to KIP-848 still has classic members,
+// known by their own session timeout.
+func (l *loss) protocol() string {
+	if l.history.isClassic() {
+		return l.history.group.Protocol
+	}
+	for _, x := range l.history.listings {
+		if x.Member(l.member.ID).SessionTimeoutMS > 0 {
+			return "classic"
+		}
+	}
+	return l.history.group.Protocol
+}
+
+// commonProtocol is the protocol that all lost members have in common, empty when they
+// have none.
+func commonProtocol(all []*loss) string {
+	for _, l := range all[1:] {
+		if l.protocol() != all[0].protocol() {
+			return ""
+		}
+	}
+	return all[0].protocol()
+}
+
+// lacksPollLimit reports whether the client has no max.poll.interval.ms, and so never leaves over slow
+// processing.
+func (l *loss) lacksPollLimit() bool {
+	return !l.profile().MayHavePollTimer() || l.isWorker()
+}
+
+// isWorker reports whether the member is a Connect worker. Workers consume and commit nothing in their own group.
+func (l *loss) isWorker() bool { return l.history.group.ProtocolType == "connect" }

@@ -253,27 +253,6 @@ func (l *loss) nameMissingLog() string {
 	return "the client's own log of the minutes before, and whether its process was stopped or killed"
 }
 
-// findLogLines returns the indexes of the log lines about this loss.
-func (l *loss) findLogLines() []int {
-	var out []int
-	for i, f := range l.history.facts.Evidence.LogText.Findings {
-		if l.history.facts.Evidence.Logs.Usable() && l.matchesLogLine(f) {
-			out = append(out, i)
-		}
-	}
-	return out
-}
-
-// anyLogLine reports whether one of the log lines about this loss matches.
-func (l *loss) anyLogLine(like func(f diagnose.LogFinding) bool) bool {
-	return slices.ContainsFunc(l.logLines, func(i int) bool { return like(l.history.facts.Evidence.LogText.Findings[i]) })
-}
-
-// hasLogLine says that a log has a line of one of the kinds about this loss.
-func (l *loss) hasLogLine(kinds ...diagnose.LogKind) bool {
-	return l.anyLogLine(func(f diagnose.LogFinding) bool { return slices.Contains(kinds, f.Kind) })
-}
-
 // logsOnlySessionTimeout reports whether, beside live evidence, the member has logged that no heartbeat got an answer,
 // and no line names another reason for its loss.
 func (l *loss) logsOnlySessionTimeout() bool {

@@ -407,14 +407,14 @@ func TestTimePerRecord(t *testing.T) {
 
 func TestBetterPrefersWhatFitsAndTheCommoner(t *testing.T) {
 	vs := []assessment{
-		{&pollInterval, possible, ""}, {&sessionTimeout, possible, ""}, {&processGone, fits, ""}, {&coordinatorTrouble, excluded, ""}, {&joinSyncRace, fits, ""},
+		{&pollInterval, unlikely, ""}, {&clientUnreachable, possible, ""}, {&sessionTimeout, possible, ""}, {&processGone, fits, ""}, {&coordinatorTrouble, excluded, ""}, {&joinSyncRace, fits, ""},
 	}
 	slices.SortStableFunc(vs, compareAssessments)
 	var got []diagnose.Class
 	for _, v := range vs {
 		got = append(got, v.Class)
 	}
-	want := []diagnose.Class{diagnose.ProcessGone, diagnose.JoinSyncRace, diagnose.SessionTimeout, diagnose.PollInterval, diagnose.CoordinatorTrouble}
+	want := []diagnose.Class{diagnose.ProcessGone, diagnose.JoinSyncRace, diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.PollInterval, diagnose.CoordinatorTrouble}
 	if !slices.Equal(got, want) {
 		t.Errorf("order %v, want %v", got, want)
 	}

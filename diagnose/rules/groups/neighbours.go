@@ -135,3 +135,13 @@ func (l *loss) findPeers() (p peers) {
 	p.spared = kept + len(others) - len(p.hit)
 	return p
 }
+
+// countGroupsAt counts the groups of a broker that kept and that lost members, by the watcher.
+func countGroupsAt(f *facts.Facts, id int32) (kept, hurt int, known bool) {
+	for _, c := range f.Evidence.Watcher.StableGroups {
+		if c.Broker == id && f.Evidence.Watcher.Usable() {
+			return c.Stable, c.Hurt, true
+		}
+	}
+	return 0, 0, false
+}

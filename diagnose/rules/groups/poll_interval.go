@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
-	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
 
 // A client that does not poll in time leaves the group by itself.
@@ -241,16 +240,6 @@ func (l *loss) pollLimit() time.Duration {
 	}
 	return l.rebalanceTimeout()
 }
-
-// lacksPollLimit reports whether the client has no max.poll.interval.ms, and so never leaves over slow
-// processing.
-func (l *loss) lacksPollLimit() bool {
-	lib, _ := l.findLibrary()
-	return !clientlib.Lookup(lib).MayHavePollTimer() || l.isWorker()
-}
-
-// isWorker reports whether the member is a Connect worker. Workers consume and commit nothing in their own group.
-func (l *loss) isWorker() bool { return l.history.group.ProtocolType == "connect" }
 
 // mayHaveLeftAtPollLimit says that its poll limit had run out and that it may have sent LeaveGroup.
 // Such a client forgets its member id, so it comes back just as a new process does.

@@ -50,3 +50,31 @@ func (s *groupHistory) findEpochJump() []facts.Symptom {
 	}
 	return nil
 }
+
+func sampleTimes(in []diagnose.Sample) []time.Time {
+	out := make([]time.Time, len(in))
+	for i, s := range in {
+		out[i] = s.T
+	}
+	return out
+}
+
+// longestOverlappingGap is the longest whole gap between two of the sorted times that overlaps a span.
+func longestOverlappingGap(times []time.Time, from, to time.Time) (longest time.Duration) {
+	for i := 1; i < len(times); i++ {
+		if times[i].After(from) && times[i-1].Before(to) {
+			longest = max(longest, times[i].Sub(times[i-1]))
+		}
+	}
+	return longest
+}
+
+// longestPause is the longest part of a span without any of the sorted times.
+func longestPause(times []time.Time, from, to time.Time) (longest time.Duration) {
+	for _, t := range times {
+		if t.After(from) && !t.After(to) {
+			from, longest = t, max(longest, t.Sub(from))
+		}
+	}
+	return max(longest, to.Sub(from))
+}

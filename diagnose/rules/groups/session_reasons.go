@@ -118,10 +118,9 @@ func (l *loss) missedHeartbeats() bool {
 
 // describeExpiry ends a headline about a session that ran out for an unknown reason.
 func (l *loss) describeExpiry() string {
-	words := l.fillPlaceholders("no heartbeat within the session timeout ({session})")
 	if l.mayHaveOtherTimer(unlikely) {
-		return "probably " + words
+		return l.fillPlaceholders("probably a session timeout ({session})")
 	}
 
-	return words
+	return l.fillPlaceholders("no heartbeat within the session timeout ({session})")
 }

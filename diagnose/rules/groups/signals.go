@@ -284,53 +284,10 @@ func (l *loss) addRejoinFacts(v *facts.Values) {
 	}
 }
 
-// protocol is the member's group protocol. A group that is being converted to KIP-848 still has classic members,
-// known by their own session timeout.
-func (l *loss) protocol() string {
-	if l.history.isClassic() {
-		return l.history.group.Protocol
-	}
-	for _, x := range l.history.listings {
-		if x.Member(l.member.ID).SessionTimeoutMS > 0 {
-			return "classic"
-		}
-	}
-	return l.history.group.Protocol
-}
-
-// commonProtocol is the protocol that all lost members have in common, empty when they
-// have none.
-func commonProtocol(all []*loss) string {
-	for _, l := range all[1:] {
-		if l.protocol() != all[0].protocol() {
-			return ""
-		}
-	}
-	return all[0].protocol()
-}
-
 // lastStepTime is when the last of these was seen, zero without one.
 func lastStepTime(steps []facts.Step) time.Time {
 	if len(steps) == 0 {
 		return time.Time{}
 	}
 	return steps[len(steps)-1].At
-}
-
-// countGroupsAt counts the groups of a broker that kept and that lost members, by the watcher.
-func countGroupsAt(f *facts.Facts, id int32) (kept, hurt int, known bool) {
-	for _, c := range f.Evidence.Watcher.StableGroups {
-		if c.Broker == id && f.Evidence.Watcher.Usable() {
-			return c.Stable, c.Hurt, true
-		}
-	}
-	return 0, 0, false
-}
-
-func sampleTimes(in []diagnose.Sample) []time.Time {
-	out := make([]time.Time, len(in))
-	for i, s := range in {
-		out[i] = s.T
-	}
-	return out
 }

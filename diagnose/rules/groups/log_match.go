@@ -51,3 +51,56 @@ func (l *loss) fitsTimeBetter(other *loss, f diagnose.LogFinding) bool {
 	}
 	return l.measureDistance(f)+time.Minute < other.measureDistance(f)
 }
+
+// matchesLogLine reports whether a log line is about this loss: by member id, by group and client id around the
+// drop, or by time alone in a log of this group.
+func (l *loss) matchesLogLine(f diagnose.LogFinding) bool {
+	if !f.GivenAt.IsZero() {
+		return l.matchesGivenLine(f)
+	}
+	if f.Member != "" && f.Member != "INVALID" {
+		return f.Member == l.member.ID
+	}
+	if f.First.IsZero() || f.Group != "" && f.Group != l.history.group.ID {
+		return false
+	}
+	if f.Client == "" { // Python's clients don't log their id
+		atDrop := func(t time.Time) bool {
+			return t.After(l.droppedAfter.Add(-exactWithin)) && t.Before(l.droppedBy.Add(exactWithin))
+		}
+		return f.By != "broker" && (atDrop(f.First) || atDrop(f.Last)) && l.history.ownsLog()
+	}
+	client, _, _ := strings.Cut(f.Client, "#")
+	if client != l.member.ClientID {
+		return false
+	}
+	from := l.droppedAfter.Add(-l.sessionTimeout() - l.rebalanceTimeout() - time.Minute)
+	return !f.Last.Before(from) && !f.First.After(l.droppedBy.Add(l.rebalanceTimeout()+time.Minute))
+}
+
+// ownsLog says that the log names this group and no other.
+func (s *groupHistory) ownsLog() bool {
+	log := s.facts.Evidence.LogText
+	return log.Groups == 1 && slices.ContainsFunc(log.Findings, func(f diagnose.LogFinding) bool { return f.Group == s.group.ID })
+}
+
+// findLogLines returns the indexes of the log lines about this loss.
+func (l *loss) findLogLines() []int {
+	var out []int
+	for i, f := range l.history.facts.Evidence.LogText.Findings {
+		if l.history.facts.Evidence.Logs.Usable() && l.matchesLogLine(f) {
+			out = append(out, i)
+		}
+	}
+	return out
+}
+
+// anyLogLine reports whether one of the log lines about this loss matches.
+func (l *loss) anyLogLine(like func(f diagnose.LogFinding) bool) bool {
+	return slices.ContainsFunc(l.logLines, func(i int) bool { return like(l.history.facts.Evidence.LogText.Findings[i]) })
+}
+
+// hasLogLine says that a log has a line of one of the kinds about this loss.
+func (l *loss) hasLogLine(kinds ...diagnose.LogKind) bool {
+	return l.anyLogLine(func(f diagnose.LogFinding) bool { return slices.Contains(kinds, f.Kind) })
+}

@@ -1,0 +1,86 @@
+package groups
+
+import "github.com/kafka-oncall/kafka-oncall/diagnose"
+
+// lossSpecs are the facts that every rule about lost members provides: first
+// about the member that the finding is about, then about the group.
+func lossSpecs() []diagnose.FactSpec {
+	return []diagnose.FactSpec{
+		{Name: "group", Unit: diagnose.UnitText, Meaning: "the group"},
+		protocolSpec(),
+		{Name: "member", Unit: diagnose.UnitText, Meaning: "member id of the lost member (of several: the newest that is still gone, else the newest)"},
+		{Name: "who", Unit: diagnose.UnitText, Meaning: "the name that people know it by: its client id, else its member id"},
+		{Name: "client_id", Unit: diagnose.UnitText, Meaning: "its client id", Optional: true},
+		{Name: "look_alike", Unit: diagnose.UnitText, Meaning: "another cause that leaves the very same traces, in words", Optional: true},
+		{Name: "host", Unit: diagnose.UnitText, Meaning: "its host as the broker saw it", Optional: true},
+		{Name: "instance_id", Unit: diagnose.UnitText, Meaning: "its group.instance.id, for a static member", Optional: true},
+		{Name: "library", Unit: diagnose.UnitText, Meaning: "its client library: java, librdkafka, franz-go, sarama, kafka-go, kafka-python, aiokafka or kafkajs", Optional: true},
+		{Name: "library_by", Unit: diagnose.UnitText, Meaning: "what shows the library, as in: its client id", Optional: true},
+		{Name: "framework", Unit: diagnose.UnitText, Meaning: "spring, where its log shows that", Optional: true},
+		{Name: "dropped_at", Unit: diagnose.UnitTime, Meaning: "when it was evicted, at the latest"},
+		{Name: "first_at", Unit: diagnose.UnitTime, Meaning: "when the first member of a loop was evicted", Optional: true},
+		{Name: "delta_seconds", Unit: diagnose.UnitSeconds, Meaning: "last commit to drop, at most", Optional: true},
+		{Name: "session_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "its session timeout: session.timeout.ms from the group's own record; of a KIP-848 group consumer.session.timeout.ms of the group, else group.consumer.session.timeout.ms of the broker", Optional: true},
+		{Name: "heartbeat_interval_seconds", Unit: diagnose.UnitSeconds, Meaning: "its heartbeat interval where a setting shows it (KIP-848), else the longest to reckon with", Optional: true},
+		{Name: "heartbeat_interval_by", Unit: diagnose.UnitText, Meaning: "where that is from, as in: the setting of the group or its broker", Optional: true},
+		{Name: "session_max_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest session timeout that the broker takes, its default where the setting was not read", Optional: true},
+		pollLimitSpec(),
+		reasonSpec(),
+		pollTimeoutOpenSpec(),
+		{Name: "rebalance_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "its rebalance timeout = max.poll.interval.ms for Java and librdkafka, from the group's own record", Optional: true},
+		{Name: "return_seconds", Unit: diagnose.UnitSeconds, Meaning: "drop to its return as a member; missing while it is away", Optional: true},
+		{Name: "longest_silence_seconds", Unit: diagnose.UnitSeconds, Meaning: "the session timeout and the time until the member was back, the longest of those lost alike", Optional: true},
+		{Name: "away_seconds", Unit: diagnose.UnitSeconds, Meaning: "how long it has been away; missing once it is back", Optional: true},
+		{Name: "stall_seconds", Unit: diagnose.UnitSeconds, Meaning: "longest time between two polls in its own metrics", Optional: true},
+		{Name: "metrics_cover_drop", Unit: diagnose.UnitText, Meaning: "yes where its own metrics were scraped all through its silence, or after its return while the longest poll is remembered", Optional: true},
+		{Name: "gc_seconds", Unit: diagnose.UnitSeconds, Meaning: "garbage collection of its JVM while it was silent, without concurrent collectors", Optional: true},
+		{Name: "throttled_percent", Unit: diagnose.UnitPercent, Meaning: "share of its CPU periods that were throttled while it was silent", Optional: true},
+		{Name: "namespace", Unit: diagnose.UnitText, Meaning: "the namespace of its pod", Optional: true},
+		{Name: "pod", Unit: diagnose.UnitText, Meaning: "its pod", Optional: true},
+		{Name: "ended", Unit: diagnose.UnitText, Meaning: "what its pod shows of the end of the process, as in: container app of pod shop/orders-0 was restarted by 02:27:15 (OOMKilled)", Optional: true},
+		{Name: "end_reason", Unit: diagnose.UnitText, Meaning: "the reason that Kubernetes gives, as in OOMKilled, Error", Optional: true},
+		{Name: "lost_members", Unit: diagnose.UnitCount, Meaning: "how many members were lost alike in the window"},
+		{Name: "lost_consumers", Unit: diagnose.UnitCount, Meaning: "how many consumers those were, where one rejoined and was lost again", Optional: true},
+		{Name: "loop_seconds", Unit: diagnose.UnitSeconds, Meaning: "the longest time between two evictions of a loop, while the next one is to be expected", Optional: true},
+		{Name: "deployed_at", Unit: diagnose.UnitTime, Meaning: "when the last member to go was closed normally, where that was after this loss", Optional: true},
+		{Name: "members", Unit: diagnose.UnitCount, Meaning: "members of the group now"},
+		{Name: "baseline_members", Unit: diagnose.UnitCount, Meaning: "members before the first loss"},
+		{Name: "per_record_seconds", Unit: diagnose.UnitSeconds, Meaning: "its processing time a record, from its commits while the group had a backlog", Optional: true},
+		{Name: "per_record_by", Unit: diagnose.UnitText, Meaning: "where that is from", Optional: true},
+		{Name: "per_record_at_most_seconds", Unit: diagnose.UnitSeconds, Meaning: "the time a record by its commits where it may have waited for records: an upper bound", Optional: true},
+		{Name: "per_record_missing", Unit: diagnose.UnitText, Meaning: "why the processing time a record is not known; missing where it is", Optional: true},
+	}
+}
+
+// protocolSpec is the fact by which steps name the settings that exist there.
+func protocolSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{Name: "protocol", Unit: diagnose.UnitText, Meaning: "classic, or consumer (KIP-848), whose session is a setting of the group and not of its clients", Optional: true}
+}
+
+// pollLimitSpec is the fact that a longer session timeout has to fit.
+func pollLimitSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{
+		Name:     "poll_limit_seconds",
+		Unit:     diagnose.UnitSeconds,
+		Meaning:  "max.poll.interval.ms of the lost members, where they may have one and all have the same",
+		Optional: true,
+	}
+}
+
+func reasonSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{
+		Name:     "reason",
+		Unit:     diagnose.UnitText,
+		Meaning:  "why its heartbeats stopped, where evidence shows that: froze, gc, throttled, blocked, network or crash",
+		Optional: true,
+	}
+}
+
+func pollTimeoutOpenSpec() diagnose.FactSpec {
+	return diagnose.FactSpec{
+		Name:     "poll_timeout_open",
+		Unit:     diagnose.UnitText,
+		Meaning:  "yes while a poll timeout is among the other causes that are left",
+		Optional: true,
+	}
+}
