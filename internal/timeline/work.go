@@ -33,11 +33,14 @@ func (t *Timeline) ReadNewRecords(partitions []diagnose.TopicPartition, span Spa
 	})
 }
 
+// usualCommitDelay is twice the interval of auto-commit, within which a consumer that keeps up commits a record.
+const usualCommitDelay = 10 * time.Second
+
 // Work is what the owner of some partitions did in a span.
 type Work struct {
 	// Records is how many it committed.
 	Records int64
-	// HadBacklog says that records from the first half of the span, or before, were still unread at its end.
+	// HadBacklog says that records which had waited for longer than a commit takes were unread at the span's end.
 	HadBacklog bool
 }
 
@@ -45,6 +48,7 @@ type Work struct {
 func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) Work {
 	work := Work{Records: t.countCommittedWithin(partitions, span)}
 	middle := span.From.Add(span.Length() / 2)
+	overdue := latest(middle, span.To.Add(-usualCommitDelay))
 
 	for _, p := range t.selectPartitions(partitions) {
 		last, committed := history.FindCommit(t.group, p.TopicPartition, span.To)
@@ -52,8 +56,8 @@ func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) 
 			continue
 		}
 
-		wasAhead := func(end diagnose.Sample) bool { return end.T.Before(middle) && int64(end.V) > last.Offset+MarkerLag }
-		stillWaits := p.Lag > 0 && !p.Arrived.IsZero() && p.Arrived.Before(middle)
+		wasAhead := func(end diagnose.Sample) bool { return end.T.Before(overdue) && int64(end.V) > last.Offset+MarkerLag }
+		stillWaits := p.Lag > 0 && !p.Arrived.IsZero() && p.Arrived.Before(overdue)
 
 		if stillWaits || !p.misdated() && slices.ContainsFunc(p.Ends, wasAhead) {
 			work.HadBacklog = true
@@ -68,6 +72,20 @@ func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) 
 	}
 
 	return work
+}
+
+// ListLastMoves returns when each of some partitions last moved before a moment, where its commits show that.
+func (t *Timeline) ListLastMoves(partitions []diagnose.TopicPartition, before time.Time) []time.Time {
+	var moves []time.Time
+	commits := t.Commits()
+
+	for _, p := range t.selectPartitions(partitions) {
+		if at, isExact := commits.FindLastProgress(p.PartitionProgress, before); isExact {
+			moves = append(moves, at)
+		}
+	}
+
+	return moves
 }
 
 func (t *Timeline) selectPartitions(wanted []diagnose.TopicPartition) []Partition {

@@ -37,6 +37,8 @@ const (
 	leavesAtPollTimeout       assumption = "it leaves at a poll timeout"
 	forgetsItsID              assumption = "it sends nothing under an id that it has left"
 	waitsForLong              assumption = "its rebalance timeout is longer than the time between my looks"
+	hasUsualSession           assumption = "its session timeout is no longer than 45 s"
+	heartbeatsAfterSync       assumption = "it sends heartbeats only after its SyncGroup"
 	triesItsOldID             assumption = "it tries its old id before it takes a new one"
 )
 

@@ -133,6 +133,11 @@ var clueTable = [...]clue{
 		doubts: []diagnose.Class{diagnose.ProcessGone, diagnose.SessionTimeout},
 	},
 	{
+		says:   "its client came back on its own host, and the new member runs on another",
+		seen:   (*loss).returnedBesideSuccessor,
+		doubts: []diagnose.Class{diagnose.ProcessReplaced},
+	},
+	{
 		says:   "it had hung ({silence}), and was evicted within a session timeout of its successor's start, when no timer of its own ran out",
 		seen:   (*loss).wasReplacedWhileHung,
 		fits:   []diagnose.Class{diagnose.ProcessReplaced},
@@ -224,6 +229,12 @@ var clueTable = [...]clue{
 		doubts: append([]diagnose.Class{diagnose.RollingDeploy, diagnose.RemovedByAdmin}, noHeartbeats...),
 	},
 	{
+		says:   "it went twice while it worked on old records, and came back each time",
+		seen:   func(l *loss) bool { return l.keepsLeavingInBatch() && l.leftRightAfterCommit() },
+		fits:   pollTimeouts,
+		doubts: []diagnose.Class{diagnose.RemovedByAdmin},
+	},
+	{
 		says: "it was silent for its session timeout ({silence}), and its max.poll.interval.ms hadn't run out",
 		seen: func(l *loss) bool {
 			return (l.tooSoonForPollLimit() || l.polledUntilSilent() || l.lacksPollLimit() && l.matchesSession()) && !l.leftRightAfterCommit() && !l.leftBetweenCommits() &&
@@ -257,7 +268,7 @@ var clueTable = [...]clue{
 	{
 		says: "its partitions' lag grew for longer than a usual session timeout while it was a member",
 		seen: func(l *loss) bool {
-			return l.estimateStallFromLag() > max(l.sessionTimeout(), defaultSession)+defaultGroupBeat
+			return l.stalledPastUsualSession() && !l.heldUpRebalanceForLong()
 		},
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
@@ -383,7 +394,19 @@ var clueTable = [...]clue{
 		fits: []diagnose.Class{diagnose.SessionTimeout},
 	},
 	{
-		says:  "it had only just joined, and no commit of it was seen",
+		says:   "it committed nothing after its last rebalance, and was out one session timeout later",
+		seen:   (*loss).mayHaveMissedLastSync,
+		fits:   []diagnose.Class{diagnose.JoinSyncRace},
+		doubts: []diagnose.Class{diagnose.ProcessReplaced},
+	},
+	{
+		says:     "its own log has a rejected heartbeat, and no rejected SyncGroup",
+		seen:     func(l *loss) bool { return !l.isFromLogOnly() && l.logsRejectedHeartbeat() && !l.logsLateSync() },
+		assumes:  heartbeatsAfterSync,
+		unlikely: []diagnose.Class{diagnose.JoinSyncRace},
+	},
+	{
+		says:  "it had only just joined or rejoined, and no commit of it was seen since",
 		seen:  (*loss).mayHaveJustJoined,
 		opens: []diagnose.Class{diagnose.JoinSyncRace},
 	},
@@ -394,6 +417,12 @@ var clueTable = [...]clue{
 	},
 
 	// A rebalance that waited for it.
+	{
+		says:    "a rebalance waited for it for longer than a usual session timeout ({listed})",
+		seen:    (*loss).heldUpRebalanceForLong,
+		assumes: hasUsualSession,
+		fits:    []diagnose.Class{diagnose.RebalanceTimeout, diagnose.PollInterval},
+	},
 	{
 		says:     "it kept heartbeating while the group waited for it ({listed})",
 		seen:     (*loss).blockedRebalance,
@@ -611,6 +640,11 @@ var clueTable = [...]clue{
 			return l.isFromLogOnly() && l.hasLogLine(diagnose.LogHeartbeatUnknown, diagnose.LogMemberUnknown, diagnose.LogCommitFailed)
 		},
 		opens: []diagnose.Class{diagnose.JoinSyncRace, diagnose.RemovedByAdmin, diagnose.GroupMetadataLost},
+	},
+	{
+		says:     "its own log has a rejected heartbeat, which a client that closes doesn't send",
+		seen:     func(l *loss) bool { return !l.isFromLogOnly() && l.logsRejectedHeartbeat() },
+		excludes: []diagnose.Class{diagnose.RollingDeploy},
 	},
 	{
 		says:     "its own log goes on after that, so its process lived",

@@ -265,7 +265,9 @@ func (w *lossCause) describeEffects(o *diagnose.Outcome, lost lossScope) (state,
 func (l *loss) hasClearFavourite() bool {
 	d := l.decision
 	fitsBest := len(d.alternatives) > 0 && d.alternatives[0].fit < d.assessmentOf(d.class()).fit
-	return fitsBest && !d.contested && !slices.Contains(noHeartbeats, d.class())
+	mayHaveLived := d.is(diagnose.ProcessReplaced) && l.mayHaveSucceededItself()
+
+	return fitsBest && !d.contested && !mayHaveLived && !slices.Contains(noHeartbeats, d.class())
 }
 
 // describeState says whether the lost members are back and who reads their partitions, and sets the urgency if

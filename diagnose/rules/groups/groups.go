@@ -47,6 +47,7 @@ func NewMembership(f *facts.Facts) *Membership {
 			l.promoteHiddenRival()
 			l.keepDeployAsAlternative()
 		}
+		s.releaseMisfitLines()
 		s.dropTransientMembers()
 		s.weighEarlierLosses()
 		s.alignRepeatedLosses()

@@ -127,14 +127,45 @@ func (l *loss) expiredAfterSync() bool {
 	return l.sentNoHeartbeat() && !l.sentLeave() && (l.syncedAsLeader() || l.hungLikeAnother())
 }
 
+// mayHaveMissedLastSync reports whether a follower that had worked before took part in a rebalance, and then fell silent
+// at once. The record is written at the leader's SyncGroup, so it doesn't show whether a follower sent its own.
+func (l *loss) mayHaveMissedLastSync() bool {
+	assigned := l.assignedAt()
+	if !l.history.isClassic() || !l.silence.known || assigned.IsZero() || l.sessionTimeout() == 0 || l.sentLeave() {
+		return false
+	}
+
+	// Without its return, a process that was stopped while it waited in JoinGroup is likelier.
+	if !l.isBackOnItsHost() || l.wasGroupLeader() || l.silence.lastCommit.After(assigned) {
+		return false
+	}
+
+	expiry := assigned.Add(l.sessionTimeout())
+
+	return l.droppedAfter.Before(expiry.Add(syncSlack)) && l.droppedBy.After(expiry.Add(-syncSlack))
+}
+
 // mayHaveJustJoined reports whether the member may have been lost while joining: one session timeout after its
-// join by the records, or within a rebalance timeout of its first snapshot.
+// join by the records, or by snapshots within a rebalance timeout of its first one, or soon after another member came.
 func (l *loss) mayHaveJustJoined() bool {
 	if !l.history.isClassic() || l.history.hasRecords() || l.isFromLogOnly() {
 		return l.expiredAfterJoin(l.sessionTimeout()) && l.rejoin == nil && !l.isLongGone()
 	}
 	i := l.findFirstListing()
-	return i < 0 || l.droppedBy.Sub(l.history.listings[i].From) <= max(l.rebalanceTimeout(), 5*time.Minute)
+	return i < 0 || l.droppedBy.Sub(l.history.listings[i].From) <= max(l.rebalanceTimeout(), 5*time.Minute) || l.wentSoonAfterNewcomer()
+}
+
+// wentSoonAfterNewcomer reports whether another member joined within a usual session timeout before the drop. All
+// members join again then.
+func (l *loss) wentSoonAfterNewcomer() bool {
+	for i, listed := range l.history.listings[:l.lastListing+1] {
+		isRecent := l.droppedAfter.Sub(listed.From) <= longestUsualSession
+		if i > 0 && isRecent && len(l.history.newMembers[i]) > 0 {
+			return true
+		}
+	}
+
+	return false
 }
 
 // commitsVisible reports whether commits of the member would have been seen: others were read for that time, or

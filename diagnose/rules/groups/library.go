@@ -1,9 +1,9 @@
 package groups
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -68,7 +68,7 @@ func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 		return out
 	}
 	for _, f := range e.LogText.Findings {
-		if lib := f.Library(l.member.ClientID); lib != "" && f.Client+f.Member != "" && l.matchesLogLine(f) { // clients that log no id copy Java's words
+		if lib := l.findWriter(f); lib != "" && l.matchesLogLine(f) {
 			return append(out, diagnose.Witness{Library: lib, By: "its log"})
 		}
 	}
@@ -78,15 +78,30 @@ func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 	return out
 }
 
+// findWriter returns the library that wrote a line, if the line shows that. Several libraries copy Java's words, so
+// without marks of its own a line counts only if it names its client.
+func (l *loss) findWriter(line diagnose.LogFinding) diagnose.Library {
+	if line.By == "broker" {
+		return ""
+	}
+
+	if library := clientlib.Recognize(line.Sample); library != "" {
+		return library
+	}
+
+	if line.Client+line.Member == "" {
+		return ""
+	}
+
+	return line.Library(l.member.ClientID)
+}
+
 // listLoggedLibraries returns the libraries that a log shows by their own words, in a loss's lines and its group's heartbeats.
 func (l *loss) listLoggedLibraries() []diagnose.Witness {
 	var out []diagnose.Witness
 	for _, i := range slices.Concat(l.logLines, l.text.Only(diagnose.LogHeartbeatRebal)) {
 		f := l.history.facts.Evidence.LogText.Findings[i]
-		lib := f.Library(l.member.ClientID)
-		if lib == diagnose.LibraryKafkaPython && strings.Contains(f.Sample, "aiokafka") {
-			lib = diagnose.LibraryAiokafka
-		}
+		lib := cmp.Or(l.findWriter(f), f.Library(l.member.ClientID))
 		if lib != "" && lib != diagnose.LibraryJava { // others copy Java's words
 			out = append(out, diagnose.Witness{Library: lib, By: "its log"})
 		}

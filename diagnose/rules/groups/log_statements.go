@@ -12,14 +12,20 @@ import (
 // wakeUpSpan is how close together a client writes the lines about all that it missed while it was frozen.
 const wakeUpSpan = 10 * time.Second
 
-// logsPollLimit reports whether a log says that the member's max.poll.interval.ms ran out. That doesn't count if its
-// session had expired first: a process that wakes from a long freeze finds both timers run out.
+// logsPollLimit reports whether a log says that the member's max.poll.interval.ms ran out. That doesn't count if
+// another timer had evicted it first: a process that wakes from a long freeze finds both timers run out.
 func (l *loss) logsPollLimit() bool {
 	return l.anyLogLine(func(line diagnose.LogFinding) bool {
 		isPollTimeout := line.Kind == diagnose.LogPollTimeout || line.Kind == diagnose.LogPollOvershoot
 
-		return isPollTimeout && !l.sessionExpiredBefore(line)
+		return isPollTimeout && !l.sessionExpiredBefore(line) && !l.missedRebalanceFirst()
 	})
+}
+
+// missedRebalanceFirst reports whether a rebalance had waited its whole timeout for the member, which polled until
+// then. Its poll timer began a moment later, as it does in a callback that blocks.
+func (l *loss) missedRebalanceFirst() bool {
+	return l.missedRevokeDeadline() || l.blockedRebalance() && l.commitsShowBlockedRebalance() && l.tooSoonAfterCommitForPollLimit()
 }
 
 // sessionExpiredBefore reports whether the member had lost its session when it logged a poll timeout.
@@ -49,6 +55,9 @@ func (l *loss) logsExpiry() bool {
 
 // logsLateSync reports whether the member's SyncGroup was rejected, so that it was dropped after its JoinGroup.
 func (l *loss) logsLateSync() bool { return l.hasLogLine(diagnose.LogSyncUnknown) }
+
+// logsRejectedHeartbeat reports whether the member's own log says that the coordinator didn't know its id any more.
+func (l *loss) logsRejectedHeartbeat() bool { return l.hasLogLine(diagnose.LogHeartbeatUnknown) }
 
 // evictionLines are what a client writes when it learns of its eviction.
 var evictionLines = []diagnose.LogKind{

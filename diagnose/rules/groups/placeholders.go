@@ -51,7 +51,7 @@ func (l *loss) formatPlaceholder(name string) string {
 			return say.Seconds(l.pollLimit())
 		}
 	case "listed":
-		return say.Seconds(l.wait.listedFor)
+		return say.Seconds(l.measureTimeInRebalance())
 	case "still":
 		return say.Seconds(l.standstill.length)
 	case "polls":

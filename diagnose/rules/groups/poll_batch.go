@@ -78,7 +78,8 @@ func (l *loss) mayHaveCommittedInBatch() bool {
 }
 
 // ranOutWhileCommitting reports whether the member committed from within a batch, and went one max.poll.interval.ms
-// after a moment at which it can have got that batch: its assignment, or one of a few commits.
+// after a moment at which it can have got that batch: its assignment, the last move of a partition that the batch
+// left out, or one of a few commits.
 func (l *loss) ranOutWhileCommitting() bool {
 	if !l.mayHaveCommittedInBatch() {
 		return false
@@ -93,11 +94,33 @@ func (l *loss) ranOutWhileCommitting() bool {
 		return true
 	}
 
+	// Until it polled, it read all of its partitions. Each one's commit comes a moment earlier.
+	moves := timeline.Of(l.history.facts, l.history.group).ListLastMoves(l.member.Partitions, l.droppedBy)
+	lastServed := timeline.Span{From: polled.From.Add(-defaultHeartbeat), To: polled.To}
+
+	if len(moves) > 0 && lastServed.Holds(slices.MinFunc(moves, time.Time.Compare)) {
+		return true
+	}
+
 	// Among frequent commits, one falls into any span.
 	const rarity = 5
 	commits := l.listCommitTimes(l.member.ID)
 
 	return slices.ContainsFunc(commits, polled.Holds) && l.history.usualCommit >= rarity*polled.Length()
+}
+
+// keepsLeavingInBatch reports whether the same client went twice in a row from what can be a long batch, and came back
+// on its host. A deploy doesn't repeat so.
+func (l *loss) keepsLeavingInBatch() bool {
+	if !l.mayHaveCommittedInBatch() {
+		return false
+	}
+
+	return slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+		isSameClient := other.member.Host == l.member.Host && (other.rejoinedAs(l) || l.rejoinedAs(other))
+
+		return isSameClient && other.mayHaveCommittedInBatch()
+	})
 }
 
 // findLastPollSpan returns when the member polled last, if its max.poll.interval.ms ended its membership. A client

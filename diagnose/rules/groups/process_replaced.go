@@ -149,3 +149,32 @@ func (l *loss) sharesClientID() bool {
 	}
 	return false
 }
+
+// returnedBesideSuccessor reports whether the member's client came back on its host, although a successor from another
+// host had joined. That one was added to the group, and replaced nobody.
+func (l *loss) returnedBesideSuccessor() bool {
+	if l.successor == "" || !l.isBackOnItsHost() || l.rejoin.id == l.successor {
+		return false
+	}
+
+	return l.findSuccessorsHost() != l.member.Host
+}
+
+// mayHaveSucceededItself reports whether the successor can be the member's own process. librdkafka joins under a new id
+// when its coordinator doesn't answer in time, and the old id then expires beside it.
+func (l *loss) mayHaveSucceededItself() bool {
+	isLibrdkafka := l.profile().Library == diagnose.LibraryLibrdkafka
+	mayBeLibrdkafka := isLibrdkafka || !l.profile().IsKnown() && l.mayCommitByTimer()
+
+	return mayBeLibrdkafka && l.pod.ended != diagnose.Yes && l.findSuccessorsHost() == l.member.Host
+}
+
+func (l *loss) findSuccessorsHost() string {
+	for _, listed := range l.history.listings {
+		if successor, found := listed.Find(l.successor); found {
+			return successor.Host
+		}
+	}
+
+	return ""
+}

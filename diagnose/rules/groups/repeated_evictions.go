@@ -35,8 +35,6 @@ func (l *loss) isRepeatedEviction() bool {
 	return !mayBeRestartsOnPurpose(returned)
 }
 
-func (l *loss) isBackOnItsHost() bool { return l.rejoin != nil && !l.rejoin.elsewhere }
-
 // looksEvicted reports whether a timer ended the membership, or at least no normal close did.
 func (l *loss) looksEvicted() bool {
 	if l.wasCutOff() {

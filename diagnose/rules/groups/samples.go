@@ -9,6 +9,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
 )
 
 // estimateStallFromLag estimates how long the member's partitions went unread, from the last minute of lag
@@ -25,6 +26,44 @@ func (l *loss) estimateStallFromLag() time.Duration {
 	heldShare := float64(held) / float64(max(held, len(group.Progress.Partitions)))
 
 	return time.Duration(min(1, unreadShare/heldShare) * float64(span))
+}
+
+// longestUsualSession is how long a member with default settings can stay listed without a heartbeat.
+const longestUsualSession = defaultSession + defaultGroupBeat
+
+// stalledPastUsualSession reports whether the member's partitions went unread for longer than a session explains.
+func (l *loss) stalledPastUsualSession() bool {
+	return l.estimateStallFromLag() > max(l.sessionTimeout()+defaultGroupBeat, longestUsualSession)
+}
+
+// heldUpRebalanceForLong reports whether snapshots list a member, whose timeouts are unknown, in one rebalance for
+// longer than a usual session, and that rebalance ended with its eviction.
+func (l *loss) heldUpRebalanceForLong() bool {
+	if l.rebalanceTimeout() > 0 || l.lastListing < 0 {
+		return false
+	}
+
+	return l.measureTimeInRebalance() >= longestUsualSession-watcherInterval/2
+}
+
+// measureTimeInRebalance is how long the snapshots before its drop list the member in a group that rebalances.
+func (l *loss) measureTimeInRebalance() time.Duration {
+	if l.history.isClassic() {
+		return l.wait.listedFor
+	}
+
+	last := l.history.listings[l.lastListing]
+	began := last.Until
+
+	for _, listed := range slices.Backward(l.history.listings[:l.lastListing+1]) {
+		if listed.State != groupstate.Reconciling || !listed.Has(l.member.ID) {
+			break
+		}
+
+		began = listed.From
+	}
+
+	return last.Until.Sub(began)
 }
 
 // findEpochJump finds a KIP-848 member that left and rejoined between two samples. It keeps

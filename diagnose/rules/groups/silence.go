@@ -172,7 +172,8 @@ func (l *loss) estimateRejoinTime(end time.Time) time.Duration {
 // hadNoRecordsToCommit reports whether the next owners of its partitions first committed the same offsets as the
 // member had.
 func (l *loss) hadNoRecordsToCommit() bool {
-	return l.history.commits.NextOwnersReadNothing(l.member.ID, l.droppedAfter)
+	// Some clients commit their position as soon as they have a partition.
+	return l.history.commits.NextOwnersReadNothing(l.member.ID, l.droppedBy.Add(pollSlack))
 }
 
 // silentSince is the last sign of life of the member: its last commit, or its

@@ -474,3 +474,5 @@ func (l *loss) timeAsMember() time.Duration { return l.droppedBy.Sub(l.joined) }
 func (l *loss) findFirstListing() int {
 	return slices.IndexFunc(l.history.listings, func(x listing) bool { return x.Has(l.member.ID) })
 }
+
+func (l *loss) isBackOnItsHost() bool { return l.rejoin != nil && !l.rejoin.elsewhere }

@@ -72,13 +72,15 @@ func weighClues(matched []int) decision {
 }
 
 // rivals reports whether another class is as good as the best one, and too different to be its alternative. That is
-// one of another family, or one with another timer while nothing points to either.
+// one of another family, or one with another timer while no clue points to just one of the two.
 func (best assessment) rivals(other assessment) bool {
 	if other.fit != best.fit {
 		return false
 	}
 
-	return other.family() != best.family() || best.fit < fits && other.timer != best.timer
+	isTie := best.fit < fits || best.because == other.because
+
+	return other.family() != best.family() || isTie && other.timer != best.timer
 }
 
 // clueSummary holds, for one class, the first matching clue of each kind.
@@ -204,6 +206,23 @@ func (s *groupHistory) weighEarlierLosses() {
 		l.findWaitingSuccessor()
 		l.leave.unreadable, l.oldIDUse.unreadable = true, true
 		l.coordinator, _ = l.findCoordinatorOutage()
+		l.decision = weighClues(l.matchClues())
+	}
+}
+
+// releaseMisfitLines takes a log's statement from a loss that measurements exclude it for, if it fits another loss.
+// Clients share their ids, so one line may match several.
+func (s *groupHistory) releaseMisfitLines() {
+	for _, l := range s.losses {
+		if !l.decision.contradiction.isSet() {
+			continue
+		}
+
+		l.logLines = slices.DeleteFunc(l.logLines, func(line int) bool {
+			return slices.ContainsFunc(s.losses, func(other *loss) bool {
+				return other.decision.lossCause != nil && other != l && slices.Contains(other.logLines, line)
+			})
+		})
 		l.decision = weighClues(l.matchClues())
 	}
 }

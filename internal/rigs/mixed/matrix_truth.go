@@ -3,6 +3,7 @@ package mixed
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -34,7 +35,8 @@ var pollPhrases = []string{"onsumer poll timeout has expired", "Application maxi
 // rejoinPhrases show in a client's log that it has noticed the loss of its membership.
 var rejoinPhrases = []string{
 	"UNKNOWN_MEMBER_ID", "UnknownMemberId", "Unknown Member ID", "not aware of this member", "member is not known",
-	"session timed out", "fenced", "LeaveGroup request succeeded", "Leaving group",
+	"session timed out", "fenced", "LeaveGroup request succeeded", "Leaving group", "member_id was not recognized",
+	"Timed out SyncGroupRequest",
 }
 
 func containsAny(text string, phrases []string) bool {
@@ -55,11 +57,23 @@ type datedLoss struct {
 	sinceJoin Seconds
 }
 
+var coordinatorID = regexp.MustCompile(`GroupCoordinator id=\d+`)
+
 func listLosses(coordinatorLog string, start time.Time) []datedLoss {
 	var losses []datedLoss
 	var joined Seconds
+	var successor string
 
 	for line := range strings.Lines(coordinatorLog) {
+		// A coordinator that thaws expires all members, and can no longer write that down.
+		writer := coordinatorID.FindString(line)
+		if strings.Contains(line, "Loaded classic group") {
+			successor = writer
+		}
+		if successor != "" && writer != successor {
+			continue
+		}
+
 		at := toSeconds(parseStamp(line, start.Location()).Sub(start))
 		if strings.Contains(line, "Stabilized group") {
 			joined = at
@@ -148,6 +162,7 @@ func (p Pair) checkClientLog(log string) error {
 			return errors.New("a poll timeout")
 		}
 	case p.Reason == byCrash, p.Behaviour == hangsForGood: // it logs nothing more
+	case p.Library == librdkafka && p.Membership == kip848: // it logs being fenced only with debug=cgrp
 	case !containsAny(log, rejoinPhrases):
 		return errors.New("no lost membership")
 	}
