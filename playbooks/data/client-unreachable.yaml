@@ -8,6 +8,23 @@ symptoms:
   logs: ["session timed out without receiving a heartbeat response", SESSTMOUT]
   alerts: [KafkaGroupMemberLost, KafkaConsumerHeartbeatStale]
 steps:
+  - id: commit-less-often
+    remedy: commit less often
+    title: If `{who}`{on_host} commits after each message, commit once a second instead
+    tells: Its log says that a heartbeat waited behind a commit. A slow link or coordinator causes that line too.
+    safety: change-client
+    if: librdkafka logs that a heartbeat was "possibly held back" by a commit
+    when: has(behind_commits)
+    text: &commit-queue >-
+      Commits and heartbeats share one connection, and the coordinator answers them in order. Commit only what was
+      processed; a crash then repeats up to a second of messages. If it commits rarely already, go on with the next step.
+    general:
+      title: If the consumer commits after each message, commit once a second instead
+      text: *commit-queue
+    verify:
+      read: The group's membership.
+      shows: No member is evicted.
+      wait: 15m
   - id: look-at-the-network
     title: Check the network between `{who}`{on_host} and the brokers around {dropped_at}
     tells: Look for packet loss, firewall or NAT drops.

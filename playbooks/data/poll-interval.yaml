@@ -78,7 +78,8 @@ conditions:
   # After a restart it would get the same full batch.
   restart_helps: >-
     has(away_seconds) and members == 0 and urgency == "act-now"
-    and not (has(batches) and batches == "full" and not has(per_record_seconds))
+    and not (has(batches) and batches == "full"
+    and (not has(per_record_seconds) or fit_records(rebalance_timeout_seconds, per_record_seconds) < 500))
 steps:
   - id: let-it-catch-up
     remedy: wait

@@ -15,6 +15,10 @@ func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.F
 		v.Text("reason", string(l.findSilenceReason()))
 	}
 
+	if l.logsHeartbeatBehindCommit() {
+		v.Text("behind_commits", "yes")
+	}
+
 	if includesPollTimeout(alternatives) {
 		v.Text("poll_timeout_open", "yes")
 	}

@@ -1,6 +1,9 @@
 package groups
 
-import "github.com/kafka-oncall/kafka-oncall/diagnose"
+import (
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
 
 // A silent network drops the heartbeats of a healthy process.
 var clientUnreachable = lossCause{
@@ -12,7 +15,7 @@ var clientUnreachable = lossCause{
 	},
 	timer:   sessionTimer,
 	returns: true, recurs: true, defaultReason: "a silent network looks the same from the broker",
-	cause:         says("its network", "their network", "failed"),
+	cause:         describeUnansweredHeartbeats,
 	describeCheck: describeSilenceCheck,
 	missing: func(l *loss) []string {
 		if l.silence.known {
@@ -20,4 +23,12 @@ var clientUnreachable = lossCause{
 		}
 		return []string{"how long it was silent: its commits were not read"}
 	},
+}
+
+func describeUnansweredHeartbeats(l *loss, n int) clause {
+	if l.logsHeartbeatBehindCommit() {
+		return clause{"heartbeats", "timed out behind commits"}
+	}
+
+	return clause{say.Fitting(n, "its network", "their network"), "failed"}
 }

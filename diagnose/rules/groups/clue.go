@@ -1,6 +1,10 @@
 package groups
 
-import "github.com/kafka-oncall/kafka-oncall/diagnose"
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
 
 // clue is one observation about a lost member, and a row of clueTable.
 type clue struct {
@@ -41,6 +45,11 @@ const (
 	heartbeatsAfterSync       assumption = "it sends heartbeats only after its SyncGroup"
 	triesItsOldID             assumption = "it tries its old id before it takes a new one"
 )
+
+// states reports whether the clue is a log's statement of a class.
+func (c *clue) states(class diagnose.Class) bool {
+	return c.isStatement && slices.Contains(c.only, class)
+}
 
 // describeWithAssumption returns the observation, and what it takes for granted.
 func (c *clue) describeWithAssumption() string {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/synthetic"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
@@ -30,6 +31,7 @@ func TestEveryClueCounts(t *testing.T) {
 		}
 	}
 	count(weighed(t))
+	count(listRecordedLosses(t))
 	dirs, err := filepath.Glob(evidencetest.Path("corpus", "*", "*", "case.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -44,4 +46,28 @@ func TestEveryClueCounts(t *testing.T) {
 	for i := range idle {
 		t.Errorf("no verdict needs %q", clueTable[i].says)
 	}
+}
+
+// listRecordedLosses returns the losses of the rules' recordings and of the matrix of clients, with each of their logs.
+func listRecordedLosses(t *testing.T) []*loss {
+	t.Helper()
+
+	recordings, _ := filepath.Glob("../testdata/*.json.gz")
+	matrix, _ := filepath.Glob("../../../internal/rigs/mixed/testdata/matrix/*/*/*.json.gz")
+
+	var all []*loss
+	for _, path := range slices.Concat(recordings, matrix) {
+		e := evidencetest.ReadPacked(t, path)
+		all = append(all, lossesOf(e)...)
+
+		ownLog, _ := filepath.Glob(strings.TrimSuffix(path, ".json.gz") + ".log")
+		pairLogs, _ := filepath.Glob(filepath.Join(filepath.Dir(path), "*.log.gz"))
+
+		for _, log := range slices.Concat(ownLog, pairLogs) {
+			all = append(all, lossesOf(givenlogtest.Attach(t, e, log))...)
+			all = append(all, lossesOf(givenlogtest.Attach(t, withoutOutages(e), log))...)
+		}
+	}
+
+	return all
 }

@@ -152,3 +152,15 @@ func cluesAreSentences(t *testing.T, all []*loss) {
 		}
 	}
 }
+
+// A clue that assumes a behaviour can doubt, and never exclude or prove.
+func TestAssumptionsDecideNothing(t *testing.T) {
+	for _, c := range clueTable {
+		if c.assumes != "" && len(c.excludes)+len(c.only) > 0 {
+			t.Errorf("%q assumes that %s, and excludes or proves a class", c.says, c.assumes)
+		}
+		if c.assumes == "" && len(c.unlikely) > 0 {
+			t.Errorf("%q makes a class unlikely, and doesn't say what it assumes", c.says)
+		}
+	}
+}

@@ -3,11 +3,12 @@
 // Lost members are weighed one by one by the table in clues.go. A row is one observation
 // and what it says of the classes: it excludes some, fits others, or is proof of one.
 // What is proven stands alone; else what fits is the finding, the commoner class first,
-// and the others are its alternatives. A new kind of evidence comes in as a row.
+// and the others are its alternatives. A row that assumes a behaviour of the client can
+// only make a class unlikely. A new kind of evidence comes in as a row.
 //
 // groups.go is where it begins. What is known of a group and of each lost member stands in
 // history.go; the other files fill that in from their source (timeline.go, signals.go,
-// client.go, coordinator.go, pods.go, log.go) or make findings of it (finding.go),
+// client.go, coordinator.go, pods.go, log_statements.go) or make findings of it (finding.go),
 // whose members and partitions all come from one scope (scope.go).
 //
 // A class is one value in a file of its own (poll_interval.go): what it needs, the words

@@ -157,8 +157,13 @@ func describeAllBack(n int) string {
 	}
 }
 
-// listAlternatives returns each other cause that is left open for one of the members.
+// listAlternatives returns each other cause that is left open for one of the members. A log is given for one consumer,
+// and what it states speaks for those that went alike.
 func (lost lossScope) listAlternatives() []diagnose.Alternative {
+	if slices.ContainsFunc(lost, func(l *loss) bool { return l.decision.isStated }) {
+		return nil
+	}
+
 	var out []diagnose.Alternative
 	for _, l := range lost {
 		for _, a := range l.listAlternatives() {

@@ -68,7 +68,7 @@ func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 		return out
 	}
 	for _, f := range e.LogText.Findings {
-		if lib := l.findWriter(f); lib != "" && l.matchesLogLine(f) {
+		if lib := l.findWriter(f); lib != "" && (l.matchesLogLine(f) || l.isOfSameClient(f)) {
 			return append(out, diagnose.Witness{Library: lib, By: "its log"})
 		}
 	}

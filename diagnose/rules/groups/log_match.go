@@ -104,3 +104,11 @@ func (l *loss) anyLogLine(like func(f diagnose.LogFinding) bool) bool {
 func (l *loss) hasLogLine(kinds ...diagnose.LogKind) bool {
 	return l.anyLogLine(func(f diagnose.LogFinding) bool { return slices.Contains(kinds, f.Kind) })
 }
+
+// isOfSameClient reports whether a given line is from the member's application, whenever it was written.
+func (l *loss) isOfSameClient(f diagnose.LogFinding) bool {
+	client, _, _ := strings.Cut(f.Client, "#")
+	isOfGroup := f.Group == "" || f.Group == l.history.group.ID
+
+	return !f.GivenAt.IsZero() && isOfGroup && (client == "" || client == l.member.ClientID)
+}

@@ -59,6 +59,14 @@ func (l *loss) logsLateSync() bool { return l.hasLogLine(diagnose.LogSyncUnknown
 // logsRejectedHeartbeat reports whether the member's own log says that the coordinator didn't know its id any more.
 func (l *loss) logsRejectedHeartbeat() bool { return l.hasLogLine(diagnose.LogHeartbeatUnknown) }
 
+// logsHeartbeatBehindCommit reports whether librdkafka says that a heartbeat timed out behind a commit on their shared
+// connection. Too many commits cause that, but so do a slow link and a frozen coordinator.
+func (l *loss) logsHeartbeatBehindCommit() bool {
+	return l.anyLogLine(func(line diagnose.LogFinding) bool {
+		return line.Request == "Heartbeat" && line.HeldBackBy == "OffsetCommit"
+	})
+}
+
 // evictionLines are what a client writes when it learns of its eviction.
 var evictionLines = []diagnose.LogKind{
 	diagnose.LogHeartbeatUnknown, diagnose.LogMemberUnknown, diagnose.LogSyncUnknown, diagnose.LogCommitFailed,

@@ -111,6 +111,8 @@ type decision struct {
 	lossCause *lossCause
 	// alternatives are the other classes that are not excluded, better ones first.
 	alternatives []assessment
+	// isStated says that a log names that class in so many words, and leaves no other.
+	isStated bool
 	// contested says that the first alternative might win, if other groups didn't hide what a counter says.
 	contested bool
 	// contradiction is set where a log states a class that a measurement excludes.

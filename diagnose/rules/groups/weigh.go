@@ -62,6 +62,7 @@ func weighClues(matched []int) decision {
 
 	d.lossCause = left[0].lossCause
 	d.alternatives = left[1:]
+	d.isStated = len(left) == 1 && slices.ContainsFunc(matched, func(i int) bool { return clueTable[i].states(d.class()) })
 
 	// An assumption is not enough to name a timer, but a cause without one needs no such caution.
 	if d.lossCause.timer == noTimer {

@@ -1,0 +1,59 @@
+package groups
+
+import (
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
+)
+
+const matrixPlay = "../../../internal/rigs/mixed/testdata/matrix/seed-1/"
+
+// withoutOutages is the evidence as a bot has it that didn't see a broker's outage.
+func withoutOutages(e diagnose.Evidence) diagnose.Evidence {
+	e = evidencetest.LightClone(e)
+	for i := range e.Groups {
+		e.Groups[i].Outages = nil
+	}
+
+	return e
+}
+
+func TestLibrdkafkaNamesTheBrokerThatDidNotAnswer(t *testing.T) {
+	const pair = matrixPlay + "librdkafka-frozen-coordinator/"
+
+	evidence := withoutOutages(evidencetest.ReadPacked(t, pair+"restricted.json.gz"))
+	blamed := 0
+
+	for _, l := range lossesOf(givenlogtest.Attach(t, evidence, pair+"client.log.gz")) {
+		if l.decision.is(diagnose.CoordinatorTrouble) && l.findEvictor() == 3 {
+			blamed++
+		}
+	}
+
+	if blamed == 0 {
+		t.Error("no loss is put down to broker 3")
+	}
+}
+
+// A Java consumer whose revoke callback blocks logs a poll timeout just after the rebalance has dropped it.
+func TestAPollTimeoutAfterTheRebalanceTimeoutIsNoTrigger(t *testing.T) {
+	for _, pair := range []string{"java-late-in-callback/", "java-848-late-in-callback/"} {
+		evidence := evidencetest.ReadPacked(t, matrixPlay+pair+"full.json.gz")
+		late := 0
+
+		for _, l := range lossesOf(givenlogtest.Attach(t, evidence, matrixPlay+pair+"client.log.gz")) {
+			if l.decision.is(diagnose.PollInterval) {
+				t.Errorf("%s: the loss at %s is taken for a poll timeout", pair, l.droppedBy)
+			}
+			if l.decision.is(diagnose.RebalanceTimeout) {
+				late++
+			}
+		}
+
+		if late != 2 {
+			t.Errorf("%s: %d rebalance timeouts, want 2", pair, late)
+		}
+	}
+}

@@ -1,0 +1,236 @@
+package mixed
+
+import (
+	"fmt"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// loadKeptPlays returns the recorded plays of the matrix.
+func loadKeptPlays(t *testing.T) []MatrixRun {
+	t.Helper()
+
+	dirs, err := filepath.Glob("testdata/matrix/seed-*")
+	if err != nil || len(dirs) == 0 {
+		t.Fatalf("no play is kept: %v", err)
+	}
+
+	var plays []MatrixRun
+	for _, dir := range dirs {
+		play, err := LoadMatrix(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		plays = append(plays, play)
+	}
+	return plays
+}
+
+func TestMatrixReplay(t *testing.T) {
+	for _, play := range loadKeptPlays(t) {
+		score, err := play.Score()
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for _, access := range accesses {
+			t.Run(fmt.Sprint("seed ", play.Seed, ", ", access), func(t *testing.T) { checkBars(t, score, access) })
+		}
+	}
+}
+
+// checkBars leaves the alike pairs out of the share that is named. For them, the candidates are the right answer.
+func checkBars(t *testing.T, score MatrixScore, access Access) {
+	t.Helper()
+
+	withoutLog := func(v Verdict) bool { return v.Access == access && v.Pasted == pastedNothing }
+
+	all := score.Count(withoutLog)
+	if all.Evicted == 0 {
+		t.Fatal("no pair was scored")
+	}
+	if all.Wrong > 1 {
+		t.Errorf("%d pairs get another trigger or a false crash, want at most one", all.Wrong)
+	}
+
+	distinct := score.Count(func(v Verdict) bool { return withoutLog(v) && v.Pair.Alike == "" })
+	if access == fullAccess && 100*distinct.Named < 85*distinct.Evicted {
+		t.Errorf("the true trigger is named for %d of %d pairs, want 85 %%", distinct.Named, distinct.Evicted)
+	}
+
+	for _, v := range score.Verdicts {
+		needsCandidate := access == describing || v.Pair.Alike != ""
+		if withoutLog(v) && needsCandidate && v.Pair.Trigger != noEviction && !v.ListsTrigger() {
+			t.Errorf("%s: the true trigger is no candidate", v.Pair.Name())
+		}
+		if v.Access == access && v.LogStatesTimer() && !v.NamesTrigger() {
+			t.Errorf("%s: the %s states the timer, and the trigger isn't named", v.Pair.Name(), v.Pasted)
+		}
+	}
+}
+
+// A change to a pair's truth needs a new play.
+func TestKeptMatrixIsConfirmedByItsLogs(t *testing.T) {
+	for _, play := range loadKeptPlays(t) {
+		for _, pair := range play.Pairs {
+			if !slices.Contains(listPairs(), pair.PairKind) {
+				t.Errorf("seed %d: %s was recorded with another truth: %+v", play.Seed, pair.Name(), pair.PairKind)
+			}
+			if doubt := play.findDoubt(pair); doubt != nil {
+				t.Errorf("seed %d: %s: %v", play.Seed, pair.Name(), doubt)
+			}
+		}
+	}
+}
+
+func TestMatrixDoubtsWhatTheLogsContradict(t *testing.T) {
+	pair := Pair{Session: 20, Episodes: []Seconds{100, 200}, Lasts: 40}
+	expiries := []datedLoss{{lossExpired, 120, 90}, {lossExpired, 220, 60}}
+
+	for name, c := range map[string]struct {
+		trigger Trigger
+		losses  []datedLoss
+		doubt   string
+	}{
+		"both episodes":     {sessionTimeout, expiries, ""},
+		"one episode":       {sessionTimeout, expiries[:1], "for the episode at 200 s"},
+		"a starved member":  {sessionTimeout, append([]datedLoss{{lossExpired, 50, 40}}, expiries...), "before the fault"},
+		"another timer":     {rebalanceTimeout, expiries, "an expired session at 120 s"},
+		"outside of a join": {joinSync, expiries, "for the episode at 100 s"},
+		"an unplanned one":  {noEviction, []datedLoss{{lossLeft, 120, 90}}, "a leave at 120 s"},
+	} {
+		pair.Trigger = c.trigger
+		err := pair.checkLosses(c.losses)
+		if (err == nil) != (c.doubt == "") || (err != nil && !strings.Contains(err.Error(), c.doubt)) {
+			t.Errorf("%s: got %v, want %q", name, err, c.doubt)
+		}
+	}
+}
+
+func drawMatrixPlan(t *testing.T, seed uint64, cure bool) Plan {
+	t.Helper()
+
+	spec, _ := DefaultSpec(Matrix)
+	spec.Seed = seed
+	spec.Cure = cure
+
+	plan, err := NewPlan(spec)
+	if err != nil {
+		t.Fatalf("seed %d: %v", seed, err)
+	}
+	return plan
+}
+
+func TestMatrixPlanKeepsItsBounds(t *testing.T) {
+	for seed := range uint64(200) {
+		plan := drawMatrixPlan(t, seed, false)
+		if reflect.DeepEqual(plan.Pairs, drawMatrixPlan(t, seed+1, false).Pairs) {
+			t.Errorf("seeds %d and %d give one plan", seed, seed+1)
+		}
+
+		names := map[string]bool{}
+		customIDs := 0
+		for _, pair := range plan.Pairs {
+			names[pair.Name()] = true
+			if pair.ClientID != "" {
+				customIDs++
+			}
+
+			isBeforeFreeze := pair.LookAt < plan.Length-freezePhase
+			if isBeforeFreeze == (pair.Behaviour == frozenCoordinator) || pair.LookAt > plan.Length {
+				t.Errorf("seed %d: %s is looked at after %d s", seed, pair.Name(), pair.LookAt)
+			}
+			if !pair.happensOnce() && len(pair.Episodes) < 2 {
+				t.Errorf("seed %d: the fault of %s doesn't recur", seed, pair.Name())
+			}
+		}
+
+		if len(names) != len(listPairs()) || customIDs != (len(names)+1)/2 {
+			t.Errorf("seed %d: %d names, %d custom client ids", seed, len(names), customIDs)
+		}
+	}
+}
+
+func TestCuresCoverEveryLibrary(t *testing.T) {
+	cured := map[Library]bool{}
+	for _, pair := range drawMatrixPlan(t, 1, true).Pairs {
+		cured[pair.Library] = true
+	}
+
+	for _, kind := range listPairs() {
+		if !cured[kind.Library] {
+			t.Errorf("no cure is tried for %s", kind.Library)
+		}
+	}
+}
+
+func TestMatrixGrades(t *testing.T) {
+	blocked := PairKind{Trigger: sessionTimeout, Reason: byBlockedHandler}
+	killed := PairKind{Trigger: sessionTimeout, Reason: byCrash}
+	unharmed := PairKind{Trigger: noEviction, Reason: bySlowProcessing}
+
+	maybeSession := []diagnose.Alternative{{Class: diagnose.ClientUnreachable}}
+	crashOrBlock := []diagnose.Fact{diagnose.FactYes("undecided_end", true)}
+
+	for _, c := range []struct {
+		truth PairKind
+		lead  diagnose.Finding
+		want  string
+	}{
+		{blocked, diagnose.Finding{Class: diagnose.SessionTimeout}, "right"},
+		{blocked, diagnose.Finding{Class: diagnose.PollInterval, Alternatives: maybeSession}, "WRONG"},
+		{blocked, diagnose.Finding{Class: diagnose.Undecided, Alternatives: maybeSession}, "listed"},
+		{blocked, diagnose.Finding{Class: diagnose.ProcessReplaced}, "WRONG"},
+		{blocked, diagnose.Finding{Class: diagnose.CrashLoop}, "WRONG"},
+		{blocked, diagnose.Finding{Class: diagnose.CrashLoop, Facts: crashOrBlock}, "MISSING"},
+		{killed, diagnose.Finding{Class: diagnose.CrashLoop}, "right"},
+		{unharmed, diagnose.Finding{Class: diagnose.SlowBatch}, "right"},
+		{unharmed, diagnose.Finding{Class: diagnose.PollInterval}, "WRONG"},
+	} {
+		v := Verdict{Pair: Pair{PairKind: c.truth}, Diagnosis: diagnose.Diagnosis{Findings: []diagnose.Finding{c.lead}}}
+		if got := v.grade(); got != c.want {
+			t.Errorf("%s for %s by %s: got %s, want %s", c.lead.Class, c.truth.Trigger, c.truth.Reason, got, c.want)
+		}
+	}
+}
+
+func TestAdviceIsReadAsPrinted(t *testing.T) {
+	code := func(text string) playbooks.Rich { return playbooks.Rich{{Text: text, Style: playbooks.Code}} }
+	look := playbooks.Step{View: playbooks.StepView{Do: code("max.poll.records"), Text: code("max.poll.records=500")}}
+
+	for printed, want := range map[string]string{
+		"max_poll_interval_ms=90000":                            "max_poll_interval_ms=90000",
+		"sessionTimeout: 90000":                                 "sessionTimeout=90000",
+		"kgo.RebalanceTimeout(90000 * time.Millisecond)":        "RebalanceTimeout=90000ms",
+		"Net.ReadTimeout = 90 * time.Second":                    "Net.ReadTimeout=90s",
+		"ReaderConfig.SessionTimeout: 90000 * time.Millisecond": "SessionTimeout=90000ms",
+		"spring.kafka.consumer.max-poll-records=20":             "max.poll.records=20",
+	} {
+		wayBack := code(strings.NewReplacer("90", "45", "20", "500").Replace(printed))
+		change := playbooks.Step{View: playbooks.StepView{Do: code(printed), Text: wayBack}}
+
+		if _, got := findAdvice([]playbooks.Step{look, change}); !slices.Equal(got, []string{want}) {
+			t.Errorf("%s: got %v, want %s", printed, got, want)
+		}
+	}
+}
+
+func TestCureFindsSkippedRecord(t *testing.T) {
+	from := kadm.OffsetResponses{"t": {0: {Offset: kadm.Offset{At: 5}}}}
+	to := kadm.ListedOffsets{"t": {0: {Offset: 8}}}
+
+	if err := checkNoGap("record 0 5\nrecord 0 6\nrecord 0 6\nrecord 0 7\n", "t", from, to); err != nil {
+		t.Errorf("a repeated record: %v", err)
+	}
+	if checkNoGap("record 0 5\nrecord 1 6\nrecord 0 7\n", "t", from, to) == nil {
+		t.Error("a skipped record went unnoticed")
+	}
+}

@@ -1,0 +1,151 @@
+package playbooks
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/givenlogtest"
+)
+
+const (
+	recordings = "../diagnose/rules/testdata/"
+	matrixPlay = "../internal/rigs/mixed/testdata/matrix/seed-1/"
+)
+
+// recordedEviction is what a real client did, and the card that it must get.
+type recordedEviction struct {
+	name, evidence, log string
+
+	class    diagnose.Class
+	headline string
+	// first is the first step, and cure one that must be among the steps.
+	first, cure string
+}
+
+var recordedEvictions = []recordedEviction{
+	{
+		name:     "kafka-python commits after each job of a long batch",
+		evidence: recordings + "long-batch",
+		class:    diagnose.PollInterval,
+		headline: "probably exceeded max.poll.interval.ms (300 s)",
+		first:    "tell-them-apart",
+		cure:     "cap-the-batch",
+	},
+	{
+		name:     "the same, with its log",
+		evidence: recordings + "long-batch",
+		log:      recordings + "long-batch.log",
+		class:    diagnose.PollInterval,
+		headline: "it exceeded max.poll.interval.ms (300 s)",
+		first:    "cap-the-batch",
+		cure:     "more-time",
+	},
+	{
+		name:     "a kafkajs handler blocks the heartbeats at one offset",
+		evidence: recordings + "slow-restore",
+		class:    diagnose.CrashLoop,
+		headline: "crash or block",
+		first:    "read-its-last-lines",
+		cure:     "see-where-it-blocks",
+	},
+	{
+		name:     "the same, with its log",
+		evidence: recordings + "slow-restore",
+		log:      recordings + "slow-restore.log",
+		class:    diagnose.SessionTimeout,
+		headline: "session timeout",
+		cure:     "unblock-the-heartbeats",
+	},
+	{
+		name:     "the leader's session expires in its assignor",
+		evidence: recordings + "slow-assignor",
+		class:    diagnose.SickLeader,
+		headline: "probably sent no assignment",
+		cure:     "look-at-the-leader-on-host",
+	},
+	{
+		name:     "the same, with its log",
+		evidence: recordings + "slow-assignor",
+		log:      recordings + "slow-assignor.log",
+		class:    diagnose.SickLeader,
+		headline: "they sent no assignment",
+		first:    "look-at-the-leader-on-host",
+	},
+	{
+		name:     "kafka-go hears of rebalances too late",
+		evidence: recordings + "late-rejoin",
+		class:    diagnose.RebalanceTimeout,
+		headline: "didn't rejoin within the rebalance timeout",
+		first:    "hear-of-it-sooner",
+	},
+	{
+		name:     "librdkafka gives up on a frozen coordinator",
+		evidence: recordings + "frozen-coordinator",
+		class:    diagnose.CoordinatorTrouble,
+		headline: "broker 2",
+		first:    "see-them-return",
+	},
+	{
+		name:     "librdkafka commits on a timer during a long batch",
+		evidence: recordings + "timer-commit",
+		class:    diagnose.PollInterval,
+		headline: "can't finish a batch within max.poll.interval.ms (300 s)",
+		first:    "tell-them-apart",
+		cure:     "cap-the-batch",
+	},
+	{
+		name:     "librdkafka's heartbeat waits behind a commit",
+		evidence: matrixPlay + "librdkafka-slow-link/full",
+		log:      matrixPlay + "librdkafka-slow-link/client.log.gz",
+		class:    diagnose.ClientUnreachable,
+		headline: "heartbeats timed out behind commits",
+		first:    "commit-less-often",
+		cure:     "look-at-the-network-of-host",
+	},
+}
+
+func (c recordedEviction) diagnose(t *testing.T) diagnose.Diagnosis {
+	t.Helper()
+
+	evidence := readEvidenceFile(t, c.evidence+".json.gz")
+	if c.log != "" {
+		evidence = givenlogtest.Attach(t, evidence, c.log)
+	}
+
+	return rules.Classify(evidence, diagnose.DefaultLimits())
+}
+
+func TestRecordedEvictionsGetTheirTriggerAndStep(t *testing.T) {
+	for _, c := range recordedEvictions {
+		t.Run(c.name, func(t *testing.T) {
+			d := c.diagnose(t)
+			if lead := d.Primary(); lead.Class != c.class || !strings.Contains(lead.Headline, c.headline) {
+				t.Fatalf("%s: %s", lead.Class, lead.Headline)
+			}
+
+			steps := listStepIDs(t, d)
+			if c.first != "" && slices.Index(steps, c.first) != 0 {
+				t.Errorf("the steps are %v, want %s first", steps, c.first)
+			}
+			if c.cure != "" && !slices.Contains(steps, c.cure) {
+				t.Errorf("the steps are %v, want %s among them", steps, c.cure)
+			}
+		})
+	}
+}
+
+// aiokafka sends its session timeout as its rebalance timeout. Only its log shows the library behind a custom client id.
+func TestAiokafkasSessionIsNotTakenForItsPollLimit(t *testing.T) {
+	lead := recordedEviction{
+		evidence: matrixPlay + "aiokafka-slow-batch/full",
+		log:      matrixPlay + "aiokafka-slow-batch/client.log.gz",
+	}.diagnose(t).Primary()
+
+	library, _ := lead.Fact("library")
+	if library.Text != "aiokafka" || !strings.HasSuffix(lead.Headline, "exceeded max.poll.interval.ms") {
+		t.Errorf("%s: %s", library.Text, lead.Headline)
+	}
+}
