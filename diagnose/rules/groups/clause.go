@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -59,3 +60,15 @@ func joinPredicate(predicate string) string {
 
 	return " or " + predicate
 }
+
+// joinFirstNames lists at most six names.
+func joinFirstNames(names []string) string {
+	const most = 6
+	if len(names) <= most {
+		return strings.Join(names, ", ")
+	}
+	return strings.Join(names[:most], ", ") + fmt.Sprintf(", %d more", len(names)-most)
+}
+
+// logUnseen begins an entry of Outcome.Missing about something that the consumer's log would settle.
+const logUnseen = "the consumer's log, which would confirm this: "

@@ -1,10 +1,12 @@
 package groups
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -45,4 +47,16 @@ func (l *loss) buildTimeline(w *lossCause, o diagnose.Outcome) []diagnose.Event 
 		{Text: drop.Value, Replaces: drop.Path},
 		end,
 	}
+}
+
+// citeLastCommit cites the member's last commit, with the timeouts that it ran against.
+func (l *loss) citeLastCommit() diagnose.Citation {
+	v := "its last commit was " + l.silence.describeLastCommit()
+	if l.sessionTimeout() > 0 {
+		v += "; session.timeout.ms " + say.Seconds(l.sessionTimeout())
+	}
+	if l.pollLimit() > 0 && !l.lacksPollLimit() {
+		v += ", max.poll.interval.ms " + say.Seconds(l.pollLimit())
+	}
+	return facts.Cite(diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.commits[%d]", l.silence.commit)), v, l.history.group.History.Reading)
 }

@@ -2,7 +2,6 @@ package groups
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -415,18 +414,6 @@ func (lost lossScope) listCitations(w *lossCause) []diagnose.Citation {
 	return slices.DeleteFunc(out, func(c diagnose.Citation) bool { return c.Path == "" })
 }
 
-// citeLastCommit cites the member's last commit, with the timeouts that it ran against.
-func (l *loss) citeLastCommit() diagnose.Citation {
-	v := "its last commit was " + l.silence.describeLastCommit()
-	if l.sessionTimeout() > 0 {
-		v += "; session.timeout.ms " + say.Seconds(l.sessionTimeout())
-	}
-	if l.pollLimit() > 0 && !l.lacksPollLimit() {
-		v += ", max.poll.interval.ms " + say.Seconds(l.pollLimit())
-	}
-	return facts.Cite(diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.commits[%d]", l.silence.commit)), v, l.history.group.History.Reading)
-}
-
 // citeRejoin cites the member's return, which must exist.
 func (l *loss) citeRejoin() diagnose.Citation {
 	v := "it " + l.nameReturn() + " after " + say.Seconds(l.rejoin.at.Sub(l.droppedBy))
@@ -435,9 +422,6 @@ func (l *loss) citeRejoin() diagnose.Citation {
 	}
 	return facts.Cite(l.rejoin.path, v, l.rejoin.reading)
 }
-
-// logUnseen begins an entry of Outcome.Missing about something that the consumer's log would settle.
-const logUnseen = "the consumer's log, which would confirm this: "
 
 // listMissingEvidence names what would confirm the cause and wasn't seen.
 func (l *loss) listMissingEvidence(w *lossCause) []string {
@@ -504,27 +488,6 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	v.Count("lost_members", len(lost))
 	o.Facts = append(v, l.listAdviceFacts(o.Alternatives)...)
 	return o
-}
-
-// joinFirstNames lists at most six names.
-func joinFirstNames(names []string) string {
-	const most = 6
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return strings.Join(names[:most], ", ") + fmt.Sprintf(", %d more", len(names)-most)
-}
-
-// explainAssessment returns the deciding clue's sentence with this loss's numbers.
-func (l *loss) explainAssessment(v assessment) string { return l.fillPlaceholders(v.because) }
-
-// listAlternatives returns the other classes that the clues leave open, each with its reason.
-func (l *loss) listAlternatives() []diagnose.Alternative {
-	out := []diagnose.Alternative{}
-	for _, v := range l.decision.alternatives {
-		out = append(out, diagnose.Alternative{Class: v.Class, Because: l.explainAssessment(v)})
-	}
-	return out
 }
 
 // describeCheck says where to look to settle an undecided loss: the check of the first candidate from another

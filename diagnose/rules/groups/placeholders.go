@@ -3,6 +3,7 @@ package groups
 import (
 	"regexp"
 
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
@@ -72,4 +73,16 @@ func (l *loss) formatPlaceholder(name string) string {
 		return l.history.Rebirth.cite.Value
 	}
 	return ""
+}
+
+// explainAssessment returns the deciding clue's sentence with this loss's numbers.
+func (l *loss) explainAssessment(v assessment) string { return l.fillPlaceholders(v.because) }
+
+// listAlternatives returns the other classes that the clues leave open, each with its reason.
+func (l *loss) listAlternatives() []diagnose.Alternative {
+	out := []diagnose.Alternative{}
+	for _, v := range l.decision.alternatives {
+		out = append(out, diagnose.Alternative{Class: v.Class, Because: l.explainAssessment(v)})
+	}
+	return out
 }

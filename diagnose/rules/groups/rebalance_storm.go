@@ -302,6 +302,3 @@ func (s *groupHistory) buildStormOutcome(x storm) diagnose.Outcome {
 	}
 	return o
 }
-
-// lastAssignor is the group's assignor as last seen.
-func (s *groupHistory) lastAssignor() string { return history.LastAssignor(s.group) }

@@ -11,6 +11,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/internal/health"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
+	"github.com/kafka-oncall/kafka-oncall/internal/timeline/history"
 )
 
 // findRejoins sets each lost member's rejoin and successor.
@@ -476,3 +477,6 @@ func (l *loss) findFirstListing() int {
 }
 
 func (l *loss) isBackOnItsHost() bool { return l.rejoin != nil && !l.rejoin.elsewhere }
+
+// lastAssignor is the group's assignor as last seen.
+func (s *groupHistory) lastAssignor() string { return history.LastAssignor(s.group) }
