@@ -41,8 +41,6 @@ func detectFramework(entries []properties.Entry) Kind {
 		})
 	}
 	switch {
-	case hasMostlyPlainKeys(entries):
-		return ""
 	case slices.ContainsFunc(entries, func(e properties.Entry) bool {
 		return springKafkaKey.MatchString(e.Key) || findStreamPlace(e.Key) != ""
 	}):

@@ -199,7 +199,7 @@ func tell(data []byte) (Kind, error) {
 }
 
 func tellEntries(entries []properties.Entry) (Kind, error) {
-	if kind := detectFramework(entries); kind != "" {
+	if kind := detectFramework(entries); kind != "" && !hasMostlyPlainKeys(entries) {
 		return kind, nil
 	}
 	if properties.HasBlocks(entries) {
