@@ -98,11 +98,11 @@ func (s *Server) readLogs(ctx context.Context, c slack.Shortcut) (diagnose.Evide
 
 // nameOrigins gives each of several files a path of its own, since the logs of two pods often have the same name.
 func nameOrigins(files []slack.File) []string {
-	origins := make([]string, len(files))
 	if len(files) == 1 {
-		return origins
+		return []string{""}
 	}
 
+	origins := make([]string, len(files))
 	seen := map[string]int{}
 	for i, f := range files {
 		origins[i] = fmt.Sprintf("%d/%s", seen[f.Name], f.Name)

@@ -143,7 +143,12 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 				return diagnose.LogText{}, logs.Left{}, usage("--logs -: standard input can be read once only")
 			}
 		}
-		isText, err := a.readLog(r, name, len(files) > 1)
+
+		origin := ""
+		if len(files) > 1 {
+			origin = name
+		}
+		isText, err := a.readLog(r, name, origin)
 		if err != nil {
 			return diagnose.LogText{}, logs.Left{}, failed("--logs %s: %s", playbooks.Clean(name, 200), say.FileError(err))
 		}
@@ -160,7 +165,7 @@ func (a *app) readLogs(files []string, o logs.Options) (diagnose.LogText, logs.L
 
 // readLog also says whether the file begins like text. That alone refuses nothing: a
 // log that was cut while it was written begins with zero bytes.
-func (a *app) readLog(r *logs.Reader, name string, isOneOfSeveral bool) (isText bool, err error) {
+func (a *app) readLog(r *logs.Reader, name, origin string) (isText bool, err error) {
 	in, size := a.stdin, int64(0)
 	if name != "-" {
 		f, err := os.Open(name)
@@ -186,11 +191,6 @@ func (a *app) readLog(r *logs.Reader, name string, isOneOfSeveral bool) (isText 
 	}
 	head, _ := b.Peek(512)
 	isText = strings.HasPrefix(http.DetectContentType(head), "text/")
-
-	origin := ""
-	if isOneOfSeveral {
-		origin = name
-	}
 	if err = r.AddFrom(origin, b); errors.Is(err, logs.ErrTooLarge) {
 		err = fmt.Errorf("%w; to read it anyway, pipe zcat into --logs -", err)
 	}

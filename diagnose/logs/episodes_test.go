@@ -13,7 +13,6 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/logs"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
 )
 
 // event is a line before anything has written it down.
@@ -26,6 +25,8 @@ type event struct {
 var incidentStart = time.Date(2031, 3, 14, 23, 55, 0, 0, time.UTC)
 
 const (
+	brokerStarted = "INFO [KafkaRaftServer nodeId=4] Kafka Server started"
+
 	payClient   = "[Consumer clientId=consumer-pay-1, groupId=pay] "
 	fetchFailed = "INFO " + payClient + "Node 4 was unable to process the fetch request with (sessionId=7, epoch=900): "
 	sessionLost = fetchFailed + "FETCH_SESSION_ID_NOT_FOUND."
@@ -90,11 +91,19 @@ type incident struct {
 
 var incidents = map[string]incident{
 	"replicas after a restart": {
-		inOrder(series("INFO [KafkaRaftServer nodeId=4] Kafka Server started", 0, 1, 0), onEachPod(series(sessionLost, 9*time.Second, 1, 0))),
+		inOrder(series(brokerStarted, 0, 1, 0), onEachPod(series(sessionLost, 9*time.Second, 1, 0))),
 		diagnose.RestartBurst, diagnose.NothingToDo,
 	},
-	"replicas that keep losing sessions": {onEachPod(series(sessionLost, 0, 4, 150*time.Second)), diagnose.CacheThrash, diagnose.Today},
-	"one client, every few minutes":      {series(sessionLost, 0, 6, 9*time.Minute), diagnose.CacheThrash, diagnose.Today},
+	"replicas after two restarts": {
+		inOrder(series(brokerStarted, 0, 2, 8*time.Minute), onEachPod(series(sessionLost, 9*time.Second, 2, 8*time.Minute))),
+		diagnose.RestartBurst, diagnose.NothingToDo,
+	},
+	"replicas that go on after a restart": {
+		inOrder(series(brokerStarted, 0, 1, 0), onEachPod(series(sessionLost, 9*time.Second, 2, 8*time.Minute))),
+		diagnose.CacheThrash, diagnose.CanWait,
+	},
+	"replicas that keep losing sessions": {onEachPod(series(sessionLost, 0, 4, 150*time.Second)), diagnose.CacheThrash, diagnose.CanWait},
+	"one client, every few minutes":      {series(sessionLost, 0, 6, 9*time.Minute), diagnose.CacheThrash, diagnose.CanWait},
 	"one client, every few hours":        {series(sessionLost, 0, 9, 5*time.Hour), diagnose.Undecided, diagnose.CanWait},
 	"a broker's errors, hours apart": {
 		series("DEBUG Session error for 7: no such session ID found.", 0, 9, 2*time.Hour), diagnose.Undecided, diagnose.CanWait,
@@ -202,10 +211,14 @@ func TestFormOfOriginAndTimeChangesNothing(t *testing.T) {
 		"Compose":             func(e event) string { return e.pod + "  | " + e.line() },
 		"syslog":              func(e event) string { return e.at.Format(time.Stamp) + " " + e.pod + " java[7]: " + e.line() },
 		"grep":                func(e event) string { return "logs/" + e.pod + ".log:17:" + e.line() },
+		"no origin":           event.line,
 		"kubectl, local time": func(e event) string { return "[pod/" + e.pod + "/app] " + iso(e) + " " + local(e) },
 		"kubectl, no date":    func(e event) string { return "[pod/" + e.pod + "/app] " + iso(e) + " " + dayless(e) },
 		"JSON, local time": func(e event) string {
 			return fmt.Sprintf(`{"time":%q,"kubernetes":{"host":"node-1","pod_name":%q},"log":%q}`, iso(e), e.pod, local(e))
+		},
+		"JSON with more fields": func(e event) string {
+			return fmt.Sprintf(`{"time":%q,"message":%q,"pod":%q,"region":"north"}`, iso(e), e.message, e.pod)
 		},
 		"JSON, no date": func(e event) string {
 			return fmt.Sprintf(`{"@timestamp":%q,"host":{"name":%q},"message":%q}`, iso(e), e.pod, dayless(e))
@@ -306,8 +319,8 @@ func TestADayOfRoutineChangesNothing(t *testing.T) {
 }
 
 func TestMoreRoutineThanFitsHidesNoIncident(t *testing.T) {
-	sample.SkipLong(t)
-	routine := routineDay(40)
+	routine := routineDay(3)
+	few := logs.Options{Now: testNow, MaxFindings: 50}
 
 	for name, c := range incidents {
 		if c.class == diagnose.RollingDeploy {
@@ -317,12 +330,17 @@ func TestMoreRoutineThanFitsHidesNoIncident(t *testing.T) {
 		events := inOrder(routine, c.events)
 
 		for range 2 {
-			d, e := classify(t, writePrefixed(events))
+			text, err := logs.Read(strings.NewReader(writePrefixed(events)), few)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			d := rules.Classify(logs.Evidence(text, testNow), diagnose.DefaultLimits())
 			if got := toVerdict(d); got != want {
 				t.Errorf("%s:\n got %v\nwant %v", name, got, want)
 			}
-			if e.LogText.Dropped == 0 || !strings.Contains(d.Primary().Missing[0], "did not fit") {
-				t.Errorf("%s: %d lines dropped, and it says %q", name, e.LogText.Dropped, d.Primary().Missing)
+			if text.Dropped == 0 || !strings.Contains(d.Primary().Missing[0], "did not fit") {
+				t.Errorf("%s: %d lines dropped, and it says %q", name, text.Dropped, d.Primary().Missing)
 			}
 			slices.Reverse(events)
 		}
@@ -352,16 +370,34 @@ func TestEachFileIsASource(t *testing.T) {
 	}
 }
 
+func TestYoungSessionsShowNoReplicas(t *testing.T) {
+	young := strings.Replace(sessionLost, "epoch=900", "epoch=2", 1)
+
+	got := judgeText(t, writeEach(series(young, 0, 5, time.Second), event.line))
+	if got.class != diagnose.CacheThrash {
+		t.Error(got)
+	}
+}
+
 func TestOriginsOfLines(t *testing.T) {
+	const task = "5e1b7a90c3d24f68a1b0c9d8e7f60123"
 	const stream = `{"data":{"result":[{"stream":{"app":"pay","pod":"pay-0"},"values":[["1931277909000000000",%q]]}]}}`
 
 	for form, want := range map[string]string{
-		stream:                                    "pay-0",
-		`{"hostname":"vm1","msg":%q}`:             "vm1",
-		`level=info pod=pay-1 msg=%q`:             "pay-1",
-		`{"host":"kafka-1","port":9092,"msg":%q}`: "",
-		`{"requestId":"ab-12345","msg":%q}`:       "",
-		`[http-nio-8080-exec-17] %q`:              "",
+		stream:                                                "pay-0",
+		`{"hostname":"vm1","msg":%q}`:                         "vm1",
+		`level=info pod=pay-1 msg=%q`:                         "pay-1",
+		`{"host":"kafka-1","port":9092,"msg":%q}`:             "",
+		`[pay-2 app] %q`:                                      "pay-2",
+		`prod/pay-3[app]: %q`:                                 "pay-3",
+		"==> logs/pay-4.log <==\n%q":                          "pay-4.log",
+		`2031-03-01T10:00:00+00:00 app[worker.2]: %q`:         "worker.2",
+		`2031-03-01T10:00:00.00+0000 [APP/PROC/WEB/3] OUT %q`: "APP/PROC/WEB/3",
+		`2031-03-01T10:00:00Z {app="pay", host="vm2"} %q`:     "vm2",
+		`2031-03-01T10:00:00+00:00 ecs/pay/` + task + ` %q`:   "ecs/pay/" + task,
+		"agent.hostname,message\nvm3,%q":                      "vm3",
+		`{"requestId":"ab-12345","msg":%q}`:                   "",
+		`[http-nio-8080-exec-17] %q`:                          "",
 	} {
 		found, ok := findKind(read(t, fmt.Sprintf(form, sessionLost)), diagnose.LogFetchUnknown)
 		if !ok || found.Origin != want {

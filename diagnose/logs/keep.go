@@ -19,8 +19,9 @@ const (
 
 // keeper counts lines that mean the same as one finding, in whatever order they come.
 type keeper struct {
+	// most bounds the findings of each room.
 	most int
-	// group has room for as many again.
+	// group is the one that was asked about. Its findings go into asked, so no other group displaces them.
 	group        string
 	asked, other room
 	index        map[string]*tally
@@ -43,6 +44,7 @@ type room struct {
 	size    int
 }
 
+// shelf holds the findings of one sort, which compete for room with each other first.
 type shelf struct {
 	sort    findingSort
 	tallies []*tally
@@ -151,7 +153,7 @@ func (t *tally) noteTime(line diagnose.LogFinding) {
 
 // put adds a finding, and returns its shelf.
 func (r *room) put(t *tally) *shelf {
-	sort := findingSort{t.Kind, t.Cause, weighLevel(t.Level)}
+	sort := findingSort{kind: t.Kind, cause: t.Cause, level: weighLevel(t.Level)}
 	i := slices.IndexFunc(r.shelves, func(s *shelf) bool { return s.sort == sort })
 	if i < 0 {
 		i = len(r.shelves)

@@ -30,10 +30,16 @@ var (
 		"pod", `"pod`+quotes+`: ?\{[^{}]*"name`+jsonValue,
 		"pod", `\bpod(?:_name)?="?([\w.-]+)`,
 		"-", `^(?:[a-z0-9-]+ )?([a-z][a-z0-9-]*-(?:[a-z0-9]{5}|\d+)) [a-z][a-z0-9-]* +[^a-z ]`, // stern
+		"] ", `^\[([a-z][a-z0-9-]*-(?:[a-z0-9]{5}|\d+)) [a-z][a-z0-9-]*\] `, // kubetail
+		"]: ", `^[a-z0-9-]+/([a-z0-9-]+)\[[a-z0-9-]+\]: `, // kail
 		"-", `(?:^["\[]?|[,;]"?|\| )(`+deploymentPod+`)(?:["\],; ]|$)`, // a column without a header
 		"| ", `^([a-z][\w.@-]*\d[\w.@-]*) +\| `, // Compose
 		"container", `"container[._]?[iI]d`+jsonValue,
 		"logStream", `"@?logStream(?:Name)?`+jsonValue,
+		"+00:00 ", `^\S+\+00:00 ([\w./-]+/[0-9a-f]{32}) `, // aws logs tail, for ECS
+		" app[", `^\S+ app\[(\w+\.\d+)\]: `, // Heroku
+		" [APP/", ` \[(APP/PROC/\w+/\d+)\] `, // Cloud Foundry
+		" {", `^\S+ \{[^{}]*\b(?:instance|host|hostname)="([\w.:-]+)"`, // logcli
 		"ostname", `["._][hH]ostname`+jsonValue,
 		"HOSTNAME", `"_?HOSTNAME`+jsonValue,
 		"host", `"host(?:\.name)?`+jsonValue+`(?:\]|\}|, ?`+quotes+`(?:[^p"\\]|p[^o]))`, // with a port it is a broker
@@ -44,6 +50,9 @@ var (
 
 	// grepPrefix is the file's name that grep puts before a line.
 	grepPrefix = regexp.MustCompile(`^([\w./-]+\.(?:log|out|txt)[\w.-]*):`)
+
+	// fileHeading is what tail and head write above the lines of each of several files.
+	fileHeading = regexp.MustCompile(`^==> (.+) <==\s*$`)
 
 	// rotationDate and rotationNumber are what loggers and logrotate add to the name of a full file.
 	rotationDate   = regexp.MustCompile(`[._-]?20\d\d-?[01]\d-?[0-3]\d(?:[-_T.]\d+)*`)
@@ -77,6 +86,16 @@ func (o *origins) findInLine(line string) string {
 		return o.nameInput(match[1])
 	}
 	return ""
+}
+
+// noteHeading begins a new input at a heading of tail.
+func (o *origins) noteHeading(line []byte) {
+	if !bytes.HasPrefix(line, []byte("==> ")) {
+		return
+	}
+	if match := fileHeading.FindSubmatch(line[:min(len(line), maxWrapped)]); match != nil {
+		o.input = o.nameInput(string(match[1]))
+	}
 }
 
 // nameInput returns the origin of a file. It holds no folder, so files of one name in several folders get a number.

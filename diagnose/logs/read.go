@@ -236,6 +236,7 @@ func (r *Reader) whole(raw []byte, number int64) {
 	defer r.remember(raw)
 	r.gaps.DeepJSON = r.gaps.DeepJSON || isTooDeep(raw)
 	r.noteFrame(raw)
+	r.origins.noteHeading(raw)
 	r.settings.note(raw)
 	r.idleLeave.noteUnsubscribe(raw, number)
 	if bytes.Contains(raw, []byte("groupId=")) {

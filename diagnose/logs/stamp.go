@@ -80,7 +80,9 @@ type stamp struct {
 	hasDate, hasZone bool
 }
 
-func exactStamp(t time.Time) stamp { return stamp{t, !t.IsZero(), !t.IsZero()} }
+func exactStamp(t time.Time) stamp {
+	return stamp{Time: t, hasDate: !t.IsZero(), hasZone: !t.IsZero()}
+}
 
 func (s stamp) isExact() bool { return s.hasDate && s.hasZone }
 
@@ -127,6 +129,7 @@ func (c *clockOf) findStamp(text string, end int) stamp {
 		before := text[max(0, from-maxDate):from]
 		switch {
 		case found.hasDate && inSentence.MatchString(before):
+			continue
 		case !isLater:
 			found = c.complete(c.parse(text, from, to), found)
 		case laterColumn.MatchString(before):
@@ -144,7 +147,7 @@ func (c *clockOf) findStamp(text string, end int) stamp {
 func parseDigits(text string) stamp {
 	if m := basicStamp.FindStringSubmatch(text); m != nil {
 		if t, err := time.Parse("20060102150405", m[1]+m[2]); err == nil {
-			return stamp{t, true, strings.HasPrefix(text[len(m[0]):], "Z")}
+			return stamp{Time: t, hasDate: true, hasZone: strings.HasPrefix(text[len(m[0]):], "Z")}
 		}
 	}
 	return exactStamp(parseEpoch(text))
@@ -167,6 +170,7 @@ const maxDate = 28
 // inSentence stands before a time that the message speaks of, such as a token's expiry.
 var inSentence = regexp.MustCompile(` (?:at|on|until|since|after|before):? [\d/-]{10}[T ]$`)
 
+// laterColumn stands before a time that has a column or a field of its own.
 var laterColumn = regexp.MustCompile(`(?:[,;]"?|\| |(?:time|timestamp|ts)"?[=:] ?"?)(?:[\d/.-]{8,10}[T ]|\w{3} \d+, \d{4} @ )$`)
 
 // parse reads the stamp around the H:MM at text[from:to]. It is zero if that is none.
@@ -213,7 +217,7 @@ func (c *clockOf) parse(text string, from, to int) stamp {
 	c.sawDay = c.sawDay || hasDay
 
 	hasZone := isNamedZone || m[4] != "" || strings.HasPrefix(text[to+len(m[0]):], "Z")
-	return stamp{t, year != 0, hasZone}
+	return stamp{Time: t, hasDate: year != 0, hasZone: hasZone}
 }
 
 // parseDate reads the date that a text ends with. What it doesn't name is 0.

@@ -29,6 +29,7 @@ var (
 	levelColumns  = []string{"level", "loglevel", "severity", "severitytext", "levelname", "lvl", "status"}
 	originColumns = []string{
 		"pod", "podname", "containerid", "logstream", "logstreamname", "instance", "instanceid", "hostname", "host", "computer",
+		"agenthostname",
 	}
 	stackColumns = []string{"stacktrace", "exception", "throwable", "excinfo", "stack"}
 	// fieldColumns hold what a structured logger keeps out of the message, by the key that the patterns know.

@@ -53,7 +53,10 @@ func isTrouble(f diagnose.LogFinding) bool {
 	if cause := logcause.Find(f); cause != nil && (cause.AtStart || cause.Class == diagnose.Quiet) {
 		return false
 	}
-	return !isRoutine(f) && f.Kind != "" && f.Kind != diagnose.LogSoftwareVersion && f.Kind != diagnose.LogManualAssign
+
+	describesClient := f.Kind == diagnose.LogSoftwareVersion || f.Kind == diagnose.LogManualAssign
+	isLeftOut := f.Kind == "" // by WithoutUnrelatedCloses
+	return !isRoutine(f) && !describesClient && !isLeftOut
 }
 
 // dropUnrelatedRoutine leaves out the starts, stops and rebalances that are neither near any trouble nor the last.
@@ -70,7 +73,8 @@ func (c Scope) dropUnrelatedRoutine() Scope {
 	// The last rebalances may be a storm by themselves, unless a later loss or their own stops say otherwise.
 	last := c.Where(isRoutine).findLatestEpisode(episodePause)
 	isNewest := !last.Last.Before(episodes[len(episodes)-1].First)
-	isDeploy := overlapsAny(last, c.ofKinds(append(slices.Clone(closing), diagnose.LogProcessStop)...).listEpisodes(0))
+	stops := c.ofKinds(append(slices.Clone(closing), diagnose.LogProcessStop)...)
+	isDeploy := overlapsAny(last, stops.listEpisodes(0))
 	_, lastLoss := trouble.findTimeSpan(LossKinds...)
 
 	if isNewest || (!isDeploy && !lastLoss.After(last.Last)) {

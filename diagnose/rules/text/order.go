@@ -40,7 +40,7 @@ func (s *Log) Order(found []diagnose.Finding) []diagnose.Finding {
 	all = slices.DeleteFunc(all, func(f logged) bool {
 		return f.Class == diagnose.RollingDeploy && slices.ContainsFunc(left, func(l *errorLines) bool { return l.last.Sub(f.last).Abs() < sameEvent })
 	})
-	all = append(all, s.describeTroubles(left)...)
+	all = dropOldDeploys(append(all, s.describeTroubles(left)...))
 	var newest time.Time
 	for _, f := range all {
 		if f.Urgency.Exceeds(diagnose.CanWait) {
@@ -53,6 +53,19 @@ func (s *Log) Order(found []diagnose.Finding) []diagnose.Finding {
 		out = append(out, s.doubtDeploy(f.Finding))
 	}
 	return out
+}
+
+// dropOldDeploys leaves out the harmless deploys that were over long before something else happened.
+func dropOldDeploys(all []logged) []logged {
+	var newest time.Time
+	for _, f := range all {
+		newest = facts.Latest(newest, f.last)
+	}
+
+	return slices.DeleteFunc(all, func(f logged) bool {
+		isOld := !f.last.IsZero() && newest.Sub(f.last) > episodePause
+		return isOld && f.Class == diagnose.RollingDeploy && !f.Urgency.Exceeds(diagnose.CanWait)
+	})
 }
 
 // precedesStop reports whether an unknown error came before a consumer stopped for good, and so may be the reason.

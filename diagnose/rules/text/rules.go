@@ -144,7 +144,8 @@ var fetchRules = []rule{
 	},
 	{
 		class: diagnose.Undecided, of: []diagnose.LogKind{diagnose.LogFetchTransport}, without: append([]diagnose.LogKind{diagnose.LogNoConnection, diagnose.LogWrongAddress}, LossKinds...),
-		when: Scope.fetchesKeepBreaking, recurs: true,
+		when:     Scope.fetchesKeepBreaking,
+		recurs:   true,
 		headline: "Fetches from {where} break again and again", urgency: diagnose.Today,
 		says:    "{n} fetches got no answer in {time}. Those in between may have worked. The session cache has no part in it.",
 		decides: "whether the group's lag grows; then " + fetchPath,

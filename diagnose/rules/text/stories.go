@@ -11,48 +11,6 @@ import (
 
 // Conditions of the rules that go by the order of a log's lines.
 
-// fewFetches is the highest epoch of a fetch session that died young.
-const fewFetches = 10
-
-// lostSessionsOnce says that no client lost its fetch session twice, as none does by a restart.
-func (c Scope) lostSessionsOnce() bool {
-	return !c.Where(func(f diagnose.LogFinding) bool { return f.Client != "" && f.Count > 1 }).Has(diagnose.LogFetchUnknown)
-}
-
-// lostMostlyNewSessions says that most lost sessions had only just been opened. A restart ends old ones.
-func (c Scope) lostMostlyNewSessions() bool {
-	young := c.Where(func(f diagnose.LogFinding) bool { return f.High > 0 && f.High <= fewFetches })
-	return 2*young.countLines(diagnose.LogFetchUnknown) >= c.countLines(diagnose.LogFetchUnknown)
-}
-
-// followsRestart says that each lost session comes shortly after a sign that its broker
-// restarted: the broker's own lines, or a connection to it that broke or was refused.
-func (c Scope) followsRestart() bool {
-	const within = 15 * time.Minute
-	signs := []diagnose.LogKind{diagnose.LogBrokerStopped, diagnose.LogBrokerStarted}
-	if !c.lostMostlyNewSessions() {
-		signs = append(signs, diagnose.LogFetchTransport, diagnose.LogNoConnection)
-	}
-	return c.lostSessionsOnce() && !slices.ContainsFunc(c.Only(diagnose.LogFetchUnknown), func(i int) bool {
-		lost := c.S.All[i]
-		return !c.Where(func(f diagnose.LogFinding) bool {
-			same := f.Node != nil && lost.Node != nil && *f.Node == *lost.Node || f.Node == nil && f.By == "broker"
-			return same && !f.First.After(lost.Last) && lost.Last.Sub(f.Last) < within
-		}).Has(signs...)
-	})
-}
-
-// lostSessionsTogether says that several clients of each broker lost their sessions within seconds.
-func (c Scope) lostSessionsTogether() bool {
-	const burst, least = 30 * time.Second, 3
-	nodes := c.listBrokerIDs(diagnose.LogFetchUnknown)
-	slow := func(n int32) bool {
-		from, to := c.Where(func(f diagnose.LogFinding) bool { return f.Node != nil && *f.Node == n }).findTimeSpan(diagnose.LogFetchUnknown)
-		return from.IsZero() || to.Sub(from) > burst
-	}
-	return len(nodes) > 0 && len(c.Only(diagnose.LogFetchUnknown)) >= max(least, 2*len(nodes)) && c.lostSessionsOnce() && !c.lostMostlyNewSessions() && !slices.ContainsFunc(nodes, slow)
-}
-
 // rejections are how a client learns that it is no member any more.
 var rejections = []diagnose.LogKind{diagnose.LogHeartbeatUnknown, diagnose.LogHeartbeatOld, diagnose.LogMemberUnknown, diagnose.LogCommitFailed, diagnose.LogAutoCommitFailed}
 
