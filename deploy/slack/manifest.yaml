@@ -31,7 +31,7 @@ oauth_config:
       - channels:read # see at the start whether alerts can be posted
       - chat:write # post and edit
       - commands # /kafka-diagnose
-      - files:read # the log files of a message whose shortcut you use
+      - files:read # log files that are attached to a mention, or to a message whose shortcut you use
       - files:write # an incident's full lists, when somebody asks for them
       - groups:history # like channels:history, in private channels it was invited to
       - groups:read # the same for private channels
