@@ -84,8 +84,10 @@ func (tr *traffic) join(a *app) {
 	tr.waitStable(a.group, 1)
 	id, _ := a.cl.GroupMetadata()
 	assigned := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: "t", Partitions: []int32{0, 1, 2}}}}
+
+	const timerOff = 24 * 3_600_000 // a shorter poll limit would excuse a long batch
 	tr.writeMembers(a, kmsg.GroupMetadataValueMember{
-		MemberID: id, ClientID: "kgo", RebalanceTimeoutMillis: 3_600_000, SessionTimeoutMillis: 45_000, Assignment: assigned.AppendTo(nil),
+		MemberID: id, ClientID: "kgo", RebalanceTimeoutMillis: timerOff, SessionTimeoutMillis: 45_000, Assignment: assigned.AppendTo(nil),
 	})
 }
 

@@ -53,7 +53,7 @@ func (w *Watcher) findTopicSuccessor(group, topic string, lastMove time.Time) (s
 		// A reader that doesn't join is no member of either group, so only its commits date the move.
 		tookOver := next.commitsWithoutJoining() && next.born.Sub(lastMove) <= lateSuccessor &&
 			slices.Contains(w.topics.committed[id], topic)
-		if next.hasMembers() && !readers.KindOf(&diagnose.Group{ID: id}).ByHand {
+		if next.hasMembers() && !next.isReadByHand() {
 			tookOver = slices.Contains(next.listLastTopics(), topic) && old.lostMemberTo(next)
 		}
 
@@ -62,6 +62,12 @@ func (w *Watcher) findTopicSuccessor(group, topic string, lastMove time.Time) (s
 		}
 	}
 	return successor
+}
+
+// isReadByHand reports whether a group's present members are tools that people run, such as a console consumer.
+func (r *groupRing) isReadByHand() bool {
+	group := diagnose.Group{ID: r.id, Snapshots: []diagnose.GroupSnapshot{*r.last()}}
+	return readers.KindOf(&group).ByHand
 }
 
 // lostMemberTo reports whether a member left the group at about the time when another group was created.

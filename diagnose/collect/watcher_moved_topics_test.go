@@ -1,10 +1,12 @@
 package collect
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
@@ -13,13 +15,14 @@ import (
 func TestATopicMovesOnlyToANewGroupThatTakesItOver(t *testing.T) {
 	for name, c := range map[string]struct {
 		group, topic string
+		clientID     string
 		isOlder      bool
 		want         string
 	}{
 		"a group of its own":          {group: "mail", topic: "letters", want: "mail"},
 		"a new group on other topics": {group: "mail", topic: "orders"},
 		"a group that read it before": {group: "audit", topic: "letters", isOlder: true},
-		"a console consumer":          {group: "console-consumer-4711", topic: "letters"},
+		"a console consumer":          {group: "console-consumer-4711", topic: "letters", clientID: "console-consumer"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inFakeTime(t, func(t *testing.T) {
@@ -31,7 +34,7 @@ func TestATopicMovesOnlyToANewGroupThatTakesItOver(t *testing.T) {
 
 				startOther := func() {
 					f.commit(c.group, c.topic, 1, 5)
-					f.member(c.group, c.topic)
+					f.member(c.group, c.topic, kgo.ClientID(cmp.Or(c.clientID, "service")))
 				}
 				if c.isOlder {
 					startOther()

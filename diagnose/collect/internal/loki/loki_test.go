@@ -131,7 +131,7 @@ func TestLokiReadsWhatAFileSays(t *testing.T) {
 		b, _ := json.Marshal([]any{fmt.Sprint(at.UnixNano()), lines[i], map[string]string{"level": "info"}})
 		return string(b)
 	}
-	body := fmt.Sprintf(`{"status":"success","data":{"resultType":"streams","result":[{"stream":{"pod":"b"},"values":[%s,%s]},{"stream":{"pod":"a"},"values":[%s,%s]}],"stats":{}}}`, entry(3), entry(1), entry(2), entry(0))
+	body := fmt.Sprintf(`{"status":"success","data":{"resultType":"streams","result":[{"stream":{"pod":"a","stream":"stderr"},"values":[%s,%s]},{"stream":{"pod":"a"},"values":[%s,%s]}],"stats":{}}}`, entry(3), entry(1), entry(2), entry(0))
 	got := readLoki(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, body) }, Config{Queries: []string{`{app="x"}`}}, lokiQuestion("g"))
 	rd := logs.NewReader(logs.Options{Now: lokiAt})
 	if err := rd.Add(strings.NewReader(strings.Join(lines, "\n") + "\n")); err != nil {
@@ -140,6 +140,18 @@ func TestLokiReadsWhatAFileSays(t *testing.T) {
 	file := rd.Text()
 	if !got.Reading.OK() || len(got.Text.Findings) == 0 || !reflect.DeepEqual(kinds(got.Text), kinds(file)) {
 		t.Errorf("%+v\n%v, the file gives\n%v", got.Reading, kinds(got.Text), kinds(file))
+	}
+}
+
+func TestLokiTellsPodsApart(t *testing.T) {
+	const values = `"values":[["1930125660000000000","[Consumer clientId=a, groupId=g] consumer poll timeout has expired."]]`
+	const body = `{"status":"success","data":{"resultType":"streams","result":[` +
+		`{"stream":{"pod":"a"},` + values + `},{"stream":{"host":"b"},` + values + `}]}}`
+
+	serve := func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, body) }
+	got := readLoki(t, serve, Config{Queries: []string{`{app="x"}`}}, lokiQuestion("g")).Text.Findings
+	if len(got) != 2 || !got[0].IsFromOtherProcess(got[1]) {
+		t.Errorf("%+v", got)
 	}
 }
 

@@ -79,10 +79,10 @@ func TestNothingButReadsReachesTheWire(t *testing.T) {
 
 func TestClientHasOnlyMethodsThatRead(t *testing.T) {
 	want := strings.Fields(`ACLs Ahead AllConfigs AskAnew Bootstrap BrokerConfigs ClassicGroup Close Commits CompareClocks Configs
-		ConsumerGroup ConsumerGroupDescribe DescribeGroups Dial Fetch GroupConfigs Hello ListBrokers ListGroups ListOffsets
-		LogDirs MaxVersions Metadata OffsetFetch OffsetFetchOne OffsetsAt PartitionSizes Ping Producers ProducersAt Quorum
-		Quotas Reassignments ShareGroup ShareGroupDescribe ShareGroupOffsets ShareOffsets StableEnds StreamsGroupDescribe
-		TopicConfigs Transactions`)
+		ConsumerGroup ConsumerGroupDescribe DescribeGroups Dial Fetch GroupConfigs Hello IsReadDenied ListBrokers ListGroups
+		ListOffsets LogDirs MaxVersions Metadata OffsetFetch OffsetFetchOne OffsetsAt PartitionSizes Ping Producers ProducersAt
+		Quorum Quotas Reassignments ShareGroup ShareGroupDescribe ShareGroupOffsets ShareOffsets StableEnds
+		StreamsGroupDescribe TopicConfigs Transactions`)
 
 	var got []string
 	for method := range reflect.TypeFor[*Client]().Methods() {
