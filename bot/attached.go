@@ -2,6 +2,7 @@ package bot
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
@@ -45,6 +46,7 @@ func (c typed) onlyIntroducesFiles() bool {
 	}
 
 	asksAboutSubject := len(c.listNamed()) > 0 && !c.isRemark()
-	asksKnownQuestion := len(question.Read(c.Text, question.Thread{}).Sure) > 0
-	return !asksAboutSubject && !asksKnownQuestion
+	questions := question.Read(c.Text, question.Thread{}).Sure
+	asksMoreThanWhy := slices.ContainsFunc(questions, func(q question.Question) bool { return q.Kind != question.Why })
+	return !asksAboutSubject && !asksMoreThanWhy
 }
