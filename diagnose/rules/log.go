@@ -109,9 +109,13 @@ func limitLogFindings(all []diagnose.Finding, t diagnose.LogText) []diagnose.Fin
 		all[0].Missing = append(all[0].Missing, fmt.Sprintf("%s more than are shown; the log names %s in all: ask for one with --group", say.Plural(n, "diagnosis", "diagnoses"), named))
 	}
 	if t.Dropped > 0 {
+		reason := say.Plural(t.Dropped, "line", "lines") + " did not fit"
+		if t.Groups > 1 {
+			reason = "the log names " + named + ", and " + reason
+		}
+
 		// It comes first, because a short answer shows only the first two.
-		dropped := fmt.Sprintf("the oldest of the most frequent lines (%s did not fit; narrow the log with --group or --since): it names %s",
-			say.Plural(t.Dropped, "line", "lines"), named)
+		dropped := "the oldest of the most frequent lines (" + reason + "; narrow the log with --group or --since)"
 		all[0].Missing = append([]string{dropped}, all[0].Missing...)
 	}
 	noteLogGaps(&all[0], t.Gaps)

@@ -493,23 +493,19 @@ func (c Scope) losesNewSessions() bool {
 	return c.Has(diagnose.LogFetchUnknown) && c.Has(diagnose.LogFetchEpoch) && c.countLines(kinds...) >= 3 && !old.Has(kinds...)
 }
 
-// keepsLosingSessions reports whether FETCH_SESSION_ID_NOT_FOUND recurs more than a restart explains: for one client four
-// times or every few minutes, or for any clients every few minutes and for longer than 4.
+// keepsLosingSessions reports whether FETCH_SESSION_ID_NOT_FOUND recurs within its episode more than a restart explains:
+// for one client four times or after a minute, or for any clients every few minutes and for longer than 4.
 func (c Scope) keepsLosingSessions() bool {
-	recurs := func(count int, lasted, atLeast time.Duration) bool {
-		return lasted > atLeast && lasted <= time.Duration(count-1)*logcause.Pause
-	}
-
-	again := c.Where(func(f diagnose.LogFinding) bool {
-		return f.Count >= 4 || recurs(f.Count, f.Last.Sub(f.First), time.Minute)
-	})
+	again := c.Where(func(f diagnose.LogFinding) bool { return f.Count >= 4 || f.Last.Sub(f.First) > time.Minute })
 	if again.Has(diagnose.LogFetchUnknown) {
 		return true
 	}
 
 	kinds := []diagnose.LogKind{diagnose.LogFetchUnknown, diagnose.LogSessionUnknown}
 	count := c.countLines(kinds...)
-	return count >= 5 && recurs(count, c.measureDuration(kinds...), 4*time.Minute)
+	lasted := c.measureDuration(kinds...)
+	isFrequent := lasted <= time.Duration(count-1)*logcause.Pause
+	return count >= 5 && lasted > 4*time.Minute && isFrequent
 }
 
 // findOldBrokerFact returns as a fact the logged version of a broker before 2.5, which evicts sessions in use by mistake
