@@ -6,11 +6,10 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/evidencetest"
 )
 
 func TestOldOffsetsOfAMovedServiceOnlyNeedACleanUp(t *testing.T) {
-	evidence := evidencetest.Clone(evidencetest.CaseNamed(t, "unowned-partition/shared-id-scaled"))
+	evidence := readEvidenceFile(t, "../diagnose/testdata/corpus/unowned-partition/shared-id-scaled/evidence.json.gz")
 	before := rules.Classify(evidence, diagnose.DefaultLimits()).Primary()
 	if before.Urgency != diagnose.ActNow {
 		t.Fatalf("without a new group, it is %s: %s", before.Urgency, before.Headline)

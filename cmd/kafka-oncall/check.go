@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -91,7 +92,7 @@ func (a *app) checkConfigFile(file string) error {
 	var ps playbooks.Problems
 	errors.As(err, &ps)
 	if c.Doc != nil {
-		ps = append(ps, c.CheckServe(a.getenv)...)
+		ps = slices.Concat(ps, c.ListSlips(), c.CheckServe(a.getenv))
 	}
 	if len(ps) > 0 {
 		printProblems(a.stdout, ps)

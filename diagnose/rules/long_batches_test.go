@@ -42,7 +42,7 @@ func TestAChosenPollLimitSaysHowLongABatchMayTake(t *testing.T) {
 		"well within the limit":    {15 * time.Minute, time.Minute, diagnose.UrgencyUnknown},
 		"beyond half of the limit": {15 * time.Minute, 6 * time.Minute, diagnose.Today},
 		"beyond the limit":         {15 * time.Minute, 13 * time.Minute, diagnose.ActNow},
-		"a timer that is off":      {24 * time.Hour, time.Minute, diagnose.ActNow},
+		"a timer that is off":      {time.Hour, time.Minute, diagnose.ActNow},
 	} {
 		diagnosis := classifyRecording(t, "kip848-hung", func(e *diagnose.Evidence) {
 			setPollLimit(c.limit)(e)

@@ -28,8 +28,12 @@ func TestChannelNameIsNoComment(t *testing.T) {
 		var file struct {
 			Teams []team `yaml:"teams"`
 		}
-		_, problems := Decode("config.yaml", []byte(text), &file)
+		doc, refusals := Decode("config.yaml", []byte(text), &file)
+		if len(refusals) > 0 {
+			t.Errorf("%q no longer loads: %v", text, refusals)
+		}
 
+		problems := doc.ListSlips()
 		if line == fine {
 			if len(problems) > 0 {
 				t.Errorf("%q: %v", text, problems)

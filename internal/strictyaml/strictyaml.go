@@ -71,8 +71,9 @@ func Sort(ps []Problem) {
 // Document is a parsed file. It tells where a field stands, for checks that
 // come after decoding.
 type Document struct {
-	file string
-	root ast.Node
+	file  string
+	root  ast.Node
+	slips []Problem
 }
 
 // Parse reads YAML or JSON in the encodings of package textfile, within the limits of

@@ -13,8 +13,9 @@ import (
 const (
 	// defaultPollLimit says nothing about a consumer's batches, as nobody chose it.
 	defaultPollLimit = 5 * time.Minute
-	// longestPollLimit is the longest that is taken at its word. A longer one only turns the timer off.
-	longestPollLimit = time.Hour
+	// longestPollLimit is the longest that is taken at its word. A longer one mostly turns the timer off, and a
+	// hang would go unreported for that long. A group with longer batches needs a max_lag.
+	longestPollLimit = 15 * time.Minute
 )
 
 // markDeclaredBatches gives a resting partition the poll limit that its owner chose, if that owner may be in one batch.

@@ -9,7 +9,6 @@ symptoms:
   alerts: [KafkaGroupMemberLost, KafkaConsumerHeartbeatStale]
 steps:
   - id: commit-less-often
-    remedy: commit less often
     title: If `{who}`{on_host} commits after each message, commit once a second instead
     tells: Its log says that a heartbeat waited behind a commit. A slow link or coordinator causes that line too.
     safety: change-client

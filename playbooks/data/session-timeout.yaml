@@ -90,7 +90,6 @@ steps:
       condition: holds("process-gone")
       wait: 5m
   - id: commit-less-often
-    remedy: commit less often
     title: If `{who}`{on_host} commits after each message, commit once a second instead
     tells: Its log says that a heartbeat waited behind a commit. A slow link or coordinator causes that line too.
     safety: change-client

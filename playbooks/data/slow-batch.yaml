@@ -136,3 +136,7 @@ steps:
       Choose a little more than its longest batch. A consumer that hangs is then still reported, after that time.
     general:
       title: Give the group a `max_lag` in kafka-oncall's configuration
+    verify:
+      read: The group's committed offsets.
+      shows: They move within that time.
+      wait: 15m

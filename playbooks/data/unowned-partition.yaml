@@ -8,6 +8,7 @@ runbook:
   command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
   order: [wait-for-a-consumer, restart-one-by-one, find-the-service, own-group-id, save-its-offsets, delete-its-offsets]
 conditions:
+  service_is_missing: subscribers == 0 and not has(moved_to)
   somebody_may_subscribe: not has(moved_to) and (not has(subscribers) or subscribers >= members)
   abandoned: subscribers == 0 and not has(expected_by)
 steps:
@@ -40,7 +41,7 @@ steps:
     title: Check whether the service that reads `{topic}` is running
     safety: look
     if: no consumer of the group subscribes to the topic
-    when: subscribers == 0 and not has(moved_to)
+    when: service_is_missing
     text: It may have been stopped, or moved to another group.
     avoid:
       remedy: restart-group
@@ -87,6 +88,10 @@ steps:
     command: kafka-consumer-groups.sh --bootstrap-server "$BOOTSTRAP" --describe --group {group}
     general:
       title: Save the group's offsets on that topic
+    verify:
+      read: What you saved.
+      shows: It has an offset for each partition of {topic}.
+      wait: 1m
   - id: delete-its-offsets
     title: If nobody in the group reads {topic} any more, delete its offsets there
     safety: change-client

@@ -16,7 +16,7 @@ import (
 // Warnings are about a configuration that works, but lets others read secrets or isn't heeded
 // as a whole.
 func (c Config) Warnings() []playbooks.Problem {
-	k := &checker{doc: c.Doc, teamsDoc: c.teamsDoc}
+	k := &checker{doc: c.Doc, teamsDoc: c.teamsDoc, problems: c.ListSlips()}
 	http := func(field string, h collect.HTTPClient) {
 		for _, file := range listSecretFiles(h) {
 			if data, err := textfile.ReadRaw(file, textfile.MaxSecret); err == nil && textfile.HasBOM(data) {
@@ -56,6 +56,11 @@ func (c Config) Warnings() []playbooks.Problem {
 	}
 	k.checkPatterns(c)
 	return k.problems
+}
+
+// ListSlips returns the mistakes that earlier releases started with. They fail a check, and don't stop the bot.
+func (c Config) ListSlips() []playbooks.Problem {
+	return slices.Concat(c.Doc.ListSlips(), c.teamsDoc.ListSlips())
 }
 
 // listSecretFiles names the files that Prometheus' HTTP client reads by itself, byte for byte.
