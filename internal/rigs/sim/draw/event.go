@@ -55,6 +55,18 @@ const (
 	BrokerOutage Kind = "broker outage"
 )
 
+// The faults that only written-out scenarios have, so that each seed keeps its groups.
+const (
+	// BlockingHandler makes a record take Work, so that a batch holds up the heartbeats for longer than the session.
+	BlockingHandler Kind = "blocking handler"
+	// LateRejoin makes a record take Work, which exceeds the rebalance timeout. A member is added Pause later.
+	LateRejoin Kind = "late rejoin"
+	// SlowAssignor makes each leader's assignment take Work, which exceeds the session. A member is added Pause later.
+	SlowAssignor Kind = "slow assignor"
+	// BrokerFreeze stops Broker's process. Its connections stay open, so its clients wait on them.
+	BrokerFreeze Kind = "broker freeze"
+)
+
 // IsFault tells a fault from a harmless event.
 func (k Kind) IsFault() bool {
 	switch k {
@@ -64,6 +76,9 @@ func (k Kind) IsFault() bool {
 		return true
 	}
 }
+
+// LosesBroker reports whether a broker goes without telling the controller.
+func (k Kind) LosesBroker() bool { return k == BrokerOutage || k == BrokerFreeze }
 
 // Event is something that is done to a group or a broker. Its kind says which fields count.
 type Event struct {
@@ -92,7 +107,8 @@ func (e Event) String() string {
 	add(e.Kind == PartitionBlocked || e.Kind == CrashLoop, fmt.Sprintf("partition %d", e.Partition))
 	add(e.Count > 0, fmt.Sprintf("count %d", e.Count))
 	add(e.Pause > 0, fmt.Sprintf("pause %s", e.Pause))
-	add(e.Work > 0, fmt.Sprintf("%s a record", e.Work))
+	add(e.Work > 0 && e.Kind != SlowAssignor, fmt.Sprintf("%s a record", e.Work))
+	add(e.Kind == SlowAssignor, fmt.Sprintf("%s an assignment", e.Work))
 	add(e.Rate > 0, fmt.Sprintf("%.3g more records/s", e.Rate))
 	add(e.Clean, "closing cleanly")
 	return strings.Join(parts, ", ")

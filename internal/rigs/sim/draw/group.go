@@ -5,15 +5,6 @@ import (
 	"time"
 )
 
-// Client is a client library.
-type Client string
-
-// The clients. Java commits an unchanged offset again, and librdkafka doesn't.
-const (
-	Java       Client = "Java"
-	Librdkafka Client = "librdkafka"
-)
-
 // Protocol is how a group rebalances.
 type Protocol string
 
@@ -33,6 +24,8 @@ const (
 	AfterEachBatch CommitStyle = "after each batch"
 	EveryMinute    CommitStyle = "every minute"
 	InTransactions CommitStyle = "in transactions"
+	// AfterEachRecord is drawn by no seed.
+	AfterEachRecord CommitStyle = "after each record"
 )
 
 // Order is how a consumer shares its time among its partitions.
@@ -44,12 +37,6 @@ const (
 	InTurn Order = "all partitions in turn"
 	// OneAfterAnother works off all that it has fetched of one partition before the next.
 	OneAfterAnother Order = "one partition after another"
-)
-
-// The clients' defaults.
-const (
-	SessionTimeout  = 45 * time.Second
-	MaxPollInterval = 5 * time.Minute
 )
 
 // longestBatch leaves a healthy consumer room for a hiccup within MaxPollInterval.
@@ -71,6 +58,8 @@ type Group struct {
 	// IsJob says that it has members only during a JobRun.
 	IsJob  bool
 	Client Client
+	// ClientID replaces the library's own, which gives the library away. No seed draws one.
+	ClientID string
 	// Work is the time for one record, and Batch the most records of one poll.
 	Work    time.Duration
 	Batch   int

@@ -35,6 +35,8 @@ type Spec struct {
 // Conditions are what every consumer of the group meets, whenever it was started.
 type Conditions struct {
 	Work time.Duration
+	// Assigning is how long a leader takes between its JoinGroup and its SyncGroup. Only the model's consumers heed it.
+	Assigning time.Duration
 	// DependencyBack is the moment until which the dependency doesn't answer.
 	DependencyBack time.Duration
 	// Blocked is paused for ever, and Poison ends the process.

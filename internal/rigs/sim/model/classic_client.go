@@ -45,6 +45,13 @@ func (c *classicClient) attend() {
 
 func (c *classicClient) receiveJoin(generation int32) {
 	member := c.member
+
+	// The assignor runs where the heartbeats would, or holds their lock.
+	if takes := c.g.driver.Assigning; takes > 0 && member == c.coordinator.leader {
+		c.Freeze(takes)
+		c.assignsUntil = c.frozenUntil
+	}
+
 	c.after(roundTrip, func() {
 		if c.member != member {
 			return
@@ -63,10 +70,13 @@ func (c *classicClient) receiveSync(partitions []int32) {
 func (c *classicClient) heartbeat() {
 	switch {
 	case c.member == nil:
-	case !c.coordinator.has(c.member), c.hasGivenUp(): // UNKNOWN_MEMBER_ID, or its own session timer
-		c.reset()
-		c.assign(nil)
-		c.wake()
+	case !c.coordinator.has(c.member): // UNKNOWN_MEMBER_ID
+		c.startOver()
+	case c.hasGivenUp():
+		// The commit that has waited gets through to the new coordinator, and starts the old id's session anew.
+		c.commit()
+		c.member.heardAt, c.member.isAbandoned = c.g.Now, true
+		c.startOver()
 	case c.isJoining:
 	default:
 		c.member.heardAt = c.g.Now
@@ -79,8 +89,13 @@ func (c *classicClient) heartbeat() {
 
 // hasGivenUp reports whether librdkafka has heard nothing for a session timeout. It then joins under a new id.
 func (c *classicClient) hasGivenUp() bool {
-	outage := c.g.outage
-	return c.g.Client == draw.Librdkafka && c.member.heardAt <= outage.From && outage.To-outage.From > draw.SessionTimeout
+	return c.g.Client == draw.Librdkafka && c.member.heardAt <= c.g.unanswered.From
+}
+
+func (c *classicClient) startOver() {
+	c.reset()
+	c.assign(nil)
+	c.wake()
 }
 
 func (c *classicClient) reset() {

@@ -35,6 +35,8 @@ type classicMember struct {
 	// owned is what it said in its JoinGroup that it holds.
 	owned                []int32
 	hasJoined, hasSynced bool
+	// isAbandoned says that its client has given up on a coordinator, and goes on under a new id.
+	isAbandoned bool
 }
 
 func newClassicCoordinator(g *group) *classicCoordinator {
@@ -81,7 +83,11 @@ func (co *classicCoordinator) admit(c *classicClient) (replaced bool) {
 		m.Partitions, co.members[i] = co.members[i].Partitions, m
 	}
 	co.g.watchSession(func() (time.Duration, bool) { return co.findHeardAt(m), co.has(m) }, func() {
-		co.g.noteExpiry(c.consumer)
+		if m.isAbandoned {
+			co.g.noteLoss(c.consumer, truth.LostCoordinator)
+		} else {
+			co.g.noteExpiry(c.consumer)
+		}
 		co.remove(m)
 	})
 	return i >= 0
@@ -123,7 +129,7 @@ func (co *classicCoordinator) prepareRebalance() {
 
 func (co *classicCoordinator) afterRebalanceTimeout(do func()) {
 	rebalance := co.rebalances
-	co.g.After(draw.MaxPollInterval, func() {
+	co.g.After(co.g.traits.RebalanceTimeout, func() {
 		if co.rebalances == rebalance {
 			do()
 		}

@@ -45,21 +45,35 @@ func (c *consumer) commitInBackground() {
 func (c *consumer) commitInPoll() {
 	switch since := c.g.Now - c.triedAt; c.g.Commits {
 	case draw.AutoCommit:
-		if c.g.Client == draw.Java && since >= autoCommitInterval {
+		if !c.commitsInBackground() && since >= autoCommitInterval {
 			c.commit()
 		}
 	case draw.EveryMinute:
 		if since >= time.Minute {
 			c.commit()
 		}
-	case draw.AfterEachBatch, draw.InTransactions:
+	case draw.AfterEachBatch, draw.AfterEachRecord, draw.InTransactions:
 	}
 }
 
 func (c *consumer) commitAfterBatch() {
-	if c.g.Commits != draw.AfterEachBatch && c.g.Commits != draw.InTransactions {
-		return
+	if c.g.Commits == draw.AfterEachBatch || c.g.Commits == draw.InTransactions {
+		c.commitUnlessJustDone()
 	}
+}
+
+// commitAfterRecord fails after a poll timeout, and its exception ends the batch.
+func (c *consumer) commitAfterRecord() {
+	switch {
+	case c.g.Commits != draw.AfterEachRecord:
+	case c.timedOut:
+		c.batch = nil
+	default:
+		c.commitUnlessJustDone()
+	}
+}
+
+func (c *consumer) commitUnlessJustDone() {
 	if c.g.Now-c.triedAt >= batchCommitGap || !c.hasMoreToRead() {
 		c.commit()
 	}
@@ -88,13 +102,14 @@ func (c *consumer) commitBeforeRevoking(partitions []int32) {
 
 func (c *consumer) commit() { c.commitRepeating(func(*ownedPartition) bool { return false }) }
 
-// commitRepeating sends what has been processed. A transaction names only the partitions that it has read, in any client.
+// commitRepeating sends what has been processed. A transaction names only the partitions that it has read, in any client,
+// and so does a record's own commit.
 func (c *consumer) commitRepeating(isRepeated func(*ownedPartition) bool) {
 	g, wrote := c.g, false
 	if c.triedAt = g.Now; !c.membership.mayCommit() {
 		return
 	}
-	repeats := g.Client == draw.Java && c.producerID == 0
+	repeats := g.Client == draw.Java && c.producerID == 0 && g.Commits != draw.AfterEachRecord
 	for _, o := range c.owned {
 		if o.done == o.committed && !repeats && !isRepeated(o) {
 			continue

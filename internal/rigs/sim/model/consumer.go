@@ -31,7 +31,7 @@ const (
 	dead
 )
 
-// consumer is one process. Its application thread polls and works, and a second thread heartbeats.
+// consumer is one process. Its application thread polls and works, and in most libraries a second thread heartbeats.
 type consumer struct {
 	g                          *group
 	clientID, instanceID, host string
@@ -48,6 +48,10 @@ type consumer struct {
 	isWaiting bool
 	// timedOut says that the batch in hand has exceeded max.poll.interval.ms.
 	timedOut bool
+	// owesHeartbeat says that the batch in hand holds one up.
+	owesHeartbeat bool
+	// assignsUntil is when it has worked out its last assignment as the leader.
+	assignsUntil time.Duration
 
 	frozenUntil, nextRecordTakes time.Duration
 	skipsSync                    bool
@@ -68,10 +72,19 @@ func (c *consumer) after(d time.Duration, do func()) {
 }
 
 func (c *consumer) heartbeat() {
-	if !c.timedOut {
+	c.owesHeartbeat = c.g.traits.WorkBlocksHeartbeats && len(c.batch) > 0
+	if !c.timedOut && !c.owesHeartbeat {
 		c.membership.heartbeat()
 	}
 	c.after(c.membership.findHeartbeatInterval(), c.heartbeat)
+
+	if c.g.traits.HasPollTimer {
+		c.watchPollTimer()
+	}
+}
+
+// watchPollTimer plans the poll timeout, if that is due before the next heartbeat.
+func (c *consumer) watchPollTimer() {
 	if polledAt, left := c.polledAt, c.polledAt+draw.MaxPollInterval-c.g.Now; !c.timedOut && left < c.membership.findHeartbeatInterval() {
 		c.after(left, func() {
 			if c.polledAt == polledAt && !c.timedOut {
@@ -101,6 +114,10 @@ func (c *consumer) poll() {
 		return
 	}
 	c.commitInPoll()
+	if c.owesHeartbeat {
+		c.owesHeartbeat = false
+		c.membership.heartbeat()
+	}
 	c.membership.attend()
 	if c.stage >= closed {
 		return
@@ -156,6 +173,7 @@ func (c *consumer) work() {
 	}
 	c.after(takes, func() {
 		c.finish(next)
+		c.commitAfterRecord()
 		c.work()
 	})
 }

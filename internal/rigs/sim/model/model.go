@@ -26,8 +26,8 @@ const (
 func Play(s draw.Scenario) (*trace.Cluster, truth.Run) {
 	cluster, run := &trace.Cluster{Brokers: draw.Brokers}, truth.Run{Seed: s.Seed, BrokerEvents: s.BrokerEvents, Mishaps: s.Mishaps}
 	for _, e := range s.BrokerEvents {
-		a := trace.Absence{Broker: e.Broker, From: e.At, Fenced: e.At, To: e.End()}
-		if e.Kind == draw.BrokerOutage {
+		a := trace.Absence{Broker: e.Broker, From: e.At, Fenced: e.At, To: e.End(), IsFrozen: e.Kind == draw.BrokerFreeze}
+		if e.Kind.LosesBroker() {
 			a.Fenced += brokerSession
 		}
 		cluster.Absences = append(cluster.Absences, a)
@@ -50,6 +50,7 @@ func Play(s draw.Scenario) (*trace.Cluster, truth.Run) {
 type group struct {
 	draw.Group
 	driver.Clock
+	traits  draw.Traits
 	random  *rand.Rand
 	cluster *trace.Cluster
 	driver  *driver.Driver
@@ -57,6 +58,8 @@ type group struct {
 	coordinatorBack time.Duration
 	// outage is the last time that no broker could coordinate it.
 	outage truth.Span
+	// unanswered is the last time that its consumers heard from no coordinator for a whole session.
+	unanswered truth.Span
 	// connect gives a new consumer its side of the group's protocol.
 	connect func(*consumer) membership
 	// committed and processed are by partition.
@@ -70,10 +73,11 @@ type group struct {
 }
 
 func newGroup(drawn draw.Group, cluster *trace.Cluster) *group {
+	traits := drawn.Client.Traits()
 	g := &group{
-		Group: drawn, random: rand.New(rand.NewPCG(drawn.Seed, 0)), cluster: cluster,
+		Group: drawn, traits: traits, random: rand.New(rand.NewPCG(drawn.Seed, 0)), cluster: cluster,
 		committed: make([]int64, len(drawn.Shares)), processed: make([]int64, len(drawn.Shares)),
-		trace: trace.Group{ID: drawn.Name, Topic: drawn.Topic, SessionTimeout: draw.SessionTimeout, RebalanceTimeout: draw.MaxPollInterval},
+		trace: trace.Group{ID: drawn.Name, Topic: drawn.Topic, SessionTimeout: traits.SessionTimeout, RebalanceTimeout: traits.RebalanceTimeout},
 		truth: truth.Group{Group: drawn},
 	}
 	allEnds := drawn.ListEnds()
@@ -129,9 +133,18 @@ func (g *group) loseCoordinator(a trace.Absence) {
 	for back < draw.End && g.cluster.FindCoordinator(g.Name, back) < 0 {
 		back += time.Second
 	}
-	if g.coordinatorBack = back + coordinatorMove; back > a.Fenced {
+	if back > a.Fenced || a.IsFrozen {
 		g.outage = truth.Span{From: a.From, To: back}
 	}
+
+	// A consumer waits on a frozen connection for its session timeout, although the next coordinator is ready.
+	if a.IsFrozen {
+		back = max(back, a.From+g.traits.SessionTimeout)
+	}
+	if back-a.From >= g.traits.SessionTimeout {
+		g.unanswered = truth.Span{From: a.From, To: back}
+	}
+	g.coordinatorBack = back + coordinatorMove
 }
 
 func (g *group) drawDelay(most time.Duration) time.Duration {
@@ -161,8 +174,13 @@ func (g *group) noteExpiry(c *consumer) {
 	switch {
 	case c.stage == closed:
 		g.noteLoss(c, truth.ClosedSilently)
-	case c.stage != dead && g.Now < c.frozenUntil:
+	case c.stage == dead:
+	case g.Now < c.assignsUntil:
+		g.noteLoss(c, truth.StalledInJoin)
+	case g.Now < c.frozenUntil:
 		g.noteLoss(c, truth.SessionTimeout)
+	case c.owesHeartbeat:
+		g.noteLoss(c, truth.BlockedByHandler)
 	}
 }
 
@@ -171,9 +189,9 @@ func (g *group) watchSession(heardAt func() (time.Duration, bool), expire func()
 	at, isMember := heardAt()
 	switch at = max(at, g.outage.To); { // a coordinator starts every session anew when it loads a group
 	case !isMember:
-	case g.Now >= at+draw.SessionTimeout:
+	case g.Now >= at+g.traits.SessionTimeout:
 		expire()
 	default:
-		g.At(at+draw.SessionTimeout, func() { g.watchSession(heardAt, expire) })
+		g.At(at+g.traits.SessionTimeout, func() { g.watchSession(heardAt, expire) })
 	}
 }

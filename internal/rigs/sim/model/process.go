@@ -12,8 +12,8 @@ import (
 // This file has how a consumer's process begins and ends, and what the driver does to it.
 
 func (g *group) launch(spec driver.Spec) driver.Process {
-	c := &consumer{g: g, host: "/10." + spec.Host, clientID: "rdkafka", instanceID: spec.InstanceID, skipsSync: spec.SkipsSync}
-	if g.Client == draw.Java {
+	c := &consumer{g: g, host: "/10." + spec.Host, clientID: cmp.Or(g.ClientID, g.traits.ClientID), instanceID: spec.InstanceID, skipsSync: spec.SkipsSync}
+	if c.clientID == "" {
 		c.clientID = "consumer-" + g.Name + "-" + cmp.Or(c.instanceID, "1")
 	}
 	c.membership, c.polledAt = g.connect(c), g.Now

@@ -53,6 +53,8 @@ type Absence struct {
 	From, Fenced, To time.Duration
 	// LeadsAgain is the election that gives it its partitions back, if that comes after To.
 	LeadsAgain time.Duration
+	// IsFrozen says that its connections stay open, so that consumers don't notice at once.
+	IsFrozen bool
 }
 
 // Answers reports whether a broker runs.

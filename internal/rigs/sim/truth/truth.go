@@ -130,4 +130,7 @@ const (
 	PollTimeout      Reason = "it exceeded max.poll.interval.ms"
 	MissingSync      Reason = "it sent no SyncGroup"
 	RebalanceTimeout Reason = "it missed the rebalance timeout"
+	BlockedByHandler Reason = "its handler held up its heartbeats for the session timeout"
+	StalledInJoin    Reason = "its session expired while it assigned the partitions"
+	LostCoordinator  Reason = "it gave up on its coordinator, and its old id expired"
 )
