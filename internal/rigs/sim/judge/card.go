@@ -31,10 +31,12 @@ const smallPrint = "· "
 var (
 	playbookName = regexp.MustCompile(`(?i)playbook:? ([a-z][a-z -]*[a-z])`)
 	ownsToDoubt  = regexp.MustCompile(`(?i)cause (is )?unknown|can't tell`)
-	isAside      = regexp.MustCompile(`^(Also|\S* ?Unrelated)\b`)
-	namesOthers  = regexp.MustCompile(`The outage (holds|may hold) up [^.]*|Groups? [^.]* (in the same minute|had stopped too)`)
-	manyGroups   = regexp.MustCompile(`\b\d+ (groups|more)\b`)
-	nameLike     = regexp.MustCompile(`[a-z]+\d+(\.v\d+)?`)
+	// leavesReasonOpen is the headline of a loop whose card only lists the reasons.
+	leavesReasonOpen = regexp.MustCompile(`keeps losing consumers(?:$| —|(?:, probably)? to the session timeout)|crash(?:ed)? or block`)
+	isAside          = regexp.MustCompile(`^(Also|\S* ?Unrelated)\b`)
+	namesOthers      = regexp.MustCompile(`The outage (holds|may hold) up [^.]*|Groups? [^.]* (in the same minute|had stopped too)`)
+	manyGroups       = regexp.MustCompile(`\b\d+ (groups|more)\b`)
+	nameLike         = regexp.MustCompile(`[a-z]+\d+(\.v\d+)?`)
 )
 
 var mayBeHarmless = map[Pair]*regexp.Regexp{
@@ -68,6 +70,7 @@ func readCard(m Message, names map[string]string) card {
 			break
 		}
 	}
+	c.isUnsure = leavesReasonOpen.MatchString(m.Lines[0])
 	for _, line := range m.Lines {
 		if step, ok := strings.CutPrefix(line, "Next: "); ok {
 			c.step = step

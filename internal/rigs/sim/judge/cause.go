@@ -29,6 +29,10 @@ var causes = map[draw.Kind][]class{
 	draw.Freezes:          {"session-timeout"},
 	draw.MissingSync:      {"join-sync-race", "sick-leader"},
 	draw.BrokerOutage:     brokerClasses,
+	draw.BlockingHandler:  {"session-timeout"},
+	draw.LateRejoin:       {"rebalance-timeout"},
+	draw.SlowAssignor:     {"join-sync-race", "sick-leader"},
+	draw.BrokerFreeze:     slices.Concat(brokerClasses, []class{"coordinator-trouble"}),
 }
 
 // lossSymptoms are true of a group that lost a member in that way, whatever the fault was.
@@ -40,6 +44,9 @@ var lossSymptoms = map[truth.Reason][]class{
 	truth.PollTimeout:      {"rebalance-storm"},
 	truth.MissingSync:      {"rebalance-storm"},
 	truth.RebalanceTimeout: {"rebalance-timeout", "rebalance-storm"},
+	truth.BlockedByHandler: {"rebalance-storm"},
+	truth.StalledInJoin:    {"rebalance-storm"},
+	truth.LostCoordinator:  {"rebalance-storm"},
 }
 
 type grade int

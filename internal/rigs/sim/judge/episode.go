@@ -44,7 +44,7 @@ type outage struct {
 
 func findEpisodes(g *truth.Group, brokerEvents []draw.Event) (episodes []*episode) {
 	faults := slices.DeleteFunc(slices.Concat(g.Events, brokerEvents), func(e draw.Event) bool {
-		return !e.Kind.IsFault() || e.Broker != 0 && !g.DependsOn(e.Broker)
+		return !e.Kind.IsFault() || e.Broker != 0 && !g.DependsOn(e.Broker) && !wasCutOffBy(g, e)
 	})
 	slices.SortStableFunc(faults, func(a, b draw.Event) int { return cmp.Compare(a.At, b.At) })
 	for _, f := range faults {
@@ -58,6 +58,13 @@ func findEpisodes(g *truth.Group, brokerEvents []draw.Event) (episodes []*episod
 		e.outages = e.findOutages()
 	}
 	return episodes
+}
+
+// wasCutOffBy reports whether a broker's freeze cost the group a member.
+func wasCutOffBy(g *truth.Group, e draw.Event) bool {
+	return e.Kind == draw.BrokerFreeze && slices.ContainsFunc(g.Losses, func(l truth.Loss) bool {
+		return l.Reason == truth.LostCoordinator && findEffects(e).Has(l.At)
+	})
 }
 
 // findRecovery returns when all that was written before a fault's end is processed, and the group is up to date.

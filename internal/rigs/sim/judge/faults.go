@@ -18,7 +18,7 @@ const (
 
 // isOn reports whether a card is about the episode's group, or about the brokers where they are its fault.
 func (e *episode) isOn(c card) bool {
-	return slices.Contains(c.groups, e.group.Name) || e.has(draw.BrokerOutage) && c.isAboutBrokers()
+	return slices.Contains(c.groups, e.group.Name) || (e.has(draw.BrokerOutage) || e.has(draw.BrokerFreeze)) && c.isAboutBrokers()
 }
 
 // checkEpisode leaves out what comes too late in the run for the bot to answer.
@@ -117,7 +117,7 @@ func (h *hearing) findCalmCard(e *episode, o *outage) (_ card, at time.Duration,
 	for _, at := range o.standing {
 		var now card
 		peak := noCard
-		isBrokerDown := slices.ContainsFunc(e.faults, func(f draw.Event) bool { return f.Kind == draw.BrokerOutage && at < f.End() })
+		isBrokerDown := slices.ContainsFunc(e.faults, func(f draw.Event) bool { return f.Kind.LosesBroker() && at < f.End() })
 		for _, c := range cards {
 			if c.isAboutBrokers() && !isBrokerDown { // its card is right to end, whatever else ails the group
 				continue

@@ -121,8 +121,8 @@ func (p promises) listReplies(thread string, s truth.Span) (replies []Message) {
 }
 
 // listCards returns the versions that stood at some time in a span, of those that fit.
-func (p promises) listCards(s truth.Span, fits func(card) bool) (cards []card) {
-	for _, t := range p.threads {
+func (h *hearing) listCards(s truth.Span, fits func(card) bool) (cards []card) {
+	for _, t := range h.threads {
 		for _, c := range t.cards {
 			if s.Overlaps(c.span()) && fits(c) {
 				cards = append(cards, c)

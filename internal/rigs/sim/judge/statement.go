@@ -116,7 +116,7 @@ func (h *hearing) checkStatements(transcript []Message) {
 
 // findFalse returns a message's first false sentence.
 func (h *hearing) findFalse(m Message, c card, now truth.Span) string {
-	names, claims := listNames(h.Run), slices.Concat(lagClaims, readingClaims, memberClaims, courseClaims, changeClaims)
+	names, claims := listNames(h.Run), slices.Concat(lagClaims, readingClaims, memberClaims, triggerClaims, courseClaims, changeClaims)
 	if m.IsPostmortem {
 		claims = slices.Concat(postmortemClaims, changeClaims)
 	}

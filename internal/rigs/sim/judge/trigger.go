@@ -1,0 +1,118 @@
+package judge
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
+)
+
+// What the bot says of how a member was lost: the timer that ran out, or the reason for that.
+
+// explanation is the bot's words for a timer or a reason, and the losses that they are true of.
+type explanation struct {
+	words  *regexp.Regexp
+	trueOf []truth.Reason
+}
+
+// The session of a static member expires after a poll timeout too, and that of a leader during its join. Those are
+// triggers of their own with other cures, so "the session timeout" is false of them.
+var explanations = []explanation{
+	newExplanation(`(?:to|within) the session timeout`,
+		truth.Died, truth.ClosedSilently, truth.SessionTimeout, truth.BlockedByHandler, truth.LostCoordinator),
+	newExplanation(`(?:exceeded|finish a batch within) max\.poll\.interval\.ms`, truth.PollTimeout),
+	newExplanation(`within the rebalance timeout|partitions in time`, truth.RebalanceTimeout),
+	newExplanation(`between JoinGroup and SyncGroup|sent no assignment`, truth.MissingSync, truth.StalledInJoin),
+	newExplanation(`\b(?:died|crash(?:es|ed)?|ran out of memory)\b`, truth.Died, truth.CrashedAndLeft),
+	newExplanation(`restarted without a LeaveGroup`, truth.Died, truth.ClosedSilently),
+	newExplanation(`\b(?:process(?:es)?|or|probably) froze|heartbeats (?:probably )?come too late`, truth.SessionTimeout, truth.BlockedByHandler),
+	newExplanation(`\b(?:or|was|were) block(?:s|ed)?\b|blocks them`, truth.SessionTimeout, truth.BlockedByHandler),
+	newExplanation(`slow handler (?:probably )?held up`, truth.BlockedByHandler),
+	newExplanation(`coordinator (?:probably )?was in trouble|outage .*cost .* sessions?|Broker \d+ .*evicted`, truth.LostCoordinator),
+	newExplanation(`network (?:probably )?failed|garbage collection (?:probably )?took|CPU limit (?:probably )?is`), // no scenario has these
+}
+
+func newExplanation(words string, trueOf ...truth.Reason) explanation {
+	return explanation{regexp.MustCompile(words), trueOf}
+}
+
+// explains reports whether a sentence offers an explanation, and whether one of those that it offers fits a loss.
+func explains(sentence string, losses []truth.Loss) (offers, fits bool) {
+	for _, e := range explanations {
+		if e.words.MatchString(sentence) {
+			offers = true
+			fits = fits || slices.ContainsFunc(losses, func(l truth.Loss) bool { return slices.Contains(e.trueOf, l.Reason) })
+		}
+	}
+
+	return offers, fits
+}
+
+func listLosses(g *truth.Group, when truth.Span) []truth.Loss {
+	return slices.DeleteFunc(slices.Clone(g.Losses), func(l truth.Loss) bool { return !when.Has(l.At) })
+}
+
+// triggerClaims are for the cards that name a timer and leave its reason open. A playbook stands for the cause of any
+// other card, and [episode.gradeCause] grades that.
+var triggerClaims = []claim{
+	newClaim(`keeps losing consumers`, func(s statement) bool { return len(s.listRecentLosses()) > 1 }),
+	newClaim(`keeps losing consumers to the session timeout|: no heartbeat within the session timeout`, statement.explainsALoss),
+	newClaim(`no heartbeat within the session timeout \({D}\)`, func(s statement) bool {
+		return s.duration(1) == s.group.Client.Traits().SessionTimeout
+	}),
+	newClaim(`consumers crash(?:ed)? or block|slow handler held up`, statement.explainsALoss),
+}
+
+// listRecentLosses reaches back as far as the bot's history does.
+func (s statement) listRecentLosses() []truth.Loss {
+	return listLosses(s.group, truth.Span{From: s.trouble.From - quarterHour, To: s.At})
+}
+
+func (s statement) explainsALoss() bool {
+	_, fits := explains(s.sentence, s.listRecentLosses())
+
+	return fits
+}
+
+// TriggerVerdict is what a run's cards made of one group's lost members.
+type TriggerVerdict struct {
+	// IsNamed says that a card gave a true timer or reason, alone or among its candidates.
+	IsNamed bool
+	// Misleading has each sentence that gave only false ones, even with a "probably".
+	Misleading []string
+}
+
+// JudgeTrigger reads the headline and the summary of each version of the cards that are about a group or the brokers.
+func JudgeTrigger(run truth.Run, transcript []Message, group string) (v TriggerVerdict) {
+	h := newHearing(run, transcript)
+	isAboutIt := func(c card) bool { return slices.Contains(c.groups, group) || c.isAboutBrokers() }
+
+	for _, c := range h.listCards(truth.Span{To: draw.End}, isAboutIt) {
+		losses := listLosses(h.groups[group], truth.Span{From: draw.LeadIn, To: c.At})
+
+		for _, sentence := range c.listFindings() {
+			offers, fits := explains(sentence, losses)
+			v.IsNamed = v.IsNamed || fits
+
+			if offers && !fits && !slices.Contains(v.Misleading, sentence) {
+				v.Misleading = append(v.Misleading, sentence)
+			}
+		}
+	}
+
+	return v
+}
+
+// listFindings returns the sentences above a card's step. A step may speak of other causes, under an "if".
+func (c card) listFindings() (sentences []string) {
+	for _, line := range c.Lines {
+		if strings.HasPrefix(line, "Next: ") || strings.HasPrefix(line, smallPrint) {
+			break
+		}
+		sentences = append(sentences, sentenceEnd.Split(line, -1)...)
+	}
+
+	return sentences
+}

@@ -1,0 +1,99 @@
+package judge
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/draw"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/sim/truth"
+)
+
+// newLosingRun has a group that keeps up, and loses a member in each of its fault's first minutes.
+func newLosingRun(kind draw.Kind, reason truth.Reason, losses int) truth.Run {
+	g := newGroup("orders01", kind, healthy)
+	for n := range losses {
+		g.Losses = append(g.Losses, truth.Loss{At: faultAt + time.Duration(n+1)*minute, Reason: reason})
+	}
+
+	return truth.Run{Groups: []truth.Group{g}}
+}
+
+func TestAStatedTimerMustHaveRunOut(t *testing.T) {
+	const (
+		loop   = "🟠 Group orders01 keeps losing consumers to the session timeout"
+		single = "🟠 Group orders01 lost a consumer: no heartbeat within the session timeout (45 s)"
+		either = "🔴 Group orders01: all consumers crash or block, again and again"
+	)
+
+	for _, c := range []struct {
+		headline string
+		reason   truth.Reason
+		losses   int
+		isFalse  bool
+	}{
+		{loop, truth.SessionTimeout, 2, false},
+		{loop, truth.Died, 2, false},
+		{loop, truth.SessionTimeout, 1, true},
+		{loop, truth.PollTimeout, 2, true},
+		{loop, truth.CrashedAndLeft, 2, true},
+		{"🟠 Group orders01 keeps losing consumers, probably to the session timeout", truth.PollTimeout, 2, false},
+		{single, truth.BlockedByHandler, 1, false},
+		{single, truth.RebalanceTimeout, 1, true},
+		{"🟠 Group orders01 lost a consumer: no heartbeat within the session timeout (10 s)", truth.SessionTimeout, 1, true},
+		{either, truth.Died, 2, false},
+		{either, truth.BlockedByHandler, 2, false},
+		{either, truth.PollTimeout, 2, true},
+	} {
+		v := Judge(newLosingRun(draw.Freezes, c.reason, c.losses), []Message{post(4*minute, c.headline, "session timeout")})
+
+		if got := slices.Contains(listFailedBars(v), FalseStatements); got != c.isFalse {
+			t.Errorf("%q is false: %t, after %d losses because %s", c.headline, got, c.losses, c.reason)
+		}
+	}
+}
+
+func TestATrueTriggerIsNotTheRightCauseOfACrashLoop(t *testing.T) {
+	card := post(4*minute, "🟠 Group orders01 keeps losing consumers to the session timeout", "session timeout")
+	e := newHearing(newLosingRun(draw.CrashLoop, truth.Died, 3), nil).episodes["orders01"][0]
+
+	if got := e.gradeClass(readCard(card, nil)); got != symptom {
+		t.Errorf("its grade is %d, want that of a symptom", got)
+	}
+}
+
+func TestEvictionsWithoutLagMayHaveACardWithoutAMention(t *testing.T) {
+	card := post(4*minute, "🟠 Group orders01 keeps losing consumers to the session timeout", "session timeout")
+	v := Judge(newLosingRun(draw.Freezes, truth.SessionTimeout, 3), []Message{card})
+
+	if failures := v.ListFailures(); len(failures) > 0 {
+		t.Errorf("failed: %v", failures)
+	}
+}
+
+func TestWhichCardNamesTheTrigger(t *testing.T) {
+	for _, c := range []struct {
+		reason            truth.Reason
+		summary           string
+		isNamed, misleads bool
+	}{
+		{truth.PollTimeout, "It exceeded max.poll.interval.ms (5 min).", true, false},
+		{truth.PollTimeout, "Either its process froze, or it exceeded max.poll.interval.ms (5 min).", true, false},
+		{truth.PollTimeout, "Either its process froze or died, or its network failed.", false, true},
+		{truth.PollTimeout, "Next: If it exceeded max.poll.interval.ms, raise that.", false, false},
+		{truth.BlockedByHandler, "Consumers crashed 3 times in the last 3 minutes.", false, true},
+		{truth.BlockedByHandler, "Most likely one bad record there crashes or blocks them.", true, false},
+		{truth.RebalanceTimeout, "It didn't rejoin within the rebalance timeout.", true, false},
+		{truth.StalledInJoin, "It sent no assignment as group leader.", true, false},
+		{truth.LostCoordinator, "It probably restarted without a LeaveGroup.", false, true},
+		{truth.LostCoordinator, "The outage of broker 2 cost a consumer of group orders01 its session.", true, false},
+	} {
+		card := post(4*minute, "🟠 Group orders01 lost a consumer", "session timeout")
+		card.Lines = slices.Insert(card.Lines, 1, c.summary)
+		v := JudgeTrigger(newLosingRun(draw.Freezes, c.reason, 3), []Message{card}, "orders01")
+
+		if v.IsNamed != c.isNamed || (len(v.Misleading) > 0) != c.misleads {
+			t.Errorf("%s, and %q: %+v", c.reason, c.summary, v)
+		}
+	}
+}
