@@ -59,9 +59,9 @@ const (
 const (
 	// BlockingHandler makes a record take Work, so that a batch holds up the heartbeats for longer than the session.
 	BlockingHandler Kind = "blocking handler"
-	// LateRejoin makes a record take Work, which exceeds the rebalance timeout. A member is added Pause later.
+	// LateRejoin makes a record take Work, which exceeds the rebalance timeout. It shows at the next rebalance.
 	LateRejoin Kind = "late rejoin"
-	// SlowAssignor makes each leader's assignment take Work, which exceeds the session. A member is added Pause later.
+	// SlowAssignor makes each leader's assignment take Work, which exceeds the session. It shows at the next rebalance.
 	SlowAssignor Kind = "slow assignor"
 	// BrokerFreeze stops Broker's process. Its connections stay open, so its clients wait on them.
 	BrokerFreeze Kind = "broker freeze"

@@ -46,25 +46,16 @@ func (d *Driver) Inject(e draw.Event) {
 		d.Blocked, undo = d.spoilNextRecord(e), func() { d.Blocked = nil }
 	case draw.CrashLoop:
 		d.Poison, undo = d.spoilNextRecord(e), func() { d.Poison = nil }
-	case draw.TooSlow, draw.LongBatches, draw.BlockingHandler:
+	case draw.TooSlow, draw.LongBatches, draw.BlockingHandler, draw.LateRejoin:
 		d.Work, undo = e.Work, func() { d.Work = g.Work }
-	case draw.LateRejoin:
-		d.Work, undo = e.Work, func() { d.Work = g.Work }
-		d.addMemberAfter(e.Pause)
 	case draw.SlowAssignor:
 		d.Assigning, undo = e.Work, func() { d.Assigning = 0 }
-		d.addMemberAfter(e.Pause)
 	case draw.MissingSync:
 		d.setSkipsSync(e.Member, true)
 		undo = func() { d.setSkipsSync(e.Member, false) }
 	case draw.Backlog, draw.WritesRise, draw.BrokerRestart, draw.BrokerOutage, draw.BrokerFreeze: // the topic and the cluster have these already
 	}
 	d.clock.After(e.Lasts, undo)
-}
-
-// addMemberAfter starts the rebalance that a fault needs to show.
-func (d *Driver) addMemberAfter(pause time.Duration) {
-	d.clock.After(pause, func() { d.Scale(d.group.Members + 1) })
 }
 
 // MakeChange does a responder's change to the deployment.

@@ -44,7 +44,7 @@ var lossSymptoms = map[truth.Reason][]class{
 	truth.PollTimeout:      {"rebalance-storm"},
 	truth.MissingSync:      {"rebalance-storm"},
 	truth.RebalanceTimeout: {"rebalance-timeout", "rebalance-storm"},
-	truth.BlockedByHandler: {"rebalance-storm"},
+	truth.BlockedByHandler: {"session-timeout", "rebalance-storm"},
 	truth.StalledInJoin:    {"rebalance-storm"},
 	truth.LostCoordinator:  {"rebalance-storm"},
 }

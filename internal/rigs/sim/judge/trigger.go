@@ -108,10 +108,12 @@ func JudgeTrigger(run truth.Run, transcript []Message, group string) (v TriggerV
 // listFindings returns the sentences above a card's step. A step may speak of other causes, under an "if".
 func (c card) listFindings() (sentences []string) {
 	for _, line := range c.Lines {
-		if strings.HasPrefix(line, "Next: ") || strings.HasPrefix(line, smallPrint) {
+		if strings.HasPrefix(line, "Next: ") {
 			break
 		}
-		sentences = append(sentences, sentenceEnd.Split(line, -1)...)
+		if !strings.HasPrefix(line, smallPrint) {
+			sentences = append(sentences, sentenceEnd.Split(line, -1)...)
+		}
 	}
 
 	return sentences

@@ -89,7 +89,7 @@ func TestWhichCardNamesTheTrigger(t *testing.T) {
 		{truth.LostCoordinator, "The outage of broker 2 cost a consumer of group orders01 its session.", true, false},
 	} {
 		card := post(4*minute, "🟠 Group orders01 lost a consumer", "session timeout")
-		card.Lines = slices.Insert(card.Lines, 1, c.summary)
+		card.Lines = slices.Insert(card.Lines, 1, "· cluster prod", c.summary)
 		v := JudgeTrigger(newLosingRun(draw.Freezes, c.reason, 3), []Message{card}, "orders01")
 
 		if v.IsNamed != c.isNamed || (len(v.Misleading) > 0) != c.misleads {

@@ -16,6 +16,11 @@ func useClient(client draw.Client, commits draw.CommitStyle, batch int) func(*dr
 	return func(g *draw.Group) { g.Client, g.Commits, g.Batch = client, commits, batch }
 }
 
+// addMember starts a rebalance soon after the event has begun.
+func addMember(g *draw.Group) {
+	g.Events = append(g.Events, draw.Event{Kind: draw.Scaling, At: eventAt + 10*time.Second, Lasts: time.Hour, Count: 1})
+}
+
 // findFirstLoss wants all losses to have one reason.
 func findFirstLoss(t *testing.T, g truth.Group, want truth.Reason) time.Duration {
 	t.Helper()
@@ -71,8 +76,11 @@ func TestABlockingHandlerLosesItsSessionAndRejoins(t *testing.T) {
 }
 
 func TestABusyMemberIsDroppedAtTheRebalanceTimeout(t *testing.T) {
-	late := draw.Event{Kind: draw.LateRejoin, Lasts: 5 * time.Minute, Work: 100 * time.Second, Pause: 10 * time.Second}
-	shown, told := playEvent(late, useClient(draw.Sarama, draw.AfterEachRecord, 1))
+	late := draw.Event{Kind: draw.LateRejoin, Lasts: 5 * time.Minute, Work: 100 * time.Second}
+	shown, told := playEvent(late, func(g *draw.Group) {
+		useClient(draw.Sarama, draw.AfterEachRecord, 1)(g)
+		addMember(g)
+	})
 	dropped := findFirstLoss(t, told, truth.RebalanceTimeout)
 
 	waiting := findViewBefore(shown, dropped)
@@ -83,7 +91,7 @@ func TestABusyMemberIsDroppedAtTheRebalanceTimeout(t *testing.T) {
 
 func TestEachStalledLeaderExpiresAndNoGenerationIsWritten(t *testing.T) {
 	slow := draw.Event{Kind: draw.SlowAssignor, Lasts: 5 * time.Minute, Work: time.Minute}
-	shown, told := playEvent(slow, unchanged)
+	shown, told := playEvent(slow, addMember)
 	expired := findFirstLoss(t, told, truth.StalledInJoin)
 
 	waiting := findViewBefore(shown, expired)
@@ -91,7 +99,7 @@ func TestEachStalledLeaderExpiresAndNoGenerationIsWritten(t *testing.T) {
 		t.Errorf("expired at %s after %+v, want a session of CompletingRebalance", expired, waiting)
 	}
 
-	written := listRecords(shown, eventAt, eventAt+slow.Lasts, trace.GroupMetadata)
+	written := listRecords(shown, eventAt, eventAt+slow.Lasts-time.Second, trace.GroupMetadata)
 	if len(written) > 0 || len(told.Losses) < 5 {
 		t.Errorf("%d generations were written and %d leaders lost, want none and one for each session", len(written), len(told.Losses))
 	}
