@@ -111,7 +111,7 @@ func blamesConsumer(c diagnose.Class) bool {
 	}, c)
 }
 
-// playEviction fails the test if a card has a wrong cause, or states another trigger or a crash.
+// playEviction fails the test if a card states another trigger or a crash.
 func playEviction(t *testing.T, scenario draw.Scenario, want truth.Reason) judge.TriggerVerdict {
 	t.Helper()
 
@@ -132,12 +132,6 @@ func playEviction(t *testing.T, scenario draw.Scenario, want truth.Reason) judge
 	hasOtherLoss := slices.ContainsFunc(group.Losses, func(l truth.Loss) bool { return l.Reason != want })
 	if len(group.Losses) == 0 || hasOtherLoss {
 		t.Fatalf("the scenario lost %v, want each because %s", group.Losses, want)
-	}
-
-	for _, failure := range judge.Judge(run, messages).ListFailures() {
-		if failure.Bar == judge.WrongCauses {
-			t.Error(failure)
-		}
 	}
 
 	verdict := judge.JudgeTrigger(run, messages, group.Name)

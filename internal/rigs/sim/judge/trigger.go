@@ -20,14 +20,14 @@ type explanation struct {
 // The session of a static member expires after a poll timeout too, and that of a leader during its join. Those are
 // triggers of their own with other cures, so "the session timeout" is false of them.
 var explanations = []explanation{
-	newExplanation(`(?:to|within) the session timeout`,
+	newExplanation(`(?:to the|within the|probably a) session timeout`,
 		truth.Died, truth.ClosedSilently, truth.SessionTimeout, truth.BlockedByHandler, truth.LostCoordinator),
 	newExplanation(`(?:exceeded|finish a batch within) max\.poll\.interval\.ms`, truth.PollTimeout),
 	newExplanation(`within the rebalance timeout|partitions in time`, truth.RebalanceTimeout),
 	newExplanation(`between JoinGroup and SyncGroup|sent no assignment`, truth.MissingSync, truth.StalledInJoin),
 	newExplanation(`\b(?:died|crash(?:es|ed)?|ran out of memory)\b`, truth.Died, truth.CrashedAndLeft),
-	newExplanation(`restarted without a LeaveGroup`, truth.Died, truth.ClosedSilently),
-	newExplanation(`\b(?:process(?:es)?|or|probably) froze|heartbeats (?:probably )?come too late`, truth.SessionTimeout, truth.BlockedByHandler),
+	newExplanation(`restarted without a LeaveGroup|(?:was|were) restarted`, truth.Died, truth.ClosedSilently),
+	newExplanation(`(?:process(?:es)?|\bor|probably|,) froze|heartbeats (?:probably )?come too late`, truth.SessionTimeout, truth.BlockedByHandler),
 	newExplanation(`\b(?:or|was|were) block(?:s|ed)?\b|blocks them`, truth.SessionTimeout, truth.BlockedByHandler),
 	newExplanation(`slow handler (?:probably )?held up`, truth.BlockedByHandler),
 	newExplanation(`coordinator (?:probably )?was in trouble|outage .*cost .* sessions?|Broker \d+ .*evicted`, truth.LostCoordinator),
@@ -59,7 +59,7 @@ func listLosses(g *truth.Group, when truth.Span) []truth.Loss {
 var triggerClaims = []claim{
 	newClaim(`keeps losing consumers`, func(s statement) bool { return len(s.listRecentLosses()) > 1 }),
 	newClaim(`keeps losing consumers to the session timeout|: no heartbeat within the session timeout`, statement.explainsALoss),
-	newClaim(`no heartbeat within the session timeout \({D}\)`, func(s statement) bool {
+	newClaim(`(?:within the|probably a) session timeout \({D}\)`, func(s statement) bool {
 		return s.duration(1) == s.group.Client.Traits().SessionTimeout
 	}),
 	newClaim(`consumers crash(?:ed)? or block|slow handler held up`, statement.explainsALoss),
