@@ -105,10 +105,10 @@ func JudgeTrigger(run truth.Run, transcript []Message, group string) (v TriggerV
 	return v
 }
 
-// listFindings returns the sentences above a card's step. A step may speak of other causes, under an "if".
+// listFindings returns the sentences above a card's advice, which may speak of other causes under an "if".
 func (c card) listFindings() (sentences []string) {
 	for _, line := range c.Lines {
-		if strings.HasPrefix(line, "Next: ") {
+		if strings.HasPrefix(line, "Next: ") || strings.HasPrefix(line, "Don't ") {
 			break
 		}
 		if !strings.HasPrefix(line, smallPrint) {
