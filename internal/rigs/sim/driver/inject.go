@@ -46,12 +46,14 @@ func (d *Driver) Inject(e draw.Event) {
 		d.Blocked, undo = d.spoilNextRecord(e), func() { d.Blocked = nil }
 	case draw.CrashLoop:
 		d.Poison, undo = d.spoilNextRecord(e), func() { d.Poison = nil }
-	case draw.TooSlow, draw.LongBatches:
+	case draw.TooSlow, draw.LongBatches, draw.BlockingHandler, draw.LateRejoin:
 		d.Work, undo = e.Work, func() { d.Work = g.Work }
+	case draw.SlowAssignor:
+		d.Assigning, undo = e.Work, func() { d.Assigning = 0 }
 	case draw.MissingSync:
 		d.setSkipsSync(e.Member, true)
 		undo = func() { d.setSkipsSync(e.Member, false) }
-	case draw.Backlog, draw.WritesRise, draw.BrokerRestart, draw.BrokerOutage: // the topic and the cluster have these already
+	case draw.Backlog, draw.WritesRise, draw.BrokerRestart, draw.BrokerOutage, draw.BrokerFreeze: // the topic and the cluster have these already
 	}
 	d.clock.After(e.Lasts, undo)
 }
