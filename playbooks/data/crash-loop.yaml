@@ -16,7 +16,7 @@ steps:
     avoid: &alone
       remedy: add-consumers
       text: Don't add consumers.
-      why: They would crash as well.
+      why: They would fail the same way.
     general:
       title: Read the last error that the consumer logged before it crashed
     verify: &moves

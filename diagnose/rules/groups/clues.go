@@ -358,7 +358,7 @@ var clueTable = [...]clue{
 	// Joining.
 	{
 		says: "it never committed and was evicted one rebalance timeout after it joined ({joined})",
-		seen: func(l *loss) bool { return l.expiredAtRebalanceTimeout() && l.pollLimit() > 0 },
+		seen: func(l *loss) bool { return l.expiredAtRebalanceTimeout() && l.pollLimit() > 0 && l.declaredPollLimit() > 0 },
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{

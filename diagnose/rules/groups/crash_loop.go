@@ -195,7 +195,7 @@ func (l *loss) stoppedTogetherWith(other *loss) bool {
 // processSurvived reports whether the member's process outlived the loss: it sent requests afterwards, or the
 // cause is one that kills no process.
 func (l *loss) processSurvived() bool {
-	spares := []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.CoordinatorTrouble, diagnose.RemovedByAdmin, diagnose.GroupMetadataLost}
+	spares := []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic, diagnose.RebalanceTimeout, diagnose.CoordinatorTrouble, diagnose.RemovedByAdmin, diagnose.GroupMetadataLost}
 	heartbeated := l.decision.is(diagnose.JoinSyncRace) && l.expiredAtRebalanceTimeout() && l.rebalanceTimeout() > l.sessionTimeout()+l.heartbeatInterval()
 	return heartbeated || l.usedOldID() || l.mayHaveLeftAtPollLimit() || l.rejoin != nil && l.rejoin.sameID || slices.Contains(spares, l.decision.class())
 }

@@ -35,13 +35,13 @@ func (l *loss) isRepeatedEviction() bool {
 	return !mayBeRestartsOnPurpose(returned)
 }
 
-// looksEvicted reports whether a timer ended the membership, or at least no normal close did.
+// looksEvicted reports whether a timer ended the membership, or at least nothing points to a normal close.
 func (l *loss) looksEvicted() bool {
 	if l.wasCutOff() {
 		return false
 	}
 	if l.decision.lossCause == nil {
-		return !l.mayBeCausedBy(diagnose.RollingDeploy)
+		return l.decision.assessmentOf(diagnose.RollingDeploy).fit < fits && !l.sentLeave()
 	}
 	return l.decision.assessmentOf(l.decision.class()).family() == diagnose.FamilyEvictionTrigger
 }

@@ -48,6 +48,11 @@ func (s *groupHistory) findRejoin(x *loss, taken map[string]bool) *rejoin {
 			if taken[id] || id == x.member.ID || !sameClient(x.member, l.Member(id)) {
 				continue
 			}
+			// Pods may share a client id. A newcomer on a host that the group had before is that pod's return.
+			host := l.Member(id).Host
+			if !x.isStatic() && host != x.member.Host && s.hadHostBy(host, i) {
+				continue
+			}
 			return &rejoin{
 				at: facts.Latest(l.From, x.droppedBy), id: id, path: l.Path, reading: l.Reading, elsewhere: l.Member(id).Host != x.member.Host,
 				sameRecord: l.Record >= 0 && l.Record == x.record,
@@ -55,6 +60,11 @@ func (s *groupHistory) findRejoin(x *loss, taken map[string]bool) *rejoin {
 		}
 	}
 	return nil
+}
+
+// hadHostBy reports whether a listing before that one had a member on the host.
+func (s *groupHistory) hadHostBy(host string, end int) bool {
+	return slices.ContainsFunc(s.listings[:end], func(l listing) bool { return l.HasHost(host) })
 }
 
 // sameClient reports whether two members have the same instance id or, without one, the same client id.

@@ -30,7 +30,7 @@ func (l *loss) matchClues() []int {
 //
 // A class that is proven stands alone. Else a class that fits wins over one that is merely possible, and that over an
 // unlikely one. Among equals the commoner class is the primary, and the others are its alternatives. They stay
-// undecided if a wrong step would follow from that guess: see rivals.
+// undecided if a wrong step would follow from that guess: see rivals. So does a loss for which only unlikely ones are left.
 func weighClues(matched []int) decision {
 	var summaries [len(lossCauses)]clueSummary
 	for _, i := range matched {
@@ -56,7 +56,7 @@ func weighClues(matched []int) decision {
 		return d
 	}
 
-	if slices.ContainsFunc(left, left[0].rivals) {
+	if left[0].fit == unlikely || slices.ContainsFunc(left, left[0].rivals) {
 		return d
 	}
 
