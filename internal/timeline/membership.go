@@ -108,7 +108,7 @@ type Departure struct {
 
 // ListDepartures returns who left, in the order of the listings and then of the member ids.
 func (m Membership) ListDepartures() []Departure {
-	var departures []Departure
+	departures := make([]Departure, 0, len(m.Listings))
 	away := map[string]int{} // indexes into departures, by member id
 
 	for i := 1; i < len(m.Listings); i++ {
@@ -119,8 +119,8 @@ func (m Membership) ListDepartures() []Departure {
 			departures = append(departures, Departure{Member: member, Last: i - 1, Relisted: -1})
 		}
 
-		for _, member := range step.ListJoined() {
-			if departure, wasAway := away[member.ID]; wasAway {
+		for _, id := range step.After.IDs {
+			if departure, wasAway := away[id]; wasAway && !step.Before.Has(id) {
 				departures[departure].Relisted = i
 			}
 		}

@@ -34,6 +34,16 @@ func (s Step) ListGone() []diagnose.RecordMember { return subtract(s.Before, s.A
 // ListJoined returns the members whose id the earlier listing lacks.
 func (s Step) ListJoined() []diagnose.RecordMember { return subtract(s.After, s.Before) }
 
+// CountJoined counts the members whose id the earlier listing lacks.
+func (s Step) CountJoined() (joined int) {
+	for _, id := range s.After.IDs {
+		if !s.Before.Has(id) {
+			joined++
+		}
+	}
+	return joined
+}
+
 // ListLost returns the members that are gone, without the static ones that were only replaced.
 func (s Step) ListLost() []diagnose.RecordMember {
 	return slices.DeleteFunc(s.ListGone(), s.Replaces)
@@ -75,11 +85,18 @@ func subtract(all, other Listing) (rest []diagnose.RecordMember) {
 }
 
 // listSteps returns the steps between neighbouring listings that meet a condition, oldest first.
-func listSteps(listings []Listing, meets func(before, after *Listing) bool) (steps []Step) {
+func listSteps(listings []Listing, meets func(before, after *Listing) bool) []Step {
+	var ends []int
 	for i := 1; i < len(listings); i++ {
 		if meets(&listings[i-1], &listings[i]) {
-			steps = append(steps, Step{Before: listings[i-1], After: listings[i]})
+			ends = append(ends, i)
 		}
+	}
+
+	// A step is large, and a storm has hundreds.
+	steps := slices.Grow([]Step(nil), len(ends))
+	for _, i := range ends {
+		steps = append(steps, Step{Before: listings[i-1], After: listings[i]})
 	}
 	return steps
 }

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"iter"
 	"slices"
 	"time"
 
@@ -18,7 +19,7 @@ func (s Span) Length() time.Duration { return s.To.Sub(s.From) }
 
 // ReadNewRecords reports whether records that were written within a span were also committed within it.
 func (t *Timeline) ReadNewRecords(partitions []diagnose.TopicPartition, span Span) bool {
-	for _, p := range t.selectPartitions(partitions) {
+	for p := range t.selectPartitions(partitions) {
 		last, committed := history.FindCommit(t.group, p.TopicPartition, span.To)
 		isPassed := func(end diagnose.Sample) bool { return span.Holds(end.T) && int64(end.V) < last.Offset }
 
@@ -50,7 +51,7 @@ func (t *Timeline) MeasureWork(partitions []diagnose.TopicPartition, span Span) 
 	middle := span.From.Add(span.Length() / 2)
 	overdue := latest(middle, span.To.Add(-usualCommitDelay))
 
-	for _, p := range t.selectPartitions(partitions) {
+	for p := range t.selectPartitions(partitions) {
 		last, committed := history.FindCommit(t.group, p.TopicPartition, span.To)
 		if !committed {
 			continue
@@ -79,24 +80,13 @@ func (t *Timeline) ListLastMoves(partitions []diagnose.TopicPartition, before ti
 	var moves []time.Time
 	commits := t.Commits()
 
-	for _, p := range t.selectPartitions(partitions) {
+	for p := range t.selectPartitions(partitions) {
 		if at, isExact := commits.FindLastProgress(p.PartitionProgress, before); isExact {
 			moves = append(moves, at)
 		}
 	}
 
 	return moves
-}
-
-func (t *Timeline) selectPartitions(wanted []diagnose.TopicPartition) []Partition {
-	var selected []Partition
-	for _, p := range t.Partitions {
-		if slices.Contains(wanted, p.TopicPartition) {
-			selected = append(selected, p)
-		}
-	}
-
-	return selected
 }
 
 // countCommittedWithin is how far the offsets of some partitions moved in a span, at least. It counts from each
@@ -117,4 +107,14 @@ func (t *Timeline) countCommittedWithin(partitions []diagnose.TopicPartition, sp
 	}
 
 	return max(0, records)
+}
+
+func (t *Timeline) selectPartitions(wanted []diagnose.TopicPartition) iter.Seq[*Partition] {
+	return func(yield func(*Partition) bool) {
+		for i := range t.Partitions {
+			if slices.Contains(wanted, t.Partitions[i].TopicPartition) && !yield(&t.Partitions[i]) {
+				return
+			}
+		}
+	}
 }

@@ -32,10 +32,12 @@ func (s *groupHistory) findChanges() stormChanges {
 	topics, sizes, last := []string{}, map[string]int{}, rounds[len(rounds)-1]
 	updatePartitionCounts(sizes, rounds[0])
 	joins, resizes, assignors := 0, 0, 0
-	for i, r := range rounds[1:] {
-		if n := countNewMembers(rounds[i], r); n > 0 {
+	for step := range timeline.WalkRecords(rounds) {
+		if n := step.CountJoined(); n > 0 {
 			joins, c.joined = joins+1, c.joined+n
 		}
+	}
+	for i, r := range rounds[1:] {
 		if changed := updatePartitionCounts(sizes, r); len(changed) > 0 {
 			resizes, topics = resizes+1, append(topics, changed...)
 		}
@@ -79,11 +81,6 @@ func (s *groupHistory) inferScalingFromSnapshots() stormChanges {
 		c.kind, c.words = "scaling", say.Plural(c.joined, "member joined", "members joined")
 	}
 	return c
-}
-
-// countNewMembers counts the members of record b that record a doesn't have.
-func countNewMembers(a, b diagnose.GroupRecord) int {
-	return len(timeline.StepBetween(a, b).ListJoined())
 }
 
 // updatePartitionCounts updates sizes, the number of assigned partitions by topic, from a record, and returns

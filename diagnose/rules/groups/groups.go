@@ -158,6 +158,7 @@ func (l *loss) readSources() {
 	l.leave = l.checkLeaveRequests()
 	l.oldIDUse = l.checkOldIDUse()
 	l.client, l.peers = newClientView(l), l.findPeers()
+	l.library = nil // its metrics may show it
 	l.coordinator = newCoordinatorView(l)
 	l.pod, l.gc, l.logLines = newPodView(l), newGCView(l), l.findLogLines()
 }

@@ -230,6 +230,8 @@ type loss struct {
 	coordinator coordinatorView
 	pod         podView
 	gc          gcView
+	// library caches findLibrary, which most clues ask.
+	library *diagnose.Witness
 	// logLines are the log findings about it, as indexes.
 	logLines []int
 	// text are the lines of its group where log text is all there is.

@@ -13,8 +13,13 @@ import (
 // findLibrary is the client library of the lost member, empty when no source shows it or
 // two contradict each other.
 func (l *loss) findLibrary() (diagnose.Library, string) {
-	witnesses := append(l.listLibraryWitnesses(), l.history.facts.LibraryShown(l.history.group, l.member.ID, l.member.ClientID)...)
-	return diagnose.Agreed(witnesses)
+	if l.library == nil {
+		shown := l.history.facts.LibraryShown(l.history.group, l.member.ID, l.member.ClientID)
+		library, by := diagnose.Agreed(append(l.listLibraryWitnesses(), shown...))
+		l.library = &diagnose.Witness{Library: library, By: by}
+	}
+
+	return l.library.Library, l.library.By
 }
 
 // profile is how the lost member's library behaves. That of an unknown library assumes nothing.

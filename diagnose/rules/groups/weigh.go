@@ -47,8 +47,13 @@ func weighClues(matched []int) decision {
 	d.excludeUnproven()
 	d.reopenContradictedStatement()
 
-	isExcluded := func(a assessment) bool { return a.fit == excluded }
-	left := slices.DeleteFunc(slices.Clone(d.assessments), isExcluded)
+	var left []assessment
+	for _, a := range d.assessments {
+		if a.fit != excluded {
+			left = append(left, a)
+		}
+	}
+
 	slices.SortStableFunc(left, compareAssessments)
 
 	d.alternatives = left
@@ -85,7 +90,10 @@ func (best assessment) rivals(other assessment) bool {
 }
 
 // clueSummary holds, for one class, the first matching clue of each kind.
-type clueSummary struct{ excludes, only, fits, doubts, unlikely, opens string }
+type clueSummary struct {
+	excludes, only, fits, doubts, opens string
+	unlikely                            *clue
+}
 
 // addClue notes what a clue says of a class.
 func (s *clueSummary) addClue(c *clue, class diagnose.Class) {
@@ -101,8 +109,8 @@ func (s *clueSummary) addClue(c *clue, class diagnose.Class) {
 	note(&s.doubts, c.doubts)
 	note(&s.opens, c.opens)
 
-	if s.unlikely == "" && slices.Contains(c.unlikely, class) {
-		s.unlikely = c.describeDoubt()
+	if s.unlikely == nil && slices.Contains(c.unlikely, class) {
+		s.unlikely = c
 	}
 }
 
@@ -114,12 +122,12 @@ func (w *lossCause) assess(s clueSummary) assessment {
 		return assessment{w, excluded, s.excludes}
 	case s.only != "":
 		return assessment{w, proven, s.only}
-	case s.fits != "" && s.doubts == "" && s.unlikely == "":
+	case s.fits != "" && s.doubts == "" && s.unlikely == nil:
 		return assessment{w, fits, s.fits}
 	case w.rare && s.fits == "" && s.opens == "":
 		return assessment{w, excluded, w.defaultReason}
-	case s.unlikely != "":
-		return assessment{w, unlikely, s.unlikely}
+	case s.unlikely != nil:
+		return assessment{w, unlikely, s.unlikely.describeDoubt()}
 	default:
 		return assessment{w, possible, cmp.Or(s.fits, s.doubts, s.opens, w.defaultReason)}
 	}
