@@ -65,7 +65,8 @@ func TestListingsAreInTheOrderOfTimeAndCiteTheirSource(t *testing.T) {
 
 func TestAReplacedStaticMemberIsGoneButNotLost(t *testing.T) {
 	// The members are out of order, as a collector may have them.
-	step := StepBetween(newRecord(20, 1, "stays s1/s left t1/t"), newRecord(10, 2, "s2/s stays new"))
+	records := []diagnose.GroupRecord{newRecord(20, 1, "stays s1/s left t1/t"), newRecord(10, 2, "s2/s stays new")}
+	step := slices.Collect(WalkRecords(records))[0]
 
 	for name, c := range map[string]struct {
 		got  []diagnose.RecordMember

@@ -22,12 +22,6 @@ func WalkRecords(records []diagnose.GroupRecord) iter.Seq[Step] {
 	}
 }
 
-// StepBetween returns the step between two records, which needn't be neighbours.
-func StepBetween(before, after diagnose.GroupRecord) Step {
-	listings := listRecords([]diagnose.GroupRecord{before, after})
-	return Step{Before: listings[0], After: listings[1]}
-}
-
 // ListGone returns the members whose id the later listing lacks, as the earlier one has them.
 func (s Step) ListGone() []diagnose.RecordMember { return subtract(s.Before, s.After) }
 

@@ -43,6 +43,7 @@ const (
 	waitsForLong              assumption = "its rebalance timeout is longer than the time between my looks"
 	hasUsualSession           assumption = "its session timeout is no longer than 45 s"
 	heartbeatsAfterSync       assumption = "it sends heartbeats only after its SyncGroup"
+	rebalancesHaveACause      assumption = "only a member that joins or leaves starts a rebalance"
 	triesItsOldID             assumption = "it tries its old id before it takes a new one"
 )
 

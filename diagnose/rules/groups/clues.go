@@ -267,9 +267,7 @@ var clueTable = [...]clue{
 	},
 	{
 		says: "its partitions' lag grew for longer than a usual session timeout while it was a member",
-		seen: func(l *loss) bool {
-			return l.stalledPastUsualSession() && !l.heldUpRebalanceForLong()
-		},
+		seen: (*loss).stalledPastUsualSession,
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
@@ -358,7 +356,9 @@ var clueTable = [...]clue{
 	// Joining.
 	{
 		says: "it never committed and was evicted one rebalance timeout after it joined ({joined})",
-		seen: func(l *loss) bool { return l.expiredAtRebalanceTimeout() && l.pollLimit() > 0 && l.declaredPollLimit() > 0 },
+		seen: func(l *loss) bool {
+			return l.expiredAtRebalanceTimeout() && l.pollLimit() > 0 && l.declaredPollLimit() > 0
+		},
 		fits: []diagnose.Class{diagnose.PollInterval},
 	},
 	{
@@ -469,6 +469,12 @@ var clueTable = [...]clue{
 		says:     "the rebalance took less than its rebalance timeout ({limit})",
 		seen:     func(l *loss) bool { return l.rebalanceWasShort() && !l.workedThroughRebalance() },
 		excludes: []diagnose.Class{diagnose.RebalanceTimeout},
+	},
+	{
+		says:     "nobody else came or went with it, and no rebalance was seen before",
+		seen:     (*loss).beganItsRebalance,
+		assumes:  rebalancesHaveACause,
+		unlikely: []diagnose.Class{diagnose.RebalanceTimeout},
 	},
 	{
 		says:     "no rebalance was seen waiting for it",

@@ -37,12 +37,15 @@ func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
 func (l *loss) wentWith(outage diagnose.GroupOutage) bool {
 	// The commit that had waited for the coordinator may still get through.
 	const waitingCommit = 10 * time.Second
+	// shortSession stands for one that isn't known. It is the default of Sarama, kafka-go and kafkajs.
+	const shortSession = 30 * time.Second
 
 	session := cmp.Or(l.sessionTimeout(), defaultSession)
 	end := l.findEndOfOutage(outage)
 
-	endsSession := end.Sub(outage.From) >= session*2/3
-	wentThen := l.droppedBy.After(outage.From.Add(session/2)) && l.droppedAfter.Before(end.Add(session+groupLoadTime))
+	shortest := cmp.Or(l.sessionTimeout(), shortSession)
+	endsSession := end.Sub(outage.From) >= shortest*2/3
+	wentThen := l.droppedBy.After(outage.From.Add(shortest/2)) && l.droppedAfter.Before(end.Add(session+groupLoadTime))
 	workedOn := !l.lastActive().Before(end.Add(waitingCommit))
 
 	return endsSession && wentThen && !workedOn && !l.hadHungBy(outage.From)

@@ -83,15 +83,16 @@ func (l *loss) listLibraryWitnesses() []diagnose.Witness {
 	return out
 }
 
-// findWriter returns the library that wrote a line, if the line shows that. Several libraries copy Java's words, so
-// without marks of its own a line counts only if it names its client.
+// findWriter returns the library that wrote a line, if the line shows that. Brokers have Java's marks, and several
+// libraries copy its words. So a line without other marks counts only if it names its client.
 func (l *loss) findWriter(line diagnose.LogFinding) diagnose.Library {
 	if line.By == "broker" {
 		return ""
 	}
 
-	if library := clientlib.Recognize(line.Sample); library != "" {
-		return library
+	marked := clientlib.Recognize(line.Sample)
+	if marked != "" && (marked != diagnose.LibraryJava || line.Client != "") {
+		return marked
 	}
 
 	if line.Client+line.Member == "" {

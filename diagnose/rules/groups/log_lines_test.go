@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,7 +12,7 @@ import (
 
 // newListing is a listing with some members.
 func newListing(members ...diagnose.RecordMember) listing {
-	return timeline.StepBetween(diagnose.GroupRecord{}, diagnose.GroupRecord{Members: members}).After
+	return slices.Collect(timeline.WalkRecords([]diagnose.GroupRecord{{}, {Members: members}}))[0].After
 }
 
 // newReturnedLoss is the loss of the first of some members, whose client id is listed again.

@@ -91,6 +91,17 @@ func (l *loss) wentWithoutWait() bool {
 	return l.history.listings[l.lastListing].IsSettled() && l.droppedBy.Sub(l.droppedAfter) <= exactWithin
 }
 
+// beganItsRebalance reports whether nothing but its own loss shows why the rebalance that dropped a member began.
+func (l *loss) beganItsRebalance() bool {
+	if !l.history.isClassic() || l.record < 1 || l.together > 1 || l.skippedGeneration() {
+		return false
+	}
+
+	wasAwaited := l.wait.at >= 0 || l.commitsShowBlockedRebalance()
+
+	return !wasAwaited && !l.history.compareRecords(l.record).hasNewMember
+}
+
 // wasAwaitedByNewcomers reports whether the record that dropped the member has only new ones. They joined before the
 // drop, and nothing in the records says how long before.
 func (l *loss) wasAwaitedByNewcomers() bool {

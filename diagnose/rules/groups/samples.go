@@ -32,7 +32,12 @@ func (l *loss) estimateStallFromLag() time.Duration {
 const longestUsualSession = defaultSession + defaultGroupBeat
 
 // stalledPastUsualSession reports whether the member's partitions went unread for longer than a session explains.
+// A rebalance stops all members, so the group's lag then says nothing about one.
 func (l *loss) stalledPastUsualSession() bool {
+	if l.lastListing >= 0 && l.measureTimeInRebalance() > 0 {
+		return false
+	}
+
 	return l.estimateStallFromLag() > max(l.sessionTimeout()+defaultGroupBeat, longestUsualSession)
 }
 

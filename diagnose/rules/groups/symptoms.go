@@ -268,7 +268,13 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		return nil
 	}
 	slices.Reverse(undecided)
-	lost, l := lossScope(undecided), undecided[0]
+	lost := lossScope(undecided)
+
+	// One that may just have been closed would hide the candidates of one that was evicted.
+	wasEvicted := func(x *loss) bool { return !x.mayBeCausedBy(diagnose.RollingDeploy) }
+	described := max(0, slices.IndexFunc(lost, wasEvicted))
+	l := lost[described]
+
 	o := diagnose.Outcome{Urgency: diagnose.Today}
 	text := s.describeState(&o, lost, l.name())
 	if lost.areHarmless() {
@@ -278,7 +284,11 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 		text = say.Upper(l.fillPlaceholders(c.stated)) + ", but " + l.fillPlaceholders(c.measured) + ". " + text
 	}
 	if len(lost) > 1 {
-		text = fmt.Sprintf("The last one, %s, dropped out at %s. %s", l.name(), say.Clock(l.droppedBy), text)
+		which := "The last one"
+		if described > 0 {
+			which = "One of them"
+		}
+		text = fmt.Sprintf("%s, %s, dropped out at %s. %s", which, l.name(), say.Clock(l.droppedBy), text)
 	}
 	return []facts.Symptom{{
 		Subject: facts.OfGroup(s.group.ID), Odd: s.title() + " lost " + lost.formatCount() + "; I can't tell why", Urgency: o.Urgency,
