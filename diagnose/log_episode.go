@@ -1,22 +1,5 @@
 package diagnose
 
-import "time"
-
-// LogEpisode is a run of lines without a long pause.
-type LogEpisode struct {
-	First time.Time `json:"first"`
-	Last  time.Time `json:"last"`
-	Count int       `json:"count"`
-	// Low and High are those of [LogFinding], for these lines.
-	Low  int64 `json:"low,omitempty"`
-	High int64 `json:"high,omitempty"`
-}
-
-// LogCourse holds the latest episodes of a finding, the oldest first. Lines before them are only counted.
-type LogCourse struct {
-	Episodes []LogEpisode `json:"episodes"`
-}
-
 // ListEpisodes returns the finding's episodes, the oldest first, and none if its lines have no time.
 // Callers must not change them.
 func (f LogFinding) ListEpisodes() []LogEpisode {

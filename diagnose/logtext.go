@@ -316,3 +316,18 @@ func (t LogText) validate(bad func(string, ...any)) {
 		bad("field logs.findings[%d]: a finding has a kind, a count above 0 and a sample of one plain line", i)
 	}
 }
+
+// LogEpisode is a run of lines without a long pause.
+type LogEpisode struct {
+	First time.Time `json:"first"`
+	Last  time.Time `json:"last"`
+	Count int       `json:"count"`
+	// Low and High are those of [LogFinding], for these lines.
+	Low  int64 `json:"low,omitempty"`
+	High int64 `json:"high,omitempty"`
+}
+
+// LogCourse holds the latest episodes of a finding, the oldest first. Lines before them are only counted.
+type LogCourse struct {
+	Episodes []LogEpisode `json:"episodes"`
+}

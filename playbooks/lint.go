@@ -22,7 +22,7 @@ const (
 	maxCommand = 500
 	maxMeaning = 240
 	maxImpact  = 300
-	maxSteps   = 16
+	maxSteps   = 20
 )
 
 var stepID = regexp.MustCompile(`^[a-z][a-z0-9-]{1,39}$`)

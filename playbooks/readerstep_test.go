@@ -160,8 +160,35 @@ func TestCardsOfRealSoftwareSayNothingFalse(t *testing.T) {
 	}
 }
 
+// moveToHost puts a member on another host, in all records and snapshots of its group.
+func moveToHost(g *diagnose.Group, id, host string) {
+	for _, record := range g.History.Records {
+		for i := range record.Members {
+			if record.Members[i].ID == id {
+				record.Members[i].Host = host
+			}
+		}
+	}
+
+	for _, snapshot := range g.Snapshots {
+		for i := range snapshot.Members {
+			if snapshot.Members[i].ID == id {
+				snapshot.Members[i].Host = host
+			}
+		}
+	}
+}
+
 func TestAReadersOwnErrorComesBeforeItsDeploy(t *testing.T) {
 	e := readEvidenceFile(t, corpusDir+"/group-without-members/reader-streams-after-deploy/evidence.json.gz")
+	if ids := listStepIDs(t, rules.Classify(e, diagnose.DefaultLimits())); slices.Contains(ids, releaseStepID) {
+		t.Errorf("only its member id is new, and the steps are %v", ids)
+	}
+
+	group := &e.Groups[slices.IndexFunc(e.Groups, func(g diagnose.Group) bool { return g.ID == "order-totals" })]
+	moveToHost(group, group.History.Records[2].Leader, "/10.0.0.9")
+	e.Changes.List[0].Names = []string{"10.0.0.9"}
+
 	steps := defaultSet(t).Steps(rules.Classify(e, diagnose.DefaultLimits()))
 	if len(steps) < 2 || !strings.Contains(steps[0].Title, "last exception") || steps[1].ID != releaseStepID {
 		t.Errorf("%+v", steps)

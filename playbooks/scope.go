@@ -12,7 +12,12 @@ import (
 // holds for all consumers, so its step needs no such note.
 func (st step) noteOthersInScope(x *Step, scope diagnose.Scope, v values) {
 	var note Rich
-	switch partitions, members := len(scope.Partitions), len(scope.Members); {
+	members := len(scope.Members)
+	if consumers := int(v["lost_consumers"].number); consumers > 0 { // one that was lost again has several member ids
+		members = min(members, consumers)
+	}
+
+	switch partitions := len(scope.Partitions); {
 	case partitions > 1 && x.View.Command != "" && slices.Contains(st.command.names(), "number"):
 		note = T("This is for " + v["partition"].text + " only, one of " + say.Count(max(partitions, int(v["partitions"].number))) + " affected partitions.")
 		x.View.Note = joinSentences(x.View.Note, note)

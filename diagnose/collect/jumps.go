@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"slices"
 	"sort"
 	"time"
 
@@ -24,11 +25,22 @@ func findJump(steps []offsets.Step, records []diagnose.GroupRecord, since time.T
 			continue
 		}
 		// Readers that assign their partitions commit to an empty group all the time; a reset does once.
-		if j.To < j.From || whileEmpty(i) && !whileEmpty(i-1) && (i+1 == len(steps) || !whileEmpty(i+1)) {
+		isAlone := whileEmpty(i) && !whileEmpty(i-1) && (i+1 == len(steps) || !whileEmpty(i+1))
+		if j.To < j.From || isAlone && !joinsRightAfter(records, j.At) {
 			largest = j
 		}
 	}
 	return largest
+}
+
+// joinsRightAfter reports whether a member joined sooner after a commit than a process starts. An evicted aiokafka
+// consumer commits its finished batch to the empty group, and then rejoins.
+func joinsRightAfter(records []diagnose.GroupRecord, commit time.Time) bool {
+	const initialRebalanceDelay = 3 * time.Second
+
+	return slices.ContainsFunc(records, func(r diagnose.GroupRecord) bool {
+		return len(r.Members) > 0 && r.At.After(commit) && r.At.Sub(commit) <= initialRebalanceDelay+time.Second
+	})
 }
 
 // findLoop returns when the highest offset was first committed, if the group has kept going

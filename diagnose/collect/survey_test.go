@@ -82,6 +82,7 @@ func TestFindJump(t *testing.T) {
 		{"reading", []int64{10, 20, 900, 910}, 98, 99, 0, 0},
 		{"rewound", []int64{900, 910, 5, 4}, 98, 99, 910, 5},
 		{"reset while empty", []int64{10, 20, 900, 910}, 25, 35, 20, 900},
+		{"an evicted consumer finishes its batch", []int64{10, 20, 900, 910}, 25, 33, 0, 0},
 		{"readers that never join", []int64{10, 20, 900, 1800}, 25, 99, 0, 0},
 	} {
 		var steps []offsets.Step

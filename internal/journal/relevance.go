@@ -236,7 +236,8 @@ func isTheTrouble(c diagnose.Change, s diagnose.Surroundings, onset time.Time, f
 	case diagnose.ChangeMembers:
 		return c.Joined == 0 && (c.After == "0" || f.Family == diagnose.FamilyEvictionTrigger) || isReturnOfLost(c, onset, f)
 	case diagnose.ChangeOffsets:
-		return tellsRewind
+		// Skipped records evict nobody, and an evicted consumer may commit its batch to the empty group.
+		return tellsRewind || f.Family == diagnose.FamilyEvictionTrigger && hasRisen(c)
 	default:
 		return c.Kind == diagnose.ChangeGone
 	}

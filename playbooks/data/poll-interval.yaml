@@ -20,6 +20,7 @@ runbook:
     - scale-the-batch
     - one-slow-record
     - time-a-batch
+    - take-fewer-records
     - more-time-by-polls
     - more-time
     - dump-the-next-owner
@@ -70,14 +71,18 @@ conditions:
   one_record_is_too_slow: >-
     has(per_record_seconds) ? per_record_seconds > 0 and fit_records(rebalance_timeout_seconds, per_record_seconds) < 1
     : batches == "full" and backlog_records * rebalance_timeout_seconds / 2 < max(rebalance_timeout_seconds, slowest_batch_seconds)
+  # Whatever began it, each owner now inherits a backlog.
+  batch_size_unknown: >-
+    not has(per_record_seconds) and not (has(library) and library == "librdkafka")
+    and (not has(batches) or batches == "small" and has(loop_seconds) and urgency == "act-now")
   may_be_spring: not has(library) or library == "java"
   may_be_blocked: not (has(batches) and batches == "full")
   # The restart may have brought the remedy.
   restarted_since: has(deployed_at) and not has(loop_seconds) and batches == "full" and members > 0
   seen_between_polls: has(stall_seconds) and stall_seconds >= rebalance_timeout_seconds
-  # After a restart it would get the same full batch.
+  # After a restart it would get the same full batch. One that has come back before isn't hung.
   restart_helps: >-
-    has(away_seconds) and members == 0 and urgency == "act-now"
+    has(away_seconds) and members == 0 and urgency == "act-now" and not has(longest_silence_seconds)
     and not (has(batches) and batches == "full"
     and (not has(per_record_seconds) or fit_records(rebalance_timeout_seconds, per_record_seconds) < 500))
 steps:
@@ -370,13 +375,15 @@ steps:
         round: down 1
         show: "the batch took up to {slow_batch}, and should take half of {rebalance_timeout_seconds}, which is {share} of that"
       - name: batch
-        expr: 'has(backlog_records) ? min(500, backlog_records) : 500'
+        # A poll brings what one fetch had, which may be only part of the backlog.
+        expr: 'has(backlog_records) ? min(500, backlog_records / 2) : 500'
         unit: count
+        round: up 1
       - name: records_default
         expr: max(1, batch * share / 100)
         unit: count
         round: down 1
-        show: "{batch} records in that batch × {share} = {records_default}"
+        show: "at least about {batch} records in that batch × {share} = {records_default}"
     text: >-
       The consumer was behind, so it took a large batch. {share} of that batch can be processed in half of the limit. If
       Java's `max.poll.records` is already below {batch}, take {share} of your value instead. librdkafka has no such
@@ -389,7 +396,7 @@ steps:
         tells: That can't cure one slow record.
         text: >-
           The consumer was behind, so it took a large batch. {share} of that batch can be processed in half of the limit. If
-          `max.poll.records` is already below {batch}, take {share} of your value instead.
+          `max.poll.records` is already below {batch}, take {share} of your value instead. If it is evicted again, halve it.
           If lag still grows once the evictions have ended, add consumers, because no record gets faster.
         command: max.poll.records={records_default}
       - for: [aiokafka]
@@ -441,6 +448,28 @@ steps:
       shows: You know how long one record takes.
       condition: has(per_record_seconds)
       wait: 10m
+  - id: take-fewer-records
+    remedy: lower max.poll.records
+    title: If no call blocks, set `max.poll.records={batch}`
+    tells: That can't cure one slow record.
+    safety: change-client
+    if: no call blocks, and you don't know how long a record takes
+    when: batch_size_unknown
+    compute:
+      - name: batch
+        expr: 'has(batches) ? 1 : 10'
+        unit: count
+        show: "{batch} per poll, since the time a record isn't known"
+    text: >-
+      Note today's value to go back. Start that small, and raise it while a batch stays under half of
+      `max.poll.interval.ms`. librdkafka has no such setting: take fewer messages before you poll again. If lag still grows
+      once the evictions have ended, add consumers.
+    command: max.poll.records={batch}
+    avoid: *heartbeats
+    general:
+      title: Lower `max.poll.records` to a few records
+      text: Raise it again while a batch stays under half of `max.poll.interval.ms`.
+    verify: *noleave
   - id: more-time-by-polls
     remedy: raise max.poll.interval.ms
     title: Allow longer batches with `max.poll.interval.ms={poll_ms}` (now {rebalance_timeout_seconds})
@@ -485,7 +514,8 @@ steps:
       - name: slow_batch
         when: not seen_between_polls
         expr: >-
-          has(library) and library == "librdkafka" and has(slowest_batch_seconds) ? max(slowest_batch_seconds, rebalance_timeout_seconds)
+          has(slowest_batch_seconds) and (has(library) and library == "librdkafka" or not has(delta_seconds) or not has(return_seconds))
+          ? max(slowest_batch_seconds, rebalance_timeout_seconds)
           : max(delta_seconds, rebalance_timeout_seconds) + return_seconds
         unit: s
         show: "from its last poll to the next, about {slow_batch}"

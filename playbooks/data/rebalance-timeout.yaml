@@ -68,8 +68,8 @@ steps:
         title: Take a goroutine dump of `{who}`{on_host}
         text: &kafka-go-held >-
           The coordinator waited for it until {dropped_at}. kafka-go joins again by itself in the background, whatever your code
-          does with a message. `/debug/pprof/goroutine?debug=2` shows whether its last commit or the way to the
-          coordinator held it.
+          does with a message. `/debug/pprof/goroutine?debug=2` shows whether its last commit, a fetch that waits for
+          `ReaderConfig.MaxWait`, or the way to the coordinator held it.
       - for: [franz-go]
         title: Take a goroutine dump of `{who}`{on_host}
         text: &go-held >-
@@ -187,10 +187,13 @@ steps:
     if: the work in hand can't be cut short
     when: timeout_ms <= 1800000
     compute:
-      - name: needed
-        expr: rebalance_timeout_seconds + return_seconds
+      - name: away
+        expr: 'has(return_seconds) ? return_seconds : longest_silence_seconds - session_timeout_seconds'
         unit: s
-        show: "it was back {return_seconds} after the group had waited {rebalance_timeout_seconds}, so it needed {needed}"
+      - name: needed
+        expr: rebalance_timeout_seconds + away
+        unit: s
+        show: "it was back {away} after the group had waited {rebalance_timeout_seconds}, so it needed {needed}"
       - name: timeout_ms
         expr: needed * 2 * 1000
         unit: ms

@@ -91,13 +91,14 @@ steps:
       wait: 5m
   - id: commit-less-often
     title: If `{who}`{on_host} commits after each message, commit once a second instead
-    tells: Its log says that a heartbeat waited behind a commit. A slow link or coordinator causes that line too.
+    tells: A slow link or coordinator holds heartbeats back too.
     safety: change-client
     if: librdkafka logs that a heartbeat was "possibly held back" by a commit
     when: has(behind_commits)
     text: &commit-queue >-
-      Commits and heartbeats share one connection, and the coordinator answers them in order. Commit only what was
-      processed; a crash then repeats up to a second of messages. If it commits rarely already, go on with the next step.
+      Its log says that a heartbeat waited behind a commit. They share one connection, and the coordinator answers them in
+      order. Commit only what was processed; a crash then repeats up to a second of messages. If it commits rarely
+      already, go on with the next step.
     general:
       title: If the consumer commits after each message, commit once a second instead
       text: *commit-queue

@@ -15,7 +15,7 @@ func (l *loss) listAdviceFacts(alternatives []diagnose.Alternative) []diagnose.F
 		v.Text("reason", string(l.findSilenceReason()))
 	}
 
-	if l.logsHeartbeatBehindCommit() {
+	if l.mayHaveQueuedBehindCommits() {
 		v.Text("behind_commits", "yes")
 	}
 

@@ -30,10 +30,17 @@ const maxCauses = 3
 // listEither names the causes that are left, likelier ones first, as in "Either its network failed,
 // or its process froze or died".
 func listEither(causes []clause) string {
-	start := "Either "
 	if len(causes) > maxCauses {
-		start, causes = "Cause unknown: maybe ", causes[:maxCauses]
+		return listLikeliest(causes[:maxCauses])
 	}
+
+	return joinClauses("Either ", causes)
+}
+
+// listLikeliest names some of the causes that are left.
+func listLikeliest(causes []clause) string { return joinClauses("Cause unknown: maybe ", causes) }
+
+func joinClauses(start string, causes []clause) string {
 	var subjects, parts []string
 	for _, c := range causes {
 		if i := slices.Index(subjects, c.subject); i >= 0 {
@@ -72,3 +79,8 @@ func joinFirstNames(names []string) string {
 
 // logUnseen begins an entry of Outcome.Missing about something that the consumer's log would settle.
 const logUnseen = "the consumer's log, which would confirm this: "
+
+// keepFirstSubject returns the causes that share the subject of the likeliest, and so make one short clause.
+func keepFirstSubject(causes []clause) []clause {
+	return slices.DeleteFunc(slices.Clone(causes), func(c clause) bool { return c.subject != causes[0].subject })
+}

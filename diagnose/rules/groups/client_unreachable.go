@@ -26,7 +26,7 @@ var clientUnreachable = lossCause{
 }
 
 func describeUnansweredHeartbeats(l *loss, n int) clause {
-	if l.logsHeartbeatBehindCommit() {
+	if l.mayHaveQueuedBehindCommits() {
 		return clause{"heartbeats", "timed out behind commits"}
 	}
 

@@ -254,6 +254,12 @@ var clueTable = [...]clue{
 		doubts: noHeartbeats,
 	},
 	{
+		says:   "it was silent for its max.poll.interval.ms ({limit}), which is shorter than its session timeout",
+		seen:   (*loss).outlastedShortPollLimit,
+		fits:   []diagnose.Class{diagnose.PollInterval},
+		doubts: []diagnose.Class{diagnose.RollingDeploy, diagnose.RemovedByAdmin},
+	},
+	{
 		says:   "records waited for it for a whole max.poll.interval.ms ({limit}), and it committed next to none of them",
 		seen:   (*loss).outlastedBatchUnderKIP848,
 		fits:   []diagnose.Class{diagnose.PollInterval},
@@ -534,7 +540,7 @@ var clueTable = [...]clue{
 	},
 	{
 		says:     "its coordinator was healthy ({coordinator})",
-		seen:     func(l *loss) bool { return l.coordinator.healthy == diagnose.Yes },
+		seen:     func(l *loss) bool { return l.coordinator.healthy == diagnose.Yes && !l.logsFormerCoordinator() },
 		excludes: []diagnose.Class{diagnose.CoordinatorTrouble},
 	},
 	{
@@ -554,9 +560,9 @@ var clueTable = [...]clue{
 	},
 
 	{
-		says: "its own log names a coordinator that didn't answer, and the group has another one now",
-		seen: (*loss).logsFormerCoordinator,
-		only: []diagnose.Class{diagnose.CoordinatorTrouble},
+		says:  "its own log names a coordinator that didn't answer ({silent}), and the group has another one now",
+		seen:  (*loss).logsFormerCoordinator,
+		opens: []diagnose.Class{diagnose.CoordinatorTrouble},
 	},
 
 	// What a log says in so many words.
@@ -623,7 +629,7 @@ var clueTable = [...]clue{
 	},
 	{
 		says: "its own log shows that it ran, and that nothing answered",
-		seen: func(l *loss) bool { return l.logShowsProcessRan() == diagnose.Yes },
+		seen: func(l *loss) bool { return l.logShowsProcessRan() == diagnose.Yes && !l.logsFormerCoordinator() },
 		only: []diagnose.Class{diagnose.ClientUnreachable},
 	},
 

@@ -89,7 +89,7 @@ func (l *loss) findEvictor() int32 {
 		return l.coordinator.outage.Broker
 	}
 
-	return l.findSilentBroker()
+	return l.history.group.Coordinator
 }
 
 func nameAbsentee(o diagnose.GroupOutage) string {

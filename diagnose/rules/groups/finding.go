@@ -2,6 +2,7 @@ package groups
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -37,8 +38,13 @@ func (s *groupHistory) judgeCause(c diagnose.Class) diagnose.Outcome {
 		return s.judgeWithoutLosses()
 	}
 	for _, l := range s.losses {
-		if v := l.decision.assessmentOf(c); v.fit != excluded {
+		if v := l.decision.assessmentOf(c); v.fit > unlikely || l.mayBeCausedBy(c) {
 			return diagnose.Outcome{Answer: diagnose.Unknown, Because: l.explainAssessment(v), Blind: s.listUnreadSources(l)}
+		}
+	}
+	for _, l := range s.losses { // not excluded, and too unlikely to ask for more sources
+		if v := l.decision.assessmentOf(c); v.fit == unlikely {
+			return diagnose.Outcome{Answer: diagnose.Unknown, Because: l.explainAssessment(v)}
 		}
 	}
 	l, mixed := s.findGravestLoss()
@@ -82,6 +88,9 @@ func (w *lossCause) buildOutcome(lost lossScope) diagnose.Outcome {
 	switch {
 	case len(o.Alternatives) > 0:
 		o.Blind, o.Decides = l.history.listUnreadSources(l), w.describeCheck(l)
+		if l.logsFormerCoordinator() {
+			o.Decides = fmt.Sprintf("The log of broker %d, which didn't answer this consumer.", l.findSilentBroker())
+		}
 	case l.awaitsRejoin():
 		o.Decides = "Whether it comes back."
 	}

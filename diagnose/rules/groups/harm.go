@@ -13,7 +13,7 @@ import (
 // nothing shows that a running process was evicted.
 func (l *loss) didNoHarm() bool {
 	wasEvicted := l.usedOldID() || len(l.logLines) > 0 || l.returnedUnderItsID() || l.rejoinedOnExpiry() ||
-		l.pod.cause != "" && l.pod.cause != "Completed" || l.keepsFailing() || l.isRepeatedEviction() || l.mayHaveCommittedInBatch()
+		l.pod.cause != "" && l.pod.cause != "Completed" || l.keepsFailing() || l.isRepeatedEviction() || l.mayHaveCommittedInBatch() || l.outlastedShortPollLimit()
 	return !wasEvicted && (l.keptRecordsWaiting() == diagnose.No && !l.heldUpOthers() || l.endedRun() || l.wasRetired())
 }
 

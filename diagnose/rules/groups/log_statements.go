@@ -59,11 +59,19 @@ func (l *loss) logsLateSync() bool { return l.hasLogLine(diagnose.LogSyncUnknown
 // logsRejectedHeartbeat reports whether the member's own log says that the coordinator didn't know its id any more.
 func (l *loss) logsRejectedHeartbeat() bool { return l.hasLogLine(diagnose.LogHeartbeatUnknown) }
 
-// logsHeartbeatBehindCommit reports whether librdkafka says that a heartbeat timed out behind a commit on their shared
-// connection. Too many commits cause that, but so do a slow link and a frozen coordinator.
-func (l *loss) logsHeartbeatBehindCommit() bool {
-	return l.anyLogLine(func(line diagnose.LogFinding) bool {
+// mayHaveQueuedBehindCommits reports whether librdkafka says that a heartbeat timed out behind a commit on their shared
+// connection, and the member may commit often enough to cause that. A slow link or a frozen coordinator gives that line too.
+func (l *loss) mayHaveQueuedBehindCommits() bool {
+	if l.silence.known && l.history.usualCommit >= time.Second {
+		return false
+	}
+
+	isHeldBack := func(line diagnose.LogFinding) bool {
 		return line.Request == "Heartbeat" && line.HeldBackBy == "OffsetCommit"
+	}
+
+	return l.anyLogLine(isHeldBack) || slices.ContainsFunc(l.history.losses, func(other *loss) bool {
+		return other.anyLogLine(isHeldBack)
 	})
 }
 
@@ -95,11 +103,12 @@ func (l *loss) usedIDThatLeavingForgets() bool {
 }
 
 // logsFormerCoordinator reports whether librdkafka says that its session timed out at a broker which no longer
-// coordinates the group. A group moves only when its coordinator stops or fails.
+// coordinates the group. That says nothing of the broker if the process had frozen, or others got answers meanwhile.
 func (l *loss) logsFormerCoordinator() bool {
 	present := l.history.group.Coordinator
+	hasMoved := present >= 0 && l.findSilentBroker() != present
 
-	return present >= 0 && l.findSilentBroker() != present
+	return hasMoved && l.logShowsProcessRan() != diagnose.No && !l.silence.survivorsCommitted
 }
 
 // findSilentBroker returns the broker that the member's own log says didn't answer, or else the present coordinator.

@@ -1,6 +1,8 @@
 package groups
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -24,16 +26,19 @@ func TestLibrdkafkaNamesTheBrokerThatDidNotAnswer(t *testing.T) {
 	const pair = matrixPlay + "librdkafka-frozen-coordinator/"
 
 	evidence := withoutOutages(evidencetest.ReadPacked(t, pair+"restricted.json.gz"))
-	blamed := 0
-
-	for _, l := range lossesOf(givenlogtest.Attach(t, evidence, pair+"client.log.gz")) {
-		if l.decision.is(diagnose.CoordinatorTrouble) && l.findEvictor() == 3 {
-			blamed++
-		}
+	namesBroker := func(a diagnose.Alternative) bool {
+		return a.Class == diagnose.CoordinatorTrouble && strings.Contains(a.Because, "(broker 3)")
 	}
 
-	if blamed == 0 {
-		t.Error("no loss is put down to broker 3")
+	losses := lossesOf(givenlogtest.Attach(t, evidence, pair+"client.log.gz"))
+	if len(losses) == 0 {
+		t.Fatal("no member was lost")
+	}
+
+	for _, l := range losses {
+		if !slices.ContainsFunc(l.listAlternatives(), namesBroker) {
+			t.Errorf("%s, and broker 3 is not among %v", l.decision.class(), l.listAlternatives())
+		}
 	}
 }
 

@@ -363,7 +363,13 @@ func (p loop) rewriteCard(o *diagnose.Outcome, l *loss) {
 			o.Headline = l.history.title() + " keeps losing consumers, probably to the session timeout"
 		}
 
-		o.Summary = p.describeCount() + ". " + listEither(l.listOpenCauses(o.Alternatives, len(p.losses)))
+		causes := l.listOpenCauses(o.Alternatives, len(p.losses))
+		reasons := listEither(causes)
+		if len(causes) > maxCauses { // a loop's card also has a count and the progress to tell
+			reasons = listLikeliest(keepFirstSubject(causes[:maxCauses]))
+		}
+
+		o.Summary = p.describeCount() + ". " + reasons
 		p.addProgress(o)
 		o.NamesOpen, o.Hedged = true, false
 		return

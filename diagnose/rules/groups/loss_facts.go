@@ -27,7 +27,7 @@ func lossSpecs() []diagnose.FactSpec {
 		pollLimitSpec(),
 		reasonSpec(),
 		pollTimeoutOpenSpec(),
-		{Name: "behind_commits", Unit: diagnose.UnitText, Meaning: "yes where librdkafka logs that a heartbeat timed out behind a commit", Optional: true},
+		{Name: "behind_commits", Unit: diagnose.UnitText, Meaning: "yes where librdkafka logs that a heartbeat timed out behind a commit, unless its commits are known to be rare", Optional: true},
 		{Name: "rebalance_timeout_seconds", Unit: diagnose.UnitSeconds, Meaning: "its rebalance timeout = max.poll.interval.ms for Java and librdkafka, from the group's own record", Optional: true},
 		{Name: "return_seconds", Unit: diagnose.UnitSeconds, Meaning: "drop to its return as a member; missing while it is away", Optional: true},
 		{Name: "longest_silence_seconds", Unit: diagnose.UnitSeconds, Meaning: "the session timeout and the time until the member was back, the longest of those lost alike", Optional: true},

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"fmt"
 	"regexp"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -69,6 +70,8 @@ func (l *loss) formatPlaceholder(name string) string {
 		return l.pod.words
 	case "coordinator":
 		return l.coordinator.why
+	case "silent":
+		return fmt.Sprintf("broker %d", l.findSilentBroker())
 	case "rebirth":
 		return l.history.Rebirth.cite.Value
 	}

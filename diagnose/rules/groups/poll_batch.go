@@ -59,6 +59,22 @@ func (l *loss) tooSoonAfterCommitForPollLimit() bool {
 	return l.silence.known && l.rebalanceTimeout() > 0 && l.silence.longest < l.rebalanceTimeout()-l.commitAfterPoll()
 }
 
+// outlastedShortPollLimit reports whether the member left before its session could end, but only after a
+// max.poll.interval.ms without a commit. With so short a limit, a poll timeout comes as soon as a close would.
+func (l *loss) outlastedShortPollLimit() bool {
+	limit := l.declaredPollLimit()
+	if limit == 0 || !l.leftRightAfterCommit() || l.sentNoLeave() || l.wentInDeploy() {
+		return false
+	}
+
+	// Other libraries' rebalance timeouts can be as short.
+	if !l.profile().IsKnown() && !l.beganItsRebalance() {
+		return false
+	}
+
+	return l.silence.longest >= limit && l.silence.longest <= limit+l.detectionDelay()
+}
+
 // mayHaveCommittedInBatch reports whether the member's last commits can have come from within one long batch. Through
 // its last max.poll.interval.ms it worked on records that were there before, and finished fewer than a batch has.
 func (l *loss) mayHaveCommittedInBatch() bool {

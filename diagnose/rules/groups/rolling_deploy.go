@@ -124,6 +124,9 @@ func finishDeploy(o diagnose.Outcome, decided []*loss) diagnose.Outcome {
 	o.Past = s.title() + " was redeployed"
 	o.Headline = o.Past + "; " + describeAllBack(there)
 	o.Summary = "No member was evicted, and no record is lost."
+	if slices.ContainsFunc(decided, func(l *loss) bool { return l.mayBeCausedBy(diagnose.PollInterval) }) {
+		o.Summary = "No record is lost."
+	}
 	if last.isWorker() { // without commits, nothing shows that it left by itself
 		o.Past, o.Hedged = s.title()+" of Connect's workers was probably restarted", true
 		o.Headline, o.Summary = o.Past, "Ask about a sink by its own group."

@@ -2,7 +2,6 @@ package groups
 
 import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/say"
 )
 
 // Kafka shows that a session ran out, and not why. A card names a reason only on evidence for that reason. Otherwise it
@@ -45,9 +44,9 @@ func listPauseReasons(l *loss, n int) []clause {
 
 	switch profile := l.profile(); {
 	case l.handlerBlocksHeartbeats():
-		return []clause{{"a slow handler", "held up " + say.Fitting(n, "its", "their") + " heartbeats"}, froze}
+		return []clause{{"a slow handler", "stopped heartbeats"}, froze}
 	case profile.HandlerCanBlockHeartbeats():
-		return []clause{{nameProcesses(n), say.Fitting(n, "was", "were") + " blocked or froze"}}
+		return []clause{{nameProcesses(n), "blocked or froze"}}
 	default:
 		return []clause{froze}
 	}

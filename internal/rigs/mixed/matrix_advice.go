@@ -14,10 +14,13 @@ var assignment = regexp.MustCompile(`^([A-Za-z][\w.-]*) ?[=:(] ?(\d+)(?: ?\* ?ti
 
 var durationUnits = map[string]string{"Millisecond": "ms", "Second": "s", "Minute": "m"}
 
-// findAdvice returns the first step that sets something, with its settings as a member's arguments.
+// usualHeartbeat is every member's, so a step that only asks for it doesn't apply.
+var usualHeartbeat = regexp.MustCompile(`(?i)^heartbeat[\w.]*=3000(ms)?$`)
+
+// findAdvice returns the first step that changes a setting, with its settings as a member's arguments.
 func findAdvice(steps []playbooks.Step) (playbooks.Step, []string) {
 	for _, step := range steps {
-		if len(readSettings(step.View.Do)) > 0 {
+		if len(slices.DeleteFunc(readSettings(step.View.Do), usualHeartbeat.MatchString)) > 0 {
 			return step, readSettings(slices.Concat(step.View.Do, step.View.Text))
 		}
 	}

@@ -29,7 +29,7 @@ var explanations = []explanation{
 	newExplanation(`restarted without a LeaveGroup|(?:was|were) restarted`, truth.Died, truth.ClosedSilently),
 	newExplanation(`(?:process(?:es)?|\bor|probably|,) froze|heartbeats (?:probably )?come too late`, truth.SessionTimeout, truth.BlockedByHandler),
 	newExplanation(`\b(?:or|was|were) block(?:s|ed)?\b|blocks them`, truth.SessionTimeout, truth.BlockedByHandler),
-	newExplanation(`slow handler (?:probably )?held up`, truth.BlockedByHandler),
+	newExplanation(`slow handler (?:probably )?stopped`, truth.BlockedByHandler),
 	newExplanation(`coordinator (?:probably )?was in trouble|outage .*cost .* sessions?|Broker \d+ .*evicted`, truth.LostCoordinator),
 	newExplanation(`network (?:probably )?failed|garbage collection (?:probably )?took|CPU limit (?:probably )?is`), // no scenario has these
 }
@@ -62,7 +62,7 @@ var triggerClaims = []claim{
 	newClaim(`(?:within the|probably a) session timeout \({D}\)`, func(s statement) bool {
 		return s.duration(1) == s.group.Client.Traits().SessionTimeout
 	}),
-	newClaim(`consumers crash(?:ed)? or block|slow handler held up`, statement.explainsALoss),
+	newClaim(`consumers crash(?:ed)? or block|slow handler stopped`, statement.explainsALoss),
 }
 
 // listRecentLosses reaches back as far as the bot's history does.

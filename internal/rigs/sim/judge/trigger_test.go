@@ -83,7 +83,7 @@ func TestWhichCardNamesTheTrigger(t *testing.T) {
 		{truth.PollTimeout, "Next: If it exceeded max.poll.interval.ms, raise that.", false, false},
 		{truth.BlockedByHandler, "Consumers crashed 3 times in the last 3 minutes.", false, true},
 		{truth.BlockedByHandler, "Most likely one bad record there crashes or blocks them.", true, false},
-		{truth.BlockedByHandler, "Cause unknown: maybe its process died, was blocked or froze.", true, false},
+		{truth.BlockedByHandler, "Cause unknown: maybe its process died, blocked or froze.", true, false},
 		{truth.RebalanceTimeout, "It is probably a session timeout (45 s).", false, true},
 		{truth.RebalanceTimeout, "It didn't rejoin within the rebalance timeout.", true, false},
 		{truth.StalledInJoin, "It sent no assignment as group leader.", true, false},
