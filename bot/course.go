@@ -12,6 +12,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
+// describeShared returns what the groups of one card have in common.
+func describeShared(common []incident.Standing) playbooks.Shared {
+	return playbooks.Shared{
+		Topic:       findShared(common, func(t incident.Traits) []string { return t.Topics }),
+		Host:        findShared(common, func(t incident.Traits) []string { return t.Hosts }),
+		Client:      findShared(common, func(t incident.Traits) []string { return t.Clients }),
+		Coordinator: findShared(common, func(t incident.Traits) []string { return []string{t.Coordinator} }),
+	}
+}
+
 // describeCourse is what a card shows of an incident beyond its diagnosis.
 func describeCourse(st incident.State) playbooks.Course {
 	lead := st.LeadStanding()
@@ -90,12 +100,7 @@ func describeCourse(st incident.State) playbooks.Course {
 		})
 	}
 	if len(common) > 0 {
-		c.Shared = playbooks.Shared{
-			Topic:       findShared(common, func(t incident.Traits) []string { return t.Topics }),
-			Host:        findShared(common, func(t incident.Traits) []string { return t.Hosts }),
-			Client:      findShared(common, func(t incident.Traits) []string { return t.Clients }),
-			Coordinator: findShared(common, func(t incident.Traits) []string { return []string{t.Coordinator} }),
-		}
+		c.Shared = describeShared(common)
 	}
 	return c
 }

@@ -112,11 +112,11 @@ func TestFailedRequests(t *testing.T) {
 		want diagnose.LogFinding
 	}{
 		{
-			timedOut + "HeartbeatRequest in flight (after 45003ms, timeout #0): possibly held back by preceeding " +
+			timedOut + "HeartbeatRequest in flight (after 45003ms, timeout #0): possibly held back by preceeding " + //nolint:misspell // librdkafka spells it so
 				"OffsetCommitRequest with timeout in 12000ms",
 			diagnose.LogFinding{Kind: diagnose.LogNoAnswer, By: "librdkafka", Request: "Heartbeat", HeldBackBy: "OffsetCommit"},
 		}, {
-			timedOut + "LeaveGroupRequest in flight (after 5003ms, timeout #0): possibly held back by preceeding " +
+			timedOut + "LeaveGroupRequest in flight (after 5003ms, timeout #0): possibly held back by preceeding " + //nolint:misspell // librdkafka spells it so
 				"blocking JoinGroupRequest with timeout in 290000ms",
 			diagnose.LogFinding{Kind: diagnose.LogNoAnswer, By: "librdkafka", Request: "LeaveGroup", HeldBackBy: "JoinGroup"},
 		}, {

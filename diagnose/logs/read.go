@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -198,7 +199,7 @@ func (r *Reader) Text() diagnose.LogText {
 
 	recognised := r.kept.list()
 	roomLeft := max(0, r.o.MaxFindings-len(recognised))
-	t.Findings = append(recognised, r.others.pickWorst(min(keptOthers, roomLeft))...)
+	t.Findings = slices.Concat(recognised, r.others.pickWorst(min(keptOthers, roomLeft)))
 	t.Dropped = r.kept.dropped
 
 	if r.o.From.IsZero() && r.o.To.IsZero() {

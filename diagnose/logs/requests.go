@@ -7,7 +7,7 @@ import (
 )
 
 var (
-	// timedOutRequest and heldBackBy are librdkafka's words. It spells "preceeding" that way.
+	// timedOutRequest and heldBackBy are librdkafka's words.
 	timedOutRequest = regexp.MustCompile(`Timed out ([A-Z][A-Za-z]{2,40})Request\b`)
 	heldBackBy      = regexp.MustCompile(`possibly held back by (?:[a-z]+ ){0,2}([A-Z][A-Za-z]{2,40})Request\b`)
 )

@@ -495,7 +495,7 @@ func (w *lossCause) buildLogOutcome(lost lossScope) diagnose.Outcome {
 	v.Text("framework", l.findFramework())
 	v.Time("dropped_at", l.droppedBy)
 	v.Count("lost_members", len(lost))
-	o.Facts = append(v, l.listAdviceFacts(o.Alternatives)...)
+	o.Facts = slices.Concat(v, l.listAdviceFacts(o.Alternatives))
 	return o
 }
 

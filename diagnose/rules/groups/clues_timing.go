@@ -1,0 +1,190 @@
+package groups
+
+import "github.com/kafka-oncall/kafka-oncall/diagnose"
+
+// timingClues hold its silence against its timeouts, and read its own metrics.
+var timingClues = []clue{
+	// How long it had been silent, against its timeouts.
+	{
+		says:     "it had committed within session.timeout.ms ({session})",
+		seen:     (*loss).leftRightAfterCommit,
+		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.CoordinatorTrouble, diagnose.SickLeader},
+	},
+	{
+		says:     "its session ({session}) can't have run out so soon after its last commit or rebalance",
+		seen:     (*loss).wentWithinSession,
+		excludes: []diagnose.Class{diagnose.SessionTimeout, diagnose.ClientUnreachable, diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.PollIntervalStatic},
+	},
+	{
+		says:  "it went right after a commit ({silence}), and so does a member that somebody removes",
+		seen:  func(l *loss) bool { return l.leftRightAfterCommit() && l.oldIDUse.answer != diagnose.No },
+		opens: []diagnose.Class{diagnose.RemovedByAdmin},
+	},
+	{
+		says: "a LeaveGroup request took it out ({leaves}), and it used its old member id afterwards",
+		seen: func(l *loss) bool { return l.sentLeave() && l.usedOldID() && l.processFroze() != diagnose.Yes },
+		fits: []diagnose.Class{diagnose.RemovedByAdmin},
+	},
+	{
+		says:  "it used its old member id and was back at once, as a removed member is",
+		seen:  func(l *loss) bool { return !l.silence.known && !l.sentNoLeave() && l.usedOldID() && l.rejoinedAtOnce() },
+		opens: []diagnose.Class{diagnose.RemovedByAdmin},
+	},
+	{
+		says:     "it had committed within max.poll.interval.ms ({limit})",
+		seen:     func(l *loss) bool { return l.tooSoonForPollLimit() && !l.lacksPollLimit() },
+		assumes:  commitsBetweenPolls,
+		unlikely: []diagnose.Class{diagnose.PollInterval},
+	},
+	{
+		says:     "it had been a member for less than its max.poll.interval.ms ({limit})",
+		seen:     (*loss).wasYoungerThanPollLimit,
+		excludes: pollTimeouts,
+	},
+	{
+		says:     "it had read new records within max.poll.interval.ms ({limit})",
+		seen:     (*loss).fetchedWithinPollLimit,
+		excludes: pollTimeouts,
+	},
+	{
+		says:   "it worked on old records for a whole max.poll.interval.ms ({limit}), at a pace too slow for a full batch",
+		seen:   (*loss).mayHaveCommittedInBatch,
+		doubts: []diagnose.Class{diagnose.RollingDeploy},
+	},
+	{
+		says:   "it went just as max.poll.interval.ms ({limit}) ran out, counted from when it got its records",
+		seen:   (*loss).ranOutWhileCommitting,
+		fits:   pollTimeouts,
+		doubts: append([]diagnose.Class{diagnose.RollingDeploy, diagnose.RemovedByAdmin}, noHeartbeats...),
+	},
+	{
+		says:   "it went twice while it worked on old records, and came back each time",
+		seen:   func(l *loss) bool { return l.keepsLeavingInBatch() && l.leftRightAfterCommit() },
+		fits:   pollTimeouts,
+		doubts: []diagnose.Class{diagnose.RemovedByAdmin},
+	},
+	{
+		says: "it was silent for its session timeout ({silence}), and its max.poll.interval.ms hadn't run out",
+		seen: func(l *loss) bool {
+			return (l.tooSoonForPollLimit() || l.polledUntilSilent() || l.lacksPollLimit() && l.matchesSession()) && !l.leftRightAfterCommit() && !l.leftBetweenCommits() &&
+				!l.mayHaveBeenClosed() && (l.rejoin == nil || !l.rejoin.sameRecord)
+		},
+		fits: []diagnose.Class{diagnose.SessionTimeout},
+	},
+	{
+		says: "it was silent for far longer than its session timeout ({silence}), so its heartbeats went on",
+		seen: func(l *loss) bool { return l.outlivedSession() && (!l.history.noisyLeaves || !l.blockedRebalance()) },
+		fits: []diagnose.Class{diagnose.PollInterval},
+	},
+	{
+		says:   "its time without a commit ({silence}) fits max.poll.interval.ms ({limit})",
+		seen:   func(l *loss) bool { return l.matchesPollLimit() && !l.sentNoLeave() && !l.blockedRebalance() },
+		fits:   []diagnose.Class{diagnose.PollInterval},
+		doubts: noHeartbeats,
+	},
+	{
+		says:   "it was silent for its max.poll.interval.ms ({limit}), which is shorter than its session timeout",
+		seen:   (*loss).outlastedShortPollLimit,
+		fits:   []diagnose.Class{diagnose.PollInterval},
+		doubts: []diagnose.Class{diagnose.RollingDeploy, diagnose.RemovedByAdmin},
+	},
+	{
+		says:   "records waited for it for a whole max.poll.interval.ms ({limit}), and it committed next to none of them",
+		seen:   (*loss).outlastedBatchUnderKIP848,
+		fits:   []diagnose.Class{diagnose.PollInterval},
+		doubts: noHeartbeats,
+	},
+	{
+		says:   "it repeated the same offsets for a max.poll.interval.ms ({poll}) before it went, as aiokafka does",
+		seen:   func(l *loss) bool { return l.stalledForDefaultPollLimit() || l.stalledEquallyTwice() },
+		fits:   []diagnose.Class{diagnose.PollInterval},
+		doubts: []diagnose.Class{diagnose.RollingDeploy},
+	},
+	{
+		says: "its partitions' lag grew for longer than a usual session timeout while it was a member",
+		seen: (*loss).stalledPastUsualSession,
+		fits: []diagnose.Class{diagnose.PollInterval},
+	},
+	{
+		says:     "it was evicted one session timeout after its max.poll.interval.ms ({silence})",
+		seen:     (*loss).staticExceededPollLimit,
+		excludes: []diagnose.Class{diagnose.ProcessReplaced},
+		fits:     []diagnose.Class{diagnose.PollIntervalStatic},
+		doubts:   []diagnose.Class{diagnose.SessionTimeout, diagnose.ProcessGone, diagnose.ClientUnreachable},
+	},
+	{
+		says: "its last commit was too recent ({silence}) for max.poll.interval.ms and session timeout together",
+		seen: func(l *loss) bool {
+			return l.isStatic() && l.silence.known && l.rebalanceTimeout() > 0 && l.sessionTimeout() > 0 && l.silence.longest < l.pollLimitPlusSession() && !l.mayHaveCommittedInBatch()
+		},
+		assumes:  commitsBetweenPolls,
+		unlikely: []diagnose.Class{diagnose.PollIntervalStatic},
+	},
+	{
+		says:     "it's a static member, and those don't leave at their max.poll.interval.ms",
+		seen:     (*loss).isStatic,
+		excludes: []diagnose.Class{diagnose.PollInterval},
+	},
+	{
+		says:     "it's no static member",
+		seen:     func(l *loss) bool { return !l.isStatic() },
+		excludes: []diagnose.Class{diagnose.PollIntervalStatic},
+	},
+	{
+		says:     "its client library has no max.poll.interval.ms ({library})",
+		seen:     func(l *loss) bool { return l.lacksPollLimit() && !l.isWorker() },
+		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
+	},
+	{
+		says:     "it's a Connect worker, which polls nothing in its own group",
+		seen:     (*loss).isWorker,
+		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
+	},
+
+	// What its own metrics say.
+	{
+		says:     "its own metrics show that it went on polling (at most {polls} apart)",
+		seen:     func(l *loss) bool { return l.processFroze() == diagnose.No },
+		excludes: []diagnose.Class{diagnose.SessionTimeout},
+	},
+	{
+		says: "it went on polling while its session ran out",
+		seen: func(l *loss) bool {
+			return l.processFroze() == diagnose.No && l.matchesSession() && l.history.noisyErrors
+		},
+		fits: []diagnose.Class{diagnose.ClientUnreachable},
+	},
+	{
+		says:     "its own metrics show that it froze ({polls})",
+		seen:     func(l *loss) bool { return l.processFroze() == diagnose.Yes },
+		excludes: []diagnose.Class{diagnose.ClientUnreachable},
+	},
+	{
+		says: "its own metrics show that it didn't poll in time ({polls}; its limit is {limit})",
+		seen: func(l *loss) bool { return l.exceededPollLimit() == diagnose.Yes },
+		fits: []diagnose.Class{diagnose.PollInterval},
+	},
+	{
+		says: "its own metrics show that it didn't poll in time ({polls}; its limit is {limit}), and it's a static member",
+		seen: func(l *loss) bool { return l.exceededPollLimit() == diagnose.Yes && l.isStatic() },
+		only: []diagnose.Class{diagnose.PollIntervalStatic},
+	},
+	{
+		// The metrics of a new process would say nothing about the old one's polls.
+		says: "its own metrics show that the same process polled in time (at most {polls} apart)",
+		seen: func(l *loss) bool {
+			return l.exceededPollLimit() == diagnose.No && l.rejoin.sameID
+		},
+		excludes: []diagnose.Class{diagnose.PollInterval, diagnose.PollIntervalStatic},
+	},
+	{
+		says:     "its own metrics show that its process ran on",
+		seen:     func(l *loss) bool { return l.ranWithoutPolling() || l.client.ranOn },
+		excludes: []diagnose.Class{diagnose.ProcessGone},
+	},
+	{
+		says: "its own metrics show that its process ran and didn't poll ({polls}), and it didn't leave",
+		seen: func(l *loss) bool { return l.ranWithoutPolling() && l.sentNoLeave() },
+		fits: []diagnose.Class{diagnose.RebalanceTimeout},
+	},
+}
