@@ -227,6 +227,7 @@ func TestALateRejoinGetsItsLibrarysSettings(t *testing.T) {
 		diagnose.LibrarySarama:   "Consumer.Group.Rebalance.Timeout = 90000 * time.Millisecond\nNet.ReadTimeout = 95000 * time.Millisecond",
 		diagnose.LibraryAiokafka: "rebalance_timeout_ms=90000\nrequest_timeout_ms=95000",
 		diagnose.LibraryKafkaJS:  "rebalanceTimeout: 90000",
+		diagnose.LibraryKafkaGo:  "ReaderConfig.RebalanceTimeout: 90000 * time.Millisecond\nReaderConfig.SessionTimeout: 95000 * time.Millisecond",
 	} {
 		if got := requireStep(t, withLibrary(late, library), "more-time-to-rejoin").View.Command; got != want {
 			t.Errorf("%s: got %q, want %q", library, got, want)

@@ -163,9 +163,9 @@ func TestPollBudgetWithoutATimePerRecord(t *testing.T) {
 		{0, 0, 900, true, "scale-the-batch time-a-batch more-time shorten-the-back-off move-work-off", "the batch took up to 5 min 23 s, and should take half of 5 min, which is 46 % of that; at least about 450 records in that batch × 46 % = 207"},
 		{0, 600, 900, true, "scale-the-batch time-a-batch more-time-by-polls shorten-the-back-off move-work-off", "up to 10 min, and should take half of 5 min, which is 25 % of that; at least about 450 records in that batch × 25 % = 112"},
 		{2, 600, 60, true, "scale-the-batch time-a-batch more-time-by-polls shorten-the-back-off move-work-off", "30 records in that batch × 25 % = 7"},
-		{0, 600, 0, true, "time-a-batch more-time-by-polls shorten-the-back-off move-work-off", ""},
+		{0, 600, 0, true, "time-a-batch take-fewer-records more-time-by-polls shorten-the-back-off move-work-off", ""},
 		{0.1, 0, 0, true, "one-slow-call time-a-batch more-time shorten-the-back-off move-work-off", "× at most 100 ms a record = 50 s of 5 min; half of 5 min ÷ 100 ms, rounded down → 1,500"},
-		{0, 0, 0, false, "time-a-batch shorten-the-back-off move-work-off", ""},
+		{0, 0, 0, false, "time-a-batch take-fewer-records shorten-the-back-off move-work-off", ""},
 	} {
 		d := pollBreach()
 		f := &d.Findings[0]

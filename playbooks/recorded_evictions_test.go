@@ -97,6 +97,12 @@ var recordedEvictions = []recordedEviction{
 		cure:     "cap-the-batch",
 	},
 	{
+		name:     "a simulated KIP-848 member freezes again and again while it is behind",
+		evidence: recordings + "kip848-freezes-behind",
+		class:    diagnose.SessionTimeout,
+		headline: "session timeout",
+	},
+	{
 		name:     "a poll limit of 3 s runs out long before the session",
 		evidence: recordings + "poll-limit-below-session",
 		class:    diagnose.PollInterval,

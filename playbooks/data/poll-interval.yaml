@@ -74,6 +74,7 @@ conditions:
   # Whatever began it, each owner now inherits a backlog.
   batch_size_unknown: >-
     not has(per_record_seconds) and not (has(library) and library == "librdkafka")
+    and not (has(per_record_at_most_seconds) and fit_records(rebalance_timeout_seconds, per_record_at_most_seconds) >= 500)
     and (not has(batches) or batches == "small" and has(loop_seconds) and urgency == "act-now")
   may_be_spring: not has(library) or library == "java"
   may_be_blocked: not (has(batches) and batches == "full")

@@ -199,10 +199,15 @@ steps:
         unit: ms
         round: up 10000
         show: "× 2 for work that has only just begun = {timeout_ms.exact} → `{timeout_ms}` ms"
+      - name: session_ms
+        when: has(session_timeout_seconds)
+        expr: max(timeout_ms, session_timeout_seconds * 1000)
+        unit: ms
+        show: "for kafka-go, a session at least as long: `{session_ms}` ms"
     text: >-
       In Java and librdkafka that is `max.poll.interval.ms={timeout_ms}`. Most other libraries have a setting of their own.
-      Keep Sarama's `Net.ReadTimeout` and aiokafka's `request_timeout_ms` above it. Set it on every consumer. The
-      evictions then end, but each rebalance may wait that long.
+      Keep Sarama's `Net.ReadTimeout` and aiokafka's `request_timeout_ms` above it, and give kafka-go as long a session.
+      Set it on every consumer. The evictions then end, but each rebalance may wait that long.
     libraries:
       - for: [java, librdkafka, kafka-python]
         title: If its work can't be cut short, set `max.poll.interval.ms={timeout_ms}` (now {rebalance_timeout_seconds})
@@ -210,7 +215,16 @@ steps:
           Set it on every consumer. The evictions then end, but each rebalance may wait that long, and with an eager assignor
           nobody reads meanwhile.
         command: max.poll.interval.ms={timeout_ms}
-      - for: [franz-go, sarama, kafka-go, aiokafka, kafkajs]
+      - for: [kafka-go]
+        title: If its work can't be cut short, set `rebalance.timeout.ms={timeout_ms}` and `session.timeout.ms={session_ms}`
+        text: >-
+          They are {rebalance_timeout_seconds} and {session_timeout_seconds} now. kafka-go sends no heartbeats while it
+          finishes a generation, so its session must last as long. Set both on every consumer. The evictions then end,
+          but a rebalance or a dead consumer may hold up partitions for that long.
+        command: |-
+          rebalance.timeout.ms={timeout_ms}
+          session.timeout.ms={session_ms}
+      - for: [franz-go, sarama, aiokafka, kafkajs]
         title: If its work can't be cut short, set `rebalance.timeout.ms={timeout_ms}` (now {rebalance_timeout_seconds})
         text: *waits-longer
         command: rebalance.timeout.ms={timeout_ms}

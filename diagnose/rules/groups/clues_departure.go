@@ -81,6 +81,11 @@ var departureClues = []clue{
 		excludes: []diagnose.Class{diagnose.ProcessGone, diagnose.ProcessReplaced, diagnose.RollingDeploy},
 	},
 	{
+		says: "the same process came back, and no poll timer can have made it leave",
+		seen: (*loss).returnedWithoutPollTimeout,
+		fits: []diagnose.Class{diagnose.SessionTimeout},
+	},
+	{
 		says:    "it came back with its old member id after that was rejected, so the coordinator had dropped it",
 		seen:    (*loss).wasFencedAndReturned,
 		assumes: leavesAtPollTimeout,

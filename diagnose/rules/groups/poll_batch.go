@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline"
 )
 
@@ -37,7 +38,28 @@ func (l *loss) declaredPollLimit() time.Duration {
 func (l *loss) wasYoungerThanPollLimit() bool {
 	limit := l.declaredPollLimit()
 
-	return limit > 0 && !l.joined.IsZero() && l.timeAsMember() < limit-joinDuration
+	joined := l.findLastJoin()
+
+	return limit > 0 && !joined.IsZero() && l.droppedBy.Sub(joined) < limit-joinDuration
+}
+
+// returnedWithoutPollTimeout reports whether the very process came back, and measurements exclude that it polled late.
+func (l *loss) returnedWithoutPollTimeout() bool {
+	return l.returnedUnderItsID() && (l.lacksPollLimit() || l.wasYoungerThanPollLimit() || l.fetchedWithinPollLimit())
+}
+
+// findLastJoin returns when the member joined last. A KIP-848 member keeps its id through an eviction.
+func (l *loss) findLastJoin() time.Time {
+	joined := l.joined
+
+	for _, before := range slices.Concat(l.history.earlier, l.history.losses) {
+		isOwnReturn := before.member.ID == l.member.ID && before.rejoin != nil && before.rejoin.sameID
+		if isOwnReturn && before.rejoin.at.Before(l.droppedBy) {
+			joined = facts.Latest(joined, before.rejoin.at)
+		}
+	}
+
+	return joined
 }
 
 // fetchedWithinPollLimit reports whether the member committed records that were written less than
