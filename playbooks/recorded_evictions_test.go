@@ -186,3 +186,23 @@ func TestAiokafkasSessionIsNotTakenForItsPollLimit(t *testing.T) {
 		t.Errorf("%s: %s", library.Text, lead.Headline)
 	}
 }
+
+// Its poll limit is 5 minutes, and its rebalance timeout 10 s.
+func TestALongerSessionLowersNoHiddenPollLimit(t *testing.T) {
+	d := recordedEviction{evidence: secondPlay + "aiokafka-blocked-loop/full"}.diagnose(t)
+
+	for _, step := range defaultSet(t).Steps(d) {
+		if strings.Contains(step.Title+step.View.Command, "max.poll.interval.ms=") {
+			t.Errorf("%s", step.Title)
+		}
+	}
+}
+
+// The batch takes 168 s. Its consumer commits for the first 98 s, and its session expires 45 s later.
+func TestALongerPollLimitCoversABatchThatCommits(t *testing.T) {
+	d := recordedEviction{evidence: secondPlay + "librdkafka-848-slow-batch-store-offsets/full"}.diagnose(t)
+
+	if slowest, _ := d.Primary().Fact("slowest_batch_seconds"); slowest.Number < 160 {
+		t.Errorf("the slowest batch took %g s", slowest.Number)
+	}
+}

@@ -99,7 +99,7 @@ func (m Membership) outline() []Listing {
 // Departure is a member id that one listing has and the next lacks.
 type Departure struct {
 	// Member is as the last listing has it.
-	Member diagnose.RecordMember
+	Member *diagnose.RecordMember
 	// Last is the index of the last listing that has it.
 	Last int
 	// Relisted is the index of the next listing that has the id again, -1 without one.
@@ -108,13 +108,13 @@ type Departure struct {
 
 // ListDepartures returns who left, in the order of the listings and then of the member ids.
 func (m Membership) ListDepartures() []Departure {
-	departures := make([]Departure, 0, len(m.Listings))
+	var departures []Departure
 	away := map[string]int{} // indexes into departures, by member id
 
 	for i := 1; i < len(m.Listings); i++ {
 		step := Step{Before: m.Listings[i-1], After: m.Listings[i]}
 
-		for _, member := range step.ListGone() {
+		for member := range step.walkGone() {
 			away[member.ID] = len(departures)
 			departures = append(departures, Departure{Member: member, Last: i - 1, Relisted: -1})
 		}

@@ -25,6 +25,17 @@ func WalkRecords(records []diagnose.GroupRecord) iter.Seq[Step] {
 // ListGone returns the members whose id the later listing lacks, as the earlier one has them.
 func (s Step) ListGone() []diagnose.RecordMember { return subtract(s.Before, s.After) }
 
+// walkGone yields the members of ListGone without copying them, since a storm has hundreds.
+func (s Step) walkGone() iter.Seq[*diagnose.RecordMember] {
+	return func(yield func(*diagnose.RecordMember) bool) {
+		for i, id := range s.Before.IDs {
+			if !s.After.Has(id) && !yield(&s.Before.Members[i]) {
+				return
+			}
+		}
+	}
+}
+
 // ListJoined returns the members whose id the earlier listing lacks.
 func (s Step) ListJoined() []diagnose.RecordMember { return subtract(s.After, s.Before) }
 

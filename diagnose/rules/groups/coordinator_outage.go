@@ -121,8 +121,8 @@ func countMissing(lost []*loss) (missing int) {
 // describeReturn says whether the consumers are back from an outage. If so, nothing is left of it.
 func describeReturn(o *diagnose.Outcome, lost []*loss) {
 	if n := countMissing(lost); n > 0 {
-		o.Summary = "The brokers are back, but " + say.Plural(n, "consumer hasn't", "consumers haven't") + " rejoined."
+		o.Summary = say.Plural(n, "consumer hasn't", "consumers haven't") + " rejoined since."
 		return
 	}
-	o.Summary, o.Urgency = "Recovered: the brokers and the consumers are back. The consumers did nothing wrong.", diagnose.CanWait
+	o.Summary, o.Urgency = "Recovered: the consumers are back. They did nothing wrong.", diagnose.CanWait
 }

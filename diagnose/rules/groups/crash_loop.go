@@ -44,6 +44,7 @@ func crashLoopRule() diagnose.Rule {
 			{Name: "offset", Unit: diagnose.UnitCount, Meaning: "the offset where it stands"},
 			{Name: "partitions", Unit: diagnose.UnitCount, Meaning: "on how many partitions consumers crash"},
 			{Name: "lost_members", Unit: diagnose.UnitCount, Meaning: "how many consumers were lost on them"},
+			{Name: "lost_consumers", Unit: diagnose.UnitCount, Meaning: "how many consumers those were, where one restarted and was lost again", Optional: true},
 			{Name: "client", Unit: diagnose.UnitText, Meaning: "the client id of the last one that was lost on that partition"},
 			{Name: "host", Unit: diagnose.UnitText, Meaning: "where that ran", Optional: true},
 			{Name: "first_at", Unit: diagnose.UnitTime, Meaning: "when that partition first lost a consumer after its last commit"},
@@ -246,6 +247,9 @@ func (s *groupHistory) buildCrashLoopOutcome(sites []crashSite) diagnose.Outcome
 	v.Count("number", int(worst.Partition))
 	v.Count("partitions", len(sites))
 	v.Count("lost_members", len(lost))
+	if consumers := len(lost.keepLatest()); consumers < len(lost) {
+		v.Count("lost_consumers", consumers)
+	}
 	v.Text("host", hostOf(last.member))
 	v.Time("first_at", worst.began)
 	v.Time("last", last.droppedBy)

@@ -55,7 +55,10 @@ func (l *loss) citeLastCommit() diagnose.Citation {
 	if l.sessionTimeout() > 0 {
 		v += "; session.timeout.ms " + say.Seconds(l.sessionTimeout())
 	}
-	if l.pollLimit() > 0 && !l.lacksPollLimit() {
+	switch {
+	case l.mayHaveOtherPollLimit():
+		v += ", rebalance timeout " + say.Seconds(l.rebalanceTimeout())
+	case l.pollLimit() > 0 && !l.lacksPollLimit():
 		v += ", max.poll.interval.ms " + say.Seconds(l.pollLimit())
 	}
 	return facts.Cite(diagnose.PathOfGroup(l.history.group.ID, fmt.Sprintf("history.commits[%d]", l.silence.commit)), v, l.history.group.History.Reading)

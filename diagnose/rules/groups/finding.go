@@ -48,7 +48,13 @@ func (s *groupHistory) judgeCause(c diagnose.Class) diagnose.Outcome {
 		}
 	}
 	l, mixed := s.findGravestLoss()
-	because := l.explainAssessment(l.decision.assessmentOf(c))
+	reason := l.decision.assessmentOf(c)
+	if c == diagnose.PollInterval && l.isStatic() { // it never leaves, so only its own class says anything about its polls
+		if static := l.decision.assessmentOf(diagnose.PollIntervalStatic); static.fit == excluded {
+			reason = static
+		}
+	}
+	because := l.explainAssessment(reason)
 	if mixed {
 		because = "at " + say.Clock(l.droppedBy) + ", " + because
 	}
@@ -174,9 +180,9 @@ func (lost lossScope) listAlternatives() []diagnose.Alternative {
 
 	var out []diagnose.Alternative
 	for _, l := range lost {
-		for _, a := range l.listAlternatives() {
+		for _, a := range l.decision.alternatives {
 			if !slices.ContainsFunc(out, func(b diagnose.Alternative) bool { return a.Class == b.Class }) {
-				out = append(out, a)
+				out = append(out, diagnose.Alternative{Class: a.Class, Because: l.explainAssessment(a)})
 			}
 		}
 	}

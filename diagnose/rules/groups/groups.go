@@ -181,6 +181,7 @@ func Losses(s *text.Log, id string) []*loss {
 		out[k].logLines = append(out[k].logLines, i)
 	}
 	for _, l := range out {
+		l.addRepeatedClientLines()
 		l.readLogLines()
 		l.decision = weighClues(l.matchClues())
 	}

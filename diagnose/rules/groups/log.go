@@ -28,6 +28,9 @@ func nameDifferentMembers(a, b diagnose.LogFinding) bool {
 		return a.Client != b.Client
 	}
 	member, client := a.Member+b.Member, a.Client+b.Client
+	if instance := cmp.Or(a.Instance, b.Instance); instance != "" && strings.HasPrefix(member, instance) {
+		return false // a static member's id begins with its instance id instead
+	}
 	return client != "" && len(member) > 22 && !strings.HasPrefix(member, client)
 }
 
@@ -41,6 +44,25 @@ func trimMemberID(member string) string {
 		return member[:i]
 	}
 	return member[:max(0, strings.LastIndexByte(member, '-'))]
+}
+
+// addRepeatedClientLines gives a loss that a broker logged the lines that its client wrote about then. Those name no
+// member, so one finding holds them for all of that client's losses.
+func (l *loss) addRepeatedClientLines() {
+	own := l.text.S.All[l.logLines[0]]
+	if own.By != "broker" || own.First.IsZero() {
+		return
+	}
+
+	for _, i := range l.text.Only(text.LossKinds...) {
+		line := l.text.S.All[i]
+		isClients := line.By != "broker" && line.Member == "" && !nameDifferentMembers(line, own)
+		isThen := line.Count > 1 && own.First.After(line.First) && own.First.Before(line.Last.Add(longestUsualSession))
+
+		if isClients && isThen && !slices.Contains(l.logLines, i) {
+			l.logLines = append(l.logLines, i)
+		}
+	}
 }
 
 // readLogLines fills in the member, the time and the signals of a loss that only a log shows.
@@ -69,7 +91,7 @@ func (l *loss) readLogLines() {
 		return
 	}
 	joined := l.text.Where(func(f diagnose.LogFinding) bool {
-		return f.Member != l.member.ID && trimMemberID(f.Member) == own && f.First.Before(l.droppedBy)
+		return f.Member != l.member.ID && trimMemberID(f.Member) == own && (l.isInLastSession(f.First) || l.isInLastSession(f.Last))
 	})
 	if own != "" && !slices.Contains(commonNames, own) && joined.Has(diagnose.LogRebalanceBegan, diagnose.LogNewMember) {
 		l.successor = own
@@ -82,14 +104,16 @@ func (l *loss) readLogLines() {
 	}
 }
 
+// isInLastSession reports whether a line's time lies within a usual session timeout before the member expired.
+func (l *loss) isInLastSession(at time.Time) bool {
+	return !at.IsZero() && at.Before(l.droppedBy) && l.droppedBy.Sub(at) <= longestUsualSession
+}
+
 // followedCoordinatorMove reports whether the member expired within a session timeout of its group's move to another
 // coordinator. It may never have found the new one.
 func (l *loss) followedCoordinatorMove() bool {
-	const slack = 5 * time.Second
-	shortlyBefore := func(at time.Time) bool {
-		return !at.IsZero() && at.Before(l.droppedBy) && l.droppedBy.Sub(at) <= defaultSession+slack
-	}
-	return l.text.Where(func(f diagnose.LogFinding) bool { return shortlyBefore(f.First) || shortlyBefore(f.Last) }).Has(diagnose.LogGroupLoaded)
+	isRecent := func(f diagnose.LogFinding) bool { return l.isInLastSession(f.First) || l.isInLastSession(f.Last) }
+	return l.text.Where(isRecent).Has(diagnose.LogGroupLoaded)
 }
 
 // togetherGroups is the number of groups that lose members at the same time for which no
@@ -176,7 +200,7 @@ func (l *loss) findMissedRebalance() []int {
 		d := l.droppedBy.Sub(f.Last)
 		between := func(t time.Time) bool { return !t.Before(f.Last) && t.Before(l.droppedBy) }
 		return d >= defaultRebalance-defaultHeartbeat && d <= 10*time.Minute &&
-			!l.text.Where(func(j diagnose.LogFinding) bool { return between(j.First) || between(j.Last) }).Has(diagnose.LogJoined, diagnose.LogSynced)
+			!l.text.Where(func(j diagnose.LogFinding) bool { return between(j.First) || between(j.Last) }).Has(diagnose.LogJoined, diagnose.LogSynced, diagnose.LogStabilized)
 	})
 	at := late.Only(diagnose.LogRejoin, diagnose.LogHeartbeatRebal, diagnose.LogRebalanceBegan)
 	for k, i := range at {

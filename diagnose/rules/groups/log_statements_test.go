@@ -62,3 +62,20 @@ func TestAPollTimeoutAfterTheRebalanceTimeoutIsNoTrigger(t *testing.T) {
 		}
 	}
 }
+
+// librdkafka gives up on a coordinator that doesn't answer, and joins under a new id before its old one expires.
+func TestALiveLibrdkafkaConsumerIsNotCalledRestarted(t *testing.T) {
+	evidence := withoutOutages(evidencetest.ReadPacked(t, matrixPlay+"librdkafka-frozen-coordinator/full.json.gz"))
+
+	losses := lossesOf(evidence)
+	if len(losses) == 0 {
+		t.Fatal("no member was lost")
+	}
+
+	for _, l := range losses {
+		isNamed := len(l.decision.alternatives) == 0 || l.decision.lossCause != nil && l.hasClearFavourite()
+		if l.decision.lossCause != nil && l.decision.lossCause.restarts && isNamed {
+			t.Errorf("%s is called %s", l.name(), l.decision.class())
+		}
+	}
+}

@@ -20,6 +20,7 @@ const backgroundMoments = 3
 func (f *Membership) listLosses() map[int32][]diagnose.Loss {
 	all := map[int32][]diagnose.Loss{}
 	for _, s := range f.histories {
+		all[s.group.Coordinator] = slices.Grow(all[s.group.Coordinator], len(s.losses))
 		for _, l := range s.losses {
 			all[s.group.Coordinator] = append(all[s.group.Coordinator], diagnose.Loss{Group: s.group.ID, After: l.droppedAfter, By: l.droppedBy})
 		}

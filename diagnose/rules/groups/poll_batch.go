@@ -34,6 +34,11 @@ func (l *loss) declaredPollLimit() time.Duration {
 	return l.rebalanceTimeout()
 }
 
+// mayHaveOtherPollLimit reports whether the member's rebalance timeout is known, and may not be its poll limit.
+func (l *loss) mayHaveOtherPollLimit() bool {
+	return !l.profile().IsKnown() && l.rebalanceTimeout() > 0 && l.rebalanceTimeout() <= l.sessionTimeout()
+}
+
 // wasYoungerThanPollLimit reports whether the member went less than max.poll.interval.ms after it had joined.
 func (l *loss) wasYoungerThanPollLimit() bool {
 	limit := l.declaredPollLimit()
@@ -51,11 +56,16 @@ func (l *loss) returnedWithoutPollTimeout() bool {
 // findLastJoin returns when the member joined last. A KIP-848 member keeps its id through an eviction.
 func (l *loss) findLastJoin() time.Time {
 	joined := l.joined
+	if l.history.isClassic() {
+		return joined
+	}
 
-	for _, before := range slices.Concat(l.history.earlier, l.history.losses) {
-		isOwnReturn := before.member.ID == l.member.ID && before.rejoin != nil && before.rejoin.sameID
-		if isOwnReturn && before.rejoin.at.Before(l.droppedBy) {
-			joined = facts.Latest(joined, before.rejoin.at)
+	for _, losses := range [...][]*loss{l.history.earlier, l.history.losses} {
+		for _, before := range losses {
+			isOwnReturn := before.member.ID == l.member.ID && before.rejoin != nil && before.rejoin.sameID
+			if isOwnReturn && before.rejoin.at.Before(l.droppedBy) {
+				joined = facts.Latest(joined, before.rejoin.at)
+			}
 		}
 	}
 

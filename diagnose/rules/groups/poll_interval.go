@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/facts"
+	"github.com/kafka-oncall/kafka-oncall/internal/clientlib"
 )
 
 // A client that does not poll in time leaves the group by itself.
@@ -80,6 +81,9 @@ func (p loop) batchFacts() []diagnose.Fact {
 		if l.rejoin != nil && (l.silence.known || l.commitsVisible()) {
 			slowest = max(slowest, l.rejoin.at.Sub(l.lastActive()))
 		}
+		if l.rejoin != nil && l.mayHaveCommittedInBatch() { // its last commit came long after its last poll
+			slowest = max(slowest, l.rejoin.at.Sub(l.polledAt()))
+		}
 	}
 	if slowest == 0 && (backlog == diagnose.Yes || p.restartsBatch()) {
 		slowest = p.lastLoss().pollLimit() * 5 / 4
@@ -102,7 +106,7 @@ func (p loop) batchFacts() []diagnose.Fact {
 
 // polledAt is one poll limit before it fell silent.
 func (l *loss) polledAt() time.Time {
-	if l.isStatic() {
+	if l.isStatic() || l.reactionToLatePoll() == clientlib.PollTimerSilent {
 		return l.droppedBy.Add(-l.pollLimit() - l.sessionTimeout())
 	}
 	return l.droppedBy.Add(-l.pollLimit())

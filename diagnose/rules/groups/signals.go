@@ -48,7 +48,9 @@ func (l *loss) checkLeaveRequests() signalView {
 	case v.n == 0:
 		v.answer = diagnose.No
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, fmt.Sprintf("it didn't leave by itself: no LeaveGroup request at broker %d", b.ID))
-		v.cite.Excludes = diagnose.PollInterval
+		if !l.isStatic() { // a static member sends none at a poll timeout either
+			v.cite.Excludes = diagnose.PollInterval
+		}
 	case l.droppedBy.Sub(l.droppedAfter) > leaveWithin:
 		v.why = fmt.Sprintf("%s at broker %d between %s and %s, too long a time to say whose", say.Plural(v.n, "LeaveGroup request", "LeaveGroup requests"), b.ID, say.Clock(l.droppedAfter), at)
 		v.cite = b.Cite(diagnose.SignalLeaveRequests, v.why)
@@ -255,7 +257,7 @@ func (l *loss) longestSession() time.Duration {
 // lower the limit of some.
 func (lost lossScope) addPollLimit(v *facts.Values) {
 	limit := lost[0].pollLimit()
-	differs := func(l *loss) bool { return l.lacksPollLimit() || l.pollLimit() != limit }
+	differs := func(l *loss) bool { return l.lacksPollLimit() || l.pollLimit() != limit || l.mayHaveOtherPollLimit() }
 
 	if limit > 0 && !slices.ContainsFunc(lost, differs) {
 		v.Seconds("poll_limit_seconds", limit)

@@ -272,7 +272,10 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 
 	// One that may just have been closed would hide the candidates of one that was evicted.
 	wasEvicted := func(x *loss) bool { return !x.mayBeCausedBy(diagnose.RollingDeploy) }
-	described := max(0, slices.IndexFunc(lost, wasEvicted))
+	described := slices.IndexFunc(lost, wasEvicted)
+	if described < 0 {
+		described = max(0, slices.IndexFunc(lost, (*loss).isBackOnItsHost))
+	}
 	l := lost[described]
 
 	o := diagnose.Outcome{Urgency: diagnose.Today}
@@ -292,9 +295,22 @@ func (s *groupHistory) findUndecidedLosses() []facts.Symptom {
 	}
 	return []facts.Symptom{{
 		Subject: facts.OfGroup(s.group.ID), Odd: s.title() + " lost " + lost.formatCount() + "; I can't tell why", Urgency: o.Urgency,
-		Text: text, Scope: lost.toScope(), Citations: lost.listCitations(nil), Candidates: l.listAlternatives(), Decides: l.decision.describeCheck(l),
+		Text: text, Scope: lost.toScope(), Citations: lost.listCitations(nil), Candidates: l.listCandidates(), Decides: l.decision.describeCheck(l),
 		Facts: append(l.listPollCheckFacts(), diagnose.FactTime("first_at", lost[len(lost)-1].droppedBy)),
 	}}
+}
+
+// listCandidates is listAlternatives for an undecided loss. A card names only the first two, so the rebalance timeout
+// comes second if a rebalance was seen to wait for the member.
+func (l *loss) listCandidates() []diagnose.Alternative {
+	all := l.listAlternatives()
+
+	i := slices.IndexFunc(all, func(a diagnose.Alternative) bool { return a.Class == diagnose.RebalanceTimeout })
+	if i <= 1 || l.lastListing < 0 || l.measureTimeInRebalance() == 0 {
+		return all
+	}
+
+	return slices.Concat(all[:1], all[i:i+1], all[1:i], all[i+1:])
 }
 
 // findMissingMembers returns a symptom if members left normally and weren't replaced in time: a failed deploy,
