@@ -113,7 +113,7 @@ func newDocSite(t *testing.T) *docSite {
 		"node.id=1\nlog.dirs=/data\n":      {"server.properties"},
 		`{"connector.class": "FileSink"}`:  {"connector.json"},
 		docYAML:                            {"src/main/resources/application.yml", "compose.yml", "deploy/kafka.yaml", "config/application.yml"},
-		docLog:                             {"server.log"},
+		docLog:                             {"server.log", "orders-0.log", "orders-1.log"},
 		compressText(t, docLog):            {"consumer.log.gz"},
 		compressText(t, string(recording)): {"evidence.json.gz", "night.json.gz", "recordings/night.json.gz"},
 	} {

@@ -451,7 +451,7 @@ steps:
       wait: 10m
   - id: take-fewer-records
     remedy: lower max.poll.records
-    title: If no call blocks, set `max.poll.records={batch}` (default 500 in Java)
+    title: If no call blocks, set `max.poll.records={batch}` (default 500)
     tells: That can't cure one slow record.
     safety: change-client
     if: no call blocks, and you don't know how long a record takes

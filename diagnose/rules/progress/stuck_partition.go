@@ -48,7 +48,7 @@ func judgeStuck(t *table) diagnose.Outcome {
 	o := t.newOutcome(rows, t.describeStall)
 	o.Headline = fmt.Sprintf("Group %s has been stuck on %s for %s", t.g.ID, namePartitions(rows), say.Ago(t.f.At().Sub(r.stands)))
 	o.Past = fmt.Sprintf("Group %s was stuck on %s", t.g.ID, namePartitions(rows))
-	o.Summary = fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s of %s. Either that record fails or hangs, or the partition is paused. %s",
+	o.Summary = fmt.Sprintf("Consumer %s still polls, but commits nothing past offset %s of %s. Either that record blocks it, or the partition is paused. %s",
 		t.describeMember(c.Member), say.Count(r.Committed), r.Name(), t.describeLag())
 	o.Facts = append(o.Facts, diagnose.FactTime("since", r.stands))
 	// Brokers can't see why a client asks for nothing: retries with a delay pause on purpose.
