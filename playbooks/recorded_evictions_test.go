@@ -103,6 +103,12 @@ var recordedEvictions = []recordedEviction{
 		headline: "session timeout",
 	},
 	{
+		name:     "the same, before it has been a member for its poll limit",
+		evidence: recordings + "kip848-freezes-young",
+		class:    diagnose.SessionTimeout,
+		headline: "session timeout",
+	},
+	{
 		name:     "a poll limit of 3 s runs out long before the session",
 		evidence: recordings + "poll-limit-below-session",
 		class:    diagnose.PollInterval,

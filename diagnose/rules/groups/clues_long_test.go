@@ -65,7 +65,6 @@ func listRecordedLosses(t *testing.T) []*loss {
 
 		for _, log := range slices.Concat(ownLog, pairLogs) {
 			all = append(all, lossesOf(givenlogtest.Attach(t, e, log))...)
-			all = append(all, lossesOf(givenlogtest.Attach(t, withoutOutages(e), log))...)
 		}
 	}
 

@@ -203,10 +203,4 @@ var rebalanceClues = []clue{
 		seen:  (*loss).mayBeStateLoss,
 		opens: []diagnose.Class{diagnose.GroupMetadataLost},
 	},
-
-	{
-		says:  "its own log names a coordinator that didn't answer ({silent}), and the group has another one now",
-		seen:  (*loss).logsFormerCoordinator,
-		opens: []diagnose.Class{diagnose.CoordinatorTrouble},
-	},
 }

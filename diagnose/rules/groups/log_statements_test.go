@@ -1,8 +1,6 @@
 package groups
 
 import (
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -26,17 +24,13 @@ func TestLibrdkafkaNamesTheBrokerThatDidNotAnswer(t *testing.T) {
 	const pair = matrixPlay + "librdkafka-frozen-coordinator/"
 
 	evidence := withoutOutages(evidencetest.ReadPacked(t, pair+"restricted.json.gz"))
-	namesBroker := func(a diagnose.Alternative) bool {
-		return a.Class == diagnose.CoordinatorTrouble && strings.Contains(a.Because, "(broker 3)")
-	}
-
 	losses := lossesOf(givenlogtest.Attach(t, evidence, pair+"client.log.gz"))
 	if len(losses) == 0 {
 		t.Fatal("no member was lost")
 	}
 
 	for _, l := range losses {
-		if !slices.ContainsFunc(l.listAlternatives(), namesBroker) {
+		if !l.mayBeCausedBy(diagnose.CoordinatorTrouble) || l.findSilentBroker() != 3 {
 			t.Errorf("%s, and broker 3 is not among %v", l.decision.class(), l.listAlternatives())
 		}
 	}

@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"fmt"
 	"regexp"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -70,8 +69,6 @@ func (l *loss) formatPlaceholder(name string) string {
 		return l.pod.words
 	case "coordinator":
 		return l.coordinator.why
-	case "silent":
-		return fmt.Sprintf("broker %d", l.findSilentBroker())
 	case "rebirth":
 		return l.history.Rebirth.cite.Value
 	}

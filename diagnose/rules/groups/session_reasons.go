@@ -100,7 +100,8 @@ func (l *loss) listOpenCauses(alternatives []diagnose.Alternative, n int) []clau
 // mayHaveOtherTimer reports whether a cause with another timer is among the alternatives.
 func (l *loss) mayHaveOtherTimer(least fit) bool {
 	for _, a := range l.decision.alternatives {
-		if a.fit >= least && a.timer != l.decision.lossCause.timer {
+		endsSessions := a.Class == diagnose.CoordinatorTrouble && l.decision.lossCause.timer == sessionTimer
+		if a.fit >= least && a.timer != l.decision.lossCause.timer && !endsSessions {
 			return true
 		}
 	}
