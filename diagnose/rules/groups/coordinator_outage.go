@@ -37,7 +37,7 @@ func (l *loss) findCoordinatorOutage() (coordinatorView, bool) {
 func (l *loss) wentWith(outage diagnose.GroupOutage) bool {
 	// The commit that had waited for the coordinator may still get through.
 	const waitingCommit = 10 * time.Second
-	// shortSession stands for one that isn't known. It is the default of Sarama, kafka-go and kafkajs.
+	// shortSession stands for one that isn't known. It is the default of kafka-go and kafkajs.
 	const shortSession = 30 * time.Second
 
 	session := cmp.Or(l.sessionTimeout(), defaultSession)

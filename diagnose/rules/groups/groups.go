@@ -99,7 +99,13 @@ func (f *Membership) summarizePasts() []facts.GroupPast {
 			}
 		}
 		for _, l := range s.losses {
-			if (l.fellSilent() || l.letRecordsWait() || l.isRepeatedEviction()) && !s.restartedSilently && !l.didNoHarm() && !l.wasCutOff() {
+			looksEvicted := l.fellSilent() || l.letRecordsWait() || l.isRepeatedEviction()
+			if !looksEvicted {
+				continue
+			}
+
+			isExcused := s.restartedSilently || l.didNoHarm() || l.wasCutOff()
+			if !isExcused {
 				p.Silent, p.SilentAt = p.Silent+1, l.droppedBy
 			}
 		}

@@ -12,9 +12,24 @@ import (
 // didNoHarm reports whether no record waited for the member, it was retired, or it was at the end of a job's run, and
 // nothing shows that a running process was evicted.
 func (l *loss) didNoHarm() bool {
-	wasEvicted := l.usedOldID() || len(l.logLines) > 0 || l.returnedUnderItsID() || l.rejoinedOnExpiry() ||
-		l.pod.cause != "" && l.pod.cause != "Completed" || l.keepsFailing() || l.isRepeatedEviction() || l.mayHaveCommittedInBatch() || l.outlastedShortPollLimit()
-	return !wasEvicted && (l.keptRecordsWaiting() == diagnose.No && !l.heldUpOthers() || l.endedRun() || l.wasRetired())
+	if l.showsEviction() {
+		return false
+	}
+
+	delayedNothing := l.keptRecordsWaiting() == diagnose.No && !l.heldUpOthers()
+	return delayedNothing || l.endedRun() || l.wasRetired()
+}
+
+// showsEviction reports whether anything suggests that the member's process didn't just finish.
+func (l *loss) showsEviction() bool {
+	processLivedOn := l.usedOldID() || len(l.logLines) > 0 || l.returnedUnderItsID() || l.rejoinedOnExpiry()
+	podFailed := l.pod.cause != "" && l.pod.cause != "Completed"
+	if processLivedOn || podFailed {
+		return true
+	}
+
+	repeats := l.keepsFailing() || l.isRepeatedEviction()
+	return repeats || l.mayHaveCommittedInBatch() || l.outlastedShortPollLimit()
 }
 
 // returnedUnderItsID reports whether the very process came back. A static member's successor has its id too.
