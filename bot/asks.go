@@ -304,7 +304,7 @@ func (b *batch) openIncident(a ask) playbooks.Rich {
 }
 
 // share shows an answer to everybody in the channel, once.
-func (b *batch) share(ctx context.Context, c slack.Click) string {
+func (b *batch) share(ctx context.Context, c pressed) string {
 	a, ok := b.ask(ctx, c.Value)
 	switch {
 	case !ok:

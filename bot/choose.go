@@ -83,10 +83,10 @@ func (a ask) repeatBy(c slack.Click) slack.Command {
 }
 
 // choose asks again about a name that stood to choose.
-func (b *batch) choose(ctx context.Context, c slack.Click) string {
+func (b *batch) choose(ctx context.Context, c pressed) string {
 	id, number, _ := strings.Cut(c.Value, ".")
 	if number, ok := strings.CutPrefix(number, offerMark); ok {
-		return b.takeOffer(ctx, c, id, number)
+		return b.takeOffer(ctx, c.Click, id, number)
 	}
 	a, ok := b.ask(ctx, id)
 	i, err := strconv.Atoi(number)
@@ -95,7 +95,7 @@ func (b *batch) choose(ctx context.Context, c slack.Click) string {
 		return "unknown"
 	}
 	again := typed{
-		Command: a.repeatBy(c),
+		Command: a.repeatBy(c.Click),
 		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: a.listChoices()[i : i+1], Since: a.Since}, Logged: a.Logged,
 	}
 	if in := a.Intent; in != nil {

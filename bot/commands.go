@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
@@ -177,23 +176,4 @@ func (s *Server) clusterFor(named, channel string) (cluster, problem string) {
 func (c Config) spokenOf(cluster, channel string) bool {
 	i := slices.IndexFunc(c.Clusters, func(k Cluster) bool { return k.Name == cluster })
 	return i < 0 || len(c.Clusters[i].Channels) == 0 || slices.Contains(c.Clusters[i].Channels, channel)
-}
-
-func (b *batch) statusMessage(channel string) playbooks.Message {
-	lines := []playbooks.Rich{
-		playbooks.T(fmt.Sprintf("up for %s", b.now.Sub(b.s.started).Round(time.Second))),
-		playbooks.T(fmt.Sprintf("open incidents: %d", len(b.listByUrgency(channel)))),
-		// This question is one of those that wait.
-		playbooks.T(fmt.Sprintf("events waiting: %d", max(0, b.s.store.Waiting()-1))),
-	}
-	if out, err := b.s.store.Outbox(context.Background(), b.now); err == nil {
-		lines = append(lines, playbooks.T(fmt.Sprintf("messages waiting: %d", out.Rows)))
-	}
-	for _, line := range b.s.describeCoverage(func(r Report) bool { return b.s.cfg().spokenOf(r.Cluster, channel) }) {
-		lines = append(lines, playbooks.T(line))
-	}
-	if !b.s.deps.Connected() {
-		lines = append(lines, playbooks.T("commands and buttons: not connected"))
-	}
-	return playbooks.Message{Text: "I am up.", Title: playbooks.Rich{{Text: "I am up", Style: playbooks.Bold}}, Details: []playbooks.Detail{{Title: "Status", Lines: lines}}}
 }

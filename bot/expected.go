@@ -42,7 +42,7 @@ type expectation struct {
 // takeMaintenance opens the form for a slash command without a time, and stores any other.
 func (s *Server) takeMaintenance(ctx context.Context, c slack.Command, a order.Announcement) error {
 	e := expectation{ID: c.ID, UserID: c.UserID, UserName: c.UserName, Reply: replyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{}), Channel: c.ChannelID, Kind: asPlanned, For: a.For}
-	if refusal := s.refusal(ctx, c.UserID, playbooks.ActionExpected); refusal != "" {
+	if refusal := s.refusal(ctx, c.UserID, findButton(playbooks.ActionExpected, "").right); refusal != "" {
 		e.Reply.Message = sentence(refusal)
 		s.apologize(ctx, c.ID, e.Reply)
 		return nil
@@ -62,6 +62,10 @@ func (s *Server) takeMaintenance(ctx context.Context, c slack.Command, a order.A
 		e.Plan.Words = playbooks.Clean(a.Words, maxWords)
 	}
 	return s.append(ctx, itemExpected, e)
+}
+
+func (s *Server) keepExpectedForm(ctx context.Context, f slack.Submission, state formState) error {
+	return s.append(ctx, itemExpected, s.readExpectedForm(ctx, f, state))
 }
 
 func (s *Server) readExpectedForm(ctx context.Context, f slack.Submission, state formState) expectation {

@@ -49,15 +49,25 @@ func newExpectedButton(id string) playbooks.Button {
 	return playbooks.Button{Action: playbooks.ActionExpected, Label: "Expected…", Value: id, Describe: "Say that it is planned work, a job, retired, or a false alarm"}
 }
 
-// expectedForm begins with what the card is about, and says if saving it resolves the card's page.
-func (s *Server) expectedForm(ctx context.Context, st incident.State, user string) (f slack.Form, warnsOfPage bool) {
+// openExpectedForm opens the form for a card, or for work that has none yet.
+func (s *Server) openExpectedForm(ctx context.Context, c slack.Click) string {
+	if c.Value != noIncident {
+		return formOnCard((*Server).layExpectedFormOfCard)(s, ctx, c)
+	}
+
+	f := s.maintenanceForm(ctx, c.UserID, c.ChannelID, order.Announcement{})
+	return s.showForm(ctx, c, f, formState{URL: c.ResponseURL, Channel: c.ChannelID})
+}
+
+// layExpectedFormOfCard begins with what the card is about, and says if saving it resolves the card's page.
+func (s *Server) layExpectedFormOfCard(ctx context.Context, st incident.State, user string, state *formState) (slack.Form, string) {
 	kinds := []expectedKind{asPlanned, asFalseAlarm}
 	if len(s.listGroups(st)) > 0 {
 		kinds = []expectedKind{asPlanned, asJob, asRetired, asFalseAlarm}
 	}
 
 	covers := writeCovers(st)
-	f = s.layExpectedForm(ctx, user, kinds, covers, st.LeadStanding().Traits.RunEvery)
+	f := s.layExpectedForm(ctx, user, kinds, covers, st.LeadStanding().Traits.RunEvery)
 
 	if covers == "" {
 		f.Text = append(f.Text, playbooks.T("This card names no group, topic or broker that a plan could cover. "+
@@ -66,11 +76,11 @@ func (s *Server) expectedForm(ctx context.Context, st incident.State, user strin
 		f.Fields[field].Optional = true // a false alarm needs none
 	}
 
-	warnsOfPage = len(st.ListFiringPages()) > 0
-	if warnsOfPage {
+	state.WarnedOfPage = len(st.ListFiringPages()) > 0
+	if state.WarnedOfPage {
 		f.Text = append(f.Text, playbooks.T("This card has an open page. Marking its trouble as expected resolves that page."))
 	}
-	return f, warnsOfPage
+	return f, ""
 }
 
 // maintenanceForm begins with what was typed.

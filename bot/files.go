@@ -20,13 +20,25 @@ type Uploader interface {
 	Upload(ctx context.Context, channel, thread string, files []slack.Upload) error
 }
 
-// listFileButtons returns the buttons that put files into the thread.
-func (s *Server) listFileButtons(st incident.State) (out []playbooks.Button) {
-	if _, can := s.deps.Poster.(Uploader); can && st.Diagnosis != nil {
-		out = append(out, playbooks.Button{Action: playbooks.ActionFiles, Label: "Full lists", Value: st.ID, Describe: "Put all lists and the evidence into the thread, as files"},
-			playbooks.Button{Action: playbooks.ActionPostmortem, Label: "Postmortem", Value: st.ID, Describe: "Put the draft of a postmortem into the thread, as a file"})
+// canUpload reports whether More offers an incident's files.
+func (s *Server) canUpload(st incident.State) bool {
+	_, uploads := s.deps.Poster.(Uploader)
+	hasButtons := s.deps.Forms != nil || st.Phase == incident.Closed
+	return uploads && hasButtons && !st.Gathers() && st.Diagnosis != nil
+}
+
+func (s *Server) offerLists(st incident.State) []playbooks.Button {
+	if !s.canUpload(st) {
+		return nil
 	}
-	return out
+	return []playbooks.Button{{Action: playbooks.ActionFiles, Label: "Full lists", Value: st.ID, Describe: "Put all lists and the evidence into the thread, as files"}}
+}
+
+func (s *Server) offerPostmortem(st incident.State) []playbooks.Button {
+	if !s.canUpload(st) {
+		return nil
+	}
+	return []playbooks.Button{{Action: playbooks.ActionPostmortem, Label: "Postmortem", Value: st.ID, Describe: "Put the draft of a postmortem into the thread, as a file"}}
 }
 
 // upload answers a click with files in the incident's thread: what a message has no room for.

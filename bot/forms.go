@@ -6,57 +6,16 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/order"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // Forms opens a form for somebody who pressed a button.
 type Forms interface {
 	Open(ctx context.Context, trigger string, f slack.Form) error
-}
-
-// pressed is a click as it waits in the inbox.
-type pressed struct {
-	slack.Click
-	// May are the buttons of More that this person may press.
-	May []playbooks.Action `json:"may,omitempty"`
-}
-
-// personal are the actions behind More.
-func personal() []playbooks.Action {
-	return []playbooks.Action{playbooks.ActionSilence, playbooks.ActionWrongVerdict}
-}
-
-// allowed lists the actions behind More that somebody may do. Where Slack can't say, the
-// button is there: it says so when it is pressed.
-func (s *Server) allowed(ctx context.Context, user string) []playbooks.Action {
-	return slices.DeleteFunc(personal(), func(a playbooks.Action) bool {
-		ok, known := s.may(ctx, user, s.cfg().Rights.of(a))
-		return !ok && known
-	})
-}
-
-func opensForm(a playbooks.Action) bool {
-	return slices.Contains(personal(), a) || a == playbooks.ActionPasteLog || a == playbooks.ActionExpected
-}
-
-// listReadingButtons returns those behind More that mute nothing. Only the person who pressed More sees them, so they
-// are what that person may do.
-func (s *Server) listReadingButtons(st incident.State, may []playbooks.Action) []playbooks.Button {
-	if s.deps.Forms == nil || st.Gathers() {
-		return nil
-	}
-	out := s.listFileButtons(st)
-	if slices.Contains(may, playbooks.ActionWrongVerdict) && st.Diagnosis != nil {
-		out = append(out, playbooks.Button{Action: playbooks.ActionWrongVerdict, Label: "Wrong diagnosis…", Value: st.ID, Describe: "Say what it really was"})
-	}
-	return out
 }
 
 func (s *Server) canSilence(st incident.State) bool {
@@ -83,37 +42,29 @@ type formState struct {
 	WarnedOfPage bool `json:"p,omitempty"`
 }
 
-// openForm answers a click with a form at once: Slack gives three seconds.
-func (s *Server) openForm(ctx context.Context, c slack.Click) string {
-	tell := func(text string) { s.apologize(ctx, c.ID, outgoing{URL: c.ResponseURL, Message: sentence(text)}) }
-	if c.Action == playbooks.ActionExpected && c.Value == noIncident {
-		return s.showForm(ctx, c, s.maintenanceForm(ctx, c.UserID, c.ChannelID, order.Announcement{}), formState{URL: c.ResponseURL, Channel: c.ChannelID})
-	}
-	st, ok := s.stored(ctx, c.Value)
-	if !ok || st.Phase == incident.Closed {
-		tell("That incident is closed.")
-		return "closed"
-	}
-	state := formState{Incident: st.ID, URL: c.ResponseURL, Channel: c.ChannelID}
-	var f slack.Form
-	switch {
-	case c.Action == playbooks.ActionSilence:
-		if f, state.Silences = s.silenceForm(ctx, st, c.UserID); len(f.Fields) == 0 {
-			tell("None of these alerts fires any more.")
+// formLayout lays a form out for an incident, and notes in the state what it shows. With a problem there is no form.
+type formLayout func(s *Server, ctx context.Context, st incident.State, user string, state *formState) (f slack.Form, problem string)
+
+// formOnCard answers a click with a form about its incident, at once: Slack gives three seconds.
+func formOnCard(lay formLayout) func(*Server, context.Context, slack.Click) string {
+	return func(s *Server, ctx context.Context, c slack.Click) string {
+		tell := func(text string) { s.apologize(ctx, c.ID, outgoing{URL: c.ResponseURL, Message: sentence(text)}) }
+
+		st, ok := s.stored(ctx, c.Value)
+		if !ok || st.Phase == incident.Closed {
+			tell("That incident is closed.")
+			return "closed"
+		}
+
+		state := formState{Incident: st.ID, URL: c.ResponseURL, Channel: c.ChannelID}
+		f, problem := lay(s, ctx, st, c.UserID, &state)
+		if problem != "" {
+			tell(problem)
 			return "repeated"
 		}
-	case c.Action == playbooks.ActionPasteLog:
-		f = logForm(st)
-	case c.Action == playbooks.ActionExpected:
-		f, state.WarnedOfPage = s.expectedForm(ctx, st, c.UserID)
-	case st.Diagnosis == nil:
-		tell("It fires again, and I have no new diagnosis yet.")
-		return "repeated"
-	default:
-		shown := st.Diagnosis.Primary()
-		f, state.Verdict = correctionForm(shown, st.Diagnosis.Findings), shown.Class
+
+		return s.showForm(ctx, c, f, state)
 	}
-	return s.showForm(ctx, c, f, state)
 }
 
 func (s *Server) showForm(ctx context.Context, c slack.Click, f slack.Form, state formState) string {
@@ -143,9 +94,11 @@ func (s *Server) stored(ctx context.Context, id string) (st incident.State, ok b
 func (s *Server) OnSubmit(ctx context.Context, f slack.Submission) {
 	var state formState
 	_ = json.Unmarshal([]byte(f.State), &state) // the worker says so if it is unreadable
-	refusal := cmp.Or(s.refuseHiddenIncident(ctx, state.Incident, state.Channel), s.refusal(ctx, f.UserID, playbooks.Action(f.Form)))
+	row := findButton(playbooks.Action(f.Form), "")
+
+	refusal := cmp.Or(s.refuseHiddenIncident(ctx, state.Incident, state.Channel), s.refusal(ctx, f.UserID, row.right))
 	if refusal == "" {
-		err := s.keepForm(ctx, s.maskSubmission(ctx, f, state.Channel), state)
+		err := s.keepForm(ctx, row, s.maskSubmission(ctx, f, state.Channel), state)
 		if err == nil {
 			return
 		}
@@ -155,9 +108,9 @@ func (s *Server) OnSubmit(ctx context.Context, f slack.Submission) {
 	s.apologize(ctx, f.ID, outgoing{URL: state.URL, Message: sentence(refusal)})
 }
 
-func (s *Server) keepForm(ctx context.Context, f slack.Submission, state formState) error {
-	if playbooks.Action(f.Form) == playbooks.ActionExpected {
-		return s.append(ctx, itemExpected, s.readExpectedForm(ctx, f, state))
+func (s *Server) keepForm(ctx context.Context, row action, f slack.Submission, state formState) error {
+	if row.keepForm != nil {
+		return row.keepForm(s, ctx, f, state)
 	}
 	return s.append(ctx, itemForm, f)
 }
@@ -176,94 +129,11 @@ func (b *batch) form(ctx context.Context, f slack.Submission) error {
 		b.tell(f.ID, state.URL, "That incident is closed.")
 		return nil
 	}
-	switch playbooks.Action(f.Form) { //nolint:exhaustive // the others have no form
-	case playbooks.ActionSilence:
-		return b.silence(st, f, state)
-	case playbooks.ActionWrongVerdict:
-		b.correct(st, f, state)
-		return nil
-	case playbooks.ActionPasteLog:
-		b.takeLogForm(st, f, state)
-		return nil
-	}
-	return errors.New("nobody knows this form")
-}
 
-// Fields of the form about a wrong verdict.
-const (
-	fieldReally = "really"
-	fieldWords  = "words"
-	// somethingElse is the choice for what no class says.
-	somethingElse = "else"
-	nothingWrong  = "nothing"
-	maxWords      = 500
-)
-
-// maxReally keeps the choice short enough for a phone; the rest is said in words.
-const maxReally = 10
-
-// correctionForm asks what it really was. What looks most like the verdict comes first.
-func correctionForm(shown diagnose.Finding, all []diagnose.Finding) slack.Form {
-	options := []slack.Option{{Value: somethingElse, Label: "Something else"}, {Value: nothingWrong, Label: "Nothing is wrong"}}
-	add := func(c diagnose.Class) {
-		e, ok := diagnose.Lookup(c)
-		if !ok || len(options) > maxReally || c == shown.Class || !c.Decides() || slices.ContainsFunc(options, func(o slack.Option) bool { return o.Value == string(c) }) {
-			return
-		}
-		options = append(options, slack.Option{Value: string(c), Label: e.Headline})
+	submit := findButton(playbooks.Action(f.Form), "").submit
+	if submit == nil {
+		return errors.New("nobody knows this form")
 	}
-	for _, a := range diagnose.LookAlikes(shown.Class) {
-		add(a.Class)
-	}
-	for _, a := range shown.Alternatives {
-		add(a.Class)
-	}
-	for _, other := range all {
-		add(other.Class)
-	}
-	for _, e := range diagnose.Catalogue() {
-		if e.Family == shown.Family {
-			add(e.Class)
-		}
-	}
-	return slack.Form{
-		Title: "Wrong diagnosis", Submit: "Send",
-		Text: []playbooks.Rich{append(playbooks.T("I said: "), playbooks.Span{Text: playbooks.Clean(shown.Headline, 200), Style: playbooks.Bold})},
-		Fields: []slack.Field{
-			{Name: fieldReally, Label: "What was it really?", Options: options},
-			{Name: fieldWords, Label: "How do you know?", Optional: true, Most: maxWords, Hint: "Everybody in the thread can read this."},
-		},
-	}
-}
-
-func (b *batch) correct(st incident.State, f slack.Submission, state formState) {
-	c := incident.Correction{By: who(f.UserName, f.UserID), Shown: state.Verdict, Words: playbooks.Clean(f.Values[fieldWords], maxWords)}
-	if e, ok := diagnose.Lookup(diagnose.Class(f.Values[fieldReally])); ok {
-		c.Really = e.Class
-	}
-	if f.Values[fieldReally] == nothingWrong {
-		c.Really = diagnose.Quiet
-	}
-	b.step(st, incident.Corrected{Correction: c})
-	if c.Really == diagnose.Quiet && isOpen(st) { // closing the card takes another right, and a button of its own
-		b.offerOnCard(privately(f.ID, state.URL), st.ID, order.NothingWrong)
-		return
-	}
-	b.tell(f.ID, state.URL, "Thank you. I keep that with the incident's evidence.")
-}
-
-// correctionWords is the line about it in the thread.
-func correctionWords(c incident.Correction) string {
-	var b strings.Builder
-	b.WriteString(c.By + " disagrees with this diagnosis")
-	if e, ok := diagnose.Lookup(c.Really); c.Really == diagnose.Quiet {
-		b.WriteString(": nothing was wrong")
-	} else if ok {
-		b.WriteString(": it was “" + e.Headline + "”")
-	}
-	b.WriteString(".")
-	if c.Words != "" {
-		b.WriteString(" “" + c.Words + "”")
-	}
-	return b.String()
+	submit(b, st, f, state)
+	return nil
 }

@@ -2,6 +2,7 @@ package bot
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
 
@@ -35,7 +36,7 @@ type offeredLog struct {
 	Reply   outgoing `json:"reply"`
 }
 
-func logForm(st incident.State) slack.Form {
+func (s *Server) layLogForm(_ context.Context, st incident.State, _ string, _ *formState) (slack.Form, string) {
 	target, _ := st.Target()
 	f := slack.Form{Title: "Paste log", Submit: "Send", Fields: []slack.Field{{
 		Name: fieldLog, Label: "Log lines of group " + playbooks.Clean(target.Group, nameShown), Most: maxPasted,
@@ -44,7 +45,7 @@ func logForm(st incident.State) slack.Form {
 	if st.Diagnosis != nil && st.Diagnosis.Primary().Decides != "" {
 		f.Text = []playbooks.Rich{playbooks.Parted("What would decide: " + say.Sentence(say.Lower(playbooks.Clean(st.Diagnosis.Primary().Decides, lineShown))))}
 	}
-	return f
+	return f, ""
 }
 
 func (b *batch) takeLogForm(st incident.State, f slack.Submission, state formState) {

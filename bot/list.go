@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -15,6 +16,21 @@ import (
 
 // A page holds this many incidents, and as many of what is muted: with long names, Slack has no room for more.
 const listed = 8
+
+func (b *batch) showList(_ context.Context, c typed, _ slack.Query) string {
+	b.reply(c.Command, b.listMessage(c.ChannelID))
+	return "ok"
+}
+
+// showPage works a button that leads to another page of the list.
+func (b *batch) showPage(ctx context.Context, c pressed) string {
+	verb, number, _ := splitOrderValue(c.Value)
+	page, _ := strconv.Atoi(number) // else the first
+
+	m := b.listPage(ctx, c.ChannelID, page, verbTurn)
+	b.answer(c.ID, outgoing{URL: c.ResponseURL, Message: m, Options: slack.ResponseOptions{ReplaceOriginal: verb == verbTurn}})
+	return "ok"
+}
 
 // listMessage is the handover: the incidents that may be asked about in a channel, and what is muted there.
 func (b *batch) listMessage(channel string) playbooks.Message {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
-	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/internal/order"
 	"github.com/kafka-oncall/kafka-oncall/internal/say"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -152,7 +151,8 @@ func (s *Server) describeTaught(l lesson) playbooks.Rich {
 }
 
 // undo takes back an entry of the list, if it still is what the list showed.
-func (b *batch) undo(ctx context.Context, c slack.Click, id string) string {
+func (b *batch) undo(ctx context.Context, c pressed) string {
+	_, id, _ := splitOrderValue(c.Value)
 	all, err := b.listMutes(ctx, c.ChannelID)
 	if err != nil {
 		b.tell(c.ID, c.ResponseURL, "I couldn't read my database, so I undid nothing. Please try again in a minute.")
@@ -164,7 +164,7 @@ func (b *batch) undo(ctx context.Context, c slack.Click, id string) string {
 		return "repeated"
 	}
 	if all[i].isInAlertmanager {
-		b.orderExpiry(all[i].incident, c)
+		b.orderExpiry(all[i].incident, c.Click)
 		return "ok"
 	}
 	b.actForTeams(all[i].order, c.ChannelID, func() (playbooks.Message, string) {

@@ -7,39 +7,40 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
-	"github.com/kafka-oncall/kafka-oncall/internal/intent"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // obey does what a command asks for, and returns the result for the metric.
 func (b *batch) obey(ctx context.Context, c typed, q slack.Query) string {
-	switch in := c.Intent; {
-	case in != nil && in.Doubted && in.Refused == "":
+	if in := c.Intent; in != nil && in.Doubted && in.Refused == "" {
 		return b.offerVerbs(c)
-	case q.Verb == slack.VerbHelp:
-		b.reply(c.Command, helpMessage(c.ResponseURL != ""))
-	case q.Verb == slack.VerbList:
-		b.reply(c.Command, b.listMessage(c.ChannelID))
-	case q.Verb == slack.VerbStatus:
-		b.reply(c.Command, b.statusMessage(c.ChannelID))
-	case q.Verb == slack.VerbPlaybook:
-		return b.showPlaybook(ctx, c.Command, q.Class)
-	case in != nil && in.Verb == intent.Thanks:
-	case q.Verb == slack.VerbPostmortem:
-		return b.choosePostmortem(ctx, c, q)
-	case in != nil && len(in.Fits) != 1 && in.Refused == "":
-		return b.answerAtOnce(c)
-	case in != nil && in.Verb == intent.Changes:
-		return b.tellChanges(ctx, c, q)
-	case in != nil && in.Past != nil:
-		return b.tellPeriod(ctx, c, q)
-	case q.Verb == slack.VerbHistory:
-		return b.listHistory(ctx, c, q)
-	default:
-		return b.startDiagnosis(ctx, c, q)
 	}
-	return "ok"
+	return findVerb(q.Verb).answer(b, ctx, c, q)
 }
+
+// questionHandler answers a typed question.
+type questionHandler = func(*batch, context.Context, typed, slack.Query) string
+
+// onSubject calls a handler only if the words fit exactly one subject.
+func onSubject(handle questionHandler) questionHandler {
+	return func(b *batch, ctx context.Context, c typed, q slack.Query) string {
+		if in := c.Intent; in != nil && len(in.Fits) != 1 && in.Refused == "" {
+			return b.answerAtOnce(c)
+		}
+		return handle(b, ctx, c, q)
+	}
+}
+
+// orPeriod tells what happened instead, if the words name a past span of time.
+func orPeriod(handle questionHandler) questionHandler {
+	return func(b *batch, ctx context.Context, c typed, q slack.Query) string {
+		if c.Intent != nil && c.Intent.Past != nil {
+			return b.tellPeriod(ctx, c, q)
+		}
+		return handle(b, ctx, c, q)
+	}
+}
+
+func (b *batch) answerNothing(context.Context, typed, slack.Query) string { return "ok" }
 
 func targetOf(q slack.Query) diagnose.Target {
 	return diagnose.Target{Cluster: q.Cluster, Group: q.Group, Topic: q.Topic, Broker: broker32(q.Broker)}
@@ -119,50 +120,4 @@ func (b *batch) rejoin(c slack.Command, old ask) {
 		return
 	}
 	b.reply(c, sentence("I am already checking that; the answer comes in a moment."))
-}
-
-// helpMessage is private for the slash command, and not for a mention.
-func helpMessage(private bool) playbooks.Message {
-	lines := [][2]string{
-		{"/kafka-diagnose", "what is wrong in the cluster"},
-		{"/kafka-diagnose why is orders lagging?", "a group, a topic or a broker, by its name or a part of it"},
-		{"/kafka-diagnose topic payments", "who reads this topic, and how each is doing"},
-		{"/kafka-diagnose broker 3", "what is wrong with this broker; its host name works too"},
-		{"… in staging since 2am", "with any of these: another cluster, a longer window"},
-		{"/kafka-diagnose orders logs UNKNOWN_MEMBER_ID", "what causes this error or a fetch session error; or paste a log line"},
-		{"/kafka-diagnose max.poll.records", "what a common setting or any other error means"},
-		{"/kafka-diagnose list", "what is open, who is on it, and what is muted"},
-		{"/kafka-diagnose history orders", "what was wrong before, and how it ended"},
-		{"/kafka-diagnose what happened last night?", "the incidents of that time"},
-		{"/kafka-diagnose what changed in orders?", "deploys, settings, quotas and ACLs of the last day"},
-		{"/kafka-diagnose postmortem orders", "the draft for its newest incident, as a file"},
-		{"/kafka-diagnose playbook eviction trigger", "a runbook, by a cause, an error, an alert or a setting; in a thread, that incident's"},
-		{"/kafka-diagnose status", "my own health"},
-		{"@kafka-oncall can I sleep?", "in an incident's thread; also: is data lost? who else? should I restart?"},
-	}
-	orders := [][2]string{
-		{"ack", "you are on it"},
-		{"silence orders 1h", "no mentions for that long"},
-		{"ignore orders", "no incidents about this group for a while"},
-		{"maintenance orders and broker 3 for 2h", "planned work: no mentions until then; without a time it opens a form"},
-		{"orders is a daily job", "its pauses are normal"},
-		{"resolve orders", "close its incident"},
-	}
-	seenBy := "I answer a mention in its thread, for all to see."
-	if private {
-		seenBy = "Only you see the answer until you share it."
-	}
-	sentence := "Ask in your own words. I look at Kafka and its metrics, and say what is wrong and what to do next. " + seenBy
-	return playbooks.Message{
-		Text: "What I can do: diagnose a group, a broker or a topic; list, playbook, status.", Title: playbooks.Rich{{Text: "What I can do", Style: playbooks.Bold}},
-		Summary: playbooks.T(sentence), Details: []playbooks.Detail{listExamples("Commands", lines), listExamples("Incident commands (in a thread, leave out the name)", orders)},
-	}
-}
-
-func listExamples(title string, lines [][2]string) playbooks.Detail {
-	d := playbooks.Detail{Title: title}
-	for _, l := range lines {
-		d.Lines = append(d.Lines, playbooks.Rich{{Text: l[0], Style: playbooks.Code}, {Text: " — " + l[1]}})
-	}
-	return d
 }

@@ -43,59 +43,48 @@ func splitOrderValue(value string) (verb orderVerb, id, detail string) {
 	return orderVerb(first), id, detail
 }
 
-// findGuardingAction returns the action whose right a click needs.
-func findGuardingAction(c slack.Click) playbooks.Action {
-	switch verb, _, _ := splitOrderValue(c.Value); {
-	case c.Action != playbooks.ActionOrder:
-	case verb == verbTake:
-		return playbooks.ActionAcknowledge
-	case verb == verbPage || verb == verbTurn:
-		return playbooks.ActionMore
-	}
-	return c.Action
-}
-
-// listOrderButtons returns the orders behind More. Each answers with what it would do.
-func (s *Server) listOrderButtons(st incident.State, may []playbooks.Action) (out []playbooks.Button) {
-	if !slices.Contains(may, playbooks.ActionSilence) {
-		return nil
-	}
-	if s.canSilence(st) {
-		out = append(out, newSilenceButton(st))
-	}
-	if !isOpen(st) || st.Gathers() {
-		return out
-	}
-	if len(s.listGroups(st)) > 0 {
-		out = append(out, playbooks.Button{Action: playbooks.ActionJob, Label: "It's a job…", Value: st.ID},
-			newOrderButton("Ignore this group…", verbOffer, st.ID, string(order.Ignore)))
-	} else if len(s.listTopics(st)) > 0 {
-		out = append(out, newOrderButton("Ignore this topic…", verbOffer, st.ID, string(order.Ignore)))
-	}
-	return append(out, newOrderButton("Resolve…", verbOffer, st.ID, string(order.Resolve)),
-		newOrderButton("Nothing is wrong…", verbOffer, st.ID, string(order.NothingWrong)))
-}
-
 func privately(id, url string) addressee { return addressee{id, outgoing{URL: url}} }
 
-// pressOrder works a button of [playbooks.ActionOrder].
-func (b *batch) pressOrder(ctx context.Context, c slack.Click) string {
-	switch verb, id, detail := splitOrderValue(c.Value); verb {
-	case verbOffer:
-		if kind := order.Kind(detail); slices.Contains([]order.Kind{order.Ignore, order.Resolve, order.NothingWrong}, kind) {
-			return b.offerOnCard(privately(c.ID, c.ResponseURL), id, kind)
-		}
-	case verbPick, verbConfirm, verbTake:
-		return b.pressProposal(ctx, c)
-	case verbUndo:
-		return b.undo(ctx, c, id)
-	case verbPage, verbTurn:
-		page, _ := strconv.Atoi(id) // else the first
-		m := b.listPage(ctx, c.ChannelID, page, verbTurn)
-		b.answer(c.ID, outgoing{URL: c.ResponseURL, Message: m, Options: slack.ResponseOptions{ReplaceOriginal: verb == verbTurn}})
-		return "ok"
+func (s *Server) offerJob(st incident.State) []playbooks.Button {
+	if !isOpen(st) || st.Gathers() || len(s.listGroups(st)) == 0 {
+		return nil
 	}
-	return "unknown"
+	return []playbooks.Button{{Action: playbooks.ActionJob, Label: "It's a job…", Value: st.ID}}
+}
+
+func (b *batch) proposeJob(st incident.State, c slack.Click) string {
+	return b.offerOnCard(privately(c.ID, c.ResponseURL), st.ID, order.Job)
+}
+
+// offerClosing returns the other orders that close a card. Each answers with what it would do.
+func (s *Server) offerClosing(st incident.State) (buttons []playbooks.Button) {
+	if !isOpen(st) || st.Gathers() {
+		return nil
+	}
+
+	add := func(label string, kind order.Kind) {
+		buttons = append(buttons, newOrderButton(label, verbOffer, st.ID, string(kind)))
+	}
+
+	if len(s.listGroups(st)) > 0 {
+		add("Ignore this group…", order.Ignore)
+	} else if len(s.listTopics(st)) > 0 {
+		add("Ignore this topic…", order.Ignore)
+	}
+	add("Resolve…", order.Resolve)
+	add("Nothing is wrong…", order.NothingWrong)
+
+	return buttons
+}
+
+func (b *batch) proposeClosing(_ context.Context, c pressed) string {
+	_, id, detail := splitOrderValue(c.Value)
+
+	kind := order.Kind(detail)
+	if !slices.Contains([]order.Kind{order.Ignore, order.Resolve, order.NothingWrong}, kind) {
+		return "unknown"
+	}
+	return b.offerOnCard(privately(c.ID, c.ResponseURL), id, kind)
 }
 
 // offerOnCard proposes an order for an incident, or for one of its groups.
@@ -113,7 +102,7 @@ func (b *batch) offerOnCard(to addressee, id string, kind order.Kind) string {
 }
 
 // pressProposal works a button of a proposal, whose message then gives way to what followed.
-func (b *batch) pressProposal(ctx context.Context, c slack.Click) string {
+func (b *batch) pressProposal(ctx context.Context, c pressed) string {
 	verb, id, number := splitOrderValue(c.Value)
 	body, ok, err := b.s.store.Proposal(ctx, id, b.now.Add(-proposalLife))
 	var p proposal
@@ -137,7 +126,7 @@ func (b *batch) pressProposal(ctx context.Context, c slack.Click) string {
 		return b.propose(to, p.Choices[i])
 	}
 	before := b.countReplies(ctx, p.Thread)
-	m, result := b.actForTeams(p.Choices[i], c.ChannelID, func() (playbooks.Message, string) { return b.carryOut(c, p.Choices[i]) })
+	m, result := b.actForTeams(p.Choices[i], c.ChannelID, func() (playbooks.Message, string) { return b.carryOut(c.Click, p.Choices[i]) })
 	if b.countReplies(ctx, p.Thread) > before { // the incident confirms it right below
 		to.envelope.Options = slack.ResponseOptions{DeleteOriginal: true}
 	}

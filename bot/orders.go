@@ -61,12 +61,8 @@ func (s *Server) readOrders(ctx context.Context, c slack.Command) (out ordered, 
 	for _, o := range orders {
 		// "Can you ack?" may be a request, to the bot or to a colleague.
 		o.Asked = o.Asked || c.ToOthers || c.Question && !slices.Contains(order.Read(c.Plain()+"?"), o)
-		needs := playbooks.ActionAcknowledge
-		if o.Kind.Mutes() {
-			needs = playbooks.ActionOrder
-		}
 		fits := findFits(o, groups, topics)
-		typed := typedOrder{Order: o, Refusal: s.refusal(ctx, c.UserID, needs), Groups: fits[:min(len(fits), maxOffered+1)]}
+		typed := typedOrder{Order: o, Refusal: s.refusal(ctx, c.UserID, findOrder(o.Kind).right), Groups: fits[:min(len(fits), maxOffered+1)]}
 		typed.resolveMoreNames(groups, topics)
 		out.Orders = append(out.Orders, typed)
 	}
@@ -151,22 +147,31 @@ func (b *batch) offerToAcknowledge(c slack.Command, st incident.State) {
 	}
 }
 
-// takeOrder acknowledges or releases at once where no doubt is left, and proposes all else.
 func (b *batch) takeOrder(ctx context.Context, c slack.Command, o typedOrder, to addressee) string {
 	if o.Refusal != "" {
 		b.send(to, sentence(o.Refusal))
 		return "not_allowed"
 	}
-	if o.Kind == order.Undo {
-		m := b.listMessage(c.ChannelID)
-		m.Summary = playbooks.T(strings.TrimSpace("I undid nothing yet. What I have muted is listed below, with its Undo. " + m.Summary.String()))
-		b.send(to, m)
-		return "ok"
-	}
+	return findOrder(o.Kind).takeOrder(b, ctx, c, o, to)
+}
+
+// takeUndoOrder shows the list, whose buttons say what each would undo.
+func (b *batch) takeUndoOrder(_ context.Context, c slack.Command, _ typedOrder, to addressee) string {
+	m := b.listMessage(c.ChannelID)
+	m.Summary = playbooks.T(strings.TrimSpace("I undid nothing yet. What I have muted is listed below, with its Undo. " + m.Summary.String()))
+	b.send(to, m)
+	return "ok"
+}
+
+// takeGroupOrder proposes an override for a group or a topic.
+func (b *batch) takeGroupOrder(ctx context.Context, c slack.Command, o typedOrder, to addressee) string {
 	incidents := b.listAddressed(ctx, c, o.Order)
-	if o.Kind.IsLesson() {
-		return b.offer(to, o.Order, givenIn(c.ChannelID, b.s.aimAtGroups(o, incidents)))
-	}
+	return b.offer(to, o.Order, givenIn(c.ChannelID, b.s.aimAtGroups(o, incidents)))
+}
+
+// takeIncidentOrder acknowledges or releases at once where no doubt is left, and proposes all else.
+func (b *batch) takeIncidentOrder(ctx context.Context, c slack.Command, o typedOrder, to addressee) string {
+	incidents := b.listAddressed(ctx, c, o.Order)
 	incidents = findNamed(incidents, o.Order, func(st incident.State) (string, []string) { return b.s.refIn(st, "").Cluster, listNames(st) })
 	if len(incidents) == 0 && o.Name == "" && b.s.cfg().isTeamChannel(c.ChannelID) {
 		b.send(to, sentence("There is no open incident here, so I did nothing. To act on another team's, name its group."))

@@ -100,7 +100,7 @@ func (b *batch) givePostmortem(ctx context.Context, c slack.Command, id string) 
 	}
 	b.after = append(b.after, func() {
 		s.loop(func(ctx context.Context) {
-			problem := s.refusal(ctx, c.UserID, asked.action)
+			problem := s.refusal(ctx, c.UserID, findButton(asked.action, "").right)
 			if problem == "" {
 				problem, _ = s.sendFiles(ctx, asked)
 			}

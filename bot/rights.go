@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // Rights name the user groups that may press a button, by their ids. A button without
@@ -27,30 +26,46 @@ type People interface {
 	GroupName(ctx context.Context, group string) string
 }
 
-// right is what a button needs.
-type right struct {
+// right is what an action needs: one of the keys under rights in the configuration.
+type right int
+
+const (
+	everybody right = iota
+	toAcknowledge
+	toMarkSteps
+	toCheck
+	toMute
+	toCorrect
+)
+
+var allRights = []right{toAcknowledge, toMarkSteps, toCheck, toMute, toCorrect}
+
+// grant says who has a right.
+type grant struct {
 	groups []string
-	// does is what the button does, after "can".
+	// does is what the right allows, after "can".
 	does string
 	// risky is refused when nobody can say who may.
 	risky bool
 }
 
-func (r Rights) of(a playbooks.Action) right {
-	switch a {
-	case playbooks.ActionAcknowledge, playbooks.ActionRelease:
-		return right{groups: r.Acknowledge, does: "acknowledge alerts"}
-	case playbooks.ActionDone, playbooks.ActionSkip:
-		return right{groups: r.Done, does: "mark steps as done"}
-	case playbooks.ActionLookAgain, playbooks.ActionPasteLog:
-		return right{groups: r.Look, does: "ask for a new diagnosis"}
-	case playbooks.ActionSilence, playbooks.ActionJob, playbooks.ActionOrder, playbooks.ActionExpected:
-		return right{groups: r.Silence, does: "silence alerts", risky: true}
-	case playbooks.ActionWrongVerdict:
-		return right{groups: r.WrongVerdict, does: "correct a diagnosis"}
-	case playbooks.ActionMore, playbooks.ActionFiles, playbooks.ActionPostmortem, playbooks.ActionShare, playbooks.ActionChoose:
+func (s *Server) findGrant(r right) grant {
+	rights := s.cfg().Rights
+
+	switch r {
+	case toAcknowledge:
+		return grant{groups: rights.Acknowledge, does: "acknowledge alerts"}
+	case toMarkSteps:
+		return grant{groups: rights.Done, does: "mark steps as done"}
+	case toCheck:
+		return grant{groups: rights.Look, does: "ask for a new diagnosis"}
+	case toMute:
+		return grant{groups: rights.Silence, does: "silence alerts", risky: true}
+	case toCorrect:
+		return grant{groups: rights.WrongVerdict, does: "correct a diagnosis"}
+	case everybody:
 	}
-	return right{}
+	return grant{}
 }
 
 func (r Rights) validate() []error {
@@ -78,8 +93,10 @@ var errNobodyKnows = errors.New("nobody knows who is in a user group")
 func (s *Server) may(ctx context.Context, user string, r right) (ok, known bool) {
 	ctx, cancel := context.WithTimeout(ctx, rightsWait)
 	defer cancel()
+
+	groups := s.findGrant(r).groups
 	known = true
-	for _, g := range r.groups {
+	for _, g := range groups {
 		in, err := false, errNobodyKnows
 		if s.deps.People != nil {
 			in, err = s.deps.People.InGroup(ctx, user, g)
@@ -92,13 +109,13 @@ func (s *Server) may(ctx context.Context, user string, r right) (ok, known bool)
 			return true, true
 		}
 	}
-	return len(r.groups) == 0, known
+	return len(groups) == 0, known
 }
 
-// refusal is why somebody may not press a button, "" if they may.
-func (s *Server) refusal(ctx context.Context, user string, a playbooks.Action) string {
-	r := s.cfg().Rights.of(a)
-	ok, known := s.may(ctx, user, r)
+// refusal is why somebody lacks a right, "" if they have it.
+func (s *Server) refusal(ctx context.Context, user string, needed right) string {
+	r := s.findGrant(needed)
+	ok, known := s.may(ctx, user, needed)
 	if ok || !known && !r.risky {
 		return ""
 	}

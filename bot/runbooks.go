@@ -14,7 +14,10 @@ import (
 
 // showPlaybook answers with the runbook that the words lead to, or with a choice of several. In an
 // incident's thread it is that incident's, unless the words ask for another.
-func (b *batch) showPlaybook(ctx context.Context, c slack.Command, words string) string {
+func (b *batch) showPlaybook(ctx context.Context, asked typed, q slack.Query) string {
+	c := asked.Command
+	words := q.Class
+
 	set := b.s.cfg().playbooks
 	found := intent.FindPlaybooks(words, set)
 	st, inThread := b.threadOf(ctx, c, slack.Query{})

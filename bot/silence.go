@@ -79,19 +79,28 @@ func (s *Server) silencesLocally(st incident.State) bool {
 // untilMembers is the choice of a silence that lasts until the group has members again.
 const untilMembers = "members"
 
-// silenceForm has no fields where there is nothing to silence.
-func (s *Server) silenceForm(ctx context.Context, st incident.State, user string) (slack.Form, []matchers) {
+func (s *Server) offerSilence(st incident.State) []playbooks.Button {
+	if !s.canSilence(st) {
+		return nil
+	}
+	return []playbooks.Button{newSilenceButton(st)}
+}
+
+func (s *Server) laySilenceForm(ctx context.Context, st incident.State, user string, state *formState) (slack.Form, string) {
 	periods := s.periods(ctx, user)
 	if st.MayRetire() {
 		periods = append(periods, slack.Option{Value: untilMembers, Label: "Until the group has members again (only my mentions)"})
 	}
 	period := slack.Field{Name: fieldPeriod, Label: "For how long?", Options: periods}
+
 	text, sets := s.planSilence(st)
+	state.Silences = sets
+
 	switch {
 	case len(text) == 0:
-		return slack.Form{}, nil
+		return slack.Form{}, "None of these alerts fires any more."
 	case len(sets) == 0:
-		return slack.Form{Title: "Silence", Submit: "Silence", Text: text, Fields: []slack.Field{period}}, nil
+		return slack.Form{Title: "Silence", Submit: "Silence", Text: text, Fields: []slack.Field{period}}, ""
 	}
 	return slack.Form{
 		Title: "Silence alerts", Submit: "Silence", Text: text,
@@ -99,7 +108,7 @@ func (s *Server) silenceForm(ctx context.Context, st incident.State, user string
 			period,
 			{Name: fieldComment, Label: "Why?", Optional: true, Most: maxComment, Hint: "Shown as the silence's comment in Alertmanager."},
 		},
-	}, sets
+	}, ""
 }
 
 // planSilence words what a silence of an incident would do, and returns its matchers, none if only the bot keeps it.
@@ -186,25 +195,24 @@ type silencedEvent struct {
 	Trouble  string       `json:"trouble,omitempty"`
 }
 
-// silence has the silences made that a form showed.
-func (b *batch) silence(st incident.State, f slack.Submission, state formState) error {
+// takeSilenceForm has the silences made that a form showed.
+func (b *batch) takeSilenceForm(st incident.State, f slack.Submission, state formState) {
 	if len(state.Silences) == 0 && !st.IsAiling() {
 		b.tell(f.ID, state.URL, "It is over by now, so I silenced nothing.")
-		return nil
+		return
 	}
 	if f.Values[fieldPeriod] == untilMembers {
 		b.step(st, incident.Retired{By: who(f.UserName, f.UserID)})
-		return nil
+		return
 	}
 	end, err := silenceEnd(f.Values[fieldPeriod], b.now)
 	if err != nil {
 		b.tell(f.ID, state.URL, "That time is over. Please press Silence again.")
-		return nil
+		return
 	}
 	b.orderSilence(st, silenceRequest{
 		id: f.ID, url: state.URL, by: who(f.UserName, f.UserID), comment: playbooks.Clean(f.Values[fieldComment], maxComment), end: end, sets: state.Silences,
 	})
-	return nil
 }
 
 // silenceRequest is a silence that somebody has confirmed, by a form or a button.

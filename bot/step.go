@@ -4,15 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
-	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
-	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
 // step applies an event to an incident.
@@ -113,35 +108,4 @@ func (b *batch) decided(st incident.State, d incident.Decided) {
 		b.s.deps.Log.Info("alert decided", "decision", string(d.Decision), "reason", string(d.Reason),
 			"alert", d.Name, "fingerprint", d.Fingerprint, "cluster", cluster, "incident_id", id)
 	})
-}
-
-// stepDone marks the step that the button was made for.
-func (b *batch) stepDone(st incident.State, c slack.Click, made, by string) string {
-	made, shown, _ := strings.Cut(made, ".") // cards of earlier releases name no step
-	count, err := strconv.Atoi(made)
-	if err != nil || count != len(st.DoneSteps()) || st.Diagnosis == nil {
-		b.tell(c.ID, c.ResponseURL, "That step was marked already; the card shows the next one.")
-		return "repeated"
-	}
-	next, ok := b.s.cfg().playbooks.Next(*st.Advised(), st.DoneSteps())
-	if !ok {
-		b.tell(c.ID, c.ResponseURL, "All steps are done.")
-		return "repeated"
-	}
-	if shown != "" && shown != next.ID {
-		steps := b.s.cfg().playbooks.Steps(*st.Advised())
-		i := slices.IndexFunc(steps, func(x playbooks.Step) bool { return x.ID == shown })
-		if i < 0 {
-			b.tell(c.ID, c.ResponseURL, "That step no longer applies, so I marked nothing. I'm checking again, and the card will show the next one.")
-			b.step(st, incident.LookAsked{By: by})
-			return "repeated"
-		}
-		next = &steps[i]
-	}
-	done := incident.StepDone{Step: next.ID, Title: next.Title, By: by, ByID: c.UserID, Class: st.Advised().Primary().Class, Count: count, Skipped: c.Action == playbooks.ActionSkip}
-	if next.MayFix() {
-		done.Wait, done.Restarts = next.Wait, next.Safety == playbooks.Restart
-	}
-	b.step(st, done)
-	return "ok"
 }
