@@ -67,14 +67,14 @@ func (b *batch) swallow(st, o incident.State) incident.State {
 	b.takeStep(st, into, nil, effects)
 	gone := b.touch(closed)
 	gone.open, gone.edit, gone.details, gone.says, gone.absorbed = false, false, false, nil, true
-	b.after = append(b.after, func() {
+	b.afterCommit(func() {
 		b.s.deps.Log.Info("incident absorbed", "incident_id", closed.ID, "into", into.ID)
 	})
-	for id, a := range b.s.asking {
+	for _, a := range b.s.asking {
 		if a.Incident == closed.ID {
 			moved := *a
 			moved.Incident = into.ID
-			b.asks[id], b.s.asking[id] = &moved, &moved
+			b.keepAsk(&moved)
 		}
 	}
 	return into

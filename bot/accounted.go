@@ -17,7 +17,7 @@ import (
 
 // findCardThatKnows returns the incident that has accounted for what a diagnosis of a group leads with.
 func (b *batch) findCardThatKnows(t diagnose.Target, d diagnose.Diagnosis) (incident.State, bool) {
-	st, ok := b.s.index.About(t.Cluster, subjectOf(t))
+	st, ok := b.findAbout(t.Cluster, subjectOf(t))
 	return st, ok && st.Dismissal == nil && d.Primary().Urgency.Exceeds(diagnose.UrgencyUnknown) && st.Knows(d, d.At)
 }
 
@@ -116,7 +116,7 @@ func (b *batch) yieldToCards(v *playbooks.View) {
 // listJustEnded returns a group's incident if it has ended within the hour. The group's diagnosis may show only the restart that
 // fixed it.
 func (b *batch) listJustEnded(t diagnose.Target) []playbooks.OpenIncident {
-	st, ok := b.s.index.About(t.Cluster, subjectOf(t))
+	st, ok := b.findAbout(t.Cluster, subjectOf(t))
 	if !ok || t.Group == "" || st.Gathers() || st.Dismissal != nil || !st.Ailed() || !hasEnded(st) || b.now.Sub(st.Ended) > time.Hour {
 		return nil
 	}

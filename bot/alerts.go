@@ -179,7 +179,7 @@ func (b *batch) cutMembers(c alertmanager.Cut) {
 		return
 	}
 	n := c.Members()
-	b.after = append(b.after, func() {
+	b.afterCommit(func() {
 		b.s.metrics.alerts.WithLabelValues(string(incident.Dropped), string(incident.WhyOverLimit)).Add(float64(n))
 		b.s.deps.Log.Warn("alerts decided", "decision", string(incident.Dropped), "reason", string(incident.WhyOverLimit), "alerts", n)
 	})

@@ -28,7 +28,7 @@ func (b *batch) once(ctx context.Context, id string) bool {
 	}
 	b.seen[id] = true
 	now := b.now
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error {
 		_, err := tx.Seen(ctx, id, now)
 		return err
 	})
@@ -50,7 +50,7 @@ func (b *batch) tell(id, url, text string) {
 // answer puts an answer to a person into the outbox.
 func (b *batch) answer(id string, out outgoing) {
 	now := b.now
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := encode(out)
 		if err != nil {
 			return err
@@ -72,7 +72,7 @@ func (b *batch) lookingInto(a ask) {
 	if a.Logs {
 		what = "these logs"
 	}
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := encode(outgoing{URL: a.URL, Message: sentence("I'm looking into " + what + ".")})
 		if err != nil {
 			return err
@@ -84,7 +84,7 @@ func (b *batch) lookingInto(a ask) {
 
 // cancelProgressNote takes back what was not said yet.
 func (b *batch) cancelProgressNote(a ask) {
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error {
 		return tx.DropKind(ctx, "looking "+a.ID, store.KindRespond)
 	})
 }

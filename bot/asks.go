@@ -4,8 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
@@ -62,7 +62,7 @@ func (b *batch) newAsk(c typed) *ask {
 
 // logLeads reports whether pasted lines have the headline: they do unless harm was measured,
 // since brokers don't see every client's trouble. They do count the errors that a question can name.
-func (a ask) logLeads() bool {
+func logLeads(a ask) bool {
 	if a.Logged == nil || a.Diagnosis == nil {
 		return a.Logged != nil
 	}
@@ -138,6 +138,31 @@ func (b *batch) recent(ctx context.Context, key string) (*ask, bool) {
 	return decodeAsk(row)
 }
 
+// keepAsk stores a question with the batch. It waits for a diagnosis unless it is done.
+func (b *batch) keepAsk(a *ask) {
+	b.asks[a.ID] = a
+
+	if a.Done {
+		delete(b.s.asking, a.ID)
+	} else {
+		b.s.asking[a.ID] = a
+	}
+}
+
+// listWaitingFor returns the questions that a job's diagnosis answers, by id.
+func (b *batch) listWaitingFor(job lookJob) (asks []ask) {
+	for _, id := range slices.Sorted(maps.Keys(b.s.asking)) {
+		a := b.s.asking[id]
+		own := a.Look == job.ID
+		joined := a.Look == "" && a.Incident != "" && a.Incident == job.Incident
+
+		if own || joined {
+			asks = append(asks, *a)
+		}
+	}
+	return asks
+}
+
 func (b *batch) saveAsks(ctx context.Context, tx *store.Tx) error {
 	for id, a := range b.asks {
 		body, err := json.Marshal(a)
@@ -153,20 +178,10 @@ func (b *batch) saveAsks(ctx context.Context, tx *store.Tx) error {
 
 // answerAsks answers those who waited for a diagnosis.
 func (b *batch) answerAsks(ctx context.Context, v verdictEvent) {
-	var ids []string
-	for id, a := range b.s.asking {
-		own := a.Look == v.Job.ID
-		joined := a.Look == "" && a.Incident != "" && a.Incident == v.Job.Incident
-		if own || joined {
-			ids = append(ids, id)
-		}
-	}
-	sort.Strings(ids)
-	for _, id := range ids {
-		a := *b.s.asking[id]
+	for _, a := range b.listWaitingFor(v.Job) {
+		id := a.ID
 		a.Done, a.Diagnosis, a.Trouble, a.Near, a.Started = true, v.Diagnosis, v.Trouble, v.Near, v.Started
-		delete(b.s.asking, id)
-		b.asks[id] = &a
+		b.keepAsk(&a)
 		b.cancelProgressNote(a)
 		out := replyTo(a.URL, a.Channel, a.Thread, b.answerMessage(a))
 		if a.Logs {
@@ -188,10 +203,10 @@ func (b *batch) answerView(a ask) playbooks.View {
 		target = a.Diagnosis.Target
 	}
 	v := playbooks.View{Target: target, Diagnosis: a.Diagnosis, Trouble: a.Trouble, LastLook: b.now, AnswerID: a.ID}
-	if a.logLeads() {
+	if logLeads(a) {
 		v.Diagnosis, v.Trouble = a.Logged, ""
 	}
-	if d := a.Diagnosis; d != nil && a.Since == 0 && !a.logLeads() {
+	if d := a.Diagnosis; d != nil && a.Since == 0 && !logLeads(a) {
 		cardsAnswerIt := d.ErrorName == "" // a card's findings aren't ordered by the error
 		if st, ok := b.findCardToAnswerWith(a); ok && cardsAnswerIt && b.s.isSpokenOf(st, a.Channel) {
 			card := b.s.viewOfGroup(st, subjectOf(a.Target), *d)
@@ -207,9 +222,9 @@ func (b *batch) answerView(a ask) playbooks.View {
 		})
 	}
 	if !a.Logs && a.Look != "" {
-		v.OpenIncidents = b.s.listOpenIncidents(context.Background(), b.s.listShownIn(a.Channel), target, a.Diagnosis)
+		v.OpenIncidents = b.s.listOpenIncidents(context.Background(), b.listShownIn(a.Channel), target, a.Diagnosis)
 	}
-	if d, hidden := b.s.cfg().hidePrivateLead(v.Diagnosis, a.Channel); hidden && !a.Logs && !a.logLeads() {
+	if d, hidden := b.s.cfg().hidePrivateLead(v.Diagnosis, a.Channel); hidden && !a.Logs && !logLeads(a) {
 		v.Diagnosis = &d
 		return v
 	}
@@ -220,11 +235,11 @@ func (b *batch) answerView(a ask) playbooks.View {
 func (b *batch) answerMessage(a ask) playbooks.Message {
 	v := b.answerView(a)
 	m := playbooks.Answer(v)
-	if !a.logLeads() {
+	if !logLeads(a) {
 		m = b.s.addCluster(m, v.Target.Cluster)
 	}
-	if a.hasSecondOpinion() {
-		m.Details = slices.Insert(m.Details, 0, a.secondOpinion())
+	if hasSecondOpinion(a) {
+		m.Details = slices.Insert(m.Details, 0, describeSecondOpinion(a))
 	}
 	if a.Intent != nil {
 		m = a.Intent.Frame(m, b.s.cfg().playbooks)
@@ -232,7 +247,7 @@ func (b *batch) answerMessage(a ask) playbooks.Message {
 			m.Summary = slices.Concat(playbooks.T(a.Intent.DescribeRestart(a.Started, a.Created)+" "), m.Summary)
 		}
 	}
-	m = a.addChoices(m)
+	m = addChoices(a, m)
 	lessons, _ := b.readLessons(b.s.ops) // the answer is right without them
 	if l, ok := lessons[groupRef{Cluster: v.Target.Cluster, Group: v.Target.Group}]; ok {
 		m.Footer = append(m.Footer, append(playbooks.T("This group:"), b.s.describeTaught(l)...))
@@ -261,19 +276,19 @@ func findBrokerStart(e diagnose.Evidence, l diagnose.Limits) time.Time {
 
 // hasSecondOpinion reports whether both pasted lines and the cluster were judged. Lines that leave their error's
 // cause open add nothing once the brokers were asked about it.
-func (a ask) hasSecondOpinion() bool {
+func hasSecondOpinion(a ask) bool {
 	if a.Logged == nil || a.Look == "" {
 		return false
 	}
 
 	lookedForError := a.Diagnosis != nil && a.Diagnosis.ErrorName != ""
-	return !lookedForError || a.logLeads() || a.Logged.Primary().Class.Decides()
+	return !lookedForError || logLeads(a) || a.Logged.Primary().Class.Decides()
 }
 
-// secondOpinion tells the one of log and cluster that doesn't have the headline.
-func (a ask) secondOpinion() playbooks.Detail {
+// describeSecondOpinion tells the one of log and cluster that doesn't have the headline.
+func describeSecondOpinion(a ask) playbooks.Detail {
 	title, v := "The lines alone:", playbooks.View{Diagnosis: a.Logged}
-	if a.logLeads() {
+	if logLeads(a) {
 		title, v = say.Upper(targetName(a.Target))+" now:", playbooks.View{Target: a.Target, Diagnosis: a.Diagnosis, Trouble: a.Trouble}
 	}
 	m := playbooks.Answer(v)
@@ -317,7 +332,7 @@ func (b *batch) share(ctx context.Context, c pressed) string {
 	}
 	out := *a
 	out.Shared = true
-	b.asks[a.ID] = &out
+	b.keepAsk(&out)
 	m := b.answerMessage(out)
 	m.Buttons = shared(m.Buttons)
 	m.Footer = append(m.Footer, playbooks.Rich{{Text: "asked and shared by "}, playbooks.Somebody(who(c.UserName, c.UserID), c.UserID)})
@@ -328,7 +343,7 @@ func (b *batch) share(ctx context.Context, c pressed) string {
 // about is the open incident on a group, a broker or a topic. An answer about the cluster
 // lists all of its incidents instead.
 func (b *batch) about(t diagnose.Target) (incident.State, bool) {
-	st, ok := b.s.index.About(t.Cluster, subjectOf(t))
+	st, ok := b.findAbout(t.Cluster, subjectOf(t))
 	return st, ok && st.Phase != incident.Resolved && !t.IsCluster()
 }
 

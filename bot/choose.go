@@ -17,7 +17,7 @@ import (
 const maxChoices = diagnose.MaxNear - 1
 
 // listChoices lists what else a question may have meant.
-func (a ask) listChoices() (all []diagnose.Target) {
+func listChoices(a ask) (all []diagnose.Target) {
 	for _, name := range a.Near {
 		t := diagnose.Target{Cluster: a.Target.Cluster, Topic: name}
 		if a.Target.Group != "" {
@@ -36,13 +36,13 @@ func (a ask) listChoices() (all []diagnose.Target) {
 }
 
 // addChoices adds a button for each of them.
-func (a ask) addChoices(m playbooks.Message) playbooks.Message {
-	all := a.listChoices()
+func addChoices(a ask, m playbooks.Message) playbooks.Message {
+	all := listChoices(a)
 	if len(all) > maxChoices {
 		m.Next = playbooks.T(fmt.Sprintf("type more of the name: over %d fit.", maxChoices))
 		return m
 	}
-	if len(a.Near) > 0 && !a.logLeads() || a.Intent != nil && len(a.Intent.Fits) > 1 {
+	if len(a.Near) > 0 && !logLeads(a) || a.Intent != nil && len(a.Intent.Fits) > 1 {
 		m.Next, m.Command, m.Avoid, m.Buttons = playbooks.T("choose the one that you meant."), "", nil, nil
 	}
 	severalClusters := slices.ContainsFunc(all, func(t diagnose.Target) bool { return t.Cluster != all[0].Cluster })
@@ -62,19 +62,21 @@ func (a ask) addChoices(m playbooks.Message) playbooks.Message {
 // words that fit several names.
 func (b *batch) answerAtOnce(c typed) string {
 	a, in := b.newAsk(c), c.Intent
-	a.Done, b.asks[a.ID] = true, a
+	a.Done = true
+	b.keepAsk(a)
+
 	if in.Pasted {
 		b.reply(c.Command, b.answerMessage(*a))
 		return "logs"
 	}
-	b.reply(c.Command, a.addChoices(in.Choice(b.s.cfg().playbooks)))
+	b.reply(c.Command, addChoices(*a, in.Choice(b.s.cfg().playbooks)))
 	return "choice"
 }
 
 const notKept = "That is not kept any more. Please ask again."
 
 // repeatBy is a command by whoever pressed a button, which is answered where the ask was.
-func (a ask) repeatBy(c slack.Click) slack.Command {
+func repeatBy(a ask, c slack.Click) slack.Command {
 	again := slack.Command{ID: c.ID, ChannelID: a.Channel, ThreadTS: a.Thread, UserID: c.UserID, UserName: c.UserName}
 	if a.URL != "" {
 		again.ResponseURL = c.ResponseURL
@@ -90,13 +92,13 @@ func (b *batch) choose(ctx context.Context, c pressed) string {
 	}
 	a, ok := b.ask(ctx, id)
 	i, err := strconv.Atoi(number)
-	if !ok || err != nil || i < 0 || i >= len(a.listChoices()) {
+	if !ok || err != nil || i < 0 || i >= len(listChoices(*a)) {
 		b.tell(c.ID, c.ResponseURL, notKept)
 		return "unknown"
 	}
 	again := typed{
-		Command: a.repeatBy(c.Click),
-		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: a.listChoices()[i : i+1], Since: a.Since}, Logged: a.Logged,
+		Command: repeatBy(*a, c.Click),
+		Intent:  &intent.Intent{Verb: intent.Diagnose, Fits: listChoices(*a)[i : i+1], Since: a.Since}, Logged: a.Logged,
 	}
 	if in := a.Intent; in != nil {
 		again.Intent.Verb, again.Intent.Since, again.Intent.Term, again.Intent.Pasted = in.Verb, in.Since, in.Term, in.Pasted

@@ -69,7 +69,7 @@ func (b *batch) click(ctx context.Context, c pressed) {
 	}
 	result := press(b, ctx, c)
 
-	b.after = append(b.after, func() {
+	b.afterCommit(func() {
 		b.s.metrics.clicks.WithLabelValues(row.label(), result).Inc()
 		b.s.deps.Log.Info("click taken", "click_id", c.ID, "action", row.label(), "result", result, "incident_id", row.incidentOf(c.Click))
 	})

@@ -79,7 +79,7 @@ func (b *batch) command(ctx context.Context, c typed) {
 }
 
 func (b *batch) countCommand(id, verb, result string) {
-	b.after = append(b.after, func() {
+	b.afterCommit(func() {
 		b.s.metrics.commands.WithLabelValues(verb, result).Inc()
 		b.s.deps.Log.Info("command taken", "command_id", id, "verb", verb, "result", result)
 	})

@@ -191,7 +191,7 @@ func (b *batch) takeFalseAlarmForm(to addressee, e expectation) {
 
 	by := person{e.UserName, e.UserID}
 	correction := incident.Correction{By: by.String(), Shown: card.Diagnosis.Primary().Class, Really: diagnose.Quiet, Words: e.Plan.Words}
-	card = b.step(card, incident.Corrected{Correction: correction}).st
+	card = b.step(card, incident.Corrected{Correction: correction})
 
 	d := directive{Order: order.Order{Kind: order.NothingWrong}, Incident: card.ID, From: e.Channel}
 	if b.reachesBeyondForm(e, d) {

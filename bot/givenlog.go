@@ -125,7 +125,7 @@ func (b *batch) takeWeighedLog(v verdictEvent) {
 	if v.LogEffect == givenlog.Decides {
 		e.Diagnosis = new(backdateOnset(st, *v.Diagnosis))
 	}
-	switch now := b.step(st, e).st; {
+	switch now := b.step(st, e); {
 	case now.Logs[len(now.Logs)-1].Decided != "":
 	case v.Diagnosis == nil:
 		b.send(to, sentence("I keep these lines, and weigh them at the next check. "+v.Trouble))

@@ -68,7 +68,7 @@ func (b *batch) postToChannel(channel string, m playbooks.Message) {
 		return
 	}
 	th := store.Thread{ID: "notice " + b.s.deps.NewID(), Lane: channel}
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := encode(outgoing{Message: m})
 		if err != nil {
 			return err

@@ -157,7 +157,7 @@ func (s *Server) tellOvertaken(o store.Out, th store.Thread, err error) {
 
 func (b *batch) overtaken(o overtaken) {
 	now := b.now
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error {
 		return scheduleDuplicateSearch(ctx, tx, o.Thread, o.Search, now)
 	})
 }
@@ -172,7 +172,7 @@ func (b *batch) refresh(ctx context.Context, r repostEvent) {
 		return
 	}
 	b.s.shown.forget()
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error {
 		th, ok, err := tx.Thread(ctx, st.ID)
 		if err != nil || !ok || th.RootTS == "" {
 			return err

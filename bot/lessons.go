@@ -212,7 +212,7 @@ func (b *batch) teach(taught ledger.Lesson) error {
 		l.row.Expires, d.Reason = l.At.Add(jobKept), incident.AsJob
 	}
 	b.lessons[l.ref()] = l
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error { return tx.SaveLesson(ctx, l.row) })
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SaveLesson(ctx, l.row) })
 	b.announceLesson(func() { b.s.deps.Log.Info("lesson taught", l.logAttrs()...) })
 	for _, st := range b.s.index.All() {
 		switch {
@@ -229,7 +229,7 @@ func (b *batch) teach(taught ledger.Lesson) error {
 // undoLesson removes a lesson, and takes back what it did to cards.
 func (b *batch) undoLesson(l lesson, by string) {
 	b.lessons[l.ref()] = lesson{}
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error { return tx.DropLesson(ctx, l.row) })
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropLesson(ctx, l.row) })
 	b.announceLesson(func() { b.s.deps.Log.Info("lesson undone", append(l.logAttrs(), "undone_by", by)...) })
 	for _, st := range b.s.index.All() {
 		if st.Dismissal != nil && b.s.refOfDismissal(st) == l.ref() {
@@ -240,7 +240,7 @@ func (b *batch) undoLesson(l lesson, by string) {
 
 // announceLesson tells the Collector and the log of a change, once it is committed.
 func (b *batch) announceLesson(log func()) {
-	b.after = append(b.after, func() {
+	b.afterCommit(func() {
 		b.s.applyLessons(b.s.ops)
 		log()
 	})

@@ -94,7 +94,7 @@ func listPageButtons(page, last int, turn orderVerb) (out []playbooks.Button) {
 // listByUrgency lists the open incidents, the most urgent first, and of those the oldest. Planned work comes last.
 // In a team's channel its own come before all others.
 func (b *batch) listByUrgency(channel string) []incident.State {
-	open := slices.DeleteFunc(b.s.index.All(), func(st incident.State) bool { return !isOpen(st) || st.Hidden || !b.s.isSpokenOf(st, channel) })
+	open := slices.DeleteFunc(b.listAll(), func(st incident.State) bool { return !isOpen(st) || st.Hidden || !b.s.isSpokenOf(st, channel) })
 	urgency := map[string]diagnose.Urgency{}
 	for _, st := range open {
 		if urgency[st.ID] = b.s.readUrgency(st); st.Plan != nil {

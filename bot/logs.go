@@ -47,7 +47,7 @@ func (b *batch) shortcut(ctx context.Context, c slack.Shortcut) {
 		ID: b.s.deps.NewID(), User: c.UserID, UserName: c.UserName, Channel: c.ChannelID, Thread: c.ThreadTS, URL: c.ResponseURL, Created: b.now, Logs: true,
 	}
 	a.Key, a.Look = c.ID, "ask "+a.ID
-	b.asks[a.ID], b.s.asking[a.ID] = a, a
+	b.keepAsk(a)
 	b.lookingInto(*a)
 	b.addLook(lookJob{ID: a.Look, Purpose: purposeCommand, Logs: &c})
 }

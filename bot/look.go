@@ -98,7 +98,7 @@ type askedEvent struct {
 
 func (b *batch) addLook(j lookJob) {
 	now := b.now
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := json.Marshal(j)
 		if err != nil {
 			return fmt.Errorf("encoding a diagnosis to make: %w", err)
@@ -366,41 +366,52 @@ func backdateOnset(st incident.State, d diagnose.Diagnosis) diagnose.Diagnosis {
 
 // verdict takes a result in: for the incident, and for those who asked.
 func (b *batch) verdict(ctx context.Context, v verdictEvent) {
+	weighsLog := v.Job.Log != nil // chat decides what that does to the incident
+	if st, ok := b.incident(v.Job.Incident); ok && !weighsLog {
+		b.applyVerdict(ctx, st, v)
+	}
+
+	b.answerVerdict(ctx, v)
+}
+
+// answerVerdict answers whoever gave the diagnosis' log, or else those who waited for it.
+func (b *batch) answerVerdict(ctx context.Context, v verdictEvent) {
 	if v.Job.Log != nil {
 		b.takeWeighedLog(v)
 		return
 	}
-	if st, ok := b.incident(v.Job.Incident); ok {
-		if v.Unsilenced && findPageSilenceEnd(st).Equal(v.Job.SilencedUntil) {
-			st = b.step(st, incident.SilenceExpired{}).st
-		}
-		first := st.FirstAt.IsZero()
-		var e incident.Event = incident.LookFailed{Seq: v.Job.Seq, Trouble: v.Trouble}
-		switch {
-		case v.Diagnosis != nil:
-			d := backdateOnset(st, *v.Diagnosis)
-			found := incident.Diagnosed{Seq: v.Job.Seq, Diagnosis: d, Worked: b.s.worked(st, d), Skipped: b.s.skipped(st, d)}
-			e = incident.Examined{Diagnosed: found, Unseen: b.s.listUnseenSteps(st, d), Traits: v.Traits, Others: v.Others,
-				OutageAt: b.s.index.FindOutage(st), OutageFrom: b.s.index.FindOutageStart(st), Beginnings: b.s.listBeginnings(st),
-				EndedBefore: b.s.index.FindLastRecovery(st)}
-		case v.Job.OnlyOthers:
-			e = incident.Examined{Diagnosed: incident.Diagnosed{Seq: v.Job.Seq}, Others: v.Others}
-		}
-		t := b.step(st, e)
-		if first && !t.st.FirstAt.IsZero() && !t.st.Hidden {
-			took := t.st.FirstAt.Sub(t.st.Opened)
-			b.after = append(b.after, func() { b.s.metrics.verdictSeconds.Observe(took.Seconds()) })
-			if !b.mergeByCause(ctx, t) {
-				b.sameAgain(ctx, t)
-			}
-		} else if st.Lead == (incident.Subject{}) && t.st.Lead != st.Lead { // the group that it has found may have a card
-			b.mergeByCause(ctx, t)
-		}
-		b.absorb(ctx, t.st)
-		b.followIgnoreRules(t)
-		b.tellHeldUpOwners(ctx, t.st, v.HeldUp)
-	}
 	b.answerAsks(ctx, v)
+}
+
+func (b *batch) applyVerdict(ctx context.Context, st incident.State, v verdictEvent) {
+	if v.Unsilenced && findPageSilenceEnd(st).Equal(v.Job.SilencedUntil) {
+		st = b.step(st, incident.SilenceExpired{})
+	}
+	first := st.FirstAt.IsZero()
+	var e incident.Event = incident.LookFailed{Seq: v.Job.Seq, Trouble: v.Trouble}
+	switch {
+	case v.Diagnosis != nil:
+		d := backdateOnset(st, *v.Diagnosis)
+		found := incident.Diagnosed{Seq: v.Job.Seq, Diagnosis: d, Worked: b.s.worked(st, d), Skipped: b.s.skipped(st, d)}
+		e = incident.Examined{Diagnosed: found, Unseen: b.s.listUnseenSteps(st, d), Traits: v.Traits, Others: v.Others,
+			OutageAt: b.s.index.FindOutage(st), OutageFrom: b.s.index.FindOutageStart(st), Beginnings: b.s.listBeginnings(st),
+			EndedBefore: b.s.index.FindLastRecovery(st)}
+	case v.Job.OnlyOthers:
+		e = incident.Examined{Diagnosed: incident.Diagnosed{Seq: v.Job.Seq}, Others: v.Others}
+	}
+	t := b.stepAndTouch(st, e)
+	if first && !t.st.FirstAt.IsZero() && !t.st.Hidden {
+		took := t.st.FirstAt.Sub(t.st.Opened)
+		b.afterCommit(func() { b.s.metrics.verdictSeconds.Observe(took.Seconds()) })
+		if !b.mergeByCause(ctx, t) {
+			b.sameAgain(ctx, t)
+		}
+	} else if st.Lead == (incident.Subject{}) && t.st.Lead != st.Lead { // the group that it has found may have a card
+		b.mergeByCause(ctx, t)
+	}
+	b.absorb(ctx, t.st)
+	b.followIgnoreRules(t)
+	b.tellHeldUpOwners(ctx, t.st, v.HeldUp)
 }
 
 // worked lists the done steps of which a diagnosis shows that they worked.

@@ -71,10 +71,10 @@ func findMuter(st incident.State) string {
 func (b *batch) logMentions(was, st incident.State, happened []incident.Entry) {
 	log, m, by := b.s.deps.Log.With("incident_id", st.ID), st.Mention, findMuter(st)
 	if m.Reason != was.Mention.Reason && (m.Reason != incident.QuietNotUrgent || was.Mention.Reason != "") {
-		b.after = append(b.after, func() { log.Info("next mention decided", "reason", string(m.Reason), "by", by, "at", m.At) })
+		b.afterCommit(func() { log.Info("next mention decided", "reason", string(m.Reason), "by", by, "at", m.At) })
 	}
 	for _, e := range happened {
-		b.after = append(b.after, func() {
+		b.afterCommit(func() {
 			switch e.What {
 			case incident.PeopleCalled:
 				log.Info("people mentioned", "reason", e.Text)

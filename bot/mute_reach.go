@@ -20,7 +20,7 @@ type mutedCard struct {
 // listMutedCards tries a plan or an override on the open cards that its channel may hear of.
 func (b *batch) listMutedCards(d directive) []mutedCard {
 	var muted []mutedCard
-	for _, card := range b.s.listShownIn(d.From) {
+	for _, card := range b.listShownIn(d.From) {
 		if !isOpen(card) || card.Hidden {
 			continue
 		}

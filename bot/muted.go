@@ -55,7 +55,7 @@ func dated(t time.Time) playbooks.Span {
 // listMutes lists all that is muted in the clusters that a channel may ask about: incidents, and then lessons by name.
 func (b *batch) listMutes(ctx context.Context, channel string) (all []mute, err error) {
 	lessons, err := b.readLessons(ctx)
-	for _, st := range b.s.index.All() {
+	for _, st := range b.listAll() {
 		if st.Hidden || st.Phase == incident.Closed || !b.s.isSpokenOf(st, channel) {
 			continue
 		}
@@ -70,7 +70,7 @@ func (b *batch) listMutes(ctx context.Context, channel string) (all []mute, err 
 		}
 	}
 	var rest []mute
-	for t, m := range b.s.silencedTroubles {
+	for t, m := range b.listSilencedTroubles() {
 		if m.Until.After(b.now) && b.s.cfg().spokenOf(t.cluster, channel) && !b.s.cfg().hidesSubject(t.cluster, t.subject, channel) {
 			how := append(describeSilencer(m.By, m.Until), playbooks.Span{Text: " It is in trouble, and has no thread." + expireThere})
 			rest = append(rest, mute{name: b.s.nameInCluster(t.subject.String(), t.cluster), how: how})

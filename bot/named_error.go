@@ -10,8 +10,8 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/internal/question"
 )
 
-// errorName is the error whose cause a question asks for, if any.
-func (a ask) errorName() diagnose.ErrorName {
+// findErrorName is the error whose cause a question asks for, if any.
+func findErrorName(a ask) diagnose.ErrorName {
 	if a.Intent == nil {
 		return ""
 	}

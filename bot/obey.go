@@ -84,7 +84,7 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) 
 		b.rejoin(c, *old)
 		return "joined"
 	}
-	b.asks[a.ID], b.s.asking[a.ID] = a, a
+	b.keepAsk(a)
 	b.lookingInto(*a)
 	st, open := b.about(a.Target)
 	open = open && b.s.isSpokenOf(st, c.ChannelID)
@@ -100,13 +100,13 @@ func (b *batch) startDiagnosis(ctx context.Context, asked typed, q slack.Query) 
 	}
 	// An incident's diagnosis answers its alert, so it only stands in for "look again", and for a question
 	// about the one group whose trouble it measures: answer and card must agree.
-	asksTheSame := q.Since == 0 && a.errorName() == ""
+	asksTheSame := q.Since == 0 && findErrorName(*a) == ""
 	if asksTheSame && (inOpenThread || open && a.Logged == nil && measuresOnly(st, a.Target)) {
 		return "joined_incident"
 	}
 
 	request := diagnose.NewRequest(a.Target, q.Since)
-	request.ErrorName = a.errorName()
+	request.ErrorName = findErrorName(*a)
 
 	a.Look = "ask " + a.ID
 	b.addLook(lookJob{ID: a.Look, Purpose: purposeCommand, Request: request})

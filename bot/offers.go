@@ -40,7 +40,7 @@ func (b *batch) addOffers(m playbooks.Message, c slack.Command, offers ...offer)
 	for i, o := range offers {
 		m.Buttons = append(m.Buttons, playbooks.Button{Action: playbooks.ActionChoose, Label: o.Label, Value: kept.ID + "." + offerMark + strconv.Itoa(i)})
 	}
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := json.Marshal(kept)
 		if err != nil {
 			return fmt.Errorf("encoding offered questions: %w", err)
@@ -59,7 +59,7 @@ func (b *batch) takeOffer(ctx context.Context, c slack.Click, id, number string)
 		b.tell(c.ID, c.ResponseURL, notKept)
 		return "unknown"
 	}
-	o, again := kept.Offers[i], kept.repeatBy(c)
+	o, again := kept.Offers[i], repeatBy(kept.ask, c)
 	switch {
 	case o.Postmortem != "":
 		return b.givePostmortem(ctx, again, o.Postmortem)

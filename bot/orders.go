@@ -215,7 +215,7 @@ func (b *batch) listAddressed(ctx context.Context, c slack.Command, o order.Orde
 			return []incident.State{here}
 		}
 	}
-	return slices.DeleteFunc(b.s.index.All(), func(st incident.State) bool {
+	return slices.DeleteFunc(b.listAll(), func(st incident.State) bool {
 		needsItsName := o.Name == "" && b.s.cfg().isTeamChannel(c.ChannelID) && b.s.cfg().isForeign(st, c.ChannelID)
 		return needsItsName || !isOpen(st) || st.Hidden || st.Gathers() || !b.s.isSpokenOf(st, c.ChannelID)
 	})

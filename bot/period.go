@@ -72,7 +72,7 @@ func (b *batch) listIncidents(ctx context.Context, t diagnose.Target, p *intent.
 		return b.listPast(ctx, q, channel)
 	}
 	q.Since = p.From
-	for _, st := range b.s.index.All() { // the store finds by the last change, and an open incident may have had none since
+	for _, st := range b.listAll() { // the store finds by the last change, and an open incident may have had none since
 		if st.Phase != incident.Resolved && st.Since.Before(q.Since) {
 			q.Since = st.Since
 		}

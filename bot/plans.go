@@ -55,10 +55,16 @@ func (s *Server) applyPlans(ctx context.Context) {
 
 // listPlans returns a copy of the plans as the batch left them.
 func (b *batch) listPlans() []ledger.Plan {
-	for _, all := range []*[]ledger.Plan{b.plans, b.s.plans.Load()} {
-		if all != nil {
-			return slices.Clone(*all)
-		}
+	if b.plans != nil {
+		return slices.Clone(*b.plans)
+	}
+	return b.s.listPlans()
+}
+
+// listPlans returns a copy of the plans that were last read from the store.
+func (s *Server) listPlans() []ledger.Plan {
+	if all := s.plans.Load(); all != nil {
+		return slices.Clone(*all)
 	}
 	return nil
 }
@@ -70,11 +76,25 @@ func (b *batch) tellPlans(st incident.State, undoneBy string) incident.State {
 	if st.Phase == incident.Closed || slices.EqualFunc(st.Plans, plans, func(a, b ledger.Plan) bool { return a.ID == b.ID }) {
 		return st
 	}
-	return b.step(st, incident.Replanned{Plans: plans, UndoneBy: undoneBy}).st
+	return b.step(st, incident.Replanned{Plans: plans, UndoneBy: undoneBy})
 }
 
-func (b *batch) setPlans(all []ledger.Plan, undoneBy string, write func(context.Context, *store.Tx) error, log func()) {
-	b.plans, b.first = &all, append(b.first, write)
+// addPlan stores a plan, and tells the open incidents.
+func (b *batch) addPlan(p ledger.Plan) error {
+	body, err := json.Marshal(p)
+	if err != nil {
+		return fmt.Errorf("encoding a plan: %w", err)
+	}
+
+	row := store.Plan{ID: p.ID, Expires: p.Until.Add(planKept), Body: body}
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.SavePlan(ctx, row) })
+
+	b.setPlans(append(b.listPlans(), p), "", func() { b.s.deps.Log.Info("work planned", listPlanAttrs(p)...) })
+	return nil
+}
+
+func (b *batch) setPlans(all []ledger.Plan, undoneBy string, log func()) {
+	b.plans = &all
 	b.announceLesson(log)
 	for _, st := range b.s.index.All() {
 		if !hasEnded(st) {
@@ -85,27 +105,25 @@ func (b *batch) setPlans(all []ledger.Plan, undoneBy string, write func(context.
 
 // beginPlan stores a plan, and returns the answer with the result for the metric.
 func (b *batch) beginPlan(p ledger.Plan, by person, until time.Time) (playbooks.Message, string) {
-	all := b.listPlans()
-	if len(all) >= maxPlans {
+	if len(b.listPlans()) >= maxPlans {
 		return sentence(fmt.Sprintf("I keep %d plans at most, so I did nothing. Undo one in /kafka-diagnose list, or use a pattern such as billing-*.", maxPlans)), "refused"
 	}
 	p.ID, p.By, p.ByID, p.At, p.Until = b.s.deps.NewID(), by.String(), by.id, b.now, until
-	body, err := json.Marshal(p)
-	if err != nil {
+	pages := b.warnOfResolvedPages(directive{Plan: &p})
+
+	if err := b.addPlan(p); err != nil {
 		b.s.deps.Log.Error("planned work was not kept", "error", err)
 		return sentence(notStored), "not_kept"
 	}
-	row := store.Plan{ID: p.ID, Expires: until.Add(planKept), Body: body}
-	pages := b.warnOfResolvedPages(directive{Plan: &p})
-	b.setPlans(append(all, p), "", func(ctx context.Context, tx *store.Tx) error { return tx.SavePlan(ctx, row) },
-		func() { b.s.deps.Log.Info("work planned", listPlanAttrs(p)...) })
 	return by.says("has planned work on " + b.s.namePlanned(p) + " until " + say.Clock(until) + ". " + describePlanEffect(p) + pages + " /kafka-diagnose list can undo that."), "ok"
 }
 
+// undoPlan removes a plan, and tells the open incidents.
 func (b *batch) undoPlan(p ledger.Plan, by string) {
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error { return tx.DropPlan(ctx, p.ID) })
+
 	rest := slices.DeleteFunc(b.listPlans(), func(x ledger.Plan) bool { return x.ID == p.ID })
-	b.setPlans(rest, by, func(ctx context.Context, tx *store.Tx) error { return tx.DropPlan(ctx, p.ID) },
-		func() { b.s.deps.Log.Info("planned work undone", append(listPlanAttrs(p), "undone_by", by)...) })
+	b.setPlans(rest, by, func() { b.s.deps.Log.Info("planned work undone", append(listPlanAttrs(p), "undone_by", by)...) })
 }
 
 func listPlanAttrs(p ledger.Plan) []any {

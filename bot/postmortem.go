@@ -98,7 +98,7 @@ func (b *batch) givePostmortem(ctx context.Context, c slack.Command, id string) 
 	if c.ResponseURL == "" {
 		asked.thread = c.ThreadTS
 	}
-	b.after = append(b.after, func() {
+	b.afterCommit(func() {
 		s.loop(func(ctx context.Context) {
 			problem := s.refusal(ctx, c.UserID, findButton(asked.action, "").right)
 			if problem == "" {

@@ -158,7 +158,7 @@ func (b *batch) propose(to addressee, d directive) string {
 
 func (b *batch) sendProposal(to addressee, m playbooks.Message, choices []directive) {
 	p, now := proposal{Choices: choices, Public: to.envelope.URL == "" || to.envelope.Options.InChannel, Thread: to.envelope.ThreadTS}, b.now
-	b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+	b.inTransaction(func(ctx context.Context, tx *store.Tx) error {
 		body, err := json.Marshal(p)
 		if err != nil {
 			return fmt.Errorf("encoding a proposed command: %w", err)

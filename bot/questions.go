@@ -71,8 +71,8 @@ func (b *batch) readBackground(ctx context.Context, st incident.State) playbooks
 	for _, verdict := range st.History {
 		known.Earlier = append(known.Earlier, verdict.Class)
 	}
-	for _, open := range b.s.listOpenIncidents(ctx, b.s.listShownIn(b.s.cfg().channelOf(st)), diagnose.Target{Cluster: st.Cluster}, nil) {
-		if other, ok := b.s.index.Get(open.ID); ok && open.ID != st.ID {
+	for _, open := range b.s.listOpenIncidents(ctx, b.listShownIn(b.s.cfg().channelOf(st)), diagnose.Target{Cluster: st.Cluster}, nil) {
+		if other, ok := b.incident(open.ID); ok && open.ID != st.ID {
 			for _, x := range slices.Concat(other.Subjects, other.Joined) {
 				known.Others[x.String()] = open
 			}

@@ -47,10 +47,10 @@ func (b *batch) reassign(ctx context.Context, st incident.State) {
 	cfg, was := b.s.cfg(), st.Owner()
 	owners, differ := cfg.listOwners(st)
 	if differ && (!st.Gathers() || st.Kind == incident.KindRest || st.Kind == incident.KindEarlier) {
-		t := b.step(st, incident.Reassigned{Owners: owners})
+		t := b.stepAndTouch(st, incident.Reassigned{Owners: owners})
 		if st = t.st; st.Owner() != was && !st.Gathers() {
 			t.moved = st.Owner().Channel != was.Channel && !hasEnded(st)
-			b.after = append(b.after, func() {
+			b.afterCommit(func() {
 				b.s.deps.Log.Info("incident reassigned", "incident_id", st.ID, "team", st.Owner().Team, "channel", st.Owner().Channel)
 			})
 		}

@@ -8,10 +8,16 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/past"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// step applies an event to an incident.
-func (b *batch) step(st incident.State, e incident.Event) *touched {
+// step applies an event to an incident, and returns its new state.
+func (b *batch) step(st incident.State, e incident.Event) incident.State {
+	return b.stepAndTouch(st, e).st
+}
+
+// stepAndTouch is step for callers that go on to change what is shown of it.
+func (b *batch) stepAndTouch(st incident.State, e incident.Event) *touched {
 	if _, tellsPlans := e.(incident.Replanned); !tellsPlans && st.Phase != "" {
 		st = b.tellPlans(st, "")
 	}
@@ -92,7 +98,7 @@ func (b *batch) effect(t *touched, f incident.Effect) {
 	case incident.AskSender:
 		b.addLook(lookJob{ID: fmt.Sprintf("%s/ask/%d", t.st.ID, b.now.UnixMilli()), Incident: t.st.ID, Ask: f.Fingerprints, Purpose: purposeAsk})
 	case incident.SetTimer:
-		b.first = append(b.first, func(ctx context.Context, tx *store.Tx) error {
+		b.inTransaction(func(ctx context.Context, tx *store.Tx) error {
 			return tx.SetTimer(ctx, store.Timer{Incident: t.st.ID, Kind: string(f.Timer), Seq: f.Seq, Due: f.At})
 		})
 	case incident.Decided:
@@ -103,9 +109,16 @@ func (b *batch) effect(t *touched, f incident.Effect) {
 // decided is the one line that says what became of an alert.
 func (b *batch) decided(st incident.State, d incident.Decided) {
 	cluster, id := st.Cluster, st.ID
-	b.after = append(b.after, func() {
+	b.afterCommit(func() {
 		b.s.metrics.alerts.WithLabelValues(string(d.Decision), string(d.Reason)).Inc()
 		b.s.deps.Log.Info("alert decided", "decision", string(d.Decision), "reason", string(d.Reason),
 			"alert", d.Name, "fingerprint", d.Fingerprint, "cluster", cluster, "incident_id", id)
 	})
+}
+
+// sayInThread adds a reply to the thread of an incident that the batch has changed.
+func (b *batch) sayInThread(id string, m playbooks.Message) {
+	if t, ok := b.state[id]; ok {
+		t.says = append(t.says, saying{message: m})
+	}
 }

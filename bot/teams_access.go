@@ -34,8 +34,8 @@ func (s *Server) refuseHiddenIncident(ctx context.Context, id, channel string) s
 }
 
 // listShownIn returns the open and lately ended incidents that a channel may hear of.
-func (s *Server) listShownIn(channel string) []incident.State {
-	return slices.DeleteFunc(s.index.All(), func(st incident.State) bool { return s.cfg().findTeamOf(st).isHiddenFrom(channel) })
+func (b *batch) listShownIn(channel string) []incident.State {
+	return slices.DeleteFunc(b.listAll(), func(st incident.State) bool { return b.s.cfg().findTeamOf(st).isHiddenFrom(channel) })
 }
 
 func (c Config) hidesSubject(cluster string, sub incident.Subject, channel string) bool {
@@ -105,8 +105,8 @@ func (b *batch) actForTeams(d directive, channel string, act func() (playbooks.M
 	if result != "ok" {
 		return m, result
 	}
-	if t, ok := b.state[d.Incident]; ok && !d.Kind.Mutes() && b.s.cfg().isForeign(t.st, channel) { // an order that mutes has a reply anyway
-		t.says = append(t.says, saying{message: m})
+	if st, ok := b.incident(d.Incident); ok && !d.Kind.Mutes() && b.s.cfg().isForeign(st, channel) { // an order that mutes has a reply anyway
+		b.sayInThread(st.ID, m)
 	}
 	after := b.countRepliesByChannel()
 	for _, t := range teams {
@@ -118,6 +118,7 @@ func (b *batch) actForTeams(d directive, channel string, act func() (playbooks.M
 	return m, result
 }
 
+// countRepliesByChannel counts the replies that this batch has for the threads of each channel.
 func (b *batch) countRepliesByChannel() map[string]int {
 	n := map[string]int{}
 	for _, t := range b.state {

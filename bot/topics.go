@@ -55,7 +55,7 @@ func (b *batch) dismissTopic(st incident.State, d incident.Dismissal) {
 	}
 	for _, a := range listSilentTopics(st) {
 		if a.Subject == topic {
-			st = b.step(st, incident.MovedOut{Fingerprint: a.Fingerprint}).st
+			st = b.step(st, incident.MovedOut{Fingerprint: a.Fingerprint})
 			b.step(st, incident.LookAsked{})
 		}
 	}

@@ -232,7 +232,7 @@ func (b *batch) followUnseen(cluster string, n unseenNotice) {
 	if a.StartsAt = b.now; !a.Firing {
 		x.State, x.Urgency, x.Settled = diagnose.Well, diagnose.NothingToDo, true
 	}
-	st = b.step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: a, Why: why}}}).st
+	st = b.step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: a, Why: why}}})
 	b.step(st, incident.Examined{Diagnosed: incident.Diagnosed{Seq: st.SeenSeq + 1}, Others: []incident.Standing{x}})
 }
 

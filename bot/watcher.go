@@ -3,6 +3,8 @@ package bot
 import (
 	"cmp"
 	"context"
+	"iter"
+	"maps"
 	"slices"
 	"time"
 
@@ -313,8 +315,8 @@ func unwellAt(n notice) time.Time {
 func (b *batch) updateNotice(st incident.State, n notice) {
 	a := st.Alerts[slices.IndexFunc(st.Alerts, func(a incident.Alert) bool { return a.Fingerprint == n.Alert.Fingerprint })]
 	if a.Severity != n.Alert.Severity {
-		st = b.step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: n.Alert, Why: incident.WhyKnown}}}).st
-		st = b.step(st, incident.LookAsked{}).st
+		st = b.step(st, incident.Delivered{Alerts: []incident.Placed{{Alert: n.Alert, Why: incident.WhyKnown}}})
+		st = b.step(st, incident.LookAsked{})
 	}
 	if muted := n.Muted.Until.After(b.now); muted || a.AtSender == incident.SenderSilences {
 		n.Muted.Fingerprint = a.Fingerprint
@@ -340,4 +342,9 @@ func (b *batch) endEarlier(e noticeEvent) {
 			b.step(st, incident.Delivered{Alerts: ended})
 		}
 	}
+}
+
+// listSilencedTroubles yields what the watcher found and a silence keeps from getting a thread.
+func (b *batch) listSilencedTroubles() iter.Seq2[silencedTrouble, incident.Muted] {
+	return maps.All(b.s.silencedTroubles)
 }

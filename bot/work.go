@@ -246,14 +246,27 @@ func (b *batch) dispatch(ctx context.Context, it store.Item) error {
 		return decode(it.Body, func(v verdictEvent) { b.verdict(ctx, v) })
 	case itemAsked:
 		return decode(it.Body, b.asked)
+	case itemResumed:
+		return decode(it.Body, func(g groupRef) { b.endRetirement(ctx, g) })
+	case itemOvertaken:
+		return decode(it.Body, b.overtaken)
+	case itemRefresh:
+		return decode(it.Body, func(r repostEvent) { b.refresh(ctx, r) })
+	case itemRepost:
+		return decode(it.Body, b.repost)
+	}
+	return b.dispatchChat(ctx, it)
+}
+
+// dispatchChat works an event that a person has caused.
+func (b *batch) dispatchChat(ctx context.Context, it store.Item) error {
+	switch it.Kind {
 	case itemCommand:
 		return decode(it.Body, func(c typed) { b.command(ctx, c) })
 	case itemOrders:
 		return decode(it.Body, func(c ordered) { b.takeOrders(ctx, c) })
 	case itemExpected:
 		return decode(it.Body, func(e expectation) { b.takeExpectation(ctx, e) })
-	case itemResumed:
-		return decode(it.Body, func(g groupRef) { b.endRetirement(ctx, g) })
 	case itemClick:
 		return decode(it.Body, func(c pressed) { b.click(ctx, c) })
 	case itemForm:
@@ -265,12 +278,6 @@ func (b *batch) dispatch(ctx context.Context, it store.Item) error {
 		return decode(it.Body, b.silenced)
 	case itemExpired:
 		return decode(it.Body, b.takeExpiry)
-	case itemOvertaken:
-		return decode(it.Body, b.overtaken)
-	case itemRefresh:
-		return decode(it.Body, func(r repostEvent) { b.refresh(ctx, r) })
-	case itemRepost:
-		return decode(it.Body, b.repost)
 	}
 	return fmt.Errorf("nobody knows events of kind %q", it.Kind)
 }
@@ -358,4 +365,24 @@ func (b *batch) committed() {
 	}
 	wake(b.s.wakeSend)
 	wake(b.s.wakeLook)
+}
+
+// inTransaction has something written with the batch, before the incidents and their messages.
+func (b *batch) inTransaction(write func(context.Context, *store.Tx) error) {
+	b.first = append(b.first, write)
+}
+
+// afterCommit has something done once the batch is stored, and not if that fails.
+func (b *batch) afterCommit(do func()) {
+	b.after = append(b.after, do)
+}
+
+// listAll returns the incidents that aren't closed, as the batch left them.
+func (b *batch) listAll() []incident.State {
+	return b.s.index.All()
+}
+
+// findAbout returns the incident that is about a subject.
+func (b *batch) findAbout(cluster string, sub incident.Subject) (incident.State, bool) {
+	return b.s.index.About(cluster, sub)
 }
