@@ -125,6 +125,45 @@ linters:
             - {pkg: github.com/kafka-oncall/kafka-oncall/cmd, desc: arrows point away from cmd}
             - {pkg: github.com/kafka-oncall/kafka-oncall/internal/rigs/slackdouble, desc: "the double serves tests, demo and lab; one wrong number must not pass twice"}
             - {pkg: github.com/twmb/franz-go, desc: bot knows no Kafka client}
+        bot-pure-parts:
+          files: ["**/bot/internal/{card,inspect,routing,settings}/*.go"]
+          deny:
+            - {pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/env, desc: these parts are pure}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/bot/store, desc: these parts are pure}
+        # The parts of bot, lowest first. Each rule denies one part, and spares those that come after it.
+        bot-card:
+          files: ["**/bot/internal/*/*.go", "!**/bot/internal/{workspace,outbox,memory,paging,check,relay,worker,chat,httpapi,leader}/*.go"]
+          deny: [{pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/card, desc: &order "a part imports only those before it in docs/maintainers/architecture.md"}]
+        bot-workspace:
+          files: ["**/bot/internal/*/*.go", "!**/bot/internal/{outbox,memory,paging,check,relay,worker,chat,httpapi,leader}/*.go"]
+          deny: [{pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/workspace, desc: *order}]
+        bot-outbox:
+          files: ["**/bot/internal/*/*.go", "!**/bot/internal/{memory,paging,check,relay,worker,chat,httpapi,leader}/*.go"]
+          deny: [{pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/outbox, desc: *order}]
+        bot-memory:
+          files: ["**/bot/internal/*/*.go", "!**/bot/internal/{paging,check,relay,worker,chat,httpapi,leader}/*.go"]
+          deny: [{pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/memory, desc: *order}]
+        bot-paging:
+          files: ["**/bot/internal/*/*.go", "!**/bot/internal/{check,relay,worker,chat,httpapi,leader}/*.go"]
+          deny: [{pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/paging, desc: *order}]
+        bot-check:
+          files: ["**/bot/internal/*/*.go", "!**/bot/internal/{relay,worker,chat,httpapi,leader}/*.go"]
+          deny: [{pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/check, desc: *order}]
+        bot-relay:
+          files: ["**/bot/internal/*/*.go", "!**/bot/internal/{worker,chat,httpapi,leader}/*.go"]
+          deny: [{pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/relay, desc: *order}]
+        bot-worker:
+          files: ["**/bot/internal/*/*.go", "!**/bot/internal/{chat,httpapi,leader}/*.go"]
+          deny: [{pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/worker, desc: *order}]
+        bot-chat:
+          files: ["**/bot/internal/*/*.go", "!**/bot/internal/{httpapi,leader}/*.go"]
+          deny: [{pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/chat, desc: *order}]
+        bot-httpapi:
+          files: ["**/bot/internal/*/*.go", "!**/bot/internal/leader/*.go"]
+          deny: [{pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/httpapi, desc: *order}]
+        bot-leader:
+          files: ["**/bot/internal/*/*.go"]
+          deny: [{pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/leader, desc: *order}]
         test-support:
           files: ["**/*.go", "!**/internal/rigs/testkit/**", "!**/e2e/*.go"]
           deny:

@@ -5,7 +5,6 @@ import (
 	"encoding/base32"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -164,38 +163,6 @@ func (c Config) Validate() error {
 		errs = append(errs, errors.New("incident.looks: must be in ascending order"))
 	}
 	return errors.Join(errs...)
-}
-
-func (c Config) listClusterNames() (names []string) {
-	for _, k := range c.Clusters {
-		names = append(names, k.Name)
-	}
-	return names
-}
-
-// Channels are those that alerts may go to.
-func (c Config) Channels() []string {
-	out := []string{c.Channel}
-	if c.Fallback != "" {
-		out = append(out, c.Fallback)
-	}
-	for _, r := range c.Routes {
-		out = append(out, r.Channel)
-	}
-	for _, t := range c.Teams {
-		out = append(out, c.findTeamChannel(t))
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
-// labelsRead are the labels that decide something; they are cut last.
-func (c Config) labelsRead() []string {
-	out := []string{"alertname"}
-	for _, r := range c.Routes {
-		out = slices.Concat(out, slices.Sorted(maps.Keys(r.Match)), slices.Sorted(maps.Keys(r.MatchRE)))
-	}
-	return append(out, c.Labels.Labels()...)
 }
 
 // newID makes an incident id: 50 random bits in ten lower-case characters.

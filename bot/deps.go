@@ -1,9 +1,8 @@
 package bot
 
 import (
-	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
-
 	"context"
+	"errors"
 	"log/slog"
 	"net/http"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
@@ -103,6 +103,20 @@ type Deps struct {
 	//
 	// Deprecated: use Real.
 	After func(d time.Duration, f func())
+}
+
+func (d Deps) validate(cfg Config) error {
+	pages := len(d.Pagers) > 0 && cfg.Incident.Paging != incident.PageNone
+	if cfg.WithoutSlack && !pages {
+		return errors.New("without Slack, incidents must be posted to Alertmanager")
+	}
+
+	diagnoses := d.Collector != nil || d.Diagnoser != nil
+	posts := cfg.WithoutSlack || (d.Poster != nil && d.Responder != nil)
+	if !diagnoses || !posts || d.Playbooks == nil {
+		return errors.New("a collector, a poster, a responder and playbooks are needed")
+	}
+	return nil
 }
 
 func (d Deps) withDefaults() Deps {

@@ -404,7 +404,7 @@ func TestEndToEndFullLists(t *testing.T) {
 		if text := string(files[0].Content); !strings.Contains(text, "Dead process") || !strings.Contains(text, "Why I think so\n- ") {
 			t.Errorf("the lists are %s", text)
 		}
-		kept, err := r.server.store.EvidenceOf(t.Context(), "inc1")
+		kept, err := r.server.env.Store.EvidenceOf(t.Context(), "inc1")
 		if err != nil || string(files[1].Content) != string(kept[len(kept)-1].Body) {
 			t.Errorf("not the evidence that is kept: %v, %.200s", err, files[1].Content)
 		}
@@ -415,15 +415,4 @@ func TestEndToEndFullLists(t *testing.T) {
 			t.Errorf("without the right it says %q", got)
 		}
 	})
-}
-
-func TestListsHaveEveryPartition(t *testing.T) {
-	var all []diagnose.PartitionLine
-	for i := range 150 {
-		all = append(all, diagnose.PartitionLine{Partition: fmt.Sprintf("pay-%d", i), Consumer: "c\n1", Waiting: 7, BehindSeconds: 90})
-	}
-	got := lists(playbooks.Message{Title: playbooks.T("It stands still")}, all)
-	if strings.Count(got, "\npay-") != 150 || !strings.Contains(got, "pay-149    7        1m30s   c 1\n") {
-		t.Error(got)
-	}
 }

@@ -29,7 +29,7 @@ func TestMetricsPage(t *testing.T) {
 	r := newRig(t)
 	r.open()
 	defer r.stop()
-	got := metricsIntro + strings.Join(rows(t, r.server.metrics), "")
+	got := metricsIntro + strings.Join(rows(t, r.server), "")
 	path := filepath.Join("..", "docs", "metrics.md")
 	page, err := os.ReadFile(path)
 	if err != nil {
@@ -50,10 +50,10 @@ func TestMetricsPage(t *testing.T) {
 
 // rows describes the metrics in their order in the code. A vector without
 // children is not gathered, so descriptions are read instead.
-func rows(t *testing.T, m *metrics) []string {
+func rows(t *testing.T, s *Server) []string {
 	t.Helper()
 	var out []string
-	for _, c := range append(m.all(), m.s.gauges()...) {
+	for _, c := range append(s.env.Metrics.All(), s.gauges()...) {
 		ch := make(chan *prometheus.Desc, 4)
 		c.Describe(ch)
 		d := (<-ch).String()

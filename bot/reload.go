@@ -2,32 +2,31 @@ package bot
 
 import (
 	"errors"
-	"net/http"
 	"slices"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// settings are the configuration with what is built from it. A reload replaces them as a whole.
-type settings struct {
-	Config
-	playbooks *playbooks.Set
-	layout    *playbooks.Layout // nil = the usual one
-	handler   http.Handler
-}
-
-func (s *Server) cfg() *settings { return s.settings.Load() }
-
-func (s *Server) setConfig(cfg Config, words *playbooks.Set) {
+// setConfig puts a configuration in force.
+func (s *Server) setConfig(cfg Config, words *playbooks.Set, mapping alertmanager.Mapping) {
 	if cfg.WithoutSlack {
 		cfg.Channel = noChannel
 	}
+	cfg.Incident.CallAgain = cfg.Call.Again
+
 	layout, err := playbooks.ParseLayout(cfg.Card)
 	if err != nil {
-		s.deps.Log.Error("your layout of the card can't be used; cards have the usual one", "key", "card", "error", err)
+		s.env.Log.Error("your layout of the card can't be used; cards have the usual one", "key", "card", "error", err)
 	}
-	cfg.Incident.CallAgain = cfg.Call.Again
-	s.settings.Store(&settings{Config: cfg, playbooks: words, layout: layout, handler: s.routes(cfg)})
+
+	next := cfg.toSettings()
+	next.Playbooks = words
+	next.Layout = layout
+	next.Mapping = mapping
+
+	s.config.Store(&cfg)
+	s.env.Settings.Store(next)
 }
 
 // noChannel stands for the default channel where there is no Slack. An empty one would mean an unknown one.
@@ -50,7 +49,7 @@ func (c Config) Reloaded(from Config) Config {
 // Reload applies playbooks, and what [Config.Reloaded] takes of a configuration, also to open incidents.
 // With an error nothing has changed.
 func (s *Server) Reload(cfg Config, words *playbooks.Set) error {
-	switch was := s.cfg(); {
+	switch was := s.config.Load(); {
 	case words == nil:
 		return errors.New("playbooks are needed")
 	case cfg.WithoutSlack != was.WithoutSlack:
@@ -61,12 +60,15 @@ func (s *Server) Reload(cfg Config, words *playbooks.Set) error {
 	if err := cfg.Validate(); err != nil {
 		return err
 	}
-	s.setConfig(s.cfg().Reloaded(cfg), words)
-	s.store.SetPassword(cfg.StorePassword.Reveal())
-	wake(s.wakeSlack)
-	wake(s.wakeWork)
+
+	s.setConfig(s.config.Load().Reloaded(cfg), words, s.env.Config().Mapping)
+	s.api.ApplySettings()
+	s.env.Store.SetPassword(cfg.StorePassword.Reveal())
+
+	s.workspace.Wake()
+	s.worker.Wake()
 	return nil
 }
 
 // Playbooks returns those in use.
-func (s *Server) Playbooks() *playbooks.Set { return s.cfg().playbooks }
+func (s *Server) Playbooks() *playbooks.Set { return s.env.Config().Playbooks }

@@ -21,6 +21,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
@@ -81,7 +83,7 @@ func (o *oracle) Collect(ctx context.Context, r diagnose.Request) (diagnose.Evid
 	o.mu.Unlock()
 	d, err := say(ctx, r)
 	d.Target = r.Target
-	if name := targetName(r.Target); name != "cluster" && len(d.Findings) > 0 && !keepsSubjects {
+	if name := inspect.NameTarget(r.Target); name != "cluster" && len(d.Findings) > 0 && !keepsSubjects {
 		d.Findings[0].Subject = name
 	}
 	e := diagnose.Evidence{Schema: 1, At: time.Now().UTC(), Target: r.Target, Trigger: &diagnose.Trigger{}}
@@ -226,18 +228,24 @@ func (r *rig) begin() {
 	}
 }
 
-func (r *rig) open() {
+// open builds the server; each with may change its neighbours.
+func (r *rig) open(with ...func(*Deps)) {
 	r.t.Helper()
 	set, err := playbooks.Default()
 	if err != nil {
 		r.t.Fatal(err)
 	}
 	r.reg = prometheus.NewRegistry()
-	server, err := New(r.cfg, Deps{
+	deps := Deps{
 		Collector: r.oracle, Classify: r.oracle.Classify, Poster: r.slack, Responder: r.slack, Playbooks: set, Asker: r.asker, Registry: r.reg,
 		Log:   slog.New(slog.NewTextHandler(&locked{w: r.log}, &slog.HandlerOptions{Level: slog.LevelDebug})),
 		NewID: func() string { r.ids++; return fmt.Sprintf("inc%d", r.ids) },
-	})
+	}
+	for _, change := range with {
+		change(&deps)
+	}
+
+	server, err := New(r.cfg, deps)
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -256,10 +264,27 @@ func (r *rig) stop() {
 // kill ends the server without letting anything finish: what it was doing is
 // cancelled, nothing more is written.
 func (r *rig) kill() {
-	r.server.cancelOps()
+	r.server.env.Loops.Cancel()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Millisecond)
 	defer cancel()
 	_ = r.server.Stop(ctx)
+}
+
+// listOpen returns the stored incidents that aren't closed.
+func (r *rig) listOpen() []incident.State {
+	r.t.Helper()
+	rows, err := r.server.env.Store.Incidents(r.t.Context(), string(incident.Closed))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+
+	all := make([]incident.State, len(rows))
+	for i, row := range rows {
+		if err := json.Unmarshal(row.Body, &all[i]); err != nil {
+			r.t.Fatal(err)
+		}
+	}
+	return all
 }
 
 type locked struct {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -105,7 +106,7 @@ func TestTwoServersOverOneFile(t *testing.T) {
 	r.open()
 	defer r.stop()
 	other := &rig{t: t, cfg: r.cfg, slack: r.slack, oracle: r.oracle, log: r.log}
-	_, err := New(other.cfg, Deps{Collector: r.oracle, Poster: r.slack, Responder: r.slack, Playbooks: r.server.deps.Playbooks})
+	_, err := New(other.cfg, Deps{Collector: r.oracle, Poster: r.slack, Responder: r.slack, Playbooks: r.server.Playbooks()})
 	if !errors.Is(err, store.ErrInUse) {
 		t.Errorf("got %v, want ErrInUse", err)
 	}
@@ -132,9 +133,8 @@ func TestConfigProblemsAreNamed(t *testing.T) {
 func TestReadinessIsKeptForASecond(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)
-		r.open()
 		asked := 0
-		r.server.deps.Ready = []Check{{"count", func(context.Context) error { asked++; return nil }}}
+		r.open(func(d *Deps) { d.Ready = []Check{{"count", func(context.Context) error { asked++; return nil }}} })
 		r.begin()
 		defer r.stop()
 		for range 20 {
@@ -167,42 +167,16 @@ func TestImpossibleTimes(t *testing.T) {
 				t.Fatalf("%s: %d", end, code)
 			}
 			pass(time.Minute)
-			if st := r.server.index.All()[0]; st.Phase != incident.Resolved {
+			if st := r.listOpen()[0]; st.Phase != incident.Resolved {
 				t.Errorf("%s: %s", end, st.Phase)
 			}
 			r.post(webhook(a.again()))
 			pass(time.Minute)
-			if st := r.server.index.All()[0]; st.Phase != incident.Firing {
+			if st := r.listOpen()[0]; st.Phase != incident.Firing {
 				t.Errorf("after an end at %s it does not fire again: %s", end, st.Phase)
 			}
 		}
 	})
-}
-
-// A link in the bot's message looks like the bot's own.
-func TestLinksLeadWhereTheConfigurationSays(t *testing.T) {
-	r := newRig(t)
-	r.cfg.Links = map[string]string{"http://prometheus-0:9090/": "https://metrics.acme.example/"}
-	r.cfg.LinkHosts = []string{"wiki.acme.example"}
-	r.open()
-	defer r.stop()
-	for raw, want := range map[string]string{
-		"https://wiki.acme.example/kafka":        "https://wiki.acme.example/kafka",
-		"https://de.Wiki.acme.example/kafka":     "https://de.Wiki.acme.example/kafka",
-		"http://prometheus-0:9090/graph?g0=up":   "https://metrics.acme.example/graph?g0=up",
-		"https://metrics.acme.example/x":         "https://metrics.acme.example/x",
-		"https://login.evil.example/sso":         "",
-		"https://notwiki.acme.example/":          "",
-		"https://wiki.acme.example.evil.test/":   "",
-		"https://wiki.acme.example@evil.test/":   "",
-		"https://me:pw@wiki.acme.example/":       "",
-		"javascript:alert(1)//wiki.acme.example": "",
-		"":                                       "",
-	} {
-		if got := r.server.link(raw); got != want {
-			t.Errorf("%q became %q, want %q", raw, got, want)
-		}
-	}
 }
 
 type asker func(fps []string) (incident.Asked, error)
@@ -265,9 +239,9 @@ func TestUnreadableEventsAreDropped(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)
 		r.open()
-		for _, it := range []store.Item{{Kind: "nonsense", Body: []byte("{}")}, {Kind: itemAlerts, Body: []byte("no JSON")}} {
+		for _, it := range []store.Item{{Kind: "nonsense", Body: []byte("{}")}, {Kind: inbox.Alerts, Body: []byte("no JSON")}} {
 			it.Received = time.Now()
-			if err := r.server.store.Append(t.Context(), it); err != nil {
+			if err := r.server.env.Store.Append(t.Context(), it); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -286,11 +260,11 @@ func TestUnreadableEventsAreDropped(t *testing.T) {
 func TestRequestsOfSlackAreServed(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newRig(t)
-		r.open()
+		echo := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) { _, _ = w.Write([]byte(req.URL.Path)) })
+		r.open(func(d *Deps) { d.Requests = echo })
 		defer r.stop()
-		r.server.deps.Requests = http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) { _, _ = w.Write([]byte(req.URL.Path)) })
 		w := httptest.NewRecorder()
-		r.server.routes(r.cfg).ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/slack/events", nil))
+		r.server.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/slack/events", nil))
 		if w.Body.String() != "/slack/events" {
 			t.Errorf("%d %s", w.Code, w.Body)
 		}

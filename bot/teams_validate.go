@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
 	"github.com/kafka-oncall/kafka-oncall/internal/glob"
 	"github.com/kafka-oncall/kafka-oncall/internal/nearest"
 )
@@ -46,7 +47,7 @@ func (c Config) validateTeams() (errs []error) {
 			fail("", "has no pattern left: remove the team, or leave out groups and topics if it is to get all that nobody owns")
 		}
 		for j, name := range t.Clusters {
-			if known := c.listClusterNames(); !slices.Contains(known, name) {
+			if known := c.toRouting().ListClusterNames(); !slices.Contains(known, name) {
 				fail(fmt.Sprintf(".clusters[%d]", j), fmt.Sprintf("there is no cluster %q%s; there are: %s", name, nearest.DidYouMean(name, known), strings.Join(known, ", ")))
 			}
 		}
@@ -67,7 +68,7 @@ func checkTeamLink(name, link string) (problem string) {
 	if !linkName.MatchString(name) {
 		return "is not a name of lower-case letters, digits and _, such as runbook or dashboard"
 	}
-	for _, p := range linkPlaceholder.FindAllString(link, -1) {
+	for _, p := range routing.LinkPlaceholder.FindAllString(link, -1) {
 		if !slices.Contains([]string{"{cluster}", "{group}", "{topic}", "{broker}"}, p) || strings.Contains(link, "{"+p) {
 			return "has braces that I can't fill in: use {cluster}, {group}, {topic} or {broker}, and write other braces as %7B and %7D"
 		}

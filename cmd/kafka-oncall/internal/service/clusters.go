@@ -19,6 +19,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
 	"github.com/kafka-oncall/kafka-oncall/internal/journal"
 	"github.com/kafka-oncall/kafka-oncall/internal/readers"
 )
@@ -28,6 +29,12 @@ type Clusters struct {
 	byName map[string]*cluster
 	names  []string
 }
+
+// The bot finds these by type assertions, and would do without one whose signature has changed.
+var (
+	_ collectorapi.All = (*Clusters)(nil)
+	_ bot.Reporter     = (*Clusters)(nil)
+)
 
 // cluster is one cluster with its clients.
 type cluster struct {

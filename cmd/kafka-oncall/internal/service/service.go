@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/cmd/kafka-oncall/internal/config"
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
@@ -75,6 +76,16 @@ type receiver interface {
 	Run(ctx context.Context) error
 	Ready() bool
 }
+
+// The bot finds these by type assertions too.
+var (
+	_ bot.Identified      = (*slack.Sender)(nil)
+	_ bot.DuplicateFinder = (*slack.Sender)(nil)
+	_ bot.Uploader        = (*slack.Sender)(nil)
+	_ bot.Zoned           = (*slack.People)(nil)
+	_ bot.SilenceLister   = alertmanager.Instances(nil)
+	_ bot.SilenceExpirer  = alertmanager.Instances(nil)
+)
 
 // New wires the server; each with may change its neighbours.
 func New(cfg config.Config, clusters *Clusters, words *playbooks.Set, registry *prometheus.Registry, log *slog.Logger, with ...func(*bot.Deps)) (*Service, error) {

@@ -1,0 +1,150 @@
+package card
+
+import (
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// View is what a card shows of an incident.
+func (w *Writer) View(st incident.State) playbooks.View {
+	return View(st, w.config().Playbooks, w.Now())
+}
+
+// View is what a card shows of an incident at a moment.
+func View(st incident.State, words *playbooks.Set, now time.Time) playbooks.View {
+	target, _ := st.Target()
+	firing, resolved := st.Counts()
+	began, ended := st.Span()
+	v := playbooks.View{
+		IncidentID: st.ID, Target: target, Phase: phase(st), Diagnosis: st.Diagnosis, Trouble: st.Trouble,
+		Since: began, LastLook: st.LastLook, Watched: st.Looking || !st.NextLook.IsZero(), EndedAt: ended, Occurrence: st.Occurrence,
+		Firing: firing, Resolved: resolved, Truncated: st.Truncated, Alerts: alertLines(st), AckedBy: st.AckedBy, AckedID: st.AckedID,
+	}
+	v.Checking, v.CheckBy = awaitsAdvisedStep(st), st.CheckBy()
+	v.Inhibited, v.NextMention = st.Inhibited(), describeMention(st)
+	for _, a := range st.Alerts {
+		if a.Firing && a.Interval != "" {
+			v.MuteInterval = a.Interval
+		}
+	}
+	v.Gone, v.Course = !st.Gone.IsZero(), describeCourse(st)
+	if st.Silence != nil {
+		v.SilencedUntil = st.Silence.Until
+	}
+	if st.Plan != nil {
+		v.PlannedUntil = st.Plan.Until
+	}
+	for _, d := range st.Done {
+		if d.Occurrence == st.Occurrence {
+			v.StepsDone = append(v.StepsDone, stepWords(d))
+		}
+	}
+	v.Diagnosis = st.Advised()
+	v = words.Fill(v, st.DoneSteps())
+	if v.Diagnosis = st.Diagnosis; st.IsCatchingUp() || v.Step != nil && v.Step.Safety != playbooks.Look && !st.HasEvidenceForChanges() {
+		v.Step = nil
+	}
+	return v
+}
+
+// awaitsAdvisedStep reports whether a step that was done may still work. One against the cause doesn't hold up those
+// against trouble that has outlasted it.
+func awaitsAdvisedStep(st incident.State) bool {
+	return slices.ContainsFunc(st.Done, func(d incident.Done) bool {
+		return d.Pending() && (st.Present == nil || d.Class == st.Present.Primary().Class)
+	})
+}
+
+// stepWords: a tick means that it was seen to work, not that somebody pressed a button.
+func stepWords(d incident.Done) playbooks.Rich {
+	r := playbooks.Rich{playbooks.Somebody(d.By, d.ByID), {Text: " did: “" + d.Title + "”"}}
+	switch {
+	case d.Worked:
+		return append(playbooks.T("✓ "), r...)
+	case d.Pending():
+		// A time that stays as it is: a count of minutes would be an edit a minute.
+		until := d.At.Add(d.Wait).UTC()
+		return append(r, playbooks.Span{Text: " (checking until "}, playbooks.Span{Text: until.Format("15:04 UTC"), Time: until}, playbooks.Span{Text: ")"})
+	case d.Uncredited:
+		return append(r, playbooks.Span{Text: " (I can't tell whether that helped)"})
+	case d.Passed:
+		return append(r, playbooks.Span{Text: " (not fixed yet)"})
+	case !d.Judged.IsZero():
+		return append(r, playbooks.Span{Text: " (no change seen)"})
+	}
+	return r
+}
+
+func phase(st incident.State) playbooks.Phase {
+	switch {
+	case st.Phase == incident.Resolved, st.Phase == incident.Closed && !st.Ended.IsZero():
+		return playbooks.PhaseResolved
+	case st.Phase == incident.Unknown, st.Phase == incident.Closed:
+		return playbooks.PhaseUnknown
+	case st.Diagnosis == nil:
+		return playbooks.PhaseLooking
+	case st.Phase == incident.Partly:
+		return playbooks.PhasePartly
+	}
+	return playbooks.PhaseFiring
+}
+
+// alertsShown bounds the alerts that a card is given; it counts the others.
+const alertsShown = 50
+
+// alertLines lists firing alerts first, then those that ended in this occurrence,
+// each with the worst first: the card names the first one.
+func alertLines(st incident.State) []playbooks.AlertLine {
+	var out []playbooks.AlertLine
+	alerts := inspect.WorstFirst(st.Alerts)
+	for _, firing := range []bool{true, false} {
+		for _, a := range alerts {
+			if a.Watcher || a.Firing != firing || a.Occurrence != st.Occurrence || len(out) >= alertsShown {
+				continue
+			}
+			out = append(out, playbooks.AlertLine{
+				Name: a.Name, Firing: a.Firing, Severity: a.Severity, Summary: values(a), Labels: labelText(a.Labels),
+				RunbookURL: a.RunbookURL, SourceURL: a.SourceURL, Quiet: quiet(a),
+			})
+		}
+	}
+	return out
+}
+
+func quiet(a incident.Alert) string {
+	switch {
+	case a.Firing && a.AtSender == incident.SenderSilences:
+		return "silenced"
+	case a.Firing && a.Interval != "":
+		return "muted by the time interval " + playbooks.Clean(a.Interval, MaxName)
+	case a.Firing && a.AtSender == incident.SenderInhibits:
+		return "inhibited by another alert"
+	}
+	return ""
+}
+
+// values keeps what the alert fired with beside what it says now.
+func values(a incident.Alert) string {
+	if a.First == "" || a.First == a.Summary {
+		return a.Summary
+	}
+	return a.Summary + " (at first: " + a.First + ")"
+}
+
+// labelText is sorted k=v text without what the card shows anyway.
+func labelText(labels map[string]string) string {
+	var out []string
+	for k, v := range labels {
+		if k != "alertname" && k != "severity" {
+			out = append(out, k+"="+v)
+		}
+	}
+	sort.Strings(out)
+	return strings.Join(out, " ")
+}

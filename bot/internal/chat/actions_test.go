@@ -1,0 +1,58 @@
+package chat
+
+import (
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+func TestEachRowCanBeReachedAndIsHandled(t *testing.T) {
+	for i, row := range listActions() {
+		isButton := row.button != ""
+		takesPress := row.press != nil || row.pressAtOnce != nil || row.openForm != nil
+		takesForm := row.submit != nil || row.keepForm != nil
+
+		switch {
+		case !isButton && row.verb == "" && row.order == "":
+			t.Errorf("row %d has no button, verb or order", i)
+		case isButton != takesPress:
+			t.Errorf("row %d, %s: a button and its handler go together", i, row.button)
+		case (row.openForm != nil) != takesForm:
+			t.Errorf("row %d, %s: a form and its handler go together", i, row.button)
+		case (row.verb != "") != (row.answer != nil):
+			t.Errorf("row %d, %s: a verb and its handler go together", i, row.verb)
+		case (row.order != "") != (row.takeOrder != nil):
+			t.Errorf("row %d, %s: an order and its handler go together", i, row.order)
+		case row.verb != "" && row.right != everybody:
+			t.Errorf("row %d, %s: no right is checked for a typed question; make it an order", i, row.verb)
+		}
+	}
+}
+
+func TestAButtonNeedsTheRightOfWhatItDoes(t *testing.T) {
+	for _, c := range []struct {
+		button playbooks.Action
+		value  string
+		want   right
+	}{
+		{playbooks.ActionOrder, "take.1f.0", toAcknowledge},
+		{playbooks.ActionOrder, "confirm.1f.0", toMute},
+		{playbooks.ActionOrder, "offer.inc1.resolve", toMute},
+		{playbooks.ActionOrder, "page.2", everybody},
+		{playbooks.ActionOrder, "never heard of", toMute},
+		{playbooks.ActionSilence, "take.1f.0", toMute},
+		{playbooks.ActionDone, "inc1.0", toMarkSteps},
+	} {
+		if got := findButton(c.button, c.value).right; got != c.want {
+			t.Errorf("%s %q needs right %d, want %d", c.button, c.value, got, c.want)
+		}
+	}
+}
+
+func TestAnUnknownButtonPutsNoWordIntoTheMetrics(t *testing.T) {
+	for _, button := range []playbooks.Action{"", "from outside"} {
+		if got := findButton(button, "inc1").metricLabel(); got != "unknown" {
+			t.Errorf("%q is counted as %q", button, got)
+		}
+	}
+}

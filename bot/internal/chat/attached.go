@@ -1,0 +1,53 @@
+package chat
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/internal/question"
+)
+
+// takeAttached has the files of a mention read, as if somebody had chosen "Diagnose these logs" on its message.
+func (ch *Chat) takeAttached(ctx context.Context, c slack.Command, hasPastedLines bool) error {
+	c = ch.addUserName(ctx, c)
+	message := slack.Shortcut{
+		ID:        "files of " + c.ID,
+		Name:      slack.ShortcutLogs,
+		ChannelID: c.ChannelID,
+		ThreadTS:  c.ThreadTS,
+		Files:     c.Attached.Files,
+		UserID:    c.UserID,
+		UserName:  c.UserName,
+	}
+
+	// A person's own words would pass for a log line if they name an error.
+	if hasPastedLines {
+		message.Text = c.Plain()
+	}
+	return ch.Inbox.Append(ctx, inbox.Shortcut, message)
+}
+
+func (c typed) hasPastedLines() bool { return c.Intent != nil && c.Intent.Pasted }
+
+// onlyIntroducesFiles reports whether the answer about a mention's files is all that its words ask for.
+func (c typed) onlyIntroducesFiles() bool {
+	if c.Attached == nil {
+		return false
+	}
+	if c.hasPastedLines() {
+		return true
+	}
+
+	if c.Intent == nil { // the grammar has read it
+		words := strings.ToLower(strings.TrimSpace(c.Text))
+		return words == "" || words == string(slack.VerbDiagnose)
+	}
+
+	asksAboutSubject := len(c.listNamed()) > 0 && !c.isRemark()
+	questions := question.Read(c.Text, question.Thread{}).Sure
+	asksMoreThanWhy := slices.ContainsFunc(questions, func(q question.Question) bool { return q.Kind != question.Why })
+	return !asksAboutSubject && !asksMoreThanWhy
+}

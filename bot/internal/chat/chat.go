@@ -1,0 +1,93 @@
+// Package chat answers people: typed commands, mentions, buttons and forms. actions.go has a row for each.
+//
+// Each passes two stages. [Chat] takes it as it arrives: it checks rights, asks Slack and Kafka what is needed, and
+// puts an event into the inbox. The worker later hands that event back, and a method of batch carries it out in the
+// worker's transaction.
+package chat
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
+)
+
+// Chat takes what people send, as it arrives. It has no state: what must last is in the database, or the worker's.
+type Chat struct {
+	env.Env
+	Cards     *card.Writer
+	Workspace *workspace.Monitor
+	Outbox    *outbox.Sender
+	Relay     *relay.Service
+	Episodes  *memory.Episodes
+	Journals  *memory.Journals
+	Overrides *memory.Overrides
+
+	// These mean what they do in bot.Deps.
+	Collector collectorapi.Collector
+	Classify  func(diagnose.Evidence, diagnose.Limits) diagnose.Diagnosis
+	Limits    diagnose.Limits
+	Silencer  check.Silencer
+	Forms     Forms
+	People    People
+	Connected func() bool
+	// Uploader is nil where Slack takes no files.
+	Uploader Uploader
+}
+
+// batch is the worker's batch while it works an event of a person. Its methods may change incidents, and must not
+// wait for Slack or Kafka.
+type batch struct {
+	*worker.Batch
+	chat *Chat
+}
+
+// AnswerVerdict answers whoever gave the diagnosis' log, or else those who waited for it.
+func (ch *Chat) AnswerVerdict(ctx context.Context, in *worker.Batch, v check.Verdict) {
+	b := &batch{Batch: in, chat: ch}
+
+	if v.Job.Log != nil {
+		b.takeWeighedLog(v)
+		return
+	}
+	b.answerAsks(ctx, v)
+}
+
+// TakeEvent works an event that a person has caused.
+func (ch *Chat) TakeEvent(ctx context.Context, in *worker.Batch, it store.Item) error {
+	b := &batch{Batch: in, chat: ch}
+
+	switch it.Kind {
+	case inbox.Command:
+		return inbox.Decode(it.Body, func(c typed) { b.command(ctx, c) })
+	case inbox.Orders:
+		return inbox.Decode(it.Body, func(c ordered) { b.takeOrders(ctx, c) })
+	case inbox.Expected:
+		return inbox.Decode(it.Body, func(e expectation) { b.takeExpectation(ctx, e) })
+	case inbox.Click:
+		return inbox.Decode(it.Body, func(c pressed) { b.click(ctx, c) })
+	case inbox.Form:
+		var err error
+		return errors.Join(inbox.Decode(it.Body, func(f slack.Submission) { err = b.form(ctx, f) }), err)
+	case inbox.Shortcut:
+		return inbox.Decode(it.Body, func(c slack.Shortcut) { b.shortcut(ctx, c) })
+	case inbox.Silenced:
+		return inbox.Decode(it.Body, b.silenced)
+	case inbox.Expired:
+		return inbox.Decode(it.Body, b.takeExpiry)
+	}
+	return fmt.Errorf("nobody knows events of kind %q", it.Kind)
+}

@@ -1,0 +1,181 @@
+package chat
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/internal/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// One form takes all that is expected, on a card and before there is one.
+
+const (
+	fieldExpected = "expected"
+	fieldCovers   = "covers"
+	fieldCluster  = "cluster"
+	fieldUntil    = "until"
+	fieldLoss     = "loss"
+	fieldEvery    = "every"
+
+	// coversLoss is the choice that takes in leaderless partitions, rejected writes and lost data.
+	coversLoss = "covered"
+	maxCovers  = 1000
+	// noIncident is the value of a button that opens the form without a card.
+	noIncident = "-"
+)
+
+// expectedKind is what somebody says a trouble is.
+type expectedKind string
+
+const (
+	asPlanned    expectedKind = "planned"
+	asJob        expectedKind = "job"
+	asRetired    expectedKind = "retired"
+	asFalseAlarm expectedKind = "false_alarm"
+)
+
+var expectedLabels = map[expectedKind]string{
+	asPlanned: "Planned work, or a backfill", asJob: "It is a job", asRetired: "It is retired or renamed", asFalseAlarm: "It is a false alarm",
+}
+
+// openExpectedForm opens the form for a card, or for work that has none yet.
+func (ch *Chat) openExpectedForm(ctx context.Context, c slack.Click) string {
+	if c.Value != noIncident {
+		return formOnCard((*Chat).layExpectedFormOfCard)(ch, ctx, c)
+	}
+
+	f := ch.maintenanceForm(ctx, c.UserID, c.ChannelID, order.Announcement{})
+	return ch.showForm(ctx, c, f, formState{URL: c.ResponseURL, Channel: c.ChannelID})
+}
+
+// layExpectedFormOfCard begins with what the card is about, and says if saving it resolves the card's page.
+func (ch *Chat) layExpectedFormOfCard(ctx context.Context, st incident.State, user string, state *formState) (slack.Form, string) {
+	kinds := []expectedKind{asPlanned, asFalseAlarm}
+	if len(ch.Config().ListGroups(st)) > 0 {
+		kinds = []expectedKind{asPlanned, asJob, asRetired, asFalseAlarm}
+	}
+
+	covers := writeCovers(st)
+	f := ch.layExpectedForm(ctx, user, kinds, covers, st.LeadStanding().Traits.RunEvery)
+
+	if covers == "" {
+		f.Text = append(f.Text, playbooks.T("This card names no group, topic or broker that a plan could cover. "+
+			"To mute only this card, use Silence… under More."))
+		field := slices.IndexFunc(f.Fields, func(field slack.Field) bool { return field.Name == fieldCovers })
+		f.Fields[field].Optional = true // a false alarm needs none
+	}
+
+	state.WarnedOfPage = len(st.ListFiringPages()) > 0
+	if state.WarnedOfPage {
+		f.Text = append(f.Text, playbooks.T("This card has an open page. Marking its trouble as expected resolves that page."))
+	}
+	return f, ""
+}
+
+// maintenanceForm begins with what was typed.
+func (ch *Chat) maintenanceForm(ctx context.Context, user, channel string, typed order.Announcement) slack.Form {
+	f := ch.layExpectedForm(ctx, user, []expectedKind{asPlanned, asJob, asRetired}, typed.Covers, 0)
+	choice := slack.Field{Name: fieldCluster, Label: "In which cluster?"}
+	first, _ := ch.clusterFor(typed.Cluster, channel)
+	for _, c := range ch.Config().Clusters {
+		if o := (slack.Option{Value: digest(c.Name), Label: c.Name}); c.Name == first {
+			choice.Options = slices.Insert(choice.Options, 0, o)
+		} else if ch.Config().SpokenOf(c.Name, channel) {
+			choice.Options = append(choice.Options, o)
+		}
+	}
+	if len(choice.Options) > 1 {
+		f.Fields = slices.Insert(f.Fields, 2, choice)
+	}
+	return f
+}
+
+func (ch *Chat) layExpectedForm(ctx context.Context, user string, kinds []expectedKind, covers string, runsEvery time.Duration) slack.Form {
+	what := slack.Field{Name: fieldExpected, Label: "What is it?"}
+	for _, k := range kinds {
+		what.Options = append(what.Options, slack.Option{Value: string(k), Label: expectedLabels[k]})
+	}
+	periods := ch.periods(ctx, user)
+	morning := periods[len(periods)-1]
+	ends := slices.Concat(listLengths(say.Exactly, time.Hour, 10*time.Minute, 30*time.Minute, 2*time.Hour, 4*time.Hour, 8*time.Hour), []slack.Option{morning},
+		listLengths(say.Exactly, order.Daily, maxSilence))
+	fields := []slack.Field{
+		what,
+		{Name: fieldCovers, Label: "What does it cover?", Initial: covers, OneLine: true, Most: maxCovers, Hint: "For example: orders, billing-*, topic clicks, broker 3. Or: cluster."},
+		{Name: fieldUntil, Label: "If planned work: for how long?", Options: ends, Hint: "It begins now. If it isn't healthy by its end, I mention on-call."},
+		{Name: fieldLoss, Label: "If planned work: leaderless partitions, rejected writes and lost data", Options: []slack.Option{
+			{Value: "mention", Label: "Still mention for those"}, {Value: coversLoss, Label: "Those are planned too"},
+		}},
+	}
+	if slices.Contains(kinds, asJob) {
+		fields = append(fields, slack.Field{Name: fieldEvery, Label: "If a job: how often does it run?", Options: listJobPeriods(runsEvery)})
+	}
+	words := slack.Field{Name: fieldWords, Label: "What is going on?", Optional: true, Most: maxWords, Hint: "Everybody in the channel can read this."}
+	return slack.Form{Title: "Expected", Submit: "Save", Fields: append(fields, words)}
+}
+
+func listLengths(word func(time.Duration) string, lengths ...time.Duration) (options []slack.Option) {
+	for _, d := range lengths {
+		options = append(options, slack.Option{Value: d.String(), Label: say.Upper(word(d))})
+	}
+	return options
+}
+
+// listJobPeriods begins with the period that was seen, or else with a day.
+func listJobPeriods(seen time.Duration) []slack.Option {
+	const m, h = time.Minute, time.Hour
+	first := cmp.Or(seen.Round(m), order.Daily)
+	usual := slices.DeleteFunc([]time.Duration{5 * m, 10 * m, 15 * m, 30 * m, h, 2 * h, 6 * h, 12 * h, order.Daily, order.Weekly}, func(d time.Duration) bool { return d == first })
+	options := listLengths(say.Period, append([]time.Duration{first}, usual...)...)
+	if seen >= m {
+		options[0].Label += ", as I saw it"
+	}
+	return options
+}
+
+// writeCovers names a card's subjects as one would type them. It is empty where a plan can name none of them.
+func writeCovers(st incident.State) string {
+	var names []string
+	add := func(name string) {
+		if !slices.Contains(names, name) && len(strings.Join(names, ", "))+len(name)+2 <= maxCovers {
+			names = append(names, name)
+		}
+	}
+	for _, sub := range inspect.ListSubjects(st) {
+		if canPlanName(sub) {
+			add(string(sub.Kind) + " " + order.Quote(sub.Name))
+		}
+	}
+	for _, id := range st.LeadStanding().Traits.Offline {
+		add(incident.Broker(id).String())
+	}
+	return strings.Join(names, ", ")
+}
+
+// canPlanName reports whether a plan can name a subject and nothing else. Clients choose their groups' ids, and one
+// with a star or a quote would be read as a pattern, or as several names.
+func canPlanName(sub incident.Subject) bool {
+	names, unread := order.ReadNames(string(sub.Kind) + " " + order.Quote(sub.Name))
+	if unread != "" || names.Whole || len(names.Bare) > 0 {
+		return false
+	}
+
+	switch sub.Kind {
+	case incident.SubjectGroup:
+		return slices.Equal(names.Groups, []string{sub.Name}) && !strings.Contains(sub.Name, "*")
+	case incident.SubjectTopic:
+		return slices.Equal(names.Topics, []string{sub.Name})
+	case incident.SubjectBroker:
+		return len(names.Brokers) == 1
+	default:
+		return false
+	}
+}

@@ -1,0 +1,135 @@
+package chat
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// canUpload reports whether More offers an incident's files.
+func (ch *Chat) canUpload(st incident.State) bool {
+	hasButtons := ch.Forms != nil || st.Phase == incident.Closed
+	return ch.Uploader != nil && hasButtons && !st.Gathers() && st.Diagnosis != nil
+}
+
+// upload answers a click with files in the incident's thread: what a message has no room for.
+func (ch *Chat) upload(ctx context.Context, c slack.Click) string {
+	problem, result := ch.sendFiles(ctx, fileRequest{action: c.Action, incident: c.Value, user: c.UserID, channel: c.ChannelID})
+	if problem != "" {
+		ch.Outbox.AnswerNow(ctx, c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: card.Sentence(problem)})
+	}
+	return result
+}
+
+// fileRequest is somebody's wish for an incident's lists, or for its postmortem.
+type fileRequest struct {
+	action                  playbooks.Action
+	incident, user, channel string
+	// thread is where in the channel the files go; "" = into the incident's own thread.
+	thread string
+}
+
+// sendFiles returns what to tell the person where it fails, and the result for the metric.
+func (ch *Chat) sendFiles(ctx context.Context, r fileRequest) (problem, result string) {
+	st, ok := ch.ReadIncident(ctx, r.incident)
+	th, posted, err := ch.Store.Thread(ctx, r.incident)
+	if r.thread != "" {
+		th.Channel, th.RootTS, posted = r.channel, r.thread, true
+	}
+	var files []slack.Upload
+	instead := ""
+	switch {
+	case ch.Uploader == nil:
+		return "I can't upload files here.", "unknown"
+	case !ok || !posted || err != nil || th.RootTS == "":
+		return "That incident isn't kept any more.", "unknown"
+	case ch.Config().FindTeamOf(st).IsHiddenFrom(r.channel):
+		return routing.ExplainPrivate(ch.Config().FindTeamOf(st)), "not_allowed"
+	case r.action != playbooks.ActionPostmortem:
+		files, err = ch.files(ctx, st)
+	case !ch.Config().SpokenOf(st.Cluster, r.channel):
+		_, problem = ch.clusterFor(st.Cluster, r.channel)
+		return problem, "not_allowed"
+	default:
+		files, err = ch.draftPostmortem(ctx, st.ID, r.user)
+		instead = " Until then, kafka-oncall incident export " + st.ID + " DIR writes the postmortem."
+	}
+	if err == nil {
+		call, cancel := context.WithTimeout(ctx, workspace.CallTimeout)
+		defer cancel()
+		if err = ch.Uploader.Upload(call, th.Channel, th.RootTS, files); err == nil {
+			return "", "ok"
+		}
+	}
+	ch.Log.Warn("files could not be uploaded", "incident_id", st.ID, "error", err)
+	switch slack.ErrorCode(err) {
+	case "file_uploads_disabled", "file_type_not_allowed":
+		return "This workspace doesn't allow these files, so trying again won't help." + strings.Replace(instead, " Until then,", "", 1), "refused"
+	case "accesslimited":
+		return "This workspace doesn't take calls from my network. A Slack admin can allow it." + instead, "refused"
+	}
+	if errors.Is(err, slack.ErrAuth) {
+		return "Slack doesn't let me upload files. Whoever runs me can add the scope files:write to the app and install it again." + instead, "refused"
+	}
+	return "I couldn't upload the files. Please try again in a minute.", "refused"
+}
+
+// files are all lists as text, and the newest evidence as replay reads it.
+func (ch *Chat) files(ctx context.Context, st incident.State) ([]slack.Upload, error) {
+	kept, err := ch.Store.EvidenceOf(ctx, st.ID)
+	if err != nil {
+		return nil, err
+	}
+	var d diagnose.Diagnosis
+	if st.Diagnosis != nil {
+		d = *st.Diagnosis
+	}
+	out := []slack.Upload{{Name: "incident-" + st.ID + ".txt", Body: []byte(lists(playbooks.Full(ch.Cards.View(st)), d.Partitions))}}
+	if len(kept) > 0 {
+		last := kept[len(kept)-1]
+		if !json.Valid(last.Body) {
+			return nil, fmt.Errorf("reading the evidence of %s: it is damaged", st.ID)
+		}
+		out = append(out, slack.Upload{Name: "evidence-" + st.ID + ".json", Body: last.Body})
+	}
+	return out, nil
+}
+
+// lists writes a message's lists for a text file, and every partition.
+func lists(m playbooks.Message, partitions []diagnose.PartitionLine) string {
+	var b strings.Builder
+	b.WriteString(m.Title.String() + "\n" + m.Subject.String() + "\n")
+	for _, d := range m.Details {
+		if d.Table != nil || d.Chart != nil {
+			continue // a table has some of the partitions
+		}
+		b.WriteString("\n" + strings.TrimSpace(d.Title+" "+d.Text.String()) + "\n")
+		for _, line := range d.Lines {
+			b.WriteString("- " + line.String() + "\n")
+		}
+	}
+	if len(partitions) == 0 {
+		return b.String()
+	}
+	b.WriteString("\nPartitions\n")
+	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	_, _ = fmt.Fprintln(w, "partition\twaiting\tbehind\tconsumer") // a strings.Builder takes everything
+	for _, p := range partitions {
+		_, _ = fmt.Fprintf(w, "%s\t%d\t%s\t%s\n", playbooks.Clean(p.Partition, 300), p.Waiting, time.Duration(p.BehindSeconds)*time.Second, playbooks.Clean(p.Consumer, 300))
+	}
+	_ = w.Flush()
+	return b.String()
+}

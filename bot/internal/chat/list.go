@@ -1,0 +1,137 @@
+package chat
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// PageSize is how many incidents a page holds, and as many of what is muted: with long names, Slack has no room for more.
+const PageSize = 8
+
+func (b *batch) showList(_ context.Context, c typed, _ slack.Query) string {
+	b.reply(c.Command, b.listMessage(c.ChannelID))
+	return "ok"
+}
+
+// showPage works a button that leads to another page of the list.
+func (b *batch) showPage(ctx context.Context, c pressed) string {
+	verb, number, _ := splitOrderValue(c.Value)
+	page, _ := strconv.Atoi(number) // else the first
+
+	m := b.listPage(ctx, c.ChannelID, page, verbTurn)
+	b.answer(c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: m, Options: slack.ResponseOptions{ReplaceOriginal: verb == verbTurn}})
+	return "ok"
+}
+
+// listMessage is the handover: the incidents that may be asked about in a channel, and what is muted there.
+func (b *batch) listMessage(channel string) playbooks.Message {
+	return b.listPage(b.chat.Loops.Context(), channel, 0, verbPage)
+}
+
+// listPage is one page of the list, counted from 0. Its buttons lead to the others by turn.
+func (b *batch) listPage(ctx context.Context, channel string, page int, turn orderVerb) playbooks.Message {
+	open := b.listByUrgency(channel)
+	mutes, err := b.listMutes(ctx, channel)
+	title := fmt.Sprintf("Open incidents: %d", len(open))
+	if len(open) == 0 {
+		title = "No open incident."
+	}
+	if len(mutes) > 0 {
+		title = fmt.Sprintf("%s. Muted: %d", strings.TrimSuffix(title, "."), len(mutes))
+	}
+	m := playbooks.Message{Text: title, Title: playbooks.Rich{{Text: title, Style: playbooks.Bold}}}
+	if err != nil {
+		m.Summary = playbooks.T("I couldn't read the jobs and ignored groups from my database, so they are missing here.")
+	} else if len(open)+len(mutes) == 0 {
+		return card.Sentence(title)
+	}
+	last := max(0, len(open)-1, len(mutes)-1) / PageSize
+	page = min(max(page, 0), last)
+	incidents, muted := playbooks.Detail{Title: "Most urgent first"}, playbooks.Detail{Title: "Muted"}
+	if b.chat.Config().IsTeamChannel(channel) {
+		incidents.Title = "This channel's first, then by urgency"
+	}
+	for i := page * PageSize; i < (page+1)*PageSize; i++ {
+		if i < len(open) {
+			incidents.Lines = append(incidents.Lines, b.listLine(ctx, open[i]))
+		}
+		if i >= len(mutes) {
+			continue
+		}
+		x, number := mutes[i], strconv.Itoa(i+1)
+		muted.Lines = append(muted.Lines, slices.Concat(playbooks.Rich{{Text: number + ". " + say.Upper(x.name) + ":", Style: playbooks.Bold}}, x.how, b.linkThread(ctx, x.incident)))
+		if x.canUndo() {
+			m.Buttons = append(m.Buttons, newOrderButton("Undo "+number+": "+b.chat.Cards.TagCluster(x.cluster)+playbooks.Clean(strings.TrimSuffix(x.name, " in "+x.cluster), labelName), verbUndo, x.id()))
+		}
+	}
+	m.Details = slices.DeleteFunc([]playbooks.Detail{incidents, muted}, func(d playbooks.Detail) bool { return len(d.Lines) == 0 })
+	if last > 0 {
+		m.Footer = []playbooks.Rich{playbooks.T(fmt.Sprintf("Page %d of %d. Jobs and ignored groups are sorted by name.", page+1, last+1))}
+		m.Buttons = append(m.Buttons, listPageButtons(page, last, turn)...)
+	}
+	return m
+}
+
+// listPageButtons reach any of a hundred pages in a few presses.
+func listPageButtons(page, last int, turn orderVerb) (out []playbooks.Button) {
+	for _, to := range slices.Compact(slices.Sorted(slices.Values([]int{0, page - 20, page - 5, page - 1, page + 1, page + 5, page + 20, last}))) {
+		if to != page && to >= 0 && to <= last {
+			out = append(out, newOrderButton("Page "+strconv.Itoa(to+1), turn, strconv.Itoa(to)))
+		}
+	}
+	return out
+}
+
+// listByUrgency lists the open incidents, the most urgent first, and of those the oldest. Planned work comes last.
+// In a team's channel its own come before all others.
+func (b *batch) listByUrgency(channel string) []incident.State {
+	open := slices.DeleteFunc(b.ListOpen(), func(st incident.State) bool {
+		return !inspect.IsOpen(st) || st.Hidden || !b.chat.Config().IsSpokenOf(st, channel)
+	})
+	urgency := map[string]diagnose.Urgency{}
+	for _, st := range open {
+		if urgency[st.ID] = b.chat.Cards.ReadUrgency(st); st.Plan != nil {
+			urgency[st.ID] = diagnose.NothingToDo
+		}
+	}
+	slices.SortStableFunc(open, func(x, y incident.State) int { return diagnose.ByUrgency(urgency[x.ID], urgency[y.ID]) })
+	if cfg := b.chat.Config(); cfg.IsTeamChannel(channel) {
+		isForeign := func(st incident.State) bool { return cfg.IsForeign(st, channel) }
+		own := slices.DeleteFunc(slices.Clone(open), isForeign)
+		return append(own, slices.DeleteFunc(open, func(st incident.State) bool { return !isForeign(st) })...)
+	}
+	return open
+}
+
+func (b *batch) listLine(ctx context.Context, st incident.State) playbooks.Rich {
+	owner := playbooks.Span{Text: "nobody"}
+	if st.AckedBy != "" {
+		owner = playbooks.Somebody(st.AckedBy, st.AckedID)
+	}
+	began, _ := st.Span()
+	since := card.Dated(began)
+	if b.Now.Sub(began).Hours() < 12 {
+		since.Text = began.UTC().Format("15:04 UTC")
+	}
+	return slices.Concat(b.chat.Cards.DescribeIncident(st), playbooks.Rich{{Text: " · "}, owner, {Text: " is on it · since "}, since}, b.linkThread(ctx, st.ID), describeLastNote(st))
+}
+
+// linkThread is empty where there is no thread to lead to.
+func (b *batch) linkThread(ctx context.Context, id string) playbooks.Rich {
+	if link := b.LinkTo(ctx, id); link != "" {
+		return playbooks.Rich{{Text: " "}, {Text: "thread", URL: link}}
+	}
+	return nil
+}

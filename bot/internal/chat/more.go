@@ -1,0 +1,93 @@
+package chat
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// Everything ends the value of a More button that asks for all that is known.
+const Everything = ".all"
+
+// showMore tells more about an incident, or about an answer, to whoever asks.
+func (b *batch) showMore(ctx context.Context, c pressed) string {
+	incidentID, _, _ := strings.Cut(c.Value, ".")
+	st, open := b.Incident(incidentID)
+	id, all := strings.CutSuffix(c.Value, Everything)
+
+	var v playbooks.View
+	var buttons []playbooks.Button
+	if a, ok := b.FindAsk(ctx, id); open {
+		v = b.chat.Cards.View(st)
+		buttons = b.chat.listButtonsUnderMore(st, c.May)
+	} else if ok && a.Done {
+		v = b.answerView(*a)
+	} else if closed, kept := b.ReadClosed(ctx, id); kept && !closed.Gathers() {
+		v = b.chat.Cards.View(closed)
+		buttons = b.chat.listButtonsUnderMore(closed, nil)
+	} else {
+		b.tell(c.ID, c.ResponseURL, notKept)
+		return "unknown"
+	}
+
+	m := playbooks.Full(v)
+	if !all {
+		showAll := playbooks.Button{
+			Action: playbooks.ActionMore, Label: "Show everything", Value: id + Everything,
+			Describe: "Show me all evidence, all steps and all that was ruled out",
+		}
+		m = playbooks.More(v)
+		m.Buttons = append([]playbooks.Button{showAll}, buttons...)
+	}
+
+	b.answer(c.ID, outbox.Outgoing{URL: c.ResponseURL, Message: m})
+	return "ok"
+}
+
+// listAllowedUnderMore returns a button of More for each right that somebody has. Where Slack can't say, the
+// button is there: it says so when it is pressed.
+func (ch *Chat) listAllowedUnderMore(ctx context.Context, user string) (allowed []playbooks.Action) {
+	for _, r := range allRights {
+		row, isNeeded := findAction(func(row action) bool { return row.underMore != "" && row.right == r })
+		if !isNeeded {
+			continue
+		}
+
+		if ok, known := ch.may(ctx, user, r); ok || !known {
+			allowed = append(allowed, row.button)
+		}
+	}
+	return allowed
+}
+
+// listButtonsUnderMore returns those that one person may press: nobody else sees them. Those that mute get a row of
+// their own.
+func (ch *Chat) listButtonsUnderMore(st incident.State, allowed []playbooks.Action) []playbooks.Button {
+	rights := []right{everybody}
+	for _, button := range allowed {
+		rights = append(rights, findButton(button, "").right)
+	}
+
+	var reading, muting []playbooks.Button
+	for _, row := range listActions() {
+		mayPress := row.underMore != "" && slices.Contains(rights, row.right)
+		if !mayPress || (row.shownIf != nil && !row.shownIf(ch, st)) {
+			continue
+		}
+
+		if row.right == toMute {
+			muting = append(muting, row.newButton(st))
+		} else {
+			reading = append(reading, row.newButton(st))
+		}
+	}
+
+	if len(muting) > 0 {
+		muting[0].NewRow = true
+	}
+	return append(reading, muting...)
+}

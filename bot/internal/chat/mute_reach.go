@@ -1,0 +1,114 @@
+package chat
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
+	"github.com/kafka-oncall/kafka-oncall/internal/order"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// A plan or an override names subjects, and so may reach cards and pages that its author doesn't have in mind.
+
+// mutedCard is an open card that a plan or an override would mute.
+type mutedCard struct {
+	card         incident.State
+	resolvesPage bool
+}
+
+// listMutedCards tries a plan or an override on the open cards that its channel may hear of.
+func (b *batch) listMutedCards(d directive) []mutedCard {
+	var muted []mutedCard
+	for _, card := range b.listShownIn(d.From) {
+		if !inspect.IsOpen(card) || card.Hidden {
+			continue
+		}
+
+		var after incident.State
+		if d.Plan != nil {
+			after = b.tryPlan(card, *d.Plan)
+		} else {
+			after = b.tryLesson(card, d)
+		}
+
+		isNewlyPlanned := card.Plan == nil && after.Plan != nil
+		resolvesPage := len(after.ListFiringPages()) < len(card.ListFiringPages())
+		if isNewlyPlanned || after.Dismissal != nil || resolvesPage {
+			muted = append(muted, mutedCard{card, resolvesPage})
+		}
+	}
+	return muted
+}
+
+// tryPlan returns a card as it would be with one more plan. Several plans may cover a card only together.
+func (b *batch) tryPlan(card incident.State, plan ledger.Plan) incident.State {
+	if cluster := b.chat.Config().RefIn(card, "").Cluster; cluster != "" && cluster != plan.Cluster {
+		return card
+	}
+
+	plan.Until = b.Now.Add(maxSilence)
+	plans := append(slices.Clone(card.Plans), plan)
+	planned, _ := b.chat.Config().Incident.Step(card, incident.Replanned{Plans: plans}, b.Now)
+	return planned
+}
+
+// tryLesson returns a card as it would be with a directive's groups or topics ignored, or marked as jobs.
+func (b *batch) tryLesson(card incident.State, d directive) incident.State {
+	for _, ref := range d.listGroups() {
+		closesTopic := slices.Contains(b.chat.Config().ListTopics(card), ref) && worker.IsOnlyAboutTopic(card, ref.Topic)
+		if !closesTopic && !slices.Contains(b.chat.Config().ListGroups(card), ref) {
+			continue
+		}
+
+		dismissal := incident.Dismissal{Reason: incident.AsIgnored, Group: ref.Group, Topic: ref.Topic, Until: b.Now.Add(maxIgnore)}
+		if d.Kind == order.Job {
+			dismissal = incident.Dismissal{Reason: incident.AsJob, Group: ref.Group, Period: d.Period}
+		}
+		card, _ = b.chat.Config().Incident.Step(card, incident.Dismissed{Dismissal: dismissal}, b.Now)
+	}
+	return card
+}
+
+// warnOfResolvedPages names the open pages that a plan or an override would resolve: their trouble may have nothing
+// to do with it.
+func (b *batch) warnOfResolvedPages(d directive) string {
+	var names []string
+	for _, muted := range b.listMutedCards(d) {
+		if muted.resolvesPage {
+			names = append(names, b.chat.Cards.NameSubjects(muted.card))
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+
+	subject := "That"
+	if d.Plan != nil {
+		subject = "The plan"
+	}
+	pages := say.Fitting(len(names), "page", "pages")
+	return " " + subject + " resolves the open " + pages + " of " + say.Some(names, len(names)) + ", although that trouble goes on."
+}
+
+// reachesBeyondForm reports whether a filled-in form would do more than it showed: act for another team, mute another
+// card than its own, or resolve a page without having said so.
+func (b *batch) reachesBeyondForm(e expectation, d directive) bool {
+	if len(b.listOtherTeams(d, e.Channel)) > 0 {
+		return true
+	}
+
+	if card, closesCard := b.Incident(d.Incident); closesCard {
+		return len(card.ListFiringPages()) > 0 && !e.WarnedOfPage
+	}
+
+	for _, muted := range b.listMutedCards(d) {
+		isAnotherCard := e.Incident != "" && muted.card.ID != e.Incident
+		if isAnotherCard || (muted.resolvesPage && !e.WarnedOfPage) {
+			return true
+		}
+	}
+	return false
+}

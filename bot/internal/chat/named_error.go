@@ -1,0 +1,64 @@
+package chat
+
+import (
+	"context"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/question"
+)
+
+// findErrorName is the error whose cause a question asks for, if any.
+func findErrorName(a worker.Ask) diagnose.ErrorName {
+	if a.Intent == nil {
+		return ""
+	}
+	return a.Intent.ErrorName
+}
+
+// asksCauseOfError reports whether a command names an error, and doesn't just ask what it means.
+func (c typed) asksCauseOfError() bool {
+	in := c.Intent
+	return in != nil && in.ErrorName != "" && !in.AsksMeaning && in.Verb == intent.Diagnose && in.Refused == ""
+}
+
+// saysMoreThanTheError reports whether a mention also holds something for its thread's incident: a remark for the
+// timeline, or a question such as "is data lost?".
+func (c typed) saysMoreThanTheError() bool {
+	switch {
+	case c.Intent.Pasted:
+		return false
+	case c.isRemark():
+		return true
+	}
+
+	answeredByDiagnosis := []question.Kind{
+		question.Why, question.Meaning, question.Suspect, question.Where, question.Status, question.Subject,
+		question.Else, question.Brokers, question.Next, question.LookAgain, question.Unknown,
+	}
+	return slices.ContainsFunc(question.Read(c.Text, question.Thread{}).Sure, func(q question.Question) bool {
+		return !slices.Contains(answeredByDiagnosis, q.Kind)
+	})
+}
+
+// diagnoseErrorInThread looks for a named error in the subject that the words name, or else in the incident's own.
+func (b *batch) diagnoseErrorInThread(ctx context.Context, c typed, here incident.State) string {
+	in := *c.Intent
+	in.Doubted = false
+	in.Past = nil
+
+	if !in.Named() || in.Guessed {
+		own, _ := here.Target()
+		in.Fits = []diagnose.Target{own}
+		in.Others = nil
+		in.Typed = ""
+		in.Unknown = ""
+	}
+
+	c.Intent = &in
+	query, _ := c.query() // an intent has no error
+	return b.obey(ctx, c, query)
+}

@@ -1,0 +1,60 @@
+package chat
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// listOpenIncidents returns the open incidents on a target whose cards aren't green, worst first. With the
+// target's diagnosis, which may be nil, they include those on the topics that it reads.
+func (ch *Chat) listOpenIncidents(ctx context.Context, all []incident.State, t diagnose.Target, d *diagnose.Diagnosis) (open []playbooks.OpenIncident) {
+	for _, st := range all {
+		matters := concerns(st, t) || st.Cluster == t.Cluster && (worker.Starves(st, d) || worker.IsFedBy(st, t))
+		if !matters || st.Gathers() || st.Hidden || !inspect.IsOpen(st) {
+			continue
+		}
+		x := playbooks.NewOpenIncident(ch.Cards.View(st))
+		if x.Urgency == diagnose.NothingToDo {
+			continue
+		}
+		thread, _, err := ch.Store.Thread(ctx, st.ID)
+		if err != nil {
+			ch.Log.Warn("an answer can't link an incident's thread", "incident_id", st.ID, "error", err)
+		}
+		if st.Diagnosis == nil && thread.RootTS == "" {
+			continue // nobody has seen it, and its first verdict may drop it
+		}
+		x.URL = ch.Workspace.Permalink(thread.Channel, thread.RootTS)
+		open = append(open, x)
+	}
+	slices.SortStableFunc(open, func(a, b playbooks.OpenIncident) int { return diagnose.ByUrgency(a.Urgency, b.Urgency) })
+	return open
+}
+
+// concerns reports whether an incident is about a target, or explains its trouble.
+func concerns(st incident.State, t diagnose.Target) bool {
+	return st.Cluster == t.Cluster && (t.IsCluster() || st.About(inspect.SubjectOf(t)) && !st.HasReleased(inspect.SubjectOf(t)))
+}
+
+// ReadOpenIncidents is listOpenIncidents for callers outside the worker, which owns the index.
+func (ch *Chat) ReadOpenIncidents(ctx context.Context, t diagnose.Target, d *diagnose.Diagnosis) ([]playbooks.OpenIncident, error) {
+	rows, err := ch.Store.Incidents(ctx, string(incident.Closed))
+	if err != nil {
+		return nil, err
+	}
+	all := make([]incident.State, len(rows))
+	for i, row := range rows {
+		if err := json.Unmarshal(row.Body, &all[i]); err != nil {
+			return nil, fmt.Errorf("reading incident %s: %w", row.ID, err)
+		}
+	}
+	return ch.listOpenIncidents(ctx, all, t, d), nil
+}

@@ -1,0 +1,85 @@
+package chat
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/intent"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// showPlaybook answers with the runbook that the words lead to, or with a choice of several. In an
+// incident's thread it is that incident's, unless the words ask for another.
+func (b *batch) showPlaybook(ctx context.Context, asked typed, q slack.Query) string {
+	c := asked.Command
+	words := q.Class
+
+	set := b.chat.Config().Playbooks
+	found := intent.FindPlaybooks(words, set)
+	st, inThread := b.threadOf(ctx, c, slack.Query{})
+	if inThread {
+		own, ok := set.IncidentRunbook(b.chat.Cards.View(st), st.DoneSteps())
+		if ok && (words == "" || slices.Contains(found.Classes, own.Class)) {
+			b.reply(c, own.Message(b.Now))
+			return "ok"
+		}
+	}
+	switch {
+	case len(found.Classes) == 1:
+		r, _ := set.Runbook(found.Classes[0])
+		m := r.Message(b.Now)
+		if meaning := found.Introduce(set); len(meaning) > 0 {
+			m.Summary, m.Before = slices.Concat(playbooks.T(playbooks.Clean(found.Term, card.MaxName)+": "), meaning), m.Summary
+		}
+		b.reply(c, m)
+	case found.Term != "":
+		b.reply(c, b.offerPlaybooks(intent.Explain(found.Term, set), c, found.Classes))
+	default:
+		b.askWhichPlaybook(c, words, inThread)
+		return "unknown_class"
+	}
+	return "ok"
+}
+
+// askWhichPlaybook says how playbooks are found, and offers those of the main causes.
+func (b *batch) askWhichPlaybook(c slack.Command, words string, inThread bool) {
+	title, problem := "Which playbook?", ""
+	if words != "" {
+		title = "There is no playbook for “" + playbooks.Clean(words, card.MaxName) + "”"
+	} else if inThread {
+		problem = "This incident has no steps yet. "
+	}
+	var names []string
+	var classes []diagnose.Class
+	for _, cause := range intent.ListMainCauses(b.chat.Config().Playbooks) {
+		names, classes = append(names, cause.Term), append(classes, cause.Classes...)
+	}
+	m := card.Sentence(problem + "Say what you see: an error code, an alert's name or a setting. The main causes are " + say.List(names) + ".")
+	m.Text, m.Title = say.Sentence(title)+" "+m.Text, playbooks.Rich{{Text: title, Style: playbooks.Bold}}
+	var codes []string
+	for _, p := range b.chat.Config().Playbooks.List() {
+		codes = append(codes, string(p.Class))
+	}
+	all := playbooks.Detail{Title: "All playbooks"}
+	for some := range slices.Chunk(codes, codesInLine) {
+		all.Lines = append(all.Lines, playbooks.T(strings.Join(some, ", ")))
+	}
+	m.Details = []playbooks.Detail{all}
+	b.reply(c, b.offerPlaybooks(m, c, classes))
+}
+
+// codesInLine keeps a line within what Slack's renderer takes.
+const codesInLine = 22
+
+func (b *batch) offerPlaybooks(m playbooks.Message, c slack.Command, classes []diagnose.Class) playbooks.Message {
+	var offers []offer
+	for _, class := range classes {
+		offers = append(offers, offer{Label: string(class), Intent: &intent.Intent{Verb: intent.Playbook, Class: class}})
+	}
+	return b.addOffers(m, c, offers...)
+}

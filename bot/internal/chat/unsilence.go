@@ -1,0 +1,28 @@
+package chat
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+)
+
+func (ch *Chat) canExpire(silence *incident.Silence) bool {
+	_, can := ch.Silencer.(check.SilenceExpirer)
+	return can && silence != nil && silence.Posted && !silence.Over
+}
+
+func (b *batch) orderExpiry(incidentID string, c slack.Click) {
+	expiry := &check.ExpiryOrder{Click: c.ID, URL: c.ResponseURL, By: who(c.UserName, c.UserID)}
+	b.AddJob(check.Job{ID: "expiry " + c.ID, Purpose: check.PurposeSilence, Incident: incidentID, Expiry: expiry})
+}
+
+func (b *batch) takeExpiry(e check.Expired) {
+	if e.Trouble != "" {
+		b.tell(e.Order.Click, e.Order.URL, "The silence may still hold. "+e.Trouble+" Please press Undo again.")
+		return
+	}
+	if st, ok := b.Incident(e.Incident); ok {
+		b.Step(st, incident.SilenceExpired{By: e.Order.By})
+	}
+	b.tell(e.Order.Click, e.Order.URL, "I ended the silence in Alertmanager.")
+}

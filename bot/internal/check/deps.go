@@ -1,0 +1,45 @@
+package check
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// Diagnoser collects evidence and judges it.
+//
+// Deprecated: use [Collector]; the server judges by itself.
+type Diagnoser interface {
+	Diagnose(ctx context.Context, r diagnose.Request) (diagnose.Evidence, diagnose.Diagnosis, error)
+}
+
+// Asker tells which alerts still fire, and which of them send nothing.
+type Asker interface {
+	StillFiring(ctx context.Context, fingerprints []string) (incident.Asked, error)
+}
+
+// Files opens what is attached to a message. An error that is [slack.ErrFile] says that
+// Slack doesn't give it to the bot.
+type Files interface {
+	Fetch(ctx context.Context, f slack.File) (io.ReadCloser, error)
+}
+
+// Silencer keeps alerts quiet.
+type Silencer interface {
+	Silence(ctx context.Context, s alertmanager.Silence, now time.Time) error
+}
+
+// SilenceExpirer is what a Silencer may also be: it ends the silences that were made in Slack for an incident.
+type SilenceExpirer interface {
+	ExpireSilences(ctx context.Context, incidentID string) error
+}
+
+// SilenceLister is what an Asker may also be: it knows the silences in force.
+type SilenceLister interface {
+	Silences(ctx context.Context) (alertmanager.Silences, error)
+}

@@ -1,0 +1,131 @@
+package check
+
+import (
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/givenlog"
+)
+
+// OfferedLog is a log on its way into an incident.
+type OfferedLog struct {
+	incident.GivenLog
+	// Alone is the verdict on its lines alone.
+	Alone diagnose.Finding `json:"alone"`
+	// Reply is where the answer goes, by the id of what brought the log.
+	ReplyID string          `json:"reply_id"`
+	Reply   outbox.Outgoing `json:"reply"`
+}
+
+// Job is a diagnosis to make, or a question to the sender's API. It is
+// stored until its result is in the inbox, so a crash repeats it.
+type Job struct {
+	ID       string           `json:"id"`
+	Purpose  string           `json:"purpose"`
+	Incident string           `json:"incident,omitempty"`
+	Seq      int64            `json:"seq,omitempty"`
+	Request  diagnose.Request `json:"request"`
+	// Others are measured besides, and with OnlyOthers instead of, the request.
+	Others     []incident.Other `json:"others,omitempty"`
+	OnlyOthers bool             `json:"only_others,omitempty"`
+	// Ask are the fingerprints of a question.
+	Ask []string `json:"ask,omitempty"`
+	// Silence is set where Alertmanager has to be told something.
+	Silence *SilenceOrder `json:"silence,omitempty"`
+	Expiry  *ExpiryOrder  `json:"expiry,omitempty"`
+	// SilencedUntil is the end of a silence on its pages, which somebody may have expired in Alertmanager.
+	SilencedUntil time.Time `json:"silenced_until,omitzero"`
+	// Logs is the message to read instead of a cluster.
+	Logs *slack.Shortcut `json:"logs,omitempty"`
+	// Lines are those of the incident's logs, and Log is a further one to weigh.
+	Lines []diagnose.LogFinding `json:"lines,omitempty"`
+	Log   *OfferedLog           `json:"log,omitempty"`
+}
+
+// The purposes of a job.
+const (
+	purposeFirst   = "first"
+	PurposeCommand = "command"
+	PurposeAsk     = "still_firing"
+	purposeAgain   = "again"
+	PurposeSilence = "silence"
+	PurposeAPI     = "api"
+	PurposeLog     = "log"
+)
+
+// Purpose returns that of an incident's first diagnosis, or of a later one.
+func Purpose(first bool) string {
+	if first {
+		return purposeFirst
+	}
+	return purposeAgain
+}
+
+// Priority orders jobs by their purposes. The lowest runs first.
+func Priority(purpose string) int {
+	for i, p := range []string{purposeFirst, PurposeCommand, PurposeSilence, PurposeAsk} {
+		if p == purpose || p == PurposeCommand && purpose == PurposeLog {
+			return i
+		}
+	}
+	return 4
+}
+
+// Verdict is the result of a Job, as it stands in the inbox.
+type Verdict struct {
+	Job       Job                 `json:"job"`
+	Diagnosis *diagnose.Diagnosis `json:"diagnosis,omitempty"`
+	Trouble   string              `json:"trouble,omitempty"`
+	Traits    incident.Traits     `json:"traits,omitzero"`
+	Others    []incident.Standing `json:"others,omitempty"`
+	// Unsilenced says that Alertmanager no longer has the job's silence.
+	Unsilenced bool `json:"unsilenced,omitempty"`
+	// HeldUp are the groups that the brokers don't serve.
+	HeldUp []string `json:"held_up,omitempty"`
+	// Near are the names that a question may have meant, where there is none such.
+	Near []string `json:"near,omitempty"`
+	// Started is when the broker that a question is about last started.
+	Started time.Time `json:"started,omitzero"`
+	// LogText is what a message's lines and files hold, and LogEffect what the job's log has done to the diagnosis.
+	LogText   diagnose.LogText `json:"log_text,omitzero"`
+	LogEffect givenlog.Effect  `json:"log_effect,omitempty"`
+}
+
+// Asked is what Alertmanager said about an incident's alerts.
+type Asked struct {
+	Incident string `json:"incident"`
+	incident.Asked
+}
+
+// SilenceOrder are silences to make.
+type SilenceOrder struct {
+	Form     string                 `json:"form"`
+	URL      string                 `json:"url,omitempty"`
+	Silences []alertmanager.Silence `json:"silences"`
+}
+
+// Silenced is what became of them.
+type Silenced struct {
+	Incident string       `json:"incident"`
+	Order    SilenceOrder `json:"order"`
+	Made     int          `json:"made"`
+	Trouble  string       `json:"trouble,omitempty"`
+}
+
+// ExpiryOrder is somebody's press on Undo for a silence that Alertmanager holds.
+type ExpiryOrder struct {
+	Click string `json:"click"`
+	URL   string `json:"url,omitempty"`
+	By    string `json:"by"`
+}
+
+// Expired is what became of it.
+type Expired struct {
+	Incident string      `json:"incident"`
+	Order    ExpiryOrder `json:"order"`
+	Trouble  string      `json:"trouble,omitempty"`
+}

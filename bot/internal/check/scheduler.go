@@ -1,0 +1,108 @@
+package check
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/metrics"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
+)
+
+// Run makes diagnoses, some at a time, until the server stops.
+func (s *Scheduler) Run(ctx context.Context) {
+	running := map[string]bool{}
+	ended := make(chan string, s.Config().Parallel)
+	for {
+		s.startJobs(ctx, running, ended)
+		select {
+		case id := <-ended:
+			delete(running, id)
+		case <-s.wake:
+		case <-time.After(time.Second):
+		case <-s.Loops.Quit():
+		case <-ctx.Done():
+		}
+		if s.Loops.Stopping(ctx) {
+			for range running {
+				<-ended
+			}
+			return
+		}
+	}
+}
+
+// startJobs fills the free places. What runs is still in the store, so as many
+// rows as may run, plus those that run, hold every candidate.
+func (s *Scheduler) startJobs(ctx context.Context, running map[string]bool, ended chan<- string) {
+	if len(running) >= s.Config().Parallel || s.Loops.Stopping(ctx) {
+		return
+	}
+	rows, err := s.Store.Looks(ctx, s.Config().Parallel+len(running))
+	if err != nil {
+		s.Metrics.CountStoreError(err)
+		s.Log.Error("diagnoses to make could not be read", "error", err)
+		return
+	}
+	for _, r := range rows {
+		if running[r.ID] || len(running) >= s.Config().Parallel || s.holdsBack(r, len(running)) {
+			continue
+		}
+		running[r.ID] = true
+		go func() {
+			defer func() { ended <- r.ID }()
+			s.runJob(ctx, r)
+		}()
+	}
+}
+
+func (s *Scheduler) runJob(ctx context.Context, r store.Look) {
+	var j Job
+	if err := json.Unmarshal(r.Body, &j); err != nil {
+		s.Log.Error("a diagnosis to make could not be read and was dropped", "error", err)
+		s.finish(ctx, func(tx *store.Tx) error { _, err := tx.DropLook(ctx, r.ID); return err })
+		return
+	}
+	switch {
+	case j.Purpose == PurposeAsk:
+		s.askSender(ctx, j)
+	case j.Silence != nil:
+		s.makeSilences(ctx, j)
+	case j.Expiry != nil:
+		s.expireSilences(ctx, j)
+	case j.OnlyOthers:
+		if v := (Verdict{Job: j, Others: s.measureOthers(ctx, j)}); ctx.Err() == nil {
+			s.finish(ctx, func(tx *store.Tx) error { return s.storeVerdict(ctx, tx, v, store.Packed{}) })
+		}
+	default:
+		s.runDiagnosis(ctx, j)
+	}
+}
+
+// finish commits a result, however long it takes: the work was done.
+func (s *Scheduler) finish(ctx context.Context, do func(*store.Tx) error) {
+	for {
+		err := s.Store.Update(ctx, "storing a result", do)
+		if err == nil || s.Loops.Stopping(ctx) {
+			return
+		}
+		s.StoreHealth.NoteFailedWrite(err)
+		s.Log.Error("a result was not kept, trying again", "reason", metrics.StoreReason(err), "error", err)
+		s.Loops.Sleep(ctx, time.Second, nil)
+	}
+}
+
+// finishJob replaces a job by the event that tells what became of it.
+func finishJob[E Asked | Silenced | Expired](ctx context.Context, s *Scheduler, j Job, kind string, e E) {
+	s.finish(ctx, func(tx *store.Tx) error {
+		there, err := tx.DropLook(ctx, j.ID)
+		if err != nil || !there {
+			return err
+		}
+		it, err := s.Inbox.NewItem(kind, e)
+		if err != nil {
+			return err
+		}
+		return tx.Put(ctx, it)
+	})
+}

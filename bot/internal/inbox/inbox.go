@@ -1,0 +1,81 @@
+// Package inbox is the one queue in front of the worker. Alerts, commands and the results of checks all pass through it.
+package inbox
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/storehealth"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
+)
+
+// The kinds of events. They are stored, so a name never changes.
+const (
+	Alerts  = "alerts"
+	Command = "command"
+	Click   = "click"
+	Verdict = "verdict"
+	Asked   = "asked"
+	Repost  = "repost"
+	// Form is a filled-in form, Silenced what Alertmanager said of one.
+	Form     = "form"
+	Silenced = "silenced"
+	Expired  = "expired"
+	Shortcut = "shortcut"
+	// Overtaken is from a replica that doesn't work any more.
+	Overtaken = "overtaken"
+	Refresh   = "refresh"
+	// Notice is trouble that the watcher found.
+	Notice = "notice"
+	// Orders is a command that holds orders.
+	Orders = "orders"
+	// Expected is what somebody says is expected, and Resumed a retired group that reads again.
+	Expected = "expected"
+	Resumed  = "resumed"
+)
+
+// Inbox takes events for the worker.
+type Inbox struct {
+	store  *store.Store
+	health *storehealth.Monitor
+	now    func() time.Time
+}
+
+// New returns the inbox of a database.
+func New(db *store.Store, health *storehealth.Monitor, now func() time.Time) *Inbox {
+	return &Inbox{store: db, health: health, now: now}
+}
+
+// Append stores an event. Once it has returned nil, the event survives a crash.
+func (in *Inbox) Append(ctx context.Context, kind string, v any) error {
+	it, err := in.NewItem(kind, v)
+	if err != nil {
+		return err
+	}
+	if err := in.store.Append(ctx, it); err != nil {
+		in.health.NoteFailedWrite(err)
+		return err
+	}
+	return nil
+}
+
+// NewItem makes the row of an event, for callers that store it in a transaction of their own.
+func (in *Inbox) NewItem(kind string, v any) (store.Item, error) {
+	body, err := json.Marshal(v)
+	if err != nil {
+		return store.Item{}, fmt.Errorf("encoding a row for the inbox: %w", err)
+	}
+	return store.Item{Kind: kind, Body: body, Received: in.now()}, nil
+}
+
+// Decode calls do with the event that a row's body holds.
+func Decode[T any](body []byte, do func(T)) error {
+	var v T
+	if err := json.Unmarshal(body, &v); err != nil {
+		return fmt.Errorf("decoding an event: %w", err)
+	}
+	do(v)
+	return nil
+}

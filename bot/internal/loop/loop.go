@@ -1,0 +1,109 @@
+// Package loop runs the bot's goroutines, and stops them together.
+package loop
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// Group is the loops of one server.
+type Group struct {
+	running sync.WaitGroup
+	// quit asks them to finish what they do, and the end of ctx cuts that off.
+	quit   chan struct{}
+	ctx    context.Context
+	cancel context.CancelFunc
+	// beat is in Unix milliseconds.
+	beat atomic.Int64
+}
+
+// NewGroup returns a group in which nothing runs yet.
+func NewGroup() *Group {
+	ctx, cancel := context.WithCancel(context.Background())
+	return &Group{quit: make(chan struct{}), ctx: ctx, cancel: cancel}
+}
+
+// Go runs a function that Stop waits for.
+func (g *Group) Go(do func(context.Context)) {
+	g.running.Go(func() { do(g.ctx) })
+}
+
+// Context ends when the loops are cut off.
+func (g *Group) Context() context.Context { return g.ctx }
+
+// Quit is closed when the loops are to finish.
+func (g *Group) Quit() <-chan struct{} { return g.quit }
+
+// Stopping reports whether a loop has to end: the server stops, or its own context is over.
+func (g *Group) Stopping(ctx context.Context) bool {
+	select {
+	case <-g.quit:
+		return true
+	case <-ctx.Done():
+		return true
+	default:
+		return false
+	}
+}
+
+// Sleep waits for d, unless the loop is woken early or has to end.
+func (g *Group) Sleep(ctx context.Context, d time.Duration, early <-chan struct{}) {
+	t := time.NewTimer(d)
+	defer t.Stop()
+
+	select {
+	case <-t.C:
+	case <-early:
+	case <-g.quit:
+	case <-ctx.Done():
+	}
+}
+
+// Stop lets what is under way finish, and cuts it off when grace ends. What is cut off is found again at the next start.
+func (g *Group) Stop(grace context.Context) {
+	close(g.quit)
+
+	done := make(chan struct{})
+	go func() {
+		g.running.Wait()
+		close(done)
+	}()
+
+	select {
+	case <-done:
+	case <-grace.Done():
+	}
+
+	g.Cancel()
+	<-done
+}
+
+// Cancel cuts off whatever the loops do.
+func (g *Group) Cancel() { g.cancel() }
+
+// Beat shows that the worker runs, or on a standby the loop that waits to take over.
+func (g *Group) Beat() { g.beat.Store(time.Now().UnixMilli()) }
+
+// LastBeat is zero before the first one.
+func (g *Group) LastBeat() time.Time {
+	if last := g.beat.Load(); last != 0 {
+		return time.UnixMilli(last)
+	}
+	return time.Time{}
+}
+
+// Signal wakes a loop that sleeps on it. A loop that is busy wakes once, however often it was signalled.
+type Signal chan struct{}
+
+// NewSignal returns one that wakes nobody yet.
+func NewSignal() Signal { return make(Signal, 1) }
+
+// Wake never blocks.
+func (s Signal) Wake() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
+}

@@ -1,0 +1,15 @@
+// Package memory keeps what the collector knows across restarts, and hands it what people have said of their groups.
+// [Episodes] stores what groups went through and their habits, [Journals] what has changed in each cluster, and
+// [Overrides] jobs, ignored groups and planned work.
+package memory
+
+import (
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
+	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
+)
+
+// Deps are the neighbours of each of them.
+type Deps struct {
+	env.Env
+	Collector collectorapi.Collector
+}

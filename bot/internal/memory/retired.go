@@ -1,0 +1,31 @@
+package memory
+
+import (
+	"context"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
+	"github.com/kafka-oncall/kafka-oncall/internal/collectorapi"
+)
+
+// RetirementGrace is how long a group may still read after somebody has called it retired: they may be shutting it down.
+const RetirementGrace = 15 * time.Minute
+
+// WatchRetired tells the worker of each retired group that reads again.
+func (m *Overrides) WatchRetired(ctx context.Context) {
+	watcher, ok := m.Collector.(collectorapi.ReaderWatcher)
+	if !ok {
+		return
+	}
+	for m.Loops.Sleep(ctx, time.Minute, nil); !m.Loops.Stopping(ctx); m.Loops.Sleep(ctx, time.Minute, nil) {
+		holding, _, _ := m.ReadLessons(ctx) // applyLessons logs an error
+		for _, l := range holding {
+			if !l.Retired || !watcher.LastRead(l.Cluster, l.Group).After(l.At.Add(RetirementGrace)) {
+				continue
+			}
+			if err := m.Inbox.Append(ctx, inbox.Resumed, l.Ref()); err != nil {
+				m.Log.Warn("a retired group reads again, and that was not kept; trying again in a minute", "error", err)
+			}
+		}
+	}
+}

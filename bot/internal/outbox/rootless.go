@@ -1,0 +1,39 @@
+package outbox
+
+import (
+	"context"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/metrics"
+)
+
+// rootsEvery is how often incidents without a root are looked for.
+const rootsEvery = time.Minute
+
+// WatchRoots gives every open incident a root, however it lost its own: Slack refused it
+// with a word that we don't know, or an earlier release gave it up.
+func (s *Sender) WatchRoots(ctx context.Context) {
+	for !s.Loops.Stopping(ctx) {
+		if err := s.restoreRoots(ctx); err != nil && !s.Loops.Stopping(ctx) {
+			s.Metrics.CountStoreError(err)
+			s.Log.Error("missing roots could not be restored, trying again in a minute", "reason", metrics.StoreReason(err), "error", err)
+		}
+		s.Loops.Sleep(ctx, rootsEvery, nil)
+	}
+}
+
+func (s *Sender) restoreRoots(ctx context.Context) error {
+	ids, err := s.Store.ListRootless(ctx, string(incident.Closed))
+	if err != nil {
+		return err
+	}
+	for _, id := range ids {
+		s.Log.Warn("an open incident has no root, posting one", "incident_id", id)
+		if err := s.Inbox.Append(ctx, inbox.Repost, RepostEvent{id}); err != nil {
+			return err
+		}
+	}
+	return s.Store.DropStranded(ctx, string(incident.Closed))
+}

@@ -1,0 +1,46 @@
+// Package paging posts incidents to Alertmanager as alerts, and renews them until they end. Package incident decides
+// what is paged.
+package paging
+
+import (
+	"context"
+	"sync"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
+)
+
+// Deps are a Service's neighbours.
+type Deps struct {
+	env.Env
+	Cards     *card.Writer
+	Workspace *workspace.Monitor
+	Pagers    []Pager
+}
+
+// Service holds the pages of the stored incidents.
+type Service struct {
+	Deps
+	board *pageBoard
+}
+
+// New returns a Service without pages.
+func New(deps Deps) *Service {
+	return &Service{Deps: deps, board: newPageBoard(len(deps.Pagers))}
+}
+
+// Run renews the pages in each Alertmanager, so that one which hangs holds up no other.
+func (s *Service) Run(ctx context.Context) {
+	var pagers sync.WaitGroup
+	for i, pager := range s.Pagers {
+		pagers.Go(func() { s.renewPages(ctx, pager, s.board.changed[i]) })
+	}
+	pagers.Wait()
+}
+
+// ListDue returns the pages that are being posted.
+func (s *Service) ListDue() []Alert { return s.board.listDue(s.Now()) }
+
+// Forget drops all pages without ending them.
+func (s *Service) Forget() { s.board.clear() }

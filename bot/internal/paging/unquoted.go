@@ -1,0 +1,59 @@
+package paging
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// A page travels on to pagers, phones and mail, and masking can't know every secret. So a page quotes no log line.
+
+// dropLogQuotes returns an incident whose card names the causes that a log has shown, without the log's words.
+func dropLogQuotes(st incident.State) incident.State {
+	st.Diagnosis = rewordLoggedFindings(st.Diagnosis)
+	st.Present = rewordLoggedFindings(st.Present)
+
+	st.Standings = slices.Clone(st.Standings)
+	for i, standing := range st.Standings {
+		if standing.FromLogs {
+			st.Standings[i].Headline = nameLoggedCause(standing.Class, standing.Subject.String())
+		}
+	}
+	return st
+}
+
+// rewordLoggedFindings gives each finding that rests on log text its class's headline, and what was measured.
+func rewordLoggedFindings(d *diagnose.Diagnosis) *diagnose.Diagnosis {
+	if d == nil {
+		return nil
+	}
+
+	reworded := *d
+	reworded.Findings = slices.Clone(d.Findings)
+	for i, logged := range d.Findings {
+		if logged.Basis != diagnose.BasisLogs {
+			continue
+		}
+
+		summary := "The cause comes from a log, which this page doesn't quote."
+		measured := slices.IndexFunc(d.Findings, func(f diagnose.Finding) bool {
+			return f.Basis != diagnose.BasisLogs && f.Subject == logged.Subject
+		})
+		if measured >= 0 {
+			summary = say.Sentence(d.Findings[measured].Headline) + " " + summary
+		}
+
+		reworded.Findings[i].Headline = nameLoggedCause(logged.Class, logged.Subject)
+		reworded.Findings[i].Past = ""
+		reworded.Findings[i].Summary = summary
+	}
+	return &reworded
+}
+
+func nameLoggedCause(class diagnose.Class, subject string) string {
+	entry, _ := diagnose.Lookup(class)
+	return say.Upper(subject) + ": " + say.Lower(cmp.Or(entry.Headline, "A log shows an error"))
+}

@@ -1,0 +1,78 @@
+// Package settings is the configuration as the parts of the bot read it.
+package settings
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/alertmanager"
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/routing"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// Settings are the configuration with what is built from it. The fields mean what they do in bot.Config.
+// A reload replaces them as a whole, and nobody changes them.
+type Settings struct {
+	routing.Config
+	Rights Rights
+
+	Playbooks *playbooks.Set
+	// Layout is nil for the usual one.
+	Layout *playbooks.Layout
+	// Mapping is the compiled form of Labels.
+	Mapping alertmanager.Mapping
+
+	WorkspaceURL string
+	Links        map[string]string
+	LinkHosts    []string
+
+	WebhookTokens []slack.Secret
+	APITokens     []slack.Secret
+	Bounds        alertmanager.Bounds
+
+	Incident         incident.Policy
+	MaxNewThreads    int
+	MaxOpenIncidents int
+
+	FirstVerdict time.Duration
+	LookTimeout  time.Duration
+	Parallel     int
+	JoinCommands time.Duration
+	LateAfter    time.Duration
+
+	KeepEvidence int
+	Retention    time.Duration
+	// IsShared says that the database is PostgreSQL, so that there may be another replica.
+	IsShared bool
+}
+
+// Current holds the settings in force.
+type Current = atomic.Pointer[Settings]
+
+// Rights name the user groups that may press a button, by their ids. A button without
+// a group is everybody's.
+type Rights struct {
+	Acknowledge  []string
+	Done         []string
+	Look         []string
+	Silence      []string
+	WrongVerdict []string
+}
+
+// LinksTo reports whether a link in an alert may lead to a host.
+func (s *Settings) LinksTo(host string) bool {
+	for _, to := range s.Links {
+		if u, err := url.Parse(to); err == nil && u.Hostname() != "" && strings.EqualFold(u.Hostname(), host) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(s.LinkHosts, func(h string) bool {
+		h, host := strings.ToLower(h), strings.ToLower(host)
+		return host == h || strings.HasSuffix(host, "."+h)
+	})
+}

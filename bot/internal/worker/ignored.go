@@ -1,0 +1,36 @@
+package worker
+
+import (
+	"slices"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// theConfiguration stands where a card names who closed it.
+const theConfiguration = "the configuration"
+
+// followIgnoreRules closes the card of a group or topic that the configuration has come to ignore, and opens it again when
+// that rule has gone. A user's own alert keeps its card, as it would get a new one.
+func (b *Batch) followIgnoreRules(t *touched) {
+	isAlerted := slices.ContainsFunc(t.st.Alerts, func(a incident.Alert) bool { return a.Firing && !a.IsOwn() })
+	switch d := t.st.Dismissal; {
+	case inspect.HasEnded(t.st), t.st.Hidden:
+	case d != nil && d.ByRule:
+		if isAlerted || !b.w.Overrides.IsIgnoredByRule(b.w.Config().RefOfDismissal(t.st)) {
+			b.Step(t.st, incident.Unmuted{By: say.Upper(theConfiguration)})
+		}
+	case d == nil && !isAlerted && !t.st.LeadStanding().BrokersDown:
+		for _, g := range slices.Concat(b.w.Config().ListGroups(t.st), b.w.Config().ListTopics(t.st)) {
+			closure := incident.Dismissal{Reason: incident.AsIgnored, By: theConfiguration, ByRule: true, Group: g.Group, Topic: g.Topic, Until: b.Now.AddDate(100, 0, 0)}
+			switch {
+			case !b.w.Overrides.IsIgnoredByRule(g):
+			case g.Topic != "":
+				b.dismissTopic(t.st, closure)
+			default:
+				b.Step(t.st, incident.Dismissed{Dismissal: closure})
+			}
+		}
+	}
+}

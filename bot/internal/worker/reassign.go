@@ -1,0 +1,91 @@
+package worker
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/internal/say"
+)
+
+// applySettings brings the incidents in line with the configuration: when this replica begins to work, and after a reload.
+// It comes before any event, which might otherwise open a second incident with the new owner.
+func (w *Worker) applySettings(ctx context.Context) error {
+	cfg := w.Config()
+	if w.applied == cfg {
+		return nil
+	}
+	b := newBatch(w)
+	b.Now = w.Now().Truncate(time.Millisecond) // as the store keeps times
+	for _, st := range w.index.All() {
+		if st, ok := b.Incident(st.ID); ok && st.Phase != incident.Closed {
+			b.reassign(ctx, st)
+		}
+	}
+	if len(b.order) > 0 {
+		if err := w.Store.Update(ctx, "applying the configuration", func(tx *store.Tx) error { return b.write(ctx, tx) }); err != nil {
+			w.dirty = true
+			return err
+		}
+		b.committed()
+	}
+	if err := w.Pages.Load(ctx, w.index.All()); err != nil {
+		return err
+	}
+	w.applied = cfg
+	return nil
+}
+
+// reassign gives an incident to its owner of now.
+func (b *Batch) reassign(ctx context.Context, st incident.State) {
+	defer b.survive("reload")
+	cfg, was := b.w.Config(), st.Owner()
+	owners, differ := cfg.ListOwners(st)
+	if differ && (!st.Gathers() || st.Kind == incident.KindRest || st.Kind == incident.KindEarlier) {
+		t := b.stepAndTouch(st, incident.Reassigned{Owners: owners})
+		if st = t.st; st.Owner() != was && !st.Gathers() {
+			t.moved = st.Owner().Channel != was.Channel && !inspect.HasEnded(st)
+			b.AfterCommit(func() {
+				b.w.Log.Info("incident reassigned", "incident_id", st.ID, "team", st.Owner().Team, "channel", st.Owner().Channel)
+			})
+		}
+	}
+	if inspect.HasEnded(st) || st.Hidden || cfg.WithoutSlack {
+		return
+	}
+	if _, posted, err := b.w.Store.Thread(ctx, st.ID); err == nil && !posted && !st.Gathers() { // it began without Slack
+		t := b.touch(st)
+		t.open, t.details = true, st.Diagnosis != nil
+	} else if b.w.applied != nil {
+		b.touch(st).edit = true // its playbook, layout or links may be others
+	}
+}
+
+// handOverThread leaves a note in place of the card, and has the incident posted anew in its owner's channel.
+func (b *Batch) handOverThread(ctx context.Context, tx *store.Tx, t *touched, old store.Thread) (store.Thread, error) {
+	th := store.Thread{ID: old.ID, Lane: b.w.Config().ChannelOf(t.st), Roots: max(old.Roots, 1)}
+	if th.Lane == old.Lane {
+		return old, nil
+	}
+	if old.RootTS == "" { // nobody has seen it
+		t.says = slices.DeleteFunc(t.says, func(s saying) bool { return s.isHandover })
+		th.Roots = old.Roots
+	}
+	t.repost, t.edit, t.details = true, true, t.st.Diagnosis != nil
+	if err := errors.Join(tx.Forget(ctx, old.ID), tx.SaveThread(ctx, th)); err != nil || old.RootTS == "" {
+		return th, err
+	}
+	old.ID = "moved " + b.w.NewID()
+	body, err := outbox.Encode(outbox.Outgoing{Message: card.Sentence(say.Upper(b.w.Cards.NameIncident(t.st)) + " has moved to " + past.NameOwner(t.st.Owner()) + ", and goes on there.")})
+	if err != nil {
+		return th, err
+	}
+	return th, errors.Join(tx.SaveThread(ctx, old), b.post(ctx, tx, old, store.KindEdit, body, 1), b.post(ctx, tx, old, store.KindReply, body, 1))
+}

@@ -1,0 +1,149 @@
+package worker
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
+	"github.com/kafka-oncall/kafka-oncall/bot/past"
+	"github.com/kafka-oncall/kafka-oncall/bot/store"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+// Step applies an event to an incident, and returns its new state.
+func (b *Batch) Step(st incident.State, e incident.Event) incident.State {
+	return b.stepAndTouch(st, e).st
+}
+
+// stepAndTouch is step for callers that go on to change what is shown of it.
+func (b *Batch) stepAndTouch(st incident.State, e incident.Event) *touched {
+	if _, tellsPlans := e.(incident.Replanned); !tellsPlans && st.Phase != "" {
+		st = b.tellPlans(st, "")
+	}
+	policy := b.w.Config().Incident
+	policy.Call = len(b.w.Config().ListCalled(st)) > 0
+	next, effects := policy.Step(st, e, b.Now)
+	return b.takeStep(st, next, e, effects)
+}
+
+// takeStep keeps an incident's new state and does what its step asks for.
+func (b *Batch) takeStep(st, next incident.State, e incident.Event, effects []incident.Effect) *touched {
+	t, happened := b.touch(next), incident.Happened(st, next, e, effects, b.Now)
+	t.happened = append(t.happened, happened...)
+	b.logMentions(st, next, happened)
+	if next.Occurrence > st.Occurrence && st.Occurrence > 0 {
+		b.endOccurrence(st)
+	}
+	b.w.index.Put(next)
+	for _, f := range effects {
+		b.effect(t, f)
+	}
+	return t
+}
+
+// endedOccurrence has the groups too, which the incident forgets with its relapse.
+type endedOccurrence struct {
+	store.Occurrence
+	groups []string
+}
+
+// endOccurrence stores the end of an occurrence that a relapse follows, as its alerts may never have ended.
+func (b *Batch) endOccurrence(st incident.State) {
+	o := store.Occurrence{Incident: st.ID, Number: st.Occurrence}
+	st.Ended = cmp.Or(st.Ended, st.Gone, st.LeadStanding().Course.WellSince, b.Now)
+	if o.Started, o.Ended = st.Span(); st.Diagnosis != nil {
+		o.Class = string(st.Diagnosis.Primary().Class)
+	}
+	b.ended = append(b.ended, endedOccurrence{o, past.ListAilingGroups(st)})
+}
+
+func (b *Batch) touch(st incident.State) *touched {
+	t, ok := b.state[st.ID]
+	if !ok {
+		t = &touched{}
+		b.state[st.ID] = t
+		b.order = append(b.order, st.ID)
+	}
+	t.st = st
+	b.w.noteCluster(st)
+	return t
+}
+
+// Incident returns an incident as the batch left it.
+func (b *Batch) Incident(id string) (incident.State, bool) {
+	if t, ok := b.state[id]; ok {
+		return t.st, true
+	}
+	return b.w.index.Get(id)
+}
+
+func (b *Batch) effect(t *touched, f incident.Effect) {
+	switch f := f.(type) {
+	case incident.OpenRoot:
+		t.open = true
+	case incident.EditRoot:
+		t.edit = true
+	case incident.ShowDetails:
+		t.details = true
+	case incident.Say:
+		t.says = append(t.says, b.w.line(t.st, f))
+	case incident.Look:
+		b.AddJob(check.Job{
+			ID: fmt.Sprintf("%s/%d", t.st.ID, f.Seq), Incident: t.st.ID, Seq: f.Seq, Request: askAboutConnectors(askAboutSilence(f.Request, t.st), t.st), Purpose: check.Purpose(f.First),
+			Others: t.st.Others(), OnlyOthers: t.st.Gathers(), Lines: t.st.ListGivenLines(), SilencedUntil: findPageSilenceEnd(t.st),
+		})
+	case incident.Split:
+		b.split(t.st.Cluster, f)
+	case incident.AskSender:
+		b.AddJob(check.Job{ID: fmt.Sprintf("%s/ask/%d", t.st.ID, b.Now.UnixMilli()), Incident: t.st.ID, Ask: f.Fingerprints, Purpose: check.PurposeAsk})
+	case incident.SetTimer:
+		b.InTransaction(func(ctx context.Context, tx *store.Tx) error {
+			return tx.SetTimer(ctx, store.Timer{Incident: t.st.ID, Kind: string(f.Timer), Seq: f.Seq, Due: f.At})
+		})
+	case incident.Decided:
+		b.decided(t.st, f)
+	}
+}
+
+// decided is the one line that says what became of an alert.
+func (b *Batch) decided(st incident.State, d incident.Decided) {
+	cluster, id := st.Cluster, st.ID
+	b.AfterCommit(func() {
+		b.w.Metrics.Alerts.WithLabelValues(string(d.Decision), string(d.Reason)).Inc()
+		b.w.Log.Info("alert decided", "decision", string(d.Decision), "reason", string(d.Reason),
+			"alert", d.Name, "fingerprint", d.Fingerprint, "cluster", cluster, "incident_id", id)
+	})
+}
+
+// SayInThread adds a reply to the thread of an incident that the batch has changed.
+func (b *Batch) SayInThread(id string, m playbooks.Message) {
+	if t, ok := b.state[id]; ok {
+		t.says = append(t.says, saying{message: m})
+	}
+}
+
+// logMentions logs each mention, each change of the reason for or against one, and each order that mutes.
+func (b *Batch) logMentions(was, st incident.State, happened []incident.Entry) {
+	log, m, by := b.w.Log.With("incident_id", st.ID), st.Mention, card.FindMuter(st)
+	if m.Reason != was.Mention.Reason && (m.Reason != incident.QuietNotUrgent || was.Mention.Reason != "") {
+		b.AfterCommit(func() { log.Info("next mention decided", "reason", string(m.Reason), "by", by, "at", m.At) })
+	}
+	for _, e := range happened {
+		b.AfterCommit(func() {
+			switch e.What {
+			case incident.PeopleCalled:
+				log.Info("people mentioned", "reason", e.Text)
+			case incident.MadeSilent:
+				log.Info("incident muted", "reason", string(e.What), "by", e.By, "until", e.Silence.Until)
+			case incident.WasDismissed:
+				log.Info("incident muted", "reason", string(e.Dismissal.Reason), "by", e.By, "until", e.Dismissal.Until)
+			case incident.WasUnmuted:
+				log.Info("incident unmuted", "by", e.By)
+			default:
+			}
+		})
+	}
+}

@@ -1,0 +1,145 @@
+// Package workspace keeps asking Slack what the bot must know before an alert comes: whether it is reachable and takes
+// the token, which channels are closed, whom a mention reaches, and where links lead.
+package workspace
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/loop"
+	"github.com/kafka-oncall/kafka-oncall/bot/slack"
+)
+
+// Deps are a Monitor's neighbours.
+type Deps struct {
+	env.Env
+	// Slack is nil where the bot can't ask Slack about itself, and Audiences where it can't ask whom a mention reaches.
+	Slack     Identified
+	Audiences AudienceChecker
+}
+
+// Monitor holds what Slack last said.
+type Monitor struct {
+	Deps
+	wake loop.Signal
+
+	tokenRefused atomic.Bool
+	url          atomic.Pointer[string]
+	// closed says what is wrong with channels, and unreached whom a mention would not notify.
+	closed    atomic.Pointer[[]string]
+	unreached atomic.Pointer[[]string]
+	// heard is when Slack last answered.
+	heard atomic.Pointer[time.Time]
+}
+
+// New returns a Monitor that has not asked yet.
+func New(deps Deps) *Monitor {
+	return &Monitor{Deps: deps, wake: loop.NewSignal()}
+}
+
+// Wake has Slack asked again at once.
+func (m *Monitor) Wake() { m.wake.Wake() }
+
+// IsTokenRefused reports whether Slack refused the token the last time that it was used.
+func (m *Monitor) IsTokenRefused() bool { return m.tokenRefused.Load() }
+
+// SetTokenRefused passes on what a post has shown.
+func (m *Monitor) SetTokenRefused(refused bool) { m.tokenRefused.Store(refused) }
+
+// Identified is what a Poster may also be: it asks Slack whether the token still works, and
+// whether messages can go to a channel.
+type Identified interface {
+	Check(ctx context.Context) (slack.Identity, error)
+	Reach(ctx context.Context, channel string) error
+}
+
+// WatchEvery is how often Slack is asked about the token and the channels.
+const WatchEvery = 5 * time.Minute
+
+// Watch finds out before an alert does that the token is refused, a channel closed or
+// on-call not in it, and where links to messages lead.
+func (m *Monitor) Watch(ctx context.Context) {
+	known := map[string]error{}
+	unchecked := ""
+	for m.Slack != nil && !m.Loops.Stopping(ctx) {
+		if m.checkToken(ctx) {
+			m.checkChannels(ctx, known)
+			unchecked = m.checkAudiences(ctx, unchecked)
+		}
+		m.Loops.Sleep(ctx, WatchEvery, m.wake)
+	}
+}
+
+// checkToken says whether Slack takes the token.
+func (m *Monitor) checkToken(ctx context.Context) bool {
+	call, cancel := context.WithTimeout(ctx, CallTimeout)
+	defer cancel()
+	id, err := m.Slack.Check(call)
+	if err == nil {
+		m.url.Store(&id.URL)
+	}
+	bad := errors.Is(err, slack.ErrAuth)
+	if bad && !m.tokenRefused.Load() {
+		m.Log.Error("slack refuses the token: nothing can be posted", "fix", "put a new one into slack.bot_token_file, and reload with SIGHUP", "error", err)
+	}
+	if err == nil || bad {
+		m.tokenRefused.Store(bad)
+	}
+	return err == nil
+}
+
+// checkChannels asks about every channel that alerts may go to. known is what was found
+// the last time; it is logged once, and holds while Slack doesn't answer.
+func (m *Monitor) checkChannels(ctx context.Context, known map[string]error) {
+	var closed []string
+	for _, channel := range m.Config().Channels() {
+		call, cancel := context.WithTimeout(ctx, CallTimeout)
+		err := m.Slack.Reach(call, channel)
+		cancel()
+		was := known[channel]
+		var retry *slack.RetryError
+		if errors.As(err, &retry) {
+			err = was
+		}
+		isNew := err != nil && (was == nil || was.Error() != err.Error())
+		switch {
+		case errors.Is(err, slack.ErrChannel):
+			closed = append(closed, err.Error())
+			if isNew {
+				m.Log.Error("alerts can't be posted to a channel", "channel", channel, "error", err)
+			}
+		case isNew:
+			m.Log.Warn("whether alerts can be posted to a channel will show with the first one; to know it now, install the Slack app again from its newest manifest",
+				"channel", channel, "error", err)
+		}
+		known[channel] = err
+	}
+	m.closed.Store(&closed)
+}
+
+// ListClosedChannels says what is wrong with channels, and what to do.
+func (m *Monitor) ListClosedChannels() []string {
+	if closed := m.closed.Load(); closed != nil {
+		return *closed
+	}
+	return nil
+}
+
+// Permalink leads to a message, "" while the workspace's URL is not known.
+func (m *Monitor) Permalink(channel, ts string) string {
+	workspace := m.Config().WorkspaceURL
+	if told := m.url.Load(); workspace == "" && told != nil {
+		workspace = *told
+	}
+	if workspace == "" || channel == "" || ts == "" {
+		return ""
+	}
+	return strings.TrimRight(workspace, "/") + "/archives/" + channel + "/p" + strings.ReplaceAll(ts, ".", "")
+}
+
+// CallTimeout bounds one call, the wait for Slack's rate limit included.
+const CallTimeout = 90 * time.Second

@@ -1,0 +1,33 @@
+package bot
+
+import (
+	"context"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/metrics"
+)
+
+// tidy removes every hour what is old.
+func (s *Server) tidy(ctx context.Context) {
+	for {
+		s.env.Loops.Sleep(ctx, time.Hour, nil)
+		if s.env.Loops.Stopping(ctx) {
+			return
+		}
+		s.outbox.ForgetShown()
+		s.clusters.ForgetClosed()
+		if err := s.env.Store.Clean(ctx, string(incident.Closed), s.env.Now().Add(-s.env.Config().Retention)); err != nil {
+			s.env.Metrics.CountStoreError(err)
+			s.env.Log.Error("what is old was not removed, trying again in an hour", "reason", metrics.StoreReason(err), "error", err)
+		}
+		if err := s.overrides.Tidy(ctx); err != nil {
+			s.env.Metrics.CountStoreError(err)
+			s.env.Log.Error("overrides for groups were not renewed or removed, trying again in an hour", "reason", metrics.StoreReason(err), "error", err)
+		}
+		if err := s.episodes.Condense(ctx); err != nil {
+			s.env.Metrics.CountStoreError(err)
+			s.env.Log.Error("what restless groups did was not summed up, trying again in an hour", "reason", metrics.StoreReason(err), "error", err)
+		}
+	}
+}

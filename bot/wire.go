@@ -1,0 +1,162 @@
+package bot
+
+import (
+	"context"
+	"sync"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/chat"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/check"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/httpapi"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/leader"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/metrics"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/outbox"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/paging"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/storehealth"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/worker"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/workspace"
+)
+
+// lead runs what only one replica may do, until ctx ends or the server stops.
+//
+// Its numbers are the way from an alert to its card. The parts hand work on through the database, so an alert survives
+// a crash at any point.
+func (s *Server) lead(ctx context.Context) {
+	if s.env.IsShared() {
+		s.forgetEarlierLead(ctx)
+	}
+
+	var loops sync.WaitGroup
+	run := func(part func(context.Context)) {
+		loops.Go(func() { part(ctx) })
+	}
+
+	// 1. The alert is put into the inbox: a webhook by httpapi, on any replica, and what the watcher finds by the relay.
+	run(s.relay.Run)
+
+	// 2. The worker finds or opens its incident, and stores a job for its diagnosis.
+	run(s.worker.Run)
+
+	// 3. The job collects evidence and classifies it. Its verdict goes into the inbox, and so back to the worker,
+	// which has package card write the card, and puts that into the outbox.
+	run(s.checks.Run)
+
+	// 4. The outbox posts the card, and later its edits and replies.
+	if !s.env.Config().WithoutSlack {
+		run(s.outbox.Run)
+		run(s.outbox.WatchRoots)
+	}
+
+	// 5. An incident that pages is posted to Alertmanager, and renewed there until it ends.
+	run(s.pages.Run)
+
+	// Beside all that, what the collector has learned is stored, and what is old is removed.
+	run(s.episodes.Run)
+	run(s.journals.Run)
+	run(s.overrides.WatchRetired)
+	run(s.tidy)
+
+	loops.Wait()
+	s.env.Metrics.Open.Reset()
+}
+
+// forgetEarlierLead drops what the parts remember: another replica may have worked since.
+func (s *Server) forgetEarlierLead(ctx context.Context) {
+	s.worker.Forget()
+	s.pages.Forget()
+	s.outbox.ForgetShown()
+	s.overrides.Apply(ctx)
+}
+
+// startLoops starts what every replica runs, whether it leads or stands by.
+func (s *Server) startLoops() {
+	loops := s.env.Loops
+
+	loops.Go(s.env.StoreHealth.Run)
+	loops.Go(func(ctx context.Context) { s.elector.Run(ctx, s.lead) })
+	loops.Go(s.workspace.Watch)
+	loops.Go(s.workspace.Hear)
+	loops.Go(s.overrides.Follow)
+}
+
+// wire builds the parts. Each gets only parts that were built before it.
+func (s *Server) wire(deps Deps) {
+	s.completeEnv(deps)
+
+	cards := &card.Writer{Settings: s.env.Settings, Now: s.env.Now, HasForms: deps.Forms != nil, HasSilencer: deps.Silencer != nil}
+	s.wireDelivery(deps, cards)
+	s.wireDiagnosis(deps)
+	s.wireChat(deps, cards)
+
+	s.worker = worker.New(worker.Deps{
+		Env: s.env, Clusters: s.clusters, Chat: s.chat,
+		Cards: cards, Workspace: s.workspace, Outbox: s.outbox, Pages: s.pages,
+		Checks: s.checks, Episodes: s.episodes, Overrides: s.overrides,
+		Real: deps.Real, After: deps.After,
+	})
+
+	s.api = httpapi.New(httpapi.Deps{
+		Env: s.env, Workspace: s.workspace, Outbox: s.outbox, Pages: s.pages,
+		Checks: s.checks, Relay: s.relay, Journals: s.journals, Chat: s.chat,
+		Registry: deps.Registry, Requests: deps.Requests, MCP: deps.MCP, Reload: deps.Reload, Connected: deps.Connected,
+		Ready: convertEach(deps.Ready, func(c Check) httpapi.Check { return httpapi.Check(c) }),
+	})
+
+	s.elector = &leader.Elector{Env: s.env, Workspace: s.workspace}
+	deps.Registry.MustRegister(s.gauges()...)
+}
+
+// completeEnv adds what needs the open store. The parts copy the environment, so it comes first.
+func (s *Server) completeEnv(deps Deps) {
+	s.env.Metrics = metrics.New(deps.Registry, len(deps.Pagers) > 0)
+	s.env.StoreHealth = storehealth.New(storehealth.Deps{
+		Log: s.env.Log, Metrics: s.env.Metrics, Loops: s.env.Loops, Store: s.env.Store, IsShared: s.env.IsShared(),
+	})
+	s.env.Inbox = inbox.New(s.env.Store, s.env.StoreHealth, s.env.Now)
+}
+
+// wireDelivery builds the parts that talk to Slack and to the pagers.
+func (s *Server) wireDelivery(deps Deps, cards *card.Writer) {
+	identified, _ := deps.Poster.(Identified)
+	audiences, _ := deps.Poster.(workspace.AudienceChecker)
+	s.workspace = workspace.New(workspace.Deps{Env: s.env, Slack: identified, Audiences: audiences})
+
+	s.outbox = outbox.New(outbox.Deps{Env: s.env, Cards: cards, Workspace: s.workspace, Poster: deps.Poster, Responder: deps.Responder})
+
+	pagers := convertEach(deps.Pagers, func(p Pager) paging.Pager { return p })
+	s.pages = paging.New(paging.Deps{Env: s.env, Cards: cards, Workspace: s.workspace, Pagers: pagers})
+}
+
+// wireDiagnosis builds the parts that talk to the collector.
+func (s *Server) wireDiagnosis(deps Deps) {
+	remembering := memory.Deps{Env: s.env, Collector: deps.Collector}
+	s.episodes = memory.NewEpisodes(remembering)
+	s.journals = &memory.Journals{Deps: remembering}
+	s.overrides = &memory.Overrides{Deps: remembering}
+
+	s.checks = check.New(check.Deps{
+		Env: s.env, Episodes: s.episodes,
+		Collector: deps.Collector, Classify: deps.Classify, Limits: deps.Limits, Diagnoser: deps.Diagnoser,
+		Asker: deps.Asker, Silencer: deps.Silencer, Files: deps.Files,
+	})
+
+	silences, _ := deps.Asker.(SilenceLister)
+	s.relay = &relay.Service{Env: s.env, Pages: s.pages, Silences: silences}
+	if reporter, ok := deps.Collector.(Reporter); ok {
+		s.relay.Reporter = reportConverter{reporter}
+	}
+}
+
+func (s *Server) wireChat(deps Deps, cards *card.Writer) {
+	uploader, _ := deps.Poster.(Uploader)
+
+	s.chat = &chat.Chat{
+		Env: s.env, Cards: cards, Workspace: s.workspace, Outbox: s.outbox, Relay: s.relay,
+		Episodes: s.episodes, Journals: s.journals, Overrides: s.overrides,
+		Collector: deps.Collector, Classify: deps.Classify, Limits: deps.Limits, Silencer: deps.Silencer,
+		Forms: deps.Forms, People: deps.People, Connected: deps.Connected, Uploader: uploader,
+	}
+}
