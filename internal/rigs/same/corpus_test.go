@@ -1,0 +1,70 @@
+//go:build same
+
+package same
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+	"github.com/kafka-oncall/kafka-oncall/diagnose/rules"
+	"github.com/kafka-oncall/kafka-oncall/internal/rigs/casefile"
+	"github.com/kafka-oncall/kafka-oncall/playbooks"
+)
+
+var corpus = os.DirFS("../../../diagnose/testdata/corpus")
+
+// TestCorpus writes the diagnosis and the messages of each case.
+func TestCorpus(t *testing.T) {
+	words, err := playbooks.Default()
+	check(t, err)
+
+	files, err := fs.Glob(corpus, "*/*/case.json")
+	check(t, err)
+	if len(files) == 0 {
+		t.Fatal("the corpus has no cases")
+	}
+
+	for _, file := range files {
+		name := path.Dir(file)
+
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			writeDump(t, name+".json", describeCase(readCase(t, name), words))
+		})
+	}
+}
+
+func readCase(t *testing.T, name string) diagnose.Evidence {
+	raw, err := casefile.ReadEvidence(corpus, name)
+	check(t, err)
+
+	evidence, err := diagnose.Decode(raw)
+	check(t, err)
+	return evidence
+}
+
+func describeCase(evidence diagnose.Evidence, words *playbooks.Set) string {
+	limits := diagnose.DefaultLimits()
+	diagnosis := rules.Classify(evidence, limits)
+	diagnosis.Chart = rules.Chart(evidence, diagnosis, limits)
+
+	view := words.Fill(playbooks.View{
+		IncidentID: "incident",
+		Target:     diagnosis.Target,
+		Phase:      playbooks.PhaseFiring,
+		Diagnosis:  &diagnosis,
+		LastLook:   diagnosis.At,
+	}, nil)
+
+	return formatJSON(map[string]any{
+		"diagnosis":  diagnosis,
+		"card":       playbooks.Root(view),
+		"thread":     playbooks.Thread(view),
+		"answer":     playbooks.Answer(view),
+		"more":       playbooks.More(view),
+		"everything": playbooks.Full(view),
+	})
+}
