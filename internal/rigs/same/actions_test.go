@@ -128,6 +128,16 @@ func (p person) say(thread string, lines ...string) {
 	}
 }
 
+// sayWithFiles puts two rows into the inbox. A command goes first, so that the worker pauses and finds both in one batch.
+func (p person) sayWithFiles(thread, text string, files ...slackdouble.File) {
+	p.t.Helper()
+	_, err := p.slack.Command(p.user, p.channel, "/kafka-diagnose help")
+	check(p.t, err)
+
+	time.Sleep(time.Millisecond)
+	p.did(p.slack.MentionWithFiles(p.user, p.channel, thread, text, files...))
+}
+
 // press presses buttons of a card, by their labels or actions.
 func (p person) press(card string, buttons ...string) {
 	p.t.Helper()

@@ -111,8 +111,8 @@ func playLogs(o *office) {
 
 	log := slackdouble.File{Name: "pod-1.log", Content: []byte(line + "\n")}
 	image := slackdouble.File{Name: "screen.png", Content: []byte("\x89PNG\r\n\x1a\n\x00\x00")}
-	anna.did(o.slack.MentionWithFiles(anna.user, anna.channel, card, "here", log, image))
-	anna.did(o.slack.MentionWithFiles(anna.user, anna.channel, "", "", log))
+	anna.sayWithFiles(card, "here", log, image)
+	anna.sayWithFiles("", "", log)
 
 	anna.useShortcut(card, line)
 	anna.useShortcut("", "look at this", log)

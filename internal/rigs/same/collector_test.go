@@ -29,12 +29,6 @@ func delay(key string) {
 	time.Sleep(30*time.Millisecond + time.Duration(hash.Sum32()%400_000)*time.Microsecond)
 }
 
-// classify takes time too, because a diagnosis of log text collects nothing.
-func classify(evidence diagnose.Evidence, limits diagnose.Limits) diagnose.Diagnosis {
-	delay(formatLine(evidence.Target))
-	return rules.Classify(evidence, limits)
-}
-
 // collector gives the bot a real watcher and runner, with all that a bot.Collector may also be.
 // The program's own collector has no exported way to dial in memory.
 type collector struct {

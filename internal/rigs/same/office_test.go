@@ -134,7 +134,6 @@ func (o *office) start() {
 	deps := bot.Deps{
 		Collector: o.collector,
 		Limits:    diagnose.DefaultLimits(),
-		Classify:  classify,
 		Playbooks: words,
 		Asker:     client,
 		Silencer:  client,
