@@ -107,3 +107,11 @@ func (s Signal) Wake() {
 	default:
 	}
 }
+
+// Clear takes back a Wake that the loop has not seen yet.
+func (s Signal) Clear() {
+	select {
+	case <-s:
+	default:
+	}
+}

@@ -122,7 +122,7 @@ func (s *Service) Load(ctx context.Context, open []incident.State) error {
 }
 
 // renewPages posts all pages to one Alertmanager, when one changes and every minute. It ends no page when the server stops: the next one goes on with them.
-func (s *Service) renewPages(ctx context.Context, to Pager, changed <-chan struct{}) {
+func (s *Service) renewPages(ctx context.Context, to Pager, changed loop.Signal) {
 	failing := false
 	setFailing := func(now bool) {
 		if now && !failing {
@@ -133,6 +133,8 @@ func (s *Service) renewPages(ctx context.Context, to Pager, changed <-chan struc
 		failing = now
 	}
 	defer setFailing(false)
+
+	changed.Clear() // the first post has what was loaded before this loop began
 	for !s.Loops.Stopping(ctx) {
 		alerts, wait := s.listAlertsToPost(ctx)
 		if len(alerts) > 0 && s.Store.Leads() {
