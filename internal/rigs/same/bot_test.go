@@ -34,6 +34,9 @@ func TestBot(t *testing.T) {
 		"brokers":   playBrokers,
 		"refusals":  playRefusals,
 		"blind":     playBlind,
+		"crowd":     playCrowd,
+		"topic":     playTopic,
+		"deletions": playDeletions,
 		"api":       playAPI,
 		"pagesonly": playPagesOnly,
 	}
@@ -213,7 +216,7 @@ func playTeams(o *office) {
 	ben.press(card, "Acknowledge")
 
 	anna.command("list", "billing", "history billing", "postmortem billing", "ack billing", "maintenance orders for 1h", "status")
-	ben.command("list", "silence billing", "maintenance orders and mailer for 1h", "what changed in billing?")
+	ben.command("list", "silence billing", "maintenance orders and mailer for 1h", "what changed in billing?", "what happened today?")
 	carla.command("list", "billing", "silence billing 30m")
 	carla.follow("Silence")
 

@@ -43,6 +43,8 @@ type collector struct {
 	// recorded, if set, answers in place of the scripted cluster, which has no metrics.
 	recorded *diagnose.Evidence
 	isBroken bool
+	// foretold are reported beside the troubles of the suspects.
+	foretold []bot.Trouble
 	// unseen, if set, are the groups that the watcher is said not to see.
 	unseen []coverage.Gap
 }
@@ -135,6 +137,8 @@ func (c *collector) Reports() []bot.Report {
 	for _, name := range slices.Sorted(maps.Keys(c.troubles)) {
 		report.Troubles = append(report.Troubles, c.troubles[name])
 	}
+	report.Troubles = append(report.Troubles, c.foretold...)
+
 	return []bot.Report{report}
 }
 
