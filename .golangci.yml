@@ -2,7 +2,7 @@
 version: "2"
 
 run:
-  build-tags: [e2e, lab, long, slackdata, cases]
+  build-tags: [e2e, lab, long, slackdata, cases, same]
 
 linters:
   default: none
