@@ -41,7 +41,7 @@ func TestPostmortemTellsEachOccurrence(t *testing.T) {
 		pass(10 * time.Minute)
 		w.stop("pay", diagnose.GroupWithoutMembers, 0)
 		pass(2 * time.Minute)
-		record, _, err := past.Read(t.Context(), r.server.env.Store, "inc1", time.Now())
+		record, _, err := past.Read(t.Context(), r.reader(), "inc1", time.Now())
 		const want = `
 | 1 | 2000-01-01 00:08 UTC | 2000-01-01 00:14 UTC | orders and pay | Group orders has stopped | slow batch (likely) |
 | 2 | 2000-01-01 00:22 UTC | not yet: firing | pay | Group pay has stopped | group without members (likely) |
@@ -166,10 +166,10 @@ func TestSharedCardTellsEachGroup(t *testing.T) {
 		}
 		w.mend("pay")
 		pass(3 * time.Minute)
-		st, _ := r.server.env.ReadIncident(t.Context(), "inc1")
-		wantWords(t, r.server.chat.Cards.Details(st), "pay has stopped", "Group by group", "Group orders has stopped", "Group pay was reading again by")
+		st, _ := r.readIncident("inc1")
+		wantWords(t, r.newCardWriter().Details(st), "pay has stopped", "Group by group", "Group orders has stopped", "Group pay was reading again by")
 
-		record, _, err := past.Read(t.Context(), r.server.env.Store, "inc1", time.Now())
+		record, _, err := past.Read(t.Context(), r.reader(), "inc1", time.Now())
 		const want = `
 | orders | 2000-01-01 00:08 UTC | not seen | slow batch |  |
 | pay | 2000-01-01 00:08 UTC | 2000-01-01 00:13 UTC | slow batch |  |
@@ -194,14 +194,14 @@ func TestAnswerAboutAHealthyGroupLinksItsIncidentForAnHour(t *testing.T) {
 
 func TestMentionSaysWhatIsMoreThanWasAcknowledged(t *testing.T) {
 	onSharedCard(t, func(t *testing.T, r *rig, w *ward) {
-		st, _ := r.server.env.ReadIncident(t.Context(), "inc1")
+		st, _ := r.readIncident("inc1")
 		for extent, want := range map[incident.Extent]string{
 			incident.ExtentPart:  "a part of group pay has stopped.",
 			incident.ExtentAll:   "no consumer of group pay commits now.",
 			incident.ExtentEmpty: "group pay has no consumer now.",
 		} {
 			st.Standings[1].Course.Extent = extent
-			m := r.server.chat.Cards.Reply(st, incident.Say{Line: incident.LineCall, By: "ana", Outage: "group pay"})
+			m := r.newCardWriter().Reply(st, incident.Say{Line: incident.LineCall, By: "ana", Outage: "group pay"})
 			if got := m.Footer[0].String(); got != "This is more than ana had acknowledged: "+want {
 				t.Errorf("%s, want %s", got, want)
 			}

@@ -108,7 +108,7 @@ func TestPostmortemInSlack(t *testing.T) {
 		} {
 			before := len(listFiles())
 			ask()
-			record, _, err := past.Read(t.Context(), r.server.env.Store, "inc1", time.Now())
+			record, _, err := past.Read(t.Context(), r.reader(), "inc1", time.Now())
 			_, want, _ := strings.Cut(string(postmortem.Draft(record, r.server.Playbooks(), time.UTC)), "## What happened")
 			if got := listFiles()[before:]; err != nil || len(got) != 1 || want == "" || !strings.HasSuffix(string(got[0].Content), want) {
 				t.Errorf("%s: %v, %+v", way, err, got)
@@ -135,8 +135,8 @@ func TestPostmortemStaysInItsClustersChannels(t *testing.T) {
 		for _, text := range []string{"postmortem inc1", "postmortem broker 3 cluster kafka-prod"} {
 			r.slash(text)
 		}
-		r.server.chat.OnClick(t.Context(), slack.Click{ID: "k1", Action: playbooks.ActionPostmortem, Value: "inc1", ChannelID: slackdouble.DefaultChannel})
-		if _, kept := r.server.env.ReadIncident(t.Context(), "inc1"); !kept || r.double.Calls("files.getUploadURLExternal", "ok") > 0 {
+		r.server.OnClick(t.Context(), slack.Click{ID: "k1", Action: playbooks.ActionPostmortem, Value: "inc1", ChannelID: slackdouble.DefaultChannel})
+		if _, kept := r.readIncident("inc1"); !kept || r.double.Calls("files.getUploadURLExternal", "ok") > 0 {
 			t.Errorf("kept: %t\n%s", kept, r.log)
 		}
 	})

@@ -41,11 +41,11 @@ func metric(t *testing.T, r *rig, name string) float64 {
 }
 
 func (r *rig) command(id, text string) {
-	r.server.chat.OnCommand(r.t.Context(), slack.Command{ID: id, ChannelID: "C1", UserID: "U1", UserName: "ana", Text: text, ResponseURL: "url-" + id})
+	r.server.OnCommand(r.t.Context(), slack.Command{ID: id, ChannelID: "C1", UserID: "U1", UserName: "ana", Text: text, ResponseURL: "url-" + id})
 }
 
 func (r *rig) click(id string, a playbooks.Action, value string) {
-	r.server.chat.OnClick(r.t.Context(), slack.Click{ID: id, Action: a, Value: value, ChannelID: "C1", UserID: "U1", UserName: "ana", ResponseURL: "url-" + id})
+	r.server.OnClick(r.t.Context(), slack.Click{ID: id, Action: a, Value: value, ChannelID: "C1", UserID: "U1", UserName: "ana", ResponseURL: "url-" + id})
 }
 
 // answers prints the answers: who got what.
@@ -163,7 +163,7 @@ func TestCommandSurvivesAKill(t *testing.T) {
 		r.start()
 		r.command("c1", "broker 3")
 		pass(2 * time.Second)
-		r.kill()
+		kill(r)
 		r.start()
 		defer r.stop()
 		pass(7 * time.Second)
@@ -236,7 +236,7 @@ func TestListKeepsToItsChannel(t *testing.T) {
 		r.post(webhook(one{name: "KafkaLag", labels: map[string]string{"consumergroup": "salaries"}, starts: time.Now()}))
 		pass(10 * time.Second)
 		r.command("elsewhere", "list")
-		r.server.chat.OnCommand(t.Context(), slack.Command{ID: "here", ChannelID: "C9", Text: "list", ResponseURL: "url-here"})
+		r.server.OnCommand(t.Context(), slack.Command{ID: "here", ChannelID: "C9", Text: "list", ResponseURL: "url-here"})
 		pass(time.Second)
 		if got := r.answers(); !strings.Contains(got, "url-elsewhere: No open incident.") || !strings.Contains(got, "url-here: Open incidents: 1") {
 			t.Errorf("the answers are\n%s", got)
@@ -343,7 +343,7 @@ func TestShareWithUsedURL(t *testing.T) {
 		r.command("c1", "broker 3")
 		pass(time.Second)
 		value := r.slack.answers[0].message.Buttons[0].Value
-		r.server.chat.OnClick(t.Context(), slack.Click{ID: "k", Action: playbooks.ActionShare, Value: value, ChannelID: "C1", UserName: "ana", ResponseURL: "used"})
+		r.server.OnClick(t.Context(), slack.Click{ID: "k", Action: playbooks.ActionShare, Value: value, ChannelID: "C1", UserName: "ana", ResponseURL: "used"})
 		pass(2 * time.Second)
 		r.wantThread("🟢 A broker's restart — Nothing to do\n")
 	})

@@ -229,7 +229,7 @@ func TestWrongVerdict(t *testing.T) {
 		}
 		r.down()
 		r.up()
-		st, ok := r.server.env.ReadIncident(t.Context(), "inc1")
+		st, ok := r.readIncident("inc1")
 		want := []incident.Correction{
 			{By: "anna", Shown: diagnose.ProcessGone, Really: diagnose.SessionTimeout},
 			{By: "anna", Shown: diagnose.ProcessGone, Words: "the *DNS* <!channel>"},

@@ -29,7 +29,7 @@ func TestHistoryOfAGroup(t *testing.T) {
 		if got := r.slack.thread(); strings.Count(got, "  The same happened at 2000-01-01T00:00:00Z.\n") != 1 {
 			t.Errorf("the second incident of the group says nothing of the first, or others do:\n%s", got)
 		}
-		link := r.server.workspace.Permalink(r.slack.messages[0].channel, r.slack.messages[0].ts)
+		link := "https://acme.slack.com/archives/" + r.slack.messages[0].channel + "/p" + strings.ReplaceAll(r.slack.messages[0].ts, ".", "")
 		for _, m := range r.slack.messages {
 			if got := text1(m); strings.Contains(got, "The same happened") && !strings.Contains(got, link) {
 				t.Errorf("no link to the first thread: %s", got)

@@ -68,7 +68,7 @@ func TestEveryLessonCanBeReachedAndUndone(t *testing.T) {
 			}
 			rows = append(rows, store.Lesson{Cluster: l.Cluster, Group: strconv.Quote(l.Group), Expires: l.Until, Body: body})
 		}
-		err := d.server.env.Store.Update(t.Context(), "teaching", func(tx *store.Tx) (err error) {
+		err := EnvOf(d.server).Store.Update(t.Context(), "teaching", func(tx *store.Tx) (err error) {
 			for _, row := range rows {
 				err = errors.Join(err, tx.SaveLesson(t.Context(), row))
 			}

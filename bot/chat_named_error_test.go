@@ -33,7 +33,7 @@ func TestAnErrorInAThreadGetsItsOwnDiagnosis(t *testing.T) {
 		} {
 			before := len(r.oracle.requests())
 			thread := r.slack.roots()[0].ts
-			r.server.chat.OnCommand(t.Context(), slack.Command{ID: text, ChannelID: "C-kafka", ThreadTS: thread, UserID: text, Text: text})
+			r.server.OnCommand(t.Context(), slack.Command{ID: text, ChannelID: "C-kafka", ThreadTS: thread, UserID: text, Text: text})
 			pass(3 * time.Second)
 
 			got := ""

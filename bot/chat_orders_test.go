@@ -88,7 +88,7 @@ func atDesk(t *testing.T, am *keeper, stopped []string, do func(t *testing.T, d 
 func (d *desk) card() *slackdouble.Message { return d.double.Messages(slackdouble.DefaultChannel)[0] }
 
 func (d *desk) state() incident.State {
-	st, _ := d.server.env.ReadIncident(d.t.Context(), "inc1")
+	st, _ := d.readIncident("inc1")
 	return st
 }
 
@@ -322,7 +322,7 @@ func TestLessonsOutliveARestartAndExpire(t *testing.T) {
 		restartAfter(time.Minute, "ack 168h0m0s", "job-runner 24h0m0s", "reports 3h0m0s")
 		restartAfter(memory.JobKept*2/3, "ack 168h0m0s", "job-runner 24h0m0s")
 		restartAfter(memory.JobKept*2/3, "job-runner 24h0m0s")
-		if rows, err := d.server.env.Store.Lessons(t.Context()); err != nil || len(rows) != 1 {
+		if rows, err := EnvOf(d.server).Store.Lessons(t.Context()); err != nil || len(rows) != 1 {
 			t.Errorf("%d rows are left, %v", len(rows), err)
 		}
 		for _, line := range []string{`"lesson taught" cluster=kafka-prod group=reports by=anna lesson=ignore until=`, `"lesson expired" cluster=kafka-prod group=ack`} {
@@ -330,7 +330,7 @@ func TestLessonsOutliveARestartAndExpire(t *testing.T) {
 				t.Errorf("the log lacks %s", line)
 			}
 		}
-		if first := d.server.env.Config().Incident.FirstStart; first.IsZero() || time.Since(first) < memory.JobKept {
+		if first := EnvOf(d.server).Config().Incident.FirstStart; first.IsZero() || time.Since(first) < memory.JobKept {
 			t.Errorf("the first start is %v", first)
 		}
 	})

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -20,7 +19,7 @@ import (
 // diagnoseCase classifies a case of the corpus.
 func diagnoseCase(t *testing.T, name string) diagnose.Diagnosis {
 	t.Helper()
-	root := os.DirFS(filepath.Join("..", "diagnose", "testdata", "corpus"))
+	root := os.DirFS(repoPath("diagnose/testdata/corpus"))
 	var meta struct{ Set string }
 	if data, err := casefile.ReadMeta(root, name); err != nil || json.Unmarshal(data, &meta) != nil || meta.Set == "held-out" {
 		t.Fatalf("%s is no case, or is held out: %v", name, err)

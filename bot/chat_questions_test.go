@@ -16,7 +16,7 @@ func (r *rig) ask(id, thread, text string) string {
 	r.slack.mu.Lock()
 	before := len(r.slack.messages)
 	r.slack.mu.Unlock()
-	r.server.chat.OnCommand(r.t.Context(), slack.Command{ID: id, ChannelID: "C-kafka", ThreadTS: thread, UserID: "U1", Text: text})
+	r.server.OnCommand(r.t.Context(), slack.Command{ID: id, ChannelID: "C-kafka", ThreadTS: thread, UserID: "U1", Text: text})
 	pass(2 * time.Second)
 	r.slack.mu.Lock()
 	defer r.slack.mu.Unlock()

@@ -151,7 +151,7 @@ func TestAnotherSubjectInAThread(t *testing.T) {
 			"why is orders lagging?": "", "is data lost?": "", "is the pipeline ok": "", "what is UNKNOWN_MEMBER_ID": "", "what changed since 2am": "",
 		} {
 			before, got := len(r.oracle.requests()), ""
-			r.server.chat.OnCommand(t.Context(), slack.Command{ID: text, ChannelID: "C-kafka", ThreadTS: r.slack.roots()[0].ts, UserID: text, Text: text})
+			r.server.OnCommand(t.Context(), slack.Command{ID: text, ChannelID: "C-kafka", ThreadTS: r.slack.roots()[0].ts, UserID: text, Text: text})
 			pass(2 * time.Second)
 			for _, q := range r.oracle.requests()[before:] {
 				if q.Trigger == nil && q.Target.Group != "orders" {
@@ -169,7 +169,7 @@ func TestHelpByMentionIsNotCalledPrivate(t *testing.T) {
 	in(t, func(t *testing.T) {
 		r := newNamingRig(t)
 		defer r.stop()
-		r.server.chat.OnCommand(t.Context(), slack.Command{ID: "c1", ChannelID: "C-kafka", ThreadTS: "1.5", UserID: "U1", Text: "help"})
+		r.server.OnCommand(t.Context(), slack.Command{ID: "c1", ChannelID: "C-kafka", ThreadTS: "1.5", UserID: "U1", Text: "help"})
 		pass(2 * time.Second)
 		if got := inWords(r.slack.roots()[0].post.Message); !strings.Contains(got, "for all to see") || strings.Contains(got, "Only you") {
 			t.Error(got)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -37,7 +36,7 @@ func newReal(t *testing.T) *real {
 
 func newRealWith(t *testing.T, o slackdouble.Options) *real {
 	t.Helper()
-	manifest, err := os.ReadFile(filepath.Join("..", "deploy", "slack", "manifest.yaml"))
+	manifest, err := os.ReadFile(repoPath("deploy/slack/manifest.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -404,7 +403,7 @@ func TestEndToEndFullLists(t *testing.T) {
 		if text := string(files[0].Content); !strings.Contains(text, "Dead process") || !strings.Contains(text, "Why I think so\n- ") {
 			t.Errorf("the lists are %s", text)
 		}
-		kept, err := r.server.env.Store.EvidenceOf(t.Context(), "inc1")
+		kept, err := r.reader().EvidenceOf(t.Context(), "inc1")
 		if err != nil || string(files[1].Content) != string(kept[len(kept)-1].Body) {
 			t.Errorf("not the evidence that is kept: %v, %.200s", err, files[1].Content)
 		}

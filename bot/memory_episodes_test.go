@@ -81,17 +81,17 @@ func TestARestlessGroupIsSummedUp(t *testing.T) {
 		defer r.stop()
 		for n := range 7 * 24 * 3 {
 			r.oracle.lose("orders", "10.2.7.31")
-			if err := r.server.episodes.Flush(t.Context()); err != nil {
+			if err := EpisodesOf(r.server).Flush(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			if n%3 == 0 {
-				if err := r.server.episodes.Condense(t.Context()); err != nil {
+				if err := EpisodesOf(r.server).Condense(t.Context()); err != nil {
 					t.Fatal(err)
 				}
 			}
 			time.Sleep(20 * time.Minute)
 		}
-		got, err := past.Episodes(t.Context(), r.server.env.Store, store.EpisodeQuery{Cluster: "kafka-prod"})
+		got, err := past.Episodes(t.Context(), EnvOf(r.server).Store, store.EpisodeQuery{Cluster: "kafka-prod"})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -53,7 +53,7 @@ func partitionsAdded(before, after string, from, to time.Time) diagnose.Change {
 
 func wantChanges(t *testing.T, s *Server, want ...diagnose.Change) {
 	t.Helper()
-	got, err := s.journals.Search(t.Context(), diagnose.Target{Cluster: "kafka-prod"}, time.Time{}, time.Time{})
+	got, err := JournalsOf(s).Search(t.Context(), diagnose.Target{Cluster: "kafka-prod"}, time.Time{}, time.Time{})
 	if err != nil || !reflect.DeepEqual(got.List, want) {
 		t.Errorf("the changes are %+v (%v), want %+v", got.List, err, want)
 	}
@@ -74,7 +74,7 @@ func TestTheJournalGoesOnAfterATakeover(t *testing.T) {
 			pass(memory.JournalEvery + 10*time.Second)
 			last := first.readTopics(map[string]int{"orders": 5, "payments": 1})
 			if crashes {
-				r.kill()
+				kill(r)
 			} else {
 				r.stop()
 			}

@@ -44,9 +44,9 @@ func awaitValue[T any](t *testing.T, c <-chan T, wanted func(T) bool) T {
 // order types a command, and presses the button of its answer.
 func (r *replica) order(t *testing.T, text string) {
 	t.Helper()
-	r.server.chat.OnCommand(t.Context(), slack.Command{ID: text, Text: text, ResponseURL: "url"})
+	r.server.OnCommand(t.Context(), slack.Command{ID: text, Text: text, ResponseURL: "url"})
 	b := awaitValue(t, r.answers, func(m playbooks.Message) bool { return len(m.Buttons) > 0 }).Buttons[0]
-	r.server.chat.OnClick(t.Context(), slack.Click{ID: text, Action: b.Action, Value: b.Value, UserName: "anna", ResponseURL: "url"})
+	r.server.OnClick(t.Context(), slack.Click{ID: text, Action: b.Action, Value: b.Value, UserName: "anna", ResponseURL: "url"})
 }
 
 // newPostgresRig returns a rig whose store is a new database, and the playbooks for its servers.
@@ -83,11 +83,11 @@ func TestLessonsHoldOnBothReplicas(t *testing.T) {
 		return r
 	}
 	first := start()
-	first.server.chat.OnCommand(t.Context(), slack.Command{ID: "leads", Text: "status", ResponseURL: "url"})
+	first.server.OnCommand(t.Context(), slack.Command{ID: "leads", Text: "status", ResponseURL: "url"})
 	awaitValue(t, first.answers, func(playbooks.Message) bool { return true })
 	second := start()
 	defer second.server.Stop(t.Context())
-	if a, b := first.server.env.Config().Incident.FirstStart, second.server.env.Config().Incident.FirstStart; a.IsZero() || !a.Equal(b) {
+	if a, b := EnvOf(first.server).Config().Incident.FirstStart, EnvOf(second.server).Config().Incident.FirstStart; a.IsZero() || !a.Equal(b) {
 		t.Errorf("the first starts are %v and %v", a, b)
 	}
 	first.order(t, "ignore orders")

@@ -53,7 +53,7 @@ func TestMetricsPage(t *testing.T) {
 func rows(t *testing.T, s *Server) []string {
 	t.Helper()
 	var out []string
-	for _, c := range append(s.env.Metrics.All(), s.gauges()...) {
+	for _, c := range ListMetrics(s) {
 		ch := make(chan *prometheus.Desc, 4)
 		c.Describe(ch)
 		d := (<-ch).String()

@@ -59,10 +59,10 @@ func (c *cutter) hook(after bool) func(slack.Post) error {
 			return nil
 		}
 		// From here on the process does nothing more.
-		c.r.server.env.Loops.Cancel()
+		EnvOf(c.r.server).Loops.Cancel()
 		go func() {
 			defer close(c.reborn)
-			c.r.kill()
+			kill(c.r)
 			c.r.start()
 		}()
 		return errCut

@@ -35,7 +35,7 @@ func TestWhatAnOvertakenReplicaSentIsMended(t *testing.T) {
 		})
 		for _, kind := range []string{store.KindRoot, store.KindEdit} {
 			event := outbox.Overtaken{Thread: root.post.IncidentID, Search: outbox.DuplicateSearch{Channel: root.channel, Seq: seq, Kind: kind, Since: time.Now().Add(-time.Hour)}}
-			if err := r.server.env.Inbox.Append(t.Context(), inbox.Overtaken, event); err != nil {
+			if err := EnvOf(r.server).Inbox.Append(t.Context(), inbox.Overtaken, event); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -213,7 +213,7 @@ func TestRestartBeforeTheFirstRefusedEditRepeatsNoCard(t *testing.T) {
 		r.up()
 		pass(10 * time.Minute)
 		r.listReplacements(root, 0, "new figures")
-		th, _, err := r.server.env.Store.Thread(t.Context(), "inc1")
+		th, _, err := r.reader().Thread(t.Context(), "inc1")
 		want := card.Gist{Colour: "🟠 ", Phase: playbooks.PhaseFiring, Class: diagnose.ProcessGone, Subject: "group orders", AckedBy: "anna"}
 		if got := outbox.ReadGist(th); err != nil || got != want || r.double.Calls("chat.update", "edit_window_closed") == 0 {
 			t.Errorf("the thread has the gist %+v, want %+v after a refused edit; %v", got, want, err)
@@ -305,7 +305,7 @@ func TestNobodyIsMentionedInAMuteTimeInterval(t *testing.T) {
 			t.Fatalf("%d mentions, want only the one before the interval:\n%s", n, r.shown())
 		}
 		am.muted.Store(false)
-		pass(askEvery + time.Minute)
+		pass(AskEvery + time.Minute)
 		if n := len(keepMentions(r.double.Thread(root.Channel, root.TS))); n != 2 {
 			t.Errorf("%d mentions, want a second one after the interval:\n%s", n, r.shown())
 		}

@@ -122,7 +122,7 @@ func TestDroppedRootIsRestoredAtTheStart(t *testing.T) {
 		if got := metric(t, r, "kafka_oncall_outbox_oldest_seconds"); got < 39 {
 			t.Errorf("the oldest message has waited %v s, want 40", got)
 		}
-		if err := r.server.env.Store.Update(t.Context(), "testing", func(tx *store.Tx) error { return tx.DropKind(t.Context(), "inc1", store.KindRoot) }); err != nil {
+		if err := EnvOf(r.server).Store.Update(t.Context(), "testing", func(tx *store.Tx) error { return tx.DropKind(t.Context(), "inc1", store.KindRoot) }); err != nil {
 			t.Fatal(err)
 		}
 		r.stop()
@@ -133,7 +133,7 @@ func TestDroppedRootIsRestoredAtTheStart(t *testing.T) {
 		if n := len(r.slack.roots()); n != 1 {
 			t.Fatalf("%d roots after the start", n)
 		}
-		if err := r.server.env.Inbox.Append(t.Context(), inbox.Repost, outbox.RepostEvent{Incident: "inc1"}); err != nil {
+		if err := EnvOf(r.server).Inbox.Append(t.Context(), inbox.Repost, outbox.RepostEvent{Incident: "inc1"}); err != nil {
 			t.Fatal(err)
 		}
 		pass(time.Second)

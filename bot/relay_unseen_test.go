@@ -93,7 +93,7 @@ func TestCardOfLostGroupsLastsUntilTheyAreSeen(t *testing.T) {
 		r.wantOnlyCard("I can't see 1 of 10 groups in kafka-prod", "Group orders, since", "no answer in time", "CPU")
 		t.Log(read(r.slack.roots()[0].post.Message), r.slack.thread())
 
-		r.kill()
+		kill(r)
 		r.loseGroups(coverage.Gap{Name: "orders", Reason: coverage.Timeout})
 		r.start()
 		defer r.stop()

@@ -84,7 +84,7 @@ func TestKilledRightAfterTheAnswer(t *testing.T) {
 		if code := r.post(webhook(burst("3"))); code != 200 {
 			t.Fatal(code)
 		}
-		r.kill()
+		kill(r)
 		r.start()
 		defer r.stop()
 		pass(10 * time.Second)
@@ -161,7 +161,7 @@ func TestSecretsStaySecret(t *testing.T) {
 		if code := r.post(webhook(burst("3"))); code != http.StatusUnauthorized {
 			t.Errorf("without a token: %d", code)
 		}
-		r.server.chat.OnCommand(t.Context(), slack.Command{ID: "c", Text: "broker 3", ResponseURL: "https://hooks.slack.com/commands/url-s3cret"})
+		r.server.OnCommand(t.Context(), slack.Command{ID: "c", Text: "broker 3", ResponseURL: "https://hooks.slack.com/commands/url-s3cret"})
 		pass(2 * time.Second)
 		if got := fmt.Sprintf("%+v", r.cfg) + r.log.String(); strings.Contains(got, "s3cret") {
 			t.Error("a secret is shown")

@@ -22,7 +22,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/card"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inspect"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
@@ -174,7 +177,8 @@ type rig struct {
 // template is a database with its schema: that saves each test the migrations.
 var template []byte
 
-func TestMain(m *testing.M) {
+// runTests is the TestMain of each package that uses a rig.
+func runTests(m *testing.M) {
 	testgc.Relax()
 	nosync.Install()
 	if flag.Parse(); !sample.IsWhole() {
@@ -261,19 +265,47 @@ func (r *rig) stop() {
 	}
 }
 
-// kill ends the server without letting anything finish: what it was doing is
-// cancelled, nothing more is written.
-func (r *rig) kill() {
-	r.server.env.Loops.Cancel()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Millisecond)
-	defer cancel()
-	_ = r.server.Stop(ctx)
+// reader opens the server's database for reading, as the command line does while the bot runs.
+func (r *rig) reader() *store.Store {
+	r.t.Helper()
+	db, err := store.OpenToRead(r.t.Context(), store.Options{Path: r.cfg.Store})
+	if err != nil {
+		r.t.Fatal(err)
+	}
+
+	r.t.Cleanup(func() { _ = db.Close() })
+	return db
+}
+
+// readIncident returns an incident as it is stored.
+func (r *rig) readIncident(id string) (incident.State, bool) {
+	r.t.Helper()
+	return env.Env{Store: r.reader()}.ReadIncident(r.t.Context(), id)
+}
+
+// newCardWriter words incidents as a server with the default settings does.
+func (r *rig) newCardWriter() *card.Writer {
+	w := &card.Writer{Settings: &settings.Current{}, Now: time.Now}
+	w.Settings.Store(&settings.Settings{Playbooks: r.server.Playbooks(), Mapping: r.cfg.Labels})
+	return w
+}
+
+// repoPath leads from any package's folder to a file of the repository.
+func repoPath(fromRoot string) string {
+	root, _ := os.Getwd()
+	for root != filepath.Dir(root) {
+		if _, err := os.Stat(filepath.Join(root, "go.mod")); err == nil {
+			break
+		}
+		root = filepath.Dir(root)
+	}
+	return filepath.Join(root, fromRoot)
 }
 
 // listOpen returns the stored incidents that aren't closed.
 func (r *rig) listOpen() []incident.State {
 	r.t.Helper()
-	rows, err := r.server.env.Store.Incidents(r.t.Context(), string(incident.Closed))
+	rows, err := r.reader().Incidents(r.t.Context(), string(incident.Closed))
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -316,7 +348,7 @@ func (r *rig) acknowledge() {
 
 func (r *rig) sample(name string) {
 	r.t.Helper()
-	b, err := os.ReadFile(filepath.Join("alertmanager", "testdata", name))
+	b, err := os.ReadFile(repoPath("bot/alertmanager/testdata/" + name))
 	if err != nil {
 		r.t.Fatal(err)
 	}

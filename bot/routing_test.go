@@ -169,7 +169,7 @@ func TestGrafanaAlertGetsAThread(t *testing.T) {
 		if len(r.slack.roots()) != 1 || r.oracle.requests()[0].Target.Group != "orders" {
 			t.Fatal(r.slack.thread())
 		}
-		if sets, _ := r.server.chat.Cards.ListMatchers(r.listOpen()[0]); len(sets) > 0 {
+		if sets, _ := r.newCardWriter().ListMatchers(r.listOpen()[0]); len(sets) > 0 {
 			t.Errorf("Alertmanager can't silence it: %v", sets)
 		}
 	})

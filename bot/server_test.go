@@ -241,7 +241,7 @@ func TestUnreadableEventsAreDropped(t *testing.T) {
 		r.open()
 		for _, it := range []store.Item{{Kind: "nonsense", Body: []byte("{}")}, {Kind: inbox.Alerts, Body: []byte("no JSON")}} {
 			it.Received = time.Now()
-			if err := r.server.env.Store.Append(t.Context(), it); err != nil {
+			if err := EnvOf(r.server).Store.Append(t.Context(), it); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -1,0 +1,7 @@
+package bot
+
+import (
+	"testing"
+)
+
+func TestMain(m *testing.M) { runTests(m) }
