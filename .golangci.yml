@@ -168,6 +168,7 @@ linters:
           files: ["**/*.go", "!**/internal/rigs/testkit/**", "!**/e2e/*.go"]
           deny:
             - {pkg: github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit, desc: only tests import test support}
+            - {pkg: github.com/kafka-oncall/kafka-oncall/bot/internal/bottest, desc: only tests import test support}
         slack-only:
           files: ["**/*.go", "!**/bot/slack/*.go", "!**/internal/rigs/slackdouble/**/*.go"]
           deny:
@@ -237,6 +238,9 @@ linters:
       # Tables of cases and their builders; what they hold is named for reading tests.
       - path: internal/rigs/(testkit/evidencetest|synthetic)/
         linters: [forbidigo, funlen, depguard, noctx, errcheck, revive]
+      # The rig of bot's tests is test code in a package of its own.
+      - path: bot/internal/bottest/
+        linters: [depguard, errcheck]
       # diagnose/collect, diagnose/offsets are shells and decoders, not the core.
       - path: diagnose/(collect|offsets)/
         linters: [forbidigo]

@@ -8,7 +8,7 @@ import (
 )
 
 // Exported types stay in this package, since moving one behind an alias would change the API. The parts declare their
-// own, and this file converts. Go converts only structs with the same fields, so one can't gain a field alone.
+// own, and this file converts. A test checks that no field is left out.
 
 func (c Config) toRouting() routing.Config {
 	return routing.Config{

@@ -5,11 +5,17 @@ import (
 
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/env"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/memory"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/relay"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/settings"
 )
 
-// These are for tests that kill a server, or reach behind it. All others use only its API.
+// These are for tests that kill a server, or reach behind its API.
 
 const AskEvery = askEvery
+
+func ToSettings(c Config) *settings.Settings { return c.toSettings() }
+
+func ToRelay(r Reporter) relay.Reporter { return reportConverter{r} }
 
 func EnvOf(s *Server) env.Env { return s.env }
 

@@ -1,7 +1,9 @@
-package bot
+package bot_test
 
 import (
 	"testing"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 )
 
-func TestMain(m *testing.M) { runTests(m) }
+func TestMain(m *testing.M) { bottest.Main(m) }

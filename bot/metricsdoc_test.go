@@ -1,4 +1,4 @@
-package bot
+package bot_test
 
 import (
 	"fmt"
@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/kafka-oncall/kafka-oncall/bot"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 )
 
 const metricsIntro = `# Metrics
@@ -26,10 +29,10 @@ Every label in the first table has a fixed set of values, so the number of those
 
 // The page lists every metric that New registers.
 func TestMetricsPage(t *testing.T) {
-	r := newRig(t)
-	r.open()
-	defer r.stop()
-	got := metricsIntro + strings.Join(rows(t, r.server), "")
+	r := bottest.NewRig(t)
+	r.Open()
+	defer r.Stop()
+	got := metricsIntro + strings.Join(rows(t, r.Server), "")
 	path := filepath.Join("..", "docs", "metrics.md")
 	page, err := os.ReadFile(path)
 	if err != nil {
@@ -50,10 +53,10 @@ func TestMetricsPage(t *testing.T) {
 
 // rows describes the metrics in their order in the code. A vector without
 // children is not gathered, so descriptions are read instead.
-func rows(t *testing.T, s *Server) []string {
+func rows(t *testing.T, s *bot.Server) []string {
 	t.Helper()
 	var out []string
-	for _, c := range ListMetrics(s) {
+	for _, c := range bot.ListMetrics(s) {
 		ch := make(chan *prometheus.Desc, 4)
 		c.Describe(ch)
 		d := (<-ch).String()

@@ -49,6 +49,9 @@ func (c Config) Reloaded(from Config) Config {
 // Reload applies playbooks, and what [Config.Reloaded] takes of a configuration, also to open incidents.
 // With an error nothing has changed.
 func (s *Server) Reload(cfg Config, words *playbooks.Set) error {
+	s.reloading.Lock()
+	defer s.reloading.Unlock()
+
 	switch was := s.config.Load(); {
 	case words == nil:
 		return errors.New("playbooks are needed")

@@ -1,4 +1,4 @@
-package bot
+package bot_test
 
 import (
 	"encoding/json"
@@ -11,7 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 	"github.com/kafka-oncall/kafka-oncall/bot/slack"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/rigs/testkit/sample"
@@ -19,18 +21,18 @@ import (
 
 // No news is not green, and a restart in between loses nothing.
 func TestNoNewsEndsInUnknown(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t)
-		r.cfg.Incident.News = 3 * time.Minute
-		r.cfg.Incident.Looks, r.cfg.Incident.Every = nil, time.Hour
-		r.start()
-		r.post(webhook(burst("3")))
-		pass(2 * time.Second)
-		r.stop()
-		r.start()
-		defer r.stop()
-		pass(3*time.Minute + 10*time.Second)
-		r.wantThread(`
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
+		r.Config.Incident.News = 3 * time.Minute
+		r.Config.Incident.Looks, r.Config.Incident.Every = nil, time.Hour
+		r.Start()
+		r.Post(bottest.Webhook(bottest.Burst("3")))
+		bottest.Pass(2 * time.Second)
+		r.Stop()
+		r.Start()
+		defer r.Stop()
+		bottest.Pass(3*time.Minute + 10*time.Second)
+		r.WantThread(`
 			🟢 A broker's restart — Nothing to do
 			  Why I think so
 			  No news
@@ -41,22 +43,22 @@ func TestNoNewsEndsInUnknown(t *testing.T) {
 // A restart looks again when it was due, posts nothing twice, and
 // edits what was posted into a channel that was configured by its name.
 func TestRestartResumesLooks(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t).start()
-		r.post(webhook(burst("3")))
-		pass(2 * time.Second)
-		r.stop()
-		pass(2 * time.Minute)
-		r.oracle.set(diagnose.RestartBurst, diagnose.Confirmed)
-		r.start()
-		defer r.stop()
-		r.post(webhook(burst("3")))
-		pass(30 * time.Second)
-		r.wantThread(`
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t).Start()
+		r.Post(bottest.Webhook(bottest.Burst("3")))
+		bottest.Pass(2 * time.Second)
+		r.Stop()
+		bottest.Pass(2 * time.Minute)
+		r.Oracle.Set(diagnose.RestartBurst, diagnose.Confirmed)
+		r.Start()
+		defer r.Stop()
+		r.Post(bottest.Webhook(bottest.Burst("3")))
+		bottest.Pass(30 * time.Second)
+		r.WantThread(`
 			🟢 A broker's restart — Nothing to do
 			  Why I think so
 		`)
-		if got := text1(r.slack.roots()[0]); !strings.Contains(got, "confirmed") {
+		if got := bottest.TextOf(r.Slack.Roots()[0]); !strings.Contains(got, "confirmed") {
 			t.Errorf("the card has not got the new verdict: %s", got)
 		}
 	})
@@ -64,14 +66,14 @@ func TestRestartResumesLooks(t *testing.T) {
 
 // The worker wakes for a timer though nothing else happens.
 func TestTheNextLookIsOnTime(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t).start()
-		defer r.stop()
-		r.post(webhook(burst("3")))
-		pass(r.cfg.Incident.Looks[0] - time.Millisecond)
-		before := len(r.oracle.requests())
-		pass(time.Second)
-		if after := len(r.oracle.requests()); before != 1 || after != 2 {
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t).Start()
+		defer r.Stop()
+		r.Post(bottest.Webhook(bottest.Burst("3")))
+		bottest.Pass(r.Config.Incident.Looks[0] - time.Millisecond)
+		before := len(r.Oracle.Requests())
+		bottest.Pass(time.Second)
+		if after := len(r.Oracle.Requests()); before != 1 || after != 2 {
 			t.Errorf("%d looks before the next one was due, %d after", before, after)
 		}
 	})
@@ -79,39 +81,39 @@ func TestTheNextLookIsOnTime(t *testing.T) {
 
 // Answered 200 and killed at once.
 func TestKilledRightAfterTheAnswer(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t).start()
-		if code := r.post(webhook(burst("3"))); code != 200 {
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t).Start()
+		if code := r.Post(bottest.Webhook(bottest.Burst("3"))); code != 200 {
 			t.Fatal(code)
 		}
 		kill(r)
-		r.start()
-		defer r.stop()
-		pass(10 * time.Second)
-		r.wantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
+		r.Start()
+		defer r.Stop()
+		bottest.Pass(10 * time.Second)
+		r.WantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
 	})
 }
 
 // A full inbox answers 503, so that Alertmanager sends it again, and takes
 // alerts again when there is room.
 func TestFullInboxAnswers503(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t)
-		r.cfg.MaxInbox = 2
-		r.open()
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
+		r.Config.MaxInbox = 2
+		r.Open()
 		for i, want := range []int{200, 200, 503} {
-			if code := r.post(webhook(burst("3"))); code != want {
+			if code := r.Post(bottest.Webhook(bottest.Burst("3"))); code != want {
 				t.Errorf("delivery %d answered %d, want %d", i, code, want)
 			}
 		}
-		r.begin()
-		defer r.stop()
-		pass(2 * time.Second)
-		if code := r.post(webhook(burst("3"))); code != 200 {
+		r.Begin()
+		defer r.Stop()
+		bottest.Pass(2 * time.Second)
+		if code := r.Post(bottest.Webhook(bottest.Burst("3"))); code != 200 {
 			t.Errorf("with room again: %d", code)
 		}
-		pass(2 * time.Second)
-		r.wantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
+		bottest.Pass(2 * time.Second)
+		r.WantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
 	})
 }
 
@@ -119,13 +121,13 @@ func TestFullInboxAnswers503(t *testing.T) {
 // that was kept is lost when there is room again.
 func TestFullFile(t *testing.T) {
 	sample.SkipLong(t)
-	in(t, func(t *testing.T) {
-		r := newRig(t)
-		r.cfg.MaxStoreBytes, r.cfg.MaxNewThreads = int64(len(template))+8*4096, 100
-		r.open()
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
+		r.Config.MaxStoreBytes, r.Config.MaxNewThreads = int64(len(bottest.Template))+8*4096, 100
+		r.Open()
 		kept, refused := 0, 0
 		for i := range 60 {
-			switch code := r.post(webhook(one{name: fmt.Sprint("A", i), labels: map[string]string{"broker_id": fmt.Sprint(i)}, starts: time.Now(), note: strings.Repeat("x", 900)})); code {
+			switch code := r.Post(bottest.Webhook(bottest.Alert{Name: fmt.Sprint("A", i), Labels: map[string]string{"broker_id": fmt.Sprint(i)}, Starts: time.Now(), Note: strings.Repeat("x", 900)})); code {
 			case 200:
 				kept++
 			case 503:
@@ -137,15 +139,15 @@ func TestFullFile(t *testing.T) {
 		if kept == 0 || refused == 0 {
 			t.Fatalf("%d kept, %d refused: the test did not fill the file", kept, refused)
 		}
-		if metric(t, r, "kafka_oncall_store_errors_total") == 0 {
+		if bottest.ReadMetric(t, r, "kafka_oncall_store_errors_total") == 0 {
 			t.Error("no metric says so")
 		}
-		_ = r.server.Stop(t.Context())
-		r.cfg.MaxStoreBytes = 0
-		r.start()
-		defer r.stop()
-		pass(time.Minute)
-		if n := len(r.slack.roots()); n != kept {
+		_ = r.Server.Stop(t.Context())
+		r.Config.MaxStoreBytes = 0
+		r.Start()
+		defer r.Stop()
+		bottest.Pass(time.Minute)
+		if n := len(r.Slack.Roots()); n != kept {
 			t.Errorf("%d roots for %d kept alerts", n, kept)
 		}
 	})
@@ -153,17 +155,17 @@ func TestFullFile(t *testing.T) {
 
 // No secret in the log or in a message, whatever happens.
 func TestSecretsStaySecret(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t)
-		r.cfg.WebhookTokens = []slack.Secret{"tok-s3cret"}
-		r.start()
-		defer r.stop()
-		if code := r.post(webhook(burst("3"))); code != http.StatusUnauthorized {
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
+		r.Config.WebhookTokens = []slack.Secret{"tok-s3cret"}
+		r.Start()
+		defer r.Stop()
+		if code := r.Post(bottest.Webhook(bottest.Burst("3"))); code != http.StatusUnauthorized {
 			t.Errorf("without a token: %d", code)
 		}
-		r.server.OnCommand(t.Context(), slack.Command{ID: "c", Text: "broker 3", ResponseURL: "https://hooks.slack.com/commands/url-s3cret"})
-		pass(2 * time.Second)
-		if got := fmt.Sprintf("%+v", r.cfg) + r.log.String(); strings.Contains(got, "s3cret") {
+		r.Server.OnCommand(t.Context(), slack.Command{ID: "c", Text: "broker 3", ResponseURL: "https://hooks.slack.com/commands/url-s3cret"})
+		bottest.Pass(2 * time.Second)
+		if got := fmt.Sprintf("%+v", r.Config) + r.Log.String(); strings.Contains(got, "s3cret") {
 			t.Error("a secret is shown")
 		}
 	})
@@ -171,21 +173,21 @@ func TestSecretsStaySecret(t *testing.T) {
 
 // Routing: labels pick the channel.
 func TestRoutes(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t)
-		r.cfg.Routes = []Route{
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
+		r.Config.Routes = []bot.Route{
 			{Match: map[string]string{"severity": "critical"}, Channel: "#page"},
 			{Match: map[string]string{"cluster": "kafka-prod", "group": "orders"}, Channel: "#orders"},
 		}
-		r.start()
-		defer r.stop()
-		r.post(webhook(one{name: "Lag", labels: map[string]string{"consumer_group": "orders"}, starts: time.Now()}))
-		r.post(webhook(one{name: "Lag2", labels: map[string]string{"group": "mail", "severity": "critical"}, starts: time.Now()}))
-		r.post(webhook(burst("1")))
-		pass(2 * time.Second)
+		r.Start()
+		defer r.Stop()
+		r.Post(bottest.Webhook(bottest.Alert{Name: "Lag", Labels: map[string]string{"consumer_group": "orders"}, Starts: time.Now()}))
+		r.Post(bottest.Webhook(bottest.Alert{Name: "Lag2", Labels: map[string]string{"group": "mail", "severity": "critical"}, Starts: time.Now()}))
+		r.Post(bottest.Webhook(bottest.Burst("1")))
+		bottest.Pass(2 * time.Second)
 		var got []string
-		for _, m := range r.slack.roots() {
-			got = append(got, m.channel)
+		for _, m := range r.Slack.Roots() {
+			got = append(got, m.Channel)
 		}
 		if len(got) != 3 || !strings.Contains(strings.Join(got, " "), "C-orders") || !strings.Contains(strings.Join(got, " "), "C-page") {
 			t.Errorf("%v", got)
@@ -196,15 +198,15 @@ func TestRoutes(t *testing.T) {
 // Every decision and reason of the table is in a closed list, and each alert
 // has one line.
 func TestDecisionLines(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t).start()
-		defer r.stop()
-		a := burst("3")
-		r.post(webhook(a, one{name: "Watchdog", starts: time.Now()}, burst("4").over()))
-		pass(time.Second)
-		r.post(webhook(a))
-		r.post(webhook(a.over()))
-		pass(time.Second)
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t).Start()
+		defer r.Stop()
+		a := bottest.Burst("3")
+		r.Post(bottest.Webhook(a, bottest.Alert{Name: "Watchdog", Starts: time.Now()}, bottest.Burst("4").Over()))
+		bottest.Pass(time.Second)
+		r.Post(bottest.Webhook(a))
+		r.Post(bottest.Webhook(a.Over()))
+		bottest.Pass(time.Second)
 		for _, want := range []string{
 			"decision=opened reason=new_subject alert=KafkaFetchSessionErrors",
 			"decision=ignored reason=configured alert=Watchdog",
@@ -212,8 +214,8 @@ func TestDecisionLines(t *testing.T) {
 			"decision=duplicate reason=sent_again",
 			"decision=resolved reason=known_fingerprint",
 		} {
-			if strings.Count(r.log.String(), want) != 1 {
-				t.Errorf("%q is there %d times", want, strings.Count(r.log.String(), want))
+			if strings.Count(r.Log.String(), want) != 1 {
+				t.Errorf("%q is there %d times", want, strings.Count(r.Log.String(), want))
 			}
 		}
 	})
@@ -222,21 +224,21 @@ func TestDecisionLines(t *testing.T) {
 // Too many members are cut and counted, and the message says so.
 func TestHugeDelivery(t *testing.T) {
 	sample.SkipLong(t)
-	in(t, func(t *testing.T) {
-		r := newRig(t).start()
-		defer r.stop()
-		var members []one
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t).Start()
+		defer r.Stop()
+		var members []bottest.Alert
 		for i := range 1500 {
-			members = append(members, one{name: "Lag", labels: map[string]string{"consumergroup": fmt.Sprint("g", i)}, starts: time.Now()})
+			members = append(members, bottest.Alert{Name: "Lag", Labels: map[string]string{"consumergroup": fmt.Sprint("g", i)}, Starts: time.Now()})
 		}
-		if code := r.post(webhook(members...)); code != 200 {
+		if code := r.Post(bottest.Webhook(members...)); code != 200 {
 			t.Fatal(code)
 		}
-		pass(7 * time.Second)
-		if n := len(r.slack.roots()); n != 1 {
+		bottest.Pass(7 * time.Second)
+		if n := len(r.Slack.Roots()); n != 1 {
 			t.Fatalf("%d roots", n)
 		}
-		if got := text1(r.slack.roots()[0]); !strings.Contains(got, "Lag (warning) and 1,499 more") {
+		if got := bottest.TextOf(r.Slack.Roots()[0]); !strings.Contains(got, "Lag (warning) and 1,499 more") {
 			t.Error(got)
 		}
 	})
@@ -244,18 +246,18 @@ func TestHugeDelivery(t *testing.T) {
 
 // An error text of a source never reaches Slack.
 func TestErrorsStayInTheLog(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t)
-		r.oracle.say = func() func(ctxT, diagnose.Request) (diagnose.Diagnosis, error) {
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
+		r.Oracle.Say = func() func(ctxT, diagnose.Request) (diagnose.Diagnosis, error) {
 			return func(ctxT, diagnose.Request) (diagnose.Diagnosis, error) {
 				return diagnose.Diagnosis{}, fmt.Errorf("dial tcp prometheus.internal:9090: password=hunter2")
 			}
 		}()
-		r.start()
-		defer r.stop()
-		r.post(webhook(burst("3")))
-		pass(6 * time.Second)
-		if got := text1(r.slack.roots()[0]) + r.slack.thread(); strings.Contains(got, "internal") || strings.Contains(got, "hunter2") {
+		r.Start()
+		defer r.Stop()
+		r.Post(bottest.Webhook(bottest.Burst("3")))
+		bottest.Pass(6 * time.Second)
+		if got := bottest.TextOf(r.Slack.Roots()[0]) + r.Slack.Thread(); strings.Contains(got, "internal") || strings.Contains(got, "hunter2") {
 			t.Error(got)
 		}
 	})
@@ -281,25 +283,25 @@ func TestStateKeepsLoading(t *testing.T) {
 var update = flag.Bool("update", false, "rewrite goldens")
 
 func TestAlertAfterDowntimeDoesNotReopenAnExpiredThread(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t).start()
-		a := one{name: "KafkaGroupMemberLost", labels: map[string]string{"group": "orders"}, starts: time.Now()}
-		r.post(webhook(a))
-		pass(time.Minute)
-		r.post(webhook(a.over()))
-		pass(time.Minute)
-		r.stop()
-		pass(24 * time.Hour)
-		r.open()
-		a.starts = time.Now()
-		if code := r.post(webhook(a)); code != 200 { // it waits beside the overdue timer
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t).Start()
+		a := bottest.Alert{Name: "KafkaGroupMemberLost", Labels: map[string]string{"group": "orders"}, Starts: time.Now()}
+		r.Post(bottest.Webhook(a))
+		bottest.Pass(time.Minute)
+		r.Post(bottest.Webhook(a.Over()))
+		bottest.Pass(time.Minute)
+		r.Stop()
+		bottest.Pass(24 * time.Hour)
+		r.Open()
+		a.Starts = time.Now()
+		if code := r.Post(bottest.Webhook(a)); code != 200 { // it waits beside the overdue timer
 			t.Fatalf("webhook: %d", code)
 		}
-		r.begin()
-		defer r.stop()
-		pass(time.Minute)
-		if n := len(r.slack.roots()); n != 2 {
-			t.Errorf("%d threads, want 2:\n%s", n, r.slack.thread())
+		r.Begin()
+		defer r.Stop()
+		bottest.Pass(time.Minute)
+		if n := len(r.Slack.Roots()); n != 2 {
+			t.Errorf("%d threads, want 2:\n%s", n, r.Slack.Thread())
 		}
 	})
 }

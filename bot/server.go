@@ -34,6 +34,8 @@ type Server struct {
 	clusters *clusterlog.Clusters
 	// config is what the settings in env were made of.
 	config atomic.Pointer[Config]
+	// reloading keeps two reloads from mixing their settings and routes.
+	reloading sync.Mutex
 
 	// The parts; see wire.
 	workspace *workspace.Monitor

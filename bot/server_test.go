@@ -1,4 +1,4 @@
-package bot
+package bot_test
 
 import (
 	"context"
@@ -11,7 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafka-oncall/kafka-oncall/bot"
 	"github.com/kafka-oncall/kafka-oncall/bot/incident"
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 	"github.com/kafka-oncall/kafka-oncall/bot/internal/inbox"
 	"github.com/kafka-oncall/kafka-oncall/bot/store"
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -20,23 +22,23 @@ import (
 // Over a real socket: it listens, answers, and stops with a diagnosis and a
 // connection open.
 func TestListenAndStop(t *testing.T) {
-	r := newRig(t)
-	r.cfg.Listen, r.cfg.StopTimeout = "127.0.0.1:0", 600*time.Millisecond
+	r := bottest.NewRig(t)
+	r.Config.Listen, r.Config.StopTimeout = "127.0.0.1:0", 600*time.Millisecond
 	looking := make(chan struct{}, 1)
-	r.oracle.say = func(ctx ctxT, _ diagnose.Request) (diagnose.Diagnosis, error) {
+	r.Oracle.Say = func(ctx ctxT, _ diagnose.Request) (diagnose.Diagnosis, error) {
 		looking <- struct{}{}
 		<-ctx.Done()
 		return diagnose.Diagnosis{}, ctx.Err()
 	}
-	r.start()
-	url := "http://" + r.server.Addr().String()
-	resp, err := http.Post(url+"/webhook/alertmanager", "application/json", strings.NewReader(webhook(burst("3"))))
+	r.Start()
+	url := "http://" + r.Server.Addr().String()
+	resp, err := http.Post(url+"/webhook/alertmanager", "application/json", strings.NewReader(bottest.Webhook(bottest.Burst("3"))))
 	if err != nil || resp.StatusCode != http.StatusOK {
 		t.Fatalf("%v %v", resp, err)
 	}
 	_ = resp.Body.Close()
 	<-looking
-	idle, err := net.Dial("tcp", r.server.Addr().String())
+	idle, err := net.Dial("tcp", r.Server.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +53,7 @@ func TestListenAndStop(t *testing.T) {
 		t.Errorf("%q", body)
 	}
 	start := time.Now()
-	_ = r.server.Stop(context.Background())
+	_ = r.Server.Stop(context.Background())
 	if took := time.Since(start); took > 3*time.Second {
 		t.Errorf("stopping took %s", took)
 	}
@@ -64,17 +66,17 @@ func TestListenAndStop(t *testing.T) {
 // A web page can make a browser post without a question beforehand, as long as
 // it sends plain text. Alertmanager sends none of these headers.
 func TestBrowsersMayNotPost(t *testing.T) {
-	r := newRig(t).start()
-	defer r.stop()
+	r := bottest.NewRig(t).Start()
+	defer r.Stop()
 	for name, header := range map[string][2]string{
 		"newer browser": {"Sec-Fetch-Site", "cross-site"},
 		"older browser": {"Origin", "https://elsewhere.example"},
 	} {
-		req := httptest.NewRequest(http.MethodPost, "/webhook/alertmanager", strings.NewReader(webhook(burst("3"))))
+		req := httptest.NewRequest(http.MethodPost, "/webhook/alertmanager", strings.NewReader(bottest.Webhook(bottest.Burst("3"))))
 		req.Header.Set("Content-Type", "text/plain")
 		req.Header.Set(header[0], header[1])
 		w := httptest.NewRecorder()
-		r.server.Handler().ServeHTTP(w, req)
+		r.Server.Handler().ServeHTTP(w, req)
 		if w.Code != http.StatusForbidden {
 			t.Errorf("%s: %d", name, w.Code)
 		}
@@ -88,13 +90,13 @@ func TestFailedStartCleansUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer busy.Close()
-	r := newRig(t)
-	r.cfg.Listen = busy.Addr().String()
-	r.open()
-	if err := r.server.Start(t.Context()); err == nil || !strings.Contains(err.Error(), "listening on") {
+	r := bottest.NewRig(t)
+	r.Config.Listen = busy.Addr().String()
+	r.Open()
+	if err := r.Server.Start(t.Context()); err == nil || !strings.Contains(err.Error(), "listening on") {
 		t.Fatalf("started on a busy address: %v", err)
 	}
-	s, err := store.Open(t.Context(), store.Options{Path: r.cfg.Store})
+	s, err := store.Open(t.Context(), store.Options{Path: r.Config.Store})
 	if err != nil {
 		t.Fatalf("the store was left open: %v", err)
 	}
@@ -102,21 +104,21 @@ func TestFailedStartCleansUp(t *testing.T) {
 }
 
 func TestTwoServersOverOneFile(t *testing.T) {
-	r := newRig(t)
-	r.open()
-	defer r.stop()
-	other := &rig{t: t, cfg: r.cfg, slack: r.slack, oracle: r.oracle, log: r.log}
-	_, err := New(other.cfg, Deps{Collector: r.oracle, Poster: r.slack, Responder: r.slack, Playbooks: r.server.Playbooks()})
+	r := bottest.NewRig(t)
+	r.Open()
+	defer r.Stop()
+	other := &bottest.Rig{T: t, Config: r.Config, Slack: r.Slack, Oracle: r.Oracle, Log: r.Log}
+	_, err := bot.New(other.Config, bot.Deps{Collector: r.Oracle, Poster: r.Slack, Responder: r.Slack, Playbooks: r.Server.Playbooks()})
 	if !errors.Is(err, store.ErrInUse) {
 		t.Errorf("got %v, want ErrInUse", err)
 	}
 }
 
 func TestConfigProblemsAreNamed(t *testing.T) {
-	c := DefaultConfig()
+	c := bot.DefaultConfig()
 	c.Parallel, c.LookTimeout, c.Store = 0, 0, ""
-	c.Routes = []Route{{Channel: "#x"}}
-	c.Clusters, c.LinkHosts, c.MaxNewThreads, c.MaxOpenIncidents = []Cluster{{}}, []string{"https://wiki"}, 0, 0
+	c.Routes = []bot.Route{{Channel: "#x"}}
+	c.Clusters, c.LinkHosts, c.MaxNewThreads, c.MaxOpenIncidents = []bot.Cluster{{}}, []string{"https://wiki"}, 0, 0
 	c.Incident.Looks = []time.Duration{time.Minute, time.Second}
 	err := c.Validate()
 	for _, want := range []string{"channel:", "store:", "parallel:", "look_timeout:", "routes[0]:", "clusters[0]:", "link_hosts[0]:", "max_new_threads:", "max_open_incidents:", "incident.looks:"} {
@@ -124,27 +126,29 @@ func TestConfigProblemsAreNamed(t *testing.T) {
 			t.Errorf("%s is not named in %v", want, err)
 		}
 	}
-	if err := (DefaultConfig()).Validate(); err == nil {
+	if err := (bot.DefaultConfig()).Validate(); err == nil {
 		t.Error("a configuration without a channel passed")
 	}
 }
 
 // Anybody may ask whether the server is ready, and it writes to the disk to know.
 func TestReadinessIsKeptForASecond(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t)
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
 		asked := 0
-		r.open(func(d *Deps) { d.Ready = []Check{{"count", func(context.Context) error { asked++; return nil }}} })
-		r.begin()
-		defer r.stop()
+		r.Open(func(d *bot.Deps) {
+			d.Ready = []bot.Check{{"count", func(context.Context) error { asked++; return nil }}}
+		})
+		r.Begin()
+		defer r.Stop()
 		for range 20 {
-			get(r, "/-/ready")
+			bottest.Get(r, "/-/ready")
 		}
 		if asked != 1 {
 			t.Errorf("checked %d times in one moment", asked)
 		}
-		pass(2 * time.Second)
-		if code, _ := get(r, "/-/ready"); code != http.StatusOK || asked != 2 {
+		bottest.Pass(2 * time.Second)
+		if code, _ := bottest.Get(r, "/-/ready"); code != http.StatusOK || asked != 2 {
 			t.Errorf("a second later: %d, checked %d times", code, asked)
 		}
 	})
@@ -153,26 +157,26 @@ func TestReadinessIsKeptForASecond(t *testing.T) {
 // A time that cannot be stored, or that is still to come, spoils neither its own
 // alert nor those beside it.
 func TestImpossibleTimes(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t).start()
-		defer r.stop()
-		a := burst("3")
-		r.post(webhook(a))
-		pass(10 * time.Second)
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t).Start()
+		defer r.Stop()
+		a := bottest.Burst("3")
+		r.Post(bottest.Webhook(a))
+		bottest.Pass(10 * time.Second)
 		for _, end := range []string{"9999-12-31T23:59:59-01:00", "0000-01-01T00:00:00+01:00", "2999-01-01T00:00:00Z"} {
 			ended := a
-			ended.ends = time.Date(2001, 1, 2, 3, 4, 5, 0, time.UTC)
-			body := strings.ReplaceAll(webhook(ended), "2001-01-02T03:04:05Z", end)
-			if code := r.post(body); code != http.StatusOK {
+			ended.Ends = time.Date(2001, 1, 2, 3, 4, 5, 0, time.UTC)
+			body := strings.ReplaceAll(bottest.Webhook(ended), "2001-01-02T03:04:05Z", end)
+			if code := r.Post(body); code != http.StatusOK {
 				t.Fatalf("%s: %d", end, code)
 			}
-			pass(time.Minute)
-			if st := r.listOpen()[0]; st.Phase != incident.Resolved {
+			bottest.Pass(time.Minute)
+			if st := r.ListOpen()[0]; st.Phase != incident.Resolved {
 				t.Errorf("%s: %s", end, st.Phase)
 			}
-			r.post(webhook(a.again()))
-			pass(time.Minute)
-			if st := r.listOpen()[0]; st.Phase != incident.Firing {
+			r.Post(bottest.Webhook(a.Again()))
+			bottest.Pass(time.Minute)
+			if st := r.ListOpen()[0]; st.Phase != incident.Firing {
 				t.Errorf("after an end at %s it does not fire again: %s", end, st.Phase)
 			}
 		}
@@ -186,24 +190,24 @@ func (a asker) StillFiring(_ context.Context, fps []string) (incident.Asked, err
 
 // An alert that was silenced sends no resolution: the sender's API is asked.
 func TestSilenceIsAskedAbout(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t)
-		r.cfg.Incident.News = 2 * time.Minute
-		r.cfg.Incident.Looks, r.cfg.Incident.Every = nil, time.Hour
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
+		r.Config.Incident.News = 2 * time.Minute
+		r.Config.Incident.Looks, r.Config.Incident.Every = nil, time.Hour
 		asked := 0
-		r.asker = asker(func(fps []string) (incident.Asked, error) {
+		r.Asker = asker(func(fps []string) (incident.Asked, error) {
 			if asked++; asked == 1 {
 				return incident.Asked{Known: true, Firing: fps}, nil
 			}
 			return incident.Asked{Known: true}, nil
 		})
-		r.start()
-		defer r.stop()
-		r.post(webhook(burst("3")))
-		pass(2*time.Minute + 10*time.Second)
-		r.wantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
-		pass(2*time.Minute + 10*time.Second)
-		r.wantThread("🟢 A broker's restart — Over\n  Why I think so\n")
+		r.Start()
+		defer r.Stop()
+		r.Post(bottest.Webhook(bottest.Burst("3")))
+		bottest.Pass(2*time.Minute + 10*time.Second)
+		r.WantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
+		bottest.Pass(2*time.Minute + 10*time.Second)
+		r.WantThread("🟢 A broker's restart — Over\n  Why I think so\n")
 		if asked != 2 {
 			t.Errorf("asked %d times", asked)
 		}
@@ -212,23 +216,23 @@ func TestSilenceIsAskedAbout(t *testing.T) {
 
 // A rule that breaks costs one look, not the process.
 func TestBrokenDiagnosis(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t)
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
 		broken := true
-		r.oracle.say = func(ctxT, diagnose.Request) (diagnose.Diagnosis, error) {
+		r.Oracle.Say = func(ctxT, diagnose.Request) (diagnose.Diagnosis, error) {
 			if broken {
 				broken = false
 				panic("index out of range")
 			}
-			return finding(diagnose.Quiet, diagnose.Confirmed), nil
+			return bottest.NewDiagnosis(diagnose.Quiet, diagnose.Confirmed), nil
 		}
-		r.start()
-		defer r.stop()
-		r.post(webhook(burst("3")))
-		pass(2 * time.Second)
-		r.wantThread("⚪ I couldn't look into KafkaFetchSessionErrors — Urgency unknown\n")
-		pass(66 * time.Second)
-		if got := r.slack.thread(); !strings.HasPrefix(got, "🟢 No problem found") {
+		r.Start()
+		defer r.Stop()
+		r.Post(bottest.Webhook(bottest.Burst("3")))
+		bottest.Pass(2 * time.Second)
+		r.WantThread("⚪ I couldn't look into KafkaFetchSessionErrors — Urgency unknown\n")
+		bottest.Pass(66 * time.Second)
+		if got := r.Slack.Thread(); !strings.HasPrefix(got, "🟢 No problem found") {
 			t.Error(got)
 		}
 	})
@@ -236,21 +240,21 @@ func TestBrokenDiagnosis(t *testing.T) {
 
 // An event that nobody can read is dropped, and those behind it are worked.
 func TestUnreadableEventsAreDropped(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t)
-		r.open()
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
+		r.Open()
 		for _, it := range []store.Item{{Kind: "nonsense", Body: []byte("{}")}, {Kind: inbox.Alerts, Body: []byte("no JSON")}} {
 			it.Received = time.Now()
-			if err := EnvOf(r.server).Store.Append(t.Context(), it); err != nil {
+			if err := bot.EnvOf(r.Server).Store.Append(t.Context(), it); err != nil {
 				t.Fatal(err)
 			}
 		}
-		r.begin()
-		defer r.stop()
-		r.post(webhook(burst("3")))
-		pass(2 * time.Second)
-		r.wantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
-		if n := strings.Count(r.log.String(), "an event was dropped"); n != 2 {
+		r.Begin()
+		defer r.Stop()
+		r.Post(bottest.Webhook(bottest.Burst("3")))
+		bottest.Pass(2 * time.Second)
+		r.WantThread("🟢 A broker's restart — Nothing to do\n  Why I think so\n")
+		if n := strings.Count(r.Log.String(), "an event was dropped"); n != 2 {
 			t.Errorf("%d dropped", n)
 		}
 	})
@@ -258,13 +262,13 @@ func TestUnreadableEventsAreDropped(t *testing.T) {
 
 // Slack's requests come in beside the webhook.
 func TestRequestsOfSlackAreServed(t *testing.T) {
-	in(t, func(t *testing.T) {
-		r := newRig(t)
+	bottest.InFakeTime(t, func(t *testing.T) {
+		r := bottest.NewRig(t)
 		echo := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) { _, _ = w.Write([]byte(req.URL.Path)) })
-		r.open(func(d *Deps) { d.Requests = echo })
-		defer r.stop()
+		r.Open(func(d *bot.Deps) { d.Requests = echo })
+		defer r.Stop()
 		w := httptest.NewRecorder()
-		r.server.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/slack/events", nil))
+		r.Server.Handler().ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/slack/events", nil))
 		if w.Body.String() != "/slack/events" {
 			t.Errorf("%d %s", w.Code, w.Body)
 		}

@@ -1,4 +1,4 @@
-package bot
+package bot_test
 
 import (
 	"crypto/ecdsa"
@@ -15,6 +15,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/bot/internal/bottest"
 )
 
 // certificate writes a certificate for 127.0.0.1 and its key, and returns who trusts it.
@@ -53,13 +55,13 @@ func write(t *testing.T, path, text string) {
 func TestWebConfigFile(t *testing.T) {
 	dir := t.TempDir()
 	trust := certificate(t, dir)
-	r := newRig(t)
-	r.cfg.Listen, r.cfg.WebConfigFile = "127.0.0.1:0", filepath.Join(dir, "web.yaml")
+	r := bottest.NewRig(t)
+	r.Config.Listen, r.Config.WebConfigFile = "127.0.0.1:0", filepath.Join(dir, "web.yaml")
 	// The password is "kafka".
-	write(t, r.cfg.WebConfigFile, "tls_server_config: {cert_file: tls.crt, key_file: tls.key}\n"+
+	write(t, r.Config.WebConfigFile, "tls_server_config: {cert_file: tls.crt, key_file: tls.key}\n"+
 		"basic_auth_users: {alertmanager: $2a$04$fLE9CI17rV4TNIEstLHXBOGn0nZA1NcjSK64TMKFFCrOTNH6ABqka}\n")
-	r.start()
-	defer r.stop()
+	r.Start()
+	defer r.Stop()
 
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: trust}}}
 	defer client.CloseIdleConnections()
@@ -71,7 +73,7 @@ func TestWebConfigFile(t *testing.T) {
 		{"with another one", "https", "rabbit", http.StatusUnauthorized},
 		{"without TLS", "http", "kafka", http.StatusBadRequest},
 	} {
-		req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, c.scheme+"://"+r.server.Addr().String()+"/webhook/alertmanager", strings.NewReader(webhook(burst("3"))))
+		req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, c.scheme+"://"+r.Server.Addr().String()+"/webhook/alertmanager", strings.NewReader(bottest.Webhook(bottest.Burst("3"))))
 		if err != nil {
 			t.Fatal(err)
 		}

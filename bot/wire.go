@@ -34,14 +34,14 @@ func (s *Server) lead(ctx context.Context) {
 		loops.Go(func() { part(ctx) })
 	}
 
-	// 1. The alert is put into the inbox: a webhook by httpapi, on any replica, and what the watcher finds by the relay.
+	// 1. The alert is put into the inbox: a webhook by OnAlerts, on any replica, and what the watcher finds by the relay.
 	run(s.relay.Run)
 
-	// 2. The worker finds or opens its incident, and stores a job for its diagnosis.
+	// 2. The worker finds or opens its incident. incident.Step asks for a diagnosis, which is stored as a job.
 	run(s.worker.Run)
 
-	// 3. The job collects evidence and classifies it. Its verdict goes into the inbox, and so back to the worker,
-	// which has package card write the card, and puts that into the outbox.
+	// 3. The job collects evidence and classifies it. Its verdict goes into the inbox, and so back to the worker.
+	// That steps the incident again, and puts the card that card.Writer.Root has written into the outbox.
 	run(s.checks.Run)
 
 	// 4. The outbox posts the card, and later its edits and replies.

@@ -52,6 +52,8 @@ type action struct {
 	// answer handles the verb, and takeOrder the order, both in the worker.
 	answer    func(*batch, context.Context, typed, slack.Query) string
 	takeOrder func(*batch, context.Context, slack.Command, typedOrder, addressee) string
+	// announce handles an order that may open a form, as it arrives.
+	announce func(*Chat, context.Context, slack.Command, order.Announcement) error
 }
 
 // listActions is the table of all buttons, forms and commands. It is a function because its handlers read it.
@@ -117,7 +119,7 @@ func listActions() []action {
 		{verb: intent.Help, answer: (*batch).showHelp},
 		{verb: intent.Thanks, answer: (*batch).answerNothing},
 
-		// Typed orders. The command maintenance is the typed way to ActionExpected.
+		// Typed orders.
 		{order: order.Acknowledge, right: toAcknowledge, takeOrder: (*batch).takeIncidentOrder},
 		{order: order.Release, right: toAcknowledge, takeOrder: (*batch).takeIncidentOrder},
 		{order: order.Silence, right: toMute, takeOrder: (*batch).takeIncidentOrder},
@@ -126,6 +128,7 @@ func listActions() []action {
 		{order: order.Job, right: toMute, takeOrder: (*batch).takeGroupOrder},
 		{order: order.Ignore, right: toMute, takeOrder: (*batch).takeGroupOrder},
 		{order: order.Undo, right: toAcknowledge, takeOrder: (*batch).takeUndoOrder},
+		{order: order.Maintenance, right: toMute, announce: (*Chat).takeMaintenance},
 	}
 }
 
@@ -166,7 +169,7 @@ func findVerb(verb slack.Verb) action {
 	return row
 }
 
-// findOrder returns the row of a typed order. What has no row is taken to mute an incident.
+// findOrder returns the row of a typed order. A stored one of a kind that has no row needs the strictest right.
 func findOrder(kind order.Kind) action {
 	row, found := findAction(func(row action) bool { return kind != "" && row.order == kind })
 	if !found {

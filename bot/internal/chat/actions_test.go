@@ -21,7 +21,7 @@ func TestEachRowCanBeReachedAndIsHandled(t *testing.T) {
 			t.Errorf("row %d, %s: a form and its handler go together", i, row.button)
 		case (row.verb != "") != (row.answer != nil):
 			t.Errorf("row %d, %s: a verb and its handler go together", i, row.verb)
-		case (row.order != "") != (row.takeOrder != nil):
+		case (row.order != "") != (row.takeOrder != nil || row.announce != nil):
 			t.Errorf("row %d, %s: an order and its handler go together", i, row.order)
 		case row.verb != "" && row.right != everybody:
 			t.Errorf("row %d, %s: no right is checked for a typed question; make it an order", i, row.verb)
@@ -53,6 +53,24 @@ func TestAnUnknownButtonPutsNoWordIntoTheMetrics(t *testing.T) {
 	for _, button := range []playbooks.Action{"", "from outside"} {
 		if got := findButton(button, "inc1").metricLabel(); got != "unknown" {
 			t.Errorf("%q is counted as %q", button, got)
+		}
+	}
+}
+
+// More stores a person's rights as buttons, and reads them back by the button alone.
+func TestARightUnderMoreSurvivesTheInbox(t *testing.T) {
+	for _, r := range allRights {
+		row, found := findAction(func(row action) bool { return row.underMore != "" && row.right == r })
+		if got := findButton(row.button, "").right; found && got != r {
+			t.Errorf("%q needs right %d, and is read back with %d", row.underMore, r, got)
+		}
+	}
+}
+
+func TestEveryOrderThatMutesNeedsTheRightTo(t *testing.T) {
+	for _, row := range listActions() {
+		if row.order != "" && row.order.Mutes() != (row.right == toMute) {
+			t.Errorf("%s: it mutes: %t, and needs right %d", row.order, row.order.Mutes(), row.right)
 		}
 	}
 }

@@ -1,4 +1,5 @@
-// Package chat answers people: typed commands, mentions, buttons and forms. actions.go has a row for each.
+// Package chat answers people: typed commands, mentions, buttons and forms. actions.go has a row for each button,
+// form and command. Free words in a thread, and logs, are sorted out before that, in commands.go.
 //
 // Each passes two stages. [Chat] takes it as it arrives: it checks rights, asks Slack and Kafka what is needed, and
 // puts an event into the inbox. The worker later hands that event back, and a method of batch carries it out in the

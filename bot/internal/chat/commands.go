@@ -22,7 +22,7 @@ func (ch *Chat) OnCommand(ctx context.Context, c slack.Command) {
 	var err error
 	var understood typed
 	if a, ok := order.ReadMaintenance(c.Plain()); ok && !c.Question {
-		err = ch.takeMaintenance(ctx, c, a)
+		err = findOrder(order.Maintenance).announce(ch, ctx, c, a)
 	} else if orders, ok := ch.readOrders(ctx, c); ok {
 		err = ch.Inbox.Append(ctx, inbox.Orders, orders)
 	} else {

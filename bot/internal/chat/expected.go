@@ -47,7 +47,7 @@ type expectation struct {
 // takeMaintenance opens the form for a slash command without a time, and stores any other.
 func (ch *Chat) takeMaintenance(ctx context.Context, c slack.Command, a order.Announcement) error {
 	e := expectation{ID: c.ID, UserID: c.UserID, UserName: c.UserName, Reply: outbox.ReplyTo(c.ResponseURL, c.ChannelID, c.ThreadTS, playbooks.Message{}), Channel: c.ChannelID, Kind: asPlanned, For: a.For}
-	if refusal := ch.refusal(ctx, c.UserID, findButton(playbooks.ActionExpected, "").right); refusal != "" {
+	if refusal := ch.refusal(ctx, c.UserID, findOrder(order.Maintenance).right); refusal != "" {
 		e.Reply.Message = card.Sentence(refusal)
 		ch.Outbox.AnswerNow(ctx, c.ID, e.Reply)
 		return nil

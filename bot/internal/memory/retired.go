@@ -18,7 +18,7 @@ func (m *Overrides) WatchRetired(ctx context.Context) {
 		return
 	}
 	for m.Loops.Sleep(ctx, time.Minute, nil); !m.Loops.Stopping(ctx); m.Loops.Sleep(ctx, time.Minute, nil) {
-		holding, _, _ := m.ReadLessons(ctx) // applyLessons logs an error
+		holding, _, _ := m.ReadLessons(ctx) // Apply logs an error
 		for _, l := range holding {
 			if !l.Retired || !watcher.LastRead(l.Cluster, l.Group).After(l.At.Add(RetirementGrace)) {
 				continue

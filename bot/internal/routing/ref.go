@@ -22,7 +22,7 @@ func (g Ref) Subject() incident.Subject {
 	return incident.Subject{Kind: incident.SubjectGroup, Name: g.Group}
 }
 
-// Describe is for [findNamed].
+// Describe returns its cluster, and the names by which an order may address it.
 func (g Ref) Describe() (cluster string, names []string) {
 	return g.Cluster, []string{g.Subject().Name}
 }

@@ -46,7 +46,7 @@ type Ask struct {
 	Since time.Duration `json:"since,omitempty"`
 	// Started is that of [Verdict].
 	Started time.Time `json:"started,omitzero"`
-	// Intent and Logged are those of [typed].
+	// Intent and Logged are those of the command that asked.
 	Intent *intent.Intent      `json:"intent,omitempty"`
 	Logged *diagnose.Diagnosis `json:"logged,omitempty"`
 }
@@ -94,7 +94,7 @@ func decodeAsk(row store.Ask) (*Ask, bool) {
 }
 
 // FindRecentAsk returns the same question of the same person within
-// Config.JoinCommands.
+// Settings.JoinCommands.
 func (b *Batch) FindRecentAsk(ctx context.Context, key string) (*Ask, bool) {
 	since := b.Now.Add(-b.w.Config().JoinCommands)
 	for _, a := range b.asks {

@@ -12,7 +12,7 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/playbooks"
 )
 
-// threadsWithin is the time in which Config.MaxNewThreads may be opened. Slack
+// threadsWithin is the time in which Settings.MaxNewThreads may be opened. Slack
 // takes one message a second and channel: a real alert must not wait behind
 // hundreds.
 const threadsWithin = 10 * time.Minute
