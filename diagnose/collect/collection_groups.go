@@ -261,10 +261,7 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 	if !ok && len(c.topo.brokers) > 0 {
 		broker = c.topo.brokers[0].ID
 	}
-	resp, err := c.r.cfg.Kafka.c.DescribeGroups(ctx, broker, []string{id})
-	if err == nil && len(resp.Groups) > 0 {
-		err = kerr.ErrorForCode(resp.Groups[0].ErrorCode)
-	}
+	err := c.r.cfg.Kafka.checkGroup(ctx, broker, id)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		c.sweep.coordinatorLoading.Store(errors.Is(err, kerr.CoordinatorLoadInProgress) || errors.Is(err, kerr.CoordinatorNotAvailable))
 		// Only the coordinator can say that there is no such group. Where an ACL or another hash

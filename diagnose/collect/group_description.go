@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -16,6 +15,9 @@ import (
 
 // description is what a coordinator says of a group. kadm's answers and raw ones are both brought into this form.
 type description struct {
+	// protocol is that of the request that was answered.
+	protocol string
+
 	err error
 	// message is the broker's text for err.
 	message string
@@ -26,12 +28,14 @@ type description struct {
 	// epoch is -1 for a classic group.
 	epoch   int32
 	members []describedMember
+	// streams are the topics that a streams group needs.
+	streams []diagnose.StreamsTopic
 }
 
 type describedMember struct {
 	// Member is without its partitions, which are in assignment.
 	diagnose.Member
-	assignment kadm.TopicsList
+	assignment []topicPartitions
 
 	// hasSubscription is false where the answer doesn't tell it, as while a classic group rebalances.
 	hasSubscription bool
@@ -40,12 +44,30 @@ type describedMember struct {
 	byPattern bool
 }
 
+type topicPartitions struct {
+	topic      string
+	partitions []int32
+}
+
 // maxUnseen is how many partitions of topics that the bot may not see are kept of a group.
 const maxUnseen = 2000
 
 // notClassic ends the message with which Kafka 4 refuses to describe a group of the new protocol the classic way.
 // The error code is that of a missing group.
 const notClassic = "is not a classic group."
+
+func (g *sweptGroup) takeDescription(d description, topo *topology, at time.Time) {
+	switch d.protocol {
+	case protocolConsumer:
+		g.takeConsumerDescription(d, at)
+	case protocolShare:
+		g.takeShareDescription(d, at)
+	case protocolStreams:
+		g.takeStreamsDescription(d, at)
+	default:
+		g.takeClassicDescription(d, topo, at)
+	}
+}
 
 func (g *sweptGroup) takeClassicDescription(d description, topo *topology, at time.Time) {
 	partial := func(why string) diagnose.Reading {
@@ -66,7 +88,7 @@ func (g *sweptGroup) takeClassicDescription(d description, topo *topology, at ti
 	}
 
 	g.reading = ok(srcDescribe, at)
-	g.protocol = "classic"
+	g.protocol = protocolClassic
 	if d.protocolType != "" {
 		g.protocolType = d.protocolType
 	}
@@ -104,6 +126,20 @@ func (g *sweptGroup) takeShareDescription(d description, at time.Time) {
 	g.takeMembers(d, math.MaxInt, at)
 }
 
+func (g *sweptGroup) takeStreamsDescription(d description, at time.Time) {
+	if d.err != nil {
+		g.reading = g.goneOr(d.err, at)
+		if errors.Is(d.err, kerr.TopicAuthorizationFailed) {
+			g.reading.Hint = adviseACL("Describe on every topic of the application")
+		}
+		return
+	}
+
+	g.reading = ok(srcStreams, at)
+	g.streams = d.streams
+	g.takeMembers(d, math.MaxInt, at)
+}
+
 // takeMembers makes the snapshot. Assigned partitions beyond mostPartitions are only counted, as hidden.
 func (g *sweptGroup) takeMembers(d description, mostPartitions int, at time.Time) {
 	g.state = groupstate.State(d.state)
@@ -129,10 +165,10 @@ func (g *sweptGroup) takeMembers(d description, mostPartitions int, at time.Time
 }
 
 // listAssigned returns at most that many partitions, sorted, and says how many it dropped.
-func listAssigned(assignment kadm.TopicsList, most int) (kept []diagnose.TopicPartition, dropped int) {
+func listAssigned(assignment []topicPartitions, most int) (kept []diagnose.TopicPartition, dropped int) {
 	all := 0
 	for _, topic := range assignment {
-		all += len(topic.Partitions)
+		all += len(topic.partitions)
 	}
 	if all == 0 {
 		return nil, 0
@@ -140,9 +176,9 @@ func listAssigned(assignment kadm.TopicsList, most int) (kept []diagnose.TopicPa
 
 	kept = make([]diagnose.TopicPartition, 0, min(all, most))
 	for _, topic := range assignment {
-		room := min(len(topic.Partitions), most-len(kept))
-		for _, partition := range topic.Partitions[:room] {
-			kept = append(kept, diagnose.TopicPartition{Topic: topic.Topic, Partition: partition})
+		room := min(len(topic.partitions), most-len(kept))
+		for _, partition := range topic.partitions[:room] {
+			kept = append(kept, diagnose.TopicPartition{Topic: topic.topic, Partition: partition})
 		}
 	}
 

@@ -3,7 +3,6 @@ package collect
 import (
 	"cmp"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -12,6 +11,7 @@ import (
 
 func decodeClassicGroup(in *kmsg.DescribeGroupsResponseGroup) description {
 	d := description{
+		protocol:     protocolClassic,
 		err:          kerr.ErrorForCode(in.ErrorCode),
 		message:      orEmpty(in.ErrorMessage),
 		state:        in.State,
@@ -43,22 +43,28 @@ func decodeSubscription(metadata []byte) ([]string, bool) {
 }
 
 // decodeAssignment ignores what follows the partitions, as kadm does: those bytes belong to the assignor.
-func decodeAssignment(encoded []byte) kadm.TopicsList {
+func decodeAssignment(encoded []byte) []topicPartitions {
 	var assignment kmsg.ConsumerMemberAssignment
 	_ = assignment.ReadFrom(encoded) // it sets Topics only once it has read them all
 	return listClassicAssignment(&assignment)
 }
 
-func listClassicAssignment(assignment *kmsg.ConsumerMemberAssignment) kadm.TopicsList {
-	topics := make(kadm.TopicsList, len(assignment.Topics))
+func listClassicAssignment(assignment *kmsg.ConsumerMemberAssignment) []topicPartitions {
+	topics := make([]topicPartitions, len(assignment.Topics))
 	for i, t := range assignment.Topics {
-		topics[i] = kadm.TopicPartitions{Topic: t.Topic, Partitions: t.Partitions}
+		topics[i] = topicPartitions{topic: t.Topic, partitions: t.Partitions}
 	}
 	return topics
 }
 
 func decodeConsumerGroup(in *kmsg.ConsumerGroupDescribeResponseGroup, topo *topology) description {
-	d := description{err: kerr.ErrorForCode(in.ErrorCode), state: in.State, assignor: in.AssignorName, epoch: in.Epoch}
+	d := description{
+		protocol: protocolConsumer,
+		err:      kerr.ErrorForCode(in.ErrorCode),
+		state:    in.State,
+		assignor: in.AssignorName,
+		epoch:    in.Epoch,
+	}
 
 	for _, m := range in.Members {
 		member := describedMember{
@@ -72,7 +78,7 @@ func decodeConsumerGroup(in *kmsg.ConsumerGroupDescribeResponseGroup, topo *topo
 		}
 		for _, t := range m.Assignment.TopicPartitions {
 			name := cmp.Or(t.Topic, topo.names[t.TopicID])
-			member.assignment = append(member.assignment, kadm.TopicPartitions{Topic: name, Partitions: t.Partitions})
+			member.assignment = append(member.assignment, topicPartitions{topic: name, partitions: t.Partitions})
 		}
 		d.members = append(d.members, member)
 	}
@@ -80,7 +86,13 @@ func decodeConsumerGroup(in *kmsg.ConsumerGroupDescribeResponseGroup, topo *topo
 }
 
 func decodeShareGroup(in *kmsg.ShareGroupDescribeResponseGroup) description {
-	d := description{err: kerr.ErrorForCode(in.ErrorCode), state: in.GroupState, assignor: in.Assignor, epoch: in.GroupEpoch}
+	d := description{
+		protocol: protocolShare,
+		err:      kerr.ErrorForCode(in.ErrorCode),
+		state:    in.GroupState,
+		assignor: in.Assignor,
+		epoch:    in.GroupEpoch,
+	}
 
 	for _, m := range in.Members {
 		member := describedMember{
@@ -89,9 +101,70 @@ func decodeShareGroup(in *kmsg.ShareGroupDescribeResponseGroup) description {
 			subscription:    m.SubscribedTopicNames,
 		}
 		for _, t := range m.Assignment.TopicPartitions {
-			member.assignment = append(member.assignment, kadm.TopicPartitions{Topic: t.Topic, Partitions: t.Partitions})
+			member.assignment = append(member.assignment, topicPartitions{topic: t.Topic, partitions: t.Partitions})
 		}
 		d.members = append(d.members, member)
 	}
 	return d
+}
+
+func decodeStreamsGroup(in *kmsg.StreamsGroupDescribeResponseGroup, topo *topology) description {
+	d := description{
+		protocol: protocolStreams,
+		err:      kerr.ErrorForCode(in.ErrorCode),
+		state:    in.State,
+		epoch:    in.Epoch,
+	}
+	if d.err != nil {
+		return d
+	}
+
+	if in.Topology != nil {
+		d.streams = streamsTopics(in.Topology.Subtopologies, topo.count)
+	}
+	reads := map[string][]string{} // topics by subtopology
+	for _, t := range d.streams {
+		if t.Role != diagnose.StreamsChangelog {
+			reads[t.Part] = append(reads[t.Part], t.Topic)
+		}
+	}
+
+	for _, m := range in.Members {
+		d.members = append(d.members, describedMember{
+			Member:     diagnose.Member{ID: m.MemberID, InstanceID: orEmpty(m.InstanceID), ClientID: m.ClientID, Host: m.ClientHost, Epoch: m.MemberEpoch},
+			assignment: listTaskPartitions(m.Assignment.ActiveTasks, reads, topo),
+		})
+	}
+	return d
+}
+
+// decodeCommits needs the topology, as topics come as ids from version 10 on.
+func decodeCommits(in *kmsg.OffsetFetchResponseGroup, topo *topology) groupOffsets {
+	if err := kerr.ErrorForCode(in.ErrorCode); err != nil {
+		return groupOffsets{err: err}
+	}
+
+	partitions := 0
+	for _, t := range in.Topics {
+		partitions += len(t.Partitions)
+	}
+
+	o := groupOffsets{commits: make([]committed, 0, partitions)}
+	for _, t := range in.Topics {
+		name := cmp.Or(t.Topic, topo.names[t.TopicID])
+		for _, p := range t.Partitions {
+			o.addCommit(diagnose.TopicPartition{Topic: name, Partition: p.Partition}, p.Offset, kerr.ErrorForCode(p.ErrorCode))
+		}
+	}
+	return o
+}
+
+func decodeShareOffsets(in *kmsg.DescribeShareGroupOffsetsResponseGroup) groupOffsets {
+	o := groupOffsets{isShare: true, err: kerr.ErrorForCode(in.ErrorCode)}
+	for _, t := range in.Topics {
+		for _, p := range t.Partitions {
+			o.shares = append(o.shares, shareOffset{start: p.StartOffset, lag: p.Lag, err: kerr.ErrorForCode(p.ErrorCode)})
+		}
+	}
+	return o
 }

@@ -19,16 +19,15 @@ import (
 
 // subjectAnswers are what kadm has read of one group. Each part is nil if it hasn't.
 type subjectAnswers struct {
-	id           string
-	description  *description
-	commits      kadm.OffsetResponses
-	shareOffsets kadm.ShareOffsets
+	id          string
+	description *description
+	offsets     *groupOffsets
 }
 
 func (a subjectAnswers) describes(id string) bool { return id == a.id && a.description != nil }
 
 func (a subjectAnswers) hasOffsetsOf(id string) bool {
-	return id == a.id && (a.commits != nil || a.shareOffsets != nil)
+	return id == a.id && a.offsets != nil
 }
 
 // readSubject reads a group that exists, or that is on a cluster with __consumer_offsets: kadm would create that topic.
@@ -39,9 +38,9 @@ func (k *Kafka) readSubject(ctx context.Context, g listedGroup) subjectAnswers {
 	wg.Go(func() { answers.description = k.describeSubject(ctx, g) })
 	wg.Go(func() {
 		if g.protocol == protocolShare {
-			answers.shareOffsets = k.readShareOffsets(ctx, g.id)
+			answers.offsets = k.readShareOffsets(ctx, g.id)
 		} else {
-			answers.commits = k.readCommits(ctx, g.id)
+			answers.offsets = k.readCommits(ctx, g.id)
 		}
 	})
 	wg.Wait()
@@ -63,7 +62,7 @@ func (k *Kafka) describeSubject(ctx context.Context, g listedGroup) *description
 		}
 		d = convertShareGroup(group)
 		coordinator = group.Coordinator
-	case "consumer":
+	case protocolConsumer:
 		group, err := k.c.ConsumerGroup(ctx, g.id)
 		if err != nil {
 			return nil
@@ -91,13 +90,13 @@ func (k *Kafka) describeSubject(ctx context.Context, g listedGroup) *description
 // lacksTopicNames reports whether a broker gave only the id of an assigned topic, which kadm drops.
 func lacksTopicNames(d description) bool {
 	return slices.ContainsFunc(d.members, func(m describedMember) bool {
-		return slices.ContainsFunc(m.assignment, func(t kadm.TopicPartitions) bool { return t.Topic == "" })
+		return slices.ContainsFunc(m.assignment, func(t topicPartitions) bool { return t.topic == "" })
 	})
 }
 
-func (k *Kafka) readCommits(ctx context.Context, id string) kadm.OffsetResponses {
+func (k *Kafka) readCommits(ctx context.Context, id string) *groupOffsets {
 	answer, err := k.c.Commits(ctx, id)
-	if err != nil || answer.Err != nil {
+	if err != nil || answer.Err != nil || answer.Fetched == nil {
 		return nil
 	}
 
@@ -105,49 +104,29 @@ func (k *Kafka) readCommits(ctx context.Context, id string) kadm.OffsetResponses
 	if _, isUnnamed := answer.Fetched[""]; isUnnamed {
 		return nil
 	}
-	return answer.Fetched
+	return new(convertCommits(answer.Fetched))
 }
 
-func (k *Kafka) readShareOffsets(ctx context.Context, id string) kadm.ShareOffsets {
+func (k *Kafka) readShareOffsets(ctx context.Context, id string) *groupOffsets {
 	answer, err := k.c.ShareOffsets(ctx, id)
-	if err != nil || answer.Err != nil {
+	if err != nil || answer.Err != nil || answer.Offsets == nil {
 		return nil
 	}
-	return answer.Offsets
+	return new(convertShareOffsets(answer.Offsets))
 }
 
 func (g *sweptGroup) takeSubjectAnswers(answers subjectAnswers, topo *topology, at time.Time) {
-	switch d := answers.description; {
-	case d == nil:
-	case g.protocol == protocolShare:
-		g.takeShareDescription(*d, at)
-	case g.protocol == "consumer":
-		g.takeConsumerDescription(*d, at)
-	default:
-		g.takeClassicDescription(*d, topo, at)
+	if answers.description != nil {
+		g.takeDescription(*answers.description, topo, at)
 	}
-
-	if answers.commits != nil {
-		g.beginCommits(0, at)
-		answers.commits.Each(func(o kadm.OffsetResponse) {
-			g.addCommit(diagnose.TopicPartition{Topic: o.Topic, Partition: o.Partition}, o.At, o.Err)
-		})
-		g.sortCommits()
-	}
-
-	if answers.shareOffsets != nil {
-		var partitions []kadm.ShareOffset
-		for _, topic := range answers.shareOffsets {
-			for _, partition := range topic {
-				partitions = append(partitions, partition)
-			}
-		}
-		g.takeShareLag(partitions, at)
+	if answers.offsets != nil {
+		g.takeOffsets(*answers.offsets, at)
 	}
 }
 
 func convertClassicGroup(in kadm.DescribedGroup) description {
 	d := description{
+		protocol:     protocolClassic,
 		err:          in.Err,
 		message:      in.ErrMessage,
 		state:        in.State,
@@ -186,7 +165,13 @@ func wasDecoded(subscription *kmsg.ConsumerMemberMetadata) bool {
 }
 
 func convertConsumerGroup(in kadm.DescribedConsumerGroup) description {
-	d := description{err: in.Err, state: in.State, assignor: in.AssignorName, epoch: in.Epoch}
+	d := description{
+		protocol: protocolConsumer,
+		err:      in.Err,
+		state:    in.State,
+		assignor: in.AssignorName,
+		epoch:    in.Epoch,
+	}
 
 	for _, m := range in.Members {
 		d.members = append(d.members, describedMember{
@@ -194,7 +179,7 @@ func convertConsumerGroup(in kadm.DescribedConsumerGroup) description {
 				ID: m.MemberID, InstanceID: orEmpty(m.InstanceID), ClientID: m.ClientID, Host: m.ClientHost,
 				Epoch: m.MemberEpoch, OldProtocol: m.MemberType == 0,
 			},
-			assignment:      m.Assignment.IntoList(),
+			assignment:      convertAssignment(m.Assignment),
 			hasSubscription: true,
 			subscription:    m.SubscribedTopics,
 			byPattern:       orEmpty(m.SubscribedTopicRegex) != "",
@@ -204,15 +189,47 @@ func convertConsumerGroup(in kadm.DescribedConsumerGroup) description {
 }
 
 func convertShareGroup(in kadm.DescribedShareGroup) description {
-	d := description{err: in.Err, state: in.GroupState, assignor: in.Assignor, epoch: in.GroupEpoch}
+	d := description{
+		protocol: protocolShare,
+		err:      in.Err,
+		state:    in.GroupState,
+		assignor: in.Assignor,
+		epoch:    in.GroupEpoch,
+	}
 
 	for _, m := range in.Members {
 		d.members = append(d.members, describedMember{
 			Member:          diagnose.Member{ID: m.MemberID, ClientID: m.ClientID, Host: m.ClientHost, Epoch: m.MemberEpoch},
-			assignment:      m.Assignment.IntoList(),
+			assignment:      convertAssignment(m.Assignment),
 			hasSubscription: true,
 			subscription:    m.SubscribedTopicNames,
 		})
 	}
 	return d
+}
+
+func convertAssignment(in kadm.TopicsSet) []topicPartitions {
+	var assignment []topicPartitions
+	for _, t := range in.IntoList() {
+		assignment = append(assignment, topicPartitions{topic: t.Topic, partitions: t.Partitions})
+	}
+	return assignment
+}
+
+func convertCommits(in kadm.OffsetResponses) groupOffsets {
+	o := groupOffsets{commits: []committed{}}
+	in.Each(func(p kadm.OffsetResponse) {
+		o.addCommit(diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}, p.At, p.Err)
+	})
+	return o
+}
+
+func convertShareOffsets(in kadm.ShareOffsets) groupOffsets {
+	o := groupOffsets{isShare: true}
+	for _, topic := range in {
+		for _, p := range topic {
+			o.shares = append(o.shares, shareOffset{start: p.StartOffset, lag: p.Lag, err: p.Err})
+		}
+	}
+	return o
 }

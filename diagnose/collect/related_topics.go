@@ -68,7 +68,7 @@ func (c *collection) addDiversions(ctx context.Context, groups []diagnose.Group)
 	flooded := slices.ContainsFunc(all, func(d diagnose.Diversion) bool { return health.IsDiverted(d.Records, d.SourceRecords) })
 	var ids []string
 	if flooded {
-		ids = c.listGroupIDs(ctx)
+		ids = c.r.cfg.Kafka.listGroupIDs(ctx, c.topo) // the sweep for one group lists no other
 	}
 	for i := range groups {
 		g := &groups[i]
@@ -101,18 +101,6 @@ func (c *collection) attributeDiversions(group string, all []diagnose.Diversion,
 		}
 	}
 	return kept
-}
-
-// listGroupIDs asks every broker, since the sweep for one group lists no other. One that fails only leaves a doubt.
-func (c *collection) listGroupIDs(ctx context.Context) (ids []string) {
-	for _, broker := range c.topo.ids() {
-		if resp, err := c.r.cfg.Kafka.c.ListGroups(ctx, broker); err == nil {
-			for _, g := range resp.Groups {
-				ids = append(ids, g.Group)
-			}
-		}
-	}
-	return ids
 }
 
 // hasRead reports whether a group's members were last seen to hold a topic.

@@ -55,6 +55,14 @@ func (w sweepWant) isSubject(g listedGroup) bool { return w.subject != "" && g.i
 
 func noGroup(listedGroup) bool { return false }
 
+// The protocols of groups, as ListGroups names their types.
+const (
+	protocolClassic  = "classic"
+	protocolConsumer = "consumer" // KIP-848
+	protocolShare    = "share"    // KIP-932
+	protocolStreams  = "streams"  // KIP-1071
+)
+
 // listedGroup is a group as its coordinator lists it.
 type listedGroup struct {
 	id           string
@@ -279,7 +287,7 @@ func (k *Kafka) askCoordinator(ctx context.Context, b *brokerSweep, want sweepWa
 			share = append(share, g.id)
 		case g.protocol == protocolStreams:
 			streams = append(streams, g.id)
-		case g.protocol == "consumer":
+		case g.protocol == protocolConsumer:
 			consumer = append(consumer, g.id)
 		default:
 			classic = append(classic, g.id)
@@ -425,4 +433,16 @@ func missing(a, b []int32) []int32 {
 		}
 	}
 	return out
+}
+
+// listGroupIDs asks one broker after the other for its groups. It leaves out those of a broker that fails.
+func (k *Kafka) listGroupIDs(ctx context.Context, topo *topology) (ids []string) {
+	for _, broker := range topo.ids() {
+		if resp, err := k.c.ListGroups(ctx, broker); err == nil {
+			for _, g := range resp.Groups {
+				ids = append(ids, g.Group)
+			}
+		}
+	}
+	return ids
 }

@@ -4,10 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
-
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
@@ -35,7 +31,7 @@ func (s *sweep) merge(b *brokerSweep) {
 		b.raw.described[n] = nil // what is taken need not wait for the rest
 		for i := range resp.Groups {
 			if g := mine[resp.Groups[i].Group]; g != nil {
-				g.takeClassicDescription(decodeClassicGroup(&resp.Groups[i]), s.topo, b.raw.describedAt)
+				g.takeDescription(decodeClassicGroup(&resp.Groups[i]), s.topo, b.raw.describedAt)
 			}
 		}
 	}
@@ -43,7 +39,7 @@ func (s *sweep) merge(b *brokerSweep) {
 		b.raw.consumer[n] = nil
 		for i := range resp.Groups {
 			if g := mine[resp.Groups[i].Group]; g != nil {
-				g.takeConsumerDescription(decodeConsumerGroup(&resp.Groups[i], s.topo), b.raw.describedAt)
+				g.takeDescription(decodeConsumerGroup(&resp.Groups[i], s.topo), s.topo, b.raw.describedAt)
 			}
 		}
 	}
@@ -51,7 +47,7 @@ func (s *sweep) merge(b *brokerSweep) {
 		b.raw.offsets[n] = nil
 		for i := range resp.Groups {
 			if g := mine[resp.Groups[i].Group]; g != nil {
-				g.fetchedOffsets(&resp.Groups[i], s.topo, b.raw.describedAt)
+				g.takeOffsets(decodeCommits(&resp.Groups[i], s.topo), b.raw.describedAt)
 			}
 		}
 	}
@@ -83,7 +79,7 @@ func (b *brokerSweep) applyFailures(mine map[string]*sweptGroup) {
 
 func (g *sweptGroup) describeSource() string {
 	switch g.protocol {
-	case "consumer":
+	case protocolConsumer:
 		return srcConsumer
 	case protocolShare:
 		return srcShare
@@ -91,48 +87,6 @@ func (g *sweptGroup) describeSource() string {
 		return srcStreams
 	}
 	return srcDescribe
-}
-
-// fetchedOffsets takes the commits. From version 10 on topics come as ids.
-func (g *sweptGroup) fetchedOffsets(in *kmsg.OffsetFetchResponseGroup, topo *topology, at time.Time) {
-	if err := kerr.ErrorForCode(in.ErrorCode); err != nil {
-		g.lagReading = g.goneOr(err, at)
-		g.lagReading.Source = srcLag
-		return
-	}
-
-	partitions := 0
-	for _, t := range in.Topics {
-		partitions += len(t.Partitions)
-	}
-
-	g.beginCommits(partitions, at)
-	for _, t := range in.Topics {
-		name := cmp.Or(t.Topic, topo.names[t.TopicID])
-		for _, p := range t.Partitions {
-			g.addCommit(diagnose.TopicPartition{Topic: name, Partition: p.Partition}, p.Offset, kerr.ErrorForCode(p.ErrorCode))
-		}
-	}
-	g.sortCommits()
-}
-
-func (g *sweptGroup) beginCommits(expected int, at time.Time) {
-	g.lagReading = ok(srcLag, at)
-	g.commits = make([]committed, 0, expected)
-}
-
-// addCommit takes one partition's answer. An offset below 0 means that nothing is committed.
-func (g *sweptGroup) addCommit(partition diagnose.TopicPartition, offset int64, err error) {
-	switch {
-	case err != nil || partition.Topic == "":
-		g.lag.Hidden++
-	case offset >= 0:
-		g.commits = append(g.commits, committed{TopicPartition: partition, offset: offset})
-	}
-}
-
-func (g *sweptGroup) sortCommits() {
-	slices.SortFunc(g.commits, func(a, b committed) int { return comparePartitions(a.TopicPartition, b.TopicPartition) })
 }
 
 // findHidden names assigned topics that metadata does not show. OffsetFetch

@@ -2,13 +2,10 @@ package collect
 
 import (
 	"context"
-	"math"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
@@ -18,11 +15,9 @@ import (
 // partitions; streams groups (KIP-1071) hand out the tasks of a Kafka Streams application.
 
 const (
-	protocolShare   = "share"
-	protocolStreams = "streams"
-	srcShare        = "kafka: ShareGroupDescribe"
-	srcShareLag     = "kafka: DescribeShareGroupOffsets"
-	srcStreams      = "kafka: StreamsGroupDescribe"
+	srcShare    = "kafka: ShareGroupDescribe"
+	srcShareLag = "kafka: DescribeShareGroupOffsets"
+	srcStreams  = "kafka: StreamsGroupDescribe"
 )
 
 func (g listedGroup) isNewer() bool {
@@ -86,103 +81,34 @@ func (a newerAnswers) merge(mine map[string]*sweptGroup, topo *topology, at time
 	for _, resp := range a.share {
 		for i := range resp.Groups {
 			if g := mine[resp.Groups[i].GroupID]; g != nil {
-				g.takeShareDescription(decodeShareGroup(&resp.Groups[i]), at)
+				g.takeDescription(decodeShareGroup(&resp.Groups[i]), topo, at)
 			}
 		}
 	}
 	for _, resp := range a.shareOffsets {
 		for i := range resp.Groups {
 			if g := mine[resp.Groups[i].GroupID]; g != nil {
-				g.shareLag(&resp.Groups[i], at)
+				g.takeOffsets(decodeShareOffsets(&resp.Groups[i]), at)
 			}
 		}
 	}
 	for _, resp := range a.streams {
 		for i := range resp.Groups {
 			if g := mine[resp.Groups[i].Group]; g != nil {
-				g.describedStreams(&resp.Groups[i], topo, at)
+				g.takeDescription(decodeStreamsGroup(&resp.Groups[i], topo), topo, at)
 			}
 		}
 	}
-}
-
-func (g *sweptGroup) shareLag(in *kmsg.DescribeShareGroupOffsetsResponseGroup, at time.Time) {
-	if err := kerr.ErrorForCode(in.ErrorCode); err != nil {
-		g.lagReading = g.goneOr(err, at)
-		g.lagReading.Source = srcShareLag
-		return
-	}
-
-	var partitions []kadm.ShareOffset
-	for _, t := range in.Topics {
-		for _, p := range t.Partitions {
-			partitions = append(partitions, kadm.ShareOffset{StartOffset: p.StartOffset, Lag: p.Lag, Err: kerr.ErrorForCode(p.ErrorCode)})
-		}
-	}
-	g.takeShareLag(partitions, at)
-}
-
-// takeShareLag takes the broker's own count: records between the group's first offset and the
-// end may be done already, so the ends of the logs would say too much.
-func (g *sweptGroup) takeShareLag(partitions []kadm.ShareOffset, at time.Time) {
-	g.lagReading = ok(srcShareLag, at)
-
-	for _, p := range partitions {
-		// Measured on 4.4.0: a partition that the group has not begun has neither.
-		if p.Err != nil || p.StartOffset < 0 || p.Lag < 0 {
-			g.lag.Hidden++
-			continue
-		}
-		g.lag.Total += p.Lag
-		g.lag.CommittedTotal += p.StartOffset
-		g.lag.EndTotal += p.StartOffset + p.Lag
-	}
-
-	if g.lag.Hidden > 0 && g.lag.Total == 0 { // none seen is not none
-		g.lagReading.Status = diagnose.StatusUnsupported
-		g.lagReading.Error = "the broker does not give the lag of every partition"
-	}
-}
-
-func (g *sweptGroup) describedStreams(in *kmsg.StreamsGroupDescribeResponseGroup, topo *topology, at time.Time) {
-	if err := kerr.ErrorForCode(in.ErrorCode); err != nil {
-		g.reading = g.goneOr(err, at)
-		if in.ErrorCode == kerr.TopicAuthorizationFailed.Code {
-			g.reading.Hint = adviseACL("Describe on every topic of the application")
-		}
-		return
-	}
-
-	g.reading = ok(srcStreams, at)
-
-	reads := map[string][]string{} // topics by part
-	if in.Topology != nil {
-		g.streams = streamsTopics(in.Topology.Subtopologies, topo.count)
-		for _, t := range g.streams {
-			if t.Role != diagnose.StreamsChangelog {
-				reads[t.Part] = append(reads[t.Part], t.Topic)
-			}
-		}
-	}
-
-	d := description{state: in.State, epoch: in.Epoch}
-	for _, m := range in.Members {
-		d.members = append(d.members, describedMember{
-			Member:     diagnose.Member{ID: m.MemberID, InstanceID: orEmpty(m.InstanceID), ClientID: m.ClientID, Host: m.ClientHost, Epoch: m.MemberEpoch},
-			assignment: listTaskPartitions(m.Assignment.ActiveTasks, reads, topo),
-		})
-	}
-	g.takeMembers(d, math.MaxInt, at)
 }
 
 // listTaskPartitions returns the partitions that tasks read. A subtopology's topics may have fewer than it has tasks.
-func listTaskPartitions(tasks []kmsg.TaskIDs, reads map[string][]string, topo *topology) kadm.TopicsList {
-	var assignment kadm.TopicsList
+func listTaskPartitions(tasks []kmsg.TaskIDs, reads map[string][]string, topo *topology) []topicPartitions {
+	var assignment []topicPartitions
 	for _, task := range tasks {
 		for _, topic := range reads[task.SubtopologyID] {
 			isMissing := func(partition int32) bool { return int(partition) >= topo.count(topic) }
 			partitions := slices.DeleteFunc(slices.Clone(task.Partitions), isMissing)
-			assignment = append(assignment, kadm.TopicPartitions{Topic: topic, Partitions: partitions})
+			assignment = append(assignment, topicPartitions{topic: topic, partitions: partitions})
 		}
 	}
 	return assignment

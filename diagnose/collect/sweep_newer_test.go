@@ -55,7 +55,7 @@ func TestShareLag(t *testing.T) {
 			in.Topics[0].Partitions = append(in.Topics[0].Partitions, kmsg.DescribeShareGroupOffsetsResponseGroupTopicPartition{Partition: int32(i), StartOffset: min(lag, 0), Lag: lag})
 		}
 		g := &sweptGroup{listedGroup: listedGroup{id: "workers", protocol: protocolShare}}
-		g.shareLag(&in, time.Unix(1, 0))
+		g.takeOffsets(decodeShareOffsets(&in), time.Unix(1, 0))
 		g.countLag(nil, time.Unix(2, 0))
 		g.explainLag(nil)
 		if g.lagReading.Status != tc.want || g.lag.Total != tc.total || g.lag.Hidden != tc.hidden {

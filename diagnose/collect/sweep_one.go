@@ -13,8 +13,8 @@ import (
 // that is unknown, has moved, or is a share or streams group. The other brokers are pinged, unless heard is OK.
 func (k *Kafka) sweepOne(ctx context.Context, topo *topology, g listedGroup, want sweepWant, heard diagnose.Reading, now func() time.Time) *sweep {
 	s := &sweep{at: now(), topo: topo, brokers: make([]brokerSweep, len(topo.brokers)), groups: map[string]*sweptGroup{}}
-	protocols := []string{"classic", "consumer"}
-	if g.protocol == "consumer" {
+	protocols := []string{protocolClassic, protocolConsumer}
+	if g.protocol == protocolConsumer {
 		protocols = protocols[1:]
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -39,7 +39,7 @@ func (k *Kafka) sweepOne(ctx context.Context, topo *topology, g listedGroup, wan
 			found = !b.list.OK() // lists would only wait for it again
 			for n := 0; n < len(protocols) && !found; n++ {
 				b.lists = []listedGroup{{id: g.id, coordinator: id, protocol: protocols[n]}}
-				if protocols[n] == "consumer" {
+				if protocols[n] == protocolConsumer {
 					b.lists[0].protocolType = "consumer"
 				}
 				k.askCoordinator(ctx, b, want, now)

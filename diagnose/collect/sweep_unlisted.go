@@ -1,6 +1,8 @@
 package collect
 
 import (
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"context"
 	"slices"
 	"time"
@@ -65,4 +67,13 @@ func (k *Kafka) findUnlisted(ctx context.Context, s *sweep, expected []listedGro
 			delete(s.undecided, id)
 		}
 	}
+}
+
+// checkGroup returns the error with which a broker answers a request to describe a group.
+func (k *Kafka) checkGroup(ctx context.Context, broker int32, id string) error {
+	resp, err := k.c.DescribeGroups(ctx, broker, []string{id})
+	if err != nil || len(resp.Groups) == 0 {
+		return err
+	}
+	return kerr.ErrorForCode(resp.Groups[0].ErrorCode)
 }

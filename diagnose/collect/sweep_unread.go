@@ -26,4 +26,4 @@ func (g *sweptGroup) unread() bool {
 
 // assigns tells a group that never had a member: a commit alone makes a group
 // without a protocol type.
-func (g *sweptGroup) assigns() bool { return g.protocol != "consumer" && g.protocolType == "" }
+func (g *sweptGroup) assigns() bool { return g.protocol != protocolConsumer && g.protocolType == "" }

@@ -1,0 +1,81 @@
+package collect
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// groupOffsets is how far a coordinator says that a group has read. kadm's answers and raw ones are both brought
+// into this form.
+type groupOffsets struct {
+	err error
+
+	commits []committed
+	// hidden counts the partitions that came with an error, or without their topic's name.
+	hidden int
+
+	// isShare says that the answer is about a share group, which has shares in place of commits.
+	isShare bool
+	shares  []shareOffset
+}
+
+// shareOffset is where a share group stands in one partition.
+type shareOffset struct {
+	start, lag int64
+	err        error
+}
+
+// addCommit takes one partition's answer. An offset below 0 means that nothing is committed.
+func (o *groupOffsets) addCommit(partition diagnose.TopicPartition, offset int64, err error) {
+	switch {
+	case err != nil || partition.Topic == "":
+		o.hidden++
+	case offset >= 0:
+		o.commits = append(o.commits, committed{TopicPartition: partition, offset: offset})
+	}
+}
+
+func (g *sweptGroup) takeOffsets(o groupOffsets, at time.Time) {
+	source := srcLag
+	if o.isShare {
+		source = srcShareLag
+	}
+
+	if o.err != nil {
+		g.lagReading = g.goneOr(o.err, at)
+		g.lagReading.Source = source
+		return
+	}
+
+	g.lagReading = ok(source, at)
+	if o.isShare {
+		g.takeShareLag(o.shares)
+		return
+	}
+
+	g.lag.Hidden += o.hidden
+	g.commits = o.commits
+	slices.SortFunc(g.commits, func(a, b committed) int { return comparePartitions(a.TopicPartition, b.TopicPartition) })
+}
+
+// takeShareLag takes the broker's own count: records between the group's first offset and the
+// end may be done already, so the ends of the logs would say too much.
+func (g *sweptGroup) takeShareLag(partitions []shareOffset) {
+	for _, p := range partitions {
+		// Measured on 4.4.0: a partition that the group has not begun has neither.
+		if p.err != nil || p.start < 0 || p.lag < 0 {
+			g.lag.Hidden++
+			continue
+		}
+		g.lag.Total += p.lag
+		g.lag.CommittedTotal += p.start
+		g.lag.EndTotal += p.start + p.lag
+	}
+
+	if g.lag.Hidden > 0 && g.lag.Total == 0 { // none seen is not none
+		g.lagReading.Status = diagnose.StatusUnsupported
+		g.lagReading.Error = "the broker does not give the lag of every partition"
+	}
+}
