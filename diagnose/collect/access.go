@@ -22,61 +22,80 @@ import (
 func (r *Runner) Access(ctx context.Context) diagnose.Access {
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Budget)
 	defer cancel()
-	k := r.cfg.Kafka
-	out := diagnose.Access{Principal: principal(k.cfg), IAM: strings.EqualFold(k.cfg.SASL.Mechanism, readkafka.MechanismIAM), Bootstrap: k.probeBootstrap(ctx)}
-	k.explainDoors(ctx, out.Bootstrap)
-	if !slices.ContainsFunc(out.Bootstrap, func(a diagnose.Address) bool { return a.Said == "" }) {
-		return out
-	}
-	topo, err := k.readTopology(ctx, r.cfg.Now())
-	if err != nil {
-		f := kafkaFailure(err, "")
-		out.Bootstrap[0].Said, out.Bootstrap[0].Hint = f.text, f.hint
-		return out
-	}
-	out.Brokers = k.brokerAddresses(ctx, topo, r.cfg.Now)
-	i := slices.IndexFunc(out.Brokers, func(b diagnose.BrokerAddress) bool { return b.Said == "" })
-	if i < 0 {
-		return out
-	}
-	out.ACLs, out.ACLReading = k.readACLs(ctx, r.cfg.Now())
-	out.Rights = prober{k, out.Brokers[i].ID, r.cfg.Now()}.probeAll(ctx, topo, out.ACLs)
-	out.Ahead = k.measureClock(ctx, topo, r.cfg.Now)
-	if !slices.ContainsFunc(r.getPolicies(), func(p GroupPolicy) bool { return p.Kind == diagnose.ReaderMirror }) {
-		out.CheckpointTopic = topo.findCheckpointTopic()
+
+	out := r.cfg.Kafka.prober.checkAccess(ctx, r.cfg.Now)
+
+	isMirror := func(p GroupPolicy) bool { return p.Kind == diagnose.ReaderMirror }
+	if slices.ContainsFunc(r.getPolicies(), isMirror) { // the operator knows of it
+		out.CheckpointTopic = ""
 	}
 	return out
 }
 
+// checkAccess tries the bootstrap servers, then each broker, then each permission. It ends at the first step that
+// no server passes.
+func (pr *prober) checkAccess(ctx context.Context, now func() time.Time) diagnose.Access {
+	cfg := pr.client.cfg
+	out := diagnose.Access{
+		Principal: principal(cfg),
+		IAM:       strings.EqualFold(cfg.SASL.Mechanism, readkafka.MechanismIAM),
+		Bootstrap: pr.probeBootstrap(ctx),
+	}
+	pr.explainDoors(ctx, out.Bootstrap)
+	if !slices.ContainsFunc(out.Bootstrap, func(a diagnose.Address) bool { return a.Said == "" }) {
+		return out
+	}
+
+	topo, err := pr.client.readTopology(ctx, now())
+	if err != nil {
+		f := kafkaFailure(err, "")
+		out.Bootstrap[0].Said = f.text
+		out.Bootstrap[0].Hint = f.hint
+		return out
+	}
+
+	out.Brokers = pr.brokerAddresses(ctx, topo, now)
+	i := slices.IndexFunc(out.Brokers, func(b diagnose.BrokerAddress) bool { return b.Said == "" })
+	if i < 0 {
+		return out
+	}
+
+	out.ACLs, out.ACLReading = pr.readACLs(ctx, now())
+	out.Rights = rightsProbe{pr.client, out.Brokers[i].ID, now()}.probeAll(ctx, topo, out.ACLs)
+	out.Ahead = pr.measureClock(ctx, topo, now)
+	out.CheckpointTopic = topo.findCheckpointTopic()
+	return out
+}
+
 // explainDoors finds out what is behind an address that doesn't let the bot in.
-func (k *Kafka) explainDoors(ctx context.Context, all []diagnose.Address) {
+func (pr *prober) explainDoors(ctx context.Context, all []diagnose.Address) {
 	var wg together
 	for i := range all {
 		if said := all[i].Said; said != "" && !strings.HasPrefix(said, noCredentials) {
 			wg.Go(func() {
-				k.explainDoor(ctx, &all[i])
-				all[i].Hint = fitHint(k.cfg, all[i].Hint)
+				pr.explainDoor(ctx, &all[i])
+				all[i].Hint = fitHint(pr.client.cfg, all[i].Hint)
 			})
 		}
 	}
 	wg.Wait()
 }
 
-func (k *Kafka) explainDoor(ctx context.Context, a *diagnose.Address) {
-	offered, err := k.c.Hello(ctx, a.Address, false)
+func (pr *prober) explainDoor(ctx context.Context, a *diagnose.Address) {
+	offered, err := pr.client.Hello(ctx, a.Address, false)
 	if err != nil {
-		_, err = k.c.Hello(ctx, a.Address, true)
+		_, err = pr.client.Hello(ctx, a.Address, true)
 		switch {
-		case err == nil && k.cfg.TLS.Enabled:
+		case err == nil && pr.client.cfg.TLS.Enabled:
 			a.Said, a.Hint = "it doesn't speak TLS", hintTLSOff
-		case err == nil, !k.cfg.TLS.Enabled && strings.Contains(err.Error(), "remote error: tls: "): // it wants a certificate
+		case err == nil, !pr.client.cfg.TLS.Enabled && strings.Contains(err.Error(), "remote error: tls: "): // it wants a certificate
 			a.Said, a.Hint = "it wants TLS", hintTLSOn
 		case webServer(ctx, a.Address):
 			a.Said, a.Hint = "a web server answers there, not Kafka", "check the port"
 		}
 		return
 	}
-	ours := strings.ToUpper(strings.TrimSpace(k.cfg.SASL.Mechanism))
+	ours := strings.ToUpper(strings.TrimSpace(pr.client.cfg.SASL.Mechanism))
 	switch {
 	case len(offered) == 0 && ours != "":
 		a.Said, a.Hint = "it takes no login", hintSASLOff
@@ -86,7 +105,7 @@ func (k *Kafka) explainDoor(ctx context.Context, a *diagnose.Address) {
 	case slices.Contains(offered, ours) && ours == readkafka.MechanismIAM:
 		a.Said, a.Hint = "it refuses the IAM login", "allow kafka-cluster:Connect on the cluster in the IAM policy"
 	case slices.Contains(offered, ours):
-		a.Said, a.Hint = "it refuses the login of "+principal(k.cfg), hintLogin
+		a.Said, a.Hint = "it refuses the login of "+principal(pr.client.cfg), hintLogin
 	default:
 		a.Said, a.Hint = "it doesn't take "+ours, "set sasl.mechanism to "+strings.Join(offered, " or ")
 	}
@@ -110,13 +129,13 @@ func webServer(ctx context.Context, address string) bool {
 }
 
 // brokerAddresses asks each broker something small, where it says it is.
-func (k *Kafka) brokerAddresses(ctx context.Context, topo *topology, now func() time.Time) []diagnose.BrokerAddress {
+func (pr *prober) brokerAddresses(ctx context.Context, topo *topology, now func() time.Time) []diagnose.BrokerAddress {
 	out := make([]diagnose.BrokerAddress, len(topo.brokers))
 	var wg together
 	for i, b := range topo.brokers {
 		out[i] = diagnose.BrokerAddress{ID: b.ID, Address: diagnose.Address{Address: net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))}}
 		wg.Go(func() {
-			if _, err := k.c.MaxVersions(ctx, b.ID, now()); err != nil {
+			if _, err := pr.client.MaxVersions(ctx, b.ID, now()); err != nil {
 				f := kafkaFailure(err, "")
 				out[i].Said, out[i].Hint = f.text, f.hint
 			}
@@ -127,7 +146,7 @@ func (k *Kafka) brokerAddresses(ctx context.Context, topo *topology, now func() 
 }
 
 // principal is who the brokers take a client for, unless they map names of their own.
-func principal(c KafkaConfig) string {
+func principal(c readkafka.Config) string {
 	switch {
 	case strings.EqualFold(c.SASL.Mechanism, "OAUTHBEARER"):
 		if sub := subject(c.SASL.OAuth.TokenFile); sub != "" {

@@ -24,10 +24,10 @@ const aclCaution = "; run kafka-oncall check first, as a new ACL can lock other 
 func adviseACL(need string) string { return "needs " + need + aclCaution }
 
 // readACLs lists the ACLs on the cluster, groups and topics, sorted by name.
-func (k *Kafka) readACLs(ctx context.Context, now time.Time) ([]diagnose.ACL, diagnose.Reading) {
+func (pr *prober) readACLs(ctx context.Context, now time.Time) ([]diagnose.ACL, diagnose.Reading) {
 	const source = "kafka: DescribeAcls"
 
-	described, err := k.c.ACLs(ctx)
+	described, err := pr.client.ACLs(ctx)
 	switch {
 	case errors.Is(err, kerr.SecurityDisabled):
 		return nil, diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: now, Source: source, Error: "the broker has no authorizer"}

@@ -28,7 +28,7 @@ func TestOnlyTheAuthorizerDecidesAProbe(t *testing.T) {
 		kerr.UnknownServerError:       diagnose.StatusFailed,
 		errUnanswered:                 diagnose.StatusFailed,
 	} {
-		if got := (prober{}).judgeAnswer(err).Status; got != want {
+		if got := (rightsProbe{}).judgeAnswer(err).Status; got != want {
 			t.Errorf("%v: got %s, want %s", err, got, want)
 		}
 	}

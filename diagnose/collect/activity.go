@@ -17,12 +17,12 @@ import (
 )
 
 // readUncleanTopics lists the topics that allow unclean elections.
-func (k *Kafka) readUncleanTopics(ctx context.Context, topo *topology, now func() time.Time) ([]string, diagnose.Reading) {
+func (pr *prober) readUncleanTopics(ctx context.Context, topo *topology, now func() time.Time) ([]string, diagnose.Reading) {
 	const config, need = "unclean.leader.election.enable", "DescribeConfigs on the topics"
 	var out []string
 	reading := ok(srcMinInSync, now())
 	for topics := range slices.Chunk(slices.Sorted(maps.Keys(topo.topics)), maxMinTopics) {
-		resp, err := k.c.TopicConfigs(ctx, topo.brokers[0].ID, topics, config)
+		resp, err := pr.client.TopicConfigs(ctx, topo.brokers[0].ID, topics, config)
 		if err != nil {
 			return nil, kafkaFailure(err, need).reading(srcMinInSync, now())
 		}
@@ -46,7 +46,7 @@ const maxSizedDisks, maxSizedTopics = 3, 3
 
 // readLargestTopics sizes the topics on the fullest disks: those of the broker asked about,
 // and those that are half full.
-func (k *Kafka) readLargestTopics(ctx context.Context, topo *topology, disks []diagnose.Disk, asked *int32) []diagnose.StoredTopic {
+func (pr *prober) readLargestTopics(ctx context.Context, topo *topology, disks []diagnose.Disk, asked *int32) []diagnose.StoredTopic {
 	rank := func(d diagnose.Disk) float64 {
 		free := float64(d.Usable) / float64(d.Total)
 		if asked != nil && *asked == d.Broker {
@@ -58,7 +58,7 @@ func (k *Kafka) readLargestTopics(ctx context.Context, topo *topology, disks []d
 	slices.SortFunc(disks, func(a, b diagnose.Disk) int { return cmp.Compare(rank(a), rank(b)) })
 	var out []diagnose.StoredTopic
 	for _, d := range disks[:min(len(disks), maxSizedDisks)] {
-		out = append(out, k.sizeTopics(ctx, topo, d)...)
+		out = append(out, pr.sizeTopics(ctx, topo, d)...)
 	}
 	if len(out) == 0 {
 		return nil
@@ -67,7 +67,7 @@ func (k *Kafka) readLargestTopics(ctx context.Context, topo *topology, disks []d
 	for _, t := range out {
 		topics[t.Topic] = nil
 	}
-	retention := k.readRetention(ctx, topo, map[int32]map[string][]int32{0: topics})
+	retention := pr.readRetention(ctx, topo, map[int32]map[string][]int32{0: topics})
 	for i, t := range out {
 		r := retention[t.Topic]
 		out[i].RetentionMS, out[i].RetentionBytes, out[i].Compacted = r.RetentionMS, r.RetentionBytes, r.Compacted
@@ -76,7 +76,7 @@ func (k *Kafka) readLargestTopics(ctx context.Context, topo *topology, disks []d
 }
 
 // sizeTopics returns a disk's largest topics, none where its broker doesn't answer.
-func (k *Kafka) sizeTopics(ctx context.Context, topo *topology, d diagnose.Disk) []diagnose.StoredTopic {
+func (pr *prober) sizeTopics(ctx context.Context, topo *topology, d diagnose.Disk) []diagnose.StoredTopic {
 	hosted := map[string][]int32{}
 	for name, t := range topo.topics {
 		for i, p := range t.parts {
@@ -86,7 +86,7 @@ func (k *Kafka) sizeTopics(ctx context.Context, topo *topology, d diagnose.Disk)
 		}
 	}
 
-	dirs, err := k.c.PartitionSizes(ctx, d.Broker, hosted)
+	dirs, err := pr.client.PartitionSizes(ctx, d.Broker, hosted)
 	i := slices.IndexFunc(dirs, func(dir kadm.DescribedLogDir) bool { return dir.Dir == d.Dir })
 	if err != nil || i < 0 {
 		return nil
@@ -114,12 +114,12 @@ func (k *Kafka) sizeTopics(ctx context.Context, topo *topology, d diagnose.Disk)
 var pauseProbes = []float64{0.2, 0.45, 0.95, 1.7, 3.1, 6.7, 13, 29}
 
 // readWrites dates a topic's records by the logs' time index. No record is read.
-func (k *Kafka) readWrites(ctx context.Context, topo *topology, topic string, now time.Time) (out diagnose.TopicWrites, parts []diagnose.WrittenPartition) {
+func (pr *prober) readWrites(ctx context.Context, topo *topology, topic string, now time.Time) (out diagnose.TopicWrites, parts []diagnose.WrittenPartition) {
 	out = diagnose.TopicWrites{Reading: ok("kafka: ListOffsets", now)}
 	all := topo.partitionsOf(topic)
 	// find returns the earliest and the latest of the partitions' answers.
 	find := func(timestamp int64) (first, last time.Time) {
-		marks, _ := askLeaders(ctx, byLeader(topo, all), k.atTimestamp(timestamp), pickMark)
+		marks, _ := askLeaders(ctx, byLeader(topo, all), pr.client.atTimestamp(timestamp), pickMark)
 		if timestamp == readkafka.AtNewest {
 			parts = listWrittenPartitions(topo, topic, marks)
 		}
@@ -138,7 +138,7 @@ func (k *Kafka) readWrites(ctx context.Context, topo *topology, topic string, no
 		return slices.MinFunc(times, time.Time.Compare), slices.MaxFunc(times, time.Time.Compare)
 	}
 	if _, out.Last = find(readkafka.AtNewest); !out.OK() || now.Sub(out.Last) < time.Minute {
-		k.addPartitionPauses(ctx, topo, topic, parts, now)
+		pr.addPartitionPauses(ctx, topo, topic, parts, now)
 		return out, parts
 	}
 	// Before 3.0 a broker takes AtNewest for a time, and answers with its first record.
@@ -161,13 +161,13 @@ func (k *Kafka) readWrites(ctx context.Context, topo *topology, topic string, no
 
 // addPartitionPauses looks for each partition's pauses from before some fell silent. Where the records don't reach back
 // for about as long as that silence, no pause is known.
-func (k *Kafka) addPartitionPauses(ctx context.Context, topo *topology, topic string, parts []diagnose.WrittenPartition, now time.Time) {
+func (pr *prober) addPartitionPauses(ctx context.Context, topo *topology, topic string, parts []diagnose.WrittenPartition, now time.Time) {
 	since := topicwatch.FindLastRest(parts, now)
 	if since.IsZero() || now.Sub(since) >= topicwatch.NewLevelAfter {
 		return
 	}
 	silence := now.Sub(since)
-	oldest, answered := k.findRecords(ctx, topo, map[string]time.Time{topic: time.UnixMilli(0)})[topic]
+	oldest, answered := pr.findRecords(ctx, topo, map[string]time.Time{topic: time.UnixMilli(0)})[topic]
 	past := since.Sub(topicwatch.FindHorizon(oldest))
 	if !answered || past < silence {
 		return
@@ -178,7 +178,7 @@ func (k *Kafka) addPartitionPauses(ctx context.Context, topo *topology, topic st
 			return
 		}
 		probe := since.Add(-back)
-		marks := k.marksAt(ctx, byLeader(topo, topo.partitionsOf(topic)), probe)
+		marks := pr.client.marksAt(ctx, byLeader(topo, topo.partitionsOf(topic)), probe)
 		for i, p := range parts {
 			next := now
 			if m, found := marks[diagnose.TopicPartition{Topic: topic, Partition: p.Partition}]; found && m.offset >= 0 {

@@ -53,10 +53,10 @@ func TestWritesOfAnHourlyJob(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if w, _ := f.k.readWrites(f.ctx(), f.topology(), "hourly", now); !w.OK() || !w.Last.Equal(last) || w.PauseSeconds < 1800 || w.PauseSeconds > 3600 {
+	if w, _ := f.k.prober.readWrites(f.ctx(), f.topology(), "hourly", now); !w.OK() || !w.Last.Equal(last) || w.PauseSeconds < 1800 || w.PauseSeconds > 3600 {
 		t.Errorf("%+v, want the last write at %v and most of an hour's pause", w, last)
 	}
-	if w, _ := f.k.readWrites(f.ctx(), f.topology(), "empty", now); !w.OK() || !w.Last.IsZero() {
+	if w, _ := f.k.prober.readWrites(f.ctx(), f.topology(), "empty", now); !w.OK() || !w.Last.IsZero() {
 		t.Errorf("%+v, want no write", w)
 	}
 }
@@ -74,7 +74,7 @@ func TestPausesOfPartitionsAreLookedUpOnceSomeAreSilent(t *testing.T) {
 			}
 		}
 	}
-	_, parts := f.k.readWrites(f.ctx(), f.topology(), "orders", now)
+	_, parts := f.k.prober.readWrites(f.ctx(), f.topology(), "orders", now)
 	isSteady := map[int32]bool{}
 	for _, p := range parts {
 		isSteady[p.Partition] = p.PauseSeconds > 0 && p.PauseSeconds <= 20

@@ -68,7 +68,7 @@ func (h endHistory) samples(tp diagnose.TopicPartition, now time.Time) []diagnos
 
 // recheckEnds reads those ends again whose timestamps show no recent record. A topic that
 // grows and still shows none is misdated.
-func (k *Kafka) recheckEnds(ctx context.Context, topo *topology, e *logEnds, groups []*sweptGroup) {
+func (pr *prober) recheckEnds(ctx context.Context, topo *topology, e *logEnds, groups []*sweptGroup) {
 	var doubted []diagnose.TopicPartition
 	for _, g := range groups {
 		if len(g.snapshot.Members) > 0 {
@@ -76,7 +76,7 @@ func (k *Kafka) recheckEnds(ctx context.Context, topo *topology, e *logEnds, gro
 		}
 	}
 	recent := e.at.Add(-clockSlack)
-	current := topicsWithRecord(k.marksAt(ctx, byLeader(topo, doubted), recent))
+	current := topicsWithRecord(pr.client.marksAt(ctx, byLeader(topo, doubted), recent))
 	doubted = slices.DeleteFunc(doubted, func(tp diagnose.TopicPartition) bool { return current[tp.Topic] && !e.misdated[tp.Topic] })
 	if deadline, ok := ctx.Deadline(); len(doubted) == 0 || ok && time.Until(deadline) < 2*recheckAfter {
 		return
@@ -86,10 +86,10 @@ func (k *Kafka) recheckEnds(ctx context.Context, topo *topology, e *logEnds, gro
 		return
 	case <-time.After(recheckAfter - time.Since(e.readAt)):
 	}
-	ends, _ := askLeaders(ctx, byLeader(topo, doubted), k.atTimestamp(readkafka.AtEnd), pickOffset)
+	ends, _ := askLeaders(ctx, byLeader(topo, doubted), pr.client.atTimestamp(readkafka.AtEnd), pickOffset)
 	after := time.Since(e.readAt)
 	grown := slices.DeleteFunc(doubted, func(tp diagnose.TopicPartition) bool { return ends[tp] <= e.end[tp] })
-	marks := k.marksAt(ctx, byLeader(topo, grown), recent)
+	marks := pr.client.marksAt(ctx, byLeader(topo, grown), recent)
 	for tp, end := range ends {
 		e.rechecks[tp] = diagnose.Recheck{AfterMS: after.Milliseconds(), Written: max(0, end-e.end[tp])}
 		if marks[tp].offset < 0 {

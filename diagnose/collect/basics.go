@@ -19,8 +19,8 @@ const maxAddresses = 5
 
 // addresses says how each bootstrap server answered, nil when one of them did as
 // Kafka does.
-func (k *Kafka) addresses(ctx context.Context) []diagnose.Address {
-	all := k.probeBootstrap(ctx)
+func (pr *prober) addresses(ctx context.Context) []diagnose.Address {
+	all := pr.probeBootstrap(ctx)
 	if slices.ContainsFunc(all, func(a diagnose.Address) bool { return a.Said == "" }) {
 		return nil
 	}
@@ -29,12 +29,12 @@ func (k *Kafka) addresses(ctx context.Context) []diagnose.Address {
 
 // probeBootstrap says how each bootstrap server answered, with nothing said where it did as
 // Kafka does.
-func (k *Kafka) probeBootstrap(ctx context.Context) []diagnose.Address {
+func (pr *prober) probeBootstrap(ctx context.Context) []diagnose.Address {
 	var out []diagnose.Address
 	start := time.Now()
-	for i, err := range k.c.Bootstrap(ctx) {
+	for i, err := range pr.client.Bootstrap(ctx) {
 		if err == nil {
-			out = append(out, diagnose.Address{Address: k.seeds[i]})
+			out = append(out, diagnose.Address{Address: pr.seeds[i]})
 			continue
 		}
 		f := kafkaFailure(err, "")
@@ -51,17 +51,17 @@ func (k *Kafka) probeBootstrap(ctx context.Context) []diagnose.Address {
 			f.text = fmt.Sprintf("no answer in %d s", int(time.Since(start).Round(time.Second).Seconds()))
 			f.hint = "a firewall may drop the connection, or the broker hangs"
 			if i == 0 { // the answer is about the first, and each try may take a second
-				fault = k.findTimeoutFault(ctx, k.seeds[i])
+				fault = pr.findTimeoutFault(ctx, pr.seeds[i])
 			}
 		}
-		out = append(out, diagnose.Address{Address: k.seeds[i], Said: f.text, Hint: fitHint(k.cfg, f.hint), Open: open, Fault: fault})
+		out = append(out, diagnose.Address{Address: pr.seeds[i], Said: f.text, Hint: fitHint(pr.client.cfg, f.hint), Open: open, Fault: fault})
 	}
 	return out
 }
 
 // findTimeoutFault tells a process that hangs, whose kernel still accepts a connection, from a host that is out of reach.
-func (k *Kafka) findTimeoutFault(ctx context.Context, address string) diagnose.ConnectionFault {
-	switch err := k.c.Dial(ctx, address); {
+func (pr *prober) findTimeoutFault(ctx context.Context, address string) diagnose.ConnectionFault {
+	switch err := pr.client.Dial(ctx, address); {
 	case err == nil:
 		return diagnose.ConnectionHung
 	case ctx.Err() == nil && kafkaFailure(err, "").status == diagnose.StatusTimeout:
@@ -85,17 +85,17 @@ func (c *collection) beginBasics(ctx context.Context) section[basicsResult] {
 	k := c.r.cfg.Kafka
 	if c.kafkaDown() {
 		return begin(c.r, "addresses", fail, func() basicsResult {
-			return basicsResult{addresses: k.addresses(ctx), partitions: noPartitions(c.topoRead), disks: disks{reading: c.topoRead}}
+			return basicsResult{addresses: k.prober.addresses(ctx), partitions: noPartitions(c.topoRead), disks: disks{reading: c.topoRead}}
 		})
 	}
 	return begin(c.r, "basics", fail, func() basicsResult {
 		if c.sample != nil {
-			return basicsResult{partitions: k.readPartitions(ctx, c.topo, c.now), disks: disks{c.sample.disks.reading, slices.Clone(c.sample.disks.list)}}
+			return basicsResult{partitions: k.prober.readPartitions(ctx, c.topo, c.now), disks: disks{c.sample.disks.reading, slices.Clone(c.sample.disks.list)}}
 		}
 		var out basicsResult
 		found := make(chan disks, 1)
-		go func() { found <- k.readDisks(ctx, c.topo.ids(), c.now) }()
-		out.partitions = k.readPartitions(ctx, c.topo, c.now)
+		go func() { found <- k.prober.readDisks(ctx, c.topo.ids(), c.now) }()
+		out.partitions = k.prober.readPartitions(ctx, c.topo, c.now)
 		out.disks = <-found
 		return out
 	})
@@ -129,18 +129,18 @@ func (c *collection) beginActivity(ctx context.Context) section[diagnose.Activit
 	return begin(c.r, "activity", func(failure) diagnose.Activity { return known }, func() diagnose.Activity {
 		out := known
 		if n, _ := out.Unclean.Count(c.q.sp.from); n > 0 {
-			out.Unclean.Topics, out.Unclean.TopicsReading = k.readUncleanTopics(ctx, c.topo, c.now)
+			out.Unclean.Topics, out.Unclean.TopicsReading = k.prober.readUncleanTopics(ctx, c.topo, c.now)
 		}
 		if target.Group != "" {
 			return out
 		}
 		var wg together
-		wg.Go(func() { out.Stored = k.readLargestTopics(ctx, c.topo, disks, target.Broker) })
+		wg.Go(func() { out.Stored = k.prober.readLargestTopics(ctx, c.topo, disks, target.Broker) })
 		if p != nil {
 			wg.Go(func() { out.TrafficReading, out.Traffic = p.client.Traffic(ctx, c.q.At, prom.Result(c.prom)) })
 		}
 		if w := &out.Writes; c.topo.topics[target.Topic] != nil && !c.q.past {
-			*w, out.Partitions = k.readWrites(ctx, c.topo, target.Topic, c.now())
+			*w, out.Partitions = k.prober.readWrites(ctx, c.topo, target.Topic, c.now())
 			w.Overdue = slices.ContainsFunc(c.r.cfg.Watcher.SilentTopics(), func(s SilentTopic) bool { return s.Topic == target.Topic })
 			if w.MetersReading = c.prom.Source.Reading; p != nil {
 				var m prom.WriteMeters

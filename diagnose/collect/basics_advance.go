@@ -32,7 +32,7 @@ func (c *collection) beginAdvances(ctx context.Context) section[advances] {
 		if found, read := c.history.findAdvances(ctx, silent); read {
 			return found
 		}
-		return c.r.cfg.Kafka.pollAdvances(ctx, c.sweep.sweep, c.now)
+		return c.r.cfg.Kafka.sweeper.pollAdvances(ctx, c.sweep.sweep, c.now)
 	})
 }
 
@@ -55,7 +55,7 @@ func (r *historyReader) findAdvances(ctx context.Context, silent map[int32]failu
 		var wg together
 		for _, p := range some {
 			// A shared tail may have far more to catch up on.
-			one := &historyReader{k: r.k, topo: r.topo, tails: &tails{}, sp: span{to: now}, now: r.now, maxBytes: advanceBytes, counter: r.counter}
+			one := &historyReader{topic: r.topic, topo: r.topo, tails: &tails{}, sp: span{to: now}, now: r.now, maxBytes: advanceBytes, counter: r.counter}
 			wg.Go(func() {
 				// What came before an error counts.
 				one.read(ctx, map[int32][]string{p: nil}, windowFrom(now.Add(-2*diagnose.MaxAdvanceAge)), func(*cursor) bool { return false }, func(c *cursor, _ error) {

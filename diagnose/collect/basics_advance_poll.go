@@ -16,7 +16,7 @@ const polledGroups = 50
 
 // pollAdvances asks for groups' commits until each silent broker has an advance, or Kafka's default
 // interval between commits has passed without one.
-func (k *Kafka) pollAdvances(ctx context.Context, s *sweep, now func() time.Time) advances {
+func (sw *sweeper) pollAdvances(ctx context.Context, s *sweep, now func() time.Time) advances {
 	wait := commitWait
 	if deadline, ok := ctx.Deadline(); ok { // the rest is for the sources that follow
 		wait = min(wait, time.Until(deadline)*3/4)
@@ -24,12 +24,12 @@ func (k *Kafka) pollAdvances(ctx context.Context, s *sweep, now func() time.Time
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	// The sweep of a question about one group holds no other.
-	all := k.collectBrokers(ctx, s.answered(), sweepWant{describe: noGroup}, now, nil)
+	all := sw.collectBrokers(ctx, s.answered(), sweepWant{describe: noGroup}, now, nil)
 	silent, lists := s.silentBrokers(), choosePolled(all.brokers, s)
 	for len(lists) > 0 {
-		again := k.fetchCommits(ctx, s.topo, lists, now)
-		k.polled.add(again, silent)
-		found, waited := k.polled.find(s.topo, silent, now())
+		again := sw.fetchCommits(ctx, s.topo, lists, now)
+		sw.polled.add(again, silent)
+		found, waited := sw.polled.find(s.topo, silent, now())
 		if len(found) == len(silent) || waited {
 			return found
 		}
@@ -70,7 +70,7 @@ func choosePolled(brokers []brokerSweep, s *sweep) map[int32][]listedGroup {
 }
 
 // fetchCommits reads nothing but the groups' offsets.
-func (k *Kafka) fetchCommits(ctx context.Context, topo *topology, lists map[int32][]listedGroup, now func() time.Time) *sweep {
+func (sw *sweeper) fetchCommits(ctx context.Context, topo *topology, lists map[int32][]listedGroup, now func() time.Time) *sweep {
 	s := &sweep{at: now(), topo: topo, groups: map[string]*sweptGroup{}}
 	want := everything()
 	want.describe = noGroup
@@ -79,7 +79,7 @@ func (k *Kafka) fetchCommits(ctx context.Context, topo *topology, lists map[int3
 	}
 	var wg together
 	for i := range s.brokers {
-		wg.Go(func() { k.askCoordinator(ctx, &s.brokers[i], want, now) })
+		wg.Go(func() { sw.askCoordinator(ctx, &s.brokers[i], want, now) })
 	}
 	wg.Wait()
 	for i := range s.brokers {

@@ -60,13 +60,13 @@ func isKRaft(versions map[int32]map[int16]int16) bool {
 
 // readControllers asks the quorum where there is one: in KRaft clusters the
 // controller in Metadata is any live broker.
-func (k *Kafka) readControllers(ctx context.Context, topo *topology, kraft bool, now func() time.Time) quorum {
+func (pr *prober) readControllers(ctx context.Context, topo *topology, kraft bool, now func() time.Time) quorum {
 	if !kraft {
 		return quorum{Controllers: diagnose.Controllers{Reading: ok(srcMetadata, topo.at), Leader: topo.controller}}
 	}
 	start := now()
 	ids := topo.ids()
-	p, err := k.c.Quorum(ctx, ids[:min(maxQuorumAsked, len(ids))], quorumTime)
+	p, err := pr.client.Quorum(ctx, ids[:min(maxQuorumAsked, len(ids))], quorumTime)
 	at := now()
 	if err != nil {
 		q := noQuorum(took(kafkaFailure(err, "Describe on the Cluster").reading(srcQuorum, at), start, at))

@@ -42,11 +42,11 @@ func TestControllersWhileBrokersHang(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			topo, err := k.readTopology(f.ctx(), time.Now())
+			topo, err := k.client.readTopology(f.ctx(), time.Now())
 			if err != nil {
 				t.Fatal(err)
 			}
-			if q := k.readControllers(f.ctx(), topo, true, time.Now); !q.OK() || q.Leader != 1 {
+			if q := k.prober.readControllers(f.ctx(), topo, true, time.Now); !q.OK() || q.Leader != 1 {
 				t.Errorf("controllers %+v", q.Controllers)
 			}
 			k.Close()

@@ -25,7 +25,7 @@ type disks struct {
 
 // readDisks asks each broker once. Only Kafka 3.3 and later say how much room
 // there is (KIP-827); all say which directory has failed.
-func (k *Kafka) readDisks(ctx context.Context, brokers []int32, now func() time.Time) disks {
+func (pr *prober) readDisks(ctx context.Context, brokers []int32, now func() time.Time) disks {
 	start := now()
 	failed := map[int32]failure{}
 	var out disks
@@ -33,7 +33,7 @@ func (k *Kafka) readDisks(ctx context.Context, brokers []int32, now func() time.
 	var wg together
 	for _, id := range brokers {
 		wg.Go(func() {
-			found, err := k.disksOf(ctx, id, now)
+			found, err := pr.disksOf(ctx, id, now)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
@@ -59,8 +59,8 @@ func (k *Kafka) readDisks(ctx context.Context, brokers []int32, now func() time.
 	return out
 }
 
-func (k *Kafka) disksOf(ctx context.Context, broker int32, now func() time.Time) ([]diagnose.Disk, error) {
-	dirs, err := k.c.LogDirs(ctx, broker)
+func (pr *prober) disksOf(ctx context.Context, broker int32, now func() time.Time) ([]diagnose.Disk, error) {
+	dirs, err := pr.client.LogDirs(ctx, broker)
 	if err != nil {
 		return nil, err
 	}

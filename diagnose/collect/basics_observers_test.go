@@ -72,7 +72,7 @@ func TestObserversAreNotMissingFromTheISR(t *testing.T) {
 					}
 					return resp, nil, true
 				})
-				p := f.k.readPartitions(f.ctx(), topologyOf(x.listed, part(0, x.inSync[0], all, x.inSync, nil)), time.Now)
+				p := f.k.prober.readPartitions(f.ctx(), topologyOf(x.listed, part(0, x.inSync[0], all, x.inSync, nil)), time.Now)
 				var replicas []int32
 				if len(p.Faulty) > 0 {
 					replicas = p.Faulty[0].Replicas

@@ -27,15 +27,15 @@ const (
 // readPartitions sums up the partitions of a topology. A healthy cluster costs no
 // request; where replicas are missing, one asks for min.insync.replicas and observers, and
 // one for running reassignments.
-func (k *Kafka) readPartitions(ctx context.Context, topo *topology, now func() time.Time) diagnose.Partitions {
+func (pr *prober) readPartitions(ctx context.Context, topo *topology, now func() time.Time) diagnose.Partitions {
 	out := diagnose.Partitions{Reading: ok(srcMetadata, topo.at), Total: topo.partitions}
 	if len(topo.faults) == 0 {
 		out.MinReading = skipped("every replica is in sync")
 		return out
 	}
-	wanted, reading := k.readReplication(ctx, topo, now)
+	wanted, reading := pr.readReplication(ctx, topo, now)
 	out.MinReading = reading
-	moving := k.readMoving(ctx, topo.faults)
+	moving := pr.readMoving(ctx, topo.faults)
 	for _, p := range topo.faults {
 		p.MinInSync, p.Moving = cmp.Or(wanted.minInSync[p.Topic], wanted.usualMin), moving[p.TopicPartition]
 		if p.Replicas = wanted.placements[p.Topic].dropObservers(p, topo); !lacksReplica(p) {
@@ -94,7 +94,7 @@ type replication struct {
 }
 
 // readReplication reads the settings of the topics that lack a replica.
-func (k *Kafka) readReplication(ctx context.Context, topo *topology, now func() time.Time) (replication, diagnose.Reading) {
+func (pr *prober) readReplication(ctx context.Context, topo *topology, now func() time.Time) (replication, diagnose.Reading) {
 	topics := make([]string, 0, len(topo.faults))
 	for _, p := range topo.faults {
 		topics = append(topics, p.Topic)
@@ -105,7 +105,7 @@ func (k *Kafka) readReplication(ctx context.Context, topo *topology, now func() 
 		return replication{}, diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: topo.at, Source: srcMetadata, Error: "the cluster lists no broker to ask"}
 	}
 	start := now()
-	resp, err := k.c.TopicConfigs(ctx, topo.brokers[0].ID, topics[:min(maxMinTopics, len(topics))], minInSyncConfig, placementConfig)
+	resp, err := pr.client.TopicConfigs(ctx, topo.brokers[0].ID, topics[:min(maxMinTopics, len(topics))], minInSyncConfig, placementConfig)
 	at := now()
 	const need = "DescribeConfigs on the topics"
 	if err != nil {
@@ -155,13 +155,13 @@ func minInSync(resp *kmsg.DescribeConfigsResponse) (byTopic map[string]int, usua
 }
 
 // readMoving tells which of the partitions a reassignment copies. Without an answer none is known to move.
-func (k *Kafka) readMoving(ctx context.Context, faults []diagnose.FaultyPartition) map[diagnose.TopicPartition]bool {
+func (pr *prober) readMoving(ctx context.Context, faults []diagnose.FaultyPartition) map[diagnose.TopicPartition]bool {
 	var asked kadm.TopicsSet
 	for _, p := range faults {
 		asked.Add(p.Topic, p.Partition)
 	}
 
-	reassignments, err := k.c.Reassignments(ctx, asked, quorumTime)
+	reassignments, err := pr.client.Reassignments(ctx, asked, quorumTime)
 	if err != nil {
 		return nil
 	}

@@ -26,7 +26,7 @@ func (c *collection) skipSilentBrokers(ctx context.Context) context.Context {
 	for _, b := range c.topo.brokers {
 		if r := w.recallFailure(b.ID); r.Status == diagnose.StatusTimeout {
 			wg.Go(func() {
-				if r = c.r.cfg.Kafka.confirmSilence(ctx, b, r); isSilence(r) {
+				if r = c.r.cfg.Kafka.prober.confirmSilence(ctx, b, r); isSilence(r) {
 					mu.Lock()
 					defer mu.Unlock()
 					r.AsOf = c.now()
@@ -52,7 +52,7 @@ func (c *collection) listSilentBrokers() []diagnose.SilentBroker {
 		if _, failed := deaf[b.ID]; failed && isSilence(r) {
 			out = append(out, diagnose.SilentBroker{
 				Reading: r, ID: b.ID, Host: b.Host, Port: b.Port,
-				Since:   c.r.cfg.Kafka.silences.since(b.ID),
+				Since:   c.r.cfg.Kafka.sweeper.silentSince(b.ID),
 				Advance: c.advances[b.ID],
 			})
 		}

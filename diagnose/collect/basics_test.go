@@ -69,7 +69,7 @@ func TestAddressesSayWhatTheConnectionSaid(t *testing.T) {
 				}
 				defer k.Close()
 				start := time.Now()
-				got := k.addresses(t.Context())
+				got := k.prober.addresses(t.Context())
 				if took := time.Since(start); took > tc.within {
 					t.Errorf("took %s, want at most %s", took, tc.within)
 				}
@@ -104,7 +104,7 @@ func TestKafkaIsThereWhenOneAddressAnswers(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer k.Close()
-		if got := k.addresses(t.Context()); got != nil {
+		if got := k.prober.addresses(t.Context()); got != nil {
 			t.Errorf("%+v, want none", got)
 		}
 	})
@@ -201,7 +201,7 @@ func TestPartitionsThatLackSomething(t *testing.T) {
 			resp.Topics = append(resp.Topics, moving)
 			return resp, nil, true
 		})
-		p := f.k.readPartitions(f.ctx(), wounded(time.Now()), time.Now)
+		p := f.k.prober.readPartitions(f.ctx(), wounded(time.Now()), time.Now)
 		if p.Total != 5 || p.Leaderless != 1 || p.UnderReplicated != 3 || p.BelowMin != 2 {
 			t.Errorf("%+v, want 1 of 5 without a leader, 3 short of a copy, 2 that refuse writes", p)
 		}
@@ -223,7 +223,7 @@ func TestWholePartitionsCostNoRequest(t *testing.T) {
 		f := newFake(t, 2, kfake.SeedTopics(4, "t"))
 		topo := f.topology()
 		f.calls.reset()
-		p := f.k.readPartitions(f.ctx(), topo, time.Now)
+		p := f.k.prober.readPartitions(f.ctx(), topo, time.Now)
 		if n, _ := f.calls.total(); n != 0 || !p.OK() || p.Total != 4 || len(p.Faulty) != 0 {
 			t.Errorf("%d requests, %+v", n, p)
 		}
@@ -314,7 +314,7 @@ func TestDisks(t *testing.T) {
 			}
 			return resp, nil, true
 		})
-		got := f.k.readDisks(f.ctx(), []int32{0, 1, 2}, time.Now)
+		got := f.k.prober.readDisks(f.ctx(), []int32{0, 1, 2}, time.Now)
 		if got.reading.Status != diagnose.StatusPartial || !strings.Contains(got.reading.Error, "broker 1") {
 			t.Errorf("reading %+v", got.reading)
 		}

@@ -57,7 +57,7 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	if len(waiting) == 0 {
 		return out
 	}
-	dated := k.dateWaiting(ctx, c.topo, waiting, now)
+	dated := k.prober.dateWaiting(ctx, c.topo, waiting, now)
 	all := make([]unreadGroup, 0, len(waiting))
 	for _, g := range waiting {
 		u := unreadGroup{UnreadGroup: diagnose.UnreadGroup{
@@ -79,10 +79,10 @@ func (c *collection) readUnread(ctx context.Context) unreadResult {
 	var wg together
 	for i := range all[:n] {
 		u := &all[i]
-		wg.Go(func() { u.take(c.history.findLastStay(ctx, u)) })
+		wg.Go(func() { u.take(c.history.findLastStay(ctx, u.UnreadGroup, u.asked)) })
 		open = append(open, dated[u.Group]...)
 	}
-	wg.Go(func() { k.closeIn(ctx, c.topo, open, now) })
+	wg.Go(func() { k.prober.closeIn(ctx, c.topo, open, now) })
 	wg.Wait()
 	for _, u := range all[:n] {
 		u.Oldest = oldest(dated[u.Group], now)
@@ -130,17 +130,18 @@ func (u *unreadGroup) take(s stay) {
 }
 
 // findLastStay reads the group's log backwards until it shows when the last members came.
-func (r *historyReader) findLastStay(ctx context.Context, u *unreadGroup) (s stay) {
+// asked says that the question is about this group.
+func (r *historyReader) findLastStay(ctx context.Context, u diagnose.UnreadGroup, asked bool) (s stay) {
 	partition, _, found := offsetsPartition(r.topo, u.Group)
 	if !found {
 		return s
 	}
 	readWindow := windowFrom(r.sp.to)
-	if u.asked && r.recallSighting != nil { // its history reads the same tail
+	if asked && r.recallSighting != nil { // its history reads the same tail
 		readWindow = func(ctx context.Context, c *cursor) error { return c.readWindowOf(ctx, []string{u.Group}) }
 	}
-	if !u.asked { // the server asks this every few minutes: catching up on a shared tail would evade its rate cap
-		r = &historyReader{k: r.k, topo: r.topo, tails: &tails{}, sp: r.sp, past: r.past, now: r.now,
+	if !asked { // the server asks this every few minutes: catching up on a shared tail would evade its rate cap
+		r = &historyReader{topic: r.topic, topo: r.topo, tails: &tails{}, sp: r.sp, past: r.past, now: r.now,
 			commitsOf: []string{u.Group}, maxBytes: min(stayBytes, r.bytesLeft()), counter: r.counter}
 	}
 	needed := func(c *cursor) bool {

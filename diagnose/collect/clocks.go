@@ -17,11 +17,11 @@ const (
 
 // measureClock says how far the brokers' clocks are ahead of the bot's, 0 where that is unknown.
 // If even the newest commit seems old, it waits for another. It needs Kafka 3.0, and no right to read.
-func (k *Kafka) measureClock(ctx context.Context, topo *topology, now func() time.Time) time.Duration {
+func (pr *prober) measureClock(ctx context.Context, topo *topology, now func() time.Time) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, commitWait)
 	defer cancel()
 	parts := byLeader(topo, topo.partitionsOf(offsetsTopic))
-	before, _ := askLeaders(ctx, parts, k.atTimestamp(readkafka.AtNewest), pickMark)
+	before, _ := askLeaders(ctx, parts, pr.client.atTimestamp(readkafka.AtNewest), pickMark)
 	var newest time.Time
 	for _, m := range before {
 		if m.offset >= 0 {
@@ -31,7 +31,7 @@ func (k *Kafka) measureClock(ctx context.Context, topo *topology, now func() tim
 	if newest.IsZero() {
 		return 0
 	}
-	if ahead := newest.Add(k.c.Ahead()).Sub(now()); ahead >= -freshCommit {
+	if ahead := newest.Add(pr.client.Ahead()).Sub(now()); ahead >= -freshCommit {
 		return max(0, ahead)
 	}
 	for {
@@ -40,10 +40,10 @@ func (k *Kafka) measureClock(ctx context.Context, topo *topology, now func() tim
 			return 0
 		case <-time.After(commitPoll):
 		}
-		after, _ := askLeaders(ctx, parts, k.atTimestamp(readkafka.AtNewest), pickMark)
+		after, _ := askLeaders(ctx, parts, pr.client.atTimestamp(readkafka.AtNewest), pickMark)
 		for tp, m := range after {
 			if was, read := before[tp]; read && m.offset > was.offset {
-				return m.at.Add(k.c.Ahead()).Sub(now())
+				return m.at.Add(pr.client.Ahead()).Sub(now())
 			}
 		}
 	}

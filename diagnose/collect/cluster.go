@@ -60,7 +60,7 @@ type brokerSettings struct {
 
 // readFacts asks every broker for its API versions and settings, and the
 // cluster for its controller.
-func (k *Kafka) readFacts(ctx context.Context, topo *topology, silent map[int32]diagnose.Reading, now func() time.Time) clusterFacts {
+func (pr *prober) readFacts(ctx context.Context, topo *topology, silent map[int32]diagnose.Reading, now func() time.Time) clusterFacts {
 	f := clusterFacts{
 		versions: map[int32]map[int16]int16{}, failed: map[int32]failure{},
 		settings: map[int32]brokerSettings{},
@@ -70,7 +70,7 @@ func (k *Kafka) readFacts(ctx context.Context, topo *topology, silent map[int32]
 	for _, b := range topo.brokers {
 		id := b.ID
 		wg.Go(func() {
-			v, err := k.c.MaxVersions(ctx, id, now())
+			v, err := pr.client.MaxVersions(ctx, id, now())
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
@@ -80,9 +80,9 @@ func (k *Kafka) readFacts(ctx context.Context, topo *topology, silent map[int32]
 			f.versions[id] = v
 		})
 		wg.Go(func() {
-			s := k.readSettings(ctx, id, now)
+			s := pr.readSettings(ctx, id, now)
 			if s.reach = silent[id]; !isSilence(s.reach) {
-				s.reach = k.confirmSilence(ctx, b, s.slots.Reading)
+				s.reach = pr.confirmSilence(ctx, b, s.slots.Reading)
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -95,14 +95,14 @@ func (k *Kafka) readFacts(ctx context.Context, topo *topology, silent map[int32]
 			Error: "no broker said what it can do: " + describeFailures(f.failed)})
 		return f
 	}
-	f.quorum = k.readControllers(ctx, topo, isKRaft(f.versions), now)
+	f.quorum = pr.readControllers(ctx, topo, isKRaft(f.versions), now)
 	return f
 }
 
-func (k *Kafka) readSettings(ctx context.Context, id int32, now func() time.Time) brokerSettings {
+func (pr *prober) readSettings(ctx context.Context, id int32, now func() time.Time) brokerSettings {
 	start := now()
 	const source = "kafka: DescribeConfigs"
-	resp, err := k.c.BrokerConfigs(ctx, id, append([]string{slotsConfig}, brokerConfigs...))
+	resp, err := pr.client.BrokerConfigs(ctx, id, append([]string{slotsConfig}, brokerConfigs...))
 	at := now()
 	if err == nil && len(resp.Resources) > 0 {
 		err = kerr.ErrorForCode(resp.Resources[0].ErrorCode)
@@ -127,10 +127,10 @@ func groupConfigs(protocol string) []string {
 // readGroupSettings asks for a KIP-848 or share group's own settings. Without the right
 // (DescribeConfigs on the Group) or on a broker that knows none the answer says so,
 // and the coordinator's settings hold.
-func (k *Kafka) readGroupSettings(ctx context.Context, broker int32, group, protocol string, now func() time.Time) map[string]diagnose.Setting {
+func (pr *prober) readGroupSettings(ctx context.Context, broker int32, group, protocol string, now func() time.Time) map[string]diagnose.Setting {
 	start := now()
 	const source = "kafka: DescribeConfigs of the group"
-	resp, err := k.c.GroupConfigs(ctx, broker, group, groupConfigs(protocol))
+	resp, err := pr.client.GroupConfigs(ctx, broker, group, groupConfigs(protocol))
 	at := now()
 	if err == nil && len(resp.Resources) > 0 {
 		err = kerr.ErrorForCode(resp.Resources[0].ErrorCode)
@@ -183,18 +183,18 @@ func splitSettings(found map[string]diagnose.Setting, absent diagnose.Reading) b
 }
 
 // fillCluster writes the cluster section.
-func (k *Kafka) fillCluster(topo *topology, f clusterFacts, r diagnose.Reading) diagnose.Cluster {
-	c := diagnose.Cluster{Reading: r, ID: topo.clusterID, ControllerID: f.quorum.Leader, Flavour: k.flavour}
+func (pr *prober) fillCluster(topo *topology, f clusterFacts, r diagnose.Reading) diagnose.Cluster {
+	c := diagnose.Cluster{Reading: r, ID: topo.clusterID, ControllerID: f.quorum.Leader, Flavour: pr.flavour}
 	if c.Flavour == "" {
-		c.Flavour = flavourOf(topo.clusterID, slices.Concat(k.seeds, topo.hosts()))
+		c.Flavour = flavourOf(topo.clusterID, slices.Concat(pr.seeds, topo.hosts()))
 	}
 	c.Version, c.ShardedCache = releases(f.versions)
 	if len(f.failed) > 0 {
 		c.Status, c.Error = diagnose.StatusPartial, describeFailures(f.failed)
 	}
-	if k.version != "" {
-		sharded := !olderThan38(k.version)
-		c.Version, c.ShardedCache = k.version, &sharded
+	if pr.version != "" {
+		sharded := !olderThan38(pr.version)
+		c.Version, c.ShardedCache = pr.version, &sharded
 	}
 	return c
 }

@@ -54,7 +54,7 @@ func TestReleases(t *testing.T) {
 func TestVersionOverrideWins(t *testing.T) {
 	facts := clusterFacts{versions: map[int32]map[int16]int16{1: {kmsg.ListGroups.Int16(): 5}}}
 	for version, sharded := range map[string]bool{"3.7.2": false, "2.8": false, "3.8": true, "3.10": true, "4.4.0": true, "managed": true} {
-		k := &Kafka{version: version, flavour: "lookalike"}
+		k := &prober{version: version, flavour: "lookalike"}
 		c := k.fillCluster(&topology{clusterID: "redpanda.1"}, facts, diagnose.Reading{Status: diagnose.StatusOK})
 		if c.Version != version || c.ShardedCache == nil || *c.ShardedCache != sharded || c.Flavour != "lookalike" {
 			t.Errorf("%s: %+v", version, c)
@@ -84,7 +84,7 @@ func TestFlavourIsTold(t *testing.T) {
 			t.Errorf("%q %q: %s, want %s", c.id, c.hosts, got, c.want)
 		}
 	}
-	k := &Kafka{seeds: []string{"orders.servicebus.windows.net:9093"}}
+	k := &prober{seeds: []string{"orders.servicebus.windows.net:9093"}}
 	c := k.fillCluster(&topology{brokers: []BrokerInfo{{ID: 0, Host: "10.0.0.1"}}}, clusterFacts{}, diagnose.Reading{Status: diagnose.StatusOK})
 	if c.Flavour != "azure-event-hubs" {
 		t.Errorf("by its bootstrap server: %s", c.Flavour)
@@ -109,8 +109,8 @@ func TestTimeoutBoundsAreAskedFor(t *testing.T) {
 				kmsg.ConfigResourceTypeBroker: ofBroker, kmsg.ConfigResourceTypeGroupConfig: ofGroup,
 			}), nil, true
 		})
-		broker := f.k.readSettings(t.Context(), 0, time.Now).others
-		group := f.k.readGroupSettings(t.Context(), 0, "orders", "consumer", time.Now)
+		broker := f.k.prober.readSettings(t.Context(), 0, time.Now).others
+		group := f.k.prober.readGroupSettings(t.Context(), 0, "orders", "consumer", time.Now)
 		for _, c := range []struct {
 			of        string
 			got       map[string]diagnose.Setting

@@ -272,7 +272,7 @@ func (c *collection) beginFacts(ctx context.Context) section[clusterFacts] {
 	if c.sample != nil {
 		return never(c.sample.facts)
 	}
-	return begin(c.r, "facts", none, func() clusterFacts { return c.r.cfg.Kafka.readFacts(ctx, c.topo, c.silent, c.now) })
+	return begin(c.r, "facts", none, func() clusterFacts { return c.r.cfg.Kafka.prober.readFacts(ctx, c.topo, c.silent, c.now) })
 }
 
 func (c *collection) beginSweep(ctx context.Context) section[sweepResult] {
@@ -296,7 +296,7 @@ func (c *collection) sweepAsked(ctx context.Context) *sweep {
 		want.subject = id
 		want.expected = []listedGroup{c.r.cfg.Watcher.recallListing(id)}
 	}
-	return c.r.cfg.Kafka.sweepGroups(ctx, c.topo, want, c.now)
+	return c.r.cfg.Kafka.sweeper.sweepGroups(ctx, c.topo, want, c.now)
 }
 
 func targetGroup(q question) []string {

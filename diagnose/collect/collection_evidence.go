@@ -33,7 +33,7 @@ func (c *collection) evidence() diagnose.Evidence {
 		LogText:        c.logs.Text,
 		Connect:        c.connect,
 	}
-	kafka := c.r.cfg.Kafka.cfg
+	kafka := c.r.cfg.Kafka.client.cfg
 	e.Cluster.Secured = kafka.TLS.Enabled || kafka.SASL.Mechanism != ""
 	e.Cluster.CommandConfig = readkafka.FindToolConfig(kafka)
 	if !c.q.past {
@@ -45,14 +45,13 @@ func (c *collection) evidence() diagnose.Evidence {
 
 func (c *collection) clusterSection() diagnose.Cluster {
 	if c.topo == nil || c.kafkaDown() {
-		k := c.r.cfg.Kafka
-		out := diagnose.Cluster{Reading: c.topoRead, ControllerID: -1, Version: k.version, Flavour: k.flavour}
+		out := c.r.cfg.Kafka.prober.statedCluster(c.topoRead)
 		if c.topo != nil {
 			out.ID = c.topo.clusterID
 		}
 		return out
 	}
-	out := c.r.cfg.Kafka.fillCluster(c.topo, c.facts, c.topoRead)
+	out := c.r.cfg.Kafka.prober.fillCluster(c.topo, c.facts, c.topoRead)
 	if c.q.past {
 		out.Hint = presentOnly
 	}

@@ -167,7 +167,7 @@ func (c *collection) buildGroup(ctx context.Context, id string) diagnose.Group {
 	}
 	c.addSwept(&g, swept)
 	if (g.Protocol == "consumer" || g.Protocol == protocolShare) && g.Coordinator >= 0 && !c.q.past && c.q.Target.Group == id {
-		g.Settings = c.r.cfg.Kafka.readGroupSettings(ctx, g.Coordinator, id, g.Protocol, c.now)
+		g.Settings = c.r.cfg.Kafka.prober.readGroupSettings(ctx, g.Coordinator, id, g.Protocol, c.now)
 	}
 	return g
 }
@@ -261,7 +261,7 @@ func (c *collection) notListed(ctx context.Context, id string) diagnose.Reading 
 	if !ok && len(c.topo.brokers) > 0 {
 		broker = c.topo.brokers[0].ID
 	}
-	err := c.r.cfg.Kafka.checkGroup(ctx, broker, id)
+	err := c.r.cfg.Kafka.sweeper.checkGroup(ctx, broker, id)
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		c.sweep.coordinatorLoading.Store(errors.Is(err, kerr.CoordinatorLoadInProgress) || errors.Is(err, kerr.CoordinatorNotAvailable))
 		// Only the coordinator can say that there is no such group. Where an ACL or another hash
@@ -321,7 +321,7 @@ func (c *collection) beginProgress(ctx context.Context, ids []string) section[*l
 	}
 	none := func(failure) *logEnds { return nil }
 	return begin(c.r, "partitions of the groups", none, func() *logEnds {
-		return c.r.cfg.Kafka.readEnds(ctx, c.topo.without(c.deaf()), groups, c.r.cfg.Watcher.endHistory(), c.now())
+		return c.r.cfg.Kafka.prober.readEnds(ctx, c.topo.without(c.deaf()), groups, c.r.cfg.Watcher.endHistory(), c.now())
 	})
 }
 
@@ -355,7 +355,7 @@ func (c *collection) sweepTarget(ctx context.Context) *sweep {
 	if c.hasOffsetsTopic() {
 		want.subject = g.id
 	}
-	s := c.r.cfg.Kafka.sweepOne(ctx, c.topo, g, want, c.heard, c.now)
+	s := c.r.cfg.Kafka.sweeper.sweepOne(ctx, c.topo, g, want, c.heard, c.now)
 
 	// Which application owns a Streams topic follows from the other groups' names.
 	alone := collection{topo: c.topo, sweep: sweepResult{sweep: s}}
@@ -391,7 +391,7 @@ func (c *collection) markCaughtUp(ctx context.Context, groups []diagnose.Group) 
 			}
 		}
 	}
-	atCommit := c.r.cfg.Kafka.atMoments(func(tp diagnose.TopicPartition) time.Time { return asked[tp].CommitAt.Add(-inFlight) })
+	atCommit := c.r.cfg.Kafka.client.atMoments(func(tp diagnose.TopicPartition) time.Time { return asked[tp].CommitAt.Add(-inFlight) })
 	marks, _ := askLeaders(ctx, byLeader(c.topo, slices.Collect(maps.Keys(asked))), atCommit, pickMark)
 	for tp, m := range marks {
 		if p := asked[tp]; p != nil {

@@ -10,16 +10,18 @@ import (
 
 func (c *collection) newHistoryReader() *historyReader {
 	cfg := &c.r.cfg
-	r := &historyReader{
-		k: cfg.Kafka, topo: c.topo, tails: &tails{}, sp: c.q.sp, past: c.q.past, now: c.now,
-		commitsOf: targetGroup(c.q), maxBytes: cfg.HistoryBytes, progress: cfg.Progress,
-	}
-	if cfg.Watcher != nil {
-		f := cfg.Watcher.follower
-		r.counter = f.bytes.WithLabelValues("diagnosis")
-		if !r.past && c.q.Window+historyMargin < f.retention() {
-			r.tails, r.recallSighting, r.commitsOf = &f.tails, cfg.Watcher.recallSighting, nil
-		}
+	r := cfg.Kafka.offsets.newReader(readerConfig{
+		topo:      c.topo,
+		sp:        c.q.sp,
+		past:      c.q.past,
+		commitsOf: targetGroup(c.q),
+		maxBytes:  cfg.HistoryBytes,
+		progress:  cfg.Progress,
+		now:       c.now,
+	})
+
+	if w := cfg.Watcher; w != nil {
+		w.follower.share(r, w.recallSighting)
 	}
 	return r
 }

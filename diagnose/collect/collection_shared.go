@@ -42,13 +42,13 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 	if shared.topo.topics[offsetsTopic] != nil {
 		coordinators = append(coordinators, offsetsTopic)
 	}
-	if !k.confirmTopics(ctx, shared.topo, coordinators) {
+	if !k.client.confirmTopics(ctx, shared.topo, coordinators) {
 		return
 	}
 	confirmed := took(ok(srcMetadata, shared.topo.at), start, c.now())
 	s := shared.sweepAsked(ctx)
 	g := s.groups[c.q.Target.Group]
-	if g == nil || !g.reading.OK() || g.lag.Hidden > 0 || len(s.silentBrokers()) > 0 || !k.confirmTopics(ctx, shared.topo, g.listNeededTopics()) {
+	if g == nil || !g.reading.OK() || g.lag.Hidden > 0 || len(s.silentBrokers()) > 0 || !k.client.confirmTopics(ctx, shared.topo, g.listNeededTopics()) {
 		if ctx.Err() != nil && shared.topo.isLarge() {
 			c.topo, c.topoRead = shared.topo, confirmed
 		}
@@ -59,11 +59,11 @@ func (c *collection) sweepOnSharedTopology(ctx context.Context) {
 }
 
 // confirmTopics reports whether the brokers, and some of its topics, are still as a topology has them.
-func (k *Kafka) confirmTopics(ctx context.Context, known *topology, topics []string) bool {
+func (c *client) confirmTopics(ctx context.Context, known *topology, topics []string) bool {
 	if slices.ContainsFunc(topics, func(name string) bool { return known.topics[name] == nil }) {
 		return false // asking for one that an ACL hides would be a line in the broker's log
 	}
-	resp, err := k.c.Metadata(ctx, append([]string{}, topics...)) // nil would ask for all
+	resp, err := c.Metadata(ctx, append([]string{}, topics...)) // nil would ask for all
 	if err != nil {
 		return false
 	}

@@ -86,7 +86,7 @@ func TestAllTopicsAreAskedOfOneBrokerHoweverSlowItIs(t *testing.T) {
 		defer time.Sleep(time.Minute) // for the answers that are under way
 		defer k.Close()
 		for range 2 {
-			if topo, err := k.readTopology(t.Context(), time.Now()); err != nil || topo.partitions != 6050 {
+			if topo, err := k.client.readTopology(t.Context(), time.Now()); err != nil || topo.partitions != 6050 {
 				t.Fatal(err)
 			}
 			const oneAnswer = 6050 * 42
@@ -125,7 +125,7 @@ func TestManyTopicsAreAskedOfOneBrokerHoweverSlowItIs(t *testing.T) {
 		topo := r.known()
 		kafka.SetRoundTrip(1200 * time.Millisecond)
 		kafka.TakeUsage()
-		confirmed := r.cfg.Kafka.confirmTopics(t.Context(), topo, slices.Collect(maps.Keys(topo.topics)))
+		confirmed := r.cfg.Kafka.client.confirmTopics(t.Context(), topo, slices.Collect(maps.Keys(topo.topics)))
 		const oneAnswer = 6050 * 42
 		if got := kafka.TakeUsage()[kmsg.Metadata].Bytes; !confirmed || got > oneAnswer*3/2 {
 			t.Errorf("confirmed: %t, with %d bytes, where one answer has about %d", confirmed, got, oneAnswer)

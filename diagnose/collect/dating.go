@@ -102,7 +102,7 @@ func (u *unread) guess(now time.Time, later bool) time.Time {
 }
 
 // closeIn narrows the doubt for all partitions at once, round by round.
-func (k *Kafka) closeIn(ctx context.Context, topo *topology, open []*unread, now time.Time) {
+func (pr *prober) closeIn(ctx context.Context, topo *topology, open []*unread, now time.Time) {
 	for range datingRounds * datedReaders {
 		asks := pickUnread(open, now)
 		if len(asks) == 0 { // every group has had its turn
@@ -116,7 +116,7 @@ func (k *Kafka) closeIn(ctx context.Context, topo *topology, open []*unread, now
 			next[tp] = u.guess(now, u.rounds%2 == 0)
 			u.rounds++
 		}
-		found, _ := askLeaders(ctx, byLeader(topo, slices.Collect(maps.Keys(asks))), k.atMoments(func(tp diagnose.TopicPartition) time.Time { return next[tp] }), pickMark)
+		found, _ := askLeaders(ctx, byLeader(topo, slices.Collect(maps.Keys(asks))), pr.client.atMoments(func(tp diagnose.TopicPartition) time.Time { return next[tp] }), pickMark)
 		for _, u := range open {
 			if m, ok := found[u.TopicPartition]; ok {
 				u.learn(m, next[u.TopicPartition])
@@ -142,7 +142,7 @@ func pickFirst(open []*unread, wanted func(*unread) bool) map[diagnose.TopicPart
 }
 
 // dateWaiting bounds the age of what waits for each group without members.
-func (k *Kafka) dateWaiting(ctx context.Context, topo *topology, groups []*sweptGroup, now time.Time) map[string][]*unread {
+func (pr *prober) dateWaiting(ctx context.Context, topo *topology, groups []*sweptGroup, now time.Time) map[string][]*unread {
 	out := map[string][]*unread{}
 	var all []diagnose.TopicPartition
 	for _, g := range groups {
@@ -157,7 +157,7 @@ func (k *Kafka) dateWaiting(ctx context.Context, topo *topology, groups []*swept
 	marks := make([]map[diagnose.TopicPartition]mark, len(ages))
 	var wg together
 	for i, age := range ages {
-		wg.Go(func() { marks[i] = k.marksAt(ctx, parts, now.Add(-age)) })
+		wg.Go(func() { marks[i] = pr.client.marksAt(ctx, parts, now.Add(-age)) })
 	}
 	wg.Wait()
 	for _, open := range out {

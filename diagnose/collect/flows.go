@@ -95,7 +95,7 @@ func (c *collection) readFlows(ctx context.Context, topo *topology, topics []str
 		}
 		return false
 	})
-	logs := c.r.cfg.Kafka.openLogs(ctx, topo, topics)
+	logs := c.r.cfg.Kafka.prober.openLogs(ctx, topo, topics)
 	coarse := logs.sumEndsAt(ctx, listMomentsAgo(topics, now, coarseAges))
 	var suspects []string
 	for _, name := range topics {

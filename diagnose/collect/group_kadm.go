@@ -31,16 +31,16 @@ func (a subjectAnswers) hasOffsetsOf(id string) bool {
 }
 
 // readSubject reads a group that exists, or that is on a cluster with __consumer_offsets: kadm would create that topic.
-func (k *Kafka) readSubject(ctx context.Context, g listedGroup) subjectAnswers {
+func (sw *sweeper) readSubject(ctx context.Context, g listedGroup) subjectAnswers {
 	answers := subjectAnswers{id: g.id}
 
 	var wg together
-	wg.Go(func() { answers.description = k.describeSubject(ctx, g) })
+	wg.Go(func() { answers.description = sw.describeSubject(ctx, g) })
 	wg.Go(func() {
 		if g.protocol == protocolShare {
-			answers.offsets = k.readShareOffsets(ctx, g.id)
+			answers.offsets = sw.readShareOffsets(ctx, g.id)
 		} else {
-			answers.offsets = k.readCommits(ctx, g.id)
+			answers.offsets = sw.readCommits(ctx, g.id)
 		}
 	})
 	wg.Wait()
@@ -48,7 +48,7 @@ func (k *Kafka) readSubject(ctx context.Context, g listedGroup) subjectAnswers {
 	return answers
 }
 
-func (k *Kafka) describeSubject(ctx context.Context, g listedGroup) *description {
+func (sw *sweeper) describeSubject(ctx context.Context, g listedGroup) *description {
 	var d description
 	var coordinator kadm.BrokerDetail
 
@@ -56,21 +56,21 @@ func (k *Kafka) describeSubject(ctx context.Context, g listedGroup) *description
 	case protocolStreams:
 		return nil // kadm lacks the call
 	case protocolShare:
-		group, err := k.c.ShareGroup(ctx, g.id)
+		group, err := sw.client.ShareGroup(ctx, g.id)
 		if err != nil {
 			return nil
 		}
 		d = convertShareGroup(group)
 		coordinator = group.Coordinator
 	case protocolConsumer:
-		group, err := k.c.ConsumerGroup(ctx, g.id)
+		group, err := sw.client.ConsumerGroup(ctx, g.id)
 		if err != nil {
 			return nil
 		}
 		d = convertConsumerGroup(group)
 		coordinator = group.Coordinator
 	default:
-		group, err := k.c.ClassicGroup(ctx, g.id)
+		group, err := sw.client.ClassicGroup(ctx, g.id)
 		if err != nil {
 			return nil
 		}
@@ -94,8 +94,8 @@ func lacksTopicNames(d description) bool {
 	})
 }
 
-func (k *Kafka) readCommits(ctx context.Context, id string) *groupOffsets {
-	answer, err := k.c.Commits(ctx, id)
+func (sw *sweeper) readCommits(ctx context.Context, id string) *groupOffsets {
+	answer, err := sw.client.Commits(ctx, id)
 	if err != nil || answer.Err != nil || answer.Fetched == nil {
 		return nil
 	}
@@ -107,8 +107,8 @@ func (k *Kafka) readCommits(ctx context.Context, id string) *groupOffsets {
 	return new(convertCommits(answer.Fetched))
 }
 
-func (k *Kafka) readShareOffsets(ctx context.Context, id string) *groupOffsets {
-	answer, err := k.c.ShareOffsets(ctx, id)
+func (sw *sweeper) readShareOffsets(ctx context.Context, id string) *groupOffsets {
+	answer, err := sw.client.ShareOffsets(ctx, id)
 	if err != nil || answer.Err != nil || answer.Offsets == nil {
 		return nil
 	}

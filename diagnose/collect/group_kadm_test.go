@@ -49,7 +49,7 @@ func TestKadmReadsAGroupAsTheSweepDoes(t *testing.T) {
 		k := connectScripted(t, kafka)
 		go kafka.Run(t.Context())
 
-		topo, err := k.readTopology(t.Context(), time.Now())
+		topo, err := k.client.readTopology(t.Context(), time.Now())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -80,7 +80,7 @@ func TestKadmReadsAGroupAsTheSweepDoes(t *testing.T) {
 					want.subject = subject
 
 					broker := brokerSweep{id: 1, lists: []listedGroup{listing}}
-					k.askCoordinator(t.Context(), &broker, want, func() time.Time { return at })
+					k.sweeper.askCoordinator(t.Context(), &broker, want, func() time.Time { return at })
 
 					s := &sweep{topo: topo, groups: map[string]*sweptGroup{}}
 					s.merge(&broker)
@@ -208,7 +208,7 @@ func TestFrozenBrokerHidesNothingThatKadmReads(t *testing.T) {
 		}
 
 		k := connectScripted(t, kafka)
-		topo, err := k.readTopology(t.Context(), time.Now())
+		topo, err := k.client.readTopology(t.Context(), time.Now())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -220,7 +220,7 @@ func TestFrozenBrokerHidesNothingThatKadmReads(t *testing.T) {
 			want.subject = id
 
 			start := time.Now()
-			s := k.sweepOne(t.Context(), topo, listedGroup{id: id, coordinator: 1}, want, ok("watcher", start), time.Now)
+			s := k.sweeper.sweepOne(t.Context(), topo, listedGroup{id: id, coordinator: 1}, want, ok("watcher", start), time.Now)
 			if g := s.groups[id]; !g.reading.OK() || !g.lagReading.OK() || len(g.commits) != 2 {
 				t.Errorf("%s is %+v", id, g)
 			}
@@ -238,10 +238,10 @@ func TestFrozenBrokerHidesNothingThatKadmReads(t *testing.T) {
 		}
 
 		for range 4 {
-			if _, err := k.c.Quotas(t.Context()); err != nil {
+			if _, err := k.client.Quotas(t.Context()); err != nil {
 				t.Errorf("quotas: %v", err)
 			}
-			if _, reading := k.readACLs(t.Context(), time.Now()); !reading.OK() {
+			if _, reading := k.prober.readACLs(t.Context(), time.Now()); !reading.OK() {
 				t.Errorf("ACLs: %+v", reading)
 			}
 		}
@@ -278,7 +278,7 @@ func TestProducersOfOneTopicOrLeaderHideNoOther(t *testing.T) {
 					}
 				}
 
-				topo, err := f.k.readTopology(f.ctx(), time.Now())
+				topo, err := f.k.client.readTopology(f.ctx(), time.Now())
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -286,7 +286,7 @@ func TestProducersOfOneTopicOrLeaderHideNoOther(t *testing.T) {
 				tc.breakOne(f)
 
 				var got []diagnose.TopicPartition
-				for partition := range f.k.countMarkerWriters(f.ctx(), byLeader(topo, all)) {
+				for partition := range f.k.prober.countMarkerWriters(f.ctx(), byLeader(topo, all)) {
 					got = append(got, partition)
 				}
 

@@ -44,7 +44,7 @@ func (r *historyReader) readHistories(ctx context.Context, groups []string) map[
 	start, from := r.now(), r.sp.from.Add(-historyMargin)
 	out := map[string]groupLog{}
 	byPartition := map[int32][]string{}
-	hidden := sync.OnceValue(func() diagnose.Reading { return r.k.offsetsHidden(ctx, r.now) })
+	hidden := sync.OnceValue(func() diagnose.Reading { return r.topic.offsetsHidden(ctx, r.now) })
 	for _, id := range groups {
 		if partition, _, ok := offsetsPartition(r.topo, id); ok {
 			byPartition[partition] = append(byPartition[partition], id)

@@ -33,7 +33,7 @@ const (
 // historyFollower keeps the tails of the offsets topic up to date within a rate of bytes, so that
 // history is there before compaction removes it. What it leaves out, a question reads itself.
 type historyFollower struct {
-	k     *Kafka
+	topic *topicReader
 	log   *slog.Logger
 	now   func() time.Time
 	rate  int64
@@ -57,12 +57,12 @@ type historyFollower struct {
 	loggedAhead time.Duration
 }
 
-func newHistoryFollower(k *Kafka, cluster string, rate int64, interval time.Duration, now func() time.Time, log *slog.Logger) *historyFollower {
+func newHistoryFollower(topic *topicReader, clusterName string, rate int64, interval time.Duration, now func() time.Time, log *slog.Logger) *historyFollower {
 	opts := func(name, help string) prometheus.Opts {
-		return prometheus.Opts{Name: "kafka_oncall_history_" + name, Help: help, ConstLabels: prometheus.Labels{"cluster": cluster}}
+		return prometheus.Opts{Name: "kafka_oncall_history_" + name, Help: help, ConstLabels: prometheus.Labels{"cluster": clusterName}}
 	}
 	return &historyFollower{
-		k: k, log: log.With("component", "history"), now: now, rate: rate, burst: max(followBurst, interval), maxMemory: maxTailMemory,
+		topic: topic, log: log.With("component", "history"), now: now, rate: rate, burst: max(followBurst, interval), maxMemory: maxTailMemory,
 		bytes: prometheus.NewCounterVec(prometheus.CounterOpts(opts("fetched_bytes_total",
 			"Bytes fetched from __consumer_offsets, by reason: follow or diagnosis.")), []string{"reason"}),
 		unfollowed: prometheus.NewGauge(prometheus.GaugeOpts(opts("unfollowed_partitions",
@@ -77,6 +77,20 @@ func (f *historyFollower) register(r prometheus.Registerer) error {
 
 func (f *historyFollower) keepWindow(w time.Duration) { f.window.Store(max(f.window.Load(), int64(w))) }
 
+// share counts a reader's bytes in the metrics. If the tails reach back far enough, the reader uses them too, and
+// takes from recall what the watcher has seen of a group. Call it before the reader's first read.
+func (f *historyFollower) share(r *historyReader, recall func(group string, since time.Time) sighting) {
+	r.counter = f.bytes.WithLabelValues("diagnosis")
+
+	window := r.sp.to.Sub(r.sp.from)
+	if r.past || window+historyMargin >= f.retention() {
+		return
+	}
+	r.tails = &f.tails
+	r.recallSighting = recall
+	r.commitsOf = nil
+}
+
 // retention is for how long commits are kept.
 func (f *historyFollower) retention() time.Duration {
 	return max(defaultWindow, time.Duration(f.window.Load())) + historyMargin + 2*pastAfter
@@ -90,7 +104,7 @@ func (f *historyFollower) isClosed(topo *topology) bool {
 // follow does one round. It reports whether a partition has another leader than the topology says.
 func (f *historyFollower) follow(ctx context.Context, topo *topology) (moved bool) {
 	now := f.now()
-	r := &historyReader{k: f.k, topo: topo, tails: &f.tails, sp: span{to: now}, now: f.now, counter: f.bytes.WithLabelValues("follow")}
+	r := &historyReader{topic: f.topic, topo: topo, tails: &f.tails, sp: span{to: now}, now: f.now, counter: f.bytes.WithLabelValues("follow")}
 	info := topo.topics[offsetsTopic]
 	if info == nil {
 		return false
@@ -119,7 +133,7 @@ func (f *historyFollower) follow(ctx context.Context, topo *topology) (moved boo
 		}
 	}
 	f.allowance = r.bytesLeft()
-	if ahead := f.k.c.Ahead(); ahead != f.loggedAhead {
+	if ahead := f.topic.client.Ahead(); ahead != f.loggedAhead {
 		f.loggedAhead = ahead
 		f.log.Warn("the difference between this machine's clock and the brokers' has changed: ages are corrected by it", "brokers_ahead", ahead.Round(time.Second).String())
 	}
@@ -157,7 +171,7 @@ func (f *historyFollower) listBacklogs(ctx context.Context, r *historyReader) (o
 	var wg together
 	for leader, partitions := range byLeader {
 		wg.Go(func() {
-			resp, err := f.k.c.ListOffsets(ctx, leader, map[string][]int32{offsetsTopic: partitions}, readkafka.AtEnd)
+			resp, err := f.topic.client.ListOffsets(ctx, leader, map[string][]int32{offsetsTopic: partitions}, readkafka.AtEnd)
 			if err != nil || len(resp.Topics) == 0 {
 				return // counted as unfollowed
 			}

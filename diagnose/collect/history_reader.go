@@ -37,7 +37,7 @@ func (ts *tails) get(partition int32) *tail {
 
 // historyReader reads the offsets topic for one question, within one limit of bytes.
 type historyReader struct {
-	k     *Kafka
+	topic *topicReader
 	topo  *topology
 	tails *tails
 	// recallSighting is the watcher's; nil where the tails are not its own.
@@ -54,6 +54,37 @@ type historyReader struct {
 	counter  prometheus.Counter // may be nil
 	// synced has the time at which each decoder was brought up to the end of the window.
 	synced sync.Map
+}
+
+// readerConfig is what one question asks of the offsets topic.
+type readerConfig struct {
+	topo *topology
+	// sp is the span that is judged.
+	sp span
+	// past says that it ended a while ago, so that the log's end isn't its end.
+	past bool
+	// commitsOf are the groups whose commits are decoded; nil = all.
+	commitsOf []string
+	// maxBytes bounds all fetches together.
+	maxBytes int64
+	// progress may be nil. It is told the bytes fetched so far, from several goroutines.
+	progress func(bytes int64)
+	now      func() time.Time
+}
+
+// newReader returns a reader that starts with nothing in memory.
+func (t *topicReader) newReader(cfg readerConfig) *historyReader {
+	return &historyReader{
+		topic:     t,
+		topo:      cfg.topo,
+		tails:     &tails{},
+		sp:        cfg.sp,
+		past:      cfg.past,
+		now:       cfg.now,
+		commitsOf: cfg.commitsOf,
+		maxBytes:  cfg.maxBytes,
+		progress:  cfg.progress,
+	}
 }
 
 func (r *historyReader) topicID() [16]byte { return r.topo.topics[offsetsTopic].id }

@@ -42,7 +42,7 @@ type scanResult struct {
 func (r *historyReader) scanOffsets(ctx context.Context, from time.Time, brokers ...int32) scanResult {
 	info := r.topo.topics[offsetsTopic]
 	if info == nil {
-		return scanResult{reading: r.k.offsetsHidden(ctx, r.now)}
+		return scanResult{reading: r.topic.offsetsHidden(ctx, r.now)}
 	}
 	partitions := map[int32][]string{}
 	for p, part := range info.parts {

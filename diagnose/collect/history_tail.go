@@ -115,7 +115,7 @@ func (c *cursor) reset(end int64) {
 		d.KeepCommitsOf(c.r.commitsOf...)
 	}
 	c.tailState = tailState{
-		d: d, topicID: c.r.topicID(), ahead: c.r.k.c.Ahead(), lo: end, hi: end,
+		d: d, topicID: c.r.topicID(), ahead: c.r.topic.client.Ahead(), lo: end, hi: end,
 		since: c.r.sp.to, syncedAt: c.r.sp.to, unwrittenAt: c.r.sp.to, perOffset: firstGuess,
 	}
 }
@@ -123,7 +123,7 @@ func (c *cursor) reset(end int64) {
 // continuesTo says whether the log is still the one that was read: not truncated, not created anew,
 // and dated by the same clock.
 func (c *cursor) continuesTo(end int64) bool {
-	return c.d != nil && c.hi <= end && c.topicID == c.r.topicID() && c.ahead == c.r.k.c.Ahead()
+	return c.d != nil && c.hi <= end && c.topicID == c.r.topicID() && c.ahead == c.r.topic.client.Ahead()
 }
 
 // sync brings the tail up to the end of the window.
@@ -176,7 +176,7 @@ func (c *cursor) catchUp(ctx context.Context, end int64) error {
 			return err
 		}
 		if !c.r.past && !p.newest.IsZero() {
-			c.r.k.c.CompareClocks(readkafka.FreshCommits{Broker: c.leader, First: p.oldest.Add(c.ahead), Last: p.newest.Add(c.ahead), After: c.unwrittenAt, By: c.r.now()})
+			c.r.topic.client.CompareClocks(readkafka.FreshCommits{Broker: c.leader, First: p.oldest.Add(c.ahead), Last: p.newest.Add(c.ahead), After: c.unwrittenAt, By: c.r.now()})
 		}
 		c.transactions = joinTransactions(c.d, c.transactions, p.transactions)
 		c.perNewOffset = float64(f.Bytes) / float64(f.Next-c.hi)
@@ -309,11 +309,11 @@ func (c *cursor) decode(piece []readkafka.Fetched, lo, hi int64, until time.Time
 }
 
 func (c *cursor) fetch(ctx context.Context, offset int64, size int32) (readkafka.Fetched, error) {
-	if err := c.r.k.checkOffsetsAccess(ctx, c.leader); err != nil {
+	if err := c.r.topic.checkOffsetsAccess(ctx, c.leader); err != nil {
 		return readkafka.Fetched{}, err
 	}
 
-	got, err := c.r.k.c.Fetch(ctx, readkafka.FetchSpec{
+	got, err := c.r.topic.client.Fetch(ctx, readkafka.FetchSpec{
 		Broker: c.leader, Topic: offsetsTopic, TopicID: c.topicID, Offsets: map[int32]int64{c.partition: offset}, MaxBytes: size,
 	})
 	if err != nil {
@@ -323,7 +323,7 @@ func (c *cursor) fetch(ctx context.Context, offset int64, size int32) (readkafka
 		return readkafka.Fetched{}, errors.New("the answer of Fetch lacks the partition")
 	}
 	if errors.Is(got[0].Err, kerr.TopicAuthorizationFailed) {
-		c.r.k.mayReadOffsets.Store(false)
+		c.r.topic.mayReadOffsets.Store(false)
 	}
 
 	c.r.countBytes(got[0].Bytes)
@@ -331,7 +331,7 @@ func (c *cursor) fetch(ctx context.Context, offset int64, size int32) (readkafka
 }
 
 func (c *cursor) offsetAt(ctx context.Context, at int64) (int64, error) {
-	resp, err := c.r.k.c.ListOffsets(ctx, c.leader, map[string][]int32{offsetsTopic: {c.partition}}, at)
+	resp, err := c.r.topic.client.ListOffsets(ctx, c.leader, map[string][]int32{offsetsTopic: {c.partition}}, at)
 	if err != nil {
 		return 0, err
 	}
@@ -354,8 +354,8 @@ const (
 )
 
 // offsetsHidden explains why the offsets topic is not in the metadata.
-func (k *Kafka) offsetsHidden(ctx context.Context, now func() time.Time) diagnose.Reading {
-	err := k.topicVisible(ctx, offsetsTopic)
+func (t *topicReader) offsetsHidden(ctx context.Context, now func() time.Time) diagnose.Reading {
+	err := t.client.topicVisible(ctx, offsetsTopic)
 	switch {
 	case err == nil:
 		return diagnose.Reading{Status: diagnose.StatusFailed, AsOf: now(), Source: srcOffsets, Error: "the topic has no leader for this partition"}

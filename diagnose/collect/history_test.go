@@ -17,7 +17,7 @@ import (
 
 func (f *fakeKafka) topology() *topology {
 	f.t.Helper()
-	topo, err := f.k.readTopology(f.ctx(), time.Now())
+	topo, err := f.k.client.readTopology(f.ctx(), time.Now())
 	if err != nil {
 		f.t.Fatal(err)
 	}

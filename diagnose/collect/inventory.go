@@ -44,7 +44,7 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 	if w := r.cfg.Watcher; w != nil {
 		out.HasGroup, out.HasTopic = w.hasGroup, w.hasTopic
 	} else if e.Cluster.Usable() {
-		if s, err := r.cfg.Kafka.sweepAll(ctx, nil, sweepWant{describe: noGroup}, r.cfg.Now); err == nil {
+		if s, err := r.cfg.Kafka.sweeper.sweepAll(ctx, nil, sweepWant{describe: noGroup}, r.cfg.Now); err == nil {
 			out.HasGroup = func(name string) bool { return s.groups[name] != nil }
 			out.HasTopic = func(name string) bool { return s.topo.topics[name] != nil }
 		}

@@ -138,7 +138,7 @@ var configResources = map[diagnose.EntityKind]struct {
 // describeConfigs reads entities of one kind.
 func (r *journalReader) describeConfigs(ctx context.Context, broker int32, a diagnose.Aspect, of []diagnose.Entity) error {
 	resource, began := configResources[of[0].Kind], r.now()
-	resp, err := r.k.c.AllConfigs(ctx, broker, resource.kind, listNames(of))
+	resp, err := r.k.client.AllConfigs(ctx, broker, resource.kind, listNames(of))
 	if err != nil {
 		r.j.Fail(a, kafkaFailure(err, resource.need).reading(srcConfigs, began), of...)
 		return err
@@ -174,7 +174,7 @@ func (r *journalReader) confirmDeletions(ctx context.Context) {
 	if missing = missing[:min(len(missing), 8*configsChunk)]; len(missing) == 0 {
 		return
 	}
-	resp, err := r.k.c.Metadata(ctx, listNames(missing))
+	resp, err := r.k.client.Metadata(ctx, listNames(missing))
 	if err != nil {
 		r.j.Fail(diagnose.AspectTopics, kafkaFailure(err, "").reading(srcMetadata, began), missing...)
 		return
@@ -199,7 +199,7 @@ func (r *journalReader) readAccess(ctx context.Context, pause time.Duration) {
 	}
 	defer r.listing.Unlock()
 	if began := r.now(); r.j.IsListingDue(diagnose.AspectQuotas, began, pause) {
-		quotas, err := r.k.c.Quotas(ctx)
+		quotas, err := r.k.client.Quotas(ctx)
 		if err != nil {
 			r.j.Fail(diagnose.AspectQuotas, kafkaFailure(err, "DescribeConfigs on the Cluster").reading(srcQuotas, began))
 		} else {
@@ -210,7 +210,7 @@ func (r *journalReader) readAccess(ctx context.Context, pause time.Duration) {
 		pause = journalRounds * journalTick
 	}
 	if began := r.now(); r.j.IsListingDue(diagnose.AspectACLs, began, pause) {
-		acls, reading := r.k.readACLs(ctx, began)
+		acls, reading := r.k.prober.readACLs(ctx, began)
 		if !reading.OK() {
 			r.j.Fail(diagnose.AspectACLs, reading)
 			return

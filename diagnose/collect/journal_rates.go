@@ -47,7 +47,7 @@ func (r *journalReader) readRecordSizes(ctx context.Context, pause time.Duration
 	var wg together
 	for leader, parts := range byLeader(r.topo.Load(), *sampled) {
 		wg.Go(func() {
-			some, err := r.k.countBytes(ctx, leader, parts)
+			some, err := r.k.prober.countBytes(ctx, leader, parts)
 			mu.Lock()
 			defer mu.Unlock()
 			if counts = append(counts, some...); err != nil {
@@ -63,8 +63,8 @@ func (r *journalReader) readRecordSizes(ctx context.Context, pause time.Duration
 	r.j.ObserveCounts(diagnose.AspectRecordSizes, began, counts)
 }
 
-func (k *Kafka) countBytes(ctx context.Context, leader int32, parts map[string][]int32) (counts []journal.Count, err error) {
-	dirs, err := k.c.PartitionSizes(ctx, leader, parts)
+func (pr *prober) countBytes(ctx context.Context, leader int32, parts map[string][]int32) (counts []journal.Count, err error) {
+	dirs, err := pr.client.PartitionSizes(ctx, leader, parts)
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +72,7 @@ func (k *Kafka) countBytes(ctx context.Context, leader int32, parts map[string][
 		return nil, kerr.ClusterAuthorizationFailed
 	}
 
-	ends, _ := askLeaders(ctx, map[int32]map[string][]int32{leader: parts}, k.atTimestamp(readkafka.AtEnd), pickOffset)
+	ends, _ := askLeaders(ctx, map[int32]map[string][]int32{leader: parts}, pr.client.atTimestamp(readkafka.AtEnd), pickOffset)
 	for _, p := range listCurrentLogs(dirs) {
 		if end, known := ends[diagnose.TopicPartition{Topic: p.Topic, Partition: p.Partition}]; known {
 			counts = append(counts, journal.Count{Of: journal.Topic(p.Topic), Records: end, Bytes: p.Size, Over: int(leader)<<20 + int(p.Partition)})

@@ -3,8 +3,6 @@ package collect
 import (
 	"fmt"
 	"log/slog"
-	"strings"
-	"sync/atomic"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 	"github.com/kafka-oncall/kafka-oncall/internal/awsauth"
@@ -33,18 +31,10 @@ type KafkaOptions = readkafka.Options
 
 // Kafka reads one cluster. It has no way to write: see package readkafka.
 type Kafka struct {
-	c       *readkafka.Client
-	version string
-	flavour string
-	// seeds are the bootstrap servers, host:port.
-	seeds []string
-	cfg   KafkaConfig
-	// polled outlasts a diagnosis, which is too short for groups that commit rarely.
-	polled *polledCommits
-	// silences also outlast a diagnosis: the first cannot know when a silence began.
-	silences *silences
-	// mayReadOffsets holds from when a broker has allowed fetches of the offsets topic until one is denied.
-	mayReadOffsets *atomic.Bool
+	client  *client
+	sweeper *sweeper
+	offsets *topicReader
+	prober  *prober
 }
 
 // NewKafka checks the configuration and prepares the client; it does not
@@ -63,11 +53,14 @@ func NewKafkaWith(cfg KafkaConfig, log *slog.Logger, o KafkaOptions) (*Kafka, er
 	if err != nil {
 		return nil, err
 	}
+	client := newClient(c, cfg)
 	return &Kafka{
-		c: c, version: cfg.Version, flavour: strings.ToLower(cfg.Flavour), seeds: cfg.BootstrapServers, cfg: cfg,
-		polled: &polledCommits{}, silences: &silences{}, mayReadOffsets: &atomic.Bool{},
+		client:  client,
+		sweeper: newSweeper(client),
+		offsets: newTopicReader(client),
+		prober:  newProber(client),
 	}, nil
 }
 
 // Close ends all connections.
-func (k *Kafka) Close() { k.c.Close() }
+func (k *Kafka) Close() { k.client.Close() }

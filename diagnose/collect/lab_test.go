@@ -292,7 +292,7 @@ func (f *fakeKafka) waitStable(group string, members int) {
 // sweep looks at everything.
 func (f *fakeKafka) sweep() *sweep {
 	f.t.Helper()
-	s, err := f.k.sweepAll(f.ctx(), nil, everything(), clock(nil))
+	s, err := f.k.sweeper.sweepAll(f.ctx(), nil, everything(), clock(nil))
 	if err != nil {
 		f.t.Fatal(err)
 	}

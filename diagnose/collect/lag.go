@@ -15,7 +15,7 @@ import (
 
 // readLag asks each leader once for the ends of the partitions that some group
 // committed to, and works out the lag of every group.
-func (k *Kafka) readLag(ctx context.Context, s *sweep, now func() time.Time) {
+func (sw *sweeper) readLag(ctx context.Context, s *sweep, now func() time.Time) {
 	wanted := map[diagnose.TopicPartition]bool{}
 	for _, g := range s.groups {
 		for _, c := range g.commits {
@@ -24,14 +24,14 @@ func (k *Kafka) readLag(ctx context.Context, s *sweep, now func() time.Time) {
 	}
 	s.endsAsked = slices.Collect(maps.Keys(wanted))
 	parts, silent := byLeader(s.topo, s.endsAsked), s.silentBrokers()
-	k.polled.add(s, silent)
-	k.silences.update(s, now())
+	sw.polled.add(s, silent)
+	sw.silences.update(s, now())
 	for leader := range silent {
 		// It was waited for once already.
 		delete(parts, leader)
 	}
 	s.requests += len(parts)
-	ends, failed := askLeaders(ctx, parts, k.atTimestamp(readkafka.AtEnd), pickOffset)
+	ends, failed := askLeaders(ctx, parts, sw.client.atTimestamp(readkafka.AtEnd), pickOffset)
 	maps.Copy(failed, silent)
 	s.ends, s.endsAt = ends, now()
 	for _, g := range s.groups {

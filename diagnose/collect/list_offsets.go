@@ -63,23 +63,23 @@ func pickOffset(offset, _ int64) int64 { return offset }
 func pickMark(offset, timestamp int64) mark { return mark{offset, time.UnixMilli(timestamp).UTC()} }
 
 // atTimestamp asks for the offsets at unix milliseconds, or at one of ListOffsets' special values.
-func (k *Kafka) atTimestamp(timestamp int64) leaderQuestion {
+func (c *client) atTimestamp(timestamp int64) leaderQuestion {
 	return func(ctx context.Context, broker int32, parts map[string][]int32) (*kmsg.ListOffsetsResponse, error) {
-		return k.c.ListOffsets(ctx, broker, parts, timestamp)
+		return c.ListOffsets(ctx, broker, parts, timestamp)
 	}
 }
 
 // atMoments asks for each partition's offset at its own moment.
-func (k *Kafka) atMoments(at func(diagnose.TopicPartition) time.Time) leaderQuestion {
+func (c *client) atMoments(at func(diagnose.TopicPartition) time.Time) leaderQuestion {
 	return func(ctx context.Context, broker int32, parts map[string][]int32) (*kmsg.ListOffsetsResponse, error) {
-		return k.c.OffsetsAt(ctx, broker, parts, func(topic string, partition int32) int64 {
+		return c.OffsetsAt(ctx, broker, parts, func(topic string, partition int32) int64 {
 			return at(diagnose.TopicPartition{Topic: topic, Partition: partition}).UnixMilli()
 		})
 	}
 }
 
 // marksAt looks up where the partitions stood at a moment. What isn't answered stays unknown.
-func (k *Kafka) marksAt(ctx context.Context, parts map[int32]map[string][]int32, at time.Time) map[diagnose.TopicPartition]mark {
-	marks, _ := askLeaders(ctx, parts, k.atTimestamp(at.UnixMilli()), pickMark)
+func (c *client) marksAt(ctx context.Context, parts map[int32]map[string][]int32, at time.Time) map[diagnose.TopicPartition]mark {
+	marks, _ := askLeaders(ctx, parts, c.atTimestamp(at.UnixMilli()), pickMark)
 	return marks
 }

@@ -1,6 +1,10 @@
 package collect
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
+)
 
 // Advice on TLS and SASL, in the keys of the bot's configuration. A card has room for eleven words.
 const (
@@ -31,7 +35,7 @@ var propertyHints = strings.NewReplacer(
 )
 
 // fitHint words advice for the place where this client's settings are.
-func fitHint(c KafkaConfig, hint string) string {
+func fitHint(c readkafka.Config, hint string) string {
 	if c.CommandConfig == "" {
 		return hint
 	}

@@ -19,7 +19,7 @@ func (r *Runner) Names(ctx context.Context) diagnose.Names {
 		return names
 	}
 	return begin(r, "names", func(failure) diagnose.Names { return diagnose.Names{} }, func() diagnose.Names {
-		s, err := r.cfg.Kafka.sweepAll(ctx, nil, sweepWant{describe: noGroup}, r.cfg.Now)
+		s, err := r.cfg.Kafka.sweeper.sweepAll(ctx, nil, sweepWant{describe: noGroup}, r.cfg.Now)
 		if err != nil {
 			return diagnose.Names{}
 		}

@@ -15,10 +15,10 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/collect/internal/readkafka"
 )
 
-// prober asks one broker what the bot may do. The broker decides, not a copy of its rules:
+// rightsProbe asks one broker what the bot may do. The broker decides, not a copy of its rules:
 // super users, mapped principals and allow.everyone.if.no.acl.found can't be read.
-type prober struct {
-	k      *Kafka
+type rightsProbe struct {
+	client *client
 	broker int32
 	now    time.Time
 }
@@ -35,7 +35,7 @@ const probeBatch = 500
 var errUnanswered = errors.New("the answer lacks the resource")
 
 // probeAll tries every permission that the bot uses.
-func (p prober) probeAll(ctx context.Context, topo *topology, acls []diagnose.ACL) []diagnose.Right {
+func (p rightsProbe) probeAll(ctx context.Context, topo *topology, acls []diagnose.ACL) []diagnose.Right {
 	groups, topics := listPatterns(acls, "group"), listPatterns(acls, "topic")
 	one := func(operation, resource, name string, err error) []diagnose.Right {
 		return []diagnose.Right{{Operation: operation, Resource: resource, Name: name, Reading: p.judgeAnswer(err)}}
@@ -63,7 +63,7 @@ func (p prober) probeAll(ctx context.Context, topo *topology, acls []diagnose.AC
 }
 
 // probePatterns returns the answer for the wildcard, and for each other pattern that isn't allowed.
-func (p prober) probePatterns(ctx context.Context, operation string, patterns []diagnose.ResourcePattern, probe probeFunc) []diagnose.Right {
+func (p rightsProbe) probePatterns(ctx context.Context, operation string, patterns []diagnose.ResourcePattern, probe probeFunc) []diagnose.Right {
 	var rights []diagnose.Right
 	for batch := range slices.Chunk(patterns, probeBatch) {
 		names := make([]string, len(batch))
@@ -96,7 +96,7 @@ func (c errorCodes) findError(name string, whole error) error {
 }
 
 // judgeAnswer is forbidden only if the authorizer refused, and ok only if the request got past it.
-func (p prober) judgeAnswer(err error) diagnose.Reading {
+func (p rightsProbe) judgeAnswer(err error) diagnose.Reading {
 	is := func(kinds ...error) bool {
 		return slices.ContainsFunc(kinds, func(kind error) bool { return errors.Is(err, kind) })
 	}
@@ -112,19 +112,19 @@ func (p prober) judgeAnswer(err error) diagnose.Reading {
 }
 
 // describeCluster asks about any partition: Kafka authorizes before it looks whether that exists.
-func (p prober) describeCluster(ctx context.Context) error {
-	_, err := p.k.c.Reassignments(ctx, kadm.TopicsSet{offsetsTopic: {0: {}}}, 3*time.Second)
+func (p rightsProbe) describeCluster(ctx context.Context) error {
+	_, err := p.client.Reassignments(ctx, kadm.TopicsSet{offsetsTopic: {0: {}}}, 3*time.Second)
 	return err
 }
 
-func (p prober) describeBroker(ctx context.Context) error {
+func (p rightsProbe) describeBroker(ctx context.Context) error {
 	id := strconv.Itoa(int(p.broker))
 	codes, err := p.describeConfigs(ctx, kmsg.ConfigResourceTypeBroker, []string{id}, slotsConfig)
 	return codes.findError(id, err)
 }
 
-func (p prober) describeGroups(ctx context.Context, names []string) (errorCodes, error) {
-	resp, err := p.k.c.DescribeGroups(ctx, p.broker, names)
+func (p rightsProbe) describeGroups(ctx context.Context, names []string) (errorCodes, error) {
+	resp, err := p.client.DescribeGroups(ctx, p.broker, names)
 	if err != nil {
 		return nil, err
 	}
@@ -135,8 +135,8 @@ func (p prober) describeGroups(ctx context.Context, names []string) (errorCodes,
 	return codes, nil
 }
 
-func (p prober) describeTopics(ctx context.Context, names []string) (errorCodes, error) {
-	resp, err := p.k.c.Metadata(ctx, names)
+func (p rightsProbe) describeTopics(ctx context.Context, names []string) (errorCodes, error) {
+	resp, err := p.client.Metadata(ctx, names)
 	if err != nil {
 		return nil, err
 	}
@@ -149,11 +149,11 @@ func (p prober) describeTopics(ctx context.Context, names []string) (errorCodes,
 	return codes, nil
 }
 
-func (p prober) describeTopicConfigs(ctx context.Context, names []string) (errorCodes, error) {
+func (p rightsProbe) describeTopicConfigs(ctx context.Context, names []string) (errorCodes, error) {
 	return p.describeConfigs(ctx, kmsg.ConfigResourceTypeTopic, names, minInSyncConfig)
 }
 
-func (p prober) describeGroupConfigs(ctx context.Context, names []string) (errorCodes, error) {
+func (p rightsProbe) describeGroupConfigs(ctx context.Context, names []string) (errorCodes, error) {
 	codes, err := p.describeConfigs(ctx, kmsg.ConfigResourceTypeGroupConfig, names, groupConfigs("")[0])
 	if codes[names[0]] == kerr.InvalidRequest.Code {
 		return nil, kerr.UnsupportedVersion // groups have settings from Kafka 4.0 on
@@ -161,8 +161,8 @@ func (p prober) describeGroupConfigs(ctx context.Context, names []string) (error
 	return codes, err
 }
 
-func (p prober) describeConfigs(ctx context.Context, kind kmsg.ConfigResourceType, names []string, setting string) (errorCodes, error) {
-	resp, err := p.k.c.Configs(ctx, p.broker, kind, names, setting)
+func (p rightsProbe) describeConfigs(ctx context.Context, kind kmsg.ConfigResourceType, names []string, setting string) (errorCodes, error) {
+	resp, err := p.client.Configs(ctx, p.broker, kind, names, setting)
 	if err != nil {
 		return nil, err
 	}
@@ -174,13 +174,13 @@ func (p prober) describeConfigs(ctx context.Context, kind kmsg.ConfigResourceTyp
 }
 
 // readOffsets reads a byte of a partition that has a leader.
-func (p prober) readOffsets(ctx context.Context, topo *topology) error {
+func (p rightsProbe) readOffsets(ctx context.Context, topo *topology) error {
 	if topic := topo.topics[offsetsTopic]; topic != nil {
 		for i, part := range topic.parts {
 			if part.leader < 0 {
 				continue
 			}
-			got, err := p.k.c.Fetch(ctx, readkafka.FetchSpec{
+			got, err := p.client.Fetch(ctx, readkafka.FetchSpec{
 				Broker: part.leader, Topic: offsetsTopic, TopicID: topic.id, Offsets: map[int32]int64{int32(i): 0}, MaxBytes: 1,
 			})
 			if err != nil {
@@ -191,11 +191,11 @@ func (p prober) readOffsets(ctx context.Context, topo *topology) error {
 			}
 			break
 		}
-	} else if err := p.k.topicVisible(ctx, offsetsTopic); errors.Is(err, kerr.TopicAuthorizationFailed) {
+	} else if err := p.client.topicVisible(ctx, offsetsTopic); errors.Is(err, kerr.TopicAuthorizationFailed) {
 		return err
 	}
 	// Before the first consumer there is no such topic. DescribeProducers needs Read all the same.
-	partitions, err := p.k.c.ProducersAt(ctx, p.broker, map[string][]int32{offsetsTopic: {0}})
+	partitions, err := p.client.ProducersAt(ctx, p.broker, map[string][]int32{offsetsTopic: {0}})
 	if err != nil {
 		return err
 	}

@@ -57,7 +57,7 @@ type logEnds struct {
 	quotaReading       diagnose.Reading
 }
 
-func (k *Kafka) readEnds(ctx context.Context, topo *topology, groups []*sweptGroup, watched endHistory, now time.Time) *logEnds {
+func (pr *prober) readEnds(ctx context.Context, topo *topology, groups []*sweptGroup, watched endHistory, now time.Time) *logEnds {
 	e := &logEnds{
 		late: map[string]bool{}, watched: watched, rechecks: map[diagnose.TopicPartition]diagnose.Recheck{}, readAt: time.Now().Add(-now.Sub(groups[0].lag.At)),
 		of: map[string]bool{}, failed: map[int32]failure{}, oldest: map[groupPartition]time.Time{}, at: now,
@@ -84,12 +84,14 @@ func (k *Kafka) readEnds(ctx context.Context, topo *topology, groups []*sweptGro
 	var wg together
 	var ends map[diagnose.TopicPartition]int64
 	var failed [3]map[int32]failure
-	wg.Go(func() { e.starts, failed[0] = askLeaders(ctx, parts, k.atTimestamp(readkafka.AtStart), pickOffset) })
-	wg.Go(func() { e.misdated = topicsWithRecord(k.marksAt(ctx, parts, now.Add(clockSlack))) })
-	wg.Go(func() { e.stable, failed[1] = askLeaders(ctx, parts, k.c.StableEnds, pickOffset) })
-	wg.Go(func() { k.lookUpMoments(ctx, e, byLeader(topo, slices.DeleteFunc(slices.Clone(all), e.isWatched))) })
 	wg.Go(func() {
-		ends, failed[2] = askLeaders(ctx, byLeader(topo, unknown), k.atTimestamp(readkafka.AtEnd), pickOffset)
+		e.starts, failed[0] = askLeaders(ctx, parts, pr.client.atTimestamp(readkafka.AtStart), pickOffset)
+	})
+	wg.Go(func() { e.misdated = topicsWithRecord(pr.client.marksAt(ctx, parts, now.Add(clockSlack))) })
+	wg.Go(func() { e.stable, failed[1] = askLeaders(ctx, parts, pr.client.StableEnds, pickOffset) })
+	wg.Go(func() { pr.lookUpMoments(ctx, e, byLeader(topo, slices.DeleteFunc(slices.Clone(all), e.isWatched))) })
+	wg.Go(func() {
+		ends, failed[2] = askLeaders(ctx, byLeader(topo, unknown), pr.client.atTimestamp(readkafka.AtEnd), pickOffset)
 	})
 	wg.Wait()
 	maps.Copy(e.end, ends)
@@ -97,14 +99,14 @@ func (k *Kafka) readEnds(ctx context.Context, topo *topology, groups []*sweptGro
 	for _, f := range failed {
 		maps.Copy(e.failed, f)
 	}
-	e.firsts = k.marksAt(ctx, byLeader(topo, e.listOvershot(groups)), time.UnixMilli(0))
+	e.firsts = pr.client.marksAt(ctx, byLeader(topo, e.listOvershot(groups)), time.UnixMilli(0))
 	groups, all = slices.DeleteFunc(slices.Clone(groups), func(g *sweptGroup) bool { return !e.isLate(topo, g) && !e.mayHaveLoneRecord(g) }), nil
 	for _, g := range groups {
 		e.late[g.id] = true
 		all = append(all, g.partitions(topo)...)
 	}
 	if len(groups) > 0 {
-		k.readReasons(ctx, topo, e, groups, byLeader(topo, all))
+		pr.readReasons(ctx, topo, e, groups, byLeader(topo, all))
 	}
 	return e
 }
@@ -114,11 +116,11 @@ func (e *logEnds) isWatched(tp diagnose.TopicPartition) bool {
 }
 
 // lookUpMoments adds some partitions to before.
-func (k *Kafka) lookUpMoments(ctx context.Context, e *logEnds, parts map[int32]map[string][]int32) {
+func (pr *prober) lookUpMoments(ctx context.Context, e *logEnds, parts map[int32]map[string][]int32) {
 	var wg together
 	for i, age := range moments {
 		wg.Go(func() {
-			marks := k.marksAt(ctx, parts, e.at.Add(-age))
+			marks := pr.client.marksAt(ctx, parts, e.at.Add(-age))
 			maps.Copy(marks, e.before[i])
 			e.before[i] = marks
 		})
@@ -168,21 +170,21 @@ func (e *logEnds) mayHaveLoneRecord(g *sweptGroup) bool {
 }
 
 // readReasons finds out how late a group is, and what may hold it.
-func (k *Kafka) readReasons(ctx context.Context, topo *topology, e *logEnds, groups []*sweptGroup, parts map[int32]map[string][]int32) {
+func (pr *prober) readReasons(ctx context.Context, topo *topology, e *logEnds, groups []*sweptGroup, parts map[int32]map[string][]int32) {
 	var wg together
-	wg.Go(func() { k.dateUnread(ctx, topo, e, groups, parts) })
-	wg.Go(func() { k.recheckEnds(ctx, topo, e, groups) })
-	wg.Go(func() { k.readTransactions(ctx, topo, e) })
-	wg.Go(func() { e.markerWriters = k.countMarkerWriters(ctx, byLeader(topo, e.listSmallLags(groups))) })
-	wg.Go(func() { e.topics = k.readRetention(ctx, topo, parts) })
-	wg.Go(func() { e.quotas, e.quotaReading = k.readQuotas(ctx, topo, groups, e.at) })
+	wg.Go(func() { pr.dateUnread(ctx, topo, e, groups, parts) })
+	wg.Go(func() { pr.recheckEnds(ctx, topo, e, groups) })
+	wg.Go(func() { pr.readTransactions(ctx, topo, e) })
+	wg.Go(func() { e.markerWriters = pr.countMarkerWriters(ctx, byLeader(topo, e.listSmallLags(groups))) })
+	wg.Go(func() { e.topics = pr.readRetention(ctx, topo, parts) })
+	wg.Go(func() { e.quotas, e.quotaReading = pr.readQuotas(ctx, topo, groups, e.at) })
 	wg.Wait()
 	sized := slices.ContainsFunc(e.quotas, func(q diagnose.ClientQuota) bool { return q.Key == byteRate })
 	for _, t := range e.topics {
 		sized = sized || t.RetentionBytes > 0
 	}
 	if sized {
-		k.readRecordSizes(ctx, parts, e)
+		pr.readRecordSizes(ctx, parts, e)
 	}
 }
 
@@ -217,7 +219,7 @@ func (e *logEnds) endAt(i int, tp diagnose.TopicPartition) int64 {
 }
 
 // dateUnread dates the oldest unread record of each partition of the groups.
-func (k *Kafka) dateUnread(ctx context.Context, topo *topology, e *logEnds, groups []*sweptGroup, parts map[int32]map[string][]int32) {
+func (pr *prober) dateUnread(ctx context.Context, topo *topology, e *logEnds, groups []*sweptGroup, parts map[int32]map[string][]int32) {
 	// Old records may lie in remote storage, and the answer can do without their age.
 	ctx, cancel := halfOf(ctx)
 	defer cancel()
@@ -226,9 +228,9 @@ func (k *Kafka) dateUnread(ctx context.Context, topo *topology, e *logEnds, grou
 		watched = append(watched, slices.DeleteFunc(g.partitions(topo), func(tp diagnose.TopicPartition) bool { return !e.isWatched(tp) })...)
 	}
 	var wg together
-	wg.Go(func() { k.lookUpMoments(ctx, e, byLeader(topo, watched)) })
+	wg.Go(func() { pr.lookUpMoments(ctx, e, byLeader(topo, watched)) })
 	// The first record since 1970 is the first of the log, and comes with its time.
-	first := k.marksAt(ctx, parts, time.UnixMilli(0))
+	first := pr.client.marksAt(ctx, parts, time.UnixMilli(0))
 	wg.Wait()
 	var open []*unread
 	for _, g := range groups {
@@ -247,7 +249,7 @@ func (k *Kafka) dateUnread(ctx context.Context, topo *topology, e *logEnds, grou
 			open = append(open, u)
 		}
 	}
-	k.closeIn(ctx, topo, open, e.at)
+	pr.closeIn(ctx, topo, open, e.at)
 	for _, u := range open {
 		e.oldest[u.groupPartition] = u.to.at
 	}

@@ -45,7 +45,7 @@ func (c *collection) findNextRecords(ctx context.Context, open map[diagnose.Topi
 	ctx, cancel := halfOf(ctx)
 	defer cancel()
 	for round := 0; round < arrivalRounds && len(open) > 0 && ctx.Err() == nil; round++ {
-		next := c.r.cfg.Kafka.atMoments(func(tp diagnose.TopicPartition) time.Time { return open[tp][round].after })
+		next := c.r.cfg.Kafka.client.atMoments(func(tp diagnose.TopicPartition) time.Time { return open[tp][round].after })
 		marks, _ := askLeaders(ctx, byLeader(c.topo.without(c.deaf()), slices.Collect(maps.Keys(open))), next, pickMark)
 		for tp, m := range marks {
 			if round < len(open[tp]) {

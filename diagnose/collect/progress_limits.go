@@ -29,7 +29,7 @@ const (
 
 // readRetention reads how long the topics keep their records. What a topic does not say is
 // the broker's; what could not be read stays 0.
-func (k *Kafka) readRetention(ctx context.Context, topo *topology, parts map[int32]map[string][]int32) map[string]diagnose.TopicProgress {
+func (pr *prober) readRetention(ctx context.Context, topo *topology, parts map[int32]map[string][]int32) map[string]diagnose.TopicProgress {
 	out := map[string]diagnose.TopicProgress{}
 	var topics []string
 	for _, of := range parts {
@@ -42,7 +42,7 @@ func (k *Kafka) readRetention(ctx context.Context, topo *topology, parts map[int
 	if len(topo.brokers) == 0 || len(topics) == 0 {
 		return out
 	}
-	resp, err := k.c.TopicConfigs(ctx, topo.brokers[0].ID, topics[:min(maxMinTopics, len(topics))], "retention.ms", "retention.bytes", "cleanup.policy")
+	resp, err := pr.client.TopicConfigs(ctx, topo.brokers[0].ID, topics[:min(maxMinTopics, len(topics))], "retention.ms", "retention.bytes", "cleanup.policy")
 	if err != nil {
 		return out
 	}
@@ -72,7 +72,7 @@ func (k *Kafka) readRetention(ctx context.Context, topo *topology, parts map[int
 
 // readTransactions finds out who holds back readers of committed records. Most of the time
 // nobody does, and nothing is asked.
-func (k *Kafka) readTransactions(ctx context.Context, topo *topology, e *logEnds) {
+func (pr *prober) readTransactions(ctx context.Context, topo *topology, e *logEnds) {
 	var held []diagnose.TopicPartition
 	for tp, stable := range e.stable {
 		if stable >= 0 && stable < e.end[tp] {
@@ -84,7 +84,7 @@ func (k *Kafka) readTransactions(ctx context.Context, topo *topology, e *logEnds
 		return
 	}
 	e.transactionReading = ok(srcTransactions, e.at)
-	producers, err := k.openProducers(ctx, byLeader(topo, held))
+	producers, err := pr.openProducers(ctx, byLeader(topo, held))
 	if err != nil {
 		e.transactionReading = kafkaFailure(err, "Read on the topics").reading(srcTransactions, e.at)
 		return
@@ -94,7 +94,7 @@ func (k *Kafka) readTransactions(ctx context.Context, topo *topology, e *logEnds
 		ids = append(ids, t.ProducerID)
 	}
 	slices.Sort(ids)
-	known, err := k.transactionsOf(ctx, topo, slices.Compact(ids))
+	known, err := pr.transactionsOf(ctx, topo, slices.Compact(ids))
 	if err != nil {
 		f := kafkaFailure(err, "Describe on the transactional ids")
 		e.transactionReading.Status, e.transactionReading.Error, e.transactionReading.Hint = diagnose.StatusPartial, "whose transactions they are: "+f.text, f.hint
@@ -119,8 +119,8 @@ func listsPartition(s kmsg.DescribeTransactionsResponseTransactionState, tp diag
 }
 
 // openProducers lists the producers with a transaction under way.
-func (k *Kafka) openProducers(ctx context.Context, parts map[int32]map[string][]int32) ([]diagnose.Transaction, error) {
-	partitions, failed := k.c.Producers(ctx, parts)
+func (pr *prober) openProducers(ctx context.Context, parts map[int32]map[string][]int32) ([]diagnose.Transaction, error) {
+	partitions, failed := pr.client.Producers(ctx, parts)
 
 	var open []diagnose.Transaction
 	for _, p := range partitions {
@@ -147,7 +147,7 @@ func (k *Kafka) openProducers(ctx context.Context, parts map[int32]map[string][]
 
 // transactionsOf asks every broker for the transactions of these producers that it
 // coordinates.
-func (k *Kafka) transactionsOf(ctx context.Context, topo *topology, producers []int64) (map[int64]kmsg.DescribeTransactionsResponseTransactionState, error) {
+func (pr *prober) transactionsOf(ctx context.Context, topo *topology, producers []int64) (map[int64]kmsg.DescribeTransactionsResponseTransactionState, error) {
 	out := map[int64]kmsg.DescribeTransactionsResponseTransactionState{}
 	if len(producers) == 0 {
 		return out, nil
@@ -157,7 +157,7 @@ func (k *Kafka) transactionsOf(ctx context.Context, topo *topology, producers []
 	var wg together
 	for _, b := range topo.ids() {
 		wg.Go(func() {
-			states, err := k.c.Transactions(ctx, b, producers)
+			states, err := pr.client.Transactions(ctx, b, producers)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
@@ -176,7 +176,7 @@ func (k *Kafka) transactionsOf(ctx context.Context, topo *topology, producers []
 
 // readQuotas lists the limits that may hold for the groups' clients: those for their
 // client ids, for any client, and for users, whom nobody but the broker knows.
-func (k *Kafka) readQuotas(ctx context.Context, topo *topology, groups []*sweptGroup, now time.Time) ([]diagnose.ClientQuota, diagnose.Reading) {
+func (pr *prober) readQuotas(ctx context.Context, topo *topology, groups []*sweptGroup, now time.Time) ([]diagnose.ClientQuota, diagnose.Reading) {
 	if len(topo.brokers) == 0 {
 		return nil, skipped("there is no broker to ask")
 	}
@@ -186,7 +186,7 @@ func (k *Kafka) readQuotas(ctx context.Context, topo *topology, groups []*sweptG
 			clients[m.ClientID] = true
 		}
 	}
-	quotas, err := k.c.Quotas(ctx)
+	quotas, err := pr.client.Quotas(ctx)
 	if err != nil {
 		return nil, kafkaFailure(err, "DescribeConfigs on the Cluster").reading(srcQuotas, now)
 	}
@@ -235,15 +235,15 @@ func boundQuotas(all []diagnose.ClientQuota, r diagnose.Reading) ([]diagnose.Cli
 
 // readRecordSizes works out how large the records of each topic are. Brokers send them as
 // they store them, so that offsets tell bytes.
-func (k *Kafka) readRecordSizes(ctx context.Context, parts map[int32]map[string][]int32, e *logEnds) {
+func (pr *prober) readRecordSizes(ctx context.Context, parts map[int32]map[string][]int32, e *logEnds) {
 	bytes, records := map[string]int64{}, map[string]int64{}
 	// Sizes count local segments only. Brokers without tiered storage give the start, or an error.
-	local := k.marksAt(ctx, parts, time.UnixMilli(readkafka.AtLocalStart))
+	local := pr.client.marksAt(ctx, parts, time.UnixMilli(readkafka.AtLocalStart))
 	var mu sync.Mutex
 	var wg together
 	for leader, of := range parts {
 		wg.Go(func() {
-			dirs, err := k.c.PartitionSizes(ctx, leader, of)
+			dirs, err := pr.client.PartitionSizes(ctx, leader, of)
 			if err != nil {
 				return // the sizes stay unknown
 			}

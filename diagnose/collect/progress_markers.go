@@ -26,8 +26,8 @@ func (e *logEnds) listSmallLags(groups []*sweptGroup) []diagnose.TopicPartition 
 
 // countMarkerWriters counts the producers that have ended a transaction in each partition.
 // Partitions that can't be asked, for lack of the ACL say, are left out.
-func (k *Kafka) countMarkerWriters(ctx context.Context, parts map[int32]map[string][]int32) map[diagnose.TopicPartition]*int {
-	partitions, _ := k.c.Producers(ctx, parts)
+func (pr *prober) countMarkerWriters(ctx context.Context, parts map[int32]map[string][]int32) map[diagnose.TopicPartition]*int {
+	partitions, _ := pr.client.Producers(ctx, parts)
 
 	counts := map[diagnose.TopicPartition]*int{}
 	for _, p := range partitions {

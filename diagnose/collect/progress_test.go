@@ -60,7 +60,7 @@ func TestRecordSizesLeaveOutTieredStorage(t *testing.T) {
 		tp := diagnose.TopicPartition{Topic: "t"}
 		measure := func() float64 {
 			e := &logEnds{starts: map[diagnose.TopicPartition]int64{tp: 0}, end: map[diagnose.TopicPartition]int64{tp: 100}, topics: map[string]diagnose.TopicProgress{}}
-			f.k.readRecordSizes(f.ctx(), byLeader(f.topology(), []diagnose.TopicPartition{tp}), e)
+			f.k.prober.readRecordSizes(f.ctx(), byLeader(f.topology(), []diagnose.TopicPartition{tp}), e)
 			return e.topics["t"].RecordBytes
 		}
 		allLocal := measure()

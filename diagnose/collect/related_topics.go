@@ -24,7 +24,7 @@ func (c *collection) addRelatedTopics(ctx context.Context, groups []diagnose.Gro
 	for i := range groups {
 		g := &groups[i]
 		if len(g.Progress.Topics) > 0 {
-			g.Progress.BesideMirror, g.Progress.BrokersAheadSeconds = besideMirror, int(c.r.cfg.Kafka.c.Ahead().Seconds())
+			g.Progress.BesideMirror, g.Progress.BrokersAheadSeconds = besideMirror, int(c.r.cfg.Kafka.client.Ahead().Seconds())
 		}
 		for k, t := range g.Progress.Topics {
 			g.Progress.Topics[k].Mirrored = slices.ContainsFunc(readers.ListCheckpointTopics(t.Topic), exists)
@@ -68,7 +68,7 @@ func (c *collection) addDiversions(ctx context.Context, groups []diagnose.Group)
 	flooded := slices.ContainsFunc(all, func(d diagnose.Diversion) bool { return health.IsDiverted(d.Records, d.SourceRecords) })
 	var ids []string
 	if flooded {
-		ids = c.r.cfg.Kafka.listGroupIDs(ctx, c.topo) // the sweep for one group lists no other
+		ids = c.r.cfg.Kafka.sweeper.listGroupIDs(ctx, c.topo) // the sweep for one group lists no other
 	}
 	for i := range groups {
 		g := &groups[i]
@@ -125,8 +125,8 @@ func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversi
 		}
 	}
 	k, now, parts := c.r.cfg.Kafka, c.now(), byLeader(c.topo, slices.Collect(maps.Keys(asked)))
-	firsts := k.marksAt(ctx, parts, now.Add(-diversionSpan))
-	ends, _ := askLeaders(ctx, parts, k.atTimestamp(readkafka.AtEnd), pickOffset)
+	firsts := k.client.marksAt(ctx, parts, now.Add(-diversionSpan))
+	ends, _ := askLeaders(ctx, parts, k.client.atTimestamp(readkafka.AtEnd), pickOffset)
 	reading, written := ok(srcDiversions, now), map[string]int64{}
 	for tp := range asked {
 		first, dated := firsts[tp]

@@ -163,9 +163,9 @@ func (r *Runner) remember(t *topology) {
 
 // readTopologyOnce shares a read that is under way.
 func (r *Runner) readTopologyOnce(ctx context.Context, now time.Time) (*topology, error) {
-	read, err, _ := r.reads.Do("", func() (any, error) { return r.cfg.Kafka.readTopology(ctx, now) })
+	read, err, _ := r.reads.Do("", func() (any, error) { return r.cfg.Kafka.client.readTopology(ctx, now) })
 	if errors.Is(err, context.Canceled) && ctx.Err() == nil { // whoever began it has given up
-		return r.cfg.Kafka.readTopology(ctx, now)
+		return r.cfg.Kafka.client.readTopology(ctx, now)
 	}
 	topo, _ := read.(*topology)
 	return topo, err

@@ -13,18 +13,18 @@ import (
 // confirmSilence tries a new connection where a request got no answer. On the old one, three
 // things look alike: an address that takes no connection, a broker that takes one and doesn't
 // answer, and a single connection that is held up or broken.
-func (k *Kafka) confirmSilence(ctx context.Context, b BrokerInfo, r diagnose.Reading) diagnose.Reading {
+func (pr *prober) confirmSilence(ctx context.Context, b BrokerInfo, r diagnose.Reading) diagnose.Reading {
 	if !isSilence(r) {
 		return r
 	}
 	address := net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
-	if k.c.Dial(ctx, address) != nil {
+	if pr.client.Dial(ctx, address) != nil {
 		if r.Status == diagnose.StatusTimeout && ctx.Err() == nil {
 			r.Status, r.Error = diagnose.StatusUnreachable, "the connection times out"
 		}
 		return r
 	}
-	switch err := k.c.AskAnew(ctx, b.ID, address); {
+	switch err := pr.client.AskAnew(ctx, b.ID, address); {
 	case err == nil:
 		r.Status, r.Error, r.Hint = diagnose.StatusOK, "", ""
 	case errors.Is(err, readkafka.ErrTimeout):

@@ -103,7 +103,7 @@ func (c *collection) noTopic(ctx context.Context, topic string) diagnose.Reading
 	c.near = near(topic, slices.Collect(maps.Keys(c.topo.topics)))
 	r := diagnose.Reading{Status: diagnose.StatusEmpty, AsOf: c.topo.at, Source: srcMetadata,
 		Error: "there is no topic " + source.Clip(topic) + didYouMean(c.near)}
-	if err := c.r.cfg.Kafka.topicVisible(ctx, topic); errors.Is(err, kerr.TopicAuthorizationFailed) {
+	if err := c.r.cfg.Kafka.client.topicVisible(ctx, topic); errors.Is(err, kerr.TopicAuthorizationFailed) {
 		r.Status, r.Error, r.Hint = diagnose.StatusForbidden, "topic "+source.Clip(topic)+" is hidden from the bot, or there is none", adviseACL("Describe on Topic "+source.Clip(topic))
 	}
 	return r

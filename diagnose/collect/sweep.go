@@ -152,39 +152,39 @@ type committed struct {
 
 // sweepAll reads topology and groups. With a topology that is still known from
 // an earlier sweep, lists and metadata travel at the same time, unless the brokers take turns.
-func (k *Kafka) sweepAll(ctx context.Context, known *topology, want sweepWant, now func() time.Time) (*sweep, error) {
+func (sw *sweeper) sweepAll(ctx context.Context, known *topology, want sweepWant, now func() time.Time) (*sweep, error) {
 	if known == nil || want.atOnce > 0 {
-		topo, err := k.readTopology(ctx, now())
+		topo, err := sw.client.readTopology(ctx, now())
 		if err != nil {
 			return nil, err
 		}
-		s := k.sweepGroups(ctx, topo, want, now)
+		s := sw.sweepGroups(ctx, topo, want, now)
 		s.requests++
 		return s, nil
 	}
 	var fresh *topology
 	var err error
-	s := k.collectBrokers(ctx, known.ids(), want, now, func() { fresh, err = k.readTopology(ctx, now()) })
+	s := sw.collectBrokers(ctx, known.ids(), want, now, func() { fresh, err = sw.client.readTopology(ctx, now()) })
 	if err != nil {
 		return nil, err
 	}
 	s.topo = fresh
 	s.requests++
-	s.addBrokers(k.collectBrokers(ctx, missing(fresh.ids(), known.ids()), want, now, nil))
-	k.finish(ctx, s, want, now)
+	s.addBrokers(sw.collectBrokers(ctx, missing(fresh.ids(), known.ids()), want, now, nil))
+	sw.finish(ctx, s, want, now)
 	return s, nil
 }
 
 // sweepGroups reads groups with a topology that was just read.
-func (k *Kafka) sweepGroups(ctx context.Context, topo *topology, want sweepWant, now func() time.Time) *sweep {
-	s := k.collectBrokers(ctx, topo.ids(), want, now, nil)
+func (sw *sweeper) sweepGroups(ctx context.Context, topo *topology, want sweepWant, now func() time.Time) *sweep {
+	s := sw.collectBrokers(ctx, topo.ids(), want, now, nil)
 	s.topo = topo
-	k.finish(ctx, s, want, now)
+	sw.finish(ctx, s, want, now)
 	return s
 }
 
 // collectBrokers asks the coordinators, and does beside in the meantime.
-func (k *Kafka) collectBrokers(ctx context.Context, ids []int32, want sweepWant, now func() time.Time, beside func()) *sweep {
+func (sw *sweeper) collectBrokers(ctx context.Context, ids []int32, want sweepWant, now func() time.Time, beside func()) *sweep {
 	s := &sweep{at: now(), brokers: make([]brokerSweep, len(ids)), groups: map[string]*sweptGroup{}}
 	var wg together
 	slots := make(chan struct{}, cmp.Or(want.atOnce, len(ids)))
@@ -194,7 +194,7 @@ func (k *Kafka) collectBrokers(ctx context.Context, ids []int32, want sweepWant,
 			free := sync.OnceFunc(func() { <-slots })
 			defer free()
 			defer time.AfterFunc(brokerTurn, free).Stop()
-			s.brokers[i] = k.sweepBroker(ctx, id, want, now)
+			s.brokers[i] = sw.sweepBroker(ctx, id, want, now)
 		})
 	}
 	if beside != nil {
@@ -221,15 +221,15 @@ func (s *sweep) answered() []int32 {
 }
 
 // finish decodes the answers and reads the end offsets.
-func (k *Kafka) finish(ctx context.Context, s *sweep, want sweepWant, now func() time.Time) {
+func (sw *sweeper) finish(ctx context.Context, s *sweep, want sweepWant, now func() time.Time) {
 	for i := range s.brokers {
 		s.merge(&s.brokers[i])
 		s.brokers[i].raw = rawAnswers{}
 		s.requests += s.brokers[i].requests
 	}
-	k.findUnlisted(ctx, s, want.expected, now)
+	sw.findUnlisted(ctx, s, want.expected, now)
 	if want.offsets != nil {
-		k.readLag(ctx, s, now)
+		sw.readLag(ctx, s, now)
 		return
 	}
 	for _, g := range s.groups {
@@ -241,10 +241,10 @@ func (k *Kafka) finish(ctx context.Context, s *sweep, want sweepWant, now func()
 
 // sweepBroker asks one coordinator: list, then describe and fetch offsets at
 // the same time.
-func (k *Kafka) sweepBroker(ctx context.Context, id int32, want sweepWant, now func() time.Time) brokerSweep {
+func (sw *sweeper) sweepBroker(ctx context.Context, id int32, want sweepWant, now func() time.Time) brokerSweep {
 	b := brokerSweep{id: id, requests: 1}
 	start := now()
-	resp, err := k.c.ListGroups(ctx, id)
+	resp, err := sw.client.ListGroups(ctx, id)
 	if err == nil {
 		err = kerr.ErrorForCode(resp.ErrorCode)
 	}
@@ -255,7 +255,7 @@ func (k *Kafka) sweepBroker(ctx context.Context, id int32, want sweepWant, now f
 	}
 	b.list = took(ok("kafka: ListGroups", b.listed), start, b.listed)
 	b.lists = listed(id, resp)
-	k.askCoordinator(ctx, &b, want, now)
+	sw.askCoordinator(ctx, &b, want, now)
 	return b
 }
 
@@ -271,11 +271,11 @@ func listed(broker int32, resp *kmsg.ListGroupsResponse) []listedGroup {
 }
 
 // askCoordinator sends the requests that follow from a list.
-func (k *Kafka) askCoordinator(ctx context.Context, b *brokerSweep, want sweepWant, now func() time.Time) {
+func (sw *sweeper) askCoordinator(ctx context.Context, b *brokerSweep, want sweepWant, now func() time.Time) {
 	raw := &b.raw
 	raw.subject = subjectAnswers{}
 	if i := slices.IndexFunc(b.lists, want.isSubject); i >= 0 {
-		raw.subject = k.readSubject(ctx, b.lists[i])
+		raw.subject = sw.readSubject(ctx, b.lists[i])
 	}
 
 	var classic, consumer, offsets, share, shareOffsets, streams []string
@@ -308,16 +308,16 @@ func (k *Kafka) askCoordinator(ctx context.Context, b *brokerSweep, want sweepWa
 	var mu sync.Mutex // describeFailed is shared by two of them
 	wg.Go(func() {
 		raw.described = inChunks(classic, raw.describeFailed, &mu, func(gs []string) (*kmsg.DescribeGroupsResponse, error) {
-			return k.c.DescribeGroups(ctx, b.id, gs)
+			return sw.client.DescribeGroups(ctx, b.id, gs)
 		})
 	})
 	wg.Go(func() {
 		raw.consumer = inChunks(consumer, raw.describeFailed, &mu, func(gs []string) (*kmsg.ConsumerGroupDescribeResponse, error) {
-			return k.c.ConsumerGroupDescribe(ctx, b.id, gs)
+			return sw.client.ConsumerGroupDescribe(ctx, b.id, gs)
 		})
 	})
-	wg.Go(func() { raw.offsets = k.fetchOffsets(ctx, b.id, offsets, raw.offsetsFailed, now) })
-	wg.Go(func() { raw.newer = k.describeNewer(ctx, b.id, share, shareOffsets, streams) })
+	wg.Go(func() { raw.offsets = sw.fetchOffsets(ctx, b.id, offsets, raw.offsetsFailed, now) })
+	wg.Go(func() { raw.newer = sw.describeNewer(ctx, b.id, share, shareOffsets, streams) })
 	wg.Wait()
 	raw.describedAt = now()
 }
@@ -363,12 +363,12 @@ const batchedOffsets = 8
 const oldOffsetsAtOnce = 8
 
 // fetchOffsets reads the commits of all groups of one coordinator.
-func (k *Kafka) fetchOffsets(ctx context.Context, broker int32, groups []string, failed map[string]error, now func() time.Time) []*kmsg.OffsetFetchResponse {
+func (sw *sweeper) fetchOffsets(ctx context.Context, broker int32, groups []string, failed map[string]error, now func() time.Time) []*kmsg.OffsetFetchResponse {
 	if len(groups) == 0 {
 		return nil
 	}
 	var mu sync.Mutex
-	versions, err := k.c.MaxVersions(ctx, broker, now())
+	versions, err := sw.client.MaxVersions(ctx, broker, now())
 	if err != nil {
 		for _, g := range groups {
 			failed[g] = err
@@ -377,7 +377,7 @@ func (k *Kafka) fetchOffsets(ctx context.Context, broker int32, groups []string,
 	}
 	if versions[kmsg.OffsetFetch.Int16()] >= batchedOffsets {
 		return inChunks(groups, failed, &mu, func(gs []string) (*kmsg.OffsetFetchResponse, error) {
-			return k.c.OffsetFetch(ctx, broker, gs)
+			return sw.client.OffsetFetch(ctx, broker, gs)
 		})
 	}
 	var out []*kmsg.OffsetFetchResponse
@@ -387,7 +387,7 @@ func (k *Kafka) fetchOffsets(ctx context.Context, broker int32, groups []string,
 		slots <- struct{}{}
 		wg.Go(func() {
 			defer func() { <-slots }()
-			resp, err := k.c.OffsetFetchOne(ctx, broker, g)
+			resp, err := sw.client.OffsetFetchOne(ctx, broker, g)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
@@ -436,9 +436,9 @@ func missing(a, b []int32) []int32 {
 }
 
 // listGroupIDs asks one broker after the other for its groups. It leaves out those of a broker that fails.
-func (k *Kafka) listGroupIDs(ctx context.Context, topo *topology) (ids []string) {
+func (sw *sweeper) listGroupIDs(ctx context.Context, topo *topology) (ids []string) {
 	for _, broker := range topo.ids() {
-		if resp, err := k.c.ListGroups(ctx, broker); err == nil {
+		if resp, err := sw.client.ListGroups(ctx, broker); err == nil {
 			for _, g := range resp.Groups {
 				ids = append(ids, g.Group)
 			}

@@ -43,7 +43,7 @@ func TestSilentBrokersKeepNoOtherFromItsTurn(t *testing.T) {
 		muted.Store(true)
 		ctx, cancel := context.WithTimeout(t.Context(), w.limitRound())
 		defer cancel()
-		s := w.k.collectBrokers(ctx, topo.ids(), sweepWant{atOnce: largeAtOnce}, time.Now, nil)
+		s := w.k.sweeper.collectBrokers(ctx, topo.ids(), sweepWant{atOnce: largeAtOnce}, time.Now, nil)
 		if silent := slices.Sorted(maps.Keys(s.silentBrokers())); len(silent) != brokers-answering || slices.Max(silent) != brokers-answering {
 			t.Errorf("silent: %v, want the first %d", silent, brokers-answering)
 		}

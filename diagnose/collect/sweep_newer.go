@@ -44,23 +44,23 @@ type newerAnswers struct {
 	failed, lagFailed map[string]error
 }
 
-func (k *Kafka) describeNewer(ctx context.Context, broker int32, share, shareOffsets, streams []string) newerAnswers {
+func (sw *sweeper) describeNewer(ctx context.Context, broker int32, share, shareOffsets, streams []string) newerAnswers {
 	a := newerAnswers{failed: map[string]error{}, lagFailed: map[string]error{}}
 	var wg together
 	var mu sync.Mutex // failed is shared by two of them
 	wg.Go(func() {
 		a.share = inChunks(share, a.failed, &mu, func(gs []string) (*kmsg.ShareGroupDescribeResponse, error) {
-			return k.c.ShareGroupDescribe(ctx, broker, gs)
+			return sw.client.ShareGroupDescribe(ctx, broker, gs)
 		})
 	})
 	wg.Go(func() {
 		a.shareOffsets = inChunks(shareOffsets, a.lagFailed, &sync.Mutex{}, func(gs []string) (*kmsg.DescribeShareGroupOffsetsResponse, error) {
-			return k.c.ShareGroupOffsets(ctx, broker, gs)
+			return sw.client.ShareGroupOffsets(ctx, broker, gs)
 		})
 	})
 	wg.Go(func() {
 		a.streams = inChunks(streams, a.failed, &mu, func(gs []string) (*kmsg.StreamsGroupDescribeResponse, error) {
-			return k.c.StreamsGroupDescribe(ctx, broker, gs)
+			return sw.client.StreamsGroupDescribe(ctx, broker, gs)
 		})
 	})
 	wg.Wait()

@@ -11,7 +11,7 @@ import (
 // sweepOne reads one group at its presumed coordinator without listing any, so that its cost
 // doesn't depend on their number. It returns nil where only the lists can tell: for a group
 // that is unknown, has moved, or is a share or streams group. The other brokers are pinged, unless heard is OK.
-func (k *Kafka) sweepOne(ctx context.Context, topo *topology, g listedGroup, want sweepWant, heard diagnose.Reading, now func() time.Time) *sweep {
+func (sw *sweeper) sweepOne(ctx context.Context, topo *topology, g listedGroup, want sweepWant, heard diagnose.Reading, now func() time.Time) *sweep {
 	s := &sweep{at: now(), topo: topo, brokers: make([]brokerSweep, len(topo.brokers)), groups: map[string]*sweptGroup{}}
 	protocols := []string{protocolClassic, protocolConsumer}
 	if g.protocol == protocolConsumer {
@@ -30,7 +30,7 @@ func (k *Kafka) sweepOne(ctx context.Context, topo *topology, g listedGroup, wan
 			const source = "kafka: ApiVersions"
 			b := &s.brokers[i]
 			b.id, b.list = id, ok(source, s.at)
-			if err := k.c.Ping(ctx, id); err != nil {
+			if err := sw.client.Ping(ctx, id); err != nil {
 				b.list = kafkaFailure(err, "").reading(source, now())
 			}
 			if id != g.coordinator {
@@ -42,7 +42,7 @@ func (k *Kafka) sweepOne(ctx context.Context, topo *topology, g listedGroup, wan
 				if protocols[n] == protocolConsumer {
 					b.lists[0].protocolType = "consumer"
 				}
-				k.askCoordinator(ctx, b, want, now)
+				sw.askCoordinator(ctx, b, want, now)
 				clear(s.groups)
 				s.merge(b)
 				swept := s.groups[g.id]
@@ -56,6 +56,6 @@ func (k *Kafka) sweepOne(ctx context.Context, topo *topology, g listedGroup, wan
 	if wg.Wait(); !found {
 		return nil
 	}
-	k.readLag(ctx, s, now)
+	sw.readLag(ctx, s, now)
 	return s
 }

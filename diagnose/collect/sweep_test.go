@@ -32,7 +32,7 @@ func TestSweepRequestsDoNotDependOnGroups(t *testing.T) {
 			f.waitStable("new", len(counts)+1)
 			first := f.sweep() // connections and versions are known from here on
 			f.calls.reset()
-			s, err := f.k.sweepAll(f.ctx(), first.topo, everything(), clock(nil))
+			s, err := f.k.sweeper.sweepAll(f.ctx(), first.topo, everything(), clock(nil))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -278,7 +278,7 @@ func TestSweepOfShareAndStreamsGroups(t *testing.T) {
 				t.Errorf("%s: %+v", id, g)
 			}
 		}
-		watched := f.k.sweepGroups(f.ctx(), asked.topo, sweepWant{describe: func(listedGroup) bool { return false }}, clock(nil))
+		watched := f.k.sweeper.sweepGroups(f.ctx(), asked.topo, sweepWant{describe: func(listedGroup) bool { return false }}, clock(nil))
 		for id, g := range watched.groups {
 			if g.reading.Known() != diagnose.StatusSkipped {
 				t.Errorf("%s: %+v", id, g.reading)

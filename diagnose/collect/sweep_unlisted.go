@@ -1,11 +1,11 @@
 package collect
 
 import (
-	"github.com/twmb/franz-go/pkg/kerr"
-
 	"context"
 	"slices"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/internal/timeline/groupstate"
@@ -16,7 +16,7 @@ import (
 
 // findUnlisted asks for the expected groups that the lists lack. Those that exist join the sweep, and those of which
 // no broker could tell go into s.undecided. All brokers are asked, as any may be the coordinator by now.
-func (k *Kafka) findUnlisted(ctx context.Context, s *sweep, expected []listedGroup, now func() time.Time) {
+func (sw *sweeper) findUnlisted(ctx context.Context, s *sweep, expected []listedGroup, now func() time.Time) {
 	var lacking []listedGroup
 	for _, g := range expected {
 		if s.groups[g.id] == nil {
@@ -33,7 +33,7 @@ func (k *Kafka) findUnlisted(ctx context.Context, s *sweep, expected []listedGro
 		for n := range lacking {
 			asked[i].lists[n].coordinator = id
 		}
-		wg.Go(func() { k.askCoordinator(ctx, &asked[i], everything(), now) })
+		wg.Go(func() { sw.askCoordinator(ctx, &asked[i], everything(), now) })
 	}
 	wg.Wait()
 	s.undecided = map[string]diagnose.Reading{}
@@ -70,8 +70,8 @@ func (k *Kafka) findUnlisted(ctx context.Context, s *sweep, expected []listedGro
 }
 
 // checkGroup returns the error with which a broker answers a request to describe a group.
-func (k *Kafka) checkGroup(ctx context.Context, broker int32, id string) error {
-	resp, err := k.c.DescribeGroups(ctx, broker, []string{id})
+func (sw *sweeper) checkGroup(ctx context.Context, broker int32, id string) error {
+	resp, err := sw.client.DescribeGroups(ctx, broker, []string{id})
 	if err != nil || len(resp.Groups) == 0 {
 		return err
 	}

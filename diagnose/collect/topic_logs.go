@@ -13,21 +13,21 @@ import (
 
 // topicLogs looks up the past of some topics.
 type topicLogs struct {
-	k    *Kafka
-	topo *topology
-	ends map[diagnose.TopicPartition]int64
+	prober *prober
+	topo   *topology
+	ends   map[diagnose.TopicPartition]int64
 	// horizons are from when on each topic has all its records. One that didn't answer has none.
 	horizons map[string]time.Time
 	readAt   time.Time
 }
 
-func (k *Kafka) openLogs(ctx context.Context, topo *topology, topics []string) topicLogs {
-	l, firsts := topicLogs{k: k, topo: topo, horizons: map[string]time.Time{}, readAt: time.Now()}, map[string]time.Time{}
-	l.ends, _ = askLeaders(ctx, byLeader(topo, listPartitions(topo, topics)), k.atTimestamp(readkafka.AtEnd), pickOffset)
+func (pr *prober) openLogs(ctx context.Context, topo *topology, topics []string) topicLogs {
+	l, firsts := topicLogs{prober: pr, topo: topo, horizons: map[string]time.Time{}, readAt: time.Now()}, map[string]time.Time{}
+	l.ends, _ = askLeaders(ctx, byLeader(topo, listPartitions(topo, topics)), pr.client.atTimestamp(readkafka.AtEnd), pickOffset)
 	for _, name := range topics {
 		firsts[name] = time.UnixMilli(0)
 	}
-	for name, oldest := range k.findRecords(ctx, topo, firsts) {
+	for name, oldest := range pr.findRecords(ctx, topo, firsts) {
 		if !slices.ContainsFunc(topo.partitionsOf(name), func(tp diagnose.TopicPartition) bool { return known(l.ends, tp) < 0 }) {
 			l.horizons[name] = topicwatch.FindHorizon(oldest)
 		}
@@ -66,7 +66,7 @@ func (l topicLogs) sumEndsAt(ctx context.Context, moments map[string][]time.Time
 	for i, at := range rounds {
 		wg.Go(func() {
 			parts := byLeader(l.topo, listPartitions(l.topo, slices.Collect(maps.Keys(at))))
-			answers[i], _ = askLeaders(ctx, parts, l.k.atMoments(func(tp diagnose.TopicPartition) time.Time { return at[tp.Topic] }), pickOffset)
+			answers[i], _ = askLeaders(ctx, parts, l.prober.client.atMoments(func(tp diagnose.TopicPartition) time.Time { return at[tp.Topic] }), pickOffset)
 		})
 	}
 	wg.Wait()
@@ -143,8 +143,8 @@ func (l topicLogs) markMisdated(ctx context.Context, flows []diagnose.TopicFlow,
 	case <-time.After(recheckAfter - time.Since(l.readAt)):
 	}
 	parts := byLeader(l.topo, listPartitions(l.topo, doubted))
-	ends, _ := askLeaders(ctx, parts, l.k.atTimestamp(readkafka.AtEnd), pickOffset)
-	current := topicsWithRecord(l.k.marksAt(ctx, parts, now.Add(-clockSlack)))
+	ends, _ := askLeaders(ctx, parts, l.prober.client.atTimestamp(readkafka.AtEnd), pickOffset)
+	current := topicsWithRecord(l.prober.client.marksAt(ctx, parts, now.Add(-clockSlack)))
 	for tp, end := range ends {
 		if end > l.ends[tp] && !current[tp.Topic] {
 			flows[slices.IndexFunc(flows, func(f diagnose.TopicFlow) bool { return f.Topic == tp.Topic })] = diagnose.TopicFlow{Topic: tp.Topic, Misdated: true}
@@ -153,9 +153,9 @@ func (l topicLogs) markMisdated(ctx context.Context, flows []diagnose.TopicFlow,
 }
 
 // findRecords is a [topicwatch.Ask].
-func (k *Kafka) findRecords(ctx context.Context, topo *topology, at map[string]time.Time) map[string][]topicwatch.Record {
+func (pr *prober) findRecords(ctx context.Context, topo *topology, at map[string]time.Time) map[string][]topicwatch.Record {
 	all, out := listPartitions(topo, slices.Collect(maps.Keys(at))), map[string][]topicwatch.Record{}
-	marks, _ := askLeaders(ctx, byLeader(topo, all), k.atMoments(func(tp diagnose.TopicPartition) time.Time { return at[tp.Topic] }), pickMark)
+	marks, _ := askLeaders(ctx, byLeader(topo, all), pr.client.atMoments(func(tp diagnose.TopicPartition) time.Time { return at[tp.Topic] }), pickMark)
 	for tp, m := range marks {
 		records := out[tp.Topic]
 		if m.offset >= 0 {

@@ -51,8 +51,8 @@ type partInfo struct {
 }
 
 // readTopology asks for all topics, past every cache.
-func (k *Kafka) readTopology(ctx context.Context, now time.Time) (*topology, error) {
-	resp, err := k.c.Metadata(ctx, nil)
+func (c *client) readTopology(ctx context.Context, now time.Time) (*topology, error) {
+	resp, err := c.Metadata(ctx, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -224,8 +224,8 @@ func (t *topology) ids() []int32 {
 
 // topicVisible asks for one topic by name: refused and missing look alike when
 // all topics are asked for.
-func (k *Kafka) topicVisible(ctx context.Context, topic string) error {
-	resp, err := k.c.Metadata(ctx, []string{topic})
+func (c *client) topicVisible(ctx context.Context, topic string) error {
+	resp, err := c.Metadata(ctx, []string{topic})
 	if err != nil {
 		return err
 	}

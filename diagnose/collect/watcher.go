@@ -177,6 +177,9 @@ type Watcher struct {
 
 // NewWatcher prepares a watcher and registers its metrics. Run starts it.
 func NewWatcher(cfg WatcherConfig, k *Kafka, log *slog.Logger) (*Watcher, error) {
+	if k == nil { // it can be asked, but not run
+		k = &Kafka{}
+	}
 	cfg = cfg.withDefaults()
 	m, err := newWatcherMetrics(cfg.Cluster, cfg.Registerer)
 	if err != nil {
@@ -186,7 +189,7 @@ func NewWatcher(cfg WatcherConfig, k *Kafka, log *slog.Logger) (*Watcher, error)
 		cfg: cfg, k: k, log: log.With("component", "watcher"), metrics: m,
 		groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{},
 		journal: newJournalReader(k, cfg.Now), topics: watchedTopics{sampled: make(chan struct{}, 1)},
-		episodes: episodes{}, habits: map[string]*habitLearner{}, follower: newHistoryFollower(k, cfg.Cluster, cfg.FollowRate, cfg.Interval, cfg.Now, log),
+		episodes: episodes{}, habits: map[string]*habitLearner{}, follower: newHistoryFollower(k.offsets, cfg.Cluster, cfg.FollowRate, cfg.Interval, cfg.Now, log),
 	}
 	w.logins = loginLog{k: k, log: w.log}
 	if cfg.Registerer != nil {
@@ -343,8 +346,8 @@ func (w *Watcher) sweep(ctx context.Context, now time.Time) (s *sweep, err error
 		want.describe, want.offsets = inUse, inUse
 	}
 	if between && !w.staleTopo && !w.haveBrokersChanged(w.topo) {
-		s = w.k.sweepGroups(ctx, w.topo, want, w.cfg.Now)
-	} else if s, err = w.k.sweepAll(ctx, w.topo, want, w.cfg.Now); err != nil {
+		s = w.k.sweeper.sweepGroups(ctx, w.topo, want, w.cfg.Now)
+	} else if s, err = w.k.sweeper.sweepAll(ctx, w.topo, want, w.cfg.Now); err != nil {
 		return nil, err
 	}
 	w.topo = s.topo

@@ -53,11 +53,11 @@ func (w *Watcher) lookAtBasics(ctx context.Context, s *sweep) {
 	}
 	w.basicsAt, w.basicsOf = s.topo.at, ids
 	found := watchedBasics{asked: true, reachable: true}
-	found.partitions = w.k.readPartitions(ctx, s.topo, w.cfg.Now)
-	kraft, known := w.k.detectKRaft(ctx, s, w.cfg.Now)
+	found.partitions = w.k.prober.readPartitions(ctx, s.topo, w.cfg.Now)
+	kraft, known := w.k.prober.detectKRaft(ctx, s, w.cfg.Now)
 	q := noQuorum(skipped("no broker answered"))
 	if known {
-		q = w.k.readControllers(ctx, s.topo, kraft, w.cfg.Now)
+		q = w.k.prober.readControllers(ctx, s.topo, kraft, w.cfg.Now)
 	}
 	found.controllers = q.unless(s.silentBrokers())
 	for _, b := range absentBrokers(s.topo, q, s.silentBrokers()) {
@@ -66,7 +66,7 @@ func (w *Watcher) lookAtBasics(ctx context.Context, s *sweep) {
 	var read disks
 	if now := w.cfg.Now(); now.Sub(w.lastDisks) >= w.cfg.FullInterval {
 		w.lastDisks = now
-		read = w.k.readDisks(ctx, s.answered(), w.cfg.Now)
+		read = w.k.prober.readDisks(ctx, s.answered(), w.cfg.Now)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -85,9 +85,9 @@ func (w *Watcher) setBasics(b watchedBasics) {
 }
 
 // detectKRaft asks one broker that has just answered; the client remembers it.
-func (k *Kafka) detectKRaft(ctx context.Context, s *sweep, now func() time.Time) (kraft, known bool) {
+func (pr *prober) detectKRaft(ctx context.Context, s *sweep, now func() time.Time) (kraft, known bool) {
 	for _, id := range s.answered() {
-		if v, err := k.c.MaxVersions(ctx, id, now()); err == nil {
+		if v, err := pr.client.MaxVersions(ctx, id, now()); err == nil {
 			return isKRaft(map[int32]map[int16]int16{id: v}), true
 		}
 	}
@@ -259,7 +259,7 @@ func (w *Watcher) dateUnread(ctx context.Context, s *sweep) {
 		return
 	}
 	now := w.cfg.Now()
-	found := w.k.dateWaiting(ctx, s.topo, unknown, now)
+	found := w.k.prober.dateWaiting(ctx, s.topo, unknown, now)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, g := range unknown {

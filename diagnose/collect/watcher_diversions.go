@@ -46,7 +46,7 @@ func (w *Watcher) readDiversions(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, diversionSpan/4)
 	defer cancel()
 	topics := slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(sources)), maps.Values(sources)))))
-	ends, _ := askLeaders(ctx, byLeader(topo, listPartitions(topo, topics)), w.k.atTimestamp(readkafka.AtEnd), pickOffset)
+	ends, _ := askLeaders(ctx, byLeader(topo, listPartitions(topo, topics)), w.k.client.atTimestamp(readkafka.AtEnd), pickOffset)
 	written := map[string]int64{}
 	for tp, before := range w.diversions.ends[0] {
 		written[tp.Topic] += max(0, ends[tp]-before)

@@ -57,7 +57,7 @@ func (w *Watcher) followGap(ctx context.Context, s *sweep) {
 		return
 	default:
 		if t.blind > 0 && t.partial <= edgeRounds && t.sound.Sub(t.mended) >= commitSpans*commitSpan {
-			gap = diagnose.WatchGap{From: t.sound, To: s.at, Commits: w.k.hadCommits(ctx, s.topo, s.at)}
+			gap = diagnose.WatchGap{From: t.sound, To: s.at, Commits: w.k.prober.hadCommits(ctx, s.topo, s.at)}
 		}
 		if t.sound, t.blind, t.partial = s.at, 0, 0; !gap.Commits {
 			t.mended = s.at
@@ -70,13 +70,13 @@ func (w *Watcher) followGap(ctx context.Context, s *sweep) {
 
 // hadCommits reports whether the offsets topic got records without a pause until a moment. Its index tells, so the bot
 // needn't be allowed to read it.
-func (k *Kafka) hadCommits(ctx context.Context, topo *topology, until time.Time) bool {
+func (pr *prober) hadCommits(ctx context.Context, topo *topology, until time.Time) bool {
 	ctx, cancel := halfOf(ctx)
 	defer cancel()
 	parts := byLeader(topo, topo.partitionsOf(offsetsTopic))
 	for range commitSpans {
 		found := false
-		for _, m := range k.marksAt(ctx, parts, until.Add(-commitSpan)) {
+		for _, m := range pr.client.marksAt(ctx, parts, until.Add(-commitSpan)) {
 			found = found || m.offset >= 0 && !m.at.After(until)
 		}
 		if !found {

@@ -45,7 +45,7 @@ func (l *loginLog) noteLogins(s *sweep) {
 		switch {
 		case reason == l.failed[b.id]:
 		case reason != "":
-			l.log.Error("the login to Kafka failed", "broker", b.id, "reason", reason.Why(), "hint", fitHint(l.k.cfg, b.list.Hint), "error", b.listErr)
+			l.log.Error("the login to Kafka failed", "broker", b.id, "reason", reason.Why(), "hint", fitHint(l.k.client.cfg, b.list.Hint), "error", b.listErr)
 		case b.list.OK():
 			l.log.Info("the login to Kafka works again", "broker", b.id)
 		}
@@ -56,7 +56,7 @@ func (l *loginLog) noteLogins(s *sweep) {
 // logFailedRound tells of a round that got no metadata.
 func (l *loginLog) logFailedRound(err error) {
 	if reason := findLoginGap(err); reason != "" {
-		l.log.Error("the login to Kafka failed", "reason", reason.Why(), "hint", fitHint(l.k.cfg, kafkaFailure(err, "").hint), "error", err)
+		l.log.Error("the login to Kafka failed", "reason", reason.Why(), "hint", fitHint(l.k.client.cfg, kafkaFailure(err, "").hint), "error", err)
 		return
 	}
 	l.log.Warn("groups could not be listed", "error", err)

@@ -66,7 +66,7 @@ func TestRefusedLoginAtAllBrokersIsCalledThat(t *testing.T) {
 	inFakeTime(t, func(t *testing.T) {
 		f, file := guarded(t, readerRights), filepath.Join(t.TempDir(), "password")
 		f.k = f.client(KafkaConfig{SASL: SASLConfig{Mechanism: "SCRAM-SHA-512", Username: "bot", PasswordFile: file}})
-		if _, err := f.k.readTopology(f.ctx(), time.Now()); findLoginGap(err) != coverage.Credentials {
+		if _, err := f.k.client.readTopology(f.ctx(), time.Now()); findLoginGap(err) != coverage.Credentials {
 			t.Errorf("without the file: %v", err)
 		}
 		if err := os.WriteFile(file, []byte("old"), 0o600); err != nil {

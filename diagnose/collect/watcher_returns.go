@@ -115,7 +115,7 @@ func (w *Watcher) pollBrokers(ctx context.Context) bool {
 	if !needed {
 		return false
 	}
-	listed, err := w.k.c.ListBrokers(ctx, asked)
+	listed, err := w.k.client.ListBrokers(ctx, asked)
 	if err != nil || len(listed) == 0 { // the next round finds it failing, and another is picked
 		return true
 	}

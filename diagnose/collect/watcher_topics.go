@@ -117,7 +117,7 @@ func (w *Watcher) judgeTopics(ctx context.Context) {
 	var questions []topicwatch.Question
 	w.topics.with(func(t *topicwatch.Watch) { questions = t.TakeQuestions(w.cfg.Now(), wanted) })
 	found := topicwatch.LookUp(questions, func(at map[string]time.Time) map[string][]topicwatch.Record {
-		return w.k.findRecords(ctx, w.topology(), at)
+		return w.k.prober.findRecords(ctx, w.topology(), at)
 	})
 	if missed := len(questions) - len(found); missed > 0 {
 		w.log.Warn("the past of silent topics could not be looked up", "topics", missed)
@@ -202,7 +202,7 @@ func (w *Watcher) checkSilence(ctx context.Context, reported diagnose.Silence) (
 		return &diagnose.Silence{Unread: names}, names[0]
 	}
 	all := listPartitions(topo, names)
-	ends, _ := askLeaders(ctx, byLeader(topo, all), w.k.atTimestamp(readkafka.AtEnd), pickOffset)
+	ends, _ := askLeaders(ctx, byLeader(topo, all), w.k.client.atTimestamp(readkafka.AtEnd), pickOffset)
 	w.topics.observe(w.cfg.Now(), all, ends)
 	var silent []string
 	w.topics.with(func(t *topicwatch.Watch) {
