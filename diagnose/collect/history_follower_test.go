@@ -149,7 +149,7 @@ func TestMemberThatNoSampleListedMakesASuspect(t *testing.T) {
 		time.Sleep(time.Second)
 		w.mu.Lock()
 		ring := &groupRing{id: "orders"}
-		w.groups["orders"] = ring
+		w.groups.rings["orders"] = ring
 		w.mu.Unlock()
 		wasUpset := func() bool {
 			time.Sleep(15 * time.Second)

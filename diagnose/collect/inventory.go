@@ -55,11 +55,11 @@ func (r *Runner) Inventory(ctx context.Context, e diagnose.Evidence, earlier dia
 func (w *Watcher) hasGroup(name string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups[name] != nil
+	return w.groups.rings[name] != nil
 }
 
 func (w *Watcher) hasTopic(name string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.lastTopo != nil && w.lastTopo.topics[name] != nil
+	return w.brokers.lastTopo != nil && w.brokers.lastTopo.topics[name] != nil
 }

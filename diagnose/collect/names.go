@@ -34,10 +34,10 @@ func (w *Watcher) listNames() ([]string, *topology) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.began.IsZero() || w.overflow > 0 {
+	if w.groups.began.IsZero() || w.groups.overflow > 0 {
 		return nil, nil
 	}
-	return slices.Collect(maps.Keys(w.groups)), w.lastTopo
+	return slices.Collect(maps.Keys(w.groups.rings)), w.brokers.lastTopo
 }
 
 func newNames(groups []string, t *topology) diagnose.Names {

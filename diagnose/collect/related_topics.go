@@ -110,7 +110,7 @@ func (w *Watcher) hasRead(group, topic string) bool {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups[group] != nil && slices.Contains(w.groups[group].listLastTopics(), topic)
+	return w.groups.rings[group] != nil && slices.Contains(w.groups.rings[group].listLastTopics(), topic)
 }
 
 func (c *collection) countDiversions(ctx context.Context, all []diagnose.Diversion) ([]diagnose.Diversion, diagnose.Reading) {

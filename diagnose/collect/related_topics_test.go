@@ -1,7 +1,6 @@
 package collect
 
 import (
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -48,7 +47,8 @@ func TestFailedConnectorsAreSuspectsUntilConnectSaysOtherwise(t *testing.T) {
 		t.Fatal(err)
 	}
 	tasks := diagnose.GroupSnapshot{Members: []diagnose.Member{{ClientID: "connector-consumer-jdbc-0"}, {ClientID: "console-consumer"}}}
-	w := &Watcher{groups: map[string]*groupRing{"connect-s3": {snaps: []ringSnapshot{{}}}, "own-id": {snaps: []ringSnapshot{{GroupSnapshot: tasks}, {}}}}, cfg: WatcherConfig{Connect: c}.withDefaults(), log: slog.New(slog.DiscardHandler)}
+	w := newIdleWatcher(t, WatcherConfig{Connect: c})
+	w.groups.rings = map[string]*groupRing{"connect-s3": {snaps: []ringSnapshot{{}}}, "own-id": {snaps: []ringSnapshot{{GroupSnapshot: tasks}, {}}}}
 	for _, tc := range []struct {
 		answer       string
 		source, sink bool
@@ -71,7 +71,7 @@ func TestFailedConnectorsAreSuspectsUntilConnectSaysOtherwise(t *testing.T) {
 }
 
 func TestAPanicWhileReadingConnectIsAGap(t *testing.T) {
-	w := &Watcher{cfg: WatcherConfig{Connect: &Connect{}}.withDefaults(), log: slog.New(slog.DiscardHandler)} // it has no client
+	w := newIdleWatcher(t, WatcherConfig{Connect: &Connect{}}) // it has no client
 	if w.readConnectors(t.Context()); w.Coverage().Connect.Reason != coverage.Failed {
 		t.Errorf("coverage %+v", w.Coverage())
 	}

@@ -1,8 +1,6 @@
 package collect
 
 import (
-	"time"
-
 	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
@@ -10,23 +8,24 @@ import (
 // where they show the group stopped. Each source that Collect would have read is marked as failed, so that no rule
 // takes it for one that showed nothing.
 func (r *Runner) Recall(req diagnose.Request) (e diagnose.Evidence, stopped bool) {
-	return r.recall(req, (*Watcher).showsStopped)
+	return r.recall(req, (*Watcher).recallStopped)
 }
 
 // RecallReading does the same where the samples show that the group reads and keeps up.
 func (r *Runner) RecallReading(req diagnose.Request) (e diagnose.Evidence, reads bool) {
-	return r.recall(req, (*Watcher).showsReading)
+	return r.recall(req, (*Watcher).recallReading)
 }
 
-func (r *Runner) recall(req diagnose.Request, shows func(*Watcher, *groupRing, time.Time) bool) (e diagnose.Evidence, shown bool) {
+func (r *Runner) recall(req diagnose.Request, ask func(*Watcher, string) (recalled, bool)) (e diagnose.Evidence, shown bool) {
 	c, w := r.newCollection(req), r.cfg.Watcher
 	if w == nil || !c.asksOneGroup() || c.q.past {
 		return e, false
 	}
-	g, unread, shown := w.recallGroup(req.Target.Group, shows)
+	last, shown := ask(w, req.Target.Group)
 	if !shown {
 		return e, false
 	}
+	g := last.group
 	at, topo := g.Lag[len(g.Lag)-1].At, w.topology()
 	late := failure{status: diagnose.StatusFailed, text: "not read yet: the bot is slow"}
 	lateIf := func(configured bool, source string) diagnose.Reading {
@@ -49,7 +48,7 @@ func (r *Runner) recall(req diagnose.Request, shows func(*Watcher, *groupRing, t
 	c.basics = basicsResult{partitions: noPartitions(late.reading(srcMetadata, at)), disks: disks{reading: late.reading(srcDisks, at)}}
 	c.unread.reading, c.departures.Reading = g.LagReading, g.History.Reading
 	if len(g.Snapshots[len(g.Snapshots)-1].Members) == 0 {
-		u := unreadGroup{UnreadGroup: unread}
+		u := unreadGroup{UnreadGroup: last.unread}
 		u.take(w.lastStay(g.ID))
 		c.unread.groups = []diagnose.UnreadGroup{u.UnreadGroup}
 	}

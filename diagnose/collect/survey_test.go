@@ -63,7 +63,7 @@ func TestArrivalDoesNotRestOnTimestamps(t *testing.T) {
 			time.Sleep(time.Minute)
 			w.mu.Lock()
 			defer w.mu.Unlock()
-			if h := w.groups["orders"].health; h == nil || h.State != diagnose.Unwell || h.Signs[0].Kind != diagnose.SignStalled {
+			if h := w.groups.rings["orders"].health; h == nil || h.State != diagnose.Unwell || h.Signs[0].Kind != diagnose.SignStalled {
 				t.Errorf("timestamps shifted by %s: the watcher measures %+v", shift, h)
 			}
 		})

@@ -41,7 +41,7 @@ func TestSilentBrokersKeepNoOtherFromItsTurn(t *testing.T) {
 		_, w := watchScripted(t, KafkaOptions{Dialer: dial}, kafka.Run)
 		topo := w.topology()
 		muted.Store(true)
-		ctx, cancel := context.WithTimeout(t.Context(), w.limitRound())
+		ctx, cancel := context.WithTimeout(t.Context(), w.poller.limitRound())
 		defer cancel()
 		s := w.k.sweeper.collectBrokers(ctx, topo.ids(), sweepWant{atOnce: largeAtOnce}, time.Now, nil)
 		if silent := slices.Sorted(maps.Keys(s.silentBrokers())); len(silent) != brokers-answering || slices.Max(silent) != brokers-answering {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime/debug"
-	"sort"
 	"sync"
 	"time"
 
@@ -110,69 +109,26 @@ const (
 // interval it describes all of them, and every lag interval it reads the lag.
 // One failing broker costs only the groups it coordinates.
 type Watcher struct {
-	connectors connectorWatch
-	diversions diversionWatch
+	cfg     WatcherConfig
+	k       *Kafka
+	log     *slog.Logger
+	metrics *watcherMetrics
 
-	cfg      WatcherConfig
-	k        *Kafka
-	log      *slog.Logger
-	metrics  *watcherMetrics
+	// poller belongs to the goroutine of Run.
+	poller poller
+
+	// These look after their own locking.
 	follower *historyFollower
 	journal  *journalReader
 	topics   watchedTopics
 
-	// These belong to the goroutine of Run.
-	topo              *topology
-	lastFull, lastLag time.Time
-	staleTopo         bool
-	// missedLag are the brokers that did not answer when the lag was last read.
-	missedLag []int32
-	// rebalanced are the groups of which the offsets topic has a new membership record.
-	rebalanced map[string]time.Time
-	// basicsAt and basicsOf are the moment and the brokers of the last sample at the
-	// basics, lastDisks is that at the disks.
-	basicsAt, lastDisks time.Time
-	basicsOf            []int32
-	gaps                gapTracker
-
-	// mu also guards cfg.Groups and cfg.Topics.
-	mu sync.Mutex
-	// since is when the watch without a gap began; looked is the last time any
-	// broker answered.
-	since, looked time.Time
-	gap           diagnose.WatchGap
-	outages       outageLog
-	// began is when all brokers first listed their groups.
-	began time.Time
-	// stirred is when a round last found something amiss with the cluster itself.
-	stirred time.Time
-	groups  map[string]*groupRing
-	habits  map[string]*habitLearner
-	// taught are all lessons, as one counts again when the policy that overrode it is removed.
-	taught []ledger.Lesson
-	// lessons are by group, and only about those that the configuration doesn't match.
-	lessons map[string]ledger.Lesson
-	// topicLessons are by topic.
-	topicLessons map[string]ledger.Lesson
-	// plans are those that name groups of its cluster.
-	plans []ledger.Plan
-	// populated counts the groups with members, by coordinator.
-	populated map[int32]int
-	losses    []diagnose.Loss
-	episodes  episodes
-	ends      endHistory
-	failed    map[int32]diagnose.Reading // brokers that did not list
-	overflow  int                        // groups beyond MaxGroups
-	shortened time.Time                  // memory was cut to this moment
-	lastTopo  *topology                  // for readers
-	brokers   map[int32]*knownBroker
-	basics    watchedBasics
-	logins    loginLog
-	// roundFailed is why the last round got no metadata, "" if it did.
-	roundFailed coverage.Reason
-	// basicsChanged is when they last differed from the sample before.
-	basicsChanged time.Time
-	isrs          isrHistory
+	// mu guards what follows. Only the watcher's own methods and a scrape take it: the parts expect it to be held.
+	mu         sync.Mutex
+	overrides  overrides
+	brokers    watchedBrokers
+	groups     watchedGroups
+	connectors connectorWatch
+	diversions diversionWatch
 }
 
 // NewWatcher prepares a watcher and registers its metrics. Run starts it.
@@ -185,13 +141,21 @@ func NewWatcher(cfg WatcherConfig, k *Kafka, log *slog.Logger) (*Watcher, error)
 	if err != nil {
 		return nil, fmt.Errorf("registering the watcher's metrics for cluster %s: %w", cfg.Cluster, err)
 	}
+
 	w := &Watcher{
-		cfg: cfg, k: k, log: log.With("component", "watcher"), metrics: m,
-		groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{},
-		journal: newJournalReader(k, cfg.Now), topics: watchedTopics{sampled: make(chan struct{}, 1)},
-		episodes: episodes{}, habits: map[string]*habitLearner{}, follower: newHistoryFollower(k.offsets, cfg.Cluster, cfg.FollowRate, cfg.Interval, cfg.Now, log),
+		cfg:       cfg,
+		k:         k,
+		log:       log.With("component", "watcher"),
+		metrics:   m,
+		follower:  newHistoryFollower(k.offsets, cfg.Cluster, cfg.FollowRate, cfg.Interval, cfg.Now, log),
+		journal:   newJournalReader(k, cfg.Now),
+		topics:    watchedTopics{sampled: make(chan struct{}, 1)},
+		overrides: overrides{cluster: cfg.Cluster, groups: cfg.Groups, topics: cfg.Topics},
 	}
-	w.logins = loginLog{k: k, log: w.log}
+	w.poller = poller{cfg: &w.cfg, sweeper: k.sweeper, prober: k.prober}
+	w.brokers = newWatchedBrokers(&w.cfg, loginLog{client: k.client, log: w.log})
+	w.groups = newWatchedGroups(&w.cfg, &w.overrides, &w.brokers, m, w.log)
+
 	if cfg.Registerer != nil {
 		if err := errors.Join(cfg.Registerer.Register(newBasicsMetrics(w)), w.follower.register(cfg.Registerer)); err != nil {
 			return nil, fmt.Errorf("registering the metrics of cluster %s: %w", cfg.Cluster, err)
@@ -257,7 +221,7 @@ func repeatEvery(ctx context.Context, pause time.Duration, read func(context.Con
 
 // Look does one round. Run calls it; the benches do without its pauses.
 func (w *Watcher) Look(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, w.limitRound())
+	ctx, cancel := context.WithTimeout(ctx, w.poller.limitRound())
 	defer cancel()
 	defer w.noteStir()
 	defer func() {
@@ -267,14 +231,14 @@ func (w *Watcher) Look(ctx context.Context) {
 		}
 	}()
 	start := w.cfg.Now()
-	s, err := w.sweep(ctx, start)
+	s, err := w.readGroups(ctx, start)
 	if ctx.Err() != nil && err != nil {
 		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 	}
 	w.metrics.swept(s, err, w.cfg.Now().Sub(start))
 	w.followGap(ctx, s) // before the sweep makes suspects
 	if err != nil {
-		w.logins.logFailedRound(err)
+		w.brokers.logins.logFailedRound(err)
 		if !errors.Is(err, context.Canceled) {
 			w.noKafka(err)
 			w.followOutages(nil, start)
@@ -286,22 +250,22 @@ func (w *Watcher) Look(ctx context.Context) {
 	w.followOutages(s, s.at)
 	w.noteEnds(s)
 	w.journal.noteSweep(s, true)
-	w.planLagAfterGap(s)
+	w.poller.planLagAfterGap(s)
 	w.lookAtBasics(ctx, s)
 	w.dateUnread(ctx, s)
 	if w.follower.follow(ctx, s.topo) {
-		w.staleTopo = true
+		w.poller.staleTopo = true
 	}
-	w.rebalanced = w.follower.listRebalanced(s.topo, start.Add(-2*w.cfg.Interval))
+	w.poller.rebalanced = w.follower.listRebalanced(s.topo, start.Add(-2*w.cfg.Interval))
 	w.noteDrops()
 }
 
 // planLagAfterGap makes the next round read the lag once a broker answers that missed the last reading.
-func (w *Watcher) planLagAfterGap(s *sweep) {
+func (p *poller) planLagAfterGap(s *sweep) {
 	if s.ends != nil {
-		w.missedLag = missing(s.topo.ids(), s.answered())
-	} else if len(missing(w.missedLag, s.answered())) < len(w.missedLag) {
-		w.lastLag = time.Time{}
+		p.missedLag = missing(s.topo.ids(), s.answered())
+	} else if len(missing(p.missedLag, s.answered())) < len(p.missedLag) {
+		p.lastLag = time.Time{}
 	}
 }
 
@@ -310,8 +274,12 @@ func (w *Watcher) planLagAfterGap(s *sweep) {
 func (w *Watcher) noteDrops() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for id, at := range w.rebalanced {
-		if r := w.groups[id]; r != nil {
+	w.groups.noteDrops(w.poller.rebalanced)
+}
+
+func (gs *watchedGroups) noteDrops(drops map[string]time.Time) {
+	for id, at := range drops {
+		if r := gs.rings[id]; r != nil {
 			r.upset = latest(r.upset, at)
 		}
 	}
@@ -319,45 +287,40 @@ func (w *Watcher) noteDrops() {
 
 // noKafka notes that nobody answered.
 func (w *Watcher) noKafka(err error) {
-	w.basicsOf = nil
+	w.poller.basicsOf = nil
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.setBasics(watchedBasics{asked: true})
-	w.roundFailed = cmp.Or(findLoginGap(err), coverage.ReasonOf(kafkaFailure(err, "").status))
+	w.brokers.setBasics(watchedBasics{asked: true})
+	w.brokers.roundFailed = cmp.Or(findLoginGap(err), coverage.ReasonOf(kafkaFailure(err, "").status))
 }
 
-func (w *Watcher) sweep(ctx context.Context, now time.Time) (s *sweep, err error) {
-	full := now.Sub(w.lastFull) >= w.cfg.FullInterval
-	lag := now.Sub(w.lastLag) >= w.cfg.LagInterval
-	want := sweepWant{expected: w.listExpected(lag), describe: func(g listedGroup) bool {
-		_, rebalanced := w.rebalanced[g.id]
-		return full || rebalanced || w.changed(g)
-	}}
-	if lag {
+// readGroups chooses the groups of a round by what is remembered of them, and has them read.
+func (w *Watcher) readGroups(ctx context.Context, now time.Time) (*sweep, error) {
+	round := w.poller.planRound(now)
+
+	want := sweepWant{expected: w.listExpected(round.lag)}
+	want.describe = func(g listedGroup) bool {
+		return round.full || w.poller.hasRebalanced(g.id) || w.changed(g)
+	}
+	if round.lag {
 		want.offsets = func(listedGroup) bool { return true }
 	}
-	if (full || lag) && w.topo.isLarge() {
-		want.atOnce = largeAtOnce
-	}
-	between := w.topo != nil && !full && !lag
-	dense := between && w.follower.isClosed(w.topo) && len(w.groups) <= maxDenseGroups
-	if dense {
+
+	// Only this goroutine adds or removes groups, so counting them needs no lock.
+	isDense := round.between && w.follower.isClosed(w.poller.topo) && len(w.groups.rings) <= maxDenseGroups
+	if isDense {
 		inUse := func(g listedGroup) bool { return g.state != groupstate.Empty || w.changed(g) }
-		want.describe, want.offsets = inUse, inUse
+		want.describe = inUse
+		want.offsets = inUse
 	}
-	if between && !w.staleTopo && !w.haveBrokersChanged(w.topo) {
-		s = w.k.sweeper.sweepGroups(ctx, w.topo, want, w.cfg.Now)
-	} else if s, err = w.k.sweeper.sweepAll(ctx, w.topo, want, w.cfg.Now); err != nil {
+
+	brokersChanged := round.between && w.haveBrokersChanged(w.poller.topo)
+	s, err := w.poller.readGroups(ctx, round, want, brokersChanged)
+	if err != nil {
 		return nil, err
 	}
-	w.topo = s.topo
-	if full {
-		w.lastFull = now
-	}
-	if lag {
-		w.lastLag = now
-	}
-	if dense {
+
+	if isDense {
 		w.keepDensePoints(s)
 	}
 	return s, nil
@@ -367,13 +330,19 @@ func (w *Watcher) sweep(ctx context.Context, now time.Time) (s *sweep, err error
 // offsets topic, and only time a stall and a lost member's silence.
 func (w *Watcher) keepDensePoints(s *sweep) {
 	s.ends = nil
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.groups.addDense(s, s.at.Add(-w.follower.retention()))
+}
+
+// addDense keeps such points from a moment on.
+func (gs *watchedGroups) addDense(s *sweep, from time.Time) {
 	for id, g := range s.groups {
-		if r := w.groups[id]; r != nil && g.lagReading.Usable() {
+		if r := gs.rings[id]; r != nil && g.lagReading.Usable() {
 			r.addRests(g.commits, g.lag.At)
 			r.dense.add(packed(g.lag))
-			r.dense.forget(s.at.Add(-w.follower.retention()))
+			r.dense.forget(from)
 		}
 		g.lagReading = skipped("not asked for")
 	}
@@ -383,7 +352,11 @@ func (w *Watcher) keepDensePoints(s *sweep) {
 func (w *Watcher) changed(g listedGroup) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r := w.groups[g.id]
+	return w.groups.changed(g)
+}
+
+func (gs *watchedGroups) changed(g listedGroup) bool {
+	r := gs.rings[g.id]
 	if r == nil || r.last() == nil || r.coordinator != g.coordinator || r.missed > 0 {
 		return true
 	}
@@ -395,90 +368,63 @@ func (w *Watcher) apply(s *sweep) {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.lastTopo, w.isrs = s.topo, w.isrs.add(s.topo)
-	w.ends = w.ends.add(s.ends, now)
-	w.meet(s, now)
-	complete := w.noteBrokers(s, now)
-	w.noteReturns(s.topo, now)
-	ids := make([]string, 0, len(s.groups))
-	for id := range s.groups {
-		ids = append(ids, id)
+
+	complete := w.brokers.noteSweep(s, now)
+	w.poller.staleTopo = len(w.brokers.failed) > 0
+
+	if missesGroup := w.groups.noteSweep(s, complete, now); missesGroup {
+		w.poller.staleTopo = true // it may have moved to a broker that has just come back
 	}
-	sort.Strings(ids)
-	beyond := 0
-	for _, id := range ids {
-		if !w.applyGroup(s.groups[id]) {
-			beyond++
-		}
-	}
-	if complete {
-		w.noteMissing(s, now)
-		w.began = cmp.Or(w.began, now)
-	}
-	if complete || beyond > w.overflow {
-		w.noteOverflow(beyond)
-	}
-	w.noteSeen(s, now)
-	w.noteEndedGroups(now)
-	w.forget(now)
-	w.populated = map[int32]int{}
-	for _, r := range w.groups {
-		if r.hasMembers() {
-			w.populated[r.coordinator]++
-		}
-	}
-	w.metrics.groups.Set(float64(len(w.groups)))
 }
 
 // noteBrokers keeps track of failing brokers and of gaps. It reports whether
 // every broker listed its groups.
-func (w *Watcher) noteBrokers(s *sweep, now time.Time) bool {
-	w.logins.noteLogins(s)
-	clear(w.failed)
-	w.roundFailed = ""
+func (bs *watchedBrokers) noteBrokers(s *sweep, now time.Time) bool {
+	bs.logins.noteLogins(s)
+	clear(bs.failed)
+	bs.roundFailed = ""
 	for _, b := range s.brokers {
 		if !b.list.OK() {
-			w.failed[b.id] = b.list
+			bs.failed[b.id] = b.list
 		}
 	}
-	w.staleTopo = len(w.failed) > 0
-	if len(w.failed) == len(s.brokers) {
+	if len(bs.failed) == len(s.brokers) {
 		return false
 	}
-	if w.looked.IsZero() || now.Sub(w.looked) > gapFactor*w.cfg.Interval {
-		w.since = now
+	if bs.looked.IsZero() || now.Sub(bs.looked) > gapFactor*bs.cfg.Interval {
+		bs.since = now
 	}
-	w.looked = now
-	return len(w.failed) == 0
+	bs.looked = now
+	return len(bs.failed) == 0
 }
 
 // noteOverflow says how many groups have no place, in the log only when that
 // begins and when it ends.
-func (w *Watcher) noteOverflow(n int) {
+func (gs *watchedGroups) noteOverflow(n int) {
 	switch {
-	case n > 0 && w.overflow == 0:
-		w.log.Warn("the cluster has more groups than the watcher keeps; members that the others lose are not counted",
-			"kept", w.cfg.MaxGroups, "not_watched", n)
-	case n == 0 && w.overflow > 0:
-		w.log.Info("all groups are watched again")
+	case n > 0 && gs.overflow == 0:
+		gs.log.Warn("the cluster has more groups than the watcher keeps; members that the others lose are not counted",
+			"kept", gs.cfg.MaxGroups, "not_watched", n)
+	case n == 0 && gs.overflow > 0:
+		gs.log.Info("all groups are watched again")
 	}
-	w.overflow = n
-	w.metrics.unwatched.Set(float64(n))
+	gs.overflow = n
+	gs.metrics.unwatched.Set(float64(n))
 }
 
 // applyGroup is false for a group that has no place.
-func (w *Watcher) applyGroup(g *sweptGroup) bool {
-	r := w.groups[g.id]
+func (gs *watchedGroups) applyGroup(g *sweptGroup) bool {
+	r := gs.rings[g.id]
 	if r == nil {
-		if len(w.groups) >= w.cfg.MaxGroups {
+		if len(gs.rings) >= gs.cfg.MaxGroups {
 			return false
 		}
-		if r = (&groupRing{id: g.id, met: w.looked}); !w.began.IsZero() {
-			r.born = w.looked
+		if r = (&groupRing{id: g.id, met: gs.brokers.looked}); !gs.began.IsZero() {
+			r.born = gs.brokers.looked
 		}
-		w.groups[g.id] = r
-		if len(w.groups) <= maxZeros {
-			w.metrics.seen(g.id)
+		gs.rings[g.id] = r
+		if len(gs.rings) <= maxZeros {
+			gs.metrics.seen(g.id)
 		}
 	}
 	r.coordinator, r.missed, r.unlisted, r.undecided = g.coordinator, 0, g.unlisted, diagnose.Reading{}
@@ -493,120 +439,120 @@ func (w *Watcher) applyGroup(g *sweptGroup) bool {
 	}
 	if g.reading.OK() {
 		r.hasHiddenTopics = len(g.hidden) > 0
-		w.change(r, g.snapshot)
+		gs.change(r, g.snapshot)
 	}
 	if g.lagReading.Known() != diagnose.StatusSkipped {
 		before := r.lag.last
 		r.addLag(g.lag, len(g.commits), g.lagReading)
 		r.hasReadablePart = g.lag.Hidden < len(g.commits)
 		if g.lagReading.OK() {
-			r.noteTimeLag(g.commits, w.ends, g.lag.At)
+			r.noteTimeLag(g.commits, gs.ends, g.lag.At)
 		}
 		if g.lagReading.Usable() {
 			r.addRests(g.commits, g.lag.At)
-			w.learnHabit(r, g)
-			r.noteUnowned(g, w.lastTopo)
-			r.health, r.fellBehind = w.measureHealth(r, g, before), r.hasMembers() && g.fellBehindUnseen(before, max(w.cfg.LagInterval, w.cfg.Interval))
+			gs.learnHabit(r, g)
+			r.noteUnowned(g, gs.brokers.lastTopo)
+			r.health, r.fellBehind = gs.measureHealth(r, g, before), r.hasMembers() && fellBehindUnseen(g, before, max(gs.cfg.LagInterval, gs.cfg.Interval))
 			r.unevenLag = (r.unevenLag || r.lag.last.total() >= timeline.FewRecords) && r.lagsAgainAndAgain()
-			r.noteSteadiness(g, before, max(w.cfg.LagInterval, w.cfg.Interval))
+			r.noteSteadiness(g, before, max(gs.cfg.LagInterval, gs.cfg.Interval))
 			tp, span := r.stillest(g.lag.At)
-			w.episodes.still(w.episodeOf(r), tp, span, g.lag.At)
+			gs.episodes.still(gs.episodeOf(r), tp, span, g.lag.At)
 		}
 	}
 	return true
 }
 
 // change takes a new sample at a group, and remembers whom it has lost.
-func (w *Watcher) change(r *groupRing, s diagnose.GroupSnapshot) {
+func (gs *watchedGroups) change(r *groupRing, s diagnose.GroupSnapshot) {
 	var was diagnose.GroupSnapshot
 	if last := r.last(); last != nil {
 		was = *last
 	}
 	losses := r.add(s)
-	w.lose(losses)
+	gs.lose(losses)
 	if !was.At.IsZero() && r.last().At.Equal(s.At) { // else nothing has changed
-		w.episodes.changed(w.episodeOf(r), was, s, losses)
+		gs.episodes.changed(gs.episodeOf(r), was, s, losses)
 	}
 }
 
-func (w *Watcher) episodeOf(r *groupRing) ledger.Episode {
-	return ledger.Episode{Cluster: w.cfg.Cluster, Group: r.id, Broker: r.coordinator}
+func (gs *watchedGroups) episodeOf(r *groupRing) ledger.Episode {
+	return ledger.Episode{Cluster: gs.cfg.Cluster, Group: r.id, Broker: r.coordinator}
 }
 
 // Spells hands over what has unsettled groups since the last call.
 func (w *Watcher) Spells() []ledger.Episode {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := w.episodes.sorted()
-	clear(w.episodes)
+	out := w.groups.episodes.sorted()
+	clear(w.groups.episodes)
 	return out
 }
 
-func (w *Watcher) lose(losses []diagnose.Loss) {
+func (gs *watchedGroups) lose(losses []diagnose.Loss) {
 	for _, l := range losses {
-		w.losses = append(w.losses, l)
-		w.metrics.lost(l.Group)
+		gs.losses = append(gs.losses, l)
+		gs.metrics.lost(l.Group)
 	}
 	// Twice the limit before it is cut: a copy for each loss would be quadratic.
-	if len(w.losses) > 2*maxLosses {
-		w.losses = append([]diagnose.Loss(nil), w.losses[len(w.losses)-maxLosses:]...)
+	if len(gs.losses) > 2*maxLosses {
+		gs.losses = append([]diagnose.Loss(nil), gs.losses[len(gs.losses)-maxLosses:]...)
 	}
 }
 
 // forget drops what is older than the memory's length, and more when there is
 // too much of it.
-func (w *Watcher) forget(now time.Time) {
-	cut := now.Add(-w.cfg.Keep)
-	w.forgetBefore(cut)
-	for id, r := range w.groups {
+func (gs *watchedGroups) forget(now time.Time) {
+	cut := now.Add(-gs.cfg.Keep)
+	gs.forgetBefore(cut)
+	for id, r := range gs.rings {
 		if r.missed >= goneAfter && r.missedAt.Before(cut) {
-			delete(w.groups, id)
-			delete(w.habits, id)
-			w.metrics.forget(id)
+			delete(gs.rings, id)
+			delete(gs.habits, id)
+			gs.metrics.forget(id)
 		}
 	}
-	if w.shortened.Before(cut) {
-		w.shortened = time.Time{}
+	if gs.shortened.Before(cut) {
+		gs.shortened = time.Time{}
 	}
-	if w.entries() <= maxEntries {
+	if gs.entries() <= maxEntries {
 		return
 	}
-	if w.shortened.IsZero() {
-		w.log.Warn("the groups change too much for the watcher's memory: it reaches less far back")
+	if gs.shortened.IsZero() {
+		gs.log.Warn("the groups change too much for the watcher's memory: it reaches less far back")
 	}
 	// Down to three quarters, so that not every sample has to cut.
-	for keep := w.cfg.Keep * 3 / 4; w.entries() > maxEntries*3/4 && keep > w.cfg.Interval; keep = keep * 3 / 4 {
-		w.shortened = now.Add(-keep)
-		for _, r := range w.groups {
-			r.forget(w.shortened)
+	for keep := gs.cfg.Keep * 3 / 4; gs.entries() > maxEntries*3/4 && keep > gs.cfg.Interval; keep = keep * 3 / 4 {
+		gs.shortened = now.Add(-keep)
+		for _, r := range gs.rings {
+			r.forget(gs.shortened)
 		}
 	}
 }
 
-func (w *Watcher) forgetBefore(cut time.Time) {
-	for _, r := range w.groups {
+func (gs *watchedGroups) forgetBefore(cut time.Time) {
+	for _, r := range gs.rings {
 		r.forget(cut)
 	}
 	n := 0
-	for n < len(w.losses) && w.losses[n].By.Before(cut) {
+	for n < len(gs.losses) && gs.losses[n].By.Before(cut) {
 		n++
 	}
-	w.losses = w.losses[n:]
+	gs.losses = gs.losses[n:]
 }
 
-func (w *Watcher) entries() int {
+func (gs *watchedGroups) entries() int {
 	n := 0
-	for _, r := range w.groups {
+	for _, r := range gs.rings {
 		n += r.entries()
 	}
 	return n
 }
 
 // limitRound is the time that a round may take. It stays short of a gap in the watch.
-func (w *Watcher) limitRound() time.Duration {
-	limit := max(w.cfg.Interval, 5*time.Second)
-	if w.topo.isLarge() {
-		return max(limit, gapFactor*w.cfg.Interval*5/6)
+func (p *poller) limitRound() time.Duration {
+	limit := max(p.cfg.Interval, 5*time.Second)
+	if p.topo.isLarge() {
+		return max(limit, gapFactor*p.cfg.Interval*5/6)
 	}
 	return limit
 }

@@ -44,44 +44,27 @@ type watchedBasics struct {
 	controllers      diagnose.Controllers
 }
 
-// lookAtBasics follows a sweep that read a new topology. It takes one request to
-// the controllers, and one to each broker when it is time for the disks.
+// lookAtBasics samples brokers, partitions, controllers and disks when that is due.
 func (w *Watcher) lookAtBasics(ctx context.Context, s *sweep) {
-	ids := s.topo.ids()
-	if s.topo.at.Sub(w.basicsAt) < w.cfg.FullInterval/2 && slices.Equal(ids, w.basicsOf) {
+	if !w.poller.areBasicsDue(s) {
 		return
 	}
-	w.basicsAt, w.basicsOf = s.topo.at, ids
-	found := watchedBasics{asked: true, reachable: true}
-	found.partitions = w.k.prober.readPartitions(ctx, s.topo, w.cfg.Now)
-	kraft, known := w.k.prober.detectKRaft(ctx, s, w.cfg.Now)
-	q := noQuorum(skipped("no broker answered"))
-	if known {
-		q = w.k.prober.readControllers(ctx, s.topo, kraft, w.cfg.Now)
-	}
-	found.controllers = q.unless(s.silentBrokers())
-	for _, b := range absentBrokers(s.topo, q, s.silentBrokers()) {
-		found.absent = append(found.absent, b.ID)
-	}
-	var read disks
-	if now := w.cfg.Now(); now.Sub(w.lastDisks) >= w.cfg.FullInterval {
-		w.lastDisks = now
-		read = w.k.prober.readDisks(ctx, s.answered(), w.cfg.Now)
-	}
+	basics, disks := w.poller.readBasics(ctx, s)
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.setBasics(found)
-	w.rememberDisks(read.list)
+	w.brokers.setBasics(basics)
+	w.brokers.rememberDisks(disks)
 }
 
-// setBasics takes a sample, and notes whether it needs a diagnosis of its own. The watcher is locked.
-func (w *Watcher) setBasics(b watchedBasics) {
-	was := w.basics
+// setBasics takes a sample, and notes whether it needs a diagnosis of its own.
+func (bs *watchedBrokers) setBasics(b watchedBasics) {
+	was := bs.basics
 	slices.Sort(b.absent)
 	if b.reachable != was.reachable || !slices.Equal(b.absent, was.absent) || b.partitions.Leaderless != was.partitions.Leaderless {
-		w.basicsChanged = w.cfg.Now()
+		bs.basicsChanged = bs.cfg.Now()
 	}
-	w.basics = b
+	bs.basics = b
 }
 
 // detectKRaft asks one broker that has just answered; the client remembers it.
@@ -96,33 +79,33 @@ func (pr *prober) detectKRaft(ctx context.Context, s *sweep, now func() time.Tim
 
 // meet remembers the brokers of a sweep. A dead one may stay listed: it is seen when it
 // answers.
-func (w *Watcher) meet(s *sweep, now time.Time) {
+func (bs *watchedBrokers) meet(s *sweep, now time.Time) {
 	silent := s.silentBrokers()
 	for _, b := range s.topo.brokers {
-		known := w.brokers[b.ID]
+		known := bs.known[b.ID]
 		if known == nil {
 			known = &knownBroker{seen: s.topo.at, points: map[string][]diagnose.DiskPoint{}}
-			w.brokers[b.ID] = known
+			bs.known[b.ID] = known
 		}
 		known.host = b.Host
 		if _, isSilent := silent[b.ID]; !isSilent {
 			known.seen = s.at
 		}
 	}
-	for id, b := range w.brokers {
+	for id, b := range bs.known {
 		if now.Sub(b.seen) > brokerMemory {
-			delete(w.brokers, id)
+			delete(bs.known, id)
 		}
 	}
 }
 
-func (w *Watcher) rememberDisks(found []diagnose.Disk) {
+func (bs *watchedBrokers) rememberDisks(found []diagnose.Disk) {
 	by := map[int32][]diagnose.Disk{}
 	for _, d := range found {
 		by[d.Broker] = append(by[d.Broker], d)
 	}
 	for id, ds := range by {
-		b := w.brokers[id]
+		b := bs.known[id]
 		if b == nil {
 			continue
 		}
@@ -133,7 +116,7 @@ func (w *Watcher) rememberDisks(found []diagnose.Disk) {
 			}
 			ps := b.points[d.Dir]
 			ps = append(ps, diagnose.DiskPoint{At: d.AsOf, Usable: d.Usable})
-			for len(ps) > 0 && d.AsOf.Sub(ps[0].At) > w.cfg.Keep {
+			for len(ps) > 0 && d.AsOf.Sub(ps[0].At) > bs.cfg.Keep {
 				ps = ps[1:]
 			}
 			b.points[d.Dir] = ps
@@ -146,15 +129,19 @@ func (w *Watcher) rememberDisks(found []diagnose.Disk) {
 func (w *Watcher) remind(out *diagnose.Basics, at time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, id := range slices.Sorted(maps.Keys(w.brokers)) {
-		if returns := w.brokers[id].listReturns(at); len(returns) > 0 {
+	w.brokers.remind(out, at)
+}
+
+func (bs *watchedBrokers) remind(out *diagnose.Basics, at time.Time) {
+	for _, id := range slices.Sorted(maps.Keys(bs.known)) {
+		if returns := bs.known[id].listReturns(at); len(returns) > 0 {
 			out.Returns = append(out.Returns, diagnose.BrokerReturns{Broker: id, At: returns})
 		}
 	}
-	out.HeldUp = w.outages.listHeldUp()
+	out.HeldUp = bs.outages.listHeldUp()
 	for i := range out.Absent {
 		a := &out.Absent[i]
-		if b := w.brokers[a.ID]; b != nil {
+		if b := bs.known[a.ID]; b != nil {
 			a.Host, a.Disks = b.host, b.listLastDisks()
 			if b.seen.After(a.LastSeen) {
 				a.LastSeen = b.seen
@@ -162,11 +149,11 @@ func (w *Watcher) remind(out *diagnose.Basics, at time.Time) {
 		}
 	}
 	if out.DisksReading.Status == diagnose.StatusUnreachable || out.DisksReading.Status == diagnose.StatusTimeout {
-		w.recallDisks(out)
+		bs.recallDisks(out)
 		return
 	}
 	for i := range out.Disks {
-		if b := w.brokers[out.Disks[i].Broker]; b != nil {
+		if b := bs.known[out.Disks[i].Broker]; b != nil {
 			out.Disks[i].Before = before(b.points[out.Disks[i].Dir], out.Disks[i], at)
 		}
 	}
@@ -184,8 +171,8 @@ func (b *knownBroker) listLastDisks() []diagnose.Disk {
 }
 
 // recallDisks gives the last sample where nobody answers: a full disk may be the reason.
-func (w *Watcher) recallDisks(out *diagnose.Basics) {
-	for _, b := range w.brokers {
+func (bs *watchedBrokers) recallDisks(out *diagnose.Basics) {
+	for _, b := range bs.known {
 		out.Disks = append(out.Disks, b.listLastDisks()...)
 	}
 	if len(out.Disks) > 0 {
@@ -220,7 +207,11 @@ func before(ps []diagnose.DiskPoint, now diagnose.Disk, at time.Time) *diagnose.
 func (w *Watcher) lastStay(group string) stay {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r := w.groups[group]
+	return w.groups.lastStay(group)
+}
+
+func (gs *watchedGroups) lastStay(group string) stay {
+	r := gs.rings[group]
 	if r == nil {
 		return stay{}
 	}
@@ -250,7 +241,7 @@ func (w *Watcher) dateUnread(ctx context.Context, s *sweep) {
 	var unknown []*sweptGroup
 	w.mu.Lock()
 	for _, g := range s.unread() {
-		if r := w.groups[g.id]; r != nil && r.read.IsZero() && !g.assigns() {
+		if r := w.groups.rings[g.id]; r != nil && r.read.IsZero() && !g.assigns() {
 			unknown = append(unknown, g)
 		}
 	}
@@ -263,7 +254,7 @@ func (w *Watcher) dateUnread(ctx context.Context, s *sweep) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, g := range unknown {
-		if r := w.groups[g.id]; r != nil && r.read.IsZero() {
+		if r := w.groups.rings[g.id]; r != nil && r.read.IsZero() {
 			r.read = oldest(found[g.id], now)
 		}
 	}
@@ -325,7 +316,7 @@ func (m *basicsMetrics) Describe(ch chan<- *prometheus.Desc) {
 func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 	m.w.mu.Lock()
 	defer m.w.mu.Unlock()
-	b := m.w.basics
+	b := m.w.brokers.basics
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		for i := range labels {
 			labels[i] = label(labels[i])
@@ -350,8 +341,8 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 	for _, id := range b.absent {
 		gauge(m.broker, 0, strconv.Itoa(int(id)))
 	}
-	for id, known := range m.w.brokers {
-		if slices.Contains(b.absent, id) || !m.w.lastTopo.has(id) {
+	for id, known := range m.w.brokers.known {
+		if slices.Contains(b.absent, id) || !m.w.brokers.lastTopo.has(id) {
 			continue
 		}
 		gauge(m.broker, 1, strconv.Itoa(int(id)))
@@ -373,7 +364,7 @@ func (m *basicsMetrics) Collect(ch chan<- prometheus.Metric) {
 		d := r.stillFor(now)
 		return d.Seconds(), d >= 2*m.w.cfg.LagInterval
 	})
-	m.collectLargest(gauge, m.timeLag, maxTimeLagSeries, func(r *groupRing) (float64, bool) { return m.w.measureTimeLag(r, now) })
+	m.collectLargest(gauge, m.timeLag, maxTimeLagSeries, func(r *groupRing) (float64, bool) { return m.w.groups.measureTimeLag(r, now) })
 	m.collectUnwell(gauge)
 }
 
@@ -384,7 +375,7 @@ func (m *basicsMetrics) collectLargest(gauge func(*prometheus.Desc, float64, ...
 		value float64
 	}
 	var all []series
-	for id, r := range m.w.groups {
+	for id, r := range m.w.groups.rings {
 		if v, served := value(r); served {
 			all = append(all, series{label(id), v})
 		}
@@ -410,5 +401,5 @@ func asNumber(b bool) float64 {
 func (w *Watcher) recallISRs() isrHistory {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.isrs
+	return w.brokers.isrs
 }

@@ -72,7 +72,7 @@ func (w *Watcher) readConnectors(ctx context.Context) {
 	var unlisted []string
 	w.withConnectors(func(c *connectorWatch) {
 		if len(read.Failed) > 0 {
-			matchSinks(&read, w.listSinkGroups(), func(group string) bool { return w.groups[group] != nil })
+			matchSinks(&read, w.groups.listSinkGroups(), func(group string) bool { return w.groups.rings[group] != nil })
 		}
 		c.note(read, now)
 		unlisted = c.noteStarved(listStoppedSources(read), now)
@@ -90,9 +90,9 @@ func (w *Watcher) withConnectors(do func(*connectorWatch)) {
 	do(&w.connectors)
 }
 
-// listSinkGroups returns those that were last seen with a connector's client. The watcher is locked.
-func (w *Watcher) listSinkGroups() (all []diagnose.Group) {
-	for id, r := range w.groups {
+// listSinkGroups returns those that were last seen with a connector's client.
+func (gs *watchedGroups) listSinkGroups() (all []diagnose.Group) {
+	for id, r := range gs.rings {
 		for _, s := range slices.Backward(r.snaps) {
 			if len(s.Members) == 0 {
 				continue
@@ -197,17 +197,23 @@ func (w *Watcher) listReaders(topics []string) (ids []string) {
 	if w == nil || len(topics) == 0 {
 		return nil
 	}
-	wanted, now := map[string]bool{}, w.cfg.Now()
+
+	now := w.cfg.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.groups.listReaders(topics, now)
+}
+
+func (gs *watchedGroups) listReaders(topics []string, now time.Time) (ids []string) {
+	wanted := map[string]bool{}
 	for _, topic := range topics {
 		wanted[topic] = true
 	}
 	isWanted := func(topic string) bool { return wanted[topic] }
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for id, r := range w.groups {
-		holds := r.hasMembers() && slices.ContainsFunc(r.listLastTopics(), isWanted) || slices.ContainsFunc(w.topics.committed[id], isWanted)
+	for id, r := range gs.rings {
+		holds := r.hasMembers() && slices.ContainsFunc(r.listLastTopics(), isWanted) || slices.ContainsFunc(gs.committedTopics[id], isWanted)
 		lags := r.protocolType == "" && r.health != nil && slices.ContainsFunc(r.health.Signs, func(s diagnose.Sign) bool { return wanted[s.Partition.Topic] })
-		if (holds || lags) && !w.isIgnored(id, now) {
+		if (holds || lags) && !gs.overrides.isIgnored(id, now) {
 			ids = append(ids, id)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 // fellBehindUnseen reports whether a sample follows a gap, and finds more waiting in a partition than comes in half of the
 // least patience. That spares the groups that kept up a diagnosis.
-func (g *sweptGroup) fellBehindUnseen(before ringLag, interval time.Duration) bool {
+func fellBehindUnseen(g *sweptGroup, before ringLag, interval time.Duration) bool {
 	gap := g.lag.At.Sub(before.at())
 	if before.atMS == 0 || gap < interval*3/2 {
 		return false
@@ -45,8 +45,20 @@ type gapTracker struct {
 
 // followGap takes in a round, whose sweep is nil if it got no metadata.
 func (w *Watcher) followGap(ctx context.Context, s *sweep) {
-	t := &w.gaps
-	var gap diagnose.WatchGap
+	gap, wasSound := w.poller.trackGap(ctx, s)
+	if wasSound {
+		return
+	}
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.brokers.gap = gap
+}
+
+// trackGap returns the gap that a round ends, if it ends one. wasSound says that neither this round nor the one
+// before had any trouble.
+func (p *poller) trackGap(ctx context.Context, s *sweep) (gap diagnose.WatchGap, wasSound bool) {
+	t := &p.gaps
 	switch {
 	case s == nil || len(s.answered()) == 0:
 		t.blind++
@@ -54,35 +66,33 @@ func (w *Watcher) followGap(ctx context.Context, s *sweep) {
 		t.partial++
 	case t.blind+t.partial == 0:
 		t.sound = s.at
-		return
+		return gap, true
 	default:
 		if t.blind > 0 && t.partial <= edgeRounds && t.sound.Sub(t.mended) >= commitSpans*commitSpan {
-			gap = diagnose.WatchGap{From: t.sound, To: s.at, Commits: w.k.prober.hadCommits(ctx, s.topo, s.at)}
+			gap = diagnose.WatchGap{From: t.sound, To: s.at, Commits: p.prober.hadCommits(ctx, s.topo, s.at, commitSpan, commitSpans)}
 		}
 		if t.sound, t.blind, t.partial = s.at, 0, 0; !gap.Commits {
 			t.mended = s.at
 		}
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.gap = gap
+	return gap, false
 }
 
-// hadCommits reports whether the offsets topic got records without a pause until a moment. Its index tells, so the bot
-// needn't be allowed to read it.
-func (pr *prober) hadCommits(ctx context.Context, topo *topology, until time.Time) bool {
+// hadCommits reports whether the offsets topic got a record in each of some steps of time until a moment. Its index tells,
+// so the bot needn't be allowed to read it.
+func (pr *prober) hadCommits(ctx context.Context, topo *topology, until time.Time, step time.Duration, steps int) bool {
 	ctx, cancel := halfOf(ctx)
 	defer cancel()
 	parts := byLeader(topo, topo.partitionsOf(offsetsTopic))
-	for range commitSpans {
+	for range steps {
 		found := false
-		for _, m := range pr.client.marksAt(ctx, parts, until.Add(-commitSpan)) {
+		for _, m := range pr.client.marksAt(ctx, parts, until.Add(-step)) {
 			found = found || m.offset >= 0 && !m.at.After(until)
 		}
 		if !found {
 			return false
 		}
-		until = until.Add(-commitSpan)
+		until = until.Add(-step)
 	}
 	return true
 }

@@ -9,21 +9,21 @@ import (
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
-func (w *Watcher) learnHabit(r *groupRing, g *sweptGroup) {
+func (gs *watchedGroups) learnHabit(r *groupRing, g *sweptGroup) {
 	now := r.last()
 	if now == nil || !g.lagReading.OK() {
 		return
 	}
-	l := w.habits[r.id]
+	l := gs.habits[r.id]
 	if l == nil {
-		l = &habitLearner{Habit: ledger.Habit{Cluster: w.cfg.Cluster, Group: r.id}}
-		w.habits[r.id] = l
+		l = &habitLearner{Habit: ledger.Habit{Cluster: gs.cfg.Cluster, Group: r.id}}
+		gs.habits[r.id] = l
 	}
 	rebalanced := len(r.snaps) > 1 && now.At.After(l.last.at)
 	l.add(habitSample{
 		at: g.lag.At, committed: g.lag.CommittedTotal, due: g.lag.EndTotal - int64(len(g.commits)),
-		hadMembers: len(now.Members) > 0 || rebalanced, rebalanced: rebalanced, planned: !l.IdleSince.IsZero() && w.isPlannedSince(r.id, l.IdleSince),
-	}, max(w.cfg.LagInterval, w.cfg.Interval))
+		hadMembers: len(now.Members) > 0 || rebalanced, rebalanced: rebalanced, planned: !l.IdleSince.IsZero() && gs.overrides.isPlannedSince(r.id, l.IdleSince),
+	}, max(gs.cfg.LagInterval, gs.cfg.Interval))
 	if r.read.IsZero() {
 		r.read = l.IdleSince
 	}
@@ -33,7 +33,11 @@ func (w *Watcher) learnHabit(r *groupRing, g *sweptGroup) {
 func (w *Watcher) TakeHabits() (out []ledger.Habit) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, l := range w.habits {
+	return w.groups.takeHabits()
+}
+
+func (gs *watchedGroups) takeHabits() (out []ledger.Habit) {
+	for _, l := range gs.habits {
 		if l.changed {
 			out, l.changed = append(out, l.Habit), false
 		}
@@ -45,9 +49,13 @@ func (w *Watcher) TakeHabits() (out []ledger.Habit) {
 func (w *Watcher) RestoreHabits(habits []ledger.Habit) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.groups.restoreHabits(habits)
+}
+
+func (gs *watchedGroups) restoreHabits(habits []ledger.Habit) {
 	for _, h := range habits {
-		if h.Cluster == w.cfg.Cluster {
-			w.habits[h.Group] = &habitLearner{Habit: h}
+		if h.Cluster == gs.cfg.Cluster {
+			gs.habits[h.Group] = &habitLearner{Habit: h}
 		}
 	}
 }
@@ -81,15 +89,19 @@ func (r *groupRing) commitsWithoutJoining() bool {
 func (w *Watcher) isEmptyOnPurpose(id string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r := w.groups[id]
+	return w.groups.isEmptyOnPurpose(id)
+}
+
+func (gs *watchedGroups) isEmptyOnPurpose(id string) bool {
+	r := gs.rings[id]
 	if r == nil || r.health == nil {
-		return w.habits[id].hasEnded()
+		return gs.habits[id].hasEnded()
 	}
-	if _, taught := w.lessons[id]; taught {
+	if _, taught := gs.overrides.lessons[id]; taught {
 		return r.excused()
 	}
 	_, rests := r.health.Sign(diagnose.SignBetweenRuns)
-	return rests || w.habits[id].hasEnded()
+	return rests || gs.habits[id].hasEnded()
 }
 
 // generated matches the end of a name that a deploy makes up: a UUID, a Kubernetes pod's suffix
@@ -98,16 +110,16 @@ var generated = regexp.MustCompile(`[-_.][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{1
 	`(-[2-9b-df-hj-np-tv-xz]{8,10})?-[2-9b-df-hj-np-tv-xz]{5}$|[-_.][0-9a-z]*[0-9][0-9a-z]*$|[-_.][a-f]{8,}$`)
 
 // noteEndedGroups marks the groups that are empty on purpose, so that a restart of the bot
-// doesn't take them for outages. The watcher is locked.
-func (w *Watcher) noteEndedGroups(now time.Time) {
+// doesn't take them for outages.
+func (gs *watchedGroups) noteEndedGroups(now time.Time) {
 	var young []*groupRing
-	for _, r := range w.groups {
+	for _, r := range gs.rings {
 		if r.hasMembers() && r.committed > 0 && now.Sub(r.born) < 2*handover {
 			young = append(young, r)
 		}
 	}
-	for id, r := range w.groups {
-		l := w.habits[id]
+	for id, r := range gs.rings {
+		l := gs.habits[id]
 		switch {
 		case l == nil || r.last() == nil:
 		case r.hasMembers(), r.commitsWithoutJoining():
@@ -155,17 +167,17 @@ func (w *Watcher) Lesson(group string) ledger.Lesson {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.lessons[group]
+	return w.overrides.lessons[group]
 }
 
-// isIgnored reports whether the configuration or a lesson ignores a group. The watcher is locked.
-func (w *Watcher) isIgnored(id string, now time.Time) bool {
-	return w.cfg.Groups.match(id).Ignore || w.lessons[id].Ignores(now)
+// isIgnored reports whether the configuration or a lesson ignores a group.
+func (o *overrides) isIgnored(id string, now time.Time) bool {
+	return o.groups.match(id).Ignore || o.lessons[id].Ignores(now)
 }
 
-// habitOf is a group's learned habit, with the period that somebody gave it. The watcher is locked.
-func (w *Watcher) habitOf(id string) diagnose.Habit {
-	learned, lesson := w.habits[id], w.lessons[id]
+// habitOf is a group's learned habit, with the period that somebody gave it.
+func (gs *watchedGroups) habitOf(id string) diagnose.Habit {
+	learned, lesson := gs.habits[id], gs.overrides.lessons[id]
 	h := learned.evidence()
 	if !lesson.IsJob() {
 		return h

@@ -15,16 +15,16 @@ import (
 // measureHealth judges a group from the watcher's samples, as a diagnosis does from its
 // commits. before is the sample of its lag before this one. It returns nil for a group
 // that has read all that was there then, so that most groups cost nothing.
-func (w *Watcher) measureHealth(r *groupRing, swept *sweptGroup, before ringLag) *diagnose.Health {
+func (gs *watchedGroups) measureHealth(r *groupRing, swept *sweptGroup, before ringLag) *diagnose.Health {
 	now := swept.lag.At
 	resting := slices.ContainsFunc(r.rests, func(x rest) bool { return x.since().Before(now) })
 	switch last := r.last(); {
-	case w.isIgnored(r.id, now):
+	case gs.overrides.isIgnored(r.id, now):
 		return &diagnose.Health{State: diagnose.Well}
 	case last == nil, swept.lag.Total == 0, len(last.Members) > 0 && !resting && swept.lag.CommittedTotal >= before.end:
 		return nil
 	}
-	g := w.assembleGroup(r, swept.commits, now)
+	g := gs.assembleGroup(r, swept.commits, now)
 	e := diagnose.Evidence{At: now, WindowSeconds: int(defaultWindow.Seconds())}
 	e.Basics.Unread = []diagnose.UnreadGroup{{Group: r.id, LastCommit: r.read}}
 	h := health.Group(&facts.Facts{Evidence: &e}, &g)
@@ -32,17 +32,17 @@ func (w *Watcher) measureHealth(r *groupRing, swept *sweptGroup, before ringLag)
 }
 
 // assembleGroup makes a group's evidence of its samples, of which the last has these commits.
-func (w *Watcher) assembleGroup(r *groupRing, commits []committed, now time.Time) diagnose.Group {
+func (gs *watchedGroups) assembleGroup(r *groupRing, commits []committed, now time.Time) diagnose.Group {
 	g := diagnose.Group{
-		Reading: r.reading, ID: r.id, Coordinator: r.coordinator, Protocol: r.protocol, ProtocolType: r.protocolType, MaxLagSeconds: int(w.cfg.Groups.match(r.id).MaxLag.Seconds()),
+		Reading: r.reading, ID: r.id, Coordinator: r.coordinator, Protocol: r.protocol, ProtocolType: r.protocolType, MaxLagSeconds: int(gs.overrides.groups.match(r.id).MaxLag.Seconds()),
 		Snapshots: r.snapshots(time.Time{}, now), LagReading: r.lagRead, Lag: r.lagPoints(time.Time{}, now),
-		Progress: diagnose.Progress{Reading: r.lagRead}, Habit: w.habitOf(r.id), Kind: w.cfg.Groups.match(r.id).Kind,
+		Progress: diagnose.Progress{Reading: r.lagRead}, Habit: gs.habitOf(r.id), Kind: gs.overrides.groups.match(r.id).Kind,
 	}
 	owners := findOwners(*r.last())
 	for _, c := range commits {
 		p := diagnose.PartitionProgress{
 			TopicPartition: c.TopicPartition, Owner: owners[c.TopicPartition], End: c.end, Committed: c.offset,
-			Still: now, Ends: w.ends.samples(c.TopicPartition, now), EndsObserved: true,
+			Still: now, Ends: gs.ends.samples(c.TopicPartition, now), EndsObserved: true,
 		}
 		if since, rests := r.restsSince(c.TopicPartition, c.offset); rests {
 			p.Still = since
@@ -55,7 +55,7 @@ func (w *Watcher) assembleGroup(r *groupRing, commits []committed, now time.Time
 // collectUnwell serves the worst sign of each unwell group.
 func (m *basicsMetrics) collectUnwell(gauge func(*prometheus.Desc, float64, ...string)) {
 	var all []*groupRing
-	for _, r := range m.w.groups {
+	for _, r := range m.w.groups.rings {
 		if r.health != nil && r.health.State == diagnose.Unwell && r.missed == 0 {
 			all = append(all, r)
 		}

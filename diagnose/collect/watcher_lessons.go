@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 	"github.com/kafka-oncall/kafka-oncall/diagnose/ledger"
 )
 
@@ -13,40 +12,36 @@ import (
 func (w *Watcher) SetLessons(all []ledger.Lesson) (changed []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.taught = slices.Clone(all)
-	return w.applyLessons()
+
+	changed = w.overrides.setLessons(all)
+	w.groups.excuseByLessons(changed)
+	return changed
 }
 
-// applyLessons picks those that the policies leave room for. The watcher is locked.
-func (w *Watcher) applyLessons() (changed []string) {
+// applyLessons picks those that the policies leave room for.
+func (o *overrides) applyLessons() (changed []string) {
 	fresh, topics := map[string]ledger.Lesson{}, map[string]ledger.Lesson{}
-	for _, l := range w.taught {
+	for _, l := range o.taught {
 		switch {
-		case l.Cluster != w.cfg.Cluster:
+		case l.Cluster != o.cluster:
 		case l.Topic != "":
 			topics[l.Topic] = l
-		case !w.cfg.Groups.match(l.Group).overridesLessons():
+		case !o.groups.match(l.Group).overridesLessons():
 			fresh[l.Group] = l
 		}
 	}
-	w.topicLessons = topics
-	for id := range w.lessons {
+	o.topicLessons = topics
+	for id := range o.lessons {
 		if _, still := fresh[id]; !still {
 			changed = append(changed, id)
 		}
 	}
 	for id, l := range fresh {
-		if old := w.lessons[id]; !old.At.Equal(l.At) || old.Period != l.Period {
+		if old := o.lessons[id]; !old.At.Equal(l.At) || old.Period != l.Period {
 			changed = append(changed, id)
 		}
 	}
-	w.lessons = fresh
-	for _, id := range changed {
-		// Its health is measured only with the next sample of its lag.
-		if l, r := fresh[id], w.groups[id]; r != nil && (l.Ignores(w.cfg.Now()) || l.IsJob() && !r.hasMembers()) {
-			r.health = &diagnose.Health{State: diagnose.Well}
-		}
-	}
+	o.lessons = fresh
 	return changed
 }
 
@@ -54,7 +49,7 @@ func (w *Watcher) applyLessons() (changed []string) {
 func (w *Watcher) LastRead(group string) time.Time {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if r := w.groups[group]; r != nil {
+	if r := w.groups.rings[group]; r != nil {
 		return r.read
 	}
 	return time.Time{}
@@ -64,11 +59,15 @@ func (w *Watcher) LastRead(group string) time.Time {
 func (w *Watcher) SetPlans(all []ledger.Plan) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	// Work on the whole cluster says nothing about any one group.
-	w.plans = slices.DeleteFunc(slices.Clone(all), func(p ledger.Plan) bool { return p.Cluster != w.cfg.Cluster || p.Whole })
+	w.overrides.setPlans(all)
 }
 
-// isPlannedSince reports whether a plan that names a group has lasted beyond a moment. The watcher is locked.
-func (w *Watcher) isPlannedSince(group string, at time.Time) bool {
-	return slices.ContainsFunc(w.plans, func(p ledger.Plan) bool { return p.Until.After(at) && p.CoversGroup(group) })
+func (o *overrides) setPlans(all []ledger.Plan) {
+	// Work on the whole cluster says nothing about any one group.
+	o.plans = slices.DeleteFunc(slices.Clone(all), func(p ledger.Plan) bool { return p.Cluster != o.cluster || p.Whole })
+}
+
+// isPlannedSince reports whether a plan that names a group has lasted beyond a moment.
+func (o *overrides) isPlannedSince(group string, at time.Time) bool {
+	return slices.ContainsFunc(o.plans, func(p ledger.Plan) bool { return p.Until.After(at) && p.CoversGroup(group) })
 }

@@ -29,12 +29,12 @@ func findLoginGap(err error) coverage.Reason {
 
 // loginLog follows which brokers don't let the bot in.
 type loginLog struct {
-	k      *Kafka
+	client *client
 	log    *slog.Logger
 	failed map[int32]coverage.Reason
 }
 
-// noteLogins keeps the brokers at which the login fails, and logs when that begins and ends. The watcher is locked.
+// noteLogins keeps the brokers at which the login fails, and logs when that begins and ends.
 func (l *loginLog) noteLogins(s *sweep) {
 	failed := map[int32]coverage.Reason{}
 	for _, b := range s.brokers {
@@ -45,7 +45,7 @@ func (l *loginLog) noteLogins(s *sweep) {
 		switch {
 		case reason == l.failed[b.id]:
 		case reason != "":
-			l.log.Error("the login to Kafka failed", "broker", b.id, "reason", reason.Why(), "hint", fitHint(l.k.client.cfg, b.list.Hint), "error", b.listErr)
+			l.log.Error("the login to Kafka failed", "broker", b.id, "reason", reason.Why(), "hint", fitHint(l.client.cfg, b.list.Hint), "error", b.listErr)
 		case b.list.OK():
 			l.log.Info("the login to Kafka works again", "broker", b.id)
 		}
@@ -56,13 +56,13 @@ func (l *loginLog) noteLogins(s *sweep) {
 // logFailedRound tells of a round that got no metadata.
 func (l *loginLog) logFailedRound(err error) {
 	if reason := findLoginGap(err); reason != "" {
-		l.log.Error("the login to Kafka failed", "reason", reason.Why(), "hint", fitHint(l.k.client.cfg, kafkaFailure(err, "").hint), "error", err)
+		l.log.Error("the login to Kafka failed", "reason", reason.Why(), "hint", fitHint(l.client.cfg, kafkaFailure(err, "").hint), "error", err)
 		return
 	}
 	l.log.Warn("groups could not be listed", "error", err)
 }
 
-// blameLogin replaces a reason that only says that some broker failed, if all that failed did so at the login. The watcher is locked.
+// blameLogin replaces a reason that only says that some broker failed, if all that failed did so at the login.
 func (l *loginLog) blameLogin(reason coverage.Reason, failedBrokers int) coverage.Reason {
 	if reason != coverage.Failed && reason != coverage.Partitions || len(l.failed) < failedBrokers {
 		return reason

@@ -19,8 +19,7 @@ import (
 // Storms must not eat the memory: 2,000 groups that change at every look.
 func TestWatcherMemoryInAStorm(t *testing.T) {
 	sample.NeedsAll(t)
-	w := &Watcher{habits: map[string]*habitLearner{}, cfg: WatcherConfig{}.withDefaults(), log: quiet(), groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{}, episodes: episodes{}}
-	w.metrics, _ = newWatcherMetrics("c", nil)
+	w := newIdleWatcher(t, WatcherConfig{})
 	now := time.Unix(100000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }
 	before := heapMB()
@@ -40,13 +39,13 @@ func TestWatcherMemoryInAStorm(t *testing.T) {
 		w.apply(s)
 		now = now.Add(10 * time.Second)
 	}
-	if n := w.entries(); n > maxEntries {
+	if n := w.groups.entries(); n > maxEntries {
 		t.Errorf("%d member slots, want at most %d", n, maxEntries)
 	}
-	if len(w.losses) > 2*maxLosses {
-		t.Errorf("%d losses, want at most %d", len(w.losses), 2*maxLosses)
+	if len(w.groups.losses) > 2*maxLosses {
+		t.Errorf("%d losses, want at most %d", len(w.groups.losses), 2*maxLosses)
 	}
-	if r := w.reading(now); r.Status != diagnose.StatusPartial || !strings.Contains(r.Error, "memory reaches back") {
+	if r := w.groups.reading(now); r.Status != diagnose.StatusPartial || !strings.Contains(r.Error, "memory reaches back") {
 		t.Errorf("reading %+v", r)
 	}
 	if held := heapMB() - before; held > 44 {

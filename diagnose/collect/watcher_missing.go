@@ -16,8 +16,12 @@ const undecidedFor = 24 * time.Hour
 func (w *Watcher) listExpected(readsLag bool) []listedGroup {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := make([]listedGroup, 0, len(w.groups))
-	for _, r := range w.groups {
+	return w.groups.listExpected(readsLag)
+}
+
+func (gs *watchedGroups) listExpected(readsLag bool) []listedGroup {
+	out := make([]listedGroup, 0, len(gs.rings))
+	for _, r := range gs.rings {
 		if r.isExpected(readsLag) {
 			out = append(out, r.listing())
 		}
@@ -38,7 +42,7 @@ func (w *Watcher) recallListing(id string) listedGroup {
 	if w != nil {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if r := w.groups[id]; r != nil {
+		if r := w.groups.rings[id]; r != nil {
 			return r.listing()
 		}
 	}
@@ -49,32 +53,39 @@ func (w *Watcher) recallListing(id string) listedGroup {
 func (w *Watcher) listsGroup(id string, topo *topology) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	return w.groups.isListed(id, topo)
+}
 
-	r := w.groups[id]
+func (gs *watchedGroups) isListed(id string, topo *topology) bool {
+
+	r := gs.rings[id]
 	if r == nil || r.missed > 0 || r.unlisted {
 		return false
 	}
 
 	// A cluster that was set up anew has another id. One that showed __consumer_offsets before may have lost it.
-	last := w.lastTopo
+	last := gs.brokers.lastTopo
 	return last != nil && last.clusterID == topo.clusterID && last.topics[offsetsTopic] == nil
 }
 
-// noteMissing finds the groups that were deleted, in a sweep that all brokers answered.
-func (w *Watcher) noteMissing(s *sweep, now time.Time) {
-	for id, r := range w.groups {
+// noteMissing finds the groups that were deleted, in a sweep that all brokers answered. It reports whether
+// one is missing for the first time.
+func (gs *watchedGroups) noteMissing(s *sweep, now time.Time) (missesNewOne bool) {
+	for id, r := range gs.rings {
 		if s.groups[id] != nil || !r.isExpected(s.ends != nil) {
 			continue
 		}
 		if r.missed == 0 {
-			r.missedAt, w.staleTopo = now, true // it may have moved to a broker that has just come back
+			r.missedAt = now
+			missesNewOne = true
 		}
 		if r.undecided = s.undecided[id]; r.undecided.Status != "" && now.Sub(r.missedAt) < undecidedFor {
 			r.missed = 1
 			continue
 		}
 		if r.missed++; r.missed == goneAfter {
-			w.change(r, diagnose.GroupSnapshot{At: r.missedAt, Until: now, State: string(groupstate.Dead), Epoch: -1})
+			gs.change(r, diagnose.GroupSnapshot{At: r.missedAt, Until: now, State: string(groupstate.Dead), Epoch: -1})
 		}
 	}
+	return missesNewOne
 }

@@ -38,21 +38,25 @@ func (w *Watcher) findTopicSuccessor(group, topic string, lastMove time.Time) (s
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	return w.groups.findTopicSuccessor(group, topic, lastMove, now)
+}
 
-	old := w.groups[group]
+func (gs *watchedGroups) findTopicSuccessor(group, topic string, lastMove, now time.Time) (successor string) {
+
+	old := gs.rings[group]
 	if old == nil {
 		return ""
 	}
 
-	for id, next := range w.groups {
+	for id, next := range gs.rings {
 		isNew := next.born.After(old.born) && lastMove.Sub(next.born) <= handover
-		if !isNew || next.committed == 0 || w.isIgnored(id, now) {
+		if !isNew || next.committed == 0 || gs.overrides.isIgnored(id, now) {
 			continue
 		}
 
 		// A reader that doesn't join is no member of either group, so only its commits date the move.
 		tookOver := next.commitsWithoutJoining() && next.born.Sub(lastMove) <= lateSuccessor &&
-			slices.Contains(w.topics.committed[id], topic)
+			slices.Contains(gs.committedTopics[id], topic)
 		if next.hasMembers() && !next.isReadByHand() {
 			tookOver = slices.Contains(next.listLastTopics(), topic) && old.lostMemberTo(next)
 		}

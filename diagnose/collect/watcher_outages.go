@@ -26,7 +26,11 @@ type outageLog struct {
 func (w *Watcher) followOutages(s *sweep, at time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	log := &w.outages
+	w.brokers.followOutages(s, w.groups.rings, at)
+}
+
+func (bs *watchedBrokers) followOutages(s *sweep, rings map[string]*groupRing, at time.Time) {
+	log := &bs.outages
 	leaderless := map[diagnose.TopicPartition]int32{}
 	if s != nil {
 		for _, p := range s.topo.faults {
@@ -35,9 +39,9 @@ func (w *Watcher) followOutages(s *sweep, at time.Time) {
 			}
 		}
 	}
-	if s == nil || len(w.failed)+len(leaderless)+len(log.byGroup) > 0 {
-		for id, r := range w.groups {
-			if o, isOut := w.findOutage(s, r, leaderless); isOut {
+	if s == nil || len(bs.failed)+len(leaderless)+len(log.byGroup) > 0 {
+		for id, r := range rings {
+			if o, isOut := bs.findOutage(s, r, leaderless); isOut {
 				log.note(id, o)
 			} else if all := log.byGroup[id]; isLasting(all) && r.missed == 0 { // else its coordinator is still loading it
 				all[len(all)-1].To = at
@@ -46,25 +50,25 @@ func (w *Watcher) followOutages(s *sweep, at time.Time) {
 	}
 	for id, all := range log.byGroup {
 		all = slices.DeleteFunc(all, func(o diagnose.GroupOutage) bool {
-			wasOnlyBlind := w.gap.Commits && !o.From.Before(w.gap.From) && o.From.Before(w.gap.To)
+			wasOnlyBlind := bs.gap.Commits && !o.From.Before(bs.gap.From) && o.From.Before(bs.gap.To)
 			return wasOnlyBlind || !o.To.IsZero() && at.Sub(o.To) > outageMemory
 		})
-		if log.byGroup[id] = all; len(all) == 0 || w.groups[id] == nil {
+		if log.byGroup[id] = all; len(all) == 0 || rings[id] == nil {
 			delete(log.byGroup, id)
 		}
 	}
 	log.lastRound = at
 }
 
-// findOutage returns what a group with members was without in a round. The watcher is locked.
-func (w *Watcher) findOutage(s *sweep, r *groupRing, leaderless map[diagnose.TopicPartition]int32) (o diagnose.GroupOutage, isOut bool) {
+// findOutage returns what a group with members was without in a round.
+func (bs *watchedBrokers) findOutage(s *sweep, r *groupRing, leaderless map[diagnose.TopicPartition]int32) (o diagnose.GroupOutage, isOut bool) {
 	if !r.hasMembers() {
 		return o, false
 	}
-	if s == nil || len(w.failed) == len(s.brokers) {
+	if s == nil || len(bs.failed) == len(s.brokers) {
 		return diagnose.GroupOutage{Of: diagnose.OutageOfCluster, Broker: r.coordinator}, true
 	}
-	status := w.failed[r.coordinator].Status
+	status := bs.failed[r.coordinator].Status
 	partition, _, isLed := offsetsPartition(s.topo, r.id)
 	if status == diagnose.StatusUnreachable || status == diagnose.StatusTimeout || partition >= 0 && !isLed {
 		return diagnose.GroupOutage{Of: diagnose.OutageOfCoordinator, Broker: r.coordinator}, true

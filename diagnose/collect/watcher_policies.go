@@ -2,8 +2,6 @@ package collect
 
 import (
 	"slices"
-
-	"github.com/kafka-oncall/kafka-oncall/diagnose"
 )
 
 // SetPolicies replaces the configuration's policies while the watcher runs, and returns the groups for which that changes
@@ -11,36 +9,29 @@ import (
 func (w *Watcher) SetPolicies(groups GroupPolicies, topics TopicPolicies) (changed []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	before := w.cfg.Groups
-	w.cfg.Groups, w.cfg.Topics = slices.Clone(groups), slices.Clone(topics)
+
+	before := w.overrides.groups
+	w.overrides.setPolicies(groups, topics)
 	if slices.Equal(before, groups) {
 		return nil
 	}
-	w.applyLessons()
-	for id, r := range w.groups {
-		was, is := before.match(id), groups.match(id)
-		if was.Match = is.Match; was == is {
-			continue
-		}
-		if changed = append(changed, id); is.Ignore { // its health is measured only with the next sample of its lag
-			r.health = &diagnose.Health{State: diagnose.Well}
-		}
-	}
-	return changed
+
+	w.groups.excuseByLessons(w.overrides.applyLessons())
+	return w.groups.comparePolicies(before)
 }
 
 // IsConfigured reports whether one of the configuration's group policies matches a group.
 func (w *Watcher) IsConfigured(group string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.cfg.Groups.match(group).overridesLessons()
+	return w.overrides.groups.match(group).overridesLessons()
 }
 
 // IsTopicConfigured reports whether one of the configuration's topic policies matches a topic.
 func (w *Watcher) IsTopicConfigured(topic string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.cfg.Topics.match(topic).Match != ""
+	return w.overrides.topics.match(topic).Match != ""
 }
 
 // IsIgnored reports whether the configuration or a lesson ignores a group.
@@ -50,5 +41,5 @@ func (w *Watcher) IsIgnored(group string) bool {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.isIgnored(group, w.cfg.Now())
+	return w.overrides.isIgnored(group, w.cfg.Now())
 }

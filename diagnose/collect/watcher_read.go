@@ -18,16 +18,20 @@ const maxEvidenceLosses = 500
 func (w *Watcher) memory(window time.Duration, at time.Time) diagnose.Watcher {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := diagnose.Watcher{Reading: w.reading(at), Since: w.since}
-	if w.since.IsZero() {
+	return w.groups.memory(window, at)
+}
+
+func (gs *watchedGroups) memory(window time.Duration, at time.Time) diagnose.Watcher {
+	out := diagnose.Watcher{Reading: gs.reading(at), Since: gs.brokers.since}
+	if gs.brokers.since.IsZero() {
 		return out
 	}
 	from := at.Add(-window)
-	if w.gap.To.After(from) && !w.gap.To.After(at) {
-		out.Gap = w.gap
+	if gs.brokers.gap.To.After(from) && !gs.brokers.gap.To.After(at) {
+		out.Gap = gs.brokers.gap
 	}
 	hurt := map[string]bool{}
-	for _, l := range w.losses {
+	for _, l := range gs.losses {
 		if l.By.After(at) {
 			continue
 		}
@@ -40,7 +44,7 @@ func (w *Watcher) memory(window time.Duration, at time.Time) diagnose.Watcher {
 	if over := len(out.Losses) - maxEvidenceLosses; over > 0 {
 		out.Losses = out.Losses[over:]
 	}
-	out.StableGroups = w.countStable(hurt)
+	out.StableGroups = gs.countStable(hurt)
 	return out
 }
 
@@ -49,18 +53,18 @@ func (w *Watcher) memory(window time.Duration, at time.Time) diagnose.Watcher {
 func (w *Watcher) leftOut(group string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.overflow > 0 && w.groups[group] == nil
+	return w.groups.overflow > 0 && w.groups.rings[group] == nil
 }
 
 // countStable counts the groups with members by coordinator: those that lost
 // somebody in the window, and those that did not.
-func (w *Watcher) countStable(hurt map[string]bool) []diagnose.CoordinatorGroups {
+func (gs *watchedGroups) countStable(hurt map[string]bool) []diagnose.CoordinatorGroups {
 	by := map[int32]*diagnose.CoordinatorGroups{}
-	for broker, n := range w.populated {
+	for broker, n := range gs.populated {
 		by[broker] = &diagnose.CoordinatorGroups{Broker: broker, Stable: n}
 	}
 	for id := range hurt {
-		r := w.groups[id]
+		r := gs.rings[id]
 		if r == nil {
 			continue
 		}
@@ -78,26 +82,26 @@ func (w *Watcher) countStable(hurt map[string]bool) []diagnose.CoordinatorGroups
 	return out
 }
 
-func (w *Watcher) reading(at time.Time) diagnose.Reading {
+func (gs *watchedGroups) reading(at time.Time) diagnose.Reading {
 	const source = "watcher: ListGroups and DescribeGroups, sampled"
-	r := diagnose.Reading{Status: diagnose.StatusOK, AsOf: w.looked, Source: source}
+	r := diagnose.Reading{Status: diagnose.StatusOK, AsOf: gs.brokers.looked, Source: source}
 	switch {
-	case w.since.IsZero():
+	case gs.brokers.since.IsZero():
 		r.Status, r.Error = diagnose.StatusFailed, "the watcher has not seen the cluster yet"
-	case at.Before(w.since):
+	case at.Before(gs.brokers.since):
 		r.Status, r.Error = diagnose.StatusEmpty, "the watcher did not run at that time"
-	case at.Sub(w.looked) > gapFactor*w.cfg.Interval:
+	case at.Sub(gs.brokers.looked) > gapFactor*gs.cfg.Interval:
 		r.Status, r.Error = diagnose.StatusPartial, "no broker has answered the watcher for a while"
-	case len(w.failed) > 0:
+	case len(gs.brokers.failed) > 0:
 		failed := map[int32]failure{}
-		for id, f := range w.failed {
+		for id, f := range gs.brokers.failed {
 			failed[id] = failure{text: f.Error}
 		}
 		r.Status, r.Error = diagnose.StatusPartial, "groups of some brokers are not watched: "+describeFailures(failed)
-	case w.overflow > 0:
-		r.Status, r.Error = diagnose.StatusPartial, fmt.Sprintf("%s beyond the limit of %d not watched", say.Plural(w.overflow, "group", "groups"), w.cfg.MaxGroups)
-	case !w.shortened.IsZero():
-		r.Status, r.Error = diagnose.StatusPartial, "many changes: the memory reaches back only to "+w.shortened.UTC().Format(time.RFC3339)
+	case gs.overflow > 0:
+		r.Status, r.Error = diagnose.StatusPartial, fmt.Sprintf("%s beyond the limit of %d not watched", say.Plural(gs.overflow, "group", "groups"), gs.cfg.MaxGroups)
+	case !gs.shortened.IsZero():
+		r.Status, r.Error = diagnose.StatusPartial, "many changes: the memory reaches back only to "+gs.shortened.UTC().Format(time.RFC3339)
 	}
 	return r
 }
@@ -118,22 +122,26 @@ type remembered struct {
 func (w *Watcher) group(id string, from, to time.Time) (remembered, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r := w.groups[id]
+	return w.groups.recall(id, from, to)
+}
+
+func (gs *watchedGroups) recall(id string, from, to time.Time) (remembered, bool) {
+	r := gs.rings[id]
 	if r == nil {
 		return remembered{}, false
 	}
 	return remembered{
 		coordinator: r.coordinator, protocol: r.protocol, protocolType: r.protocolType, committed: r.committed,
-		snapshots: r.snapshots(from, to), lag: w.addDensePoints(r, r.lagPoints(from, to), to), habit: w.habitOf(id),
-		outages: w.outages.list(id, to),
+		snapshots: r.snapshots(from, to), lag: gs.addDensePoints(r, r.lagPoints(from, to), to), habit: gs.habitOf(id),
+		outages: gs.brokers.outages.list(id, to),
 	}, true
 }
 
 // addDensePoints adds the samples that lead up to the group's losses until a moment.
-func (w *Watcher) addDensePoints(r *groupRing, lag []diagnose.LagPoint, to time.Time) []diagnose.LagPoint {
+func (gs *watchedGroups) addDensePoints(r *groupRing, lag []diagnose.LagPoint, to time.Time) []diagnose.LagPoint {
 	for p := range r.dense.all() {
-		if slices.ContainsFunc(w.losses, func(l diagnose.Loss) bool {
-			return l.Group == r.id && !l.By.After(to) && !p.at().After(to) && l.By.Sub(p.at()) < historyMargin && p.at().Sub(l.By) < w.cfg.Interval
+		if slices.ContainsFunc(gs.losses, func(l diagnose.Loss) bool {
+			return l.Group == r.id && !l.By.After(to) && !p.at().After(to) && l.By.Sub(p.at()) < historyMargin && p.at().Sub(l.By) < gs.cfg.Interval
 		}) {
 			lag = append(lag, p.point())
 		}
@@ -146,7 +154,7 @@ func (w *Watcher) addDensePoints(r *groupRing, lag []diagnose.LagPoint, to time.
 func (w *Watcher) stillSince(group string, tp diagnose.TopicPartition, offset int64) (time.Time, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r := w.groups[group]
+	r := w.groups.rings[group]
 	if r == nil {
 		return time.Time{}, false
 	}
@@ -157,7 +165,7 @@ func (w *Watcher) stillSince(group string, tp diagnose.TopicPartition, offset in
 func (w *Watcher) topology() *topology {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.lastTopo
+	return w.brokers.lastTopo
 }
 
 // suspects ranks the groups that lost members in a span, on one coordinator or
@@ -165,8 +173,12 @@ func (w *Watcher) topology() *topology {
 func (w *Watcher) suspects(broker *int32, sp span) (found []suspect, covered bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	return w.groups.rankByLosses(broker, sp)
+}
+
+func (gs *watchedGroups) rankByLosses(broker *int32, sp span) (found []suspect, covered bool) {
 	n := map[string]int{}
-	for _, l := range w.losses {
+	for _, l := range gs.losses {
 		if l.By.After(sp.from) && !l.By.After(sp.to) && (broker == nil || l.Coordinator == *broker) {
 			n[l.Group]++
 		}
@@ -175,7 +187,7 @@ func (w *Watcher) suspects(broker *int32, sp span) (found []suspect, covered boo
 		found = append(found, suspect{group: g, lost: lost})
 	}
 	rank(found)
-	return found, !w.since.IsZero() && !w.since.After(sp.from) && w.reading(sp.to).OK()
+	return found, !gs.brokers.since.IsZero() && !gs.brokers.since.After(sp.from) && gs.reading(sp.to).OK()
 }
 
 func (w *Watcher) endHistory() endHistory {
@@ -184,27 +196,31 @@ func (w *Watcher) endHistory() endHistory {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.ends
+	return w.groups.ends
 }
 
 // recallFailure returns how a broker failed the last round, zero if it didn't.
 func (w *Watcher) recallFailure(broker int32) diagnose.Reading {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.failed[broker]
+	return w.brokers.failed[broker]
 }
 
 func (w *Watcher) knows(group string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups[group] != nil
+	return w.groups.rings[group] != nil
 }
 
 // recallSighting returns what was seen of a group since a moment.
 func (w *Watcher) recallSighting(group string, since time.Time) sighting {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r := w.groups[group]
+	return w.groups.recallSighting(group, since)
+}
+
+func (gs *watchedGroups) recallSighting(group string, since time.Time) sighting {
+	r := gs.rings[group]
 	if r == nil {
 		return sighting{}
 	}

@@ -63,13 +63,13 @@ func (l *returnLog) listReturns(until time.Time) []time.Time {
 }
 
 // noteReturns takes in what a round saw of the brokers. Any broker may have given its metadata, also one that is behind,
-// so a broker in doubt is left to pollBrokers. The watcher is locked.
-func (w *Watcher) noteReturns(topo *topology, now time.Time) {
-	for id, b := range w.brokers {
+// so a broker in doubt is left to pollBrokers.
+func (bs *watchedBrokers) noteReturns(topo *topology, now time.Time) {
+	for id, b := range bs.known {
 		if !b.isInDoubt(now) {
-			w.noteListing(b, topo.has(id), topo.at)
+			bs.noteListing(b, topo.has(id), topo.at)
 		}
-		if _, failed := w.failed[id]; failed {
+		if _, failed := bs.failed[id]; failed {
 			b.failing = cmp.Or(b.failing, now)
 		} else {
 			b.failing = time.Time{}
@@ -77,9 +77,9 @@ func (w *Watcher) noteReturns(topo *topology, now time.Time) {
 	}
 }
 
-func (w *Watcher) noteListing(b *knownBroker, listed bool, at time.Time) {
+func (bs *watchedBrokers) noteListing(b *knownBroker, listed bool, at time.Time) {
 	if b.noteListing(listed, at) {
-		w.basicsChanged = latest(w.basicsChanged, at)
+		bs.basicsChanged = latest(bs.basicsChanged, at)
 	}
 }
 
@@ -87,7 +87,11 @@ func (w *Watcher) noteListing(b *knownBroker, listed bool, at time.Time) {
 func (w *Watcher) haveBrokersChanged(topo *topology) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for id, b := range w.brokers {
+	return w.brokers.haveChanged(topo)
+}
+
+func (bs *watchedBrokers) haveChanged(topo *topology) bool {
+	for id, b := range bs.known {
 		if topo.has(id) != b.left.IsZero() {
 			return true
 		}
@@ -121,8 +125,8 @@ func (w *Watcher) pollBrokers(ctx context.Context) bool {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for id, b := range w.brokers {
-		w.noteListing(b, slices.Contains(listed, id), at)
+	for id, b := range w.brokers.known {
+		w.brokers.noteListing(b, slices.Contains(listed, id), at)
 	}
 	return true
 }
@@ -131,11 +135,17 @@ func (w *Watcher) pollBrokers(ctx context.Context) bool {
 func (w *Watcher) pickSteadiestBroker(now time.Time) (id int32, needed bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	ids := slices.Sorted(maps.Keys(w.brokers))
-	needed = slices.ContainsFunc(ids, func(id int32) bool { return w.brokers[id].isInDoubt(now) })
-	up := slices.DeleteFunc(ids, func(id int32) bool { return !w.brokers[id].left.IsZero() || !w.brokers[id].failing.IsZero() })
+	return w.brokers.pickSteadiest(now)
+}
+
+func (bs *watchedBrokers) pickSteadiest(now time.Time) (id int32, needed bool) {
+	ids := slices.Sorted(maps.Keys(bs.known))
+	needed = slices.ContainsFunc(ids, func(id int32) bool { return bs.known[id].isInDoubt(now) })
+	up := slices.DeleteFunc(ids, func(id int32) bool {
+		return !bs.known[id].left.IsZero() || !bs.known[id].failing.IsZero()
+	})
 	if len(up) == 0 {
 		return 0, false
 	}
-	return slices.MinFunc(up, func(a, b int32) int { return w.brokers[a].lastUpset().Compare(w.brokers[b].lastUpset()) }), needed
+	return slices.MinFunc(up, func(a, b int32) int { return bs.known[a].lastUpset().Compare(bs.known[b].lastUpset()) }), needed
 }

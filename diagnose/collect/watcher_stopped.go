@@ -42,9 +42,9 @@ func (r *groupRing) noteSteadiness(g *sweptGroup, before ringLag, interval time.
 	s.commits, s.broke = new(g.commits), s.broke || r.health.Signs[0].Since.Sub(time.UnixMilli(s.untilMS)) <= interval*5/2
 }
 
-// showsStopped reports whether fresh samples prove that nobody reads a group's records. The watcher is locked.
-func (w *Watcher) showsStopped(r *groupRing, now time.Time) bool {
-	if !r.steady.broke || r.excused() || !w.areSamplesCurrent(r, now) { // a lesson excuses it between two samples
+// showsStopped reports whether fresh samples prove that nobody reads a group's records.
+func (gs *watchedGroups) showsStopped(r *groupRing, now time.Time) bool {
+	if !r.steady.broke || r.excused() || !gs.areSamplesCurrent(r, now) { // a lesson excuses it between two samples
 		return false
 	}
 	sign := r.health.Signs[0]
@@ -66,11 +66,11 @@ func (r *groupRing) wasService() bool {
 
 // areSamplesCurrent reports whether nothing has changed since the lag was last read, and no outage of brokers could be the reason.
 // One through which the group has committed steadily is none.
-func (w *Watcher) areSamplesCurrent(r *groupRing, now time.Time) bool {
-	b, read := w.basics, r.lag.last.at()
-	isSpared := len(b.absent)+b.partitions.Leaderless == 0 || w.basicsChanged.Before(time.UnixMilli(r.steady.untilMS).Add(-w.cfg.LagInterval))
-	return w.findGap(r) == "" && r.lagRead.OK() && now.Sub(read) < 2*max(w.cfg.LagInterval, w.cfg.Interval) && !r.last().At.After(read) &&
-		b.reachable && len(w.failed) == 0 && isSpared
+func (gs *watchedGroups) areSamplesCurrent(r *groupRing, now time.Time) bool {
+	b, read := gs.brokers.basics, r.lag.last.at()
+	isSpared := len(b.absent)+b.partitions.Leaderless == 0 || gs.brokers.basicsChanged.Before(time.UnixMilli(r.steady.untilMS).Add(-gs.cfg.LagInterval))
+	return gs.findGap(r) == "" && r.lagRead.OK() && now.Sub(read) < 2*max(gs.cfg.LagInterval, gs.cfg.Interval) && !r.last().At.After(read) &&
+		b.reachable && len(gs.brokers.failed) == 0 && isSpared
 }
 
 // hasStoppedMember reports whether a member has moved none of its offsets between two samples. One that moves some
@@ -87,24 +87,47 @@ func (r *groupRing) hasStoppedMember() bool {
 }
 
 // showsReading reports whether fresh samples show that a group commits wherever records wait, and isn't falling behind.
-// The watcher is locked.
-func (w *Watcher) showsReading(r *groupRing, now time.Time) bool {
-	return r.steady.run > 0 && (r.health == nil || r.health.Healthy()) && w.areSamplesCurrent(r, now)
+func (gs *watchedGroups) showsReading(r *groupRing, now time.Time) bool {
+	return r.steady.run > 0 && (r.health == nil || r.health.Healthy()) && gs.areSamplesCurrent(r, now)
 }
 
-// recallGroup returns the last sample of a group, if the samples show what is asked for.
-func (w *Watcher) recallGroup(id string, shows func(*Watcher, *groupRing, time.Time) bool) (g diagnose.Group, unread diagnose.UnreadGroup, shown bool) {
+// recalled is the last sample of a group, as evidence.
+type recalled struct {
+	group diagnose.Group
+	// unread is what waits for it, should it have no members.
+	unread diagnose.UnreadGroup
+}
+
+// recallStopped returns the last sample of a group, if the samples prove that nobody reads its records.
+func (w *Watcher) recallStopped(id string) (_ recalled, shown bool) {
+	return w.recallIf(id, w.groups.showsStopped)
+}
+
+// recallReading returns the last sample of a group, if the samples show that it reads and keeps up.
+func (w *Watcher) recallReading(id string) (_ recalled, shown bool) {
+	return w.recallIf(id, w.groups.showsReading)
+}
+
+func (w *Watcher) recallIf(id string, shows func(*groupRing, time.Time) bool) (_ recalled, shown bool) {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r := w.groups[id]
-	if r == nil || !shows(w, r, now) || w.isIgnored(id, now) {
-		return g, unread, false
+
+	r := w.groups.rings[id]
+	if r == nil || !shows(r, now) || w.overrides.isIgnored(id, now) {
+		return recalled{}, false
 	}
+	return w.groups.recallLastSample(r), true
+}
+
+func (gs *watchedGroups) recallLastSample(r *groupRing) recalled {
 	var commits []committed
 	if r.steady.commits != nil {
 		commits = *r.steady.commits
 	}
-	unread = diagnose.UnreadGroup{Group: id, Coordinator: r.coordinator, Waiting: r.lag.last.total(), LastCommit: r.read}
-	return w.assembleGroup(r, commits, r.lag.last.at()), unread, true
+
+	return recalled{
+		group:  gs.assembleGroup(r, commits, r.lag.last.at()),
+		unread: diagnose.UnreadGroup{Group: r.id, Coordinator: r.coordinator, Waiting: r.lag.last.total(), LastCommit: r.read},
+	}
 }

@@ -49,26 +49,77 @@ func (w *Watcher) Suspects() Suspicion {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := Suspicion{Since: w.began, Cluster: w.suspectsCluster(now), ClusterChanged: w.basicsChanged}
-	for id, r := range w.groups {
-		late := r.health != nil && !r.health.Healthy() && len(r.health.Signs) > 0
 
-		lostMember := now.Sub(r.upset) < suspectFor
-		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
-		ended := w.habits[id].evidence().Replaced || !lostMember && !w.lessons[id].IsJob() && (r.wasBrief() || w.habits[id].hasEnded())
-		failedAt, failed := w.connectors.sinks[id]
-		if !late && !r.catchesUpSlowly() && !failed && !w.diversions.groups[id] && !w.mayBeResting(r) && !w.hasLoneRecord(r, now) && !r.fellBehind && !r.unevenLag && !lostMember && !r.hasNewlyUnowned(now) || r.missed > 0 || r.last() == nil || ended && !failed || w.isIgnored(id, now) {
+	return Suspicion{
+		Since:          w.groups.began,
+		Groups:         w.groups.listSuspects(w.connectors.sinks, w.diversions.groups, now),
+		Cluster:        w.brokers.suspectsCluster(now),
+		ClusterChanged: w.brokers.basicsChanged,
+	}
+}
+
+// listSuspects returns them by name. failedSinks has, by group, when its connector failed, and diverted the groups
+// whose records go to a retry or dead-letter topic.
+func (gs *watchedGroups) listSuspects(failedSinks map[string]time.Time, diverted map[string]bool, now time.Time) []Suspect {
+	var all []Suspect
+	for id, r := range gs.rings {
+		failedAt, hasFailed := failedSinks[id]
+		standsOut := hasFailed || diverted[id] || gs.showsTrouble(r, now)
+		if !standsOut || !gs.canDiagnose(id, r, now) {
 			continue
 		}
-		s := Suspect{Group: id, Changed: latest(latest(r.last().At, r.upset), failedAt)}
-		if late {
-			s.Sign, s.Urgency, s.Stopped = r.health.Signs[0].Kind, r.health.Urgency, w.showsStopped(r, now)
+		if !hasFailed && gs.hasEndedOnPurpose(id, r, now) {
+			continue
 		}
-		out.Groups = append(out.Groups, s)
+
+		s := Suspect{Group: id, Changed: latest(latest(r.last().At, r.upset), failedAt)}
+		if r.isLate() {
+			s.Sign = r.health.Signs[0].Kind
+			s.Urgency = r.health.Urgency
+			s.Stopped = gs.showsStopped(r, now)
+		}
+		all = append(all, s)
 	}
-	slices.SortFunc(out.Groups, func(a, b Suspect) int { return cmp.Compare(a.Group, b.Group) })
-	return out
+
+	slices.SortFunc(all, func(a, b Suspect) int { return cmp.Compare(a.Group, b.Group) })
+	return all
 }
+
+// showsTrouble reports whether a group's own samples are worth a diagnosis.
+func (gs *watchedGroups) showsTrouble(r *groupRing, now time.Time) bool {
+	return r.isLate() ||
+		r.catchesUpSlowly() ||
+		gs.mayBeResting(r) ||
+		gs.hasLoneRecord(r, now) ||
+		r.fellBehind ||
+		r.unevenLag ||
+		r.hasJustLostMember(now) ||
+		r.hasNewlyUnowned(now)
+}
+
+// canDiagnose reports whether a group is there, has been described, and isn't ignored.
+func (gs *watchedGroups) canDiagnose(id string, r *groupRing, now time.Time) bool {
+	return r.missed == 0 && r.last() != nil && !gs.overrides.isIgnored(id, now)
+}
+
+func (gs *watchedGroups) hasEndedOnPurpose(id string, r *groupRing, now time.Time) bool {
+	switch {
+	case gs.habits[id].evidence().Replaced:
+		return true
+	case r.hasJustLostMember(now):
+		// A young group's only consumer may have been killed rather than closed, which a diagnosis tells.
+		return false
+	case gs.overrides.lessons[id].IsJob():
+		return false
+	}
+	return r.wasBrief() || gs.habits[id].hasEnded()
+}
+
+func (r *groupRing) isLate() bool {
+	return r.health != nil && !r.health.Healthy() && len(r.health.Signs) > 0
+}
+
+func (r *groupRing) hasJustLostMember(now time.Time) bool { return now.Sub(r.upset) < suspectFor }
 
 // noteUnowned looks for partitions that the samples of lag leave out, as no commit names them, and that no member holds either.
 func (r *groupRing) noteUnowned(g *sweptGroup, topo *topology) {
@@ -114,36 +165,36 @@ func (r *groupRing) catchesUpSlowly() bool {
 // mayBeResting reports whether a partition with lag has not moved between two samples, in a group
 // that isn't known to commit rarely. Samples date a stall up to two minutes late; a diagnosis
 // reads the commit itself.
-func (w *Watcher) mayBeResting(r *groupRing) bool {
-	if r.health == nil || !r.hasMembers() || r.lag.last.total() <= int64(len(r.rests)) || w.habits[r.id].evidence().CommitPauseSeconds > 0 {
+func (gs *watchedGroups) mayBeResting(r *groupRing) bool {
+	if r.health == nil || !r.hasMembers() || r.lag.last.total() <= int64(len(r.rests)) || gs.habits[r.id].evidence().CommitPauseSeconds > 0 {
 		return false
 	}
-	return slices.ContainsFunc(r.rests, func(x rest) bool { return r.lag.last.at().Sub(x.since()) >= w.cfg.LagInterval/2 })
+	return slices.ContainsFunc(r.rests, func(x rest) bool { return r.lag.last.at().Sub(x.since()) >= gs.cfg.LagInterval/2 })
 }
 
 // hasLoneRecord reports whether a lag of one has lasted between two samples, in a partition that was seen without it.
 // A transaction's marker comes with its record.
-func (w *Watcher) hasLoneRecord(r *groupRing, now time.Time) bool {
+func (gs *watchedGroups) hasLoneRecord(r *groupRing, now time.Time) bool {
 	return r.health != nil && slices.ContainsFunc(r.rests, func(x rest) bool {
-		if r.lag.last.at().Sub(x.since()) < w.cfg.LagInterval/2 {
+		if r.lag.last.at().Sub(x.since()) < gs.cfg.LagInterval/2 {
 			return false
 		}
-		ends := w.ends.samples(x.TopicPartition, now)
+		ends := gs.ends.samples(x.TopicPartition, now)
 		return len(ends) > 0 && int64(ends[0].V) <= x.offset && int64(ends[len(ends)-1].V) == x.offset+1 &&
 			slices.ContainsFunc(ends, func(e diagnose.Sample) bool { return int64(e.V) == x.offset })
 	})
 }
 
-func (w *Watcher) suspectsCluster(now time.Time) bool {
-	b := w.basics
-	for _, known := range w.brokers {
+func (bs *watchedBrokers) suspectsCluster(now time.Time) bool {
+	b := bs.basics
+	for _, known := range bs.known {
 		if known.isLooping(now) || slices.ContainsFunc(known.disks, func(d diagnose.Disk) bool {
 			return d.Failed || d.Usable >= 0 && float64(d.Usable) < fullDisk*float64(d.Total)
 		}) {
 			return true
 		}
 	}
-	return b.asked && (!b.reachable || len(b.absent)+len(w.failed)+b.partitions.Leaderless+b.partitions.UnderReplicated > 0 ||
+	return b.asked && (!b.reachable || len(b.absent)+len(bs.failed)+b.partitions.Leaderless+b.partitions.UnderReplicated > 0 ||
 		b.controllers.OK() && b.controllers.Leader < 0)
 }
 
@@ -151,7 +202,7 @@ func (w *Watcher) suspectsCluster(now time.Time) bool {
 func (w *Watcher) wasCalmSince(since, now time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return !w.suspectsCluster(now) && w.stirred.Before(since)
+	return !w.brokers.suspectsCluster(now) && w.brokers.stirred.Before(since)
 }
 
 // noteStir ends a round.
@@ -159,8 +210,8 @@ func (w *Watcher) noteStir() {
 	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.suspectsCluster(now) {
-		w.stirred = now
+	if w.brokers.suspectsCluster(now) {
+		w.brokers.stirred = now
 	}
 }
 
@@ -171,5 +222,5 @@ func (w *Watcher) hasUnevenLag(id string) bool {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.groups[id] != nil && w.groups[id].unevenLag
+	return w.groups.rings[id] != nil && w.groups.rings[id].unevenLag
 }

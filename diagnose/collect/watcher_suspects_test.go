@@ -62,10 +62,9 @@ func TestEndedGroupsAndRestingJobsAreEmptyOnPurpose(t *testing.T) {
 	with := func(kind diagnose.SignKind) *groupRing {
 		return &groupRing{health: &diagnose.Health{Signs: []diagnose.Sign{{Kind: kind}}}}
 	}
-	w := &Watcher{
-		groups: map[string]*groupRing{"job": with(diagnose.SignBetweenRuns), "stopped": with(diagnose.SignUnread), "visitor": with(diagnose.SignUnread)},
-		habits: map[string]*habitLearner{"visitor": {Habit: ledger.Habit{Brief: true}}, "pod": {Habit: ledger.Habit{Replaced: true}}},
-	}
+	w := newIdleWatcher(t, WatcherConfig{})
+	w.groups.rings = map[string]*groupRing{"job": with(diagnose.SignBetweenRuns), "stopped": with(diagnose.SignUnread), "visitor": with(diagnose.SignUnread)}
+	w.groups.habits = map[string]*habitLearner{"visitor": {Habit: ledger.Habit{Brief: true}}, "pod": {Habit: ledger.Habit{Replaced: true}}}
 	for id, want := range map[string]bool{"job": true, "visitor": true, "pod": true, "stopped": false, "unseen": false} {
 		if got := w.isEmptyOnPurpose(id); got != want {
 			t.Errorf("%s: %v", id, got)
@@ -81,10 +80,9 @@ func TestAYoungGroupIsASuspectUntilItsLossIsJudged(t *testing.T) {
 			health: &diagnose.Health{State: diagnose.HealthUnknown, Signs: []diagnose.Sign{{Kind: diagnose.SignUnread}}},
 		}
 	}
-	w := &Watcher{
-		groups: map[string]*groupRing{"just-now": emptied(time.Minute), "long-ago": emptied(time.Hour), "pod": emptied(time.Minute)},
-		habits: map[string]*habitLearner{"just-now": {Habit: ledger.Habit{Brief: true}}, "pod": {Habit: ledger.Habit{Replaced: true}}},
-	}
+	w := newIdleWatcher(t, WatcherConfig{})
+	w.groups.rings = map[string]*groupRing{"just-now": emptied(time.Minute), "long-ago": emptied(time.Hour), "pod": emptied(time.Minute)}
+	w.groups.habits = map[string]*habitLearner{"just-now": {Habit: ledger.Habit{Brief: true}}, "pod": {Habit: ledger.Habit{Replaced: true}}}
 	w.cfg.Now = func() time.Time { return now }
 	if got := w.Suspects().Groups; len(got) != 1 || got[0].Group != "just-now" {
 		t.Errorf("suspects: %+v", got)

@@ -201,8 +201,7 @@ func TestWatcherDoesNotInventLosses(t *testing.T) {
 
 // A group that no broker lists any more is gone, on the second list.
 func TestWatcherSeesAGroupVanish(t *testing.T) {
-	w := &Watcher{habits: map[string]*habitLearner{}, cfg: WatcherConfig{}.withDefaults(), log: quiet(), groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{}, episodes: episodes{}}
-	w.metrics, _ = newWatcherMetrics("c", nil)
+	w := newIdleWatcher(t, WatcherConfig{})
 	now := time.Unix(1000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }
 	look := func(listed bool) {
@@ -217,29 +216,29 @@ func TestWatcherSeesAGroupVanish(t *testing.T) {
 	}
 	look(true)
 	look(false)
-	if !w.staleTopo {
+	if !w.poller.staleTopo {
 		t.Error("the next list would leave out a broker that has come back")
 	}
 	look(true) // only moving
-	if len(w.losses) != 0 {
-		t.Fatalf("lost %v", w.losses)
+	if len(w.groups.losses) != 0 {
+		t.Fatalf("lost %v", w.groups.losses)
 	}
 	look(false)
-	if len(w.losses) != 0 {
-		t.Fatalf("lost on the first list without it: %v", w.losses)
+	if len(w.groups.losses) != 0 {
+		t.Fatalf("lost on the first list without it: %v", w.groups.losses)
 	}
 	look(false)
-	if len(w.losses) != 1 || w.losses[0].MemberID != "m" || w.losses[0].By != time.Unix(1030, 0).UTC() {
-		t.Fatalf("losses %+v", w.losses)
+	if len(w.groups.losses) != 1 || w.groups.losses[0].MemberID != "m" || w.groups.losses[0].By != time.Unix(1030, 0).UTC() {
+		t.Fatalf("losses %+v", w.groups.losses)
 	}
 	look(false)
-	if len(w.losses) != 1 {
-		t.Errorf("counted again: %+v", w.losses)
+	if len(w.groups.losses) != 1 {
+		t.Errorf("counted again: %+v", w.groups.losses)
 	}
 	now = now.Add(2 * time.Hour)
 	look(false)
-	if len(w.groups) != 0 || len(w.losses) != 0 {
-		t.Errorf("still remembered after two hours: %v %v", w.groups, w.losses)
+	if len(w.groups.rings) != 0 || len(w.groups.losses) != 0 {
+		t.Errorf("still remembered after two hours: %v %v", w.groups.rings, w.groups.losses)
 	}
 }
 
@@ -381,8 +380,7 @@ func TestWatcherSurvivesAPanic(t *testing.T) {
 
 // A group's own leader writes the assignment, and no broker checks it.
 func TestWatcherCountsPartitions(t *testing.T) {
-	w := &Watcher{habits: map[string]*habitLearner{}, cfg: WatcherConfig{}.withDefaults(), log: quiet(), groups: map[string]*groupRing{}, failed: map[int32]diagnose.Reading{}, brokers: map[int32]*knownBroker{}, episodes: episodes{}}
-	w.metrics, _ = newWatcherMetrics("c", nil)
+	w := newIdleWatcher(t, WatcherConfig{})
 	now := time.Unix(100000, 0).UTC()
 	w.cfg.Now = func() time.Time { return now }
 	before := heapMB()
@@ -546,4 +544,14 @@ func TestWatcherMetricsAreOnThePage(t *testing.T) {
 			}
 		}
 	}
+}
+
+// newIdleWatcher returns a watcher without a cluster, whose memory a test fills.
+func newIdleWatcher(t *testing.T, cfg WatcherConfig) *Watcher {
+	t.Helper()
+	w, err := NewWatcher(cfg, nil, quiet())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return w
 }

@@ -92,12 +92,12 @@ func (r *groupRing) noteTimeLag(commits []committed, ends endHistory, now time.T
 	}
 }
 
-// measureTimeLag returns the lag of a group's worst partition at the last sample, if that of each is known. The watcher is locked.
-func (w *Watcher) measureTimeLag(r *groupRing, now time.Time) (seconds float64, known bool) {
+// measureTimeLag returns the lag of a group's worst partition at the last sample, if that of each is known.
+func (gs *watchedGroups) measureTimeLag(r *groupRing, now time.Time) (seconds float64, known bool) {
 	last := r.lag.last
-	isStale := now.Sub(last.at()) > gapFactor*max(w.cfg.LagInterval, w.cfg.Interval)
+	isStale := now.Sub(last.at()) > gapFactor*max(gs.cfg.LagInterval, gs.cfg.Interval)
 	hasOnlySum := last.total() > 0 && r.protocol == protocolShare
-	if !r.lagRead.OK() || isStale || hasOnlySum || w.findSampleGap(r) != "" || w.isIgnored(r.id, now) {
+	if !r.lagRead.OK() || isStale || hasOnlySum || gs.findSampleGap(r) != "" || gs.overrides.isIgnored(r.id, now) {
 		return 0, false
 	}
 	return float64(r.timeLag), r.timeLag >= 0

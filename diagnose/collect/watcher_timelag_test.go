@@ -50,14 +50,12 @@ func TestTimeLag(t *testing.T) {
 
 func TestTimeLagSeriesAreKnownAndBounded(t *testing.T) {
 	now := time.Now()
-	w := &Watcher{
-		cfg:    WatcherConfig{Groups: GroupPolicies{{Match: "ignored", Ignore: true}}}.withDefaults(),
-		groups: map[string]*groupRing{}, basics: watchedBasics{asked: true, reachable: true},
-		failed: map[int32]diagnose.Reading{7: {Status: diagnose.StatusTimeout}},
-	}
+	w := newIdleWatcher(t, WatcherConfig{Groups: GroupPolicies{{Match: "ignored", Ignore: true}}})
+	w.brokers.basics = watchedBasics{asked: true, reachable: true}
+	w.brokers.failed = map[int32]diagnose.Reading{7: {Status: diagnose.StatusTimeout}}
 	add := func(id string) *groupRing {
-		w.groups[id] = &groupRing{id: id, reading: ok("", now), lagRead: ok("", now), lag: lagLog{last: ringLag{atMS: now.UnixMilli(), end: 1}}}
-		return w.groups[id]
+		w.groups.rings[id] = &groupRing{id: id, reading: ok("", now), lagRead: ok("", now), lag: lagLog{last: ringLag{atMS: now.UnixMilli(), end: 1}}}
+		return w.groups.rings[id]
 	}
 	want := func(series int) {
 		t.Helper()

@@ -30,8 +30,6 @@ type watchedTopics struct {
 
 	mu    sync.Mutex
 	watch topicwatch.Watch
-	// committed are the topics of the groups that commit without joining, which no assignment shows. The watcher's lock guards it.
-	committed map[string][]string
 }
 
 func (t *watchedTopics) with(do func(*topicwatch.Watch)) {
@@ -75,12 +73,16 @@ func (w *Watcher) noteEnds(s *sweep) {
 func (w *Watcher) noteCommittedTopics(s *sweep) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.groups.noteCommittedTopics(s)
+}
+
+func (gs *watchedGroups) noteCommittedTopics(s *sweep) {
 	committed := map[string][]string{}
-	for id, r := range w.groups {
+	for id, r := range gs.rings {
 		if !r.readsWithoutJoining(s.endsAt) {
 			continue
 		}
-		committed[id] = w.topics.committed[id]
+		committed[id] = gs.committedTopics[id]
 		if g := s.groups[id]; g != nil && len(g.commits) > 0 {
 			topics := map[string]bool{}
 			for _, c := range g.commits {
@@ -89,7 +91,7 @@ func (w *Watcher) noteCommittedTopics(s *sweep) {
 			committed[id] = slices.Collect(maps.Keys(topics))
 		}
 	}
-	w.topics.committed = committed
+	gs.committedTopics = committed
 }
 
 // readsWithoutJoining reports whether its offsets have moved while it had no members, and it hasn't been left behind since.
@@ -131,12 +133,18 @@ func (w *Watcher) judgeTopics(ctx context.Context) {
 
 // listReadTopics returns those that a group which isn't ignored holds, or commits without joining.
 func (w *Watcher) listReadTopics() map[string]topicwatch.Interest {
-	read, now, topo := map[string]topicwatch.Interest{}, w.cfg.Now(), w.topology()
-	exists := func(topic string) bool { return topo != nil && topo.topics[topic] != nil }
+	now := w.cfg.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for id, r := range w.groups {
-		if w.isIgnored(id, now) {
+	return w.groups.listReadTopics(now)
+}
+
+func (gs *watchedGroups) listReadTopics(now time.Time) map[string]topicwatch.Interest {
+	read := map[string]topicwatch.Interest{}
+	topo := gs.brokers.lastTopo
+	exists := func(topic string) bool { return topo != nil && topo.topics[topic] != nil }
+	for id, r := range gs.rings {
+		if gs.overrides.isIgnored(id, now) {
 			continue
 		}
 		if r.hasMembers() {
@@ -144,9 +152,9 @@ func (w *Watcher) listReadTopics() map[string]topicwatch.Interest {
 				read[topic] = max(read[topic], topicwatch.Read)
 			}
 		}
-		for _, topic := range w.topics.committed[id] {
+		for _, topic := range gs.committedTopics[id] {
 			read[topic] = max(read[topic], topicwatch.Read)
-			if stated := w.cfg.Groups.match(id).Kind; readers.Of(stated).Standby || stated == "" && slices.ContainsFunc(readers.ListCheckpointTopics(topic), exists) {
+			if stated := gs.overrides.groups.match(id).Kind; readers.Of(stated).Standby || stated == "" && slices.ContainsFunc(readers.ListCheckpointTopics(topic), exists) {
 				read[topic] = topicwatch.Mirrored
 			}
 		}
@@ -157,7 +165,11 @@ func (w *Watcher) listReadTopics() map[string]topicwatch.Interest {
 func (w *Watcher) isTopicIgnored(topic string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.cfg.Topics.match(topic).Ignore || w.topicLessons[topic].Ignores(w.cfg.Now())
+	return w.overrides.isTopicIgnored(topic, w.cfg.Now())
+}
+
+func (o *overrides) isTopicIgnored(topic string, now time.Time) bool {
+	return o.topics.match(topic).Ignore || o.topicLessons[topic].Ignores(now)
 }
 
 // SilentTopic is one that has readers, was written steadily, and no longer is.

@@ -1,0 +1,111 @@
+package collect
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/kafka-oncall/kafka-oncall/diagnose"
+)
+
+// poller decides what each round reads, and reads it. It knows nothing of what the rounds have found.
+type poller struct {
+	cfg     *WatcherConfig
+	sweeper *sweeper
+	prober  *prober
+
+	// topo is that of the last sweep. staleTopo says that the next one has to read it anew.
+	topo      *topology
+	staleTopo bool
+
+	lastFull time.Time
+	lastLag  time.Time
+	// missedLag are the brokers that did not answer when the lag was last read.
+	missedLag []int32
+	// rebalanced are the groups of which the offsets topic has a new membership record.
+	rebalanced map[string]time.Time
+
+	// basicsAt and basicsOf are the moment and the brokers of the last sample at the basics.
+	basicsAt  time.Time
+	basicsOf  []int32
+	lastDisks time.Time
+
+	gaps gapTracker
+}
+
+// round is what one round reads.
+type round struct {
+	at time.Time
+	// full says that every group is described, lag that every group's lag is read.
+	full bool
+	lag  bool
+	// between says that neither is due, and that a topology is known.
+	between bool
+}
+
+func (p *poller) planRound(now time.Time) round {
+	r := round{
+		at:   now,
+		full: now.Sub(p.lastFull) >= p.cfg.FullInterval,
+		lag:  now.Sub(p.lastLag) >= p.cfg.LagInterval,
+	}
+	r.between = p.topo != nil && !r.full && !r.lag
+	return r
+}
+
+func (p *poller) hasRebalanced(group string) bool {
+	_, rebalanced := p.rebalanced[group]
+	return rebalanced
+}
+
+// readGroups does a round's sweep. Between two full ones it keeps the topology, unless that is in doubt.
+func (p *poller) readGroups(ctx context.Context, r round, want sweepWant, brokersChanged bool) (s *sweep, err error) {
+	if (r.full || r.lag) && p.topo.isLarge() {
+		want.atOnce = largeAtOnce
+	}
+
+	if r.between && !p.staleTopo && !brokersChanged {
+		s = p.sweeper.sweepGroups(ctx, p.topo, want, p.cfg.Now)
+	} else if s, err = p.sweeper.sweepAll(ctx, p.topo, want, p.cfg.Now); err != nil {
+		return nil, err
+	}
+
+	p.topo = s.topo
+	if r.full {
+		p.lastFull = r.at
+	}
+	if r.lag {
+		p.lastLag = r.at
+	}
+	return s, nil
+}
+
+// areBasicsDue reports whether a sweep has a topology that is new enough, or has other brokers.
+func (p *poller) areBasicsDue(s *sweep) bool {
+	return s.topo.at.Sub(p.basicsAt) >= p.cfg.FullInterval/2 || !slices.Equal(s.topo.ids(), p.basicsOf)
+}
+
+// readBasics takes one request to the controllers, and one to each broker when it is time for the disks.
+func (p *poller) readBasics(ctx context.Context, s *sweep) (watchedBasics, []diagnose.Disk) {
+	p.basicsAt = s.topo.at
+	p.basicsOf = s.topo.ids()
+
+	found := watchedBasics{asked: true, reachable: true}
+	found.partitions = p.prober.readPartitions(ctx, s.topo, p.cfg.Now)
+
+	q := noQuorum(skipped("no broker answered"))
+	if kraft, known := p.prober.detectKRaft(ctx, s, p.cfg.Now); known {
+		q = p.prober.readControllers(ctx, s.topo, kraft, p.cfg.Now)
+	}
+	found.controllers = q.unless(s.silentBrokers())
+	for _, b := range absentBrokers(s.topo, q, s.silentBrokers()) {
+		found.absent = append(found.absent, b.ID)
+	}
+
+	now := p.cfg.Now()
+	if now.Sub(p.lastDisks) < p.cfg.FullInterval {
+		return found, nil
+	}
+	p.lastDisks = now
+	return found, p.prober.readDisks(ctx, s.answered(), p.cfg.Now).list
+}
